@@ -10,6 +10,13 @@ namespace gossamer {
 
 inline constexpr size_t kCacheLineBytes = 64;
 
+// Has the processor fetch this memory into its cache, without waiting for it.
+inline void PrefetchBytes(const void* memory, size_t bytes) {
+  for (size_t at = 0; at < bytes; at += kCacheLineBytes) {
+    __builtin_prefetch(static_cast<const char*>(memory) + at);
+  }
+}
+
 // An allocator whose memory begins at a cache line.
 template <class T>
 struct LineAllocator {

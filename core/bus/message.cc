@@ -79,6 +79,7 @@ SharedExtensions::SharedExtensions(Extensions value) : value_(std::move(value)) 
   count_ = static_cast<uint16_t>(totals.count());
   encoded_length_ = static_cast<uint32_t>(totals.length());
   hash_ = totals.hash();
+  shard_id_valid_ = value_.shard_id && value_.shard_id->valid();
 }
 
 bool operator==(const Heartbeat& a, const Heartbeat& b) {

@@ -114,6 +114,8 @@ class SharedExtensions {
   uint16_t count() const { return count_; }
   uint32_t encoded_length() const { return encoded_length_; }
   uint64_t hash() const { return hash_; }
+  // The shard id, or null if there is none that is valid. It is checked once for all receivers.
+  const ShardId* valid_shard_id() const { return shard_id_valid_ ? &*value_.shard_id : nullptr; }
 
   void AddRef() const { ++refs_; }
   void Unref() const {
@@ -123,6 +125,7 @@ class SharedExtensions {
  private:
   ~SharedExtensions() = default;
   Extensions value_;
+  bool shard_id_valid_ = false;
   uint16_t count_ = 0;
   uint32_t encoded_length_ = 0;
   uint64_t hash_ = 0;

@@ -30,7 +30,7 @@ Routing RoutingOf(const State& s) {
   routing.allow_reads_when_down = s.options.allow_reads_when_down;
   routing.primary = s.i_am_primary();
   // Most nodes own slots, and a replica's primary does.
-  std::vector<uint16_t> numbers(size_t{UINT16_MAX} + 1, Routing::kNobody);
+  std::vector<uint16_t> numbers(s.peers.row_count(), Routing::kNobody);
   const auto number_of = [&](NodeKey node) {
     if (!node.valid()) return Routing::kNobody;
     uint16_t& number = numbers[node.value];
@@ -48,9 +48,9 @@ Routing RoutingOf(const State& s) {
     routing.primary_port = ClientPort(s, primary, false);
   }
   routing.owner.resize(kSlots);
-  for (uint32_t slot = 0; slot < kSlots; ++slot) {
-    routing.owner[slot] = number_of(s.slots.owner(static_cast<Slot>(slot)));
-  }
+  s.slots.ForEachOwner(SlotSet::All(), [&](SlotRange range, NodeKey owner) {
+    FillRange(range, number_of(owner), &routing.owner);
+  });
   for (const auto& [slot, node] : s.slots.migrating()) routing.migrating[slot] = number_of(node);
   for (const auto& [slot, node] : s.slots.importing()) routing.importing[slot] = number_of(node);
   return routing;

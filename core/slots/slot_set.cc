@@ -23,7 +23,25 @@ uint64_t HashBitmap(Bitmap bitmap) {
   return any == 0 ? 0 : sum.Finish();
 }
 
+// Both words of a pair are read before one is written, so that they share a register although the
+// two sets may be one.
+template <class Words, class Operation>
+void CombineWords(Words* words, const Words& other, Operation operation) {
+  for (size_t w = 0; w < SlotSet::kWords; w += 2) {
+    const uint64_t low = operation((*words)[w], other[w]);
+    const uint64_t high = operation((*words)[w + 1], other[w + 1]);
+    (*words)[w] = low;
+    (*words)[w + 1] = high;
+  }
+}
+
 }  // namespace
+
+SlotSet SlotSet::All() {
+  SlotSet all;
+  all.words_.fill(~uint64_t{0});
+  return all;
+}
 
 void SlotSet::SetRange(SlotRange range) {
   for (uint32_t slot = range.first; slot <= range.last;) {
@@ -42,24 +60,22 @@ uint32_t SlotSet::count() const {
 }
 
 bool SlotSet::empty() const {
-  for (const uint64_t word : words_) {
-    if (word != 0) return false;
-  }
-  return true;
+  static constexpr SlotSet kNone;
+  return *this == kNone;
 }
 
 SlotSet& SlotSet::operator|=(const SlotSet& other) {
-  for (size_t w = 0; w < kWords; ++w) words_[w] |= other.words_[w];
+  CombineWords(&words_, other.words_, [](uint64_t a, uint64_t b) { return a | b; });
   return *this;
 }
 
 SlotSet& SlotSet::operator&=(const SlotSet& other) {
-  for (size_t w = 0; w < kWords; ++w) words_[w] &= other.words_[w];
+  CombineWords(&words_, other.words_, [](uint64_t a, uint64_t b) { return a & b; });
   return *this;
 }
 
 SlotSet& SlotSet::operator-=(const SlotSet& other) {
-  for (size_t w = 0; w < kWords; ++w) words_[w] &= ~other.words_[w];
+  CombineWords(&words_, other.words_, [](uint64_t a, uint64_t b) { return a & ~b; });
   return *this;
 }
 

@@ -6,12 +6,14 @@
 #ifndef GOSSAMER_CORE_SLOTS_SLOT_SET_H_
 #define GOSSAMER_CORE_SLOTS_SLOT_SET_H_
 
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
 #include <span>
+#include <type_traits>
 #include <vector>
 
 #include "core/base/ref.h"
@@ -27,6 +29,7 @@ struct SlotRange {
   Slot first = 0;
   Slot last = 0;
 
+  uint32_t size() const { return uint32_t{last} - first + 1; }
   friend bool operator==(const SlotRange&, const SlotRange&) = default;
 };
 
@@ -34,6 +37,8 @@ class SlotSet {
  public:
   static constexpr size_t kBytes = kSlots / 8;
   static constexpr size_t kWords = kSlots / 64;
+
+  static SlotSet All();
 
   bool test(Slot slot) const { return ((words_[slot >> 6] >> (slot & 63)) & 1) != 0; }
   void set(Slot slot) { words_[slot >> 6] |= uint64_t{1} << (slot & 63); }
@@ -69,11 +74,44 @@ class SlotSet {
   static SlotSet FromBytes(std::span<const uint8_t, kBytes> bytes);
 
   uint64_t word(size_t index) const { return words_[index]; }
+  void set_word(size_t index, uint64_t bits) { words_[index] = bits; }
 
  private:
   static_assert(std::endian::native == std::endian::little, "slot words mirror the wire's bytes");
   std::array<uint64_t, kWords> words_{};
 };
+
+// Calls visit(SlotRange, value), rising, for the longest runs of `slots` that have one value in the
+// table `by_slot`. Slots change hands by the thousand, and neighbours mostly share their fate.
+template <class T, class Visit>
+void ForEachRun(const SlotSet& slots, const std::vector<T>& by_slot, Visit visit) {
+  static_assert(std::has_unique_object_representations_v<T>);
+  constexpr size_t kStride = 64;
+  for (const SlotRange range : slots.Ranges()) {
+    for (size_t first = range.first; first <= range.last;) {
+      size_t last = first;
+      // Values are all equal when they equal those that lie one further.
+      while (last + kStride <= range.last &&
+             std::memcmp(&by_slot[last], &by_slot[last + 1], kStride * sizeof(T)) == 0) {
+        last += kStride;
+      }
+      while (last < range.last && by_slot[last + 1] == by_slot[first]) ++last;
+      visit(SlotRange{static_cast<Slot>(first), static_cast<Slot>(last)}, by_slot[first]);
+      first = last + 1;
+    }
+  }
+}
+
+// Gives all slots of `range` one value in the table `by_slot`.
+template <class T>
+void FillRange(SlotRange range, T value, std::vector<T>* by_slot) {
+  T* const first = &(*by_slot)[range.first];
+  *first = value;
+  // Copies go by whole registers, which a loop of small values does not with g++ 12 at -O2.
+  for (uint32_t done = 1; done < range.size(); done *= 2) {
+    std::copy_n(first, std::min(done, range.size() - done), first + done);
+  }
+}
 
 class SlotSetTable;
 

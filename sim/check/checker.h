@@ -51,6 +51,7 @@ class Checker : public Observer {
     Begin();
   }
   void OnStart(const World& world) final { Attach(ProbeOf(world)); }
+  bool WatchesLinks() const override { return false; }
 
  protected:
   // Is the first call after Attach.

@@ -6,6 +6,7 @@ gossamer_layer(sim_engine
     quantiles.cc
     tick_wheel.cc
   HEADERS
+    bucket_set.h
     calendar.h
     delay_histogram.h
     draw.h

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "sim/engine/bucket_set.h"
 #include "sim/engine/event.h"
 
 namespace gossamer::sim {
@@ -26,36 +27,45 @@ class Calendar {
   bool Push(const TimedEvent& event);
   // Returns the key of the first event, or {kNever, max} when empty.
   EventKey head() {
-    if (at_ == open_.size() && !OpenNext()) return {};
+    if (at_ == open_.size()) {
+      if (closed_ == 0) return {};
+      OpenNext();
+    }
     return KeyOf(open_[at_]);
   }
   // REQUIRES: head() was called since the last Pop, and there is one.
   const TimedEvent& Pop() { return open_[at_++]; }
+  // Returns the event that comes after `events` others, if its bucket is sorted already; else null.
+  const TimedEvent* Peek(size_t events) const {
+    return at_ + events < open_.size() ? &open_[at_ + events] : nullptr;
+  }
 
   size_t size() const { return closed_ + (open_.size() - at_); }
   size_t memory_bytes() const {
-    return (pool_.capacity()) * sizeof(Node) + open_.capacity() * sizeof(TimedEvent) +
+    return (pool_.capacity()) * sizeof(Chunk) + open_.capacity() * sizeof(TimedEvent) +
            sizeof(*this);
   }
 
  private:
   static constexpr uint32_t kNil = 0xffffffff;
-  struct Node {
-    TimedEvent event;
+  // A list of single events would wait for memory at each step.
+  struct Chunk {
     uint32_t next = kNil;
+    uint32_t size = 0;
+    std::array<TimedEvent, 15> events;
   };
 
-  bool OpenNext();
-  uint32_t NextOccupied() const;
+  // REQUIRES: closed_ > 0.
+  void OpenNext();
 
   int64_t cursor_ = -1;           // number of the open bucket; buckets up to it are done
   std::vector<TimedEvent> open_;  // sorted
   size_t at_ = 0;                 // first of open_ that was not taken
   size_t closed_ = 0;             // events in buckets
-  std::vector<Node> pool_;
+  std::vector<Chunk> pool_;
   uint32_t free_ = kNil;
   std::array<uint32_t, kBuckets> first_;
-  std::array<uint64_t, kBuckets / 64> occupied_{};
+  BucketSet<kBuckets> occupied_;
 };
 
 }  // namespace gossamer::sim

@@ -54,6 +54,8 @@ class EventQueue {
 
   // Takes the first event and moves the clock to it. Returns false when nothing is left.
   bool Pop(TimedEvent* event);
+  // Returns an event that comes after `events` others or a few more, or null. It is a hint.
+  const TimedEvent* Peek(size_t events) const { return calendar_.Peek(events); }
   // Returns the time of the first event, or kNever.
   Instant NextTime();
 

@@ -37,6 +37,7 @@ void TickWheel::Place(uint32_t actor) {
   timer.next = first_[bucket];
   if (timer.next != kNil) timers_[timer.next].previous = actor;
   first_[bucket] = actor;
+  occupied_.Add(bucket);
   ++closed_;
 }
 
@@ -51,6 +52,7 @@ void TickWheel::Disarm(uint32_t actor) {
       timers_[timer.previous].next = timer.next;
     } else {
       first_[timer.bucket] = timer.next;
+      if (timer.next == kNil) occupied_.Remove(timer.bucket);
     }
     --closed_;
   }
@@ -65,9 +67,9 @@ uint32_t TickWheel::Pop() {
 
 bool TickWheel::OpenNext() {
   while (closed_ > 0) {
-    ++cursor_;
+    cursor_ = occupied_.After(cursor_);
     const auto bucket = static_cast<uint32_t>(cursor_) & (kBuckets - 1);
-    if (first_[bucket] == kNil) continue;
+    occupied_.Remove(bucket);
     open_.clear();
     at_ = 0;
     uint32_t actor = first_[bucket];
@@ -83,6 +85,7 @@ bool TickWheel::OpenNext() {
       }
       actor = next;
     }
+    if (open_.size() == 1) return true;
     std::sort(open_.begin(), open_.end(), [this](uint32_t a, uint32_t b) { return Before(a, b); });
     if (!open_.empty()) return true;
   }

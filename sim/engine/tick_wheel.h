@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "sim/engine/bucket_set.h"
 #include "sim/engine/event.h"
 
 namespace gossamer::sim {
@@ -63,6 +64,7 @@ class TickWheel {
   size_t closed_ = 0;
   std::vector<Timer> timers_;
   std::array<uint32_t, kBuckets> first_;
+  BucketSet<kBuckets> occupied_;
 };
 
 }  // namespace gossamer::sim

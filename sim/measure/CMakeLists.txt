@@ -28,6 +28,7 @@ gossamer_layer(sim_measure
     run_report.h
     sample_series.h
     seeds_summary.h
+    slot_counts.h
     slot_service.h
     stages.h
     statistics.h

@@ -150,6 +150,7 @@ struct RefusedTime {
 class FailoverTimeline : public Observer {
  public:
   void OnStart(const World& world) override { Attach(ProbeOf(world)); }
+  bool WatchesLinks() const override { return false; }
   void Attach(std::shared_ptr<const ClusterProbe> probe);
 
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;

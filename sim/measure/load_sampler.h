@@ -60,6 +60,7 @@ struct LoadHistory {
 class LoadSampler : public Observer {
  public:
   void OnStart(const World& world) override;
+  bool WatchesLinks() const override { return false; }
   void OnIncident(Instant at, const Incident& incident) override;
   void OnSecond(Instant at) override;
   void OnEnd(Instant at) override;

@@ -32,6 +32,7 @@ struct RollingRestart {
 class RollingRestarts : public Observer {
  public:
   void OnStart(const World& world) override { Attach(ProbeOf(world)); }
+  bool WatchesLinks() const override { return false; }
   void Attach(std::shared_ptr<const ClusterProbe> probe) { probe_ = std::move(probe); }
 
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;

@@ -37,6 +37,7 @@ class RunRecorder::Frame : public Observer {
     const ProbeRef probe = ProbeOf(world);
     node_timeout = probe->node_timeout();
   }
+  bool WatchesLinks() const override { return false; }
   void OnIncident(Instant at, const Incident& incident) override {
     if (!first_incident) first_incident = at;
     disturbances.push_back(at);

@@ -1,7 +1,6 @@
 #include "sim/measure/slot_service.h"
 
 #include <algorithm>
-#include <bit>
 #include <map>
 #include <set>
 
@@ -15,7 +14,7 @@ SlotSet Without(SlotSet slots, const SlotSet& removed) {
 
 uint32_t CountOf(const std::vector<SlotRange>& ranges) {
   uint32_t count = 0;
-  for (const SlotRange& range : ranges) count += uint32_t{range.last} - range.first + 1;
+  for (const SlotRange& range : ranges) count += range.size();
   return count;
 }
 
@@ -131,10 +130,9 @@ void SlotService::LookAt(NodeIndex observer, NodeKey owner) {
   if (peers == nullptr || !Up(observer) || !owner.valid() || !peers->Contains(owner)) return;
   const SharedSlotSet& slots = *peers->facts(owner).slots;
   if (slots.count() == 0) return;
-  const bool serving = HoldsServing(*peers, owner);
-  for (size_t w = 0; w < SlotSet::kWords; ++w) {
-    if (slots.set().word(w) != 0) SetSeen(observer, w, slots.set().word(w), serving);
-  }
+  SlotSet seen = sees_[observer.value];
+  HoldsServing(*peers, owner) ? seen |= slots.set() : seen -= slots.set();
+  Recount(seen, &sees_[observer.value], &seen_by_);
 }
 
 void SlotService::LookAtAll(NodeIndex observer) {
@@ -152,26 +150,17 @@ void SlotService::LookAtAll(NodeIndex observer) {
   }
   if (!Without(owned, owned_).empty()) NoteChange();
   owned_ |= owned;
-  SetSeen(observer, seen);
+  Recount(seen, &sees_[observer.value], &seen_by_);
 }
 
-void SlotService::SetSeen(NodeIndex observer, const SlotSet& seen) {
-  const SlotSet before = sees_[observer.value];
+void SlotService::Recount(const SlotSet& now, SlotSet* held, SlotCounts* counts) {
+  if (now == *held) return;
   for (size_t w = 0; w < SlotSet::kWords; ++w) {
-    SetSeen(observer, w, before.word(w) & ~seen.word(w), false);
-    SetSeen(observer, w, seen.word(w) & ~before.word(w), true);
+    if (now.word(w) == held->word(w)) continue;
+    counts->Move(w, held->word(w), now.word(w));
+    Judge(w, now.word(w) ^ held->word(w));
   }
-}
-
-void SlotService::SetSeen(NodeIndex observer, size_t word, uint64_t slots, bool seen) {
-  SlotSet& sees = sees_[observer.value];
-  uint64_t changed = seen ? slots & ~sees.word(word) : slots & sees.word(word);
-  for (; changed != 0; changed &= changed - 1) {
-    const auto slot = static_cast<Slot>(word * 64 + static_cast<size_t>(std::countr_zero(changed)));
-    seen ? sees.set(slot) : sees.reset(slot);
-    seen_by_[slot] = static_cast<uint16_t>(seen_by_[slot] + (seen ? 1 : -1));
-    Judge(slot);
-  }
+  *held = now;
 }
 
 void SlotService::LookAtOwn(NodeIndex node) {
@@ -184,33 +173,21 @@ void SlotService::LookAtOwn(NodeIndex node) {
   if (now == claims) return;
   // Who has slots takes others into its shard; who has none takes over theirs.
   const SlotSet kept = Without(claims, Without(claims, now));
-  int64_t shard = -1;
-  if (!kept.empty()) shard = shard_[kept.Ranges().front().first];
-  const SlotSet taken = Without(now, claims);
-  const SlotSet dropped = Without(claims, now);
-  claims = now;
-  taken.ForEach([&](Slot slot) { TakeSlot(node, slot, shard); });
-  dropped.ForEach([&](Slot slot) {
-    --claimed_by_[slot];
-    Judge(slot);
+  const int32_t own = kept.empty() ? -1 : shard_[kept.Ranges().front().first];
+  const auto of_start = static_cast<int32_t>(probe_->shard(node));
+  ForEachRun(Without(now, claims), shard_, [&](SlotRange range, int32_t theirs) {
+    if (own >= 0 || theirs < 0) FillRange(range, own >= 0 ? own : of_start, &shard_);
   });
+  owned_ |= now;
+  Recount(now, &claims, &claimed_by_);
 }
 
-void SlotService::TakeSlot(NodeIndex node, Slot slot, int64_t shard) {
-  if (shard >= 0) {
-    shard_[slot] = shard;
-  } else if (shard_[slot] < 0) {
-    shard_[slot] = probe_->shard(node);
-  }
-  owned_.set(slot);
-  ++claimed_by_[slot];
-  Judge(slot);
-}
-
-void SlotService::Judge(Slot slot) {
-  const bool served = claimed_by_[slot] > 0 && 2 * uint32_t{seen_by_[slot]} >= up_count_;
-  if (served == served_.test(slot)) return;
-  served ? served_.set(slot) : served_.reset(slot);
+void SlotService::Judge(size_t word, uint64_t slots) {
+  const uint64_t served =
+      claimed_by_.AtLeast(word, 1) & seen_by_.AtLeast(word, (up_count_ + 1) / 2);
+  const uint64_t changed = (served ^ served_.word(word)) & slots;
+  if (changed == 0) return;
+  served_.set_word(word, served_.word(word) ^ changed);
   NoteChange();
 }
 
@@ -220,7 +197,7 @@ void SlotService::NoteChange() {
 }
 
 void SlotService::JudgeAll() {
-  for (uint32_t slot = 0; slot < kSlots; ++slot) Judge(static_cast<Slot>(slot));
+  for (size_t w = 0; w < SlotSet::kWords; ++w) Judge(w, ~uint64_t{0});
 }
 
 bool SlotService::Sees(NodeIndex node, const SlotSet& slots) const {
@@ -233,8 +210,10 @@ bool SlotService::Sees(NodeIndex node, const SlotSet& slots) const {
 
 uint32_t SlotService::shards_out() const {
   if (!formed_at_) return served_.count() == kSlots ? 0 : 1;
-  std::set<int64_t> shards;
-  Without(owned_, served_).ForEach([&](Slot slot) { shards.insert(shard_[slot]); });
+  if (owned_ == served_) return 0;
+  std::set<int32_t> shards;
+  ForEachRun(Without(owned_, served_), shard_,
+             [&](SlotRange, int32_t shard) { shards.insert(shard); });
   return static_cast<uint32_t>(shards.size());
 }
 
@@ -252,10 +231,8 @@ void SlotService::Record() {
   out_ = out;
 }
 
-// Returns the shard of a slot. If nobody ever served it, that is its owner's, whom the nodes' files
-// name.
+// Returns the shard of a slot that nobody ever served: its owner's, whom the nodes' files name.
 int64_t SlotService::ShardOf(Slot slot) const {
-  if (shard_[slot] >= 0) return shard_[slot];
   for (uint32_t i = 0; i < up_.size(); ++i) {
     if (!Up(NodeIndex{i})) continue;
     const NodeIndex owner = probe_->IndexOf(probe_->slot_owner(NodeIndex{i}, slot));
@@ -266,9 +243,14 @@ int64_t SlotService::ShardOf(Slot slot) const {
 
 void SlotService::Open(const SlotSet& slots) {
   std::map<int64_t, SlotSet> by_shard;
-  slots.ForEach([&](Slot slot) { by_shard[ShardOf(slot)].set(slot); });
+  ForEachRun(slots, shard_, [&](SlotRange range, int32_t shard) {
+    if (shard >= 0) return by_shard[shard].SetRange(range);
+    for (Slot slot = range.first; slot <= range.last; ++slot) by_shard[ShardOf(slot)].set(slot);
+  });
   for (const auto& [shard, taken] : by_shard) {
-    taken.ForEach([&](Slot slot) { open_[slot] = static_cast<uint32_t>(outages_.size()); });
+    for (const SlotRange range : taken.Ranges()) {
+      FillRange(range, static_cast<uint32_t>(outages_.size()), &open_);
+    }
     outages_.push_back({.shard = shard,
                         .ranges = taken.Ranges(),
                         .slots = taken.count(),
@@ -279,7 +261,8 @@ void SlotService::Open(const SlotSet& slots) {
 
 void SlotService::Close(const SlotSet& slots) {
   std::map<uint32_t, SlotSet> by_outage;
-  slots.ForEach([&](Slot slot) { by_outage[open_[slot]].set(slot); });
+  ForEachRun(slots, open_,
+             [&](SlotRange range, uint32_t index) { by_outage[index].SetRange(range); });
   for (const auto& [index, served] : by_outage) {
     SlotOutage ended = outages_[index];
     ended.until = changed_at_;

@@ -19,7 +19,6 @@
 #ifndef GOSSAMER_SIM_MEASURE_SLOT_SERVICE_H_
 #define GOSSAMER_SIM_MEASURE_SLOT_SERVICE_H_
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -30,6 +29,7 @@
 #include "core/slots/slot_set.h"
 #include "sim/check/cluster_probe.h"
 #include "sim/check/reach.h"
+#include "sim/measure/slot_counts.h"
 
 namespace gossamer::sim {
 
@@ -80,10 +80,10 @@ class SlotService {
   void LookAtOwn(NodeIndex node);
   bool HoldsServing(const PeerTable& peers, NodeKey owner) const;
 
-  void SetSeen(NodeIndex observer, size_t word, uint64_t slots, bool seen);
-  void SetSeen(NodeIndex observer, const SlotSet& seen);
-  void TakeSlot(NodeIndex node, Slot slot, int64_t shard);
-  void Judge(Slot slot);
+  // Makes `now` the slots for which a node counts, in place of `held`.
+  void Recount(const SlotSet& now, SlotSet* held, SlotCounts* counts);
+  // Decides anew which of these slots of a word are served.
+  void Judge(size_t word, uint64_t slots);
   void JudgeAll();
   void NoteChange();
   int64_t ShardOf(Slot slot) const;
@@ -103,9 +103,9 @@ class SlotService {
   std::vector<uint8_t> stale_;   // by node: to be looked at again at the next second
   std::vector<SlotSet> sees_;    // by node: slots that it holds to be served
   std::vector<SlotSet> claims_;  // by node: slots that it serves in its own view
-  std::array<uint16_t, kSlots> seen_by_{};
-  std::array<uint16_t, kSlots> claimed_by_{};
-  std::vector<int64_t> shard_;  // by slot
+  SlotCounts seen_by_;
+  SlotCounts claimed_by_;
+  std::vector<int32_t> shard_;  // by slot
   SlotSet owned_;               // had an owner once
   SlotSet served_;
   std::optional<Instant> formed_at_;

@@ -39,6 +39,7 @@ class ViewSampler : public Observer {
     Attach(ProbeOf(world));
     OnSecond(Instant{});
   }
+  bool WatchesLinks() const override { return false; }
   void Attach(std::shared_ptr<const ClusterProbe> probe);
 
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;

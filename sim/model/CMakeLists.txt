@@ -14,6 +14,7 @@ gossamer_layer(sim_model
     cpu_costs.cc
     data_servers.cc
     disk.cc
+    fetch_ahead.cc
     host_access.cc
     hosts.cc
     hosts_process.cc
@@ -44,6 +45,7 @@ gossamer_layer(sim_model
     cpu_presets.h
     data_servers.h
     disk.h
+    fetch_ahead.h
     host_access.h
     hosts.h
     kinds.h

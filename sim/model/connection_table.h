@@ -70,6 +70,11 @@ class ConnectionTable {
     if (index >= kNone || rows_[index].link[link.inbound() ? 1 : 0] != link.value) return kNone;
     return index;
   }
+  // Fetches what Find reads first into the cache.
+  void Prefetch(uint32_t node, LinkId link) const {
+    const std::vector<uint32_t>& slots = link.inbound() ? in_[node] : out_[node];
+    if (link.slot() < slots.size()) __builtin_prefetch(&slots[link.slot()]);
+  }
   // Lets the opener's core call the row `link`.
   void BindOut(uint32_t index, LinkId link);
   // Makes an id for the acceptor.

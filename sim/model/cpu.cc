@@ -60,12 +60,6 @@ Instant CpuModel::Ready(uint32_t node, Instant now) {
   return waiting.front() == node ? std::max(free, now) : kNever;
 }
 
-std::optional<uint32_t> CpuModel::First(uint32_t node) const {
-  if (core_until_.empty()) return std::nullopt;
-  const std::deque<uint32_t>& waiting = waiting_[QueueOf(node)];
-  return waiting.empty() ? std::nullopt : std::optional(waiting.front());
-}
-
 void CpuModel::Leave(uint32_t node) {
   if (core_until_.empty() || !waits_[node]) return;
   waits_[node] = false;
@@ -107,6 +101,8 @@ int64_t CpuModel::MemoryScaled(int64_t nanos) const {
 
 int64_t CpuModel::Slowed(uint32_t node, int64_t nanos) const {
   const int64_t factor = factor_[node];
+  // Few nodes are slow, and a division takes longer than all the rest.
+  if (factor == 1) return std::min(nanos, kLongestTurn);
   return std::min(nanos, kLongestTurn / factor) * factor;
 }
 

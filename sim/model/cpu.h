@@ -41,7 +41,11 @@ class CpuModel {
   // Returns when the turn ends that the node began last.
   Instant busy_until(uint32_t node) const { return busy_until_[node]; }
   // Returns who waits for a core of the node's machine and comes next.
-  std::optional<uint32_t> First(uint32_t node) const;
+  std::optional<uint32_t> First(uint32_t node) const {
+    if (core_until_.empty()) return std::nullopt;
+    const std::deque<uint32_t>& waiting = waiting_[QueueOf(node)];
+    return waiting.empty() ? std::nullopt : std::optional(waiting.front());
+  }
   // Says that the node has nothing to do any more, or cannot do it.
   void Leave(uint32_t node);
   // Returns what work of the processor that costs `nanos` takes with the scenario's scale.

@@ -32,6 +32,12 @@ Hosts::Hosts(const RunContext& run, size_t nodes, CpuModel* cpu, ReplicationMode
 
 Hosts::~Hosts() = default;
 
+void Hosts::FindLinkWatchers() {
+  for (Observer* o : *run_.observers) {
+    if (o->WatchesLinks()) link_watchers_.push_back(o);
+  }
+}
+
 Now Hosts::NowOf(uint32_t node) const {
   const Host& h = hosts_[node];
   return {now() + h.mono_offset, WallTime{(now() + WallOffset(node)).us}};

@@ -109,6 +109,9 @@ class Hosts : public NetworkSink {
   // Without data there are only lengths of streams, as ReplicationModel knows them.
   void Connect(DataNodes* data) { data_ = data; }
 
+  // To be called when the observers have begun to watch.
+  void FindLinkWatchers();
+
   size_t size() const { return hosts_.size(); }
   Host& host(uint32_t node) { return hosts_[node]; }
   const Host& host(uint32_t node) const { return hosts_[node]; }
@@ -227,6 +230,7 @@ class Hosts : public NetworkSink {
   DataNodes* data_ = nullptr;
   std::vector<Host> hosts_;
   std::vector<uint16_t> by_key_;
+  std::vector<Observer*> link_watchers_;
   Effects effects_;
   std::vector<HostInput> turn_inputs_;
   QueueDelay queue_delay_;

@@ -76,7 +76,8 @@ void Hosts::Execute(uint32_t node, Effect* effect, Instant leave) {
   } else if (const auto* emit = std::get_if<Emit>(effect)) {
     const gossamer::Event& event = emit->event;
     run_.trace->Record(TraceTag::kEvent, now(), node, HashOf(event, run_.tables->pool.names()));
-    for (Observer* o : *run_.observers) o->OnEvent(now(), NodeIndex{node}, event);
+    const auto& told = event.type == EventType::kLinkDown ? link_watchers_ : *run_.observers;
+    for (Observer* o : told) o->OnEvent(now(), NodeIndex{node}, event);
   } else if (const auto* open = std::get_if<Open>(effect)) {
     network_->Open(node, open->link, open->address->get().address.endpoint, leave);
   } else if (const auto* close = std::get_if<Close>(effect)) {

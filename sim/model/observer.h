@@ -72,6 +72,9 @@ class Observer {
   virtual void OnStart(const World&) {}
   // Tells of a core event of `node`.
   virtual void OnEvent(Instant, NodeIndex /*node*/, const Event&) {}
+  // Says whether OnEvent is to hear of links that go down. A storm has hundreds of millions of
+  // them. It is asked once, after OnStart.
+  virtual bool WatchesLinks() const { return true; }
   // Tells that an AUTH_REQUEST or AUTH_ACK left `from` for `to`; `durable` is what from's disk held
   // at that moment.
   virtual void OnVoteSent(Instant, NodeIndex /*from*/, NodeIndex /*to*/, const Message&,

@@ -39,6 +39,10 @@ class TransportModel {
   };
   Arrival Receive(Packet packet);
   void Drop(Packet packet);
+  // Returns the message of a packet that is the object itself, else null. It reads no memory.
+  static const Message* Peek(Packet packet) {
+    return (packet & kBytesBit) == 0 ? reinterpret_cast<const Message*>(packet) : nullptr;
+  }
   // Returns what was sent, whatever becomes of it on the way.
   MessageRef Original(Packet packet) const;
   // Appends the bytes on the way, the same in every transport; returns false when a fault changed

@@ -9,6 +9,7 @@
 #include "sim/model/checksum.h"
 #include "sim/model/cpu.h"
 #include "sim/model/data_servers.h"
+#include "sim/model/fetch_ahead.h"
 #include "sim/model/hosts.h"
 #include "sim/model/kinds.h"
 #include "sim/model/network.h"
@@ -243,8 +244,11 @@ World::~World() = default;
 RunResult World::Run() {
   Impl& w = *impl_;
   for (Observer* o : w.observers) o->OnStart(*this);
+  w.hosts.FindLinkWatchers();
+  const bool large = w.nodes.size() >= kNodesBeyondCache;
   TimedEvent event;
   while (!w.ended && w.queue.Pop(&event)) {
+    if (large) FetchAhead(w.queue, w.network, w.hosts);
     w.Handle(event);
     if (w.options.max_events != 0 && w.queue.popped() >= w.options.max_events && !w.ended) {
       w.result.end = RunEnd::kMaxEvents;

@@ -198,17 +198,6 @@ void Refuse(Turn& t, NodeKey candidate, const Header& header, VoteRefusal reason
            .value = static_cast<int64_t>(reason)});
 }
 
-// The owner of the first claimed slot that has a higher config epoch than the request, or kNoKey.
-NodeKey NewerOwner(const State& s, const Header& header) {
-  NodeKey newer = kNoKey;
-  header.slots->set().ForEach([&](Slot slot) {
-    if (newer.valid() || s.slots.unclaimed(slot)) return;
-    const NodeKey owner = s.slots.owner(slot);
-    if (s.peers.facts(owner).config_epoch > header.config_epoch) newer = owner;
-  });
-  return newer;
-}
-
 uint32_t VotesToWin(const State& s) {
   return s.rules.bugs.Has(Bug::kWinnerWithoutQuorum) ? s.quorum() - 1 : s.quorum();
 }
@@ -379,7 +368,7 @@ void HandleVoteRequest(Turn& t, NodeKey candidate, const Header& header) {
     Refuse(t, candidate, header, *objection);
     return;
   }
-  const NodeKey newer = NewerOwner(s, header);
+  const NodeKey newer = NewerOwner(s, header.slots->set(), header.config_epoch);
   if (newer.valid()) {
     Refuse(t, candidate, header, VoteRefusal::kStaleSlots);
     if (s.rules.update_refused_candidate) SendUpdate(t, candidate, newer);

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 
@@ -57,11 +56,11 @@ void ForgetWithSender(Turn& t, NodeKey sender, const ForgottenNode& forgotten) {
   RemoveNode(t, node);
 }
 
-void TakeShardId(Turn& t, NodeKey sender, const std::optional<ShardId>& claimed) {
+void TakeShardId(Turn& t, NodeKey sender, const ShardId* claimed) {
   State& s = t.s;
   ShardId shard = s.peers.facts(sender).shard_id;
   const NodeKey primary = s.peers.facts(sender).replicaof;
-  if (claimed.has_value() && claimed->valid()) {
+  if (claimed != nullptr) {
     const bool at_home = primary.valid() && s.peers.facts(primary).shard_id == *claimed;
     const bool refused = s.rules.replicas_share_shard && s.peers.IsReplica(sender) && !at_home;
     if (!refused) shard = *claimed;
@@ -90,7 +89,8 @@ std::string_view Plain(const std::string& text) {
 }
 
 // What is known is plain, so the same text need not be looked at again in every heartbeat.
-bool IsNews(const std::string& known, const std::string& text) {
+inline bool IsNews(const std::string& known, const std::string& text) {
+  if (text.empty()) return !known.empty();
   return known != text && known != Plain(text);
 }
 
@@ -142,7 +142,7 @@ void ApplyExtensions(Turn& t, NodeKey sender, const Heartbeat& heartbeat) {
     });
     t.Todo(todo::kSave);
   }
-  TakeShardId(t, sender, x.shard_id);
+  TakeShardId(t, sender, heartbeat.extensions ? heartbeat.extensions->valid_shard_id() : nullptr);
   for (const ForgottenNode& forgotten : x.forgotten) {
     ForgetWithSender(t, sender, forgotten);
     if (!s.peers.Contains(sender)) return;

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <span>
 
+#include "core/base/cache_line.h"
 #include "core/cluster/protocol/failure_detector.h"
 #include "core/cluster/protocol/links.h"
 #include "core/cluster/protocol/membership.h"
@@ -48,6 +50,7 @@ class Selector {
     if (wanted_ > 0) Sample();
     if (failing_apart_) AppendPfail();
     entries.resize(static_cast<size_t>(taken()));
+    FillPings();
   }
 
  private:
@@ -119,10 +122,18 @@ class Selector {
   void SampleConsecutive() {
     const std::vector<NodeKey>& order = s_.peers.order();
     const auto looked = std::min<size_t>(static_cast<size_t>(wanted_) + 2, order.size());
-    size_t at = s_.gossip_rng.Below(order.size());
-    for (size_t i = 0; i < looked && taken() < wanted_; ++i) {
-      Consider(order[at]);
-      at = at + 1 == order.size() ? 0 : at + 1;
+    const size_t first = s_.gossip_rng.Below(order.size());
+    const size_t before_end = std::min(looked, order.size() - first);
+    TakeNodes(std::span(order).subspan(first, before_end));
+    TakeNodes(std::span(order).first(looked - before_end));
+  }
+
+  void TakeNodes(std::span<const NodeKey> nodes) {
+    PrefetchBytes(nodes.data(), nodes.size_bytes());
+    for (const NodeKey node : nodes) __builtin_prefetch(&hot_[node.value]);
+    for (const NodeKey node : nodes) {
+      if (taken() == wanted_) return;
+      Consider(node);
     }
   }
 
@@ -154,13 +165,7 @@ class Selector {
     if (chosen_ == nullptr && end - first == PeerTable::kRowsPerLine && TakeLine(first)) return;
     for (size_t k = first; k < end; ++k) {
       const NodeKey node{static_cast<uint16_t>(k)};
-      if (chosen_ != nullptr && Chosen(node)) continue;
-      const PeerTable::Hot row = hot_[k];
-      if ((row.marks & mark::kPlain) != 0 && !(node == receiver_)) {
-        *next_++ = {node, row.flags, WallSeconds(row.pong)};
-      } else {
-        Consider(node);
-      }
+      if (chosen_ == nullptr || !Chosen(node)) Consider(node);
     }
   }
 
@@ -178,10 +183,10 @@ class Selector {
     return true;
   }
 
-  void Consider(NodeKey node) {
+  [[gnu::always_inline]] inline void Consider(NodeKey node) {
+    const bool plain = (hot_[node.value].marks & mark::kPlain) != 0 && !(node == receiver_);
     bool unfit;
-    if (!Fit(node, &unfit)) return;
-    Append(node);
+    if (plain || Fit(node, &unfit)) Append(node);
   }
 
   void AppendPfail() {
@@ -215,11 +220,19 @@ class Selector {
   [[gnu::noinline]] void AppendDetails(NodeKey node, uint32_t index) {
     const PeerTable::Hot& row = hot_[node.value];
     if ((row.marks & mark::kPingPending) != 0) {
-      const MonoMs sent = s_.peers.ping_sent_ms(node);
-      const auto seconds = static_cast<uint32_t>(t_.WallMs(sent) / 1000);
-      if (seconds != 0) heartbeat_->pings.push_back({index, seconds});
+      s_.peers.Prefetch(node);
+      heartbeat_->pings.emplace_back().index = index;
     }
     if ((row.marks & mark::kOtherEndpoint) != 0) AppendEndpoint(node, index);
+  }
+
+  // The times of pings lie in other cache lines than the entries', which have arrived by now.
+  void FillPings() {
+    for (GossipPing& ping : heartbeat_->pings) {
+      const MonoMs sent = s_.peers.ping_sent_ms(begin_[ping.index].node);
+      ping.ping_sent_s = static_cast<uint32_t>(t_.WallMs(sent) / 1000);
+    }
+    std::erase_if(heartbeat_->pings, [](const GossipPing& ping) { return ping.ping_sent_s == 0; });
   }
 
   // The name's canonical endpoint may have come up after this row was made.
@@ -299,11 +312,8 @@ class Receiver {
         i += PeerTable::kRowsPerLine;
         continue;
       }
-      if (entry.node.value >= rows || (hot[entry.node.value].marks & mark::kTrust) == 0 ||
-          (entry.flags & kFailing) != 0) {
-        return i;
-      }
-      Trust(&hot[entry.node.value], entry);
+      if (entry.node.value >= rows || Unrest(hot[entry.node.value], entry) != 0) return i;
+      TrustQuiet(&hot[entry.node.value], entry);
       ++i;
     }
     return count;
@@ -324,23 +334,33 @@ class Receiver {
     if (first + PeerTable::kRowsPerLine > rows) return false;
     PeerTable::Hot* line = hot + first;
     uint32_t strange = 0;
-    uint32_t common = mark::kTrust;
     for (uint32_t i = 0; i < PeerTable::kRowsPerLine; ++i) {
       strange |= (entries[i].node.value ^ (static_cast<uint32_t>(first) + i)) |
-                 (uint32_t{entries[i].flags} & kFailing);
-      common &= line[i].marks;
+                 Unrest(line[i], entries[i]);
     }
-    if (strange != 0 || common == 0) return false;
-    for (size_t i = 0; i < PeerTable::kRowsPerLine; ++i) Trust(&line[i], entries[i]);
+    if (strange != 0) return false;
+    for (size_t i = 0; i < PeerTable::kRowsPerLine; ++i) TrustQuiet(&line[i], entries[i]);
     return true;
   }
 
-  // Takes over when the sender last had an answer of the node, if that is news and not in the
-  // future. SOURCE: core/cluster/PROTOCOL.md 6.4.
-  void Trust(PeerTable::Hot* row, const GossipEntry& entry) const {
-    if (latest_s_ - entry.pong_received_s > kTrustWindowS) return;
+  // Zero for a quiet row: the node is known and nobody suspects it, so that the entry can change
+  // its pong time at most. A node that owes an answer is quiet, too; a tenth of them do in a wave.
+  static uint32_t Unrest(const PeerTable::Hot& row, const GossipEntry& entry) {
+    return ((row.marks ^ mark::kKnown) & (mark::kKnown | mark::kHasReports)) |
+           ((row.flags | entry.flags) & kFailing);
+  }
+
+  // It has no branch, as nobody can foretell which entries are news.
+  void TrustQuiet(PeerTable::Hot* row, const GossipEntry& entry) const {
+    const auto trusted = static_cast<uint32_t>((row->marks & mark::kTrust) != 0);
+    row->pong = std::max(row->pong, PongTick(entry) * trusted);
+  }
+
+  // When the sender last had an answer of the node; zero if that lies in the future. SOURCE:
+  // core/cluster/PROTOCOL.md 6.4.
+  uint32_t PongTick(const GossipEntry& entry) const {
     const uint32_t tick = entry.pong_received_s * 1000u - tick_offset_;
-    if (tick > row->pong && tick <= latest_tick_) row->pong = tick;
+    return latest_s_ - entry.pong_received_s <= kTrustWindowS && tick <= latest_tick_ ? tick : 0;
   }
 
   void ApplySlow(const GossipEntry& entry, uint32_t index) {
@@ -364,7 +384,8 @@ class Receiver {
     if ((s_.peers.marks(node) & mark::kHasReports) != 0 && LiveReports(t_, node) > 0) return;
     constexpr uint16_t kAbnormal = flag::kPfail | flag::kFail | flag::kHandshake | flag::kMeet;
     if (s_.rules.trust_needs_normal_peer && s_.peers.Has(node, kAbnormal)) return;
-    Trust(&s_.peers.hot()[node.value], entry);
+    uint32_t& pong = s_.peers.hot()[node.value].pong;
+    pong = std::max(pong, PongTick(entry));
   }
 
   // Where the sender thinks that the node is.

@@ -1,5 +1,6 @@
 #include "core/cluster/protocol/slot_ownership.h"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 #include <vector>
@@ -31,21 +32,14 @@ void SetSlotsOf(Turn& t, NodeKey node, const SlotSet& slots) {
 // Removes `slots` from the sets of their owners.
 void TakeFromOwners(Turn& t, const SlotSet& slots, NodeKey except) {
   State& s = t.s;
-  std::vector<std::pair<NodeKey, SlotSet>> losers;
-  slots.ForEach([&](Slot slot) {
-    const NodeKey owner = s.slots.owner(slot);
+  std::vector<NodeKey> losers;
+  s.slots.ForEachOwner(slots, [&](SlotRange, NodeKey owner) {
     if (!owner.valid() || owner == except) return;
-    if (losers.empty() || !(losers.back().first == owner)) {
-      for (size_t i = 0; i + 1 < losers.size(); ++i) {
-        if (losers[i].first == owner) std::swap(losers[i], losers.back());
-      }
-      if (losers.empty() || !(losers.back().first == owner)) losers.emplace_back(owner, SlotSet{});
-    }
-    losers.back().second.set(slot);
+    if (std::find(losers.begin(), losers.end(), owner) == losers.end()) losers.push_back(owner);
   });
-  for (const auto& [owner, lost] : losers) {
+  for (const NodeKey owner : losers) {
     SlotSet left = s.peers.facts(owner).slots->set();
-    left -= lost;
+    left -= slots;
     SetSlotsOf(t, owner, left);
   }
 }
@@ -82,15 +76,18 @@ void CollectGains(Turn& t, NodeKey sender, Epoch epoch, const SlotSet& claimed, 
   s.slots.RenewClaims(kept);
   SlotSet others = claimed;
   others -= owned;
-  others.ForEach([&](Slot slot) {
-    const NodeKey owner = s.slots.owner(slot);
-    const bool newer = s.slots.unclaimed(slot) || s.peers.facts(owner).config_epoch < epoch;
-    if (!newer && !s.rules.bugs.Has(Bug::kOldClaimsWin)) return;
-    result->gained.set(slot);
-    if (owner == s.myself) result->dirty.set(slot);
-    if (owner.valid() && owner == current) ++result->moved_from_current;
-    FollowOpenSlot(t, slot, sender);
+  result->gained = others;
+  result->gained &= s.slots.not_claiming();
+  s.slots.ForEachOwner(others, [&](SlotRange range, NodeKey owner) {
+    const bool newer = !owner.valid() || s.peers.facts(owner).config_epoch < epoch;
+    if (newer || s.rules.bugs.Has(Bug::kOldClaimsWin)) result->gained.SetRange(range);
   });
+  s.slots.ForEachOwner(result->gained, [&](SlotRange range, NodeKey owner) {
+    if (owner == s.myself) result->dirty.SetRange(range);
+    if (owner.valid() && owner == current) result->moved_from_current += range.size();
+  });
+  if (s.slots.migrating().empty() && s.slots.importing().empty()) return;
+  result->gained.ForEach([&](Slot slot) { FollowOpenSlot(t, slot, sender); });
 }
 
 // Collects slots that the sender no longer claims. Their owner stays until somebody else claims
@@ -203,7 +200,7 @@ void FollowEmptyClaimant(Turn& t) {
 void AssignSlots(Turn& t, const SlotSet& slots, NodeKey owner) {
   State& s = t.s;
   TakeFromOwners(t, slots, owner);
-  slots.ForEach([&](Slot slot) { s.slots.Assign(slot, owner); });
+  s.slots.Assign(slots, owner);
   SlotSet all = s.peers.facts(owner).slots->set();
   all |= slots;
   SetSlotsOf(t, owner, all);
@@ -212,7 +209,7 @@ void AssignSlots(Turn& t, const SlotSet& slots, NodeKey owner) {
 
 void UnassignSlots(Turn& t, const SlotSet& slots) {
   TakeFromOwners(t, slots, kNoKey);
-  slots.ForEach([&t](Slot slot) { t.s.slots.Unassign(slot); });
+  t.s.slots.Assign(slots, kNoKey);
   t.Todo(todo::kUpdateState);
 }
 
@@ -263,15 +260,19 @@ void ApplyClaimedSlots(Turn& t, NodeKey sender, const Header& header, bool was_r
   if (header.slots == s.peers.facts(sender).slots) return;
   // The sender claims a slot that somebody owns with a newer epoch: tell it about the first such
   // owner.
-  NodeKey newer = kNoKey;
   SlotSet refused = header.slots->set();
   refused -= s.peers.facts(sender).slots->set();
-  refused.ForEach([&](Slot slot) {
-    const NodeKey owner = s.slots.owner(slot);
-    if (newer.valid() || s.slots.unclaimed(slot)) return;
-    if (s.peers.facts(owner).config_epoch > header.config_epoch) newer = owner;
-  });
+  const NodeKey newer = NewerOwner(s, refused, header.config_epoch);
   if (newer.valid()) SendUpdate(t, sender, newer);
+}
+
+NodeKey NewerOwner(const State& s, SlotSet slots, Epoch epoch) {
+  slots -= s.slots.not_claiming();
+  NodeKey newer = kNoKey;
+  s.slots.ForEachOwner(slots, [&](SlotRange, NodeKey owner) {
+    if (!newer.valid() && owner.valid() && s.peers.facts(owner).config_epoch > epoch) newer = owner;
+  });
+  return newer;
 }
 
 void SendUpdate(Turn& t, NodeKey peer, NodeKey owner) {

@@ -33,6 +33,8 @@ void FollowEmptyClaimant(Turn& t);
 void HandleUpdate(Turn& t, NodeKey sender, const SlotUpdate& update);
 // Sends `peer` an UPDATE about the slots of `owner`.
 void SendUpdate(Turn& t, NodeKey peer, NodeKey owner);
+// The owner of the first of `slots` that is claimed with a config epoch above `epoch`, or kNoKey.
+NodeKey NewerOwner(const State& s, SlotSet slots, Epoch epoch);
 
 }  // namespace gossamer
 

@@ -37,13 +37,6 @@ bool LinkTable::AddInbound(LinkId link) {
   return true;
 }
 
-bool LinkTable::Contains(LinkId link) const {
-  const std::vector<Entry>& table = link.inbound() ? inbound_ : outbound_;
-  if (link.slot() >= table.size()) return false;
-  const uint16_t state = table[link.slot()].state;
-  return (state & kUsed) != 0 && (state & kGeneration) == link.generation();
-}
-
 template <class Archive, class Self>
 void LinkTable::Fields(Archive& a, Self& table) {
   a(table.outbound_, table.inbound_, table.free_);

@@ -33,7 +33,14 @@ class LinkTable {
   bool AddInbound(LinkId link);
   void Remove(LinkId link);
 
-  bool Contains(LinkId link) const;
+  bool Contains(LinkId link) const {
+    if (!InRange(link)) return false;
+    return (entry(link).state & (kUsed | LinkId::kGenerationMask)) == (kUsed | link.generation());
+  }
+  // Fetches what is known of the link into the cache.
+  void Prefetch(LinkId link) const {
+    if (InRange(link)) __builtin_prefetch(&entry(link));
+  }
   // The node that the link is bound to, or kNoKey. REQUIRES: Contains(link).
   NodeKey peer(LinkId link) const { return entry(link).peer; }
   void Bind(LinkId link, NodeKey peer) { MutableEntry(link).peer = peer; }
@@ -78,6 +85,9 @@ class LinkTable {
   static constexpr uint16_t kUsed = 0x8000;
   static constexpr uint16_t kExtensions = 0x4000;
 
+  bool InRange(LinkId link) const {
+    return link.slot() < (link.inbound() ? inbound_ : outbound_).size();
+  }
   const Entry& entry(LinkId link) const {
     return link.inbound() ? inbound_[link.slot()] : outbound_[link.slot()];
   }

@@ -36,7 +36,7 @@ PeerTable::~PeerTable() {
 
 void PeerTable::ReleaseFacts(NodeKey key) {
   shared_facts(key).Unref();
-  facts_[key.value] = kNoFacts;
+  cold_[key.value].facts = kNoFacts;
 }
 
 void PeerTable::GrowTo(size_t rows) {
@@ -51,8 +51,6 @@ void PeerTable::GrowTo(size_t rows) {
   };
   grow(&hot_, Hot{});
   grow(&cold_, Cold{});
-  grow(&repl_offset_, int64_t{0});
-  grow(&facts_, kNoFacts);
   grow(&first_replica_, kNoReplica);
   grow(&next_replica_, kNoReplica);
   grow(&position_, uint16_t{0});
@@ -74,7 +72,6 @@ void PeerTable::Add(NodeKey key, const PeerFactsRef& facts, uint16_t flags, Mono
   hot_[key.value] = Hot{0, 0, mark::kKnown};
   cold_[key.value] = Cold{};
   cold_[key.value].in_link = ToTick(now);
-  repl_offset_[key.value] = 0;
   first_replica_[key.value] = kNoReplica;
   next_replica_[key.value] = kNoReplica;
   order_.push_back(key);
@@ -160,8 +157,8 @@ void PeerTable::ReplaceFacts(NodeKey key, const PeerFacts& facts) {
 }
 
 void PeerTable::ShareFacts(NodeKey key, const PeerFactsRef& facts) {
-  const bool had_facts = facts_[key.value] != kNoFacts;
-  if (facts_[key.value] == facts->id()) return;
+  const bool had_facts = cold_[key.value].facts != kNoFacts;
+  if (cold_[key.value].facts == facts->id()) return;
   const NodeKey old_primary = had_facts ? this->facts(key).replicaof : kNoKey;
   const NodeKey new_primary = facts->get().replicaof;
   if (!(old_primary == new_primary)) {
@@ -170,7 +167,7 @@ void PeerTable::ShareFacts(NodeKey key, const PeerFactsRef& facts) {
   }
   facts->AddRef();
   if (had_facts) ReleaseFacts(key);
-  facts_[key.value] = facts->id();
+  cold_[key.value].facts = facts->id();
   Hot& row = hot_[key.value];
   uint16_t marks = row.marks & static_cast<uint16_t>(~(mark::kHasSlots | mark::kOtherEndpoint));
   if (facts->get().slots->count() > 0) marks |= mark::kHasSlots;
@@ -265,8 +262,7 @@ void PeerTable::SetPingSent(NodeKey key, MonoMs at) {
 
 void PeerTable::ClearPing(NodeKey key) {
   cold_[key.value].ping_sent = 0;
-  ClearMark(key, mark::kPingPending);
-  ClearMark(key, mark::kClaimSincePing);
+  ClearMark(key, mark::kPingPending | mark::kClaimSincePing);
 }
 
 void PeerTable::SetOutLink(NodeKey key, LinkId link, MonoMs created) {
@@ -314,12 +310,6 @@ PeerTable::Moments PeerTable::moments(NodeKey key) const {
 
 void PeerTable::SetMoments(NodeKey key, const Moments& moments) {
   for (size_t i = 0; i < kMoments; ++i) SetMoment(key, static_cast<Moment>(i), moments[i]);
-}
-
-uint32_t PeerTable::ToTick(MonoMs ms) const {
-  const int64_t tick = ms - base_ms_;
-  if (tick < 1) return ms == kLongAgo ? 0 : 1;
-  return tick > int64_t{UINT32_MAX} - 1 ? UINT32_MAX - 1 : static_cast<uint32_t>(tick);
 }
 
 void PeerTable::KeepTime(MonoMs now) {
@@ -380,7 +370,7 @@ void PeerTable::Wake(uint32_t now) {
 
 void PeerTable::CollectCronRows(MonoMs now, int64_t ping_interval_ms, std::vector<NodeKey>* rows) {
   Wake(ToTick(now));
-  by_position_.assign((order_.size() + kBlock - 1) / kBlock, 0);
+  by_position_.resize((order_.size() + kBlock - 1) / kBlock);
   const uint32_t due = ToTick(now - ping_interval_ms);  // older pongs are due
   for (size_t block = 0; block < attention_.size(); ++block) {
     uint64_t wanted = attention_[block] & ~asleep_[block];
@@ -408,7 +398,7 @@ void PeerTable::CollectCronRows(MonoMs now, int64_t ping_interval_ms, std::vecto
   }
   rows->clear();
   for (size_t block = 0; block < by_position_.size(); ++block) {
-    for (uint64_t bits = by_position_[block]; bits != 0; bits &= bits - 1) {
+    for (uint64_t bits = std::exchange(by_position_[block], 0); bits != 0; bits &= bits - 1) {
       rows->push_back(order_[block * kBlock + static_cast<size_t>(std::countr_zero(bits))]);
     }
   }
@@ -416,7 +406,6 @@ void PeerTable::CollectCronRows(MonoMs now, int64_t ping_interval_ms, std::vecto
 
 size_t PeerTable::memory_bytes() const {
   return hot_.capacity() * sizeof(Hot) + cold_.capacity() * sizeof(Cold) +
-         repl_offset_.capacity() * sizeof(int64_t) + facts_.capacity() * sizeof(uint32_t) +
          (first_replica_.capacity() + next_replica_.capacity() + position_.capacity() +
           order_.capacity() + pfail_.capacity()) *
              sizeof(uint16_t) +
@@ -434,7 +423,7 @@ void PeerTable::CheckInvariants() const {
     const Hot& row = hot_[key.value];
     GOSSAMER_CHECK(IsTrusted(row) == ((row.marks & mark::kTrust) != 0));
     GOSSAMER_CHECK(IsPlain(row) == ((row.marks & mark::kPlain) != 0));
-    GOSSAMER_CHECK(facts_[key.value] != kNoFacts);
+    GOSSAMER_CHECK(cold_[key.value].facts != kNoFacts);
     if ((row.flags & flag::kPfail) != 0) ++pfails;
     const bool down = (row.flags & (flag::kPfail | flag::kFail)) != 0;
     const bool owner = (row.marks & mark::kHasSlots) != 0;

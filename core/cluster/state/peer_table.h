@@ -124,7 +124,7 @@ class PeerTable {
 
   const PeerFacts& facts(NodeKey key) const { return shared_facts(key).get(); }
   const SharedPeerFacts& shared_facts(NodeKey key) const {
-    return facts_table_->at(facts_[key.value]);
+    return facts_table_->at(cold_[key.value].facts);
   }
   const NodeName& name(NodeKey key) const { return names_->name(key); }
   uint32_t slot_count(NodeKey key) const { return facts(key).slots->count(); }
@@ -186,8 +186,8 @@ class PeerTable {
   }
   MonoMs data_received_ms(NodeKey key) const { return ToMs(cold_[key.value].data_received); }
   void SetDataReceived(NodeKey key, MonoMs at) { cold_[key.value].data_received = ToTick(at); }
-  int64_t repl_offset(NodeKey key) const { return repl_offset_[key.value]; }
-  void SetReplOffset(NodeKey key, int64_t offset) { repl_offset_[key.value] = offset; }
+  int64_t repl_offset(NodeKey key) const { return cold_[key.value].repl_offset; }
+  void SetReplOffset(NodeKey key, int64_t offset) { cold_[key.value].repl_offset = offset; }
 
   bool HasOutLink(NodeKey key) const { return (marks(key) & mark::kOutLink) != 0; }
   bool HasInLink(NodeKey key) const { return (marks(key) & mark::kInLink) != 0; }
@@ -231,12 +231,16 @@ class PeerTable {
   const Hot* hot() const { return hot_.data(); }
   Hot* hot() { return hot_.data(); }
   size_t row_count() const { return hot_.size(); }
-  // Fetches what the cron reads of `key` into the cache, while there is something else to do.
+  // Fetches the row of `key` into the cache, while there is something else to do.
   void Prefetch(NodeKey key) const {
     __builtin_prefetch(&hot_[key.value], 1);
     __builtin_prefetch(&cold_[key.value], 1);
   }
-  uint32_t ToTick(MonoMs ms) const;
+  uint32_t ToTick(MonoMs ms) const {
+    const int64_t tick = ms - base_ms_;
+    if (tick < 1) return ms == kLongAgo ? 0 : 1;
+    return tick > int64_t{UINT32_MAX} - 1 ? UINT32_MAX - 1 : static_cast<uint32_t>(tick);
+  }
   MonoMs ToMs(uint32_t tick) const { return tick == 0 ? kLongAgo : base_ms_ + tick; }
   MonoMs base_ms() const { return base_ms_; }
   // Keeps ticks in range. To be called once per batch of inputs; it is cheap unless weeks have
@@ -265,13 +269,18 @@ class PeerTable {
   void CheckInvariants() const;
 
  private:
+  static constexpr uint32_t kNoFacts = UINT32_MAX;
+  // The part of a row that a message from that node or to it touches: half a cache line.
   struct Cold {
     uint32_t ping_sent = 0;
     uint32_t data_received = 0;
     uint32_t out_link = 0;
     uint32_t out_time = 0;
-    uint32_t in_link = 0;  // a tick while there is no inbound link
+    uint32_t in_link = 0;       // a tick while there is no inbound link
+    uint32_t facts = kNoFacts;  // an id, with a reference of ours
+    int64_t repl_offset = 0;
   };
+  static_assert(sizeof(Cold) == 32);
   struct Sleeper {
     uint32_t until = 0;
     uint16_t key = 0;
@@ -279,7 +288,6 @@ class PeerTable {
   };
   struct SavedRow;  // in peer_table_snapshot.cc
   static constexpr size_t kBlock = 64;
-  static constexpr uint32_t kNoFacts = UINT32_MAX;
 
   static uint32_t MomentIndex(NodeKey key, Moment which) {
     return uint32_t{key.value} * kMoments + static_cast<uint32_t>(which);
@@ -314,9 +322,7 @@ class PeerTable {
   uint64_t membership_ = 1;
 
   LineAlignedVector<Hot> hot_;
-  std::vector<Cold> cold_;
-  std::vector<int64_t> repl_offset_;
-  std::vector<uint32_t> facts_;  // ids, each with a reference of ours; or kNoFacts
+  LineAlignedVector<Cold> cold_;
   static constexpr uint16_t kNoReplica = 0xffff;
   std::vector<uint16_t> first_replica_;
   std::vector<uint16_t> next_replica_;

@@ -25,7 +25,6 @@ struct PeerTable::SavedRow {
   bool settled = true;  // of format 2, whose gossip took every key for it
   Hot hot;
   Cold cold;
-  int64_t repl_offset = 0;
   std::array<uint32_t, kMoments> moments{};  // ticks; 0: unset
   Epoch config_epoch;
   SlotSet slots;
@@ -40,7 +39,7 @@ struct PeerTable::SavedRow {
     if (a.format() >= 3) a(r.settled);
     a(r.hot.pong, r.hot.flags, r.hot.marks);
     a(r.cold.ping_sent, r.cold.data_received, r.cold.out_link, r.cold.out_time, r.cold.in_link);
-    a(r.repl_offset, r.moments, r.config_epoch, r.slots, r.replicaof, r.shard_id, r.address);
+    a(r.cold.repl_offset, r.moments, r.config_epoch, r.slots, r.replicaof, r.shard_id, r.address);
     a(r.replicas);
   }
 };
@@ -54,7 +53,6 @@ PeerTable::SavedRow PeerTable::SaveRow(NodeKey key) const {
   row.hot = hot_[key.value];
   row.hot.marks &= static_cast<uint16_t>(~kDerivedMarks);
   row.cold = cold_[key.value];
-  row.repl_offset = repl_offset_[key.value];
   for (size_t i = 0; i < kMoments; ++i) {
     const auto found = moments_.find(MomentIndex(key, static_cast<Moment>(i)));
     if (found != moments_.end()) row.moments[i] = found->second;
@@ -120,8 +118,6 @@ bool PeerTable::Read(FieldReader* in, SlotSetTable* slot_sets) {
   myself_ = me;
   hot_.resize(row_count);
   cold_.resize(row_count);
-  repl_offset_.resize(row_count);
-  facts_.resize(row_count);
   first_replica_.resize(row_count);
   next_replica_.resize(row_count);
   position_.resize(row_count);
@@ -149,12 +145,11 @@ bool PeerTable::PlaceRow(const SavedRow& saved, SlotSetTable* slot_sets) {
   const PeerFactsRef shared = facts_table_->Intern(facts, hash);
   shared->AddRef();
   names_->AddRef(key);
-  facts_[key.value] = shared->id();
   position_[key.value] = static_cast<uint16_t>(order_.size());
   order_.push_back(key);
   hot_[key.value] = saved.hot;
   cold_[key.value] = saved.cold;
-  repl_offset_[key.value] = saved.repl_offset;
+  cold_[key.value].facts = shared->id();
   CountVoter(saved.hot, 1);
   if ((saved.hot.flags & flag::kPfail) != 0) pfail_.push_back(key);
   for (size_t i = 0; i < kMoments; ++i) {

@@ -23,11 +23,25 @@ class SlotMap {
   // An unclaimed slot has no owner, or one that stopped claiming it: anybody may take it.
   bool unclaimed(Slot slot) const { return !owner_[slot].valid() || not_claiming_.test(slot); }
   uint32_t assigned() const { return assigned_; }
+  // Calls visit(SlotRange, NodeKey), rising, for each run of `slots` that has one owner, or none.
+  template <class Visit>
+  void ForEachOwner(const SlotSet& slots, Visit visit) const {
+    ForEachRun(slots, owner_, visit);
+  }
 
   void Assign(Slot slot, NodeKey owner) {
     if (!owner_[slot].valid()) ++assigned_;
     owner_[slot] = owner;
     not_claiming_.reset(slot);
+  }
+  // Gives all of `slots` to `owner`, or to nobody if that is kNoKey.
+  void Assign(const SlotSet& slots, NodeKey owner) {
+    ForEachOwner(slots, [&](SlotRange range, NodeKey before) {
+      if (before.valid()) assigned_ -= range.size();
+      if (owner.valid()) assigned_ += range.size();
+      FillRange(range, owner, &owner_);
+    });
+    not_claiming_ -= slots;
   }
   void Unassign(Slot slot) {
     if (owner_[slot].valid()) --assigned_;
@@ -70,11 +84,11 @@ class SlotMap {
 
  private:
   std::vector<NodeKey> owner_;
-  SlotSet not_claiming_;
   bool some_stopped_ = false;  // false: not_claiming_ is empty
   uint32_t assigned_ = 0;
   std::map<Slot, NodeKey> migrating_;
   std::map<Slot, NodeKey> importing_;
+  SlotSet not_claiming_;  // last, as it is large and heartbeats need only what is above
 };
 
 }  // namespace gossamer

@@ -195,7 +195,6 @@ struct State {
   NodeKey myself;
   PeerTable peers;
   LinkTable links;
-  SlotMap slots;
   FailureReports reports;
   Epoch current_epoch;
   Epoch last_vote_epoch;
@@ -232,6 +231,8 @@ struct State {
   EmptyClaim empty_claim;
   // Links whose send buffer is over the limit.
   std::vector<LinkId> over_limit;
+  // It is last, so that what each message needs lies side by side before it.
+  SlotMap slots;
 
   NodeKey my_primary() const { return peers.facts(myself).replicaof; }
   bool i_am_primary() const { return peers.IsPrimary(myself); }
