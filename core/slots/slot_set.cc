@@ -90,6 +90,12 @@ std::vector<SlotRange> SlotSet::Ranges() const {
   };
   for (uint32_t w = 0; w < kWords; ++w) {
     uint64_t left = words_[w];
+    if (left == ~uint64_t{0}) {
+      const uint32_t first = w * 64;
+      while (w + 1 < kWords && words_[w + 1] == left) ++w;
+      add(first, w * 64 + 63);
+      continue;
+    }
     while (left != 0) {
       const auto first = static_cast<uint32_t>(std::countr_zero(left));
       const auto length = static_cast<uint32_t>(std::countr_one(left >> first));

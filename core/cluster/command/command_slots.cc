@@ -51,18 +51,6 @@ CommandReply CheckSlots(const State& s, SlotChange change, const std::vector<Slo
   return CommandReply::Ok();
 }
 
-// Gives `owner` the slots, some of which it may have already.
-void GiveSlots(Turn& t, const SlotSet& slots, NodeKey owner) {
-  uint32_t gained = 0;
-  slots.ForEach([&](Slot slot) { gained += t.s.slots.owner(slot) == owner ? 0 : 1; });
-  AssignSlots(t, slots, owner);
-  if (gained == 0) return;
-  t.Event({.type = EventType::kSlotsChanged,
-           .subject = owner,
-           .epoch = t.s.peers.facts(owner).config_epoch,
-           .value = gained});
-}
-
 // Saves what an operator said of the owners of slots. DEVIATION: the releases save it without
 // fsync, so that a power cut can leave slots to nobody.
 void SaveOwners(Turn& t) {

@@ -376,6 +376,7 @@ void HandleVoteRequest(Turn& t, NodeKey candidate, const Header& header) {
   }
   if (s.rules.revote_lock)
     s.peers.SetMoment(s.peers.facts(candidate).replicaof, Moment::kVoted, t.ms);
+  TellOfMissedSlots(t, candidate, header);
   s.last_vote_epoch = s.current_epoch;
   const Ticket ticket = VoteTicket(t);
   if (!SendVote(t, candidate, ticket)) {
@@ -422,6 +423,8 @@ void PromoteMyself(Turn& t, Epoch epoch) {
   State& s = t.s;
   const NodeKey old = s.my_primary();
   if (s.peers.facts(s.myself).config_epoch < epoch) SetConfigEpoch(t, s.myself, epoch);
+  // A replica that has the highest epoch takes over without a new one, and claims all the same.
+  SaveClaim(t);
   SetNodePrimary(t, s.myself);
   t.out->Add(Promote{});
   if (old.valid()) {

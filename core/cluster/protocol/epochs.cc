@@ -30,11 +30,14 @@ Ticket BatchTicket(Turn& t) {
   return t.s.vote_ticket;
 }
 
+void SaveClaim(Turn& t) {
+  if (t.s.rules.bugs.Has(Bug::kClaimsBeforeDisk)) return;
+  if (t.s.claim_ticket.value == 0) t.s.claim_since = t.ms;
+  t.s.claim_ticket = BatchTicket(t);
+}
+
 void SetConfigEpoch(Turn& t, NodeKey node, Epoch epoch) {
-  if (node == t.s.myself && !t.s.rules.bugs.Has(Bug::kClaimsBeforeDisk)) {
-    if (t.s.claim_ticket.value == 0) t.s.claim_since = t.ms;
-    t.s.claim_ticket = BatchTicket(t);
-  }
+  if (node == t.s.myself) SaveClaim(t);
   t.s.peers.EditFacts(node, [epoch](PeerFacts* facts) { facts->config_epoch = epoch; });
   t.s.peers.NoteClaim(node);
   t.Event({.type = EventType::kConfigEpochChanged, .subject = node, .epoch = epoch});

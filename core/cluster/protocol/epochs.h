@@ -10,6 +10,8 @@ namespace gossamer {
 
 // The ticket of this batch's save with fsync, for messages that depend on it.
 Ticket BatchTicket(Turn& t);
+// Holds back what this node says until its role and its config epoch are on disk.
+void SaveClaim(Turn& t);
 // Sets the config epoch of `node`. This node's own is a claim: until it is on disk, nothing leaves
 // that would tell it (State::claim_ticket).
 void SetConfigEpoch(Turn& t, NodeKey node, Epoch epoch);

@@ -21,6 +21,14 @@ bool WordCounts(const State& s, NodeKey node) {
 
 bool MyWordCounts(const State& s) { return WordCounts(s, s.myself); }
 
+// True while this process has not waited for the suspect itself. What it read in nodes.conf may be
+// hours old, and so may its belief that it votes. DEVIATION: the releases count it.
+bool SuspectsFromFile(const Turn& t, NodeKey suspect) {
+  const PeerTable& peers = t.s.peers;
+  return t.s.rules.fail_needs_voters && peers.PingPending(suspect) &&
+         t.ms - peers.ping_sent_ms(suspect) <= t.s.timeout_ms();
+}
+
 bool TellsOfFail(const State& s) {
   if (s.rules.bugs.Has(Bug::kNoFailBroadcast)) return false;
   return s.i_am_primary() || !s.rules.bugs.Has(Bug::kReplicaKeepsFail);
@@ -101,7 +109,7 @@ void TryFail(Turn& t, NodeKey node) {
   if (!s.peers.Has(node, flag::kPfail) || s.peers.Has(node, flag::kFail)) return;
   if (WasStopped(t)) return;
   const uint32_t needed = s.rules.bugs.Has(Bug::kFailAlone) ? 1 : s.quorum();
-  const uint32_t mine = MyWordCounts(s) ? 1 : 0;
+  const uint32_t mine = MyWordCounts(s) && !SuspectsFromFile(t, node) ? 1 : 0;
   uint32_t reports = LiveReports(t, node);
   if (reports + mine < needed) return;
   if (s.rules.fail_needs_voters) {

@@ -111,7 +111,11 @@ void CollectLosses(Turn& t, NodeKey sender, Epoch epoch, const SlotSet& claimed,
       ++at;
       continue;
     }
-    if (!(s.slots.owner(at->first) == s.myself)) result->taken_back.set(at->first);
+    // DEVIATION: the releases do not ask whether the sender ever had the slot.
+    const NodeKey owner = s.slots.owner(at->first);
+    const bool spared =
+        s.rules.imports_spare_owners && !(owner == sender) && !s.slots.unclaimed(at->first);
+    if (!(owner == s.myself) && !spared) result->taken_back.set(at->first);
     at = s.slots.importing().erase(at);
     t.Todo(todo::kSaveFsync);
   }
@@ -165,6 +169,23 @@ void FollowNewOwner(Turn& t, NodeKey sender, Epoch epoch, const SlotSetRef& clai
   t.Event({.type = EventType::kSlotsLost, .value = result.dirty.count()});
 }
 
+// Takes a voter's word on the slots of the primary that this node replaces, or has just replaced.
+// Equal epochs do not tell whose knowledge is newer, so only slots count that another owner has
+// given up. DEVIATION: in the releases they stay with the dead primary, and the cluster is down.
+void LearnMissedSlots(Turn& t, const SlotUpdate& update) {
+  State& s = t.s;
+  const bool asking = s.election.request && update.node == s.my_primary();
+  const bool elected =
+      s.i_am_voting() && s.SameShard(update.node, s.myself) && s.peers.slot_count(update.node) == 0;
+  if (!s.rules.heirs_learn_slots || !(asking || elected)) return;
+  SlotSet missed = update.slots->set();
+  missed &= s.slots.not_claiming();
+  missed -= s.peers.facts(update.node).slots->set();
+  if (missed.empty()) return;
+  GiveSlots(t, missed, elected ? s.myself : update.node);
+  t.Todo(todo::kSaveFsync | (elected ? todo::kBroadcastPong : 0));
+}
+
 }  // namespace
 
 void FollowOwnerOfMyShard(Turn& t, NodeKey owner) {
@@ -207,6 +228,17 @@ void AssignSlots(Turn& t, const SlotSet& slots, NodeKey owner) {
   t.Todo(todo::kUpdateState);
 }
 
+void GiveSlots(Turn& t, const SlotSet& slots, NodeKey owner) {
+  uint32_t gained = 0;
+  slots.ForEach([&](Slot slot) { gained += t.s.slots.owner(slot) == owner ? 0 : 1; });
+  AssignSlots(t, slots, owner);
+  if (gained == 0) return;
+  t.Event({.type = EventType::kSlotsChanged,
+           .subject = owner,
+           .epoch = t.s.peers.facts(owner).config_epoch,
+           .value = gained});
+}
+
 void UnassignSlots(Turn& t, const SlotSet& slots) {
   TakeFromOwners(t, slots, kNoKey);
   t.s.slots.Assign(slots, kNoKey);
@@ -237,7 +269,7 @@ void UpdateSlots(Turn& t, NodeKey sender, Epoch epoch, const SlotSetRef& claimed
     t.Todo(todo::kSaveFsync | todo::kUpdateState);
   }
   if (!result.taken_back.empty()) {
-    AssignSlots(t, result.taken_back, s.myself);
+    GiveSlots(t, result.taken_back, s.myself);
     BumpConfigEpoch(t);
   }
   FollowNewOwner(t, sender, epoch, claimed, current, result);
@@ -290,10 +322,22 @@ void SendUpdate(Turn& t, NodeKey peer, NodeKey owner) {
   SendTo(t, peer, s.tables->pool.Seal(message));
 }
 
+void TellOfMissedSlots(Turn& t, NodeKey candidate, const Header& request) {
+  const State& s = t.s;
+  if (!s.rules.heirs_learn_slots) return;
+  const NodeKey primary = s.peers.facts(candidate).replicaof;
+  SlotSet missed = s.peers.facts(primary).slots->set();
+  missed -= s.slots.not_claiming();
+  missed -= request.slots->set();
+  if (!missed.empty()) SendUpdate(t, candidate, primary);
+}
+
 void HandleUpdate(Turn& t, NodeKey sender, const SlotUpdate& update) {
   State& s = t.s;
   if (!s.peers.Contains(update.node)) return;
-  if (s.peers.facts(update.node).config_epoch >= update.config_epoch) return;
+  const Epoch known = s.peers.facts(update.node).config_epoch;
+  if (known == update.config_epoch) LearnMissedSlots(t, update);
+  if (known >= update.config_epoch) return;
   // DEVIATION: the releases take my own epoch, and even my role, from an UPDATE.
   if (update.node == s.myself || !AcceptEpoch(t, sender, update.config_epoch)) return;
   if (s.peers.IsReplica(update.node)) SetNodePrimary(t, update.node);

@@ -33,6 +33,11 @@ void FollowEmptyClaimant(Turn& t);
 void HandleUpdate(Turn& t, NodeKey sender, const SlotUpdate& update);
 // Sends `peer` an UPDATE about the slots of `owner`.
 void SendUpdate(Turn& t, NodeKey peer, NodeKey owner);
+// Does what AssignSlots does, with an event if `owner` did not have all of them already.
+void GiveSlots(Turn& t, const SlotSet& slots, NodeKey owner);
+// Sends an UPDATE to a candidate whose request lacks slots of its primary. A primary that has the
+// highest epoch takes no new one for a slot, so that nothing else shows that the request is old.
+void TellOfMissedSlots(Turn& t, NodeKey candidate, const Header& request);
 // The owner of the first of `slots` that is claimed with a config epoch above `epoch`, or kNoKey.
 NodeKey NewerOwner(const State& s, SlotSet slots, Epoch epoch);
 

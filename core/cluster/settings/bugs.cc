@@ -99,6 +99,9 @@ constexpr std::array<BugInfo, kBugs> kTable = {{
      "suspicions of who has lost its vote since make a quorum that declares a node dead",
      "Redis and Valkey, all releases but 8.1"},
     {"given-up-slots-kept", "slots that their owner gave up still count as claimed", kOurs},
+    {"import-steals",
+     "a slot that is imported from the wrong node is taken from its owner, which drops its keys",
+     "Valkey since 8.0"},
     {"import-without-epoch", "a slot that arrives gets no new epoch; others ignore the move",
      kOurs},
     {"migration-at-once", "replicas migrate without waiting whether the orphan's own come back",
@@ -150,6 +153,7 @@ struct Switch {
 
 constexpr Switch kSwitches[] = {
     {Bug::kSetSlotUnheard, &Rules::setslot_on_replicas, false},
+    {Bug::kSetSlotUnheard, &Rules::heirs_learn_slots, false},
     {Bug::kDemotionHalfIgnored, &Rules::drop_stale_demotion, false},
     {Bug::kLostEpochWaits, &Rules::restart_on_newer_claim, false},
     {Bug::kRenamedNodeStaysAlive, &Rules::noaddr_is_fail, false},
@@ -162,6 +166,7 @@ constexpr Switch kSwitches[] = {
     {Bug::kSoftResetKeepsShard, &Rules::soft_reset_new_shard, false},
     {Bug::kEmptyClaimBelieved, &Rules::empty_claims_wait, false},
     {Bug::kSlotCommandsUnsynced, &Rules::slot_commands_sync, false},
+    {Bug::kImportSteals, &Rules::imports_spare_owners, false},
     {Bug::kVoteNeedsLink, &Rules::votes_find_links, false},
     {Bug::kForeignDataElected, &Rules::heirs_have_data, false},
     {Bug::kForgottenComesBack, &Rules::forgotten_keep_away, false},

@@ -73,6 +73,7 @@ enum class Bug : uint8_t {
   kFormerOwnerIgnored,
   kFormerVotersCount,
   kGivenUpSlotsKept,
+  kImportSteals,
   kImportWithoutEpoch,
   kMigrationAtOnce,
   kMigrationHerd,

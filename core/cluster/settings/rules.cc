@@ -124,7 +124,9 @@ Rules Gossamer() {
   r.answers_are_fresh = true;
   r.empty_claims_wait = true;
   r.slot_commands_sync = true;
+  r.imports_spare_owners = true;
   r.heirs_have_data = true;
+  r.heirs_learn_slots = true;
   r.max_epoch_lead = uint64_t{1} << 32;
   return r;
 }

@@ -81,8 +81,9 @@ struct Rules {
   bool promotion_clears_fail = false;  // a node that claims to be primary now is no longer FAIL
   bool bump_broadcasts = true;         // epoch bumps, demotions and REPLICATE are broadcast at once
   bool save_nofailover = false;
-  bool slot_commands_sync = false;  // what an operator says of slots is on disk for certain
-  bool setslot_on_replicas = true;  // SETSLOT goes to the replicas before the primary obeys it
+  bool slot_commands_sync = false;    // what an operator says of slots is on disk for certain
+  bool imports_spare_owners = false;  // an import from the wrong node takes no third node's slot
+  bool setslot_on_replicas = true;    // SETSLOT goes to the replicas before the primary obeys it
 
   // Election.
   bool election_base_from_timeout = true;  // D = min(T / 30, 500 ms), else 500 ms
@@ -102,6 +103,7 @@ struct Rules {
   // Data of another shard, which a replica has until it has synced with its new primary, count as
   // infinitely old. The host's data side holds this.
   bool heirs_have_data = false;
+  bool heirs_learn_slots = false;   // voters tell a candidate of its primary's slots that it missed
   bool safe_to_join_votes = false;  // no vote before the restart delay has passed
   bool my_primary_fail_flag = false;
   bool clear_my_primary_fail = false;  // mends the flag that is never taken back

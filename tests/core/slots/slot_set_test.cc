@@ -164,5 +164,22 @@ TEST(SlotSetTableTest, SurvivesGrowthAndRemovalInAnyOrder) {
   EXPECT_GT(table.memory_bytes(), table.size() * SlotSet::kBytes);
 }
 
+TEST(SlotRunsTest, EndWhereTheValueChangesOrTheSetDoes) {
+  std::vector<uint16_t> table(kSlots);
+  FillRange({64, 1000}, uint16_t{7}, &table);
+  FillRange({16383, 16383}, uint16_t{9}, &table);
+  SlotSet slots = SlotSet::All();
+  slots.reset(500);
+  std::vector<SlotRange> runs;
+  std::vector<uint16_t> values;
+  ForEachRun(slots, table, [&](SlotRange range, uint16_t value) {
+    runs.push_back(range);
+    values.push_back(value);
+  });
+  EXPECT_EQ(runs, (std::vector<SlotRange>{
+                      {0, 63}, {64, 499}, {501, 1000}, {1001, 16382}, {16383, 16383}}));
+  EXPECT_EQ(values, (std::vector<uint16_t>{0, 7, 7, 0, 9}));
+}
+
 }  // namespace
 }  // namespace gossamer

@@ -56,6 +56,8 @@ const std::vector<std::vector<Switch>> kBrought = {
      &Rules::votes_find_links,
      &Rules::suspicions_are_own,
      &Rules::heirs_have_data,
+     &Rules::heirs_learn_slots,
+     &Rules::imports_spare_owners,
      &Rules::fail_needs_voters}};
 
 TEST(RulesTest, NamesAreThoseOfTheBases) {

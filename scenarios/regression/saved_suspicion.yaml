@@ -1,0 +1,27 @@
+# yaml-language-server: $schema=../../tools/schema/scenario.schema.json
+# Ten nodes in five shards. Node 3 dies while it suspects node 2, and is replaced. When it starts again,
+# two of the five voters suspect node 2 as well.
+#
+# It reads its suspicion in nodes.conf, and that it votes. Were that the third word, a primary that most
+# voters hear would be FAIL, and be replaced.
+#
+# Fails with: former-voters-count
+version: 1
+name: saved_suspicion
+about: A suspicion from nodes.conf completes no quorum.
+seed: 2949
+cpu: gossamer
+cluster:
+  shards: 5
+  replicas_per_shard: 1
+  config: {cluster-node-timeout: 5s}
+duration: 150s
+timeline:
+  - {at: 20s, for: 57s, fault: partition, between: [{node: 2}, {node: 3}]}
+  - {at: 31s, for: 35.04s, fault: kill, target: {node: 3}}
+  - {at: 55s, for: 11s, fault: partition, between: [{node: 2}, {node: [0, 4]}]}
+expect:
+  - {event: promoted, min: 1, max: 1}
+  - {state: ok, by: end}
+  - {state: converged, by: end}
+  - {invariant: all}
