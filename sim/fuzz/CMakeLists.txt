@@ -6,6 +6,11 @@ gossamer_layer(sim_fuzz
     draw_duty.cc
     draw_scenario.cc
     draw_timeline.cc
+    duty_failures.cc
+    duty_members.cc
+    duty_orders.cc
+    duty_slots.cc
+    duty_suspicions.cc
     shrink.cc
     symptom.cc
   HEADERS

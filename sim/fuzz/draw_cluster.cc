@@ -74,15 +74,15 @@ class ClusterDraw {
  private:
   bool Has(Feature feature) const { return on_.test(ClassOf(feature)); }
 
-  // In half of the clusters with writes clients make them, on real keys. The stream is their own,
-  // so that all else is drawn as without them.
+  // In a quarter of the clusters with writes clients make them, on real keys. The stream is their
+  // own, so that all else is drawn as without them.
   void DrawClients() {
     Rng rng(s_.seed, "fuzz-clients");
-    if (rng.Below(2) == 0) return;
+    if (!rng.Chance(1, 4)) return;
     s_.replication.write_bytes_per_s = 0;
     WorkloadSpec& clients = s_.workload.emplace();
     clients.policy = FindLibrary(clients.library).policy;
-    clients.rate = 50;
+    clients.rate = OneOf<int64_t>(&rng, {5, 10, 10, 50});
     clients.keys = 100;
     clients.reads = {300'000};
     clients.persistence = static_cast<WorkloadSpec::Persistence>(rng.Below(3));
@@ -104,13 +104,15 @@ class ClusterDraw {
   }
 
   void DrawOptions() {
-    const int64_t timeout_s = OneOf<int64_t>(&rng_, {1, 1, 2, 2, 3, 5, 5, 10, 15});
+    const int64_t timeout_s =
+        IsLarge(s_) ? rng_.Between(10, 15) : OneOf<int64_t>(&rng_, {1, 1, 2, 2, 3, 5, 5, 10, 15});
     s_.config["cluster-node-timeout"] = std::to_string(timeout_s * 1000);
     if (!Has(Feature::kOptions)) return;
     for (const OptionRow& row : OptionRows()) {
       if (!rng_.Chance(1, 6) || (row.beyond && !wishes_.beyond)) continue;
       s_.config[std::string(row.name)] = OneOf(&rng_, row.values);
     }
+    if (IsLarge(s_)) s_.config.erase("cluster-ping-interval");
   }
 
   void DrawStart() {

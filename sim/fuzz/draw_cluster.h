@@ -19,6 +19,10 @@ Scenario DrawCluster(uint64_t seed, const ClassSet& on, const FuzzWishes& wishes
 // rest.
 bool FollowsRelease(const Scenario& scenario);
 
+// Says whether the cluster is too large for timeouts of a few seconds. Gossip tells whole seconds,
+// so that it would spare no ping then, and each pair of nodes would talk all the time.
+inline bool IsLarge(const Scenario& scenario) { return scenario.node_count() > 100; }
+
 }  // namespace gossamer::sim
 
 #endif  // GOSSAMER_SIM_FUZZ_DRAW_CLUSTER_H_

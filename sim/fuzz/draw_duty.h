@@ -1,10 +1,11 @@
 // Duties are what a healthy cluster does within a known time: replacing the dead, following an
 // operator's orders, moving slots, keeping replicas where they are needed.
 //
-// A duty is a short timeline with expectations of its own. A mistake that makes a cluster slow or
-// careless, but not wrong for good, shows in these alone. Bounds follow from the node timeout T,
-// the unit of election delays D, the network and the disk; they hold for rules `gossamer`, and are
-// wider where a node follows a release. SOURCE: core/cluster/PROTOCOL.md 7 and 12.
+// A duty is a short timeline that chance would seldom draw, mostly with expectations of its own. A
+// mistake that makes a cluster slow or careless, but not wrong for good, shows in these alone.
+// Bounds follow from the node timeout T, the unit of election delays D, the network and the disk;
+// they hold for rules `gossamer`, and are wider where a node follows a release. SOURCE:
+// core/cluster/PROTOCOL.md 7 and 12.
 #ifndef GOSSAMER_SIM_FUZZ_DRAW_DUTY_H_
 #define GOSSAMER_SIM_FUZZ_DRAW_DUTY_H_
 
@@ -31,30 +32,86 @@ class DutyDraw {
   void DrawReplacement(Duration at);
 
  private:
+  struct Duty {
+    void (DutyDraw::*draw)(Duration at);
+    uint32_t weight;
+    bool fits;  // it may be asked of this cluster
+  };
+  std::vector<Duty> Duties() const;
+
+  // In duty_failures.cc.
   void LosePrimaries(Duration at);
-  void LoseSeenByFew(Duration at);
   void LoseCandidatesTrust(Duration at);
-  void Doze(Duration at);
+  void LoseSeenByFew(Duration at);
   void LoseReplicas(Duration at);
-  void Suspect(Duration at);
   void Return(Duration at);
-  void OrderFirst(Duration at);
+  void LoseMany(Duration at);
+  void ElectOne(Duration at);
+  void LoseOrphan(Duration at);
+  void Replace(Duration at, int64_t count);
+
+  // In duty_suspicions.cc.
+  void Suspect(Duration at);
+  void Doze(Duration at);
+  void SuspectLongApart(Duration at);
+  void SuspectByFormerVoter(Duration at);
+  void Oversleep(Duration at);
+  void IsolatePrimaries(Duration at);
+  void DeliverLate(Duration at);
+
+  // In duty_orders.cc.
   void OrderFailovers(Duration at);
+  void OrderFirst(Duration at);
   void OrderAgain(Duration at);
   void OrderWithLateNews(Duration at);
+  void OrderWithoutLinks(Duration at);
+  void OrderTwo(Duration at);
+  void TakeOverAndCrash(Duration at);
+
+  // In duty_slots.cc.
   void MoveSlots(Duration at);
   void MoveTwice(Duration at);
+  void MoveFromWrongNode(Duration at);
+  void MoveToTheDying(Duration at);
+  void EmptyShard(Duration at);
+
+  // In duty_members.cc.
+  void MeetSlowly(Duration at);
+  void MeetAndRestart(Duration at);
+  void KeepStrangerOut(Duration at);
+  void ForgetTheLiving(Duration at);
+  void JoinWithoutSlots(Duration at);
+  void ReturnToNewcomer(Duration at);
+  // Resets `node` and introduces it to `host`. Returns when everybody knows it.
+  Duration JoinAnew(Duration at, int64_t node, int64_t host);
+  // Lets a node that is no member say that the cluster is down.
+  void AllowOutsider();
 
   TimelineItem& Add(Duration at, FaultKind fault);
   TimelineItem& Add(Duration at, ActionKind action);
+  // These add a fault of one node, a partition, and an operator's order to one node.
+  TimelineItem& Hit(Duration at, FaultKind fault, int64_t node,
+                    std::optional<Duration> length = {});
+  void Cut(Duration at, Duration length, Target one, Target other);
+  TimelineItem& Tell(Duration at, ActionKind action, int64_t node, std::optional<int64_t> to = {});
+  // Makes the cluster at least so large, as far as the wishes allow.
+  void Grow(int64_t shards, int64_t replicas);
+  void SetLatency(LatencySpec latency);
+
   void ExpectState(const char* state, Duration after, Duration within);
   void ExpectCount(const char* event, int64_t min, std::optional<int64_t> max);
   void ExpectNever(const char* event);
   void ExpectFailWithin(Duration limit);
   // Says whether the number of shards may change, as nothing speaks of single nodes.
   bool IsPlain() const { return s_.zones.empty() && s_.overrides.empty(); }
-  // Returns some of all shards, rising.
-  std::vector<int64_t> SomeShards(int64_t count);
+  std::vector<int64_t> ShuffledShards();
+  int64_t AnyShard() { return rng_.Between(0, s_.shards - 1); }
+  Duration Within(Duration most) { return Millis(rng_.Between(0, most.ms())); }
+  static Target Nodes(std::vector<int64_t> nodes);
+  // Returns one voter less than a quorum: the primaries of `shards` from the second on.
+  Target AlmostQuorum(const std::vector<int64_t>& shards) const;
+  Target ReplicasOf(int64_t shard) const;
+  Target AllBut(int64_t node) const;
   int64_t ReplicaOf(int64_t shard, int64_t number = 0) const {
     return s_.shards + shard * s_.replicas_per_shard + number;
   }

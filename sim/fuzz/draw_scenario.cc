@@ -79,11 +79,9 @@ constexpr KnownBreach kKnownBreaches[] = {
     {.invariant = "quorum_win", .releases = true},
     // Forgotten nodes introduce themselves again.
     {.invariant = "forgotten_stay", .releases = true, .corrupt = true},
-    {.invariant = "epochs_monotonic", .corrupt = true},
     {.invariant = "bounded_tables", .corrupt = true},
     // Replicas of reset nodes and of blank ones follow each other.
     {.invariant = "replication_tree", .both = true, .corrupt = true},
-    {.invariant = "saved_state", .corrupt = true},
 };
 
 void ExpectInvariants(bool beyond, Scenario* s) {

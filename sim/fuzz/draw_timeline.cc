@@ -304,6 +304,8 @@ void TimelineDraw::DrawLinks(FaultKind kind, TimelineItem* item) {
     case FaultKind::kDuplicate:
     case FaultKind::kReorder:
       item->probability = OneOf<Ppm>({{50'000}, {300'000}, {800'000}});
+      // The releases believe what a kernel delivers after minutes, when the run is almost over.
+      if (kind == FaultKind::kLoss && !beyond_ && FollowsRelease(s_)) item->probability = {50'000};
       break;
     case FaultKind::kCorrupt:
       item->probability = OneOf<Ppm>({{10'000}, {100'000}});
@@ -399,10 +401,13 @@ bool TimelineDraw::DrawAction(ActionKind kind, TimelineItem* item) {
 
 void TimelineDraw::DrawConfig(TimelineItem* item) {
   using Setting = std::pair<std::string, std::string>;
-  std::vector<Setting> settings = {
-      {"cluster-node-timeout", "1000"},   {"cluster-node-timeout", "3000"},
-      {"cluster-node-timeout", "15000"},  {"cluster-allow-replica-migration", "no"},
-      {"cluster-migration-barrier", "0"}, {"cluster-require-full-coverage", "no"}};
+  std::vector<Setting> settings = {{"cluster-node-timeout", "15000"},
+                                   {"cluster-allow-replica-migration", "no"},
+                                   {"cluster-migration-barrier", "0"},
+                                   {"cluster-require-full-coverage", "no"}};
+  if (!IsLarge(s_)) {
+    for (const char* ms : {"1000", "3000"}) settings.emplace_back("cluster-node-timeout", ms);
+  }
   if (beyond_) settings.emplace_back("cluster-replica-no-failover", "yes");
   const Setting& setting = OneOf(settings);
   item->config[setting.first] = setting.second;
@@ -413,7 +418,7 @@ void TimelineDraw::DrawSlots(TimelineItem* item) {
   const int64_t shard = rng_.Between(0, s_.shards - 1);
   const auto [first, last] = SlotsOfShard(shard, s_.shards);
   // Each slot is moved by itself, so that a whole shard takes as long as ten other runs.
-  const int64_t count = OneOf<int64_t>({1, 1, 10, 10, 100, 100, 100, last - first + 1});
+  const int64_t count = rng_.Chance(1, 24) ? last - first + 1 : OneOf<int64_t>({1, 1, 10, 100});
   for (int64_t slot = first; slot <= std::min<int64_t>(last, first + count - 1); ++slot) {
     item->slots.push_back(slot);
   }

@@ -15,11 +15,13 @@
 #include "sim/model/start.h"
 #include "sim/scenario/describe.h"
 #include "sim/scenario/loader.h"
+#include "sim/scenario/schema_table.h"
 
 namespace gossamer::sim {
 namespace {
 
 constexpr int64_t kFewestShards = 3;
+constexpr int64_t kMostPairs = 16;
 
 // Moves a scenario's nodes into a cluster of another size.
 class Resizer {
@@ -41,7 +43,11 @@ class Resizer {
     std::set<int64_t> shards;
     for (const int64_t shard : target->shards) shards.insert(shard % shards_);
     target->shards.assign(shards.begin(), shards.end());
-    if (target->count) target->count = std::min(*target->count, shards_ * (1 + replicas_));
+    // A count keeps its share, so that a minority stays one.
+    if (target->count) {
+      target->count =
+          std::clamp<int64_t>(*target->count * shards_ / old_shards_, 1, shards_ * (1 + replicas_));
+    }
     return (!had_nodes || !nodes.empty()) &&
            (replicas_ > 0 || target->role != Target::Role::kReplica);
   }
@@ -82,13 +88,24 @@ class Resizer {
   int64_t replicas_;
 };
 
+// Says whether a smaller cluster has the same duty: nothing names a node or demands a number.
+bool HoldsAtAnySize(const Scenario& s) {
+  const auto names_nodes = [](const TimelineItem& item) {
+    return !item.target.nodes.empty() || !item.target.shards.empty() || !item.between.empty();
+  };
+  const auto has_least = [](const Expectation& e) { return e.min.has_value(); };
+  return s.layout == nullptr && std::none_of(s.timeline.begin(), s.timeline.end(), names_nodes) &&
+         std::none_of(s.expect.begin(), s.expect.end(), has_least);
+}
+
 class Shrinker {
  public:
   explicit Shrinker(const Scenario& scenario) : s_(scenario) {}
 
-  std::vector<Scenario> All() {
-    if (HasDuty(s_)) {
+  std::vector<Scenario> All(bool controlled) {
+    if (HasDuty(s_) && !controlled) {
       // Whatever is left out of a duty's timeline, or moved, is no mistake of the cluster.
+      if (HoldsAtAnySize(s_)) FewerShards();
       PlainerWorld();
       return std::move(out_);
     }
@@ -96,8 +113,8 @@ class Shrinker {
     FewerItems();
     PlainerWorld();
     PlainerItems();
-    FewerNodesByOne();
     RounderTimes();
+    FewerMessages();
     return std::move(out_);
   }
 
@@ -105,7 +122,10 @@ class Shrinker {
   // Adds what `change` makes of the scenario, unless it says that nothing changed.
   void Add(const std::function<bool(Scenario*)>& change) {
     Scenario next = s_;
-    if (change(&next)) out_.push_back(std::move(next));
+    if (!change(&next)) return;
+    std::stable_sort(next.timeline.begin(), next.timeline.end(),
+                     [](const TimelineItem& a, const TimelineItem& b) { return a.at < b.at; });
+    out_.push_back(std::move(next));
   }
   void AddItemChange(size_t index, const std::function<bool(TimelineItem*)>& change) {
     Add([&](Scenario* s) {
@@ -134,15 +154,20 @@ class Shrinker {
       });
       return;
     }
-    std::set<int64_t> sizes = {kFewestShards, kFewestShards + 2, s_.shards / 4, s_.shards / 2};
-    for (const int64_t shards : sizes) {
-      if (shards < s_.shards) AddSize(shards, s_.replicas_per_shard);
-    }
+    FewerShards();
     AddSize(s_.shards, std::min<int64_t>(s_.replicas_per_shard, 1));
     AddSize(s_.shards, s_.replicas_per_shard - 1);
   }
-  void FewerNodesByOne() {
-    if (s_.layout == nullptr) AddSize(s_.shards - 1, s_.replicas_per_shard);
+
+  // Small clusters come first, as they are run soonest. The others close in on the present size.
+  void FewerShards() {
+    std::set<int64_t> sizes;
+    for (int64_t shards = kFewestShards; shards < s_.shards; shards = 2 * shards - 1) {
+      sizes.insert(shards);
+    }
+    for (int64_t less = s_.shards / 4; less > 1; less /= 2) sizes.insert(s_.shards - less);
+    sizes.insert(s_.shards - 1);
+    for (const int64_t shards : sizes) AddSize(shards, s_.replicas_per_shard);
   }
 
   void FewerItems() {
@@ -273,6 +298,48 @@ class Shrinker {
     }
   }
 
+  // Narrows each fault of links to one pair of nodes, and to either half of its time, until it hits
+  // just the messages that matter.
+  void FewerMessages() {
+    for (size_t i = 0; i < s_.timeline.size(); ++i) {
+      const TimelineItem& item = s_.timeline[i];
+      if (!item.is_fault || !FaultKinds()[static_cast<size_t>(item.fault)].link) continue;
+      OnePair(i);
+      const Duration length = item.length.value_or(Duration{});
+      const Duration half = RoundHalf(length);
+      if (half.us == 0) continue;
+      for (const Duration later : {Duration{}, length - half}) {
+        AddItemChange(i, [&](TimelineItem* changed) {
+          changed->at += later;
+          changed->length = half;
+          return true;
+        });
+      }
+    }
+  }
+
+  // Returns at most half of `length`, and nothing that RounderTimes would make longer again.
+  static Duration RoundHalf(Duration length) {
+    for (const Duration unit : {Seconds(1), Millis(100)}) {
+      if (length >= unit * 2) return unit * (length.us / 2 / unit.us);
+      if (length >= unit) return unit * 2 / 5;
+    }
+    return Millis(length.ms() / 2);
+  }
+
+  void OnePair(size_t index) {
+    const TimelineItem& item = s_.timeline[index];
+    const bool against_all = item.between.empty() && item.shape == PartitionShape::kSides;
+    if (!against_all || item.target.nodes.size() != 1) return;
+    for (int64_t other = 0; other < std::min(s_.node_count(), kMostPairs); ++other) {
+      AddItemChange(index, [other](TimelineItem* changed) {
+        changed->between = {std::exchange(changed->target, {}), {}};
+        changed->between[1].nodes = {other};
+        return changed->between[0].nodes != changed->between[1].nodes;
+      });
+    }
+  }
+
   const Scenario& s_;
   std::vector<Scenario> out_;
 };
@@ -286,13 +353,24 @@ std::optional<Scenario> WithSize(const Scenario& scenario, int64_t shards, int64
   out.replicas_per_shard = replicas;
   std::erase_if(out.timeline, [&](TimelineItem& item) { return !resizer.Move(&item); });
   std::erase_if(out.overrides, [&](NodeOverride& over) { return !resizer.Move(&over.target); });
-  if (out.timeline.empty()) return std::nullopt;
+  if (out.timeline.empty() && !scenario.timeline.empty()) return std::nullopt;
   for (TimelineItem& item : out.timeline) item.text = Describe(item);
   return out;
 }
 
-std::vector<Scenario> SmallerScenarios(const Scenario& scenario) {
-  return Shrinker(scenario).All();
+std::vector<Scenario> SmallerScenarios(const Scenario& scenario, bool controlled) {
+  return Shrinker(scenario).All(controlled);
+}
+
+std::optional<Scenario> ControlOf(const Scenario& scenario) {
+  Scenario control = scenario;
+  control.bugs.clear();
+  for (NodeOverride& over : control.overrides) over.bugs.clear();
+  if (control != scenario) return control;
+  control.rules = Scenario().rules;
+  for (NodeOverride& over : control.overrides) over.rules.reset();
+  if (control != scenario) return control;
+  return std::nullopt;
 }
 
 void ExpectOnly(const Symptom& symptom, Scenario* scenario) {

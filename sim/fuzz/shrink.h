@@ -15,7 +15,14 @@
 namespace gossamer::sim {
 
 // Returns each relative that is one step smaller or simpler: the boldest steps come first.
-std::vector<Scenario> SmallerScenarios(const Scenario& scenario);
+// A duty may fail rightly once its timeline is another, so that stays as it is, unless the caller
+// holds each relative against its control.
+std::vector<Scenario> SmallerScenarios(const Scenario& scenario, bool controlled = false);
+
+// Returns the control of a scenario: the same without its planted bugs or, if it has none, under
+// the rules `gossamer`. What fails there as well is not their fault. Returns nothing if that is the
+// scenario itself.
+std::optional<Scenario> ControlOf(const Scenario& scenario);
 
 // Returns the scenario with fewer shards or replicas. What happened to a node that is no more
 // happens to another one with its role, or not at all when there is none. Returns nothing when no

@@ -1,16 +1,26 @@
 #!/usr/bin/env python3
-"""After how many runs the fuzzer finds each planted bug.
+"""After how many runs the fuzzer finds each planted bug, and how small the finding gets.
 
-planted_bugs.py PROGRAM [--seeds N] [--seconds S] [BUG...]: prints a row of a table for each bug. A run counts if it fails with
-the bug and passes without it. Runs within the promise are tried first, then those beyond it.
+Prints a row of a table for each bug. A run counts if it fails with the bug and passes without it.
 """
 
 import argparse
 import pathlib
 import re
+import statistics
 import subprocess
-import sys
 import tempfile
+import time
+
+# Where a bug cannot show in the usual campaign, that of 3 to 10 nodes with our rules and within the promise.
+OPTIONS = {
+    "--beyond": ["R-12921", "data-age-ignored", "epochs-unbounded", "forget-without-blacklist"],
+    "--nodes 12": ["empty-claim-believed"],
+    "--nodes 20..30": ["R-2285"],
+    # A later rule of ours makes up for these.
+    "--rules valkey-8.0": ["R-7395", "V-461"],
+    "--rules valkey-9.0": ["V-1009"],
+}
 
 
 def run(*command):
@@ -18,36 +28,36 @@ def run(*command):
     return result.returncode, result.stdout
 
 
-def first_finding(program, bug, options, first, last, seconds):
-    """The first run from seed `first` on that shows something: its number, its rule, and whether the bug is the reason. Else how
-    many runs there were."""
-    with tempfile.TemporaryDirectory() as folder:
-        _, text = run(program, "fuzz", "--bugs", bug, "--nodes", "3..10", "--fail-fast", "--quiet", "--seeds", f"{first}..{last}",
-                      "--budget", f"{seconds}s", "--findings", folder, *options)
-        before = re.search(r"the first after ([\d,]+)", text)
-        files = list(pathlib.Path(folder).glob("*.yaml"))
-        if not before or not files:
-            return int(re.search(r"^([\d,]+) runs of", text, re.MULTILINE).group(1).replace(",", ""))
-        scenario = re.sub(r"^rules: .*$", "rules: gossamer", files[0].read_text(encoding="utf-8"), flags=re.MULTILINE)
-        files[0].write_text(scenario, encoding="utf-8")
-        by_bug = run(program, "run", "--quiet", str(files[0]))[0] == 0
-        return first + int(before.group(1).replace(",", "")), files[0].name.rsplit("_", 1)[0], by_bug
+def passes_without_bug(program, finding):
+    control = finding.with_name("control.txt")
+    control.write_text(re.sub(r"(?m)^rules: \{base: ([^,]+),.*$", r"rules: \1", finding.read_text(encoding="utf-8")), encoding="utf-8")
+    return run(program, "run", "--quiet", control)[0] == 0
 
 
-def find(program, bug, seeds, seconds):
-    tried = []
-    for mode, options in (("promised", []), ("beyond", ["--beyond"])):
-        first = 1
-        while first <= seeds:
-            found = first_finding(program, bug, options, first, seeds, seconds)
-            if isinstance(found, int):
-                tried.append(first - 1 + found)
-                break
-            number, rule, by_bug = found
-            if by_bug:
-                return f"{number:,} | {rule}{'' if mode == 'promised' else ', `--beyond`'}"
-            first = number + 1
-    return f"not in {' and '.join(f'{runs:,}' for runs in tried)} | "
+def find(program, bug, options, seeds, folder):
+    """The number of the first run that shows the bug, and its file; or nothing."""
+    sizes = [] if "--nodes" in options else ["--nodes", "3..10"]
+    first = 1
+    while first <= seeds:
+        findings = folder / str(first)
+        _, text = run(program, "fuzz", "--bugs", bug, "--fail-fast", "--quiet", "--seeds", f"{first}..{seeds}", "--findings", findings,
+                      *sizes, *options.split())
+        before = re.search(r"the first after (\d+)", text)
+        if not before:
+            break
+        number, finding = first + int(before.group(1)), next(findings.glob("*.yaml"))
+        if passes_without_bug(program, finding):
+            return number, finding
+        first = number + 1
+    return None
+
+
+def shrink(program, finding):
+    """Nodes and events that are left, and the seconds that it took."""
+    begin = time.monotonic()
+    _, text = run(program, "shrink", "--quiet", finding, "--out", finding.with_name("small.yaml"))
+    nodes, events = re.search(r"to (\d+) nodes? and (\d+) events?, in", text).groups()
+    return int(nodes), int(events), time.monotonic() - begin
 
 
 def main():
@@ -55,12 +65,24 @@ def main():
     parser.add_argument("program")
     parser.add_argument("bugs", nargs="*")
     parser.add_argument("--seeds", type=int, default=20_000)
-    parser.add_argument("--seconds", type=int, default=120, help="give up on a bug after so long in each mode")
     arguments = parser.parse_args()
     listed = run(arguments.program, "list", "bugs")[1].splitlines()
+    shrunk = []
     for bug in arguments.bugs or [line.split()[0] for line in listed]:
-        print(f"| {bug} | {find(arguments.program, bug, arguments.seeds, arguments.seconds)} |", flush=True)
-    sys.exit(0)
+        options = next((words for words, bugs in OPTIONS.items() if bug in bugs), "")
+        with tempfile.TemporaryDirectory() as folder:
+            found = find(arguments.program, bug, options, arguments.seeds, pathlib.Path(folder))
+            if not found:
+                print(f"| {bug} | not in {arguments.seeds:,} | | | |", flush=True)
+                continue
+            number, finding = found
+            shrunk.append(shrink(arguments.program, finding))
+        how = ", ".join(f"`{word}`" for word in (finding.name.rsplit("_", 1)[0], options) if word)
+        print(f"| {bug} | {number:,} | {how} | {shrunk[-1][0]} | {shrunk[-1][1]} |", flush=True)
+    if shrunk:
+        nodes, events, seconds = zip(*shrunk)
+        print(f"{len(shrunk)} found; shrunk to a median of {statistics.median(nodes):g} nodes and {statistics.median(events):g} events, "
+              f"each within {max(seconds):.0f} s")
 
 
 if __name__ == "__main__":

@@ -32,17 +32,29 @@ namespace {
 // A smaller cluster draws other names and times, so that a symptom may need another seed.
 constexpr uint64_t kSeedsTried = 4;
 
+// Says whether the scenario has a control that breaks nothing.
+bool ControlPasses(const sim::Scenario& scenario) {
+  const std::optional<sim::Scenario> control = sim::ControlOf(scenario);
+  if (!control) return false;
+  RunRequest request;
+  request.scenario = &*control;
+  request.options.seed = control->seed;
+  const std::vector<RunOutcome> outcomes = RunAll({request}, 1, nullptr);
+  return outcomes.front().report != nullptr && !sim::SymptomOf(*outcomes.front().report);
+}
+
 class Search {
  public:
   Search(const Arguments& arguments, sim::Scenario scenario, sim::Symptom symptom)
       : arguments_(arguments), best_(std::move(scenario)), symptom_(std::move(symptom)) {
     sim::ExpectOnly(symptom_, &best_);
+    controlled_ = ControlPasses(best_);
   }
 
   // Goes from each scenario to the first smaller one that still shows the symptom.
   void Run() {
     for (bool smaller = true; smaller && !Interrupted();) {
-      smaller = Step(sim::SmallerScenarios(best_));
+      smaller = Step(sim::SmallerScenarios(best_, controlled_));
       Show();
     }
     if (!arguments_.quiet) std::fputs("\n", stderr);
@@ -50,10 +62,17 @@ class Search {
   const sim::Scenario& best() const { return best_; }
   const sim::Symptom& symptom() const { return symptom_; }
   uint64_t runs() const { return runs_; }
+  // Says whether size is a part of the cause: clusters of fewer shards were tried, in vain.
+  bool NeedsItsSize() const {
+    const std::vector<sim::Scenario> tried = sim::SmallerScenarios(best_, controlled_);
+    return !Interrupted() &&
+           std::any_of(tried.begin(), tried.end(),
+                       [this](const sim::Scenario& s) { return s.shards < best_.shards; });
+  }
 
  private:
   bool Step(const std::vector<sim::Scenario>& candidates) {
-    const size_t chunk = arguments_.jobs * 4;
+    const size_t chunk = (arguments_.jobs + kSeedsTried - 1) / kSeedsTried;
     for (size_t begin = 0; begin < candidates.size() && !Interrupted(); begin += chunk) {
       const size_t end = std::min(begin + chunk, candidates.size());
       if (TakeFirst(candidates, begin, end)) return true;
@@ -79,8 +98,10 @@ class Search {
       if (outcomes[i].report == nullptr) continue;
       std::optional<sim::Symptom> symptom = sim::SymptomOf(*outcomes[i].report);
       if (!symptom || symptom->Kind() != symptom_.Kind()) continue;
-      best_ = *requests[i].scenario;
-      best_.seed = requests[i].options.seed;
+      sim::Scenario smaller = *requests[i].scenario;
+      smaller.seed = requests[i].options.seed;
+      if (controlled_ && !ControlPasses(smaller)) continue;
+      best_ = std::move(smaller);
       symptom_ = std::move(*symptom);
       return true;
     }
@@ -98,6 +119,7 @@ class Search {
   const Arguments& arguments_;
   sim::Scenario best_;
   sim::Symptom symptom_;
+  bool controlled_ = false;  // each step must keep a control that passes
   uint64_t runs_ = 0;
 };
 
@@ -164,7 +186,11 @@ ExitCode ShrinkCommand(const Arguments& arguments) {
           : arguments.fuzz.shrunk;
   std::ofstream out(path, std::ios::trunc);
   const std::string text = sim::ScenarioText(best);
-  const std::string causes = Causes(best, search.symptom());
+  std::string causes = Causes(best, search.symptom());
+  if (search.NeedsItsSize()) {
+    causes += "It needs " + std::to_string(best.node_count()) +
+              " nodes: no smaller cluster that was tried shows it.\n";
+  }
   out << Commented(causes) << text;
   if (!out.flush()) {
     std::fprintf(stderr, "gossamer-sim: cannot write %s\n", path.c_str());

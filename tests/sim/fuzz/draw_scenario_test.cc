@@ -90,7 +90,7 @@ TEST(DrawScenarioTest, HasSomeRunsDoADuty) {
     const Scenario s = DrawScenario(seed, Wishes(false));
     if (!HasDuty(s)) continue;
     ++duties;
-    EXPECT_LE(s.timeline.back().at + RecoveryBound(s), s.duration);
+    for (const TimelineItem& item : s.timeline) EXPECT_LE(item.at + RecoveryBound(s), s.duration);
     EXPECT_FALSE(HasDuty(DrawScenario(seed, Wishes(true)))) << "beyond the promise there are none";
     const Scenario varied = VaryScenario(s, seed + 1000, Wishes(false));
     EXPECT_TRUE(varied == DrawScenario(seed + 1000, Wishes(false)));

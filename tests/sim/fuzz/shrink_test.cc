@@ -81,5 +81,47 @@ TEST(ShrinkTest, OnlyTheBrokenExpectationIsLeft) {
   EXPECT_EQ(scenario.expect.front().text, "invariant vote_once");
 }
 
+TEST(ShrinkTest, AStormKeepsItsShareOfVictims) {
+  const Scenario storm = Load(R"(
+version: 1
+name: x
+cluster: {shards: 1000, replicas_per_shard: 1}
+duration: 120s
+timeline: [{at: 60s, fault: kill, target: {role: primary, count: 330}}]
+expect: [{state: covered, within: 40s}]
+)");
+  const std::vector<Scenario> smaller = SmallerScenarios(storm);
+  ASSERT_FALSE(smaller.empty());
+  EXPECT_EQ(smaller.front().shards, 3);
+  for (const Scenario& s : smaller)
+    EXPECT_LE(3 * s.timeline[0].target.count.value_or(1000), s.shards);
+}
+
+TEST(ShrinkTest, AFaultOfLinksEndsAsAMomentOfOnePair) {
+  Scenario scenario = Load(R"(
+version: 1
+name: x
+cluster: {shards: 3, replicas_per_shard: 0}
+duration: 120s
+timeline: [{at: 60s, for: 30s, fault: partition, target: {node: 1}}]
+)");
+  for (int steps = 0; steps < 100 && !SmallerScenarios(scenario).empty(); ++steps) {
+    scenario = SmallerScenarios(scenario).front();
+  }
+  EXPECT_EQ(scenario.timeline[0].between.size(), 2u);
+  EXPECT_EQ(scenario.timeline[0].length, Millis(1));
+}
+
+TEST(ShrinkTest, AControlLacksTheBugsOrElseTheRelease) {
+  const Scenario ours;
+  Scenario release = ours;
+  release.rules = "valkey-9.1";
+  Scenario planted = release;
+  planted.bugs = {Bug::kVoteTwice};
+  EXPECT_TRUE(ControlOf(planted) == release);
+  EXPECT_TRUE(ControlOf(release) == ours);
+  EXPECT_FALSE(ControlOf(ours).has_value());
+}
+
 }  // namespace
 }  // namespace gossamer::sim

@@ -4,6 +4,7 @@ gossamer_test(sim_measure_test
     load_sampler_test.cc
     processor_load_test.cc
     seeds_summary_test.cc
+    slot_counts_test.cc
     slot_service_test.cc
     stages_test.cc
     statistics_test.cc

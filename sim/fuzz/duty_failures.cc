@@ -1,0 +1,137 @@
+// This file has the duties of a cluster whose nodes die.
+#include <algorithm>
+#include <utility>
+
+#include "sim/fuzz/draw_duty.h"
+#include "sim/model/start.h"
+
+namespace gossamer::sim {
+
+void DutyDraw::LosePrimaries(Duration at) {
+  const bool siblings = s_.replicas_per_shard > 1 && !releases_ && rng_.Chance(1, 3);
+  if (siblings) {
+    // One replica hears of the other's victory late, after news from before it.
+    const int64_t shard = AnyShard();
+    Hit(at, FaultKind::kKill, shard);
+    Cut(at + timeout_ / 2, timeout_ * 3 / 2, Nodes({ReplicaOf(shard, 0)}),
+        Nodes({ReplicaOf(shard, 1)}));
+    ExpectState("covered", at, Detection() + ElectionTime(4));
+    // A vote takes two saves. While a disk is slow, the next one may be elected as well.
+    ExpectCount("promoted", 1, s_.fsync > Millis(10) ? 2 : 1);
+    return;
+  }
+  DrawReplacement(at);
+  ExpectFailWithin(Detection());
+}
+
+void DutyDraw::DrawReplacement(Duration at) {
+  Replace(at, rng_.Between(1, std::max<int64_t>((s_.shards - 1) / 2, 1)));
+}
+
+void DutyDraw::Replace(Duration at, int64_t count) {
+  TimelineItem& loss =
+      Add(at, OneOf<FaultKind>({FaultKind::kKill, FaultKind::kHostLoss, FaultKind::kPause}));
+  loss.target.role = Target::Role::kPrimary;
+  loss.target.count = count;
+  ExpectState("covered", at, Detection() + ElectionTime(count));
+}
+
+// A primary gets a slot while its replica cannot hear it, and dies. Voters tell the replica of it.
+void DutyDraw::LoseCandidatesTrust(Duration at) {
+  const int64_t shard = AnyShard();
+  const int64_t giver = (shard + 1) % s_.shards;
+  Cut(at, timeout_ * 2, Nodes({shard}), Nodes({ReplicaOf(shard)}));
+  TimelineItem& move = Add(at + Millis(200), ActionKind::kMigrateSlots);
+  move.target = Nodes({giver});
+  move.to = Nodes({shard});
+  move.slots = {SlotsOfShard(giver, s_.shards).first};
+  const Duration death = at + timeout_ * 4 / 5;
+  Hit(death, FaultKind::kHostLoss, shard);
+  ExpectState("covered", death, Detection() + timeout_ * 4 + ElectionTime(4));
+}
+
+// Two voters cannot hear each other while a third primary dies. Replicas hear both.
+void DutyDraw::LoseSeenByFew(Duration at) {
+  const std::vector<int64_t> shards = ShuffledShards();
+  const Duration limit = Detection() + timeout_ + ElectionTime(1);
+  Cut(at, timeout_ * 3 + limit, Nodes({shards[0]}), Nodes({shards[1]}));
+  const Duration death = at + timeout_ * 2;
+  Hit(death, FaultKind::kKill, shards[2]);
+  ExpectState("covered", death, limit);
+}
+
+void DutyDraw::LoseReplicas(Duration at) {
+  const bool for_good = timeout_ > Seconds(4) || rng_.Chance(2, 3);
+  // A single primary has nobody to agree with that its replica is dead.
+  const bool enough = 1 + s_.replicas_per_shard >= wishes_.min_nodes;
+  if (for_good && enough && IsPlain() && rng_.Chance(1, 2)) s_.shards = 1;
+  const int64_t shard = AnyShard();
+  TimelineItem& loss = Add(at, FaultKind::kKill);
+  loss.target = ReplicasOf(shard);
+  const int64_t barrier = OneOf<int64_t>({0, 1, 1, 2});
+  s_.config["cluster-migration-barrier"] = std::to_string(barrier);
+  if (!for_good) loss.length = timeout_ * 9 / 5;
+  const bool spare = s_.replicas_per_shard > std::max<int64_t>(barrier, 1);
+  const bool moves = for_good && spare && s_.shards > 1 && options_.allow_replica_migration;
+  if (for_good) {
+    ExpectCount("fail-set", 1, std::nullopt);
+    s_.expect.back().about = "victims";
+  }
+  if (moves) {
+    ExpectCount("replica-migrated", 1, 1);
+  } else {
+    ExpectNever("replica-migrated");
+  }
+  ExpectNever("election-started");
+}
+
+// An old primary comes back and cannot reach its successor. Others tell it who that is.
+void DutyDraw::Return(Duration at) {
+  const int64_t shard = AnyShard();
+  const Duration away = Detection() + ElectionTime(1) + timeout_;
+  Hit(at, FaultKind::kKill, shard, away);
+  Cut(at + away - Seconds(1), timeout_ * 10, Nodes({shard}), ReplicasOf(shard));
+  ExpectState("covered", at, Detection() + ElectionTime(1));
+  ExpectState("ok", at + away, timeout_ * 3 + slack_);
+}
+
+// Almost half of the primaries of a cluster that is spread far die, so that elections meet.
+void DutyDraw::LoseMany(Duration at) {
+  Grow(rng_.Between(5, 20), 1);
+  if (timeout_ >= Seconds(5) && rng_.Chance(1, 2)) {
+    SetLatency({{{500'000, Millis(rng_.Between(20, 150))}}});
+  }
+  Replace(at, (s_.shards - 1) / 2);
+}
+
+// Of a primary's replicas only one asks for votes, also if they have seen it fail before.
+void DutyDraw::ElectOne(Duration at) {
+  const int64_t shard = AnyShard();
+  if (rng_.Chance(1, 2)) {
+    s_.config["cluster-replica-no-failover"] = "yes";
+    Hit(at, FaultKind::kPartition, shard, Detection());
+    at += Detection() * 4;
+    Add(at, ActionKind::kConfigSet).config["cluster-replica-no-failover"] = "no";
+    at += Detection() + Seconds(10);
+  }
+  TimelineItem& loss = Hit(at + Within(timeout_), FaultKind::kKill, shard);
+  if (rng_.Chance(1, 2)) {
+    // Who comes back blank is FAIL at once, before its replicas know how far the others got.
+    loss.length = Seconds(1);
+    loss.with_disk = false;
+    AllowOutsider();
+  }
+  ExpectCount("election-started", 1, 1);
+  ExpectCount("promoted", 1, 1);
+}
+
+// A primary loses its replicas, and stops before one that migrates to it can have its data: that
+// waits for 5 s, and a full sync takes as long.
+void DutyDraw::LoseOrphan(Duration at) {
+  const int64_t shard = AnyShard();
+  Add(at, FaultKind::kKill).target = ReplicasOf(shard);
+  Hit(at + timeout_ + Seconds(6) + Within(Seconds(3)), FaultKind::kPause, shard, Detection() * 3);
+  ExpectNever("promoted");
+}
+
+}  // namespace gossamer::sim

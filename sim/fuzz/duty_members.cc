@@ -1,0 +1,87 @@
+// This file has the duties of a cluster whose members come and go.
+#include <algorithm>
+#include <utility>
+
+#include "sim/fuzz/draw_duty.h"
+
+namespace gossamer::sim {
+
+// Nodes meet over a network on which later words overtake earlier ones.
+void DutyDraw::MeetSlowly(Duration /*at*/) {
+  Grow(s_.shards, 3);
+  s_.start = StartKind::kMeet;
+  s_.loss = {};
+  SetLatency({{{0, Micros(100)}, {1'000'000, std::min(timeout_ * 3 / 20, Millis(300))}}});
+  ExpectNever("promoted");
+}
+
+// Processes end while their introductions are under way.
+void DutyDraw::MeetAndRestart(Duration /*at*/) {
+  s_.start = StartKind::kMeet;
+  s_.loss = {};
+  SetLatency({{{500'000, Millis(50)}}});
+  TimelineItem& loss = Add(Millis(100) + Within(Millis(150)), FaultKind::kKill);
+  loss.target = AllBut(0);
+  loss.length = Seconds(1);
+  ExpectNever("promoted");
+}
+
+// A node without a past gets a replica's address. It is nobody's acquaintance.
+void DutyDraw::KeepStrangerOut(Duration at) {
+  const int64_t replica = ReplicaOf(AnyShard());
+  Hit(at, FaultKind::kHostLoss, replica, Millis(100) + Within(Detection())).with_disk = false;
+  ExpectNever("node-added");
+  AllowOutsider();
+}
+
+void DutyDraw::ForgetTheLiving(Duration at) {
+  // The forgotten node must hear of it while the others remember.
+  s_.config.erase("cluster-blacklist-ttl");
+  const int64_t replica = ReplicaOf(AnyShard());
+  TimelineItem& order = Add(at, ActionKind::kForget);
+  order.target = AllBut(replica);
+  order.to = Nodes({replica});
+  ExpectNever("node-added");
+  AllowOutsider();
+}
+
+void DutyDraw::AllowOutsider() {
+  std::erase_if(s_.expect, [](const Expectation& e) { return e.name == "ok"; });
+}
+
+Duration DutyDraw::JoinAnew(Duration at, int64_t node, int64_t host) {
+  Tell(at, ActionKind::kReset, node).mode = rng_.Chance(1, 2) ? "soft" : "hard";
+  Tell(at + Detection(), ActionKind::kMeet, node, host);
+  return at + Detection() * 4;
+}
+
+// A replica begins again as a primary without slots. It stays one, and has no say in who is dead.
+void DutyDraw::JoinWithoutSlots(Duration at) {
+  const std::vector<int64_t> shards = ShuffledShards();
+  const int64_t node = ReplicaOf(shards.back());
+  at = JoinAnew(at, node, AnyShard());
+  Target blind = AlmostQuorum(shards);
+  blind.nodes.push_back(node);
+  Cut(at, Detection() * 2, Nodes({shards[0]}), std::move(blind));
+  ExpectNever("election-started");
+  ExpectNever("became-replica");
+}
+
+// A primary comes back after two failovers, to a successor that joined its shard meanwhile.
+void DutyDraw::ReturnToNewcomer(Duration at) {
+  s_.config["cluster-allow-replica-migration"] = "no";
+  const std::vector<int64_t> shards = ShuffledShards();
+  const int64_t heir = ReplicaOf(shards[0]);
+  const int64_t newcomer = ReplicaOf(shards[1]);
+  const Duration replaced = Detection() + ElectionTime(1);
+  Hit(at, FaultKind::kKill, shards[0]);
+  at = JoinAnew(at + replaced, newcomer, shards[2]);
+  Tell(at, ActionKind::kReplicate, newcomer, heir);
+  at += Detection() + Seconds(10);
+  Hit(at, FaultKind::kKill, heir);
+  Tell(at + replaced, ActionKind::kRestart, shards[0]);
+  ExpectCount("promoted", 2, 2);
+  ExpectCount("became-replica", 2, 2);
+}
+
+}  // namespace gossamer::sim
