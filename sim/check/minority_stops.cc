@@ -55,13 +55,9 @@ void MinorityStops::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
   since_[node.value] = kNever;
 }
 
-std::vector<uint32_t> MinorityStops::LiveVoters() const {
-  std::vector<uint32_t> voters;
-  for (uint32_t i = 0; i < since_.size(); ++i) {
-    const PeerTable* peers = probe().live(NodeIndex{i}) ? probe().peers(NodeIndex{i}) : nullptr;
-    if (peers != nullptr && peers->IsVoting(peers->myself())) voters.push_back(i);
-  }
-  return voters;
+bool MinorityStops::IsLiveVoter(NodeIndex node) const {
+  const PeerTable* peers = probe().live(node) ? probe().peers(node) : nullptr;
+  return peers != nullptr && peers->IsVoting(peers->myself());
 }
 
 size_t MinorityStops::ReachedBy(uint32_t node, size_t live_voters) const {
@@ -98,15 +94,15 @@ bool MinorityStops::HearsOfLost(uint32_t node) const {
 }
 
 void MinorityStops::OnSecond(Instant at) {
-  const std::vector<uint32_t> voters = LiveVoters();
+  size_t voters = 0;
+  for (uint32_t i = 0; i < since_.size(); ++i) voters += IsLiveVoter(NodeIndex{i}) ? 1 : 0;
   for (uint32_t i = 0; i < since_.size(); ++i) {
     const NodeIndex node{i};
-    const bool serves =
-        std::binary_search(voters.begin(), voters.end(), i) && probe().state_ok(node);
+    const bool serves = IsLiveVoter(node) && probe().state_ok(node);
     // Who waits for its disk serves nobody, and finds out afterwards.
     const bool waits = probe().busy_until(node) > at + Millis(100);
     const bool judged = serves && !waits && slow_[i] == 0 && one_way_.empty();
-    const size_t reached = judged ? ReachedBy(i, voters.size()) : 0;
+    const size_t reached = judged ? ReachedBy(i, voters) : 0;
     if (!judged || reached >= probe().size(node) / 2 + 1) {
       since_[i] = kNever;
       continue;

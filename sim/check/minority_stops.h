@@ -30,8 +30,7 @@ class MinorityStops : public Checker {
 
  private:
   void Begin() override;
-  // Returns the voting primaries that are live, rising.
-  std::vector<uint32_t> LiveVoters() const;
+  bool IsLiveVoter(NodeIndex node) const;
   // Counts the voting primaries that the node knows and reaches, itself included.
   size_t ReachedBy(uint32_t node, size_t live_voters) const;
   // Says whether a peer that the node reaches reaches a voting primary that the node does not.

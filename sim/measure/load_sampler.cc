@@ -24,6 +24,15 @@ MessageGroup GroupOf(size_t type) {
   }
 }
 
+bool WorkTakesTime(const World& world) {
+  const Scenario& s = world.scenario();
+  const auto slows = [](const TimelineItem& item) {
+    return item.is_fault && item.fault == FaultKind::kSlow;
+  };
+  return world.options().cpu.value_or(s.cpu).preset != "none" ||
+         std::any_of(s.timeline.begin(), s.timeline.end(), slows);
+}
+
 }  // namespace
 
 std::string_view MessageGroupName(MessageGroup group) {
@@ -77,7 +86,9 @@ std::vector<uint64_t> LoadSampler::CpuOfWorld() const {
   return cpu_us;
 }
 
-void LoadSampler::AddWorld(Instant at) { Add(at, world_->traffic(), CpuOfWorld()); }
+void LoadSampler::AddWorld(Instant at) {
+  Add(at, world_->traffic(), WorkTakesTime(*world_) ? CpuOfWorld() : std::vector<uint64_t>());
+}
 
 void LoadSampler::Add(Instant at, const TrafficTotals& totals,
                       const std::vector<uint64_t>& cpu_us) {

@@ -27,6 +27,7 @@ std::optional<Disk::Write> Disk::Finish(bool ok, const SavedSelf& now) {
   writing_ = false;
   if (ok) {
     corrupt_ = false;
+    written_ = current_.self;  // the disk may have been full when it began
     done_ = std::max(done_, current_.last);
     if (current_.fsync) durable_ = current_.self;
   }

@@ -17,7 +17,7 @@ constexpr uint32_t kMeetsAtOnce = 50;
 
 Operator::Operator(const Scenario& scenario, const RunContext& run, Hosts* hosts,
                    const std::vector<NodeInfo>* nodes)
-    : scenario_(scenario), run_(run), hosts_(hosts), nodes_(nodes), replicating_(nodes->size()) {}
+    : scenario_(scenario), run_(run), hosts_(hosts), nodes_(nodes), placed_(nodes->size()) {}
 
 void Operator::Again(Duration wait) {
   run_.queue->Add(run_.queue->now() + wait, kWorldActor, kWorldActor, {.kind = kind::kOperator});
@@ -57,24 +57,22 @@ bool Operator::EverybodyKnown() const {
 
 void Operator::AddSlots() {
   for (const NodeInfo& info : *nodes_) {
-    if (!info.starts_as_primary) continue;
+    const uint32_t node = info.index.value;
+    if (!info.starts_as_primary || placed_[node] || !hosts_->live(node)) continue;
+    placed_[node] = true;
     const SlotRange range = SlotsOfShard(info.shard, scenario_.shards);
-    hosts_->Command(info.index.value,
+    hosts_->Command(node,
                     {"ADDSLOTSRANGE", std::to_string(range.first), std::to_string(range.last)});
   }
 }
 
-// Returns true when every replica was told and agreed.
-bool Operator::Replicate() {
-  bool all = true;
+void Operator::Replicate() {
   for (const NodeInfo& info : *nodes_) {
-    if (info.starts_as_primary || replicating_[info.index.value]) continue;
+    if (info.starts_as_primary || placed_[info.index.value]) continue;
     const NodeKey primary = hosts_->host(static_cast<uint32_t>(info.shard)).key;
     const std::string name = run_.tables->pool.names().name(primary).str();
-    replicating_[info.index.value] = hosts_->Command(info.index.value, {"REPLICATE", name}).ok();
-    all = all && replicating_[info.index.value];
+    placed_[info.index.value] = hosts_->Command(info.index.value, {"REPLICATE", name}).ok();
   }
-  return all;
 }
 
 void Operator::Handle() {
@@ -91,7 +89,9 @@ void Operator::Handle() {
       }
       return Again(kLook);
     case Step::kReplicate:
-      if (Replicate()) {
+      AddSlots();  // of primaries that were away
+      Replicate();
+      if (std::find(placed_.begin(), placed_.end(), false) == placed_.end()) {
         step_ = Step::kDone;
         return;
       }

@@ -33,7 +33,7 @@ class Operator {
   void MeetSome();
   bool EverybodyKnown() const;
   void AddSlots();
-  bool Replicate();
+  void Replicate();
   void Again(Duration wait);
 
   const Scenario& scenario_;
@@ -42,7 +42,7 @@ class Operator {
   const std::vector<NodeInfo>* nodes_;
   Step step_ = Step::kMeet;
   uint32_t met_ = 0;
-  std::vector<bool> replicating_;
+  std::vector<bool> placed_;  // by node: it has its slots, or its primary
 };
 
 }  // namespace gossamer::sim

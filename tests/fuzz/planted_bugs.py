@@ -65,7 +65,7 @@ def main():
     parser.add_argument("program")
     parser.add_argument("bugs", nargs="*")
     parser.add_argument("--seeds", type=int, default=20_000)
-    arguments = parser.parse_args()
+    arguments = parser.parse_intermixed_args()
     listed = run(arguments.program, "list", "bugs")[1].splitlines()
     shrunk = []
     for bug in arguments.bugs or [line.split()[0] for line in listed]:

@@ -60,6 +60,8 @@ void TrustAgain(Turn& t) {
   State& s = t.s;
   s.peers.WakeAll();
   for (const NodeKey node : s.peers.order()) {
+    // Reports that waited in the sockets look new, and would count for 2 T.
+    if ((s.peers.marks(node) & mark::kHasReports) != 0) DropReports(t, node);
     if (s.peers.PingPending(node)) s.peers.SetPingSent(node, t.ms);
     if (!s.peers.Has(node, flag::kPfail)) continue;
     s.peers.ClearFlags(node, flag::kPfail);

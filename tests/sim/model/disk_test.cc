@@ -22,6 +22,15 @@ TEST(Disk, AnFsyncMakesDurable) {
   EXPECT_EQ(disk.done(), Ticket{1});
 }
 
+TEST(Disk, AWriteThatFindsRoomLateIsWritten) {
+  Disk disk(Millis(1));
+  disk.SetFull(true);
+  disk.Ask(Ticket{1}, true, Saved(2));
+  disk.SetFull(false);
+  disk.Finish(true, Saved(2));
+  EXPECT_EQ(disk.written().epochs.current_epoch, Epoch{2});
+}
+
 TEST(Disk, WritesInBetweenAreMerged) {
   Disk disk(Millis(1));
   ASSERT_TRUE(disk.Ask(Ticket{1}, true, Saved(1)).has_value());

@@ -47,6 +47,17 @@ TEST_F(FuzzCliTest, APlantedBugIsFoundMadeSmallAndExplained) {
   EXPECT_EQ(well.code, 0) << well.out;
 }
 
+TEST_F(FuzzCliTest, APrimaryThatIsAwayWhileTheClusterFormsGetsItsSlots) {
+  const Result result = Run("run --quiet " + File("away.yaml", R"(version: 1
+name: away
+cluster: {shards: 3, replicas_per_shard: 0, start: meet}
+duration: 120s
+timeline: [{at: 300ms, for: 10s, fault: kill, target: {node: 2}}]
+expect: [{state: ok, by: end}]
+)"));
+  EXPECT_EQ(result.code, 0) << result.out;
+}
+
 TEST_F(FuzzCliTest, TheNumberOfJobsChangesNothing) {
   const std::string fuzz = "fuzz --seeds 1..300 --nodes 3..5 --progress none --findings " +
                            path("findings") + " --bugs vote-twice --beyond --jobs ";
