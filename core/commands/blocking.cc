@@ -68,7 +68,9 @@ std::string RunAs(Call& call, const Words& words) {
   std::string reply;
   // MONITOR shows what the client asked for.
   const bool monitored = std::exchange(call.data.monitored, false);
-  Run(words, &call.data, &call.host, &call.session, &reply);
+  Request request = Prepare(call.data, call.session, words);
+  request.permitted = true;
+  Run(request, &call.data, &call.host, &call.session, &reply);
   call.data.monitored = monitored;
   return reply;
 }

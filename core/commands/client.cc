@@ -20,39 +20,11 @@
 namespace gossamer {
 namespace {
 
-constexpr int64_t kUsPerSecond = 1'000'000;
-
-std::string ClientLine(const Session& s, Instant now) {
-  const auto number = [](uint64_t value) { return std::to_string(value); };
-  const auto seconds = [now](Instant since) {
-    return std::to_string((now - since).us / kUsPerSecond);
-  };
-  const std::string queued =
-      s.transaction.open() ? number(s.transaction.queued().size()) : std::string("-1");
-  const std::string redirect = s.tracking.on ? number(s.tracking.redirect) : std::string("-1");
-  return "id=" + number(s.id) + " addr=" + s.address + " laddr=" + s.local_address +
-         " fd=-1 name=" + s.name + " age=" + seconds(s.since) + " idle=" + seconds(s.last_command) +
-         " flags=" + FlagsOfClient(s) + " capa=" + (s.follows_redirects ? "r" : "") +
-         " db=" + number(s.database.value) + " sub=" + number(s.subscriptions[0].size()) +
-         " psub=" + number(s.subscriptions[1].size()) +
-         " ssub=" + number(s.subscriptions[2].size()) + " multi=" + queued +
-         " watch=" + number(s.watched.size()) + " qbuf=" + number(s.input_bytes) +
-         " qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl=0 oll=" +
-         (s.output_bytes > 0 ? "1" : "0") + " omem=" + number(s.output_bytes) +
-         " tot-mem=" + number(sizeof(Session) + s.input_bytes + s.output_bytes) +
-         " events=" + (s.output_bytes > 0 ? "rw" : "r") +
-         " cmd=" + (s.command.empty() ? "NULL" : std::string(s.command)) +
-         " user=default redir=" + redirect + " resp=" + std::to_string(s.protocol) +
-         " lib-name=" + s.lib_name + " lib-ver=" + s.lib_version +
-         " tot-net-in=" + number(s.net_in) + " tot-net-out=" + number(s.net_out) +
-         " tot-cmds=" + number(s.commands);
-}
-
 // ---- Who is connected ----
 
 void List(Call& call) {
   ClientFilter filter;
-  const std::string error = filter.Read(call.words.subspan(2), call.data.keys.databases());
+  const std::string error = filter.Read(call.words.subspan(2), call.data);
   if (!error.empty()) return call.reply.Error(error);
   std::string text;
   for (const Session* session : call.host.sessions()) {
@@ -70,7 +42,7 @@ void Kill(Call& call) {
     filter.TakeAddress(call.words[2]);
   } else {
     filter.SkipMe();
-    const std::string error = filter.Read(call.words.subspan(2), call.data.keys.databases());
+    const std::string error = filter.Read(call.words.subspan(2), call.data);
     if (!error.empty()) return call.reply.Error(error);
   }
   int64_t killed = 0;

@@ -28,7 +28,10 @@ std::string IpOfClient(const Session& s) {
   return ip.starts_with('[') ? ip.substr(1, ip.size() - 2) : ip;
 }
 
-// Every client has the user default.
+std::string UserOfClient(const Session& s) {
+  return s.user == nullptr ? std::string(kDefaultUser) : s.user->name;
+}
+
 constexpr struct {
   std::string_view name;
   std::string (*value)(const Session& session);
@@ -41,7 +44,7 @@ constexpr struct {
     {"lib-ver", [](const Session& s) { return s.lib_version; }},
     {"db", [](const Session& s) { return std::to_string(s.database.value); }},
     {"type", TypeOfClient},
-    {"user", [](const Session& /*s*/) { return std::string("default"); }},
+    {"user", UserOfClient},
     {"flags", FlagsOfClient},
     {"capa", [](const Session& s) { return std::string(s.follows_redirects ? "r" : ""); }},
 };
@@ -81,6 +84,32 @@ std::string FlagsOfClient(const Session& s) {
   return flags.empty() ? "N" : flags;
 }
 
+std::string ClientLine(const Session& s, Instant now) {
+  const auto number = [](uint64_t value) { return std::to_string(value); };
+  const auto seconds = [now](Instant since) {
+    return std::to_string((now - since).us / Seconds(1).us);
+  };
+  const std::string queued =
+      s.transaction.open() ? number(s.transaction.queued().size()) : std::string("-1");
+  const std::string redirect = s.tracking.on ? number(s.tracking.redirect) : std::string("-1");
+  return "id=" + number(s.id) + " addr=" + s.address + " laddr=" + s.local_address +
+         " fd=-1 name=" + s.name + " age=" + seconds(s.since) + " idle=" + seconds(s.last_command) +
+         " flags=" + FlagsOfClient(s) + " capa=" + (s.follows_redirects ? "r" : "") +
+         " db=" + number(s.database.value) + " sub=" + number(s.subscriptions[0].size()) +
+         " psub=" + number(s.subscriptions[1].size()) +
+         " ssub=" + number(s.subscriptions[2].size()) + " multi=" + queued +
+         " watch=" + number(s.watched.size()) + " qbuf=" + number(s.input_bytes) +
+         " qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl=0 oll=" +
+         (s.output_bytes > 0 ? "1" : "0") + " omem=" + number(s.output_bytes) +
+         " tot-mem=" + number(sizeof(Session) + s.input_bytes + s.output_bytes) +
+         " events=" + (s.output_bytes > 0 ? "rw" : "r") +
+         " cmd=" + (s.command.empty() ? "NULL" : std::string(s.command)) +
+         " user=" + UserOfClient(s) + " redir=" + redirect + " resp=" + std::to_string(s.protocol) +
+         " lib-name=" + s.lib_name + " lib-ver=" + s.lib_version +
+         " tot-net-in=" + number(s.net_in) + " tot-net-out=" + number(s.net_out) +
+         " tot-cmds=" + number(s.commands);
+}
+
 bool ClientFilter::Takes(const Session& session, const Session& me, Instant now) const {
   if (skip_me_ && session.id == me.id) return false;
   if (!ids_.empty() && !ids_.contains(session.id)) return false;
@@ -116,7 +145,7 @@ std::string ClientFilter::ReadIds(std::span<const std::string_view> words, size_
 }
 
 std::string ClientFilter::ReadValue(const std::string& name, std::string_view value,
-                                    uint32_t databases) {
+                                    const DataState& data) {
   const std::string_view plain =
       std::string_view(name).substr(name.starts_with(kNot) ? kNot.size() : 0);
   const bool known = std::any_of(std::begin(kTexts), std::end(kTexts),
@@ -131,7 +160,7 @@ std::string ClientFilter::ReadValue(const std::string& name, std::string_view va
     if (std::find(kTypes.begin(), kTypes.end(), text) == kTypes.end()) {
       return "ERR Unknown client type '" + std::string(value) + "'";
     }
-  } else if (plain == "user" && text != "default") {
+  } else if (plain == "user" && data.users.Find(text) == nullptr) {
     return "ERR No such user '" + text + "'";
   } else if ((plain == "flags" && !HasOnly(kKnownFlags, text)) ||
              (plain == "capa" && !HasOnly("r", text))) {
@@ -143,6 +172,7 @@ std::string ClientFilter::ReadValue(const std::string& name, std::string_view va
     const std::string shown = plain == name ? "DB" : "NOT-DB";
     const std::optional<int64_t> number = ParseInteger(value);
     if (!number) return NumberError(shown);
+    const uint32_t databases = data.keys.databases();
     if (*number < 0 || *number >= databases) {
       return "ERR " + shown + " number should be between 0 and " + std::to_string(databases - 1);
     }
@@ -151,7 +181,7 @@ std::string ClientFilter::ReadValue(const std::string& name, std::string_view va
   return "";
 }
 
-std::string ClientFilter::Read(std::span<const std::string_view> words, uint32_t databases) {
+std::string ClientFilter::Read(std::span<const std::string_view> words, const DataState& data) {
   std::string error;
   for (size_t at = 0; at < words.size() && error.empty();) {
     const std::string name = Lower(words[at++]);
@@ -172,7 +202,7 @@ std::string ClientFilter::Read(std::span<const std::string_view> words, uint32_t
       if (!IsWord(value, "yes") && !IsWord(value, "no")) return std::string(kSyntaxError);
       skip_me_ = IsWord(value, "yes");
     } else {
-      error = ReadValue(name, value, databases);
+      error = ReadValue(name, value, data);
     }
   }
   return error;

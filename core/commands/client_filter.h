@@ -18,14 +18,17 @@
 
 namespace gossamer {
 
+struct DataState;
+
+// Returns what CLIENT LIST shows of the client.
+std::string ClientLine(const Session& session, Instant now);
 // Returns the letters that CLIENT LIST has for what the client does.
 std::string FlagsOfClient(const Session& session);
 
 class ClientFilter {
  public:
-  // Reads filters with their values. Returns the error, or nothing. `databases`: how many there
-  // are.
-  std::string Read(std::span<const std::string_view> words, uint32_t databases);
+  // Reads filters with their values. Returns the error, or nothing.
+  std::string Read(std::span<const std::string_view> words, const DataState& data);
   // The form with an address alone.
   void TakeAddress(std::string_view address) { texts_["addr"] = address; }
   void SkipMe() { skip_me_ = true; }
@@ -35,7 +38,7 @@ class ClientFilter {
   bool TakesPrimary(const std::string& address) const;
 
  private:
-  std::string ReadValue(const std::string& name, std::string_view value, uint32_t databases);
+  std::string ReadValue(const std::string& name, std::string_view value, const DataState& data);
   std::string ReadIds(std::span<const std::string_view> words, size_t* at, std::set<uint64_t>* ids);
 
   // By the name of a filter, `not-` before it or not, the last value that was given.

@@ -9,6 +9,7 @@
 
 #include "core/base/strings.h"
 #include "core/commands/call.h"
+#include "core/commands/categories.h"
 #include "core/commands/expiry_options.h"
 #include "core/commands/families.h"
 #include "core/commands/glob.h"
@@ -66,32 +67,6 @@ Names FlagsOf(const Command& command) {
   for (const auto& [flag, name] : kFlagNames) {
     if (command.Has(flag)) names.push_back(name);
   }
-  return names;
-}
-
-Names CategoriesOf(const Command& command) {
-  Names names;
-  // EVAL_RO and its like run what may do anything.
-  const bool reads =
-      command.Has(CommandFlag::kReadOnly) && command.category != Category::kScripting;
-  if (command.Has(CommandFlag::kWrite)) names.emplace_back("@write");
-  if (reads) names.emplace_back("@read");
-  if (command.Has(CommandFlag::kAdmin)) names.emplace_back("@admin");
-  if (command.Has(CommandFlag::kPubsub)) names.emplace_back("@pubsub");
-  if (command.Has(CommandFlag::kBlocking)) names.emplace_back("@blocking");
-  names.emplace_back(command.Has(CommandFlag::kFast) ? "@fast" : "@slow");
-  constexpr std::array<std::string_view, 18> kNames = {
-      "",      "@admin",       "@bitmap",    "@connection", "",        "@geo",
-      "@hash", "@hyperloglog", "@keyspace",  "@keyspace",   "@list",   "@scripting",
-      "@set",  "@sortedset",   "@sortedset", "@stream",     "@string", "@transaction"};
-  const std::string_view own = kNames[static_cast<size_t>(command.category)];
-  if (!own.empty()) names.push_back(own);
-  const bool dangerous =
-      command.Has(CommandFlag::kAdmin) || command.category == Category::kAdministration ||
-      command.category == Category::kDangerous ||
-      command.category == Category::kKeyspaceDangerous || command.category == Category::kSort;
-  if (command.category == Category::kSort) names.insert(names.end(), {"@set", "@list"});
-  if (dangerous) names.emplace_back("@dangerous");
   return names;
 }
 
@@ -287,10 +262,7 @@ void Docs(Call& call) {
 // Writes the keys of the command behind COMMAND GETKEYS, with what it does with them or without.
 void WriteKeys(Call& call, bool with_uses) {
   const auto words = call.words.subspan(2);
-  const Command* command = call.data.commands.Find(words[0]);
-  if (command != nullptr && command->container && words.size() > 1) {
-    command = call.data.commands.FindSubcommand(*command, words[1]);
-  }
+  const Command* command = call.data.commands.FindCalled(words);
   if (command == nullptr) return call.reply.Error("ERR Invalid command specified");
   if (!command->has_keys()) {
     return call.reply.Error("ERR The command has no key arguments");
@@ -298,19 +270,19 @@ void WriteKeys(Call& call, bool with_uses) {
   if (!command->Fits(words.size())) {
     return call.reply.Error("ERR Invalid number of arguments specified for command");
   }
-  std::vector<size_t> positions;
+  std::vector<FoundKey> positions;
   // EVAL and its like may have no keys, and a number that cannot be right is taken for none.
   if (!FindKeys(*command, words, &positions) && !command->Has(CommandFlag::kMovableKeys)) {
     return call.reply.Error("ERR Invalid arguments specified for command");
   }
   call.reply.Array(positions.size());
-  for (const size_t at : positions) {
+  for (const FoundKey& key : positions) {
     if (with_uses) call.reply.Array(2);
-    call.reply.Bulk(words[at]);
+    call.reply.Bulk(words[key.at]);
     if (!with_uses) continue;
     Names uses;
     for (const auto& [use, name] : kUseNames) {
-      if (HasUse(command->keys[0].use, use)) uses.push_back(name);
+      if (HasUse(key.use, use)) uses.push_back(name);
     }
     WriteSimple(uses, &call.reply);
   }
@@ -332,11 +304,9 @@ void CommandList(Call& call) {
   const std::string value = filtered ? Lower(filter[2]) : "";
   Names names;
   for (const Command& row : call.data.commands.rows()) {
-    const Names categories = CategoriesOf(row);
     const bool wanted = (filter.empty() && !IsSubcommand(row)) ||
                         (kind == "pattern" && GlobMatches(value, row.name)) ||
-                        (kind == "aclcat" && std::find(categories.begin(), categories.end(),
-                                                       "@" + value) != categories.end());
+                        (kind == "aclcat" && IsInCategory(row, value));
     if (wanted) names.push_back(row.name);
   }
   call.reply.Array(names.size());

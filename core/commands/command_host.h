@@ -62,6 +62,8 @@ class CommandHost {
   // BGSAVE, SAVE, REPLICAOF, PSYNC, SYNC, REPLCONF: files and other servers.
   virtual void RunSave(Call& call) = 0;
   virtual void RunReplication(Call& call) = 0;
+  // ACL LOAD, SAVE and GENPASS: a file, and numbers that nobody can guess.
+  virtual void RunAcl(Call& call) = 0;
   // MIGRATE: keys go to another server.
   virtual void RunMigrate(Call& call) = 0;
   // Is called now and then while a script of `call` runs, so that others can be served when it is

@@ -50,7 +50,7 @@ CommandTable::CommandTable(const Renames& renamed) {
         ScriptCommands(),      ServerCommands(),      SortedSetCommands(), SortedRangeCommands(),
         SortedUnionCommands(), StreamCommands(),      StringCommands(),    TransactionCommands(),
         GeoCommands(),         HyperLogLogCommands(), TrackingCommands(),  SlotStatsCommands(),
-        FunctionCommands()}) {
+        FunctionCommands(),    AclCommands()}) {
     rows_.insert(rows_.end(), family.begin(), family.end());
   }
   std::sort(rows_.begin(), rows_.end(),
@@ -95,6 +95,12 @@ const Command* CommandTable::FindSubcommand(const Command& container, std::strin
   return FindRow(SubcommandName(container, name));
 }
 
+const Command* CommandTable::FindCalled(std::span<const std::string_view> words) const {
+  const Command* const command = Find(words[0]);
+  const bool within = command != nullptr && command->container && words.size() > 1;
+  return within ? FindSubcommand(*command, words[1]) : command;
+}
+
 std::vector<const Command*> CommandTable::SubcommandsOf(const Command& container) const {
   const std::string prefix = SubcommandName(container, "");
   std::vector<const Command*> found;
@@ -108,40 +114,58 @@ namespace {
 
 using Words = std::span<const std::string_view>;
 
-// Returns where the search for the keys begins, or 0 if its keyword is not there.
-size_t BeginOf(const KeySpec& spec, Words words) {
-  const auto size = static_cast<int64_t>(words.size());
-  if (spec.keyword.empty()) return static_cast<size_t>(spec.first);
-  // GEORADIUS obeys the last STORE.
-  const bool last = spec.keyword.starts_with("STORE");
-  if (spec.first >= 0 && !last) {
-    for (int64_t i = spec.first; i + 1 < size; ++i) {
-      if (Equal(words[static_cast<size_t>(i)], Lower(spec.keyword))) {
-        return static_cast<size_t>(i) + 1;
-      }
-    }
-    return 0;
+// Returns how many values follow an option of a command that has keys behind a keyword.
+size_t ValuesOfOption(std::string_view option) {
+  for (const char* name : {"auth", "block", "by", "count", "get", "store", "storedist"}) {
+    if (Equal(option, name)) return 1;
   }
-  const int64_t least = std::max<int64_t>(spec.first, 1);
-  for (int64_t i = spec.first < 0 ? size + spec.first : size - 2; i >= least; --i) {
-    if (Equal(words[static_cast<size_t>(i)], Lower(spec.keyword)))
-      return static_cast<size_t>(i) + 1;
-  }
-  return 0;
+  return Equal(option, "auth2") || Equal(option, "group") || Equal(option, "limit") ? 2 : 0;
 }
 
-bool AddCounted(const KeySpec& spec, Words words, size_t begin, std::vector<size_t>* positions) {
+// Returns where the keys begin, or 0 if their keyword is not there. The options are read as the
+// command reads them, as a value may look like the keyword.
+size_t BeginOf(const Command& command, const KeySpec& spec, Words words) {
+  if (spec.keyword.empty()) return static_cast<size_t>(spec.first);
+  const std::string keyword = Lower(spec.keyword);
+  // Options follow the words that every call has; XREAD and XREADGROUP have nothing but options.
+  const size_t options = keyword == "streams" ? 1 : static_cast<size_t>(-command.arity);
+  size_t begin = 0;
+  for (size_t at = options; at + 1 < words.size(); at += 1 + ValuesOfOption(words[at])) {
+    if (!Equal(words[at], keyword)) continue;
+    begin = at + 1;
+    // A range of keys ends the options. Of a single key the last mention counts.
+    if (spec.last != 0) break;
+  }
+  return begin;
+}
+
+// Returns what SET or BITFIELD does with its key, which depends on the options.
+KeyUse VariableUse(const Command& command, Words words) {
+  using enum KeyUse;
+  if (command.name == "set") {
+    const auto gets = [](std::string_view word) { return Equal(word, "get"); };
+    return std::any_of(words.begin() + 3, words.end(), gets) ? kReadWrite | kAccess | kUpdate
+                                                             : kOverwrite | kUpdate;
+  }
+  size_t at = 2;
+  while (at < words.size() && (Equal(words[at], "get") || Equal(words[at], "overflow"))) {
+    at += Equal(words[at], "get") ? 3 : 2;
+  }
+  return at == words.size() ? kRead | kAccess : kReadWrite | kAccess | kUpdate;
+}
+
+bool AddCounted(const KeySpec& spec, Words words, size_t begin, std::vector<FoundKey>* positions) {
   if (begin >= words.size()) return false;
   const std::optional<int64_t> count = ParseInteger(words[begin]);
   const size_t room = (words.size() - begin - 1) / static_cast<size_t>(spec.step);
   if (!count || *count < 0 || static_cast<uint64_t>(*count) > room) return false;
   for (size_t i = 0; i < static_cast<size_t>(*count); ++i) {
-    positions->push_back(begin + 1 + i * static_cast<size_t>(spec.step));
+    positions->push_back({begin + 1 + i * static_cast<size_t>(spec.step), spec.use});
   }
   return true;
 }
 
-bool AddRange(const KeySpec& spec, Words words, size_t begin, std::vector<size_t>* positions) {
+bool AddRange(const KeySpec& spec, Words words, size_t begin, std::vector<FoundKey>* positions) {
   const size_t size = words.size();
   size_t last = spec.last >= 0 ? begin + static_cast<size_t>(spec.last)
                                : size - static_cast<size_t>(-spec.last);
@@ -149,18 +173,20 @@ bool AddRange(const KeySpec& spec, Words words, size_t begin, std::vector<size_t
   // PFMERGE needs no source.
   if (spec.last < 0 && begin == size) return true;
   if (begin >= size || last >= size || last < begin) return false;
-  for (size_t i = begin; i <= last; i += static_cast<size_t>(spec.step)) positions->push_back(i);
+  for (size_t i = begin; i <= last; i += static_cast<size_t>(spec.step)) {
+    positions->push_back({i, spec.use});
+  }
   return true;
 }
 
 }  // namespace
 
-bool FindKeys(const Command& command, Words words, std::vector<size_t>* positions) {
+bool FindKeys(const Command& command, Words words, std::vector<FoundKey>* positions) {
   size_t stored_at = 0;
   for (const KeySpec& spec : command.keys) {
     if (spec.kind == KeySpec::Kind::kNone) continue;
     if (spec.kind == KeySpec::Kind::kUnknown && spec.keyword.empty()) continue;
-    const size_t begin = BeginOf(spec, words);
+    const size_t begin = BeginOf(command, spec, words);
     if (begin == 0) continue;
     if (spec.keyword.starts_with("STORE")) {
       // Of STORE and STOREDIST the last one counts.
@@ -169,11 +195,13 @@ bool FindKeys(const Command& command, Words words, std::vector<size_t>* position
       stored_at = begin;
     }
     // MIGRATE names an empty key when others follow the word KEYS.
-    if (HasUse(command.keys[1].use, KeyUse::kIncomplete) && words[begin].empty()) continue;
+    if (HasUse(spec.use, KeyUse::kIncomplete)) positions->pop_back();
     const bool found = spec.kind == KeySpec::Kind::kCounted
                            ? AddCounted(spec, words, begin, positions)
                            : AddRange(spec, words, begin, positions);
     if (!found) return false;
+    if (HasUse(spec.use, KeyUse::kVariableFlags))
+      positions->back().use = VariableUse(command, words);
   }
   return true;
 }

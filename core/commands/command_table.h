@@ -28,6 +28,10 @@ class CommandTable {
   const Command* Find(std::string_view name) const;
   // Returns the subcommand, or null.
   const Command* FindSubcommand(const Command& container, std::string_view name) const;
+  // Returns the command or the subcommand that the words of a request call, or null.
+  const Command* FindCalled(std::span<const std::string_view> words) const;
+  // Returns the row of that name, whatever clients have to call it, or null.
+  const Command* FindRow(std::string_view name) const;
   // Returns the subcommands of a command; there are none if it is no container.
   std::vector<const Command*> SubcommandsOf(const Command& container) const;
 
@@ -44,7 +48,6 @@ class CommandTable {
     const Command* command = nullptr;
   };
 
-  const Command* FindRow(std::string_view name) const;
   void Add(std::string_view name, const Command* command);
 
   std::vector<Command> rows_;
@@ -56,10 +59,17 @@ inline bool IsSubcommand(const Command& command) {
   return command.name.find('|') != std::string_view::npos;
 }
 
+struct FoundKey {
+  size_t at = 0;               // among the words
+  KeyUse use = KeyUse::kRead;  // with these words
+};
+
 // Finds the positions of the keys in `words`. Returns false when the words cannot hold what the
-// command says. EVAL and its like say how many keys follow; they may have none.
+// command says. EVAL and its like say how many keys follow; they may have none. Permissions rest on
+// it: it finds the keys that the command will use, also where they look like options. REQUIRES: the
+// command fits the number of words.
 bool FindKeys(const Command& command, std::span<const std::string_view> words,
-              std::vector<size_t>* positions);
+              std::vector<FoundKey>* positions);
 
 }  // namespace gossamer
 

@@ -10,6 +10,7 @@
 #include "core/commands/families.h"
 #include "core/commands/names.h"
 #include "core/commands/numbers.h"
+#include "core/commands/permissions.h"
 
 namespace gossamer {
 namespace {
@@ -29,32 +30,15 @@ void Ping(Call& call) {
 
 void Echo(Call& call) { call.reply.Bulk(call.words[1]); }
 
-// Takes as long whichever character is wrong, so that the time tells nothing of the password.
-bool SamePassword(std::string_view a, std::string_view b) {
-  size_t different = a.size() ^ b.size();
-  for (size_t i = 0; i < a.size(); ++i) {
-    different |= static_cast<size_t>(a[i] ^ (b.empty() ? '\0' : b[i % b.size()]));
-  }
-  return different == 0;
-}
-
-bool Login(Call& call, std::string_view user, std::string_view password) {
-  const std::string& wanted = call.data.options.password;
-  const bool right = user == "default" && (wanted.empty() || SamePassword(password, wanted));
-  call.session.authenticated = call.session.authenticated || right;
-  if (!right) ++call.data.stats.auth_refused;
-  return right;
-}
-
 void Auth(Call& call) {
   if (call.words.size() > 3) return call.reply.Error(kSyntaxError);
-  if (call.words.size() == 2 && call.data.options.password.empty()) {
+  if (call.words.size() == 2 && call.data.users.default_user().any_password) {
     return call.reply.Error(
         "ERR AUTH <password> called without any password configured for the default user. Are you "
         "sure your configuration is correct?");
   }
-  const std::string_view user = call.words.size() == 3 ? call.words[1] : "default";
-  Login(call, user, call.words.back()) ? call.reply.Simple("OK") : call.reply.Error(kWrongPassword);
+  const std::string_view user = call.words.size() == 3 ? call.words[1] : kDefaultUser;
+  LogIn(call, user, call.words.back()) ? call.reply.Simple("OK") : call.reply.Error(kWrongPassword);
 }
 
 void WriteHello(Call& call) {
@@ -97,12 +81,11 @@ void Hello(Call& call) {
     protocol = *number;
   }
   std::string name = call.session.name;
+  std::span<const std::string_view> login;
   for (size_t at = 2; at < call.words.size();) {
     const size_t left = call.words.size() - at;
     if (IsWord(call.words[at], "auth") && left > 2) {
-      if (!Login(call, call.words[at + 1], call.words[at + 2])) {
-        return call.reply.Error(kWrongPassword);
-      }
+      login = call.words.subspan(at + 1, 2);
       at += 3;
     } else if (IsWord(call.words[at], "setname") && left > 1) {
       name = std::string(call.words[at + 1]);
@@ -113,7 +96,8 @@ void Hello(Call& call) {
                               "'");
     }
   }
-  if (!call.session.authenticated && !call.data.options.password.empty()) {
+  if (!login.empty() && !LogIn(call, login[0], login[1])) return call.reply.Error(kWrongPassword);
+  if (!IsAuthenticated(call.data, call.session)) {
     return call.reply.Error(
         "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO "
         "<proto> AUTH <user> <pass> option can be used to authenticate the client and select the "
@@ -134,7 +118,8 @@ void Reset(Call& call) {
   EndSession(&call.data, &s);
   s.protocol = 2;
   s.database = {};
-  s.authenticated = call.data.options.password.empty();
+  s.user = nullptr;
+  s.authenticated = call.data.users.open();
   s.readonly = s.asking = false;
   s.transaction.Take();
   s.no_evict = s.no_touch = s.import_source = s.monitor = false;

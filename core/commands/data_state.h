@@ -6,6 +6,7 @@
 #ifndef GOSSAMER_CORE_COMMANDS_DATA_STATE_H_
 #define GOSSAMER_CORE_COMMANDS_DATA_STATE_H_
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -16,6 +17,8 @@
 
 #include "core/base/rng.h"
 #include "core/base/time.h"
+#include "core/commands/acl_log.h"
+#include "core/commands/acl_users.h"
 #include "core/commands/command_log.h"
 #include "core/commands/command_table.h"
 #include "core/commands/key_events.h"
@@ -57,7 +60,7 @@ struct DataOptions {
   // Another server fills this one: keys whose time is over go when that one says so.
   bool import_mode = false;
   int64_t key_save_delay_us = 0;          // that a dump takes for each key at least, for tests
-  std::string password;                   // of the only user; empty: none
+  int64_t most_logged_denials = 128;      // that ACL LOG has
   std::string availability_zone;          // HELLO tells it
   uint32_t key_events = 0;                // KeyEventKind: those that clients hear of
   int64_t most_tracked_keys = 1'000'000;  // that clients have read; 0: no limit
@@ -88,8 +91,8 @@ struct DataStats {
 
   uint64_t commands = 0;
   uint64_t errors = 0;
-  std::map<std::string, uint64_t> errors_by_kind;  // by the first word: ERR, WRONGTYPE
-  uint64_t auth_refused = 0;
+  std::map<std::string, uint64_t> errors_by_kind;         // by the first word: ERR, WRONGTYPE
+  std::array<uint64_t, kDenialNames.size()> denied = {};  // by DenialReason
   uint64_t hits = 0;
   uint64_t misses = 0;
   uint64_t expired = 0;
@@ -171,6 +174,8 @@ struct DataState {
   Subscriptions subscriptions;
   ScriptingState scripting;
   CommandTable commands;
+  AclUsers users{&commands};
+  AclLog acl_log;
   DataOptions options;
   std::shared_ptr<const Routing> routing = std::make_shared<Routing>();
   std::map<std::string, ClusterView> cluster_views;  // by command and form of the reply

@@ -6,10 +6,12 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
+#include "core/base/integer_text.h"
 #include "core/base/quoted_words.h"
 #include "core/base/strings.h"
 #include "core/commands/call.h"
 #include "core/commands/eviction.h"
+#include "core/commands/permissions.h"
 #include "core/commands/script_runs.h"
 #include "core/commands/secrets.h"
 
@@ -86,6 +88,10 @@ class Dispatcher {
   void Run() {
     if (std::string error = Refusal(); !error.empty()) return Refuse(error);
     if (command_ == nullptr) return;
+    if (IsRestricted(data_, session_) && !request_.permitted) {
+      const std::string error = CheckPermissions(&data_, session_, *command_, request_.words);
+      if (!error.empty()) return RefuseNow(error);
+    }
     flags_ = FlagsOf(data_, *command_, request_.words);
     // Where keys belong is not known yet, either.
     if (data_.loading && !command_->Has(CommandFlag::kLoading) && !session_.from_primary) {
@@ -104,6 +110,7 @@ class Dispatcher {
       if (!session_.transaction.Queue(request_.words, session_.from_primary)) {
         return Refuse("ERR too many queued commands");
       }
+      if (command_->name == "select") NoteQueuedSelect();
       return reply_.Simple("QUEUED");
     }
     const bool paused = data_.writes_paused_until > data_.now.mono && !session_.in_exec;
@@ -118,7 +125,14 @@ class Dispatcher {
   }
 
  private:
+  void NoteQueuedSelect() {
+    const std::optional<int64_t> number = ParseInteger(request_.words[1]);
+    if (!number || *number < 0 || *number >= data_.keys.databases()) return;
+    session_.transaction.Select({static_cast<uint32_t>(*number)});
+  }
+
   void Refuse(const std::string& error) {
+    session_.resumed = false;
     session_.transaction.Fail();
     if (command_ != nullptr) ++data_.stats_by_command[data_.commands.NumberOf(*command_)].refused;
     reply_.Error(error);
@@ -160,7 +174,7 @@ class Dispatcher {
   // connection ends.
   std::string Refusal() {
     const Words words = request_.words;
-    const bool open = session_.authenticated || data_.options.password.empty();
+    const bool open = IsAuthenticated(data_, session_);
     const bool may_ask =
         open || (request_.command != nullptr && request_.command->Has(CommandFlag::kNoAuth));
     if (!may_ask && !IsHttp(words[0])) return "NOAUTH Authentication required.";
@@ -320,10 +334,10 @@ class Dispatcher {
 
 void FindKeysOfCall(DataState* data, const Command& command, Words words) {
   data->keys_of_call.clear();
-  std::vector<size_t> positions;
+  std::vector<FoundKey> positions;
   // What is wrong with a number of keys is the command's to say.
   if (!command.has_keys() || !FindKeys(command, words, &positions)) return;
-  for (const size_t at : positions) data->keys_of_call.push_back(data->keys.KeyOf(words[at]));
+  for (const auto& [at, use] : positions) data->keys_of_call.push_back(data->keys.KeyOf(words[at]));
 }
 
 std::string WhyNoWrites(const DataState& data) {

@@ -20,6 +20,7 @@ struct Request {
   std::span<const std::string_view> words;
   const Command* command = nullptr;  // null: there is none of that name
   Key key;                           // the first one, if the command has any at a fixed place
+  bool permitted = false;            // it does the work of another command, which its user may run
 };
 
 // Looks the command up and asks the processor for what it will read, so that several requests can

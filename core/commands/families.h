@@ -8,6 +8,7 @@
 
 namespace gossamer {
 
+std::span<const Command> AclCommands();
 std::span<const Command> BitmapCommands();
 std::span<const Command> BlockingCommands();
 std::span<const Command> ClientCommands();

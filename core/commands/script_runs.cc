@@ -9,6 +9,7 @@
 #include "core/commands/dispatch.h"
 #include "core/commands/expiry_options.h"
 #include "core/commands/numbers.h"
+#include "core/commands/permissions.h"
 
 namespace gossamer {
 namespace {
@@ -45,9 +46,11 @@ class ScriptCaller final : public ScriptHost {
 
   void RunCommand(Words words, int protocol, std::string* reply) override;
   std::optional<bool> MayRun(Words words) override {
-    const Command* const command = data_.commands.Find(words[0]);
+    const Command* const command = data_.commands.FindCalled(words);
     if (command == nullptr || !command->Fits(words.size())) return std::nullopt;
-    return true;
+    const Session& session = call_.session;
+    return !IsRestricted(data_, session) ||
+           !FindDenial(data_, UserOf(data_, session), session.database, *command, words);
   }
   void Log(ScriptLogLevel level, std::string_view text) override {
     call_.host.LogFromScript(level, text);
@@ -153,6 +156,7 @@ void ScriptCaller::RunCommand(Words words, int protocol, std::string* reply) {
   }
   std::string why = command->run == nullptr ? NotServedText(*command) : Refusal(*command);
   FindKeysOfCall(&data_, *command, words);
+  if (why.empty()) why = CheckPermissions(&data_, call_.session, *command, words);
   if (why.empty()) why = KeyRefusal(*command);
   if (!why.empty()) {
     ++data_.stats_by_command[data_.commands.NumberOf(*command)].refused;

@@ -9,8 +9,13 @@ namespace gossamer {
 namespace {
 
 bool IsSecretDirective(std::string_view name) {
-  constexpr std::string_view kSecret[] = {"requirepass", "primaryauth", "masterauth",
-                                          "tls-key-file-pass", "tls-client-key-file-pass"};
+  constexpr std::string_view kSecret[] = {"requirepass",
+                                          "primaryauth",
+                                          "masterauth",
+                                          "primaryuser",
+                                          "masteruser",
+                                          "tls-key-file-pass",
+                                          "tls-client-key-file-pass"};
   return std::any_of(std::begin(kSecret), std::end(kSecret),
                      [name](std::string_view secret) { return IsWord(name, secret); });
 }
@@ -23,6 +28,11 @@ std::vector<std::string_view> WithoutSecrets(std::span<const std::string_view> w
     for (size_t i = at; i < std::min(at + count, shown.size()); ++i) shown[i] = "(redacted)";
   };
   if (IsWord(words[0], "auth")) cover(1, words.size());
+  if (IsWord(words[0], "acl") && words.size() > 1) {
+    for (const char* about_user : {"setuser", "getuser", "deluser"}) {
+      if (IsWord(words[1], about_user)) cover(2, words.size());
+    }
+  }
   if (IsWord(words[0], "hello")) {
     const auto auth = std::find_if(words.begin(), words.end(),
                                    [](std::string_view word) { return IsWord(word, "auth"); });

@@ -120,23 +120,6 @@ using enum KeyUse;
 
 // clang-format off
 constexpr Command kServerCommands[] = {
-    {"acl", -2, kNoFlags, kNone, "6.0.0"},
-    {"acl|cat", -2, kNoScript | kLoading | kStale, kNone, "6.0.0"},
-    {"acl|deluser", -3, kAdmin | kNoScript | kLoading | kStale, kNone, "6.0.0", nullptr, "", {},
-     "", "request_policy:all_nodes response_policy:all_succeeded"},
-    {"acl|dryrun", -4, kAdmin | kNoScript | kLoading | kStale, kNone, "7.0.0"},
-    {"acl|genpass", -2, kNoScript | kLoading | kStale, kNone, "6.0.0"},
-    {"acl|getuser", 3, kAdmin | kNoScript | kLoading | kStale, kNone, "6.0.0"},
-    {"acl|help", 2, kLoading | kStale, kNone, "6.0.0"},
-    {"acl|list", 2, kAdmin | kNoScript | kLoading | kStale, kNone, "6.0.0"},
-    {"acl|load", 2, kAdmin | kNoScript | kLoading | kStale, kNone, "6.0.0"},
-    {"acl|log", -2, kAdmin | kNoScript | kLoading | kStale, kNone, "6.0.0"},
-    {"acl|save", 2, kAdmin | kNoScript | kLoading | kStale, kNone, "6.0.0", nullptr, "", {}, "",
-     "request_policy:all_nodes response_policy:all_succeeded"},
-    {"acl|setuser", -3, kAdmin | kNoScript | kLoading | kStale, kNone, "6.0.0", nullptr, "", {},
-     "", "request_policy:all_nodes response_policy:all_succeeded"},
-    {"acl|users", 2, kAdmin | kNoScript | kLoading | kStale, kNone, "6.0.0"},
-    {"acl|whoami", 2, kNoScript | kLoading | kStale, kNone, "6.0.0"},
     {"bgrewriteaof", 1, kAdmin | kNoScript | kNoAsyncLoading, kNone, "1.0.0", Save,
      "Puts the data in the place of the commands in the append-only file."},
     {"bgsave", -1, kAdmin | kNoScript | kNoAsyncLoading, kNone, "1.0.0", Save,

@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <set>
 #include <span>
@@ -23,6 +24,8 @@
 #include "core/keyspace/keyspace.h"
 
 namespace gossamer {
+
+struct AclUser;
 
 class Transaction {
  public:
@@ -43,12 +46,16 @@ class Transaction {
   // Notes that a command could not be queued. It does nothing while no transaction is open.
   void Fail() { failed_ = open_; }
   const std::vector<Words>& queued() const { return queued_; }
+  // The database that a queued SELECT has chosen for the commands behind it.
+  std::optional<DatabaseId> selected() const { return selected_; }
+  void Select(DatabaseId database) { selected_ = database; }
   // Ends the transaction and returns what was queued.
   std::vector<Words> Take() { return std::exchange(*this, {}).queued_; }
 
  private:
   bool open_ = false;
   bool failed_ = false;
+  std::optional<DatabaseId> selected_;
   std::vector<Words> queued_;
 };
 
@@ -96,6 +103,7 @@ struct Session {
   uint64_t id = 0;
   int protocol = 2;
   DatabaseId database;
+  std::shared_ptr<const AclUser> user;  // null: the default user
   bool authenticated = false;
   bool readonly = false;
   bool asking = false;

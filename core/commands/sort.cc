@@ -11,6 +11,7 @@
 #include "core/commands/expiry_options.h"
 #include "core/commands/families.h"
 #include "core/commands/numbers.h"
+#include "core/commands/permissions.h"
 #include "core/resp/double_text.h"
 
 namespace gossamer {
@@ -35,6 +36,7 @@ struct Item {
 };
 
 bool ReadOptions(Call& call, Options* options) {
+  const bool may_look_up = MayReadAnyKey(call);
   for (size_t at = 2; at < call.words.size(); ++at) {
     const std::string_view word = call.words[at];
     const size_t left = call.words.size() - at - 1;
@@ -63,6 +65,11 @@ bool ReadOptions(Call& call, Options* options) {
                                "the pattern may be in different slots."
                              : "ERR GET option of SORT denied in cluster mode when keys formed by "
                                "the pattern may be in different slots.");
+        return false;
+      }
+      if (!may_look_up && (looks_up || IsWord(word, "get"))) {
+        call.reply.Error(std::string(IsWord(word, "by") ? "ERR BY" : "ERR GET") +
+                         " option of SORT denied due to insufficient ACL permissions.");
         return false;
       }
       IsWord(word, "by") ? void(options->by = pattern) : options->get.push_back(pattern);

@@ -123,7 +123,7 @@ absl::Status ReplicaSession::OnLine(const std::string& line, std::string* out) {
       break;
     }
     case Stage::kAuth:
-      if (line[0] != '+') return absl::InvalidArgumentError("the primary refuses AUTH: " + line);
+      if (line[0] != '+') return absl::InvalidArgumentError("Unable to AUTH to PRIMARY: " + line);
       break;
     case Stage::kReplconf: {
       if (--replconfs_left_ > 0) return absl::OkStatus();

@@ -118,6 +118,7 @@ class DataNodes {
     void RunShutdown(Call& call) override { Refuse(call); }
     void RunSave(Call& call) override { Refuse(call); }
     void RunReplication(Call& call) override { Refuse(call); }
+    void RunAcl(Call& call) override { Refuse(call); }
     void RunMigrate(Call& call) override { Refuse(call); }
 
    private:

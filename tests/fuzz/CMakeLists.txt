@@ -23,6 +23,10 @@ gossamer_fuzz(recording
   SOURCES recording_fuzz.cc
   DEPS gossamer::base gossamer::sim_record)
 
+gossamer_fuzz(acl
+  SOURCES acl_fuzz.cc
+  DEPS gossamer::commands)
+
 gossamer_fuzz(request
   SOURCES request_fuzz.cc
   DEPS gossamer::resp)

@@ -15,6 +15,7 @@ function(gossamer_interop subject cost)
 endfunction()
 
 gossamer_interop(soak 310)
+gossamer_interop(acl 5)
 gossamer_interop(append_only 25)
 gossamer_interop(bus 27)
 gossamer_interop(slots 35)

@@ -97,13 +97,13 @@ def free_ports(count):
 class Server:
     """One process. `program` is a path; `redis` tells whose it is; `host` its place, None for this machine's loopback."""
 
-    def __init__(self, program, directory, port, timeout_ms, redis, host=None, **options):
+    def __init__(self, program, directory, port, timeout_ms, redis, host=None, config_file=None, **options):
         self.port = port
         self.host = host
         self.redis = redis
         self.directory = directory
         os.makedirs(directory, exist_ok=True)
-        self._words = [program]
+        self._words = [program, config_file] if config_file else [program]
         self._options = {"port": port, "dir": directory, "bind": "0.0.0.0" if host else "127.0.0.1",
                          "logfile": os.path.join(directory, "log"), "cluster-enabled": "yes", "cluster-node-timeout": timeout_ms, **options}
         if redis:

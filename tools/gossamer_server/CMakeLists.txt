@@ -54,7 +54,8 @@ add_library(gossamer_server_tool STATIC
   server_config.cc server_config.h
   server_stats.h
   sockets.cc sockets.h
-  start_loader.cc start_loader.h)
+  start_loader.cc start_loader.h
+  stored_users.cc stored_users.h)
 target_include_directories(gossamer_server_tool PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(gossamer_server_tool
   PUBLIC gossamer::cluster gossamer::commands gossamer_asio gossamer_input_log

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "core/commands/call.h"
+#include "core/commands/permissions.h"
 
 namespace gossamer::server {
 namespace {
@@ -25,7 +26,7 @@ ClientConnection::ClientConnection(ClientPort* port, ClientWorker* worker, int d
     : port_(*port), worker_(worker), descriptor_(descriptor) {
   session_.id = id;
   // Whoever came before there was a password stays.
-  session_.authenticated = port_.data_.options.password.empty();
+  session_.authenticated = port_.data_.users.open();
   session_.since = session_.last_command = port_.data_.now.mono;
 }
 
@@ -223,7 +224,7 @@ void ClientConnection::RunAll(std::string_view bytes) {
 size_t ClientConnection::RunSome(std::string_view bytes, bool* more) {
   RequestReader::Limits limits;
   limits.bulk_bytes = port_.data_.options.max_bulk_bytes;
-  const bool open = session_.authenticated || port_.data_.options.password.empty();
+  const bool open = IsAuthenticated(port_.data_, session_);
   std::vector<std::string_view>& words = worker_->words_;
   words.clear();
   std::array<Parsed, kAhead> parsed;

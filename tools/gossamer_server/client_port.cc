@@ -116,7 +116,7 @@ void ClientPort::Take(int descriptor) {
     ::close(descriptor);
     return;
   }
-  if (config_.protected_mode && config_.requirepass.empty() && !address.loopback) {
+  if (config_.protected_mode && data_.users.open() && !address.loopback) {
     ++stats_.rejected;
     return Refuse(descriptor, kProtected);
   }

@@ -15,6 +15,7 @@
 #include "tools/gossamer_server/data_host.h"
 #include "tools/gossamer_server/host_commands.h"
 #include "tools/gossamer_server/kept_directives.h"
+#include "tools/gossamer_server/stored_users.h"
 
 namespace gossamer::server {
 
@@ -38,6 +39,7 @@ void HostCommands::ConfigRewrite(Call& call) {
   if (config_.file.empty()) {
     return call.reply.Error("ERR The server is running without a config file");
   }
+  config_.users = DirectivesOf(call.data.users, config_);
   const absl::Status rewritten = RewriteConfigFile(config_);
   if (rewritten.ok()) {
     log_.Notice("CONFIG REWRITE executed with success.");
@@ -118,6 +120,7 @@ void HostCommands::ConfigSet(Call& call) {
     if (bus_ != nullptr && !call.data.loading) bus_->Configure(config_.cluster);
     return true;
   });
+  if (seen.contains("requirepass")) call.data.users.SetDefaultPassword(config_.requirepass);
   ApplyDataOptions(config_, &call.data);
   parts_.append_only->Configure();
   call.reply.Simple("OK");

@@ -8,10 +8,12 @@
 
 #include "core/base/quoted_words.h"
 #include "core/base/strings.h"
+#include "core/base/words.h"
 #include "core/resp/request_parser.h"
 #include "tools/gossamer_server/atomic_file.h"
 #include "tools/gossamer_server/directives.h"
 #include "tools/gossamer_server/kept_directives.h"
+#include "tools/gossamer_server/stored_users.h"
 
 namespace gossamer::server {
 namespace {
@@ -53,6 +55,20 @@ ServerConfig ConfigOf(std::string_view text) {
   return config;
 }
 
+// Returns the lines of the users, but for those that the files define which `text` includes.
+std::string UserLines(std::string_view text, const ServerConfig& config) {
+  const UserDirectives included = ConfigOf(text).users;
+  const auto shown = [](const std::string& word) {
+    return word.find_first_of("\"'") == std::string::npos ? word : QuoteWord(word);
+  };
+  std::string lines;
+  for (const auto& [name, rules] : config.users) {
+    if (included.contains(name)) continue;
+    lines += "user " + shown(name) + " " + JoinedOf(rules, shown, " ") + "\n";
+  }
+  return lines;
+}
+
 }  // namespace
 
 std::string RewrittenConfig(std::string_view text, const ServerConfig& config) {
@@ -72,6 +88,7 @@ std::string RewrittenConfig(std::string_view text, const ServerConfig& config) {
     std::vector<std::string> words;
     const bool split = SplitQuotedWords(line, &words);
     const std::string shown = split && !words.empty() ? Lower(words[0]) : "";
+    if (shown == "user") continue;
     const std::string name(CanonicalName(shown));
     std::string value;
     if (shown.empty() || shown[0] == '#' || !DirectiveText(name, config, &value)) {
@@ -97,14 +114,19 @@ std::string RewrittenConfig(std::string_view text, const ServerConfig& config) {
     marked = true;
     out += LineOf(name, name, config) + "\n";
   }
-  return out;
+  return out + UserLines(out, config);
 }
 
 absl::Status RewriteConfigFile(const ServerConfig& config) {
   std::ifstream file(config.file, std::ios::binary);
   // A file that is gone is written anew, as Valkey does.
   const std::string text{std::istreambuf_iterator<char>(file), {}};
-  const std::string failure = WriteFileAtomically(config.file, RewrittenConfig(text, config), true);
+  const std::string rewritten = RewrittenConfig(text, config);
+  if (!HaveSameUsers(ConfigOf(rewritten), config)) {
+    return absl::FailedPreconditionError(
+        "a user that an included file defines has changed; change it there, too");
+  }
+  const std::string failure = WriteFileAtomically(config.file, rewritten, true);
   return failure.empty() ? absl::OkStatus() : absl::UnknownError(failure);
 }
 

@@ -2,7 +2,7 @@
 //
 // Comments, blank lines and the order stay. The first line of a directive gets the value of now,
 // further ones of it go; a directive that no line names and that is not at its default is appended
-// under a marker. SOURCE: Valkey 9.1, config.c rewriteConfig().
+// under a marker. Users stand at the end. SOURCE: Valkey 9.1, config.c rewriteConfig().
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_CONFIG_REWRITE_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_CONFIG_REWRITE_H_
 

@@ -202,6 +202,8 @@ std::string GetPercentiles(const C& config) {
 }
 
 constexpr Directive kDataDirectives[] = {
+    {"acllog-max-len", 1, 1, true, SetNumber<&D::most_logged_denials, 0, INT64_MAX>,
+     GetNumber<&D::most_logged_denials>},
     {"active-expire-effort", 1, 1, true, SetNumber<&D::expire_effort, 1, 10>,
      GetNumber<&D::expire_effort>},
     {"aof-load-truncated", 1, 1, true, SetYesNo<&C::aof_load_truncated>,

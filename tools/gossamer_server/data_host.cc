@@ -11,6 +11,7 @@
 #include "tools/gossamer_server/bus_calls.h"
 #include "tools/gossamer_server/random_id.h"
 #include "tools/gossamer_server/server_clock.h"
+#include "tools/gossamer_server/stored_users.h"
 
 namespace gossamer::server {
 namespace {
@@ -36,7 +37,7 @@ void ApplyDataOptions(const ServerConfig& config, DataState* data) {
   data->cluster_views.clear();
   data->options.availability_zone = config.cluster.availability_zone;
   data->options.writes_need_dumps = config.stop_writes_unsaved && !config.save_points.empty();
-  data->options.password = config.requirepass;
+  data->users.set_all_channels(config.acl_all_channels);
   std::string counts_slots;
   DirectiveText("cluster-slot-stats-enabled", config, &counts_slots);
   data->slot_stats.resize(config.cluster_enabled && counts_slots == "yes" ? kSlots : 0);
@@ -97,6 +98,10 @@ DataHost::~DataHost() { Join(); }
 absl::Status DataHost::Start(std::function<void(absl::Status)> loaded) {
   loaded_ = std::move(loaded);
   if (absl::Status made = loop_.status(); !made.ok()) return made;
+  if (absl::Status read = LoadUsers(config_, data_.commands, &data_.users); !read.ok()) return read;
+  if (!config_.requirepass.empty() && data_.users.open()) {
+    log_.Warning("requirepass has no effect: the rules of the user 'default' say nopass");
+  }
   absl::StatusOr<std::vector<StartFile>> files = append_only_.FilesToLoad();
   if (!files.ok()) return files.status();
   loader_ = std::make_unique<StartLoader>(config_, *std::move(files), &data_, &commands_, &log_);

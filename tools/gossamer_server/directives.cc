@@ -11,6 +11,7 @@
 #include "core/cluster/settings/rules.h"
 #include "tools/gossamer_server/data_directives.h"
 #include "tools/gossamer_server/directive_values.h"
+#include "tools/gossamer_server/stored_users.h"
 
 namespace gossamer::server {
 namespace {
@@ -142,48 +143,21 @@ absl::Status SetMegabytes(const Words& words, ServerConfig* config) {
   return megabytes.status();
 }
 
-// Who may connect, and what for, is never ignored: what this build cannot enforce it refuses.
+constexpr std::array<std::string_view, 2> kChannelDefaults = {"resetchannels", "allchannels"};
 
-// The default user with all rights is the only one here; its password is requirepass.
-absl::Status SetUser(const Words& words, ServerConfig* config) {
-  constexpr std::string_view kWithoutMeaning[] = {"on",
-                                                  "~*",
-                                                  "allkeys",
-                                                  "&*",
-                                                  "allchannels",
-                                                  "+@all",
-                                                  "allcommands",
-                                                  "sanitize-payload",
-                                                  "skip-sanitize-payload"};
-  std::string password = config->requirepass;
-  const bool whole = std::all_of(words.begin() + 1, words.end(), [&](const std::string& rule) {
-    if (rule.starts_with(">") && password.empty()) {
-      password = rule.substr(1);
-      return true;
-    }
-    if (rule == "nopass") password.clear();
-    return rule == "nopass" || std::find(std::begin(kWithoutMeaning), std::end(kWithoutMeaning),
-                                         rule) != std::end(kWithoutMeaning);
-  });
-  const bool on = std::find(words.begin(), words.end(), "on") != words.end();
-  if (words[0] == "default" && on && whole) {
-    config->requirepass = password;
-    return absl::OkStatus();
-  }
-  return absl::InvalidArgumentError(
-      "this build has no other user than 'default' and gives it all rights, so that it cannot "
-      "enforce this; expected 'user default on nopass ~* &* +@all', or requirepass");
-}
-
-absl::Status SetAclFile(const Words& words, ServerConfig* /*config*/) {
-  if (words[0].empty()) return absl::OkStatus();
-  return absl::InvalidArgumentError(
-      "this build has no other user than 'default' and cannot enforce the rules of a file; "
-      "expected requirepass");
+absl::Status SetChannelDefault(const Words& words, ServerConfig* config) {
+  const auto choice = ReadChoice(words[0], kChannelDefaults);
+  if (choice.ok()) config->acl_all_channels = *choice == 1;
+  return choice.status();
 }
 
 absl::Status SetRenamedCommand(const Words& words, ServerConfig* config) {
-  config->renamed_commands[Lower(words[0])] = Lower(words[1]);
+  // The command may have its name from an earlier directive.
+  std::string own_name = Lower(words[0]);
+  for (const auto& [own, given] : config->renamed_commands) {
+    if (given == Lower(words[0])) own_name = own;
+  }
+  config->renamed_commands[own_name] = Lower(words[1]);
   return absl::OkStatus();
 }
 
@@ -229,10 +203,10 @@ std::string Always(const ServerConfig& /*config*/) {
 
 using C = ServerConfig;
 
-constexpr size_t kMostRules = 1000;
-
 constexpr Directive kServerDirectives[] = {
-    {"aclfile", 1, 1, false, SetAclFile, Always<>},
+    {"acl-pubsub-default", 1, 1, true, SetChannelDefault,
+     [](const C& c) { return std::string(kChannelDefaults[c.acl_all_channels ? 1 : 0]); }},
+    {"aclfile", 1, 1, false, SetText<&C::acl_file>, GetText<&C::acl_file>},
     {"bind", 1, kMostAddresses, false, SetBind, GetBind},
     {"client-output-buffer-limit", kWordsPerClass, kWordsPerClass* kClientClasses, true,
      SetOutputLimits, GetOutputLimits},
@@ -270,7 +244,7 @@ constexpr Directive kServerDirectives[] = {
      GetInteger<&C::idle_timeout_s>},
     {"tls-port", 1, 1, false, SetTlsPort, Always<'0'>},
     {"tls-replication", 1, 1, false, SetTlsReplication, Always<'n', 'o'>},
-    {"user", 1, kMostRules, false, SetUser, Always<>},
+    {"user", 1, SIZE_MAX, false, AddUserDirective, Always<>},
 };
 
 }  // namespace

@@ -25,6 +25,7 @@
 #include "tools/gossamer_server/replica_feeds.h"
 #include "tools/gossamer_server/server_config.h"
 #include "tools/gossamer_server/start_loader.h"
+#include "tools/gossamer_server/stored_users.h"
 
 namespace gossamer::server {
 
@@ -73,6 +74,7 @@ class HostCommands final : public CommandHost {
   void RunShutdown(Call& call) override;
   void RunSave(Call& call) override;
   void RunReplication(Call& call) override;
+  void RunAcl(Call& call) override { RunAclCommand(call, config_, &log_); }
   void RunMigrate(Call& call) override { Migrate(call); }
   bool WhileScriptRuns(Call& call, uint64_t steps, RunningScript* running) override;
   Duration ScriptClock() override;

@@ -236,7 +236,9 @@ void AddStats(const ServerStats& port, const DataState& state, Sections* out) {
   out->Count("total_writes_processed", port.writes);
   out->Count("client_query_buffer_limit_disconnections", port.query_limit_closed);
   out->Count("client_output_buffer_limit_disconnections", port.output_limit_closed);
-  out->Count("acl_access_denied_auth", data.auth_refused);
+  for (size_t i = 0; i < kDenialNames.size(); ++i) {
+    out->Count("acl_access_denied_" + std::string(kDenialNames[i].in_info), data.denied[i]);
+  }
 }
 
 void AddReplication(const ServerFacts& facts, const DataState& data, Sections* out) {

@@ -7,8 +7,6 @@ namespace gossamer::server {
 namespace {
 
 constexpr KeptDirective kKept[] = {
-    {"acl-pubsub-default", "resetchannels"},
-    {"acllog-max-len", "128"},
     {"active-defrag-cycle-max", "25"},
     {"active-defrag-cycle-min", "1"},
     {"active-defrag-cycle-us", "500"},

@@ -1,4 +1,4 @@
-// RandomHex40() makes ids of 40 hexadecimal digits, as runs and histories have them.
+// Passwords, ids and seeds from the system's source of entropy.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_RANDOM_ID_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_RANDOM_ID_H_
 
@@ -8,12 +8,15 @@
 
 namespace gossamer::server {
 
-inline std::string RandomHex40() {
+inline std::string RandomHex(size_t digits) {
   std::random_device device;
   std::string out;
-  for (int i = 0; i < 40; ++i) out.push_back("0123456789abcdef"[device() & 15]);
+  for (size_t i = 0; i < digits; ++i) out.push_back("0123456789abcdef"[device() & 15]);
   return out;
 }
+
+// As runs and histories have them.
+inline std::string RandomHex40() { return RandomHex(40); }
 
 inline uint64_t RandomSeed() {
   std::random_device device;

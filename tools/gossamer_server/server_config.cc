@@ -147,6 +147,10 @@ absl::Status ApplyConfigFile(const std::string& path, ServerConfig* config) {
 }
 
 absl::Status FinishConfig(ServerConfig* config) {
+  if (!config->acl_file.empty() && !config->users.empty()) {
+    return absl::InvalidArgumentError(
+        "both aclfile and user directives define users; expected only one of the two");
+  }
   if (config->cluster_enabled && !config->replica_of.empty()) {
     return absl::InvalidArgumentError(
         "replicaof is not allowed in cluster mode; CLUSTER REPLICATE makes a replica");

@@ -52,6 +52,9 @@ enum class AppendFsync : uint8_t { kAlways, kEverySecond, kNo };  // kAlways: be
 
 enum class DebugAccess : uint8_t { kNo, kLocal, kYes };
 
+// By a user's name, the rules of its `user` directive.
+using UserDirectives = std::map<std::string, std::vector<std::string>>;
+
 struct ServerConfig {
   std::string file;  // absolute; empty: none, or standard input
   uint16_t port = 6379;
@@ -63,6 +66,9 @@ struct ServerConfig {
   LogLevel log_level = LogLevel::kNotice;
   std::string rules = "gossamer";  // directive gossamer-rules
   std::string requirepass;
+  UserDirectives users;
+  std::string acl_file;           // in `directory`; empty: none
+  bool acl_all_channels = false;  // directive acl-pubsub-default
   std::string primary_user;
   std::string primary_auth;
   int64_t max_clients = 10000;
@@ -76,7 +82,7 @@ struct ServerConfig {
       OutputLimit{uint64_t{32} << 20, uint64_t{8} << 20, 60},
   };
   DebugAccess debug_access = DebugAccess::kNo;
-  // What commands obey. The password is requirepass.
+  // What commands obey.
   DataOptions data;
   int64_t cluster_databases = 1;
   // Outside of a cluster the server is alone, or follows another one.

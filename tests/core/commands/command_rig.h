@@ -55,6 +55,7 @@ class CommandRig : public CommandHost {
     }
     call.reply.Simple("REPLICATION");
   }
+  void RunAcl(Call& call) override { call.reply.Simple("ACL"); }
   void RunMigrate(Call& call) override { call.reply.Simple("MIGRATE"); }
 
   DataState data;

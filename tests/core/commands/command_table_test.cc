@@ -115,6 +115,16 @@ TEST(CommandTable, FindsKeys) {
   EXPECT_EQ(KeysOf("PING x"), "ERR The command has no key arguments");
 }
 
+TEST(CommandTable, AValueThatLooksLikeAKeywordHidesNoKey) {
+  EXPECT_EQ(KeysOf("SORT a STORE store DESC"), R"(["a", "store"])");
+  EXPECT_EQ(KeysOf("SORT a STORE b BY store DESC"), R"(["a", "b"])");
+  EXPECT_EQ(KeysOf("GEORADIUS a 1 1 1 km STORE storedist ASC"), R"(["a", "storedist"])");
+  EXPECT_EQ(KeysOf("MIGRATE h 1 '' 0 5 KEYS a keys b"), R"(["a", "keys", "b"])");
+  EXPECT_EQ(KeysOf("MIGRATE h 1 '' 0 5 KEYS '' b"), R"(["", "b"])");
+  EXPECT_EQ(KeysOf("MIGRATE h 1 '' 0 5 AUTH2 keys b"), R"([""])");
+  EXPECT_EQ(KeysOf("XREADGROUP COUNT 1 GROUP streams c STREAMS a >"), R"(["a"])");
+}
+
 TEST(CommandTable, ARenamedCommandHasOneName) {
   CommandRig rig({.by_slot = false}, {{"get", "fetch"}, {"keys", ""}});
   EXPECT_EQ(rig("SET a 1"), "OK");

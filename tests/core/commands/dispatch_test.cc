@@ -354,7 +354,7 @@ TEST(Dispatch, PausedWritesWait) {
 
 TEST(Dispatch, APasswordComesFirst) {
   CommandRig rig;
-  rig.data.options.password = "secret";
+  rig.data.users.SetDefaultPassword("secret");
   EXPECT_EQ(rig("GET a"), "NOAUTH Authentication required.");
   EXPECT_EQ(rig("NOSUCH"), "NOAUTH Authentication required.");
   EXPECT_EQ(rig("AUTH secre"), "WRONGPASS invalid username-password pair or user is disabled.");

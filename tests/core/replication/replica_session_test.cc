@@ -101,7 +101,7 @@ TEST(ReplicaSession, Authenticates) {
   Talk talk({.user = "", .password = "secret"});
   ASSERT_EQ(talk.Say("-NOAUTH Authentication required.\r\n"), absl::OkStatus());
   EXPECT_EQ(talk.out, "*2\r\n$4\r\nAUTH\r\n$6\r\nsecret\r\n");
-  EXPECT_EQ(talk.Say("-WRONGPASS no\r\n").message(), "the primary refuses AUTH: -WRONGPASS no");
+  EXPECT_EQ(talk.Say("-WRONGPASS no\r\n").message(), "Unable to AUTH to PRIMARY: -WRONGPASS no");
 }
 
 TEST(ReplicaSession, WhatMakesNoSenseEndsIt) {

@@ -155,19 +155,17 @@ TEST(ServerConfig, RightsAreEnforcedOrRefused) {
     ServerConfig config;
     return std::string(ApplyConfigText(text, "x", &config).message());
   };
-  for (const char* refused :
-       {"user default off\n", "user app on >secret ~* &* +@all\n",
-        "user default on nopass ~a* +@all\n", "user default on nopass ~* &* +@all -@admin\n",
-        "aclfile /etc/users.acl\n", "tls-port 6380\n", "tls-replication yes\n"}) {
+  for (const char* refused : {"user a\nuser a\n", "user a +nosuch\n", "user a (+get\n",
+                              "tls-port 6380\n", "tls-replication yes\n"}) {
     EXPECT_NE(error_of(refused), "") << refused;
   }
   EXPECT_EQ(error_of("user default on nopass sanitize-payload ~* &* +@all\naclfile \"\"\n"), "");
   ServerConfig config;
   ASSERT_EQ(ApplyConfigText("user default on >pw ~* &* +@all\nrename-command CONFIG \"\"\n"
-                            "rename-command shutdown Bye\n",
+                            "rename-command shutdown End\nrename-command end Bye\n",
                             "x", &config),
             absl::OkStatus());
-  EXPECT_EQ(config.requirepass, "pw");
+  EXPECT_EQ(config.users["default"].at(1), ">pw");
   EXPECT_EQ(config.renamed_commands["config"], "");
   EXPECT_EQ(config.renamed_commands["shutdown"], "bye");
 }
