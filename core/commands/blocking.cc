@@ -43,25 +43,6 @@ const Key* FindReady(Call& call, std::span<const Key> keys, ValueType type) {
   return nullptr;
 }
 
-// Has the client wait for one of the keys. Returns false where it may not, or has waited as long as
-// it wanted.
-bool Waits(Call& call, std::span<const Key> keys, ValueType type, Duration timeout) {
-  Session& s = call.session;
-  const bool resumed = std::exchange(s.resumed, false);
-  if (std::exchange(s.wait_fails, false)) {
-    call.reply.Error("UNBLOCKED client unblocked via CLIENT UNBLOCK");
-    return true;
-  }
-  if (s.in_exec || s.from_primary) return false;
-  if (resumed && s.wait_until <= call.data.now.mono) return false;
-  if (!resumed) s.wait_until = timeout.us == 0 ? kNever : call.data.now.mono + timeout;
-  s.wait = Session::Wait::kElements;
-  s.wait_type = type;
-  s.wait_keys.clear();
-  for (const Key& key : keys) s.wait_keys.emplace_back(key.text);
-  return true;
-}
-
 // Runs another command in the place of this one, and returns its reply.
 std::string RunAs(Call& call, const Words& words) {
   call.session.resumed = false;
@@ -165,6 +146,23 @@ constexpr Command kBlockingCommands[] = {
 // clang-format on
 
 }  // namespace
+
+bool Waits(Call& call, std::span<const Key> keys, ValueType type, Duration timeout) {
+  Session& s = call.session;
+  const bool resumed = std::exchange(s.resumed, false);
+  if (std::exchange(s.wait_fails, false)) {
+    call.reply.Error("UNBLOCKED client unblocked via CLIENT UNBLOCK");
+    return true;
+  }
+  if (s.in_exec || s.from_primary) return false;
+  if (resumed && s.wait_until <= call.data.now.mono) return false;
+  if (!resumed) s.wait_until = timeout.us == 0 ? kNever : call.data.now.mono + timeout;
+  s.wait = Session::Wait::kElements;
+  s.wait_type = type;
+  s.wait_keys.clear();
+  for (const Key& key : keys) s.wait_keys.emplace_back(key.text);
+  return true;
+}
 
 std::span<const Command> BlockingCommands() { return kBlockingCommands; }
 

@@ -74,6 +74,9 @@ void RemoveExpired(DataState* data, DatabaseId database, const Key& key, Entry* 
 // error reply.
 std::optional<int64_t> ReadTimeoutMs(Call& call, std::string_view word);
 
+// Has the client wait for one of the keys. Returns false where it may not, or has waited as long as
+// it wanted.
+bool Waits(Call& call, std::span<const Key> keys, ValueType type, Duration timeout);
 // Has the client wait for copies, as `wait_offset` and its neighbours say. 0 ms: for ever.
 void BeginWait(Call& call, Session::Wait wait, int64_t timeout_ms);
 // Says whether the session's last write is where it waits for it to be.
@@ -101,6 +104,11 @@ inline constexpr std::string_view kNoGoodReplicas = "NOREPLICAS Not enough good 
 inline constexpr std::string_view kOutOfMemory =
     "OOM command not allowed when used memory > 'maxmemory'.";
 
+// Replies with an error and returns false, for functions that say whether the words were in order.
+inline bool Reject(Call& call, std::string_view error) {
+  call.reply.Error(error);
+  return false;
+}
 void WrongArity(const Command& command, ReplyWriter* reply);
 // Says that Valkey has a command, or an option of one, and this build does not.
 void NotServed(const Command& command, ReplyWriter* reply);

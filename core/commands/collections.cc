@@ -8,11 +8,13 @@
 #include "core/commands/access_clock.h"
 #include "core/commands/expiry_options.h"
 #include "core/commands/numbers.h"
+#include "core/keyspace/stream.h"
 
 namespace gossamer {
 
 std::unique_ptr<Collection> MakeCollection(const Keyspace& keys, ValueType type,
                                            std::span<const std::string_view> elements) {
+  if (type == ValueType::kStream) return keys.NewStream({});
   if (type == ValueType::kList) {
     auto list = keys.NewList();
     for (const std::string_view element : elements) list->Insert(list->size(), element);
@@ -73,6 +75,12 @@ Collection& CollectionKey::Change() {
     NoteNew(data, entry_);
     Note(KeyEventKind::kNew, "new");
   }
+  return *CollectionOf(*entry_);
+}
+
+Collection& CollectionKey::ChangeQuietly() {
+  if (entry_ == nullptr) return Change();
+  call_.data.keys.ShowBarrier(call_.session.database, entry_);
   return *CollectionOf(*entry_);
 }
 

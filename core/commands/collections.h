@@ -1,4 +1,4 @@
-// How commands reach keys that hold a hash, a set, a sorted set or a list. Thread safety: none.
+// How commands reach keys that hold a collection. Thread safety: none.
 #ifndef GOSSAMER_CORE_COMMANDS_COLLECTIONS_H_
 #define GOSSAMER_CORE_COMMANDS_COLLECTIONS_H_
 
@@ -20,7 +20,7 @@
 namespace gossamer {
 
 // Returns a collection of these elements; those of a hash are fields and values in turn, those of a
-// sorted set members and the bytes of their scores.
+// sorted set members and the bytes of their scores. A stream begins empty.
 std::unique_ptr<Collection> MakeCollection(const Keyspace& keys, ValueType type,
                                            std::span<const std::string_view> elements);
 
@@ -35,6 +35,7 @@ class CollectionKey {
 
   // False when the key has another type: then the reply has the error.
   bool ok() const { return ok_; }
+  std::string_view name() const { return key_.text; }
   // Notes an event that the command's name does not tell.
   void Note(KeyEventKind kind, std::string_view event) const {
     NoteKeyEvent(call_, kind, event, key_.text);
@@ -46,6 +47,8 @@ class CollectionKey {
   const Collection* value() const { return entry_ == nullptr ? nullptr : CollectionOf(*entry_); }
   // Returns the value for a change, which a snapshot under way has to know before.
   Collection& Change();
+  // The same without a word to those who watch or track a key that is there.
+  Collection& ChangeQuietly();
 
  private:
   Call& call_;

@@ -43,14 +43,15 @@ std::string SubcommandName(const Command& container, std::string_view name) {
 
 CommandTable::CommandTable(const Renames& renamed) {
   for (const auto& family :
-       {BitmapCommands(),      SortCommands(),        BlockingCommands(),  ClientCommands(),
-        ClusterCommands(),     HashCommands(),        ListCommands(),      SetCommands(),
-        CommandCommands(),     ConnectionCommands(),  DiagnosisCommands(), DumpCommands(),
-        ExpiryCommands(),      KeyCommands(),         PubsubCommands(),    ScanCommands(),
-        ScriptCommands(),      ServerCommands(),      SortedSetCommands(), SortedRangeCommands(),
-        SortedUnionCommands(), StreamCommands(),      StringCommands(),    TransactionCommands(),
-        GeoCommands(),         HyperLogLogCommands(), TrackingCommands(),  SlotStatsCommands(),
-        FunctionCommands(),    AclCommands()}) {
+       {BitmapCommands(),      SortCommands(),        BlockingCommands(),    ClientCommands(),
+        ClusterCommands(),     HashCommands(),        ListCommands(),        SetCommands(),
+        CommandCommands(),     ConnectionCommands(),  DiagnosisCommands(),   DumpCommands(),
+        ExpiryCommands(),      KeyCommands(),         PubsubCommands(),      ScanCommands(),
+        ScriptCommands(),      ServerCommands(),      SortedSetCommands(),   SortedRangeCommands(),
+        SortedUnionCommands(), StreamCommands(),      StringCommands(),      TransactionCommands(),
+        GeoCommands(),         HyperLogLogCommands(), TrackingCommands(),    SlotStatsCommands(),
+        FunctionCommands(),    AclCommands(),         StreamGroupCommands(), StreamInfoCommands(),
+        StreamReadCommands()}) {
     rows_.insert(rows_.end(), family.begin(), family.end());
   }
   std::sort(rows_.begin(), rows_.end(),

@@ -6,6 +6,7 @@
 #include "core/keyspace/element_list.h"
 #include "core/keyspace/field_table.h"
 #include "core/keyspace/sorted_table.h"
+#include "core/keyspace/stream.h"
 
 namespace gossamer {
 namespace {
@@ -40,8 +41,9 @@ std::string ScoreText(double score) {
 
 void AppendValue(const Entry& entry, Sha1Digest* digest) {
   const ValueType type = entry.type();
-  // Valkey numbers these types alike.
-  AppendNumber(static_cast<uint32_t>(type), digest);
+  // Valkey numbers the other types alike.
+  constexpr uint32_t kStreamNumber = 6;
+  AppendNumber(type == ValueType::kStream ? kStreamNumber : static_cast<uint32_t>(type), digest);
   if (type == ValueType::kString) {
     Append(entry.value(), digest);
   } else if (type == ValueType::kList) {
@@ -49,6 +51,11 @@ void AppendValue(const Entry& entry, Sha1Digest* digest) {
     list.VisitFrom(0, [digest](std::string_view element) {
       Append(element, digest);
       return true;
+    });
+  } else if (type == ValueType::kStream) {
+    StreamOf(entry).entries.ForEach([digest](const StreamEntry& one) {
+      Append(std::to_string(one.id.ms) + "." + std::to_string(one.id.sequence), digest);
+      one.ForEachText([digest](std::string_view text) { Append(text, digest); });
     });
   } else {
     static_cast<const FieldTable&>(*CollectionOf(entry)).ForEach([&](const Field& element) {

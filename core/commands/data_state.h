@@ -75,6 +75,9 @@ struct DataOptions {
   int64_t packed_sorted_members = 128;
   int64_t packed_sorted_bytes = 64;
   int64_t packed_list = -2;  // elements; -1 to -5: 4 to 64 KiB
+  // When a block of a stream is full; 0: no limit.
+  int64_t stream_block_entries = 100;
+  uint64_t stream_block_bytes = 4096;
 };
 
 struct DataStats {

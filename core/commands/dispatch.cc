@@ -429,6 +429,8 @@ static const Command* RunOne(const Request& request, DataState* data, CommandHos
   Dispatcher dispatcher(request, data, host, session, &reply);
   dispatcher.Run();
   if (session->runs_anew()) return nullptr;
+  // A wait is over however its command ends, also when that is refused.
+  session->resumed = session->wait_fails = false;
   const Command* const ran = dispatcher.ran();
   CountCommand(ran, *out, before, data, session);
   if (session->reply == ReplyMode::kOn) return ran;

@@ -1,11 +1,13 @@
 #include "core/commands/dump_loader.h"
 
 #include <optional>
+#include <utility>
 
 #include "core/commands/access_clock.h"
 #include "core/commands/call.h"
 #include "core/commands/collections.h"
 #include "core/commands/numbers.h"
+#include "core/keyspace/stream.h"
 
 namespace gossamer {
 
@@ -49,11 +51,23 @@ absl::Status DumpLoader::OnString(DatabaseId database, std::string_view key, std
 absl::Status DumpLoader::OnElements(DatabaseId database, std::string_view key, ValueType type,
                                     std::span<const std::string_view> elements,
                                     const RdbKeyFacts& facts) {
+  return LoadCollection(database, key, type, MakeCollection(into_, type, elements), facts);
+}
+
+absl::Status DumpLoader::OnStream(DatabaseId database, std::string_view key, Stream&& stream,
+                                  const RdbKeyFacts& facts) {
+  return LoadCollection(database, key, ValueType::kStream, into_.NewStream(std::move(stream)),
+                        facts);
+}
+
+absl::Status DumpLoader::LoadCollection(DatabaseId database, std::string_view key, ValueType type,
+                                        std::unique_ptr<Collection> value,
+                                        const RdbKeyFacts& facts) {
   const absl::StatusOr<bool> left_out = IsLeftOut(database, facts);
   if (!left_out.ok() || *left_out) return left_out.status();
   const Key place = into_.KeyOf(key);
   NoteLoaded(facts, into_.PutCollection(database, place, into_.Find(database, place), type,
-                                        MakeCollection(into_, type, elements), facts.expiry));
+                                        std::move(value), facts.expiry));
   return absl::OkStatus();
 }
 

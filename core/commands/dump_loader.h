@@ -6,6 +6,7 @@
 #define GOSSAMER_CORE_COMMANDS_DUMP_LOADER_H_
 
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -31,6 +32,8 @@ class DumpLoader final : public RdbSink {
   absl::Status OnElements(DatabaseId database, std::string_view key, ValueType type,
                           std::span<const std::string_view> elements,
                           const RdbKeyFacts& facts) override;
+  absl::Status OnStream(DatabaseId database, std::string_view key, Stream&& stream,
+                        const RdbKeyFacts& facts) override;
 
   absl::Status OnFunctions(std::string_view code) override {
     functions_.emplace_back(code);
@@ -48,6 +51,8 @@ class DumpLoader final : public RdbSink {
  private:
   // Says whether the key is to be left out, or why it cannot be taken.
   absl::StatusOr<bool> IsLeftOut(DatabaseId database, const RdbKeyFacts& facts) const;
+  absl::Status LoadCollection(DatabaseId database, std::string_view key, ValueType type,
+                              std::unique_ptr<Collection> value, const RdbKeyFacts& facts);
   void NoteLoaded(const RdbKeyFacts& facts, Entry* entry);
 
   const DataState& data_;

@@ -12,6 +12,7 @@
 #include "core/commands/expiry_options.h"
 #include "core/commands/families.h"
 #include "core/commands/numbers.h"
+#include "core/keyspace/stream.h"
 #include "core/persistence/rdb_reader.h"
 #include "core/persistence/rdb_writer.h"
 
@@ -75,6 +76,12 @@ struct Payload final : RdbSink {
                           const RdbKeyFacts& /*facts*/) override {
     type = value_type;
     collection = MakeCollection(keys, type, elements);
+    return absl::OkStatus();
+  }
+  absl::Status OnStream(DatabaseId /*database*/, std::string_view /*key*/, Stream&& stream,
+                        const RdbKeyFacts& /*facts*/) override {
+    type = ValueType::kStream;
+    collection = keys.NewStream(std::move(stream));
     return absl::OkStatus();
   }
 

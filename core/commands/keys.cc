@@ -272,6 +272,8 @@ std::string_view EncodingOfCollection(const DataOptions& options, const Entry& e
       return IsPackedList(static_cast<const ElementList&>(value), options.packed_list)
                  ? "listpack"
                  : "quicklist";
+    case ValueType::kStream:
+      return "stream";
     case ValueType::kHash:
       return is_packed(options.packed_hash_fields, options.packed_hash_bytes) ? "listpack"
                                                                               : "hashtable";

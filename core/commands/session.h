@@ -22,6 +22,7 @@
 
 #include "core/base/time.h"
 #include "core/keyspace/keyspace.h"
+#include "core/keyspace/stream_id.h"
 
 namespace gossamer {
 
@@ -130,6 +131,9 @@ struct Session {
   Instant wait_until;
   ValueType wait_type = ValueType::kList;
   std::vector<std::string> wait_keys;
+  // For streams: behind which id of each key, or for which group.
+  std::vector<StreamId> wait_ids;
+  std::optional<std::string> wait_group;
   bool resumed = false;     // the command that runs has waited before
   bool wait_fails = false;  // CLIENT UNBLOCK ended the wait with an error
   // The position in the replication log behind the client's last write.

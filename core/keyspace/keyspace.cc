@@ -5,6 +5,7 @@
 
 #include "core/base/check.h"
 #include "core/base/hash.h"
+#include "core/keyspace/stream.h"
 #include "core/slots/key_slot.h"
 
 namespace gossamer {
@@ -105,6 +106,10 @@ Entry* Keyspace::PutCollection(DatabaseId database, const Key& key, Entry* old, 
   Place(&db, key, old, entry);
   if (old == nullptr) TellOfChange(database, key.text);
   return entry;
+}
+
+std::unique_ptr<Collection> Keyspace::NewStream(Stream stream) const {
+  return std::unique_ptr<Collection>(new (home_.get()) StreamValue(home_.get(), std::move(stream)));
 }
 
 void Keyspace::Free(Entry* entry) {

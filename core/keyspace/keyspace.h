@@ -29,6 +29,8 @@
 
 namespace gossamer {
 
+struct Stream;
+
 // The number of a database, from 0.
 struct DatabaseId {
   uint32_t value = 0;
@@ -106,6 +108,7 @@ class Keyspace {
   std::unique_ptr<MemberTable> NewMembers() const { return New<MemberTable>(); }
   std::unique_ptr<SortedTable> NewSorted() const { return New<SortedTable>(); }
   std::unique_ptr<ElementList> NewList() const { return New<ElementList>(); }
+  std::unique_ptr<Collection> NewStream(Stream stream) const;
   // Changes the length of a string. New bytes are 0. Returns the entry, which may have moved.
   Entry* Resize(DatabaseId database, const Key& key, Entry* entry, size_t value_bytes);
   // Returns the entry, which may have moved.
@@ -117,9 +120,10 @@ class Keyspace {
   void ShowBarrier(DatabaseId database, Entry* entry);
   // Begins or ends to tell an observer of changes.
   void Observe(Observer* observer, bool on);
-  // Returns how many collections were ever made, so that one who waits for elements knows when to
-  // look.
+  // Counts the collections that were made and the news of streams, so that one who waits for
+  // elements knows when to look.
   uint64_t collections_made() const { return collections_made_; }
+  void NoteArrival() { ++collections_made_; }
   // The elements of a large collection are left to FreeSome.
   void Erase(DatabaseId database, const Key& key, Entry* entry);
   // Frees about so many elements of collections whose keys are gone. Returns whether some are left.

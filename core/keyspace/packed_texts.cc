@@ -35,6 +35,13 @@ size_t SizeAt(const char* at) {
   return head == kLong ? 1 + sizeof(uint64_t) + LongSize(at) : size_t{1} + head - kNumber;
 }
 
+HeldText TextAt(const char* at) {
+  const uint8_t head = HeadAt(at);
+  if (head < kNumber) return HeldText(std::string_view(at + 1, head));
+  if (head == kLong) return HeldText(std::string_view(at + 1 + sizeof(uint64_t), LongSize(at)));
+  return HeldText(NumberAt(at));
+}
+
 }  // namespace
 
 HeldText::HeldText(int64_t number)
@@ -86,17 +93,17 @@ void CodedText::Write(char* to) const {
   if (!rest_.empty()) std::memcpy(to + head_bytes_, rest_.data(), rest_.size());
 }
 
+HeldText TakeCodedText(std::string_view* bytes) {
+  const char* const at = bytes->data();
+  bytes->remove_prefix(SizeAt(at));
+  return TextAt(at);
+}
+
 // ---- PackedTexts ----
 
 size_t PackedTexts::Next(size_t place) const { return place + SizeAt(data_ + place); }
 
-HeldText PackedTexts::at(size_t place) const {
-  const char* at = data_ + place;
-  const uint8_t head = HeadAt(at);
-  if (head < kNumber) return HeldText(std::string_view(at + 1, head));
-  if (head == kLong) return HeldText(std::string_view(at + 1 + sizeof(uint64_t), LongSize(at)));
-  return HeldText(NumberAt(at));
-}
+HeldText PackedTexts::at(size_t place) const { return TextAt(data_ + place); }
 
 double PackedTexts::ScoreAt(size_t place) const {
   const char* at = data_ + place;

@@ -66,6 +66,9 @@ class CodedText {
   std::string_view rest_;
 };
 
+// Returns the coded text at the front of *bytes, and removes it. REQUIRES: there is one.
+HeldText TakeCodedText(std::string_view* bytes);
+
 class PackedTexts {
  public:
   // Places are those of texts, or end().

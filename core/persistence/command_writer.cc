@@ -2,8 +2,10 @@
 
 #include <array>
 #include <charconv>
+#include <set>
 
 #include "core/base/integer_text.h"
+#include "core/keyspace/stream.h"
 
 namespace gossamer {
 namespace {
@@ -25,6 +27,17 @@ std::string_view CommandFor(ValueType type) {
     default:
       return "HMSET";
   }
+}
+
+// Returns the ids that are pending although their entries are gone.
+std::set<StreamId> PendingAndGone(const Stream& stream) {
+  std::set<StreamId> gone;
+  for (const auto& [name, group] : stream.groups.by_name()) {
+    for (const auto& [id, pending] : group.pending) {
+      if (id != StreamId{} && id <= stream.last_id && !stream.entries.Find(id)) gone.insert(id);
+    }
+  }
+  return gone;
 }
 
 }  // namespace
@@ -71,6 +84,51 @@ void CommandWriter::AppendCollection(const Entry& entry) {
   if (!elements.empty()) flush();
 }
 
+// Only an entry that is there can be claimed, and only an entry makes a stream. So placeholders
+// stand in for those that are gone until the groups are made.
+void CommandWriter::AppendStream(std::string_view key, const Stream& stream) {
+  std::set<StreamId> gone = PendingAndGone(stream);
+  if (stream.entries.size() == 0) gone.insert({0, 1});
+  auto next = gone.begin();
+  const auto add_placeholders = [&](StreamId until) {
+    for (; next != gone.end() && *next <= until; ++next) {
+      AppendCommand({"XADD", key, next->Text(), "", ""});
+    }
+  };
+  stream.entries.ForEach([&](const StreamEntry& entry) {
+    add_placeholders(entry.id);
+    std::vector<std::string> words = {"XADD", std::string(key), entry.id.Text()};
+    entry.ForEachText([&words](std::string_view text) { words.emplace_back(text); });
+    AppendCommand({words.begin(), words.end()});
+  });
+  add_placeholders(StreamId::Max());
+  AppendGroups(key, stream);
+  // XDEL leaves a trace that XSETID cannot take back, so the oldest ones are trimmed.
+  for (const StreamId id : gone) {
+    const bool oldest = stream.entries.size() == 0 || id < stream.entries.first_id();
+    if (!oldest) AppendCommand({"XDEL", key, id.Text()});
+  }
+  if (!gone.empty()) AppendCommand({"XTRIM", key, "MAXLEN", std::to_string(stream.entries.size())});
+  AppendCommand({"XSETID", key, stream.last_id.Text(), "ENTRIESADDED",
+                 IntegerText(stream.entries_added).view(), "MAXDELETEDID",
+                 stream.max_deleted_id.Text()});
+}
+
+void CommandWriter::AppendGroups(std::string_view key, const Stream& stream) {
+  for (const auto& [name, group] : stream.groups.by_name()) {
+    AppendCommand({"XGROUP", "CREATE", key, name, group.position.last_id.Text(), "ENTRIESREAD",
+                   IntegerText(group.position.entries_read.value_or(-1)).view()});
+    for (const auto& consumer : group.consumers) {
+      AppendCommand({"XGROUP", "CREATECONSUMER", key, name, consumer.first});
+    }
+    for (const auto& [id, pending] : group.pending) {
+      AppendCommand({"XCLAIM", key, name, pending.owner->name, "0", id.Text(), "TIME",
+                     IntegerText(pending.delivered_ms).view(), "RETRYCOUNT",
+                     IntegerText(pending.deliveries).view(), "JUSTID", "FORCE"});
+    }
+  }
+}
+
 void CommandWriter::Write(DatabaseId database, const Entry& entry) {
   if (database_ != database) {
     AppendCommand({"SELECT", IntegerText(int64_t{database.value}).view()});
@@ -78,6 +136,8 @@ void CommandWriter::Write(DatabaseId database, const Entry& entry) {
   }
   if (entry.type() == ValueType::kString) {
     AppendCommand({"SET", entry.key(), entry.value()});
+  } else if (entry.type() == ValueType::kStream) {
+    AppendStream(entry.key(), StreamOf(entry));
   } else {
     AppendCollection(entry);
   }

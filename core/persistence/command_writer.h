@@ -29,6 +29,8 @@ class CommandWriter {
 
   void AppendCommand(const std::vector<std::string_view>& words);
   void AppendCollection(const Entry& entry);
+  void AppendStream(std::string_view key, const Stream& stream);
+  void AppendGroups(std::string_view key, const Stream& stream);
 
   std::optional<DatabaseId> database_;
   std::string out_;

@@ -1,11 +1,16 @@
 #include "core/persistence/packed_values.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstring>
+#include <optional>
+
+#include "core/base/integer_text.h"
 
 namespace gossamer {
 namespace {
 
+constexpr size_t kListpackHeader = 6;
 constexpr uint8_t kListpackEnd = 0xff;
 
 // Reads a number of so many bytes, the lowest first.
@@ -62,7 +67,7 @@ Element ReadElement(std::string_view rest) {
   }
 }
 
-// Returns how many bytes stand behind an element to say how long it is.
+// Returns how many bytes stand behind an element to say how long it is, as Redis 7 writes it.
 size_t BackLength(size_t bytes) {
   if (bytes <= 127) return 1;
   if (bytes < 16383) return 2;
@@ -70,17 +75,23 @@ size_t BackLength(size_t bytes) {
   return bytes < 268435455 ? 4 : 5;
 }
 
+// Where the length just fills its bytes, Redis 7 puts a 0 before them and Valkey 9.1 does not.
+size_t BackLengthIn(std::string_view rest, size_t bytes) {
+  const size_t padded = BackLength(bytes);
+  const bool fills = padded > 1 && bytes >> (7 * (padded - 1)) == 0;
+  return fills && bytes < rest.size() && rest[bytes] != 0 ? padded - 1 : padded;
+}
+
 }  // namespace
 
 bool ReadListpack(std::string_view bytes, RdbElements* elements) {
-  constexpr size_t kHeader = 6;
-  if (bytes.size() < kHeader + 1) return false;
+  if (bytes.size() < kListpackHeader + 1) return false;
   if ((static_cast<uint64_t>(Little(bytes.substr(0, 4))) & UINT32_MAX) != bytes.size())
     return false;
-  std::string_view rest = bytes.substr(kHeader);
+  std::string_view rest = bytes.substr(kListpackHeader);
   while (!rest.empty() && static_cast<uint8_t>(rest[0]) != kListpackEnd) {
     const Element element = ReadElement(rest);
-    const size_t size = element.bytes + BackLength(element.bytes);
+    const size_t size = element.bytes + BackLengthIn(rest, element.bytes);
     if (element.bytes == 0 || size > rest.size()) return false;
     if (element.is_text) {
       elements->Add(rest.substr(element.text_at, element.bytes - element.text_at));
@@ -104,6 +115,47 @@ bool ReadIntset(std::string_view bytes, RdbElements* elements) {
     elements->Add(Little(bytes.substr(kHeader + i * width, width)));
   }
   return true;
+}
+
+ListpackWriter::ListpackWriter() : bytes_(kListpackHeader, '\0') {}
+
+void ListpackWriter::AddElement(uint64_t first, uint64_t number, size_t number_bytes,
+                                std::string_view text) {
+  bytes_.push_back(static_cast<char>(first));
+  for (size_t i = 0; i < number_bytes; ++i) bytes_.push_back(static_cast<char>(number >> (8 * i)));
+  bytes_ += text;
+  // The length is read from its end, seven bits a byte; the highest bit says that more are before.
+  const size_t length = 1 + number_bytes + text.size();
+  size_t more = 0;
+  for (size_t i = BackLength(length); i-- > 0; more = 0x80) {
+    bytes_.push_back(static_cast<char>((length >> (7 * i) & 0x7f) | more));
+  }
+  ++count_;
+}
+
+void ListpackWriter::Add(std::string_view text) {
+  if (const std::optional<int64_t> number = ParseInteger(text)) return Add(*number);
+  if (text.size() < 64) return AddElement(0x80 | text.size(), 0, 0, text);
+  if (text.size() < 4096) return AddElement(0xe0 | text.size() >> 8, text.size(), 1, text);
+  AddElement(0xf0, text.size(), 4, text);
+}
+
+void ListpackWriter::Add(int64_t number) {
+  const auto bits = static_cast<uint64_t>(number);
+  const auto fits = [number](int width) { return number >> (width - 1) == (number < 0 ? -1 : 0); };
+  if (bits < 0x80) return AddElement(bits, 0, 0);
+  if (fits(13)) return AddElement(0xc0 | (bits >> 8 & 0x1f), bits, 1);
+  if (fits(16)) return AddElement(0xf1, bits, 2);
+  if (fits(24)) return AddElement(0xf2, bits, 3);
+  fits(32) ? AddElement(0xf3, bits, 4) : AddElement(0xf4, bits, 8);
+}
+
+std::string_view ListpackWriter::Finish() {
+  bytes_.push_back(static_cast<char>(kListpackEnd));
+  // The greatest count says that there may be more.
+  const uint64_t header = bytes_.size() | std::min<uint64_t>(count_, UINT16_MAX) << 32;
+  std::memcpy(bytes_.data(), &header, kListpackHeader);
+  return bytes_;
 }
 
 }  // namespace gossamer

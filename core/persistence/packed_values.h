@@ -34,6 +34,24 @@ class RdbElements {
 bool ReadListpack(std::string_view bytes, RdbElements* elements);
 bool ReadIntset(std::string_view bytes, RdbElements* elements);
 
+// A ListpackWriter makes a listpack of less than 4 GiB.
+class ListpackWriter {
+ public:
+  ListpackWriter();
+
+  void Add(std::string_view text);
+  void Add(int64_t number);
+  // Ends the listpack and returns it.
+  std::string_view Finish();
+
+ private:
+  // Adds an element whose encoding is a byte and the lowest bytes of a number.
+  void AddElement(uint64_t first, uint64_t number, size_t number_bytes, std::string_view text = {});
+
+  std::string bytes_;
+  uint64_t count_ = 0;
+};
+
 }  // namespace gossamer
 
 #endif  // GOSSAMER_CORE_PERSISTENCE_PACKED_VALUES_H_

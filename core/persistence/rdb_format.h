@@ -28,7 +28,8 @@ enum Opcode : uint8_t {
   kEnd = 255,
 };
 
-// Types of values. Those with elements one by one are what we write; the others are read.
+// Types of values. Those with elements one by one, and kStreamType2, are what we write; the others
+// are read.
 enum Type : uint8_t {
   kStringType = 0,
   kListType = 1,
@@ -36,11 +37,18 @@ enum Type : uint8_t {
   kHashType = 4,
   kSortedSetType = 5,
   kIntsetSetType = 11,
+  kStreamType = 15,
   kListpackHashType = 16,
   kListpackSortedSetType = 17,
   kQuicklistType = 18,
+  kStreamType2 = 19,  // with the counts of entries added and read
   kListpackSetType = 20,
+  kStreamType3 = 21,  // and with the times when consumers were active
 };
+
+constexpr bool IsStream(uint8_t type) {
+  return type == kStreamType || type == kStreamType2 || type == kStreamType3;
+}
 
 // The first byte of a length: two bits of its form, or of a string that is no plain one.
 inline constexpr uint8_t k32BitLength = 0x80;

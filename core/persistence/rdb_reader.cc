@@ -7,19 +7,14 @@
 #include <cstring>
 #include <utility>
 
-#include "core/base/bytes.h"
 #include "core/persistence/crc64.h"
-#include "core/persistence/lzf.h"
 #include "core/persistence/packed_values.h"
+#include "core/persistence/rdb_cursor.h"
 #include "core/persistence/rdb_format.h"
+#include "core/persistence/rdb_stream.h"
 
 namespace gossamer {
 namespace {
-
-// No string of any release is longer.
-constexpr uint64_t kMostBytes = uint64_t{1} << 40;
-// A compressed string of a dump is at most so much shorter than what it stands for.
-constexpr uint64_t kMostExpansion = 264;
 
 // Says what a type holds that this build cannot.
 std::string_view TypeName(uint8_t type) {
@@ -35,10 +30,6 @@ std::string_view TypeName(uint8_t type) {
     case 24:
     case 25:
       return "hash whose fields expire";
-    case 15:
-    case 19:
-    case 21:
-      return "stream";
     case 6:
     case 7:
       return "module value";
@@ -98,99 +89,10 @@ std::optional<Form> FormOf(uint8_t type) {
 
 }  // namespace
 
-// Reads the parts of an item. Once it has run out of bytes or met a fault all it returns is empty.
-class RdbReader::Cursor {
- public:
-  explicit Cursor(std::string_view bytes) : bytes_(bytes) {}
+RdbReader::RdbReader(RdbSink* sink, bool more_follows)
+    : sink_(*sink), more_follows_(more_follows) {}
 
-  size_t at() const { return at_; }
-  bool whole() const { return wanted_ == 0; }
-  size_t wanted() const { return wanted_; }
-  std::string_view fault() const { return fault_; }
-
-  std::string_view Take(uint64_t size) {
-    if (!fault_.empty() || wanted_ != 0) return {};
-    if (size > kMostBytes) {
-      fault_ = "a length that no string has";
-      return {};
-    }
-    if (size > bytes_.size() - at_) {
-      wanted_ = at_ + size;
-      return {};
-    }
-    const std::string_view taken = bytes_.substr(at_, size);
-    at_ += size;
-    return taken;
-  }
-  uint8_t Byte() {
-    const std::string_view byte = Take(1);
-    return byte.empty() ? 0 : static_cast<uint8_t>(byte[0]);
-  }
-  template <class T>
-  T Little() {
-    T value{};
-    const std::string_view bytes = Take(sizeof(T));
-    if (!bytes.empty()) std::memcpy(&value, bytes.data(), sizeof(T));
-    return value;
-  }
-
-  // Reads a length. With `special`, that may be the first byte of a string that is no plain one.
-  uint64_t Length(uint8_t* special = nullptr) {
-    const uint8_t first = Byte();
-    if (first < 0x40) return first;
-    if (first < 0x80) return uint64_t{first & 0x3fu} << 8 | Byte();
-    if (first == rdb::k32BitLength) {
-      const std::string_view bytes = Take(4);
-      return bytes.empty() ? 0 : LoadBig32(reinterpret_cast<const uint8_t*>(bytes.data()));
-    }
-    if (first == rdb::k64BitLength) {
-      const std::string_view bytes = Take(8);
-      return bytes.empty() ? 0 : LoadBig64(reinterpret_cast<const uint8_t*>(bytes.data()));
-    }
-    if (special != nullptr && first >= rdb::kInt8 && first <= rdb::kCompressed) {
-      *special = first;
-      return 0;
-    }
-    if (fault_.empty()) fault_ = "a length of unknown form";
-    return 0;
-  }
-
-  // Reads a string. What is no plain one is made in *room.
-  std::string_view String(std::string* room) {
-    uint8_t special = 0;
-    const uint64_t length = Length(&special);
-    switch (special) {
-      case 0:
-        return Take(length);
-      case rdb::kInt8:
-        *room = std::to_string(static_cast<int8_t>(Byte()));
-        return *room;
-      case rdb::kInt16:
-        *room = std::to_string(Little<int16_t>());
-        return *room;
-      case rdb::kInt32:
-        *room = std::to_string(Little<int32_t>());
-        return *room;
-      default:
-        break;
-    }
-    const uint64_t packed_size = Length();
-    const uint64_t size = Length();
-    const std::string_view packed = Take(packed_size);
-    if (!fault_.empty() || wanted_ != 0) return {};
-    room->clear();
-    if (size > packed_size * kMostExpansion || !LzfExpand(packed, size, room)) {
-      fault_ = "a compressed string that does not stand for as many bytes as it says";
-    }
-    return *room;
-  }
-
- private:
-  std::string_view bytes_;
-  size_t at_ = 0;
-  size_t wanted_ = 0;
-  std::string_view fault_;
-};
+RdbReader::~RdbReader() = default;
 
 void RdbReader::Fail(std::string_view what, size_t ahead) {
   if (!error_.ok()) return;
@@ -226,9 +128,13 @@ size_t RdbReader::ReadItem(std::string_view bytes) {
   if (stage_ == Stage::kMagic) return ReadMagic(bytes);
   if (stage_ == Stage::kChecksum) return ReadChecksum(bytes);
   if (collection_) return ReadParts(bytes);
-  Cursor at(bytes);
-  const uint8_t opcode = at.Byte();
-  opcode >= rdb::kSlotImport ? ReadOpcode(opcode, &at) : ReadKey(opcode, &at);
+  RdbCursor at(bytes);
+  if (stream_ != nullptr) {
+    ReadStreamPart(&at);
+  } else {
+    const uint8_t opcode = at.Byte();
+    opcode >= rdb::kSlotImport ? ReadOpcode(opcode, &at) : ReadKey(opcode, &at);
+  }
   if (!at.fault().empty()) Fail(at.fault());
   wanted_ = at.wanted();
   return error_.ok() && at.whole() ? at.at() : 0;
@@ -258,7 +164,7 @@ size_t RdbReader::ReadMagic(std::string_view bytes) {
 }
 
 size_t RdbReader::ReadChecksum(std::string_view bytes) {
-  Cursor at(bytes);
+  RdbCursor at(bytes);
   const auto wanted = at.Little<uint64_t>();
   wanted_ = at.wanted();
   if (!at.whole()) return 0;
@@ -271,7 +177,7 @@ size_t RdbReader::ReadChecksum(std::string_view bytes) {
   return at.at();
 }
 
-void RdbReader::ReadOpcode(uint8_t opcode, Cursor* at) {
+void RdbReader::ReadOpcode(uint8_t opcode, RdbCursor* at) {
   std::array<std::string, 2> rooms;
   switch (opcode) {
     case rdb::kEnd:
@@ -309,7 +215,7 @@ void RdbReader::ReadOpcode(uint8_t opcode, Cursor* at) {
     }
     case rdb::kFunction: {
       const std::string_view code = at->String(&rooms[0]);
-      if (!at->whole() || !at->fault().empty()) return;
+      if (!at->ok()) return;
       if (absl::Status taken = sink_.OnFunctions(code); !taken.ok()) error_ = taken;
       return;
     }
@@ -321,11 +227,16 @@ void RdbReader::ReadOpcode(uint8_t opcode, Cursor* at) {
   }
 }
 
-void RdbReader::ReadKey(uint8_t type, Cursor* at) {
+void RdbReader::ReadKey(uint8_t type, RdbCursor* at) {
   std::array<std::string, 2> rooms;
   const std::string_view key = at->String(&rooms[0]);
-  if (!at->whole() || !at->fault().empty()) return;
+  if (!at->ok()) return;
   if (FormOf(type)) return ReadElements(type, key, at);
+  if (rdb::IsStream(type)) {
+    const uint64_t blocks = at->Length();
+    if (at->ok()) stream_ = std::make_unique<RdbStreamReader>(type, key, blocks);
+    return;
+  }
   if (type != rdb::kStringType) {
     error_ =
         absl::UnimplementedError("key '" + std::string(key.substr(0, 128)) + "' is a " +
@@ -333,27 +244,34 @@ void RdbReader::ReadKey(uint8_t type, Cursor* at) {
     return;
   }
   const std::string_view value = at->String(&rooms[1]);
-  if (!at->whole() || !at->fault().empty()) return;
+  if (!at->ok()) return;
   if (absl::Status taken = sink_.OnString(database_, key, value, facts_); !taken.ok()) {
     error_ = taken;
   }
   facts_ = {};
 }
 
+void RdbReader::ReadStreamPart(RdbCursor* at) {
+  stream_->ReadPart(at);
+  if (!at->ok() || !stream_->done()) return;
+  error_ = sink_.OnStream(database_, stream_->key(), stream_->Take(), std::exchange(facts_, {}));
+  stream_.reset();
+}
+
 // Reads the head of a collection, and all of it where that is one string.
-void RdbReader::ReadElements(uint8_t type, std::string_view key, Cursor* at) {
+void RdbReader::ReadElements(uint8_t type, std::string_view key, RdbCursor* at) {
   if (!FormOf(type)->packed || type == rdb::kQuicklistType) {
     const uint64_t parts = at->Length();
-    if (!at->whole() || !at->fault().empty()) return;
+    if (!at->ok()) return;
     const uint64_t texts_each = FormOf(type)->texts_each;
-    if (parts > kMostBytes) return Fail("a length that no collection has");
+    if (parts > RdbCursor::kMostBytes) return Fail("a length that no collection has");
     collection_.emplace(Unfinished{type, std::string(key), parts * texts_each, {}});
     if (parts == 0) Deliver(0);
     return;
   }
   RdbElements elements;
   const std::string_view packed = at->String(elements.Room());
-  if (!at->whole() || !at->fault().empty()) return;
+  if (!at->ok()) return;
   const bool sound =
       type == rdb::kIntsetSetType ? ReadIntset(packed, &elements) : ReadListpack(packed, &elements);
   if (!sound) return Fail("a packed collection whose bytes make no sense");
@@ -365,7 +283,7 @@ void RdbReader::ReadElements(uint8_t type, std::string_view key, Cursor* at) {
 // Reads elements, or nodes of elements, as many as are whole. Returns how many bytes they were.
 size_t RdbReader::ReadParts(std::string_view bytes) {
   constexpr uint64_t kPlainNode = 1;
-  Cursor at(bytes);
+  RdbCursor at(bytes);
   size_t read = 0;
   for (; collection_->left > 0; --collection_->left, read = at.at()) {
     std::string room;
@@ -428,7 +346,7 @@ bool TakePayloadFooter(std::string_view* payload) {
 PayloadError ReadDumpPayload(std::string_view payload, RdbSink* sink) {
   if (!TakePayloadFooter(&payload) || payload.empty()) return PayloadError::kChecksum;
   const auto type = static_cast<uint8_t>(payload[0]);
-  if (type != rdb::kStringType && !FormOf(type)) return PayloadError::kType;
+  if (type != rdb::kStringType && !FormOf(type) && !rdb::IsStream(type)) return PayloadError::kType;
   // A key without a name, so that the value is read as in a dump.
   RdbReader reader(sink);
   std::string item = "REDIS0010";

@@ -9,6 +9,7 @@
 #define GOSSAMER_CORE_PERSISTENCE_RDB_READER_H_
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -19,6 +20,9 @@
 #include "core/keyspace/keyspace.h"
 
 namespace gossamer {
+
+class RdbCursor;
+class RdbStreamReader;
 
 // What a dump says of a key besides its value.
 struct RdbKeyFacts {
@@ -38,6 +42,10 @@ class RdbSink {
   virtual absl::Status OnElements(DatabaseId database, std::string_view key, ValueType type,
                                   std::span<const std::string_view> elements,
                                   const RdbKeyFacts& facts) = 0;
+  virtual absl::Status OnStream(DatabaseId /*database*/, std::string_view /*key*/,
+                                Stream&& /*stream*/, const RdbKeyFacts& /*facts*/) {
+    return absl::UnimplementedError("a stream, which nobody takes");
+  }
   // Takes the code of a library of functions.
   virtual absl::Status OnFunctions(std::string_view /*code*/) {
     return absl::UnimplementedError("a library of functions, which nobody takes");
@@ -59,8 +67,8 @@ PayloadError ReadDumpPayload(std::string_view payload, RdbSink* sink);
 class RdbReader {
  public:
   // `sink` outlives the reader. Bytes behind the end are an error unless `more_follows`.
-  explicit RdbReader(RdbSink* sink, bool more_follows = false)
-      : sink_(*sink), more_follows_(more_follows) {}
+  explicit RdbReader(RdbSink* sink, bool more_follows = false);
+  ~RdbReader();
 
   // Takes the next bytes.
   absl::Status Feed(std::string_view bytes);
@@ -69,7 +77,7 @@ class RdbReader {
   // Once done: what stood behind the end in the last bytes that it took.
   std::string_view rest() const { return rest_; }
   // No item is incomplete.
-  bool between_items() const { return rest_.empty() && !collection_; }
+  bool between_items() const { return rest_.empty() && !collection_ && stream_ == nullptr; }
 
  private:
   enum class Stage : uint8_t { kMagic, kItems, kChecksum, kDone };
@@ -81,10 +89,10 @@ class RdbReader {
   // What is wrong begins `ahead` bytes behind position_.
   void Fail(std::string_view what, size_t ahead = 0);
 
-  class Cursor;
-  void ReadOpcode(uint8_t opcode, Cursor* at);
-  void ReadKey(uint8_t type, Cursor* at);
-  void ReadElements(uint8_t type, std::string_view key, Cursor* at);
+  void ReadOpcode(uint8_t opcode, RdbCursor* at);
+  void ReadKey(uint8_t type, RdbCursor* at);
+  void ReadElements(uint8_t type, std::string_view key, RdbCursor* at);
+  void ReadStreamPart(RdbCursor* at);
   size_t ReadParts(std::string_view bytes);
   void Deliver(size_t ahead);
 
@@ -106,6 +114,7 @@ class RdbReader {
   DatabaseId database_;
   RdbKeyFacts facts_;  // of the next key
   std::optional<Unfinished> collection_;
+  std::unique_ptr<RdbStreamReader> stream_;
   absl::Status error_;
 };
 

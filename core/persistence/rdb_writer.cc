@@ -9,19 +9,13 @@
 #include "core/persistence/crc64.h"
 #include "core/persistence/lzf.h"
 #include "core/persistence/rdb_format.h"
+#include "core/persistence/rdb_stream.h"
 
 namespace gossamer {
 namespace {
 
 // Shorter strings seldom get shorter still, and take as long to try.
 constexpr size_t kLeastCompressed = 256;
-
-template <class T>
-void AppendLittle(T value, std::string* out) {
-  std::array<char, sizeof(T)> bytes;
-  std::memcpy(bytes.data(), &value, sizeof(T));
-  out->append(bytes.data(), bytes.size());
-}
 
 // Writes a number that is written as dumps would show it again. Returns false for other texts.
 bool AppendNumber(std::string_view text, std::string* out) {
@@ -68,6 +62,8 @@ rdb::Type TypeOf(const Entry& entry) {
       return rdb::kHashType;
     case ValueType::kSortedSet:
       return rdb::kSortedSetType;
+    case ValueType::kStream:
+      return rdb::kStreamType2;
     default:
       return rdb::kStringType;
   }
@@ -75,6 +71,7 @@ rdb::Type TypeOf(const Entry& entry) {
 
 void AppendValue(const Entry& entry, bool compress, std::string* out) {
   if (entry.type() == ValueType::kString) return AppendRdbString(entry.value(), compress, out);
+  if (entry.type() == ValueType::kStream) return AppendRdbStream(StreamOf(entry), compress, out);
   const Collection& collection = *CollectionOf(entry);
   AppendRdbLength(collection.size(), out);
   if (entry.type() == ValueType::kList) {

@@ -4,7 +4,9 @@
 #ifndef GOSSAMER_CORE_PERSISTENCE_RDB_WRITER_H_
 #define GOSSAMER_CORE_PERSISTENCE_RDB_WRITER_H_
 
+#include <array>
 #include <cstdint>
+#include <cstring>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,6 +16,13 @@
 
 namespace gossamer {
 
+// Appends the bytes of a number, the lowest first.
+template <class T>
+void AppendLittle(T value, std::string* out) {
+  std::array<char, sizeof(T)> bytes;
+  std::memcpy(bytes.data(), &value, sizeof(T));
+  out->append(bytes.data(), bytes.size());
+}
 // Appends a length as dumps have it.
 void AppendRdbLength(uint64_t length, std::string* out);
 // Appends a string: as a number if it is one, else compressed if that is asked for and pays.

@@ -6,9 +6,11 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "core/base/check.h"
 #include "core/persistence/rdb_reader.h"
+#include "core/persistence/rdb_stream.h"
 #include "core/persistence/rdb_writer.h"
 
 namespace gossamer {
@@ -31,14 +33,21 @@ struct Found final : RdbSink {
     collections[{database.value, std::string(key)}] = {all, facts.expiry.unix_ms};
     return absl::OkStatus();
   }
+  absl::Status OnStream(DatabaseId /*database*/, std::string_view /*key*/, Stream&& stream,
+                        const RdbKeyFacts& /*facts*/) override {
+    AppendRdbStream(stream, false, &streams.emplace_back(1, static_cast<char>(rdb::kStreamType2)));
+    AppendPayloadFooter(0, &streams.back());
+    return absl::OkStatus();
+  }
   friend bool operator==(const Found& a, const Found& b) {
-    return a.keys == b.keys && a.collections == b.collections && a.error == b.error &&
-           a.done == b.done;
+    return a.keys == b.keys && a.collections == b.collections && a.streams == b.streams &&
+           a.error == b.error && a.done == b.done;
   }
 
   using Values = std::map<std::pair<uint32_t, std::string>, std::pair<std::string, int64_t>>;
   Values keys;
   Values collections;
+  std::vector<std::string> streams;  // as DUMP has them
   std::string error;
   bool done = false;
 };
@@ -79,6 +88,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   GOSSAMER_CHECK(whole == pieces);
   gossamer::Found payload;
   gossamer::ReadDumpPayload(bytes, &payload);
+  gossamer::Found restored;
+  for (const std::string& stream : whole.streams) gossamer::ReadDumpPayload(stream, &restored);
+  GOSSAMER_CHECK(restored.streams == whole.streams);
   if (!whole.done) return 0;
   const gossamer::Found again = gossamer::Read(gossamer::Write(whole), 1000);
   GOSSAMER_CHECK(again.done && again.keys == whole.keys);

@@ -29,6 +29,7 @@ gossamer_interop(failover 90)
 gossamer_interop(replication 35)
 gossamer_interop(replay 10)
 gossamer_interop(scripts 15)
+gossamer_interop(streams 8)
 gossamer_interop(threads 10)
 gossamer_interop(waiting 10)
 

@@ -164,9 +164,11 @@ class FailoverTest(case.Case):
                 self.assertIn("sync_full:0" if second.redis else "sync_", second("INFO", "stats"))
                 self.fleet.close()
 
-    def test_a_type_that_we_cannot_hold_leaves_a_member_without_data(self):
+    def test_a_command_that_we_do_not_know_leaves_a_member_without_data(self):
         members = self.shard("redis", "ours")
         first, replica = members[0], members[3]
+        replica.kill()
+        replica.start(rename_command=("XADD", "ANOTHER"))
         self.fill(first, 100)
         self.fleet.attach(replica, first, members)
         replica("READONLY")

@@ -120,7 +120,7 @@ class Server:
         self.port = self._options["port"]
         words = list(self._words)
         for name, value in self._options.items():
-            words += [f"--{name.replace('_', '-')}", str(value)]
+            words += [f"--{name.replace('_', '-')}", *(value if isinstance(value, tuple) else [str(value)])]
         words = [*(self.host.enter if self.host else []), *words]
         self.process = subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         self.told_of_loading = False

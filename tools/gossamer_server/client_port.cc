@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "core/commands/call.h"
+#include "core/commands/stream_reads.h"
 #include "tools/gossamer_server/client_connection.h"
 #include "tools/gossamer_server/server_clock.h"
 #include "tools/gossamer_server/sockets.h"
@@ -153,6 +154,7 @@ bool ClientPort::IsOver(const Session& s, std::map<std::string, size_t>* taken) 
   if (s.wait == Session::Wait::kReplicas || s.wait == Session::Wait::kCopies) {
     return HasCopies(data_, s);
   }
+  if (s.wait_type == ValueType::kStream) return HasStreamNews(data_, s, taken);
   for (const std::string& name : s.wait_keys) {
     const Entry* entry = data_.keys.Find(s.database, data_.keys.KeyOf(name));
     if (entry == nullptr || entry->type() != s.wait_type) continue;

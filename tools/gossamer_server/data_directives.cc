@@ -52,8 +52,9 @@ std::string GetPolicy(const C& config) {
   return "noeviction";
 }
 
-absl::Status SetMaxMemory(const Words& words, C* config) {
-  if (ReadMemory(words[0], &config->data.max_memory)) return absl::OkStatus();
+template <uint64_t DataOptions::*field>
+absl::Status SetMemory(const Words& words, C* config) {
+  if (ReadMemory(words[0], &(config->data.*field))) return absl::OkStatus();
   return absl::InvalidArgumentError("argument must be a memory value");
 }
 
@@ -257,7 +258,7 @@ constexpr Directive kDataDirectives[] = {
      GetNumber<&D::lfu_log_factor>},
     {"list-max-listpack-size", 1, 1, true, SetNumber<&D::packed_list, INT32_MIN, INT32_MAX>,
      GetNumber<&D::packed_list>},
-    {"maxmemory", 1, 1, true, SetMaxMemory,
+    {"maxmemory", 1, 1, true, SetMemory<&D::max_memory>,
      [](const C& c) { return std::to_string(c.data.max_memory); }},
     {"maxmemory-policy", 1, 1, true, SetPolicy, GetPolicy},
     {"maxmemory-samples", 1, 1, true, SetNumber<&D::eviction_samples, 1, 64>,
@@ -301,6 +302,10 @@ constexpr Directive kDataDirectives[] = {
     {"slowlog-max-len", 1, 1, true, SetKept<&C::slow_commands>, GetKept<&C::slow_commands>},
     {"stop-writes-on-bgsave-error", 1, 1, true, SetYesNo<&C::stop_writes_unsaved>,
      GetYesNo<&C::stop_writes_unsaved>},
+    {"stream-node-max-bytes", 1, 1, true, SetMemory<&D::stream_block_bytes>,
+     [](const C& c) { return std::to_string(c.data.stream_block_bytes); }},
+    {"stream-node-max-entries", 1, 1, true, SetNumber<&D::stream_block_entries, 0, INT64_MAX>,
+     GetNumber<&D::stream_block_entries>},
     {"tracking-table-max-keys", 1, 1, true, SetNumber<&D::most_tracked_keys, 0, INT64_MAX>,
      GetNumber<&D::most_tracked_keys>},
     {"zset-max-listpack-entries", 1, 1, true, SetNumber<&D::packed_sorted_members, 0, INT64_MAX>,

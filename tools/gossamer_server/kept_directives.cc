@@ -100,8 +100,6 @@ constexpr KeptDirective kKept[] = {
     {"shutdown-timeout", "10"},
     {"slot-migration-max-failover-repl-bytes", "0"},
     {"socket-mark-id", "0", true},
-    {"stream-node-max-bytes", "4096"},
-    {"stream-node-max-entries", "100"},
     {"supervised", "no", true},
     {"syslog-enabled", "no", true},
     {"syslog-facility", "local0", true},

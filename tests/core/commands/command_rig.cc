@@ -3,6 +3,9 @@
 #include <charconv>
 
 #include "core/base/quoted_words.h"
+#include "core/commands/aof_replay.h"
+#include "core/commands/dump_loader.h"
+#include "core/persistence/snapshot.h"
 
 namespace gossamer {
 namespace {
@@ -75,6 +78,23 @@ std::string CommandRig::Logged() {
     shown += (shown.empty() ? "" : "; ") + words;
   }
   return shown;
+}
+
+absl::Status CommandRig::CopyTo(CommandRig* other, bool as_commands, std::string_view meanwhile) {
+  Snapshot::Options options;
+  options.as_commands = as_commands;
+  Snapshot snapshot(&data.keys, options);
+  (*this)(meanwhile);
+  while (snapshot.Step(1)) {
+  }
+  AofReplay replay(&other->data, other);
+  DumpLoader loader(&other->data, &other->data.keys, false);
+  RdbReader reader(&loader);
+  absl::Status fed;
+  for (const char byte : snapshot.Take()) {
+    if (fed.ok()) fed = as_commands ? replay.Feed({&byte, 1}) : reader.Feed({&byte, 1});
+  }
+  return fed;
 }
 
 CommandReply CommandRig::RunCluster(const ClusterCommand& /*command*/,

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "core/commands/call.h"
 #include "core/commands/dispatch.h"
 
@@ -31,6 +32,9 @@ class CommandRig : public CommandHost {
   }
   // What the log got since the last call, a command a line, without SELECT 0.
   std::string Logged();
+  // Gives another node the data by a snapshot, a dump or commands, of which that reads a byte at a
+  // time. `meanwhile` runs when the snapshot has begun. Returns the first error.
+  absl::Status CopyTo(CommandRig* other, bool as_commands, std::string_view meanwhile = "PING");
 
   CommandReply RunCluster(const ClusterCommand& command,
                           const std::vector<SlotKeys>& keys) override;

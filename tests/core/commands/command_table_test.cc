@@ -102,6 +102,7 @@ TEST(CommandTable, FindsKeys) {
   EXPECT_EQ(KeysOf("EVAL s 2 a b c"), R"(["a", "b"])");
   EXPECT_EQ(KeysOf("EVAL s 9 a"), "[]");
   EXPECT_EQ(KeysOf("MSETEX 2 a 1 b 2 EX 5"), R"(["a", "b"])");
+  EXPECT_EQ(KeysOf("XREADGROUP COUNT 1 GROUP streams streams STREAMS a >"), R"(["a"])");
   EXPECT_EQ(KeysOf("XREAD COUNT 1 STREAMS a b 0 0"), R"(["a", "b"])");
   EXPECT_EQ(KeysOf("GEORADIUS a 1 1 1 km STORE b"), R"(["a", "b"])");
   EXPECT_EQ(KeysOf("GEORADIUS a 1 1 1 km STORE b STORE c"), R"(["a", "c"])");

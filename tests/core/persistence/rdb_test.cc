@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "core/persistence/packed_values.h"
 #include "core/persistence/rdb_reader.h"
 #include "core/persistence/rdb_writer.h"
 
@@ -98,13 +99,27 @@ TEST(Rdb, DamageIsFoundAndPlaced) {
   }
 }
 
+TEST(Rdb, ReadsBothFormsOfALengthThatFillsItsBytes) {
+  const std::string text(16378, 'x');
+  const std::string of_redis = Hex("09 40 00 00 01 00 F0 FA 3F 00 00") + text + Hex("00 FF FF FF");
+  const std::string of_valkey = Hex("08 40 00 00 01 00 F0 FA 3F 00 00") + text + Hex("7F FF FF");
+  for (const std::string& listpack : {of_redis, of_valkey}) {
+    RdbElements elements;
+    ASSERT_TRUE(ReadListpack(listpack, &elements));
+    EXPECT_EQ(elements.texts()[0], text);
+  }
+  ListpackWriter writer;
+  writer.Add(text);
+  EXPECT_EQ(writer.Finish(), of_redis);
+}
+
 TEST(Rdb, SaysWhatItCannotHold) {
   Collected found;
-  // A stream by the name of "h".
-  const std::string stream = "REDIS0010" + Hex("15 01 68 01 01 61 01 62");
-  const absl::Status fed = RdbReader(&found).Feed(stream);
+  // A value of a module by the name of "h".
+  const std::string dump = "REDIS0010" + Hex("07 01 68 01 01 61 01 62");
+  const absl::Status fed = RdbReader(&found).Feed(dump);
   EXPECT_EQ(fed.code(), absl::StatusCode::kUnimplemented);
-  EXPECT_EQ(fed.message(), "key 'h' is a stream, which this build cannot hold");
+  EXPECT_EQ(fed.message(), "key 'h' is a module value, which this build cannot hold");
   EXPECT_EQ(RdbReader(&found).Feed("REDIS0099").message(),
             "byte 0: version 99 is newer than 14, the newest that this build reads");
   EXPECT_EQ(RdbReader(&found).Feed("VALKEY081").message(),

@@ -372,7 +372,7 @@ class ClientTest(ServerTest):
     def test_what_is_not_served_says_so(self):
         server = self.fleet.ours()
         alone = self.fleet.ours(cluster_enabled="no")
-        for words in (("XLEN", "a"), ("XADD", "a", "*", "b", "c"), ("MODULE", "UNLOAD", "a")):
+        for words in (("MODULE", "LOAD", "a"), ("MODULE", "UNLOAD", "a")):
             with self.assertRaisesRegex(servers.Reply, "is not served by this build"):
                 alone(*words)
         self.assertEqual(server("FUNCTION", "LIST"), [])

@@ -1,0 +1,123 @@
+// An RdbCursor reads the parts of an item of a dump. Once it has run out of bytes or met a fault
+// all it returns is empty. Thread safety: none.
+#ifndef GOSSAMER_CORE_PERSISTENCE_RDB_CURSOR_H_
+#define GOSSAMER_CORE_PERSISTENCE_RDB_CURSOR_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <cstring>
+#include <string>
+#include <string_view>
+
+#include "core/base/bytes.h"
+#include "core/persistence/lzf.h"
+#include "core/persistence/rdb_format.h"
+
+namespace gossamer {
+
+class RdbCursor {
+ public:
+  // No string of any release is longer.
+  static constexpr uint64_t kMostBytes = uint64_t{1} << 40;
+  // A compressed string of a dump is at most so much shorter than what it stands for.
+  static constexpr uint64_t kMostExpansion = 264;
+
+  explicit RdbCursor(std::string_view bytes) : bytes_(bytes) {}
+
+  size_t at() const { return at_; }
+  bool whole() const { return wanted_ == 0; }
+  size_t wanted() const { return wanted_; }
+  std::string_view fault() const { return fault_; }
+  bool ok() const { return whole() && fault_.empty(); }
+  // Notes what is wrong with the bytes that were read. `fault` must live as long.
+  void Fail(std::string_view fault) {
+    if (ok()) fault_ = fault;
+  }
+
+  std::string_view Take(uint64_t size) {
+    if (!ok()) return {};
+    if (size > kMostBytes) {
+      fault_ = "a length that no string has";
+      return {};
+    }
+    if (size > bytes_.size() - at_) {
+      wanted_ = at_ + size;
+      return {};
+    }
+    const std::string_view taken = bytes_.substr(at_, size);
+    at_ += size;
+    return taken;
+  }
+  uint8_t Byte() {
+    const std::string_view byte = Take(1);
+    return byte.empty() ? 0 : static_cast<uint8_t>(byte[0]);
+  }
+  template <class T>
+  T Little() {
+    T value{};
+    const std::string_view bytes = Take(sizeof(T));
+    if (!bytes.empty()) std::memcpy(&value, bytes.data(), sizeof(T));
+    return value;
+  }
+
+  // Reads a length. With `special`, that may be the first byte of a string that is no plain one.
+  uint64_t Length(uint8_t* special = nullptr) {
+    const uint8_t first = Byte();
+    if (first < 0x40) return first;
+    if (first < 0x80) return uint64_t{first & 0x3fu} << 8 | Byte();
+    if (first == rdb::k32BitLength) {
+      const std::string_view bytes = Take(4);
+      return bytes.empty() ? 0 : LoadBig32(reinterpret_cast<const uint8_t*>(bytes.data()));
+    }
+    if (first == rdb::k64BitLength) {
+      const std::string_view bytes = Take(8);
+      return bytes.empty() ? 0 : LoadBig64(reinterpret_cast<const uint8_t*>(bytes.data()));
+    }
+    if (special != nullptr && first >= rdb::kInt8 && first <= rdb::kCompressed) {
+      *special = first;
+      return 0;
+    }
+    if (fault_.empty()) fault_ = "a length of unknown form";
+    return 0;
+  }
+
+  // Reads a string. What is no plain one is made in *room.
+  std::string_view String(std::string* room) {
+    uint8_t special = 0;
+    const uint64_t length = Length(&special);
+    switch (special) {
+      case 0:
+        return Take(length);
+      case rdb::kInt8:
+        *room = std::to_string(static_cast<int8_t>(Byte()));
+        return *room;
+      case rdb::kInt16:
+        *room = std::to_string(Little<int16_t>());
+        return *room;
+      case rdb::kInt32:
+        *room = std::to_string(Little<int32_t>());
+        return *room;
+      default:
+        break;
+    }
+    const uint64_t packed_size = Length();
+    const uint64_t size = Length();
+    const std::string_view packed = Take(packed_size);
+    if (!ok()) return {};
+    room->clear();
+    if (size > packed_size * kMostExpansion || !LzfExpand(packed, size, room)) {
+      fault_ = "a compressed string that does not stand for as many bytes as it says";
+    }
+    return *room;
+  }
+
+ private:
+  std::string_view bytes_;
+  size_t at_ = 0;
+  size_t wanted_ = 0;
+  std::string_view fault_;
+};
+
+}  // namespace gossamer
+
+#endif  // GOSSAMER_CORE_PERSISTENCE_RDB_CURSOR_H_

@@ -1,0 +1,262 @@
+#include "core/persistence/rdb_stream.h"
+
+#include <algorithm>
+#include <span>
+#include <vector>
+
+#include "core/base/bytes.h"
+#include "core/base/integer_text.h"
+#include "core/persistence/packed_values.h"
+#include "core/persistence/rdb_writer.h"
+
+namespace gossamer {
+namespace {
+
+constexpr size_t kRawIdBytes = 16;
+// The flags of an entry.
+constexpr uint64_t kEntryDeleted = 1;
+constexpr uint64_t kEntrySharesNames = 2;
+
+// Returns how many elements an entry with so many texts has before its last one.
+uint64_t ElementsOfEntry(size_t texts, bool has_names) { return texts + (has_names ? 4 : 3); }
+
+// ---- Writing ----
+
+void AppendRawId(StreamId id, std::string* out) {
+  ByteWriter(out).U64(id.ms);
+  ByteWriter(out).U64(id.sequence);
+}
+
+void AppendId(StreamId id, std::string* out) {
+  AppendRdbLength(id.ms, out);
+  AppendRdbLength(id.sequence, out);
+}
+
+void PackBlock(std::string_view names, std::span<const StreamEntry> entries, ListpackWriter* pack) {
+  const auto add = [pack](uint64_t number) { pack->Add(static_cast<int64_t>(number)); };
+  std::vector<HeldText> shared;
+  while (!names.empty()) shared.push_back(TakeCodedText(&names));
+  add(entries.size());
+  add(0);
+  add(shared.size());
+  for (const HeldText& name : shared) pack->Add(name.view());
+  add(0);
+  for (const StreamEntry& entry : entries) {
+    const bool has_names = entry.names.empty();
+    add(has_names ? 0 : kEntrySharesNames);
+    add(entry.id.ms - entries[0].id.ms);
+    add(entry.id.sequence - entries[0].id.sequence);
+    if (has_names) add(entry.CountFields());
+    size_t texts = 0;
+    for (std::string_view rest = entry.texts; !rest.empty(); ++texts) {
+      pack->Add(TakeCodedText(&rest).view());
+    }
+    add(ElementsOfEntry(texts, has_names));
+  }
+}
+
+void AppendGroup(const ConsumerGroup& group, std::string* out) {
+  AppendId(group.position.last_id, out);
+  AppendRdbLength(static_cast<uint64_t>(group.position.entries_read.value_or(-1)), out);
+  AppendRdbLength(group.pending.size(), out);
+  for (const auto& [id, pending] : group.pending) {
+    AppendRawId(id, out);
+    AppendLittle(pending.delivered_ms, out);
+    AppendRdbLength(static_cast<uint64_t>(pending.deliveries), out);
+  }
+  AppendRdbLength(group.consumers.size(), out);
+  for (const auto& [name, consumer] : group.consumers) {
+    AppendRdbString(name, false, out);
+    AppendLittle(consumer.seen_ms, out);
+    AppendRdbLength(consumer.pending.size(), out);
+    for (const StreamId id : consumer.pending) AppendRawId(id, out);
+  }
+}
+
+// ---- Reading ----
+
+StreamId RawIdOf(std::string_view bytes) {
+  ByteReader reader(BytesOf(bytes));
+  const uint64_t ms = reader.U64();
+  return {ms, reader.U64()};
+}
+
+StreamId TakeId(RdbCursor* at) {
+  const uint64_t ms = at->Length();
+  return {ms, at->Length()};
+}
+
+int64_t TakeCounter(RdbCursor* at) {
+  return static_cast<int64_t>(std::min<uint64_t>(at->Length(), INT64_MAX));
+}
+
+// Dumps say "none" by -1.
+std::optional<int64_t> UnlessNegative(int64_t number) {
+  return number < 0 ? std::nullopt : std::optional(number);
+}
+
+// The elements of a block that were not read yet. Once one is missing or wrong, `ok` is false.
+struct BlockElements {
+  StreamEntries::Texts Take(uint64_t count, size_t texts_each = 1) {
+    ok = ok && count <= rest.size() / texts_each;
+    const StreamEntries::Texts taken = rest.first(ok ? count * texts_each : 0);
+    rest = rest.subspan(taken.size());
+    return taken;
+  }
+  uint64_t Number() {
+    const StreamEntries::Texts text = Take(1);
+    const std::optional<int64_t> number = ok ? ParseInteger(text[0]) : std::nullopt;
+    ok = number.has_value();
+    return static_cast<uint64_t>(number.value_or(0));
+  }
+
+  StreamEntries::Texts rest;
+  bool ok = true;
+};
+
+// Returns false if the elements are no block that can follow these entries.
+bool UnpackBlock(StreamId base, BlockElements in, StreamEntries* entries) {
+  const size_t before = entries->size();
+  const uint64_t live = in.Number();
+  uint64_t deleted = in.Number();
+  const StreamEntries::Texts names = in.Take(in.Number());
+  if (in.Number() != 0) return false;
+  while (!in.rest.empty()) {
+    const uint64_t flags = in.Number();
+    StreamId id = base;
+    id.ms += in.Number();
+    id.sequence += in.Number();
+    const bool has_names = (flags & kEntrySharesNames) == 0;
+    const StreamEntries::Texts texts = has_names ? in.Take(in.Number(), 2) : in.Take(names.size());
+    if (in.Number() != ElementsOfEntry(texts.size(), has_names) || texts.empty()) return false;
+    if ((flags & kEntryDeleted) != 0) {
+      --deleted;
+      continue;
+    }
+    if (id <= entries->last_id()) return false;
+    if (entries->size() == before) entries->BeginBlock(id, names);
+    entries->AppendToBlock(id, texts, has_names);
+  }
+  return in.ok && deleted == 0 && entries->size() - before == live;
+}
+
+}  // namespace
+
+void AppendRdbStream(const Stream& stream, bool compress, std::string* out) {
+  AppendRdbLength(stream.entries.blocks(), out);
+  stream.entries.ForEachBlock([&](std::string_view names, std::span<const StreamEntry> entries) {
+    AppendRdbLength(kRawIdBytes, out);
+    AppendRawId(entries[0].id, out);
+    ListpackWriter pack;
+    PackBlock(names, entries, &pack);
+    AppendRdbString(pack.Finish(), compress, out);
+  });
+  AppendRdbLength(stream.entries.size(), out);
+  AppendId(stream.last_id, out);
+  AppendId(stream.entries.first_id(), out);
+  AppendId(stream.max_deleted_id, out);
+  AppendRdbLength(static_cast<uint64_t>(stream.entries_added), out);
+  AppendRdbLength(stream.groups.by_name().size(), out);
+  for (const auto& [name, group] : stream.groups.by_name()) {
+    AppendRdbString(name, false, out);
+    AppendGroup(group, out);
+  }
+}
+
+void RdbStreamReader::ReadPart(RdbCursor* at) {
+  if (blocks_left_ != 0) return ReadBlock(at);
+  if (!groups_left_) return ReadCounts(at);
+  if (between_groups()) return ReadGroup(at);
+  if (pending_left_ != 0) return ReadPending(at);
+  if (consumers_left_) {
+    owned_left_ == 0 ? ReadConsumer(at) : ReadOwned(at);
+  } else if (const uint64_t consumers = at->Length(); at->ok()) {
+    consumers_left_ = consumers;
+  }
+  if (between_groups() && !unowned_.empty()) at->Fail("a pending entry that no consumer owns");
+}
+
+void RdbStreamReader::ReadBlock(RdbCursor* at) {
+  RdbElements elements;
+  const std::string_view base = at->String(elements.Room());
+  const std::string_view packed = at->String(elements.Room());
+  if (!at->ok()) return;
+  --blocks_left_;
+  if (base.size() != kRawIdBytes || !ReadListpack(packed, &elements) ||
+      !UnpackBlock(RawIdOf(base), {elements.texts()}, &stream_.entries)) {
+    at->Fail("a block of a stream whose bytes make no sense");
+  }
+}
+
+void RdbStreamReader::ReadCounts(RdbCursor* at) {
+  const uint64_t length = at->Length();
+  const StreamId last_id = TakeId(at);
+  const bool counted = type_ >= rdb::kStreamType2;
+  // The first id follows from the entries.
+  if (counted) TakeId(at);
+  const StreamId max_deleted_id = counted ? TakeId(at) : StreamId{};
+  const int64_t added = counted ? TakeCounter(at) : 0;
+  const uint64_t groups = at->Length();
+  if (!at->ok()) return;
+  if (length != stream_.entries.size() || last_id < stream_.entries.last_id()) {
+    return at->Fail("a stream whose length or last id does not fit its entries");
+  }
+  stream_.last_id = last_id;
+  // XSETID of Redis 7.0 can leave it above the last id.
+  stream_.max_deleted_id = std::min(max_deleted_id, last_id);
+  stream_.entries_added = std::max(added, static_cast<int64_t>(length));
+  groups_left_ = groups;
+}
+
+void RdbStreamReader::ReadGroup(RdbCursor* at) {
+  std::string room;
+  const std::string_view name = at->String(&room);
+  GroupPosition position;
+  position.last_id = TakeId(at);
+  position.entries_read = type_ >= rdb::kStreamType2
+                              ? UnlessNegative(static_cast<int64_t>(at->Length()))
+                              : stream_.CountAddedUpTo(position.last_id);
+  const uint64_t pending = at->Length();
+  if (!at->ok()) return;
+  group_ = stream_.groups.Add(name, position);
+  if (group_ == nullptr) return at->Fail("two consumer groups of one name");
+  --*groups_left_;
+  pending_left_ = pending;
+  consumers_left_.reset();
+}
+
+void RdbStreamReader::ReadPending(RdbCursor* at) {
+  const StreamId id = RawIdOf(at->Take(kRawIdBytes));
+  PendingEntry pending;
+  pending.delivered_ms = std::max<int64_t>(at->Little<int64_t>(), 0);
+  pending.deliveries = TakeCounter(at);
+  if (!at->ok()) return;
+  --pending_left_;
+  if (!unowned_.try_emplace(id, pending).second) at->Fail("an entry that is pending twice");
+}
+
+void RdbStreamReader::ReadConsumer(RdbCursor* at) {
+  std::string room;
+  const std::string_view name = at->String(&room);
+  const int64_t seen_ms = std::max<int64_t>(at->Little<int64_t>(), 0);
+  const int64_t active_ms = type_ >= rdb::kStreamType3 ? at->Little<int64_t>() : seen_ms;
+  const uint64_t owned = at->Length();
+  if (!at->ok()) return;
+  consumer_ = stream_.groups.AddConsumer(group_, name, seen_ms);
+  if (consumer_ == nullptr) return at->Fail("two consumers of one name");
+  consumer_->active_ms = UnlessNegative(active_ms);
+  --*consumers_left_;
+  owned_left_ = owned;
+}
+
+void RdbStreamReader::ReadOwned(RdbCursor* at) {
+  const auto found = unowned_.find(RawIdOf(at->Take(kRawIdBytes)));
+  if (!at->ok()) return;
+  if (found == unowned_.end()) return at->Fail("a consumer's entry that is not pending for it");
+  found->second.owner = consumer_;
+  stream_.groups.Assign(group_, found->first, found->second);
+  unowned_.erase(found);
+  --owned_left_;
+}
+
+}  // namespace gossamer
