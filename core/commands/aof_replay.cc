@@ -7,6 +7,11 @@
 
 namespace gossamer {
 
+bool IsForReplicasAlone(std::span<const std::string_view> words) {
+  if (IsWord(words[0], "cluster")) return words.size() < 2 || !IsWord(words[1], "flushslot");
+  return IsWord(words[0], "replconf");
+}
+
 AofReplay::AofReplay(DataState* data, CommandHost* host) : data_(*data), host_(*host) {
   // The commands were allowed when they ran first, and are obeyed as they are.
   session_.from_primary = true;
@@ -31,11 +36,7 @@ absl::Status AofReplay::Feed(std::string_view bytes) {
 
 absl::Status AofReplay::Run(std::span<const std::string_view> words) {
   // Files say when a command was written, and a replica's have what its primary told it.
-  const bool drops_keys = words.size() > 1 && IsWord(words[1], "flushslot");
-  if (words[0].starts_with('#') || IsWord(words[0], "replconf") ||
-      (IsWord(words[0], "cluster") && !drops_keys)) {
-    return absl::OkStatus();
-  }
+  if (words[0].starts_with('#') || IsForReplicasAlone(words)) return absl::OkStatus();
   const Request request = Prepare(data_, session_, words);
   if (!IsServed(data_, request)) {
     const bool known = request.command != nullptr;

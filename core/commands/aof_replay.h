@@ -19,6 +19,10 @@
 
 namespace gossamer {
 
+// Says whether a command of the history is an order to a replica of that moment, which nobody may
+// obey later. REQUIRES: there is a word.
+bool IsForReplicasAlone(std::span<const std::string_view> words);
+
 class AofReplay {
  public:
   // Both outlive the replay.

@@ -23,7 +23,8 @@ std::optional<Duration> ReadTimeout(Call& call, std::string_view word) {
   constexpr double kMostSeconds = 1e12;
   const std::optional<double> seconds = ParseDouble(word);
   if (!seconds || *seconds > kMostSeconds) {
-    call.reply.Error("ERR timeout is not a float or out of range");
+    call.reply.Error(seconds ? "ERR timeout is out of range"
+                             : "ERR timeout is not a float or out of range");
     return std::nullopt;
   }
   if (*seconds < 0) {
@@ -36,6 +37,7 @@ std::optional<Duration> ReadTimeout(Call& call, std::string_view word) {
 // Returns the first of the keys that is there, or null. A client that has waited looks for the type
 // alone for which it waits.
 const Key* FindReady(Call& call, std::span<const Key> keys, ValueType type) {
+  if (call.session.resumed && call.session.wait_until <= call.data.now.mono) return nullptr;
   for (const Key& key : keys) {
     const Entry* entry = Peek(call, call.session.database, key);
     if (entry != nullptr && (!call.session.resumed || entry->type() == type)) return &key;
@@ -47,12 +49,14 @@ const Key* FindReady(Call& call, std::span<const Key> keys, ValueType type) {
 std::string RunAs(Call& call, const Words& words) {
   call.session.resumed = false;
   std::string reply;
+  const bool checked = std::exchange(call.session.state_checked, true);
   // MONITOR shows what the client asked for.
   const bool monitored = std::exchange(call.data.monitored, false);
   Request request = Prepare(call.data, call.session, words);
   request.permitted = true;
   Run(request, &call.data, &call.host, &call.session, &reply);
   call.data.monitored = monitored;
+  call.session.state_checked = checked;
   return reply;
 }
 

@@ -25,7 +25,7 @@ bool EndsNow(const Call& call, Expiry expiry) {
 
 void RemoveExpired(DataState* data, DatabaseId database, const Key& key, Entry* entry) {
   const std::array<std::string_view, 2> words = {"UNLINK", key.text};
-  data->log.Append(database.value, words);
+  if (!data->replica) data->log.Append(database.value, words);
   data->keys.Erase(database, key, entry);
   NoteKeyEvent(data, KeyEventKind::kExpired, "expired", database, key.text);
   ++data->stats.expired;
@@ -36,9 +36,11 @@ Entry* Peek(Call& call, DatabaseId database, const Key& key) {
   if (entry == nullptr || !entry->expires() || !IsOver(call, *entry)) return entry;
   // While writes are paused the log must stay what it is.
   const bool paused = call.data.writes_paused_until > call.data.now.mono;
-  // Whoever imports keys removes them, too, but a write needs the place.
-  const bool kept = call.data.options.import_mode && !call.command.Has(CommandFlag::kWrite);
-  if (!call.data.replica && !paused && !kept) RemoveExpired(&call.data, database, key, entry);
+  // A primary removes the keys of its replicas, and so does whoever imports keys; but a write needs
+  // the place.
+  const bool kept = (call.data.replica || call.data.options.import_mode) &&
+                    !call.command.Has(CommandFlag::kWrite);
+  if (!paused && !kept) RemoveExpired(&call.data, database, key, entry);
   return nullptr;
 }
 
@@ -82,6 +84,19 @@ void LogAs(Call& call, std::span<const std::string_view> words) {
   // A replica passes on what it gets from its primary, byte for byte.
   if (call.session.from_primary || call.session.silent || call.data.replica) return;
   call.data.log.Append(call.session.database.value, words);
+  if (call.data.slot_stats.empty() || call.keys.empty()) return;
+  call.data.slot_stats[call.keys[0].slot].bytes_out +=
+      WireBytes(words) * call.data.followers.size();
+}
+
+size_t WireBytes(std::span<const std::string_view> words) {
+  constexpr size_t kLineEnd = 2;
+  const auto head = [](size_t number) {
+    return 1 + IntegerText(static_cast<int64_t>(number)).view().size() + kLineEnd;
+  };
+  size_t bytes = head(words.size());
+  for (const std::string_view word : words) bytes += head(word.size()) + word.size() + kLineEnd;
+  return bytes;
 }
 
 void WrongArity(const Command& command, ReplyWriter* reply) {

@@ -65,7 +65,7 @@ void Remove(Call& call, const Key& key, Entry* entry);
 // Removes a key because the command gave it an expiry that is over already.
 void RemoveAsExpired(Call& call, const Key& key, Entry* entry);
 
-// Removes a key whose time is over, and tells the log. REQUIRES: this node is no replica.
+// Removes a key whose time is over, and tells the log of a primary.
 void RemoveExpired(DataState* data, DatabaseId database, const Key& key, Entry* entry);
 
 // ---- Waiting ----
@@ -92,6 +92,9 @@ void LogAs(Call& call, std::span<const std::string_view> words);
 inline void LogAs(Call& call, std::initializer_list<std::string_view> words) {
   LogAs(call, std::span(words.begin(), words.size()));
 }
+
+// Returns how many bytes the words are as a command or a message.
+size_t WireBytes(std::span<const std::string_view> words);
 
 // ---- Errors that many commands share ----
 

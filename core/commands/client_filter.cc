@@ -98,10 +98,11 @@ std::string ClientLine(const Session& s, Instant now) {
          " db=" + number(s.database.value) + " sub=" + number(s.subscriptions[0].size()) +
          " psub=" + number(s.subscriptions[1].size()) +
          " ssub=" + number(s.subscriptions[2].size()) + " multi=" + queued +
-         " watch=" + number(s.watched.size()) + " qbuf=" + number(s.input_bytes) +
-         " qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl=0 oll=" +
-         (s.output_bytes > 0 ? "1" : "0") + " omem=" + number(s.output_bytes) +
-         " tot-mem=" + number(sizeof(Session) + s.input_bytes + s.output_bytes) +
+         " watch=" + number(s.watched.size()) + " qbuf=" + number(s.input_bytes - s.parsed_bytes) +
+         " qbuf-free=0 argv-mem=" + number(s.parsed_bytes) +
+         " multi-mem=" + number(s.transaction.memory_bytes()) +
+         " rbs=0 rbp=0 obl=0 oll=" + (s.output_bytes > 0 ? "1" : "0") +
+         " omem=" + number(s.output_bytes) + " tot-mem=" + number(s.memory_bytes()) +
          " events=" + (s.output_bytes > 0 ? "rw" : "r") +
          " cmd=" + (s.command.empty() ? "NULL" : std::string(s.command)) +
          " user=" + UserOfClient(s) + " redir=" + redirect + " resp=" + std::to_string(s.protocol) +

@@ -134,6 +134,7 @@ bool LacksReplicas(Call& call) {
   command.only_checks = true;
   if (!call.host.RunCluster(command, CountKeys(call)).ok()) return false;
   call.data.log.Append(s.database.value, call.words);
+  call.data.aof.LeaveOut(call.data.log.end(), WireBytes(call.words));
   s.wait_offset = call.data.log.end();
   s.wait_replicas = able;
   s.wait_disk.reset();

@@ -77,9 +77,9 @@ class CommandHost {
   virtual Duration ScriptClock() { return {}; }
   virtual void LogFromScript(ScriptLogLevel /*level*/, std::string_view /*text*/) {}
 
-  // Has run() run a command of a transaction or a script; it returns the command, or null if it was
-  // refused. A host that measures commands does so here, too.
-  virtual void RunQueued(const Request& /*request*/, const Session& /*session*/,
+  // Has run() run a command of a transaction, a script or the primary; it returns the command, or
+  // null if it was refused. A host that measures commands does so here, too.
+  virtual void RunQueued(const Request& /*request*/, Session* /*session*/,
                          const std::string& /*reply*/, absl::FunctionRef<const Command*()> run) {
     run();
   }

@@ -4,6 +4,8 @@
 #include <array>
 #include <string_view>
 
+#include "core/slots/key_slot.h"
+
 namespace gossamer {
 
 bool IsSaveDue(std::span<const SavePoint> points, uint64_t changes, Duration age) {
@@ -29,6 +31,7 @@ void GoOnFromDump(const DumpLoader& dump, std::string history, DataState* data) 
 
 void TakeOver(std::string history, DataState* data) {
   data->log.Fork(std::move(history));
+  data->expiring_on_replica.clear();
   // Without its primary's data a node serves none, and may take new ones.
   data->complete = true;
 }
@@ -57,6 +60,29 @@ void DropAll(std::string history, DataState* data) {
   for (uint32_t i = 0; i < data->keys.databases(); ++i) data->keys.Clear({i});
   ++data->data_sets;
   data->log.Adopt(std::move(history), data->log.end());
+}
+
+void OrderReplicas(std::initializer_list<std::string_view> words, DataState* data) {
+  const int64_t begin = data->log.end();
+  data->log.AppendPlain(words);
+  data->aof.LeaveOut(data->log.end(), static_cast<size_t>(data->log.end() - begin));
+}
+
+void Reroute(std::shared_ptr<const Routing> routing, DataState* data, CommandHost* host) {
+  const std::shared_ptr<const Routing> old = std::exchange(data->routing, std::move(routing));
+  const Routing& now = *data->routing;
+  data->replica = !now.primary;
+  data->primary.ip = now.primary_ip;
+  data->primary.port = now.primary_port;
+  if (now.owner == old->owner && now.my_primary == old->my_primary) return;
+  for (size_t slot = 0; slot < data->slot_stats.size(); ++slot) {
+    if (!IsOfMyShard(now, static_cast<Slot>(slot))) data->slot_stats[slot] = {};
+  }
+  std::vector<std::string> gone;
+  for (const auto& [channel, clients] : data->subscriptions.names(SubscriptionKind::kShard)) {
+    if (!IsOfMyShard(now, KeySlot(channel))) gone.push_back(channel);
+  }
+  for (const std::string& channel : gone) data->subscriptions.EndShardChannel(host, channel);
 }
 
 }  // namespace gossamer

@@ -7,8 +7,11 @@
 #define GOSSAMER_CORE_COMMANDS_DATA_ORDERS_H_
 
 #include <cstdint>
+#include <initializer_list>
+#include <memory>
 #include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -40,6 +43,13 @@ uint64_t KeysOfSlot(const DataState& data, Slot slot);
 void DropSlot(Slot slot, DataState* data);
 // Removes all keys. The log does not tell of it, so that no history leads to these data.
 void DropAll(std::string history, DataState* data);
+
+// Appends a command to the history that is for replicas, and not for the append-only file.
+void OrderReplicas(std::initializer_list<std::string_view> words, DataState* data);
+
+// Takes a new routing. What belongs to slots that have left the shard ends: subscriptions to their
+// channels, and their statistics.
+void Reroute(std::shared_ptr<const Routing> routing, DataState* data, CommandHost* host);
 
 }  // namespace gossamer
 

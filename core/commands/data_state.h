@@ -8,8 +8,10 @@
 
 #include <array>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -57,6 +59,7 @@ struct DataOptions {
   int64_t min_replicas = 0;
   int64_t min_replicas_max_lag_s = 10;
   bool replica_serves_stale_data = true;
+  bool replica_read_only = true;
   // Another server fills this one: keys whose time is over go when that one says so.
   bool import_mode = false;
   int64_t key_save_delay_us = 0;          // that a dump takes for each key at least, for tests
@@ -105,6 +108,8 @@ struct DataStats {
   uint64_t full_syncs = 0;
   uint64_t partial_syncs = 0;
   uint64_t refused_partial_syncs = 0;
+  uint64_t replication_in_bytes = 0;
+  uint64_t replication_out_bytes = 0;
 };
 
 // Calls of one command. Their time is the host's to measure.
@@ -132,6 +137,8 @@ struct Follower {
   int64_t acknowledged = 0;  // bytes of the history
   int64_t synced = -1;       // of them on its disk; below 0: it does not say
   Instant acknowledged_at;
+  bool waits_for_dump = false;  // that is not made yet
+  std::string node_id = {};     // in the cluster, if it has told
 };
 
 // The primary that a replica follows, as ROLE and INFO show it.
@@ -154,6 +161,13 @@ struct AofState {
   bool on = false;
   std::string error;   // why the last write failed; empty: it did not
   int64_t synced = 0;  // bytes of the history that are on disk for certain
+  // Commands of the history that are for replicas alone, and that the file has not passed yet:
+  // where each begins and ends.
+  std::deque<std::pair<int64_t, int64_t>> left_out;
+
+  void LeaveOut(int64_t end, size_t bytes) {
+    if (on) left_out.emplace_back(end - static_cast<int64_t>(bytes), end);
+  }
 };
 
 // A reply about the cluster that is the same for all clients, kept for a moment. Otherwise each of
@@ -189,6 +203,8 @@ struct DataState {
   Now now;
   // A replica leaves it to its primary to remove keys.
   bool replica = false;
+  // But for those with an expiry that its own clients wrote: by database and name.
+  std::set<std::pair<uint32_t, std::string>> expiring_on_replica;
   // The replica has all data of its primary, as of some moment.
   bool complete = true;
   // For which the next command of the followed stream is, unless that says otherwise.
@@ -198,6 +214,7 @@ struct DataState {
   bool loading = false;
   // Keys whose time is over go by themselves, not only when somebody asks for them.
   bool active_expiry = true;
+  bool cron_paused = false;  // for tests: the host does none of its regular work
   Instant writes_paused_until = {INT64_MIN};
   bool reads_paused_too = false;
   std::string_view pause_reason = "client_pause";  // as INFO names it

@@ -103,7 +103,10 @@ class Dispatcher {
       return RefuseNow(std::string(BusyError(*running)));
     }
     const bool queue = session_.transaction.open() && !RunsInsideMulti(*command_);
-    if (std::string error = KeyRefusal(queue); !error.empty()) return Refuse(error);
+    if (std::string error = KeyRefusal(); !error.empty()) {
+      if (command_->name == "exec") DiscardTransaction();
+      return Refuse(error);
+    }
     if (command_->run == nullptr) return Refuse(NotServedText(*command_));
     if (std::string error = StateRefusal(); !error.empty()) return RefuseNow(error);
     if (queue) {
@@ -141,9 +144,13 @@ class Dispatcher {
   // A transaction ends if the node's state does not allow what it holds.
   void RefuseNow(const std::string& error) {
     if (command_->name != "exec") return Refuse(error);
+    DiscardTransaction();
+    Refuse("EXECABORT Transaction discarded because of: " + error);
+  }
+
+  void DiscardTransaction() {
     session_.transaction.Take();
     data_.watched.Unwatch(&session_);
-    Refuse("EXECABORT Transaction discarded because of: " + error);
   }
 
   // Says whether it holds for the flags of the command, or of one that it runs from a transaction.
@@ -215,32 +222,58 @@ class Dispatcher {
   }
 
   // Finds the keys, and says why this node does not serve them.
-  std::string KeyRefusal(bool queue) {
-    // ASKING counts for the next command only; in a transaction for the whole of it.
-    const bool asking = queue ? session_.asking : std::exchange(session_.asking, false);
+  std::string KeyRefusal() {
     if (HasOneKey(*command_) && command_ == request_.command) {
       data_.keys_of_call.assign(1, request_.key);
     } else {
       FindKeysOfCall(&data_, *command_, request_.words);
     }
-    const std::vector<Key>& keys = data_.keys_of_call;
-    if (!data_.routing->in_cluster || session_.from_primary || keys.empty()) return "";
+    if (!data_.routing->in_cluster || session_.from_primary || session_.state_checked) return "";
+    // Slots may have moved since a transaction was queued, and it runs as a whole or not at all.
+    return command_->name == "exec" ? RedirectionOf(QueuedKeys())
+                                    : RedirectionOf(data_.keys_of_call);
+  }
+
+  std::vector<Key> QueuedKeys() {
+    std::vector<Key> keys;
+    for (const Transaction::Words& words : session_.transaction.queued()) {
+      const Command* command = data_.commands.Find(words[0]);
+      if (command->container && words.size() > 1) {
+        command = data_.commands.FindSubcommand(*command, words[1]);
+      }
+      if (command == nullptr) continue;
+      FindKeysOfCall(&data_, *command, std::vector<std::string_view>(words.begin(), words.end()));
+      keys.insert(keys.end(), data_.keys_of_call.begin(), data_.keys_of_call.end());
+    }
+    data_.keys_of_call.clear();
+    return keys;
+  }
+
+  std::string RedirectionOf(const std::vector<Key>& keys) {
+    if (keys.empty()) return "";
     const Slot slot = keys[0].slot;
     for (const Key& key : keys) {
       if (key.slot != slot) return "CROSSSLOT Keys in request don't hash to the same slot";
     }
     KeyAccess access;
-    access.write = HasFlag(flags_, CommandFlag::kWrite);
+    access.write = Runs(CommandFlag::kWrite);
+    access.channel = Runs(CommandFlag::kPubsub) && !access.write && !Runs(CommandFlag::kReadOnly);
     access.readonly_client = session_.readonly;
-    access.asking = asking || command_->Has(CommandFlag::kAsking);
+    access.asking = session_.asking || command_->Has(CommandFlag::kAsking);
     access.ipv6 = session_.ipv6;
-    if (IsOpen(*data_.routing, slot)) CountPresent(&access);
+    if (IsOpen(*data_.routing, slot)) {
+      access.migrates = command_->name == "migrate";
+      CountPresent(keys, &access);
+    }
     return Redirection(*data_.routing, slot, access);
   }
 
-  void CountPresent(KeyAccess* access) {
-    access->keys = static_cast<uint32_t>(data_.keys_of_call.size());
-    for (const Key& key : data_.keys_of_call) {
+  void CountPresent(const std::vector<Key>& keys, KeyAccess* access) {
+    // One key that is named again and again cannot be here in part.
+    const bool several = std::any_of(keys.begin(), keys.end(),
+                                     [&keys](const Key& key) { return key.text != keys[0].text; });
+    access->keys = several ? static_cast<uint32_t>(keys.size()) : 1;
+    for (const Key& key : std::span(keys).first(access->keys)) {
       const Entry* entry = data_.keys.Find(session_.database, key);
       if (entry != nullptr && !IsExpired(data_, *entry)) ++access->present;
     }
@@ -253,7 +286,7 @@ class Dispatcher {
     if (data_.replica && IsRedirected(write)) {
       return "REDIRECT " + data_.primary.ip + ":" + std::to_string(data_.primary.port);
     }
-    if (write && data_.replica) return WhyNoWrites(data_);
+    if (write && data_.replica && data_.options.replica_read_only) return WhyNoWrites(data_);
     if (data_.replica && !data_.options.replica_serves_stale_data &&
         data_.primary.state != "connected" && NeedsFreshData()) {
       return "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
@@ -297,6 +330,8 @@ class Dispatcher {
     if (!ends) show();
     Call call{data_, host_, session_, *command_, request_.words, data_.keys_of_call, reply_};
     ran_ = true;
+    const bool counted = session_.resumed;
+    if (!data_.slot_stats.empty()) NoteSlot();
     const size_t events = data_.key_events.size();
     command_->run(call);
     if (ends && !session_.runs_anew()) show();
@@ -309,15 +344,27 @@ class Dispatcher {
       if (call.changes != 0) NoteCommand(call, events);
       PublishKeyEvents(&data_, &host_);
     }
-    ++data_.stats_by_command[data_.commands.NumberOf(*command_)].calls;
+    if (!counted) ++data_.stats_by_command[data_.commands.NumberOf(*command_)].calls;
     if (call.changes == 0) return;
     data_.stats.changes += call.changes;
-    // After REPLICAOF in a transaction the log is another node's.
-    const bool told = !session_.from_primary && !session_.silent && !data_.replica;
-    if (!call.logged && told) {
-      data_.log.Append(session_.database.value, request_.words);
-    }
+    if (!call.logged) LogAs(call, request_.words);
+    if (data_.replica && !session_.from_primary) NoteExpiringKeys();
     session_.last_write = data_.log.end();
+  }
+
+  void NoteSlot() {
+    for (const Key& key : data_.keys_of_call) {
+      session_.used_slot = session_.used_slot.value_or(key.slot) == key.slot ? key.slot : kSlots;
+    }
+  }
+
+  // No primary will remove what a client wrote to a replica.
+  void NoteExpiringKeys() {
+    for (const Key& key : data_.keys_of_call) {
+      const Entry* entry = data_.keys.Find(session_.database, key);
+      if (entry == nullptr || !entry->expires()) continue;
+      data_.expiring_on_replica.emplace(session_.database.value, key.text);
+    }
   }
 
   const Request& request_;
@@ -341,7 +388,10 @@ void FindKeysOfCall(DataState* data, const Command& command, Words words) {
 }
 
 std::string WhyNoWrites(const DataState& data) {
-  if (data.replica) return "READONLY You can't write against a read only replica.";
+  if (data.replica) {
+    const bool writable = !data.options.replica_read_only && !data.routing->in_cluster;
+    return writable ? "" : "READONLY You can't write against a read only replica.";
+  }
   if (data.options.writes_need_dumps && !data.save.last_ok) {
     return "MISCONF The last dump failed, as the log says. No writes until one succeeds, or until "
            "stop-writes-on-bgsave-error is no.";
@@ -454,6 +504,10 @@ const Command* Run(const Request& request, DataState* data, CommandHost* host, S
   if (session->tracking.caching && !session->transaction.open() && ran != nullptr &&
       ran->name != "client|caching") {
     session->tracking.caching = false;
+  }
+  // ASKING counts for the next command, however long that waits, or for a whole transaction.
+  if (session->asking && !session->transaction.open() && !session->runs_anew()) {
+    session->asking = ran != nullptr && ran->name == "asking";
   }
   session->runs = false;
   if (!session->messages.empty()) *out += std::exchange(session->messages, {});

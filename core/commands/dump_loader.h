@@ -46,6 +46,8 @@ class DumpLoader final : public RdbSink {
   const ReplicationPosition& position() const { return position_; }
   // For which the next command of that history is, unless it says otherwise.
   DatabaseId stream_database() const { return stream_database_; }
+  // See ReadOpenSlots.
+  const std::string& open_slots() const { return open_slots_; }
   uint64_t keys() const { return keys_; }
 
  private:
@@ -60,6 +62,7 @@ class DumpLoader final : public RdbSink {
   bool for_replica_;
   ReplicationPosition position_;
   DatabaseId stream_database_;
+  std::string open_slots_;
   uint64_t keys_ = 0;
   std::vector<std::string> functions_;
 };

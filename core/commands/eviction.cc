@@ -69,6 +69,24 @@ void Evict(DataState* data, const Victim& victim) {
   ++data->stats.evicted;
 }
 
+size_t ExpireOnReplica(DataState* data, ExpiryWalk* walk, size_t most) {
+  auto& names = data->expiring_on_replica;
+  auto at = names.lower_bound(std::exchange(walk->on_replica, {}));
+  size_t removed = 0;
+  for (; at != names.end() && most > 0; --most) {
+    const DatabaseId database{at->first};
+    const Key key = data->keys.KeyOf(at->second);
+    Entry* const entry = data->keys.Find(database, key);
+    const bool expires = entry != nullptr && entry->expires();
+    const bool over = expires && IsExpired(*data, *entry);
+    if (over) RemoveExpired(data, database, key, entry);
+    removed += over ? 1 : 0;
+    at = expires && !over ? std::next(at) : names.erase(at);
+  }
+  if (at != names.end()) walk->on_replica = *at;
+  return removed;
+}
+
 }  // namespace
 
 bool MakeRoom(DataState* data) {
@@ -85,6 +103,8 @@ bool MakeRoom(DataState* data) {
   if (fits() || data->keys.unfreed() != 0) return true;
   const bool may_evict = !data->replica && !data->options.import_mode;
   if (!may_evict || data->options.eviction.order == Order::kNone) return false;
+  // While writes are paused the log must stay what it is, and nothing grows.
+  if (data->writes_paused_until > data->now.mono) return true;
   for (int i = 0; i < kMostAtOnce; ++i) {
     const Victim victim = FindVictim(data);
     if (victim.entry == nullptr) return false;
@@ -95,6 +115,7 @@ bool MakeRoom(DataState* data) {
 }
 
 size_t ExpireSome(DataState* data, ExpiryWalk* walk, size_t most) {
+  if (data->replica) return ExpireOnReplica(data, walk, most);
   size_t removed = 0;
   size_t visited = 0;
   // Every slot is passed once at most, so that a keyspace without expiries ends the call.

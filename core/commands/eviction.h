@@ -7,6 +7,9 @@
 #define GOSSAMER_CORE_COMMANDS_EVICTION_H_
 
 #include <cstddef>
+#include <cstdint>
+#include <string>
+#include <utility>
 
 #include "core/commands/data_state.h"
 
@@ -21,10 +24,12 @@ struct ExpiryWalk {
   DatabaseId database;
   Slot slot = 0;
   uint64_t position = 0;
+  std::pair<uint32_t, std::string> on_replica = {};  // in DataState::expiring_on_replica
 };
 
 // Looks at up to `most` keys for those whose time is over, and removes them. Slots without any
-// expiry cost nothing. Returns how many it removed. REQUIRES: this node is no replica.
+// expiry cost nothing. Returns how many it removed. A replica looks only at what its own clients
+// wrote.
 size_t ExpireSome(DataState* data, ExpiryWalk* walk, size_t most);
 
 }  // namespace gossamer

@@ -69,4 +69,12 @@ bool GlobMatches(std::string_view pattern, std::string_view text) {
   return pattern.find_first_not_of('*', at) == std::string_view::npos;
 }
 
+std::optional<Slot> SlotOfPattern(std::string_view pattern) {
+  const size_t wild = pattern.find_first_of("*?[\\");
+  if (wild == std::string_view::npos) return KeySlot(pattern);
+  const std::string_view plain = pattern.substr(0, wild);
+  if (HashTag(plain) == plain) return {};
+  return KeySlot(plain);
+}
+
 }  // namespace gossamer

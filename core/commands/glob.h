@@ -8,11 +8,16 @@
 #ifndef GOSSAMER_CORE_COMMANDS_GLOB_H_
 #define GOSSAMER_CORE_COMMANDS_GLOB_H_
 
+#include <optional>
 #include <string_view>
+
+#include "core/slots/key_slot.h"
 
 namespace gossamer {
 
 bool GlobMatches(std::string_view pattern, std::string_view text);
+// Returns the slot to which all keys belong that match, if the pattern says so.
+std::optional<Slot> SlotOfPattern(std::string_view pattern);
 
 }  // namespace gossamer
 

@@ -12,6 +12,7 @@ void KeyTracking::Enable(const TrackingMode& mode, Session* session, Session* ta
   Disable(session);
   session->tracking = mode;
   session->tracking.on = true;
+  for (const std::string& prefix : mode.prefixes) session->name_bytes += NameBytes(prefix);
   clients_[session->id] = session;
   if (target != nullptr) targets_[target->id] = target;
   if (mode.broadcast) {
@@ -22,6 +23,7 @@ void KeyTracking::Enable(const TrackingMode& mode, Session* session, Session* ta
 
 void KeyTracking::Disable(Session* session) {
   for (const std::string& prefix : session->tracking.prefixes) {
+    session->name_bytes -= NameBytes(prefix);
     const auto found = prefixes_.find(prefix);
     if (found == prefixes_.end()) continue;
     found->second.erase(session->id);

@@ -278,7 +278,10 @@ bool ReadPositionOptions(Call& call, PositionOptions* options) {
     const std::string_view value = call.words[at + 1];
     std::optional<int64_t> read;
     if (IsWord(word, "rank")) {
-      read = ReadCount(call, value, INT64_MIN + 1, kNotInteger);
+      constexpr std::string_view kTooLow =
+          "ERR value is out of range, value must between -9223372036854775807 and "
+          "9223372036854775807";
+      read = ReadCount(call, value, INT64_MIN + 1, ParseInteger(value) ? kTooLow : kNotInteger);
       if (read == 0) {
         call.reply.Error(
             "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or "

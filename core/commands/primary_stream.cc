@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "absl/status/status.h"
+#include "core/base/integer_text.h"
+#include "core/commands/aof_replay.h"
 #include "core/commands/dispatch.h"
 #include "core/commands/expiry_options.h"
 
@@ -53,10 +55,13 @@ absl::Status PrimaryStream::OnDumpEnd() {
     if (!functions.ok()) return functions;
     host_.BeforeFlush();
     data_.keys.Exchange(keys_.get());
+    data_.expiring_on_replica.clear();
     host_.Discard(std::move(keys_));
     data_.complete = true;
     ++data_.data_sets;
   }
+  if (held && data_.routing->in_cluster) open_slots_ = ReadOpenSlots(loader_->open_slots());
+  OpenSlots();
   data_.stream_database = loader_ == nullptr ? DatabaseId{} : loader_->stream_database();
   reader_ = nullptr;
   loader_ = nullptr;
@@ -65,6 +70,16 @@ absl::Status PrimaryStream::OnDumpEnd() {
   session_.transaction.Take();
   Begin();
   return absl::OkStatus();
+}
+
+void PrimaryStream::OpenSlots() {
+  std::erase_if(open_slots_, [this](const OpenSlotFact& open) {
+    ClusterCommand command;
+    command.words = {"SETSLOT", std::to_string(open.slot),
+                     open.importing ? "IMPORTING" : "MIGRATING", open.node_id};
+    command.from_primary = true;
+    return host_.RunCluster(command, {}).ok();
+  });
 }
 
 void PrimaryStream::OnContinue(const std::string& history) {
@@ -92,6 +107,9 @@ absl::Status PrimaryStream::OnCommands(std::string_view bytes, std::string* out)
         data_.stream_database = session_.database;
         // The log has whole commands only, so that this node can go on with it as a primary.
         data_.log.Append(taken);
+        if (!words.empty() && IsForReplicasAlone(words)) {
+          data_.aof.LeaveOut(data_.log.end(), taken.size());
+        }
         return absl::OkStatus();
       });
 }
@@ -107,14 +125,22 @@ void PrimaryStream::Run(std::span<const std::string_view> words, std::string* ou
     failover_requested_ = failover_requested_ || words[4] == node_id_;
     return;
   }
+  if (!open_slots_.empty() && words.size() > 2 && IsWord(words[0], "cluster") &&
+      IsWord(words[1], "setslot")) {
+    std::erase_if(open_slots_,
+                  [&](const OpenSlotFact& open) { return ParseInteger(words[2]) == open.slot; });
+  }
   if (!data_.complete) return;
   const Request request = Prepare(data_, session_, words);
   if (!IsServed(data_, request)) {
     return GiveUp("the primary ran " + std::string(words[0].substr(0, 64)) +
                   ", which this build does not serve");
   }
-  std::string ignored;
-  gossamer::Run(request, &data_, &host_, &session_, &ignored);
+  std::string reply;
+  host_.RunQueued(request, &session_, reply,
+                  [&] { return gossamer::Run(request, &data_, &host_, &session_, &reply); });
+  if (!reply.starts_with('-')) return;
+  failure_ = std::string(request.command->name) + ": " + reply.substr(1, reply.find('\r') - 1);
 }
 
 }  // namespace gossamer

@@ -12,6 +12,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "core/commands/command_host.h"
 #include "core/commands/command_stream.h"
@@ -35,10 +36,17 @@ class PrimaryStream final : public ReplicationSink {
   int64_t offset() const override { return data_.log.end(); }
   std::optional<int64_t> synced() const override;
 
+  // Opens the slots that were on the move when the dump was made. To be called now and then, as
+  // this node may not know the other end of a move yet.
+  void OpenSlots();
   // The primary shuts down and asked this replica to take over. True once per request.
   bool TakeFailoverRequest() { return std::exchange(failover_requested_, false); }
   // Why this node keeps nothing of its primary's data; once for each reason.
   std::string TakeProblem() { return std::exchange(problem_, {}); }
+  // The last command of the primary that failed here, with its error; once.
+  std::string TakeFailure() { return std::exchange(failure_, {}); }
+  // The dump that arrives is of the history that the data at hand are of.
+  bool same_history() const { return position_.id == data_.log.id_to_follow(); }
 
  private:
   void GiveUp(std::string_view why);
@@ -57,9 +65,11 @@ class PrimaryStream final : public ReplicationSink {
   std::unique_ptr<DumpLoader> loader_;
   std::unique_ptr<RdbReader> reader_;
 
+  std::vector<OpenSlotFact> open_slots_;  // that are not open here yet
   CommandStream commands_;
   bool failover_requested_ = false;
   std::string problem_;
+  std::string failure_;
 };
 
 }  // namespace gossamer

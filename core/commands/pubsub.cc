@@ -1,5 +1,6 @@
 // The commands of channels. SOURCE: Valkey 9.1, pubsub.c subscribeCommand() and its neighbours.
 #include <algorithm>
+#include <array>
 #include <string>
 #include <vector>
 
@@ -60,7 +61,13 @@ void Publish(Call& call) {
   const bool sharded = call.command.name == "spublish";
   const std::string_view channel = call.words[1];
   const std::string_view message = call.words[2];
-  call.reply.Integer(call.data.subscriptions.Publish(&call.host, sharded, channel, message));
+  const int64_t receivers = call.data.subscriptions.Publish(&call.host, sharded, channel, message);
+  call.reply.Integer(receivers);
+  if (sharded && !call.data.slot_stats.empty()) {
+    const std::array<std::string_view, 3> sent = {"smessage", channel, message};
+    call.data.slot_stats[KeySlot(channel)].bytes_out +=
+        WireBytes(sent) * static_cast<size_t>(receivers);
+  }
   if (call.session.from_primary) return;
   // In a cluster the bus carries it to all nodes, elsewhere the replicas' stream.
   if (call.data.routing->in_cluster) return call.host.PublishToNodes(sharded, channel, message);

@@ -1,5 +1,8 @@
 #include "core/commands/routing.h"
 
+#include <algorithm>
+
+#include "core/base/integer_text.h"
 #include "core/cluster/text/node_view.h"
 
 namespace gossamer {
@@ -28,6 +31,7 @@ Routing RoutingOf(const State& s) {
   routing.in_cluster = true;
   routing.ok = s.health.ok;
   routing.allow_reads_when_down = s.options.allow_reads_when_down;
+  routing.allow_channels_when_down = s.options.allow_pubsubshard_when_down;
   routing.primary = s.i_am_primary();
   // Most nodes own slots, and a replica's primary does.
   std::vector<uint16_t> numbers(s.peers.row_count(), Routing::kNobody);
@@ -36,7 +40,8 @@ Routing RoutingOf(const State& s) {
     uint16_t& number = numbers[node.value];
     if (number == Routing::kNobody) {
       number = static_cast<uint16_t>(routing.places.size());
-      routing.places.push_back({PlaceText(s, node, {}), PlaceText(s, node, {.ipv6 = true})});
+      routing.places.push_back(
+          {PlaceText(s, node, {}), PlaceText(s, node, {.ipv6 = true}), s.peers.name(node).str()});
     }
     return number;
   };
@@ -56,29 +61,66 @@ Routing RoutingOf(const State& s) {
   return routing;
 }
 
+bool OwnsSlots(const Routing& routing) {
+  const std::vector<uint16_t>& owner = routing.owner;
+  return routing.myself != Routing::kNobody &&
+         std::find(owner.begin(), owner.end(), routing.myself) != owner.end();
+}
+
+std::string OpenSlotsText(const Routing& routing) {
+  std::string text;
+  for (const auto& [slot, node] : routing.importing) {
+    text += std::to_string(slot) + "<" + routing.places[node].node_id + ",";
+  }
+  for (const auto& [slot, node] : routing.migrating) {
+    text += std::to_string(slot) + ">" + routing.places[node].node_id + ",";
+  }
+  return text;
+}
+
+std::vector<OpenSlotFact> ReadOpenSlots(std::string_view text) {
+  std::vector<OpenSlotFact> slots;
+  while (slots.size() < kSlots) {
+    const size_t mark = text.find_first_of("<>");
+    const size_t end = text.find(',', mark);
+    const int64_t slot = ParseInteger(text.substr(0, mark)).value_or(-1);
+    if (end == std::string_view::npos || end - mark != 1 + kNameLength || slot < 0 ||
+        slot >= kSlots)
+      break;
+    slots.push_back({static_cast<Slot>(slot), text[mark] == '<',
+                     std::string(text.substr(mark + 1, kNameLength))});
+    text.remove_prefix(end + 1);
+  }
+  return slots;
+}
+
 std::string Redirection(const Routing& routing, Slot slot, const KeyAccess& access) {
   if (!routing.in_cluster) return "";
   const uint16_t owner = routing.owner[slot];
   if (owner == Routing::kNobody) return "CLUSTERDOWN Hash slot not served";
   if (!routing.ok) {
-    if (!routing.allow_reads_when_down) return "CLUSTERDOWN The cluster is down";
+    const bool allowed =
+        access.channel ? routing.allow_channels_when_down : routing.allow_reads_when_down;
+    if (!allowed) return "CLUSTERDOWN The cluster is down";
     if (access.write) return "CLUSTERDOWN The cluster is down and only accepts read commands";
   }
   const auto place = [&](uint16_t node) {
     const Routing::Place& where = routing.places[node];
     return std::to_string(slot) + " " + (access.ipv6 ? where.ipv6 : where.ipv4);
   };
+  if (access.channel) return IsOfMyShard(routing, slot) ? "" : "MOVED " + place(owner);
+  if (access.migrates && routing.primary && IsOpen(routing, slot)) return "";
   const bool partly = access.present != 0 && access.present != access.keys;
   constexpr char kTryAgain[] = "TRYAGAIN Multiple keys request during rehashing of slot";
-  if (owner == routing.myself) {
+  const bool reads_copy = access.readonly_client && !access.write;
+  if (owner == routing.myself || (reads_copy && owner == routing.my_primary)) {
     const auto target = routing.migrating.find(slot);
     if (target == routing.migrating.end() || access.present == access.keys) return "";
     return partly ? kTryAgain : "ASK " + place(target->second);
   }
-  if (access.asking && routing.importing.contains(slot)) {
+  if (access.asking && (routing.primary || reads_copy) && routing.importing.contains(slot)) {
     return access.keys > 1 && access.present != access.keys ? kTryAgain : "";
   }
-  if (access.readonly_client && !access.write && routing.my_primary == owner) return "";
   return "MOVED " + place(owner);
 }
 

@@ -24,12 +24,14 @@ struct Routing {
   struct Place {
     std::string ipv4;
     std::string ipv6;
+    std::string node_id = {};
   };
 
   // False outside of a cluster, where this node serves all keys.
   bool in_cluster = false;
   bool ok = true;  // the cluster's state
   bool allow_reads_when_down = false;
+  bool allow_channels_when_down = true;
   bool primary = true;  // this node
   uint16_t myself = kNobody;
   uint16_t my_primary = kNobody;
@@ -42,9 +44,24 @@ struct Routing {
 };
 
 Routing RoutingOf(const State& s);
+bool OwnsSlots(const Routing& routing);
+
+// A dump for replicas tells them in this field which slots are on the move: `7<node,9>node,`.
+// SOURCE: Valkey 9.1, cluster_legacy.c clusterEncodeOpenSlotsAuxField().
+inline constexpr std::string_view kOpenSlotsField = "cluster-slot-states";
+struct OpenSlotFact {
+  Slot slot = 0;
+  bool importing = false;
+  std::string node_id;
+};
+std::string OpenSlotsText(const Routing& routing);
+// Reads up to the first item that is none.
+std::vector<OpenSlotFact> ReadOpenSlots(std::string_view text);
 
 struct KeyAccess {
   bool write = false;
+  bool channel = false;          // of a shard, in place of a key
+  bool migrates = false;         // MIGRATE, which runs at both ends of a slot that is on the move
   bool readonly_client = false;  // it said READONLY
   bool asking = false;           // it said ASKING
   bool ipv6 = false;
@@ -56,6 +73,11 @@ struct KeyAccess {
 // Returns the error for a command whose keys are in `slot`: MOVED, ASK, TRYAGAIN, CLUSTERDOWN;
 // nothing when the command is this node's to serve.
 std::string Redirection(const Routing& routing, Slot slot, const KeyAccess& access);
+// Says whether the slot belongs to this node or to its primary. REQUIRES: it is in a cluster.
+inline bool IsOfMyShard(const Routing& routing, Slot slot) {
+  const uint16_t owner = routing.owner[slot];
+  return owner != Routing::kNobody && (owner == routing.myself || owner == routing.my_primary);
+}
 // Says whether Redirection looks at which keys are there.
 inline bool IsOpen(const Routing& routing, Slot slot) {
   return (!routing.migrating.empty() && routing.migrating.contains(slot)) ||

@@ -76,6 +76,7 @@ std::string ReadScanOptions(const Call& call, size_t first, ScanOptions* options
       options->type = Lower(value);
       if (!IsTypeName(options->type)) return "ERR unknown type name '" + std::string(value) + "'";
     } else if (IsWord(word, "slot") && call.command.name == "clusterscan") {
+      if (options->slot) return "ERR SLOT option can only be specified once";
       const std::optional<int64_t> slot = ParseInteger(value);
       if (!slot || *slot < 0 || *slot >= kSlots) return "ERR Invalid or out of range slot";
       options->slot = static_cast<Slot>(*slot);
@@ -219,19 +220,6 @@ std::string OrderOf(const Keyspace& keys) {
   return name;
 }
 
-// Returns the slot to which all keys belong that match, if the pattern says so.
-std::optional<Slot> SlotOfPattern(std::string_view pattern) {
-  const size_t wild = pattern.find_first_of("*?[\\");
-  if (wild == std::string_view::npos) return KeySlot(pattern);
-  const std::string_view plain = pattern.substr(0, wild);
-  if (HashTag(plain) == plain) return {};
-  return KeySlot(plain);
-}
-
-bool IsServed(const Routing& routing, Slot slot) {
-  return routing.owner[slot] == (routing.primary ? routing.myself : routing.my_primary);
-}
-
 void ClusterScan(Call& call) {
   const DataState& data = call.data;
   if (!data.routing->in_cluster) {
@@ -241,8 +229,10 @@ void ClusterScan(Call& call) {
   if (const std::string error = ReadScanOptions(call, 2, &options); !error.empty()) {
     return call.reply.Error(error);
   }
-  if (!options.slot && options.pattern) options.slot = SlotOfPattern(*options.pattern);
+  const std::optional<Slot> matched = SlotOfPattern(options.pattern.value_or("*"));
+  if (!options.slot) options.slot = matched;
   Found found(call, options);
+  if (matched && matched != options.slot) return found.Reply("0");
   // The first reply only says where to begin.
   if (call.words[1] == "0") return found.Reply(ClusterCursorText("0", options.slot.value_or(0), 0));
   const std::optional<ClusterCursor> cursor = ReadClusterCursor(call.words[1]);
@@ -263,7 +253,7 @@ void ClusterScan(Call& call) {
                                   });
     if (position == 0) {
       if (options.slot || ++slot == kSlots) return found.Reply("0");
-      if (!IsServed(*data.routing, slot)) return found.Reply(ClusterCursorText("0", slot, 0));
+      if (!IsOfMyShard(*data.routing, slot)) return found.Reply(ClusterCursorText("0", slot, 0));
     }
     if (visited >= most) return found.Reply(ClusterCursorText(order, slot, position));
   }

@@ -120,6 +120,7 @@ std::string ScriptCaller::KeyRefusal(const Command& command) {
   }
   KeyAccess access;
   access.write = command.Has(CommandFlag::kWrite);
+  access.channel = command.Has(CommandFlag::kPubsub);
   access.readonly_client = call_.session.readonly;
   // The slot was open to the client that declared its keys.
   access.asking = data_.routing->importing.contains(slot);
@@ -127,7 +128,8 @@ std::string ScriptCaller::KeyRefusal(const Command& command) {
   if (!Redirection(*data_.routing, slot, access).empty()) {
     return "ERR Script attempted to access a non local key in a cluster node";
   }
-  const bool any_slot = HasFlag(script_.flags, ScriptFlag::kAllowCrossSlotKeys);
+  const bool any_slot =
+      HasFlag(script_.flags, ScriptFlag::kAllowCrossSlotKeys | ScriptFlag::kUndeclared);
   if (!any_slot && slot_ && *slot_ != slot) {
     return "ERR Script attempted to access keys that do not hash to the same slot";
   }
@@ -165,7 +167,7 @@ void ScriptCaller::RunCommand(Words words, int protocol, std::string* reply) {
   }
   call_.session.script_protocol = protocol;
   const Request request{words, command, {}};
-  call_.host.RunQueued(request, call_.session, *reply, [&] {
+  call_.host.RunQueued(request, &call_.session, *reply, [&] {
     return RunFound(request, &data_, &call_.host, &call_.session, reply);
   });
   running_.wrote = running_.wrote || command->Has(CommandFlag::kWrite);

@@ -30,8 +30,9 @@ void Role(Call& call) {
     call.reply.Array(3);
     call.reply.Bulk("master");
     call.reply.Integer(data.log.end());
-    call.reply.Array(data.followers.size());
+    call.reply.Array(static_cast<size_t>(CountAcknowledged(data, INT64_MIN)));
     for (const Follower& follower : data.followers) {
+      if (!follower.online) continue;
       call.reply.Array(3);
       call.reply.Bulk(follower.address);
       call.reply.Bulk(std::to_string(follower.port));

@@ -36,12 +36,14 @@ class Transaction {
 
   bool open() const { return open_; }
   bool failed() const { return failed_; }
+  size_t memory_bytes() const { return memory_bytes_; }
 
   void Begin() { open_ = true; }
   // Returns false when it holds as many as it may. What ran elsewhere already has no limit.
   bool Queue(std::span<const std::string_view> words, bool unlimited = false) {
     if (queued_.size() >= kMostCommands && !unlimited) return false;
     queued_.emplace_back(words.begin(), words.end());
+    for (const std::string_view word : words) memory_bytes_ += sizeof(std::string) + word.size();
     return true;
   }
   // Notes that a command could not be queued. It does nothing while no transaction is open.
@@ -58,6 +60,7 @@ class Transaction {
   bool failed_ = false;
   std::optional<DatabaseId> selected_;
   std::vector<Words> queued_;
+  size_t memory_bytes_ = 0;
 };
 
 // What a client wants to be told of the keys that it has copies of, as CLIENT TRACKING has it.
@@ -90,6 +93,13 @@ struct WatchedKey {
 
 enum class SubscriptionKind : uint8_t { kChannel, kPattern, kShard };
 inline constexpr size_t kSubscriptionKinds = 3;
+
+// Returns what it takes, by and large, that a client watches a key or listens to a name: the name
+// stands in a tree of the session and in one of the node.
+inline size_t NameBytes(std::string_view name) {
+  constexpr size_t kTreeNodeBytes = 96;
+  return 2 * (kTreeNodeBytes + name.size());
+}
 
 struct Session {
   // What the connection waits for, before its next request is read.
@@ -161,10 +171,18 @@ struct Session {
   std::string_view command;  // the last one, by its row
   size_t input_bytes = 0;    // that wait to be a request
   size_t output_bytes = 0;   // that the kernel has not taken
+  size_t parsed_bytes = 0;   // of input_bytes: the words of a request that are whole
+  size_t name_bytes = 0;     // NameBytes of its watched keys, subscriptions and prefixes
+  // The slot whose keys the request under way has used, kSlots for several. Only for SlotStats.
+  std::optional<uint32_t> used_slot;
+  size_t uncounted_in_bytes = 0;  // of its commands that are queued or wait
   uint64_t net_in = 0;
   uint64_t net_out = 0;
   uint64_t commands = 0;
 
+  size_t memory_bytes() const {
+    return sizeof(Session) + input_bytes + output_bytes + name_bytes + transaction.memory_bytes();
+  }
   bool in_script() const { return script_protocol != 0; }
   // In which the command that runs has to reply. Messages are in the client's own, always.
   int reply_protocol() const { return in_script() ? script_protocol : protocol; }

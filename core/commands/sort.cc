@@ -10,6 +10,7 @@
 #include "core/commands/collections.h"
 #include "core/commands/expiry_options.h"
 #include "core/commands/families.h"
+#include "core/commands/glob.h"
 #include "core/commands/numbers.h"
 #include "core/commands/permissions.h"
 #include "core/resp/double_text.h"
@@ -59,11 +60,12 @@ bool ReadOptions(Call& call, Options* options) {
     } else if ((IsWord(word, "by") || IsWord(word, "get")) && left >= 1) {
       const std::string_view pattern = call.words[++at];
       const bool looks_up = pattern != "#" && pattern.find('*') != std::string_view::npos;
-      if (call.data.routing->in_cluster && looks_up) {
+      if (call.data.routing->in_cluster && looks_up &&
+          SlotOfPattern(pattern) != KeySlot(call.words[1])) {
         call.reply.Error(IsWord(word, "by")
-                             ? "ERR BY option of SORT denied in cluster mode when keys formed by "
+                             ? "ERR BY option of SORT denied in Cluster mode when keys formed by "
                                "the pattern may be in different slots."
-                             : "ERR GET option of SORT denied in cluster mode when keys formed by "
+                             : "ERR GET option of SORT denied in Cluster mode when keys formed by "
                                "the pattern may be in different slots.");
         return false;
       }

@@ -200,10 +200,7 @@ constexpr Command kStreamReadCommands[] = {
 
 std::span<const Command> StreamReadCommands() { return kStreamReadCommands; }
 
-bool HasStreamNews(const DataState& data, const Session& session,
-                   std::map<std::string, size_t>* woken) {
-  // With more entries than these, counting them costs more than waking all.
-  constexpr size_t kMostCounted = 32;
+bool HasStreamNews(const DataState& data, const Session& session) {
   for (size_t i = 0; i < session.wait_keys.size(); ++i) {
     const std::string& name = session.wait_keys[i];
     const Entry* entry = data.keys.Find(session.database, data.keys.KeyOf(name));
@@ -216,14 +213,7 @@ bool HasStreamNews(const DataState& data, const Session& session,
     if (!there) return true;
     const Stream& stream = StreamOf(*entry);
     const ConsumerGroup* group = stream.groups.Find(*session.wait_group);
-    if (group == nullptr) return true;
-    const StreamId read = group->position.last_id;
-    if (stream.entries.last_id() <= read) continue;
-    size_t& others = (*woken)[name + '\0' + *session.wait_group];
-    if (others >= kMostCounted || EntriesBehind(&stream, read, others + 1).size() > others) {
-      ++others;
-      return true;
-    }
+    if (group == nullptr || stream.entries.last_id() > group->position.last_id) return true;
   }
   return false;
 }

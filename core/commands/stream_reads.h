@@ -4,20 +4,14 @@
 #ifndef GOSSAMER_CORE_COMMANDS_STREAM_READS_H_
 #define GOSSAMER_CORE_COMMANDS_STREAM_READS_H_
 
-#include <cstddef>
-#include <map>
-#include <string>
-
 #include "core/commands/data_state.h"
 #include "core/commands/session.h"
 
 namespace gossamer {
 
 // Says whether a session that waits for streams should run its command again: one has entries for
-// it, or its group is gone. *woken counts those who were told so before it in this round, so that
-// one entry does not wake all consumers of a group.
-bool HasStreamNews(const DataState& data, const Session& session,
-                   std::map<std::string, size_t>* woken);
+// it, or its group is gone.
+bool HasStreamNews(const DataState& data, const Session& session);
 
 }  // namespace gossamer
 

@@ -158,7 +158,6 @@ void XAdd(Call& call) {
   stream.entries.Append(stream.last_id, fields,
                         {static_cast<size_t>(call.data.options.stream_block_entries),
                          call.data.options.stream_block_bytes});
-  call.data.keys.NoteArrival();
   key.Note(KeyEventKind::kStream, "xadd");
   if (options.threshold_at != 0 && stream.entries.Trim(options.rule) != 0) {
     key.Note(KeyEventKind::kStream, "xtrim");

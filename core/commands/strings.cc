@@ -156,7 +156,7 @@ void GetDel(Call& call) {
   if (entry == nullptr) return;
   Remove(call, call.keys[0], entry);
   Changed(call);
-  LogAs(call, {"UNLINK", call.keys[0].text});
+  LogAs(call, {"DEL", call.keys[0].text});
 }
 
 void DelIfEq(Call& call) {
@@ -166,7 +166,7 @@ void DelIfEq(Call& call) {
   if (equal) {
     Remove(call, call.keys[0], entry);
     Changed(call);
-    LogAs(call, {"UNLINK", call.keys[0].text});
+    LogAs(call, {"DEL", call.keys[0].text});
   }
   call.reply.Integer(equal ? 1 : 0);
 }

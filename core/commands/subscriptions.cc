@@ -8,18 +8,23 @@
 namespace gossamer {
 namespace {
 
+void SendMessage(CommandHost* host, Session* session, const std::string& bytes) {
+  session->runs ? void(session->messages += bytes) : host->Push(session, bytes);
+}
+
 void SendWords(CommandHost* host, Session* session, std::initializer_list<std::string_view> words) {
   std::string bytes;
   ReplyWriter reply(session->protocol, &bytes);
   reply.resp3() ? reply.Push(words.size()) : reply.Array(words.size());
   for (const std::string_view word : words) reply.Bulk(word);
-  session->runs ? void(session->messages += bytes) : host->Push(session, bytes);
+  SendMessage(host, session, bytes);
 }
 
 }  // namespace
 
 void Subscriptions::Add(SubscriptionKind kind, std::string_view name, Session* session) {
-  session->subscriptions[static_cast<size_t>(kind)].emplace(name);
+  if (!session->subscriptions[static_cast<size_t>(kind)].emplace(name).second) return;
+  session->name_bytes += NameBytes(name);
   names_[static_cast<size_t>(kind)][std::string(name)][session->id] = session;
 }
 
@@ -27,6 +32,7 @@ void Subscriptions::Remove(SubscriptionKind kind, std::string_view name, Session
   auto& mine = session->subscriptions[static_cast<size_t>(kind)];
   const auto known = mine.find(name);
   if (known == mine.end()) return;
+  session->name_bytes -= NameBytes(name);
   Names& names = names_[static_cast<size_t>(kind)];
   const auto found = names.find(name);
   found->second.erase(session->id);
@@ -41,6 +47,21 @@ void Subscriptions::RemoveAll(Session* session) {
       const std::string name = *mine.begin();
       Remove(static_cast<SubscriptionKind>(kind), name, session);
     }
+  }
+}
+
+void Subscriptions::EndShardChannel(CommandHost* host, const std::string& channel) {
+  constexpr SubscriptionKind kKind = SubscriptionKind::kShard;
+  while (Count(kKind, channel) != 0) {
+    Session* const session = names(kKind).find(channel)->second.begin()->second;
+    Remove(kKind, channel, session);
+    std::string bytes;
+    ReplyWriter reply(session->protocol, &bytes);
+    reply.resp3() ? reply.Push(3) : reply.Array(3);
+    reply.Bulk("sunsubscribe");
+    reply.Bulk(channel);
+    reply.Integer(static_cast<int64_t>(session->subscriptions[static_cast<size_t>(kKind)].size()));
+    SendMessage(host, session, bytes);
   }
 }
 

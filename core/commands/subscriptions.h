@@ -28,6 +28,8 @@ class Subscriptions {
   void Add(SubscriptionKind kind, std::string_view name, Session* session);
   void Remove(SubscriptionKind kind, std::string_view name, Session* session);
   void RemoveAll(Session* session);
+  // Ends all subscriptions to a channel of a shard, and tells their clients.
+  void EndShardChannel(CommandHost* host, const std::string& channel);
 
   const Names& names(SubscriptionKind kind) const { return names_[static_cast<size_t>(kind)]; }
   size_t Count(SubscriptionKind kind, std::string_view name) const;

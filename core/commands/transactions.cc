@@ -48,7 +48,7 @@ void Exec(Call& call) {
     const std::vector<std::string_view> views(words.begin(), words.end());
     std::string reply;
     const Request request = Prepare(call.data, call.session, views);
-    call.host.RunQueued(request, call.session, reply, [&] {
+    call.host.RunQueued(request, &call.session, reply, [&] {
       return Run(request, &call.data, &call.host, &call.session, &reply);
     });
     call.reply.Raw(reply);

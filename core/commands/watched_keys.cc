@@ -6,12 +6,14 @@ namespace gossamer {
 
 void WatchedKeys::Watch(std::string_view key, Session* session) {
   if (!session->watched.insert({session->database, std::string(key), changes_}).second) return;
+  session->name_bytes += NameBytes(key);
   ++watched_[{session->database.value, std::string(key)}].watchers;
   if (watched_.size() == 1) keys_.Observe(this, true);
 }
 
 void WatchedKeys::Unwatch(Session* session) {
   for (const WatchedKey& one : std::exchange(session->watched, {})) {
+    session->name_bytes -= NameBytes(one.key);
     const auto found = watched_.find({one.database.value, one.key});
     if (--found->second.watchers == 0) watched_.erase(found);
   }

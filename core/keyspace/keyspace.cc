@@ -98,7 +98,6 @@ Entry* Keyspace::PutCollection(DatabaseId database, const Key& key, Entry* old, 
   Database& db = at(database);
   CountExpiry(&db, key.slot, old != nullptr && old->expires(), expiry.exists());
   if (old != nullptr) Touch(database, old);
-  ++collections_made_;
   Collection* const collection = value.release();
   Entry* entry = Make(key.text, sizeof(collection), expiry);
   entry->set_type(type);

@@ -120,10 +120,6 @@ class Keyspace {
   void ShowBarrier(DatabaseId database, Entry* entry);
   // Begins or ends to tell an observer of changes.
   void Observe(Observer* observer, bool on);
-  // Counts the collections that were made and the news of streams, so that one who waits for
-  // elements knows when to look.
-  uint64_t collections_made() const { return collections_made_; }
-  void NoteArrival() { ++collections_made_; }
   // The elements of a large collection are left to FreeSome.
   void Erase(DatabaseId database, const Key& key, Entry* entry);
   // Frees about so many elements of collections whose keys are gone. Returns whether some are left.
@@ -218,7 +214,6 @@ class Keyspace {
     uint64_t position = 0;
   };
   std::vector<Unfreed> unfreed_;
-  uint64_t collections_made_ = 0;
   bool saved_ = false;  // the mark of entries that the latest snapshot has
 };
 

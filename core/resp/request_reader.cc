@@ -107,6 +107,7 @@ RequestReader::Result RequestReader::ReadCount(std::string_view bytes, bool auth
 
 RequestReader::Result RequestReader::ReadWords(std::string_view bytes, bool authenticated,
                                                const Limits& limits) {
+  head_bytes_ = 0;
   while (words_left_ > 0) {
     const size_t begin = at_;
     size_t length = 0;
@@ -114,6 +115,7 @@ RequestReader::Result RequestReader::ReadWords(std::string_view bytes, bool auth
     if (result != Result::kRequest) return result;
     if (bytes.size() - at_ < length + 2) {
       wanted_bytes_ = at_ + length + 2;
+      head_bytes_ = at_ - begin;
       at_ = begin;
       return Result::kNeedMore;
     }

@@ -46,6 +46,8 @@ class RequestReader {
   bool was_inline() const { return was_inline_; }
   // After kNeedMore: with fewer bytes than that the next call would not get further.
   size_t wanted_bytes() const { return wanted_bytes_; }
+  // After kNeedMore: how many bytes of the request stand before the word that is not whole.
+  size_t parsed_bytes() const { return at_ + head_bytes_; }
   // The text of the protocol error, without its prefix "ERR Protocol error: ".
   const std::string& error() const { return error_; }
 
@@ -67,6 +69,7 @@ class RequestReader {
   size_t at_ = 0;            // of the request under way: where reading goes on
   int64_t words_left_ = -1;  // of an array under way; -1: none is
   size_t wanted_bytes_ = 0;
+  size_t head_bytes_ = 0;  // of the line with the length of the word that is not whole
   bool was_inline_ = false;
   std::vector<Piece> pieces_;
   std::vector<std::string> line_words_;

@@ -26,12 +26,18 @@ gossamer_interop(clients 15)
 gossamer_interop(commands 30)
 gossamer_interop(data 10)
 gossamer_interop(failover 90)
+gossamer_interop(operations 12)
 gossamer_interop(replication 35)
 gossamer_interop(replay 10)
 gossamer_interop(scripts 15)
 gossamer_interop(streams 8)
 gossamer_interop(threads 10)
 gossamer_interop(waiting 10)
+
+gossamer_add_ctest(interop_applications
+  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/applications_test.py"
+    $<TARGET_FILE:gossamer-server> $<TARGET_FILE:gossamer-sim>
+  DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop slow TIMEOUT 1800)
 
 gossamer_program(decode_capture SOURCES decode_capture.cc DEPS gossamer::bus)
 gossamer_interop(capture 40 $<TARGET_FILE:decode_capture>)

@@ -357,7 +357,7 @@ DIFFERENT = [
     ("CONFIG SET cluster-announce-port 65536", "ERR CONFIG SET failed (possibly related to argument 'cluster-announce-port') - "
      "cluster-announce-port: '65536': out of range, expected 0 to 65535", EXPECTED),
     ("CONFIG SET cluster-announce-hostname a_b", "ERR CONFIG SET failed (possibly related to argument "
-     "'cluster-announce-hostname') - cluster-announce-hostname: 'a_b': a character that is not allowed there", EXPECTED),
+     "'cluster-announce-hostname') - cluster-announce-hostname: 'a_b': it has an invalid character", EXPECTED),
     ("CONFIG SET cluster-preferred-endpoint-type x", "ERR CONFIG SET failed (possibly related to argument "
      "'cluster-preferred-endpoint-type') - cluster-preferred-endpoint-type: 'x': expected one of: ip hostname unknown-endpoint",
      EXPECTED),

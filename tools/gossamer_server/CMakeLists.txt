@@ -20,6 +20,7 @@ add_library(gossamer_server_tool STATIC
   client_connection.cc client_connection.h
   client_port.cc client_port.h
   client_worker.cc client_worker.h
+  command_meter.cc command_meter.h
   config_command.cc
   config_rewrite.cc config_rewrite.h
   crash_report.cc crash_report.h
@@ -53,9 +54,11 @@ add_library(gossamer_server_tool STATIC
   server_clock.h
   server_config.cc server_config.h
   server_stats.h
+  shutdown.cc shutdown.h
   sockets.cc sockets.h
   start_loader.cc start_loader.h
-  stored_users.cc stored_users.h)
+  stored_users.cc stored_users.h
+  waiting_clients.cc waiting_clients.h)
 target_include_directories(gossamer_server_tool PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(gossamer_server_tool
   PUBLIC gossamer::cluster gossamer::commands gossamer_asio gossamer_input_log

@@ -43,9 +43,9 @@ AppendOnlyFile::~AppendOnlyFile() {
 
 // ---- Start and end ----
 
-absl::StatusOr<std::vector<StartFile>> AppendOnlyFile::FilesToLoad() {
+absl::StatusOr<std::vector<StartFile>> AppendOnlyFile::FilesToLoad(bool wanted) {
   std::vector<StartFile> files;
-  if (config_.append_only) {
+  if (wanted) {
     if (absl::Status read = files_.Read(); !read.ok()) return read;
     const AofManifest& manifest = files_.manifest();
     if (manifest.base) files.push_back({files_.PathOf(*manifest.base), StartFile::Kind::kBase});
@@ -92,6 +92,7 @@ void AppendOnlyFile::Configure() {
   if (on_) return StartAnew();
   Write();
   Leave();
+  if (rewrite_ != nullptr) log_.Notice("Background AOF rewrite given up");
   rewrite_ = nullptr;
   facts_.scheduled = anew_ = false;
   data_.aof = {};
@@ -120,6 +121,7 @@ void AppendOnlyFile::GoOnIn(int descriptor, uint64_t bytes) {
   data_.log.Activate();
   data_.log.ForgetDatabase();
   position_ = data_.log.end();
+  data_.aof.left_out.clear();
   sync_asked_ = position_ - 1;
   written_.store(position_, std::memory_order_relaxed);
   // The commands of a replica's primary go on for the database of the last one. One's own begin
@@ -181,7 +183,15 @@ void AppendOnlyFile::Write() {
   if (descriptor_ < 0 || position_ == data_.log.end()) return;
   if (!Stamp()) return;
   while (position_ != data_.log.end()) {
-    const std::string_view piece = data_.log.From(position_);
+    auto& left_out = data_.aof.left_out;
+    const int64_t end = left_out.empty() ? data_.log.end() : left_out.front().first;
+    if (end == position_) {
+      position_ = left_out.front().second;
+      left_out.pop_front();
+      continue;
+    }
+    const std::string_view piece =
+        data_.log.From(position_).substr(0, static_cast<size_t>(end - position_));
     if (!Append(piece)) return;
     position_ += static_cast<int64_t>(piece.size());
   }
@@ -251,10 +261,10 @@ bool AppendOnlyFile::IsRewriteDue() const {
          grown * 100 / before >= static_cast<uint64_t>(config_.aof_rewrite_percentage);
 }
 
-bool AppendOnlyFile::Rewrite() {
+bool AppendOnlyFile::Rewrite(bool at_once) {
   facts_.scheduled = true;
   rewrite_not_before_ = {};
-  Step();
+  if (at_once) Step();
   return rewrite_ != nullptr;
 }
 

@@ -54,7 +54,8 @@ class AppendOnlyFile {
 
   // Returns what a process that starts has to load: the dump file where there is no append-only
   // file yet.
-  absl::StatusOr<std::vector<StartFile>> FilesToLoad();
+  // Without `wanted` that is the dump file.
+  absl::StatusOr<std::vector<StartFile>> FilesToLoad(bool wanted);
   // Begins to write, if it is on. To be called once the files are loaded.
   absl::Status Begin();
   // Follows a change of the configuration.
@@ -68,7 +69,7 @@ class AppendOnlyFile {
   bool Step();
   void EverySecond();
   // Begins a rewrite, or has it begin when the save under way has ended. Returns whether it began.
-  bool Rewrite();
+  bool Rewrite(bool at_once);
   // All keys are about to go, so a rewrite has to begin anew.
   void BeforeFlush();
   // Writes and syncs the rest.

@@ -143,7 +143,7 @@ struct BusHost::Impl {
   void Do(Open& open) {
     auto link = std::make_shared<BusLink>(io, open.link, &events);
     links[open.link.value] = link;
-    const Endpoint& to = open.address->get().address.endpoint;
+    const Endpoint to = filter.no_new_links ? Endpoint{} : open.address->get().address.endpoint;
     tcp::endpoint endpoint;
     if (EndpointFrom(to.ip, to.cport, &endpoint)) return link->Connect(endpoint);
     // Some nodes announce a host name in place of an IP address.

@@ -39,7 +39,8 @@ struct PacketFilter {
   static constexpr int kNone = -1;
   static constexpr int kAll = -2;
   int type = kNone;
-  bool close_link = false;  // and the link with it
+  bool close_link = false;    // and the link with it
+  bool no_new_links = false;  // those that this node opens fail
 };
 
 class BusHost {

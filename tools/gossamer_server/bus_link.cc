@@ -137,7 +137,7 @@ void BusLink::Flush() {
   if (queued() == 0) {
     out_.clear();
     out_at_ = 0;
-    if (out_.capacity() > 16 * kReadBytes) out_.shrink_to_fit();
+    if (out_.capacity() > kReadBytes) out_.shrink_to_fit();
   } else {
     if (out_at_ > out_.size() / 2) {
       out_.erase(0, out_at_);

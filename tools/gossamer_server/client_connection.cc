@@ -12,6 +12,7 @@
 
 #include "core/commands/call.h"
 #include "core/commands/permissions.h"
+#include "tools/gossamer_server/append_only_file.h"
 
 namespace gossamer::server {
 namespace {
@@ -37,6 +38,8 @@ ClientConnection::~ClientConnection() {
 void ClientConnection::Close() {
   if (closed_.exchange(true)) return;
   CountInput(0);
+  port_.memory_bytes_ -= std::exchange(counted_memory_bytes_, 0);
+  port_.waiting_.Remove(std::exchange(ticket_, 0));
   EndSession(&port_.data_, &session_);
   const auto found = port_.connections_.find(session_.id);
   worker_->Retire(std::move(found->second));
@@ -64,7 +67,7 @@ void ClientConnection::HearNews() {
   told_ = false;
   if (!watched_) {
     watched_ = true;
-    wants_read_ = MayRun() && !ended_;
+    wants_read_ = MayRead() && !ended_;
     wants_write_ = false;
     worker_->loop_.Watch(descriptor_, this, wants_read_, wants_write_);
   }
@@ -128,6 +131,14 @@ void ClientConnection::Read(bool ended) {
 void ClientConnection::CountInput(size_t bytes) {
   port_.input_bytes_ += bytes - session_.input_bytes;
   session_.input_bytes = bytes;
+  session_.parsed_bytes = 0;
+}
+
+void ClientConnection::CountMemory() {
+  if (closed_) return;
+  const size_t bytes = session_.replica ? 0 : session_.memory_bytes();
+  port_.memory_bytes_ += bytes - std::exchange(counted_memory_bytes_, bytes);
+  if (port_.config_.clients_memory.amount != 0) port_.EvictClients();
 }
 
 bool ClientConnection::TooMuchInput() const {
@@ -161,14 +172,19 @@ void ClientConnection::Keep(std::string_view rest) {
 
 // ---- Running ----
 
+bool ClientConnection::MayRead() const {
+  return !closed_ && !session_.closing && session_.wait == Session::Wait::kNothing;
+}
+
 bool ClientConnection::MayRun() const {
-  return !closed_ && !session_.closing && session_.wait == Session::Wait::kNothing &&
-         (waiting() < ClientPort::kPauseBytes || session_.replica);
+  if (!MayRead()) return false;
+  if (waiting() < ClientPort::kPauseBytes || session_.replica) return true;
+  return port_.memory_bytes_ + out_.size() < ClientPort::kPauseAllBytes && !TooMuchOutput();
 }
 
 // An element would be lost to a client that has hung up. The kernel knows of that first.
 bool ClientConnection::WaitsInVain() const {
-  if (session_.wait != Session::Wait::kElements && !session_.resumed) return false;
+  if (parked_.empty()) return false;
   pollfd hung_up{descriptor_, POLLRDHUP, 0};
   return ::poll(&hung_up, 1, 0) > 0;
 }
@@ -190,7 +206,8 @@ bool ClientConnection::ServeBytes(std::string_view bytes, size_t received) {
 }
 
 void ClientConnection::RunAll(std::string_view bytes) {
-  if (WaitsInVain()) return Close();
+  CountInput(bytes.size());
+  CountMemory();
   const uint64_t end = CycleClock::Ticks() + port_.clock_.TicksOf(ClientPort::kTurnTime);
   bool more = true;
   while (more && MayRun()) {
@@ -200,15 +217,12 @@ void ClientConnection::RunAll(std::string_view bytes) {
     }
     bytes.remove_prefix(RunSome(bytes, &more));
   }
-  if (WaitsInVain()) return Close();
-  if (session_.wait != Session::Wait::kNothing && !std::exchange(waits_, true)) {
-    // Whoever was woken for nothing keeps its place.
-    if (!woken_) ticket_ = ++port_.last_wait_;
-    port_.waits_[ticket_] = session_.id;
-  }
-  woken_ = false;
+  if (closed_ || WaitsInVain()) return Close();
+  if (TooMuchOutput()) return EndForOutput("hard");
+  paused_ = MayRead() && !MayRun();
   Keep(bytes);
   CountInput(bytes.size());
+  session_.parsed_bytes = std::min(reader_.parsed_bytes(), bytes.size());
   if (TooMuchInput()) {
     ++port_.stats_.query_limit_closed;
     port_.log_->Warning("Closing client that reached max query buffer length: id=" +
@@ -219,6 +233,7 @@ void ClientConnection::RunAll(std::string_view bytes) {
   if (ended_ && !more) session_.closing = true;
   QueueReplies();
   Interest();
+  CountMemory();
 }
 
 size_t ClientConnection::RunSome(std::string_view bytes, bool* more) {
@@ -252,13 +267,10 @@ size_t ClientConnection::RunSome(std::string_view bytes, bool* more) {
   for (size_t i = 0; count > 1 && i < count; ++i) PrefetchEntry(port_.data_, session_, requests[i]);
   size_t done = 0;
   for (size_t i = 0; i < count; ++i) {
-    if (MayRun()) {
-      RunTimed(requests[i], parsed[i].end - (i == 0 ? 0 : parsed[i - 1].end), out_,
-               [&] { return Run(requests[i], &port_.data_, port_.host_, &session_, &out_); });
-    }
-    const bool ran = !session_.runs_anew();
+    RunOne(requests[i], parsed[i].end - (i == 0 ? 0 : parsed[i - 1].end));
+    const bool ran = !session_.runs_anew() || !parked_.empty();
     if (ran) done = parsed[i].end;
-    if (i + 1 == count ? ran : MayRun()) continue;
+    if (MayRun()) continue;
     // The rest is read again when its time comes.
     reader_ = RequestReader();
     *more = true;
@@ -272,48 +284,35 @@ size_t ClientConnection::RunSome(std::string_view bytes, bool* more) {
   return end;
 }
 
-void ClientConnection::RunTimed(const Request& request, size_t bytes, const std::string& out,
-                                absl::FunctionRef<const Command*()> run) {
-  DataState& data = port_.data_;
-  const ServerConfig& config = port_.config_;
-  const size_t reply_at = out.size();
-  const uint64_t began = CycleClock::Ticks();
-  const Command* const command = run();
-  const uint64_t ticks = CycleClock::Ticks() - began;
-  if (command == nullptr || closed_) return;
-  CommandStats& stats = data.stats_by_command[data.commands.NumberOf(*command)];
-  stats.ticks += ticks;
-  if (config.latency_tracking) stats.latency.Add(port_.clock_.NanosOf(ticks));
-  if (!data.slot_stats.empty() && !request.key.text.empty()) {
-    SlotStats& slot = data.slot_stats[request.key.slot];
-    slot.cpu_ns += static_cast<uint64_t>(port_.clock_.NanosOf(ticks));
-    slot.bytes_in += bytes;
-    slot.bytes_out += out.size() - std::min(out.size(), reply_at);
+void ClientConnection::RunOne(const Request& request, size_t bytes) {
+  const bool replica = session_.replica;
+  const size_t reply_at = out_.size();
+  port_.meter_.Run(request, bytes, &session_, out_,
+                   [&] { return Run(request, &port_.data_, port_.host_, &session_, &out_); });
+  if (replica && out_.size() != reply_at) {
+    // It would take the reply for a part of the stream.
+    port_.log_->Warning("A replica is disconnected for asking '" + std::string(session_.command) +
+                        "': " + session_.address);
+    Close();
   }
-  const int64_t event_ms = config.latency_event_ms;
-  if (event_ms > 0 && ticks >= port_.clock_.TicksOf(Millis(event_ms))) {
-    data.latency.Add(command->Has(CommandFlag::kFast) ? "fast-command" : "command",
-                     data.now.wall.ms() / 1000, port_.clock_.MicrosOf(ticks) / 1000);
+  if (session_.wait != Session::Wait::kNothing && !closed_) {
+    ticket_ = port_.waiting_.Add(this);
+    if (session_.wait == Session::Wait::kElements) {
+      parked_.assign(request.words.begin(), request.words.end());
+    }
   }
-  if (command->Has(CommandFlag::kSkipCommandLog)) return;
-  const int64_t slow_us = config.slow_commands.least;
-  if (slow_us >= 0 && ticks >= port_.clock_.TicksOf(Micros(slow_us))) {
-    Note(port_.clock_.MicrosOf(ticks), request, config.slow_commands, &data.slow_commands);
-  }
-  const auto received = static_cast<int64_t>(bytes);
-  if (config.large_requests.least >= 0 && received >= config.large_requests.least) {
-    Note(received, request, config.large_requests, &data.large_requests);
-  }
-  const auto replied = static_cast<int64_t>(out.size() - reply_at);
-  if (config.large_replies.least >= 0 && replied >= config.large_replies.least) {
-    Note(replied, request, config.large_replies, &data.large_replies);
-  }
+  port_.waiting_.ServeReady();
 }
 
-void ClientConnection::Note(int64_t size, const Request& request, const CommandLogLimit& limit,
-                            CommandLog* log) {
-  log->Add({0, port_.data_.now.wall.ms() / 1000, size, {}, session_.address, session_.name},
-           request.words, static_cast<size_t>(limit.kept));
+bool ClientConnection::RunParked() {
+  const std::vector<std::string_view> words(parked_.begin(), parked_.end());
+  const Request request = Prepare(port_.data_, session_, words);
+  port_.meter_.Run(request, 0, &session_, out_,
+                   [&] { return Run(request, &port_.data_, port_.host_, &session_, &out_); });
+  session_.resumed = false;
+  if (session_.runs_anew()) return false;
+  parked_.clear();
+  return true;
 }
 
 void ClientConnection::Append(std::string_view bytes) {
@@ -323,14 +322,16 @@ void ClientConnection::Append(std::string_view bytes) {
 }
 
 void ClientConnection::EndWait() {
-  waits_ = false;
+  if (WaitsInVain()) return Close();
   if (session_.wait == Session::Wait::kReplicas) {
     ReplyWriter reply(session_.protocol, &out_);
     ReplyWithCopies(port_.data_, session_, &reply);
   }
-  woken_ = session_.wait == Session::Wait::kElements;
-  session_.resumed = woken_ || session_.wait == Session::Wait::kCopies;
+  session_.resumed = !parked_.empty() || session_.wait == Session::Wait::kCopies;
   session_.wait = Session::Wait::kNothing;
+  // Whoever was woken for nothing keeps its place.
+  if (!parked_.empty() && !RunParked()) return;
+  port_.waiting_.Remove(std::exchange(ticket_, 0));
   resumes_ = true;
   worker_->Tell(this);
 }
@@ -373,6 +374,8 @@ void ClientConnection::Send() {
     ++worker_->sends_;
     if (sent_ < sending_.size() || !more_replies_) continue;
     const ClientTurn turn(worker_);
+    // These replies may be younger than what the file was given last.
+    if (!port_.lock_.lent()) port_.append_only_->Write();
     more_replies_ = false;
     sending_.clear();
     sent_ = 0;
@@ -382,7 +385,7 @@ void ClientConnection::Send() {
   sending_.clear();
   sent_ = 0;
   if (sending_.capacity() > kKeptBytes) sending_.shrink_to_fit();
-  if (closes_when_sent_ || blocked_ || !wants_read_) OnSent();
+  if (closes_when_sent_ || blocked_ || paused_ || !wants_read_) OnSent();
 }
 
 const OutputLimit& ClientConnection::Limit() const {
@@ -395,10 +398,14 @@ void ClientConnection::OnBlocked() {
   if (closed_) return;
   blocked_ = true;
   session_.output_bytes = waiting();
-  // How far a replica may stay behind is for its feed to say.
+  TooMuchOutput() ? EndForOutput("hard") : Interest();
+  CountMemory();
+}
+
+// How far a replica may stay behind is for its feed to say.
+bool ClientConnection::TooMuchOutput() const {
   const OutputLimit& limit = Limit();
-  const bool over = limit.hard_bytes != 0 && waiting() > limit.hard_bytes;
-  over && !session_.replica ? EndForOutput("hard") : Interest();
+  return limit.hard_bytes != 0 && waiting() > limit.hard_bytes && !session_.replica;
 }
 
 // All is sent, after it was not, or for the last time.
@@ -409,13 +416,15 @@ void ClientConnection::OnSent() {
   session_.output_bytes = out_.size();
   if (session_.closing && out_.empty()) return Close();
   // It may have stopped because of what waited.
-  if (!input().empty() && !std::exchange(stopped_, true)) worker_->stopped_.push_back(this);
+  const bool goes_on = std::exchange(paused_, false) || !input().empty();
+  if (goes_on && !std::exchange(stopped_, true)) worker_->stopped_.push_back(this);
   Interest();
+  CountMemory();
 }
 
 // Asks the loop for what is of use now.
 void ClientConnection::Interest() {
-  const bool read = MayRun() && !ended_;
+  const bool read = MayRead() && !ended_;
   const bool write = sent_ < sending_.size() && !queued_;
   if (read == wants_read_ && write == wants_write_) return;
   wants_read_ = read;
@@ -437,7 +446,7 @@ void ClientConnection::CheckLimits() {
   over_since_ = over ? over_since_ + 1 : 0;
   if (over && over_since_ > limit.soft_s) return EndForOutput("soft");
   const int64_t idle_s = port_.config_.idle_timeout_s;
-  const bool waits = session_.wait != Session::Wait::kNothing;
+  const bool waits = session_.wait != Session::Wait::kNothing || session_.subscription_count() != 0;
   if (idle_s != 0 && !waits &&
       (port_.data_.now.mono - session_.last_command).us > Seconds(idle_s).us) {
     port_.log_->Write(LogLevel::kVerbose, "Closing idle client");

@@ -13,7 +13,6 @@
 #include <string_view>
 #include <vector>
 
-#include "absl/functional/function_ref.h"
 #include "core/base/uninitialized_vector.h"
 #include "core/commands/dispatch.h"
 #include "core/resp/reply_writer.h"
@@ -43,7 +42,8 @@ class ClientConnection final : public Watched {
   Session& session() { return session_; }
   // Sends bytes that answer no request.
   void Append(std::string_view bytes);
-  // Ends a wait, with the reply that it has.
+  // Ends a wait, with the reply that it has. A command that waits for elements runs again at once,
+  // and may go on waiting.
   void EndWait();
   // Ends the connection if too many replies have waited for too long, or if the last command came
   // longer ago than the directive `timeout` allows.
@@ -54,10 +54,6 @@ class ClientConnection final : public Watched {
 
   // ---- On the worker's thread, with the lock ----
 
-  // Has run() run a request that came in so many bytes, and notes what that took. It appends the
-  // reply to `out`.
-  void RunTimed(const Request& request, size_t bytes, const std::string& out,
-                absl::FunctionRef<const Command*()> run);
   // While its own slow script runs and others are served, nothing of it is touched.
   void Suspend() { suspended_ = true; }
   void Resume();
@@ -83,11 +79,17 @@ class ClientConnection final : public Watched {
   void RunAll(std::string_view bytes);
   // Runs the requests at the front of `bytes`, and returns how many bytes they were.
   size_t RunSome(std::string_view bytes, bool* more);
-  void Note(int64_t size, const Request& request, const CommandLogLimit& limit, CommandLog* log);
+  void RunOne(const Request& request, size_t bytes);
+  // Runs the parked command again. Returns whether it is done.
+  bool RunParked();
   void Keep(std::string_view rest);
   void CountInput(size_t bytes);
+  // Brings the port's sum up to date. That may end any client, this one included.
+  void CountMemory();
   bool TooMuchInput() const;
   bool MayRun() const;
+  bool MayRead() const;
+  bool TooMuchOutput() const;
   bool WaitsInVain() const;
   void QueueReplies();
   void MoveTo(ClientWorker* worker);
@@ -117,6 +119,7 @@ class ClientConnection final : public Watched {
   bool watched_ = false;
   bool blocked_ = false;  // the kernel took no more of what waits
   bool suspended_ = false;
+  bool paused_ = false;  // its requests wait until its replies are sent
   bool wants_read_ = true;
   bool wants_write_ = false;
 
@@ -126,9 +129,10 @@ class ClientConnection final : public Watched {
   int64_t over_since_ = 0;  // seconds above the soft limit
   bool told_ = false;       // among the worker's told_
   bool resumes_ = false;    // a wait is over
-  bool waits_ = false;      // among the port's waits_
-  uint64_t ticket_ = 0;     // its place there
-  bool woken_ = false;      // to look again for elements
+  uint64_t ticket_ = 0;     // among the port's waiting clients; 0: it is none
+  // The command that waits for elements. The input is its worker's, and this is for any thread.
+  std::vector<std::string> parked_;
+  size_t counted_memory_bytes_ = 0;  // in the port's sum
 };
 
 }  // namespace gossamer::server

@@ -4,13 +4,13 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <string>
 #include <thread>
 #include <utility>
 
 #include "core/commands/call.h"
-#include "core/commands/stream_reads.h"
 #include "tools/gossamer_server/client_connection.h"
 #include "tools/gossamer_server/server_clock.h"
 #include "tools/gossamer_server/sockets.h"
@@ -140,6 +140,9 @@ void ClientPort::Take(int descriptor) {
 
 void ClientPort::CheckLimits() {
   clock_.Adjust();
+  stats_.commands_per_s.Sample(data_.stats.commands, data_.now.mono);
+  stats_.in_bytes_per_s.Sample(stats_.net_in, data_.now.mono);
+  stats_.out_bytes_per_s.Sample(stats_.net_out, data_.now.mono);
   if (!std::exchange(accepting_, true)) {
     for (const auto& one : listeners_) loop_->Change(one->descriptor(), one.get(), true, false);
   }
@@ -148,48 +151,24 @@ void ClientPort::CheckLimits() {
   for (ClientConnection* connection : all) connection->CheckLimits();
 }
 
-bool ClientPort::IsOver(const Session& s, std::map<std::string, size_t>* taken) const {
-  if (s.wait == Session::Wait::kWrites) return data_.writes_paused_until <= data_.now.mono;
-  if (s.wait_until <= data_.now.mono) return true;
-  if (s.wait == Session::Wait::kReplicas || s.wait == Session::Wait::kCopies) {
-    return HasCopies(data_, s);
-  }
-  if (s.wait_type == ValueType::kStream) return HasStreamNews(data_, s, taken);
-  for (const std::string& name : s.wait_keys) {
-    const Entry* entry = data_.keys.Find(s.database, data_.keys.KeyOf(name));
-    if (entry == nullptr || entry->type() != s.wait_type) continue;
-    // No more clients go on than there are elements.
-    size_t& clients = (*taken)[name];
-    if (clients >= CollectionOf(*entry)->size()) continue;
-    ++clients;
-    return true;
-  }
-  return false;
-}
-
-void ClientPort::EndWaits() {
-  if (waits_.empty()) return;
-  // Elements are there for who waits only when a key was made; the rest is a matter of time.
-  const uint64_t made = data_.keys.collections_made();
-  constexpr size_t kFew = 64;
-  const bool due = waits_.size() <= kFew || data_.now.mono - waits_seen_ >= Millis(1);
-  // Whoever waits for elements of a slot that has gone has to be sent after it.
-  const bool rerouted = std::exchange(routing_seen_, data_.routing) != data_.routing;
-  if (std::exchange(collections_seen_, made) == made && !due && !rerouted) return;
-  waits_seen_ = data_.now.mono;
-  std::map<std::string, size_t> taken;
-  for (auto at = waits_.begin(); at != waits_.end();) {
-    const auto found = connections_.find(at->second);
-    const bool gone =
-        found == connections_.end() || found->second->session().wait == Session::Wait::kNothing;
-    const bool sent_on =
-        !gone && rerouted && found->second->session().wait == Session::Wait::kElements;
-    if (!gone && !sent_on && !IsOver(found->second->session(), &taken)) {
-      ++at;
-      continue;
-    }
-    if (!gone) found->second->EndWait();
-    at = waits_.erase(at);
+void ClientPort::EvictClients() {
+  const uint64_t limit_bytes = config_.clients_memory.BytesOf(data_.options.max_memory);
+  // With less nobody could connect to raise the limit.
+  constexpr uint64_t kLeastBytes = uint64_t{128} << 10;
+  const auto fit = [&] { return memory_bytes_ <= std::max(limit_bytes, kLeastBytes); };
+  if (limit_bytes == 0 || fit()) return;
+  std::vector<Session*> clients = sessions();
+  std::erase_if(clients, [](const Session* s) { return s->no_evict || s->replica || s->runs; });
+  std::sort(clients.begin(), clients.end(), [](const Session* a, const Session* b) {
+    return a->memory_bytes() > b->memory_bytes();
+  });
+  for (Session* client : clients) {
+    if (fit()) return;
+    log_->Notice("Client id=" + std::to_string(client->id) + " addr=" + client->address +
+                 " evicted for maxmemory-clients, with " + std::to_string(client->memory_bytes()) +
+                 " bytes");
+    ++stats_.evicted_clients;
+    End(client);
   }
 }
 

@@ -3,10 +3,10 @@
 //
 // It is bounded, whatever clients do: connections by maxclients; what one sends ahead by
 // client-query-buffer-limit, and what all of them send by kMostInputBytes; replies by running
-// nothing further while kPauseBytes of them wait, and by client-output-buffer-limit. It is fair: a
-// client runs for kTurnTime, then others are served. Clients are dealt out to the threads that the
-// directive io-threads asks for, the data's own among them. Thread safety: the DataLock is held for
-// all but what says otherwise.
+// nothing further while too many of them wait, and by client-output-buffer-limit; all of it by
+// maxmemory-clients. It is fair: a client runs for kTurnTime, then others are served. Clients are
+// dealt out to the threads that the directive io-threads asks for, the data's own among them.
+// Thread safety: the DataLock is held for all but what says otherwise.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_CLIENT_PORT_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_CLIENT_PORT_H_
 
@@ -22,12 +22,14 @@
 #include "core/commands/command_host.h"
 #include "core/commands/data_state.h"
 #include "tools/gossamer_server/client_worker.h"
+#include "tools/gossamer_server/command_meter.h"
 #include "tools/gossamer_server/cycle_clock.h"
 #include "tools/gossamer_server/data_lock.h"
 #include "tools/gossamer_server/event_loop.h"
 #include "tools/gossamer_server/log.h"
 #include "tools/gossamer_server/server_config.h"
 #include "tools/gossamer_server/server_stats.h"
+#include "tools/gossamer_server/waiting_clients.h"
 
 namespace gossamer::server {
 
@@ -37,8 +39,10 @@ class ClientConnection;
 class ClientPort {
  public:
   static constexpr size_t kReadBytes = size_t{64} << 10;
-  // A client that takes nothing gets no further command run while this waits for it.
+  // A client that takes nothing gets no further command run while kPauseBytes wait for it and
+  // all clients take kPauseAllBytes. It is still read: many send a whole pipeline before they read.
   static constexpr size_t kPauseBytes = size_t{256} << 10;
+  static constexpr size_t kPauseAllBytes = size_t{32} << 20;
   // All clients together hold so many bytes of unfinished requests at most. Whoever exceeds it with
   // more than kSmallInput of its own is ended.
   static constexpr size_t kMostInputBytes = size_t{512} << 20;
@@ -66,7 +70,7 @@ class ClientPort {
   void CheckLimits();
   // Lets those go on who wait for writes to be allowed, for replicas or for elements, if their time
   // has come. To be called in each turn.
-  void EndWaits();
+  void EndWaits() { waiting_.EndWaits(); }
   // Serves all clients but one for a moment, whose slow script runs on this thread.
   void ServeOthers(ClientConnection* busy);
   // REQUIRES: StopThreads was called, and the loop runs no more.
@@ -78,20 +82,19 @@ class ClientPort {
   void End(Session* session);
   void ShowMonitors(std::string_view line);
   void Push(Session* session, std::string_view bytes);
+  CommandMeter& meter() { return meter_; }
   ServerStats& stats() { return stats_; }
   const CycleClock& clock() const { return clock_; }
 
  private:
-  // Says whether a client need not wait any more. `taken`: by key, how many clients go on for its
-  // elements.
-  bool IsOver(const Session& session, std::map<std::string, size_t>* taken) const;
-
   friend class ClientConnection;
   friend class ClientTurn;
   friend class ClientWorker;
   class Listener;
   struct Thread;
 
+  // Ends the largest clients until the others fit into maxmemory-clients.
+  void EvictClients();
   void Accept(Listener* listener);
   void Take(int descriptor);
 
@@ -107,17 +110,14 @@ class ClientPort {
   ClientWorker* running_;  // who holds the lock
   int64_t fed_until_ = 0;  // in the replication log, when the lock was released last
   CycleClock clock_;
+  CommandMeter meter_{config_, clock_, &data_};
   ServerStats stats_;
   std::vector<std::unique_ptr<Listener>> listeners_;
   bool accepting_ = true;
   std::map<uint64_t, std::unique_ptr<ClientConnection>> connections_;  // by id
-  // Whose session.wait says for what, in the order in which they began to wait.
-  std::map<uint64_t, uint64_t> waits_;
-  uint64_t last_wait_ = 0;
-  uint64_t collections_seen_ = 0;  // Keyspace::collections_made, when waits were looked at last
-  std::shared_ptr<const Routing> routing_seen_;  // the same
-  Instant waits_seen_;
-  size_t input_bytes_ = 0;  // of all clients
+  WaitingClients waiting_{&data_};
+  size_t memory_bytes_ = 0;  // of all clients but replicas
+  size_t input_bytes_ = 0;   // of all clients
   uint64_t last_id_ = 0;
 };
 

@@ -111,10 +111,8 @@ ClientTurn::~ClientTurn() {
   const int64_t fed_until = std::exchange(port.fed_until_, port.data_.log.end());
   const bool feeds = &worker_ != &own && !port.data_.followers.empty() &&
                      (fed_until != port.fed_until_ || port.data_.acknowledgement_wanted);
-  const bool wakes = &worker_ != &own && !port.waits_.empty() &&
-                     port.collections_seen_ != port.data_.keys.collections_made();
   port.lock_.unlock();
-  if (feeds || wakes) own.Nudge();
+  if (feeds) own.Nudge();
 }
 
 }  // namespace gossamer::server

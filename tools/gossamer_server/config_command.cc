@@ -109,6 +109,7 @@ void HostCommands::ConfigSet(Call& call) {
       applied = twice ? absl::InvalidArgumentError("duplicate parameter")
                       : SetDirective(name, std::string(call.words[i + 1]), &next);
     }
+    if (applied.ok()) applied = FinishConfig(&next);
     if (applied.ok()) continue;
     return call.reply.Error("ERR CONFIG SET failed (possibly related to argument '" + given +
                             "') - " + std::string(applied.message()));

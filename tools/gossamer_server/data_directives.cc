@@ -8,6 +8,7 @@
 
 #include "core/resp/double_text.h"
 #include "tools/gossamer_server/directive_values.h"
+#include "tools/gossamer_server/shutdown.h"
 
 namespace gossamer::server {
 namespace {
@@ -56,6 +57,37 @@ template <uint64_t DataOptions::*field>
 absl::Status SetMemory(const Words& words, C* config) {
   if (ReadMemory(words[0], &(config->data.*field))) return absl::OkStatus();
   return absl::InvalidArgumentError("argument must be a memory value");
+}
+
+absl::Status SetClientsMemory(const Words& words, C* config) {
+  const std::string& text = words[0];
+  MemoryShare share{0, text.ends_with('%')};
+  if (!ReadMemory(text.substr(0, text.size() - (share.percent ? 1 : 0)), &share.amount)) {
+    return absl::InvalidArgumentError("argument must be a memory or percent value");
+  }
+  if (share.percent && share.amount > 100) {
+    return absl::InvalidArgumentError("percentage argument must be less or equal to 100");
+  }
+  config->clients_memory = share;
+  return absl::OkStatus();
+}
+
+std::string GetClientsMemory(const C& config) {
+  return std::to_string(config.clients_memory.amount) + (config.clients_memory.percent ? "%" : "");
+}
+
+template <ShutdownMode C::*field>
+absl::Status SetShutdown(const Words& words, C* config) {
+  const std::string all = Lower(Joined(words, " "));
+  std::vector<std::string_view> parts = SplitWords(all);
+  std::erase(parts, "default");
+  const std::optional<ShutdownMode> mode = ReadShutdownMode(parts);
+  if (!mode) {
+    return absl::InvalidArgumentError(
+        "expected default, or some of save or nosave, now, force, safe, failover");
+  }
+  config->*field = *mode;
+  return absl::OkStatus();
 }
 
 absl::Status SetMaxBulk(const Words& words, C* config) {
@@ -224,6 +256,8 @@ constexpr Directive kDataDirectives[] = {
      SetInteger<&C::aof_rewrite_percentage, 0, INT32_MAX>, GetInteger<&C::aof_rewrite_percentage>},
     {"cluster-databases", 1, 1, false, SetInteger<&C::cluster_databases, 1, INT32_MAX>,
      GetInteger<&C::cluster_databases>},
+    {"cluster-slot-stats-enabled", 1, 1, true, SetYesNo<&C::counts_slots>,
+     GetYesNo<&C::counts_slots>},
     {"busy-reply-threshold", 1, 1, true, SetInteger<&C::busy_script_ms, 0, INT64_MAX>,
      GetInteger<&C::busy_script_ms>},
     {"commandlog-large-reply-max-len", 1, 1, true, SetKept<&C::large_replies>,
@@ -260,6 +294,7 @@ constexpr Directive kDataDirectives[] = {
      GetNumber<&D::packed_list>},
     {"maxmemory", 1, 1, true, SetMemory<&D::max_memory>,
      [](const C& c) { return std::to_string(c.data.max_memory); }},
+    {"maxmemory-clients", 1, 1, true, SetClientsMemory, GetClientsMemory},
     {"maxmemory-policy", 1, 1, true, SetPolicy, GetPolicy},
     {"maxmemory-samples", 1, 1, true, SetNumber<&D::eviction_samples, 1, 64>,
      GetNumber<&D::eviction_samples>},
@@ -285,6 +320,9 @@ constexpr Directive kDataDirectives[] = {
      GetInteger<&C::sync_replicas>},
     {"repl-timeout", 1, 1, true, SetInteger<&C::replication_timeout_s, 1, INT32_MAX>,
      GetInteger<&C::replication_timeout_s>},
+    {"replica-read-only", 1, 1, true,
+     [](const Words& words, C* c) { return ReadYesNo(words[0], &c->data.replica_read_only); },
+     [](const C& c) { return YesNo(c.data.replica_read_only); }},
     {"replica-serve-stale-data", 1, 1, true,
      [](const Words& words, C* c) {
        return ReadYesNo(words[0], &c->data.replica_serves_stale_data);
@@ -297,6 +335,12 @@ constexpr Directive kDataDirectives[] = {
      GetNumber<&D::packed_set_members>},
     {"set-max-listpack-value", 1, 1, true, SetNumber<&D::packed_set_bytes, 0, INT64_MAX>,
      GetNumber<&D::packed_set_bytes>},
+    {"shutdown-on-sigint", 1, 6, true, SetShutdown<&C::on_sigint>,
+     [](const C& c) { return ShutdownModeText(c.on_sigint); }},
+    {"shutdown-on-sigterm", 1, 6, true, SetShutdown<&C::on_sigterm>,
+     [](const C& c) { return ShutdownModeText(c.on_sigterm); }},
+    {"shutdown-timeout", 1, 1, true, SetInteger<&C::shutdown_timeout_s, 0, INT32_MAX>,
+     GetInteger<&C::shutdown_timeout_s>},
     {"slowlog-log-slower-than", 1, 1, true, SetLeast<&C::slow_commands>,
      GetLeast<&C::slow_commands>},
     {"slowlog-max-len", 1, 1, true, SetKept<&C::slow_commands>, GetKept<&C::slow_commands>},

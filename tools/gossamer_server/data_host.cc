@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <csignal>
 #include <mutex>
 #include <string_view>
 #include <utility>
@@ -38,9 +39,7 @@ void ApplyDataOptions(const ServerConfig& config, DataState* data) {
   data->options.availability_zone = config.cluster.availability_zone;
   data->options.writes_need_dumps = config.stop_writes_unsaved && !config.save_points.empty();
   data->users.set_all_channels(config.acl_all_channels);
-  std::string counts_slots;
-  DirectiveText("cluster-slot-stats-enabled", config, &counts_slots);
-  data->slot_stats.resize(config.cluster_enabled && counts_slots == "yes" ? kSlots : 0);
+  data->slot_stats.resize(config.cluster_enabled && config.counts_slots ? kSlots : 0);
 }
 
 DataHost::DataHost(ServerConfig* config, BusHost* bus, asio::io_context* io, Log* log,
@@ -102,7 +101,7 @@ absl::Status DataHost::Start(std::function<void(absl::Status)> loaded) {
   if (!config_.requirepass.empty() && data_.users.open()) {
     log_.Warning("requirepass has no effect: the rules of the user 'default' say nopass");
   }
-  absl::StatusOr<std::vector<StartFile>> files = append_only_.FilesToLoad();
+  absl::StatusOr<std::vector<StartFile>> files = append_only_.FilesToLoad(config_.append_only);
   if (!files.ok()) return files.status();
   loader_ = std::make_unique<StartLoader>(config_, *std::move(files), &data_, &commands_, &log_);
   if (absl::Status listening = clients_.Start(); !listening.ok()) return listening;
@@ -110,10 +109,10 @@ absl::Status DataHost::Start(std::function<void(absl::Status)> loaded) {
   return absl::OkStatus();
 }
 
-void DataHost::AskToEnd(std::function<void()> refused) {
-  loop_.Post([this, refused = std::move(refused)] {
-    const bool saved = commands_.SaveForEnd(&data_);
-    saved ? asio::post(*io_, [io = io_] { io->stop(); }) : asio::post(*io_, refused);
+void DataHost::AskToEnd(int signal, std::function<void()> refused) {
+  loop_.Post([this, signal, refused = std::move(refused)] {
+    commands_.shutdown().Begin(signal == SIGINT ? config_.on_sigint : config_.on_sigterm, &data_,
+                               [this, refused] { asio::post(*io_, refused); });
   });
 }
 
@@ -132,7 +131,7 @@ void DataHost::Loop() {
   feeds_.CloseAll();
   clients_.CloseAll();
   append_only_.End();
-  commands_.SaveForEnd(&data_);
+  commands_.shutdown().Save(data_);
   stopped_ = true;
 }
 
@@ -157,6 +156,8 @@ Instant DataHost::Work() {
   if (lock_.lent()) return SampleClocks().mono + kWhileLent;
   if (data_.now.mono >= next_cron_) Cron();
   if (loader_ != nullptr && LoadSome()) return data_.now.mono;
+  feeds_.PublishFollowers();
+  commands_.shutdown().Step(&data_);
   clients_.EndWaits();
   const bool feeding = feeds_.Step();
   commands_.StepHandover(&data_);
@@ -201,7 +202,8 @@ void DataHost::NoteLatency(std::string_view event) {
 
 void DataHost::Cron() {
   next_cron_ = data_.now.mono + kCronEvery;
-  if (data_.active_expiry && !data_.loading && !data_.replica && !data_.options.import_mode &&
+  if (data_.cron_paused) return;
+  if (data_.active_expiry && !data_.loading && !data_.options.import_mode &&
       data_.writes_paused_until <= data_.now.mono) {
     // While much is over, it goes on sooner.
     const size_t most = kExpiryStep * static_cast<size_t>(data_.options.expire_effort);
@@ -218,6 +220,7 @@ void DataHost::Cron() {
   if (data_.now.mono < next_second_) return;
   next_second_ = data_.now.mono + Seconds(1);
   clients_.CheckLimits();
+  commands_.migrator().CloseIdle(data_.now.mono);
   feeds_.EverySecond();
   if (data_.loading) return;
   saver_.CheckSavePoints();
@@ -228,7 +231,8 @@ void DataHost::Cron() {
 
 void DataHost::PublishFacts() {
   const auto tell = [](auto* fact, auto value) { fact->store(value, std::memory_order_relaxed); };
-  tell(&offset_, data_.log.end());
+  // The offset in another shard's history must not rank this replica before its siblings.
+  tell(&offset_, primary_.foreign() ? int64_t{0} : data_.log.end());
   tell(&has_keys_, data_.keys.size() != 0);
   tell(&linked_, primary_.up());
   tell(&fresh_us_, primary_.fresh().us);
@@ -258,10 +262,10 @@ void DataHost::Commit() {
 
 void DataHost::Route(std::shared_ptr<const Routing> routing) {
   asked_.emplace_back([this, routing = std::move(routing)] {
-    data_.routing = routing;
-    data_.replica = !routing->primary;
-    data_.primary.ip = routing->primary_ip;
-    data_.primary.port = routing->primary_port;
+    if (routing->primary && OwnsSlots(*data_.routing) && !OwnsSlots(*routing)) {
+      log_.Notice("This primary has no slot left");
+    }
+    Reroute(routing, &data_, &commands_);
   });
 }
 

@@ -52,7 +52,7 @@ class DataHost final : public DataSide {
   void Open();
   // Has the data saved, if that is to be done at the end, and the bus's loop stopped. If the data
   // cannot be saved the server goes on, and `refused` is called on the bus's thread.
-  void AskToEnd(std::function<void()> refused);
+  void AskToEnd(int signal, std::function<void()> refused);
   // Asks the thread to end. It may need the bus until stopped() is true.
   void RequestStop() { loop_.Stop(); }
   bool stopped() const { return stopped_; }

@@ -40,6 +40,10 @@ std::optional<std::string> DebugBus(const std::vector<std::string>& words, BusHo
     bus->packet_filter().close_link = number != 0;
     return "";
   }
+  if (what == "disable-cluster-reconnection" && words.size() == 3) {
+    bus->packet_filter().no_new_links = words[2] != "0";
+    return "";
+  }
   if (what == "clusterlink" && words.size() == 5 && Lower(words[2]) == "kill") {
     return KillLinks(words[3], words[4], bus);
   }

@@ -18,6 +18,8 @@
 #include "core/persistence/rdb_writer.h"
 #include "tools/gossamer_server/bus_calls.h"
 #include "tools/gossamer_server/debug_bus.h"
+#include "tools/gossamer_server/random_id.h"
+#include "tools/gossamer_server/server_clock.h"
 
 namespace gossamer::server {
 namespace {
@@ -54,12 +56,15 @@ struct Subcommand {
 
 constexpr Subcommand kSubcommands[] = {
     {"assert", 2, "ASSERT", "End the process as a failed check does."},
+    {"change-repl-id", 2, "CHANGE-REPL-ID", "Begin a history that no replica can go on in."},
     {"close-cluster-link-on-packet-drop", 3, "CLOSE-CLUSTER-LINK-ON-PACKET-DROP (0|1)",
      "End the link of a message that the filter drops."},
     {"clusterlink", 5, "CLUSTERLINK KILL (TO|FROM|ALL) <node-id>",
      "End bus links to a node, from it, or both."},
     {"digest", 2, "DIGEST", "A digest of all data, the same on every server that has them."},
     {"digest-value", 0, "DIGEST-VALUE <key> ...", "A digest of each key's value."},
+    {"disable-cluster-reconnection", 3, "DISABLE-CLUSTER-RECONNECTION (0|1)",
+     "Whether bus links that this node opens fail."},
     {"drop-cluster-packet-filter", 3, "DROP-CLUSTER-PACKET-FILTER <type>",
      "Drop messages of a type that arrive; -1 none, -2 all."},
     {"help", 2, "HELP", "This text."},
@@ -67,6 +72,7 @@ constexpr Subcommand kSubcommands[] = {
     {"log", 3, "LOG <text>", "Write a line into the log."},
     {"object", 3, "OBJECT <key>", "How a key is held."},
     {"panic", 2, "PANIC", "End the process with a crash report, by SIGABRT."},
+    {"pause-cron", 3, "PAUSE-CRON (0|1)", "Whether the regular work for keys and clients rests."},
     {"populate", 0, "POPULATE <count> [<prefix>] [<size>]", "Make that many keys."},
     {"protocol", 3, "PROTOCOL <type>", "A reply of that type; any other word lists them."},
     {"reload", 0, "RELOAD [NOSAVE]", "Save the data, drop them and load them again."},
@@ -202,6 +208,11 @@ void RunDebugCommand(Call& call, BusHost* bus, asio::io_context* io, Log* log) {
   std::optional<std::string> error;
   if (what == "sleep") {
     Sleep(call.words[2]);
+    AdvanceTime(SampleClocks(), &call.data.now);
+  } else if (what == "pause-cron") {
+    call.data.cron_paused = call.words[2] != "0";
+  } else if (what == "change-repl-id") {
+    call.data.log.Adopt(RandomHex40(), call.data.log.end());
   } else if (what == "log") {
     log->Warning("DEBUG LOG: " + std::string(call.words[2]));
   } else if (what == "set-active-expire") {

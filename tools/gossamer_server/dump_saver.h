@@ -24,6 +24,8 @@ class DumpSaver {
 
   // Begins a save in the background. REQUIRES: data->snapshot_under_way is false.
   void Begin();
+  // When the dump under way began; kNever without one.
+  Instant began() const { return running() ? began_ : kNever; }
   bool running() const { return dump_ != nullptr; }
   // Begins one as soon as no other dump is made.
   void Schedule() { scheduled_ = true; }

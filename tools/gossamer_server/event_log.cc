@@ -17,6 +17,17 @@ std::string NameIn(const State& s, NodeKey key) {
   return called.empty() ? name : name + " (" + called + ")";
 }
 
+// Returns from what the delay of an election follows.
+std::string PlanText(const State& s, EventType type) {
+  if (!s.election.plan) return "";
+  const Election::Plan& plan = *s.election.plan;
+  const std::string best = plan.best_ranked ? ", as the best ranked replica" : "";
+  if (type != EventType::kElectionScheduled) return type == EventType::kElectionStarted ? best : "";
+  return " (rank #" + std::to_string(plan.rank) + ", primary rank #" +
+         std::to_string(plan.failed_primary_rank) + ", offset " +
+         std::to_string(s.data.repl_offset) + ")" + best;
+}
+
 LogLevel LogLevelOf(EventLevel level) {
   switch (level) {
     case EventLevel::kVerbose:
@@ -33,8 +44,9 @@ LogLevel LogLevelOf(EventLevel level) {
 
 void LogEvent(const ClusterNode& node, const Event& event, Log* log) {
   const State& s = node.state();
-  log->Write(LogLevelOf(LevelOf(event.type)),
-             EventText(event, [&](NodeKey key) { return NameIn(s, key); }));
+  log->Write(LogLevelOf(LevelOf(event.type)), EventText(event, [&](NodeKey key) {
+                                                return NameIn(s, key);
+                                              }) + PlanText(s, event.type));
 }
 
 }  // namespace gossamer::server

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -25,7 +24,8 @@ HostCommands::HostCommands(ServerConfig* config, BusHost* bus, asio::io_context*
       bus_(bus),
       io_(io),
       log_(*log),
-      shutdown_(std::move(shutdown)),
+      shutdown_(
+          *config, log, [this] { return SaveAtEnd(); }, std::move(shutdown)),
       handover_(config, log, [this](DataState* data) { FollowConfigured(data); }),
       started_(SampleClocks()),
       run_id_(RandomHex40()) {}
@@ -42,25 +42,32 @@ void HostCommands::RunInfo(Call& call) {
   facts.version = kRedisVersion;
   facts.run_id = run_id_;
   facts.uptime_s = (SampleClocks().mono - started_.mono).us / 1'000'000;
-  facts.started_s = started_.wall.ms() / 1000;
+  facts.shutdown_at = shutdown_.deadline();
   facts.stats = parts_.clients->stats();
+  facts.stats.migrate_connections = migrator_.connections();
   for (const Session* session : parts_.clients->sessions()) {
+    if (session->replica) continue;
     ++facts.clients;
+    const bool timed = session->wait > Session::Wait::kWrites && session->wait_until != kNever;
+    facts.timed_clients += timed ? 1 : 0;
     facts.blocked_clients += session->wait == Session::Wait::kNothing ? 0 : 1;
     facts.subscribers += session->subscription_count() == 0 ? 0 : 1;
     facts.watching_clients += session->watched.empty() ? 0 : 1;
-    facts.client_bytes += session->input_bytes + session->output_bytes + sizeof(Session);
+    facts.client_bytes += session->memory_bytes();
     facts.most_input = std::max<uint64_t>(facts.most_input, session->input_bytes);
     facts.most_output = std::max<uint64_t>(facts.most_output, session->output_bytes);
   }
   facts.clock = &parts_.clients->clock();
   facts.in_sync = parts_.primary->up();
   facts.receives_dump = parts_.primary->loading();
-  if (facts.in_sync) {
+  facts.same_history = parts_.primary->reloading();
+  if (parts_.primary->fresh().us != kLongAgo) {
     facts.primary_silent_s = (call.data.now.mono - parts_.primary->fresh()).us / 1'000'000;
   }
+  facts.replica_bytes = parts_.feeds->UnsentBytes();
   facts.failover = handover_.state();
-  facts.saving = parts_.saver->running();
+  const Instant began = std::min(parts_.saver->began(), parts_.feeds->dump_began());
+  if (began != kNever) facts.saving_s = (call.data.now.mono - began).us / 1'000'000;
   facts.backlog_bytes = config_.backlog_bytes;
   std::vector<std::string> sections;
   for (const std::string_view word : call.words.subspan(1)) sections.push_back(Lower(word));
@@ -93,9 +100,9 @@ void HostCommands::Reload(Call& call) {
   std::vector<StartFile> files = {{DumpPath(config_), StartFile::Kind::kDump}};
   std::string error;
   if (IsWord(call.words[1], "loadaof")) {
-    if (!call.data.aof.on) return call.reply.Error("ERR The append-only file is off");
     parts_.append_only->Write();
-    files = parts_.append_only->FilesToLoad().value_or(files);
+    files = parts_.append_only->FilesToLoad(true).value_or(files);
+    if (files[0].kind == StartFile::Kind::kDump) error = "There is no append-only file";
   } else if (call.words.size() < 3 || !IsWord(call.words[2], "nosave")) {
     BeforeFlush();
     error = parts_.saver->SaveNow();
@@ -111,45 +118,10 @@ void HostCommands::Reload(Call& call) {
             : call.reply.Error("ERR " + std::string(more.status().message()));
 }
 
-void HostCommands::RunShutdown(Call& call) {
-  std::set<std::string> options;
-  for (const std::string_view word : call.words.subspan(1)) options.insert(Lower(word));
-  static const std::set<std::string> kOptions = {"abort", "force", "nosave", "now", "safe", "save"};
-  const bool known =
-      std::includes(kOptions.begin(), kOptions.end(), options.begin(), options.end());
-  const bool both = options.contains("save") && options.contains("nosave");
-  const bool abort = options.contains("abort");
-  if (!known || both || (abort && options.size() > 1)) return call.reply.Error(kSyntaxError);
-  if (abort) return call.reply.Error("ERR No shutdown in progress.");
-  const RunningScript* const running = call.data.scripting.running;
-  if (running != nullptr && !options.contains("nosave")) {
-    return call.reply.Error(BusyError(*running));
-  }
-  if (options.contains("save")) save_at_end_ = true;
-  if (options.contains("nosave")) save_at_end_ = false;
-  log_.Notice("User requested shutdown...");
-  if (!SaveForEnd(&call.data) && !options.contains("force")) {
-    return call.reply.Error("ERR Errors trying to SHUTDOWN. Check logs.");
-  }
-  call.session.closing = true;
-  shutdown_();
-}
-
-bool HostCommands::SavesAtEnd() const {
-  return save_at_end_.value_or(!config_.save_points.empty());
-}
-
-// Without the data of its primary there is nothing to save: after a restart an empty dump would
-// pass for them. So would a part of the file that was being loaded.
-bool HostCommands::SaveForEnd(DataState* data) {
-  if (!SavesAtEnd() || !data->complete || data->loading) return true;
-  if (saved_changes_ == data->stats.changes) return true;
-  if (!parts_.saver->SaveNow().empty()) {
-    log_.Warning("Error trying to save the DB, can't exit.");
-    return false;
-  }
-  saved_changes_ = data->stats.changes;
-  return true;
+bool HostCommands::SaveAtEnd() {
+  // Keys can be in one snapshot at a time only.
+  BeforeFlush();
+  return parts_.saver->SaveNow().empty();
 }
 
 // Nobody waits for the bus.
@@ -159,11 +131,11 @@ void HostCommands::PublishToNodes(bool sharded, std::string_view channel,
                     message = std::string(message)] { bus->Publish(sharded, channel, message); });
 }
 
-void HostCommands::RunQueued(const Request& request, const Session& session,
-                             const std::string& reply, absl::FunctionRef<const Command*()> run) {
-  // The primary's stream and files have no client.
-  ClientConnection* client = parts_.clients->Find(session.id);
-  client == nullptr ? static_cast<void>(run()) : client->RunTimed(request, 0, reply, run);
+void HostCommands::RunQueued(const Request& request, Session* session, const std::string& reply,
+                             absl::FunctionRef<const Command*()> run) {
+  // The bytes of a transaction or a script count when it comes.
+  parts_.clients->meter().Run(request, session->runs ? 0 : WireBytes(request.words), session, reply,
+                              run);
 }
 
 Duration HostCommands::ScriptClock() { return SampleClocks().mono - Instant{}; }
@@ -192,7 +164,7 @@ bool HostCommands::WhileScriptRuns(Call& call, uint64_t /*steps*/, RunningScript
     parts_.note_progress();
   }
   // Half of what a script changes must not be saved.
-  running->abandoned = parts_.loop->stopped() && !(running->wrote && SavesAtEnd());
+  running->abandoned = parts_.loop->stopped() && !(running->wrote && shutdown_.saves());
   return !running->abandoned;
 }
 
@@ -217,7 +189,8 @@ void HostCommands::RewriteAppendOnlyFile(Call& call) {
   if (parts_.append_only->Facts().rewriting) {
     return call.reply.Error("ERR Background append only file rewriting already in progress");
   }
-  const bool began = parts_.append_only->Rewrite();
+  // A file must not end within a transaction.
+  const bool began = parts_.append_only->Rewrite(!call.session.in_exec);
   call.reply.Simple(began ? "Background append only file rewriting started"
                           : "Background append only file rewriting scheduled");
 }
@@ -230,7 +203,8 @@ void HostCommands::RunSave(Call& call) {
   if (parts_.saver->running()) {
     return call.reply.Error("ERR Background save already in progress");
   }
-  if (call.data.snapshot_under_way && may_wait) {
+  // A dump must not hold half of a transaction.
+  if ((call.data.snapshot_under_way && may_wait) || (background && call.session.in_exec)) {
     parts_.saver->Schedule();
     return call.reply.Simple("Background saving scheduled");
   }

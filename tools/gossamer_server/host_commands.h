@@ -24,6 +24,7 @@
 #include "tools/gossamer_server/primary_link.h"
 #include "tools/gossamer_server/replica_feeds.h"
 #include "tools/gossamer_server/server_config.h"
+#include "tools/gossamer_server/shutdown.h"
 #include "tools/gossamer_server/start_loader.h"
 #include "tools/gossamer_server/stored_users.h"
 
@@ -52,9 +53,8 @@ class HostCommands final : public CommandHost {
   void FollowConfigured(DataState* data);
   // Goes on with a failover that FAILOVER began.
   void StepHandover(DataState* data) { handover_.Step(data, parts_.primary); }
-  // Saves the data if that is to be done before the server ends. Returns false if it failed: then
-  // the server should go on.
-  bool SaveForEnd(DataState* data);
+  Migrator& migrator() { return migrator_; }
+  Shutdown& shutdown() { return shutdown_; }
 
   CommandReply RunCluster(const ClusterCommand& command,
                           const std::vector<SlotKeys>& keys) override;
@@ -71,19 +71,19 @@ class HostCommands final : public CommandHost {
   void RunConfig(Call& call) override;
   void RunInfo(Call& call) override;
   void RunDebug(Call& call) override;
-  void RunShutdown(Call& call) override;
+  void RunShutdown(Call& call) override { shutdown_.Run(call); }
   void RunSave(Call& call) override;
   void RunReplication(Call& call) override;
   void RunAcl(Call& call) override { RunAclCommand(call, config_, &log_); }
-  void RunMigrate(Call& call) override { Migrate(call); }
+  void RunMigrate(Call& call) override { migrator_.Run(call); }
   bool WhileScriptRuns(Call& call, uint64_t steps, RunningScript* running) override;
   Duration ScriptClock() override;
   void LogFromScript(ScriptLogLevel level, std::string_view text) override;
-  void RunQueued(const Request& request, const Session& session, const std::string& reply,
+  void RunQueued(const Request& request, Session* session, const std::string& reply,
                  absl::FunctionRef<const Command*()> run) override;
 
  private:
-  bool SavesAtEnd() const;
+  bool SaveAtEnd();
   void RewriteAppendOnlyFile(Call& call);
   // DEBUG RELOAD and DEBUG LOADAOF.
   void Reload(Call& call);
@@ -96,11 +96,10 @@ class HostCommands final : public CommandHost {
   BusHost* bus_;
   asio::io_context* io_;
   Log& log_;
-  std::function<void()> shutdown_;
+  Shutdown shutdown_;
   Parts parts_;
   Handover handover_;
-  std::optional<bool> save_at_end_;        // as SHUTDOWN said
-  std::optional<uint64_t> saved_changes_;  // DataStats::changes, when SaveForEnd succeeded
+  Migrator migrator_;
   BackgroundThread freeing_;
   Now started_;
   std::string run_id_;

@@ -11,6 +11,7 @@
 #include <fstream>
 
 #include "core/resp/double_text.h"
+#include "tools/gossamer_server/server_clock.h"
 
 namespace gossamer::server {
 namespace {
@@ -87,13 +88,16 @@ void AddServer(const ServerFacts& facts, const ServerConfig& config, Sections* o
   out->Add("process_id", getpid());
   out->Add("run_id", facts.run_id);
   out->Add("tcp_port", config.port);
-  out->Add("server_time_usec", (facts.started_s + facts.uptime_s) * 1'000'000);
+  out->Add("server_time_usec", SampleClocks().wall.us);
   out->Add("uptime_in_seconds", facts.uptime_s);
   out->Add("uptime_in_days", facts.uptime_s / kSecondsPerDay);
   out->Add("hz", 10);
   out->Add("configured_hz", 10);
   out->Add("config_file", config.file);
   out->Add("io_threads_active", config.io_threads > 1 ? 1 : 0);
+  if (facts.shutdown_at != kNever) {
+    out->Add("shutdown_in_milliseconds", (facts.shutdown_at - SampleClocks().mono).ms());
+  }
   out->Add("availability_zone", config.cluster.availability_zone);
 }
 
@@ -108,7 +112,7 @@ void AddClients(const ServerFacts& facts, const ServerConfig& config, const Data
   out->Count("tracking_clients", data.tracking.clients());
   out->Count("pubsub_clients", facts.subscribers);
   out->Count("watching_clients", facts.watching_clients);
-  out->Add("clients_in_timeout_table", 0);
+  out->Count("clients_in_timeout_table", facts.timed_clients);
   out->Count("total_watched_keys", data.watched.size());
   const bool paused = data.writes_paused_until > data.now.mono;
   const char* const all_or_writes = data.reads_paused_too ? "all" : "write";
@@ -158,7 +162,7 @@ void AddMemory(const ServerFacts& facts, const ServerConfig& config, const DataS
                 static_cast<double>(resident) / static_cast<double>(std::max<uint64_t>(keys, 1)));
   out->Add("mem_fragmentation_ratio", ratio.data());
   out->Count("mem_replication_backlog", static_cast<uint64_t>(data.log.end() - data.log.begin()));
-  out->Add("mem_clients_slaves", 0);
+  out->Count("mem_clients_slaves", facts.replica_bytes);
   out->Count("mem_clients_normal", facts.client_bytes);
   out->Count("mem_cluster_links", facts.bus.link_bytes);
   out->Add("mem_aof_buffer", 0);
@@ -168,14 +172,14 @@ void AddMemory(const ServerFacts& facts, const ServerConfig& config, const DataS
 }
 
 void AddPersistence(const ServerFacts& facts, const DataState& data, Sections* out) {
-  out->Add("loading", data.loading || facts.receives_dump ? 1 : 0);
-  out->Add("async_loading", 0);
+  out->Add("loading", data.loading || (facts.receives_dump && !facts.same_history) ? 1 : 0);
+  out->Add("async_loading", facts.same_history ? 1 : 0);
   out->Count("rdb_changes_since_last_save", data.stats.changes - data.save.changes_saved);
-  out->Add("rdb_bgsave_in_progress", facts.saving ? 1 : 0);
+  out->Add("rdb_bgsave_in_progress", facts.saving_s >= 0 ? 1 : 0);
   out->Add("rdb_last_save_time", data.last_save_s);
   out->Add("rdb_last_bgsave_status", data.save.last_ok ? "ok" : "err");
   out->Add("rdb_last_bgsave_time_sec", data.save.last_seconds);
-  out->Add("rdb_current_bgsave_time_sec", -1);
+  out->Add("rdb_current_bgsave_time_sec", facts.saving_s);
   out->Count("rdb_saves", data.save.count);
   if (data.loading) {
     const LoadFacts& load = facts.load;
@@ -213,10 +217,15 @@ void AddStats(const ServerStats& port, const DataState& state, Sections* out) {
   out->Count("total_commands_processed", data.commands);
   out->Count("total_net_input_bytes", port.net_in);
   out->Count("total_net_output_bytes", port.net_out);
+  out->Count("total_net_repl_input_bytes", data.replication_in_bytes);
+  out->Count("total_net_repl_output_bytes", data.replication_out_bytes);
+  out->Count("instantaneous_ops_per_sec", port.commands_per_s.value());
+  out->Count("instantaneous_input_kbps", port.in_bytes_per_s.value() / 1024);
+  out->Count("instantaneous_output_kbps", port.out_bytes_per_s.value() / 1024);
   out->Count("rejected_connections", port.rejected);
   out->Count("expired_keys", data.expired);
   out->Count("evicted_keys", data.evicted);
-  out->Add("evicted_clients", 0);
+  out->Count("evicted_clients", port.evicted_clients);
   out->Count("evicted_scripts", state.scripting.scripts.evicted());
   out->Count("keyspace_hits", data.hits);
   out->Count("keyspace_misses", data.misses);
@@ -227,7 +236,8 @@ void AddStats(const ServerStats& port, const DataState& state, Sections* out) {
   out->Count("pubsub_patterns", subscriptions.names(SubscriptionKind::kPattern).size());
   out->Count("pubsubshard_channels", subscriptions.names(SubscriptionKind::kShard).size());
   out->Add("latest_fork_usec", 0);
-  out->Add("migrate_cached_sockets", 0);
+  out->Count("migrate_cached_sockets", port.migrate_connections);
+  out->Count("slave_expires_tracked_keys", state.expiring_on_replica.size());
   out->Count("tracking_total_keys", tracking.known_keys());
   out->Count("tracking_total_items", tracking.known_items());
   out->Count("tracking_total_prefixes", tracking.prefixes());
@@ -248,23 +258,27 @@ void AddReplication(const ServerFacts& facts, const DataState& data, Sections* o
     out->Add("master_host", data.primary.ip);
     out->Add("master_port", data.primary.port);
     out->Add("master_link_status", facts.in_sync ? "up" : "down");
-    out->Add("master_last_io_seconds_ago", facts.primary_silent_s);
+    out->Add("master_last_io_seconds_ago", facts.in_sync ? facts.primary_silent_s : -1);
+    if (!facts.in_sync) out->Add("master_link_down_since_seconds", facts.primary_silent_s);
     out->Add("master_sync_in_progress", facts.receives_dump ? 1 : 0);
     out->Add("slave_read_repl_offset", offset);
     out->Add("slave_repl_offset", offset);
     out->Add("slave_priority", 100);
-    out->Add("slave_read_only", 1);
+    out->Add("slave_read_only", data.options.replica_read_only ? 1 : 0);
     out->Add("replica_announced", 1);
   }
   out->Count("connected_slaves", data.followers.size());
   for (size_t i = 0; i < data.followers.size(); ++i) {
     const Follower& follower = data.followers[i];
     const int64_t lag_s = (data.now.mono - follower.acknowledged_at).us / 1'000'000;
+    const char* const before = follower.waits_for_dump ? "wait_bgsave" : "send_bulk";
     out->Add("slave" + std::to_string(i),
              "ip=" + follower.address + ",port=" + std::to_string(follower.port) +
-                 ",state=" + (follower.online ? "online" : "send_bulk") + ",offset=" +
+                 ",state=" + (follower.online ? "online" : before) + ",offset=" +
                  std::to_string(follower.acknowledged) + ",lag=" + std::to_string(lag_s));
   }
+  // Only replicas with a second connection for the dump wait so, and none gets one.
+  out->Add("replicas_waiting_psync", 0);
   out->Add("master_failover_state", facts.failover);
   out->Add("master_replid", data.log.id());
   const bool forked = !data.log.former_id().empty();

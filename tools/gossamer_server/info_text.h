@@ -29,7 +29,7 @@ struct ServerFacts {
   std::string_view version;  // as Redis's
   std::string_view run_id;
   int64_t uptime_s = 0;
-  int64_t started_s = 0;  // Unix time
+  Instant shutdown_at = kNever;  // at the latest
   size_t clients = 0;
   size_t blocked_clients = 0;
   size_t subscribers = 0;
@@ -43,7 +43,10 @@ struct ServerFacts {
   bool receives_dump = false;
   int64_t primary_silent_s = -1;  // since its last byte; -1: no link
   std::string_view failover = "no-failover";
-  bool saving = false;
+  int64_t saving_s = -1;       // that the dump under way has taken; -1: there is none
+  bool same_history = false;   // of the dump that is received and the data at hand
+  uint64_t replica_bytes = 0;  // that replicas have not taken
+  uint64_t timed_clients = 0;  // that wait with a timeout
   LoadFacts load;
   AofFacts aof;
   uint64_t backlog_bytes = 0;

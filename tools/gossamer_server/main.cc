@@ -128,7 +128,7 @@ void FitDescriptors(ServerConfig* config, Log* log) {
 // the second. It ignores SIGHUP and SIGUSR1.
 class Signals {
  public:
-  Signals(asio::io_context* io, Log* log, std::function<void()> end)
+  Signals(asio::io_context* io, Log* log, std::function<void(int)> end)
       : set_(*io), log_(log), end_(std::move(end)) {
     Begin();
   }
@@ -154,13 +154,13 @@ class Signals {
         std::signal(again, [](int) { std::_Exit(kForced); });
       }
       log_->Notice("Received signal " + std::to_string(number) + ", scheduling shutdown...");
-      end_();
+      end_(number);
     });
   }
 
   asio::signal_set set_;
   Log* log_;
-  std::function<void()> end_;
+  std::function<void(int)> end_;
 };
 
 void LogKept(const ServerConfig& config, Log* log) {
@@ -205,7 +205,8 @@ int Serve(const char* program, ServerConfig* config) {
     log.Warning(ToStd(listening.message()));
     return Fail(listening, kEnvironment);
   }
-  Signals signals(&io, &log, [&] { data.AskToEnd([&signals] { signals.Begin(); }); });
+  Signals signals(&io, &log,
+                  [&](int number) { data.AskToEnd(number, [&signals] { signals.Begin(); }); });
   LogKept(*config, &log);
   io.run();
   ends = true;

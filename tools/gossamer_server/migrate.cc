@@ -11,6 +11,7 @@
 #include <array>
 #include <cerrno>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -18,7 +19,6 @@
 #include "core/commands/numbers.h"
 #include "core/persistence/rdb_writer.h"
 #include "core/resp/reply_writer.h"
-#include "tools/gossamer_server/server_clock.h"
 
 namespace gossamer::server {
 namespace {
@@ -34,15 +34,27 @@ struct Request {
   std::vector<std::string> keys;
 };
 
-// A connection that gives up at a deadline.
-class Target {
+}  // namespace
+
+// A connection that gives up when the other side is silent for too long.
+class MigrationTarget {
  public:
-  explicit Target(Instant deadline) : deadline_(deadline) {}
-  ~Target() {
+  MigrationTarget() = default;
+  ~MigrationTarget() {
     if (descriptor_ >= 0) ::close(descriptor_);
   }
-  Target(const Target&) = delete;
-  Target& operator=(const Target&) = delete;
+  MigrationTarget(const MigrationTarget&) = delete;
+  MigrationTarget& operator=(const MigrationTarget&) = delete;
+
+  void Use(Instant now, Duration timeout) {
+    used_at_ = now;
+    timeout_ = timeout;
+  }
+  Instant used_at() const { return used_at_; }
+  bool HasEnded() const {
+    pollfd one{descriptor_, POLLRDHUP, 0};
+    return ::poll(&one, 1, 0) != 0;
+  }
 
   bool Connect(const std::string& host, const std::string& port) {
     addrinfo hints{};
@@ -94,15 +106,17 @@ class Target {
 
  private:
   bool Wait(short events) {  // NOLINT(google-runtime-int): poll's
-    const int64_t left_ms = (deadline_ - SampleClocks().mono).ms();
     pollfd one{descriptor_, events, 0};
-    return left_ms > 0 && ::poll(&one, 1, static_cast<int>(left_ms)) > 0;
+    return ::poll(&one, 1, static_cast<int>(timeout_.ms())) > 0;
   }
 
-  Instant deadline_;
+  Instant used_at_;
+  Duration timeout_;
   int descriptor_ = -1;
   std::string in_;
 };
+
+namespace {
 
 // MIGRATE host port key|"" database timeout [COPY] [REPLACE] [AUTH password | AUTH2 user password]
 // [KEYS key ...]. Returns nothing after an error reply.
@@ -164,65 +178,95 @@ std::string RestoreOf(Call& call, const Request& request, const std::string& nam
   return command;
 }
 
-}  // namespace
+constexpr std::string_view kCannotWrite = "IOERR error or timeout writing to target instance";
+constexpr std::string_view kCannotRead = "IOERR error or timeout reading from target instance";
 
-void Migrate(Call& call) {
-  const std::optional<Request> request = ReadRequest(call);
-  if (!request) return;
-  std::vector<std::string> names;
-  std::string commands;
-  for (const std::string& name : request->keys) {
-    const Entry* entry = Peek(call, call.session.database, call.data.keys.KeyOf(name));
-    if (entry == nullptr) continue;
-    names.push_back(name);
-    commands += RestoreOf(call, *request, name, *entry);
-  }
-  if (names.empty()) return call.reply.Simple("NOKEY");
-  std::string hello;
-  size_t greetings = 0;
-  if (!request->auth.empty()) {
+// Reads a reply. Returns MIGRATE's error for it, or nothing.
+std::string ReadOutcome(MigrationTarget* target) {
+  const std::optional<std::string> line = target->Line();
+  if (!line) return std::string(kCannotRead);
+  return line->starts_with('-') ? "ERR Target instance replied with error: " + line->substr(1) : "";
+}
+
+// Returns the commands that go before the keys.
+std::vector<std::string> GreetingsOf(const Request& request) {
+  std::vector<std::string> greetings;
+  if (!request.auth.empty()) {
     std::vector<std::string> words = {"AUTH"};
-    words.insert(words.end(), request->auth.begin(), request->auth.end());
-    AppendCommand(words, &hello);
-    ++greetings;
+    words.insert(words.end(), request.auth.begin(), request.auth.end());
+    AppendCommand(words, &greetings.emplace_back());
   }
-  if (request->database != "0") {
-    AppendCommand({"SELECT", request->database}, &hello);
-    ++greetings;
+  if (request.database != "0")
+    AppendCommand({"SELECT", request.database}, &greetings.emplace_back());
+  return greetings;
+}
+
+// No key is sent before the greetings are answered, as it might land in another database.
+std::string Greet(const Request& request, MigrationTarget* target) {
+  for (const std::string& greeting : GreetingsOf(request)) {
+    if (!target->Send(greeting)) return std::string(kCannotWrite);
+    if (std::string error = ReadOutcome(target); !error.empty()) return error;
   }
-  Target target(SampleClocks().mono + request->timeout);
-  if (!target.Connect(request->host, request->port) || !target.Send(hello + commands)) {
-    return call.reply.Error("IOERR error or timeout writing to target instance");
-  }
+  return "";
+}
+
+// Removes the keys that the target has taken. Returns the error that counts, or nothing.
+std::string SettleKeys(Call& call, const Request& request,
+                       const std::vector<std::string_view>& names, MigrationTarget* target) {
   std::string error;
-  for (size_t i = 0; i < greetings; ++i) {
-    const std::optional<std::string> line = target.Line();
-    if (!line) return call.reply.Error("IOERR error or timeout reading from target instance");
-    if (line->starts_with("-") && error.empty()) error = line->substr(1);
-  }
   std::vector<std::string_view> moved = {"DEL"};
-  bool lost = false;
-  for (const std::string& name : names) {
-    const std::optional<std::string> line = target.Line();
-    lost = !line;
-    if (lost) break;
-    if (line->starts_with("-")) {
-      if (error.empty()) error = line->substr(1);
-    } else if (error.empty() && !request->copy) {
-      const Key key = call.data.keys.KeyOf(name);
-      Remove(call, key, call.data.keys.Find(call.session.database, key));
-      moved.emplace_back(name);
-    }
+  for (size_t i = 0; i < names.size() && error != kCannotRead; ++i) {
+    const std::string outcome = ReadOutcome(target);
+    if (error.empty() || outcome == kCannotRead) error = outcome;
+    if (!outcome.empty() || request.copy) continue;
+    const Key key = call.data.keys.KeyOf(names[i]);
+    Remove(call, key, call.data.keys.Find(call.session.database, key));
+    moved.push_back(names[i]);
   }
   if (moved.size() > 1) {
     Changed(call, moved.size() - 1);
     LogAs(call, moved);
   }
-  if (lost) return call.reply.Error("IOERR error or timeout reading from target instance");
-  if (!error.empty()) {
-    return call.reply.Error("ERR Target instance replied with error: " + error);
+  return error;
+}
+
+}  // namespace
+
+Migrator::Migrator() = default;
+Migrator::~Migrator() = default;
+
+void Migrator::Run(Call& call) {
+  const std::optional<Request> request = ReadRequest(call);
+  if (!request) return;
+  std::set<std::string_view> seen;
+  std::vector<std::string_view> names;
+  std::string commands;
+  for (const std::string& name : request->keys) {
+    const Entry* entry = Peek(call, call.session.database, call.data.keys.KeyOf(name));
+    if (entry == nullptr || !seen.insert(name).second) continue;
+    names.push_back(name);
+    commands += RestoreOf(call, *request, name, *entry);
   }
-  call.reply.Simple("OK");
+  if (names.empty()) return call.reply.Simple("NOKEY");
+  std::string place;
+  AppendCommand({request->host, request->port}, &place);
+  for (const std::string& greeting : GreetingsOf(*request)) place += greeting;
+  std::unique_ptr<MigrationTarget>& target = targets_[place];
+  const bool open = target != nullptr && !target->HasEnded();
+  if (!open) target = std::make_unique<MigrationTarget>();
+  target->Use(call.data.now.mono, request->timeout);
+  const bool connected = open || target->Connect(request->host, request->port);
+  std::string error = connected ? Greet(*request, target.get()) : std::string(kCannotWrite);
+  if (error.empty() && !target->Send(commands)) error = kCannotWrite;
+  if (error.empty()) error = SettleKeys(call, *request, names, target.get());
+  constexpr size_t kMostKept = 64;
+  if (!error.empty() || targets_.size() > kMostKept) targets_.erase(place);
+  error.empty() ? call.reply.Simple("OK") : call.reply.Error(error);
+}
+
+void Migrator::CloseIdle(Instant now) {
+  std::erase_if(targets_,
+                [now](const auto& one) { return now - one.second->used_at() > Seconds(10); });
 }
 
 }  // namespace gossamer::server

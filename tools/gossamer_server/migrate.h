@@ -1,16 +1,38 @@
-// Migrate runs MIGRATE: it gives keys to another server and removes them here once that has them.
+// A Migrator runs MIGRATE: it gives keys to another server and removes them here once that has
+// them.
 //
-// As in Valkey everything else waits meanwhile, for the command's timeout at most, so that no
+// As in Valkey everything else waits meanwhile, while the other server makes progress, so that no
 // client can change a key on its way. SOURCE: Valkey 9.1, cluster.c migrateCommand(). Thread
 // safety: the DataLock is held.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_MIGRATE_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_MIGRATE_H_
 
+#include <cstddef>
+#include <map>
+#include <memory>
+#include <string>
+
 #include "core/commands/call.h"
 
 namespace gossamer::server {
 
-void Migrate(Call& call);
+class MigrationTarget;
+
+class Migrator {
+ public:
+  Migrator();
+  ~Migrator();
+
+  void Run(Call& call);
+  // Ends connections that were not used for long. To be called now and then.
+  void CloseIdle(Instant now);
+  size_t connections() const { return targets_.size(); }
+
+ private:
+  // Connections are kept, as a resharding would use up the machine's ports. By address, database
+  // and credentials.
+  std::map<std::string, std::unique_ptr<MigrationTarget>> targets_;
+};
 
 }  // namespace gossamer::server
 

@@ -40,7 +40,7 @@ PrimaryLink::~PrimaryLink() { End(); }
 void PrimaryLink::Follow(bool full_sync) {
   if (up()) down_since_ = data_.now.mono;
   End();
-  full_sync_ = full_sync;
+  full_sync_ = full_sync_ || full_sync;
   // Data of another shard are as good as none: this node must not be elected with them.
   if (full_sync) down_since_ = kLongBefore;
   following_ = true;
@@ -50,6 +50,7 @@ void PrimaryLink::Follow(bool full_sync) {
 
 void PrimaryLink::Stop() {
   following_ = false;
+  full_sync_ = false;
   hand_over_ = false;
   End();
   down_since_ = kLongBefore;
@@ -138,6 +139,8 @@ void PrimaryLink::Read() {
     if (got < 0) return Lost(std::strerror(errno));
     if (got == 0) return Lost("the primary ended it");
     heard_ = data_.now.mono;
+    data_.stats.replication_in_bytes += static_cast<uint64_t>(got);
+    const bool was_loading = loading();
     const bool was_up = up();
     std::string out;
     const absl::Status taken = session_->Feed({buffer_.get(), static_cast<size_t>(got)}, &out);
@@ -146,6 +149,7 @@ void PrimaryLink::Read() {
       return Lost(std::string(taken.message()));
     }
     data_.primary.state = up() ? "connected" : loading() ? "sync" : "handshake";
+    if (!was_loading && loading()) log_.Notice("PRIMARY <-> REPLICA sync: a dump arrives");
     if (!was_up && up()) {
       full_sync_ = false;
       hand_over_ = false;
@@ -155,8 +159,13 @@ void PrimaryLink::Read() {
     if (!problem.empty()) {
       log_.Warning("This replica keeps no data and is never elected: " + problem);
     }
+    if (const std::string failure = stream_->TakeFailure(); !failure.empty()) {
+      log_.Warning("A command of the primary failed here, so the data may differ: " + failure);
+    }
+    // The primary may be gone already, and the answer then ends the link.
+    const bool takes_over = stream_->TakeFailoverRequest();
     Write(out);
-    if (stream_ != nullptr && stream_->TakeFailoverRequest()) {
+    if (takes_over) {
       log_.Notice("The primary shuts down and leaves its slots to this replica");
       take_over_();
     }
@@ -184,6 +193,7 @@ void PrimaryLink::Tick() {
   if (data_.now.mono - heard_ > Seconds(config_.replication_timeout_s)) return Lost("no data");
   if (!up() || data_.now.mono < next_ack_) return;
   next_ack_ = data_.now.mono + Seconds(1);
+  stream_->OpenSlots();
   Write(session_->Ack());
 }
 

@@ -54,7 +54,11 @@ class PrimaryLink final : public Watched {
   void Tick();
 
   bool up() const { return session_ && session_->streaming(); }
+  // The data at hand are of another shard.
+  bool foreign() const { return full_sync_; }
   bool loading() const { return session_ && session_->receiving_payload(); }
+  // The same, and the data at hand are older ones of the same history.
+  bool reloading() const { return loading() && stream_->same_history(); }
   // Returns when the last byte came from the primary while the link is up, else when it went down;
   // long ago if it was never up.
   Instant fresh() const { return up() ? heard_ : down_since_; }

@@ -85,8 +85,9 @@ void ReplicaFeeds::OnReplconf(Call& call) {
       return;
     } else if (IsWord(option, "version")) {
       feed.version = VersionOf(value);
-    } else if (!IsWord(option, "ip-address") && !IsWord(option, "rdb-filter-only") &&
-               !IsWord(option, "set-cluster-node-id")) {
+    } else if (IsWord(option, "set-cluster-node-id")) {
+      if (NodeName::Parse(value)) feed.node_id = value;
+    } else if (!IsWord(option, "ip-address") && !IsWord(option, "rdb-filter-only")) {
       return call.reply.Error("ERR Unrecognized REPLCONF option: " + std::string(option));
     }
   }
@@ -94,6 +95,11 @@ void ReplicaFeeds::OnReplconf(Call& call) {
 }
 
 void ReplicaFeeds::OnSync(Call& call, bool linked) {
+  if (call.session.replica) return;
+  if (call.words.size() > 2 && !ParseInteger(call.words[2])) {
+    log_.Notice("Replica " + call.session.address + " names an offset that is no number");
+    return call.reply.Error(kNotInteger);
+  }
   if (!linked) {
     return call.reply.Error("NOMASTERLINK Can't SYNC while not connected with my master");
   }
@@ -101,11 +107,11 @@ void ReplicaFeeds::OnSync(Call& call, bool linked) {
   Feed& feed = feeds_[id];
   feed.wants_history = call.words.size() > 1;
   call.session.replica = true;
+  feed.acknowledged_at = feed.within_limit_at = feed.progress_at = data_.now.mono;
   const int64_t known = feed.wants_history ? ParseInteger(call.words[2]).value_or(0) - 1 : -2;
   if (feed.wants_history && data_.log.CanContinue(call.words[1], known)) {
     ++data_.stats.partial_syncs;
     feed.position = feed.acknowledged = known;
-    feed.acknowledged_at = data_.now.mono;
     feed.stage = Stage::kStream;
     feed.history = data_.log.id();
     log_.Notice("Partial resynchronization request from " + call.session.address + " accepted");
@@ -154,8 +160,8 @@ void ReplicaFeeds::BeginDump(bool by_file) {
     feed.stage = by_file ? Stage::kFile : Stage::kDump;
     feed.position = dump_->position;
     feed.history = data_.log.id();
-    if (feed.wants_history) connection->Append(history);
-    if (!by_file) connection->Append("$EOF:" + dump_->mark + "\r\n");
+    if (feed.wants_history) Give(connection, history);
+    if (!by_file) Give(connection, "$EOF:" + dump_->mark + "\r\n");
   }
   if (by_file) {
     dump_->file = std::make_unique<DumpWriter>(FilePath(), [this](std::string error) {
@@ -166,6 +172,9 @@ void ReplicaFeeds::BeginDump(bool by_file) {
   // Networks are faster than compression.
   options.format = {by_file && config_.compress_dumps, config_.checksum_dumps};
   options.facts = HistoryFacts(data_);
+  if (std::string open = OpenSlotsText(*data_.routing); !open.empty()) {
+    options.facts.emplace_back(kOpenSlotsField, std::move(open));
+  }
   options.functions = data_.scripting.libraries.Codes();
   dump_->snapshot = std::make_unique<Snapshot>(&data_.keys, options);
   data_.snapshot_under_way = true;
@@ -198,7 +207,7 @@ bool ReplicaFeeds::StepDump() {
   if (dump_->file != nullptr) {
     dump_->file->Add(std::move(bytes));
   } else {
-    for (ClientConnection* reader : readers) reader->Append(bytes);
+    for (ClientConnection* reader : readers) Give(reader, bytes);
   }
   if (!more) EndDump();
   return true;
@@ -214,7 +223,7 @@ void ReplicaFeeds::EndDump() {
     const auto feed = feeds_.find(id);
     ClientConnection* connection = clients_.Find(id);
     if (feed == feeds_.end() || connection == nullptr) continue;
-    connection->Append(dump_->mark);
+    Give(connection, dump_->mark);
     feed->second.stage = Stage::kAcknowledge;
   }
   dump_ = nullptr;
@@ -238,7 +247,7 @@ void ReplicaFeeds::SendFile(const std::string& error) {
       continue;
     }
     feed->second.file = file;
-    connection->Append("$" + std::to_string(facts.st_size) + "\r\n");
+    Give(connection, "$" + std::to_string(facts.st_size) + "\r\n");
   }
   ::unlink(FilePath().c_str());
 }
@@ -262,13 +271,18 @@ void ReplicaFeeds::CloseAll() {
 
 // ---- Sending ----
 
-void ReplicaFeeds::Send(uint64_t id, Feed* feed, ClientConnection* connection) {
+void ReplicaFeeds::Give(ClientConnection* replica, std::string_view bytes) {
+  data_.stats.replication_out_bytes += bytes.size();
+  replica->Append(bytes);
+}
+
+void ReplicaFeeds::Send(Feed* feed, ClientConnection* connection) {
   if (feed->file >= 0) {
     std::array<char, 64 << 10> buffer;
     while (connection->waiting() < kMostWaiting) {
       const ssize_t got = ::read(feed->file, buffer.data(), buffer.size());
       if (got > 0) {
-        connection->Append({buffer.data(), static_cast<size_t>(got)});
+        Give(connection, {buffer.data(), static_cast<size_t>(got)});
         continue;
       }
       ::close(std::exchange(feed->file, -1));
@@ -280,39 +294,81 @@ void ReplicaFeeds::Send(uint64_t id, Feed* feed, ClientConnection* connection) {
   while (connection->waiting() < kMostWaiting) {
     const std::string_view piece = data_.log.From(feed->position);
     if (piece.empty()) break;
-    connection->Append(piece);
+    Give(connection, piece);
     feed->position += static_cast<int64_t>(piece.size());
   }
+}
+
+std::string_view ReplicaFeeds::Complaint(Feed* feed, ClientConnection* connection) {
+  if (feed->stage == Stage::kAnnounced) return "";
+  // Replicas hear the new name of the history when they connect again, and go on where they are.
+  // With the old name they could follow nobody else later.
+  if (!feed->history.empty() && feed->history != data_.log.id())
+    return "the history has a new name";
+  const Instant now = data_.now.mono;
+  const bool follows = feed->stage > Stage::kWaits && !feed->dump_only;
+  // A full sync of this node itself has replaced the log.
+  if (follows && (feed->position < data_.log.begin() || feed->position > data_.log.end())) {
+    return "the history has a gap";
+  }
+  const auto over = [&](uint64_t limit_bytes) {
+    const auto behind_bytes = static_cast<uint64_t>(data_.log.end() - feed->position);
+    return follows && limit_bytes != 0 &&
+           behind_bytes > std::max(limit_bytes, config_.backlog_bytes);
+  };
   const OutputLimit& limit = config_.output_limits[1];
-  const auto behind = static_cast<uint64_t>(data_.log.end() - feed->position);
-  if (limit.hard_bytes == 0 || behind <= std::max(limit.hard_bytes, config_.backlog_bytes)) return;
-  log_.Warning("Replica id=" + std::to_string(id) +
-               " closed for overcoming of output buffer limits");
-  connection->Close();
+  if (!over(limit.soft_bytes)) feed->within_limit_at = now;
+  if (over(limit.hard_bytes) || now - feed->within_limit_at > Seconds(limit.soft_s)) {
+    ++clients_.stats().output_limit_closed;
+    return "overcoming of output buffer limits";
+  }
+  // While it gets or loads a dump a replica acknowledges nothing, and after SYNC it never does.
+  connection->CountSent();
+  const Session& session = connection->session();
+  const bool acknowledges = feed->stage == Stage::kStream && feed->wants_history;
+  const uint64_t bytes = session.net_in + (acknowledges ? 0 : session.net_out);
+  const bool moved = std::exchange(feed->moved_bytes, bytes) != bytes;
+  if (moved || (!acknowledges && connection->waiting() == 0)) feed->progress_at = now;
+  return now - feed->progress_at > Seconds(config_.replication_timeout_s) ? "repl-timeout" : "";
+}
+
+uint64_t ReplicaFeeds::UnsentBytes() const {
+  uint64_t bytes = 0;
+  int64_t oldest = data_.log.end();
+  for (const auto& [id, feed] : feeds_) {
+    ClientConnection* connection = clients_.Find(id);
+    if (connection == nullptr || feed.stage <= Stage::kWaits) continue;
+    bytes += connection->session().output_bytes;
+    oldest = std::min(oldest, feed.position);
+  }
+  return bytes + static_cast<uint64_t>(data_.log.end() - oldest);
 }
 
 bool ReplicaFeeds::Step() {
   needed_ = INT64_MAX;
   if (feeds_.empty()) return false;
-  if (std::exchange(data_.acknowledgement_wanted, false) && !data_.followers.empty()) {
-    data_.log.AppendPlain({"REPLCONF", "GETACK", "*"});
+  if (std::exchange(data_.acknowledgement_wanted, false) && !data_.followers.empty() &&
+      !data_.replica) {
+    OrderReplicas({"REPLCONF", "GETACK", "*"}, &data_);
   }
   for (auto at = feeds_.begin(); at != feeds_.end();) {
     const uint64_t id = at->first;
     Feed& feed = at->second;
     ++at;
     ClientConnection* connection = clients_.Find(id);
-    // Replicas hear the new name of the history when they connect again, and go on where they are.
-    // With the old name they could follow nobody else later.
-    const bool renamed = !feed.history.empty() && feed.history != data_.log.id();
-    if (connection != nullptr) renamed ? connection->Close() : Send(id, &feed, connection);
+    if (const std::string_view why = connection == nullptr ? "" : Complaint(&feed, connection);
+        !why.empty()) {
+      log_.Warning("Replica " + connection->session().address + " closed: " + std::string(why));
+      connection->Close();
+    } else if (connection != nullptr) {
+      Send(&feed, connection);
+    }
     if (clients_.Find(id) == nullptr) {
       Forget(id);
       continue;
     }
-    if (feed.stage > Stage::kWaits) needed_ = std::min(needed_, feed.position);
+    if (feed.stage > Stage::kWaits && !feed.dump_only) needed_ = std::min(needed_, feed.position);
   }
-  PublishFollowers();
   if (dump_ == nullptr && !data_.snapshot_under_way) {
     if (const std::optional<bool> by_file = IsDumpDue()) BeginDump(*by_file);
   }
@@ -322,11 +378,12 @@ bool ReplicaFeeds::Step() {
 void ReplicaFeeds::PublishFollowers() {
   data_.followers.clear();
   for (const auto& [id, feed] : feeds_) {
-    if (feed.stage < Stage::kDump || feed.dump_only) continue;
+    if (feed.stage < Stage::kWaits || feed.dump_only || clients_.Find(id) == nullptr) continue;
     const std::string& address = clients_.Find(id)->session().address;
     const std::string ip = address.substr(0, address.rfind(':'));
     data_.followers.push_back({ip, feed.port, feed.stage == Stage::kStream, feed.version,
-                               feed.acknowledged, feed.synced, feed.acknowledged_at});
+                               feed.acknowledged, feed.synced, feed.acknowledged_at,
+                               feed.stage < Stage::kAcknowledge && feed.file < 0, feed.node_id});
   }
 }
 
@@ -350,6 +407,12 @@ void ReplicaFeeds::ForgetOldHistory() {
 
 void ReplicaFeeds::EverySecond() {
   ForgetOldHistory();
+  // Who waits for the first byte of a dump must not take this node for dead.
+  for (const auto& [id, feed] : feeds_) {
+    const bool waits = feed.stage == Stage::kWaits || (feed.stage == Stage::kFile && feed.file < 0);
+    ClientConnection* connection = clients_.Find(id);
+    if (waits && connection != nullptr) Give(connection, "\n");
+  }
   // While writes are paused the position must stay what it is.
   const bool paused = data_.writes_paused_until > data_.now.mono;
   // The period may have been changed since the last one.

@@ -41,6 +41,12 @@ class ReplicaFeeds {
   void EverySecond();
   // The oldest position of the history that a replica needs still; none: the greatest number.
   int64_t needed() const { return needed_; }
+  // Brings DataState::followers up to date.
+  void PublishFollowers();
+  // What is held because replicas have not taken it yet.
+  uint64_t UnsentBytes() const;
+  // When the dump under way began; kNever without one.
+  Instant dump_began() const { return dump_ == nullptr ? kNever : dump_->began; }
   // Gives up the dump under way. Its replicas try again.
   void Cancel();
   // Ends all feeds, as their history is over.
@@ -69,6 +75,10 @@ class ReplicaFeeds {
     int64_t synced = -1;
     Instant acknowledged_at;
     int file = -1;
+    std::string node_id;
+    Instant within_limit_at;   // when it was last behind by less than the soft limit
+    Instant progress_at;       // when it last showed that it lives
+    uint64_t moved_bytes = 0;  // on its connection, until then
   };
   // A dump for replicas that asked at about one time.
   struct Dump {
@@ -87,8 +97,10 @@ class ReplicaFeeds {
   bool StepDump();
   void EndDump();
   void SendFile(const std::string& error);
-  void Send(uint64_t id, Feed* feed, ClientConnection* connection);
-  void PublishFollowers();
+  void Send(Feed* feed, ClientConnection* connection);
+  void Give(ClientConnection* replica, std::string_view bytes);
+  // Says why a replica has to go, or nothing.
+  std::string_view Complaint(Feed* feed, ClientConnection* connection);
   // Frees the backlog of a primary that has had no replica for long.
   void ForgetOldHistory();
   void Forget(uint64_t id);

@@ -1,5 +1,6 @@
 #include "tools/gossamer_server/server_config.h"
 
+#include <arpa/inet.h>
 #include <glob.h>
 
 #include <algorithm>
@@ -101,6 +102,20 @@ absl::Status ApplyFileAt(const std::string& path, int depth, ServerConfig* confi
   return ApplyText(text, path, depth, config);
 }
 
+// The cluster core knows neither how addresses are written nor on which ports the server listens.
+absl::Status ApplyClusterOption(const std::string& name, const std::string& value,
+                                ServerConfig* config) {
+  const bool ipv6 = name == "cluster-announce-client-ipv6";
+  in6_addr address{};
+  if ((ipv6 || name == "cluster-announce-client-ipv4") && !value.empty() &&
+      ::inet_pton(ipv6 ? AF_INET6 : AF_INET, value.c_str(), &address) != 1) {
+    return absl::InvalidArgumentError(ipv6 ? "Invalid IPv6 address" : "Invalid IPv4 address");
+  }
+  if (name == "cluster-announce-port" && value == "0") config->cluster.port = 0;
+  if (name == "cluster-announce-bus-port" && value == "0") config->cluster.cport = 0;
+  return ApplyOption(name, value, &config->cluster);
+}
+
 }  // namespace
 
 std::string_view CanonicalName(std::string_view name) {
@@ -121,7 +136,7 @@ absl::Status ApplyDirective(const std::vector<std::string>& words, ServerConfig*
     return absl::InvalidArgumentError("'" + given + "' has a wrong number of arguments");
   }
   if (FindOption(name) != nullptr) {
-    if (values.size() == 1) return ApplyOption(name, values[0], &config->cluster);
+    if (values.size() == 1) return ApplyClusterOption(name, values[0], config);
     return absl::InvalidArgumentError("'" + given + "' takes one argument");
   }
   if (FindKept(name) == nullptr && !IsFormer(name)) return UnknownDirective(given);

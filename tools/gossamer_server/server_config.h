@@ -55,6 +55,26 @@ enum class DebugAccess : uint8_t { kNo, kLocal, kYes };
 // By a user's name, the rules of its `user` directive.
 using UserDirectives = std::map<std::string, std::vector<std::string>>;
 
+// A MemoryShare is a number of bytes, or a percentage of another one.
+struct MemoryShare {
+  uint64_t amount = 0;
+  bool percent = false;
+
+  uint64_t BytesOf(uint64_t whole_bytes) const {
+    return percent ? whole_bytes / 100 * amount : amount;
+  }
+};
+
+// How the server is to end: the words of SHUTDOWN and of shutdown-on-sigterm.
+struct ShutdownMode {
+  bool save = false;
+  bool no_save = false;
+  bool now = false;       // without waiting for replicas
+  bool force = false;     // even if the data cannot be saved
+  bool safe = false;      // not while it has slots
+  bool failover = false;  // a replica takes over
+};
+
 struct ServerConfig {
   std::string file;  // absolute; empty: none, or standard input
   uint16_t port = 6379;
@@ -76,6 +96,10 @@ struct ServerConfig {
   int64_t idle_timeout_s = 0;  // 0: idle clients stay
   int64_t io_threads = 1;      // that serve clients, the data's own among them
   uint64_t query_limit_bytes = uint64_t{1} << 30;
+  MemoryShare clients_memory;  // of maxmemory, for all clients together; 0: no limit
+  ShutdownMode on_sigint;
+  ShutdownMode on_sigterm;
+  int64_t shutdown_timeout_s = 10;  // that replicas have to catch up
   std::array<OutputLimit, kClientClasses> output_limits = {
       OutputLimit{},
       OutputLimit{uint64_t{256} << 20, uint64_t{64} << 20, 60},
@@ -84,6 +108,7 @@ struct ServerConfig {
   DebugAccess debug_access = DebugAccess::kNo;
   // What commands obey.
   DataOptions data;
+  bool counts_slots = false;  // directive cluster-slot-stats-enabled
   int64_t cluster_databases = 1;
   // Outside of a cluster the server is alone, or follows another one.
   bool cluster_enabled = true;

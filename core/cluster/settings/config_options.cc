@@ -264,10 +264,10 @@ Reading ReadValue(const OptionInfo& info, std::string_view text) {
     if (word == words.end()) reading.error = "expected one of: " + std::string(info.words);
   } else if (info.type == kText) {
     if (text.size() > static_cast<size_t>(info.max)) {
-      reading.error = "longer than " + std::to_string(info.max) + " bytes";
+      reading.error = "too long, expected at most " + std::to_string(info.max) + " bytes";
     } else if (!std::all_of(text.begin(), text.end(),
                             [&](char c) { return AllowedIn(info.text_rule, c); })) {
-      reading.error = "a character that is not allowed there";
+      reading.error = "it has an invalid character";
     }
   } else {
     return ReadNumber(info, text);

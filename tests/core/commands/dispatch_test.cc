@@ -4,6 +4,8 @@
 #include <set>
 #include <string>
 
+#include "core/commands/data_orders.h"
+#include "core/commands/eviction.h"
 #include "core/slots/key_slot.h"
 #include "tests/core/commands/command_rig.h"
 
@@ -435,6 +437,83 @@ TEST(Cluster, AMapIsBuiltOnceForAllWhoAsk) {
   rig("CLUSTER INFO");
   rig("CLUSTER INFO");
   EXPECT_EQ(rig.cluster_commands, 8);
+}
+
+TEST(Cluster, ATransactionIsRoutedAsAWholeWhenItRuns) {
+  ClusterRig rig;
+  for (const char* line : {"MULTI", "SET hello 1", "SET bar 1"}) rig(line);
+  EXPECT_EQ(rig("EXEC"), "CROSSSLOT Keys in request don't hash to the same slot");
+  auto routing = Cluster();
+  rig.Route(routing);
+  for (const char* line : {"SET hello 1", "MULTI", "DEL hello", "SET hello 2"}) rig(line);
+  routing->migrating[866] = 1;
+  EXPECT_EQ(rig("EXEC"), "[1, OK]");
+  for (const char* line : {"MULTI", "SET hello 3"}) rig(line);
+  routing->owner[866] = 1;
+  EXPECT_EQ(rig("EXEC"), "MOVED 866 h1:2");
+  EXPECT_EQ(rig("EXEC"), "ERR EXEC without MULTI");
+}
+
+TEST(Cluster, AReplicaServesChannelsUntilTheirSlotLeaves) {
+  ClusterRig rig;
+  auto routing = Cluster();
+  routing->primary = false;
+  routing->my_primary = 1;
+  routing->migrating[12182] = 0;
+  Reroute(routing, &rig.data, &rig);
+  rig("READONLY");
+  EXPECT_EQ(rig("GET foo"), "ASK 12182 h0:1");
+  rig("READWRITE");
+  EXPECT_EQ(rig("SSUBSCRIBE foo"), "[\"ssubscribe\", \"foo\", 1]");
+  Reroute(Cluster(), &rig.data, &rig);
+  EXPECT_EQ(rig.pushed[rig.session.id], "*3\r\n$12\r\nsunsubscribe\r\n$3\r\nfoo\r\n:0\r\n");
+  EXPECT_EQ(rig.session.name_bytes, 0u);
+}
+
+TEST(Cluster, SortLooksUpKeysOfItsOwnSlot) {
+  ClusterRig rig;
+  rig("RPUSH hello a b");
+  rig("MSET {hello}a 2 {hello}b 1");
+  EXPECT_EQ(rig("SORT hello BY {hello}*"), "[\"b\", \"a\"]");
+  EXPECT_TRUE(rig("SORT hello BY {bar}*").starts_with("ERR BY option"));
+}
+
+TEST(Cluster, OpenSlotsAreReadUpToTheFirstFault) {
+  const std::string id(kNameLength, 'a');
+  const std::string text = "7<" + id + ",9>" + id + ",";
+  for (size_t cut = 0; cut <= text.size(); ++cut) {
+    EXPECT_EQ(ReadOpenSlots(text.substr(0, cut)).size(), 2 * cut / text.size());
+  }
+  EXPECT_TRUE(ReadOpenSlots(text)[0].importing);
+  EXPECT_EQ(ReadOpenSlots(text)[1].node_id, id);
+  EXPECT_TRUE(ReadOpenSlots("16384<" + id + ",").empty());
+}
+
+TEST(Dispatch, AWritableReplicaExpiresItsOwnKeysAndLogsNothing) {
+  CommandRig rig;
+  rig("SET theirs 1 PX 5");
+  rig.Logged();
+  rig.data.replica = true;
+  rig.data.options.replica_read_only = false;
+  EXPECT_EQ(rig("SET a 5 PX 5"), "OK");
+  rig("SET b 5 PX 5");
+  rig.Advance(Millis(10));
+  EXPECT_EQ(rig("INCR a"), "1");
+  ExpiryWalk walk;
+  EXPECT_EQ(ExpireSome(&rig.data, &walk, 100), 1u);
+  EXPECT_EQ(rig("DBSIZE"), "2");
+  EXPECT_EQ(rig.Logged(), "");
+}
+
+TEST(Dispatch, NothingIsEvictedWhileWritesArePaused) {
+  CommandRig rig;
+  rig("SET a 1");
+  rig("CLIENT PAUSE 10 WRITE");
+  rig.data.options.max_memory = 1;
+  rig.data.options.eviction.order = EvictionPolicy::Order::kRandom;
+  EXPECT_EQ(rig("DBSIZE"), "1");
+  rig.Advance(Millis(10));
+  EXPECT_EQ(rig("DBSIZE"), "0");
 }
 
 // A reply of CLUSTERSCAN: `["cursor", ["key", ...]]`.

@@ -162,7 +162,8 @@ TEST(Scripts, KeepToTheSlotOfTheirKeys) {
   EXPECT_EQ(rig(R"x(EVAL "return redis.pcall('SET', 'hello', 1)" 1 hello)x"), "OK");
   EXPECT_EQ(rig(R"x(EVAL "return redis.pcall('SET', 'foo', 1)" 0)x"),
             "ERR Script attempted to access a non local key in a cluster node");
-  EXPECT_EQ(rig(R"x(EVAL "return redis.pcall('SET', 'bar', 1)" 1 hello)x"),
+  EXPECT_EQ(rig(R"x(EVAL "return redis.pcall('SET', 'bar', 1)" 1 hello)x"), "OK");
+  EXPECT_EQ(rig(R"x(EVAL "#!lua\nreturn redis.pcall('SET', 'bar', 1)" 1 hello)x"),
             "ERR Script attempted to access keys that do not hash to the same slot");
   EXPECT_EQ(rig("EVAL \"#!lua flags=allow-cross-slot-keys\\n"
                 "redis.call('GET', 'hello') return redis.call('SET', 'bar', 1)\" 1 hello"),

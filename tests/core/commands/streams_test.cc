@@ -149,11 +149,11 @@ TEST(Streams, NoMoreConsumersWakeThanThereAreEntries) {
   rig("XGROUP CREATE s g $ MKSTREAM");
   EXPECT_EQ(rig("XREADGROUP GROUP g ann BLOCK 0 STREAMS s >"), "");
   const Session waiting = std::exchange(rig.session, {});
-  std::map<std::string, size_t> woken;
-  EXPECT_FALSE(HasStreamNews(rig.data, waiting, &woken));
+  EXPECT_FALSE(HasStreamNews(rig.data, waiting));
   rig("XADD s 1 f v");
-  EXPECT_TRUE(HasStreamNews(rig.data, waiting, &woken));
-  EXPECT_FALSE(HasStreamNews(rig.data, waiting, &woken));
+  EXPECT_TRUE(HasStreamNews(rig.data, waiting));
+  rig("XREADGROUP GROUP g bob STREAMS s >");
+  EXPECT_FALSE(HasStreamNews(rig.data, waiting));
 }
 
 TEST(Streams, AWaitThatEndsInAnErrorLeavesNothingForTheNext) {

@@ -1,0 +1,174 @@
+#!/usr/bin/env python3
+"""What operators rely on: limits for clients and replicas, an end without loss, slots on the move.
+
+usage: operations_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
+"""
+
+import pathlib
+
+import case
+from servers import Client, Reply, until
+
+MEGABYTE = "x" * (1 << 20)
+
+
+def info(server, name):
+    return dict(line.split(":", 1) for line in server("INFO").split("\r\n") if ":" in line).get(name)
+
+
+class Operations(case.Case):
+    def alone(self, **options):
+        return self.fleet.ours(cluster_enabled="no", **{"save": "", **options})
+
+    def client(self, server):
+        client = Client(server.port)
+        self.addCleanup(client.close)
+        return client
+
+    def pair(self, **options):
+        primary, replica = self.alone(**options), self.alone()
+        replica("REPLICAOF", "127.0.0.1", primary.port)
+        until(lambda: "state=online" in primary("INFO"), "the replica")
+        return primary, replica
+
+
+class Clients(Operations):
+    def test_the_largest_client_is_evicted_unless_it_is_exempt(self):
+        server = self.alone()
+        exempt, large, small = (self.client(server) for _ in range(3))
+        exempt("CLIENT", "NO-EVICT", "ON")
+        for client, megabytes in ((exempt, 4), (large, 3), (small, 1)):
+            client("MULTI")
+            client("SET", "key", MEGABYTE * megabytes)
+        server("CONFIG", "SET", "maxmemory", "100mb", "maxmemory-clients", "6%")
+        until(large.ended, "the eviction")
+        self.assertEqual([exempt("EXEC"), small("EXEC"), info(server, "evicted_clients")], [["OK"], ["OK"], "1"])
+
+    def test_a_pipeline_may_be_sent_whole_before_a_reply_is_read(self):
+        client = self.client(self.alone())
+        for _ in range(80):
+            client.send("ECHO", MEGABYTE)
+        self.assertTrue(all(client.read() == MEGABYTE for _ in range(80)))
+
+    def test_who_waits_is_served_before_the_next_command(self):
+        server = self.alone(io_threads=2)
+        waiter = self.client(server)
+        server("RPUSH", "other", "job")
+        waiter.send("BLPOP", "queue", 0)
+        until(lambda: info(server, "blocked_clients") == "1", "the client to wait")
+        server.pause()
+        server.client.send("RENAME", "other", "queue")
+        server.client.send("LPOP", "queue")
+        server.resume()
+        self.assertEqual([server.client.read(), server.client.read(), waiter.read()], ["OK", None, ["queue", "job"]])
+
+    def test_a_subscriber_is_not_idle(self):
+        server = self.alone()
+        subscriber = self.client(server)
+        subscriber("SUBSCRIBE", "news")
+        server("CONFIG", "SET", "timeout", 1)
+        until(server.client.ended, "the idle client to go")
+        self.assertEqual(subscriber("PING"), ["pong", ""])
+
+
+class Replicas(Operations):
+    def test_a_silent_replica_is_dropped(self):
+        primary, replica = self.pair()
+        replica.pause()
+        primary("CONFIG", "SET", "repl-timeout", 1)
+        until(lambda: info(primary, "connected_slaves") == "0", "the replica to be dropped")
+
+    def test_the_offset_of_another_shard_does_not_count(self):
+        old, new, replica = nodes = [self.fleet.ours(timeout_ms=5000, cluster_ping_interval=100) for _ in range(3)]
+        self.fleet.form([old, new], [replica])
+        self.fleet.attach(replica, old, nodes)
+        old("SET", "hello", 1)
+
+        def offset():
+            mine = next(node for shard in replica("CLUSTER", "SHARDS") for node in shard[3] if replica.id in node)
+            return mine[mine.index("replication-offset") + 1]
+        until(lambda: offset() > 0, "the write")
+        new("CONFIG", "SET", "repl-diskless-sync-delay", 1000)
+        replica("CLUSTER", "REPLICATE", new.id)
+        until(lambda: offset() == 0, "the offset to be forgotten")
+
+    def test_the_stream_behind_a_slow_dump_is_bounded(self):
+        primary = self.alone(rdb_key_save_delay=10**9, repl_backlog_size="1mb")
+        primary("CONFIG", "SET", "client-output-buffer-limit", "replica 2mb 0 0")
+        self.assertIn("FULLRESYNC", self.client(primary)("PSYNC", "?", -1))
+        primary("SET", "key", MEGABYTE * 3)
+        until(lambda: info(primary, "client_output_buffer_limit_disconnections") == "1", "the replica to be dropped")
+
+
+class Shutdown(Operations):
+    def test_it_waits_for_replicas_and_can_be_aborted(self):
+        primary, replica = self.pair(shutdown_timeout=600)
+        replica.pause()
+        primary("SET", "key", MEGABYTE * 20)
+        operator = self.client(primary)
+        operator.send("SHUTDOWN")
+        until(lambda: info(primary, "shutdown_in_milliseconds"), "the shutdown to begin")
+        self.assertEqual(primary("SHUTDOWN", "ABORT"), "OK")
+        self.assertRaisesRegex(Reply, "Errors trying to SHUTDOWN", operator.read)
+        primary("APPEND", "key", "y")
+        primary.process.terminate()
+        until(lambda: info(primary, "shutdown_in_milliseconds"), "the shutdown to begin")
+        replica.resume()
+        self.assertEqual(primary.process.wait(60), 0)
+        self.assertEqual(replica("STRLEN", "key"), len(MEGABYTE) * 20 + 1)
+
+    def test_it_saves_while_a_dump_for_a_replica_is_made(self):
+        server = self.alone(rdb_key_save_delay=10**9, save="3600 1")
+        server("SET", "key", 1)
+        self.client(server)("PSYNC", "?", -1)
+        self.assertEqual(server.stop(), 0)
+        server.start()
+        self.assertEqual(server("GET", "key"), "1")
+
+
+class Slots(Operations):
+    def test_migrate_removes_what_arrived_and_keeps_its_connection(self):
+        source, target = self.alone(), self.alone()
+        source("MSET", "a", 1, "b", 2, "c", 3, "d", 4)
+        target("SET", "c", "taken")
+        migrate = ("MIGRATE", "127.0.0.1", target.port, "", 0, 10000)
+        self.assertEqual(source(*migrate, "REPLACE", "KEYS", "a", "a"), "OK")
+        self.assertEqual(target("CLIENT", "KILL", "TYPE", "normal"), 1)
+        target("PING")
+        self.assertEqual(source(*migrate, "KEYS", "b"), "OK")
+        self.assertRaisesRegex(Reply, "BUSYKEY", source, *migrate, "KEYS", "c", "d")
+        self.assertEqual([source("KEYS", "*"), target("DBSIZE")], [["c"], 4])
+
+    def test_a_shard_through_a_move_and_a_shutdown(self):
+        nodes = [self.fleet.ours(timeout_ms=5000, appendonly="yes", cluster_slot_stats_enabled="yes", cluster_ping_interval=100,
+                                 cluster_replica_no_failover="yes") for _ in range(4)]
+        primary, other, _, replica = nodes
+        self.fleet.form(nodes[:3], [replica])
+        primary("SET", "hello", 1)
+        self.assertEqual(primary("CLUSTER", "SLOT-STATS", "SLOTSRANGE", 866, 866)[0][1][4:6], ["network-bytes-in", 31])
+
+        primary("CLUSTER", "SETSLOT", 7, "MIGRATING", other.id)
+        self.fleet.attach(replica, primary, nodes)
+        until(lambda: replica.nodes()[replica.id]["open"] == f"[7->-{other.id}]", "the replica to know of the move")
+        until(lambda: "state=online" in primary("INFO"), "the replica")
+        primary("CLUSTER", "SETSLOT", 7, "STABLE", "TIMEOUT", 15000)
+        primary("SET", "hello", "last")
+
+        self.assertRaisesRegex(Reply, "Errors trying to SHUTDOWN", primary, "SHUTDOWN", "SAFE")
+        self.assertRaises(ConnectionError, primary, "SHUTDOWN", "FAILOVER")
+        until(lambda: replica.role == "master", "the replica to take over")
+        for node in (replica, primary):
+            node.stop()
+            written = b"".join(path.read_bytes() for path in pathlib.Path(node.directory).glob("appendonlydir/*.incr.aof"))
+            self.assertNotIn(b"CLUSTER", written)
+        self.assertIn(b"last", written)
+
+    def test_what_is_announced_is_checked_and_can_be_taken_back(self):
+        server = self.fleet.ours(cluster_announce_port=1234)
+        self.assertRaisesRegex(Reply, "Invalid IPv4", server, "CONFIG", "SET", "cluster-announce-client-ipv4", "banana")
+        server("CONFIG", "SET", "cluster-announce-port", 0)
+        self.assertIn(f":{server.port}@", server("CLUSTER", "NODES"))
+
+
+if __name__ == "__main__":
+    case.main()

@@ -1,0 +1,58 @@
+#include "tools/gossamer_server/command_meter.h"
+
+#include <utility>
+
+namespace gossamer::server {
+
+// A transaction and a script count as a whole, and a command that waits when it is done.
+void CommandMeter::CountForSlot(uint64_t ticks, size_t in_bytes, size_t out_bytes,
+                                Session* session) {
+  session->uncounted_in_bytes += in_bytes;
+  if (session->runs || session->transaction.open() || session->runs_anew()) return;
+  const size_t all_in_bytes = std::exchange(session->uncounted_in_bytes, 0);
+  const uint32_t slot = std::exchange(session->used_slot, {}).value_or(kSlots);
+  if (slot == kSlots) return;
+  SlotStats& stats = data_.slot_stats[slot];
+  stats.cpu_ns += static_cast<uint64_t>(clock_.NanosOf(ticks));
+  stats.bytes_in += all_in_bytes;
+  if (!session->from_primary) stats.bytes_out += out_bytes;
+}
+
+void CommandMeter::Run(const Request& request, size_t bytes, Session* session,
+                       const std::string& out, absl::FunctionRef<const Command*()> run) {
+  const size_t reply_at = out.size();
+  const uint64_t began = CycleClock::Ticks();
+  const Command* const command = run();
+  const uint64_t ticks = CycleClock::Ticks() - began;
+  if (!data_.slot_stats.empty()) CountForSlot(ticks, bytes, out.size() - reply_at, session);
+  if (command == nullptr) return;
+  CommandStats& stats = data_.stats_by_command[data_.commands.NumberOf(*command)];
+  stats.ticks += ticks;
+  if (config_.latency_tracking) stats.latency.Add(clock_.NanosOf(ticks));
+  const int64_t event_ms = config_.latency_event_ms;
+  if (event_ms > 0 && ticks >= clock_.TicksOf(Millis(event_ms))) {
+    data_.latency.Add(command->Has(CommandFlag::kFast) ? "fast-command" : "command",
+                      data_.now.wall.ms() / 1000, clock_.MicrosOf(ticks) / 1000);
+  }
+  if (command->Has(CommandFlag::kSkipCommandLog)) return;
+  const int64_t slow_us = config_.slow_commands.least;
+  if (slow_us >= 0 && ticks >= clock_.TicksOf(Micros(slow_us))) {
+    Note(clock_.MicrosOf(ticks), request, *session, config_.slow_commands, &data_.slow_commands);
+  }
+  const auto received = static_cast<int64_t>(bytes);
+  if (config_.large_requests.least >= 0 && received >= config_.large_requests.least) {
+    Note(received, request, *session, config_.large_requests, &data_.large_requests);
+  }
+  const auto replied = static_cast<int64_t>(out.size() - reply_at);
+  if (config_.large_replies.least >= 0 && replied >= config_.large_replies.least) {
+    Note(replied, request, *session, config_.large_replies, &data_.large_replies);
+  }
+}
+
+void CommandMeter::Note(int64_t size, const Request& request, const Session& session,
+                        const CommandLogLimit& limit, CommandLog* log) {
+  log->Add({0, data_.now.wall.ms() / 1000, size, {}, session.address, session.name}, request.words,
+           static_cast<size_t>(limit.kept));
+}
+
+}  // namespace gossamer::server

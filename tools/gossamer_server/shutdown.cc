@@ -1,0 +1,149 @@
+#include "tools/gossamer_server/shutdown.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "core/commands/data_orders.h"
+#include "core/commands/expiry_options.h"
+
+namespace gossamer::server {
+namespace {
+
+struct ShutdownWord {
+  std::string_view word;
+  bool ShutdownMode::*field;
+};
+constexpr ShutdownWord kShutdownWords[] = {
+    {"save", &ShutdownMode::save}, {"nosave", &ShutdownMode::no_save},
+    {"now", &ShutdownMode::now},   {"force", &ShutdownMode::force},
+    {"safe", &ShutdownMode::safe}, {"failover", &ShutdownMode::failover}};
+
+constexpr std::string_view kShutdownFailed = "ERR Errors trying to SHUTDOWN. Check logs.";
+
+}  // namespace
+
+std::optional<ShutdownMode> ReadShutdownMode(std::span<const std::string_view> words) {
+  ShutdownMode mode;
+  for (const std::string_view word : words) {
+    const auto* known =
+        std::find_if(std::begin(kShutdownWords), std::end(kShutdownWords),
+                     [word](const ShutdownWord& one) { return IsWord(word, one.word); });
+    if (known == std::end(kShutdownWords)) return std::nullopt;
+    mode.*known->field = true;
+  }
+  if (mode.save && mode.no_save) return std::nullopt;
+  return mode;
+}
+
+std::string ShutdownModeText(const ShutdownMode& mode) {
+  std::string text;
+  for (const auto& [word, field] : kShutdownWords) {
+    if (mode.*field) text += (text.empty() ? "" : " ") + std::string(word);
+  }
+  return text.empty() ? "default" : text;
+}
+
+Shutdown::Shutdown(const ServerConfig& config, Log* log, std::function<bool()> save,
+                   std::function<void()> end)
+    : config_(config), log_(*log), save_(std::move(save)), end_(std::move(end)) {}
+
+void Shutdown::Run(Call& call) {
+  // The command runs again only when writes do, so the server has not ended.
+  if (clients_.erase(call.session.id) != 0) return call.reply.Error(kShutdownFailed);
+  if (call.words.size() == 2 && IsWord(call.words[1], "abort")) {
+    if (stage_ != Stage::kWaits) return call.reply.Error("ERR No shutdown in progress.");
+    GiveUp("The shutdown is aborted", &call.data);
+    return call.reply.Simple("OK");
+  }
+  const std::optional<ShutdownMode> mode = ReadShutdownMode(call.words.subspan(1));
+  if (!mode) return call.reply.Error(kSyntaxError);
+  const RunningScript* const running = call.data.scripting.running;
+  if (running != nullptr && !mode->no_save) return call.reply.Error(BusyError(*running));
+  log_.Notice("User requested shutdown...");
+  Begin(*mode, &call.data, nullptr);
+  if (stage_ == Stage::kNone) return call.reply.Error(kShutdownFailed);
+  clients_.insert(call.session.id);
+  call.session.wait = Session::Wait::kWrites;
+}
+
+void Shutdown::Begin(const ShutdownMode& mode, DataState* data, std::function<void()> refused) {
+  if (stage_ == Stage::kEnds) return;
+  if (refused) refused_ = std::move(refused);
+  mode_ = mode;
+  deadline_ = data->now.mono + Seconds(mode.now ? 0 : config_.shutdown_timeout_s);
+  if (std::exchange(stage_, Stage::kWaits) == Stage::kNone) {
+    paused_before_ = std::exchange(data->writes_paused_until, kNever);
+    data->reads_paused_too = false;
+    data->pause_reason = "shutdown_in_progress";
+    last_write_ = data->log.end();
+    asked_until_ = -1;
+  }
+  if (mode.safe && !mode.force && OwnsSlots(*data->routing)) {
+    return GiveUp("No safe shutdown: this node has slots", data);
+  }
+  // Beside a slow script no replica is fed.
+  if (data->followers.empty() || data->replica || data->scripting.running != nullptr) {
+    return Finish(data);
+  }
+  log_.Notice("The shutdown waits for replicas");
+}
+
+void Shutdown::Step(DataState* data) {
+  if (stage_ != Stage::kWaits) return;
+  // CLIENT UNPAUSE or the end of a failover may have let writes go on, and the keys of a lost slot
+  // go in spite of the pause.
+  data->writes_paused_until = kNever;
+  if (asked_until_ != data->log.end() && !data->replica) {
+    last_write_ = data->log.end();
+    OrderReplicas({"REPLCONF", "GETACK", "*"}, data);
+    asked_until_ = data->log.end();
+  }
+  const int64_t behind =
+      CountAcknowledged(*data, INT64_MIN) - CountAcknowledged(*data, last_write_);
+  if (behind != 0 && data->now.mono < deadline_) return;
+  if (behind != 0) log_.Warning("Replicas without the last writes: " + std::to_string(behind));
+  Finish(data);
+}
+
+void Shutdown::Finish(DataState* data) {
+  if (!Save(*data) && !mode_.force) return GiveUp("Error trying to save the DB, can't exit.", data);
+  if (mode_.failover && OwnsSlots(*data->routing)) HandOver(data);
+  stage_ = Stage::kEnds;
+  end_();
+}
+
+void Shutdown::HandOver(DataState* data) {
+  // All replicas read the order, and older ones do not know it.
+  constexpr uint32_t kFirstToObey = 0x90000;
+  const std::vector<Follower>& all = data->followers;
+  if (std::any_of(all.begin(), all.end(),
+                  [](const Follower& one) { return one.version < kFirstToObey; })) {
+    return log_.Warning("No failover at shutdown: a replica is older than Valkey 9");
+  }
+  const auto heir = std::find_if(all.begin(), all.end(), [this](const Follower& one) {
+    return one.online && one.acknowledged >= last_write_ && !one.node_id.empty();
+  });
+  if (heir == all.end()) return log_.Warning("No failover at shutdown: no replica has all writes");
+  log_.Notice("Replica " + heir->node_id + " is told to take over");
+  OrderReplicas({"CLUSTER", "FAILOVER", "FORCE", "REPLICAID", heir->node_id}, data);
+}
+
+void Shutdown::GiveUp(std::string_view why, DataState* data) {
+  log_.Warning(why);
+  stage_ = Stage::kNone;
+  mode_ = {};
+  data->writes_paused_until = paused_before_;
+  if (refused_) std::exchange(refused_, nullptr)();
+}
+
+// Without the data of its primary there is nothing to save: after a restart an empty dump would
+// pass for them. So would a part of the file that was being loaded.
+bool Shutdown::Save(const DataState& data) {
+  if (!saves() || !data.complete || data.loading) return true;
+  if (saved_changes_ != data.stats.changes && !save_()) return false;
+  saved_changes_ = data.stats.changes;
+  return true;
+}
+
+}  // namespace gossamer::server
