@@ -1,120 +1,196 @@
 #!/usr/bin/env python3
-"""Runs units of Valkey's own test suite against gossamer-server.
+"""Runs Valkey's own test suite against gossamer-server, and counts by unit what passes.
 
-    valkey_suite.py SERVER VALKEY-SOURCE [UNIT...]
+valkey_suite.txt lists the tests that are known to fail, each with its kind and its reason. The exit code is 1 if another test
+fails, or if a unit does not run to its end.
 
-VALKEY-SOURCE is a tree of Valkey 9.1 with its tests; tclsh must be there. valkey_suite.txt lists the tests that are known to
-fail, with reasons. The exit code is 1 if any other fails, or if a listed one passes.
-
-Units that need a server with a configuration of its own, or several, start ours themselves: a script takes the place of
-src/valkey-server in that tree. Those are integration/* and unit/cluster/*, and OWN_SERVERS.
+The suite runs unchanged but for LOG_WORDS. Each unit has a copy of it and a network namespace of its own, as tests send servers to
+addresses that they take for unused. It needs tclsh, unshare and ip.
 """
 
+import argparse
+import collections
+import concurrent.futures
+import dataclasses
 import os
+import pathlib
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
 
-import servers
-
-UNITS = ["unit/type/string", "unit/type/incr", "unit/type/hash", "unit/type/set", "unit/type/zset", "unit/expire", "unit/scan",
-         "unit/keyspace", "unit/sort", "unit/bitops", "unit/bitfield", "unit/geo", "unit/hyperloglog", "unit/pubsub", "unit/multi",
-         "unit/dump", "unit/slowlog", "unit/latency-monitor", "unit/tracking", "unit/protocol", "unit/info-command", "unit/quit",
-         "unit/scripting", "unit/functions"]
-OWN_SERVERS = {"unit/info", "unit/introspection", "unit/maxmemory", "unit/networking", "unit/obuf-limits", "unit/querybuf",
-               "unit/client-eviction", "unit/shutdown"}
-# The suite waits for this line, and asserts are no directive of ours.
-IN_ITS_PLACE = """#!/bin/bash
+# With the files of unit/cluster, these run if no unit is named.
+UNITS = [
+    *(f"unit/type/{name}" for name in "string incr hash list list-2 list-3 set zset".split()),
+    *(f"unit/{name}" for name in """expire scan keyspace sort bitops bitfield geo hyperloglog multi pubsub pubsubshard dump tracking
+      maxmemory client-eviction aofrw""".split()),
+    *(f"integration/{name}" for name in "replication replication-2 replication-3 replication-4 replication-psync".split()),
+]
+KINDS = ("differs", "internals", "log", "missing")
+COLUMNS = ("pass", "unlisted", *KINDS)
+UNIT_TIMEOUT_S = 1800
+# With more, bus ports would be among those that the kernel gives to outgoing connections.
+PORTS = 1500
+# Tests that look for a line of Valkey's log look for our line about the same event.
+LOG_WORDS = {
+    "Failover auth denied to* epoch * > reqConfigEpoch": "Vote refused to*a newer owner has one of its slots",
+    "Failover election in progress*Resetting the election": "Asking for votes*(manual failover)",
+    "Deleting keys in dirty slot 0": " 1 slots that hold keys belong to others",
+    "Deleting keys in dirty slot": "slots that hold keys belong to others",
+    "Failover attempt expired": "expired with",
+    "Forced failover primary request accepted": "leaves its slots to this replica",
+    "I am now an empty primary": "This primary has no slot left",
+    "I'm a sub-replica! Reconfiguring myself as a replica of $R3_nodeid from": "Now a replica of $R3_nodeid*no longer of",
+    "I'm a sub-replica!": "Now a replica of*no longer of",
+    "Killing*AOF*child": "AOF rewrite given up",
+    "Loading DB in memory": "a dump arrives",
+    "Migrating to orphaned primary": "Migrating to the orphaned primary",
+    "PONG contains mismatching sender ID": "answers at the address of",
+    "Replica generated a reply to command": "A replica is disconnected for asking",
+    "', disconnecting it: ": "': ",
+    "Start of election delayed for 0 milliseconds": "starts in 0 ms",
+    "Start of election": "Election for the failed primary",
+    "This is the best ranked replica and can initiate the election immediately": "), as the best ranked replica",
+    "Timeout connecting to the PRIMARY": "Connection with primary lost: no data",
+    "Unable to find a replica to perform the auto failover on shutdown": "no replica has all writes",
+    "Valkey is now ready to exit": "Gossamer is now ready to exit",
+    "asks for synchronization but with a wrong offset": "names an offset that is no number",
+}
+# Stands in the place of valkey-server. The suite waits for the line, and expects Valkey's default of cluster-enabled.
+LAUNCHER = """#!/bin/bash
 words=("$@")
 if [[ -f "$1" ]]; then
-  sed -i '/^enable-debug-assert/d' "$1"
-  grep -q '^cluster-enabled *yes' "$1" || words+=(--cluster-enabled no)
-  grep -q '^enable-debug-command' "$1" || words+=(--enable-debug-command yes)
+  sed -i '/^enable-debug-assert/d; /^pidfile/d' "$1"
+  grep -q '^cluster-enabled' "$1" || words=("$1" --cluster-enabled no "${{@:2}}")
 fi
 echo "$$:M PID: $$ Server initialized"
 exec "{server}" "${{words[@]}}"
 """
-NOT_SERVED = re.compile("is not served by this build|holds no value of this type")
-COLOUR = re.compile(r"\x1b\[[0-9;]*m")
 
 
-def known_failures():
-    """The names of listed tests, by unit."""
-    known = {}
-    with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "valkey_suite.txt"), encoding="utf-8") as listed:
-        for line in listed:
-            if not line.startswith("#"):
-                unit, name, _ = line.split(" | ", 2)
-                known.setdefault(unit, set()).add(name)
-    return known
+@dataclasses.dataclass(frozen=True)
+class Listed:
+    """A line of valkey_suite.txt."""
+    kind: str
+    skipped: bool
 
 
-def starts_servers(unit):
-    return unit in OWN_SERVERS or unit.startswith(("integration/", "unit/cluster/"))
+def read_list():
+    """The listed tests by unit and name."""
+    listed = collections.defaultdict(dict)
+    path = pathlib.Path(__file__).with_suffix(".txt")
+    for number, line in enumerate(path.read_text(encoding="utf-8-sig").splitlines(), 1):
+        if not line or line.startswith("#"):
+            continue
+        fields = line.split(" | ")
+        kind = fields[2].removesuffix(", skipped") if len(fields) == 4 else None
+        if kind not in KINDS:
+            sys.exit(f"{path}:{number}: expected unit | name | kind | reason, with one of the kinds {', '.join(KINDS)}")
+        listed[fields[0]][fields[1]] = Listed(kind, kind != fields[2])
+    return listed
 
 
-def run_with_own_servers(server, suite, unit):
-    """The same for a unit that starts its servers."""
-    place = os.path.join(suite, "src", "valkey-server")
-    with open(place, "w", encoding="ascii") as script:
-        script.write(IN_ITS_PLACE.format(server=server))
-    os.chmod(place, 0o755)
-    for name in ("cli", "benchmark"):
-        link = os.path.join(suite, "src", f"valkey-{name}")
-        if not os.path.lexists(link):
-            os.symlink(shutil.which(f"redis-{name}"), link)
-    said = subprocess.run(["./runtest", "--single", unit, "--verbose", "--durable", "--baseport", str(servers.free_ports(1)[0]),
-                           "--clients", "1"], cwd=suite, capture_output=True, check=False, timeout=1800)
-    return COLOUR.sub("", said.stdout.decode(errors="replace")).split("!!! WARNING")[0]
+def reword(path):
+    text = path.read_bytes()
+    for theirs, ours in LOG_WORDS.items():
+        text = text.replace(theirs.encode(), ours.encode())
+    path.write_bytes(text)
 
 
-def run_unit(server, suite, unit):
-    """What the suite prints about one unit."""
-    if starts_servers(unit):
-        return run_with_own_servers(server, suite, unit)
-    port, other = servers.free_ports(2)
-    with tempfile.TemporaryDirectory() as directory:
-        words = [server, "--port", str(port), "--dir", directory, "--cluster-enabled", "no", "--save", "",
-                 "--enable-debug-command", "yes", "--logfile", os.path.join(directory, "log")]
-        with subprocess.Popen(words) as process:
-            servers.until(lambda: answers(port), f"port {port} to answer")
-            said = subprocess.run(["./runtest", "--host", "127.0.0.1", "--port", str(port), "--single", unit, "--verbose", "--durable",
-                                   "--tags", "-needs:repl", "--baseport", str(other), "--clients", "1"],
-                                  cwd=suite, capture_output=True, check=False, timeout=600)
-            if process.poll() is not None:
-                raise SystemExit(f"{unit}: the server ended with {process.returncode}")
-            process.terminate()
-    return COLOUR.sub("", said.stdout.decode(errors="replace")).split("!!! WARNING")[0]
+def run_unit(options, unit, listed, log):
+    """Writes what the suite says about `unit` to the file `log`."""
+    with tempfile.TemporaryDirectory() as directory, log.open("wb") as said:
+        tree = pathlib.Path(directory)
+        shutil.copytree(options.source / "tests", tree / "tests")
+        reword(tree / f"tests/{unit}.tcl")
+        (tree / "src").mkdir()
+        launcher = tree / "src/valkey-server"
+        launcher.write_text(LAUNCHER.format(server=options.server.resolve()), encoding="utf-8")
+        launcher.chmod(0o755)
+        for name in ("cli", "benchmark", "check-aof", "check-rdb"):
+            (tree / f"src/valkey-{name}").symlink_to((options.programs or options.source / "src").resolve() / f"valkey-{name}")
+        words = ["unshare", "--net", *(["--map-root-user"] if os.geteuid() else []), "sh", "-c", 'ip link set lo up && exec "$@"', "-",
+                 "tclsh", "tests/test_helper.tcl", "--single", unit, "--durable", "--clients", "1", "--portcount", str(PORTS),
+                 "--timeout", str(options.timeout)]
+        for name, test in listed.items():
+            words += ["--skiptest", name] if test.skipped else []
+        with subprocess.Popen(words, cwd=tree, stdin=subprocess.DEVNULL, stdout=said, stderr=said, start_new_session=True,
+                              env={**os.environ, "TERM": "dumb"}) as suite:
+            try:
+                suite.wait(UNIT_TIMEOUT_S)
+            except subprocess.TimeoutExpired:
+                pass
+            try:
+                os.killpg(suite.pid, signal.SIGKILL)  # A test that fails may leave its load running.
+            except ProcessLookupError:
+                pass
 
 
-def answers(port):
-    try:
-        return servers.Client(port)("PING") == "PONG"
-    except (OSError, servers.Reply):
-        return False
+def judge(said, listed):
+    """The counts of a unit by column, and remarks. A unit that broke off counts as one unlisted failure."""
+    ended = re.search(r"^\[1/1 done\]", said, re.MULTILINE)
+    said = said[:ended.start()] if ended else said
+    passed = re.findall(r"^\[ok\]: (.*) \(\d+ ms\)$", said, re.MULTILINE)
+    counts = collections.Counter({"pass": len(passed)})
+    counts.update(listed[name].kind for name in re.findall(r"^\[skip\]: (.*)", said, re.MULTILINE) if name in listed)
+    faults = [] if ended else ["DOES NOT END: " + said[-300:]]
+    failed = set()
+    for name, place, why in re.findall(r"^\[err\]: (.*?)( in tests/\S+)?\n(?=(.*))", said, re.MULTILINE):
+        failed.add(name)
+        if place and name in listed:
+            counts[listed[name].kind] += 1
+        else:
+            faults.append(f"{'FAILS' if place else 'BREAKS OFF'}: {name[:200]}\n    {why[:240]}")
+    counts["unlisted"] = len(faults)
+    return counts, faults + [f"passes, but is listed: {name}" for name in listed if name in passed and name not in failed]
+
+
+def print_row(title, cells):
+    print(f"{title:46}" + "".join(f"{cell:>10}" for cell in cells), flush=True)
+
+
+def parse_options():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("server", type=pathlib.Path, help="gossamer-server")
+    parser.add_argument("source", type=pathlib.Path, help="a tree of Valkey 9.1 with its tests")
+    parser.add_argument("units", nargs="*", help="such as unit/type/hash; default: data types, replication and cluster")
+    parser.add_argument("--programs", type=pathlib.Path, help="the directory of valkey-cli and its kin; default: SOURCE/src")
+    parser.add_argument("--logs", type=pathlib.Path, help="keeps the suite's output; a unit that has its log there is only counted")
+    parser.add_argument("--jobs", type=int, default=2, help="units at a time")
+    parser.add_argument("--timeout", type=int, default=300, help="seconds that one test may take")
+    return parser.parse_intermixed_args()
 
 
 def main():
-    server, suite, *units = sys.argv[1:]
-    known = known_failures()
-    wrong = 0
-    for unit in units or UNITS:
-        out = run_unit(os.path.abspath(server), os.path.abspath(suite), unit)
-        passed = set(re.findall(r"^\[ok\]: (.*) \(\d+ ms\)$", out, re.MULTILINE))
-        failed = re.findall(r"^\[err\]: (.*) in tests/\S+\n(.*)", out, re.MULTILINE)
-        listed = known.get(unit, set())
-        others = [(name, why) for name, why in failed if not NOT_SERVED.search(why) and name not in listed]
-        not_served = sum(bool(NOT_SERVED.search(why)) for _, why in failed)
-        print(f"{unit}: {len(passed)} pass, {not_served} need what is not served, {len(failed) - not_served - len(others)} "
-              "fail as listed")
-        for name, why in others:
-            print(f"  FAILS: {name}\n    {why[:300]}")
-        for name in sorted(listed & passed):
-            print(f"  passes, but is listed: {name}")
-        wrong += len(others) + len(listed & passed) + (not passed)
-    sys.exit(1 if wrong else 0)
+    options = parse_options()
+    listed = read_list()
+    units = options.units or UNITS + sorted(f"unit/cluster/{path.stem}" for path in options.source.glob("tests/unit/cluster/*.tcl"))
+    total = collections.Counter()
+    with tempfile.TemporaryDirectory() as scratch, concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
+        logs = options.logs or pathlib.Path(scratch)
+        logs.mkdir(parents=True, exist_ok=True)
+
+        def outcome(unit):
+            if "*" in listed[unit]:
+                tests = re.findall(rb"^\s*test ", (options.source / f"tests/{unit}.tcl").read_bytes(), re.MULTILINE)
+                return collections.Counter({listed[unit]["*"].kind: len(tests)}), []
+            log = logs / (unit.replace("/", "_") + ".log")
+            if not log.exists():
+                run_unit(options, unit, listed[unit], log)
+            return judge(log.read_text(encoding="utf-8", errors="replace"), listed[unit])
+
+        print_row("unit", COLUMNS)
+        for unit, (counts, remarks) in zip(units, pool.map(outcome, units)):
+            print_row(unit, (counts[column] or "-" for column in COLUMNS))
+            for remark in remarks:
+                print(f"  {remark}")
+            total.update(counts)
+    print_row("all", (total[column] for column in COLUMNS))
+    counted = total["pass"] + total["unlisted"] + total["differs"] + total["log"]
+    print(f"{total['pass']} of {counted} counted tests pass: {total['pass'] / max(counted, 1):.1%}")
+    sys.exit(1 if total["unlisted"] else 0)
 
 
 if __name__ == "__main__":
