@@ -1,5 +1,6 @@
 #include "core/keyspace/packed_texts.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <optional>
@@ -9,37 +10,51 @@
 namespace gossamer {
 namespace {
 
-constexpr uint8_t kNumber = 240;  // and the number of its bytes
+// The heads of numbers that need 0, 1 and 2 more bytes begin here.
+constexpr std::array<uint8_t, 4> kSmall = {128, 144, 208, 240};
+constexpr uint8_t kNumber = kSmall.back();  // and the number of its bytes
+constexpr uint8_t kMedium = 254;
 constexpr uint8_t kLong = 255;
 
 uint8_t HeadAt(const char* at) { return static_cast<uint8_t>(*at); }
 
-uint64_t LongSize(const char* at) {
-  uint64_t size = 0;
-  std::memcpy(&size, at + 1, sizeof(size));
-  return size;
+// Returns how many bytes follow the head of a number, or say the length of a text that is not
+// short.
+size_t BytesBehind(uint8_t head) {
+  if (head < kNumber) return head < kSmall[1] ? 0 : head < kSmall[2] ? 1 : 2;
+  if (head < kMedium) return size_t{head} - kNumber;
+  return head == kMedium ? sizeof(uint16_t) : sizeof(uint64_t);
+}
+
+uint64_t BitsBehind(const char* at) {
+  uint64_t bits = 0;
+  for (size_t i = BytesBehind(HeadAt(at)); i > 0; --i)
+    bits = bits << 8 | static_cast<uint8_t>(at[i]);
+  return bits;
 }
 
 int64_t NumberAt(const char* at) {
-  const size_t bytes = HeadAt(at) - kNumber;
-  uint64_t number = 0;
-  std::memcpy(&number, at + 1, bytes);
+  const uint8_t head = HeadAt(at);
+  const size_t bytes = BytesBehind(head);
+  if (head < kNumber) {
+    return static_cast<int64_t>((uint64_t{head} - kSmall[bytes]) << (8 * bytes) | BitsBehind(at));
+  }
   // The highest of its bits is the sign.
-  const size_t above = 64 - 8 * bytes;
-  return static_cast<int64_t>(number << above) >> above;
+  const size_t above = (64 - 8 * bytes) % 64;
+  return static_cast<int64_t>(BitsBehind(at) << above) >> above;
 }
 
 size_t SizeAt(const char* at) {
   const uint8_t head = HeadAt(at);
-  if (head < kNumber) return size_t{1} + head;
-  return head == kLong ? 1 + sizeof(uint64_t) + LongSize(at) : size_t{1} + head - kNumber;
+  if (head < kSmall[0]) return size_t{1} + head;
+  return 1 + BytesBehind(head) + (head < kMedium ? 0 : BitsBehind(at));
 }
 
 HeldText TextAt(const char* at) {
   const uint8_t head = HeadAt(at);
-  if (head < kNumber) return HeldText(std::string_view(at + 1, head));
-  if (head == kLong) return HeldText(std::string_view(at + 1 + sizeof(uint64_t), LongSize(at)));
-  return HeldText(NumberAt(at));
+  if (head < kSmall[0]) return HeldText(std::string_view(at + 1, head));
+  if (head < kMedium) return HeldText(NumberAt(at));
+  return HeldText(std::string_view(at + 1 + BytesBehind(head), BitsBehind(at)));
 }
 
 }  // namespace
@@ -57,14 +72,15 @@ CodedText::CodedText(std::string_view text) {
     return;
   }
   rest_ = text;
-  if (text.size() < kNumber) {
+  if (text.size() < kSmall[0]) {
     head_[0] = static_cast<char>(text.size());
     return;
   }
   const uint64_t size = text.size();
-  head_[0] = static_cast<char>(kLong);
+  const uint8_t head = size <= UINT16_MAX ? kMedium : kLong;
+  head_[0] = static_cast<char>(head);
   std::memcpy(&head_[1], &size, sizeof(size));
-  head_bytes_ = 1 + sizeof(size);
+  head_bytes_ = 1 + BytesBehind(head);
 }
 
 CodedText::CodedText(double score) {
@@ -80,11 +96,18 @@ CodedText::CodedText(double score) {
 }
 
 void CodedText::SetNumber(int64_t number) {
+  std::memcpy(&head_[1], &number, sizeof(number));
+  for (size_t low_bytes = 0; number >= 0 && low_bytes + 1 < kSmall.size(); ++low_bytes) {
+    const int64_t high = number >> (8 * low_bytes);
+    if (high >= kSmall[low_bytes + 1] - kSmall[low_bytes]) continue;
+    head_[0] = static_cast<char>(kSmall[low_bytes] + high);
+    head_bytes_ = 1 + low_bytes;
+    return;
+  }
   // As many bytes as hold it with its sign.
   size_t bytes = 1;
   while (bytes < sizeof(number) && (number >> (8 * bytes - 1)) != (number < 0 ? -1 : 0)) ++bytes;
   head_[0] = static_cast<char>(kNumber + bytes);
-  std::memcpy(&head_[1], &number, sizeof(number));
   head_bytes_ = 1 + bytes;
 }
 
@@ -107,10 +130,16 @@ HeldText PackedTexts::at(size_t place) const { return TextAt(data_ + place); }
 
 double PackedTexts::ScoreAt(size_t place) const {
   const char* at = data_ + place;
-  if (HeadAt(at) > kNumber) return static_cast<double>(NumberAt(at));
+  if (HeadAt(at) >= kSmall[0]) return static_cast<double>(NumberAt(at));
   double score = 0;
   std::memcpy(&score, at + 1, sizeof(score));
   return score;
+}
+
+size_t PackedTexts::CountBytes() const {
+  size_t place = begin();
+  for (size_t left = count(); left > 0; --left) place = Next(place);
+  return place - begin();
 }
 
 char* PackedTexts::Reshape(Slab* slab, size_t place, size_t end, size_t new_bytes,
@@ -132,9 +161,9 @@ char* PackedTexts::Reshape(Slab* slab, size_t place, size_t end, size_t new_byte
     if (now_end != old_end) std::memmove(data_ + place + new_bytes, data_ + end, old_end - end);
     if (now_end < old_end) data_ = static_cast<char*>(slab->Resize(data_, old_end, now_end));
   }
-  header.bytes = now_end - begin();
+  header.bytes = std::min(now_end - begin(), kManyBytes);
   header.count = new_count;
-  std::memcpy(data_, &header, sizeof(header));
+  std::memcpy(data_, &header, kHeaderBytes);
   return data_ + place;
 }
 
@@ -160,7 +189,7 @@ void PackedTexts::Remember(size_t longest, size_t most) {
   Header header = this->header();
   header.longest = longest;
   header.most = most;
-  std::memcpy(data_, &header, sizeof(header));
+  std::memcpy(data_, &header, kHeaderBytes);
 }
 
 }  // namespace gossamer

@@ -1,12 +1,16 @@
 // PackedTexts are short texts in one block of the slab, one behind the other.
 //
-//   header (8 bytes) · texts
+//   header (6 bytes) · texts
 //
 // A text begins with a byte that says how long it is. A number in decimal, as ids and counters are,
 // stands in binary:
 //
-//   0 to 239            so many bytes follow
-//   240 + n, n = 1..8   a whole number in n bytes, the lowest first
+//   0 to 127            so many bytes follow
+//   128 to 143          a number below 16
+//   144 to 207          the high bits of a number below 2^14, whose low byte follows
+//   208 to 239          the same below 2^21, with two bytes
+//   240 + n, n = 1..8   any other whole number in n bytes, the lowest first
+//   254                 the length in 2 bytes, then the text
 //   255                 the length in 8 bytes, then the text
 //
 // A text is found by its place, in bytes from the beginning of the block; a change moves those
@@ -72,15 +76,18 @@ HeldText TakeCodedText(std::string_view* bytes);
 class PackedTexts {
  public:
   // Places are those of texts, or end().
-  static constexpr size_t begin() { return sizeof(Header); }
-  size_t end() const { return sizeof(Header) + bytes(); }
+  static constexpr size_t begin() { return kHeaderBytes; }
+  size_t end() const { return kHeaderBytes + bytes(); }
   size_t Next(size_t place) const;
   HeldText at(size_t place) const;
   // Returns what was packed as a score.
   double ScoreAt(size_t place) const;
   bool Is(const CodedText& text, size_t place) const { return text.Is(data_ + place); }
 
-  size_t bytes() const { return data_ == nullptr ? 0 : header().bytes; }
+  size_t bytes() const {
+    if (data_ == nullptr) return 0;
+    return header().bytes == kManyBytes ? CountBytes() : header().bytes;
+  }
   size_t count() const { return data_ == nullptr ? 0 : header().count; }
   // Returns what the block takes.
   size_t memory_bytes() const { return data_ == nullptr ? 0 : Slab::RoomFor(end()); }
@@ -101,19 +108,25 @@ class PackedTexts {
   void Remember(size_t longest, size_t most);
 
  private:
+  static constexpr size_t kHeaderBytes = 6;
+  // Stands for this many bytes or more. A block that large has very few texts.
+  static constexpr size_t kManyBytes = (size_t{1} << 18) - 1;
+
   struct Header {
-    uint64_t bytes : 34;
+    uint64_t bytes : 18;
     uint64_t count : 12;
     uint64_t longest : 8;
     uint64_t most : 10;
   };
   static_assert(sizeof(Header) == sizeof(uint64_t));
 
+  // It reads two bytes more, which the smallest block of the slab has.
   Header header() const {
     Header header;
     std::memcpy(&header, data_, sizeof(header));
     return header;
   }
+  size_t CountBytes() const;
   // Makes room at a place, and returns it.
   char* Reshape(Slab* slab, size_t place, size_t end, size_t new_bytes, size_t new_count);
 

@@ -11,6 +11,7 @@
 
 #include "core/keyspace/element_list.h"
 #include "core/keyspace/field_table.h"
+#include "core/keyspace/packed_texts.h"
 #include "core/keyspace/sorted_table.h"
 
 namespace gossamer {
@@ -33,6 +34,31 @@ Fields ContentsOf(const FieldTable& table) {
     EXPECT_TRUE(found.emplace(field.name.view(), field.value.view()).second) << field.name.view();
   });
   return found;
+}
+
+TEST(PackedTexts, HoldNumbersAndLengthsAtTheEdgesOfEachForm) {
+  std::vector<std::string> texts;
+  for (int bit = 0; bit < 63; ++bit) {
+    const int64_t edge = int64_t{1} << bit;
+    for (const int64_t number : {edge - 1, edge, -edge, -edge - 1}) {
+      texts.push_back(std::to_string(number));
+      if (bit < 20 && number >= 0) texts.emplace_back(static_cast<size_t>(number), 'x');
+    }
+  }
+  Slab slab;
+  PackedTexts packed;
+  for (const std::string& text : texts) {
+    const CodedText coded(text);
+    packed.Replace(&slab, packed.end(), packed.end(), 0, {&coded, 1});
+  }
+  size_t place = PackedTexts::begin();
+  for (const std::string& text : texts) {
+    EXPECT_TRUE(packed.at(place).view() == text) << text.substr(0, 20);
+    place = packed.Next(place);
+  }
+  EXPECT_EQ(place, packed.end());
+  packed.Free(&slab);
+  EXPECT_EQ(slab.allocated_bytes(), 0u);
 }
 
 TEST(FieldTable, IsAMapWhateverItsSize) {
@@ -191,8 +217,8 @@ TEST(FieldTable, ASetHasNamesAndASmallOneIsOneBlock) {
   const size_t alone = home.slab.allocated_bytes();
   for (int i = 0; i < 100; ++i) EXPECT_TRUE(table.Put(std::to_string(1000 + i), ""));
   EXPECT_FALSE(table.Put("1000", ""));
-  // A header, and three bytes for each number.
-  EXPECT_EQ(home.slab.allocated_bytes() - alone, 8U + 100 * 3 + 4);
+  // A header, and two bytes for each number.
+  EXPECT_EQ(home.slab.allocated_bytes() - alone, Slab::RoomFor(6 + 100 * 2));
   EXPECT_EQ(table.most(), 100U);
   EXPECT_EQ(table.longest(), 4U);
   for (int i = 0; i < 99; ++i) EXPECT_TRUE(table.Erase(std::to_string(1000 + i)));
