@@ -28,6 +28,7 @@ void RemoveExpired(DataState* data, DatabaseId database, const Key& key, Entry* 
   if (!data->replica) data->log.Append(database.value, words);
   data->keys.Erase(database, key, entry);
   NoteKeyEvent(data, KeyEventKind::kExpired, "expired", database, key.text);
+  data->tracking.NoteExpired(key.text);
   ++data->stats.expired;
 }
 

@@ -93,6 +93,11 @@ inline void LogAs(Call& call, std::initializer_list<std::string_view> words) {
   LogAs(call, std::span(words.begin(), words.size()));
 }
 
+// The same for a command that only deleted a key.
+inline void LogDeletion(Call& call, std::string_view key) {
+  LogAs(call, {call.data.options.replicas_delete_lazily ? "UNLINK" : "DEL", key});
+}
+
 // Returns how many bytes the words are as a command or a message.
 size_t WireBytes(std::span<const std::string_view> words);
 

@@ -99,7 +99,7 @@ std::string ClientLine(const Session& s, Instant now) {
          " psub=" + number(s.subscriptions[1].size()) +
          " ssub=" + number(s.subscriptions[2].size()) + " multi=" + queued +
          " watch=" + number(s.watched.size()) + " qbuf=" + number(s.input_bytes - s.parsed_bytes) +
-         " qbuf-free=0 argv-mem=" + number(s.parsed_bytes) +
+         " qbuf-free=" + number(s.awaited_bytes) + " argv-mem=" + number(s.parsed_bytes) +
          " multi-mem=" + number(s.transaction.memory_bytes()) +
          " rbs=0 rbp=0 obl=0 oll=" + (s.output_bytes > 0 ? "1" : "0") +
          " omem=" + number(s.output_bytes) + " tot-mem=" + number(s.memory_bytes()) +

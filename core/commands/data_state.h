@@ -60,6 +60,7 @@ struct DataOptions {
   int64_t min_replicas_max_lag_s = 10;
   bool replica_serves_stale_data = true;
   bool replica_read_only = true;
+  bool replicas_delete_lazily = true;  // lazyfree-lazy-server-del; this node always does
   // Another server fills this one: keys whose time is over go when that one says so.
   bool import_mode = false;
   int64_t key_save_delay_us = 0;          // that a dump takes for each key at least, for tests
@@ -214,7 +215,8 @@ struct DataState {
   bool loading = false;
   // Keys whose time is over go by themselves, not only when somebody asks for them.
   bool active_expiry = true;
-  bool cron_paused = false;  // for tests: the host does none of its regular work
+  bool skips_checksums = false;  // for tests: RESTORE reads damaged values
+  bool cron_paused = false;      // for tests: the host does none of its regular work
   Instant writes_paused_until = {INT64_MIN};
   bool reads_paused_too = false;
   std::string_view pause_reason = "client_pause";  // as INFO names it

@@ -95,7 +95,15 @@ struct Payload final : RdbSink {
 
 // Reads the payload, with an error in the reply if it is none, or one of a type that is not held.
 bool ReadPayload(Call& call, Payload* payload) {
-  switch (ReadDumpPayload(call.words[3], payload)) {
+  std::string_view bytes = call.words[3];
+  std::string unchecked;
+  if (call.data.skips_checksums && bytes.size() >= sizeof(uint64_t)) {
+    // A checksum of 0 stands for none.
+    unchecked = bytes.substr(0, bytes.size() - sizeof(uint64_t));
+    unchecked.resize(bytes.size());
+    bytes = unchecked;
+  }
+  switch (ReadDumpPayload(bytes, payload)) {
     case PayloadError::kNone:
       return true;
     case PayloadError::kChecksum:
@@ -155,7 +163,7 @@ void Restore(Call& call) {
   call.reply.Simple("OK");
   if (EndsNow(call, expiry)) {
     if (old != nullptr) Remove(call, key, old);
-    return LogAs(call, {"UNLINK", key.text});
+    return LogDeletion(call, key.text);
   }
   Entry* entry = PutPayload(call, key, old, &payload, expiry);
   if (options.idle_s) SetIdleSeconds(call.data, *options.idle_s, entry);

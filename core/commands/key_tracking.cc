@@ -37,6 +37,7 @@ void KeyTracking::Disable(Session* session) {
   items_ = 0;
   changed_.clear();
   evicted_.clear();
+  expired_.clear();
   changed_by_prefix_.clear();
   flushed_ = false;
 }
@@ -74,6 +75,10 @@ void KeyTracking::OnChange(DatabaseId /*database*/, std::string_view key) {
   for (const auto& [prefix, clients] : prefixes_) {
     if (key.starts_with(prefix)) changed_by_prefix_[prefix].emplace(key);
   }
+}
+
+void KeyTracking::NoteExpired(std::string_view key) {
+  if (HasNews()) expired_.emplace(key);
 }
 
 void KeyTracking::OnChangeOfAll() { flushed_ = true; }
@@ -132,6 +137,7 @@ void KeyTracking::TellReaders(CommandHost* host, const std::string& key, const S
 void KeyTracking::Tell(CommandHost* host, const Session* running) {
   const auto changed = std::exchange(changed_, {});
   const auto evicted = std::exchange(evicted_, {});
+  const auto expired = std::exchange(expired_, {});
   const auto by_prefix = std::exchange(changed_by_prefix_, {});
   const bool skips_own = running != nullptr && running->tracking.no_loop;
   if (std::exchange(flushed_, false)) {
@@ -142,13 +148,18 @@ void KeyTracking::Tell(CommandHost* host, const Session* running) {
   }
   // Whoever changes a key knows of it, but nobody knows that a key is let go.
   for (const std::string& key : evicted) TellReaders(host, key, nullptr);
-  for (const std::string& key : changed) TellReaders(host, key, skips_own ? running : nullptr);
+  for (const std::string& key : changed) {
+    TellReaders(host, key, skips_own && !expired.contains(key) ? running : nullptr);
+  }
   for (const auto& [prefix, names] : by_prefix) {
     const auto found = prefixes_.find(prefix);
     if (found == prefixes_.end()) continue;
     const std::vector<std::string_view> keys(names.begin(), names.end());
+    std::vector<std::string_view> gone = keys;
+    std::erase_if(gone, [&expired](std::string_view key) { return !expired.contains(key); });
     for (const uint64_t id : found->second) {
-      if (!(skips_own && running->id == id)) Send(host, clients_.at(id), &keys);
+      const std::vector<std::string_view>& news = skips_own && running->id == id ? gone : keys;
+      if (!news.empty()) Send(host, clients_.at(id), &news);
     }
   }
 }

@@ -36,6 +36,8 @@ class KeyTracking final : public Keyspace::Observer {
 
   // Notes what a command that only reads was given. REQUIRES: the session tracks keys.
   void Remember(const Session& session, std::span<const Key> keys, size_t most_keys);
+  // Notes that a key has gone by itself, which is news to the client whose command runs, too.
+  void NoteExpired(std::string_view key);
   // Forgets keys above the limit, 0 for none; any are as good to let go as those that follow
   // `behind`.
   void Limit(size_t most_keys, std::string_view behind = {});
@@ -75,6 +77,7 @@ class KeyTracking final : public Keyspace::Observer {
   std::set<std::string, std::less<>> changed_;
   std::set<std::string, std::less<>> evicted_;  // from readers_
   std::map<std::string, std::set<std::string>, std::less<>> changed_by_prefix_;
+  std::set<std::string, std::less<>> expired_;  // among those that changed
   bool flushed_ = false;
 };
 

@@ -255,7 +255,8 @@ bool IsPackedList(const ElementList& list, int64_t limit) {
   // Valkey packs no more than this whatever the number of elements.
   constexpr size_t kMostCountedBytes = 8192;
   if (limit >= 0) {
-    return list.size() <= static_cast<size_t>(limit) && list.packed_bytes() <= kMostCountedBytes;
+    return list.size() <= static_cast<size_t>(std::max<int64_t>(limit, 1)) &&
+           list.packed_bytes() <= kMostCountedBytes;
   }
   return list.packed_bytes() <= size_t{2048} << std::min<int64_t>(-limit, 5);
 }

@@ -172,6 +172,7 @@ struct Session {
   size_t input_bytes = 0;    // that wait to be a request
   size_t output_bytes = 0;   // that the kernel has not taken
   size_t parsed_bytes = 0;   // of input_bytes: the words of a request that are whole
+  size_t awaited_bytes = 0;  // room for the rest of the word that is not
   size_t name_bytes = 0;     // NameBytes of its watched keys, subscriptions and prefixes
   // The slot whose keys the request under way has used, kSlots for several. Only for SlotStats.
   std::optional<uint32_t> used_slot;
@@ -181,7 +182,8 @@ struct Session {
   uint64_t commands = 0;
 
   size_t memory_bytes() const {
-    return sizeof(Session) + input_bytes + output_bytes + name_bytes + transaction.memory_bytes();
+    return sizeof(Session) + input_bytes + awaited_bytes + output_bytes + name_bytes +
+           transaction.memory_bytes();
   }
   bool in_script() const { return script_protocol != 0; }
   // In which the command that runs has to reply. Messages are in the client's own, always.

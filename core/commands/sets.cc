@@ -115,17 +115,24 @@ void SPop(Call& call) {
   }
   if (count) call.reply.Set(members.size());
   if (members.empty()) return;
-  // Replicas draw nothing themselves.
-  std::vector<std::string_view> words = {"SREM", call.words[1]};
   for (const std::string& member : members) {
     call.reply.Bulk(member);
     set.Change().Erase(member);
-    words.emplace_back(member);
   }
-  if (set.size() == 0) words = {"UNLINK", call.words[1]};
+  const bool emptied = set.size() == 0;
   set.DropIfEmpty();
   Changed(call, members.size());
-  LogAs(call, words);
+  if (emptied) return LogDeletion(call, call.words[1]);
+  // Replicas draw nothing themselves, and limit the size of a command.
+  constexpr size_t kMostAtOnce = 1024;
+  call.data.log.BeginTransaction();
+  for (size_t at = 0; at < members.size(); at += kMostAtOnce) {
+    const auto some = std::span(members).subspan(at, std::min(kMostAtOnce, members.size() - at));
+    std::vector<std::string_view> words = {"SREM", call.words[1]};
+    words.insert(words.end(), some.begin(), some.end());
+    LogAs(call, words);
+  }
+  call.data.log.EndTransaction();
 }
 
 // ---- Several sets ----

@@ -147,6 +147,7 @@ void GetSet(Call& call) {
   if (!IsString(call, old)) return;
   ReplyValue(call, old);
   SetValue(call, old, call.words[2], {});
+  LogAs(call, {"SET", call.words[1], call.words[2]});
 }
 
 void GetDel(Call& call) {

@@ -18,6 +18,7 @@ namespace gossamer {
 class CommandWriter {
  public:
   void Write(DatabaseId database, const Entry& entry);
+  void Functions(std::string_view code) { AppendCommand({"FUNCTION", "LOAD", code}); }
 
   size_t waiting_bytes() const { return out_.size(); }
   // Returns the bytes made since the last call.

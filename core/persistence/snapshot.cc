@@ -5,6 +5,7 @@ namespace gossamer {
 Snapshot::Snapshot(Keyspace* keys, const Options& options) : keys_(*keys), writer_(options.format) {
   if (options.as_commands) {
     commands_.emplace();
+    for (const std::string& code : options.functions) commands_->Functions(code);
     keys_.Cut(this);
     return;
   }

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Five client libraries through a resharding and failovers, the metrics of redis_exporter, and a thousand kills.
+"""Five client libraries through a resharding and failovers, a move here and back, the metrics of redis_exporter, a thousand kills.
 
 usage: applications_test.py <gossamer-server> <gossamer-sim> [unittest arguments]. Needs python3-redis, npm with its registry, Node 20,
 and Debian's prometheus-redis-exporter; what lacks its program is skipped.
@@ -10,11 +10,13 @@ import os
 import pathlib
 import shutil
 import subprocess
+import threading
+from concurrent.futures import ThreadPoolExecutor
 
 import append_only_test
 import case
 from clients_test import PYTHON
-from servers import Client, free_ports, until, until_agree
+from servers import Client, Reply, free_ports, until, until_agree
 
 
 class Background(case.Case):
@@ -70,6 +72,73 @@ class Libraries(Background):
         recovered = {name: len(rounds()) for name, rounds in clients.items()}
         self.until_good_rounds(clients, 20)
         self.assertEqual({name: set(rounds()[recovered[name]:]) for name, rounds in clients.items()}, dict.fromkeys(clients, {"ok"}))
+
+
+class Application:
+    """Keeps orders in hashes and a queue, under locks, and announces each."""
+    UNLOCK = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1])"
+
+    def __init__(self, port):
+        self.clients = {port: Client(port)}
+        self.port = port
+        self.orders = 0
+
+    def __call__(self, *words):
+        while True:
+            try:
+                return self.clients[self.port](*words)
+            except Reply as error:
+                if not str(error).startswith("MOVED"):
+                    raise
+                self.port = int(str(error).rsplit(":", 1)[1])
+                self.clients[self.port] = self.clients.get(self.port) or Client(self.port)
+
+    def run(self, stop):
+        while not stop.wait(0.002):
+            number = self.orders
+            assert self("SET", f"lock:{number % 7}", number, "NX", "EX", 600) == "OK"
+            self("HSET", f"order:{number}", "number", number)
+            self("RPUSH", "queue", number)
+            self("PUBLISH", "orders", number)
+            assert self("EVAL", self.UNLOCK, 1, f"lock:{number % 7}", number) == 1
+            self.orders += 1
+
+
+class Move(case.Case):
+    """The steps of the manual, with valkey-server where the path has one."""
+
+    def theirs(self, **options):
+        return self.fleet.redis(program=shutil.which("valkey-server") or "redis-server", repl_diskless_sync_delay=0, **options)
+
+    def replace(self, old, make):
+        new = make(timeout_ms=5000)
+        self.redis_cli("--cluster", "add-node", f"127.0.0.1:{new.port}", f"127.0.0.1:{old.port}", "--cluster-slave",
+                       "--cluster-master-id", old.id)
+        until(lambda: new.replication().get("master_link_status") == "up", "the keys")
+        until_agree(self.fleet.servers, "all to know the replica")
+        new("CLUSTER", "FAILOVER")
+        until(lambda: old.role == "slave", "the failover")
+        until_agree(self.fleet.servers, "all to know the primary")
+        return new
+
+    def test_here_and_back_under_load(self):
+        primaries = [self.theirs(timeout_ms=5000) for _ in range(3)]
+        self.fleet.form(primaries)
+        application, subscriber, stop = Application(primaries[0].port), Client(primaries[0].port), threading.Event()
+        subscriber("SUBSCRIBE", "orders")
+        with ThreadPoolExecutor() as pool:
+            load = pool.submit(application.run, stop)
+            try:
+                for make in (self.fleet.ours, self.theirs):
+                    primaries = [self.replace(old, make) for old in primaries]
+            finally:
+                stop.set()
+            load.result()
+        numbers = [str(number) for number in range(application.orders)]
+        self.assertGreater(len(numbers), 100)
+        self.assertEqual(application("LRANGE", "queue", 0, -1), numbers)
+        self.assertEqual([application("HGET", f"order:{number}", "number") for number in numbers], numbers)
+        self.assertCountEqual([subscriber.read()[2] for _ in numbers], numbers)
 
 
 class Exporter(Background):

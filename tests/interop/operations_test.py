@@ -117,6 +117,15 @@ class Shutdown(Operations):
         self.assertEqual(primary.process.wait(60), 0)
         self.assertEqual(replica("STRLEN", "key"), len(MEGABYTE) * 20 + 1)
 
+    def test_functions_outlive_a_rewrite_as_commands(self):
+        server = self.alone(appendonly="yes", aof_use_rdb_preamble="no")
+        server("FUNCTION", "LOAD", "#!lua name=library\nredis.register_function('seven', function() return 7 end)")
+        server("BGREWRITEAOF")
+        until(lambda: info(server, "aof_rewrites") == "1", "the rewrite")
+        server.stop()
+        server.start()
+        self.assertEqual(server("FCALL", "seven", 0), 7)
+
     def test_it_saves_while_a_dump_for_a_replica_is_made(self):
         server = self.alone(rdb_key_save_delay=10**9, save="3600 1")
         server("SET", "key", 1)

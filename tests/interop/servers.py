@@ -285,8 +285,8 @@ class Fleet:
         threads = {"io_threads": os.environ["GOSSAMER_IO_THREADS"]} if "GOSSAMER_IO_THREADS" in os.environ else {}
         return self._add(self._program, timeout_ms, False, **{**threads, **options})
 
-    def redis(self, timeout_ms=1000, **options):
-        return self._add("redis-server", timeout_ms, True, **options)
+    def redis(self, timeout_ms=1000, program="redis-server", **options):
+        return self._add(program, timeout_ms, True, **options)
 
     def _add(self, program, timeout_ms, redis, port=None, **options):
         port = port or free_ports(1)[0]

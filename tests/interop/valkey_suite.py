@@ -35,6 +35,7 @@ UNIT_TIMEOUT_S = 1800
 PORTS = 1500
 # Tests that look for a line of Valkey's log look for our line about the same event.
 LOG_WORDS = {
+    "AOF background was scheduled": "its first rewrite is scheduled",
     "Failover auth denied to* epoch * > reqConfigEpoch": "Vote refused to*a newer owner has one of its slots",
     "Failover election in progress*Resetting the election": "Asking for votes*(manual failover)",
     "Deleting keys in dirty slot 0": " 1 slots that hold keys belong to others",

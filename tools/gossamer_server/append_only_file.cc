@@ -89,7 +89,10 @@ absl::Status AppendOnlyFile::Begin() {
 void AppendOnlyFile::Configure() {
   if (data_.loading || config_.append_only == on_) return;
   on_ = data_.aof.on = config_.append_only;
-  if (on_) return StartAnew();
+  if (on_) {
+    log_.Notice("The append-only file is on; its first rewrite is scheduled");
+    return StartAnew();
+  }
   Write();
   Leave();
   if (rewrite_ != nullptr) log_.Notice("Background AOF rewrite given up");

@@ -93,6 +93,12 @@ std::string_view ClientConnection::input() const {
 
 // ---- Reading ----
 
+// Returns how much the next read takes of what the request under way is known to lack.
+size_t ClientConnection::AwaitedBytes() const {
+  constexpr size_t kMostAtOnce = size_t{1} << 20;
+  return std::min(std::max(reader_.wanted_bytes(), input().size()) - input().size(), kMostAtOnce);
+}
+
 void ClientConnection::Read(bool ended) {
   char* to = worker_->buffer_.get();
   size_t room = ClientPort::kReadBytes;
@@ -100,9 +106,7 @@ void ClientConnection::Read(bool ended) {
   // What goes on from earlier bytes is read behind them.
   const bool apart = kept == input_at_;
   if (!apart) {
-    constexpr size_t kMostAtOnce = size_t{1} << 20;
-    const size_t wanted = std::max(reader_.wanted_bytes(), input().size()) - input().size();
-    room = std::clamp(wanted, ClientPort::kReadBytes, kMostAtOnce);
+    room = std::max(AwaitedBytes(), ClientPort::kReadBytes);
     input_.resize(kept + room);
     to = input_.data() + kept;
   }
@@ -131,7 +135,7 @@ void ClientConnection::Read(bool ended) {
 void ClientConnection::CountInput(size_t bytes) {
   port_.input_bytes_ += bytes - session_.input_bytes;
   session_.input_bytes = bytes;
-  session_.parsed_bytes = 0;
+  session_.parsed_bytes = session_.awaited_bytes = 0;
 }
 
 void ClientConnection::CountMemory() {
@@ -223,6 +227,7 @@ void ClientConnection::RunAll(std::string_view bytes) {
   Keep(bytes);
   CountInput(bytes.size());
   session_.parsed_bytes = std::min(reader_.parsed_bytes(), bytes.size());
+  if (!bytes.empty()) session_.awaited_bytes = AwaitedBytes();
   if (TooMuchInput()) {
     ++port_.stats_.query_limit_closed;
     port_.log_->Warning("Closing client that reached max query buffer length: id=" +

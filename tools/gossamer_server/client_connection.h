@@ -73,6 +73,7 @@ class ClientConnection final : public Watched {
   };
 
   std::string_view input() const;
+  size_t AwaitedBytes() const;
   void Read(bool ended);
   // Returns false if the connection has another worker from now on.
   bool ServeBytes(std::string_view bytes, size_t received);

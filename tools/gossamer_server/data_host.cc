@@ -39,6 +39,7 @@ void ApplyDataOptions(const ServerConfig& config, DataState* data) {
   data->options.availability_zone = config.cluster.availability_zone;
   data->options.writes_need_dumps = config.stop_writes_unsaved && !config.save_points.empty();
   data->users.set_all_channels(config.acl_all_channels);
+  data->tracking.Limit(static_cast<size_t>(data->options.most_tracked_keys));
   data->slot_stats.resize(config.cluster_enabled && config.counts_slots ? kSlots : 0);
 }
 
@@ -213,7 +214,6 @@ void DataHost::Cron() {
     if (data_.options.max_memory != 0) MakeRoom(&data_);
   }
   PublishKeyEvents(&data_, &commands_);
-  data_.tracking.Limit(static_cast<size_t>(data_.options.most_tracked_keys));
   if (data_.tracking.HasNews()) data_.tracking.Tell(&commands_, nullptr);
   primary_.Tick();
   data_.stats.most_memory = std::max(data_.stats.most_memory, data_.keys.memory_bytes());

@@ -81,6 +81,8 @@ constexpr Subcommand kSubcommands[] = {
      "Whether keys whose time is over go by themselves."},
     {"set-disable-deny-scripts", 3, "SET-DISABLE-DENY-SCRIPTS (0|1)",
      "Whether scripts may run commands that are not for them."},
+    {"set-skip-checksum-validation", 3, "SET-SKIP-CHECKSUM-VALIDATION (0|1)",
+     "Whether RESTORE takes any checksum."},
     {"sleep", 3, "SLEEP <seconds>", "Stop serving clients for so long. Decimals allowed."},
 };
 
@@ -209,6 +211,8 @@ void RunDebugCommand(Call& call, BusHost* bus, asio::io_context* io, Log* log) {
   if (what == "sleep") {
     Sleep(call.words[2]);
     AdvanceTime(SampleClocks(), &call.data.now);
+  } else if (what == "set-skip-checksum-validation") {
+    call.data.skips_checksums = call.words[2] != "0";
   } else if (what == "pause-cron") {
     call.data.cron_paused = call.words[2] != "0";
   } else if (what == "change-repl-id") {

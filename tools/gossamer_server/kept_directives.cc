@@ -48,7 +48,6 @@ constexpr KeptDirective kKept[] = {
     {"key-load-delay", "0"},
     {"lazyfree-lazy-eviction", "yes"},
     {"lazyfree-lazy-expire", "yes"},
-    {"lazyfree-lazy-server-del", "yes"},
     {"lazyfree-lazy-user-del", "yes"},
     {"lazyfree-lazy-user-flush", "yes"},
     {"list-compress-depth", "0"},

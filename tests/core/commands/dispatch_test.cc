@@ -505,6 +505,17 @@ TEST(Dispatch, AWritableReplicaExpiresItsOwnKeysAndLogsNothing) {
   EXPECT_EQ(rig.Logged(), "");
 }
 
+TEST(Dispatch, WhoFindsAKeyExpiredIsToldInSpiteOfNoLoop) {
+  CommandRig rig;
+  for (const char* line : {"HELLO 3", "CLIENT TRACKING ON NOLOOP", "SET a 1 PX 5", "GET a"})
+    rig(line);
+  rig.Advance(Millis(10));
+  std::string out;
+  const std::vector<std::string_view> words = {"EXISTS", "a"};
+  gossamer::Run(words, &rig.data, &rig, &rig.session, &out);
+  EXPECT_EQ(out, ":0\r\n>2\r\n$10\r\ninvalidate\r\n*1\r\n$1\r\na\r\n");
+}
+
 TEST(Dispatch, NothingIsEvictedWhileWritesArePaused) {
   CommandRig rig;
   rig("SET a 1");
