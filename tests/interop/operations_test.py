@@ -5,6 +5,7 @@ usage: operations_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 """
 
 import pathlib
+import re
 
 import case
 from servers import Client, Reply, until
@@ -171,6 +172,16 @@ class Slots(Operations):
             written = b"".join(path.read_bytes() for path in pathlib.Path(node.directory).glob("appendonlydir/*.incr.aof"))
             self.assertNotIn(b"CLUSTER", written)
         self.assertIn(b"last", written)
+
+    def test_no_message_comes_between_the_cluster_commands_of_a_transaction(self):
+        server, other = nodes = [self.fleet.ours(timeout_ms=5000, cluster_ping_interval=100) for _ in range(2)]
+        self.fleet.form(nodes)
+        for _ in range(20):
+            for words in (["MULTI"], *[["CLUSTER", "INFO"]] * 16):
+                server(*words)
+            other.client.send("EVAL", "for i = 1, 200 do redis.call('PUBLISH', 'news', i) end", 0)
+            self.assertEqual(len({re.search(r"messages_received:\d+", text)[0] for text in server("EXEC")}), 1)
+            other.client.read()
 
     def test_what_is_announced_is_checked_and_can_be_taken_back(self):
         server = self.fleet.ours(cluster_announce_port=1234)

@@ -15,6 +15,7 @@ namespace gossamer::server {
 
 template <class Function>
 auto OnBus(asio::io_context* io, Function function) -> decltype(function()) {
+  if (io->get_executor().running_in_this_thread()) return function();
   std::optional<decltype(function())> result;
   std::binary_semaphore done(0);
   asio::post(*io, [&] {

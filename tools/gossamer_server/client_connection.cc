@@ -11,14 +11,31 @@
 #include <utility>
 
 #include "core/commands/call.h"
+#include "core/commands/expiry_options.h"
 #include "core/commands/permissions.h"
 #include "tools/gossamer_server/append_only_file.h"
+#include "tools/gossamer_server/bus_calls.h"
 
 namespace gossamer::server {
 namespace {
 
 // So many requests are read ahead, so that the memory of their keys is on its way when they run.
 constexpr size_t kAhead = 32;
+
+// Tools take a slot by DELSLOTS, ADDSLOTS and BUMPEPOCH in one transaction, and no message of
+// another node may come between them. The bus stands still meanwhile, so this is for short work
+// only.
+bool EndsClusterTransaction(const Request& request, const Session& session) {
+  constexpr size_t kMostCommands = 16;
+  const std::vector<Transaction::Words>& queued = session.transaction.queued();
+  if (queued.size() < 2 || queued.size() > kMostCommands) return false;
+  const auto is_short = [](const Transaction::Words& words) {
+    return words.size() > 1 && IsWord(words[0], "cluster") && !IsWord(words[1], "flushslot") &&
+           !IsWord(words[1], "getkeysinslot");
+  };
+  return request.command != nullptr && request.command->name == "exec" &&
+         std::all_of(queued.begin(), queued.end(), is_short);
+}
 
 }  // namespace
 
@@ -292,8 +309,10 @@ size_t ClientConnection::RunSome(std::string_view bytes, bool* more) {
 void ClientConnection::RunOne(const Request& request, size_t bytes) {
   const bool replica = session_.replica;
   const size_t reply_at = out_.size();
-  port_.meter_.Run(request, bytes, &session_, out_,
-                   [&] { return Run(request, &port_.data_, port_.host_, &session_, &out_); });
+  const auto run = [&] { return Run(request, &port_.data_, port_.host_, &session_, &out_); };
+  port_.meter_.Run(request, bytes, &session_, out_, [&] {
+    return EndsClusterTransaction(request, session_) ? OnBus(port_.bus_io_, run) : run();
+  });
   if (replica && out_.size() != reply_at) {
     // It would take the reply for a part of the stream.
     port_.log_->Warning("A replica is disconnected for asking '" + std::string(session_.command) +

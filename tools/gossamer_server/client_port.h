@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "asio/io_context.hpp"
 #include "core/commands/command_host.h"
 #include "core/commands/data_state.h"
 #include "tools/gossamer_server/client_worker.h"
@@ -58,6 +59,9 @@ class ClientPort {
 
   // Has replies wait until the file has what they acknowledge. To be called before Start.
   void Keep(AppendOnlyFile* file) { append_only_ = file; }
+  // Names the bus's thread, on which transactions of CLUSTER commands run. To be called before
+  // Start.
+  void ShareBus(asio::io_context* io) { bus_io_ = io; }
   // Starts the other threads and opens the port. To be called without the lock, before any loop
   // runs.
   absl::Status Start();
@@ -104,6 +108,7 @@ class ClientPort {
   DataLock& lock_;
   EventLoop* loop_;
   Log* log_;
+  asio::io_context* bus_io_ = nullptr;
   AppendOnlyFile* append_only_ = nullptr;
   std::vector<std::unique_ptr<Thread>> threads_;  // but the data's own
   std::vector<std::unique_ptr<ClientWorker>> workers_;

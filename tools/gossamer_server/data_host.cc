@@ -65,6 +65,7 @@ DataHost::DataHost(ServerConfig* config, BusHost* bus, asio::io_context* io, Log
   data_.last_save_s = data_.now.wall.ms() / 1000;
   ApplyDataOptions(*config, &data_);
   clients_.Keep(&append_only_);
+  clients_.ShareBus(io);
   commands_.Connect({&clients_, &saver_, &append_only_, &feeds_, &primary_,
                      [this] { PublishFacts(); }, &loader_, &loop_,
                      [this] {
