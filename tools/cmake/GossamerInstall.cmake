@@ -43,9 +43,11 @@ install(FILES "${PROJECT_SOURCE_DIR}/third_party/lua/LICENSE" RENAME copyright.l
 set(server_files "${PROJECT_SOURCE_DIR}/tools/gossamer_server/package")
 if(TARGET gossamer-server)
   install(TARGETS gossamer-server RUNTIME COMPONENT server)
+  install(PROGRAMS "${PROJECT_SOURCE_DIR}/tools/gossamer_server/backup.py" RENAME gossamer-backup TYPE BIN COMPONENT server)
   install(FILES "${server_files}/gossamer-server.service" DESTINATION lib/systemd/system COMPONENT server)
   install(FILES "${server_files}/server.conf" DESTINATION "${CMAKE_INSTALL_DATADIR}/gossamer-server" COMPONENT server)
   install(FILES "${PROJECT_SOURCE_DIR}/tools/gossamer_server/README.md"
+    "${PROJECT_SOURCE_DIR}/tools/gossamer_server/BACKUP.md"
     DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/gossamer-server" COMPONENT server)
   install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" RENAME copyright
     DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/gossamer-server" COMPONENT server)
@@ -145,6 +147,8 @@ set(CPACK_DEBIAN_SERVER_DESCRIPTION "strings in memory for Valkey and Redis clie
  systemctl enable --now gossamer-server once /etc/gossamer/server.conf says what you want.")
 set(CPACK_DEBIAN_SERVER_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_SERVER_PACKAGE_DEPENDS adduser)
+# For gossamer-backup. The container image goes without Python.
+set(CPACK_DEBIAN_SERVER_PACKAGE_RECOMMENDS "python3-redis, redis-tools")
 set(CPACK_DEBIAN_SERVER_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 set(CPACK_DEBIAN_SERVER_PACKAGE_CONTROL_EXTRA
   "${server_files}/postinst" "${server_files}/prerm" "${server_files}/postrm")

@@ -1,0 +1,90 @@
+#!/usr/bin/env python3
+"""gossamer-backup: snapshots of clusters, restores into others, and drills."""
+
+import pathlib
+
+import case
+from servers import Reply
+
+BACKUP = pathlib.Path(case.HERE, "../../tools/gossamer_server/backup.py")
+IN_2100_MS = 4102444800000
+KEYS = [*(f"key:{i}" for i in range(1200)), "", "{}a", "a{b", "a}{b}{c}", "{{b}}", "a b\r\n\0ä"]
+
+
+def at_owner(primaries, *words):
+    for server in primaries:
+        try:
+            return server(*words)
+        except Reply as reply:
+            if not str(reply).startswith("MOVED"):
+                raise
+    raise AssertionError(f"nobody serves {words}")
+
+
+def address(server):
+    return f"{server.address}:{server.port}"
+
+
+class BackupTest(case.Case):
+    def setUp(self):
+        super().setUp()
+        self.store = pathlib.Path(self.directory, "snapshots")
+
+    def snapshot(self, server, *words, **options):
+        return self.run_program(BACKUP, "snapshot", address(server), self.store, *words, **options).strip()
+
+    def use(self, command, *words, **options):
+        return self.run_program(BACKUP, command, self.store, *words, "--server", case.programs["server"], **options)
+
+    def test_into_another_number_of_shards(self):
+        old = [self.fleet.ours(15000), self.fleet.redis(15000, repl_diskless_sync_delay=0)]
+        new = [self.fleet.ours(15000) for _ in range(3)]
+        self.fleet.form(old)
+        self.fleet.form(new)
+        for key in KEYS:
+            at_owner(old, "SET", key, key)
+        at_owner(old, "ZADD", "board", 1.5, "a")
+        at_owner(old, "PEXPIREAT", "board", IN_2100_MS)
+        old[0]("FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('seven', function() return 7 end)")
+        self.snapshot(old[1])
+
+        self.assertIn(f"restored {len(KEYS) + 1} keys", self.use("restore", address(new[0])))
+        self.assertEqual([at_owner(new, "GET", key) for key in KEYS], KEYS)
+        self.assertEqual(at_owner(new, "ZSCORE", "board", "a"), "1.5")
+        self.assertEqual(at_owner(new, "PEXPIRETIME", "board"), IN_2100_MS)
+        self.assertEqual([server("FCALL", "seven", 0) for server in new], [7, 7, 7])
+        self.assertIn("expected an empty cluster", self.use("restore", address(new[0]), expected=1))
+
+        at_owner(old, "SET", "later", 1)
+        at_owner(old, "ZADD", "board", 2, "a")
+        at_owner(old, "DEL", "key:5")
+        self.assertEqual(self.use("drill", "--shards", 4, "--against", address(old[0])).splitlines()[2:],
+                         ["missing:   1, such as 'later'", "different: 1, such as 'board'", "surplus:   1, such as 'key:5'"])
+
+        old[0]("CLUSTER", "SETSLOT", 0, "MIGRATING", old[1].id)
+        self.assertIn("on the move", self.snapshot(old[1], "--keep", 1, expected=1))
+        self.assertEqual(len(list(self.store.iterdir())), 1)
+
+    def test_only_what_is_whole_is_taken_or_restored(self):
+        server, small = self.fleet.ours(cluster_databases=2), self.fleet.ours()
+        self.assertIn("expected each of 16384", self.snapshot(server, expected=1))
+        self.fleet.form([server])
+        self.fleet.form([small])
+        server("SELECT", 1)
+        server("SET", "a", 1)
+        taken = [pathlib.Path(self.snapshot(server, "--keep", 2)) for _ in range(3)]
+        self.assertEqual(sorted(self.store.iterdir()), taken[1:])
+        server("SET", "a", 2)
+        self.use("restore", address(server), "--replace")
+        self.assertEqual(server("GET", "a"), "1")
+
+        self.use("restore", address(small), expected=1)
+        self.assertEqual(small("DBSIZE"), 0)
+        (taken[2] / "shard-0.rdb").write_bytes(b"REDIS")
+        self.assertIn("shard-0.rdb is damaged", self.use("drill", expected=1))
+        (taken[2] / "manifest.json").write_text('{\n"version": }')
+        self.assertIn("manifest.json:2: ", self.use("drill", expected=1))
+
+
+if __name__ == "__main__":
+    case.main()

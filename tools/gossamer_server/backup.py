@@ -1,0 +1,462 @@
+#!/usr/bin/python3
+"""Snapshots of a whole cluster, their restore into any number of shards, and a drill of both.
+
+A snapshot is a directory with a dump of each primary and manifest.json; it does not change once it has its name. The cluster's
+password is taken from REDISCLI_AUTH. Exit codes: 0 done, 1 failed, 2 usage.
+"""
+
+import argparse
+import binascii
+import collections
+import concurrent.futures
+import contextlib
+import dataclasses
+import datetime
+import hashlib
+import json
+import os
+import re
+import secrets
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable, Iterator, Sequence
+from pathlib import Path
+from typing import Any
+
+try:
+    import redis  # type: ignore
+except ImportError:
+    sys.exit("gossamer-backup needs redis-py and redis-cli: apt-get install -y python3-redis redis-tools")
+
+SLOTS = 16384
+MANIFEST = "manifest.json"
+MANIFEST_VERSION = 1
+SNAPSHOT_NAME = re.compile(r"\d{8}T\d{6}\.\d{6}Z")
+BATCH_KEYS = 500
+TIMEOUT_S = 120
+LOOPBACK = "127.0.0.1"
+
+Words = Sequence[bytes | str | int]
+
+
+class Failure(Exception):
+    """Ends the program with its text."""
+
+
+# ---- Servers and clusters ----
+
+@dataclasses.dataclass(frozen=True)
+class Login:
+    """How to connect, in the words of redis-cli."""
+    password: str | None
+    user: str | None = None
+    tls: bool = False
+    cacert: str | None = None
+    cert: str | None = None
+    key: str | None = None
+
+
+class Node:
+    """A server, whose replies come as they are."""
+
+    def __init__(self, host: str, port: int, login: Login) -> None:
+        self.host, self.port, self.login = host, port, login
+        self._client = redis.Redis(host, port, username=login.user, password=login.password, ssl=login.tls, ssl_ca_certs=login.cacert,
+                                   ssl_certfile=login.cert, ssl_keyfile=login.key, socket_timeout=TIMEOUT_S)
+        self._client.response_callbacks.clear()
+
+    def __str__(self) -> str:
+        return f"{self.host}:{self.port}"
+
+    def __call__(self, *words: bytes | str | int, database: int = 0) -> Any:
+        return self.run([words], database)[0]
+
+    def run(self, commands: Sequence[Words], database: int) -> list[Any]:
+        pipeline = self._client.pipeline(transaction=False)
+        for words in [("SELECT", database), *commands]:
+            pipeline.execute_command(*words)
+        try:
+            replies: list[Any] = pipeline.execute(raise_on_error=False)
+        except redis.RedisError as error:
+            raise Failure(f"{self}: {error}") from error
+        for reply in replies:
+            if isinstance(reply, Exception):
+                raise Failure(f"{self}: {reply}")
+        return replies[1:]
+
+    def databases(self) -> list[int]:
+        """Those that have keys."""
+        return [int(number) for number in re.findall(rb"^db(\d+):", self("INFO", "keyspace"), re.MULTILINE)]
+
+    def batches(self) -> Iterator[tuple[int, list[bytes]]]:
+        """All keys, some of one database at a time."""
+        for database in self.databases():
+            cursor = None
+            while cursor != b"0":
+                cursor, keys = self("SCAN", cursor or 0, "COUNT", BATCH_KEYS, database=database)
+                yield database, keys
+
+    def fetch_dump(self, path: Path) -> None:
+        words = ["redis-cli", "-h", self.host, "-p", str(self.port), "--rdb", str(path), *(["--tls"] if self.login.tls else [])]
+        for name in ("user", "cacert", "cert", "key"):
+            if value := getattr(self.login, name):
+                words += [f"--{name}", value]
+        done = subprocess.run(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+        if done.returncode != 0:
+            raise Failure(f"{self} gives no dump: {done.stdout.strip()}")
+
+
+def slot_of(key: bytes) -> int:
+    tag, closed, _ = key.partition(b"{")[2].partition(b"}")
+    return binascii.crc_hqx(tag if tag and closed else key, 0) % SLOTS
+
+
+def slots_in(ranges: list[list[int]]) -> list[int]:
+    return [slot for first, last in ranges for slot in range(first, min(last, SLOTS) + 1)]
+
+
+def check_coverage(shards: list[list[list[int]]], whose: object) -> None:
+    slots = sorted(slot for ranges in shards for slot in slots_in(ranges))
+    if slots != list(range(SLOTS)):
+        raise Failure(f"{whose}: the shards have {len(slots)} slots; expected each of {SLOTS} once")
+
+
+class Cluster:
+    """The primaries of a cluster at rest, each with the slots that it claims itself."""
+
+    def __init__(self, entry: Node) -> None:
+        self.ranges: dict[Node, list[list[int]]] = {}
+        # By id, the epoch and the slots. It differs after a failover, and after a slot has moved.
+        self.layout: dict[str, list[str]] = {}
+        for address in sorted(line[1] for line in self._lines(entry) if line[8:]):
+            host, _, port = address.partition("@")[0].rpartition(":")
+            node = Node(host or entry.host, int(port), entry.login)
+            own = next(line for line in self._lines(node) if "myself" in line[2])
+            if own[-1].startswith("["):
+                raise Failure(f"{node}: a slot is on the move, {own[-1]}; try again afterwards")
+            self.layout[own[0]] = [own[6], *own[8:]]
+            self.ranges[node] = [[int(word.partition("-")[0]), int(word.rpartition("-")[2])] for word in own[8:]]
+        check_coverage(list(self.ranges.values()), entry)
+        self.primaries = list(self.ranges)
+        self._owners = {slot: node for node, ranges in self.ranges.items() for slot in slots_in(ranges)}
+
+    @staticmethod
+    def _lines(node: Node) -> list[list[str]]:
+        return [line.split() for line in node("CLUSTER", "NODES").decode().splitlines()]
+
+    def by_owner(self, keys: list[bytes]) -> dict[Node, list[bytes]]:
+        shares = collections.defaultdict(list)
+        for key in keys:
+            shares[self._owners[slot_of(key)]].append(key)
+        return shares
+
+
+def wait_for(condition: Callable[[], bool], what: str, timeout_s: float = TIMEOUT_S) -> None:
+    end = time.monotonic() + timeout_s
+    while not condition():
+        if time.monotonic() > end:
+            raise Failure(f"waited {timeout_s} s in vain for {what}")
+        time.sleep(0.02)
+
+
+class Scratch:
+    """Starts servers that live for a moment, on this machine's loopback and with a password that nobody else knows."""
+
+    def __init__(self, program: str) -> None:
+        self._program = program
+        self._login = Login(secrets.token_hex())
+
+    @staticmethod
+    def _reserve_port(stack: contextlib.ExitStack) -> int:
+        """While the socket is bound the kernel hands the port to nobody, and a server that reuses addresses can listen on it."""
+        holder = stack.enter_context(socket.socket())
+        holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        holder.bind((LOOPBACK, 0))
+        return int(holder.getsockname()[1])
+
+    @contextlib.contextmanager
+    def server(self, directives: list[str], dump: Path | None = None) -> Iterator[Node]:
+        with contextlib.ExitStack() as stack:
+            directory = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="gossamer-backup-")))
+            port, bus_port = self._reserve_port(stack), self._reserve_port(stack)
+            lines = [f"bind {LOOPBACK}", f"port {port}", f"cluster-port {bus_port}", f"requirepass {self._login.password}", 'save ""',
+                     "enable-debug-command yes", *directives]
+            (directory / "conf").write_text("\n".join(lines), encoding="ascii")
+            if dump:
+                (directory / "dump.rdb").symlink_to(dump.resolve())
+            log = stack.enter_context((directory / "log").open("wb"))
+            process = stack.enter_context(subprocess.Popen([self._program, "conf"], cwd=directory, stdout=log, stderr=log))
+            stack.callback(process.kill)
+            node = Node(LOOPBACK, port, self._login)
+
+            def ready() -> bool:
+                if process.poll() is not None:
+                    said = (directory / "log").read_text(encoding="utf-8", errors="replace")
+                    raise Failure(f"{self._program} ended{f' while it loaded {dump}' if dump else ''}:\n{said.strip()}")
+                with contextlib.suppress(Failure):
+                    return bool(node("PING"))
+                return False
+            # A large dump takes as long as it takes.
+            wait_for(ready, "a server", float("inf"))
+            yield node
+
+    @contextlib.contextmanager
+    def cluster(self, shards: int, databases: int) -> Iterator[Cluster]:
+        with contextlib.ExitStack() as stack:
+            directives = ["cluster-enabled yes", f"cluster-databases {databases}"]
+            nodes = [stack.enter_context(self.server(directives)) for _ in range(shards)]
+            for i, node in enumerate(nodes):
+                node("CLUSTER", "ADDSLOTSRANGE", SLOTS * i // shards, SLOTS * (i + 1) // shards - 1)
+                node("CLUSTER", "SET-CONFIG-EPOCH", i + 1)
+                for other in nodes[:i]:
+                    node("CLUSTER", "MEET", other.host, other.port, other("CONFIG", "GET", "cluster-port")[1])
+            wait_for(lambda: all(b"cluster_state:ok" in node("CLUSTER", "INFO") for node in nodes), "the cluster to form")
+            yield Cluster(nodes[0])
+
+
+# ---- Snapshots ----
+
+def sha256_of(path: Path) -> str:
+    with path.open("rb") as file:
+        return hashlib.file_digest(file, "sha256").hexdigest()
+
+
+def sync(path: Path) -> None:
+    descriptor = os.open(path, os.O_RDONLY)
+    try:
+        os.fsync(descriptor)
+    finally:
+        os.close(descriptor)
+
+
+def take_snapshot(entry: Node, store: Path) -> Path:
+    cluster = Cluster(entry)
+    taken = datetime.datetime.now(datetime.timezone.utc)
+    store.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(prefix=".partial-", dir=store) as partial:
+        directory = Path(partial, f"{taken:%Y%m%dT%H%M%S.%fZ}")
+        directory.mkdir(mode=0o700)
+
+        def save(number: int, node: Node) -> dict[str, Any]:
+            path = directory / f"shard-{number}.rdb"
+            node.fetch_dump(path)
+            return {"file": path.name, "sha256": sha256_of(path), "primary": str(node), "slots": cluster.ranges[node]}
+        # All at once, so that the moments of the shards are close to each other.
+        with concurrent.futures.ThreadPoolExecutor(len(cluster.primaries)) as pool:
+            shards = list(pool.map(save, range(SLOTS), cluster.primaries))
+        if Cluster(entry).layout != cluster.layout:
+            raise Failure("slots have changed their primary meanwhile, so keys may be missing; try again")
+        # Releases without that directive have one database.
+        databases = int((entry("CONFIG", "GET", "cluster-databases") or [1])[-1])
+        manifest = {"version": MANIFEST_VERSION, "taken": taken.isoformat(), "databases": databases, "shards": shards}
+        (directory / MANIFEST).write_text(json.dumps(manifest, indent=1) + "\n", encoding="ascii")
+        for path in [*directory.iterdir(), directory]:
+            sync(path)
+        whole = directory.rename(store / directory.name)
+    sync(store)
+    return whole
+
+
+def snapshots_in(store: Path) -> list[Path]:
+    """From the oldest to the newest."""
+    return sorted(path.parent for path in store.glob(f"*/{MANIFEST}") if SNAPSHOT_NAME.fullmatch(path.parent.name))
+
+
+class Snapshot:
+    """A snapshot whose files are what its manifest says. Of a directory of snapshots it is the newest."""
+
+    def __init__(self, path: Path) -> None:
+        self.path = (snapshots_in(path) or [path])[-1]
+        place = self.path / MANIFEST
+        try:
+            manifest = json.loads(place.read_text(encoding="utf-8-sig"))
+            if manifest["version"] != MANIFEST_VERSION:
+                raise Failure(f"{place}: version {manifest['version']}; expected {MANIFEST_VERSION}")
+            self.taken = datetime.datetime.fromisoformat(manifest["taken"])
+            self.databases = int(manifest["databases"])
+            files = {self.path / Path(shard["file"]).name: shard for shard in manifest["shards"]}
+            self.ranges = {file: shard["slots"] for file, shard in files.items()}
+            check_coverage(list(self.ranges.values()), place)
+            for file, shard in files.items():
+                if sha256_of(file) != shard["sha256"]:
+                    raise Failure(f"{file} is damaged: expected the SHA-256 {shard['sha256']}")
+        except json.JSONDecodeError as error:
+            raise Failure(f"{place}:{error.lineno}: {error.msg}") from error
+        except (KeyError, TypeError, ValueError) as error:
+            raise Failure(f"{place}: {error!r}; expected version, taken, databases, and shards with file, sha256, slots") from error
+
+    @contextlib.contextmanager
+    def load(self, file: Path, scratch: Scratch) -> Iterator[tuple[Node, Iterator[tuple[int, list[bytes]]]]]:
+        """A server with one of the dumps, and its keys. Those outside of the shard's slots were no client's to see."""
+        slots = set(slots_in(self.ranges[file]))
+        with scratch.server(["cluster-enabled no", f"databases {self.databases}"], file) as node:
+            yield node, ((database, [key for key in keys if slot_of(key) in slots]) for database, keys in node.batches())
+
+
+# ---- Restore and drill ----
+
+def read_keys(node: Node, database: int, keys: list[bytes], *command: str) -> list[tuple[Any, int] | None]:
+    """For each key the command's reply and its expiry in Unix milliseconds (0: none); None if it is gone."""
+    replies = node.run([[*words, key] for key in keys for words in (command, ("PEXPIRETIME",))], database)
+    return [None if expiry == -2 else (value, max(expiry, 0)) for value, expiry in zip(replies[::2], replies[1::2])]
+
+
+def restore(snapshot: Snapshot, cluster: Cluster, scratch: Scratch) -> int:
+    """Returns how many keys it wrote."""
+    written = 0
+    for file in snapshot.ranges:
+        with snapshot.load(file, scratch) as (source, batches):
+            if source("FUNCTION", "LIST"):
+                for node in cluster.primaries:
+                    node("FUNCTION", "RESTORE", source("FUNCTION", "DUMP"), "REPLACE")
+            for database, batch in batches:
+                for node, keys in cluster.by_owner(batch).items():
+                    # Alone, as the keys would go to another database if the node has none of that number.
+                    node("PING", database=database)
+                    dumps = zip(keys, read_keys(source, database, keys, "DUMP"))
+                    commands = [("RESTORE", key, dump[1], dump[0], "ABSTTL", "REPLACE") for key, dump in dumps if dump]
+                    written += len(node.run(commands, database))
+    return written
+
+
+@dataclasses.dataclass
+class Tally:
+    """How many keys, and the first few."""
+    count: int = 0
+    examples: list[str] = dataclasses.field(default_factory=list)
+
+    def add(self, key: bytes) -> None:
+        self.count += 1
+        if len(self.examples) < 3:
+            self.examples.append(repr(key[:60]).removeprefix("b"))
+
+    def __str__(self) -> str:
+        return f"{self.count}, such as {', '.join(self.examples)}" if self.count else "0"
+
+
+def compare(truth: Snapshot, restored: Cluster, scratch: Scratch) -> dict[str, Tally]:
+    """Tells how a scratch cluster differs from `truth`. Keys that were compared are deleted there, so that the surplus is left."""
+    found = {"missing": Tally(), "different": Tally(), "surplus": Tally()}
+    for file in truth.ranges:
+        with truth.load(file, scratch) as (source, batches):
+            for database, batch in batches:
+                for node, keys in restored.by_owner(batch).items():
+                    # In this order a key that expires between the two is not taken for missing.
+                    sides = [read_keys(side, database, keys, "DEBUG", "DIGEST-VALUE") for side in (node, source)]
+                    for key, got, wanted in zip(keys, *sides):
+                        if wanted and got != wanted:
+                            found["different" if got else "missing"].add(key)
+                    node.run([("DEL", key) for key in keys], database)
+    for node in restored.primaries:
+        for _, keys in node.batches():
+            for key in keys:
+                found["surplus"].add(key)
+    return found
+
+
+# ---- Command line ----
+
+def entry_of(options: argparse.Namespace) -> Node:
+    host, _, port = options.node.rpartition(":")
+    if not host or not port.isdecimal():
+        raise Failure(f"'{options.node}': expected HOST:PORT")
+    login = Login(os.environ.get("REDISCLI_AUTH"), options.user, options.tls, options.cacert, options.cert, options.key)
+    return Node(host.strip("[]"), int(port), login)
+
+
+def run_snapshot(options: argparse.Namespace) -> None:
+    path = take_snapshot(entry_of(options), options.directory)
+    if options.keep:
+        others = [other for other in snapshots_in(options.directory) if other != path]
+        for old in others[::-1][options.keep - 1:]:
+            shutil.rmtree(old)
+    print(path)
+
+
+def run_restore(options: argparse.Namespace) -> None:
+    began = time.monotonic()
+    snapshot, cluster = Snapshot(options.snapshot), Cluster(entry_of(options))
+    for node in cluster.primaries:
+        if node.databases() and not options.replace:
+            raise Failure(f"{node} has keys; expected an empty cluster, or --replace")
+    keys = restore(snapshot, cluster, Scratch(options.server))
+    print(f"restored {keys} keys of {snapshot.path} into {len(cluster.primaries)} shards in {time.monotonic() - began:.1f} s")
+
+
+def run_drill(options: argparse.Namespace) -> None:
+    scratch = Scratch(options.server)
+    with tempfile.TemporaryDirectory(prefix="gossamer-backup-") as store:
+        present = Snapshot(take_snapshot(entry_of(options), Path(store))) if options.node else None
+        began = time.monotonic()
+        snapshot = Snapshot(options.snapshot)
+        truth = present or snapshot
+        print(f"snapshot:  {snapshot.path}, {time.time() - snapshot.taken.timestamp():.0f} s old", flush=True)
+        with scratch.cluster(options.shards or len(snapshot.ranges), max(snapshot.databases, truth.databases)) as cluster:
+            keys = restore(snapshot, cluster, scratch)
+            print(f"restored:  {keys} keys into {len(cluster.primaries)} shards in {time.monotonic() - began:.1f} s", flush=True)
+            found = compare(truth, cluster, scratch)
+    for kind, tally in found.items():
+        print(f"{kind + ':':10} {tally}")
+    if not present and any(tally.count for tally in found.values()):
+        raise Failure("the restored cluster differs from its snapshot")
+
+
+def count(text: str) -> int:
+    if not 1 <= int(text) <= SLOTS:
+        raise argparse.ArgumentTypeError(f"expected 1 to {SLOTS}")
+    return int(text)
+
+
+def program(name: str) -> str:
+    found = shutil.which(name)
+    if not found:
+        raise argparse.ArgumentTypeError(f"no program {name}")
+    return os.path.abspath(found)
+
+
+def parse_options() -> argparse.Namespace:
+    login = argparse.ArgumentParser(add_help=False)
+    group = login.add_argument_group("connection, as with redis-cli")
+    group.add_argument("--tls", action="store_true")
+    for name in ("user", "cacert", "cert", "key"):
+        group.add_argument(f"--{name}")
+    reads = argparse.ArgumentParser(add_help=False)
+    reads.add_argument("snapshot", type=Path, help="a snapshot, or a directory of them for the newest")
+    reads.add_argument("--server", type=program, default="gossamer-server", help="the program that reads the dumps")
+
+    parser = argparse.ArgumentParser("gossamer-backup", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    commands = parser.add_subparsers(dest="command", required=True)
+    command = commands.add_parser("snapshot", parents=[login], help="makes a snapshot and prints its path")
+    command.add_argument("node", help="HOST:PORT of any node")
+    command.add_argument("directory", type=Path, help="where the snapshots of this cluster are kept")
+    command.add_argument("--keep", type=count, help="after a success, removes all but so many newest ones")
+    command.set_defaults(run=run_snapshot)
+    command = commands.add_parser("restore", parents=[reads, login], help="writes a snapshot into a cluster")
+    command.add_argument("node", help="HOST:PORT of any node")
+    command.add_argument("--replace", action="store_true", help="also if it has keys; those of the snapshot take their place")
+    command.set_defaults(run=run_restore)
+    command = commands.add_parser("drill", parents=[reads, login], help="restores into a scratch cluster; tells the time and the loss")
+    command.add_argument("--shards", type=count, help="default: as many as the snapshot has")
+    command.add_argument("--against", dest="node", metavar="HOST:PORT", help="the living cluster, which is only read")
+    command.set_defaults(run=run_drill)
+    return parser.parse_args()
+
+
+def main() -> None:
+    options = parse_options()
+    # Scratch servers and partial snapshots go when the program is told to end.
+    for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
+        signal.signal(number, lambda *_: sys.exit("gossamer-backup: interrupted"))
+    try:
+        options.run(options)
+    except (Failure, OSError) as error:
+        sys.exit(f"gossamer-backup: {error}")
+
+
+if __name__ == "__main__":
+    main()
