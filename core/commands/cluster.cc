@@ -89,12 +89,13 @@ std::string ViewName(const Call& call) {
                                  IsWord(call.words[1], "shards"));
   if (!view) return "";
   return Lower(call.words[1]) + (call.reply.resp3() ? " 3" : " 2") +
-         (call.session.ipv6 ? " ipv6" : "");
+         (call.session.ipv6 ? " ipv6" : "") + (call.session.tls ? " tls" : "");
 }
 
 ClusterCommand CommandOf(const Call& call) {
   ClusterCommand command;
   command.words.assign(call.words.begin() + 1, call.words.end());
+  command.tls_client = call.session.tls;
   command.ipv6_client = call.session.ipv6;
   command.from_primary = call.session.from_primary;
   return command;

@@ -261,6 +261,7 @@ class Dispatcher {
     access.readonly_client = session_.readonly;
     access.asking = session_.asking || command_->Has(CommandFlag::kAsking);
     access.ipv6 = session_.ipv6;
+    access.tls = session_.tls;
     if (IsOpen(*data_.routing, slot)) {
       access.migrates = command_->name == "migrate";
       CountPresent(keys, &access);

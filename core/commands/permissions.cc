@@ -147,6 +147,17 @@ bool LogIn(Call& call, std::string_view name, std::string_view password) {
   return true;
 }
 
+void LogInByCertificate(std::span<const std::string> names, DataState* data, Session* session) {
+  for (const std::string& name : names) {
+    std::shared_ptr<const AclUser> user = data->users.Find(name);
+    if (user == nullptr || !user->enabled) continue;
+    session->user = std::move(user);
+    session->authenticated = true;
+    return;
+  }
+  if (!names.empty()) LogDenial(data, *session, DenialReason::kCertificate, names[0], "");
+}
+
 void EndRevokedSessions(Call& call) {
   for (Session* session : call.host.sessions()) {
     const AclUser& user = UserOf(call.data, *session);

@@ -26,6 +26,9 @@ inline bool IsAuthenticated(const DataState& data, const Session& session) {
 }
 // Makes the session that user's, if the password is right. A failure is logged and changes nothing.
 bool LogIn(Call& call, std::string_view name, std::string_view password);
+// Makes the session that of the first enabled user whom its certificate names. If it names only
+// others, that is logged.
+void LogInByCertificate(std::span<const std::string> names, DataState* data, Session* session);
 // Ends the sessions whose user is gone, or may no longer listen to one of their channels.
 void EndRevokedSessions(Call& call);
 

@@ -24,6 +24,11 @@ std::string PlaceText(const State& s, NodeKey node, ViewClient client) {
   return host + ":" + std::to_string(ClientPort(s, node, client.tls));
 }
 
+Routing::Place PlaceOfNode(const State& s, NodeKey node, bool tls) {
+  return {PlaceText(s, node, {.tls = tls}), PlaceText(s, node, {.tls = tls, .ipv6 = true}),
+          s.peers.name(node).str()};
+}
+
 }  // namespace
 
 Routing RoutingOf(const State& s) {
@@ -40,8 +45,8 @@ Routing RoutingOf(const State& s) {
     uint16_t& number = numbers[node.value];
     if (number == Routing::kNobody) {
       number = static_cast<uint16_t>(routing.places.size());
-      routing.places.push_back(
-          {PlaceText(s, node, {}), PlaceText(s, node, {.ipv6 = true}), s.peers.name(node).str()});
+      routing.places.push_back(PlaceOfNode(s, node, /*tls=*/false));
+      if (s.options.tls_port != 0) routing.tls_places.push_back(PlaceOfNode(s, node, /*tls=*/true));
     }
     return number;
   };
@@ -51,6 +56,7 @@ Routing RoutingOf(const State& s) {
   if (primary.valid()) {
     routing.primary_ip = std::string(ClientIp(s, primary, {}));
     routing.primary_port = ClientPort(s, primary, false);
+    routing.primary_tls_port = ClientPort(s, primary, true);
   }
   routing.owner.resize(kSlots);
   s.slots.ForEachOwner(SlotSet::All(), [&](SlotRange range, NodeKey owner) {
@@ -105,7 +111,7 @@ std::string Redirection(const Routing& routing, Slot slot, const KeyAccess& acce
     if (access.write) return "CLUSTERDOWN The cluster is down and only accepts read commands";
   }
   const auto place = [&](uint16_t node) {
-    const Routing::Place& where = routing.places[node];
+    const Routing::Place& where = (access.tls ? routing.tls_places : routing.places)[node];
     return std::to_string(slot) + " " + (access.ipv6 ? where.ipv6 : where.ipv4);
   };
   if (access.channel) return IsOfMyShard(routing, slot) ? "" : "MOVED " + place(owner);

@@ -37,8 +37,10 @@ struct Routing {
   uint16_t my_primary = kNobody;
   std::string primary_ip;  // of my_primary, for ROLE
   uint16_t primary_port = 0;
-  std::vector<uint16_t> owner;  // by slot
-  std::vector<Place> places;    // by the number that `owner` uses
+  uint16_t primary_tls_port = 0;
+  std::vector<uint16_t> owner;    // by slot
+  std::vector<Place> places;      // by the number that `owner` uses
+  std::vector<Place> tls_places;  // the same for clients with TLS, if this node takes any
   std::map<Slot, uint16_t> migrating;
   std::map<Slot, uint16_t> importing;
 };
@@ -65,6 +67,7 @@ struct KeyAccess {
   bool readonly_client = false;  // it said READONLY
   bool asking = false;           // it said ASKING
   bool ipv6 = false;
+  bool tls = false;
   // How many of the command's keys this node has, for slots that are on the move.
   uint32_t keys = 1;
   uint32_t present = 0;

@@ -155,6 +155,7 @@ struct Session {
   std::string address;        // ip:port
   std::string local_address;  // ip:port
   bool ipv6 = false;
+  bool tls = false;
   bool local = false;  // from this machine
   Transaction transaction;
   std::set<WatchedKey> watched;

@@ -33,6 +33,7 @@ gossamer_interop(replay 10)
 gossamer_interop(scripts 15)
 gossamer_interop(streams 8)
 gossamer_interop(threads 10)
+gossamer_interop(tls 10)
 gossamer_interop(waiting 10)
 
 gossamer_add_ctest(interop_applications

@@ -2,6 +2,8 @@
 """Users of a running server: their files, their connections, and other servers that log in."""
 
 import pathlib
+import re
+import socket
 
 import case
 from servers import Client, Reply, free_ports, until
@@ -48,6 +50,15 @@ class AclTest(case.Case):
         until(lambda: gone.ended() and hears_b.ended(), "both to be closed")
         self.assertEqual(server("PUBLISH", "a", 1), 1)
         self.assertRaisesRegex(Reply, "WRONGPASS", self.log_in, server, "default", "any")
+
+    def test_who_has_not_logged_in_piles_up_no_replies(self):
+        server = self.fleet.ours()
+        server("CONFIG", "SET", "requirepass", "pw")
+        with socket.create_connection(("127.0.0.1", server.port), 1) as deaf:
+            with self.assertRaises(TimeoutError):
+                while True:
+                    deaf.sendall(b"HELLO\r\n" * 10000)
+            self.assertLess(max(map(int, re.findall(r" omem=(\d+)", server("CLIENT", "LIST")))), 1 << 20)
 
     def test_no_start_without_the_users(self):
         words = [case.programs["server"], "--bind", "127.0.0.1", "--port", free_ports(1)[0], "--dir", self.directory, "--aclfile", "none"]

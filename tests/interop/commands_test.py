@@ -410,9 +410,8 @@ DIFFERENT_IN_CLUSTER = [
 FIXED_HERE = {
     "bind": "listens once, where it began",
     "port": "listens once, where it began",
-    "tls-cluster": "this build has no TLS",
-    "tls-port": "this build has no TLS",
-    "tls-replication": "this build has no TLS",
+    "tls-cluster": "the bus has the port that it began with",
+    "tls-port": "listens once, where it began",
 }
 
 # The lines of CLUSTER INFO in their order. SOURCE: Valkey 9.1, cluster_legacy.c

@@ -19,10 +19,12 @@ class Reply(Exception):
 
 
 class Client:
-    """A connection that speaks RESP2."""
+    """A connection that speaks RESP2, with the ssl.SSLContext `tls` in TLS."""
 
-    def __init__(self, port, host="127.0.0.1"):
+    def __init__(self, port, host="127.0.0.1", tls=None):
         self._socket = socket.create_connection((host, port), timeout=20)
+        if tls:
+            self._socket = tls.wrap_socket(self._socket)
         self._file = self._socket.makefile("rb")
 
     def close(self):
@@ -97,10 +99,11 @@ def free_ports(count):
 class Server:
     """One process. `program` is a path; `redis` tells whose it is; `host` its place, None for this machine's loopback."""
 
-    def __init__(self, program, directory, port, timeout_ms, redis, host=None, config_file=None, **options):
+    def __init__(self, program, directory, port, timeout_ms, redis, host=None, config_file=None, tls=None, **options):
         self.port = port
         self.host = host
         self.redis = redis
+        self._tls = tls  # of its client; with it the port is one of TLS
         self.directory = directory
         os.makedirs(directory, exist_ok=True)
         self._words = [program, config_file] if config_file else [program]
@@ -119,7 +122,8 @@ class Server:
         self._options.update(changes)
         self.port = self._options["port"]
         words = list(self._words)
-        for name, value in self._options.items():
+        ports = {"port": 0, "tls_port": self.port} if self._tls else {}
+        for name, value in {**self._options, **ports}.items():
             words += [f"--{name.replace('_', '-')}", *(value if isinstance(value, tuple) else [str(value)])]
         words = [*(self.host.enter if self.host else []), *words]
         self.process = subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
@@ -131,7 +135,7 @@ class Server:
             raise AssertionError(f"{self._words[0]} ended with {self.process.returncode}:\n{self.log()}")
         try:
             with self.host.inside() if self.host else contextlib.nullcontext():
-                self.client = Client(self.port)
+                self.client = Client(self.port, tls=self._tls)
         except OSError:
             return False
         try:

@@ -83,14 +83,14 @@ else()
   expect_files("${WORK}/root/usr" ${files})
   file(GLOB server "${WORK}/gossamer-server_*.deb")
   run(dpkg-deb --field "${server}" Package Depends)
-  if(NOT out MATCHES "Depends: .*adduser")
+  if(NOT out MATCHES "Depends: .*adduser" OR NOT out MATCHES "Depends: .*libssl3")
     message(FATAL_ERROR "unexpected control fields\n${out}")
   endif()
   run(dpkg-deb --control "${server}" "${WORK}/control")
   expect_files("${WORK}/control" postinst prerm postrm)
   run(dpkg-deb --extract "${server}" "${WORK}/server")
   expect_files("${WORK}/server/usr" lib/systemd/system/gossamer-server.service share/doc/gossamer-server/copyright
-    share/doc/gossamer-server/copyright.lua)
+    share/doc/gossamer-server/copyright.lua bin/gossamer-backup)
   # A wrong directive behind the file's own ends the program with the complaint about this one, and no other.
   execute_process(RESULT_VARIABLE code ERROR_VARIABLE err COMMAND "${WORK}/server/usr/bin/gossamer-server"
     "${WORK}/server/usr/share/gossamer-server/server.conf" --nosuch 1)

@@ -3,7 +3,7 @@
 
 set(GOSSAMER_APT_PACKAGES
   libabsl-dev libprotobuf-dev protobuf-compiler libcli11-dev nlohmann-json3-dev libyaml-cpp-dev liblua5.1-0-dev libgtest-dev libgmock-dev
-  libbenchmark-dev)
+  libbenchmark-dev libssl-dev)
 
 function(gossamer_require target package)
   if(NOT TARGET ${target})

@@ -46,7 +46,7 @@ if(TARGET gossamer-server)
   install(PROGRAMS "${PROJECT_SOURCE_DIR}/tools/gossamer_server/backup.py" RENAME gossamer-backup TYPE BIN COMPONENT server)
   install(FILES "${server_files}/gossamer-server.service" DESTINATION lib/systemd/system COMPONENT server)
   install(FILES "${server_files}/server.conf" DESTINATION "${CMAKE_INSTALL_DATADIR}/gossamer-server" COMPONENT server)
-  install(FILES "${PROJECT_SOURCE_DIR}/tools/gossamer_server/README.md"
+  install(FILES "${PROJECT_SOURCE_DIR}/tools/gossamer_server/README.md" "${PROJECT_SOURCE_DIR}/tools/gossamer_server/ACCESS.md"
     "${PROJECT_SOURCE_DIR}/tools/gossamer_server/BACKUP.md"
     DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/gossamer-server" COMPONENT server)
   install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" RENAME copyright

@@ -8,6 +8,9 @@ target_include_directories(gossamer_asio SYSTEM INTERFACE "${GOSSAMER_ASIO_INCLU
 target_compile_definitions(gossamer_asio INTERFACE ASIO_STANDALONE ASIO_NO_DEPRECATED)
 target_link_libraries(gossamer_asio INTERFACE Threads::Threads)
 
+find_package(OpenSSL 3 QUIET)
+gossamer_require(OpenSSL::SSL libssl-dev)
+
 add_library(gossamer_server_tool STATIC
   aof_files.cc aof_files.h
   append_only_file.cc append_only_file.h
@@ -58,11 +61,14 @@ add_library(gossamer_server_tool STATIC
   sockets.cc sockets.h
   start_loader.cc start_loader.h
   stored_users.cc stored_users.h
+  tls_context.cc tls_context.h
+  tls_directives.cc tls_directives.h
+  transport.cc transport.h
   waiting_clients.cc waiting_clients.h)
 target_include_directories(gossamer_server_tool PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(gossamer_server_tool
   PUBLIC gossamer::cluster gossamer::commands gossamer_asio gossamer_input_log
-  PRIVATE gossamer_flags absl::statusor absl::failure_signal_handler absl::symbolize)
+  PRIVATE gossamer_flags absl::statusor absl::failure_signal_handler absl::symbolize OpenSSL::SSL)
 
 gossamer_program(gossamer-server SOURCES main.cc DEPS gossamer_server_tool)
 target_compile_definitions(gossamer-server PRIVATE "GOSSAMER_VERSION=\"${PROJECT_VERSION}\"")

@@ -141,7 +141,7 @@ struct BusHost::Impl {
     }
   }
   void Do(Open& open) {
-    auto link = std::make_shared<BusLink>(io, open.link, &events);
+    auto link = std::make_shared<BusLink>(io, open.link, &events, config, log);
     links[open.link.value] = link;
     const Endpoint to = filter.no_new_links ? Endpoint{} : open.address->get().address.endpoint;
     tcp::endpoint endpoint;
@@ -350,7 +350,7 @@ struct BusHost::Impl {
 
   absl::Status Listen() {
     absl::Status listening =
-        ListenOn(config.bind, config.actual_bus_port(), "the cluster bus", io, &acceptors);
+        ListenOn(config, config.actual_bus_port(), "the cluster bus", io, &acceptors);
     if (!listening.ok()) return listening;
     for (tcp::acceptor& acceptor : acceptors) {
       AcceptAll(
@@ -364,7 +364,7 @@ struct BusHost::Impl {
     const LinkId id = inbound_ids.Take();
     ++inbound;
     NoteUnknown(id);
-    auto link = std::make_shared<BusLink>(io, id, &events);
+    auto link = std::make_shared<BusLink>(io, id, &events, config, log);
     links[id.value] = link;
     link->Adopt(std::move(*socket));
   }

@@ -1,9 +1,9 @@
 #include "tools/gossamer_server/bus_link.h"
 
 #include <array>
+#include <cerrno>
 #include <utility>
 
-#include "asio/buffer.hpp"
 #include "asio/error.hpp"
 #include "asio/ip/address.hpp"
 #include "asio/post.hpp"
@@ -34,6 +34,8 @@ LinkError ErrorOf(const std::error_code& error) {
   return LinkError::kReset;
 }
 
+std::error_code LastSocketError() { return {errno, asio::error::get_system_category()}; }
+
 IpText TextOf(const asio::ip::address& address) {
   // An IPv4 peer may appear as ::ffff:10.0.0.7, while the cluster knows it as 10.0.0.7.
   if (address.is_v6() && address.to_v6().is_v4_mapped()) {
@@ -53,8 +55,14 @@ bool EndpointFrom(const IpText& ip, uint16_t port, tcp::endpoint* endpoint) {
   return true;
 }
 
-BusLink::BusLink(asio::io_context* io, LinkId id, const Events* events)
-    : socket_(*io), id_(id), events_(events), created_(SampleClocks().wall) {}
+BusLink::BusLink(asio::io_context* io, LinkId id, const Events* events, const ServerConfig& config,
+                 Log* log)
+    : socket_(*io),
+      id_(id),
+      events_(events),
+      config_(config),
+      log_(*log),
+      created_(SampleClocks().wall) {}
 
 void BusLink::Connect(const tcp::endpoint& to) {
   socket_.async_connect(to, [self = shared_from_this()](const std::error_code& error) {
@@ -90,6 +98,26 @@ void BusLink::Begin() {
   const tcp::endpoint local = socket_.local_endpoint(error);
   if (error) return Fail(error);
   peer_ = {TextOf(remote.address()), TextOf(local.address())};
+  transport_.Begin(socket_.native_handle(), config_.cluster_tls(),
+                   id_.inbound() ? TlsRole::kAcceptNode : TlsRole::kConnect);
+  Handshake();
+}
+
+void BusLink::Handshake() {
+  const Transport::Step step = transport_.Handshake();
+  if (step == Transport::Step::kFailed) {
+    log_.Write(LogLevel::kVerbose, "No bus link with " + std::string(peer_.remote_ip.view()) +
+                                       ": " + transport_.Failure());
+    return Fail(asio::error::connection_reset);
+  }
+  if (step != Transport::Step::kDone) {
+    const auto what =
+        step == Transport::Step::kWantsRead ? tcp::socket::wait_read : tcp::socket::wait_write;
+    return socket_.async_wait(what, [self = shared_from_this()](const std::error_code& error) {
+      if (self->closed_) return;
+      error ? self->Fail(error) : self->Handshake();
+    });
+  }
   up_ = true;
   WaitReadable();
   events_->up(*this);
@@ -106,15 +134,14 @@ void BusLink::WaitReadable() {
 
 void BusLink::Read() {
   // All links share one buffer, as they are read one after the other.
-  static thread_local std::array<uint8_t, kReadBytes> buffer;
+  static thread_local std::array<char, kReadBytes> buffer;
   for (int i = 0; i < kReadsPerTurn; ++i) {
-    std::error_code error;
-    const size_t got = socket_.read_some(asio::buffer(buffer), error);
-    if (error == asio::error::would_block) break;
-    if (error) return Fail(error);
-    events_->bytes(*this, ByteSpan(buffer.data(), got));
+    const ssize_t got = transport_.Read(buffer.data(), buffer.size());
+    if (got < 0 && (errno == EAGAIN || errno == EINTR)) break;
+    if (got <= 0) return Fail(got == 0 ? asio::error::eof : LastSocketError());
+    events_->bytes(*this, BytesOf(std::string_view(buffer.data(), static_cast<size_t>(got))));
     if (closed_) return;
-    if (got < buffer.size()) break;
+    if (transport_.drained()) break;
   }
   WaitReadable();
 }
@@ -122,17 +149,17 @@ void BusLink::Read() {
 void BusLink::Flush() {
   if (!up_ || closed_ || waiting_writable_) return;
   while (queued() > 0) {
-    std::error_code error;
-    const size_t put = socket_.write_some(asio::buffer(out_.data() + out_at_, queued()), error);
-    if (error == asio::error::would_block) break;
-    if (error) {
+    const ssize_t put = transport_.Write(std::string_view(out_).substr(out_at_));
+    if (put < 0 && (errno == EAGAIN || errno == EINTR)) break;
+    if (put < 0) {
+      const std::error_code error = LastSocketError();
       // The owner is told later, as it may be in the middle of a turn when it calls Flush().
       asio::post(socket_.get_executor(), [self = shared_from_this(), error] {
         if (!self->closed_) self->Fail(error);
       });
       return;
     }
-    out_at_ += put;
+    out_at_ += static_cast<size_t>(put);
   }
   if (queued() == 0) {
     out_.clear();
@@ -167,6 +194,7 @@ void BusLink::Fail(const std::error_code& error) {
 void BusLink::Close() {
   if (closed_) return;
   closed_ = true;
+  transport_.End();
   std::error_code ignored;
   socket_.close(ignored);
 }

@@ -1,7 +1,8 @@
 // A BusLink is one bus connection: a socket, the reader of its frames, and what waits to be sent.
 //
-// It never blocks. The owner is told through Events, always from the io_context and never from
-// within a call of its own. Thread safety: the io_context's thread.
+// It never blocks. With TLS it is up once the handshake is done. The owner is told through Events,
+// always from the io_context and never from within a call of its own. Thread safety: the
+// io_context's thread.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_BUS_LINK_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_BUS_LINK_H_
 
@@ -17,6 +18,9 @@
 #include "core/bus/codec.h"
 #include "core/bus/types.h"
 #include "core/cluster/cluster_node.h"
+#include "tools/gossamer_server/log.h"
+#include "tools/gossamer_server/server_config.h"
+#include "tools/gossamer_server/transport.h"
 
 namespace gossamer::server {
 
@@ -31,8 +35,9 @@ class BusLink : public std::enable_shared_from_this<BusLink> {
     std::function<void(BusLink&)> drained;
   };
 
-  // `events` outlives the link.
-  BusLink(asio::io_context* io, LinkId id, const Events* events);
+  // All of them outlive the link.
+  BusLink(asio::io_context* io, LinkId id, const Events* events, const ServerConfig& config,
+          Log* log);
 
   LinkId id() const { return id_; }
   FrameReader& reader() { return reader_; }
@@ -63,6 +68,7 @@ class BusLink : public std::enable_shared_from_this<BusLink> {
 
  private:
   void Begin();
+  void Handshake();
   void WaitReadable();
   void Read();
   void WaitWritable();
@@ -71,6 +77,9 @@ class BusLink : public std::enable_shared_from_this<BusLink> {
   asio::ip::tcp::socket socket_;
   LinkId id_;
   const Events* events_;
+  const ServerConfig& config_;
+  Log& log_;
+  Transport transport_;
   FrameReader reader_;
   LinkPeer peer_;
   WallTime created_;

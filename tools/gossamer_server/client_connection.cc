@@ -1,7 +1,6 @@
 #include "tools/gossamer_server/client_connection.h"
 
 #include <poll.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -39,16 +38,20 @@ bool EndsClusterTransaction(const Request& request, const Session& session) {
 
 }  // namespace
 
-ClientConnection::ClientConnection(ClientPort* port, ClientWorker* worker, int descriptor,
+ClientConnection::ClientConnection(ClientPort* port, ClientWorker* worker, int descriptor, bool tls,
                                    uint64_t id)
     : port_(*port), worker_(worker), descriptor_(descriptor) {
+  transport_.Begin(descriptor, tls ? port_.config_.tls_context.get() : nullptr,
+                   TlsRole::kAcceptClient);
   session_.id = id;
+  session_.tls = tls;
   // Whoever came before there was a password stays.
   session_.authenticated = port_.data_.users.open();
   session_.since = session_.last_command = port_.data_.now.mono;
 }
 
 ClientConnection::~ClientConnection() {
+  transport_.End();
   if (descriptor_ >= 0) ::close(descriptor_);
 }
 
@@ -65,6 +68,7 @@ void ClientConnection::Close() {
 
 void ClientConnection::OnReady(Readiness ready) {
   if (closed_ || suspended_) return;
+  if (transport_.handshaking()) return Handshake();
   if (ready.writable) Send();
   if (closed_ || !ready.readable) return;
   if (wants_read_) return Read(ready.ended);
@@ -110,6 +114,27 @@ std::string_view ClientConnection::input() const {
 
 // ---- Reading ----
 
+void ClientConnection::Handshake() {
+  const Transport::Step step = transport_.Handshake();
+  const bool writes = step == Transport::Step::kWantsWrite;
+  // This also tells of a request that came with the end of the handshake.
+  worker_->loop_.Change(descriptor_, this, !writes, writes);
+  if (writes || step == Transport::Step::kWantsRead) return;
+  const ClientTurn turn(worker_);
+  if (step == Transport::Step::kFailed) {
+    port_.log_->Write(LogLevel::kVerbose,
+                      "Client " + session_.address + " is refused: " + transport_.Failure());
+    return Close();
+  }
+  if (const std::string_view error = port_.Protection(session_.local); !error.empty()) {
+    ++port_.stats_.rejected;
+    session_.closing = true;
+    return Append(error);
+  }
+  LogInByCertificate(transport_.PeerNames(port_.config_.tls.auth_clients_user), &port_.data_,
+                     &session_);
+}
+
 // Returns how much the next read takes of what the request under way is known to lack.
 size_t ClientConnection::AwaitedBytes() const {
   constexpr size_t kMostAtOnce = size_t{1} << 20;
@@ -127,11 +152,12 @@ void ClientConnection::Read(bool ended) {
     input_.resize(kept + room);
     to = input_.data() + kept;
   }
-  const ssize_t got = ::recv(descriptor_, to, room, 0);
+  const ssize_t got = transport_.Read(to, room);
   const size_t bytes = got > 0 ? static_cast<size_t>(got) : 0;
   if (!apart) input_.resize(kept + bytes);
   if (got < 0) {
-    if (errno == EAGAIN || errno == EINTR) return;
+    // A part of a record of TLS may be the last that comes.
+    if ((errno == EAGAIN || errno == EINTR) && !ended) return;
     const ClientTurn turn(worker_);
     return Close();
   }
@@ -141,7 +167,7 @@ void ClientConnection::Read(bool ended) {
   }
   if (!ServeBytes(apart ? std::string_view(to, bytes) : input(), bytes)) return;
   // There may be more, of which nobody will tell.
-  const bool more = bytes == room || ended;
+  const bool more = !transport_.drained() || ended;
   if (more && !closed_ && wants_read_) {
     worker_->loop_.Change(descriptor_, this, true, wants_write_);
   }
@@ -200,6 +226,8 @@ bool ClientConnection::MayRead() const {
 bool ClientConnection::MayRun() const {
   if (!MayRead()) return false;
   if (waiting() < ClientPort::kPauseBytes || session_.replica) return true;
+  // Who has not logged in gets no more memory for replies that it does not read.
+  if (!IsAuthenticated(port_.data_, session_)) return false;
   return port_.memory_bytes_ + out_.size() < ClientPort::kPauseAllBytes && !TooMuchOutput();
 }
 
@@ -382,8 +410,7 @@ void ClientConnection::Send() {
   queued_ = false;
   if (closed_ || suspended_) return;
   while (sent_ < sending_.size()) {
-    const ssize_t put =
-        ::send(descriptor_, sending_.data() + sent_, sending_.size() - sent_, MSG_NOSIGNAL);
+    const ssize_t put = transport_.Write(std::string_view(sending_).substr(sent_));
     if (put < 0 && errno == EINTR) continue;
     if (put < 0 && errno == EAGAIN) return OnBlocked();
     if (put < 0) {

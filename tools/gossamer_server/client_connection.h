@@ -19,13 +19,14 @@
 #include "core/resp/request_reader.h"
 #include "tools/gossamer_server/client_port.h"
 #include "tools/gossamer_server/client_worker.h"
+#include "tools/gossamer_server/transport.h"
 
 namespace gossamer::server {
 
 class ClientConnection final : public Watched {
  public:
   // Takes the descriptor. The worker has to be told of the connection.
-  ClientConnection(ClientPort* port, ClientWorker* worker, int descriptor, uint64_t id);
+  ClientConnection(ClientPort* port, ClientWorker* worker, int descriptor, bool tls, uint64_t id);
   ~ClientConnection() override;
 
   // ---- On the worker's thread, without the lock ----
@@ -73,6 +74,7 @@ class ClientConnection final : public Watched {
   };
 
   std::string_view input() const;
+  void Handshake();
   size_t AwaitedBytes() const;
   void Read(bool ended);
   // Returns false if the connection has another worker from now on.
@@ -107,6 +109,7 @@ class ClientConnection final : public Watched {
   std::atomic<uint64_t> sent_bytes_{0};  // in all, by the worker
 
   // For the worker's thread alone.
+  Transport transport_;
   RequestReader reader_;
   UninitializedVector<char> input_;
   size_t input_at_ = 0;

@@ -36,16 +36,19 @@ void Refuse(int descriptor, std::string_view why) {
 
 class ClientPort::Listener final : public Watched {
  public:
-  Listener(ClientPort* port, int descriptor) : port_(port), descriptor_(descriptor) {}
+  Listener(ClientPort* port, int descriptor, bool tls)
+      : port_(port), descriptor_(descriptor), tls_(tls) {}
   ~Listener() override { ::close(descriptor_); }
 
   int descriptor() const { return descriptor_; }
+  bool tls() const { return tls_; }
   void OnReady(Readiness /*ready*/) override { port_->Accept(this); }
   bool serves_clients() const override { return true; }
 
  private:
   ClientPort* port_;
   int descriptor_;
+  bool tls_;
 };
 
 struct ClientPort::Thread {
@@ -77,10 +80,17 @@ absl::Status ClientPort::Start() {
                [worker] { return worker->EndTurn() ? Instant{} : kNever; });
     });
   }
+  absl::Status listening = Listen(config_.port, /*tls=*/false);
+  listening.Update(Listen(config_.tls.port, /*tls=*/true));
+  return listening;
+}
+
+absl::Status ClientPort::Listen(uint16_t port, bool tls) {
+  if (port == 0) return absl::OkStatus();
   std::vector<int> descriptors;
-  absl::Status listening = OpenListeners(config_.bind, config_.port, "clients", &descriptors);
+  absl::Status listening = OpenListeners(config_, port, "clients", &descriptors);
   for (const int descriptor : descriptors) {
-    listeners_.push_back(std::make_unique<Listener>(this, descriptor));
+    listeners_.push_back(std::make_unique<Listener>(this, descriptor, tls));
     loop_->Watch(descriptor, listeners_.back().get(), true, false);
   }
   return listening;
@@ -98,7 +108,7 @@ void ClientPort::Accept(Listener* listener) {
     const int descriptor =
         ::accept4(listener->descriptor(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
     if (descriptor >= 0) {
-      Take(descriptor);
+      Take(descriptor, listener->tls());
       continue;
     }
     if (errno == EAGAIN || errno == EINTR || errno == ECONNABORTED) return;
@@ -111,23 +121,28 @@ void ClientPort::Accept(Listener* listener) {
   loop_->Change(listener->descriptor(), listener, true, false);
 }
 
-void ClientPort::Take(int descriptor) {
+std::string_view ClientPort::Protection(bool local) const {
+  return config_.protected_mode && data_.users.open() && !local ? kProtected : "";
+}
+
+void ClientPort::Take(int descriptor, bool tls) {
   ClientAddress address;
   if (!PrepareClient(descriptor, config_.tcp_keepalive_s, &address)) {
     ::close(descriptor);
     return;
   }
-  if (config_.protected_mode && data_.users.open() && !address.loopback) {
+  // With TLS the client is told behind the handshake.
+  if (!tls && !Protection(address.loopback).empty()) {
     ++stats_.rejected;
     return Refuse(descriptor, kProtected);
   }
   if (connections_.size() >= static_cast<size_t>(config_.max_clients)) {
     ++stats_.rejected;
-    return Refuse(descriptor, kTooMany);
+    return Refuse(descriptor, tls ? "" : kTooMany);
   }
   const uint64_t id = ++last_id_;
   ClientWorker* const worker = workers_[id % workers_.size()].get();
-  auto connection = std::make_unique<ClientConnection>(this, worker, descriptor, id);
+  auto connection = std::make_unique<ClientConnection>(this, worker, descriptor, tls, id);
   Session& session = connection->session();
   session.address = address.remote;
   session.local_address = address.local;

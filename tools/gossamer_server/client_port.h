@@ -99,8 +99,11 @@ class ClientPort {
 
   // Ends the largest clients until the others fit into maxmemory-clients.
   void EvictClients();
+  absl::Status Listen(uint16_t port, bool tls);
   void Accept(Listener* listener);
-  void Take(int descriptor);
+  void Take(int descriptor, bool tls);
+  // Returns the error with which protected-mode refuses a client, or nothing.
+  std::string_view Protection(bool local) const;
 
   const ServerConfig& config_;
   DataState& data_;

@@ -88,6 +88,10 @@ absl::Status SetDirective(const std::string& name, const std::string& value, Ser
   return ApplyDirective(directive, config);
 }
 
+void RefuseSet(Call& call, const std::string& name, const std::string& why) {
+  call.reply.Error("ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + why);
+}
+
 }  // namespace
 
 // Sets all the given directives, or none of them if one is refused, as Valkey does.
@@ -110,9 +114,15 @@ void HostCommands::ConfigSet(Call& call) {
                       : SetDirective(name, std::string(call.words[i + 1]), &next);
     }
     if (applied.ok()) applied = FinishConfig(&next);
-    if (applied.ok()) continue;
-    return call.reply.Error("ERR CONFIG SET failed (possibly related to argument '" + given +
-                            "') - " + std::string(applied.message()));
+    if (!applied.ok()) return RefuseSet(call, given, std::string(applied.message()));
+  }
+  // A file is read anew even if its name is the same.
+  const auto tls = seen.lower_bound("tls-");
+  if (tls != seen.end() && tls->starts_with("tls-")) {
+    if (const absl::Status loaded = LoadTls(&next); !loaded.ok()) {
+      return RefuseSet(call, *tls,
+                       "Unable to update TLS configuration: " + std::string(loaded.message()));
+    }
   }
   // Both threads read the configuration, and here both stand still.
   OnBus(io_, [&] {

@@ -77,7 +77,8 @@ std::string RewrittenConfig(std::string_view text, const ServerConfig& config) {
   const ServerConfig blank;
   ServerConfig finished;
   finished.port = config.port;
-  finished.bus_port = config.bus_port;
+  finished.tls.port = config.tls.port;
+  finished.bus_port = config.actual_bus_port();
   finished.failover_without_data = config.failover_without_data;
   FinishConfig(&finished).IgnoreError();
   std::string out;

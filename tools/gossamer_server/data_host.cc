@@ -90,7 +90,10 @@ PrimaryLink::Primary DataHost::FindPrimary() {
   }
   return OnBus(io_, [this] {
     const State& s = bus_->node().state();
-    return PrimaryLink::Primary{bus_->primary(), s.peers.name(s.myself).str()};
+    Endpoint to = bus_->primary();
+    // The first port is of the bus's kind.
+    if (config_.tls.replication != config_.cluster.tls_cluster) to.port = to.pport;
+    return PrimaryLink::Primary{to, s.peers.name(s.myself).str()};
   });
 }
 
@@ -220,12 +223,34 @@ void DataHost::Cron() {
   data_.stats.most_memory = std::max(data_.stats.most_memory, data_.keys.memory_bytes());
   if (data_.now.mono < next_second_) return;
   next_second_ = data_.now.mono + Seconds(1);
+  ReloadTls();
   clients_.CheckLimits();
   commands_.migrator().CloseIdle(data_.now.mono);
   feeds_.EverySecond();
   if (data_.loading) return;
   saver_.CheckSavePoints();
   append_only_.EverySecond();
+}
+
+void DataHost::ReloadTls() {
+  const int64_t interval_s = config_.tls.auto_reload_interval_s;
+  if (interval_s == 0 || config_.tls_context == nullptr) return;
+  if (data_.now.mono - tls_checked_ < Seconds(interval_s)) return;
+  tls_checked_ = data_.now.mono;
+  if (!config_.tls_context->IsOutdated()) {
+    return log_.Write(LogLevel::kDebug, "TLS materials unchanged");
+  }
+  const auto context = TlsContext::Load(config_);
+  if (!context.ok()) {
+    return log_.Warning("TLS materials not reloaded, the old ones stay: " +
+                        std::string(context.status().message()));
+  }
+  // The bus reads the configuration, too.
+  OnBus(io_, [&] {
+    config_.tls_context = *context;
+    return true;
+  });
+  log_.Notice("TLS materials reloaded successfully");
 }
 
 // ---- What the bus knows ----
@@ -267,6 +292,7 @@ void DataHost::Route(std::shared_ptr<const Routing> routing) {
       log_.Notice("This primary has no slot left");
     }
     Reroute(routing, &data_, &commands_);
+    if (config_.tls.replication) data_.primary.port = routing->primary_tls_port;
   });
 }
 

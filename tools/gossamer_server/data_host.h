@@ -85,6 +85,8 @@ class DataHost final : public DataSide {
   Instant Work();
   void NoteLatency(std::string_view event);
   void Cron();
+  // Loads certificates whose files have changed, as often as tls-auto-reload-interval says.
+  void ReloadTls();
   // To be called with the lock.
   void PublishFacts();
 
@@ -107,6 +109,7 @@ class DataHost final : public DataSide {
   ExpiryWalk expiry_;
   Instant next_cron_;
   Instant next_second_;
+  Instant tls_checked_;
 
   // What the bus asked since the last Commit. The bus's thread has it.
   std::vector<std::function<void()>> asked_;

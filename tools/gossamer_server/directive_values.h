@@ -30,7 +30,9 @@ inline absl::StatusOr<int64_t> ReadInteger(const std::string& text, int64_t min,
 template <size_t N>
 absl::StatusOr<size_t> ReadChoice(const std::string& text,
                                   const std::array<std::string_view, N>& words) {
-  const auto found = std::find(words.begin(), words.end(), Lower(text));
+  const auto found = std::find_if(words.begin(), words.end(), [&text](std::string_view word) {
+    return Lower(word) == Lower(text);
+  });
   if (found != words.end()) return static_cast<size_t>(found - words.begin());
   return absl::InvalidArgumentError("argument(s) must be one of the following: " + Joined(words));
 }

@@ -12,6 +12,7 @@
 #include "tools/gossamer_server/data_directives.h"
 #include "tools/gossamer_server/directive_values.h"
 #include "tools/gossamer_server/stored_users.h"
+#include "tools/gossamer_server/tls_directives.h"
 
 namespace gossamer::server {
 namespace {
@@ -186,21 +187,6 @@ std::string GetReplicaOf(const ServerConfig& config) {
              : config.replica_of + " " + std::to_string(config.replica_of_port);
 }
 
-absl::Status SetTlsPort(const Words& words, ServerConfig* /*config*/) {
-  if (words[0] == "0") return absl::OkStatus();
-  return absl::InvalidArgumentError("this build has no TLS: expected 0");
-}
-
-absl::Status SetTlsReplication(const Words& words, ServerConfig* /*config*/) {
-  if (Lower(words[0]) == "no") return absl::OkStatus();
-  return absl::InvalidArgumentError("this build has no TLS: expected no");
-}
-
-template <char... text>
-std::string Always(const ServerConfig& /*config*/) {
-  return {text...};
-}
-
 using C = ServerConfig;
 
 constexpr Directive kServerDirectives[] = {
@@ -231,20 +217,21 @@ constexpr Directive kServerDirectives[] = {
      [](const C& c) { return std::string(kLevels[static_cast<size_t>(c.log_level)]); }},
     {"maxclients", 1, 1, true, SetInteger<&C::max_clients, 1, UINT32_MAX>,
      GetInteger<&C::max_clients>},
+    {"mptcp", 1, 1, false, SetYesNo<&C::multipath>, GetYesNo<&C::multipath>},
     {"port", 1, 1, false, SetPort<&C::port>, GetPort<&C::port>},
     {"primaryauth", 1, 1, true, SetText<&C::primary_auth>, GetText<&C::primary_auth>},
     {"primaryuser", 1, 1, true, SetText<&C::primary_user>, GetText<&C::primary_user>},
     {"protected-mode", 1, 1, true, SetYesNo<&C::protected_mode>, GetYesNo<&C::protected_mode>},
     {"rename-command", 2, 2, false, SetRenamedCommand, GetRenamedCommands},
+    {"repl-mptcp", 1, 1, false, SetYesNo<&C::multipath_to_primary>,
+     GetYesNo<&C::multipath_to_primary>},
     {"replicaof", 2, 2, false, SetReplicaOf, GetReplicaOf},
     {"requirepass", 1, 1, true, SetText<&C::requirepass>, GetText<&C::requirepass>},
     {"tcp-keepalive", 1, 1, true, SetInteger<&C::tcp_keepalive_s, 0, kMostSeconds>,
      GetInteger<&C::tcp_keepalive_s>},
     {"timeout", 1, 1, true, SetInteger<&C::idle_timeout_s, 0, kMostSeconds>,
      GetInteger<&C::idle_timeout_s>},
-    {"tls-port", 1, 1, false, SetTlsPort, Always<'0'>},
-    {"tls-replication", 1, 1, false, SetTlsReplication, Always<'n', 'o'>},
-    {"user", 1, SIZE_MAX, false, AddUserDirective, Always<>},
+    {"user", 1, SIZE_MAX, false, AddUserDirective, [](const C&) { return std::string(); }},
 };
 
 }  // namespace
@@ -253,6 +240,7 @@ const std::vector<Directive>& Directives() {
   static const std::vector<Directive> kAll = [] {
     std::vector<Directive> all(std::begin(kServerDirectives), std::end(kServerDirectives));
     all.insert(all.end(), DataDirectives().begin(), DataDirectives().end());
+    all.insert(all.end(), TlsDirectives().begin(), TlsDirectives().end());
     return all;
   }();
   return kAll;

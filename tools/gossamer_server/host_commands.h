@@ -75,7 +75,7 @@ class HostCommands final : public CommandHost {
   void RunSave(Call& call) override;
   void RunReplication(Call& call) override;
   void RunAcl(Call& call) override { RunAclCommand(call, config_, &log_); }
-  void RunMigrate(Call& call) override { migrator_.Run(call); }
+  void RunMigrate(Call& call) override { migrator_.Run(call, config_.cluster_tls()); }
   bool WhileScriptRuns(Call& call, uint64_t steps, RunningScript* running) override;
   Duration ScriptClock() override;
   void LogFromScript(ScriptLogLevel level, std::string_view text) override;

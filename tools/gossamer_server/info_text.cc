@@ -87,7 +87,7 @@ void AddServer(const ServerFacts& facts, const ServerConfig& config, Sections* o
   out->Add("multiplexing_api", "epoll");
   out->Add("process_id", getpid());
   out->Add("run_id", facts.run_id);
-  out->Add("tcp_port", config.port);
+  out->Add("tcp_port", config.port != 0 ? config.port : config.tls.port);
   out->Add("server_time_usec", SampleClocks().wall.us);
   out->Add("uptime_in_seconds", facts.uptime_s);
   out->Add("uptime_in_days", facts.uptime_s / kSecondsPerDay);
@@ -350,6 +350,17 @@ void AddLatencyStats(const ServerConfig& config, const DataState& data, Sections
   }
 }
 
+void AddTls(const ServerConfig& config, int64_t now_s, Sections* out) {
+  const auto add = [&](const std::string& name, const CertificateFacts& certificate) {
+    out->Add(name + "_serial", certificate.serial);
+    out->Add(name + "_expires_in_seconds", std::max<int64_t>(certificate.expires_s - now_s, 0));
+  };
+  const TlsFacts facts = config.tls_context == nullptr ? TlsFacts() : config.tls_context->facts();
+  add("tls_server_cert", facts.server);
+  add("tls_client_cert", facts.client);
+  add("tls_ca_cert", facts.authority);
+}
+
 void AddKeyspace(const DataState& data, Sections* out) {
   for (uint32_t i = 0; i < data.keys.databases(); ++i) {
     const uint64_t keys = data.keys.size({i});
@@ -365,6 +376,7 @@ std::string InfoText(const ServerFacts& facts, const ServerConfig& config, const
                      const std::vector<std::string>& sections) {
   Sections out(sections);
   if (out.Begin("Server")) AddServer(facts, config, &out);
+  if (out.Begin("TLS", true)) AddTls(config, data.now.wall.ms() / 1000, &out);
   if (out.Begin("Clients")) AddClients(facts, config, data, &out);
   if (out.Begin("Memory")) AddMemory(facts, config, data, &out);
   if (out.Begin("Persistence")) AddPersistence(facts, data, &out);

@@ -91,6 +91,7 @@ absl::StatusOr<ServerConfig> ReadConfig(std::vector<std::string> words) {
   }
   if (read.ok()) read = ApplyArguments(words, &config);
   if (read.ok()) read = FinishConfig(&config);
+  if (read.ok()) read = LoadTls(&config);
   if (!read.ok()) return read;
   return config;
 }
@@ -174,6 +175,17 @@ std::string ProcessLine(const ServerConfig& config) {
          config.directory;
 }
 
+std::string PortsText(const ServerConfig& config) {
+  std::vector<std::string> ports;
+  const auto add = [&ports](const std::string& what, uint16_t port) {
+    if (port != 0) ports.push_back(what + " on port " + std::to_string(port));
+  };
+  add("tcp", config.port);
+  add("tls", config.tls.port);
+  if (config.cluster_enabled) add("cluster bus", config.actual_bus_port());
+  return Joined(ports);
+}
+
 int Serve(const char* program, ServerConfig* config) {
   Log log;
   const absl::Status opened = log.Open(config->log_file, config->log_level);
@@ -196,10 +208,7 @@ int Serve(const char* program, ServerConfig* config) {
     if (started.ok() && bus != nullptr) started = bus->Start(&data);
     if (!started.ok()) return io.stop();
     data.Open();
-    const std::string bus_port =
-        bus == nullptr ? "" : ", cluster bus on port " + std::to_string(config->actual_bus_port());
-    log.Notice("Ready to accept connections tcp on port " + std::to_string(config->port) +
-               bus_port);
+    log.Notice("Ready to accept connections " + PortsText(*config));
   };
   if (const absl::Status listening = data.Start(open); !listening.ok()) {
     log.Warning(ToStd(listening.message()));

@@ -1,8 +1,6 @@
 #include "tools/gossamer_server/migrate.h"
 
 #include <netdb.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -19,6 +17,8 @@
 #include "core/commands/numbers.h"
 #include "core/persistence/rdb_writer.h"
 #include "core/resp/reply_writer.h"
+#include "tools/gossamer_server/sockets.h"
+#include "tools/gossamer_server/transport.h"
 
 namespace gossamer::server {
 namespace {
@@ -41,6 +41,7 @@ class MigrationTarget {
  public:
   MigrationTarget() = default;
   ~MigrationTarget() {
+    transport_.End();
     if (descriptor_ >= 0) ::close(descriptor_);
   }
   MigrationTarget(const MigrationTarget&) = delete;
@@ -56,15 +57,13 @@ class MigrationTarget {
     return ::poll(&one, 1, 0) != 0;
   }
 
-  bool Connect(const std::string& host, const std::string& port) {
+  bool Connect(const std::string& host, const std::string& port, const TlsContext* tls) {
     addrinfo hints{};
     hints.ai_socktype = SOCK_STREAM;
     hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV;
     addrinfo* found = nullptr;
     if (::getaddrinfo(host.c_str(), port.c_str(), &hints, &found) != 0) return false;
-    descriptor_ = ::socket(found->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    const int on = 1;
-    ::setsockopt(descriptor_, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
+    descriptor_ = OpenSocket(found->ai_family, /*multipath=*/false);
     const int made = ::connect(descriptor_, found->ai_addr, found->ai_addrlen);
     const bool under_way = made == 0 || errno == EINPROGRESS;
     ::freeaddrinfo(found);
@@ -72,11 +71,12 @@ class MigrationTarget {
     int failure = 0;
     socklen_t size = sizeof(failure);
     ::getsockopt(descriptor_, SOL_SOCKET, SO_ERROR, &failure, &size);
-    return failure == 0;
+    transport_.Begin(descriptor_, tls, TlsRole::kConnect);
+    return failure == 0 && Handshake();
   }
   bool Send(std::string_view bytes) {
     while (!bytes.empty()) {
-      const ssize_t put = ::send(descriptor_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+      const ssize_t put = transport_.Write(bytes);
       if (put > 0) {
         bytes.remove_prefix(static_cast<size_t>(put));
       } else if (errno != EINTR && (errno != EAGAIN || !Wait(POLLOUT))) {
@@ -94,8 +94,8 @@ class MigrationTarget {
         in_.erase(0, end + 2);
         return line;
       }
-      std::array<char, 4096> buffer;
-      const ssize_t got = ::recv(descriptor_, buffer.data(), buffer.size(), 0);
+      std::array<char, Transport::kLeastReadBytes> buffer;
+      const ssize_t got = transport_.Read(buffer.data(), buffer.size());
       if (got > 0) {
         in_.append(buffer.data(), static_cast<size_t>(got));
       } else if (got == 0 || (errno != EINTR && (errno != EAGAIN || !Wait(POLLIN)))) {
@@ -105,6 +105,13 @@ class MigrationTarget {
   }
 
  private:
+  bool Handshake() {
+    using enum Transport::Step;
+    for (auto step = transport_.Handshake(); step != kDone; step = transport_.Handshake()) {
+      if (step == kFailed || !Wait(step == kWantsRead ? POLLIN : POLLOUT)) return false;
+    }
+    return true;
+  }
   bool Wait(short events) {  // NOLINT(google-runtime-int): poll's
     pollfd one{descriptor_, events, 0};
     return ::poll(&one, 1, static_cast<int>(timeout_.ms())) > 0;
@@ -113,6 +120,7 @@ class MigrationTarget {
   Instant used_at_;
   Duration timeout_;
   int descriptor_ = -1;
+  Transport transport_;
   std::string in_;
 };
 
@@ -235,7 +243,7 @@ std::string SettleKeys(Call& call, const Request& request,
 Migrator::Migrator() = default;
 Migrator::~Migrator() = default;
 
-void Migrator::Run(Call& call) {
+void Migrator::Run(Call& call, const TlsContext* tls) {
   const std::optional<Request> request = ReadRequest(call);
   if (!request) return;
   std::set<std::string_view> seen;
@@ -255,7 +263,7 @@ void Migrator::Run(Call& call) {
   const bool open = target != nullptr && !target->HasEnded();
   if (!open) target = std::make_unique<MigrationTarget>();
   target->Use(call.data.now.mono, request->timeout);
-  const bool connected = open || target->Connect(request->host, request->port);
+  const bool connected = open || target->Connect(request->host, request->port, tls);
   std::string error = connected ? Greet(*request, target.get()) : std::string(kCannotWrite);
   if (error.empty() && !target->Send(commands)) error = kCannotWrite;
   if (error.empty()) error = SettleKeys(call, *request, names, target.get());

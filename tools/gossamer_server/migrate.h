@@ -13,6 +13,7 @@
 #include <string>
 
 #include "core/commands/call.h"
+#include "tools/gossamer_server/tls_context.h"
 
 namespace gossamer::server {
 
@@ -23,7 +24,8 @@ class Migrator {
   Migrator();
   ~Migrator();
 
-  void Run(Call& call);
+  // Without `tls` the connection is plain.
+  void Run(Call& call, const TlsContext* tls);
   // Ends connections that were not used for long. To be called now and then.
   void CloseIdle(Instant now);
   size_t connections() const { return targets_.size(); }

@@ -1,7 +1,5 @@
 #include "tools/gossamer_server/primary_link.h"
 
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -11,6 +9,7 @@
 
 #include "absl/status/status.h"
 #include "tools/gossamer_server/bus_link.h"
+#include "tools/gossamer_server/sockets.h"
 
 namespace gossamer::server {
 namespace {
@@ -60,6 +59,7 @@ void PrimaryLink::Stop() {
 void PrimaryLink::End() {
   if (descriptor_ >= 0) {
     loop_.Forget(descriptor_);
+    transport_.End();
     ::close(std::exchange(descriptor_, -1));
   }
   connected_ = false;
@@ -89,10 +89,9 @@ void PrimaryLink::Connect() {
   // Its address may be known in a moment.
   if (!EndpointFrom(primary.address.ip, primary.address.port, &to)) return;
   next_try_ = data_.now.mono + Seconds(1);
-  descriptor_ = ::socket(to.protocol().family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+  descriptor_ = OpenSocket(to.protocol().family(), config_.multipath_to_primary);
   if (descriptor_ < 0) return;
-  const int on = 1;
-  ::setsockopt(descriptor_, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
+  transport_.Begin(descriptor_, config_.replication_tls(), TlsRole::kConnect);
   const auto size = static_cast<socklen_t>(to.size());
   if (::connect(descriptor_, to.data(), size) != 0 && errno != EINPROGRESS) {
     return Lost(std::strerror(errno));
@@ -101,7 +100,8 @@ void PrimaryLink::Connect() {
   data_.primary.state = "connecting";
   stream_ = std::make_unique<PrimaryStream>(&data_, host_, primary.node_id);
   ReplicaSession::Options options;
-  options.listening_port = config_.port;
+  options.listening_port =
+      config_.tls.replication && config_.tls.port != 0 ? config_.tls.port : config_.port;
   options.user = config_.primary_user;
   options.password = config_.primary_auth;
   options.node_id = primary.node_id;
@@ -125,18 +125,27 @@ void PrimaryLink::OnReady(Readiness ready) {
     if (!ready.writable) return;
     connected_ = true;
     data_.primary.state = "handshake";
-    loop_.Change(descriptor_, this, true, false);
-    return Write(session_->Hello());
+    return Greet();
   }
+  if (transport_.handshaking()) return Greet();
   if (ready.writable) Write("");
   if (ready.readable && descriptor_ >= 0) Read();
 }
 
+// Says the first words, once TLS allows it.
+void PrimaryLink::Greet() {
+  const Transport::Step step = transport_.Handshake();
+  if (step == Transport::Step::kFailed) return Lost(transport_.Failure());
+  const bool writes = step == Transport::Step::kWantsWrite;
+  loop_.Change(descriptor_, this, !writes, writes);
+  if (step == Transport::Step::kDone) Write(session_->Hello());
+}
+
 void PrimaryLink::Read() {
   for (int i = 0; i < kReadsPerTurn && descriptor_ >= 0; ++i) {
-    const ssize_t got = ::recv(descriptor_, buffer_.get(), kReadBytes, 0);
+    const ssize_t got = transport_.Read(buffer_.get(), kReadBytes);
     if (got < 0 && (errno == EAGAIN || errno == EINTR)) return;
-    if (got < 0) return Lost(std::strerror(errno));
+    if (got < 0) return Lost(transport_.Failure());
     if (got == 0) return Lost("the primary ended it");
     heard_ = data_.now.mono;
     data_.stats.replication_in_bytes += static_cast<uint64_t>(got);
@@ -178,8 +187,8 @@ void PrimaryLink::Write(std::string_view bytes) {
   const bool waited = !out_.empty();
   out_ += bytes;
   if (out_.empty()) return;
-  const ssize_t put = ::send(descriptor_, out_.data(), out_.size(), MSG_NOSIGNAL);
-  if (put < 0 && errno != EAGAIN && errno != EINTR) return Lost(std::strerror(errno));
+  const ssize_t put = transport_.Write(out_);
+  if (put < 0 && errno != EAGAIN && errno != EINTR) return Lost(transport_.Failure());
   if (put > 0) out_.erase(0, static_cast<size_t>(put));
   if (waited != !out_.empty()) loop_.Change(descriptor_, this, true, !out_.empty());
 }

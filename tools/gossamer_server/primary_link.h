@@ -18,6 +18,7 @@
 #include "tools/gossamer_server/event_loop.h"
 #include "tools/gossamer_server/log.h"
 #include "tools/gossamer_server/server_config.h"
+#include "tools/gossamer_server/transport.h"
 
 namespace gossamer::server {
 
@@ -65,6 +66,7 @@ class PrimaryLink final : public Watched {
 
  private:
   void Connect();
+  void Greet();
   void Read();
   void Write(std::string_view bytes);
   void Lost(const std::string& why);
@@ -82,6 +84,7 @@ class PrimaryLink final : public Watched {
   bool hand_over_ = false;
   bool refused_ = false;
   int descriptor_ = -1;
+  Transport transport_;
   bool connected_ = false;
   std::unique_ptr<PrimaryStream> stream_;
   std::optional<ReplicaSession> session_;

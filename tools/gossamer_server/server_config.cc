@@ -38,6 +38,16 @@ absl::Status UnknownDirective(const std::string& name) {
   return absl::InvalidArgumentError(error);
 }
 
+absl::Status CheckPorts(const ServerConfig& config) {
+  if (config.port == 0 && config.tls.port == 0) {
+    return absl::InvalidArgumentError("port and tls-port are both 0; expected one to listen on");
+  }
+  if (!config.cluster_enabled || config.cluster_client_port() != 0) return absl::OkStatus();
+  return absl::InvalidArgumentError(config.cluster.tls_cluster
+                                        ? "tls-cluster yes needs a tls-port"
+                                        : "port 0 needs tls-cluster yes, or cluster-enabled no");
+}
+
 absl::Status ApplyFileAt(const std::string& path, int depth, ServerConfig* config);
 
 // Applies the files that match a pattern. There may be none, but a file with a plain name must
@@ -112,6 +122,7 @@ absl::Status ApplyClusterOption(const std::string& name, const std::string& valu
     return absl::InvalidArgumentError(ipv6 ? "Invalid IPv6 address" : "Invalid IPv4 address");
   }
   if (name == "cluster-announce-port" && value == "0") config->cluster.port = 0;
+  if (name == "cluster-announce-tls-port" && value == "0") config->cluster.tls_port = 0;
   if (name == "cluster-announce-bus-port" && value == "0") config->cluster.cport = 0;
   return ApplyOption(name, value, &config->cluster);
 }
@@ -170,14 +181,21 @@ absl::Status FinishConfig(ServerConfig* config) {
     return absl::InvalidArgumentError(
         "replicaof is not allowed in cluster mode; CLUSTER REPLICATE makes a replica");
   }
-  if (config->cluster_enabled && config->bus_port == 0 && config->port > 55535) {
+  if (config->cluster_enabled && config->bus_port == 0 && config->cluster_client_port() > 55535) {
     return absl::InvalidArgumentError(
-        "port " + std::to_string(config->port) +
+        "port " + std::to_string(config->cluster_client_port()) +
         " leaves no room for the bus at port + 10000: set cluster-port");
   }
   if (config->cluster.port == 0) config->cluster.port = config->port;
   if (config->cluster.cport == 0) config->cluster.cport = config->actual_bus_port();
-  return absl::OkStatus();
+  if (config->cluster.tls_port == 0) config->cluster.tls_port = config->tls.port;
+  return CheckPorts(*config);
+}
+
+absl::Status LoadTls(ServerConfig* config) {
+  const auto context = TlsContext::Load(*config);
+  if (context.ok()) config->tls_context = *context;
+  return context.status();
 }
 
 bool DirectiveText(std::string_view name, const ServerConfig& config, std::string* text) {

@@ -12,6 +12,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,6 +22,7 @@
 #include "core/commands/data_orders.h"
 #include "core/commands/data_state.h"
 #include "tools/gossamer_server/log.h"
+#include "tools/gossamer_server/tls_context.h"
 
 namespace gossamer::server {
 
@@ -76,10 +78,14 @@ struct ShutdownMode {
 };
 
 struct ServerConfig {
-  std::string file;  // absolute; empty: none, or standard input
-  uint16_t port = 6379;
-  uint16_t bus_port = 0;  // 0: port + 10000
+  std::string file;       // absolute; empty: none, or standard input
+  uint16_t port = 6379;   // 0: clients come by TLS only
+  uint16_t bus_port = 0;  // 0: cluster_client_port() + 10000
   std::vector<BindAddress> bind = {{"0.0.0.0", false}};
+  bool multipath = false;             // directive mptcp: all ports accept Multipath TCP
+  bool multipath_to_primary = false;  // directive repl-mptcp
+  TlsSettings tls;
+  std::shared_ptr<const TlsContext> tls_context;  // as loaded from them; null without TLS
   std::string directory = ".";
   std::string nodes_conf = "nodes.conf";
   std::string log_file;
@@ -166,8 +172,17 @@ struct ServerConfig {
   // command.
   std::map<std::string, std::string, std::less<>> renamed_commands;
 
+  // Each returns what such connections use, or null if that is no TLS.
+  const TlsContext* cluster_tls() const {
+    return cluster.tls_cluster ? tls_context.get() : nullptr;
+  }
+  const TlsContext* replication_tls() const {
+    return tls.replication ? tls_context.get() : nullptr;
+  }
+
+  uint16_t cluster_client_port() const { return cluster.tls_cluster ? tls.port : port; }
   uint16_t actual_bus_port() const {
-    return bus_port != 0 ? bus_port : static_cast<uint16_t>(port + 10000);
+    return bus_port != 0 ? bus_port : static_cast<uint16_t>(cluster_client_port() + 10000);
   }
 
  private:
@@ -187,6 +202,8 @@ absl::Status ApplyDirective(const std::vector<std::string>& words, ServerConfig*
 // Sets the announced ports from the server's own where nothing else is announced, and checks what
 // only the whole can show.
 absl::Status FinishConfig(ServerConfig* config);
+// Loads config->tls_context anew. After an error it is what it was.
+absl::Status LoadTls(ServerConfig* config);
 // Gives the value of a directive as CONFIG GET shows it. Returns false for one that is not known.
 bool DirectiveText(std::string_view name, const ServerConfig& config, std::string* text);
 // Returns the directive's own name, if `name` is another one of it; else `name`.

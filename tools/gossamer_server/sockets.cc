@@ -3,8 +3,10 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <memory>
 #include <utility>
@@ -46,11 +48,15 @@ tcp::endpoint EndpointOf(int descriptor, bool remote) {
   return endpoint;
 }
 
-std::error_code Open(const BindAddress& address, uint16_t port, tcp::acceptor* acceptor) {
+std::error_code Open(const BindAddress& address, uint16_t port, bool multipath,
+                     tcp::acceptor* acceptor) {
   std::error_code code;
   const asio::ip::address ip = asio::ip::make_address(address.ip, code);
   const tcp::endpoint endpoint(ip, port);
-  if (!code) acceptor->open(endpoint.protocol(), code);
+  if (code) return code;
+  const int descriptor = OpenSocket(endpoint.protocol().family(), multipath);
+  if (descriptor < 0) return {errno, std::generic_category()};
+  acceptor->assign(endpoint.protocol(), descriptor, code);
   if (!code && ip.is_v6()) acceptor->set_option(asio::ip::v6_only(true), code);
   if (!code) acceptor->set_option(tcp::acceptor::reuse_address(true), code);
   if (!code) acceptor->bind(endpoint, code);
@@ -59,6 +65,18 @@ std::error_code Open(const BindAddress& address, uint16_t port, tcp::acceptor* a
 }
 
 }  // namespace
+
+int OpenSocket(int family, bool multipath) {
+  const int descriptor = ::socket(family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC,
+                                  multipath ? int{IPPROTO_MPTCP} : 0);
+  if (descriptor >= 0) {
+    // The first kernels with Multipath TCP lack this option.
+    const int on = 1;
+    if (::setsockopt(descriptor, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on)) == 0) return descriptor;
+    ::close(descriptor);
+  }
+  return multipath ? OpenSocket(family, false) : -1;
+}
 
 bool PrepareSocket(tcp::socket* socket, int64_t keepalive_s) {
   std::error_code error;
@@ -72,12 +90,12 @@ bool PrepareSocket(tcp::socket* socket, int64_t keepalive_s) {
   return true;
 }
 
-absl::Status ListenOn(const std::vector<BindAddress>& addresses, uint16_t port,
-                      const std::string& what, asio::io_context* io,
-                      std::deque<tcp::acceptor>* acceptors) {
+absl::Status ListenOn(const ServerConfig& config, uint16_t port, const std::string& what,
+                      asio::io_context* io, std::deque<tcp::acceptor>* acceptors) {
   absl::Status failure = absl::InvalidArgumentError("cannot listen for " + what + ": no address");
-  for (const BindAddress& address : addresses) {
-    const std::error_code code = Open(address, port, &acceptors->emplace_back(*io));
+  for (const BindAddress& address : config.bind) {
+    const std::error_code code =
+        Open(address, port, config.multipath, &acceptors->emplace_back(*io));
     if (!code) continue;
     acceptors->pop_back();
     failure = absl::UnavailableError("cannot listen for " + what + " on " + address.ip + ":" +
@@ -90,11 +108,11 @@ absl::Status ListenOn(const std::vector<BindAddress>& addresses, uint16_t port,
   return acceptors->empty() ? failure : absl::OkStatus();
 }
 
-absl::Status OpenListeners(const std::vector<BindAddress>& addresses, uint16_t port,
-                           const std::string& what, std::vector<int>* descriptors) {
+absl::Status OpenListeners(const ServerConfig& config, uint16_t port, const std::string& what,
+                           std::vector<int>* descriptors) {
   asio::io_context io;
   std::deque<tcp::acceptor> acceptors;
-  absl::Status listening = ListenOn(addresses, port, what, &io, &acceptors);
+  absl::Status listening = ListenOn(config, port, what, &io, &acceptors);
   for (tcp::acceptor& acceptor : acceptors) {
     std::error_code ignored;
     acceptor.non_blocking(true, ignored);

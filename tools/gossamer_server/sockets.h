@@ -15,19 +15,22 @@
 
 namespace gossamer::server {
 
+// Returns a TCP socket that does not block and has no Nagle's delay, or -1 with errno set. With
+// `multipath` it is one of Multipath TCP where the kernel has that.
+int OpenSocket(int family, bool multipath);
+
 // Makes the socket not block, without Nagle's delay, and with probes every `keepalive_s` seconds or
 // so of silence (0: none). Returns false when the other side is gone.
 bool PrepareSocket(asio::ip::tcp::socket* socket, int64_t keepalive_s);
 
-// Listens on every address that there is. It is an error, which begins with "cannot listen for
-// `what`", if one is missing that is not optional, or if there is none.
-absl::Status ListenOn(const std::vector<BindAddress>& addresses, uint16_t port,
-                      const std::string& what, asio::io_context* io,
-                      std::deque<asio::ip::tcp::acceptor>* acceptors);
+// Listens on every address of `bind` that there is. It is an error, which begins with "cannot
+// listen for `what`", if one is missing that is not optional, or if there is none.
+absl::Status ListenOn(const ServerConfig& config, uint16_t port, const std::string& what,
+                      asio::io_context* io, std::deque<asio::ip::tcp::acceptor>* acceptors);
 
 // The same with plain descriptors, which do not block.
-absl::Status OpenListeners(const std::vector<BindAddress>& addresses, uint16_t port,
-                           const std::string& what, std::vector<int>* descriptors);
+absl::Status OpenListeners(const ServerConfig& config, uint16_t port, const std::string& what,
+                           std::vector<int>* descriptors);
 
 struct ClientAddress {
   std::string remote;  // ip:port, as the next one

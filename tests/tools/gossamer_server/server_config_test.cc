@@ -156,7 +156,7 @@ TEST(ServerConfig, RightsAreEnforcedOrRefused) {
     return std::string(ApplyConfigText(text, "x", &config).message());
   };
   for (const char* refused : {"user a\nuser a\n", "user a +nosuch\n", "user a (+get\n",
-                              "tls-port 6380\n", "tls-replication yes\n"}) {
+                              "tls-port 65536\n", "tls-auth-clients maybe\n"}) {
     EXPECT_NE(error_of(refused), "") << refused;
   }
   EXPECT_EQ(error_of("user default on nopass sanitize-payload ~* &* +@all\naclfile \"\"\n"), "");

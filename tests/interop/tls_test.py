@@ -1,0 +1,191 @@
+#!/usr/bin/env python3
+"""TLS on all connections of a server, beside Redis; and Multipath TCP."""
+
+import os
+import pathlib
+import shutil
+import socket
+import ssl
+import subprocess
+import tempfile
+
+import case
+from servers import Client, Reply, free_ports, until, until_agree
+
+# Larger than the buffers of a socket, so that writes have to wait.
+LARGE = "0123456789abcdef-" * 300_000
+
+
+class TlsTest(case.Case):
+    @classmethod
+    def setUpClass(cls):
+        case.need("openssl", "openssl")
+        cls.files = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        for serial, name in enumerate(("ca", "stranger", "node", "renewed", "app"), 1):
+            signed = [] if name in ("ca", "stranger") else ["-CA", "ca.crt", "-CAkey", "ca.key"]
+            subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", *signed,
+                            "-subj", f"/CN={name}", "-addext", f"subjectAltName=URI:urn:{name}", "-set_serial", str(serial),
+                            "-keyout", f"{name}.key", "-out", f"{name}.crt"], cwd=cls.files, check=True, capture_output=True)
+
+    def context(self, name):
+        """That of a client with this certificate, or with none."""
+        context = ssl.create_default_context(cafile=self.files / "ca.crt")
+        context.check_hostname = False
+        if name:
+            context.load_cert_chain(self.files / f"{name}.crt", self.files / f"{name}.key")
+        return context
+
+    def settings(self, name="node"):
+        return {"tls_ca_cert_file": self.files / "ca.crt", "tls_cert_file": self.files / f"{name}.crt",
+                "tls_key_file": self.files / f"{name}.key", "tls_replication": "yes", "repl_diskless_sync_delay": 0}
+
+    def start(self, kind, **options):
+        """A server that speaks nothing but TLS."""
+        return kind(15000, tls=self.context("app"), **{**self.settings(), "tls_cluster": "yes", **options})
+
+    def connect(self, port, name="app"):
+        client = Client(port, tls=self.context(name))
+        self.addCleanup(client.close)
+        return client
+
+    def raw(self, port, context, **options):
+        return self.enterContext(context.wrap_socket(socket.create_connection(("127.0.0.1", port), 20), **options))
+
+    def test_a_cluster_beside_redis(self):
+        # Without pings in the stream the old primary needs no dump after the failover, during which it would not answer.
+        everybody = [self.start(kind, io_threads=threads, repl_ping_replica_period=3600)
+                     for kind, threads in 2 * ((self.fleet.ours, 2), (self.fleet.redis, 1))]
+        ours, redis, our_replica, redis_replica = everybody
+        self.fleet.form([ours, redis], [our_replica, redis_replica])
+        self.assertRaisesRegex(Reply, f"MOVED 15495 127.0.0.1:{redis.port}", ours, "GET", "a")
+        for key, primary, replica in (("b", ours, redis_replica), ("a", redis, our_replica)):
+            primary("SET", key, LARGE)
+            self.fleet.attach(replica, primary, everybody)
+            primary("APPEND", key, "end")
+            until(lambda: primary("WAIT", 1, 1000) == 1, "the replica to have it")
+            replica("READONLY")
+            self.assertTrue(replica("GET", key) == LARGE + "end")
+            self.assertIn(f"port={replica.port},", primary.replication()["slave0"])
+            self.assertEqual(replica("ROLE")[2], primary.port)
+        for sender, receiver in ((ours, redis), (redis, ours)):
+            listener = self.connect(receiver.port)
+            listener("SUBSCRIBE", receiver.port)
+            sender("PUBLISH", receiver.port, LARGE)
+            self.assertTrue(listener.read()[2] == LARGE)
+        our_replica("CLUSTER", "FAILOVER", "FORCE")
+        until(lambda: redis.role == "slave", "the failover")
+        until_agree(everybody, "all to know of it")
+
+    def test_migrate_in_both_directions(self):
+        ours, redis = (self.start(kind, cluster_enabled="no") for kind in (self.fleet.ours, self.fleet.redis))
+        ours("SET", "a", LARGE)
+        for source, target in ((ours, redis), (redis, ours)):
+            self.assertEqual(source("MIGRATE", "127.0.0.1", target.port, "a", 0, 20000), "OK")
+            self.assertTrue(target("GET", "a") == LARGE)
+
+    def test_clients_are_told_the_ports_of_their_kind(self):
+        ports = free_ports(2)
+        primary, replica = (self.fleet.ours(15000, tls_port=port, **self.settings()) for port in ports)
+        self.fleet.form([primary], [replica])
+        self.fleet.attach(replica, primary, [primary, replica])
+        self.assertRegex(primary("CLIENT", "LIST", "TYPE", "replica"), f"laddr=127.0.0.1:{ports[0]} ")
+        for client, port in ((replica, primary.port), (self.connect(ports[1]), ports[0])):
+            self.assertRaisesRegex(Reply, f"MOVED .*:{port}$", client, "GET", "a")
+            self.assertEqual(client("CLUSTER", "SLOTS")[0][2][1], port)
+
+    def test_who_is_let_in(self):
+        server = self.start(self.fleet.ours)
+        for mode, allowed in (("yes", ["app"]), ("optional", ["app", None]), ("no", ["app", None, "stranger"])):
+            server("CONFIG", "SET", "tls-auth-clients", mode)
+            for name in ("app", None, "stranger"):
+                if name in allowed:
+                    self.assertEqual(self.connect(server.port, name)("PING"), "PONG")
+                else:
+                    self.assertRaises(OSError, lambda: self.connect(server.port, name)("PING"))
+        plain = Client(server.port)
+        self.addCleanup(plain.close)
+        self.assertRaises(ConnectionError, plain, "PING")
+        # The bus wants a certificate whatever clients need, also of one who brings a client's session.
+        context = self.context(None)
+        context.maximum_version = ssl.TLSVersion.TLSv1_2
+        session = self.raw(server.port, context).session
+        self.assertTrue(self.raw(server.port, context, session=session).session_reused)
+        self.assertRaises(OSError, self.raw, server.port + 10000, context, session=session)
+
+    def test_a_replica_follows_no_stranger(self):
+        port = free_ports(1)[0]
+        self.fleet.ours(cluster_enabled="no", tls_port=port, **self.settings("stranger"))
+        replica = self.start(self.fleet.ours, cluster_enabled="no")
+        replica("REPLICAOF", "127.0.0.1", port)
+        until(lambda: "certificate verify failed" in replica.log(), "the refusal")
+        self.assertEqual(replica.replication()["master_link_status"], "down")
+
+    def test_a_certificate_names_the_user(self):
+        server = self.start(self.fleet.ours)
+        server("ACL", "SETUSER", "default", "off")
+        for field, user in (("CN", "app"), ("URI", "urn:app")):
+            server("CONFIG", "SET", "tls-auth-clients-user", field)
+            server("ACL", "SETUSER", user, "+acl|whoami")
+            self.assertRaisesRegex(Reply, "NOAUTH", self.connect(server.port), "ACL", "WHOAMI")
+            server("ACL", "SETUSER", user, "on")
+            self.assertEqual(self.connect(server.port)("ACL", "WHOAMI"), user)
+        self.assertIn("acl_access_denied_tls_cert:2", server("INFO", "stats"))
+
+    def test_certificates_are_renewed_while_it_runs(self):
+        def install(name):
+            for kind in ("crt", "key"):
+                shutil.copy(self.files / f"{name}.{kind}", self.files / f"current.{kind}")
+
+        def shown():
+            return {self.raw(port, self.context("app")).getpeercert()["serialNumber"] for port in (server.port, server.port + 10000)}
+        install("node")
+        server = self.start(self.fleet.ours, **self.settings("current"))
+        for name, value in (("tls-key-file", self.files / "app.key"), ("tls-ca-cert-file", "missing"), ("tls-protocols", "SSLv2")):
+            self.assertRaisesRegex(Reply, f"Unable to update TLS configuration: {name} '", server, "CONFIG", "SET", name, value)
+        install("renewed")
+        self.assertEqual(shown(), {"03"})
+        server("CONFIG", "SET", "tls-cert-file", self.files / "current.crt", "tls-auto-reload-interval", 1)
+        self.assertEqual(shown(), {"04"})
+        install("node")
+        until(lambda: "tls_server_cert_serial:03" in server("INFO", "tls"), "the reload")
+        self.assertEqual(shown(), {"03"})
+
+    def test_records_may_come_in_any_pieces(self):
+        server = self.start(self.fleet.ours, cluster_enabled="no")
+        for piece, commands in ((1, 3), (1000, 3000), (1 << 20, 9000)):
+            incoming, outgoing = ssl.MemoryBIO(), ssl.MemoryBIO()
+            tls = self.context("app").wrap_bio(incoming, outgoing)
+            wire = self.enterContext(socket.create_connection(("127.0.0.1", server.port), 20))
+            wire.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            while tls.version() is None:
+                try:
+                    tls.do_handshake()
+                except ssl.SSLWantReadError:
+                    wire.sendall(outgoing.read())
+                    incoming.write(wire.recv(65536) or self.fail("closed in the handshake"))
+            # The end of the handshake, the requests and the end of TLS travel together; the socket stays open.
+            tls.write(b"INCR %d\r\n" % piece * commands)
+            self.assertRaises(ssl.SSLWantReadError, tls.unwrap)
+            while outgoing.pending:
+                wire.sendall(outgoing.read(piece))
+            while wire.recv(65536):
+                pass
+            self.assertEqual(server("GET", piece), str(commands))
+
+    def test_multipath_tcp(self):
+        primary = self.start(self.fleet.ours, cluster_enabled="no", mptcp="yes")
+        replica = self.start(self.fleet.ours, cluster_enabled="no", repl_mptcp="yes")
+        replica("REPLICAOF", "127.0.0.1", primary.port)
+        until(lambda: replica.replication()["master_link_status"] == "up", "the replica to be in step")
+        try:
+            with socket.socket(proto=socket.IPPROTO_MPTCP) as probe:
+                probe.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        except OSError:
+            self.skipTest("the kernel has no Multipath TCP; plain TCP took its place")
+        for server in (primary, replica):
+            sockets = [path for path in pathlib.Path(f"/proc/{server.process.pid}/fd").iterdir() if path.is_socket()]
+            self.assertIn(b"MPTCP\0", [os.getxattr(path, "system.sockprotoname") for path in sockets])
+
+
+if __name__ == "__main__":
+    case.main()
