@@ -114,7 +114,7 @@ def run_unit(options, unit, listed, log):
             (tree / f"src/valkey-{name}").symlink_to((options.programs or options.source / "src").resolve() / f"valkey-{name}")
         words = ["unshare", "--net", *(["--map-root-user"] if os.geteuid() else []), "sh", "-c", 'ip link set lo up && exec "$@"', "-",
                  "tclsh", "tests/test_helper.tcl", "--single", unit, "--durable", "--clients", "1", "--portcount", str(PORTS),
-                 "--timeout", str(options.timeout)]
+                 "--timeout", str(options.timeout), *(["--tls"] if options.tls else [])]
         for name, test in listed.items():
             words += ["--skiptest", name] if test.skipped else []
         with subprocess.Popen(words, cwd=tree, stdin=subprocess.DEVNULL, stdout=said, stderr=said, start_new_session=True,
@@ -159,6 +159,7 @@ def parse_options():
     parser.add_argument("units", nargs="*", help="such as unit/type/hash; default: data types, replication and cluster")
     parser.add_argument("--programs", type=pathlib.Path, help="the directory of valkey-cli and its kin; default: SOURCE/src")
     parser.add_argument("--logs", type=pathlib.Path, help="keeps the suite's output; a unit that has its log there is only counted")
+    parser.add_argument("--tls", action="store_true", help="everything by TLS; needs tcl-tls, and utils/gen-test-certs.sh run in SOURCE")
     parser.add_argument("--jobs", type=int, default=2, help="units at a time")
     parser.add_argument("--timeout", type=int, default=300, help="seconds that one test may take")
     return parser.parse_intermixed_args()
