@@ -12,9 +12,11 @@
 namespace gossamer {
 namespace {
 
-KeyRights RightsFor(KeyUse use) {
+KeyRights RightsFor(const Command& command, KeyUse use) {
+  // HGETEX changes its key, although its row does not say how.
+  const bool changes = command.Has(CommandFlag::kWrite) && HasUse(use, KeyUse::kReadWrite);
   return {HasUse(use, KeyUse::kAccess),
-          HasUse(use, KeyUse::kInsert | KeyUse::kUpdate | KeyUse::kDelete)};
+          changes || HasUse(use, KeyUse::kInsert | KeyUse::kUpdate | KeyUse::kDelete)};
 }
 
 // A PermissionCheck holds one command against selectors.
@@ -31,7 +33,9 @@ class PermissionCheck {
     if (const auto at = DeniedDatabase(selector)) return Denial{DenialReason::kDatabase, *at};
     if (!selector.AllowsCommand(command_, words_)) return Denial{DenialReason::kCommand, 0};
     for (const auto& [at, use] : keys_) {
-      if (!selector.AllowsKey(words_[at], RightsFor(use))) return Denial{DenialReason::kKey, at};
+      if (!selector.AllowsKey(words_[at], RightsFor(command_, use))) {
+        return Denial{DenialReason::kKey, at};
+      }
     }
     for (size_t at = 1, last = LastChannel(); at <= last; ++at) {
       if (!selector.AllowsChannel(words_[at], Is({"psubscribe"}))) {

@@ -82,6 +82,10 @@ TEST(Acl, ReadingAndWritingAreApart) {
   UserRig rig("+@all %R~r* %W~w*");
   EXPECT_EQ(rig("SET w 1"), "OK");
   EXPECT_EQ(rig("SET w 1 GET"), kKeyDenied);
+  EXPECT_EQ(rig("HGETEX r EX 1 FIELDS 1 f"), kKeyDenied);
+  EXPECT_EQ(rig("HEXPIRE r 1 FIELDS 1 f"), kKeyDenied);
+  EXPECT_EQ(rig("XADD r * f 1"), kKeyDenied);
+  EXPECT_EQ(rig("XREAD STREAMS r w 0 0"), kKeyDenied);
   EXPECT_EQ(rig("COPY r w"), "0");
   EXPECT_EQ(rig("COPY w r"), kKeyDenied);
   EXPECT_EQ(rig("BITFIELD r GET u8 0"), "[0]");
