@@ -39,6 +39,21 @@ int64_t WorthOf(const DataState& data, const Entry& entry) {
   return 0;
 }
 
+// Returns the next key with an expiry behind a place that is drawn. REQUIRES: there is one.
+Entry* NextExpiring(DataState* data, DatabaseId database) {
+  const Keyspace& keys = data->keys;
+  auto slot = static_cast<Slot>(data->rng.Below(keys.slots()));
+  while (keys.expiring_in_slot(database, slot) == 0)
+    slot = static_cast<Slot>((slot + 1U) % keys.slots());
+  Entry* found = nullptr;
+  for (uint64_t position = data->rng.Below(UINT64_MAX); found == nullptr;) {
+    position = keys.ScanSlot(database, slot, position, kTries, [&found](Entry* entry) {
+      if (entry->expires()) found = entry;
+    });
+  }
+  return found;
+}
+
 // Returns the worst of a few samples from every database.
 Victim FindVictim(DataState* data) {
   const EvictionPolicy& policy = data->options.eviction;
@@ -56,6 +71,9 @@ Victim FindVictim(DataState* data) {
       const int64_t worth = WorthOf(*data, *entry);
       if (victim.entry == nullptr || worth < victim.worth) victim = {database, entry, worth};
     }
+    if (victim.entry != nullptr) continue;
+    Entry* const rare = NextExpiring(data, database);
+    victim = {database, rare, WorthOf(*data, *rare)};
   }
   return victim;
 }

@@ -45,6 +45,13 @@ class Clients(Operations):
         until(large.ended, "the eviction")
         self.assertEqual([exempt("EXEC"), small("EXEC"), info(server, "evicted_clients")], [["OK"], ["OK"], "1"])
 
+    def test_a_rare_key_with_an_expiry_is_found_to_make_room(self):
+        server = self.alone(enable_debug_command="yes", maxmemory_policy="volatile-lru")
+        server("DEBUG", "POPULATE", 50000)
+        server("SET", "cached", MEGABYTE, "EX", 1000)
+        server("CONFIG", "SET", "maxmemory", int(info(server, "used_memory")) - 1000)
+        self.assertEqual([server("SET", "new", 1), server("EXISTS", "cached")], ["OK", 0])
+
     def test_a_pipeline_may_be_sent_whole_before_a_reply_is_read(self):
         client = self.client(self.alone())
         for _ in range(80):
