@@ -112,9 +112,9 @@ TEST(ConfigOptionsTest, RefusesAndLeavesTheOptionsAlone) {
       {"cluster-link-sendbuf-limit", "64mib", "expected bytes"},
       {"cluster-link-sendbuf-limit", "9223372036854775807gb", "expected bytes"},
       {"cluster-preferred-endpoint-type", "name", "expected one of: ip hostname"},
-      {"cluster-announce-hostname", "a b", "not allowed"},
-      {"cluster-announce-hostname", "a_b", "not allowed"},
-      {"cluster-announce-ip", "10.0.0.1,x", "not allowed"},
+      {"cluster-announce-hostname", "a b", "invalid character"},
+      {"cluster-announce-hostname", "a_b", "invalid character"},
+      {"cluster-announce-ip", "10.0.0.1,x", "invalid character"},
       {"max-nodes", "65535", "out of range"}};
   for (const Bad& row : kRows) {
     ClusterOptions options;
