@@ -191,18 +191,19 @@ bool FailoverTimeline::Counts(size_t incident, NodeIndex node) const {
 }
 
 void FailoverTimeline::NoteNodes(Instant at) {
-  Bits live(live_.size(), 0);
+  bool changed = false;
   for (uint32_t i = 0; i < key_.size(); ++i) {
     const NodeIndex node{i};
-    Set(&live, node, probe_->live(node));
+    const bool live = probe_->live(node);
+    changed = changed || live != Test(live_, node);
+    Set(&live_, node, live);
     const PeerTable* peers = probe_->peers(node);
     if (peers == nullptr || peers->myself() == key_[i]) continue;
     key_[i] = peers->myself();
     if (key_[i].value >= node_of_key_.size()) node_of_key_.resize(key_[i].value + 1, kNoNode);
     node_of_key_[key_[i].value] = i;
   }
-  if (live == live_) return;
-  live_ = live;
+  if (!changed) return;
   for (size_t i = 0; i < incidents_.size(); ++i) {
     for (size_t w = 0; w < live_.size(); ++w) observers_[i][w] = live_[w] & ~victims_[i][w];
   }
