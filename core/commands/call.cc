@@ -12,10 +12,14 @@ bool IsExpired(const DataState& data, const Entry& entry) {
   return entry.expires() && entry.expiry().unix_ms <= data.now.wall.ms();
 }
 
-bool IsOver(const Call& call, const Entry& entry) {
+Expiry ExpiryClock(const Call& call) {
   const bool imports = call.data.options.import_mode && !call.data.replica;
   const bool sees_all = call.session.from_primary || (imports && call.session.import_source);
-  return !sees_all && IsExpired(call.data, entry);
+  return sees_all ? Expiry{} : Expiry{call.now_ms()};
+}
+
+bool IsOver(const Call& call, const Entry& entry) {
+  return entry.expiry().IsOverAt(ExpiryClock(call));
 }
 
 bool EndsNow(const Call& call, Expiry expiry) {

@@ -44,6 +44,8 @@ struct Call {
 bool IsExpired(const DataState& data, const Entry& entry);
 // The same for the client, unless it sees such keys, too.
 bool IsOver(const Call& call, const Entry& entry);
+// Returns the moment by which keys and fields are over for the client; none if it sees them all.
+Expiry ExpiryClock(const Call& call);
 // Says whether a key that ends at this moment has to go at once. What a primary says is obeyed as
 // it is, and so are the times of keys that are imported.
 bool EndsNow(const Call& call, Expiry expiry);

@@ -13,7 +13,8 @@
 namespace gossamer {
 
 std::unique_ptr<Collection> MakeCollection(const Keyspace& keys, ValueType type,
-                                           std::span<const std::string_view> elements) {
+                                           std::span<const std::string_view> elements,
+                                           std::span<const Expiry> field_expiries) {
   if (type == ValueType::kStream) return keys.NewStream({});
   if (type == ValueType::kList) {
     auto list = keys.NewList();
@@ -35,7 +36,10 @@ std::unique_ptr<Collection> MakeCollection(const Keyspace& keys, ValueType type,
     return members;
   }
   auto fields = keys.NewFields();
-  for (size_t i = 0; i + 1 < elements.size(); i += 2) fields->Put(elements[i], elements[i + 1]);
+  for (size_t i = 0; i + 1 < elements.size(); i += 2) {
+    fields->Put(elements[i], elements[i + 1],
+                field_expiries.empty() ? Expiry{} : field_expiries[i / 2]);
+  }
   return fields;
 }
 
@@ -90,26 +94,35 @@ void CollectionKey::DropIfEmpty() {
   entry_ = nullptr;
 }
 
-std::vector<FieldTable::Place> DrawFields(const FieldTable& table, int64_t count, Rng* rng) {
+std::vector<FieldTable::Place> DrawFields(const FieldTable& table, int64_t count, Rng* rng,
+                                          Expiry now) {
+  const size_t live = table.size() - table.CountOverAt(now);
+  const auto is_live = [&](FieldTable::Place field) {
+    return live == table.size() || !table.at(field).expiry.IsOverAt(now);
+  };
+  const bool repeats = count < 0;
+  const auto wanted = static_cast<uint64_t>(repeats ? -count : count);
   std::vector<FieldTable::Place> drawn;
-  if (count < 0) {
-    for (int64_t i = count; i < 0; ++i) drawn.push_back(table.Random(rng));
-    return drawn;
-  }
-  const auto wanted = static_cast<uint64_t>(count);
-  // A few of many are drawn until they differ. Otherwise all are mixed.
-  if (wanted * 3 < table.size()) {
+  // A few of many are drawn until they will do. Otherwise all are listed first.
+  if (repeats ? live * 3 > table.size() || wanted < live : wanted < (live + 2) / 3) {
     std::set<FieldTable::Place> seen;
     while (drawn.size() < wanted) {
       const FieldTable::Place field = table.Random(rng);
-      if (seen.insert(field).second) drawn.push_back(field);
+      if (is_live(field) && (repeats || seen.insert(field).second)) drawn.push_back(field);
     }
     return drawn;
   }
   uint64_t position = 0;
   do {
-    position = table.Scan(position, Index::kSplitAt, [&](auto field) { drawn.push_back(field); });
+    position = table.Scan(position, Index::kSplitAt, [&](FieldTable::Place field) {
+      if (is_live(field)) drawn.push_back(field);
+    });
   } while (position != 0);
+  if (repeats) {
+    std::vector<FieldTable::Place> repeated(wanted);
+    for (FieldTable::Place& field : repeated) field = drawn[rng->Below(live)];
+    return repeated;
+  }
   if (wanted >= drawn.size()) return drawn;
   for (size_t i = 0; i < wanted; ++i) {
     std::swap(drawn[i], drawn[i + rng->Below(drawn.size() - i)]);
@@ -146,10 +159,13 @@ void ReplyDrawn(Call& call, ValueType type, std::string_view option,
   }
   const TypedKey<FieldTable> key(call, call.keys[0], type);
   if (!key.ok()) return;
-  if (key.size() == 0) return count ? call.reply.Array(0) : call.reply.Null();
+  const Expiry now = ExpiryClock(call);
+  if (key.size() == 0 || key.size() == key.value()->CountOverAt(now)) {
+    return count ? call.reply.Array(0) : call.reply.Null();
+  }
   const FieldTable& table = *key.value();
-  if (!count) return call.reply.Bulk(table.at(table.Random(&call.data.rng)).name.view());
-  const auto drawn = DrawFields(table, *count, &call.data.rng);
+  const auto drawn = DrawFields(table, count.value_or(-1), &call.data.rng, now);
+  if (!count) return call.reply.Bulk(table.at(drawn[0]).name.view());
   const bool pairs = with_values && call.reply.resp3();
   call.reply.Array(drawn.size() * (with_values && !pairs ? 2 : 1));
   for (const FieldTable::Place place : drawn) {

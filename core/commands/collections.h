@@ -22,7 +22,8 @@ namespace gossamer {
 // Returns a collection of these elements; those of a hash are fields and values in turn, those of a
 // sorted set members and the bytes of their scores. A stream begins empty.
 std::unique_ptr<Collection> MakeCollection(const Keyspace& keys, ValueType type,
-                                           std::span<const std::string_view> elements);
+                                           std::span<const std::string_view> elements,
+                                           std::span<const Expiry> field_expiries = {});
 
 // Puts a collection in the place of whatever the key holds. An empty one removes the key.
 void StoreCollection(Call& call, const Key& key, ValueType type, std::unique_ptr<Collection> value);
@@ -44,6 +45,8 @@ class CollectionKey {
   void DropIfEmpty();
 
  protected:
+  Call& call() const { return call_; }
+  const Entry* entry() const { return entry_; }
   const Collection* value() const { return entry_ == nullptr ? nullptr : CollectionOf(*entry_); }
   // Returns the value for a change, which a snapshot under way has to know before.
   Collection& Change();
@@ -68,9 +71,6 @@ class TypedKey : public CollectionKey {
   Value& Change() { return static_cast<Value&>(CollectionKey::Change()); }
 };
 
-struct HashKey : TypedKey<FieldTable> {
-  HashKey(Call& call, const Key& key) : TypedKey(call, key, ValueType::kHash) {}
-};
 struct SetKey : TypedKey<FieldTable> {
   SetKey(Call& call, const Key& key) : TypedKey(call, key, ValueType::kSet) {}
 };
@@ -82,8 +82,9 @@ struct ListKey : TypedKey<ElementList> {
 };
 
 // Returns what HRANDFIELD and SRANDMEMBER return for a count: distinct fields, or with a negative
-// one as many as asked for.
-std::vector<FieldTable::Place> DrawFields(const FieldTable& table, int64_t count, Rng* rng);
+// one as many as asked for. None is over at `now`. REQUIRES: there is such a field.
+std::vector<FieldTable::Place> DrawFields(const FieldTable& table, int64_t count, Rng* rng,
+                                          Expiry now = {});
 
 // Reads a count that must be in this range, with an error in the reply if it is not.
 std::optional<int64_t> ReadCount(Call& call, std::string_view word, int64_t least,

@@ -103,6 +103,7 @@ struct DataStats {
   uint64_t hits = 0;
   uint64_t misses = 0;
   uint64_t expired = 0;
+  uint64_t expired_fields = 0;
   uint64_t evicted = 0;
   uint64_t changes = 0;      // since the start
   uint64_t most_memory = 0;  // that the keys took

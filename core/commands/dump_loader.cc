@@ -52,7 +52,8 @@ absl::Status DumpLoader::OnString(DatabaseId database, std::string_view key, std
 absl::Status DumpLoader::OnElements(DatabaseId database, std::string_view key, ValueType type,
                                     std::span<const std::string_view> elements,
                                     const RdbKeyFacts& facts) {
-  return LoadCollection(database, key, type, MakeCollection(into_, type, elements), facts);
+  return LoadCollection(database, key, type,
+                        MakeCollection(into_, type, elements, facts.field_expiries), facts);
 }
 
 absl::Status DumpLoader::OnStream(DatabaseId database, std::string_view key, Stream&& stream,

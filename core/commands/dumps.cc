@@ -73,9 +73,9 @@ struct Payload final : RdbSink {
   }
   absl::Status OnElements(DatabaseId /*database*/, std::string_view /*key*/, ValueType value_type,
                           std::span<const std::string_view> elements,
-                          const RdbKeyFacts& /*facts*/) override {
+                          const RdbKeyFacts& facts) override {
     type = value_type;
-    collection = MakeCollection(keys, type, elements);
+    collection = MakeCollection(keys, type, elements, facts.field_expiries);
     return absl::OkStatus();
   }
   absl::Status OnStream(DatabaseId /*database*/, std::string_view /*key*/, Stream&& stream,

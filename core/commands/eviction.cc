@@ -1,5 +1,6 @@
 #include "core/commands/eviction.h"
 
+#include <algorithm>
 #include <array>
 #include <string>
 #include <vector>
@@ -105,6 +106,49 @@ size_t ExpireOnReplica(DataState* data, ExpiryWalk* walk, size_t most) {
   return removed;
 }
 
+// Removes up to `most` fields whose time is over from a hash, and returns how many.
+size_t ExpireFieldsOf(DataState* data, DatabaseId database, const std::string& name, size_t most) {
+  const Key key = data->keys.KeyOf(name);
+  Entry* const entry = data->keys.Find(database, key);
+  if (IsExpired(*data, *entry)) {
+    RemoveExpired(data, database, key, entry);
+    return 1;
+  }
+  data->keys.Touch(database, entry);
+  auto& fields = static_cast<FieldTable&>(*CollectionOf(*entry));
+  const size_t removed = std::min(most, fields.CountOverAt({data->now.wall.ms()}));
+  std::vector<std::string> words = {"HDEL", name};
+  for (size_t i = 0; i < removed; ++i)
+    fields.Erase(words.emplace_back(fields.soonest().name.view()));
+  data->log.Append(database.value, std::vector<std::string_view>(words.begin(), words.end()));
+  data->stats.expired_fields += removed;
+  NoteKeyEvent(data, KeyEventKind::kExpired, "hexpired", database, name);
+  if (fields.size() != 0) {
+    data->keys.Reschedule(database, *entry);
+  } else {
+    data->keys.Erase(database, key, entry);
+    NoteKeyEvent(data, KeyEventKind::kGeneric, "del", database, name);
+  }
+  return removed;
+}
+
+// The same for all hashes. The databases take turns in being the first.
+size_t ExpireFields(DataState* data, ExpiryWalk* walk, size_t most) {
+  size_t removed = 0;
+  for (uint32_t i = 0; i < data->keys.databases() && removed < most; ++i) {
+    DatabaseId& database = walk->of_fields;
+    database.value = (database.value + 1) % data->keys.databases();
+    const Keyspace::FieldSchedule& schedule = data->keys.field_schedule(database);
+    while (removed < most && !schedule.empty() &&
+           schedule.begin()->first.IsOverAt({data->now.wall.ms()})) {
+      // The name must outlive its place in the schedule.
+      removed +=
+          ExpireFieldsOf(data, database, std::string(schedule.begin()->second), most - removed);
+    }
+  }
+  return removed;
+}
+
 }  // namespace
 
 bool MakeRoom(DataState* data) {
@@ -134,7 +178,7 @@ bool MakeRoom(DataState* data) {
 
 size_t ExpireSome(DataState* data, ExpiryWalk* walk, size_t most) {
   if (data->replica) return ExpireOnReplica(data, walk, most);
-  size_t removed = 0;
+  size_t removed = ExpireFields(data, walk, most);
   size_t visited = 0;
   // Every slot is passed once at most, so that a keyspace without expiries ends the call.
   const uint32_t slots = data->keys.slots() * data->keys.databases();

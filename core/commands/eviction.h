@@ -22,14 +22,15 @@ bool MakeRoom(DataState* data);
 // Where active expiry is among all keys.
 struct ExpiryWalk {
   DatabaseId database;
+  DatabaseId of_fields;  // where fields of hashes were removed last
   Slot slot = 0;
   uint64_t position = 0;
   std::pair<uint32_t, std::string> on_replica = {};  // in DataState::expiring_on_replica
 };
 
-// Looks at up to `most` keys for those whose time is over, and removes them. Slots without any
-// expiry cost nothing. Returns how many it removed. A replica looks only at what its own clients
-// wrote.
+// Looks at up to `most` keys for those whose time is over, and removes them, and up to as many such
+// fields of hashes. Slots without any expiry cost nothing. Returns how many it removed. A replica
+// looks only at the keys that its own clients wrote.
 size_t ExpireSome(DataState* data, ExpiryWalk* walk, size_t most);
 
 }  // namespace gossamer

@@ -11,50 +11,9 @@
 namespace gossamer {
 namespace {
 
-struct Condition {
-  bool absent = false;   // NX
-  bool present = false;  // XX
-  bool greater = false;  // GT
-  bool less = false;     // LT
-};
-
-// Reads the options from the fourth word on, with an error in the reply for others.
-std::optional<Condition> ReadCondition(Call& call) {
-  Condition condition;
-  for (const std::string_view word : call.words.subspan(3)) {
-    bool* flag = IsWord(word, "nx")   ? &condition.absent
-                 : IsWord(word, "xx") ? &condition.present
-                 : IsWord(word, "gt") ? &condition.greater
-                 : IsWord(word, "lt") ? &condition.less
-                                      : nullptr;
-    if (flag == nullptr) {
-      call.reply.Error("ERR Unsupported option " + std::string(word));
-      return std::nullopt;
-    }
-    *flag = true;
-  }
-  if (condition.absent && (condition.present || condition.greater || condition.less)) {
-    call.reply.Error("ERR NX and XX, GT or LT options at the same time are not compatible");
-    return std::nullopt;
-  }
-  if (condition.greater && condition.less) {
-    call.reply.Error("ERR GT and LT options at the same time are not compatible");
-    return std::nullopt;
-  }
-  return condition;
-}
-
-// A key without an expiry ends later than any other.
-bool Allows(const Condition& condition, Expiry now, Expiry next) {
-  if (condition.absent && now.exists()) return false;
-  if (condition.present && !now.exists()) return false;
-  if (condition.greater && (!now.exists() || next <= now)) return false;
-  return !condition.less || !now.exists() || next < now;
-}
-
 void Expire(Call& call, TimeForm form) {
   const Key& key = call.keys[0];
-  const auto condition = ReadCondition(call);
+  const auto condition = ReadExpiryCondition(call, call.words.subspan(3));
   if (!condition) return;
   const auto expiry = ReadExpiry(call, call.words[2], form, false);
   if (!expiry) return;

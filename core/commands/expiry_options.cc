@@ -58,4 +58,38 @@ bool TakeExpiryOption(std::span<const std::string_view> words, size_t* at, Expir
   return false;
 }
 
+std::optional<ExpiryCondition> ReadExpiryCondition(Call& call,
+                                                   std::span<const std::string_view> words) {
+  ExpiryCondition condition;
+  for (const std::string_view word : words) {
+    bool* flag = IsWord(word, "nx")   ? &condition.absent
+                 : IsWord(word, "xx") ? &condition.present
+                 : IsWord(word, "gt") ? &condition.greater
+                 : IsWord(word, "lt") ? &condition.less
+                                      : nullptr;
+    if (flag == nullptr) {
+      call.reply.Error("ERR Unsupported option " + std::string(word));
+      return std::nullopt;
+    }
+    *flag = true;
+  }
+  if (condition.absent && (condition.present || condition.greater || condition.less)) {
+    call.reply.Error("ERR NX and XX, GT or LT options at the same time are not compatible");
+    return std::nullopt;
+  }
+  if (condition.greater && condition.less) {
+    call.reply.Error("ERR GT and LT options at the same time are not compatible");
+    return std::nullopt;
+  }
+  return condition;
+}
+
+// What has no expiry ends later than any other.
+bool Allows(const ExpiryCondition& condition, Expiry now, Expiry next) {
+  if (condition.absent && now.exists()) return false;
+  if (condition.present && !now.exists()) return false;
+  if (condition.greater && (!now.exists() || next <= now)) return false;
+  return !condition.less || !now.exists() || next < now;
+}
+
 }  // namespace gossamer

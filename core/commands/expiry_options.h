@@ -36,6 +36,19 @@ struct ExpiryOption {
 // these or one too many.
 bool TakeExpiryOption(std::span<const std::string_view> words, size_t* at, ExpiryOption* option);
 
+// When EXPIRE, HEXPIRE and their kin set an expiry.
+struct ExpiryCondition {
+  bool absent = false;   // NX
+  bool present = false;  // XX
+  bool greater = false;  // GT
+  bool less = false;     // LT
+};
+
+// Returns nothing after an error reply.
+std::optional<ExpiryCondition> ReadExpiryCondition(Call& call,
+                                                   std::span<const std::string_view> words);
+bool Allows(const ExpiryCondition& condition, Expiry now, Expiry next);
+
 // Compares an option's word with its name in lower case.
 bool IsWord(std::string_view word, std::string_view lower);
 

@@ -6,20 +6,12 @@
 
 #include "core/commands/call.h"
 #include "core/commands/collections.h"
-#include "core/commands/expiry_options.h"
 #include "core/commands/families.h"
+#include "core/commands/hash_key.h"
 #include "core/commands/numbers.h"
 
 namespace gossamer {
 namespace {
-
-void ReplyValue(Call& call, const std::optional<Field>& field) {
-  field ? call.reply.Bulk(field->value.view()) : call.reply.Null();
-}
-
-std::optional<Field> FieldOf(const HashKey& hash, std::string_view field) {
-  return hash.value() == nullptr ? std::nullopt : hash.value()->Find(field);
-}
 
 // ---- Setting ----
 
@@ -28,64 +20,56 @@ void HSet(Call& call) {
   if (call.words.size() % 2 != 0) return WrongArity(call.command, &call.reply);
   HashKey hash(call, call.keys[0]);
   if (!hash.ok()) return;
-  FieldTable& fields = hash.Change();
   int64_t added = 0;
   for (size_t at = 2; at < call.words.size(); at += 2) {
-    added += fields.Put(call.words[at], call.words[at + 1]) ? 1 : 0;
+    added += hash.Put(call.words[at], call.words[at + 1]) ? 1 : 0;
   }
-  Changed(call, (call.words.size() - 2) / 2);
+  hash.Note(KeyEventKind::kHash, "hset");
   call.command.name == "hset" ? call.reply.Integer(added) : call.reply.Simple("OK");
+}
+
+// Sets the field that the command names. The log gets the outcome if that is asked for, or if it
+// may depend on the time.
+void PutNamedField(Call& call, HashKey* hash, std::string_view value, Expiry expiry,
+                   bool logs_outcome = false) {
+  const std::string_view field = call.words[2];
+  if (expiry.exists()) {
+    LogAs(call, {"HSETEX", hash->name(), "PXAT", IntegerText(expiry.unix_ms).view(), "FIELDS", "1",
+                 field, value});
+  } else if (logs_outcome || hash->expires()) {
+    LogAs(call, {"HSET", hash->name(), field, value});
+  }
+  hash->Put(field, value, expiry);
+  hash->Note(KeyEventKind::kHash, call.command.name == "hsetnx" ? "hset" : call.command.name);
 }
 
 void HSetNx(Call& call) {
   HashKey hash(call, call.keys[0]);
   if (!hash.ok()) return;
-  if (FieldOf(hash, call.words[2])) return call.reply.Integer(0);
-  hash.Change().Put(call.words[2], call.words[3]);
-  Changed(call);
+  if (hash.Find(call.words[2])) return call.reply.Integer(0);
+  PutNamedField(call, &hash, call.words[3], {});
   call.reply.Integer(1);
 }
 
+// HDEL key field ..., and HGETDEL key FIELDS count field ...
 void HDel(Call& call) {
-  HashKey hash(call, call.keys[0]);
-  if (!hash.ok()) return;
-  int64_t removed = 0;
-  for (const std::string_view field : call.words.subspan(2)) {
-    if (!FieldOf(hash, field)) continue;
-    hash.Change().Erase(field);
-    ++removed;
-  }
-  hash.DropIfEmpty();
-  Changed(call, static_cast<uint64_t>(removed));
-  call.reply.Integer(removed);
-}
-
-// HGETDEL key FIELDS count field ...
-void HGetDel(Call& call) {
-  if (!IsWord(call.words[2], "fields")) return call.reply.Error(kSyntaxError);
-  const std::optional<int64_t> count = ParseInteger(call.words[3]);
-  if (!count) return call.reply.Error(kNotInteger);
-  const std::span<const std::string_view> names = call.words.subspan(4);
-  if (*count != static_cast<int64_t>(names.size())) {
-    return call.reply.Error(
-        "ERR numfields should be greater than 0 and match the provided number of fields");
-  }
+  const bool gets = call.command.name == "hgetdel";
+  const auto names = gets ? ReadFieldList(call, 2) : call.words.subspan(2);
+  if (names.empty()) return;
   HashKey hash(call, call.keys[0]);
   if (!hash.ok()) return;
   // Replicas of older releases know HDEL.
-  std::vector<std::string_view> removed = {"HDEL", call.words[1]};
-  call.reply.Array(names.size());
+  std::vector<std::string_view> removed;
+  if (gets || hash.expires()) removed = {"HDEL", hash.name()};
+  if (gets) call.reply.Array(names.size());
   for (const std::string_view name : names) {
-    const std::optional<Field> field = FieldOf(hash, name);
-    ReplyValue(call, field);
-    if (!field) continue;
-    hash.Change().Erase(name);
-    removed.push_back(name);
+    if (!(gets ? hash.ReplyValue(name) : hash.Find(name))) continue;
+    hash.Erase(name);
+    if (!removed.empty()) removed.push_back(name);
   }
-  if (removed.size() == 2) return;
+  if (!gets) call.reply.Integer(static_cast<int64_t>(call.changes));
   hash.DropIfEmpty();
-  Changed(call, removed.size() - 2);
-  LogAs(call, removed);
+  if (removed.size() > 2) LogAs(call, removed);
 }
 
 void HIncrBy(Call& call) {
@@ -93,15 +77,14 @@ void HIncrBy(Call& call) {
   if (!by) return call.reply.Error(kNotInteger);
   HashKey hash(call, call.keys[0]);
   if (!hash.ok()) return;
-  const std::optional<Field> field = FieldOf(hash, call.words[2]);
+  const std::optional<Field> field = hash.Find(call.words[2]);
   const std::optional<int64_t> before = field ? ParseInteger(field->value.view()) : 0;
   if (!before) return call.reply.Error("ERR hash value is not an integer");
   int64_t sum = 0;
   if (__builtin_add_overflow(*before, *by, &sum)) {
     return call.reply.Error("ERR increment or decrement would overflow");
   }
-  hash.Change().Put(call.words[2], IntegerText(sum).view());
-  Changed(call);
+  PutNamedField(call, &hash, IntegerText(sum).view(), field ? field->expiry : Expiry{});
   call.reply.Integer(sum);
 }
 
@@ -113,7 +96,7 @@ void HIncrByFloat(Call& call) {
   if (wrong != DecimalSum::Error::kNone) return call.reply.Error("ERR value is NaN or Infinity");
   HashKey hash(call, call.keys[0]);
   if (!hash.ok()) return;
-  const std::optional<Field> field = FieldOf(hash, call.words[2]);
+  const std::optional<Field> field = hash.Find(call.words[2]);
   const DecimalSum sum = AddDecimals(field ? field->value.view() : "0", call.words[3]);
   if (sum.error == DecimalSum::Error::kNoNumber) {
     return call.reply.Error("ERR hash value is not a float");
@@ -121,50 +104,47 @@ void HIncrByFloat(Call& call) {
   if (sum.error != DecimalSum::Error::kNone) {
     return call.reply.Error("ERR increment would produce NaN or Infinity");
   }
-  hash.Change().Put(call.words[2], sum.text);
-  Changed(call);
   call.reply.Bulk(sum.text);
   // Another release may add in another way.
-  LogAs(call, {"HSET", call.words[1], call.words[2], sum.text});
+  PutNamedField(call, &hash, sum.text, field ? field->expiry : Expiry{}, true);
 }
 
 // ---- Reading ----
 
 void HGet(Call& call) {
   const HashKey hash(call, call.keys[0]);
-  if (hash.ok()) ReplyValue(call, FieldOf(hash, call.words[2]));
+  if (hash.ok()) hash.ReplyValue(call.words[2]);
 }
 
 void HMGet(Call& call) {
   const HashKey hash(call, call.keys[0]);
   if (!hash.ok()) return;
   call.reply.Array(call.words.size() - 2);
-  for (const std::string_view field : call.words.subspan(2)) ReplyValue(call, FieldOf(hash, field));
+  for (const std::string_view field : call.words.subspan(2)) hash.ReplyValue(field);
 }
 
 void HLen(Call& call) {
-  const HashKey hash(call, call.keys[0]);
+  const TypedKey<FieldTable> hash(call, call.keys[0], ValueType::kHash);
   if (hash.ok()) call.reply.Integer(static_cast<int64_t>(hash.size()));
 }
 
 void HExists(Call& call) {
   const HashKey hash(call, call.keys[0]);
-  if (hash.ok()) call.reply.Integer(FieldOf(hash, call.words[2]) ? 1 : 0);
+  if (hash.ok()) call.reply.Integer(hash.Find(call.words[2]) ? 1 : 0);
 }
 
 void HStrLen(Call& call) {
   const HashKey hash(call, call.keys[0]);
   if (!hash.ok()) return;
-  const std::optional<Field> field = FieldOf(hash, call.words[2]);
+  const std::optional<Field> field = hash.Find(call.words[2]);
   call.reply.Integer(field ? static_cast<int64_t>(field->value.view().size()) : 0);
 }
 
 void HGetAll(Call& call) {
   const HashKey hash(call, call.keys[0]);
   if (!hash.ok()) return;
-  call.reply.Map(hash.size());
-  if (hash.size() == 0) return;
-  hash.value()->ForEach([&call](const Field& field) {
+  call.reply.Map(hash.CountLive());
+  hash.ForEach([&call](const Field& field) {
     call.reply.Bulk(field.name.view());
     call.reply.Bulk(field.value.view());
   });
@@ -174,10 +154,9 @@ void HGetAll(Call& call) {
 void HParts(Call& call) {
   const HashKey hash(call, call.keys[0]);
   if (!hash.ok()) return;
-  call.reply.Array(hash.size());
-  if (hash.size() == 0) return;
+  call.reply.Array(hash.CountLive());
   const bool keys = call.command.name == "hkeys";
-  hash.value()->ForEach([&call, keys](const Field& field) {
+  hash.ForEach([&call, keys](const Field& field) {
     call.reply.Bulk(keys ? field.name.view() : field.value.view());
   });
 }
@@ -197,20 +176,14 @@ constexpr Command kHashCommands[] = {
      "Removes fields.", {KeyAt(1, kReadWrite | kDelete)}},
     {"hexists", 3, kReadOnly | kFast, kHash, "2.0.0", HExists,
      "Says whether a field is there.", {KeyAt(1, kRead)}},
-    {"hexpire", -6, kWrite | kFast, kHash, "9.0.0", nullptr, "", {KeyAt(1, kReadWrite | kUpdate)}},
-    {"hexpireat", -6, kWrite | kFast, kHash, "9.0.0", nullptr, "",
-     {KeyAt(1, kReadWrite | kUpdate)}},
-    {"hexpiretime", -5, kReadOnly | kFast, kHash, "9.0.0", nullptr, "",
-     {KeyAt(1, kRead | kAccess)}},
     {"hget", 3, kReadOnly | kFast, kHash, "2.0.0", HGet,
      "Returns the value of a field.", {KeyAt(1, kRead | kAccess)}},
     {"hgetall", 2, kReadOnly, kHash, "2.0.0", HGetAll,
      "Returns all fields with their values.", {KeyAt(1, kRead | kAccess)}, "",
      "nondeterministic_output_order"},
-    {"hgetdel", -5, kWrite | kFast, kHash, "9.1.0", HGetDel,
+    {"hgetdel", -5, kWrite | kFast, kHash, "9.1.0", HDel,
      "Returns the values of fields, and removes them.",
      {KeyAt(1, kReadWrite | kAccess | kDelete)}},
-    {"hgetex", -5, kWrite | kFast, kHash, "9.0.0", nullptr, "", {KeyAt(1, kReadWrite | kAccess)}},
     {"hincrby", 4, kWrite | kDenyOom | kFast, kHash, "2.0.0", HIncrBy,
      "Adds to the number in a field.",
      {KeyAt(1, kReadWrite | kAccess | kUpdate)}},
@@ -227,27 +200,17 @@ constexpr Command kHashCommands[] = {
     {"hmset", -4, kWrite | kDenyOom | kFast, kHash, "2.0.0", HSet,
      "Sets fields.",
      {KeyAt(1, kReadWrite | kUpdate)}},
-    {"hpersist", -5, kWrite | kFast, kHash, "9.0.0", nullptr, "", {KeyAt(1, kReadWrite | kUpdate)}},
-    {"hpexpire", -6, kWrite | kFast, kHash, "9.0.0", nullptr, "", {KeyAt(1, kReadWrite | kUpdate)}},
-    {"hpexpireat", -6, kWrite | kFast, kHash, "9.0.0", nullptr, "",
-     {KeyAt(1, kReadWrite | kUpdate)}},
-    {"hpexpiretime", -5, kReadOnly | kFast, kHash, "9.0.0", nullptr, "",
-     {KeyAt(1, kRead | kAccess)}},
-    {"hpttl", -5, kReadOnly | kFast, kHash, "9.0.0", nullptr, "", {KeyAt(1, kRead | kAccess)}},
     {"hrandfield", -2, kReadOnly, kHash, "6.2.0", HRandField,
      "Returns fields drawn by chance.", {KeyAt(1, kRead | kAccess)}, "",
      "nondeterministic_output"},
     {"hset", -4, kWrite | kDenyOom | kFast, kHash, "2.0.0", HSet,
      "Sets fields.",
      {KeyAt(1, kReadWrite | kUpdate)}},
-    {"hsetex", -6, kWrite | kDenyOom | kFast, kHash, "9.0.0", nullptr, "",
-     {KeyAt(1, kReadWrite | kInsert)}},
     {"hsetnx", 4, kWrite | kDenyOom | kFast, kHash, "2.0.0", HSetNx,
      "Sets a field that is not there.",
      {KeyAt(1, kReadWrite | kInsert)}},
     {"hstrlen", 3, kReadOnly | kFast, kHash, "3.2.0", HStrLen,
      "Returns the length of a field's value.", {KeyAt(1, kRead)}},
-    {"httl", -5, kReadOnly | kFast, kHash, "9.0.0", nullptr, "", {KeyAt(1, kRead | kAccess)}},
     {"hvals", 2, kReadOnly, kHash, "2.0.0", HParts,
      "Returns all values.", {KeyAt(1, kRead | kAccess)}, "",
      "nondeterministic_output_order"},

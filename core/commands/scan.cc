@@ -148,8 +148,9 @@ void ScanFields(Call& call) {
   if (key.value() != nullptr) {
     cursor =
         key.value()->Scan(cursor, static_cast<size_t>(options.count), [&](FieldTable::Place place) {
-          if (!options.pattern ||
-              GlobMatches(*options.pattern, key.value()->at(place).name.view())) {
+          const Field field = key.value()->at(place);
+          if (field.expiry.IsOverAt(ExpiryClock(call))) return;
+          if (!options.pattern || GlobMatches(*options.pattern, field.name.view())) {
             found.push_back(place);
           }
         });

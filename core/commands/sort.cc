@@ -136,7 +136,8 @@ std::optional<std::string> LookUp(Call& call, std::string_view pattern, const st
   if (!field || entry->type() != ValueType::kHash) return std::nullopt;
   const auto& hash = static_cast<const FieldTable&>(*CollectionOf(*entry));
   const std::optional<Field> found = hash.Find(rest.substr(arrow + 2));
-  return found ? std::optional(std::string(found->value.view())) : std::nullopt;
+  if (!found || found->expiry.IsOverAt(ExpiryClock(call))) return std::nullopt;
+  return std::string(found->value.view());
 }
 
 // Reads a number as strtod does: up to a byte of 0, blanks before it do not count, and nothing is

@@ -29,6 +29,8 @@ struct Expiry {
   int64_t unix_ms = kNone;
 
   constexpr bool exists() const { return unix_ms != kNone; }
+  // Nothing is over at a moment that does not exist.
+  constexpr bool IsOverAt(Expiry now) const { return exists() && unix_ms <= now.unix_ms; }
   constexpr auto operator<=>(const Expiry&) const = default;
 };
 

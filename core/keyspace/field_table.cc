@@ -34,7 +34,9 @@ size_t FieldTable::memory_bytes() const {
 std::unique_ptr<Collection> FieldTable::Copy() const {
   std::unique_ptr<FieldTable> copy(content() == Content::kNames ? new (&home_) MemberTable(&home_)
                                                                 : new (&home_) FieldTable(&home_));
-  ForEach([&copy](const Field& field) { copy->Put(field.name.view(), field.value.view()); });
+  ForEach([&copy](const Field& field) {
+    copy->Put(field.name.view(), field.value.view(), field.expiry);
+  });
   return copy;
 }
 
@@ -85,6 +87,7 @@ Field FieldTable::at(Place place) const {
   if (large_ != nullptr) {
     const Entry& entry = *EntryAt(place);
     field.name = HeldText(entry.key());
+    field.expiry = entry.expiry();
     if (held == Content::kValues) field.value = HeldText(entry.value());
     if (held == Content::kScores) field.score = SortedBlocks::ScoreOf(entry);
     return field;
@@ -102,6 +105,11 @@ FieldTable::Place FieldTable::Random(Rng* rng) const {
   return place;
 }
 
+size_t FieldTable::CountOverAt(Expiry now) const {
+  if (!expires()) return 0;
+  return large_->order.CountWhile([now](const Entry& field) { return field.expiry() <= now; });
+}
+
 // ---- Changing ----
 
 void FieldTable::Note(size_t longest) {
@@ -112,13 +120,13 @@ void FieldTable::Note(size_t longest) {
   large_->most = std::max(large_->most, size());
 }
 
-bool FieldTable::Put(std::string_view name, std::string_view value) {
+bool FieldTable::Put(std::string_view name, std::string_view value, Expiry expiry) {
   const size_t longest = std::max(name.size(), value.size());
   if (large_ == nullptr) {
     const std::array<CodedText, 2> field = {CodedText(name), CodedText(value)};
     const size_t place = FindPacked(field[0]);
     const bool is_new = place == packed_.end();
-    if (Fits(is_new, longest)) {
+    if (Fits(is_new, longest) && !expiry.exists()) {
       const size_t each = texts();
       packed_.Replace(&home_.slab, place, is_new ? place : Behind(place, each), is_new ? 0 : each,
                       std::span(field).first(each));
@@ -128,17 +136,27 @@ bool FieldTable::Put(std::string_view name, std::string_view value) {
     Unpack();
   }
   Entry* const old = large_->index.Find(name, HashText(name, home_.seed));
-  if (old != nullptr && old->value().size() == value.size()) {
+  if (old != nullptr && old->value().size() == value.size() && old->expiry() == expiry) {
     if (!value.empty()) std::memcpy(old->mutable_value().data(), value.data(), value.size());
     return false;
   }
-  PutEntry(name, value, old);
+  PutEntry(name, value, old, expiry);
   return old == nullptr;
 }
 
-void FieldTable::PutEntry(std::string_view name, std::string_view value, Entry* old) {
-  const size_t bytes = Entry::BytesFor(name.size(), value.size(), false);
-  Entry* const now = Entry::Make(home_.slab.Allocate(bytes), name, value.size(), Expiry{});
+void FieldTable::SetExpiry(std::string_view name, Expiry expiry) {
+  if (large_ == nullptr) Unpack();
+  Entry* const field = EntryAt(*PlaceOf(name));
+  if (!field->expires() || !expiry.exists()) return PutEntry(name, field->value(), field, expiry);
+  large_->order.Remove(*field);
+  field->set_expiry(expiry);
+  large_->order.Add(field);
+}
+
+void FieldTable::PutEntry(std::string_view name, std::string_view value, Entry* old,
+                          Expiry expiry) {
+  const size_t bytes = Entry::BytesFor(name.size(), value.size(), expiry.exists());
+  Entry* const now = Entry::Make(home_.slab.Allocate(bytes), name, value.size(), expiry);
   if (!value.empty()) std::memcpy(now->mutable_value().data(), value.data(), value.size());
   large_->bytes += Slab::RoomFor(bytes) + kPlaceBytes;
   home_.slab.Count(kPlaceBytes);
@@ -147,8 +165,10 @@ void FieldTable::PutEntry(std::string_view name, std::string_view value, Entry* 
     large_->index.Insert(now, hash, home_.seed);
   } else {
     large_->index.Replace(old, now, hash);
+    if (old->expires()) large_->order.Remove(*old);
     Free(old);
   }
+  if (expiry.exists()) large_->order.Add(now);
   Note(std::max(name.size(), value.size()));
 }
 
@@ -187,6 +207,7 @@ bool FieldTable::Erase(std::string_view name) {
   }
   Entry* const field = EntryAt(*place);
   large_->index.Erase(field, HashText(name, home_.seed));
+  if (field->expires()) large_->order.Remove(*field);
   // `name` may be a part of it.
   Free(field);
   return true;

@@ -3,7 +3,9 @@
 //
 // A small one is packed: it keeps the order in which fields came, or that of their scores, and is
 // searched one by one. With more than kMostPacked fields, or a text of more than kMostPackedBytes,
-// it has an Index, whose order is that of the hashes, and remains so. Thread safety: none.
+// it has an Index, whose order is that of the hashes, and remains so. So has a hash once a field
+// has an expiry. The table knows no time: it shows fields whose time is over like all others.
+// Thread safety: none.
 #ifndef GOSSAMER_CORE_KEYSPACE_FIELD_TABLE_H_
 #define GOSSAMER_CORE_KEYSPACE_FIELD_TABLE_H_
 
@@ -25,6 +27,7 @@ namespace gossamer {
 struct Field {
   HeldText name;
   HeldText value;    // of a hash
+  Expiry expiry;     // in a hash
   double score = 0;  // in a sorted set
 };
 
@@ -55,11 +58,24 @@ class FieldTable : public Collection {
   bool Contains(std::string_view name) const { return PlaceOf(name).has_value(); }
   Field at(Place place) const;
   // Sets a field and returns whether it is new. `value` must not be a part of the table.
-  bool Put(std::string_view name, std::string_view value);
+  bool Put(std::string_view name, std::string_view value, Expiry expiry = {});
+  // REQUIRES: the field is there.
+  void SetExpiry(std::string_view name, Expiry expiry);
   // Returns whether the field was there.
   bool Erase(std::string_view name);
   // Returns a field drawn evenly. REQUIRES: there is one.
   Place Random(Rng* rng) const;
+
+  // Says whether this is a hash with a field that has an expiry.
+  bool expires() const {
+    return large_ != nullptr && !large_->order.empty() && large_->order.at(0).expires();
+  }
+  // Returns the field whose time is over first. REQUIRES: expires().
+  Field soonest() const { return at(PlaceOf(&large_->order.at(0))); }
+  size_t CountOverAt(Expiry now) const;
+  // Under which time the keyspace lists the hash. It is set only while expires(), or to none.
+  Expiry scheduled() const { return large_ == nullptr ? Expiry{} : large_->scheduled; }
+  void set_scheduled(Expiry due) { large_->scheduled = due; }
 
   // Calls visit(field) for each. `visit` must not change the table.
   template <class Visit>
@@ -90,7 +106,8 @@ class FieldTable : public Collection {
   // the bytes of their scores.
   struct Large {
     Index index;
-    SortedBlocks order;  // of a sorted set
+    SortedBlocks order;  // of a sorted set, or of the fields that expire
+    Expiry scheduled;
     size_t bytes = 0;
     size_t longest = 0;
     size_t most = 0;
@@ -118,7 +135,7 @@ class FieldTable : public Collection {
   }
   void Unpack();
   // Puts an entry into the index, in the place of `old` or of none.
-  void PutEntry(std::string_view name, std::string_view value, Entry* old);
+  void PutEntry(std::string_view name, std::string_view value, Entry* old, Expiry expiry = {});
 
   PackedTexts packed_;
   std::unique_ptr<Large> large_;

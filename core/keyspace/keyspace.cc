@@ -89,7 +89,7 @@ void Keyspace::Place(Database* database, const Key& key, Entry* old, Entry* now)
   } else {
     now->set_last_use(old->last_use());
     database->slots[key.slot].Replace(old, now, key.hash);
-    Free(old);
+    Free(database, old);
   }
 }
 
@@ -103,6 +103,7 @@ Entry* Keyspace::PutCollection(DatabaseId database, const Key& key, Entry* old, 
   entry->set_type(type);
   std::memcpy(entry->mutable_value().data(), &collection, sizeof(collection));
   Place(&db, key, old, entry);
+  if (type == ValueType::kHash) Reschedule(database, *entry);
   if (old == nullptr) TellOfChange(database, key.text);
   return entry;
 }
@@ -111,10 +112,32 @@ std::unique_ptr<Collection> Keyspace::NewStream(Stream stream) const {
   return std::unique_ptr<Collection>(new (home_.get()) StreamValue(home_.get(), std::move(stream)));
 }
 
-void Keyspace::Free(Entry* entry) {
+void Keyspace::Reschedule(DatabaseId database, const Entry& hash) {
+  const auto& fields = static_cast<const FieldTable&>(*CollectionOf(hash));
+  Schedule(&at(database), hash, fields.expires() ? fields.soonest().expiry : Expiry{});
+}
+
+void Keyspace::Schedule(Database* database, const Entry& hash, Expiry due) {
+  auto& fields = static_cast<FieldTable&>(*CollectionOf(hash));
+  if (fields.scheduled() == due) return;
+  // What its place in the schedule and the order of its fields take, by and large.
+  const size_t bytes = 224 + hash.key().size();
+  if (fields.scheduled().exists()) {
+    database->field_schedule.erase({fields.scheduled(), std::string(hash.key())});
+    home_->slab.Uncount(bytes);
+  }
+  if (due.exists()) {
+    database->field_schedule.emplace(due, hash.key());
+    home_->slab.Count(bytes);
+  }
+  fields.set_scheduled(due);
+}
+
+void Keyspace::Free(Database* database, Entry* entry) {
   // So many elements take some 20 µs.
   constexpr size_t kFreedAtOnce = 1000;
   if (entry->type() != ValueType::kString) {
+    if (entry->type() == ValueType::kHash) Schedule(database, *entry, {});
     std::unique_ptr<Collection> collection(CollectionOf(*entry));
     if (collection->size() > kFreedAtOnce) unfreed_.push_back({std::move(collection), 0});
   }
@@ -182,13 +205,13 @@ void Keyspace::Erase(DatabaseId database, const Key& key, Entry* entry) {
   CountExpiry(&db, key.slot, entry->expires(), false);
   db.slots[key.slot].Erase(entry, key.hash);
   --db.size;
-  Free(entry);
+  Free(&db, entry);
 }
 
-void Keyspace::FreeAll(Index* index) {
+void Keyspace::FreeAll(Database* database, Index* index) {
   uint64_t position = 0;
   do {
-    position = index->Scan(position, Index::kSplitAt, [this](Entry* entry) { Free(entry); });
+    position = index->Scan(position, Index::kSplitAt, [&](Entry* entry) { Free(database, entry); });
   } while (position != 0);
   index->Clear();
 }
@@ -196,7 +219,7 @@ void Keyspace::FreeAll(Index* index) {
 void Keyspace::Clear(DatabaseId database) {
   TellOfChangeOfAll();
   Database& db = at(database);
-  for (Index& index : db.slots) FreeAll(&index);
+  for (Index& index : db.slots) FreeAll(&db, &index);
   std::fill(db.expiring_by_slot.begin(), db.expiring_by_slot.end(), 0);
   db.size = db.expiring = 0;
 }
@@ -206,7 +229,7 @@ void Keyspace::ClearSlot(Slot slot) {
   for (Database& db : databases_) {
     db.size -= db.slots[slot].size();
     db.expiring -= std::exchange(db.expiring_by_slot[slot], 0);
-    FreeAll(&db.slots[slot]);
+    FreeAll(&db, &db.slots[slot]);
   }
 }
 

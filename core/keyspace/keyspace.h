@@ -13,6 +13,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <set>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -53,6 +55,9 @@ struct KeyPosition {
 
 class Keyspace {
  public:
+  // The keys of hashes with fields that expire, each behind the soonest of these times.
+  using FieldSchedule = std::set<std::pair<Expiry, std::string>>;
+
   struct Shape {
     bool by_slot = true;
     uint32_t databases = 1;
@@ -116,6 +121,8 @@ class Keyspace {
   // To be called before a value is changed in place. Tells the observer, and the barrier too, if
   // that has not seen the entry since the cut.
   void Touch(DatabaseId database, Entry* entry);
+  // To be called after a hash was changed in place.
+  void Reschedule(DatabaseId database, const Entry& hash);
   // Gives the entry to the barrier alone.
   void ShowBarrier(DatabaseId database, Entry* entry);
   // Begins or ends to tell an observer of changes.
@@ -161,6 +168,9 @@ class Keyspace {
   uint64_t size() const;
   // How many keys have an expiry.
   uint64_t expiring(DatabaseId database) const { return at(database).expiring; }
+  const FieldSchedule& field_schedule(DatabaseId database) const {
+    return at(database).field_schedule;
+  }
   uint64_t size_of_slot(DatabaseId database, Slot slot) const {
     return at(database).slots[slot].size();
   }
@@ -178,6 +188,7 @@ class Keyspace {
   struct Database {
     std::vector<Index> slots;
     std::vector<uint32_t> expiring_by_slot;
+    FieldSchedule field_schedule;
     uint64_t size = 0;
     uint64_t expiring = 0;
   };
@@ -199,8 +210,9 @@ class Keyspace {
   // Puts an entry in the place of another one, or of none.
   void Place(Database* database, const Key& key, Entry* old, Entry* now);
   // Frees an entry with its value.
-  void Free(Entry* entry);
-  void FreeAll(Index* index);
+  void Free(Database* database, Entry* entry);
+  void FreeAll(Database* database, Index* index);
+  void Schedule(Database* database, const Entry& hash, Expiry due);
 
   uint32_t slots_;
   uint64_t seed_;

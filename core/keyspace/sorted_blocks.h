@@ -2,7 +2,8 @@
 //
 // Members with one score stand in the order of their bytes. They are entries, whose value is the
 // score. They stand in blocks, so that a position in the order costs a look at the size of each
-// block. Thread safety: none.
+// block. The fields of a hash that expire stand so, too, with their expiry as the score. Thread
+// safety: none.
 #ifndef GOSSAMER_CORE_KEYSPACE_SORTED_BLOCKS_H_
 #define GOSSAMER_CORE_KEYSPACE_SORTED_BLOCKS_H_
 
@@ -19,6 +20,7 @@ namespace gossamer {
 class SortedBlocks {
  public:
   static double ScoreOf(const Entry& member) {
+    if (member.expires()) return static_cast<double>(member.expiry().unix_ms);
     double score = 0;
     std::memcpy(&score, member.value().data(), sizeof(score));
     return score;
@@ -27,6 +29,7 @@ class SortedBlocks {
     return a_score != b_score ? a_score < b_score : a < b;
   }
 
+  bool empty() const { return blocks_.empty(); }
   void Add(const Entry* member);
   // REQUIRES: it is there, with the score that it had when it was added.
   void Remove(const Entry& member);

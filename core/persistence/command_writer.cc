@@ -75,6 +75,11 @@ void CommandWriter::AppendCollection(const Entry& entry) {
     });
   } else {
     static_cast<const FieldTable&>(collection).ForEach([&](const Field& field) {
+      if (field.expiry.exists()) {
+        return AppendCommand({"HSETEX", entry.key(), "PXAT",
+                              IntegerText(field.expiry.unix_ms).view(), "FIELDS", "1",
+                              field.name.view(), field.value.view()});
+      }
       if (type == ValueType::kSortedSet) elements.push_back(ShortestText(field.score));
       elements.emplace_back(field.name.view());
       if (type == ValueType::kHash) elements.emplace_back(field.value.view());

@@ -8,6 +8,8 @@ namespace gossamer::rdb {
 
 // The oldest version that can hold strings as we write them. Everybody from Redis 7.0 on reads it.
 inline constexpr int kWrittenVersion = 10;
+// That of Valkey 9, which fields that expire need.
+inline constexpr int kFieldExpiryVersion = 80;
 // The newest that we read: of Redis 7.2 to 8 and of Valkey 7.2 to 9.1.
 inline constexpr int kMostRedisVersion = 14;
 inline constexpr int kMostValkeyVersion = 80;
@@ -43,7 +45,8 @@ enum Type : uint8_t {
   kQuicklistType = 18,
   kStreamType2 = 19,  // with the counts of entries added and read
   kListpackSetType = 20,
-  kStreamType3 = 21,  // and with the times when consumers were active
+  kStreamType3 = 21,       // and with the times when consumers were active
+  kExpiringHashType = 22,  // of Valkey alone: each value is followed by its expiry, or by -1
 };
 
 constexpr bool IsStream(uint8_t type) {

@@ -26,10 +26,10 @@ std::string_view TypeName(uint8_t type) {
     case 13:
     case 14:
       return "collection in a form of before Redis 7";
-    case 22:
+    case 23:
     case 24:
     case 25:
-      return "hash whose fields expire";
+      return "hash whose fields expire in the form of Redis";
     case 6:
     case 7:
       return "module value";
@@ -70,6 +70,7 @@ std::optional<Form> FormOf(uint8_t type) {
     case rdb::kSetType:
       return Form{ValueType::kSet, false, 1};
     case rdb::kHashType:
+    case rdb::kExpiringHashType:
       return Form{ValueType::kHash, false, 2};
     case rdb::kIntsetSetType:
     case rdb::kListpackSetType:
@@ -291,7 +292,12 @@ size_t RdbReader::ReadParts(std::string_view bytes) {
     const bool plain = !node || at.Length() == kPlainNode;
     const bool score = collection_->type == rdb::kSortedSetType && collection_->left % 2 != 0;
     const std::string_view text = score ? at.Take(kScoreBytes) : at.String(&room);
-    if (!at.whole() || !at.fault().empty()) break;
+    if (collection_->type == rdb::kExpiringHashType && collection_->left % 2 != 0) {
+      const auto ms = at.Little<int64_t>();
+      if (ms < -1) at.Fail("a field whose expiry is negative");
+      if (at.ok()) facts_.field_expiries.push_back(ms == -1 ? Expiry{} : Expiry{ms});
+    }
+    if (!at.ok()) break;
     if (plain) {
       collection_->texts.emplace_back(text);
       continue;

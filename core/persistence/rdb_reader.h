@@ -29,6 +29,7 @@ struct RdbKeyFacts {
   Expiry expiry;
   std::optional<uint64_t> idle_s;
   std::optional<uint32_t> frequency;
+  std::vector<Expiry> field_expiries;  // of a hash: one for each field, or none at all
 };
 
 class RdbSink {

@@ -59,7 +59,8 @@ rdb::Type TypeOf(const Entry& entry) {
     case ValueType::kSet:
       return rdb::kSetType;
     case ValueType::kHash:
-      return rdb::kHashType;
+      return static_cast<const FieldTable*>(CollectionOf(entry))->expires() ? rdb::kExpiringHashType
+                                                                            : rdb::kHashType;
     case ValueType::kSortedSet:
       return rdb::kSortedSetType;
     case ValueType::kStream:
@@ -82,10 +83,12 @@ void AppendValue(const Entry& entry, bool compress, std::string* out) {
     });
     return;
   }
+  const bool expires = TypeOf(entry) == rdb::kExpiringHashType;
   static_cast<const FieldTable&>(collection).ForEach([&](const Field& field) {
     AppendRdbString(field.name.view(), compress, out);
     if (entry.type() == ValueType::kHash) AppendRdbString(field.value.view(), compress, out);
     if (entry.type() == ValueType::kSortedSet) AppendLittle(field.score, out);
+    if (expires) AppendLittle<int64_t>(field.expiry.exists() ? field.expiry.unix_ms : -1, out);
   });
 }
 
@@ -115,8 +118,8 @@ void AppendRdbString(std::string_view text, bool compress, std::string* out) {
   out->append(text);
 }
 
-void AppendPayloadFooter(size_t from, std::string* out) {
-  AppendLittle(static_cast<uint16_t>(rdb::kWrittenVersion), out);
+void AppendPayloadFooter(size_t from, std::string* out, int version) {
+  AppendLittle(static_cast<uint16_t>(version), out);
   AppendLittle(Crc64(0, std::string_view(*out).substr(from)), out);
 }
 
@@ -124,11 +127,13 @@ void AppendDumpPayload(const Entry& entry, std::string* out) {
   const size_t before = out->size();
   out->push_back(static_cast<char>(TypeOf(entry)));
   AppendValue(entry, true, out);
-  AppendPayloadFooter(before, out);
+  const bool fields_expire = TypeOf(entry) == rdb::kExpiringHashType;
+  AppendPayloadFooter(before, out, fields_expire ? rdb::kFieldExpiryVersion : rdb::kWrittenVersion);
 }
 
-void RdbWriter::Begin() {
-  out_ += "REDIS00" + std::to_string(rdb::kWrittenVersion);
+void RdbWriter::Begin(bool fields_expire) {
+  out_ += fields_expire ? "VALKEY0" + std::to_string(rdb::kFieldExpiryVersion)
+                        : "REDIS00" + std::to_string(rdb::kWrittenVersion);
   Aux("redis-ver", "7.0.15");
   Aux("redis-bits", "64");
 }

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "core/keyspace/keyspace.h"
+#include "core/persistence/rdb_format.h"
 
 namespace gossamer {
 
@@ -28,7 +29,7 @@ void AppendRdbLength(uint64_t length, std::string* out);
 // Appends a string: as a number if it is one, else compressed if that is asked for and pays.
 void AppendRdbString(std::string_view text, bool compress, std::string* out);
 // Appends the version and the checksum of what stands behind `from`, as payloads end.
-void AppendPayloadFooter(size_t from, std::string* out);
+void AppendPayloadFooter(size_t from, std::string* out, int version = rdb::kWrittenVersion);
 // Appends what DUMP returns for a key.
 void AppendDumpPayload(const Entry& entry, std::string* out);
 
@@ -41,7 +42,8 @@ class RdbWriter {
 
   explicit RdbWriter(const Options& options) : options_(options) {}
 
-  void Begin();
+  // A dump in which fields of hashes expire is one that only Valkey 9 reads.
+  void Begin(bool fields_expire = false);
   void Aux(std::string_view name, std::string_view value);
   // The code of a library of functions.
   void Functions(std::string_view code);

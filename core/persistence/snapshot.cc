@@ -9,7 +9,11 @@ Snapshot::Snapshot(Keyspace* keys, const Options& options) : keys_(*keys), write
     keys_.Cut(this);
     return;
   }
-  writer_.Begin();
+  bool fields_expire = false;
+  for (uint32_t i = 0; i < keys_.databases(); ++i) {
+    fields_expire = fields_expire || !keys_.field_schedule({i}).empty();
+  }
+  writer_.Begin(fields_expire);
   for (const auto& [name, value] : options.facts) writer_.Aux(name, value);
   for (const std::string& code : options.functions) writer_.Functions(code);
   for (uint32_t i = 0; i < keys_.databases(); ++i) {

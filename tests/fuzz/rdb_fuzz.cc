@@ -30,6 +30,9 @@ struct Found final : RdbSink {
     for (const std::string_view element : elements) {
       all += std::to_string(element.size()) + ":" + std::string(element);
     }
+    for (const Expiry expiry : facts.field_expiries) all += std::to_string(expiry.unix_ms);
+    GOSSAMER_CHECK(facts.field_expiries.empty() ||
+                   2 * facts.field_expiries.size() == elements.size());
     collections[{database.value, std::string(key)}] = {all, facts.expiry.unix_ms};
     return absl::OkStatus();
   }

@@ -224,6 +224,7 @@ void AddStats(const ServerStats& port, const DataState& state, Sections* out) {
   out->Count("instantaneous_output_kbps", port.out_bytes_per_s.value() / 1024);
   out->Count("rejected_connections", port.rejected);
   out->Count("expired_keys", data.expired);
+  out->Count("expired_fields", data.expired_fields);
   out->Count("evicted_keys", data.evicted);
   out->Count("evicted_clients", port.evicted_clients);
   out->Count("evicted_scripts", state.scripting.scripts.evicted());
@@ -365,8 +366,10 @@ void AddKeyspace(const DataState& data, Sections* out) {
   for (uint32_t i = 0; i < data.keys.databases(); ++i) {
     const uint64_t keys = data.keys.size({i});
     if (keys == 0) continue;
-    out->Add("db" + std::to_string(i), "keys=" + std::to_string(keys) + ",expires=" +
-                                           std::to_string(data.keys.expiring({i})) + ",avg_ttl=0");
+    out->Add("db" + std::to_string(i), "keys=" + std::to_string(keys) +
+                                           ",expires=" + std::to_string(data.keys.expiring({i})) +
+                                           ",avg_ttl=0,keys_with_volatile_items=" +
+                                           std::to_string(data.keys.field_schedule({i}).size()));
   }
 }
 
