@@ -67,10 +67,13 @@ bool MayListen(const Command& command) {
 std::string MonitorLine(const DataState& data, const Session& session, Words words) {
   const int64_t us = data.now.wall.us;
   const std::string micros = std::to_string(us % 1'000'000);
+  const std::string address = session.from_primary
+                                  ? data.primary.ip + ":" + std::to_string(data.primary.port)
+                                  : session.address;
   std::string line = "+" + std::to_string(us / 1'000'000) + "." +
                      std::string(6 - micros.size(), '0') + micros + " [" +
                      std::to_string(session.database.value) + " " +
-                     (session.in_script() ? "lua" : session.address) + "]";
+                     (session.in_script() ? "lua" : address) + "]";
   for (const std::string_view word : WithoutSecrets(words)) line += " " + QuoteWord(word);
   return line + "\r\n";
 }
@@ -321,8 +324,8 @@ class Dispatcher {
   void Execute() {
     // A command that has waited was shown before, and EXEC stands behind what it runs. Valkey shows
     // scripts, too, although their flags say otherwise.
-    const bool shown =
-        !command_->Has(CommandFlag::kAdmin) && !session_.from_primary && !session_.resumed;
+    const bool shown = !command_->Has(CommandFlag::kAdmin) && !session_.resumed &&
+                       !(session_.from_primary && data_.loading);
     const bool ends = command_->name == "exec";
     const auto show = [&] {
       if (!data_.monitored || !shown) return;

@@ -8,6 +8,7 @@
 #include "core/commands/expiry_options.h"
 #include "core/commands/families.h"
 #include "core/commands/help.h"
+#include "core/commands/names.h"
 #include "core/commands/numbers.h"
 
 namespace gossamer {
@@ -115,6 +116,12 @@ void Time(Call& call) {
 
 void LastSave(Call& call) { call.reply.Integer(call.data.last_save_s); }
 
+// DEVIATION: Valkey draws a picture above this line.
+void Lolwut(Call& call) {
+  call.reply.Verbatim("Gossamer, for clients of Valkey ver. " + std::string(kServerNames.version) +
+                      "\n");
+}
+
 using enum CommandFlag;
 using enum Category;
 using enum KeyUse;
@@ -147,7 +154,7 @@ constexpr Command kServerCommands[] = {
      {}, "", "nondeterministic_output request_policy:all_shards response_policy:special"},
     {"lastsave", 1, kLoading | kStale | kFast, kAdministration, "1.0.0", LastSave,
      "Returns when the data were saved last.", {}, "", "nondeterministic_output"},
-    {"lolwut", -1, kReadOnly | kFast, kNone, "5.0.0"},
+    {"lolwut", -1, kReadOnly | kFast, kNone, "5.0.0", Lolwut, "Returns the name and the version."},
     {"psync", -3, kAdmin | kNoScript | kNoAsyncLoading | kNoMulti, kNone, "2.8.0", Replication,
      "Begins or continues a replica's stream."},
     {"replconf", -1, kAdmin | kNoScript | kLoading | kStale | kAllowBusy, kNone, "3.0.0",

@@ -128,6 +128,7 @@ class StreamsTest(case.Case):
             self.addCleanup(clients[-1].close)
             clients[-1].send(*line.split())
             until(lambda: f"blocked_clients:{len(clients)}" in server("INFO", "clients"), "the client to wait")
+        self.assertIn("total_blocking_keys:1\r\ntotal_blocking_keys_on_nokey:1", server("INFO", "clients"))
         for name, woken in (("1-0", clients[:3]), ("2-0", clients[3:4])):
             server("XADD", "s", name, "f", "v")
             for client in woken:

@@ -23,9 +23,9 @@ import tempfile
 
 # With the files of unit/cluster, these run if no unit is named.
 UNITS = [
-    *(f"unit/type/{name}" for name in "string incr hash list list-2 list-3 set zset".split()),
+    *(f"unit/type/{name}" for name in "string incr hash list list-2 list-3 set zset stream stream-cgroups".split()),
     *(f"unit/{name}" for name in """expire scan keyspace sort bitops bitfield geo hyperloglog multi pubsub pubsubshard dump tracking
-      maxmemory client-eviction aofrw acl acl-v2 auth""".split()),
+      maxmemory client-eviction aofrw hashexpire acl acl-v2 auth""".split()),
     *(f"integration/{name}" for name in "replication replication-2 replication-3 replication-4 replication-psync".split()),
 ]
 KINDS = ("differs", "internals", "log", "missing")

@@ -87,6 +87,7 @@ class ClientPort {
   void ShowMonitors(std::string_view line);
   void Push(Session* session, std::string_view bytes);
   CommandMeter& meter() { return meter_; }
+  const WaitingClients& waiting() const { return waiting_; }
   ServerStats& stats() { return stats_; }
   const CycleClock& clock() const { return clock_; }
 

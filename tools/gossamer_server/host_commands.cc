@@ -43,6 +43,8 @@ void HostCommands::RunInfo(Call& call) {
   facts.run_id = run_id_;
   facts.uptime_s = (SampleClocks().mono - started_.mono).us / 1'000'000;
   facts.shutdown_at = shutdown_.deadline();
+  facts.awaited_keys = parts_.clients->waiting().CountKeys(false);
+  facts.keys_awaited_by_groups = parts_.clients->waiting().CountKeys(true);
   facts.stats = parts_.clients->stats();
   facts.stats.migrate_connections = migrator_.connections();
   for (const Session* session : parts_.clients->sessions()) {

@@ -109,6 +109,8 @@ void AddClients(const ServerFacts& facts, const ServerConfig& config, const Data
   out->Count("client_recent_max_input_buffer", facts.most_input);
   out->Count("client_recent_max_output_buffer", facts.most_output);
   out->Count("blocked_clients", facts.blocked_clients);
+  out->Count("total_blocking_keys", facts.awaited_keys);
+  out->Count("total_blocking_keys_on_nokey", facts.keys_awaited_by_groups);
   out->Count("tracking_clients", data.tracking.clients());
   out->Count("pubsub_clients", facts.subscribers);
   out->Count("watching_clients", facts.watching_clients);

@@ -32,6 +32,8 @@ struct ServerFacts {
   Instant shutdown_at = kNever;  // at the latest
   size_t clients = 0;
   size_t blocked_clients = 0;
+  size_t awaited_keys = 0;
+  size_t keys_awaited_by_groups = 0;
   size_t subscribers = 0;
   size_t watching_clients = 0;
   uint64_t client_bytes = 0;

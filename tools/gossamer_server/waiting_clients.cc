@@ -1,5 +1,7 @@
 #include "tools/gossamer_server/waiting_clients.h"
 
+#include <algorithm>
+
 #include "core/commands/call.h"
 #include "core/commands/stream_reads.h"
 #include "tools/gossamer_server/client_connection.h"
@@ -38,6 +40,18 @@ const WaitingClients::Queue* WaitingClients::QueueOf(DatabaseId database,
   if (queues == queues_.end()) return nullptr;
   const auto queue = queues->second.find(key);
   return queue == queues->second.end() ? nullptr : &queue->second;
+}
+
+size_t WaitingClients::CountKeys(bool by_groups) const {
+  const auto counts = [by_groups](const Queue::value_type& waiter) {
+    const Session& s = waiter.second->session();
+    return !by_groups || (s.wait_type == ValueType::kStream && s.wait_group);
+  };
+  size_t keys = 0;
+  for (const auto& [database, queues] : queues_) {
+    for (const auto& [key, queue] : queues) keys += std::ranges::any_of(queue, counts) ? 1 : 0;
+  }
+  return keys;
 }
 
 void WaitingClients::OnChange(DatabaseId database, std::string_view key) {

@@ -42,6 +42,9 @@ class WaitingClients final : private Keyspace::Observer {
   // Also lets those go on whose wait is over for another reason. To be called in each turn.
   void EndWaits();
 
+  // Counts the keys that somebody waits for; with `by_groups`, a consumer of a stream.
+  size_t CountKeys(bool by_groups) const;
+
  private:
   struct Waiter {
     ClientConnection* client;

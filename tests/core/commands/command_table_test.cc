@@ -2,9 +2,12 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <fstream>
+#include <iterator>
 #include <set>
 
+#include "core/base/strings.h"
 #include "nlohmann/json.hpp"
 #include "tests/core/commands/command_rig.h"
 
@@ -88,6 +91,19 @@ TEST(CommandTable, HasTheShapeOfValkeysCommands) {
   for (const json& command : valkeys) compare(command, compare);
   EXPECT_EQ(compared, ours.size());
   EXPECT_GT(compared, 390u);
+}
+
+TEST(CommandTable, WhatIsNotServedStandsInTheManual) {
+  std::ifstream file("tools/gossamer_server/README.md");
+  const std::string manual = Lower(std::string(std::istreambuf_iterator<char>(file), {}));
+  CommandRig rig;
+  for (const auto& row : rig.data.commands.rows()) {
+    if (row.run != nullptr || row.container) continue;
+    std::string name(row.name);
+    std::ranges::replace(name, '|', ' ');
+    EXPECT_NE(manual.find("`" + name + "`"), std::string::npos) << name;
+  }
+  EXPECT_NE(rig("LOLWUT").find("Valkey ver. 9.1"), std::string::npos);
 }
 
 std::string KeysOf(std::string_view line) {

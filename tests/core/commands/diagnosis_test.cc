@@ -13,6 +13,14 @@ namespace gossamer {
 namespace {
 
 // The replies of Valkey 9.1.
+TEST(Diagnosis, MonitorsOfAReplicaSeeWhatItsPrimarySends) {
+  CommandRig rig;
+  rig.data.monitored = rig.session.from_primary = true;
+  rig.data.primary = {"10.0.0.1", 6379};
+  rig("DEL a");
+  EXPECT_EQ(rig.monitored, "+1700000000.000000 [0 10.0.0.1:6379] \"DEL\" \"a\"\r\n");
+}
+
 TEST(LatencyLog, ShowsEventsAsValkeyDoes) {
   CommandRig rig;
   EXPECT_EQ(rig("LATENCY LATEST"), "[]");
