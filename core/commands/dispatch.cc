@@ -12,6 +12,7 @@
 #include "core/commands/call.h"
 #include "core/commands/eviction.h"
 #include "core/commands/permissions.h"
+#include "core/commands/request_keys.h"
 #include "core/commands/script_runs.h"
 #include "core/commands/secrets.h"
 
@@ -233,23 +234,8 @@ class Dispatcher {
     }
     if (!data_.routing->in_cluster || session_.from_primary || session_.state_checked) return "";
     // Slots may have moved since a transaction was queued, and it runs as a whole or not at all.
-    return command_->name == "exec" ? RedirectionOf(QueuedKeys())
+    return command_->name == "exec" ? RedirectionOf(QueuedKeys(data_, session_))
                                     : RedirectionOf(data_.keys_of_call);
-  }
-
-  std::vector<Key> QueuedKeys() {
-    std::vector<Key> keys;
-    for (const Transaction::Words& words : session_.transaction.queued()) {
-      const Command* command = data_.commands.Find(words[0]);
-      if (command->container && words.size() > 1) {
-        command = data_.commands.FindSubcommand(*command, words[1]);
-      }
-      if (command == nullptr) continue;
-      FindKeysOfCall(&data_, *command, std::vector<std::string_view>(words.begin(), words.end()));
-      keys.insert(keys.end(), data_.keys_of_call.begin(), data_.keys_of_call.end());
-    }
-    data_.keys_of_call.clear();
-    return keys;
   }
 
   std::string RedirectionOf(const std::vector<Key>& keys) {
@@ -266,21 +252,9 @@ class Dispatcher {
     access.ipv6 = session_.ipv6;
     access.tls = session_.tls;
     if (IsOpen(*data_.routing, slot)) {
-      access.migrates = command_->name == "migrate";
-      CountPresent(keys, &access);
+      SurveyOpenSlot(data_, session_, *command_, request_.words, &access);
     }
     return Redirection(*data_.routing, slot, access);
-  }
-
-  void CountPresent(const std::vector<Key>& keys, KeyAccess* access) {
-    // One key that is named again and again cannot be here in part.
-    const bool several = std::any_of(keys.begin(), keys.end(),
-                                     [&keys](const Key& key) { return key.text != keys[0].text; });
-    access->keys = several ? static_cast<uint32_t>(keys.size()) : 1;
-    for (const Key& key : std::span(keys).first(access->keys)) {
-      const Entry* entry = data_.keys.Find(session_.database, key);
-      if (entry != nullptr && !IsExpired(data_, *entry)) ++access->present;
-    }
   }
 
   // Says why the node's present state allows no such command.

@@ -118,6 +118,7 @@ std::string Redirection(const Routing& routing, Slot slot, const KeyAccess& acce
   if (access.migrates && routing.primary && IsOpen(routing, slot)) return "";
   const bool partly = access.present != 0 && access.present != access.keys;
   constexpr char kTryAgain[] = "TRYAGAIN Multiple keys request during rehashing of slot";
+  if (access.crosses_databases && routing.primary) return kTryAgain;
   const bool reads_copy = access.readonly_client && !access.write;
   if (owner == routing.myself || (reads_copy && owner == routing.my_primary)) {
     const auto target = routing.migrating.find(slot);

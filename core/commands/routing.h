@@ -71,6 +71,8 @@ struct KeyAccess {
   // How many of the command's keys this node has, for slots that are on the move.
   uint32_t keys = 1;
   uint32_t present = 0;
+  // MOVE or COPY to another database, whose key of that name may be at the other end.
+  bool crosses_databases = false;
 };
 
 // Returns the error for a command whose keys are in `slot`: MOVED, ASK, TRYAGAIN, CLUSTERDOWN;

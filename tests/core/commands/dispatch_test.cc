@@ -71,6 +71,20 @@ TEST(Dispatch, OpenSlotsAreServedByWhoHasTheKeys) {
   EXPECT_EQ(rig("GET foo"), "MOVED 12182 h1:2");
 }
 
+TEST(Dispatch, KeysOfAnOpenSlotAreLookedForInTheirDatabases) {
+  CommandRig rig({.by_slot = true, .databases = 2, .seed = 1});
+  rig("SET hello 1");
+  auto routing = Cluster();
+  routing->migrating[866] = 1;
+  rig.data.routing = routing;
+  EXPECT_TRUE(rig("MOVE hello 1").starts_with("TRYAGAIN"));
+  EXPECT_TRUE(rig("COPY hello hello DB 1").starts_with("TRYAGAIN"));
+  for (const char* line : {"MULTI", "GET hello", "SELECT 1", "SET hello 2"}) rig(line);
+  EXPECT_TRUE(rig("EXEC").starts_with("TRYAGAIN"));
+  for (const char* line : {"SELECT 1", "MULTI", "SELECT 0", "GET hello"}) rig(line);
+  EXPECT_EQ(rig("EXEC"), R"([OK, "1"])");
+}
+
 TEST(Dispatch, AReplicaServesReadsToWhoAsksForThem) {
   ClusterRig rig;
   auto routing = Cluster();
