@@ -183,6 +183,11 @@ size_t ExpireSome(DataState* data, ExpiryWalk* walk, size_t most) {
   // Every slot is passed once at most, so that a keyspace without expiries ends the call.
   const uint32_t slots = data->keys.slots() * data->keys.databases();
   for (uint32_t passed = 0; passed <= slots && visited < most;) {
+    // A database without expiries is passed at once: in a cluster each has 16384 slots.
+    if (data->keys.expiring(walk->database) == 0) {
+      passed += data->keys.slots() - 1 - walk->slot;
+      walk->slot = static_cast<Slot>(data->keys.slots() - 1);
+    }
     std::vector<std::string> due;
     if (data->keys.expiring_in_slot(walk->database, walk->slot) != 0) {
       walk->position = data->keys.ScanSlot(walk->database, walk->slot, walk->position,

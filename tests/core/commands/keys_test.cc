@@ -11,6 +11,17 @@
 namespace gossamer {
 namespace {
 
+TEST(Expiry, ReachesTheLastDatabaseOfACluster) {
+  CommandRig rig({.by_slot = true, .databases = 4, .seed = 1});
+  ExpiryWalk walk;
+  rig("SELECT 3");
+  for (const char* line : {"SET foo 1 PX 1", "SET hello 1 PX 1"}) {
+    rig(line);
+    rig.Advance(Millis(1));
+    EXPECT_EQ(ExpireSome(&rig.data, &walk, 10), 1u);
+  }
+}
+
 TEST(Keys, NamesMoveWithTheirExpiry) {
   CommandRig rig;
   rig("SET a 1 EX 50");
