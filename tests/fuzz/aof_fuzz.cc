@@ -1,5 +1,6 @@
 // Append-only files: a manifest that is read and written again is read alike, and commands leave
-// the same data and errors whatever the pieces that they arrive in.
+// the same data and errors whatever the pieces that they arrive in. Also the open slots that a
+// dump names: what is read of them is what the text begins with.
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -8,6 +9,7 @@
 #include "core/base/check.h"
 #include "core/commands/aof_replay.h"
 #include "core/commands/data_digest.h"
+#include "core/commands/routing.h"
 #include "core/persistence/aof_manifest.h"
 #include "tests/core/commands/command_rig.h"
 
@@ -42,6 +44,15 @@ void CheckManifest(std::string_view text) {
   GOSSAMER_CHECK(again == manifest);
 }
 
+void CheckOpenSlots(std::string_view text) {
+  std::string read;
+  for (const OpenSlotFact& fact : ReadOpenSlots(text)) {
+    GOSSAMER_CHECK(fact.slot < kSlots && fact.node_id.size() == kNameLength);
+    read += std::to_string(fact.slot) + (fact.importing ? "<" : ">") + fact.node_id + ",";
+  }
+  GOSSAMER_CHECK(text.starts_with(read));
+}
+
 }  // namespace
 }  // namespace gossamer
 
@@ -49,6 +60,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (size == 0) return 0;
   const std::string_view bytes(reinterpret_cast<const char*>(data + 1), size - 1);
   gossamer::CheckManifest(bytes);
+  gossamer::CheckOpenSlots(bytes);
   GOSSAMER_CHECK(gossamer::Replay(bytes, bytes.size() + 1) ==
                  gossamer::Replay(bytes, size_t{data[0]} + 1));
   return 0;
