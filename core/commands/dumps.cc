@@ -68,18 +68,21 @@ struct Payload final : RdbSink {
   void OnAux(std::string_view /*name*/, std::string_view /*value*/) override {}
   absl::Status OnString(DatabaseId /*database*/, std::string_view /*key*/, std::string_view value,
                         const RdbKeyFacts& /*facts*/) override {
+    ++values;
     text = std::string(value);
     return absl::OkStatus();
   }
   absl::Status OnElements(DatabaseId /*database*/, std::string_view /*key*/, ValueType value_type,
                           std::span<const std::string_view> elements,
                           const RdbKeyFacts& facts) override {
+    ++values;
     type = value_type;
     collection = MakeCollection(keys, type, elements, facts.field_expiries);
     return absl::OkStatus();
   }
   absl::Status OnStream(DatabaseId /*database*/, std::string_view /*key*/, Stream&& stream,
                         const RdbKeyFacts& /*facts*/) override {
+    ++values;
     type = ValueType::kStream;
     collection = keys.NewStream(std::move(stream));
     return absl::OkStatus();
@@ -88,6 +91,7 @@ struct Payload final : RdbSink {
   explicit Payload(const Keyspace& keyspace) : keys(keyspace) {}
 
   const Keyspace& keys;
+  size_t values = 0;
   ValueType type = ValueType::kString;
   std::string text;
   std::unique_ptr<Collection> collection;
@@ -103,7 +107,10 @@ bool ReadPayload(Call& call, Payload* payload) {
     unchecked.resize(bytes.size());
     bytes = unchecked;
   }
-  switch (ReadDumpPayload(bytes, payload)) {
+  PayloadError error = ReadDumpPayload(bytes, payload);
+  // The reader passes over a collection without elements, and goes on behind the first value.
+  if (error == PayloadError::kNone && payload->values != 1) error = PayloadError::kFormat;
+  switch (error) {
     case PayloadError::kNone:
       return true;
     case PayloadError::kChecksum:

@@ -92,6 +92,18 @@ TEST(HashExpiry, ThePayloadIsThatOfValkey) {
   EXPECT_EQ(payload, captured);
 }
 
+TEST(HashExpiry, APayloadWithoutFieldsOrWithTwoValuesIsRefused) {
+  CommandRig rig;
+  rig("HSET h f v");
+  // Valkey 9.1.2 dumps the first for the copy of a hash whose fields are all over.
+  for (const char* hex : {"0400", "1600", "04010161016204000101630164"}) {
+    std::string payload = absl::HexStringToBytes(hex);
+    AppendPayloadFooter(0, &payload);
+    EXPECT_EQ(rig.Run({"RESTORE", "h", "0", payload, "REPLACE"}), "ERR Bad data format") << hex;
+  }
+  EXPECT_EQ(rig("HEXISTS h f"), "1");
+}
+
 TEST(HashExpiry, TheLogMakesTheSameDataAtAnyTime) {
   // A ? stands for a field.
   constexpr const char* kLines[] = {"HSET h ? 1",
