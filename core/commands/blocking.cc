@@ -52,9 +52,12 @@ std::string RunAs(Call& call, const Words& words) {
   const bool checked = std::exchange(call.session.state_checked, true);
   // MONITOR shows what the client asked for.
   const bool monitored = std::exchange(call.data.monitored, false);
+  // CLIENT REPLY is about the reply that is made of this one.
+  const ReplyMode mode = std::exchange(call.session.reply, ReplyMode::kOn);
   Request request = Prepare(call.data, call.session, words);
   request.permitted = true;
   Run(request, &call.data, &call.host, &call.session, &reply);
+  call.session.reply = mode;
   call.data.monitored = monitored;
   call.session.state_checked = checked;
   return reply;

@@ -70,6 +70,14 @@ class Clients(Operations):
         server.resume()
         self.assertEqual([server.client.read(), server.client.read(), waiter.read()], ["OK", None, ["queue", "job"]])
 
+    def test_a_blocking_pop_may_go_without_a_reply(self):
+        server = self.alone()
+        server("ZADD", "jobs", 1, "a", 2, "b", 3, "c")
+        for mode in ("SKIP", "OFF"):
+            server.client.send("CLIENT", "REPLY", mode)
+            server.client.send("BZPOPMIN", "jobs", 0)
+        self.assertEqual([server("CLIENT", "REPLY", "ON"), server("ZCARD", "jobs")], ["OK", 1])
+
     def test_a_subscriber_is_not_idle(self):
         server = self.alone()
         subscriber = self.client(server)
