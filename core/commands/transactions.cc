@@ -7,6 +7,7 @@
 #include "core/commands/call.h"
 #include "core/commands/dispatch.h"
 #include "core/commands/families.h"
+#include "core/commands/script_runs.h"
 
 namespace gossamer {
 namespace {
@@ -20,15 +21,19 @@ void Multi(Call& call) {
 bool MayLog(const Call& call) {
   const auto& queued = call.session.transaction.queued();
   return std::any_of(queued.begin(), queued.end(), [&](const Transaction::Words& words) {
-    const Command* command = call.data.commands.Find(words[0]);
-    return command != nullptr && MayLog(call.data, *command);
+    const std::vector<std::string_view> views(words.begin(), words.end());
+    const Command* command = call.data.commands.FindCalled(views);
+    if (command == nullptr) return false;
+    return MayLog(call.data, *command) || MayWrite(call.data, *command, views) ||
+           HasFlag(FlagsOf(call.data, *command, views), CommandFlag::kWrite);
   });
 }
 
 void Exec(Call& call) {
   Transaction& transaction = call.session.transaction;
   if (!transaction.open()) return call.reply.Error("ERR EXEC without MULTI");
-  if (!transaction.failed() && MayLog(call) && WaitsForWrites(&call.data, &call.session)) return;
+  const bool paused = call.data.writes_paused_until > call.data.now.mono && !transaction.failed();
+  if (paused && MayLog(call) && WaitsForWrites(&call.data, &call.session)) return;
   // Whoever asks for a key whose time is over has it removed, which is a change.
   for (const WatchedKey& one : call.session.watched) {
     Peek(call, one.database, call.data.keys.KeyOf(one.key));

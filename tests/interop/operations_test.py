@@ -78,6 +78,19 @@ class Clients(Operations):
             server.client.send("BZPOPMIN", "jobs", 0)
         self.assertEqual([server("CLIENT", "REPLY", "ON"), server("ZCARD", "jobs")], ["OK", 1])
 
+    def test_scripts_of_a_transaction_wait_while_writes_are_paused(self):
+        server = self.alone()
+        writer = self.client(server)
+        script = "return redis.call('SET', 'key', 1)"
+        for words in (("EVAL", script, 0), ("EVAL", "#!lua\n" + script, 0), ("FUNCTION", "FLUSH")):
+            server("CLIENT", "PAUSE", 600000, "WRITE")
+            writer("MULTI")
+            writer(*words)
+            writer.send("EXEC")
+            until(lambda: info(server, "blocked_clients") == "1", "the transaction to wait")
+            server("CLIENT", "UNPAUSE")
+            self.assertEqual(writer.read(), ["OK"])
+
     def test_a_subscriber_is_not_idle(self):
         server = self.alone()
         subscriber = self.client(server)
