@@ -177,7 +177,8 @@ class Dispatcher {
 
   // Says whether the command has to wait while writes are paused.
   bool HeedsPause() const {
-    return data_.reads_paused_too || HasFlag(flags_, CommandFlag::kWrite) ||
+    // A replica whose acknowledgements wait would pass for dead.
+    return (data_.reads_paused_too && !session_.replica) || HasFlag(flags_, CommandFlag::kWrite) ||
            MayLog(data_, *command_) || MayWrite(data_, *command_, request_.words);
   }
 

@@ -4,6 +4,7 @@
 usage: operations_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 """
 
+import os
 import pathlib
 import re
 
@@ -106,6 +107,18 @@ class Replicas(Operations):
         replica.pause()
         primary("CONFIG", "SET", "repl-timeout", 1)
         until(lambda: info(primary, "connected_slaves") == "0", "the replica to be dropped")
+
+    def test_a_replica_is_heard_while_all_clients_are_paused(self):
+        primary, replica = self.pair()
+        writer = self.client(primary)
+        replica.pause()
+        os.waitpid(replica.process.pid, os.WUNTRACED)
+        writer("SET", "key", 1)
+        writer.send("WAIT", 1, 0)
+        until(lambda: info(primary, "blocked_clients") == "1", "the client to wait")
+        primary("CLIENT", "PAUSE", 600000, "ALL")
+        replica.resume()
+        self.assertEqual(writer.read(), 1)
 
     def test_the_offset_of_another_shard_does_not_count(self):
         old, new, replica = nodes = [self.fleet.ours(timeout_ms=5000, cluster_ping_interval=100) for _ in range(3)]
