@@ -59,6 +59,7 @@ class AclTest(case.Case):
                 while True:
                     deaf.sendall(b"HELLO\r\n" * 10000)
             self.assertLess(max(map(int, re.findall(r" omem=(\d+)", server("CLIENT", "LIST")))), 1 << 20)
+            self.assertLess(max(map(int, re.findall(r" qbuf=(\d+)", server("CLIENT", "LIST")))), 16 << 20)
 
     def test_no_start_without_the_users(self):
         words = [case.programs["server"], "--bind", "127.0.0.1", "--port", free_ports(1)[0], "--dir", self.directory, "--aclfile", "none"]

@@ -475,7 +475,8 @@ void ClientConnection::OnSent() {
 
 // Asks the loop for what is of use now.
 void ClientConnection::Interest() {
-  const bool read = MayRead() && !ended_;
+  // Who has not logged in gets no memory for requests that cannot run, either.
+  const bool read = MayRead() && !ended_ && (!paused_ || IsAuthenticated(port_.data_, session_));
   const bool write = sent_ < sending_.size() && !queued_;
   if (read == wants_read_ && write == wants_write_) return;
   wants_read_ = read;
