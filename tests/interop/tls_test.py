@@ -112,6 +112,15 @@ class TlsTest(case.Case):
         self.assertTrue(self.raw(server.port, context, session=session).session_reused)
         self.assertRaises(OSError, self.raw, server.port + 10000, context, session=session)
 
+    def test_a_password_holds_for_who_is_still_in_the_handshake(self):
+        server = self.start(self.fleet.ours, cluster_enabled="no")
+        late = self.raw(server.port, self.context("app"), do_handshake_on_connect=False)
+        until(lambda: f":{late.getsockname()[1]} " in server("CLIENT", "LIST"), "the connection to be accepted")
+        server("CONFIG", "SET", "requirepass", "pw")
+        late.do_handshake()
+        late.sendall(b"PING\r\n")
+        self.assertIn(b"NOAUTH", late.recv(100))
+
     def test_a_replica_follows_no_stranger(self):
         port = free_ports(1)[0]
         self.fleet.ours(cluster_enabled="no", tls_port=port, **self.settings("stranger"))

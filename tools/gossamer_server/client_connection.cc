@@ -131,6 +131,8 @@ void ClientConnection::Handshake() {
     session_.closing = true;
     return Append(error);
   }
+  // A password may have come during the handshake, and have ended the protection.
+  session_.authenticated = port_.data_.users.open();
   LogInByCertificate(transport_.PeerNames(port_.config_.tls.auth_clients_user), &port_.data_,
                      &session_);
 }
