@@ -92,6 +92,14 @@ class Clients(Operations):
             server("CLIENT", "UNPAUSE")
             self.assertEqual(writer.read(), ["OK"])
 
+    def test_who_hangs_up_waits_for_replicas_no_more(self):
+        server = self.alone()
+        waiter = self.client(server)
+        waiter.send("WAIT", 1, 0)
+        until(lambda: info(server, "blocked_clients") == "1", "the client to wait")
+        waiter.close()
+        until(lambda: info(server, "connected_clients") == "1", "its connection to end")
+
     def test_a_subscriber_is_not_idle(self):
         server = self.alone()
         subscriber = self.client(server)

@@ -233,9 +233,11 @@ bool ClientConnection::MayRun() const {
   return port_.memory_bytes_ + out_.size() < ClientPort::kPauseAllBytes && !TooMuchOutput();
 }
 
-// An element would be lost to a client that has hung up. The kernel knows of that first.
+// An element would be lost to a client that has hung up, and a wait for replicas might keep its
+// connection for ever. The kernel knows of that first.
 bool ClientConnection::WaitsInVain() const {
-  if (parked_.empty()) return false;
+  const bool endless = session_.wait == Session::Wait::kReplicas && session_.wait_until == kNever;
+  if (parked_.empty() && !endless) return false;
   pollfd hung_up{descriptor_, POLLRDHUP, 0};
   return ::poll(&hung_up, 1, 0) > 0;
 }
