@@ -163,8 +163,8 @@ class Dispatcher {
     if (command_->name != "exec") return test(flags_);
     const auto& queued = session_.transaction.queued();
     return std::any_of(queued.begin(), queued.end(), [&](const Transaction::Words& words) {
-      const Command* command = data_.commands.Find(words[0]);
       const std::vector<std::string_view> views(words.begin(), words.end());
+      const Command* command = data_.commands.FindCalled(views);
       return command != nullptr && test(FlagsOf(data_, *command, views));
     });
   }

@@ -100,6 +100,14 @@ class Clients(Operations):
         waiter.close()
         until(lambda: info(server, "connected_clients") == "1", "its connection to end")
 
+    def test_a_queued_subcommand_that_writes_is_refused_like_other_writes(self):
+        server = self.alone()
+        writer = self.client(server)
+        writer("MULTI")
+        writer("FUNCTION", "FLUSH")
+        server("CONFIG", "SET", "min-replicas-to-write", 1)
+        self.assertRaisesRegex(Reply, "NOREPLICAS", writer, "EXEC")
+
     def test_a_subscriber_is_not_idle(self):
         server = self.alone()
         subscriber = self.client(server)
@@ -155,9 +163,12 @@ class Shutdown(Operations):
         primary, replica = self.pair(shutdown_timeout=600)
         replica.pause()
         primary("SET", "key", MEGABYTE * 20)
+        primary("CLIENT", "PAUSE", 600000, "WRITE")
         operator = self.client(primary)
         operator.send("SHUTDOWN")
         until(lambda: info(primary, "shutdown_in_milliseconds"), "the shutdown to begin")
+        # What becomes of another pause meanwhile counts after the abort.
+        primary("CLIENT", "UNPAUSE")
         self.assertEqual(primary("SHUTDOWN", "ABORT"), "OK")
         self.assertRaisesRegex(Reply, "Errors trying to SHUTDOWN", operator.read)
         primary("APPEND", "key", "y")

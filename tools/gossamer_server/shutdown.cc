@@ -91,9 +91,10 @@ void Shutdown::Begin(const ShutdownMode& mode, DataState* data, std::function<vo
 
 void Shutdown::Step(DataState* data) {
   if (stage_ != Stage::kWaits) return;
-  // CLIENT UNPAUSE or the end of a failover may have let writes go on, and the keys of a lost slot
-  // go in spite of the pause.
-  data->writes_paused_until = kNever;
+  // CLIENT UNPAUSE or a failover may have set another end, which counts if the server goes on.
+  const Instant until = std::exchange(data->writes_paused_until, kNever);
+  if (until != kNever) paused_before_ = until;
+  // The keys of a lost slot go in spite of the pause.
   if (asked_until_ != data->log.end() && !data->replica) {
     last_write_ = data->log.end();
     OrderReplicas({"REPLCONF", "GETACK", "*"}, data);
@@ -133,7 +134,7 @@ void Shutdown::GiveUp(std::string_view why, DataState* data) {
   log_.Warning(why);
   stage_ = Stage::kNone;
   mode_ = {};
-  data->writes_paused_until = paused_before_;
+  if (data->writes_paused_until == kNever) data->writes_paused_until = paused_before_;
   if (refused_) std::exchange(refused_, nullptr)();
 }
 
