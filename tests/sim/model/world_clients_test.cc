@@ -153,6 +153,11 @@ TEST(WorldClients, SlotsMoveWithTheirKeys) {
   TimelineItem move = Action(ActionKind::kMigrateSlots, Seconds(5), {0});
   move.to.emplace().nodes = {1};
   for (int64_t slot = 0; slot < 2000; ++slot) move.slots.push_back(slot);
+  scenario.timeline = {move};
+  const ClientResult calm = ResultOf(scenario);
+  EXPECT_GT(calm.redirected, 0u);
+  EXPECT_EQ(calm.failed(), 0u);
+  EXPECT_EQ(calm.lost, 0u);
   scenario.timeline = {move, Fault(FaultKind::kKill, Seconds(10), {1})};
   const ClientResult seen = ResultOf(scenario);
   EXPECT_LE(seen.lost, 1u);
