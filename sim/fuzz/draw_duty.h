@@ -73,6 +73,7 @@ class DutyDraw {
   void MoveTwice(Duration at);
   void MoveFromWrongNode(Duration at);
   void MoveToTheDying(Duration at);
+  void MoveAndLosePower(Duration at);
   void EmptyShard(Duration at);
 
   // In duty_members.cc.

@@ -107,7 +107,8 @@ void DutyDraw::LoseMany(Duration at) {
 // Of a primary's replicas only one asks for votes, also if they have seen it fail before.
 void DutyDraw::ElectOne(Duration at) {
   const int64_t shard = AnyShard();
-  if (rng_.Chance(1, 2)) {
+  const bool again = rng_.Chance(2, 3);
+  if (again) {
     s_.config["cluster-replica-no-failover"] = "yes";
     Hit(at, FaultKind::kPartition, shard, Detection());
     at += Detection() * 4;
@@ -115,8 +116,9 @@ void DutyDraw::ElectOne(Duration at) {
     at += Detection() + Seconds(10);
   }
   TimelineItem& loss = Hit(at + Within(timeout_), FaultKind::kKill, shard);
-  if (rng_.Chance(1, 2)) {
+  if (again && !s_.workload) {
     // Who comes back blank is FAIL at once, before its replicas know how far the others got.
+    s_.replication.write_bytes_per_s = 1'000'000;
     loss.length = Seconds(1);
     loss.with_disk = false;
     AllowOutsider();

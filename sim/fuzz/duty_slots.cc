@@ -63,6 +63,17 @@ void DutyDraw::MoveToTheDying(Duration at) {
   ExpectCount("promoted", 1, std::nullopt);
 }
 
+// A whole shard loses power some time after it got a slot.
+void DutyDraw::MoveAndLosePower(Duration at) {
+  const std::vector<int64_t> shards = ShuffledShards();
+  Tell(at, ActionKind::kMigrateSlots, shards[0], shards[1]).slots = {
+      SlotsOfShard(shards[0], s_.shards).first};
+  TimelineItem& loss = Add(at + Detection(), FaultKind::kHostLoss);
+  loss.target.shards = {shards[1]};
+  loss.length = Detection();
+  ExpectNever("slots-lost");
+}
+
 // A shard gives all its slots away, and those of its nodes follow them that may. A primary that was
 // away meanwhile drops its keys.
 void DutyDraw::EmptyShard(Duration at) {

@@ -59,7 +59,7 @@ void DutyDraw::SuspectByFormerVoter(Duration at) {
   Cut(at, away + Detection() * 2, Nodes({shards[0]}), Nodes({shards.back()}));
   Hit(back - away, FaultKind::kKill, shards.back(), away);
   // Who has missed the failover still takes the former primary for a voter.
-  Hit(back - away, FaultKind::kKill, ReplicaOf(shards[1]), away + Within(Millis(100)));
+  Hit(back - away, FaultKind::kKill, ReplicaOf(shards[1]), away);
   Target blind = AlmostQuorum(shards);
   blind.nodes.push_back(ReplicaOf(shards[1]));
   Cut(back - Detection(), Detection() * 2, Nodes({shards[0]}), std::move(blind));

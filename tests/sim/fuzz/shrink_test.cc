@@ -104,6 +104,7 @@ name: x
 cluster: {shards: 3, replicas_per_shard: 0}
 duration: 120s
 timeline: [{at: 60s, for: 30s, fault: partition, target: {node: 1}}]
+expect: [{invariant: all}]
 )");
   for (int steps = 0; steps < 100 && !SmallerScenarios(scenario).empty(); ++steps) {
     scenario = SmallerScenarios(scenario).front();
