@@ -28,8 +28,7 @@ struct UserRig : CommandRig {
 
 // The digests are those of Python's hashlib, at the lengths where the padding changes.
 TEST(Acl, PasswordsAreKeptAsSha256) {
-  EXPECT_EQ(Sha256Text(std::string(0, 'a')),
-            "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
+  EXPECT_EQ(Sha256Text(""), "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
   EXPECT_EQ(Sha256Text(std::string(55, 'a')),
             "9f4390f8d30c2dd92ec9f095b65e2b9ae9b0a925a5258e241c9f1e910f734318");
   EXPECT_EQ(Sha256Text(std::string(56, 'a')),
