@@ -77,6 +77,8 @@ constexpr KnownBreach kKnownBreaches[] = {
     // Whoever was reset or has lost its disk has another idea of who votes.
     {.invariant = "quorum_fail", .beyond = true, .releases = true, .corrupt = true},
     {.invariant = "quorum_win", .releases = true},
+    // Siblings that were FAIL replace each other again and again.
+    {.invariant = "shard_settles", .releases = true},
     // Forgotten nodes introduce themselves again.
     {.invariant = "forgotten_stay", .releases = true, .corrupt = true},
     {.invariant = "bounded_tables", .corrupt = true},
