@@ -32,15 +32,20 @@ namespace {
 // A smaller cluster draws other names and times, so that a symptom may need another seed.
 constexpr uint64_t kSeedsTried = 4;
 
+RunOutcome RunWithOwnSeed(const sim::Scenario& scenario, std::vector<sim::Observer*> extras = {}) {
+  RunRequest request;
+  request.scenario = &scenario;
+  request.options.seed = scenario.seed;
+  request.extras = std::move(extras);
+  return std::move(RunAll({request}, 1, nullptr).front());
+}
+
 // Says whether the scenario has a control that breaks nothing.
 bool ControlPasses(const sim::Scenario& scenario) {
   const std::optional<sim::Scenario> control = sim::ControlOf(scenario);
   if (!control) return false;
-  RunRequest request;
-  request.scenario = &*control;
-  request.options.seed = control->seed;
-  const std::vector<RunOutcome> outcomes = RunAll({request}, 1, nullptr);
-  return outcomes.front().report != nullptr && !sim::SymptomOf(*outcomes.front().report);
+  const RunOutcome outcome = RunWithOwnSeed(*control);
+  return outcome.report != nullptr && !sim::SymptomOf(*outcome.report);
 }
 
 class Search {
@@ -137,11 +142,7 @@ std::string Causes(const sim::Scenario& scenario, const sim::Symptom& symptom) {
   const std::optional<sim::NodeIndex> node = NodeIn(symptom.text);
   if (!node || node->value >= static_cast<uint64_t>(scenario.node_count())) return "";
   sim::Explainer explainer(*node, std::nullopt);
-  RunRequest request;
-  request.scenario = &scenario;
-  request.options.seed = scenario.seed;
-  request.extras = {&explainer};
-  const std::vector<RunOutcome> outcomes = RunAll({request}, 1, nullptr);
+  RunWithOwnSeed(scenario, {&explainer});
   return "What happened to node " + std::to_string(node->value) + ":\n" + explainer.Text();
 }
 
@@ -165,12 +166,9 @@ ExitCode ShrinkCommand(const Arguments& arguments) {
   if (arguments.simulation.rules) scenario.rules = *arguments.simulation.rules;
   scenario.bugs.insert(scenario.bugs.end(), arguments.simulation.bugs.begin(),
                        arguments.simulation.bugs.end());
-  RunRequest request;
-  request.scenario = &scenario;
-  request.options.seed = scenario.seed;
-  const std::vector<RunOutcome> first = RunAll({request}, 1, nullptr);
-  if (first.front().report == nullptr) return first.front().code;
-  const std::optional<sim::Symptom> symptom = sim::SymptomOf(*first.front().report);
+  const RunOutcome first = RunWithOwnSeed(scenario);
+  if (first.report == nullptr) return first.code;
+  const std::optional<sim::Symptom> symptom = sim::SymptomOf(*first.report);
   if (!symptom) {
     std::fprintf(stderr, "gossamer-sim: seed %llu breaks no rule and fails no expectation\n",
                  static_cast<unsigned long long>(scenario.seed));

@@ -226,7 +226,7 @@ class Selector {
     if ((row.marks & mark::kOtherEndpoint) != 0) AppendEndpoint(node, index);
   }
 
-  // The times of pings lie in other cache lines than the entries', which have arrived by now.
+  // The times of pings are read last, so that their cache lines have arrived by then.
   void FillPings() {
     for (GossipPing& ping : heartbeat_->pings) {
       const MonoMs sent = s_.peers.ping_sent_ms(begin_[ping.index].node);
@@ -350,7 +350,7 @@ class Receiver {
            ((row.flags | entry.flags) & kFailing);
   }
 
-  // It has no branch, as nobody can foretell which entries are news.
+  // Refreshes a quiet row without a branch, as nobody can foretell which entries are news.
   void TrustQuiet(PeerTable::Hot* row, const GossipEntry& entry) const {
     const auto trusted = static_cast<uint32_t>((row->marks & mark::kTrust) != 0);
     row->pong = std::max(row->pong, PongTick(entry) * trusted);
