@@ -8,10 +8,12 @@ gossamer_layer(commands
     request_keys.cc routing.cc scan.cc script_cache.cc script_runs.cc scripts.cc secrets.cc server.cc sets.cc sha256.cc
     slot_stats.cc sort.cc sorted_ranges.cc sorted_sets.cc sorted_unions.cc stream_groups.cc stream_info.cc stream_key.cc
     stream_reads.cc streams.cc strings.cc subscriptions.cc tracking.cc transactions.cc watched_keys.cc
+    migration_commands.cc slot_copier.cc slot_export.cc slot_import.cc slot_migrations.cc
   HEADERS access_clock.h acl_log.h acl_selector.h acl_users.h aof_replay.h call.h categories.h client_filter.h
     collections.h command.h command_host.h command_log.h command_stream.h command_table.h data_digest.h data_orders.h
     data_state.h dispatch.h dump_loader.h eviction.h expiry_options.h families.h function_libraries.h geo_cells.h glob.h
     group_delivery.h hash_key.h help.h hyperloglog.h key_events.h key_tracking.h latency_histogram.h latency_log.h lcs.h
     names.h numbers.h permissions.h primary_stream.h request_keys.h routing.h script_cache.h script_runs.h
     scripting_state.h secrets.h session.h sha256.h stream_key.h stream_reads.h subscriptions.h watched_keys.h
+    pauses.h slot_copier.h slot_export.h slot_import.h slot_migrations.h
   DEPS gossamer::cluster gossamer::persistence gossamer::replication gossamer::scripting)

@@ -40,7 +40,7 @@ Entry* Peek(Call& call, DatabaseId database, const Key& key) {
   Entry* entry = call.data.keys.Find(database, key);
   if (entry == nullptr || !entry->expires() || !IsOver(call, *entry)) return entry;
   // While writes are paused the log must stay what it is.
-  const bool paused = call.data.writes_paused_until > call.data.now.mono;
+  const bool paused = call.data.writes_paused();
   // A primary removes the keys of its replicas, and so does whoever imports keys; but a write needs
   // the place.
   const bool kept = (call.data.replica || call.data.options.import_mode) &&
@@ -87,7 +87,7 @@ void RemoveAsExpired(Call& call, const Key& key, Entry* entry) {
 void LogAs(Call& call, std::span<const std::string_view> words) {
   call.logged = true;
   // A replica passes on what it gets from its primary, byte for byte.
-  if (call.session.from_primary || call.session.silent || call.data.replica) return;
+  if (call.session.replays() || call.session.silent || call.data.replica) return;
   call.data.log.Append(call.session.database.value, words);
   if (call.data.slot_stats.empty() || call.keys.empty()) return;
   call.data.slot_stats[call.keys[0].slot].bytes_out +=

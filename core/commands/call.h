@@ -119,6 +119,11 @@ inline bool Reject(Call& call, std::string_view error) {
   call.reply.Error(error);
   return false;
 }
+// Says whether this node is in a cluster, with an error in the reply if not.
+inline bool InCluster(Call& call) {
+  return call.data.routing->in_cluster ||
+         Reject(call, "ERR This instance has cluster support disabled");
+}
 void WrongArity(const Command& command, ReplyWriter* reply);
 // Says that Valkey has a command, or an option of one, and this build does not.
 void NotServed(const Command& command, ReplyWriter* reply);

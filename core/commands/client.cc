@@ -143,15 +143,13 @@ void Pause(Call& call) {
       (call.words.size() == 4 && (IsWord(call.words[3], "write") || IsWord(call.words[3], "all")));
   if (!known) return call.reply.Error("ERR CLIENT PAUSE mode must be WRITE or ALL");
   const Instant until = call.data.now.mono + Millis(std::min(*ms, kMostMs));
-  call.data.writes_paused_until = std::max(call.data.writes_paused_until, until);
-  call.data.pause_reason = "client_pause";
-  call.data.reads_paused_too = call.words.size() == 3 || IsWord(call.words[3], "all");
+  call.data.pauses.Extend(call.data.now.mono, until,
+                          call.words.size() == 3 || IsWord(call.words[3], "all"));
   call.reply.Simple("OK");
 }
 
 void Unpause(Call& call) {
-  call.data.writes_paused_until = call.data.now.mono;
-  call.data.reads_paused_too = false;
+  call.data.pauses.End(PauseReason::kClient);
   call.reply.Simple("OK");
 }
 

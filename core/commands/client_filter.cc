@@ -80,6 +80,7 @@ std::string FlagsOfClient(const Session& s) {
   if (s.readonly) flags += 'r';
   if (s.no_evict) flags += 'e';
   if (s.no_touch) flags += 'T';
+  if (s.imports_slots) flags += 'i';
   if (s.import_source) flags += 'I';
   return flags.empty() ? "N" : flags;
 }

@@ -152,11 +152,16 @@ void RunCluster(Call& call, ReplyWriter* w) {
 }
 
 void Cluster(Call& call) {
-  if (!call.data.routing->in_cluster) {
-    return call.reply.Error("ERR This instance has cluster support disabled");
+  if (!InCluster(call)) return;
+  DataState& data = call.data;
+  const std::vector<SlotMigrations::Ref>& moving = data.migrations.under_way();
+  // What the replicas have obeyed already is not refused any more.
+  if (!moving.empty() && !data.replica && !call.session.resumed &&
+      IsWord(call.words[1], "setslot")) {
+    return call.reply.Error(moving[0]->exports ? "ERR Slot export in progress."
+                                               : "ERR Slot import in progress.");
   }
   if (LacksReplicas(call)) return;
-  DataState& data = call.data;
   // What a client changed it sees at once.
   if (call.command.Has(CommandFlag::kAdmin)) data.cluster_views.clear();
   const std::string name = ViewName(call);
@@ -168,13 +173,6 @@ void Cluster(Call& call) {
     RunCluster(call, &writer);
   }
   call.reply.Raw(view.reply);
-}
-
-// Says whether this node is in a cluster, with an error in the reply if not.
-bool InCluster(Call& call) {
-  if (call.data.routing->in_cluster) return true;
-  call.reply.Error("ERR This instance has cluster support disabled");
-  return false;
 }
 
 // CLUSTER FLUSHSLOT slot [ASYNC|SYNC]. Replicas of older releases do not know it, so they are told
@@ -192,6 +190,9 @@ void FlushSlot(Call& call) {
       (call.words.size() == 4 && (IsWord(call.words[3], "async") || IsWord(call.words[3], "sync")));
   if (!known) return call.reply.Error(kSyntaxError);
   const uint64_t keys = KeysOfSlot(call.data, static_cast<Slot>(*slot));
+  SlotSet flushed;
+  flushed.set(static_cast<Slot>(*slot));
+  call.data.migrations.OnFlush(flushed);
   DropSlot(static_cast<Slot>(*slot), &call.data);
   call.logged = true;
   Changed(call, keys);
@@ -231,8 +232,6 @@ constexpr Command kClusterCommands[] = {
      "See CLUSTER HELP."},
     {"cluster|bumpepoch", 2, kAdmin | kStale | kNoAsyncLoading, kNone, "3.0.0", Cluster,
      "See CLUSTER HELP.", {}, "", "nondeterministic_output"},
-    {"cluster|cancelslotmigrations", 2, kAdmin | kStale | kNoAsyncLoading, kNone, "9.0.0", Cluster,
-     "See CLUSTER HELP."},
     {"cluster|count-failure-reports", 3, kAdmin | kStale, kNone, "3.0.0", Cluster,
      "See CLUSTER HELP.", {}, "", "nondeterministic_output"},
     {"cluster|countkeysinslot", 3, kStale, kNone, "3.0.0", Cluster, "See CLUSTER HELP."},
@@ -250,8 +249,6 @@ constexpr Command kClusterCommands[] = {
      "See CLUSTER HELP."},
     {"cluster|getkeysinslot", 4, kStale, kNone, "3.0.0", Cluster, "See CLUSTER HELP.", {}, "",
      "nondeterministic_output"},
-    {"cluster|getslotmigrations", 2, kAdmin | kStale | kNoAsyncLoading, kNone, "9.0.0", Cluster,
-     "See CLUSTER HELP."},
     {"cluster|help", 2, kLoading | kStale, kNone, "5.0.0", Cluster, "See CLUSTER HELP."},
     {"cluster|info", 2, kLoading | kStale, kNone, "3.0.0", Cluster, "See CLUSTER HELP.", {}, "",
      "nondeterministic_output"},
@@ -259,8 +256,6 @@ constexpr Command kClusterCommands[] = {
     {"cluster|links", 2, kStale, kNone, "7.0.0", Cluster, "See CLUSTER HELP.", {}, "",
      "nondeterministic_output"},
     {"cluster|meet", -4, kAdmin | kStale | kNoAsyncLoading, kNone, "3.0.0", Cluster,
-     "See CLUSTER HELP."},
-    {"cluster|migrateslots", -4, kAdmin | kStale | kNoAsyncLoading, kNone, "9.0.0", Cluster,
      "See CLUSTER HELP."},
     {"cluster|myid", 2, kLoading | kStale, kNone, "3.0.0", Cluster, "See CLUSTER HELP."},
     {"cluster|myshardid", 2, kLoading | kStale, kNone, "7.2.0", Cluster, "See CLUSTER HELP.", {},
@@ -285,8 +280,6 @@ constexpr Command kClusterCommands[] = {
      "nondeterministic_output"},
     {"cluster|slots", 2, kLoading | kStale, kNone, "3.0.0", Cluster, "See CLUSTER HELP.", {}, "",
      "nondeterministic_output"},
-    {"cluster|syncslots", -3, kAdmin | kStale | kNoAsyncLoading, kNone, "9.0.0", Cluster,
-     "See CLUSTER HELP."},
     {"readonly", 1, kLoading | kStale | kFast, kConnection, "3.0.0", ReadOnly,
      "Lets this connection read from a replica."},
     {"readwrite", 1, kLoading | kStale | kFast, kConnection, "3.0.0", ReadWrite, "Ends READONLY."},

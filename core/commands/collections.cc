@@ -84,7 +84,7 @@ Collection& CollectionKey::Change() {
 
 Collection& CollectionKey::ChangeQuietly() {
   if (entry_ == nullptr) return Change();
-  call_.data.keys.ShowBarrier(call_.session.database, entry_);
+  call_.data.keys.TouchQuietly(call_.session.database, entry_);
   return *CollectionOf(*entry_);
 }
 

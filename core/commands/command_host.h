@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,6 +26,12 @@ struct Request;
 struct RunningScript;
 struct Session;
 
+// A node as the cluster member knows it.
+struct KnownNode {
+  Endpoint address;  // `port` is the one that replicas use
+  uint64_t config_epoch = 0;
+};
+
 class CommandHost {
  public:
   virtual ~CommandHost() = default;
@@ -32,6 +39,7 @@ class CommandHost {
   // Runs a CLUSTER subcommand. `keys`: how many keys are in the slots that it names.
   virtual CommandReply RunCluster(const ClusterCommand& command,
                                   const std::vector<SlotKeys>& keys) = 0;
+  virtual std::optional<KnownNode> FindNode(std::string_view /*id*/) { return std::nullopt; }
   // All connections of clients, by id.
   virtual std::vector<Session*> sessions() = 0;
   // Ends another connection soon, without a reply.

@@ -51,7 +51,7 @@ CommandTable::CommandTable(const Renames& renamed) {
         SortedUnionCommands(), StreamCommands(),      StringCommands(),      TransactionCommands(),
         GeoCommands(),         HyperLogLogCommands(), TrackingCommands(),    SlotStatsCommands(),
         FunctionCommands(),    AclCommands(),         StreamGroupCommands(), StreamInfoCommands(),
-        StreamReadCommands(),  HashExpiryCommands()}) {
+        StreamReadCommands(),  HashExpiryCommands(),  MigrationCommands()}) {
     rows_.insert(rows_.end(), family.begin(), family.end());
   }
   std::sort(rows_.begin(), rows_.end(),

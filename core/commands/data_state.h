@@ -27,8 +27,10 @@
 #include "core/commands/key_tracking.h"
 #include "core/commands/latency_histogram.h"
 #include "core/commands/latency_log.h"
+#include "core/commands/pauses.h"
 #include "core/commands/routing.h"
 #include "core/commands/scripting_state.h"
+#include "core/commands/slot_migrations.h"
 #include "core/commands/subscriptions.h"
 #include "core/commands/watched_keys.h"
 #include "core/keyspace/keyspace.h"
@@ -65,6 +67,8 @@ struct DataOptions {
   bool import_mode = false;
   int64_t key_save_delay_us = 0;          // that a dump takes for each key at least, for tests
   int64_t most_logged_denials = 128;      // that ACL LOG has
+  int64_t listed_migrations = 1000;       // that CLUSTER GETSLOTMIGRATIONS has
+  int64_t migration_lag_bytes = 0;        // that may be unsent when a source pauses; -1: any
   std::string availability_zone;          // HELLO tells it
   uint32_t key_events = 0;                // KeyEventKind: those that clients hear of
   int64_t most_tracked_keys = 1'000'000;  // that clients have read; 0: no limit
@@ -187,6 +191,8 @@ struct DataState {
     stats_by_command.resize(commands.rows().size());
   }
 
+  bool writes_paused() const { return pauses.writes_until() > now.mono; }
+
   Keyspace keys;
   WatchedKeys watched{&keys, &now};
   KeyTracking tracking{&keys};
@@ -218,9 +224,8 @@ struct DataState {
   bool active_expiry = true;
   bool skips_checksums = false;  // for tests: RESTORE reads damaged values
   bool cron_paused = false;      // for tests: the host does none of its regular work
-  Instant writes_paused_until = {INT64_MIN};
-  bool reads_paused_too = false;
-  std::string_view pause_reason = "client_pause";  // as INFO names it
+  Pauses pauses;
+  SlotMigrations migrations{&keys, &pauses, &now};
   // Somebody may be watching by MONITOR.
   bool monitored = false;
 

@@ -15,6 +15,7 @@
 #include "core/commands/request_keys.h"
 #include "core/commands/script_runs.h"
 #include "core/commands/secrets.h"
+#include "core/commands/slot_import.h"
 
 namespace gossamer {
 namespace {
@@ -68,7 +69,7 @@ bool MayListen(const Command& command) {
 std::string MonitorLine(const DataState& data, const Session& session, Words words) {
   const int64_t us = data.now.wall.us;
   const std::string micros = std::to_string(us % 1'000'000);
-  const std::string address = session.from_primary
+  const std::string address = session.replays()
                                   ? data.primary.ip + ":" + std::to_string(data.primary.port)
                                   : session.address;
   std::string line = "+" + std::to_string(us / 1'000'000) + "." +
@@ -120,7 +121,7 @@ class Dispatcher {
       if (command_->name == "select") NoteQueuedSelect();
       return reply_.Simple("QUEUED");
     }
-    const bool paused = data_.writes_paused_until > data_.now.mono && !session_.in_exec;
+    const bool paused = data_.writes_paused() && !session_.in_exec;
     if (paused && HeedsPause() && WaitsForWrites(&data_, &session_)) return;
     Execute();
   }
@@ -178,7 +179,8 @@ class Dispatcher {
   // Says whether the command has to wait while writes are paused.
   bool HeedsPause() const {
     // A replica whose acknowledgements wait would pass for dead.
-    return (data_.reads_paused_too && !session_.replica) || HasFlag(flags_, CommandFlag::kWrite) ||
+    return (data_.pauses.HoldReads(data_.now.mono) && !session_.replica) ||
+           session_.imports_slots || HasFlag(flags_, CommandFlag::kWrite) ||
            MayLog(data_, *command_) || MayWrite(data_, *command_, request_.words);
   }
 
@@ -233,6 +235,7 @@ class Dispatcher {
     } else {
       FindKeysOfCall(&data_, *command_, request_.words);
     }
+    if (session_.imports_slots) return ImportRefusal(&data_, session_, *command_);
     if (!data_.routing->in_cluster || session_.from_primary || session_.state_checked) return "";
     // Slots may have moved since a transaction was queued, and it runs as a whole or not at all.
     return command_->name == "exec" ? RedirectionOf(QueuedKeys(data_, session_))
@@ -389,6 +392,7 @@ void EndSession(DataState* data, Session* session) {
   data->watched.Unwatch(session);
   data->subscriptions.RemoveAll(session);
   data->tracking.End(session);
+  if (session->imports_slots) OnImportSessionEnd(data, *session);
 }
 
 bool MayLog(const DataState& data, const Command& command) {
@@ -397,7 +401,8 @@ bool MayLog(const DataState& data, const Command& command) {
 }
 
 bool WaitsForWrites(DataState* data, Session* session) {
-  const bool paused = data->writes_paused_until > data->now.mono && !session->from_primary;
+  const bool paused = session->imports_slots ? data->pauses.HoldHistory(data->now.mono)
+                                             : data->writes_paused() && !session->from_primary;
   if (paused) session->wait = Session::Wait::kWrites;
   return paused;
 }
@@ -456,12 +461,18 @@ static const Command* RunOne(const Request& request, DataState* data, CommandHos
   ReplyWriter reply(session->reply_protocol(), out);
   const size_t before = out->size();
   Dispatcher dispatcher(request, data, host, session, &reply);
+  const bool imports = session->imports_slots;
   dispatcher.Run();
   if (session->runs_anew()) return nullptr;
   // A wait is over however its command ends, also when that is refused.
   session->resumed = session->wait_fails = false;
   const Command* const ran = dispatcher.ran();
   CountCommand(ran, *out, before, data, session);
+  if (imports) {
+    const std::string_view said = std::string_view(*out).substr(before);
+    if (said.starts_with('-')) OnImportError(data, *session, said.substr(1, said.find('\r') - 1));
+    out->resize(before);
+  }
   if (session->reply == ReplyMode::kOn) return ran;
   // CLIENT REPLY OFF drops all replies; SKIP drops its own and that of the next command. That a
   // subscription began or ended is a message, not a reply.

@@ -35,6 +35,7 @@ class DumpLoader final : public RdbSink {
   absl::Status OnStream(DatabaseId database, std::string_view key, Stream&& stream,
                         const RdbKeyFacts& facts) override;
 
+  void OnImport(const PendingImport& import) override { imports_.push_back(import); }
   absl::Status OnFunctions(std::string_view code) override {
     functions_.emplace_back(code);
     return absl::OkStatus();
@@ -42,6 +43,7 @@ class DumpLoader final : public RdbSink {
 
   // The code of the libraries of functions, which whoever reads the dump has to load.
   const std::vector<std::string>& functions() const { return functions_; }
+  const std::vector<PendingImport>& imports() const { return imports_; }
   // Where the data are in the history of which they come; without an id if the dump does not say.
   const ReplicationPosition& position() const { return position_; }
   // For which the next command of that history is, unless it says otherwise.
@@ -65,6 +67,7 @@ class DumpLoader final : public RdbSink {
   std::string open_slots_;
   uint64_t keys_ = 0;
   std::vector<std::string> functions_;
+  std::vector<PendingImport> imports_;
 };
 
 }  // namespace gossamer

@@ -40,12 +40,14 @@ int64_t WorthOf(const DataState& data, const Entry& entry) {
   return 0;
 }
 
-// Returns the next key with an expiry behind a place that is drawn. REQUIRES: there is one.
+// Returns the next key with an expiry behind a place that is drawn, or null if none is shown.
 Entry* NextExpiring(DataState* data, DatabaseId database) {
   const Keyspace& keys = data->keys;
   auto slot = static_cast<Slot>(data->rng.Below(keys.slots()));
-  while (keys.expiring_in_slot(database, slot) == 0)
+  for (uint32_t passed = 0; keys.expiring_in_slot(database, slot) == 0 || keys.hidden(slot);) {
+    if (++passed == keys.slots()) return nullptr;
     slot = static_cast<Slot>((slot + 1U) % keys.slots());
+  }
   Entry* found = nullptr;
   for (uint64_t position = data->rng.Below(UINT64_MAX); found == nullptr;) {
     position = keys.ScanSlot(database, slot, position, kTries, [&found](Entry* entry) {
@@ -67,6 +69,7 @@ Victim FindVictim(DataState* data) {
     int64_t left = policy.order == Order::kRandom ? 1 : data->options.eviction_samples;
     for (int tries = 0; tries < kTries && left > 0; ++tries) {
       Entry* entry = data->keys.Sample(database, &data->rng);
+      if (entry == nullptr) break;
       if (policy.only_expiring && !entry->expires()) continue;
       --left;
       const int64_t worth = WorthOf(*data, *entry);
@@ -74,7 +77,7 @@ Victim FindVictim(DataState* data) {
     }
     if (victim.entry != nullptr) continue;
     Entry* const rare = NextExpiring(data, database);
-    victim = {database, rare, WorthOf(*data, *rare)};
+    if (rare != nullptr) victim = {database, rare, WorthOf(*data, *rare)};
   }
   return victim;
 }
@@ -139,11 +142,12 @@ size_t ExpireFields(DataState* data, ExpiryWalk* walk, size_t most) {
     DatabaseId& database = walk->of_fields;
     database.value = (database.value + 1) % data->keys.databases();
     const Keyspace::FieldSchedule& schedule = data->keys.field_schedule(database);
-    while (removed < most && !schedule.empty() &&
-           schedule.begin()->first.IsOverAt({data->now.wall.ms()})) {
+    auto at = schedule.begin();
+    while (removed < most && at != schedule.end() && at->first.IsOverAt({data->now.wall.ms()})) {
       // The name must outlive its place in the schedule.
-      removed +=
-          ExpireFieldsOf(data, database, std::string(schedule.begin()->second), most - removed);
+      const std::string name = (at++)->second;
+      if (data->keys.hidden(data->keys.KeyOf(name).slot)) continue;
+      removed += ExpireFieldsOf(data, database, name, most - removed);
     }
   }
   return removed;
@@ -166,7 +170,7 @@ bool MakeRoom(DataState* data) {
   const bool may_evict = !data->replica && !data->options.import_mode;
   if (!may_evict || data->options.eviction.order == Order::kNone) return false;
   // While writes are paused the log must stay what it is, and nothing grows.
-  if (data->writes_paused_until > data->now.mono) return true;
+  if (data->writes_paused()) return true;
   for (int i = 0; i < kMostAtOnce; ++i) {
     const Victim victim = FindVictim(data);
     if (victim.entry == nullptr) return false;
@@ -189,7 +193,8 @@ size_t ExpireSome(DataState* data, ExpiryWalk* walk, size_t most) {
       walk->slot = static_cast<Slot>(data->keys.slots() - 1);
     }
     std::vector<std::string> due;
-    if (data->keys.expiring_in_slot(walk->database, walk->slot) != 0) {
+    if (data->keys.expiring_in_slot(walk->database, walk->slot) != 0 &&
+        !data->keys.hidden(walk->slot)) {
       walk->position = data->keys.ScanSlot(walk->database, walk->slot, walk->position,
                                            most - visited, [&](const Entry* entry) {
                                              ++visited;

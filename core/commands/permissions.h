@@ -41,7 +41,7 @@ struct Denial {
 
 // Says whether there is anything to check. What a primary or a file says is obeyed.
 inline bool IsRestricted(const DataState& data, const Session& session) {
-  return !UserOf(data, session).unrestricted && !session.from_primary;
+  return !UserOf(data, session).unrestricted && !session.replays();
 }
 // Returns what keeps the user from running the command in that database, or nothing. REQUIRES: a
 // command with keys, channels or databases fits the number of words.

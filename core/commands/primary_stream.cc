@@ -56,6 +56,7 @@ absl::Status PrimaryStream::OnDumpEnd() {
     host_.BeforeFlush();
     data_.keys.Exchange(keys_.get());
     data_.expiring_on_replica.clear();
+    data_.migrations.OnLoaded(loader_->imports());
     host_.Discard(std::move(keys_));
     data_.complete = true;
     ++data_.data_sets;

@@ -1,6 +1,7 @@
 #include "core/commands/routing.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "core/base/integer_text.h"
 #include "core/cluster/text/node_view.h"
@@ -71,6 +72,15 @@ bool OwnsSlots(const Routing& routing) {
   const std::vector<uint16_t>& owner = routing.owner;
   return routing.myself != Routing::kNobody &&
          std::find(owner.begin(), owner.end(), routing.myself) != owner.end();
+}
+
+std::string_view OwnerOfAll(const Routing& routing, const SlotSet& slots) {
+  std::optional<uint16_t> all;
+  ForEachRun(slots, routing.owner, [&all](SlotRange, uint16_t owner) {
+    all = all.value_or(owner) == owner ? owner : Routing::kNobody;
+  });
+  const uint16_t owner = all.value_or(Routing::kNobody);
+  return owner == Routing::kNobody ? std::string_view() : routing.places[owner].node_id;
 }
 
 std::string OpenSlotsText(const Routing& routing) {

@@ -47,6 +47,12 @@ struct Routing {
 
 Routing RoutingOf(const State& s);
 bool OwnsSlots(const Routing& routing);
+// These two are for a member of a cluster. The first returns the id of the node that has all of the
+// slots, or nothing.
+std::string_view OwnerOfAll(const Routing& routing, const SlotSet& slots);
+inline const std::string& MyNodeId(const Routing& routing) {
+  return routing.places[routing.myself].node_id;
+}
 
 // A dump for replicas tells them in this field which slots are on the move: `7<node,9>node,`.
 // SOURCE: Valkey 9.1, cluster_legacy.c clusterEncodeOpenSlotsAuxField().

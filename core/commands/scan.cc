@@ -126,7 +126,7 @@ void Scan(Call& call) {
   Found found(call, options);
   const KeyPosition next = call.data.keys.Scan(
       call.session.database, PositionOf(call.data.keys, cursor), static_cast<size_t>(options.count),
-      [&found](const Entry* entry) { found.Add(entry); });
+      [&found](const Entry* entry) { found.Add(entry); }, Keyspace::Reach::kShown);
   found.Reply(std::to_string(CursorOf(next)));
 }
 
@@ -267,13 +267,13 @@ void Keys(Call& call) {
   constexpr size_t kAtOnce = 1000;
   const DataState& data = call.data;
   std::vector<std::string_view> found;
+  const auto add = [&](const Entry* entry) {
+    if (GlobMatches(pattern, entry->key()) && !IsOver(call, *entry)) found.push_back(entry->key());
+  };
   KeyPosition position;
   do {
-    position = data.keys.Scan(call.session.database, position, kAtOnce, [&](const Entry* entry) {
-      if (GlobMatches(pattern, entry->key()) && !IsOver(call, *entry)) {
-        found.push_back(entry->key());
-      }
-    });
+    position =
+        data.keys.Scan(call.session.database, position, kAtOnce, add, Keyspace::Reach::kShown);
   } while (!(position == KeyPosition{}));
   call.reply.Array(found.size());
   for (const std::string_view key : found) call.reply.Bulk(key);
@@ -288,7 +288,7 @@ void RandomKey(Call& call) {
     if (drawn == nullptr) break;
     entry = drawn;
     if (!IsOver(call, *drawn)) break;
-    if (call.data.replica || call.data.options.import_mode) continue;
+    if (call.data.replica || call.data.options.import_mode || call.data.writes_paused()) continue;
     const std::string name(drawn->key());
     RemoveExpired(&call.data, call.session.database, call.data.keys.KeyOf(name), drawn);
     entry = nullptr;
@@ -297,7 +297,7 @@ void RandomKey(Call& call) {
 }
 
 void DbSize(Call& call) {
-  call.reply.Integer(static_cast<int64_t>(call.data.keys.size(call.session.database)));
+  call.reply.Integer(static_cast<int64_t>(call.data.keys.shown_size(call.session.database)));
 }
 
 // ---- FLUSHALL, FLUSHDB, SWAPDB ----
@@ -322,6 +322,7 @@ void FlushDb(Call& call) {
   if (!ReadFlushMode(call)) return;
   const uint64_t removed = call.data.keys.size(call.session.database);
   call.host.BeforeFlush();
+  call.data.migrations.OnFlush(SlotSet::All());
   if (removed == call.data.keys.size()) {
     DropAllKeys(call);
   } else {
@@ -335,6 +336,7 @@ void FlushAll(Call& call) {
   if (!ReadFlushMode(call)) return;
   const uint64_t removed = call.data.keys.size();
   call.host.BeforeFlush();
+  call.data.migrations.OnFlush(SlotSet::All());
   DropAllKeys(call);
   Changed(call, std::max<uint64_t>(removed, 1));
   call.reply.Simple("OK");

@@ -132,6 +132,8 @@ struct Session {
   bool monitor = false;            // it is shown what others ask for
   // It carries the stream of this node's primary, whose commands are obeyed as they are.
   bool from_primary = false;
+  // It carries slots of another shard, and is obeyed likewise as far as slot_import.h says.
+  bool imports_slots = false;
   ReplyMode reply = ReplyMode::kOn;
 
   Wait wait = Wait::kNothing;
@@ -186,6 +188,8 @@ struct Session {
     return sizeof(Session) + input_bytes + awaited_bytes + output_bytes + name_bytes +
            transaction.memory_bytes();
   }
+  // What it says was allowed and logged elsewhere.
+  bool replays() const { return from_primary && !imports_slots; }
   bool in_script() const { return script_protocol != 0; }
   // In which the command that runs has to reply. Messages are in the client's own, always.
   int reply_protocol() const { return in_script() ? script_protocol : protocol; }

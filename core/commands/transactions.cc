@@ -32,7 +32,7 @@ bool MayLog(const Call& call) {
 void Exec(Call& call) {
   Transaction& transaction = call.session.transaction;
   if (!transaction.open()) return call.reply.Error("ERR EXEC without MULTI");
-  const bool paused = call.data.writes_paused_until > call.data.now.mono && !transaction.failed();
+  const bool paused = call.data.writes_paused() && !transaction.failed();
   if (paused && MayLog(call) && WaitsForWrites(&call.data, &call.session)) return;
   // Whoever asks for a key whose time is over has it removed, which is a change.
   for (const WatchedKey& one : call.session.watched) {

@@ -37,6 +37,12 @@ uint64_t Keyspace::size() const {
   return size;
 }
 
+uint64_t Keyspace::shown_size(DatabaseId database) const {
+  uint64_t shown = size(database);
+  hidden_.ForEach([&](Slot slot) { shown -= size_of_slot(database, slot); });
+  return shown;
+}
+
 Entry* Keyspace::Make(std::string_view key, size_t value_bytes, Expiry expiry) {
   const size_t bytes = Entry::BytesFor(key.size(), value_bytes, expiry.exists());
   Entry* entry = Entry::Make(home_->slab.Allocate(bytes), key, value_bytes, expiry);
@@ -52,7 +58,12 @@ void Keyspace::CountExpiry(Database* database, Slot slot, bool before, bool afte
 }
 
 void Keyspace::Touch(DatabaseId database, Entry* entry) {
+  TouchQuietly(database, entry);
   TellOfChange(database, entry->key());
+}
+
+void Keyspace::TouchQuietly(DatabaseId database, Entry* entry) {
+  for (Observer* observer : observers_) observer->BeforeChange(database, *entry);
   ShowBarrier(database, entry);
 }
 
@@ -250,19 +261,25 @@ void Keyspace::Exchange(Keyspace* other) {
 
 Entry* Keyspace::Random(DatabaseId database, Rng* rng) const {
   const Database& db = at(database);
-  if (db.size == 0) return nullptr;
-  uint64_t rank = rng->Below(db.size);
-  Slot slot = 0;
-  for (; rank >= db.slots[slot].size(); ++slot) rank -= db.slots[slot].size();
-  return db.slots[slot].Random(rng);
+  const uint64_t shown = shown_size(database);
+  if (shown == 0) return nullptr;
+  uint64_t rank = rng->Below(shown);
+  for (Slot slot = 0;; ++slot) {
+    if (hidden(slot)) continue;
+    if (rank < db.slots[slot].size()) return db.slots[slot].Random(rng);
+    rank -= db.slots[slot].size();
+  }
 }
 
 Entry* Keyspace::Sample(DatabaseId database, Rng* rng) const {
   const Database& db = at(database);
   if (db.size == 0) return nullptr;
   auto slot = static_cast<uint32_t>(rng->Below(slots_));
-  while (db.slots[slot].size() == 0) slot = slot + 1 == slots_ ? 0 : slot + 1;
-  return db.slots[slot].Random(rng);
+  for (uint32_t left = slots_; left > 0; --left, slot = slot + 1 == slots_ ? 0 : slot + 1) {
+    const Index& index = db.slots[slot];
+    if (index.size() != 0 && !hidden(static_cast<Slot>(slot))) return index.Random(rng);
+  }
+  return nullptr;
 }
 
 void Keyspace::Observe(Observer* observer, bool on) {

@@ -58,6 +58,8 @@ class Keyspace {
   // The keys of hashes with fields that expire, each behind the soonest of these times.
   using FieldSchedule = std::set<std::pair<Expiry, std::string>>;
 
+  enum class Reach : uint8_t { kAll, kShown };
+
   struct Shape {
     bool by_slot = true;
     uint32_t databases = 1;
@@ -75,6 +77,8 @@ class Keyspace {
   // Is told of every change of a key, whatever it is for.
   class Observer {
    public:
+    // Comes first, with the entry as it is, unless the key is new.
+    virtual void BeforeChange(DatabaseId /*database*/, const Entry& /*entry*/) {}
     virtual void OnChange(DatabaseId database, std::string_view key) = 0;
     // All keys, or many of them. It is told before and after: who was there, or is, may have
     // changed.
@@ -121,6 +125,8 @@ class Keyspace {
   // To be called before a value is changed in place. Tells the observer, and the barrier too, if
   // that has not seen the entry since the cut.
   void Touch(DatabaseId database, Entry* entry);
+  // The same for a change that clients do not take for one: OnChange is not called.
+  void TouchQuietly(DatabaseId database, Entry* entry);
   // To be called after a hash was changed in place.
   void Reschedule(DatabaseId database, const Entry& hash);
   // Gives the entry to the barrier alone.
@@ -144,17 +150,23 @@ class Keyspace {
   // Returns where to go on, the beginning when nothing is left. Each entry that stays meanwhile is
   // visited at least once. `visit` must not change the keyspace. REQUIRES: least > 0.
   template <class Visit>
-  KeyPosition Scan(DatabaseId database, KeyPosition position, size_t least, Visit visit) const;
+  KeyPosition Scan(DatabaseId database, KeyPosition position, size_t least, Visit visit,
+                   Reach reach = Reach::kAll) const;
   // The same within one slot.
   template <class Visit>
   uint64_t ScanSlot(DatabaseId database, Slot slot, uint64_t position, size_t least,
                     Visit visit) const {
     return at(database).slots[slot].Scan(position, least, visit);
   }
-  // Returns an entry of the database drawn evenly, or null when it is empty.
+  // Returns an entry of the database drawn evenly, or null when it shows none.
   Entry* Random(DatabaseId database, Rng* rng) const;
   // Returns one that is quick to find: of a slot drawn evenly, or of the next one that has keys.
   Entry* Sample(DatabaseId database, Rng* rng) const;
+
+  // Hides the keys of these slots, and of no others, from whoever does not name them.
+  void Hide(const SlotSet& slots) { hidden_ = slots; }
+  bool hidden(Slot slot) const { return hidden_.test(slot); }
+  uint64_t shown_size(DatabaseId database) const;
 
   // From now on `barrier` sees every entry that is there, once: before it changes, or when Touch is
   // called for it. What is put later is not seen. REQUIRES: every entry was seen, or removed, since
@@ -227,11 +239,12 @@ class Keyspace {
   };
   std::vector<Unfreed> unfreed_;
   bool saved_ = false;  // the mark of entries that the latest snapshot has
+  SlotSet hidden_;
 };
 
 template <class Visit>
-KeyPosition Keyspace::Scan(DatabaseId database, KeyPosition position, size_t least,
-                           Visit visit) const {
+KeyPosition Keyspace::Scan(DatabaseId database, KeyPosition position, size_t least, Visit visit,
+                           Reach reach) const {
   const Database& db = at(database);
   size_t visited = 0;
   while (true) {
@@ -239,7 +252,9 @@ KeyPosition Keyspace::Scan(DatabaseId database, KeyPosition position, size_t lea
       ++visited;
       visit(entry);
     };
-    position.hash = db.slots[position.slot].Scan(position.hash, least - visited, count);
+    const bool passed = reach == Reach::kShown && hidden(position.slot);
+    position.hash =
+        passed ? 0 : db.slots[position.slot].Scan(position.hash, least - visited, count);
     if (position.hash == 0) {
       do {
         if (++position.slot == slots_) return {};

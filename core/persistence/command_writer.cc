@@ -134,11 +134,14 @@ void CommandWriter::AppendGroups(std::string_view key, const Stream& stream) {
   }
 }
 
+void CommandWriter::Select(DatabaseId database) {
+  if (database_ == database) return;
+  AppendCommand({"SELECT", IntegerText(int64_t{database.value}).view()});
+  database_ = database;
+}
+
 void CommandWriter::Write(DatabaseId database, const Entry& entry) {
-  if (database_ != database) {
-    AppendCommand({"SELECT", IntegerText(int64_t{database.value}).view()});
-    database_ = database;
-  }
+  Select(database);
   if (entry.type() == ValueType::kString) {
     AppendCommand({"SET", entry.key(), entry.value()});
   } else if (entry.type() == ValueType::kStream) {

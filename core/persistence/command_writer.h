@@ -18,6 +18,13 @@ namespace gossamer {
 class CommandWriter {
  public:
   void Write(DatabaseId database, const Entry& entry);
+  // A command that is in the form of the wire already.
+  void Repeat(DatabaseId database, std::string_view command) {
+    Select(database);
+    out_ += command;
+  }
+  // A command that belongs to no database.
+  void Plain(const std::vector<std::string>& words) { AppendCommand({words.begin(), words.end()}); }
   void Functions(std::string_view code) { AppendCommand({"FUNCTION", "LOAD", code}); }
 
   size_t waiting_bytes() const { return out_.size(); }
@@ -28,6 +35,7 @@ class CommandWriter {
   // A collection comes in commands of so many elements.
   static constexpr size_t kMostElements = 64;
 
+  void Select(DatabaseId database);
   void AppendCommand(const std::vector<std::string_view>& words);
   void AppendCollection(const Entry& entry);
   void AppendStream(std::string_view key, const Stream& stream);

@@ -7,6 +7,7 @@
 #include <cstring>
 #include <utility>
 
+#include "core/base/ids.h"
 #include "core/persistence/crc64.h"
 #include "core/persistence/packed_values.h"
 #include "core/persistence/rdb_cursor.h"
@@ -193,6 +194,8 @@ void RdbReader::ReadOpcode(uint8_t opcode, RdbCursor* at) {
       at->Length();
       at->Length();
       return;
+    case rdb::kSlotImport:
+      return ReadImport(at);
     case rdb::kSlotInfo:
       for (int i = 0; i < 3; ++i) at->Length();
       return;
@@ -226,6 +229,24 @@ void RdbReader::ReadOpcode(uint8_t opcode, RdbCursor* at) {
                                           ", which this build does not know");
       }
   }
+}
+
+void RdbReader::ReadImport(RdbCursor* at) {
+  std::string room;
+  PendingImport import{std::string(at->String(&room)), {}};
+  const uint64_t ranges = at->Length();
+  if (!at->ok()) return;
+  if (import.name.size() != kNameLength) return Fail("an import whose name has not 40 bytes");
+  if (ranges > kSlots || imports_ == kSlots) return Fail("more imports than there are slots");
+  for (uint64_t i = 0; i < ranges; ++i) {
+    const uint64_t first = at->Length();
+    const uint64_t last = at->Length();
+    if (!at->ok()) return;
+    if (first > last || last >= kSlots) return Fail("an import of what is no range of slots");
+    import.slots.SetRange({static_cast<Slot>(first), static_cast<Slot>(last)});
+  }
+  ++imports_;
+  sink_.OnImport(import);
 }
 
 void RdbReader::ReadKey(uint8_t type, RdbCursor* at) {

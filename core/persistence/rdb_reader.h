@@ -18,6 +18,7 @@
 
 #include "absl/status/status.h"
 #include "core/keyspace/keyspace.h"
+#include "core/persistence/pending_import.h"
 
 namespace gossamer {
 
@@ -47,6 +48,7 @@ class RdbSink {
                                 Stream&& /*stream*/, const RdbKeyFacts& /*facts*/) {
     return absl::UnimplementedError("a stream, which nobody takes");
   }
+  virtual void OnImport(const PendingImport& /*import*/) {}
   // Takes the code of a library of functions.
   virtual absl::Status OnFunctions(std::string_view /*code*/) {
     return absl::UnimplementedError("a library of functions, which nobody takes");
@@ -91,6 +93,7 @@ class RdbReader {
   void Fail(std::string_view what, size_t ahead = 0);
 
   void ReadOpcode(uint8_t opcode, RdbCursor* at);
+  void ReadImport(RdbCursor* at);
   void ReadKey(uint8_t type, RdbCursor* at);
   void ReadElements(uint8_t type, std::string_view key, RdbCursor* at);
   void ReadStreamPart(RdbCursor* at);
@@ -113,6 +116,7 @@ class RdbReader {
   uint64_t position_ = 0;  // of the item at hand
   uint64_t crc_ = 0;
   DatabaseId database_;
+  uint32_t imports_ = 0;
   RdbKeyFacts facts_;  // of the next key
   std::optional<Unfinished> collection_;
   std::unique_ptr<RdbStreamReader> stream_;

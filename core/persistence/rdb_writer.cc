@@ -131,9 +131,9 @@ void AppendDumpPayload(const Entry& entry, std::string* out) {
   AppendPayloadFooter(before, out, fields_expire ? rdb::kFieldExpiryVersion : rdb::kWrittenVersion);
 }
 
-void RdbWriter::Begin(bool fields_expire) {
-  out_ += fields_expire ? "VALKEY0" + std::to_string(rdb::kFieldExpiryVersion)
-                        : "REDIS00" + std::to_string(rdb::kWrittenVersion);
+void RdbWriter::Begin(bool for_valkey_9) {
+  out_ += for_valkey_9 ? "VALKEY0" + std::to_string(rdb::kFieldExpiryVersion)
+                       : "REDIS00" + std::to_string(rdb::kWrittenVersion);
   Aux("redis-ver", "7.0.15");
   Aux("redis-bits", "64");
 }
@@ -147,6 +147,17 @@ void RdbWriter::Aux(std::string_view name, std::string_view value) {
 void RdbWriter::Functions(std::string_view code) {
   out_.push_back(static_cast<char>(rdb::kFunction));
   AppendRdbString(code, options_.compress, &out_);
+}
+
+void RdbWriter::Import(const PendingImport& import) {
+  out_.push_back(static_cast<char>(rdb::kSlotImport));
+  AppendRdbString(import.name, false, &out_);
+  const std::vector<SlotRange> ranges = import.slots.Ranges();
+  AppendRdbLength(ranges.size(), &out_);
+  for (const SlotRange range : ranges) {
+    AppendRdbLength(range.first, &out_);
+    AppendRdbLength(range.last, &out_);
+  }
 }
 
 void RdbWriter::Select(DatabaseId database) {

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "core/keyspace/keyspace.h"
+#include "core/persistence/pending_import.h"
 #include "core/persistence/rdb_format.h"
 
 namespace gossamer {
@@ -42,11 +43,13 @@ class RdbWriter {
 
   explicit RdbWriter(const Options& options) : options_(options) {}
 
-  // A dump in which fields of hashes expire is one that only Valkey 9 reads.
-  void Begin(bool fields_expire = false);
+  // A dump in which fields of hashes expire, or slots are imported, is one that only Valkey 9
+  // reads.
+  void Begin(bool for_valkey_9 = false);
   void Aux(std::string_view name, std::string_view value);
   // The code of a library of functions.
   void Functions(std::string_view code);
+  void Import(const PendingImport& import);
   // Says how many keys of a database may follow, for readers that make room.
   void Resize(DatabaseId database, uint64_t keys, uint64_t expiring);
   void Write(DatabaseId database, const Entry& entry);

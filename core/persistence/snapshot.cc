@@ -6,6 +6,7 @@ Snapshot::Snapshot(Keyspace* keys, const Options& options) : keys_(*keys), write
   if (options.as_commands) {
     commands_.emplace();
     for (const std::string& code : options.functions) commands_->Functions(code);
+    for (const PendingImport& import : options.imports) commands_->Plain(EstablishWords(import));
     keys_.Cut(this);
     return;
   }
@@ -13,9 +14,10 @@ Snapshot::Snapshot(Keyspace* keys, const Options& options) : keys_(*keys), write
   for (uint32_t i = 0; i < keys_.databases(); ++i) {
     fields_expire = fields_expire || !keys_.field_schedule({i}).empty();
   }
-  writer_.Begin(fields_expire);
+  writer_.Begin(fields_expire || !options.imports.empty());
   for (const auto& [name, value] : options.facts) writer_.Aux(name, value);
   for (const std::string& code : options.functions) writer_.Functions(code);
+  for (const PendingImport& import : options.imports) writer_.Import(import);
   for (uint32_t i = 0; i < keys_.databases(); ++i) {
     const DatabaseId database{i};
     if (keys_.size(database) == 0) continue;

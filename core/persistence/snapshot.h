@@ -18,6 +18,7 @@
 
 #include "core/keyspace/keyspace.h"
 #include "core/persistence/command_writer.h"
+#include "core/persistence/pending_import.h"
 #include "core/persistence/rdb_writer.h"
 
 namespace gossamer {
@@ -32,6 +33,7 @@ class Snapshot final : public Keyspace::Barrier {
     bool as_commands = false;
     // The code of the libraries of functions.
     std::vector<std::string> functions;
+    std::vector<PendingImport> imports = {};
   };
 
   // Begins one. REQUIRES: the last snapshot of the keyspace was destroyed. `keys` outlives this.

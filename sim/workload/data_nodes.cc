@@ -100,7 +100,7 @@ void DataNodes::Run(uint32_t node, const DataRequest& request) {
   out_.clear();
   gossamer::Run(std::span(words).first(request.write ? 3 : 2), &n.data, &host_, &n.session, &out_);
   if (std::exchange(n.session.wait, Session::Wait::kNothing) == Session::Wait::kWrites) {
-    const Duration left = n.data.writes_paused_until - n.data.now.mono;
+    const Duration left = n.data.pauses.writes_until() - n.data.now.mono;
     return Hold(node, request, queue_.now() + left);
   }
   const DataReply reply = ReplyOf(out_);
@@ -179,7 +179,7 @@ std::shared_ptr<const ClientMap> DataNodes::Map(uint32_t node) {
 void DataNodes::PauseWrites(uint32_t node, Instant until) {
   Node& n = *nodes_[node];
   n.data.now = servers_.NowOf(node);
-  n.data.writes_paused_until = n.data.now.mono + (until - queue_.now());
+  n.data.pauses.Set(PauseReason::kFailover, n.data.now.mono + (until - queue_.now()));
   if (until <= queue_.now()) ServeHeld(node);
 }
 

@@ -40,6 +40,10 @@ gossamer_fuzz(rdb
   DEPS gossamer::persistence)
 
 set(command_tests "${PROJECT_SOURCE_DIR}/tests/core/commands")
+gossamer_fuzz(migration
+  SOURCES migration_fuzz.cc "${command_tests}/command_rig.cc"
+  DEPS gossamer::commands)
+
 gossamer_fuzz(aof
   SOURCES aof_fuzz.cc "${command_tests}/command_rig.cc"
   DEPS gossamer::commands)

@@ -50,7 +50,9 @@ add_library(gossamer_server_tool STATIC
   kept_directives.cc kept_directives.h
   log.cc log.h
   migrate.cc migrate.h
+  migration_host.cc migration_host.h
   nodes_conf_file.cc nodes_conf_file.h
+  outbound_socket.cc outbound_socket.h
   primary_link.cc primary_link.h
   random_id.h
   replica_feeds.cc replica_feeds.h

@@ -22,7 +22,10 @@ namespace gossamer::server {
 void HostCommands::RunConfig(Call& call) {
   if (IsWord(call.words[1], "get")) return ConfigGet(call);
   if (IsWord(call.words[1], "set")) return ConfigSet(call);
-  if (IsWord(call.words[1], "rewrite")) return ConfigRewrite(call);
+  if (IsWord(call.words[1], "rewrite")) {
+    if (ConfigRewrite(call)) call.reply.Simple("OK");
+    return;
+  }
   // RESETSTAT is the only subcommand left.
   parts_.clients->stats() = {};
   // Save points count changes since the last dump.
@@ -35,19 +38,19 @@ void HostCommands::RunConfig(Call& call) {
   call.reply.Simple("OK");
 }
 
-void HostCommands::ConfigRewrite(Call& call) {
+bool HostCommands::ConfigRewrite(Call& call) {
   if (config_.file.empty()) {
-    return call.reply.Error("ERR The server is running without a config file");
+    return Reject(call, "ERR The server is running without a config file");
   }
   config_.users = DirectivesOf(call.data.users, config_);
   const absl::Status rewritten = RewriteConfigFile(config_);
   if (rewritten.ok()) {
     log_.Notice("CONFIG REWRITE executed with success.");
-    return call.reply.Simple("OK");
+    return true;
   }
   const std::string error(rewritten.message());
   log_.Warning("CONFIG REWRITE failed: " + error);
-  call.reply.Error("ERR Rewriting config file: " + error);
+  return Reject(call, "ERR Rewriting config file: " + error);
 }
 
 // Shows a directive under each of its names that a pattern matches.

@@ -90,6 +90,15 @@ absl::Status SetShutdown(const Words& words, C* config) {
   return absl::OkStatus();
 }
 
+absl::Status SetMigrationLag(const Words& words, C* config) {
+  uint64_t bytes = 0;
+  if (words[0] != "-1" && (!ReadMemory(words[0], &bytes) || bytes > INT64_MAX)) {
+    return absl::InvalidArgumentError("argument must be a memory value, or -1");
+  }
+  config->data.migration_lag_bytes = words[0] == "-1" ? -1 : static_cast<int64_t>(bytes);
+  return absl::OkStatus();
+}
+
 absl::Status SetMaxBulk(const Words& words, C* config) {
   constexpr uint64_t kLeast = uint64_t{1} << 20;
   uint64_t bytes = 0;
@@ -256,6 +265,8 @@ constexpr Directive kDataDirectives[] = {
      SetInteger<&C::aof_rewrite_percentage, 0, INT32_MAX>, GetInteger<&C::aof_rewrite_percentage>},
     {"cluster-databases", 1, 1, false, SetInteger<&C::cluster_databases, 1, INT32_MAX>,
      GetInteger<&C::cluster_databases>},
+    {"cluster-slot-migration-log-max-len", 1, 1, true,
+     SetNumber<&D::listed_migrations, 0, INT64_MAX>, GetNumber<&D::listed_migrations>},
     {"cluster-slot-stats-enabled", 1, 1, true, SetYesNo<&C::counts_slots>,
      GetYesNo<&C::counts_slots>},
     {"busy-reply-threshold", 1, 1, true, SetInteger<&C::busy_script_ms, 0, INT64_MAX>,
@@ -344,6 +355,8 @@ constexpr Directive kDataDirectives[] = {
      [](const C& c) { return ShutdownModeText(c.on_sigterm); }},
     {"shutdown-timeout", 1, 1, true, SetInteger<&C::shutdown_timeout_s, 0, INT32_MAX>,
      GetInteger<&C::shutdown_timeout_s>},
+    {"slot-migration-max-failover-repl-bytes", 1, 1, true, SetMigrationLag,
+     GetNumber<&D::migration_lag_bytes>},
     {"slowlog-log-slower-than", 1, 1, true, SetLeast<&C::slow_commands>,
      GetLeast<&C::slow_commands>},
     {"slowlog-max-len", 1, 1, true, SetKept<&C::slow_commands>, GetKept<&C::slow_commands>},

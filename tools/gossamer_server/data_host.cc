@@ -41,6 +41,15 @@ void ApplyDataOptions(const ServerConfig& config, DataState* data) {
   data->users.set_all_channels(config.acl_all_channels);
   data->tracking.Limit(static_cast<size_t>(data->options.most_tracked_keys));
   data->slot_stats.resize(config.cluster_enabled && config.counts_slots ? kSlots : 0);
+  MigrationOptions& migrations = data->migrations.options();
+  migrations.silence = Seconds(config.replication_timeout_s);
+  migrations.handover = std::max(config.cluster.manual_failover_timeout, Seconds(1));
+  migrations.most_unsent_bytes = config.output_limits[1].hard_bytes;
+  if (migrations.most_unsent_bytes != 0) {
+    migrations.most_unsent_bytes = std::max(migrations.most_unsent_bytes, config.backlog_bytes);
+  }
+  migrations.user = config.primary_user;
+  migrations.password = config.primary_auth;
 }
 
 DataHost::DataHost(ServerConfig* config, BusHost* bus, asio::io_context* io, Log* log,
@@ -90,9 +99,7 @@ PrimaryLink::Primary DataHost::FindPrimary() {
   }
   return OnBus(io_, [this] {
     const State& s = bus_->node().state();
-    Endpoint to = bus_->primary();
-    // The first port is of the bus's kind.
-    if (config_.tls.replication != config_.cluster.tls_cluster) to.port = to.pport;
+    const Endpoint to = config_.ForReplicas(bus_->primary());
     return PrimaryLink::Primary{to, s.peers.name(s.myself).str()};
   });
 }
@@ -163,15 +170,17 @@ Instant DataHost::Work() {
   if (loader_ != nullptr && LoadSome()) return data_.now.mono;
   feeds_.PublishFollowers();
   commands_.shutdown().Step(&data_);
+  const Instant migrations_due = migrations_.Step();
   clients_.EndWaits();
   const bool feeding = feeds_.Step();
   commands_.StepHandover(&data_);
   const bool saving = saver_.Step() || append_only_.Step();
   const bool freeing = data_.keys.FreeSome(kFreeStep);
   append_only_.Write();
-  data_.log.Trim(config_.backlog_bytes, std::min(feeds_.needed(), append_only_.needed()));
+  data_.log.Trim(config_.backlog_bytes,
+                 std::min({feeds_.needed(), append_only_.needed(), migrations_.needed()}));
   PublishFacts();
-  return feeding || saving || freeing ? data_.now.mono : next_cron_;
+  return feeding || saving || freeing ? data_.now.mono : std::min(next_cron_, migrations_due);
 }
 
 bool DataHost::LoadSome() {
@@ -209,7 +218,7 @@ void DataHost::Cron() {
   next_cron_ = data_.now.mono + kCronEvery;
   if (data_.cron_paused) return;
   if (data_.active_expiry && !data_.loading && !data_.options.import_mode &&
-      data_.writes_paused_until <= data_.now.mono) {
+      !data_.writes_paused()) {
     // While much is over, it goes on sooner.
     const size_t most = kExpiryStep * static_cast<size_t>(data_.options.expire_effort);
     if (ExpireSome(&data_, &expiry_, most) > most / 10) next_cron_ = data_.now.mono + Millis(5);
@@ -262,7 +271,7 @@ void DataHost::PublishFacts() {
   tell(&has_keys_, data_.keys.size() != 0);
   tell(&linked_, primary_.up());
   tell(&fresh_us_, primary_.fresh().us);
-  tell(&paused_, data_.writes_paused_until > data_.now.mono);
+  tell(&paused_, data_.pauses.HoldHistory(data_.now.mono));
   tell(&complete_, data_.complete);
 }
 
@@ -313,9 +322,7 @@ void DataHost::Promote() {
 
 void DataHost::PauseWrites(Instant until, std::function<void()> paused) {
   asked_.emplace_back([this, until, paused = std::move(paused)] {
-    data_.writes_paused_until = until;
-    data_.reads_paused_too = false;
-    data_.pause_reason = "failover_in_progress";
+    data_.pauses.Set(PauseReason::kFailover, until);
     // Those who wait for the end are served at once.
     next_cron_ = data_.now.mono;
     if (!paused) return;

@@ -30,6 +30,7 @@
 #include "tools/gossamer_server/host_commands.h"
 #include "tools/gossamer_server/host_names.h"
 #include "tools/gossamer_server/log.h"
+#include "tools/gossamer_server/migration_host.h"
 #include "tools/gossamer_server/primary_link.h"
 #include "tools/gossamer_server/replica_feeds.h"
 #include "tools/gossamer_server/server_config.h"
@@ -55,6 +56,8 @@ class DataHost final : public DataSide {
   void AskToEnd(int signal, std::function<void()> refused);
   // Asks the thread to end. It may need the bus until stopped() is true.
   void RequestStop() { loop_.Stop(); }
+  // DEBUG RESTART has ended the server. REQUIRES: it has stopped.
+  bool restarts() { return commands_.shutdown().restarts(); }
   bool stopped() const { return stopped_; }
   void Join();
 
@@ -106,6 +109,7 @@ class DataHost final : public DataSide {
   AppendOnlyFile append_only_;
   ReplicaFeeds feeds_;
   PrimaryLink primary_;
+  MigrationHost migrations_{config_, &data_, &commands_, &loop_, &log_};
   ExpiryWalk expiry_;
   Instant next_cron_;
   Instant next_second_;

@@ -76,6 +76,7 @@ constexpr Subcommand kSubcommands[] = {
     {"populate", 0, "POPULATE <count> [<prefix>] [<size>]", "Make that many keys."},
     {"protocol", 3, "PROTOCOL <type>", "A reply of that type; any other word lists them."},
     {"reload", 0, "RELOAD [NOSAVE]", "Save the data, drop them and load them again."},
+    {"restart", 0, "RESTART", "Rewrite the configuration, shut down and begin anew."},
     {"segfault", 2, "SEGFAULT", "End the process with a crash report, by SIGSEGV."},
     {"set-active-expire", 3, "SET-ACTIVE-EXPIRE (0|1)",
      "Whether keys whose time is over go by themselves."},
@@ -84,6 +85,8 @@ constexpr Subcommand kSubcommands[] = {
     {"set-skip-checksum-validation", 3, "SET-SKIP-CHECKSUM-VALIDATION (0|1)",
      "Whether RESTORE takes any checksum."},
     {"sleep", 3, "SLEEP <seconds>", "Stop serving clients for so long. Decimals allowed."},
+    {"slotmigration", 4, "SLOTMIGRATION (PREVENT-PAUSE|PREVENT-FAILOVER) (0|1)",
+     "Whether migrations stop before the source pauses, or before the target takes over."},
 };
 
 const Subcommand* Find(const std::string& name) {
@@ -185,6 +188,15 @@ void Protocol(Call& call) {
   w.Error("ERR Wrong protocol type name. Please use one of the following: " + known);
 }
 
+void HoldMigrations(Call& call) {
+  const std::string what = Lower(call.words[2]);
+  if (what != "prevent-pause" && what != "prevent-failover") return call.reply.Error(kSyntaxError);
+  MigrationOptions& options = call.data.migrations.options();
+  (what == "prevent-pause" ? options.prevents_pause : options.prevents_takeover) =
+      call.words[3] != "0";
+  call.reply.Simple("OK");
+}
+
 std::string SyntaxError(std::string_view name) {
   return "ERR unknown subcommand or wrong number of arguments for '" +
          std::string(name.substr(0, 128)) + "'. Try DEBUG HELP.";
@@ -207,6 +219,7 @@ void RunDebugCommand(Call& call, BusHost* bus, asio::io_context* io, Log* log) {
   if (what == "digest") return call.reply.Simple(TextOf(DigestOfAll(call.data.keys)));
   if (what == "digest-value") return DigestValues(call);
   if (what == "protocol") return Protocol(call);
+  if (what == "slotmigration") return HoldMigrations(call);
   std::optional<std::string> error;
   if (what == "sleep") {
     Sleep(call.words[2]);

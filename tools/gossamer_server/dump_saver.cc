@@ -30,6 +30,7 @@ Snapshot::Options DumpOptions(const ServerConfig& config, const DataState& data)
     for (auto& fact : HistoryFacts(data)) options.facts.push_back(std::move(fact));
   }
   options.functions = data.scripting.libraries.Codes();
+  options.imports = data.migrations.PendingImports();
   return options;
 }
 

@@ -90,8 +90,7 @@ void Handover::Run(Call& call) {
 void Handover::Step(DataState* data, PrimaryLink* primary) {
   if (stage_ == Stage::kNone) return;
   const Instant now = data->now.mono;
-  data->writes_paused_until = std::max(data->writes_paused_until, now + Seconds(1));
-  data->pause_reason = "failover_in_progress";
+  data->pauses.Set(PauseReason::kFailover, kNever);
   if (stage_ == Stage::kAsks) {
     if (primary->up()) return End("done, this node is a replica now", data);
     if (!primary->refused()) return;
@@ -125,7 +124,7 @@ void Handover::Ask(const std::string& ip, uint16_t port, DataState* data, Primar
 
 void Handover::End(const std::string& how, DataState* data) {
   stage_ = Stage::kNone;
-  data->writes_paused_until = data->now.mono;
+  data->pauses.End(PauseReason::kFailover);
   log_.Notice("FAILOVER " + how);
 }
 

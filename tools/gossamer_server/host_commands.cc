@@ -37,6 +37,17 @@ CommandReply HostCommands::RunCluster(const ClusterCommand& command,
   return OnBus(io_, [&] { return bus_->Command(command, keys); });
 }
 
+std::optional<KnownNode> HostCommands::FindNode(std::string_view id) {
+  const std::optional<NodeName> name = NodeName::Parse(id);
+  return OnBus(io_, [&]() -> std::optional<KnownNode> {
+    const PeerTable& peers = bus_->node().state().peers;
+    const NodeKey node = name ? peers.Find(*name) : kNoKey;
+    if (!node.valid()) return std::nullopt;
+    const PeerFacts& facts = peers.facts(node);
+    return KnownNode{config_.ForReplicas(facts.address.endpoint), facts.config_epoch.value};
+  });
+}
+
 void HostCommands::RunInfo(Call& call) {
   ServerFacts facts;
   facts.version = kRedisVersion;
@@ -95,7 +106,15 @@ void HostCommands::RunDebug(Call& call) {
   }
   const std::string what = Lower(call.words[1]);
   if (what == "reload" || (what == "loadaof" && call.words.size() == 2)) return Reload(call);
+  if (what == "restart") return Restart(call);
   RunDebugCommand(call, call.data.loading ? nullptr : bus_, io_, &log_);
+}
+
+void HostCommands::Restart(Call& call) {
+  if (call.session.in_exec) return call.reply.Error("ERR No restart within a transaction");
+  if (config_.file.empty() || ConfigRewrite(call)) {
+    shutdown_.Ask(call, {.now = true, .force = true, .restart = true});
+  }
 }
 
 void HostCommands::Reload(Call& call) {
@@ -113,6 +132,7 @@ void HostCommands::Reload(Call& call) {
   BeforeFlush();
   for (uint32_t i = 0; i < call.data.keys.databases(); ++i) call.data.keys.Clear({i});
   call.data.scripting.libraries.Clear();
+  call.data.migrations.OnFlush(SlotSet::All());
   StartLoader loader(config_, std::move(files), &call.data, this, &log_);
   absl::StatusOr<bool> more = true;
   while (more.ok() && *more) more = loader.Step();

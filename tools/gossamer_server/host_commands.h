@@ -58,6 +58,7 @@ class HostCommands final : public CommandHost {
 
   CommandReply RunCluster(const ClusterCommand& command,
                           const std::vector<SlotKeys>& keys) override;
+  std::optional<KnownNode> FindNode(std::string_view id) override;
   std::vector<Session*> sessions() override { return parts_.clients->sessions(); }
   void End(Session* session) override { parts_.clients->End(session); }
   bool EndPrimaryLink() override;
@@ -87,10 +88,13 @@ class HostCommands final : public CommandHost {
   void RewriteAppendOnlyFile(Call& call);
   // DEBUG RELOAD and DEBUG LOADAOF.
   void Reload(Call& call);
+  // DEBUG RESTART.
+  void Restart(Call& call);
   void ReplicaOf(Call& call);
   void ConfigGet(Call& call);
   void ConfigSet(Call& call);
-  void ConfigRewrite(Call& call);
+  // Returns false after an error reply.
+  bool ConfigRewrite(Call& call);
 
   ServerConfig& config_;
   BusHost* bus_;

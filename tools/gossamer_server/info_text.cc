@@ -116,12 +116,12 @@ void AddClients(const ServerFacts& facts, const ServerConfig& config, const Data
   out->Count("watching_clients", facts.watching_clients);
   out->Count("clients_in_timeout_table", facts.timed_clients);
   out->Count("total_watched_keys", data.watched.size());
-  const bool paused = data.writes_paused_until > data.now.mono;
-  const char* const all_or_writes = data.reads_paused_too ? "all" : "write";
-  out->Add("paused_reason", paused ? data.pause_reason : std::string_view("none"));
+  const bool paused = data.writes_paused();
+  const char* const all_or_writes = data.pauses.HoldReads(data.now.mono) ? "all" : "write";
+  out->Add("paused_reason", paused ? data.pauses.reason() : std::string_view("none"));
   out->Add("paused_actions", paused ? all_or_writes : "none");
   out->Add("paused_timeout_milliseconds",
-           paused ? (data.writes_paused_until - data.now.mono).ms() : 0);
+           paused ? (data.pauses.writes_until() - data.now.mono).ms() : 0);
 }
 
 void AddScripts(const ScriptingState& state, Sections* out) {
@@ -366,7 +366,7 @@ void AddTls(const ServerConfig& config, int64_t now_s, Sections* out) {
 
 void AddKeyspace(const DataState& data, Sections* out) {
   for (uint32_t i = 0; i < data.keys.databases(); ++i) {
-    const uint64_t keys = data.keys.size({i});
+    const uint64_t keys = data.keys.shown_size({i});
     if (keys == 0) continue;
     out->Add("db" + std::to_string(i), "keys=" + std::to_string(keys) +
                                            ",expires=" + std::to_string(data.keys.expiring({i})) +

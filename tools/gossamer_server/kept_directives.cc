@@ -90,7 +90,6 @@ constexpr KeptDirective kKept[] = {
     {"sanitize-dump-payload", "no"},
     {"server-cpulist", "", true},
     {"set-proc-title", "yes", true},
-    {"slot-migration-max-failover-repl-bytes", "0"},
     {"socket-mark-id", "0", true},
     {"supervised", "no", true},
     {"syslog-enabled", "no", true},

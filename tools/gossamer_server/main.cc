@@ -3,10 +3,12 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <functional>
 #include <memory>
 #include <string>
@@ -33,6 +35,8 @@ namespace {
 constexpr int kUsage = 2;
 constexpr int kEnvironment = 5;
 constexpr int kForced = 1;
+// No exit code: the program is to begin anew.
+constexpr int kRestart = -1;
 
 constexpr char kHelp[] =
     "A member of a Valkey or Redis cluster: data, the cluster bus and failover\n"
@@ -232,7 +236,7 @@ int Serve(const char* program, ServerConfig* config) {
     return Fail(started, kEnvironment);
   }
   log.Notice("Gossamer is now ready to exit, bye bye...");
-  return 0;
+  return data.restarts() ? kRestart : 0;
 }
 
 int Main(int argc, char** argv) {
@@ -249,7 +253,11 @@ int Main(int argc, char** argv) {
   }
   auto config = ReadConfig(words);
   if (!config.ok()) return Fail(config.status(), kUsage);
-  return Serve(argv[0], &*config);
+  const int code = Serve(argv[0], &*config);
+  if (code != kRestart) return code;
+  ::execvp(argv[0], argv);
+  return Fail(absl::UnavailableError(std::string("cannot restart: ") + std::strerror(errno)),
+              kEnvironment);
 }
 
 }  // namespace

@@ -1,15 +1,10 @@
 #include "tools/gossamer_server/primary_link.h"
 
-#include <sys/socket.h>
-#include <unistd.h>
-
 #include <cerrno>
-#include <cstring>
 #include <utility>
 
 #include "absl/status/status.h"
 #include "tools/gossamer_server/bus_link.h"
-#include "tools/gossamer_server/sockets.h"
 
 namespace gossamer::server {
 namespace {
@@ -27,7 +22,7 @@ PrimaryLink::PrimaryLink(const ServerConfig& config, DataState* data, CommandHos
     : config_(config),
       data_(*data),
       host_(host),
-      loop_(*loop),
+      socket_(loop, this),
       log_(*log),
       resolve_(std::move(resolve)),
       take_over_(std::move(take_over)),
@@ -57,12 +52,7 @@ void PrimaryLink::Stop() {
 
 // Ends the connection.
 void PrimaryLink::End() {
-  if (descriptor_ >= 0) {
-    loop_.Forget(descriptor_);
-    transport_.End();
-    ::close(std::exchange(descriptor_, -1));
-  }
-  connected_ = false;
+  socket_.Close();
   session_.reset();
   stream_ = nullptr;
   out_.clear();
@@ -70,7 +60,7 @@ void PrimaryLink::End() {
 }
 
 void PrimaryLink::Reconnect() {
-  if (descriptor_ >= 0) Lost("ended by CLIENT KILL");
+  if (socket_.open()) Lost("ended by CLIENT KILL");
 }
 
 void PrimaryLink::Lost(const std::string& why) {
@@ -89,12 +79,8 @@ void PrimaryLink::Connect() {
   // Its address may be known in a moment.
   if (!EndpointFrom(primary.address.ip, primary.address.port, &to)) return;
   next_try_ = data_.now.mono + Seconds(1);
-  descriptor_ = OpenSocket(to.protocol().family(), config_.multipath_to_primary);
-  if (descriptor_ < 0) return;
-  transport_.Begin(descriptor_, config_.replication_tls(), TlsRole::kConnect);
-  const auto size = static_cast<socklen_t>(to.size());
-  if (::connect(descriptor_, to.data(), size) != 0 && errno != EINPROGRESS) {
-    return Lost(std::strerror(errno));
+  if (const absl::Status opened = socket_.Open(to, config_); !opened.ok()) {
+    return Lost(std::string(opened.message()));
   }
   heard_ = data_.now.mono;
   data_.primary.state = "connecting";
@@ -112,40 +98,30 @@ void PrimaryLink::Connect() {
     options.position = {data_.log.id_to_follow(), data_.log.end()};
   }
   session_.emplace(options);
-  loop_.Watch(descriptor_, this, true, true);
 }
 
 void PrimaryLink::OnReady(Readiness ready) {
-  if (descriptor_ < 0) return;
-  if (!connected_) {
-    int failure = 0;
-    socklen_t size = sizeof(failure);
-    ::getsockopt(descriptor_, SOL_SOCKET, SO_ERROR, &failure, &size);
-    if (failure != 0) return Lost(std::strerror(failure));
-    if (!ready.writable) return;
-    connected_ = true;
-    data_.primary.state = "handshake";
-    return Greet();
-  }
-  if (transport_.handshaking()) return Greet();
+  if (!socket_.open()) return;
+  if (!socket_.established()) return Greet(ready);
   if (ready.writable) Write("");
-  if (ready.readable && descriptor_ >= 0) Read();
+  if (ready.readable && socket_.open()) Read();
 }
 
 // Says the first words, once TLS allows it.
-void PrimaryLink::Greet() {
-  const Transport::Step step = transport_.Handshake();
-  if (step == Transport::Step::kFailed) return Lost(transport_.Failure());
-  const bool writes = step == Transport::Step::kWantsWrite;
-  loop_.Change(descriptor_, this, !writes, writes);
-  if (step == Transport::Step::kDone) Write(session_->Hello());
+void PrimaryLink::Greet(Readiness ready) {
+  if (const absl::Status step = socket_.Establish(ready); !step.ok()) {
+    return Lost(std::string(step.message()));
+  }
+  if (!socket_.established()) return;
+  data_.primary.state = "handshake";
+  Write(session_->Hello());
 }
 
 void PrimaryLink::Read() {
-  for (int i = 0; i < kReadsPerTurn && descriptor_ >= 0; ++i) {
-    const ssize_t got = transport_.Read(buffer_.get(), kReadBytes);
+  for (int i = 0; i < kReadsPerTurn && socket_.open(); ++i) {
+    const ssize_t got = socket_.transport().Read(buffer_.get(), kReadBytes);
     if (got < 0 && (errno == EAGAIN || errno == EINTR)) return;
-    if (got < 0) return Lost(transport_.Failure());
+    if (got < 0) return Lost(socket_.transport().Failure());
     if (got == 0) return Lost("the primary ended it");
     heard_ = data_.now.mono;
     data_.stats.replication_in_bytes += static_cast<uint64_t>(got);
@@ -180,22 +156,22 @@ void PrimaryLink::Read() {
     }
   }
   // There may be more, of which nobody will tell.
-  if (descriptor_ >= 0) loop_.Change(descriptor_, this, true, !out_.empty());
+  if (socket_.open()) socket_.Want(!out_.empty());
 }
 
 void PrimaryLink::Write(std::string_view bytes) {
   const bool waited = !out_.empty();
   out_ += bytes;
   if (out_.empty()) return;
-  const ssize_t put = transport_.Write(out_);
-  if (put < 0 && errno != EAGAIN && errno != EINTR) return Lost(transport_.Failure());
+  const ssize_t put = socket_.transport().Write(out_);
+  if (put < 0 && errno != EAGAIN && errno != EINTR) return Lost(socket_.transport().Failure());
   if (put > 0) out_.erase(0, static_cast<size_t>(put));
-  if (waited != !out_.empty()) loop_.Change(descriptor_, this, true, !out_.empty());
+  if (waited != !out_.empty()) socket_.Want(!out_.empty());
 }
 
 void PrimaryLink::Tick() {
   if (!following_) return;
-  if (descriptor_ < 0) {
+  if (!socket_.open()) {
     if (data_.now.mono >= next_try_) Connect();
     return;
   }

@@ -17,8 +17,8 @@
 #include "core/replication/replica_session.h"
 #include "tools/gossamer_server/event_loop.h"
 #include "tools/gossamer_server/log.h"
+#include "tools/gossamer_server/outbound_socket.h"
 #include "tools/gossamer_server/server_config.h"
-#include "tools/gossamer_server/transport.h"
 
 namespace gossamer::server {
 
@@ -66,7 +66,7 @@ class PrimaryLink final : public Watched {
 
  private:
   void Connect();
-  void Greet();
+  void Greet(Readiness ready);
   void Read();
   void Write(std::string_view bytes);
   void Lost(const std::string& why);
@@ -75,7 +75,7 @@ class PrimaryLink final : public Watched {
   const ServerConfig& config_;
   DataState& data_;
   CommandHost* host_;
-  EventLoop& loop_;
+  OutboundSocket socket_;
   Log& log_;
   Resolve resolve_;
   std::function<void()> take_over_;
@@ -83,9 +83,6 @@ class PrimaryLink final : public Watched {
   bool full_sync_ = false;
   bool hand_over_ = false;
   bool refused_ = false;
-  int descriptor_ = -1;
-  Transport transport_;
-  bool connected_ = false;
   std::unique_ptr<PrimaryStream> stream_;
   std::optional<ReplicaSession> session_;
   std::string out_;

@@ -176,6 +176,7 @@ void ReplicaFeeds::BeginDump(bool by_file) {
     options.facts.emplace_back(kOpenSlotsField, std::move(open));
   }
   options.functions = data_.scripting.libraries.Codes();
+  options.imports = data_.migrations.PendingImports();
   dump_->snapshot = std::make_unique<Snapshot>(&data_.keys, options);
   data_.snapshot_under_way = true;
 }
@@ -391,8 +392,10 @@ void ReplicaFeeds::ForgetOldHistory() {
   const bool follows = std::any_of(feeds_.begin(), feeds_.end(), [](const auto& feed) {
     return feed.second.stage != Stage::kAnnounced;
   });
-  // The append-only file needs the log, too, and a replica may have to take over.
-  if (follows || data_.replica || data_.aof.on || !data_.log.active()) {
+  // The append-only file and slots that leave need the log, too, and a replica may have to take
+  // over.
+  if (follows || data_.replica || data_.aof.on || !data_.migrations.under_way().empty() ||
+      !data_.log.active()) {
     alone_since_ = data_.now.mono;
   }
   const int64_t ttl_s = config_.backlog_ttl_s;
@@ -414,7 +417,7 @@ void ReplicaFeeds::EverySecond() {
     if (waits && connection != nullptr) Give(connection, "\n");
   }
   // While writes are paused the position must stay what it is.
-  const bool paused = data_.writes_paused_until > data_.now.mono;
+  const bool paused = data_.writes_paused();
   // The period may have been changed since the last one.
   const Instant due = last_ping_ + config_.cluster.repl_ping_replica_period;
   if (data_.followers.empty() || data_.replica || paused || data_.now.mono < due) return;

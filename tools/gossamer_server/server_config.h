@@ -75,6 +75,7 @@ struct ShutdownMode {
   bool force = false;     // even if the data cannot be saved
   bool safe = false;      // not while it has slots
   bool failover = false;  // a replica takes over
+  bool restart = false;   // the program begins anew, for DEBUG RESTART
 };
 
 struct ServerConfig {
@@ -180,6 +181,12 @@ struct ServerConfig {
     return tls.replication ? tls_context.get() : nullptr;
   }
 
+  // Returns a node's address with the port of replication first, in place of that of the bus's
+  // kind.
+  Endpoint ForReplicas(Endpoint address) const {
+    if (tls.replication != cluster.tls_cluster) address.port = address.pport;
+    return address;
+  }
   uint16_t cluster_client_port() const { return cluster.tls_cluster ? tls.port : port; }
   uint16_t actual_bus_port() const {
     return bus_port != 0 ? bus_port : static_cast<uint16_t>(cluster_client_port() + 10000);

@@ -61,7 +61,11 @@ void Shutdown::Run(Call& call) {
   const RunningScript* const running = call.data.scripting.running;
   if (running != nullptr && !mode->no_save) return call.reply.Error(BusyError(*running));
   log_.Notice("User requested shutdown...");
-  Begin(*mode, &call.data, nullptr);
+  Ask(call, *mode);
+}
+
+void Shutdown::Ask(Call& call, const ShutdownMode& mode) {
+  Begin(mode, &call.data, nullptr);
   if (stage_ == Stage::kNone) return call.reply.Error(kShutdownFailed);
   clients_.insert(call.session.id);
   call.session.wait = Session::Wait::kWrites;
@@ -73,9 +77,7 @@ void Shutdown::Begin(const ShutdownMode& mode, DataState* data, std::function<vo
   mode_ = mode;
   deadline_ = data->now.mono + Seconds(mode.now ? 0 : config_.shutdown_timeout_s);
   if (std::exchange(stage_, Stage::kWaits) == Stage::kNone) {
-    paused_before_ = std::exchange(data->writes_paused_until, kNever);
-    data->reads_paused_too = false;
-    data->pause_reason = "shutdown_in_progress";
+    data->pauses.Set(PauseReason::kShutdown, kNever);
     last_write_ = data->log.end();
     asked_until_ = -1;
   }
@@ -91,9 +93,6 @@ void Shutdown::Begin(const ShutdownMode& mode, DataState* data, std::function<vo
 
 void Shutdown::Step(DataState* data) {
   if (stage_ != Stage::kWaits) return;
-  // CLIENT UNPAUSE or a failover may have set another end, which counts if the server goes on.
-  const Instant until = std::exchange(data->writes_paused_until, kNever);
-  if (until != kNever) paused_before_ = until;
   // The keys of a lost slot go in spite of the pause.
   if (asked_until_ != data->log.end() && !data->replica) {
     last_write_ = data->log.end();
@@ -134,7 +133,7 @@ void Shutdown::GiveUp(std::string_view why, DataState* data) {
   log_.Warning(why);
   stage_ = Stage::kNone;
   mode_ = {};
-  if (data->writes_paused_until == kNever) data->writes_paused_until = paused_before_;
+  data->pauses.End(PauseReason::kShutdown);
   if (refused_) std::exchange(refused_, nullptr)();
 }
 

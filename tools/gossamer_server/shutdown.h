@@ -33,6 +33,9 @@ class Shutdown {
            std::function<void()> end);
 
   void Run(Call& call);
+  // Begins it for a client, who gets a reply only if it fails.
+  void Ask(Call& call, const ShutdownMode& mode);
+  bool restarts() const { return mode_.restart; }
   // `refused`, which may be null, is called if the server goes on after all.
   void Begin(const ShutdownMode& mode, DataState* data, std::function<void()> refused);
   // Goes on with what is under way. To be called in every turn, before replicas are fed.
@@ -60,7 +63,6 @@ class Shutdown {
   Stage stage_ = Stage::kNone;
   ShutdownMode mode_;
   Instant deadline_;
-  Instant paused_before_;                  // until when writes were paused for another reason
   int64_t last_write_ = 0;                 // in the history
   int64_t asked_until_ = -1;               // behind the last question for acknowledgements
   std::set<uint64_t> clients_;             // whose SHUTDOWN waits

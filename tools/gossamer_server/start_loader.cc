@@ -88,6 +88,7 @@ absl::Status StartLoader::Take(std::string_view bytes) {
   if (reader_) {
     if (absl::Status read = reader_->Feed(bytes); !read.ok()) return read;
     if (!reader_->done()) return absl::OkStatus();
+    data_.migrations.OnLoaded(loader_->imports());
     // Commands that follow may use them.
     absl::Status functions = data_.scripting.libraries.Restore(loader_->functions(), true, false);
     if (!functions.ok() || reader_->rest().empty()) return functions;

@@ -96,7 +96,7 @@ void WaitingClients::ServeKey(DatabaseId database, const std::string& key) {
 }
 
 bool WaitingClients::IsOver(const Session& s, bool rerouted) const {
-  if (s.wait == Session::Wait::kWrites) return data_.writes_paused_until <= data_.now.mono;
+  if (s.wait == Session::Wait::kWrites) return !data_.writes_paused();
   if (s.wait_until <= data_.now.mono) return true;
   if (s.wait != Session::Wait::kElements) return HasCopies(data_, s);
   // That a group of consumers is gone shows in no key that is there.

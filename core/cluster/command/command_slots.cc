@@ -254,6 +254,31 @@ CommandReply SetSlotCommand(CommandCall& call) {
   return reply;
 }
 
+// DEVIATION: Valkey keeps its epoch if that is the highest. With a new one the claim is on disk
+// before the source hears of it and deletes its keys.
+CommandReply TakeSlotsCommand(CommandCall& call) {
+  State& s = call.t.s;
+  if (!call.Is(1, "take") || call.size() % 2 == 0) return NoDataPlane(call);
+  SlotSet slots;
+  for (size_t i = 3; i < call.size(); i += 2) {
+    SlotRange range;
+    const bool read =
+        ParseSlot(call.word(i), &range.first) && ParseSlot(call.word(i + 1), &range.last);
+    if (!read || range.first > range.last) return BadSlot();
+    slots.SetRange(range);
+  }
+  const NodeKey source = FindLastingNode(s, call.word(2));
+  if (!source.valid()) return UnknownNode(call.word(2));
+  SlotSet foreign = slots;
+  foreign -= s.peers.facts(source).slots->set();
+  if (!foreign.empty()) return CommandReply::Error("Slots are no longer owned by source node");
+  if (!s.i_am_primary()) return CommandReply::Error("A replica takes no slots");
+  if (!TakeNextEpoch(call.t)) return CommandReply::Error("No epoch is left");
+  GiveSlots(call.t, slots, s.myself);
+  call.t.Todo(todo::kBroadcastPong);
+  return CommandReply::Ok();
+}
+
 CommandReply CountKeysInSlotCommand(CommandCall& call) {
   int64_t slot = 0;
   if (!ParseInteger(call.word(1), &slot)) {

@@ -54,12 +54,16 @@ constexpr CommandEntry kTable[] = {
     {"shards", 2, ShardsCommand, "SHARDS", "Slots and nodes of every shard."},
     {"slots", 2, SlotsCommand, "SLOTS", "Ranges of slots with the nodes that serve them."},
     {"help", 2, HelpCommand, "HELP", "This text."},
-    {"cancelslotmigrations", -2, NoDataPlane, "", ""},
+    {"cancelslotmigrations", -2, NoDataPlane, "CANCELSLOTMIGRATIONS",
+     "End all migrations of slots from this node."},
     {"flushslot", -3, NoDataPlane, "", ""},
-    {"getslotmigrations", 2, NoDataPlane, "", ""},
-    {"migrateslots", -4, NoDataPlane, "", ""},
+    {"getslotmigrations", 2, NoDataPlane, "GETSLOTMIGRATIONS",
+     "The latest migrations of slots, from and to this node."},
+    {"migrateslots", -4, NoDataPlane,
+     "MIGRATESLOTS SLOTSRANGE <start> <end> [<start> <end> ...] NODE <node-id> [SLOTSRANGE ...]",
+     "Move slots with their keys to other nodes."},
     {"slot-stats", -4, NoDataPlane, "", ""},
-    {"syncslots", -3, NoDataPlane, "", ""},
+    {"syncslots", -3, TakeSlotsCommand, "", ""},
 };
 
 }  // namespace

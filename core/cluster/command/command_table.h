@@ -87,7 +87,10 @@ CommandReply MyShardIdCommand(CommandCall& call);
 CommandReply KeySlotCommand(CommandCall& call);
 CommandReply CountFailureReportsCommand(CommandCall& call);
 CommandReply SaveConfigCommand(CommandCall& call);
-// Refuses commands that need keys or atomic slot migration, which the core does not have.
+// SYNCSLOTS TAKE <source> <first> <last> ...: claims slots whose keys have all arrived. Only the
+// data side says it; a client's SYNCSLOTS ends there.
+CommandReply TakeSlotsCommand(CommandCall& call);
+// Refuses commands that need keys, which the core does not have.
 CommandReply NoDataPlane(CommandCall& call);
 
 }  // namespace gossamer

@@ -13,7 +13,8 @@ void SetCurrentEpoch(Turn& t, Epoch epoch) {
   t.Event({.type = EventType::kCurrentEpochChanged, .epoch = epoch});
 }
 
-// Takes currentEpoch + 1 as this node's config epoch. False when no epoch is left.
+}  // namespace
+
 bool TakeNextEpoch(Turn& t) {
   if (t.s.current_epoch.value == UINT64_MAX) return false;
   SetCurrentEpoch(t, {t.s.current_epoch.value + 1});
@@ -21,8 +22,6 @@ bool TakeNextEpoch(Turn& t) {
   t.Todo(todo::kSaveFsync | (t.s.rules.bump_broadcasts ? todo::kBroadcastPong : 0));
   return true;
 }
-
-}  // namespace
 
 Ticket BatchTicket(Turn& t) {
   t.Todo(todo::kSaveFsync);

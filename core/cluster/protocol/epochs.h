@@ -17,6 +17,8 @@ void SaveClaim(Turn& t);
 void SetConfigEpoch(Turn& t, NodeKey node, Epoch epoch);
 // The highest epoch that this node knows of.
 Epoch MaxEpoch(const State& s);
+// Takes currentEpoch + 1 as this node's config epoch. False when no epoch is left.
+bool TakeNextEpoch(Turn& t);
 // Raises this node's config epoch above all others without asking anybody. False when it is the
 // highest already.
 bool BumpConfigEpoch(Turn& t);

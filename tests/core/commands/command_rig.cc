@@ -83,6 +83,7 @@ std::string CommandRig::Logged() {
 absl::Status CommandRig::CopyTo(CommandRig* other, bool as_commands, std::string_view meanwhile) {
   Snapshot::Options options;
   options.as_commands = as_commands;
+  options.imports = data.migrations.PendingImports();
   Snapshot snapshot(&data.keys, options);
   (*this)(meanwhile);
   while (snapshot.Step(1)) {
@@ -94,6 +95,7 @@ absl::Status CommandRig::CopyTo(CommandRig* other, bool as_commands, std::string
   for (const char byte : snapshot.Take()) {
     if (fed.ok()) fed = as_commands ? replay.Feed({&byte, 1}) : reader.Feed({&byte, 1});
   }
+  if (!as_commands) other->data.migrations.OnLoaded(loader.imports());
   return fed;
 }
 

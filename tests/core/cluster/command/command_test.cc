@@ -88,7 +88,7 @@ TEST(CommandTableTest, HelpNamesWhatCanBeUsed) {
        {"MEET", "SETSLOT", "FAILOVER", "SHARDS", "COUNT-FAILURE-REPORTS", "HELP"}) {
     EXPECT_EQ(named.count(name), 1u) << name;
   }
-  EXPECT_EQ(named.count("MIGRATESLOTS"), 0u);
+  EXPECT_EQ(named.count("SYNCSLOTS"), 0u);
 }
 
 TEST(CommandTableTest, WhatNeedsADataPlane) {

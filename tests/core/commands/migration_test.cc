@@ -1,0 +1,199 @@
+#include <string>
+#include <vector>
+
+#include "core/commands/data_digest.h"
+#include "core/commands/eviction.h"
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+#include "tests/core/commands/migration_rig.h"
+
+namespace gossamer {
+namespace {
+
+// Most of these leave other data if they run twice, or without the key that they read.
+std::string DrawMigrationWrite(Rng* rng) {
+  constexpr std::string_view kForms[] = {"INCR n@",
+                                         "APPEND n@ 1",
+                                         "RENAME n@ n@",
+                                         "DEL n@ n@ n@",
+                                         "MOVE n@ 1",
+                                         "COPY n@ n@ DB 0 REPLACE",
+                                         "PEXPIRE n@ #",
+                                         "RPUSH l@ # #",
+                                         "LMOVE l@ l@ LEFT RIGHT",
+                                         "SADD s@ # #",
+                                         "SPOP s@",
+                                         "SUNIONSTORE s@ s@ s@",
+                                         "ZINCRBY z@ 1 #",
+                                         "HINCRBY h@ f 1",
+                                         "HPEXPIRE h@ #0 FIELDS 1 f",
+                                         "XADD x@ * f #",
+                                         "XGROUP CREATE x@ g# 0",
+                                         "SELECT 0",
+                                         "SELECT 1"};
+  const std::string tag = "{" + std::to_string(rng->Below(3)) + "}";
+  std::string line;
+  for (const char c : kForms[rng->Below(std::size(kForms))]) {
+    if (c == '@') line += tag;
+    line += c == '@' || c == '#' ? std::to_string(rng->Below(12)) : std::string(1, c);
+  }
+  return line;
+}
+
+TEST(Migration, TheTargetHasTheSameDataWhateverChangesMeanwhile) {
+  for (uint64_t seed = 1; seed <= 10; ++seed) {
+    MigrationRig rig;
+    Rng rng(seed, "writes");
+    for (int i = 0; i < 1000; ++i) rig.source(DrawMigrationWrite(&rng));
+    rig.Begin();
+    while (rig.source.latest().state < MigrationState::kPaused) {
+      for (int i = 0; i < 10; ++i) rig.source(DrawMigrationWrite(&rng));
+      rig.source.Advance(Millis(1));
+      rig.Step(1);
+    }
+    rig.Settle();
+    ASSERT_EQ(rig.target.state(), "success") << rig.target.latest().message;
+    ASSERT_EQ(DigestOfAll(rig.target.data.keys), DigestOfAll(rig.source.data.keys)) << seed;
+  }
+}
+
+TEST(Migration, CopiesEachKeyOnceFromAnIndexThatGrowsAndShrinks) {
+  MigrationRig rig;
+  for (int i = 0; i < 500; ++i) rig.source("RPUSH {a}" + std::to_string(i) + " x");
+  rig.Begin();
+  for (int round = 0; rig.source.latest().state < MigrationState::kPaused; ++round) {
+    for (int i = 0; i < 4000; ++i) {
+      rig.source((round % 2 == 0 ? "INCR {a}n" : "DEL {a}n") + std::to_string(i));
+    }
+    rig.Step(50);
+  }
+  EXPECT_EQ(DigestOfAll(rig.target.data.keys), DigestOfAll(rig.source.data.keys));
+}
+
+TEST(Migration, TakesTheWordsOfValkeyCli) {
+  MigrationNode node(0);
+  EXPECT_EQ(node(R"(CLUSTER MIGRATESLOTS "SLOTSRANGE\x00" 1 2 NODE )" + MigrationNode::Id(1)),
+            "OK");
+}
+
+// The slot of {a} has arrived, and the source has not paused.
+struct HalfMigrated : testing::Test, MigrationRig {
+  void SetUp() override {
+    source("SET {a}1 x PX 10");
+    source("HSETEX {a}2 PX 10 FIELDS 1 f v");
+    source("SET b 1");
+    source.data.migrations.options().prevents_pause = true;
+    Begin("15495 15495");
+    Settle();
+    source.data.migrations.options().prevents_pause = false;
+    ASSERT_EQ(target.data.keys.size(), 2u);
+  }
+
+  void ExpectRolledBack(const std::string& why) {
+    StepImports(&target.data, &target);
+    EXPECT_EQ(target.state(), "failed");
+    EXPECT_THAT(target.latest().message, testing::HasSubstr(why));
+    EXPECT_EQ(target.data.keys.size(), 0u);
+    EXPECT_EQ(target.cluster_commands, 0);
+    EXPECT_THAT(target.Logged(), testing::ContainsRegex("UNLINK.*FINISH.*STATE failed"));
+  }
+};
+
+TEST_F(HalfMigrated, KeysAreNeitherShownNorRemoved) {
+  EXPECT_EQ(target("DBSIZE"), "0");
+  EXPECT_EQ(target("KEYS *"), "[]");
+  EXPECT_EQ(target("SCAN 0"), R"(["0", []])");
+  EXPECT_EQ(target("RANDOMKEY"), "nil");
+  target.Advance(Seconds(1));
+  ExpiryWalk walk;
+  EXPECT_EQ(ExpireSome(&target.data, &walk, 100), 0u);
+  target.data.options.max_memory = 1;
+  target.data.options.eviction.order = EvictionPolicy::Order::kRandom;
+  EXPECT_FALSE(MakeRoom(&target.data));
+  EXPECT_EQ(target.data.keys.size(), 2u);
+  source("SET {a}3 x");
+  Step(1);
+  ExpectRolledBack("OOM");
+}
+
+TEST_F(HalfMigrated, FilesTellOfItAndWhoeverLoadsThemCleansUp) {
+  for (const bool as_commands : {false, true}) {
+    MigrationNode heir(1);
+    ASSERT_TRUE(target.CopyTo(&heir, as_commands).ok());
+    EXPECT_EQ(heir.data.keys.size(), 2u);
+    EXPECT_EQ(heir("DBSIZE"), "0");
+    StepImports(&heir.data, &heir);
+    EXPECT_EQ(heir.data.keys.size(), 0u);
+  }
+}
+
+TEST_F(HalfMigrated, AnHeirThatOwnsTheSlotsKeepsTheKeys) {
+  MigrationNode heir(1);
+  ASSERT_TRUE(target.CopyTo(&heir, false).ok());
+  heir.SeeOwner(1);
+  StepImports(&heir.data, &heir);
+  EXPECT_EQ(heir("DBSIZE"), "2");
+}
+
+TEST_F(HalfMigrated, TheSourceMayWriteNothingElse) {
+  ToTarget("SET b 1\r\nSET {a}3 1\r\n");
+  ExpectRolledBack("expected a write to the slots");
+}
+
+TEST_F(HalfMigrated, EndsWhenAThirdNodeHasTheSlots) {
+  source.SeeOwner(2);
+  target.SeeOwner(2);
+  Step(1);
+  EXPECT_EQ(source.state(), "failed");
+  ExpectRolledBack("no longer owned");
+}
+
+TEST_F(HalfMigrated, AnOldGrantIsWorthNothing) {
+  Step(1);
+  target.Advance(Seconds(5));
+  Step(1);
+  ExpectRolledBack("not granted in time");
+  EXPECT_TRUE(source.data.writes_paused());
+  source.Advance(Seconds(10));
+  Step(1);
+  EXPECT_EQ(source("INCR b"), "2");
+}
+
+TEST_F(HalfMigrated, NothingButTheClaimEndsThePauseBehindAGrant) {
+  Settle();
+  EXPECT_EQ(source("CLIENT UNPAUSE"), "OK");
+  EXPECT_EQ(source("CLUSTER CANCELSLOTMIGRATIONS"), "OK");
+  slot_export->OnLost("reset");
+  Step(1);
+  EXPECT_TRUE(source.data.writes_paused());
+  source.SeeOwner(1);
+  Step(1);
+  EXPECT_EQ(source.state(), "success");
+  EXPECT_FALSE(source.data.writes_paused());
+}
+
+TEST_F(HalfMigrated, TheTargetWaitsForItsReplicasAndForTheEpochOfTheSource) {
+  target.data.followers.emplace_back().online = true;
+  source.known.config_epoch = 7;
+  Settle();
+  EXPECT_EQ(source.state(), "failover-paused");
+  target.data.followers[0].acknowledged = target.data.log.end();
+  Settle();
+  EXPECT_EQ(target.state(), "failover-granted");
+  target.known.config_epoch = 7;
+  Settle();
+  EXPECT_EQ(target.state(), "success");
+}
+
+TEST_F(HalfMigrated, ChangesThatPileUpEndIt) {
+  source.data.migrations.options().most_unsent_bytes = 100;
+  source("SET {a}1 " + std::string(100, 'x'));
+  Step(1);
+  EXPECT_EQ(source.state(), "failed");
+  EndSession(&target.data, &link);
+  ExpectRolledBack("Connection lost");
+}
+
+}  // namespace
+
+}  // namespace gossamer

@@ -1,0 +1,129 @@
+#include "tools/gossamer_server/migration_host.h"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "core/base/strings.h"
+#include "core/commands/slot_export.h"
+#include "core/commands/slot_import.h"
+#include "tools/gossamer_server/bus_link.h"
+#include "tools/gossamer_server/dump_pace.h"
+#include "tools/gossamer_server/outbound_socket.h"
+#include "tools/gossamer_server/server_clock.h"
+
+namespace gossamer::server {
+
+// A Link carries the bytes of one export.
+class MigrationHost::Link final : public Watched {
+ public:
+  Link(const SlotMigrations::Ref& migration, MigrationHost* owner)
+      : owner_(*owner),
+        export_(migration, &owner->data_, owner->host_),
+        socket_(&owner->loop_, this) {}
+
+  const SlotExport& slot_export() const { return export_; }
+
+  void OnReady(Readiness ready) override {
+    if (!socket_.open() || !export_.needs_connection()) return;
+    if (socket_.established()) return Read();
+    if (const absl::Status step = socket_.Establish(ready); !step.ok()) {
+      return export_.OnLost(ToStd(step.message()));
+    }
+    if (socket_.established()) export_.OnConnected();
+  }
+
+  // Returns whether there is more to do at once.
+  bool Step() {
+    // Values may be large, and clients wait meanwhile.
+    constexpr size_t kKeysAtOnce = 16;
+    if (!socket_.open() && export_.needs_connection()) Connect();
+    const Instant end = SampleClocks().mono + Micros(500);
+    size_t keys = 0;
+    do {
+      keys = pace_.KeysAt(owner_.data_.now.mono, owner_.data_.options.key_save_delay_us);
+      export_.Step(std::min(keys, kKeysAtOnce));
+    } while (keys != 0 && export_.copies() && SampleClocks().mono < end);
+    if (socket_.established() && export_.needs_connection()) Write();
+    if (!export_.needs_connection()) socket_.Close();
+    return keys != 0 && export_.copies();
+  }
+
+ private:
+  void Connect() {
+    const std::optional<KnownNode> target = owner_.host_->FindNode(export_.migration().target);
+    asio::ip::tcp::endpoint to;
+    if (!target || !EndpointFrom(target->address.ip, target->address.port, &to)) {
+      return export_.OnLost("its IP address is not known");
+    }
+    const absl::Status opened = socket_.Open(to, owner_.config_);
+    if (!opened.ok()) export_.OnLost(ToStd(opened.message()));
+  }
+
+  void Read() {
+    std::array<char, Transport::kLeastReadBytes> buffer;
+    const ssize_t got = socket_.transport().Read(buffer.data(), buffer.size());
+    if (got < 0 && (errno == EAGAIN || errno == EINTR)) return;
+    if (got < 0) return export_.OnLost(socket_.transport().Failure());
+    if (got == 0) return export_.OnLost("it hung up, and its list of migrations may say why");
+    export_.OnBytes({buffer.data(), static_cast<size_t>(got)});
+    // There may be more, of which nobody will tell.
+    socket_.Want(blocked_);
+  }
+
+  void Write() {
+    for (ssize_t put = 1; put > 0 && !export_.unsent().empty();) {
+      put = socket_.transport().Write(export_.unsent());
+      if (put < 0 && errno != EAGAIN && errno != EINTR) {
+        return export_.OnLost(socket_.transport().Failure());
+      }
+      export_.OnSent(static_cast<size_t>(std::max<ssize_t>(put, 0)));
+    }
+    const bool blocked = !export_.unsent().empty();
+    if (std::exchange(blocked_, blocked) != blocked) socket_.Want(blocked);
+  }
+
+  MigrationHost& owner_;
+  SlotExport export_;
+  OutboundSocket socket_;
+  DumpPace pace_;
+  bool blocked_ = false;
+};
+
+MigrationHost::MigrationHost(const ServerConfig& config, DataState* data, CommandHost* host,
+                             EventLoop* loop, Log* log)
+    : config_(config), data_(*data), host_(host), loop_(*loop), log_(*log) {}
+
+MigrationHost::~MigrationHost() = default;
+
+Instant MigrationHost::Step() {
+  SlotMigrations& migrations = data_.migrations;
+  if (data_.loading) return kNever;
+  // The turn may have been long, and a grant must not pass for younger than it is.
+  if (!migrations.under_way().empty()) AdvanceTime(SampleClocks(), &data_.now);
+  StepImports(&data_, host_);
+  for (const SlotMigrations::Ref& one : migrations.under_way()) {
+    if (!one->exports || links_.contains(one->name)) continue;
+    links_[one->name] = std::make_unique<Link>(one, this);
+  }
+  bool more = false;
+  for (const auto& [name, link] : links_) more = link->Step() || more;
+  std::erase_if(links_,
+                [](const auto& one) { return one.second->slot_export().migration().over(); });
+  for (const std::string& line : migrations.TakeNews()) log_.Notice(line);
+  migrations.Trim(static_cast<size_t>(data_.options.listed_migrations));
+  if (migrations.under_way().empty() || data_.replica) return kNever;
+  // What clients of other threads do begins no turn here.
+  return data_.now.mono + Millis(more ? 0 : 5);
+}
+
+int64_t MigrationHost::needed() const {
+  int64_t needed = INT64_MAX;
+  for (const auto& [name, link] : links_) needed = std::min(needed, link->slot_export().needed());
+  return needed;
+}
+
+}  // namespace gossamer::server

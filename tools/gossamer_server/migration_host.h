@@ -1,0 +1,46 @@
+// The MigrationHost keeps atomic slot migrations going: it gives each export a connection, and all
+// of them a little of each turn.
+//
+// Thread safety: the data's thread, with the DataLock.
+#ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_MIGRATION_HOST_H_
+#define GOSSAMER_TOOLS_GOSSAMER_SERVER_MIGRATION_HOST_H_
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "core/commands/command_host.h"
+#include "core/commands/data_state.h"
+#include "tools/gossamer_server/event_loop.h"
+#include "tools/gossamer_server/log.h"
+#include "tools/gossamer_server/server_config.h"
+
+namespace gossamer::server {
+
+class MigrationHost {
+ public:
+  // All of them outlive this.
+  MigrationHost(const ServerConfig& config, DataState* data, CommandHost* host, EventLoop* loop,
+                Log* log);
+  ~MigrationHost();
+
+  // To be called at the end of each turn. Returns when it wants the next one.
+  Instant Step();
+  // The position from which the replication log has to be kept.
+  int64_t needed() const;
+
+ private:
+  class Link;
+
+  const ServerConfig& config_;
+  DataState& data_;
+  CommandHost* host_;
+  EventLoop& loop_;
+  Log& log_;
+  std::map<std::string, std::unique_ptr<Link>> links_;  // by the name of the export
+};
+
+}  // namespace gossamer::server
+
+#endif  // GOSSAMER_TOOLS_GOSSAMER_SERVER_MIGRATION_HOST_H_
