@@ -192,6 +192,7 @@ CONFIG HELP x
 CONFIG GET
 CONFIG SET
 CONFIG SET port
+CONFIG SET port 65536
 CONFIG SET port 1 bind
 CONFIG SET nosuch 1
 CONFIG SET daemonize yes
@@ -342,8 +343,6 @@ DIFFERENT = [
     ("CLIENT SETINFO a b", "ERR Unrecognized option 'a'", NEWER),
     ("COMMAND GETKEYS GET", "ERR Invalid number of arguments specified for command", NEWER + " a command alone will do"),
     ("COMMAND GETKEYSANDFLAGS GET", "ERR Invalid number of arguments specified for command", NEWER + " a command alone will do"),
-    ("CONFIG SET port x", "ERR CONFIG SET failed (possibly related to argument 'port') - can't set immutable config",
-     "ours listens once, where it began"),
     ("CONFIG SET dir /nosuch", "ERR CONFIG SET failed (possibly related to argument 'dir') - can't set immutable config",
      "Redis: protected, unless enable-protected-configs; ours holds its nodes.conf open there"),
     ("CONFIG SET loglevel x", "ERR CONFIG SET failed (possibly related to argument 'loglevel') - argument(s) must be one of the "
@@ -408,10 +407,7 @@ DIFFERENT_IN_CLUSTER = [
 
 # What CONFIG SET may not change in ours and may in Redis, and why.
 FIXED_HERE = {
-    "bind": "listens once, where it began",
-    "port": "listens once, where it began",
     "tls-cluster": "the bus has the port that it began with",
-    "tls-port": "listens once, where it began",
 }
 
 # The lines of CLUSTER INFO in their order. SOURCE: Valkey 9.1, cluster_legacy.c

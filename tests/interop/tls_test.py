@@ -51,6 +51,14 @@ class TlsTest(case.Case):
     def raw(self, port, context, **options):
         return self.enterContext(context.wrap_socket(socket.create_connection(("127.0.0.1", port), 20), **options))
 
+    def test_a_port_changes_its_kind(self):
+        server = self.fleet.ours(cluster_enabled="no", **{**self.settings(), "tls_replication": "no"})
+        server("CONFIG", "SET", "port", 0, "tls-port", server.port)
+        client = self.connect(server.port)
+        client("CONFIG", "SET", "tls-port", 0, "port", server.port)
+        self.assertEqual(client("PING"), "PONG")
+        self.assertEqual(self.redis_cli("-p", server.port, "ping"), "PONG\n")
+
     def test_a_cluster_beside_redis(self):
         # Without pings in the stream the old primary needs no dump after the failover, during which it would not answer.
         everybody = [self.start(kind, io_threads=threads, repl_ping_replica_period=3600)

@@ -38,11 +38,16 @@ class ClientPort::Listener final : public Watched {
  public:
   Listener(ClientPort* port, int descriptor, bool tls)
       : port_(port), descriptor_(descriptor), tls_(tls) {}
-  ~Listener() override { ::close(descriptor_); }
+  ~Listener() override { Close(); }
 
+  void Close() {
+    if (descriptor_ >= 0) ::close(std::exchange(descriptor_, -1));
+  }
   int descriptor() const { return descriptor_; }
   bool tls() const { return tls_; }
-  void OnReady(Readiness /*ready*/) override { port_->Accept(this); }
+  void OnReady(Readiness /*ready*/) override {
+    if (descriptor_ >= 0) port_->Accept(this);
+  }
   bool serves_clients() const override { return true; }
 
  private:
@@ -80,20 +85,57 @@ absl::Status ClientPort::Start() {
                [worker] { return worker->EndTurn() ? Instant{} : kNever; });
     });
   }
-  absl::Status listening = Listen(config_.port, /*tls=*/false);
-  listening.Update(Listen(config_.tls.port, /*tls=*/true));
+  absl::Status listening = Listen(config_, /*tls=*/false);
+  listening.Update(Listen(config_, /*tls=*/true));
   return listening;
 }
 
-absl::Status ClientPort::Listen(uint16_t port, bool tls) {
+absl::Status ClientPort::Listen(const ServerConfig& config, bool tls) {
+  const uint16_t port = config.client_port(tls);
   if (port == 0) return absl::OkStatus();
   std::vector<int> descriptors;
-  absl::Status listening = OpenListeners(config_, port, "clients", &descriptors);
+  absl::Status listening = OpenListeners(config, port, "clients", &descriptors);
   for (const int descriptor : descriptors) {
     listeners_.push_back(std::make_unique<Listener>(this, descriptor, tls));
     loop_->Watch(descriptor, listeners_.back().get(), true, false);
   }
   return listening;
+}
+
+void ClientPort::StopListening(bool tls) {
+  for (auto& listener : listeners_) {
+    if (listener->tls() != tls) continue;
+    loop_->Forget(listener->descriptor());
+    listener->Close();
+    closed_listeners_.push_back(std::move(listener));
+  }
+  std::erase(listeners_, nullptr);
+  // This may be another thread than the loop's, which may have news for them in its hands.
+  loop_->Post([this] {
+    for (auto& listener : std::exchange(closed_listeners_, {})) loop_->Retire(std::move(listener));
+  });
+}
+
+absl::Status ClientPort::Move(const ServerConfig& next) {
+  std::vector<bool> kinds;
+  for (const bool tls : {false, true}) {
+    if (next.bind != config_.bind || next.client_port(tls) != config_.client_port(tls)) {
+      kinds.push_back(tls);
+    }
+  }
+  const auto listen_as = [&](const ServerConfig& config) {
+    // The old sockets go first, as the new ones may want their ports.
+    for (const bool tls : kinds) StopListening(tls);
+    absl::Status listening;
+    for (const bool tls : kinds) listening.Update(Listen(config, tls));
+    return listening;
+  };
+  absl::Status moved = listen_as(next);
+  if (moved.ok()) return moved;
+  if (const absl::Status back = listen_as(config_); !back.ok()) {
+    log_->Warning(std::string(back.message()));
+  }
+  return moved;
 }
 
 void ClientPort::StopThreads() {

@@ -65,6 +65,9 @@ class ClientPort {
   // Starts the other threads and opens the port. To be called without the lock, before any loop
   // runs.
   absl::Status Start();
+  // Listens where `next` says instead of where the configuration does; connections stay. After an
+  // error it listens where it did.
+  absl::Status Move(const ServerConfig& next);
   // Ends the other threads. To be called without the lock.
   void StopThreads();
   // The worker of the data's thread, which that thread gives its turns.
@@ -100,7 +103,8 @@ class ClientPort {
 
   // Ends the largest clients until the others fit into maxmemory-clients.
   void EvictClients();
-  absl::Status Listen(uint16_t port, bool tls);
+  absl::Status Listen(const ServerConfig& config, bool tls);
+  void StopListening(bool tls);
   void Accept(Listener* listener);
   void Take(int descriptor, bool tls);
   // Returns the error with which protected-mode refuses a client, or nothing.
@@ -122,6 +126,7 @@ class ClientPort {
   CommandMeter meter_{config_, clock_, &data_};
   ServerStats stats_;
   std::vector<std::unique_ptr<Listener>> listeners_;
+  std::vector<std::unique_ptr<Listener>> closed_listeners_;  // until the loop retires them
   bool accepting_ = true;
   std::map<uint64_t, std::unique_ptr<ClientConnection>> connections_;  // by id
   WaitingClients waiting_{&data_};

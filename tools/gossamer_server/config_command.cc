@@ -79,8 +79,8 @@ namespace {
 // Sets one directive, as its name and the value in one word.
 absl::Status SetDirective(const std::string& name, const std::string& value, ServerConfig* config) {
   std::vector<std::string> values;
-  const bool several =
-      name == "client-output-buffer-limit" || name == "latency-tracking-info-percentiles";
+  const bool several = name == "bind" || name == "client-output-buffer-limit" ||
+                       name == "latency-tracking-info-percentiles";
   if (!several) values = {value};
   if (several && !SplitQuotedWords(value, &values)) values.clear();
   std::vector<std::string> directive = {name};
@@ -93,6 +93,25 @@ absl::Status SetDirective(const std::string& name, const std::string& value, Ser
 
 void RefuseSet(Call& call, const std::string& name, const std::string& why) {
   call.reply.Error("ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + why);
+}
+
+// Lets an announced port that was the server's own follow it, unless it is `given` too. The bus
+// stays where the other nodes know it, also after CONFIG REWRITE and a restart.
+// DEVIATION: Valkey announces the new port + 10000, where it does not listen.
+void FollowPorts(const ServerConfig& before, const std::set<std::string>& given,
+                 ServerConfig* next) {
+  if (before.cluster.port == before.port && !given.contains("cluster-announce-port")) {
+    next->cluster.port = next->port;
+  }
+  if (before.cluster.tls_port == before.tls.port && !given.contains("cluster-announce-tls-port")) {
+    next->cluster.tls_port = next->tls.port;
+  }
+  if (next->actual_bus_port() == before.actual_bus_port()) return;
+  if (before.cluster_enabled) {
+    next->bus_port = before.actual_bus_port();
+  } else if (next->cluster.cport == before.actual_bus_port()) {
+    next->cluster.cport = next->actual_bus_port();
+  }
 }
 
 }  // namespace
@@ -116,8 +135,13 @@ void HostCommands::ConfigSet(Call& call) {
       applied = twice ? absl::InvalidArgumentError("duplicate parameter")
                       : SetDirective(name, std::string(call.words[i + 1]), &next);
     }
-    if (applied.ok()) applied = FinishConfig(&next);
     if (!applied.ok()) return RefuseSet(call, given, std::string(applied.message()));
+  }
+  FollowPorts(config_, seen, &next);
+  const std::string port = next.port != config_.port ? "port" : "tls-port";
+  // Of what can be set, only ports can contradict one another.
+  if (const absl::Status whole = FinishConfig(&next); !whole.ok()) {
+    return RefuseSet(call, port, std::string(whole.message()));
   }
   // A file is read anew even if its name is the same.
   const auto tls = seen.lower_bound("tls-");
@@ -126,6 +150,12 @@ void HostCommands::ConfigSet(Call& call) {
       return RefuseSet(call, *tls,
                        "Unable to update TLS configuration: " + std::string(loaded.message()));
     }
+  }
+  if (const absl::Status moved = parts_.clients->Move(next); !moved.ok()) {
+    const std::string why(moved.message());
+    return next.bind != config_.bind
+               ? RefuseSet(call, "bind", "Failed to bind to specified addresses: " + why)
+               : RefuseSet(call, port, "Unable to listen on this port: " + why);
   }
   // Both threads read the configuration, and here both stand still.
   OnBus(io_, [&] {

@@ -187,7 +187,8 @@ struct ServerConfig {
     if (tls.replication != cluster.tls_cluster) address.port = address.pport;
     return address;
   }
-  uint16_t cluster_client_port() const { return cluster.tls_cluster ? tls.port : port; }
+  uint16_t client_port(bool with_tls) const { return with_tls ? tls.port : port; }
+  uint16_t cluster_client_port() const { return client_port(cluster.tls_cluster); }
   uint16_t actual_bus_port() const {
     return bus_port != 0 ? bus_port : static_cast<uint16_t>(cluster_client_port() + 10000);
   }

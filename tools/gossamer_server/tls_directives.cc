@@ -35,12 +35,12 @@ absl::Status StoreIfRead(const absl::StatusOr<Read>& read, Value* value) {
 }
 
 template <auto field, int64_t max = INT32_MAX>
-constexpr Directive TlsNumber(std::string_view name, bool settable = true) {
+constexpr Directive TlsNumber(std::string_view name) {
   const auto set = [](const Words& words, ServerConfig* config) {
     return StoreIfRead(ReadInteger(words[0], 0, max), &(config->tls.*field));
   };
   const auto get = [](const ServerConfig& c) { return std::to_string(c.tls.*field); };
-  return {name, 1, 1, settable, set, get};
+  return {name, 1, 1, true, set, get};
 }
 
 template <auto field, const auto& choices>
@@ -61,7 +61,7 @@ constexpr Directive kTlsDirectives[] = {
     TlsChoice<&TlsSettings::auth_clients, kClientCertificates>("tls-auth-clients"),
     TlsChoice<&TlsSettings::auth_clients_user, kCertificateFields>("tls-auth-clients-user"),
     TlsNumber<&TlsSettings::auto_reload_interval_s>("tls-auto-reload-interval"),
-    TlsNumber<&TlsSettings::port, UINT16_MAX>("tls-port", /*settable=*/false),
+    TlsNumber<&TlsSettings::port, UINT16_MAX>("tls-port"),
     TlsNumber<&TlsSettings::session_cache_size>("tls-session-cache-size"),
     TlsNumber<&TlsSettings::session_cache_timeout_s>("tls-session-cache-timeout"),
     TlsText<&TlsSettings::ca_cert_dir>("tls-ca-cert-dir"),
