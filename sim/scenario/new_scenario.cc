@@ -131,6 +131,33 @@ std::string SizeText(const NewScenario& wanted) {
          "\n  replicas_per_shard: " + std::to_string(wanted.replicas_per_shard) + "\n";
 }
 
+std::string LossText(const Loss& loss, Duration at, Duration end) {
+  return "# The fault comes when the cluster has settled; then there is time to recover, also when "
+         "a\n"
+         "# first election fails. `expect` could say what must hold; without it every shard that "
+         "has a\n"
+         "# node left must be served at the end.\n"
+         "duration: " +
+         FormatDuration(end) + "\ntimeline:\n  - {at: " + FormatDuration(at) +
+         ", fault: " + loss.fault + ", target: " + loss.target + "}\n";
+}
+
+std::string HistoryText(const History& history, Duration at, Duration end) {
+  std::string out = "duration: " + FormatDuration(end + history.length) + "\n";
+  if (history.steps.empty()) return out;
+  out += "timeline:   # " + FormatDuration(at) + " is " + history.begin + "\n";
+  for (const History::Step& step : history.steps) {
+    const std::string when = FormatDuration(at + step.at);
+    out += step.item.empty() ? "  # seen at " + when + ": "
+                             : "  - {at: " + when + ", " + step.item + "}   # ";
+    out += step.remark + "\n";
+  }
+  out += "expect:\n  - {invariant: all}\n";
+  if (history.promotions == 0) return out;
+  return out + "  - {event: promoted, min: " + std::to_string(history.promotions) +
+         "}   # as seen\n";
+}
+
 }  // namespace
 
 Parsed<NewScenarioText> WriteNewScenario(const NewScenario& wanted) {
@@ -150,26 +177,21 @@ Parsed<NewScenarioText> WriteNewScenario(const NewScenario& wanted) {
   if (!zones.ok()) return zones.error();
   const Duration at = std::max(wanted.node_timeout * kSettleTimeouts, kLeastSettle);
   const Duration end = at + wanted.node_timeout * kRecoveryTimeouts + kMoreRecovery;
-  const std::string timeout = FormatDuration(wanted.node_timeout);
+  std::string config = "cluster-node-timeout: " + FormatDuration(wanted.node_timeout);
+  for (const std::string& option : wanted.options) config += ", " + option;
+  const std::optional<History>& history = wanted.history;
   made.text =
       "# Change what you like: gossamer-sim check says what is wrong, scenarios/README.md what "
       "there "
       "is.\nversion: 1\nname: " +
-      InFlow(wanted.name) + "\nabout: " + InFlow(loss.value().words) + "\n" +
+      InFlow(wanted.name) + "\nabout: " + InFlow(history ? history->about : loss.value().words) +
+      "\n" +
       (wanted.rules.empty()
            ? "# rules: valkey-8.0   # those of your release, see gossamer-sim list rules\n"
            : "rules: " + wanted.rules + "\n") +
-      "\n# The fault comes when the cluster has settled; then there is time to recover, also when "
-      "a\n"
-      "# first election fails. `expect` could say what must hold; without it every shard that has "
-      "a\n"
-      "# node left must be served at the end.\n"
-      "duration: " +
-      FormatDuration(end) + "\ntimeline:\n  - {at: " + FormatDuration(at) +
-      ", fault: " + loss.value().fault + ", target: " + loss.value().target + "}\n\ncluster:\n" +
-      "  config: {cluster-node-timeout: " + timeout +
-      "}   # what CONFIG GET cluster-node-timeout says\n" + zones.value() +
-      (layout ? StartText(lines) : SizeText(wanted));
+      "\n" + (history ? HistoryText(*history, at, end) : LossText(loss.value(), at, end)) +
+      "\ncluster:\n  config: {" + config + "}   # what CONFIG GET cluster-node-timeout says\n" +
+      zones.value() + (layout ? StartText(lines) : SizeText(wanted));
   return made;
 }
 

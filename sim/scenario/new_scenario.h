@@ -6,6 +6,7 @@
 #define GOSSAMER_SIM_SCENARIO_NEW_SCENARIO_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,20 @@
 #include "sim/scenario/zones.h"
 
 namespace gossamer::sim {
+
+// What happened to a cluster that exists.
+struct History {
+  struct Step {
+    Duration at;       // since the first one
+    std::string item;  // of the timeline, without `at` and braces; empty: there is only the remark
+    std::string remark;  // one line
+  };
+  std::string about;
+  std::string begin;  // the date of the first step
+  std::vector<Step> steps;
+  Duration length;         // until the last step has ended
+  int64_t promotions = 0;  // so many are expected at least
+};
 
 struct NewScenario {
   std::string name;
@@ -32,6 +47,8 @@ struct NewScenario {
   // `lose` says what is lost: zone=a, host=10.0.0.7, node=10.0.0.7:6379, shard=3, several after
   // commas, 10% of the nodes, or so many. When it is empty, one primary is.
   std::string lose;
+  std::optional<History> history;    // takes the place of `lose`
+  std::vector<std::string> options;  // beside the node timeout, each as "name: value"
 };
 
 struct NewScenarioText {

@@ -28,6 +28,7 @@ gossamer_interop(commands 30)
 gossamer_interop(data 10)
 gossamer_interop(failover 90)
 gossamer_interop(migration 25)
+gossamer_interop(ports 5)
 gossamer_interop(operations 12)
 gossamer_interop(replication 35)
 gossamer_interop(replay 10)
@@ -41,6 +42,12 @@ gossamer_add_ctest(interop_applications
   COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/applications_test.py"
     $<TARGET_FILE:gossamer-server> $<TARGET_FILE:gossamer-sim>
   DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop slow TIMEOUT 1800)
+
+gossamer_interop(incident 10 Quick)
+gossamer_add_ctest(interop_incident_kinds
+  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/incident_test.py"
+    $<TARGET_FILE:gossamer-server> $<TARGET_FILE:gossamer-sim> Kinds
+  DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop slow TIMEOUT 1200)
 
 gossamer_program(decode_capture SOURCES decode_capture.cc DEPS gossamer::bus)
 gossamer_interop(capture 40 $<TARGET_FILE:decode_capture>)

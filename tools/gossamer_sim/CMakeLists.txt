@@ -61,6 +61,10 @@ gossamer_program(gossamer-sim
     file_spool.h
     help.cc
     help.h
+    incident_scenario.cc
+    incident_scenario.h
+    input_ring.cc
+    input_ring.h
     list_command.cc
     load_errors.cc
     load_errors.h
@@ -91,7 +95,8 @@ gossamer_program(gossamer-sim
     sweep_command.cc
     sweep_report.cc
     sweep_report.h
-  DEPS gossamer_sim_tool gossamer_sweep gossamer_fidelity gossamer_real_cluster gossamer_input_log CLI11::CLI11 nlohmann_json::nlohmann_json)
+  DEPS gossamer_sim_tool gossamer_sweep gossamer_fidelity gossamer_real_cluster gossamer_input_log absl::time
+    CLI11::CLI11 nlohmann_json::nlohmann_json)
 
 # The man page and the shells' completions, from the program's own description of its command line.
 set(man "${PROJECT_BINARY_DIR}/share/man/man1")

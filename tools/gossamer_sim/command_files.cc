@@ -57,7 +57,8 @@ std::vector<std::string> InputsOf(const Arguments& arguments) {
   }
   const bool fidelity = arguments.command == Command::kFidelity;
   if (fidelity && inputs.empty()) inputs = {"tests/fidelity/runs.csv", "tests/fidelity/rates.csv"};
-  for (const std::string& file : {arguments.study.points, arguments.baseline.file}) {
+  for (const std::string& file :
+       {arguments.study.points, arguments.baseline.file, arguments.new_scenario.inputs}) {
     if (!file.empty()) inputs.push_back(file);
   }
   return inputs;

@@ -45,6 +45,7 @@ constexpr Examples kExamples[] = {
   gossamer-sim new nodes.txt --lose zone=a --out zone_a.yaml
   gossamer-sim new nodes.txt --lose zone=a --zones a=10.1.0.0/16,b=10.2.0.0/16 --out zone_a.yaml
   gossamer-sim new --shards 30 --replicas 1 --lose 10% --out storm.yaml
+  gossamer-sim new --from-inputs node.log --out incident.yaml
 )"},
     {"check", R"(  gossamer-sim check my-scenario.yaml
   gossamer-sim check scenarios/*/*.yaml --format github

@@ -83,6 +83,12 @@ void AddNew(CLI::App* app, Arguments* out) {
       ->group("The cluster");
   command->add_option("--replicas", wanted->replicas_text, "Of each shard; default: 1")
       ->group("The cluster");
+  command
+      ->add_option(
+          "--from-inputs", wanted->inputs,
+          "The cluster and its faults as a server saw them: its --gossamer-record-inputs file")
+      ->excludes("NODES", "--lose", "--node-timeout", "--shards", "--replicas")
+      ->group("What happens");
   command->add_option("--out", wanted->out, "Write to this file instead of stdout")
       ->group("Output");
   command->add_flag("--force", wanted->force, "Replace the file if it exists")->group("Output");

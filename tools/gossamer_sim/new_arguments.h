@@ -19,6 +19,7 @@ struct Arguments;
 
 struct NewArguments {
   std::string lose;
+  std::string inputs;  // path of a server's input log
   std::vector<std::string> zone_texts;
   std::vector<sim::ZoneMembers> zones;  // of zone_texts
   std::string out;                      // path, empty: stdout

@@ -13,8 +13,11 @@
 #include "sim/scenario/new_scenario.h"
 #include "sim/text/escape.h"
 #include "tools/gossamer_sim/commands.h"
+#include "tools/gossamer_sim/incident_scenario.h"
+#include "tools/gossamer_sim/input_ring.h"
 #include "tools/gossamer_sim/progress.h"
 #include "tools/gossamer_sim/scenario_file.h"
+#include "tools/input_log/incident.h"
 
 namespace gossamer::tool {
 namespace {
@@ -35,6 +38,20 @@ std::string NameOf(const Arguments& arguments) {
   const std::string& path = arguments.new_scenario.out;
   const std::string stem = std::filesystem::path(path).stem().string();
   return stem.empty() ? "my-cluster" : stem;
+}
+
+ExitCode TakeIncident(const std::string& path, sim::NewScenario* scenario) {
+  const std::optional<InputRing> ring = ReadInputRing(path);
+  if (!ring) return ExitCode::kEnvironment;
+  const auto incident = ReadIncident(ring->previous, ring->segment);
+  if (!incident.ok()) {
+    return Fail(ExitCode::kUsage, path + ": " + std::string(incident.status().message()));
+  }
+  scenario->nodes_file = path;
+  for (const std::string& note : TellIncident(*incident, scenario)) {
+    std::fprintf(stderr, "note: %s\n", note.c_str());
+  }
+  return ExitCode::kPass;
 }
 
 void SayWhatIsNext(const Arguments& arguments) {
@@ -67,6 +84,10 @@ ExitCode NewCommand(const Arguments& arguments) {
   scenario.node_timeout = wanted.node_timeout;
   scenario.rules = arguments.simulation.rules.value_or("");
   scenario.lose = wanted.lose;
+  if (!wanted.inputs.empty()) {
+    const ExitCode code = TakeIncident(wanted.inputs, &scenario);
+    if (code != ExitCode::kPass) return code;
+  }
   const auto made = sim::WriteNewScenario(scenario);
   if (!made.ok()) {
     const sim::UnitError& error = made.error();

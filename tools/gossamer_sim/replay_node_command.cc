@@ -1,12 +1,11 @@
 // `replay-node` runs the node of a server's input log again and says whether it did the same.
 #include <cstdio>
-#include <filesystem>
 #include <optional>
 #include <string>
 
 #include "absl/status/statusor.h"
 #include "tools/gossamer_sim/commands.h"
-#include "tools/gossamer_sim/scenario_file.h"
+#include "tools/gossamer_sim/input_ring.h"
 #include "tools/input_log/input_log.h"
 #include "tools/input_log/input_replay.h"
 
@@ -31,19 +30,15 @@ void PrintDifference(const ReplayedNode& node) {
 
 ExitCode ReplayNodeCommand(const Arguments& arguments) {
   const std::string& path = arguments.files.front();
-  const std::optional<std::string> bytes = ReadWholeFile(path, kMaxInputLogBytes);
-  if (!bytes) return ExitCode::kUsage;
+  const std::optional<InputRing> ring = ReadInputRing(path);
+  if (!ring) return ExitCode::kUsage;
   ReplayLines lines;
   if (arguments.show_events) {
     lines = [](Duration since, const std::string& line) {
       std::printf("%12.6f  %s\n", SecondsOf(since), line.c_str());
     };
   }
-  const std::string before = PreviousSegment(path);
-  std::optional<std::string> previous = std::string();
-  if (std::filesystem::exists(before)) previous = ReadWholeFile(before, kMaxInputLogBytes);
-  if (!previous) return ExitCode::kUsage;
-  const absl::StatusOr<ReplayedNode> node = ReplayNode(*previous, *bytes, lines);
+  const absl::StatusOr<ReplayedNode> node = ReplayNode(ring->previous, ring->segment, lines);
   if (!node.ok()) {
     std::fprintf(stderr, "gossamer-sim: %s: %s\n", path.c_str(),
                  std::string(node.status().message()).c_str());
@@ -53,7 +48,8 @@ ExitCode ReplayNodeCommand(const Arguments& arguments) {
     std::printf("%s, recorded by %s, rules %s\n", node->name.c_str(), node->program.c_str(),
                 node->rules.c_str());
     if (!node->unused_segment.empty()) {
-      std::printf("%s is left out: %s\n", before.c_str(), node->unused_segment.c_str());
+      std::printf("%s is left out: %s\n", PreviousSegment(path).c_str(),
+                  node->unused_segment.c_str());
     }
   }
   if (node->difference) {

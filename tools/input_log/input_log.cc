@@ -3,6 +3,8 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <filesystem>
+#include <system_error>
 #include <utility>
 
 #include "core/cluster/settings/config_options.h"
@@ -103,6 +105,10 @@ void InputLog::Fail() {
 absl::Status InputLog::Open(const std::string& path) {
   path_ = path;
   std::remove(PreviousSegment(path).c_str());
+  std::error_code ignored;
+  if (std::filesystem::is_regular_file(std::filesystem::symlink_status(path, ignored))) {
+    std::rename(path.c_str(), PreviousSegment(path).c_str());
+  }
   file_ = std::fopen(path.c_str(), "wbe");
   if (file_ == nullptr) return absl::ErrnoToStatus(errno, "cannot write " + path);
   return absl::OkStatus();

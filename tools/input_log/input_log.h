@@ -43,7 +43,8 @@ class InputLog {
   InputLog(const InputLog&) = delete;
   InputLog& operator=(const InputLog&) = delete;
 
-  // Begins FILE and removes what an earlier process left in FILE.1.
+  // Begins FILE. The last segment of an earlier process becomes FILE.1, as it tells of that one's
+  // end.
   absl::Status Open(const std::string& path);
   // Begins the next segment. Its number and whether it continues the one before are filled in.
   void BeginSegment(proto::InputLogHeader header);

@@ -44,11 +44,23 @@ std::vector<SlotKeys> KeysOf(const proto::Input& in) {
   return keys;
 }
 
+// Says whether a host can have had these times after `before`; no sum of such ones overflows.
+bool ArePossible(int64_t mono_us, int64_t wall_us, Instant before) {
+  constexpr int64_t kMostUs = int64_t{1} << 56;
+  return mono_us >= before.us && mono_us < kMostUs && wall_us >= 0 && wall_us < kMostUs;
+}
+
+// Who follows a replay. Each may be empty.
+struct Audience {
+  ReplayLines events;
+  InputWatcher watcher;
+};
+
 // A Replay runs one node again, and keeps for it what its host would keep.
 class Replay {
  public:
-  Replay(const proto::InputLogHeader& header, const ReplayLines& events)
-      : tables_(header.salt()), events_(events), begin_{header.mono_us()} {}
+  Replay(const proto::InputLogHeader& header, const Audience& audience)
+      : tables_(header.salt()), audience_(audience), begin_{header.mono_us()} {}
 
   // Makes the node that the header describes.
   absl::Status Start(const proto::InputLogHeader& header, ReplayedNode* out) {
@@ -79,28 +91,28 @@ class Replay {
     return absl::OkStatus();
   }
 
-  // Says whether the node is in the state of the snapshot that begins the next segment. If it is
-  // not, the replay differs there.
-  bool Follows(const proto::InputLogHeader& header, ReplayedNode* out) {
-    if (CanSnapshot(node_->node()) && Snapshot(node_->node()) == header.snapshot()) return true;
+  bool GoesOn(const ReplayedNode& out) const { return !out.difference || audience_.watcher; }
+
+  // The replay differs unless the node is in the state of the snapshot that begins the next
+  // segment.
+  void Compare(const proto::InputLogHeader& header, ReplayedNode* out) {
+    if (CanSnapshot(node_->node()) && Snapshot(node_->node()) == header.snapshot()) return;
     Differ(out->inputs, "the snapshot after it", out);
-    return false;
   }
 
-  // Gives the node one input. Returns false when its effects are not those that the log has.
-  bool Take(const proto::Input& input, ReplayedNode* out) {
+  // Gives the node one input. The replay differs when its effects are not those that the log has.
+  void Take(const proto::Input& input, ReplayedNode* out) {
     ++out->inputs;
     const Now now = NowOf(input.mono_us(), input.wall_us());
+    if (input.kind() == proto::Input::DATA) return Apply(input, now);
+    if (audience_.watcher) audience_.watcher(input, node_->node());
     Apply(input, now);
-    if (input.kind() == proto::Input::DATA) return true;
     out->end = now.mono;
     if (input.kind() == proto::Input::FRAME) ++out->messages;
     if (HashEffects(effects_, names()) != input.effects()) {
       Differ(out->inputs, proto::Input::Kind_Name(input.kind()), out);
-      return false;
     }
-    Execute(now.mono);
-    return true;
+    if (GoesOn(*out)) Execute(now.mono);
   }
 
   std::string Name() const {
@@ -201,14 +213,15 @@ class Replay {
     for (Effect& effect : effects_.list()) {
       if (auto* send = std::get_if<Send>(&effect); send != nullptr && send->after > persisted_) {
         held_.push_back({send->after, std::move(send->message)});
-      } else if (std::holds_alternative<Emit>(effect) && events_) {
-        events_(at - begin_, DescribeEffect(effect, names()));
+      } else if (std::holds_alternative<Emit>(effect) && audience_.events) {
+        audience_.events(at - begin_, DescribeEffect(effect, names()));
       }
     }
     effects_.Clear();
   }
 
   void Differ(uint64_t number, const std::string& what, ReplayedNode* out) {
+    if (out->difference) return;
     out->difference = number;
     out->difference_input = what;
     for (const Effect& effect : effects_.list()) {
@@ -221,7 +234,7 @@ class Replay {
   std::vector<Held> held_;
   std::unique_ptr<RecordedNode> node_;
   Ticket persisted_;
-  const ReplayLines& events_;
+  const Audience& audience_;
   Instant begin_;
 };
 
@@ -234,7 +247,8 @@ namespace {
 absl::StatusOr<proto::InputLogHeader> TakeHeader(std::string_view* bytes) {
   proto::InputLogPart part;
   bool broken = false;
-  if (!Next(bytes, &part, &broken) || !part.has_header()) {
+  if (!Next(bytes, &part, &broken) || !part.has_header() ||
+      !ArePossible(part.header().mono_us(), part.header().wall_us(), Instant{})) {
     return absl::InvalidArgumentError("this is no log of inputs");
   }
   if (part.header().format() != kInputLogFormat) {
@@ -244,16 +258,18 @@ absl::StatusOr<proto::InputLogHeader> TakeHeader(std::string_view* bytes) {
   return part.header();
 }
 
-// Gives the node the inputs in `bytes`, up to the first that has other effects.
+// Gives the node the inputs in `bytes`, for as long as the replay goes on.
 void TakeInputs(std::string_view bytes, Replay* replay, ReplayedNode* out) {
   proto::InputLogPart part;
   bool broken = false;
-  while (!out->difference && Next(&bytes, &part, &broken)) {
-    if (!part.has_input()) {
+  while (replay->GoesOn(*out) && Next(&bytes, &part, &broken)) {
+    const proto::Input& input = part.input();
+    const bool timed = input.kind() != proto::Input::DATA;
+    if (!part.has_input() || (timed && !ArePossible(input.mono_us(), input.wall_us(), out->end))) {
       broken = true;
       break;
     }
-    if (!replay->Take(part.input(), out)) break;
+    replay->Take(input, out);
   }
   out->complete = !broken;
 }
@@ -272,15 +288,35 @@ std::string WhyApart(const proto::InputLogHeader& first, const proto::InputLogHe
 
 absl::StatusOr<ReplayedNode> ReplayBoth(const proto::InputLogHeader& first, std::string_view inputs,
                                         const proto::InputLogHeader* second, std::string_view more,
-                                        const ReplayLines& events) {
+                                        const Audience& audience) {
   ReplayedNode out;
-  Replay replay(first, events);
+  Replay replay(first, audience);
   if (const absl::Status started = replay.Start(first, &out); !started.ok()) return started;
   TakeInputs(inputs, &replay, &out);
-  if (second != nullptr && !out.difference && replay.Follows(*second, &out)) {
+  if (second != nullptr) {
+    replay.Compare(*second, &out);
     TakeInputs(more, &replay, &out);
   }
   out.name = replay.Name();
+  return out;
+}
+
+absl::StatusOr<ReplayedNode> ReplayRing(std::string_view previous, std::string_view segment,
+                                        const Audience& audience) {
+  const auto header = TakeHeader(&segment);
+  if (!header.ok()) return header.status();
+  if (previous.empty()) return ReplayBoth(*header, segment, nullptr, {}, audience);
+  const auto before = TakeHeader(&previous);
+  if (before.ok() && SameProcess(*before, *header) && before->segment() == header->segment()) {
+    // Both files are copies of one segment, made before and after it ended and was renamed. The
+    // later copy has all of it.
+    return ReplayBoth(*before, previous, nullptr, {}, audience);
+  }
+  const std::string why =
+      before.ok() ? WhyApart(*before, *header) : std::string(before.status().message());
+  if (why.empty()) return ReplayBoth(*before, previous, &*header, segment, audience);
+  auto out = ReplayBoth(*header, segment, nullptr, {}, audience);
+  if (out.ok()) out->unused_segment = why;
   return out;
 }
 
@@ -288,21 +324,12 @@ absl::StatusOr<ReplayedNode> ReplayBoth(const proto::InputLogHeader& first, std:
 
 absl::StatusOr<ReplayedNode> ReplayNode(std::string_view previous, std::string_view segment,
                                         const ReplayLines& events) {
-  const auto header = TakeHeader(&segment);
-  if (!header.ok()) return header.status();
-  if (previous.empty()) return ReplayBoth(*header, segment, nullptr, {}, events);
-  const auto before = TakeHeader(&previous);
-  if (before.ok() && SameProcess(*before, *header) && before->segment() == header->segment()) {
-    // Both files are copies of one segment, made before and after it ended and was renamed. The
-    // later copy has all of it.
-    return ReplayBoth(*before, previous, nullptr, {}, events);
-  }
-  const std::string why =
-      before.ok() ? WhyApart(*before, *header) : std::string(before.status().message());
-  if (why.empty()) return ReplayBoth(*before, previous, &*header, segment, events);
-  auto out = ReplayBoth(*header, segment, nullptr, {}, events);
-  if (out.ok()) out->unused_segment = why;
-  return out;
+  return ReplayRing(previous, segment, {events, {}});
+}
+
+absl::StatusOr<ReplayedNode> WatchNode(std::string_view previous, std::string_view segment,
+                                       const InputWatcher& watcher) {
+  return ReplayRing(previous, segment, {{}, watcher});
 }
 
 }  // namespace gossamer

@@ -18,6 +18,11 @@
 
 namespace gossamer {
 
+class ClusterNode;
+namespace proto {
+class Input;
+}  // namespace proto
+
 struct ReplayedNode {
   std::string program;  // who wrote the log
   std::string rules;
@@ -47,6 +52,13 @@ using ReplayLines = std::function<void(Duration since, const std::string& line)>
 // given, is told of every event of the node.
 absl::StatusOr<ReplayedNode> ReplayNode(std::string_view previous, std::string_view segment,
                                         const ReplayLines& events);
+
+// An InputWatcher is shown each input that has a time, and the node before it gets that input.
+using InputWatcher = std::function<void(const proto::Input& input, const ClusterNode& node)>;
+
+// Does what ReplayNode does, but goes on after a difference.
+absl::StatusOr<ReplayedNode> WatchNode(std::string_view previous, std::string_view segment,
+                                       const InputWatcher& watcher);
 
 }  // namespace gossamer
 
