@@ -47,7 +47,7 @@ if(TARGET gossamer-server)
   install(FILES "${server_files}/gossamer-server.service" DESTINATION lib/systemd/system COMPONENT server)
   install(FILES "${server_files}/server.conf" DESTINATION "${CMAKE_INSTALL_DATADIR}/gossamer-server" COMPONENT server)
   install(FILES "${PROJECT_SOURCE_DIR}/tools/gossamer_server/README.md" "${PROJECT_SOURCE_DIR}/tools/gossamer_server/ACCESS.md"
-    "${PROJECT_SOURCE_DIR}/tools/gossamer_server/BACKUP.md"
+    "${PROJECT_SOURCE_DIR}/tools/gossamer_server/BACKUP.md" "${PROJECT_SOURCE_DIR}/tools/gossamer_server/INCIDENTS.md"
     DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/gossamer-server" COMPONENT server)
   install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" RENAME copyright
     DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/gossamer-server" COMPONENT server)
@@ -133,7 +133,6 @@ set(CPACK_DEBIAN_RUNTIME_PACKAGE_NAME gossamer)
 set(CPACK_DEBIAN_RUNTIME_DESCRIPTION "what an outage costs a Valkey or Redis cluster, by reproducible simulation
  gossamer-sim runs the cluster bus and failover code of a Valkey-compatible core on a virtual clock and a simulated
  network, and reports how long detection and failover took.")
-set(CPACK_DEBIAN_RUNTIME_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libgossamer-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_DEVELOPMENT_DESCRIPTION "Valkey-compatible cluster core and simulator, libraries and headers
@@ -145,11 +144,19 @@ set(CPACK_DEBIAN_SERVER_PACKAGE_SECTION database)
 set(CPACK_DEBIAN_SERVER_DESCRIPTION "strings in memory for Valkey and Redis clients, alone or in a cluster
  A member of clusters of its own kind, or beside Valkey and Redis nodes, with replicas, failover and dumps. Enable it by
  systemctl enable --now gossamer-server once /etc/gossamer/server.conf says what you want.")
-set(CPACK_DEBIAN_SERVER_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_SERVER_PACKAGE_DEPENDS adduser)
 # For gossamer-backup. The container image goes without Python.
 set(CPACK_DEBIAN_SERVER_PACKAGE_RECOMMENDS "python3-redis, redis-tools")
 set(CPACK_DEBIAN_SERVER_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 set(CPACK_DEBIAN_SERVER_PACKAGE_CONTROL_EXTRA
   "${server_files}/postinst" "${server_files}/prerm" "${server_files}/postrm")
+if(CMAKE_CROSSCOMPILING)
+  # dpkg-shlibdeps knows installed libraries only. These are Debian 12's.
+  set(libraries "libabsl20220623, libc6 (>= 2.36), libgcc-s1, libprotobuf32, libstdc++6 (>= 12)")
+  set(CPACK_DEBIAN_RUNTIME_PACKAGE_DEPENDS "${libraries}, libyaml-cpp0.7")
+  string(APPEND CPACK_DEBIAN_SERVER_PACKAGE_DEPENDS ", ${libraries}, libssl3")
+else()
+  set(CPACK_DEBIAN_RUNTIME_PACKAGE_SHLIBDEPS ON)
+  set(CPACK_DEBIAN_SERVER_PACKAGE_SHLIBDEPS ON)
+endif()
 include(CPack)

@@ -85,7 +85,8 @@ endif()
 if(GOSSAMER_X86_LEVEL AND CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64)$")
   target_compile_options(gossamer_flags INTERFACE "-march=${GOSSAMER_X86_LEVEL}")
 endif()
-if(GOSSAMER_LINKER_FLAG)
+# A cross compiler finds only the linker that came with it.
+if(GOSSAMER_LINKER_FLAG AND NOT CMAKE_CROSSCOMPILING)
   target_link_options(gossamer_flags INTERFACE "${GOSSAMER_LINKER_FLAG}")
 endif()
 
