@@ -17,3 +17,9 @@ gossamer_add_ctest(kubernetes_moves COMMAND ${scripts} Moves DIRECTORY "${PROJEC
 gossamer_add_ctest(kubernetes_helm
   COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/helm_test.py" "${PROJECT_BINARY_DIR}"
   DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools slow TIMEOUT 3600)
+
+# The image and the simulator for arm64; skipped unless `tools/dev build arm64` has made them.
+gossamer_add_ctest(arm64
+  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/arm64_test.py" "${PROJECT_SOURCE_DIR}/build/arm64"
+    $<TARGET_FILE:gossamer-server>
+  DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools slow TIMEOUT 3600)

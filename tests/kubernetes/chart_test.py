@@ -40,7 +40,8 @@ class Chart(unittest.TestCase):
 
     def test_schema_refuses(self):
         for change in ({"shards": 2}, {"shard": 3}, {"memory": "2 GB"}, {"persistence": {"mode": "disk"}},
-                       {"placement": {"zones": "Hard"}}, {"join": "10.0.0.7"}):
+                       {"placement": {"zones": "Hard"}}, {"join": "10.0.0.7"}, {"rollout": {"order": "any"}},
+                       {"auth": {"enabled": False, "usersSecret": "users"}}):
             with self.subTest(change), self.assertRaises(jsonschema.ValidationError):
                 jsonschema.validate(change, self.schema)
 

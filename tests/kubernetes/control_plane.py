@@ -1,6 +1,6 @@
 """A Kubernetes without containers: the real API server, controllers and scheduler on this machine, for as long as a test runs.
 
-Everything listens on loopback. Call network.enter() first: the ports are then the test's own.
+Call network.enter() first: the addresses and ports are then the test's own.
 """
 
 import json
@@ -17,7 +17,9 @@ import case
 PROGRAMS = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubectl", "helm"]
 PACKAGES = ["etcd", "kubernetes-server", "kubernetes-client", "kubernetes-helm"]
 TOKEN = "a-token-of-this-test"
-PORT = 6443
+PORT = 443
+# Where pods reach the API server.
+ADDRESS = "10.77.0.254"
 
 
 def find_programs(directory):
@@ -51,8 +53,8 @@ class ControlPlane:
         os.environ["KUBECONFIG"] = self._path("kubeconfig")
         os.environ["HOME"] = directory
         self._start("etcd", data_dir=self._path("etcd"), unsafe_no_fsync="true")
-        self._start("kube-apiserver", etcd_servers="http://127.0.0.1:2379", bind_address="127.0.0.1", secure_port=PORT,
-                    advertise_address="10.77.0.254",
+        self._start("kube-apiserver", etcd_servers="http://127.0.0.1:2379", bind_address="0.0.0.0", secure_port=PORT,
+                    advertise_address=ADDRESS,
                     cert_dir=self._path("certificates"), token_auth_file=self._path("tokens.csv"), authorization_mode="RBAC",
                     service_account_issuer="https://kubernetes.default.svc", service_account_key_file=key,
                     service_account_signing_key_file=key, service_cluster_ip_range="10.96.0.0/16",
@@ -64,6 +66,7 @@ class ControlPlane:
         # Nobody renews the leases of the nodes, so that nobody may judge them by these.
         self._start("kube-controller-manager", kubeconfig=self._path("kubeconfig"), bind_address="127.0.0.1",
                     service_account_private_key_file=key, leader_elect="false", enable_hostpath_provisioner="true",
+                    root_ca_file=self._path("certificates/apiserver.crt"),
                     controllers="*,-node-lifecycle-controller,-taint-eviction-controller")
         self._start("kube-scheduler", kubeconfig=self._path("kubeconfig"), bind_address="127.0.0.1", leader_elect="false")
 

@@ -7,34 +7,22 @@ The image is made from the build's own package. Pods run in its file system, eac
 """
 
 import base64
-import glob
 import os
-import shutil
 import sys
 import tempfile
 import unittest
 
 from load import Load
-from pods import ROOT, Client, until
+from pods import ELECTION_WON, ROOT, Client, make_certificates, until
 
-import case
 import network
-from control_plane import ControlPlane, find_programs, run
+from control_plane import ADDRESS, ControlPlane, find_programs, run
+from image import make_image
 from kubelet import Kubelet
 
 CHART = os.path.join(ROOT, "tools", "kubernetes", "chart")
 ZONES = ["a", "a", "b", "b", "c", "c"]
 BUILD = ""
-
-
-def make_image(work):
-    """The file system of the image, made from a package of the build."""
-    if not (shutil.which("mmdebstrap") and shutil.which("umoci")):
-        case.skip("needs mmdebstrap and umoci: apt-get install -y mmdebstrap umoci")
-    run("rm", "-rf", f"{work}/image", f"{work}/bundle", f"{work}/packages")
-    run("cpack", "--config", f"{BUILD}/CPackConfig.cmake", "-B", f"{work}/packages", "-D", "CPACK_COMPONENTS_ALL=server")
-    run(f"{ROOT}/tools/kubernetes/image", "--out", f"{work}/image", "--tag", "test", *glob.glob(f"{work}/packages/*.deb"))
-    run("umoci", "unpack", "--image", f"{work}/image:test", f"{work}/bundle")
 
 
 class Chart(unittest.TestCase):
@@ -44,7 +32,8 @@ class Chart(unittest.TestCase):
         cls.plane = ControlPlane(cls.directory.name)
         cls.addClassCleanup(cls.directory.cleanup)
         cls.addClassCleanup(cls.plane.close)
-        until(lambda: cls.plane.call("GET", "/api/v1/namespaces/default/serviceaccounts")["items"], "the controllers")
+        until(lambda: cls.plane.call("GET", "/api/v1/namespaces/default/serviceaccounts")["items"],
+              lambda: f"the controllers\n{cls.plane.logs()}", patience=300)
 
     def test_values(self):
         """What any set of values renders is accepted to the last field."""
@@ -55,7 +44,8 @@ class Chart(unittest.TestCase):
                        "networkPolicy.enabled=true,networkPolicy.clients[0].podSelector.matchLabels.app=shop,config.maxclients=500",
                        "image.pullSecrets[0].name=key,podAnnotations.note=yes,sysctls.net\\.core\\.somaxconn=1024",
                        "placement.tolerations[0].operator=Exists,placement.priorityClassName=system-cluster-critical",
-                       "placement.nodeSelector.disk=fast,placement.hosts=any"):
+                       "tls.secret=tls,tls.clientCertificates=false,auth.usersSecret=users,metrics.enabled=true",
+                       "rollout.order=ordinal,rollout.image=other:1", "placement.nodeSelector.disk=fast,placement.hosts=any"):
             with self.subTest(values):
                 text = run("helm", "template", "trial", CHART, "--set", values)
                 run("kubectl", "create", "--dry-run=server", "--validate=strict", "-f", "-", given=text)
@@ -63,6 +53,10 @@ class Chart(unittest.TestCase):
     def test_life_of_a_cluster(self):
         hosts = network.Network(40)
         self.addCleanup(hosts.close)
+        run("ip", "address", "add", f"{ADDRESS}/24", "dev", "br0")
+        self.tls = make_certificates(f"{self.directory.name}/tls")
+        run("kubectl", "create", "secret", "generic", "tls", f"--from-file={self.directory.name}/tls")
+        run("kubectl", "create", "secret", "generic", "users", "--from-literal=users.acl=user shop on >bread +@read")
         self.client_host, *others = hosts.hosts
         self.kubelet = Kubelet(self.plane, f"{BUILD}/gen/kubernetes/bundle/rootfs", others, self.directory.name)
         self.make_nodes()
@@ -91,12 +85,12 @@ class Chart(unittest.TestCase):
         if words[0] == "upgrade":
             words = [*words, "--reuse-values"]
         return run("helm", *words, CHART, "--wait", "--wait-for-jobs", "--timeout", "20m",
-                   "--set", "nodeTimeoutSeconds=5,lingerSeconds=2")
+                   "--set", "nodeTimeoutSeconds=5,lingerSeconds=2,tls.secret=tls,auth.usersSecret=users")
 
     def connect(self, place):
         host, port = place.rsplit(":", 1)
         with self.client_host.inside():
-            client = Client(int(port), self.kubelet.address(host))
+            client = Client(int(port), self.kubelet.address(host), self.tls)
         client("AUTH", base64.b64decode(self.plane.call("GET", "/api/v1/namespaces/default/secrets/db")["data"]["password"]).decode())
         return client
 
@@ -126,11 +120,16 @@ class Chart(unittest.TestCase):
         self.assertEqual(sorted(first.values()), ["a", "b", "c"])
         self.assertTrue(all(first[shard] != second[shard] for shard in first), (first, second))
 
-        # Another configuration reaches all pods one by one.
+        # Another configuration reaches all pods one by one, and so do other users. Each costs a shard one failover.
         load = self.load()
         load.start()
         self.helm("upgrade", "db", "--set", "config.maxclients=5000")
         self.assertEqual(self.ask("db-2-0", "CONFIG", "GET", "maxclients"), ["maxclients", "5000"])
+        self.assertEqual(self.kubelet.logs(0).lower().count(ELECTION_WON), 3)
+        self.plane.call("PATCH", "/api/v1/namespaces/default/secrets/users", {"stringData": {"users.acl": "user bank on >coin"}})
+        self.helm("upgrade", "db")
+        self.assertEqual(self.ask("db-2-0", "ACL", "USERS"), ["bank", "default"])
+        self.assertEqual(self.kubelet.logs(0).lower().count(ELECTION_WON), 6)
         self.assertEqual(load.finish(), [])
 
         # A machine is emptied.
@@ -166,7 +165,7 @@ if __name__ == "__main__":
     place = os.path.join(BUILD, "gen", "kubernetes")
     os.makedirs(place, exist_ok=True)
     if not network.is_inside():
-        make_image(place)
+        make_image(BUILD, place)
     find_programs(os.path.join(place, "programs"))
     network.enter()
     del sys.argv[1]

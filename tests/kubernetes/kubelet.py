@@ -13,6 +13,8 @@ import threading
 import time
 import urllib.error
 
+from control_plane import ADDRESS
+
 # Arguments: the root, user:group, pairs of a volume's folder and its place, "--", the command.
 ENTER = """
 set -e
@@ -56,7 +58,7 @@ class Kubelet(threading.Thread):
 
     def _tell_names(self):
         """Stands for the name service."""
-        lines = ["127.0.0.1 localhost\n"]
+        lines = ["127.0.0.1 localhost\n", f"{ADDRESS} kubernetes.default.svc\n"]
         for pod in self.pods.values():
             if "subdomain" in pod["spec"] and "podIP" in pod["status"]:
                 name, space = pod["metadata"]["name"], pod["metadata"]["namespace"]
@@ -71,8 +73,9 @@ class Kubelet(threading.Thread):
         with open(os.path.join(self.root, "etc", "hosts"), encoding="ascii") as names:
             return next((line.split()[0] for line in names if line.split()[1] == host), host)
 
-    def logs(self):
-        return "\n".join(run.log() for run in self._runs.values())
+    def logs(self, most=3000):
+        """The last characters of each pod that there ever was; with 0 all."""
+        return "\n".join(run.log(most) for run in list(self._runs.values()))
 
     def close(self):
         self.is_ending = True
@@ -130,7 +133,7 @@ class PodRun(threading.Thread):
             else:
                 self._restarts += 1
                 self._start()
-            time.sleep(0.5)
+            time.sleep(2)
         if self.process.poll() is None:
             self._stop()
         self._forget()
@@ -204,22 +207,36 @@ class PodRun(threading.Thread):
         os.makedirs(self._folder)
         folders = {}
         for volume in self._spec["volumes"]:
-            if "configMap" in volume:
-                folder = folders[volume["name"]] = os.path.join(self._folder, volume["name"])
-                os.makedirs(folder)
-                for name, text in self._get("configmaps", volume["configMap"]["name"])["data"].items():
-                    with open(os.path.join(folder, name), "w", encoding="utf-8") as file:
-                        file.write(text)
-                    os.chmod(os.path.join(folder, name), volume["configMap"]["defaultMode"])
-            elif "persistentVolumeClaim" in volume:
+            if "persistentVolumeClaim" in volume:
                 claim = self._get("persistentvolumeclaims", volume["persistentVolumeClaim"]["claimName"])
                 disk = self._kubelet.plane.call("GET", f"/api/v1/persistentvolumes/{claim['spec']['volumeName']}")
                 folders[volume["name"]] = disk["spec"]["hostPath"]["path"]
                 os.chown(folders[volume["name"]], -1, self._spec["securityContext"]["fsGroup"])
                 os.chmod(folders[volume["name"]], 0o2775)
+            else:
+                folder = folders[volume["name"]] = os.path.join(self._folder, volume["name"])
+                os.makedirs(folder)
+                mode = next(part["defaultMode"] for part in volume.values() if isinstance(part, dict))
+                for name, text in self._files(volume).items():
+                    with open(os.path.join(folder, name), "w", encoding="utf-8") as file:
+                        file.write(text)
+                        os.fchown(file.fileno(), -1, self._spec["securityContext"]["fsGroup"])
+                        os.fchmod(file.fileno(), mode)
         for mount in self._container["volumeMounts"]:
             os.makedirs(self._kubelet.root + mount["mountPath"], exist_ok=True)
         return folders
+
+    def _files(self, source):
+        """Name to text, of a volume or of a part of a projected one."""
+        if "projected" in source:
+            return {name: text for part in source["projected"]["sources"] for name, text in self._files(part).items()}
+        if "configMap" in source:
+            return self._get("configmaps", source["configMap"]["name"])["data"]
+        if "secret" in source:
+            data = self._get("secrets", source["secret"]["secretName"])["data"]
+            return {name: base64.b64decode(text).decode() for name, text in data.items()}
+        given = self._kubelet.plane.call("POST", f"{self._space}/serviceaccounts/{self._spec['serviceAccountName']}/token", {"spec": {}})
+        return {source["serviceAccountToken"]["path"]: given["status"]["token"]}
 
     def _make_environment(self):
         found = {}
@@ -235,9 +252,9 @@ class PodRun(threading.Thread):
             found[entry["name"]] = value
         return found
 
-    def log(self):
+    def log(self, most):
         path = f"{self._folder}/output"
         if not os.path.exists(path):
             return ""
         with open(path, encoding="utf-8", errors="replace") as text:
-            return f"==== {self._name} {self._host.ip}\n{text.read()[-3000:]}"
+            return f"==== {self._name} {self._host.ip}\n{text.read()[-most:]}"

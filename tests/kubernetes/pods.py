@@ -1,8 +1,10 @@
 """Pods of a test: processes on this machine that the chart's scripts start and stop as Kubernetes would."""
 
 import os
+import ssl
 import subprocess
 import sys
+import tempfile
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
@@ -11,6 +13,8 @@ sys.path.insert(0, os.path.join(ROOT, "tests", "interop"))
 
 from servers import Client, PATIENCE, Reply, free_ports, until  # noqa: E402,F401
 
+# As all servers log it, but for capitals.
+ELECTION_WON = "election won"
 # Stands for the name service: the names of pods lead to the addresses in $HOSTS.
 GETENT = """#!/bin/sh
 case $2 in
@@ -18,6 +22,20 @@ case $2 in
   *) echo "$2" ;;
 esac
 """
+
+
+def make_certificates(folder):
+    """Fills a new folder as the Secret of `tls.secret`; returns what a client needs."""
+    os.makedirs(folder)
+    for name, signed in (("ca", []), ("tls", ["-CA", "ca.crt", "-CAkey", "ca.key"])):
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", *signed,
+                        "-subj", f"/CN={name}", "-keyout", f"{name}.key", "-out", f"{name}.crt"], cwd=folder, check=True,
+                       capture_output=True)
+    os.remove(f"{folder}/ca.key")
+    context = ssl.create_default_context(cafile=f"{folder}/ca.crt")
+    context.check_hostname = False
+    context.load_cert_chain(f"{folder}/tls.crt", f"{folder}/tls.key")
+    return context
 
 
 class Pods:
@@ -28,13 +46,18 @@ class Pods:
         self._hosts = os.path.join(directory, "hosts")
         programs = os.path.join(directory, "programs")
         os.makedirs(programs)
-        os.symlink(program, os.path.join(programs, os.path.basename(program)))
+        self.program = program
+        self._tls = None
         with open(os.path.join(programs, "getent"), "w", encoding="ascii") as script:
             script.write(GETENT)
         os.chmod(os.path.join(programs, "getent"), 0o755)
         self.environment = {**os.environ, "PATH": f"{programs}:{os.environ['PATH']}", "HOSTS": self._hosts, "LINGER_S": "0",
                             "FAILOVER_S": "0", "PATIENCE_S": str(PATIENCE), "REDISCLI_AUTH": 'a "secret" \\ word', **environment}
         self.pods = []
+
+    def use_tls(self):
+        self.environment["TLS"] = os.path.join(self.directory, "tls")
+        self._tls = make_certificates(self.environment["TLS"])
 
     def add(self, shard, ordinal, **config):
         self.pods.append(Pod(self, f"db-{shard}-{ordinal}.db-nodes.test", free_ports(1)[0], config))
@@ -49,7 +72,7 @@ class Pods:
         """What a client needs: how to connect to a node, and a first one."""
         def connect(place):
             host, port = place.rsplit(":", 1)
-            client = Client(int(port), host)
+            client = Client(int(port), host, self._tls)
             client("AUTH", self.environment["REDISCLI_AUTH"])
             return client
         return connect, f"{self.pods[0].address}:{self.pods[0].port}"
@@ -68,11 +91,10 @@ class Pods:
                 pod.process.wait()
 
     def logs(self):
-        texts = []
-        for pod in self.pods:
-            with open(os.path.join(pod.data, "output"), encoding="utf-8", errors="replace") as log:
-                texts.append(f"==== {pod.node} {pod.address}\n{log.read()[-4000:]}")
-        return "\n".join(texts)
+        return "\n".join(f"==== {pod.node} {pod.address}\n{pod.log()[-4000:]}" for pod in self.pods)
+
+    def elections_won(self):
+        return sum(pod.log().lower().count(ELECTION_WON) for pod in self.pods)
 
 
 class Pod:
@@ -93,7 +115,11 @@ class Pod:
         config = os.path.join(self.data, "chart.conf")
         with open(config, "w", encoding="ascii") as text:
             text.writelines(f"{name} {value}\n" for name, value in {**self._config, "bind": self.address}.items())
-        own = {"CONFIG": config, "DATA": self.data, "RUN": self.data, "NODE": self.node, "ANNOUNCE": self.address, **environment}
+        # Stands for the image: start.sh finds the program that the pods have now.
+        image = tempfile.mkdtemp(dir=self.data)
+        os.symlink(self._pods.program, os.path.join(image, os.path.basename(self._pods.program)))
+        own = {"PATH": f"{image}:{self._pods.environment['PATH']}",
+               "CONFIG": config, "DATA": self.data, "RUN": self.data, "NODE": self.node, "ANNOUNCE": self.address, **environment}
         with open(os.path.join(self.data, "output"), "ab") as output:
             self.process = subprocess.Popen([os.path.join(SCRIPTS, "start.sh")], env={**self._pods.environment, **own},
                                             stdin=subprocess.DEVNULL, stdout=output, stderr=output)
@@ -104,6 +130,10 @@ class Pod:
             return client(*words)
         finally:
             client.close()
+
+    def log(self):
+        with open(os.path.join(self.data, "output"), encoding="utf-8", errors="replace") as log:
+            return log.read()
 
     def probe(self, script):
         """Whether a probe of the kubelet succeeds."""

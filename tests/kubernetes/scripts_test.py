@@ -2,12 +2,14 @@
 """The scripts of the Helm chart with real servers on this machine: `scripts_test.py <gossamer-server> [unittest arguments]`."""
 
 import os
+import pathlib
 import sys
 import tempfile
 import unittest
 
 from load import Load
-from pods import PATIENCE, Pods, until
+from pods import PATIENCE, Pods, Reply, until
+from stateful_sets import StatefulSets
 
 SERVER = ""
 # Another server of this protocol: VALKEY=/usr/bin/valkey-server takes Valkey's.
@@ -39,11 +41,38 @@ class Case(unittest.TestCase):
             for ordinal in range(replicas + 1):
                 (pods or self.pods).add(shard, ordinal, **config).start()
 
-    def form(self, shards, pods=None, **environment):
+    def form(self, shards, pods=None, script="form.sh", **environment):
         """As the chart's job calls it."""
         pods = pods or self.pods
         words = [" ".join(pod.node for pod in pods.pods if pod.host.startswith(f"db-{shard}-")) for shard in range(shards)]
-        return pods.run("form.sh", *words, **environment)
+        return pods.run(script, *words, **environment)
+
+    def start_under_load(self):
+        """Three shards, a client of theirs, and what stands for Kubernetes."""
+        self.start(range(3))
+        self.form(3)
+        for pod in self.pods.pods:
+            pod.until_ready()
+        load = Load(*self.pods.entry())
+        load.start()
+        sets = StatefulSets(self.pods, load.go_on)
+        self.addCleanup(sets.close)
+        return load, sets
+
+    def with_role(self, role):
+        return [pod for pod in self.pods.pods if pod("ROLE")[0] == role]
+
+    def upgrade(self, sets, program):
+        """All replicas restart first, and each shard fails over once."""
+        primaries, replicas = self.with_role("master"), self.with_role("slave")
+        self.pods.program = program
+        sets.revision += 1
+        sets.restarted.clear()
+        self.form(3, script="roll.sh", **sets.environment)
+        self.assertEqual(sets.restarted, replicas + primaries)
+        self.assertEqual(self.with_role("master"), replicas)
+        for pod in self.pods.pods:
+            self.assertEqual(pod("CONFIG", "GET", "gossamer-rules") != [], program == SERVER)
 
 
 class Scripts(Case):
@@ -67,6 +96,8 @@ class Scripts(Case):
 
     def test_crashed_primary_waits(self):
         """What its last dump lacks is with its replica, which must have taken over before it is back."""
+        # Then nodes.conf has the replica's port in another place.
+        self.pods.use_tls()
         self.start(range(3), **{"cluster-node-timeout": 2000})
         self.form(3)
         crashed, replica = self.pods.pods[:2]
@@ -110,6 +141,29 @@ class Scripts(Case):
             pod.until_ready()
         self.assertEqual(load.finish(), [])
 
+    def test_tls_and_users(self):
+        users = pathlib.Path(self.pods.directory, "users.acl")
+        users.write_text("user default on nopass ~* +@all\nuser shop on >bread ~shop:* +@read", encoding="ascii")
+        self.pods.environment["USERS"] = str(users)
+        self.pods.use_tls()
+        self.start(range(3))
+        self.form(3)
+        primary, replica = self.pods.pods[:2]
+        self.assertEqual(self.pods.run("cli.sh", "config", "get", "port", NODE=primary.node), "port\n0\n")
+        self.assertRaisesRegex(Reply, "WRONGPASS", replica, "AUTH", "default", "anything")
+        self.assertEqual(replica("AUTH", "shop", "bread"), "OK")
+        self.assertIn("no permissions", replica("ACL", "DRYRUN", "shop", "GET", "other"))
+        # The only replica that can take over is the node that is asked.
+        self.assertIn("takes over", self.pods.run("retire.sh", replica.node, primary.node))
+        self.assertEqual(replica("ROLE")[0], "master")
+
+    def test_two_upgrades_under_load(self):
+        load, sets = self.start_under_load()
+        self.upgrade(sets, SERVER)
+        self.upgrade(sets, SERVER)
+        self.assertEqual(load.finish(), [])
+        self.assertEqual(self.pods.elections_won(), 6)
+
 
 class Moves(Case):
     """Minutes each: thousands of slots move one by one, or all nodes are replaced twice."""
@@ -131,6 +185,29 @@ class Moves(Case):
         self.assertIn("is no member", self.pods.run("retire.sh", self.pods.pods[0].node, *(pod.node for pod in added)))
         self.assertEqual(load.finish(), [])
         self.assertGreater(load.redirections, 0)
+
+    def test_upgrade_from_valkey_and_back(self):
+        """Each server goes on with the files of the other one."""
+        if "VALKEY" not in os.environ:
+            self.skipTest("needs VALKEY=.../valkey-server")
+        self.pods.program = PEER
+        load, sets = self.start_under_load()
+        self.upgrade(sets, SERVER)
+        self.upgrade(sets, PEER)
+        self.assertEqual(load.finish(), [])
+        self.assertEqual(self.pods.elections_won(), 6)
+
+    def test_bad_upgrade_stops_at_the_first_replica(self):
+        load, sets = self.start_under_load()
+        self.pods.environment["USERS"] = os.path.join(self.pods.directory, "missing")
+        sets.revision += 1
+        self.assertIn("db-0-1 is ready again", self.form(3, script="roll.sh", expected=1, PATIENCE_S="10", **sets.environment))
+        self.assertEqual(sets.restarted, [self.pods.pods[1]])
+        del self.pods.environment["USERS"]
+        sets.revision += 1
+        self.form(3, script="roll.sh", **sets.environment)
+        self.assertEqual(set(sets.revisions.values()), {sets.revision})
+        self.assertEqual(load.finish(), [])
 
     def test_from_another_server_and_back(self):
         """Under load a cluster of PEER becomes one of ours, and one of PEER again."""

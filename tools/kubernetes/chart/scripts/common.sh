@@ -1,8 +1,9 @@
 #!/bin/sh
 # What the scripts share. Nodes are written as <host or address>:<port>. The client takes its password from REDISCLI_AUTH.
+# Where the nodes speak TLS, the variable TLS names a folder with tls.crt, tls.key and ca.crt.
 
-# shellcheck disable=SC2034  # for the scripts that read this one
 if command -v valkey-cli >/dev/null; then client=valkey-cli; else client=redis-cli; fi
+if [ -n "${TLS:-}" ]; then client="$client --tls --cacert $TLS/ca.crt --cert $TLS/tls.crt --key $TLS/tls.key"; fi
 # Without colours.
 export TERM=dumb
 
@@ -24,7 +25,8 @@ located() {
 ask() {
   asked=$(located "$1") || return 0
   shift
-  timeout 5 "$client" -h "${asked%:*}" -p "${asked##*:}" "$@" 2>/dev/null | tr -d '\r'
+  # shellcheck disable=SC2086  # with its options
+  timeout 5 $client -h "${asked%:*}" -p "${asked##*:}" "$@" 2>/dev/null | tr -d '\r'
 }
 
 # demand <node> <word>...: the same for a command that must succeed.
@@ -56,7 +58,30 @@ wait_until() {
 # has_slots <node>: whether it is a primary with slots of its own.
 has_slots() { ask "$1" cluster nodes | awk '$3 ~ /myself,master/ && NF > 8 { found = 1 } END { exit !found }'; }
 
-agreed() { "$client" --cluster check "$(located "$1")" | grep -q 'All nodes agree about slots'; }
+role() { ask "$1" role | head -n 1; }
+
+# The replica that lacks the least of the data, as <node>; nothing where none is in step.
+best_replica() {
+  ask "$1" info replication | tr ',' '=' | awk -F= '
+    /^slave[0-9]+:/ && $6 == "online" && ($8 > most || !best) { most = $8; best = $2 ":" $4 }
+    END { print best }'
+}
+
+# step_down <node>: whether it is no primary, or its best replica takes over now.
+step_down() {
+  [ "$(role "$1")" = master ] || return 0
+  replica=$(best_replica "$1")
+  [ -n "$replica" ] || return 1
+  say "$replica takes over: $(ask "$replica" cluster failover)"
+  # The election gives up after 5 s.
+  for _ in 1 2 3 4 5 6 7 8 9 10 11 12; do
+    [ "$(role "$1")" = master ] || return 0
+    sleep 0.5
+  done
+  return 1
+}
+
+agreed() { $client --cluster check "$(located "$1")" | grep -q 'All nodes agree about slots'; }
 
 # rebalance <node> <option>...: slots move between the primaries of its cluster with their keys. An earlier run may have
 # broken off in the middle of a slot.
@@ -64,6 +89,6 @@ rebalance() {
   PATIENCE_S=60 wait_until "all nodes agree about the slots" agreed "$1"
   entry=$(located "$1")
   shift
-  if ! "$client" --cluster check "$entry" >/dev/null; then "$client" --cluster fix "$entry" --cluster-yes; fi
-  "$client" --cluster rebalance "$entry" "$@"
+  if ! $client --cluster check "$entry" >/dev/null; then $client --cluster fix "$entry" --cluster-yes; fi
+  $client --cluster rebalance "$entry" "$@"
 }

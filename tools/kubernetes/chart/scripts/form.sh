@@ -16,7 +16,7 @@ answers() { [ "$(ask "$1" config get cluster-announce-hostname | tail -n 1)" = "
 assigned() { ask "$1" cluster info | field cluster_slots_assigned; }
 has_any_slots() { [ "$(assigned "$1")" -gt 0 ] 2>/dev/null; }
 is_covered() { [ "$(assigned "$1")" = 16384 ] && [ "$(ask "$1" cluster info | field cluster_state)" = ok ]; }
-is_primary() { [ "$(ask "$1" role | head -n 1)" = master ]; }
+is_primary() { [ "$(role "$1")" = master ]; }
 in_step() { [ "$(ask "$1" info replication | field master_link_status)" = up ]; }
 
 # connected <node>: the names of those that it is in touch with.

@@ -29,7 +29,7 @@ leaves() { case " $leaving " in *" $1 "*) ;; *) return 1 ;; esac }
 
 # hand_over <name>: to a replica that stays, if there is one.
 hand_over() {
-  for replica in $(table | awk -v name="$1" '$4 == name && $3 == "slave" && $8 == "connected" { print $1 }'); do
+  for replica in $(table | awk -v name="$1" '$4 == name && $3 ~ /^(myself,)?slave$/ && $8 == "connected" { print $1 }'); do
     if ! leaves "$replica"; then
       say "$replica takes over from $1"
       demand "$(address_of "$replica")" cluster failover

@@ -8,6 +8,8 @@
 #   ANNOUNCE       a name or an address that leads the others here
 #   FAILOVER_S     so long the cluster may take to replace a primary; 0 where a crash loses no data
 #   REDISCLI_AUTH  the password, if there is one
+#   TLS            see common.sh
+#   USERS          a file with lines `user <name> <rule>...`, if there is one
 set -eu
 # shellcheck source-path=SCRIPTDIR source=common.sh
 . "${0%/*}/common.sh"
@@ -18,6 +20,7 @@ quoted() { printf '"%s"' "$(printf %s "$1" | sed 's/[\\"]/\\&/g')"; }
 replicas() {
   awk '
     { split($2, place, /[@,]/); port = place[1]; sub(/.*:/, "", port) }
+    match($2, /,tls-port=[1-9][0-9]*/) { port = substr($2, RSTART + 10, RLENGTH - 10) }
     $3 ~ /myself,master/ { self = $1 }
     $3 ~ /slave/ { primary[place[3] ":" port] = $4 }
     END { for (node in primary) if (primary[node] == self) print node }' "$DATA/nodes.conf"
@@ -26,7 +29,7 @@ replicas() {
 # shellcheck disable=SC2317  # called through comes_true
 taken_over() {
   for replica in $(replicas); do
-    place=$(located "$replica") && [ "$(ask "$place" role | head -n 1)" = master ] && return
+    [ "$(role "$replica")" = master ] && return
   done
   return 1
 }
@@ -46,13 +49,20 @@ umask 077
 {
   cat "$CONFIG"
   say "dir $(quoted "$DATA")"
-  say "port ${NODE##*:}"
+  if [ -n "${TLS:-}" ]; then
+    printf '%s\n' "port 0" "tls-port ${NODE##*:}" "tls-cluster yes" "tls-replication yes" \
+      "tls-cert-file $TLS/tls.crt" "tls-key-file $TLS/tls.key" "tls-ca-cert-file $TLS/ca.crt"
+  else
+    say "port ${NODE##*:}"
+  fi
   say "cluster-announce-ip ${address%:*}"
   say "cluster-announce-hostname ${NODE%:*}"
   if [ -n "${REDISCLI_AUTH:-}" ]; then
     say "requirepass $(quoted "$REDISCLI_AUTH")"
     say "masterauth $(quoted "$REDISCLI_AUTH")"
   fi
+  # Replicas and these scripts are the user `default`, who must keep the password above and all rights.
+  if [ -n "${USERS:-}" ]; then awk '$2 != "default"' "$USERS"; fi
 } >"$RUN/server.conf"
 
 for server in gossamer-server valkey-server redis-server; do

@@ -46,10 +46,30 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{ kindIs "string" . | ternary . (int64 .) }}
 {{- end }}
 
-{{- define "gossamer.password" -}}
+{{- /* What every container that runs the scripts has: variables, volumes and their places. */}}
+{{- define "gossamer.environment" -}}
 {{- if .Values.auth.enabled }}
 - name: REDISCLI_AUTH
   valueFrom: {secretKeyRef: {name: {{ include "gossamer.secret" . }}, key: password}}
+{{- end }}
+{{- if .Values.tls.secret }}
+- {name: TLS, value: /tls}
+{{- end }}
+{{- end }}
+
+{{- define "gossamer.volumes" -}}
+- name: scripts
+  configMap: {name: {{ .Release.Name }}-scripts, defaultMode: 0555}
+{{- with .Values.tls.secret }}
+- name: tls
+  secret: {secretName: {{ quote . }}, defaultMode: 0440}
+{{- end }}
+{{- end }}
+
+{{- define "gossamer.mounts" -}}
+- {name: scripts, mountPath: /scripts}
+{{- if .Values.tls.secret }}
+- {name: tls, mountPath: /tls}
 {{- end }}
 {{- end }}
 
@@ -68,7 +88,7 @@ fsGroupChangePolicy: OnRootMismatch
 seccompProfile: {type: RuntimeDefault}
 {{- end }}
 
-{{- /* The pod of a job that runs a script: (dict "root" $ "command" (list ...) "environment" (dict ...)) */}}
+{{- /* The pod of a job that runs a script: (dict "root" $ "command" (list ...) "environment" (dict ...) "rolls" false) */}}
 {{- define "gossamer.jobPod" -}}
 metadata:
   labels:
@@ -76,7 +96,7 @@ metadata:
     app.kubernetes.io/component: job
 spec:
   restartPolicy: Never
-  serviceAccountName: {{ include "gossamer.serviceAccount" .root }}
+  serviceAccountName: {{ if .rolls }}{{ .root.Release.Name }}-rollout{{ else }}{{ include "gossamer.serviceAccount" .root }}{{ end }}
   automountServiceAccountToken: false
   securityContext:
     {{- include "gossamer.podSecurity" .root | nindent 4 }}
@@ -85,21 +105,33 @@ spec:
     {{- toYaml . | nindent 4 }}
   {{- end }}
   volumes:
-    - name: scripts
-      configMap: {name: {{ .root.Release.Name }}-scripts, defaultMode: 0555}
+    {{- include "gossamer.volumes" .root | nindent 4 }}
+    {{- if .rolls }}
+    - name: account
+      projected: {sources: [{serviceAccountToken: {path: token}}, {configMap: {name: kube-root-ca.crt}}]}
+    {{- end }}
   containers:
     - name: job
-      image: {{ include "gossamer.image" .root }}
+      image: {{ .root.Values.rollout.image | default (include "gossamer.image" .root) }}
       imagePullPolicy: {{ .root.Values.image.pullPolicy }}
       command:
         {{- toYaml .command | nindent 8 }}
       env:
-        {{- include "gossamer.password" .root | nindent 8 }}
+        {{- include "gossamer.environment" .root | nindent 8 }}
+        {{- if .rolls }}
+        - {name: API, value: "https://kubernetes.default.svc"}
+        - {name: ACCOUNT, value: /account}
+        - {name: NAMESPACE, value: {{ quote .root.Release.Namespace }}}
+        {{- end }}
         {{- range $name, $value := .environment }}
         - {name: {{ $name }}, value: {{ $value | quote }}}
         {{- end }}
       resources: {requests: {cpu: 100m, memory: 64Mi}, limits: {memory: 256Mi}}
       securityContext:
         {{- include "gossamer.containerSecurity" .root | nindent 8 }}
-      volumeMounts: [{name: scripts, mountPath: /scripts}]
+      volumeMounts:
+        {{- include "gossamer.mounts" .root | nindent 8 }}
+        {{- if .rolls }}
+        - {name: account, mountPath: /account}
+        {{- end }}
 {{- end }}

@@ -44,6 +44,11 @@ save ""
 save 3600 1 300 100 60 10000
 {{- end }}
 appendonly {{ eq .Values.persistence.mode "aof" | ternary "yes" "no" }}
+{{- if .Values.tls.secret }}
+tls-auth-clients {{ .Values.tls.clientCertificates | ternary "yes" "no" }}
+# The kubelet brings a renewed Secret to running pods.
+tls-auto-reload-interval 60
+{{- end }}
 {{- range $directive, $value := .Values.config }}
 {{ $directive }} {{ include "gossamer.setting" $value }}
 {{- end }}

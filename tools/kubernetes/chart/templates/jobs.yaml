@@ -7,8 +7,9 @@
 {{- end }}
 {{- $shards = append $shards (join " " $nodes) }}
 {{- end }}
-# Forms the cluster, and takes in what is new. Each release and upgrade has a job of its own, so that one that failed is tried
-# again by `helm upgrade`.
+{{- $rolls := eq .Values.rollout.order "replicasFirst" }}
+# Forms the cluster, takes in what is new and restarts what is old. Each release and upgrade has a job of its own, so that one that
+# failed is tried again by `helm upgrade`.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -18,7 +19,8 @@ metadata:
 spec:
   backoffLimit: 10
   template:
-    {{- include "gossamer.jobPod" (dict "root" . "command" (concat (list "/scripts/form.sh") $shards)
+    {{- include "gossamer.jobPod" (dict "root" . "rolls" $rolls
+      "command" (prepend $shards ($rolls | ternary "/scripts/roll.sh" "/scripts/form.sh"))
       "environment" (dict "JOIN" .Values.join "REBALANCE" (.Values.rebalance | ternary "yes" "no"))) | nindent 4 }}
 {{- $leaving := list }}
 {{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}

@@ -12,7 +12,7 @@ spec:
       {{- include "gossamer.servers" . | nindent 6 }}
 {{- if not .Values.serviceAccount.name }}
 ---
-# Without rights: neither servers nor jobs ask Kubernetes anything.
+# Without rights: the servers ask Kubernetes nothing.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

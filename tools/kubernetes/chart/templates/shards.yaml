@@ -1,4 +1,6 @@
 {{- $nodeTimeout := int .Values.nodeTimeoutSeconds }}
+{{- $users := .Values.auth.usersSecret }}
+{{- $usersVersion := and $users (lookup "v1" "Secret" .Release.Namespace $users | dig "metadata" "resourceVersion" "") }}
 {{- range $shard := until (int .Values.shards) }}
 ---
 apiVersion: apps/v1
@@ -12,6 +14,8 @@ spec:
   serviceName: {{ $.Release.Name }}-nodes
   replicas: {{ add1 $.Values.replicas }}
   podManagementPolicy: Parallel
+  # Kubernetes goes by the numbers of the pods and knows nothing of their roles; roll.sh does.
+  updateStrategy: {type: {{ eq $.Values.rollout.order "ordinal" | ternary "RollingUpdate" "OnDelete" }}}
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: {{ $.Values.persistence.keep | ternary "Retain" "Delete" }}
     whenScaled: {{ $.Values.persistence.keep | ternary "Retain" "Delete" }}
@@ -27,7 +31,10 @@ spec:
         gossamer/shard: {{ $shard | quote }}
       annotations:
         # Another configuration restarts the pods; other scripts do not.
-        gossamer/config: {{ include "gossamer.config" $ | sha256sum | trunc 16 }}
+        gossamer/config: {{ include "gossamer.config" $ | sha256sum | trunc 16 | quote }}
+        {{- with $usersVersion }}
+        gossamer/users: {{ quote . }}
+        {{- end }}
         {{- with $.Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -49,8 +56,11 @@ spec:
           {{- end }}
         {{- end }}
       volumes:
-        - name: scripts
-          configMap: {name: {{ $.Release.Name }}-scripts, defaultMode: 0555}
+        {{- include "gossamer.volumes" $ | nindent 8 }}
+        {{- if $users }}
+        - name: users
+          secret: {secretName: {{ quote $users }}, defaultMode: 0440}
+        {{- end }}
         - name: config
           configMap: {name: {{ $.Release.Name }}-config}
       containers:
@@ -59,7 +69,10 @@ spec:
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
           command: [/scripts/start.sh]
           env:
-            {{- include "gossamer.password" $ | nindent 12 }}
+            {{- include "gossamer.environment" $ | nindent 12 }}
+            {{- if $users }}
+            - {name: USERS, value: /users/users.acl}
+            {{- end }}
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: ANNOUNCE
@@ -104,17 +117,27 @@ spec:
             {{- include "gossamer.containerSecurity" $ | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /data}
-            - {name: scripts, mountPath: /scripts}
+            {{- include "gossamer.mounts" $ | nindent 12 }}
+            {{- if $users }}
+            - {name: users, mountPath: /users}
+            {{- end }}
             - {name: config, mountPath: /config}
         {{- if $.Values.metrics.enabled }}
         - name: exporter
           image: {{ $.Values.metrics.image }}
           env:
-            - {name: REDIS_ADDR, value: "redis://localhost:{{ $.Values.port }}"}
+            - {name: REDIS_ADDR, value: "{{ empty $.Values.tls.secret | ternary "redis" "rediss" }}://localhost:{{ $.Values.port }}"}
             {{- if $.Values.auth.enabled }}
             - name: REDIS_PASSWORD
               valueFrom: {secretKeyRef: {name: {{ include "gossamer.secret" $ }}, key: password}}
             {{- end }}
+          {{- if $.Values.tls.secret }}
+            - {name: REDIS_EXPORTER_TLS_CLIENT_CERT_FILE, value: /tls/tls.crt}
+            - {name: REDIS_EXPORTER_TLS_CLIENT_KEY_FILE, value: /tls/tls.key}
+            # The server is in the same pod, and its certificate does not name localhost.
+            - {name: REDIS_EXPORTER_SKIP_TLS_VERIFICATION, value: "true"}
+          volumeMounts: [{name: tls, mountPath: /tls}]
+          {{- end }}
           ports: [{name: metrics, containerPort: 9121}]
           resources: {requests: {cpu: 20m, memory: 32Mi}, limits: {memory: 128Mi}}
           securityContext:

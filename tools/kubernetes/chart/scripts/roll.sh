@@ -1,0 +1,76 @@
+#!/bin/sh
+# Forms the cluster, and has Kubernetes make those pods anew that are older than their StatefulSet: one at a time, all replicas
+# first. So each shard fails over once, and a version that does not come up never reaches a primary. A run that broke off can be
+# repeated.
+#
+#   roll.sh '<node> <node>...'...      as form.sh; a host name begins with that of its pod
+#
+#   API        the URL of Kubernetes' API server
+#   ACCOUNT    a folder with `token` and `ca.crt` for it
+#   NAMESPACE  of the pods
+set -eu
+# shellcheck source-path=SCRIPTDIR source=common.sh
+. "${0%/*}/common.sh"
+
+command -v curl >/dev/null || fail "this image has no curl: set rollout.image to that of gossamer-server, or rollout.order=ordinal"
+pods=api/v1/namespaces/$NAMESPACE/pods
+
+# api <path> <option of curl>...: the answer, with a line for each field. The token stays off the command line.
+api() {
+  path=$1
+  shift
+  say "Authorization: Bearer $(cat "$ACCOUNT/token")" | curl --silent --fail-with-body --max-time 20 --noproxy '*' \
+    --cacert "$ACCOUNT/ca.crt" --header @- --header 'Content-Type: application/json' "$@" "$API/$path?pretty=true"
+}
+
+# value <name>: of the first such field in $answer.
+value() { say "$answer" | sed -n "s/^ *\"$1\": \"\{0,1\}\([^\",]*\).*/\1/p" | head -n 1; }
+
+# look <pod>: finds its `revision`, the `wanted` one and whether it is `ready`. Fails while that is not settled.
+look() {
+  answer=$(api "apis/apps/v1/namespaces/$NAMESPACE/statefulsets/${1%-*}") || return 1
+  [ "$(value observedGeneration)" = "$(value generation)" ] || return 1
+  wanted=$(value updateRevision)
+  answer=$(api "$pods/$1") || return 1
+  revision=$(value controller-revision-hash)
+  ready=$(say "$answer" | awk -F'"' '$2 == "type" { type = $4 } type == "Ready" && $2 == "status" { print $4; exit }')
+}
+
+is_old() {
+  comes_true look "$1" || fail "Kubernetes does not tell of pod $1: ${answer:-no answer from $API}"
+  [ "$revision" != "$wanted" ]
+}
+
+is_renewed() { look "$1" && [ "$revision" = "$wanted" ] && [ "$ready" = True ]; }
+
+# An eviction is refused while the disruption budget has no room.
+evict() { answer=$(api "$pods/$1/eviction" --data "{\"apiVersion\":\"policy/v1\",\"kind\":\"Eviction\",\"metadata\":{\"name\":\"$1\"}}"); }
+
+renew() {
+  say "$1 restarts"
+  comes_true evict "$1" || fail "$1 cannot be evicted: $answer"
+  wait_until "$1 is ready again" is_renewed "$1"
+}
+
+members=$*
+# What an earlier upgrade broke serves nobody, and would keep this one from mending it.
+for node in $members; do
+  if is_old "${node%%.*}" && [ "$ready" != True ] && ! has_slots "$node"; then
+    say "${node%%.*} is not ready and restarts at once"
+    answer=$(api "$pods/${node%%.*}" --request DELETE) || fail "${node%%.*} cannot be deleted: $answer"
+  fi
+done
+"${0%/*}/form.sh" "$@"
+for node in $members; do
+  if is_old "${node%%.*}" && [ "$(role "$node")" = slave ]; then renew "${node%%.*}"; fi
+done
+for nodes in "$@"; do
+  for node in $nodes; do
+    is_old "${node%%.*}" || continue
+    # stop.sh would hand over too, but cannot keep the pod from ending when no replica takes over.
+    if [ "$node" != "$nodes" ] && has_slots "$node"; then
+      PATIENCE_S=10 wait_until "a replica has taken over from $node" step_down "$node"
+    fi
+    renew "${node%%.*}"
+  done
+done
