@@ -37,7 +37,7 @@ std::optional<Duration> ReadTimeout(Call& call, std::string_view word) {
 // Returns the first of the keys that is there, or null. A client that has waited looks for the type
 // alone for which it waits.
 const Key* FindReady(Call& call, std::span<const Key> keys, ValueType type) {
-  if (call.session.resumed && call.session.wait_until <= call.data.now.mono) return nullptr;
+  if (call.session.TimedOut(call.data.now.mono)) return nullptr;
   for (const Key& key : keys) {
     const Entry* entry = Peek(call, call.session.database, key);
     if (entry != nullptr && (!call.session.resumed || entry->type() == type)) return &key;
@@ -54,7 +54,7 @@ std::string RunAs(Call& call, const Words& words) {
   const bool monitored = std::exchange(call.data.monitored, false);
   // CLIENT REPLY is about the reply that is made of this one.
   const ReplyMode mode = std::exchange(call.session.reply, ReplyMode::kOn);
-  Request request = Prepare(call.data, call.session, words);
+  Request request = PrepareAs(call.data.commands.FindRow(words[0]), call.data, call.session, words);
   request.permitted = true;
   Run(request, &call.data, &call.host, &call.session, &reply);
   call.session.reply = mode;
@@ -158,7 +158,7 @@ bool Waits(Call& call, std::span<const Key> keys, ValueType type, Duration timeo
   Session& s = call.session;
   const bool resumed = std::exchange(s.resumed, false);
   if (std::exchange(s.wait_fails, false)) {
-    call.reply.Error("UNBLOCKED client unblocked via CLIENT UNBLOCK");
+    call.reply.Error(kUnblocked);
     return true;
   }
   if (s.in_exec || s.from_primary) return false;

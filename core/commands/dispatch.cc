@@ -80,6 +80,15 @@ std::string MonitorLine(const DataState& data, const Session& session, Words wor
   return line + "\r\n";
 }
 
+// CLIENT REPLY OFF drops all replies; SKIP drops its own and that of the next command. To be called
+// once for each.
+bool DropsReply(Session* session) {
+  const ReplyMode mode = session->reply;
+  if (mode == ReplyMode::kSkip) session->reply = ReplyMode::kOn;
+  if (mode == ReplyMode::kSkipNext) session->reply = ReplyMode::kSkip;
+  return mode != ReplyMode::kOn;
+}
+
 // A Dispatcher takes one request through all checks.
 class Dispatcher {
  public:
@@ -178,6 +187,8 @@ class Dispatcher {
 
   // Says whether the command has to wait while writes are paused.
   bool HeedsPause() const {
+    // A wait whose time is over takes nothing.
+    if (session_.TimedOut(data_.now.mono) && HasFlag(flags_, CommandFlag::kBlocking)) return false;
     // A replica whose acknowledgements wait would pass for dead.
     return (data_.pauses.HoldReads(data_.now.mono) && !session_.replica) ||
            session_.imports_slots || HasFlag(flags_, CommandFlag::kWrite) ||
@@ -408,8 +419,15 @@ bool WaitsForWrites(DataState* data, Session* session) {
 }
 
 Request Prepare(const DataState& data, const Session& session, Words words) {
-  Request request{words, data.commands.Find(words[0]), {}};
-  const Command* command = request.command;
+  const Command* command = data.commands.Find(words[0]);
+  // The history has what a command did under the usual name, whatever clients have to call it.
+  if (command == nullptr && session.from_primary) command = data.commands.FindRow(Lower(words[0]));
+  return PrepareAs(command, data, session, words);
+}
+
+Request PrepareAs(const Command* command, const DataState& data, const Session& session,
+                  Words words) {
+  Request request{words, command, {}};
   if (command == nullptr || !command->has_keys()) return request;
   const KeySpec& first = command->keys[0];
   if (first.kind != KeySpec::Kind::kRange || !first.keyword.empty()) return request;
@@ -473,14 +491,18 @@ static const Command* RunOne(const Request& request, DataState* data, CommandHos
     if (said.starts_with('-')) OnImportError(data, *session, said.substr(1, said.find('\r') - 1));
     out->resize(before);
   }
-  if (session->reply == ReplyMode::kOn) return ran;
-  // CLIENT REPLY OFF drops all replies; SKIP drops its own and that of the next command. That a
-  // subscription began or ended is a message, not a reply.
+  if (session->reply == ReplyMode::kOn || session->wait == Session::Wait::kReplicas) return ran;
+  // That a subscription began or ended is a message, not a reply.
   const bool message = ran != nullptr && ran->name.ends_with("subscribe");
-  if (!message) out->resize(before);
-  if (session->reply == ReplyMode::kSkip) session->reply = ReplyMode::kOn;
-  if (session->reply == ReplyMode::kSkipNext) session->reply = ReplyMode::kSkip;
+  if (DropsReply(session) && !message) out->resize(before);
   return ran;
+}
+
+void EndWaitForReplicas(const DataState& data, Session* session, std::string* out) {
+  const bool fails = std::exchange(session->wait_fails, false);
+  if (DropsReply(session)) return;
+  ReplyWriter reply(session->protocol, out);
+  fails ? reply.Error(kUnblocked) : ReplyWithCopies(data, *session, &reply);
 }
 
 const Command* Run(const Request& request, DataState* data, CommandHost* host, Session* session,

@@ -27,6 +27,9 @@ struct Request {
 // be prepared before the first one runs.
 Request Prepare(const DataState& data, const Session& session,
                 std::span<const std::string_view> words);
+// The same for a command that is known already.
+Request PrepareAs(const Command* command, const DataState& data, const Session& session,
+                  std::span<const std::string_view> words);
 
 // Runs a command of a script that has looked it up and checked it; FindKeysOfCall was called.
 const Command* RunFound(const Request& request, DataState* data, CommandHost* host,
@@ -51,6 +54,8 @@ void PrefetchEntry(const DataState& data, const Session& session, const Request&
 // it did not run and has to be given again.
 const Command* Run(const Request& request, DataState* data, CommandHost* host, Session* session,
                    std::string* out);
+// Appends the reply to the WAIT or WAITAOF with which the session has waited.
+void EndWaitForReplicas(const DataState& data, Session* session, std::string* out);
 // To be called before a session that ran commands ends.
 void EndSession(DataState* data, Session* session);
 // Prepares and runs.

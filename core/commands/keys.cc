@@ -4,6 +4,7 @@
 #include <array>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "core/commands/access_clock.h"
 #include "core/commands/call.h"
@@ -50,20 +51,26 @@ void Type(Call& call) {
 
 // ---- Copies ----
 
-// Makes `to` a copy of the entry. `database`: where it goes.
-void CopyEntry(Call& call, const Entry& from, DatabaseId database, const Key& to) {
-  const uint32_t clock = from.last_use();
-  const Expiry expiry = from.expiry();
+enum class Source : uint8_t { kStays, kGoes };
+
+// Gives `to` in `database` what the first key has. REQUIRES: that is there, and is another key.
+void Transfer(Call& call, DatabaseId database, const Key& to, Source source) {
   Keyspace& keys = call.data.keys;
-  Entry* old = keys.Find(database, to);
+  const DatabaseId own = call.session.database;
+  Entry* const from = keys.Find(own, call.keys[0]);
+  const uint32_t clock = from->last_use();
+  const Expiry expiry = from->expiry();
+  const ValueType type = from->type();
+  Entry* const old = keys.Find(database, to);
   Entry* entry = nullptr;
-  if (from.type() == ValueType::kString) {
-    const std::string value(from.value());
-    const StringForm form = from.form();
-    entry = keys.Put(database, to, old, value, expiry);
-    entry->set_form(form);
+  if (type == ValueType::kString) {
+    entry = keys.Put(database, to, old, from->value(), expiry);
+    entry->set_form(from->form());
+    if (source == Source::kGoes) keys.Erase(own, call.keys[0], from);
   } else {
-    entry = keys.PutCollection(database, to, old, from.type(), CollectionOf(from)->Copy(), expiry);
+    auto value = source == Source::kGoes ? keys.TakeCollection(own, call.keys[0], from)
+                                         : CollectionOf(*from)->Copy();
+    entry = keys.PutCollection(database, to, old, type, std::move(value), expiry);
   }
   entry->set_last_use(clock);
   if (old == nullptr) NoteKeyEvent(&call.data, KeyEventKind::kNew, "new", database, to.text);
@@ -77,8 +84,7 @@ void MoveName(Call& call, bool replace) {
   if (entry == nullptr) return call.reply.Error(kNoSuchKey);
   if (from.text == to.text) return replace ? call.reply.Simple("OK") : call.reply.Integer(0);
   if (!replace && Peek(call, database, to) != nullptr) return call.reply.Integer(0);
-  CopyEntry(call, *entry, database, to);
-  call.data.keys.Erase(database, from, entry);
+  Transfer(call, database, to, Source::kGoes);
   NoteKeyEvent(call, KeyEventKind::kGeneric, "rename_from", from.text);
   NoteKeyEvent(call, KeyEventKind::kGeneric, "rename_to", to.text);
   Changed(call);
@@ -121,7 +127,7 @@ void Copy(Call& call) {
   const Entry* entry = FindToRead(call, call.keys[0]);
   if (entry == nullptr) return call.reply.Integer(0);
   if (Peek(call, database, call.keys[1]) != nullptr && !replace) return call.reply.Integer(0);
-  CopyEntry(call, *entry, database, call.keys[1]);
+  Transfer(call, database, call.keys[1], Source::kStays);
   NoteKeyEvent(&call.data, KeyEventKind::kGeneric, "copy_to", database, call.keys[1].text);
   Changed(call);
   call.reply.Integer(1);
@@ -136,8 +142,7 @@ void Move(Call& call) {
   const Key& key = call.keys[0];
   Entry* entry = Peek(call, call.session.database, key);
   if (entry == nullptr || Peek(call, *database, key) != nullptr) return call.reply.Integer(0);
-  CopyEntry(call, *entry, *database, key);
-  call.data.keys.Erase(call.session.database, key, entry);
+  Transfer(call, *database, key, Source::kGoes);
   NoteKeyEvent(call, KeyEventKind::kGeneric, "move_from", key.text);
   NoteKeyEvent(&call.data, KeyEventKind::kGeneric, "move_to", *database, key.text);
   Changed(call);

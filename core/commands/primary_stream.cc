@@ -68,7 +68,6 @@ absl::Status PrimaryStream::OnDumpEnd() {
   loader_ = nullptr;
   data_.log.Adopt(position_.id, position_.offset);
   data_.log.Activate();
-  session_.transaction.Take();
   Begin();
   return absl::OkStatus();
 }
@@ -91,6 +90,8 @@ void PrimaryStream::OnContinue(const std::string& history) {
 
 void PrimaryStream::Begin() {
   session_.database = data_.stream_database;
+  session_.transaction.Take();
+  unlogged_.clear();
   commands_.Reset();
 }
 
@@ -106,13 +107,20 @@ absl::Status PrimaryStream::OnCommands(std::string_view bytes, std::string* out)
       bytes, [this, out](std::span<const std::string_view> words, std::string_view taken) {
         if (!words.empty()) Run(words, out);
         data_.stream_database = session_.database;
-        // The log has whole commands only, so that this node can go on with it as a primary.
-        data_.log.Append(taken);
-        if (!words.empty() && IsForReplicasAlone(words)) {
-          data_.aof.LeaveOut(data_.log.end(), taken.size());
+        const bool alone = !words.empty() && IsForReplicasAlone(words);
+        if (session_.transaction.open()) {
+          unlogged_.push_back({std::string(taken), alone});
+          return absl::OkStatus();
         }
+        for (const Unlogged& one : std::exchange(unlogged_, {})) Log(one.bytes, one.for_replicas);
+        Log(taken, alone);
         return absl::OkStatus();
       });
+}
+
+void PrimaryStream::Log(std::string_view bytes, bool for_replicas) {
+  data_.log.Append(bytes);
+  if (for_replicas) data_.aof.LeaveOut(data_.log.end(), bytes.size());
 }
 
 void PrimaryStream::Run(std::span<const std::string_view> words, std::string* out) {

@@ -49,6 +49,12 @@ class PrimaryStream final : public ReplicationSink {
   bool same_history() const { return position_.id == data_.log.id_to_follow(); }
 
  private:
+  struct Unlogged {
+    std::string bytes;
+    bool for_replicas = false;  // and not for the append-only file
+  };
+
+  void Log(std::string_view bytes, bool for_replicas);
   void GiveUp(std::string_view why);
   // The commands that come from now on follow the position of the data.
   void Begin();
@@ -67,6 +73,9 @@ class PrimaryStream final : public ReplicationSink {
 
   std::vector<OpenSlotFact> open_slots_;  // that are not open here yet
   CommandStream commands_;
+  // The transaction that has not ended. The log has only what has run, so that a new link, a dump,
+  // or this node as a primary can go on from its end.
+  std::vector<Unlogged> unlogged_;
   bool failover_requested_ = false;
   std::string problem_;
   std::string failure_;

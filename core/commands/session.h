@@ -195,6 +195,8 @@ struct Session {
   int reply_protocol() const { return in_script() ? script_protocol : protocol; }
   // Says that the last command did not run, and has to be given again.
   bool runs_anew() const { return wait != Wait::kNothing && wait != Wait::kReplicas; }
+  // Says that the command that runs has waited for as long as it wanted.
+  bool TimedOut(Instant now) const { return resumed && wait_until <= now; }
   size_t subscription_count() const {
     return subscriptions[0].size() + subscriptions[1].size() + subscriptions[2].size();
   }

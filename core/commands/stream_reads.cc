@@ -168,7 +168,9 @@ void XRead(Call& call) {
   }
   std::vector<StreamNews> news;
   call.data.log.BeginTransaction();
-  for (size_t i = 0; i < keys.size(); ++i) CollectNews(call, options, &keys[i], starts[i], &news);
+  for (size_t i = 0; i < keys.size() && !call.session.TimedOut(call.data.now.mono); ++i) {
+    CollectNews(call, options, &keys[i], starts[i], &news);
+  }
   call.data.log.EndTransaction();
   if (!news.empty()) return ReplyNews(news, &call.reply);
   // More would not fit into microseconds, and this is as good as for ever.

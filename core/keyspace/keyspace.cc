@@ -210,13 +210,26 @@ Entry* Keyspace::SetExpiry(DatabaseId database, const Key& key, Entry* entry, Ex
   return moved;
 }
 
-void Keyspace::Erase(DatabaseId database, const Key& key, Entry* entry) {
+void Keyspace::Unlist(DatabaseId database, const Key& key, Entry* entry) {
   Touch(database, entry);
   Database& db = at(database);
   CountExpiry(&db, key.slot, entry->expires(), false);
   db.slots[key.slot].Erase(entry, key.hash);
   --db.size;
-  Free(&db, entry);
+}
+
+void Keyspace::Erase(DatabaseId database, const Key& key, Entry* entry) {
+  Unlist(database, key, entry);
+  Free(&at(database), entry);
+}
+
+std::unique_ptr<Collection> Keyspace::TakeCollection(DatabaseId database, const Key& key,
+                                                     Entry* entry) {
+  Unlist(database, key, entry);
+  if (entry->type() == ValueType::kHash) Schedule(&at(database), *entry, {});
+  std::unique_ptr<Collection> collection(CollectionOf(*entry));
+  home_->slab.Free(entry, entry->bytes());
+  return collection;
 }
 
 void Keyspace::FreeAll(Database* database, Index* index) {

@@ -112,6 +112,8 @@ class Keyspace {
   // Makes the key a collection. The keyspace deletes it with the key.
   Entry* PutCollection(DatabaseId database, const Key& key, Entry* old, ValueType type,
                        std::unique_ptr<Collection> value, Expiry expiry);
+  // Removes a key that is no string, and returns its value.
+  std::unique_ptr<Collection> TakeCollection(DatabaseId database, const Key& key, Entry* entry);
   // Return an empty hash, set, sorted set or list.
   std::unique_ptr<FieldTable> NewFields() const { return New<FieldTable>(); }
   std::unique_ptr<MemberTable> NewMembers() const { return New<MemberTable>(); }
@@ -221,6 +223,8 @@ class Keyspace {
   Entry* Make(std::string_view key, size_t value_bytes, Expiry expiry);
   // Puts an entry in the place of another one, or of none.
   void Place(Database* database, const Key& key, Entry* old, Entry* now);
+  // Takes an entry from its index.
+  void Unlist(DatabaseId database, const Key& key, Entry* entry);
   // Frees an entry with its value.
   void Free(Database* database, Entry* entry);
   void FreeAll(Database* database, Index* index);

@@ -379,10 +379,7 @@ void ClientConnection::Append(std::string_view bytes) {
 
 void ClientConnection::EndWait() {
   if (WaitsInVain()) return Close();
-  if (session_.wait == Session::Wait::kReplicas) {
-    ReplyWriter reply(session_.protocol, &out_);
-    ReplyWithCopies(port_.data_, session_, &reply);
-  }
+  if (session_.wait == Session::Wait::kReplicas) EndWaitForReplicas(port_.data_, &session_, &out_);
   session_.resumed = !parked_.empty() || session_.wait == Session::Wait::kCopies;
   session_.wait = Session::Wait::kNothing;
   // Whoever was woken for nothing keeps its place.

@@ -95,7 +95,10 @@ void WaitingClients::ServeKey(DatabaseId database, const std::string& key) {
   }
 }
 
-bool WaitingClients::IsOver(const Session& s, bool rerouted) const {
+bool WaitingClients::IsOver(const Waiter& waiter, bool rerouted) const {
+  const Session& s = waiter.client->session();
+  // Who waited for elements keeps its timeout when it is woken into a pause.
+  if (!waiter.keys.empty() && s.wait_until <= data_.now.mono) return true;
   if (s.wait == Session::Wait::kWrites) return !data_.writes_paused();
   if (s.wait_until <= data_.now.mono) return true;
   if (s.wait != Session::Wait::kElements) return HasCopies(data_, s);
@@ -116,8 +119,8 @@ void WaitingClients::EndWaits() {
     seen_routing_ = data_.routing;
     seen_replica_ = data_.replica;
     for (auto at = waiters_.begin(); at != waiters_.end();) {
-      ClientConnection* const client = (at++)->second.client;
-      if (IsOver(client->session(), rerouted)) client->EndWait();
+      const Waiter& waiter = (at++)->second;
+      if (IsOver(waiter, rerouted)) waiter.client->EndWait();
     }
   }
   ServeReady();

@@ -59,7 +59,7 @@ class WaitingClients final : private Keyspace::Observer {
   const Queue* QueueOf(DatabaseId database, std::string_view key) const;
   void ServeReadyKeys();
   void ServeKey(DatabaseId database, const std::string& key);
-  bool IsOver(const Session& session, bool rerouted) const;
+  bool IsOver(const Waiter& waiter, bool rerouted) const;
 
   DataState& data_;
   std::map<uint64_t, Waiter> waiters_;  // by ticket

@@ -246,5 +246,22 @@ TEST(Glob, MatchesAsValkeyDoes) {
   EXPECT_FALSE(GlobMatches(pattern + "b", text));
 }
 
+TEST(RenameTest, TakesACollectionAlongWithoutACopy) {
+  CommandRig run;
+  const Keyspace& keys = run.data.keys;
+  run("HSETEX old EX 100 FIELDS 1 f v");
+  const Collection* const fields = CollectionOf(*keys.Find({}, keys.KeyOf("old")));
+  CommandRig saved;
+  ASSERT_TRUE(run.CopyTo(&saved, false, "RENAME old new").ok());
+  EXPECT_EQ(saved("KEYS *"), R"(["old"])");
+  EXPECT_EQ(CollectionOf(*keys.Find({}, keys.KeyOf("new"))), fields);
+  EXPECT_EQ(run("MOVE new 1"), "1");
+  EXPECT_EQ(CollectionOf(*keys.Find({1}, keys.KeyOf("new"))), fields);
+  EXPECT_TRUE(keys.field_schedule({}).empty());
+  EXPECT_EQ(keys.field_schedule({1}).begin()->second, "new");
+  run("FLUSHALL");
+  EXPECT_EQ(keys.memory_bytes(), 0u);
+}
+
 }  // namespace
 }  // namespace gossamer
