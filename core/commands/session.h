@@ -27,6 +27,7 @@
 namespace gossamer {
 
 struct AclUser;
+class ReplyBuffer;
 
 class Transaction {
  public:
@@ -135,6 +136,7 @@ struct Session {
   // It carries slots of another shard, and is obeyed likewise as far as slot_import.h says.
   bool imports_slots = false;
   ReplyMode reply = ReplyMode::kOn;
+  ReplyBuffer* buffer = nullptr;  // of its replies, if large values may be shared with that
 
   Wait wait = Wait::kNothing;
   int64_t wait_replicas = 0;

@@ -24,7 +24,14 @@ bool IsString(Call& call, const Entry* entry) {
 }
 
 void ReplyValue(Call& call, const Entry* entry) {
-  entry == nullptr ? call.reply.Null() : call.reply.Bulk(entry->value());
+  if (entry == nullptr) return call.reply.Null();
+  const std::string_view value = entry->value();
+  const Session& s = call.session;
+  // Scripts and transactions collect replies in texts of their own.
+  const bool shared = value.size() >= Slab::kLeastShared && s.reply == ReplyMode::kOn &&
+                      call.reply.WritesTo(s.buffer);
+  if (!shared) return call.reply.Bulk(value);
+  call.reply.SharedBulk(value, call.data.keys.Share(*entry), s.buffer);
 }
 
 // ---- One value ----

@@ -79,7 +79,8 @@ Entry* Keyspace::Put(DatabaseId database, const Key& key, Entry* old, std::strin
   CountExpiry(&db, key.slot, old != nullptr && old->expires(), expiry.exists());
   if (old != nullptr) Touch(database, old);
   const bool fits = old != nullptr && old->type() == ValueType::kString &&
-                    old->expires() == expiry.exists() && old->value().size() == value.size();
+                    old->expires() == expiry.exists() && old->value().size() == value.size() &&
+                    !home_->slab.IsShared(old, value.size());
   if (fits) {
     if (expiry.exists()) old->set_expiry(expiry);
     old->set_form(StringForm::kPlain);
@@ -165,7 +166,7 @@ bool Keyspace::FreeSome(size_t elements) {
 Entry* Keyspace::Resize(DatabaseId database, const Key& key, Entry* entry, size_t value_bytes) {
   Touch(database, entry);
   const size_t old_value_bytes = entry->value().size();
-  if (old_value_bytes == value_bytes) return entry;
+  if (old_value_bytes == value_bytes && !home_->slab.IsShared(entry, value_bytes)) return entry;
   const Expiry expiry = entry->expiry();
   const size_t old_bytes = entry->bytes();
   const size_t bytes = Entry::BytesFor(key.text.size(), value_bytes, expiry.exists());

@@ -120,12 +120,16 @@ class Keyspace {
   std::unique_ptr<SortedTable> NewSorted() const { return New<SortedTable>(); }
   std::unique_ptr<ElementList> NewList() const { return New<ElementList>(); }
   std::unique_ptr<Collection> NewStream(Stream stream) const;
-  // Changes the length of a string. New bytes are 0. Returns the entry, which may have moved.
+  // Returns an owner that keeps the bytes of a string as they are, whatever becomes of its key. Any
+  // thread may hold it. REQUIRES: they are Slab::kLeastShared or more.
+  std::shared_ptr<const void> Share(const Entry& string) { return home_->slab.Share(&string); }
+  // To be called before a string is changed in place, with the length that it is to have. New bytes
+  // are 0. Returns the entry, which may have moved.
   Entry* Resize(DatabaseId database, const Key& key, Entry* entry, size_t value_bytes);
   // Returns the entry, which may have moved.
   Entry* SetExpiry(DatabaseId database, const Key& key, Entry* entry, Expiry expiry);
-  // To be called before a value is changed in place. Tells the observer, and the barrier too, if
-  // that has not seen the entry since the cut.
+  // To be called before a collection is changed in place. Tells the observer, and the barrier too,
+  // if that has not seen the entry since the cut.
   void Touch(DatabaseId database, Entry* entry);
   // The same for a change that clients do not take for one: OnChange is not called.
   void TouchQuietly(DatabaseId database, Entry* entry);

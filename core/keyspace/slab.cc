@@ -57,6 +57,7 @@ void* Slab::Allocate(size_t bytes) {
 void Slab::Free(void* memory, size_t bytes) {
   const size_t room = RoomFor(bytes);
   allocated_bytes_ -= room;
+  if (room >= kLeastShared && shared_.erase(memory) != 0) return;
   if (bytes > kMostSmall) return std::free(memory);
   const size_t size_class = room / kCell;
   Page* page = PageOf(memory);
@@ -75,8 +76,9 @@ void Slab::Free(void* memory, size_t bytes) {
 void* Slab::Resize(void* memory, size_t old_bytes, size_t new_bytes) {
   const size_t old_room = RoomFor(old_bytes);
   const size_t new_room = RoomFor(new_bytes);
-  if (old_room == new_room) return memory;
-  if (old_bytes > kMostSmall && new_bytes > kMostSmall) {
+  const bool own = !IsShared(memory, old_room);
+  if (own && old_room == new_room) return memory;
+  if (own && old_bytes > kMostSmall && new_bytes > kMostSmall) {
     // The system moves the pages of very large blocks instead of their bytes.
     void* moved = std::realloc(memory, new_room);
     GOSSAMER_CHECK(moved != nullptr);
@@ -87,6 +89,12 @@ void* Slab::Resize(void* memory, size_t old_bytes, size_t new_bytes) {
   std::memcpy(moved, memory, std::min(old_bytes, new_bytes));
   Free(memory, old_bytes);
   return moved;
+}
+
+std::shared_ptr<const void> Slab::Share(const void* memory) {
+  std::shared_ptr<const void>& owner = shared_[memory];
+  if (owner == nullptr) owner.reset(const_cast<void*>(memory), std::free);
+  return owner;
 }
 
 Slab::Page* Slab::TakePage() {

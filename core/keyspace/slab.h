@@ -10,6 +10,8 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <memory>
 #include <vector>
 
 namespace gossamer {
@@ -17,6 +19,8 @@ namespace gossamer {
 class Slab {
  public:
   static constexpr size_t kMostSmall = 512;
+  // Less is cheaper to copy than to share.
+  static constexpr size_t kLeastShared = size_t{16} << 10;
 
   Slab() = default;
   ~Slab();
@@ -32,7 +36,16 @@ class Slab {
   // `bytes` is what Allocate was given, or any size with the same room.
   void Free(void* memory, size_t bytes);
   // Moves the allocation to one of another size. The first bytes stay, as many as both have.
+  // What it returns is not shared.
   void* Resize(void* memory, size_t old_bytes, size_t new_bytes);
+
+  // Returns an owner of an allocation of kLeastShared or more, which keeps its bytes as they are
+  // even after Free or Resize. Any thread may read them and drop the owner. Nobody may change them
+  // from now on.
+  std::shared_ptr<const void> Share(const void* memory);
+  bool IsShared(const void* memory, size_t bytes) const {
+    return bytes >= kLeastShared && shared_.contains(memory);
+  }
 
   // Count memory that belongs to what is allocated here, and is allocated elsewhere.
   void Count(size_t bytes) { allocated_bytes_ += bytes; }
@@ -68,6 +81,7 @@ class Slab {
   std::array<Page*, kMostSmall / 8 + 1> open_{};  // pages with a free cell, by class
   Page* empty_ = nullptr;
   std::vector<void*> chunks_;
+  std::map<const void*, std::shared_ptr<const void>> shared_;  // for look-ups only
   char* chunk_at_ = nullptr;
   char* chunk_end_ = nullptr;
   size_t small_count_ = 0;

@@ -1,10 +1,42 @@
 #include "core/resp/reply_writer.h"
 
+#include <algorithm>
+#include <array>
+#include <charconv>
 #include <string>
+#include <utility>
 
 #include "core/resp/double_text.h"
 
 namespace gossamer {
+namespace {
+
+// Short replies are put together on the stack, as each append to a string is a call with checks.
+class ShortReply {
+ public:
+  static constexpr size_t kMostTextBytes = 96;
+
+  // Begins with a line that has a number.
+  ShortReply(char type, int64_t number) {
+    bytes_[0] = type;
+    end_ = std::to_chars(&bytes_[1], &bytes_[1 + kMostDigits], number).ptr;
+    AddLine({});
+  }
+  void AddLine(std::string_view text) {
+    end_ = std::copy(text.begin(), text.end(), end_);
+    *end_++ = '\r';
+    *end_++ = '\n';
+  }
+  std::string_view view() const { return {bytes_.data(), end_}; }
+
+ private:
+  static constexpr size_t kMostDigits = 20;
+
+  std::array<char, 1 + kMostDigits + 2 + kMostTextBytes + 2> bytes_;
+  char* end_;
+};
+
+}  // namespace
 
 void ReplyWriter::Line(char type, std::string_view text) {
   out_->push_back(type);
@@ -12,7 +44,9 @@ void ReplyWriter::Line(char type, std::string_view text) {
   out_->append("\r\n");
 }
 
-void ReplyWriter::Header(char type, size_t size) { Line(type, std::to_string(size)); }
+void ReplyWriter::Header(char type, size_t size) {
+  Raw(ShortReply(type, static_cast<int64_t>(size)).view());
+}
 
 void ReplyWriter::Error(std::string_view text) {
   const size_t from = out_->size();
@@ -22,11 +56,23 @@ void ReplyWriter::Error(std::string_view text) {
   }
 }
 
-void ReplyWriter::Integer(int64_t value) { Line(':', std::to_string(value)); }
+void ReplyWriter::Integer(int64_t value) { Raw(ShortReply(':', value).view()); }
 
 void ReplyWriter::Bulk(std::string_view bytes) {
+  ShortReply reply('$', static_cast<int64_t>(bytes.size()));
+  if (bytes.size() <= ShortReply::kMostTextBytes) {
+    reply.AddLine(bytes);
+    return Raw(reply.view());
+  }
+  // Else the line end alone could move the value once more.
+  out_->reserve(out_->size() + reply.view().size() + bytes.size() + 2);
+  out_->append(reply.view()).append(bytes).append("\r\n");
+}
+
+void ReplyWriter::SharedBulk(std::string_view bytes, std::shared_ptr<const void> owner,
+                             ReplyBuffer* buffer) {
   Header('$', bytes.size());
-  out_->append(bytes);
+  buffer->Share(bytes, std::move(owner));
   out_->append("\r\n");
 }
 

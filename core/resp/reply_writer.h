@@ -7,8 +7,11 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
+
+#include "core/resp/reply_buffer.h"
 
 namespace gossamer {
 
@@ -22,6 +25,9 @@ class ReplyWriter {
   void Error(std::string_view text);
   void Integer(int64_t value);
   void Bulk(std::string_view bytes);
+  // The same without a copy, see ReplyBuffer::Share. REQUIRES: WritesTo(buffer).
+  void SharedBulk(std::string_view bytes, std::shared_ptr<const void> owner, ReplyBuffer* buffer);
+  bool WritesTo(ReplyBuffer* buffer) const { return buffer != nullptr && out_ == &buffer->text(); }
   // Text for people: verbatim in RESP3.
   void Verbatim(std::string_view text);
   void Null();

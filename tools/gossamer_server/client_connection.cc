@@ -45,6 +45,8 @@ ClientConnection::ClientConnection(ClientPort* port, ClientWorker* worker, int d
                    TlsRole::kAcceptClient);
   session_.id = id;
   session_.tls = tls;
+  // In TLS each piece would be a record and a system call of its own, which costs more than a copy.
+  if (!tls) session_.buffer = &out_;
   // Whoever came before there was a password stays.
   session_.authenticated = port_.data_.users.open();
   session_.since = session_.last_command = port_.data_.now.mono;
@@ -331,7 +333,7 @@ size_t ClientConnection::RunSome(std::string_view bytes, bool* more) {
     return done;
   }
   if (result == RequestReader::Result::kError) {
-    ReplyWriter(session_.protocol, &out_).Error("ERR Protocol error: " + reader_.error());
+    ReplyWriter(session_.protocol, &out_.text()).Error("ERR Protocol error: " + reader_.error());
     session_.closing = true;
   }
   *more = result == RequestReader::Result::kRequest;
@@ -341,8 +343,8 @@ size_t ClientConnection::RunSome(std::string_view bytes, bool* more) {
 void ClientConnection::RunOne(const Request& request, size_t bytes) {
   const bool replica = session_.replica;
   const size_t reply_at = out_.size();
-  const auto run = [&] { return Run(request, &port_.data_, port_.host_, &session_, &out_); };
-  port_.meter_.Run(request, bytes, &session_, out_, [&] {
+  const auto run = [&] { return Run(request, &port_.data_, port_.host_, &session_, &out_.text()); };
+  port_.meter_.Run(request, bytes, &session_, out_.text(), [&] {
     return EndsClusterTransaction(request, session_) ? OnBus(port_.bus_io_, run) : run();
   });
   if (replica && out_.size() != reply_at) {
@@ -363,8 +365,9 @@ void ClientConnection::RunOne(const Request& request, size_t bytes) {
 bool ClientConnection::RunParked() {
   const std::vector<std::string_view> words(parked_.begin(), parked_.end());
   const Request request = Prepare(port_.data_, session_, words);
-  port_.meter_.Run(request, 0, &session_, out_,
-                   [&] { return Run(request, &port_.data_, port_.host_, &session_, &out_); });
+  port_.meter_.Run(request, 0, &session_, out_.text(), [&] {
+    return Run(request, &port_.data_, port_.host_, &session_, &out_.text());
+  });
   session_.resumed = false;
   if (session_.runs_anew()) return false;
   parked_.clear();
@@ -373,13 +376,14 @@ bool ClientConnection::RunParked() {
 
 void ClientConnection::Append(std::string_view bytes) {
   if (closed_) return;
-  out_ += bytes;
+  out_.text() += bytes;
   worker_->Tell(this);
 }
 
 void ClientConnection::EndWait() {
   if (WaitsInVain()) return Close();
-  if (session_.wait == Session::Wait::kReplicas) EndWaitForReplicas(port_.data_, &session_, &out_);
+  if (session_.wait == Session::Wait::kReplicas)
+    EndWaitForReplicas(port_.data_, &session_, &out_.text());
   session_.resumed = !parked_.empty() || session_.wait == Session::Wait::kCopies;
   session_.wait = Session::Wait::kNothing;
   // Whoever was woken for nothing keeps its place.
@@ -393,16 +397,14 @@ void ClientConnection::EndWait() {
 
 void ClientConnection::QueueReplies() {
   if (!out_.empty()) {
-    if (sent_ == sending_.size()) {
-      sending_.clear();
-      sent_ = 0;
-      sending_.swap(out_);
+    if (sending_.empty()) {
+      std::swap(sending_, out_);
     } else {
       more_replies_ = true;
     }
   }
   closes_when_sent_ = session_.closing;
-  if ((sent_ < sending_.size() || closes_when_sent_) && !std::exchange(queued_, true)) {
+  if ((!sending_.empty() || closes_when_sent_) && !std::exchange(queued_, true)) {
     worker_->unsent_.push_back(this);
   }
 }
@@ -410,8 +412,8 @@ void ClientConnection::QueueReplies() {
 void ClientConnection::Send() {
   queued_ = false;
   if (closed_ || suspended_) return;
-  while (sent_ < sending_.size()) {
-    const ssize_t put = transport_.Write(std::string_view(sending_).substr(sent_));
+  while (!sending_.empty()) {
+    const ssize_t put = transport_.Write(sending_);
     if (put < 0 && errno == EINTR) continue;
     if (put < 0 && errno == EAGAIN) return OnBlocked();
     if (put < 0) {
@@ -419,24 +421,18 @@ void ClientConnection::Send() {
       return Close();
     }
     const auto bytes = static_cast<size_t>(put);
-    sent_ += bytes;
+    sending_.Consume(bytes);
     sent_bytes_.store(sent_bytes_.load(std::memory_order_relaxed) + bytes,
                       std::memory_order_relaxed);
     worker_->sent_bytes_ += bytes;
     ++worker_->sends_;
-    if (sent_ < sending_.size() || !more_replies_) continue;
+    if (!sending_.empty() || !more_replies_) continue;
     const ClientTurn turn(worker_);
     // These replies may be younger than what the file was given last.
     if (!port_.lock_.lent()) port_.append_only_->Write();
     more_replies_ = false;
-    sending_.clear();
-    sent_ = 0;
-    sending_.swap(out_);
+    std::swap(sending_, out_);
   }
-  constexpr size_t kKeptBytes = size_t{16} << 10;
-  sending_.clear();
-  sent_ = 0;
-  if (sending_.capacity() > kKeptBytes) sending_.shrink_to_fit();
   if (closes_when_sent_ || blocked_ || paused_ || !wants_read_) OnSent();
 }
 
@@ -478,7 +474,7 @@ void ClientConnection::OnSent() {
 void ClientConnection::Interest() {
   // Who has not logged in gets no memory for requests that cannot run, either.
   const bool read = MayRead() && !ended_ && (!paused_ || IsAuthenticated(port_.data_, session_));
-  const bool write = sent_ < sending_.size() && !queued_;
+  const bool write = !sending_.empty() && !queued_;
   if (read == wants_read_ && write == wants_write_) return;
   wants_read_ = read;
   wants_write_ = write;

@@ -15,6 +15,7 @@
 
 #include "core/base/uninitialized_vector.h"
 #include "core/commands/dispatch.h"
+#include "core/resp/reply_buffer.h"
 #include "core/resp/reply_writer.h"
 #include "core/resp/request_reader.h"
 #include "tools/gossamer_server/client_port.h"
@@ -61,7 +62,7 @@ class ClientConnection final : public Watched {
   // Takes up what others left: replies, the end of a wait, or the whole connection.
   void HearNews();
   // Bytes that the client has not taken.
-  size_t waiting() const { return out_.size() + sending_.size() - sent_; }
+  size_t waiting() const { return out_.size() + sending_.size(); }
 
  private:
   friend class ClientWorker;
@@ -113,8 +114,7 @@ class ClientConnection final : public Watched {
   RequestReader reader_;
   UninitializedVector<char> input_;
   size_t input_at_ = 0;
-  std::string sending_;
-  size_t sent_ = 0;            // of these
+  ReplyBuffer sending_;
   bool more_replies_ = false;  // came while others were sent
   bool closes_when_sent_ = false;
   bool ended_ = false;    // the client sends nothing more
@@ -129,7 +129,7 @@ class ClientConnection final : public Watched {
 
   // With the lock.
   Session session_;
-  std::string out_;
+  ReplyBuffer out_;
   int64_t over_since_ = 0;  // seconds above the soft limit
   bool told_ = false;       // among the worker's told_
   bool resumes_ = false;    // a wait is over

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "core/resp/reply_buffer.h"
+
 namespace gossamer::server {
 
 // A transaction and a script count as a whole, and a command that waits when it is done.
@@ -20,11 +22,14 @@ void CommandMeter::CountForSlot(uint64_t ticks, size_t in_bytes, size_t out_byte
 
 void CommandMeter::Run(const Request& request, size_t bytes, Session* session,
                        const std::string& out, absl::FunctionRef<const Command*()> run) {
-  const size_t reply_at = out.size();
+  const auto out_bytes = [&] {
+    return out.size() + (session->buffer == nullptr ? 0 : session->buffer->shared_bytes());
+  };
+  const size_t reply_at = out_bytes();
   const uint64_t began = CycleClock::Ticks();
   const Command* const command = run();
   const uint64_t ticks = CycleClock::Ticks() - began;
-  if (!data_.slot_stats.empty()) CountForSlot(ticks, bytes, out.size() - reply_at, session);
+  if (!data_.slot_stats.empty()) CountForSlot(ticks, bytes, out_bytes() - reply_at, session);
   if (command == nullptr) return;
   CommandStats& stats = data_.stats_by_command[data_.commands.NumberOf(*command)];
   stats.ticks += ticks;
@@ -43,7 +48,7 @@ void CommandMeter::Run(const Request& request, size_t bytes, Session* session,
   if (config_.large_requests.least >= 0 && received >= config_.large_requests.least) {
     Note(received, request, *session, config_.large_requests, &data_.large_requests);
   }
-  const auto replied = static_cast<int64_t>(out.size() - reply_at);
+  const auto replied = static_cast<int64_t>(out_bytes() - reply_at);
   if (config_.large_replies.least >= 0 && replied >= config_.large_replies.least) {
     Note(replied, request, *session, config_.large_replies, &data_.large_replies);
   }

@@ -149,6 +149,20 @@ ssize_t Transport::Write(std::string_view bytes) {
   return static_cast<ssize_t>(done);
 }
 
+ssize_t Transport::Write(const ReplyBuffer& buffer) {
+  if (std::string_view first; ssl_ != nullptr || buffer.shared_bytes() == 0) {
+    return Write(buffer.Front({&first, 1})[0]);
+  }
+  std::array<std::string_view, 64> room;
+  std::array<iovec, room.size()> pieces;
+  msghdr message{};
+  message.msg_iov = pieces.data();
+  for (const std::string_view piece : buffer.Front(room)) {
+    pieces[message.msg_iovlen++] = {const_cast<char*>(piece.data()), piece.size()};
+  }
+  return ::sendmsg(descriptor_, &message, MSG_NOSIGNAL);
+}
+
 std::string Transport::Failure() const {
   return failure_.empty() ? std::strerror(errno) : failure_;
 }

@@ -15,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/resp/reply_buffer.h"
 #include "tools/gossamer_server/tls_context.h"
 
 struct ssl_st;
@@ -48,6 +49,8 @@ class Transport {
   bool drained() const { return drained_; }
   // What was not taken has to be the beginning of the next call.
   ssize_t Write(std::string_view bytes);
+  // Writes from the front of the buffer. REQUIRES: it is not empty.
+  ssize_t Write(const ReplyBuffer& buffer);
 
   // Returns why the call failed that was made just now.
   std::string Failure() const;

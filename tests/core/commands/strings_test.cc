@@ -1,6 +1,9 @@
 #include <gtest/gtest.h>
 
+#include <array>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "tests/core/commands/command_rig.h"
 
@@ -131,6 +134,52 @@ TEST(Strings, LongestCommonSubsequence) {
   EXPECT_EQ(rig("LCS a b IDX MINMATCHLEN 4 WITHMATCHLEN"),
             R"(["matches", [[[4, 7], [5, 8], 4]], "len", 6])");
   EXPECT_EQ(rig("LCS a none"), "\"\"");
+}
+
+// Empties the buffer as a socket does that takes some bytes at a time.
+std::string Drain(ReplyBuffer* buffer, size_t most_bytes) {
+  std::string all;
+  while (!buffer->empty()) {
+    std::array<std::string_view, 3> room;
+    const size_t before = all.size();
+    for (const std::string_view piece : buffer->Front(room)) {
+      all += piece.substr(0, most_bytes - (all.size() - before));
+    }
+    buffer->Consume(all.size() - before);
+  }
+  return all;
+}
+
+TEST(LargeValueTest, AReplyKeepsTheValueWhateverBecomesOfItsKey) {
+  const std::string value(20'000, 'v');
+  const std::string bulk = "$20000\r\n" + value + "\r\n";
+  const std::string expected = "*3\r\n" + bulk + "$-1\r\n" + bulk;
+  const std::vector<std::string> changes = {"SET k " + std::string(value.size(), 'w'),
+                                            "SETRANGE k 5 w",
+                                            "SETBIT k 0 1",
+                                            "APPEND k w",
+                                            "SETRANGE k 99999 w",
+                                            "EXPIRE k 5",
+                                            "RENAME k other",
+                                            "DEL k",
+                                            "FLUSHALL"};
+  size_t at_once = 1;
+  for (const std::string& change : changes) {
+    ReplyBuffer buffer;
+    {
+      CommandRig run;
+      run.session.buffer = &buffer;
+      run.Run({"SET", "k", value});
+      const std::vector<std::string_view> words = {"MGET", "k", "none", "k"};
+      gossamer::Run(words, &run.data, &run, &run.session, &buffer.text());
+      run(change);
+      run("CLIENT REPLY OFF");
+      gossamer::Run(words, &run.data, &run, &run.session, &buffer.text());
+    }
+    EXPECT_EQ(buffer.shared_bytes(), 2 * value.size());
+    EXPECT_TRUE(Drain(&buffer, at_once) == expected) << change.substr(0, 20);
+    at_once *= 4;
+  }
 }
 
 }  // namespace

@@ -1,0 +1,52 @@
+// A ReplyBuffer holds the bytes that a client has yet to get: text of its own, and between that
+// large values, which are sent from where they are. Thread safety: none.
+#ifndef GOSSAMER_CORE_RESP_REPLY_BUFFER_H_
+#define GOSSAMER_CORE_RESP_REPLY_BUFFER_H_
+
+#include <cstddef>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace gossamer {
+
+class ReplyBuffer {
+ public:
+  // Replies are appended to it.
+  std::string& text() { return text_; }
+  // Appends bytes that stay as they are for as long as `owner` is held. REQUIRES: there are some.
+  void Share(std::string_view bytes, std::shared_ptr<const void> owner);
+
+  size_t size() const { return text_.size() - text_at_ + shared_bytes_; }
+  bool empty() const { return size() == 0; }
+  size_t shared_bytes() const { return shared_bytes_; }
+
+  // Returns the first pieces, as many as fit into `room`.
+  std::span<std::string_view> Front(std::span<std::string_view> room) const;
+  // Drops the first bytes. REQUIRES: bytes <= size().
+  void Consume(size_t bytes);
+
+ private:
+  struct Shared {
+    size_t text_at;  // before which it stands
+    std::string_view bytes;
+    std::shared_ptr<const void> owner;
+  };
+
+  // Returns where the text ends that stands before shared_[index].
+  size_t TextEnd(size_t index) const {
+    return index < shared_.size() ? shared_[index].text_at : text_.size();
+  }
+
+  std::string text_;
+  size_t text_at_ = 0;
+  std::vector<Shared> shared_;
+  size_t shared_at_ = 0;
+  size_t shared_bytes_ = 0;
+};
+
+}  // namespace gossamer
+
+#endif  // GOSSAMER_CORE_RESP_REPLY_BUFFER_H_
