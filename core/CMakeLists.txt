@@ -10,4 +10,5 @@ gossamer_subdirectories(
   replication
   persistence
   commands
+  storage
   node)

@@ -12,8 +12,6 @@ find_package(OpenSSL 3 QUIET)
 gossamer_require(OpenSSL::SSL libssl-dev)
 
 add_library(gossamer_server_tool STATIC
-  aof_files.cc aof_files.h
-  append_only_file.cc append_only_file.h
   atomic_file.cc atomic_file.h
   background_dump.cc background_dump.h
   background_thread.cc background_thread.h
@@ -42,6 +40,7 @@ add_library(gossamer_server_tool STATIC
   dump_writer.cc dump_writer.h
   event_log.cc event_log.h
   event_loop.cc event_loop.h
+  file_storage.cc file_storage.h
   handover.cc handover.h
   host_commands.cc host_commands.h
   host_names.cc host_names.h
@@ -61,7 +60,6 @@ add_library(gossamer_server_tool STATIC
   server_stats.h
   shutdown.cc shutdown.h
   sockets.cc sockets.h
-  start_loader.cc start_loader.h
   stored_users.cc stored_users.h
   tls_context.cc tls_context.h
   tls_directives.cc tls_directives.h
@@ -69,7 +67,7 @@ add_library(gossamer_server_tool STATIC
   waiting_clients.cc waiting_clients.h)
 target_include_directories(gossamer_server_tool PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(gossamer_server_tool
-  PUBLIC gossamer::cluster gossamer::commands gossamer_asio gossamer_input_log
+  PUBLIC gossamer::cluster gossamer::commands gossamer::storage gossamer_asio gossamer_input_log
   PRIVATE gossamer_flags absl::statusor absl::failure_signal_handler absl::symbolize OpenSSL::SSL)
 
 gossamer_program(gossamer-server SOURCES main.cc DEPS gossamer_server_tool)

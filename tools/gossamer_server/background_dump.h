@@ -10,13 +10,14 @@
 
 #include "core/commands/data_state.h"
 #include "core/persistence/snapshot.h"
+#include "core/storage/storage.h"
 #include "tools/gossamer_server/dump_pace.h"
 #include "tools/gossamer_server/dump_writer.h"
 #include "tools/gossamer_server/event_loop.h"
 
 namespace gossamer::server {
 
-class BackgroundDump {
+class BackgroundDump final : public Storage::Dump {
  public:
   // Is told when the file is there: nothing, or why it is not. It may destroy the dump.
   using Done = std::function<void(const std::string& error)>;
@@ -25,14 +26,12 @@ class BackgroundDump {
   BackgroundDump(const std::string& path, const Snapshot::Options& options, DataState* data,
                  EventLoop* loop, Done done);
   // Gives up what is not written. Then nobody is told.
-  ~BackgroundDump();
+  ~BackgroundDump() override;
   BackgroundDump(const BackgroundDump&) = delete;
   BackgroundDump& operator=(const BackgroundDump&) = delete;
 
-  // Takes a little of the turn. Returns whether there is more to do at once.
-  bool Step();
-  // Some keys are not saved yet; afterwards only the disk is waited for.
-  bool needs_keys() const { return snapshot_ != nullptr; }
+  bool Step() override;
+  bool needs_keys() const override { return snapshot_ != nullptr; }
 
  private:
   void EndSnapshot();

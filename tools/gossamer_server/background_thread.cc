@@ -24,11 +24,6 @@ void BackgroundThread::Do(std::function<void()> job) {
   changed_.notify_one();
 }
 
-bool BackgroundThread::busy() {
-  const std::lock_guard<std::mutex> lock(mutex_);
-  return !jobs_.empty();
-}
-
 void GoBehindOthers() {
   constexpr int kNice = 10;
   // Linux keeps a priority for each thread.

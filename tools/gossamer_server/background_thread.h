@@ -22,8 +22,6 @@ class BackgroundThread {
   BackgroundThread& operator=(const BackgroundThread&) = delete;
 
   void Do(std::function<void()> job);
-  // Something is not done yet.
-  bool busy();
 
  private:
   void Run();

@@ -12,7 +12,7 @@
 #include "core/commands/call.h"
 #include "core/commands/expiry_options.h"
 #include "core/commands/permissions.h"
-#include "tools/gossamer_server/append_only_file.h"
+#include "core/storage/append_only_file.h"
 #include "tools/gossamer_server/bus_calls.h"
 
 namespace gossamer::server {

@@ -22,6 +22,7 @@
 #include "asio/io_context.hpp"
 #include "core/commands/command_host.h"
 #include "core/commands/data_state.h"
+#include "core/storage/append_only_file.h"
 #include "tools/gossamer_server/client_worker.h"
 #include "tools/gossamer_server/command_meter.h"
 #include "tools/gossamer_server/cycle_clock.h"
@@ -34,7 +35,6 @@
 
 namespace gossamer::server {
 
-class AppendOnlyFile;
 class ClientConnection;
 
 class ClientPort {

@@ -3,7 +3,7 @@
 #include <mutex>
 #include <utility>
 
-#include "tools/gossamer_server/append_only_file.h"
+#include "core/storage/append_only_file.h"
 #include "tools/gossamer_server/client_connection.h"
 #include "tools/gossamer_server/client_port.h"
 #include "tools/gossamer_server/server_clock.h"
@@ -88,7 +88,7 @@ void ClientWorker::TurnWithin() {
 }
 
 void ClientWorker::KeepWrites() {
-  if (log_end_ <= port_.append_only_->written()) return;
+  if (!unwritten_) return;
   const ClientTurn turn(this);
   port_.append_only_->Write();
 }
@@ -106,7 +106,7 @@ ClientTurn::~ClientTurn() {
   ClientPort& port = worker_.port_;
   ClientWorker& own = port.own();
   port.running_ = &own;
-  worker_.log_end_ = port.data_.log.end();
+  worker_.unwritten_ = port.append_only_->behind();
   // The data's thread feeds the replicas.
   const int64_t fed_until = std::exchange(port.fed_until_, port.data_.log.end());
   const bool feeds = &worker_ != &own && !port.data_.followers.empty() &&

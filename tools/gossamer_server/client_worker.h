@@ -71,7 +71,7 @@ class ClientWorker {
 
   // For its thread alone.
   Now now_;
-  int64_t log_end_ = 0;  // of the replication log, when this worker had the lock last
+  bool unwritten_ = false;  // the append-only file was behind when this worker had the lock last
   std::vector<ClientConnection*> unsent_;  // with replies since the last turn
   std::deque<ClientConnection*> stopped_;  // with requests that did not get their turn
   uint64_t sent_bytes_ = 0;                // that nobody has counted yet

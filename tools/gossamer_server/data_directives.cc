@@ -154,7 +154,7 @@ std::string GetSave(const C& config) {
   return JoinedOf(config.save_points, text, " ");
 }
 
-template <std::string C::*field>
+template <auto field>
 absl::Status SetFileName(const Words& words, C* config) {
   const std::string& name = words[0];
   if (name.empty() || name == "." || name == ".." || name.find('/') != std::string::npos) {
@@ -164,12 +164,12 @@ absl::Status SetFileName(const Words& words, C* config) {
   return absl::OkStatus();
 }
 
-template <std::string C::*field>
+template <auto field>
 std::string GetText(const C& config) {
   return config.*field;
 }
 
-template <uint64_t C::*field, uint64_t min>
+template <auto field, uint64_t min>
 absl::Status SetBytes(const Words& words, C* config) {
   uint64_t bytes = 0;
   if (!ReadMemory(words[0], &bytes) || bytes < min) {
@@ -179,7 +179,7 @@ absl::Status SetBytes(const Words& words, C* config) {
   return absl::OkStatus();
 }
 
-template <uint64_t C::*field>
+template <auto field>
 std::string GetBytes(const C& config) {
   return std::to_string(config.*field);
 }

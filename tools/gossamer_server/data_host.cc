@@ -18,6 +18,7 @@ namespace gossamer::server {
 namespace {
 
 constexpr Duration kCronEvery = Millis(100);
+constexpr Duration kLoadTurnTime = Millis(5);
 // While a slow script runs on another thread, this one looks so often whether it is over.
 constexpr Duration kWhileLent = Millis(10);
 // Active expiry looks at so many keys at once, for each step of active-expire-effort. A key costs
@@ -63,8 +64,9 @@ DataHost::DataHost(ServerConfig* config, BusHost* bus, asio::io_context* io, Log
       names_(io),
       commands_(config, bus, io, log, std::move(shutdown)),
       clients_(*config, &data_, &commands_, &lock_, &loop_, log),
+      storage_(&loop_, log),
       saver_(*config, &data_, &loop_, log),
-      append_only_(*config, &data_, &loop_, log),
+      append_only_(*config, &data_, &storage_),
       feeds_(*config, &data_, &clients_, &loop_, log),
       primary_(
           *config, &data_, &commands_, &loop_, log, [this] { return FindPrimary(); },
@@ -75,7 +77,7 @@ DataHost::DataHost(ServerConfig* config, BusHost* bus, asio::io_context* io, Log
   ApplyDataOptions(*config, &data_);
   clients_.Keep(&append_only_);
   clients_.ShareBus(io);
-  commands_.Connect({&clients_, &saver_, &append_only_, &feeds_, &primary_,
+  commands_.Connect({&clients_, &storage_, &saver_, &append_only_, &feeds_, &primary_,
                      [this] { PublishFacts(); }, &loader_, &loop_,
                      [this] {
                        if (busy_since_us_ != kNever.us) busy_since_us_ = SampleClocks().mono.us;
@@ -115,7 +117,8 @@ absl::Status DataHost::Start(std::function<void(absl::Status)> loaded) {
   }
   absl::StatusOr<std::vector<StartFile>> files = append_only_.FilesToLoad(config_.append_only);
   if (!files.ok()) return files.status();
-  loader_ = std::make_unique<StartLoader>(config_, *std::move(files), &data_, &commands_, &log_);
+  loader_ =
+      std::make_unique<StartLoader>(config_, *std::move(files), &data_, &commands_, &storage_);
   if (absl::Status listening = clients_.Start(); !listening.ok()) return listening;
   thread_ = std::thread([this] { Loop(); });
   return absl::OkStatus();
@@ -184,7 +187,9 @@ Instant DataHost::Work() {
 }
 
 bool DataHost::LoadSome() {
-  const absl::StatusOr<bool> more = loader_->Step();
+  const Instant end = SampleClocks().mono + kLoadTurnTime;
+  absl::StatusOr<bool> more = loader_->Step();
+  while (more.ok() && *more && SampleClocks().mono < end) more = loader_->Step();
   if (more.ok() && *more) return true;
   const absl::Status ended = more.ok() ? EndLoading() : more.status();
   loader_ = nullptr;

@@ -20,13 +20,15 @@
 #include "absl/status/status.h"
 #include "core/commands/data_state.h"
 #include "core/commands/eviction.h"
-#include "tools/gossamer_server/append_only_file.h"
+#include "core/storage/append_only_file.h"
+#include "core/storage/start_loader.h"
 #include "tools/gossamer_server/bus_host.h"
 #include "tools/gossamer_server/client_port.h"
 #include "tools/gossamer_server/data_lock.h"
 #include "tools/gossamer_server/data_side.h"
 #include "tools/gossamer_server/dump_saver.h"
 #include "tools/gossamer_server/event_loop.h"
+#include "tools/gossamer_server/file_storage.h"
 #include "tools/gossamer_server/host_commands.h"
 #include "tools/gossamer_server/host_names.h"
 #include "tools/gossamer_server/log.h"
@@ -34,7 +36,6 @@
 #include "tools/gossamer_server/primary_link.h"
 #include "tools/gossamer_server/replica_feeds.h"
 #include "tools/gossamer_server/server_config.h"
-#include "tools/gossamer_server/start_loader.h"
 
 namespace gossamer::server {
 
@@ -103,6 +104,7 @@ class DataHost final : public DataSide {
   HostNames names_;
   HostCommands commands_;
   ClientPort clients_;
+  FileStorage storage_;
   std::unique_ptr<StartLoader> loader_;  // while the data of the last process are loaded
   std::function<void(absl::Status)> loaded_;
   DumpSaver saver_;

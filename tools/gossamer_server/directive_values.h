@@ -50,24 +50,24 @@ inline std::string YesNo(bool value) { return value ? "yes" : "no"; }
 
 // ---- What a row of the table of directives reads and writes, for a plain field of the config ----
 
-template <bool ServerConfig::*field>
+template <auto field>
 absl::Status SetYesNo(const std::vector<std::string>& words, ServerConfig* config) {
   return ReadYesNo(words[0], &(config->*field));
 }
 
-template <bool ServerConfig::*field>
+template <auto field>
 std::string GetYesNo(const ServerConfig& config) {
   return YesNo(config.*field);
 }
 
-template <int64_t ServerConfig::*field, int64_t min, int64_t max>
+template <auto field, int64_t min, int64_t max>
 absl::Status SetInteger(const std::vector<std::string>& words, ServerConfig* config) {
   const auto number = ReadInteger(words[0], min, max);
   if (number.ok()) config->*field = *number;
   return number.status();
 }
 
-template <int64_t ServerConfig::*field>
+template <auto field>
 std::string GetInteger(const ServerConfig& config) {
   return std::to_string(config.*field);
 }

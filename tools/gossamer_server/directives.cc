@@ -42,13 +42,13 @@ std::string GetPort(const ServerConfig& config) {
   return std::to_string(config.*field);
 }
 
-template <std::string ServerConfig::*field>
+template <auto field>
 absl::Status SetText(const Words& words, ServerConfig* config) {
   config->*field = words[0];
   return absl::OkStatus();
 }
 
-template <std::string ServerConfig::*field>
+template <auto field>
 std::string GetText(const ServerConfig& config) {
   return config.*field;
 }

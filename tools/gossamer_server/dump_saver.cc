@@ -1,7 +1,6 @@
 #include "tools/gossamer_server/dump_saver.h"
 
 #include <algorithm>
-#include <filesystem>
 #include <semaphore>
 #include <utility>
 
@@ -17,22 +16,6 @@ constexpr size_t kPieceBytes = size_t{256} << 10;
 constexpr Duration kAfterFailure = Seconds(5);
 
 }  // namespace
-
-std::string DumpPath(const ServerConfig& config) {
-  return (std::filesystem::path(config.directory) / config.dump_file).string();
-}
-
-Snapshot::Options DumpOptions(const ServerConfig& config, const DataState& data) {
-  Snapshot::Options options;
-  options.format = {config.compress_dumps, config.checksum_dumps};
-  options.facts.emplace_back("ctime", std::to_string(data.now.wall.ms() / 1000));
-  if (data.log.active()) {
-    for (auto& fact : HistoryFacts(data)) options.facts.push_back(std::move(fact));
-  }
-  options.functions = data.scripting.libraries.Codes();
-  options.imports = data.migrations.PendingImports();
-  return options;
-}
 
 DumpSaver::DumpSaver(const ServerConfig& config, DataState* data, EventLoop* loop, Log* log)
     : config_(config), data_(*data), loop_(*loop), log_(*log) {}

@@ -52,10 +52,6 @@ class DumpSaver {
   Instant failed_at_;
 };
 
-std::string DumpPath(const ServerConfig& config);
-// What a dump of the data says besides the keys, and in which form.
-Snapshot::Options DumpOptions(const ServerConfig& config, const DataState& data);
-
 }  // namespace gossamer::server
 
 #endif  // GOSSAMER_TOOLS_GOSSAMER_SERVER_DUMP_SAVER_H_

@@ -133,7 +133,7 @@ void HostCommands::Reload(Call& call) {
   for (uint32_t i = 0; i < call.data.keys.databases(); ++i) call.data.keys.Clear({i});
   call.data.scripting.libraries.Clear();
   call.data.migrations.OnFlush(SlotSet::All());
-  StartLoader loader(config_, std::move(files), &call.data, this, &log_);
+  StartLoader loader(config_, std::move(files), &call.data, this, parts_.storage);
   absl::StatusOr<bool> more = true;
   while (more.ok() && *more) more = loader.Step();
   more.ok() ? call.reply.Simple("OK")

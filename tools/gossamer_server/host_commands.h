@@ -13,7 +13,8 @@
 
 #include "asio/io_context.hpp"
 #include "core/commands/call.h"
-#include "tools/gossamer_server/append_only_file.h"
+#include "core/storage/append_only_file.h"
+#include "core/storage/start_loader.h"
 #include "tools/gossamer_server/background_thread.h"
 #include "tools/gossamer_server/bus_host.h"
 #include "tools/gossamer_server/client_port.h"
@@ -25,7 +26,6 @@
 #include "tools/gossamer_server/replica_feeds.h"
 #include "tools/gossamer_server/server_config.h"
 #include "tools/gossamer_server/shutdown.h"
-#include "tools/gossamer_server/start_loader.h"
 #include "tools/gossamer_server/stored_users.h"
 
 namespace gossamer::server {
@@ -38,6 +38,7 @@ class HostCommands final : public CommandHost {
   // The rest of the data side, which outlives this.
   struct Parts {
     ClientPort* clients = nullptr;
+    Storage* storage = nullptr;
     DumpSaver* saver = nullptr;
     AppendOnlyFile* append_only = nullptr;
     ReplicaFeeds* feeds = nullptr;

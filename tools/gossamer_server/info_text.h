@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/commands/data_state.h"
-#include "tools/gossamer_server/append_only_file.h"
+#include "core/storage/append_only_file.h"
 #include "tools/gossamer_server/bus_host.h"
 #include "tools/gossamer_server/cycle_clock.h"
 #include "tools/gossamer_server/server_config.h"

@@ -21,6 +21,7 @@
 #include "core/cluster/settings/options.h"
 #include "core/commands/data_orders.h"
 #include "core/commands/data_state.h"
+#include "core/storage/storage_options.h"
 #include "tools/gossamer_server/log.h"
 #include "tools/gossamer_server/tls_context.h"
 
@@ -49,9 +50,6 @@ struct CommandLogLimit {
   int64_t kept = 0;
 };
 
-// When what is written to the append-only file is on disk for certain.
-enum class AppendFsync : uint8_t { kAlways, kEverySecond, kNo };  // kAlways: before the reply
-
 enum class DebugAccess : uint8_t { kNo, kLocal, kYes };
 
 // By a user's name, the rules of its `user` directive.
@@ -78,7 +76,7 @@ struct ShutdownMode {
   bool restart = false;   // the program begins anew, for DEBUG RESTART
 };
 
-struct ServerConfig {
+struct ServerConfig : StorageOptions {
   std::string file;       // absolute; empty: none, or standard input
   uint16_t port = 6379;   // 0: clients come by TLS only
   uint16_t bus_port = 0;  // 0: cluster_client_port() + 10000
@@ -87,7 +85,6 @@ struct ServerConfig {
   bool multipath_to_primary = false;  // directive repl-mptcp
   TlsSettings tls;
   std::shared_ptr<const TlsContext> tls_context;  // as loaded from them; null without TLS
-  std::string directory = ".";
   std::string nodes_conf = "nodes.conf";
   std::string log_file;
   LogLevel log_level = LogLevel::kNotice;
@@ -131,25 +128,10 @@ struct ServerConfig {
   std::vector<double> latency_percentiles = {50, 99, 99.9};  // that INFO latencystats shows
   int64_t busy_script_ms = 5000;  // clients are served beside slower scripts
   int64_t latency_event_ms = 0;   // LATENCY notes what takes as long; 0: nothing
-  // The dump file, in `directory`. It is saved when so much has changed for so long.
-  std::string dump_file = "dump.rdb";
+  // The dump file is saved when so much has changed for so long.
   std::vector<SavePoint> save_points = {{3600, 1}, {300, 100}, {60, 10000}};
-  bool save_points_set = false;  // they are no longer the defaults
-  // The append-only file: a directory in `directory`, and how the names of its files begin.
-  bool append_only = false;
-  std::string aof_directory = "appendonlydir";
-  std::string aof_name = "appendonly.aof";
-  AppendFsync append_fsync = AppendFsync::kEverySecond;
-  bool no_sync_on_rewrite = false;
-  bool aof_load_truncated = true;  // a file that a crash cut is loaded up to there
-  bool aof_timestamps = false;
-  bool aof_begins_with_dump = true;  // aof-use-rdb-preamble; otherwise it is commands only
-  // It is rewritten when it is as large, and has grown by so much since the last time.
-  uint64_t aof_rewrite_min_bytes = uint64_t{64} << 20;
-  int64_t aof_rewrite_percentage = 100;  // 0: never by itself
-  bool stop_writes_unsaved = true;       // directive stop-writes-on-bgsave-error
-  bool compress_dumps = true;
-  bool checksum_dumps = true;
+  bool save_points_set = false;                 // they are no longer the defaults
+  bool stop_writes_unsaved = true;              // directive stop-writes-on-bgsave-error
   uint64_t backlog_bytes = uint64_t{10} << 20;  // that replicas can be behind and go on
   int64_t backlog_ttl_s = 3600;  // a primary without replicas keeps it for so long; 0: for ever
   int64_t replication_timeout_s = 60;

@@ -28,6 +28,7 @@ CORE: dict[str, tuple[str, ...]] = {
     "replication": ("base", "resp"),
     "persistence": ("base", "keyspace"),
     "commands": ("base", "slots", "bus", "cluster", "resp", "scripting", "keyspace", "replication", "persistence"),
+    "storage": ("base", "persistence", "commands"),
     "node": ("base", "slots", "bus", "cluster", "resp", "scripting", "keyspace", "replication", "persistence", "commands"),
 }
 SIM: dict[str, tuple[str, ...]] = {

@@ -1,20 +1,11 @@
-#include "tools/gossamer_server/start_loader.h"
+#include "core/storage/start_loader.h"
 
-#include <fcntl.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
-#include <cerrno>
-#include <cstring>
 #include <utility>
 
-#include "tools/gossamer_server/server_clock.h"
-
-namespace gossamer::server {
+namespace gossamer {
 namespace {
 
 constexpr size_t kLoadBytes = size_t{256} << 10;
-constexpr Duration kLoadTurnTime = Millis(5);
 
 using Kind = StartFile::Kind;
 
@@ -22,55 +13,41 @@ bool IsDump(std::string_view bytes) {
   return bytes.starts_with("REDIS") || bytes.starts_with("VALKEY");
 }
 
-absl::Status Named(const absl::Status& status, const std::string& path) {
-  if (status.ok()) return status;
-  return absl::Status(status.code(), "cannot load " + path + ": " + std::string(status.message()));
-}
-
 }  // namespace
 
-StartLoader::StartLoader(const ServerConfig& config, std::vector<StartFile> files, DataState* data,
-                         CommandHost* host, Log* log)
-    : config_(config),
+StartLoader::StartLoader(const StorageOptions& options, std::vector<StartFile> files,
+                         DataState* data, CommandHost* host, Storage* storage)
+    : options_(options),
       files_(std::move(files)),
       data_(*data),
       host_(*host),
-      log_(*log),
-      began_(SampleClocks()),
+      storage_(*storage),
+      began_(data->now),
       buffer_(kLoadBytes) {
-  for (const StartFile& file : files_) {
-    struct stat facts {};
-    if (::stat(file.path.c_str(), &facts) == 0)
-      total_bytes_ += static_cast<uint64_t>(facts.st_size);
-  }
-}
-
-StartLoader::~StartLoader() { Close(); }
-
-void StartLoader::Close() {
-  if (descriptor_ >= 0) ::close(std::exchange(descriptor_, -1));
+  for (const StartFile& file : files_) total_bytes_ += storage_.SizeOf(file.path).value_or(0);
 }
 
 absl::Status StartLoader::Open(const StartFile& file) {
-  descriptor_ = ::open(file.path.c_str(), O_RDONLY | O_CLOEXEC);
   file_bytes_ = replay_from_ = 0;
   loader_.reset();
   reader_.reset();
   replay_.reset();
-  if (descriptor_ >= 0) return absl::OkStatus();
-  if (errno == ENOENT && file.kind == Kind::kDump) {
+  auto opened = storage_.Open(file.path, Storage::Mode::kRead);
+  if (opened.ok()) {
+    file_ = *std::move(opened);
+  } else if (absl::IsNotFound(opened.status()) && file.kind == Kind::kDump) {
     ++at_;
-    return absl::OkStatus();
+  } else {
+    return absl::UnavailableError(opened.status().message());
   }
-  return absl::UnavailableError(std::strerror(errno));
+  return absl::OkStatus();
 }
 
 absl::Status StartLoader::ReadSome(const StartFile& file) {
-  const ssize_t got = ::read(descriptor_, buffer_.data(), buffer_.size());
-  if (got < 0 && errno == EINTR) return absl::OkStatus();
-  if (got < 0) return absl::UnavailableError(std::strerror(errno));
-  if (got == 0) return End(file);
-  const std::string_view bytes(buffer_.data(), static_cast<size_t>(got));
+  const absl::StatusOr<size_t> got = file_->Read(buffer_);
+  if (!got.ok()) return got.status();
+  if (*got == 0) return End(file);
+  const std::string_view bytes(buffer_.data(), *got);
   const bool first = file_bytes_ == 0;
   file_bytes_ += bytes.size();
   read_bytes_ += bytes.size();
@@ -111,32 +88,33 @@ absl::Status StartLoader::End(const StartFile& file) {
         "a command, after " +
         std::to_string(whole) + " of " + std::to_string(file_bytes_) + " bytes";
     if (!file.last) return absl::DataLossError(text);
-    if (!config_.aof_load_truncated) {
+    if (!options_.aof_load_truncated) {
       return absl::DataLossError(text + "; with aof-load-truncated yes it would be cut there");
     }
-    log_.Warning(file.path + ": " + text + ". It is cut there");
-    if (::truncate(file.path.c_str(), static_cast<off_t>(whole)) != 0) {
-      return absl::UnavailableError("cannot cut it: " + std::string(std::strerror(errno)));
-    }
+    storage_.Warning(file.path + ": " + text + ". It is cut there");
+    const auto opened = storage_.Open(file.path, Storage::Mode::kAppend);
+    absl::Status cut = opened.ok() ? (*opened)->Truncate(whole) : opened.status();
+    if (cut.ok()) cut = (*opened)->Sync();
+    if (!cut.ok()) return Explained(cut, "cannot cut it");
   }
-  Close();
+  file_ = nullptr;
   ++at_;
   return absl::OkStatus();
 }
 
 absl::StatusOr<bool> StartLoader::Step() {
-  const Instant end = SampleClocks().mono + kLoadTurnTime;
-  while (at_ < files_.size()) {
+  if (at_ < files_.size()) {
     const StartFile& file = files_[at_];
-    const absl::Status done = descriptor_ < 0 ? Open(file) : ReadSome(file);
-    if (!done.ok()) return Named(done, file.path);
-    if (SampleClocks().mono >= end) return true;
+    const absl::Status done = file_ == nullptr ? Open(file) : ReadSome(file);
+    if (!done.ok()) return Explained(done, "cannot load " + file.path);
+    return true;
   }
   if (read_bytes_ == 0) return false;
   const char* const source = files_.front().kind == Kind::kDump ? "disk" : "append only file";
-  log_.Notice("DB loaded from " + std::string(source) + ": " + std::to_string(data_.keys.size()) +
-              " keys in " + std::to_string((SampleClocks().mono - began_.mono).ms()) + " ms");
+  storage_.Notice("DB loaded from " + std::string(source) + ": " +
+                  std::to_string(data_.keys.size()) + " keys in " +
+                  std::to_string((data_.now.mono - began_.mono).ms()) + " ms");
   return false;
 }
 
-}  // namespace gossamer::server
+}  // namespace gossamer

@@ -5,12 +5,11 @@
 // turn go out. A rewrite puts a dump in the place of the commands before it. When other data take
 // the place of these (a full sync, FLUSHALL by the cluster), a new set of files begins, and the old
 // one counts until the new one is whole. SOURCE: Valkey 9.1, aof.c. DEVIATION: what is acknowledged
-// is written at once even while the disk is busy, where Valkey may wait for 2 s. Thread safety: the
-// DataLock is held; written() may be read without it.
-#ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_APPEND_ONLY_FILE_H_
-#define GOSSAMER_TOOLS_GOSSAMER_SERVER_APPEND_ONLY_FILE_H_
+// is written at once even while the disk is busy, where Valkey may wait for 2 s. Thread safety:
+// that of DataState.
+#ifndef GOSSAMER_CORE_STORAGE_APPEND_ONLY_FILE_H_
+#define GOSSAMER_CORE_STORAGE_APPEND_ONLY_FILE_H_
 
-#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -20,15 +19,12 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "core/commands/data_state.h"
-#include "tools/gossamer_server/aof_files.h"
-#include "tools/gossamer_server/background_dump.h"
-#include "tools/gossamer_server/background_thread.h"
-#include "tools/gossamer_server/event_loop.h"
-#include "tools/gossamer_server/log.h"
-#include "tools/gossamer_server/server_config.h"
-#include "tools/gossamer_server/start_loader.h"
+#include "core/storage/aof_files.h"
+#include "core/storage/start_loader.h"
+#include "core/storage/storage.h"
+#include "core/storage/storage_options.h"
 
-namespace gossamer::server {
+namespace gossamer {
 
 // What INFO tells.
 struct AofFacts {
@@ -47,8 +43,7 @@ struct AofFacts {
 class AppendOnlyFile {
  public:
   // All of them outlive the file.
-  AppendOnlyFile(const ServerConfig& config, DataState* data, EventLoop* loop, Log* log);
-  ~AppendOnlyFile();
+  AppendOnlyFile(const StorageOptions& options, DataState* data, Storage* storage);
   AppendOnlyFile(const AppendOnlyFile&) = delete;
   AppendOnlyFile& operator=(const AppendOnlyFile&) = delete;
 
@@ -61,8 +56,10 @@ class AppendOnlyFile {
   // Follows a change of the configuration.
   void Configure();
 
-  // The end of what needs no Write any more, in the history.
-  int64_t written() const { return written_.load(std::memory_order_relaxed); }
+  // Says whether the log has something for Write.
+  bool behind() const { return needed() < data_.log.end(); }
+  // Says whether a process that started now would find the data of now.
+  bool current() const { return on_ && !anew_ && data_set_ == data_.data_sets && !behind(); }
   // Writes what the log has got. To be called before replies go out.
   void Write();
   // Takes a little of the turn for a rewrite. Returns whether there is more to do at once.
@@ -75,57 +72,55 @@ class AppendOnlyFile {
   // Writes and syncs the rest.
   void End();
   // The oldest position of the history that is not written; none: the greatest number.
-  int64_t needed() const { return descriptor_ < 0 ? kNothingToWrite : position_; }
+  int64_t needed() const { return file_ == nullptr ? INT64_MAX : position_; }
 
   AofFacts Facts() const;
 
  private:
-  static constexpr int64_t kNothingToWrite = INT64_MAX;
-
-  // Opens an increment. Returns its descriptor, or -1 with the reason in errno.
-  int Open(const AofFile& increment, bool anew);
-  void GoOnIn(int descriptor, uint64_t bytes);
-  void Leave();
+  void GoOnIn(std::unique_ptr<Storage::File> file, uint64_t bytes);
   void StartAnew();
   bool Append(std::string_view bytes);
-  // Writes the time, if that is asked for and another one than before.
-  bool Stamp();
-  void Sync(bool close);
-  void OnSynced(uint64_t data_set, int64_t position, int error);
-  void Fail(const std::string& what);
-  std::string BeginRewrite();
-  void OnRewritten(const std::string& error);
+  // Has the time written next, if that is asked for and another one than before.
+  void Stamp();
+  absl::Status SyncNow();
+  void SyncInBackground();
+  void OnSynced(int64_t position, const absl::Status& synced);
+  void Fail(const std::string& what, const absl::Status& why);
+  // The files cannot be trusted or continued: a rewrite has to make new ones.
+  void GiveUpFiles();
+  absl::Status BeginIncrement();
+  absl::Status BeginRewrite();
+  void OnRewritten(absl::Status status);
   void RemoveObsolete();
   bool IsRewriteDue() const;
 
-  const ServerConfig& config_;
+  const StorageOptions& options_;
   DataState& data_;
-  EventLoop& loop_;
-  Log& log_;
+  Storage& storage_;
   AofFiles files_;
   bool on_ = false;
   // The files on disk are of other data than these, until a rewrite has ended.
   bool anew_ = false;
   uint64_t data_set_ = 0;  // DataState::data_sets, of the files that are written
 
-  int descriptor_ = -1;      // of the last increment
-  uint64_t file_bytes_ = 0;  // in it
-  int64_t position_ = 0;     // of the history: what is written
-  int64_t sync_asked_ = 0;   // up to this position
-  int64_t stamped_s_ = 0;    // the last time that the file says
-  bool sync_failed_ = false;
-  std::atomic<int64_t> written_{kNothingToWrite};
+  std::shared_ptr<Storage::File> file_;  // the last increment; a sync under way holds it, too
+  uint64_t file_bytes_ = 0;              // in it
+  int64_t position_ = 0;                 // of the history: what is written
+  int64_t sync_asked_ = 0;               // up to this position
+  int64_t stamped_s_ = 0;                // the last time that the file says
+  std::string preface_;                  // has to stand before the next command
+  bool syncing_ = false;                 // in the background
+  // The disk may lack what was written. Writes are refused until a rewrite has ended.
+  bool damaged_ = false;
 
-  std::unique_ptr<BackgroundDump> rewrite_;
+  std::unique_ptr<Storage::Dump> rewrite_;
   AofFile new_base_;       // that it makes
   AofFile new_increment_;  // that follows it
   Instant rewrite_began_;
   Instant rewrite_not_before_;
   AofFacts facts_;
-
-  BackgroundThread disk_;  // it ends first
 };
 
-}  // namespace gossamer::server
+}  // namespace gossamer
 
-#endif  // GOSSAMER_TOOLS_GOSSAMER_SERVER_APPEND_ONLY_FILE_H_
+#endif  // GOSSAMER_CORE_STORAGE_APPEND_ONLY_FILE_H_

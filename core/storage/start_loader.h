@@ -1,13 +1,14 @@
 // A StartLoader puts the data of the last process into the empty keyspace: those of the append-only
 // file, or of the dump file.
 //
-// It takes a little of each turn, so that clients can be told how far it is. Files are untrusted:
+// It reads a piece at a time, so that clients can be told how far it is. Files are untrusted:
 // an error names the file and the place. SOURCE: Valkey 9.1, aof.c loadAppendOnlyFiles(). Thread
-// safety: the DataLock is held.
-#ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_START_LOADER_H_
-#define GOSSAMER_TOOLS_GOSSAMER_SERVER_START_LOADER_H_
+// safety: that of DataState.
+#ifndef GOSSAMER_CORE_STORAGE_START_LOADER_H_
+#define GOSSAMER_CORE_STORAGE_START_LOADER_H_
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -19,10 +20,10 @@
 #include "core/commands/data_state.h"
 #include "core/commands/dump_loader.h"
 #include "core/persistence/rdb_reader.h"
-#include "tools/gossamer_server/log.h"
-#include "tools/gossamer_server/server_config.h"
+#include "core/storage/storage.h"
+#include "core/storage/storage_options.h"
 
-namespace gossamer::server {
+namespace gossamer {
 
 struct StartFile {
   // A dump may be missing. The base of an append-only file can be a dump, commands, or a dump with
@@ -37,9 +38,8 @@ struct StartFile {
 class StartLoader {
  public:
   // All of them outlive the loader.
-  StartLoader(const ServerConfig& config, std::vector<StartFile> files, DataState* data,
-              CommandHost* host, Log* log);
-  ~StartLoader();
+  StartLoader(const StorageOptions& options, std::vector<StartFile> files, DataState* data,
+              CommandHost* host, Storage* storage);
   StartLoader(const StartLoader&) = delete;
   StartLoader& operator=(const StartLoader&) = delete;
 
@@ -59,19 +59,18 @@ class StartLoader {
   absl::Status ReadSome(const StartFile& file);
   absl::Status Take(std::string_view bytes);
   absl::Status End(const StartFile& file);
-  void Close();
 
-  const ServerConfig& config_;
+  const StorageOptions& options_;
   const std::vector<StartFile> files_;
   DataState& data_;
   CommandHost& host_;
-  Log& log_;
+  Storage& storage_;
   Now began_;
   uint64_t total_bytes_ = 0;
   uint64_t read_bytes_ = 0;
 
   size_t at_ = 0;  // in files_
-  int descriptor_ = -1;
+  std::unique_ptr<Storage::File> file_;
   uint64_t file_bytes_ = 0;  // read of this file
   std::optional<DumpLoader> loader_;
   std::optional<RdbReader> reader_;
@@ -80,6 +79,6 @@ class StartLoader {
   std::vector<char> buffer_;
 };
 
-}  // namespace gossamer::server
+}  // namespace gossamer
 
-#endif  // GOSSAMER_TOOLS_GOSSAMER_SERVER_START_LOADER_H_
+#endif  // GOSSAMER_CORE_STORAGE_START_LOADER_H_

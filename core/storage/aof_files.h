@@ -3,22 +3,25 @@
 //
 // Each change of the manifest is atomic and synced, so that a crash leaves a set of files that
 // belong together. Thread safety: none.
-#ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_AOF_FILES_H_
-#define GOSSAMER_TOOLS_GOSSAMER_SERVER_AOF_FILES_H_
+#ifndef GOSSAMER_CORE_STORAGE_AOF_FILES_H_
+#define GOSSAMER_CORE_STORAGE_AOF_FILES_H_
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "core/persistence/aof_manifest.h"
-#include "tools/gossamer_server/server_config.h"
+#include "core/storage/storage.h"
+#include "core/storage/storage_options.h"
 
-namespace gossamer::server {
+namespace gossamer {
 
 class AofFiles {
  public:
-  // `config` outlives this.
-  explicit AofFiles(const ServerConfig& config) : config_(config) {}
+  // Both outlive this.
+  AofFiles(const StorageOptions& options, Storage* storage)
+      : options_(options), storage_(*storage) {}
 
   // Reads the manifest, if there is one and it is not read yet. The single file that releases
   // before 7.0 kept becomes the base.
@@ -27,31 +30,33 @@ class AofFiles {
   bool empty() const { return !manifest_.base && manifest_.increments.empty(); }
   std::string PathOf(const AofFile& file) const;
 
-  // Makes the directory. Returns nothing, or why it cannot.
-  std::string Prepare() const;
-  // Names for new files.
+  absl::Status MakeDirectory() const;
+  // Names for new files: never that of one which waits to be removed.
   AofFile NextBase(bool as_dump) const;
   AofFile NextIncrement() const;
 
-  // Writes another manifest. What the last one named and this one does not is obsolete. Returns
-  // nothing, or why the last one stays in force.
-  std::string Replace(AofManifest next);
+  // Writes another manifest. What the last one named and this one does not is obsolete. After
+  // an error either of them is in force, and manifest() says which.
+  absl::Status Replace(AofManifest next);
   // Files that somebody has to remove, which can take long.
   std::vector<std::string> ObsoletePaths() const;
-  // Makes the file at `path`, which stays where it is, the base. Returns nothing, or why not.
-  std::string AdoptBase(const std::string& path, const AofFile& base);
+  // Makes the file at `path`, which stays where it is, the base.
+  absl::Status AdoptBase(const std::string& path, const AofFile& base);
 
  private:
-  std::string Directory() const;
   std::string ManifestPath() const;
+  void NoteNumbers();
   absl::Status TakeOverOldFile();
-  absl::Status FinishTakeover();
 
-  const ServerConfig& config_;
+  const StorageOptions& options_;
+  Storage& storage_;
   AofManifest manifest_;
   bool read_ = false;
+  // The greatest numbers in any manifest so far.
+  int64_t last_base_ = 0;
+  int64_t last_increment_ = 0;
 };
 
-}  // namespace gossamer::server
+}  // namespace gossamer
 
-#endif  // GOSSAMER_TOOLS_GOSSAMER_SERVER_AOF_FILES_H_
+#endif  // GOSSAMER_CORE_STORAGE_AOF_FILES_H_

@@ -1,0 +1,123 @@
+#include "core/storage/aof_files.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+namespace gossamer {
+namespace {
+
+absl::StatusOr<std::string> ReadWhole(Storage* storage, const std::string& path) {
+  const auto file = storage->Open(path, Storage::Mode::kRead);
+  if (!file.ok()) return file.status();
+  std::string text;
+  std::array<char, 4096> piece;
+  while (true) {
+    const absl::StatusOr<size_t> got = (*file)->Read(piece);
+    if (!got.ok()) return got.status();
+    if (*got == 0) return text;
+    text.append(piece.data(), *got);
+  }
+}
+
+bool Names(const AofManifest& manifest, const AofFile& file) {
+  return manifest.base == file || std::find(manifest.increments.begin(), manifest.increments.end(),
+                                            file) != manifest.increments.end();
+}
+
+}  // namespace
+
+std::string AofFiles::PathOf(const AofFile& file) const {
+  return StoredPath(options_, options_.aof_directory + "/" + file.name);
+}
+
+std::string AofFiles::ManifestPath() const { return PathOf({options_.aof_name + ".manifest", 0}); }
+
+absl::Status AofFiles::Read() {
+  if (read_) return absl::OkStatus();
+  const std::string path = ManifestPath();
+  const absl::StatusOr<std::string> text = ReadWhole(&storage_, path);
+  if (text.ok()) {
+    if (const absl::Status parsed = ParseAofManifest(*text, &manifest_); !parsed.ok()) {
+      return absl::InvalidArgumentError(path + ", " + std::string(parsed.message()));
+    }
+    NoteNumbers();
+  } else if (!absl::IsNotFound(text.status())) {
+    return Explained(text.status(), "cannot read " + path);
+  }
+  absl::Status taken = TakeOverOldFile();
+  read_ = taken.ok();
+  return taken;
+}
+
+absl::Status AofFiles::TakeOverOldFile() {
+  const std::string old = StoredPath(options_, options_.aof_name);
+  const AofFile base = {options_.aof_name, 1};
+  // A crash may have left the old file where it was, with a manifest that names it already.
+  const bool begun =
+      manifest_.base && manifest_.base->name == base.name && !storage_.SizeOf(PathOf(base));
+  if ((!empty() && !begun) || !storage_.SizeOf(old)) return absl::OkStatus();
+  const absl::Status taken = begun ? storage_.Link(old, PathOf(base)) : AdoptBase(old, base);
+  if (taken.ok()) storage_.Remove(old);
+  return Explained(taken, "cannot take over " + old);
+}
+
+void AofFiles::NoteNumbers() {
+  if (manifest_.base) last_base_ = std::max(last_base_, manifest_.base->number);
+  for (const AofFile& file : manifest_.increments) {
+    last_increment_ = std::max(last_increment_, file.number);
+  }
+  for (const AofFile& file : manifest_.obsolete) {
+    int64_t& last = file.name.ends_with(".incr.aof") ? last_increment_ : last_base_;
+    last = std::max(last, file.number);
+  }
+}
+
+AofFile AofFiles::NextBase(bool as_dump) const {
+  const int64_t number = last_base_ + 1;
+  const std::string_view kind = as_dump ? ".base.rdb" : ".base.aof";
+  return {options_.aof_name + "." + std::to_string(number) + std::string(kind), number};
+}
+
+AofFile AofFiles::NextIncrement() const {
+  const int64_t number = last_increment_ + 1;
+  return {options_.aof_name + "." + std::to_string(number) + ".incr.aof", number};
+}
+
+absl::Status AofFiles::MakeDirectory() const {
+  const std::string path = StoredPath(options_, options_.aof_directory);
+  return Explained(storage_.MakeDirectory(path), "cannot make " + path);
+}
+
+absl::Status AofFiles::Replace(AofManifest next) {
+  next.obsolete.clear();
+  std::vector<AofFile> known = manifest_.increments;
+  if (manifest_.base) known.push_back(*manifest_.base);
+  for (const AofFile& file : manifest_.obsolete) {
+    if (storage_.SizeOf(PathOf(file))) known.push_back(file);
+  }
+  for (AofFile& file : known) {
+    if (!Names(next, file)) next.obsolete.push_back(std::move(file));
+  }
+  absl::Status written = storage_.WriteAtomically(ManifestPath(), next.Text());
+  // An error may have come when the file had its name already. Then the next process reads it.
+  if (written.ok() || ReadWhole(&storage_, ManifestPath()).value_or("") == next.Text()) {
+    manifest_ = std::move(next);
+    NoteNumbers();
+  }
+  return written;
+}
+
+std::vector<std::string> AofFiles::ObsoletePaths() const {
+  std::vector<std::string> paths;
+  for (const AofFile& file : manifest_.obsolete) paths.push_back(PathOf(file));
+  return paths;
+}
+
+absl::Status AofFiles::AdoptBase(const std::string& path, const AofFile& base) {
+  absl::Status linked = MakeDirectory();
+  if (linked.ok()) linked = storage_.Link(path, PathOf(base));
+  return linked.ok() ? Replace({base, {}, {}}) : linked;
+}
+
+}  // namespace gossamer

@@ -1,0 +1,344 @@
+#include "core/storage/append_only_file.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace gossamer {
+namespace {
+
+// Returns how long the next rewrite waits after so many that failed in a row.
+Duration DelayAfter(uint64_t failures) {
+  constexpr uint64_t kSoon = 3;
+  constexpr uint64_t kMostDoublings = 6;
+  if (failures <= kSoon) return Seconds(5);
+  return Seconds(60) * (int64_t{1} << std::min(failures - kSoon - 1, kMostDoublings));
+}
+
+}  // namespace
+
+AppendOnlyFile::AppendOnlyFile(const StorageOptions& options, DataState* data, Storage* storage)
+    : options_(options), data_(*data), storage_(*storage), files_(options, storage) {}
+
+// ---- Start and end ----
+
+absl::StatusOr<std::vector<StartFile>> AppendOnlyFile::FilesToLoad(bool wanted) {
+  std::vector<StartFile> files;
+  if (wanted) {
+    if (absl::Status read = files_.Read(); !read.ok()) return read;
+    const AofManifest& manifest = files_.manifest();
+    if (manifest.base) files.push_back({files_.PathOf(*manifest.base), StartFile::Kind::kBase});
+    for (const AofFile& file : manifest.increments) {
+      files.push_back({files_.PathOf(file), StartFile::Kind::kIncrement});
+    }
+    if (!files.empty()) files.back().last = true;
+  }
+  if (files.empty()) files.push_back({DumpPath(options_), StartFile::Kind::kDump});
+  return files;
+}
+
+absl::Status AppendOnlyFile::Begin() {
+  on_ = options_.append_only;
+  data_.aof.on = on_;
+  if (!on_) return absl::OkStatus();
+  RemoveObsolete();
+  // DEVIATION: Valkey begins with no data where there is only a dump file. Whoever turns the
+  // directive on wants to keep what there is.
+  const std::string dump = DumpPath(options_);
+  if (files_.empty() && storage_.SizeOf(dump).value_or(0) != 0) {
+    const absl::Status adopted = files_.AdoptBase(dump, files_.NextBase(true));
+    if (!adopted.ok()) return Explained(adopted, "cannot take over " + dump);
+    storage_.Notice("The append-only file begins with the data of " + dump);
+  }
+  AofManifest manifest = files_.manifest();
+  const bool first = manifest.increments.empty();
+  if (first) manifest.increments.push_back(files_.NextIncrement());
+  if (absl::Status made = files_.MakeDirectory(); !made.ok()) return made;
+  const std::string path = files_.PathOf(manifest.increments.back());
+  // A file that no manifest names is left of a rewrite that never ended.
+  auto file = storage_.Open(path, first ? Storage::Mode::kAppendToEmpty : Storage::Mode::kAppend);
+  const absl::Status begun = file.ok() && first ? files_.Replace(manifest) : file.status();
+  if (!begun.ok()) return Explained(begun, "cannot begin the append-only file");
+  facts_.bytes = storage_.SizeOf(path).value_or(0);
+  GoOnIn(*std::move(file), facts_.bytes);
+  if (manifest.base) facts_.bytes += storage_.SizeOf(files_.PathOf(*manifest.base)).value_or(0);
+  facts_.bytes_at_rewrite = facts_.bytes;
+  return absl::OkStatus();
+}
+
+void AppendOnlyFile::Configure() {
+  if (data_.loading || options_.append_only == on_) return;
+  Write();
+  on_ = data_.aof.on = options_.append_only;
+  if (on_) {
+    storage_.Notice("The append-only file is on; its first rewrite is scheduled");
+    return StartAnew();
+  }
+  if (file_ != nullptr) SyncInBackground();
+  file_ = nullptr;
+  if (rewrite_ != nullptr) storage_.Notice("Background AOF rewrite given up");
+  rewrite_ = nullptr;
+  facts_.scheduled = anew_ = damaged_ = false;
+  data_.aof = {};
+}
+
+void AppendOnlyFile::End() {
+  rewrite_ = nullptr;
+  Write();
+  if (file_ != nullptr) SyncNow().IgnoreError();
+}
+
+// ---- The increment that is written ----
+
+void AppendOnlyFile::GoOnIn(std::unique_ptr<Storage::File> file, uint64_t bytes) {
+  file_ = std::move(file);
+  file_bytes_ = bytes;
+  data_set_ = data_.data_sets;
+  data_.log.Activate();
+  data_.log.ForgetDatabase();
+  position_ = data_.log.end();
+  data_.aof.left_out.clear();
+  sync_asked_ = position_ - 1;
+  preface_.clear();
+  // The commands of a replica's primary go on for the database of the last one. One's own begin
+  // with a SELECT.
+  if (!data_.replica && data_.stream_database == DatabaseId{}) return;
+  Stamp();
+  const std::string database = std::to_string(data_.stream_database.value);
+  preface_ +=
+      "*2\r\n$6\r\nSELECT\r\n$" + std::to_string(database.size()) + "\r\n" + database + "\r\n";
+}
+
+// The files keep the old data until a rewrite has all of the new ones.
+void AppendOnlyFile::StartAnew() {
+  if (file_ != nullptr) SyncInBackground();
+  file_ = nullptr;
+  rewrite_ = nullptr;
+  anew_ = facts_.scheduled = true;
+  rewrite_not_before_ = {};
+  data_set_ = data_.data_sets;
+  data_.aof.synced = INT64_MIN;
+}
+
+bool AppendOnlyFile::Append(std::string_view bytes) {
+  const absl::Status written = file_->Append(bytes);
+  if (written.ok()) {
+    file_bytes_ += bytes.size();
+    facts_.bytes += bytes.size();
+    return true;
+  }
+  Fail("cannot write the append-only file", written);
+  // The next try must not stand behind a part of this one.
+  if (!file_->Truncate(file_bytes_).ok()) GiveUpFiles();
+  return false;
+}
+
+void AppendOnlyFile::Stamp() {
+  const int64_t now_s = data_.now.wall.ms() / 1000;
+  if (!options_.aof_timestamps || std::exchange(stamped_s_, now_s) == now_s) return;
+  preface_ += "#TS:" + std::to_string(now_s) + "\r\n";
+}
+
+void AppendOnlyFile::Fail(const std::string& what, const absl::Status& why) {
+  const std::string cause(why.message());
+  if (std::exchange(data_.aof.error, cause) != cause) storage_.Warning(what + ": " + cause);
+  if (options_.append_fsync != AppendFsync::kAlways) return;
+  // No reply may say that the write is safe.
+  storage_.Warning("appendfsync always cannot be kept, the server ends");
+  storage_.Halt();
+}
+
+void AppendOnlyFile::GiveUpFiles() {
+  damaged_ = true;
+  StartAnew();
+  rewrite_not_before_ = data_.now.mono + Seconds(1);
+}
+
+void AppendOnlyFile::Write() {
+  if (!on_) return;
+  if (data_.data_sets != data_set_) StartAnew();
+  if (!behind()) return;
+  // After an error the file may end within a command.
+  if (data_.aof.error.empty()) Stamp();
+  if (!preface_.empty() && !Append(preface_)) return;
+  preface_.clear();
+  while (position_ != data_.log.end()) {
+    auto& left_out = data_.aof.left_out;
+    const int64_t end = left_out.empty() ? data_.log.end() : left_out.front().first;
+    if (end == position_) {
+      position_ = left_out.front().second;
+      left_out.pop_front();
+      continue;
+    }
+    const std::string_view piece =
+        data_.log.From(position_).substr(0, static_cast<size_t>(end - position_));
+    if (!Append(piece)) return;
+    position_ += static_cast<int64_t>(piece.size());
+  }
+  if (!damaged_) data_.aof.error.clear();
+  if (options_.append_fsync == AppendFsync::kAlways) SyncNow().IgnoreError();
+}
+
+// ---- The disk ----
+
+absl::Status AppendOnlyFile::SyncNow() {
+  sync_asked_ = position_;
+  absl::Status synced = file_->Sync();
+  OnSynced(position_, synced);
+  return synced;
+}
+
+void AppendOnlyFile::SyncInBackground() {
+  sync_asked_ = position_;
+  syncing_ = true;
+  storage_.InBackground([file = file_] { return file->Sync(); },
+                        [this, file = file_, position = position_](const absl::Status& synced) {
+                          syncing_ = false;
+                          if (on_ && (file == file_ || !synced.ok())) OnSynced(position, synced);
+                        });
+}
+
+void AppendOnlyFile::OnSynced(int64_t position, const absl::Status& synced) {
+  if (synced.ok()) {
+    if (!anew_) data_.aof.synced = std::max(data_.aof.synced, position);
+    return;
+  }
+  Fail("cannot sync the append-only file", synced);
+  // The kernel has dropped what it could not write, and a later sync would not tell of it.
+  GiveUpFiles();
+}
+
+void AppendOnlyFile::EverySecond() {
+  Write();
+  const bool rests = options_.no_sync_on_rewrite && rewrite_ != nullptr;
+  if (file_ != nullptr && sync_asked_ < position_ && !rests &&
+      options_.append_fsync == AppendFsync::kEverySecond) {
+    if (syncing_) {
+      ++facts_.delayed_syncs;
+    } else {
+      SyncInBackground();
+    }
+  }
+  if (IsRewriteDue()) facts_.scheduled = true;
+}
+
+void AppendOnlyFile::RemoveObsolete() {
+  const std::vector<std::string> paths = files_.ObsoletePaths();
+  if (paths.empty()) return;
+  const auto remove = [storage = &storage_, paths] {
+    for (const std::string& path : paths) storage->Remove(path);
+    return absl::OkStatus();
+  };
+  // The manifest need not name them any more.
+  storage_.InBackground(remove, [this](const absl::Status& /*removed*/) {
+    files_.Replace(files_.manifest()).IgnoreError();
+  });
+}
+
+// ---- Rewrites ----
+
+bool AppendOnlyFile::IsRewriteDue() const {
+  if (!on_ || rewrite_ != nullptr || options_.aof_rewrite_percentage == 0) return false;
+  const uint64_t before = std::max<uint64_t>(facts_.bytes_at_rewrite, 1);
+  const uint64_t grown = facts_.bytes - std::min(facts_.bytes, before);
+  return facts_.bytes > options_.aof_rewrite_min_bytes &&
+         grown * 100 / before >= static_cast<uint64_t>(options_.aof_rewrite_percentage);
+}
+
+bool AppendOnlyFile::Rewrite(bool at_once) {
+  facts_.scheduled = true;
+  rewrite_not_before_ = {};
+  if (at_once) Step();
+  return rewrite_ != nullptr;
+}
+
+absl::Status AppendOnlyFile::BeginIncrement() {
+  // What could not be written is missing in the files of now, which nothing may follow.
+  if (behind()) GiveUpFiles();
+  // Only the last increment may lose its end with the power.
+  if (!anew_) {
+    if (absl::Status synced = SyncNow(); !synced.ok()) return synced;
+  }
+  new_increment_ = files_.NextIncrement();
+  auto file = storage_.Open(files_.PathOf(new_increment_), Storage::Mode::kAppendToEmpty);
+  if (!file.ok()) return file.status();
+  // Other data's commands must not follow those that the manifest names.
+  if (!anew_) {
+    AofManifest manifest = files_.manifest();
+    manifest.increments.push_back(new_increment_);
+    if (absl::Status named = files_.Replace(std::move(manifest)); !named.ok()) {
+      if (files_.manifest().increments.back() != new_increment_) return named;
+      // Nobody knows which of the two increments is the last one after a loss of power.
+      Fail("cannot sync the manifest of the append-only file", named);
+      GiveUpFiles();
+      return named;
+    }
+  }
+  GoOnIn(*std::move(file), 0);
+  return absl::OkStatus();
+}
+
+absl::Status AppendOnlyFile::BeginRewrite() {
+  Write();
+  absl::Status begun = files_.Read();
+  if (begun.ok()) begun = files_.MakeDirectory();
+  if (begun.ok() && on_) begun = BeginIncrement();
+  if (!begun.ok()) return begun;
+  facts_.scheduled = false;
+  new_base_ = files_.NextBase(options_.aof_begins_with_dump);
+  Snapshot::Options options = DumpOptions(options_, data_);
+  options.facts.emplace_back("aof-base", "1");
+  options.as_commands = !options_.aof_begins_with_dump;
+  rewrite_ = storage_.BeginDump(files_.PathOf(new_base_), options, &data_,
+                                [this](const absl::Status& saved) { OnRewritten(saved); });
+  storage_.Notice("Background append only file rewriting started");
+  return absl::OkStatus();
+}
+
+bool AppendOnlyFile::Step() {
+  if (rewrite_ != nullptr) return rewrite_->Step();
+  const bool due = facts_.scheduled && data_.now.mono >= rewrite_not_before_;
+  if (!due || data_.snapshot_under_way || !data_.complete || data_.loading) return false;
+  rewrite_began_ = data_.now.mono;
+  if (const absl::Status begun = BeginRewrite(); !begun.ok()) OnRewritten(begun);
+  return true;
+}
+
+void AppendOnlyFile::OnRewritten(absl::Status status) {
+  rewrite_ = nullptr;
+  facts_.last_seconds = (data_.now.mono - rewrite_began_).us / 1'000'000;
+  AofManifest manifest;
+  manifest.base = new_base_;
+  if (on_) manifest.increments = {new_increment_};
+  // From now on the increment counts, and may lack no more than the policy allows.
+  if (status.ok() && anew_) status = SyncNow();
+  if (status.ok()) status = files_.Replace(std::move(manifest));
+  facts_.last_ok = status.ok();
+  if (status.ok()) {
+    ++facts_.rewrites;
+    facts_.failures = 0;
+    if (std::exchange(anew_, false)) data_.aof.synced = position_;
+    if (std::exchange(damaged_, false) && !behind()) data_.aof.error.clear();
+    facts_.bytes = storage_.SizeOf(files_.PathOf(new_base_)).value_or(0) + file_bytes_;
+    facts_.bytes_at_rewrite = facts_.bytes;
+    RemoveObsolete();
+    return storage_.Notice("Background AOF rewrite finished successfully");
+  }
+  storage_.Warning("Background AOF rewrite failed: " + std::string(status.message()));
+  facts_.scheduled = true;
+  rewrite_not_before_ = data_.now.mono + DelayAfter(++facts_.failures);
+}
+
+void AppendOnlyFile::BeforeFlush() {
+  if (rewrite_ == nullptr || !rewrite_->needs_keys()) return;
+  rewrite_ = nullptr;
+  facts_.scheduled = true;
+}
+
+AofFacts AppendOnlyFile::Facts() const {
+  AofFacts facts = facts_;
+  facts.rewriting = rewrite_ != nullptr;
+  if (facts.rewriting) facts.current_seconds = (data_.now.mono - rewrite_began_).us / 1'000'000;
+  return facts;
+}
+
+}  // namespace gossamer

@@ -1,0 +1,30 @@
+#include "core/storage/storage_options.h"
+
+#include <utility>
+
+#include "core/commands/data_orders.h"
+
+namespace gossamer {
+
+std::string StoredPath(const StorageOptions& options, const std::string& name) {
+  const bool separated = options.directory.empty() || options.directory.ends_with('/');
+  return options.directory + (separated ? "" : "/") + name;
+}
+
+std::string DumpPath(const StorageOptions& options) {
+  return StoredPath(options, options.dump_file);
+}
+
+Snapshot::Options DumpOptions(const StorageOptions& storage, const DataState& data) {
+  Snapshot::Options options;
+  options.format = {storage.compress_dumps, storage.checksum_dumps};
+  options.facts.emplace_back("ctime", std::to_string(data.now.wall.ms() / 1000));
+  if (data.log.active()) {
+    for (auto& fact : HistoryFacts(data)) options.facts.push_back(std::move(fact));
+  }
+  options.functions = data.scripting.libraries.Codes();
+  options.imports = data.migrations.PendingImports();
+  return options;
+}
+
+}  // namespace gossamer

@@ -1,0 +1,44 @@
+// StorageOptions are the directives that say in which files the data are kept, and how safely.
+// Thread safety: a value.
+#ifndef GOSSAMER_CORE_STORAGE_STORAGE_OPTIONS_H_
+#define GOSSAMER_CORE_STORAGE_STORAGE_OPTIONS_H_
+
+#include <cstdint>
+#include <string>
+
+#include "core/commands/data_state.h"
+#include "core/persistence/snapshot.h"
+
+namespace gossamer {
+
+// When what is written to the append-only file is on disk for certain.
+enum class AppendFsync : uint8_t { kAlways, kEverySecond, kNo };  // kAlways: before the reply
+
+struct StorageOptions {
+  std::string directory = ".";
+  std::string dump_file = "dump.rdb";  // in `directory`
+  bool compress_dumps = true;
+  bool checksum_dumps = true;
+  // The append-only file: a directory in `directory`, and how the names of its files begin.
+  bool append_only = false;
+  std::string aof_directory = "appendonlydir";
+  std::string aof_name = "appendonly.aof";
+  AppendFsync append_fsync = AppendFsync::kEverySecond;
+  bool no_sync_on_rewrite = false;
+  bool aof_load_truncated = true;  // a file that a crash cut is loaded up to there
+  bool aof_timestamps = false;
+  bool aof_begins_with_dump = true;  // aof-use-rdb-preamble; otherwise it is commands only
+  // It is rewritten when it is as large, and has grown by so much since the last time.
+  uint64_t aof_rewrite_min_bytes = uint64_t{64} << 20;
+  int64_t aof_rewrite_percentage = 100;  // 0: never by itself
+};
+
+// Returns the path of a name in the directory.
+std::string StoredPath(const StorageOptions& options, const std::string& name);
+std::string DumpPath(const StorageOptions& options);
+// What a dump of the data says besides the keys, and in which form.
+Snapshot::Options DumpOptions(const StorageOptions& storage, const DataState& data);
+
+}  // namespace gossamer
+
+#endif  // GOSSAMER_CORE_STORAGE_STORAGE_OPTIONS_H_

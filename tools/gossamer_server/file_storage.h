@@ -1,0 +1,45 @@
+// A FileStorage is the Storage of a server: the file system, and a thread that waits for it.
+// Thread safety: that of Storage.
+#ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_FILE_STORAGE_H_
+#define GOSSAMER_TOOLS_GOSSAMER_SERVER_FILE_STORAGE_H_
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "core/storage/storage.h"
+#include "tools/gossamer_server/background_thread.h"
+#include "tools/gossamer_server/event_loop.h"
+#include "tools/gossamer_server/log.h"
+
+namespace gossamer::server {
+
+class FileStorage final : public Storage {
+ public:
+  // Both outlive it.
+  FileStorage(EventLoop* loop, Log* log) : loop_(*loop), log_(*log) {}
+
+  absl::StatusOr<std::unique_ptr<File>> Open(const std::string& path, Mode mode) override;
+  std::optional<uint64_t> SizeOf(const std::string& path) const override;
+  absl::Status MakeDirectory(const std::string& path) override;
+  absl::Status WriteAtomically(const std::string& path, std::string_view text) override;
+  absl::Status Link(const std::string& from, const std::string& to) override;
+  void Remove(const std::string& path) override;
+  void InBackground(Job job, Done done) override;
+  std::unique_ptr<Dump> BeginDump(const std::string& path, const Snapshot::Options& options,
+                                  DataState* data, Done done) override;
+  void Notice(std::string_view text) override { log_.Notice(text); }
+  void Warning(std::string_view text) override { log_.Warning(text); }
+  void Halt() override;
+
+ private:
+  EventLoop& loop_;
+  Log& log_;
+  BackgroundThread background_;
+};
+
+}  // namespace gossamer::server
+
+#endif  // GOSSAMER_TOOLS_GOSSAMER_SERVER_FILE_STORAGE_H_
