@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """gossamer-server beside other servers, in turn and on one machine: throughput, latency, processor time, memory.
 
-usage: server_bench.py <gossamer-server> [--peer NAME=PROGRAM]... [--rounds N] [--only TEXT] [--threads N]
+usage: server_bench.py <gossamer-server> [--peer NAME=PROGRAM]... [--rounds N] [--only REGEX] [--threads N]
 
 Each round gives every server the same load; every other round takes them in the other order. Ratios are those of one round,
 peer to ours, so that a slow moment of the machine counts for both. All servers are a cluster of one node. The load comes from
@@ -13,20 +13,24 @@ has one command at a time. With --threads N ours serves clients with N threads, 
 import argparse
 import csv
 import dataclasses
+import functools
+import itertools
 import os
 import random
+import re
 import socket
 import statistics
 import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 
 KEYS = 1000000
 CONNECTIONS = 50
-# Requests of a round by the length of a pipeline: about half a second each.
-REQUESTS = {1: 50000, 16: 500000, 64: 1000000}
+# Requests of a round by the length of a pipeline: about a quarter of a second each, unless they move more than ROUND_BYTES.
+REQUESTS = {1: 20000, 16: 160000, 64: 320000}
+ROUND_BYTES = 200 << 20
 # Collections that loads find, of each kind, and their elements.
 COLLECTIONS = 10000
 ELEMENTS = 50
@@ -56,30 +60,36 @@ class Load:
     size: int
     words: tuple[str, ...] = ()
     keys: int = KEYS
-    collections: str = ""  # the kind that the load finds; all of them for a mix
+    finds: str = ""  # "string", "stream" or a kind of MAKERS; "all" kinds for a mix
+    tls: bool = False
 
     def __str__(self) -> str:
-        return f"{self.name}, {self.size} B, pipeline {self.pipeline}"
+        return f"{self.name}{' in TLS' if self.tls else ''}, {self.size} B, pipeline {self.pipeline}"
 
 
 def loads() -> list[Load]:
-    """All loads of the table."""
+    """All loads of the table. The first ones find the keys of `fill`."""
     key = "key:__rand_int__"
+    script = "redis.call('SET', KEYS[1], ARGV[1]) return redis.call('GET', KEYS[1])"
     found = []
-    for size in (64, 4096):
-        value = "x" * size
-        for pipeline in (1, 16, 64):
-            found.append(Load("SET", pipeline, size, ("SET", key, value)))
-            found.append(Load("GET", pipeline, size, ("GET", key)))
-    for pipeline in (1, 16, 64):
+    for name, *words in (("SET", key, "x" * 64), ("GET", key)):
+        found += [Load(name, pipeline, 64, (name, *words)) for pipeline in (1, 16, 64)]
+        found += [Load(name, pipeline, 64, (name, *words), tls=True) for pipeline in (1, 16)]
+    for pipeline in (1, 16):
         found.append(Load("INCR", pipeline, 8, ("INCR", "counter:__rand_int__")))
         found.append(Load("MGET of 10", pipeline, 64, ("MGET", *[f"{{t}}{i}" for i in range(10)])))
-    for kind, *words in (("list", "LPUSH", element(1)), ("list", "LRANGE", "0", "9"), ("hash", "HSET", "field:7", element(1)),
+        found.append(Load("EVAL", pipeline, 64, ("EVAL", script, "1", key, "x" * 64)))
+    for size, pipeline, keys in ((4096, 16, 10000), (100000, 1, 500)):
+        found.append(Load("SET", pipeline, size, ("SET", key, "x" * size), keys, "string"))
+        found.append(Load("GET", pipeline, size, ("GET", key), keys, "string"))
+    found.append(dataclasses.replace(found[-1], tls=True))
+    for kind, *words in (("list", "LRANGE", "0", "9"), ("list", "LPUSH", element(1)), ("hash", "HSET", "field:7", element(1)),
                          ("hash", "HGET", "field:7"), ("hash", "HGETALL"), ("set", "SADD", "user:__rand_int__"),
-                         ("sorted set", "ZADD", "__rand_int__", "user:7919"), ("sorted set", "ZRANGE", "0", "9", "WITHSCORES")):
-        for pipeline in (1, 16):
-            found.append(Load(words[0], pipeline, 10, (words[0], f"{kind}:__rand_int__", *words[1:]), COLLECTIONS, kind))
-    found.append(Load("mix", 64, 10, collections="all"))
+                         ("sorted set", "ZADD", "__rand_int__", "user:7919"), ("sorted set", "ZRANGE", "0", "9", "WITHSCORES"),
+                         ("stream", "XRANGE", "-", "+", "COUNT", "10"), ("stream", "XADD", "*", "user", element(1))):
+        keys = COLLECTIONS // 10 if kind == "stream" else COLLECTIONS
+        found += [Load(words[0], pipeline, 10, (words[0], f"{kind}:__rand_int__", *words[1:]), keys, kind) for pipeline in (1, 16)]
+    found.append(Load("mix", 64, 10, keys=COLLECTIONS, finds="all"))
     return found
 
 
@@ -120,11 +130,30 @@ def ask_all(port: int, batches: Iterable[bytes]) -> list[float]:
     return times
 
 
-def make_collections(port: int, kind: str, count: int, size: int) -> None:
-    """Makes so many collections of a kind."""
-    make = MAKERS[kind]
-    ask_all(port, (b"".join(encode(make(f"{kind}:{i:012d}", size)) for i in range(first, min(first + 100, count)))
-                   for first in range(0, count, 100)))
+@functools.cache
+def batches_making(kind: str, count: int, size: int) -> list[bytes]:
+    """The requests that make so many strings of `size` bytes, or collections of `size` elements."""
+    key = f"{'key' if kind == 'string' else kind}:############"
+    if kind == "stream":
+        one = b"".join(encode(["XADD", key, "*", "user", element(i)]) for i in range(size))
+    else:
+        one = encode(["SET", key, "x" * size] if kind == "string" else MAKERS[kind](key, size))
+    return [b"".join(one.replace(b"#" * 12, b"%012d" % i) for i in range(first, min(first + 100, count))) for first in range(0, count, 100)]
+
+
+@functools.cache
+def mixed_batches(pipeline: int) -> list[bytes]:
+    """The requests of one round of the mix."""
+    rng = random.Random(1)
+    return [mixed_requests(rng, pipeline) for _ in range(1500)]
+
+
+def tls_options(directory: str) -> tuple[str, ...]:
+    """Makes a certificate, and returns the options with which a server shows it."""
+    key, certificate = os.path.join(directory, "tls.key"), os.path.join(directory, "tls.crt")
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", "-subj", "/CN=bench",
+                    "-keyout", key, "-out", certificate], check=True, capture_output=True)
+    return "--tls-key-file", key, "--tls-cert-file", certificate, "--tls-auth-clients", "no"
 
 
 @dataclasses.dataclass
@@ -151,20 +180,21 @@ def fill(port: int, keys: int) -> None:
 class Server:
     """A server of its own with all slots."""
 
-    def __init__(self, name: str, program: str, directory: str, more: tuple[str, ...] = ()) -> None:
+    def __init__(self, name: str, program: str, directory: str, ports: Iterator[int], more: tuple[str, ...] = ()) -> None:
         self.name = name
-        with socket.socket() as probe:
-            probe.bind(("127.0.0.1", 0))
-            self.port = probe.getsockname()[1] % 20000 + 20000
+        self.port, self.tls_port = next(ports), next(ports)
         os.makedirs(directory)
         words = [program, "--port", str(self.port), "--bind", "127.0.0.1", "--dir", directory, "--save", "", "--cluster-enabled", "yes",
-                 "--logfile", os.path.join(directory, "log"), *more]
+                 "--logfile", os.path.join(directory, "log"), "--tls-port", str(self.tls_port), *tls_options(directory), *more]
         self._process = subprocess.Popen(words, stdout=subprocess.DEVNULL)
         self.pid = self._process.pid
         for _ in range(100):
             if self.ask("PING").startswith("PONG"):
                 break
             time.sleep(0.05)
+        if directory not in self.ask("CONFIG", "GET", "logfile"):
+            self.end()
+            sys.exit(f"{name} does not serve port {self.port}; --port names other ports")
         self.ask("CLUSTER", "ADDSLOTSRANGE", "0", "16383")
         while "cluster_state:ok" not in self.ask("CLUSTER", "INFO"):
             time.sleep(0.1)
@@ -212,27 +242,32 @@ class Server:
 
     def run_mix(self, load: Load) -> Result:
         """One round of many commands."""
-        rng = random.Random(1)
-        batches = [mixed_requests(rng, load.pipeline) for _ in range(3000)]
+        batches = mixed_batches(load.pipeline)
         cpu = self.cpu_ns()
         times = ask_all(self.port, batches)
         cpu = self.cpu_ns() - cpu
         commands = len(batches) * (load.pipeline + 1)
         return Result(commands / sum(times), 1000 * sorted(times)[len(times) * 99 // 100], cpu / 1000 / commands)
 
+    def prepare(self, load: Load) -> None:
+        """Makes the keys that a load finds."""
+        if load.words[:1] == ("MGET",):
+            self.ask("MSET", *(word for key in load.words[1:] for word in (key, "x" * load.size)))
+        if load.finds:
+            self.ask("FLUSHALL", "SYNC")
+            for kind in MAKERS if load.finds == "all" else [load.finds]:
+                ask_all(self.port, batches_making(kind, load.keys, load.size if kind == "string" else ELEMENTS))
+
     def run(self, load: Load, threads: int) -> Result:
         """One round of a load."""
-        if load.collections:
-            self.ask("FLUSHALL")
-            for kind in MAKERS if load.collections == "all" else [load.collections]:
-                make_collections(self.port, kind, COLLECTIONS, ELEMENTS)
         if not load.words:
             return self.run_mix(load)
-        requests = REQUESTS[load.pipeline] // (1 if load.size < 1000 else 4)
+        requests = min(REQUESTS[load.pipeline] // (4 if load.name in ("EVAL", "HGETALL", "XRANGE") else 1), ROUND_BYTES // load.size)
         # With threads of its own redis-benchmark looks every quarter of a second whether it is done.
-        requests *= 1 if threads == 1 else 8
+        requests *= 1 if threads == 1 else 20
         cpu = self.cpu_ns()
-        words = ["redis-benchmark", "-p", str(self.port), "-c", str(CONNECTIONS), "-P", str(load.pipeline), "-n", str(requests), "-r",
+        way = ["-p", str(self.tls_port), "--tls", "--insecure"] if load.tls else ["-p", str(self.port)]
+        words = ["redis-benchmark", *way, "-c", str(CONNECTIONS), "-P", str(load.pipeline), "-n", str(requests), "-r",
                  str(load.keys), "--csv", *(["--threads", str(threads)] if threads > 1 else []), *load.words]
         out = subprocess.run(words, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True, check=True).stdout
         cpu = self.cpu_ns() - cpu
@@ -264,18 +299,18 @@ def show(name: str, results: dict[str, list[Result]], ours: str) -> list[str]:
     return rows
 
 
-def compare_memory(programs: dict[str, str], directory: str) -> None:
+def compare_memory(programs: dict[str, str], directory: str, ports: Iterator[int]) -> None:
     """Prints how many bytes a collection takes, each kind and size in servers of their own."""
     print("| collection | elements | " + " | ".join(programs) + " |\n|---|---|" + "---|" * len(programs))
     for kind in MAKERS:
         for size in (10, 50, 100):
             row = []
             for name, program in programs.items():
-                server = Server(name, program, os.path.join(directory, f"{kind} {size} {name}".replace(" ", "_")))
+                server = Server(name, program, os.path.join(directory, f"{kind} {size} {name}".replace(" ", "_")), ports)
                 try:
                     count = 1000000 // size
                     before = server.resident_bytes()
-                    make_collections(server.port, kind, count, size)
+                    ask_all(server.port, batches_making(kind, count, size))
                     row.append((server.resident_bytes() - before) / count)
                 finally:
                     server.end()
@@ -289,10 +324,12 @@ def main() -> int:
     parser.add_argument("program")
     parser.add_argument("--peer", action="append", default=[], metavar="NAME=PROGRAM", help="another server; default: redis-server")
     parser.add_argument("--rounds", type=int, default=15)
-    parser.add_argument("--only", default="", help="loads whose name has this text, such as 'SET, 64 B'")
+    parser.add_argument("--only", default="", help="loads whose name matches this, such as 'SET, 64 B'")
     parser.add_argument("--memory", action="store_true", help="what small collections take, and no load")
     parser.add_argument("--threads", type=int, default=1, help="of ours for clients, and of the load")
+    parser.add_argument("--port", type=int, default=21000, help="the first one for the servers; their buses are 10000 higher")
     arguments = parser.parse_args()
+    ports = itertools.count(arguments.port)
     ours = "gossamer"
     programs = {ours: arguments.program}
     for peer in arguments.peer or ["redis 7.0=redis-server"]:
@@ -300,23 +337,25 @@ def main() -> int:
         programs[name] = program
     with tempfile.TemporaryDirectory() as directory:
         if arguments.memory:
-            compare_memory(programs, directory)
+            compare_memory(programs, directory, ports)
             return 0
         servers: list[Server] = []
         try:
             for name, program in programs.items():
                 more = ("--io-threads", str(arguments.threads)) if name == ours else ()
-                servers.append(Server(name, program, os.path.join(directory, name.replace(" ", "_")), more))
+                servers.append(Server(name, program, os.path.join(directory, name.replace(" ", "_")), ports, more))
             print("| bytes a key | " + ", ".join(f"{server.name} {server.fill():.0f}" for server in servers) + " |", flush=True)
             print("| load | peer | ours, p99 | times its throughput | processor time a command | times less than the peer |\n"
                   "|---|---|---|---|---|---|")
             for load in loads():
-                # A blank behind the name tells pipeline 1 from 16.
-                if arguments.only not in f"{load} ":
+                if not re.search(arguments.only, str(load)):
                     continue
                 results: dict[str, list[Result]] = {server.name: [] for server in servers}
                 for round_ in range(arguments.rounds):
                     for server in servers if round_ % 2 == 0 else servers[::-1]:
+                        # Sets would outgrow their packed form.
+                        if round_ == 0 or load.name == "SADD":
+                            server.prepare(load)
                         results[server.name].append(server.run(load, arguments.threads))
                 print("\n".join(show(str(load), results, ours)), flush=True)
         finally:

@@ -36,6 +36,16 @@ bool EndsClusterTransaction(const Request& request, const Session& session) {
          std::all_of(queued.begin(), queued.end(), is_short);
 }
 
+// A vector with an allocator of its own would move the bytes one by one.
+void Grow(UninitializedVector<char>* bytes, size_t size) {
+  if (size > bytes->capacity()) {
+    UninitializedVector<char> larger(std::max(size, 2 * bytes->size()));
+    std::copy(bytes->begin(), bytes->end(), larger.begin());
+    bytes->swap(larger);
+  }
+  bytes->resize(size);
+}
+
 }  // namespace
 
 ClientConnection::ClientConnection(ClientPort* port, ClientWorker* worker, int descriptor, bool tls,
@@ -147,13 +157,13 @@ size_t ClientConnection::AwaitedBytes() const {
 
 void ClientConnection::Read(bool ended) {
   char* to = worker_->buffer_.get();
-  size_t room = ClientPort::kReadBytes;
+  size_t room = ClientWorker::kBufferBytes;
   const size_t kept = input_.size();
   // What goes on from earlier bytes is read behind them.
   const bool apart = kept == input_at_;
   if (!apart) {
     room = std::max(AwaitedBytes(), ClientPort::kReadBytes);
-    input_.resize(kept + room);
+    Grow(&input_, kept + room);
     to = input_.data() + kept;
   }
   const ssize_t got = transport_.Read(to, room);
@@ -209,7 +219,9 @@ void ClientConnection::Keep(std::string_view rest) {
   const bool mine = !input_.empty() && rest.data() >= input_.data() &&
                     rest.data() <= input_.data() + input_.size();
   if (!mine) {
-    input_.assign(rest.begin(), rest.end());
+    input_.clear();
+    input_.resize(rest.size());
+    rest.copy(input_.data(), rest.size());
     input_at_ = 0;
     return;
   }

@@ -11,7 +11,7 @@
 namespace gossamer::server {
 
 ClientWorker::ClientWorker(ClientPort* port, EventLoop* loop)
-    : port_(*port), loop_(*loop), buffer_(new char[ClientPort::kReadBytes]) {}
+    : port_(*port), loop_(*loop), buffer_(new char[kBufferBytes]) {}
 
 ClientWorker::~ClientWorker() = default;
 
@@ -78,7 +78,7 @@ bool ClientWorker::EndTurn() {
 
 void ClientWorker::TurnWithin() {
   // The command that runs keeps its bytes and words.
-  std::unique_ptr<char[]> buffer(new char[ClientPort::kReadBytes]);
+  std::unique_ptr<char[]> buffer(new char[kBufferBytes]);
   std::vector<std::string_view> words;
   buffer_.swap(buffer);
   words_.swap(words);

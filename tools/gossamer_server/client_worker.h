@@ -24,6 +24,9 @@ class ClientPort;
 
 class ClientWorker {
  public:
+  // Requests that come whole within so many bytes run where they were read.
+  static constexpr size_t kBufferBytes = size_t{256} << 10;
+
   // Whoever runs the loop calls BeginTurn and EndTurn. Port and loop outlive the worker.
   ClientWorker(ClientPort* port, EventLoop* loop);
   ~ClientWorker();

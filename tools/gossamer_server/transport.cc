@@ -1,5 +1,7 @@
 #include "tools/gossamer_server/transport.h"
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
@@ -61,8 +63,9 @@ void Transport::Begin(int descriptor, const TlsContext* tls, TlsRole role) {
   GOSSAMER_CHECK(ssl_ != nullptr && SSL_set_fd(ssl_, descriptor) == 1);
   // Read relies on both: records do not grow, and reading never has to write.
   SSL_set_options(ssl_, SSL_OP_NO_COMPRESSION | SSL_OP_NO_RENEGOTIATION);
-  SSL_set_mode(ssl_, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER |
-                         SSL_MODE_RELEASE_BUFFERS);
+  SSL_set_mode(ssl_, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
+  // The bus has thousands of links that are mostly idle. Clients would allocate for each request.
+  if (role != TlsRole::kAcceptClient) SSL_set_mode(ssl_, SSL_MODE_RELEASE_BUFFERS);
   role == TlsRole::kConnect ? SSL_set_connect_state(ssl_) : SSL_set_accept_state(ssl_);
 }
 
@@ -139,14 +142,26 @@ ssize_t Transport::Read(char* to, size_t room) {
 ssize_t Transport::Write(std::string_view bytes) {
   if (ssl_ == nullptr) return ::send(descriptor_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
   if (handshaking_ || !failure_.empty()) return NoBytes();
+  // OpenSSL sends each record by itself. A cork lets the kernel make fewer and larger packets.
+  const auto cork = [&](int on) {
+    if (bytes.size() > 2 * kRecordBytes)
+      ::setsockopt(descriptor_, IPPROTO_TCP, TCP_CORK, &on, sizeof(on));
+  };
+  cork(1);
   size_t done = 0;
-  for (size_t put = 0; done < bytes.size(); done += put) {
+  Step step = Step::kDone;
+  while (done < bytes.size() && step == Step::kDone) {
+    size_t put = 0;
     const int result = SSL_write_ex(ssl_, bytes.data() + done, bytes.size() - done, &put);
-    if (result == 1) continue;
-    if (StepOf(result) == Step::kFailed || done == 0) return NoBytes();
-    break;
+    if (result == 1) {
+      done += put;
+    } else {
+      step = StepOf(result);
+    }
   }
-  return static_cast<ssize_t>(done);
+  cork(0);
+  const bool none = step == Step::kFailed || (step != Step::kDone && done == 0);
+  return none ? NoBytes() : static_cast<ssize_t>(done);
 }
 
 ssize_t Transport::Write(const ReplyBuffer& buffer) {
