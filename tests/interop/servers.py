@@ -23,6 +23,7 @@ class Client:
 
     def __init__(self, port, host="127.0.0.1", tls=None):
         self._socket = socket.create_connection((host, port), timeout=20)
+        self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if tls:
             self._socket = tls.wrap_socket(self._socket)
         self._file = self._socket.makefile("rb")

@@ -2,14 +2,22 @@
 """Clients on several threads of a gossamer-server: nothing is lost between them, and each sees what concerns it.
 
 usage: threads_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
+
+With a server of the preset `tsan`, RandomTest fails on every report of ThreadSanitizer.
 """
 
+import contextlib
+import os
+import pathlib
+import random
 import socket
 import threading
+from unittest import mock
 
 import case
+import data_test
 import servers
-from servers import until
+from servers import Reply, until
 
 THREADS = 4
 # New clients go to the threads in turn, so that so many reach each of them.
@@ -113,6 +121,64 @@ class ThreadsTest(case.Case):
             self.assertEqual(follower("DBSIZE"), 500 * CLIENTS + 1)
             self.assertEqual(follower("GET", "writes"), str(500 * CLIENTS))
             self.assertEqual(follower("GET", "7:499"), "7.499")
+
+
+class RandomTest(case.Case):
+    """All threads of a node at once: those of clients, the bus, dumps, the disk, and the one that frees memory."""
+    COMMANDS = 600  # of each client
+    LARGE = 100_000
+    TEMPLATES = [*filter(None, data_test.TEMPLATES.splitlines()), "BLPOP l l 0.002", "BZPOPMIN z 0.002", "BLMOVE l l D D 0.002",
+                 "XADD {t}x MAXLEN 20 * f v", "XREAD BLOCK 2 STREAMS {t}x $", "PUBLISH news v", "SPUBLISH {t} v", "WATCH k",
+                 "EVAL return(redis.call('INCR',KEYS[1])) 1 k", "SELECT [0|1]", "MOVE [k|h] 1", "WAIT 1 2", "CLIENT TRACKING [ON|OFF]"]
+    # What concerns all keys or all clients.
+    WORLD = ["BGSAVE", "BGREWRITEAOF", "SAVE", "FLUSHALL [ASYNC|SYNC]", "FLUSHDB", "KEYS *", "SCAN 0", "DEBUG DIGEST", "DEBUG RELOAD",
+             "INFO everything", "CLIENT LIST", "CLIENT PAUSE 2 WRITE", "CLIENT KILL TYPE replica", "DEBUG CHANGE-REPL-ID", "SCRIPT FLUSH",
+             "CONFIG RESETSTAT", "CONFIG SET appendfsync [everysec|no]", "CONFIG SET cluster-node-timeout [60000|70000]",
+             "CLUSTER SHARDS", "CLUSTER BUMPEPOCH", "ACL SETUSER other [on|off]"]
+
+    def use(self, port, seed):
+        rng = random.Random(seed)
+        with contextlib.closing(servers.Client(port)) as client:
+            for i in range(self.COMMANDS):
+                words = data_test.words_of(rng, rng.choice(self.WORLD if i % 25 == 0 else self.TEMPLATES))
+                for one in (["MULTI"], words, words, ["EXEC"]) if i % 25 == 7 else [words]:
+                    client.send(*one)
+                # An error within an array leaves the rest of that to be read.
+                client.send("ECHO", "the end")
+                reply = None
+                while reply != "the end":
+                    with contextlib.suppress(Reply):
+                        reply = client.read()
+                if i % 50 == 0:
+                    # A large value is sent from the keyspace while other threads write over it.
+                    client(*rng.choice((("SET", "large"), ("SETRANGE", "large", 0))), str(seed) * self.LARGE)
+                    value = client("GET", "large")
+                    self.assertTrue(value is None or value == value[0] * self.LARGE)
+
+    def test_replica_and_files_end_with_the_same_data(self):
+        self.enterContext(mock.patch.dict(os.environ, TSAN_OPTIONS=f"log_path={self.directory}/race"))
+        nodes = [self.fleet.ours(timeout_ms=60000, io_threads=THREADS, appendonly="yes", enable_debug_command="yes", cluster_databases=2,
+                                 notify_keyspace_events="KEA", save="") for _ in range(2)]
+        primary, replica = nodes
+        self.fleet.form([primary], [replica])
+        self.fleet.attach(replica, primary, nodes)
+        for node in nodes:
+            self.enterContext(contextlib.closing(servers.Client(node.port)))("PSUBSCRIBE", "*")
+        at_once(CLIENTS, lambda seed: self.use(primary.port, seed))
+        # Nothing may expire between two digests, and each node keeps its own count of a HyperLogLog.
+        for database in (0, 1):
+            primary("SELECT", database)
+            for key in primary("KEYS", "*"):
+                primary("DEL" if key.startswith("{t}H") else "PERSIST", key)
+        primary("SET", "last", 1)
+        digest = primary("DEBUG", "DIGEST")
+        until(lambda: replica("DEBUG", "DIGEST") == digest, "the replica to have the same")
+        primary("DEBUG", "LOADAOF")
+        self.assertEqual(primary("DEBUG", "DIGEST"), digest)
+        codes = [node.stop() for node in nodes]
+        if reports := [path.read_text() for path in pathlib.Path(self.directory).glob("race.*")]:
+            self.fail("\n".join(reports))
+        self.assertEqual(codes, [0, 0])
 
 
 if __name__ == "__main__":
