@@ -117,4 +117,10 @@ absl::StatusOr<bool> StartLoader::Step() {
   return false;
 }
 
+absl::Status StartLoader::Finish() {
+  absl::StatusOr<bool> more = true;
+  while (more.ok() && *more) more = Step();
+  return more.status();
+}
+
 }  // namespace gossamer

@@ -45,6 +45,8 @@ class StartLoader {
 
   // Returns whether there is more to read, or what is wrong with a file.
   absl::StatusOr<bool> Step();
+  // Reads all that is left.
+  absl::Status Finish();
 
   Now began() const { return began_; }
   uint64_t total_bytes() const { return total_bytes_; }

@@ -30,6 +30,10 @@ class DataServers final : public Servers {
   bool host_up(uint32_t node) const override { return network_.host_up(node); }
   Instant ReadyAt(uint32_t node) const override;
   Now NowOf(uint32_t node) const override { return hosts_.NowOf(node); }
+  bool disk_full(uint32_t node) const override { return hosts_.host(node).disk.full(); }
+  Instant SyncedAt(uint32_t node) const override {
+    return queue_.now() + hosts_.host(node).disk.SyncTime(queue_.now());
+  }
   uint32_t IndexOf(NodeKey key) const override { return hosts_.IndexOf(key); }
   uint32_t NodeAt(std::string_view host_and_port) const override;
   uint32_t SourceOf(uint32_t node) const override;

@@ -284,6 +284,7 @@ void Hosts::LoseHost(uint32_t node) {
   if (h.node != nullptr) Die(node, true);
   h.died_with_host = true;
   h.lost = true;
+  if (data_ != nullptr) data_->LosePower(node);
   network_->LoseHost(node);
 }
 

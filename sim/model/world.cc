@@ -173,6 +173,7 @@ void World::Impl::Handle(const TimedEvent& event) {
   if (event.kind == kind::kTick) return hosts.Handle(event);
   if (event.kind <= kind::kLastOfNetwork) return network.Handle(event);
   if (event.kind <= kind::kLastOfHosts) return hosts.Handle(event);
+  if (event.kind == workload_kind::kHalt) return hosts.Kill(event.index);
   if (event.kind > kind::kLastOfWorld) return workload->Handle(event);
   switch (event.kind) {
     case kind::kSecond:

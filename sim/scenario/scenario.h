@@ -234,7 +234,7 @@ struct ClientPolicy {
 struct WorkloadSpec {
   enum class ReadFrom : uint8_t { kPrimary, kReplica, kAny };
   // What a node that starts again finds on its disk.
-  enum class Persistence : uint8_t { kDumps, kNone, kAll };
+  enum class Persistence : uint8_t { kDumps, kNone, kAll, kAofAlways, kAofEverySecond, kAofNo };
 
   std::string library = "none";  // whose policy it is, but for what the file says
   int64_t clients = 10;

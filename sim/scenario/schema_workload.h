@@ -17,7 +17,9 @@ inline constexpr int64_t kSecondUs = 1'000'000;
 
 // The words stand in the order of WorkloadSpec's enums.
 inline std::vector<std::string_view> ReadFromWords() { return {"primary", "replica", "any"}; }
-inline std::vector<std::string_view> PersistenceWords() { return {"dumps", "none", "all"}; }
+inline std::vector<std::string_view> PersistenceWords() {
+  return {"dumps", "none", "all", "aof-always", "aof-everysec", "aof-no"};
+}
 
 inline constexpr KeyInfo kWorkloadKeys[] = {
     {.key = "library",

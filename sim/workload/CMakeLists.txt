@@ -2,8 +2,10 @@ gossamer_layer(sim_workload
   SOURCES
     client_map.cc
     clients.cc
+    data_files.cc
     data_nodes.cc
     data_replication.cc
+    simulated_storage.cc
     workload.cc
     write_history.cc
   HEADERS
@@ -13,6 +15,7 @@ gossamer_layer(sim_workload
     data_nodes.h
     data_request.h
     servers.h
+    simulated_storage.h
     workload.h
     write_history.h
-  DEPS gossamer::sim_engine gossamer::sim_scenario gossamer::commands gossamer::cluster gossamer::base)
+  DEPS gossamer::sim_engine gossamer::sim_scenario gossamer::storage gossamer::commands gossamer::cluster gossamer::base)

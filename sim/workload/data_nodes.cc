@@ -48,6 +48,7 @@ DataNodes::Node::Node(Host* host, std::string history, uint64_t seed)
 DataNodes::DataNodes(const WorkloadSpec& spec, Duration lag, uint64_t seed, const Servers* servers,
                      EventQueue* queue, WriteHistory* history)
     : spec_(spec),
+      storage_(StorageOf(spec.persistence)),
       lag_(lag),
       servers_(*servers),
       queue_(*queue),
@@ -82,7 +83,8 @@ void DataNodes::Refresh(uint32_t node) {
 
 void DataNodes::Take(uint32_t node, const DataRequest& request) {
   if (nodes_[node] == nullptr) return answered_(node, request, {.answer = Answer::kRefused});
-  const Instant ready = servers_.ReadyAt(node);
+  Instant ready = servers_.ReadyAt(node);
+  if (nodes_[node]->sync_began < queue_.now()) ready = std::max(ready, nodes_[node]->sync_ends);
   if (ready > queue_.now()) return Hold(node, request, ready);
   Run(node, request);
 }
@@ -107,10 +109,10 @@ void DataNodes::Run(uint32_t node, const DataRequest& request) {
   if (!request.write || reply.answer != Answer::kOk) return answered_(node, request, reply);
   history_.Run(request.version, before, node, queue_.now());
   Feed(node);
-  if (spec_.wait_replicas == 0) return answered_(node, request, reply);
-  n.waiters.push_back({request, n.data.log.end(), queue_.now() + spec_.wait_timeout});
-  queue_.Add(n.waiters.back().until, kWorldActor, kWorldActor,
-             {.index = node, .kind = workload_kind::kWaitOver});
+  const Instant safe = SafeAt(node);
+  if (spec_.wait_replicas == 0 && safe == queue_.now()) return answered_(node, request, reply);
+  n.waiters.push_back({request, n.data.log.end(), queue_.now() + spec_.wait_timeout, safe});
+  if (spec_.wait_replicas != 0) Alarm(n.waiters.back().until, node, workload_kind::kWaitOver);
   AnswerWaiters(node);
 }
 
@@ -140,7 +142,11 @@ void DataNodes::Hold(uint32_t node, const DataRequest& request, Instant until) {
   // One alarm serves all that wait.
   if (until >= n.serves_held_at) return;
   n.serves_held_at = until;
-  queue_.Add(until, kWorldActor, kWorldActor, {.index = node, .kind = workload_kind::kUnheld});
+  Alarm(until, node, workload_kind::kUnheld);
+}
+
+void DataNodes::Alarm(Instant at, uint32_t node, uint8_t kind) {
+  queue_.Add(at, kWorldActor, kWorldActor, {.index = node, .kind = kind});
 }
 
 void DataNodes::ServeHeld(uint32_t node) {
@@ -154,7 +160,8 @@ void DataNodes::AnswerWaiters(uint32_t node) {
   std::vector<Waiter> left;
   for (const Waiter& waiter : std::exchange(n.waiters, {})) {
     const int64_t have = CountAcknowledged(n.data, waiter.offset);
-    if (have < spec_.wait_replicas && queue_.now() < waiter.until) {
+    if ((have < spec_.wait_replicas && queue_.now() < waiter.until) ||
+        queue_.now() < waiter.not_before) {
       left.push_back(waiter);
     } else {
       answered_(node, waiter.request, {.replicas = have});
@@ -196,6 +203,7 @@ void DataNodes::Flush(uint32_t node) {
   DataState& data = nodes_[node]->data;
   if (data.keys.size() != 0) Lose(node, kNoServer, {kLongAgo});
   DropAll(HistoryId(), &data);
+  KeepWrites(node);
 }
 
 void DataNodes::Describe(uint32_t node, DataFacts* facts) const {

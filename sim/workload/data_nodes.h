@@ -22,11 +22,13 @@
 #include "core/commands/data_state.h"
 #include "core/commands/primary_stream.h"
 #include "core/commands/session.h"
+#include "core/storage/append_only_file.h"
 #include "sim/engine/event_queue.h"
 #include "sim/scenario/scenario.h"
 #include "sim/workload/client_map.h"
 #include "sim/workload/data_request.h"
 #include "sim/workload/servers.h"
+#include "sim/workload/simulated_storage.h"
 #include "sim/workload/write_history.h"
 
 namespace gossamer::sim {
@@ -58,6 +60,8 @@ class DataNodes {
   void Start(uint32_t node, bool with_disk);
   // The process ended. `orderly`: it saved its keys first.
   void Stop(uint32_t node, bool orderly);
+  // The machine went down, after its process.
+  void LosePower(uint32_t node);
   // The process goes on after it stood still.
   void Resume(uint32_t node) { ServeHeld(node); }
 
@@ -90,7 +94,7 @@ class DataNodes {
   // Gives keys of the slots from one node to another, as MIGRATE does.
   void MoveKeys(const std::vector<int64_t>& slots, uint32_t from, uint32_t to);
 
-  // Carries out an event of kStream, kUnheld or kWaitOver.
+  // Carries out an event of kStream, kUnheld, kWaitOver or kDiskJob.
   void Handle(const TimedEvent& event);
   void Second();
 
@@ -125,11 +129,12 @@ class DataNodes {
     static void Refuse(Call& call);
   };
 
-  // A client that waits for replicas.
+  // A client that waits for replicas, or for the disk.
   struct Waiter {
     DataRequest request;
     int64_t offset = 0;
     Instant until;
+    Instant not_before;
   };
 
   struct Node {
@@ -152,12 +157,19 @@ class DataNodes {
     Instant complete_until;           // it has all that its source had run before
     Instant saved_at;
     uint64_t saved_changes = 0;
+    std::unique_ptr<AppendOnlyFile> aof;  // null unless the workload asks for one
+    Instant job_ends_at = kNever;
+    // With appendfsync always the requests of one instant share an fsync, for which others wait.
+    Instant sync_began;
+    Instant sync_ends;
   };
 
   // What a node's disk has.
   struct Disk {
     std::string dump;
-    Instant at = {kLongAgo};
+    Instant at = {kLongAgo};                  // it has all that the node had before
+    std::unique_ptr<SimulatedStorage> files;  // of the append-only file
+    Instant synced_at = {kLongAgo};           // what is left of `at` after a loss of power
   };
 
   std::string HistoryId();
@@ -166,6 +178,7 @@ class DataNodes {
   void Run(uint32_t node, const DataRequest& request);
   DataReply ReplyOf(std::string_view text) const;
   void Hold(uint32_t node, const DataRequest& request, Instant until);
+  void Alarm(Instant at, uint32_t node, uint8_t kind);
   void ServeHeld(uint32_t node);
   void AnswerWaiters(uint32_t node);
   void Feed(uint32_t node);
@@ -182,10 +195,20 @@ class DataNodes {
   void Save(uint32_t node);
   void Load(uint32_t node);
   bool SavePointReached(const Node& node) const;
+  static StorageOptions StorageOf(WorkloadSpec::Persistence persistence);
+  void LoadAppendOnlyFile(uint32_t node);
+  // Gives the append-only file its part of a turn.
+  void KeepWrites(uint32_t node);
+  // Returns when the reply to a write of now may leave.
+  Instant SafeAt(uint32_t node);
+  void NoteKept(uint32_t node);
+  void EndDiskJob(uint32_t node);
+  void SecondOfDisk(uint32_t node);
   void Lose(uint32_t node, uint32_t only, Instant from);
   void Join(uint32_t a, uint32_t b);
 
   const WorkloadSpec& spec_;
+  const StorageOptions storage_;
   Duration lag_;
   const Servers& servers_;
   EventQueue& queue_;

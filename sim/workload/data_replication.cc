@@ -56,6 +56,11 @@ void DataNodes::Stop(uint32_t node, bool orderly) {
   const bool saves = spec_.persistence == WorkloadSpec::Persistence::kAll ||
                      (orderly && spec_.persistence == WorkloadSpec::Persistence::kDumps);
   if (saves) Save(node);
+  if (nodes_[node]->aof != nullptr) {
+    if (orderly) nodes_[node]->aof->End();
+    NoteKept(node);
+    disks_[node].files->EndProcess();
+  }
   const std::unique_ptr<Node> ended = std::move(nodes_[node]);
   if (ended->source != kNoServer) RemoveFollower(ended->source, node);
   for (const DataRequest& request : ended->held) {
@@ -68,7 +73,8 @@ void DataNodes::Stop(uint32_t node, bool orderly) {
 
 void DataNodes::Save(uint32_t node) {
   Node& n = *nodes_[node];
-  disks_[node] = {DumpOf(&n.data), queue_.now()};
+  disks_[node].dump = DumpOf(&n.data);
+  disks_[node].at = queue_.now();
   n.saved_at = queue_.now();
   n.saved_changes = n.data.stats.changes;
 }
@@ -76,6 +82,7 @@ void DataNodes::Save(uint32_t node) {
 void DataNodes::Load(uint32_t node) {
   const Disk& disk = disks_[node];
   Lose(node, kNoServer, disk.at);
+  if (storage_.append_only) return LoadAppendOnlyFile(node);
   if (disk.dump.empty()) return;
   DataState& data = nodes_[node]->data;
   DumpLoader loader(&data, &data.keys, /*for_replica=*/false);
@@ -173,8 +180,9 @@ void DataNodes::Synchronise(uint32_t replica, uint32_t primary) {
   Deliver(replica, from.data.log.end(), queue_.now());
 }
 
-// Lets the stream of what was just written reach the replicas.
+// Lets the stream of what was just written reach the append-only file and the replicas.
 void DataNodes::Feed(uint32_t node) {
+  KeepWrites(node);
   const Node& n = *nodes_[node];
   for (const uint32_t replica : n.followers) {
     queue_.Add(queue_.now() + lag_, kWorldActor, kWorldActor,
@@ -243,6 +251,7 @@ void DataNodes::Promote(uint32_t node) {
 void DataNodes::Handle(const TimedEvent& event) {
   if (event.kind == workload_kind::kStream) return StreamArrives(event);
   if (nodes_[event.index] == nullptr) return;
+  if (event.kind == workload_kind::kDiskJob) return EndDiskJob(event.index);
   if (event.kind == workload_kind::kUnheld) {
     if (nodes_[event.index]->serves_held_at == event.at) ServeHeld(event.index);
     return;
@@ -253,6 +262,7 @@ void DataNodes::Handle(const TimedEvent& event) {
 void DataNodes::Second() {
   const int64_t second = queue_.now().us / 1'000'000;
   for (uint32_t i = 0; i < nodes_.size(); ++i) {
+    if (disks_[i].files != nullptr) SecondOfDisk(i);
     if (nodes_[i] == nullptr || servers_.ReadyAt(i) == kNever) continue;
     Node& n = *nodes_[i];
     // What was refused, as it would have closed a circle, is tried again.
@@ -266,6 +276,7 @@ void DataNodes::Second() {
       if (servers_.SourceOf(follower) == i && servers_.Reachable(i, follower)) SyncAnew(follower);
     }
     int64_t needed = n.data.log.end();
+    if (n.aof != nullptr) needed = std::min(needed, n.aof->needed());
     for (size_t k = 0; k < n.followers.size(); ++k) {
       const uint32_t follower = n.followers[k];
       needed = std::min(needed, nodes_[follower]->received);

@@ -23,7 +23,9 @@ inline constexpr uint8_t kMap = 55;       // index: a client, which gets an answ
 inline constexpr uint8_t kRefresh = 56;   // index: a client
 inline constexpr uint8_t kStream = 57;    // index: a replica; data: the stream's end
 inline constexpr uint8_t kUnheld = 58;    // index: a node that may serve what it held back
-inline constexpr uint8_t kWaitOver = 59;  // index: a node with a WAIT whose time is over
+inline constexpr uint8_t kWaitOver = 59;  // index: a node with a WAIT or an fsync that is over
+inline constexpr uint8_t kDiskJob = 60;   // index: a node whose job in the background ends
+inline constexpr uint8_t kHalt = 61;      // index: a node whose process ends itself; for the world
 }  // namespace workload_kind
 
 enum class Answer : uint8_t {

@@ -28,6 +28,9 @@ class Servers {
   // while it stands still.
   virtual Instant ReadyAt(uint32_t node) const = 0;
   virtual Now NowOf(uint32_t node) const = 0;
+  virtual bool disk_full(uint32_t node) const = 0;
+  // Returns when an fsync ends that begins now.
+  virtual Instant SyncedAt(uint32_t node) const = 0;
   // These return kNoServer when there is none.
   virtual uint32_t IndexOf(NodeKey key) const = 0;
   virtual uint32_t NodeAt(std::string_view host_and_port) const = 0;

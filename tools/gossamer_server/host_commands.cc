@@ -134,10 +134,8 @@ void HostCommands::Reload(Call& call) {
   call.data.scripting.libraries.Clear();
   call.data.migrations.OnFlush(SlotSet::All());
   StartLoader loader(config_, std::move(files), &call.data, this, parts_.storage);
-  absl::StatusOr<bool> more = true;
-  while (more.ok() && *more) more = loader.Step();
-  more.ok() ? call.reply.Simple("OK")
-            : call.reply.Error("ERR " + std::string(more.status().message()));
+  const absl::Status loaded = loader.Finish();
+  loaded.ok() ? call.reply.Simple("OK") : call.reply.Error("ERR " + std::string(loaded.message()));
 }
 
 bool HostCommands::SaveAtEnd() {

@@ -41,7 +41,7 @@ TEST(ClientsFuzzTest, WritesThatOthersHadAreKept) {
     clients.keys = 200;
     clients.reads = {300'000};
     clients.policy.timeout = Seconds(1);
-    clients.persistence = static_cast<WorkloadSpec::Persistence>(seed % 3);
+    clients.persistence = static_cast<WorkloadSpec::Persistence>(seed / 2 % 6);
     if (seed % 5 == 0) clients.wait_replicas = 1;
     World world(scenario, {}, {});
     const RunResult result = world.Run();

@@ -1,0 +1,5 @@
+gossamer_test(sim_workload_test
+  SOURCES append_only_crash_test.cc append_only_world_test.cc ../../core/commands/command_rig.cc
+  DEPS gossamer::sim_model
+  LABELS unit
+  TIMEOUT 300)

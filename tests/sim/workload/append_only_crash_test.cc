@@ -1,0 +1,210 @@
+// The server's append-only file on a disk that fails, in processes that end within any call to it.
+// Each new process has to start, with the data of one moment that is as late as the policy says.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <array>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/commands/data_digest.h"
+#include "core/commands/data_orders.h"
+#include "core/commands/primary_stream.h"
+#include "core/storage/append_only_file.h"
+#include "sim/workload/simulated_storage.h"
+#include "tests/core/commands/command_rig.h"
+
+namespace gossamer::sim {
+namespace {
+
+struct Process {
+  Process(const StorageOptions& options, Storage* storage) : aof(options, &run.data, storage) {}
+
+  CommandRig run{{.by_slot = false, .databases = 2}};
+  PrimaryStream primary{&run.data, &run, ""};
+  AppendOnlyFile aof;
+  bool in_transaction = false;
+  // Other data took the place of the old ones, and are safe after so many rewrites.
+  uint64_t rewrites_needed = 0;
+};
+
+// That the cases which matter have come up.
+struct Reached {
+  uint64_t rewrites = 0;
+  uint64_t crashes_in_rewrites = 0;
+  uint64_t errors = 0;
+  uint64_t losses = 0;
+};
+
+class CrashingMachine {
+ public:
+  CrashingMachine(uint64_t seed, AppendFsync policy, Reached* reached)
+      : rng_(seed, "crashes"),
+        reached_(*reached),
+        storage_(seed, [this](auto operation) { return Fails(operation); }) {
+    options_.append_only = true;
+    options_.append_fsync = policy;
+    options_.aof_begins_with_dump = rng_.Chance(1, 2);
+    options_.aof_timestamps = rng_.Chance(1, 2);
+  }
+
+  // One process, from its start to its crash.
+  void Live() {
+    ASSERT_NO_FATAL_FAILURE(Start());
+    error_percent_ = rng_.Chance(1, 2) ? 4 : 0;
+    for (uint64_t turns = rng_.Below(80); turns > 0 && !storage_.halted(); --turns) Turn();
+    if (rng_.Chance(1, 4)) Recover();
+    reached_.rewrites += p_->aof.Facts().rewrites;
+    reached_.crashes_in_rewrites += p_->aof.Facts().rewriting ? 1 : 0;
+    p_ = nullptr;
+    storage_.EndProcess();
+    // What a failed sync has dropped is hidden from a new process while the kernel has the pages.
+    if (!std::exchange(sync_failed_, false) && rng_.Chance(1, 2)) return;
+    storage_.LosePower();
+    written_ = synced_;
+  }
+
+ private:
+  bool Fails(SimulatedStorage::Operation operation) {
+    if (rng_.Chance(1, 100)) storage_.Halt();
+    if (storage_.halted()) return true;
+    if (!rng_.Chance(error_percent_, 100)) return false;
+    sync_failed_ |= operation == SimulatedStorage::Operation::kSync;
+    ++reached_.errors;
+    return true;
+  }
+
+  void Start() {
+    error_percent_ = 0;
+    absl::Status started;
+    do {
+      storage_.EndProcess();
+      p_ = std::make_unique<Process>(options_, &storage_);
+      const auto files = p_->aof.FilesToLoad(true);
+      ASSERT_TRUE(files.ok()) << files.status();
+      started = StartLoader(options_, *files, &p_->run.data, &p_->run, &storage_).Finish();
+      p_->run.data.replica = rng_.Chance(1, 3);
+      if (started.ok()) started = p_->aof.Begin();
+    } while (storage_.halted());
+    ASSERT_TRUE(started.ok()) << started;
+    const auto found =
+        std::find(moments_.rbegin(), moments_.rend(), DigestOfAll(p_->run.data.keys));
+    ASSERT_TRUE(found != moments_.rend()) << "there never were such data";
+    reached_.losses += found == moments_.rbegin() ? 0 : 1;
+    moments_.erase(found.base(), moments_.end());
+    ASSERT_GE(moments_.size(), written_) << "a promised write is lost";
+    written_ = moments_.size();
+  }
+
+  std::string DrawCommand() {
+    if (rng_.Chance(1, p_->in_transaction ? 3 : 8)) {
+      p_->in_transaction = !p_->in_transaction;
+      return p_->in_transaction ? "MULTI" : "EXEC";
+    }
+    const std::string n = std::to_string(rng_.Below(1'000'000));
+    // This one makes commands lie across the blocks of the log.
+    if (rng_.Chance(1, 20)) return "MSET m " + std::string(20'000, 'x') + " m " + n;
+    const std::array<std::string, 9> commands = {
+        "SELECT 0",     "SELECT 1",         "INCRBY i " + n,         "APPEND a " + n,
+        "RPUSH l " + n, "HINCRBY h f " + n, "ZINCRBY z " + n + " m", "RENAME l k",
+        "DEL a"};
+    return commands[rng_.Below(commands.size())];
+  }
+
+  void Turn() {
+    DataState& data = p_->run.data;
+    const uint64_t errors = reached_.errors;
+    const size_t before = moments_.size();
+    std::string answers;
+    if (rng_.Chance(1, 100)) {
+      p_->aof.BeforeFlush();
+      DropAll(std::string(40, 'b'), &data);
+      p_->rewrites_needed = p_->aof.Facts().rewrites + 1;
+    } else if (data.replica) {
+      EXPECT_TRUE(p_->primary.OnCommands(DrawCommand() + "\r\n", &answers).ok());
+    } else {
+      p_->run(DrawCommand());
+    }
+    if (const Sha1Digest now = DigestOfAll(data.keys); now != moments_.back())
+      moments_.push_back(now);
+    if (rng_.Chance(1, 15) && !p_->aof.Facts().rewriting) p_->aof.Rewrite(false);
+    p_->aof.Step();
+    p_->aof.Write();
+    if (storage_.halted()) return;
+    // The reply leaves. A replica obeys even while its disk fails.
+    const bool always = options_.append_fsync == AppendFsync::kAlways;
+    const bool excused = data.replica ? !data.aof.error.empty() : errors != reached_.errors;
+    if (moments_.size() > before && (always || !excused) &&
+        p_->aof.Facts().rewrites >= p_->rewrites_needed) {
+      written_ = moments_.size();
+      if (always) synced_ = written_;
+    }
+    // That is what WAITAOF goes by.
+    if (data.log.end() != 0 && data.aof.synced >= data.log.end())
+      synced_ = written_ = moments_.size();
+    if (rng_.Chance(1, 3)) storage_.RunJob();
+    if (rng_.Chance(1, 8)) Second(rng_.Chance(1, 2));
+  }
+
+  void Second(bool disk_keeps_up) {
+    while (disk_keeps_up && storage_.has_jobs()) storage_.RunJob();
+    p_->run.Advance(Seconds(1));
+    p_->aof.EverySecond();
+    while (disk_keeps_up && storage_.has_jobs()) storage_.RunJob();
+    const bool well = disk_keeps_up && !storage_.halted() && !sync_failed_;
+    if (well && options_.append_fsync == AppendFsync::kEverySecond) synced_ = written_;
+  }
+
+  // Once the disk is well again, so is the file, without anybody's help.
+  void Recover() {
+    error_percent_ = 0;
+    Second(true);
+    p_->run.Advance(Seconds(4000));
+    while (p_->aof.Step()) {
+    }
+    Second(true);
+    if (storage_.halted()) return;
+    EXPECT_EQ(p_->run.data.aof.error, "");
+    EXPECT_TRUE(p_->aof.current());
+    written_ = moments_.size();
+    if (options_.append_fsync == AppendFsync::kNo) return;
+    EXPECT_GE(p_->run.data.aof.synced, p_->run.data.log.end());
+  }
+
+  Rng rng_;
+  Reached& reached_;
+  StorageOptions options_;
+  SimulatedStorage storage_;
+  std::unique_ptr<Process> p_;
+  uint64_t error_percent_ = 0;
+  bool sync_failed_ = false;
+  std::vector<Sha1Digest> moments_ = {Sha1Digest{}};  // the data after each change
+  size_t written_ = 1;                                // so many of them outlive the process
+  size_t synced_ = 1;                                 // and so many the machine
+};
+
+class AppendOnlyCrashTest : public testing::TestWithParam<AppendFsync> {};
+
+TEST_P(AppendOnlyCrashTest, ThousandsOfCrashesLoseNothingThatThePolicyPromises) {
+  constexpr uint64_t kSeeds = 400;
+  constexpr int kCrashes = 5;
+  Reached reached;
+  for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
+    SCOPED_TRACE("seed " + std::to_string(seed));
+    CrashingMachine machine(seed, GetParam(), &reached);
+    for (int life = 0; life <= kCrashes; ++life) ASSERT_NO_FATAL_FAILURE(machine.Live());
+  }
+  EXPECT_GT(reached.rewrites, 200u);
+  EXPECT_GT(reached.crashes_in_rewrites, 40u);
+  EXPECT_GT(reached.errors, 200u);
+  EXPECT_GT(reached.losses, 40u);
+}
+
+INSTANTIATE_TEST_SUITE_P(Policies, AppendOnlyCrashTest,
+                         testing::Values(AppendFsync::kAlways, AppendFsync::kEverySecond,
+                                         AppendFsync::kNo));
+
+}  // namespace
+}  // namespace gossamer::sim
