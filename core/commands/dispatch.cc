@@ -420,8 +420,11 @@ bool WaitsForWrites(DataState* data, Session* session) {
 
 Request Prepare(const DataState& data, const Session& session, Words words) {
   const Command* command = data.commands.Find(words[0]);
-  // The history has what a command did under the usual name, whatever clients have to call it.
-  if (command == nullptr && session.from_primary) command = data.commands.FindRow(Lower(words[0]));
+  // The history has changes under their usual names, whatever clients have to call them.
+  if (command == nullptr && session.replays()) {
+    const Command* const row = data.commands.FindRow(Lower(words[0]));
+    if (row != nullptr && row->Has(CommandFlag::kWrite)) command = row;
+  }
   return PrepareAs(command, data, session, words);
 }
 

@@ -27,9 +27,9 @@ void ReplyValue(Call& call, const Entry* entry) {
   if (entry == nullptr) return call.reply.Null();
   const std::string_view value = entry->value();
   const Session& s = call.session;
-  // Scripts and transactions collect replies in texts of their own.
+  // Scripts and transactions collect replies in texts of their own, and an import drops them.
   const bool shared = value.size() >= Slab::kLeastShared && s.reply == ReplyMode::kOn &&
-                      call.reply.WritesTo(s.buffer);
+                      !s.imports_slots && call.reply.WritesTo(s.buffer);
   if (!shared) return call.reply.Bulk(value);
   call.reply.SharedBulk(value, call.data.keys.Share(*entry), s.buffer);
 }
