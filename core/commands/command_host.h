@@ -83,7 +83,7 @@ class CommandHost {
   }
   // Time that passes while a script runs, since any moment.
   virtual Duration ScriptClock() { return {}; }
-  virtual void LogFromScript(ScriptLogLevel /*level*/, std::string_view /*text*/) {}
+  virtual void WriteLog(ScriptLogLevel /*level*/, std::string_view /*text*/) {}
 
   // Has run() run a command of a transaction, a script or the primary; it returns the command, or
   // null if it was refused. A host that measures commands does so here, too.

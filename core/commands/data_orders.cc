@@ -22,6 +22,8 @@ std::vector<std::pair<std::string, std::string>> HistoryFacts(const DataState& d
 }
 
 void GoOnFromDump(const DumpLoader& dump, std::string history, DataState* data) {
+  data->save.loaded_keys = dump.keys();
+  data->save.expired_keys = dump.expired_keys();
   if (dump.position().id.size() != history.size()) return;
   data->stream_database = dump.stream_database();
   data->log.Adopt(dump.position().id, dump.position().offset);

@@ -32,7 +32,7 @@ bool IsSaveDue(std::span<const SavePoint> points, uint64_t changes, Duration age
 // active.
 std::vector<std::pair<std::string, std::string>> HistoryFacts(const DataState& data);
 // Goes on with the keys of a dump, in another history, as others may know more of the dump's.
-// Whoever knows no more than the dump can follow. Does nothing when the dump names no history.
+// Whoever knows no more than the dump can follow. Only counts if the dump names no history.
 void GoOnFromDump(const DumpLoader& dump, std::string history, DataState* data);
 
 // Ends that the data are those of a primary.

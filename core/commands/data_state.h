@@ -67,6 +67,7 @@ struct DataOptions {
   bool import_mode = false;
   int64_t key_save_delay_us = 0;          // that a dump takes for each key at least, for tests
   int64_t most_logged_denials = 128;      // that ACL LOG has
+  bool tries_any_dump = false;            // rdb-version-check relaxed
   int64_t listed_migrations = 1000;       // that CLUSTER GETSLOTMIGRATIONS has
   int64_t migration_lag_bytes = 0;        // that may be unsent when a source pauses; -1: any
   std::string availability_zone;          // HELLO tells it
@@ -93,10 +94,11 @@ struct DataStats {
   static constexpr size_t kMostKinds = 128;
 
   // `reply`: behind the `-`.
-  void CountError(std::string_view reply) {
+  void CountError(std::string_view reply, bool invented) {
     ++errors;
     std::string kind(reply.substr(0, reply.find_first_of(" \r")));
-    const bool counted = errors_by_kind.contains(kind) || errors_by_kind.size() < kMostKinds;
+    const bool counted = !invented || kind == "ERR" || errors_by_kind.contains(kind) ||
+                         errors_by_kind.size() < kMostKinds;
     ++errors_by_kind[counted ? std::move(kind) : "ERRORSTATS_OVERFLOW"];
   }
 
@@ -160,6 +162,9 @@ struct SaveFacts {
   int64_t last_seconds = -1;  // that the last one in the background took
   uint64_t count = 0;
   uint64_t changes_saved = 0;  // of DataStats::changes
+  // Of the dump that the server began with: keys whose time was not over, and the others.
+  uint64_t loaded_keys = 0;
+  uint64_t expired_keys = 0;
 };
 
 // What commands need to know of the append-only file.
@@ -220,6 +225,9 @@ struct DataState {
   // Counts how often other data took the place of these, of which the log does not tell.
   uint64_t data_sets = 0;
   bool loading = false;
+  // FAILOVER has asked a replica to take over, and nobody knows yet which of the two is the
+  // primary.
+  bool hands_over = false;
   // Keys whose time is over go by themselves, not only when somebody asks for them.
   bool active_expiry = true;
   bool skips_checksums = false;  // for tests: RESTORE reads damaged values

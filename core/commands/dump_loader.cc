@@ -20,13 +20,15 @@ void DumpLoader::OnAux(std::string_view name, std::string_view value) {
   if (name == "repl-stream-db" && is_database) stream_database_ = {static_cast<uint32_t>(number)};
 }
 
-absl::StatusOr<bool> DumpLoader::IsLeftOut(DatabaseId database, const RdbKeyFacts& facts) const {
+absl::StatusOr<bool> DumpLoader::IsLeftOut(DatabaseId database, const RdbKeyFacts& facts) {
   if (database.value >= into_.databases()) {
     return absl::InvalidArgumentError(
         "a key of database " + std::to_string(database.value) + ", where this server has " +
         std::to_string(into_.databases()) + ": see the directives databases and cluster-databases");
   }
-  return !for_replica_ && facts.expiry.exists() && facts.expiry.unix_ms <= data_.now.wall.ms();
+  const bool over = facts.expiry.exists() && facts.expiry.unix_ms <= data_.now.wall.ms();
+  ++(over ? expired_keys_ : keys_);
+  return over && !for_replica_ && position_.id.empty();
 }
 
 void DumpLoader::NoteLoaded(const RdbKeyFacts& facts, Entry* entry) {
@@ -37,7 +39,6 @@ void DumpLoader::NoteLoaded(const RdbKeyFacts& facts, Entry* entry) {
   } else {
     NoteNew(data_, entry);
   }
-  ++keys_;
 }
 
 absl::Status DumpLoader::OnString(DatabaseId database, std::string_view key, std::string_view value,

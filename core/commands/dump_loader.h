@@ -1,7 +1,7 @@
 // A DumpLoader puts the keys of a dump into a keyspace.
 //
-// A primary leaves out keys whose time is over, a replica keeps them until its primary removes
-// them. Thread safety: none.
+// Keys whose time is over are left out, unless the data are those of a history: then a primary has
+// to tell its replicas that they go, and a replica has to wait for that. Thread safety: none.
 #ifndef GOSSAMER_CORE_COMMANDS_DUMP_LOADER_H_
 #define GOSSAMER_CORE_COMMANDS_DUMP_LOADER_H_
 
@@ -26,6 +26,7 @@ class DumpLoader final : public RdbSink {
   DumpLoader(const DataState* data, Keyspace* into, bool for_replica)
       : data_(*data), into_(*into), for_replica_(for_replica) {}
 
+  bool tries_any_version() const override { return data_.options.tries_any_dump; }
   void OnAux(std::string_view name, std::string_view value) override;
   absl::Status OnString(DatabaseId database, std::string_view key, std::string_view value,
                         const RdbKeyFacts& facts) override;
@@ -50,11 +51,13 @@ class DumpLoader final : public RdbSink {
   DatabaseId stream_database() const { return stream_database_; }
   // See ReadOpenSlots.
   const std::string& open_slots() const { return open_slots_; }
+  // How many keys it has read whose time is not over, and how many others.
   uint64_t keys() const { return keys_; }
+  uint64_t expired_keys() const { return expired_keys_; }
 
  private:
   // Says whether the key is to be left out, or why it cannot be taken.
-  absl::StatusOr<bool> IsLeftOut(DatabaseId database, const RdbKeyFacts& facts) const;
+  absl::StatusOr<bool> IsLeftOut(DatabaseId database, const RdbKeyFacts& facts);
   absl::Status LoadCollection(DatabaseId database, std::string_view key, ValueType type,
                               std::unique_ptr<Collection> value, const RdbKeyFacts& facts);
   void NoteLoaded(const RdbKeyFacts& facts, Entry* entry);
@@ -66,6 +69,7 @@ class DumpLoader final : public RdbSink {
   DatabaseId stream_database_;
   std::string open_slots_;
   uint64_t keys_ = 0;
+  uint64_t expired_keys_ = 0;
   std::vector<std::string> functions_;
   std::vector<PendingImport> imports_;
 };

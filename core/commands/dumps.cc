@@ -78,7 +78,11 @@ struct Payload final : RdbSink {
     ++values;
     type = value_type;
     collection = MakeCollection(keys, type, elements, facts.field_expiries);
-    return absl::OkStatus();
+    const size_t texts_each = type == ValueType::kList || type == ValueType::kSet ? 1 : 2;
+    // A primary of an older release may have taken it.
+    const bool distinct =
+        call.session.from_primary || collection->size() * texts_each == elements.size();
+    return distinct ? absl::OkStatus() : absl::DataLossError("an element that is there twice");
   }
   absl::Status OnStream(DatabaseId /*database*/, std::string_view /*key*/, Stream&& stream,
                         const RdbKeyFacts& /*facts*/) override {
@@ -88,8 +92,11 @@ struct Payload final : RdbSink {
     return absl::OkStatus();
   }
 
-  explicit Payload(const Keyspace& keyspace) : keys(keyspace) {}
+  bool tries_any_version() const override { return call.data.options.tries_any_dump; }
 
+  explicit Payload(const Call& restore) : call(restore), keys(restore.data.keys) {}
+
+  const Call& call;
   const Keyspace& keys;
   size_t values = 0;
   ValueType type = ValueType::kString;
@@ -107,7 +114,8 @@ bool ReadPayload(Call& call, Payload* payload) {
     unchecked.resize(bytes.size());
     bytes = unchecked;
   }
-  PayloadError error = ReadDumpPayload(bytes, payload);
+  std::string why;
+  PayloadError error = ReadDumpPayload(bytes, payload, &why);
   // The reader passes over a collection without elements, and goes on behind the first value.
   if (error == PayloadError::kNone && payload->values != 1) error = PayloadError::kFormat;
   switch (error) {
@@ -117,6 +125,9 @@ bool ReadPayload(Call& call, Payload* payload) {
       call.reply.Error("ERR DUMP payload version or checksum are wrong");
       return false;
     case PayloadError::kFormat:
+      call.host.WriteLog(
+          ScriptLogLevel::kVerbose,
+          "RESTORE refuses a damaged value: " + (why.empty() ? "it is empty, or not whole" : why));
       call.reply.Error("ERR Bad data format");
       return false;
     case PayloadError::kType:
@@ -159,7 +170,7 @@ void Restore(Call& call) {
   const std::optional<int64_t> ttl = ParseInteger(call.words[2]);
   if (!ttl) return call.reply.Error(kNotInteger);
   if (*ttl < 0) return call.reply.Error("ERR Invalid TTL value, must be >= 0");
-  Payload payload(call.data.keys);
+  Payload payload(call);
   if (!ReadPayload(call, &payload)) return;
   Expiry expiry;
   const int64_t from = options.absolute ? 0 : call.now_ms();

@@ -53,7 +53,7 @@ class ScriptCaller final : public ScriptHost {
            !FindDenial(data_, UserOf(data_, session), session.database, *command, words);
   }
   void Log(ScriptLogLevel level, std::string_view text) override {
-    call_.host.LogFromScript(level, text);
+    call_.host.WriteLog(level, text);
   }
   void TellOfChanges(bool file, bool replicas) override {
     // DEVIATION: file and replicas read one log, so that both or none are told.

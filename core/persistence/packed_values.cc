@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstring>
 #include <optional>
+#include <utility>
 
 #include "core/base/integer_text.h"
 
@@ -21,7 +22,12 @@ int64_t Little(std::string_view bytes) {
   return static_cast<int64_t>(value << unused) >> unused;
 }
 
-// One element of a listpack. `bytes` are those of its encoding and its text or number.
+// The same without a sign, of fewer than 8 bytes.
+uint64_t Unsigned(std::string_view bytes) {
+  return static_cast<uint64_t>(Little(bytes)) & ((uint64_t{1} << (8 * bytes.size())) - 1);
+}
+
+// One element of a listpack or a ziplist. `bytes` are those of its encoding and its text or number.
 struct Element {
   size_t bytes = 0;  // 0: it is none, or not whole
   size_t text_at = 0;
@@ -53,7 +59,7 @@ Element ReadElement(std::string_view rest) {
   switch (first) {
     case 0xf0:
       if (rest.size() < 5) return {};
-      return TextOf(rest, 5, static_cast<uint64_t>(Little(rest.substr(1, 4))) & UINT32_MAX);
+      return TextOf(rest, 5, Unsigned(rest.substr(1, 4)));
     case 0xf1:
       return NumberOf(rest, 2);
     case 0xf2:
@@ -82,32 +88,108 @@ size_t BackLengthIn(std::string_view rest, size_t bytes) {
   return fills && bytes < rest.size() && rest[bytes] != 0 ? padded - 1 : padded;
 }
 
+// Says whether the bytes behind an element of a listpack tell its length, read from their end.
+bool IsBackLength(std::string_view bytes, size_t length) {
+  uint64_t told = 0;
+  for (const char byte : bytes) told = told << 7 | (static_cast<uint8_t>(byte) & 0x7fu);
+  return told == length && static_cast<uint8_t>(bytes[0]) < 0x80;
+}
+
+Element ReadZiplistElement(std::string_view rest) {
+  const auto first = static_cast<uint8_t>(rest[0]);
+  if (first < 0xc0) {
+    // The length of a text has its highest bits first.
+    const size_t text_at = first < 0x40 ? 1 : first < 0x80 ? 2 : 5;
+    uint64_t size = first < 0x80 ? first & 0x3fu : 0;
+    for (const char byte : rest.substr(1, text_at - 1))
+      size = size << 8 | static_cast<uint8_t>(byte);
+    return TextOf(rest, text_at, size);
+  }
+  if (first > 0xf0 && first < 0xfe) return {1, 0, false, first - 0xf1};
+  constexpr std::pair<uint8_t, size_t> kNumbers[] = {
+      {0xfe, 1}, {0xc0, 2}, {0xf0, 3}, {0xd0, 4}, {0xe0, 8}};
+  for (const auto& [mark, size] : kNumbers) {
+    if (first == mark) return NumberOf(rest, size);
+  }
+  return {};
+}
+
+// Takes a length of a ziplist or a zipmap: a byte below 254, or that and four more. Returns nothing
+// unless a byte follows.
+std::optional<uint64_t> TakeZipLength(std::string_view* rest) {
+  const size_t size = rest->starts_with('\xfe') ? 5 : 1;
+  if (rest->size() <= size || rest->starts_with('\xff')) return std::nullopt;
+  const uint64_t length = Unsigned(size == 1 ? rest->substr(0, 1) : rest->substr(1, 4));
+  rest->remove_prefix(size);
+  return length;
+}
+
+void AddPacked(const Element& element, std::string_view rest, RdbElements* elements) {
+  if (!element.is_text) return elements->Add(element.number);
+  elements->Add(rest.substr(element.text_at, element.bytes - element.text_at));
+}
+
+// The greatest count in a header says that there may be any number.
+bool IsCount(std::string_view told, size_t count) {
+  return Unsigned(told) == count || Unsigned(told) == UINT16_MAX;
+}
+
 }  // namespace
 
 bool ReadListpack(std::string_view bytes, RdbElements* elements) {
   if (bytes.size() < kListpackHeader + 1) return false;
-  if ((static_cast<uint64_t>(Little(bytes.substr(0, 4))) & UINT32_MAX) != bytes.size())
-    return false;
+  if (Unsigned(bytes.substr(0, 4)) != bytes.size()) return false;
   std::string_view rest = bytes.substr(kListpackHeader);
-  while (!rest.empty() && static_cast<uint8_t>(rest[0]) != kListpackEnd) {
+  size_t count = 0;
+  for (; !rest.empty() && static_cast<uint8_t>(rest[0]) != kListpackEnd; ++count) {
     const Element element = ReadElement(rest);
     const size_t size = element.bytes + BackLengthIn(rest, element.bytes);
     if (element.bytes == 0 || size > rest.size()) return false;
-    if (element.is_text) {
-      elements->Add(rest.substr(element.text_at, element.bytes - element.text_at));
-    } else {
-      elements->Add(element.number);
-    }
+    if (!IsBackLength(rest.substr(element.bytes, size - element.bytes), element.bytes))
+      return false;
+    AddPacked(element, rest, elements);
     rest.remove_prefix(size);
   }
-  return rest.size() == 1;
+  return rest.size() == 1 && IsCount(bytes.substr(4, 2), count);
+}
+
+bool ReadZiplist(std::string_view bytes, RdbElements* elements) {
+  constexpr size_t kHeader = 10;
+  if (bytes.size() <= kHeader || Unsigned(bytes.substr(0, 4)) != bytes.size()) return false;
+  size_t last_at = kHeader;
+  size_t count = 0;
+  for (std::string_view rest = bytes.substr(kHeader); rest != "\xff"; ++count) {
+    // Each element begins with the length of the one before.
+    const size_t at = bytes.size() - rest.size();
+    if (TakeZipLength(&rest) != at - std::exchange(last_at, at)) return false;
+    const Element element = ReadZiplistElement(rest);
+    if (element.bytes == 0) return false;
+    AddPacked(element, rest, elements);
+    rest.remove_prefix(element.bytes);
+  }
+  return Unsigned(bytes.substr(4, 4)) == last_at && IsCount(bytes.substr(8, 2), count);
+}
+
+bool ReadZipmap(std::string_view bytes, RdbElements* elements) {
+  if (bytes.empty()) return false;
+  bool value = false;
+  for (std::string_view rest = bytes.substr(1); rest != "\xff"; value = !value) {
+    const std::optional<uint64_t> length = TakeZipLength(&rest);
+    if (!length) return false;
+    // A byte before a value says how many unused ones follow it.
+    const uint64_t size = *length + (value ? 1 + Unsigned(rest.substr(0, 1)) : 0);
+    if (size > rest.size()) return false;
+    elements->Add(rest.substr(value ? 1 : 0, *length));
+    rest.remove_prefix(size);
+  }
+  return !value;
 }
 
 bool ReadIntset(std::string_view bytes, RdbElements* elements) {
   constexpr size_t kHeader = 8;
   if (bytes.size() < kHeader) return false;
   const auto width = static_cast<uint64_t>(Little(bytes.substr(0, 4)));
-  const auto count = static_cast<uint64_t>(Little(bytes.substr(4, 4))) & UINT32_MAX;
+  const auto count = Unsigned(bytes.substr(4, 4));
   if ((width != 2 && width != 4 && width != 8) || bytes.size() != kHeader + width * count) {
     return false;
   }

@@ -1,4 +1,5 @@
-// Small collections stand in dumps as one string each: a listpack, or an intset.
+// Small collections stand in dumps as one string each: a listpack, an intset, or before Redis 7 a
+// ziplist or a zipmap.
 //
 // Their bytes are never trusted: each read checks what is left. SOURCE: Valkey 9.1, listpack.c
 // lpGetWithSize() and intset.c intsetValidateIntegrity(). Thread safety: values.
@@ -32,6 +33,8 @@ class RdbElements {
 // Add the elements of `bytes`, which must live as long as those of a listpack. They return false if
 // it is none.
 bool ReadListpack(std::string_view bytes, RdbElements* elements);
+bool ReadZiplist(std::string_view bytes, RdbElements* elements);
+bool ReadZipmap(std::string_view bytes, RdbElements* elements);
 bool ReadIntset(std::string_view bytes, RdbElements* elements);
 
 // A ListpackWriter makes a listpack of less than 4 GiB.

@@ -8,6 +8,8 @@ namespace gossamer::rdb {
 
 // The oldest version that can hold strings as we write them. Everybody from Redis 7.0 on reads it.
 inline constexpr int kWrittenVersion = 10;
+// Older dumps end without a checksum.
+inline constexpr int kChecksumVersion = 5;
 // That of Valkey 9, which fields that expire need.
 inline constexpr int kFieldExpiryVersion = 80;
 // The newest that we read: of Redis 7.2 to 8 and of Valkey 7.2 to 9.1.
@@ -36,9 +38,15 @@ enum Type : uint8_t {
   kStringType = 0,
   kListType = 1,
   kSetType = 2,
+  kDecimalSortedSetType = 3,
   kHashType = 4,
   kSortedSetType = 5,
+  kZipmapHashType = 9,
+  kZiplistType = 10,
   kIntsetSetType = 11,
+  kZiplistSortedSetType = 12,
+  kZiplistHashType = 13,
+  kZiplistsType = 14,
   kStreamType = 15,
   kListpackHashType = 16,
   kListpackSortedSetType = 17,

@@ -20,13 +20,6 @@ namespace {
 // Says what a type holds that this build cannot.
 std::string_view TypeName(uint8_t type) {
   switch (type) {
-    case 3:
-    case 9:
-    case 10:
-    case 12:
-    case 13:
-    case 14:
-      return "collection in a form of before Redis 7";
     case 23:
     case 24:
     case 25:
@@ -41,8 +34,10 @@ std::string_view TypeName(uint8_t type) {
 
 struct Form {
   ValueType type = ValueType::kString;
-  bool packed = false;  // the elements stand in one string
+  // Reads the elements where they stand in one string.
+  bool (*unpack)(std::string_view, RdbElements*) = nullptr;
   size_t texts_each = 1;
+  bool nodes = false;  // there are several such strings
 };
 
 constexpr size_t kScoreBytes = 8;
@@ -64,26 +59,46 @@ bool AreScores(std::vector<std::string>* texts, bool decimal) {
   return true;
 }
 
+// Before Redis 4 a score was a decimal number behind its length, or one of three marks.
+std::string_view TakeScore(uint8_t type, RdbCursor* at) {
+  if (type == rdb::kSortedSetType) return at->Take(kScoreBytes);
+  constexpr std::string_view kMarked[] = {"nan", "inf", "-inf"};
+  constexpr uint8_t kFirstMark = 253;
+  const uint8_t length = at->Byte();
+  return length < kFirstMark ? at->Take(length) : kMarked[length - kFirstMark];
+}
+
 std::optional<Form> FormOf(uint8_t type) {
   switch (type) {
     case rdb::kListType:
-      return Form{ValueType::kList, false, 1};
+      return Form{ValueType::kList, nullptr, 1};
     case rdb::kSetType:
-      return Form{ValueType::kSet, false, 1};
+      return Form{ValueType::kSet, nullptr, 1};
     case rdb::kHashType:
     case rdb::kExpiringHashType:
-      return Form{ValueType::kHash, false, 2};
+      return Form{ValueType::kHash, nullptr, 2};
     case rdb::kIntsetSetType:
+      return Form{ValueType::kSet, ReadIntset, 1};
     case rdb::kListpackSetType:
-      return Form{ValueType::kSet, true, 1};
+      return Form{ValueType::kSet, ReadListpack, 1};
     case rdb::kListpackHashType:
-      return Form{ValueType::kHash, true, 2};
+      return Form{ValueType::kHash, ReadListpack, 2};
     case rdb::kSortedSetType:
-      return Form{ValueType::kSortedSet, false, 2};
+    case rdb::kDecimalSortedSetType:
+      return Form{ValueType::kSortedSet, nullptr, 2};
     case rdb::kListpackSortedSetType:
-      return Form{ValueType::kSortedSet, true, 2};
+      return Form{ValueType::kSortedSet, ReadListpack, 2};
     case rdb::kQuicklistType:
-      return Form{ValueType::kList, true, 1};
+      return Form{ValueType::kList, ReadListpack, 1, true};
+    case rdb::kZipmapHashType:
+      return Form{ValueType::kHash, ReadZipmap, 2};
+    case rdb::kZiplistHashType:
+      return Form{ValueType::kHash, ReadZiplist, 2};
+    case rdb::kZiplistSortedSetType:
+      return Form{ValueType::kSortedSet, ReadZiplist, 2};
+    case rdb::kZiplistType:
+    case rdb::kZiplistsType:
+      return Form{ValueType::kList, ReadZiplist, 1, type == rdb::kZiplistsType};
     default:
       return std::nullopt;
   }
@@ -157,10 +172,11 @@ size_t RdbReader::ReadMagic(std::string_view bytes) {
   const int most = valkey ? rdb::kMostValkeyVersion : rdb::kMostRedisVersion;
   if (error != std::errc() || end != digits.data() + digits.size() || version < 1) {
     Fail("a version that is no number");
-  } else if (version > most) {
+  } else if (version > most && !sink_.tries_any_version()) {
     Fail("version " + std::to_string(version) + " is newer than " + std::to_string(most) +
          ", the newest that this build reads");
   }
+  has_checksum_ = version >= rdb::kChecksumVersion;
   stage_ = Stage::kItems;
   return error_.ok() ? kSize : 0;
 }
@@ -183,7 +199,7 @@ void RdbReader::ReadOpcode(uint8_t opcode, RdbCursor* at) {
   std::array<std::string, 2> rooms;
   switch (opcode) {
     case rdb::kEnd:
-      if (at->whole()) stage_ = Stage::kChecksum;
+      if (at->whole()) stage_ = has_checksum_ ? Stage::kChecksum : Stage::kDone;
       return;
     case rdb::kSelect: {
       const uint64_t number = at->Length();
@@ -282,7 +298,7 @@ void RdbReader::ReadStreamPart(RdbCursor* at) {
 
 // Reads the head of a collection, and all of it where that is one string.
 void RdbReader::ReadElements(uint8_t type, std::string_view key, RdbCursor* at) {
-  if (!FormOf(type)->packed || type == rdb::kQuicklistType) {
+  if (FormOf(type)->unpack == nullptr || FormOf(type)->nodes) {
     const uint64_t parts = at->Length();
     if (!at->ok()) return;
     const uint64_t texts_each = FormOf(type)->texts_each;
@@ -294,8 +310,7 @@ void RdbReader::ReadElements(uint8_t type, std::string_view key, RdbCursor* at) 
   RdbElements elements;
   const std::string_view packed = at->String(elements.Room());
   if (!at->ok()) return;
-  const bool sound =
-      type == rdb::kIntsetSetType ? ReadIntset(packed, &elements) : ReadListpack(packed, &elements);
+  const bool sound = FormOf(type)->unpack(packed, &elements);
   if (!sound) return Fail("a packed collection whose bytes make no sense");
   collection_.emplace(Unfinished{type, std::string(key), 0, {}});
   for (const std::string_view text : elements.texts()) collection_->texts.emplace_back(text);
@@ -307,12 +322,14 @@ size_t RdbReader::ReadParts(std::string_view bytes) {
   constexpr uint64_t kPlainNode = 1;
   RdbCursor at(bytes);
   size_t read = 0;
+  const Form form = *FormOf(collection_->type);
   for (; collection_->left > 0; --collection_->left, read = at.at()) {
     std::string room;
-    const bool node = collection_->type == rdb::kQuicklistType;
-    const bool plain = !node || at.Length() == kPlainNode;
-    const bool score = collection_->type == rdb::kSortedSetType && collection_->left % 2 != 0;
-    const std::string_view text = score ? at.Take(kScoreBytes) : at.String(&room);
+    const bool plain =
+        collection_->type == rdb::kQuicklistType ? at.Length() == kPlainNode : !form.nodes;
+    const bool score = form.type == ValueType::kSortedSet && collection_->left % 2 != 0;
+    const std::string_view text = score ? TakeScore(collection_->type, &at) : at.String(&room);
+    if (form.nodes && at.ok() && text.empty()) at.Fail("a node of a list without any bytes");
     if (collection_->type == rdb::kExpiringHashType && collection_->left % 2 != 0) {
       const auto ms = at.Little<int64_t>();
       if (ms < -1) at.Fail("a field whose expiry is negative");
@@ -324,7 +341,7 @@ size_t RdbReader::ReadParts(std::string_view bytes) {
       continue;
     }
     RdbElements elements;
-    if (!ReadListpack(text, &elements)) {
+    if (!form.unpack(text, &elements)) {
       Fail("a node of a list whose bytes make no sense", read);
       return 0;
     }
@@ -344,7 +361,8 @@ void RdbReader::Deliver(size_t ahead) {
   const RdbKeyFacts facts = std::exchange(facts_, {});
   const Form form = *FormOf(done.type);
   if (done.texts.size() % form.texts_each != 0) return Fail("a field without a value", ahead);
-  if (form.type == ValueType::kSortedSet && !AreScores(&done.texts, form.packed)) {
+  if (form.type == ValueType::kSortedSet &&
+      !AreScores(&done.texts, done.type != rdb::kSortedSetType)) {
     return Fail("a score that is no number", ahead);
   }
   // Some releases leave keys without elements behind.
@@ -356,7 +374,7 @@ void RdbReader::Deliver(size_t ahead) {
   }
 }
 
-bool TakePayloadFooter(std::string_view* payload) {
+bool TakePayloadFooter(std::string_view* payload, bool any_version) {
   constexpr size_t kFooter = sizeof(uint16_t) + sizeof(uint64_t);
   if (payload->size() < kFooter) return false;
   uint16_t version = 0;
@@ -367,11 +385,12 @@ bool TakePayloadFooter(std::string_view* payload) {
   // Without a checksum there is a 0.
   const uint64_t found = Crc64(0, payload->substr(0, payload->size() - sizeof(crc)));
   payload->remove_suffix(kFooter);
-  return known && (crc == 0 || crc == found);
+  return (known || any_version) && (crc == 0 || crc == found);
 }
 
-PayloadError ReadDumpPayload(std::string_view payload, RdbSink* sink) {
-  if (!TakePayloadFooter(&payload) || payload.empty()) return PayloadError::kChecksum;
+PayloadError ReadDumpPayload(std::string_view payload, RdbSink* sink, std::string* why) {
+  if (!TakePayloadFooter(&payload, sink->tries_any_version()) || payload.empty())
+    return PayloadError::kChecksum;
   const auto type = static_cast<uint8_t>(payload[0]);
   if (type != rdb::kStringType && !FormOf(type) && !rdb::IsStream(type)) return PayloadError::kType;
   // A key without a name, so that the value is read as in a dump.
@@ -380,8 +399,9 @@ PayloadError ReadDumpPayload(std::string_view payload, RdbSink* sink) {
   item.push_back(payload[0]);
   item.push_back('\0');
   item += payload.substr(1);
-  return reader.Feed(item).ok() && reader.between_items() ? PayloadError::kNone
-                                                          : PayloadError::kFormat;
+  const absl::Status read = reader.Feed(item);
+  if (why != nullptr) *why = std::string(read.message());
+  return read.ok() && reader.between_items() ? PayloadError::kNone : PayloadError::kFormat;
 }
 
 }  // namespace gossamer

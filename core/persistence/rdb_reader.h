@@ -1,6 +1,6 @@
 // An RdbReader reads a dump in whatever pieces it arrives.
 //
-// It reads the versions of Redis 7.0 to 8 and of Valkey 7.2 to 9.1. What it is given is never
+// It reads the versions of Redis up to 8 and of Valkey 7.2 to 9.1. What it is given is never
 // trusted: lengths are checked before memory follows them, and the checksum at the end is compared.
 // An error is final and names the byte where it was found; absl::StatusCode::kUnimplemented says
 // that the dump is in order, but has something that this build cannot hold. SOURCE: Valkey 9.1,
@@ -35,6 +35,8 @@ struct RdbKeyFacts {
 
 class RdbSink {
  public:
+  // Newer versions are read, too, as far as they hold nothing unknown.
+  virtual bool tries_any_version() const { return false; }
   virtual void OnAux(std::string_view name, std::string_view value) = 0;
   // Returns an error if the key cannot be taken.
   virtual absl::Status OnString(DatabaseId database, std::string_view key, std::string_view value,
@@ -63,9 +65,10 @@ class RdbSink {
 enum class PayloadError : uint8_t { kNone, kChecksum, kFormat, kType };
 // Removes the version and the checksum at the end of a payload. Returns false if it is damaged or
 // of a newer version.
-bool TakePayloadFooter(std::string_view* payload);
-// Reads the payload of DUMP, and gives the value to the sink under an empty key.
-PayloadError ReadDumpPayload(std::string_view payload, RdbSink* sink);
+bool TakePayloadFooter(std::string_view* payload, bool any_version = false);
+// Reads the payload of DUMP, and gives the value to the sink under an empty key. *why gets what is
+// known of a wrong format.
+PayloadError ReadDumpPayload(std::string_view payload, RdbSink* sink, std::string* why = nullptr);
 
 class RdbReader {
  public:
@@ -114,6 +117,7 @@ class RdbReader {
   std::string rest_;       // of an item that is not whole
   size_t wanted_ = 0;      // bytes of it without which it cannot be
   uint64_t position_ = 0;  // of the item at hand
+  bool has_checksum_ = true;
   uint64_t crc_ = 0;
   DatabaseId database_;
   uint32_t imports_ = 0;

@@ -160,7 +160,7 @@ void HostCommands::RunQueued(const Request& request, Session* session, const std
 
 Duration HostCommands::ScriptClock() { return SampleClocks().mono - Instant{}; }
 
-void HostCommands::LogFromScript(ScriptLogLevel level, std::string_view text) {
+void HostCommands::WriteLog(ScriptLogLevel level, std::string_view text) {
   constexpr std::array<LogLevel, 4> kLevels = {LogLevel::kDebug, LogLevel::kVerbose,
                                                LogLevel::kNotice, LogLevel::kWarning};
   log_.Write(kLevels[static_cast<size_t>(level)], std::string(text));

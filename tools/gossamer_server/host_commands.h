@@ -80,7 +80,7 @@ class HostCommands final : public CommandHost {
   void RunMigrate(Call& call) override { migrator_.Run(call, config_.cluster_tls()); }
   bool WhileScriptRuns(Call& call, uint64_t steps, RunningScript* running) override;
   Duration ScriptClock() override;
-  void LogFromScript(ScriptLogLevel level, std::string_view text) override;
+  void WriteLog(ScriptLogLevel level, std::string_view text) override;
   void RunQueued(const Request& request, Session* session, const std::string& reply,
                  absl::FunctionRef<const Command*()> run) override;
 

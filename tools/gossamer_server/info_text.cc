@@ -163,7 +163,9 @@ void AddMemory(const ServerFacts& facts, const ServerConfig& config, const DataS
   std::snprintf(ratio.data(), ratio.size(), "%.2f",
                 static_cast<double>(resident) / static_cast<double>(std::max<uint64_t>(keys, 1)));
   out->Add("mem_fragmentation_ratio", ratio.data());
-  out->Count("mem_replication_backlog", static_cast<uint64_t>(data.log.end() - data.log.begin()));
+  const auto log_bytes = static_cast<uint64_t>(data.log.end() - data.log.begin());
+  out->Count("mem_replication_backlog", log_bytes);
+  out->Count("mem_total_replication_buffers", std::max(log_bytes, facts.replica_bytes));
   out->Count("mem_clients_slaves", facts.replica_bytes);
   out->Count("mem_clients_normal", facts.client_bytes);
   out->Count("mem_cluster_links", facts.bus.link_bytes);
@@ -183,6 +185,8 @@ void AddPersistence(const ServerFacts& facts, const DataState& data, Sections* o
   out->Add("rdb_last_bgsave_time_sec", data.save.last_seconds);
   out->Add("rdb_current_bgsave_time_sec", facts.saving_s);
   out->Count("rdb_saves", data.save.count);
+  out->Count("rdb_last_load_keys_expired", data.save.expired_keys);
+  out->Count("rdb_last_load_keys_loaded", data.save.loaded_keys);
   if (data.loading) {
     const LoadFacts& load = facts.load;
     out->Add("loading_start_time", load.began_s);
