@@ -116,8 +116,9 @@ bool ClientFilter::Takes(const Session& session, const Session& me, Instant now)
   if (skip_me_ && session.id == me.id) return false;
   if (!ids_.empty() && !ids_.contains(session.id)) return false;
   if (not_ids_.contains(session.id)) return false;
-  if (now - session.since < Seconds(least_age_s_)) return false;
-  if (now - session.last_command < Seconds(least_idle_s_)) return false;
+  // For a slow script the time stands still, so that others may have come later than now.
+  if (least_age_s_ != 0 && now - session.since < Seconds(least_age_s_)) return false;
+  if (least_idle_s_ != 0 && now - session.last_command < Seconds(least_idle_s_)) return false;
   return std::all_of(std::begin(kTexts), std::end(kTexts), [&](const auto& text) {
     const auto wanted = texts_.find(std::string(text.name));
     const auto unwanted = texts_.find(std::string(kNot) + std::string(text.name));

@@ -206,13 +206,11 @@ void Asking(Call& call) {
 }
 
 void ReadOnly(Call& call) {
-  if (!InCluster(call)) return;
   call.session.readonly = true;
   call.reply.Simple("OK");
 }
 
 void ReadWrite(Call& call) {
-  if (!InCluster(call)) return;
   call.session.readonly = false;
   call.reply.Simple("OK");
 }

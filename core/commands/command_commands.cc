@@ -125,7 +125,7 @@ void WriteFind(const KeySpec& spec, ReplyWriter* w) {
 void WriteKeySpecs(const Command& command, ReplyWriter* w) {
   const auto count = std::count_if(command.keys.begin(), command.keys.end(),
                                    [](const KeySpec& s) { return s.kind != KeySpec::Kind::kNone; });
-  w->Array(static_cast<size_t>(count));
+  w->Set(static_cast<size_t>(count));
   for (const KeySpec& spec : command.keys) {
     if (spec.kind == KeySpec::Kind::kNone) continue;
     w->Map(3);
@@ -304,8 +304,7 @@ void CommandList(Call& call) {
   const std::string value = filtered ? Lower(filter[2]) : "";
   Names names;
   for (const Command& row : call.data.commands.rows()) {
-    const bool wanted = (filter.empty() && !IsSubcommand(row)) ||
-                        (kind == "pattern" && GlobMatches(value, row.name)) ||
+    const bool wanted = filter.empty() || (kind == "pattern" && GlobMatches(value, row.name)) ||
                         (kind == "aclcat" && IsInCategory(row, value));
     if (wanted) names.push_back(row.name);
   }

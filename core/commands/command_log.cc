@@ -14,6 +14,7 @@ constexpr size_t kMostBytes = 128;  // of a word
 }  // namespace
 
 void CommandLog::Add(LoggedCommand entry, std::span<const std::string_view> words, size_t most) {
+  if (most == 0) return Clear();
   entry.id = ++last_id_;
   const size_t kept = words.size() > kMostWords ? kMostWords - 1 : words.size();
   std::vector<std::string_view> words_shown = WithoutSecrets(words);

@@ -197,6 +197,9 @@ struct DataState {
   }
 
   bool writes_paused() const { return pauses.writes_until() > now.mono; }
+  bool withholds_stale_data() const {
+    return replica && !options.replica_serves_stale_data && primary.state != "connected";
+  }
 
   Keyspace keys;
   WatchedKeys watched{&keys, &now};

@@ -116,6 +116,7 @@ class Dispatcher {
     if (busy && !command_->Has(CommandFlag::kAllowBusy)) {
       return RefuseNow(std::string(BusyError(*running)));
     }
+    if (data_.hands_over && DependsOnRole() && WaitsForWrites(&data_, &session_)) return;
     const bool queue = session_.transaction.open() && !RunsInsideMulti(*command_);
     if (std::string error = KeyRefusal(); !error.empty()) {
       if (command_->name == "exec") DiscardTransaction();
@@ -247,7 +248,11 @@ class Dispatcher {
       FindKeysOfCall(&data_, *command_, request_.words);
     }
     if (session_.imports_slots) return ImportRefusal(&data_, session_, *command_);
-    if (!data_.routing->in_cluster || session_.from_primary || session_.state_checked) return "";
+    if (session_.from_primary || session_.state_checked) return "";
+    if (IsRedirected()) {
+      return "REDIRECT " + data_.primary.ip + ":" + std::to_string(data_.primary.port);
+    }
+    if (!data_.routing->in_cluster) return "";
     // Slots may have moved since a transaction was queued, and it runs as a whole or not at all.
     return command_->name == "exec" ? RedirectionOf(QueuedKeys(data_, session_))
                                     : RedirectionOf(data_.keys_of_call);
@@ -276,12 +281,12 @@ class Dispatcher {
   std::string StateRefusal() {
     if (session_.from_primary || session_.state_checked) return "";
     const bool write = Runs(CommandFlag::kWrite);
-    if (data_.replica && IsRedirected(write)) {
-      return "REDIRECT " + data_.primary.ip + ":" + std::to_string(data_.primary.port);
+    if (write && data_.replica && session_.resumed) {
+      return "UNBLOCKED force unblock from blocking operation, instance state changed (master -> "
+             "replica?)";
     }
     if (write && data_.replica && data_.options.replica_read_only) return WhyNoWrites(data_);
-    if (data_.replica && !data_.options.replica_serves_stale_data &&
-        data_.primary.state != "connected" && NeedsFreshData()) {
+    if (data_.withholds_stale_data() && NeedsFreshData()) {
       return "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
     }
     if (data_.replica && !data_.complete && !HasFlag(flags_, CommandFlag::kStale)) {
@@ -305,17 +310,21 @@ class Dispatcher {
   }
 
   // Outside of a cluster a client may ask to be sent on to the primary.
-  bool IsRedirected(bool write) const {
-    if (!session_.follows_redirects || data_.routing->in_cluster) return false;
-    return write || (!session_.readonly && Runs(CommandFlag::kReadOnly));
+  bool IsRedirected() const {
+    if (!data_.replica || !session_.follows_redirects || data_.routing->in_cluster) return false;
+    return Runs(CommandFlag::kWrite) || (!session_.readonly && Runs(CommandFlag::kReadOnly));
+  }
+
+  bool DependsOnRole() const {
+    return !session_.in_exec && !session_.resumed && (IsRedirected() || Runs(CommandFlag::kWrite));
   }
 
   void Execute() {
-    // A command that has waited was shown before, and EXEC stands behind what it runs. Valkey shows
-    // scripts, too, although their flags say otherwise.
+    // A command that has waited was shown before, and EXEC and RESET stand behind what they do.
+    // Valkey shows scripts, too, although their flags say otherwise.
     const bool shown = !command_->Has(CommandFlag::kAdmin) && !session_.resumed &&
                        !(session_.from_primary && data_.loading);
-    const bool ends = command_->name == "exec";
+    const bool ends = command_->name == "exec" || command_->name == "reset";
     const auto show = [&] {
       if (!data_.monitored || !shown) return;
       host_.ShowMonitors(MonitorLine(data_, session_, request_.words));
@@ -323,7 +332,7 @@ class Dispatcher {
     if (!ends) show();
     Call call{data_, host_, session_, *command_, request_.words, data_.keys_of_call, reply_};
     ran_ = true;
-    const bool counted = session_.resumed;
+    const bool counted = session_.resumed || request_.permitted;
     if (!data_.slot_stats.empty()) NoteSlot();
     const size_t events = data_.key_events.size();
     command_->run(call);
@@ -463,7 +472,8 @@ static void CountCommand(const Command* ran, const std::string& out, size_t befo
   ++session->commands;
   session->last_command = data->now.mono;
   if (out.size() == before || out[before] != '-') return;
-  data->stats.CountError(std::string_view(out).substr(before + 1));
+  data->stats.CountError(std::string_view(out).substr(before + 1),
+                         ran != nullptr && RunsScript(*ran));
   if (ran != nullptr) ++data->stats_by_command[data->commands.NumberOf(*ran)].failed;
 }
 
@@ -488,7 +498,7 @@ static const Command* RunOne(const Request& request, DataState* data, CommandHos
   // A wait is over however its command ends, also when that is refused.
   session->resumed = session->wait_fails = false;
   const Command* const ran = dispatcher.ran();
-  CountCommand(ran, *out, before, data, session);
+  if (!request.permitted) CountCommand(ran, *out, before, data, session);
   if (imports) {
     const std::string_view said = std::string_view(*out).substr(before);
     if (said.starts_with('-')) OnImportError(data, *session, said.substr(1, said.find('\r') - 1));

@@ -38,9 +38,11 @@ void Exists(Call& call) {
 }
 
 void Touch(Call& call) {
+  const bool no_touch = std::exchange(call.session.no_touch, false);
   const auto present = std::count_if(call.keys.begin(), call.keys.end(), [&](const Key& key) {
     return FindToRead(call, key) != nullptr;
   });
+  call.session.no_touch = no_touch;
   call.reply.Integer(present);
 }
 

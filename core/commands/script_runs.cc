@@ -96,11 +96,14 @@ std::string ScriptCaller::Refusal(const Command& command) const {
     return "ERR This Valkey command is not allowed from script";
   }
   if (call_.session.from_primary) return "";
-  if (!command.Has(CommandFlag::kStale) && data_.replica && !data_.complete) {
+  if (!command.Has(CommandFlag::kStale) &&
+      (data_.withholds_stale_data() || (data_.replica && !data_.complete))) {
     return "ERR Can not execute the command on a stale replica";
   }
+  if (read_only_ && MayLog(data_, command)) {
+    return "ERR Write commands are not allowed from read-only scripts.";
+  }
   if (!command.Has(CommandFlag::kWrite)) return "";
-  if (read_only_) return "ERR Write commands are not allowed from read-only scripts.";
   // A script that wrote already goes on: half of it would be worse.
   if (running_.wrote) return "";
   if (std::string why = WhyNoWrites(data_); !why.empty()) return why;

@@ -335,6 +335,7 @@ size_t ClientConnection::RunSome(std::string_view bytes, bool* more) {
   for (size_t i = 0; count > 1 && i < count; ++i) PrefetchEntry(port_.data_, session_, requests[i]);
   size_t done = 0;
   for (size_t i = 0; i < count; ++i) {
+    session_.parsed_bytes = session_.input_bytes - (bytes.size() - parsed[i].end);
     RunOne(requests[i], parsed[i].end - (i == 0 ? 0 : parsed[i - 1].end));
     const bool ran = !session_.runs_anew() || !parked_.empty();
     if (ran) done = parsed[i].end;

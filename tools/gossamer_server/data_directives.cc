@@ -93,7 +93,8 @@ absl::Status SetShutdown(const Words& words, C* config) {
 absl::Status SetMigrationLag(const Words& words, C* config) {
   uint64_t bytes = 0;
   if (words[0] != "-1" && (!ReadMemory(words[0], &bytes) || bytes > INT64_MAX)) {
-    return absl::InvalidArgumentError("argument must be a memory value, or -1");
+    return absl::InvalidArgumentError("argument must be between -1 and " +
+                                      std::to_string(INT64_MAX) + " bytes");
   }
   config->data.migration_lag_bytes = words[0] == "-1" ? -1 : static_cast<int64_t>(bytes);
   return absl::OkStatus();

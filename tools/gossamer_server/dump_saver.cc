@@ -55,6 +55,13 @@ void DumpSaver::Cancel() {
   dump_ = nullptr;
 }
 
+bool DumpSaver::Abort() {
+  const bool any = std::exchange(scheduled_, false) || running();
+  Cancel();
+  dump_ = nullptr;
+  return any;
+}
+
 std::string DumpSaver::SaveNow() {
   // The server may end while a dump is made. Keys can be in one at a time only, and both would
   // write the same file.

@@ -33,6 +33,8 @@ class DumpSaver {
   bool Step();
   // Gives up the save under way unless it has all keys.
   void Cancel();
+  // Gives up any save that is under way or scheduled. Returns whether there was one.
+  bool Abort();
   // Saves everything before it returns: nothing, or why it failed.
   std::string SaveNow();
   // Begins a save if one is due by the save points.

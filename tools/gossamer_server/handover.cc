@@ -115,6 +115,7 @@ void Handover::Step(DataState* data, PrimaryLink* primary) {
 
 void Handover::Ask(const std::string& ip, uint16_t port, DataState* data, PrimaryLink* primary) {
   stage_ = Stage::kAsks;
+  data->hands_over = true;
   log_.Notice("FAILOVER: " + ip + ":" + std::to_string(port) + " is asked to take over");
   config_.replica_of = ip;
   config_.replica_of_port = port;
@@ -124,6 +125,7 @@ void Handover::Ask(const std::string& ip, uint16_t port, DataState* data, Primar
 
 void Handover::End(const std::string& how, DataState* data) {
   stage_ = Stage::kNone;
+  data->hands_over = false;
   data->pauses.End(PauseReason::kFailover);
   log_.Notice("FAILOVER " + how);
 }

@@ -118,13 +118,16 @@ void HostCommands::Restart(Call& call) {
 }
 
 void HostCommands::Reload(Call& call) {
+  if (call.words.size() > 2 && (call.words.size() > 3 || !IsWord(call.words[2], "nosave"))) {
+    return call.reply.Error("ERR DEBUG RELOAD has no other option than NOSAVE");
+  }
   std::vector<StartFile> files = {{DumpPath(config_), StartFile::Kind::kDump}};
   std::string error;
   if (IsWord(call.words[1], "loadaof")) {
     parts_.append_only->Write();
     files = parts_.append_only->FilesToLoad(true).value_or(files);
     if (files[0].kind == StartFile::Kind::kDump) error = "There is no append-only file";
-  } else if (call.words.size() < 3 || !IsWord(call.words[2], "nosave")) {
+  } else if (call.words.size() == 2) {
     BeforeFlush();
     error = parts_.saver->SaveNow();
   }
@@ -205,6 +208,14 @@ void HostCommands::BeforeFlush() {
   parts_.feeds->Cancel();
 }
 
+void HostCommands::CancelSave(Call& call) {
+  const bool runs = parts_.saver->running();
+  if (!parts_.saver->Abort()) {
+    return call.reply.Error("ERR Background saving is currently not in progress or scheduled");
+  }
+  call.reply.Simple(runs ? "Background saving cancelled" : "Scheduled background saving cancelled");
+}
+
 void HostCommands::RewriteAppendOnlyFile(Call& call) {
   if (parts_.append_only->Facts().rewriting) {
     return call.reply.Error("ERR Background append only file rewriting already in progress");
@@ -218,6 +229,7 @@ void HostCommands::RewriteAppendOnlyFile(Call& call) {
 void HostCommands::RunSave(Call& call) {
   if (IsWord(call.words[0], "bgrewriteaof")) return RewriteAppendOnlyFile(call);
   const bool background = IsWord(call.words[0], "bgsave");
+  if (call.words.size() == 2 && IsWord(call.words[1], "cancel")) return CancelSave(call);
   const bool may_wait = call.words.size() == 2 && IsWord(call.words[1], "schedule");
   if (call.words.size() > 1 && !may_wait) return call.reply.Error(kSyntaxError);
   if (parts_.saver->running()) {

@@ -86,6 +86,7 @@ class HostCommands final : public CommandHost {
 
  private:
   bool SaveAtEnd();
+  void CancelSave(Call& call);
   void RewriteAppendOnlyFile(Call& call);
   // DEBUG RELOAD and DEBUG LOADAOF.
   void Reload(Call& call);

@@ -75,6 +75,9 @@ absl::Status ApplyArguments(const std::vector<std::string>& words, ServerConfig*
     if (!SplitQuotedWords(words[at].substr(2), &directive) || directive.empty()) {
       return absl::InvalidArgumentError("'" + words[at] + "' names no directive");
     }
+    // A first value may look like a directive. Only `--save` needs none.
+    const bool bare = directive.size() == 1 && Lower(directive[0]) != "save";
+    if (bare && at + 1 < words.size()) directive.push_back(Unquoted(words[++at]));
     for (++at; at < words.size() && !words[at].starts_with("--"); ++at) {
       directive.push_back(Unquoted(words[at]));
     }

@@ -418,6 +418,7 @@ void ReplicaFeeds::EverySecond() {
   }
   // While writes are paused the position must stay what it is.
   const bool paused = data_.writes_paused();
+  if (data_.followers.empty()) last_ping_ = data_.now.mono;
   // The period may have been changed since the last one.
   const Instant due = last_ping_ + config_.cluster.repl_ping_replica_period;
   if (data_.followers.empty() || data_.replica || paused || data_.now.mono < due) return;

@@ -94,19 +94,28 @@ void Shutdown::Begin(const ShutdownMode& mode, DataState* data, std::function<vo
 void Shutdown::Step(DataState* data) {
   if (stage_ != Stage::kWaits) return;
   // The keys of a lost slot go in spite of the pause.
-  if (asked_until_ != data->log.end() && !data->replica) {
-    last_write_ = data->log.end();
-    OrderReplicas({"REPLCONF", "GETACK", "*"}, data);
+  const bool news = asked_until_ != data->log.end() && !data->replica;
+  if (news) last_write_ = data->log.end();
+  const int64_t online = CountAcknowledged(*data, INT64_MIN);
+  const int64_t in_step = CountAcknowledged(*data, last_write_);
+  if (in_step != online && data->now.mono < deadline_) {
+    if (news) OrderReplicas({"REPLCONF", "GETACK", "*"}, data);
     asked_until_ = data->log.end();
+    return;
   }
-  const int64_t behind =
-      CountAcknowledged(*data, INT64_MIN) - CountAcknowledged(*data, last_write_);
-  if (behind != 0 && data->now.mono < deadline_) return;
-  if (behind != 0) log_.Warning("Replicas without the last writes: " + std::to_string(behind));
+  log_.Notice(std::to_string(in_step) + " of " + std::to_string(online) +
+              " replicas have all writes");
+  if (in_step != online) {
+    log_.Warning("Replicas without the last writes: " + std::to_string(online - in_step));
+  }
   Finish(data);
 }
 
 void Shutdown::Finish(DataState* data) {
+  // The next start would load files that lack the data. A replica gets them again.
+  if (data->aof.on && data->aof.synced == INT64_MIN && !data->replica && !mode_.force) {
+    return GiveUp("No shutdown: the append-only file does not have the data yet", data);
+  }
   if (!Save(*data) && !mode_.force) return GiveUp("Error trying to save the DB, can't exit.", data);
   if (mode_.failover && OwnsSlots(*data->routing)) HandOver(data);
   stage_ = Stage::kEnds;

@@ -112,12 +112,13 @@ bool WaitingClients::IsOver(const Waiter& waiter, bool rerouted) const {
 }
 
 void WaitingClients::EndWaits() {
-  const bool rerouted = seen_routing_ != data_.routing || seen_replica_ != data_.replica;
+  const bool replica = data_.replica && !data_.hands_over;
+  const bool rerouted = seen_routing_ != data_.routing || seen_replica_ != replica;
   constexpr size_t kFew = 64;
   if (rerouted || waiters_.size() <= kFew || data_.now.mono - seen_at_ >= Millis(1)) {
     seen_at_ = data_.now.mono;
     seen_routing_ = data_.routing;
-    seen_replica_ = data_.replica;
+    seen_replica_ = replica;
     for (auto at = waiters_.begin(); at != waiters_.end();) {
       const Waiter& waiter = (at++)->second;
       if (IsOver(waiter, rerouted)) waiter.client->EndWait();
