@@ -53,6 +53,7 @@ add_library(gossamer_server_tool STATIC
   nodes_conf_file.cc nodes_conf_file.h
   outbound_socket.cc outbound_socket.h
   primary_link.cc primary_link.h
+  process_files.cc process_files.h
   random_id.h
   replica_feeds.cc replica_feeds.h
   server_clock.h

@@ -87,7 +87,16 @@ absl::Status ClientPort::Start() {
   }
   absl::Status listening = Listen(config_, /*tls=*/false);
   listening.Update(Listen(config_, /*tls=*/true));
+  if (listening.ok() && !config_.unix_socket.empty()) ListenLocally();
   return listening;
+}
+
+// DEVIATION: Valkey ends if it cannot. The path in a valkey.conf is often that of another user.
+void ClientPort::ListenLocally() {
+  const absl::StatusOr<int> descriptor = OpenUnixListener(config_);
+  if (!descriptor.ok()) return log_->Warning(std::string(descriptor.status().message()));
+  local_ = listeners_.emplace_back(std::make_unique<Listener>(this, *descriptor, false)).get();
+  loop_->Watch(*descriptor, local_, true, false);
 }
 
 absl::Status ClientPort::Listen(const ServerConfig& config, bool tls) {
@@ -104,7 +113,7 @@ absl::Status ClientPort::Listen(const ServerConfig& config, bool tls) {
 
 void ClientPort::StopListening(bool tls) {
   for (auto& listener : listeners_) {
-    if (listener->tls() != tls) continue;
+    if (listener->tls() != tls || listener.get() == local_) continue;
     loop_->Forget(listener->descriptor());
     listener->Close();
     closed_listeners_.push_back(std::move(listener));
@@ -275,6 +284,7 @@ void ClientPort::ShowMonitors(std::string_view line) {
 void ClientPort::CloseAll() {
   for (const auto& listener : listeners_) loop_->Forget(listener->descriptor());
   listeners_.clear();
+  if (std::exchange(local_, nullptr) != nullptr) ::unlink(UnixSocketPath(config_).c_str());
   while (!connections_.empty()) connections_.begin()->second->Close();
   for (const auto& worker : workers_) worker->EndRetired();
 }

@@ -106,6 +106,7 @@ class ClientPort {
   absl::Status Listen(const ServerConfig& config, bool tls);
   void StopListening(bool tls);
   void Accept(Listener* listener);
+  void ListenLocally();
   void Take(int descriptor, bool tls);
   // Returns the error with which protected-mode refuses a client, or nothing.
   std::string_view Protection(bool local) const;
@@ -126,6 +127,7 @@ class ClientPort {
   CommandMeter meter_{config_, clock_, &data_};
   ServerStats stats_;
   std::vector<std::unique_ptr<Listener>> listeners_;
+  Listener* local_ = nullptr;  // among them, that of the Unix socket
   std::vector<std::unique_ptr<Listener>> closed_listeners_;  // until the loop retires them
   bool accepting_ = true;
   std::map<uint64_t, std::unique_ptr<ClientConnection>> connections_;  // by id

@@ -143,6 +143,12 @@ void HostCommands::ConfigSet(Call& call) {
   if (const absl::Status whole = FinishConfig(&next); !whole.ok()) {
     return RefuseSet(call, port, std::string(whole.message()));
   }
+  if (seen.contains("oom-score-adj") || seen.contains("oom-score-adj-values")) {
+    // Only a try shows what the kernel allows, and another directive may yet be refused.
+    const absl::Status allowed = oom_score_.Set(next, call.data.replica);
+    oom_score_.Set(config_, call.data.replica).IgnoreError();
+    if (!allowed.ok()) return RefuseSet(call, "oom-score-adj", std::string(allowed.message()));
+  }
   // A file is read anew even if its name is the same.
   const auto tls = seen.lower_bound("tls-");
   if (tls != seen.end() && tls->starts_with("tls-")) {
@@ -157,17 +163,23 @@ void HostCommands::ConfigSet(Call& call) {
                ? RefuseSet(call, "bind", "Failed to bind to specified addresses: " + why)
                : RefuseSet(call, port, "Unable to listen on this port: " + why);
   }
+  Reconfigure(std::move(next), &call.data);
+  if (seen.contains("requirepass")) call.data.users.SetDefaultPassword(config_.requirepass);
+  call.reply.Simple("OK");
+}
+
+void HostCommands::Reconfigure(ServerConfig next, DataState* data) {
   // Both threads read the configuration, and here both stand still.
   OnBus(io_, [&] {
     config_ = std::move(next);
     log_.SetLevel(config_.log_level);
-    if (bus_ != nullptr && !call.data.loading) bus_->Configure(config_.cluster);
+    log_.SetFormat(config_.log_format, config_.log_stamp);
+    if (bus_ != nullptr && !data->loading) bus_->Configure(config_.cluster);
     return true;
   });
-  if (seen.contains("requirepass")) call.data.users.SetDefaultPassword(config_.requirepass);
-  ApplyDataOptions(config_, &call.data);
+  oom_score_.Set(config_, data->replica).IgnoreError();
+  ApplyDataOptions(config_, data);
   parts_.append_only->Configure();
-  call.reply.Simple("OK");
 }
 
 }  // namespace gossamer::server

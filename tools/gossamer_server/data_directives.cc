@@ -100,6 +100,14 @@ absl::Status SetMigrationLag(const Words& words, C* config) {
   return absl::OkStatus();
 }
 
+constexpr std::array<std::string_view, 2> kVersionChecks = {"strict", "relaxed"};
+
+absl::Status SetVersionCheck(const Words& words, C* config) {
+  const auto choice = ReadChoice(words[0], kVersionChecks);
+  if (choice.ok()) config->data.tries_any_dump = *choice == 1;
+  return choice.status();
+}
+
 absl::Status SetMaxBulk(const Words& words, C* config) {
   constexpr uint64_t kLeast = uint64_t{1} << 20;
   uint64_t bytes = 0;
@@ -324,6 +332,8 @@ constexpr Directive kDataDirectives[] = {
     {"proto-max-bulk-len", 1, 1, true, SetMaxBulk, GetNumber<&D::max_bulk_bytes>},
     {"rdb-key-save-delay", 1, 1, true, SetNumber<&D::key_save_delay_us, INT32_MIN, INT32_MAX>,
      GetNumber<&D::key_save_delay_us>},
+    {"rdb-version-check", 1, 1, true, SetVersionCheck,
+     [](const C& c) { return std::string(kVersionChecks[c.data.tries_any_dump ? 1 : 0]); }},
     {"rdbchecksum", 1, 1, false, SetYesNo<&C::checksum_dumps>, GetYesNo<&C::checksum_dumps>},
     {"rdbcompression", 1, 1, true, SetYesNo<&C::compress_dumps>, GetYesNo<&C::compress_dumps>},
     {"repl-backlog-size", 1, 1, true, SetBytes<&C::backlog_bytes, 1>, GetBytes<&C::backlog_bytes>},

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "asio/post.hpp"
+#include "core/base/hash.h"
 #include "core/commands/data_orders.h"
 #include "tools/gossamer_server/bus_calls.h"
 #include "tools/gossamer_server/random_id.h"
@@ -29,7 +30,8 @@ constexpr size_t kFreeStep = 5000;
 
 Keyspace::Shape ShapeOf(const ServerConfig& config) {
   const int64_t databases = config.cluster_enabled ? config.cluster_databases : config.databases;
-  return {config.cluster_enabled, static_cast<uint32_t>(databases), RandomSeed()};
+  const uint64_t seed = config.hash_seed.empty() ? RandomSeed() : HashText(config.hash_seed, 0);
+  return {config.cluster_enabled, static_cast<uint32_t>(databases), seed};
 }
 
 }  // namespace
@@ -238,6 +240,7 @@ void DataHost::Cron() {
   if (data_.now.mono < next_second_) return;
   next_second_ = data_.now.mono + Seconds(1);
   ReloadTls();
+  commands_.oom_score().Follow(config_, data_.replica, &log_);
   clients_.CheckLimits();
   commands_.migrator().CloseIdle(data_.now.mono);
   feeds_.EverySecond();

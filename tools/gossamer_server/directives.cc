@@ -4,6 +4,7 @@
 #include <array>
 #include <charconv>
 #include <cstdint>
+#include <type_traits>
 
 #include "absl/status/statusor.h"
 #include "core/base/strings.h"
@@ -24,8 +25,6 @@ constexpr size_t kMostAddresses = 16;
 constexpr int64_t kMostThreads = 256;
 constexpr size_t kWordsPerClass = 4;
 
-constexpr std::array<std::string_view, 5> kLevels = {"debug", "verbose", "notice", "warning",
-                                                     "nothing"};
 constexpr std::array<std::string_view, 3> kDebugWords = {"no", "local", "yes"};
 // As CONFIG GET has always shown them.
 constexpr std::array<std::string_view, kClientClasses> kClasses = {"normal", "slave", "pubsub"};
@@ -71,12 +70,6 @@ std::string GetBind(const ServerConfig& config) {
   return JoinedOf(config.bind, text, " ");
 }
 
-absl::Status SetLevel(const Words& words, ServerConfig* config) {
-  const auto level = ReadChoice(words[0], kLevels);
-  if (level.ok()) config->log_level = static_cast<LogLevel>(*level);
-  return level.status();
-}
-
 absl::Status SetRules(const Words& words, ServerConfig* config) {
   if (FindRules(words[0]).has_value()) {
     config->rules = words[0];
@@ -84,12 +77,6 @@ absl::Status SetRules(const Words& words, ServerConfig* config) {
   }
   return absl::InvalidArgumentError("argument(s) must be one of the following: " +
                                     Joined(RuleNames(), " "));
-}
-
-absl::Status SetDebug(const Words& words, ServerConfig* config) {
-  const auto access = ReadChoice(words[0], kDebugWords);
-  if (access.ok()) config->debug_access = static_cast<DebugAccess>(*access);
-  return access.status();
 }
 
 // `class hard soft seconds`, any number of times.
@@ -146,12 +133,6 @@ absl::Status SetMegabytes(const Words& words, ServerConfig* config) {
 
 constexpr std::array<std::string_view, 2> kChannelDefaults = {"resetchannels", "allchannels"};
 
-absl::Status SetChannelDefault(const Words& words, ServerConfig* config) {
-  const auto choice = ReadChoice(words[0], kChannelDefaults);
-  if (choice.ok()) config->acl_all_channels = *choice == 1;
-  return choice.status();
-}
-
 absl::Status SetRenamedCommand(const Words& words, ServerConfig* config) {
   // The command may have its name from an earlier directive.
   std::string own_name = Lower(words[0]);
@@ -187,11 +168,63 @@ std::string GetReplicaOf(const ServerConfig& config) {
              : config.replica_of + " " + std::to_string(config.replica_of_port);
 }
 
+constexpr std::array<std::string_view, 3> kLogFormats = {"legacy", "logfmt", "json"};
+constexpr std::array<std::string_view, 3> kLogStamps = {"legacy", "iso8601", "milliseconds"};
+constexpr std::array<std::string_view, 3> kOomAdjustments = {"no", "yes", "absolute"};
+
+template <auto field, const auto& names>
+absl::Status SetNamed(const Words& words, ServerConfig* config) {
+  const auto choice = ReadChoice(words[0], names);
+  if (choice.ok()) config->*field = static_cast<std::decay_t<decltype(config->*field)>>(*choice);
+  return choice.status();
+}
+
+template <auto field, const auto& names>
+std::string GetNamed(const ServerConfig& config) {
+  return std::string(names[static_cast<size_t>(config.*field)]);
+}
+
+absl::Status SetOomAdjustment(const Words& words, ServerConfig* config) {
+  return SetNamed<&ServerConfig::oom_adjustment, kOomAdjustments>(
+      Lower(words[0]) == "relative" ? Words{"yes"} : words, config);
+}
+
+absl::Status SetOomScores(const Words& words, ServerConfig* config) {
+  const std::string all = Joined(words, " ");
+  const std::vector<std::string_view> parts = SplitWords(all);
+  if (parts.size() != config->oom_scores.size())
+    return absl::InvalidArgumentError("three numbers expected");
+  for (size_t i = 0; i < parts.size(); ++i) {
+    const auto score = ReadInteger(std::string(parts[i]), -2000, 2000);
+    if (!score.ok()) return score.status();
+    config->oom_scores[i] = *score;
+  }
+  return absl::OkStatus();
+}
+
+std::string GetOomScores(const ServerConfig& config) {
+  return JoinedOf(
+      config.oom_scores, [](int64_t score) { return std::to_string(score); }, " ");
+}
+
+absl::Status SetSocketMode(const Words& words, ServerConfig* config) {
+  const char* const end = words[0].data() + words[0].size();
+  const auto got = std::from_chars(words[0].data(), end, config->unix_socket_mode, 8);
+  if (got.ec == std::errc() && got.ptr == end && config->unix_socket_mode <= 0777)
+    return absl::OkStatus();
+  return absl::InvalidArgumentError("an octal number up to 777 expected");
+}
+
+std::string GetSocketMode(const ServerConfig& config) {
+  std::array<char, 12> text{};
+  return {text.data(), std::to_chars(text.begin(), text.end(), config.unix_socket_mode, 8).ptr};
+}
+
 using C = ServerConfig;
 
 constexpr Directive kServerDirectives[] = {
-    {"acl-pubsub-default", 1, 1, true, SetChannelDefault,
-     [](const C& c) { return std::string(kChannelDefaults[c.acl_all_channels ? 1 : 0]); }},
+    {"acl-pubsub-default", 1, 1, true, SetNamed<&C::acl_all_channels, kChannelDefaults>,
+     GetNamed<&C::acl_all_channels, kChannelDefaults>},
     {"aclfile", 1, 1, false, SetText<&C::acl_file>, GetText<&C::acl_file>},
     {"bind", 1, kMostAddresses, true, SetBind, GetBind},
     {"client-output-buffer-limit", kWordsPerClass, kWordsPerClass* kClientClasses, true,
@@ -202,22 +235,30 @@ constexpr Directive kServerDirectives[] = {
     {"cluster-enabled", 1, 1, false, SetYesNo<&C::cluster_enabled>, GetYesNo<&C::cluster_enabled>},
     {"cluster-port", 1, 1, false, SetPort<&C::bus_port>, GetPort<&C::bus_port>},
     {"dir", 1, 1, false, SetText<&C::directory>, GetText<&C::directory>},
-    {"enable-debug-command", 1, 1, false, SetDebug,
-     [](const C& c) { return std::string(kDebugWords[static_cast<size_t>(c.debug_access)]); }},
+    {"enable-debug-command", 1, 1, false, SetNamed<&C::debug_access, kDebugWords>,
+     GetNamed<&C::debug_access, kDebugWords>},
     {"gossamer-failover-without-data", 1, 1, false, SetYesNo<&C::failover_without_data>,
      GetYesNo<&C::failover_without_data>},
     {"gossamer-record-inputs", 1, 1, false, SetText<&C::record_inputs>, GetText<&C::record_inputs>},
     {"gossamer-record-megabytes", 1, 1, false, SetMegabytes,
      [](const C& c) { return std::to_string(c.record_bytes >> 20); }},
     {"gossamer-rules", 1, 1, false, SetRules, GetText<&C::rules>},
+    {"hash-seed", 1, 1, false, SetText<&C::hash_seed>, GetText<&C::hash_seed>},
     {"io-threads", 1, 1, false, SetInteger<&C::io_threads, 1, kMostThreads>,
      GetInteger<&C::io_threads>},
+    {"log-format", 1, 1, true, SetNamed<&C::log_format, kLogFormats>,
+     GetNamed<&C::log_format, kLogFormats>},
+    {"log-timestamp-format", 1, 1, true, SetNamed<&C::log_stamp, kLogStamps>,
+     GetNamed<&C::log_stamp, kLogStamps>},
     {"logfile", 1, 1, false, SetText<&C::log_file>, GetText<&C::log_file>},
-    {"loglevel", 1, 1, true, SetLevel,
-     [](const C& c) { return std::string(kLevels[static_cast<size_t>(c.log_level)]); }},
+    {"loglevel", 1, 1, true, SetNamed<&C::log_level, kLogLevelNames>,
+     GetNamed<&C::log_level, kLogLevelNames>},
     {"maxclients", 1, 1, true, SetInteger<&C::max_clients, 1, UINT32_MAX>,
      GetInteger<&C::max_clients>},
     {"mptcp", 1, 1, false, SetYesNo<&C::multipath>, GetYesNo<&C::multipath>},
+    {"oom-score-adj", 1, 1, true, SetOomAdjustment, GetNamed<&C::oom_adjustment, kOomAdjustments>},
+    {"oom-score-adj-values", 1, 3, true, SetOomScores, GetOomScores},
+    {"pidfile", 1, 1, false, SetText<&C::pid_file>, GetText<&C::pid_file>},
     {"port", 1, 1, true, SetPort<&C::port>, GetPort<&C::port>},
     {"primaryauth", 1, 1, true, SetText<&C::primary_auth>, GetText<&C::primary_auth>},
     {"primaryuser", 1, 1, true, SetText<&C::primary_user>, GetText<&C::primary_user>},
@@ -231,6 +272,10 @@ constexpr Directive kServerDirectives[] = {
      GetInteger<&C::tcp_keepalive_s>},
     {"timeout", 1, 1, true, SetInteger<&C::idle_timeout_s, 0, kMostSeconds>,
      GetInteger<&C::idle_timeout_s>},
+    {"unixsocket", 1, 1, false, SetText<&C::unix_socket>, GetText<&C::unix_socket>},
+    {"unixsocketgroup", 1, 1, false, SetText<&C::unix_socket_group>,
+     GetText<&C::unix_socket_group>},
+    {"unixsocketperm", 1, 1, false, SetSocketMode, GetSocketMode},
     {"user", 1, SIZE_MAX, false, AddUserDirective, [](const C&) { return std::string(); }},
 };
 

@@ -23,6 +23,7 @@
 #include "tools/gossamer_server/log.h"
 #include "tools/gossamer_server/migrate.h"
 #include "tools/gossamer_server/primary_link.h"
+#include "tools/gossamer_server/process_files.h"
 #include "tools/gossamer_server/replica_feeds.h"
 #include "tools/gossamer_server/server_config.h"
 #include "tools/gossamer_server/shutdown.h"
@@ -55,6 +56,7 @@ class HostCommands final : public CommandHost {
   // Goes on with a failover that FAILOVER began.
   void StepHandover(DataState* data) { handover_.Step(data, parts_.primary); }
   Migrator& migrator() { return migrator_; }
+  OomScore& oom_score() { return oom_score_; }
   Shutdown& shutdown() { return shutdown_; }
 
   CommandReply RunCluster(const ClusterCommand& command,
@@ -95,6 +97,7 @@ class HostCommands final : public CommandHost {
   void ReplicaOf(Call& call);
   void ConfigGet(Call& call);
   void ConfigSet(Call& call);
+  void Reconfigure(ServerConfig next, DataState* data);
   // Returns false after an error reply.
   bool ConfigRewrite(Call& call);
 
@@ -106,6 +109,7 @@ class HostCommands final : public CommandHost {
   Parts parts_;
   Handover handover_;
   Migrator migrator_;
+  OomScore oom_score_;
   BackgroundThread freeing_;
   Now started_;
   std::string run_id_;

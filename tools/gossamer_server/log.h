@@ -1,8 +1,10 @@
-// The Log writes lines in Valkey's format, `pid:role day month year time level text`, to a file or
-// standard output. Thread safety: Write may be called from any thread.
+// The Log writes lines in Valkey's format, `pid:role day month year time level text`, or with these
+// as fields of logfmt or JSON, to a file or standard output. Thread safety: Write may be called
+// from any thread.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_LOG_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_LOG_H_
 
+#include <array>
 #include <atomic>
 #include <cstdint>
 #include <cstdio>
@@ -15,6 +17,10 @@
 namespace gossamer::server {
 
 enum class LogLevel : uint8_t { kDebug, kVerbose, kNotice, kWarning, kNothing };
+inline constexpr std::array<std::string_view, 5> kLogLevelNames = {"debug", "verbose", "notice",
+                                                                   "warning", "nothing"};
+enum class LogFormat : uint8_t { kLegacy, kLogfmt, kJson };
+enum class LogStamp : uint8_t { kLegacy, kIso8601, kMilliseconds };
 
 class Log {
  public:
@@ -28,6 +34,10 @@ class Log {
   // Returns a descriptor that is open for as long as the log lives.
   int descriptor() const { return ::fileno(file_); }
   void SetLevel(LogLevel level) { level_ = level; }
+  void SetFormat(LogFormat format, LogStamp stamp) {
+    format_ = format;
+    stamp_ = stamp;
+  }
   // Sets what the lines say of the process: 'M' or 'S'.
   void SetRole(char role) { role_ = role; }
   void Write(LogLevel level, std::string_view text);
@@ -38,6 +48,8 @@ class Log {
   std::mutex mutex_;
   std::FILE* file_ = stdout;
   std::atomic<LogLevel> level_{LogLevel::kNotice};
+  std::atomic<LogFormat> format_{LogFormat::kLegacy};
+  std::atomic<LogStamp> stamp_{LogStamp::kLegacy};
   std::atomic<char> role_{'M'};
 };
 

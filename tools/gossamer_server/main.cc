@@ -27,6 +27,7 @@
 #include "tools/gossamer_server/crash_report.h"
 #include "tools/gossamer_server/data_host.h"
 #include "tools/gossamer_server/log.h"
+#include "tools/gossamer_server/process_files.h"
 #include "tools/gossamer_server/server_config.h"
 
 namespace gossamer::server {
@@ -197,6 +198,7 @@ int Serve(const char* program, ServerConfig* config) {
   Log log;
   const absl::Status opened = log.Open(config->log_file, config->log_level);
   if (!opened.ok()) return Fail(opened, kEnvironment);
+  log.SetFormat(config->log_format, config->log_stamp);
   InstallCrashReport(program, ProcessLine(*config), log.descriptor());
   FitDescriptors(config, &log);
   // This is the bus's thread. The keys and their clients have one of their own, and so have saves.
@@ -221,6 +223,8 @@ int Serve(const char* program, ServerConfig* config) {
     log.Warning(ToStd(listening.message()));
     return Fail(listening, kEnvironment);
   }
+  // Not before the port is this server's: the file may be that of another one.
+  const PidFile pid_file(*config, &log);
   Signals signals(&io, &log,
                   [&](int number) { data.AskToEnd(number, [&signals] { signals.Begin(); }); });
   LogKept(*config, &log);

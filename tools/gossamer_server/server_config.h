@@ -50,6 +50,7 @@ struct CommandLogLimit {
   int64_t kept = 0;
 };
 
+enum class OomAdjustment : uint8_t { kNo, kRelative, kAbsolute };
 enum class DebugAccess : uint8_t { kNo, kLocal, kYes };
 
 // By a user's name, the rules of its `user` directive.
@@ -87,8 +88,18 @@ struct ServerConfig : StorageOptions {
   std::shared_ptr<const TlsContext> tls_context;  // as loaded from them; null without TLS
   std::string nodes_conf = "nodes.conf";
   std::string log_file;
+  LogFormat log_format = LogFormat::kLegacy;
+  LogStamp log_stamp = LogStamp::kLegacy;
   LogLevel log_level = LogLevel::kNotice;
   std::string rules = "gossamer";  // directive gossamer-rules
+  // The paths of these two are from `directory` on; empty: none.
+  std::string pid_file;
+  std::string unix_socket;
+  std::string unix_socket_group;  // empty: that of the process
+  uint32_t unix_socket_mode = 0;  // 0: by the umask
+  OomAdjustment oom_adjustment = OomAdjustment::kNo;
+  std::array<int64_t, 3> oom_scores = {0, 200, 800};  // primary, replica, and Valkey's children
+  std::string hash_seed;  // servers with the same one have their keys in one order; empty: drawn
   std::string requirepass;
   UserDirectives users;
   std::string acl_file;           // in `directory`; empty: none

@@ -1,13 +1,17 @@
 #include "tools/gossamer_server/sockets.h"
 
+#include <grp.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
+#include <filesystem>
 #include <memory>
 #include <utility>
 
@@ -121,7 +125,44 @@ absl::Status OpenListeners(const ServerConfig& config, uint16_t port, const std:
   return listening;
 }
 
+std::string UnixSocketPath(const ServerConfig& config) {
+  return (std::filesystem::path(config.directory) / config.unix_socket).string();
+}
+
+absl::StatusOr<int> OpenUnixListener(const ServerConfig& config) {
+  const std::string path = UnixSocketPath(config);
+  const std::string what = "cannot listen for clients on " + path;
+  sockaddr_un address{AF_UNIX, {}};
+  if (path.size() >= sizeof(address.sun_path)) return absl::ErrnoToStatus(ENAMETOOLONG, what);
+  path.copy(address.sun_path, path.size());
+  const std::string& name = config.unix_socket_group;
+  const group* const owners = name.empty() ? nullptr : ::getgrnam(name.c_str());
+  if (!name.empty() && owners == nullptr) return absl::NotFoundError(what + ": no group " + name);
+  std::error_code ignored;
+  if (std::filesystem::is_socket(path, ignored)) ::unlink(path.c_str());
+  const int descriptor = ::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+  if (descriptor < 0) return absl::ErrnoToStatus(errno, what);
+  // Nobody can connect before the file has its rights.
+  if (::bind(descriptor, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) == 0 &&
+      (owners == nullptr || ::chown(path.c_str(), ::geteuid(), owners->gr_gid) == 0) &&
+      (config.unix_socket_mode == 0 || ::chmod(path.c_str(), config.unix_socket_mode) == 0) &&
+      ::listen(descriptor, kBacklog) == 0) {
+    return descriptor;
+  }
+  absl::Status failure = absl::ErrnoToStatus(errno, what);
+  ::close(descriptor);
+  return failure;
+}
+
 bool PrepareClient(int descriptor, int64_t keepalive_s, ClientAddress* address) {
+  sockaddr_un own{};
+  socklen_t size = sizeof(own);
+  if (::getsockname(descriptor, reinterpret_cast<sockaddr*>(&own), &size) != 0) return false;
+  if (own.sun_family == AF_UNIX) {
+    address->remote = address->local = std::string(own.sun_path) + ":0";
+    address->loopback = true;
+    return true;
+  }
   const int on = 1;
   if (::setsockopt(descriptor, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on)) != 0) return false;
   if (keepalive_s > 0) {

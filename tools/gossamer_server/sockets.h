@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "asio/io_context.hpp"
 #include "asio/ip/tcp.hpp"
 #include "tools/gossamer_server/server_config.h"
@@ -31,6 +32,11 @@ absl::Status ListenOn(const ServerConfig& config, uint16_t port, const std::stri
 // The same with plain descriptors, which do not block.
 absl::Status OpenListeners(const ServerConfig& config, uint16_t port, const std::string& what,
                            std::vector<int>* descriptors);
+
+// Returns the path of the Unix socket. REQUIRES: the configuration names one.
+std::string UnixSocketPath(const ServerConfig& config);
+// Listens there, in place of a socket that an earlier process has left.
+absl::StatusOr<int> OpenUnixListener(const ServerConfig& config);
 
 struct ClientAddress {
   std::string remote;  // ip:port, as the next one
