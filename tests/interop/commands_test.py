@@ -337,7 +337,7 @@ DIFFERENT = [
     ("CLUSTER FLUSHSLOT", "ERR wrong number of arguments for 'cluster|flushslot' command", "Valkey 9.0"),
     ("CLUSTER SYNCSLOTS", "ERR wrong number of arguments for 'cluster|syncslots' command", "Valkey 9.0"),
     ("CLUSTER MIGRATESLOTS", "ERR wrong number of arguments for 'cluster|migrateslots' command", "Valkey 9.0"),
-    ("CLUSTER GETSLOTMIGRATIONS", "ERR CLUSTER getslotmigrations needs a data plane, which this build does not have", "Valkey 9.0"),
+    ("CLUSTER CANCELSLOTMIGRATIONS", "ERR No migrations ongoing", "Valkey 9.0"),
     ("CLIENT NO-TOUCH x", "ERR syntax error", NEWER),
     ("CLIENT SETINFO", "ERR wrong number of arguments for 'client|setinfo' command", NEWER),
     ("CLIENT SETINFO a b", "ERR Unrecognized option 'a'", NEWER),

@@ -4,6 +4,7 @@
 usage: operations_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 """
 
+import json
 import os
 import pathlib
 import re
@@ -194,6 +195,91 @@ class Shutdown(Operations):
         self.assertEqual(server.stop(), 0)
         server.start()
         self.assertEqual(server("GET", "key"), "1")
+
+
+class Process(Operations):
+    def test_a_unix_socket_and_a_pid_file_are_there_while_it_runs(self):
+        server = self.alone(unixsocket="socket", unixsocketperm=600, pidfile="pid")
+        socket, pid = (pathlib.Path(server.directory, name) for name in ("socket", "pid"))
+        server.kill()
+        server.start()
+        self.assertEqual(self.redis_cli("-s", socket, "PING"), "PONG\n")
+        self.assertEqual([socket.stat().st_mode & 0o777, int(pid.read_text())], [0o600, server.process.pid])
+        server.stop()
+        self.assertFalse(socket.exists() or pid.exists())
+
+    def test_a_log_in_json_keeps_text_as_text(self):
+        server = self.alone(log_format="json", log_timestamp_format="iso8601", enable_debug_command="yes")
+        text = '"},\\\n\0'
+        server("DEBUG", "LOG", text)
+        stamps = {line["message"]: line["timestamp"] for line in map(json.loads, server.log().splitlines())}
+        self.assertRegex(stamps["DEBUG LOG: " + text], r"^[-\d]{10}T[:\d]{8}\.\d{3}[-+]\d\d:\d\d$")
+
+    def test_the_oom_score_is_set_and_given_back(self):
+        server = self.alone()
+        score = pathlib.Path(f"/proc/{server.process.pid}/oom_score_adj")
+        before = score.read_text()
+        server("CONFIG", "SET", "oom-score-adj", "absolute", "oom-score-adj-values", "1000 1000 1000")
+        self.assertEqual(score.read_text(), "1000\n")
+        server("CONFIG", "SET", "oom-score-adj", "no")
+        self.assertEqual(score.read_text(), before)
+
+    def test_keys_that_expired_while_it_was_down_leave_the_replica_too(self):
+        primary, replica = self.pair(enable_debug_command="yes", save="3600 1")
+        primary("DEBUG", "SET-ACTIVE-EXPIRE", 0)
+        primary("SET", "key", 1, "PX", 1)
+        until(lambda: replica("DBSIZE") == 1, "the key")
+        primary.stop()
+        primary.start()
+        until(lambda: replica("DBSIZE") == 0, "the key to go")
+        self.assertEqual(info(primary, "sync_full"), "0")
+
+    def test_a_save_is_cancelled_and_the_first_rewrite_is_waited_for(self):
+        server = self.alone(rdb_key_save_delay=10**9)
+        server("SET", "key", 1)
+        server("BGSAVE")
+        self.assertEqual([server("BGSAVE", "CANCEL"), info(server, "rdb_bgsave_in_progress")], ["Background saving cancelled", "0"])
+        server("CONFIG", "SET", "appendonly", "yes")
+        with self.assertRaisesRegex(Reply, "Errors trying to SHUTDOWN"):
+            server("SHUTDOWN")
+
+    def test_a_writer_waits_until_a_failover_is_decided(self):
+        primary, replica = self.pair()
+        writer = self.client(primary)
+        writer("CLIENT", "CAPA", "redirect")
+        replica.pause()
+        primary("FAILOVER", "TO", "127.0.0.1", replica.port, "TIMEOUT", 1, "FORCE")
+        until(lambda: primary.role == "slave", "the replica to be asked")
+        writer.send("SET", "key", 1)
+        until(lambda: info(primary, "blocked_clients") == "1", "the writer to wait")
+        replica.resume()
+        with self.assertRaisesRegex(Reply, f"REDIRECT 127.0.0.1:{replica.port}"):
+            writer.read()
+
+    def test_every_command_of_valkey_answers_or_stands_in_the_manual(self):
+        root = pathlib.Path(case.HERE).parents[1]
+        manual = (root / "tools/gossamer_server/README.md").read_text(encoding="utf-8")
+        table = manual.partition("| command | why not |")[2].partition("\n\n")[0]
+        commands = json.loads((root / "tests/core/commands/valkey_9_1_command.json").read_text(encoding="utf-8"))
+        # Without these words they would end the server, or never come to their work.
+        arguments = {"SCRIPT DEBUG": ["YES"], "SHUTDOWN": ["ABORT"], "DEBUG": ["HELP"], "PFDEBUG": ["GETREG", "x"]}
+        server = self.fleet.ours(enable_debug_command="yes")
+        self.fleet.form([server])
+        refused = set()
+        for row in sorted((row for command in commands for row in command[9] or [command]), key=lambda row: "cluster|" in row[0]):
+            name = row[0].upper().replace("|", " ")
+            words = name.split()
+            if name == "SYNC":
+                self.assertIn("success", self.redis_cli("-p", server.port, "--rdb", os.path.join(self.directory, "dump")))
+                continue
+            client = self.client(server)
+            try:
+                client(*words, *arguments.get(name, ["x"] * (abs(row[1]) - len(words))))
+            except Reply as reply:
+                if re.search("this build|unknown (sub)?command '(?!x')|not (yet|impl|supp)", str(reply)):
+                    refused.add(name)
+            client.close()
+        self.assertEqual(refused, set(re.findall("`([^`]*)`", table)))
 
 
 class Slots(Operations):

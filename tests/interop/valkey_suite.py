@@ -21,13 +21,8 @@ import subprocess
 import sys
 import tempfile
 
-# With the files of unit/cluster, these run if no unit is named.
-UNITS = [
-    *(f"unit/type/{name}" for name in "string incr hash list list-2 list-3 set zset stream stream-cgroups".split()),
-    *(f"unit/{name}" for name in """expire scan keyspace sort bitops bitfield geo hyperloglog multi pubsub pubsubshard dump tracking
-      maxmemory client-eviction aofrw hashexpire acl acl-v2 auth""".split()),
-    *(f"integration/{name}" for name in "replication replication-2 replication-3 replication-4 replication-psync".split()),
-]
+# Of tests/, those that Valkey's runtest takes. The tests of modules and of Sentinel are not among them.
+DIRECTORIES = ("unit/cluster", "integration", "unit/type", "unit")
 KINDS = ("differs", "internals", "log", "missing")
 COLUMNS = ("pass", "unlisted", *KINDS)
 UNIT_TIMEOUT_S = 1800
@@ -58,6 +53,38 @@ LOG_WORDS = {
     "Unable to find a replica to perform the auto failover on shutdown": "no replica has all writes",
     "Valkey is now ready to exit": "Gossamer is now ready to exit",
     "asks for synchronization but with a wrong offset": "names an offset that is no number",
+    "Pausing writes (remaining_repl_size is 0) to allow slot migration": "failover-paused, remaining_repl_size is 0",
+    "*Pausing writes*": "*failover-paused*",
+    "Manual failover requested by replica": "Manual failover of*asked by",
+    "time out exceeded, failing over.": "is asked to take over",
+    "Failover target rejected psync request": "FAILOVER refused by the replica",
+    "crashed by signal": "SIG* received",
+    # The end of a server.
+    "Errors trying to shut down": "No shutdown",
+    "Lagging replica": "Replicas without the last writes",
+    "Shutdown manually aborted": "The shutdown is aborted",
+    "Writing initial AOF, can't exit": "the append-only file does not have the data yet",
+    "replicas are in sync": "replicas have all writes",
+    # Files and payloads that are refused.
+    "Bad file format reading the append only file": "cannot load*.aof: byte",
+    "Can't handle foreign type or opcode 150 in RDB with version 75": "cannot load*unknown type",
+    "CRC error": "the checksum does not fit",
+    "Duplicate stream consumer detected": "two consumers of one name",
+    "Duplicated consumer PEL entry": "entry that is not pending for it",
+    "{*Fatal error loading*}": "{*cannot load*is newer than*}",
+    "Found a non-monotonic sequence number": "a number that does not rise",
+    "Found an empty AOF manifest": "no file is named",
+    "Found duplicate base file information": "a second base",
+    "{*Invalid slot import job name*}": "{*an import whose name*}",
+    "NAN score*": "a score that is no number*",
+    "Stream listpack integrity check failed": "a block of a stream whose bytes make no sense",
+    "The AOF manifest file contains too long line": "a line of .* bytes",
+    "Unknown AOF file type": "no type",
+    "Unknown type or opcode when loading DB. Unrecoverable error, aborting now.": "cannot load*unknown type",
+    "Zipmap integrity check failed": "RESTORE refuses a damaged value",
+    "Zset ziplist integrity check failed": "RESTORE refuses a damaged value",
+    "*integrity check failed*": "*RESTORE refuses a damaged value*",
+    ".aof .*No such file": ".aof: No such file",
 }
 # Stands in the place of valkey-server. The suite waits for the line, and expects Valkey's default of cluster-enabled.
 LAUNCHER = """#!/bin/bash
@@ -156,7 +183,7 @@ def parse_options():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("server", type=pathlib.Path, help="gossamer-server")
     parser.add_argument("source", type=pathlib.Path, help="a tree of Valkey 9.1 with its tests")
-    parser.add_argument("units", nargs="*", help="such as unit/type/hash; default: data types, replication and cluster")
+    parser.add_argument("units", nargs="*", help="such as unit/type/hash; default: all")
     parser.add_argument("--programs", type=pathlib.Path, help="the directory of valkey-cli and its kin; default: SOURCE/src")
     parser.add_argument("--logs", type=pathlib.Path, help="keeps the suite's output; a unit that has its log there is only counted")
     parser.add_argument("--tls", action="store_true", help="everything by TLS; needs tcl-tls, and utils/gen-test-certs.sh run in SOURCE")
@@ -168,7 +195,8 @@ def parse_options():
 def main():
     options = parse_options()
     listed = read_list()
-    units = options.units or UNITS + sorted(f"unit/cluster/{path.stem}" for path in options.source.glob("tests/unit/cluster/*.tcl"))
+    units = options.units or [f"{directory}/{path.stem}" for directory in DIRECTORIES
+                              for path in sorted(options.source.glob(f"tests/{directory}/*.tcl"))]
     total = collections.Counter()
     with tempfile.TemporaryDirectory() as scratch, concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         logs = options.logs or pathlib.Path(scratch)
@@ -190,7 +218,7 @@ def main():
                 print(f"  {remark}")
             total.update(counts)
     print_row("all", (total[column] for column in COLUMNS))
-    counted = total["pass"] + total["unlisted"] + total["differs"] + total["log"]
+    counted = total.total() - total["internals"]
     print(f"{total['pass']} of {counted} counted tests pass: {total['pass'] / max(counted, 1):.1%}")
     sys.exit(1 if total["unlisted"] else 0)
 

@@ -154,6 +154,30 @@ TEST(Rdb, PayloadsOfDumpAreThoseOfRedis) {
   }
 }
 
+TEST(Rdb, ReadsTheFormsOfBeforeRedis7) {
+  const std::string ziplist = "12 12 00 00 00 0D 00 00 00 02 00 00 01 61 03 C0 D4 FE FF ";
+  const std::pair<std::string, std::string> values[] = {
+      {"0A 00 " + ziplist, "1 a -300"},
+      {"0C 00 " + ziplist, "3 a -300"},
+      {"0D 00 " + ziplist, "4 a -300"},
+      {"0E 00 02 " + ziplist + ziplist, "1 a -300 a -300"},
+      {"09 00 08 01 01 61 01 01 62 00 FF ", "4 a b"},
+      {"03 00 02 01 61 03 31 2E 35 01 62 FF ", "3 a 1.5 b -inf"}};
+  for (const auto& [value, shown] : values) {
+    Collected found;
+    RdbReader reader(&found);
+    EXPECT_TRUE(reader.Feed("REDIS0004" + Hex(value + "FF ")).ok() && reader.done()) << shown;
+    EXPECT_EQ(found.keys["0:"], shown);
+  }
+  // The header, the lengths and the end.
+  for (const size_t at : {0u, 4u, 8u, 10u, 11u, 13u, 17u}) {
+    std::string damaged = Hex(ziplist).substr(1);
+    ++damaged[at];
+    RdbElements elements;
+    EXPECT_FALSE(ReadZiplist(damaged, &elements)) << at;
+  }
+}
+
 // Captured from Redis 7.0.15 by DUMP.
 TEST(Rdb, PackedCollectionsAreReadAsRedisWritesThem) {
   const std::pair<std::string, std::string> payloads[] = {
