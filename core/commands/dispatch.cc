@@ -281,11 +281,11 @@ class Dispatcher {
   std::string StateRefusal() {
     if (session_.from_primary || session_.state_checked) return "";
     const bool write = Runs(CommandFlag::kWrite);
-    if (write && data_.replica && session_.resumed) {
+    if (write && data_.replica && data_.options.replica_read_only) {
+      if (!session_.resumed) return WhyNoWrites(data_);
       return "UNBLOCKED force unblock from blocking operation, instance state changed (master -> "
              "replica?)";
     }
-    if (write && data_.replica && data_.options.replica_read_only) return WhyNoWrites(data_);
     if (data_.withholds_stale_data() && NeedsFreshData()) {
       return "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
     }

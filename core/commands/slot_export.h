@@ -38,6 +38,9 @@ class SlotExport {
   // Takes bytes of the target, which are not trusted.
   void OnBytes(std::string_view bytes);
   void OnLost(std::string_view why);
+  // The connection is not needed any more. From now on the export can be destroyed without the
+  // data.
+  void OnClosed() { copier_.reset(); }
   // Does what is due, and copies about so many keys. To be called between commands.
   void Step(size_t keys);
 

@@ -174,8 +174,10 @@ bool ReadZipmap(std::string_view bytes, RdbElements* elements) {
   if (bytes.empty()) return false;
   bool value = false;
   for (std::string_view rest = bytes.substr(1); rest != "\xff"; value = !value) {
+    const bool wide = rest.starts_with('\xfe');
     const std::optional<uint64_t> length = TakeZipLength(&rest);
-    if (!length) return false;
+    // A replica of another kind may take the size of a length from its value.
+    if (!length || wide != (*length >= 0xfe)) return false;
     // A byte before a value says how many unused ones follow it.
     const uint64_t size = *length + (value ? 1 + Unsigned(rest.substr(0, 1)) : 0);
     if (size > rest.size()) return false;

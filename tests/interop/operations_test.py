@@ -152,7 +152,7 @@ class Replicas(Operations):
         until(lambda: offset() == 0, "the offset to be forgotten")
 
     def test_the_stream_behind_a_slow_dump_is_bounded(self):
-        primary = self.alone(rdb_key_save_delay=10**9, repl_backlog_size="1mb")
+        primary = self.alone(rdb_key_save_delay=10**9, shutdown_timeout=1, repl_backlog_size="1mb")
         primary("CONFIG", "SET", "client-output-buffer-limit", "replica 2mb 0 0")
         self.assertIn("FULLRESYNC", self.client(primary)("PSYNC", "?", -1))
         primary("SET", "key", MEGABYTE * 3)

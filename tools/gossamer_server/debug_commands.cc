@@ -223,7 +223,8 @@ void RunDebugCommand(Call& call, BusHost* bus, asio::io_context* io, Log* log) {
   std::optional<std::string> error;
   if (what == "sleep") {
     Sleep(call.words[2]);
-    AdvanceTime(SampleClocks(), &call.data.now);
+    // For a script the time stands still.
+    if (!call.session.in_script()) AdvanceTime(SampleClocks(), &call.data.now);
   } else if (what == "set-skip-checksum-validation") {
     call.data.skips_checksums = call.words[2] != "0";
   } else if (what == "pause-cron") {

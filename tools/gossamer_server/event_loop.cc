@@ -163,7 +163,8 @@ void EventLoop::Run(const std::function<void()>& begin, const std::function<Inst
     if (!TellSome(MillisUntil(due), begin)) break;
     due = end();
     if (HasPostponed()) due = std::min(due, SampleClocks().mono + kUntilNextLook);
-    retired_.clear();
+    // Postponed news may be for one of them.
+    if (postponed_.empty()) retired_.clear();
   }
   RunPosted();
   retired_.clear();

@@ -184,6 +184,7 @@ bool HostCommands::WhileScriptRuns(Call& call, uint64_t /*steps*/, RunningScript
                    " KILL ends it. Its name is: " + running->name);
     }
     parts_.clients->ServeOthers(client);
+    parts_.feeds->PublishFollowers();
     parts_.note_progress();
   }
   // Half of what a script changes must not be saved.

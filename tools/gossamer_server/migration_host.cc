@@ -48,7 +48,10 @@ class MigrationHost::Link final : public Watched {
       export_.Step(std::min(keys, kKeysAtOnce));
     } while (keys != 0 && export_.copies() && SampleClocks().mono < end);
     if (socket_.established() && export_.needs_connection()) Write();
-    if (!export_.needs_connection()) socket_.Close();
+    if (!export_.needs_connection()) {
+      socket_.Close();
+      export_.OnClosed();
+    }
     return keys != 0 && export_.copies();
   }
 
@@ -110,9 +113,11 @@ Instant MigrationHost::Step() {
     links_[one->name] = std::make_unique<Link>(one, this);
   }
   bool more = false;
-  for (const auto& [name, link] : links_) more = link->Step() || more;
-  std::erase_if(links_,
-                [](const auto& one) { return one.second->slot_export().migration().over(); });
+  for (auto& [name, link] : links_) {
+    more = link->Step() || more;
+    if (link->slot_export().migration().over()) loop_.Retire(std::move(link));
+  }
+  std::erase_if(links_, [](const auto& one) { return one.second == nullptr; });
   for (const std::string& line : migrations.TakeNews()) log_.Notice(line);
   migrations.Trim(static_cast<size_t>(data_.options.listed_migrations));
   if (migrations.under_way().empty() || data_.replica) return kNever;

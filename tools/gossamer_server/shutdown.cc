@@ -21,6 +21,11 @@ constexpr ShutdownWord kShutdownWords[] = {
 
 constexpr std::string_view kShutdownFailed = "ERR Errors trying to SHUTDOWN. Check logs.";
 
+// The next start would load files that lack the data. A replica gets them again.
+bool LacksFirstRewrite(const ShutdownMode& mode, const DataState& data) {
+  return data.aof.on && data.aof.synced == INT64_MIN && !data.replica && !mode.force;
+}
+
 }  // namespace
 
 std::optional<ShutdownMode> ReadShutdownMode(std::span<const std::string_view> words) {
@@ -85,10 +90,12 @@ void Shutdown::Begin(const ShutdownMode& mode, DataState* data, std::function<vo
     return GiveUp("No safe shutdown: this node has slots", data);
   }
   // Beside a slow script no replica is fed.
-  if (data->followers.empty() || data->replica || data->scripting.running != nullptr) {
+  const bool alone = data->followers.empty() || data->replica;
+  if ((alone && !LacksFirstRewrite(mode, *data)) || data->scripting.running != nullptr) {
     return Finish(data);
   }
-  log_.Notice("The shutdown waits for replicas");
+  log_.Notice(alone ? "The shutdown waits for the append-only file"
+                    : "The shutdown waits for replicas");
 }
 
 void Shutdown::Step(DataState* data) {
@@ -98,7 +105,7 @@ void Shutdown::Step(DataState* data) {
   if (news) last_write_ = data->log.end();
   const int64_t online = CountAcknowledged(*data, INT64_MIN);
   const int64_t in_step = CountAcknowledged(*data, last_write_);
-  if (in_step != online && data->now.mono < deadline_) {
+  if ((in_step != online || LacksFirstRewrite(mode_, *data)) && data->now.mono < deadline_) {
     if (news) OrderReplicas({"REPLCONF", "GETACK", "*"}, data);
     asked_until_ = data->log.end();
     return;
@@ -112,8 +119,7 @@ void Shutdown::Step(DataState* data) {
 }
 
 void Shutdown::Finish(DataState* data) {
-  // The next start would load files that lack the data. A replica gets them again.
-  if (data->aof.on && data->aof.synced == INT64_MIN && !data->replica && !mode_.force) {
+  if (LacksFirstRewrite(mode_, *data)) {
     return GiveUp("No shutdown: the append-only file does not have the data yet", data);
   }
   if (!Save(*data) && !mode_.force) return GiveUp("Error trying to save the DB, can't exit.", data);

@@ -615,5 +615,31 @@ TEST(Cluster, SetSlotWaitsForReplicas) {
   EXPECT_FALSE(rig.session.resumed);
 }
 
+TEST(Dispatch, APauseGetsNoWeakerAndKeepsTheHistoryStill) {
+  CommandRig rig;
+  rig("SET a 1 PX 1");
+  rig.Logged();
+  rig("CLIENT PAUSE 1000 WRITE");
+  rig.Advance(Millis(2));
+  rig("RANDOMKEY");
+  EXPECT_TRUE(rig(R"x(EVAL_RO "redis.call('publish', 'c', 'm')" 0)x").starts_with("ERR Write"));
+  EXPECT_EQ(rig.Logged(), "");
+  for (const char* line : {"MULTI", "CLIENT PAUSE 1 ALL", "CLIENT PAUSE 1 WRITE", "EXEC"})
+    rig(line);
+  EXPECT_TRUE(rig.data.pauses.HoldReads(rig.data.now.mono + Millis(500)));
+}
+
+TEST(Dispatch, AReplicaOutsideOfAClusterServesReadersButNoStaleData) {
+  CommandRig rig;
+  rig.data.replica = true;
+  rig("CLIENT CAPA redirect");
+  EXPECT_TRUE(rig("GET a").starts_with("REDIRECT"));
+  EXPECT_EQ(rig("READONLY"), "OK");
+  EXPECT_EQ(rig("GET a"), "nil");
+  rig.data.options.replica_serves_stale_data = false;
+  EXPECT_TRUE(rig.Run({"EVAL", "#!lua flags=allow-stale,no-writes\nredis.call('get', 'a')", "0"})
+                  .starts_with("ERR Can not execute"));
+}
+
 }  // namespace
 }  // namespace gossamer

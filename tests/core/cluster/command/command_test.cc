@@ -658,6 +658,18 @@ TEST(SetSlotTest, ReplicasObeyTheirPrimary) {
   EXPECT_EQ(say({"SETSLOT", "5", "NODE", Id("b")}), "ERR Please use SETSLOT only with masters.");
 }
 
+TEST(TakeSlotsTest, ClaimsWhatTheSourceHasWithANewEpoch) {
+  Cluster c;
+  const NodeKey b = c.AddPrimary("b", {{0, 9}}, 7);
+  c.s().current_epoch = {7};
+  EXPECT_FALSE(c.Command({"SYNCSLOTS", "TAKE", Id("b"), "9", "10"}).ok());
+  EXPECT_EQ(c.s().slots.owner(9), b);
+  EXPECT_TRUE(c.Command({"SYNCSLOTS", "TAKE", Id("b"), "1", "2", "9", "9"}).ok());
+  EXPECT_TRUE(c.Command({"SYNCSLOTS", "TAKE", Id("b"), "3", "3"}).ok());
+  EXPECT_EQ(c.peers().slot_count(c.s().myself), 4u);
+  EXPECT_EQ(c.facts(c.s().myself).config_epoch.value, 9u);
+}
+
 TEST(SetSlotTest, ACheckChangesNothing) {
   Cluster c;
   c.AddPrimary("b", {{0, 9}}, 7);
