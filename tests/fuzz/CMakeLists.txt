@@ -42,7 +42,8 @@ gossamer_fuzz(rdb
 set(command_tests "${PROJECT_SOURCE_DIR}/tests/core/commands")
 gossamer_fuzz(migration
   SOURCES migration_fuzz.cc "${command_tests}/command_rig.cc"
-  DEPS gossamer::commands)
+  DEPS gossamer::commands
+  TIMEOUT 180)
 
 gossamer_fuzz(aof
   SOURCES aof_fuzz.cc "${command_tests}/command_rig.cc"
