@@ -39,6 +39,9 @@ struct Header {
   int64_t repl_offset = 0;
   SlotSetRef slots;  // never null in a built message
 
+  bool Signals(uint8_t bit) const { return (mflags[signal_byte::kBits] & bit) != 0; }
+  uint8_t signal_number() const { return mflags[signal_byte::kNumber]; }
+
   friend bool operator==(const Header&, const Header&) = default;
 };
 

@@ -60,6 +60,20 @@ inline constexpr uint8_t kForceAck = 0x02;
 inline constexpr uint8_t kExtData = 0x04;
 }  // namespace mflag
 
+// Gossamer's use of the two other bytes of mflags, which the releases send as zero and do not read:
+// a number, and bits. SOURCE: core/bus/WIRE.md 6.
+namespace signal_byte {
+inline constexpr size_t kNumber = 1;
+inline constexpr size_t kBits = 2;
+}  // namespace signal_byte
+namespace signal_bit {
+inline constexpr uint8_t kLeases = 0x01;     // any message: the sender knows leases and these bits
+inline constexpr uint8_t kGranted = 0x02;    // PONG: the lease that was asked for is granted
+inline constexpr uint8_t kBrief = 0x04;      // PING: the answer needs no more gossip than the least
+inline constexpr uint8_t kAlarm = 0x08;      // PONG: the sender's primary has fallen silent
+inline constexpr uint8_t kAutomatic = 0x10;  // AUTH_REQUEST: no operator asked for this failover
+}  // namespace signal_bit
+
 // The 46 bytes of an IP text field, exactly as on the wire: NUL padded, possibly without NUL in
 // hostile input.
 struct IpText {

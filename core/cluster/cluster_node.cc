@@ -4,11 +4,13 @@
 
 #include "core/base/check.h"
 #include "core/cluster/protocol/cron.h"
+#include "core/cluster/protocol/early_warning.h"
 #include "core/cluster/protocol/election.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/failure_detector.h"
 #include "core/cluster/protocol/health.h"
 #include "core/cluster/protocol/heartbeat.h"
+#include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/links.h"
 #include "core/cluster/protocol/manual_failover.h"
 #include "core/cluster/protocol/membership.h"
@@ -56,6 +58,8 @@ void LearnCapabilities(Turn& t, LinkId link, NodeKey sender, const Header& heade
     }
   }
   if (!sender.valid()) return;
+  const bool leases = s.rules.leases && header.Signals(signal_bit::kLeases);
+  if (leases != s.peers.KnowsLeases(sender)) s.peers.SetKnowsLeases(sender, leases);
   uint16_t learned = 0;
   if (s.rules.light_publish) learned |= flag::kLightPublish;
   if (s.rules.light_module) learned |= flag::kLightModule;
@@ -122,6 +126,7 @@ void HandleNormal(Turn& t, LinkId link, const LinkPeer& peer, const MessageRef& 
   LearnCapabilities(t, link, known, header);
   if (known.valid()) {
     s.peers.SetDataReceived(known, t.ms);
+    if (s.peers.Refuses(known)) s.peers.ClearMark(known, mark::kRefuses);
     if (!s.peers.Has(known, flag::kHandshake)) {
       if (!LearnEpochs(t, known, header)) return;
       s.peers.SetReplOffset(known, header.repl_offset);
@@ -184,6 +189,7 @@ void ClusterNode::OnLinkUp(Now now, LinkId link, const LinkPeer& peer, Effects* 
   }
   if (!s.links.Contains(link)) return;
   const NodeKey node = s.links.peer(link);
+  s.peers.ClearMark(node, mark::kRefuses);
   // A new link does not restart the clock by which the node is suspected.
   const bool was_pending = s.peers.PingPending(node);
   const MonoMs sent = was_pending ? s.peers.ping_sent_ms(node) : 0;
@@ -217,12 +223,12 @@ void ClusterNode::OnBadFrame(Now now, LinkId link, FrameError error, Effects* ou
 }
 
 void ClusterNode::OnLinkDown(Now now, LinkId link, LinkError error, Effects* out) {
-  (void)error;
   if (!state_.links.Contains(link)) return;
   Turn t(state_, now, out);
   t.Event({.type = EventType::kLinkDown,
            .subject = state_.links.peer(link),
            .value = link.inbound() ? 1 : 0});
+  if (!link.inbound()) NoteLinkEnd(t, state_.links.peer(link), error == LinkError::kRefused);
   ForgetLink(t, link);
 }
 
@@ -310,6 +316,8 @@ void ClusterNode::EndBatch(Now now, Effects* out) {
   }
   if (take(todo::kBroadcastPong)) BroadcastPong(t, /*local_replicas_only=*/false, claim);
 }
+
+Instant ClusterNode::lease_end() const { return LeaseEnd(state_); }
 
 NodesConf ClusterNode::Serialize(Now now) const {
   // ConfOf reads only; Turn carries a mutable state for the rules that change it.

@@ -30,7 +30,7 @@
 
 namespace gossamer {
 
-// Why a link went down. It only shows in events.
+// Why a link went down. The rules tell a refusal from the others.
 enum class LinkError : uint8_t { kRefused, kUnreachable, kReset, kClosed, kTimedOut };
 
 enum class PersistResult : uint8_t { kDone, kFailed };
@@ -61,6 +61,8 @@ class ClusterNode {
   // Tells that the send buffer of `link` holds `bytes`. The host must call it at least when that
   // passes the configured limit, up or down.
   void OnQueue(Now now, LinkId link, uint64_t bytes, Effects* out);
+  // The host serves no key from this moment on, even if no input has told the node of the time.
+  Instant lease_end() const;
   // Tells how the data side is. This has no effect by itself and counts from the next input on.
   void OnData(const DataFacts& data) { state_.data = data; }
   void OnConfig(Now now, const ClusterOptions& options, Effects* out);

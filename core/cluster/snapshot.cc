@@ -12,7 +12,7 @@
 namespace gossamer {
 namespace {
 
-constexpr uint32_t kFormat = 5;
+constexpr uint32_t kFormat = 6;
 // Logs of released servers have this format: without claims, and with a ring of rows or whole
 // lines.
 constexpr uint32_t kOldestFormat = 2;
@@ -61,7 +61,7 @@ void DescribeHealth(Archive& a, Self& h) {
   a(h.ok, h.reason, h.safe_to_join, h.size, h.reachable, h.failed_owner);
   DescribeTime(a, h.first_call);
   DescribeTime(a, h.minority);
-  Limit(a, h.reason, StateReason::kNone, StateReason::kMinority);
+  Limit(a, h.reason, StateReason::kNone, StateReason::kNoLease);
 }
 
 template <class Archive, class Self>
@@ -131,6 +131,18 @@ void DescribeData(Archive& a, Self& d) {
   Limit(a, d.data_fresh.us, kLongAgo, INT64_MAX / 4);
 }
 
+template <class Archive, class Self>
+void DescribeFasterFailover(Archive& a, Self& s) {
+  DescribeTime(a, s.restarted);
+  a(s.survey.version, s.survey.value.all_know_leases, s.survey.value.heirs);
+  DescribeTime(a, s.survey.value.at);
+  a(s.leases.needed, s.leases.grantors, s.leases.succession, s.leases.grants);
+  DescribeTime(a, s.leases.begin);
+  DescribeTime(a, s.leases.end);
+  DescribeTime(a, s.leases.vote_inherited);
+  a(s.vote_log.floor, s.vote_log.given);
+}
+
 // Describes all of State but its tables of peers, links and reports.
 template <class Archive, class Self>
 void DescribeState(Archive& a, Self& s) {
@@ -160,6 +172,7 @@ void DescribeState(Archive& a, Self& s) {
   a(s.over_limit);
   if (a.format() >= 4) a(s.silent_links, s.empty_claim);
   if (a.format() >= 5) DescribeTime(a, s.claim_since);
+  if (a.format() >= 6) DescribeFasterFailover(a, s);
 }
 
 // Fills the map of slots from the nodes' sets. False when two nodes have the same slot.
@@ -176,9 +189,20 @@ bool AssignSlots(State* s) {
 
 bool KnownOrNone(const State& s, NodeKey node) { return !node.valid() || s.peers.Contains(node); }
 
+bool LeasesNameKnownNodes(const State& s) {
+  const auto known = [&s](NodeKey node) { return s.peers.Contains(node); };
+  const Leases& leases = s.leases;
+  if (s.survey.version > s.peers.version()) return false;
+  return (s.survey.version < s.peers.version() ||
+          std::ranges::all_of(s.survey.value.heirs, known)) &&
+         (!leases.succession || known(leases.succession->predecessor)) &&
+         std::ranges::all_of(leases.grantors, [&](const auto& g) { return known({g.first}); }) &&
+         std::ranges::all_of(leases.grants, [&](const auto& g) { return known(g.second.holder); });
+}
+
 // Checks what the rules rely on beyond CheckConsistency.
 bool IsPossible(const State& s) {
-  if (!(s.peers.myself() == s.myself)) return false;
+  if (!(s.peers.myself() == s.myself) || !LeasesNameKnownNodes(s)) return false;
   if (!KnownOrNone(s, s.manual_failover.replica)) return false;
   if (s.pfail_count > NameTable::kMaxNames) return false;
   const MigrationPlan& plan = s.migration.value;
@@ -215,6 +239,26 @@ bool ReadState(FieldReader* in, State* s) {
 template <class Archive, MaybeConst<ForgottenNode> Self>
 void DescribeFields(Archive& a, Self& f) {
   a(f.node, f.ttl_s);
+}
+
+template <class Archive, MaybeConst<Grantor> Self>
+void DescribeFields(Archive& a, Self& grantor) {
+  a(grantor.request, grantor.open, grantor.answered);
+  DescribeTime(a, grantor.asked);
+  DescribeTime(a, grantor.granted);
+}
+
+template <class Archive, MaybeConst<Grant> Self>
+void DescribeFields(Archive& a, Self& grant) {
+  a(grant.holder, grant.alarmed);
+  DescribeTime(a, grant.at);
+}
+
+template <class Archive, MaybeConst<Succession> Self>
+void DescribeFields(Archive& a, Self& succession) {
+  a(succession.predecessor, succession.voters, succession.grant_ends);
+  DescribeTime(a, succession.own_grant_end);
+  for (const MonoMs end : succession.grant_ends) Limit(a, end, -kFarthestMs, kFarthestMs - 1);
 }
 
 template <class Archive, MaybeConst<RowRun> Self>

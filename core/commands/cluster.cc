@@ -237,6 +237,7 @@ constexpr Command kClusterCommands[] = {
      "See CLUSTER HELP."},
     {"cluster|delslotsrange", -4, kAdmin | kStale | kNoAsyncLoading, kNone, "7.0.0", Cluster,
      "See CLUSTER HELP."},
+    {"cluster|explain", -2, kAdmin | kStale, kNone, "9.1.0", Cluster, "See CLUSTER HELP.", {}, "", "nondeterministic_output"},
     {"cluster|failover", -2, kAdmin | kStale | kNoAsyncLoading, kNone, "3.0.0", Cluster,
      "See CLUSTER HELP."},
     {"cluster|flushslot", -3, kWrite | kAdmin | kNoAsyncLoading, kKeyspace, "9.0.0", FlushSlot,

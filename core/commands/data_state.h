@@ -211,6 +211,7 @@ struct DataState {
   AclLog acl_log;
   DataOptions options;
   std::shared_ptr<const Routing> routing = std::make_shared<Routing>();
+  Instant lease_end = kNever;                        // ClusterNode::lease_end()
   std::map<std::string, ClusterView> cluster_views;  // by command and form of the reply
   ReplicationLog log;
   std::vector<Follower> followers;

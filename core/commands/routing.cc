@@ -114,7 +114,7 @@ std::string Redirection(const Routing& routing, Slot slot, const KeyAccess& acce
   if (!routing.in_cluster) return "";
   const uint16_t owner = routing.owner[slot];
   if (owner == Routing::kNobody) return "CLUSTERDOWN Hash slot not served";
-  if (!routing.ok) {
+  if (!routing.ok || access.lease_over) {
     const bool allowed =
         access.channel ? routing.allow_channels_when_down : routing.allow_reads_when_down;
     if (!allowed) return "CLUSTERDOWN The cluster is down";

@@ -79,6 +79,8 @@ struct KeyAccess {
   uint32_t present = 0;
   // MOVE or COPY to another database, whose key of that name may be at the other end.
   bool crosses_databases = false;
+  // This node's lease has ended, which `ok` may not say yet.
+  bool lease_over = false;
 };
 
 // Returns the error for a command whose keys are in `slot`: MOVED, ASK, TRYAGAIN, CLUSTERDOWN;

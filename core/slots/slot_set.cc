@@ -89,6 +89,9 @@ std::vector<SlotRange> SlotSet::Ranges() const {
     }
   };
   for (uint32_t w = 0; w < kWords; ++w) {
+    // Most sets are a few short ranges.
+    while (w + 4 < kWords && (words_[w] | words_[w + 1] | words_[w + 2] | words_[w + 3]) == 0)
+      w += 4;
     uint64_t left = words_[w];
     if (left == ~uint64_t{0}) {
       const uint32_t first = w * 64;

@@ -4,7 +4,7 @@
 # every request for these keys waits for the dead machine. A third of 500 requests a second do, for
 # 60s. With `timeout: 1s` none waits at the end.
 #
-# Fails with: no-fail-broadcast
+# Fails with: winner-without-quorum
 version: 1
 name: dead_machine
 about: Without a time limit clients wait for a machine that has been replaced.

@@ -13,7 +13,7 @@
 version: 1
 name: split_vote
 about: Two candidates split the votes of one epoch and are apart soon afterwards.
-seed: 51
+seed: 4
 rules: gossamer
 cluster:
   shards: 5

@@ -11,7 +11,7 @@
 version: 1
 name: gray_primary
 about: A slow, lossy primary is not declared dead.
-seed: 1
+seed: 13
 cluster:
   shards: 6
   replicas_per_shard: 1

@@ -14,7 +14,7 @@
 version: 1
 name: back_to_the_dead
 about: A replica that reads old heartbeats of its new primary does not go back to the dead one.
-seed: 1
+seed: 8
 cluster:
   shards: 3
   replicas_per_shard: 2

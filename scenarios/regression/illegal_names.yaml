@@ -10,7 +10,7 @@
 version: 1
 name: illegal_names
 about: Gossip about names that cannot exist is thrown away.
-seed: 1
+seed: 3
 cluster:
   shards: 3
   replicas_per_shard: 1

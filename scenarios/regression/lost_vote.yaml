@@ -10,7 +10,7 @@
 version: 1
 name: lost_vote
 about: A vote that finds no connection to the candidate is not lost.
-seed: 5
+seed: 2
 cluster:
   shards: 3
   replicas_per_shard: 1
@@ -18,7 +18,7 @@ cluster:
 duration: 120s
 timeline:
   - {at: 60s, fault: kill, target: {node: 0}}
-  - {at: [65.5s, 68s], fault: reset-connection, between: [{node: 3}, {node: 1}]}
+  - {at: [65s, 65.3s], fault: reset-connection, between: [{node: 3}, {node: 1}]}
 expect:
   - {event: election-won, min: 1, max: 1}
   - {state: covered, within: 11s, after: 60s}

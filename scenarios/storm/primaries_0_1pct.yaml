@@ -7,6 +7,8 @@
 # number of dead primaries. Half of the voters must suspect it and be heard by one node: 1.5 T until
 # the last one suspects, 0.4 T of gossip, 28.5s. One election: 2 D + 0.5s. Sum 30s.
 #
+# These limits are for detection by heartbeats. The faster failover of `gossamer` needs little over T.
+#
 # Fails with: R-2285
 version: 1
 name: primaries_0_1pct

@@ -8,6 +8,8 @@
 # Elections start within 2 D, and the shards drain at about D / 20 each: 2 D + K D / 20 + 0.5 s = 4 s;
 # two that meet repeat their round, within 6 D. Sum 37 s.
 #
+# These limits are for detection by heartbeats. The faster failover of `gossamer` needs little over T.
+#
 # Fails with: R-2285
 version: 1
 name: primaries_10pct

@@ -8,6 +8,8 @@
 # voters are left. 67 % of the survivors must suspect them: up to 2.2 T = 33 s until the last FAIL.
 # Elections: 2 D + K D / 20 + 0.5 s = 7.75 s; repeated rounds, within 8 D. Sum 45 s.
 #
+# These limits are for detection by heartbeats. The faster failover of `gossamer` needs little over T.
+#
 # Fails with: R-2285
 version: 1
 name: primaries_25pct

@@ -9,6 +9,8 @@
 # forced pings takes T / 2, one more than for fewer dead, 2.2 T = 33 s until the last FAIL.
 # Elections: 2 D + K D / 20 + 0.5 s = 9.75 s. Sum 42.75 s.
 #
+# These limits are for detection by heartbeats. The faster failover of `gossamer` needs little over T.
+#
 # Fails with: R-2285
 version: 1
 name: primaries_33pct

@@ -10,6 +10,8 @@
 # heard once more, T: 4.5 T = 67.5s. Elections start within 2 D, and the shards follow each other at
 # D/20: 2 D + K D/20 + 0.5s = 14s. Sum 81.5s.
 #
+# These limits are for detection by heartbeats. The faster failover of `gossamer` needs little over T.
+#
 # Fails with: R-2285
 version: 1
 name: primaries_50pct

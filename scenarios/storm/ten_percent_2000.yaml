@@ -9,6 +9,8 @@
 # shards drain at about D / 20 each: 2 D + K D / 20 + 0.5 s = 3.2 s; two that meet repeat their round,
 # within 6 D + 0.8 s.
 #
+# These limits are for detection by heartbeats. The faster failover of `gossamer` needs little over T.
+#
 # Fails with: R-2285
 version: 1
 name: ten_percent_2000

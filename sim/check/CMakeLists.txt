@@ -16,6 +16,7 @@ gossamer_layer(sim_check
     minority_stops.cc
     one_owner.cc
     one_primary.cc
+    one_writer.cc
     quorum_fail.cc
     quorum_win.cc
     reach.cc
@@ -42,6 +43,7 @@ gossamer_layer(sim_check
     minority_stops.h
     one_owner.h
     one_primary.h
+    one_writer.h
     quorum_fail.h
     quorum_win.h
     reach.h

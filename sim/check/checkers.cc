@@ -14,6 +14,7 @@
 #include "sim/check/minority_stops.h"
 #include "sim/check/one_owner.h"
 #include "sim/check/one_primary.h"
+#include "sim/check/one_writer.h"
 #include "sim/check/quorum_fail.h"
 #include "sim/check/quorum_win.h"
 #include "sim/check/replication_tree.h"
@@ -32,6 +33,7 @@ Checkers MakeCheckers() {
   made.all.push_back(std::make_unique<EpochsMonotonic>());
   made.all.push_back(std::make_unique<ReplicationTree>());
   made.all.push_back(std::make_unique<OneOwner>());
+  made.all.push_back(std::make_unique<OneWriter>());
   made.all.push_back(std::make_unique<MinorityStops>());
   made.all.push_back(std::make_unique<SavedState>());
   made.all.push_back(std::make_unique<BoundedTables>());

@@ -50,6 +50,8 @@ class WorldProbe : public ClusterProbe {
   }
   uint32_t size(NodeIndex node) const override { return world_.node(node)->state().health.size; }
   bool state_ok(NodeIndex node) const override { return world_.node(node)->state().health.ok; }
+  bool has_leases(NodeIndex node) const override { return world_.node(node)->state().rules.leases; }
+  Instant lease_end(NodeIndex node) const override { return world_.node(node)->lease_end(); }
   bool failing_over(NodeIndex node) const override {
     return world_.node(node)->state().manual_failover.active();
   }

@@ -60,6 +60,9 @@ class ClusterProbe {
   // These return how many voting primaries the node knows, and its cluster state.
   virtual uint32_t size(NodeIndex node) const = 0;
   virtual bool state_ok(NodeIndex node) const = 0;
+  // These say whether the node's rules have leases, and when it stops serving without a new one.
+  virtual bool has_leases(NodeIndex /*node*/) const { return false; }
+  virtual Instant lease_end(NodeIndex /*node*/) const { return kNever; }
   // Says whether the node takes part in a manual failover, on either side.
   virtual bool failing_over(NodeIndex node) const = 0;
   // Says whether the node is a replica that follows its primary's stream.

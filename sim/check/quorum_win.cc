@@ -9,8 +9,7 @@ namespace gossamer::sim {
 void QuorumWin::OnEvent(Instant at, NodeIndex node, const Event& event) {
   if (event.type == EventType::kVoteGranted) {
     grants_[event.epoch.value].push_back({node, probe().IndexOf(event.subject)});
-    const uint64_t newest = grants_.rbegin()->first;
-    while (newest - grants_.begin()->first > kEpochsKept) grants_.erase(grants_.begin());
+    if (grants_.size() > kEpochsKept) grants_.erase(grants_.begin());
   } else if (event.type == EventType::kElectionWon) {
     CheckWinner(at, node, event);
   }

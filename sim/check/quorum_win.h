@@ -19,7 +19,7 @@ namespace gossamer::sim {
 
 class QuorumWin : public Checker {
  public:
-  // Epochs so far behind the newest one are forgotten; no election lasts that long.
+  // The votes of so many epochs are remembered; no election lasts that long.
   static constexpr uint64_t kEpochsKept = 8192;
 
   std::string_view name() const override { return "quorum_win"; }

@@ -3,10 +3,12 @@
 // The rule follows from lastVoteEpoch: a primary refuses once lastVoteEpoch is its current epoch,
 // writes it before the vote leaves, and reads it back when it starts. Otherwise two replicas could
 // each collect a quorum in one epoch. As both epochs only rise, a vote in an older epoch than the
-// last one's counts as a breach too. SOURCE: core/cluster/PROTOCOL.md 12.3.
+// last one's counts as a breach too, but for nodes that elect in parallel. SOURCE:
+// core/cluster/PROTOCOL.md 12.3.
 #ifndef GOSSAMER_SIM_CHECK_VOTE_ONCE_H_
 #define GOSSAMER_SIM_CHECK_VOTE_ONCE_H_
 
+#include <map>
 #include <string_view>
 #include <vector>
 
@@ -25,14 +27,12 @@ class VoteOnce : public Checker {
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
 
  private:
-  struct Vote {
-    Epoch epoch;
-    NodeIndex to;
-    bool given = false;
-  };
+  using Votes = std::map<Epoch, NodeIndex>;
+  static constexpr size_t kVotesKept = 2048;
+
   void Begin() override;
 
-  std::vector<Vote> last_;  // by node
+  std::vector<Votes> votes_;  // by node
 };
 
 }  // namespace gossamer::sim

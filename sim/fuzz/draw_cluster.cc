@@ -35,6 +35,7 @@ const std::vector<OptionRow>& OptionRows() {
       {"cluster-link-sendbuf-limit", {"65536", "1048576"}},
       {"cluster-allow-reads-when-down", {"yes"}},
       {"cluster-replica-validity-factor", {"0", "0", "1", "3"}, true},
+      {"cluster-dead-node-timeout", {"200", "1000"}, true},
       {"cluster-replica-no-failover", {"yes"}, true},
   };
   return kRows;

@@ -76,6 +76,7 @@ constexpr KnownBreach kKnownBreaches[] = {
     {.invariant = "kept_writes", .releases = true},
     // Whoever was reset or has lost its disk has another idea of who votes.
     {.invariant = "quorum_fail", .beyond = true, .releases = true, .corrupt = true},
+    {.invariant = "one_writer", .beyond = true},
     {.invariant = "quorum_win", .releases = true},
     // Siblings that were FAIL replace each other again and again.
     {.invariant = "shard_settles", .releases = true},

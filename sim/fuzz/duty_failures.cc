@@ -16,12 +16,15 @@ void DutyDraw::LosePrimaries(Duration at) {
     Cut(at + timeout_ / 2, timeout_ * 3 / 2, Nodes({ReplicaOf(shard, 0)}),
         Nodes({ReplicaOf(shard, 1)}));
     ExpectState("covered", at, Detection() + ElectionTime(4));
-    // A vote takes two saves. While a disk is slow, the next one may be elected as well.
-    ExpectCount("promoted", 1, s_.fsync > Millis(10) ? 2 : 1);
+    // A vote takes two saves. Where disks or links are slow, the next ones may be elected as well.
+    ExpectCount("promoted", 1, slack_ - Seconds(1) > delay_ ? s_.replicas_per_shard : 1);
     return;
   }
   DrawReplacement(at);
-  ExpectFailWithin(Detection());
+  // Gossamer's rules start T with a refused connection, or when a renewal of the lease is overdue.
+  const bool killed = s_.timeline.back().fault == FaultKind::kKill;
+  const Duration noticed = killed ? Duration{} : std::min(timeout_ / 2, Seconds(2));
+  ExpectFailWithin(releases_ ? Detection() : timeout_ + noticed + slack_);
 }
 
 void DutyDraw::DrawReplacement(Duration at) {
@@ -101,7 +104,12 @@ void DutyDraw::LoseMany(Duration at) {
   if (timeout_ >= Seconds(5) && rng_.Chance(1, 2)) {
     SetLatency({{{500'000, Millis(rng_.Between(20, 150))}}});
   }
-  Replace(at, (s_.shards - 1) / 2);
+  const int64_t count = (s_.shards - 1) / 2;
+  Replace(at, count);
+  // Each candidate has an epoch to itself, and asks again only if votes take half a second.
+  const bool sound = s_.loss.value == 0 && s_.fsync < Millis(10) && timeout_ >= Seconds(5);
+  if (!releases_ && sound && s_.replicas_per_shard == 1)
+    ExpectCount("election-started", count, count);
 }
 
 // Of a primary's replicas only one asks for votes, also if they have seen it fail before.

@@ -134,6 +134,7 @@ class FormedBuilder {
     FormedMember member;
     member.key = own.myself;
     member.repl_offset = kStartOffset;
+    member.knows_leases = own.rules.leases;
     member.flags = CapabilityFlags(hosts_->host(info.index.value));
     PeerFacts facts = own.peers.facts(own.myself);
     uint64_t primary_hash = 0;

@@ -88,7 +88,7 @@ std::vector<std::string_view> ReasonWords(EventType type, int* from) {
   *from = 1;
   switch (type) {
     case EventType::kStateChanged:
-      return WordsOf(StateReasonName, *from, StateReason::kMinority);
+      return WordsOf(StateReasonName, *from, StateReason::kNoLease);
     case EventType::kCantFailover:
       return WordsOf(CantFailoverName, *from, CantFailover::kWaitingVotes);
     case EventType::kVoteRefused:
@@ -101,7 +101,7 @@ std::vector<std::string_view> ReasonWords(EventType type, int* from) {
   }
 }
 
-// Returns ": 1 not-full-coverage, 2 minority" for what such an event has "by number".
+// Returns ": 1 not-full-coverage, 2 minority, ..." for what such an event has "by number".
 std::string NumberedText(EventType type) {
   int number = 1;
   std::vector<std::string_view> words = ReasonWords(type, &number);

@@ -5,7 +5,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_split.h"
 #include "core/base/strings.h"
+#include "core/cluster/command/explanation.h"
 #include "core/cluster/text/event_text.h"
 #include "sim/scenario/schema_table.h"
 #include "sim/text/text_format.h"
@@ -92,6 +94,29 @@ std::string Explainer::View() const {
     absl::StrAppend(&text, "it is a replica of ", Name(s.my_primary()));
   }
   return absl::StrCat(text, ", cluster_state ", s.health.ok ? "ok" : "fail");
+}
+
+std::string Explainer::OwnWords(Instant at) const {
+  NodeIndex speaker = node_;
+  for (uint32_t i = 0; i < world_->node_count() && !world_->live(speaker); ++i) {
+    if (world_->info(NodeIndex{i}).shard == world_->info(node_).shard) speaker = NodeIndex{i};
+  }
+  if (!world_->live(speaker)) return "";
+  const std::string words = Explanation(
+      world_->node(speaker)->state(), at, kNoKey,
+      [this](NodeKey key) { return world_->IndexOf(key) == node_ ? Who(node_) : Name(key); });
+  std::string text = absl::StrCat("\n  CLUSTER EXPLAIN of ", Who(speaker), ":\n");
+  for (const absl::string_view line : absl::StrSplit(words, '\n', absl::SkipEmpty())) {
+    const size_t indent = line.find_first_not_of(' ');
+    text += Wrap(std::string(line.substr(indent)), 4 + indent);
+  }
+  return text;
+}
+
+void Explainer::TakeView(Instant at) {
+  viewed_ = true;
+  view_ = Wrap(absl::StrCat("at ", SecondsText(at - Instant{}), " s ", View()), 2);
+  if (until_) view_ += OwnWords(at);
 }
 
 // ---- Events ----
@@ -318,12 +343,11 @@ void Explainer::OnRestart(Instant at, NodeIndex node, bool with_disk) {
 // A second is exact enough for a view: --at is a moment that a person chose.
 void Explainer::OnSecond(Instant at) {
   if (!known() || viewed_ || !until_ || at < *until_) return;
-  viewed_ = true;
-  view_ = absl::StrCat("at ", SecondsText(at - Instant{}), " s ", View());
+  TakeView(at);
 }
 
 void Explainer::OnEnd(Instant at) {
-  if (known() && !viewed_) view_ = absl::StrCat("at ", SecondsText(at - Instant{}), " s ", View());
+  if (known() && !viewed_) TakeView(at);
 }
 
 std::string Explainer::Text() const {
@@ -340,7 +364,7 @@ std::string Explainer::Text() const {
     out += lines;
   }
   if (steps_.empty()) out += "  nothing happened to it or by it\n";
-  return out + "\n" + Wrap(view_, 2);
+  return out + "\n" + view_;
 }
 
 }  // namespace gossamer::sim

@@ -69,6 +69,9 @@ class Explainer : public Observer {
   std::string Asks(NodeIndex who);
   // Says how the live nodes see it at this moment.
   std::string View() const;
+  // Returns CLUSTER EXPLAIN of the node or, if that does not run, of one that would replace it.
+  std::string OwnWords(Instant at) const;
+  void TakeView(Instant at);
 
   // Says whether it is told of what happens at that moment.
   bool Listens(Instant at) const { return known() && (!until_ || at <= *until_); }

@@ -324,6 +324,8 @@ const std::vector<NameInfo>& InvariantNames() {
       {"replication_tree",
        "in every view, replicas follow primaries, without cycles or long chains"},
       {"one_owner", "two primaries that hear each other do not both serve a slot for more than T"},
+      {"one_writer",
+       "with leases, no successor serves while the old primary may still accept writes"},
       {"minority_stops",
        "a primary that reaches no majority says after 2 T that the cluster is down"},
       {"saved_state", "a node's nodes.conf reads back as the same state"},

@@ -149,6 +149,8 @@ std::string_view AboutIn(const Rows& rows, std::string_view word, Name name) {
 }
 
 constexpr std::pair<std::string_view, std::string_view> kOptionRemarks[] = {
+    {"cluster-dead-node-timeout",
+     "T of a node whose machine refuses connections; 0: as for all; `gossamer` only"},
     {"cluster-election-delay",
      "0: T / 30, at most 500 ms; 500 ms by the rules of 8.1 and before; not in Valkey"},
     {"cluster-link-sendbuf-limit", "0: none"},

@@ -70,6 +70,7 @@ std::string DataNodes::HistoryId() {
 void DataNodes::Refresh(uint32_t node) {
   Node& n = *nodes_[node];
   n.data.now = servers_.NowOf(node);
+  n.data.lease_end = servers_.node(node)->lease_end();
   const State& state = servers_.node(node)->state();
   const uint64_t version = state.peers.version();
   if (version == n.routed_version && state.health.ok == n.routed_ok) return;

@@ -89,6 +89,8 @@ struct BusHost::Impl {
 
   // Tells the data side where keys belong when that may have changed.
   void PublishRouting() {
+    const Instant lease_end = node->node().lease_end();
+    if (std::exchange(told_lease_end, lease_end) != lease_end) data->ServeUntil(lease_end);
     const uint64_t version = state().peers.version();
     if (version == routed_version && state().health.ok == routed_ok && !commanded) return;
     routed_version = version;
@@ -460,6 +462,7 @@ struct BusHost::Impl {
   DataSide* data = nullptr;
   // What the data side was told last of where keys belong.
   uint64_t routed_version = 0;
+  Instant told_lease_end = kNever;
   bool routed_ok = false;
   bool no_failover = false;  // the node was told that it has no data
   bool was_silent = false;

@@ -313,6 +313,10 @@ void DataHost::Route(std::shared_ptr<const Routing> routing) {
   });
 }
 
+void DataHost::ServeUntil(Instant lease_end) {
+  asked_.emplace_back([this, lease_end] { data_.lease_end = lease_end; });
+}
+
 void DataHost::Follow(bool full_sync) {
   asked_.emplace_back([this, full_sync] { primary_.Follow(full_sync); });
 }

@@ -66,6 +66,7 @@ class DataHost final : public DataSide {
   bool complete() const override { return complete_.load(std::memory_order_relaxed); }
   Instant busy_since() const override { return {busy_since_us_.load(std::memory_order_relaxed)}; }
   void Route(std::shared_ptr<const Routing> routing) override;
+  void ServeUntil(Instant lease_end) override;
   void Follow(bool full_sync) override;
   void StopFollowing() override;
   void Promote() override;

@@ -29,6 +29,7 @@ class DataSide {
   virtual Instant busy_since() const = 0;
 
   virtual void Route(std::shared_ptr<const Routing> routing) = 0;
+  virtual void ServeUntil(Instant lease_end) = 0;
   // Follows the primary. With `full_sync` the data at hand are of no use.
   virtual void Follow(bool full_sync) = 0;
   virtual void StopFollowing() = 0;

@@ -100,6 +100,7 @@ struct SweepArguments {
   std::vector<std::string> figures;  // of merge, too
   std::string until;
   uint64_t min_seeds = 5;
+  bool end_when_covered = false;
   bool fresh = false;
   bool report_only = false;
 };

@@ -219,6 +219,10 @@ void AddSweep(CLI::App* app, Raw* raw, Arguments* out) {
       ->add_option("--until", out->sweep.until,
                    "A cell ends when this figure's median is known to so many per cent: covered 5")
       ->group("What runs");
+  sweep
+      ->add_flag("--end-when-covered", out->sweep.end_when_covered,
+                 "A run ends when the slots of its victims are served again")
+      ->group("What runs");
   sweep->add_option("--shard", raw->shard, "Of many machines: run part I of N (see merge)")
       ->group("What runs");
   sweep->add_option("--min-seeds", raw->min_seeds, "With --until: not before so many; default: 5")

@@ -42,6 +42,7 @@ uint64_t PeakResidentBytes() {
 class ProgressObserver : public sim::Observer {
  public:
   explicit ProgressObserver(Progress* progress) : progress_(progress) {}
+  bool WatchesLinks() const override { return false; }
   void OnSecond(Instant at) override {
     if (progress_ != nullptr) progress_->Advance((at - last_).us);
     last_ = at;
@@ -51,6 +52,32 @@ class ProgressObserver : public sim::Observer {
  private:
   Progress* progress_;
   Instant last_;
+};
+
+// Ends a run for RunRequest::end_when_covered.
+class CoverWatch : public sim::Observer {
+ public:
+  explicit CoverWatch(const sim::FailoverTimeline* timeline) : timeline_(timeline) {}
+  void Watch(sim::World* world) { world_ = world; }
+  bool WatchesLinks() const override { return false; }
+  void OnSecond(Instant at) override {
+    const auto over = [at](const sim::TimelineItem& item) {
+      return Instant{} + item.latest() + item.length.value_or(Duration{}) < at;
+    };
+    const auto covered = [](const sim::IncidentTimes& i) {
+      return i.NeedsCover() && i.CoveredKnown(sim::kShares.size() - 1).has_value();
+    };
+    ended_ = !timeline_->incidents().empty() &&
+             std::ranges::all_of(timeline_->incidents(), covered) &&
+             std::ranges::all_of(world_->scenario().timeline, over);
+    if (ended_) world_->Interrupt();
+  }
+  bool ended() const { return ended_; }
+
+ private:
+  const sim::FailoverTimeline* timeline_;
+  sim::World* world_ = nullptr;
+  bool ended_ = false;
 };
 
 class Pool {
@@ -138,13 +165,21 @@ class Pool {
     ProgressObserver progress(progress_);
     std::vector<sim::Observer*> observers = recorder.observers();
     observers.push_back(&progress);
+    CoverWatch cover(&recorder.timeline());
+    if (request.end_when_covered) observers.push_back(&cover);
     observers.insert(observers.end(), request.extras.begin(), request.extras.end());
     sim::RunResult result;
     {
       sim::World world(*request.scenario, request.options, std::move(observers));
+      cover.Watch(&world);
       Enter({index, &world});
       result = world.Run();
       Leave(&world);
+    }
+    std::optional<sim::Scenario> shortened;
+    if (cover.ended()) {
+      shortened.emplace(*request.scenario).duration = result.ended_at - Instant{};
+      result.end = sim::RunEnd::kDuration;
     }
     sim::RunEnvironment environment;
     environment.version = Version();
@@ -157,8 +192,8 @@ class Pool {
       progress_->Finish((request.scenario->duration - (progress.last() - Instant{})).us);
     }
     RunOutcome outcome;
-    outcome.report = std::make_unique<sim::RunReport>(
-        recorder.Finish(*request.scenario, request.options, result, environment));
+    outcome.report = std::make_unique<sim::RunReport>(recorder.Finish(
+        shortened ? *shortened : *request.scenario, request.options, result, environment));
     outcome.code = CodeOf(*outcome.report);
     return outcome;
   }

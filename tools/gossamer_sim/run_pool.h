@@ -26,6 +26,9 @@ struct RunRequest {
   sim::RunOptions options;
   std::string scenario_hash;
   std::vector<sim::Observer*> extras;  // called after all others
+  // The run ends with the second in which the timeline is over and every node knows who serves its
+  // victims' slots, and is judged as if that were its duration.
+  bool end_when_covered = false;
 };
 
 struct RunOutcome {

@@ -116,8 +116,9 @@ class Sweep : public RunListener {
         const auto conf = sim::ReadStartConf(cell.scenario);
         if (!conf.ok()) return Fail(ExitCode::kUsage, std::string(conf.status().message()));
       }
-      hashes_.push_back(
-          SweepHash(cell.hash, arguments_.simulation.rules, arguments_.simulation.cpu));
+      const bool early = arguments_.sweep.end_when_covered;
+      const uint64_t hash = early ? HashText("end when covered", cell.hash) : cell.hash;
+      hashes_.push_back(SweepHash(hash, arguments_.simulation.rules, arguments_.simulation.cpu));
     }
     const auto& shard = arguments_.shard;
     path_ = arguments_.sweep.file;
@@ -264,8 +265,9 @@ class Sweep : public RunListener {
             ExitCode::kUsage,
             path_ + ":" + std::to_string(i + 1) + ": a run of seed " +
                 std::to_string(lines[i].seed) +
-                (cell == by_cell.end() ? " of a cell that the study has not"
-                                       : " of another scenario, other rules or another cpu") +
+                (cell == by_cell.end()
+                     ? " of a cell that the study has not"
+                     : " of another scenario, other rules or another cpu, or with another end") +
                 "; --out names another file, --fresh starts this one anew");
       }
       const auto seed = std::lower_bound(seeds_.begin(), seeds_.end(), lines[i].seed);
@@ -290,6 +292,7 @@ class Sweep : public RunListener {
         request.scenario = &CellOf(c).scenario;
         request.options = OptionsFor(arguments_, *request.scenario, seeds_[s]);
         request.scenario_hash = hashes_[c];
+        request.end_when_covered = arguments_.sweep.end_when_covered;
         planned_.emplace_back(c, s);
         total_us += request.scenario->duration.us;
       }

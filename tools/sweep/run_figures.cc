@@ -114,6 +114,7 @@ std::vector<FigureInfo> MakeInfos() {
   time("slots_out_us", "how long slots had no server, the median of those that had none");
   time("refused_us", "how long half of the live nodes or more refused all requests");
   time("lost_writes_us", "how long clients wrote what is lost although acknowledged, worst shard");
+  time("restart_per_node_us", "what the first rolling restart took for each node");
   count("lost_bytes", "bytes of such writes");
   count("client_errors", "requests of clients that ended with an error");
   time("client_error_time_us", "how long clients saw errors, in all");
@@ -162,6 +163,12 @@ FigureValues FiguresOf(const sim::RunReport& report) {
     figures["client_error_time_us"] = clients.error_time().us;
     figures["client_latency_p99_us"] = static_cast<int64_t>(clients.latency.QuantileUs(99));
     figures["client_lost_writes"] = Whole(clients.lost);
+  }
+  if (!report.rolling_restarts.empty()) {
+    const sim::RollingRestart& rolling = report.rolling_restarts.front();
+    if (rolling.took && rolling.nodes > 0) {
+      figures["restart_per_node_us"] = rolling.took->us / static_cast<int64_t>(rolling.nodes);
+    }
   }
   AddLoad("", WholeOf(report), report, &figures);
   AddLoad("rest_", RestOf(report), report, &figures);

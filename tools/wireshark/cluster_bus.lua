@@ -71,6 +71,12 @@ named("uint8", "mflags", "Message flags", base.HEX)
 named("bool", "mflags.paused", "Writes are paused", 8, nil, 0x01)
 named("bool", "mflags.force_ack", "Vote although the primary is up", 8, nil, 0x02)
 named("bool", "mflags.extensions", "Has ping extensions", 8, nil, 0x04)
+named("uint8", "signals", "Gossamer's signals", base.HEX)
+named("bool", "signals.granted", "Lease is granted", 8, nil, 0x02)
+named("bool", "signals.brief", "Brief gossip", 8, nil, 0x04)
+named("bool", "signals.alarm", "Sender's primary is silent", 8, nil, 0x08)
+named("bool", "signals.automatic", "Automatic failover", 8, nil, 0x10)
+named("uint8", "signals.number", "Request for a lease, or what is left of one")
 
 named("none", "gossip", "Gossip")
 named("string", "gossip.node", "Node")
@@ -379,6 +385,12 @@ local function header(tvb, tree)
   mflags:add(f["mflags.paused"], tvb(2253, 1))
   mflags:add(f["mflags.force_ack"], tvb(2253, 1))
   mflags:add(f["mflags.extensions"], tvb(2253, 1))
+  if tvb(2255, 1):uint() == 0 then return end
+  local signals = tree:add(f.signals, tvb(2255, 1))
+  for _, name in ipairs({ "granted", "brief", "alarm", "automatic" }) do
+    signals:add(f["signals." .. name], tvb(2255, 1))
+  end
+  signals:add(f["signals.number"], tvb(2254, 1))
 end
 
 local shown = 0 -- messages of the frame at hand

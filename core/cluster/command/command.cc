@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/cluster/command/command_table.h"
+#include "core/cluster/command/explanation.h"
 #include "core/cluster/command/views.h"
 #include "core/cluster/protocol/failure_detector.h"
 #include "core/slots/key_slot.h"
@@ -95,6 +96,19 @@ CommandReply CountFailureReportsCommand(CommandCall& call) {
   const NodeKey node = FindNode(call.t.s, call.word(1));
   if (!node.valid()) return UnknownNode(call.word(1));
   return CommandReply::Integer(LiveReports(call.t, node));
+}
+
+CommandReply ExplainCommand(CommandCall& call) {
+  const State& s = call.t.s;
+  if (call.size() > 2) return SyntaxErrorOf(call);
+  const NodeKey about = call.size() == 2 ? FindNode(s, call.word(1)) : s.myself;
+  if (!about.valid()) return UnknownNode(call.word(1));
+  return CommandReply::Verbatim(Explanation(s, call.t.now.mono, about, [&s](NodeKey node) {
+    constexpr size_t kIdShown = 8;
+    const Endpoint& at = s.peers.facts(node).address.endpoint;
+    return s.peers.name(node).str().substr(0, kIdShown) + " (" + std::string(at.ip.view()) + ":" +
+           std::to_string(at.port) + ")";
+  }));
 }
 
 // DEVIATION: the answer comes before the file is written; a failure to write is an event of its

@@ -22,6 +22,8 @@ constexpr CommandEntry kTable[] = {
      "Forget who owns these slots."},
     {"delslotsrange", -4, DelSlotsRangeCommand, "DELSLOTSRANGE <start> <end> [<start> <end> ...]",
      "Forget who owns these slots, given as ranges with both ends included."},
+    {"explain", -2, ExplainCommand, "EXPLAIN [<node-id>]",
+     "Who is silent, who reports it, and what a failover waits for."},
     {"failover", -2, FailoverCommand, "FAILOVER [FORCE|TAKEOVER]",
      "Let this replica replace its primary: with its help, without it, or without votes."},
     {"flushslots", 2, FlushSlotsCommand, "FLUSHSLOTS", "Give up all slots of this node."},

@@ -86,6 +86,7 @@ CommandReply MyIdCommand(CommandCall& call);
 CommandReply MyShardIdCommand(CommandCall& call);
 CommandReply KeySlotCommand(CommandCall& call);
 CommandReply CountFailureReportsCommand(CommandCall& call);
+CommandReply ExplainCommand(CommandCall& call);
 CommandReply SaveConfigCommand(CommandCall& call);
 // SYNCSLOTS TAKE <source> <first> <last> ...: claims slots whose keys have all arrived. Only the
 // data side says it; a client's SYNCSLOTS ends there.

@@ -1,40 +1,50 @@
 gossamer_layer(cluster_protocol
   SOURCES
     cron.cc
+    early_warning.cc
     election.cc
     epochs.cc
     extensions.cc
     failure_detector.cc
     formed_start.cc
     gossip.cc
+    grants.cc
     health.cc
     heartbeat.cc
     identity.cc
+    lease.cc
     links.cc
     manual_failover.cc
     membership.cc
+    parallel_elections.cc
     publish.cc
     replica_migration.cc
     roles.cc
     slot_ownership.cc
     start.cc
+    survey.cc
   HEADERS
     cron.h
+    early_warning.h
     election.h
     epochs.h
     extensions.h
     failure_detector.h
     formed_start.h
     gossip.h
+    grants.h
     health.h
     heartbeat.h
     identity.h
+    lease.h
     links.h
     manual_failover.h
     membership.h
+    parallel_elections.h
     publish.h
     replica_migration.h
     roles.h
     slot_ownership.h
     start.h
+    survey.h
   DEPS gossamer::cluster_state gossamer::cluster_text)

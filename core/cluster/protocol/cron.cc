@@ -3,20 +3,28 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/cluster/protocol/early_warning.h"
 #include "core/cluster/protocol/election.h"
 #include "core/cluster/protocol/failure_detector.h"
+#include "core/cluster/protocol/grants.h"
 #include "core/cluster/protocol/health.h"
 #include "core/cluster/protocol/heartbeat.h"
+#include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/links.h"
 #include "core/cluster/protocol/manual_failover.h"
 #include "core/cluster/protocol/membership.h"
 #include "core/cluster/protocol/replica_migration.h"
 #include "core/cluster/protocol/slot_ownership.h"
+#include "core/cluster/protocol/survey.h"
 
 namespace gossamer {
 namespace {
 
 constexpr uint64_t kRandomPingEvery = 10;
+constexpr uint64_t kRestingPingEvery = 40;
+// The answers to so many pings tell of nearly every node, at a tenth of them each.
+constexpr int64_t kPingsPerWave = 50;
+constexpr uint64_t kDropGrantsEvery = 50;
 constexpr int kRandomPingDraws = 5;
 constexpr int64_t kReconnectsPerHalfTimeout = 10;
 // The mended rule tries a silent node every T / 5.
@@ -50,7 +58,10 @@ void RetrySave(Turn& t) {
 MonoMs ConnectDue(const Turn& t, NodeKey node) {
   const PeerTable& peers = t.s.peers;
   if (peers.HasInLink(node)) return t.ms;
-  const MonoMs due = peers.out_link_ms(node) + t.s.timeout_ms() / kReconnectsPerTimeout;
+  // Where a refusal shortens the timeout, it has to be found out within that time.
+  const int64_t dead_ms = peers.Refuses(node) ? 0 : t.s.options.dead_node_timeout.ms();
+  const int64_t timeout_ms = dead_ms > 0 ? std::min(dead_ms, t.s.timeout_ms()) : t.s.timeout_ms();
+  const MonoMs due = peers.out_link_ms(node) + timeout_ms / kReconnectsPerTimeout;
   if (peers.PingPending(node)) return due;
   return std::min(due, peers.pong_ms(node) + PingIntervalMs(t.s) + 1);
 }
@@ -98,6 +109,40 @@ bool KeepConnected(Turn& t, NodeKey node) {
   return true;
 }
 
+// Nodes of the releases need all heartbeats to find out who has failed, and a node that lacks
+// owners of slots has to hear from them.
+bool MaySavePings(Turn& t) {
+  return t.s.rules.pings_paced && t.s.slots.assigned() == kSlots &&
+         CurrentSurvey(t).all_know_leases;
+}
+
+// While nothing happens, the renewals of a shard's lease take the place of most random pings.
+bool RandomPingIsDue(Turn& t) {
+  const State& s = t.s;
+  if (s.cron_iteration % kRandomPingEvery != 0) return false;
+  const bool rests = MaySavePings(t) && (s.i_am_replica() || s.leases.needed) && s.health.ok &&
+                     s.peers.pfail().empty() && t.ms - CurrentSurvey(t).at > s.timeout_ms();
+  return !rests || s.cron_iteration % kRestingPingEvery == 0;
+}
+
+// Lets the pings that are due in one cron leave a few at a time. Gossip has whole seconds, so they
+// are due for everybody at once, and the answers to the first ones make most others needless.
+class PingPace {
+ public:
+  explicit PingPace(Turn& t)
+      : grace_ms_(MaySavePings(t) ? PingIntervalMs(t.s) / 3 : 0),
+        left_(kPingsPerWave * kCronPeriodMs / std::max(grace_ms_, kCronPeriodMs) + 1) {}
+
+  // Even the first ones wait a little, which saves what leases cost where few are due at a time.
+  bool Allows(int64_t overdue_ms) {
+    return overdue_ms > grace_ms_ || (overdue_ms > grace_ms_ / 4 && left_-- > 0);
+  }
+
+ private:
+  int64_t grace_ms_;
+  int64_t left_;
+};
+
 // Pings one more node each second: of five that are drawn, the one whose last answer is oldest.
 void RandomPing(Turn& t) {
   State& s = t.s;
@@ -126,20 +171,23 @@ bool LinkIsSilent(const Turn& t, NodeKey node) {
   // keep a dead link to a node for ever while that node is heard on its own link.
   const bool suspected = s.peers.Has(node, flag::kPfail | flag::kFail);
   if (s.rules.silent_links_end && suspected) return true;
+  // Only an answer renews a lease, too. A slow link is kept while it carries a manual failover.
+  if (OpenLeaseRequest(s, node) != 0 && !s.manual_failover.active()) return true;
   return t.ms - s.peers.data_received_ms(node) > half;
 }
 
 // Replaces a silent link, sends a ping that is due, and suspects a silent node.
-void CheckNode(Turn& t, NodeKey node) {
+void CheckNode(Turn& t, NodeKey node, PingPace* pace) {
   State& s = t.s;
   if (LinkIsSilent(t, node) && !s.rules.bugs.Has(Bug::kNoLinkReset)) {
     t.Event({.type = EventType::kLinkReset, .subject = node});
     FreeOutLink(t, node);
   }
-  if (s.peers.HasOutLink(node) && !s.peers.PingPending(node) &&
-      t.ms - s.peers.pong_ms(node) > PingIntervalMs(s) && !s.rules.bugs.Has(Bug::kNoDuePings)) {
-    SendPing(t, node, MessageType::kPing);
-    return;
+  const int64_t overdue_ms = t.ms - s.peers.pong_ms(node) - PingIntervalMs(s);
+  if (s.peers.HasOutLink(node) && !s.peers.PingPending(node) && overdue_ms > 0 &&
+      !s.rules.bugs.Has(Bug::kNoDuePings)) {
+    if (pace->Allows(overdue_ms)) return SendPing(t, node, MessageType::kPing);
+    s.peers.Postpone(node);
   }
   if (s.manual_failover.active() && s.manual_failover.replica == node && s.peers.HasOutLink(node)) {
     SendPing(t, node, MessageType::kPing);
@@ -157,7 +205,7 @@ void LetSleep(Turn& t, NodeKey node) {
   if (s.peers.PingPending(node) && !s.peers.Has(node, flag::kPfail | flag::kFail)) {
     const MonoMs silent_since =
         std::max(s.peers.ping_sent_ms(node), s.peers.data_received_ms(node));
-    until = std::min(until, silent_since + s.timeout_ms());
+    until = std::min(until, silent_since + TimeoutOfMs(s, node));
   }
   if (until > t.ms + kCronPeriodMs) s.peers.Sleep(node, until);
 }
@@ -182,10 +230,12 @@ void CheckNodes(Turn& t) {
     if (s.peers.Has(node, flag::kPfail)) ++s.pfail_count;
     KeepConnected(t, node);
   }
-  if (s.cron_iteration % kRandomPingEvery == 0) RandomPing(t);
+  if (RandomPingIsDue(t)) RandomPing(t);
+  if (rows.empty()) return;
+  PingPace pace(t);
   for (const NodeKey node : rows) {
     if (!s.peers.Contains(node) || s.peers.Has(node, flag::kNoAddr | flag::kHandshake)) continue;
-    CheckNode(t, node);
+    CheckNode(t, node, &pace);
     if (s.rules.reconnects_wait) LetSleep(t, node);
   }
 }
@@ -212,9 +262,15 @@ void RunCron(Turn& t) {
   FreeFullLinks(t);
   FreeSilentLinks(t);
   FollowEmptyClaimant(t);
+  KeepLease(t);
+  if (s.cron_iteration % kDropGrantsEvery == 0) DropOldGrants(t);
   CheckNodes(t);
+  PollVoters(t);
+  RemindHeirs(t);
+  RetryFails(t);
   CheckManualFailoverTimeout(t);
   if (s.i_am_replica()) {
+    WatchPrimary(t);
     ManualFailoverStep(t);
     ElectionStep(t);
     ReplicaMigrationStep(t);

@@ -4,10 +4,14 @@
 #include <optional>
 
 #include "core/cluster/protocol/epochs.h"
+#include "core/cluster/protocol/failure_detector.h"
+#include "core/cluster/protocol/grants.h"
 #include "core/cluster/protocol/health.h"
 #include "core/cluster/protocol/heartbeat.h"
+#include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/links.h"
 #include "core/cluster/protocol/manual_failover.h"
+#include "core/cluster/protocol/parallel_elections.h"
 #include "core/cluster/protocol/roles.h"
 #include "core/cluster/protocol/slot_ownership.h"
 
@@ -140,14 +144,28 @@ void Reschedule(Turn& t, Election::Plan* plan) {
 // REQUIRES: an election is planned.
 MessageRef MakeRequest(Turn& t) {
   const bool force = t.s.manual_failover.active() || t.s.election.plan->best_ranked;
-  return MakeBare(t, MessageType::kAuthRequest, force ? mflag::kForceAck : 0);
+  Message* request = t.s.tables->pool.Make(MessageType::kAuthRequest);
+  FillHeader(t, &request->header);
+  if (force) request->header.mflags[0] |= mflag::kForceAck;
+  if (t.s.leases.succession) request->header.mflags[signal_byte::kBits] |= signal_bit::kAutomatic;
+  return t.s.tables->pool.Seal(request);
+}
+
+MessageRef MakeVote(Turn& t, NodeKey candidate, const Header& request) {
+  Message* vote = t.s.tables->pool.Make(MessageType::kAuthAck);
+  FillHeader(t, &vote->header);
+  vote->header.current_epoch = request.current_epoch;
+  if (t.s.rules.leases && request.Signals(signal_bit::kAutomatic)) {
+    vote->header.mflags[signal_byte::kNumber] =
+        VoteAgainst(t, t.s.peers.facts(candidate).replicaof);
+  }
+  return t.s.tables->pool.Seal(vote);
 }
 
 // Sends the vote back on the candidate's own link if there is no other. DEVIATION: the releases
 // lose it then, and with it the voter's word in this epoch.
-bool SendVote(Turn& t, NodeKey candidate, Ticket ticket) {
+bool SendVote(Turn& t, NodeKey candidate, const MessageRef& vote, Ticket ticket) {
   State& s = t.s;
-  const MessageRef vote = MakeBare(t, MessageType::kAuthAck, 0);
   if (SendTo(t, candidate, vote, ticket)) return true;
   if (!s.rules.votes_find_links || !s.peers.HasInLink(candidate)) return false;
   SendOn(t, s.peers.in_link(candidate), vote, ticket);
@@ -158,7 +176,7 @@ bool SendVote(Turn& t, NodeKey candidate, Ticket ticket) {
 void RequestVotes(Turn& t) {
   State& s = t.s;
   if (s.current_epoch.value == UINT64_MAX) return;
-  ++s.current_epoch.value;
+  s.current_epoch = NextElectionEpoch(t);
   t.Event({.type = EventType::kCurrentEpochChanged, .epoch = s.current_epoch});
   Election& e = s.election;
   e.epoch = s.current_epoch;
@@ -167,6 +185,8 @@ void RequestVotes(Turn& t) {
     e.votes = 0;
     e.voters.clear();
   }
+  s.leases.succession.reset();
+  if (s.rules.leases && !ManualReady(s)) s.leases.succession.emplace().predecessor = s.my_primary();
   t.Event({.type = EventType::kElectionStarted,
            .subject = s.my_primary(),
            .epoch = e.epoch,
@@ -218,12 +238,25 @@ std::optional<VoteRefusal> NotEntitled(const State& s, NodeKey candidate, const 
   return std::nullopt;
 }
 
+// Such a request says that the primary is FAIL. Often the candidate is the only one to have told
+// that, and its word may have found no link.
+void LearnMissedFail(Turn& t, NodeKey candidate, const Header& request) {
+  const NodeKey primary = t.s.peers.facts(candidate).replicaof;
+  if (!t.s.rules.suspicions_told || !request.Signals(signal_bit::kAutomatic) || !primary.valid())
+    return;
+  if (primary == request.replicaof && t.s.peers.Has(primary, flag::kPfail) && !WasStopped(t)) {
+    MarkFail(t, primary, candidate, 0);
+  }
+}
+
 // Null when the vote may be given.
 std::optional<VoteRefusal> Objection(Turn& t, NodeKey candidate, const Header& header) {
   State& s = t.s;
   if (s.rules.safe_to_join_votes && !s.health.safe_to_join) return VoteRefusal::kNotSafeToJoin;
-  if (header.current_epoch < s.current_epoch) return VoteRefusal::kOldEpoch;
-  if (s.last_vote_epoch == s.current_epoch && !s.rules.bugs.Has(Bug::kVoteTwice)) {
+  if (header.current_epoch < s.current_epoch && !MayVoteLate(s, candidate, header)) {
+    return VoteRefusal::kOldEpoch;
+  }
+  if (s.last_vote_epoch == header.current_epoch && !s.rules.bugs.Has(Bug::kVoteTwice)) {
     return VoteRefusal::kAlreadyVoted;
   }
   if (const auto reason = NotEntitled(s, candidate, header)) return reason;
@@ -241,11 +274,10 @@ std::optional<VoteRefusal> Objection(Turn& t, NodeKey candidate, const Header& h
 // again in a new epoch, after a delay that keeps rivals apart and doubles; votes that come until
 // then still count. A rival that cannot reach this node is not noticed. DEVIATION: the releases
 // wait 4 T. Votes are per epoch, so asking sooner is as safe.
-void NoteRival(Turn& t, NodeKey candidate, const Header& header) {
+void PlanRetry(Turn& t) {
   State& s = t.s;
   Election& e = s.election;
   if (!s.rules.contested_election_retries || !e.request || e.request->retry_at != kLongAgo) return;
-  if (header.current_epoch < e.epoch || NotEntitled(s, candidate, header)) return;
   // D follows T, but the disks and links for which votes wait do not.
   const int64_t base = std::max(ElectionDelayBaseMs(s), kFixedDelayBaseMs);
   const int64_t delay = base << std::min(e.request->retries, kMostRetryDoublings);
@@ -286,7 +318,7 @@ int64_t ReplicaRank(const State& s) {
 
 int64_t FailedPrimaryRank(Turn& t) {
   const State& s = t.s;
-  if (s.rules.failed_primary_delay == FailedPrimaryDelay::kNone) return 0;
+  if (s.rules.failed_primary_delay == FailedPrimaryDelay::kNone || ElectsInParallel(s)) return 0;
   const ShardId& mine = s.peers.facts(s.myself).shard_id;
   const int64_t limit = s.timeout_ms() * s.options.replica_validity_factor;
   int64_t rank = 0;
@@ -304,6 +336,17 @@ int64_t FailedPrimaryRank(Turn& t) {
 void RestartElection(Turn& t) {
   t.s.election.plan.reset();
   t.Todo(todo::kElection);
+}
+
+void NoteNewerClaim(Turn& t, NodeKey claimant, Epoch epoch) {
+  const State& s = t.s;
+  const Election& e = s.election;
+  if (!s.rules.restart_on_newer_claim || !e.plan || !e.request || epoch < e.epoch) return;
+  const bool may_still_win = epoch != e.epoch && e.reason != CantFailover::kExpired &&
+                             !s.SameShard(claimant, s.myself) && ElectsInParallel(s);
+  if (may_still_win) return PlanRetry(t);
+  t.Event({.type = EventType::kElectionRestarted, .other = claimant});
+  RestartElection(t);
 }
 
 void ElectionStep(Turn& t) {
@@ -362,7 +405,8 @@ void ElectionStep(Turn& t) {
 
 void HandleVoteRequest(Turn& t, NodeKey candidate, const Header& header) {
   State& s = t.s;
-  NoteRival(t, candidate, header);
+  if (header.current_epoch >= s.election.epoch && !NotEntitled(s, candidate, header)) PlanRetry(t);
+  LearnMissedFail(t, candidate, header);
   if (!s.i_am_voting()) return;
   if (const std::optional<VoteRefusal> objection = Objection(t, candidate, header)) {
     Refuse(t, candidate, header, *objection);
@@ -377,13 +421,13 @@ void HandleVoteRequest(Turn& t, NodeKey candidate, const Header& header) {
   if (s.rules.revote_lock)
     s.peers.SetMoment(s.peers.facts(candidate).replicaof, Moment::kVoted, t.ms);
   TellOfMissedSlots(t, candidate, header);
-  s.last_vote_epoch = s.current_epoch;
+  LogVote(s, candidate, header.current_epoch);
   const Ticket ticket = VoteTicket(t);
-  if (!SendVote(t, candidate, ticket)) {
+  if (!SendVote(t, candidate, MakeVote(t, candidate, header), ticket)) {
     Refuse(t, candidate, header, VoteRefusal::kNoLink);
     return;
   }
-  t.Event({.type = EventType::kVoteGranted, .subject = candidate, .epoch = s.current_epoch});
+  t.Event({.type = EventType::kVoteGranted, .subject = candidate, .epoch = header.current_epoch});
 }
 
 void RepeatRequest(Turn& t, NodeKey voter) {
@@ -402,6 +446,7 @@ void HandleVote(Turn& t, NodeKey voter, const Header& header) {
   State& s = t.s;
   Election& e = s.election;
   if (!s.peers.IsVoting(voter) || header.current_epoch < e.epoch) return;
+  NoteGrantEnd(t, voter, header);
   if (s.rules.votes_by_voter) {
     // DEVIATION: the releases count every vote of the last request's epoch or a later one, also
     // while the next request waits for its time. They forget votes only when an election is
@@ -436,6 +481,7 @@ void PromoteMyself(Turn& t, Epoch epoch) {
              .value = slots->count()});
   }
   ClearMyPrimaryFail(s);
+  BeginLease(t, s.leases.succession && s.election.request ? s.election.request->at : t.ms);
   t.Event({.type = EventType::kPromoted,
            .subject = old,
            .epoch = s.peers.facts(s.myself).config_epoch});

@@ -22,6 +22,8 @@ void HandleVoteRequest(Turn& t, NodeKey candidate, const Header& header);
 void HandleVote(Turn& t, NodeKey voter, const Header& header);
 // Drops an election that runs or is scheduled, so that the next step schedules a new one at once.
 void RestartElection(Turn& t);
+// Handles a primary's claim of a new config epoch, with which a running election may be lost.
+void NoteNewerClaim(Turn& t, NodeKey claimant, Epoch epoch);
 // Makes this node the primary in place of its own: it takes the role, the slots and `epoch`, if
 // that is above its own, and tells everybody.
 void PromoteMyself(Turn& t, Epoch epoch);

@@ -86,12 +86,7 @@ bool LearnEpochs(Turn& t, NodeKey sender, const Header& header) {
   SetConfigEpoch(t, sender, header.config_epoch);
   ForgetOldFail(t, sender);
   t.Todo(todo::kSaveFsync);
-  const Election& election = t.s.election;
-  if (t.s.rules.restart_on_newer_claim && election.plan && election.request &&
-      header.config_epoch >= election.epoch) {
-    t.Event({.type = EventType::kElectionRestarted, .other = sender});
-    RestartElection(t);
-  }
+  NoteNewerClaim(t, sender, header.config_epoch);
   return true;
 }
 

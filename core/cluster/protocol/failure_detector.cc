@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/cluster/protocol/early_warning.h"
 #include "core/cluster/protocol/health.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/links.h"
@@ -20,14 +21,6 @@ bool WordCounts(const State& s, NodeKey node) {
 }
 
 bool MyWordCounts(const State& s) { return WordCounts(s, s.myself); }
-
-// True while this process has not waited for the suspect itself. What it read in nodes.conf may be
-// hours old, and so may its belief that it votes. DEVIATION: the releases count it.
-bool SuspectsFromFile(const Turn& t, NodeKey suspect) {
-  const PeerTable& peers = t.s.peers;
-  return t.s.rules.fail_needs_voters && peers.PingPending(suspect) &&
-         t.ms - peers.ping_sent_ms(suspect) <= t.s.timeout_ms();
-}
 
 bool TellsOfFail(const State& s) {
   if (s.rules.bugs.Has(Bug::kNoFailBroadcast)) return false;
@@ -50,6 +43,20 @@ void DropReportsOfFormerVoters(Turn& t, NodeKey node) {
 }
 
 }  // namespace
+
+int64_t TimeoutOfMs(const State& s, NodeKey node) {
+  const int64_t dead_ms = s.options.dead_node_timeout.ms();
+  return dead_ms > 0 && s.peers.Refuses(node) ? std::min(dead_ms, s.timeout_ms()) : s.timeout_ms();
+}
+
+bool IsSilent(const Turn& t, NodeKey node) {
+  return t.s.peers.PingPending(node) &&
+         t.ms - t.s.peers.data_received_ms(node) > TimeoutOfMs(t.s, node);
+}
+
+bool SuspectsFromFile(const Turn& t, NodeKey suspect) {
+  return t.s.rules.fail_needs_voters && t.ms - t.s.restarted <= TimeoutOfMs(t.s, suspect);
+}
 
 bool WasStopped(const Turn& t) {
   const int64_t late = std::max<int64_t>(t.s.timeout_ms() / 2, 1000);
@@ -122,6 +129,7 @@ void TryFail(Turn& t, NodeKey node) {
     reports = LiveReports(t, node);
     if (reports + mine < needed) return;
   }
+  if (FailWouldCollide(t, node)) return;
   MarkFail(t, node, kNoKey, reports);
   if (!TellsOfFail(s)) return;
   Message* message = s.tables->pool.Make(MessageType::kFail);
@@ -151,13 +159,14 @@ void CheckSilence(Turn& t, NodeKey node) {
   const int64_t ping_age = t.ms - s.peers.ping_sent_ms(node);
   const int64_t data_age = t.ms - s.peers.data_received_ms(node);
   const int64_t delay = std::min(ping_age, data_age);
-  if (delay <= s.timeout_ms()) return;
+  if (delay <= TimeoutOfMs(s, node)) return;
   s.peers.SetFlags(node, flag::kPfail);
   t.Event({.type = EventType::kPfailSet, .subject = node, .value = delay});
   t.Todo(todo::kUpdateState);
+  TellOfSuspicion(t, node);
   const bool try_now = s.rules.cron_tries_fail || s.health.size == 1;
   if (s.rules.bugs.Has(Bug::kLonePrimaryMarksNobody)) return;
-  if (try_now && MyWordCounts(s)) TryFail(t, node);
+  if (try_now && (MyWordCounts(s) || s.rules.suspicions_told)) TryFail(t, node);
 }
 
 void ClearOnPong(Turn& t, NodeKey node) {
@@ -165,6 +174,7 @@ void ClearOnPong(Turn& t, NodeKey node) {
   if (s.peers.Has(node, flag::kPfail)) {
     s.peers.ClearFlags(node, flag::kPfail);
     t.Event({.type = EventType::kPfailCleared, .subject = node});
+    TellOfSuspicion(t, node);
     t.Todo(todo::kUpdateState | todo::kSave);
     return;
   }

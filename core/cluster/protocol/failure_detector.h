@@ -14,6 +14,13 @@ namespace gossamer {
 bool WasStopped(const Turn& t);
 // Gives everybody another node timeout to answer, as if all had just been asked.
 void TrustAgain(Turn& t);
+// For how long `node` may be silent: T, or cluster-dead-node-timeout if it refuses connections.
+int64_t TimeoutOfMs(const State& s, NodeKey node);
+// True when `node` owes an answer, and nothing has come from it for that time.
+bool IsSilent(const Turn& t, NodeKey node);
+// True while this process has not waited for the suspect itself. What it read in nodes.conf may be
+// hours old, and so may its belief that it votes. DEVIATION: the releases count it and pass it on.
+bool SuspectsFromFile(const Turn& t, NodeKey suspect);
 // Suspects `node` if neither an answer nor anything else came from it for the node timeout. The
 // cron calls it.
 void CheckSilence(Turn& t, NodeKey node);

@@ -5,6 +5,9 @@
 #include "core/base/check.h"
 #include "core/cluster/protocol/cron.h"
 #include "core/cluster/protocol/health.h"
+#include "core/cluster/protocol/lease.h"
+#include "core/cluster/protocol/parallel_elections.h"
+#include "core/cluster/protocol/survey.h"
 
 namespace gossamer {
 namespace {
@@ -49,6 +52,18 @@ int64_t PongAgeMs(const FormedCluster& cluster, const FormedMember& member, int6
   return cluster.spread ? static_cast<int64_t>(rng->Below(oldest)) : 0;
 }
 
+// A primary has renewed its lease at some moment of the last period.
+void FillLeases(MonoMs now, Rng* rng, State* s) {
+  const auto age_ms = static_cast<int64_t>(rng->Below(static_cast<uint64_t>(LeaseRenewalMs(*s))));
+  s->peers.ForEachReplica(s->myself, [&](NodeKey replica) {
+    s->leases.grantors[replica.value] = {.asked = now - age_ms, .granted = now - age_ms};
+  });
+  const NodeKey primary = s->my_primary();
+  if (!primary.valid() || !s->peers.KnowsLeases(primary)) return;
+  s->leases.grants[s->peers.facts(primary).shard_id] = {.holder = primary, .at = now};
+  s->peers.SetDataReceived(primary, now);
+}
+
 }  // namespace
 
 LinkId FormedOutLink(size_t self, size_t peer) {
@@ -67,6 +82,7 @@ void FillFormedState(const FormedCluster& cluster, size_t self, Now now, Rng rng
     const FormedMember& m = cluster.members[i];
     s.peers.Add(m.key, m.facts, m.flags, ms);
     if (cluster.linked) AddLinks(self, i, m.key, ms - kSettledMs, &s);
+    if (cluster.linked && s.rules.leases && m.knows_leases) s.peers.SetKnowsLeases(m.key, true);
     const MonoMs heard = ms - PongAgeMs(cluster, m, interval, now.wall, &rng);
     s.peers.SetPong(m.key, heard);
     s.peers.SetDataReceived(m.key, heard);
@@ -82,10 +98,15 @@ void FillFormedState(const FormedCluster& cluster, size_t self, Now now, Rng rng
   s.next_cron = ms + 1 + static_cast<int64_t>(rng.Below(kCronPeriodMs));
   s.cron_iteration = rng.Below(kCronsPerRandomPing);
   s.todo = 0;
+  RestartVoteLog(s);
   if (!cluster.linked) {
     s.todo = todo::kUpdateState;
     return;
   }
+  s.restarted = kLongAgo;
+  if (s.rules.leases) FillLeases(ms, &rng, &s);
+  Turn settled(s, {now.mono - Millis(kSettledMs), now.wall}, nullptr);
+  if (s.rules.pings_paced) CurrentSurvey(settled);
   CountVoters(s);
   s.health.ok = true;
   s.health.reason = StateReason::kNone;

@@ -28,6 +28,7 @@ struct FormedMember {
   // The age of its last answer as most others know it: from gossip, which has whole seconds of the
   // wall clock. Without a value each of them has had an answer of its own.
   std::optional<Duration> pong_age;
+  bool knows_leases = false;
 };
 
 struct FormedCluster {

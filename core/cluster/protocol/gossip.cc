@@ -38,18 +38,26 @@ class Selector {
         wall_offset_rest_ms_(static_cast<uint32_t>(WallOffsetMs(t) % 1000)),
         failing_apart_(!t.s.rules.bugs.Has(Bug::kFailuresRarelyGossiped)) {}
 
-  void Run() {
+  void Run(bool brief) {
     const auto known = static_cast<int64_t>(s_.peers.size());
     const int64_t percent =
         s_.rules.gossip_percent_option ? s_.options.gossip_percent : kDefaultPercent;
     fresh_ = known - 2;
-    wanted_ = std::max<int64_t>(0, std::min(std::max(known * percent / 100, kMinEntries), fresh_));
+    wanted_ = std::max<int64_t>(
+        0, std::min(std::max(brief ? 0 : known * percent / 100, kMinEntries), fresh_));
     GossipEntries& entries = heartbeat_->gossip;
     entries.resize(static_cast<size_t>(wanted_) + s_.pfail_count);
     begin_ = next_ = entries.data();
     if (wanted_ > 0) Sample();
     if (failing_apart_) AppendPfail();
     entries.resize(static_cast<size_t>(taken()));
+    FillPings();
+  }
+
+  void RunAbout(NodeKey node) {
+    heartbeat_->gossip.resize(1);
+    begin_ = next_ = heartbeat_->gossip.data();
+    Append(node);
     FillPings();
   }
 
@@ -194,6 +202,7 @@ class Selector {
     for (const NodeKey node : s_.peers.pfail()) {
       if (left == 0) return;
       if (s_.peers.Has(node, flag::kHandshake | flag::kNoAddr) || node == s_.myself) continue;
+      if (SuspectsFromFile(t_, node)) continue;
       Append(node);
       --left;
     }
@@ -435,8 +444,12 @@ class Receiver {
 
 }  // namespace
 
-void SelectGossip(Turn& t, NodeKey receiver, Heartbeat* heartbeat) {
-  Selector(t, receiver, heartbeat).Run();
+void SelectGossip(Turn& t, NodeKey receiver, Heartbeat* heartbeat, bool brief) {
+  Selector(t, receiver, heartbeat).Run(brief);
+}
+
+void GossipAbout(Turn& t, NodeKey node, Heartbeat* heartbeat) {
+  Selector(t, kNoKey, heartbeat).RunAbout(node);
 }
 
 void ApplyGossip(Turn& t, NodeKey sender, const Heartbeat& heartbeat) {

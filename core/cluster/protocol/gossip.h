@@ -9,8 +9,11 @@
 
 namespace gossamer {
 
-// Fills the gossip of a heartbeat to `receiver`, which is kNoKey on a link that is nobody's yet.
-void SelectGossip(Turn& t, NodeKey receiver, Heartbeat* heartbeat);
+// Fills the gossip of a heartbeat to `receiver`, which is kNoKey on a link that is nobody's yet. A
+// `brief` one tells of three nodes and the suspected ones, however large the cluster is.
+void SelectGossip(Turn& t, NodeKey receiver, Heartbeat* heartbeat, bool brief = false);
+// Fills it with the one entry about `node`.
+void GossipAbout(Turn& t, NodeKey node, Heartbeat* heartbeat);
 // Takes in the gossip of a message. `sender` is kNoKey for a MEET from an unknown node.
 void ApplyGossip(Turn& t, NodeKey sender, const Heartbeat& heartbeat);
 

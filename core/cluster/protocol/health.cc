@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/cluster/protocol/lease.h"
+
 namespace gossamer {
 namespace {
 
@@ -32,7 +34,7 @@ void UpdateClusterState(Turn& t) {
   h.safe_to_join = true;
 
   const bool covered = s.slots.assigned() == kSlots && !h.failed_owner;
-  StateReason reason = StateReason::kNone;
+  StateReason reason = HoldsLease(s, t.ms) ? StateReason::kNone : StateReason::kNoLease;
   if (s.options.require_full_coverage && !covered) reason = StateReason::kNotFullCoverage;
   if (h.reachable < s.quorum() && !s.rules.bugs.Has(Bug::kMinorityServes)) {
     reason = StateReason::kMinority;

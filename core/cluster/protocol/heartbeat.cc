@@ -2,11 +2,14 @@
 
 #include <variant>
 
+#include "core/cluster/protocol/early_warning.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/extensions.h"
 #include "core/cluster/protocol/failure_detector.h"
 #include "core/cluster/protocol/gossip.h"
+#include "core/cluster/protocol/grants.h"
 #include "core/cluster/protocol/identity.h"
+#include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/links.h"
 #include "core/cluster/protocol/roles.h"
 #include "core/cluster/protocol/slot_ownership.h"
@@ -26,27 +29,43 @@ uint16_t Capabilities(const State& s) {
   return bits;
 }
 
+struct Signals {
+  uint8_t bits = 0;
+  uint8_t number = 0;
+};
+
 // `receiver` is kNoKey on a link that is nobody's yet. A release whose only extension is the host
 // name sends it to everybody, and says that it reads extensions only when it has one.
-MessageRef MakeHeartbeat(Turn& t, MessageType type, NodeKey receiver, bool with_extensions) {
+MessageRef MakeHeartbeat(Turn& t, MessageType type, NodeKey receiver, bool with_extensions,
+                         Signals signals = {}) {
   State& s = t.s;
   Message* message = s.tables->pool.Make(type);
   FillHeader(t, &message->header);
+  message->header.mflags[signal_byte::kBits] |= signals.bits;
+  message->header.mflags[signal_byte::kNumber] = signals.number;
   if (!s.rules.extension_shard) with_extensions = !s.options.announce_hostname.empty();
   if (s.rules.extension_shard || with_extensions) message->header.mflags[0] |= mflag::kExtData;
   auto& heartbeat = std::get<Heartbeat>(message->body);
-  SelectGossip(t, receiver, &heartbeat);
+  SelectGossip(t, receiver, &heartbeat, message->header.Signals(signal_bit::kBrief));
   if (with_extensions) heartbeat.extensions = CurrentExtensions(t);
   return s.tables->pool.Seal(message);
 }
 
-void SendPong(Turn& t, LinkId link) {
+Signals AnswerTo(Turn& t, NodeKey sender, const Header& ping) {
+  if (!t.s.rules.leases || !ping.Signals(signal_bit::kLeases)) return {};
+  Signals answer{.number = ping.signal_number()};
+  if (ping.Signals(signal_bit::kBrief)) answer.bits |= signal_bit::kBrief;
+  if (answer.number != 0 && GrantLease(t, sender, ping)) answer.bits |= signal_bit::kGranted;
+  return answer;
+}
+
+void SendPong(Turn& t, LinkId link, Signals signals) {
   State& s = t.s;
   if (!s.links.Contains(link)) return;
   const NodeKey peer = s.links.peer(link);
   const bool extensions = (s.rules.link_extensions && s.links.extensions(link)) ||
                           (peer.valid() && s.peers.Has(peer, flag::kExtensions));
-  SendOn(t, link, MakeHeartbeat(t, MessageType::kPong, peer, extensions));
+  SendOn(t, link, MakeHeartbeat(t, MessageType::kPong, peer, extensions, signals));
 }
 
 // ---- Handling ----
@@ -73,6 +92,7 @@ void FillHeader(const Turn& t, Header* header) {
   header->flags = s.peers.flags(s.myself) | Capabilities(s) | flag::kMyself;
   header->state = s.health.ok ? 0 : 1;
   header->mflags[0] = s.manual_failover.active() && s.i_am_primary() ? mflag::kPaused : uint8_t{0};
+  header->mflags[signal_byte::kBits] = s.rules.leases ? signal_bit::kLeases : uint8_t{0};
   header->port = mine.address.endpoint.port;
   header->pport = mine.address.endpoint.pport;
   header->cport = mine.address.endpoint.cport;
@@ -90,9 +110,26 @@ MessageRef MakeBare(Turn& t, MessageType type, uint8_t mflags0) {
   return t.s.tables->pool.Seal(message);
 }
 
-void SendPing(Turn& t, NodeKey peer, MessageType type) {
+MessageRef MakeNotice(Turn& t, NodeKey about, uint8_t signals) {
+  Message* message = t.s.tables->pool.Make(MessageType::kPong);
+  FillHeader(t, &message->header);
+  message->header.mflags[0] |= mflag::kExtData;
+  message->header.mflags[signal_byte::kBits] |= signals;
+  auto& heartbeat = std::get<Heartbeat>(message->body);
+  if (about.valid()) GossipAbout(t, about, &heartbeat);
+  heartbeat.extensions = CurrentExtensions(t);
+  return t.s.tables->pool.Seal(message);
+}
+
+void Probe(Turn& t, NodeKey peer, uint8_t signals) {
+  if (!t.s.peers.HasOutLink(peer) || t.s.peers.PingPending(peer)) return;
+  SendPing(t, peer, MessageType::kPing, signals);
+}
+
+void SendPing(Turn& t, NodeKey peer, MessageType type, uint8_t signals) {
   State& s = t.s;
-  const MessageRef message = MakeHeartbeat(t, type, peer, PeerTakesExtensions(s, peer));
+  const MessageRef message = MakeHeartbeat(t, type, peer, PeerTakesExtensions(s, peer),
+                                           {signals, OpenLeaseRequest(s, peer)});
   SendTo(t, peer, message);
   if (type == MessageType::kPing) s.peers.SetPingSent(peer, t.ms);
   if (type == MessageType::kMeet) s.peers.SetMoment(peer, Moment::kMeetSent, t.ms);
@@ -128,7 +165,7 @@ void HandleHeartbeat(Turn& t, LinkId link, const LinkPeer& peer, NodeKey sender,
       // name is known.
       if (!sender.valid()) ApplyGossip(t, s.links.peer(link), heartbeat);
     }
-    SendPong(t, link);
+    SendPong(t, link, AnswerTo(t, sender, header));
   }
   EndMeet(s, sender);
   if (!CheckIdentity(t, link, message)) return;
@@ -137,12 +174,16 @@ void HandleHeartbeat(Turn& t, LinkId link, const LinkPeer& peer, NodeKey sender,
   if (message.type == MessageType::kPing) UpdateAddress(t, link, peer, sender, header);
   const bool answer = !link.inbound() && message.type == MessageType::kPong;
   const bool fresh = answer && s.peers.AnswerIsNews(sender);
-  if (answer) HandleAnswer(t, sender);
+  if (answer) {
+    HandleAnswer(t, sender);
+    HandleLeaseAnswer(t, sender, header);
+  }
   bool was_replica = false;
   if (!ApplyClaimedRole(t, sender, header, fresh, &was_replica)) return;
   ApplyClaimedSlots(t, sender, header, was_replica);
   ResolveCollision(t, sender, header);
   ApplyGossip(t, sender, heartbeat);
+  if (header.Signals(signal_bit::kAlarm)) HandleAlarm(t, sender);
   ApplyExtensions(t, sender, heartbeat);
 }
 

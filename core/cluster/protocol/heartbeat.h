@@ -14,8 +14,14 @@ void FillHeader(const Turn& t, Header* header);
 // the state demands.
 MessageRef MakeBare(Turn& t, MessageType type, uint8_t mflags0);
 
+// Makes a PONG that answers nothing, for peers that know leases. It tells of the node `about`
+// alone, or of none, and has the bits `signals`.
+MessageRef MakeNotice(Turn& t, NodeKey about, uint8_t signals);
+
 // Sends a PING or MEET on the peer's outbound link. REQUIRES: it has one.
-void SendPing(Turn& t, NodeKey peer, MessageType type);
+void SendPing(Turn& t, NodeKey peer, MessageType type, uint8_t signals = 0);
+// Sends a PING if there is a link and the last one was answered.
+void Probe(Turn& t, NodeKey peer, uint8_t signals);
 // Sends a PONG to all nodes, or to the replicas of this node's shard only, once `after` is on disk.
 void BroadcastPong(Turn& t, bool local_replicas_only, Ticket after = {});
 

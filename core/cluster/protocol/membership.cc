@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/links.h"
 #include "core/cluster/protocol/manual_failover.h"
 #include "core/cluster/protocol/roles.h"
@@ -97,6 +98,7 @@ void RemoveNode(Turn& t, NodeKey node) {
   FreeInLink(t, node);
   if (s.manual_failover.replica == node) ResetManualFailover(t);
   std::erase(s.election.voters, node);
+  ForgetLeasesOf(s, node);
   t.Event({.type = EventType::kNodeRemoved, .subject = node});
   s.peers.Remove(node);
   t.Todo(todo::kUpdateState | todo::kSave);
@@ -148,6 +150,7 @@ NodeKey FinishHandshake(Turn& t, NodeKey temporary, NodeKey sender, const Header
   if (had_out) s.peers.ClearOutLink(temporary);
   if (had_in) s.peers.ClearInLink(temporary, t.ms);
   s.reports.DropSuspect(temporary);
+  ForgetLeasesOf(s, temporary);
   s.peers.Remove(temporary);
 
   s.peers.Add(sender, facts, kept | roles, in_freed_ms);

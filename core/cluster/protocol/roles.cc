@@ -2,6 +2,7 @@
 
 #include "core/base/check.h"
 #include "core/cluster/protocol/epochs.h"
+#include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/manual_failover.h"
 #include "core/cluster/protocol/slot_ownership.h"
 
@@ -65,9 +66,13 @@ bool ApplyDemotion(Turn& t, NodeKey sender, NodeKey primary, Epoch epoch, bool f
       t.Event({.type = EventType::kStaleIgnored, .subject = sender, .epoch = epoch});
       return false;
     }
+    // Who has missed two failovers still has the winner of the second as a primary without slots.
+    // DEVIATION: the releases from 8.1 on leave the slots with the sender, which is a replica.
+    const bool back = s.rules.swaps_add_up && s.peers.slot_count(primary) == 0 &&
+                      s.peers.NodeEpoch(primary) < epoch;
     // DEVIATION: nobody else decides this node's role; the releases would make it a primary here.
     const bool news = !(primary == s.myself) && !stale &&
-                      (s.peers.IsReplica(primary) || !s.rules.drop_stale_demotion);
+                      (s.peers.IsReplica(primary) || back || !s.rules.drop_stale_demotion);
     if (news) SwapRoles(t, sender, primary, epoch);
   } else {
     FreeSlotsOf(t, sender);
@@ -75,6 +80,7 @@ bool ApplyDemotion(Turn& t, NodeKey sender, NodeKey primary, Epoch epoch, bool f
   const uint16_t kept =
       s.peers.flags(sender) & static_cast<uint16_t>(~(flag::kPrimary | flag::kMigrateTo));
   s.peers.ReplaceFlags(sender, kept | flag::kReplica);
+  NoteDemotion(t, sender);
   t.Todo(todo::kSaveFsync | todo::kUpdateState);
   return true;
 }
@@ -147,6 +153,7 @@ void BecomeReplicaOf(Turn& t, NodeKey primary, bool close_slots, bool full_sync)
   t.out->Add(Replicate{primary, full_sync});
   ResetManualFailover(t);
   s.election.Drop();
+  s.leases.succession.reset();
   t.Event({.type = EventType::kBecameReplica, .subject = primary, .other = old});
 }
 

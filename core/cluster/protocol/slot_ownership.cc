@@ -5,9 +5,12 @@
 #include <utility>
 #include <vector>
 
+#include "core/cluster/protocol/election.h"
 #include "core/cluster/protocol/epochs.h"
+#include "core/cluster/protocol/failure_detector.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/links.h"
+#include "core/cluster/protocol/parallel_elections.h"
 #include "core/cluster/protocol/roles.h"
 
 namespace gossamer {
@@ -19,6 +22,7 @@ void SetSlotsOf(Turn& t, NodeKey node, const SlotSet& slots) {
   SlotSetRef shared = s.tables->pool.slot_sets().Intern(slots);
   s.peers.EditFacts(node, [&shared](PeerFacts* facts) { facts->slots = shared; });
   if (!had_none || shared->count() == 0) return;
+  if (node == s.myself) RestartVoteLog(s);
   // A primary's first slot makes it a target of replica migration, if the cluster uses replicas at
   // all.
   for (const NodeKey other : s.peers.order()) {
@@ -340,9 +344,15 @@ void HandleUpdate(Turn& t, NodeKey sender, const SlotUpdate& update) {
   if (known >= update.config_epoch) return;
   // DEVIATION: the releases take my own epoch, and even my role, from an UPDATE.
   if (update.node == s.myself || !AcceptEpoch(t, sender, update.config_epoch)) return;
+  // A new epoch of a primary that is silent says nothing against its FAIL.
+  const bool still_dead = s.peers.IsVoting(update.node) && IsSilent(t, update.node);
   if (s.peers.IsReplica(update.node)) SetNodePrimary(t, update.node);
   SetConfigEpoch(t, update.node, update.config_epoch);
-  ForgetOldFail(t, update.node);
+  if (!still_dead) ForgetOldFail(t, update.node);
+  // The request that was refused for the old epoch can be made again.
+  if (s.rules.heirs_learn_slots && s.election.request && update.node == s.my_primary()) {
+    RestartElection(t);
+  }
   t.Todo(todo::kSaveFsync);
   UpdateSlots(t, update.node, update.config_epoch, update.slots);
 }

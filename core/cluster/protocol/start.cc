@@ -4,6 +4,7 @@
 
 #include "core/base/check.h"
 #include "core/cluster/protocol/membership.h"
+#include "core/cluster/protocol/parallel_elections.h"
 #include "core/cluster/protocol/slot_ownership.h"
 
 namespace gossamer {
@@ -110,6 +111,9 @@ void StartFrom(Turn& t, const NodesConf& conf) {
     s.current_epoch = std::max(s.current_epoch, node.config_epoch);
   }
   if (!s.rules.bugs.Has(Bug::kForgetsVote)) s.last_vote_epoch = conf.last_vote_epoch;
+  RestartVoteLog(s);
+  s.restarted = t.ms;
+  s.leases.needed = s.rules.leases && s.i_am_voting();
   AnnounceOptions(t);
   if (s.i_am_replica() && s.my_primary().valid()) t.out->Add(Replicate{s.my_primary(), false});
   t.Todo(todo::kUpdateState);

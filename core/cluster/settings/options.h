@@ -20,6 +20,9 @@ struct ClusterOptions {
   // cluster-election-delay: the unit D of election delays; 0 = as the rules say. DEVIATION: no
   // release can set it.
   Duration election_delay = {};
+  // cluster-dead-node-timeout: the node timeout of a peer whose machine refuses connections; 0 = as
+  // for all others. DEVIATION: no release has it.
+  Duration dead_node_timeout = {};
   int64_t replica_validity_factor = 10;  // cluster-replica-validity-factor; 0 = no limit
   int64_t migration_barrier = 1;         // cluster-migration-barrier
   bool allow_replica_migration = true;

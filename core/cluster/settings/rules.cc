@@ -113,6 +113,7 @@ Rules Gossamer() {
   r.forgotten_keep_away = true;
   r.late_shard_joins = true;
   r.claims_renew = true;
+  r.swaps_add_up = true;
   r.links_keep_identity = true;
   r.clear_my_primary_fail = true;
   r.promotion_clears_fail = true;
@@ -127,6 +128,13 @@ Rules Gossamer() {
   r.imports_spare_owners = true;
   r.heirs_have_data = true;
   r.heirs_learn_slots = true;
+  r.leases = true;
+  r.refusals_start_timeout = true;
+  r.replicas_raise_alarm = true;
+  r.suspicions_told = true;
+  r.suspicions_polled = true;
+  r.pings_paced = true;
+  r.epochs_apart = true;
   r.max_epoch_lead = uint64_t{1} << 32;
   return r;
 }

@@ -4,7 +4,8 @@
 // version. Each set is written after one patch release: "redis-7" after Redis 7.0.15, "valkey-8.0"
 // after 8.0.1 (without the fixes of 8.0.5, as the clusters that it was measured against),
 // "valkey-8.1" after 8.1.1, "valkey-9.0" after 9.0.4, "valkey-9.1" after 9.1.0. "gossamer" is 9.1
-// with known bugs mended and a shuffled gossip ring. SOURCE: core/cluster/PROTOCOL.md 2.
+// with known bugs mended, a shuffled gossip ring and a faster failover. SOURCE:
+// core/cluster/PROTOCOL.md 2.
 #ifndef GOSSAMER_CORE_CLUSTER_SETTINGS_RULES_H_
 #define GOSSAMER_CORE_CLUSTER_SETTINGS_RULES_H_
 
@@ -78,6 +79,7 @@ struct Rules {
   bool late_shard_joins = false;     // an empty primary follows the owner of its shard's slots
   bool claims_renew = false;         // who claims given up slots again has them again, at any time
   bool swap_moves_slots = true;      // a role swap inside a shard hands the slots over
+  bool swaps_add_up = false;         // also if the swap before it was missed
   bool promotion_clears_fail = false;  // a node that claims to be primary now is no longer FAIL
   bool bump_broadcasts = true;         // epoch bumps, demotions and REPLICATE are broadcast at once
   bool save_nofailover = false;
@@ -114,6 +116,15 @@ struct Rules {
   bool migration_broadcasts = true;   // a node that changes its shard tells everybody at once
   bool soft_reset_new_shard = true;   // a replica that is softly reset leaves its primary's shard
   bool any_reset_new_shard = false;   // a primary that is softly reset leaves its shard, too
+
+  // Faster failover. SOURCE: core/README.md, "Faster failover".
+  bool leases = false;                  // a primary serves only while nobody can have replaced it
+  bool refusals_start_timeout = false;  // a refused connection counts as an unanswered ping
+  bool replicas_raise_alarm = false;    // everybody probes a primary that its replica misses
+  bool suspicions_told = false;         // a voter tells the suspect's shard at once
+  bool suspicions_polled = false;       // about a suspicion that lasts somebody asks all voters
+  bool pings_paced = false;             // pings that are due together leave a few at a time
+  bool epochs_apart = false;            // shards elect at the same time, each in its own epoch
 
   // Texts.
   bool info_node_counts = true;  // cluster_nodes_pfail ... cluster_voting_nodes_fail

@@ -15,6 +15,7 @@ gossamer_layer(cluster_state
     event.h
     failure_reports.h
     gossip_ring.h
+    leases.h
     link_table.h
     memo.h
     peer_facts.h

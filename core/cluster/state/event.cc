@@ -53,7 +53,8 @@ constexpr std::array<std::string_view, kEventTypes> kEventNames = {
 };
 static_assert(!kEventNames.back().empty());
 
-constexpr std::array<std::string_view, 3> kStateReasons = {"none", "not-full-coverage", "minority"};
+constexpr std::array<std::string_view, 4> kStateReasons = {"none", "not-full-coverage", "minority",
+                                                           "no-lease"};
 
 constexpr std::array<std::string_view, 5> kCantFailovers = {"none", "data-age", "waiting-delay",
                                                             "expired", "waiting-votes"};

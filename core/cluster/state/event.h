@@ -68,7 +68,7 @@ inline constexpr size_t kEventTypes = static_cast<size_t>(EventType::kSlotsLost)
 // The event's name in reports and files, such as "pfail-set".
 std::string_view EventTypeName(EventType type);
 
-enum class StateReason : uint8_t { kNone, kNotFullCoverage, kMinority };
+enum class StateReason : uint8_t { kNone, kNotFullCoverage, kMinority, kNoLease };
 enum class CantFailover : uint8_t { kNone, kDataAge, kWaitingDelay, kExpired, kWaitingVotes };
 enum class VoteRefusal : uint8_t {
   kNotSafeToJoin,  // the voter restarted less than the writable delay ago

@@ -142,6 +142,11 @@ void PeerTable::ReplaceFlags(NodeKey key, int flags) {
   Refresh(key);
 }
 
+void PeerTable::SetKnowsLeases(NodeKey key, bool knows) {
+  knows ? SetMark(key, mark::kLeases) : ClearMark(key, mark::kLeases);
+  ++version_;
+}
+
 void PeerTable::CountVoter(const Hot& row, int sign) {
   if ((row.marks & mark::kHasSlots) == 0) return;
   const auto one = static_cast<uint32_t>(sign);

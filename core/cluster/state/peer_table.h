@@ -51,6 +51,8 @@ inline constexpr uint16_t kPlain = 0x0400;  // may be gossiped, with an entry th
                                             // flags and pong time
 inline constexpr uint16_t kClaimSincePing = 0x0800;  // its config epoch changed since ping_sent
 inline constexpr uint16_t kForgotMe = 0x1000;        // it says that it was told to forget this node
+inline constexpr uint16_t kLeases = 0x2000;          // its headers say that it knows leases
+inline constexpr uint16_t kRefuses = 0x4000;         // the last news of it is a refused connection
 }  // namespace mark
 
 // Times that few nodes have, so that rows need no room for them.
@@ -122,6 +124,10 @@ class PeerTable {
     return IsPrimary(key) && (hot_[key.value].marks & mark::kHasSlots) != 0;
   }
 
+  bool KnowsLeases(NodeKey key) const { return (marks(key) & mark::kLeases) != 0; }
+  void SetKnowsLeases(NodeKey key, bool knows);
+  bool Refuses(NodeKey key) const { return (marks(key) & mark::kRefuses) != 0; }
+
   const PeerFacts& facts(NodeKey key) const { return shared_facts(key).get(); }
   const SharedPeerFacts& shared_facts(NodeKey key) const {
     return facts_table_->at(cold_[key.value].facts);
@@ -152,7 +158,8 @@ class PeerTable {
   // The config epoch that counts for `key`: a replica of a known primary has its primary's. SOURCE:
   // core/cluster/PROTOCOL.md 3.1.
   Epoch NodeEpoch(NodeKey key) const;
-  // This number rises whenever facts, a role, FAIL, MIGRATE_TO or the membership changes.
+  // This number rises whenever facts, a role, FAIL, MIGRATE_TO, KnowsLeases or the membership
+  // changes.
   uint64_t version() const { return version_; }
   // This number rises whenever a node comes or goes.
   uint64_t membership() const { return membership_; }
@@ -250,6 +257,8 @@ class PeerTable {
   // owe an answer, are in a handshake or are PFAIL, unless they sleep, and those whose last answer
   // is older than `ping_interval_ms`.
   void CollectCronRows(MonoMs now, int64_t ping_interval_ms, std::vector<NodeKey>* rows);
+  // Has the next cron look at a row again that was due and got no ping.
+  void Postpone(NodeKey key) { Refresh(key); }
   // Says that a cron has nothing to do for `key` until then, unless its flags or marks change.
   void Sleep(NodeKey key, MonoMs until);
   void WakeAll();

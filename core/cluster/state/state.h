@@ -25,6 +25,7 @@
 #include "core/cluster/state/event.h"
 #include "core/cluster/state/failure_reports.h"
 #include "core/cluster/state/gossip_ring.h"
+#include "core/cluster/state/leases.h"
 #include "core/cluster/state/link_table.h"
 #include "core/cluster/state/memo.h"
 #include "core/cluster/state/peer_facts.h"
@@ -40,6 +41,7 @@ struct HostTables {
   PeerFactsTable facts;
   // The rest is scratch of the node that is at work, without meaning between uses.
   std::vector<NodeKey> rows;
+  std::vector<MonoMs> times;
   std::vector<uint32_t> chosen;  // by key: the stamp of the last message that told of the node
   uint32_t chosen_stamp = 0;
 };
@@ -88,6 +90,12 @@ struct Election {
     *this = Election{};
     epoch = last;
   }
+};
+
+// The votes that this process gave in epochs above `floor`; of others it knows nothing for certain.
+struct VoteLog {
+  Epoch floor;
+  std::map<Epoch, ShardId> given;
 };
 
 enum class ManualFailoverMode : uint8_t { kDefault, kForce, kTakeover };
@@ -141,6 +149,13 @@ struct OrphanCounts {
 struct MigrationPlan {
   NodeKey target;     // the primary to move to
   NodeKey candidate;  // the replica that moves
+};
+
+// What the peer table says of this node's company.
+struct Survey {
+  MonoMs at = kLongAgo;          // when the table was found changed
+  bool all_know_leases = false;  // of the nodes that are not FAIL
+  std::vector<NodeKey> heirs;    // of a voting primary: the other members of its shard
 };
 
 // An inbound link over which nothing has come yet.
@@ -231,6 +246,10 @@ struct State {
   EmptyClaim empty_claim;
   // Links whose send buffer is over the limit.
   std::vector<LinkId> over_limit;
+  MonoMs restarted = kLongAgo;  // when this process began from a nodes.conf
+  Memo<Survey> survey;          // by PeerTable::version()
+  Leases leases;
+  VoteLog vote_log;
   // It is last, so that what each message needs lies side by side before it.
   SlotMap slots;
 

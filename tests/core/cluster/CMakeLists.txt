@@ -28,6 +28,15 @@ gossamer_test(cluster_snapshot_test
   DEPS gossamer::cluster gossamer_input_log
   DATA)
 
+gossamer_test(faster_failover_test
+  SOURCES
+    command/explanation_test.cc
+    protocol/early_warning_test.cc
+    protocol/lease_fixture.h
+    protocol/lease_test.cc
+    protocol/parallel_elections_test.cc
+  DEPS gossamer::cluster_fixture)
+
 gossamer_test(cluster_rules_test
   SOURCES
     cluster_node_test.cc

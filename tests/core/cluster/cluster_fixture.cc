@@ -62,6 +62,7 @@ Cluster::Cluster(const ClusterSetup& setup) : options_(setup.options), now_(setu
   node_ = std::make_unique<ClusterNode>(setup.options, setup.rules, &tables_, ConfOfMyself(setup),
                                         setup.seed, /*label_index=*/0, now_, &effects_);
   keys_[setup.my_label] = tables_.pool.names().Intern(NameOf(setup.my_label));
+  s().restarted = kLongAgo;
   SettleHealth();
   FinishSaves();
   ClearEffects();
@@ -281,6 +282,7 @@ MessageRef Cluster::Make(NodeKey from, MessageType type, const Edit& edit) {
     header.config_epoch = peers().NodeEpoch(from);
     header.repl_offset = peers().repl_offset(from);
     header.slots = f.replicaof.valid() ? facts(f.replicaof).slots : f.slots;
+    if (peers().KnowsLeases(from)) header.mflags[signal_byte::kBits] = signal_bit::kLeases;
     if (IsHeartbeat(type)) FillHeartbeat(from, message);
   } else {
     header.flags = flag::kPrimary | flag::kMyself;

@@ -112,6 +112,19 @@ class SecondWinner : public Passing {
   }
 };
 
+// A primary that serves seems to have been replaced by another one with the same slots.
+class EarlySuccessor : public Passing {
+ public:
+  using Passing::Passing;
+  void OnEnd(Instant at) override {
+    const State& old = Break(1);
+    State& heir = Break(5);
+    heir.peers.EditFacts(
+        heir.myself, [&](PeerFacts* facts) { facts->slots = old.peers.facts(old.myself).slots; });
+    Passing::OnEvent(at, NodeIndex{5}, {.type = EventType::kElectionWon, .subject = old.myself});
+  }
+};
+
 class StaleDisk : public Passing {
  public:
   using Passing::Passing;
@@ -359,6 +372,7 @@ constexpr Sabotage kSabotages[] = {
     {"kept_writes", Make<ForgottenWrite>},    {"forgotten_stay", Make<BriefOblivion>},
     {"shard_settles", Make<ManyWins>},        {"one_primary", Make<SharedShard>},
     {"convergence", Make<LateDisagreement>},  {"false_fail", Make<FailOfTheLiving>},
+    {"one_writer", Make<EarlySuccessor>},
 };
 
 TEST(SabotageTest, ARunAsItIsBreaksNoRule) {

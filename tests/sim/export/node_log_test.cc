@@ -73,14 +73,16 @@ TEST(NodeLogTest, TellsTheStoryOfAFailover) {
   const std::string& winner = logs.at(3);
   size_t from = 0;
   for (const char* step :
-       {"FAIL message about ", "Cluster state changed: fail (not-full-coverage)",
-        "Election for the failed primary ", "Asking for votes to replace ", " (node 0) in epoch 4",
-        "Vote of ", "Election won in epoch 4 with 2 votes",
-        "Promoted to primary with config epoch 4", "Cluster state changed: ok"}) {
+       {"as failing: 2 voters have reported it", "Election for the failed primary ",
+        "Asking for votes to replace ", " (node 0) in epoch 4",
+        "Cluster state changed: fail (not-full-coverage)", "Vote of ",
+        "Election won in epoch 4 with 2 votes", "Promoted to primary with config epoch 4",
+        "Cluster state changed: ok"}) {
     const size_t at = winner.find(step, from);
     ASSERT_NE(at, std::string::npos) << step << " is not in\n" << winner.substr(from);
     from = at;
   }
+  EXPECT_THAT(logs.at(4), HasSubstr("FAIL message about "));
   EXPECT_THAT(winner, HasSubstr("4:M "));
   EXPECT_THAT(logs.at(2), ContainsRegex("Vote granted to [0-9a-f]{40} \\(node 3\\) for epoch 4"));
   EXPECT_THAT(logs.at(1), HasSubstr("(simulator) the process is stopped"));

@@ -92,9 +92,24 @@ TEST(WorldClients, WaitKeepsWhatItCounted) {
   EXPECT_GT(seen.errors[static_cast<size_t>(ClientError::kNotReplicated)], 100u);
 }
 
+// The dump is written at 301 s, and lacks what was on its way to the replica then.
+TEST(WorldClients, TheDumpOfAReplicaPromisesNoMoreThanItHad) {
+  Scenario scenario = Used();
+  scenario.replication.lag = Millis(500);
+  scenario.workload->rate = 50;
+  scenario.duration = Seconds(330);
+  scenario.timeline.push_back(Fault(FaultKind::kKill, Seconds(305), {0}));
+  scenario.timeline.push_back(Lasting(Fault(FaultKind::kKill, Seconds(315), {3}), Millis(300)));
+  const ClientResult seen = ResultOf(scenario);
+  EXPECT_GT(seen.first_lost, Instant{} + Seconds(300));
+  EXPECT_LT(seen.first_lost, Instant{} + Seconds(301));
+  EXPECT_TRUE(seen.broken_promises.empty());
+}
+
 // Clients that still reach a primary which the others have replaced write into the void.
 TEST(WorldClients, APrimaryThatIsCutOffTakesWritesThatAreLost) {
   Scenario scenario = Used();
+  scenario.config["cluster-node-timeout"] = "4000";
   scenario.timeline.push_back(Lasting(Fault(FaultKind::kPartition, Seconds(5), {0}), Seconds(8)));
   const ClientResult seen = ResultOf(scenario);
   EXPECT_GT(seen.lost, 30u);

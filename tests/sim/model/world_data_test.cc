@@ -71,9 +71,9 @@ TEST(WorldData, WhatACutOffPrimaryWentOnTakingIsLost) {
   ASSERT_EQ(watcher.lost.size(), 1u);
   const auto& [at, lost] = watcher.lost[0];
   EXPECT_GT(at, Instant{} + Seconds(13));
-  // T = 1 s, and up to a ping interval and a cron more.
-  EXPECT_GT(lost.writes, Millis(1000));
-  EXPECT_LT(lost.writes, Millis(1800));
+  // Its lease of T = 1 s was renewed up to 300 ms before, and the replica lagged by 50 ms.
+  EXPECT_GT(lost.writes, Millis(700));
+  EXPECT_LT(lost.writes, Millis(1150));
   EXPECT_EQ(lost.bytes, lost.writes.us);
 }
 

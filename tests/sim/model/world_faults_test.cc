@@ -79,6 +79,7 @@ TEST(WorldFaults, TheWayOfDyingHardlyMattersForDetection) {
 // fault.
 size_t SuspectAtOnce(FaultKind kind, uint64_t seed) {
   Scenario scenario = SixNodes();
+  scenario.rules = "valkey-9.1";
   scenario.shards = 15;
   scenario.config["cluster-node-timeout"] = "5000";
   scenario.cpu.preset = "redis-7";

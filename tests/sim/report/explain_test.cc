@@ -36,7 +36,7 @@ TEST(ExplainTest, TellsWhoFoundAVictimOutAndWhoReplacedIt) {
   size_t from = 0;
   for (const char* step :
        {"fault 0: kill of it", "suspects it (PFAIL): no answer for",
-        "a majority of the voting primaries suspects it", "marks it FAIL: 1 report",
+        "a majority of the voting primaries suspects it", "marks it FAIL: 2 reports",
         "wants to replace it and waits", "asks for votes to replace it, epoch",
         "wins its place with 2 votes", "takes its slots over",
         "hold PFAIL on it and 5 FAIL; it does not run"}) {

@@ -1,6 +1,6 @@
-// How a node dies makes no difference to when it is found out. Measured at T = 15 s with 30 nodes:
-// a median first FAIL of about 21.7 s after a kill and after a stop; the bounds leave room for the
-// sampling error of both.
+// In the releases, how a node dies makes no difference to when it is found out. Measured at T = 15
+// s with 30 nodes: a median first FAIL of about 21.7 s after a kill and after a stop; the bounds
+// leave room for the sampling error of both.
 
 #include <gtest/gtest.h>
 
@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/measure/phases.h"
@@ -40,6 +41,16 @@ Duration MedianFirstFail(const std::string& path, const std::string& rules) {
   return sim::Quantile(values, 50);
 }
 
+TEST(FasterDetectionTest, TakesLittleMoreThanTheTimeout) {
+  for (const auto& [mode, most_ms] :
+       {std::pair{"kill", 15500}, {"pause", 17300}, {"host_loss", 17300}}) {
+    const Duration median = MedianFirstFail(
+        std::string("scenarios/detection/death_modes_") + mode + ".yaml", "gossamer");
+    EXPECT_GE(median, Seconds(15)) << mode;
+    EXPECT_LE(median, Millis(most_ms)) << mode;
+  }
+}
+
 class DeathModesTest : public testing::TestWithParam<const char*> {};
 
 TEST_P(DeathModesTest, AreFoundOutInTheSameTime) {
@@ -51,8 +62,7 @@ TEST_P(DeathModesTest, AreFoundOutInTheSameTime) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(Rules, DeathModesTest,
-                         testing::Values("valkey-8.0", "valkey-9.1", "gossamer"),
+INSTANTIATE_TEST_SUITE_P(Rules, DeathModesTest, testing::Values("valkey-8.0", "valkey-9.1"),
                          [](const auto& info) {
                            std::string name = info.param;
                            std::erase_if(name, [](char c) { return c == '-' || c == '.'; });

@@ -103,7 +103,7 @@ TEST_F(CronTest, ADuePingGoesOnALinkThatThisCronOpens) {
   Cron(c_);
   EXPECT_EQ(Opened(c_), std::vector<NodeKey>{a_});
   EXPECT_FALSE(c_.peers().PingPending(a_));
-  c_.node().OnLinkDown(c_.now(), c_.out_link(a_), LinkError::kRefused, &c_.effects());
+  c_.node().OnLinkDown(c_.now(), c_.out_link(a_), LinkError::kUnreachable, &c_.effects());
   c_.Advance(kHalf + Millis(1));
   c_.ClearEffects();
   Cron(c_);
@@ -556,6 +556,7 @@ TEST_F(NoMeetRepairTest, UntilEightZeroThereIsNone) {
 // ---- A manual failover ----
 
 TEST_F(CronTest, ThePausedForReplicaIsPingedByEachCron) {
+  c_.s().rules.leases = false;
   c_.GiveSlots(c_.me(), {{10, 19}});
   const NodeKey r = c_.AddReplica("r", c_.me());
   c_.Deliver(r, MessageType::kMfStart);
@@ -571,6 +572,7 @@ TEST_F(CronTest, ThePausedForReplicaIsPingedByEachCron) {
 }
 
 TEST_F(CronTest, TheReplicaOfAnEndedFailoverIsNot) {
+  c_.s().rules.leases = false;
   c_.GiveSlots(c_.me(), {{10, 19}});
   const NodeKey r = c_.AddReplica("r", c_.me());
   c_.Deliver(r, MessageType::kMfStart);

@@ -140,6 +140,7 @@ TEST_F(Voter90Test, RestartIsNoObstacleUntil90) {
 }
 
 TEST_F(VoterTest, NotForAnOldEpoch) {
+  c.s().rules.epochs_apart = false;
   Request(r, 4);
   EXPECT_EQ(Refusal(), VoteRefusal::kOldEpoch);
 }
@@ -215,6 +216,7 @@ TEST_F(VoterTest, ForcedRequestNeedsNoFailure) {
 }
 
 TEST_F(VoterTest, ForceLiftsNoOtherCondition) {
+  c.s().rules.epochs_apart = false;
   Request(r, 4, Force);
   EXPECT_EQ(Refusal(), VoteRefusal::kOldEpoch);
   Request(r, 6, [](Message* m) {
@@ -359,6 +361,7 @@ TEST_F(VoterTest, ReasonsComeInOrder) {
     if (refused.size() != 1) return std::nullopt;
     return static_cast<VoteRefusal>(refused[0].value);
   };
+  v.s().rules.epochs_apart = false;
   EXPECT_EQ(ask(), VoteRefusal::kNotSafeToJoin);
   v.s().health.safe_to_join = true;
   EXPECT_EQ(ask(), VoteRefusal::kOldEpoch);

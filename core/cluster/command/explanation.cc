@@ -1,0 +1,211 @@
+#include "core/cluster/command/explanation.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "core/cluster/protocol/cron.h"
+#include "core/cluster/protocol/failure_detector.h"
+#include "core/cluster/protocol/lease.h"
+
+namespace gossamer {
+namespace {
+
+// Where all peers are explained, lists of names end after so many.
+constexpr size_t kNamesListed = 5;
+
+std::string SpanText(int64_t ms) {
+  return absl::StrCat(std::max<int64_t>(ms, 0) / 1000, ".", std::max<int64_t>(ms, 0) / 100 % 10,
+                      " s");
+}
+
+class Explainer {
+ public:
+  Explainer(const State& s, MonoMs now, const NameInLog& name, size_t names_listed)
+      : s_(s),
+        peers_(s.peers),
+        reports_(s.reports),
+        now_(now),
+        name_(name),
+        names_listed_(names_listed) {}
+
+  std::string Everything() {
+    Line("This node is ", name_(s_.myself), ", ", Role(s_.myself), ".");
+    ClusterState();
+    if (s_.i_am_primary()) Lease();
+    if (s_.i_am_replica()) Line("  ", Failover());
+    std::vector<NodeKey> missed;
+    for (const NodeKey node : peers_.order()) {
+      if (node != s_.myself && IsMissed(node)) missed.push_back(node);
+    }
+    for (const NodeKey node : ByName(missed)) Peer(node);
+    Line("Peers that are neither silent nor reported: ", peers_.size() - 1 - missed.size(), " of ",
+         peers_.size() - 1, ".");
+    return text_;
+  }
+
+  const std::string& Peer(NodeKey node) {
+    Line(name_(node), " is ", Role(node), ".");
+    Silence(node);
+    if (!peers_.Has(node, flag::kFail)) {
+      Reports(node);
+      return text_;
+    }
+    const MonoMs since = peers_.moment(node, Moment::kFail);
+    Line("  ", since == kLongAgo ? "It is FAIL" : "It has been FAIL for " + SpanText(now_ - since),
+         ".");
+    if (peers_.IsVoting(node)) Heirs(node);
+    return text_;
+  }
+
+ private:
+  template <class... Parts>
+  void Line(const Parts&... parts) {
+    absl::StrAppend(&text_, parts..., "\n");
+  }
+
+  std::vector<NodeKey> ByName(std::vector<NodeKey> nodes) const {
+    std::ranges::sort(nodes,
+                      [this](NodeKey a, NodeKey b) { return peers_.name(a) < peers_.name(b); });
+    return nodes;
+  }
+
+  std::string Names(const std::vector<NodeKey>& nodes) const {
+    std::vector<std::string> names;
+    for (const NodeKey node : ByName(nodes)) {
+      if (names.size() < names_listed_) names.push_back(name_(node));
+    }
+    const size_t more = nodes.size() - names.size();
+    return absl::StrJoin(names, ", ") + (more == 0 ? "" : absl::StrCat(" and ", more, " more"));
+  }
+
+  std::string Role(NodeKey node) const {
+    if (peers_.Has(node, flag::kHandshake)) return "in a handshake";
+    if (!peers_.IsReplica(node))
+      return absl::StrCat("a primary with ", peers_.slot_count(node), " slots");
+    const NodeKey primary = peers_.facts(node).replicaof;
+    return "a replica of " + (primary.valid() ? name_(primary) : "an unknown node");
+  }
+
+  bool IsMissed(NodeKey node) {
+    const bool late = peers_.PingPending(node) && now_ - peers_.ping_sent_ms(node) > kCronPeriodMs;
+    return late || peers_.Refuses(node) || peers_.Has(node, flag::kPfail | flag::kFail) ||
+           reports_.Count(node, now_) > 0;
+  }
+
+  void ClusterState() {
+    const Health& h = s_.health;
+    Line("  Its cluster state is ", h.ok ? "ok" : "fail", ". It reaches ", h.reachable, " of ",
+         h.size, " voting primaries; a quorum is ", s_.quorum(), ".");
+    if (s_.slots.assigned() != kSlots)
+      Line("  Slots without an owner: ", kSlots - s_.slots.assigned(), ".");
+    if (h.failed_owner)
+      Line("  Owners of slots that are FAIL: ", peers_.voters().failed_owners, ".");
+    const bool covered =
+        !s_.options.require_full_coverage || (s_.slots.assigned() == kSlots && !h.failed_owner);
+    if (!h.ok && covered && h.reachable >= s_.quorum() && HoldsLease(s_, now_)) {
+      Line("  It has just started or left a minority, and listens for news before it serves.");
+    }
+  }
+
+  void Lease() {
+    const Leases& leases = s_.leases;
+    if (!leases.needed) return;
+    if (now_ < leases.begin) {
+      Line("  It waits for the lease of its predecessor to end, at most ",
+           SpanText(leases.begin - now_), " more.");
+    } else if (now_ < leases.end) {
+      Line("  Its lease lasts ", SpanText(leases.end - now_), " more.");
+    } else {
+      Line("  It has no lease: neither its whole shard nor a quorum grants one.");
+    }
+  }
+
+  std::string Failover() const {
+    const Election& e = s_.election;
+    const NodeKey primary = s_.my_primary();
+    if (!primary.valid()) return "No failover: it does not know its primary.";
+    if (s_.manual_failover.active()) {
+      if (!s_.manual_failover.can_start)
+        return "A manual failover waits for the last writes of its primary.";
+    } else if (!peers_.Has(primary, flag::kFail)) {
+      return "No failover: its primary is not FAIL.";
+    } else if (s_.options.replica_no_failover) {
+      return "No failover: cluster-replica-no-failover is set, or it has no complete data.";
+    }
+    if (e.reason == CantFailover::kDataAge)
+      return "No failover: its data are too old for cluster-replica-validity-factor.";
+    if (!e.plan) return "No election is planned yet.";
+    if (!e.request) {
+      return absl::StrCat("It asks for votes in ", SpanText(e.plan->at - now_), "; before it come ",
+                          e.plan->rank, " replicas of its shard and ", e.plan->failed_primary_rank,
+                          " other shards.");
+    }
+    return absl::StrCat("It asked for votes ", SpanText(now_ - e.request->at), " ago, in epoch ",
+                        e.epoch.value, ", and has ", e.votes, " of ", s_.quorum(),
+                        e.reason == CantFailover::kExpired ? ". It asks again after 4 T." : ".");
+  }
+
+  void Silence(NodeKey node) {
+    const MonoMs heard = peers_.data_received_ms(node);
+    Line(heard == kLongAgo ? "  No message has come from it"
+                           : "  Its last message came " + SpanText(now_ - heard) + " ago",
+         peers_.Refuses(node) ? "; its machine refuses connections." : ".");
+    if (!peers_.PingPending(node) || peers_.Has(node, flag::kFail)) return;
+    const MonoMs asked = peers_.ping_sent_ms(node);
+    const int64_t left_ms = std::max(asked, heard) + TimeoutOfMs(s_, node) - now_;
+    Line("  It has owed an answer for ", SpanText(now_ - asked), ", and is suspected ",
+         peers_.Has(node, flag::kPfail) ? "(PFAIL)" : "in " + SpanText(left_ms), ".");
+  }
+
+  void Reports(NodeKey node) {
+    std::vector<bool> reported(peers_.row_count());
+    reports_.ForEachReporter(node, now_, [&](NodeKey voter) { reported[voter.value] = true; });
+    reported[s_.myself.value] = peers_.Has(node, flag::kPfail);
+    std::vector<NodeKey> reporters;
+    std::vector<NodeKey> others;
+    for (const NodeKey voter : peers_.order()) {
+      if (peers_.IsVoting(voter) && voter != node)
+        (reported[voter.value] ? reporters : others).push_back(voter);
+    }
+    if (reporters.empty()) return Line("  No voter reports it; FAIL takes ", s_.quorum(), ".");
+    Line("  Reported by ", Names(reporters), ".");
+    if (reporters.size() >= s_.quorum())
+      return Line("  That is a quorum; FAIL also takes this node's own suspicion.");
+    Line("  FAIL lacks ", s_.quorum() - reporters.size(), " of ", s_.quorum(), " reports",
+         others.empty() ? ", and there is no other voter" : "; none has come from " + Names(others),
+         ".");
+  }
+
+  void Heirs(NodeKey primary) {
+    std::vector<NodeKey> replicas;
+    peers_.ForEachReplica(primary, [&](NodeKey replica) { replicas.push_back(replica); });
+    if (replicas.empty()) Line("  No failover: it has no replica.");
+    for (const NodeKey replica : ByName(replicas)) {
+      Line("  Its replica ", name_(replica),
+           peers_.Has(replica, flag::kPfail | flag::kFail) ? " is failing, too."
+           : peers_.Has(replica, flag::kNoFailover)
+               ? " says that it does not fail over."
+               : " may take over; its own explanation says what it waits for.");
+    }
+  }
+
+  const State& s_;
+  const PeerTable& peers_;
+  FailureReports reports_;  // a copy, as counting drops old ones
+  MonoMs now_;
+  const NameInLog& name_;
+  size_t names_listed_;
+  std::string text_;
+};
+
+}  // namespace
+
+std::string Explanation(const State& s, Instant now, NodeKey about, const NameInLog& name) {
+  const MonoMs ms = now.us / 1000;
+  if (!about.valid() || about == s.myself) return Explainer(s, ms, name, kNamesListed).Everything();
+  return Explainer(s, ms, name, s.peers.size()).Peer(about);
+}
+
+}  // namespace gossamer

@@ -1,0 +1,37 @@
+// Early warning: the wait for a dead node starts soon after its death, and its outcome travels at
+// once.
+//
+// Nothing here shortens the wait itself: each reporter has had no answer for T. A primary without
+// leases that may only be cut off is left to the heartbeats, as it stops no sooner than they find
+// it out. DEVIATION: the releases have heartbeats only. SOURCE: core/README.md, "Faster failover".
+#ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_EARLY_WARNING_H_
+#define GOSSAMER_CORE_CLUSTER_PROTOCOL_EARLY_WARNING_H_
+
+#include "core/cluster/state/state.h"
+
+namespace gossamer {
+
+// Notes how the outbound link to `peer` ended.
+void NoteLinkEnd(Turn& t, NodeKey peer, bool refused);
+
+// Tells everybody when this node's primary no longer asks for its lease. The cron calls it.
+void WatchPrimary(Turn& t);
+// Probes the primary that `replica` misses.
+void HandleAlarm(Turn& t, NodeKey replica);
+
+// Tells the shard of `suspect` that this voter has begun or ceased to suspect it.
+void TellOfSuspicion(Turn& t, NodeKey suspect);
+// Tells it again where a primary is FAIL and not replaced: its replicas may have missed the FAIL,
+// and heartbeats seldom speak of such a node. The cron calls it.
+void RemindHeirs(Turn& t);
+// True when a FAIL of `node` would have its replica of a release ask for votes in the epoch of
+// another election that has just begun. They might split the votes, and wait 4 T.
+bool FailWouldCollide(const Turn& t, NodeKey node);
+// Declares the FAILs that had to wait for that reason. The cron calls it.
+void RetryFails(Turn& t);
+// Asks all voters, now and then, while a suspicion lasts. The cron calls it.
+void PollVoters(Turn& t);
+
+}  // namespace gossamer
+
+#endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_EARLY_WARNING_H_

@@ -1,0 +1,22 @@
+# yaml-language-server: $schema=../../tools/schema/scenario.schema.json
+# Two hundred primaries without replicas; one is killed. No member of its shard collects the reports,
+# and with T = 30s heartbeats are rare.
+#
+# From T / 8 after the suspicion one node in T / 8 asks all voters; the limit gives it three times as
+# long.
+#
+# Fails with: no-poll
+version: 1
+name: nobody_to_tell
+about: Somebody asks the voters about a suspect that has no replica.
+seed: 3
+cluster:
+  shards: 200
+  replicas_per_shard: 0
+  config: {cluster-node-timeout: 30s}
+duration: 110s
+timeline:
+  - {at: 60s, fault: kill, target: {node: 0}}
+expect:
+  - {metric: fail.max, max: 45s}
+  - {invariant: all}

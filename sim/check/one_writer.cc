@@ -1,0 +1,84 @@
+#include "sim/check/one_writer.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+
+namespace gossamer::sim {
+
+void OneWriter::Begin() {
+  timeout_ = probe().node_timeout();
+  ordered_.assign(probe().node_count(), false);
+  for (uint32_t i = 0; i < probe().node_count(); ++i) CheckPremises(NodeIndex{i});
+}
+
+void OneWriter::CheckPremises(NodeIndex node) {
+  if (probe().peers(node) == nullptr) return;
+  promised_ &= probe().has_leases(node) && probe().options(node).node_timeout == timeout_;
+}
+
+void OneWriter::OnIncident(Instant /*at*/, const Incident& incident) {
+  promised_ &= !incident.item->config.contains("cluster-node-timeout");
+}
+
+void OneWriter::OnRestart(Instant /*at*/, NodeIndex node, bool /*with_disk*/) {
+  CheckPremises(node);
+}
+
+bool OneWriter::KnowsAsHeir(NodeIndex primary, NodeIndex heir) const {
+  const PeerTable* peers = probe().peers(primary);
+  const NodeKey key = probe().peers(heir)->myself();
+  return peers->Contains(key) &&
+         peers->facts(key).shard_id == peers->facts(peers->myself()).shard_id;
+}
+
+// Quorums of different voters need not meet.
+bool OneWriter::VotersDiffer(const Replacement& pair) const {
+  const PeerTable* old = probe().peers(pair.predecessor);
+  const PeerTable& heir = *probe().peers(pair.successor);
+  return old != nullptr && std::ranges::any_of(heir.order(), [&](NodeKey key) {
+           const bool votes = old->Contains(key) && old->IsVoting(key);
+           return key != heir.myself() && key != old->myself() && heir.IsVoting(key) != votes;
+         });
+}
+
+SlotSet OneWriter::Served(Instant at, NodeIndex node) const {
+  const PeerTable* peers = probe().peers(node);
+  if (peers == nullptr || !probe().state_ok(node) || at >= probe().lease_end(node)) return {};
+  return peers->facts(peers->myself()).slots->set();
+}
+
+bool OneWriter::Overlaps(Instant at, const Replacement& pair) {
+  if (!promised_ || probe().peers(pair.predecessor) == nullptr) return false;
+  // What a node decides in a turn counts for clients when the turn is over.
+  const Instant then = std::max(at, probe().busy_until(pair.successor));
+  SlotSet both = Served(then, pair.predecessor);
+  both &= Served(then, pair.successor);
+  if (both.empty() || !KnowsAsHeir(pair.predecessor, pair.successor)) return false;
+  const bool leased = probe().lease_end(pair.predecessor) != kNever;
+  if (leased && (pair.voters_differed || VotersDiffer(pair))) return false;
+  Report(at, pair.successor,
+         absl::StrCat(NodeText(pair.successor), " serves ", both.count(), " slots for which ",
+                      NodeText(pair.predecessor), ", which it replaced, still accepts writes"));
+  return true;
+}
+
+void OneWriter::OnEvent(Instant at, NodeIndex node, const Event& event) {
+  if (event.type == EventType::kElectionStarted) ordered_[node.value] = event.value != 0;
+  const bool won = event.type == EventType::kElectionWon && !ordered_[node.value];
+  if (won && probe().IndexOf(event.subject) != NodeIndex{}) {
+    replacements_.push_back({probe().IndexOf(event.subject), node});
+    replacements_.back().voters_differed = VotersDiffer(replacements_.back());
+  }
+  const bool demoted = event.type == EventType::kBecameReplica;
+  if (!won && !demoted && event.type != EventType::kStateChanged) return;
+  std::erase_if(replacements_, [&](const Replacement& pair) {
+    return (pair.predecessor == node || pair.successor == node) && (demoted || Overlaps(at, pair));
+  });
+}
+
+void OneWriter::OnSecond(Instant at) {
+  std::erase_if(replacements_, [&](const Replacement& pair) { return Overlaps(at, pair); });
+}
+
+}  // namespace gossamer::sim

@@ -1,0 +1,52 @@
+// one_writer: no successor serves while the primary that it replaced may still accept writes.
+//
+// A node may accept writes if a client that reached it would get no error, so the rule holds for
+// every client, and a stopped process counts. It follows from leases, and is judged where those
+// promise it: all nodes have them, with one timeout; no operator forced the failover; the old
+// primary knew its successor as a member of its shard. Where that primary has a lease all the same,
+// the two must also agree on who votes. SOURCE: core/README.md, "Faster failover".
+#ifndef GOSSAMER_SIM_CHECK_ONE_WRITER_H_
+#define GOSSAMER_SIM_CHECK_ONE_WRITER_H_
+
+#include <string_view>
+#include <vector>
+
+#include "sim/check/checker.h"
+
+namespace gossamer::sim {
+
+class OneWriter : public Checker {
+ public:
+  std::string_view name() const override { return "one_writer"; }
+  std::string_view rule() const override {
+    return "with leases, no successor serves while the old primary may still accept writes";
+  }
+  void OnEvent(Instant at, NodeIndex node, const Event& event) override;
+  void OnIncident(Instant at, const Incident& incident) override;
+  void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
+  void OnSecond(Instant at) override;
+
+ private:
+  struct Replacement {
+    NodeIndex predecessor;
+    NodeIndex successor;
+    bool voters_differed = false;  // at the election
+  };
+
+  void Begin() override;
+  void CheckPremises(NodeIndex node);
+  bool KnowsAsHeir(NodeIndex primary, NodeIndex heir) const;
+  bool VotersDiffer(const Replacement& pair) const;
+  SlotSet Served(Instant at, NodeIndex node) const;
+  // Reports the pair and returns true if both serve a slot.
+  bool Overlaps(Instant at, const Replacement& pair);
+
+  bool promised_ = true;
+  Duration timeout_;
+  std::vector<bool> ordered_;  // by node: an operator asked for its last election
+  std::vector<Replacement> replacements_;
+};
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_CHECK_ONE_WRITER_H_
