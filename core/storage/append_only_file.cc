@@ -228,9 +228,11 @@ void AppendOnlyFile::RemoveObsolete() {
     for (const std::string& path : paths) storage->Remove(path);
     return absl::OkStatus();
   };
+  facts_.removing = true;
   // The manifest need not name them any more.
   storage_.InBackground(remove, [this](const absl::Status& /*removed*/) {
     files_.Replace(files_.manifest()).IgnoreError();
+    facts_.removing = false;
   });
 }
 

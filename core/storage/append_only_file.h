@@ -29,6 +29,7 @@ namespace gossamer {
 // What INFO tells.
 struct AofFacts {
   bool rewriting = false;
+  bool removing = false;  // the files that a rewrite has made obsolete
   bool scheduled = false;
   bool last_ok = true;
   int64_t last_seconds = -1;     // that the last rewrite took

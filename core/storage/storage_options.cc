@@ -7,6 +7,7 @@
 namespace gossamer {
 
 std::string StoredPath(const StorageOptions& options, const std::string& name) {
+  if (name.starts_with('/')) return name;
   const bool separated = options.directory.empty() || options.directory.ends_with('/');
   return options.directory + (separated ? "" : "/") + name;
 }

@@ -33,7 +33,7 @@ struct StorageOptions {
   int64_t aof_rewrite_percentage = 100;  // 0: never by itself
 };
 
-// Returns the path of a name in the directory.
+// Returns the path of a name in the directory. An absolute one stays.
 std::string StoredPath(const StorageOptions& options, const std::string& name);
 std::string DumpPath(const StorageOptions& options);
 // What a dump of the data says besides the keys, and in which form.

@@ -14,6 +14,7 @@
 #include "core/commands/permissions.h"
 #include "core/storage/append_only_file.h"
 #include "tools/gossamer_server/bus_calls.h"
+#include "tools/gossamer_server/server_clock.h"
 
 namespace gossamer::server {
 namespace {
@@ -256,6 +257,13 @@ bool ClientConnection::WaitsInVain() const {
   return ::poll(&hung_up, 1, 0) > 0;
 }
 
+// Commands see the time at which their turn began. If they took long, or the process was stopped, a
+// successor may serve by now, and what they wrote must not be acknowledged.
+bool ClientConnection::LeaseIsOver() {
+  port_.TakeRenewal();
+  return port_.data_.lease_end != kNever && SampleClocks().mono >= port_.data_.lease_end;
+}
+
 void ClientConnection::Serve() { ServeBytes(input(), 0); }
 
 bool ClientConnection::ServeBytes(std::string_view bytes, size_t received) {
@@ -276,6 +284,10 @@ void ClientConnection::RunAll(std::string_view bytes) {
   CountInput(bytes.size());
   CountMemory();
   const uint64_t end = CycleClock::Ticks() + port_.clock_.TicksOf(ClientPort::kTurnTime);
+  const DataState& data = port_.data_;
+  port_.TakeRenewal();
+  const bool served = data.now.mono < data.lease_end;
+  const uint64_t changes = data.stats.changes;
   bool more = true;
   while (more && MayRun()) {
     if (CycleClock::Ticks() > end) {
@@ -283,6 +295,10 @@ void ClientConnection::RunAll(std::string_view bytes) {
       break;
     }
     bytes.remove_prefix(RunSome(bytes, &more));
+  }
+  if (served && data.stats.changes != changes && LeaseIsOver()) {
+    port_.log_->Warning("Closing client whose writes outlasted the lease: " + session_.address);
+    return Close();
   }
   if (closed_ || WaitsInVain()) return Close();
   if (TooMuchOutput()) return EndForOutput("hard");
@@ -354,6 +370,7 @@ size_t ClientConnection::RunSome(std::string_view bytes, bool* more) {
 }
 
 void ClientConnection::RunOne(const Request& request, size_t bytes) {
+  port_.TakeRenewal();
   const bool replica = session_.replica;
   const size_t reply_at = out_.size();
   const auto run = [&] { return Run(request, &port_.data_, port_.host_, &session_, &out_.text()); };

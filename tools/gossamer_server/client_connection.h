@@ -95,6 +95,7 @@ class ClientConnection final : public Watched {
   bool MayRead() const;
   bool TooMuchOutput() const;
   bool WaitsInVain() const;
+  bool LeaseIsOver();
   void QueueReplies();
   void MoveTo(ClientWorker* worker);
   const OutputLimit& Limit() const;

@@ -284,7 +284,8 @@ void ClientPort::ShowMonitors(std::string_view line) {
 void ClientPort::CloseAll() {
   for (const auto& listener : listeners_) loop_->Forget(listener->descriptor());
   listeners_.clear();
-  if (std::exchange(local_, nullptr) != nullptr) ::unlink(UnixSocketPath(config_).c_str());
+  if (std::exchange(local_, nullptr) != nullptr)
+    ::unlink(StoredPath(config_, config_.unix_socket).c_str());
   while (!connections_.empty()) connections_.begin()->second->Close();
   for (const auto& worker : workers_) worker->EndRetired();
 }

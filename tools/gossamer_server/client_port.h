@@ -10,6 +10,8 @@
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_CLIENT_PORT_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_CLIENT_PORT_H_
 
+#include <algorithm>
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -73,6 +75,9 @@ class ClientPort {
   // The worker of the data's thread, which that thread gives its turns.
   ClientWorker& own() { return *workers_.front(); }
 
+  // Tells of a longer lease at once, also while a long command runs. To be called on any thread.
+  void RenewLease(Instant end) { renewed_us_.store(end.us, std::memory_order_relaxed); }
+
   // To be called every second.
   void CheckLimits();
   // Lets those go on who wait for writes to be allowed, for replicas or for elements, if their time
@@ -101,6 +106,9 @@ class ClientPort {
   class Listener;
   struct Thread;
 
+  void TakeRenewal() {
+    data_.lease_end = std::max(data_.lease_end, {renewed_us_.load(std::memory_order_relaxed)});
+  }
   // Ends the largest clients until the others fit into maxmemory-clients.
   void EvictClients();
   absl::Status Listen(const ServerConfig& config, bool tls);
@@ -127,7 +135,7 @@ class ClientPort {
   CommandMeter meter_{config_, clock_, &data_};
   ServerStats stats_;
   std::vector<std::unique_ptr<Listener>> listeners_;
-  Listener* local_ = nullptr;  // among them, that of the Unix socket
+  Listener* local_ = nullptr;                                // among them, that of the Unix socket
   std::vector<std::unique_ptr<Listener>> closed_listeners_;  // until the loop retires them
   bool accepting_ = true;
   std::map<uint64_t, std::unique_ptr<ClientConnection>> connections_;  // by id
@@ -135,6 +143,7 @@ class ClientPort {
   size_t memory_bytes_ = 0;  // of all clients but replicas
   size_t input_bytes_ = 0;   // of all clients
   uint64_t last_id_ = 0;
+  std::atomic<int64_t> renewed_us_ = 0;
 };
 
 }  // namespace gossamer::server

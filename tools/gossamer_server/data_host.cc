@@ -314,6 +314,8 @@ void DataHost::Route(std::shared_ptr<const Routing> routing) {
 }
 
 void DataHost::ServeUntil(Instant lease_end) {
+  // That none is needed any more must not overtake the routing that says why.
+  if (lease_end != kNever) clients_.RenewLease(lease_end);
   asked_.emplace_back([this, lease_end] { data_.lease_end = lease_end; });
 }
 

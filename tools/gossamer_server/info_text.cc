@@ -197,7 +197,8 @@ void AddPersistence(const ServerFacts& facts, const DataState& data, Sections* o
   }
   const AofFacts& aof = facts.aof;
   out->Add("aof_enabled", data.aof.on ? 1 : 0);
-  out->Add("aof_rewrite_in_progress", aof.rewriting ? 1 : 0);
+  // Whoever copies the directory waits for this, and must not see files go.
+  out->Add("aof_rewrite_in_progress", aof.rewriting || aof.removing ? 1 : 0);
   out->Add("aof_rewrite_scheduled", aof.scheduled ? 1 : 0);
   out->Add("aof_last_rewrite_time_sec", aof.last_seconds);
   out->Add("aof_current_rewrite_time_sec", aof.current_seconds);

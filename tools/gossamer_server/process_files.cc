@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <filesystem>
 #include <fstream>
 #include <utility>
 
@@ -23,7 +22,7 @@ absl::Status WriteNumberFile(const std::string& path, int64_t number) {
 
 PidFile::PidFile(const ServerConfig& config, Log* log) {
   if (config.pid_file.empty()) return;
-  path_ = (std::filesystem::path(config.directory) / config.pid_file).string();
+  path_ = StoredPath(config, config.pid_file);
   const absl::Status written = WriteNumberFile(path_, ::getpid());
   if (written.ok()) return;
   log->Warning(ToStd(written.message()));

@@ -125,12 +125,8 @@ absl::Status OpenListeners(const ServerConfig& config, uint16_t port, const std:
   return listening;
 }
 
-std::string UnixSocketPath(const ServerConfig& config) {
-  return (std::filesystem::path(config.directory) / config.unix_socket).string();
-}
-
 absl::StatusOr<int> OpenUnixListener(const ServerConfig& config) {
-  const std::string path = UnixSocketPath(config);
+  const std::string path = StoredPath(config, config.unix_socket);
   const std::string what = "cannot listen for clients on " + path;
   sockaddr_un address{AF_UNIX, {}};
   if (path.size() >= sizeof(address.sun_path)) return absl::ErrnoToStatus(ENAMETOOLONG, what);

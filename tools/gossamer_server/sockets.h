@@ -33,9 +33,7 @@ absl::Status ListenOn(const ServerConfig& config, uint16_t port, const std::stri
 absl::Status OpenListeners(const ServerConfig& config, uint16_t port, const std::string& what,
                            std::vector<int>* descriptors);
 
-// Returns the path of the Unix socket. REQUIRES: the configuration names one.
-std::string UnixSocketPath(const ServerConfig& config);
-// Listens there, in place of a socket that an earlier process has left.
+// Listens on the Unix socket, in place of a socket that an earlier process has left.
 absl::StatusOr<int> OpenUnixListener(const ServerConfig& config);
 
 struct ClientAddress {
