@@ -81,7 +81,8 @@ class Slab {
   std::array<Page*, kMostSmall / 8 + 1> open_{};  // pages with a free cell, by class
   Page* empty_ = nullptr;
   std::vector<void*> chunks_;
-  std::map<const void*, std::shared_ptr<const void>> shared_;  // for look-ups only
+  // lint: allow(pointer-key) it is for look-ups only; nothing goes through it in order
+  std::map<const void*, std::shared_ptr<const void>> shared_;
   char* chunk_at_ = nullptr;
   char* chunk_end_ = nullptr;
   size_t small_count_ = 0;
