@@ -172,6 +172,7 @@ class MigrationTest(case.Case):
             self.target.start()
             until(lambda: self.target.replication()["connected_slaves"] == "1", "the replica to be back")
             until_agree(self.all, "the target to be back")
+            until(lambda: self.target.info()["cluster_state"] == "ok", "the target to vote again")
 
         def fail_over():
             replica("CLUSTER", "FAILOVER")

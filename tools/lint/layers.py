@@ -26,7 +26,7 @@ CORE: dict[str, tuple[str, ...]] = {
     "scripting": ("base", "resp"),
     "keyspace": ("base", "slots"),
     "replication": ("base", "resp"),
-    "persistence": ("base", "keyspace"),
+    "persistence": ("base", "slots", "keyspace"),
     "commands": ("base", "slots", "bus", "cluster", "resp", "scripting", "keyspace", "replication", "persistence"),
     "storage": ("base", "persistence", "commands"),
     "node": ("base", "slots", "bus", "cluster", "resp", "scripting", "keyspace", "replication", "persistence", "commands"),
