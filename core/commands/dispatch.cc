@@ -433,7 +433,11 @@ Request Prepare(const DataState& data, const Session& session, Words words) {
   // The history has changes under their usual names, whatever clients have to call them.
   if (command == nullptr && session.replays()) {
     const Command* const row = data.commands.FindRow(Lower(words[0]));
-    if (row != nullptr && row->Has(CommandFlag::kWrite)) command = row;
+    constexpr std::array<std::string_view, 4> kFraming = {"select", "multi", "exec", "ping"};
+    if (row != nullptr &&
+        (row->Has(CommandFlag::kWrite) || std::ranges::count(kFraming, row->name) != 0)) {
+      command = row;
+    }
   }
   return PrepareAs(command, data, session, words);
 }
@@ -493,7 +497,8 @@ static const Command* RunOne(const Request& request, DataState* data, CommandHos
   ReplyWriter reply(session->reply_protocol(), out);
   const size_t before = out->size();
   Dispatcher dispatcher(request, data, host, session, &reply);
-  const bool imports = session->imports_slots;
+  // A command that another one runs owes its reply to that one.
+  const bool imports = session->imports_slots && !request.permitted;
   dispatcher.Run();
   if (session->runs_anew()) return nullptr;
   // A wait is over however its command ends, also when that is refused.

@@ -81,7 +81,7 @@ struct Payload final : RdbSink {
     const size_t texts_each = type == ValueType::kList || type == ValueType::kSet ? 1 : 2;
     // A primary of an older release may have taken it.
     const bool distinct =
-        call.session.from_primary || collection->size() * texts_each == elements.size();
+        call.session.replays() || collection->size() * texts_each == elements.size();
     return distinct ? absl::OkStatus() : absl::DataLossError("an element that is there twice");
   }
   absl::Status OnStream(DatabaseId /*database*/, std::string_view /*key*/, Stream&& stream,

@@ -19,6 +19,8 @@ PrimaryStream::PrimaryStream(DataState* data, CommandHost* host, std::string nod
 void PrimaryStream::GiveUp(std::string_view why) {
   if (!data_.complete) return;
   data_.complete = false;
+  // No EXEC runs any more, and the stream would be kept for it without end.
+  session_.transaction.Take();
   ++data_.data_sets;
   problem_ = std::string(why);
   host_.BeforeFlush();

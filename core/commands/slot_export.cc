@@ -137,6 +137,11 @@ void SlotExport::CheckTime() {
   if (data_.now.mono - heard_ > options_.silence) Fail(kMigrationSilent);
   if (data_.now.mono < migration_->deadline) return;
   if (state() != MigrationState::kGranted) return Fail("Timed out before streaming completed");
+  // The claim may have come in time, and wait behind the long command that let the time pass.
+  if (std::exchange(requested_, false)) {
+    migration_->deadline = data_.now.mono + Seconds(1);
+    return;
+  }
   migration_->message =
       "Unpaused before migration completed: if the target's claim arrives yet, writes are lost";
   Enter(migration_->cancelled ? MigrationState::kCancelled : MigrationState::kFailed);

@@ -23,6 +23,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   rig.source.Advance(gossamer::Seconds(100));
   rig.target.Advance(gossamer::Seconds(100));
   rig.Step(10);
+  rig.source.Advance(gossamer::Seconds(1));
+  rig.Step(10);
   GOSSAMER_CHECK(rig.source("INCR a") == "2");
   GOSSAMER_CHECK(rig.target.data.migrations.under_way().empty());
   GOSSAMER_CHECK(rig.target.data.keys.size() == gossamer::KeysOfSlot(rig.target.data, 15495));

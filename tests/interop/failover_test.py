@@ -168,13 +168,13 @@ class FailoverTest(case.Case):
         members = self.shard("redis", "ours")
         first, replica = members[0], members[3]
         replica.kill()
-        replica.start(rename_command=("XADD", "ANOTHER"))
+        replica.start(rename_command=("FUNCTION", "ANOTHER"))
         self.fill(first, 100)
         self.fleet.attach(replica, first, members)
         replica("READONLY")
         self.assertEqual(replica("DBSIZE"), 100)
-        first("XADD", f"{self.tag}stream", "*", "a", "x")
-        until(lambda: "is never elected: the primary ran XADD" in replica.log(), "the replica to say so")
+        first("FUNCTION", "FLUSH")
+        until(lambda: "is never elected: the primary ran FUNCTION" in replica.log(), "the replica to say so")
         with self.assertRaisesRegex(Reply, "^MASTERDOWN"):
             replica("GET", f"{self.tag}key:1")
         until(lambda: "nofailover" in first.nodes()[replica.id]["flags"], "the others to know")

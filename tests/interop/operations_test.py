@@ -235,7 +235,7 @@ class Process(Operations):
         self.assertEqual(info(primary, "sync_full"), "0")
 
     def test_a_save_is_cancelled_and_the_first_rewrite_is_waited_for(self):
-        server = self.alone(rdb_key_save_delay=10**9)
+        server = self.alone(rdb_key_save_delay=10**9, shutdown_timeout=1)
         server("SET", "key", 1)
         server("BGSAVE")
         self.assertEqual([server("BGSAVE", "CANCEL"), info(server, "rdb_bgsave_in_progress")], ["Background saving cancelled", "0"])

@@ -143,7 +143,8 @@ class Scripts(Case):
 
     def test_tls_and_users(self):
         users = pathlib.Path(self.pods.directory, "users.acl")
-        users.write_text("user default on nopass ~* +@all\nuser shop on >bread ~shop:* +@read", encoding="ascii")
+        users.write_text('user default on nopass ~* +@all\nuser "default" on nopass\nrequirepass ""\n'
+                         "user shop on >bread ~shop:* +@read", encoding="ascii")
         self.pods.environment["USERS"] = str(users)
         self.pods.use_tls()
         self.start(range(3))
@@ -208,6 +209,22 @@ class Moves(Case):
         self.form(3, script="roll.sh", **sets.environment)
         self.assertEqual(set(sets.revisions.values()), {sets.revision})
         self.assertEqual(load.finish(), [])
+
+    def test_an_upgrade_spares_the_last_copy(self):
+        self.start(range(3))
+        self.form(3)
+        for pod in self.pods.pods:
+            pod.until_ready()
+        sets = StatefulSets(self.pods, lambda: None)
+        self.addCleanup(sets.close)
+        primary, replica = self.pods.pods[:2]
+        replica("CONFIG", "SET", "cluster-replica-no-failover", "yes")
+        primary("SET", "b", "kept")
+        until(lambda: replica("DBSIZE") == 1, "the replica to have the key")
+        primary.kill()
+        sets.revision += 1
+        self.form(3, script="roll.sh", expected=1, PATIENCE_S="3", **sets.environment)
+        self.assertNotIn(replica, sets.restarted)
 
     def test_from_another_server_and_back(self):
         """Under load a cluster of PEER becomes one of ours, and one of PEER again."""

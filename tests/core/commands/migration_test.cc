@@ -156,7 +156,16 @@ TEST_F(HalfMigrated, AnOldGrantIsWorthNothing) {
   EXPECT_TRUE(source.data.writes_paused());
   source.Advance(Seconds(10));
   Step(1);
+  EXPECT_TRUE(source.data.writes_paused()) << "a claim may wait behind a long command";
+  source.Advance(Seconds(1));
+  Step(1);
   EXPECT_EQ(source("INCR b"), "2");
+}
+
+TEST_F(HalfMigrated, ACommandThatRunsAnotherGetsItsReply) {
+  const size_t keys = target.data.keys.size();
+  ToTarget("ZADD {a}z 1 m\r\nBZPOPMIN {a}z 0\r\n");
+  EXPECT_EQ(target.data.keys.size(), keys);
 }
 
 TEST_F(HalfMigrated, NothingButTheClaimEndsThePauseBehindAGrant) {

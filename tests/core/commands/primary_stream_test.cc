@@ -24,12 +24,25 @@ TEST(PrimaryStreamTest, ANewLinkBringsATransactionThatTheOldOneCut) {
   }
 }
 
+TEST(PrimaryStreamTest, GoesOnCountingWhenItGivesUpInATransaction) {
+  CommandRig replica({.by_slot = false});
+  PrimaryStream link(&replica.data, &replica, "");
+  const int64_t before = link.offset();
+  const std::string stream = "MULTI\r\nNOSUCH a\r\nEXEC\r\nSET a 1\r\n";
+  std::string answers;
+  ASSERT_TRUE(link.OnCommands(stream, &answers).ok());
+  EXPECT_FALSE(replica.data.complete);
+  EXPECT_EQ(link.offset() - before, std::ssize(stream));
+}
+
 TEST(PrimaryStreamTest, ObeysCommandsThatClientsMayNotCall) {
-  CommandRig replica({.by_slot = false}, {{"lpop", ""}});
+  CommandRig replica({.by_slot = false},
+                     {{"lpop", ""}, {"select", ""}, {"multi", ""}, {"exec", ""}});
   PrimaryStream link(&replica.data, &replica, "");
   std::string answers;
-  ASSERT_TRUE(
-      link.OnCommands("RPUSH l a b c\r\nLPOP l\r\nMULTI\r\nLPOP l\r\nEXEC\r\n", &answers).ok());
+  ASSERT_TRUE(link.OnCommands("SELECT 0\r\nRPUSH l a b c\r\nLPOP l\r\nMULTI\r\nLPOP l\r\nEXEC\r\n",
+                              &answers)
+                  .ok());
   EXPECT_EQ(replica("LRANGE l 0 -1"), R"(["c"])");
 }
 

@@ -52,10 +52,15 @@ renew() {
   wait_until "$1 is ready again" is_renewed "$1"
 }
 
+# has_last_copy <node>: it holds keys, and no primary feeds it. Then it may have to take over.
+has_last_copy() {
+  [ "$(ask "$1" dbsize)" -gt 0 ] 2>/dev/null && ! ask "$1" info replication | grep -q '^master_link_status:up'
+}
+
 members=$*
 # What an earlier upgrade broke serves nobody, and would keep this one from mending it.
 for node in $members; do
-  if is_old "${node%%.*}" && [ "$ready" != True ] && ! has_slots "$node"; then
+  if is_old "${node%%.*}" && [ "$ready" != True ] && ! has_slots "$node" && ! has_last_copy "$node"; then
     say "${node%%.*} is not ready and restarts at once"
     answer=$(api "$pods/${node%%.*}" --request DELETE) || fail "${node%%.*} cannot be deleted: $answer"
   fi

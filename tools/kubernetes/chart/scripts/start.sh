@@ -62,7 +62,7 @@ umask 077
     say "masterauth $(quoted "$REDISCLI_AUTH")"
   fi
   # Replicas and these scripts are the user `default`, who must keep the password above and all rights.
-  if [ -n "${USERS:-}" ]; then awk '$2 != "default"' "$USERS"; fi
+  if [ -n "${USERS:-}" ]; then awk '$1 == "user" && $2 != "default" && $2 !~ /["\047]/' "$USERS"; fi
 } >"$RUN/server.conf"
 
 for server in gossamer-server valkey-server redis-server; do
