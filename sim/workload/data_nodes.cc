@@ -218,6 +218,7 @@ void DataNodes::MoveKeys(const std::vector<int64_t>& slots, uint32_t from, uint3
   DataState& source = nodes_[from]->data;
   DataState& target = nodes_[to]->data;
   Join(from, to);
+  keys_moved_at_ = queue_.now();
   for (const int64_t slot : slots) {
     std::vector<std::pair<std::string, std::string>> moved;
     source.keys.ScanSlot({}, static_cast<Slot>(slot), 0, SIZE_MAX, [&moved](const Entry* entry) {

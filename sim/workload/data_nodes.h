@@ -220,6 +220,7 @@ class DataNodes {
   std::vector<Disk> disks_;
   std::vector<uint32_t> groups_;
   std::vector<DataLoss> losses_;
+  Instant keys_moved_at_ = {kLongAgo};
   std::string out_;  // scratch
 };
 

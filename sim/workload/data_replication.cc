@@ -81,7 +81,8 @@ void DataNodes::Save(uint32_t node) {
 
 void DataNodes::Load(uint32_t node) {
   const Disk& disk = disks_[node];
-  Lose(node, kNoServer, disk.at);
+  // The first start has nothing to lose, and its empty disk would excuse every write of the run.
+  if (queue_.now() > Instant{}) Lose(node, kNoServer, disk.at);
   if (storage_.append_only) return LoadAppendOnlyFile(node);
   if (disk.dump.empty()) return;
   DataState& data = nodes_[node]->data;
@@ -242,6 +243,11 @@ void DataNodes::Deliver(uint32_t replica, int64_t end, Instant sent) {
 void DataNodes::Promote(uint32_t node) {
   Node& n = *nodes_[node];
   Lose(node, n.source, n.complete_until);
+  // A sibling may have been promoted, too.
+  for (uint32_t other = 0; other < nodes_.size(); ++other) {
+    const bool sibling = other != node && other != n.source && GroupOf(other) == GroupOf(node);
+    if (sibling) Lose(node, other, n.complete_until);
+  }
   Unfollow(node);
   TakeOver(HistoryId(), &n.data);
 }
@@ -298,7 +304,9 @@ uint32_t DataNodes::GroupOf(uint32_t node) const {
 void DataNodes::Join(uint32_t a, uint32_t b) { groups_[GroupOf(a)] = GroupOf(b); }
 
 void DataNodes::Lose(uint32_t node, uint32_t only, Instant from) {
-  losses_.push_back({only, node, from});
+  // Keys that have moved since carry older writes, of other nodes.
+  const bool moved = keys_moved_at_ >= from;
+  losses_.push_back(moved ? DataLoss{kNoServer, node, {kLongAgo}} : DataLoss{only, node, from});
 }
 
 }  // namespace gossamer::sim
