@@ -51,6 +51,7 @@ add_library(gossamer_server_tool STATIC
   migrate.cc migrate.h
   migration_host.cc migration_host.h
   nodes_conf_file.cc nodes_conf_file.h
+  pending_saves.h
   outbound_socket.cc outbound_socket.h
   primary_link.cc primary_link.h
   process_files.cc process_files.h

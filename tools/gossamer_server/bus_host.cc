@@ -24,6 +24,7 @@
 #include "tools/gossamer_server/event_log.h"
 #include "tools/gossamer_server/inbound_ids.h"
 #include "tools/gossamer_server/nodes_conf_file.h"
+#include "tools/gossamer_server/pending_saves.h"
 #include "tools/gossamer_server/random_id.h"
 #include "tools/gossamer_server/server_clock.h"
 #include "tools/gossamer_server/sockets.h"
@@ -44,12 +45,6 @@ struct BusHost::Impl {
     events.down = [this](BusLink& link, LinkError error) { OnDown(link, error); };
     events.drained = [this](BusLink& link) { NoteQueue(link); };
   }
-
-  struct Held {
-    Ticket after;
-    LinkId link;
-    MessageRef message;
-  };
 
   // ---- Turns ----
 
@@ -136,11 +131,7 @@ struct BusHost::Impl {
     effects.Clear();
   }
   void Do(Send& send) {
-    if (send.after > persisted) {
-      held.push_back({send.after, send.link, std::move(send.message)});
-    } else {
-      SendNow(send.link, *send.message);
-    }
+    if (!saves.Hold(send)) SendNow(send.link, *send.message);
   }
   void Do(Open& open) {
     auto link = std::make_shared<BusLink>(io, open.link, &events, config, log);
@@ -163,9 +154,8 @@ struct BusHost::Impl {
     }
   }
   void Do(Persist& persist) {
-    wanted = persist.ticket;
-    wanted_fsync = wanted_fsync || persist.fsync;
-    if (!saving) StartSave();
+    saves.Ask(persist);
+    StartSave();
   }
   void Do(Emit& emit) { LogEvent(node->node(), emit.event, log); }
   void Do(Replicate& replicate) {
@@ -417,38 +407,26 @@ struct BusHost::Impl {
   // ---- Saving ----
 
   void StartSave() {
-    saving = wanted;
-    file.Save(node->node().SerializeState(SampleClocks()), std::exchange(wanted_fsync, false));
+    if (const auto save = saves.Begin())
+      file.Save(node->node().SerializeState(SampleClocks()), save->fsync);
   }
 
   void OnSaved(const std::string& error) {
     if (stopped) return;
-    const Ticket ticket = *std::exchange(saving, std::nullopt);
     const bool ok = error.empty();
     if (!ok) {
       ++saves_failed;
       log->Warning("Cluster configuration not saved: " + error +
-                   (held.empty() ? "" : "; what waited for it is withheld"));
+                   (saves.holds_messages() ? "; what waited for it is withheld" : ""));
     }
     Turn([&](Now now) {
-      if (ok) persisted = ticket;
       // What waited leaves before anything that the node says now.
-      ReleaseHeld(ticket, ok);
+      const Ticket ticket =
+          saves.End(ok, [this](const Send& send) { SendNow(send.link, *send.message); });
       node->OnPersisted(now, ticket, ok ? PersistResult::kDone : PersistResult::kFailed, &effects);
       Execute();
     });
-    if (wanted > ticket && !saving) StartSave();
-  }
-
-  // Sends the messages that waited for the save of `ticket`, or drops them if the save has failed.
-  void ReleaseHeld(Ticket ticket, bool ok) {
-    for (Held& send : std::exchange(held, {})) {
-      if (send.after > ticket) {
-        held.push_back(std::move(send));
-      } else if (ok) {
-        SendNow(send.link, *send.message);
-      }
-    }
+    StartSave();
   }
 
   const ServerConfig& config;
@@ -486,11 +464,7 @@ struct BusHost::Impl {
   PacketFilter filter;
   uint64_t saves_failed = 0;
   NodesConfFile file;
-  std::vector<Held> held;
-  Ticket wanted;
-  Ticket persisted;
-  std::optional<Ticket> saving;
-  bool wanted_fsync = false;
+  PendingSaves saves;
   bool stopped = false;
 };
 
@@ -537,7 +511,7 @@ void BusHost::Stop() {
   if (h.node == nullptr) return;
   const std::string error = h.file.SaveNow(h.node->node().SerializeState(SampleClocks()), true);
   if (!error.empty()) h.log->Warning("Cluster configuration not saved: " + error);
-  h.held.clear();
+  h.saves = {};
   h.effects.Clear();
   h.node = nullptr;
 }
