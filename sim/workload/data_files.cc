@@ -53,7 +53,7 @@ void DataNodes::KeepWrites(uint32_t node) {
 
 void DataNodes::NoteKept(uint32_t node) {
   Disk& disk = disks_[node];
-  if (nodes_[node] != nullptr && nodes_[node]->aof->current()) disk.at = queue_.now();
+  if (nodes_[node] != nullptr && nodes_[node]->aof->current()) disk.at = CompleteUntil(node);
   if (disk.files->synced()) disk.synced_at = disk.at;
 }
 

@@ -192,6 +192,7 @@ class DataNodes {
   void RemoveFollower(uint32_t primary, uint32_t replica);
   // Tells the source what the replica has.
   void Acknowledge(uint32_t replica);
+  Instant CompleteUntil(uint32_t node) const;
   void Save(uint32_t node);
   void Load(uint32_t node);
   bool SavePointReached(const Node& node) const;

@@ -71,10 +71,16 @@ void DataNodes::Stop(uint32_t node, bool orderly) {
   }
 }
 
+// A replica lacks what is on its way.
+Instant DataNodes::CompleteUntil(uint32_t node) const {
+  const Node& n = *nodes_[node];
+  return n.source == kNoServer ? queue_.now() : n.complete_until;
+}
+
 void DataNodes::Save(uint32_t node) {
   Node& n = *nodes_[node];
   disks_[node].dump = DumpOf(&n.data);
-  disks_[node].at = queue_.now();
+  disks_[node].at = CompleteUntil(node);
   n.saved_at = queue_.now();
   n.saved_changes = n.data.stats.changes;
 }

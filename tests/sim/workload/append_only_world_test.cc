@@ -26,7 +26,7 @@ ClientResult Written(Persistence kept, std::vector<TimelineItem> timeline, uint6
   clients.persistence = kept;
   RunOptions options;
   options.seed = seed;
-  const ClientResult seen = *World(scenario, options, {}).Run().clients;
+  ClientResult seen = *World(scenario, options, {}).Run().clients;
   EXPECT_TRUE(seen.broken_promises.empty()) << seen.broken_promises.front().text;
   EXPECT_EQ(seen.out_of_reach, 0u);
   EXPECT_GT(seen.acknowledged, 500u);
