@@ -11,7 +11,10 @@
 namespace gossamer::sim {
 namespace {
 
-constexpr uint8_t kAcksBit = 2;
+// A message tells in `extra` for how many microseconds it is under way; with this bit, for how many
+// steps.
+constexpr uint8_t kLongWayBit = 2;
+constexpr int64_t kLongWayStepUs = 256;
 constexpr uint8_t kResetBit = 4;
 // Marks are 32 bits of an instant; old ones are moved along so often before they could look new.
 constexpr Duration kSweepEvery = Seconds(540);
@@ -25,6 +28,11 @@ int64_t NanosFor(uint64_t bytes, uint64_t bytes_per_s) {
 
 // Rounds up, as nothing arrives before its last byte.
 Duration RoundedUp(int64_t ns) { return Micros((ns + 999) / 1000); }
+
+Instant DepartureOf(const TimedEvent& message) {
+  return message.at -
+         Micros(message.extra * ((message.flags & kLongWayBit) != 0 ? kLongWayStepUs : 1));
+}
 
 }  // namespace
 
@@ -230,8 +238,12 @@ void Network::SendHeldBack(uint32_t index, int end, const MessageRef& message, I
       row.Set(conn::HasBacklog(end));
       Backlog& backlog = backlogs_.Add(index, end, Backlog::Why::kNagle);
       backlog.timer = backlogs_.NewTimer();
-      queue_->Add(acked, row.node[0], row.node[1],
-                  {.data = backlog.timer, .index = index, .kind = kind::kAck});
+      // The opener makes this event, so it draws none of the acceptor's numbers.
+      queue_->Push({.at = acked,
+                    .rank = MakeRank(row.node[0], row.node[1], UINT32_MAX),
+                    .data = backlog.timer,
+                    .index = index,
+                    .kind = kind::kAck});
       Append(index, end, &backlog, message);
       return;
     }
@@ -263,23 +275,23 @@ void Network::Transmit(uint32_t index, int end, const MessageRef& message, Insta
 
 void Network::Deliver(uint32_t index, int end, const MessageRef& message, Instant leave) {
   const uint64_t bits = NextDraw(index, end, leave);
-  Connection& row = table_[index];
-  uint8_t flags = 0;
-  // What the acceptor sends acknowledges all that has arrived there by then.
-  if (end == 1 && row.Has(conn::kUnacked) && MarkOf(row, 0) <= leave) flags |= kAcksBit;
+  const Connection& row = table_[index];
   PathEffect effect;
   if (faults_.any()) {
     effect = faults_.On({row.node[end], row.node[1 - end], message->encoded_length, leave, bits});
   }
-  const Instant at = Arrival(index, end, message->encoded_length, leave, bits, effect);
+  const auto push = [&](TransportModel::Packet packet) {
+    const Instant at = Arrival(index, end, message->encoded_length, leave, bits, effect);
+    const int64_t way_us = std::max<int64_t>((at - leave).us, 0);
+    const bool far = way_us > UINT16_MAX;
+    const int64_t way = far ? std::min<int64_t>(way_us / kLongWayStepUs, UINT16_MAX) : way_us;
+    Push(kind::kMessage, index, end, at, packet, far ? kLongWayBit : 0, static_cast<uint16_t>(way));
+  };
   const uint64_t more = Mix64(bits ^ 0x5851f42d4c957f2du);
   const bool corrupt = Scale(static_cast<uint32_t>(more), 1'000'000) < effect.corrupt_ppm;
-  Push(kind::kMessage, index, end, at,
-       corrupt ? transport_->WrapCorrupted(message, bits) : transport_->Wrap(message, bits), flags);
-  if (effect.duplicate_ppm != 0 &&
-      Scale(static_cast<uint32_t>(more >> 32), 1'000'000) < effect.duplicate_ppm) {
-    const Instant again = Arrival(index, end, message->encoded_length, leave, bits, effect);
-    Push(kind::kMessage, index, end, again, transport_->Wrap(message, bits), flags);
+  push(corrupt ? transport_->WrapCorrupted(message, bits) : transport_->Wrap(message, bits));
+  if (Scale(static_cast<uint32_t>(more >> 32), 1'000'000) < effect.duplicate_ppm) {
+    push(transport_->Wrap(message, bits));
   }
 }
 
@@ -391,7 +403,9 @@ void Network::MessageArrives(const TimedEvent& event) {
   const uint32_t node = row.node[to];
   const uint32_t from = row.node[end];
   const LinkId link{row.link[to]};
-  if ((event.flags & kAcksBit) != 0) OnAck(event.index);
+  // What the acceptor sends acknowledges all that had arrived there when it left.
+  if (to == 0 && row.Has(conn::kUnacked) && MarkOf(row, 0) <= DepartureOf(event))
+    OnAck(event.index);
   TransportModel::Arrival arrival = transport_->Receive(event.data);
   if (arrival.message) {
     sink_->OnMessage(node, link, from, std::move(arrival.message));
