@@ -139,6 +139,11 @@ SlotSetRef SlotSetTable::Intern(Bitmap bitmap) {
   auto* shared = new SharedSlotSet;
   shared->set_ = SlotSet::FromBytes(bitmap);
   shared->count_ = shared->set_.count();
+  for (uint16_t w = 0; w < SlotSet::kWords; ++w) {
+    if (shared->set_.word(w) == 0) continue;
+    if (shared->end_word_ == 0) shared->first_word_ = w;
+    shared->end_word_ = static_cast<uint16_t>(w + 1);
+  }
   shared->hash_ = hash;
   shared->table_ = this;
   index_[at] = shared;

@@ -122,6 +122,10 @@ class SharedSlotSet {
   uint32_t count() const { return count_; }
   // Depends on the content alone; zero for the empty set.
   uint64_t hash() const { return hash_; }
+  // As `*to |= set()`, but reads only the words that may have members.
+  void AddTo(SlotSet* to) const {
+    for (size_t w = first_word_; w < end_word_; ++w) to->set_word(w, to->word(w) | set_.word(w));
+  }
 
   void AddRef() const { ++refs_; }
   void Unref() const;
@@ -130,6 +134,8 @@ class SharedSlotSet {
   friend class SlotSetTable;
   SlotSet set_;
   uint32_t count_ = 0;
+  uint16_t first_word_ = 0;
+  uint16_t end_word_ = 0;
   uint64_t hash_ = 0;
   SlotSetTable* table_ = nullptr;
   mutable uint32_t refs_ = 0;

@@ -141,11 +141,11 @@ void SlotService::LookAtAll(NodeIndex observer) {
   SlotSet seen;
   const PeerTable* peers = probe_->peers(observer);
   if (peers != nullptr && Up(observer)) {
-    for (const NodeKey key : peers->order()) {
+    for (NodeKey key{0}; key.value < peers->row_count(); ++key.value) {
       if ((peers->marks(key) & mark::kHasSlots) == 0) continue;
-      const SlotSet& slots = peers->facts(key).slots->set();
-      owned |= slots;
-      if (HoldsServing(*peers, key)) seen |= slots;
+      const SharedSlotSet& slots = *peers->facts(key).slots;
+      slots.AddTo(&owned);
+      if (HoldsServing(*peers, key)) slots.AddTo(&seen);
     }
   }
   if (!Without(owned, owned_).empty()) NoteChange();

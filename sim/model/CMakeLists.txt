@@ -69,4 +69,4 @@ gossamer_layer(sim_model
     world.h
   DEPS
     gossamer::sim_engine gossamer::sim_scenario gossamer::sim_workload gossamer::cluster gossamer::bus gossamer::slots gossamer::base
-    absl::flat_hash_map absl::status absl::statusor)
+    absl::flat_hash_map absl::inlined_vector absl::status absl::statusor)

@@ -21,9 +21,28 @@ Coming ComingAfter(size_t events, const EventQueue& queue, const Hosts& hosts) {
   return {TransportModel::Peek(event->data), &hosts.host(event->destination()), event};
 }
 
+void FetchRefusals(const EventQueue& queue, const Refusals& refusals, const Hosts& hosts) {
+  const auto after = [&queue](size_t events) {
+    const TimedEvent* event = queue.Peek(events);
+    return event != nullptr && event->kind == kind::kRefusals ? event : nullptr;
+  };
+  if (const TimedEvent* event = after(3))
+    __builtin_prefetch(&refusals.batch(event->index, event->data));
+  const TimedEvent* event = after(1);
+  if (event == nullptr || !hosts.running(event->index)) return;
+  const State& state = hosts.host(event->index).node->state();
+  for (const Refusal& refusal : refusals.batch(event->index, event->data)) {
+    state.links.Prefetch(refusal.link);
+    // Where nobody has come or gone, nodes and their names are numbered alike.
+    if (refusal.peer < state.peers.row_count())
+      __builtin_prefetch(&state.peers.hot()[refusal.peer], 1);
+  }
+}
+
 }  // namespace
 
 void FetchAhead(const EventQueue& queue, const Network& network, const Hosts& hosts) {
+  FetchRefusals(queue, network.refusals(), hosts);
   const ConnectionTable& connections = network.connections();
   if (const Coming c = ComingAfter(2, queue, hosts); c.message != nullptr) {
     PrefetchBytes(c.message, sizeof(Message));

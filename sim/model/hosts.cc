@@ -28,7 +28,7 @@ int64_t EntriesCost(const CpuCosts& c, const Message& message) {
 }  // namespace
 
 Hosts::Hosts(const RunContext& run, size_t nodes, CpuModel* cpu, ReplicationModel* replication)
-    : run_(run), cpu_(cpu), replication_(replication), hosts_(nodes) {}
+    : run_(run), cpu_(cpu), replication_(replication), hosts_(nodes), live_(nodes) {}
 
 Hosts::~Hosts() = default;
 

@@ -118,7 +118,7 @@ class Hosts : public NetworkSink {
   Now NowOf(uint32_t node) const;
   Duration WallOffset(uint32_t node) const;
   bool running(uint32_t node) const { return hosts_[node].node != nullptr; }
-  bool live(uint32_t node) const { return running(node) && !hosts_[node].paused; }
+  bool live(uint32_t node) const { return live_[node] != 0; }
   const QueueDelay& queue_delay() const { return queue_delay_; }
   // The node whose current name is `key`, or kNobody.
   uint32_t IndexOf(NodeKey key) const {
@@ -229,6 +229,7 @@ class Hosts : public NetworkSink {
   ReplicationModel* replication_;
   DataNodes* data_ = nullptr;
   std::vector<Host> hosts_;
+  std::vector<uint8_t> live_;  // by node; it is asked of all nodes all the time
   std::vector<uint16_t> by_key_;
   std::vector<Observer*> link_watchers_;
   Effects effects_;

@@ -226,6 +226,7 @@ void Hosts::Boot(uint32_t node, const std::optional<NodesConf>& conf, bool quiet
   h.timers.Start(now(), h.rules.clients_timer);
   h.lost = false;
   h.paused = false;
+  live_[node] = 1;
   network_->SetHostUp(node);
   network_->SetProcess(node, true);
   network_->SetNodelay(node, h.rules.tcp_nodelay_outbound);
@@ -251,6 +252,7 @@ void Hosts::Die(uint32_t node, bool with_host) {
   h.died = NowOf(node);
   h.died_with_host = with_host;
   h.remains = std::move(h.node);
+  live_[node] = 0;
   h.paused = false;
   h.paused_by.clear();
   h.tick_waiting = false;
@@ -295,6 +297,7 @@ void Hosts::Pause(uint32_t node, uint32_t by) {
   if (h.paused) return;
   replication_->SetPaused(node, true, now());
   h.paused = true;
+  live_[node] = 0;
   cpu_->Leave(node);
   WakeFirst(node);
   NoteProcess(node, ProcessChange::kPaused);
@@ -304,6 +307,7 @@ void Hosts::Resume(uint32_t node, uint32_t by) {
   Host& h = hosts_[node];
   if (std::erase(h.paused_by, by) == 0 || !h.paused_by.empty()) return;
   h.paused = false;
+  live_[node] = 1;
   replication_->SetPaused(node, false, now());
   for (HostInput& input : h.inbox) input.arrived = now();
   NoteProcess(node, ProcessChange::kResumed);

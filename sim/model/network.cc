@@ -582,7 +582,7 @@ void Network::Handle(const TimedEvent& event) {
     case kind::kSynReply:
       return SynReplyArrives(event);
     case kind::kRefusals:
-      return RefusalsArrive(event.index);
+      return RefusalsArrive(event.index, event.data);
     case kind::kAccept:
       return AcceptArrives(event);
     case kind::kSynRetry:

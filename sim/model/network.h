@@ -132,6 +132,7 @@ class Network {
   void Discard(const TimedEvent& event);
 
   const ConnectionTable& connections() const { return table_; }
+  const Refusals& refusals() const { return refusals_; }
   uint64_t connects() const { return connects_; }
   size_t memory_bytes() const {
     return table_.memory_bytes() + backlogs_.memory_bytes() + refusals_.memory_bytes();
@@ -194,7 +195,7 @@ class Network {
   void OnAck(uint32_t index);
 
   bool Refuses(uint32_t node, LinkId link, uint32_t peer, Instant leave);
-  void RefusalsArrive(uint32_t node);
+  void RefusalsArrive(uint32_t node, uint64_t batch);
   bool SynIsLost(const PathEffect& effect, uint64_t bits) const;
   void SendSyn(uint32_t index, uint32_t tries, Instant leave);
   void RetrySyn(uint32_t index, uint32_t tries, Instant from);
@@ -222,8 +223,7 @@ class Network {
   ConnectionTable table_;
   BacklogTable backlogs_;
   Refusals refusals_;
-  std::vector<Refusal> arrived_;       // scratch of RefusalsArrive
-  std::vector<LinkId> refused_links_;  // likewise
+  std::vector<LinkId> refused_links_;  // scratch of RefusalsArrive
   LinkFaults faults_;
   std::map<uint32_t, std::vector<Silenced>> blackholes_;  // in force, by number
   uint32_t blackhole_numbers_ = 0;

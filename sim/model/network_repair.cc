@@ -60,16 +60,15 @@ bool Network::Refuses(uint32_t node, LinkId link, uint32_t peer, Instant leave) 
   if (options_.tap != nullptr) {
     options_.tap->OnPacket(arrives, PacketOf(PacketKind::kSyn, node, refusal));
   }
-  if (refusals_.Add(node, noticed, refusal)) {
-    queue_->Add(noticed, node, node, {.index = node, .kind = kind::kRefusals});
+  if (const auto batch = refusals_.Add(node, queue_->now(), noticed, refusal)) {
+    queue_->Add(noticed, node, node, {.data = *batch, .index = node, .kind = kind::kRefusals});
   }
   return true;
 }
 
-void Network::RefusalsArrive(uint32_t node) {
-  refusals_.Take(node, queue_->now(), &arrived_);
+void Network::RefusalsArrive(uint32_t node, uint64_t batch) {
   refused_links_.clear();
-  for (const Refusal& refusal : arrived_) {
+  for (const Refusal& refusal : refusals_.batch(node, batch)) {
     if (options_.tap != nullptr) {
       options_.tap->OnPacket(queue_->now(), PacketOf(PacketKind::kRefusal, node, refusal));
     }

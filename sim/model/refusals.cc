@@ -1,46 +1,42 @@
 #include "sim/model/refusals.h"
 
 #include <algorithm>
-#include <utility>
 
 namespace gossamer::sim {
 
-bool Refusals::Add(uint32_t node, Instant noticed, Refusal refusal) {
-  std::vector<Batch>& batches = waiting_[node];
-  for (Batch& batch : batches) {
-    if (batch.noticed != noticed) continue;
-    batch.refusals.push_back(refusal);
-    return false;
+std::optional<uint32_t> Refusals::Add(uint32_t node, Instant now, Instant noticed,
+                                      Refusal refusal) {
+  Waiting& w = waiting_[node];
+  if (w.latest < now) w.noticed.clear();
+  w.latest = std::max(w.latest, noticed);
+  auto at = std::find(w.noticed.begin(), w.noticed.end(), noticed);
+  if (at != w.noticed.end()) {
+    w.batches[static_cast<size_t>(at - w.noticed.begin())].push_back(refusal);
+    return std::nullopt;
   }
-  Batch& batch = batches.emplace_back();
-  batch.noticed = noticed;
-  if (!spare_.empty()) {
-    batch.refusals.swap(spare_.back());
-    spare_.pop_back();
+  if (w.noticed.size() == w.batches.size()) {
+    at = std::ranges::find_if(w.noticed, [now](Instant old) { return old < now; });
   }
-  batch.refusals.push_back(refusal);
-  return true;
-}
-
-void Refusals::Take(uint32_t node, Instant noticed, std::vector<Refusal>* taken) {
-  taken->clear();
-  std::vector<Batch>& batches = waiting_[node];
-  const auto found = std::find_if(batches.begin(), batches.end(), [noticed](const Batch& batch) {
-    return batch.noticed == noticed;
-  });
-  if (found == batches.end()) return;
-  taken->swap(found->refusals);
-  spare_.push_back(std::move(found->refusals));
-  batches.erase(found);
+  const auto number = static_cast<uint32_t>(at - w.noticed.begin());
+  if (number == w.noticed.size()) w.noticed.emplace_back();
+  if (number == w.batches.size()) w.batches.emplace_back();
+  constexpr size_t kBatchesAhead = 4;
+  if (number + kBatchesAhead < w.batches.size())
+    __builtin_prefetch(&w.batches[number + kBatchesAhead], 1);
+  w.noticed[number] = noticed;
+  w.batches[number].clear();
+  w.batches[number].push_back(refusal);
+  return number;
 }
 
 void Refusals::Drop(uint32_t node) {
-  for (Batch& batch : waiting_[node]) batch.refusals.clear();
+  for (Batch& batch : waiting_[node].batches) batch.clear();
 }
 
 size_t Refusals::memory_bytes() const {
   size_t bytes = 0;
-  for (const std::vector<Refusal>& spare : spare_) bytes += spare.capacity() * sizeof(Refusal);
+  for (const Waiting& w : waiting_)
+    bytes += w.batches.capacity() * (sizeof(Batch) + sizeof(Instant));
   return bytes;
 }
 

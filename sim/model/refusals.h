@@ -3,14 +3,17 @@
 // A node whose dead peers are many has hundreds of connects refused with each cron. An event loop
 // finds those of one moment together; here a moment is kStep. It is short, as the loop counts its
 // next sleep from it: with steps of 2 ms every cron beside a dead peer would come 0.3 ms later than
-// in life. Thread safety: none.
+// in life. Thread safety: one thread for each node.
 #ifndef GOSSAMER_SIM_MODEL_REFUSALS_H_
 #define GOSSAMER_SIM_MODEL_REFUSALS_H_
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
+#include "absl/container/inlined_vector.h"
+#include "core/base/cache_line.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
 
@@ -31,23 +34,28 @@ class Refusals {
   static Instant NoticedAt(Instant at) {
     return Instant{(at.us + kStep.us - 1) / kStep.us * kStep.us};
   }
-  // Returns true when the node had none to notice at that instant.
-  bool Add(uint32_t node, Instant noticed, Refusal refusal);
-  // Takes those of the instant into *taken, in the order of Add.
-  void Take(uint32_t node, Instant noticed, std::vector<Refusal>* taken);
+  // Returns the number of a new batch if the node had none to notice at that instant. REQUIRES:
+  // noticed > now.
+  std::optional<uint32_t> Add(uint32_t node, Instant now, Instant noticed, Refusal refusal);
+  // Returns a batch whose instant is not past, in the order of Add. One cache line holds most.
+  using Batch = absl::InlinedVector<Refusal, 7>;
+  const Batch& batch(uint32_t node, uint64_t number) const {
+    return waiting_[node].batches[number];
+  }
   // Drops the node's refusals, as its process is gone and nobody notices any more.
   void Drop(uint32_t node);
 
   size_t memory_bytes() const;
 
  private:
-  struct Batch {
-    Instant noticed;
-    std::vector<Refusal> refusals;
+  // A batch is used again once its instant is past.
+  struct Waiting {
+    LineAlignedVector<Batch> batches;
+    std::vector<Instant> noticed;  // by batch, as far as any is in use
+    Instant latest;
   };
 
-  std::vector<std::vector<Batch>> waiting_;  // by node
-  std::vector<std::vector<Refusal>> spare_;
+  LineAlignedVector<Waiting> waiting_;  // by node
 };
 
 }  // namespace gossamer::sim

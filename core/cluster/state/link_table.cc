@@ -19,6 +19,10 @@ LinkId LinkTable::AllocateOutbound(NodeKey peer) {
   } else {
     slot = free_.back();
     free_.pop_back();
+    // A cron tries all dead peers in a row.
+    constexpr size_t kLinksAhead = 8;
+    if (free_.size() >= kLinksAhead)
+      __builtin_prefetch(&outbound_[free_[free_.size() - kLinksAhead]], 1);
   }
   Entry& e = outbound_[slot];
   const uint16_t generation = static_cast<uint16_t>(e.state + 1) & kGeneration;
