@@ -1,6 +1,6 @@
 // Intrusive reference counting for immutable objects shared inside one host.
 //
-// The count is not atomic: a host (one simulation run, one server's bus thread) is single-threaded.
+// The count is not atomic: one thread at a time takes and drops references to an object.
 #ifndef GOSSAMER_CORE_BASE_REF_H_
 #define GOSSAMER_CORE_BASE_REF_H_
 
@@ -17,6 +17,12 @@ class Ref {
   Ref(std::nullptr_t) {}  // NOLINT(google-explicit-constructor): null converts as with any pointer
   explicit Ref(T* object) : object_(object) {
     if (object_ != nullptr) object_->AddRef();
+  }
+  // Takes over a reference that was counted already.
+  static Ref Adopt(T* object) {
+    Ref ref;
+    ref.object_ = object;
+    return ref;
   }
   Ref(const Ref& other) : Ref(other.object_) {}
   Ref(Ref&& other) noexcept : object_(std::exchange(other.object_, nullptr)) {}

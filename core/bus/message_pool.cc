@@ -1,6 +1,7 @@
 #include "core/bus/message_pool.h"
 
 #include <exception>
+#include <utility>
 
 #include "core/base/check.h"
 #include "core/bus/codec.h"
@@ -95,11 +96,16 @@ size_t BytesOf(const Message& message) {
 
 }  // namespace
 
-MessagePool::MessagePool(uint64_t salt) : names_(salt) {}
+MessagePool::MessagePool(uint64_t salt) : shared_(std::make_shared<Shared>(salt)) {}
+
+MessagePool::MessagePool(MessagePool* first, Lock* lock)
+    : shared_(first->shared_), number_(names_.AddPool()) {
+  slot_sets_.Share(lock);
+}
 
 MessagePool::~MessagePool() {
   // A host that gives up for want of memory may have lost references.
-  GOSSAMER_CHECK(live_ == 0 || std::uncaught_exceptions() > 0);
+  GOSSAMER_CHECK(live() == 0 || std::uncaught_exceptions() > 0);
   for (Message* message : all_) delete message;
 }
 
@@ -115,7 +121,6 @@ Message* MessagePool::Make(MessageType type) {
     free.pop_back();
     message_bytes_ -= BytesOf(*message);
   }
-  ++live_;
   message->type = type;
   message->light = false;
   message->header = Header{};
@@ -124,7 +129,7 @@ Message* MessagePool::Make(MessageType type) {
   if (auto* update = std::get_if<SlotUpdate>(&message->body)) update->slots = slot_sets_.empty();
   message->encoded_length = 0;
   message->content_hash = 0;
-  message->era_ = names_.PinEra();
+  message->era_ = names_.PinEra(number_);
   return message;
 }
 
@@ -155,8 +160,17 @@ void MessagePool::Discard(Message* message) {
   Free(message);
 }
 
+ExtensionsRef MessagePool::FreeIfLast(MessageRef* message) {
+  auto* last = const_cast<Message*>(message->get());
+  if (last->refs_ > 1) return nullptr;
+  auto* heartbeat = std::get_if<Heartbeat>(&last->body);
+  ExtensionsRef extensions = heartbeat == nullptr ? nullptr : std::move(heartbeat->extensions);
+  last->pool_ = this;
+  *message = nullptr;
+  return extensions;
+}
+
 void MessagePool::Free(Message* message) {
-  --live_;
   message_bytes_ -= BytesOf(*message);
   message->header.slots = nullptr;
   if (auto* heartbeat = std::get_if<Heartbeat>(&message->body)) {
@@ -168,12 +182,12 @@ void MessagePool::Free(Message* message) {
   }
   for (const NodeKey key : message->owned_names_) names_.Release(key);
   Recycle(&message->owned_names_);
-  names_.UnpinEra(message->era_);
+  names_.UnpinEra(message->era_, number_);
   message_bytes_ += BytesOf(*message);
 }
 
 size_t MessagePool::memory_bytes() const {
-  return names_.memory_bytes() + slot_sets_.memory_bytes() + message_bytes_;
+  return message_bytes_ + (number_ == 0 ? names_.memory_bytes() + slot_sets_.memory_bytes() : 0);
 }
 
 uint32_t EncodedLength(const Message& message) {

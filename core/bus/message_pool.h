@@ -1,12 +1,14 @@
 // MessagePool: where one host's messages live, together with what they refer to.
 //
 // A released message is kept with its vectors' capacity and made again, so that a steady state
-// allocates nothing. The pool must outlive every MessageRef. Thread safety: none.
+// allocates nothing. The pool must outlive every MessageRef. Thread safety: none. A host with
+// several threads has a pool for each; these siblings share names and slot sets.
 #ifndef GOSSAMER_CORE_BUS_MESSAGE_POOL_H_
 #define GOSSAMER_CORE_BUS_MESSAGE_POOL_H_
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <vector>
 
 #include "core/bus/message.h"
@@ -19,6 +21,8 @@ class MessagePool {
  public:
   // `salt` decides the layout of the name index only.
   explicit MessagePool(uint64_t salt = 0);
+  // Makes a sibling. All siblings must outlive the messages of each.
+  MessagePool(MessagePool* first, Lock* lock);
   ~MessagePool();
   MessagePool(const MessagePool&) = delete;
   MessagePool& operator=(const MessagePool&) = delete;
@@ -38,20 +42,32 @@ class MessagePool {
   MessageRef Seal(Message* message);
   // Gives back a message that was not sealed.
   void Discard(Message* message);
+  // Frees a sibling's message into this pool, if nobody else refers to it. Returns its extensions,
+  // whose references only the sender's thread may count.
+  ExtensionsRef FreeIfLast(MessageRef* message);
 
-  size_t live() const { return live_; }
+  // Counts the messages of all siblings.
+  size_t live() const { return names_.pins(); }
+  // With siblings only the sum over all of them means something.
   size_t memory_bytes() const;
 
  private:
   friend struct Message;
   void Free(Message* message);
 
-  NameTable names_;
-  SlotSetTable slot_sets_;
+  struct Shared {
+    explicit Shared(uint64_t salt) : names(salt) {}
+    NameTable names;
+    SlotSetTable slot_sets;
+  };
+
+  std::shared_ptr<Shared> shared_;
+  NameTable& names_ = shared_->names;
+  SlotSetTable& slot_sets_ = shared_->slot_sets;
+  size_t number_ = 0;  // among its siblings
   std::vector<Message*> all_;
   std::vector<Message*> free_heartbeats_;
   std::vector<Message*> free_others_;
-  size_t live_ = 0;
   size_t message_bytes_ = 0;  // of all but those that are not sealed yet
 };
 

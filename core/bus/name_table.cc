@@ -30,6 +30,7 @@ NameTable::NameTable(uint64_t salt)
     : salt_{Mix64(salt), Mix64(salt + 1), Mix64(salt + 2), Mix64(salt + 3)},
       mask_(kFirstIndexSize - 1),
       index_(kFirstIndexSize, kEmptySlot),
+      pins_(1),
       zero_name_hash_(HashBytes(NodeName{}.bytes.data(), kNameLength, 0)),
       zero_endpoint_hash_(HashEndpoint(Endpoint{})) {}
 
@@ -109,6 +110,7 @@ void NameTable::Erase(uint16_t value) {
   while (index_[hole] != value) hole = (hole + 1) & mask_;
   index_[hole] = kEmptySlot;
   --size_;
+  if (rows_[value].has_endpoint) --with_endpoint_;
   for (size_t at = (hole + 1) & mask_; index_[at] != kEmptySlot; at = (at + 1) & mask_) {
     const size_t home = IndexSlot(index_[at]);
     if (((at - home) & mask_) >= ((at - hole) & mask_)) {
@@ -119,12 +121,18 @@ void NameTable::Erase(uint16_t value) {
   }
 }
 
+uint64_t NameTable::Pinned(size_t parity) const {
+  uint64_t sum = 0;
+  for (const Pins& pins : pins_) sum += pins.by_parity[parity];
+  return sum;
+}
+
 // While no message of the previous era lives: what was released in that era and not taken again is
 // free for reuse, and the current era becomes the previous one.
 void NameTable::AdvanceEras() {
   while (limbo_size_ > 0) {
     const size_t parity = (era_ + 1) & 1;
-    if (pinned_[parity] > 0) return;
+    if (Pinned(parity) > 0) return;
     std::vector<uint16_t>& ripe = limbo_[parity];
     for (const uint16_t value : ripe) {
       Row& row = rows_[value];
@@ -143,6 +151,7 @@ void NameTable::OfferEndpoint(NodeKey key, const Endpoint& endpoint) {
   Row& row = rows_[key.value];
   if (row.has_endpoint) return;
   row.has_endpoint = true;
+  ++with_endpoint_;
   row.wire.ip = endpoint.ip;
   StoreBig16(row.wire.port.data(), endpoint.port);
   StoreBig16(row.wire.cport.data(), endpoint.cport);

@@ -13,7 +13,8 @@
 //
 // Lookup hashes the raw bytes with the host's salt and verifies with one 40-byte compare.
 // Bound: kMaxNames names; Intern answers kNoKey beyond. References and pointers that the table
-// returns are valid until the next Intern. Thread safety: none.
+// returns are valid until the next Intern. Thread safety: while it is at_rest, each pool may pin
+// and unpin on a thread of its own.
 #ifndef GOSSAMER_CORE_BUS_NAME_TABLE_H_
 #define GOSSAMER_CORE_BUS_NAME_TABLE_H_
 
@@ -118,16 +119,29 @@ class NameTable {
 
   // Eras delay the reuse of released keys. A message pins the era of its making; keys released in
   // an era become reusable when no message of that era or an earlier one is left.
-  uint32_t PinEra() {
-    ++pinned_[era_ & 1];
+  // Each pool counts on its own, and one may unpin what another has pinned.
+  size_t AddPool() {
+    pins_.emplace_back();
+    return pins_.size() - 1;
+  }
+  uint32_t PinEra(size_t pool = 0) {
+    ++pins_[pool].by_parity[era_ & 1];
     return era_;
   }
-  void UnpinEra(uint32_t era) {
-    --pinned_[era & 1];
+  void UnpinEra(uint32_t era, size_t pool = 0) {
+    --pins_[pool].by_parity[era & 1];
     if (limbo_size_ > 0) AdvanceEras();
   }
+  uint64_t pins() const { return Pinned(0) + Pinned(1); }
+
+  // True when neither OfferEndpoint nor the end of a message can change a name.
+  bool at_rest() const { return limbo_size_ == 0 && with_endpoint_ == size_; }
 
  private:
+  // Live messages that were made in an even or odd era, modulo 2^64.
+  struct alignas(64) Pins {
+    std::array<uint64_t, 2> by_parity{};
+  };
   // Two cache lines: all that the codec touches for one gossip entry.
   struct alignas(64) Row {
     GossipTemplate wire;
@@ -148,6 +162,7 @@ class NameTable {
   void SetName(uint16_t value, const NodeName& name);
   void Insert(uint16_t value);
   void Erase(uint16_t value);
+  uint64_t Pinned(size_t parity) const;
   void AdvanceEras();
 
   std::array<uint64_t, 4> salt_;
@@ -159,7 +174,8 @@ class NameTable {
   std::vector<Endpoint> endpoints_;
   std::vector<uint16_t> free_;
   std::array<std::vector<uint16_t>, 2> limbo_;  // released in an even or odd era
-  std::array<uint64_t, 2> pinned_{};            // live messages made in an even or odd era
+  std::vector<Pins> pins_;                      // by pool
+  size_t with_endpoint_ = 0;
   size_t limbo_size_ = 0;
   uint32_t era_ = 0;
   size_t size_ = 0;

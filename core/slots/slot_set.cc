@@ -117,7 +117,7 @@ SlotSet SlotSet::FromBytes(std::span<const uint8_t, kBytes> bytes) {
 }
 
 void SharedSlotSet::Unref() const {
-  if (--refs_ == 0) table_->Remove(this);
+  if (counted_ && --refs_ == 0) table_->Remove(this);
 }
 
 SlotSetTable::SlotSetTable() : index_(64, nullptr) { empty_ = Intern(SlotSet{}); }
@@ -127,7 +127,21 @@ SlotSetTable::~SlotSetTable() {
   for (SharedSlotSet* set : index_) delete set;
 }
 
+void SlotSetTable::Share(Lock* lock) {
+  lock_ = lock;
+  for (SharedSlotSet* set : index_) {
+    if (set != nullptr) set->counted_ = false;
+  }
+}
+
 SlotSetRef SlotSetTable::Intern(Bitmap bitmap) {
+  if (lock_ != nullptr) lock_->Acquire();
+  SlotSetRef set = FindOrAdd(bitmap);
+  if (lock_ != nullptr) lock_->Release();
+  return set;
+}
+
+SlotSetRef SlotSetTable::FindOrAdd(Bitmap bitmap) {
   const uint64_t hash = HashBitmap(bitmap);
   const size_t mask = index_.size() - 1;
   size_t at = hash & mask;
@@ -146,6 +160,7 @@ SlotSetRef SlotSetTable::Intern(Bitmap bitmap) {
   }
   shared->hash_ = hash;
   shared->table_ = this;
+  shared->counted_ = lock_ == nullptr;
   index_[at] = shared;
   ++size_;
   if (size_ * 2 > index_.size()) Grow();

@@ -16,6 +16,7 @@
 #include <type_traits>
 #include <vector>
 
+#include "core/base/lock.h"
 #include "core/base/ref.h"
 
 namespace gossamer {
@@ -127,7 +128,9 @@ class SharedSlotSet {
     for (size_t w = first_word_; w < end_word_; ++w) to->set_word(w, to->word(w) | set_.word(w));
   }
 
-  void AddRef() const { ++refs_; }
+  void AddRef() const {
+    if (counted_) ++refs_;
+  }
   void Unref() const;
 
  private:
@@ -139,6 +142,7 @@ class SharedSlotSet {
   uint64_t hash_ = 0;
   SlotSetTable* table_ = nullptr;
   mutable uint32_t refs_ = 0;
+  bool counted_ = true;
 };
 using SlotSetRef = Ref<const SharedSlotSet>;
 
@@ -151,6 +155,10 @@ class SlotSetTable {
   SlotSetTable(const SlotSetTable&) = delete;
   SlotSetTable& operator=(const SlotSetTable&) = delete;
 
+  // Lets several threads use the table and its sets from now on. References are not counted any
+  // more, so sets live as long as the table. `lock` outlives it.
+  void Share(Lock* lock);
+
   SlotSetRef Intern(const SlotSet& set) { return Intern(set.bytes()); }
   // The set that the wire's bitmap says.
   SlotSetRef Intern(std::span<const uint8_t, SlotSet::kBytes> bitmap);
@@ -161,6 +169,7 @@ class SlotSetTable {
 
  private:
   friend class SharedSlotSet;
+  SlotSetRef FindOrAdd(std::span<const uint8_t, SlotSet::kBytes> bitmap);
   void Remove(const SharedSlotSet* set);
   void Grow();
 
@@ -168,6 +177,7 @@ class SlotSetTable {
   // this class.
   std::vector<SharedSlotSet*> index_;
   size_t size_ = 0;
+  Lock* lock_ = nullptr;
   SlotSetRef empty_;
 };
 

@@ -37,6 +37,8 @@ namespace gossamer {
 // What the nodes of one host share. It is passed in, never global, and must outlive every node.
 struct HostTables {
   explicit HostTables(uint64_t salt = 0) : pool(salt) {}
+  // Tables for the nodes of another thread, which exchange messages with those of `first`.
+  HostTables(HostTables* first, Lock* lock) : pool(&first->pool, lock) {}
   MessagePool pool;
   PeerFactsTable facts;
   // The rest is scratch of the node that is at work, without meaning between uses.

@@ -1,0 +1,16 @@
+// A Lock is what a host with several threads gives to a table that they share.
+#ifndef GOSSAMER_CORE_BASE_LOCK_H_
+#define GOSSAMER_CORE_BASE_LOCK_H_
+
+namespace gossamer {
+
+class Lock {
+ public:
+  virtual ~Lock() = default;
+  virtual void Acquire() = 0;
+  virtual void Release() = 0;
+};
+
+}  // namespace gossamer
+
+#endif  // GOSSAMER_CORE_BASE_LOCK_H_
