@@ -23,6 +23,7 @@ class LeaseTest(case.Case):
         self.fleet.attach(self.replica, self.primary, everybody)
         self.primary("SET", KEY, "before")
         self.assertEqual(self.primary("WAIT", 1, 0), 1)
+        until(lambda: "Its lease lasts" in self.primary("CLUSTER", "EXPLAIN"), "the primary's first lease")
 
     def client(self):
         client = servers.Client(self.primary.port)
@@ -37,7 +38,6 @@ class LeaseTest(case.Case):
     def test_writes_that_wait_in_its_sockets(self):
         name = self.primary.id
         plain, script = self.client(), self.client()
-        self.assertIn("Its lease lasts", self.primary("CLUSTER", "EXPLAIN"))
         self.replace_primary()
         self.assertIn("It has been FAIL for", self.replica("CLUSTER", "EXPLAIN", name))
         plain.send("SET", KEY, "late")
