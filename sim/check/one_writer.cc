@@ -8,6 +8,7 @@ namespace gossamer::sim {
 
 void OneWriter::Begin() {
   timeout_ = probe().node_timeout();
+  slots_moved_.assign(probe().node_count(), Instant{kLongAgo});
   ordered_.assign(probe().node_count(), false);
   for (uint32_t i = 0; i < probe().node_count(); ++i) CheckPremises(NodeIndex{i});
 }
@@ -56,7 +57,8 @@ bool OneWriter::Overlaps(Instant at, const Replacement& pair) {
   both &= Served(then, pair.successor);
   if (both.empty() || !KnowsAsHeir(pair.predecessor, pair.successor)) return false;
   const bool leased = probe().lease_end(pair.predecessor) != kNever;
-  if (leased && (pair.voters_differed || VotersDiffer(pair))) return false;
+  const bool new_voters = at - slots_moved_[pair.predecessor.value] <= timeout_;
+  if (leased && (new_voters || pair.voters_differed || VotersDiffer(pair))) return false;
   Report(at, pair.successor,
          absl::StrCat(NodeText(pair.successor), " serves ", both.count(), " slots for which ",
                       NodeText(pair.predecessor), ", which it replaced, still accepts writes"));
@@ -64,6 +66,9 @@ bool OneWriter::Overlaps(Instant at, const Replacement& pair) {
 }
 
 void OneWriter::OnEvent(Instant at, NodeIndex node, const Event& event) {
+  if (event.type == EventType::kSlotsChanged && probe().IndexOf(event.subject) != node) {
+    slots_moved_[node.value] = at;
+  }
   if (event.type == EventType::kElectionStarted) ordered_[node.value] = event.value != 0;
   const bool won = event.type == EventType::kElectionWon && !ordered_[node.value];
   if (won && probe().IndexOf(event.subject) != NodeIndex{}) {

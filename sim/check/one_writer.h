@@ -4,7 +4,8 @@
 // every client, and a stopped process counts. It follows from leases, and is judged where those
 // promise it: all nodes have them, with one timeout; no operator forced the failover; the old
 // primary knew its successor as a member of its shard. Where that primary has a lease all the same,
-// the two must also agree on who votes. SOURCE: core/README.md, "Faster failover".
+// the two must also agree on who votes, and have done so for T: a lease outlasts the voter that
+// gave it. SOURCE: core/README.md, "Faster failover".
 #ifndef GOSSAMER_SIM_CHECK_ONE_WRITER_H_
 #define GOSSAMER_SIM_CHECK_ONE_WRITER_H_
 
@@ -43,7 +44,8 @@ class OneWriter : public Checker {
 
   bool promised_ = true;
   Duration timeout_;
-  std::vector<bool> ordered_;  // by node: an operator asked for its last election
+  std::vector<Instant> slots_moved_;  // by node: when it last heard so
+  std::vector<bool> ordered_;         // by node: an operator asked for its last election
   std::vector<Replacement> replacements_;
 };
 

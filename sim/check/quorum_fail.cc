@@ -31,9 +31,12 @@ void QuorumFail::Trust(Instant at, NodeIndex node, NodeKey subject) {
   until = std::min(until, at);
 }
 
-bool QuorumFail::HadVote(Instant at, NodeIndex node) const {
+void QuorumFail::NoteVote(Instant at, NodeIndex node) {
   const PeerTable* peers = probe().peers(node);
-  if (peers != nullptr && peers->IsVoting(peers->myself())) return true;
+  if (peers != nullptr && peers->IsVoting(peers->myself())) voted_[node.value] = at;
+}
+
+bool QuorumFail::HadVote(Instant at, NodeIndex node) const {
   return voted_[node.value] != kNever && at - voted_[node.value] <= validity();
 }
 
@@ -42,7 +45,11 @@ void QuorumFail::OnEvent(Instant at, NodeIndex node, const Event& event) {
     return Trust(at, node, event.subject);
   }
   if (event.type == EventType::kIdMismatch) mismatch_ = {node, event.subject, at};
+  if (event.type == EventType::kSlotsChanged || event.type == EventType::kPromoted) {
+    return NoteVote(at, node);
+  }
   if (event.type != EventType::kPfailSet && event.type != EventType::kFailSet) return;
+  NoteVote(at, node);
   Suspect(node, event.subject);
   if (event.type != EventType::kFailSet || event.other.valid()) return;
   // Whoever finds another node where it was knows enough.
@@ -67,6 +74,7 @@ void QuorumFail::OnEvent(Instant at, NodeIndex node, const Event& event) {
 
 void QuorumFail::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
   for (auto& [subject, until] : words_) until[node.value] = std::min(until[node.value], at);
+  NoteVote(at, node);
   // FAIL and PFAIL stand in nodes.conf.
   const PeerTable* peers = probe().peers(node);
   if (peers == nullptr) return;
@@ -80,8 +88,8 @@ void QuorumFail::OnSecond(Instant at) {
     const NodeIndex node{i};
     const PeerTable* peers = probe().live(node) ? probe().peers(node) : nullptr;
     size_[i] = peers == nullptr ? UINT32_MAX : probe().size(node);
+    NoteVote(at, node);
     if (peers == nullptr || !peers->IsVoting(peers->myself())) continue;
-    voted_[i] = at;
     longest_timeout_ = std::max(longest_timeout_, probe().options(node).node_timeout);
   }
 }

@@ -39,6 +39,7 @@ class QuorumFail : public Checker {
   void Trust(Instant at, NodeIndex node, NodeKey subject);
   // Returns how long words count, by the longest timeout that was in force.
   Duration validity() const { return longest_timeout_ * 3 + Seconds(2); }
+  void NoteVote(Instant at, NodeIndex node);
   bool HadVote(Instant at, NodeIndex node) const;
 
   // These say, by subject and by node, until when the node suspected the subject: kNever while it

@@ -36,6 +36,7 @@ class FakeCluster : public ClusterProbe {
     ClusterOptions options;
     bool failing_over = false;
     bool in_sync = false;
+    Instant lease_end = kNever;
   };
 
   FakeCluster(uint32_t shards, uint32_t replicas_per_shard)
@@ -121,6 +122,8 @@ class FakeCluster : public ClusterProbe {
   const ClusterOptions& options(NodeIndex node) const override {
     return nodes_[node.value].options;
   }
+  bool has_leases(NodeIndex /*node*/) const override { return true; }
+  Instant lease_end(NodeIndex node) const override { return nodes_[node.value].lease_end; }
   bool failing_over(NodeIndex node) const override { return nodes_[node.value].failing_over; }
   bool in_sync(NodeIndex node) const override { return nodes_[node.value].in_sync; }
   bool state_ok(NodeIndex node) const override { return nodes_[node.value].ok; }

@@ -11,6 +11,7 @@
 #include "sim/check/forgotten_stay.h"
 #include "sim/check/lost_writes.h"
 #include "sim/check/one_primary.h"
+#include "sim/check/one_writer.h"
 #include "sim/check/quorum_fail.h"
 #include "sim/check/shard_settles.h"
 #include "tests/sim/check/checker_bench.h"
@@ -54,6 +55,29 @@ TEST(QuorumFailTest, LetsAWordCountForAWhile) {
     bench.Event(25 + later, 2, EventType::kFailSet, 0);
     EXPECT_EQ(bench.checker.violation_count(), later == 40 ? 0u : 1u) << "T is 15 s";
   }
+}
+
+TEST(QuorumFailTest, TakesTheWordOfWhoVotedForAMoment) {
+  Bench<QuorumFail> bench;
+  bench.Event(20, 5, EventType::kPfailSet, 0);
+  bench.cluster->FailOver(5, 1, 5, 101);
+  bench.Event(21, 5, EventType::kPromoted, 1);
+  bench.cluster->at(5).runs = false;
+  bench.Event(22, 2, EventType::kPfailSet, 0);
+  bench.Event(22, 2, EventType::kFailSet, 0);
+  EXPECT_EQ(bench.first(), "");
+}
+
+TEST(OneWriterTest, LetsALeaseOfFormerVotersRunOut) {
+  Bench<OneWriter> bench;
+  bench.cluster->at(0).lease_end = AtSecond(100);
+  bench.Event(10, 0, EventType::kSlotsChanged, 5);
+  bench.cluster->FailOver(3, 0, 3, 101);
+  bench.Event(20, 3, EventType::kElectionWon, 0);
+  bench.checker.OnSecond(AtSecond(25));
+  EXPECT_EQ(bench.first(), "");
+  bench.checker.OnSecond(AtSecond(26));
+  EXPECT_THAT(bench.first(), HasSubstr("node 3 serves 5461 slots for which node 0"));
 }
 
 TEST(FailoverEndsTest, GivesAManualFailoverItsTimeout) {
