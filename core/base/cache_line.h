@@ -10,10 +10,17 @@ namespace gossamer {
 
 inline constexpr size_t kCacheLineBytes = 64;
 
-// Has the processor fetch this memory into its cache, without waiting for it.
+// These have the processor fetch memory into its cache, without waiting for it. Any address will
+// do.
+inline void PrefetchLine(const void* memory) {
+  __builtin_prefetch(memory);
+  // Without this g++ takes a function that only fetches for one without effect, and drops its
+  // calls.
+  asm volatile("");
+}
 inline void PrefetchBytes(const void* memory, size_t bytes) {
   for (size_t at = 0; at < bytes; at += kCacheLineBytes) {
-    __builtin_prefetch(static_cast<const char*>(memory) + at);
+    PrefetchLine(static_cast<const char*>(memory) + at);
   }
 }
 

@@ -1,7 +1,6 @@
 #include "core/bus/message_pool.h"
 
 #include <exception>
-#include <utility>
 
 #include "core/base/check.h"
 #include "core/bus/codec.h"
@@ -158,16 +157,6 @@ void MessagePool::Discard(Message* message) {
   GOSSAMER_CHECK(message->refs_ == 0);
   message_bytes_ += BytesOf(*message);
   Free(message);
-}
-
-ExtensionsRef MessagePool::FreeIfLast(MessageRef* message) {
-  auto* last = const_cast<Message*>(message->get());
-  if (last->refs_ > 1) return nullptr;
-  auto* heartbeat = std::get_if<Heartbeat>(&last->body);
-  ExtensionsRef extensions = heartbeat == nullptr ? nullptr : std::move(heartbeat->extensions);
-  last->pool_ = this;
-  *message = nullptr;
-  return extensions;
 }
 
 void MessagePool::Free(Message* message) {

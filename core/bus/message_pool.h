@@ -2,7 +2,8 @@
 //
 // A released message is kept with its vectors' capacity and made again, so that a steady state
 // allocates nothing. The pool must outlive every MessageRef. Thread safety: none. A host with
-// several threads has a pool for each; these siblings share names and slot sets.
+// several threads has a pool for each; these siblings share names and slot sets. Any thread may
+// read a sealed message, but only that of its pool may take or drop a reference.
 #ifndef GOSSAMER_CORE_BUS_MESSAGE_POOL_H_
 #define GOSSAMER_CORE_BUS_MESSAGE_POOL_H_
 
@@ -42,13 +43,10 @@ class MessagePool {
   MessageRef Seal(Message* message);
   // Gives back a message that was not sealed.
   void Discard(Message* message);
-  // Frees a sibling's message into this pool, if nobody else refers to it. Returns its extensions,
-  // whose references only the sender's thread may count.
-  ExtensionsRef FreeIfLast(MessageRef* message);
 
   // Counts the messages of all siblings.
   size_t live() const { return names_.pins(); }
-  // With siblings only the sum over all of them means something.
+  // The first of several siblings counts what they share.
   size_t memory_bytes() const;
 
  private:

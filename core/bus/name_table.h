@@ -119,7 +119,7 @@ class NameTable {
 
   // Eras delay the reuse of released keys. A message pins the era of its making; keys released in
   // an era become reusable when no message of that era or an earlier one is left.
-  // Each pool counts on its own, and one may unpin what another has pinned.
+  // Each pool counts on its own.
   size_t AddPool() {
     pins_.emplace_back();
     return pins_.size() - 1;
@@ -138,7 +138,7 @@ class NameTable {
   bool at_rest() const { return limbo_size_ == 0 && with_endpoint_ == size_; }
 
  private:
-  // Live messages that were made in an even or odd era, modulo 2^64.
+  // Live messages that were made in an even or odd era.
   struct alignas(64) Pins {
     std::array<uint64_t, 2> by_parity{};
   };

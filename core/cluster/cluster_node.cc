@@ -319,6 +319,19 @@ void ClusterNode::EndBatch(Now now, Effects* out) {
 
 Instant ClusterNode::lease_end() const { return LeaseEnd(state_); }
 
+// Nobody can introduce a node to one that knows them all.
+bool ClusterNode::KeepsNames() const {
+  return state_.peers.size() == state_.tables->pool.names().size() &&
+         state_.peers.handshakes() == 0 && !state_.rules.bugs.Has(Bug::kStrangerTakenIn);
+}
+
+bool ClusterNode::ChangesNames(const Message& message) {
+  const auto* heartbeat = std::get_if<Heartbeat>(&message.body);
+  if (heartbeat == nullptr) return false;
+  return message.type == MessageType::kMeet ||
+         (heartbeat->extensions && !heartbeat->extensions->get().forgotten.empty());
+}
+
 NodesConf ClusterNode::Serialize(Now now) const {
   // ConfOf reads only; Turn carries a mutable state for the rules that change it.
   return ConfOf(Turn(const_cast<State&>(state_), now, nullptr));

@@ -77,6 +77,11 @@ class ClusterNode {
 
   Instant NextDeadline() const { return {state_.next_cron * 1000}; }
 
+  // A host with several threads has one table of names. An input leaves it as it is if the table is
+  // at rest, the node keeps its names, and the input is no command and no message that changes any.
+  bool KeepsNames() const;
+  static bool ChangesNames(const Message& message);
+
   // What nodes.conf should hold now, as data and as text.
   NodesConf Serialize(Now now) const;
   std::string SerializeState(Now now) const;

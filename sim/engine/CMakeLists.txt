@@ -3,17 +3,21 @@ gossamer_layer(sim_engine
     calendar.cc
     event_heap.cc
     event_queue.cc
+    journal.cc
     quantiles.cc
     tick_wheel.cc
   HEADERS
+    agenda.h
     bucket_set.h
     calendar.h
+    crew.h
     delay_histogram.h
     draw.h
     event.h
     event_heap.h
     event_queue.h
+    journal.h
     quantiles.h
     tick_wheel.h
     trace.h
-  DEPS gossamer::base)
+  DEPS gossamer::base absl::function_ref)

@@ -23,6 +23,7 @@ bool Calendar::Push(const TimedEvent& event) {
     free_ = std::exchange(pool_[fresh].next, first);
     first = fresh;
     occupied_.Add(bucket);
+    next_ = std::min(next_, number);
   }
   Chunk& chunk = pool_[first];
   chunk.events[chunk.size++] = event;
@@ -31,11 +32,11 @@ bool Calendar::Push(const TimedEvent& event) {
 }
 
 void Calendar::OpenNext() {
-  cursor_ = occupied_.After(cursor_);
+  cursor_ = next_;
   const auto bucket = static_cast<uint32_t>(cursor_) & (kBuckets - 1);
   occupied_.Remove(bucket);
-  open_.clear();
-  at_ = 0;
+  open_.erase(open_.begin(), open_.begin() + static_cast<std::ptrdiff_t>(std::exchange(at_, 0)));
+  const size_t sorted = open_.size();
   for (uint32_t& first = first_[bucket]; first != kNil;) {
     Chunk& chunk = pool_[first];
     if (chunk.next != kNil) PrefetchBytes(&pool_[chunk.next], sizeof(Chunk));
@@ -44,9 +45,10 @@ void Calendar::OpenNext() {
     const uint32_t next = std::exchange(chunk.next, free_);
     free_ = std::exchange(first, next);
   }
-  closed_ -= open_.size();
-  if (open_.size() == 1) return;
-  std::sort(open_.begin(), open_.end(),
+  closed_ -= open_.size() - sorted;
+  next_ = closed_ == 0 ? INT64_MAX : occupied_.After(cursor_);
+  if (open_.size() == sorted + 1) return;
+  std::sort(open_.begin() + static_cast<std::ptrdiff_t>(sorted), open_.end(),
             [](const TimedEvent& a, const TimedEvent& b) { return KeyOf(a) < KeyOf(b); });
 }
 

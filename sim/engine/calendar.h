@@ -25,19 +25,25 @@ class Calendar {
 
   // Returns false, and keeps nothing, when the event is outside the window.
   bool Push(const TimedEvent& event);
-  // Returns the key of the first event, or {kNever, max} when empty.
-  EventKey head() {
+  // Returns the key of the first event, or {kNever, max} when there is none. It may say so too when
+  // the first one is later than `until`: a bucket that is opened early takes nothing any more.
+  EventKey head(Instant until) {
     if (at_ == open_.size()) {
-      if (closed_ == 0) return {};
+      if (next_ > until.us >> kBucketBits) return {};
       OpenNext();
     }
     return KeyOf(open_[at_]);
   }
   // REQUIRES: head() was called since the last Pop, and there is one.
-  const TimedEvent& Pop() { return open_[at_++]; }
-  // Returns the event that comes after `events` others, if its bucket is sorted already; else null.
-  const TimedEvent* Peek(size_t events) const {
-    return at_ + events < open_.size() ? &open_[at_ + events] : nullptr;
+  TimedEvent Pop() { return open_[at_++]; }
+  // Returns the event that comes after `events` others, if that is soon after `now`; else null. The
+  // next call may move it.
+  const TimedEvent* Peek(size_t events, Instant now) {
+    while (at_ + events >= open_.size()) {
+      if (next_ > (now.us >> kBucketBits) + kBucketsAhead) return nullptr;
+      OpenNext();
+    }
+    return &open_[at_ + events];
   }
 
   size_t size() const { return closed_ + (open_.size() - at_); }
@@ -48,6 +54,8 @@ class Calendar {
 
  private:
   static constexpr uint32_t kNil = 0xffffffff;
+  // Few messages that are sent from now on arrive within so many buckets.
+  static constexpr int64_t kBucketsAhead = 3;
   // A list of single events would wait for memory at each step.
   struct Chunk {
     uint32_t next = kNil;
@@ -58,7 +66,8 @@ class Calendar {
   // REQUIRES: closed_ > 0.
   void OpenNext();
 
-  int64_t cursor_ = -1;           // number of the open bucket; buckets up to it are done
+  int64_t cursor_ = -1;           // number of the last bucket that was opened
+  int64_t next_ = INT64_MAX;      // that of the first one behind it that has events
   std::vector<TimedEvent> open_;  // sorted
   size_t at_ = 0;                 // first of open_ that was not taken
   size_t closed_ = 0;             // events in buckets

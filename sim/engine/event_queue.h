@@ -1,30 +1,45 @@
 // The EventQueue holds the virtual clock and everything that is going to happen.
 //
-// It has three structures and one order: a wheel for the actors' periodic ticks, a calendar for
-// what is near (messages in flight), a heap for the rest. Pop takes whichever is first in the total
-// order of event.h. Thread safety: none.
+// Its actors may be dealt out to lanes. A lane is a queue with a clock of its own and the events
+// for its actors; the whole queue still gives all of them in the total order of event.h.
+//
+// Thread safety: while nobody uses the whole queue, each lane may be used by a thread of its own.
+// What it adds for another lane waits until that one calls Collect.
 #ifndef GOSSAMER_SIM_ENGINE_EVENT_QUEUE_H_
 #define GOSSAMER_SIM_ENGINE_EVENT_QUEUE_H_
 
+#include <bitset>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
 #include <vector>
 
+#include "core/base/cache_line.h"
 #include "core/base/time.h"
-#include "sim/engine/calendar.h"
+#include "sim/engine/agenda.h"
 #include "sim/engine/event.h"
-#include "sim/engine/event_heap.h"
-#include "sim/engine/tick_wheel.h"
 
 namespace gossamer::sim {
 
-class EventQueue {
+// A Deal says which lane has which actor. Without lanes there is only the whole queue.
+struct Deal {
+  size_t lanes = 0;
+  std::vector<uint16_t> lane_of;  // by actor
+  // Events of these kinds belong to no lane, as those for the world. No lane may add one.
+  std::bitset<256> common_kinds;
+};
+
+class alignas(kCacheLineBytes) EventQueue {
  public:
   // Arm makes events of this kind; other kinds are the caller's.
-  static constexpr uint8_t kTick = 0;
+  static constexpr uint8_t kTick = Agenda::kTick;
 
   // The actors are 0 .. actors-1, besides the world. REQUIRES: actors <= kMaxActors.
-  explicit EventQueue(size_t actors);
+  explicit EventQueue(size_t actors, Deal deal = {});
+  EventQueue(const EventQueue&) = delete;
+  EventQueue& operator=(const EventQueue&) = delete;
 
   // Returns the time of the last event popped.
   Instant now() const { return now_; }
@@ -33,12 +48,13 @@ class EventQueue {
 
   // Draws the source's next number and makes the rank of an event for `destination`.
   uint64_t NextRank(uint32_t destination, uint32_t source) {
-    return MakeRank(destination, source, ++numbers_[source == kWorldActor ? world_ : source]);
+    return MakeRank(destination, source,
+                    source == kWorldActor ? ++numbers_.back() : ++numbers_[source]);
   }
   // Adds an event whose rank is set. Times in the past are moved to now.
   void Push(TimedEvent event) {
     if (event.at < now_) event.at = now_;
-    if (!calendar_.Push(event)) heap_.Push(event);
+    deal_.lanes == 0 ? agenda_.Push(event) : Route(event);
   }
   // Does the same with a rank for (destination, source).
   void Add(Instant at, uint32_t destination, uint32_t source, TimedEvent event) {
@@ -48,30 +64,55 @@ class EventQueue {
   }
   // Sets the tick of `actor`: an event of kind kTick from the actor to itself, with index = actor.
   void Arm(uint32_t actor, Instant at) {
-    wheel_.Arm(actor, at < now_ ? now_ : at, NextRank(actor, actor));
+    AgendaOf(actor).ticks().Arm(actor, at < now_ ? now_ : at, NextRank(actor, actor));
   }
-  void Disarm(uint32_t actor) { wheel_.Disarm(actor); }
+  void Disarm(uint32_t actor) { AgendaOf(actor).ticks().Disarm(actor); }
 
-  // Takes the first event and moves the clock to it. Returns false when nothing is left.
-  bool Pop(TimedEvent* event);
-  // Returns an event that comes after `events` others or a few more, or null. It is a hint.
-  const TimedEvent* Peek(size_t events) const { return calendar_.Peek(events); }
+  // Takes the first event and moves the clock to it. Returns false when none is left before `end`.
+  bool Pop(TimedEvent* event, Instant end = kNever);
+  // These are hints of what follows the last Pop: the event that comes after `events` others that
+  // are no ticks, which the next call may move, and the actor that ticks after `ticks` others.
+  const TimedEvent* Peek(size_t events) { return last_popped_->Peek(events, now_); }
+  std::optional<uint32_t> PeekTick(size_t ticks) const { return last_popped_->ticks().Peek(ticks); }
   // Returns the time of the first event, or kNever.
-  Instant NextTime();
+  Instant NextTime() { return FirstAgenda().head().at; }
 
-  size_t size() const { return calendar_.size() + wheel_.size() + heap_.size(); }
-  size_t memory_bytes() const {
-    return calendar_.memory_bytes() + wheel_.memory_bytes() + heap_.memory_bytes();
-  }
+  size_t size() const;
+  size_t memory_bytes() const;
+
+  // ---- Lanes ----
+
+  const Deal& deal() const { return deal_; }
+  EventQueue& lane(size_t number) { return *lanes_[number]; }
+  // Returns the events of a lane, or those of the whole queue that belong to no lane.
+  Agenda& agenda() { return agenda_; }
+  // Takes what other lanes have added for this one. REQUIRES: they add nothing meanwhile.
+  void Collect();
 
  private:
-  Instant now_;
+  struct alignas(kCacheLineBytes) Outbox {
+    std::vector<TimedEvent> events;
+  };
+
+  EventQueue(EventQueue* whole, size_t lane);
+  Agenda& AgendaOf(uint32_t actor) {
+    return lanes_.empty() ? agenda_ : lanes_[deal_.lane_of[actor]]->agenda_;
+  }
+  Agenda& FirstAgenda();
+  void Route(const TimedEvent& event);
+
+  Deal deal_;
+  std::vector<std::unique_ptr<EventQueue>> lanes_;  // of the whole queue, as the next one
+  std::vector<uint32_t> all_numbers_;
+  std::span<uint32_t> numbers_ = all_numbers_;  // by source; the world's is last
+  EventQueue* whole_ = nullptr;                 // of a lane, as the next two
+  size_t lane_ = 0;
+  std::vector<Outbox> outboxes_;  // by lane
+  // Other threads read what stands above.
+  alignas(kCacheLineBytes) Instant now_;
   uint64_t popped_ = 0;
-  size_t world_;
-  std::vector<uint32_t> numbers_;
-  Calendar calendar_;
-  TickWheel wheel_;
-  EventHeap heap_;
+  Agenda* last_popped_ = &agenda_;
+  Agenda agenda_;
 };
 
 }  // namespace gossamer::sim

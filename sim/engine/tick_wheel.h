@@ -9,6 +9,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "sim/engine/bucket_set.h"
@@ -23,8 +24,7 @@ class TickWheel {
 
   explicit TickWheel(size_t actors);
 
-  // Sets the timer of `actor`; `rank` is its place among events of the same instant. REQUIRES: at
-  // >= the last Pop.
+  // Sets the timer of `actor`; `rank` is its place among events of the same instant.
   void Arm(uint32_t actor, Instant at, uint64_t rank);
   void Disarm(uint32_t actor);
 
@@ -36,6 +36,10 @@ class TickWheel {
   // Disarms the first timer and returns its actor. REQUIRES: head() was called since the last
   // change, and there is one.
   uint32_t Pop();
+  // Returns the actor whose timer comes after `timers` others, if its bucket is open.
+  std::optional<uint32_t> Peek(size_t timers) const {
+    return at_ + timers < open_.size() ? std::optional(open_[at_ + timers]) : std::nullopt;
+  }
 
   size_t size() const { return closed_ + (open_.size() - at_); }
   size_t memory_bytes() const {

@@ -46,18 +46,26 @@ class Trace {
   // `sink` may be null; else it outlives the trace.
   explicit Trace(bool enabled, TraceSink* sink = nullptr) : enabled_(enabled), sink_(sink) {}
 
+  // Makes a trace without a digest of its own, for records that another one adds later.
+  static Trace Deferred(bool enabled, TraceSink* sink) {
+    Trace trace(enabled, sink);
+    trace.deferred_ = true;
+    return trace;
+  }
+
   bool enabled() const { return enabled_; }
   // Adds one record. `who` says where it happened (node, link), `what` is a hash or a value.
   void Record(TraceTag tag, Instant at, uint64_t who, uint64_t what) {
     if (!enabled_) return;
     const uint64_t place = (static_cast<uint64_t>(at.us) << 4) ^ static_cast<uint64_t>(tag);
-    digest_.Add(place ^ (who * 0xd6e8feb86659fd93u), what);
+    if (!deferred_) digest_.Add(place ^ (who * 0xd6e8feb86659fd93u), what);
     if (sink_ != nullptr) sink_->OnRecord({tag, at, who, what});
   }
   const Digest& digest() const { return digest_; }
 
  private:
   bool enabled_;
+  bool deferred_ = false;
   TraceSink* sink_;
   Digest digest_;
 };

@@ -1,8 +1,10 @@
 #include "sim/measure/event_counter.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "sim/model/world.h"
 
 namespace gossamer::sim {
 namespace {
@@ -16,6 +18,13 @@ void Count(uint64_t* count, std::string* first, Instant at, NodeIndex node, Node
 }  // namespace
 
 bool HoldsVictims(const Incident& incident) { return incident.item->is_fault; }
+
+void EventCounter::OnStart(const World& world) {
+  Attach(ProbeOf(world));
+  watches_links_ = std::ranges::any_of(world.scenario().expect, [](const Expectation& expected) {
+    return expected.name == EventTypeName(EventType::kLinkDown);
+  });
+}
 
 void EventCounter::Attach(std::shared_ptr<const ClusterProbe> probe) {
   probe_ = std::move(probe);

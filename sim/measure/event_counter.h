@@ -21,9 +21,11 @@ namespace gossamer::sim {
 
 class EventCounter : public Observer {
  public:
-  void OnStart(const World& world) override { Attach(ProbeOf(world)); }
+  void OnStart(const World& world) override;
   void Attach(std::shared_ptr<const ClusterProbe> probe);
 
+  // Links that go down are counted only where the scenario expects something of them.
+  bool WatchesLinks() const override { return watches_links_; }
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnIncident(Instant at, const Incident& incident) override;
   void OnIncidentEnd(Instant at, const Incident& incident) override;
@@ -35,6 +37,7 @@ class EventCounter : public Observer {
 
  private:
   std::shared_ptr<const ClusterProbe> probe_;
+  bool watches_links_ = true;
   Reach reach_;
   Duration timeout_;
   std::vector<uint32_t> victim_of_;  // by node: incidents that hold it

@@ -17,12 +17,16 @@ gossamer_layer(sim_model
     fetch_ahead.cc
     host_access.cc
     hosts.cc
+    hosts_lane.cc
     hosts_process.cc
+    lane.cc
     link_faults.cc
     loop_timers.cc
     moments.cc
     network.cc
+    network_lane.cc
     network_repair.cc
+    network_show.cc
     node_actions.cc
     operator.cc
     refusals.cc
@@ -33,6 +37,7 @@ gossamer_layer(sim_model
     start.cc
     timeline.cc
     transport.cc
+    windows.cc
     world.cc
   HEADERS
     backlog.h
@@ -49,6 +54,7 @@ gossamer_layer(sim_model
     host_access.h
     hosts.h
     kinds.h
+    lane.h
     link_faults.h
     loop_timers.h
     moments.h
@@ -66,6 +72,7 @@ gossamer_layer(sim_model
     start.h
     timeline.h
     transport.h
+    windows.h
     world.h
   DEPS
     gossamer::sim_engine gossamer::sim_scenario gossamer::sim_workload gossamer::cluster gossamer::bus gossamer::slots gossamer::base

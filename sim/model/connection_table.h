@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "core/base/cache_line.h"
 #include "core/base/ids.h"
 
 namespace gossamer::sim {
@@ -40,9 +41,12 @@ struct Connection {
   uint8_t number[2] = {0, 0};  // packets sent by each end, modulo 256
   uint16_t state = 0;
 
-  bool Has(uint16_t bits) const { return (state & bits) != 0; }
-  void Set(uint16_t bits) { state |= bits; }
-  void Clear(uint16_t bits) { state &= static_cast<uint16_t>(~bits); }
+  // In a window the opener's thread may change kUnacked while the acceptor's reads other bits.
+  bool Has(uint16_t bits) const { return (__atomic_load_n(&state, __ATOMIC_RELAXED) & bits) != 0; }
+  void Set(uint16_t bits) { __atomic_store_n(&state, state | bits, __ATOMIC_RELAXED); }
+  void Clear(uint16_t bits) {
+    __atomic_store_n(&state, static_cast<uint16_t>(state & ~bits), __ATOMIC_RELAXED);
+  }
 };
 static_assert(sizeof(Connection) == 24);
 
@@ -73,7 +77,13 @@ class ConnectionTable {
   // Fetches what Find reads first into the cache.
   void Prefetch(uint32_t node, LinkId link) const {
     const std::vector<uint32_t>& slots = link.inbound() ? in_[node] : out_[node];
-    if (link.slot() < slots.size()) __builtin_prefetch(&slots[link.slot()]);
+    if (link.slot() < slots.size()) PrefetchLine(&slots[link.slot()]);
+  }
+  // Fetches what it reads then.
+  void PrefetchRow(uint32_t node, LinkId link) const {
+    const std::vector<uint32_t>& slots = link.inbound() ? in_[node] : out_[node];
+    if (link.slot() < slots.size() && slots[link.slot()] < kNone)
+      PrefetchLine(&rows_[slots[link.slot()]]);
   }
   // Lets the opener's core call the row `link`.
   void BindOut(uint32_t index, LinkId link);

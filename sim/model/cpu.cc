@@ -33,19 +33,23 @@ CpuModel::CpuModel(const CpuSpec& spec, size_t nodes, uint64_t seed)
       busy_until_(nodes),
       used_nanos_(nodes) {
   if (free_) costs_ = *FindCpuCosts("redis-7");
-  const bool background = !free_ && spec.background.value != 0;
-  if (background && cores_per_machine_ == 0) {
+  if (!SharesCores(spec)) return;
+  if (cores_per_machine_ == 0) {
     cores_per_machine_ = 1;
     nodes_per_machine_ = 1;
   }
-  if (cores_per_machine_ == 0) return;
   core_of_.resize(nodes);
   for (uint32_t i = 0; i < nodes; ++i) core_of_[i] = FirstCore(i) + i % cores_per_machine_;
   wakings_.resize(nodes);
   waits_.resize(nodes);
   core_until_.resize((nodes / nodes_per_machine_ + 1) * cores_per_machine_);
   waiting_.resize(core_until_.size());
-  if (background) background_ = BackgroundLoad(seed, spec.background, core_until_.size());
+  if (!free_ && spec.background.value != 0)
+    background_ = BackgroundLoad(seed, spec.background, core_until_.size());
+}
+
+bool CpuModel::SharesCores(const CpuSpec& spec) {
+  return spec.cores_per_machine != 0 || (spec.preset != "none" && spec.background.value != 0);
 }
 
 Instant CpuModel::Ready(uint32_t node, Instant now) {

@@ -27,6 +27,8 @@ class CpuModel {
 
   // Says whether nothing that the node does takes time.
   bool Free(uint32_t node) const { return free_ && factor_[node] == 1; }
+  // Says whether nodes wait for cores, so that a turn of one can put off that of another.
+  static bool SharesCores(const CpuSpec& spec);
   // Returns the costs that count for the node, before scales and its factor.
   const CpuCosts& costs() const { return costs_; }
   // Makes service times `factor` times longer. With the preset `none` those of redis-7 are taken

@@ -1,5 +1,7 @@
 #include "sim/model/fetch_ahead.h"
 
+#include <cstddef>
+#include <optional>
 #include <variant>
 
 #include "core/base/cache_line.h"
@@ -8,63 +10,129 @@
 namespace gossamer::sim {
 namespace {
 
-// A message that will arrive soon, if `message` is not null.
-struct Coming {
-  const Message* message = nullptr;
-  const Host* host = nullptr;
-  const TimedEvent* event = nullptr;
-};
+// ---- What every turn needs, stage by stage ----
 
-Coming ComingAfter(size_t events, const EventQueue& queue, const Hosts& hosts) {
-  const TimedEvent* event = queue.Peek(events);
-  if (event == nullptr || event->kind != kind::kMessage) return {};
-  return {TransportModel::Peek(event->data), &hosts.host(event->destination()), event};
+void FetchHost(const Hosts& hosts, uint32_t node) {
+  PrefetchBytes(&hosts.host(node), 3 * kCacheLineBytes);
+  hosts.replication().Prefetch(node);
 }
 
-void FetchRefusals(const EventQueue& queue, const Refusals& refusals, const Hosts& hosts) {
-  const auto after = [&queue](size_t events) {
-    const TimedEvent* event = queue.Peek(events);
-    return event != nullptr && event->kind == kind::kRefusals ? event : nullptr;
+const State* StateOf(const Hosts& hosts, uint32_t node) {
+  return hosts.running(node) ? &hosts.host(node).node->state() : nullptr;
+}
+
+void FetchState(const Hosts& hosts, uint32_t node) {
+  if (const State* state = StateOf(hosts, node)) {
+    PrefetchBytes(state, sizeof(State) - sizeof(SlotSet));
+  }
+  const uint32_t source = hosts.replication().source(node);
+  if (source < hosts.size()) hosts.replication().Prefetch(source);
+}
+
+// A replica's header tells of its primary, too.
+void FetchOwnFacts(const State& state) {
+  const PeerFacts& mine = state.peers.facts(state.myself);
+  PrefetchBytes(&mine, 2 * kCacheLineBytes);
+  if (mine.replicaof.value < state.peers.row_count()) state.peers.Prefetch(mine.replicaof);
+}
+
+// ---- Crons ----
+
+void FetchTicks(const EventQueue& queue, const Hosts& hosts) {
+  if (const std::optional<uint32_t> node = queue.PeekTick(3)) FetchHost(hosts, *node);
+  if (const std::optional<uint32_t> node = queue.PeekTick(2)) FetchState(hosts, *node);
+  const auto after = [&](size_t ticks) {
+    const std::optional<uint32_t> node = queue.PeekTick(ticks);
+    return node ? StateOf(hosts, *node) : nullptr;
   };
-  if (const TimedEvent* event = after(3))
-    __builtin_prefetch(&refusals.batch(event->index, event->data));
-  const TimedEvent* event = after(1);
-  if (event == nullptr || !hosts.running(event->index)) return;
-  const State& state = hosts.host(event->index).node->state();
-  for (const Refusal& refusal : refusals.batch(event->index, event->data)) {
+  if (const State* state = after(1)) {
+    state->peers.Prefetch(state->myself);
+    state->peers.PrefetchCron();
+  }
+  if (const State* state = after(0)) FetchOwnFacts(*state);
+}
+
+// ---- Messages and refusals ----
+
+const Message* MessageOf(const TimedEvent& event) {
+  return event.kind == kind::kMessage ? TransportModel::Peek(event.data) : nullptr;
+}
+
+void FetchHeads(const TimedEvent& event, const Network& network, const Hosts& hosts) {
+  if (event.kind == kind::kRefusals) {
+    PrefetchLine(&network.refusals().batch(event.index, event.data));
+  } else if (const Message* message = MessageOf(event)) {
+    PrefetchBytes(message, sizeof(Message));
+    PrefetchLine(&network.connections()[event.index]);
+    FetchHost(hosts, event.destination());
+  }
+}
+
+void FetchBodies(const TimedEvent& event, const Hosts& hosts) {
+  const Message* message = MessageOf(event);
+  if (message == nullptr) return;
+  FetchState(hosts, event.destination());
+  if (const auto* heartbeat = std::get_if<Heartbeat>(&message->body)) {
+    PrefetchBytes(heartbeat->gossip.data(), heartbeat->gossip.size() * sizeof(GossipEntry));
+    if (heartbeat->extensions) PrefetchBytes(heartbeat->extensions.get(), sizeof(SharedExtensions));
+  }
+}
+
+void FetchRefusedRows(const State& state, const Refusals::Batch& batch) {
+  for (const Refusal& refusal : batch) {
     state.links.Prefetch(refusal.link);
     // Where nobody has come or gone, nodes and their names are numbered alike.
-    if (refusal.peer < state.peers.row_count())
-      __builtin_prefetch(&state.peers.hot()[refusal.peer], 1);
+    if (refusal.peer < state.peers.row_count()) PrefetchLine(&state.peers.hot()[refusal.peer]);
+  }
+}
+
+void FetchRowsOfPair(const TimedEvent& event, const Network& network, const Hosts& hosts) {
+  const Message* message = MessageOf(event);
+  if (message == nullptr && event.kind != kind::kRefusals) return;
+  const State* state = StateOf(hosts, event.destination());
+  if (state == nullptr) return;
+  if (message == nullptr) {
+    return FetchRefusedRows(*state, network.refusals().batch(event.index, event.data));
+  }
+  const ConnectionTable& connections = network.connections();
+  const LinkId link{connections[event.index].link[1 - (event.flags & kind::kEndBit)]};
+  state->links.Prefetch(link);
+  state->peers.Prefetch(state->myself);
+  const NodeKey sender = message->header.sender;
+  if (sender.value < state->peers.row_count()) state->peers.Prefetch(sender);
+  if (message->type != MessageType::kPing) return;
+  connections.Prefetch(event.destination(), link);
+  PrefetchLine(state->extensions.get());
+  const size_t run = state->ring.place().at;
+  if (run < state->ring.runs().size()) PrefetchBytes(&state->ring.runs()[run], 2 * kCacheLineBytes);
+}
+
+void FetchGossipRows(const TimedEvent& event, const Hosts& hosts) {
+  const Message* message = MessageOf(event);
+  const State* state = message == nullptr ? nullptr : StateOf(hosts, event.destination());
+  if (state == nullptr) return;
+  const auto* heartbeat = std::get_if<Heartbeat>(&message->body);
+  if (heartbeat == nullptr) return;
+  const PeerTable& peers = state->peers;
+  FetchOwnFacts(*state);
+  if (peers.Contains(message->header.sender)) {
+    PrefetchBytes(&peers.facts(message->header.sender), sizeof(PeerFacts));
+  }
+  for (size_t i = 0; i < heartbeat->gossip.size(); i += PeerTable::kRowsPerLine) {
+    const size_t row = heartbeat->gossip[i].node.value;
+    if (row < peers.row_count()) PrefetchLine(peers.hot() + row);
   }
 }
 
 }  // namespace
 
-void FetchAhead(const EventQueue& queue, const Network& network, const Hosts& hosts) {
-  FetchRefusals(queue, network.refusals(), hosts);
-  const ConnectionTable& connections = network.connections();
-  if (const Coming c = ComingAfter(2, queue, hosts); c.message != nullptr) {
-    PrefetchBytes(c.message, sizeof(Message));
-    PrefetchBytes(c.host, 3 * kCacheLineBytes);
-    __builtin_prefetch(&connections[c.event->index]);
-  }
-  if (const Coming c = ComingAfter(1, queue, hosts); c.message != nullptr && c.host->node) {
-    PrefetchBytes(&c.host->node->state(), sizeof(State) - sizeof(SlotSet));
-  }
-  if (const Coming c = ComingAfter(0, queue, hosts); c.message != nullptr && c.host->node) {
-    const State& state = c.host->node->state();
-    const LinkId link{connections[c.event->index].link[1 - (c.event->flags & kind::kEndBit)]};
-    state.links.Prefetch(link);
-    connections.Prefetch(c.event->destination(), link);
-    const NodeKey sender = c.message->header.sender;
-    if (sender.value < state.peers.row_count()) state.peers.Prefetch(sender);
-    if (const auto* heartbeat = std::get_if<Heartbeat>(&c.message->body)) {
-      PrefetchBytes(heartbeat->gossip.data(), heartbeat->gossip.size() * sizeof(GossipEntry));
-      if (heartbeat->extensions)
-        PrefetchBytes(heartbeat->extensions.get(), sizeof(SharedExtensions));
-    }
-  }
+void FetchAhead(const TimedEvent& popped, EventQueue* queue, const Network& network,
+                const Hosts& hosts) {
+  if (popped.kind == kind::kTick) return FetchTicks(*queue, hosts);
+  if (const TimedEvent* event = queue->Peek(3)) FetchHeads(*event, network, hosts);
+  if (const TimedEvent* event = queue->Peek(2)) FetchBodies(*event, hosts);
+  if (const TimedEvent* event = queue->Peek(1)) FetchRowsOfPair(*event, network, hosts);
+  if (const TimedEvent* event = queue->Peek(0)) FetchGossipRows(*event, hosts);
 }
 
 }  // namespace gossamer::sim

@@ -17,7 +17,9 @@ namespace gossamer::sim {
 // Smaller clusters lie in the cache anyhow.
 inline constexpr size_t kNodesBeyondCache = 200;
 
-void FetchAhead(const EventQueue& queue, const Network& network, const Hosts& hosts);
+// `popped` is the event that the queue has just given.
+void FetchAhead(const TimedEvent& popped, EventQueue* queue, const Network& network,
+                const Hosts& hosts);
 
 }  // namespace gossamer::sim
 

@@ -4,6 +4,7 @@
 
 #include "core/base/check.h"
 #include "sim/model/kinds.h"
+#include "sim/model/lane.h"
 #include "sim/model/report_walk.h"
 
 namespace gossamer::sim {
@@ -25,10 +26,31 @@ int64_t EntriesCost(const CpuCosts& c, const Message& message) {
   return nanos + reports * c.report;
 }
 
+// The connections of a cron's pings lie far apart in memory, and one address leads to the next.
+void FetchLinksAhead(const ConnectionTable& connections, uint32_t node,
+                     const std::vector<Effect>& effects, size_t at) {
+  constexpr size_t kStep = 8;
+  if (at % kStep != 0) return;
+  const auto for_links = [&effects](size_t first, auto fetch) {
+    for (size_t i = first; i < std::min(first + kStep, effects.size()); ++i) {
+      if (const auto* send = std::get_if<Send>(&effects[i])) fetch(send->link);
+    }
+  };
+  for_links(at + kStep, [&](LinkId link) { connections.Prefetch(node, link); });
+  for_links(at, [&](LinkId link) { connections.PrefetchRow(node, link); });
+}
+
 }  // namespace
 
 Hosts::Hosts(const RunContext& run, size_t nodes, CpuModel* cpu, ReplicationModel* replication)
-    : run_(run), cpu_(cpu), replication_(replication), hosts_(nodes), live_(nodes) {}
+    : run_(run),
+      cpu_(cpu),
+      replication_(replication),
+      all_hosts_(nodes),
+      live_(nodes),
+      entangled_(nodes) {
+  for (Host& h : hosts_) h.tables = run.tables;
+}
 
 Hosts::~Hosts() = default;
 
@@ -174,6 +196,8 @@ void Hosts::Handle(const TimedEvent& event) {
       input.number = event.data >> 32;
       return TakeOrWait(node, std::move(input));
     }
+    case kind::kRestOfTurn:
+      return FinishRestOfTurn(node);
     case kind::kSync:
       return SyncDue(node, event.data);
     default:
@@ -192,10 +216,10 @@ void Hosts::TakeOrWait(uint32_t node, std::span<HostInput> inputs) {
     h.dozing = false;
     h.due = kNever;
     run_.queue->Disarm(node);
-    for (HostInput& input : inputs) h.inbox.push_back(std::move(input));
-    HostInput& tick = h.inbox.emplace_back();
+    for (HostInput& input : inputs) Wait(node, std::move(input), kNever);
+    HostInput tick;
     tick.arrived = now();
-    h.tick_waiting = true;
+    Wait(node, std::move(tick), kNever);
     return Wake(node);
   }
   const Instant ready = h.paused ? kNever : cpu_->Ready(node, now());
@@ -286,11 +310,8 @@ void Hosts::Turn(uint32_t node, HostInput* inputs, size_t count) {
   }
   if (h.rules.cron_drifts) h.timers.Turn(now(), end);
   WakeFirst(node);
-  if (free) {
-    Finish(node, now());
-  } else {
-    FinishInTime(node, cost);
-  }
+  FinishTurn(node, cost);
+  if (lane_ != nullptr) lane_->Retire({inputs, count});
 }
 
 DataFacts Hosts::FactsOf(uint32_t node) {
@@ -403,13 +424,21 @@ void Hosts::FinishAfterTurn(uint32_t node) {
 }
 
 // As Finish; after the work each write begins when the one before has ended.
-void Hosts::FinishInTime(uint32_t node, const TurnCost& cost) {
-  int64_t nanos = cost.work;
-  for (Effect& effect : effects_.list()) {
-    if (const auto* send = std::get_if<Send>(&effect)) {
-      nanos += cpu_->Scaled(WriteCost(*send->message));
+void Hosts::FinishTurn(uint32_t node, TurnCost cost) {
+  const bool free = cpu_->Free(node);
+  std::vector<Effect>& effects = effects_.list();
+  for (size_t i = 0; i < effects.size(); ++i) {
+    if (effects.size() > 1) FetchLinksAhead(network_->connections(), node, effects, i);
+    int64_t nanos = cost.work;
+    const auto* send = std::get_if<Send>(&effects[i]);
+    if (send != nullptr && !free) nanos += cpu_->Scaled(WriteCost(*send->message));
+    const Instant leave = free ? now() : now() + cpu_->Time(node, nanos, cost.disk);
+    if (lane_ == nullptr) {
+      Execute(node, &effects[i], leave);
+    } else if (!TryExecute(node, &effects[i], leave)) {
+      return LeaveRestOfTurn(node, i, cost);
     }
-    Execute(node, &effect, now() + cpu_->Time(node, nanos, cost.disk));
+    cost.work = nanos;
   }
   Rest(node);
 }

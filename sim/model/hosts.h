@@ -3,8 +3,8 @@
 // A host drives one ClusterNode as a server's event loop does: an input, the end of the turn, the
 // effects in order. With free processors each input is a turn of its own; else inputs that arrive
 // while the node is busy wait and are one turn, and what a turn sends leaves at its end. All inputs
-// of a turn see the instant at which it began. Thread safety: none. Errors: none; what a dead,
-// paused or busy node cannot do yet waits or is lost, as in life.
+// of a turn see the instant at which it began. Thread safety: none, but see "Lanes". Errors: none;
+// what a dead, paused or busy node cannot do yet waits or is lost, as in life.
 #ifndef GOSSAMER_SIM_MODEL_HOSTS_H_
 #define GOSSAMER_SIM_MODEL_HOSTS_H_
 
@@ -76,6 +76,8 @@ struct Host {
   bool tick_waiting = false;
   uint32_t accepts_waiting = 0;
   uint32_t incarnation = 0;
+  uint32_t shard = 0;            // of the start
+  HostTables* tables = nullptr;  // of its lane
   std::vector<HostInput> inbox;
   std::vector<HeldSend> held;
   // The last write for which nothing waits any more. The disk may be further, as long as the node
@@ -88,6 +90,9 @@ struct Host {
   std::unique_ptr<ClusterNode> remains;
   Now died;
   bool died_with_host = false;
+  // What a lane has left of a turn, and what the turn has cost before that.
+  std::vector<Effect> effects_left;
+  TurnCost cost_so_far;
 };
 
 // What hosts need of the run that they are part of. All of it outlives them.
@@ -99,6 +104,8 @@ struct RunContext {
   TrafficTotals* traffic = nullptr;
   uint64_t seed = 1;
 };
+
+class Lane;
 
 class Hosts : public NetworkSink {
  public:
@@ -166,6 +173,17 @@ class Hosts : public NetworkSink {
   // Carries out an event of one of the hosts' kinds.
   void Handle(const TimedEvent& event);
 
+  // ---- Lanes ----
+
+  // Makes a view of `whole` for a lane's thread (windows.h). It may handle events that are local.
+  Hosts(const Hosts& whole, const RunContext& run, Lane* lane);
+  // Says whether the event touches nothing but its node's shard, up to the effects of its turn.
+  // REQUIRES: the table of names is at rest.
+  bool IsLocal(const TimedEvent& event) const;
+  // Moves a view's counts here, which belong to the time since the last fault or action.
+  void Absorb(Hosts* view);
+  const ReplicationModel& replication() const { return *replication_; }
+
   // ---- NetworkSink ----
 
   void OnMessage(uint32_t node, LinkId link, uint32_t from, MessageRef message) override;
@@ -182,6 +200,10 @@ class Hosts : public NetworkSink {
 
   Instant now() const { return run_.queue->now(); }
   uint64_t Who(uint32_t node, LinkId link) const { return (uint64_t{node} << 32) | link.value; }
+
+  static bool IsAboutVotes(const Message& message) {
+    return message.type == MessageType::kAuthRequest || message.type == MessageType::kAuthAck;
+  }
 
   void TickDue(uint32_t node);
   void TakeOrWait(uint32_t node, HostInput input) {
@@ -203,7 +225,13 @@ class Hosts : public NetworkSink {
   int64_t WriteCost(const Message& message) const;
   void Finish(uint32_t node, Instant leave);
   void FinishAfterTurn(uint32_t node);
-  void FinishInTime(uint32_t node, const TurnCost& cost);
+  void FinishTurn(uint32_t node, TurnCost cost);
+  static bool IsLocal(const Host& host, const HostInput& input);
+  // Does nothing, and returns false, unless the effect is local.
+  bool TryExecute(uint32_t node, Effect* effect, Instant leave);
+  // Leaves the effects from `first` on to the whole, and lets that carry them out.
+  void LeaveRestOfTurn(uint32_t node, size_t first, const TurnCost& cost);
+  void FinishRestOfTurn(uint32_t node);
   void Rest(uint32_t node);
   void Execute(uint32_t node, Effect* effect, Instant leave);
   void SendNow(uint32_t node, LinkId link, const MessageRef& message, Instant leave);
@@ -228,8 +256,13 @@ class Hosts : public NetworkSink {
   CpuModel* cpu_;
   ReplicationModel* replication_;
   DataNodes* data_ = nullptr;
-  std::vector<Host> hosts_;
+  Lane* lane_ = nullptr;  // of a view
+  const Hosts* whole_ = this;
+  std::vector<Host> all_hosts_;
+  std::span<Host> hosts_ = all_hosts_;
   std::vector<uint8_t> live_;  // by node; it is asked of all nodes all the time
+  // By shard: one of its nodes has followed a node of another shard, or was followed by one.
+  std::vector<uint8_t> entangled_;
   std::vector<uint16_t> by_key_;
   std::vector<Observer*> link_watchers_;
   Effects effects_;

@@ -110,7 +110,7 @@ void Hosts::Execute(uint32_t node, Effect* effect, Instant leave) {
 }
 
 void Hosts::SendNow(uint32_t node, LinkId link, const MessageRef& message, Instant leave) {
-  if (message->type == MessageType::kAuthRequest || message->type == MessageType::kAuthAck) {
+  if (IsAboutVotes(*message)) {
     const uint32_t peer = network_->PeerOf(node, link);
     if (peer != kNobody) {
       const DurableEpochs& durable = hosts_[node].disk.durable().epochs;
@@ -183,6 +183,9 @@ void Hosts::StartFollowing(uint32_t node, NodeKey primary, bool full_sync) {
   }
   const uint32_t index = IndexOf(primary);
   const uint32_t source = index == kNobody || index == node ? ReplicationModel::kUnknown : index;
+  if (source != ReplicationModel::kUnknown && hosts_[source].shard != hosts_[node].shard) {
+    entangled_[hosts_[source].shard] = entangled_[hosts_[node].shard] = 1;
+  }
   ScheduleSync(node, replication_->Follow(node, source, full_sync, now()));
   TellLostWrites();
 }
@@ -221,7 +224,7 @@ void Hosts::Boot(uint32_t node, const std::optional<NodesConf>& conf, bool quiet
   GOSSAMER_CHECK(h.node == nullptr);
   effects_.Clear();
   const uint64_t label = node + uint64_t{h.incarnation} * hosts_.size();
-  h.node = std::make_unique<ClusterNode>(h.options, h.rules, run_.tables, conf, run_.seed, label,
+  h.node = std::make_unique<ClusterNode>(h.options, h.rules, h.tables, conf, run_.seed, label,
                                          NowOf(node), &effects_);
   h.timers.Start(now(), h.rules.clients_timer);
   h.lost = false;

@@ -36,20 +36,23 @@ Instant DepartureOf(const TimedEvent& message) {
 
 }  // namespace
 
+Network::Wiring::Wiring(size_t nodes)
+    : table(nodes),
+      refusals(nodes),
+      host_up(nodes, 1),
+      process_up(nodes),
+      listens_until(nodes),
+      address(nodes),
+      sending_until_ns(nodes) {}
+
 Network::Network(const NetworkOptions& options, EventQueue* queue, TransportModel* transport,
                  NetworkSink* sink)
     : options_(options),
       queue_(queue),
       transport_(transport),
       sink_(sink),
-      table_(options.nodes),
-      refusals_(options.nodes),
-      host_up_(options.nodes, 1),
-      process_up_(options.nodes, 0),
-      listens_until_(options.nodes),
-      nodelay_(options.nodes, 1),
-      address_(options.nodes),
-      sending_until_ns_(options.nodes) {
+      wiring_(std::make_shared<Wiring>(options.nodes)),
+      nodelay_(options.nodes, 1) {
   if (options_.zone.empty()) options_.zone.resize(options.nodes);
   queue_->Add(queue_->now() + kSweepEvery, kWorldActor, kWorldActor, {.kind = kind::kSweep});
 }
@@ -61,15 +64,15 @@ uint64_t Network::AddressHash(const IpText& ip, uint16_t cport) {
 }
 
 void Network::SetAddress(uint32_t node, const IpText& ip, uint16_t cport) {
-  by_address_.erase(AddressHash(address_[node].ip, address_[node].cport));
+  wiring_->by_address.erase(AddressHash(address_[node].ip, address_[node].cport));
   address_[node] = {ip, cport};
-  by_address_[AddressHash(ip, cport)] = node;
+  wiring_->by_address[AddressHash(ip, cport)] = node;
 }
 
 // Returns who listens at the address, or kNobody.
 uint32_t Network::NodeAt(const Endpoint& endpoint) const {
-  const auto it = by_address_.find(AddressHash(endpoint.ip, endpoint.cport));
-  if (it == by_address_.end()) return kNobody;
+  const auto it = wiring_->by_address.find(AddressHash(endpoint.ip, endpoint.cport));
+  if (it == wiring_->by_address.end()) return kNobody;
   const Address& known = address_[it->second];
   return known.ip == endpoint.ip && known.cport == endpoint.cport ? it->second : kNobody;
 }
@@ -116,17 +119,22 @@ Instant Network::MarkOf(const Connection& row, int end) const {
 }
 
 Instant Network::LastByteLeaves(uint32_t node, uint64_t bytes, Instant leave) {
-  int64_t& until_ns = sending_until_ns_[node];
+  int64_t& until_ns = wiring_->sending_until_ns[node];
   until_ns = std::max(until_ns, leave.us * 1000) + NanosFor(bytes, options_.bytes_per_s);
   return Instant{} + RoundedUp(until_ns);
 }
 
 Instant Network::Arrival(uint32_t index, int end, uint64_t bytes, Instant leave, uint64_t bits,
                          const PathEffect& effect) {
+  if (options_.bytes_per_s != 0) leave = LastByteLeaves(table_[index].node[end], bytes, leave);
+  return Travel(index, end, bytes, leave, bits, effect);
+}
+
+Instant Network::Travel(uint32_t index, int end, uint64_t bytes, Instant leave, uint64_t bits,
+                        const PathEffect& effect) {
   Connection& row = table_[index];
   const uint32_t from = row.node[end];
   const uint32_t to = row.node[1 - end];
-  if (options_.bytes_per_s != 0) leave = LastByteLeaves(from, bytes, leave);
   Instant at = leave + Latency(from, to, bits) + effect.delay + effect.burst_delay;
   const uint32_t loss = std::min<uint32_t>(1'000'000, options_.loss_ppm + effect.loss_ppm);
   if (loss != 0) at = at + LossDelay(loss, bits);
@@ -136,6 +144,7 @@ Instant Network::Arrival(uint32_t index, int end, uint64_t bytes, Instant leave,
   }
   at = std::max(std::min(at, queue_->now() + kLongestWay), last + Micros(1));
   row.mark[end] = static_cast<uint32_t>(at.us);
+  last_arrival_ = std::max(last_arrival_, at);
   return at;
 }
 
@@ -152,51 +161,6 @@ void Network::Push(uint8_t kind, uint32_t index, int end, Instant at, uint64_t d
                .kind = kind,
                .flags = static_cast<uint8_t>(flags | end),
                .extra = extra});
-}
-
-// ---- The tap ----
-
-void Network::Show(PacketKind kind, uint32_t index, int end, Instant at) {
-  options_.tap->OnPacket(at, PacketOf(kind, index, end));
-}
-
-void Network::ShowMessage(const TimedEvent& event, bool taken) {
-  NetworkPacket packet = PacketOf(PacketKind::kMessage, event.index, event.flags & kind::kEndBit);
-  packet.carrier = transport_;
-  packet.cargo = event.data;
-  packet.taken = taken;
-  options_.tap->OnPacket(queue_->now(), packet);
-}
-
-NetworkPacket Network::PacketOf(PacketKind kind, uint32_t index, int end) const {
-  const Connection& row = table_[index];
-  NetworkPacket packet;
-  packet.kind = kind;
-  packet.from_opener = end == 0;
-  packet.row = index;
-  packet.link = row.link[0];
-  packet.opener = row.node[0];
-  packet.acceptor = row.node[1];
-  packet.opener_ip = &address_[row.node[0]].ip;
-  packet.acceptor_ip = &address_[row.node[1]].ip;
-  packet.acceptor_port = address_[row.node[1]].cport;
-  return packet;
-}
-
-// Describes a packet. A connect that is refused has no row; what stands for it is not used by any
-// row.
-NetworkPacket Network::PacketOf(PacketKind kind, uint32_t node, const Refusal& refusal) const {
-  NetworkPacket packet;
-  packet.kind = kind;
-  packet.from_opener = kind == PacketKind::kSyn;
-  packet.row = (uint32_t{1} << 31) | (node << 17) | refusal.link.slot();
-  packet.link = refusal.link.value;
-  packet.opener = node;
-  packet.acceptor = refusal.peer;
-  packet.opener_ip = &address_[node].ip;
-  packet.acceptor_ip = &address_[refusal.peer].ip;
-  packet.acceptor_port = address_[refusal.peer].cport;
-  return packet;
 }
 
 // ---- Sending ----
@@ -359,6 +323,7 @@ void Network::CloseAll(uint32_t node, int64_t nanos_each) {
 void Network::LoseHost(uint32_t node) {
   process_up_[node] = 0;
   host_up_[node] = 0;
+  lost_messages_until_ = last_arrival_;
   listens_until_[node] = {};
   refusals_.Drop(node);
   table_.ForEachOf(node, [this](uint32_t index, int end) {

@@ -10,7 +10,7 @@
 //
 // The model is simpler than life: there is one latency draw per message, no congestion control,
 // segments are as large as messages, and losses are repaired by timeout only. Draws depend on
-// (seed, link, packet), never on other links. Thread safety: none.
+// (seed, link, packet), never on other links. Thread safety: none, but see "Lanes".
 #ifndef GOSSAMER_SIM_MODEL_NETWORK_H_
 #define GOSSAMER_SIM_MODEL_NETWORK_H_
 
@@ -18,6 +18,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <span>
 #include <vector>
 
@@ -131,6 +132,22 @@ class Network {
   // Gives back what an event that never happens owns.
   void Discard(const TimedEvent& event);
 
+  // ---- Lanes ----
+
+  // Makes a view of `whole` for a lane's thread (windows.h). It may deliver refusals, and do what
+  // is local: what touches only the acting node's end of a connection, as the next three tell.
+  Network(const Network& whole, EventQueue* queue, NetworkSink* sink);
+  bool ArrivalIsLocal(const TimedEvent& message) const;
+  // These do nothing, and return false, unless they are local.
+  bool TrySend(uint32_t node, LinkId link, const MessageRef& message, Instant leave);
+  bool TryOpen(uint32_t node, LinkId link, const Endpoint& address, Instant leave);
+  // Moves a view's counts here.
+  void Absorb(Network* view);
+  // No packet arrives sooner after it was sent.
+  Duration least_latency() const;
+  // Until then a message may arrive at a lost host, which acts on its sender at once.
+  Instant lost_messages_until() const { return lost_messages_until_; }
+
   const ConnectionTable& connections() const { return table_; }
   const Refusals& refusals() const { return refusals_; }
   uint64_t connects() const { return connects_; }
@@ -142,6 +159,21 @@ class Network {
   struct Address {
     IpText ip;
     uint16_t cport = 0;
+  };
+
+  // Wiring is what views share with the whole. Vectors are by node.
+  struct Wiring {
+    explicit Wiring(size_t nodes);
+    ConnectionTable table;
+    Refusals refusals;
+    LinkFaults faults;
+    std::vector<uint8_t> host_up;
+    std::vector<uint8_t> process_up;
+    std::vector<Instant> listens_until;  // of a process that has died
+    std::vector<Address> address;
+    // With a bandwidth. A microsecond would be too coarse: 15 Gbit/s send a FAIL in 1.2.
+    std::vector<int64_t> sending_until_ns;
+    absl::flat_hash_map<uint64_t, uint32_t> by_address;  // looked up only
   };
 
   // Silenced is a connection in a blackhole, by its row and its opener's link, as rows are used
@@ -174,6 +206,9 @@ class Network {
   // Returns the instant at which a packet of `bytes` that leaves then arrives, in order.
   Instant Arrival(uint32_t index, int end, uint64_t bytes, Instant leave, uint64_t bits,
                   const PathEffect& effect);
+  // Does the same for a packet that does not wait for its sender's bandwidth.
+  Instant Travel(uint32_t index, int end, uint64_t bytes, Instant leave, uint64_t bits,
+                 const PathEffect& effect);
   // Tells the tap of a packet that `end` sent. REQUIRES: there is a tap, and the packet's peer.
   void Show(PacketKind kind, uint32_t index, int end, Instant at);
   void ShowMessage(const TimedEvent& event, bool taken);
@@ -198,7 +233,8 @@ class Network {
   void RefusalsArrive(uint32_t node, uint64_t batch);
   bool SynIsLost(const PathEffect& effect, uint64_t bits) const;
   void SendSyn(uint32_t index, uint32_t tries, Instant leave);
-  void RetrySyn(uint32_t index, uint32_t tries, Instant from);
+  // The event of `end` has lost the SYN, and numbers the next try.
+  void RetrySyn(uint32_t index, int end, uint32_t tries, Instant from);
   void SynArrives(const TimedEvent& event);
   void SynReplyArrives(const TimedEvent& event);
   void AcceptArrives(const TimedEvent& event);
@@ -220,22 +256,21 @@ class Network {
   EventQueue* queue_;
   TransportModel* transport_;
   NetworkSink* sink_;
-  ConnectionTable table_;
+  std::shared_ptr<Wiring> wiring_;
+  ConnectionTable& table_ = wiring_->table;
+  Refusals& refusals_ = wiring_->refusals;
+  LinkFaults& faults_ = wiring_->faults;
+  std::span<uint8_t> host_up_ = wiring_->host_up;
+  std::span<uint8_t> process_up_ = wiring_->process_up;
+  std::span<Instant> listens_until_ = wiring_->listens_until;
+  std::span<Address> address_ = wiring_->address;
   BacklogTable backlogs_;
-  Refusals refusals_;
-  std::vector<LinkId> refused_links_;  // scratch of RefusalsArrive
-  LinkFaults faults_;
+  std::vector<LinkId> refused_links_;                     // scratch of RefusalsArrive
   std::map<uint32_t, std::vector<Silenced>> blackholes_;  // in force, by number
   uint32_t blackhole_numbers_ = 0;
-  std::vector<uint8_t> host_up_;
-  std::vector<uint8_t> process_up_;
-  std::vector<Instant> listens_until_;  // by node whose process has died
   std::vector<uint8_t> nodelay_;
-  std::vector<Address> address_;
-  // It counts by node, with a bandwidth. A microsecond would be too coarse: 15 Gbit/s send a FAIL
-  // in 1.2.
-  std::vector<int64_t> sending_until_ns_;
-  absl::flat_hash_map<uint64_t, uint32_t> by_address_;  // looked up only
+  Instant last_arrival_;
+  Instant lost_messages_until_;
   uint64_t connects_ = 0;
 };
 

@@ -91,7 +91,7 @@ void Network::SendSyn(uint32_t index, uint32_t tries, Instant leave) {
   PathEffect effect;
   if (faults_.any() && to != kNobody) effect = faults_.On({from, to, 0, leave, bits});
   if (to == kNobody || SynIsLost(effect, bits) || !Passes(from, to)) {
-    RetrySyn(index, tries, leave);
+    RetrySyn(index, 0, tries, leave);
     return;
   }
   const Instant last = MarkOf(row, 0);
@@ -101,10 +101,10 @@ void Network::SendSyn(uint32_t index, uint32_t tries, Instant leave) {
   Push(kind::kSyn, index, 0, at, 0, 0, static_cast<uint16_t>(tries));
 }
 
-void Network::RetrySyn(uint32_t index, uint32_t tries, Instant from) {
+void Network::RetrySyn(uint32_t index, int end, uint32_t tries, Instant from) {
   const Connection& row = table_[index];
   const uint32_t doublings = std::max(tries, kLinearSynTries) - kLinearSynTries;
-  queue_->Add(from + kFirstSynTimeout * (int64_t{1} << doublings), row.node[0], row.node[0],
+  queue_->Add(from + kFirstSynTimeout * (int64_t{1} << doublings), row.node[0], row.node[end],
               {.data = row.link[0],
                .index = index,
                .kind = kind::kSynRetry,
@@ -127,7 +127,7 @@ void Network::SynArrives(const TimedEvent& event) {
   if (!row.Has(conn::kOpenerHolds)) return;
   const uint32_t from = row.node[1];
   if (!Passes(from, row.node[0]) || (process_up_[from] != 0 && !sink_->CanAccept(from))) {
-    RetrySyn(event.index, event.extra, queue_->now());
+    RetrySyn(event.index, 1, event.extra, queue_->now());
     return;
   }
   const Instant now = queue_->now();
@@ -223,14 +223,16 @@ void Network::Retransmit(const TimedEvent& event) {
       Flush(event.index, end, queue_->now());
     } else {
       // One round trip after the retransmission the kernel over there has said that it knows no
-      // such connection.
+      // such connection. This is the sender's event, so it uses nothing of the other node.
       DropBacklog(event.index, end);
       if (row.Has(conn::Holds(end))) {
         const Instant now = queue_->now();
         const Duration there = Latency(from, row.node[1 - end], NextDraw(event.index, end, now));
         const Instant at =
-            Arrival(event.index, 1 - end, 0, now + there, NextDraw(event.index, 1 - end, now), {});
-        Push(kind::kReset, event.index, 1 - end, at);
+            Travel(event.index, 1 - end, 0, now + there, NextDraw(event.index, 1 - end, now), {});
+        queue_->Add(
+            at, from, from,
+            {.index = event.index, .kind = kind::kReset, .flags = static_cast<uint8_t>(1 - end)});
       }
       ReapIfDone(event.index);
     }

@@ -21,8 +21,7 @@ std::optional<uint32_t> Refusals::Add(uint32_t node, Instant now, Instant notice
   if (number == w.noticed.size()) w.noticed.emplace_back();
   if (number == w.batches.size()) w.batches.emplace_back();
   constexpr size_t kBatchesAhead = 4;
-  if (number + kBatchesAhead < w.batches.size())
-    __builtin_prefetch(&w.batches[number + kBatchesAhead], 1);
+  if (number + kBatchesAhead < w.batches.size()) PrefetchLine(&w.batches[number + kBatchesAhead]);
   w.noticed[number] = noticed;
   w.batches[number].clear();
   w.batches[number].push_back(refusal);

@@ -9,7 +9,8 @@
 // replica that restarts while its primary is away is never elected.
 //
 // Streams branch with each promotion, which tells how much of what clients had written is lost by
-// it: see LostWrites. Thread safety: none.
+// it: see LostWrites. Thread safety: Facts, SetServing and TakeRetry touch only the node and its
+// source; else none.
 #ifndef GOSSAMER_SIM_MODEL_REPLICATION_H_
 #define GOSSAMER_SIM_MODEL_REPLICATION_H_
 
@@ -20,6 +21,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/cache_line.h"
 #include "core/base/time.h"
 #include "core/cluster/state/state.h"
 #include "sim/model/observer.h"
@@ -47,6 +49,9 @@ class ReplicationModel {
 
   // Returns what the node's data side says now; ages are on the virtual clock.
   DataFacts Facts(uint32_t node, Instant now);
+
+  // Fetches what Facts reads first into the cache.
+  void Prefetch(uint32_t node) const { PrefetchBytes(&rows_[node], sizeof(Row)); }
 
   // Begins with a node that has run for long: with `offset`, and a replica in sync with its source.
   void Begin(uint32_t node, uint32_t source, int64_t offset, Instant now);

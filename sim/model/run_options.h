@@ -20,6 +20,7 @@
 
 namespace gossamer::sim {
 
+class Crew;
 class NetworkTap;
 
 enum class Transport : uint8_t { kTyped, kWire, kShadow };
@@ -37,6 +38,9 @@ struct RunOptions {
   bool digest = true;         // off only to measure its cost
   TraceSink* sink = nullptr;  // is given the trace; must outlive the world
   NetworkTap* tap = nullptr;  // is shown every packet; must outlive the world
+  // Shares the work, and must outlive the world. With a crew, an observer that hears of a node's
+  // event or vote may look only at that node's shard: others may be up to a millisecond ahead.
+  Crew* crew = nullptr;
 };
 
 // RunEnd says why a run ended.
@@ -64,12 +68,22 @@ struct MemoryByKind {
   uint64_t events = 0;
 };
 
+// SharedWork says how the events of a run were shared among threads. Nothing else of a result but
+// its memory depends on their number.
+struct SharedWork {
+  uint64_t threads = 1;
+  uint64_t in_lanes = 0;
+  uint64_t in_busiest_lane = 0;  // summed over all windows
+  uint64_t alone = 0;            // while the other threads waited
+};
+
 struct RunResult {
   RunEnd end = RunEnd::kDuration;
   Instant ended_at;
   Digest digest;
   TrafficTotals traffic;
   MemoryByKind memory;
+  SharedWork work;
   std::shared_ptr<const ClientResult> clients;  // null without a workload
   uint64_t codec_mismatches = 0;                // shadow or wire transport found a difference
 };

@@ -173,14 +173,18 @@ void ConnectAll(size_t nodes, Network* network) {
   }
 }
 
-void StartFormed(const Scenario& scenario, uint64_t seed, HostTables* tables, Network* network,
+void StartFormed(const Scenario& scenario, uint64_t seed, Network* network,
                  ReplicationModel* replication, Hosts* hosts, const std::vector<NodeInfo>& nodes) {
   for (const NodeInfo& info : nodes) {
     const auto shard = MakeId<ShardId>(seed, "shard-id", static_cast<uint64_t>(info.shard));
     hosts->Boot(info.index.value, OwnLine(info, *network, shard), true);
   }
-  const FormedCluster cluster = FormedBuilder(scenario, seed, tables, hosts, nodes).Build();
+  FormedCluster cluster;
   for (uint32_t i = 0; i < nodes.size(); ++i) {
+    // Facts are interned in each lane's own table.
+    HostTables* tables = hosts->host(i).tables;
+    if (i == 0 || tables != hosts->host(i - 1).tables)
+      cluster = FormedBuilder(scenario, seed, tables, hosts, nodes).Build();
     FillFormedState(cluster, i, hosts->NowOf(i), Rng(seed, "formed-start", i),
                     &hosts->host(i).node->mutable_state());
     // Primaries come first. After a cold start replicas have to sync before their data count.
@@ -323,6 +327,7 @@ void ConfigureHosts(const Scenario& scenario, const RunOptions& options,
   const Rules base = RulesOf(options.rules.value_or(scenario.rules), scenario.bugs, options.bugs);
   for (const NodeInfo& info : nodes) {
     Host& host = hosts->host(info.index.value);
+    host.shard = static_cast<uint32_t>(info.shard);
     host.rules = base;
     host.options = ClusterOptions{};
     host.options.port = info.port;
@@ -346,7 +351,7 @@ void ConfigureHosts(const Scenario& scenario, const RunOptions& options,
 }
 
 void StartHosts(const Scenario& scenario, uint64_t seed, const std::optional<NodesConf>& conf,
-                HostTables* tables, Network* network, ReplicationModel* replication, Hosts* hosts,
+                Network* network, ReplicationModel* replication, Hosts* hosts,
                 std::vector<NodeInfo>* nodes) {
   for (const NodeInfo& info : *nodes) {
     const uint32_t i = info.index.value;
@@ -356,7 +361,7 @@ void StartHosts(const Scenario& scenario, uint64_t seed, const std::optional<Nod
   switch (scenario.start) {
     case StartKind::kFormed:
     case StartKind::kCold:
-      StartFormed(scenario, seed, tables, network, replication, hosts, *nodes);
+      StartFormed(scenario, seed, network, replication, hosts, *nodes);
       return;
     case StartKind::kNodesConf:
       StartFromFile(*conf, hosts, replication, *nodes);

@@ -55,7 +55,7 @@ void ConfigureHosts(const Scenario& scenario, const RunOptions& options,
 // Starts every process in the way that the scenario asks for. `nodes` get the names of nodes that
 // make their own.
 void StartHosts(const Scenario& scenario, uint64_t seed, const std::optional<NodesConf>& conf,
-                HostTables* tables, Network* network, ReplicationModel* replication, Hosts* hosts,
+                Network* network, ReplicationModel* replication, Hosts* hosts,
                 std::vector<NodeInfo>* nodes);
 
 }  // namespace gossamer::sim

@@ -90,10 +90,7 @@ void TransportModel::Compare(const Message& original, const Arrival& arrival) {
 
 TransportModel::Arrival TransportModel::Receive(Packet packet) {
   if ((packet & kBytesBit) == 0) {
-    const auto* message = reinterpret_cast<const Message*>(packet);
-    Arrival arrival{MessageRef(message), FrameError::kNone};
-    message->Unref();
-    return arrival;
+    return {MessageRef::Adopt(reinterpret_cast<const Message*>(packet)), FrameError::kNone};
   }
   const auto slot = static_cast<uint32_t>(packet & ~kBytesBit);
   Arrival arrival = DecodeBytes(packets_[slot].bytes, Mix64(seed_ + ++received_));

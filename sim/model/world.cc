@@ -18,6 +18,7 @@
 #include "sim/model/start.h"
 #include "sim/model/timeline.h"
 #include "sim/model/transport.h"
+#include "sim/model/windows.h"
 #include "sim/workload/workload.h"
 
 namespace gossamer::sim {
@@ -41,6 +42,7 @@ struct World::Impl {
   ~Impl();
 
   void Handle(const TimedEvent& event);
+  void MakeLanes();
   void BeginWorkload();
   void Second();
   void AddChecksum();
@@ -54,6 +56,7 @@ struct World::Impl {
   std::optional<NodesConf> conf;
   std::vector<NodeInfo> nodes;
   HostTables tables;
+  std::vector<std::unique_ptr<HostTables>> lane_tables;
   EventQueue queue;
   Trace trace;
   RunResult result;
@@ -65,8 +68,10 @@ struct World::Impl {
   Timeline timeline;
   Operator operator_;
   StateChecksum checksum;
+  std::vector<uint64_t> sums;            // scratch of AddChecksum, by node
   std::unique_ptr<DataServers> servers;  // null without a workload, as is the next one
   std::unique_ptr<Workload> workload;
+  std::unique_ptr<Windows> windows;  // null on one thread
   uint64_t rounds = 0;
   bool ended = false;
   bool interrupted = false;
@@ -79,7 +84,7 @@ World::Impl::Impl(const Scenario& the_scenario, const RunOptions& the_options,
       observers(std::move(the_observers)),
       conf(ConfOf(scenario)),
       nodes(DescribeNodes(scenario, options.seed, conf)),
-      queue(nodes.size()),
+      queue(nodes.size(), DealNodes(scenario, options, nodes)),
       trace(options.digest, options.sink),
       cpu(options.cpu.value_or(scenario.cpu), nodes.size(),
           Rng(options.seed, "background").Next64()),
@@ -93,13 +98,15 @@ World::Impl::Impl(const Scenario& the_scenario, const RunOptions& the_options,
       network(ConfigureNetwork(), &queue, &transport, &hosts),
       timeline(scenario, Context(), &hosts, &network, &cpu, &nodes),
       operator_(scenario, Context(), &hosts, &nodes),
-      checksum(nodes.size()) {
+      checksum(nodes.size()),
+      sums(nodes.size()) {
   hosts.Connect(&network);
+  if (queue.deal().lanes > 0) MakeLanes();
   // Observers hear of the run from OnStart on, which shows them the nodes as they are then. Nodes
   // that start from a file emit events at once.
   std::vector<Observer*> waiting;
   waiting.swap(observers);
-  StartHosts(scenario, options.seed, conf, &tables, &network, &replication, &hosts, &nodes);
+  StartHosts(scenario, options.seed, conf, &network, &replication, &hosts, &nodes);
   observers.swap(waiting);
   tables.pool.names().Settle();
   conf.reset();
@@ -120,6 +127,14 @@ World::Impl::~Impl() {
   while (queue.Pop(&event)) {
     if (event.kind <= kind::kLastOfNetwork) network.Discard(event);
   }
+}
+
+void World::Impl::MakeLanes() {
+  lane_tables.resize(queue.deal().lanes);
+  for (auto& own : lane_tables) own = std::make_unique<HostTables>(&tables, options.crew);
+  for (uint32_t i = 0; i < hosts.size(); ++i)
+    hosts.host(i).tables = lane_tables[queue.deal().lane_of[i]].get();
+  windows = std::make_unique<Windows>(Context(), &hosts, &network, options.crew);
 }
 
 void World::Impl::BeginWorkload() {
@@ -170,8 +185,7 @@ RunContext World::Impl::Context() {
 }
 
 void World::Impl::Handle(const TimedEvent& event) {
-  if (event.kind == kind::kTick) return hosts.Handle(event);
-  if (event.kind <= kind::kLastOfNetwork) return network.Handle(event);
+  if (kind::IsOfNetwork(event.kind)) return network.Handle(event);
   if (event.kind <= kind::kLastOfHosts) return hosts.Handle(event);
   if (event.kind == workload_kind::kHalt) return hosts.Kill(event.index);
   if (event.kind > kind::kLastOfWorld) return workload->Handle(event);
@@ -204,10 +218,13 @@ void World::Impl::Second() {
 void World::Impl::AddChecksum() {
   if (!trace.enabled()) return;
   ++rounds;
+  const auto add_up = [this](uint32_t i) {
+    if (hosts.running(i)) sums[i] = checksum.Of(i, *hosts.host(i).node, rounds);
+  };
+  if (windows) windows->ForEachNode(add_up);
   for (uint32_t i = 0; i < hosts.size(); ++i) {
-    const ClusterNode* node = hosts.host(i).node.get();
-    if (node != nullptr)
-      trace.Record(TraceTag::kState, queue.now(), i, checksum.Of(i, *node, rounds));
+    if (!windows) add_up(i);
+    if (hosts.running(i)) trace.Record(TraceTag::kState, queue.now(), i, sums[i]);
   }
 }
 
@@ -227,6 +244,10 @@ void World::Impl::MeasureMemory() {
   now.shared_facts = tables.facts.memory_bytes();
   now.names = tables.pool.names().memory_bytes();
   now.messages = tables.pool.memory_bytes() - now.names + transport.memory_bytes();
+  for (const auto& own : lane_tables) {
+    now.shared_facts += own->facts.memory_bytes();
+    now.messages += own->pool.memory_bytes();
+  }
   now.events = queue.memory_bytes();
   MemoryByKind& peak = result.memory;
   for (uint64_t MemoryByKind::*kind :
@@ -248,14 +269,14 @@ RunResult World::Run() {
   w.hosts.FindLinkWatchers();
   const bool large = w.nodes.size() >= kNodesBeyondCache;
   TimedEvent event;
-  while (!w.ended && w.queue.Pop(&event)) {
-    if (large) FetchAhead(w.queue, w.network, w.hosts);
+  while (!w.ended && (w.windows ? w.windows->Pop(&event) : w.queue.Pop(&event))) {
+    if (large) FetchAhead(event, &w.queue, w.network, w.hosts);
     w.Handle(event);
     if (w.options.max_events != 0 && w.queue.popped() >= w.options.max_events && !w.ended) {
       w.result.end = RunEnd::kMaxEvents;
       break;
     }
-    if (__atomic_load_n(&w.interrupted, __ATOMIC_RELAXED)) {
+    if (__atomic_load_n(&w.interrupted, __ATOMIC_RELAXED) && (!w.windows || w.windows->in_step())) {
       w.result.end = RunEnd::kInterrupted;
       break;
     }
@@ -264,7 +285,10 @@ RunResult World::Run() {
   w.MeasureMemory();
   w.result.ended_at = w.queue.now();
   w.result.digest = w.trace.digest();
-  w.result.traffic.events = w.queue.popped();
+  if (w.windows) w.windows->Report();
+  w.result.work =
+      w.windows ? w.windows->Work(w.queue.popped()) : SharedWork{.alone = w.queue.popped()};
+  w.result.traffic.events = w.result.work.in_lanes + w.result.work.alone;
   w.result.traffic.connects = w.network.connects();
   w.result.traffic.shadow_checked = w.transport.checked();
   w.result.codec_mismatches = w.transport.mismatches();

@@ -1,9 +1,10 @@
 // A World is a simulated cluster. It hosts ClusterNodes on a virtual clock, a simulated network and
 // simulated disks.
 //
-// One World is one run of one scenario with one seed. It is single-threaded and shares nothing with
-// other Worlds, so that seeds run in parallel. The same scenario, seed and options give the same
-// digest on every compiler, in every transport. sim/model/README.md says what is assumed.
+// One World is one run of one scenario with one seed. It shares nothing with other Worlds,
+// so that seeds run in parallel. The same scenario, seed and options give the same
+// digest on every compiler, in every transport, with any crew. sim/model/README.md says what is
+// assumed.
 #ifndef GOSSAMER_SIM_MODEL_WORLD_H_
 #define GOSSAMER_SIM_MODEL_WORLD_H_
 
@@ -49,7 +50,8 @@ class World {
 
   // Runs to the end. It may be called once.
   RunResult Run();
-  // Asks Run to return at the next event; safe to call from a signal handler or another thread.
+  // Asks Run to return at the next event, with a crew within a virtual second; safe to call from a
+  // signal handler or another thread.
   void Interrupt();
 
   Instant now() const;

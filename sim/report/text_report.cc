@@ -288,13 +288,25 @@ std::string ProcessorParagraph(const RunReport& report, const Paint& paint) {
   return text.empty() ? text : paint.First(Tone::kTitle, "Processors:", text) + "\n";
 }
 
+std::string ThreadsLine(const SharedWork& work) {
+  if (work.in_lanes == 0) return "";
+  const auto share = [](uint64_t part, uint64_t whole) {
+    const uint64_t tenths = part * 1000 / whole;
+    return absl::StrFormat("%d.%d %%", tenths / 10, tenths % 10);
+  };
+  return absl::StrFormat("Threads: %d shared %s of the events; the busiest of each moment had %s\n",
+                         work.threads, share(work.in_lanes, work.in_lanes + work.alone),
+                         share(work.in_busiest_lane, work.in_lanes));
+}
+
 std::string RunLine(const RunReport& report) {
   const uint64_t wall_us = std::max<uint64_t>(report.environment.wall_us, 1);
   const uint64_t tenths = report.virtual_us() * 10 / wall_us;
   return absl::StrFormat("Run: %s virtual s in %s s, %d.%d times real time, %s events\n",
                          SecondsText(Micros(static_cast<int64_t>(report.virtual_us()))),
                          SecondsText(Micros(static_cast<int64_t>(wall_us))), tenths / 10,
-                         tenths % 10, CountText(report.result.traffic.events));
+                         tenths % 10, CountText(report.result.traffic.events)) +
+         ThreadsLine(report.result.work);
 }
 
 std::string VerdictText(const RunReport& report, const Paint& paint) {

@@ -301,7 +301,8 @@ function(gossamer_scenarios program)
       string(REGEX REPLACE "^scenarios/|\\.yaml$" "" name "${path}")
       # A study has many scenarios: one cell of it runs, or all are checked.
       file(STRINGS "${file}" study REGEX "^matrix:")
-      set(command run)
+      # Tests run side by side, so each keeps to one core.
+      set(command run --threads 1)
       set(cell "")
       if(head MATCHES "# ctest-cell: ([^; ]+)")
         set(cell --cell "${CMAKE_MATCH_1}")

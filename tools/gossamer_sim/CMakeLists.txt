@@ -22,7 +22,9 @@ add_library(gossamer_sim_tool STATIC
   run_pool.h
   scenario_file.cc
   scenario_file.h
-  study_arguments.h)
+  study_arguments.h
+  thread_crew.cc
+  thread_crew.h)
 add_dependencies(gossamer_sim_tool gossamer_build_id)
 target_include_directories(gossamer_sim_tool PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_definitions(gossamer_sim_tool PRIVATE "GOSSAMER_VERSION=\"${PROJECT_VERSION}\"")

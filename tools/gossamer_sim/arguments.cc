@@ -193,6 +193,9 @@ void ReadJobs(const Raw& raw, Arguments* out) {
   if (all_cores) out->jobs = std::max(std::thread::hardware_concurrency(), 1u);
   if (!raw.jobs.empty()) out->jobs = Number("--jobs", raw.jobs);
   if (out->jobs == 0 || out->jobs > 1024) throw UsageError("--jobs: expected 1 to 1024");
+  if (raw.threads.empty()) return;
+  out->threads = Number("--threads", raw.threads);
+  if (*out->threads == 0 || *out->threads > 256) throw UsageError("--threads: expected 1 to 256");
 }
 
 void CheckRun(const Raw& raw, Arguments* out) {

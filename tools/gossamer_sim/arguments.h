@@ -132,6 +132,7 @@ struct Arguments {
 
   // Of several commands.
   uint64_t jobs = 1;
+  std::optional<size_t> threads;  // within each run
   bool quiet = false;
   ProgressMode progress = ProgressMode::kAuto;
   ColorMode color = ColorMode::kAuto;

@@ -85,6 +85,7 @@ void AddRunOptions(CLI::App* run, Raw* raw) {
       {"--seed", {&raw->seed, "A number, 0xHEX or random; default: the scenario's own"}},
       {"--seeds", {&raw->seeds, "Many seeds, from A to B: a summary over them"}},
       {"--jobs", {&raw->jobs, "Runs at the same time, with --seeds or several files"}},
+      {"--threads", {&raw->threads, "Within a run; default: all cores for one large run, else 1"}},
       {"--rules", {&raw->rules, "Protocol rules instead of the scenario's (list rules)"}},
       {"--bugs", {&raw->bugs, "Bugs to plant beside the scenario's (list bugs)"}},
       {"--cpu", {&raw->cpu, "CPU preset instead of the scenario's (list cpus)"}},
@@ -147,6 +148,7 @@ void AddOthers(CLI::App* app, Raw* raw, Arguments* out) {
       "Write it instead: seeds 1 to 3 of every scenario beside and below it, 1 above 1000 nodes");
   digests->add_option("--transport", raw->transport, "typed, wire or shadow");
   digests->add_option("--jobs", raw->jobs, "Runs at the same time");
+  digests->add_option("--threads", raw->threads, "Within a run; default: 1");
   digests->add_option("--min-nodes", raw->min_nodes, "Only scenarios with at least so many nodes");
   digests->add_option("--max-nodes", raw->max_nodes, "Only scenarios with at most so many nodes");
 }

@@ -18,6 +18,7 @@ namespace gossamer::tool {
 struct Raw {
   std::string seed;
   std::string seeds;
+  std::string threads;
   std::string jobs;  // empty: 1, of sweep all cores
   std::string transport = "typed";
   std::string rules;

@@ -163,6 +163,7 @@ std::vector<RunRequest> MakeRequests(const Arguments& arguments, const Work& wor
       request.scenario = &*file.scenario;
       request.scenario_hash = file.hash;
       request.options.seed = seed;
+      request.threads = arguments.threads.value_or(1);
       request.options.transport = arguments.simulation.transport;
       *total_us += file.scenario->duration.us;
     }

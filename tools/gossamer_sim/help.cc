@@ -108,6 +108,7 @@ constexpr std::pair<std::string_view, std::string_view> kValueNames[] = {
     {"--seed", "SEED"},
     {"--seeds", "A..B"},
     {"--jobs", "N"},
+    {"--threads", "N"},
     {"--rules", "RULES"},
     {"--bugs", "BUG,..."},
     {"--cpu", "PRESET"},

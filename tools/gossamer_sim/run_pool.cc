@@ -16,6 +16,7 @@
 
 #include "sim/measure/run_recorder.h"
 #include "tools/gossamer_sim/build_info.h"
+#include "tools/gossamer_sim/thread_crew.h"
 
 namespace gossamer::tool {
 namespace {
@@ -79,6 +80,16 @@ class CoverWatch : public sim::Observer {
   sim::World* world_ = nullptr;
   bool ended_ = false;
 };
+
+size_t ThreadsOf(const RunRequest& request) {
+  // With fewer nodes a window has too little work to be worth a thread.
+  constexpr size_t kNodesPerThread = 100;
+  constexpr size_t kLeastNodes = 1000;
+  if (!request.extras.empty()) return 1;
+  if (request.threads != 0) return request.threads;
+  const auto nodes = static_cast<size_t>(request.scenario->node_count());
+  return nodes < kLeastNodes ? 1 : std::min(UsableCores(), nodes / kNodesPerThread);
+}
 
 class Pool {
  public:
@@ -170,7 +181,11 @@ class Pool {
     observers.insert(observers.end(), request.extras.begin(), request.extras.end());
     sim::RunResult result;
     {
-      sim::World world(*request.scenario, request.options, std::move(observers));
+      sim::RunOptions options = request.options;
+      std::optional<ThreadCrew> crew;
+      if (const size_t threads = ThreadsOf(request); threads > 1)
+        options.crew = &crew.emplace(threads);
+      sim::World world(*request.scenario, options, std::move(observers));
       cover.Watch(&world);
       Enter({index, &world});
       result = world.Run();

@@ -134,8 +134,23 @@ class PingPace {
         left_(kPingsPerWave * kCronPeriodMs / std::max(grace_ms_, kCronPeriodMs) + 1) {}
 
   // Even the first ones wait a little, which saves what leases cost where few are due at a time.
+  int64_t least_wait_ms() const { return grace_ms_ / 4; }
+  // Takes the rows out of a cron's that have nothing but a ping to wait for, and get none this
+  // time. One more than those is kept, as the random ping may go to one of them.
+  void Postpone(Turn& t, std::vector<NodeKey>* rows) const {
+    if (grace_ms_ == 0 || t.s.manual_failover.active()) return;
+    PeerTable& peers = t.s.peers;
+    const MonoMs urgent_before = t.ms - PingIntervalMs(t.s) - grace_ms_;
+    int64_t kept = 0;
+    std::erase_if(*rows, [&](NodeKey node) {
+      if (!peers.AtRest(node) || peers.pong_ms(node) < urgent_before || kept++ <= left_)
+        return false;
+      peers.Postpone(node);
+      return true;
+    });
+  }
   bool Allows(int64_t overdue_ms) {
-    return overdue_ms > grace_ms_ || (overdue_ms > grace_ms_ / 4 && left_-- > 0);
+    return overdue_ms > grace_ms_ || (overdue_ms > least_wait_ms() && left_-- > 0);
   }
 
  private:
@@ -213,7 +228,9 @@ void LetSleep(Turn& t, NodeKey node) {
 void CheckNodes(Turn& t) {
   State& s = t.s;
   std::vector<NodeKey>& rows = s.tables->rows;
-  s.peers.CollectCronRows(t.ms, PingIntervalMs(s), &rows);
+  PingPace pace(t);
+  s.peers.CollectCronRows(t.ms, PingIntervalMs(s) + pace.least_wait_ms(), &rows);
+  pace.Postpone(t, &rows);
   const NodeKey paused_for = s.manual_failover.replica;
   if (paused_for.valid() && s.peers.Contains(paused_for) &&
       std::find(rows.begin(), rows.end(), paused_for) == rows.end()) {
@@ -231,8 +248,6 @@ void CheckNodes(Turn& t) {
     KeepConnected(t, node);
   }
   if (RandomPingIsDue(t)) RandomPing(t);
-  if (rows.empty()) return;
-  PingPace pace(t);
   for (const NodeKey node : rows) {
     if (!s.peers.Contains(node) || s.peers.Has(node, flag::kNoAddr | flag::kHandshake)) continue;
     CheckNode(t, node, &pace);

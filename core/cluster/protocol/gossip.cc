@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <span>
 
 #include "core/base/cache_line.h"
@@ -25,8 +26,28 @@ constexpr int kMaxIntroductions = 1024;
 
 // ---- Selection ----
 
+// Turns ticks of the peer table into the whole seconds of the wall clock that entries carry.
+class WallSeconds {
+ public:
+  explicit WallSeconds(const Turn& t) {
+    const int64_t at_tick_0_ms = t.now.wall.ms() - t.ms + t.s.peers.base_ms();
+    offset_s_ = static_cast<uint32_t>(at_tick_0_ms / 1000);
+    offset_rest_ms_ = static_cast<uint32_t>(at_tick_0_ms % 1000);
+  }
+  uint32_t Of(uint32_t tick) const {
+    return tick == 0 ? 0 : offset_s_ + (offset_rest_ms_ + tick) / 1000;
+  }
+
+ private:
+  uint32_t offset_s_;
+  uint32_t offset_rest_ms_;
+};
+
 // Chooses the nodes that one heartbeat tells of, and appends their entries.
 class Selector {
+  static constexpr uint16_t kDetailed = mark::kPingPending | mark::kOtherEndpoint;
+  static constexpr size_t kMostAtOnce = 64;
+
  public:
   Selector(Turn& t, NodeKey receiver, Heartbeat* heartbeat)
       : t_(t),
@@ -34,8 +55,7 @@ class Selector {
         hot_(t.s.peers.hot()),
         receiver_(receiver),
         heartbeat_(heartbeat),
-        wall_offset_s_(static_cast<uint32_t>(WallOffsetMs(t) / 1000)),
-        wall_offset_rest_ms_(static_cast<uint32_t>(WallOffsetMs(t) % 1000)),
+        seconds_(t),
         failing_apart_(!t.s.rules.bugs.Has(Bug::kFailuresRarelyGossiped)) {}
 
   void Run(bool brief) {
@@ -108,7 +128,7 @@ class Selector {
       const size_t draws = std::min(needed, drawn.size());
       for (size_t i = 0; i < draws; ++i) {
         drawn[i] = order[s_.gossip_rng.Below(order.size())];
-        __builtin_prefetch(&hot_[drawn[i].value]);
+        PrefetchLine(&hot_[drawn[i].value]);
       }
       for (size_t i = 0; i < draws; ++i) TakeDrawn(drawn[i]);
       tries -= static_cast<int64_t>(draws);
@@ -138,10 +158,41 @@ class Selector {
 
   void TakeNodes(std::span<const NodeKey> nodes) {
     PrefetchBytes(nodes.data(), nodes.size_bytes());
-    for (const NodeKey node : nodes) __builtin_prefetch(&hot_[node.value]);
-    for (const NodeKey node : nodes) {
-      if (taken() == wanted_) return;
-      Consider(node);
+    PrefetchBytes(next_, nodes.size() * sizeof(GossipEntry));
+    while (!nodes.empty() && taken() < wanted_) {
+      const size_t count =
+          std::min({nodes.size(), kMostAtOnce, static_cast<size_t>(wanted_ - taken())});
+      ConsiderAll(count, [nodes](size_t i) { return nodes[i]; });
+      nodes = nodes.subspan(count);
+    }
+  }
+
+  // Appends the fit ones among `count` nodes. In a wave or a storm nobody can foretell which nodes
+  // owe an answer or are gone, so no branch asks. REQUIRES: there is room for all of them.
+  template <class NodeAt>
+  void ConsiderAll(size_t count, NodeAt node_at) {
+    const uint32_t barred = flag::kHandshake | flag::kNoAddr | (failing_apart_ ? flag::kPfail : 0);
+    const uint32_t myself = s_.myself.value;
+    const uint32_t receiver = receiver_.value;
+    const WallSeconds seconds = seconds_;
+    const PeerTable::Hot* hot = hot_;
+    GossipEntry* const first = next_;
+    size_t fit = 0;
+    uint64_t detailed = 0;
+    for (size_t i = 0; i < count; ++i) {
+      const NodeKey node = node_at(i);
+      const PeerTable::Hot row = hot[node.value];
+      const uint64_t takes = uint64_t{(row.flags & barred) == 0} &
+                             uint64_t{(row.marks & (mark::kOutLink | mark::kHasSlots)) != 0} &
+                             uint64_t{node.value != myself} & uint64_t{node.value != receiver};
+      first[fit] = {node, row.flags, seconds.Of(row.pong)};
+      detailed |= (takes & uint64_t{(row.marks & kDetailed) != 0}) << fit;
+      fit += takes;
+    }
+    next_ = first + fit;
+    for (; detailed != 0; detailed &= detailed - 1) {
+      const GossipEntry* entry = first + std::countr_zero(detailed);
+      AppendDetails(entry->node, static_cast<uint32_t>(entry - begin_));
     }
   }
 
@@ -152,9 +203,10 @@ class Selector {
     if (!ring.IsFor(s_.peers.membership())) {
       ring.Make(s_.peers, s_.tables->pool.names(), &s_.gossip_rng);
     }
+    ring.Prefetch(s_.peers, static_cast<size_t>(wanted_));
+    PrefetchBytes(next_, static_cast<size_t>(wanted_) * sizeof(GossipEntry));
     for (size_t left = 2 * s_.peers.size(); left > 0 && taken() < wanted_;) {
       if (ring.lap_over()) StartLap();
-      __builtin_prefetch(&hot_[ring.row_ahead()]);
       const RowRun rows = ring.Take(std::min(left, static_cast<size_t>(wanted_ - taken())));
       TakeRows(rows.first, rows.count);
       left -= rows.count;
@@ -164,13 +216,18 @@ class Selector {
   // What this message has from the old lap must not come again.
   void StartLap() {
     s_.ring.Stir(&s_.gossip_rng);
+    s_.ring.Prefetch(s_.peers, static_cast<size_t>(wanted_ - taken()));
     if (chosen_ == nullptr) StartChoosing();
     for (const GossipEntry* e = begin_; e != next_; ++e) chosen_[e->node.value] = stamp_;
   }
 
   void TakeRows(size_t first, size_t rows) {
     const size_t end = first + rows;
-    if (chosen_ == nullptr && end - first == PeerTable::kRowsPerLine && TakeLine(first)) return;
+    if (chosen_ == nullptr && rows == PeerTable::kRowsPerLine) {
+      if (TakeLine(first)) return;
+      return ConsiderAll(rows,
+                         [first](size_t i) { return NodeKey{static_cast<uint16_t>(first + i)}; });
+    }
     for (size_t k = first; k < end; ++k) {
       const NodeKey node{static_cast<uint16_t>(k)};
       if (chosen_ == nullptr || !Chosen(node)) Consider(node);
@@ -185,7 +242,7 @@ class Selector {
     if (common == 0 || receiver_.value - first < PeerTable::kRowsPerLine) return false;
     for (size_t i = 0; i < PeerTable::kRowsPerLine; ++i) {
       const NodeKey node{static_cast<uint16_t>(first + i)};
-      next_[i] = {node, line[i].flags, WallSeconds(line[i].pong)};
+      next_[i] = {node, line[i].flags, seconds_.Of(line[i].pong)};
     }
     next_ += PeerTable::kRowsPerLine;
     return true;
@@ -208,20 +265,11 @@ class Selector {
     }
   }
 
-  // The wall clock's milliseconds at tick 0.
-  static int64_t WallOffsetMs(const Turn& t) {
-    return t.now.wall.ms() - t.ms + t.s.peers.base_ms();
-  }
-
-  uint32_t WallSeconds(uint32_t tick) const {
-    return tick == 0 ? 0 : wall_offset_s_ + (wall_offset_rest_ms_ + tick) / 1000;
-  }
-
   [[gnu::always_inline]] inline void Append(NodeKey node) {
     const PeerTable::Hot& row = hot_[node.value];
     const auto index = static_cast<uint32_t>(next_ - begin_);
-    *next_++ = {node, row.flags, WallSeconds(row.pong)};
-    if ((row.marks & (mark::kPingPending | mark::kOtherEndpoint)) != 0) AppendDetails(node, index);
+    *next_++ = {node, row.flags, seconds_.Of(row.pong)};
+    if ((row.marks & kDetailed) != 0) AppendDetails(node, index);
   }
 
   // Adds what few entries have. It is not inlined, so that the common path stays small enough to
@@ -262,8 +310,7 @@ class Selector {
   Heartbeat* heartbeat_;
   GossipEntry* begin_ = nullptr;
   GossipEntry* next_ = nullptr;
-  uint32_t wall_offset_s_;
-  uint32_t wall_offset_rest_ms_;
+  WallSeconds seconds_;
   bool failing_apart_;  // suspected nodes are added to what was sampled
   int64_t fresh_ = 0;
   int64_t wanted_ = 0;
@@ -292,7 +339,7 @@ class Receiver {
     const size_t count = heartbeat_.gossip.size();
     const PeerTable::Hot* hot = s_.peers.hot();
     for (size_t i = 0; i < std::min(count, kEntriesAhead); ++i) {
-      __builtin_prefetch(&hot[entries[i].node.value], 1);
+      PrefetchLine(&hot[entries[i].node.value]);
     }
     for (size_t i = 0; i < count; ++i) {
       i = TrustFrom(entries, i, count);
@@ -313,7 +360,7 @@ class Receiver {
     const size_t rows = s_.peers.row_count();
     while (i < count) {
       if (i + kEntriesAhead < count) {
-        __builtin_prefetch(&hot[entries[i + kEntriesAhead].node.value], 1);
+        PrefetchLine(&hot[entries[i + kEntriesAhead].node.value]);
       }
       const GossipEntry& entry = entries[i];
       if (i + PeerTable::kRowsPerLine <= count && LooksLikeLine(&entry) &&

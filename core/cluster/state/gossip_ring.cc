@@ -17,10 +17,9 @@ void GossipRing::Make(const PeerTable& peers, const NameTable& names, Rng* rng) 
   row_ = 0;
   const size_t longest = peers.size() < kLinesFrom ? 1 : PeerTable::kRowsPerLine;
   runs_.clear();
-  for (const NodeKey node : peers.order()) {
-    if (names.settled(node)) runs_.push_back({node.value, 1});
+  for (NodeKey node{0}; node.value < peers.row_count(); ++node.value) {
+    if (peers.Contains(node) && names.settled(node)) runs_.push_back({node.value, 1});
   }
-  std::sort(runs_.begin(), runs_.end(), [](RowRun a, RowRun b) { return a.first < b.first; });
   size_t count = 0;
   for (const RowRun row : runs_) {
     const bool joins = row.first % longest != 0 && count > 0 &&

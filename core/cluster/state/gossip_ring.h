@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/cache_line.h"
 #include "core/base/rng.h"
 #include "core/bus/name_table.h"
 #include "core/cluster/state/peer_table.h"
@@ -45,8 +46,11 @@ class GossipRing {
     }
     return taken;
   }
-  // Returns a row that will be taken soon, to be fetched from memory. REQUIRES: !lap_over().
-  size_t row_ahead() const { return runs_[std::min(at_ + kRunsAhead, runs_.size() - 1)].first; }
+  // Fetches the next rows into the cache, as far as they are of this lap.
+  void Prefetch(const PeerTable& peers, size_t rows) const {
+    const size_t end = std::min(runs_.size(), at_ + rows / PeerTable::kRowsPerLine + 2);
+    for (size_t i = at_; i < end; ++i) PrefetchLine(peers.hot() + runs_[i].first);
+  }
 
   size_t memory_bytes() const { return runs_.capacity() * sizeof(RowRun); }
 
@@ -62,8 +66,6 @@ class GossipRing {
   bool Restore(std::vector<RowRun> runs, Place place, uint64_t membership, const PeerTable& peers);
 
  private:
-  static constexpr size_t kRunsAhead = 4;
-
   std::vector<RowRun> runs_;
   size_t at_ = 0;
   size_t row_ = 0;

@@ -21,8 +21,7 @@ LinkId LinkTable::AllocateOutbound(NodeKey peer) {
     free_.pop_back();
     // A cron tries all dead peers in a row.
     constexpr size_t kLinksAhead = 8;
-    if (free_.size() >= kLinksAhead)
-      __builtin_prefetch(&outbound_[free_[free_.size() - kLinksAhead]], 1);
+    if (free_.size() >= kLinksAhead) PrefetchLine(&outbound_[free_[free_.size() - kLinksAhead]]);
   }
   Entry& e = outbound_[slot];
   const uint16_t generation = static_cast<uint16_t>(e.state + 1) & kGeneration;

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "core/base/cache_line.h"
 #include "core/base/ids.h"
 #include "core/bus/types.h"
 
@@ -39,7 +40,7 @@ class LinkTable {
   }
   // Fetches what is known of the link into the cache.
   void Prefetch(LinkId link) const {
-    if (InRange(link)) __builtin_prefetch(&entry(link));
+    if (InRange(link)) PrefetchLine(&entry(link));
   }
   // The node that the link is bound to, or kNoKey. REQUIRES: Contains(link).
   NodeKey peer(LinkId link) const { return entry(link).peer; }

@@ -28,7 +28,8 @@ PeerTable::PeerTable(NameTable* names, PeerFactsTable* facts, bool trust_needs_n
       base_ms_(now - kPastMs) {}
 
 PeerTable::~PeerTable() {
-  for (const NodeKey key : order_) {
+  for (NodeKey key{0}; key.value < hot_.size(); ++key.value) {
+    if (!Contains(key)) continue;
     ReleaseFacts(key);
     names_->Release(key);
   }
@@ -128,9 +129,9 @@ void PeerTable::ReplaceFlags(NodeKey key, int flags) {
   const auto next = static_cast<uint16_t>(flags);
   const auto changed = static_cast<uint16_t>(row.flags ^ next);
   if (changed == 0) return;
-  CountVoter(row, -1);
+  Count(row, -1);
   row.flags = next;
-  CountVoter(row, 1);
+  Count(row, 1);
   if ((changed & flag::kPfail) != 0) {
     if ((next & flag::kPfail) != 0) {
       PfailInsert(key);
@@ -147,9 +148,10 @@ void PeerTable::SetKnowsLeases(NodeKey key, bool knows) {
   ++version_;
 }
 
-void PeerTable::CountVoter(const Hot& row, int sign) {
-  if ((row.marks & mark::kHasSlots) == 0) return;
+void PeerTable::Count(const Hot& row, int sign) {
   const auto one = static_cast<uint32_t>(sign);
+  if ((row.flags & flag::kHandshake) != 0) handshakes_ += one;
+  if ((row.marks & mark::kHasSlots) == 0) return;
   const bool voting = (row.flags & flag::kPrimary) != 0;
   if (voting) voters_.size += one;
   if (voting && (row.flags & (flag::kPfail | flag::kFail)) == 0) voters_.reachable += one;
@@ -182,9 +184,9 @@ void PeerTable::ShareFacts(NodeKey key, const PeerFactsRef& facts) {
   if (canonical == nullptr || !(*canonical == endpoint)) {
     marks |= mark::kOtherEndpoint;
   }
-  CountVoter(row, -1);
+  Count(row, -1);
   row.marks = marks;
-  CountVoter(row, 1);
+  Count(row, 1);
   ++version_;
   Refresh(key);
 }
@@ -373,40 +375,53 @@ void PeerTable::Wake(uint32_t now) {
   sleepers_.resize(kept);
 }
 
+// Rows that need attention come back to the block's bound when they leave that state (Refresh), and
+// rows that are due get a ping. Nobody can foretell which those are, so there is no branch.
+uint64_t PeerTable::DueRows(size_t block, uint32_t due) {
+  const Hot* rows = &hot_[block * kBlock];
+  const size_t count = std::min(kBlock, hot_.size() - block * kBlock);
+  PrefetchBytes(rows, count * sizeof(Hot));
+  uint64_t late = 0;
+  uint32_t oldest = UINT32_MAX;
+  for (size_t i = 0; i < count; ++i) {
+    const uint32_t apart = ((rows[i].marks ^ mark::kKnown) & (mark::kKnown | mark::kMyself)) |
+                           static_cast<uint32_t>((attention_[block] >> i) & 1);
+    const uint32_t pong = rows[i].pong | -static_cast<uint32_t>(apart != 0);
+    const auto is_late = static_cast<uint32_t>(pong < due);
+    late |= uint64_t{is_late} << i;
+    oldest = std::min(oldest, pong | -is_late);
+  }
+  block_pong_[block] = oldest;
+  return late;
+}
+
 void PeerTable::CollectCronRows(MonoMs now, int64_t ping_interval_ms, std::vector<NodeKey>* rows) {
   Wake(ToTick(now));
   by_position_.resize((order_.size() + kBlock - 1) / kBlock);
   const uint32_t due = ToTick(now - ping_interval_ms);  // older pongs are due
+  bool any = false;
   for (size_t block = 0; block < attention_.size(); ++block) {
     uint64_t wanted = attention_[block] & ~asleep_[block];
-    if (block_pong_[block] < due) {
-      uint32_t oldest = UINT32_MAX;
-      const size_t end = std::min(hot_.size(), (block + 1) * kBlock);
-      for (size_t k = block * kBlock; k < end; ++k) {
-        const Hot& row = hot_[k];
-        if ((row.marks & mark::kKnown) == 0 || (row.marks & mark::kMyself) != 0) continue;
-        // Rows that are visited anyhow come back to the bound when they leave that state (Refresh),
-        // and rows that are due get a ping.
-        if (((attention_[block] >> (k % kBlock)) & 1) != 0) continue;
-        if (row.pong < due) {
-          wanted |= uint64_t{1} << (k % kBlock);
-        } else {
-          oldest = std::min(oldest, row.pong);
-        }
-      }
-      block_pong_[block] = oldest;
-    }
+    if (block_pong_[block] < due) wanted |= DueRows(block, due);
+    any = any || wanted != 0;
     for (; wanted != 0; wanted &= wanted - 1) {
       const size_t at = position_[block * kBlock + static_cast<size_t>(std::countr_zero(wanted))];
       by_position_[at / kBlock] |= uint64_t{1} << (at % kBlock);
     }
   }
   rows->clear();
-  for (size_t block = 0; block < by_position_.size(); ++block) {
+  for (size_t block = 0; any && block < by_position_.size(); ++block) {
     for (uint64_t bits = std::exchange(by_position_[block], 0); bits != 0; bits &= bits - 1) {
       rows->push_back(order_[block * kBlock + static_cast<size_t>(std::countr_zero(bits))]);
     }
   }
+}
+
+void PeerTable::PrefetchCron() const {
+  PrefetchBytes(attention_.data(), attention_.size() * sizeof(uint64_t));
+  PrefetchBytes(asleep_.data(), asleep_.size() * sizeof(uint64_t));
+  PrefetchBytes(block_pong_.data(), block_pong_.size() * sizeof(uint32_t));
+  PrefetchBytes(sleepers_.data(), sleepers_.size() * sizeof(Sleeper));
 }
 
 size_t PeerTable::memory_bytes() const {
@@ -421,6 +436,7 @@ size_t PeerTable::memory_bytes() const {
 
 void PeerTable::CheckInvariants() const {
   size_t pfails = 0;
+  size_t handshakes = 0;
   Voters counted;
   for (size_t i = 0; i < order_.size(); ++i) {
     const NodeKey key = order_[i];
@@ -430,6 +446,7 @@ void PeerTable::CheckInvariants() const {
     GOSSAMER_CHECK(IsPlain(row) == ((row.marks & mark::kPlain) != 0));
     GOSSAMER_CHECK(cold_[key.value].facts != kNoFacts);
     if ((row.flags & flag::kPfail) != 0) ++pfails;
+    if ((row.flags & flag::kHandshake) != 0) ++handshakes;
     const bool down = (row.flags & (flag::kPfail | flag::kFail)) != 0;
     const bool owner = (row.marks & mark::kHasSlots) != 0;
     counted.size += IsVoting(key) ? 1 : 0;
@@ -438,7 +455,7 @@ void PeerTable::CheckInvariants() const {
   }
   GOSSAMER_CHECK(counted.size == voters_.size && counted.reachable == voters_.reachable &&
                  counted.failed_owners == voters_.failed_owners);
-  GOSSAMER_CHECK(pfails == pfail_.size());
+  GOSSAMER_CHECK(pfails == pfail_.size() && handshakes == handshakes_);
   for (size_t i = 1; i < pfail_.size(); ++i) {
     GOSSAMER_CHECK(position_[pfail_[i - 1].value] < position_[pfail_[i].value]);
   }

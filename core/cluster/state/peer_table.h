@@ -12,6 +12,7 @@
 #ifndef GOSSAMER_CORE_CLUSTER_STATE_PEER_TABLE_H_
 #define GOSSAMER_CORE_CLUSTER_STATE_PEER_TABLE_H_
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -163,6 +164,8 @@ class PeerTable {
   uint64_t version() const { return version_; }
   // This number rises whenever a node comes or goes.
   uint64_t membership() const { return membership_; }
+  // The number of nodes that are in a handshake.
+  uint32_t handshakes() const { return handshakes_; }
 
   // How many voting primaries there are, whatever their health; how many of them are neither PFAIL
   // nor FAIL; and how many nodes are FAIL and own slots.
@@ -240,9 +243,11 @@ class PeerTable {
   size_t row_count() const { return hot_.size(); }
   // Fetches the row of `key` into the cache, while there is something else to do.
   void Prefetch(NodeKey key) const {
-    __builtin_prefetch(&hot_[key.value], 1);
-    __builtin_prefetch(&cold_[key.value], 1);
+    PrefetchLine(&hot_[key.value]);
+    PrefetchLine(&cold_[key.value]);
   }
+  // Does the same with what CollectCronRows reads however calm the cluster is.
+  void PrefetchCron() const;
   uint32_t ToTick(MonoMs ms) const {
     const int64_t tick = ms - base_ms_;
     if (tick < 1) return ms == kLongAgo ? 0 : 1;
@@ -257,8 +262,16 @@ class PeerTable {
   // owe an answer, are in a handshake or are PFAIL, unless they sleep, and those whose last answer
   // is older than `ping_interval_ms`.
   void CollectCronRows(MonoMs now, int64_t ping_interval_ms, std::vector<NodeKey>* rows);
+  // True for a row that a cron looks at only when a ping is due.
+  bool AtRest(NodeKey key) const {
+    return ((attention_[key.value / kBlock] >> (key.value % kBlock)) & 1) == 0;
+  }
   // Has the next cron look at a row again that was due and got no ping.
-  void Postpone(NodeKey key) { Refresh(key); }
+  void Postpone(NodeKey key) {
+    if (!AtRest(key)) return Refresh(key);
+    uint32_t& bound = block_pong_[key.value / kBlock];
+    bound = std::min(bound, hot_[key.value].pong);
+  }
   // Says that a cron has nothing to do for `key` until then, unless its flags or marks change.
   void Sleep(NodeKey key, MonoMs until);
   void WakeAll();
@@ -312,8 +325,10 @@ class PeerTable {
   static bool IsPlain(const Hot& row);
   bool NeedsAttention(const Hot& row) const;
   void Refresh(NodeKey key);
-  // Adds the row to the counts of voters, or takes it out.
-  void CountVoter(const Hot& row, int sign);
+  // Adds the row to the counts of voters and handshakes, or takes it out.
+  void Count(const Hot& row, int sign);
+  // Returns the block's rows that need no attention and whose last answer is older than `due`.
+  uint64_t DueRows(size_t block, uint32_t due);
   void Wake(uint32_t now);
   void LinkReplica(NodeKey replica, NodeKey primary);
   void UnlinkReplica(NodeKey replica, NodeKey primary);
@@ -339,6 +354,7 @@ class PeerTable {
   std::vector<NodeKey> order_;
   std::vector<NodeKey> pfail_;
   Voters voters_;
+  uint32_t handshakes_ = 0;
   std::vector<uint64_t> attention_;  // one bit a row
   std::vector<uint64_t> asleep_;     // one bit a row; its sleeper is valid while it is set
   std::vector<Sleeper> sleepers_;

@@ -150,7 +150,7 @@ bool PeerTable::PlaceRow(const SavedRow& saved, SlotSetTable* slot_sets) {
   hot_[key.value] = saved.hot;
   cold_[key.value] = saved.cold;
   cold_[key.value].facts = shared->id();
-  CountVoter(saved.hot, 1);
+  Count(saved.hot, 1);
   if ((saved.hot.flags & flag::kPfail) != 0) pfail_.push_back(key);
   for (size_t i = 0; i < kMoments; ++i) {
     if (saved.moments[i] != 0) {

@@ -179,7 +179,7 @@ TEST(MessagePoolDeathTest, MustOutliveItsMessages) {
         MessagePool pool;
         left = pool.Seal(pool.Make(MessageType::kPing));
       },
-      "CHECK failed: live_ == 0");
+      "CHECK failed: live");
 }
 
 }  // namespace

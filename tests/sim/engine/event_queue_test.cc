@@ -113,7 +113,7 @@ TEST(Calendar, RefusesWhatIsOutsideItsWindow) {
   Calendar calendar;
   TimedEvent event{.at = Instant{100}};
   EXPECT_TRUE(calendar.Push(event));
-  EXPECT_EQ(calendar.head().at, Instant{100});
+  EXPECT_EQ(calendar.head(kNever).at, Instant{100});
   event.at = Instant{70};  // the bucket of 64 .. 127 is open
   EXPECT_FALSE(calendar.Push(event));
   event.at = Instant{} + Seconds(1);
@@ -122,7 +122,39 @@ TEST(Calendar, RefusesWhatIsOutsideItsWindow) {
   EXPECT_TRUE(calendar.Push(event));
   EXPECT_EQ(calendar.size(), 2u);
   calendar.Pop();
-  EXPECT_EQ(calendar.head().at, Instant{} + Millis(200));
+  EXPECT_EQ(calendar.head(kNever).at, Instant{} + Millis(200));
+}
+
+TEST(Calendar, LooksAheadWithoutClosingTheFarFuture) {
+  Calendar calendar;
+  for (const int64_t us : {10, 150, 80, 5000}) ASSERT_TRUE(calendar.Push({.at = Instant{us}}));
+  EXPECT_EQ(calendar.Peek(2, Instant{0})->at, Instant{150});
+  EXPECT_EQ(calendar.Peek(3, Instant{0}), nullptr);
+  for (const int64_t us : {10, 80, 150}) {
+    EXPECT_EQ(calendar.head(Instant{200}).at, Instant{us});
+    calendar.Pop();
+  }
+  EXPECT_EQ(calendar.head(Instant{200}).at, kNever);
+  EXPECT_TRUE(calendar.Push({.at = Instant{500}}));
+  EXPECT_EQ(calendar.head(kNever).at, Instant{500});
+}
+
+TEST(EventQueue, LanesHaveTheirActorsEventsAndTheWholeHasAll) {
+  EventQueue queue(3, {.lanes = 2, .lane_of = {0, 1, 0}, .common_kinds = {}});
+  queue.Add(Instant{10}, 2, 2, {.index = 1, .kind = 1});
+  queue.Add(Instant{20}, 1, 1, {.index = 2, .kind = 1});
+  queue.Add(Instant{400}, kWorldActor, kWorldActor, {.index = 4, .kind = 1});
+  EventQueue& lane = queue.lane(0);
+  TimedEvent event;
+  ASSERT_TRUE(lane.Pop(&event, Instant{300}));
+  EXPECT_EQ(event.index, 1u);
+  lane.Add(Instant{310}, 1, 2, {.index = 3, .kind = 1});
+  EXPECT_FALSE(lane.Pop(&event, Instant{300}));
+  EXPECT_EQ(queue.size(), 2u) << "what a lane adds for another waits";
+  queue.lane(1).Collect();
+  std::vector<uint32_t> order;
+  while (queue.Pop(&event)) order.push_back(event.index);
+  EXPECT_EQ(order, (std::vector<uint32_t>{2, 3, 4}));
 }
 
 TEST(Calendar, ReusesItsMemory) {
@@ -134,7 +166,7 @@ TEST(Calendar, ReusesItsMemory) {
           calendar.Push({.at = Instant{round * 1000 + 64 + i}, .rank = static_cast<uint64_t>(i)}));
     }
     while (calendar.size() > 0) {
-      calendar.head();
+      calendar.head(kNever);
       calendar.Pop();
     }
     if (round == 10) memory = calendar.memory_bytes();

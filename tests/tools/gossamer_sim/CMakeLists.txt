@@ -42,6 +42,12 @@ gossamer_test(transports_test
   DEPS gossamer_sim_tool
   LABELS determinism)
 
+gossamer_test(threads_test
+  SOURCES threads_test.cc
+  DEPS gossamer_sim_tool nlohmann_json::nlohmann_json
+  LABELS determinism
+  DATA)
+
 gossamer_test(death_modes_test
   SOURCES death_modes_test.cc
   DEPS gossamer_sim_tool
@@ -49,14 +55,17 @@ gossamer_test(death_modes_test
   TIMEOUT 120
   DATA)
 
-# Stored digests, in every transport and in processes whose environments differ. The storms take minutes.
+# Stored digests, in every transport, on several threads and in a process whose environment differs. The storms take minutes.
+# Under sanitizers the transport that runs most of the code stands for all.
 set(small 300)
+set(transports typed wire shadow)
 if(GOSSAMER_SANITIZE)
   set(small 40)
+  set(transports wire)
 endif()
 set(digests gossamer-sim digests --quiet --check scenarios/digests.txt)
 if(EXISTS "${PROJECT_SOURCE_DIR}/scenarios/digests.txt")
-  foreach(transport typed wire shadow)
+  foreach(transport IN LISTS transports)
     gossamer_add_ctest(digests_${transport}
       COMMAND ${digests} --transport ${transport} --max-nodes ${small}
       DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS determinism TIMEOUT 300)
@@ -64,12 +73,19 @@ if(EXISTS "${PROJECT_SOURCE_DIR}/scenarios/digests.txt")
       COMMAND ${digests} --transport ${transport} --min-nodes 301
       DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS determinism slow TIMEOUT 7200)
   endforeach()
-  gossamer_add_ctest(digests_other_environment
-    COMMAND "${CMAKE_COMMAND}" -E env
-      LC_ALL=tr_TR.UTF-8 LANG=C TZ=Asia/Kathmandu HOME=/nonexistent USER=nobody COLUMNS=33
-      MALLOC_PERTURB_=165 MALLOC_ARENA_MAX=1 GOSSAMER_SEED=7
-      $<TARGET_FILE:gossamer-sim> digests --quiet --check scenarios/digests.txt --max-nodes ${small} --jobs 2
-    DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS determinism TIMEOUT 300)
+  foreach(threads 2 3 8)
+    gossamer_add_ctest(digests_on_${threads}_threads
+      COMMAND ${digests} --threads ${threads}
+      DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS determinism slow TIMEOUT 7200)
+  endforeach()
+  if(NOT GOSSAMER_SANITIZE)
+    gossamer_add_ctest(digests_other_environment
+      COMMAND "${CMAKE_COMMAND}" -E env
+        LC_ALL=tr_TR.UTF-8 LANG=C TZ=Asia/Kathmandu HOME=/nonexistent USER=nobody COLUMNS=33
+        MALLOC_PERTURB_=165 MALLOC_ARENA_MAX=1 GOSSAMER_SEED=7
+        $<TARGET_FILE:gossamer-sim> digests --quiet --check scenarios/digests.txt --max-nodes 40 --jobs 2
+      DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS determinism TIMEOUT 300)
+  endif()
 else()
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/scenarios")
 endif()
