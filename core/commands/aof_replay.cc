@@ -6,6 +6,22 @@
 #include "core/commands/expiry_options.h"
 
 namespace gossamer {
+namespace {
+
+// CLUSTER in a file is mostly passed over. Words that no server writes show that it is damaged.
+absl::Status CheckClusterWords(const CommandTable& table, std::span<const std::string_view> words) {
+  const Command* command = table.FindRow("cluster");
+  if (words.size() > 1) command = table.FindSubcommand(*command, words[1]);
+  if (command == nullptr) {
+    return absl::InvalidArgumentError("unknown subcommand '" + std::string(words[1].substr(0, 64)) +
+                                      "' of CLUSTER");
+  }
+  if (command->Fits(words.size())) return absl::OkStatus();
+  return absl::InvalidArgumentError("wrong number of arguments for '" + std::string(command->name) +
+                                    "' command");
+}
+
+}  // namespace
 
 bool IsForReplicasAlone(std::span<const std::string_view> words) {
   if (!IsWord(words[0], "cluster")) return IsWord(words[0], "replconf");
@@ -37,6 +53,9 @@ absl::Status AofReplay::Feed(std::string_view bytes) {
 }
 
 absl::Status AofReplay::Run(std::span<const std::string_view> words) {
+  if (IsWord(words[0], "cluster")) {
+    if (absl::Status sound = CheckClusterWords(data_.commands, words); !sound.ok()) return sound;
+  }
   // Files say when a command was written, and a replica's have what its primary told it.
   if (words[0].starts_with('#') || IsForReplicasAlone(words)) return absl::OkStatus();
   const Request request = Prepare(data_, session_, words);

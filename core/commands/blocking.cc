@@ -2,6 +2,7 @@
 // command does once there is one, and is told to replicas as that. SOURCE: Valkey 9.1, t_list.c
 // blockingPopGenericCommand() and blocked.c handleClientsBlockedOnKeys().
 #include <algorithm>
+#include <charconv>
 #include <cmath>
 #include <optional>
 #include <string>
@@ -18,10 +19,21 @@ namespace {
 
 using Words = std::vector<std::string_view>;
 
+// Timeouts may be written as C writes floats in hexadecimal: 0x1.8p1.
+std::optional<double> ParseSeconds(std::string_view word) {
+  if (!word.starts_with("0x") && !word.starts_with("0X")) return ParseDouble(word);
+  // from_chars would take a sign, `inf` and `nan` behind the prefix.
+  if (word.find_first_of("-iInN") == 2) return std::nullopt;
+  const char* const end = word.data() + word.size();
+  double seconds = 0;
+  const auto read = std::from_chars(word.data() + 2, end, seconds, std::chars_format::hex);
+  return read.ec == std::errc() && read.ptr == end ? std::optional(seconds) : std::nullopt;
+}
+
 // Reads a time in seconds; 0 is for ever. Returns nothing after an error reply.
 std::optional<Duration> ReadTimeout(Call& call, std::string_view word) {
   constexpr double kMostSeconds = 1e12;
-  const std::optional<double> seconds = ParseDouble(word);
+  const std::optional<double> seconds = ParseSeconds(word);
   if (!seconds || *seconds > kMostSeconds) {
     call.reply.Error(seconds ? "ERR timeout is out of range"
                              : "ERR timeout is not a float or out of range");

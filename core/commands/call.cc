@@ -5,8 +5,31 @@
 
 #include "core/commands/access_clock.h"
 #include "core/commands/numbers.h"
+#include "core/persistence/command_writer.h"
 
 namespace gossamer {
+namespace {
+
+// Tells either the file or the replicas of a command of a script. Both read one log, so the command
+// has a SELECT of its own, and so has the next one.
+void LogForOne(Call& call, std::span<const std::string_view> words) {
+  DataState& data = call.data;
+  if (!call.session.tells_replicas && !data.aof.on) return;
+  data.log.OpenTransaction();
+  data.log.ForgetDatabase();
+  const int64_t begin = data.log.end();
+  if (call.session.tells_replicas) {
+    data.log.Append(call.session.database.value, words);
+    data.aof.LeaveOut(data.log.end(), static_cast<size_t>(data.log.end() - begin));
+    return data.log.ForgetDatabase();
+  }
+  CommandWriter writer;
+  writer.Plain({"SELECT", std::to_string(call.session.database.value)});
+  writer.Plain({words.begin(), words.end()});
+  data.aof.added.emplace_back(begin, writer.Take());
+}
+
+}  // namespace
 
 bool IsExpired(const DataState& data, const Entry& entry) {
   return entry.expires() && entry.expiry().unix_ms <= data.now.wall.ms();
@@ -87,7 +110,9 @@ void RemoveAsExpired(Call& call, const Key& key, Entry* entry) {
 void LogAs(Call& call, std::span<const std::string_view> words) {
   call.logged = true;
   // A replica passes on what it gets from its primary, byte for byte.
-  if (call.session.replays() || call.session.silent || call.data.replica) return;
+  if (call.session.replays() || call.data.replica) return;
+  if (call.session.tells_file != call.session.tells_replicas) return LogForOne(call, words);
+  if (!call.session.tells_replicas) return;
   call.data.log.Append(call.session.database.value, words);
   if (call.data.slot_stats.empty() || call.keys.empty()) return;
   call.data.slot_stats[call.keys[0].slot].bytes_out +=

@@ -27,7 +27,9 @@ void List(Call& call) {
   const std::string error = filter.Read(call.words.subspan(2), call.data);
   if (!error.empty()) return call.reply.Error(error);
   std::string text;
-  for (const Session* session : call.host.sessions()) {
+  std::vector<Session*> sessions = call.host.sessions();
+  for (Session* session : call.host.exports()) sessions.push_back(session);
+  for (const Session* session : sessions) {
     if (filter.Takes(*session, call.session, call.data.now.mono)) {
       text += ClientLine(*session, call.data.now.mono) + "\n";
     }

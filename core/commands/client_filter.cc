@@ -81,6 +81,7 @@ std::string FlagsOfClient(const Session& s) {
   if (s.no_evict) flags += 'e';
   if (s.no_touch) flags += 'T';
   if (s.imports_slots) flags += 'i';
+  if (s.exports_slots) flags += 'E';
   if (s.import_source) flags += 'I';
   return flags.empty() ? "N" : flags;
 }

@@ -42,6 +42,8 @@ class CommandHost {
   virtual std::optional<KnownNode> FindNode(std::string_view /*id*/) { return std::nullopt; }
   // All connections of clients, by id.
   virtual std::vector<Session*> sessions() = 0;
+  // The connections by which this node sends slots.
+  virtual std::vector<Session*> exports() { return {}; }
   // Ends another connection soon, without a reply.
   virtual void End(Session* session) = 0;
 
@@ -62,6 +64,8 @@ class CommandHost {
 
   // Keys go without one by one being looked at, so a snapshot under way has to end.
   virtual void BeforeFlush() = 0;
+  // FLUSHALL has run, so the last dump has keys that must not come back.
+  virtual void AfterFlushAll() {}
 
   virtual void RunConfig(Call& call) = 0;
   virtual void RunInfo(Call& call) = 0;

@@ -73,6 +73,7 @@ struct DataOptions {
   std::string availability_zone;          // HELLO tells it
   uint32_t key_events = 0;                // KeyEventKind: those that clients hear of
   int64_t most_tracked_keys = 1'000'000;  // that clients have read; 0: no limit
+  bool insecure_scripts = false;          // lua-enable-insecure-api
   // Collections are kept alike whatever their size. Up to these sizes OBJECT ENCODING gives
   // Valkey's names of packed forms, for tools that judge by them. Elements, and bytes of the
   // longest one.
@@ -111,8 +112,9 @@ struct DataStats {
   uint64_t expired = 0;
   uint64_t expired_fields = 0;
   uint64_t evicted = 0;
-  uint64_t changes = 0;      // since the start
-  uint64_t most_memory = 0;  // that the keys took
+  uint64_t changes = 0;        // since the start
+  uint64_t most_memory = 0;    // that the keys took
+  uint64_t command_ticks = 0;  // that the requests of clients took, as the host measures it
   uint64_t full_syncs = 0;
   uint64_t partial_syncs = 0;
   uint64_t refused_partial_syncs = 0;
@@ -175,6 +177,8 @@ struct AofState {
   // Commands of the history that are for replicas alone, and that the file has not passed yet:
   // where each begins and ends.
   std::deque<std::pair<int64_t, int64_t>> left_out;
+  // Commands for the file alone, each with the position of the history before which it stands.
+  std::deque<std::pair<int64_t, std::string>> added;
 
   void LeaveOut(int64_t end, size_t bytes) {
     if (on) left_out.emplace_back(end - static_cast<int64_t>(bytes), end);

@@ -104,7 +104,7 @@ class Dispatcher {
     if (command_ == nullptr) return;
     if (IsRestricted(data_, session_) && !request_.permitted) {
       const std::string error = CheckPermissions(&data_, session_, *command_, request_.words);
-      if (!error.empty()) return RefuseNow(error);
+      if (!error.empty()) return Deny(error);
     }
     flags_ = FlagsOf(data_, *command_, request_.words);
     // Where keys belong is not known yet, either.
@@ -150,10 +150,19 @@ class Dispatcher {
   }
 
   void Refuse(const std::string& error) {
-    session_.resumed = false;
+    const bool waited = std::exchange(session_.resumed, false);
     session_.transaction.Fail();
-    if (command_ != nullptr) ++data_.stats_by_command[data_.commands.NumberOf(*command_)].refused;
     reply_.Error(error);
+    if (command_ == nullptr) return;
+    CommandStats& stats = data_.stats_by_command[data_.commands.NumberOf(*command_)];
+    ++stats.refused;
+    stats.calls += waited ? 1 : 0;
+  }
+
+  // What a user may not run is no call, even if it was allowed when it began to wait.
+  void Deny(const std::string& error) {
+    session_.resumed = false;
+    RefuseNow(error);
   }
 
   // A transaction ends if the node's state does not allow what it holds.
@@ -190,6 +199,8 @@ class Dispatcher {
   bool HeedsPause() const {
     // A wait whose time is over takes nothing.
     if (session_.TimedOut(data_.now.mono) && HasFlag(flags_, CommandFlag::kBlocking)) return false;
+    // It stores what it has counted in the value.
+    if (command_->name == "pfcount") return true;
     // A replica whose acknowledgements wait would pass for dead.
     return (data_.pauses.HoldReads(data_.now.mono) && !session_.replica) ||
            session_.imports_slots || HasFlag(flags_, CommandFlag::kWrite) ||
@@ -290,7 +301,9 @@ class Dispatcher {
     if (data_.withholds_stale_data() && NeedsFreshData()) {
       return "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
     }
-    if (data_.replica && !data_.complete && !HasFlag(flags_, CommandFlag::kStale)) {
+    // It can still tell how many keys it holds.
+    if (data_.replica && !data_.complete && !HasFlag(flags_, CommandFlag::kStale) &&
+        command_->name != "dbsize") {
       return "MASTERDOWN This replica does not have the data of its primary";
     }
     if (write) {
@@ -333,10 +346,13 @@ class Dispatcher {
     if (!ends) show();
     Call call{data_, host_, session_, *command_, request_.words, data_.keys_of_call, reply_};
     ran_ = true;
-    const bool counted = session_.resumed || request_.permitted;
     if (!data_.slot_stats.empty()) NoteSlot();
     const size_t events = data_.key_events.size();
+    // The keys that a read finds expired leave the replicas together.
+    const bool together = call.keys.size() > 1 && command_->Has(CommandFlag::kReadOnly);
+    if (together) data_.log.BeginTransaction();
     command_->run(call);
+    if (together) data_.log.EndTransaction();
     if (ends && !session_.runs_anew()) show();
     if (session_.tracking.on && command_->Has(CommandFlag::kReadOnly) && !call.keys.empty() &&
         !RunsScript(*command_)) {
@@ -347,7 +363,9 @@ class Dispatcher {
       if (call.changes != 0) NoteCommand(call, events);
       PublishKeyEvents(&data_, &host_);
     }
-    if (!counted) ++data_.stats_by_command[data_.commands.NumberOf(*command_)].calls;
+    // A command that waits counts when it is done.
+    const bool counts = !request_.permitted && !session_.runs_anew();
+    if (counts) ++data_.stats_by_command[data_.commands.NumberOf(*command_)].calls;
     if (call.changes == 0) return;
     data_.stats.changes += call.changes;
     if (!call.logged) LogAs(call, request_.words);
@@ -477,9 +495,15 @@ static void CountCommand(const Command* ran, const std::string& out, size_t befo
   ++session->commands;
   session->last_command = data->now.mono;
   if (out.size() == before || out[before] != '-') return;
-  data->stats.CountError(std::string_view(out).substr(before + 1),
-                         ran != nullptr && RunsScript(*ran));
-  if (ran != nullptr) ++data->stats_by_command[data->commands.NumberOf(*ran)].failed;
+  if (!std::exchange(session->error_counted, false)) {
+    data->stats.CountError(std::string_view(out).substr(before + 1),
+                           ran != nullptr && RunsScript(*ran));
+  }
+  if (ran == nullptr) return;
+  CommandStats& stats = data->stats_by_command[data->commands.NumberOf(*ran)];
+  // A command that CLIENT UNBLOCK ends has not failed by itself.
+  ++(std::string_view(out).substr(before + 1).starts_with(kUnblocked) ? stats.refused
+                                                                      : stats.failed);
 }
 
 const Command* RunFound(const Request& request, DataState* data, CommandHost* host,

@@ -20,6 +20,12 @@ void DumpLoader::OnAux(std::string_view name, std::string_view value) {
   if (name == "repl-stream-db" && is_database) stream_database_ = {static_cast<uint32_t>(number)};
 }
 
+void DumpLoader::OnEmpty(std::string_view key) {
+  constexpr size_t kMostNames = 10;
+  constexpr size_t kMostBytes = 128;
+  if (++empty_keys_ <= kMostNames) empty_names_.emplace_back(key.substr(0, kMostBytes));
+}
+
 absl::StatusOr<bool> DumpLoader::IsLeftOut(DatabaseId database, const RdbKeyFacts& facts) {
   if (database.value >= into_.databases()) {
     return absl::InvalidArgumentError(
@@ -28,7 +34,7 @@ absl::StatusOr<bool> DumpLoader::IsLeftOut(DatabaseId database, const RdbKeyFact
   }
   const bool over = facts.expiry.exists() && facts.expiry.unix_ms <= data_.now.wall.ms();
   ++(over ? expired_keys_ : keys_);
-  return over && !for_replica_ && position_.id.empty();
+  return over && !keeps_expired();
 }
 
 void DumpLoader::NoteLoaded(const RdbKeyFacts& facts, Entry* entry) {
@@ -53,8 +59,18 @@ absl::Status DumpLoader::OnString(DatabaseId database, std::string_view key, std
 absl::Status DumpLoader::OnElements(DatabaseId database, std::string_view key, ValueType type,
                                     std::span<const std::string_view> elements,
                                     const RdbKeyFacts& facts) {
-  return LoadCollection(database, key, type,
-                        MakeCollection(into_, type, elements, facts.field_expiries), facts);
+  std::unique_ptr<Collection> value = MakeCollection(into_, type, elements, facts.field_expiries);
+  if (!facts.field_expiries.empty() && !keeps_expired()) {
+    auto& fields = static_cast<FieldTable&>(*value);
+    while (fields.expires() && fields.soonest().expiry.IsOverAt({data_.now.wall.ms()})) {
+      fields.Erase(fields.soonest().name.view());
+    }
+    if (fields.size() == 0) {
+      ++expired_keys_;
+      return absl::OkStatus();
+    }
+  }
+  return LoadCollection(database, key, type, std::move(value), facts);
 }
 
 absl::Status DumpLoader::OnStream(DatabaseId database, std::string_view key, Stream&& stream,

@@ -1,7 +1,8 @@
 // A DumpLoader puts the keys of a dump into a keyspace.
 //
-// Keys whose time is over are left out, unless the data are those of a history: then a primary has
-// to tell its replicas that they go, and a replica has to wait for that. Thread safety: none.
+// Keys and fields whose time is over are left out, unless the data are those of a history: then a
+// primary has to tell its replicas that they go, and a replica has to wait for that. Thread safety:
+// none.
 #ifndef GOSSAMER_CORE_COMMANDS_DUMP_LOADER_H_
 #define GOSSAMER_CORE_COMMANDS_DUMP_LOADER_H_
 
@@ -36,6 +37,7 @@ class DumpLoader final : public RdbSink {
   absl::Status OnStream(DatabaseId database, std::string_view key, Stream&& stream,
                         const RdbKeyFacts& facts) override;
 
+  void OnEmpty(std::string_view key) override;
   void OnImport(const PendingImport& import) override { imports_.push_back(import); }
   absl::Status OnFunctions(std::string_view code) override {
     functions_.emplace_back(code);
@@ -54,8 +56,12 @@ class DumpLoader final : public RdbSink {
   // How many keys it has read whose time is not over, and how many others.
   uint64_t keys() const { return keys_; }
   uint64_t expired_keys() const { return expired_keys_; }
+  // How many keys had no elements, and the names of the first few.
+  uint64_t empty_keys() const { return empty_keys_; }
+  const std::vector<std::string>& empty_names() const { return empty_names_; }
 
  private:
+  bool keeps_expired() const { return for_replica_ || !position_.id.empty(); }
   // Says whether the key is to be left out, or why it cannot be taken.
   absl::StatusOr<bool> IsLeftOut(DatabaseId database, const RdbKeyFacts& facts);
   absl::Status LoadCollection(DatabaseId database, std::string_view key, ValueType type,
@@ -70,6 +76,8 @@ class DumpLoader final : public RdbSink {
   std::string open_slots_;
   uint64_t keys_ = 0;
   uint64_t expired_keys_ = 0;
+  uint64_t empty_keys_ = 0;
+  std::vector<std::string> empty_names_;
   std::vector<std::string> functions_;
   std::vector<PendingImport> imports_;
 };

@@ -5,6 +5,7 @@
 #include <span>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "core/commands/access_clock.h"
 #include "core/commands/call.h"
@@ -137,26 +138,31 @@ bool ReadPayload(Call& call, Payload* payload) {
   return false;
 }
 
-// Puts the value in the place of `old`, and tells replicas in words that any release takes.
+// Puts the value in the place of `old`.
 Entry* PutPayload(Call& call, const Key& key, Entry* old, Payload* payload, Expiry expiry) {
-  const IntegerText ms(expiry.exists() ? expiry.unix_ms : 0);
-  if (payload->type != ValueType::kString) {
-    Entry* entry = call.data.keys.PutCollection(call.session.database, key, old, payload->type,
-                                                std::move(payload->collection), expiry);
-    if (old == nullptr) {
-      NoteNew(call.data, entry);
-      NoteKeyEvent(call, KeyEventKind::kNew, "new", key.text);
-    }
-    LogAs(call, {"RESTORE", key.text, ms.view(), call.words[3], "REPLACE", "ABSTTL"});
-    return entry;
-  }
-  Entry* entry = PutString(call, key, old, payload->text, expiry);
-  if (expiry.exists()) {
-    LogAs(call, {"SET", key.text, payload->text, "PXAT", ms.view()});
-  } else {
-    LogAs(call, {"SET", key.text, payload->text});
+  if (payload->type == ValueType::kString) return PutString(call, key, old, payload->text, expiry);
+  Entry* entry = call.data.keys.PutCollection(call.session.database, key, old, payload->type,
+                                              std::move(payload->collection), expiry);
+  if (old == nullptr) {
+    NoteNew(call.data, entry);
+    NoteKeyEvent(call, KeyEventKind::kNew, "new", key.text);
   }
   return entry;
+}
+
+// Tells replicas of the key, with the client's options and a time that is the same everywhere.
+void LogRestore(Call& call, const RestoreOptions& options, const Entry& entry) {
+  // A string is written anew, in a version that any release reads.
+  std::string own;
+  const bool logs = call.data.log.active() && !call.data.replica;
+  if (logs && entry.type() == ValueType::kString) AppendDumpPayload(entry, &own);
+  const IntegerText ms(entry.expires() ? entry.expiry().unix_ms : 0);
+  std::vector<std::string_view> words = {"RESTORE", entry.key(), ms.view(),
+                                         own.empty() ? call.words[3] : own};
+  if (!options.replace) words.emplace_back("REPLACE");
+  words.insert(words.end(), call.words.begin() + 4, call.words.end());
+  if (!options.absolute) words.emplace_back("ABSTTL");
+  LogAs(call, words);
 }
 
 void Restore(Call& call) {
@@ -184,6 +190,7 @@ void Restore(Call& call) {
     return LogDeletion(call, key.text);
   }
   Entry* entry = PutPayload(call, key, old, &payload, expiry);
+  LogRestore(call, options, *entry);
   if (options.idle_s) SetIdleSeconds(call.data, *options.idle_s, entry);
   if (options.frequency) {
     SetFrequency(call.data, static_cast<uint32_t>(*options.frequency), entry);

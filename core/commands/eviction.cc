@@ -156,8 +156,6 @@ size_t ExpireFields(DataState* data, ExpiryWalk* walk, size_t most) {
 }  // namespace
 
 bool MakeRoom(DataState* data) {
-  // A server without any data takes more, so that nothing fits into less.
-  constexpr uint64_t kEmptyServerBytes = 1024;
   const auto fits = [data] {
     return data->keys.memory_bytes() + kEmptyServerBytes <= data->options.max_memory;
   };

@@ -15,6 +15,10 @@
 
 namespace gossamer {
 
+// What counts for maxmemory beside the keys. A server without any data takes more, so that nothing
+// fits into less.
+inline constexpr uint64_t kEmptyServerBytes = 1024;
+
 // Removes keys by the policy until the data fit into maxmemory, but only so many at once. Returns
 // false when they do not fit and nothing may go.
 bool MakeRoom(DataState* data);

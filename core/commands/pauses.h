@@ -31,7 +31,8 @@ class Pauses {
   }
 
   Instant writes_until() const { return writes_until_; }
-  bool HoldReads(Instant now) const { return reads_too_ && until_.front() > now; }
+  bool ByClient(Instant now) const { return until_.front() > now; }
+  bool HoldReads(Instant now) const { return reads_too_ && ByClient(now); }
   // Says that nothing may enter the history. Slots that leave do not mind others that arrive.
   bool HoldHistory(Instant now) const {
     return *std::max_element(until_.begin(), until_.end() - 1) > now;

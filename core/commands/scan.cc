@@ -338,6 +338,7 @@ void FlushAll(Call& call) {
   call.host.BeforeFlush();
   call.data.migrations.OnFlush(SlotSet::All());
   DropAllKeys(call);
+  call.host.AfterFlushAll();
   Changed(call, std::max<uint64_t>(removed, 1));
   call.reply.Simple("OK");
 }

@@ -56,8 +56,8 @@ class ScriptCaller final : public ScriptHost {
     call_.host.WriteLog(level, text);
   }
   void TellOfChanges(bool file, bool replicas) override {
-    // DEVIATION: file and replicas read one log, so that both or none are told.
-    call_.session.silent = !file && !replicas;
+    call_.session.tells_file = file;
+    call_.session.tells_replicas = replicas;
   }
   std::string_view WhyEnd(uint64_t steps) override {
     if (!why_end_.empty()) return why_end_;
@@ -71,6 +71,10 @@ class ScriptCaller final : public ScriptHost {
     return why_end_;
   }
   Duration Elapsed() override { return call_.host.ScriptClock(); }
+  // Says whether the script's reply is the error of one of its commands.
+  bool PassesOnError(std::string_view reply) const {
+    return !counted_error_.empty() && reply.starts_with(counted_error_);
+  }
 
  private:
   // Each says why the script may not run the command, or nothing.
@@ -85,6 +89,7 @@ class ScriptCaller final : public ScriptHost {
   uint64_t commands_ = 0;
   uint64_t steps_ = 0;  // as of the last look
   std::string_view why_end_;
+  std::string counted_error_;  // the last one of a command, as its reply begins
   // That the keys are in. A script keeps to one.
   std::optional<Slot> slot_;
 };
@@ -166,14 +171,18 @@ void ScriptCaller::RunCommand(Words words, int protocol, std::string* reply) {
   if (why.empty()) why = KeyRefusal(*command);
   if (!why.empty()) {
     ++data_.stats_by_command[data_.commands.NumberOf(*command)].refused;
-    ++data_.stats.errors;
+    data_.stats.CountError(why, false);
+    counted_error_ = "-" + why;
     return writer.Error(why);
   }
   call_.session.script_protocol = protocol;
   const Request request{words, command, {}};
+  const size_t before = reply->size();
   call_.host.RunQueued(request, &call_.session, *reply, [&] {
     return RunFound(request, &data_, &call_.host, &call_.session, reply);
   });
+  const std::string_view said = std::string_view(*reply).substr(before);
+  if (said.starts_with('-')) counted_error_ = said.substr(0, said.find('\r'));
   running_.wrote = running_.wrote || command->Has(CommandFlag::kWrite);
 }
 
@@ -192,7 +201,7 @@ class SessionLoan {
     session_.reply = reply_;
     session_.in_exec = in_exec_;
     session_.script_protocol = 0;
-    session_.silent = false;
+    session_.tells_file = session_.tells_replicas = true;
   }
   SessionLoan(const SessionLoan&) = delete;
   SessionLoan& operator=(const SessionLoan&) = delete;
@@ -250,9 +259,12 @@ void RunScript(Call& call, const ScriptToRun& script, size_t keys) {
   running.began = call.host.ScriptClock();
   ScriptCaller caller(&call, script, &running);
   const Words words = call.words.subspan(3);
-  const ScriptEngine::Arguments arguments = {script.name, words.first(keys), words.subspan(keys),
+  const ScriptEngine::Arguments arguments = {script.name,
+                                             words.first(keys),
+                                             words.subspan(keys),
                                              call.session.protocol,
-                                             static_cast<uint32_t>(data.rng.Next64())};
+                                             static_cast<uint32_t>(data.rng.Next64()),
+                                             data.options.insecure_scripts};
   std::string reply;
   // The script's commands use the same place for their keys.
   std::vector<Key> own_keys = std::exchange(data.keys_of_call, {});
@@ -267,6 +279,7 @@ void RunScript(Call& call, const ScriptToRun& script, size_t keys) {
   data.scripting.running = nullptr;
   data.keys_of_call = std::move(own_keys);
   if (running.wrote) call.session.last_write = data.log.end();
+  call.session.error_counted = caller.PassesOnError(reply);
   call.reply.Raw(reply);
 }
 

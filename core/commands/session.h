@@ -122,7 +122,9 @@ struct Session {
   bool closing = false;     // after the reply
   bool in_exec = false;     // its transaction runs, so nothing may wait
   int script_protocol = 0;  // in which its script gets replies; 0: none runs
-  bool silent = false;      // its script wants nobody told of what changes
+  // Who hears of what its script changes, as set_repl says.
+  bool tells_file = true;
+  bool tells_replicas = true;
   // EXEC has asked whether the node's state allows what it runs. One of its commands may change it.
   bool state_checked = false;
   bool no_evict = false;
@@ -135,6 +137,8 @@ struct Session {
   bool from_primary = false;
   // It carries slots of another shard, and is obeyed likewise as far as slot_import.h says.
   bool imports_slots = false;
+  // This node has opened it, to send slots. It runs no commands, and is there to be listed.
+  bool exports_slots = false;
   ReplyMode reply = ReplyMode::kOn;
   ReplyBuffer* buffer = nullptr;  // of its replies, if large values may be shared with that
 
@@ -148,8 +152,9 @@ struct Session {
   // For streams: behind which id of each key, or for which group.
   std::vector<StreamId> wait_ids;
   std::optional<std::string> wait_group;
-  bool resumed = false;     // the command that runs has waited before
-  bool wait_fails = false;  // CLIENT UNBLOCK ended the wait with an error
+  bool resumed = false;        // the command that runs has waited before
+  bool wait_fails = false;     // CLIENT UNBLOCK ended the wait with an error
+  bool error_counted = false;  // its script passes on the error of a command
   // The position in the replication log behind the client's last write.
   int64_t last_write = 0;
 

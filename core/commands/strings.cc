@@ -103,6 +103,8 @@ void SetValue(Call& call, Entry* old, std::string_view value, Expiry expiry) {
   Changed(call);
   if (!expiry.exists()) return;
   NoteKeyEvent(call, KeyEventKind::kGeneric, "expire", call.keys[0].text);
+  // These words say just that.
+  if (call.words.size() == 5 && IsWord(call.words[3], "pxat")) return;
   const IntegerText ms(expiry.unix_ms);
   LogAs(call, {"SET", call.keys[0].text, value, "PXAT", ms.view()});
 }

@@ -22,7 +22,8 @@ namespace gossamer {
 // What all collections of a keyspace share. It outlives them.
 struct CollectionHome {
   Slab slab;
-  uint64_t seed = 0;  // of the hashes of fields
+  uint64_t seed = 0;             // of the hashes of fields
+  size_t packed_hash_bytes = 0;  // a hash may stay packed with such texts, however long they are
 };
 
 class Collection {

@@ -112,9 +112,18 @@ size_t FieldTable::CountOverAt(Expiry now) const {
 
 // ---- Changing ----
 
+bool FieldTable::FitsAsLong(size_t longest) const {
+  // Each change moves the bytes behind it.
+  constexpr size_t kMostBlockBytes = size_t{192} << 10;
+  return content() == Content::kValues && longest <= home_.packed_hash_bytes &&
+         packed_.bytes() + 2 * longest <= kMostBlockBytes;
+}
+
 void FieldTable::Note(size_t longest) {
   if (large_ == nullptr) {
-    return packed_.Remember(std::max(packed_.longest(), longest), std::max(packed_.most(), size()));
+    constexpr size_t kMostRemembered = 255;
+    return packed_.Remember(std::clamp(longest, packed_.longest(), kMostRemembered),
+                            std::max(packed_.most(), size()));
   }
   large_->longest = std::max(large_->longest, longest);
   large_->most = std::max(large_->most, size());

@@ -2,10 +2,10 @@
 // and that of a sorted set, whose fields have scores, build on it.
 //
 // A small one is packed: it keeps the order in which fields came, or that of their scores, and is
-// searched one by one. With more than kMostPacked fields, or a text of more than kMostPackedBytes,
-// it has an Index, whose order is that of the hashes, and remains so. So has a hash once a field
-// has an expiry. The table knows no time: it shows fields whose time is over like all others.
-// Thread safety: none.
+// searched one by one. With more than kMostPacked fields, or a text of more than kMostPackedBytes
+// (or than its keyspace allows a hash), it has an Index, whose order is that of the hashes, and
+// remains so. So has a hash once a field has an expiry. The table knows no time: it shows fields
+// whose time is over like all others. Thread safety: none.
 #ifndef GOSSAMER_CORE_KEYSPACE_FIELD_TABLE_H_
 #define GOSSAMER_CORE_KEYSPACE_FIELD_TABLE_H_
 
@@ -131,8 +131,9 @@ class FieldTable : public Collection {
   // Says whether one more field with such a text may be packed.
   bool Fits(bool is_new, size_t longest) const {
     const size_t most = content() == Content::kValues ? kMostPackedOfHash : kMostPacked;
-    return longest <= kMostPackedBytes && (!is_new || size() < most);
+    return (longest <= kMostPackedBytes || FitsAsLong(longest)) && (!is_new || size() < most);
   }
+  bool FitsAsLong(size_t longest) const;
   void Unpack();
   // Puts an entry into the index, in the place of `old` or of none.
   void PutEntry(std::string_view name, std::string_view value, Entry* old, Expiry expiry = {});

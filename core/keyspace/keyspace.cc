@@ -13,6 +13,7 @@ namespace gossamer {
 Keyspace::Keyspace(const Shape& shape)
     : slots_(shape.by_slot ? kSlots : 1), seed_(shape.seed), databases_(shape.databases) {
   home_->seed = shape.seed;
+  home_->packed_hash_bytes = shape.packed_hash_bytes;
   for (Database& database : databases_) {
     database.slots.resize(slots_);
     database.expiring_by_slot.resize(slots_);
@@ -269,6 +270,7 @@ void Keyspace::Exchange(Keyspace* other) {
   std::swap(databases_, other->databases_);
   std::swap(saved_, other->saved_);
   std::swap(home_, other->home_);
+  std::swap(home_->packed_hash_bytes, other->home_->packed_hash_bytes);
   std::swap(unfreed_, other->unfreed_);
   TellOfChangeOfAll();
 }

@@ -63,7 +63,8 @@ class Keyspace {
   struct Shape {
     bool by_slot = true;
     uint32_t databases = 1;
-    uint64_t seed = 0;  // secret, where clients choose the keys
+    uint64_t seed = 0;             // secret, where clients choose the keys
+    size_t packed_hash_bytes = 0;  // see PackHashesUpTo
   };
   class Barrier {
    public:
@@ -150,7 +151,9 @@ class Keyspace {
   void Swap(DatabaseId a, DatabaseId b);
   // Exchanges all contents with a keyspace of the same shape. REQUIRES: neither has a barrier.
   void Exchange(Keyspace* other);
-  Shape shape() const { return {slots_ != 1, databases(), seed_}; }
+  Shape shape() const { return {slots_ != 1, databases(), seed_, home_->packed_hash_bytes}; }
+  // Lets hashes stay packed with texts of so many bytes, if that is more than they do anyway.
+  void PackHashesUpTo(size_t bytes) { home_->packed_hash_bytes = bytes; }
 
   // Calls visit(entry) for the entries from `position` on, until at least `least` were visited.
   // Returns where to go on, the beginning when nothing is left. Each entry that stays meanwhile is

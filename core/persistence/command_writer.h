@@ -5,6 +5,7 @@
 #define GOSSAMER_CORE_PERSISTENCE_COMMAND_WRITER_H_
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -25,6 +26,8 @@ class CommandWriter {
   }
   // A command that belongs to no database.
   void Plain(const std::vector<std::string>& words) { AppendCommand({words.begin(), words.end()}); }
+  // A line that tells tools when the commands behind it were written, as a Unix time.
+  void Stamp(int64_t time_s) { out_ += "#TS:" + std::to_string(time_s) + "\r\n"; }
   void Functions(std::string_view code) { AppendCommand({"FUNCTION", "LOAD", code}); }
 
   size_t waiting_bytes() const { return out_.size(); }

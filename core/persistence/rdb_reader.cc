@@ -366,7 +366,7 @@ void RdbReader::Deliver(size_t ahead) {
     return Fail("a score that is no number", ahead);
   }
   // Some releases leave keys without elements behind.
-  if (done.texts.empty()) return;
+  if (done.texts.empty()) return sink_.OnEmpty(done.key);
   const std::vector<std::string_view> texts(done.texts.begin(), done.texts.end());
   if (absl::Status taken = sink_.OnElements(database_, done.key, form.type, texts, facts);
       !taken.ok()) {

@@ -50,6 +50,8 @@ class RdbSink {
                                 Stream&& /*stream*/, const RdbKeyFacts& /*facts*/) {
     return absl::UnimplementedError("a stream, which nobody takes");
   }
+  // Is told of a collection without elements, which is no key.
+  virtual void OnEmpty(std::string_view /*key*/) {}
   virtual void OnImport(const PendingImport& /*import*/) {}
   // Takes the code of a library of functions.
   virtual absl::Status OnFunctions(std::string_view /*code*/) {

@@ -5,6 +5,7 @@ namespace gossamer {
 Snapshot::Snapshot(Keyspace* keys, const Options& options) : keys_(*keys), writer_(options.format) {
   if (options.as_commands) {
     commands_.emplace();
+    if (options.stamp_s) commands_->Stamp(*options.stamp_s);
     for (const std::string& code : options.functions) commands_->Functions(code);
     for (const PendingImport& import : options.imports) commands_->Plain(EstablishWords(import));
     keys_.Cut(this);

@@ -34,6 +34,8 @@ class Snapshot final : public Keyspace::Barrier {
     // The code of the libraries of functions.
     std::vector<std::string> functions;
     std::vector<PendingImport> imports = {};
+    // The Unix time with which commands begin, if they are to tell it.
+    std::optional<int64_t> stamp_s = {};
   };
 
   // Begins one. REQUIRES: the last snapshot of the keyspace was destroyed. `keys` outlives this.

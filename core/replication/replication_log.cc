@@ -60,12 +60,16 @@ void ReplicationLog::Append(uint32_t database, std::span<const std::string_view>
       first_database_ = database;
       return;
     }
-    const std::array<std::string_view, 1> multi = {"MULTI"};
-    AppendWords(multi);
-    transaction_open_ = true;
-    AppendFirst();
+    OpenTransaction();
   }
   AppendNow(database, words);
+}
+
+void ReplicationLog::OpenTransaction() {
+  if (!active_ || std::exchange(transaction_open_, true)) return;
+  const std::array<std::string_view, 1> multi = {"MULTI"};
+  AppendWords(multi);
+  AppendFirst();
 }
 
 void ReplicationLog::AppendNow(uint32_t database, std::span<const std::string_view> words) {

@@ -52,6 +52,9 @@ class ReplicationLog {
     if (transactions_++ == 0) transaction_begin_ = end_;
   }
   void EndTransaction();
+  // Appends MULTI and what waits for it now, so that end() is a place within the transaction.
+  // REQUIRES: one is under way.
+  void OpenTransaction();
   // Takes back what the transaction under way has appended. REQUIRES: nobody has read it. Returns
   // false if there was nothing.
   bool ForgetTransaction();

@@ -12,6 +12,9 @@
 namespace gossamer {
 namespace {
 
+// They wait in the registry, under these names.
+constexpr std::array<const char*, 3> kInsecureBuiltins = {"getfenv", "setfenv", "newproxy"};
+
 // ---- Compiling ----
 
 // What luaL_Reader gives piece by piece: a blank, so that no code begins as compiled code does, and
@@ -205,6 +208,14 @@ int CallProtected(lua_State* lua, int arguments) {
   return status;
 }
 
+void ShowInsecureBuiltins(lua_State* lua, bool shown) {
+  for (const char* name : kInsecureBuiltins) {
+    lua_pushstring(lua, name);
+    shown ? lua_getfield(lua, LUA_REGISTRYINDEX, name) : lua_pushnil(lua);
+    lua_rawset(lua, -3);
+  }
+}
+
 void AddBuiltins(lua_State* lua) {
   constexpr std::array<const char*, 20> kFunctions = {
       "assert", "collectgarbage", "error",        "gcinfo",   "getmetatable",
@@ -219,6 +230,10 @@ void AddBuiltins(lua_State* lua) {
   for (const char* name : kFunctions) {
     lua_getglobal(lua, name);
     lua_setfield(lua, -2, name);
+  }
+  for (const char* name : kInsecureBuiltins) {
+    lua_getglobal(lua, name);
+    lua_setfield(lua, LUA_REGISTRYINDEX, name);
   }
   lua_getfield(lua, -1, "next");
   lua_pushcclosure(lua, Pairs, 1);

@@ -16,6 +16,10 @@ namespace gossamer {
 // was called.
 void AddBuiltins(lua_State* lua);
 
+// Adds getfenv, setfenv and newproxy to the table on the top, or removes them. Old scripts use
+// them, but by them a script can change what later ones see. AddBuiltins was called.
+void ShowInsecureBuiltins(lua_State* lua, bool shown);
+
 // Compiles a text and pushes the function, or the error. Compiled code is refused.
 bool Compile(lua_State* lua, std::string_view code, const char* name);
 

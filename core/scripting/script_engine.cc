@@ -232,6 +232,12 @@ void ScriptEngine::Run(int reference, const Arguments& arguments, ScriptHost* ho
   const bool script = kind_ == Kind::kScripts;
   const std::string failed = state_->Protect([&](lua_State* lua) {
     lua_sethook(lua, CheckSteps, LUA_MASKCOUNT, kStepsBetweenChecks);
+    if (insecure_ != arguments.insecure) {
+      lua_getfield(lua, LUA_REGISTRYINDEX, kRunning);
+      ShowInsecureBuiltins(lua, arguments.insecure);
+      lua_pop(lua, 1);
+      insecure_ = arguments.insecure;
+    }
     lua_pushcfunction(lua, DescribeError);
     const int handler = lua_gettop(lua);
     lua_rawgeti(lua, LUA_REGISTRYINDEX, reference);

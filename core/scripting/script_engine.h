@@ -38,7 +38,8 @@ class ScriptEngine {
     std::span<const std::string_view> keys;
     std::span<const std::string_view> arguments;
     int client_protocol = 2;
-    uint32_t seed = 0;  // of math.random
+    uint32_t seed = 0;      // of math.random
+    bool insecure = false;  // see ShowInsecureBuiltins
   };
 
   ScriptEngine(Kind kind, const ServerNames& names, size_t most_bytes);
@@ -58,6 +59,7 @@ class ScriptEngine {
  private:
   std::unique_ptr<LuaState> state_;
   Kind kind_;
+  bool insecure_ = false;  // as the globals are now
 };
 
 }  // namespace gossamer

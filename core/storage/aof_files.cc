@@ -41,6 +41,9 @@ absl::Status AofFiles::Read() {
     if (const absl::Status parsed = ParseAofManifest(*text, &manifest_); !parsed.ok()) {
       return absl::InvalidArgumentError(path + ", " + std::string(parsed.message()));
     }
+    if (text->starts_with('\n') || text->find("\n\n") != std::string::npos) {
+      storage_.Warning(path + " has an empty line, for which Valkey and its tools would refuse it");
+    }
     NoteNumbers();
   } else if (!absl::IsNotFound(text.status())) {
     return Explained(text.status(), "cannot read " + path);

@@ -36,7 +36,25 @@ absl::StatusOr<std::vector<StartFile>> AppendOnlyFile::FilesToLoad(bool wanted) 
   return files;
 }
 
+Snapshot::Options AppendOnlyFile::BaseOptions() const {
+  Snapshot::Options options = DumpOptions(options_, data_);
+  options.facts.emplace_back("aof-base", "1");
+  options.as_commands = !options_.aof_begins_with_dump;
+  if (options_.aof_timestamps) options.stamp_s = data_.now.wall.ms() / 1000;
+  return options;
+}
+
+absl::Status AppendOnlyFile::WriteEmptyBase(AofManifest* manifest) {
+  Snapshot snapshot(&data_.keys, BaseOptions());
+  while (snapshot.Step(1)) {
+  }
+  manifest->base = files_.NextBase(options_.aof_begins_with_dump);
+  const std::string path = files_.PathOf(*manifest->base);
+  return Explained(storage_.WriteAtomically(path, snapshot.Take()), "cannot write " + path);
+}
+
 absl::Status AppendOnlyFile::Begin() {
+  keeps_obsolete_ = options_.aof_keeps_obsolete;
   on_ = options_.append_only;
   data_.aof.on = on_;
   if (!on_) return absl::OkStatus();
@@ -53,6 +71,9 @@ absl::Status AppendOnlyFile::Begin() {
   const bool first = manifest.increments.empty();
   if (first) manifest.increments.push_back(files_.NextIncrement());
   if (absl::Status made = files_.MakeDirectory(); !made.ok()) return made;
+  if (files_.empty() && options_.aof_always_has_base) {
+    if (absl::Status written = WriteEmptyBase(&manifest); !written.ok()) return written;
+  }
   const std::string path = files_.PathOf(manifest.increments.back());
   // A file that no manifest names is left of a rewrite that never ended.
   auto file = storage_.Open(path, first ? Storage::Mode::kAppendToEmpty : Storage::Mode::kAppend);
@@ -66,7 +87,9 @@ absl::Status AppendOnlyFile::Begin() {
 }
 
 void AppendOnlyFile::Configure() {
-  if (data_.loading || options_.append_only == on_) return;
+  if (data_.loading) return;
+  if (std::exchange(keeps_obsolete_, options_.aof_keeps_obsolete)) RemoveObsolete();
+  if (options_.append_only == on_) return;
   Write();
   on_ = data_.aof.on = options_.append_only;
   if (on_) {
@@ -97,6 +120,7 @@ void AppendOnlyFile::GoOnIn(std::unique_ptr<Storage::File> file, uint64_t bytes)
   data_.log.ForgetDatabase();
   position_ = data_.log.end();
   data_.aof.left_out.clear();
+  data_.aof.added.clear();
   sync_asked_ = position_ - 1;
   preface_.clear();
   // The commands of a replica's primary go on for the database of the last one. One's own begin
@@ -163,7 +187,14 @@ void AppendOnlyFile::Write() {
   preface_.clear();
   while (position_ != data_.log.end()) {
     auto& left_out = data_.aof.left_out;
-    const int64_t end = left_out.empty() ? data_.log.end() : left_out.front().first;
+    auto& added = data_.aof.added;
+    if (!added.empty() && added.front().first == position_) {
+      if (!Append(added.front().second)) return;
+      added.pop_front();
+      continue;
+    }
+    int64_t end = left_out.empty() ? data_.log.end() : left_out.front().first;
+    if (!added.empty()) end = std::min(end, added.front().first);
     if (end == position_) {
       position_ = left_out.front().second;
       left_out.pop_front();
@@ -223,7 +254,7 @@ void AppendOnlyFile::EverySecond() {
 
 void AppendOnlyFile::RemoveObsolete() {
   const std::vector<std::string> paths = files_.ObsoletePaths();
-  if (paths.empty()) return;
+  if (paths.empty() || keeps_obsolete_) return;
   const auto remove = [storage = &storage_, paths] {
     for (const std::string& path : paths) storage->Remove(path);
     return absl::OkStatus();
@@ -287,10 +318,7 @@ absl::Status AppendOnlyFile::BeginRewrite() {
   if (!begun.ok()) return begun;
   facts_.scheduled = false;
   new_base_ = files_.NextBase(options_.aof_begins_with_dump);
-  Snapshot::Options options = DumpOptions(options_, data_);
-  options.facts.emplace_back("aof-base", "1");
-  options.as_commands = !options_.aof_begins_with_dump;
-  rewrite_ = storage_.BeginDump(files_.PathOf(new_base_), options, &data_,
+  rewrite_ = storage_.BeginDump(files_.PathOf(new_base_), BaseOptions(), &data_,
                                 [this](const absl::Status& saved) { OnRewritten(saved); });
   storage_.Notice("Background append only file rewriting started");
   return absl::OkStatus();

@@ -75,9 +75,14 @@ class AppendOnlyFile {
   // The oldest position of the history that is not written; none: the greatest number.
   int64_t needed() const { return file_ == nullptr ? INT64_MAX : position_; }
 
+  // Says whether this process has to do with files in the directory.
+  bool has_files() const { return on_ || !files_.empty() || rewrite_ != nullptr; }
   AofFacts Facts() const;
 
  private:
+  Snapshot::Options BaseOptions() const;
+  // Writes a base of the data, which are none, and names it in *manifest.
+  absl::Status WriteEmptyBase(AofManifest* manifest);
   void GoOnIn(std::unique_ptr<Storage::File> file, uint64_t bytes);
   void StartAnew();
   bool Append(std::string_view bytes);
@@ -100,6 +105,7 @@ class AppendOnlyFile {
   Storage& storage_;
   AofFiles files_;
   bool on_ = false;
+  bool keeps_obsolete_ = false;  // as the options said last
   // The files on disk are of other data than these, until a rewrite has ended.
   bool anew_ = false;
   uint64_t data_set_ = 0;  // DataState::data_sets, of the files that are written

@@ -1,6 +1,9 @@
 #include "core/storage/start_loader.h"
 
+#include <array>
 #include <utility>
+
+#include "core/base/quoted_words.h"
 
 namespace gossamer {
 namespace {
@@ -25,6 +28,25 @@ StartLoader::StartLoader(const StorageOptions& options, std::vector<StartFile> f
       began_(data->now),
       buffer_(kLoadBytes) {
   for (const StartFile& file : files_) total_bytes_ += storage_.SizeOf(file.path).value_or(0);
+}
+
+absl::Status StartLoader::CheckDumpVersion() {
+  const std::string& path = files_.front().path;
+  const auto file = storage_.Open(path, Storage::Mode::kRead);
+  if (absl::IsNotFound(file.status())) return absl::OkStatus();
+  std::array<char, 9> magic;
+  const absl::StatusOr<size_t> got = file.ok() ? (*file)->Read(magic) : file.status();
+  DumpLoader loader(&data_, &data_.keys, false);
+  return Explained(got.ok() ? RdbReader(&loader).Feed({magic.data(), *got}) : got.status(),
+                   "cannot load " + path);
+}
+
+void StartLoader::TellOfEmptyKeys() {
+  if (loader_->empty_keys() == 0) return;
+  for (const std::string& name : loader_->empty_names()) {
+    storage_.Notice("A key without elements is left out: " + QuoteWord(name));
+  }
+  storage_.Notice("Keys without elements in all: " + std::to_string(loader_->empty_keys()));
 }
 
 absl::Status StartLoader::Open(const StartFile& file) {
@@ -65,9 +87,11 @@ absl::Status StartLoader::Take(std::string_view bytes) {
   if (reader_) {
     if (absl::Status read = reader_->Feed(bytes); !read.ok()) return read;
     if (!reader_->done()) return absl::OkStatus();
+    TellOfEmptyKeys();
     data_.migrations.OnLoaded(loader_->imports());
     // Commands that follow may use them.
-    absl::Status functions = data_.scripting.libraries.Restore(loader_->functions(), true, false);
+    absl::Status functions = data_.scripting.libraries.Restore(
+        loader_->functions(), !keeps_libraries_, replaces_libraries_);
     if (!functions.ok() || reader_->rest().empty()) return functions;
     behind = reader_->rest();
     replay_from_ = file_bytes_ - behind.size();

@@ -43,6 +43,15 @@ class StartLoader {
   StartLoader(const StartLoader&) = delete;
   StartLoader& operator=(const StartLoader&) = delete;
 
+  // Keeps the libraries of functions that are there. One of the same name in a file takes its place
+  // with `replace`, and is an error without.
+  void KeepLibraries(bool replace) {
+    keeps_libraries_ = true;
+    replaces_libraries_ = replace;
+  }
+  // Says whether the first file begins as a dump that this build reads. It changes no data.
+  absl::Status CheckDumpVersion();
+
   // Returns whether there is more to read, or what is wrong with a file.
   absl::StatusOr<bool> Step();
   // Reads all that is left.
@@ -61,6 +70,7 @@ class StartLoader {
   absl::Status ReadSome(const StartFile& file);
   absl::Status Take(std::string_view bytes);
   absl::Status End(const StartFile& file);
+  void TellOfEmptyKeys();
 
   const StorageOptions& options_;
   const std::vector<StartFile> files_;
@@ -70,6 +80,8 @@ class StartLoader {
   Now began_;
   uint64_t total_bytes_ = 0;
   uint64_t read_bytes_ = 0;
+  bool keeps_libraries_ = false;
+  bool replaces_libraries_ = false;
 
   size_t at_ = 0;  // in files_
   std::unique_ptr<Storage::File> file_;

@@ -27,6 +27,9 @@ struct StorageOptions {
   bool no_sync_on_rewrite = false;
   bool aof_load_truncated = true;  // a file that a crash cut is loaded up to there
   bool aof_timestamps = false;
+  bool aof_keeps_obsolete = false;  // aof-disable-auto-gc, for whoever copies the files
+  // A first set of files has a base even without data, as tools for Valkey's files expect.
+  bool aof_always_has_base = false;
   bool aof_begins_with_dump = true;  // aof-use-rdb-preamble; otherwise it is commands only
   // It is rewritten when it is as large, and has grown by so much since the last time.
   uint64_t aof_rewrite_min_bytes = uint64_t{64} << 20;

@@ -16,6 +16,8 @@ UNKNOWN = "f" * 40
 
 # Blank nodes, in this order: some rows leave a slot behind.
 ALIKE = """
+CONFIG SET dir /nosuch
+CONFIG SET cluster-announce-hostname a_b
 CLUSTER
 CLUSTER NOSUCH
 CLUSTER NOSUCH x y
@@ -343,8 +345,6 @@ DIFFERENT = [
     ("CLIENT SETINFO a b", "ERR Unrecognized option 'a'", NEWER),
     ("COMMAND GETKEYS GET", "ERR Invalid number of arguments specified for command", NEWER + " a command alone will do"),
     ("COMMAND GETKEYSANDFLAGS GET", "ERR Invalid number of arguments specified for command", NEWER + " a command alone will do"),
-    ("CONFIG SET dir /nosuch", "ERR CONFIG SET failed (possibly related to argument 'dir') - can't set immutable config",
-     "Redis: protected, unless enable-protected-configs; ours holds its nodes.conf open there"),
     ("CONFIG SET loglevel x", "ERR CONFIG SET failed (possibly related to argument 'loglevel') - argument(s) must be one of the "
      "following: debug, verbose, notice, warning, nothing", NEWER + " there is nothing"),
     ("CONFIG SET cluster-node-timeout x", "ERR CONFIG SET failed (possibly related to argument 'cluster-node-timeout') - "
@@ -355,8 +355,6 @@ DIFFERENT = [
      "'cluster-require-full-coverage') - cluster-require-full-coverage: 'x': expected yes or no", EXPECTED),
     ("CONFIG SET cluster-announce-port 65536", "ERR CONFIG SET failed (possibly related to argument 'cluster-announce-port') - "
      "cluster-announce-port: '65536': out of range, expected 0 to 65535", EXPECTED),
-    ("CONFIG SET cluster-announce-hostname a_b", "ERR CONFIG SET failed (possibly related to argument "
-     "'cluster-announce-hostname') - cluster-announce-hostname: 'a_b': it has an invalid character", EXPECTED),
     ("CONFIG SET cluster-preferred-endpoint-type x", "ERR CONFIG SET failed (possibly related to argument "
      "'cluster-preferred-endpoint-type') - cluster-preferred-endpoint-type: 'x': expected one of: ip hostname unknown-endpoint",
      EXPECTED),
@@ -405,9 +403,10 @@ DIFFERENT_IN_CLUSTER = [
     ("R: WAIT 1 1", "ERR WAIT cannot be used with replica instances.", "Redis speaks of its release 4.0 as well"),
 ]
 
-# What CONFIG SET may not change in ours and may in Redis, and why.
-FIXED_HERE = {
-    "tls-cluster": "the bus has the port that it began with",
+# What CONFIG SET takes in ours and refuses in Redis, and why.
+SETTABLE_HERE = {
+    "io-threads": "as in Valkey",
+    "io-threads-do-reads": "with the value that it has, as tools for Valkey do not know that it is fixed",
 }
 
 # The lines of CLUSTER INFO in their order. SOURCE: Valkey 9.1, cluster_legacy.c
@@ -494,8 +493,8 @@ class CommandsTest(case.Case):
         (our_names, our_fixed), (redis_names, redis_fixed) = fixed(ours), fixed(redis)
         both = our_names & redis_names
         self.assertGreater(len(both), 150)
-        self.assertEqual((our_fixed - redis_fixed) & both, set(FIXED_HERE))
-        self.assertEqual((redis_fixed - our_fixed) & both, set())
+        self.assertEqual((our_fixed - redis_fixed) & both, set())
+        self.assertEqual((redis_fixed - our_fixed) & both, set(SETTABLE_HERE))
 
 
 class PasswordTest(case.Case):

@@ -8,15 +8,30 @@ import json
 import os
 import pathlib
 import re
+import signal
+import socket
+import time
 
+import bus_peer
 import case
 from servers import Client, Reply, until
 
 MEGABYTE = "x" * (1 << 20)
+LIBRARY = "#!lua name=one\nredis.register_function('one', function() return 1 end)"
 
 
 def info(server, name):
     return dict(line.split(":", 1) for line in server("INFO").split("\r\n") if ":" in line).get(name)
+
+
+def calls(server, command):
+    """How often it was called, rejected, and has failed."""
+    found = re.search(rf"cmdstat_{command}:calls=(\d+).*rejected_calls=(\d+),failed_calls=(\d+)", server("INFO", "commandstats"))
+    return [int(number) for number in found.groups()]
+
+
+def wire(*words):
+    return (f"*{len(words)}\r\n" + "".join(f"${len(word)}\r\n{word}\r\n" for word in words)).encode()
 
 
 class Operations(case.Case):
@@ -109,6 +124,16 @@ class Clients(Operations):
         server("CONFIG", "SET", "min-replicas-to-write", 1)
         self.assertRaisesRegex(Reply, "NOREPLICAS", writer, "EXEC")
 
+    def test_the_seconds_above_the_soft_limit_begin_anew_below_it(self):
+        server = self.alone(client_output_buffer_limit=("normal", "0", "1000", "1"))
+        server("SET", "big", MEGABYTE)
+        reader = self.client(server)
+        # It is above the limit nearly all the time.
+        for _ in range(4):
+            reader.send("MGET", *["big"] * 16)
+            time.sleep(0.6)
+            reader.read()
+
     def test_a_subscriber_is_not_idle(self):
         server = self.alone()
         subscriber = self.client(server)
@@ -200,13 +225,13 @@ class Shutdown(Operations):
 class Process(Operations):
     def test_a_unix_socket_and_a_pid_file_are_there_while_it_runs(self):
         server = self.alone(unixsocket="socket", unixsocketperm=600, pidfile="pid")
-        socket, pid = (pathlib.Path(server.directory, name) for name in ("socket", "pid"))
+        local, pid = (pathlib.Path(server.directory, name) for name in ("socket", "pid"))
         server.kill()
         server.start()
-        self.assertEqual(self.redis_cli("-s", socket, "PING"), "PONG\n")
-        self.assertEqual([socket.stat().st_mode & 0o777, int(pid.read_text())], [0o600, server.process.pid])
+        self.assertEqual(self.redis_cli("-s", local, "PING"), "PONG\n")
+        self.assertEqual([local.stat().st_mode & 0o777, int(pid.read_text())], [0o600, server.process.pid])
         server.stop()
-        self.assertFalse(socket.exists() or pid.exists())
+        self.assertFalse(local.exists() or pid.exists())
 
     def test_a_log_in_json_keeps_text_as_text(self):
         server = self.alone(log_format="json", log_timestamp_format="iso8601", enable_debug_command="yes")
@@ -282,6 +307,342 @@ class Process(Operations):
         self.assertEqual(refused, set(re.findall("`([^`]*)`", table)))
 
 
+class Figures(Operations):
+    def test_a_wait_counts_as_it_ends(self):
+        server = self.alone()
+        waiter = self.client(server)
+        waiter_id = waiter("CLIENT", "ID")
+        self.assertIsNone(waiter("BLPOP", "list", "0x1p-8"))
+        self.assertRaisesRegex(Reply, "not a float", waiter, "BLPOP", "list", "0x-1")
+        for end, error, counts in ((("CLIENT", "UNBLOCK", waiter_id, "ERROR"), "UNBLOCKED", [1, 1, 0]),
+                                   (("EVAL", "return redis.call('LPUSH', 'list', 1)", 0), "NOPERM", [0, 1, 0])):
+            server("CONFIG", "RESETSTAT")
+            server("ACL", "SETUSER", "one", "on", "nopass", "+@all", "allkeys")
+            waiter("AUTH", "one", "any")
+            waiter.send("BLPOP", "list", 0)
+            until(lambda: info(server, "blocked_clients") == "1", "the client to wait")
+            if error == "NOPERM":
+                server("ACL", "SETUSER", "one", "resetkeys")
+            server(*end)
+            self.assertRaisesRegex(Reply, error, waiter.read)
+            self.assertEqual(calls(server, "blpop"), counts)
+
+    def test_an_error_that_a_script_passes_on_counts_once(self):
+        server = self.alone()
+        self.assertRaises(Reply, server, "EVAL", "return redis.call('SELECT', 99)", 0)
+        self.assertRaises(Reply, server, "EVAL_RO", "return redis.pcall('SET', 'a', 1)", 0)
+        self.assertRaises(Reply, server, "EVAL", "redis.pcall('SELECT', 99) return {err = 'OWN error'}", 0)
+        self.assertEqual([info(server, name) for name in ("total_error_replies", "errorstat_ERR", "errorstat_OWN")],
+                         ["4", "count=3", "count=1"])
+
+    def test_turns_and_memory_of_an_empty_server(self):
+        server = self.alone(enable_debug_command="yes")
+        server("DEBUG", "SLEEP", 0.02)
+        for name in ("eventloop_duration_sum", "eventloop_duration_cmd_sum"):
+            self.assertGreater(int(info(server, name)), 5000)
+        self.assertLess(int(info(server, "eventloop_cycles")), int(info(server, "eventloop_cycles")))
+        server("CONFIG", "SET", "maxmemory", info(server, "used_memory"))
+        server("SET", "fits", 1)
+        self.assertRaisesRegex(Reply, "OOM", server, "SET", "more", 1)
+
+    def test_the_bus_counts_what_it_refuses_until_a_reset(self):
+        server = self.fleet.ours(enable_debug_command="yes")
+        ping = bus_peer.frame(0, "a" * 40, 1)
+        # It promises 9 entries of gossip.
+        short = ping[:14] + b"\0\x09" + ping[16:]
+        for frame, dropped in ((short, -1), (ping, 0)):
+            server("DEBUG", "DROP-CLUSTER-PACKET-FILTER", dropped)
+            with socket.create_connection(("127.0.0.1", server.port + 10000)) as link:
+                link.sendall(frame)
+                until(lambda: server.info().get("cluster_stats_messages_ping_received") == "1", "the frame to count")
+            self.assertEqual(server.info()["cluster_stats_messages_received"], "1")
+            server("CONFIG", "RESETSTAT")
+            self.assertNotIn("cluster_stats_messages_ping_received", server.info())
+        server("DEBUG", "DROP-CLUSTER-PACKET-FILTER", -1)
+        with socket.create_connection(("127.0.0.1", server.port + 10000)) as link:
+            link.sendall(ping)
+            until(lambda: server.info()["cluster_stats_bytes_received"] != "0", "the node to count")
+        server("CONFIG", "RESETSTAT")
+        self.assertEqual({count for name, count in server.info().items() if name.startswith("cluster_stats")}, {"0"})
+
+    def test_the_log_tells_of_pings_reports_and_why_the_cluster_stays_down(self):
+        first, second, third, _ = nodes = [self.fleet.ours(timeout_ms=300, loglevel="debug") for _ in range(4)]
+        self.fleet.form(nodes)
+        names = [f"{node.id} (127.0.0.1:{node.port})" for node in nodes]
+        third.kill()
+        until(lambda: "fail (not-full-coverage)" in first.log(), "a slot to be missing")
+        second.kill()
+        until(lambda: "stays fail (minority)" in first.log(), "the minority")
+        self.assertIn(f"PING sent to node {names[1]}", first.log())
+        until(lambda: f"Node {names[3]} reported node {names[1]} as not reachable" in first.log(), "the report")
+
+    def test_the_times_of_slots_add_up_to_those_of_commands(self):
+        server = self.fleet.ours(cluster_slot_stats_enabled="yes")
+        self.fleet.form([server])
+        for _ in range(50):
+            server("GET", "hello")
+        of_command = int(re.search(r"cmdstat_get:calls=50,usec=(\d+)", server("INFO", "commandstats"))[1])
+        self.assertAlmostEqual(server("CLUSTER", "SLOT-STATS", "SLOTSRANGE", 866, 866)[0][1][3], of_command, delta=of_command / 3 + 1)
+
+
+class Directives(Operations):
+    def test_the_command_line_shows_what_it_refuses_but_no_password(self):
+        server = case.programs["server"]
+        self.assertRegex(self.run_program(server, "--port", "--loglevel", expected=2), """'port "--loglevel"'.*parsed into an integer""")
+        self.assertNotIn("secret", self.run_program(server, "--requirepass", "secret", "words", expected=2))
+        self.assertIn("""'port "x"'""", self.run_program(server, "/dev/null", "port", "x", expected=2))
+
+    def test_errors_say_what_is_wrong(self):
+        server = self.fleet.ours()
+        for name, value, error in (("client-output-buffer-limit", "normal 1 x 1", "Error in the soft limit"),
+                                   ("client-output-buffer-limit", "nobody 1 1 1", "Invalid client class"),
+                                   ("cluster-announce-hostname", "a?", "Hostnames may only contain"),
+                                   ("proc-title-template", "{nothing}", "template format is invalid"),
+                                   ("gossamer-rules", "redis-7", "immutable"), ("dbfilename", "other", "protected")):
+            self.assertRaisesRegex(Reply, error, server, "CONFIG", "SET", name, value)
+        self.assertEqual(server("CONFIG", "SET", "gossamer-rules", "gossamer"), "OK")
+
+    def test_dumps_go_elsewhere_if_that_is_allowed(self):
+        server = self.alone(enable_protected_configs="local")
+        self.assertRaisesRegex(Reply, "No such directory", server, "CONFIG", "SET", "dir", f"{self.directory}/none")
+        server("CONFIG", "SET", "dir", self.directory, "dbfilename", "other.rdb")
+        server("SAVE")
+        self.assertTrue(os.path.exists(f"{self.directory}/other.rdb"))
+        server("CONFIG", "SET", "appendonly", "yes")
+        self.assertRaisesRegex(Reply, "append-only", server, "CONFIG", "SET", "dir", server.directory)
+
+    def test_a_file_with_all_directives_is_read_again(self):
+        path = pathlib.Path(self.directory, "all.conf")
+        path.touch()
+        server = self.alone(config_file=path, enable_debug_command="yes")
+        before = server("CONFIG", "GET", "*")
+        server("DEBUG", "CONFIG-REWRITE-FORCE-ALL")
+        server.stop()
+        server.start()
+        self.assertIn("maxmemory-samples 5", path.read_text())
+        self.assertEqual(server("CONFIG", "GET", "*"), before)
+
+    def test_the_title_takes_the_place_of_the_command_line_if_asked(self):
+        server = self.alone()
+        title = pathlib.Path(f"/proc/{server.process.pid}/cmdline")
+        self.assertIn("--port", title.read_text())
+        server("CONFIG", "SET", "proc-title-template", "shop {listen-addr} {server-mode}")
+        self.assertEqual(title.read_text().rstrip("\0"), f"shop 127.0.0.1:{server.port}")
+
+    def test_threads_come_while_it_runs_and_keep_their_clients(self):
+        server = self.alone(io_threads=1)
+        threads = pathlib.Path(f"/proc/{server.process.pid}/task")
+        before = len(list(threads.iterdir()))
+        server("CONFIG", "SET", "io-threads", 3)
+        self.assertEqual(len(list(threads.iterdir())), before + 2)
+        clients = [self.client(server) for _ in range(3)]
+        self.assertEqual([client("INCR", "n") for client in clients], [1, 2, 3])
+        server("CONFIG", "SET", "io-threads", 1)
+        self.assertEqual([client("INCR", "n") for client in clients], [4, 5, 6])
+
+    def test_links_come_from_the_source_address(self):
+        primary, replica = self.alone(), self.alone(bind_source_addr="127.0.0.2")
+        replica("REPLICAOF", "127.0.0.1", primary.port)
+        until(lambda: "ip=127.0.0.2," in primary("INFO"), "the replica")
+
+    def test_a_wrong_request_is_logged_without_its_data_unless_they_may_be_shown(self):
+        server = self.alone(loglevel="verbose")
+        for hidden, shown in (("yes", "*redacted*"), ("no", "$secret")):
+            self.assertNotIn("secret", server.log())
+            server("CONFIG", "SET", "hide-user-data-from-log", hidden)
+            with socket.create_connection(("127.0.0.1", server.port)) as link:
+                link.sendall(b"*1\r\n$secret\r\n")
+                link.recv(100)
+            self.assertRegex(server.log(), "Query buffer: .*" + re.escape(shown))
+
+    def test_scripts_get_insecure_functions_only_while_that_is_asked_for(self):
+        server = self.alone(lua_enable_insecure_api="yes")
+        server("FUNCTION", "LOAD", LIBRARY)
+        self.assertEqual(server("EVAL", "return type(getfenv())", 0), "table")
+        server("EVAL", "setfenv(0, {})", 0)
+        server("CONFIG", "SET", "lua-enable-insecure-api", "no")
+        self.assertRaisesRegex(Reply, "nonexistent global variable 'getfenv'", server, "EVAL", "return getfenv()", 0)
+        self.assertEqual([server("EVAL", "return type(redis)", 0), server("FCALL", "one", 0)], ["table", 1])
+
+    def test_a_hash_keeps_its_order_up_to_the_length_that_is_set(self):
+        server = self.alone(hash_max_listpack_value=1000)
+        server("FLUSHALL")
+        words = [word for i in range(20) for word in (f"field{i}", "x" * 50 * i)]
+        server("HSET", "hash", *words)
+        self.assertEqual([server("HGETALL", "hash"), server("OBJECT", "ENCODING", "hash")], [words, "listpack"])
+        server("HSET", "hash", "long", "x" * 1001)
+        self.assertEqual([server("HLEN", "hash"), server("OBJECT", "ENCODING", "hash")], [21, "hashtable"])
+
+    def test_an_expired_set_is_freed_at_once_if_asked(self):
+        server = self.alone(lazyfree_lazy_expire="no")
+        empty = info(server, "used_memory")
+        server("SADD", "set", *range(30000))
+        server("PEXPIRE", "set", 1)
+        until(lambda: "expired_keys:1" in (text := server("INFO")) and self.assertIn(f"used_memory:{empty}\r", text) is None, "expiry")
+
+
+class Streams(Operations):
+    def test_a_paused_replica_holds_the_stream_and_a_count_waits(self):
+        primary, replica = self.pair()
+        replica("CLIENT", "PAUSE", 600000, "WRITE")
+        counter = self.client(replica)
+        counter.send("PFCOUNT", "none")
+        primary("SET", "key", 1)
+        until(lambda: info(replica, "slave_read_repl_offset") == info(primary, "master_repl_offset"), "the bytes")
+        until(lambda: info(replica, "blocked_clients") == "1", "PFCOUNT to wait")
+        self.assertIsNone(replica("GET", "key"))
+        replica("CLIENT", "UNPAUSE")
+        self.assertEqual([primary("WAIT", 1, 0), replica("GET", "key"), counter.read()], [1, "1", 0])
+
+    def test_a_replica_makes_room_for_a_dump_if_asked(self):
+        primary, replica = self.alone(rdb_key_save_delay=10**9), self.alone(repl_diskless_load="flush-before-load")
+        primary("SET", "new", 1)
+        replica("MSET", "old", 1, "older", 1)
+        replica("REPLICAOF", "127.0.0.1", primary.port)
+        until(lambda: replica("DBSIZE") == 0, "the old keys to go")
+        self.assertRaisesRegex(Reply, "MASTERDOWN", replica, "GET", "new")
+        primary("CONFIG", "SET", "rdb-key-save-delay", 0)
+        until(lambda: replica("DBSIZE") == 1, "the new key")
+        self.assertEqual(replica("GET", "new"), "1")
+
+    def test_a_script_chooses_between_file_and_replicas(self):
+        primary, replica = self.pair(appendonly="yes")
+        primary("EVAL", """for key, to in ipairs({redis.REPL_AOF, redis.REPL_REPLICA, redis.REPL_NONE, redis.REPL_AOF, redis.REPL_ALL}) do
+                               redis.set_repl(to) redis.call('SELECT', math.floor(key / 2)) redis.call('SET', key, 1)
+                           end""", 0)
+        primary("WAIT", 1, 0)
+        replica("REPLICAOF", "NO", "ONE")
+        primary.kill()
+        primary.start()
+        for server, keys in ((primary, [["1"], [], ["4", "5"]]), (replica, [[], ["2"], ["5"]])):
+            self.assertEqual([server("SELECT", database) and sorted(server("KEYS", "*")) for database in range(3)], keys)
+
+    def test_the_commands_alone_go_to_who_asks_for_no_data(self):
+        server = self.alone()
+        server("SET", "before", 1)
+        with socket.create_connection(("127.0.0.1", server.port), timeout=20) as link, link.makefile("rb") as stream:
+            link.sendall(wire("REPLCONF", "rdb-filter-only", "") + wire("SYNC"))
+            self.assertEqual(stream.readline(), b"+OK\r\n")
+            self.assertNotIn(b"before", stream.read(int(stream.readline()[1:])))
+            server("set", "after", 1, "pxat", 1 << 50)
+            commands = wire("SELECT", "0") + wire("set", "after", "1", "pxat", str(1 << 50))
+            self.assertEqual(stream.read(len(commands)), commands)
+
+    def test_keys_that_one_read_finds_expired_go_together(self):
+        server = self.alone(appendonly="yes", enable_debug_command="yes")
+        server("DEBUG", "SET-ACTIVE-EXPIRE", 0)
+        server("MSETEX", 2, "a", 1, "b", 1, "PXAT", 1)
+        self.assertEqual(server("EXISTS", "a", "b"), 0)
+        written = pathlib.Path(server.directory, "appendonlydir/appendonly.aof.1.incr.aof").read_bytes()
+        self.assertTrue(written.endswith(wire("MULTI") + wire("UNLINK", "a") + wire("UNLINK", "b") + wire("EXEC")), written)
+
+    def test_a_restored_string_reaches_a_replica_of_redis_with_its_options(self):
+        primary, replica = self.alone(), self.fleet.redis(cluster_enabled="no")
+        replica("REPLICAOF", "127.0.0.1", primary.port)
+        until(lambda: "state=online" in primary("INFO"), "the replica")
+        # The string "v" in the version of Valkey 9, without a checksum.
+        primary("RESTORE", "key", 100000, "\0\1vP" + "\0" * 9, "IDLETIME", 1000)
+        primary("WAIT", 1, 0)
+        self.assertGreaterEqual(replica("OBJECT", "IDLETIME", "key"), 1000)
+        self.assertEqual([replica("GET", "key"), replica("PEXPIRETIME", "key")], ["v", primary("PEXPIRETIME", "key")])
+
+
+class Files(Operations):
+    def test_a_flush_is_saved_where_there_are_save_points(self):
+        server = self.alone(save="3600 1")
+        server("SET", "key", 1)
+        server("SAVE")
+        server("FLUSHALL")
+        until(lambda: info(server, "rdb_changes_since_last_save") == "0", "the dump")
+        server.kill()
+        server.start()
+        self.assertEqual(server("DBSIZE"), 0)
+
+    def test_a_dump_of_the_functions_alone_is_merged(self):
+        server = self.alone(enable_debug_command="yes")
+        server("SET", "old", 1)
+        server("FUNCTION", "LOAD", LIBRARY)
+        self.redis_cli("-p", server.port, "--functions-rdb", f"{server.directory}/dump.rdb")
+        self.assertRaisesRegex(Reply, "already exists", server, "DEBUG", "RELOAD", "NOSAVE", "NOFLUSH")
+        server("DEBUG", "RELOAD", "NOSAVE", "NOFLUSH", "MERGE")
+        self.assertEqual(server("DBSIZE"), 1)
+        server("DEBUG", "RELOAD", "NOSAVE")
+        self.assertEqual([server("DBSIZE"), server("FCALL", "one", 0)], [0, 1])
+
+    def test_a_reload_keeps_the_data_from_a_newer_dump_and_leaves_out_what_is_empty(self):
+        server = self.alone(enable_debug_command="yes")
+        dump = pathlib.Path(server.directory, "dump.rdb")
+        server("DEBUG", "SET-ACTIVE-EXPIRE", 0)
+        server("HSET", "some", "stays", 1)
+        for key in ("some", "all"):
+            server("HSETEX", key, "PX", 1, "FIELDS", 1, "goes", 1)
+        until(lambda: server("HGET", "all", "goes") is None, "the fields to be over")
+        server("DEBUG", "RELOAD")
+        dump.write_bytes(b"REDIS0987\xff")
+        self.assertRaisesRegex(Reply, "is newer than", server, "DEBUG", "RELOAD", "NOSAVE")
+        self.assertEqual([server("KEYS", "*"), server("HLEN", "some")], [["some"], 1])
+        dump.write_bytes(b"REDIS0010\x02\x04void\x00\xff" + bytes(8))
+        server("DEBUG", "RELOAD", "NOSAVE")
+        self.assertIn('left out: "void"', server.log())
+
+    def test_fields_that_are_over_go_as_soon_as_the_files_are_loaded(self):
+        server = self.alone(appendonly="yes", enable_debug_command="yes")
+        server("DEBUG", "SET-ACTIVE-EXPIRE", 0)
+        server("HSETEX", "hash", "PX", 1, "FIELDS", 1, "goes", 1)
+        server.stop()
+        server.start()
+        self.assertEqual(server("HLEN", "hash"), 0)
+
+    def test_a_second_signal_leaves_no_part_of_a_dump(self):
+        server = self.alone(save="3600 1", rdb_key_save_delay=10**9)
+        server("SET", "key", 1)
+        part = pathlib.Path(server.directory, f"temp-{server.process.pid}.rdb")
+        server.process.send_signal(signal.SIGINT)
+        until(part.exists, "the last save")
+        server.process.send_signal(signal.SIGINT)
+        self.assertEqual([server.process.wait(), part.exists()], [1, False])
+
+    def test_loading_takes_the_time_that_is_asked_for(self):
+        server = self.alone(save="3600 1")
+        server("SET", "key", 1)
+        server.stop()
+        server.start(key_load_delay=300000)
+        self.assertTrue(server.told_of_loading)
+
+    def test_a_base_is_there_from_the_start_and_old_ones_stay_if_asked(self):
+        server = self.alone(appendonly="yes", aof_disable_auto_gc="yes", aof_timestamp_enabled="yes", aof_use_rdb_preamble="no")
+        first, second = (pathlib.Path(server.directory, f"appendonlydir/appendonly.aof.{i}.base.aof") for i in (1, 2))
+        server("BGREWRITEAOF")
+        until(lambda: info(server, "aof_rewrite_in_progress") == "0", "the rewrite")
+        self.assertRegex(first.read_text() + second.read_text(), r"^(#TS:\d+\n){2}$")
+        server("CONFIG", "SET", "aof-disable-auto-gc", "no")
+        until(lambda: not first.exists(), "the old base to go")
+
+    def test_clients_are_told_of_a_slow_script_in_a_file_and_damage_is_refused(self):
+        server = self.alone(appendonly="yes", enable_debug_command="yes", busy_reply_threshold=1)
+        commands = pathlib.Path(server.directory, "appendonlydir/appendonly.aof.1.incr.aof")
+        commands.write_bytes(wire("CLUSTER", "SLOTS", "x"))
+        self.assertRaisesRegex(Reply, "wrong number of arguments", server, "DEBUG", "LOADAOF")
+        commands.write_bytes(wire("EVAL", "while true do end", "0"))
+        self.client(server).send("DEBUG", "LOADAOF")
+        until(lambda: "Slow script" in server.log(), "the script to be slow")
+        self.assertRaisesRegex(Reply, "LOADING", server, "PING")
+        server.kill()
+        commands.write_bytes(b"")
+        with commands.with_name("appendonly.aof.manifest").open("a") as manifest:
+            manifest.write("\n")
+        server.start()
+        self.assertIn("has an empty line", server.log())
+
+    def test_nodes_conf_is_written_as_it_was_understood(self):
+        server = self.fleet.ours()
+        server.stop()
+        path = pathlib.Path(server.directory, "nodes.conf")
+        path.write_text(re.sub(r",shard-id=\w+", "", path.read_text()))
+        server.start()
+        self.assertIn(server("CLUSTER", "MYSHARDID"), path.read_text())
+
+
 class Slots(Operations):
     def test_migrate_removes_what_arrived_and_keeps_its_connection(self):
         source, target = self.alone(), self.alone()
@@ -328,6 +689,15 @@ class Slots(Operations):
             other.client.send("EVAL", "for i = 1, 200 do redis.call('PUBLISH', 'news', i) end", 0)
             self.assertEqual(len({re.search(r"messages_received:\d+", text)[0] for text in server("EXEC")}), 1)
             other.client.read()
+
+    def test_the_connection_of_an_export_is_listed(self):
+        source, target = nodes = [self.fleet.ours(enable_debug_command="yes") for _ in range(2)]
+        self.fleet.form(nodes)
+        source("DEBUG", "SLOTMIGRATION", "PREVENT-PAUSE", 1)
+        source("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", 0, 0, "NODE", target.id)
+        until(lambda: f" addr=127.0.0.1:{target.port} " in source("CLIENT", "LIST", "FLAGS", "E"), "the connection")
+        source("CLUSTER", "CANCELSLOTMIGRATIONS")
+        until(lambda: source("CLIENT", "LIST", "FLAGS", "E") == "", "its end")
 
     def test_what_is_announced_is_checked_and_can_be_taken_back(self):
         server = self.fleet.ours(cluster_announce_port=1234)

@@ -51,6 +51,10 @@ LOG_WORDS = {
     "This is the best ranked replica and can initiate the election immediately": "), as the best ranked replica",
     "Timeout connecting to the PRIMARY": "Connection with primary lost: no data",
     "Unable to find a replica to perform the auto failover on shutdown": "no replica has all writes",
+    "At least one hash slot is not served by any available node": "fail (not-full-coverage)",
+    "*minority partition*": "*fail (minority)*",
+    "Sending ping packet to node": "PING sent to node",
+    "Bad directive or wrong number of arguments": "unknown directive",
     "Valkey is now ready to exit": "Gossamer is now ready to exit",
     "asks for synchronization but with a wrong offset": "names an offset that is no number",
     "Pausing writes (remaining_repl_size is 0) to allow slot migration": "failover-paused, remaining_repl_size is 0",
@@ -68,6 +72,10 @@ LOG_WORDS = {
     # Files and payloads that are refused.
     "Bad file format reading the append only file": "cannot load*.aof: byte",
     "Can't handle foreign type or opcode 150 in RDB with version 75": "cannot load*unknown type",
+    "Can't handle RDB format version": "cannot load*version*is newer than",
+    '"Invalid AOF manifest file format"': r'"an empty line\\|no name of a file\\|no number above 0\\|an odd number of words"',
+    "skipping empty key: ": "without elements is left out: ?",
+    "empty keys skipped": "Keys without elements in all",
     "CRC error": "the checksum does not fit",
     "Duplicate stream consumer detected": "two consumers of one name",
     "Duplicated consumer PEL entry": "entry that is not pending for it",
@@ -91,10 +99,12 @@ LAUNCHER = """#!/bin/bash
 words=("$@")
 if [[ -f "$1" ]]; then
   sed -i '/^enable-debug-assert/d; /^pidfile/d' "$1"
-  grep -q '^cluster-enabled' "$1" || words=("$1" --cluster-enabled no "${{@:2}}")
+  first=1
+  while (( first < $# )) && [[ "${{words[first]}}" != --* ]]; do first=$((first + 1)); done
+  grep -q '^cluster-enabled' "$1" || words=("${{@:1:first}}" --cluster-enabled no "${{@:first+1}}")
 fi
 echo "$$:M PID: $$ Server initialized"
-exec "{server}" "${{words[@]}}"
+exec -a "$0" "{server}" "${{words[@]}}"
 """
 
 

@@ -17,6 +17,7 @@ add_library(gossamer_server_tool STATIC
   background_thread.cc background_thread.h
   bus_host.cc bus_host.h
   bus_calls.h
+  bus_counters.cc bus_counters.h
   bus_link.cc bus_link.h
   client_connection.cc client_connection.h
   client_port.cc client_port.h
@@ -55,6 +56,7 @@ add_library(gossamer_server_tool STATIC
   outbound_socket.cc outbound_socket.h
   primary_link.cc primary_link.h
   process_files.cc process_files.h
+  process_title.cc process_title.h
   random_id.h
   replica_feeds.cc replica_feeds.h
   server_clock.h

@@ -1,7 +1,5 @@
 #include "tools/gossamer_server/bus_host.h"
 
-#include <strings.h>
-
 #include <algorithm>
 #include <chrono>
 #include <deque>
@@ -17,8 +15,10 @@
 #include "asio/ip/tcp.hpp"
 #include "asio/post.hpp"
 #include "asio/steady_timer.hpp"
+#include "core/base/strings.h"
 #include "core/bus/codec.h"
 #include "core/cluster/text/node_view.h"
+#include "tools/gossamer_server/bus_counters.h"
 #include "tools/gossamer_server/bus_link.h"
 #include "tools/gossamer_server/data_facts.h"
 #include "tools/gossamer_server/event_log.h"
@@ -63,6 +63,7 @@ struct BusHost::Impl {
       if (const auto link = Find(id)) link->Flush();
     }
     log->SetRole(state().i_am_primary() ? 'M' : 'S');
+    state_log.Note(state(), now.mono, log);
     PublishRouting();
     data->Commit();
     Rearm();
@@ -180,6 +181,7 @@ struct BusHost::Impl {
     const auto link = Find(id);
     if (link == nullptr) return;
     Encode(message, tables.pool.names(), link->out());
+    LogSent(state(), id, message, log);
     dirty.push_back(id);
     NoteQueue(*link);
     if (link->queued() <= kMostOutputBytes) return;
@@ -230,13 +232,16 @@ struct BusHost::Impl {
         const FrameError error = link.reader().Read(&bytes, &frame);
         if (error == FrameError::kNone && frame.empty()) break;
         if (error == FrameError::kNone && IsFiltered(frame)) {
+          counters.CountReceived(PeekType(frame));
           if (filter.close_link) EndLink(link, LinkError::kReset);
           continue;
         }
         if (error == FrameError::kNone && AsksForPause(frame)) {
           PauseFirst(link, frame);
         } else if (error == FrameError::kNone) {
+          const uint64_t refused = state().stats.bad_frames;
           node->OnFrame(now, link.id(), link.peer(), frame, &effects);
+          if (state().stats.bad_frames != refused) counters.CountReceived(PeekType(frame));
         } else {
           node->OnBadBytes(now, link.id(), error, &effects);
         }
@@ -411,6 +416,11 @@ struct BusHost::Impl {
       file.Save(node->node().SerializeState(SampleClocks()), save->fsync);
   }
 
+  void SaveNow() {
+    const std::string error = file.SaveNow(node->node().SerializeState(SampleClocks()), true);
+    if (!error.empty()) log->Warning("Cluster configuration not saved: " + error);
+  }
+
   void OnSaved(const std::string& error) {
     if (stopped) return;
     const bool ok = error.empty();
@@ -462,6 +472,8 @@ struct BusHost::Impl {
   std::deque<LinkId> unknown;  // inbound links by age, until they were seen to be somebody's
   size_t input_bytes = 0;
   PacketFilter filter;
+  BusCounters counters;
+  StateLog state_log;
   uint64_t saves_failed = 0;
   NodesConfFile file;
   PendingSaves saves;
@@ -495,6 +507,8 @@ absl::Status BusHost::Start(DataSide* data) {
   h.node = std::make_unique<RecordedNode>(start, h.salt, &h.tables, h.input_log.get(),
                                           SampleClocks(), &h.effects);
   h.log->Notice("I am " + h.state().peers.name(h.state().myself).str());
+  // The node may have mended what it read, and tools read the file.
+  if (start.conf) h.SaveNow();
   h.Execute();
   if (absl::Status listening = h.Listen(); !listening.ok()) return listening;
   h.Turn([](Now) {});
@@ -509,8 +523,7 @@ void BusHost::Stop() {
   for (const auto& [id, link] : h.links) link->Close();
   h.file.Stop();
   if (h.node == nullptr) return;
-  const std::string error = h.file.SaveNow(h.node->node().SerializeState(SampleClocks()), true);
-  if (!error.empty()) h.log->Warning("Cluster configuration not saved: " + error);
+  h.SaveNow();
   h.saves = {};
   h.effects.Clear();
   h.node = nullptr;
@@ -521,9 +534,14 @@ CommandReply BusHost::Command(const ClusterCommand& command, const std::vector<S
   impl_->commanded = true;
   impl_->Turn(
       [&](Now now) { reply = impl_->node->OnCommand(now, command, keys, &impl_->effects); });
-  const bool links =
-      command.words.size() == 1 && ::strcasecmp(command.words[0].c_str(), "links") == 0;
-  return links ? impl_->LinksReply() : reply;
+  const std::string word = command.words.size() == 1 ? Lower(command.words[0]) : "";
+  if (word == "info" && reply.ok()) reply.text = impl_->counters.Shown(reply.text);
+  return word == "links" ? impl_->LinksReply() : reply;
+}
+
+void BusHost::ResetCounters() {
+  impl_->counters = {};
+  impl_->counters.Reset(Command({{"INFO"}}, {}).text);
 }
 
 void BusHost::Publish(bool sharded, std::string_view channel, std::string_view message) {

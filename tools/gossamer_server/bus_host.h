@@ -73,6 +73,8 @@ class BusHost {
   // Sends a message of a client to the subscribers of other nodes, or of this shard's.
   void Publish(bool sharded, std::string_view channel, std::string_view message);
   BusFacts facts() const;
+  // Has the counters of CLUSTER INFO begin at 0.
+  void ResetCounters();
   // Ends the links that this member opened to `node`, and those that `node` opened.
   void KillLinks(NodeKey node, bool outbound, bool inbound);
   PacketFilter& packet_filter();

@@ -65,6 +65,10 @@ BusLink::BusLink(asio::io_context* io, LinkId id, const Events* events, const Se
       created_(SampleClocks().wall) {}
 
 void BusLink::Connect(const tcp::endpoint& to) {
+  // A socket that cannot be opened fails again when it connects.
+  std::error_code unopened;
+  socket_.open(to.protocol(), unopened);
+  if (!unopened) BindSource(socket_.native_handle(), to, config_);
   socket_.async_connect(to, [self = shared_from_this()](const std::error_code& error) {
     if (self->closed_) return;
     error ? self->Fail(error) : self->Begin();

@@ -9,6 +9,7 @@
 #include <cstring>
 #include <utility>
 
+#include "core/base/quoted_words.h"
 #include "core/commands/call.h"
 #include "core/commands/expiry_options.h"
 #include "core/commands/permissions.h"
@@ -361,12 +362,21 @@ size_t ClientConnection::RunSome(std::string_view bytes, bool* more) {
     *more = true;
     return done;
   }
-  if (result == RequestReader::Result::kError) {
-    ReplyWriter(session_.protocol, &out_.text()).Error("ERR Protocol error: " + reader_.error());
-    session_.closing = true;
-  }
+  if (result == RequestReader::Result::kError) RefuseBytes(bytes.substr(done));
   *more = result == RequestReader::Result::kRequest;
   return end;
+}
+
+void ClientConnection::RefuseBytes(std::string_view bytes) {
+  constexpr size_t kShownBytes = 128;
+  ReplyWriter(session_.protocol, &out_.text()).Error("ERR Protocol error: " + reader_.error());
+  session_.closing = true;
+  const std::string shown =
+      port_.config_.hides_user_data ? "*redacted*" : QuoteWord(bytes.substr(0, kShownBytes));
+  port_.log_->Write(LogLevel::kVerbose,
+                    "Client id=" + std::to_string(session_.id) + " addr=" + session_.address +
+                        " closed for a protocol error: " + QuoteWord(reader_.error()) +
+                        ". Query buffer: " + shown);
 }
 
 void ClientConnection::RunOne(const Request& request, size_t bytes) {
@@ -470,12 +480,18 @@ const OutputLimit& ClientConnection::Limit() const {
   return port_.config_.output_limits[session_.subscription_count() == 0 ? 0 : 2];
 }
 
+void ClientConnection::CountOutput(size_t bytes) {
+  session_.output_bytes = bytes;
+  // The seconds begin anew however shortly it was below the limit.
+  if (bytes <= Limit().soft_bytes) over_since_ = 0;
+}
+
 // The client does not take its replies as fast as they come.
 void ClientConnection::OnBlocked() {
   const ClientTurn turn(worker_);
   if (closed_) return;
   blocked_ = true;
-  session_.output_bytes = waiting();
+  CountOutput(waiting());
   TooMuchOutput() ? EndForOutput("hard") : Interest();
   CountMemory();
 }
@@ -491,7 +507,7 @@ void ClientConnection::OnSent() {
   const ClientTurn turn(worker_);
   if (closed_) return;
   blocked_ = false;
-  session_.output_bytes = out_.size();
+  CountOutput(out_.size());
   if (session_.closing && out_.empty()) return Close();
   // It may have stopped because of what waited.
   const bool goes_on = std::exchange(paused_, false) || !input().empty();

@@ -83,6 +83,8 @@ class ClientConnection final : public Watched {
   void RunAll(std::string_view bytes);
   // Runs the requests at the front of `bytes`, and returns how many bytes they were.
   size_t RunSome(std::string_view bytes, bool* more);
+  // Ends the connection behind an error reply. `bytes` begin with what is no request.
+  void RefuseBytes(std::string_view bytes);
   void RunOne(const Request& request, size_t bytes);
   // Runs the parked command again. Returns whether it is done.
   bool RunParked();
@@ -99,6 +101,7 @@ class ClientConnection final : public Watched {
   void QueueReplies();
   void MoveTo(ClientWorker* worker);
   const OutputLimit& Limit() const;
+  void CountOutput(size_t bytes);
   void OnBlocked();
   void OnSent();
   void EndForOutput(const std::string& which);

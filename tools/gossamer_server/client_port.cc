@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <mutex>
 #include <string>
 #include <thread>
 #include <utility>
@@ -67,24 +68,28 @@ ClientPort::ClientPort(const ServerConfig& config, DataState* data, CommandHost*
                        DataLock* lock, EventLoop* loop, Log* log)
     : config_(config), data_(*data), host_(host), lock_(*lock), loop_(loop), log_(log) {
   workers_.push_back(std::make_unique<ClientWorker>(this, loop));
-  running_ = workers_.front().get();
+  running_ = own_ = workers_.front().get();
 }
 
 ClientPort::~ClientPort() { StopThreads(); }
 
-absl::Status ClientPort::Start() {
-  for (int64_t i = 1; i < config_.io_threads; ++i) {
-    Thread& thread = *threads_.emplace_back(std::make_unique<Thread>());
-    if (absl::Status made = thread.loop.status(); !made.ok()) return made;
-    workers_.push_back(std::make_unique<ClientWorker>(this, &thread.loop));
-  }
-  for (size_t i = 0; i < threads_.size(); ++i) {
-    threads_[i]->thread = std::thread([&loop = threads_[i]->loop, worker = workers_[i + 1].get()] {
+absl::Status ClientPort::AddThreads(int64_t count) {
+  while (std::ssize(workers_) < count && !threads_end_) {
+    auto thread = std::make_unique<Thread>();
+    if (absl::Status made = thread->loop.status(); !made.ok()) return made;
+    workers_.push_back(std::make_unique<ClientWorker>(this, &thread->loop));
+    thread->thread = std::thread([&loop = thread->loop, worker = workers_.back().get()] {
       // It has nothing to do by itself.
       loop.Run([worker] { worker->BeginTurn(SampleClocks()); },
                [worker] { return worker->EndTurn() ? Instant{} : kNever; });
     });
+    threads_.push_back(std::move(thread));
   }
+  return absl::OkStatus();
+}
+
+absl::Status ClientPort::Start() {
+  if (absl::Status started = AddThreads(config_.io_threads); !started.ok()) return started;
   absl::Status listening = Listen(config_, /*tls=*/false);
   listening.Update(Listen(config_, /*tls=*/true));
   if (listening.ok() && !config_.unix_socket.empty()) ListenLocally();
@@ -148,6 +153,11 @@ absl::Status ClientPort::Move(const ServerConfig& next) {
 }
 
 void ClientPort::StopThreads() {
+  {
+    // A client of another thread may still ask for more of them.
+    const std::lock_guard<DataLock> held(lock_);
+    threads_end_ = true;
+  }
   for (const auto& thread : threads_) thread->loop.Stop();
   for (const auto& thread : threads_) {
     if (thread->thread.joinable()) thread->thread.join();
@@ -191,8 +201,9 @@ void ClientPort::Take(int descriptor, bool tls) {
     ++stats_.rejected;
     return Refuse(descriptor, tls ? "" : kTooMany);
   }
-  const uint64_t id = ++last_id_;
-  ClientWorker* const worker = workers_[id % workers_.size()].get();
+  const uint64_t id = NewId();
+  const size_t threads = std::min(workers_.size(), static_cast<size_t>(config_.io_threads));
+  ClientWorker* const worker = workers_[id % threads].get();
   auto connection = std::make_unique<ClientConnection>(this, worker, descriptor, tls, id);
   Session& session = connection->session();
   session.address = address.remote;
@@ -206,9 +217,7 @@ void ClientPort::Take(int descriptor, bool tls) {
 
 void ClientPort::CheckLimits() {
   clock_.Adjust();
-  stats_.commands_per_s.Sample(data_.stats.commands, data_.now.mono);
-  stats_.in_bytes_per_s.Sample(stats_.net_in, data_.now.mono);
-  stats_.out_bytes_per_s.Sample(stats_.net_out, data_.now.mono);
+  stats_.SampleRates(data_.stats.commands, data_.now.mono);
   if (!std::exchange(accepting_, true)) {
     for (const auto& one : listeners_) loop_->Change(one->descriptor(), one.get(), true, false);
   }

@@ -67,13 +67,18 @@ class ClientPort {
   // Starts the other threads and opens the port. To be called without the lock, before any loop
   // runs.
   absl::Status Start();
+  // Starts threads until so many serve clients. New clients are dealt out to as many as the
+  // configuration says; the others stay where they are.
+  absl::Status AddThreads(int64_t count);
+  // Returns an id that no other connection has had.
+  uint64_t NewId() { return ++last_id_; }
   // Listens where `next` says instead of where the configuration does; connections stay. After an
   // error it listens where it did.
   absl::Status Move(const ServerConfig& next);
   // Ends the other threads. To be called without the lock.
   void StopThreads();
   // The worker of the data's thread, which that thread gives its turns.
-  ClientWorker& own() { return *workers_.front(); }
+  ClientWorker& own() { return *own_; }
 
   // Tells of a longer lease at once, also while a long command runs. To be called on any thread.
   void RenewLease(Instant end) { renewed_us_.store(end.us, std::memory_order_relaxed); }
@@ -129,6 +134,8 @@ class ClientPort {
   AppendOnlyFile* append_only_ = nullptr;
   std::vector<std::unique_ptr<Thread>> threads_;  // but the data's own
   std::vector<std::unique_ptr<ClientWorker>> workers_;
+  ClientWorker* own_;  // the first of them, for those who do not hold the lock
+  bool threads_end_ = false;
   ClientWorker* running_;  // who holds the lock
   int64_t fed_until_ = 0;  // in the replication log, when the lock was released last
   CycleClock clock_;

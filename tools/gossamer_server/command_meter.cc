@@ -7,15 +7,19 @@
 namespace gossamer::server {
 
 // A transaction and a script count as a whole, and a command that waits when it is done.
-void CommandMeter::CountForSlot(uint64_t ticks, size_t in_bytes, size_t out_bytes,
-                                Session* session) {
+void CommandMeter::CountForSlot(uint64_t ticks, const Command* command, size_t in_bytes,
+                                size_t out_bytes, Session* session) {
   session->uncounted_in_bytes += in_bytes;
   if (session->runs || session->transaction.open() || session->runs_anew()) return;
   const size_t all_in_bytes = std::exchange(session->uncounted_in_bytes, 0);
   const uint32_t slot = std::exchange(session->used_slot, {}).value_or(kSlots);
   if (slot == kSlots) return;
   SlotStats& stats = data_.slot_stats[slot];
-  stats.cpu_ns += static_cast<uint64_t>(clock_.NanosOf(ticks));
+  // The slot gets the microseconds by which the command's sum grows. So slots add up to what INFO
+  // says of commands, and those that take less than one are not lost.
+  const uint64_t sum =
+      command == nullptr ? 0 : data_.stats_by_command[data_.commands.NumberOf(*command)].ticks;
+  stats.cpu_ns += static_cast<uint64_t>(clock_.MicrosOf(sum + ticks) - clock_.MicrosOf(sum)) * 1000;
   stats.bytes_in += all_in_bytes;
   if (!session->from_primary) stats.bytes_out += out_bytes;
 }
@@ -29,7 +33,9 @@ void CommandMeter::Run(const Request& request, size_t bytes, Session* session,
   const uint64_t began = CycleClock::Ticks();
   const Command* const command = run();
   const uint64_t ticks = CycleClock::Ticks() - began;
-  if (!data_.slot_stats.empty()) CountForSlot(ticks, bytes, out_bytes() - reply_at, session);
+  if (!data_.slot_stats.empty())
+    CountForSlot(ticks, command, bytes, out_bytes() - reply_at, session);
+  if (!session->runs) data_.stats.command_ticks += ticks;
   if (command == nullptr) return;
   CommandStats& stats = data_.stats_by_command[data_.commands.NumberOf(*command)];
   stats.ticks += ticks;

@@ -25,7 +25,8 @@ class CommandMeter {
            absl::FunctionRef<const Command*()> run);
 
  private:
-  void CountForSlot(uint64_t ticks, size_t in_bytes, size_t out_bytes, Session* session);
+  void CountForSlot(uint64_t ticks, const Command* command, size_t in_bytes, size_t out_bytes,
+                    Session* session);
   void Note(int64_t size, const Request& request, const Session& session,
             const CommandLogLimit& limit, CommandLog* log);
 

@@ -1,5 +1,6 @@
 // CONFIG reads, sets and rewrites the configuration. SOURCE: Valkey 9.1, config.c.
 #include <algorithm>
+#include <filesystem>
 #include <set>
 #include <string>
 #include <utility>
@@ -15,6 +16,7 @@
 #include "tools/gossamer_server/data_host.h"
 #include "tools/gossamer_server/host_commands.h"
 #include "tools/gossamer_server/kept_directives.h"
+#include "tools/gossamer_server/process_title.h"
 #include "tools/gossamer_server/stored_users.h"
 
 namespace gossamer::server {
@@ -23,11 +25,18 @@ void HostCommands::RunConfig(Call& call) {
   if (IsWord(call.words[1], "get")) return ConfigGet(call);
   if (IsWord(call.words[1], "set")) return ConfigSet(call);
   if (IsWord(call.words[1], "rewrite")) {
-    if (ConfigRewrite(call)) call.reply.Simple("OK");
+    if (ConfigRewrite(call, /*all=*/false)) call.reply.Simple("OK");
     return;
   }
   // RESETSTAT is the only subcommand left.
   parts_.clients->stats() = {};
+  parts_.clients->stats().SampleRates(0, call.data.now.mono);
+  if (bus_ != nullptr && !call.data.loading) {
+    OnBus(io_, [this] {
+      bus_->ResetCounters();
+      return true;
+    });
+  }
   // Save points count changes since the last dump.
   const uint64_t changes = call.data.stats.changes;
   call.data.stats = {};
@@ -38,12 +47,12 @@ void HostCommands::RunConfig(Call& call) {
   call.reply.Simple("OK");
 }
 
-bool HostCommands::ConfigRewrite(Call& call) {
+bool HostCommands::ConfigRewrite(Call& call, bool all) {
   if (config_.file.empty()) {
     return Reject(call, "ERR The server is running without a config file");
   }
   config_.users = DirectivesOf(call.data.users, config_);
-  const absl::Status rewritten = RewriteConfigFile(config_);
+  const absl::Status rewritten = RewriteConfigFile(config_, all);
   if (rewritten.ok()) {
     log_.Notice("CONFIG REWRITE executed with success.");
     return true;
@@ -95,6 +104,29 @@ void RefuseSet(Call& call, const std::string& name, const std::string& why) {
   call.reply.Error("ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + why);
 }
 
+// Says whether a directive names where the server writes, by which a client could overwrite any
+// file of its user.
+bool IsProtected(std::string_view name) { return name == "dir" || name == "dbfilename"; }
+
+// Tools that write back what CONFIG GET * showed leave out what Valkey cannot set. They do not know
+// that these are fixed, so each may be given the value that it has.
+bool IsFixedHereAlone(std::string_view name) {
+  return name.starts_with("gossamer-") || name == "tls-cluster" || name == "rename-command" ||
+         name == "user" || name == "io-threads-do-reads";
+}
+
+// Only dumps can go on in another directory.
+absl::Status CheckNewDirectory(const ServerConfig& next, bool has_aof) {
+  const auto relative = [](const std::string& path) { return !path.empty() && path[0] != '/'; };
+  if (next.cluster_enabled || has_aof || relative(next.acl_file) || relative(next.unix_socket)) {
+    return absl::FailedPreconditionError(
+        "nodes.conf, an append-only file, aclfile or unixsocket is in the present one");
+  }
+  std::error_code ignored;
+  if (std::filesystem::is_directory(next.directory, ignored)) return absl::OkStatus();
+  return absl::NotFoundError("No such directory");
+}
+
 // Lets an announced port that was the server's own follow it, unless it is `given` too. The bus
 // stays where the other nodes know it, also after CONFIG REWRITE and a restart.
 // DEVIATION: Valkey announces the new port + 10000, where it does not listen.
@@ -116,27 +148,45 @@ void FollowPorts(const ServerConfig& before, const std::set<std::string>& given,
 
 }  // namespace
 
+bool HostCommands::ReadSettings(Call& call, ServerConfig* next, std::set<std::string>* seen) {
+  for (size_t i = 2; i + 1 < call.words.size(); i += 2) {
+    const std::string given(call.words[i]);
+    const std::string name = Lower(given);
+    const std::string value(call.words[i + 1]);
+    std::string text;
+    if (!DirectiveText(name, *next, &text)) {
+      return Reject(call,
+                    "ERR Unknown option or number of arguments for CONFIG SET - '" + given + "'");
+    }
+    if (IsFixedHereAlone(name) && value == text) continue;
+    absl::Status applied;
+    if (!IsSettable(name)) {
+      applied = absl::InvalidArgumentError("can't set immutable config");
+    } else if (IsProtected(name) && !Admits(config_.protected_access, call.session.local)) {
+      applied = absl::PermissionDeniedError("can't set protected config");
+    } else if (IsProtected(name) && call.data.loading) {
+      return Reject(call, "LOADING Valkey is loading the dataset in memory");
+    } else if (!seen->insert(std::string(CanonicalName(name))).second) {
+      applied = absl::InvalidArgumentError("duplicate parameter");
+    } else {
+      applied = SetDirective(name, value, next);
+    }
+    if (applied.ok() && name == "dir" && value != text) {
+      applied = CheckNewDirectory(*next, parts_.append_only->has_files());
+    }
+    if (applied.ok()) continue;
+    RefuseSet(call, given, std::string(applied.message()));
+    return false;
+  }
+  return true;
+}
+
 // Sets all the given directives, or none of them if one is refused, as Valkey does.
 void HostCommands::ConfigSet(Call& call) {
   if (call.words.size() % 2 != 0) return call.reply.Error(kSyntaxError);
   ServerConfig next = config_;
   std::set<std::string> seen;
-  for (size_t i = 2; i + 1 < call.words.size(); i += 2) {
-    const std::string given(call.words[i]);
-    const std::string name = Lower(given);
-    std::string text;
-    if (!DirectiveText(name, next, &text)) {
-      return call.reply.Error("ERR Unknown option or number of arguments for CONFIG SET - '" +
-                              given + "'");
-    }
-    absl::Status applied = absl::InvalidArgumentError("can't set immutable config");
-    if (IsSettable(name)) {
-      const bool twice = !seen.insert(std::string(CanonicalName(name))).second;
-      applied = twice ? absl::InvalidArgumentError("duplicate parameter")
-                      : SetDirective(name, std::string(call.words[i + 1]), &next);
-    }
-    if (!applied.ok()) return RefuseSet(call, given, std::string(applied.message()));
-  }
+  if (!ReadSettings(call, &next, &seen)) return;
   FollowPorts(config_, seen, &next);
   const std::string port = next.port != config_.port ? "port" : "tls-port";
   // Of what can be set, only ports can contradict one another.
@@ -156,6 +206,9 @@ void HostCommands::ConfigSet(Call& call) {
       return RefuseSet(call, *tls,
                        "Unable to update TLS configuration: " + std::string(loaded.message()));
     }
+  }
+  if (const absl::Status more = parts_.clients->AddThreads(next.io_threads); !more.ok()) {
+    return RefuseSet(call, "io-threads", std::string(more.message()));
   }
   if (const absl::Status moved = parts_.clients->Move(next); !moved.ok()) {
     const std::string why(moved.message());
@@ -178,6 +231,7 @@ void HostCommands::Reconfigure(ServerConfig next, DataState* data) {
     return true;
   });
   oom_score_.Set(config_, data->replica).IgnoreError();
+  ShowTitle(config_);
   ApplyDataOptions(config_, data);
   parts_.append_only->Configure();
 }

@@ -14,10 +14,11 @@
 
 namespace gossamer::server {
 
-// Returns what the file with `text` should say. It is a pure function.
-std::string RewrittenConfig(std::string_view text, const ServerConfig& config);
+// Returns what the file with `text` should say; with `all` it names defaults, too. It is a pure
+// function.
+std::string RewrittenConfig(std::string_view text, const ServerConfig& config, bool all = false);
 // Rewrites config.file: a new file beside it, synced, renamed over it, and the directory synced.
-absl::Status RewriteConfigFile(const ServerConfig& config);
+absl::Status RewriteConfigFile(const ServerConfig& config, bool all);
 
 }  // namespace gossamer::server
 

@@ -82,9 +82,10 @@ absl::Status SetShutdown(const Words& words, C* config) {
   std::vector<std::string_view> parts = SplitWords(all);
   std::erase(parts, "default");
   const std::optional<ShutdownMode> mode = ReadShutdownMode(parts);
-  if (!mode) {
+  if (!mode || words.empty()) {
     return absl::InvalidArgumentError(
-        "expected default, or some of save or nosave, now, force, safe, failover");
+        "argument(s) must be one of the following: default, save or nosave, now, force, safe, "
+        "failover");
   }
   config->*field = *mode;
   return absl::OkStatus();
@@ -257,6 +258,8 @@ constexpr Directive kDataDirectives[] = {
      GetNumber<&D::most_logged_denials>},
     {"active-expire-effort", 1, 1, true, SetNumber<&D::expire_effort, 1, 10>,
      GetNumber<&D::expire_effort>},
+    {"aof-disable-auto-gc", 1, 1, true, SetYesNo<&C::aof_keeps_obsolete>,
+     GetYesNo<&C::aof_keeps_obsolete>},
     {"aof-load-truncated", 1, 1, true, SetYesNo<&C::aof_load_truncated>,
      GetYesNo<&C::aof_load_truncated>},
     {"aof-timestamp-enabled", 1, 1, true, SetYesNo<&C::aof_timestamps>,
@@ -291,7 +294,7 @@ constexpr Directive kDataDirectives[] = {
     {"data-plane-stall-timeout", 1, 1, true, SetInteger<&C::stall_timeout_ms, 0, INT32_MAX>,
      GetInteger<&C::stall_timeout_ms>},
     {"databases", 1, 1, false, SetInteger<&C::databases, 1, INT32_MAX>, GetInteger<&C::databases>},
-    {"dbfilename", 1, 1, false, SetFileName<&C::dump_file>, GetText<&C::dump_file>},
+    {"dbfilename", 1, 1, true, SetFileName<&C::dump_file>, GetText<&C::dump_file>},
     {"hash-max-listpack-entries", 1, 1, true, SetNumber<&D::packed_hash_fields, 0, INT64_MAX>,
      GetNumber<&D::packed_hash_fields>},
     {"hash-max-listpack-value", 1, 1, true, SetNumber<&D::packed_hash_bytes, 0, INT64_MAX>,
@@ -301,11 +304,15 @@ constexpr Directive kDataDirectives[] = {
     {"import-mode", 1, 1, true,
      [](const Words& words, C* c) { return ReadYesNo(words[0], &c->data.import_mode); },
      [](const C& c) { return YesNo(c.data.import_mode); }},
+    {"key-load-delay", 1, 1, true, SetInteger<&C::key_load_delay_us, INT32_MIN, INT32_MAX>,
+     GetInteger<&C::key_load_delay_us>},
     {"latency-monitor-threshold", 1, 1, true, SetInteger<&C::latency_event_ms, 0, INT64_MAX>,
      GetInteger<&C::latency_event_ms>},
     {"latency-tracking", 1, 1, true, SetYesNo<&C::latency_tracking>,
      GetYesNo<&C::latency_tracking>},
     {"latency-tracking-info-percentiles", 0, 100, true, SetPercentiles, GetPercentiles},
+    {"lazyfree-lazy-expire", 1, 1, true, SetYesNo<&C::expires_lazily>,
+     GetYesNo<&C::expires_lazily>},
     {"lazyfree-lazy-server-del", 1, 1, true,
      [](const Words& words, C* c) { return ReadYesNo(words[0], &c->data.replicas_delete_lazily); },
      [](const C& c) { return YesNo(c.data.replicas_delete_lazily); }},
@@ -315,6 +322,9 @@ constexpr Directive kDataDirectives[] = {
      GetNumber<&D::lfu_log_factor>},
     {"list-max-listpack-size", 1, 1, true, SetNumber<&D::packed_list, INT32_MIN, INT32_MAX>,
      GetNumber<&D::packed_list>},
+    {"lua-enable-insecure-api", 1, 1, true,
+     [](const Words& words, C* c) { return ReadYesNo(words[0], &c->data.insecure_scripts); },
+     [](const C& c) { return YesNo(c.data.insecure_scripts); }},
     {"maxmemory", 1, 1, true, SetMemory<&D::max_memory>,
      [](const C& c) { return std::to_string(c.data.max_memory); }},
     {"maxmemory-clients", 1, 1, true, SetClientsMemory, GetClientsMemory},
@@ -360,9 +370,9 @@ constexpr Directive kDataDirectives[] = {
      GetNumber<&D::packed_set_members>},
     {"set-max-listpack-value", 1, 1, true, SetNumber<&D::packed_set_bytes, 0, INT64_MAX>,
      GetNumber<&D::packed_set_bytes>},
-    {"shutdown-on-sigint", 1, 6, true, SetShutdown<&C::on_sigint>,
+    {"shutdown-on-sigint", 0, 6, true, SetShutdown<&C::on_sigint>,
      [](const C& c) { return ShutdownModeText(c.on_sigint); }},
-    {"shutdown-on-sigterm", 1, 6, true, SetShutdown<&C::on_sigterm>,
+    {"shutdown-on-sigterm", 0, 6, true, SetShutdown<&C::on_sigterm>,
      [](const C& c) { return ShutdownModeText(c.on_sigterm); }},
     {"shutdown-timeout", 1, 1, true, SetInteger<&C::shutdown_timeout_s, 0, INT32_MAX>,
      GetInteger<&C::shutdown_timeout_s>},

@@ -37,7 +37,15 @@ Keyspace::Shape ShapeOf(const ServerConfig& config) {
 }  // namespace
 
 void ApplyDataOptions(const ServerConfig& config, DataState* data) {
+  // What scripts did with the insecure functions must not outlast them.
+  if (data->options.insecure_scripts && !config.data.insecure_scripts &&
+      data->scripting.running == nullptr) {
+    FunctionLibraries& libraries = data->scripting.libraries;
+    data->scripting.scripts.Clear();
+    libraries.Restore(libraries.Codes(), true, false).IgnoreError();
+  }
   data->options = config.data;
+  data->keys.PackHashesUpTo(static_cast<size_t>(config.data.packed_hash_bytes));
   data->cluster_views.clear();
   data->options.availability_zone = config.cluster.availability_zone;
   data->options.writes_need_dumps = config.stop_writes_unsaved && !config.save_points.empty();
@@ -83,7 +91,8 @@ DataHost::DataHost(ServerConfig* config, BusHost* bus, asio::io_context* io, Log
                      [this] { PublishFacts(); }, &loader_, &loop_,
                      [this] {
                        if (busy_since_us_ != kNever.us) busy_since_us_ = SampleClocks().mono.us;
-                     }});
+                     },
+                     &migrations_});
   next_cron_ = next_second_ = data_.now.mono;
   if (config_.cluster_enabled) {
     // Until the cluster member says where keys belong they belong nowhere.
@@ -153,11 +162,14 @@ void DataHost::Loop() {
 }
 
 void DataHost::BeginTurn() {
+  turn_began_ = CycleClock::Ticks();
   const Now now = SampleClocks();
   busy_since_us_.store(now.mono.us, std::memory_order_relaxed);
   clients_.own().BeginTurn(now);
   const std::lock_guard<DataLock> held(lock_);
   if (!lock_.lent()) AdvanceTime(now, &data_.now);
+  ++clients_.stats().turns;
+  clients_.stats().turn_ns += clients_.clock().NanosOf(last_turn_ticks_);
 }
 
 Instant DataHost::EndTurn() {
@@ -165,6 +177,7 @@ Instant DataHost::EndTurn() {
   const Instant due = Work();
   const bool more = clients_.own().EndTurn();
   busy_since_us_.store(kNever.us, std::memory_order_relaxed);
+  last_turn_ticks_ = CycleClock::Ticks() - turn_began_;
   return more ? Instant{} : due;
 }
 
@@ -172,7 +185,8 @@ Instant DataHost::Work() {
   const std::lock_guard<DataLock> held(lock_);
   if (lock_.lent()) return SampleClocks().mono + kWhileLent;
   if (data_.now.mono >= next_cron_) Cron();
-  if (loader_ != nullptr && LoadSome()) return data_.now.mono;
+  if (const std::optional<Instant> due = loader_ == nullptr ? std::nullopt : LoadSome())
+    return *due;
   feeds_.PublishFollowers();
   commands_.shutdown().Step(&data_);
   const Instant migrations_due = migrations_.Step();
@@ -188,15 +202,18 @@ Instant DataHost::Work() {
   return feeding || saving || freeing ? data_.now.mono : std::min(next_cron_, migrations_due);
 }
 
-bool DataHost::LoadSome() {
-  const Instant end = SampleClocks().mono + kLoadTurnTime;
+std::optional<Instant> DataHost::LoadSome() {
+  const Duration delay = Micros(config_.key_load_delay_us);
+  const Instant paid = loader_->began().mono + delay * static_cast<int64_t>(data_.keys.size());
+  if (paid > data_.now.mono) return std::min(paid, next_cron_);
+  const Instant end = SampleClocks().mono + (delay.us > 0 ? Duration{} : kLoadTurnTime);
   absl::StatusOr<bool> more = loader_->Step();
   while (more.ok() && *more && SampleClocks().mono < end) more = loader_->Step();
-  if (more.ok() && *more) return true;
+  if (more.ok() && *more) return data_.now.mono;
   const absl::Status ended = more.ok() ? EndLoading() : more.status();
   loader_ = nullptr;
   asio::post(*io_, [this, ended] { loaded_(ended); });
-  return false;
+  return std::nullopt;
 }
 
 absl::Status DataHost::EndLoading() {
@@ -211,6 +228,8 @@ void DataHost::Open() {
   loop_.Post([this] {
     data_.loading = false;
     if (!config_.replica_of.empty()) commands_.FollowConfigured(&data_);
+    // What has expired since the files were written begins to go before a client can count it.
+    Cron();
   });
 }
 
@@ -221,15 +240,21 @@ void DataHost::NoteLatency(std::string_view event) {
   if (ms >= config_.latency_event_ms) data_.latency.Add(event, data_.now.wall.ms() / 1000, ms);
 }
 
+void DataHost::ExpireKeys() {
+  const size_t unfreed = data_.keys.unfreed();
+  // While much is over, it goes on sooner.
+  const size_t most = kExpiryStep * static_cast<size_t>(data_.options.expire_effort);
+  if (ExpireSome(&data_, &expiry_, most) > most / 10) next_cron_ = data_.now.mono + Millis(5);
+  while (!config_.expires_lazily && data_.keys.unfreed() > unfreed) data_.keys.FreeSome(kFreeStep);
+  NoteLatency("expire-cycle");
+}
+
 void DataHost::Cron() {
   next_cron_ = data_.now.mono + kCronEvery;
   if (data_.cron_paused) return;
   if (data_.active_expiry && !data_.loading && !data_.options.import_mode &&
       !data_.writes_paused()) {
-    // While much is over, it goes on sooner.
-    const size_t most = kExpiryStep * static_cast<size_t>(data_.options.expire_effort);
-    if (ExpireSome(&data_, &expiry_, most) > most / 10) next_cron_ = data_.now.mono + Millis(5);
-    NoteLatency("expire-cycle");
+    ExpireKeys();
     // A lower limit is kept at once, not when the next command comes.
     if (data_.options.max_memory != 0) MakeRoom(&data_);
   }

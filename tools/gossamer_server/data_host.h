@@ -12,6 +12,7 @@
 #include <atomic>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <thread>
@@ -82,8 +83,9 @@ class DataHost final : public DataSide {
   void Loop();
   void BeginTurn();
   Instant EndTurn();
-  // Loads a little of the files. Returns whether there is more.
-  bool LoadSome();
+  // Loads a little of the files. Returns when it wants to go on; nothing once all is loaded.
+  std::optional<Instant> LoadSome();
+  void ExpireKeys();
   absl::Status EndLoading();
   // Does what is due and a little of what goes on in the background. Returns when it wants to go
   // on.
@@ -112,11 +114,14 @@ class DataHost final : public DataSide {
   AppendOnlyFile append_only_;
   ReplicaFeeds feeds_;
   PrimaryLink primary_;
-  MigrationHost migrations_{config_, &data_, &commands_, &loop_, &log_};
+  MigrationHost migrations_{config_, &data_, &commands_, &clients_, &loop_, &log_};
   ExpiryWalk expiry_;
   Instant next_cron_;
   Instant next_second_;
   Instant tls_checked_;
+  // In ticks of the CycleClock: when this turn began, and what the last one took.
+  uint64_t turn_began_ = 0;
+  uint64_t last_turn_ticks_ = 0;
 
   // What the bus asked since the last Commit. The bus's thread has it.
   std::vector<std::function<void()>> asked_;

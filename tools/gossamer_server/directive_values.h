@@ -21,7 +21,10 @@ inline absl::StatusOr<int64_t> ReadInteger(const std::string& text, int64_t min,
   const char* end = text.data() + text.size();
   int64_t number = 0;
   const auto got = std::from_chars(text.data(), end, number);
-  if (got.ec == std::errc() && got.ptr == end && number >= min && number <= max) return number;
+  if (got.ec == std::errc::invalid_argument || got.ptr != end) {
+    return absl::InvalidArgumentError("argument couldn't be parsed into an integer");
+  }
+  if (got.ec == std::errc() && number >= min && number <= max) return number;
   return absl::InvalidArgumentError("argument must be between " + std::to_string(min) + " and " +
                                     std::to_string(max) + " inclusive");
 }

@@ -10,8 +10,10 @@
 #include "core/base/strings.h"
 #include "core/base/words.h"
 #include "core/cluster/settings/rules.h"
+#include "core/storage/storage.h"
 #include "tools/gossamer_server/data_directives.h"
 #include "tools/gossamer_server/directive_values.h"
+#include "tools/gossamer_server/process_title.h"
 #include "tools/gossamer_server/stored_users.h"
 #include "tools/gossamer_server/tls_directives.h"
 
@@ -25,7 +27,7 @@ constexpr size_t kMostAddresses = 16;
 constexpr int64_t kMostThreads = 256;
 constexpr size_t kWordsPerClass = 4;
 
-constexpr std::array<std::string_view, 3> kDebugWords = {"no", "local", "yes"};
+constexpr std::array<std::string_view, 3> kAccessWords = {"no", "local", "yes"};
 // As CONFIG GET has always shown them.
 constexpr std::array<std::string_view, kClientClasses> kClasses = {"normal", "slave", "pubsub"};
 
@@ -83,21 +85,25 @@ absl::Status SetRules(const Words& words, ServerConfig* config) {
 absl::Status SetOutputLimits(const Words& words, ServerConfig* config) {
   if (words.size() % kWordsPerClass != 0) {
     return absl::InvalidArgumentError(
-        "wrong number of arguments: expected class, hard limit, soft limit, seconds");
+        "Wrong number of arguments: expected class, hard limit, soft limit, seconds");
   }
   auto limits = config->output_limits;
   for (size_t i = 0; i < words.size(); i += kWordsPerClass) {
     std::string name = Lower(words[i]);
     if (name == "replica") name = "slave";
     const auto which = ReadChoice(name, kClasses);
-    if (!which.ok()) return which.status();
+    if (!which.ok()) {
+      return absl::InvalidArgumentError("Invalid client class: expected normal, replica or pubsub");
+    }
     OutputLimit& limit = limits[*which];
-    if (!ReadMemory(words[i + 1], &limit.hard_bytes) ||
-        !ReadMemory(words[i + 2], &limit.soft_bytes)) {
-      return absl::InvalidArgumentError("argument must be a memory value");
+    if (!ReadMemory(words[i + 1], &limit.hard_bytes)) {
+      return absl::InvalidArgumentError("Error in the hard limit: expected a memory value");
+    }
+    if (!ReadMemory(words[i + 2], &limit.soft_bytes)) {
+      return absl::InvalidArgumentError("Error in the soft limit: expected a memory value");
     }
     const auto seconds = ReadInteger(words[i + 3], 0, kMostSeconds);
-    if (!seconds.ok()) return seconds.status();
+    if (!seconds.ok()) return Explained(seconds.status(), "Error in soft_seconds");
     limit.soft_s = *seconds;
   }
   config->output_limits = limits;
@@ -156,7 +162,7 @@ absl::Status SetReplicaOf(const Words& words, ServerConfig* config) {
   config->replica_of_port = 0;
   if (Lower(words[0]) == "no" && Lower(words[1]) == "one") return absl::OkStatus();
   const auto port = ReadInteger(words[1], 0, 65535);
-  if (!port.ok()) return absl::InvalidArgumentError("Invalid master port");
+  if (!port.ok()) return absl::InvalidArgumentError("Invalid primary port");
   config->replica_of = words[0];
   config->replica_of_port = static_cast<uint16_t>(*port);
   return absl::OkStatus();
@@ -170,6 +176,8 @@ std::string GetReplicaOf(const ServerConfig& config) {
 
 constexpr std::array<std::string_view, 3> kLogFormats = {"legacy", "logfmt", "json"};
 constexpr std::array<std::string_view, 3> kLogStamps = {"legacy", "iso8601", "milliseconds"};
+constexpr std::array<std::string_view, 4> kSyncLoads = {"disabled", "on-empty-db", "swapdb",
+                                                        "flush-before-load"};
 constexpr std::array<std::string_view, 3> kOomAdjustments = {"no", "yes", "absolute"};
 
 template <auto field, const auto& names>
@@ -220,6 +228,18 @@ std::string GetSocketMode(const ServerConfig& config) {
   return {text.data(), std::to_chars(text.begin(), text.end(), config.unix_socket_mode, 8).ptr};
 }
 
+absl::Status SetTitleTemplate(const Words& words, ServerConfig* config) {
+  if (!TitleOf(words[0], "gossamer-server", *config)) {
+    return absl::InvalidArgumentError("template format is invalid: an unknown {name}, or no text");
+  }
+  config->title_template = words[0];
+  return absl::OkStatus();
+}
+
+std::string GetTitleTemplate(const ServerConfig& config) {
+  return config.title_template.value_or("{title} {listen-addr} {server-mode}");
+}
+
 using C = ServerConfig;
 
 constexpr Directive kServerDirectives[] = {
@@ -227,16 +247,19 @@ constexpr Directive kServerDirectives[] = {
      GetNamed<&C::acl_all_channels, kChannelDefaults>},
     {"aclfile", 1, 1, false, SetText<&C::acl_file>, GetText<&C::acl_file>},
     {"bind", 1, kMostAddresses, true, SetBind, GetBind},
-    {"client-output-buffer-limit", kWordsPerClass, kWordsPerClass* kClientClasses, true,
-     SetOutputLimits, GetOutputLimits},
+    {"bind-source-addr", 1, 1, true, SetText<&C::source_address>, GetText<&C::source_address>},
+    {"client-output-buffer-limit", 1, kWordsPerClass* kClientClasses, true, SetOutputLimits,
+     GetOutputLimits},
     {"client-query-buffer-limit", 1, 1, true, SetQueryLimit,
      [](const C& c) { return std::to_string(c.query_limit_bytes); }},
     {"cluster-config-file", 1, 1, false, SetText<&C::nodes_conf>, GetText<&C::nodes_conf>},
     {"cluster-enabled", 1, 1, false, SetYesNo<&C::cluster_enabled>, GetYesNo<&C::cluster_enabled>},
     {"cluster-port", 1, 1, false, SetPort<&C::bus_port>, GetPort<&C::bus_port>},
-    {"dir", 1, 1, false, SetText<&C::directory>, GetText<&C::directory>},
-    {"enable-debug-command", 1, 1, false, SetNamed<&C::debug_access, kDebugWords>,
-     GetNamed<&C::debug_access, kDebugWords>},
+    {"dir", 1, 1, true, SetText<&C::directory>, GetText<&C::directory>},
+    {"enable-debug-command", 1, 1, false, SetNamed<&C::debug_access, kAccessWords>,
+     GetNamed<&C::debug_access, kAccessWords>},
+    {"enable-protected-configs", 1, 1, false, SetNamed<&C::protected_access, kAccessWords>,
+     GetNamed<&C::protected_access, kAccessWords>},
     {"gossamer-failover-without-data", 1, 1, false, SetYesNo<&C::failover_without_data>,
      GetYesNo<&C::failover_without_data>},
     {"gossamer-record-inputs", 1, 1, false, SetText<&C::record_inputs>, GetText<&C::record_inputs>},
@@ -244,7 +267,9 @@ constexpr Directive kServerDirectives[] = {
      [](const C& c) { return std::to_string(c.record_bytes >> 20); }},
     {"gossamer-rules", 1, 1, false, SetRules, GetText<&C::rules>},
     {"hash-seed", 1, 1, false, SetText<&C::hash_seed>, GetText<&C::hash_seed>},
-    {"io-threads", 1, 1, false, SetInteger<&C::io_threads, 1, kMostThreads>,
+    {"hide-user-data-from-log", 1, 1, true, SetYesNo<&C::hides_user_data>,
+     GetYesNo<&C::hides_user_data>},
+    {"io-threads", 1, 1, true, SetInteger<&C::io_threads, 1, kMostThreads>,
      GetInteger<&C::io_threads>},
     {"log-format", 1, 1, true, SetNamed<&C::log_format, kLogFormats>,
      GetNamed<&C::log_format, kLogFormats>},
@@ -262,12 +287,16 @@ constexpr Directive kServerDirectives[] = {
     {"port", 1, 1, true, SetPort<&C::port>, GetPort<&C::port>},
     {"primaryauth", 1, 1, true, SetText<&C::primary_auth>, GetText<&C::primary_auth>},
     {"primaryuser", 1, 1, true, SetText<&C::primary_user>, GetText<&C::primary_user>},
+    {"proc-title-template", 1, 1, true, SetTitleTemplate, GetTitleTemplate},
     {"protected-mode", 1, 1, true, SetYesNo<&C::protected_mode>, GetYesNo<&C::protected_mode>},
     {"rename-command", 2, 2, false, SetRenamedCommand, GetRenamedCommands},
+    {"repl-diskless-load", 1, 1, true, SetNamed<&C::sync_load, kSyncLoads>,
+     GetNamed<&C::sync_load, kSyncLoads>},
     {"repl-mptcp", 1, 1, false, SetYesNo<&C::multipath_to_primary>,
      GetYesNo<&C::multipath_to_primary>},
     {"replicaof", 2, 2, false, SetReplicaOf, GetReplicaOf},
     {"requirepass", 1, 1, true, SetText<&C::requirepass>, GetText<&C::requirepass>},
+    {"set-proc-title", 1, 1, false, SetYesNo<&C::sets_title>, GetYesNo<&C::sets_title>},
     {"tcp-keepalive", 1, 1, true, SetInteger<&C::tcp_keepalive_s, 0, kMostSeconds>,
      GetInteger<&C::tcp_keepalive_s>},
     {"timeout", 1, 1, true, SetInteger<&C::idle_timeout_s, 0, kMostSeconds>,

@@ -1,7 +1,11 @@
 #include "tools/gossamer_server/dump_saver.h"
 
+#include <unistd.h>
+
 #include <algorithm>
+#include <chrono>
 #include <semaphore>
+#include <thread>
 #include <utility>
 
 #include "core/base/strings.h"
@@ -17,6 +21,10 @@ constexpr Duration kAfterFailure = Seconds(5);
 
 }  // namespace
 
+std::string UnfinishedDumpPath(const ServerConfig& config) {
+  return StoredPath(config, "temp-" + std::to_string(::getpid()) + ".rdb");
+}
+
 DumpSaver::DumpSaver(const ServerConfig& config, DataState* data, EventLoop* loop, Log* log)
     : config_(config), data_(*data), loop_(*loop), log_(*log) {}
 
@@ -31,6 +39,11 @@ void DumpSaver::Begin() {
 }
 
 bool DumpSaver::Step() {
+  if (std::exchange(flushed_, false) && data_.complete) {
+    // Nobody is to wait for keys that came behind the flush.
+    scheduled_ = data_.keys.size() != 0 || data_.snapshot_under_way;
+    if (!scheduled_) SaveNow();
+  }
   if (dump_ == nullptr && scheduled_ && !data_.snapshot_under_way) Begin();
   return dump_ != nullptr && dump_->Step();
 }
@@ -62,7 +75,7 @@ bool DumpSaver::Abort() {
   return any;
 }
 
-std::string DumpSaver::SaveNow() {
+std::string DumpSaver::SaveNow(Duration delay) {
   // The server may end while a dump is made. Keys can be in one at a time only, and both would
   // write the same file.
   Cancel();
@@ -70,16 +83,20 @@ std::string DumpSaver::SaveNow() {
   std::binary_semaphore written(0);
   std::string failure;
   {
-    DumpWriter writer(DumpPath(config_), [&](std::string error) {
-      failure = std::move(error);
-      written.release();
-    });
+    DumpWriter writer(
+        DumpPath(config_),
+        [&](std::string error) {
+          failure = std::move(error);
+          written.release();
+        },
+        UnfinishedDumpPath(config_));
     Snapshot snapshot(&data_.keys, DumpOptions(config_, data_));
     bool more = true;
     while (more) {
       more = snapshot.Step(kStepKeys);
       if (!more || snapshot.waiting_bytes() > kPieceBytes) writer.Add(snapshot.Take());
     }
+    std::this_thread::sleep_for(std::chrono::microseconds(delay.us));
     writer.Finish();
     written.acquire();
   }

@@ -17,6 +17,9 @@
 
 namespace gossamer::server {
 
+// Returns the file that SaveNow writes until it is whole.
+std::string UnfinishedDumpPath(const ServerConfig& config);
+
 class DumpSaver {
  public:
   // All of them outlive the saver.
@@ -35,8 +38,10 @@ class DumpSaver {
   void Cancel();
   // Gives up any save that is under way or scheduled. Returns whether there was one.
   bool Abort();
-  // Saves everything before it returns: nothing, or why it failed.
-  std::string SaveNow();
+  // Saves everything before it returns: nothing, or why it failed. It takes `delay` longer.
+  std::string SaveNow(Duration delay = {});
+  // Has the emptied data saved when the turn ends, if there are save points.
+  void AfterFlush() { flushed_ = !config_.save_points.empty(); }
   // Begins a save if one is due by the save points.
   void CheckSavePoints();
 
@@ -49,6 +54,7 @@ class DumpSaver {
   Log& log_;
   std::unique_ptr<BackgroundDump> dump_;
   bool scheduled_ = false;
+  bool flushed_ = false;
   uint64_t changes_at_cut_ = 0;
   Instant began_;
   Instant failed_at_;

@@ -17,9 +17,10 @@ std::string ErrorText(const std::string& what) { return what + ": " + std::strer
 
 }  // namespace
 
-DumpWriter::DumpWriter(std::string path, Done done)
+DumpWriter::DumpWriter(std::string path, Done done, std::string temporary)
     : path_(std::move(path)),
-      temporary_(path_ + ".tmp-" + std::to_string(::getpid())),
+      temporary_(temporary.empty() ? path_ + ".tmp-" + std::to_string(::getpid())
+                                   : std::move(temporary)),
       done_(std::move(done)),
       thread_([this] { Run(); }) {}
 

@@ -21,7 +21,8 @@ class DumpWriter {
   // Is told when the dump is on disk: nothing, or why it is not.
   using Done = std::function<void(std::string error)>;
 
-  DumpWriter(std::string path, Done done);
+  // `temporary` is the new file; without one its name is made of `path`.
+  DumpWriter(std::string path, Done done, std::string temporary = "");
   // Gives the dump up unless Finish was called; waits for the thread.
   ~DumpWriter();
   DumpWriter(const DumpWriter&) = delete;

@@ -25,7 +25,8 @@ HostCommands::HostCommands(ServerConfig* config, BusHost* bus, asio::io_context*
       io_(io),
       log_(*log),
       shutdown_(
-          *config, log, [this] { return SaveAtEnd(); }, std::move(shutdown)),
+          *config, log, [this](const DataState& data) { return SaveAtEnd(data); },
+          std::move(shutdown)),
       handover_(config, log, [this](DataState* data) { FollowConfigured(data); }),
       started_(SampleClocks()),
       run_id_(RandomHex40()) {}
@@ -73,6 +74,7 @@ void HostCommands::RunInfo(Call& call) {
   facts.clock = &parts_.clients->clock();
   facts.in_sync = parts_.primary->up();
   facts.receives_dump = parts_.primary->loading();
+  facts.held_stream_bytes = static_cast<int64_t>(parts_.primary->held_bytes());
   facts.same_history = parts_.primary->reloading();
   if (parts_.primary->fresh().us != kLongAgo) {
     facts.primary_silent_s = (call.data.now.mono - parts_.primary->fresh()).us / 1'000'000;
@@ -96,9 +98,7 @@ void HostCommands::RunInfo(Call& call) {
 }
 
 void HostCommands::RunDebug(Call& call) {
-  const bool allowed = config_.debug_access == DebugAccess::kYes ||
-                       (config_.debug_access == DebugAccess::kLocal && call.session.local);
-  if (!allowed) {
+  if (!Admits(config_.debug_access, call.session.local)) {
     return call.reply.Error(
         "ERR DEBUG command not allowed. If the enable-debug-command option is set to \"local\", "
         "you can run it from a local connection, otherwise you need to set this option in the "
@@ -107,44 +107,72 @@ void HostCommands::RunDebug(Call& call) {
   const std::string what = Lower(call.words[1]);
   if (what == "reload" || (what == "loadaof" && call.words.size() == 2)) return Reload(call);
   if (what == "restart") return Restart(call);
+  if (what == "config-rewrite-force-all" && call.words.size() == 2) {
+    if (ConfigRewrite(call, /*all=*/true)) call.reply.Simple("OK");
+    return;
+  }
   RunDebugCommand(call, call.data.loading ? nullptr : bus_, io_, &log_);
 }
 
 void HostCommands::Restart(Call& call) {
   if (call.session.in_exec) return call.reply.Error("ERR No restart within a transaction");
-  if (config_.file.empty() || ConfigRewrite(call)) {
+  if (config_.file.empty() || ConfigRewrite(call, /*all=*/false)) {
     shutdown_.Ask(call, {.now = true, .force = true, .restart = true});
   }
 }
 
+void HostCommands::RefuseReload(Call& call, const absl::Status& why) {
+  log_.Warning(ToStd(why.message()));
+  const std::string file = IsWord(call.words[1], "loadaof") ? "append-only file" : "RDB dump";
+  call.reply.Error("ERR Error trying to load the " + file + ": " + std::string(why.message()));
+}
+
 void HostCommands::Reload(Call& call) {
-  if (call.words.size() > 2 && (call.words.size() > 3 || !IsWord(call.words[2], "nosave"))) {
-    return call.reply.Error("ERR DEBUG RELOAD has no other option than NOSAVE");
+  const auto options = call.words.subspan(2);
+  const auto count = [&options](std::string_view option) {
+    return std::ranges::count_if(options, [&](std::string_view w) { return IsWord(w, option); });
+  };
+  if (count("nosave") + count("noflush") + count("merge") != std::ssize(options)) {
+    return call.reply.Error("ERR DEBUG RELOAD has no other options than MERGE, NOFLUSH and NOSAVE");
   }
+  const bool of_aof = IsWord(call.words[1], "loadaof");
   std::vector<StartFile> files = {{DumpPath(config_), StartFile::Kind::kDump}};
   std::string error;
-  if (IsWord(call.words[1], "loadaof")) {
+  if (of_aof) {
     parts_.append_only->Write();
     files = parts_.append_only->FilesToLoad(true).value_or(files);
     if (files[0].kind == StartFile::Kind::kDump) error = "There is no append-only file";
-  } else if (call.words.size() == 2) {
+  } else if (count("nosave") == 0) {
     BeforeFlush();
     error = parts_.saver->SaveNow();
   }
   if (!error.empty()) return call.reply.Error("ERR " + error);
-  BeforeFlush();
-  for (uint32_t i = 0; i < call.data.keys.databases(); ++i) call.data.keys.Clear({i});
-  call.data.scripting.libraries.Clear();
-  call.data.migrations.OnFlush(SlotSet::All());
   StartLoader loader(config_, std::move(files), &call.data, this, parts_.storage);
+  const absl::Status readable = of_aof ? absl::OkStatus() : loader.CheckDumpVersion();
+  if (!readable.ok()) return RefuseReload(call, readable);
+  BeforeFlush();
+  if (count("noflush") == 0) {
+    for (uint32_t i = 0; i < call.data.keys.databases(); ++i) call.data.keys.Clear({i});
+    call.data.scripting.libraries.Clear();
+  } else {
+    loader.KeepLibraries(count("merge") != 0);
+  }
+  call.data.migrations.OnFlush(SlotSet::All());
+  const bool was_loading = std::exchange(call.data.loading, true);
+  reloads_for_ = call.session.id;
   const absl::Status loaded = loader.Finish();
-  loaded.ok() ? call.reply.Simple("OK") : call.reply.Error("ERR " + std::string(loaded.message()));
+  reloads_for_.reset();
+  call.data.loading = was_loading;
+  loaded.ok() ? call.reply.Simple("OK") : RefuseReload(call, loaded);
 }
 
-bool HostCommands::SaveAtEnd() {
+bool HostCommands::SaveAtEnd(const DataState& data) {
   // Keys can be in one snapshot at a time only.
   BeforeFlush();
-  return parts_.saver->SaveNow().empty();
+  // Tests slow dumps down, and may have done so for ever. The server is to end all the same.
+  const auto keys = static_cast<int64_t>(std::min<uint64_t>(data.keys.size(), INT32_MAX));
+  const Duration delay = std::min(Micros(config_.data.key_save_delay_us) * keys, Seconds(1));
+  return parts_.saver->SaveNow(delay).empty();
 }
 
 // Nobody waits for the bus.
@@ -174,7 +202,7 @@ bool HostCommands::WhileScriptRuns(Call& call, uint64_t /*steps*/, RunningScript
   const int64_t threshold_ms = config_.busy_script_ms;
   if (threshold_ms == 0 || running->runs_for < Millis(threshold_ms)) return true;
   // The primary's stream and files have no client; they have to be obeyed first.
-  ClientConnection* const client = parts_.clients->Find(call.session.id);
+  ClientConnection* const client = parts_.clients->Find(reloads_for_.value_or(call.session.id));
   if (client != nullptr) {
     if (!std::exchange(running->slow, true)) {
       running->words.assign(call.words.begin(), call.words.end());
@@ -207,6 +235,11 @@ void HostCommands::BeforeFlush() {
   parts_.saver->Cancel();
   parts_.append_only->BeforeFlush();
   parts_.feeds->Cancel();
+}
+
+void HostCommands::AfterFlushAll() {
+  // A file that is loaded tells of a flush of the past.
+  if (*parts_.loader == nullptr && !reloads_for_) parts_.saver->AfterFlush();
 }
 
 void HostCommands::CancelSave(Call& call) {
@@ -276,7 +309,7 @@ void HostCommands::ReplicaOf(Call& call) {
   const std::vector<std::string> directive = {"replicaof", std::string(call.words[1]),
                                               std::string(call.words[2])};
   const absl::Status applied = ApplyDirective(directive, &config_);
-  if (!applied.ok()) return call.reply.Error("ERR " + std::string(applied.message()));
+  if (!applied.ok()) return call.reply.Error("ERR Invalid master port");
   FollowConfigured(&call.data);
   call.reply.Simple("OK");
 }

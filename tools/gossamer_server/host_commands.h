@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -22,6 +23,7 @@
 #include "tools/gossamer_server/handover.h"
 #include "tools/gossamer_server/log.h"
 #include "tools/gossamer_server/migrate.h"
+#include "tools/gossamer_server/migration_host.h"
 #include "tools/gossamer_server/primary_link.h"
 #include "tools/gossamer_server/process_files.h"
 #include "tools/gossamer_server/replica_feeds.h"
@@ -48,6 +50,7 @@ class HostCommands final : public CommandHost {
     const std::unique_ptr<StartLoader>* loader = nullptr;  // null while nothing is loaded
     const EventLoop* loop = nullptr;
     std::function<void()> note_progress;  // tells the bus that clients are served
+    MigrationHost* migrations = nullptr;
   };
   // To be called before any command runs.
   void Connect(Parts parts) { parts_ = std::move(parts); }
@@ -63,6 +66,7 @@ class HostCommands final : public CommandHost {
                           const std::vector<SlotKeys>& keys) override;
   std::optional<KnownNode> FindNode(std::string_view id) override;
   std::vector<Session*> sessions() override { return parts_.clients->sessions(); }
+  std::vector<Session*> exports() override { return parts_.migrations->sessions(); }
   void End(Session* session) override { parts_.clients->End(session); }
   bool EndPrimaryLink() override;
   void ShowMonitors(std::string_view line) override { parts_.clients->ShowMonitors(line); }
@@ -72,6 +76,7 @@ class HostCommands final : public CommandHost {
   void PublishToNodes(bool sharded, std::string_view channel, std::string_view message) override;
   void Discard(std::unique_ptr<Keyspace> keys) override;
   void BeforeFlush() override;
+  void AfterFlushAll() override;
   void RunConfig(Call& call) override;
   void RunInfo(Call& call) override;
   void RunDebug(Call& call) override;
@@ -87,19 +92,22 @@ class HostCommands final : public CommandHost {
                  absl::FunctionRef<const Command*()> run) override;
 
  private:
-  bool SaveAtEnd();
+  bool SaveAtEnd(const DataState& data);
   void CancelSave(Call& call);
   void RewriteAppendOnlyFile(Call& call);
   // DEBUG RELOAD and DEBUG LOADAOF.
   void Reload(Call& call);
+  void RefuseReload(Call& call, const absl::Status& why);
   // DEBUG RESTART.
   void Restart(Call& call);
   void ReplicaOf(Call& call);
   void ConfigGet(Call& call);
   void ConfigSet(Call& call);
+  // Applies the words of CONFIG SET to *next. Returns false after an error reply.
+  bool ReadSettings(Call& call, ServerConfig* next, std::set<std::string>* seen);
   void Reconfigure(ServerConfig next, DataState* data);
-  // Returns false after an error reply.
-  bool ConfigRewrite(Call& call);
+  // Returns false after an error reply. With `all` the file gets the defaults, too.
+  bool ConfigRewrite(Call& call, bool all);
 
   ServerConfig& config_;
   BusHost* bus_;
@@ -113,6 +121,7 @@ class HostCommands final : public CommandHost {
   BackgroundThread freeing_;
   Now started_;
   std::string run_id_;
+  std::optional<uint64_t> reloads_for_;  // the client whose DEBUG command loads files
 };
 
 }  // namespace gossamer::server

@@ -10,6 +10,7 @@
 #include <cstdlib>
 #include <fstream>
 
+#include "core/commands/eviction.h"
 #include "core/resp/double_text.h"
 #include "tools/gossamer_server/server_clock.h"
 
@@ -143,15 +144,16 @@ void AddMemory(const ServerFacts& facts, const ServerConfig& config, const DataS
                Sections* out) {
   const uint64_t resident = ResidentBytes();
   const uint64_t keys = data.keys.memory_bytes();
-  const uint64_t peak = std::max(keys, data.stats.most_memory);
-  // Tools compare it with maxmemory, which is a limit for the keys.
-  out->Count("used_memory", keys);
-  out->Add("used_memory_human", Human(keys));
+  const uint64_t peak = std::max(keys, data.stats.most_memory) + kEmptyServerBytes;
+  // Tools compare it with maxmemory, so it is what that limits.
+  const uint64_t used = keys + kEmptyServerBytes;
+  out->Count("used_memory", used);
+  out->Add("used_memory_human", Human(used));
   out->Count("used_memory_rss", resident);
   out->Add("used_memory_rss_human", Human(resident));
   out->Count("used_memory_peak", peak);
   out->Add("used_memory_peak_human", Human(peak));
-  out->Add("used_memory_overhead", 0);
+  out->Count("used_memory_overhead", kEmptyServerBytes);
   out->Count("used_memory_dataset", keys);
   AddScripts(data.scripting, out);
   out->Count("maxmemory", data.options.max_memory);
@@ -161,7 +163,7 @@ void AddMemory(const ServerFacts& facts, const ServerConfig& config, const DataS
   out->Add("maxmemory_policy", policy);
   std::array<char, 32> ratio{};
   std::snprintf(ratio.data(), ratio.size(), "%.2f",
-                static_cast<double>(resident) / static_cast<double>(std::max<uint64_t>(keys, 1)));
+                static_cast<double>(resident) / static_cast<double>(used));
   out->Add("mem_fragmentation_ratio", ratio.data());
   const auto log_bytes = static_cast<uint64_t>(data.log.end() - data.log.begin());
   out->Count("mem_replication_backlog", log_bytes);
@@ -259,6 +261,17 @@ void AddStats(const ServerStats& port, const DataState& state, Sections* out) {
   }
 }
 
+void AddTurns(const ServerFacts& facts, const DataState& data, Sections* out) {
+  const ServerStats& stats = facts.stats;
+  const uint64_t turns_per_s = stats.turns_per_s.value();
+  out->Count("eventloop_cycles", stats.turns);
+  out->Count("eventloop_duration_sum", stats.turn_ns / 1000);
+  out->Add("eventloop_duration_cmd_sum", facts.clock->MicrosOf(data.stats.command_ticks));
+  out->Count("instantaneous_eventloop_cycles_per_sec", turns_per_s);
+  out->Count("instantaneous_eventloop_duration_usec",
+             turns_per_s == 0 ? 0 : stats.turn_ns_per_s.value() / turns_per_s / 1000);
+}
+
 void AddReplication(const ServerFacts& facts, const DataState& data, Sections* out) {
   const int64_t offset = data.log.end();
   out->Add("role", data.replica ? "slave" : "master");
@@ -269,7 +282,7 @@ void AddReplication(const ServerFacts& facts, const DataState& data, Sections* o
     out->Add("master_last_io_seconds_ago", facts.in_sync ? facts.primary_silent_s : -1);
     if (!facts.in_sync) out->Add("master_link_down_since_seconds", facts.primary_silent_s);
     out->Add("master_sync_in_progress", facts.receives_dump ? 1 : 0);
-    out->Add("slave_read_repl_offset", offset);
+    out->Add("slave_read_repl_offset", offset + facts.held_stream_bytes);
     out->Add("slave_repl_offset", offset);
     out->Add("slave_priority", 100);
     out->Add("slave_read_only", data.options.replica_read_only ? 1 : 0);
@@ -390,7 +403,10 @@ std::string InfoText(const ServerFacts& facts, const ServerConfig& config, const
   if (out.Begin("Clients")) AddClients(facts, config, data, &out);
   if (out.Begin("Memory")) AddMemory(facts, config, data, &out);
   if (out.Begin("Persistence")) AddPersistence(facts, data, &out);
-  if (out.Begin("Stats")) AddStats(facts.stats, data, &out);
+  if (out.Begin("Stats")) {
+    AddStats(facts.stats, data, &out);
+    AddTurns(facts, data, &out);
+  }
   if (out.Begin("Replication")) AddReplication(facts, data, &out);
   if (out.Begin("CPU")) AddCpu(&out);
   if (out.Begin("Commandstats", true)) AddCommandStats(facts, data, &out);

@@ -43,6 +43,7 @@ struct ServerFacts {
   // Of a replica's link to its primary.
   bool in_sync = false;
   bool receives_dump = false;
+  int64_t held_stream_bytes = 0;  // that wait for the end of a pause
   int64_t primary_silent_s = -1;  // since its last byte; -1: no link
   std::string_view failover = "no-failover";
   int64_t saving_s = -1;       // that the dump under way has taken; -1: there is none

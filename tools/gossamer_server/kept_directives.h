@@ -12,9 +12,8 @@ namespace gossamer::server {
 
 struct KeptDirective {
   std::string_view name;
-  std::string_view fallback;   // its value while nobody sets it
-  bool fixed = false;          // not by CONFIG SET
-  bool several_words = false;  // else the value is one word, which may hold blanks
+  std::string_view fallback;  // its value while nobody sets it
+  bool fixed = false;         // not by CONFIG SET
 };
 
 struct DirectiveAlias {

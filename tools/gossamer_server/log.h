@@ -40,6 +40,7 @@ class Log {
   }
   // Sets what the lines say of the process: 'M' or 'S'.
   void SetRole(char role) { role_ = role; }
+  bool Shows(LogLevel level) const { return level >= level_; }
   void Write(LogLevel level, std::string_view text);
   void Notice(std::string_view text) { Write(LogLevel::kNotice, text); }
   void Warning(std::string_view text) { Write(LogLevel::kWarning, text); }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
+#include <climits>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -28,6 +29,7 @@
 #include "tools/gossamer_server/data_host.h"
 #include "tools/gossamer_server/log.h"
 #include "tools/gossamer_server/process_files.h"
+#include "tools/gossamer_server/process_title.h"
 #include "tools/gossamer_server/server_config.h"
 
 namespace gossamer::server {
@@ -64,6 +66,15 @@ std::string Unquoted(const std::string& word) {
   return quoted && SplitQuotedWords(word, &words) && words.size() == 1 ? words[0] : word;
 }
 
+// Shows how the words were grouped, as a forgotten value makes the next directive one.
+std::string DirectiveShown(const std::vector<std::string>& directive) {
+  const std::string name = Lower(directive[0]);
+  const bool secret = name == "user" || name.ends_with("pass") || name.ends_with("auth");
+  std::string shown = directive[0];
+  for (size_t i = 1; i < directive.size() && !secret; ++i) shown += " " + QuoteWord(directive[i]);
+  return "'" + shown + "'";
+}
+
 // Applies the directives of the command line. Each is `--name word...`, up to the next `--`.
 absl::Status ApplyArguments(const std::vector<std::string>& words, ServerConfig* config) {
   for (size_t at = 0; at < words.size();) {
@@ -83,7 +94,7 @@ absl::Status ApplyArguments(const std::vector<std::string>& words, ServerConfig*
       directive.push_back(Unquoted(words[at]));
     }
     if (const absl::Status applied = ApplyDirective(directive, config); !applied.ok()) {
-      return absl::InvalidArgumentError("--" + directive[0] + ": " +
+      return absl::InvalidArgumentError("command line, " + DirectiveShown(directive) + ": " +
                                         std::string(applied.message()));
     }
   }
@@ -96,6 +107,8 @@ absl::StatusOr<ServerConfig> ReadConfig(std::vector<std::string> words) {
   if (!words.empty() && !words[0].starts_with("--")) {
     read = ApplyConfigFile(words[0], &config);
     words.erase(words.begin());
+    // Words behind the file are read as one more line of it.
+    if (!words.empty() && !words[0].starts_with("--")) words[0].insert(0, "--");
   }
   if (read.ok()) read = ApplyArguments(words, &config);
   if (read.ok()) read = FinishConfig(&config);
@@ -133,12 +146,20 @@ void FitDescriptors(ServerConfig* config, Log* log) {
   config->max_clients = static_cast<int64_t>(std::max<rlim_t>(left, 1));
 }
 
+// The file that the last save writes until it is whole, for the handler of the second signal.
+char unfinished_dump[PATH_MAX];
+
+void EndAtOnce(int /*signal*/) {
+  ::unlink(unfinished_dump);
+  std::_Exit(kForced);
+}
+
 // Signals asks the server to end in order at the first SIGTERM or SIGINT, and ends it at once at
 // the second. It ignores SIGHUP and SIGUSR1.
 class Signals {
  public:
-  Signals(asio::io_context* io, Log* log, std::function<void(int)> end)
-      : set_(*io), log_(log), end_(std::move(end)) {
+  Signals(const ServerConfig& config, asio::io_context* io, Log* log, std::function<void(int)> end)
+      : config_(config), set_(*io), log_(log), end_(std::move(end)) {
     Begin();
   }
 
@@ -159,14 +180,15 @@ class Signals {
       }
       // The second signal must work even if the last save hangs. Whoever reads the line below may
       // send it right away, so its handler is set first.
-      for (const int again : {SIGINT, SIGTERM}) {
-        std::signal(again, [](int) { std::_Exit(kForced); });
-      }
+      std::snprintf(unfinished_dump, sizeof(unfinished_dump), "%s",
+                    UnfinishedDumpPath(config_).c_str());
+      for (const int again : {SIGINT, SIGTERM}) std::signal(again, EndAtOnce);
       log_->Notice("Received signal " + std::to_string(number) + ", scheduling shutdown...");
       end_(number);
     });
   }
 
+  const ServerConfig& config_;
   asio::signal_set set_;
   Log* log_;
   std::function<void(int)> end_;
@@ -225,7 +247,7 @@ int Serve(const char* program, ServerConfig* config) {
   }
   // Not before the port is this server's: the file may be that of another one.
   const PidFile pid_file(*config, &log);
-  Signals signals(&io, &log,
+  Signals signals(*config, &io, &log,
                   [&](int number) { data.AskToEnd(number, [&signals] { signals.Begin(); }); });
   LogKept(*config, &log);
   io.run();
@@ -260,9 +282,14 @@ int Main(int argc, char** argv) {
   }
   auto config = ReadConfig(words);
   if (!config.ok()) return Fail(config.status(), kUsage);
-  const int code = Serve(argv[0], &*config);
+  std::vector<std::string> again(argv, argv + argc);
+  PrepareTitle(argc, argv);
+  ShowTitle(*config);
+  const int code = Serve(again[0].c_str(), &*config);
   if (code != kRestart) return code;
-  ::execvp(argv[0], argv);
+  std::vector<char*> arguments(again.size() + 1);
+  std::ranges::transform(again, arguments.begin(), [](std::string& word) { return word.data(); });
+  ::execvp(arguments[0], arguments.data());
   return Fail(absl::UnavailableError(std::string("cannot restart: ") + std::strerror(errno)),
               kEnvironment);
 }

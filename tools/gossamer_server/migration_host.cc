@@ -14,6 +14,7 @@
 #include "tools/gossamer_server/dump_pace.h"
 #include "tools/gossamer_server/outbound_socket.h"
 #include "tools/gossamer_server/server_clock.h"
+#include "tools/gossamer_server/sockets.h"
 
 namespace gossamer::server {
 
@@ -26,6 +27,11 @@ class MigrationHost::Link final : public Watched {
         socket_(&owner->loop_, this) {}
 
   const SlotExport& slot_export() const { return export_; }
+  // Returns null while there is no connection.
+  Session* session() {
+    session_.output_bytes = export_.unsent().size();
+    return socket_.open() ? &session_ : nullptr;
+  }
 
   void OnReady(Readiness ready) override {
     if (!socket_.open() || !export_.needs_connection()) return;
@@ -64,6 +70,10 @@ class MigrationHost::Link final : public Watched {
     }
     const absl::Status opened = socket_.Open(to, owner_.config_);
     if (!opened.ok()) export_.OnLost(ToStd(opened.message()));
+    session_.id = owner_.clients_.NewId();
+    session_.exports_slots = true;
+    session_.address = AddressText(to);
+    session_.since = session_.last_command = owner_.data_.now.mono;
   }
 
   void Read() {
@@ -72,6 +82,7 @@ class MigrationHost::Link final : public Watched {
     if (got < 0 && (errno == EAGAIN || errno == EINTR)) return;
     if (got < 0) return export_.OnLost(socket_.transport().Failure());
     if (got == 0) return export_.OnLost("it hung up, and its list of migrations may say why");
+    session_.net_in += static_cast<uint64_t>(got);
     export_.OnBytes({buffer.data(), static_cast<size_t>(got)});
     // There may be more, of which nobody will tell.
     socket_.Want(blocked_);
@@ -83,7 +94,10 @@ class MigrationHost::Link final : public Watched {
       if (put < 0 && errno != EAGAIN && errno != EINTR) {
         return export_.OnLost(socket_.transport().Failure());
       }
-      export_.OnSent(static_cast<size_t>(std::max<ssize_t>(put, 0)));
+      const auto sent = static_cast<size_t>(std::max<ssize_t>(put, 0));
+      export_.OnSent(sent);
+      session_.net_out += sent;
+      session_.last_command = owner_.data_.now.mono;
     }
     const bool blocked = !export_.unsent().empty();
     if (std::exchange(blocked_, blocked) != blocked) socket_.Want(blocked);
@@ -93,12 +107,13 @@ class MigrationHost::Link final : public Watched {
   SlotExport export_;
   OutboundSocket socket_;
   DumpPace pace_;
+  Session session_;
   bool blocked_ = false;
 };
 
 MigrationHost::MigrationHost(const ServerConfig& config, DataState* data, CommandHost* host,
-                             EventLoop* loop, Log* log)
-    : config_(config), data_(*data), host_(host), loop_(*loop), log_(*log) {}
+                             ClientPort* clients, EventLoop* loop, Log* log)
+    : config_(config), data_(*data), host_(host), clients_(*clients), loop_(*loop), log_(*log) {}
 
 MigrationHost::~MigrationHost() = default;
 
@@ -123,6 +138,14 @@ Instant MigrationHost::Step() {
   if (migrations.under_way().empty() || data_.replica) return kNever;
   // What clients of other threads do begins no turn here.
   return data_.now.mono + Millis(more ? 0 : 5);
+}
+
+std::vector<Session*> MigrationHost::sessions() {
+  std::vector<Session*> all;
+  for (const auto& [name, link] : links_) {
+    if (Session* session = link->session()) all.push_back(session);
+  }
+  return all;
 }
 
 int64_t MigrationHost::needed() const {

@@ -9,9 +9,11 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "core/commands/command_host.h"
 #include "core/commands/data_state.h"
+#include "tools/gossamer_server/client_port.h"
 #include "tools/gossamer_server/event_loop.h"
 #include "tools/gossamer_server/log.h"
 #include "tools/gossamer_server/server_config.h"
@@ -21,14 +23,16 @@ namespace gossamer::server {
 class MigrationHost {
  public:
   // All of them outlive this.
-  MigrationHost(const ServerConfig& config, DataState* data, CommandHost* host, EventLoop* loop,
-                Log* log);
+  MigrationHost(const ServerConfig& config, DataState* data, CommandHost* host, ClientPort* clients,
+                EventLoop* loop, Log* log);
   ~MigrationHost();
 
   // To be called at the end of each turn. Returns when it wants the next one.
   Instant Step();
   // The position from which the replication log has to be kept.
   int64_t needed() const;
+  // The connections of exports, as CLIENT LIST shows them. To be called on any thread.
+  std::vector<Session*> sessions();
 
  private:
   class Link;
@@ -36,6 +40,7 @@ class MigrationHost {
   const ServerConfig& config_;
   DataState& data_;
   CommandHost* host_;
+  ClientPort& clients_;
   EventLoop& loop_;
   Log& log_;
   std::map<std::string, std::unique_ptr<Link>> links_;  // by the name of the export

@@ -14,6 +14,7 @@ namespace gossamer::server {
 absl::Status OutboundSocket::Open(const asio::ip::tcp::endpoint& to, const ServerConfig& config) {
   descriptor_ = OpenSocket(to.protocol().family(), config.multipath_to_primary);
   if (descriptor_ < 0) return absl::UnavailableError(std::strerror(errno));
+  BindSource(descriptor_, to, config);
   transport_.Begin(descriptor_, config.replication_tls(), TlsRole::kConnect);
   const auto size = static_cast<socklen_t>(to.size());
   if (::connect(descriptor_, to.data(), size) != 0 && errno != EINPROGRESS) {

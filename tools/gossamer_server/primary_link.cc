@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "absl/status/status.h"
+#include "core/commands/data_orders.h"
 #include "tools/gossamer_server/bus_link.h"
+#include "tools/gossamer_server/random_id.h"
 
 namespace gossamer::server {
 namespace {
@@ -12,6 +14,8 @@ namespace {
 constexpr size_t kReadBytes = size_t{256} << 10;
 // So many reads a turn, so that clients are served while a dump arrives.
 constexpr int kReadsPerTurn = 4;
+// More of the stream waits at the primary while this replica is paused.
+constexpr size_t kMostHeldBytes = size_t{16} << 20;
 constexpr Instant kLongBefore{kLongAgo};
 
 }  // namespace
@@ -56,6 +60,7 @@ void PrimaryLink::End() {
   session_.reset();
   stream_ = nullptr;
   out_.clear();
+  held_ = {};
   data_.primary.state = "connect";
 }
 
@@ -119,44 +124,67 @@ void PrimaryLink::Greet(Readiness ready) {
 
 void PrimaryLink::Read() {
   for (int i = 0; i < kReadsPerTurn && socket_.open(); ++i) {
+    if (held_.size() >= kMostHeldBytes) return;
     const ssize_t got = socket_.transport().Read(buffer_.get(), kReadBytes);
     if (got < 0 && (errno == EAGAIN || errno == EINTR)) return;
     if (got < 0) return Lost(socket_.transport().Failure());
     if (got == 0) return Lost("the primary ended it");
     heard_ = data_.now.mono;
     data_.stats.replication_in_bytes += static_cast<uint64_t>(got);
-    const bool was_loading = loading();
-    const bool was_up = up();
-    std::string out;
-    const absl::Status taken = session_->Feed({buffer_.get(), static_cast<size_t>(got)}, &out);
-    if (!taken.ok()) {
-      refused_ = taken.code() == absl::StatusCode::kFailedPrecondition;
-      return Lost(std::string(taken.message()));
-    }
-    data_.primary.state = up() ? "connected" : loading() ? "sync" : "handshake";
-    if (!was_loading && loading()) log_.Notice("PRIMARY <-> REPLICA sync: a dump arrives");
-    if (!was_up && up()) {
-      full_sync_ = false;
-      hand_over_ = false;
-      log_.Notice("PRIMARY <-> REPLICA sync: in step at offset " + std::to_string(data_.log.end()));
-    }
-    const std::string problem = stream_->TakeProblem();
-    if (!problem.empty()) {
-      log_.Warning("This replica keeps no data and is never elected: " + problem);
-    }
-    if (const std::string failure = stream_->TakeFailure(); !failure.empty()) {
-      log_.Warning("A command of the primary failed here, so the data may differ: " + failure);
-    }
-    // The primary may be gone already, and the answer then ends the link.
-    const bool takes_over = stream_->TakeFailoverRequest();
-    Write(out);
-    if (takes_over) {
-      log_.Notice("The primary shuts down and leaves its slots to this replica");
-      take_over_();
+    const std::string_view bytes(buffer_.get(), static_cast<size_t>(got));
+    if (holds() || !held_.empty()) {
+      held_ += bytes;
+    } else {
+      Take(bytes);
     }
   }
   // There may be more, of which nobody will tell.
   if (socket_.open()) socket_.Want(!out_.empty());
+}
+
+void PrimaryLink::Take(std::string_view bytes) {
+  const bool was_loading = loading();
+  const bool was_up = up();
+  std::string out;
+  const absl::Status taken = session_->Feed(bytes, &out);
+  if (!taken.ok()) {
+    refused_ = taken.code() == absl::StatusCode::kFailedPrecondition;
+    return Lost(std::string(taken.message()));
+  }
+  data_.primary.state = up() ? "connected" : loading() ? "sync" : "handshake";
+  if (!was_loading && loading()) {
+    log_.Notice("PRIMARY <-> REPLICA sync: a dump arrives");
+    if (config_.sync_load == SyncLoad::kFlushBeforeLoad) DropData();
+  }
+  if (!was_up && up()) {
+    full_sync_ = false;
+    hand_over_ = false;
+    log_.Notice("PRIMARY <-> REPLICA sync: in step at offset " + std::to_string(data_.log.end()));
+  }
+  const std::string problem = stream_->TakeProblem();
+  if (!problem.empty()) {
+    log_.Warning("This replica keeps no data and is never elected: " + problem);
+  }
+  if (const std::string failure = stream_->TakeFailure(); !failure.empty()) {
+    log_.Warning("A command of the primary failed here, so the data may differ: " + failure);
+  }
+  // The primary may be gone already, and the answer then ends the link.
+  const bool takes_over = stream_->TakeFailoverRequest();
+  Write(out);
+  if (takes_over) {
+    log_.Notice("The primary shuts down and leaves its slots to this replica");
+    take_over_();
+  }
+}
+
+void PrimaryLink::DropData() {
+  log_.Notice("The old data are dropped, as repl-diskless-load says");
+  host_->BeforeFlush();
+  // Until a dump is whole this node is not elected, and goes on in no history.
+  DropAll(RandomHex40(), &data_);
+  data_.log.Deactivate();
+  data_.scripting.libraries.Clear();
+  data_.complete = false;
 }
 
 void PrimaryLink::Write(std::string_view bytes) {
@@ -174,6 +202,11 @@ void PrimaryLink::Tick() {
   if (!socket_.open()) {
     if (data_.now.mono >= next_try_) Connect();
     return;
+  }
+  if (!held_.empty() && !holds()) {
+    Take(std::exchange(held_, {}));
+    if (!socket_.open()) return;
+    socket_.Want(!out_.empty());
   }
   if (data_.now.mono - heard_ > Seconds(config_.replication_timeout_s)) return Lost("no data");
   if (!up() || data_.now.mono < next_ack_) return;

@@ -55,6 +55,8 @@ class PrimaryLink final : public Watched {
   void Tick();
 
   bool up() const { return session_ && session_->streaming(); }
+  // What has come of the stream and waits for the end of CLIENT PAUSE.
+  size_t held_bytes() const { return held_.size(); }
   // The data at hand are of another shard.
   bool foreign() const { return full_sync_; }
   bool loading() const { return session_ && session_->receiving_payload(); }
@@ -68,6 +70,11 @@ class PrimaryLink final : public Watched {
   void Connect();
   void Greet(Readiness ready);
   void Read();
+  // Runs bytes of the primary.
+  void Take(std::string_view bytes);
+  // Makes room for the dump that arrives.
+  void DropData();
+  bool holds() const { return up() && data_.pauses.ByClient(data_.now.mono); }
   void Write(std::string_view bytes);
   void Lost(const std::string& why);
   void End();
@@ -86,6 +93,7 @@ class PrimaryLink final : public Watched {
   std::unique_ptr<PrimaryStream> stream_;
   std::optional<ReplicaSession> session_;
   std::string out_;
+  std::string held_;
   Instant next_try_;
   Instant next_ack_;
   Instant heard_;

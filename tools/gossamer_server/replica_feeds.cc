@@ -87,7 +87,13 @@ void ReplicaFeeds::OnReplconf(Call& call) {
       feed.version = VersionOf(value);
     } else if (IsWord(option, "set-cluster-node-id")) {
       if (NodeName::Parse(value)) feed.node_id = value;
-    } else if (!IsWord(option, "ip-address") && !IsWord(option, "rdb-filter-only")) {
+    } else if (IsWord(option, "rdb-filter-only")) {
+      if (!value.empty() && !IsWord(value, "functions")) {
+        return call.reply.Error("ERR Unsupported rdb-filter-only option: " + std::string(value));
+      }
+      feed.without_keys = true;
+      feed.with_functions = !value.empty();
+    } else if (!IsWord(option, "ip-address")) {
       return call.reply.Error("ERR Unrecognized REPLCONF option: " + std::string(option));
     }
   }
@@ -108,6 +114,7 @@ void ReplicaFeeds::OnSync(Call& call, bool linked) {
   feed.wants_history = call.words.size() > 1;
   call.session.replica = true;
   feed.acknowledged_at = feed.within_limit_at = feed.progress_at = data_.now.mono;
+  if (feed.without_keys) return ReplyWithoutKeys(call, &feed);
   const int64_t known = feed.wants_history ? ParseInteger(call.words[2]).value_or(0) - 1 : -2;
   if (feed.wants_history && data_.log.CanContinue(call.words[1], known)) {
     ++data_.stats.partial_syncs;
@@ -125,6 +132,28 @@ void ReplicaFeeds::OnSync(Call& call, bool linked) {
 }
 
 // ---- Dumps ----
+
+void ReplicaFeeds::ReplyWithoutKeys(Call& call, Feed* feed) {
+  Keyspace none({.by_slot = false});
+  Snapshot::Options options;
+  options.format = {config_.compress_dumps, config_.checksum_dumps};
+  if (feed->with_functions) options.functions = data_.scripting.libraries.Codes();
+  Snapshot snapshot(&none, options);
+  while (snapshot.Step(1)) {
+  }
+  const std::string dump = snapshot.Take();
+  // valkey-cli --replica wants the commands alone.
+  if (!feed->dump_only) data_.log.Activate();
+  data_.log.ForgetDatabase();
+  ++data_.stats.full_syncs;
+  feed->stage = Stage::kStream;
+  feed->position = data_.log.end();
+  feed->history = data_.log.id();
+  if (feed->wants_history) {
+    call.reply.Simple("FULLRESYNC " + data_.log.id() + " " + std::to_string(feed->position));
+  }
+  call.reply.Raw("$" + std::to_string(dump.size()) + "\r\n" + dump);
+}
 
 std::optional<bool> ReplicaFeeds::IsDumpDue() const {
   Instant first = kNever;

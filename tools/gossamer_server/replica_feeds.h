@@ -68,6 +68,8 @@ class ReplicaFeeds {
     bool takes_mark = false;     // a dump that ends in a mark, not one whose length is known
     bool wants_history = false;  // it said PSYNC, not SYNC
     bool dump_only = false;
+    bool without_keys = false;  // rdb-filter-only
+    bool with_functions = true;
     Instant asked_at;     // for a dump
     std::string history;  // its name, as the replica knows it; empty before it was told
     int64_t position = 0;
@@ -93,6 +95,8 @@ class ReplicaFeeds {
 
   // Says whether the replicas that wait for a dump have one coming: by a file or not.
   std::optional<bool> IsDumpDue() const;
+  // Replies with a dump that has no keys, which takes no time to make.
+  void ReplyWithoutKeys(Call& call, Feed* feed);
   void BeginDump(bool by_file);
   bool StepDump();
   void EndDump();

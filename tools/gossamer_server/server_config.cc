@@ -124,7 +124,13 @@ absl::Status ApplyClusterOption(const std::string& name, const std::string& valu
   if (name == "cluster-announce-port" && value == "0") config->cluster.port = 0;
   if (name == "cluster-announce-tls-port" && value == "0") config->cluster.tls_port = 0;
   if (name == "cluster-announce-bus-port" && value == "0") config->cluster.cport = 0;
-  return ApplyOption(name, value, &config->cluster);
+  absl::Status applied = ApplyOption(name, value, &config->cluster);
+  if (applied.ok() || name != "cluster-announce-hostname") return applied;
+  // Clients know these errors by Valkey's words.
+  return absl::InvalidArgumentError(
+      value.size() > static_cast<size_t>(FindOption(name)->max)
+          ? "Hostnames must be less than 256 characters"
+          : "Hostnames may only contain alphanumeric characters, hyphens or dots");
 }
 
 }  // namespace

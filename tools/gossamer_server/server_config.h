@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -51,7 +52,13 @@ struct CommandLogLimit {
 };
 
 enum class OomAdjustment : uint8_t { kNo, kRelative, kAbsolute };
-enum class DebugAccess : uint8_t { kNo, kLocal, kYes };
+// Which clients may do what could harm the machine.
+enum class Access : uint8_t { kNo, kLocal, kYes };
+inline bool Admits(Access access, bool local) {
+  return access == Access::kYes || (access == Access::kLocal && local);
+}
+// The words of repl-diskless-load. All but the last keep the old data until the new ones are whole.
+enum class SyncLoad : uint8_t { kDisabled, kOnEmptyDb, kSwapDb, kFlushBeforeLoad };
 
 // By a user's name, the rules of its `user` directive.
 using UserDirectives = std::map<std::string, std::vector<std::string>>;
@@ -78,11 +85,14 @@ struct ShutdownMode {
 };
 
 struct ServerConfig : StorageOptions {
+  ServerConfig() { aof_always_has_base = true; }
+
   std::string file;       // absolute; empty: none, or standard input
   uint16_t port = 6379;   // 0: clients come by TLS only
   uint16_t bus_port = 0;  // 0: cluster_client_port() + 10000
   std::vector<BindAddress> bind = {{"0.0.0.0", false}};
-  bool multipath = false;             // directive mptcp: all ports accept Multipath TCP
+  std::string source_address;  // of the connections to other servers; empty: the kernel's choice
+  bool multipath = false;      // directive mptcp: all ports accept Multipath TCP
   bool multipath_to_primary = false;  // directive repl-mptcp
   TlsSettings tls;
   std::shared_ptr<const TlsContext> tls_context;  // as loaded from them; null without TLS
@@ -120,7 +130,14 @@ struct ServerConfig : StorageOptions {
       OutputLimit{uint64_t{256} << 20, uint64_t{64} << 20, 60},
       OutputLimit{uint64_t{32} << 20, uint64_t{8} << 20, 60},
   };
-  DebugAccess debug_access = DebugAccess::kNo;
+  Access debug_access = Access::kNo;
+  Access protected_access = Access::kNo;  // to CONFIG SET of dir and dbfilename
+  bool hides_user_data = true;            // from the log
+  bool sets_title = true;
+  std::optional<std::string> title_template;  // none: the process shows its command line
+  bool expires_lazily = true;                 // large values are freed in steps
+  int64_t key_load_delay_us = 0;  // that each key takes at the start at least, for tests
+  SyncLoad sync_load = SyncLoad::kDisabled;
   // What commands obey.
   DataOptions data;
   bool counts_slots = false;  // directive cluster-slot-stats-enabled

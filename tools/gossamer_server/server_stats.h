@@ -27,6 +27,15 @@ class CounterRate {
 };
 
 struct ServerStats {
+  // To be called about every second, with the count of commands.
+  void SampleRates(uint64_t commands, Instant now) {
+    commands_per_s.Sample(commands, now);
+    in_bytes_per_s.Sample(net_in, now);
+    out_bytes_per_s.Sample(net_out, now);
+    turns_per_s.Sample(turns, now);
+    turn_ns_per_s.Sample(turn_ns, now);
+  }
+
   uint64_t connections = 0;
   uint64_t rejected = 0;  // above maxclients
   uint64_t net_in = 0;    // bytes
@@ -37,9 +46,14 @@ struct ServerStats {
   uint64_t output_limit_closed = 0;
   uint64_t evicted_clients = 0;
   uint64_t migrate_connections = 0;  // that are open now
+  // Of the data's thread, without the time in which it waits for work.
+  uint64_t turns = 0;
+  uint64_t turn_ns = 0;
   CounterRate commands_per_s;
   CounterRate in_bytes_per_s;
   CounterRate out_bytes_per_s;
+  CounterRate turns_per_s;
+  CounterRate turn_ns_per_s;
 };
 
 }  // namespace gossamer::server

@@ -49,7 +49,7 @@ std::string ShutdownModeText(const ShutdownMode& mode) {
   return text.empty() ? "default" : text;
 }
 
-Shutdown::Shutdown(const ServerConfig& config, Log* log, std::function<bool()> save,
+Shutdown::Shutdown(const ServerConfig& config, Log* log, std::function<bool(const DataState&)> save,
                    std::function<void()> end)
     : config_(config), log_(*log), save_(std::move(save)), end_(std::move(end)) {}
 
@@ -156,7 +156,7 @@ void Shutdown::GiveUp(std::string_view why, DataState* data) {
 // pass for them. So would a part of the file that was being loaded.
 bool Shutdown::Save(const DataState& data) {
   if (!saves() || !data.complete || data.loading) return true;
-  if (saved_changes_ != data.stats.changes && !save_()) return false;
+  if (saved_changes_ != data.stats.changes && !save_(data)) return false;
   saved_changes_ = data.stats.changes;
   return true;
 }

@@ -29,7 +29,7 @@ class Shutdown {
  public:
   // `config` and `log` outlive this. `save` writes the dump file and says whether it could; `end`
   // has the server end after this turn.
-  Shutdown(const ServerConfig& config, Log* log, std::function<bool()> save,
+  Shutdown(const ServerConfig& config, Log* log, std::function<bool(const DataState&)> save,
            std::function<void()> end);
 
   void Run(Call& call);
@@ -57,7 +57,7 @@ class Shutdown {
 
   const ServerConfig& config_;
   Log& log_;
-  std::function<bool()> save_;
+  std::function<bool(const DataState&)> save_;
   std::function<void()> end_;
   std::function<void()> refused_;
   Stage stage_ = Stage::kNone;

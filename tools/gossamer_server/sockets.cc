@@ -37,12 +37,6 @@ void KeepAlive(int descriptor, int seconds) {
   ::setsockopt(descriptor, IPPROTO_TCP, TCP_KEEPCNT, &probes, sizeof(probes));
 }
 
-std::string AddressText(const tcp::endpoint& endpoint) {
-  const std::string ip = endpoint.address().to_string();
-  const std::string port = std::to_string(endpoint.port());
-  return endpoint.address().is_v6() ? "[" + ip + "]:" + port : ip + ":" + port;
-}
-
 tcp::endpoint EndpointOf(int descriptor, bool remote) {
   tcp::endpoint endpoint;
   auto size = static_cast<socklen_t>(endpoint.capacity());
@@ -70,6 +64,12 @@ std::error_code Open(const BindAddress& address, uint16_t port, bool multipath,
 
 }  // namespace
 
+std::string AddressText(const tcp::endpoint& endpoint) {
+  const std::string ip = endpoint.address().to_string();
+  const std::string port = std::to_string(endpoint.port());
+  return endpoint.address().is_v6() ? "[" + ip + "]:" + port : ip + ":" + port;
+}
+
 int OpenSocket(int family, bool multipath) {
   const int descriptor = ::socket(family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC,
                                   multipath ? int{IPPROTO_MPTCP} : 0);
@@ -80,6 +80,17 @@ int OpenSocket(int family, bool multipath) {
     ::close(descriptor);
   }
   return multipath ? OpenSocket(family, false) : -1;
+}
+
+void BindSource(int descriptor, const tcp::endpoint& to, const ServerConfig& config) {
+  std::error_code error;
+  const tcp::endpoint from(asio::ip::make_address(config.source_address, error), 0);
+  if (error || from.protocol() != to.protocol()) return;
+  // The port is chosen when the other end is known, so that it can serve for several.
+  const int on = 1;
+  ::setsockopt(descriptor, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &on, sizeof(on));
+  [[maybe_unused]] const int bound =
+      ::bind(descriptor, from.data(), static_cast<socklen_t>(from.size()));
 }
 
 bool PrepareSocket(tcp::socket* socket, int64_t keepalive_s) {

@@ -16,9 +16,16 @@
 
 namespace gossamer::server {
 
+// Returns ip:port, with an address of IPv6 in brackets.
+std::string AddressText(const asio::ip::tcp::endpoint& endpoint);
+
 // Returns a TCP socket that does not block and has no Nagle's delay, or -1 with errno set. With
 // `multipath` it is one of Multipath TCP where the kernel has that.
 int OpenSocket(int family, bool multipath);
+
+// Has a socket that is about to connect to `to` come from the address of bind-source-addr. Where
+// that is none of this machine, or of another family, the kernel chooses.
+void BindSource(int descriptor, const asio::ip::tcp::endpoint& to, const ServerConfig& config);
 
 // Makes the socket not block, without Nagle's delay, and with probes every `keepalive_s` seconds or
 // so of silence (0: none). Returns false when the other side is gone.

@@ -154,7 +154,7 @@ class ConfigTest(ServerTest):
                          "normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60")
         process.terminate()
         self.assertEqual(process.wait(timeout=servers.PATIENCE), 0)
-        self.assertRegex(process.stdout.read().decode(), r"Directives without effect in this build: .*lazyfree-lazy-expire")
+        self.assertRegex(process.stdout.read().decode(), r"Directives without effect in this build: .*lazyfree-lazy-eviction")
 
     def test_rewrite_keeps_the_file_and_a_restart_reads_it(self):
         port = servers.free_ports(1)[0]
@@ -419,7 +419,7 @@ class LimitTest(ServerTest):
 
     def test_a_reply_nobody_takes_ends_its_client(self):
         server = self.fleet.ours()
-        server("CONFIG", "SET", "client-output-buffer-limit", "normal 1kb 0 0")
+        server("CONFIG", "SET", "client-output-buffer-limit", "normal 2kb 0 0")
         one = self.connect(server.port)
         one.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
         one.setblocking(False)

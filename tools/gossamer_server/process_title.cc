@@ -1,0 +1,86 @@
+#include "tools/gossamer_server/process_title.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstring>
+#include <deque>
+#include <span>
+
+namespace gossamer::server {
+namespace {
+
+// The kernel shows the bytes in which it passed the arguments and, behind them, the environment.
+struct TitleRoom {
+  std::span<char> bytes;
+  std::string program;
+  std::deque<std::string> environment;
+};
+
+// It is never destroyed, as the environment is read until the process is gone.
+TitleRoom& RoomOfProcess() {
+  static auto* const room = new TitleRoom();
+  return *room;
+}
+
+std::optional<std::string> TitleValue(std::string_view name, std::string_view program,
+                                      const ServerConfig& config) {
+  if (name == "title") return std::string(program);
+  if (name == "server-mode") return config.cluster_enabled ? "[cluster]" : "";
+  if (name == "config-file") return config.file.empty() ? "-" : config.file;
+  if (name == "port") return std::to_string(config.port);
+  if (name == "tls-port") return std::to_string(config.tls.port);
+  if (name == "unixsocket") return config.unix_socket;
+  if (name != "listen-addr") return std::nullopt;
+  const bool any = config.bind.empty() || config.bind[0].ip == "0.0.0.0";
+  return (any ? "*" : config.bind[0].ip) + ":" +
+         std::to_string(config.client_port(config.port == 0));
+}
+
+}  // namespace
+
+std::optional<std::string> TitleOf(std::string_view pattern, std::string_view program,
+                                   const ServerConfig& config) {
+  std::string title;
+  while (!pattern.empty()) {
+    // Two braces stand for one.
+    if (pattern[0] != '{' || pattern.starts_with("{{")) {
+      title += pattern[0];
+      pattern.remove_prefix(pattern[0] == '{' ? 2 : 1);
+      continue;
+    }
+    const size_t end = pattern.find('}');
+    if (end == std::string_view::npos) return std::nullopt;
+    const auto value = TitleValue(pattern.substr(1, end - 1), program, config);
+    if (!value) return std::nullopt;
+    title += *value;
+    pattern.remove_prefix(end + 1);
+  }
+  title.erase(title.find_last_not_of(' ') + 1);
+  if (title.empty()) return std::nullopt;
+  return title;
+}
+
+void PrepareTitle(int argc, char** argv) {
+  if (argc == 0) return;
+  TitleRoom& room = RoomOfProcess();
+  room.program = argv[0];
+  char* end = argv[0];
+  for (int i = 0; i < argc && argv[i] == end; ++i) end += std::strlen(end) + 1;
+  for (char** entry = environ; *entry == end; ++entry) {
+    *entry = room.environment.emplace_back(end).data();
+    end += std::strlen(end) + 1;
+  }
+  room.bytes = {argv[0], end};
+}
+
+void ShowTitle(const ServerConfig& config) {
+  TitleRoom& room = RoomOfProcess();
+  if (!config.sets_title || !config.title_template || room.bytes.empty()) return;
+  const std::optional<std::string> title = TitleOf(*config.title_template, room.program, config);
+  if (!title) return;
+  std::fill(room.bytes.begin(), room.bytes.end(), '\0');
+  title->copy(room.bytes.data(), room.bytes.size() - 1);
+}
+
+}  // namespace gossamer::server

@@ -1,0 +1,28 @@
+// The title of the process is what ps shows in the place of its command line.
+//
+// SOURCE: Valkey 9.1, server.c serverSetProcTitle(). DEVIATION: without the directive
+// proc-title-template the command line stays. Thread safety: one caller at a time.
+#ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_PROCESS_TITLE_H_
+#define GOSSAMER_TOOLS_GOSSAMER_SERVER_PROCESS_TITLE_H_
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "tools/gossamer_server/server_config.h"
+
+namespace gossamer::server {
+
+// Returns the pattern with the values of its {names}; nothing if one is unknown or no text is left.
+std::optional<std::string> TitleOf(std::string_view pattern, std::string_view program,
+                                   const ServerConfig& config);
+
+// Takes the memory of the arguments, and moves the environment out of the way. To be called once,
+// before any thread begins. Afterwards `argv` is of no use.
+void PrepareTitle(int argc, char** argv);
+// Shows the title that the configuration asks for, as far as there is room.
+void ShowTitle(const ServerConfig& config);
+
+}  // namespace gossamer::server
+
+#endif  // GOSSAMER_TOOLS_GOSSAMER_SERVER_PROCESS_TITLE_H_
