@@ -118,6 +118,11 @@ void FetchGossipRows(const TimedEvent& event, const Hosts& hosts) {
   if (peers.Contains(message->header.sender)) {
     PrefetchBytes(&peers.facts(message->header.sender), sizeof(PeerFacts));
   }
+  // Entries in no order lie in most lines of the table, which is fetched faster from end to end.
+  const bool many = heartbeat->gossip.size() * 2 * PeerTable::kRowsPerLine > peers.row_count();
+  if (many && state->rules.sampling != GossipSampling::kShuffledRing) {
+    return PrefetchBytes(peers.hot(), peers.row_count() * sizeof(PeerTable::Hot));
+  }
   for (size_t i = 0; i < heartbeat->gossip.size(); i += PeerTable::kRowsPerLine) {
     const size_t row = heartbeat->gossip[i].node.value;
     if (row < peers.row_count()) PrefetchLine(peers.hot() + row);

@@ -159,6 +159,7 @@ class Selector {
   void TakeNodes(std::span<const NodeKey> nodes) {
     PrefetchBytes(nodes.data(), nodes.size_bytes());
     PrefetchBytes(next_, nodes.size() * sizeof(GossipEntry));
+    for (const NodeKey node : nodes) PrefetchLine(&hot_[node.value]);
     while (!nodes.empty() && taken() < wanted_) {
       const size_t count =
           std::min({nodes.size(), kMostAtOnce, static_cast<size_t>(wanted_ - taken())});
