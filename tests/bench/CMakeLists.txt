@@ -10,6 +10,17 @@ gossamer_bench(event_queue
   SOURCES event_queue_bench.cc
   DEPS gossamer::sim_engine)
 
+# Only where both rivals are installed; `tools/dev bench simulators` installs them.
+if(GOSSAMER_BENCH)
+  find_library(GOSSAMER_NS3_LIBRARY ns3-core)
+  find_library(GOSSAMER_SIMGRID_LIBRARY simgrid)
+endif()
+if(GOSSAMER_NS3_LIBRARY AND GOSSAMER_SIMGRID_LIBRARY)
+  gossamer_bench(simulators
+    SOURCES simulators_bench.cc
+    DEPS gossamer::sim_engine "${GOSSAMER_NS3_LIBRARY}" "${GOSSAMER_SIMGRID_LIBRARY}")
+endif()
+
 gossamer_bench(run
   SOURCES run_bench.cc
   DEPS gossamer::sim_model)

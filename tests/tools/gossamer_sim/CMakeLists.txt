@@ -42,10 +42,16 @@ gossamer_test(transports_test
   DEPS gossamer_sim_tool
   LABELS determinism)
 
+# Under sanitizers the storm stands for all scenarios.
+set(cases "*")
+if(GOSSAMER_SANITIZE)
+  set(cases "*Storm:ThreadCrewTest.*")
+endif()
 gossamer_test(threads_test
   SOURCES threads_test.cc
   DEPS gossamer_sim_tool nlohmann_json::nlohmann_json
   LABELS determinism
+  ARGS "--gtest_filter=${cases}"
   DATA)
 
 gossamer_test(death_modes_test
