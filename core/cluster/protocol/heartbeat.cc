@@ -17,6 +17,9 @@
 namespace gossamer {
 namespace {
 
+// With so many nodes a heartbeat's gossip is longer than its header.
+constexpr size_t kBriefBroadcastsFrom = 256;
+
 // ---- Building ----
 
 // The flags by which this release announces on the wire what it can read.
@@ -138,6 +141,10 @@ void SendPing(Turn& t, NodeKey peer, MessageType type, uint8_t signals) {
 void BroadcastPong(Turn& t, bool local_replicas_only, Ticket after) {
   State& s = t.s;
   const NodeKey my_primary = s.my_primary();
+  // Hundreds of shards may win their elections at once, and each winner's gossip to all would grow
+  // with the square of the cluster.
+  const bool brief = s.rules.epochs_apart && s.peers.size() >= kBriefBroadcastsFrom;
+  const MessageRef notice = brief ? MakeNotice(t, kNoKey, 0) : nullptr;
   for (const NodeKey peer : s.peers.order()) {
     if (peer == s.myself || !s.peers.HasOutLink(peer) || s.peers.Has(peer, flag::kHandshake))
       continue;
@@ -146,6 +153,10 @@ void BroadcastPong(Turn& t, bool local_replicas_only, Ticket after) {
       const bool local = s.peers.IsReplica(peer) && primary.valid() &&
                          (primary == s.myself || primary == my_primary);
       if (!local) continue;
+    }
+    if (brief && s.peers.KnowsLeases(peer)) {
+      SendTo(t, peer, notice, after);
+      continue;
     }
     const bool extensions = PeerTakesExtensions(s, peer);
     SendTo(t, peer, MakeHeartbeat(t, MessageType::kPong, peer, extensions), after);

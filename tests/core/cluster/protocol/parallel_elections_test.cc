@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include <string>
+
 #include "tests/core/cluster/protocol/lease_fixture.h"
 
 namespace gossamer {
@@ -29,6 +31,23 @@ TEST(ParallelElectionsTest, NotWhereOldVotersAreNeeded) {
   EXPECT_TRUE(ElectsInParallel(x.c.s()));
   x.c.peers().SetKnowsLeases(x.b, false);
   EXPECT_FALSE(ElectsInParallel(x.c.s()));
+}
+
+TEST(ParallelElectionsTest, AWinnerInALargeClusterGossipsToOldNodesOnly) {
+  Shards x(Shards::kPrimary);
+  const auto entries_for = [&x](NodeKey node) {
+    x.c.ClearEffects();
+    x.c.s().todo |= todo::kBroadcastPong;
+    x.c.EndBatch();
+    return std::get<Heartbeat>(x.c.SentTo(node, MessageType::kPong).at(0)->body).gossip.size();
+  };
+  EXPECT_GT(entries_for(x.b), 0u);
+  NodeKey old;
+  for (int i = 0; x.c.peers().size() < 256; ++i) {
+    old = x.c.AddReplica("n" + std::to_string(1000 + i) + "x", x.d);
+  }
+  EXPECT_EQ(entries_for(x.b), 0u);
+  EXPECT_GT(entries_for(old), 0u);
 }
 
 TEST(ParallelElectionsTest, OneLateVoteAnEpochAndNoneBehindASibling) {
