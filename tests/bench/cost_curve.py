@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Time and memory of gossamer-sim by the size of the cluster, calm and in a storm: a table in Markdown, and a picture.
 
-Each size of scenarios/study/cost_curve.yaml runs twice, in a process of its own: until just before the kill, and to its end.
+Each size of cost_curve.yaml runs twice, in a process of its own: until just before the kill, and to its end.
 Both figures include building the cluster.
 """
 
@@ -13,7 +13,7 @@ import pathlib
 import subprocess
 import sys
 
-SCENARIO = pathlib.Path(__file__).resolve().parents[2] / "scenarios/study/cost_curve.yaml"
+SCENARIO = pathlib.Path(__file__).with_suffix(".yaml")
 SIZES = (100, 200, 500, 1000, 2000, 5000, 10000)
 KINDS = {"calm": ("#1f77b4", ["--stop-at", "9999ms"]), "storm": ("#d62728", [])}
 INCONCLUSIVE = 3
@@ -91,13 +91,12 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("program", help="gossamer-sim")
     parser.add_argument("--max-nodes", type=int, default=SIZES[-1], help="10,000 nodes need 16 GiB")
-    parser.add_argument("--rules", default="gossamer")
     parser.add_argument("--picture", type=pathlib.Path, help="an SVG file, written anew after each size")
     options = parser.parse_args()
     print("| nodes | calm | times real time | memory | storm | times real time | memory |\n" + "|---" * 7 + "|")
     costs = {}
     for nodes in (size for size in SIZES if size <= options.max_nodes):
-        costs[nodes] = {kind: measure(options.program, nodes, [*words, "--rules", options.rules]) for kind, (_, words) in KINDS.items()}
+        costs[nodes] = {kind: measure(options.program, nodes, words) for kind, (_, words) in KINDS.items()}
         print(row(nodes, costs[nodes]), flush=True)
         if options.picture:
             options.picture.write_text(picture(costs), encoding="utf-8")

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# ctest-cell: nodes=100
 # What a run costs the simulator itself, by the size of the cluster: 10 calm seconds, then a tenth of
-# the primaries is killed and replaced.
+# the primaries is killed and replaced. It is as short as the rules `gossamer` allow.
 #
 #   tools/dev bench cost-curve
 version: 1

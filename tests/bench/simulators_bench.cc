@@ -2,7 +2,9 @@
 // and the handler of each schedules the next one, 300 to 2000 µs later. Each simulator's cheapest
 // public way is taken: callbacks, without packets or actors. One iteration dispatches kEvents.
 #include <benchmark/benchmark.h>
-#include <ns3/core-module.h>
+#include <ns3/nstime.h>
+#include <ns3/object-factory.h>
+#include <ns3/simulator.h>
 
 #include <cstdint>
 #include <simgrid/kernel/Timer.hpp>
