@@ -14,6 +14,7 @@ constexpr Instant kNobody{-1};
 
 void QuorumFail::Begin() {
   voted_.assign(probe().node_count(), kNever);
+  votes_.assign(probe().node_count(), false);
   size_.assign(probe().node_count(), UINT32_MAX);
   longest_timeout_ = probe().node_timeout();
 }
@@ -31,12 +32,16 @@ void QuorumFail::Trust(Instant at, NodeIndex node, NodeKey subject) {
   until = std::min(until, at);
 }
 
-void QuorumFail::NoteVote(Instant at, NodeIndex node) {
+// A former primary that has just restarted takes itself for a voter for a moment. That gives its
+// word no weight later.
+void QuorumFail::NoteVote(Instant at, NodeIndex node, bool counts_later) {
   const PeerTable* peers = probe().peers(node);
-  if (peers != nullptr && peers->IsVoting(peers->myself())) voted_[node.value] = at;
+  votes_[node.value] = peers != nullptr && peers->IsVoting(peers->myself());
+  if (votes_[node.value] && counts_later) voted_[node.value] = at;
 }
 
 bool QuorumFail::HadVote(Instant at, NodeIndex node) const {
+  if (votes_[node.value] && probe().peers(node) != nullptr) return true;
   return voted_[node.value] != kNever && at - voted_[node.value] <= validity();
 }
 
@@ -45,11 +50,8 @@ void QuorumFail::OnEvent(Instant at, NodeIndex node, const Event& event) {
     return Trust(at, node, event.subject);
   }
   if (event.type == EventType::kIdMismatch) mismatch_ = {node, event.subject, at};
-  if (event.type == EventType::kSlotsChanged || event.type == EventType::kPromoted) {
-    return NoteVote(at, node);
-  }
+  NoteVote(at, node, event.type == EventType::kPromoted);
   if (event.type != EventType::kPfailSet && event.type != EventType::kFailSet) return;
-  NoteVote(at, node);
   Suspect(node, event.subject);
   if (event.type != EventType::kFailSet || event.other.valid()) return;
   // Whoever finds another node where it was knows enough.
@@ -74,7 +76,7 @@ void QuorumFail::OnEvent(Instant at, NodeIndex node, const Event& event) {
 
 void QuorumFail::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
   for (auto& [subject, until] : words_) until[node.value] = std::min(until[node.value], at);
-  NoteVote(at, node);
+  NoteVote(at, node, false);
   // FAIL and PFAIL stand in nodes.conf.
   const PeerTable* peers = probe().peers(node);
   if (peers == nullptr) return;
@@ -88,7 +90,7 @@ void QuorumFail::OnSecond(Instant at) {
     const NodeIndex node{i};
     const PeerTable* peers = probe().live(node) ? probe().peers(node) : nullptr;
     size_[i] = peers == nullptr ? UINT32_MAX : probe().size(node);
-    NoteVote(at, node);
+    NoteVote(at, node, true);
     if (peers == nullptr || !peers->IsVoting(peers->myself())) continue;
     longest_timeout_ = std::max(longest_timeout_, probe().options(node).node_timeout);
   }

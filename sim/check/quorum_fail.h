@@ -39,7 +39,7 @@ class QuorumFail : public Checker {
   void Trust(Instant at, NodeIndex node, NodeKey subject);
   // Returns how long words count, by the longest timeout that was in force.
   Duration validity() const { return longest_timeout_ * 3 + Seconds(2); }
-  void NoteVote(Instant at, NodeIndex node);
+  void NoteVote(Instant at, NodeIndex node, bool counts_later);
   bool HadVote(Instant at, NodeIndex node) const;
 
   // These say, by subject and by node, until when the node suspected the subject: kNever while it
@@ -47,6 +47,7 @@ class QuorumFail : public Checker {
   std::map<uint32_t, std::vector<Instant>> words_;
   Mismatch mismatch_;           // the last one
   std::vector<Instant> voted_;  // by node: when it last was a voting primary
+  std::vector<bool> votes_;     // by node: it is one, as of its last event
   std::vector<uint32_t> size_;  // by node: how many voters it knew a moment ago
   Duration longest_timeout_;
 };
