@@ -70,6 +70,7 @@ std::vector<DutyDraw::Duty> DutyDraw::Duties() const {
   return {
       {&DutyDraw::LosePrimaries, 16, replicas > 0},
       {&DutyDraw::LoseMany, 8, replicas > 0},
+      {&DutyDraw::LoseOnTime, 32, ours && quick && replicas == 1 && s_.start == StartKind::kFormed},
       {&DutyDraw::LoseSeenByFew, 8, replicas > 0},
       {&DutyDraw::LoseCandidatesTrust, 8, ours},
       {&DutyDraw::LoseReplicas, 16, replicas > 0},
@@ -79,6 +80,7 @@ std::vector<DutyDraw::Duty> DutyDraw::Duties() const {
       {&DutyDraw::Suspect, 8, true},
       {&DutyDraw::SuspectLongApart, 4, !releases_},
       {&DutyDraw::SuspectByFormerVoter, 8, ours},
+      {&DutyDraw::Stall, 4, ours && patient && quick},
       {&DutyDraw::Doze, 16, replicas == 0 && !releases_},
       {&DutyDraw::Oversleep, 8, ours},
       {&DutyDraw::IsolatePrimaries, 8, ours},

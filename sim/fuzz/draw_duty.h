@@ -46,12 +46,14 @@ class DutyDraw {
   void LoseReplicas(Duration at);
   void Return(Duration at);
   void LoseMany(Duration at);
+  void LoseOnTime(Duration at);
   void ElectOne(Duration at);
   void LoseOrphan(Duration at);
   void Replace(Duration at, int64_t count);
 
   // In duty_suspicions.cc.
   void Suspect(Duration at);
+  void Stall(Duration at);
   void Doze(Duration at);
   void SuspectLongApart(Duration at);
   void SuspectByFormerVoter(Duration at);

@@ -112,6 +112,19 @@ void DutyDraw::LoseMany(Duration at) {
     ExpectCount("election-started", count, count);
 }
 
+// Primaries are killed where nothing else is wrong. Beyond T, only crons and exchanges take time.
+void DutyDraw::LoseOnTime(Duration at) {
+  Grow(rng_.Between(3, 12), 1);
+  const int64_t count = (s_.shards - 1) / 2;
+  TimelineItem& loss = Add(at, FaultKind::kKill);
+  loss.target.role = Target::Role::kPrimary;
+  loss.target.count = count;
+  const Duration exchanges = slack_ - Seconds(1);
+  ExpectFailWithin(timeout_ + Millis(300) + exchanges);
+  ExpectState("covered", at, timeout_ + Millis(400) + exchanges);
+  ExpectCount("election-started", count, count);
+}
+
 // Of a primary's replicas only one asks for votes, also if they have seen it fail before.
 void DutyDraw::ElectOne(Duration at) {
   const int64_t shard = AnyShard();

@@ -15,7 +15,8 @@ void DutyDraw::MoveSlots(Duration at) {
   move.to = Nodes({shards[1]});
   for (int64_t i = 0; i < rng_.Between(1, 40); ++i) move.slots.push_back(first + i);
   ExpectState("converged", at, Seconds(1) + slack_);
-  if (s_.start == StartKind::kFormed) ExpectNever("state-changed");
+  // A primary that waits for its disk for most of T loses its lease.
+  if (s_.start == StartKind::kFormed && s_.fsync * 8 < timeout_) ExpectNever("state-changed");
   ExpectNever("election-started");
 }
 
@@ -60,7 +61,10 @@ void DutyDraw::MoveToTheDying(Duration at) {
       SlotsOfShard(shards[0], s_.shards).first};
   at += Within(s_.fsync * 2);
   Hit(at, stalls ? FaultKind::kPartition : FaultKind::kHostLoss, shards[1], away);
-  ExpectCount("promoted", 1, std::nullopt);
+  // It comes back with an epoch of which nobody has heard. If that got it its slots back, its next
+  // death would cost another failover.
+  Hit(at + away + Detection() * 2, FaultKind::kKill, shards[1], Detection());
+  ExpectCount("promoted", 1, s_.replicas_per_shard);
 }
 
 // A whole shard loses power some time after it got a slot.

@@ -26,6 +26,12 @@ void DutyDraw::Suspect(Duration at) {
   ExpectNever("election-started");
 }
 
+// A primary stands still for less than T, and long enough for its replicas to raise an alarm.
+void DutyDraw::Stall(Duration at) {
+  Hit(at, FaultKind::kPause, AnyShard(), timeout_ / 3 + Within(timeout_ / 3));
+  ExpectNever("fail-set");
+}
+
 // A node without a replica stops until the others have given it up, and comes back. In a cluster of
 // some size they go on telling each other how it was.
 void DutyDraw::Doze(Duration at) {
