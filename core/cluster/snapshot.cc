@@ -243,7 +243,8 @@ void DescribeFields(Archive& a, Self& f) {
 
 template <class Archive, MaybeConst<Grantor> Self>
 void DescribeFields(Archive& a, Self& grantor) {
-  a(grantor.request, grantor.open, grantor.answered);
+  a(grantor.request, grantor.open);
+  DescribeTime(a, grantor.answered);
   DescribeTime(a, grantor.asked);
   DescribeTime(a, grantor.granted);
 }

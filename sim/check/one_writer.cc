@@ -8,7 +8,8 @@ namespace gossamer::sim {
 
 void OneWriter::Begin() {
   timeout_ = probe().node_timeout();
-  slots_moved_.assign(probe().node_count(), Instant{kLongAgo});
+  promoted_.assign(probe().node_count(), kNever);
+  doubts_.assign(probe().node_count(), {});
   ordered_.assign(probe().node_count(), false);
   for (uint32_t i = 0; i < probe().node_count(); ++i) CheckPremises(NodeIndex{i});
 }
@@ -57,7 +58,8 @@ bool OneWriter::Overlaps(Instant at, const Replacement& pair) {
   both &= Served(then, pair.successor);
   if (both.empty() || !KnowsAsHeir(pair.predecessor, pair.successor)) return false;
   const bool leased = probe().lease_end(pair.predecessor) != kNever;
-  const bool new_voters = at - slots_moved_[pair.predecessor.value] <= timeout_;
+  const Doubt& doubt = doubts_[pair.predecessor.value];
+  const bool new_voters = then >= doubt.from && at <= doubt.to;
   if (leased && (new_voters || pair.voters_differed || VotersDiffer(pair))) return false;
   Report(at, pair.successor,
          absl::StrCat(NodeText(pair.successor), " serves ", both.count(), " slots for which ",
@@ -65,9 +67,18 @@ bool OneWriter::Overlaps(Instant at, const Replacement& pair) {
   return true;
 }
 
+// A promoted voter answers for what its predecessor has granted until then, and for nothing later.
+void OneWriter::NoteNewVoter(Instant at, NodeIndex node, NodeIndex voter) {
+  const Instant promoted = voter == NodeIndex{} ? kNever : promoted_[voter.value];
+  const Instant from = promoted == kNever ? at : promoted + timeout_ * 9 / 10;
+  Doubt& doubt = doubts_[node.value];
+  doubt = {at <= doubt.to ? std::min(doubt.from, from) : from, at + timeout_};
+}
+
 void OneWriter::OnEvent(Instant at, NodeIndex node, const Event& event) {
+  if (event.type == EventType::kPromoted) promoted_[node.value] = at;
   if (event.type == EventType::kSlotsChanged && probe().IndexOf(event.subject) != node) {
-    slots_moved_[node.value] = at;
+    NoteNewVoter(at, node, probe().IndexOf(event.subject));
   }
   if (event.type == EventType::kElectionStarted) ordered_[node.value] = event.value != 0;
   const bool won = event.type == EventType::kElectionWon && !ordered_[node.value];

@@ -4,8 +4,8 @@
 // every client, and a stopped process counts. It follows from leases, and is judged where those
 // promise it: all nodes have them, with one timeout; no operator forced the failover; the old
 // primary knew its successor as a member of its shard. Where that primary has a lease all the same,
-// the two must also agree on who votes, and have done so for T: a lease outlasts the voter that
-// gave it. SOURCE: core/README.md, "Faster failover".
+// the two must also agree on who votes, and the lease must not stem from a voter that had been
+// replaced by then. SOURCE: core/README.md, "Faster failover".
 #ifndef GOSSAMER_SIM_CHECK_ONE_WRITER_H_
 #define GOSSAMER_SIM_CHECK_ONE_WRITER_H_
 
@@ -34,7 +34,14 @@ class OneWriter : public Checker {
     bool voters_differed = false;  // at the election
   };
 
+  // The time in which a node may hold a lease of somebody who no longer voted.
+  struct Doubt {
+    Instant from{kLongAgo};
+    Instant to{kLongAgo};
+  };
+
   void Begin() override;
+  void NoteNewVoter(Instant at, NodeIndex node, NodeIndex voter);
   void CheckPremises(NodeIndex node);
   bool KnowsAsHeir(NodeIndex primary, NodeIndex heir) const;
   bool VotersDiffer(const Replacement& pair) const;
@@ -44,8 +51,9 @@ class OneWriter : public Checker {
 
   bool promised_ = true;
   Duration timeout_;
-  std::vector<Instant> slots_moved_;  // by node: when it last heard so
-  std::vector<bool> ordered_;         // by node: an operator asked for its last election
+  std::vector<Instant> promoted_;  // by node
+  std::vector<Doubt> doubts_;      // by node
+  std::vector<bool> ordered_;      // by node: an operator asked for its last election
   std::vector<Replacement> replacements_;
 };
 

@@ -88,7 +88,8 @@ Duration LinkFaults::DelayOf(const Entry& entry, const Packet& packet) {
 Duration LinkFaults::BurstDelay(const Entry& entry, const Packet& packet) {
   Duration delay;
   Packet copy = packet;
-  for (int k = 0; k < kMostLosses && Hits(entry, copy, packet.leave + delay); ++k) {
+  for (int k = 0; k < kMostLosses && packet.leave + delay < entry.fault.until; ++k) {
+    if (!Hits(entry, copy, packet.leave + delay)) break;
     delay += kFirstTimeout * (int64_t{1} << std::min(k, 9));
     copy.bits = Mix64(copy.bits + 1);
   }
@@ -110,6 +111,7 @@ void LinkFaults::AddEffect(const Entry& entry, const Packet& packet, PathEffect*
     case LinkFault::Kind::kLoss:
       if (fault.burst.us == 0) {
         sum->loss_ppm = Either(sum->loss_ppm, fault.ppm);
+        sum->loss_until = std::max(sum->loss_until, fault.until);
       } else {
         sum->burst_delay += BurstDelay(entry, packet);
       }
@@ -123,6 +125,7 @@ void LinkFaults::AddEffect(const Entry& entry, const Packet& packet, PathEffect*
     case LinkFault::Kind::kBandwidth:
       sum->bytes_per_s =
           sum->bytes_per_s == 0 ? fault.bytes_per_s : std::min(sum->bytes_per_s, fault.bytes_per_s);
+      sum->limit_until = std::max(sum->limit_until, fault.until);
       break;
     case LinkFault::Kind::kSlice: {
       if (fault.piece_bytes == 0) break;

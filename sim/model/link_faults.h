@@ -39,6 +39,8 @@ struct LinkFault {
   uint64_t salt = 0;                     // and depend on this
   uint64_t bytes_per_s = 0;
   uint32_t piece_bytes = 0;  // kSlice
+  // Packets that are sent again or wait for their turn are free of the fault from then on.
+  Instant until = kNever;
 
   bool Applies(uint32_t from, uint32_t to) const;
 };
@@ -56,9 +58,11 @@ struct PathEffect {
   Duration delay;
   Duration burst_delay;  // until the packet was sent again outside every burst of losses
   uint32_t loss_ppm = 0;
+  Instant loss_until;
   uint32_t duplicate_ppm = 0;
   uint32_t corrupt_ppm = 0;
   uint64_t bytes_per_s = 0;  // 0: no limit
+  Instant limit_until;
 };
 
 class LinkFaults {

@@ -103,9 +103,11 @@ Duration Network::Latency(uint32_t from, uint32_t to, uint64_t bits) const {
 }
 
 // Adds up the retransmission timeouts that losses cost; each is twice the one before.
-Duration Network::LossDelay(uint32_t ppm, uint64_t bits) const {
+Duration Network::LossDelay(const PathEffect& effect, Instant leave, uint64_t bits) const {
   Duration delay;
   for (int k = 0; k < kMostLosses; ++k) {
+    const bool lasts = leave + delay < effect.loss_until;
+    const uint32_t ppm = options_.loss_ppm + (lasts ? effect.loss_ppm : 0);
     bits = Mix64(bits + 1);
     if (Scale(static_cast<uint32_t>(bits >> 32), 1'000'000) >= ppm) break;
     delay += kFirstTimeout * (int64_t{1} << std::min(k, 9));
@@ -136,11 +138,11 @@ Instant Network::Travel(uint32_t index, int end, uint64_t bytes, Instant leave, 
   const uint32_t from = row.node[end];
   const uint32_t to = row.node[1 - end];
   Instant at = leave + Latency(from, to, bits) + effect.delay + effect.burst_delay;
-  const uint32_t loss = std::min<uint32_t>(1'000'000, options_.loss_ppm + effect.loss_ppm);
-  if (loss != 0) at = at + LossDelay(loss, bits);
+  if (options_.loss_ppm + effect.loss_ppm != 0) at = at + LossDelay(effect, leave, bits);
   const Instant last = MarkOf(row, end);
   if (effect.bytes_per_s != 0) {
-    at = std::max(at, last) + RoundedUp(NanosFor(bytes, effect.bytes_per_s));
+    const Instant in_turn = std::max(at, last) + RoundedUp(NanosFor(bytes, effect.bytes_per_s));
+    at = std::min(in_turn, std::max(at, effect.limit_until));
   }
   at = std::max(std::min(at, queue_->now() + kLongestWay), last + Micros(1));
   row.mark[end] = static_cast<uint32_t>(at.us);

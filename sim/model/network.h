@@ -198,7 +198,7 @@ class Network {
   uint64_t FirstDraw(uint32_t opener, uint32_t acceptor, Instant leave) const;
   uint64_t NextDraw(uint32_t index, int end, Instant leave);
   Duration Latency(uint32_t from, uint32_t to, uint64_t bits) const;
-  Duration LossDelay(uint32_t ppm, uint64_t bits) const;
+  Duration LossDelay(const PathEffect& effect, Instant leave, uint64_t bits) const;
   Instant MarkOf(const Connection& row, int end) const;
   // Returns when a node of limited bandwidth has sent `bytes` that it has at `leave`, behind all
   // before.

@@ -319,6 +319,7 @@ void Timeline::ApplyLinkFault(const TimelineItem& item, Rng* rng, Entry* entry) 
   if (fault.burst.us > 0) fault.salt = rng->Next64();
   fault.bytes_per_s = item.rate_bytes_per_s;
   fault.piece_bytes = static_cast<uint32_t>(item.piece_bytes);
+  if (item.length) fault.until = entry->incident.at + *item.length;
   if (item.fault == FaultKind::kPartition) {
     entry->incident.cut = std::make_shared<const LinkFault>(fault);
   }

@@ -186,8 +186,10 @@ bool LinkIsSilent(const Turn& t, NodeKey node) {
   // keep a dead link to a node for ever while that node is heard on its own link.
   const bool suspected = s.peers.Has(node, flag::kPfail | flag::kFail);
   if (s.rules.silent_links_end && suspected) return true;
-  // Only an answer renews a lease, too. A slow link is kept while it carries a manual failover.
-  if (OpenLeaseRequest(s, node) != 0 && !s.manual_failover.active()) return true;
+  // Leases and votes need this very link, too. A slow one is kept while it carries a manual
+  // failover.
+  const bool stuck = s.rules.silent_links_end && t.ms - s.peers.ping_sent_ms(node) > s.timeout_ms();
+  if ((stuck || OpenLeaseRequest(s, node) != 0) && !s.manual_failover.active()) return true;
   return t.ms - s.peers.data_received_ms(node) > half;
 }
 

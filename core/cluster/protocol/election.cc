@@ -269,21 +269,13 @@ std::optional<VoteRefusal> Objection(Turn& t, NodeKey candidate, const Header& h
 
 // ---- The candidate's side again: rivals ----
 
-// Plans another request because a rival asks for votes of this election's epoch or a later one.
-// Votes may be split so that nobody wins, and then no claim ends this election. So the node asks
-// again in a new epoch, after a delay that keeps rivals apart and doubles; votes that come until
-// then still count. A rival that cannot reach this node is not noticed. DEVIATION: the releases
-// wait 4 T. Votes are per epoch, so asking sooner is as safe.
-void PlanRetry(Turn& t) {
-  State& s = t.s;
-  Election& e = s.election;
-  if (!s.rules.contested_election_retries || !e.request || e.request->retry_at != kLongAgo) return;
-  // D follows T, but the disks and links for which votes wait do not.
-  const int64_t base = std::max(ElectionDelayBaseMs(s), kFixedDelayBaseMs);
-  const int64_t delay = base << std::min(e.request->retries, kMostRetryDoublings);
-  const auto jitter = static_cast<int64_t>(s.election_rng.Below(static_cast<uint64_t>(delay)));
-  e.request->retry_at = t.ms + delay + jitter;
-  ++e.request->retries;
+// True when a quorum would vote for a shard twice within 2 T. Before 8.1, which brought the flag,
+// voters do not. If they are asked all the time, each is free at another moment and nobody wins.
+bool QuorumVotesAgain(const State& s) {
+  return std::ranges::count_if(s.peers.order(), [&s](NodeKey node) {
+           return s.peers.IsVoting(node) && !s.peers.Has(node, flag::kFail) &&
+                  (s.peers.KnowsLeases(node) || s.peers.Has(node, flag::kLightModule));
+         }) >= s.quorum();
 }
 
 // Gives other votes that may be under way as long again as this one took.
@@ -331,6 +323,21 @@ int64_t FailedPrimaryRank(Turn& t) {
     if (recent && s.peers.facts(node).shard_id < mine) ++rank;
   }
   return rank;
+}
+
+// The delay keeps rivals apart and doubles; votes that come until then still count. DEVIATION: the
+// releases wait 4 T. Votes are per epoch, so asking sooner is as safe.
+void PlanRetry(Turn& t) {
+  State& s = t.s;
+  Election& e = s.election;
+  if (!s.rules.contested_election_retries || !e.request || e.request->retry_at != kLongAgo) return;
+  if (!QuorumVotesAgain(s) && !s.rules.bugs.Has(Bug::kLockedVotersAsked)) return;
+  // D follows T, but the disks and links for which votes wait do not.
+  const int64_t base = std::max(ElectionDelayBaseMs(s), kFixedDelayBaseMs);
+  const int64_t delay = base << std::min(e.request->retries, kMostRetryDoublings);
+  const auto jitter = static_cast<int64_t>(s.election_rng.Below(static_cast<uint64_t>(delay)));
+  e.request->retry_at = t.ms + delay + jitter;
+  ++e.request->retries;
 }
 
 void RestartElection(Turn& t) {
@@ -405,6 +412,7 @@ void ElectionStep(Turn& t) {
 
 void HandleVoteRequest(Turn& t, NodeKey candidate, const Header& header) {
   State& s = t.s;
+  // A rival may split the votes so that nobody wins, and then no claim ends this node's election.
   if (header.current_epoch >= s.election.epoch && !NotEntitled(s, candidate, header)) PlanRetry(t);
   LearnMissedFail(t, candidate, header);
   if (!s.i_am_voting()) return;
@@ -416,6 +424,8 @@ void HandleVoteRequest(Turn& t, NodeKey candidate, const Header& header) {
   if (newer.valid()) {
     Refuse(t, candidate, header, VoteRefusal::kStaleSlots);
     if (s.rules.update_refused_candidate) SendUpdate(t, candidate, newer);
+    // It may be this node that is behind: nobody tells it when an owner gives a slot away.
+    if (s.rules.heirs_learn_slots && newer != s.myself) Probe(t, newer, signal_bit::kBrief);
     return;
   }
   if (s.rules.revote_lock)

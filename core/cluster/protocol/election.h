@@ -20,6 +20,8 @@ void RepeatRequest(Turn& t, NodeKey voter);
 void HandleVoteRequest(Turn& t, NodeKey candidate, const Header& header);
 // Counts a vote (AUTH_ACK) for this node.
 void HandleVote(Turn& t, NodeKey voter, const Header& header);
+// Has a candidate ask again in a new epoch after a moment, as its request may find no quorum.
+void PlanRetry(Turn& t);
 // Drops an election that runs or is scheduled, so that the next step schedules a new one at once.
 void RestartElection(Turn& t);
 // Handles a primary's claim of a new config epoch, with which a running election may be lost.

@@ -13,6 +13,19 @@ void SetCurrentEpoch(Turn& t, Epoch epoch) {
   t.Event({.type = EventType::kCurrentEpochChanged, .epoch = epoch});
 }
 
+// Says whether it is this node that takes a new epoch, of two primaries that have the same. Within
+// a shard that one gets the slots. DEVIATION: the releases always ask the names, so a primary that
+// was replaced before anybody heard of its last epoch may undo what its successor acknowledged.
+bool EndsCollision(const State& s, NodeKey sender, const Header& header) {
+  const bool rivals = s.rules.leases && header.Signals(signal_bit::kLeases) &&
+                      s.SameShard(sender, s.myself) &&
+                      !s.rules.bugs.Has(Bug::kReplacedWinsCollision);
+  if (rivals && s.claim_ticket.value != 0) return false;
+  const bool sender_serves = header.state == 0;
+  if (rivals && s.health.ok != sender_serves) return s.health.ok;
+  return s.peers.name(s.myself) < s.peers.name(sender);
+}
+
 }  // namespace
 
 bool TakeNextEpoch(Turn& t) {
@@ -94,8 +107,7 @@ void ResolveCollision(Turn& t, NodeKey sender, const Header& header) {
   if (!t.s.i_am_primary() || !t.s.peers.IsPrimary(sender)) return;
   const Epoch mine = t.s.peers.facts(t.s.myself).config_epoch;
   if (header.config_epoch != mine || t.s.peers.facts(sender).config_epoch != mine) return;
-  // The greater name keeps the epoch.
-  if (t.s.peers.name(sender) <= t.s.peers.name(t.s.myself)) return;
+  if (!EndsCollision(t.s, sender, header)) return;
   if (t.s.rules.bugs.Has(Bug::kEpochsMayCollide) || !TakeNextEpoch(t)) return;
   t.Event({.type = EventType::kEpochCollision, .subject = sender, .epoch = t.s.current_epoch});
 }

@@ -96,6 +96,12 @@ void HandleAnswer(Turn& t, NodeKey node) {
 void ReportFailing(Turn& t, NodeKey node, NodeKey reporter) {
   State& s = t.s;
   if (s.rules.failed_need_no_reports && s.peers.Has(node, flag::kFail)) return;
+  // DEVIATION: a kernel may deliver the last words of a reporter long after its end, and the
+  // releases take them for new.
+  if (s.rules.silent_links_end && s.peers.PingPending(reporter) &&
+      t.ms - s.peers.ping_sent_ms(reporter) > s.timeout_ms()) {
+    return;
+  }
   const bool counts = WordCounts(s, reporter);
   if (counts) {
     s.reports.Add(node, reporter, t.ms);

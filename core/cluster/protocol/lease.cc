@@ -32,9 +32,14 @@ MonoMs GrantedByHeirs(Turn& t) {
   return oldest;
 }
 
-bool QuorumKnowsOfVictory(const State& s) {
-  return std::ranges::count_if(s.leases.grantors, [&s](const auto& grantor) {
-           return grantor.second.answered && s.peers.IsVoting({grantor.first});
+// A voter that knows of the victory grants the predecessor nothing new, but its last grant may last
+// until it grants this node one.
+bool QuorumLeftPredecessor(const Turn& t) {
+  const State& s = t.s;
+  return std::ranges::count_if(s.leases.grantors, [&](const auto& entry) {
+           const auto& [key, grantor] = entry;
+           const bool over = grantor.answered != kLongAgo && t.ms - grantor.answered >= LeaseMs(s);
+           return s.peers.IsVoting({key}) && (over || grantor.granted != kLongAgo);
          }) >= s.quorum();
 }
 
@@ -71,7 +76,7 @@ MonoMs CountGrants(Turn& t) {
   Leases& leases = t.s.leases;
   leases.needed = !CurrentSurvey(t).heirs.empty();
   if (leases.succession && t.ms >= leases.begin &&
-      (t.s.peers.Refuses(leases.succession->predecessor) || QuorumKnowsOfVictory(t.s))) {
+      (t.s.peers.Refuses(leases.succession->predecessor) || QuorumLeftPredecessor(t))) {
     leases.succession.reset();
   }
   MonoMs granted = GrantedByHeirs(t);
@@ -160,7 +165,7 @@ void HandleLeaseAnswer(Turn& t, NodeKey peer, const Header& header) {
   if (request == 0 || (knows && header.signal_number() != request)) return;
   Grantor& grantor = s.leases.grantors[peer.value];
   grantor.open = false;
-  grantor.answered = true;
+  if (grantor.answered == kLongAgo) grantor.answered = t.ms;
   // A node of a release promises nothing, but it suspects nobody for T whom it has just heard.
   if (knows && !header.Signals(signal_bit::kGranted)) return;
   grantor.granted = grantor.asked;
@@ -185,12 +190,14 @@ void BeginLease(Turn& t, MonoMs asked) {
   leases.needed = !CurrentSurvey(t).heirs.empty();
   leases.begin = leases.end = kLongAgo;
   ExtendLease(s, asked);
-  if (!leases.succession) {
-    leases.vote_inherited = t.ms;
-    return;
+  if (leases.succession) {
+    leases.succession->own_grant_end = t.ms + GrantLeftMs(t, leases.succession->predecessor);
+    WaitForPredecessor(t);
   }
-  leases.succession->own_grant_end = t.ms + GrantLeftMs(t, leases.succession->predecessor);
-  WaitForPredecessor(t);
+  // A primary that was killed has granted nothing for T. Any other may have until now.
+  if (!leases.succession || !s.peers.Refuses(leases.succession->predecessor)) {
+    leases.vote_inherited = t.ms;
+  }
 }
 
 void NoteDemotion(Turn& t, NodeKey node) {

@@ -340,7 +340,11 @@ void HandleUpdate(Turn& t, NodeKey sender, const SlotUpdate& update) {
   State& s = t.s;
   if (!s.peers.Contains(update.node)) return;
   const Epoch known = s.peers.facts(update.node).config_epoch;
-  if (known == update.config_epoch) LearnMissedSlots(t, update);
+  if (known == update.config_epoch) {
+    LearnMissedSlots(t, update);
+    // A voter has refused this node for what is no news here, and is asking that owner now.
+    if (s.rules.heirs_learn_slots && !s.SameShard(update.node, s.myself)) PlanRetry(t);
+  }
   if (known >= update.config_epoch) return;
   // DEVIATION: the releases take my own epoch, and even my role, from an UPDATE.
   if (update.node == s.myself || !AcceptEpoch(t, sender, update.config_epoch)) return;

@@ -64,7 +64,7 @@ struct Rules {
   bool light_publish = true;         // flag 0x0800: light PUBLISH
   bool light_module = true;          // flag 0x1000: light MODULE and repeated MEETs
   bool light_needs_pong = true;      // light header only after a PONG on the current link
-  bool silent_links_end = false;     // an inbound link that brings nothing for T is closed
+  bool silent_links_end = false;     // a link that brings nothing for T is closed
   bool links_keep_identity =
       false;  // mends the bound link that carries headers of other nodes unnoticed
   bool extension_shard = true;         // extensions 1 to 5; without them only the host name is told

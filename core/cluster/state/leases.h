@@ -20,7 +20,7 @@ struct Grantor {
   // Pings carry the number of the open request, and answers repeat it. It is never 0.
   uint8_t request = 0;
   bool open = false;
-  bool answered = false;  // since this node was promoted, of which it knows therefore
+  MonoMs answered = kLongAgo;  // first since this node was promoted, of which it knows therefore
   MonoMs asked = kLongAgo;
   MonoMs granted = kLongAgo;  // when the last request was made that it has granted
 };
@@ -45,11 +45,11 @@ struct Leases {
   MonoMs begin = kLongAgo;
   MonoMs end = kLongAgo;
   std::map<uint16_t, Grantor> grantors;  // by key
-  // It stands from the request for votes until the lease has begun and a quorum knows of the
-  // victory, or the predecessor does.
+  // It stands from the request for votes until the lease has begun and a quorum owes the
+  // predecessor nothing any more, or the predecessor knows of the victory.
   std::optional<Succession> succession;
   std::map<ShardId, Grant> grants;
-  MonoMs vote_inherited = kLongAgo;  // when an operator gave it the place of a voter that lived
+  MonoMs vote_inherited = kLongAgo;  // when it took the place of a voter that may have lived
 };
 
 }  // namespace gossamer

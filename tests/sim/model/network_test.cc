@@ -251,6 +251,33 @@ TEST(Network, ALossCostsADoublingTimeout) {
   EXPECT_NEAR(lost[2], 0.063 * kMessages, 40);
 }
 
+// Returns when the last of ten messages arrives that are sent at once under a fault of 2 s.
+Duration LastArrival(LinkFault::Kind kind, Duration burst = {}) {
+  Net net;
+  net.network->AddEstablished(0, Net::Out(0), 1, LinkId::Make(true, 0, 1));
+  LinkFault fault = Net::Block({0}, true, true);
+  fault.kind = kind;
+  fault.ppm = 1'000'000;
+  fault.burst = burst;
+  fault.bytes_per_s = 1;
+  fault.until = Instant{} + Seconds(2);
+  net.network->AddFault(fault);
+  for (uint64_t i = 0; i < 10; ++i) net.Send(0, Net::Out(0), i);
+  net.RunFor(Seconds(60));
+  const auto messages = net.Of("message");
+  return messages.size() == 10 ? messages.back().at - Instant{} : Seconds(60);
+}
+
+TEST(Network, WhatIsSentAgainAfterALossHasEndedArrives) {
+  // The copies leave after 0.2, 0.6, 1.4 and 3 s.
+  EXPECT_EQ(LastArrival(LinkFault::Kind::kLoss).ms(), 3000);
+  EXPECT_EQ(LastArrival(LinkFault::Kind::kLoss, Millis(300)).ms(), 3000);
+}
+
+TEST(Network, WhatWaitsBehindALimitArrivesWhenThatEnds) {
+  EXPECT_EQ(LastArrival(LinkFault::Kind::kBandwidth).ms(), 2000);
+}
+
 // ---- Nagle's algorithm and delayed acknowledgements ----
 
 class NagleTest : public testing::Test {

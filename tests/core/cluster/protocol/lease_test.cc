@@ -150,6 +150,26 @@ TEST(SuccessorTest, AVoterThatGrantsNothingYetKnowsOfItAllTheSame) {
   EXPECT_TRUE(x.ok());
 }
 
+TEST(SuccessorTest, DoesNotCountItselfWhileThatVotersOldGrantMayLast) {
+  Shards x(Shards::kReplica);
+  WinWith(&x, 0);
+  x.Run(Seconds(5), {x.b});
+  x.Signal(x.d, MessageType::kPong, 0, x.Last(x.d, MessageType::kPing).signal_number());
+  x.Run(Seconds(14), {x.b});
+  EXPECT_FALSE(x.ok()) << "a may have a lease of its own and d's";
+  x.Run(Seconds(2), {x.b});
+  EXPECT_TRUE(x.ok());
+}
+
+TEST(SuccessorTest, ItsVotesAnswerForWhatItsPredecessorMayHaveGranted) {
+  Shards x(Shards::kReplica);
+  const NodeKey candidate = x.c.AddReplica("s", x.b);
+  WinWith(&x, 0);
+  x.c.Advance(Seconds(5));
+  ASSERT_TRUE(x.AskForVote(candidate, 9));
+  EXPECT_EQ(x.Last(candidate, MessageType::kAuthAck).signal_number(), 255 * 2 / 3);
+}
+
 TEST(SuccessorTest, AfterARestartItMayStillHaveAPredecessor) {
   Shards x(Shards::kPrimary);
   x.c.Deliver(x.r, MessageType::kPing, [&](Message* m) {

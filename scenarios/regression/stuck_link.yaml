@@ -1,0 +1,26 @@
+# yaml-language-server: $schema=../../tools/schema/scenario.schema.json
+# Six nodes. The open connections between replica 4 and voter 2 carry nothing any more. The voter
+# opens a new one, on which the replica hears it all the time. Then the replica's primary dies.
+#
+# T = 5s. A link that leaves a ping unanswered for T is replaced, whatever comes on the other one.
+# The releases keep it until the kernel gives up, and send their requests for votes into it.
+#
+# Fails with: silent-links-stay
+version: 1
+name: stuck_link
+about: A link that is stuck is replaced although its peer is heard on the other one.
+seed: 1
+cluster:
+  shards: 3
+  replicas_per_shard: 1
+  config: {cluster-node-timeout: 5s}
+  nodes:
+    - {target: {node: 2}, config: {cluster-ping-interval: 500ms}}
+duration: 140s
+timeline:
+  - {at: 20s, for: 60s, fault: blackhole, between: [{node: 4}, {node: 2}]}
+  - {at: 35s, fault: kill, target: {node: 1}}
+expect:
+  - {state: covered, within: 7s, after: 35s}
+  - {state: ok, by: end}
+  - {invariant: all}

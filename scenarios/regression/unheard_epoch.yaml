@@ -1,0 +1,25 @@
+# yaml-language-server: $schema=../../tools/schema/scenario.schema.json
+# Six nodes with clients. Primary 1 gets a slot and takes epoch 4 for it, but its disk stalls, so it
+# tells nobody. Its replica is elected with the same epoch and serves for 11s.
+#
+# Of two primaries of a shard with one epoch, the one that serves takes the next. In the releases
+# the smaller name does: here the old primary, which gets its slots back with its old data.
+#
+# Fails with: V-969
+version: 1
+name: unheard_epoch
+about: A successor keeps its slots although its predecessor has the same epoch.
+seed: 6405531
+cluster:
+  shards: 3
+  replicas_per_shard: 1
+  config: {cluster-node-timeout: 1s}
+workload: {clients: 10, rate: 50, keys: 100, reads: 30%}
+duration: 104s
+timeline:
+  - {at: 20s, for: 13s, fault: disk-stall, target: {node: 1}}
+  - {at: 20s, action: migrate-slots, target: {node: 2}, to: {node: 1}, slots: 10923}
+expect:
+  - {event: promoted, min: 1, max: 1}
+  - {state: ok, by: end}
+  - {invariant: all}

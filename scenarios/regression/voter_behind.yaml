@@ -1,0 +1,26 @@
+# yaml-language-server: $schema=../../tools/schema/scenario.schema.json
+# Eight nodes. Primary 0 gets a slot of primary 1 and dies before anybody hears its claim. Voter 3
+# cannot hear node 1 just then, holds the slot for node 1's and refuses its vote, which is needed.
+#
+# T = 5s. The voter asks node 1 and the candidate asks again, a few times at most. The releases
+# wait 4 T, and lose the slot if the old primary comes back without it meanwhile.
+#
+# Fails with: split-vote-waits
+version: 1
+name: voter_behind
+about: A candidate that a voter refuses for outdated reasons soon asks again.
+seed: 1
+cluster:
+  shards: 4
+  replicas_per_shard: 1
+  config: {cluster-node-timeout: 5s}
+duration: 100s
+timeline:
+  - {at: 20s, for: 5.3s, fault: partition, between: [{node: 1}, {node: 3}]}
+  - {at: 20s, action: migrate-slots, target: {node: 1}, to: {node: 0}, slots: 4096}
+  - {at: 20s, fault: kill, target: {node: 0}}
+expect:
+  - {event: vote-refused, min: 1}
+  - {state: covered, within: 13s, after: 20s}
+  - {state: ok, by: end}
+  - {invariant: all}
