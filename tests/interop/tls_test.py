@@ -189,6 +189,20 @@ class TlsTest(case.Case):
                 pass
             self.assertEqual(server("GET", piece), str(commands))
 
+    def test_large_values_wait_for_a_slow_reader_where_they_are(self):
+        server = self.start(self.fleet.ours, cluster_enabled="no")
+        values = {str(size): LARGE[size % 17:][:size] for size in (1, 16375, 16383, 16384, 16385, 32768, 100_000, 5_000_000)}
+        for key, value in values.items():
+            server("SET", key, value)
+        # More pieces than one write takes, and more bytes than the socket does.
+        keys = [*values, *list(values)[:-1] * 40] * 2
+        client = self.connect(server.port)
+        client.send("MGET", *keys)
+        client.send("FLUSHALL")
+        until(lambda: server("DBSIZE") == 0, "the values to be gone while their replies wait")
+        self.assertTrue(client.read() == [values[key] for key in keys])
+        self.assertEqual(client.read(), "OK")
+
     def test_multipath_tcp(self):
         primary = self.start(self.fleet.ours, cluster_enabled="no", mptcp="yes")
         replica = self.start(self.fleet.ours, cluster_enabled="no", repl_mptcp="yes")

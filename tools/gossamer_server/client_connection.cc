@@ -57,8 +57,7 @@ ClientConnection::ClientConnection(ClientPort* port, ClientWorker* worker, int d
                    TlsRole::kAcceptClient);
   session_.id = id;
   session_.tls = tls;
-  // In TLS each piece would be a record and a system call of its own, which costs more than a copy.
-  if (!tls) session_.buffer = &out_;
+  session_.buffer = &out_;
   // Whoever came before there was a password stays.
   session_.authenticated = port_.data_.users.open();
   session_.since = session_.last_command = port_.data_.now.mono;

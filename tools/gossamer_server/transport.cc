@@ -41,6 +41,26 @@ BIO* NewSourceOf(std::string_view* received) {
   return source;
 }
 
+// Returns what OpenSSL gets next: a long piece where it lies, short ones joined to a whole record.
+// OpenSSL refuses a write that is repeated with fewer bytes, and this one never is.
+std::string_view NextRecords(std::span<const std::string_view> pieces, std::span<char> record) {
+  if (pieces.size() == 1 || pieces.front().size() >= record.size()) return pieces.front();
+  size_t size = 0;
+  for (const std::string_view piece : pieces) {
+    size += piece.copy(record.data() + size, record.size() - size);
+  }
+  return {record.data(), size};
+}
+
+std::span<std::string_view> WithoutFirstBytes(std::span<std::string_view> pieces, size_t bytes) {
+  while (!pieces.empty() && pieces.front().size() <= bytes) {
+    bytes -= pieces.front().size();
+    pieces = pieces.subspan(1);
+  }
+  if (!pieces.empty()) pieces.front().remove_prefix(bytes);
+  return pieces;
+}
+
 // A byte 0 stays part of the name, which then is no user's.
 std::string NameText(const ASN1_STRING* name) {
   unsigned char* bytes = nullptr;
@@ -139,22 +159,25 @@ ssize_t Transport::Read(char* to, size_t room) {
   return static_cast<ssize_t>(done);
 }
 
-ssize_t Transport::Write(std::string_view bytes) {
-  if (ssl_ == nullptr) return ::send(descriptor_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+ssize_t Transport::WriteRecords(std::span<std::string_view> pieces) {
   if (handshaking_ || !failure_.empty()) return NoBytes();
+  size_t total = 0;
+  for (const std::string_view piece : pieces) total += piece.size();
   // OpenSSL sends each record by itself. A cork lets the kernel make fewer and larger packets.
   const auto cork = [&](int on) {
-    if (bytes.size() > 2 * kRecordBytes)
-      ::setsockopt(descriptor_, IPPROTO_TCP, TCP_CORK, &on, sizeof(on));
+    if (total > 2 * kRecordBytes) ::setsockopt(descriptor_, IPPROTO_TCP, TCP_CORK, &on, sizeof(on));
   };
   cork(1);
+  std::array<char, kRecordBytes> record;
   size_t done = 0;
   Step step = Step::kDone;
-  while (done < bytes.size() && step == Step::kDone) {
+  while (done < total && step == Step::kDone) {
+    const std::string_view next = NextRecords(pieces, record);
     size_t put = 0;
-    const int result = SSL_write_ex(ssl_, bytes.data() + done, bytes.size() - done, &put);
+    const int result = SSL_write_ex(ssl_, next.data(), next.size(), &put);
     if (result == 1) {
       done += put;
+      pieces = WithoutFirstBytes(pieces, put);
     } else {
       step = StepOf(result);
     }
@@ -164,11 +187,17 @@ ssize_t Transport::Write(std::string_view bytes) {
   return none ? NoBytes() : static_cast<ssize_t>(done);
 }
 
+ssize_t Transport::Write(std::string_view bytes) {
+  if (ssl_ != nullptr) return WriteRecords({&bytes, 1});
+  return ::send(descriptor_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+}
+
 ssize_t Transport::Write(const ReplyBuffer& buffer) {
-  if (std::string_view first; ssl_ != nullptr || buffer.shared_bytes() == 0) {
+  if (std::string_view first; buffer.shared_bytes() == 0) {
     return Write(buffer.Front({&first, 1})[0]);
   }
   std::array<std::string_view, 64> room;
+  if (ssl_ != nullptr) return WriteRecords(buffer.Front(room));
   std::array<iovec, room.size()> pieces;
   msghdr message{};
   message.msg_iov = pieces.data();

@@ -11,6 +11,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -61,6 +62,7 @@ class Transport {
   // Says what a result of OpenSSL means that is no success, and notes a failure.
   Step StepOf(int result);
   ssize_t Receive(char* to, size_t room);
+  ssize_t WriteRecords(std::span<std::string_view> pieces);
   // Returns what recv and send return in place of bytes.
   ssize_t NoBytes() const;
 
