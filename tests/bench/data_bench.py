@@ -148,10 +148,9 @@ def main() -> int:
             if name == "gossamer":
                 continue
             ratio = [its[work] / own for own, its in zip(mine, rows)]
-            low, high = server_bench.interval(ratio)
             print(f"| {work} | {statistics.median(mine) * 1000:.0f} ms | {name} | "
                   f"{statistics.median(row[work] for row in rows) * 1000:.0f} ms | "
-                  f"{statistics.median(ratio):.2f} ({low:.2f} to {high:.2f}) |")
+                  f"{server_bench.with_interval(ratio)} |")
     return 0
 
 

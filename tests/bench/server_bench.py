@@ -7,6 +7,7 @@ Each round gives every server the same load; every other round takes them in the
 peer to ours, so that a slow moment of the machine counts for both. All servers are a cluster of one node. The load comes from
 redis-benchmark (Debian's redis-tools), with one thread and 50 connections; a mix of commands comes from here, as redis-benchmark
 has one command at a time. With --threads N ours serves clients with N threads, the load has as many, and the peers stay as they are.
+With one thread the servers and the load have a core each: where the kernel puts them would decide more than the servers do.
 --memory measures instead what small collections take.
 """
 
@@ -234,6 +235,12 @@ class Server:
                 total += int(statm.read().split()[1]) * os.sysconf("SC_PAGESIZE")
         return total
 
+    def keep_to(self, core: int) -> None:
+        """Has all its threads run on one core."""
+        for pid in self.processes():
+            for thread in os.listdir(f"/proc/{pid}/task"):
+                os.sched_setaffinity(int(thread), {core})
+
     def fill(self) -> float:
         """Makes KEYS keys of 16 bytes with values of 64; returns the bytes that each takes."""
         before = self.resident_bytes()
@@ -275,12 +282,12 @@ class Server:
         return Result(float(row[1]), float(row[6]), cpu / 1000 / requests)
 
 
-def interval(values: list[float]) -> tuple[float, float]:
-    """About 95 % of the chance for the median, from the ranks of the values."""
+def with_interval(values: list[float]) -> str:
+    """The median, and about 95 % of the chance for it, from the ranks of the values."""
     ranked = sorted(values)
     away = int(0.98 * len(ranked) ** 0.5)
     middle = len(ranked) // 2
-    return ranked[max(0, middle - away)], ranked[min(len(ranked) - 1, middle + away)]
+    return f"{statistics.median(ranked):.2f} ({ranked[max(0, middle - away)]:.2f} to {ranked[min(len(ranked) - 1, middle + away)]:.2f})"
 
 
 def show(name: str, results: dict[str, list[Result]], ours: str) -> list[str]:
@@ -292,10 +299,9 @@ def show(name: str, results: dict[str, list[Result]], ours: str) -> list[str]:
             continue
         cpu = [b.cpu_us / a.cpu_us for a, b in zip(mine, its)]
         speed = [a.per_second / b.per_second for a, b in zip(mine, its)]
-        low, high = interval(cpu)
         rows.append(f"| {name} | {peer} | {statistics.median(r.per_second for r in mine) / 1000:.0f} k/s, "
-                    f"{statistics.median(r.p99_ms for r in mine):.2f} ms | {statistics.median(speed):.2f} | "
-                    f"{statistics.median(r.cpu_us for r in mine):.2f} µs | {statistics.median(cpu):.2f} ({low:.2f} to {high:.2f}) |")
+                    f"{statistics.median(r.p99_ms for r in mine):.2f} ms | {with_interval(speed)} | "
+                    f"{statistics.median(r.cpu_us for r in mine):.2f} µs | {with_interval(cpu)} |")
     return rows
 
 
@@ -344,6 +350,11 @@ def main() -> int:
             for name, program in programs.items():
                 more = ("--io-threads", str(arguments.threads)) if name == ours else ()
                 servers.append(Server(name, program, os.path.join(directory, name.replace(" ", "_")), ports, more))
+            if arguments.threads == 1:
+                cores = sorted(os.sched_getaffinity(0))
+                os.sched_setaffinity(0, {cores[0]})
+                for server in servers:
+                    server.keep_to(cores[-1])
             print("| bytes a key | " + ", ".join(f"{server.name} {server.fill():.0f}" for server in servers) + " |", flush=True)
             print("| load | peer | ours, p99 | times its throughput | processor time a command | times less than the peer |\n"
                   "|---|---|---|---|---|---|")
