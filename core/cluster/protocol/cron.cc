@@ -175,6 +175,24 @@ void RandomPing(Turn& t) {
   SendPing(t, oldest, MessageType::kPing);
 }
 
+// Pings the primary without slots that has said nothing for longest. Mostly this node has missed
+// that it got slots or a primary, or took an overtaken word for its last. DEVIATION: the releases
+// wait for a random ping, as gossip vouches for it. In a large cluster that takes minutes.
+void PingEmptyPrimary(Turn& t) {
+  const State& s = t.s;
+  if (!s.rules.empty_claims_wait || s.cron_iteration % kRandomPingEvery != 0) return;
+  NodeKey oldest = kNoKey;
+  MonoMs heard = t.ms - PingIntervalMs(s);
+  for (const NodeKey node : s.peers.order()) {
+    if (!s.peers.IsPrimary(node) || s.peers.IsVoting(node) || node == s.myself) continue;
+    if (!s.peers.HasOutLink(node) || s.peers.PingPending(node)) continue;
+    if (s.peers.Has(node, flag::kHandshake) || s.peers.data_received_ms(node) >= heard) continue;
+    oldest = node;
+    heard = s.peers.data_received_ms(node);
+  }
+  if (oldest.valid()) SendPing(t, oldest, MessageType::kPing);
+}
+
 // True when the link to `node` has left a ping unanswered for too long.
 bool LinkIsSilent(const Turn& t, NodeKey node) {
   const State& s = t.s;
@@ -250,6 +268,7 @@ void CheckNodes(Turn& t) {
     KeepConnected(t, node);
   }
   if (RandomPingIsDue(t)) RandomPing(t);
+  PingEmptyPrimary(t);
   for (const NodeKey node : rows) {
     if (!s.peers.Contains(node) || s.peers.Has(node, flag::kNoAddr | flag::kHandshake)) continue;
     CheckNode(t, node, &pace);
