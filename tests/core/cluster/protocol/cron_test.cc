@@ -143,6 +143,7 @@ TEST(RandomPingTest, OneEveryTenCronsToWhomWasHeardOfLongestAgo) {
     for (const NodeKey node : nodes) {
       c.peers().ClearPing(node);
       c.peers().SetPong(node, c.ms() - (node == nodes[0] ? 1 : 0));
+      c.peers().SetDataReceived(node, c.ms());
     }
   }
   // Missed only when none of five draws among five nodes hits it: 0.8^5 = 33 %.

@@ -539,7 +539,11 @@ class RivalTest : public CandidateTest {
     c.peers().SetFlags(b, flag::kFail);
     c.ClearEffects();
   }
+  // The voters are of 8.1 or later, and vote for a shard as often as they are asked.
   void RivalAsks(uint64_t epoch) {
+    for (const NodeKey node : c.peers().order()) {
+      if (c.peers().IsVoting(node)) c.peers().SetFlags(node, flag::kLightModule);
+    }
     c.Deliver(rival, MessageType::kAuthRequest,
               [&](Message* m) { m->header.current_epoch = {epoch}; });
   }
