@@ -16,7 +16,7 @@
 version: 1
 name: old_alarm
 about: Replicas that once saw their primary fail still wait for each other's news the next time.
-seed: 19
+seed: 46
 cluster:
   shards: 3
   replicas_per_shard: 2
