@@ -265,7 +265,7 @@ void ClusterNode::OnPersisted(Now now, Ticket ticket, PersistResult result, Effe
   }
   Turn t(state_, now, out);
   t.Event({.type = EventType::kPersistFailed, .value = static_cast<int64_t>(ticket.value)});
-  t.Todo(todo::kRetrySave);
+  t.Todo(todo::kRetrySave | (state_.claim_ticket.value != 0 ? todo::kFreeInLinks : 0));
 }
 
 CommandReply ClusterNode::OnCommand(Now now, const ClusterCommand& command,

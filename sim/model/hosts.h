@@ -240,6 +240,7 @@ class Hosts : public NetworkSink {
   void WriteDone(const TimedEvent& event);
   void SyncDue(uint32_t node, uint64_t attempt);
   void ScheduleSync(uint32_t node, Instant at);
+  void NoteOrder(uint32_t node, const gossamer::Event& order);
   void TellLostWrites();
   void NoteState(uint32_t node);
   void Rearm(uint32_t node);

@@ -78,6 +78,7 @@ void Hosts::Execute(uint32_t node, Effect* effect, Instant leave) {
     run_.trace->Record(TraceTag::kEvent, now(), node, HashOf(event, run_.tables->pool.names()));
     const auto& told = event.type == EventType::kLinkDown ? link_watchers_ : *run_.observers;
     for (Observer* o : told) o->OnEvent(now(), NodeIndex{node}, event);
+    if (event.type == EventType::kManualFailoverStarted) NoteOrder(node, event);
   } else if (const auto* open = std::get_if<Open>(effect)) {
     network_->Open(node, open->link, open->address->get().address.endpoint, leave);
   } else if (const auto* close = std::get_if<Close>(effect)) {
@@ -188,6 +189,15 @@ void Hosts::StartFollowing(uint32_t node, NodeKey primary, bool full_sync) {
   }
   ScheduleSync(node, replication_->Follow(node, source, full_sync, now()));
   TellLostWrites();
+}
+
+// FORCE and TAKEOVER promote a replica whatever it has.
+void Hosts::NoteOrder(uint32_t node, const gossamer::Event& order) {
+  const bool forced = order.value != static_cast<int64_t>(ManualFailoverMode::kDefault);
+  if (data_ == nullptr || !forced || !replication_->has_foreign_data(node)) return;
+  if (const uint32_t primary = IndexOf(order.subject); primary != kNobody) {
+    data_->GiveUpDataOf(primary);
+  }
 }
 
 void Hosts::TellLostWrites() {

@@ -68,6 +68,8 @@ class DataNodes {
   // ---- What the cluster's member asks of the data (core/cluster/state/effects.h) ----
 
   void Promote(uint32_t node);
+  // An operator overrules `primary` in favour of a replica that has nothing of its data.
+  void GiveUpDataOf(uint32_t primary) { losses_.push_back({kNoServer, primary, {kLongAgo}}); }
   void PauseWrites(uint32_t node, Instant until);
   void DropSlots(uint32_t node, const SlotSet& slots);
   void Flush(uint32_t node);

@@ -52,6 +52,15 @@ void RetrySave(Turn& t) {
   t.Todo(todo::kSaveFsync);
 }
 
+// A node of a release waits for ever for the answer to a ping, while it hears the peer on the other
+// link. It pings again only on a new connection.
+void FreeUnansweredLinks(Turn& t) {
+  if ((t.s.todo & todo::kFreeInLinks) == 0) return;
+  t.s.todo &= ~todo::kFreeInLinks;
+  if (t.s.rules.bugs.Has(Bug::kAnswersDropped)) return;
+  for (const NodeKey node : t.s.peers.order()) FreeInLink(t, node);
+}
+
 // When the mended rule next tries a node without outbound link. One that is connected to this node
 // is there, so it is tried at once. So is one that is to be pinged, as pings start the clock by
 // which a silent node is suspected.
@@ -295,6 +304,7 @@ void RunCron(Turn& t) {
     if (too_long && !s.rules.bugs.Has(Bug::kSilentClaimantServes)) StopAsSilent(t);
     return;
   }
+  FreeUnansweredLinks(t);
   FreeFullLinks(t);
   FreeSilentLinks(t);
   FollowEmptyClaimant(t);

@@ -40,7 +40,9 @@ void NoteLinkEnd(Turn& t, NodeKey peer, bool refused) {
   PeerTable& peers = t.s.peers;
   if (!t.s.rules.refusals_start_timeout) return;
   refused ? peers.SetMark(peer, mark::kRefuses) : peers.ClearMark(peer, mark::kRefuses);
-  if (refused && !peers.PingPending(peer)) peers.SetPingSent(peer, t.ms);
+  if (!refused) return;
+  if (!peers.PingPending(peer)) peers.SetPingSent(peer, t.ms);
+  NoteRefusal(t, peer);
 }
 
 void WatchPrimary(Turn& t) {

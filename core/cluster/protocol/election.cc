@@ -365,6 +365,7 @@ void ElectionStep(Turn& t) {
     return;
   }
   const bool manual = ManualReady(s);
+  if (!manual && LeaveReplacedPrimary(t)) return;
   if (!manual && DataTooOld(t)) {
     Cant(t, CantFailover::kDataAge);
     return;

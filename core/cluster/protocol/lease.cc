@@ -36,6 +36,8 @@ MonoMs GrantedByHeirs(Turn& t) {
 // until it grants this node one.
 bool QuorumLeftPredecessor(const Turn& t) {
   const State& s = t.s;
+  const bool hasty = s.rules.bugs.Has(Bug::kOldRefusalTrusted);
+  if (hasty && s.peers.Refuses(s.leases.succession->predecessor)) return true;
   return std::ranges::count_if(s.leases.grantors, [&](const auto& entry) {
            const auto& [key, grantor] = entry;
            const bool over = grantor.answered != kLongAgo && t.ms - grantor.answered >= LeaseMs(s);
@@ -43,22 +45,27 @@ bool QuorumLeftPredecessor(const Turn& t) {
          }) >= s.quorum();
 }
 
-// A successor does not count itself while its predecessor, which does so too, could make a second
-// quorum with other voters. After a restart any other primary of the shard may be that predecessor.
-size_t GrantsForQuorum(Turn& t) {
+// True while a node that has just restarted may have a successor of which it knows nothing. With
+// two voters or fewer nobody is elected without its own vote.
+bool MayHaveBeenReplaced(Turn& t) {
   const State& s = t.s;
-  const auto may_serve = [&s](NodeKey node) {
-    return s.peers.IsPrimary(node) && !s.peers.Refuses(node);
-  };
-  const bool contested =
-      s.leases.succession ||
-      (t.ms - s.restarted < LeaseMs(s) && std::ranges::any_of(CurrentSurvey(t).heirs, may_serve));
-  return s.peers.voters().size / 2 + (contested || VotedAgainst(t, s.myself) ? 1 : 0);
+  if (t.ms - s.restarted >= LeaseMs(s)) return false;
+  const bool unseen = s.peers.voters().size > 2 && !s.rules.bugs.Has(Bug::kOldRefusalTrusted);
+  return std::ranges::any_of(CurrentSurvey(t).heirs, [&](NodeKey node) {
+    return (unseen || s.peers.IsPrimary(node)) && !s.peers.Refuses(node);
+  });
 }
 
-// The time from which the grants of a quorum count.
-MonoMs GrantedByQuorum(Turn& t) {
-  const size_t needed = GrantsForQuorum(t);
+// A primary does not count itself while another one of its shard, which does so too, could make a
+// second quorum with other voters.
+size_t GrantsForQuorum(Turn& t) {
+  const State& s = t.s;
+  const bool contested = s.leases.succession || MayHaveBeenReplaced(t) || VotedAgainst(t, s.myself);
+  return s.peers.voters().size / 2 + (contested ? 1 : 0);
+}
+
+// The time from which the grants of `needed` voters count.
+MonoMs GrantedByVoters(Turn& t, size_t needed) {
   if (needed == 0) return t.ms;
   std::vector<MonoMs>& times = t.s.tables->times;
   times.clear();
@@ -75,12 +82,13 @@ MonoMs GrantedByQuorum(Turn& t) {
 MonoMs CountGrants(Turn& t) {
   Leases& leases = t.s.leases;
   leases.needed = !CurrentSurvey(t).heirs.empty();
-  if (leases.succession && t.ms >= leases.begin &&
-      (t.s.peers.Refuses(leases.succession->predecessor) || QuorumLeftPredecessor(t))) {
+  if (leases.succession && t.ms >= leases.begin && QuorumLeftPredecessor(t)) {
     leases.succession.reset();
   }
   MonoMs granted = GrantedByHeirs(t);
-  if (t.ms - granted >= LeaseMs(t.s) / 2) granted = std::max(granted, GrantedByQuorum(t));
+  if (t.ms - granted >= LeaseMs(t.s) / 2) {
+    granted = std::max(granted, GrantedByVoters(t, GrantsForQuorum(t)));
+  }
   ExtendLease(t.s, granted);
   if (t.s.health.ok != HoldsLease(t.s, t.ms)) t.Todo(todo::kUpdateState);
   return granted;
@@ -170,6 +178,16 @@ void HandleLeaseAnswer(Turn& t, NodeKey peer, const Header& header) {
   if (knows && !header.Signals(signal_bit::kGranted)) return;
   grantor.granted = grantor.asked;
   if (s.leases.end - t.ms <= kCronPeriodMs) CountGrants(t);
+}
+
+// A process that starts after this connect began does not count itself for as long as this lasts.
+void NoteRefusal(Turn& t, NodeKey peer) {
+  State& s = t.s;
+  const std::optional<Succession>& succession = s.leases.succession;
+  if (!s.i_am_primary() || !succession || succession->predecessor != peer) return;
+  if (t.ms < s.leases.begin || VotedAgainst(t, s.myself)) return;
+  ExtendLease(s,
+              std::min(s.peers.out_link_ms(peer), GrantedByVoters(t, s.peers.voters().size / 2)));
 }
 
 void NoteGrantEnd(Turn& t, NodeKey voter, const Header& vote) {

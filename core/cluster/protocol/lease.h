@@ -29,6 +29,9 @@ void KeepLease(Turn& t);
 uint8_t OpenLeaseRequest(const State& s, NodeKey peer);
 // Takes in the answer to a ping.
 void HandleLeaseAnswer(Turn& t, NodeKey peer, const Header& header);
+// Lets a successor count itself toward a quorum for one lease, if `peer`, which has refused the
+// connection that was opened last, is its predecessor.
+void NoteRefusal(Turn& t, NodeKey peer);
 
 // Notes when the grant of a voter to the predecessor ends, also if its vote comes after the
 // victory.

@@ -202,6 +202,18 @@ void FollowOwnerOfMyShard(Turn& t, NodeKey owner) {
   t.Todo(todo::kSaveFsync | todo::kUpdateState | todo::kBroadcastPong);
 }
 
+bool LeaveReplacedPrimary(Turn& t) {
+  State& s = t.s;
+  if (!s.rules.late_shard_joins || s.peers.slot_count(s.my_primary()) > 0) return false;
+  const auto owner = std::ranges::find_if(s.peers.order(), [&s](NodeKey node) {
+    return s.peers.IsVoting(node) && s.SameShard(node, s.myself);
+  });
+  if (owner == s.peers.order().end()) return false;
+  BecomeReplicaOf(t, *owner, /*close_slots=*/false, /*full_sync=*/false);
+  t.Todo(todo::kSaveFsync | todo::kUpdateState | todo::kBroadcastPong);
+  return true;
+}
+
 void FollowEmptyClaimant(Turn& t) {
   State& s = t.s;
   const NodeKey node = s.empty_claim.node;

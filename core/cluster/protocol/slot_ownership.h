@@ -25,6 +25,9 @@ void ApplyClaimedSlots(Turn& t, NodeKey sender, const Header& header, bool was_r
 // was replaced by somebody whose shard it has just learned, or was elected in place of a primary
 // whose slots had gone already.
 void FollowOwnerOfMyShard(Turn& t, NodeKey owner);
+// Does the same for a replica whose primary has no slots, which else would be elected beside the
+// owner. True when it follows another primary now.
+bool LeaveReplacedPrimary(Turn& t);
 // Asks the node that claimed to lead this node's shard, which has no slots, and follows it if its
 // answer says so too: an old heartbeat can be read after a newer one that came over another link.
 // The cron calls it. SOURCE: core/cluster/PROTOCOL.md 11.2.

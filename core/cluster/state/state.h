@@ -193,6 +193,8 @@ inline constexpr uint32_t kBroadcastPong = 32;
 inline constexpr uint32_t kSaveFsync = kSave | kFsync;
 // A save failed, so the next cron asks for another.
 inline constexpr uint32_t kRetrySave = 64;
+// Answers were dropped with a save that failed, so those who wait for them have to ask again.
+inline constexpr uint32_t kFreeInLinks = 128;
 }  // namespace todo
 
 struct State {

@@ -1,0 +1,22 @@
+# yaml-language-server: $schema=../../tools/schema/scenario.schema.json
+# Nine nodes. Primary 2 dies and is replaced. Then an operator tells a replica to follow the dead
+# one, which still is a primary in every table. The releases from 8.0 on elect that replica in its
+# place, without slots: the shard has two primaries for ever, and one replica fewer.
+#
+# Fails with: V-2261
+version: 1
+name: replaced_primary
+about: A replica of a primary that was replaced follows the successor.
+seed: 1
+cluster:
+  shards: 3
+  replicas_per_shard: 2
+  config: {cluster-node-timeout: 2s, cluster-replica-validity-factor: 0}
+duration: 110s
+timeline:
+  - {at: 20s, fault: kill, target: {node: 2}}
+  - {at: 30s, action: replicate, target: {role: replica, shard: 2, one: true}, to: {node: 2}}
+expect:
+  - {event: promoted, min: 1, max: 1}
+  - {state: ok, by: end}
+  - {invariant: all}
