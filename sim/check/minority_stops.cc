@@ -50,6 +50,12 @@ void MinorityStops::OnIncidentEnd(Instant at, const Incident& incident) {
   }
 }
 
+// Until now gossip may have vouched for a voter behind a partial cut.
+void MinorityStops::OnProcess(Instant at, NodeIndex /*node*/, ProcessChange change) {
+  const bool stops = change != ProcessChange::kStarted && change != ProcessChange::kResumed;
+  if (stops && reach_.any_cut()) CutsChange(at);
+}
+
 void MinorityStops::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
   reach_.OnRestart(at, node);
   since_[node.value] = kNever;

@@ -25,6 +25,7 @@ class MinorityStops : public Checker {
   }
   void OnIncident(Instant at, const Incident& incident) override;
   void OnIncidentEnd(Instant at, const Incident& incident) override;
+  void OnProcess(Instant at, NodeIndex node, ProcessChange change) override;
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
   void OnSecond(Instant at) override;
 

@@ -1,6 +1,7 @@
 #include "sim/check/one_writer.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 
@@ -11,7 +12,12 @@ void OneWriter::Begin() {
   promoted_.assign(probe().node_count(), kNever);
   doubts_.assign(probe().node_count(), {});
   ordered_.assign(probe().node_count(), false);
-  for (uint32_t i = 0; i < probe().node_count(); ++i) CheckPremises(NodeIndex{i});
+  shards_.assign(probe().node_count(), {});
+  for (uint32_t i = 0; i < probe().node_count(); ++i) {
+    CheckPremises(NodeIndex{i});
+    const PeerTable* peers = probe().peers(NodeIndex{i});
+    if (peers != nullptr) shards_[i] = peers->facts(peers->myself()).shard_id;
+  }
 }
 
 void OneWriter::CheckPremises(NodeIndex node) {
@@ -59,8 +65,8 @@ bool OneWriter::Overlaps(Instant at, const Replacement& pair) {
   if (both.empty() || !KnowsAsHeir(pair.predecessor, pair.successor)) return false;
   const bool leased = probe().lease_end(pair.predecessor) != kNever;
   const Doubt& doubt = doubts_[pair.predecessor.value];
-  const bool new_voters = then >= doubt.from && at <= doubt.to;
-  if (leased && (new_voters || pair.voters_differed || VotersDiffer(pair))) return false;
+  const bool in_doubt = then >= doubt.from && at <= doubt.to;
+  if (leased && (in_doubt || pair.voters_differed || VotersDiffer(pair))) return false;
   Report(at, pair.successor,
          absl::StrCat(NodeText(pair.successor), " serves ", both.count(), " slots for which ",
                       NodeText(pair.predecessor), ", which it replaced, still accepts writes"));
@@ -70,7 +76,18 @@ bool OneWriter::Overlaps(Instant at, const Replacement& pair) {
 // A promoted voter answers for what its predecessor has granted until then, and for nothing later.
 void OneWriter::NoteNewVoter(Instant at, NodeIndex node, NodeIndex voter) {
   const Instant promoted = voter == NodeIndex{} ? kNever : promoted_[voter.value];
-  const Instant from = promoted == kNever ? at : promoted + timeout_ * 9 / 10;
+  AddDoubt(at, node, promoted == kNever ? at : promoted + timeout_ * 9 / 10);
+}
+
+// The lease that a primary has from its shard needed no word of a replica that was not in it.
+void OneWriter::NoteReplica(Instant at, NodeIndex node, NodeIndex replica) {
+  const PeerTable* peers = probe().peers(node);
+  if (replica == NodeIndex{} || peers == nullptr) return;
+  const ShardId& shard = peers->facts(peers->myself()).shard_id;
+  if (std::exchange(shards_[replica.value], shard) != shard) AddDoubt(at, node, at);
+}
+
+void OneWriter::AddDoubt(Instant at, NodeIndex node, Instant from) {
   Doubt& doubt = doubts_[node.value];
   doubt = {at <= doubt.to ? std::min(doubt.from, from) : from, at + timeout_};
 }
@@ -79,6 +96,9 @@ void OneWriter::OnEvent(Instant at, NodeIndex node, const Event& event) {
   if (event.type == EventType::kPromoted) promoted_[node.value] = at;
   if (event.type == EventType::kSlotsChanged && probe().IndexOf(event.subject) != node) {
     NoteNewVoter(at, node, probe().IndexOf(event.subject));
+  }
+  if (event.type == EventType::kRoleChanged && probe().IndexOf(event.other) == node) {
+    NoteReplica(at, node, probe().IndexOf(event.subject));
   }
   if (event.type == EventType::kElectionStarted) ordered_[node.value] = event.value != 0;
   const bool won = event.type == EventType::kElectionWon && !ordered_[node.value];

@@ -5,7 +5,8 @@
 // promise it: all nodes have them, with one timeout; no operator forced the failover; the old
 // primary knew its successor as a member of its shard. Where that primary has a lease all the same,
 // the two must also agree on who votes, and the lease must not stem from a voter that had been
-// replaced by then. SOURCE: core/README.md, "Faster failover".
+// replaced by then, nor from the time before it heard of a new member. SOURCE: core/README.md,
+// "Faster failover".
 #ifndef GOSSAMER_SIM_CHECK_ONE_WRITER_H_
 #define GOSSAMER_SIM_CHECK_ONE_WRITER_H_
 
@@ -34,7 +35,7 @@ class OneWriter : public Checker {
     bool voters_differed = false;  // at the election
   };
 
-  // The time in which a node may hold a lease of somebody who no longer voted.
+  // The time in which a node may hold a lease that its successor knows nothing of.
   struct Doubt {
     Instant from{kLongAgo};
     Instant to{kLongAgo};
@@ -42,6 +43,8 @@ class OneWriter : public Checker {
 
   void Begin() override;
   void NoteNewVoter(Instant at, NodeIndex node, NodeIndex voter);
+  void NoteReplica(Instant at, NodeIndex node, NodeIndex replica);
+  void AddDoubt(Instant at, NodeIndex node, Instant from);
   void CheckPremises(NodeIndex node);
   bool KnowsAsHeir(NodeIndex primary, NodeIndex heir) const;
   bool VotersDiffer(const Replacement& pair) const;
@@ -53,6 +56,7 @@ class OneWriter : public Checker {
   Duration timeout_;
   std::vector<Instant> promoted_;  // by node
   std::vector<Doubt> doubts_;      // by node
+  std::vector<ShardId> shards_;    // by node: of the last primary that heard of it as its replica
   std::vector<bool> ordered_;      // by node: an operator asked for its last election
   std::vector<Replacement> replacements_;
 };

@@ -37,6 +37,7 @@ class Reach {
            (since_[node.value].us == 0 || now - since_[node.value] >= length);
   }
   bool cut_off(NodeIndex node) const { return cut_off_[node.value]; }
+  bool any_cut() const { return !in_force_.empty(); }
   // Says whether no partition in force cuts the way between the two.
   bool Connected(uint32_t a, uint32_t b) const;
 

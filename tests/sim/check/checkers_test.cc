@@ -706,6 +706,21 @@ TEST(MinorityStopsTest, LeavesOutWhoHearsThatTheOthersAreWell) {
   }
 }
 
+TEST(MinorityStopsTest, CountsFromTheMomentAtWhichNobodyHearsTheOthers) {
+  const TimelineItem partition = Fault(FaultKind::kPartition);
+  Bench<MinorityStops> bench;
+  Incident cut = bench.MakeIncident(partition, {NodeIndex{0}}, 0);
+  cut.cut = CutOf({1, 2, 2, 0, 2, 2, 2, 2, 2});
+  bench.checker.OnIncident(AtSecond(1), cut);
+  for (int64_t second = 2; second <= 30; ++second) bench.checker.OnSecond(AtSecond(second));
+  bench.cluster->at(3).live = false;
+  bench.checker.OnProcess(AtSecond(30), NodeIndex{3}, ProcessChange::kPaused);
+  for (int64_t second = 31; second <= 61; ++second) bench.checker.OnSecond(AtSecond(second));
+  EXPECT_EQ(bench.first(), "");
+  bench.checker.OnSecond(AtSecond(62));
+  EXPECT_THAT(bench.first(), HasSubstr("node 0 has served for 32 s"));
+}
+
 TEST(SavedStateTest, FindsAStateThatReadsBackAsAnother) {
   Bench<SavedState> bench;
   NodesConf conf;

@@ -80,6 +80,23 @@ TEST(OneWriterTest, LetsALeaseOfFormerVotersRunOut) {
   EXPECT_THAT(bench.first(), HasSubstr("node 3 serves 5461 slots for which node 0"));
 }
 
+TEST(OneWriterTest, LetsALeaseFromBeforeANewReplicaRunOut) {
+  for (const uint32_t replica : {3u, 5u}) {
+    Bench<OneWriter> bench;
+    bench.cluster->at(0).lease_end = AtSecond(100);
+    bench.checker.OnEvent(AtSecond(10), NodeIndex{0},
+                          {.type = EventType::kRoleChanged,
+                           .subject = bench.cluster->key(replica),
+                           .other = bench.cluster->key(0)});
+    bench.cluster->FailOver(3, 0, 3, 101);
+    bench.Event(20, 3, EventType::kElectionWon, 0);
+    bench.checker.OnSecond(AtSecond(25));
+    EXPECT_EQ(bench.first().empty(), replica == 5) << "3 was in the shard, and 5 was not";
+    bench.checker.OnSecond(AtSecond(26));
+    EXPECT_THAT(bench.first(), HasSubstr("node 3 serves 5461 slots for which node 0"));
+  }
+}
+
 TEST(FailoverEndsTest, GivesAManualFailoverItsTimeout) {
   Bench<FailoverEnds> bench;
   bench.cluster->at(0).failing_over = true;
