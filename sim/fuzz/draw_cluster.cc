@@ -61,6 +61,9 @@ class ClusterDraw {
     DrawOptions();
     DrawStart();
     DrawRules();
+    // With much gossip no ping of a release is due, and it hears news by chance: in a large cluster
+    // after many minutes.
+    if (IsLarge(s_) && FollowsRelease(s_)) s_.config.erase("cluster-message-gossip-perc");
     DrawCosts();
     DrawNetwork();
     if (Has(Feature::kSlowDisk)) s_.fsync = OneOf<Duration>(&rng_, {Millis(20), Millis(200)});

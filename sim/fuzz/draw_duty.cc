@@ -67,6 +67,8 @@ std::vector<DutyDraw::Duty> DutyDraw::Duties() const {
   // Of three voters' votes somebody gets two, and then most releases have the loser begin anew.
   const bool restarts = replicas > 0 && s_.shards == 3 && s_.overrides.empty() &&
                         FindRules(s_.rules).value_or(Rules{}).restart_on_newer_claim;
+  const bool upgrading =
+      replicas > 0 && releases_ && s_.rules == "gossamer" && s_.start == StartKind::kFormed;
   return {
       {&DutyDraw::LosePrimaries, 16, replicas > 0},
       {&DutyDraw::LoseMany, 8, replicas > 0},
@@ -75,6 +77,8 @@ std::vector<DutyDraw::Duty> DutyDraw::Duties() const {
       {&DutyDraw::LoseCandidatesTrust, 8, ours},
       {&DutyDraw::LoseReplicas, 16, replicas > 0},
       {&DutyDraw::LoseOrphan, 16, ours && quick && replicas > 1},
+      {&DutyDraw::SplitAfterVote, 8, ours && s_.shards == 3},
+      {&DutyDraw::SplitOldVoters, 64, upgrading && replicas > 1 && s_.shards == 3},
       {&DutyDraw::ElectOne, 64, ours && replicas > 1 && prompt},
       {&DutyDraw::Return, 8, replicas > 0},
       {&DutyDraw::Suspect, 8, true},
@@ -91,6 +95,7 @@ std::vector<DutyDraw::Duty> DutyDraw::Duties() const {
       {&DutyDraw::OrderWithLateNews, 8, orders},
       {&DutyDraw::OrderWithoutLinks, 4, ours && orders},
       {&DutyDraw::OrderTwo, 24, patient && quick && (ours || restarts)},
+      {&DutyDraw::OrderOntoFullDisk, 32, upgrading && quick},
       {&DutyDraw::TakeOverAndCrash, 4, ours},
       {&DutyDraw::MoveSlots, 8, true},
       {&DutyDraw::MoveTwice, 8, !releases_ && s_.shards >= 4},
@@ -98,7 +103,7 @@ std::vector<DutyDraw::Duty> DutyDraw::Duties() const {
       {&DutyDraw::MoveToTheDying, 8, ours},
       {&DutyDraw::MoveAndLosePower, 6, !releases_},
       {&DutyDraw::EmptyShard, 6, formed && quick},
-      {&DutyDraw::MeetSlowly, replicas > 2 ? 48u : 8u, ours && quick},
+      {&DutyDraw::MeetSlowly, replicas > 2 ? 48u : 16u, ours && quick},
       {&DutyDraw::MeetAndRestart, 8, patient && quick},
       {&DutyDraw::KeepStrangerOut, 4, formed},
       {&DutyDraw::ForgetTheLiving, 8, formed && quick},
@@ -170,6 +175,17 @@ void DutyDraw::SetLatency(LatencySpec latency) {
   s_.latency = std::move(latency);
   s_.between_zones.reset();
   slack_ = SlackOf(s_);
+}
+
+void DutyDraw::SetFsync(Duration fsync) {
+  s_.fsync = fsync;
+  slack_ = SlackOf(s_);
+}
+
+void DutyDraw::UpgradeReplicas() {
+  s_.overrides.assign(1, {});
+  s_.overrides[0].target.role = Target::Role::kPrimary;
+  s_.overrides[0].rules = "valkey-8.0";
 }
 
 void DutyDraw::ExpectState(const char* state, Duration after, Duration within) {

@@ -49,6 +49,8 @@ class DutyDraw {
   void LoseOnTime(Duration at);
   void ElectOne(Duration at);
   void LoseOrphan(Duration at);
+  void SplitAfterVote(Duration at);
+  void SplitOldVoters(Duration at);
   void Replace(Duration at, int64_t count);
 
   // In duty_suspicions.cc.
@@ -68,6 +70,7 @@ class DutyDraw {
   void OrderWithLateNews(Duration at);
   void OrderWithoutLinks(Duration at);
   void OrderTwo(Duration at);
+  void OrderOntoFullDisk(Duration at);
   void TakeOverAndCrash(Duration at);
 
   // In duty_slots.cc.
@@ -100,6 +103,9 @@ class DutyDraw {
   // Makes the cluster at least so large, as far as the wishes allow.
   void Grow(int64_t shards, int64_t replicas);
   void SetLatency(LatencySpec latency);
+  void SetFsync(Duration fsync);
+  // Gives the primaries of a mixed cluster the rules of Valkey 8.0, and the replicas ours.
+  void UpgradeReplicas();
 
   void ExpectState(const char* state, Duration after, Duration within);
   void ExpectCount(const char* event, int64_t min, std::optional<int64_t> max);

@@ -157,4 +157,33 @@ void DutyDraw::LoseOrphan(Duration at) {
   ExpectNever("promoted");
 }
 
+// A voter is cut off between its vote and the news of the victory, and the old primary comes back
+// on its side. Each of the two has one other voter then.
+void DutyDraw::SplitAfterVote(Duration at) {
+  SetFsync(Millis(200));
+  const std::vector<int64_t> shards = ShuffledShards();
+  const Duration away = timeout_ + Seconds(1) + Within(timeout_ * 2);
+  Hit(at, FaultKind::kKill, shards[0], away);
+  Target others = AllBut(shards[0]);
+  std::erase(others.nodes, shards[1]);
+  Cut(at + timeout_ + Millis(300) + Within(Millis(700)), away + Detection(),
+      Nodes({shards[0], shards[1]}), std::move(others));
+  ExpectCount("pfail-set", 1, std::nullopt);
+}
+
+// Two siblings reach one voter each when they first ask, and those vote for a shard once in 2 T.
+// They ask together where their ranks are closer than the time of a save.
+void DutyDraw::SplitOldVoters(Duration at) {
+  UpgradeReplicas();
+  SetFsync(Millis(200));
+  s_.config["cluster-node-timeout"] = "1000";
+  const std::vector<int64_t> shards = ShuffledShards();
+  Hit(at, FaultKind::kKill, shards[0]);
+  for (const int64_t i : {0, 1}) {
+    Cut(at + Millis(500), Millis(1500), Nodes({shards[static_cast<size_t>(1 + i)]}),
+        Nodes({ReplicaOf(shards[0], i)}));
+  }
+  ExpectCount("promoted", 1, std::nullopt);
+}
+
 }  // namespace gossamer::sim

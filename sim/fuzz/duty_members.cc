@@ -8,6 +8,9 @@ namespace gossamer::sim {
 
 // Nodes meet over a network on which later words overtake earlier ones.
 void DutyDraw::MeetSlowly(Duration /*at*/) {
+  // Siblings mislead each other, so there are few shards and large ones.
+  const int64_t shards = std::max<int64_t>(3, (wishes_.min_nodes + 3) / 4);
+  if (shards * 4 <= wishes_.max_nodes) s_.shards = std::min(s_.shards, shards);
   Grow(s_.shards, 3);
   s_.start = StartKind::kMeet;
   s_.loss = {};

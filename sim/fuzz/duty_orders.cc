@@ -108,4 +108,16 @@ void DutyDraw::TakeOverAndCrash(Duration at) {
   ExpectState("ok", at + away, Detection() * 2 + ElectionTime(1));
 }
 
+// A replica wins while its disk is full, and may say nothing. Afterwards everybody must hear it.
+void DutyDraw::OrderOntoFullDisk(Duration at) {
+  UpgradeReplicas();
+  const std::vector<int64_t> shards = ShuffledShards();
+  TimelineItem& pause = Add(at, FaultKind::kPause);
+  pause.target = Nodes({shards.begin() + 1, shards.end()});
+  pause.length = Millis(400);
+  Tell(at, ActionKind::kFailover, ReplicaOf(shards[0]));
+  Hit(at + Millis(300), FaultKind::kDiskFull, ReplicaOf(shards[0]), Detection() + Within(timeout_));
+  ExpectCount("manual-failover-started", 1, std::nullopt);
+}
+
 }  // namespace gossamer::sim
