@@ -59,6 +59,8 @@ void QuorumFail::OnEvent(Instant at, NodeIndex node, const Event& event) {
       mismatch_.from == node && mismatch_.subject == event.subject && mismatch_.at == at;
   const NodeIndex subject = probe().IndexOf(event.subject);
   if (subject == NodeIndex{} || mismatched) return;
+  // A replica, too, keeps reports for twice its own timeout.
+  longest_timeout_ = std::max(longest_timeout_, probe().options(node).node_timeout);
   const std::vector<Instant>& until = words_[event.subject.value];
   size_t words = 0;
   for (uint32_t i = 0; i < until.size(); ++i) {

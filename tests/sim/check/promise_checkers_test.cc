@@ -57,6 +57,16 @@ TEST(QuorumFailTest, LetsAWordCountForAWhile) {
   }
 }
 
+TEST(QuorumFailTest, LetsAReplicaWithALongerTimeoutKeepAWordLonger) {
+  Bench<QuorumFail> bench;
+  bench.cluster->at(4).options.node_timeout = Seconds(60);
+  bench.Event(20, 1, EventType::kPfailSet, 0);
+  bench.Event(25, 1, EventType::kPfailCleared, 0);
+  bench.Event(75, 2, EventType::kPfailSet, 0);
+  bench.Event(75, 4, EventType::kFailSet, 0);
+  EXPECT_EQ(bench.first(), "");
+}
+
 TEST(QuorumFailTest, TakesTheWordOfWhoVotedForAMoment) {
   Bench<QuorumFail> bench;
   bench.Event(20, 5, EventType::kPfailSet, 0);
