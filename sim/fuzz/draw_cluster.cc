@@ -61,8 +61,7 @@ class ClusterDraw {
     DrawOptions();
     DrawStart();
     DrawRules();
-    // With much gossip no ping of a release is due, and it hears news by chance: in a large cluster
-    // after many minutes.
+    // With much gossip no ping of a release is due, and it may not even hear who has the slots.
     if (IsLarge(s_) && FollowsRelease(s_)) s_.config.erase("cluster-message-gossip-perc");
     DrawCosts();
     DrawNetwork();

@@ -87,6 +87,10 @@ constexpr KnownBreach kKnownBreaches[] = {
     {.invariant = "replication_tree", .both = true, .corrupt = true},
 };
 
+// A release pings by chance a node for which gossip vouches, so in a large cluster it hears news
+// that it has missed after many minutes.
+bool AgreesLate(const Scenario& s) { return IsLarge(s) && FollowsRelease(s); }
+
 void ExpectInvariants(bool beyond, Scenario* s) {
   const bool releases = FollowsRelease(*s);
   if (!beyond && !releases) {
@@ -96,6 +100,7 @@ void ExpectInvariants(bool beyond, Scenario* s) {
   const bool corrupt = ClassesOf(*s).test(ClassOf(FaultKind::kCorrupt));
   for (const NameInfo& info : InvariantNames()) {
     if (info.name == "all" || info.name == "false_fail") continue;
+    if (info.name == "convergence" && AgreesLate(*s)) continue;
     const bool known = std::any_of(
         std::begin(kKnownBreaches), std::end(kKnownBreaches), [&](const KnownBreach& breach) {
           return breach.invariant == info.name &&
@@ -111,6 +116,7 @@ void ExpectAll(bool beyond, Scenario* s) {
   ExpectInvariants(beyond, s);
   if (beyond) return;
   for (const std::string_view name : {"converged", "ok"}) {
+    if (name == "converged" && AgreesLate(*s)) continue;
     s->expect.push_back(Expected(ExpectKind::kState, name));
     s->expect.back().by = s->duration;
   }

@@ -10,11 +10,12 @@ namespace gossamer::sim {
 void DutyDraw::Suspect(Duration at) {
   std::vector<int64_t> shards = ShuffledShards();
   const Target suspect = Nodes({shards[0]});
-  // In a small cluster each heartbeat speaks of everybody, so that suspicions are taken back soon
-  // enough for others to follow.
+  // In a small cluster with frequent pings, suspicions are taken back soon enough for others to
+  // follow. At rest two voters may exchange no word about the suspect for T.
   const bool rolling = s_.shards % 2 == 1 && s_.node_count() <= 7 && slack_ < Seconds(2) &&
                        timeout_ >= Seconds(5) && !releases_;
   if (rolling && rng_.Chance(1, 2)) {
+    s_.config["cluster-ping-interval"] = "500";
     const Duration length = timeout_ * 9 / 5;
     Cut(at, length, suspect, AlmostQuorum(shards));
     std::reverse(shards.begin() + 1, shards.end());

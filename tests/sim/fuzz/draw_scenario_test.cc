@@ -58,6 +58,17 @@ TEST(DrawScenarioTest, KeepsToTheSizesThatAreWanted) {
   }
 }
 
+TEST(DrawScenarioTest, AsksNoAgreementOfLargeClustersOfARelease) {
+  const auto asks = [](const char* rules, int64_t nodes) {
+    FuzzWishes wishes;
+    wishes.rules = rules;
+    wishes.min_nodes = wishes.max_nodes = nodes;
+    return ScenarioText(DrawScenario(1, wishes)).find("converge") != std::string::npos;
+  };
+  EXPECT_TRUE(asks("valkey-9.1", 48));
+  EXPECT_FALSE(asks("valkey-9.1", 200));
+}
+
 // A class that is hardly ever drawn would hide bugs that need it.
 TEST(DrawScenarioTest, DrawsEveryClassOften) {
   constexpr uint64_t kSeeds = 2000;
