@@ -91,6 +91,7 @@ void Hosts::Execute(uint32_t node, Effect* effect, Instant leave) {
     if (write.has_value()) Write(node, *write, now());
   } else if (const auto* replicate = std::get_if<Replicate>(effect)) {
     StartFollowing(node, replicate->primary, replicate->full_sync);
+    if (data_ != nullptr) data_->Replicate(node, replicate->primary.valid());
   } else if (std::holds_alternative<Promote>(*effect)) {
     replication_->Promote(node, now());
     TellLostWrites();

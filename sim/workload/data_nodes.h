@@ -67,6 +67,7 @@ class DataNodes {
 
   // ---- What the cluster's member asks of the data (core/cluster/state/effects.h) ----
 
+  void Replicate(uint32_t node, bool follows);
   void Promote(uint32_t node);
   // An operator overrules `primary` in favour of a replica that has nothing of its data.
   void GiveUpDataOf(uint32_t primary) { losses_.push_back({kNoServer, primary, {kLongAgo}}); }
@@ -156,6 +157,7 @@ class DataNodes {
     uint32_t source = kNoServer;      // whose data it has
     std::string history;              // in which it follows its source
     int64_t received = 0;             // of its stream
+    bool follows = false;             // it is a replica, with or without a link
     Instant complete_until;           // it has all that its source had run before
     Instant saved_at;
     uint64_t saved_changes = 0;

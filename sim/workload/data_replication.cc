@@ -71,10 +71,11 @@ void DataNodes::Stop(uint32_t node, bool orderly) {
   }
 }
 
-// A replica lacks what is on its way.
+// A replica lacks what is on its way, and without a link all that its primary has run meanwhile.
 Instant DataNodes::CompleteUntil(uint32_t node) const {
   const Node& n = *nodes_[node];
-  return n.source == kNoServer ? queue_.now() : n.complete_until;
+  if (n.source != kNoServer) return n.complete_until;
+  return n.follows ? std::max(n.complete_until, disks_[node].at) : queue_.now();
 }
 
 void DataNodes::Save(uint32_t node) {
@@ -246,6 +247,10 @@ void DataNodes::Deliver(uint32_t replica, int64_t end, Instant sent) {
   Feed(replica);
 }
 
+void DataNodes::Replicate(uint32_t node, bool follows) {
+  if (nodes_[node] != nullptr) nodes_[node]->follows = follows;
+}
+
 void DataNodes::Promote(uint32_t node) {
   Node& n = *nodes_[node];
   Lose(node, n.source, n.complete_until);
@@ -254,6 +259,7 @@ void DataNodes::Promote(uint32_t node) {
     const bool sibling = other != node && other != n.source && GroupOf(other) == GroupOf(node);
     if (sibling) Lose(node, other, n.complete_until);
   }
+  n.follows = false;
   Unfollow(node);
   TakeOver(HistoryId(), &n.data);
 }

@@ -53,6 +53,30 @@ TEST(AppendOnlyWorld, ALossOfPowerTakesWhatWasNotSynced) {
   EXPECT_LT(first_lost, Instant{} + Seconds(45));
 }
 
+// The old primary ends before it has a link to its successor, and later is a primary again.
+TEST(AppendOnlyWorld, ADumpOfAReplicaWithoutLinkLacksWhatItsPrimaryHasRun) {
+  Scenario scenario = SixNodes();
+  TimelineItem force = Action(ActionKind::kFailover, Seconds(20), {5});
+  force.mode = "force";
+  TimelineItem cut = Lasting(Fault(FaultKind::kPartition, Seconds(20), {}), Seconds(5));
+  cut.between = {force.target, force.target};
+  cut.between[0].nodes = {2};
+  scenario.timeline = {cut,
+                       force,
+                       Lasting(Fault(FaultKind::kShutdown, Seconds(24), {2}), Seconds(2)),
+                       Action(ActionKind::kFailover, Seconds(35), {2}),
+                       Brief(FaultKind::kShutdown, Seconds(37), {5}),
+                       Brief(FaultKind::kKill, Seconds(40), {2, 5})};
+  scenario.duration = Seconds(50);
+  WorkloadSpec& clients = scenario.workload.emplace();
+  clients.rate = 100;
+  clients.reads = {0};
+  const ClientResult seen = *World(scenario, {}, {}).Run().clients;
+  EXPECT_LT(seen.first_lost, Instant{} + Seconds(24));
+  EXPECT_GT(seen.lost, 0u);
+  EXPECT_TRUE(seen.broken_promises.empty()) << seen.broken_promises.front().text;
+}
+
 TEST(AppendOnlyWorld, AStallDelaysRepliesOrWidensTheLoss) {
   const TimelineItem stall =
       Lasting(Fault(FaultKind::kDiskStall, Millis(3500), {0, 1, 2}), Seconds(6));
