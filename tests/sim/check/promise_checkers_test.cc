@@ -141,6 +141,20 @@ TEST(FitReplicaTest, RefusesOldData) {
   EXPECT_EQ(bench.first(), "node 3 stands for election with data that are 51 s old");
 }
 
+TEST(FitReplicaTest, AllowsForAMomentInSyncWithANewPrimary) {
+  for (const bool live : {true, false}) {
+    Bench<FitReplica> bench;
+    bench.cluster->at(3).options.replica_validity_factor = 1;
+    bench.cluster->at(3).in_sync = true;
+    bench.checker.OnSecond(AtSecond(20));
+    bench.cluster->at(3).in_sync = false;
+    bench.cluster->at(0).live = live;
+    bench.Event(60, 3, EventType::kBecameReplica, 0);
+    bench.Event(80, 3, EventType::kElectionStarted, 0);
+    EXPECT_EQ(bench.first().empty(), live);
+  }
+}
+
 TEST(LostWritesTest, AllowsWhatCameSinceTheTwoWereInSync) {
   Bench<LostWritesBound> bench;
   bench.cluster->at(3).in_sync = true;
