@@ -184,20 +184,25 @@ void RandomPing(Turn& t) {
   SendPing(t, oldest, MessageType::kPing);
 }
 
-// Pings the primary without slots that has said nothing for longest. Mostly this node has missed
-// that it got slots or a primary, or took an overtaken word for its last. DEVIATION: the releases
-// wait for a random ping, as gossip vouches for it. In a large cluster that takes minutes.
-void PingEmptyPrimary(Turn& t) {
+// Of the nodes that neither have slots nor follow one that has, pings the one that has said nothing
+// for longest. Mostly this node has missed that it got slots or a primary, or took an overtaken
+// word for its last. DEVIATION: the releases wait for a random ping, as gossip vouches for it. In a
+// large cluster that takes minutes.
+void PingStray(Turn& t) {
   const State& s = t.s;
   if (!s.rules.empty_claims_wait || s.cron_iteration % kRandomPingEvery != 0) return;
   NodeKey oldest = kNoKey;
   MonoMs heard = t.ms - PingIntervalMs(s);
-  for (const NodeKey node : s.peers.order()) {
-    if (!s.peers.IsPrimary(node) || s.peers.IsVoting(node) || node == s.myself) continue;
-    if (!s.peers.HasOutLink(node) || s.peers.PingPending(node)) continue;
-    if (s.peers.Has(node, flag::kHandshake) || s.peers.data_received_ms(node) >= heard) continue;
+  const auto consider = [&](NodeKey node) {
+    if (node == s.myself || !s.peers.HasOutLink(node) || s.peers.PingPending(node)) return;
+    if (s.peers.Has(node, flag::kHandshake) || s.peers.data_received_ms(node) >= heard) return;
     oldest = node;
     heard = s.peers.data_received_ms(node);
+  };
+  for (const NodeKey node : s.peers.order()) {
+    if (s.peers.IsVoting(node)) continue;
+    if (s.peers.IsPrimary(node)) consider(node);
+    s.peers.ForEachReplica(node, consider);
   }
   if (oldest.valid()) SendPing(t, oldest, MessageType::kPing);
 }
@@ -277,7 +282,7 @@ void CheckNodes(Turn& t) {
     KeepConnected(t, node);
   }
   if (RandomPingIsDue(t)) RandomPing(t);
-  PingEmptyPrimary(t);
+  PingStray(t);
   for (const NodeKey node : rows) {
     if (!s.peers.Contains(node) || s.peers.Has(node, flag::kNoAddr | flag::kHandshake)) continue;
     CheckNode(t, node, &pace);
