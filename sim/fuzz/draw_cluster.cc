@@ -10,6 +10,7 @@
 #include "core/cluster/settings/config_options.h"
 #include "core/cluster/settings/rules.h"
 #include "sim/scenario/client_library.h"
+#include "sim/scenario/loader.h"
 
 namespace gossamer::sim {
 namespace {
@@ -66,6 +67,10 @@ class ClusterDraw {
     DrawCosts();
     DrawNetwork();
     if (Has(Feature::kSlowDisk)) s_.fsync = OneOf<Duration>(&rng_, {Millis(20), Millis(200)});
+    // A server that stands still during each save would do so for longer than the shortest timeout.
+    if (s_.cpu.preset == "redis-7" && OptionsOf(s_.config).node_timeout < Seconds(2)) {
+      s_.fsync = std::min(s_.fsync, Millis(20));
+    }
     if (Has(Feature::kWrites)) {
       s_.replication.write_bytes_per_s = OneOf<uint64_t>(&rng_, {1'000'000, 100'000});
       s_.replication.lag = OneOf<Duration>(&rng_, {Millis(1), Millis(500)});

@@ -179,6 +179,7 @@ void DutyDraw::SetLatency(LatencySpec latency) {
 
 void DutyDraw::SetFsync(Duration fsync) {
   s_.fsync = fsync;
+  s_.cpu = {};
   slack_ = SlackOf(s_);
 }
 

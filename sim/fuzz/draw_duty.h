@@ -103,6 +103,7 @@ class DutyDraw {
   // Makes the cluster at least so large, as far as the wishes allow.
   void Grow(int64_t shards, int64_t replicas);
   void SetLatency(LatencySpec latency);
+  // Takes the costs away, with which a node may stand still during a save.
   void SetFsync(Duration fsync);
   // Gives the primaries of a mixed cluster the rules of Valkey 8.0, and the replicas ours.
   void UpgradeReplicas();
