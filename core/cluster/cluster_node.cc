@@ -168,6 +168,7 @@ ClusterNode::~ClusterNode() = default;
 void ClusterNode::Tick(Now now, Effects* out) {
   Turn t(state_, now, out);
   if (t.ms < state_.next_cron) return;
+  DropLateReports(t);
   if (WasStopped(t)) TrustAgain(t);
   // Crons that were missed are not made up for, and the phase stays.
   const MonoMs behind = t.ms - state_.next_cron;

@@ -20,7 +20,7 @@ constexpr uint32_t kMagic = 0x676f5353;  // "goSS"
 // Ranks and budgets are counts of nodes, or nearly so.
 constexpr int64_t kMostNodes = 1 << 20;
 constexpr int64_t kMostRetries = 1 << 20;
-constexpr uint32_t kAllTodo = todo::kFreeInLinks * 2 - 1;
+constexpr uint32_t kAllTodo = todo::kDropReports * 2 - 1;
 
 // Refuses a number that was read and is outside [low, high].
 template <class Archive, class T>

@@ -32,6 +32,13 @@ void DropReports(Turn& t, NodeKey node) {
   t.s.peers.ClearMark(node, mark::kHasReports);
 }
 
+// Reports that waited in the sockets look new, and would count for 2 T.
+void DropAllReports(Turn& t) {
+  for (const NodeKey node : t.s.peers.order()) {
+    if ((t.s.peers.marks(node) & mark::kHasReports) != 0) DropReports(t, node);
+  }
+}
+
 void DropReportsOfFormerVoters(Turn& t, NodeKey node) {
   State& s = t.s;
   std::vector<NodeKey> without_vote;
@@ -63,12 +70,19 @@ bool WasStopped(const Turn& t) {
   return t.s.rules.woken_listen_first && t.ms - t.s.next_cron > late;
 }
 
+void DropLateReports(Turn& t) {
+  if ((t.s.todo & todo::kDropReports) == 0) return;
+  t.s.todo &= ~todo::kDropReports;
+  DropAllReports(t);
+}
+
 void TrustAgain(Turn& t) {
   State& s = t.s;
   s.peers.WakeAll();
+  DropAllReports(t);
+  // Connections that waited to be accepted are read after this cron.
+  t.Todo(todo::kDropReports);
   for (const NodeKey node : s.peers.order()) {
-    // Reports that waited in the sockets look new, and would count for 2 T.
-    if ((s.peers.marks(node) & mark::kHasReports) != 0) DropReports(t, node);
     if (s.peers.PingPending(node)) s.peers.SetPingSent(node, t.ms);
     if (!s.peers.Has(node, flag::kPfail)) continue;
     s.peers.ClearFlags(node, flag::kPfail);

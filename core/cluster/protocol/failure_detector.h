@@ -14,6 +14,8 @@ namespace gossamer {
 bool WasStopped(const Turn& t);
 // Gives everybody another node timeout to answer, as if all had just been asked.
 void TrustAgain(Turn& t);
+// Drops, in the cron after that one, the reports that were read in between.
+void DropLateReports(Turn& t);
 // For how long `node` may be silent: T, or cluster-dead-node-timeout if it refuses connections.
 int64_t TimeoutOfMs(const State& s, NodeKey node);
 // True when `node` owes an answer, and nothing has come from it for that time.

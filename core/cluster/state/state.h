@@ -195,6 +195,8 @@ inline constexpr uint32_t kSaveFsync = kSave | kFsync;
 inline constexpr uint32_t kRetrySave = 64;
 // Answers were dropped with a save that failed, so those who wait for them have to ask again.
 inline constexpr uint32_t kFreeInLinks = 128;
+// The process was stopped, and has read since what waited for it.
+inline constexpr uint32_t kDropReports = 256;
 }  // namespace todo
 
 struct State {
