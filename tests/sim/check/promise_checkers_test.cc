@@ -91,17 +91,23 @@ TEST(OneWriterTest, LetsALeaseOfFormerVotersRunOut) {
 }
 
 TEST(OneWriterTest, LetsALeaseFromBeforeANewReplicaRunOut) {
-  for (const uint32_t replica : {3u, 5u}) {
+  for (const bool newcomer : {false, true}) {
     Bench<OneWriter> bench;
+    // Node 3 began in the shard with the id of all, which is node 0's no longer.
+    for (const uint32_t node : {0u, 3u}) {
+      bench.cluster->peers(0).EditFacts(bench.cluster->key(node), [newcomer](PeerFacts* facts) {
+        if (newcomer) facts->shard_id.bytes[0] = 'f';
+      });
+    }
     bench.cluster->at(0).lease_end = AtSecond(100);
     bench.checker.OnEvent(AtSecond(10), NodeIndex{0},
                           {.type = EventType::kRoleChanged,
-                           .subject = bench.cluster->key(replica),
+                           .subject = bench.cluster->key(3),
                            .other = bench.cluster->key(0)});
     bench.cluster->FailOver(3, 0, 3, 101);
     bench.Event(20, 3, EventType::kElectionWon, 0);
     bench.checker.OnSecond(AtSecond(25));
-    EXPECT_EQ(bench.first().empty(), replica == 5) << "3 was in the shard, and 5 was not";
+    EXPECT_EQ(bench.first().empty(), newcomer);
     bench.checker.OnSecond(AtSecond(26));
     EXPECT_THAT(bench.first(), HasSubstr("node 3 serves 5461 slots for which node 0"));
   }
