@@ -119,7 +119,7 @@ void DutyDraw::OrderOntoFullDisk(Duration at) {
   TimelineItem& pause = Add(at, FaultKind::kPause);
   pause.target = Nodes({shards.begin() + 1, shards.end()});
   pause.length = Millis(400);
-  Tell(at, ActionKind::kFailover, ReplicaOf(shards[0]));
+  Tell(at, ActionKind::kFailover, ReplicaOf(shards[0])).mode = "default";
   Hit(at + Millis(300), FaultKind::kDiskFull, ReplicaOf(shards[0]), Detection() + Within(timeout_));
   ExpectCount("manual-failover-started", 1, std::nullopt);
 }
