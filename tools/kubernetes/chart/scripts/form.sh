@@ -140,6 +140,8 @@ attach_replicas() {
   done
 }
 
+is_serving() { primary=$(leader "$@") && is_covered "$primary"; }
+
 find_members "$@"
 introduce
 if [ "$(assigned "$seed")" != 16384 ]; then share_free_slots "$@"; fi
@@ -147,6 +149,9 @@ wait_until "every slot is served" is_covered "$seed"
 for nodes in "$@"; do
   # shellcheck disable=SC2086  # a list
   wait_until "one of $nodes has the others as replicas" attach_replicas $nodes
+  # A primary that has just started refuses keys for two seconds.
+  # shellcheck disable=SC2086  # a list
+  wait_until "the primary of $nodes takes keys" is_serving $nodes
 done
 if [ "${REBALANCE:-yes}" = yes ] && [ -z "${JOIN:-}" ]; then rebalance "$seed" --cluster-use-empty-masters; fi
 ask "$seed" cluster info | head -n 7
