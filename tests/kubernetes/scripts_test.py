@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """The scripts of the Helm chart with real servers on this machine: `scripts_test.py <gossamer-server> [unittest arguments]`."""
 
+import functools
 import os
 import pathlib
 import sys
@@ -222,9 +223,12 @@ class Moves(Case):
         primary("SET", "b", "kept")
         until(lambda: replica("DBSIZE") == 1, "the replica to have the key")
         primary.kill()
+        # As in the chart, it waits for a failover. Back at once, it would end the danger within the script's patience.
+        primary.start = functools.partial(primary.start, FAILOVER_S=str(PATIENCE))
         sets.revision += 1
         self.form(3, script="roll.sh", expected=1, PATIENCE_S="3", **sets.environment)
         self.assertNotIn(replica, sets.restarted)
+        self.assertEqual(replica("DBSIZE"), 1)
 
     def test_from_another_server_and_back(self):
         """Under load a cluster of PEER becomes one of ours, and one of PEER again."""
