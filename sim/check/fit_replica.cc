@@ -11,7 +11,7 @@ constexpr Duration kAgeMargin = Seconds(10);
 }  // namespace
 
 void FitReplica::OnEvent(Instant at, NodeIndex node, const Event& event) {
-  // It may be in sync with a new primary for less than a second.
+  // A replica may be in sync with a new primary for less than a second.
   if (event.type == EventType::kBecameReplica) {
     const NodeIndex primary = probe().IndexOf(event.subject);
     if (primary != NodeIndex{} && probe().live(primary)) in_sync_[node.value] = at;

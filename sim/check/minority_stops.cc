@@ -50,7 +50,7 @@ void MinorityStops::OnIncidentEnd(Instant at, const Incident& incident) {
   }
 }
 
-// Until now gossip may have vouched for a voter behind a partial cut.
+// Until a process stops, gossip may vouch for a voter behind a partial cut, so time counts anew.
 void MinorityStops::OnProcess(Instant at, NodeIndex /*node*/, ProcessChange change) {
   const bool stops = change != ProcessChange::kStarted && change != ProcessChange::kResumed;
   if (stops && reach_.any_cut()) CutsChange(at);

@@ -180,7 +180,8 @@ void HandleLeaseAnswer(Turn& t, NodeKey peer, const Header& header) {
   if (s.leases.end - t.ms <= kCronPeriodMs) CountGrants(t);
 }
 
-// A process that starts after this connect began does not count itself for as long as this lasts.
+// A predecessor that starts after the refused connect began does not count itself for one lease
+// from its start, so a lease from the beginning of that connect ends first.
 void NoteRefusal(Turn& t, NodeKey peer) {
   State& s = t.s;
   const std::optional<Succession>& succession = s.leases.succession;
