@@ -11,27 +11,33 @@ import case
 from servers import until
 
 
-def without_some_messages(log):
-    """The log of inputs without some of its messages. In so small a cluster the lack of a single one may leave no trace."""
+def records_of(log):
+    """The whole records of a log of inputs, each with the length in front of it."""
     records, at = [], 0
     while at < len(log):
         begin, size, shift = at, 0, 0
-        while True:
+        while at < len(log):
             byte = log[at]
             at += 1
             size |= (byte & 0x7F) << shift
             shift += 7
             if byte < 0x80:
                 break
-        if at + size > len(log):
+        if byte >= 0x80 or at + size > len(log):
             break
         at += size
         records.append(log[begin:at])
-    pings = [i for i, record in enumerate(records) if b"RCmb" in record and
-             record[record.find(b"RCmb") + 12:record.find(b"RCmb") + 14] == b"\0\0"]
-    for i in reversed(pings[len(pings) // 4:len(pings) // 2]):
-        del records[i]
-    return b"".join(records)
+    return records
+
+
+def is_pong(record):
+    at = record.find(b"RCmb")
+    return at >= 0 and record[at + 12:at + 14] == b"\0\1"
+
+
+def replay(log, *options):
+    return subprocess.run([case.programs["simulator"], "replay-node", log, *options], stdout=subprocess.PIPE,
+                          stderr=subprocess.STDOUT, text=True, check=False)
 
 
 class ReplayTest(case.Case):
@@ -47,24 +53,27 @@ class ReplayTest(case.Case):
         until(lambda: "master" in replica.nodes()[replica.id]["flags"], "our replica to win")
         for server, log in ((voters[2], logs[0]), (replica, logs[1])):
             name = server.id
+            # An input is sure to survive the process only after the next tick.
+            until(lambda: "event fail-set" in replay(log, "--events").stdout, "the failure to be in the log")
             server.kill()
-            done = subprocess.run([case.programs["simulator"], "replay-node", log, "--events"], stdout=subprocess.PIPE,
-                                  stderr=subprocess.STDOUT, text=True, check=False)
+            done = replay(log, "--events")
             self.assertEqual(done.returncode, 0, done.stdout)
             self.assertRegex(done.stdout, r"the same: \d+ inputs, \d\d+ of them messages")
             self.assertIn(name, done.stdout)
             self.assertIn("event fail-set", done.stdout)
             with open(log, "rb") as whole:
-                data = whole.read()
+                records = records_of(whole.read())
+            # The lack of pings may leave no trace in so small a cluster, but without pongs no handshake ends.
             with open(log, "wb") as changed:
-                changed.write(without_some_messages(data))
-            done = subprocess.run([case.programs["simulator"], "replay-node", log], stdout=subprocess.PIPE, text=True, check=False)
+                changed.write(b"".join(record for record in records if not is_pong(record)))
+            done = replay(log)
             self.assertEqual(done.returncode, 4, done.stdout)
             self.assertRegex(done.stdout, r"different from input \d+ on \(")
+            # A log that is cut between two records looks whole.
             with open(log, "wb") as cut:
-                cut.write(data[:len(data) // 2])
-            done = subprocess.run([case.programs["simulator"], "replay-node", log], stdout=subprocess.PIPE, text=True, check=False)
-            self.assertEqual(done.returncode, 0)
+                cut.write(b"".join(records[:len(records) // 2])[:-1])
+            done = replay(log)
+            self.assertEqual(done.returncode, 0, done.stdout)
             self.assertIn("breaks off", done.stdout)
 
 
