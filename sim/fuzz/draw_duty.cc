@@ -109,6 +109,7 @@ std::vector<DutyDraw::Duty> DutyDraw::Duties() const {
       {&DutyDraw::ForgetTheLiving, 8, formed && quick},
       {&DutyDraw::JoinWithoutSlots, 8, formed && quick},
       {&DutyDraw::ReturnToNewcomer, 8, formed && quick && replicas == 1},
+      {&DutyDraw::ReassignReplica, 48, formed},
   };
 }
 

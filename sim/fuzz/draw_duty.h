@@ -88,6 +88,7 @@ class DutyDraw {
   void ForgetTheLiving(Duration at);
   void JoinWithoutSlots(Duration at);
   void ReturnToNewcomer(Duration at);
+  void ReassignReplica(Duration at);
   // Resets `node` and introduces it to `host`. Returns when everybody knows it.
   Duration JoinAnew(Duration at, int64_t node, int64_t host);
   // Lets a node that is no member say that the cluster is down.

@@ -87,4 +87,28 @@ void DutyDraw::ReturnToNewcomer(Duration at) {
   ExpectCount("became-replica", 2, 2);
 }
 
+// A replica is removed and added to another shard, as `valkey-cli --cluster del-node` and
+// `add-node` do it. Then it is the only one that can replace its new primary.
+void DutyDraw::ReassignReplica(Duration at) {
+  s_.config["cluster-allow-replica-migration"] = "no";
+  const std::vector<int64_t> shards = ShuffledShards();
+  const int64_t node = ReplicaOf(shards[0]);
+  TimelineItem& order = Add(at, ActionKind::kForget);
+  order.target = AllBut(node);
+  order.to = Nodes({node});
+  const bool keeps_name = rng_.Chance(1, 2);
+  Tell(at + Within(slack_), ActionKind::kReset, node).mode = keeps_name ? "soft" : "hard";
+  at += Detection() + (keeps_name ? options_.blacklist_ttl : Duration{});
+  Tell(at, ActionKind::kMeet, node, AnyShard());
+  at += Detection() * 3;
+  Tell(at, ActionKind::kReplicate, node, shards[1]);
+  for (int64_t i = 0; i < s_.replicas_per_shard; ++i) {
+    Hit(at, FaultKind::kKill, ReplicaOf(shards[1], i));
+  }
+  at += Detection() + Seconds(10);
+  Hit(at, FaultKind::kKill, shards[1]);
+  ExpectState("covered", at, Detection() + ElectionTime(s_.replicas_per_shard));
+  ExpectCount("promoted", 1, 1);
+}
+
 }  // namespace gossamer::sim

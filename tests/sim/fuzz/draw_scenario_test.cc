@@ -70,14 +70,23 @@ TEST(DrawScenarioTest, AsksNoAgreementOfLargeClustersOfARelease) {
 }
 
 // A class that is hardly ever drawn would hide bugs that need it.
+// The share is 2 % here for 1 % in a campaign, half of whose runs vary other ones.
 TEST(DrawScenarioTest, DrawsEveryClassOften) {
   constexpr uint64_t kSeeds = 2000;
-  std::array<uint64_t, kClasses> seen{};
-  for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
-    const ClassSet classes = ClassesOf(DrawScenario(seed, Wishes(true)));
-    for (size_t i = 0; i < kClasses; ++i) seen[i] += classes.test(i) ? 1 : 0;
+  for (const bool beyond : {false, true}) {
+    std::array<uint64_t, kClasses> seen{};
+    for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
+      const ClassSet classes = ClassesOf(DrawScenario(seed, Wishes(beyond)));
+      for (size_t i = 0; i < kClasses; ++i) seen[i] += classes.test(i) ? 1 : 0;
+    }
+    for (size_t i = 0; i < kClasses; ++i) {
+      if (!beyond && (i == ClassOf(FaultKind::kCorrupt) || i == ClassOf(FaultKind::kDiskCorrupt))) {
+        EXPECT_EQ(seen[i], 0) << ClassName(i);
+      } else {
+        EXPECT_GE(seen[i], kSeeds / 50) << ClassName(i) << (beyond ? " beyond the promise" : "");
+      }
+    }
   }
-  for (size_t i = 0; i < kClasses; ++i) EXPECT_GE(seen[i], kSeeds / 100) << ClassName(i);
 }
 
 TEST(DrawScenarioTest, KeepsThePromise) {
