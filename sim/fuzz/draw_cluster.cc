@@ -63,7 +63,7 @@ class ClusterDraw {
     DrawStart();
     DrawRules();
     // With much gossip no ping of a release is due, and it may not even hear who has the slots.
-    if (IsLarge(s_) && FollowsRelease(s_)) s_.config.erase("cluster-message-gossip-perc");
+    if (AgreesLate(s_)) s_.config.erase("cluster-message-gossip-perc");
     DrawCosts();
     DrawNetwork();
     if (Has(Feature::kSlowDisk)) s_.fsync = OneOf<Duration>(&rng_, {Millis(20), Millis(200)});

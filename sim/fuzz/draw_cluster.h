@@ -23,6 +23,12 @@ bool FollowsRelease(const Scenario& scenario);
 // so that it would spare no ping then, and each pair of nodes would talk all the time.
 inline bool IsLarge(const Scenario& scenario) { return scenario.node_count() > 100; }
 
+// Says whether nodes may hear news that they have missed only after many minutes. A release pings a
+// node for which gossip vouches by chance alone, and in a large cluster that chance is small.
+inline bool AgreesLate(const Scenario& scenario) {
+  return IsLarge(scenario) && FollowsRelease(scenario);
+}
+
 }  // namespace gossamer::sim
 
 #endif  // GOSSAMER_SIM_FUZZ_DRAW_CLUSTER_H_

@@ -87,10 +87,6 @@ constexpr KnownBreach kKnownBreaches[] = {
     {.invariant = "replication_tree", .both = true, .corrupt = true},
 };
 
-// A release pings by chance a node for which gossip vouches, so in a large cluster it hears news
-// that it has missed after many minutes.
-bool AgreesLate(const Scenario& s) { return IsLarge(s) && FollowsRelease(s); }
-
 void ExpectInvariants(bool beyond, Scenario* s) {
   const bool releases = FollowsRelease(*s);
   if (!beyond && !releases) {
