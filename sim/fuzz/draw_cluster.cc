@@ -188,4 +188,9 @@ bool FollowsRelease(const Scenario& scenario) {
                      [](const NodeOverride& over) { return over.rules.has_value(); });
 }
 
+Duration ElectionQueue(const Scenario& scenario, int64_t lost) {
+  if (!FollowsRelease(scenario)) return {};
+  return OptionsOf(scenario.config).node_timeout * 4 * std::max<int64_t>(lost - 2, 0);
+}
+
 }  // namespace gossamer::sim

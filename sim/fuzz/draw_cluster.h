@@ -29,6 +29,10 @@ inline bool AgreesLate(const Scenario& scenario) {
   return IsLarge(scenario) && FollowsRelease(scenario);
 }
 
+// Returns what `lost` primaries may take to be replaced beyond two lost elections. Of the replicas
+// of a release that ask at once only one may win, and the others ask again together 4 T later.
+Duration ElectionQueue(const Scenario& scenario, int64_t lost);
+
 }  // namespace gossamer::sim
 
 #endif  // GOSSAMER_SIM_FUZZ_DRAW_CLUSTER_H_

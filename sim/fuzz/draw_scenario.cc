@@ -122,10 +122,12 @@ void ExpectAll(bool beyond, Scenario* s) {
 
 Duration RecoveryBound(const Scenario& s) {
   Duration timeout = OptionsOf(s.config).node_timeout;
+  int64_t lost = 0;
   for (const TimelineItem& item : s.timeline) {
     if (!item.config.empty()) timeout = std::max(timeout, OptionsOf(item.config).node_timeout);
+    if (IsForGood(item)) lost += item.target.count.value_or(std::ssize(item.target.nodes));
   }
-  return timeout * 10 + std::max(timeout * 6, Seconds(60));
+  return timeout * 10 + ElectionQueue(s, lost) + std::max(timeout * 6, Seconds(60));
 }
 
 void SetDuration(Scenario* s) {

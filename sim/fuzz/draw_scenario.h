@@ -41,8 +41,8 @@ Scenario DrawScenario(uint64_t seed, const FuzzWishes& wishes);
 Scenario VaryScenario(const Scenario& parent, uint64_t seed, const FuzzWishes& wishes);
 
 // Returns how long after the last fault a cluster must serve and agree: it finds within 2 T who is
-// gone, loses two elections of 4 T at most, and then has the quiet after which `convergence`
-// judges.
+// gone, loses two elections of 4 T at most (or more: ElectionQueue), and then has the quiet after
+// which `convergence` judges.
 Duration RecoveryBound(const Scenario& scenario);
 
 // Ends the scenario a RecoveryBound after its last fault. What is expected by the end stays so.

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/fuzz/draw_cluster.h"
 #include "sim/fuzz/draw_duty.h"
 #include "sim/model/start.h"
 
@@ -36,7 +37,7 @@ void DutyDraw::Replace(Duration at, int64_t count) {
       Add(at, OneOf<FaultKind>({FaultKind::kKill, FaultKind::kHostLoss, FaultKind::kPause}));
   loss.target.role = Target::Role::kPrimary;
   loss.target.count = count;
-  ExpectState("covered", at, Detection() + ElectionTime(count));
+  ExpectState("covered", at, Detection() + ElectionTime(count) + ElectionQueue(s_, count));
 }
 
 // A primary gets a slot while its replica cannot hear it, and dies. Voters tell the replica of it.

@@ -69,6 +69,21 @@ TEST(DrawScenarioTest, AsksNoAgreementOfLargeClustersOfARelease) {
   EXPECT_FALSE(asks("valkey-9.1", 200));
 }
 
+TEST(DrawScenarioTest, GivesReleasesAnElectionForEachLostPrimary) {
+  const auto bound = [](const char* rules, int64_t lost) {
+    Scenario s;
+    s.rules = rules;
+    s.config["cluster-node-timeout"] = "15000";
+    TimelineItem& loss = s.timeline.emplace_back();
+    loss.fault = FaultKind::kKill;
+    loss.target.count = lost;
+    return RecoveryBound(s);
+  };
+  EXPECT_EQ(bound("gossamer", 6), Seconds(240));
+  EXPECT_EQ(bound("valkey-8.0", 2), Seconds(240));
+  EXPECT_EQ(bound("valkey-8.0", 6), Seconds(480));
+}
+
 // A class that is hardly ever drawn would hide bugs that need it.
 // The share is 2 % here for 1 % in a campaign, half of whose runs vary other ones.
 TEST(DrawScenarioTest, DrawsEveryClassOften) {
