@@ -141,6 +141,12 @@ void NoteEmptyClaim(State& s, NodeKey sender, Epoch epoch) {
   s.empty_claim = {.node = sender};
 }
 
+// Follows the owner of this node's shard, whose data is of the same history, and tells everybody.
+void FollowInMyShard(Turn& t, NodeKey owner) {
+  BecomeReplicaOf(t, owner, /*close_slots=*/false, /*full_sync=*/false);
+  t.Todo(todo::kSaveFsync | todo::kUpdateState | todo::kBroadcastPong);
+}
+
 // Follows a sender that took all slots of this node or its primary, where the rules say so.
 void FollowNewOwner(Turn& t, NodeKey sender, Epoch epoch, const SlotSetRef& claimed,
                     NodeKey current, const ClaimResult& result) {
@@ -198,8 +204,7 @@ void FollowOwnerOfMyShard(Turn& t, NodeKey owner) {
   if (!joins || !s.i_am_primary() || s.peers.slot_count(s.myself) > 0) return;
   if (!s.peers.IsVoting(owner) || !s.SameShard(owner, s.myself)) return;
   if (s.peers.NodeEpoch(owner) <= s.peers.NodeEpoch(s.myself)) return;
-  BecomeReplicaOf(t, owner, /*close_slots=*/false, /*full_sync=*/false);
-  t.Todo(todo::kSaveFsync | todo::kUpdateState | todo::kBroadcastPong);
+  FollowInMyShard(t, owner);
 }
 
 bool LeaveReplacedPrimary(Turn& t) {
@@ -209,8 +214,7 @@ bool LeaveReplacedPrimary(Turn& t) {
     return s.peers.IsVoting(node) && s.SameShard(node, s.myself);
   });
   if (owner == s.peers.order().end()) return false;
-  BecomeReplicaOf(t, *owner, /*close_slots=*/false, /*full_sync=*/false);
-  t.Todo(todo::kSaveFsync | todo::kUpdateState | todo::kBroadcastPong);
+  FollowInMyShard(t, *owner);
   return true;
 }
 
