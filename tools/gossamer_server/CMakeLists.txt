@@ -12,6 +12,7 @@ find_package(OpenSSL 3 QUIET)
 gossamer_require(OpenSSL::SSL libssl-dev)
 
 add_library(gossamer_server_tool STATIC
+  aligned_clocks.h
   atomic_file.cc atomic_file.h
   background_dump.cc background_dump.h
   background_thread.cc background_thread.h

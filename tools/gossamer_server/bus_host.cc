@@ -18,6 +18,7 @@
 #include "core/base/strings.h"
 #include "core/bus/codec.h"
 #include "core/cluster/text/node_view.h"
+#include "tools/gossamer_server/aligned_clocks.h"
 #include "tools/gossamer_server/bus_counters.h"
 #include "tools/gossamer_server/bus_link.h"
 #include "tools/gossamer_server/data_facts.h"
@@ -51,7 +52,7 @@ struct BusHost::Impl {
   // Gives the node one input, and carries out everything that follows from it.
   template <class Input>
   void Turn(Input input) {
-    const Now now = SampleClocks();
+    const Now now = clocks.Align(SampleClocks());
     effects.Clear();
     node->OnData(Facts(now));
     NoteCompleteness(now);
@@ -460,6 +461,7 @@ struct BusHost::Impl {
 
   const uint64_t salt = RandomSeed();
   HostTables tables{salt};
+  AlignedClocks clocks;
   std::unique_ptr<InputLog> input_log;
   std::unique_ptr<RecordedNode> node;
   Effects effects;

@@ -3,7 +3,8 @@ if(NOT TARGET gossamer-server)
 endif()
 
 gossamer_test(gossamer_server_test
-  SOURCES cycle_clock_test.cc data_facts_test.cc nodes_conf_file_test.cc server_config_test.cc
+  SOURCES aligned_clocks_test.cc cycle_clock_test.cc data_facts_test.cc nodes_conf_file_test.cc
+          server_config_test.cc
   DEPS gossamer_server_tool)
 
 # The server as a process; needs the Debian packages redis-server and redis-tools.
