@@ -198,7 +198,7 @@ def parse_options():
     parser.add_argument("--logs", type=pathlib.Path, help="keeps the suite's output; a unit that has its log there is only counted")
     parser.add_argument("--tls", action="store_true", help="everything by TLS; needs tcl-tls, and utils/gen-test-certs.sh run in SOURCE")
     parser.add_argument("--jobs", type=int, default=2, help="units at a time")
-    parser.add_argument("--timeout", type=int, default=300, help="seconds that one test may take")
+    parser.add_argument("--timeout", type=int, default=1200, help="seconds that one test may take; default: the suite's own")
     return parser.parse_intermixed_args()
 
 
