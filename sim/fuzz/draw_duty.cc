@@ -103,7 +103,7 @@ std::vector<DutyDraw::Duty> DutyDraw::Duties() const {
       {&DutyDraw::MoveToTheDying, 8, ours},
       {&DutyDraw::MoveAndLosePower, 6, !releases_},
       {&DutyDraw::EmptyShard, 6, formed && quick},
-      {&DutyDraw::MeetSlowly, replicas > 2 ? 48u : 16u, ours && quick},
+      {&DutyDraw::MeetSlowly, 24, ours && quick},
       {&DutyDraw::MeetAndRestart, 8, patient && quick},
       {&DutyDraw::KeepStrangerOut, 4, formed},
       {&DutyDraw::ForgetTheLiving, 8, formed && quick},

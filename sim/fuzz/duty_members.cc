@@ -9,9 +9,14 @@ namespace gossamer::sim {
 // Nodes meet over a network on which later words overtake earlier ones.
 void DutyDraw::MeetSlowly(Duration /*at*/) {
   // Siblings mislead each other, so there are few shards and large ones.
-  const int64_t shards = std::max<int64_t>(3, (wishes_.min_nodes + 3) / 4);
-  if (shards * 4 <= wishes_.max_nodes) s_.shards = std::min(s_.shards, shards);
-  Grow(s_.shards, 3);
+  constexpr int64_t kLargestShard = 8;
+  const int64_t shards = std::max<int64_t>(3, wishes_.min_nodes / kLargestShard);
+  const int64_t least = (wishes_.min_nodes + shards - 1) / shards;
+  const int64_t size = std::min(wishes_.max_nodes / shards, std::max(least, kLargestShard));
+  if (size >= least) {
+    s_.shards = shards;
+    s_.replicas_per_shard = size - 1;
+  }
   s_.start = StartKind::kMeet;
   s_.loss = {};
   SetLatency({{{0, Micros(100)}, {1'000'000, std::min(timeout_ * 3 / 20, Millis(300))}}});
