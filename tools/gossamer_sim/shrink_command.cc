@@ -62,7 +62,7 @@ class Search {
       smaller = Step(sim::SmallerScenarios(best_, controlled_));
       Show();
     }
-    if (!arguments_.quiet) std::fputs("\n", stderr);
+    if (shows_) std::fputs("\n", stderr);
   }
   const sim::Scenario& best() const { return best_; }
   const sim::Symptom& symptom() const { return symptom_; }
@@ -114,7 +114,7 @@ class Search {
   }
 
   void Show() const {
-    if (arguments_.quiet) return;
+    if (!shows_) return;
     std::fprintf(stderr, "\r%s, %s left after %s ",
                  sim::Plural(static_cast<uint64_t>(best_.node_count()), "node").c_str(),
                  sim::Plural(best_.timeline.size(), "event").c_str(),
@@ -122,6 +122,8 @@ class Search {
   }
 
   const Arguments& arguments_;
+  // A line that is rewritten would clutter a log.
+  const bool shows_ = !arguments_.quiet && IsTerminal(STDERR_FILENO);
   sim::Scenario best_;
   sim::Symptom symptom_;
   bool controlled_ = false;  // each step must keep a control that passes
