@@ -138,7 +138,8 @@ class Shrinker {
   void AddSize(int64_t shards, int64_t replicas) {
     // Without replicas a primary that stays away is no fault of anybody.
     const bool loses = std::any_of(s_.timeline.begin(), s_.timeline.end(), IsForGood);
-    if (shards < std::min(kFewestShards, s_.shards) || replicas < (loses ? 1 : 0)) return;
+    const int64_t fewest_replicas = loses && s_.replicas_per_shard > 0 ? 1 : 0;
+    if (shards < std::min(kFewestShards, s_.shards) || replicas < fewest_replicas) return;
     if (shards == s_.shards && replicas == s_.replicas_per_shard) return;
     if (auto smaller = WithSize(s_, shards, replicas)) out_.push_back(std::move(*smaller));
   }

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "core/base/strings.h"
+#include "sim/fuzz/draw_duty.h"
 #include "sim/fuzz/shrink.h"
 #include "sim/fuzz/symptom.h"
 #include "sim/report/explain.h"
@@ -74,6 +75,8 @@ class Search {
            std::any_of(tried.begin(), tried.end(),
                        [this](const sim::Scenario& s) { return s.shards < best_.shards; });
   }
+  // Says whether the timeline was left alone, as nothing tells a bug from a rightful miss.
+  bool KeptTimeline() const { return sim::HasDuty(best_) && !controlled_; }
 
  private:
   bool Step(const std::vector<sim::Scenario>& candidates) {
@@ -190,6 +193,9 @@ ExitCode ShrinkCommand(const Arguments& arguments) {
   if (search.NeedsItsSize()) {
     causes += "It needs " + std::to_string(best.node_count()) +
               " nodes: no smaller cluster that was tried shows it.\n";
+  }
+  if (search.KeptTimeline()) {
+    causes += "The timeline stays: with another one a sound cluster may miss this limit too.\n";
   }
   out << Commented(causes) << text;
   if (!out.flush()) {

@@ -97,6 +97,24 @@ expect: [{state: covered, within: 40s}]
     EXPECT_LE(3 * s.timeline[0].target.count.value_or(1000), s.shards);
 }
 
+TEST(ShrinkTest, ALossKeepsItsReplicaButNeedsNone) {
+  for (const int64_t replicas : {0, 1}) {
+    Scenario scenario = Load(R"(
+version: 1
+name: x
+cluster: {shards: 2000}
+duration: 120s
+timeline: [{at: 60s, fault: kill, target: {node: 0}}]
+expect: [{invariant: all}]
+)");
+    scenario.replicas_per_shard = replicas;
+    const std::vector<Scenario> smaller = SmallerScenarios(scenario);
+    ASSERT_FALSE(smaller.empty());
+    EXPECT_EQ(smaller.front().shards, 3);
+    for (const Scenario& s : smaller) EXPECT_EQ(s.replicas_per_shard, replicas);
+  }
+}
+
 TEST(ShrinkTest, AFaultOfLinksEndsAsAMomentOfOnePair) {
   Scenario scenario = Load(R"(
 version: 1

@@ -64,6 +64,20 @@ TEST_F(FuzzCliTest, TheNumberOfJobsChangesNothing) {
   EXPECT_EQ(Run(fuzz + "1").out, Run(fuzz + "3").out);
 }
 
+TEST_F(FuzzCliTest, ShrinkSaysWhyItLeavesATimelineAlone) {
+  const Result result = Run("shrink --out " + path("small.yaml") + " " + File("slow.yaml", R"(
+version: 1
+name: slow
+cluster: {shards: 3, replicas_per_shard: 1}
+duration: 120s
+timeline: [{at: 60s, fault: kill, target: {node: 2}}]
+expect: [{metric: outage.max, max: 1s}]
+)"));
+  EXPECT_EQ(result.code, 1) << result.err;
+  EXPECT_THAT(result.out, HasSubstr("The timeline stays"));
+  EXPECT_EQ(result.err, "") << "standard error is no terminal";
+}
+
 TEST_F(FuzzCliTest, WhatIsWellCannotBeShrunk) {
   const Result result = Run("shrink --quiet " + Scenario("well", ""));
   EXPECT_EQ(result.code, 3);
