@@ -1,6 +1,6 @@
 // SmallerScenarios() returns what a scenario can be made into by leaving something out.
 //
-// Whoever looks for the cause of a finding runs them in turn, goes on from the first that still
+// Whoever looks for the cause of a finding runs them in turn, goes on from one that still
 // shows the symptom, and ends when none does. Thread safety: pure functions.
 #ifndef GOSSAMER_SIM_FUZZ_SHRINK_H_
 #define GOSSAMER_SIM_FUZZ_SHRINK_H_

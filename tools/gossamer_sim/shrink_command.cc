@@ -57,7 +57,7 @@ class Search {
     controlled_ = ControlPasses(best_);
   }
 
-  // Goes from each scenario to the first smaller one that still shows the symptom.
+  // Goes from each scenario to a smaller one that still shows the symptom.
   void Run() {
     for (bool smaller = true; smaller && !Interrupted();) {
       smaller = Step(sim::SmallerScenarios(best_, controlled_));
@@ -79,11 +79,16 @@ class Search {
   bool KeptTimeline() const { return sim::HasDuty(best_) && !controlled_; }
 
  private:
+  // Begins where the last step succeeded, as what failed before it will mostly fail again.
   bool Step(const std::vector<sim::Scenario>& candidates) {
+    const size_t resume = std::min(taken_, candidates.size());
+    return TakeFrom(candidates, resume, candidates.size()) || TakeFrom(candidates, 0, resume);
+  }
+
+  bool TakeFrom(const std::vector<sim::Scenario>& candidates, size_t begin, size_t end) {
     const size_t chunk = (arguments_.jobs + kSeedsTried - 1) / kSeedsTried;
-    for (size_t begin = 0; begin < candidates.size() && !Interrupted(); begin += chunk) {
-      const size_t end = std::min(begin + chunk, candidates.size());
-      if (TakeFirst(candidates, begin, end)) return true;
+    for (; begin < end && !Interrupted(); begin += chunk) {
+      if (TakeFirst(candidates, begin, std::min(begin + chunk, end))) return true;
     }
     return false;
   }
@@ -109,6 +114,10 @@ class Search {
       sim::Scenario smaller = *requests[i].scenario;
       smaller.seed = requests[i].options.seed;
       if (controlled_ && !ControlPasses(smaller)) continue;
+      // Fewer nodes or items change the whole list, and make every further run cheaper.
+      const bool bold = smaller.node_count() < best_.node_count() ||
+                        smaller.timeline.size() < best_.timeline.size();
+      taken_ = bold ? 0 : begin + i / kSeedsTried;
       best_ = std::move(smaller);
       symptom_ = std::move(*symptom);
       return true;
@@ -130,6 +139,7 @@ class Search {
   sim::Scenario best_;
   sim::Symptom symptom_;
   bool controlled_ = false;  // each step must keep a control that passes
+  size_t taken_ = 0;         // the candidate with which the next step begins
   uint64_t runs_ = 0;
 };
 
