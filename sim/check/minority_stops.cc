@@ -51,9 +51,10 @@ void MinorityStops::OnIncidentEnd(Instant at, const Incident& incident) {
 }
 
 // Until a process stops, gossip may vouch for a voter behind a partial cut, so time counts anew.
+// It also does when one runs again, as that may stop once more before the next second is looked at.
 void MinorityStops::OnProcess(Instant at, NodeIndex /*node*/, ProcessChange change) {
   const bool stops = change != ProcessChange::kStarted && change != ProcessChange::kResumed;
-  if (stops && reach_.any_cut()) CutsChange(at);
+  if (!stops || reach_.any_cut()) CutsChange(at);
 }
 
 void MinorityStops::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {

@@ -721,6 +721,18 @@ TEST(MinorityStopsTest, CountsFromTheMomentAtWhichNobodyHearsTheOthers) {
   EXPECT_THAT(bench.first(), HasSubstr("node 0 has served for 32 s"));
 }
 
+TEST(MinorityStopsTest, SeesAMajorityThatLastsLessThanASecond) {
+  Bench<MinorityStops> bench;
+  for (const uint32_t dead : {1u, 2u}) bench.cluster->at(dead).live = false;
+  for (int64_t second = 1; second <= 30; ++second) bench.checker.OnSecond(AtSecond(second));
+  bench.checker.OnProcess(AtSecond(30) + Millis(100), NodeIndex{1}, ProcessChange::kResumed);
+  bench.checker.OnProcess(AtSecond(30) + Millis(900), NodeIndex{1}, ProcessChange::kPaused);
+  for (int64_t second = 31; second <= 61; ++second) bench.checker.OnSecond(AtSecond(second));
+  EXPECT_EQ(bench.first(), "");
+  bench.checker.OnSecond(AtSecond(62));
+  EXPECT_THAT(bench.first(), HasSubstr("node 0 has served for 31 s"));
+}
+
 TEST(SavedStateTest, FindsAStateThatReadsBackAsAnother) {
   Bench<SavedState> bench;
   NodesConf conf;
