@@ -95,6 +95,8 @@ void DutyDraw::ReturnToNewcomer(Duration at) {
 // A replica is removed and added to another shard, as `valkey-cli --cluster del-node` and
 // `add-node` do it. Then it is the only one that can replace its new primary.
 void DutyDraw::ReassignReplica(Duration at) {
+  // An introduction that gets lost is the operator's to repeat.
+  s_.loss = {};
   s_.config["cluster-allow-replica-migration"] = "no";
   const std::vector<int64_t> shards = ShuffledShards();
   const int64_t node = ReplicaOf(shards[0]);
