@@ -37,7 +37,10 @@ void DutyDraw::Replace(Duration at, int64_t count) {
       Add(at, OneOf<FaultKind>({FaultKind::kKill, FaultKind::kHostLoss, FaultKind::kPause}));
   loss.target.role = Target::Role::kPrimary;
   loss.target.count = count;
-  ExpectState("covered", at, Detection() + ElectionTime(count) + ElectionQueue(s_, count));
+  const Duration queue = ElectionQueue(s_, count);
+  // The data of a replica that waits for its turn would get too old for an election.
+  if (queue.us > 0) s_.config["cluster-replica-validity-factor"] = "0";
+  ExpectState("covered", at, Detection() + ElectionTime(count) + queue);
 }
 
 // A primary gets a slot while its replica cannot hear it, and dies. Voters tell the replica of it.

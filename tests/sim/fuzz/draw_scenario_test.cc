@@ -84,6 +84,21 @@ TEST(DrawScenarioTest, GivesReleasesAnElectionForEachLostPrimary) {
   EXPECT_EQ(bound("valkey-8.0", 6), Seconds(480));
 }
 
+TEST(DrawScenarioTest, LetsReplicasOfAReleaseWaitForTheirTurn) {
+  FuzzWishes wishes;
+  wishes.rules = "valkey-8.0";
+  wishes.min_nodes = 40;
+  int queues = 0;
+  for (uint64_t seed = 1; seed <= 100; ++seed) {
+    const Scenario s = DrawScenario(seed, wishes);
+    if (s.timeline.empty() || !IsForGood(s.timeline.back())) continue;
+    if (s.timeline.back().target.count.value_or(0) <= 2) continue;
+    ++queues;
+    EXPECT_EQ(s.config.at("cluster-replica-validity-factor"), "0") << seed;
+  }
+  EXPECT_GT(queues, 0);
+}
+
 // A class that is hardly ever drawn would hide bugs that need it.
 // The share is 2 % here for 1 % in a campaign, half of whose runs vary other ones.
 TEST(DrawScenarioTest, DrawsEveryClassOften) {
