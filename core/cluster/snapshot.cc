@@ -139,7 +139,7 @@ void DescribeFasterFailover(Archive& a, Self& s) {
   a(s.leases.needed, s.leases.grantors, s.leases.succession, s.leases.grants);
   DescribeTime(a, s.leases.begin);
   DescribeTime(a, s.leases.end);
-  DescribeTime(a, s.leases.vote_inherited);
+  DescribeTime(a, s.leases.granted_unasked);
   a(s.vote_log.floor, s.vote_log.given);
 }
 

@@ -49,10 +49,11 @@ int64_t GrantLeftMs(const Turn& t, NodeKey primary) {
   if (primary == s.myself) return LeaseMs(s);
   // The operator who shortens this timeout says that a refusal proves a death.
   if (TimeoutOfMs(s, primary) < s.timeout_ms()) return 0;
+  // What binds a replica unasked matters only once it has won.
+  const MonoMs unasked = s.i_am_primary() ? s.leases.granted_unasked : kLongAgo;
   // A process cannot know what the one before it in its place has granted, unless the holder is
   // gone, too.
-  MonoMs granted =
-      s.peers.Refuses(primary) ? kLongAgo : std::max(s.restarted, s.leases.vote_inherited);
+  MonoMs granted = s.peers.Refuses(primary) ? kLongAgo : std::max(s.restarted, unasked);
   const auto grant = s.leases.grants.find(s.peers.facts(primary).shard_id);
   if (grant != s.leases.grants.end() && grant->second.holder == primary) {
     granted = std::max(granted, grant->second.at);

@@ -215,7 +215,7 @@ void BeginLease(Turn& t, MonoMs asked) {
   }
   // A primary that was killed has granted nothing for T. Any other may have until now.
   if (!leases.succession || !s.peers.Refuses(leases.succession->predecessor)) {
-    leases.vote_inherited = t.ms;
+    leases.granted_unasked = t.ms;
   }
 }
 

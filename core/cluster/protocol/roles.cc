@@ -154,6 +154,8 @@ void BecomeReplicaOf(Turn& t, NodeKey primary, bool close_slots, bool full_sync)
   ResetManualFailover(t);
   s.election.Drop();
   s.leases.succession.reset();
+  // A primary has its first lease from its promotion, and no voter counts that as a grant.
+  if (s.rules.leases) s.leases.granted_unasked = t.ms;
   t.Event({.type = EventType::kBecameReplica, .subject = primary, .other = old});
 }
 

@@ -49,7 +49,9 @@ struct Leases {
   // predecessor nothing any more, or the predecessor knows of the victory.
   std::optional<Succession> succession;
   std::map<ShardId, Grant> grants;
-  MonoMs vote_inherited = kLongAgo;  // when it took the place of a voter that may have lived
+  // Until when others may have got leases that bind this node, though it was not asked: when it
+  // took the place of a voter that may have lived, or began to follow a primary.
+  MonoMs granted_unasked = kLongAgo;
 };
 
 }  // namespace gossamer

@@ -141,6 +141,25 @@ TEST(SuccessorTest, WaitsForItsOwnGrantUntilThePredecessorFollows) {
   EXPECT_TRUE(x.ok());
 }
 
+TEST(SuccessorTest, WaitsForTheFirstLeaseOfAPrimaryThatItHasJustBegunToFollow) {
+  Shards x(Shards::kReplica);
+  const NodeKey sibling = x.c.AddReplica("s", x.a);
+  x.c.peers().SetKnowsLeases(sibling, true);
+  x.c.Deliver(sibling, MessageType::kPing, [&](Message* m) {
+    m->header.replicaof = kNoKey;
+    m->header.slots = x.c.facts(x.a).slots;
+    m->header.config_epoch = m->header.current_epoch = {4};
+  });
+  x.c.EndBatch();
+  ASSERT_EQ(x.c.s().my_primary(), sibling);
+  x.a = sibling;
+  WinWith(&x, 0);
+  x.Run(Seconds(14), {x.b, x.d});
+  EXPECT_FALSE(x.ok());
+  x.Run(Seconds(2), {x.b, x.d});
+  EXPECT_TRUE(x.ok());
+}
+
 TEST(SuccessorTest, AVoterThatGrantsNothingYetKnowsOfItAllTheSame) {
   Shards x(Shards::kReplica);
   WinWith(&x, 0);
