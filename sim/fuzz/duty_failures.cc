@@ -18,7 +18,12 @@ void DutyDraw::LosePrimaries(Duration at) {
         Nodes({ReplicaOf(shard, 1)}));
     ExpectState("covered", at, Detection() + ElectionTime(4));
     // A vote takes two saves. Where disks or links are slow, the next ones may be elected as well.
-    ExpectCount("promoted", 1, slack_ - Seconds(1) > delay_ ? s_.replicas_per_shard : 1);
+    const bool slow = slack_ - Seconds(1) > delay_;
+    ExpectCount("promoted", 1, slow ? s_.replicas_per_shard : 1);
+    // Nobody who follows the winner goes back to the dead one for a while.
+    if (!slow && s_.start != StartKind::kMeet) {
+      ExpectCount("became-replica", 0, s_.replicas_per_shard - 1);
+    }
     return;
   }
   DrawReplacement(at);
