@@ -106,7 +106,7 @@ void MinorityStops::OnSecond(Instant at) {
   for (uint32_t i = 0; i < since_.size(); ++i) {
     const NodeIndex node{i};
     const bool serves = IsLiveVoter(node) && probe().state_ok(node);
-    // Who waits for its disk serves nobody, and finds out afterwards.
+    // Who waits for its disk or for a core serves nobody, and finds out afterwards.
     const bool waits = probe().busy_until(node) > at + Millis(100);
     const bool judged = serves && !waits && slow_[i] == 0 && one_way_.empty();
     const size_t reached = judged ? ReachedBy(i, voters) : 0;

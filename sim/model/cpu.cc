@@ -64,6 +64,10 @@ Instant CpuModel::Ready(uint32_t node, Instant now) {
   return waiting.front() == node ? std::max(free, now) : kNever;
 }
 
+Instant CpuModel::StandsStillUntil(uint32_t node) const {
+  return !core_until_.empty() && waits_[node] ? kNever : busy_until_[node];
+}
+
 void CpuModel::Leave(uint32_t node) {
   if (core_until_.empty() || !waits_[node]) return;
   waits_[node] = false;

@@ -42,6 +42,8 @@ class CpuModel {
   Instant Ready(uint32_t node, Instant now);
   // Returns when the turn ends that the node began last.
   Instant busy_until(uint32_t node) const { return busy_until_[node]; }
+  // Returns the same, or kNever while the node waits for a core.
+  Instant StandsStillUntil(uint32_t node) const;
   // Returns who waits for a core of the node's machine and comes next.
   std::optional<uint32_t> First(uint32_t node) const {
     if (core_until_.empty()) return std::nullopt;
@@ -60,6 +62,7 @@ class CpuModel {
   // slowness of the processor makes longer.
   Duration Time(uint32_t node, int64_t nanos, int64_t waits = 0) const;
   // Begins a turn at `start`, as long as Time says, and returns its end. The node waits no longer.
+  // DEVIATION: it keeps its core during `waits`, which a kernel would give to another process.
   Instant Run(uint32_t node, Instant start, int64_t nanos, int64_t waits = 0);
   // Ends the process: what is left of its turn is not worked.
   void Abort(uint32_t node, Instant now);

@@ -114,6 +114,10 @@ TEST(Cpu, NodesOfAMachineShareItsCores) {
   cpu.Run(1, Instant{}, 30'000);
   EXPECT_EQ(cpu.Ready(2, Instant{}), Instant{30});  // both cores are taken
   EXPECT_EQ(cpu.Ready(3, Instant{}), Instant{});    // another machine
+  EXPECT_EQ(cpu.StandsStillUntil(0), Instant{50});
+  EXPECT_EQ(cpu.StandsStillUntil(2), kNever);
+  cpu.Run(2, Instant{30}, 5'000);
+  EXPECT_EQ(cpu.StandsStillUntil(2), Instant{35});
 }
 
 TEST(Cpu, WithoutASharedCacheNodesStayOnTheirCoreButForOneWakingInEight) {
