@@ -22,6 +22,7 @@ void DutyDraw::LosePrimaries(Duration at) {
     ExpectCount("promoted", 1, slow ? s_.replicas_per_shard : 1);
     // Nobody who follows the winner goes back to the dead one for a while.
     if (!slow && s_.start != StartKind::kMeet) {
+      s_.config["cluster-allow-replica-migration"] = "no";
       ExpectCount("became-replica", 0, s_.replicas_per_shard - 1);
     }
     return;
