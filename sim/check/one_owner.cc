@@ -1,5 +1,8 @@
 #include "sim/check/one_owner.h"
 
+#include <algorithm>
+#include <utility>
+
 #include "absl/strings/str_cat.h"
 
 namespace gossamer::sim {
@@ -13,7 +16,7 @@ bool Follows(const PeerTable& table, NodeKey other) {
 }  // namespace
 
 void OneOwner::Disturb(Instant at) {
-  since_ = at;
+  for (Conflict& conflict : conflicts_) conflict.since = at;
   changed_ = true;
 }
 
@@ -61,21 +64,23 @@ std::vector<OneOwner::Conflict> OneOwner::Conflicts() const {
   return conflicts;
 }
 
+// Each pair has a time of its own, as many short conflicts may follow each other in a storm.
 void OneOwner::OnSecond(Instant at) {
-  if (!changed_ && !in_conflict_) return;
+  if (!changed_ && conflicts_.empty()) return;
   changed_ = false;
-  const std::vector<Conflict> conflicts = Conflicts();
-  if (conflicts.empty() != !in_conflict_) since_ = std::max(since_, at);
-  in_conflict_ = !conflicts.empty();
-  if (!in_conflict_ || !apart_.empty()) return;
-  const Conflict& c = conflicts.front();
-  const Duration timeout =
-      std::max(probe().options(c.first).node_timeout, probe().options(c.second).node_timeout);
-  if (at - since_ <= timeout + Seconds(1)) return;
-  Report(at, c.first,
-         absl::StrCat(NodeText(c.first), " and ", NodeText(c.second), " both serve slot ", c.slot,
-                      " since ", TimeText(since_)));
-  since_ = at;
+  const std::vector<Conflict> before = std::exchange(conflicts_, Conflicts());
+  for (Conflict& c : conflicts_) {
+    const auto old = std::ranges::find_if(
+        before, [&c](const Conflict& b) { return b.first == c.first && b.second == c.second; });
+    c.since = old == before.end() ? at : old->since;
+    const Duration timeout =
+        std::max(probe().options(c.first).node_timeout, probe().options(c.second).node_timeout);
+    if (!apart_.empty() || at - c.since <= timeout + Seconds(1)) continue;
+    Report(at, c.first,
+           absl::StrCat(NodeText(c.first), " and ", NodeText(c.second), " both serve slot ", c.slot,
+                        " since ", TimeText(c.since)));
+    c.since = at;
+  }
 }
 
 }  // namespace gossamer::sim

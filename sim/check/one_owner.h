@@ -34,13 +34,13 @@ class OneOwner : public Checker {
     NodeIndex first;
     NodeIndex second;
     Slot slot = 0;
+    Instant since = {};  // when it began, or the last disturbance
   };
   void Disturb(Instant at);
   std::vector<Conflict> Conflicts() const;
 
-  bool changed_ = true;       // claims may have changed since they were looked at
-  bool in_conflict_ = false;  // as of then
-  Instant since_;             // when the conflict, or the last disturbance, began
+  bool changed_ = true;              // claims may have changed since they were looked at
+  std::vector<Conflict> conflicts_;  // as of then
   FaultsApart apart_;
 };
 

@@ -642,6 +642,17 @@ TEST_F(OneOwnerTest, GivesTheOldOneATimeoutToHearOfIt) {
   EXPECT_THAT(bench_.first(), HasSubstr("node 0 and node 3 both serve slot 0"));
 }
 
+TEST_F(OneOwnerTest, DoesNotAddUpTheConflictsOfTwoShards) {
+  Promote();
+  Seconds(21, 30);
+  bench_.cluster->FailOver(5, 1, 5, 11);
+  bench_.cluster->FailOver(0, 0, 3, 10);
+  Seconds(31, 47);
+  EXPECT_EQ(bench_.first(), "");
+  Seconds(48, 48);
+  EXPECT_THAT(bench_.first(), HasSubstr("node 1 and node 5 both serve"));
+}
+
 TEST_F(OneOwnerTest, WaitsForTheEndOfAPartition) {
   const TimelineItem partition = Fault(FaultKind::kPartition);
   bench_.Incident(10, partition, {NodeIndex{0}});
