@@ -13,7 +13,7 @@
 version: 1
 name: primaries_alone
 about: All primaries are cut off from everybody; after the heal each shard settles, none swaps to and fro.
-seed: 21
+seed: 26
 cluster:
   shards: 7
   replicas_per_shard: 2
