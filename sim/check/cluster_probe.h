@@ -38,6 +38,7 @@ class ClusterProbe {
   // Says whether the process runs and is neither paused nor on a lost host.
   virtual bool live(NodeIndex node) const = 0;
   // Returns when the node's event loop goes on, if it is at work; until then it serves nobody.
+  // It is kNever while the node waits for a core.
   virtual Instant busy_until(NodeIndex /*node*/) const { return {}; }
   // Returns the node whose current name is `key`, or an invalid index.
   virtual NodeIndex IndexOf(NodeKey key) const = 0;

@@ -42,7 +42,7 @@ class CpuModel {
   Instant Ready(uint32_t node, Instant now);
   // Returns when the turn ends that the node began last.
   Instant busy_until(uint32_t node) const { return busy_until_[node]; }
-  // Returns the same, or kNever while the node waits for a core.
+  // Returns the end of the node's last turn, or kNever while the node waits for a core.
   Instant StandsStillUntil(uint32_t node) const;
   // Returns who waits for a core of the node's machine and comes next.
   std::optional<uint32_t> First(uint32_t node) const {

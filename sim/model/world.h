@@ -69,6 +69,7 @@ class World {
   const TrafficTotals& traffic() const;
   uint64_t cpu_nanos(NodeIndex node) const;
   // Returns when the node's event loop goes on; until then it does one thing and serves nobody.
+  // It is kNever while the node waits for a core.
   Instant busy_until(NodeIndex node) const;
   const QueueDelay& queue_delay() const;
   const Scenario& scenario() const;

@@ -49,7 +49,8 @@ int64_t GrantLeftMs(const Turn& t, NodeKey primary) {
   if (primary == s.myself) return LeaseMs(s);
   // The operator who shortens this timeout says that a refusal proves a death.
   if (TimeoutOfMs(s, primary) < s.timeout_ms()) return 0;
-  // What binds a replica unasked matters only once it has won.
+  // A replica heeds its primary's first lease only once it has won, so that it stands in the way of
+  // no other grant.
   const MonoMs unasked = s.i_am_primary() ? s.leases.granted_unasked : kLongAgo;
   // A process cannot know what the one before it in its place has granted, unless the holder is
   // gone, too.
