@@ -15,6 +15,7 @@ class WorldProbe : public ClusterProbe {
   size_t node_count() const override { return world_.node_count(); }
   bool live(NodeIndex node) const override { return world_.live(node); }
   Instant busy_until(NodeIndex node) const override { return world_.busy_until(node); }
+  bool waits_for_core(NodeIndex node) const override { return world_.waits_for_core(node); }
   NodeIndex IndexOf(NodeKey key) const override {
     return key.valid() ? world_.IndexOf(key) : NodeIndex{};
   }

@@ -38,8 +38,9 @@ class ClusterProbe {
   // Says whether the process runs and is neither paused nor on a lost host.
   virtual bool live(NodeIndex node) const = 0;
   // Returns when the node's event loop goes on, if it is at work; until then it serves nobody.
-  // It is kNever while the node waits for a core.
   virtual Instant busy_until(NodeIndex /*node*/) const { return {}; }
+  // Says whether the node has something to do and others have the cores of its machine.
+  virtual bool waits_for_core(NodeIndex /*node*/) const { return false; }
   // Returns the node whose current name is `key`, or an invalid index.
   virtual NodeIndex IndexOf(NodeKey key) const = 0;
   virtual Duration node_timeout() const = 0;

@@ -43,6 +43,7 @@ CpuModel::CpuModel(const CpuSpec& spec, size_t nodes, uint64_t seed)
   wakings_.resize(nodes);
   waits_.resize(nodes);
   core_until_.resize((nodes / nodes_per_machine_ + 1) * cores_per_machine_);
+  holder_.resize(core_until_.size());
   waiting_.resize(core_until_.size());
   if (!free_ && spec.background.value != 0)
     background_ = BackgroundLoad(seed, spec.background, core_until_.size());
@@ -64,12 +65,8 @@ Instant CpuModel::Ready(uint32_t node, Instant now) {
   return waiting.front() == node ? std::max(free, now) : kNever;
 }
 
-Instant CpuModel::StandsStillUntil(uint32_t node) const {
-  return !core_until_.empty() && waits_[node] ? kNever : busy_until_[node];
-}
-
 void CpuModel::Leave(uint32_t node) {
-  if (core_until_.empty() || !waits_[node]) return;
+  if (!waits_for_core(node)) return;
   waits_[node] = false;
   std::erase(waiting_[QueueOf(node)], node);
 }
@@ -125,7 +122,8 @@ Instant CpuModel::Run(uint32_t node, Instant start, int64_t nanos, int64_t waits
   if (!core_until_.empty()) {
     Leave(node);
     core_of_[node] = CoreFor(node, start);
-    core_until_[core_of_[node]] = end;
+    core_until_[core_of_[node]] = start + Time(node, nanos);
+    holder_[core_of_[node]] = node;
   }
   return end;
 }
@@ -134,8 +132,10 @@ void CpuModel::Abort(uint32_t node, Instant now) {
   Leave(node);
   if (busy_until_[node] <= now) return;
   used_nanos_[node] = used_nanos(node, now);
-  if (!core_until_.empty()) core_until_[core_of_[node]] = now;
   busy_until_[node] = now;
+  if (core_until_.empty()) return;
+  const size_t core = core_of_[node];
+  if (holder_[core] == node) core_until_[core] = std::min(core_until_[core], now);
 }
 
 uint64_t CpuModel::used_nanos(uint32_t node, Instant now) const {

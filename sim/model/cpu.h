@@ -42,8 +42,7 @@ class CpuModel {
   Instant Ready(uint32_t node, Instant now);
   // Returns when the turn ends that the node began last.
   Instant busy_until(uint32_t node) const { return busy_until_[node]; }
-  // Returns the end of the node's last turn, or kNever while the node waits for a core.
-  Instant StandsStillUntil(uint32_t node) const;
+  bool waits_for_core(uint32_t node) const { return !core_until_.empty() && waits_[node]; }
   // Returns who waits for a core of the node's machine and comes next.
   std::optional<uint32_t> First(uint32_t node) const {
     if (core_until_.empty()) return std::nullopt;
@@ -62,7 +61,8 @@ class CpuModel {
   // slowness of the processor makes longer.
   Duration Time(uint32_t node, int64_t nanos, int64_t waits = 0) const;
   // Begins a turn at `start`, as long as Time says, and returns its end. The node waits no longer.
-  // DEVIATION: it keeps its core during `waits`, which a kernel would give to another process.
+  // Others have its core during `waits`. DEVIATION: it takes the core for all its work at once,
+  // where a process would ask for one again after the disk has answered.
   Instant Run(uint32_t node, Instant start, int64_t nanos, int64_t waits = 0);
   // Ends the process: what is left of its turn is not worked.
   void Abort(uint32_t node, Instant now);
@@ -97,6 +97,7 @@ class CpuModel {
   std::vector<size_t> core_of_;       // by node: of its last turn
   std::vector<uint64_t> wakings_;     // by node, where cores share no cache
   std::vector<Instant> core_until_;   // by core; empty: nothing but the node itself takes its core
+  std::vector<uint32_t> holder_;      // by core: who took it last
   std::vector<std::deque<uint32_t>> waiting_;  // by queue: for a core, in their order
   std::vector<bool> waits_;                    // by node
   BackgroundLoad background_;

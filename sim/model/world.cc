@@ -309,7 +309,8 @@ const ClusterNode* World::node(NodeIndex node) const {
   return impl_->hosts.host(node.value).node.get();
 }
 const TrafficTotals& World::traffic() const { return impl_->result.traffic; }
-Instant World::busy_until(NodeIndex node) const { return impl_->cpu.StandsStillUntil(node.value); }
+Instant World::busy_until(NodeIndex node) const { return impl_->cpu.busy_until(node.value); }
+bool World::waits_for_core(NodeIndex node) const { return impl_->cpu.waits_for_core(node.value); }
 uint64_t World::cpu_nanos(NodeIndex node) const { return impl_->cpu.used_nanos(node.value, now()); }
 const QueueDelay& World::queue_delay() const { return impl_->hosts.queue_delay(); }
 bool World::live(NodeIndex node) const { return impl_->hosts.live(node.value); }

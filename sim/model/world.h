@@ -69,8 +69,8 @@ class World {
   const TrafficTotals& traffic() const;
   uint64_t cpu_nanos(NodeIndex node) const;
   // Returns when the node's event loop goes on; until then it does one thing and serves nobody.
-  // It is kNever while the node waits for a core.
   Instant busy_until(NodeIndex node) const;
+  bool waits_for_core(NodeIndex node) const;
   const QueueDelay& queue_delay() const;
   const Scenario& scenario() const;
   const RunOptions& options() const;

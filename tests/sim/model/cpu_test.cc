@@ -114,10 +114,26 @@ TEST(Cpu, NodesOfAMachineShareItsCores) {
   cpu.Run(1, Instant{}, 30'000);
   EXPECT_EQ(cpu.Ready(2, Instant{}), Instant{30});  // both cores are taken
   EXPECT_EQ(cpu.Ready(3, Instant{}), Instant{});    // another machine
-  EXPECT_EQ(cpu.StandsStillUntil(0), Instant{50});
-  EXPECT_EQ(cpu.StandsStillUntil(2), kNever);
+  EXPECT_FALSE(cpu.waits_for_core(0));
+  EXPECT_TRUE(cpu.waits_for_core(2));
   cpu.Run(2, Instant{30}, 5'000);
-  EXPECT_EQ(cpu.StandsStillUntil(2), Instant{35});
+  EXPECT_FALSE(cpu.waits_for_core(2));
+}
+
+TEST(Cpu, WhoWaitsForTheDiskLeavesItsCoreToOthers) {
+  CpuSpec spec;
+  spec.preset = "redis-7";
+  spec.cores_per_machine = 1;
+  spec.nodes_per_machine = 3;
+  CpuModel cpu(spec, 3, 1);
+  EXPECT_EQ(cpu.Run(0, Instant{}, 50'000, 1'000'000), Instant{1050});
+  EXPECT_EQ(cpu.Ready(1, Instant{}), Instant{50});
+  cpu.Run(1, Instant{50}, 100'000);
+  EXPECT_EQ(cpu.Ready(0, Instant{60}), Instant{1050});
+  cpu.Abort(0, Instant{60});
+  EXPECT_EQ(cpu.Ready(2, Instant{60}), Instant{150}) << "the core is no longer that of the dead";
+  cpu.Abort(1, Instant{70});
+  EXPECT_EQ(cpu.Ready(2, Instant{70}), Instant{70});
 }
 
 TEST(Cpu, WithoutASharedCacheNodesStayOnTheirCoreButForOneWakingInEight) {

@@ -629,6 +629,22 @@ TEST(WorldCpu, NobodyStarvesOnACrowdedMachine) {
   EXPECT_LT(delay.max_us(), 200'000u);
 }
 
+// The death of node 0 makes nodes 4 and 5 save, which Redis does in its event loop.
+TEST(WorldCpu, AStalledDiskStopsNoNeighbour) {
+  Scenario scenario = SixNodes();
+  scenario.duration = Seconds(30);
+  scenario.cpu.preset = "redis-7";
+  scenario.cpu.cores_per_machine = 1;
+  scenario.cpu.nodes_per_machine = 6;
+  TimelineItem stall = Fault(FaultKind::kDiskStall, Seconds(4), {4, 5});
+  stall.length = Seconds(60);
+  scenario.timeline = {stall, Fault(FaultKind::kKill, Seconds(5), {0})};
+  World world(scenario, {}, {});
+  world.Run();
+  EXPECT_GT(world.busy_until(NodeIndex{4}), Instant{} + Seconds(60));
+  EXPECT_TRUE(world.node(NodeIndex{3})->state().i_am_voting());
+}
+
 // The neighbours' turns take no time, yet they wait for the core that the slow node holds.
 TEST(WorldCpu, NodesWhoseWorkIsFreeGoOnAfterASlowNeighbour) {
   Scenario scenario = SixNodes();
