@@ -356,6 +356,10 @@ void NoteNewerClaim(Turn& t, NodeKey claimant, Epoch epoch) {
   RestartElection(t);
 }
 
+void NoteReportedClaim(Turn& t, NodeKey claimant, Epoch epoch) {
+  if (t.s.rules.contested_election_retries) NoteNewerClaim(t, claimant, epoch);
+}
+
 void ElectionStep(Turn& t) {
   State& s = t.s;
   Election& e = s.election;

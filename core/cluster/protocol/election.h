@@ -26,6 +26,9 @@ void PlanRetry(Turn& t);
 void RestartElection(Turn& t);
 // Handles a primary's claim of a new config epoch, with which a running election may be lost.
 void NoteNewerClaim(Turn& t, NodeKey claimant, Epoch epoch);
+// Does the same for a claim of which another node tells. DEVIATION: the releases take the epoch and
+// go on waiting for votes; the claim itself is no news to them afterwards.
+void NoteReportedClaim(Turn& t, NodeKey claimant, Epoch epoch);
 // Makes this node the primary in place of its own: it takes the role, the slots and `epoch`, if
 // that is above its own, and tells everybody.
 void PromoteMyself(Turn& t, Epoch epoch);

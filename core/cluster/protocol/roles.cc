@@ -1,6 +1,7 @@
 #include "core/cluster/protocol/roles.h"
 
 #include "core/base/check.h"
+#include "core/cluster/protocol/election.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/manual_failover.h"
@@ -29,6 +30,7 @@ void SwapRoles(Turn& t, NodeKey old_primary, NodeKey new_primary, Epoch epoch) {
   if (taken) {
     SetConfigEpoch(t, new_primary, epoch);
     ForgetOldFail(t, new_primary);
+    NoteReportedClaim(t, new_primary, epoch);
   }
   if (s.rules.swap_moves_slots) {
     const SlotSetRef moved = s.peers.facts(old_primary).slots;

@@ -373,6 +373,7 @@ void HandleUpdate(Turn& t, NodeKey sender, const SlotUpdate& update) {
   if (s.rules.heirs_learn_slots && s.election.request && update.node == s.my_primary()) {
     RestartElection(t);
   }
+  NoteReportedClaim(t, update.node, update.config_epoch);
   t.Todo(todo::kSaveFsync);
   UpdateSlots(t, update.node, update.config_epoch, update.slots);
 }

@@ -284,6 +284,29 @@ TEST(ElectionTest, LoserRestartsOnNewerClaim) {
   EXPECT_EQ(r.election().epoch.value, 5u);
 }
 
+TEST(ElectionTest, LoserRestartsOnAClaimOfWhichOthersTell) {
+  for (const std::string_view rules : {"valkey-9.1", "gossamer"}) {
+    for (const MessageType type : {MessageType::kPong, MessageType::kUpdate}) {
+      Replica r(Slow(rules));
+      const NodeKey winner = r.c.AddReplica("y", r.d, 50);
+      r.Start();
+      r.c.EndBatch();
+      const Epoch epoch = r.election().epoch;
+      r.c.Deliver(r.d, type, [&](Message* m) {
+        m->header.current_epoch = epoch;
+        if (type == MessageType::kUpdate) {
+          m->body = SlotUpdate{winner, epoch, r.c.facts(r.d).slots};
+          return;
+        }
+        m->header.replicaof = winner;
+        m->header.config_epoch = epoch;
+      });
+      ASSERT_EQ(r.c.facts(winner).config_epoch, epoch) << rules;
+      EXPECT_EQ(r.c.HasEvent(EventType::kElectionRestarted), rules == "gossamer") << rules;
+    }
+  }
+}
+
 TEST(ElectionTest, LoserWaitsOnAnOlderClaim) {
   Replica r;
   r.c.s().current_epoch = {9};
