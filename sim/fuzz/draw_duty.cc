@@ -27,6 +27,12 @@ Duration SlackOf(const Scenario& s) {
   return slack;
 }
 
+// Of three voters' votes somebody gets two, and then most releases have the loser begin anew.
+bool LoserRestarts(const Scenario& s) {
+  return s.replicas_per_shard > 0 && s.shards == 3 && s.overrides.empty() &&
+         FindRules(s.rules).value_or(Rules{}).restart_on_newer_claim;
+}
+
 }  // namespace
 
 bool HasDuty(const Scenario& scenario) {
@@ -64,9 +70,6 @@ std::vector<DutyDraw::Duty> DutyDraw::Duties() const {
   const bool formed = ours && s_.start != StartKind::kMeet;
   // An election is over before the next in rank may begin.
   const bool prompt = slack_ - Seconds(1) + Millis(100) < delay_;
-  // Of three voters' votes somebody gets two, and then most releases have the loser begin anew.
-  const bool restarts = replicas > 0 && s_.shards == 3 && s_.overrides.empty() &&
-                        FindRules(s_.rules).value_or(Rules{}).restart_on_newer_claim;
   const bool upgrading =
       replicas > 0 && releases_ && s_.rules == "gossamer" && s_.start == StartKind::kFormed;
   return {
@@ -75,6 +78,8 @@ std::vector<DutyDraw::Duty> DutyDraw::Duties() const {
       {&DutyDraw::LoseOnTime, 32, ours && quick && replicas == 1 && s_.start == StartKind::kFormed},
       {&DutyDraw::LoseSeenByFew, 8, replicas > 0},
       {&DutyDraw::LoseCandidatesTrust, 8, ours},
+      {&DutyDraw::LoseBehindStuckLink, 8, ours && quick},
+      {&DutyDraw::LoseNewOwner, 8, ours && quick && patient},
       {&DutyDraw::LoseReplicas, 16, replicas > 0},
       {&DutyDraw::LoseOrphan, 16, ours && quick && replicas > 1},
       {&DutyDraw::SplitAfterVote, 8, ours && s_.shards == 3},
@@ -94,7 +99,7 @@ std::vector<DutyDraw::Duty> DutyDraw::Duties() const {
       {&DutyDraw::OrderAgain, 8, ours && patient},
       {&DutyDraw::OrderWithLateNews, 8, orders},
       {&DutyDraw::OrderWithoutLinks, 4, ours && orders},
-      {&DutyDraw::OrderTwo, 24, patient && quick && (ours || restarts)},
+      {&DutyDraw::OrderTwo, 24, patient && quick && (ours || LoserRestarts(s_))},
       {&DutyDraw::OrderOntoFullDisk, 32, upgrading && quick},
       {&DutyDraw::TakeOverAndCrash, 4, ours},
       {&DutyDraw::MoveSlots, 8, true},

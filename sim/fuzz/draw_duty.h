@@ -43,6 +43,8 @@ class DutyDraw {
   void LosePrimaries(Duration at);
   void LoseCandidatesTrust(Duration at);
   void LoseSeenByFew(Duration at);
+  void LoseBehindStuckLink(Duration at);
+  void LoseNewOwner(Duration at);
   void LoseReplicas(Duration at);
   void Return(Duration at);
   void LoseMany(Duration at);
@@ -89,6 +91,8 @@ class DutyDraw {
   void JoinWithoutSlots(Duration at);
   void ReturnToNewcomer(Duration at);
   void ReassignReplica(Duration at);
+  // Tells all others to forget `node`.
+  void ForgetEverywhere(Duration at, int64_t node);
   // Resets `node` and introduces it to `host`. Returns when everybody knows it.
   Duration JoinAnew(Duration at, int64_t node, int64_t host);
   // Lets a node that is no member say that the cluster is down.

@@ -73,6 +73,33 @@ void DutyDraw::LoseSeenByFew(Duration at) {
   ExpectState("covered", death, limit);
 }
 
+// The open connections between a candidate and voters that it needs carry nothing any more. Those
+// open new ones, on which it hears them all the time.
+void DutyDraw::LoseBehindStuckLink(Duration at) {
+  s_.config["cluster-ping-interval"] = std::to_string(timeout_.ms() / 10);
+  const std::vector<int64_t> shards = ShuffledShards();
+  const Duration death = at + Detection() + timeout_ + Within(timeout_);
+  const Duration limit = Detection() + ElectionTime(1);
+  TimelineItem& hole = Add(at, FaultKind::kBlackhole);
+  hole.length = death - at + limit;
+  hole.between = {ReplicasOf(shards[0]), AlmostQuorum(shards)};
+  Hit(death, FaultKind::kKill, shards[0]);
+  ExpectState("covered", death, limit);
+}
+
+// A primary gets a slot and dies before anybody hears its claim. Voters that cannot hear the giver
+// refuse the candidate at first.
+void DutyDraw::LoseNewOwner(Duration at) {
+  const std::vector<int64_t> shards = ShuffledShards();
+  const int64_t giver = shards[0];
+  const int64_t taker = shards.back();
+  Cut(at, timeout_ + Within(timeout_ / 5), Nodes({giver}), AlmostQuorum(shards));
+  TimelineItem& move = Tell(at, ActionKind::kMigrateSlots, giver, taker);
+  move.slots = {SlotsOfShard(giver, s_.shards).first};
+  Hit(at, FaultKind::kKill, taker);
+  ExpectState("covered", at, Detection() + timeout_ + ElectionTime(1));
+}
+
 void DutyDraw::LoseReplicas(Duration at) {
   const bool for_good = timeout_ > Seconds(4) || rng_.Chance(2, 3);
   // A single primary has nobody to agree with that its replica is dead.

@@ -45,12 +45,15 @@ void DutyDraw::KeepStrangerOut(Duration at) {
 void DutyDraw::ForgetTheLiving(Duration at) {
   // The forgotten node must hear of it while the others remember.
   s_.config.erase("cluster-blacklist-ttl");
-  const int64_t replica = ReplicaOf(AnyShard());
-  TimelineItem& order = Add(at, ActionKind::kForget);
-  order.target = AllBut(replica);
-  order.to = Nodes({replica});
+  ForgetEverywhere(at, ReplicaOf(AnyShard()));
   ExpectNever("node-added");
   AllowOutsider();
+}
+
+void DutyDraw::ForgetEverywhere(Duration at, int64_t node) {
+  TimelineItem& order = Add(at, ActionKind::kForget);
+  order.target = AllBut(node);
+  order.to = Nodes({node});
 }
 
 void DutyDraw::AllowOutsider() {
@@ -100,9 +103,7 @@ void DutyDraw::ReassignReplica(Duration at) {
   s_.config["cluster-allow-replica-migration"] = "no";
   const std::vector<int64_t> shards = ShuffledShards();
   const int64_t node = ReplicaOf(shards[0]);
-  TimelineItem& order = Add(at, ActionKind::kForget);
-  order.target = AllBut(node);
-  order.to = Nodes({node});
+  ForgetEverywhere(at, node);
   const bool keeps_name = rng_.Chance(1, 2);
   Tell(at + Within(slack_), ActionKind::kReset, node).mode = keeps_name ? "soft" : "hard";
   at += Detection() + (keeps_name ? options_.blacklist_ttl : Duration{});

@@ -94,6 +94,11 @@ void DutyDraw::OrderWithoutLinks(Duration at) {
 void DutyDraw::OrderTwo(Duration at) {
   s_.config["cluster-manual-failover-timeout"] = std::to_string(timeout_.ms() * 3);
   const std::vector<int64_t> shards = ShuffledShards();
+  if (!releases_ && rng_.Chance(1, 2)) {
+    // The loser has the news from the winner's former primary.
+    Cut(at, Millis(100) + Within(Seconds(1)), Nodes({ReplicaOf(shards[0])}),
+        Nodes({ReplicaOf(shards[1])}));
+  }
   TimelineItem& order = Add(at, ActionKind::kFailover);
   order.target = Nodes({ReplicaOf(shards[0]), ReplicaOf(shards[1])});
   order.mode = "force";
