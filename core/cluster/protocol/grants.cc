@@ -9,7 +9,20 @@
 namespace gossamer {
 namespace {
 
+// A successor may have the very epoch that its predecessor took unheard for a slot, and that slot
+// may still be the predecessor's.
+bool HasSuccessor(const State& s, NodeKey primary, const Header& ping) {
+  bool found = false;
+  s.slots.ForEachOwner(ping.slots->set(), [&](SlotRange, NodeKey owner) {
+    found = found || (owner.valid() && owner != primary && s.SameShard(owner, primary) &&
+                      s.peers.facts(owner).config_epoch >= ping.config_epoch);
+  });
+  return found;
+}
+
 bool IsReplaced(const State& s, NodeKey primary, const Header& ping) {
+  if (ping.slots == s.peers.facts(primary).slots) return false;
+  if (HasSuccessor(s, primary, ping)) return true;
   return s.peers.slot_count(primary) == 0 &&
          NewerOwner(s, ping.slots->set(), ping.config_epoch).valid();
 }

@@ -119,6 +119,24 @@ TEST(SuccessorTest, ServesAtOnceWhenNoGrantIsLeft) {
   EXPECT_TRUE(x.ok());
 }
 
+TEST(SuccessorTest, GrantsNothingToAPredecessorThatStillClaimsItsSlots) {
+  for (const bool with_another_slot : {false, true}) {
+    Shards x(Shards::kReplica);
+    WinWith(&x, 0);
+    if (with_another_slot) x.c.GiveSlots(x.a, {{5461, 5461}});
+    const Epoch mine = x.c.facts(x.r).config_epoch;
+    x.c.Deliver(x.a, MessageType::kPing, [&](Message* m) {
+      m->header.slots = x.c.tables().pool.slot_sets().Intern(SlotsOf({{0, 5461}}));
+      m->header.config_epoch = {mine.value - (with_another_slot ? 1 : 0)};
+      m->header.mflags[signal_byte::kNumber] = 7;
+    });
+    x.c.EndBatch();
+    const Header answer = x.Last(x.a, MessageType::kPong);
+    EXPECT_FALSE(answer.Signals(signal_bit::kGranted)) << with_another_slot;
+    EXPECT_EQ(answer.signal_number(), 7);
+  }
+}
+
 TEST(SuccessorTest, WaitsForTheGrantOfAVoter) {
   Shards x(Shards::kReplica);
   WinWith(&x, 255 / 3);

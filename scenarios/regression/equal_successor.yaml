@@ -1,0 +1,26 @@
+# yaml-language-server: $schema=../../tools/schema/scenario.schema.json
+# Eight nodes. Primary 0 takes epoch 5 for a slot, but its disk stalls and nobody hears of it. Its
+# replica 4 is elected, in epoch 5 too. When the disk answers, node 0 asks its shard for a lease.
+#
+# T = 1s. Nobody grants one to a primary whose slots a member of its shard has with an epoch that is
+# as high, so the two never serve at once.
+#
+# Fails with: lease-ignored
+version: 1
+name: equal_successor
+about: A replaced primary that has its successor's epoch gets no lease.
+seed: 1
+cluster:
+  shards: 4
+  replicas_per_shard: 1
+  config: {cluster-node-timeout: 1s}
+network: {latency: [200us, 40ms]}
+disk: {fsync: 200ms}
+duration: 107s
+timeline:
+  - {at: 20s, for: 16s, fault: disk-stall, target: {node: 0}}
+  - {at: 20s, action: migrate-slots, target: {node: 1}, to: {node: 0}, slots: 4096}
+  - {at: 32.4s, for: 4s, fault: partition, between: [{node: 0}, {node: 4}]}
+expect:
+  - {state: ok, by: end}
+  - {invariant: all}
