@@ -8,9 +8,11 @@
 #include <cstdio>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
+#include "sim/text/escape.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/build_info.h"
 #include "tools/gossamer_sim/commands.h"
@@ -51,6 +53,11 @@ class FuzzProgress {
                  sim::Plural(all.runs, "run").c_str(), static_cast<double>(new_runs) / seconds,
                  all.points.count(), sim::Plural(all.findings.size(), "finding").c_str(),
                  line_ ? "" : "\n");
+  }
+  void ShowFinding(const std::string& path) {
+    if (none_) return;
+    Clear();
+    std::fprintf(stderr, "Found: gossamer-sim shrink %s\n", sim::ShellWord(path).c_str());
   }
   void Clear() {
     if (line_ && shown_ > 0) std::fputs("\r\x1b[K", stderr);
@@ -163,6 +170,15 @@ class Fuzz {
     return ExitCode::kPass;
   }
 
+  // Writes the first finding of each kind at once, as the end may be hours away or never come.
+  void HandOver(const FuzzBlock& found) {
+    for (const auto& [kind, finding] : found.findings) {
+      if (!handed_over_.insert(kind).second) continue;
+      const std::string path = WriteFinding(arguments_.fuzz.findings, finding);
+      if (!path.empty()) progress_.ShowFinding(path);
+    }
+  }
+
   // Runs a block until it ends or time is up. Only whole generations go to the file, as an
   // interruption leaves gaps in the last one.
   ExitCode RunBlock(uint64_t number, const FuzzBlock& before) {
@@ -177,6 +193,7 @@ class Fuzz {
                            static_cast<size_t>(arguments_.jobs));
       if (whole) line.block = campaign.found();
       new_runs_ += campaign.found().runs - done;
+      if (!plan_.fail_fast) HandOver(campaign.found());
       progress_.Show(before, campaign.found(), new_runs_);
     }
     Keep(number, campaign.found());
@@ -193,7 +210,8 @@ class Fuzz {
   const Clock::time_point begin_ = Clock::now();
   FuzzProgress progress_;
   FuzzBlocks blocks_;
-  uint64_t new_runs_ = 0;  // of this process
+  std::set<std::string> handed_over_;  // kinds of findings
+  uint64_t new_runs_ = 0;              // of this process
   LineWriter writer_;
 };
 

@@ -25,7 +25,8 @@ void PrintShares(const FuzzBlock& found) {
   }
 }
 
-// Returns the path of the file that now has the finding, or an empty one, with a line on stderr.
+}  // namespace
+
 std::string WriteFinding(const std::string& directory, const Finding& finding) {
   std::string path = directory + "/" + FileNameOf(finding.symptom.rule) + "_" +
                      std::to_string(finding.seed) + ".yaml";
@@ -37,8 +38,6 @@ std::string WriteFinding(const std::string& directory, const Finding& finding) {
   std::fprintf(stderr, "gossamer-sim: cannot write %s\n", path.c_str());
   return "";
 }
-
-}  // namespace
 
 ExitCode PrintFuzzReport(const FuzzBlock& found, const std::string& directory, bool brief) {
   std::printf("%s of %.0f virtual seconds; %zu points reached, %s kept\n",

@@ -10,6 +10,9 @@
 
 namespace gossamer::tool {
 
+// Returns the path of the file that now has the finding, or an empty one, with a line on stderr.
+std::string WriteFinding(const std::string& directory, const Finding& finding);
+
 // `directory` is for the findings. With `brief` the shares of the classes are left out. Returns
 // kFinding when there is any.
 ExitCode PrintFuzzReport(const FuzzBlock& found, const std::string& directory, bool brief);

@@ -64,6 +64,17 @@ TEST_F(FuzzCliTest, TheNumberOfJobsChangesNothing) {
   EXPECT_EQ(Run(fuzz + "1").out, Run(fuzz + "3").out);
 }
 
+TEST_F(FuzzCliTest, AFindingIsHandedOverWhileTheCampaignGoesOn) {
+  const Result result = Run("fuzz --seeds 1..200 --block 32 --nodes 3..4 --findings " +
+                            path("findings") + " --bugs fail-never-cleared");
+  EXPECT_EQ(result.code, 1);
+  EXPECT_THAT(result.err, HasSubstr("Found: gossamer-sim shrink " + path("findings/")));
+  for (const auto& entry : fs::directory_iterator(path("findings"))) {
+    EXPECT_THAT(result.err + result.out, HasSubstr(entry.path().string()));
+    EXPECT_EQ(Run("run " + entry.path().string()).code, 1) << entry.path();
+  }
+}
+
 TEST_F(FuzzCliTest, ShrinkSaysWhyItLeavesATimelineAlone) {
   const Result result = Run("shrink --out " + path("small.yaml") + " " + File("slow.yaml", R"(
 version: 1
