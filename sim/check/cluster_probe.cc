@@ -53,6 +53,9 @@ class WorldProbe : public ClusterProbe {
   bool state_ok(NodeIndex node) const override { return world_.node(node)->state().health.ok; }
   bool has_leases(NodeIndex node) const override { return world_.node(node)->state().rules.leases; }
   Instant lease_end(NodeIndex node) const override { return world_.node(node)->lease_end(); }
+  bool believes_old_roles(NodeIndex node) const override {
+    return !world_.node(node)->state().rules.drop_stale_demotion;
+  }
   bool failing_over(NodeIndex node) const override {
     return world_.node(node)->state().manual_failover.active();
   }

@@ -95,11 +95,18 @@ std::vector<NodeKey> ReplicationTree::ChainOf(const PeerTable& peers, NodeKey re
   return chain;
 }
 
+bool ReplicationTree::AwaitsCorrection(NodeIndex node, const std::vector<NodeKey>& circle) const {
+  return probe().believes_old_roles(node) && std::ranges::any_of(circle, [&](NodeKey key) {
+           const NodeIndex member = probe().IndexOf(key);
+           return member != NodeIndex{} && !probe().live(member);
+         });
+}
+
 void ReplicationTree::Judge(Instant at, NodeIndex node, const std::vector<NodeKey>& chain) {
   const bool circle = std::find(chain.begin(), chain.end() - 1, chain.back()) != chain.end() - 1;
   Instant& circle_since = circle_since_[node.value];
   circle_since = circle ? std::min(circle_since, at) : kNever;
-  if (circle && !apart_.empty()) circle_since = at;
+  if (circle && (!apart_.empty() || AwaitsCorrection(node, chain))) circle_since = at;
   if (told_[node.value] || (circle && at - circle_since < probe().node_timeout())) return;
   told_[node.value] = true;
   std::string text;

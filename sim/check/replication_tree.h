@@ -6,7 +6,9 @@
 // of that shard would have an owner. So a circle is a breach when it is there for a node timeout,
 // in which every node has told its role anew; a claim that would close one for good must be
 // recognised as stale, or as the failover that it is. The time in which a fault of links, disks or
-// speed keeps nodes apart does not count. SOURCE: core/cluster/PROTOCOL.md 10.
+// speed keeps nodes apart does not count. Nor does it for a node with the rules of Valkey 8.0 or
+// before, which recognise no stale claim, while a member of the circle does not run. SOURCE:
+// core/cluster/PROTOCOL.md 10.
 //
 // The checker looks once a virtual second at the nodes whose table changed a role since, and at the
 // end at all. At a table that changed in any other way it looks every kSlowLook seconds, in case no
@@ -47,6 +49,8 @@ class ReplicationTree : public Checker {
   void Look(Instant at, NodeIndex node);
   // Returns the way from `replica` to a primary, which is unsound if it ends at a replica.
   static std::vector<NodeKey> ChainOf(const PeerTable& peers, NodeKey replica);
+  // Says whether `node` may have an outdated word of a member that cannot take it back now.
+  bool AwaitsCorrection(NodeIndex node, const std::vector<NodeKey>& circle) const;
   void Judge(Instant at, NodeIndex node, const std::vector<NodeKey>& chain);
 
   uint64_t seconds_ = 0;

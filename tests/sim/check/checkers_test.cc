@@ -324,6 +324,21 @@ TEST(ReplicationTreeTest, CountsACircleFromTheEndOfAFault) {
   EXPECT_NE(bench.first(), "");
 }
 
+TEST(ReplicationTreeTest, WaitsForAMemberThatStandsStillOnlyWhereOldRolesAreBelieved) {
+  for (const bool believes : {false, true}) {
+    Bench<ReplicationTree> bench;
+    bench.cluster->at(5).believes_old_roles = believes;
+    bench.cluster->at(3).live = false;
+    bench.cluster->MakeReplica(5, 0, 3);
+    bench.Event(2, 5, EventType::kRoleChanged, 0);
+    for (int64_t second = 2; second <= 30; ++second) bench.checker.OnSecond(AtSecond(second));
+    EXPECT_EQ(bench.checker.violation_count(), believes ? 0u : 1u);
+    bench.cluster->at(3).live = true;
+    for (int64_t second = 31; second <= 45; ++second) bench.checker.OnSecond(AtSecond(second));
+    EXPECT_EQ(bench.checker.violation_count(), 1u);
+  }
+}
+
 TEST(ReplicationTreeTest, RefusesLongChains) {
   Bench<ReplicationTree> bench;
   bench.checker.OnSecond(AtSecond(1));

@@ -27,6 +27,7 @@ class FakeCluster : public ClusterProbe {
     NodeKey key;
     int64_t shard = 0;
     bool live = true;
+    bool believes_old_roles = false;
     bool runs = true;
     bool ok = true;
     Epoch current{100};
@@ -124,6 +125,9 @@ class FakeCluster : public ClusterProbe {
   }
   bool has_leases(NodeIndex /*node*/) const override { return true; }
   Instant lease_end(NodeIndex node) const override { return nodes_[node.value].lease_end; }
+  bool believes_old_roles(NodeIndex node) const override {
+    return nodes_[node.value].believes_old_roles;
+  }
   bool failing_over(NodeIndex node) const override { return nodes_[node.value].failing_over; }
   bool in_sync(NodeIndex node) const override { return nodes_[node.value].in_sync; }
   bool state_ok(NodeIndex node) const override { return nodes_[node.value].ok; }
