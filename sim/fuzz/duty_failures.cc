@@ -31,7 +31,9 @@ void DutyDraw::LosePrimaries(Duration at) {
   // Gossamer's rules start T with a refused connection, or when a renewal of the lease is overdue.
   const bool killed = s_.timeline.back().fault == FaultKind::kKill;
   const Duration noticed = killed ? Duration{} : std::min(timeout_ / 2, Seconds(2));
-  ExpectFailWithin(releases_ ? Detection() : timeout_ + noticed + slack_);
+  // Among many nodes of a release, gossip puts off the pings that would carry the last reports.
+  const Duration by_gossip = Detection() + (AgreesLate(s_) ? timeout_ : Duration{});
+  ExpectFailWithin(releases_ ? by_gossip : timeout_ + noticed + slack_);
 }
 
 void DutyDraw::DrawReplacement(Duration at) {
