@@ -9,8 +9,8 @@
 namespace gossamer {
 namespace {
 
-// A successor may have the very epoch that its predecessor took unheard for a slot, and that slot
-// may still be the predecessor's.
+// True when another member of the shard owns a slot that `primary` claims, with an epoch as high.
+// An equal epoch counts, as `primary` may have taken the election's epoch while nobody heard it.
 bool HasSuccessor(const State& s, NodeKey primary, const Header& ping) {
   bool found = false;
   s.slots.ForEachOwner(ping.slots->set(), [&](SlotRange, NodeKey owner) {
