@@ -6,7 +6,7 @@ import re
 import socket
 
 import case
-from servers import Client, Reply, free_ports, until
+from servers import PATIENCE_MS, Client, Reply, free_ports, until
 
 RULES = ["on", ">pw", "~app:*", "%R~it's", "&news.*", "+@all", "-@dangerous", "(+get ~other)"]
 
@@ -81,12 +81,12 @@ class AclTest(case.Case):
 
     def test_servers_log_in_at_each_other(self):
         for starts in ((self.fleet.ours, self.fleet.redis), (self.fleet.redis, self.fleet.ours)):
-            guarded, other = (start(cluster_enabled="no", repl_diskless_sync_delay=0) for start in starts)
+            guarded, other = (start(cluster_enabled="no") for start in starts)
             guarded("ACL", "SETUSER", "replica", "on", ">pw", "+psync", "+replconf", "+ping")
             guarded("ACL", "SETUSER", "mover", "on", ">pw", "+restore", "+select", "~a")
             guarded("ACL", "SETUSER", "default", "off")
             other("MSET", "a", 1, "b", 2)
-            migrate = ["MIGRATE", "127.0.0.1", guarded.port, "", 0, 20000, "AUTH2", "mover", "pw", "KEYS"]
+            migrate = ["MIGRATE", "127.0.0.1", guarded.port, "", 0, PATIENCE_MS, "AUTH2", "mover", "pw", "KEYS"]
             self.assertEqual(other(*migrate, "a"), "OK")
             self.assertRaisesRegex(Reply, "NOPERM", other, *migrate, "b")
             self.assertEqual(other("KEYS", "*"), ["b"])

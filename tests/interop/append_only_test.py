@@ -48,21 +48,23 @@ def rewrite(server):
 class Kills(case.Case):
     def write_until_killed(self, server, rounds):
         """Clients count keys up until the server is killed. What was acknowledged must be there afterwards."""
+        names = [f"counter:{i}" for i in range(4)]
         known = {}
         for _ in range(rounds):
             stop = threading.Event()
+            before = dict(known)
 
-            def count(name):
-                client = Client(server.port)
+            def count(client, name):
                 try:
                     while not stop.is_set():
                         known[name] = client("INCR", name)
                 except (OSError, ConnectionError):
                     pass
                 client.close()
-            clients = [threading.Thread(target=count, args=(f"counter:{i}",)) for i in range(4)]
+            clients = [threading.Thread(target=count, args=(Client(server.port), name)) for name in names]
             for client in clients:
                 client.start()
+            until(lambda: all(known.get(name) != before.get(name) for name in names), "all clients to write")
             time.sleep(random.uniform(0.02, 0.2))
             if random.random() < 0.5:
                 try:
@@ -213,8 +215,11 @@ class Files(case.Case):
 
     def test_rewrites_begin_by_themselves_and_leave_little(self):
         server = self.fleet.ours(**{**ALONE, "auto_aof_rewrite_min_size": "100kb"})
+        # In one transaction, so that the rewrite cannot begin before the last write.
+        server("MULTI")
         for _ in range(200):
             server("SET", "a", "x" * 1000)
+        server("EXEC")
         until(lambda: persistence(server)["aof_rewrites"] != "0", "a rewrite")
         self.assertLess(int(persistence(server)["aof_current_size"]), 20000)
         until(lambda: len(os.listdir(f"{server.directory}/appendonlydir")) == 3, "old files to go")
@@ -260,7 +265,7 @@ class Replicas(case.Case):
         until(lambda: replica.replication().get("master_link_status") == "up", "the replica to be in step")
         until(lambda: persistence(replica)["aof_rewrites"] == "1", "its own files")
         primary("SET", "a", 1)
-        self.assertEqual(primary("WAITAOF", 1, 1, 20000), [1, 1])
+        self.assertEqual(primary("WAITAOF", 1, 1, 0), [1, 1])
         self.assertEqual(primary("WAITAOF", 0, 2, 50), [1, 1])
         primary("CONFIG", "SET", "appendfsync", "no")
         waiting = Client(primary.port)
@@ -288,7 +293,8 @@ class Replicas(case.Case):
         until(lambda: third("DEBUG", "DIGEST") == first("DEBUG", "DIGEST"), "the third to have the same")
 
     def test_replicas_hear_that_the_history_has_another_name(self):
-        first, second, third = (self.fleet.ours(**{**ALONE, "appendonly": "no"}) for _ in range(3))
+        # A PING in the stream after the promotion would put the old primary ahead of the new one.
+        first, second, third = (self.fleet.ours(**{**ALONE, "appendonly": "no", "repl_ping_replica_period": 3600}) for _ in range(3))
         for replica in (second, third):
             replica("REPLICAOF", "127.0.0.1", first.port)
             until(lambda replica=replica: replica.replication().get("master_link_status") == "up", "a replica")

@@ -37,8 +37,8 @@ class BackupTest(case.Case):
         return self.run_program(BACKUP, command, self.store, *words, "--server", case.programs["server"], **options)
 
     def test_into_another_number_of_shards(self):
-        old = [self.fleet.ours(15000), self.fleet.redis(15000, repl_diskless_sync_delay=0)]
-        new = [self.fleet.ours(15000) for _ in range(3)]
+        old = [self.fleet.ours(), self.fleet.redis()]
+        new = [self.fleet.ours() for _ in range(3)]
         self.fleet.form(old)
         self.fleet.form(new)
         for key in KEYS:

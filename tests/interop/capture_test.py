@@ -7,13 +7,15 @@ Needs tshark. Skipped where dumpcap may not capture.
 
 import collections
 import os
+import pathlib
 import signal
+import socket
 import subprocess
 import sys
 
 import case
 import servers
-from servers import until, until_agree
+from servers import PATIENCE, set_node_timeout, until, until_agree, until_ok
 
 DECODER = ""
 DISSECTOR = "tools/wireshark/cluster_bus.lua"
@@ -23,7 +25,7 @@ FIELDS = [f"clusterbus.{name}" for name in (
     "gossip.ip", "gossip.port", "gossip.cport", "gossip.flags", "gossip.pport", "ext.hostname", "ext.human_nodename",
     "ext.forgotten", "ext.ttl", "ext.shard_id", "fail.node", "update.config_epoch", "update.node", "publish.channel_length",
     "publish.message_length")]
-TROUBLE = "_ws.lua.error || _ws.malformed || clusterbus.bad_length || clusterbus.bad_version || clusterbus.fragment"
+TROUBLE = "tcp && (_ws.lua.error || _ws.malformed || clusterbus.bad_length || clusterbus.bad_version || clusterbus.fragment)"
 TYPES = ["PING", "PONG", "MEET", "FAIL", "PUBLISH", "AUTH_REQUEST", "AUTH_ACK", "UPDATE", "MFSTART", "MODULE", "PUBLISHSHARD"]
 EVERYBODY_SENDS = {"PING", "PONG", "MEET", "FAIL", "AUTH_REQUEST", "AUTH_ACK", "UPDATE", "MFSTART"}
 
@@ -33,7 +35,8 @@ class Capture:
 
     def __init__(self, path, ports):
         self.path = path
-        only = " or ".join(f"tcp port {port}" for port in ports)
+        self._port = ports[0]
+        only = " or ".join(f"port {port}" for port in ports)
         self._process = subprocess.Popen(["dumpcap", "-q", "-B", "64", "-i", "lo", "-f", only, "-w", path],
                                          stderr=subprocess.PIPE, text=True)
         self._said = ""
@@ -44,16 +47,26 @@ class Capture:
                 raise AssertionError(f"dumpcap ended: {self._said}")
             self._said += line
 
+    def flush(self):
+        """Waits until all packets so far are in the file: dumpcap does not drain the kernel's buffer when it is told to end."""
+        marker = b"the end of the capture"
+        with socket.socket(type=socket.SOCK_DGRAM) as own:
+            own.bind(("127.0.0.1", self._port))
+            own.sendto(marker, own.getsockname())
+        until(lambda: marker in pathlib.Path(self.path).read_bytes(), "dumpcap to write the last packet")
+
     def end(self):
         """What it said of the packets. May be called again."""
         if self._process.poll() is None:
             self._process.send_signal(signal.SIGINT)
-            _, said = self._process.communicate(timeout=30)
+            _, said = self._process.communicate(timeout=PATIENCE)
             self._said += said
         return self._said
 
 
 class CaptureTest(case.Case):
+    place = case.MEMORY
+
     def tshark(self, *words):
         done = subprocess.run(["tshark", "-X", f"lua_script:{DISSECTOR}", "-o", "tcp.try_heuristic_first:TRUE",
                                "-r", self.capture.path, *words], capture_output=True, text=True, check=False)
@@ -117,11 +130,11 @@ class CaptureTest(case.Case):
         self.fleet.form(voters, everybody[3:])
         our_replica("CLUSTER", "MEET", "127.0.0.1", voters[0].port)
         self.fleet.attach(redis_replica, voters[0], everybody)
-        our_replica("CLUSTER", "REPLICATE", voters[2].id)
-        until_agree(everybody, "all to know our replica")
+        self.fleet.attach(our_replica, voters[2], everybody)
         ids = {server.id: server for server in everybody}
         self.talk(voters, redis_replica, our_replica, everybody)
         self.fleet.close()
+        self.capture.flush()
         said = self.capture.end()
         self.assertRegex(said, r"dropped on interface .*: \d+/0 ")
         self.check(ids)
@@ -137,23 +150,25 @@ class CaptureTest(case.Case):
         # Primaries sleep until they are replaced. Who first hears the suspicion that it lacked tells all with a FAIL, and who
         # first hears a sleeper's old claim answers with an UPDATE: sometimes ours, sometimes Redis's. While a Redis sleeps, more
         # of ours are awake to send one, and the other way about.
+        set_node_timeout(everybody)
         pairs = {True: (voters[0], redis_replica), False: (voters[2], our_replica)}
-        for number in range(20):
+        for number in range(60):
             lack = {redis: any(all(f"cluster_stats_messages_{kind}_sent" not in s.info() for s in everybody if s.redis == redis)
                                for kind in ("fail", "update")) for redis in (False, True)}
             if number >= 2 and not any(lack.values()):
                 break
             sleeping = lack[False] if lack[False] != lack[True] else number % 2 == 0
-            self.nap(next(server for server in pairs[sleeping] if server.role == "master"), everybody)
+            one, other = pairs[sleeping]
+            self.nap(one if one.role == "master" else other, everybody)
 
     def nap(self, sleeper, everybody):
         awake = [server for server in everybody if server is not sleeper]
         # A replica that never had the data of the one asleep would not stand for election.
         followers = [s for s in awake if s.replication().get("master_port") == str(sleeper.port)]
-        until(lambda: all(s.replication()["master_link_status"] == "up" for s in followers), "the replicas to be in step")
+        until(lambda: all(s.replication().get("master_link_status") != "down" for s in followers), "the replicas to be in step")
         sleeper.pause()
         until(lambda: all("fail" in s.nodes()[sleeper.id]["flags"] for s in awake), "a paused node to be failed")
-        until(lambda: all(s.info()["cluster_state"] == "ok" for s in awake), "cluster_state:ok")
+        until_ok(awake)
         sleeper.resume()
         until_agree(everybody, "the paused node to be one of us again")
 

@@ -16,6 +16,8 @@ import servers
 # Exit code of a skipped test.
 SKIPPED = 77
 HERE = os.path.dirname(os.path.abspath(__file__))
+# For tests of the cluster protocol: every change of nodes.conf waits for an fsync, which takes long on a busy disk.
+MEMORY = "/dev/shm" if os.access("/dev/shm", os.W_OK) else None
 # Ways to the programs under test, set by main().
 programs = {"server": "", "simulator": ""}
 
@@ -30,7 +32,7 @@ class Case(unittest.TestCase):
         self.fleet = servers.Fleet(programs["server"], self.directory)
 
     def tearDown(self):
-        failed = any(test is self for test, _ in self._outcome.result.failures + self._outcome.result.errors)
+        failed = any(getattr(test, "test_case", test) is self for test, _ in self._outcome.result.failures + self._outcome.result.errors)
         self.fleet.close()
         if failed:
             print(self.fleet.logs())

@@ -11,7 +11,7 @@ import subprocess
 
 import case
 import servers
-from servers import until_agree
+from servers import announce, until_agree
 
 KEYS = 200
 # Where Debian's python3-redis is installed.
@@ -60,6 +60,7 @@ class ClientsTest(case.Case):
         for slot in self.open:
             self.second("CLUSTER", "SETSLOT", slot, "IMPORTING", self.ours.id)
             self.ours("CLUSTER", "SETSLOT", slot, "MIGRATING", self.second.id)
+        announce(self.first, self.voters)
         until_agree(self.voters, "all to know whose the slots are")
         self.assertGreater(min(len(self.gone), len(self.open)), 20)
 
@@ -103,7 +104,7 @@ class ClientsTest(case.Case):
         self.assertTrue(shutil.which("npm"), "no npm: apt-get install -y nodejs npm")
         for name in ("package.json", "package-lock.json"):
             shutil.copy(os.path.join(case.HERE, "ioredis", name), self.directory)
-        self.run_program("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund", cwd=self.directory, timeout=180)
+        self.run_program("npm", "ci", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund", cwd=self.directory, timeout=180)
         script = shutil.copy(os.path.join(case.HERE, "clients/ioredis.cjs"), self.directory)
         self.converse("node", script)
 

@@ -10,7 +10,7 @@ where Redis 7.0 is older: rows of that kind name the release.
 import re
 
 import case
-from servers import Client, Reply, until, until_agree
+from servers import Client, Reply, until, until_agree, until_ok
 
 UNKNOWN = "f" * 40
 
@@ -464,9 +464,7 @@ class CommandsTest(case.Case):
         roles = {role: start() for role in ("P1", "P2", "R")}
         everybody = list(roles.values())
         self.fleet.form(everybody[:2], everybody[2:])
-        # Not until it is in step: a primary of ours has no data to give.
-        roles["R"]("CLUSTER", "REPLICATE", roles["P1"].id)
-        until_agree(everybody, "all to know the replica")
+        self.fleet.attach(roles["R"], roles["P1"], everybody)
         return roles
 
     def test_in_a_cluster(self):
@@ -474,7 +472,7 @@ class CommandsTest(case.Case):
 
         def named(side):
             return {**{role: server.id for role, server in side.items()}, "UNKNOWN": UNKNOWN,
-                    **{f"PORT-{role}": str(server.port) for role, server in side.items()}}
+                    **{f"PORT-{role}": f":{server.port}" for role, server in side.items()}}
         self.compare(ours, redis, ALIKE_IN_CLUSTER, DIFFERENT_IN_CLUSTER, [named(ours), named(redis)])
 
     def test_what_config_set_may_change(self):
@@ -550,14 +548,21 @@ class ClusterInfoTest(case.Case):
         self.assertEqual({key: value for key, value in newer.info().items() if key in redis.info()}, redis.info())
 
     def test_what_all_sent_is_what_all_received(self):
-        members = [self.fleet.ours(gossamer_rules="valkey-8.0"), self.fleet.redis(), self.fleet.redis()]
-        replicas = [self.fleet.ours(gossamer_rules="valkey-8.0"), self.fleet.redis()]
+        # With few pings there are moments in which no message is under way.
+        options = {"gossamer_rules": "valkey-8.0", "cluster_ping_interval": 0}
+        members = [self.fleet.ours(**options), self.fleet.redis(), self.fleet.redis()]
+        replicas = [self.fleet.ours(**options), self.fleet.redis()]
         everybody = [*members, *replicas]
         self.fleet.form(members, replicas)
+        # Not by attach(), whose MEET replaces a link: a message on the old one would be lost.
         for replica, primary in zip(replicas, members[1:]):
-            self.fleet.attach(replica, primary, everybody)
+            replica("CLUSTER", "REPLICATE", primary.id)
+        until(lambda: all(r.replication()["master_link_status"] == "up" for r in replicas), "the replicas to be in step")
+        until_agree(everybody, "all to know the replicas")
         replicas[1]("CLUSTER", "FAILOVER")
         until(lambda: replicas[1].role == "master", "the failover")
+        until_agree(everybody, "all to know of the failover")
+        until_ok(everybody)
 
         def sums(way):
             found = dict.fromkeys(TYPES, 0)
@@ -572,7 +577,8 @@ class ClusterInfoTest(case.Case):
             self.assertGreater(sent[kind], 0, kind)
         # Counters of nothing are left out, the others stand in one order, and the total is their sum.
         for server in everybody:
-            names, info = names_in(server), server.info()
+            fields = [line.split(":") for line in lines(server("CLUSTER", "INFO"))]
+            names, info = [name for name, _ in fields], dict(fields)
             self.assertEqual(names, [name for name in self.expected() if name in info])
             self.assertEqual(len(names), len(set(names)))
             for way in ("sent", "received"):

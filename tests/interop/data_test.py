@@ -5,16 +5,17 @@ usage: data_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 """
 
 import random
+import time
 
 import case
-from servers import Reply, until
+from servers import Reply, until_ok
 
 # Under `{t}` all keys are in one slot.
 KEYS = [f"{{t}}{name}" for name in "abcdef"]
 NUMBERS = ["0", "1", "-1", "2", "3", "5", "10", "-3", "100", "9223372036854775807", "-9223372036854775808", "x", "1.5", ""]
 VALUES = [*NUMBERS, "hello", "hello world", "a" * 50, "3.0e3", "0.1", " 1", "\x00\x01"]
 # Times that are over at once, or not before the test is.
-SECONDS = ["0", "-1", "100", "200", "100000", "x"]
+SECONDS = ["0", "-1", "10000", "20000", "10000000", "x"]
 STAMPS = ["1", "0", "4000000000", "5000000000", "x"]
 # h, l, q, z: keys that mostly hold a hash, a list, a set, a sorted set; y: sorted sets with one score; r: a score, R and L: ends of
 # ranges; f: a field or a member; i, c: whole numbers, the latter perhaps none; o: an offset; D: an end of a list; b: the place of a bit,
@@ -244,7 +245,7 @@ UNORDERED = ("HGETALL", "HKEYS", "HVALS", "SMEMBERS", "SINTER", "SUNION", "SDIFF
 def words_of(rng, template):
     """One command that the template describes."""
     words = []
-    choices = {"k": KEYS, "p": ["100", "3000"], "P": ["4000000000"], "v": VALUES, "n": NUMBERS, "s": SECONDS, "S": STAMPS,
+    choices = {"k": KEYS, "p": ["10000", "300000"], "P": ["4000000000"], "v": VALUES, "n": NUMBERS, "s": SECONDS, "S": STAMPS,
                "m": [s if s == "x" else s + "000" for s in SECONDS], "M": [s if s == "x" else s + "000" for s in STAMPS]}
     collections = {letter: [f"{{t}}{letter}{i}" for i in range(3)] for letter in "hlqz"}
     for letter, names in collections.items():
@@ -292,7 +293,7 @@ class DataTest(case.Case):
         both = self.fleet.ours(), self.fleet.redis()
         for server in both:
             server("CLUSTER", "ADDSLOTSRANGE", 0, 16383)
-            until(lambda s=server: s.info()["cluster_state"] == "ok", "the cluster to serve")
+        until_ok(both)
         return both
 
     def test_random_commands_have_the_same_replies(self):
@@ -301,15 +302,22 @@ class DataTest(case.Case):
         for seed in range(20):
             rng = random.Random(seed)
             history = []
+            # The most seconds that may lie between the two servers' runs of one command.
+            skew = 0
             for server in (ours, redis):
                 server("FLUSHALL")
             for _ in range(1000):
                 words = words_of(rng, rng.choice(templates))
                 history.append(" ".join(map(repr, words)))
+                if "EXPIRE" in words[0] and words[-1] in ("GT", "LT"):
+                    # The same relative time gives the same expiry only within a millisecond, which might hold on just one server.
+                    time.sleep(0.002)
+                began = time.monotonic()
                 mine, its = answer(ours, words), answer(redis, words)
+                skew = max(skew, time.monotonic() - began)
                 if words[0] in ("TTL", "EXPIRETIME") and isinstance(its, int):
-                    # A second may have passed between both.
-                    self.assertLessEqual(abs(mine - its), 1, history[-10:])
+                    # Both round to seconds; the expiry was set with a skew, and is read with one.
+                    self.assertLessEqual(abs(mine - its), 1 + 2 * skew if its >= 0 else 0, history[-10:])
                     continue
                 if words[0] == "OBJECT" and {mine, its} <= ENCODINGS:
                     # They differ between releases.

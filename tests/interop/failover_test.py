@@ -10,7 +10,7 @@ import threading
 import time
 
 import case
-from servers import Client, Reply, until, until_agree
+from servers import Blocker, Client, Reply, detecting, until, until_agree, until_heard, until_ok
 
 
 READERS = {"string": ["GET"], "hash": ["HGETALL"], "set": ["SMEMBERS"], "list": ["LRANGE", 0, -1], "zset": ["ZRANGE", 0, -1, "WITHSCORES"]}
@@ -56,7 +56,6 @@ class Writer(threading.Thread):
         self._ended = False
         self.acknowledged = {}
         self.errors = 0
-        self.longest = 0.0
         self.start()
 
     def _write(self, key):
@@ -83,10 +82,8 @@ class Writer(threading.Thread):
     def run(self):
         number = 0
         while not self._ended:
-            begin = time.monotonic()
             while not self._write(f"{self._tag}{number % 100}") and not self._ended:
                 pass
-            self.longest = max(self.longest, time.monotonic() - begin)
             number += 1
 
     def stop(self):
@@ -95,9 +92,11 @@ class Writer(threading.Thread):
 
 
 class FailoverTest(case.Case):
+    place = case.MEMORY
+
     def shard(self, primary, replica):
         """A cluster of three primaries, the first one of kind `primary` with a replica of kind `replica`."""
-        kinds = {"ours": self.fleet.ours, "redis": lambda: self.fleet.redis(repl_diskless_sync_delay=0)}
+        kinds = {"ours": self.fleet.ours, "redis": self.fleet.redis}
         members = [kinds[primary](), self.fleet.redis(), self.fleet.ours(), kinds[replica]()]
         self.fleet.form(members[:3], members[3:])
         return members
@@ -124,11 +123,13 @@ class FailoverTest(case.Case):
                 self.fill(first)
                 self.fleet.attach(heir, first, members)
                 first("SET", f"{self.tag}later", "x")
-                self.assertEqual(first("WAIT", 1, 10000), 1)
+                self.assertEqual(first("WAIT", 1, 0), 1)
                 self.until_alike([first, heir])
                 before = data_of(heir)
                 first.kill()
-                until(lambda h=heir: h.role == "master" and h.info()["cluster_state"] == "ok", "the heir to serve")
+                with detecting(members[1:]):
+                    until(lambda h=heir: h.role == "master", "the heir to be elected")
+                until_ok([heir])
                 self.assertEqual(data_of(heir), before)
                 heir("SET", f"{self.tag}while it was away", "y")
                 first.start()
@@ -178,181 +179,46 @@ class FailoverTest(case.Case):
         with self.assertRaisesRegex(Reply, "^MASTERDOWN"):
             replica("GET", f"{self.tag}key:1")
         until(lambda: "nofailover" in first.nodes()[replica.id]["flags"], "the others to know")
-        self.assertEqual(first("WAIT", 1, 10000), 1)
+        self.assertEqual(first("WAIT", 1, 0), 1)
         # It leaves no empty dump that would pass for its primary's data after a restart.
         self.assertEqual(replica.stop(), 0)
         self.assertFalse(os.path.exists(os.path.join(replica.directory, "dump.rdb")))
 
 
-class DumpTest(case.Case):
-    def one(self, **options):
-        server = self.fleet.ours(enable_debug_command="yes", **options)
-        server("CLUSTER", "ADDSLOTSRANGE", 0, 16383)
-        self.serves(server)
-        return server
-
-    @staticmethod
-    def serves(server):
-        until(lambda: server.info()["cluster_state"] == "ok", "the cluster to serve")
-
-    def test_data_outlive_a_restart(self):
-        server = self.one()
-        server("SET", "a", "1", "EX", 1000)
-        server("SET", "b", "x" * 100000)
-        before = data_of(server)
-        self.assertEqual(server.stop(), 0)
-        server.start()
-        self.serves(server)
-        self.assertEqual(data_of(server), before)
-        server("SET", "c", "not saved")
-        server.kill()
-        server.start()
-        self.serves(server)
-        self.assertEqual(data_of(server), before)
-
-    def test_clients_are_told_while_the_data_are_loaded(self):
-        server = self.one(save="")
-        server("DEBUG", "POPULATE", 1000000)
-        server("SAVE")
-        # Who looks too late sees nothing of it.
-        for _ in range(5):
-            server.kill()
-            server.start()
-            if server.told_of_loading:
-                break
-        self.assertTrue(server.told_of_loading)
-        self.serves(server)
-        self.assertEqual(server("DBSIZE"), 1000000)
-        self.assertIn("\nloading:0\r\n", server("INFO", "persistence"))
-
-    def test_a_kill_at_any_moment_leaves_the_last_good_dump(self):
-        server = self.one(save="")
-        server("DEBUG", "POPULATE", 300000, "first")
-        self.assertEqual(server("SAVE"), "OK")
-        for delay_ms in (0, 5, 20, 60, 120, 200):
-            server("DEBUG", "POPULATE", 300000, f"more{delay_ms}")
-            self.assertEqual(server("BGSAVE"), "Background saving started")
-            time.sleep(delay_ms / 1000)
-            server.kill()
-            server.start()
-            self.serves(server)
-            self.assertEqual(server("DBSIZE") % 300000, 0)
-            self.assertEqual(server("GET", "first:7"), "value:7")
-
-    def test_a_primary_that_lost_writes_begins_another_history(self):
-        first, second = (self.fleet.ours(save="") for _ in range(2))
-        self.fleet.form([first], [second])
-        self.fleet.attach(second, first, [first, second])
-        first("SET", "kept", 1)
-        first("SAVE")
-        for i in range(50):
-            first("SET", f"lost{i}", 1)
-        self.assertEqual(first("WAIT", 1, 10000), 1)
-        second.pause()
-        first.kill()
-        first.start()
-        self.serves(first)
-        # The log goes beyond where the replica was, which then comes back with its position.
-        for i in range(100):
-            first("SET", f"new{i}", 1)
-        second.resume()
-        self.assertEqual(first("WAIT", 1, 10000), 1)
-        self.assertEqual((first("DBSIZE"), second("DBSIZE")), (101, 101))
-
-    def test_a_replica_that_was_reset_gets_all_data_again(self):
-        first, second = (self.fleet.ours(save="") for _ in range(2))
-        self.fleet.form([first], [second])
-        self.fleet.attach(second, first, [first, second])
-        first("SET", "a", 1)
-        self.assertEqual(first("WAIT", 1, 10000), 1)
-        self.assertEqual(second("CLUSTER", "RESET"), "OK")
-        until(lambda: second("DBSIZE") == 0, "the data to go")
-        second("CLUSTER", "MEET", first.address, first.port)
-        until_agree([first, second], "both to know each other again")
-        self.fleet.attach(second, first, [first, second])
-        self.assertEqual(second("DBSIZE"), 1)
-
-    def test_an_end_during_a_dump_saves_everything(self):
-        server = self.one()
-        server("DEBUG", "POPULATE", 300000)
-        for delay_ms in (0, 5, 20, 60, 120):
-            self.assertEqual(server("BGSAVE"), "Background saving started")
-            time.sleep(delay_ms / 1000)
-            self.assertEqual(server.stop(), 0)
-            server.start()
-            self.serves(server)
-            self.assertEqual(server("DBSIZE"), 300000)
-
-    def test_a_damaged_dump_is_refused_with_its_place(self):
-        server = self.one()
-        server("SET", "a", "hello")
-        server("SAVE")
-        path = os.path.join(server.directory, "dump.rdb")
-        server.kill()
-        with open(path, "r+b") as dump:
-            data = dump.read()
-            dump.seek(data.index(b"hello"))
-            dump.write(b"jello")
-        with self.assertRaisesRegex(AssertionError, r"cannot load .*dump.rdb: byte \d+: the checksum does not fit"):
-            server.start()
-
-    def test_redis_reads_our_dump_and_we_read_its(self):
-        server = self.one()
-        for i in range(500):
-            server("SET", f"k{i}", str(i * 7919) if i % 2 else "text " * i, "PX", 10**9)
-        make_collections(server)
-        before = data_of(server)
-        server("SAVE")
-        redis = self.fleet.redis()
-        redis("CLUSTER", "ADDSLOTSRANGE", 0, 16383)
-        self.serves(redis)
-        redis.stop()
-        os.replace(os.path.join(server.directory, "dump.rdb"), os.path.join(redis.directory, "dump.rdb"))
-        redis.start()
-        self.serves(redis)
-        self.assertEqual(data_of(redis), before)
-        redis("SAVE")
-        server.kill()
-        os.replace(os.path.join(redis.directory, "dump.rdb"), os.path.join(server.directory, "dump.rdb"))
-        server.start()
-        self.serves(server)
-        self.assertEqual(data_of(server), before)
-
-    def test_redis_cli_takes_a_dump(self):
-        server = self.one()
-        server("SET", "a", "hello")
-        path = os.path.join(self.directory, "copy.rdb")
-        self.redis_cli("-p", server.port, "--rdb", path)
-        with open(path, "rb") as dump:
-            self.assertIn(b"hello", dump.read())
-
-
 class StallTest(case.Case):
     """The bus never waits for a command. A server whose keys make no progress is replaced all the same."""
 
-    def cluster(self, stall_ms):
-        members = [self.fleet.ours(1000, enable_debug_command="yes", data_plane_stall_timeout=stall_ms) for _ in range(4)]
-        self.fleet.form(members[:3], members[3:])
-        self.fleet.attach(members[3], members[0], members)
-        return members
+    def block(self, member):
+        """Returns a client of `member` whose command is running, and what keeps that from ending."""
+        # Its slot, 3300, is the first member's.
+        member("SET", "b", 1)
+        client, blocker = Client(member.port), Blocker("b")
+        self.addCleanup(client.close)
+        self.addCleanup(blocker.close)
+        client.send(*blocker.command)
+        blocker.until_running()
+        return client, blocker
 
-    def test_a_slow_command_is_no_failure(self):
-        members = self.cluster(10000)
-        members[0]("DEBUG", "SLEEP", 3)
-        for member in members:
-            self.assertNotIn("possibly failing", member.log())
-            self.assertEqual(member.info()["cluster_state"], "ok")
+    def test_the_bus_answers_during_a_slow_command(self):
+        busy, other = members = [self.fleet.ours(data_plane_stall_timeout=3600000) for _ in range(2)]
+        self.fleet.form(members)
+        client, blocker = self.block(busy)
+        until_heard(other, 3)
+        blocker.release()
+        self.assertEqual(client.read(), "OK")
 
     def test_a_hung_server_is_failed_over(self):
-        members = self.cluster(1500)
+        members = [self.fleet.ours(data_plane_stall_timeout=1500) for _ in range(4)]
         hung, heir = members[0], members[3]
-        sleeper = Client(hung.port)
-        self.addCleanup(sleeper.close)
-        sleeper._socket.sendall(b"DEBUG SLEEP 12\r\n")
-        until(lambda: heir.role == "master", "the replica to take over")
+        self.fleet.form(members[:3], [heir])
+        self.fleet.attach(heir, hung, members)
+        _, blocker = self.block(hung)
+        until(lambda: "falls silent" in hung.log(), "the server to notice that it hangs")
+        with detecting(members[1:]):
+            until(lambda: heir.role == "master", "the replica to take over")
+        blocker.release()
         until(lambda: hung.role == "slave", "the other one to follow")
         until_agree(members, "all to agree")
-        self.assertIn("falls silent", hung.log())
 
 
 class HandoverTest(case.Case):
@@ -366,7 +232,7 @@ class HandoverTest(case.Case):
                 until(lambda p=primary: "state=online" in p.replication().get("slave0", ""), "the replica to be in step")
                 for _ in range(1000):
                     primary("INCR", "n")
-                primary("FAILOVER", "TO", "127.0.0.1", replica.port, "TIMEOUT", 5000)
+                primary("FAILOVER", "TO", "127.0.0.1", replica.port)
                 until(lambda r=replica: r.replication()["role"] == "master", "the replica to take over")
                 until(lambda p=primary: p.replication().get("master_link_status") == "up", "the old primary to follow")
                 self.assertEqual(replica("INCR", "n"), 1001)

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Something happens to real servers, and `gossamer-sim new --from-inputs` finds it in what they recorded."""
 
+import contextlib
 import os
 import sys
 import time
@@ -9,7 +10,7 @@ import yaml
 
 import case
 import network
-from servers import Reply, until, until_agree
+from servers import Client, Reply, until, until_agree
 
 
 def named(server):
@@ -67,7 +68,12 @@ class Quick(Incident):
         self.until_promoted()
         until_agree(self.all, "all to know")
         # Its links must have been in use, or their end could be that of a handshake.
+        listeners = [self.enterContext(contextlib.closing(Client(server.port))) for server in self.all[1:]]
+        for listener in listeners:
+            listener("SUBSCRIBE", "news")
         self.primary("PUBLISH", "news", "soon")
+        for listener in listeners:
+            listener.read()
         # The simulated failover begins where the real one asked for votes, and needs its time.
         time.sleep(0.5)
         self.primary.stop()

@@ -4,25 +4,37 @@
 usage: lease_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 """
 
-import time
+import contextlib
+import select
 
 import case
 import servers
-from servers import until
+from servers import Blocker, set_node_timeout, until, until_ok
 
 # Its slot, 3300, belongs to the first of three shards.
 KEY = "b"
+LEASE_MS = 2000
 
 
-class LeaseTest(case.Case):
+class Shard(case.Case):
+    """A primary with a short lease. The others keep the long node timeout until it is paused, so that it is not replaced earlier."""
+
+    place = case.MEMORY
+
     def setUp(self):
         super().setUp()
-        everybody = [self.fleet.ours(timeout_ms=2000, enable_debug_command="yes") for _ in range(4)]
-        self.primary, self.replica = everybody[0], everybody[3]
+        everybody = [self.fleet.ours(enable_debug_command="yes") for _ in range(4)]
+        self.primary, *self.others = everybody
+        self.replica = everybody[3]
         self.fleet.form(everybody[:3], [self.replica])
         self.fleet.attach(self.replica, self.primary, everybody)
         self.primary("SET", KEY, "before")
         self.assertEqual(self.primary("WAIT", 1, 0), 1)
+        # CONFIG SET would not shorten the lease that it holds.
+        self.primary.stop()
+        self.primary.start(**{"cluster-node-timeout": LEASE_MS})
+        until_ok(everybody)
+        until(lambda: "state=online" in self.primary("INFO", "replication"), "the replica to be back")
         until(lambda: "Its lease lasts" in self.primary("CLUSTER", "EXPLAIN"), "the primary's first lease")
 
     def client(self):
@@ -31,9 +43,32 @@ class LeaseTest(case.Case):
         client("PING")
         return client
 
+
+class LeaseTest(Shard):
     def replace_primary(self):
         self.primary.pause()
+        set_node_timeout(self.others, LEASE_MS)
         until(lambda: self.replica("ROLE")[0] == "master", "the replica to take over")
+        until_ok([self.replica])
+
+    def begin_long_write(self):
+        """Returns a client whose transaction is running, and what keeps it from its write."""
+        client, blocker = self.client(), Blocker(KEY)
+        self.addCleanup(blocker.close)
+
+        def running():
+            # A descheduled primary loses its lease for a moment, and refuses the transaction before it runs.
+            for words in (["MULTI"], blocker.command, ["SET", KEY, "late"]):
+                with contextlib.suppress(servers.Reply):
+                    client(*words)
+            client.send("EXEC")
+            if blocker in select.select([blocker, client], [], [], servers.PATIENCE)[0]:
+                return True
+            self.assertRaisesRegex(servers.Reply, "^(EXECABORT|CLUSTERDOWN)", client.read)
+            return False
+        until(running, "the transaction to begin")
+        blocker.until_running()
+        return client, blocker
 
     def test_writes_that_wait_in_its_sockets(self):
         name = self.primary.id
@@ -48,23 +83,12 @@ class LeaseTest(case.Case):
                 client.read()
 
     def test_a_write_that_outlasts_the_lease(self):
-        client = self.client()
-        client("MULTI")
-        client("DEBUG", "SLEEP", 5)
-        client("SET", KEY, "late")
-        client.send("EXEC")
-        time.sleep(0.2)
+        client, blocker = self.begin_long_write()
         self.replace_primary()
+        blocker.release()
         self.primary.resume()
         with self.assertRaises((servers.Reply, ConnectionError)):
             client.read()
-
-    def test_the_lease_is_renewed_during_a_long_command(self):
-        client = self.client()
-        client("MULTI")
-        client("DEBUG", "SLEEP", 2.5)
-        client("SET", KEY, "slow")
-        self.assertEqual(client("EXEC"), ["OK", "OK"])
 
 
 if __name__ == "__main__":

@@ -16,7 +16,7 @@ import threading
 import unittest
 
 import case
-from servers import Client, Reply, owners, until, until_agree
+from servers import PATIENCE_MS, Client, Reply, owners, until, until_agree
 
 # The slot of {b}, which is the first primary's.
 SLOT = 3300
@@ -88,8 +88,8 @@ class MigrationTest(case.Case):
     valkeys = ()
 
     def node(self, part):
-        options = {"timeout_ms": 30000, "enable_debug_command": "yes", "cluster_databases": 2, "repl_diskless_sync_delay": 0,
-                   "cluster_manual_failover_timeout": 20000, "cluster_allow_replica_migration": "no", "cluster_ping_interval": 100}
+        options = {"enable_debug_command": "yes", "cluster_databases": 2, "cluster_manual_failover_timeout": PATIENCE_MS,
+                   "cluster_allow_replica_migration": "no", "cluster_ping_interval": 100}
         return self.fleet.redis(program="valkey-server", **options) if part in self.valkeys else self.fleet.ours(**options)
 
     def form(self, *parts):

@@ -14,7 +14,7 @@ import time
 
 import bus_peer
 import case
-from servers import Client, Reply, until
+from servers import PATIENCE, PATIENCE_MS, Client, Reply, set_node_timeout, until
 
 MEGABYTE = "x" * (1 << 20)
 LIBRARY = "#!lua name=one\nredis.register_function('one', function() return 1 end)"
@@ -46,7 +46,7 @@ class Operations(case.Case):
     def pair(self, **options):
         primary, replica = self.alone(**options), self.alone()
         replica("REPLICAOF", "127.0.0.1", primary.port)
-        until(lambda: "state=online" in primary("INFO"), "the replica")
+        until(lambda: "state=online" in primary("INFO") and info(replica, "master_link_status") == "up", "the replica")
         return primary, replica
 
 
@@ -125,14 +125,20 @@ class Clients(Operations):
         self.assertRaisesRegex(Reply, "NOREPLICAS", writer, "EXEC")
 
     def test_the_seconds_above_the_soft_limit_begin_anew_below_it(self):
-        server = self.alone(client_output_buffer_limit=("normal", "0", "1000", "1"))
+        server = self.alone(client_output_buffer_limit=("normal", "0", "100000", "3600"))
         server("SET", "big", MEGABYTE)
         reader = self.client(server)
-        # It is above the limit nearly all the time.
-        for _ in range(4):
-            reader.send("MGET", *["big"] * 16)
-            time.sleep(0.6)
-            reader.read()
+        request = ("MGET", *["big"] * 16)
+        reader.send(*request)
+        until(lambda: re.search(r" omem=\d{7}", server("CLIENT", "LIST")), "replies to wait")
+        # Longer than the limit that is set below.
+        time.sleep(2)
+        reader.read()
+        began = time.monotonic()
+        server("CONFIG", "SET", "client-output-buffer-limit", "normal 0 100000 1")
+        reader.send(*request)
+        until(lambda: info(server, "client_output_buffer_limit_disconnections") == "1", "the reader to be dropped")
+        self.assertGreater(time.monotonic() - began, 0.9)
 
     def test_a_subscriber_is_not_idle(self):
         server = self.alone()
@@ -154,7 +160,6 @@ class Replicas(Operations):
         primary, replica = self.pair()
         writer = self.client(primary)
         replica.pause()
-        os.waitpid(replica.process.pid, os.WUNTRACED)
         writer("SET", "key", 1)
         writer.send("WAIT", 1, 0)
         until(lambda: info(primary, "blocked_clients") == "1", "the client to wait")
@@ -163,7 +168,7 @@ class Replicas(Operations):
         self.assertEqual(writer.read(), 1)
 
     def test_the_offset_of_another_shard_does_not_count(self):
-        old, new, replica = nodes = [self.fleet.ours(timeout_ms=5000, cluster_ping_interval=100) for _ in range(3)]
+        old, new, replica = nodes = [self.fleet.ours() for _ in range(3)]
         self.fleet.form([old, new], [replica])
         self.fleet.attach(replica, old, nodes)
         old("SET", "hello", 1)
@@ -201,7 +206,7 @@ class Shutdown(Operations):
         primary.process.terminate()
         until(lambda: info(primary, "shutdown_in_milliseconds"), "the shutdown to begin")
         replica.resume()
-        self.assertEqual(primary.process.wait(60), 0)
+        self.assertEqual(primary.process.wait(PATIENCE), 0)
         self.assertEqual(replica("STRLEN", "key"), len(MEGABYTE) * 20 + 1)
 
     def test_functions_outlive_a_rewrite_as_commands(self):
@@ -366,9 +371,10 @@ class Figures(Operations):
         self.assertEqual({count for name, count in server.info().items() if name.startswith("cluster_stats")}, {"0"})
 
     def test_the_log_tells_of_pings_reports_and_why_the_cluster_stays_down(self):
-        first, second, third, _ = nodes = [self.fleet.ours(timeout_ms=300, loglevel="debug") for _ in range(4)]
+        first, second, third, _ = nodes = [self.fleet.ours(loglevel="debug") for _ in range(4)]
         self.fleet.form(nodes)
         names = [f"{node.id} (127.0.0.1:{node.port})" for node in nodes]
+        set_node_timeout(nodes, 500)
         third.kill()
         until(lambda: "fail (not-full-coverage)" in first.log(), "a slot to be missing")
         second.kill()
@@ -520,7 +526,7 @@ class Streams(Operations):
     def test_the_commands_alone_go_to_who_asks_for_no_data(self):
         server = self.alone()
         server("SET", "before", 1)
-        with socket.create_connection(("127.0.0.1", server.port), timeout=20) as link, link.makefile("rb") as stream:
+        with socket.create_connection(("127.0.0.1", server.port), timeout=PATIENCE) as link, link.makefile("rb") as stream:
             link.sendall(wire("REPLCONF", "rdb-filter-only", "") + wire("SYNC"))
             self.assertEqual(stream.readline(), b"+OK\r\n")
             self.assertNotIn(b"before", stream.read(int(stream.readline()[1:])))
@@ -541,7 +547,7 @@ class Streams(Operations):
         replica("REPLICAOF", "127.0.0.1", primary.port)
         until(lambda: "state=online" in primary("INFO"), "the replica")
         # The string "v" in the version of Valkey 9, without a checksum.
-        primary("RESTORE", "key", 100000, "\0\1vP" + "\0" * 9, "IDLETIME", 1000)
+        primary("RESTORE", "key", 10**9, "\0\1vP" + "\0" * 9, "IDLETIME", 1000)
         primary("WAIT", 1, 0)
         self.assertGreaterEqual(replica("OBJECT", "IDLETIME", "key"), 1000)
         self.assertEqual([replica("GET", "key"), replica("PEXPIRETIME", "key")], ["v", primary("PEXPIRETIME", "key")])
@@ -606,8 +612,9 @@ class Files(Operations):
         server = self.alone(save="3600 1")
         server("SET", "key", 1)
         server.stop()
-        server.start(key_load_delay=300000)
-        self.assertTrue(server.told_of_loading)
+        began = time.monotonic()
+        server.start(key_load_delay=500000)
+        self.assertGreaterEqual(time.monotonic() - began, 0.5)
 
     def test_a_base_is_there_from_the_start_and_old_ones_stay_if_asked(self):
         server = self.alone(appendonly="yes", aof_disable_auto_gc="yes", aof_timestamp_enabled="yes", aof_use_rdb_preamble="no")
@@ -648,7 +655,7 @@ class Slots(Operations):
         source, target = self.alone(), self.alone()
         source("MSET", "a", 1, "b", 2, "c", 3, "d", 4)
         target("SET", "c", "taken")
-        migrate = ("MIGRATE", "127.0.0.1", target.port, "", 0, 10000)
+        migrate = ("MIGRATE", "127.0.0.1", target.port, "", 0, PATIENCE_MS)
         self.assertEqual(source(*migrate, "REPLACE", "KEYS", "a", "a"), "OK")
         self.assertEqual(target("CLIENT", "KILL", "TYPE", "normal"), 1)
         target("PING")
@@ -657,8 +664,7 @@ class Slots(Operations):
         self.assertEqual([source("KEYS", "*"), target("DBSIZE")], [["c"], 4])
 
     def test_a_shard_through_a_move_and_a_shutdown(self):
-        nodes = [self.fleet.ours(timeout_ms=5000, appendonly="yes", cluster_slot_stats_enabled="yes", cluster_ping_interval=100,
-                                 cluster_replica_no_failover="yes") for _ in range(4)]
+        nodes = [self.fleet.ours(appendonly="yes", cluster_slot_stats_enabled="yes", cluster_replica_no_failover="yes") for _ in range(4)]
         primary, other, _, replica = nodes
         self.fleet.form(nodes[:3], [replica])
         primary("SET", "hello", 1)
@@ -668,7 +674,7 @@ class Slots(Operations):
         self.fleet.attach(replica, primary, nodes)
         until(lambda: replica.nodes()[replica.id]["open"] == f"[7->-{other.id}]", "the replica to know of the move")
         until(lambda: "state=online" in primary("INFO"), "the replica")
-        primary("CLUSTER", "SETSLOT", 7, "STABLE", "TIMEOUT", 15000)
+        primary("CLUSTER", "SETSLOT", 7, "STABLE", "TIMEOUT", PATIENCE_MS)
         primary("SET", "hello", "last")
 
         self.assertRaisesRegex(Reply, "Errors trying to SHUTDOWN", primary, "SHUTDOWN", "SAFE")
@@ -681,7 +687,7 @@ class Slots(Operations):
         self.assertIn(b"last", written)
 
     def test_no_message_comes_between_the_cluster_commands_of_a_transaction(self):
-        server, other = nodes = [self.fleet.ours(timeout_ms=5000, cluster_ping_interval=100) for _ in range(2)]
+        server, other = nodes = [self.fleet.ours() for _ in range(2)]
         self.fleet.form(nodes)
         for _ in range(20):
             for words in (["MULTI"], *[["CLUSTER", "INFO"]] * 16):

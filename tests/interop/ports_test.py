@@ -21,7 +21,7 @@ class PortsTest(case.Case):
     def test_the_cluster_learns_a_new_port_and_the_bus_stays(self):
         config = pathlib.Path(self.directory, "server.conf")
         config.touch()
-        moved, other = self.fleet.ours(15000, config_file=config), self.fleet.redis(15000)
+        moved, other = self.fleet.ours(config_file=config), self.fleet.redis()
         self.fleet.form([moved, other])
         old, new = moved.port, free_ports(1)[0]
         moved("CONFIG", "SET", "port", new)

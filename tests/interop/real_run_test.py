@@ -3,17 +3,23 @@
 
 usage: real_run_test.py <gossamer-sim> [unittest arguments]. gossamer-server is found beside it. Needs redis-server and the
 packages python3-jsonschema and python3-yaml.
+
+A timeline runs by the clock, so class Timed, whose failover has to be over at a fixed time, needs a quiet machine.
 """
 
+import contextlib
 import copy
 import json
 import os
+import pathlib
+import re
 import signal
 import subprocess
 import sys
 import tempfile
-import time
 import unittest
+
+from servers import PATIENCE, Client, until
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "tools", "gossamer_sim"))
 DEBIAN = "/usr/bin/python3"
@@ -29,7 +35,7 @@ import schema_test  # noqa: E402
 
 SIMULATOR = ""
 
-SCENARIO = """
+TIMED = """
 version: 1
 name: real
 about: Six nodes, a primary dies, its replica takes over.
@@ -44,6 +50,23 @@ expect:
   - {state: converged, by: end}
   - {invariant: all}
 """
+
+# The node timeout is long until the fault, and nothing is expected at any time.
+UNTIMED = """
+version: 1
+name: real
+about: Six nodes, a primary dies, and then the others get a short node timeout.
+cluster: {shards: 3, replicas_per_shard: 1, config: {cluster-node-timeout: 60s, cluster-replica-validity-factor: 1000}}
+duration: 6s
+timeline:
+  - {at: 0s, fault: kill, target: {role: primary, one: true}}
+  - {at: 0s, action: config-set, target: {killed: false}, config: {cluster-node-timeout: 1s}}
+expect:
+  - {metric: primary-victims, min: 1}
+  - {invariant: all}
+"""
+# Until the test interrupts it.
+ENDLESS = UNTIMED.replace("duration: 6s", "duration: 10m")
 
 # In the order in which they must happen.
 PHASES = ["first_pfail", "first_fail", "election", "promoted", "slots_covered", "cluster_ok"]
@@ -65,45 +88,41 @@ def servers_in(directory):
     return found
 
 
-class RealRunTest(unittest.TestCase):
+class Case(unittest.TestCase):
     def setUp(self):
         self._temporary = tempfile.TemporaryDirectory()
         self.path = self._temporary.name
         self.nodes = os.path.join(self.path, "nodes")
         self.scenario = os.path.join(self.path, "real.yaml")
-        with open(self.scenario, "w", encoding="utf-8") as file:
-            file.write(SCENARIO)
+        self.addCleanup(self._temporary.cleanup)
 
-    def tearDown(self):
-        self._temporary.cleanup()
-
-    def command(self, program, *options):
+    def command(self, scenario, program, *options):
+        pathlib.Path(self.scenario).write_text(scenario, encoding="utf-8")
         return [SIMULATOR, "run", self.scenario, "--real", program, "--real-dir", self.nodes, "--simulated-seeds", "20",
                 *options]
 
-    def compare(self, program):
-        done = subprocess.run(self.command(program, "--json", "--quiet"), stdout=subprocess.PIPE,
+    def compare(self, scenario, program):
+        """Runs it to its end. Returns the comparison, the phases of its first incident, and the verdicts of its expectations."""
+        done = subprocess.run(self.command(scenario, program, "--json", "--quiet"), stdout=subprocess.PIPE,
                               stderr=subprocess.PIPE, text=True, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         self.assertEqual(servers_in(self.nodes), [])
         found = json.loads(done.stdout)
         self.check_schema(found)
         self.assertEqual(found["verdict"], "pass")
-        (incident,) = found["incidents"]
+        incident = found["incidents"][0]
+        # A seed hits the same nodes in both worlds.
+        self.assertEqual(incident["victims"], [self.simulated_victims()])
         self.assertEqual(len(incident["victims"][0]), 1)
         phases = {row["phase"]: row for row in incident["phases"]}
-        times = [phases[name]["real_us"][0] for name in PHASES]
-        self.assertNotIn(None, times)
-        self.assertEqual(times, sorted(times))
-        # Everybody learns of a FAIL after the first; a candidate need not wait for it.
-        self.assertGreaterEqual(phases["all_fail"]["real_us"][0], times[1])
-        # Nobody is suspected before the node timeout is over, in either world.
-        self.assertGreaterEqual(times[0], 1000000)
         for name in PHASES:
             self.assertEqual(phases[name]["simulated"]["runs"], 20, name)
-        verdicts = {e["text"]: e["verdict"] for e in found["real"]["runs"][0]["expectations"]}
-        self.assertEqual(sorted(verdicts.values()), ["not judged", "pass", "pass", "pass"], verdicts)
-        return found
+        return found, phases, sorted(e["verdict"] for e in found["real"]["runs"][0]["expectations"])
+
+    def check_order(self, phases, names):
+        times = [phases[name]["real_us"][0] for name in names]
+        self.assertNotIn(None, times)
+        self.assertEqual(times, sorted(times))
 
     def check_schema(self, found):
         """What it prints is what `schema real` says, key by key, and other things are not."""
@@ -131,54 +150,88 @@ class RealRunTest(unittest.TestCase):
                               check=True)
         return json.loads(done.stdout)["timeline"][0]["nodes"]
 
+
+class Timed(Case):
+    def check(self, program):
+        found, phases, verdicts = self.compare(TIMED, program)
+        self.assertEqual(len(found["incidents"]), 1)
+        self.check_order(phases, PHASES)
+        # Everybody learns of a FAIL after the first; a candidate need not wait for it.
+        self.check_order(phases, ["first_fail", "all_fail"])
+        # Nobody is suspected before the node timeout is over.
+        self.assertGreaterEqual(phases["first_pfail"]["real_us"][0], 1000000)
+        self.assertEqual(verdicts, ["not judged", "pass", "pass", "pass"])
+
     def test_redis(self):
-        found = self.compare("redis-server")
-        self.assertIn("redis-7 (nearest to redis-server", found["simulated"]["rules"])
-        # A seed hits the same nodes in both worlds.
-        self.assertEqual(found["incidents"][0]["victims"], [self.simulated_victims()])
+        self.check("redis-server")
 
     def test_ours(self):
-        found = self.compare("gossamer-server")
-        self.assertEqual(found["incidents"][0]["victims"], [self.simulated_victims()])
+        self.check("gossamer-server")
 
     def test_mixed_by_shard(self):
-        found = self.compare("redis-server,gossamer-server")
+        self.check("redis-server,gossamer-server")
+
+
+class Untimed(Case):
+    def test_mixed_by_shard(self):
+        found, _, verdicts = self.compare(UNTIMED, "redis-server,gossamer-server")
+        self.assertEqual(verdicts, ["not judged", "pass"])
+        self.assertIn("redis-7 (nearest to redis-server", found["simulated"]["rules"])
         self.assertEqual(len(found["real"]["programs"]), 2)
         for node, ours in enumerate([False, True, False, False, True, False]):
             # Ours names its rules on the command line; Redis would refuse the option.
             with open(os.path.join(self.nodes, "seed-1", f"node-{node}", "log"), encoding="utf-8") as log:
                 self.assertEqual("Redis version" in log.read(), not ours, node)
 
-    def start(self, program):
-        process = subprocess.Popen(self.command(program), stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+    def start(self, scenario, program, *options, until_line="ready after"):
+        process = self.enterContext(subprocess.Popen(self.command(scenario, program, *options), stdout=subprocess.PIPE,
+                                                     stderr=subprocess.PIPE, text=True))
+        self.addCleanup(process.kill)
         for line in process.stderr:
-            if "ready after" in line:
-                return process
-        self.fail("never ready")
+            if until_line in line:
+                return process, line
+        self.fail(f"it never said '{until_line}'")
+
+    def until_replaced(self, victim):
+        """Asks the victim's replica, whose reply comes after its lines in the log."""
+        conf = pathlib.Path(self.nodes, "seed-1", f"node-{victim + 3}", "nodes.conf")
+        until(lambda: "myself,master" in conf.read_text(), "the replica to take over")
+        with contextlib.closing(Client(int(re.search(r":(\d+)@\S+ myself", conf.read_text())[1]))) as client:
+            until(lambda: "cluster_state:ok" in client("CLUSTER", "INFO"), "the new primary to serve")
+
+    def check_phases(self, program):
+        process, line = self.start(ENDLESS, program, "--json", until_line=" s: kill")
+        self.until_replaced(int(line.split()[-1]))
+        process.send_signal(signal.SIGINT)
+        output, _ = process.communicate(timeout=PATIENCE)
+        self.assertEqual(process.returncode, 130)
+        self.check_order({row["phase"]: row for row in json.loads(output)["incidents"][0]["phases"]}, PHASES[:4])
+
+    def test_phases_are_read_from_the_logs_of_redis(self):
+        self.check_phases("redis-server")
+
+    def test_phases_are_read_from_our_logs(self):
+        self.check_phases("gossamer-server")
 
     def test_interrupted_it_tells_what_it_knows_and_leaves_nobody(self):
-        process = self.start("redis-server")
+        process, _ = self.start(ENDLESS.replace("at: 0s", "at: 9m"), "redis-server")
         process.send_signal(signal.SIGINT)
-        output, _ = process.communicate(timeout=60)
+        output, _ = process.communicate(timeout=PATIENCE)
         self.assertEqual(process.returncode, 130)
         self.assertIn("Verdict: inconclusive", output)
         self.assertEqual(servers_in(self.nodes), [])
 
     def test_killed_it_leaves_nobody_either(self):
-        process = self.start("redis-server,gossamer-server")
+        process, _ = self.start(ENDLESS.replace("at: 0s", "at: 9m"), "redis-server,gossamer-server")
         self.assertEqual(len(servers_in(self.nodes)), 7)  # six, and itself
         process.kill()
-        process.communicate(timeout=60)
+        process.communicate(timeout=PATIENCE)
         # The kernel kills them; it may take a moment.
-        end = time.monotonic() + 60
-        while servers_in(self.nodes) and time.monotonic() < end:
-            time.sleep(0.05)
-        self.assertEqual(servers_in(self.nodes), [])
+        until(lambda: not servers_in(self.nodes), "the servers to end")
 
     def test_an_option_that_the_program_refuses_is_named(self):
-        with open(self.scenario, "w", encoding="utf-8") as file:
-            file.write(SCENARIO.replace("cluster-node-timeout: 1s", "cluster-ping-interval: 200ms"))
-        done = subprocess.run(self.command("redis-server"), stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
+        scenario = TIMED.replace("cluster-node-timeout: 1s", "cluster-ping-interval: 200ms")
+        done = subprocess.run(self.command(scenario, "redis-server"), stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
                               check=False)
         self.assertEqual(done.returncode, 5)
         self.assertIn("cluster-ping-interval", done.stderr)

@@ -8,7 +8,7 @@ import os
 import subprocess
 
 import case
-from servers import until
+from servers import set_node_timeout, until
 
 
 def records_of(log):
@@ -46,10 +46,9 @@ class ReplayTest(case.Case):
         voters = [self.fleet.redis(), self.fleet.redis(), self.fleet.ours(gossamer_record_inputs=logs[0])]
         replica = self.fleet.ours(gossamer_record_inputs=logs[1], gossamer_failover_without_data="yes")
         self.fleet.form(voters, [replica])
-        replica("CLUSTER", "REPLICATE", voters[0].id)
-        until(lambda: "master_link_status:up" in replica("INFO", "replication"), "our replica to be in step")
-        voters[2]("CONFIG", "SET", "cluster-node-timeout", 1500)
+        self.fleet.attach(replica, voters[0], [*voters, replica])
         voters[0].kill()
+        set_node_timeout([*voters[1:], replica])
         until(lambda: "master" in replica.nodes()[replica.id]["flags"], "our replica to win")
         for server, log in ((voters[2], logs[0]), (replica, logs[1])):
             name = server.id

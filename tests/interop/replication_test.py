@@ -7,7 +7,7 @@ usage: replication_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 import re
 
 import case
-from servers import until, until_agree
+from servers import detecting, until, until_agree
 
 # What a full sync of 200 MiB may add to the memory of a replica, in kB.
 MOST_GROWTH_KB = 250 << 10
@@ -25,11 +25,17 @@ def sync_counts(server):
 
 class ReplicationTest(case.Case):
     def cluster(self, **options):
-        """Three primaries of Redis's; ours follows the first one, and so does another of Redis's if it is wanted."""
-        primaries = [self.fleet.redis(enable_debug_command="yes", repl_diskless_sync_delay=0, **options) for _ in range(3)]
-        ours, other = self.fleet.ours(), self.fleet.redis(repl_diskless_sync_delay=0)
+        """Three primaries of Redis's, and two members that are to follow the first one: ours, and another of Redis's."""
+        primaries = [self.fleet.redis(**options) for _ in range(3)]
+        ours, other = self.fleet.ours(), self.fleet.redis()
         self.fleet.form(primaries, [ours, other])
         return primaries, ours, other
+
+    def pair(self, **options):
+        """A primary of Redis's with all slots, and a member of ours that is to follow it."""
+        first, ours = self.fleet.redis(enable_debug_command="yes", **options), self.fleet.ours()
+        self.fleet.form([first], [ours])
+        return first, ours
 
     def write(self, server, count=500):
         """Keys in slots that `server` has."""
@@ -53,16 +59,17 @@ class ReplicationTest(case.Case):
         ours("CONFIG", "SET", "cluster-replica-no-failover", "yes")
         first = primaries[0]
         for replica in (ours, other):
-            replica("CLUSTER", "REPLICATE", first.id)
+            self.fleet.attach(replica, first, [*primaries, ours, other])
         until(lambda: first("INFO", "replication").count("state=online") == 2, "two replicas online")
         self.write(first)
         self.until_in_step(ours, first, 50000)
         self.assertEqual(ours("ROLE")[:1] + ours("ROLE")[3:4], ["slave", "connected"])
         acknowledged = rf"port={ours.port},state=online,offset=(\d+),lag=[01]"
         until(lambda: re.search(acknowledged, first("INFO", "replication")), "our acknowledgements")
-        self.assertEqual(first("WAIT", 2, 5000), 2)
+        self.assertEqual(first("WAIT", 2, 0), 2)
         first.kill()
-        until(lambda: other.role == "master", "the other replica to win")
+        with detecting([*primaries[1:], ours, other]):
+            until(lambda: other.role == "master", "the other replica to win")
         self.assertNotIn("Asking for votes", ours.log())
         until(lambda: ours.nodes()[ours.id]["primary"] == other.id, "us to follow the winner")
         self.until_in_step(ours, other)
@@ -70,8 +77,7 @@ class ReplicationTest(case.Case):
         until_agree([*primaries, ours, other], "the old primary to come back as a replica")
 
     def test_a_cut_link_goes_on_where_it_was(self):
-        primaries, ours, _ = self.cluster()
-        first = primaries[0]
+        first, ours = self.pair()
         ours("CLUSTER", "REPLICATE", first.id)
         self.until_in_step(ours, first)
         self.write(first)
@@ -86,8 +92,7 @@ class ReplicationTest(case.Case):
             self.assertEqual(after["sync_partial_ok"], before["sync_partial_ok"] + round_ + 1)
 
     def test_a_primary_that_restarts_is_followed_in_its_new_history(self):
-        primaries, ours, other = self.cluster()
-        first = primaries[0]
+        first, ours = self.pair()
         ours("CLUSTER", "REPLICATE", first.id)
         self.until_in_step(ours, first)
         self.write(first)
@@ -100,18 +105,16 @@ class ReplicationTest(case.Case):
         until(lambda: first.info()["cluster_state"] == "ok", "the restarted primary to serve")
         self.write(first)
         self.until_in_step(ours, first, 50000)
-        until_agree([*primaries, ours, other], "the cluster to be as before")
+        until_agree([first, ours], "the cluster to be as before")
 
     def test_a_failover_among_others_costs_no_full_sync(self):
         primaries, ours, other = self.cluster()
         first = primaries[0]
         for replica in (ours, other):
-            replica("CLUSTER", "REPLICATE", first.id)
+            self.fleet.attach(replica, first, [*primaries, ours, other])
         until(lambda: first("INFO", "replication").count("state=online") == 2, "two replicas online")
         self.write(first)
         self.until_in_step(ours, first, 50000)
-        # A primary hears only those of whom it knows that they are its replicas.
-        until_agree([*primaries, ours, other], "all to know the replicas")
         self.assertEqual(other("CLUSTER", "FAILOVER"), "OK")
         until(lambda: other.role == "master" and first.role == "slave", "the failover")
         self.until_in_step(ours, other, 50000)
@@ -124,8 +127,7 @@ class ReplicationTest(case.Case):
     def test_a_large_payload_takes_the_memory_of_its_keys(self):
         for diskless in ("yes", "no"):
             with self.subTest(diskless=diskless):
-                primaries, ours, _ = self.cluster(rdbcompression="no", repl_diskless_sync=diskless)
-                first = primaries[0]
+                first, ours = self.pair(rdbcompression="no", repl_diskless_sync=diskless)
                 first("DEBUG", "POPULATE", 200, "key", 1 << 20)
                 before = peak_kb(ours)
                 ours("CLUSTER", "REPLICATE", first.id)
@@ -140,8 +142,8 @@ class ReplicationTest(case.Case):
         for program in (self.fleet.ours, self.fleet.redis):
             with self.subTest(program.__name__):
                 # A PING between two of the steps would leave a sibling ahead of the new primary. Its period changes at once.
-                first = program(cluster_enabled="no", repl_diskless_sync_delay=0, repl_ping_replica_period=1)
-                second, third = (self.fleet.ours(cluster_enabled="no", repl_diskless_sync_delay=0) for _ in range(2))
+                first = program(cluster_enabled="no", repl_ping_replica_period=1)
+                second, third = (self.fleet.ours(cluster_enabled="no") for _ in range(2))
                 for replica in (second, third):
                     replica("REPLICAOF", "127.0.0.1", first.port)
                     self.until_in_step(replica, first)

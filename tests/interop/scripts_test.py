@@ -97,7 +97,7 @@ class ScriptsTest(case.Case):
                 script = "for i = 1, ARGV[1] do redis.call('RPUSH', KEYS[1], math.random()) end return redis.call('LLEN', KEYS[1])"
                 self.assertEqual(primary("EVAL", script, 1, "list", 100), 100)
                 primary("FUNCTION", "LOAD", LIBRARY.replace("counters", "more").replace("'add'", "'a'").replace("'read'", "'r'"))
-                self.assertEqual(primary("WAIT", 1, 10000), 1)
+                self.assertEqual(primary("WAIT", 1, 0), 1)
                 self.assertEqual(replica("FCALL", "read", 1, "n"), "5")
                 self.assertEqual(replica("FCALL", "r", 1, "n"), "5")
                 self.assertEqual(replica("LRANGE", "list", 0, -1), primary("LRANGE", "list", 0, -1))

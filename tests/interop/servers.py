@@ -1,7 +1,12 @@
-"""Servers of a test, ours and Redis's; each is ended by its pid."""
+"""Servers of a test, ours and Redis's; each is ended by its pid.
+
+Any process, the test included, may be descheduled at any point. So tests wait for conditions with until(), and servers start with a
+node timeout that no such delay reaches. A test of failure detection shortens it once the fault is injected: see detecting().
+"""
 
 import contextlib
 import os
+import re
 import select
 import signal
 import socket
@@ -10,6 +15,10 @@ import time
 
 # Ends a test whose cluster never gets there; nothing is measured with it.
 PATIENCE = 60
+PATIENCE_MS = PATIENCE * 1000
+# Node timeouts: the default, and the one that makes a failure quick to detect.
+LONG_TIMEOUT_MS = 60000
+SHORT_TIMEOUT_MS = 1000
 # The state of a connection whose end the other side has not acknowledged yet, as TCP_INFO tells it.
 FIN_WAIT1 = 4
 
@@ -22,7 +31,7 @@ class Client:
     """A connection that speaks RESP2, with the ssl.SSLContext `tls` in TLS."""
 
     def __init__(self, port, host="127.0.0.1", tls=None):
-        self._socket = socket.create_connection((host, port), timeout=20)
+        self._socket = socket.create_connection((host, port), timeout=PATIENCE)
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if tls:
             self._socket = tls.wrap_socket(self._socket)
@@ -31,6 +40,9 @@ class Client:
     def close(self):
         self._file.close()
         self._socket.close()
+
+    def fileno(self):
+        return self._socket.fileno()
 
     def ended(self):
         """Whether the server has closed the connection. Only between requests."""
@@ -114,12 +126,17 @@ class Server:
             self._options = {"save": "", "appendonly": "no", "protected-mode": "no", **self._options}
         self.process = None
         self.client = None
-        self.told_of_loading = False
         self._answers = False
         self._id = ""
         self.start()
 
     def start(self, **changes):
+        """Returns when the server has loaded its data."""
+        self.launch(**changes)
+        self.until_loaded()
+
+    def launch(self, **changes):
+        """Returns when the server answers, be it only that it is loading."""
         self._options.update(changes)
         self.port = self._options["port"]
         words = list(self._words)
@@ -128,26 +145,42 @@ class Server:
             words += [f"--{name.replace('_', '-')}", *(value if isinstance(value, tuple) else [str(value)])]
         words = [*(self.host.enter if self.host else []), *words]
         self.process = subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        self.told_of_loading = False
         until(self._connect, f"port {self.port} to answer")
 
     def _connect(self):
         if self.process.poll() is not None:
             raise AssertionError(f"{self._words[0]} ended with {self.process.returncode}:\n{self.log()}")
+        if self.client:
+            self.client.close()
         try:
             with self.host.inside() if self.host else contextlib.nullcontext():
                 self.client = Client(self.port, tls=self._tls)
+            self.loading()
         except OSError:
             return False
+        return True
+
+    def loading(self):
         try:
-            self._answers = self.client("PING") == "PONG"
+            self("PING")
         except Reply as reply:
             if not str(reply).startswith("LOADING"):
                 raise
-            self.told_of_loading = True
-            return False
+            return True
+        return False
+
+    def until_loaded(self):
+        def loaded():
+            try:
+                return not self.loading()
+            except ConnectionError:
+                # It listens before it reads its files, and ends if they are damaged.
+                raise AssertionError(f"{self._words[0]} ended with {self.process.wait(PATIENCE)}:\n{self.log()}") from None
+        until(loaded, f"port {self.port} to load its data")
+        self._answers = True
         # Outside of a cluster nobody has a name.
-        return self._answers and (self._options.get("cluster_enabled") == "no" or self.id != "")
+        if self._options.get("cluster_enabled") != "no":
+            self._id = self("CLUSTER", "MYID")
 
     def __call__(self, *words):
         return self.client(*words)
@@ -170,11 +203,13 @@ class Server:
         self._answers = False
         self.process.terminate()
         self.client.close()
-        return self.process.wait(timeout=30)
+        return self.process.wait(timeout=PATIENCE)
 
     def pause(self):
+        """Returns when all of its threads have stopped."""
         self._answers = False
         self.process.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, self.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
 
     def resume(self):
         self.process.send_signal(signal.SIGCONT)
@@ -217,15 +252,43 @@ class Server:
         return dict(line.split(":", 1) for line in self("CLUSTER", "INFO").split("\r\n") if ":" in line)
 
 
+class Blocker:
+    """A command that keeps the data thread of a server busy until the test ends it: a MIGRATE whose target withholds the reply."""
+
+    def __init__(self, key):
+        """`key` must exist on the server."""
+        self._listener = socket.create_server(("127.0.0.1", 0))
+        self._listener.settimeout(PATIENCE)
+        self._link = None
+        self.command = ("MIGRATE", *self._listener.getsockname(), key, 0, 3600000, "COPY")
+
+    def fileno(self):
+        """For select(): readable when the command has begun."""
+        return self._listener.fileno()
+
+    def until_running(self):
+        self._link, _ = self._listener.accept()
+
+    def release(self):
+        # For SELECT and RESTORE.
+        self._link.sendall(b"+OK\r\n+OK\r\n")
+
+    def close(self):
+        for one in filter(None, (self._link, self._listener)):
+            one.close()
+
+
 def until(condition, what, patience=PATIENCE):
     """Waits for `condition` to hold. `what` is a text, or a function that says what is still missing."""
     end = time.monotonic() + patience
+    pause = 0.005
     while True:
         if condition():
             return
         if time.monotonic() > end:
             raise AssertionError(f"waited in vain for {what() if callable(what) else what}")
-        time.sleep(0.05)
+        time.sleep(pause)
+        pause = min(2 * pause, 0.05)
 
 
 def differences(servers):
@@ -264,6 +327,70 @@ def until_agree(servers, what, patience=PATIENCE):
     until(lambda: agree(servers), lambda: "\n".join([what, *differences(servers)[:20]]), patience)
 
 
+def until_ok(servers):
+    until(lambda: all(server.info()["cluster_state"] == "ok" for server in servers), "cluster_state:ok")
+
+
+def until_heard(server, pongs):
+    """Waits for so many more pongs at `server`."""
+    def count():
+        return int(server.info().get("cluster_stats_messages_pong_received", 0))
+    wanted = count() + pongs
+    until(lambda: count() >= wanted, f"{pongs} pongs at port {server.port}")
+
+
+def until_current(listeners, sender):
+    """Waits until `listeners`, which are ours and allow DEBUG, can receive nothing that `sender` has sent before this call."""
+    # The sender's own link is flushed by a message that it publishes.
+    channel = f"current-{sender.port}"
+    with contextlib.ExitStack() as stack:
+        subscribers = [stack.enter_context(contextlib.closing(Client(listener.port))) for listener in listeners]
+        for subscriber in subscribers:
+            subscriber("SUBSCRIBE", channel)
+        sender("PUBLISH", channel, "")
+        for subscriber in subscribers:
+            subscriber.read()
+    # A listener's link carries the sender's pongs, and is replaced.
+    for listener in listeners:
+        listener("DEBUG", "CLUSTERLINK", "KILL", "TO", sender.id)
+    until(lambda: all(listener.nodes()[sender.id]["link"] == "connected" for listener in listeners), "new links")
+
+
+def announce(server, everybody):
+    """Makes a Redis server tell the other Redis servers its role and slots now.
+
+    Redis 7.0 has no ping interval: under a long node timeout it pings one random peer a second, so news would take many seconds.
+    """
+    for other in everybody:
+        if server.redis and other.redis and other is not server:
+            server("CLUSTER", "MEET", other.address, other.port)
+
+
+def set_node_timeout(servers, timeout_ms=SHORT_TIMEOUT_MS):
+    for server in servers:
+        server("CONFIG", "SET", "cluster-node-timeout", timeout_ms)
+
+
+@contextlib.contextmanager
+def detecting(servers, timeout_ms=SHORT_TIMEOUT_MS):
+    """Gives `servers` a short node timeout, in which they may also suspect each other. Afterwards they have the long one and do not."""
+    def suspicious():
+        names = "|".join(server("CLUSTER", "MYID") for server in servers)
+        return any(re.search(rf"^({names}) \S+ \S*\bfail\b", server("CLUSTER", "NODES"), re.M) for server in servers)
+
+    def calm():
+        set_node_timeout(servers, LONG_TIMEOUT_MS)
+        if not suspicious():
+            return True
+        # The FAIL of a primary with slots is cleared only after two node timeouts.
+        set_node_timeout(servers, timeout_ms)
+        until(lambda: not suspicious(), "false suspicions to be cleared")
+        return False
+    set_node_timeout(servers, timeout_ms)
+    yield
+    until(calm, "false suspicions to end")
+
+
 def owners(server):
     """Slot to id of its owner, as `server` sees it. Fails when two own one slot."""
     found = {}
@@ -278,25 +405,32 @@ def owners(server):
 
 
 class Fleet:
-    """The servers of one test."""
+    """The servers of one test. Without `timeout_ms` they get the long node timeout and the settings that go with it."""
+
+    # Under detecting() a replica's data would otherwise be too old for an election after 20 s.
+    _TOLERANT = {"cluster_replica_validity_factor": 1000}
 
     def __init__(self, program, directory):
         self._program = program
         self._directory = directory
         self.servers = []
 
-    def ours(self, timeout_ms=1000, **options):
+    def ours(self, timeout_ms=None, **options):
         """A server of ours. Any test can be run with more threads: GOSSAMER_IO_THREADS=4."""
-        threads = {"io_threads": os.environ["GOSSAMER_IO_THREADS"]} if "GOSSAMER_IO_THREADS" in os.environ else {}
-        return self._add(self._program, timeout_ms, False, **{**threads, **options})
+        defaults = {"io_threads": os.environ["GOSSAMER_IO_THREADS"]} if "GOSSAMER_IO_THREADS" in os.environ else {}
+        if timeout_ms is None:
+            # News travels with pings, whose default interval is half the node timeout.
+            defaults |= {**self._TOLERANT, "cluster_ping_interval": 200, "cluster_manual_failover_timeout": PATIENCE_MS}
+        return self._add(self._program, timeout_ms, False, **{**defaults, **options})
 
-    def redis(self, timeout_ms=1000, program="redis-server", **options):
-        return self._add(program, timeout_ms, True, **options)
+    def redis(self, timeout_ms=None, program="redis-server", **options):
+        defaults = {"repl_diskless_sync_delay": 0, **(self._TOLERANT if timeout_ms is None else {})}
+        return self._add(program, timeout_ms, True, **{**defaults, **options})
 
     def _add(self, program, timeout_ms, redis, port=None, **options):
         port = port or free_ports(1)[0]
         directory = os.path.join(self._directory, str(len(self.servers)))
-        server = Server(program, directory, port, timeout_ms, redis, **options)
+        server = Server(program, directory, port, timeout_ms or LONG_TIMEOUT_MS, redis, **options)
         self.servers.append(server)
         return server
 
@@ -310,12 +444,13 @@ class Fleet:
         for server in everybody[1:]:
             everybody[0]("CLUSTER", "MEET", server.address, server.port)
         until_agree(everybody, "the cluster to form")
-        until(lambda: all(s.info()["cluster_state"] == "ok" for s in everybody), "cluster_state:ok everywhere")
+        until_ok(everybody)
 
     def attach(self, replica, primary, everybody):
         """Makes `replica` follow `primary`; all of `everybody` know."""
         replica("CLUSTER", "REPLICATE", primary.id)
         until(lambda: replica.replication().get("master_link_status") == "up", "the replica to be in step")
+        announce(replica, everybody)
         until_agree(everybody, "all to know the replica")
 
     def close(self):

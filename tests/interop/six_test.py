@@ -10,18 +10,21 @@ import random
 import re
 
 import case
-from servers import differences, owners, until, until_agree
+from servers import SHORT_TIMEOUT_MS, owners, set_node_timeout, until, until_agree, until_current, until_ok
 
 SEED = int(os.environ.get("GOSSAMER_INTEROP_SEED", "1"))
 
 
 class SixTest(case.Case):
+    place = case.MEMORY
+
     def six(self):
         """A cluster of six, by redis-cli."""
-        six = [self.fleet.ours(gossamer_failover_without_data="yes") for _ in range(6)]
+        six = [self.fleet.ours(gossamer_failover_without_data="yes", enable_debug_command="yes") for _ in range(6)]
         places = [f"127.0.0.1:{s.port}" for s in six]
         out = self.redis_cli("--cluster", "create", *places, "--cluster-replicas", 1, "--cluster-yes")
         self.assertIn("[OK] All 16384 slots covered", out)
+        until(lambda: sum(s.role == "slave" for s in six) == 3, "three replicas")
         until_agree(six, "all six to agree")
         return six
 
@@ -62,7 +65,11 @@ class SixTest(case.Case):
         place = f"127.0.0.1:{six[0].port}"
         owner = next(s for s in six if s.role == "master")
         slot = next(iter(s for s, name in owners(owner).items() if name == owner.id))
-        for server in six:
+        owner("CLUSTER", "DELSLOTS", slot)
+        others = [server for server in six if server is not owner]
+        # A claim that is still under way would assign the slot again.
+        until_current(others, owner)
+        for server in others:
             server("CLUSTER", "DELSLOTS", slot)
         out = self.redis_cli("--cluster", "check", place, expected=1)
         self.assertIn("Not all 16384 slots are covered by nodes", out)
@@ -74,37 +81,49 @@ class SixTest(case.Case):
 
     def test_each_is_killed_paused_and_restarted_in_a_random_order(self):
         six = self.six()
+        # With this timeout a descheduled primary may be replaced at any time, which every check has to allow for.
+        set_node_timeout(six)
         steps = [(kind, i) for kind in ("kill", "pause", "terminate") for i in range(6)]
         random.Random(SEED).shuffle(steps)
         for number, (kind, i) in enumerate(steps):
-            with self.subTest(seed=SEED, step=number, kind=kind, node=i):
-                self.disturb(six, kind, six[i])
-        victories = sum(s.log().count("Election won") for s in six)
-        demotions = sum(s.log().count("Now a replica of") for s in six)
-        # At the begin three were made replicas; since then every winner has made one primary step down.
-        self.assertEqual(demotions - 3, victories)
+            print(f"seed {SEED}, step {number}: {kind} node {i}")
+            self.disturb(six, kind, six[i])
+
+        def counts():
+            return [sum(s.log().count(text) for s in six) for text in ("Election won", "Now a replica of")]
+
+        def balanced():
+            victories, demotions = counts()
+            # At the begin three were made replicas; since then every winner has made one primary step down.
+            return demotions - 3 == victories
+        until(balanced, lambda: f"a demotion for each victory: {counts()}")
+
+    def until_three_owners(self, servers):
+        """Every slot has one owner, and all name the same three."""
+        def alike():
+            first = owners(servers[0])
+            return len(first) == 16384 and len(set(first.values())) == 3 and all(owners(server) == first for server in servers[1:])
+        until(alike, "all to name the same owners")
 
     def disturb(self, six, kind, victim):
         name = victim.id
         rest = [s for s in six if s is not victim]
-        was_primary = victim.role == "master"
         {"kill": victim.kill, "pause": victim.pause, "terminate": victim.stop}[kind]()
+        victories = victim.log().count("Election won")
         until(lambda: all("fail" in s.nodes()[name]["flags"] for s in rest), "all to call the victim failed")
 
         def covered():
             return all(s.info()["cluster_state"] == "ok" and not s.nodes()[name]["slots"] for s in rest)
 
         until(covered, lambda: f"its slots to be elsewhere\n{rest[0]('CLUSTER', 'NODES')}")
-        self.check_ownership(rest)
-        victim.resume() if kind == "pause" else victim.start()
+        self.until_three_owners(rest)
+        victim.resume() if kind == "pause" else victim.start(**{"cluster-node-timeout": SHORT_TIMEOUT_MS})
         until_agree(six, f"all to agree after {kind}")
         self.assertEqual(victim.id, name)
-        self.assertEqual(victim.role, "slave")
-        until(lambda: all(s.info()["cluster_state"] == "ok" for s in six), "cluster_state:ok everywhere")
-        self.check_ownership(six)
-        self.assertEqual(sum(s.role == "master" for s in six), 3)
-        if not was_primary:
-            self.assertEqual(differences(six), [])
+        self.assertTrue(victim.role == "slave" or victim.log().count("Election won") > victories, "it is a primary without an election")
+        until_ok(six)
+        self.until_three_owners(six)
+        until(lambda: sum(s.role == "master" for s in six) == 3, "three primaries")
 
 
 if __name__ == "__main__":

@@ -59,7 +59,7 @@ def figures(live, victims, since):
 
 class SixtyTest(case.Case):
     # Sixty processes that save at once would measure the disk; in the scenario a save takes no time.
-    place = "/dev/shm" if os.access("/dev/shm", os.W_OK) else None
+    place = case.MEMORY
 
     def simulate(self):
         out = subprocess.run([case.programs["simulator"], "run", SCENARIO, "--seeds", "1..100", "--json", "--rules", "gossamer",

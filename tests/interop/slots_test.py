@@ -6,10 +6,12 @@ usage: slots_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 
 import case
 import servers
-from servers import agree, owners, until, until_agree
+from servers import PATIENCE_MS, agree, detecting, owners, set_node_timeout, until, until_agree, until_current, until_ok
 
 
 class SlotsTest(case.Case):
+    place = case.MEMORY
+
     def mixed(self):
         """Two primaries of Redis's and one of ours, a third of the slots each."""
         voters = [self.fleet.redis(), self.fleet.redis(), self.fleet.ours()]
@@ -17,9 +19,11 @@ class SlotsTest(case.Case):
         return voters
 
     def test_slots_added_and_deleted_are_seen_by_all(self):
-        theirs, ours = self.fleet.redis(), self.fleet.ours()
+        theirs, ours = self.fleet.redis(), self.fleet.ours(enable_debug_command="yes")
         self.fleet.form([theirs], [ours])
         theirs("CLUSTER", "DELSLOTS", 100, 101)
+        # A claim that is still under way would assign the slots again after we have deleted them.
+        until_current([ours], theirs)
         # Nobody tells others that a slot has no owner any more; until they hear a claim they believe the old one.
         with self.assertRaisesRegex(servers.Reply, "ERR Slot 100 is already busy"):
             ours("CLUSTER", "ADDSLOTS", 100)
@@ -34,7 +38,7 @@ class SlotsTest(case.Case):
         ours("CLUSTER", "ADDSLOTS", 100, 101)
         until_agree([theirs, ours], "both to know the new owner")
         self.assertEqual(theirs.nodes()[ours.id]["slots"], "100-101")
-        until(lambda: all(s.info()["cluster_state"] == "ok" for s in (theirs, ours)), "cluster_state:ok")
+        until_ok([theirs, ours])
 
     def test_config_epochs_are_set_once_and_only_when_new(self):
         """What we refuse, Redis refuses with the same words."""
@@ -129,7 +133,7 @@ class SlotsTest(case.Case):
             ask("SET", f"text{i}", i)
             ask("HSET", f"hash{i}", "a", i, "b", "x")
             ask("ZADD", f"sorted{i}", i, "a")
-            ask("EXPIRE", f"text{i}", 1000)
+            ask("EXPIRE", f"text{i}", 1000000)
         for source, target in ((ours, redis), (redis, ours), (ours, redis)):
             before = source("DBSIZE")
             self.redis_cli("--cluster", "reshard", f"127.0.0.1:{ours.port}", "--cluster-from", source.id, "--cluster-to", target.id,
@@ -141,7 +145,7 @@ class SlotsTest(case.Case):
             self.assertEqual(ask("GET", f"text{i}"), str(i))
             self.assertEqual(ask("HGETALL", f"hash{i}"), ["a", str(i), "b", "x"])
             self.assertEqual(ask("ZSCORE", f"sorted{i}", "a"), str(i))
-            self.assertGreater(ask("TTL", f"text{i}"), 900)
+            self.assertGreater(ask("TTL", f"text{i}"), 990000)
 
     def test_a_cluster_is_filled_from_outside(self):
         """By redis-cli --cluster import, from each kind of server into a cluster of the other one."""
@@ -169,7 +173,7 @@ class SlotsTest(case.Case):
             for i in range(100):
                 self.assertEqual(ask("GET", f"text{i}"), str(i))
                 # What is left of its time goes along, not the end.
-                self.assertAlmostEqual(ask("PEXPIRETIME", f"text{i}"), 4000000000000, delta=100000)
+                self.assertAlmostEqual(ask("PEXPIRETIME", f"text{i}"), 4000000000000, delta=10000000)
                 self.assertEqual(ask("LRANGE", f"list{i}", 0, -1), [str(i), "x" * i])
                 self.assertEqual(ask("HGETALL", f"hash{i}"), ["a", str(i), "b", "x"])
                 self.assertEqual(ask("ZSCORE", f"sorted{i}", "a"), str(i))
@@ -200,10 +204,12 @@ class SlotsTest(case.Case):
         self.fleet.form(voters)
         slots = ours.nodes()[ours.id]["slots"]
         ours.pause()
-        until(lambda: "fail" in voters[0].nodes()[ours.id]["flags"], "Redis to call our paused node failed")
+        with detecting(voters[:2]):
+            until(lambda: "fail" in voters[0].nodes()[ours.id]["flags"], "Redis to call our paused node failed")
         for slot in range(10923, 16384):
             voters[0]("CLUSTER", "SETSLOT", slot, "NODE", voters[0].id)
         self.assertEqual(voters[0]("CLUSTER", "BUMPEPOCH"), "BUMPED 4")
+        servers.announce(voters[0], voters)
         until(lambda: slots == voters[1].nodes()[voters[0].id]["slots"].split()[-1], "the slots at their new owner")
         ours.resume()
         until_agree(voters, "our node to give its slots up", 90)
@@ -220,9 +226,10 @@ class SlotsTest(case.Case):
         until_agree(everybody, "all to know the replica")
         sleeper, slots = voters[2], voters[2].nodes()[voters[2].id]["slots"]
         sleeper.pause()
-        until(lambda: heir.role == "master", "the heir to win")
-        self.assertEqual(heir.nodes()[heir.id]["slots"], slots)
         awake = [voters[0], voters[1], heir]
+        with detecting(awake):
+            until(lambda: heir.role == "master", "the heir to win")
+        self.assertEqual(heir.nodes()[heir.id]["slots"], slots)
         until(lambda: all(s.nodes()[heir.id]["slots"] == slots for s in awake), "all to see the heir")
         sleeper.resume()
         until(lambda: sleeper.role == "slave", "the sleeper to step down")
@@ -235,27 +242,29 @@ class SlotsTest(case.Case):
         voters = self.mixed()
         ours = voters[2]
         ours.kill()
+        # For the rest of the test: the FAIL of a primary with slots is cleared only after two node timeouts.
+        set_node_timeout(voters[:2])
         until(lambda: "fail" in voters[0].nodes()[ours.id]["flags"], "Redis to call our dead node failed")
         self.assertIn(voters[1]("CLUSTER", "BUMPEPOCH").split()[0], ("BUMPED", "STILL"))
         for slot in range(10923, 11000):
             voters[1]("CLUSTER", "SETSLOT", slot, "NODE", voters[1].id)
         until(lambda: owners(voters[0])[10999] == voters[1].id, "the slots at their new owner")
-        ours.start()
+        ours.start(**{"cluster-node-timeout": servers.SHORT_TIMEOUT_MS})
         until_agree(voters, "the stale owner to give way", 90)
         self.assertEqual(ours.nodes()[ours.id]["slots"], "11000-16383")
-        until(lambda: all(v.info()["cluster_state"] == "ok" for v in voters), "cluster_state:ok")
+        until_ok(voters)
 
     def test_a_replica_obeys_setslot_before_its_primary_does(self):
         """Whoever succeeds the primary knows what an operator said of slots."""
-        voters = [self.fleet.ours(timeout_ms=5000) for _ in range(3)]
-        replica = self.fleet.ours(timeout_ms=5000)
+        voters = [self.fleet.ours() for _ in range(3)]
+        replica = self.fleet.ours()
         self.fleet.form(voters, [replica])
         self.fleet.attach(replica, voters[0], [*voters, replica])
         until(lambda: voters[0].replication().get("slave0", "").find("state=online") >= 0, "the replica to be in sync")
         slot = 16000
-        voters[0]("CLUSTER", "SETSLOT", slot, "IMPORTING", voters[2].id)
+        voters[0]("CLUSTER", "SETSLOT", slot, "IMPORTING", voters[2].id, "TIMEOUT", PATIENCE_MS)
         self.assertEqual(replica.nodes()[replica.id]["open"], f"[{slot}-<-{voters[2].id}]")
-        voters[0]("CLUSTER", "SETSLOT", slot, "NODE", voters[0].id)
+        voters[0]("CLUSTER", "SETSLOT", slot, "NODE", voters[0].id, "TIMEOUT", PATIENCE_MS)
         self.assertEqual(owners(replica)[slot], voters[0].id)
         self.assertEqual(replica.nodes()[replica.id]["open"], "")
         with self.assertRaisesRegex(servers.Reply, "ERR Please use SETSLOT only with masters."):

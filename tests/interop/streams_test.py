@@ -10,7 +10,7 @@ import shutil
 
 import case
 from data_test import answer
-from servers import Client, Reply, until
+from servers import PATIENCE_MS, Client, Reply, until
 
 KEYS = ["a", "b"]
 # k: a key, g: a group, c: a consumer, n: an id that is mostly new, i: a recent one, N: one above all, r: an end of a range,
@@ -67,7 +67,7 @@ def contents(server):
 
 class StreamsTest(case.Case):
     def start(self, kind, **options):
-        return getattr(self.fleet, kind)(**{"cluster_enabled": "no", "enable_debug_command": "yes", "repl_diskless_sync_delay": 0,
+        return getattr(self.fleet, kind)(**{"cluster_enabled": "no", "enable_debug_command": "yes",
                                             "stream_node_max_entries": 4, "stream_node_max_bytes": 0, **options})
 
     def test_random_commands_have_the_same_replies(self):
@@ -101,7 +101,7 @@ class StreamsTest(case.Case):
             answer(ours, words)
         before = contents(ours)
         for source, target in ((ours, redis), (redis, ours)):
-            source("MIGRATE", "127.0.0.1", target.port, "", 0, 20000, "KEYS", *KEYS)
+            source("MIGRATE", "127.0.0.1", target.port, "", 0, PATIENCE_MS, "KEYS", *KEYS)
             self.assertEqual(contents(target), before)
 
     def test_a_rewritten_file_is_read_by_both_kinds(self):

@@ -57,7 +57,7 @@ class ThreadsTest(case.Case):
         rounds, ahead = 100, 50
 
         def count(number):
-            with socket.create_connection(("127.0.0.1", server.port), timeout=20) as connection:
+            with socket.create_connection(("127.0.0.1", server.port), timeout=servers.PATIENCE) as connection:
                 replies = connection.makefile("rb")
                 for _ in range(rounds):
                     connection.sendall(b"INCR shared\r\n" * ahead + b"INCR own%d\r\n" % number * ahead)
@@ -89,7 +89,7 @@ class ThreadsTest(case.Case):
     def test_a_pause_holds_and_frees_all(self):
         server = self.alone()
         clients = self.clients(server)
-        server("CLIENT", "PAUSE", 10000, "WRITE")
+        server("CLIENT", "PAUSE", 600000, "WRITE")
         done = []
         threads = [threading.Thread(target=lambda c=client: done.append(c("SET", "k", "v"))) for client in clients]
         for thread in threads:
@@ -111,7 +111,7 @@ class ThreadsTest(case.Case):
             for i in range(500):
                 client("SET", f"{number}:{i}", f"{number}.{i}")
                 client("INCR", "writes")
-            self.assertEqual(client("WAIT", 2, 10000), 2)
+            self.assertEqual(client("WAIT", 2, 0), 2)
             client.close()
         for follower in (replica, redis):
             follower("REPLICAOF", "127.0.0.1", primary.port)
@@ -157,7 +157,7 @@ class RandomTest(case.Case):
 
     def test_replica_and_files_end_with_the_same_data(self):
         self.enterContext(mock.patch.dict(os.environ, TSAN_OPTIONS=f"log_path={self.directory}/race"))
-        nodes = [self.fleet.ours(timeout_ms=60000, io_threads=THREADS, appendonly="yes", enable_debug_command="yes", cluster_databases=2,
+        nodes = [self.fleet.ours(io_threads=THREADS, appendonly="yes", enable_debug_command="yes", cluster_databases=2,
                                  notify_keyspace_events="KEA", save="") for _ in range(2)]
         primary, replica = nodes
         self.fleet.form([primary], [replica])

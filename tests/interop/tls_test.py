@@ -10,7 +10,7 @@ import subprocess
 import tempfile
 
 import case
-from servers import Client, Reply, free_ports, until, until_agree
+from servers import PATIENCE, PATIENCE_MS, Client, Reply, free_ports, until, until_agree
 
 # Larger than the buffers of a socket, so that writes have to wait.
 LARGE = "0123456789abcdef-" * 300_000
@@ -37,11 +37,11 @@ class TlsTest(case.Case):
 
     def settings(self, name="node"):
         return {"tls_ca_cert_file": self.files / "ca.crt", "tls_cert_file": self.files / f"{name}.crt",
-                "tls_key_file": self.files / f"{name}.key", "tls_replication": "yes", "repl_diskless_sync_delay": 0}
+                "tls_key_file": self.files / f"{name}.key", "tls_replication": "yes"}
 
     def start(self, kind, **options):
         """A server that speaks nothing but TLS."""
-        return kind(15000, tls=self.context("app"), **{**self.settings(), "tls_cluster": "yes", **options})
+        return kind(tls=self.context("app"), **{**self.settings(), "tls_cluster": "yes", **options})
 
     def connect(self, port, name="app"):
         client = Client(port, tls=self.context(name))
@@ -49,7 +49,7 @@ class TlsTest(case.Case):
         return client
 
     def raw(self, port, context, **options):
-        return self.enterContext(context.wrap_socket(socket.create_connection(("127.0.0.1", port), 20), **options))
+        return self.enterContext(context.wrap_socket(socket.create_connection(("127.0.0.1", port), PATIENCE), **options))
 
     def test_a_port_changes_its_kind(self):
         server = self.fleet.ours(cluster_enabled="no", **{**self.settings(), "tls_replication": "no"})
@@ -70,7 +70,7 @@ class TlsTest(case.Case):
             primary("SET", key, LARGE)
             self.fleet.attach(replica, primary, everybody)
             primary("APPEND", key, "end")
-            until(lambda: primary("WAIT", 1, 1000) == 1, "the replica to have it")
+            self.assertEqual(primary("WAIT", 1, 0), 1)
             replica("READONLY")
             self.assertTrue(replica("GET", key) == LARGE + "end")
             self.assertIn(f"port={replica.port},", primary.replication()["slave0"])
@@ -88,12 +88,12 @@ class TlsTest(case.Case):
         ours, redis = (self.start(kind, cluster_enabled="no") for kind in (self.fleet.ours, self.fleet.redis))
         ours("SET", "a", LARGE)
         for source, target in ((ours, redis), (redis, ours)):
-            self.assertEqual(source("MIGRATE", "127.0.0.1", target.port, "a", 0, 20000), "OK")
+            self.assertEqual(source("MIGRATE", "127.0.0.1", target.port, "a", 0, PATIENCE_MS), "OK")
             self.assertTrue(target("GET", "a") == LARGE)
 
     def test_clients_are_told_the_ports_of_their_kind(self):
         ports = free_ports(2)
-        primary, replica = (self.fleet.ours(15000, tls_port=port, **self.settings()) for port in ports)
+        primary, replica = (self.fleet.ours(tls_port=port, **self.settings()) for port in ports)
         self.fleet.form([primary], [replica])
         self.fleet.attach(replica, primary, [primary, replica])
         self.assertRegex(primary("CLIENT", "LIST", "TYPE", "replica"), f"laddr=127.0.0.1:{ports[0]} ")
@@ -172,7 +172,7 @@ class TlsTest(case.Case):
         for piece, commands in ((1, 3), (1000, 3000), (1 << 20, 9000)):
             incoming, outgoing = ssl.MemoryBIO(), ssl.MemoryBIO()
             tls = self.context("app").wrap_bio(incoming, outgoing)
-            wire = self.enterContext(socket.create_connection(("127.0.0.1", server.port), 20))
+            wire = self.enterContext(socket.create_connection(("127.0.0.1", server.port), PATIENCE))
             wire.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             while tls.version() is None:
                 try:

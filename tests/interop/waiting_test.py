@@ -4,7 +4,6 @@
 usage: waiting_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 """
 
-import signal
 import threading
 
 import case
@@ -95,15 +94,16 @@ class WaitingTest(case.Case):
             client = waiting("a", "b")
             server("RPUSH", "a", "x")
             self.assertEqual(client.read(), ["a", "x"])
+            until(lambda s=server: self.blocked(s) == 1, "the client to wait again")
             client.close()
             self.assertEqual(left("b"), "x")
             if server.redis:
                 continue  # It may hear of the element first, and lose it.
             client = waiting("a", "b")
-            server.process.send_signal(signal.SIGSTOP)
+            server.pause()
             client.hang_up()
             server.client.send("RPUSH", "a", "x")
-            server.process.send_signal(signal.SIGCONT)
+            server.resume()
             self.assertEqual(server.client.read(), 1)
             self.assertEqual(server("LPOP", "a"), "x")
             client.close()

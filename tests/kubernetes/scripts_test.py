@@ -10,6 +10,7 @@ import unittest
 
 from load import Load
 from pods import PATIENCE, Pods, Reply, until
+from servers import detecting  # pods.py has put its directory on the path
 from stateful_sets import StatefulSets
 
 SERVER = ""
@@ -38,6 +39,9 @@ class Case(unittest.TestCase):
 
     def start(self, shards, replicas=1, pods=None, **config):
         """The pods of new shards."""
+        if (pods or self.pods).program == SERVER:
+            # News travels with pings, whose default interval is half the node timeout. Redis 7.0 lacks the directive.
+            config = {"cluster-ping-interval": 200, **config}
         for shard in shards:
             for ordinal in range(replicas + 1):
                 (pods or self.pods).add(shard, ordinal, **config).start()
@@ -99,14 +103,17 @@ class Scripts(Case):
         """What its last dump lacks is with its replica, which must have taken over before it is back."""
         # Then nodes.conf has the replica's port in another place.
         self.pods.use_tls()
-        self.start(range(3), **{"cluster-node-timeout": 2000})
+        self.start(range(3))
         self.form(3)
         crashed, replica = self.pods.pods[:2]
         # Its slot, 866, is the first shard's.
         crashed("SET", "hello", "written")
         until(lambda: replica("DBSIZE") == 1, "the replica to have it")
+        until(lambda: all(pod("CLUSTER", "NODES").count("slave ") == 3 for pod in self.pods.pods), "all to know the replicas")
         crashed.kill()
         crashed.start(FAILOVER_S=str(PATIENCE))
+        with detecting(self.pods.pods[1:]):
+            until(lambda: replica("ROLE")[0] == "master", "the replica to take over")
         crashed.until_ready()
         self.assertEqual(replica("ROLE")[0], "master")
         self.assertEqual(crashed("ROLE")[0], "slave")
@@ -131,17 +138,6 @@ class Scripts(Case):
             name, *_, = line.split()
             self.assertIn(name, first("CLUSTER", "NODES"))
 
-    def test_rolling_restart_under_load(self):
-        self.start(range(3))
-        self.form(3)
-        load = Load(*self.pods.entry())
-        load.start()
-        for pod in reversed(self.pods.pods):
-            pod.stop(load.go_on)
-            pod.start()
-            pod.until_ready()
-        self.assertEqual(load.finish(), [])
-
     def test_tls_and_users(self):
         users = pathlib.Path(self.pods.directory, "users.acl")
         users.write_text('user default on nopass ~* +@all\nuser "default" on nopass\nrequirepass ""\n'
@@ -158,6 +154,21 @@ class Scripts(Case):
         # The only replica that can take over is the node that is asked.
         self.assertIn("takes over", self.pods.run("retire.sh", replica.node, primary.node))
         self.assertEqual(replica("ROLE")[0], "master")
+
+
+class Restarts(Case):
+    """Every pod is restarted while a client works."""
+
+    def test_rolling_restart_under_load(self):
+        self.start(range(3))
+        self.form(3)
+        load = Load(*self.pods.entry())
+        load.start()
+        for pod in reversed(self.pods.pods):
+            pod.stop(load.go_on)
+            pod.start()
+            pod.until_ready()
+        self.assertEqual(load.finish(), [])
 
     def test_two_upgrades_under_load(self):
         load, sets = self.start_under_load()

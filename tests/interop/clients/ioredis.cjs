@@ -5,7 +5,7 @@ const Redis = require('ioredis');
 
 async function main() {
   const [port, count] = process.argv.slice(2).map(Number);
-  const cluster = new Redis.Cluster([{ host: '127.0.0.1', port }]);
+  const cluster = new Redis.Cluster([{ host: '127.0.0.1', port }], { slotsRefreshTimeout: 60000 });
   cluster.on('error', (error) => console.error(error.message));
   await new Promise((resolve) => cluster.once('ready', resolve));
   console.log('ready', cluster.nodes().length);

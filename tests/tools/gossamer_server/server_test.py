@@ -21,6 +21,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "interop"))
 import bus_peer  # noqa: E402
+import case  # noqa: E402
 import servers  # noqa: E402
 from servers import until  # noqa: E402
 
@@ -75,7 +76,7 @@ def inputs_of(server, path):
 
 class ServerTest(unittest.TestCase):
     def setUp(self):
-        directory = tempfile.TemporaryDirectory()
+        directory = tempfile.TemporaryDirectory(dir=case.MEMORY)
         self.addCleanup(directory.cleanup)  # the last one: processes write to it until they end
         self.directory = directory.name
         self.fleet = servers.Fleet(PROGRAM, self.directory)
@@ -100,7 +101,7 @@ class ServerTest(unittest.TestCase):
         one.sendall(data)
         return one.recv(size)
 
-    def cluster(self, count=3, timeout_ms=1000, **options):
+    def cluster(self, count=3, timeout_ms=None, **options):
         members = [self.fleet.ours(timeout_ms, **options) for _ in range(count)]
         self.fleet.form(members)
         return members
@@ -466,11 +467,13 @@ class LatencyTest(ServerTest):
         self.assertEqual(server("LATENCY", "LATEST"), [])
         server("CONFIG", "SET", "latency-monitor-threshold", 40)
         server("DEBUG", "SLEEP", 0.05)
-        (event,) = server("LATENCY", "LATEST")
-        self.assertEqual(event[0], "command")
+        # Whatever else was descheduled for so long is an event, too.
+        events = {event[0]: event for event in server("LATENCY", "LATEST")}
         # The processor's counter measures it, whose pace a young server knows only nearly.
-        self.assertGreaterEqual(event[2], 40)
-        self.assertEqual(server("LATENCY", "RESET"), 1)
+        self.assertGreaterEqual(events["command"][2], 40)
+        server("CONFIG", "SET", "latency-monitor-threshold", 0)
+        count = len(server("LATENCY", "LATEST"))
+        self.assertEqual([server("LATENCY", "RESET"), server("LATENCY", "LATEST")], [count, []])
 
 
 class DebugTest(ServerTest):
@@ -484,8 +487,7 @@ class DebugTest(ServerTest):
             server("CONFIG", "SET", "enable-debug-command", "yes")
 
     def test_dropped_packets_and_killed_links(self):
-        # So long that the other one is heard in time also when the machine is busy.
-        members = self.cluster(2, timeout_ms=3000, enable_debug_command="yes")
+        members = self.cluster(2, enable_debug_command="yes")
         first, second = members
         links = first("CLUSTER", "LINKS")
         created = {link[1]: link[5] for link in links}
@@ -497,8 +499,11 @@ class DebugTest(ServerTest):
             return set(now) == {"to", "from"} and all(now[way] > created[way] for way in now)
         until(renewed, "new links")
         first("DEBUG", "DROP-CLUSTER-PACKET-FILTER", -2)
+        servers.set_node_timeout([first])
         until(lambda: "possibly failing" in first.log(), "PFAIL")
-        self.assertNotIn("possibly failing", second.log())
+        # The filter drops only what arrives.
+        pings = second.info()["cluster_stats_messages_ping_received"]
+        until(lambda: second.info()["cluster_stats_messages_ping_received"] != pings, "the other one to be pinged")
         first("DEBUG", "DROP-CLUSTER-PACKET-FILTER", -1)
         until(lambda: "no longer possibly failing" in first.log() or "Clear FAIL" in first.log(), "an answer")
         with self.assertRaisesRegex(servers.Reply, "Unknown node"):
@@ -528,8 +533,7 @@ class SendBufferTest(ServerTest):
 
     def setUp(self):
         super().setUp()
-        # So long that the peer's silence alone ends no link.
-        self.members = self.cluster(3, timeout_ms=60000, cluster_link_sendbuf_limit=self.LIMIT)
+        self.members = self.cluster(3, cluster_link_sendbuf_limit=self.LIMIT)
         self.first = self.members[0]
         self.peer = bus_peer.BusPeer("b" * 40)
         self.addCleanup(self.peer.close)
@@ -610,8 +614,11 @@ class HostileTest(ServerTest):
     """Whatever one connection does, the others live on, and memory stays."""
 
     GROWTH = 160 * MEBIBYTE
+    # tests/interop/real_times_test.py runs these tests with a short one, in which every heartbeat has to arrive.
+    NODE_TIMEOUT_MS = None
 
-    def guard(self, members, disturb):
+    def guard(self, disturb):
+        members = self.cluster(3, self.NODE_TIMEOUT_MS)
         base = [resident_bytes(m.process.pid) for m in members]
         pongs = [int(m.info()["cluster_stats_messages_pong_received"]) for m in members]
         disturb(members[0])
@@ -655,7 +662,7 @@ class HostileTest(ServerTest):
             # A frame that is as long as one may be, and never ends.
             head = b"RCmb" + (300 * MEBIBYTE).to_bytes(4, "big") + (1).to_bytes(2, "big") + bytes(6)
             self.flood(victim.port + 10000, head + bytes(1 << 16), 60 * MEBIBYTE)
-        self.guard(self.cluster(3, timeout_ms=3000), disturb)
+        self.guard(disturb)
 
     def test_clients_that_never_read(self):
         def disturb(victim):
@@ -667,7 +674,7 @@ class HostileTest(ServerTest):
                         one.send(request("CONFIG", "GET", "*") * 100)
                     except BlockingIOError:
                         break
-        self.guard(self.cluster(3, timeout_ms=3000), disturb)
+        self.guard(disturb)
 
     def test_slow_and_half_closed_connections(self):
         def disturb(victim):
@@ -678,7 +685,7 @@ class HostileTest(ServerTest):
                     half = self.connect(port)
                     half.sendall(piece)
                     half.shutdown(socket.SHUT_WR)
-        self.guard(self.cluster(3, timeout_ms=3000), disturb)
+        self.guard(disturb)
 
     def test_ten_thousand_connections(self):
         _, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
@@ -689,16 +696,17 @@ class HostileTest(ServerTest):
             for _ in range(each):
                 self.connect(victim.port)
                 self.connect(victim.port + 10000)
-        self.guard(self.cluster(3, timeout_ms=5000), disturb)
+        self.guard(disturb)
 
 
 class RecordTest(ServerTest):
     def test_the_ring_turns_and_is_replayed_while_the_server_runs(self):
         log = os.path.join(self.directory, "inputs")
-        members = self.cluster(3)
-        recorded = self.fleet.ours(gossamer_record_inputs=log, gossamer_record_megabytes=1)
+        # With few pings the ring turns only when this test fills it.
+        members = self.cluster(1, cluster_ping_interval=0)
+        recorded = self.fleet.ours(cluster_ping_interval=0, gossamer_record_inputs=log, gossamer_record_megabytes=1)
         recorded("CLUSTER", "MEET", "127.0.0.1", members[0].port)
-        until(lambda: len(recorded.nodes()) == 4, "the node to join")
+        until(lambda: members[0].id in recorded.nodes(), "the node to join")
         self.assertIn("from the start", inputs_of(recorded, log).stdout)
 
         def turned():
@@ -722,13 +730,12 @@ class DurabilityTest(ServerTest):
         voters = [self.fleet.redis(), self.fleet.redis(), self.fleet.ours()]
         replica = self.fleet.redis()
         self.fleet.form(voters, [replica])
-        replica("CLUSTER", "REPLICATE", voters[1].id)
-        until(lambda: "slave" in voters[2].nodes()[replica.id]["flags"], "the replica to be known")
-        until(lambda: "master_link_status:up" in replica("INFO", "replication"), "the replica to be in step")
+        self.fleet.attach(replica, voters[1], [*voters, replica])
         ours = voters[2]
         # The new file cannot be made: there is a directory by its name.
         obstacle = obstruct_saves(ours, os.mkdir)
         voters[1].kill()
+        servers.set_node_timeout([voters[0], ours, replica])
         until(lambda: "what waited for it is withheld" in ours.log(), "a vote to be withheld")
         failures = int(re.search(r"nodes_conf_saves_failed:(\d+)", ours("INFO", "persistence")).group(1))
         self.assertGreater(failures, 0)
