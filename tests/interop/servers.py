@@ -5,6 +5,7 @@ node timeout that no such delay reaches. A test of failure detection shortens it
 """
 
 import contextlib
+import math
 import os
 import re
 import select
@@ -155,24 +156,15 @@ class Server:
         try:
             with self.host.inside() if self.host else contextlib.nullcontext():
                 self.client = Client(self.port, tls=self._tls)
-            self.loading()
+            is_loading(self)
         except OSError:
             return False
         return True
 
-    def loading(self):
-        try:
-            self("PING")
-        except Reply as reply:
-            if not str(reply).startswith("LOADING"):
-                raise
-            return True
-        return False
-
     def until_loaded(self):
         def loaded():
             try:
-                return not self.loading()
+                return not is_loading(self)
             except ConnectionError:
                 # It listens before it reads its files, and ends if they are damaged.
                 raise AssertionError(f"{self._words[0]} ended with {self.process.wait(PATIENCE)}:\n{self.log()}") from None
@@ -250,6 +242,11 @@ class Server:
 
     def info(self):
         return dict(line.split(":", 1) for line in self("CLUSTER", "INFO").split("\r\n") if ":" in line)
+
+
+def is_loading(client):
+    # Not by PING, whose refusals would count among the server's error replies.
+    return "\nloading:1" in client("INFO", "persistence")
 
 
 class Blocker:
@@ -371,6 +368,17 @@ def set_node_timeout(servers, timeout_ms=SHORT_TIMEOUT_MS):
         server("CONFIG", "SET", "cluster-node-timeout", timeout_ms)
 
 
+def lease_ms(server):
+    """What is left of its lease; infinite if it needs none."""
+    try:
+        text = server("CLUSTER", "EXPLAIN")
+    except Reply:
+        return math.inf  # Redis
+    if lasts := re.search(r"Its lease lasts ([\d.]+) s", text):
+        return float(lasts[1]) * 1000
+    return 0 if re.search("It has no lease|It waits for the lease", text) else math.inf
+
+
 @contextlib.contextmanager
 def detecting(servers, timeout_ms=SHORT_TIMEOUT_MS):
     """Gives `servers` a short node timeout, in which they may also suspect each other. Afterwards they have the long one and do not."""
@@ -379,7 +387,13 @@ def detecting(servers, timeout_ms=SHORT_TIMEOUT_MS):
         return any(re.search(rf"^({names}) \S+ \S*\bfail\b", server("CLUSTER", "NODES"), re.M) for server in servers)
 
     def calm():
+        # Voters measure their old grants by the current node timeout, and grant a successor nothing while those last. So a
+        # successor must have outlived its first lease before the timeout grows.
+        if any(lease_ms(server) != math.inf for server in servers):
+            time.sleep(timeout_ms / 1000)
+            until(lambda: all(lease_ms(server) > 0 for server in servers), "leases to be renewed")
         set_node_timeout(servers, LONG_TIMEOUT_MS)
+        until(lambda: suspicious() or all(lease_ms(server) > timeout_ms for server in servers), "long leases")
         if not suspicious():
             return True
         # The FAIL of a primary with slots is cleared only after two node timeouts.

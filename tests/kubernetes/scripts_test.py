@@ -10,7 +10,7 @@ import unittest
 
 from load import Load
 from pods import PATIENCE, Pods, Reply, until
-from servers import detecting  # pods.py has put its directory on the path
+from servers import detecting, is_loading  # pods.py has put its directory on the path
 from stateful_sets import StatefulSets
 
 SERVER = ""
@@ -123,6 +123,7 @@ class Scripts(Case):
         self.start(range(3))
         first, second = self.pods.pods[0], self.pods.pods[2]
         until(lambda: first.probe("alive.sh") and second.probe("alive.sh"), "two servers")
+        until(lambda: not is_loading(first) and not is_loading(second), "both to load their data")
         self.assertFalse(first.probe("ready.sh"))
         # An earlier run ended early: two nodes have met, one has its slots.
         first("CLUSTER", "MEET", second.address, second.port)

@@ -138,6 +138,7 @@ class ServerTest(unittest.TestCase):
                 return False
             return True
         until(connected, "the server to answer")
+        until(lambda: not servers.is_loading(self.sockets[-1]), "the server to load its data")
         return self.sockets[-1]
 
 
