@@ -14,19 +14,12 @@
 #include <vector>
 
 #include "core/base/check.h"
+#include "tests/bench/loopback.h"
 
 namespace gossamer::bench {
 namespace {
 
 constexpr int kBacklog = 511;
-
-sockaddr_in Loopback(uint16_t port) {
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  address.sin_port = htons(port);
-  return address;
-}
 
 // Listens at a free port.
 int Listen(sockaddr_in* address) {

@@ -1,13 +1,16 @@
 // What a server needs of a core for each thing that the processor model knows: the simulator's CPU
 // presets (sim/model/cpu_costs.h).
 //
-// costs_bench [--server PROGRAM [--loglevel LEVEL]] [--repetitions N] [--write FILE]. Measured is
-// the processor time, user and system, of the thread that runs gossamer-server's own bus host, or
-// of a redis-server or valkey-server, over loopback, with pauses between messages as in a cluster
-// at rest: caches are as cold as they then are, and each answer wakes who waits for it. A value of
-// one size is the mean of the middle half of its rounds; fixed and proportional parts are told
-// apart by least squares over sizes. Each repetition gives one value of each cost; the file has the
-// median, the least and the greatest.
+// costs_bench [--server PROGRAM [--loglevel LEVEL]] [--repetitions N] [--write FILE | --dry-run].
+// A dry run takes every step once and does not wait for the server to rest: it shows that the
+// program works, and its values mean nothing.
+//
+// It measures the processor time, user and system, of the thread that runs gossamer-server's own
+// bus host, or of a redis-server or valkey-server, over loopback, with pauses between messages as
+// in a cluster at rest: caches are as cold as they then are, and each answer wakes a waiting
+// thread. A value of one size is the mean of the middle half of its rounds; fixed and proportional
+// parts are separated by least squares over sizes. Each repetition gives one value of each cost;
+// the file has the median, the least and the greatest.
 #include <sys/utsname.h>
 
 #include <algorithm>
@@ -35,11 +38,16 @@ namespace {
 
 constexpr std::array<size_t, 4> kSizes = {12, 100, 500, 2000};
 constexpr size_t kSenders = 8;
-constexpr int kRounds = 150;
 constexpr auto kPause = std::chrono::microseconds(1500);
 constexpr int64_t kPauseNanos = std::chrono::nanoseconds(kPause).count();
-constexpr auto kWorkedOff = std::chrono::seconds(3);
-constexpr auto kRest = std::chrono::seconds(3);
+
+// How much is measured for one value.
+struct Effort {
+  int rounds = 0;
+  std::chrono::milliseconds wait;  // for a host to finish its work, and to measure it at rest
+};
+constexpr Effort kFullEffort = {150, std::chrono::seconds(3)};
+constexpr Effort kDryRunEffort = {1, std::chrono::milliseconds(30)};
 
 struct Line {
   double fixed = 0;
@@ -99,11 +107,11 @@ struct Measured {
 
   // Nanoseconds of `action` over all, with time enough to be worked off; less what crons take.
   template <class Action>
-  double Busy(Action action) {
+  double Busy(std::chrono::milliseconds wait, Action action) {
     const auto start = std::chrono::steady_clock::now();
     const int64_t before = rig->CpuNanos();
     action();
-    std::this_thread::sleep_for(kWorkedOff);
+    std::this_thread::sleep_for(wait);
     const auto used = static_cast<double>(rig->CpuNanos() - before);
     const auto passed = std::chrono::steady_clock::now() - start;
     return used - idle_per_ns * static_cast<double>(std::chrono::nanoseconds(passed).count());
@@ -114,7 +122,7 @@ using Costs = std::map<std::string_view, double>;
 
 class Repetition {
  public:
-  explicit Repetition(const ServerProgram& program) {
+  Repetition(const ServerProgram& program, Effort effort) : effort_(effort) {
     for (const size_t size : kSizes) {
       hosts_.push_back({std::make_unique<CostsRig>(program, size, kSenders), 0});
     }
@@ -144,13 +152,14 @@ class Repetition {
   }
 
   void MeasureRest() {
-    std::this_thread::sleep_for(std::chrono::seconds(1));
+    std::this_thread::sleep_for(effort_.wait / 3);
     std::vector<int64_t> before;
     for (const Measured& host : hosts_) before.push_back(host.rig->CpuNanos());
-    std::this_thread::sleep_for(kRest);
+    std::this_thread::sleep_for(effort_.wait);
     for (size_t i = 0; i < hosts_.size(); ++i) {
       const auto used = static_cast<double>(hosts_[i].rig->CpuNanos() - before[i]);
-      hosts_[i].idle_per_ns = used / static_cast<double>(std::chrono::nanoseconds(kRest).count());
+      hosts_[i].idle_per_ns =
+          used / static_cast<double>(std::chrono::nanoseconds(effort_.wait).count());
     }
   }
 
@@ -163,7 +172,7 @@ class Repetition {
       for (size_t i = 0; i < count; ++i) {
         frames.push_back(host.rig->Heartbeat(i, ping, entries, suspected));
       }
-      const double cost = host.Each(kRounds, [&] { host.rig->Exchange(frames, true); });
+      const double cost = host.Each(effort_.rounds, [&] { host.rig->Exchange(frames, true); });
       points.emplace_back(static_cast<double>(count), cost);
     }
     return Fit(points).slope;
@@ -174,7 +183,7 @@ class Repetition {
     std::vector<std::pair<double, double>> points;
     for (const size_t size : {64, 4096, 16384, 49152}) {
       const Frame frame = host.rig->Publish(0, size);
-      const double cost = host.Each(kRounds, [&] { host.rig->Exchange({frame}, false); });
+      const double cost = host.Each(effort_.rounds, [&] { host.rig->Exchange({frame}, false); });
       points.emplace_back(static_cast<double>(size), cost);
     }
     return Fit(points).slope;
@@ -208,12 +217,13 @@ class Repetition {
 
     Measured& host = Host(100);
     const Frame frame = host.rig->Heartbeat(0, true, kEntries, false);
-    costs_["turn"] = host.Each(kRounds * 2, [&] { host.rig->Exchange({frame}, false); }) - ping;
+    costs_["turn"] =
+        host.Each(effort_.rounds * 2, [&] { host.rig->Exchange({frame}, false); }) - ping;
   }
 
   void MeasureConnections() {
     Measured& host = Host(100);
-    const double accepted = host.Each(kRounds, [&] { host.rig->Connect(); });
+    const double accepted = host.Each(effort_.rounds, [&] { host.rig->Connect(); });
     costs_["accept"] = accepted - costs_["turn"];
     std::vector<std::pair<double, double>> starts;
     for (const Measured& one : hosts_) {
@@ -250,9 +260,9 @@ class Repetition {
   void MeasureSaves() {
     std::vector<std::pair<double, double>> points;
     for (Measured& host : hosts_) {
-      const double idle = host.Each(kRounds, [&] { host.rig->Nothing(); });
+      const double idle = host.Each(effort_.rounds, [&] { host.rig->Nothing(); });
       // The end of the save is a turn of its own.
-      const double save = host.Each(kRounds, [&] { host.rig->Save(); });
+      const double save = host.Each(effort_.rounds, [&] { host.rig->Save(); });
       points.emplace_back(static_cast<double>(host.rig->nodes()), save - idle - costs_["turn"]);
     }
     const Line line = Fit(points);
@@ -270,7 +280,7 @@ class Repetition {
       for (size_t i = 0; i < kReportersTogether; ++i) {
         frames.push_back(host.rig->Suspicions(kSenders + 1 + held + i, kSuspects));
       }
-      const double nanos = host.Busy([&] {
+      const double nanos = host.Busy(effort_.wait, [&] {
         for (const Frame& frame : frames) {
           host.rig->Connect();
           host.rig->SendOnNewest(frame);
@@ -331,6 +341,7 @@ class Repetition {
   static constexpr size_t kEntries = 10;
   static constexpr double kEntryBytes = 104;
   static constexpr double kHeaderBytes = 2256;
+  const Effort effort_;
   std::vector<Measured> hosts_;
   bool server_ = false;
   Costs costs_ = {{"sync", 0}, {"sync_blocks", 0}, {"report_tree", 0}};
@@ -386,6 +397,7 @@ struct Options {
   ServerProgram server;
   size_t repetitions = 5;
   std::string file;
+  bool dry_run = false;
 };
 
 // What was measured.
@@ -428,7 +440,9 @@ std::string FileText(const Options& options, const std::vector<Costs>& all) {
   return text;
 }
 
-bool Parse(const std::vector<std::string>& words, Options* options) {
+bool Parse(std::vector<std::string> words, Options* options) {
+  options->dry_run = std::erase(words, "--dry-run") > 0;
+  if (options->dry_run) options->repetitions = 1;
   bool level_given = false;
   for (size_t i = 0; i < words.size(); i += 2) {
     if (i + 1 == words.size()) return false;
@@ -446,6 +460,7 @@ bool Parse(const std::vector<std::string>& words, Options* options) {
       return false;
     }
   }
+  if (options->dry_run && !options->file.empty()) return false;
   // The linked core has no log.
   return !level_given || !options->server.path.empty();
 }
@@ -455,12 +470,12 @@ int Main(const std::vector<std::string>& words) {
   if (!Parse(words, &options)) {
     std::fprintf(stderr,
                  "usage: costs_bench [--server PROGRAM [--loglevel LEVEL]] [--repetitions N] "
-                 "[--write FILE]\n");
+                 "[--write FILE | --dry-run]\n");
     return 2;
   }
   std::vector<Costs> all;
   for (size_t i = 0; i < options.repetitions; ++i) {
-    all.push_back(Repetition(options.server).Run());
+    all.push_back(Repetition(options.server, options.dry_run ? kDryRunEffort : kFullEffort).Run());
     std::fprintf(stderr, "repetition %zu of %zu\n", i + 1, options.repetitions);
   }
   const std::string text = FileText(options, all);

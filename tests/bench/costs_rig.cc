@@ -21,12 +21,11 @@
 #include "core/cluster/cluster_node.h"
 #include "core/cluster/text/nodes_conf.h"
 #include "core/slots/key_slot.h"
+#include "tests/bench/loopback.h"
 #include "tools/gossamer_server/server_clock.h"
 
 namespace gossamer::bench {
 namespace {
-
-constexpr Duration kNodeTimeout = Seconds(3600);
 
 NodeName NameOf(size_t node) {
   NodeName name;
@@ -36,14 +35,6 @@ NodeName NameOf(size_t node) {
   std::string digits = std::to_string(node + 100000);
   std::copy(digits.begin(), digits.end(), name.bytes.begin());
   return name;
-}
-
-sockaddr_in Loopback(uint16_t port) {
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(port);
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  return address;
 }
 
 // A listening socket on *port, or on a port that the kernel chooses if that is 0, or nothing.
@@ -121,6 +112,8 @@ std::string ConfText(size_t nodes, size_t myself, uint16_t own_port, uint16_t ot
   return text + "vars currentEpoch " + std::to_string(primaries) + " lastVoteEpoch 0\n";
 }
 
+}  // namespace
+
 // Another member, as far as it makes messages for the host.
 class Sender {
  public:
@@ -128,7 +121,7 @@ class Sender {
     auto conf = ParseNodesConf(conf_text);
     if (!conf.ok()) Die(std::string(conf.status().message()));
     ClusterOptions options;
-    options.node_timeout = kNodeTimeout;
+    options.node_timeout = kMeasuredNodeTimeout;
     options.cport = port;
     options.port = static_cast<uint16_t>(port - 1);
     const Now now = server::SampleClocks();
@@ -232,8 +225,6 @@ class AnswerReader {
   std::string answer_;
   std::thread thread_;
 };
-
-}  // namespace
 
 struct CostsRig::Impl {
   Impl(const ServerProgram& program, size_t node_count, size_t sender_count) : nodes(node_count) {

@@ -10,6 +10,7 @@ server the same; ratios are those of one round, peer to ours.
 """
 
 import argparse
+import contextlib
 import itertools
 import os
 import socket
@@ -30,13 +31,20 @@ def stolen_ticks() -> int:
         return int(stat.readline().split()[8])
 
 
+def free_port() -> int:
+    """Below the ports of outgoing connections, so that none of them takes it while the server restarts."""
+    for port in range(20000 + os.getpid() % 10000, 32768):
+        with socket.socket() as probe, contextlib.suppress(OSError):
+            probe.bind(("127.0.0.1", port))
+            return port
+    sys.exit("no free port below 32768")
+
+
 class Server:
     """One server outside of a cluster, which can be started again."""
 
     def __init__(self, program: str, directory: str) -> None:
-        with socket.socket() as probe:
-            probe.bind(("127.0.0.1", 0))
-            self.port = probe.getsockname()[1] % 20000 + 20000
+        self.port = free_port()
         os.makedirs(directory)
         self._words = [program, "--port", str(self.port), "--bind", "127.0.0.1", "--dir", directory, "--save", "",
                        "--cluster-enabled", "no", "--repl-diskless-sync-delay", "0", "--logfile", os.path.join(directory, "log")]
@@ -46,6 +54,8 @@ class Server:
         """Returns when it answers."""
         self._process = subprocess.Popen(self._words, stdout=subprocess.DEVNULL)
         while not self.ask("PING").startswith(b"+PONG"):
+            if self._process.poll() is not None:
+                sys.exit(f"{self._words[0]} exited with {self._process.returncode} instead of serving port {self.port}")
             time.sleep(0.002)
 
     def connect(self) -> socket.socket:

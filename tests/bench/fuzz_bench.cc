@@ -6,29 +6,12 @@
 #include <benchmark/benchmark.h>
 
 #include <cstdint>
-#include <cstdlib>
-#include <new>
 #include <vector>
 
 #include "sim/fuzz/coverage.h"
 #include "sim/fuzz/draw_scenario.h"
 #include "sim/measure/run_recorder.h"
-
-namespace {
-
-uint64_t allocations = 0;
-
-}  // namespace
-
-// Inlined, these would look like a malloc() that delete frees, and the other way round.
-[[gnu::noinline]] void* operator new(size_t size) {
-  ++allocations;
-  void* p = std::malloc(size == 0 ? 1 : size);
-  if (p == nullptr) std::abort();
-  return p;
-}
-[[gnu::noinline]] void operator delete(void* p) noexcept { std::free(p); }
-[[gnu::noinline]] void operator delete(void* p, size_t) noexcept { std::free(p); }
+#include "tests/bench/allocations.h"
 
 namespace gossamer::sim {
 namespace {
@@ -38,8 +21,8 @@ constexpr uint64_t kSeeds = 200;
 class SteadyAllocations : public Observer {
  public:
   void OnSecond(Instant at) override {
-    if (at == Instant{} + kSettled) before_ = allocations;
-    count_ = allocations - before_;
+    if (at == Instant{} + kSettled) before_ = bench::Allocations();
+    count_ = bench::Allocations() - before_;
   }
   double PerSecond(Duration run) const {
     return static_cast<double>(count_) * 1e6 / static_cast<double>((run - kSettled).us);
@@ -82,7 +65,7 @@ void BM_Campaign(benchmark::State& state) {
   wishes.max_nodes = state.range(0);
   double virtual_s = 0;
   double runs = 0;
-  const uint64_t before = allocations;
+  const uint64_t before = bench::Allocations();
   for (auto _ : state) {
     for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
       Coverage coverage;
@@ -92,7 +75,7 @@ void BM_Campaign(benchmark::State& state) {
   }
   state.counters["virtual/wall"] = {virtual_s, benchmark::Counter::kIsRate};
   state.counters["runs/s"] = {runs, benchmark::Counter::kIsRate};
-  state.counters["allocs/vs"] = static_cast<double>(allocations - before) / virtual_s;
+  state.counters["allocs/vs"] = static_cast<double>(bench::Allocations() - before) / virtual_s;
 }
 
 BENCHMARK(BM_Calm)->Arg(6)->Arg(12)->Unit(benchmark::kMillisecond);

@@ -21,13 +21,13 @@
 #include "core/base/time.h"
 #include "core/cluster/cluster_node.h"
 #include "tools/gossamer_server/bus_host.h"
+#include "tools/gossamer_server/data_side.h"
 #include "tools/real_cluster/process.h"
 #include "tools/real_cluster/resp_client.h"
 
 namespace gossamer::bench {
 namespace {
 
-constexpr Duration kNodeTimeout = Seconds(3600);
 constexpr auto kPatience = std::chrono::seconds(60);
 
 int64_t Nanos(clockid_t clock) {
@@ -36,6 +36,27 @@ int64_t Nanos(clockid_t clock) {
   return int64_t{time.tv_sec} * 1'000'000'000 + time.tv_nsec;
 }
 
+// Takes the place of the keyspace, whose work is on another thread and is not measured.
+class NoData : public server::DataSide {
+ public:
+  DataFacts Facts() const override { return {}; }
+  bool complete() const override { return true; }
+  Instant busy_since() const override { return kNever; }
+  void Route(std::shared_ptr<const Routing> /*routing*/) override {}
+  void ServeUntil(Instant /*lease_end*/) override {}
+  void Follow(bool /*full_sync*/) override {}
+  void StopFollowing() override {}
+  void Promote() override {}
+  void PauseWrites(Instant /*until*/, std::function<void()> paused) override {
+    if (paused) Die("a manual failover is not part of any measurement");
+  }
+  void DropSlots(const SlotSet& /*slots*/) override {}
+  void FlushData() override {}
+  void Deliver(bool /*sharded*/, const std::string& /*channel*/,
+               const std::string& /*message*/) override {}
+  void Commit() override {}
+};
+
 class OwnHost : public MeasuredHost {
  public:
   explicit OwnHost(const HostPlace& place) {
@@ -43,7 +64,7 @@ class OwnHost : public MeasuredHost {
     config_.bus_port = place.bus_port;
     config_.bind = {{"127.0.0.1", false}};
     config_.directory = place.directory;
-    config_.cluster.node_timeout = kNodeTimeout;
+    config_.cluster.node_timeout = kMeasuredNodeTimeout;
     config_.cluster.port = config_.port;
     config_.cluster.cport = place.bus_port;
     log_.SetLevel(server::LogLevel::kNothing);
@@ -51,7 +72,7 @@ class OwnHost : public MeasuredHost {
     thread_ = std::thread([this] { io_.run(); });
     if (::pthread_getcpuclockid(thread_.native_handle(), &clock_) != 0) Die("no thread clock");
     OnHost([this] {
-      const absl::Status started = host_->Start();
+      const absl::Status started = host_->Start(&data_);
       if (!started.ok()) Die(std::string(started.message()));
     });
   }
@@ -80,7 +101,7 @@ class OwnHost : public MeasuredHost {
   void Save() override {
     ClusterCommand command;
     command.words = {"saveconfig"};
-    OnHost([&] { host_->Command(command); });
+    OnHost([&] { host_->Command(command, {}); });
   }
   size_t Links() override {
     size_t links = 0;
@@ -104,6 +125,7 @@ class OwnHost : public MeasuredHost {
 
   server::ServerConfig config_;
   server::Log log_;
+  NoData data_;
   asio::io_context io_{1};
   asio::executor_work_guard<asio::io_context::executor_type> work_{io_.get_executor()};
   std::unique_ptr<server::BusHost> host_;
@@ -164,7 +186,7 @@ class Server : public MeasuredHost {
             "--cluster-config-file",
             "nodes.conf",
             "--cluster-node-timeout",
-            std::to_string(kNodeTimeout.us / 1000),
+            std::to_string(kMeasuredNodeTimeout.us / 1000),
             "--save",
             "",
             "--appendonly",

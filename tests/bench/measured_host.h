@@ -12,7 +12,11 @@
 #include <string>
 #include <vector>
 
+#include "core/base/time.h"
+
 namespace gossamer::bench {
+
+inline constexpr Duration kMeasuredNodeTimeout = Seconds(3600);
 
 struct HostPlace {
   std::string directory;

@@ -6,25 +6,9 @@
 
 #include <chrono>
 #include <cstdint>
-#include <cstdlib>
-#include <new>
 
 #include "sim/model/world.h"
-
-namespace {
-
-uint64_t allocations = 0;
-
-}  // namespace
-
-void* operator new(size_t size) {
-  ++allocations;
-  void* p = std::malloc(size == 0 ? 1 : size);
-  if (p == nullptr) std::abort();
-  return p;
-}
-void operator delete(void* p) noexcept { std::free(p); }
-void operator delete(void* p, size_t) noexcept { std::free(p); }
+#include "tests/bench/allocations.h"
 
 namespace gossamer::sim {
 namespace {
@@ -51,7 +35,7 @@ class Stopwatch : public Observer {
     Clock::time_point at;
     uint64_t allocations = 0;
   };
-  static void Note(Mark* mark) { *mark = {Clock::now(), allocations}; }
+  static void Note(Mark* mark) { *mark = {Clock::now(), bench::Allocations()}; }
   Mark from_;
   Mark to_;
 };
