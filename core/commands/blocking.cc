@@ -17,7 +17,7 @@
 namespace gossamer {
 namespace {
 
-using Words = std::vector<std::string_view>;
+using Arguments = std::vector<std::string_view>;
 
 // Timeouts may be written as C writes floats in hexadecimal: 0x1.8p1.
 std::optional<double> ParseSeconds(std::string_view word) {
@@ -58,7 +58,7 @@ const Key* FindReady(Call& call, std::span<const Key> keys, ValueType type) {
 }
 
 // Runs another command in the place of this one, and returns its reply.
-std::string RunAs(Call& call, const Words& words) {
+std::string RunAs(Call& call, const Arguments& words) {
   call.session.resumed = false;
   std::string reply;
   const bool checked = std::exchange(call.session.state_checked, true);
@@ -101,7 +101,7 @@ void PopWhenThere(Call& call) {
 void PopSomeWhenThere(Call& call) {
   const auto timeout = ReadTimeout(call, call.words[1]);
   if (!timeout) return;
-  Words words(call.words.begin() + 1, call.words.end());
+  Arguments words(call.words.begin() + 1, call.words.end());
   words[0] = call.command.name.substr(1);
   const ValueType type = words[0][0] == 'z' ? ValueType::kSortedSet : ValueType::kList;
   const bool ready = FindReady(call, call.keys, type) != nullptr;
@@ -121,7 +121,7 @@ void PopSomeWhenThere(Call& call) {
 void MoveWhenThere(Call& call) {
   const auto timeout = ReadTimeout(call, call.words.back());
   if (!timeout) return;
-  Words words(call.words.begin(), call.words.end() - 1);
+  Arguments words(call.words.begin(), call.words.end() - 1);
   words[0] = call.command.name.substr(1);
   const std::span<const Key> source = call.keys.first(1);
   if (FindReady(call, source, ValueType::kList) == nullptr) {

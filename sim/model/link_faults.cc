@@ -10,13 +10,13 @@
 namespace gossamer::sim {
 namespace {
 
-constexpr uint32_t kMillion = 1'000'000;
+constexpr uint32_t kCertainPpm = 1'000'000;
 
 // Returns the probability that at least one of two independent things happens.
 uint32_t Either(uint32_t a, uint32_t b) {
   const uint64_t neither =
-      uint64_t{kMillion - std::min(a, kMillion)} * (kMillion - std::min(b, kMillion));
-  return kMillion - static_cast<uint32_t>(neither / kMillion);
+      uint64_t{kCertainPpm - std::min(a, kCertainPpm)} * (kCertainPpm - std::min(b, kCertainPpm));
+  return kCertainPpm - static_cast<uint32_t>(neither / kCertainPpm);
 }
 
 }  // namespace
@@ -60,8 +60,8 @@ uint64_t LinkFaults::Draw(const Entry& entry, const Packet& packet, Instant at) 
   const uint64_t own = Mix64(packet.bits + entry.number);
   if (fault.burst.us == 0) return own;
   const bool shares =
-      fault.correlation_ppm >= kMillion ||
-      Scale(static_cast<uint32_t>(Mix64(own ^ fault.salt)), kMillion) < fault.correlation_ppm;
+      fault.correlation_ppm >= kCertainPpm ||
+      Scale(static_cast<uint32_t>(Mix64(own ^ fault.salt)), kCertainPpm) < fault.correlation_ppm;
   if (!shares) return own;
   const uint64_t path = (uint64_t{packet.from} << 32) | packet.to;
   return DrawAt(fault.salt, path, static_cast<uint64_t>(at.us / fault.burst.us));
@@ -69,7 +69,7 @@ uint64_t LinkFaults::Draw(const Entry& entry, const Packet& packet, Instant at) 
 
 bool LinkFaults::Hits(const Entry& entry, const Packet& packet, Instant at) {
   const auto bits = static_cast<uint32_t>(Draw(entry, packet, at) >> 32);
-  return Scale(bits, kMillion) < entry.fault.ppm;
+  return Scale(bits, kCertainPpm) < entry.fault.ppm;
 }
 
 Duration LinkFaults::DelayOf(const Entry& entry, const Packet& packet) {
@@ -100,7 +100,7 @@ void LinkFaults::AddEffect(const Entry& entry, const Packet& packet, PathEffect*
   const LinkFault& fault = entry.fault;
   const auto ppm = [&] {
     if (fault.burst.us == 0) return fault.ppm;
-    return Hits(entry, packet, packet.leave) ? kMillion : 0;
+    return Hits(entry, packet, packet.leave) ? kCertainPpm : 0;
   };
   switch (fault.kind) {
     case LinkFault::Kind::kBlock:

@@ -14,7 +14,7 @@
 namespace gossamer::sim {
 namespace {
 
-constexpr size_t kLeastOfId = 4;
+constexpr size_t kMinIdPrefix = 4;
 bool HasVars(const std::vector<NumberedLine>& lines) {
   return std::any_of(lines.begin(), lines.end(),
                      [](const NumberedLine& line) { return line.text.starts_with("vars "); });
@@ -89,7 +89,7 @@ bool IsCalled(const NodesConfNode& node, std::string_view text) {
   const PeerAddress& address = node.address;
   const std::string port = ":" + std::to_string(address.endpoint.port);
   if (text.empty()) return false;
-  if (text.size() >= kLeastOfId && node.name.view().starts_with(text)) return true;
+  if (text.size() >= kMinIdPrefix && node.name.view().starts_with(text)) return true;
   if (text == std::string(address.endpoint.ip.view()) + port) return true;
   return text == address.human_nodename || text == address.hostname ||
          (!address.hostname.empty() && text == address.hostname + port);

@@ -44,7 +44,7 @@ bool Fits(std::string_view text, std::string_view pattern) {
   return at != std::string_view::npos && Fits(text.substr(at), pattern);
 }
 
-std::string NameOf(const NodesConfNode& node) {
+std::string AddressOf(const NodesConfNode& node) {
   return std::string(node.address.endpoint.ip.view()) + ":" +
          std::to_string(node.address.endpoint.port);
 }
@@ -111,7 +111,8 @@ std::string AssignZones(const std::vector<ZoneMembers>& zones, NodesConf* layout
         if (!Runs(node) || !IsMember(node, member)) continue;
         any = true;
         if (!zone_of[i].empty() && zone_of[i] != zone.zone) {
-          return "node " + NameOf(node) + " is in zone " + zone_of[i] + " and in zone " + zone.zone;
+          return "node " + AddressOf(node) + " is in zone " + zone_of[i] + " and in zone " +
+                 zone.zone;
         }
         zone_of[i] = zone.zone;
       }
@@ -121,7 +122,7 @@ std::string AssignZones(const std::vector<ZoneMembers>& zones, NodesConf* layout
   for (size_t i = 0; i < layout->nodes.size(); ++i) {
     NodesConfNode& node = layout->nodes[i];
     if (!Runs(node)) continue;
-    if (zone_of[i].empty()) return "node " + NameOf(node) + " is in no zone";
+    if (zone_of[i].empty()) return "node " + AddressOf(node) + " is in no zone";
     node.address.availability_zone = std::move(zone_of[i]);
   }
   return "";

@@ -14,8 +14,6 @@ namespace {
 constexpr mode_t kMode = 0644;
 constexpr mode_t kPermissions = 07777;
 
-std::string ErrorText(const std::string& what) { return what + ": " + std::strerror(errno); }
-
 // Returns the mode of the file at `path`, which the new file gets too, or kMode when there is none.
 mode_t ModeOf(const std::string& path) {
   struct stat now {};
@@ -23,6 +21,8 @@ mode_t ModeOf(const std::string& path) {
 }
 
 }  // namespace
+
+std::string ErrorText(const std::string& what) { return what + ": " + std::strerror(errno); }
 
 bool WriteWhole(int descriptor, std::string_view text) {
   while (!text.empty()) {

@@ -19,6 +19,9 @@ std::string WriteFileAtomically(const std::string& path, std::string_view text, 
 bool WriteWhole(int descriptor, std::string_view text);
 bool SyncDirectoryOf(const std::string& path);
 
+// Returns "what: " and the description of errno.
+std::string ErrorText(const std::string& what);
+
 }  // namespace gossamer::server
 
 #endif  // GOSSAMER_TOOLS_GOSSAMER_SERVER_ATOMIC_FILE_H_

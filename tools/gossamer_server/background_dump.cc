@@ -8,7 +8,6 @@ namespace gossamer::server {
 namespace {
 
 constexpr Duration kTurnTime = Micros(500);
-constexpr size_t kPieceBytes = size_t{256} << 10;
 // While so much waits for the disk nothing more is saved.
 constexpr size_t kMostWaiting = size_t{16} << 20;
 
@@ -47,7 +46,7 @@ bool BackgroundDump::Step() {
     if (keys != 0) more = snapshot_->Step(keys);
     now = SampleClocks().mono;
   }
-  if (!more || snapshot_->waiting_bytes() > kPieceBytes) writer_.Add(snapshot_->Take());
+  if (!more || snapshot_->waiting_bytes() > kSnapshotChunkBytes) writer_.Add(snapshot_->Take());
   if (!more) {
     writer_.Finish();
     EndSnapshot();

@@ -36,7 +36,7 @@ LinkError ErrorOf(const std::error_code& error) {
 
 std::error_code LastSocketError() { return {errno, asio::error::get_system_category()}; }
 
-IpText TextOf(const asio::ip::address& address) {
+IpText IpTextOf(const asio::ip::address& address) {
   // An IPv4 peer may appear as ::ffff:10.0.0.7, while the cluster knows it as 10.0.0.7.
   if (address.is_v6() && address.to_v6().is_v4_mapped()) {
     const auto v4 = asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6());
@@ -101,7 +101,7 @@ void BusLink::Begin() {
   if (error) return Fail(error);
   const tcp::endpoint local = socket_.local_endpoint(error);
   if (error) return Fail(error);
-  peer_ = {TextOf(remote.address()), TextOf(local.address())};
+  peer_ = {IpTextOf(remote.address()), IpTextOf(local.address())};
   transport_.Begin(socket_.native_handle(), config_.cluster_tls(),
                    id_.inbound() ? TlsRole::kAcceptNode : TlsRole::kConnect);
   Handshake();

@@ -174,11 +174,6 @@ absl::Status SetFileName(const Words& words, C* config) {
   return absl::OkStatus();
 }
 
-template <auto field>
-std::string GetText(const C& config) {
-  return config.*field;
-}
-
 template <auto field, uint64_t min>
 absl::Status SetBytes(const Words& words, C* config) {
   uint64_t bytes = 0;

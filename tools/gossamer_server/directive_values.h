@@ -75,6 +75,11 @@ std::string GetInteger(const ServerConfig& config) {
   return std::to_string(config.*field);
 }
 
+template <auto field>
+std::string GetText(const ServerConfig& config) {
+  return config.*field;
+}
+
 }  // namespace gossamer::server
 
 #endif  // GOSSAMER_TOOLS_GOSSAMER_SERVER_DIRECTIVE_VALUES_H_

@@ -49,11 +49,6 @@ absl::Status SetText(const Words& words, ServerConfig* config) {
   return absl::OkStatus();
 }
 
-template <auto field>
-std::string GetText(const ServerConfig& config) {
-  return config.*field;
-}
-
 absl::Status SetBind(const Words& words, ServerConfig* config) {
   config->bind.clear();
   // A leading '-' lets an address be missing; `*` stands for all of IPv4, `::*` for all of IPv6.

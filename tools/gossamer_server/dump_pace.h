@@ -13,6 +13,9 @@
 
 namespace gossamer::server {
 
+// A snapshot is handed to the disk or to replicas once this much of it has been encoded.
+inline constexpr size_t kSnapshotChunkBytes = size_t{256} << 10;
+
 class DumpPace {
  public:
   // Returns 0 while nothing is due. Without a delay something always is.

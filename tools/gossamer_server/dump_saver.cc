@@ -10,13 +10,13 @@
 
 #include "core/base/strings.h"
 #include "core/commands/data_orders.h"
+#include "tools/gossamer_server/dump_pace.h"
 #include "tools/gossamer_server/server_clock.h"
 
 namespace gossamer::server {
 namespace {
 
 constexpr size_t kStepKeys = 256;
-constexpr size_t kPieceBytes = size_t{256} << 10;
 constexpr Duration kAfterFailure = Seconds(5);
 
 }  // namespace
@@ -94,7 +94,7 @@ std::string DumpSaver::SaveNow(Duration delay) {
     bool more = true;
     while (more) {
       more = snapshot.Step(kStepKeys);
-      if (!more || snapshot.waiting_bytes() > kPieceBytes) writer.Add(snapshot.Take());
+      if (!more || snapshot.waiting_bytes() > kSnapshotChunkBytes) writer.Add(snapshot.Take());
     }
     std::this_thread::sleep_for(std::chrono::microseconds(delay.us));
     writer.Finish();

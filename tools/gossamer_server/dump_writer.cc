@@ -11,11 +11,6 @@
 #include "tools/gossamer_server/background_thread.h"
 
 namespace gossamer::server {
-namespace {
-
-std::string ErrorText(const std::string& what) { return what + ": " + std::strerror(errno); }
-
-}  // namespace
 
 DumpWriter::DumpWriter(std::string path, Done done, std::string temporary)
     : path_(std::move(path)),

@@ -20,7 +20,6 @@ namespace gossamer::server {
 namespace {
 
 constexpr Duration kTurnTime = Micros(500);
-constexpr size_t kPieceBytes = size_t{256} << 10;
 // While so much waits for the slowest replica it gets nothing more.
 constexpr size_t kMostWaiting = size_t{4} << 20;
 
@@ -232,7 +231,7 @@ bool ReplicaFeeds::StepDump() {
     if (keys != 0) more = dump_->snapshot->Step(keys);
     now = SampleClocks().mono;
   }
-  if (more && dump_->snapshot->waiting_bytes() < kPieceBytes) return keys != 0;
+  if (more && dump_->snapshot->waiting_bytes() < kSnapshotChunkBytes) return keys != 0;
   std::string bytes = dump_->snapshot->Take();
   if (dump_->file != nullptr) {
     dump_->file->Add(std::move(bytes));

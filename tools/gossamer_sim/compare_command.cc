@@ -29,11 +29,6 @@ namespace {
 
 constexpr uint64_t kDefaultSeeds = 20;
 
-ExitCode Usage(const std::string& error) {
-  std::fprintf(stderr, "gossamer-sim: %s\n", error.c_str());
-  return ExitCode::kUsage;
-}
-
 // Returns those of the known figures that tell most, or all of them when none of these is known.
 std::vector<std::string> DefaultsAmong(const std::vector<std::string>& known) {
   std::vector<std::string> out;
@@ -119,7 +114,7 @@ ExitCode CompareResults(const Arguments& arguments) {
   std::string error;
   for (size_t i = 0; i < arguments.files.size(); ++i) {
     error = ReadResults(arguments.files[i], &read[i]);
-    if (!read[i]) return error.empty() ? ExitCode::kEnvironment : Usage(error);
+    if (!read[i]) return error.empty() ? ExitCode::kEnvironment : Fail(ExitCode::kUsage, error);
   }
   const SweepResults& a = *read[0];
   const SweepResults& b = read[1] ? *read[1] : a;
@@ -128,15 +123,17 @@ ExitCode CompareResults(const Arguments& arguments) {
        {std::tuple{"--cell-a: ", &study.cell_a, &a, &filters[0]},
         std::tuple{"--cell-b: ", &study.cell_b, &b, &filters[1]}}) {
     for (const std::string& word : *words) {
-      if (error = AddToFilter(word, *results, filter); !error.empty()) return Usage(option + error);
+      if (error = AddToFilter(word, *results, filter); !error.empty())
+        return Fail(ExitCode::kUsage, option + error);
     }
   }
   if (!NameTheSameAxes(filters[0], filters[1])) {
-    return Usage("--cell-a and --cell-b name different axes, expected one label each of the same");
+    return Fail(ExitCode::kUsage,
+                "--cell-a and --cell-b name different axes, expected one label each of the same");
   }
   std::vector<SweepFigure> figures;
   if (error = ReadFigures(arguments, FiguresOfBoth(a, b), &figures); !error.empty()) {
-    return Usage(error);
+    return Fail(ExitCode::kUsage, error);
   }
   if (a.sweep != b.sweep) {
     std::fprintf(stderr, "gossamer-sim: A is of '%s', B of '%s'\n", a.sweep.c_str(),
@@ -145,8 +142,9 @@ ExitCode CompareResults(const Arguments& arguments) {
   size_t unpaired = 0;
   const std::vector<RunPair> pairs = PairCells({a, filters[0]}, {b, filters[1]}, &unpaired);
   if (pairs.empty()) {
-    return Usage(Joined(arguments.files, " ") + ": no two runs have equal seeds and equal cells" +
-                 (filters[0].empty() ? "" : " but for the axes of --cell-a and --cell-b"));
+    return Fail(ExitCode::kUsage,
+                Joined(arguments.files, " ") + ": no two runs have equal seeds and equal cells" +
+                    (filters[0].empty() ? "" : " but for the axes of --cell-a and --cell-b"));
   }
   Comparison comparison = Compare(pairs, figures);
   const auto name = [](const std::string& path, const std::vector<std::string>& cells) {
@@ -271,11 +269,11 @@ ExitCode CompareRuns(const Arguments& arguments) {
   Side sides[2];
   for (const size_t i : {0, 1}) {
     const std::string error = MakeSide(arguments, files, i, &sides[i]);
-    if (!error.empty()) return Usage(error);
+    if (!error.empty()) return Fail(ExitCode::kUsage, error);
   }
   std::vector<SweepFigure> figures;
   const std::string error = ReadFigures(arguments, FigureKeys(), &figures);
-  if (!error.empty()) return Usage(error);
+  if (!error.empty()) return Fail(ExitCode::kUsage, error);
   std::vector<std::string> seeds;
   const std::vector<RunRequest> requests = RequestsOf(arguments, sides, &seeds);
   const int64_t pair_us = sides[0].scenario.duration.us + sides[1].scenario.duration.us;

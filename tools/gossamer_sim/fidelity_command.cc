@@ -185,11 +185,6 @@ bool WriteSamples(const std::string& path, const std::vector<MeasuredRow>& rows,
   return out.flush().good();
 }
 
-ExitCode Usage(const std::string& error) {
-  std::fprintf(stderr, "gossamer-sim: %s\n", error.c_str());
-  return ExitCode::kUsage;
-}
-
 ExitCode Ended() { return Interrupted() ? ExitCode::kInterrupted : ExitCode::kInternal; }
 
 // Simulates each row's cluster at rest, in one run. Returns false when that was interrupted or a
@@ -277,9 +272,9 @@ ExitCode FidelityCommand(const Arguments& arguments) {
   const std::string directory = arguments.files.empty() ? "tests/fidelity" : arguments.files[0];
   const std::string path = directory + "/runs.csv";
   auto rows = ReadRows(path, arguments.fidelity.only_rows);
-  if (!rows.ok()) return Usage(std::string(rows.status().message()));
+  if (!rows.ok()) return Fail(ExitCode::kUsage, std::string(rows.status().message()));
   auto rates = ReadRates(directory + "/rates.csv");
-  if (!rates.ok()) return Usage(std::string(rates.status().message()));
+  if (!rates.ok()) return Fail(ExitCode::kUsage, std::string(rates.status().message()));
   Calibration machine;
   machine.preset.preset = arguments.simulation.cpu.value_or("redis-7-debug");
   machine.rows = std::move(*rates);

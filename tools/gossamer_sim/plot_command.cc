@@ -17,11 +17,6 @@ namespace {
 
 constexpr size_t kMaxPointsBytes = 1 << 20;
 
-ExitCode Usage(const std::string& error) {
-  std::fprintf(stderr, "gossamer-sim: %s\n", error.c_str());
-  return ExitCode::kUsage;
-}
-
 void TellGaps(const Plot& plot) {
   constexpr size_t kMostShown = 8;
   for (size_t i = 0; i < std::min(plot.gaps.size(), kMostShown); ++i) {
@@ -56,15 +51,15 @@ ExitCode PlotCommand(const Arguments& arguments) {
   const auto text = ReadWholeFile(path, kMaxResultsBytes);
   if (!text) return ExitCode::kEnvironment;
   const auto results = ParseResults(*text, path);
-  if (!results.ok()) return Usage(std::string(results.status().message()));
+  if (!results.ok()) return Fail(ExitCode::kUsage, std::string(results.status().message()));
   auto plot = MakePlot(*results, RequestOf(arguments));
-  if (!plot.ok()) return Usage(std::string(plot.status().message()));
+  if (!plot.ok()) return Fail(ExitCode::kUsage, std::string(plot.status().message()));
   const std::string& points_path = arguments.study.points;
   if (!points_path.empty()) {
     const auto points_text = ReadWholeFile(points_path, kMaxPointsBytes);
     if (!points_text) return ExitCode::kEnvironment;
     const auto points = ParsePoints(*points_text, points_path);
-    if (!points.ok()) return Usage(std::string(points.status().message()));
+    if (!points.ok()) return Fail(ExitCode::kUsage, std::string(points.status().message()));
     plot->points = *points;
     plot->points_label = "measured (" + FileName(points_path) + ")";
   }

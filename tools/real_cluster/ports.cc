@@ -11,7 +11,7 @@ namespace {
 // the range below. So a port that is free when it is tried should still be free when a node takes
 // it.
 constexpr int kFirst = 16000;
-constexpr int kCount = 4000;  // up to 19999, with the bus at 29999
+constexpr int kPortCount = 4000;  // up to 19999, with the bus at 29999
 
 bool IsFree(int port) {
   const int probe = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -28,13 +28,13 @@ bool IsFree(int port) {
 }  // namespace
 
 Ports::Ports()
-    : next_(static_cast<uint16_t>(kFirst + static_cast<int>(getpid()) * 251 % kCount)),
-      left_(kCount) {}
+    : next_(static_cast<uint16_t>(kFirst + static_cast<int>(getpid()) * 251 % kPortCount)),
+      left_(kPortCount) {}
 
 std::optional<uint16_t> Ports::Next() {
   for (; left_ > 0; --left_) {
     const uint16_t port = next_;
-    next_ = next_ + 1 == kFirst + kCount ? kFirst : static_cast<uint16_t>(next_ + 1);
+    next_ = next_ + 1 == kFirst + kPortCount ? kFirst : static_cast<uint16_t>(next_ + 1);
     if (IsFree(port) && IsFree(port + kBusPortOffset)) {
       --left_;
       return port;

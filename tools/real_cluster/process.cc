@@ -19,7 +19,7 @@ namespace gossamer::real {
 namespace {
 
 constexpr int kCannotRun = 127;
-constexpr Duration kPoll = Millis(2);
+constexpr Duration kExitPoll = Millis(2);
 
 std::vector<char*> Pointers(std::vector<std::string>* words) {
   std::vector<char*> pointers;
@@ -98,7 +98,7 @@ bool Process::WaitForEnd(Duration timeout) {
   const Instant deadline = MonotonicNow() + timeout;
   while (!Ended()) {
     if (MonotonicNow() >= deadline) return false;
-    SleepFor(kPoll);
+    SleepFor(kExitPoll);
   }
   return true;
 }

@@ -16,7 +16,7 @@ using sim::FaultKind;
 using sim::NodeIndex;
 using sim::TimelineItem;
 
-constexpr Duration kPoll = Millis(5);
+constexpr Duration kTimelinePoll = Millis(5);
 
 }  // namespace
 
@@ -47,7 +47,7 @@ Journal RealTimeline::Run(Duration end) {
       break;
     }
     Step();
-    SleepFor(kPoll);
+    SleepFor(kTimelinePoll);
   }
   journal_.ended_at = Now();
   const std::vector<NodeView> views = cluster_->Views();

@@ -14,7 +14,7 @@
 namespace gossamer::tool {
 namespace {
 
-using Cell = std::vector<std::pair<std::string, std::string>>;
+using CellLabels = std::vector<std::pair<std::string, std::string>>;
 
 std::string CellWords(const SweepLine& line) {
   const std::string cell = JoinedOf(
@@ -150,7 +150,7 @@ class SweepMerger {
   MergedSweep out_;
   std::string sweep_;
   std::optional<Place> first_;
-  std::map<Cell, KnownCell> cells_;
+  std::map<CellLabels, KnownCell> cells_;
   std::map<std::pair<std::pair<uint64_t, size_t>, uint64_t>, Run> runs_;  // by cell, seed
   std::optional<ShardMark> first_mark_;
   std::optional<Place> first_marked_;

@@ -44,6 +44,13 @@ struct ClusterSetup {
   Now start = {Instant{1000 * 1000000ll}, WallTime{1700000000 * 1000000ll}};
 };
 
+// The default setup with the rules of that name.
+inline ClusterSetup With(std::string_view rules) {
+  ClusterSetup setup;
+  setup.rules = RulesNamed(rules);
+  return setup;
+}
+
 class Cluster {
  public:
   using Edit = std::function<void(Message*)>;

@@ -17,12 +17,6 @@
 namespace gossamer {
 namespace {
 
-ClusterSetup With(std::string_view rules) {
-  ClusterSetup setup;
-  setup.rules = RulesNamed(rules);
-  return setup;
-}
-
 // Me ("m") and a primary "b".
 class ClusterNodeTest : public testing::Test {
  protected:

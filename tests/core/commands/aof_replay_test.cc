@@ -8,7 +8,7 @@
 namespace gossamer {
 namespace {
 
-std::string Command(const std::vector<std::string>& words) {
+std::string Encoded(const std::vector<std::string>& words) {
   std::string out = "*" + std::to_string(words.size()) + "\r\n";
   for (const std::string& word : words) {
     out += "$" + std::to_string(word.size()) + "\r\n" + word + "\r\n";
@@ -17,9 +17,9 @@ std::string Command(const std::vector<std::string>& words) {
 }
 
 TEST(AofReplay, RunsCommandsInWhateverPiecesTheyCome) {
-  const std::string file = Command({"SELECT", "3"}) + "#TS:1700000000\r\n" +
-                           Command({"SET", "a", std::string(1000, 'x')}) +
-                           Command({"RPUSH", "l", "1", "2"}) + Command({"PING"});
+  const std::string file = Encoded({"SELECT", "3"}) + "#TS:1700000000\r\n" +
+                           Encoded({"SET", "a", std::string(1000, 'x')}) +
+                           Encoded({"RPUSH", "l", "1", "2"}) + Encoded({"PING"});
   for (const size_t piece : {size_t{1}, size_t{7}, file.size()}) {
     CommandRig rig;
     AofReplay replay(&rig.data, &rig);
@@ -36,14 +36,14 @@ TEST(AofReplay, RunsCommandsInWhateverPiecesTheyCome) {
 }
 
 TEST(AofReplay, SaysUpToWhereTheFileIsGood) {
-  const std::string good = Command({"SET", "a", "1"});
-  const std::string open = Command({"MULTI"}) + Command({"INCR", "a"});
+  const std::string good = Encoded({"SET", "a", "1"});
+  const std::string open = Encoded({"MULTI"}) + Encoded({"INCR", "a"});
   CommandRig rig;
   AofReplay replay(&rig.data, &rig);
   ASSERT_TRUE(replay.Feed(good + open + "*3\r\n$3\r\nSE").ok());
   EXPECT_EQ(replay.whole_bytes(), good.size());
   EXPECT_EQ(rig("GET a"), "\"1\"");
-  ASSERT_TRUE(replay.Feed("T\r\n$1\r\nb\r\n$1\r\n2\r\n" + Command({"EXEC"})).ok());
+  ASSERT_TRUE(replay.Feed("T\r\n$1\r\nb\r\n$1\r\n2\r\n" + Encoded({"EXEC"})).ok());
   EXPECT_EQ(rig("MGET a b"), R"(["2", "2"])");
 }
 
@@ -51,26 +51,26 @@ TEST(AofReplay, KeepsKeysWhoseTimeIsOverForTheCommandsThatFollow) {
   CommandRig rig;
   AofReplay replay(&rig.data, &rig);
   ASSERT_TRUE(
-      replay.Feed(Command({"SET", "a", "1", "PXAT", "5000"}) + Command({"PERSIST", "a"})).ok());
+      replay.Feed(Encoded({"SET", "a", "1", "PXAT", "5000"}) + Encoded({"PERSIST", "a"})).ok());
   EXPECT_EQ(rig("GET a"), "\"1\"");
 }
 
 TEST(AofReplay, NamesWhatCannotBeRead) {
-  const std::string good = Command({"SET", "a", "1"});
+  const std::string good = Encoded({"SET", "a", "1"});
   CommandRig rig;
   AofReplay first(&rig.data, &rig);
   EXPECT_EQ(first.Feed(good + "*1\r\nbad").message(), "byte 27: no command: expected '$', got 'b'");
   AofReplay second(&rig.data, &rig);
-  EXPECT_EQ(second.Feed(good + Command({"NONSENSE"})).message(),
+  EXPECT_EQ(second.Feed(good + Encoded({"NONSENSE"})).message(),
             "byte 27: unknown command 'NONSENSE'");
 }
 
 TEST(AofReplay, TransactionsHaveNoLimit) {
-  std::string file = Command({"MULTI"});
-  for (int i = 0; i < 70'000; ++i) file += Command({"INCR", "a"});
+  std::string file = Encoded({"MULTI"});
+  for (int i = 0; i < 70'000; ++i) file += Encoded({"INCR", "a"});
   CommandRig rig;
   AofReplay replay(&rig.data, &rig);
-  ASSERT_TRUE(replay.Feed(file + Command({"EXEC"})).ok());
+  ASSERT_TRUE(replay.Feed(file + Encoded({"EXEC"})).ok());
   EXPECT_EQ(rig("GET a"), "\"70000\"");
 }
 

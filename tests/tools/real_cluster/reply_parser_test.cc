@@ -5,24 +5,25 @@
 namespace gossamer::real {
 namespace {
 
-using Kind = Reply::Kind;
+using ReplyKind = Reply::Kind;
 using Result = ReplyParser::Result;
 
-Reply Text(Kind kind, std::string text) { return {kind, std::move(text), 0, {}}; }
-Reply Integer(int64_t value) { return {Kind::kInteger, "", value, {}}; }
+Reply Text(ReplyKind kind, std::string text) { return {kind, std::move(text), 0, {}}; }
+Reply Integer(int64_t value) { return {ReplyKind::kInteger, "", value, {}}; }
 
 TEST(ReplyParser, ReadsRepliesInPiecesOfAnySize) {
   const std::string bytes =
       "+PONG\r\n$5\r\na\r\nbc\r\n$-1\r\n*3\r\n:-7\r\n-ERR no\r\n*1\r\n$0\r\n\r\n*-1\r\n";
-  const std::vector<Reply> expected = {Text(Kind::kSimple, "PONG"),
-                                       Text(Kind::kBulk, "a\r\nbc"),
-                                       Reply(),
-                                       {Kind::kArray,
-                                        "",
-                                        0,
-                                        {Integer(-7), Text(Kind::kError, "ERR no"),
-                                         Reply{Kind::kArray, "", 0, {Text(Kind::kBulk, "")}}}},
-                                       Reply()};
+  const std::vector<Reply> expected = {
+      Text(ReplyKind::kSimple, "PONG"),
+      Text(ReplyKind::kBulk, "a\r\nbc"),
+      Reply(),
+      {ReplyKind::kArray,
+       "",
+       0,
+       {Integer(-7), Text(ReplyKind::kError, "ERR no"),
+        Reply{ReplyKind::kArray, "", 0, {Text(ReplyKind::kBulk, "")}}}},
+      Reply()};
   for (size_t piece = 1; piece <= bytes.size(); ++piece) {
     ReplyParser parser;
     std::vector<Reply> replies;

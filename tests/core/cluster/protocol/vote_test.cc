@@ -18,12 +18,6 @@
 namespace gossamer {
 namespace {
 
-ClusterSetup With(std::string_view rules) {
-  ClusterSetup setup;
-  setup.rules = RulesNamed(rules);
-  return setup;
-}
-
 // I am "m", a voting primary. "a" is FAIL, "r" its replica and candidate.
 class VoterTest : public testing::Test {
  protected:
