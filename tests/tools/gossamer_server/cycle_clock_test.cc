@@ -5,16 +5,25 @@
 namespace gossamer::server {
 namespace {
 
-// However long the machine has been up, and however soon after the start.
+struct Reading {
+  Instant time = SampleClocks().mono;
+  uint64_t ticks = CycleClock::Ticks();
+};
+
+// However long the machine has been up, and however soon after the start. The clock's own readings
+// lie between those of the test, so the bounds hold wherever the process is descheduled.
 TEST(CycleClock, KnowsItsPaceAfterAFewMilliseconds) {
+  const Reading before_start;
   CycleClock clock;
-  const Instant began = SampleClocks().mono;
-  const uint64_t first = CycleClock::Ticks();
-  Instant now = began;
-  while (now < began + Micros(1900)) now = SampleClocks().mono;
-  const uint64_t ticks = CycleClock::Ticks() - first;
+  const Reading after_start;
+  while (SampleClocks().mono < after_start.time + Micros(1900)) continue;
+  const Reading before_adjust;
   clock.Adjust();
-  EXPECT_NEAR(static_cast<double>(clock.TicksOf(now - began)) / static_cast<double>(ticks), 1, 0.3);
+  const Reading after_adjust;
+  EXPECT_GE(clock.TicksOf(after_adjust.time - before_start.time + Micros(1)),
+            before_adjust.ticks - after_start.ticks);
+  EXPECT_LE(clock.TicksOf(before_adjust.time - after_start.time),
+            after_adjust.ticks - before_start.ticks);
 }
 
 TEST(CycleClock, BothWaysOfReadingTimeAgree) {

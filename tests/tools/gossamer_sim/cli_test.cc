@@ -219,23 +219,19 @@ TEST_F(CliTest, AnInterruptEndsCleanlyWithWhatIsKnown) {
   const std::string file = Scenario(
       "endless", "duration: 30d\nexpect:\n  - {event: fail-set, about: live, never: true}\n");
   const fs::path out = directory_ / "interrupted";
-  // The first line says that the signal will be caught; on a busy machine the run itself may start
-  // later.
-  for (const char* delay : {"0.2", "1", "5"}) {
-    const std::string script = std::string("sh -c '") + GOSSAMER_SIM_PROGRAM + " run " + file +
-                               " > " + out.string() + " 2> /dev/null & run=$!; while [ ! -s " +
-                               out.string() + " ]; do sleep 0.05; done; sleep " + delay +
-                               "; kill -INT $run; wait $run'";
-    const int status = std::system(script.c_str());
-    ASSERT_TRUE(WIFEXITED(status));
-    EXPECT_EQ(WEXITSTATUS(status), 130);
-    const std::string text = ReadFile(out);
-    fs::remove(out);
-    if (text.find("Digest: ") == std::string::npos) continue;
-    EXPECT_THAT(text, HasSubstr("ended early: interrupted"));
-    return;
-  }
-  FAIL() << "no report after an interrupt";
+  // The first line says that the signal will be caught. A fifth of a second of processor time
+  // later the run has begun, however busy the machine is.
+  const std::string ticks = "$(cut -d\" \" -f14 /proc/$run/stat)";
+  const std::string script = std::string("sh -c '") + GOSSAMER_SIM_PROGRAM + " run " + file +
+                             " > " + out.string() + " 2> /dev/null & run=$!; while [ ! -s " +
+                             out.string() + " ]; do sleep 0.05; done; begun=$((" + ticks +
+                             " + 20)); while [ " + ticks +
+                             " -lt $begun ]; do sleep 0.05; done; kill -INT $run; wait $run'";
+  const int status = std::system(script.c_str());
+  ASSERT_TRUE(WIFEXITED(status));
+  EXPECT_EQ(WEXITSTATUS(status), 130);
+  EXPECT_THAT(ReadFile(out), HasSubstr("Digest: "));
+  EXPECT_THAT(ReadFile(out), HasSubstr("ended early: interrupted"));
 }
 
 TEST_F(CliTest, EventsAreJsonLines) {
