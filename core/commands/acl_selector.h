@@ -27,7 +27,7 @@ struct KeyRights {
 class AclSelector {
  public:
   // It allows no command and no key, and all databases. `table` outlives it.
-  AclSelector(const CommandTable* table, bool all_channels);
+  AclSelector(const class CommandTable* table, bool all_channels);
 
   // Returns why the rule is refused, or nothing.
   std::string_view Apply(std::string_view rule);
@@ -65,7 +65,7 @@ class AclSelector {
   std::string_view AllowFirstArgument(std::string_view name);
   void SetCommand(const Command& command, bool allowed);
 
-  const CommandTable* table_;
+  const class CommandTable* table_;
   // The rules for commands begin with +@all or -@all. Those that a later one outdates are gone.
   bool from_all_commands_ = false;
   std::vector<std::string> command_rules_;

@@ -50,7 +50,7 @@ class AclUsers {
   using ByName = std::map<std::string, std::shared_ptr<AclUser>, std::less<>>;
 
   // The default user may do everything and needs no password. `table` outlives this.
-  explicit AclUsers(const CommandTable* table);
+  explicit AclUsers(const class CommandTable* table);
   AclUsers(const AclUsers&) = delete;
   AclUsers& operator=(const AclUsers&) = delete;
 
@@ -87,7 +87,7 @@ class AclUsers {
   std::string_view AddSelector(std::string_view rules, AclUser* user) const;
   void Store(AclUser user);
 
-  const CommandTable* table_;
+  const class CommandTable* table_;
   bool all_channels_ = false;
   bool default_defined_ = false;
   ByName users_;

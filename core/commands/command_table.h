@@ -20,6 +20,8 @@ namespace gossamer {
 // By the old name, in lower case, stands the new one; if it is empty, nobody may call the command.
 using Renames = std::map<std::string, std::string, std::less<>>;
 
+// Headers write `class CommandTable`: the function of the same name in
+// core/cluster/command/command_table.h hides the class in a program that includes both.
 class CommandTable {
  public:
   explicit CommandTable(const Renames& renamed);

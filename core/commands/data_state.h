@@ -210,7 +210,7 @@ struct DataState {
   KeyTracking tracking{&keys};
   Subscriptions subscriptions;
   ScriptingState scripting;
-  CommandTable commands;
+  class CommandTable commands;
   AclUsers users{&commands};
   AclLog acl_log;
   DataOptions options;
