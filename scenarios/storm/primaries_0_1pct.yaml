@@ -1,4 +1,5 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
+# ctest-labels: slow
 # ctest-timeout: 1200
 # 1000 shards of one primary and one replica. One primary (0.1 %) dies and its replica must take
 # over.

@@ -1,4 +1,5 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
+# ctest-labels: slow
 # ctest-timeout: 1200
 # 1000 shards of one primary and one replica. 100 primaries (10 %) die, all at one instant; their
 # replicas must take over.

@@ -1,4 +1,5 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
+# ctest-labels: large
 # ctest-timeout: 1200
 # 1998 nodes in 666 shards of three. Ten per cent of all nodes (200) die at one instant, about 67 of
 # them primaries, but no shard loses its last node: every slot must be served again.

@@ -67,3 +67,4 @@ gossamer_layer(sim_report
     gossamer::sim_text
     nlohmann_json::nlohmann_json
   PRIVATE_DEPS absl::strings absl::str_format)
+gossamer_cold(gossamer_sim_report)

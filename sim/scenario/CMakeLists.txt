@@ -64,3 +64,4 @@ gossamer_layer(sim_scenario
     zones.h
   DEPS gossamer::base gossamer::cluster gossamer::sim_text nlohmann_json::nlohmann_json
   PRIVATE_DEPS yaml-cpp::yaml-cpp)
+gossamer_cold(gossamer_sim_scenario)

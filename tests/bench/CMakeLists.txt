@@ -22,12 +22,14 @@ if(GOSSAMER_NS3_LIBRARY AND GOSSAMER_SIMGRID_LIBRARY)
 endif()
 
 gossamer_bench(run
-  SOURCES run_bench.cc
-  DEPS gossamer::sim_model)
+  SOURCES run_bench.cc allocations.cc allocations.h
+  DEPS gossamer::sim_model
+  TEST_ARGS --benchmark_filter=/100/)
 
 gossamer_bench(fuzz
-  SOURCES fuzz_bench.cc
-  DEPS gossamer::sim_fuzz)
+  SOURCES fuzz_bench.cc allocations.cc allocations.h
+  DEPS gossamer::sim_fuzz
+  TEST_ARGS --benchmark_filter=/6)
 
 gossamer_bench(gossip
   SOURCES gossip_bench.cc
@@ -35,5 +37,14 @@ gossamer_bench(gossip
 
 # Writes the simulator's CPU presets.
 gossamer_bench(costs NO_MAIN
-  SOURCES costs_bench.cc close_rig.cc close_rig.h costs_rig.cc costs_rig.h measured_host.cc measured_host.h
-  DEPS gossamer_server_tool gossamer_real_cluster gossamer::sim_model)
+  SOURCES costs_bench.cc close_rig.cc close_rig.h costs_rig.cc costs_rig.h loopback.h measured_host.cc measured_host.h
+  DEPS gossamer_server_tool gossamer_real_cluster gossamer::sim_model
+  TEST_ARGS --dry-run)
+
+# One load of each kind; needs the Debian packages redis-server, redis-tools and openssl. dev_commands_test runs the other scripts.
+if(GOSSAMER_BENCH AND GOSSAMER_TESTS)
+  gossamer_add_ctest(bench_server
+    COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/server_bench.py" $<TARGET_FILE:gossamer-server> --rounds 1
+      --only "^(SET|GET in TLS|MGET of 10|EVAL|XADD), .*pipeline 16$|^mix"
+    LABELS bench)
+endif()

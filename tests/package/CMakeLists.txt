@@ -1,12 +1,20 @@
-# What is installed and packaged, as others use it. Instrumented libraries would need instrumented consumers.
+# Installation, as users do it. Instrumented libraries would need instrumented consumers.
 if(NOT TARGET gossamer-sim OR GOSSAMER_SANITIZE OR GOSSAMER_COVERAGE OR GOSSAMER_FUZZ)
   return()
 endif()
 
-foreach(what install deb)
-  gossamer_add_ctest(package_${what}
-    COMMAND "${CMAKE_COMMAND}" -D "WHAT=${what}" -D "BUILD=${PROJECT_BINARY_DIR}" -D "SOURCE=${PROJECT_SOURCE_DIR}"
-      -D "WORK=${PROJECT_BINARY_DIR}/gen/package_${what}" -D "COMPILER=${CMAKE_CXX_COMPILER}"
-      -P "${CMAKE_CURRENT_SOURCE_DIR}/package_test.cmake"
-    LABELS tools TIMEOUT 300)
-endforeach()
+# gossamer_package_test(<name> <test class> <label>...)
+function(gossamer_package_test name class)
+  gossamer_add_ctest(package_${name}
+    COMMAND "${CMAKE_COMMAND}" -E env "CXX=${CMAKE_CXX_COMPILER}"
+      "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/package_test.py" "${PROJECT_BINARY_DIR}" ${class}
+    LABELS tools ${ARGN} TIMEOUT 3600)
+endfunction()
+
+gossamer_package_test(install Install)
+gossamer_package_test(deb DebianPackages)
+gossamer_package_test(subproject Subproject)
+# These compile the last commit from scratch.
+gossamer_package_test(git_clone GitClone slow)
+gossamer_package_test(fetch_content FetchContent slow)
+set_tests_properties(package_git_clone package_fetch_content PROPERTIES RUN_SERIAL ON)

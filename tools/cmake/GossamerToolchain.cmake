@@ -4,10 +4,15 @@ set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
-set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+if(PROJECT_IS_TOP_LEVEL)
+  set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+endif()
 set(CMAKE_LINK_DEPENDS_NO_SHARED ON)
-set(CMAKE_VERIFY_INTERFACE_HEADER_SETS ON)
+set(CMAKE_VERIFY_INTERFACE_HEADER_SETS ${GOSSAMER_TESTS})
 set(CMAKE_UNITY_BUILD ${GOSSAMER_UNITY})
+# Each batch reads our headers and instantiates the same templates again, which takes two seconds or more. Larger batches
+# save little more, and make the build after a one-line change slow.
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 20)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
 set(CMAKE_ARCHIVE_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/lib")
 
@@ -68,7 +73,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     -Wduplicated-branches
     -Wduplicated-cond
     # False positives of g++ 12 inside std::string at -O2 (GCC bug 105651).
-    -Wno-restrict -Wno-array-bounds -Wno-stringop-overflow)
+    -Wno-restrict -Wno-array-bounds -Wno-stringop-overflow
+    # No garbage collection in the compiler below 1 GiB, which saves a twentieth of its time.
+    --param=ggc-min-heapsize=1048576)
 else()
   target_compile_options(gossamer_flags INTERFACE
     -Wshadow
@@ -85,8 +92,8 @@ endif()
 if(GOSSAMER_X86_LEVEL AND CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64)$")
   target_compile_options(gossamer_flags INTERFACE "-march=${GOSSAMER_X86_LEVEL}")
 endif()
-# A cross compiler finds only the linker that came with it.
-if(GOSSAMER_LINKER_FLAG AND NOT CMAKE_CROSSCOMPILING)
+# A cross compiler finds only the linker that came with it. A project that includes this one would inherit the option.
+if(GOSSAMER_LINKER_FLAG AND NOT CMAKE_CROSSCOMPILING AND PROJECT_IS_TOP_LEVEL)
   target_link_options(gossamer_flags INTERFACE "${GOSSAMER_LINKER_FLAG}")
 endif()
 

@@ -74,6 +74,7 @@ target_include_directories(gossamer_server_tool PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(gossamer_server_tool
   PUBLIC gossamer::cluster gossamer::commands gossamer::storage gossamer_asio gossamer_input_log
   PRIVATE gossamer_flags absl::statusor absl::failure_signal_handler absl::symbolize OpenSSL::SSL)
+gossamer_reuse_pch(gossamer_server_tool)
 
 gossamer_program(gossamer-server SOURCES main.cc DEPS gossamer_server_tool)
 target_compile_definitions(gossamer-server PRIVATE "GOSSAMER_VERSION=\"${PROJECT_VERSION}\"")

@@ -9,20 +9,16 @@ add_custom_target(gossamer_build_id
 # What other programs and tests share with the command line: running many seeds, reading scenario files.
 add_library(gossamer_sim_tool STATIC
   "${build_id}"
-  arguments.h
   build_info.cc
   build_info.h
   exit_code.cc
   exit_code.h
-  fuzz_arguments.h
-  new_arguments.h
   progress.cc
   progress.h
   run_pool.cc
   run_pool.h
   scenario_file.cc
   scenario_file.h
-  study_arguments.h
   thread_crew.cc
   thread_crew.h)
 add_dependencies(gossamer_sim_tool gossamer_build_id)
@@ -31,23 +27,33 @@ target_compile_definitions(gossamer_sim_tool PRIVATE "GOSSAMER_VERSION=\"${PROJE
 target_link_libraries(gossamer_sim_tool PUBLIC gossamer::sim Threads::Threads PRIVATE gossamer_flags)
 gossamer_reuse_pch(gossamer_sim_tool)
 
+# The command line. These are the only sources that include CLI11, so that it is compiled once.
+add_library(gossamer_sim_arguments STATIC
+  arguments.cc arguments.h
+  command_line.cc command_line.h
+  completion.cc completion.h
+  fuzz_arguments.cc fuzz_arguments.h
+  help.cc help.h
+  man_page.cc man_page.h
+  new_arguments.cc new_arguments.h
+  real_arguments.cc real_arguments.h
+  study_arguments.cc study_arguments.h)
+target_link_libraries(gossamer_sim_arguments
+  PUBLIC gossamer_sim_tool gossamer_sweep gossamer_real_cluster PRIVATE gossamer_flags CLI11::CLI11)
+gossamer_reuse_pch(gossamer_sim_arguments)
+gossamer_cold(gossamer_sim_arguments)
+
 gossamer_program(gossamer-sim
   SOURCES
-    arguments.cc
     check_command.cc
     command_files.cc
     command_files.h
-    command_line.cc
-    command_line.h
     commands.h
     compare_command.cc
-    completion.cc
-    completion.h
     diff_command.cc
     digests_command.cc
     explain_command.cc
     fidelity_command.cc
-    fuzz_arguments.cc
     fuzz_block.cc
     fuzz_block.h
     fuzz_campaign.cc
@@ -61,8 +67,6 @@ gossamer_program(gossamer-sim
     fuzz_report.h
     file_spool.cc
     file_spool.h
-    help.cc
-    help.h
     incident_scenario.cc
     incident_scenario.h
     input_ring.cc
@@ -71,14 +75,9 @@ gossamer_program(gossamer-sim
     load_errors.cc
     load_errors.h
     main.cc
-    man_page.cc
-    man_page.h
     merge_command.cc
-    new_arguments.cc
     new_command.cc
     plot_command.cc
-    real_arguments.cc
-    real_arguments.h
     real_command.cc
     replay_command.cc
     replay_node_command.cc
@@ -92,13 +91,13 @@ gossamer_program(gossamer-sim
     schema_command.cc
     seed_runs.cc
     seed_runs.h
-    study_arguments.cc
     shrink_command.cc
     sweep_command.cc
     sweep_report.cc
     sweep_report.h
-  DEPS gossamer_sim_tool gossamer_sweep gossamer_fidelity gossamer_real_cluster gossamer_input_log absl::time
-    CLI11::CLI11 nlohmann_json::nlohmann_json)
+  DEPS gossamer_sim_arguments gossamer_sim_tool gossamer_sweep gossamer_fidelity gossamer_real_cluster gossamer_input_log
+    absl::time nlohmann_json::nlohmann_json)
+gossamer_cold(gossamer-sim)
 
 # The man page and the shells' completions, from the program's own description of its command line.
 set(man "${PROJECT_BINARY_DIR}/share/man/man1")

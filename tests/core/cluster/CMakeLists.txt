@@ -2,6 +2,8 @@
 add_library(gossamer_cluster_fixture STATIC cluster_fixture.cc cluster_fixture.h resp_text.h)
 add_library(gossamer::cluster_fixture ALIAS gossamer_cluster_fixture)
 target_link_libraries(gossamer_cluster_fixture PUBLIC gossamer::cluster PRIVATE gossamer_flags)
+gossamer_reuse_pch(gossamer_cluster_fixture)
+gossamer_cold(gossamer_cluster_fixture)
 
 gossamer_test(nodes_conf_test
   SOURCES text/nodes_conf_test.cc

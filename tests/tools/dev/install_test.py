@@ -1,4 +1,4 @@
-"""tools/dev when packages cannot be installed: it stops before it builds, with apt's words and what mends it.
+"""tools/dev when packages cannot be installed: it stops before it builds, with apt's error and the remedy.
 
 install_test.py, from the repository's root. apt-get, dpkg-query and cmake are stand-ins in a directory of their own, so
 nothing is installed or built.
@@ -69,8 +69,8 @@ class InstallTest(unittest.TestCase):
         return subprocess.run(["tools/dev", *words], env={**os.environ, "GOSSAMER_INSTALL": "yes", "PATH": path, **environment},
                               stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, check=False)
 
-    def test_every_failure_is_told_in_apts_words_with_what_mends_it(self):
-        for name, (words, mends) in FAILURES.items():
+    def test_every_failure_is_reported_with_apts_error_and_the_remedy(self):
+        for name, (words, remedy) in FAILURES.items():
             with self.subTest(name):
                 self.apt_says(words)
                 done = self.dev("test")
@@ -79,7 +79,7 @@ class InstallTest(unittest.TestCase):
                 for line in words.splitlines():
                     if line.startswith(("E:", "W:", " ")):
                         self.assertIn(line, done.stderr)
-                self.assertRegex(done.stderr, rf"This mends it:\n  (sudo )?{mends}")
+                self.assertRegex(done.stderr, rf"To fix this, run:\n  (sudo )?{remedy}")
 
     def test_every_command_stops(self):
         self.apt_says("E: no")

@@ -34,7 +34,8 @@ foreach(mode promised beyond)
   endif()
   gossamer_add_ctest(fuzz_campaign_${mode}
     COMMAND gossamer-sim fuzz --quiet ${wishes} --jobs 2 --findings "${CMAKE_CURRENT_BINARY_DIR}/findings"
-    DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS scenario TIMEOUT 300)
+    DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS scenario large TIMEOUT 300)
+  set_tests_properties(fuzz_campaign_${mode} PROPERTIES PROCESSORS 2)
 endforeach()
 
 gossamer_test(transports_test
@@ -61,22 +62,25 @@ gossamer_test(death_modes_test
   TIMEOUT 120
   DATA)
 
-# Stored digests, in every transport, on several threads and in a process whose environment differs. The storms take minutes.
-# Under sanitizers the transport that runs most of the code stands for all.
-set(small 300)
+# Stored digests, in every transport, on several threads and in a process whose environment differs. The storms take minutes,
+# and so do medium clusters whose messages are encoded. Under sanitizers the transport that runs most of the code stands for all.
 set(transports typed wire shadow)
 if(GOSSAMER_SANITIZE)
-  set(small 40)
   set(transports wire)
 endif()
 set(digests gossamer-sim digests --quiet --check scenarios/digests.txt)
 if(EXISTS "${PROJECT_SOURCE_DIR}/scenarios/digests.txt")
   foreach(transport IN LISTS transports)
+    set(small 40)
+    if(transport STREQUAL typed)
+      set(small 300)
+    endif()
+    math(EXPR larger "${small} + 1")
     gossamer_add_ctest(digests_${transport}
       COMMAND ${digests} --transport ${transport} --max-nodes ${small}
       DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS determinism TIMEOUT 300)
     gossamer_add_ctest(digests_storms_${transport}
-      COMMAND ${digests} --transport ${transport} --min-nodes 301
+      COMMAND ${digests} --transport ${transport} --min-nodes ${larger}
       DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS determinism slow TIMEOUT 7200)
   endforeach()
   foreach(threads 2 3 8)

@@ -1,0 +1,181 @@
+"""Every way to install Gossamer that BUILD.md shows gives a simulator that runs a scenario outside the checkout.
+
+package_test.py <build directory> [unittest arguments]; CXX names the compiler. Nothing is installed on the machine.
+"""
+
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+
+SOURCE = pathlib.Path(__file__).resolve().parents[2]
+RELEASED = SOURCE / "tests/released"
+CONSUMER = RELEASED / "358e2e1/consumer"
+QUICKSTART = "share/gossamer/scenarios/quickstart.yaml"
+SIMULATOR_FILES = (
+    "bin/gossamer-sim", "share/man/man1/gossamer-sim.1", "share/bash-completion/completions/gossamer-sim",
+    "share/zsh/vendor-completions/_gossamer-sim", "share/fish/vendor_completions.d/gossamer-sim.fish",
+    "share/gossamer/schema/scenario.schema.json", "share/gossamer/wireshark/cluster_bus.lua", "share/gossamer/many_machines/slurm.sh",
+    QUICKSTART, "share/doc/gossamer/copyright", "share/doc/gossamer/copyright.uplot", "share/doc/gossamer/copyright.lua")
+SERVER_FILES = ("bin/gossamer-server", "bin/gossamer-backup", "lib/systemd/system/gossamer-server.service",
+                "share/doc/gossamer-server/copyright", "share/doc/gossamer-server/copyright.lua")
+HEADERS_PROJECT = """cmake_minimum_required(VERSION 3.25)
+project(headers LANGUAGES CXX)
+find_package(gossamer 0.1 REQUIRED CONFIG)
+add_library(headers OBJECT headers.cc)
+target_link_libraries(headers PRIVATE gossamer::sim)
+"""
+build = pathlib.Path()
+
+
+def quickstart_digest(source):
+    return re.search(r"^quickstart\.yaml 1 (\w+)$", (source / "scenarios/digests.txt").read_text(), re.MULTILINE)[1]
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        directory = tempfile.TemporaryDirectory()
+        self.addCleanup(directory.cleanup)
+        self.work = pathlib.Path(directory.name)
+        self.prefix = self.work / "prefix"
+
+    def run_program(self, *arguments, expected=0, cwd=None):
+        done = subprocess.run(arguments, cwd=cwd or self.work, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+        self.assertEqual(done.returncode, expected, f"{' '.join(map(str, arguments))}\n{done.stdout}")
+        return done.stdout
+
+    def assert_files(self, root, files):
+        self.assertEqual([file for file in files if not (root / file).is_file()], [], f"missing in {root}")
+
+    def assert_simulator_works(self, prefix, digest):
+        self.assert_files(prefix, SIMULATOR_FILES)
+        out = self.run_program(prefix / "bin/gossamer-sim", "run", prefix / QUICKSTART, "--seed", "1", "--html", "report.html")
+        self.assertIn(f"Digest: {digest}\n", out)
+        self.assertIn("quickstart", (self.work / "report.html").read_text())
+
+    def build_project(self, source, *options):
+        """Returns its build directory."""
+        directory = self.work / f"{source.name}-build"
+        self.run_program("cmake", "-G", "Ninja", "-S", source, "-B", directory, *options)
+        self.run_program("cmake", "--build", directory)
+        return directory
+
+    def last_commit(self):
+        """Returns this repository's URL and the commit that is checked out."""
+        if not (SOURCE / ".git").exists():
+            self.skipTest("the sources are not a git repository")
+        return SOURCE.as_uri(), self.run_program("git", "rev-parse", "HEAD", cwd=SOURCE).strip()
+
+    def make_parent(self):
+        parent = pathlib.Path(shutil.copytree(SOURCE / "tests/package/parent", self.work / "parent"))
+        shutil.copy(CONSUMER / "run_scenario.cc", parent)
+        shutil.copy(SOURCE / "scenarios/quickstart.yaml", parent)
+        return parent
+
+
+class Install(Case):
+    def setUp(self):
+        super().setUp()
+        self.run_program("cmake", "--install", build, "--prefix", self.prefix)
+
+    def test_simulator(self):
+        self.assert_simulator_works(self.prefix, quickstart_digest(SOURCE))
+
+    def test_programs_written_against_a_release(self):
+        programs = self.build_project(CONSUMER, f"-DCMAKE_PREFIX_PATH={self.prefix}")
+        self.assertEqual(self.run_program(programs / "host_a_node"), (CONSUMER / "expected.txt").read_text())
+        self.assertEqual(self.run_program(programs / "run_scenario", self.prefix / QUICKSTART).strip(), quickstart_digest(SOURCE))
+
+    def test_headers_of_every_release_compile(self):
+        lists = sorted(RELEASED.glob("*/headers.txt"))
+        self.assertGreaterEqual(len(lists), 2)
+        headers = {header for file in lists for header in file.read_text().split()}
+        headers |= set(re.findall(r"^[^#\s]+", (SOURCE / "tools/cmake/moved_headers.txt").read_text(), re.MULTILINE))
+        self.assert_files(self.prefix / "include/gossamer", headers)
+        project = self.work / "headers"
+        project.mkdir()
+        (project / "CMakeLists.txt").write_text(HEADERS_PROJECT)
+        (project / "headers.cc").write_text("".join(f'#include "{header}"\n' for header in sorted(headers)))
+        self.build_project(project, f"-DCMAKE_PREFIX_PATH={self.prefix}")
+
+
+class DebianPackages(Case):
+    def test_packages(self):
+        self.run_program("cpack", "--config", build / "CPackConfig.cmake", "-B", self.work)
+        packages = {file.name.split("_")[0]: file for file in self.work.glob("*.deb")}
+        self.assertEqual(packages.keys(), {"gossamer", "gossamer-server", "libgossamer-dev"})
+        # Fails if a dependency does not exist.
+        self.run_program("apt-get", "install", "--simulate", "--no-install-recommends", "--allow-downgrades", *packages.values())
+        for name, file in packages.items():
+            self.run_program("dpkg-deb", "--extract", file, self.work / name)
+
+        fields = self.run_program("dpkg-deb", "--field", packages["gossamer"], "Version", "Depends")
+        self.assertRegex(fields, r"Version: \d+\.\d+\.\d+.*\nDepends: .*libc6")
+        self.assert_simulator_works(self.work / "gossamer/usr", quickstart_digest(SOURCE))
+
+        depends = self.run_program("dpkg-deb", "--field", packages["gossamer-server"], "Depends")
+        self.assertIn("adduser", depends)
+        self.assertIn("libssl3", depends)
+        self.run_program("dpkg-deb", "--control", packages["gossamer-server"], self.work / "control")
+        self.assert_files(self.work / "control", ("postinst", "prerm", "postrm"))
+        server = self.work / "gossamer-server/usr"
+        self.assert_files(server, SERVER_FILES)
+        # The first error is the directive after the packaged file, so the file itself has none.
+        self.assertIn("nosuch", self.run_program(server / "bin/gossamer-server", server / "share/gossamer-server/server.conf",
+                                                 "--nosuch", "1", expected=2))
+
+        self.assert_files(self.work / "libgossamer-dev/usr", ["include/gossamer/sim/model/world.h"])
+
+
+class Subproject(Case):
+    def test_parent_keeps_its_own_settings_and_gets_no_tests(self):
+        directory = self.work / "build"
+        self.run_program("cmake", "-G", "Ninja", "-S", self.make_parent(), "-B", directory, "-DURL=unused",
+                         f"-DFETCHCONTENT_SOURCE_DIR_GOSSAMER={SOURCE}")
+        self.assertIn("Total Tests: 1\n", self.run_program("ctest", "--test-dir", directory, "-N"))
+        commands = self.run_program("ninja", "-C", directory, "-t", "commands")
+        self.assertIn("bin/gossamer-sim", commands)
+        self.assertNotIn(f"{SOURCE}/tests/", commands)
+        self.assertNotRegex(commands, "gtest|benchmark|-Werror|-fuse-ld")
+        self.assertIn("CMAKE_BUILD_TYPE:STRING=\n", (directory / "CMakeCache.txt").read_text())
+        self.assertFalse((directory / "CPackConfig.cmake").exists())
+
+
+class GitClone(Case):
+    def test_install_from_a_clone(self):
+        url, commit = self.last_commit()
+        clone = self.work / "gossamer"
+        self.run_program("git", "clone", url, clone)
+        self.run_program("git", "checkout", commit, cwd=clone)
+        digest = quickstart_digest(clone)
+        self.run_program("cmake", "--preset", "release", cwd=clone)
+        self.run_program("cmake", "--build", "build/release", "--target", "installed", cwd=clone)
+        self.run_program("cmake", "--install", "build/release", "--prefix", self.prefix, cwd=clone)
+        shutil.rmtree(clone)
+        self.assert_simulator_works(self.prefix, digest)
+        self.assert_files(self.prefix, SERVER_FILES)
+
+
+class FetchContent(Case):
+    def test_fetch_into_another_project(self):
+        url, commit = self.last_commit()
+        parent = self.make_parent()
+        directory = self.build_project(parent, "-DCMAKE_BUILD_TYPE=Release", f"-DURL={url}", f"-DCOMMIT={commit}")
+        digest = quickstart_digest(directory / "_deps/gossamer-src")
+        self.assertEqual(sorted(os.listdir(directory / "_deps/gossamer-build/bin")), ["gossamer-server", "gossamer-sim"])
+        shutil.rmtree(directory / "_deps/gossamer-src")
+        tests = self.run_program("ctest", "--test-dir", directory, "--verbose")
+        self.assertIn("0 tests failed out of 1\n", tests)
+        self.assertIn(f"Digest: {digest}\n", tests)
+        self.run_program("cmake", "--install", directory, "--prefix", self.prefix)
+        self.assertEqual([file.name for file in self.prefix.rglob("*") if file.is_file()], ["run_scenario"])
+        self.assertEqual(self.run_program(self.prefix / "bin/run_scenario", parent / "quickstart.yaml").strip(), digest)
+
+
+if __name__ == "__main__":
+    build = pathlib.Path(sys.argv.pop(1)).resolve()
+    unittest.main(verbosity=2)

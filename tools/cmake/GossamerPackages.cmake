@@ -1,0 +1,54 @@
+# The Debian packages that CPack makes of the components in GossamerInstall.cmake.
+
+# Builds what the packages hold, and no test or benchmark.
+list(TRANSFORM layers PREPEND gossamer_ OUTPUT_VARIABLE libraries)
+add_custom_target(installed)
+add_dependencies(installed gossamer-sim gossamer-server ${libraries} ${generated})
+
+set(CPACK_GENERATOR DEB)
+set(CPACK_VERBATIM_VARIABLES ON)
+set(CPACK_STRIP_FILES ON)
+set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
+set(CPACK_PACKAGE_NAME gossamer)
+set(CPACK_PACKAGE_VERSION "${GOSSAMER_PACKAGE_VERSION}")
+set(CPACK_PACKAGE_VENDOR Gossamer)
+set(CPACK_PACKAGE_CONTACT "Gossamer <gossamer@localhost>")
+set(CPACK_COMPONENTS_ALL runtime development)
+if(TARGET gossamer-server)
+  list(APPEND CPACK_COMPONENTS_ALL server)
+endif()
+set(CPACK_COMPONENTS_GROUPING IGNORE)
+set(CPACK_DEB_COMPONENT_INSTALL ON)
+set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
+set(CPACK_DEBIAN_PACKAGE_SECTION utils)
+set(CPACK_DEBIAN_RUNTIME_PACKAGE_NAME gossamer)
+set(CPACK_DEBIAN_RUNTIME_DESCRIPTION "what an outage costs a Valkey or Redis cluster, by reproducible simulation
+ gossamer-sim runs the cluster bus and failover code of a Valkey-compatible core on a virtual clock and a simulated
+ network, and reports how long detection and failover took.")
+set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libgossamer-dev)
+set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
+set(CPACK_DEBIAN_DEVELOPMENT_DESCRIPTION "Valkey-compatible cluster core and simulator, libraries and headers
+ For find_package(gossamer): the layers of the cluster core and of the simulator as static libraries.")
+set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS
+  "libabsl-dev, liblua5.1-0-dev, libprotobuf-dev, nlohmann-json3-dev, libyaml-cpp-dev")
+set(CPACK_DEBIAN_SERVER_PACKAGE_NAME gossamer-server)
+set(CPACK_DEBIAN_SERVER_PACKAGE_SECTION database)
+set(CPACK_DEBIAN_SERVER_DESCRIPTION "strings in memory for Valkey and Redis clients, alone or in a cluster
+ A member of clusters of its own kind, or beside Valkey and Redis nodes, with replicas, failover and dumps. Enable it by
+ systemctl enable --now gossamer-server once /etc/gossamer/server.conf says what you want.")
+set(CPACK_DEBIAN_SERVER_PACKAGE_DEPENDS adduser)
+# For gossamer-backup. The container image goes without Python.
+set(CPACK_DEBIAN_SERVER_PACKAGE_RECOMMENDS "python3-redis, redis-tools")
+set(CPACK_DEBIAN_SERVER_PACKAGE_CONTROL_STRICT_PERMISSION ON)
+set(CPACK_DEBIAN_SERVER_PACKAGE_CONTROL_EXTRA
+  "${server_files}/postinst" "${server_files}/prerm" "${server_files}/postrm")
+if(CMAKE_CROSSCOMPILING)
+  # dpkg-shlibdeps knows installed libraries only. These are Debian 12's.
+  set(libraries "libabsl20220623, libc6 (>= 2.36), libgcc-s1, libprotobuf32, libstdc++6 (>= 12)")
+  set(CPACK_DEBIAN_RUNTIME_PACKAGE_DEPENDS "${libraries}, libyaml-cpp0.7")
+  string(APPEND CPACK_DEBIAN_SERVER_PACKAGE_DEPENDS ", ${libraries}, libssl3")
+else()
+  set(CPACK_DEBIAN_RUNTIME_PACKAGE_SHLIBDEPS ON)
+  set(CPACK_DEBIAN_SERVER_PACKAGE_SHLIBDEPS ON)
+endif()
+include(CPack)
