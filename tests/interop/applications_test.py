@@ -16,7 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 import append_only_test
 import case
 from clients_test import PYTHON
-from servers import Client, Reply, free_ports, until, until_agree
+from servers import Client, Reply, detecting, free_ports, until, until_agree
 
 
 class Background(case.Case):
@@ -48,7 +48,7 @@ class Libraries(Background):
             until(lambda: rounds()[before:][-count:] == ["ok"] * count, lambda: f"good rounds of {name}: {rounds()[-3:]}", 120)
 
     def test_no_error_beyond_the_outage(self):
-        nodes = [self.fleet.ours(timeout_ms=3000) for _ in range(5)]
+        nodes = [self.fleet.ours() for _ in range(5)]
         first, second, third, heir_of_second, heir_of_third = nodes
         self.fleet.form(nodes[:3], nodes[3:])
         self.fleet.attach(heir_of_second, second, nodes)
@@ -67,7 +67,8 @@ class Libraries(Background):
         self.assertEqual({name: set(rounds()) for name, rounds in clients.items()}, dict.fromkeys(clients, {"ok"}))
 
         third.kill()
-        until(lambda: heir_of_third.role == "master", "the election")
+        with detecting([node for node in nodes if node is not third]):
+            until(lambda: heir_of_third.role == "master", "the election")
         self.until_good_rounds(clients, 3)
         recovered = {name: len(rounds()) for name, rounds in clients.items()}
         self.until_good_rounds(clients, 20)
@@ -108,10 +109,10 @@ class Move(case.Case):
     """The steps of the manual, with valkey-server where the path has one."""
 
     def theirs(self, **options):
-        return self.fleet.redis(program=shutil.which("valkey-server") or "redis-server", repl_diskless_sync_delay=0, **options)
+        return self.fleet.redis(program=shutil.which("valkey-server") or "redis-server", **options)
 
     def replace(self, old, make):
-        new = make(timeout_ms=5000)
+        new = make()
         self.redis_cli("--cluster", "add-node", f"127.0.0.1:{new.port}", f"127.0.0.1:{old.port}", "--cluster-slave",
                        "--cluster-master-id", old.id)
         until(lambda: new.replication().get("master_link_status") == "up", "the keys")
@@ -122,7 +123,7 @@ class Move(case.Case):
         return new
 
     def test_here_and_back_under_load(self):
-        primaries = [self.theirs(timeout_ms=5000) for _ in range(3)]
+        primaries = [self.theirs() for _ in range(3)]
         self.fleet.form(primaries)
         application, subscriber, stop = Application(primaries[0].port), Client(primaries[0].port), threading.Event()
         subscriber("SUBSCRIBE", "orders")

@@ -315,7 +315,8 @@ class CrashTest(ServerTest):
         self.assertEqual(server("PING"), "PONG")
 
     def test_it_does_not_end_without_its_data(self):
-        server = self.fleet.ours(save="3600 1", cluster_enabled="no")
+        server = self.fleet.ours(save="3600 1")
+        self.fleet.form([server])
         server("SET", "a", 1)
         os.mkdir(f"{server.directory}/dump.rdb")
         with self.assertRaisesRegex(servers.Reply, "ERR Errors trying to SHUTDOWN. Check logs."):
@@ -323,10 +324,13 @@ class CrashTest(ServerTest):
         for count in (2, 3):
             server.process.terminate()
             servers.until(lambda count=count: server.log().count("can't exit") == count, "the signal to be refused")
+            # After that line the bus thread resets the signal handlers; until then a signal is the second one, and ends the
+            # process. This command waits for that thread.
+            server("CLUSTER", "SAVECONFIG")
         os.rmdir(f"{server.directory}/dump.rdb")
         self.assertEqual(server.stop(), 0)
         server.start()
-        self.assertEqual(server("GET", "a"), "1")
+        self.assertEqual(server("KEYS", "*"), ["a"])
 
     def test_an_order_to_end_is_no_crash(self):
         server = self.fleet.ours()
