@@ -4,6 +4,7 @@ Counts and texts, never durations: PATIENCE only ends a test that gets nowhere.
 """
 
 import contextlib
+import ctypes
 import fcntl
 import glob
 import os
@@ -291,7 +292,8 @@ class CrashTest(ServerTest):
     def test_every_fatal_signal_leaves_a_report_and_ends_as_it_would(self):
         for number in (signal.SIGSEGV, signal.SIGBUS, signal.SIGFPE, signal.SIGILL, signal.SIGABRT):
             server = self.fleet.ours()
-            server.process.send_signal(number)
+            # To the main thread, whose stack ends at _start: any thread may take a signal that is sent to the process.
+            self.assertEqual(ctypes.CDLL(None).tgkill(server.process.pid, server.process.pid, int(number)), 0)
             self.assertRegex(self.check(server, number), r" _start\n$")
 
     def test_debug_commands_that_end_the_process(self):
