@@ -47,4 +47,5 @@ gossamer_subdirectories(
   interop
   kubernetes
   package
+  released
   browser)

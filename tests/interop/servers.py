@@ -31,7 +31,8 @@ class Reply(Exception):
 class Client:
     """A connection that speaks RESP2, with the ssl.SSLContext `tls` in TLS."""
 
-    def __init__(self, port, host="127.0.0.1", tls=None):
+    def __init__(self, port, host="127.0.0.1", tls=None, encoding="utf-8"):
+        self._encoding = encoding  # of bulk replies
         self._socket = socket.create_connection((host, port), timeout=PATIENCE)
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if tls:
@@ -78,7 +79,7 @@ class Client:
             return int(text)
         if kind == b"$":
             size = int(text)
-            return None if size < 0 else self._file.read(size + 2)[:-2].decode(errors="backslashreplace")
+            return None if size < 0 else self._file.read(size + 2)[:-2].decode(self._encoding, errors="backslashreplace")
         return None if int(text) < 0 else [self.read() for _ in range(int(text))]
 
 

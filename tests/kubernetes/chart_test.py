@@ -38,6 +38,9 @@ class Chart(unittest.TestCase):
         jsonschema.Draft7Validator.check_schema(self.schema)
         jsonschema.validate(self.values, self.schema)
 
+    def test_values_of_a_release_follow_the_schema(self):
+        jsonschema.validate(yaml.safe_load(read(ROOT, "tests/released/402731e/stored/values.yaml")), self.schema)
+
     def test_schema_refuses(self):
         for change in ({"shards": 2}, {"shard": 3}, {"memory": "2 GB"}, {"persistence": {"mode": "disk"}},
                        {"placement": {"zones": "Hard"}}, {"join": "10.0.0.7"}, {"rollout": {"order": "any"}},
