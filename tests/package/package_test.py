@@ -58,10 +58,10 @@ class Case(unittest.TestCase):
         self.assertIn("quickstart", (self.work / "report.html").read_text())
 
     def build_project(self, source, *options):
-        """Returns its build directory."""
+        """Builds with CMake's default generator, and returns the build directory."""
         directory = self.work / f"{source.name}-build"
-        self.run_program("cmake", "-G", "Ninja", "-S", source, "-B", directory, *options)
-        self.run_program("cmake", "--build", directory)
+        self.run_program("cmake", "-S", source, "-B", directory, *options)
+        self.run_program("cmake", "--build", directory, "--parallel", str(os.cpu_count()))
         return directory
 
     def last_commit(self):
@@ -152,8 +152,7 @@ class GitClone(Case):
         self.run_program("git", "clone", url, clone)
         self.run_program("git", "checkout", commit, cwd=clone)
         digest = quickstart_digest(clone)
-        self.run_program("cmake", "--preset", "release", cwd=clone)
-        self.run_program("cmake", "--build", "build/release", "--target", "installed", cwd=clone)
+        self.run_program("env", "GOSSAMER_INSTALL=no", "tools/dev", "build", "release", cwd=clone)
         self.run_program("cmake", "--install", "build/release", "--prefix", self.prefix, cwd=clone)
         shutil.rmtree(clone)
         self.assert_simulator_works(self.prefix, digest)

@@ -3,7 +3,8 @@
 
 set(id "unknown")
 find_program(git git)
-if(git)
+# Unpacked sources may lie inside the repository of another project.
+if(git AND EXISTS "${SOURCE}/.git")
   execute_process(
     COMMAND "${git}" -c "safe.directory=${SOURCE}" describe --always --dirty --abbrev=12 --tags
     WORKING_DIRECTORY "${SOURCE}" OUTPUT_VARIABLE described RESULT_VARIABLE failed

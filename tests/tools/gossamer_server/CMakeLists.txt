@@ -12,4 +12,5 @@ if(NOT GOSSAMER_COVERAGE AND NOT GOSSAMER_FUZZ)
   gossamer_add_ctest(server_process
     COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/server_test.py" $<TARGET_FILE:gossamer-server> $<TARGET_FILE:gossamer-sim>
     DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop TIMEOUT 600)
+  set_tests_properties(server_process PROPERTIES COST 60)
 endif()
