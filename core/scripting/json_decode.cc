@@ -195,75 +195,80 @@ class JsonDecoder {
 
   // Pushes what the text stands for.
   void Push() {
-    PushValue(scanner_.Next());
-    const Token last = scanner_.Next();
-    if (last.type != kEnd) Refuse("the end", last);
+    Advance();
+    PushValue();
+    Advance();
+    if (token_.type != kEnd) Refuse("the end");
   }
 
  private:
-  void Refuse(const char* expected, const Token& found) {
+  // Not inlined, so that no token lies in the recursive frames, of which there may be 8000.
+  [[gnu::noinline]] void Advance() { token_ = scanner_.Next(); }
+
+  void Refuse(const char* expected) {
     const char* const name =
-        found.type == kError ? found.text.c_str() : kTokenNames[static_cast<size_t>(found.type)];
+        token_.type == kError ? token_.text.c_str() : kTokenNames[static_cast<size_t>(token_.type)];
     luaL_error(lua_, "Expected %s but found %s at character %d", expected, name,
-               static_cast<int>(found.at + 1));
+               static_cast<int>(token_.at + 1));
   }
 
-  void PushValue(const Token& token) {
-    switch (token.type) {
+  void PushValue() {
+    switch (token_.type) {
       case kString:
-        return PushText(lua_, token.text);
+        return PushText(lua_, token_.text);
       case kNumber:
-        return lua_pushnumber(lua_, token.number);
+        return lua_pushnumber(lua_, token_.number);
       case kBoolean:
-        return lua_pushboolean(lua_, token.number != 0 ? 1 : 0);
+        return lua_pushboolean(lua_, token_.number != 0 ? 1 : 0);
       case kNull:
         return lua_pushlightuserdata(lua_, nullptr);
       case kObjectBegin:
-        return PushObject(token.at);
+        return PushObject();
       case kArrayBegin:
-        return PushArray(token.at);
+        return PushArray();
       default:
-        Refuse("value", token);
+        Refuse("value");
     }
   }
 
-  void Enter(size_t at) {
+  void Enter() {
     if (++depth_ > most_depth_ || lua_checkstack(lua_, 4) == 0) {
       luaL_error(lua_, "Found too many nested data structures (%d) at character %d", depth_,
-                 static_cast<int>(at + 1));
+                 static_cast<int>(token_.at + 1));
     }
     lua_newtable(lua_);
   }
 
-  void PushObject(size_t at) {
-    Enter(at);
-    Token token = scanner_.Next();
-    for (bool more = token.type != kObjectEnd; more;) {
-      if (token.type != kString) Refuse("object key string", token);
-      PushText(lua_, token.text);
-      token = scanner_.Next();
-      if (token.type != kColon) Refuse("colon", token);
-      PushValue(scanner_.Next());
+  void PushObject() {
+    Enter();
+    Advance();
+    for (bool more = token_.type != kObjectEnd; more;) {
+      if (token_.type != kString) Refuse("object key string");
+      PushText(lua_, token_.text);
+      Advance();
+      if (token_.type != kColon) Refuse("colon");
+      Advance();
+      PushValue();
       lua_rawset(lua_, -3);
-      token = scanner_.Next();
-      more = token.type != kObjectEnd;
-      if (more && token.type != kComma) Refuse("comma or object end", token);
-      if (more) token = scanner_.Next();
+      Advance();
+      more = token_.type != kObjectEnd;
+      if (more && token_.type != kComma) Refuse("comma or object end");
+      if (more) Advance();
     }
     --depth_;
   }
 
-  void PushArray(size_t at) {
-    Enter(at);
-    Token token = scanner_.Next();
+  void PushArray() {
+    Enter();
+    Advance();
     int size = 0;
-    for (bool more = token.type != kArrayEnd; more;) {
-      PushValue(token);
+    for (bool more = token_.type != kArrayEnd; more;) {
+      PushValue();
       lua_rawseti(lua_, -2, ++size);
-      token = scanner_.Next();
-      more = token.type != kArrayEnd;
-      if (more && token.type != kComma) Refuse("comma or array end", token);
-      if (more) token = scanner_.Next();
+      Advance();
+      more = token_.type != kArrayEnd;
+      if (more && token_.type != kComma) Refuse("comma or array end");
+      if (more) Advance();
     }
     --depth_;
   }
@@ -272,6 +277,7 @@ class JsonDecoder {
   int most_depth_;
   int depth_ = 0;
   JsonScanner scanner_;
+  Token token_;  // the one that was read last
 };
 
 }  // namespace
