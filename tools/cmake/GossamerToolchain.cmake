@@ -78,7 +78,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     --param=ggc-min-heapsize=1048576)
 else()
   target_compile_options(gossamer_flags INTERFACE
-    -Wshadow
+    # In a unity build a local name would shadow those of other files.
+    $<$<NOT:$<BOOL:${GOSSAMER_UNITY}>>:-Wshadow>
     -Wunreachable-code
     -Wthread-safety)
 endif()

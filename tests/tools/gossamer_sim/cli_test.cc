@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/base/config.h"
 #include "core/base/strings.h"
 #include "nlohmann/json.hpp"
 #include "tests/tools/gossamer_sim/cli_fixture.h"
@@ -460,7 +461,7 @@ TEST_F(CliTest, DigestsAreHeld) {
 }  // namespace
 
 TEST_F(CliTest, TooLittleMemoryIsTheEnvironmentsFault) {
-#ifdef __SANITIZE_ADDRESS__
+#ifdef ABSL_HAVE_ADDRESS_SANITIZER
   GTEST_SKIP() << "the sanitizer itself reserves more";
 #endif
   for (const char* limit : {"ulimit -v 150000;", "ulimit -v 250000;"}) {
