@@ -35,6 +35,9 @@ class Client:
         self._encoding = encoding  # of bulk replies
         self._socket = socket.create_connection((host, port), timeout=PATIENCE)
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        # Otherwise the kernel grows it, up to tens of megabytes, by how fast the test happened to read. Replies that a test leaves
+        # unread must wait in the server.
+        self._socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 200000)
         if tls:
             self._socket = tls.wrap_socket(self._socket)
         self._file = self._socket.makefile("rb")
