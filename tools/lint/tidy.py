@@ -42,7 +42,8 @@ SILENT = re.compile(r"\s*(?:$|#\s*include\b|//(?!.*NOLINT))")
 
 
 def git(root: str, *words: str) -> str:
-    return subprocess.run(["git", "-C", root, *words], check=True, capture_output=True, text=True).stdout
+    # A diff may hold any bytes: git takes an append-only file for text.
+    return subprocess.run(["git", "-C", root, *words], check=True, capture_output=True, text=True, errors="replace").stdout
 
 
 def changed_code(diff: str) -> set[str]:
@@ -228,6 +229,17 @@ def self_test() -> int:
         with contextlib.redirect_stdout(io.StringIO()) as said:
             return run(tool, commands, ["a.cc", "b.cc"], 2, minutes), "not reached:\n  a.cc\n  b.cc" in said.getvalue()
 
+    def changed_beside_other_bytes() -> list[str]:
+        with tempfile.TemporaryDirectory() as root:
+            os.mkdir(f"{root}/tests")
+            for name, content in (("a.aof", b"\x80\n"), ("a.cc", b"int a;\n")):
+                with open(f"{root}/tests/{name}", "wb") as file:
+                    file.write(content)
+            git(root, "init")
+            git(root, "add", ".")
+            git(root, "-c", "user.name=test", "-c", "user.email=test@localhost", "-c", "commit.gpgsign=false", "commit", "-m", "test")
+            return changed_files(root, 1)
+
     flags = command_of("/b", "/usr/bin/env A=g++ ccache /usr/bin/clang++ -I/x -O2 -MD -MT a.o -MF a.d -o a.o -c ../a.cc")
     errors = "../p/b.cc:3:5: error: redefinition of 'F'\n/p/a.cc:3:5: note: previous definition is here\n"
 
@@ -237,6 +249,7 @@ def self_test() -> int:
         ("only includes, comments and blank lines", diff('-#include "core/a.h"', "+  // Why.", "+") == set()),
         ("an excuse taken away", diff("-// NOLINT(google-runtime-int)") == {"core/b.cc"}),
         ("a deleted file", changed_code("diff --git a/a.cc b/a.cc\n--- a/a.cc\n+++ /dev/null\n-int a;") == set()),
+        ("a file that is not UTF-8", "tests/a.cc" in changed_beside_other_bytes()),
         ("sources in the order of their changes", chosen("c.cc", "a.cc") == ["c.cc", "a.cc"]),
         ("a header through its own source", chosen("b.h") == ["b.cc"]),
         ("a header through another's", chosen("deep.h") == ["c.cc"]),

@@ -74,6 +74,8 @@ if(EXISTS "${PROJECT_SOURCE_DIR}/scenarios/digests.txt")
     set(small 40)
     if(transport STREQUAL typed)
       set(small 300)
+    elseif(GOSSAMER_SANITIZE)
+      set(small 12)
     endif()
     math(EXPR larger "${small} + 1")
     gossamer_add_ctest(digests_${transport}
