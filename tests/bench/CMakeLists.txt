@@ -41,8 +41,10 @@ gossamer_bench(costs NO_MAIN
   DEPS gossamer_server_tool gossamer_real_cluster gossamer::sim_model
   TEST_ARGS --dry-run)
 
-# One load of each kind; needs the Debian packages redis-server, redis-tools and openssl. dev_commands_test runs the other scripts.
+# These need the Debian packages redis-server, redis-tools and openssl.
 if(GOSSAMER_BENCH AND GOSSAMER_TESTS)
+  gossamer_add_ctest(bench_costs_of_redis COMMAND costs_bench --server redis-server --dry-run LABELS bench)
+  # One load of each kind. dev_commands_test runs the other scripts.
   gossamer_add_ctest(bench_server
     COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/server_bench.py" $<TARGET_FILE:gossamer-server> --rounds 1
       --only "^(SET|GET in TLS|MGET of 10|EVAL|XADD), .*pipeline 16$|^mix"

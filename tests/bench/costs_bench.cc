@@ -32,6 +32,7 @@
 #include "tests/bench/close_rig.h"
 #include "tests/bench/costs_rig.h"
 #include "tools/real_cluster/process.h"
+#include "tools/real_cluster/program.h"
 
 namespace gossamer::bench {
 namespace {
@@ -472,6 +473,12 @@ int Main(const std::vector<std::string>& words) {
                  "usage: costs_bench [--server PROGRAM [--loglevel LEVEL]] [--repetitions N] "
                  "[--write FILE | --dry-run]\n");
     return 2;
+  }
+  if (!options.server.path.empty()) {
+    const auto found = real::FindPrograms(options.server.path);
+    if (!found.ok()) Die(std::string(found.status().message()));
+    if (found->size() != 1) Die("--server names several programs, expected one");
+    options.server.path = found->front().path;
   }
   std::vector<Costs> all;
   for (size_t i = 0; i < options.repetitions; ++i) {
