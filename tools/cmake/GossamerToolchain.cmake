@@ -10,8 +10,8 @@ endif()
 set(CMAKE_LINK_DEPENDS_NO_SHARED ON)
 set(CMAKE_VERIFY_INTERFACE_HEADER_SETS ${GOSSAMER_TESTS})
 set(CMAKE_UNITY_BUILD ${GOSSAMER_UNITY})
-# Each batch reads our headers and instantiates the same templates again, which takes two seconds or more. Larger batches
-# save little more, and make the build after a one-line change slow.
+# Each batch reads our headers and instantiates the same templates again, which takes two seconds or more. The limit keeps
+# the build after a one-line change short.
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 20)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
 set(CMAKE_ARCHIVE_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/lib")
