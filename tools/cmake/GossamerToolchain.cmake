@@ -98,6 +98,23 @@ if(GOSSAMER_LINKER_FLAG AND NOT CMAKE_CROSSCOMPILING AND PROJECT_IS_TOP_LEVEL)
   target_link_options(gossamer_flags INTERFACE "${GOSSAMER_LINKER_FLAG}")
 endif()
 
+# Debian's hardening, as dpkg-buildflags gives it with hardening=+all; -Wformat=2 above includes the warning about format
+# security. A project that includes this one chooses its own, and sanitizers report the same faults in more detail.
+if(PROJECT_IS_TOP_LEVEL AND CMAKE_SYSTEM_NAME STREQUAL "Linux" AND NOT GOSSAMER_SANITIZE)
+  # With all symbols bound at the start, calls into shared libraries need no detour through the procedure linkage table.
+  target_compile_options(gossamer_flags INTERFACE -fstack-protector-strong -Werror=format-security -fno-plt)
+  target_link_options(gossamer_flags INTERFACE -pie LINKER:-z,relro,-z,now)
+  if(NOT CMAKE_POSITION_INDEPENDENT_CODE)
+    target_compile_options(gossamer_flags INTERFACE -fPIE)
+  endif()
+  # The checked functions of the C library need an optimizing compiler. A level in CXXFLAGS is kept.
+  string(TOUPPER "${CMAKE_BUILD_TYPE}" type)
+  set(flags "${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${type}}")
+  if(flags MATCHES "-O[1-3gs]" AND NOT flags MATCHES "_FORTIFY_SOURCE")
+    target_compile_options(gossamer_flags INTERFACE -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2)
+  endif()
+endif()
+
 set(sanitize "${GOSSAMER_SANITIZE}")
 if(GOSSAMER_FUZZ)
   if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
