@@ -1,7 +1,7 @@
 // Fixed hashes: the same value in every process, on every compiler, for ever.
 //
-// They feed trace digests, random streams and in-memory indexes. They are not cryptographic; where
-// hostile bytes choose the input, the caller passes a secret salt as the seed.
+// They feed trace digests, random streams and in-memory indexes. They are not cryptographic: inputs
+// can be chosen that collide under every seed. Tables whose keys come from clients use sip_hash.h.
 #ifndef GOSSAMER_CORE_BASE_HASH_H_
 #define GOSSAMER_CORE_BASE_HASH_H_
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "core/base/hash.h"
+#include "core/base/sip_hash.h"
 
 namespace gossamer {
 namespace {
@@ -69,7 +69,7 @@ size_t FieldTable::FindPacked(const CodedText& name) const {
 
 std::optional<FieldTable::Place> FieldTable::PlaceOf(std::string_view name) const {
   if (large_ != nullptr) {
-    const Entry* field = large_->index.Find(name, HashText(name, home_.seed));
+    const Entry* field = large_->index.Find(name, KeyedHash(name, home_.seed));
     return field == nullptr ? std::nullopt : std::optional(PlaceOf(field));
   }
   const size_t place = FindPacked(CodedText(name));
@@ -144,7 +144,7 @@ bool FieldTable::Put(std::string_view name, std::string_view value, Expiry expir
     }
     Unpack();
   }
-  Entry* const old = large_->index.Find(name, HashText(name, home_.seed));
+  Entry* const old = large_->index.Find(name, KeyedHash(name, home_.seed));
   if (old != nullptr && old->value().size() == value.size() && old->expiry() == expiry) {
     if (!value.empty()) std::memcpy(old->mutable_value().data(), value.data(), value.size());
     return false;
@@ -169,9 +169,9 @@ void FieldTable::PutEntry(std::string_view name, std::string_view value, Entry* 
   if (!value.empty()) std::memcpy(now->mutable_value().data(), value.data(), value.size());
   large_->bytes += Slab::RoomFor(bytes) + kPlaceBytes;
   home_.slab.Count(kPlaceBytes);
-  const uint64_t hash = HashText(name, home_.seed);
+  const uint64_t hash = KeyedHash(name, home_.seed);
   if (old == nullptr) {
-    large_->index.Insert(now, hash, home_.seed);
+    large_->index.Insert(now, hash, home_.seed, KeyedHash);
   } else {
     large_->index.Replace(old, now, hash);
     if (old->expires()) large_->order.Remove(*old);
@@ -200,7 +200,7 @@ void FieldTable::Unpack() {
     }
     PutEntry(name.view(), value.view(), nullptr);
     if (held == Content::kScores) {
-      large_->order.Add(large_->index.Find(name.view(), HashText(name.view(), home_.seed)));
+      large_->order.Add(large_->index.Find(name.view(), KeyedHash(name.view(), home_.seed)));
     }
   }
   packed.Free(&home_.slab);
@@ -215,7 +215,7 @@ bool FieldTable::Erase(std::string_view name) {
     return true;
   }
   Entry* const field = EntryAt(*place);
-  large_->index.Erase(field, HashText(name, home_.seed));
+  large_->index.Erase(field, KeyedHash(name, home_.seed));
   if (field->expires()) large_->order.Remove(*field);
   // `name` may be a part of it.
   Free(field);

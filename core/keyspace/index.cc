@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "core/base/check.h"
-#include "core/base/hash.h"
 
 namespace gossamer {
 namespace {
@@ -77,7 +76,7 @@ Entry* Index::Find(std::string_view key, uint64_t hash) const {
   return nullptr;
 }
 
-void Index::Insert(Entry* entry, uint64_t hash, uint64_t seed) {
+void Index::Insert(Entry* entry, uint64_t hash, uint64_t seed, HashFunction hash_of) {
   const Place place = PlaceOf(hash);
   const Block block = *place.block;
   const uint32_t size = block.size();
@@ -99,7 +98,7 @@ void Index::Insert(Entry* entry, uint64_t hash, uint64_t seed) {
   items[at] = Item(tag, entry);
   *place.block = Block(items, size + 1);
   ++size_;
-  if (size_ > uint64_t{kSplitAt} * blocks()) Split(seed);
+  if (size_ > uint64_t{kSplitAt} * blocks()) Split(seed, hash_of);
 }
 
 void Index::Replace(const Entry* old, Entry* now, uint64_t hash) {
@@ -198,7 +197,7 @@ void Index::GrowDirectory() {
   split_ = 0;
 }
 
-void Index::Split(uint64_t seed) {
+void Index::Split(uint64_t seed, HashFunction hash_of) {
   GrowDirectory();
   Block* places = &directory()[2 * split_];
   const Block block = places[0];
@@ -211,7 +210,7 @@ void Index::Split(uint64_t seed) {
     if (i + kAhead < size) __builtin_prefetch(items[i + kAhead].entry());
     Entry* entry = items[i].entry();
     // Each tag loses its first bit to the prefix, and gets another one of the hash behind it.
-    const uint64_t hash = HashText(entry->key(), seed);
+    const uint64_t hash = hash_of(entry->key(), seed);
     items[i] = Item((hash << (depth_ + 1)) >> kTagShift, entry);
   }
   const auto part = [items](uint32_t from, uint32_t to) {

@@ -7,8 +7,8 @@
 // merged since, and meets each entry that stays. Entries with equal hash bits stand in an order
 // that follows from the history of the index. No address decides anything.
 //
-// The index does not own the entries. Whoever calls gives each key's hash, HashText(key, seed) with
-// one secret seed. The method is Litwin's linear hashing (VLDB 1980). Thread safety: none.
+// The index does not own the entries. The caller supplies each key's hash, always from the same
+// function and seed. The method is Litwin's linear hashing (VLDB 1980). Thread safety: none.
 #ifndef GOSSAMER_CORE_KEYSPACE_INDEX_H_
 #define GOSSAMER_CORE_KEYSPACE_INDEX_H_
 
@@ -17,6 +17,7 @@
 #include <string_view>
 #include <utility>
 
+#include "core/base/hash.h"
 #include "core/base/rng.h"
 #include "core/keyspace/entry.h"
 
@@ -24,6 +25,8 @@ namespace gossamer {
 
 class Index {
  public:
+  using HashFunction = uint64_t (*)(std::string_view key, uint64_t seed);
+
   // So many entries a block on average start a split.
   static constexpr uint32_t kSplitAt = 800;
 
@@ -38,8 +41,8 @@ class Index {
   uint32_t size() const { return size_; }
   // Returns the entry with the key, or null.
   Entry* Find(std::string_view key, uint64_t hash) const;
-  // REQUIRES: no entry with the key is there.
-  void Insert(Entry* entry, uint64_t hash, uint64_t seed);
+  // REQUIRES: no entry with the key is there, and `hash` is hash_of(key, seed).
+  void Insert(Entry* entry, uint64_t hash, uint64_t seed, HashFunction hash_of = HashText);
   // Puts another allocation of an entry in its place.
   void Replace(const Entry* old, Entry* now, uint64_t hash);
   // REQUIRES: the entry is there.
@@ -49,7 +52,7 @@ class Index {
 
   // Calls visit(entry) for the entries from `position` on, in the order of their hashes, until at
   // least `least` were visited and the next one has other hash bits. Returns where to go on, 0 at
-  // the end. `visit` must not change the index.
+  // the end; only its first 39 bits can be set. `visit` must not change the index.
   template <class Visit>
   uint64_t Scan(uint64_t position, size_t least, Visit visit) const;
   // Returns an entry that was drawn evenly among all, or null if there is none.
@@ -106,7 +109,7 @@ class Index {
   uint32_t blocks() const { return (uint32_t{1} << depth_) + split_; }
   // Returns the block of that number, in the order of hashes.
   Block* BlockAt(uint32_t number) const;
-  void Split(uint64_t seed);
+  void Split(uint64_t seed, HashFunction hash_of);
   void Merge();
   void GrowDirectory();
   void ShrinkDirectory();

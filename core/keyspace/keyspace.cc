@@ -4,7 +4,7 @@
 #include <cstring>
 
 #include "core/base/check.h"
-#include "core/base/hash.h"
+#include "core/base/sip_hash.h"
 #include "core/keyspace/stream.h"
 #include "core/slots/key_slot.h"
 
@@ -18,18 +18,25 @@ Keyspace::Keyspace(const Shape& shape)
     database.slots.resize(slots_);
     database.expiring_by_slot.resize(slots_);
   }
+  NumberDatabases();
+}
+
+void Keyspace::NumberDatabases() {
+  current_ids_.resize(databases());
+  for (uint32_t i = 0; i < databases(); ++i) current_ids_[i] = databases_[i].id_at_cut = {i};
 }
 
 Keyspace::~Keyspace() {
   // Observers may have gone before.
   observers_.clear();
+  EndCut();
   for (uint32_t i = 0; i < databases(); ++i) Clear({i});
   while (FreeSome(SIZE_MAX / 2)) {
   }
 }
 
 Key Keyspace::KeyOf(std::string_view text) const {
-  return {text, slots_ == 1 ? Slot{0} : KeySlot(text), HashText(text, seed_)};
+  return {text, slots_ == 1 ? Slot{0} : KeySlot(text), KeyedHash(text, seed_)};
 }
 
 uint64_t Keyspace::size() const {
@@ -69,9 +76,13 @@ void Keyspace::TouchQuietly(DatabaseId database, Entry* entry) {
 }
 
 void Keyspace::ShowBarrier(DatabaseId database, Entry* entry) {
+  ShowBarrierAs(at(database).id_at_cut, entry);
+}
+
+void Keyspace::ShowBarrierAs(DatabaseId id_at_cut, Entry* entry) {
   if (entry->saved() == saved_) return;
   entry->set_saved(saved_);
-  if (barrier_ != nullptr) barrier_->Save(database, *entry);
+  if (barrier_ != nullptr) barrier_->Save(id_at_cut, *entry);
 }
 
 Entry* Keyspace::Put(DatabaseId database, const Key& key, Entry* old, std::string_view value,
@@ -97,7 +108,7 @@ Entry* Keyspace::Put(DatabaseId database, const Key& key, Entry* old, std::strin
 
 void Keyspace::Place(Database* database, const Key& key, Entry* old, Entry* now) {
   if (old == nullptr) {
-    database->slots[key.slot].Insert(now, key.hash, seed_);
+    database->slots[key.slot].Insert(now, key.hash, seed_, KeyedHash);
     ++database->size;
   } else {
     now->set_last_use(old->last_use());
@@ -147,10 +158,14 @@ void Keyspace::Schedule(Database* database, const Entry& hash, Expiry due) {
 }
 
 void Keyspace::Free(Database* database, Entry* entry) {
+  if (entry->type() == ValueType::kHash) Schedule(database, *entry, {});
+  FreeUnscheduled(entry);
+}
+
+void Keyspace::FreeUnscheduled(Entry* entry) {
   // So many elements take some 20 µs.
   constexpr size_t kFreedAtOnce = 1000;
   if (entry->type() != ValueType::kString) {
-    if (entry->type() == ValueType::kHash) Schedule(database, *entry, {});
     std::unique_ptr<Collection> collection(CollectionOf(*entry));
     if (collection->size() > kFreedAtOnce) unfreed_.push_back({std::move(collection), 0});
   }
@@ -234,18 +249,35 @@ std::unique_ptr<Collection> Keyspace::TakeCollection(DatabaseId database, const 
   return collection;
 }
 
-void Keyspace::FreeAll(Database* database, Index* index) {
-  uint64_t position = 0;
-  do {
-    position = index->Scan(position, Index::kSplitAt, [&](Entry* entry) { Free(database, entry); });
-  } while (position != 0);
-  index->Clear();
+void Keyspace::ClearIndex(Database* database, Index* index) {
+  const auto for_each = [index](const auto& visit) { index->Scan(0, SIZE_MAX, visit); };
+  if (barrier_ == nullptr || index->size() == 0) {
+    for_each([&](Entry* entry) { Free(database, entry); });
+    return index->Clear();
+  }
+  if (!database->field_schedule.empty()) {
+    for_each([&](Entry* entry) {
+      if (entry->type() == ValueType::kHash) Schedule(database, *entry, {});
+    });
+  }
+  detached_.push_back({database->id_at_cut, std::exchange(*index, {})});
+}
+
+bool Keyspace::SaveDetached() {
+  if (detached_.empty()) return false;
+  Detached& last = detached_.back();
+  last.position = last.index.Scan(last.position, 1, [&](Entry* entry) {
+    ShowBarrierAs(last.id_at_cut, entry);
+    FreeUnscheduled(entry);
+  });
+  if (last.position == 0) detached_.pop_back();
+  return true;
 }
 
 void Keyspace::Clear(DatabaseId database) {
   TellOfChangeOfAll();
   Database& db = at(database);
-  for (Index& index : db.slots) FreeAll(&db, &index);
+  for (Index& index : db.slots) ClearIndex(&db, &index);
   std::fill(db.expiring_by_slot.begin(), db.expiring_by_slot.end(), 0);
   db.size = db.expiring = 0;
 }
@@ -255,19 +287,22 @@ void Keyspace::ClearSlot(Slot slot) {
   for (Database& db : databases_) {
     db.size -= db.slots[slot].size();
     db.expiring -= std::exchange(db.expiring_by_slot[slot], 0);
-    FreeAll(&db, &db.slots[slot]);
+    ClearIndex(&db, &db.slots[slot]);
   }
 }
 
 void Keyspace::Swap(DatabaseId a, DatabaseId b) {
   TellOfChangeOfAll();
   std::swap(at(a), at(b));
+  current_ids_[at(a).id_at_cut.value] = a;
+  current_ids_[at(b).id_at_cut.value] = b;
   TellOfChangeOfAll();
 }
 
 void Keyspace::Exchange(Keyspace* other) {
   TellOfChangeOfAll();
   std::swap(databases_, other->databases_);
+  std::swap(current_ids_, other->current_ids_);
   std::swap(saved_, other->saved_);
   std::swap(home_, other->home_);
   std::swap(home_->packed_hash_bytes, other->home_->packed_hash_bytes);
@@ -307,6 +342,13 @@ void Keyspace::Cut(Barrier* barrier) {
   GOSSAMER_CHECK(barrier_ == nullptr);
   saved_ = !saved_;
   barrier_ = barrier;
+  NumberDatabases();
+}
+
+void Keyspace::EndCut() {
+  barrier_ = nullptr;
+  while (SaveDetached()) {
+  }
 }
 
 }  // namespace gossamer

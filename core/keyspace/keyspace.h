@@ -5,8 +5,9 @@
 // no time: an expiry is kept and counted, and whoever calls decides what is due.
 //
 // A Barrier sees each entry that exists before it is changed or removed for the first time since a
-// cut. This is how a snapshot gets the data of one moment while commands go on. Thread safety:
-// none.
+// cut. This is how a snapshot gets the data of one moment while commands go on. Entries that are
+// cleared in bulk meanwhile are detached: they are no longer found, but keep their memory until the
+// barrier has seen them. Thread safety: none.
 #ifndef GOSSAMER_CORE_KEYSPACE_KEYSPACE_H_
 #define GOSSAMER_CORE_KEYSPACE_KEYSPACE_H_
 
@@ -68,7 +69,7 @@ class Keyspace {
   };
   class Barrier {
    public:
-    // Called with an entry as it was at the cut.
+    // Called with an entry as it was at the cut, and the database that it was in then.
     virtual void Save(DatabaseId database, const Entry& entry) = 0;
 
    protected:
@@ -181,7 +182,14 @@ class Keyspace {
   // called for it. What is put later is not seen. REQUIRES: every entry was seen, or removed, since
   // the last cut, whether or not that still has a barrier.
   void Cut(Barrier* barrier);
-  void EndCut() { barrier_ = nullptr; }
+  // Frees the detached entries, too.
+  void EndCut();
+  bool has_barrier() const { return barrier_ != nullptr; }
+  // Returns the number that a database has now, given its number at the cut. Swap changes it.
+  DatabaseId CurrentIdOf(DatabaseId at_cut) const { return current_ids_[at_cut.value]; }
+  // Shows the barrier the next detached entry, or a few, and frees them. Returns false if there was
+  // none.
+  bool SaveDetached();
 
   uint32_t databases() const { return static_cast<uint32_t>(databases_.size()); }
   uint32_t slots() const { return slots_; }
@@ -200,7 +208,9 @@ class Keyspace {
   }
   // Returns the memory that keys take, with an estimate for their place in the index. It follows
   // from the keys alone.
-  uint64_t memory_bytes() const { return home_->slab.allocated_bytes() + size() * kIndexBytes; }
+  uint64_t memory_bytes() const { return entry_bytes() + size() * kIndexBytes; }
+  // The same without the index, in constant time.
+  uint64_t entry_bytes() const { return home_->slab.allocated_bytes(); }
 
  private:
   // What an entry takes in its index, by and large.
@@ -212,6 +222,13 @@ class Keyspace {
     FieldSchedule field_schedule;
     uint64_t size = 0;
     uint64_t expiring = 0;
+    DatabaseId id_at_cut;
+  };
+  // The entries of a cleared slot that wait for the barrier. Those before `position` are freed.
+  struct Detached {
+    DatabaseId id_at_cut;
+    Index index;
+    uint64_t position = 0;
   };
 
   template <class Value>
@@ -234,7 +251,12 @@ class Keyspace {
   void Unlist(DatabaseId database, const Key& key, Entry* entry);
   // Frees an entry with its value.
   void Free(Database* database, Entry* entry);
-  void FreeAll(Database* database, Index* index);
+  // The same for an entry that is not in the schedule of expiring fields.
+  void FreeUnscheduled(Entry* entry);
+  // Empties an index: frees its entries or, while there is a barrier, detaches them.
+  void ClearIndex(Database* database, Index* index);
+  void ShowBarrierAs(DatabaseId id_at_cut, Entry* entry);
+  void NumberDatabases();
   void Schedule(Database* database, const Entry& hash, Expiry due);
 
   uint32_t slots_;
@@ -242,6 +264,8 @@ class Keyspace {
   std::unique_ptr<CollectionHome> home_ = std::make_unique<CollectionHome>();
   std::vector<Database> databases_;
   Barrier* barrier_ = nullptr;
+  std::vector<DatabaseId> current_ids_;  // by the number at the cut
+  std::vector<Detached> detached_;
   std::vector<Observer*> observers_;
   // Collections whose keys are gone.
   struct Unfreed {

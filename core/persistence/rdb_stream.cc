@@ -143,13 +143,19 @@ bool UnpackBlock(StreamId base, BlockElements in, StreamEntries* entries) {
 }  // namespace
 
 void AppendRdbStream(const Stream& stream, bool compress, std::string* out) {
+  const auto append_block = [&](std::string_view block) { AppendRdbString(block, compress, out); };
+  AppendRdbStream(stream, append_block, out);
+}
+
+void AppendRdbStream(const Stream& stream, absl::FunctionRef<void(std::string_view)> append_block,
+                     std::string* out) {
   AppendRdbLength(stream.entries.blocks(), out);
   stream.entries.ForEachBlock([&](std::string_view names, std::span<const StreamEntry> entries) {
     AppendRdbLength(kRawIdBytes, out);
     AppendRawId(entries[0].id, out);
     ListpackWriter pack;
     PackBlock(names, entries, &pack);
-    AppendRdbString(pack.Finish(), compress, out);
+    append_block(pack.Finish());
   });
   AppendRdbLength(stream.entries.size(), out);
   AppendId(stream.last_id, out);

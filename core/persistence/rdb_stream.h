@@ -19,12 +19,16 @@
 #include <utility>
 
 #include "absl/container/btree_map.h"
+#include "absl/functional/function_ref.h"
 #include "core/keyspace/stream.h"
 #include "core/persistence/rdb_cursor.h"
 
 namespace gossamer {
 
 void AppendRdbStream(const Stream& stream, bool compress, std::string* out);
+// The same, where `append_block` appends each block of entries to *out as an RDB string.
+void AppendRdbStream(const Stream& stream, absl::FunctionRef<void(std::string_view)> append_block,
+                     std::string* out);
 
 // Reads a stream in small parts, so that no byte is looked at again when more arrive. What it
 // returns has all properties that commands rely on, whatever the bytes were.

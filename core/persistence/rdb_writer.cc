@@ -5,6 +5,7 @@
 #include <cstring>
 #include <system_error>
 
+#include "absl/functional/function_ref.h"
 #include "core/base/bytes.h"
 #include "core/persistence/crc64.h"
 #include "core/persistence/lzf.h"
@@ -16,6 +17,9 @@ namespace {
 
 // Shorter strings seldom get shorter still, and take as long to try.
 constexpr size_t kLeastCompressed = 256;
+constexpr size_t kDrainBytes = size_t{1} << 20;
+// Compression needs the whole result in memory, as its length comes first.
+constexpr size_t kMostBufferedString = size_t{16} << 20;
 
 // Writes a number that is written as dumps would show it again. Returns false for other texts.
 bool AppendNumber(std::string_view text, std::string* out) {
@@ -70,23 +74,27 @@ rdb::Type TypeOf(const Entry& entry) {
   }
 }
 
-void AppendValue(const Entry& entry, bool compress, std::string* out) {
-  if (entry.type() == ValueType::kString) return AppendRdbString(entry.value(), compress, out);
-  if (entry.type() == ValueType::kStream) return AppendRdbStream(StreamOf(entry), compress, out);
+// `append_string` appends each string of the value to *out.
+void AppendValue(const Entry& entry, absl::FunctionRef<void(std::string_view)> append_string,
+                 std::string* out) {
+  if (entry.type() == ValueType::kString) return append_string(entry.value());
+  if (entry.type() == ValueType::kStream) {
+    return AppendRdbStream(StreamOf(entry), append_string, out);
+  }
   const Collection& collection = *CollectionOf(entry);
   AppendRdbLength(collection.size(), out);
   if (entry.type() == ValueType::kList) {
     const auto& list = static_cast<const ElementList&>(collection);
     list.VisitFrom(0, [&](std::string_view element) {
-      AppendRdbString(element, compress, out);
+      append_string(element);
       return true;
     });
     return;
   }
   const bool expires = TypeOf(entry) == rdb::kExpiringHashType;
   static_cast<const FieldTable&>(collection).ForEach([&](const Field& field) {
-    AppendRdbString(field.name.view(), compress, out);
-    if (entry.type() == ValueType::kHash) AppendRdbString(field.value.view(), compress, out);
+    append_string(field.name.view());
+    if (entry.type() == ValueType::kHash) append_string(field.value.view());
     if (entry.type() == ValueType::kSortedSet) AppendLittle(field.score, out);
     if (expires) AppendLittle<int64_t>(field.expiry.exists() ? field.expiry.unix_ms : -1, out);
   });
@@ -126,7 +134,8 @@ void AppendPayloadFooter(size_t from, std::string* out, int version) {
 void AppendDumpPayload(const Entry& entry, std::string* out) {
   const size_t before = out->size();
   out->push_back(static_cast<char>(TypeOf(entry)));
-  AppendValue(entry, true, out);
+  AppendValue(
+      entry, [out](std::string_view text) { AppendRdbString(text, true, out); }, out);
   const bool fields_expire = TypeOf(entry) == rdb::kExpiringHashType;
   AppendPayloadFooter(before, out, fields_expire ? rdb::kFieldExpiryVersion : rdb::kWrittenVersion);
 }
@@ -182,7 +191,24 @@ void RdbWriter::Write(DatabaseId database, const Entry& entry) {
   }
   out_.push_back(static_cast<char>(TypeOf(entry)));
   AppendRdbString(entry.key(), false, &out_);
-  AppendValue(entry, options_.compress, &out_);
+  AppendValue(
+      entry, [this](std::string_view text) { WriteString(text); }, &out_);
+}
+
+void RdbWriter::WriteString(std::string_view text) {
+  if (drain_ == nullptr || text.size() <= kMostBufferedString) {
+    AppendRdbString(text, options_.compress, &out_);
+    return DrainIfFull();
+  }
+  AppendRdbLength(text.size(), &out_);
+  for (size_t at = 0; at < text.size(); at += kDrainBytes) {
+    out_ += text.substr(at, kDrainBytes);
+    DrainIfFull();
+  }
+}
+
+void RdbWriter::DrainIfFull() {
+  if (drain_ != nullptr && out_.size() >= kDrainBytes) drain_(Take());
 }
 
 void RdbWriter::End() {

@@ -7,6 +7,7 @@
 #include <array>
 #include <cstdint>
 #include <cstring>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -41,7 +42,14 @@ class RdbWriter {
     bool checksum = true;
   };
 
+  using Drain = std::function<void(std::string bytes)>;
+
   explicit RdbWriter(const Options& options) : options_(options) {}
+
+  // Has Write pass its output to `drain` in pieces of about a megabyte, also in the middle of a
+  // value, so that a large value is never held a second time. Strings above 16 MiB are then not
+  // compressed. Take returns the rest.
+  void DrainInto(Drain drain) { drain_ = std::move(drain); }
 
   // A dump in which fields of hashes expire, or slots are imported, is one that only Valkey 9
   // reads.
@@ -61,8 +69,11 @@ class RdbWriter {
 
  private:
   void Select(DatabaseId database);
+  void WriteString(std::string_view text);
+  void DrainIfFull();
 
   Options options_;
+  Drain drain_;
   std::optional<DatabaseId> database_;
   std::string out_;
   size_t summed_ = 0;  // bytes of out_ that the checksum has

@@ -11,6 +11,7 @@ Snapshot::Snapshot(Keyspace* keys, const Options& options) : keys_(*keys), write
     keys_.Cut(this);
     return;
   }
+  writer_.DrainInto(options.drain);
   bool fields_expire = false;
   for (uint32_t i = 0; i < keys_.databases(); ++i) {
     fields_expire = fields_expire || !keys_.field_schedule({i}).empty();
@@ -39,11 +40,23 @@ void Snapshot::Save(DatabaseId database, const Entry& entry) {
 }
 
 bool Snapshot::Walk(size_t keys) {
+  constexpr size_t kMostStepBytes = size_t{1} << 20;
+  const size_t full_bytes = waiting_bytes() + kMostStepBytes;
+  // Detached entries come first, as saving them frees their memory.
+  for (; keys_.SaveDetached(); --keys) {
+    if (keys <= 1 || waiting_bytes() >= full_bytes) return true;
+  }
   if (database_.value == keys_.databases()) return false;
+  const DatabaseId current = keys_.CurrentIdOf(database_);
   entries_.clear();
-  position_ =
-      keys_.Scan(database_, position_, keys, [this](Entry* entry) { entries_.push_back(entry); });
-  for (Entry* entry : entries_) keys_.ShowBarrier(database_, entry);
+  const KeyPosition next =
+      keys_.Scan(current, position_, keys, [this](Entry* entry) { entries_.push_back(entry); });
+  for (Entry* entry : entries_) {
+    // The next step begins at the same position, and skips the entries that are saved.
+    if (waiting_bytes() >= full_bytes) return true;
+    keys_.ShowBarrier(current, entry);
+  }
+  position_ = next;
   if (position_ == KeyPosition{}) ++database_.value;
   return database_.value != keys_.databases();
 }

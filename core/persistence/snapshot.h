@@ -3,7 +3,8 @@
 //
 // It goes through the keys in small steps. Whoever changes a key that it has not reached yet saves
 // that first (Keyspace::Barrier), so nothing is copied but what changes meanwhile, and no process
-// is forked. Keys whose time was over at the beginning are left out unless a replica wants them.
+// is forked. Databases may be cleared or swapped meanwhile, and slots cleared.
+// Keys whose time was over at the beginning are left out unless a replica wants them.
 // Thread safety: that of the keyspace.
 #ifndef GOSSAMER_CORE_PERSISTENCE_SNAPSHOT_H_
 #define GOSSAMER_CORE_PERSISTENCE_SNAPSHOT_H_
@@ -36,6 +37,8 @@ class Snapshot final : public Keyspace::Barrier {
     std::vector<PendingImport> imports = {};
     // The Unix time with which commands begin, if they are to tell it.
     std::optional<int64_t> stamp_s = {};
+    // See RdbWriter::DrainInto. It does not apply to commands.
+    RdbWriter::Drain drain = nullptr;
   };
 
   // Begins one. REQUIRES: the last snapshot of the keyspace was destroyed. `keys` outlives this.
@@ -45,7 +48,8 @@ class Snapshot final : public Keyspace::Barrier {
   Snapshot(const Snapshot&) = delete;
   Snapshot& operator=(const Snapshot&) = delete;
 
-  // Saves about so many keys more. Returns false when all are saved and the dump has its end.
+  // Saves about so many keys more, or fewer once they have added a megabyte. Returns false when all
+  // are saved and the output is complete.
   bool Step(size_t keys);
   // Returns the bytes made since the last call.
   std::string Take() { return commands_ ? commands_->Take() : writer_.Take(); }
@@ -63,7 +67,7 @@ class Snapshot final : public Keyspace::Barrier {
   Keyspace& keys_;
   RdbWriter writer_;
   std::optional<CommandWriter> commands_;  // in its place
-  DatabaseId database_;
+  DatabaseId database_;                    // by its number at the cut
   KeyPosition position_;
   uint64_t saved_ = 0;
   bool done_ = false;

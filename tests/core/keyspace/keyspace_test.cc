@@ -2,8 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include <array>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 namespace gossamer {
@@ -150,6 +152,19 @@ TEST(Keyspace, DrawsEveryKey) {
   EXPECT_EQ(drawn.size(), 5u);
   for (const auto& [key, count] : drawn) EXPECT_GT(count, 130);
   EXPECT_NE(keys.Sample(kFirst, &rng), nullptr);
+}
+
+TEST(Keyspace, ChosenKeysDoNotCollide) {
+  // With these two numbers in it, HashText of a key depends neither on the seed nor on the rest.
+  std::array<uint64_t, 4> parts = {0, 0x8ebc6af09c88c6e3u, 0, 0x589965cc75374cc3u};
+  std::set<uint64_t> hashes;
+  for (const uint64_t seed : {1, 2}) {
+    const Keyspace keys({false, 1, seed});
+    for (parts[0] = 0; parts[0] < 100; ++parts[0]) {
+      hashes.insert(keys.KeyOf({reinterpret_cast<const char*>(parts.data()), sizeof(parts)}).hash);
+    }
+  }
+  EXPECT_EQ(hashes.size(), 200U);
 }
 
 }  // namespace
