@@ -1,7 +1,7 @@
 gossamer_layer(commands
   SOURCES access_clock.cc acl.cc acl_log.cc acl_selector.cc acl_users.cc aof_replay.cc bitmaps.cc blocking.cc call.cc
     categories.cc client.cc client_filter.cc cluster.cc collections.cc command_commands.cc command_log.cc
-    command_table.cc connection.cc data_digest.cc data_orders.cc diagnosis.cc dispatch.cc dump_loader.cc dumps.cc
+    command_outcome.cc command_outcome.h command_table.cc connection.cc data_digest.cc data_orders.cc diagnosis.cc dispatch.cc dump_loader.cc dumps.cc
     eviction.cc expiry.cc expiry_options.cc function_libraries.cc functions.cc geo.cc geo_cells.cc glob.cc
     group_delivery.cc hash_expiry.cc hash_key.cc hashes.cc help.cc hyperloglog.cc hyperloglogs.cc key_events.cc
     key_tracking.cc keys.cc latency_log.cc lcs.cc lists.cc numbers.cc permissions.cc primary_stream.cc pubsub.cc

@@ -68,6 +68,15 @@ absl::Status AofReplay::Run(std::span<const std::string_view> words) {
   reply_.clear();
   gossamer::Run(request, &data_, &host_, &session_, &reply_);
   ++commands_;
+  const std::string failure = std::exchange(session_.replay_failure, {});
+  if (failure.starts_with("select:")) {
+    // The writes that follow would go to the wrong database.
+    return absl::InvalidArgumentError(
+        "it selects a database that this server does not have: see the directives databases and "
+        "cluster-databases");
+  }
+  // The file of a writable replica can contain commands that failed when they first ran.
+  if (!failure.empty() && ++failures_ == 1) first_failure_ = failure;
   return absl::OkStatus();
 }
 

@@ -32,6 +32,9 @@ class AofReplay {
   absl::Status Feed(std::string_view bytes);
   uint64_t whole_bytes() const { return whole_bytes_; }
   uint64_t commands() const { return commands_; }
+  // How many writes or transactions failed and were skipped, and the first one with its error.
+  uint64_t failures() const { return failures_; }
+  const std::string& first_failure() const { return first_failure_; }
 
  private:
   absl::Status Run(std::span<const std::string_view> words);
@@ -45,6 +48,8 @@ class AofReplay {
   uint64_t skipped_ = 0;   // empty lines since then
   uint64_t whole_bytes_ = 0;
   uint64_t commands_ = 0;
+  uint64_t failures_ = 0;
+  std::string first_failure_;
 };
 
 }  // namespace gossamer

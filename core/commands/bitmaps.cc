@@ -65,8 +65,9 @@ std::optional<uint64_t> ReadOffset(Call& call, std::string_view word, int64_t wi
   const bool by_field = width != 0 && word.starts_with("#");
   std::optional<int64_t> offset = ParseInteger(word.substr(by_field ? 1 : 0));
   if (offset && by_field && __builtin_mul_overflow(*offset, width, &*offset)) offset.reset();
-  const int64_t most = call.data.options.max_bulk_bytes * 8;
-  if (offset && *offset >= 0 && *offset < most) return static_cast<uint64_t>(*offset);
+  if (offset && *offset >= 0 && static_cast<uint64_t>(*offset) / 8 < MostStringBytes(call)) {
+    return static_cast<uint64_t>(*offset);
+  }
   call.reply.Error(kBadOffset);
   return std::nullopt;
 }

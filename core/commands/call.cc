@@ -1,5 +1,6 @@
 #include "core/commands/call.h"
 
+#include <algorithm>
 #include <array>
 #include <vector>
 
@@ -105,6 +106,12 @@ void RemoveAsExpired(Call& call, const Key& key, Entry* entry) {
   ++call.data.stats.expired;
   Changed(call);
   LogAs(call, {"UNLINK", key.text});
+}
+
+uint64_t MostStringBytes(const Call& call) {
+  const DataOptions& options = call.data.options;
+  const int64_t replayed = call.session.from_primary ? options.max_replayed_bulk_bytes : 0;
+  return static_cast<uint64_t>(std::max(options.max_bulk_bytes, replayed));
 }
 
 void LogAs(Call& call, std::span<const std::string_view> words) {

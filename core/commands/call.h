@@ -70,6 +70,9 @@ void RemoveAsExpired(Call& call, const Key& key, Entry* entry);
 // Removes a key whose time is over, and tells the log of a primary.
 void RemoveExpired(DataState* data, DatabaseId database, const Key& key, Entry* entry);
 
+// Returns how long the command may make a string.
+uint64_t MostStringBytes(const Call& call);
+
 // ---- Waiting ----
 
 // Reads for how many milliseconds a client or all of them are to wait. Returns nothing after an

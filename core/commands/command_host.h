@@ -62,7 +62,7 @@ class CommandHost {
   // Frees keys that nobody uses any more, at a time of the host's choice.
   virtual void Discard(std::unique_ptr<Keyspace> /*keys*/) {}
 
-  // Keys go without one by one being looked at, so a snapshot under way has to end.
+  // All keys are about to be removed or replaced, so a snapshot under way has to end.
   virtual void BeforeFlush() = 0;
   // FLUSHALL has run, so the last dump has keys that must not come back.
   virtual void AfterFlushAll() {}

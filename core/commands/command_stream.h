@@ -4,6 +4,7 @@
 #ifndef GOSSAMER_CORE_COMMANDS_COMMAND_STREAM_H_
 #define GOSSAMER_CORE_COMMANDS_COMMAND_STREAM_H_
 
+#include <cstdint>
 #include <span>
 #include <string>
 #include <string_view>
@@ -31,7 +32,7 @@ class CommandStream {
     while (result == RequestReader::Result::kRequest) {
       words_.clear();
       size_t used = 0;
-      result = requests_.Next(bytes.substr(done), true, {}, &words_, &used);
+      result = requests_.Next(bytes.substr(done), true, kLimits, &words_, &used);
       if (result != RequestReader::Result::kRequest) words_.clear();
       const std::span<const std::string_view> words = words_;
       if (absl::Status status = visit(words, bytes.substr(done, used)); !status.ok()) return status;
@@ -51,6 +52,9 @@ class CommandStream {
   }
 
  private:
+  // Each command was accepted under the limits of its time and place, which may have been higher.
+  static constexpr RequestReader::Limits kLimits = {.bulk_bytes = INT64_MAX};
+
   RequestReader requests_;
   std::string rest_;  // of a command that is not whole
   std::vector<std::string_view> words_;

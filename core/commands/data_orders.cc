@@ -32,10 +32,12 @@ void GoOnFromDump(const DumpLoader& dump, std::string history, DataState* data) 
 }
 
 void TakeOver(std::string history, DataState* data) {
-  data->log.Fork(std::move(history));
   data->expiring_on_replica.clear();
-  // Without its primary's data a node serves none, and may take new ones.
-  data->complete = true;
+  data->primary.error.clear();
+  if (std::exchange(data->complete, true)) return data->log.Fork(std::move(history));
+  // These data match no offset of the old stream, so neither siblings nor files can continue it.
+  ++data->data_sets;
+  data->log.Adopt(std::move(history), data->log.end());
 }
 
 uint64_t KeysOfSlot(const DataState& data, Slot slot) {
@@ -56,6 +58,23 @@ void DropSlot(Slot slot, DataState* data) {
     } while (position != 0);
   }
   data->keys.ClearSlot(slot);
+}
+
+uint64_t DropForeignSlots(DataState* data) {
+  const Routing& routing = *data->routing;
+  if (!routing.in_cluster || data->replica) return 0;
+  uint64_t dropped = 0;
+  for (uint32_t number = 0; number < kSlots; ++number) {
+    const auto slot = static_cast<Slot>(number);
+    const uint16_t owner = routing.owner[slot];
+    const bool foreign = owner != Routing::kNobody && owner != routing.myself;
+    if (!foreign || routing.importing.contains(slot)) continue;
+    const uint64_t keys = KeysOfSlot(*data, slot);
+    if (keys != 0) DropSlot(slot, data);
+    dropped += keys;
+  }
+  data->stats.changes += dropped;
+  return dropped;
 }
 
 void DropAll(std::string history, DataState* data) {

@@ -41,6 +41,10 @@ void TakeOver(std::string history, DataState* data);
 uint64_t KeysOfSlot(const DataState& data, Slot slot);
 // Removes the keys of a slot, and tells replicas.
 void DropSlot(Slot slot, DataState* data);
+// On a primary that has just loaded its files: removes the keys of slots that belong to other nodes
+// and are not being imported, and returns their number. They are from before the slots left, and
+// would be served again if the slots came back. Keys of unassigned slots stay.
+uint64_t DropForeignSlots(DataState* data);
 // Removes all keys. The log does not tell of it, so that no history leads to these data.
 void DropAll(std::string history, DataState* data);
 

@@ -54,6 +54,9 @@ struct DataOptions {
   int64_t lfu_log_factor = 10;
   int64_t lfu_decay_minutes = 1;
   int64_t max_bulk_bytes = int64_t{512} << 20;
+  // The limit in its place for writes that are replicated or replayed, unless that one is higher.
+  // It only keeps a damaged offset from exhausting the memory.
+  int64_t max_replayed_bulk_bytes = int64_t{16} << 30;
   int64_t sparse_hll_bytes = 3000;  // a longer HyperLogLog is dense
   int64_t expire_effort = 1;        // 1 to 10
   // No writes while the last dump failed. Off where no dumps are asked for.
@@ -144,7 +147,7 @@ struct Follower {
   uint16_t port = 0;
   bool online = false;
   uint32_t version = 0;      // as REPLCONF VERSION said: 0x90100 is 9.1.0
-  int64_t acknowledged = 0;  // bytes of the history
+  int64_t acknowledged = 0;  // bytes of the history; below 0: nothing since its full sync
   int64_t synced = -1;       // of them on its disk; below 0: it does not say
   Instant acknowledged_at;
   bool waits_for_dump = false;  // that is not made yet
@@ -156,11 +159,14 @@ struct FollowedPrimary {
   std::string ip;
   uint16_t port = 0;
   std::string_view state = "connect";  // or connecting, sync, connected
+  // Why this replica could not load or apply what the primary sent; empty once it is in sync again.
+  std::string error = {};
 };
 
 // What saves of the data came to.
 struct SaveFacts {
   bool last_ok = true;
+  bool interrupted = false;   // the last one was ended by a flush, which blocks no writes
   int64_t last_seconds = -1;  // that the last one in the background took
   uint64_t count = 0;
   uint64_t changes_saved = 0;  // of DataStats::changes
@@ -201,6 +207,8 @@ struct DataState {
   }
 
   bool writes_paused() const { return pauses.writes_until() > now.mono; }
+  // Says whether this node has data with which it may take over from its primary.
+  bool electable() const { return complete && primary.error.empty(); }
   bool withholds_stale_data() const {
     return replica && !options.replica_serves_stale_data && primary.state != "connected";
   }

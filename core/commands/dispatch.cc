@@ -7,14 +7,13 @@
 
 #include "absl/strings/ascii.h"
 #include "core/base/integer_text.h"
-#include "core/base/quoted_words.h"
 #include "core/base/strings.h"
 #include "core/commands/call.h"
+#include "core/commands/command_outcome.h"
 #include "core/commands/eviction.h"
 #include "core/commands/permissions.h"
 #include "core/commands/request_keys.h"
 #include "core/commands/script_runs.h"
-#include "core/commands/secrets.h"
 #include "core/commands/slot_import.h"
 
 namespace gossamer {
@@ -56,28 +55,19 @@ bool RunsInsideMulti(const Command& command) {
   return std::find(kNames.begin(), kNames.end(), command.name) != kNames.end();
 }
 
+// Says whether the command can occur in a replication stream or an append-only file.
+bool IsPropagated(const Command& command) {
+  constexpr std::array<std::string_view, 8> kNames = {"select",  "multi",    "exec",     "ping",
+                                                      "publish", "spublish", "function", "cluster"};
+  return command.Has(CommandFlag::kWrite) || std::ranges::count(kNames, command.name) != 0;
+}
+
 // What a client of RESP2 may ask while it listens to channels, as it could not tell replies from
 // messages.
 bool MayListen(const Command& command) {
   constexpr std::array<std::string_view, 3> kNames = {"ping", "quit", "reset"};
   return command.name.ends_with("subscribe") ||
          std::find(kNames.begin(), kNames.end(), command.name) != kNames.end();
-}
-
-// The line of a command as MONITOR shows it. SOURCE: Valkey 9.1, replication.c
-// replicationFeedMonitors().
-std::string MonitorLine(const DataState& data, const Session& session, Words words) {
-  const int64_t us = data.now.wall.us;
-  const std::string micros = std::to_string(us % 1'000'000);
-  const std::string address = session.replays()
-                                  ? data.primary.ip + ":" + std::to_string(data.primary.port)
-                                  : session.address;
-  std::string line = "+" + std::to_string(us / 1'000'000) + "." +
-                     std::string(6 - micros.size(), '0') + micros + " [" +
-                     std::to_string(session.database.value) + " " +
-                     (session.in_script() ? "lua" : address) + "]";
-  for (const std::string_view word : WithoutSecrets(words)) line += " " + QuoteWord(word);
-  return line + "\r\n";
 }
 
 // CLIENT REPLY OFF drops all replies; SKIP drops its own and that of the next command. To be called
@@ -87,6 +77,17 @@ bool DropsReply(Session* session) {
   if (mode == ReplyMode::kSkip) session->reply = ReplyMode::kOn;
   if (mode == ReplyMode::kSkipNext) session->reply = ReplyMode::kSkip;
   return mode != ReplyMode::kOn;
+}
+
+bool HasDiskError(const DataState& data) {
+  return (!data.save.last_ok && data.options.writes_need_dumps) || !data.aof.error.empty();
+}
+
+std::string DiskError(const DataState& data) {
+  if (!data.aof.error.empty()) return "MISCONF Errors writing to the AOF file: " + data.aof.error;
+  return "MISCONF The last RDB snapshot failed; see the log. Writes are refused until one "
+         "succeeds, "
+         "or until stop-writes-on-bgsave-error is set to no.";
 }
 
 // A Dispatcher takes one request through all checks.
@@ -309,6 +310,8 @@ class Dispatcher {
     if (write) {
       if (std::string why = WhyNoWrites(data_); !why.empty()) return why;
     }
+    // Sentinel and load balancers judge a server by PING.
+    if (HasDiskError(data_) && command_->name == "ping") return DiskError(data_);
     data_.out_of_memory = false;
     if (data_.options.max_memory == 0) return "";
     data_.out_of_memory = !MakeRoom(&data_);
@@ -350,9 +353,11 @@ class Dispatcher {
     const size_t events = data_.key_events.size();
     // The keys that a read finds expired leave the replicas together.
     const bool together = call.keys.size() > 1 && command_->Has(CommandFlag::kReadOnly);
+    const int64_t log_end = data_.log.end();
     if (together) data_.log.BeginTransaction();
     command_->run(call);
     if (together) data_.log.EndTransaction();
+    if (data_.lease_end != kNever) NoteLease(call);
     if (ends && !session_.runs_anew()) show();
     if (session_.tracking.on && command_->Has(CommandFlag::kReadOnly) && !call.keys.empty() &&
         !RunsScript(*command_)) {
@@ -366,11 +371,21 @@ class Dispatcher {
     // A command that waits counts when it is done.
     const bool counts = !request_.permitted && !session_.runs_anew();
     if (counts) ++data_.stats_by_command[data_.commands.NumberOf(*command_)].calls;
-    if (call.changes == 0) return;
-    data_.stats.changes += call.changes;
-    if (!call.logged) LogAs(call, request_.words);
-    if (data_.replica && !session_.from_primary) NoteExpiringKeys();
-    session_.last_write = data_.log.end();
+    if (call.changes != 0) {
+      data_.stats.changes += call.changes;
+      if (!call.logged) LogAs(call, request_.words);
+      if (data_.replica && !session_.from_primary) NoteExpiringKeys();
+    }
+    // The writes of a transaction or a script are in the log only when EXEC or EVAL ends.
+    if (call.changes != 0 || data_.log.end() != log_end) session_.last_write = data_.log.end();
+  }
+
+  // What may run without a lease may also be answered without one.
+  void NoteLease(const Call& call) {
+    const bool reads = !call.keys.empty() && !command_->Has(CommandFlag::kPubsub) &&
+                       !data_.routing->allow_reads_when_down;
+    if (data_.now.mono >= data_.lease_end || (call.changes == 0 && !reads)) return;
+    session_.replies_lease_end = std::min(session_.replies_lease_end, data_.lease_end);
   }
 
   void NoteSlot() {
@@ -413,11 +428,7 @@ std::string WhyNoWrites(const DataState& data) {
     const bool writable = !data.options.replica_read_only && !data.routing->in_cluster;
     return writable ? "" : "READONLY You can't write against a read only replica.";
   }
-  if (data.options.writes_need_dumps && !data.save.last_ok) {
-    return "MISCONF The last dump failed, as the log says. No writes until one succeeds, or until "
-           "stop-writes-on-bgsave-error is no.";
-  }
-  if (!data.aof.error.empty()) return "MISCONF Errors writing to the AOF file: " + data.aof.error;
+  if (HasDiskError(data)) return DiskError(data);
   if (data.options.min_replicas == 0) return "";
   const auto good = std::count_if(
       data.followers.begin(), data.followers.end(), [&data](const Follower& follower) {
@@ -432,6 +443,13 @@ void EndSession(DataState* data, Session* session) {
   data->subscriptions.RemoveAll(session);
   data->tracking.End(session);
   if (session->imports_slots) OnImportSessionEnd(data, *session);
+}
+
+bool LeaseCovers(const DataState& data, Instant replies_lease_end, Instant now) {
+  if (now < replies_lease_end) return true;
+  // A lease is renewed only while no successor exists. A node that needs none any more may have
+  // been replaced.
+  return !data.replica && data.lease_end != kNever && now < data.lease_end;
 }
 
 bool MayLog(const DataState& data, const Command& command) {
@@ -451,11 +469,7 @@ Request Prepare(const DataState& data, const Session& session, Words words) {
   // The history has changes under their usual names, whatever clients have to call them.
   if (command == nullptr && session.replays()) {
     const Command* const row = data.commands.FindRow(Lower(words[0]));
-    constexpr std::array<std::string_view, 4> kFraming = {"select", "multi", "exec", "ping"};
-    if (row != nullptr &&
-        (row->Has(CommandFlag::kWrite) || std::ranges::count(kFraming, row->name) != 0)) {
-      command = row;
-    }
+    if (row != nullptr && IsPropagated(*row)) command = row;
   }
   return PrepareAs(command, data, session, words);
 }
@@ -488,30 +502,14 @@ void PrefetchEntry(const DataState& data, const Session& session, const Request&
   if (!request.key.text.empty()) data.keys.PrefetchEntry(session.database, request.key);
 }
 
-// Counts a command whose reply stands in `out` behind `before`.
-static void CountCommand(const Command* ran, const std::string& out, size_t before, DataState* data,
-                         Session* session) {
-  ++data->stats.commands;
-  ++session->commands;
-  session->last_command = data->now.mono;
-  if (out.size() == before || out[before] != '-') return;
-  if (!std::exchange(session->error_counted, false)) {
-    data->stats.CountError(std::string_view(out).substr(before + 1),
-                           ran != nullptr && RunsScript(*ran));
-  }
-  if (ran == nullptr) return;
-  CommandStats& stats = data->stats_by_command[data->commands.NumberOf(*ran)];
-  // A command that CLIENT UNBLOCK ends has not failed by itself.
-  ++(std::string_view(out).substr(before + 1).starts_with(kUnblocked) ? stats.refused
-                                                                      : stats.failed);
-}
-
 const Command* RunFound(const Request& request, DataState* data, CommandHost* host,
                         Session* session, std::string* out) {
   ReplyWriter reply(session->reply_protocol(), out);
   const size_t before = out->size();
+  reply.Limit(MostReplyBytes(*data));
   Dispatcher dispatcher(request, data, host, session, &reply);
   dispatcher.RunFound();
+  if (reply.overflowed()) ReplaceLongReply(*data, *session, before, out);
   CountCommand(request.command, *out, before, data, session);
   return request.command;
 }
@@ -520,15 +518,23 @@ static const Command* RunOne(const Request& request, DataState* data, CommandHos
                              Session* session, std::string* out) {
   ReplyWriter reply(session->reply_protocol(), out);
   const size_t before = out->size();
+  const size_t most_bytes = MostReplyBytes(*data);
+  reply.Limit(std::min(most_bytes, session->most_reply_bytes));
   Dispatcher dispatcher(request, data, host, session, &reply);
   // A command that another one runs owes its reply to that one.
   const bool imports = session->imports_slots && !request.permitted;
   dispatcher.Run();
+  if (reply.overflowed()) {
+    if (session->most_reply_bytes <= most_bytes) session->over_reply_limit = true;
+    ReplaceLongReply(*data, *session, before, out);
+  }
   if (session->runs_anew()) return nullptr;
   // A wait is over however its command ends, also when that is refused.
   session->resumed = session->wait_fails = false;
   const Command* const ran = dispatcher.ran();
   if (!request.permitted) CountCommand(ran, *out, before, data, session);
+  if (session->replays())
+    NoteReplayFailure(*data, request, std::string_view(*out).substr(before), session);
   if (imports) {
     const std::string_view said = std::string_view(*out).substr(before);
     if (said.starts_with('-')) OnImportError(data, *session, said.substr(1, said.find('\r') - 1));

@@ -62,6 +62,11 @@ void EndSession(DataState* data, Session* session);
 void Run(std::span<const std::string_view> words, DataState* data, CommandHost* host,
          Session* session, std::string* out);
 
+// Says whether replies with this Session::replies_lease_end may leave at `now`. If not, a successor
+// may have taken over since they were made, and the connection has to be closed without them. To be
+// asked after everything that can delay them, such as an fsync.
+bool LeaseCovers(const DataState& data, Instant replies_lease_end, Instant now);
+
 // Says whether the command changes the data or, outside of a cluster, sends a message: both go to
 // replicas through the log.
 bool MayLog(const DataState& data, const Command& command);

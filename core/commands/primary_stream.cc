@@ -9,6 +9,11 @@
 #include "core/commands/expiry_options.h"
 
 namespace gossamer {
+namespace {
+
+constexpr char kCannotLoad[] = "cannot load the primary's RDB snapshot: ";
+
+}  // namespace
 
 PrimaryStream::PrimaryStream(DataState* data, CommandHost* host, std::string node_id)
     : data_(*data), host_(*host), node_id_(std::move(node_id)) {
@@ -16,16 +21,17 @@ PrimaryStream::PrimaryStream(DataState* data, CommandHost* host, std::string nod
   session_.authenticated = true;
 }
 
-void PrimaryStream::GiveUp(std::string_view why) {
-  if (!data_.complete) return;
+absl::Status PrimaryStream::Reject(std::string why) {
+  // The text is a line of INFO, and parts of it come from the primary.
+  std::replace_if(
+      why.begin(), why.end(), [](unsigned char c) { return c < ' '; }, ' ');
+  data_.primary.error = problem_ = why;
+  return absl::DataLossError(why);
+}
+
+absl::Status PrimaryStream::Diverge(std::string why) {
   data_.complete = false;
-  // No EXEC runs any more, and the stream would be kept for it without end.
-  session_.transaction.Take();
-  ++data_.data_sets;
-  problem_ = std::string(why);
-  host_.BeforeFlush();
-  for (uint32_t i = 0; i < data_.keys.databases(); ++i) data_.keys.Clear({i});
-  data_.scripting.libraries.Clear();
+  return Reject(std::move(why));
 }
 
 // ---- The dump ----
@@ -39,33 +45,27 @@ absl::Status PrimaryStream::OnDumpBegin(const ReplicationPosition& position) {
 }
 
 absl::Status PrimaryStream::OnDump(std::string_view bytes) {
-  if (reader_ == nullptr) return absl::OkStatus();
-  absl::Status read = reader_->Feed(bytes);
-  if (read.code() != absl::StatusCode::kUnimplemented) return read;
-  GiveUp(std::string(read.message()));
-  reader_ = nullptr;
-  loader_ = nullptr;
-  keys_ = nullptr;
-  return absl::OkStatus();
+  const absl::Status read = reader_->Feed(bytes);
+  return read.ok() ? read : Reject(kCannotLoad + std::string(read.message()));
 }
 
 absl::Status PrimaryStream::OnDumpEnd() {
-  const bool held = reader_ != nullptr;
-  if (held && !reader_->done()) return absl::DataLossError("the primary's dump ends too early");
-  if (held) {
-    absl::Status functions = data_.scripting.libraries.Restore(loader_->functions(), true, false);
-    if (!functions.ok()) return functions;
-    host_.BeforeFlush();
-    data_.keys.Exchange(keys_.get());
-    data_.expiring_on_replica.clear();
-    data_.migrations.OnLoaded(loader_->imports());
-    host_.Discard(std::move(keys_));
-    data_.complete = true;
-    ++data_.data_sets;
-  }
-  if (held && data_.routing->in_cluster) open_slots_ = ReadOpenSlots(loader_->open_slots());
+  if (!reader_->done()) return Reject(kCannotLoad + std::string("it ends too early"));
+  const absl::Status functions =
+      data_.scripting.libraries.Restore(loader_->functions(), true, false);
+  if (!functions.ok()) return Reject(kCannotLoad + std::string(functions.message()));
+  host_.BeforeFlush();
+  data_.keys.Exchange(keys_.get());
+  data_.expiring_on_replica.clear();
+  data_.migrations.OnLoaded(loader_->imports());
+  host_.Discard(std::move(keys_));
+  data_.complete = true;
+  ++data_.data_sets;
+  // The append-only file has none of the new data, whatever offset it had reached before.
+  if (data_.aof.on) data_.aof.synced = INT64_MIN;
+  if (data_.routing->in_cluster) open_slots_ = ReadOpenSlots(loader_->open_slots());
   OpenSlots();
-  data_.stream_database = loader_ == nullptr ? DatabaseId{} : loader_->stream_database();
+  data_.stream_database = loader_->stream_database();
   reader_ = nullptr;
   loader_ = nullptr;
   data_.log.Adopt(position_.id, position_.offset);
@@ -91,6 +91,7 @@ void PrimaryStream::OnContinue(const std::string& history) {
 }
 
 void PrimaryStream::Begin() {
+  data_.primary.error.clear();
   session_.database = data_.stream_database;
   session_.transaction.Take();
   unlogged_.clear();
@@ -98,8 +99,8 @@ void PrimaryStream::Begin() {
 }
 
 std::optional<int64_t> PrimaryStream::synced() const {
-  if (!data_.aof.on) return std::nullopt;
-  return std::max<int64_t>(data_.aof.synced, 0);
+  if (!data_.aof.on || data_.aof.synced < 0) return std::nullopt;
+  return data_.aof.synced;
 }
 
 // ---- The commands ----
@@ -107,7 +108,8 @@ std::optional<int64_t> PrimaryStream::synced() const {
 absl::Status PrimaryStream::OnCommands(std::string_view bytes, std::string* out) {
   return commands_.Feed(
       bytes, [this, out](std::span<const std::string_view> words, std::string_view taken) {
-        if (!words.empty()) Run(words, out);
+        absl::Status ran = words.empty() ? absl::OkStatus() : Run(words, out);
+        if (!ran.ok()) return ran;
         data_.stream_database = session_.database;
         const bool alone = !words.empty() && IsForReplicasAlone(words);
         if (session_.transaction.open()) {
@@ -125,33 +127,43 @@ void PrimaryStream::Log(std::string_view bytes, bool for_replicas) {
   if (for_replicas) data_.aof.LeaveOut(data_.log.end(), bytes.size());
 }
 
-void PrimaryStream::Run(std::span<const std::string_view> words, std::string* out) {
+absl::Status PrimaryStream::Run(std::span<const std::string_view> words, std::string* out) {
   if (words.size() >= 2 && IsWord(words[0], "replconf")) {
-    if (!IsWord(words[1], "getack")) return;
-    *out += AckOf(*this);
-    return;
+    if (IsWord(words[1], "getack")) *out += AckOf(*this);
+    return absl::OkStatus();
   }
   // CLUSTER FAILOVER FORCE REPLICAID <node id>, which all replicas of the primary read.
   if (words.size() == 5 && IsWord(words[0], "cluster") && IsWord(words[1], "failover")) {
     failover_requested_ = failover_requested_ || words[4] == node_id_;
-    return;
+    return absl::OkStatus();
   }
   if (!open_slots_.empty() && words.size() > 2 && IsWord(words[0], "cluster") &&
       IsWord(words[1], "setslot")) {
     std::erase_if(open_slots_,
                   [&](const OpenSlotFact& open) { return ParseInteger(words[2]) == open.slot; });
   }
-  if (!data_.complete) return;
+  return Apply(words);
+}
+
+absl::Status PrimaryStream::Apply(std::span<const std::string_view> words) {
   const Request request = Prepare(data_, session_, words);
   if (!IsServed(data_, request)) {
-    return GiveUp("the primary ran " + std::string(words[0].substr(0, 64)) +
-                  ", which this build does not serve");
+    return Diverge("the primary sent " + std::string(words[0].substr(0, 64)) +
+                   ", which this build does not support");
   }
   std::string reply;
   host_.RunQueued(request, &session_, reply,
                   [&] { return gossamer::Run(request, &data_, &host_, &session_, &reply); });
-  if (!reply.starts_with('-')) return;
-  failure_ = std::string(request.command->name) + ": " + reply.substr(1, reply.find('\r') - 1);
+  if (reply.starts_with('-')) {
+    failure_ = std::string(request.command->name) + ": " + reply.substr(1, reply.find('\r') - 1);
+  }
+  if (session_.replay_failure.empty()) return absl::OkStatus();
+  failure_ = std::exchange(session_.replay_failure, {});
+  // A writable replica may differ from its primary by the operator's choice. After a failed SELECT,
+  // though, the writes would go to the wrong database.
+  const bool writable = !data_.options.replica_read_only && !data_.routing->in_cluster;
+  if (writable && !failure_.starts_with("select:")) return absl::OkStatus();
+  return Diverge("a command of the primary failed here: " + std::exchange(failure_, {}));
 }
 
 }  // namespace gossamer

@@ -2,9 +2,10 @@
 //
 // The old data are served until the dump is complete, and then exchanged as a whole. Commands run
 // as they come and enter this node's own log byte for byte, so that it can take over the history.
-// When the primary has something that this build cannot hold, the node keeps nothing, says why, and
-// goes on counting: it stays a member that is never elected. SOURCE: Valkey 9.1, replication.c
-// readSyncBulkPayload() and networking.c processInputBuffer(). Thread safety: that of DataState.
+// What cannot be loaded or applied is an error that ends the link: the offset stays before it, and
+// FollowedPrimary::error bars the node from elections until it is in sync again. SOURCE:
+// Valkey 9.1, replication.c readSyncBulkPayload() and networking.c processInputBuffer(). Thread
+// safety: that of DataState.
 #ifndef GOSSAMER_CORE_COMMANDS_PRIMARY_STREAM_H_
 #define GOSSAMER_CORE_COMMANDS_PRIMARY_STREAM_H_
 
@@ -41,9 +42,9 @@ class PrimaryStream final : public ReplicationSink {
   void OpenSlots();
   // The primary shuts down and asked this replica to take over. True once per request.
   bool TakeFailoverRequest() { return std::exchange(failover_requested_, false); }
-  // Why this node keeps nothing of its primary's data; once for each reason.
+  // What could not be loaded or applied; once.
   std::string TakeProblem() { return std::exchange(problem_, {}); }
-  // The last command of the primary that failed here, with its error; once.
+  // The last command of the primary that failed here without ending the link, with its error; once.
   std::string TakeFailure() { return std::exchange(failure_, {}); }
   // The dump that arrives is of the history that the data at hand are of.
   bool same_history() const { return position_.id == data_.log.id_to_follow(); }
@@ -55,11 +56,15 @@ class PrimaryStream final : public ReplicationSink {
   };
 
   void Log(std::string_view bytes, bool for_replicas);
-  void GiveUp(std::string_view why);
+  // Records why this node is out of sync, and returns that as an error.
+  absl::Status Reject(std::string why);
+  // The same where the data no longer match any offset, so that only a full sync helps.
+  absl::Status Diverge(std::string why);
   // The commands that come from now on follow the position of the data.
   void Begin();
+  absl::Status Apply(std::span<const std::string_view> words);
   // Runs a command, or answers one that is meant for the connection.
-  void Run(std::span<const std::string_view> words, std::string* out);
+  absl::Status Run(std::span<const std::string_view> words, std::string* out);
 
   DataState& data_;
   CommandHost& host_;

@@ -7,7 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "core/base/hash.h"
 #include "core/base/strings.h"
 #include "core/commands/call.h"
 #include "core/commands/collections.h"
@@ -23,14 +22,23 @@ namespace {
 
 // ---- SCAN ----
 
-// A cursor is the position of a hash, whose last bits are always 0, with the slot in these bits.
-uint64_t CursorOf(KeyPosition position) { return position.hash | position.slot; }
+// Clients keep cursors in doubles and signed integers, so cursors stay below 2^53. Only the first
+// bits of a position in an index are set, more of them as the index grows; in reverse order they
+// make a small number.
+uint64_t ReverseBits(uint64_t bits) {
+  bits = (bits & 0x5555555555555555u) << 1 | (bits >> 1 & 0x5555555555555555u);
+  bits = (bits & 0x3333333333333333u) << 2 | (bits >> 2 & 0x3333333333333333u);
+  bits = (bits & 0x0f0f0f0f0f0f0f0fu) << 4 | (bits >> 4 & 0x0f0f0f0f0f0f0f0fu);
+  return __builtin_bswap64(bits);
+}
 
+uint64_t CursorOf(const Keyspace& keys, KeyPosition position) {
+  return ReverseBits(position.hash) * keys.slots() + position.slot;
+}
+
+// Every number is a position, also one that no reply has contained.
 KeyPosition PositionOf(const Keyspace& keys, uint64_t cursor) {
-  const auto slot = static_cast<Slot>(cursor & (kSlots - 1));
-  // A number that no reply ever was ends the scan, or goes on somewhere.
-  if (slot >= keys.slots()) return {static_cast<Slot>(keys.slots() - 1), ~uint64_t{kSlots - 1}};
-  return {slot, cursor & ~uint64_t{kSlots - 1}};
+  return {static_cast<Slot>(cursor % keys.slots()), ReverseBits(cursor / keys.slots())};
 }
 
 struct ScanOptions {
@@ -127,7 +135,7 @@ void Scan(Call& call) {
   const KeyPosition next = call.data.keys.Scan(
       call.session.database, PositionOf(call.data.keys, cursor), static_cast<size_t>(options.count),
       [&found](const Entry* entry) { found.Add(entry); }, Keyspace::Reach::kShown);
-  found.Reply(std::to_string(CursorOf(next)));
+  found.Reply(std::to_string(CursorOf(call.data.keys, next)));
 }
 
 // HSCAN, SSCAN and ZSCAN.
@@ -145,9 +153,10 @@ void ScanFields(Call& call) {
   const TypedKey<FieldTable> key(call, call.keys[0], type);
   if (!key.ok()) return;
   std::vector<FieldTable::Place> found;
+  uint64_t position = 0;
   if (key.value() != nullptr) {
-    cursor =
-        key.value()->Scan(cursor, static_cast<size_t>(options.count), [&](FieldTable::Place place) {
+    position = key.value()->Scan(
+        ReverseBits(cursor), static_cast<size_t>(options.count), [&](FieldTable::Place place) {
           const Field field = key.value()->at(place);
           if (field.expiry.IsOverAt(ExpiryClock(call))) return;
           if (!options.pattern || GlobMatches(*options.pattern, field.name.view())) {
@@ -157,7 +166,7 @@ void ScanFields(Call& call) {
   }
   const bool values = type != ValueType::kSet && !options.no_values;
   call.reply.Array(2);
-  call.reply.Bulk(std::to_string(key.value() == nullptr ? 0 : cursor));
+  call.reply.Bulk(std::to_string(ReverseBits(position)));
   call.reply.Array(found.size() * (values ? 2 : 1));
   for (const FieldTable::Place place : found) {
     const Field field = key.value()->at(place);
@@ -215,7 +224,7 @@ std::string ClusterCursorText(std::string_view order, Slot slot, uint64_t positi
 std::string OrderOf(const Keyspace& keys) {
   constexpr std::string_view kHex = "0123456789abcdef";
   // Few bits, as the seed is not for clients.
-  uint64_t bits = Mix64(Mix64(keys.shape().seed));
+  uint64_t bits = keys.KeyOf("order").hash;
   std::string name = "g";
   for (int i = 0; i < 4; ++i, bits >>= 4) name += kHex[bits & 15];
   return name;
@@ -321,9 +330,8 @@ void DropAllKeys(Call& call) {
 void FlushDb(Call& call) {
   if (!ReadFlushMode(call)) return;
   const uint64_t removed = call.data.keys.size(call.session.database);
-  call.host.BeforeFlush();
   call.data.migrations.OnFlush(SlotSet::All());
-  if (removed == call.data.keys.size()) {
+  if (removed == call.data.keys.size() && !call.data.keys.has_barrier()) {
     DropAllKeys(call);
   } else {
     call.data.keys.Clear(call.session.database);
@@ -358,7 +366,6 @@ void SwapDb(Call& call) {
     }
     databases.push_back({static_cast<uint32_t>(*number)});
   }
-  call.host.BeforeFlush();
   call.data.keys.Swap(databases[0], databases[1]);
   Changed(call);
   call.reply.Simple("OK");

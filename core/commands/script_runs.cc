@@ -278,7 +278,6 @@ void RunScript(Call& call, const ScriptToRun& script, size_t keys) {
   if (!running.abandoned) data.log.EndTransaction();
   data.scripting.running = nullptr;
   data.keys_of_call = std::move(own_keys);
-  if (running.wrote) call.session.last_write = data.log.end();
   call.session.error_counted = caller.PassesOnError(reply);
   call.reply.Raw(reply);
 }

@@ -37,7 +37,7 @@ void Role(Call& call) {
       call.reply.Array(3);
       call.reply.Bulk(follower.address);
       call.reply.Bulk(std::to_string(follower.port));
-      call.reply.Bulk(std::to_string(follower.acknowledged));
+      call.reply.Bulk(std::to_string(std::max<int64_t>(follower.acknowledged, 0)));
     }
     return;
   }
@@ -77,7 +77,8 @@ void WaitForCopies(Call& call, std::optional<int64_t> here, std::string_view rep
   const std::optional<int64_t> timeout_ms = ReadTimeoutMs(call, timeout_word);
   if (!timeout_ms) return;
   Session& s = call.session;
-  s.wait_offset = s.last_write;
+  const ReplicationLog& log = call.data.log;
+  s.wait_offset = log.has_unfinished_writes() ? log.end() + 1 : s.last_write;
   s.wait_replicas = *replicas;
   s.wait_disk = here;
   if (HasCopies(call.data, s) || s.in_exec) return ReplyWithCopies(call.data, s, &call.reply);

@@ -157,6 +157,14 @@ struct Session {
   bool error_counted = false;  // its script passes on the error of a command
   // The position in the replication log behind the client's last write.
   int64_t last_write = 0;
+  // The end of the lease under which the unsent replies were made, or kNever if they depend on
+  // none. The host resets it when it takes them, and asks LeaseCovers before they leave.
+  Instant replies_lease_end = kNever;
+  // The host's limit for one reply. A client that exceeds it is to be disconnected.
+  size_t most_reply_bytes = SIZE_MAX;
+  bool over_reply_limit = false;
+  // For a session that replays: the first command whose failure left the data different.
+  std::string replay_failure;
 
   std::string name;
   std::string lib_name;

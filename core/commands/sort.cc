@@ -191,22 +191,26 @@ void Sort(Call& call) {
   const size_t left = items->size() - skipped;
   const size_t taken =
       options.count < 0 ? left : std::min(left, static_cast<size_t>(options.count));
-  std::vector<std::optional<std::string>> found;
-  for (size_t i = skipped; i < skipped + taken; ++i) {
-    const std::string& text = (*items)[i].text;
-    if (options.get.empty()) found.emplace_back(text);
-    for (const std::string_view pattern : options.get) found.push_back(LookUp(call, pattern, text));
-  }
+  const size_t results = taken * std::max<size_t>(options.get.size(), 1);
+  // GET patterns multiply the result, so it goes straight to where its size is checked or counted.
+  const auto for_each_result = [&](const auto& visit) {
+    for (size_t i = skipped; i < skipped + taken && !call.reply.overflowed(); ++i) {
+      const std::string& text = (*items)[i].text;
+      if (options.get.empty()) visit(text);
+      for (const std::string_view pattern : options.get) visit(LookUp(call, pattern, text));
+    }
+  };
+  using Result = std::optional<std::string>;
   if (options.store) {
     auto list = call.data.keys.NewList();
-    for (const auto& text : found) list->Insert(list->size(), text.value_or(""));
-    call.reply.Integer(static_cast<int64_t>(found.size()));
+    for_each_result([&](const Result& text) { list->Insert(list->size(), text.value_or("")); });
+    call.reply.Integer(static_cast<int64_t>(results));
     const Key to = call.data.keys.KeyOf(*options.store);
-    if (!found.empty()) NoteKeyEvent(call, KeyEventKind::kList, "sortstore", to.text);
+    if (results != 0) NoteKeyEvent(call, KeyEventKind::kList, "sortstore", to.text);
     return StoreCollection(call, to, ValueType::kList, std::move(list));
   }
-  call.reply.Array(found.size());
-  for (const auto& text : found) text ? call.reply.Bulk(*text) : call.reply.Null();
+  call.reply.Array(results);
+  for_each_result([&](const Result& text) { text ? call.reply.Bulk(*text) : call.reply.Null(); });
 }
 
 using enum CommandFlag;

@@ -233,7 +233,7 @@ void GetRange(Call& call) {
 
 // Says whether a value may be so long, with an error in the reply if not.
 bool FitsLimit(Call& call, uint64_t bytes) {
-  if (bytes <= static_cast<uint64_t>(call.data.options.max_bulk_bytes)) return true;
+  if (bytes <= MostStringBytes(call)) return true;
   call.reply.Error(kTooLong);
   return false;
 }

@@ -9,7 +9,9 @@ namespace gossamer {
 namespace {
 
 void SendMessage(CommandHost* host, Session* session, const std::string& bytes) {
-  session->runs ? void(session->messages += bytes) : host->Push(session, bytes);
+  if (!session->runs) return host->Push(session, bytes);
+  if (session->messages.size() > session->most_reply_bytes) session->over_reply_limit = true;
+  if (!session->over_reply_limit) session->messages += bytes;
 }
 
 void SendWords(CommandHost* host, Session* session, std::initializer_list<std::string_view> words) {

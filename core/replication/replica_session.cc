@@ -109,8 +109,9 @@ absl::Status ReplicaSession::OnLine(const std::string& line, std::string* out) {
   if (line.empty()) return absl::OkStatus();
   switch (stage_) {
     case Stage::kPing: {
+      // A primary whose disk fails needs its replicas most.
       const bool alive = line[0] == '+' || line.starts_with("-NOAUTH") ||
-                         line.starts_with("-NOPERM") ||
+                         line.starts_with("-NOPERM") || line.starts_with("-MISCONF") ||
                          line.starts_with("-ERR operation not permitted");
       if (!alive) return absl::InvalidArgumentError("the primary answers PING with " + line);
       if (!options_.password.empty()) {

@@ -55,6 +55,8 @@ class ReplicationLog {
   // Appends MULTI and what waits for it now, so that end() is a place within the transaction.
   // REQUIRES: one is under way.
   void OpenTransaction();
+  // Says whether a transaction is under way that has appended something. No reader can have it.
+  bool has_unfinished_writes() const { return transaction_open_ || !first_.empty(); }
   // Takes back what the transaction under way has appended. REQUIRES: nobody has read it. Returns
   // false if there was nothing.
   bool ForgetTransaction();

@@ -20,6 +20,15 @@ std::span<std::string_view> ReplyBuffer::Front(std::span<std::string_view> room)
   return room.first(count);
 }
 
+void ReplyBuffer::Truncate(size_t text_bytes) {
+  while (!shared_.empty() && shared_.back().text_at > text_bytes) {
+    shared_bytes_ -= shared_.back().bytes.size();
+    shared_.pop_back();
+  }
+  text_.resize(text_bytes);
+  text_.shrink_to_fit();
+}
+
 void ReplyBuffer::Consume(size_t bytes) {
   while (bytes > TextEnd(shared_at_) - text_at_) {
     Shared& next = shared_[shared_at_];

@@ -27,6 +27,8 @@ class ReplyBuffer {
   std::span<std::string_view> Front(std::span<std::string_view> room) const;
   // Drops the first bytes. REQUIRES: bytes <= size().
   void Consume(size_t bytes);
+  // Takes back what was appended since text() had this size. REQUIRES: none of it was consumed.
+  void Truncate(size_t text_bytes);
 
  private:
   struct Shared {

@@ -39,6 +39,7 @@ class ShortReply {
 }  // namespace
 
 void ReplyWriter::Line(char type, std::string_view text) {
+  if (!Fits(1 + text.size() + 2)) return;
   out_->push_back(type);
   out_->append(text);
   out_->append("\r\n");
@@ -64,33 +65,36 @@ void ReplyWriter::Bulk(std::string_view bytes) {
     reply.AddLine(bytes);
     return Raw(reply.view());
   }
+  const size_t reply_bytes = reply.view().size() + bytes.size() + 2;
+  if (!Fits(reply_bytes)) return;
   // Else the line end alone could move the value once more.
-  out_->reserve(out_->size() + reply.view().size() + bytes.size() + 2);
+  out_->reserve(out_->size() + reply_bytes);
   out_->append(reply.view()).append(bytes).append("\r\n");
 }
 
 void ReplyWriter::SharedBulk(std::string_view bytes, std::shared_ptr<const void> owner,
                              ReplyBuffer* buffer) {
   Header('$', bytes.size());
+  if (overflowed()) return;
   buffer->Share(bytes, std::move(owner));
-  out_->append("\r\n");
+  Raw("\r\n");
 }
 
 void ReplyWriter::Verbatim(std::string_view text) {
   if (!resp3_) return Bulk(text);
   Header('=', text.size() + 4);
-  out_->append("txt:");
-  out_->append(text);
-  out_->append("\r\n");
+  Raw("txt:");
+  Raw(text);
+  Raw("\r\n");
 }
 
-void ReplyWriter::Null() { out_->append(resp3_ ? "_\r\n" : "$-1\r\n"); }
+void ReplyWriter::Null() { Raw(resp3_ ? "_\r\n" : "$-1\r\n"); }
 
-void ReplyWriter::NullArray() { out_->append(resp3_ ? "_\r\n" : "*-1\r\n"); }
+void ReplyWriter::NullArray() { Raw(resp3_ ? "_\r\n" : "*-1\r\n"); }
 
 void ReplyWriter::Boolean(bool value) {
   if (!resp3_) return Integer(value ? 1 : 0);
-  out_->append(value ? "#t\r\n" : "#f\r\n");
+  Raw(value ? "#t\r\n" : "#f\r\n");
 }
 
 void ReplyWriter::Double(double value) {

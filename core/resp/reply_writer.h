@@ -5,6 +5,7 @@
 #ifndef GOSSAMER_CORE_RESP_REPLY_WRITER_H_
 #define GOSSAMER_CORE_RESP_REPLY_WRITER_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -19,6 +20,11 @@ class ReplyWriter {
  public:
   // `protocol`: 2 or 3. *out must outlive the writer.
   ReplyWriter(int protocol, std::string* out) : resp3_(protocol == 3), out_(out) {}
+
+  // Lets the buffer grow by at most `bytes` from here. What does not fit is dropped with all that
+  // follows it, and the caller has to discard the incomplete reply. Shared bytes do not count.
+  void Limit(size_t bytes) { end_ = out_->size() + std::min(bytes, SIZE_MAX / 2); }
+  bool overflowed() const { return end_ == 0; }
 
   void Simple(std::string_view text) { Line('+', text); }
   // `text` begins with its code, as "ERR syntax error". Line ends in it become blanks.
@@ -45,15 +51,23 @@ class ReplyWriter {
   void Attribute(size_t pairs) { Header('|', pairs); }
   void Push(size_t size) { Header('>', size); }
   // Bytes that another writer made.
-  void Raw(std::string_view bytes) { out_->append(bytes); }
+  void Raw(std::string_view bytes) {
+    if (Fits(bytes.size())) out_->append(bytes);
+  }
   bool resp3() const { return resp3_; }
 
  private:
+  bool Fits(size_t bytes) {
+    if (out_->size() + bytes <= end_) return true;
+    end_ = 0;
+    return false;
+  }
   void Line(char type, std::string_view text);
   void Header(char type, size_t size);
 
   bool resp3_;
   std::string* out_;
+  size_t end_ = SIZE_MAX;  // the size that *out_ may reach; 0 after an overflow
 };
 
 }  // namespace gossamer

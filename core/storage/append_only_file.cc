@@ -143,6 +143,37 @@ void AppendOnlyFile::StartAnew() {
   data_.aof.synced = INT64_MIN;
 }
 
+void AppendOnlyFile::ContinueFrom(const std::string& path) {
+  if (!on_) return;
+  StartAnew();
+  if (!options_.aof_begins_with_dump) return;
+  if (const absl::Status begun = BeginFilesWith(path); !begun.ok()) {
+    return storage_.Warning(
+        "The RDB file of the full sync cannot be the base of the append-only "
+        "file: " +
+        std::string(begun.message()));
+  }
+  anew_ = damaged_ = facts_.scheduled = false;
+  data_.aof.error.clear();
+  data_.aof.synced = position_;
+  facts_.bytes = facts_.bytes_at_rewrite = storage_.SizeOf(path).value_or(0);
+  RemoveObsolete();
+  storage_.Notice("The RDB file of the full sync is the base of the append-only file");
+}
+
+absl::Status AppendOnlyFile::BeginFilesWith(const std::string& base_path) {
+  absl::Status begun = files_.Read();
+  if (begun.ok()) begun = files_.MakeDirectory();
+  const AofFile base = files_.NextBase(true);
+  const AofFile increment = files_.NextIncrement();
+  if (begun.ok()) begun = storage_.Link(base_path, files_.PathOf(base));
+  if (!begun.ok()) return begun;
+  auto file = storage_.Open(files_.PathOf(increment), Storage::Mode::kAppendToEmpty);
+  begun = file.ok() ? files_.Replace({base, {increment}, {}}) : file.status();
+  if (begun.ok()) GoOnIn(*std::move(file), 0);
+  return begun;
+}
+
 bool AppendOnlyFile::Append(std::string_view bytes) {
   const absl::Status written = file_->Append(bytes);
   if (written.ok()) {
@@ -230,7 +261,8 @@ void AppendOnlyFile::SyncInBackground() {
 
 void AppendOnlyFile::OnSynced(int64_t position, const absl::Status& synced) {
   if (synced.ok()) {
-    if (!anew_) data_.aof.synced = std::max(data_.aof.synced, position);
+    if (!anew_ && data_set_ == data_.data_sets)
+      data_.aof.synced = std::max(data_.aof.synced, position);
     return;
   }
   Fail("cannot sync the append-only file", synced);

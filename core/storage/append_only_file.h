@@ -70,6 +70,9 @@ class AppendOnlyFile {
   bool Rewrite(bool at_once);
   // All keys are about to go, so a rewrite has to begin anew.
   void BeforeFlush();
+  // Begins a new set of files whose base is the RDB file at `path`, which has exactly the data of
+  // now, as after a full sync. If that fails or the options rule it out, a rewrite is scheduled.
+  void ContinueFrom(const std::string& path);
   // Writes and syncs the rest.
   void End();
   // The oldest position of the history that is not written; none: the greatest number.
@@ -85,6 +88,7 @@ class AppendOnlyFile {
   absl::Status WriteEmptyBase(AofManifest* manifest);
   void GoOnIn(std::unique_ptr<Storage::File> file, uint64_t bytes);
   void StartAnew();
+  absl::Status BeginFilesWith(const std::string& base_path);
   bool Append(std::string_view bytes);
   // Has the time written next, if that is asked for and another one than before.
   void Stamp();

@@ -121,6 +121,10 @@ absl::Status StartLoader::End(const StartFile& file) {
     if (cut.ok()) cut = (*opened)->Sync();
     if (!cut.ok()) return Explained(cut, "cannot cut it");
   }
+  if (replay_ && replay_->failures() != 0) {
+    storage_.Warning(file.path + ": " + std::to_string(replay_->failures()) +
+                     " writes failed and were skipped. The first was " + replay_->first_failure());
+  }
   file_ = nullptr;
   ++at_;
   return absl::OkStatus();

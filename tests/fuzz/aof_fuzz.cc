@@ -27,7 +27,7 @@ struct Outcome {
 Outcome Replay(std::string_view bytes, size_t piece) {
   CommandRig rig;
   // A few bytes must not ask for half a gigabyte.
-  rig.data.options.max_bulk_bytes = 1 << 16;
+  rig.data.options.max_bulk_bytes = rig.data.options.max_replayed_bulk_bytes = 1 << 16;
   AofReplay replay(&rig.data, &rig);
   absl::Status fed;
   for (size_t at = 0; at < bytes.size() && fed.ok(); at += piece) {

@@ -14,6 +14,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   gossamer::MigrationRig rig;
   // A few bytes must not ask for half a gigabyte.
   rig.target.data.options.max_bulk_bytes = 1 << 16;
+  rig.target.data.options.max_replayed_bulk_bytes = 1 << 16;
   rig.source("SET a 1");
   rig.Begin("15495 15495");
   const bool to_target = (data[0] & 4) != 0;

@@ -74,5 +74,17 @@ TEST(AofReplay, TransactionsHaveNoLimit) {
   EXPECT_EQ(rig("GET a"), "\"70000\"");
 }
 
+TEST(AofReplay, CountsWritesThatFailAndRefusesAMissingDatabase) {
+  CommandRig rig;
+  rig.data.options.max_bulk_bytes = 10;
+  AofReplay replay(&rig.data, &rig);
+  ASSERT_TRUE(replay.Feed(Encoded({"SETRANGE", "a", "100", "x"}) + Encoded({"INCR", "a"})).ok());
+  EXPECT_EQ(rig("STRLEN a"), "101");
+  EXPECT_EQ(replay.failures(), 1U);
+  EXPECT_TRUE(replay.first_failure().starts_with("incr: ERR"));
+  EXPECT_NE(replay.Feed(Encoded({"SELECT", "16"})).message().find("selects a database"),
+            std::string::npos);
+}
+
 }  // namespace
 }  // namespace gossamer

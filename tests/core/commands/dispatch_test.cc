@@ -641,5 +641,18 @@ TEST(Dispatch, AReplicaOutsideOfAClusterServesReadersButNoStaleData) {
                   .starts_with("ERR Can not execute"));
 }
 
+TEST(Dispatch, AtTheStartOnlyKeysOfOtherNodesSlotsAreDropped) {
+  CommandRig rig({.by_slot = true, .databases = 1, .seed = 1});
+  for (const char* key : {"hello", "foo", "a", "x"}) rig(std::string("SET ") + key + " 1");
+  rig.Logged();
+  const std::shared_ptr<Routing> routing = Cluster();
+  routing->importing[KeySlot("a")] = 1;
+  routing->owner[KeySlot("x")] = Routing::kNobody;
+  rig.data.routing = routing;
+  EXPECT_EQ(DropForeignSlots(&rig.data), 1U);
+  EXPECT_EQ(rig.Logged(), "UNLINK foo");
+  EXPECT_EQ(rig("DBSIZE"), "3");
+}
+
 }  // namespace
 }  // namespace gossamer

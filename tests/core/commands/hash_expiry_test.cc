@@ -146,5 +146,17 @@ TEST(HashExpiry, TheLogMakesTheSameDataAtAnyTime) {
   }
 }
 
+TEST(HashExpiry, ASnapshotKeepsHashesThatAreFlushedMeanwhile) {
+  for (const bool as_commands : {false, true}) {
+    CommandRig rig;
+    CommandRig copy;
+    rig("HSETEX h EX 100 FIELDS 1 f v");
+    ASSERT_TRUE(rig.CopyTo(&copy, as_commands, "FLUSHDB").ok());
+    EXPECT_EQ(copy("HTTL h FIELDS 1 f"), "[100]");
+    EXPECT_TRUE(rig.data.keys.field_schedule({0}).empty());
+    EXPECT_EQ(rig.data.keys.memory_bytes(), 0U);
+  }
+}
+
 }  // namespace
 }  // namespace gossamer

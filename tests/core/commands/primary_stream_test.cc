@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "core/commands/data_orders.h"
 #include "tests/core/commands/command_rig.h"
 
 namespace gossamer {
@@ -24,26 +25,92 @@ TEST(PrimaryStreamTest, ANewLinkBringsATransactionThatTheOldOneCut) {
   }
 }
 
-TEST(PrimaryStreamTest, GoesOnCountingWhenItGivesUpInATransaction) {
-  CommandRig replica({.by_slot = false});
+TEST(PrimaryStreamTest, StopsBeforeWhatItCannotApply) {
+  const std::string good = "SET a text\r\n";
+  for (const std::string bad :
+       {"NOSUCH a\r\n", "INCR a\r\n", "SET a\r\n", "SELECT 99\r\n", "MULTI\r\nNOSUCH a\r\nEXEC\r\n",
+        "MULTI\r\nSET b 1\r\nLPUSH a 1\r\nEXEC\r\n", "FUNCTION DELETE missing\r\n",
+        "EVALSHA 0123456789012345678901234567890123456789 0\r\n"}) {
+    SCOPED_TRACE(bad);
+    CommandRig replica;
+    replica.data.replica = true;
+    PrimaryStream link(&replica.data, &replica, "");
+    std::string answers;
+    EXPECT_FALSE(link.OnCommands(good + bad + "REPLCONF GETACK *\r\n", &answers).ok());
+    EXPECT_EQ(answers, "");
+    EXPECT_EQ(link.offset(), std::ssize(good));
+    EXPECT_FALSE(replica.data.electable());
+    EXPECT_EQ(link.TakeProblem(), replica.data.primary.error);
+    EXPECT_TRUE(replica("GET a").starts_with("MASTERDOWN"));
+    // An operator can still promote it. Its siblings then need a full sync.
+    const std::string old_id = replica.data.log.id();
+    replica.data.replica = false;
+    TakeOver(std::string(40, 'b'), &replica.data);
+    EXPECT_EQ(replica("GET a"), "\"text\"");
+    EXPECT_FALSE(replica.data.log.CanContinue(old_id, std::ssize(good)));
+  }
+}
+
+TEST(PrimaryStreamTest, AWritableReplicaMayDifferFromItsPrimary) {
+  CommandRig replica;
+  replica.data.options.replica_read_only = false;
   PrimaryStream link(&replica.data, &replica, "");
-  const int64_t before = link.offset();
-  const std::string stream = "MULTI\r\nNOSUCH a\r\nEXEC\r\nSET a 1\r\n";
   std::string answers;
-  ASSERT_TRUE(link.OnCommands(stream, &answers).ok());
-  EXPECT_FALSE(replica.data.complete);
-  EXPECT_EQ(link.offset() - before, std::ssize(stream));
+  EXPECT_TRUE(link.OnCommands("SET a text\r\nINCR a\r\n", &answers).ok());
+  EXPECT_TRUE(link.TakeFailure().starts_with("incr: ERR"));
+  EXPECT_FALSE(link.OnCommands("SELECT 99\r\n", &answers).ok());
+}
+
+TEST(PrimaryStreamTest, KeepsItsDataWhenASnapshotCannotBeLoaded) {
+  CommandRig replica;
+  replica("SET own 1");
+  replica.data.aof.on = true;
+  replica.data.aof.synced = 1000;
+  PrimaryStream link(&replica.data, &replica, "");
+  const ReplicationPosition position = {std::string(40, 'c'), 5};
+  ASSERT_TRUE(link.OnDumpBegin(position).ok());
+  EXPECT_FALSE(link.OnDump("REDIS0013\x1a\x06stream").ok());
+  EXPECT_FALSE(replica.data.electable());
+  EXPECT_EQ(replica("KEYS *"), "[\"own\"]");
+
+  ASSERT_TRUE(link.OnDumpBegin(position).ok());
+  ASSERT_TRUE(link.OnDump("REDIS0010\xff" + std::string(8, '\0')).ok());
+  ASSERT_TRUE(link.OnDumpEnd().ok());
+  EXPECT_TRUE(replica.data.electable());
+  // What the append-only file had of the old data must not confirm a WAITAOF.
+  EXPECT_EQ(link.synced(), std::nullopt);
+}
+
+TEST(PrimaryStreamTest, LimitsForClientsDropNoWrite) {
+  CommandRig replica;
+  replica.data.options.max_bulk_bytes = 10;
+  EXPECT_TRUE(replica("SETBIT b 800 1").starts_with("ERR"));
+  replica.data.options.max_memory = 1;
+  PrimaryStream link(&replica.data, &replica, "");
+  std::string answers;
+  ASSERT_TRUE(link.OnCommands("SETRANGE a 100 x\r\nAPPEND a y\r\nSETBIT b 800 1\r\n"
+                              "BITFIELD c SET u8 #100 1\r\n",
+                              &answers)
+                  .ok());
+  EXPECT_EQ(replica("STRLEN a") + replica("STRLEN b") + replica("STRLEN c"), "102101101");
+  // The start of an argument above the default limit of 512 MiB.
+  EXPECT_TRUE(link.OnCommands("*3\r\n$3\r\nSET\r\n$1\r\nd\r\n$600000000\r\n", &answers).ok());
 }
 
 TEST(PrimaryStreamTest, ObeysCommandsThatClientsMayNotCall) {
-  CommandRig replica({.by_slot = false},
-                     {{"lpop", ""}, {"select", ""}, {"multi", ""}, {"exec", ""}});
+  CommandRig replica({.by_slot = false}, {{"lpop", ""},
+                                          {"select", ""},
+                                          {"multi", ""},
+                                          {"exec", ""},
+                                          {"publish", ""},
+                                          {"function", ""}});
   PrimaryStream link(&replica.data, &replica, "");
   std::string answers;
   ASSERT_TRUE(link.OnCommands("SELECT 0\r\nRPUSH l a b c\r\nLPOP l\r\nMULTI\r\nLPOP l\r\nEXEC\r\n",
                               &answers)
                   .ok());
   EXPECT_EQ(replica("LRANGE l 0 -1"), R"(["c"])");
+  EXPECT_TRUE(link.OnCommands("PUBLISH a b\r\nFUNCTION FLUSH\r\n", &answers).ok());
 }
 
 }  // namespace
