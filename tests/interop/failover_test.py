@@ -165,24 +165,16 @@ class FailoverTest(case.Case):
                 self.assertIn("sync_full:0" if second.redis else "sync_", second("INFO", "stats"))
                 self.fleet.close()
 
-    def test_a_command_that_we_do_not_know_leaves_a_member_without_data(self):
+    def test_a_command_that_is_renamed_for_clients_is_still_replicated(self):
         members = self.shard("redis", "ours")
         first, replica = members[0], members[3]
         replica.kill()
         replica.start(rename_command=("FUNCTION", "ANOTHER"))
-        self.fill(first, 100)
         self.fleet.attach(replica, first, members)
-        replica("READONLY")
-        self.assertEqual(replica("DBSIZE"), 100)
-        first("FUNCTION", "FLUSH")
-        until(lambda: "is never elected: the primary ran FUNCTION" in replica.log(), "the replica to say so")
-        with self.assertRaisesRegex(Reply, "^MASTERDOWN"):
-            replica("GET", f"{self.tag}key:1")
-        until(lambda: "nofailover" in first.nodes()[replica.id]["flags"], "the others to know")
+        first("FUNCTION", "LOAD", "#!lua name=library\nredis.register_function('one', function() return 1 end)")
         self.assertEqual(first("WAIT", 1, 0), 1)
-        # It leaves no empty dump that would pass for its primary's data after a restart.
-        self.assertEqual(replica.stop(), 0)
-        self.assertFalse(os.path.exists(os.path.join(replica.directory, "dump.rdb")))
+        self.assertEqual(len(replica("ANOTHER", "LIST")), 1)
+        self.assertIn("sync_full:1\r", first("INFO", "stats"))
 
 
 class StallTest(case.Case):

@@ -1,14 +1,17 @@
 #!/usr/bin/env python3
-"""A gossamer-server that was replaced while it stood still acknowledges no write, and CLUSTER EXPLAIN tells of it.
+"""A gossamer-server that was replaced while it was paused answers no read or write, and CLUSTER EXPLAIN reports it.
 
 usage: lease_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 """
 
 import contextlib
+import math
 import select
+import time
 
 import case
 import servers
+from machine_faults import faulty_machine
 from servers import Blocker, set_node_timeout, until, until_ok
 
 # Its slot, 3300, belongs to the first of three shards.
@@ -23,7 +26,8 @@ class Shard(case.Case):
 
     def setUp(self):
         super().setUp()
-        everybody = [self.fleet.ours(enable_debug_command="yes") for _ in range(4)]
+        self.faults, environment = faulty_machine(self.directory)
+        everybody = [self.fleet.ours(enable_debug_command="yes", environment=environment if i == 0 else None) for i in range(4)]
         self.primary, *self.others = everybody
         self.replica = everybody[3]
         self.fleet.form(everybody[:3], [self.replica])
@@ -51,14 +55,14 @@ class LeaseTest(Shard):
         until(lambda: self.replica("ROLE")[0] == "master", "the replica to take over")
         until_ok([self.replica])
 
-    def begin_long_write(self):
-        """Returns a client whose transaction is running, and what keeps it from its write."""
+    def begin_long_command(self, *command):
+        """Returns a client whose transaction is running, and what keeps it from `command`."""
         client, blocker = self.client(), Blocker(KEY)
         self.addCleanup(blocker.close)
 
         def running():
             # A descheduled primary loses its lease for a moment, and refuses the transaction before it runs.
-            for words in (["MULTI"], blocker.command, ["SET", KEY, "late"]):
+            for words in (["MULTI"], blocker.command, command):
                 with contextlib.suppress(servers.Reply):
                     client(*words)
             client.send("EXEC")
@@ -82,13 +86,37 @@ class LeaseTest(Shard):
             with self.assertRaises((servers.Reply, ConnectionError)):
                 client.read()
 
-    def test_a_write_that_outlasts_the_lease(self):
-        client, blocker = self.begin_long_write()
+    def check_no_reply_after_the_lease(self, *command, suspended=False):
+        client, blocker = self.begin_long_command(*command)
+        began = time.monotonic()
         self.replace_primary()
+        self.faults.suspended_s = math.ceil(time.monotonic() - began) if suspended else 0
         blocker.release()
         self.primary.resume()
         with self.assertRaises((servers.Reply, ConnectionError)):
             client.read()
+
+    def test_a_write_that_outlasts_the_lease(self):
+        self.check_no_reply_after_the_lease("SET", KEY, "late")
+
+    def test_a_read_that_outlasts_the_lease(self):
+        self.check_no_reply_after_the_lease("GET", KEY)
+
+    def test_a_write_whose_fsync_outlasts_the_lease(self):
+        self.primary("CONFIG", "SET", "appendonly", "yes", "appendfsync", "always")
+        until(lambda: servers.info(self.primary)["aof_rewrites"] == "1", "the append-only file")
+        client = self.client()
+        self.faults.disk_stalls = 1
+        client.send("SET", KEY, "late")
+        until(lambda: self.faults.stalled_syncs, "the disk to stall")
+        self.replace_primary()
+        self.faults.disk_stalls = 0
+        self.primary.resume()
+        with self.assertRaises((servers.Reply, ConnectionError)):
+            client.read()
+
+    def test_a_machine_that_was_suspended(self):
+        self.check_no_reply_after_the_lease("SET", KEY, "late", suspended=True)
 
 
 if __name__ == "__main__":

@@ -7,15 +7,10 @@ usage: replication_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 import re
 
 import case
-from servers import detecting, until, until_agree
+from servers import detecting, memory_kb, until, until_agree
 
 # What a full sync of 200 MiB may add to the memory of a replica, in kB.
 MOST_GROWTH_KB = 250 << 10
-
-
-def peak_kb(server):
-    with open(f"/proc/{server.process.pid}/status", encoding="ascii") as status:
-        return int(re.search(r"VmHWM:\s+(\d+) kB", status.read())[1])
 
 
 def sync_counts(server):
@@ -129,13 +124,13 @@ class ReplicationTest(case.Case):
             with self.subTest(diskless=diskless):
                 first, ours = self.pair(rdbcompression="no", repl_diskless_sync=diskless)
                 first("DEBUG", "POPULATE", 200, "key", 1 << 20)
-                before = peak_kb(ours)
+                before = memory_kb(ours, "VmHWM")
                 ours("CLUSTER", "REPLICATE", first.id)
                 self.until_in_step(ours, first)
                 self.assertEqual(sync_counts(first)["sync_full"], 1)
                 sent = int(re.search(r"total_net_repl_output_bytes:(\d+)", first("INFO", "stats"))[1])
                 self.assertGreater(sent, 200 << 20)
-                self.assertLess(peak_kb(ours) - before, MOST_GROWTH_KB)
+                self.assertLess(memory_kb(ours, "VmHWM") - before, MOST_GROWTH_KB)
                 self.fleet.close()
 
     def test_siblings_follow_a_promoted_replica_without_a_full_sync(self):

@@ -67,7 +67,10 @@ class Client:
         for word in words:
             data = str(word).encode()
             out += b"$%d\r\n%s\r\n" % (len(data), data)
-        self._socket.sendall(out)
+        self.send_bytes(out)
+
+    def send_bytes(self, data):
+        self._socket.sendall(data)
 
     def read(self):
         line = self._file.readline()
@@ -117,10 +120,11 @@ def free_ports(count):
 class Server:
     """One process. `program` is a path; `redis` tells whose it is; `host` its place, None for this machine's loopback."""
 
-    def __init__(self, program, directory, port, timeout_ms, redis, host=None, config_file=None, tls=None, **options):
+    def __init__(self, program, directory, port, timeout_ms, redis, host=None, config_file=None, tls=None, environment=None, **options):
         self.port = port
         self.host = host
         self.redis = redis
+        self._environment = {**os.environ, **(environment or {})}
         self._tls = tls  # of its client; with it the port is one of TLS
         self.directory = directory
         os.makedirs(directory, exist_ok=True)
@@ -149,7 +153,7 @@ class Server:
         for name, value in {**self._options, **ports}.items():
             words += [f"--{name.replace('_', '-')}", *(value if isinstance(value, tuple) else [str(value)])]
         words = [*(self.host.enter if self.host else []), *words]
-        self.process = subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.process = subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, env=self._environment)
         until(self._connect, f"port {self.port} to answer")
 
     def _connect(self):
@@ -246,6 +250,17 @@ class Server:
 
     def info(self):
         return dict(line.split(":", 1) for line in self("CLUSTER", "INFO").split("\r\n") if ":" in line)
+
+
+def info(client):
+    """The fields of INFO."""
+    return dict(line.split(":", 1) for line in client("INFO").split("\r\n") if ":" in line)
+
+
+def memory_kb(server, field):
+    """VmRSS is what the process holds, VmHWM the most that it has held."""
+    with open(f"/proc/{server.process.pid}/status", encoding="ascii") as status:
+        return int(re.search(rf"{field}:\s+(\d+) kB", status.read())[1])
 
 
 def is_loading(client):

@@ -22,6 +22,7 @@ add_library(gossamer_server_tool STATIC
   bus_link.cc bus_link.h
   client_connection.cc client_connection.h
   client_port.cc client_port.h
+  client_replies.cc
   client_worker.cc client_worker.h
   command_meter.cc command_meter.h
   config_command.cc
@@ -50,6 +51,8 @@ add_library(gossamer_server_tool STATIC
   info_text.cc info_text.h
   kept_directives.cc kept_directives.h
   log.cc log.h
+  message_queue.h
+  message_relay.cc message_relay.h
   migrate.cc migrate.h
   migration_host.cc migration_host.h
   nodes_conf_file.cc nodes_conf_file.h
@@ -59,12 +62,14 @@ add_library(gossamer_server_tool STATIC
   process_files.cc process_files.h
   process_title.cc process_title.h
   random_id.h
+  received_snapshot.cc received_snapshot.h
   replica_feeds.cc replica_feeds.h
   server_clock.h
   server_config.cc server_config.h
   server_stats.h
   shutdown.cc shutdown.h
   sockets.cc sockets.h
+  stall_watch.h
   stored_users.cc stored_users.h
   tls_context.cc tls_context.h
   tls_directives.cc tls_directives.h

@@ -8,23 +8,26 @@ namespace gossamer::server {
 namespace {
 
 constexpr Duration kTurnTime = Micros(500);
-// While so much waits for the disk nothing more is saved.
-constexpr size_t kMostWaiting = size_t{16} << 20;
 
 }  // namespace
 
 // The writer's thread tells of the end by a message, which may come when this is gone and another
 // dump under way.
-BackgroundDump::BackgroundDump(const std::string& path, const Snapshot::Options& options,
-                               DataState* data, EventLoop* loop, Done done)
+BackgroundDump::BackgroundDump(const std::string& path, bool incremental_sync,
+                               const Snapshot::Options& options, DataState* data, EventLoop* loop,
+                               Done done)
     : data_(*data),
       snapshot_(std::make_unique<Snapshot>(&data->keys, options)),
       done_(std::make_shared<Done>(std::move(done))),
-      writer_(path, [loop, told = std::weak_ptr<Done>(done_)](std::string error) {
-        loop->Post([told, error = std::move(error)] {
-          if (const std::shared_ptr<Done> still = told.lock()) (*still)(error);
-        });
-      }) {
+      writer_({.path = path,
+               .incremental_sync = incremental_sync,
+               .on_room = [loop] { loop->Wake(); },
+               .on_done =
+                   [loop, told = std::weak_ptr<Done>(done_)](std::string error) {
+                     loop->Post([told, error = std::move(error)] {
+                       if (const std::shared_ptr<Done> still = told.lock()) (*still)(error);
+                     });
+                   }}) {
   data_.snapshot_under_way = true;
 }
 
@@ -37,7 +40,7 @@ void BackgroundDump::EndSnapshot() {
 }
 
 bool BackgroundDump::Step() {
-  if (snapshot_ == nullptr || writer_.waiting_bytes() > kMostWaiting) return false;
+  if (snapshot_ == nullptr || writer_.full()) return false;
   const Instant end = SampleClocks().mono + kTurnTime;
   bool more = true;
   size_t keys = 1;

@@ -23,8 +23,8 @@ class BackgroundDump final : public Storage::Dump {
   using Done = std::function<void(const std::string& error)>;
 
   // REQUIRES: data->snapshot_under_way is false. `data` and `loop` outlive the dump.
-  BackgroundDump(const std::string& path, const Snapshot::Options& options, DataState* data,
-                 EventLoop* loop, Done done);
+  BackgroundDump(const std::string& path, bool incremental_sync, const Snapshot::Options& options,
+                 DataState* data, EventLoop* loop, Done done);
   // Gives up what is not written. Then nobody is told.
   ~BackgroundDump() override;
   BackgroundDump(const BackgroundDump&) = delete;

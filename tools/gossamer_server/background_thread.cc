@@ -24,6 +24,11 @@ void BackgroundThread::Do(std::function<void()> job) {
   changed_.notify_one();
 }
 
+size_t BackgroundThread::pending() {
+  const std::lock_guard<std::mutex> lock(mutex_);
+  return jobs_.size();
+}
+
 void GoBehindOthers() {
   constexpr int kNice = 10;
   // Linux keeps a priority for each thread.

@@ -22,6 +22,8 @@ class BackgroundThread {
   BackgroundThread& operator=(const BackgroundThread&) = delete;
 
   void Do(std::function<void()> job);
+  // Counts the jobs that have not ended.
+  size_t pending();
 
  private:
   void Run();

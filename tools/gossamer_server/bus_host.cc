@@ -4,7 +4,6 @@
 #include <chrono>
 #include <deque>
 #include <filesystem>
-#include <map>
 #include <optional>
 #include <unordered_map>
 #include <unordered_set>
@@ -29,6 +28,7 @@
 #include "tools/gossamer_server/random_id.h"
 #include "tools/gossamer_server/server_clock.h"
 #include "tools/gossamer_server/sockets.h"
+#include "tools/gossamer_server/stall_watch.h"
 #include "tools/input_log/input_log.h"
 
 namespace gossamer::server {
@@ -106,7 +106,7 @@ struct BusHost::Impl {
     const Instant due = node->node().NextDeadline();
     if (due == armed) return;
     armed = due;
-    timer.expires_at(TimePointOf(due));
+    timer.expires_after(TimeUntil(due));
     timer.async_wait([this](const std::error_code& error) {
       if (error || stopped) return;
       armed = kNever;
@@ -142,7 +142,7 @@ struct BusHost::Impl {
     tcp::endpoint endpoint;
     if (EndpointFrom(to.ip, to.cport, &endpoint)) return link->Connect(endpoint);
     // Some nodes announce a host name in place of an IP address.
-    if (!to.ip.empty()) return link->Connect(std::string(to.ip.view()), to.cport);
+    if (!to.ip.empty()) return link->Connect(std::string(to.ip.view()), to.cport, &names);
     asio::post(*io, [this, link] {
       if (link->closed()) return;
       link->Close();
@@ -219,11 +219,8 @@ struct BusHost::Impl {
   }
 
   void OnBytes(BusLink& link, ByteSpan bytes) {
-    if (Silent()) {
-      held_bytes[link.id().value].append(reinterpret_cast<const char*>(bytes.data()), bytes.size());
-      return;
-    }
-    TakeBytes(link, bytes);
+    if (!Silent()) return TakeBytes(link, bytes);
+    if (!stall.Hold(link.id().value, bytes)) EndLink(link, LinkError::kReset);
   }
 
   void TakeBytes(BusLink& link, ByteSpan bytes) {
@@ -284,24 +281,11 @@ struct BusHost::Impl {
   // Says whether the keys have made no progress for so long that others should take over. Then the
   // member says and hears nothing, as if its process hung.
   bool Silent() {
-    const Instant since = data->busy_since();
-    const Instant now = SampleClocks().mono;
-    const bool silent = since != kNever && config.stall_timeout_ms != 0 &&
-                        now - since > Millis(config.stall_timeout_ms);
-    if (silent && !was_silent) {
-      log->Warning("The keys have made no progress for " + std::to_string(config.stall_timeout_ms) +
-                   " ms: this node falls silent until they do");
-    }
-    if (was_silent && !silent) log->Warning("The keys go on, and so does this node");
-    was_silent = silent;
-    if (!silent) TakeHeld();
-    return silent;
-  }
-
-  void TakeHeld() {
-    for (const auto& [id, bytes] : std::exchange(held_bytes, {})) {
+    if (stall.IsStalled(data->busy_since(), config.stall_timeout_ms, log)) return true;
+    for (const auto& [id, bytes] : stall.TakeHeld()) {
       if (const auto link = Find(LinkId{id})) TakeBytes(*link, BytesOf(bytes));
     }
+    return false;
   }
 
   bool IsFiltered(ByteSpan frame) const {
@@ -446,6 +430,7 @@ struct BusHost::Impl {
   asio::steady_timer timer;
   Instant armed = kNever;
   BusLink::Events events;
+  HostNames names{io};
   const State& state() const { return node->node().state(); }
 
   DataSide* data = nullptr;
@@ -454,10 +439,9 @@ struct BusHost::Impl {
   Instant told_lease_end = kNever;
   bool routed_ok = false;
   bool no_failover = false;  // the node was told that it has no data
-  bool was_silent = false;
-  std::map<uint32_t, std::string> held_bytes;  // that came meanwhile, by link
-  bool pause_kept = false;                     // the node wants the writes paused
-  bool commanded = true;  // a command may have changed which slots are open, or an option
+  StallWatch stall;
+  bool pause_kept = false;  // the node wants the writes paused
+  bool commanded = true;    // a command may have changed which slots are open, or an option
 
   const uint64_t salt = RandomSeed();
   HostTables tables{salt};
@@ -546,9 +530,21 @@ void BusHost::ResetCounters() {
   impl_->counters.Reset(Command({{"INFO"}}, {}).text);
 }
 
-void BusHost::Publish(bool sharded, std::string_view channel, std::string_view message) {
-  impl_->Turn(
-      [&](Now now) { impl_->node->OnPublish(now, sharded, channel, message, &impl_->effects); });
+void BusHost::Publish(const std::vector<ChannelMessage>& messages) {
+  Impl& h = *impl_;
+  // Clients may publish while the data are loaded, when there is no link yet.
+  if (h.node == nullptr) return;
+  h.Turn([&](Now now) {
+    for (const ChannelMessage& one : messages) {
+      h.node->OnPublish(now, one.sharded, one.channel, one.text, &h.effects);
+    }
+  });
+}
+
+bool BusHost::congested() const {
+  const Instant now = MonotonicNow();
+  return std::ranges::any_of(impl_->links,
+                             [now](const auto& link) { return link.second->IsCongested(now); });
 }
 
 BusFacts BusHost::facts() const {

@@ -22,6 +22,7 @@
 #include "core/cluster/cluster_node.h"
 #include "tools/gossamer_server/data_side.h"
 #include "tools/gossamer_server/log.h"
+#include "tools/gossamer_server/message_queue.h"
 #include "tools/gossamer_server/server_config.h"
 
 namespace gossamer::server {
@@ -70,8 +71,10 @@ class BusHost {
   Endpoint primary() const;
   // Runs CLUSTER FAILOVER FORCE, which a primary asks of its replica before it shuts down.
   void TakeOver();
-  // Sends a message of a client to the subscribers of other nodes, or of this shard's.
-  void Publish(bool sharded, std::string_view channel, std::string_view message);
+  // Sends messages of clients to the subscribers of other nodes, or of this shard's.
+  void Publish(const std::vector<ChannelMessage>& messages);
+  // Says that further messages should wait for a link; see BusLink::IsCongested.
+  bool congested() const;
   BusFacts facts() const;
   // Has the counters of CLUSTER INFO begin at 0.
   void ResetCounters();

@@ -1,5 +1,9 @@
 #include "tools/gossamer_server/bus_link.h"
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+
 #include <array>
 #include <cerrno>
 #include <utility>
@@ -71,20 +75,32 @@ void BusLink::Connect(const tcp::endpoint& to) {
   if (!unopened) BindSource(socket_.native_handle(), to, config_);
   socket_.async_connect(to, [self = shared_from_this()](const std::error_code& error) {
     if (self->closed_) return;
-    error ? self->Fail(error) : self->Begin();
+    if (error) return self->OnConnectFailed(error);
+    if (self->names_ != nullptr) self->names_->NoteConnected(self->host_, self->addresses_.front());
+    self->Begin();
   });
 }
 
-void BusLink::Connect(const std::string& host, uint16_t port) {
-  const auto resolver = std::make_shared<tcp::resolver>(socket_.get_executor());
-  resolver->async_resolve(
-      host, std::to_string(port),
-      [self = shared_from_this(), resolver](const std::error_code& error,
-                                            const tcp::resolver::results_type& found) {
-        if (self->closed_) return;
-        error ? self->Fail(asio::error::host_unreachable)
-              : self->Connect(found.begin()->endpoint());
-      });
+void BusLink::Connect(const std::string& host, uint16_t port, HostNames* names) {
+  host_ = host;
+  port_ = port;
+  names_ = names;
+  names->Resolve(host, [self = shared_from_this()](absl::StatusOr<IpAddresses> found) {
+    if (self->closed_) return;
+    if (!found.ok()) return self->Fail(asio::error::host_unreachable);
+    self->addresses_ = *std::move(found);
+    self->Connect({self->addresses_.front(), self->port_});
+  });
+}
+
+void BusLink::OnConnectFailed(const std::error_code& error) {
+  // The node takes a refusal as proof that the peer's process is gone.
+  if (!connect_error_ || connect_error_ == asio::error::connection_refused) connect_error_ = error;
+  if (addresses_.size() <= 1) return Fail(connect_error_);
+  addresses_.pop_front();
+  std::error_code ignored;
+  socket_.close(ignored);
+  Connect({addresses_.front(), port_});
 }
 
 void BusLink::Adopt(tcp::socket socket) {
@@ -97,6 +113,10 @@ void BusLink::Adopt(tcp::socket socket) {
 void BusLink::Begin() {
   std::error_code error;
   if (!PrepareSocket(&socket_, kKeepAliveSeconds)) return Fail(asio::error::connection_reset);
+  // A short queue in the kernel delays heartbeats less, and shows sooner whether the peer reads.
+  const int unsent_bytes = 128 << 10;
+  ::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &unsent_bytes,
+               sizeof(unsent_bytes));
   const tcp::endpoint remote = socket_.remote_endpoint(error);
   if (error) return Fail(error);
   const tcp::endpoint local = socket_.local_endpoint(error);
@@ -170,6 +190,7 @@ void BusLink::Flush() {
     out_at_ = 0;
     if (out_.capacity() > kReadBytes) out_.shrink_to_fit();
   } else {
+    progress_at_ = MonotonicNow();
     if (out_at_ > out_.size() / 2) {
       out_.erase(0, out_at_);
       out_at_ = 0;

@@ -18,6 +18,7 @@
 #include "core/bus/codec.h"
 #include "core/bus/types.h"
 #include "core/cluster/cluster_node.h"
+#include "tools/gossamer_server/host_names.h"
 #include "tools/gossamer_server/log.h"
 #include "tools/gossamer_server/server_config.h"
 #include "tools/gossamer_server/transport.h"
@@ -50,6 +51,11 @@ class BusLink : public std::enable_shared_from_this<BusLink> {
   size_t input_bytes = 0;
   // Counts the bytes that the kernel has not taken yet.
   size_t queued() const { return out_.size() - out_at_; }
+  // Says that much is queued for a peer that still reads. One that has stopped reading does not
+  // count, or a failed node would hold up all publishers.
+  bool IsCongested(Instant now) const {
+    return queued() > (size_t{1} << 20) && now - progress_at_ < Seconds(1);
+  }
   // Returns where messages are to be appended; Flush sends them.
   std::string* out() { return &out_; }
 
@@ -58,8 +64,8 @@ class BusLink : public std::enable_shared_from_this<BusLink> {
   CommandReply Describe(const std::string& peer) const;
 
   void Connect(const asio::ip::tcp::endpoint& to);
-  // Connects to the first address of a host.
-  void Connect(const std::string& host, uint16_t port);
+  // Tries each address of a host. It counts as refused only if all of them refuse.
+  void Connect(const std::string& host, uint16_t port, HostNames* names);
   // Takes an accepted socket.
   void Adopt(asio::ip::tcp::socket socket);
   void Flush();
@@ -67,6 +73,7 @@ class BusLink : public std::enable_shared_from_this<BusLink> {
   void Close();
 
  private:
+  void OnConnectFailed(const std::error_code& error);
   void Begin();
   void Handshake();
   void WaitReadable();
@@ -83,6 +90,13 @@ class BusLink : public std::enable_shared_from_this<BusLink> {
   FrameReader reader_;
   LinkPeer peer_;
   WallTime created_;
+  // While it connects by name.
+  std::string host_;
+  uint16_t port_ = 0;
+  HostNames* names_ = nullptr;
+  IpAddresses addresses_;  // that have not failed yet
+  std::error_code connect_error_;
+  Instant progress_at_;  // when the socket was last writable and yet left a queue
   std::string out_;
   size_t out_at_ = 0;
   bool up_ = false;

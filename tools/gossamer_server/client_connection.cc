@@ -13,7 +13,6 @@
 #include "core/commands/call.h"
 #include "core/commands/expiry_options.h"
 #include "core/commands/permissions.h"
-#include "core/storage/append_only_file.h"
 #include "tools/gossamer_server/bus_calls.h"
 #include "tools/gossamer_server/server_clock.h"
 
@@ -99,6 +98,7 @@ void ClientConnection::Resume() {
 void ClientConnection::HearNews() {
   if (suspended_) return;
   told_ = false;
+  if (session_.over_reply_limit && !closed_) return EndForLongReply();
   if (!watched_) {
     watched_ = true;
     wants_read_ = MayRead() && !ended_;
@@ -180,6 +180,8 @@ void ClientConnection::Read(bool ended) {
     ended_ = true;
     return Serve();
   }
+  // The turn may have begun long before these bytes arrived.
+  worker_->now_ = SampleClocks();
   if (!ServeBytes(apart ? std::string_view(to, bytes) : input(), bytes)) return;
   // There may be more, of which nobody will tell.
   const bool more = !transport_.drained() || ended;
@@ -204,7 +206,10 @@ void ClientConnection::CountMemory() {
 }
 
 bool ClientConnection::TooMuchInput() const {
-  if (session_.input_bytes > port_.config_.query_limit_bytes) return true;
+  // The source of an import sends what its own limits have let in.
+  if (session_.imports_slots) return false;
+  const size_t queued_bytes = session_.transaction.memory_bytes();
+  if (session_.input_bytes + queued_bytes > port_.config_.query_limit_bytes) return true;
   return port_.input_bytes_ > ClientPort::kMostInputBytes &&
          session_.input_bytes > ClientPort::kSmallInput;
 }
@@ -237,7 +242,8 @@ void ClientConnection::Keep(std::string_view rest) {
 // ---- Running ----
 
 bool ClientConnection::MayRead() const {
-  return !closed_ && !session_.closing && session_.wait == Session::Wait::kNothing;
+  return !closed_ && !session_.closing && session_.wait == Session::Wait::kNothing &&
+         !publishes_too_fast_;
 }
 
 bool ClientConnection::MayRun() const {
@@ -255,13 +261,6 @@ bool ClientConnection::WaitsInVain() const {
   if (parked_.empty() && !endless) return false;
   pollfd hung_up{descriptor_, POLLRDHUP, 0};
   return ::poll(&hung_up, 1, 0) > 0;
-}
-
-// Commands see the time at which their turn began. If they took long, or the process was stopped, a
-// successor may serve by now, and what they wrote must not be acknowledged.
-bool ClientConnection::LeaseIsOver() {
-  port_.TakeRenewal();
-  return port_.data_.lease_end != kNever && SampleClocks().mono >= port_.data_.lease_end;
 }
 
 void ClientConnection::Serve() { ServeBytes(input(), 0); }
@@ -284,10 +283,6 @@ void ClientConnection::RunAll(std::string_view bytes) {
   CountInput(bytes.size());
   CountMemory();
   const uint64_t end = CycleClock::Ticks() + port_.clock_.TicksOf(ClientPort::kTurnTime);
-  const DataState& data = port_.data_;
-  port_.TakeRenewal();
-  const bool served = data.now.mono < data.lease_end;
-  const uint64_t changes = data.stats.changes;
   bool more = true;
   while (more && MayRun()) {
     if (CycleClock::Ticks() > end) {
@@ -295,10 +290,6 @@ void ClientConnection::RunAll(std::string_view bytes) {
       break;
     }
     bytes.remove_prefix(RunSome(bytes, &more));
-  }
-  if (served && data.stats.changes != changes && LeaseIsOver()) {
-    port_.log_->Warning("Closing client whose writes outlasted the lease: " + session_.address);
-    return Close();
   }
   if (closed_ || WaitsInVain()) return Close();
   if (TooMuchOutput()) return EndForOutput("hard");
@@ -322,7 +313,7 @@ void ClientConnection::RunAll(std::string_view bytes) {
 
 size_t ClientConnection::RunSome(std::string_view bytes, bool* more) {
   RequestReader::Limits limits;
-  limits.bulk_bytes = port_.data_.options.max_bulk_bytes;
+  limits.bulk_bytes = session_.imports_slots ? INT64_MAX : port_.data_.options.max_bulk_bytes;
   const bool open = IsAuthenticated(port_.data_, session_);
   std::vector<std::string_view>& words = worker_->words_;
   words.clear();
@@ -383,9 +374,18 @@ void ClientConnection::RunOne(const Request& request, size_t bytes) {
   const bool replica = session_.replica;
   const size_t reply_at = out_.size();
   const auto run = [&] { return Run(request, &port_.data_, port_.host_, &session_, &out_.text()); };
-  port_.meter_.Run(request, bytes, &session_, out_.text(), [&] {
+  session_.most_reply_bytes = MostReplyBytes();
+  const uint64_t ticks = port_.meter_.Run(request, bytes, &session_, out_.text(), [&] {
     return EndsClusterTransaction(request, session_) ? OnBus(port_.bus_io_, run) : run();
   });
+  // Otherwise an expiry in the rest of the pipeline would count from before a slow command.
+  if (ticks > port_.clock_.TicksOf(Micros(100))) AdvanceTime(SampleClocks(), &port_.data_.now);
+  if (session_.over_reply_limit && !closed_) EndForLongReply();
+  if (port_.pauses_publisher_) {
+    port_.pauses_publisher_ = false;
+    publishes_too_fast_ = true;
+    port_.paused_publishers_.push_back(session_.id);
+  }
   if (replica && out_.size() != reply_at) {
     // It would take the reply for a part of the stream.
     port_.log_->Warning("A replica is disconnected for asking '" + std::string(session_.command) +
@@ -413,9 +413,9 @@ bool ClientConnection::RunParked() {
   return true;
 }
 
-void ClientConnection::Append(std::string_view bytes) {
-  if (closed_) return;
-  out_.text() += bytes;
+void ClientConnection::ResumePublishing() {
+  publishes_too_fast_ = false;
+  resumes_ = true;
   worker_->Tell(this);
 }
 
@@ -430,122 +430,6 @@ void ClientConnection::EndWait() {
   port_.waiting_.Remove(std::exchange(ticket_, 0));
   resumes_ = true;
   worker_->Tell(this);
-}
-
-// ---- Sending ----
-
-void ClientConnection::QueueReplies() {
-  if (!out_.empty()) {
-    if (sending_.empty()) {
-      std::swap(sending_, out_);
-    } else {
-      more_replies_ = true;
-    }
-  }
-  closes_when_sent_ = session_.closing;
-  if ((!sending_.empty() || closes_when_sent_) && !std::exchange(queued_, true)) {
-    worker_->unsent_.push_back(this);
-  }
-}
-
-void ClientConnection::Send() {
-  queued_ = false;
-  if (closed_ || suspended_) return;
-  while (!sending_.empty()) {
-    const ssize_t put = transport_.Write(sending_);
-    if (put < 0 && errno == EINTR) continue;
-    if (put < 0 && errno == EAGAIN) return OnBlocked();
-    if (put < 0) {
-      const ClientTurn turn(worker_);
-      return Close();
-    }
-    const auto bytes = static_cast<size_t>(put);
-    sending_.Consume(bytes);
-    sent_bytes_.store(sent_bytes_.load(std::memory_order_relaxed) + bytes,
-                      std::memory_order_relaxed);
-    worker_->sent_bytes_ += bytes;
-    ++worker_->sends_;
-    if (!sending_.empty() || !more_replies_) continue;
-    const ClientTurn turn(worker_);
-    // These replies may be younger than what the file was given last.
-    if (!port_.lock_.lent()) port_.append_only_->Write();
-    more_replies_ = false;
-    std::swap(sending_, out_);
-  }
-  if (closes_when_sent_ || blocked_ || paused_ || !wants_read_) OnSent();
-}
-
-const OutputLimit& ClientConnection::Limit() const {
-  return port_.config_.output_limits[session_.subscription_count() == 0 ? 0 : 2];
-}
-
-void ClientConnection::CountOutput(size_t bytes) {
-  session_.output_bytes = bytes;
-  // The seconds begin anew however shortly it was below the limit.
-  if (bytes <= Limit().soft_bytes) over_since_ = 0;
-}
-
-// The client does not take its replies as fast as they come.
-void ClientConnection::OnBlocked() {
-  const ClientTurn turn(worker_);
-  if (closed_) return;
-  blocked_ = true;
-  CountOutput(waiting());
-  TooMuchOutput() ? EndForOutput("hard") : Interest();
-  CountMemory();
-}
-
-// How far a replica may stay behind is for its feed to say.
-bool ClientConnection::TooMuchOutput() const {
-  const OutputLimit& limit = Limit();
-  return limit.hard_bytes != 0 && waiting() > limit.hard_bytes && !session_.replica;
-}
-
-// All is sent, after it was not, or for the last time.
-void ClientConnection::OnSent() {
-  const ClientTurn turn(worker_);
-  if (closed_) return;
-  blocked_ = false;
-  CountOutput(out_.size());
-  if (session_.closing && out_.empty()) return Close();
-  // It may have stopped because of what waited.
-  const bool goes_on = std::exchange(paused_, false) || !input().empty();
-  if (goes_on && !std::exchange(stopped_, true)) worker_->stopped_.push_back(this);
-  Interest();
-  CountMemory();
-}
-
-// Asks the loop for what is of use now.
-void ClientConnection::Interest() {
-  // Who has not logged in gets no memory for requests that cannot run, either.
-  const bool read = MayRead() && !ended_ && (!paused_ || IsAuthenticated(port_.data_, session_));
-  const bool write = !sending_.empty() && !queued_;
-  if (read == wants_read_ && write == wants_write_) return;
-  wants_read_ = read;
-  wants_write_ = write;
-  worker_->loop_.Change(descriptor_, this, read, write);
-}
-
-void ClientConnection::EndForOutput(const std::string& which) {
-  ++port_.stats_.output_limit_closed;
-  port_.log_->Warning("Client id=" + std::to_string(session_.id) + " addr=" + session_.address +
-                      " closed for overcoming of output buffer limits (" + which + ")");
-  Close();
-}
-
-void ClientConnection::CheckLimits() {
-  if (session_.replica) return;
-  const OutputLimit& limit = Limit();
-  const bool over = limit.soft_bytes != 0 && session_.output_bytes > limit.soft_bytes;
-  over_since_ = over ? over_since_ + 1 : 0;
-  if (over && over_since_ > limit.soft_s) return EndForOutput("soft");
-  const int64_t idle_s = port_.config_.idle_timeout_s;
-  const bool waits = session_.wait != Session::Wait::kNothing || session_.subscription_count() != 0;
-  if (idle_s != 0 && !waits &&
-      (port_.data_.now.mono - session_.last_command).us > Seconds(idle_s).us) {
-    port_.log_->Write(LogLevel::kVerbose, "Closing idle client");
-    Close();
-  }
 }
 
 }  // namespace gossamer::server

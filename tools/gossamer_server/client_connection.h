@@ -6,6 +6,7 @@
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_CLIENT_CONNECTION_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_CLIENT_CONNECTION_H_
 
+#include <algorithm>
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
@@ -47,6 +48,8 @@ class ClientConnection final : public Watched {
   // Ends a wait, with the reply that it has. A command that waits for elements runs again at once,
   // and may go on waiting.
   void EndWait();
+  // Ends the pause that ClientPort::PausePublisher has caused.
+  void ResumePublishing();
   // Ends the connection if too many replies have waited for too long, or if the last command came
   // longer ago than the directive `timeout` allows.
   void CheckLimits();
@@ -97,10 +100,23 @@ class ClientConnection final : public Watched {
   bool MayRead() const;
   bool TooMuchOutput() const;
   bool WaitsInVain() const;
-  bool LeaseIsOver();
+  // Returns the lowest limit that the configuration puts on what waits for this client.
+  size_t MostReplyBytes() const {
+    if (session_.replica) return SIZE_MAX;
+    const uint64_t hard_bytes = Limit().hard_bytes;
+    return std::min(hard_bytes == 0 ? SIZE_MAX : hard_bytes,
+                    session_.no_evict ? SIZE_MAX : port_.MostClientBytes());
+  }
+  void EndForLongReply();
   void QueueReplies();
+  // Moves the replies from out_ to sending_, which is empty.
+  void TakeReplies();
+  // Returns false, and has closed the connection, if the lease no longer covers sending_.
+  bool CheckLease();
   void MoveTo(ClientWorker* worker);
-  const OutputLimit& Limit() const;
+  const OutputLimit& Limit() const {
+    return port_.config_.output_limits[session_.subscription_count() == 0 ? 0 : 2];
+  }
   void CountOutput(size_t bytes);
   void OnBlocked();
   void OnSent();
@@ -119,7 +135,8 @@ class ClientConnection final : public Watched {
   UninitializedVector<char> input_;
   size_t input_at_ = 0;
   ReplyBuffer sending_;
-  bool more_replies_ = false;  // came while others were sent
+  Instant sending_lease_end_ = kNever;  // see Session::replies_lease_end; kNever once checked
+  bool more_replies_ = false;           // came while others were sent
   bool closes_when_sent_ = false;
   bool ended_ = false;    // the client sends nothing more
   bool queued_ = false;   // among the worker's unsent_
@@ -137,7 +154,8 @@ class ClientConnection final : public Watched {
   int64_t over_since_ = 0;  // seconds above the soft limit
   bool told_ = false;       // among the worker's told_
   bool resumes_ = false;    // a wait is over
-  uint64_t ticket_ = 0;     // among the port's waiting clients; 0: it is none
+  bool publishes_too_fast_ = false;
+  uint64_t ticket_ = 0;  // among the port's waiting clients; 0: it is none
   // The command that waits for elements. The input is its worker's, and this is for any thread.
   std::vector<std::string> parked_;
   size_t counted_memory_bytes_ = 0;  // in the port's sum

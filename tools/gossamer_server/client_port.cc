@@ -227,11 +227,8 @@ void ClientPort::CheckLimits() {
 }
 
 void ClientPort::EvictClients() {
-  const uint64_t limit_bytes = config_.clients_memory.BytesOf(data_.options.max_memory);
-  // With less nobody could connect to raise the limit.
-  constexpr uint64_t kLeastBytes = uint64_t{128} << 10;
-  const auto fit = [&] { return memory_bytes_ <= std::max(limit_bytes, kLeastBytes); };
-  if (limit_bytes == 0 || fit()) return;
+  const auto fit = [this] { return memory_bytes_ <= MostClientBytes(); };
+  if (fit()) return;
   std::vector<Session*> clients = sessions();
   std::erase_if(clients, [](const Session* s) { return s->no_evict || s->replica || s->runs; });
   std::sort(clients.begin(), clients.end(), [](const Session* a, const Session* b) {
@@ -239,12 +236,30 @@ void ClientPort::EvictClients() {
   });
   for (Session* client : clients) {
     if (fit()) return;
-    log_->Notice("Client id=" + std::to_string(client->id) + " addr=" + client->address +
-                 " evicted for maxmemory-clients, with " + std::to_string(client->memory_bytes()) +
-                 " bytes");
-    ++stats_.evicted_clients;
-    End(client);
+    Evict(client, client->memory_bytes());
   }
+}
+
+void ClientPort::Evict(Session* client, size_t bytes) {
+  log_->Notice("Client id=" + std::to_string(client->id) + " addr=" + client->address +
+               " evicted for maxmemory-clients, with " + std::to_string(bytes) + " bytes");
+  ++stats_.evicted_clients;
+  End(client);
+}
+
+void ClientPort::ResumePublishers() {
+  for (const uint64_t id : std::exchange(paused_publishers_, {})) {
+    if (ClientConnection* connection = Find(id)) connection->ResumePublishing();
+  }
+}
+
+bool ClientPort::IsOpenToOtherMachines() const {
+  if (config_.protected_mode || !data_.users.open()) return false;
+  const bool needs_certificate = config_.tls.auth_clients == ClientCertificates::kRequired;
+  return std::ranges::any_of(listeners_, [&](const auto& listener) {
+    return listener.get() != local_ && !(listener->tls() && needs_certificate) &&
+           IsReachableFromOutside(listener->descriptor());
+  });
 }
 
 void ClientPort::ServeOthers(ClientConnection* busy) {

@@ -88,6 +88,11 @@ class ClientPort {
   // Lets those go on who wait for writes to be allowed, for replicas or for elements, if their time
   // has come. To be called in each turn.
   void EndWaits() { waiting_.EndWaits(); }
+  // Stops the client whose request is running from sending more, until ResumePublishers.
+  void PausePublisher() { pauses_publisher_ = true; }
+  void ResumePublishers();
+  // Says whether other machines can connect and run commands without any credentials.
+  bool IsOpenToOtherMachines() const;
   // Serves all clients but one for a moment, whose slow script runs on this thread.
   void ServeOthers(ClientConnection* busy);
   // REQUIRES: StopThreads was called, and the loop runs no more.
@@ -116,6 +121,15 @@ class ClientPort {
   }
   // Ends the largest clients until the others fit into maxmemory-clients.
   void EvictClients();
+  void Evict(Session* client, size_t bytes);
+  // Returns maxmemory-clients in bytes; SIZE_MAX without a limit.
+  size_t MostClientBytes() const {
+    // With less nobody could connect to raise the limit.
+    constexpr uint64_t kLeastBytes = uint64_t{128} << 10;
+    if (config_.clients_memory.amount == 0) return SIZE_MAX;
+    const uint64_t bytes = config_.clients_memory.BytesOf(data_.options.max_memory);
+    return bytes == 0 ? SIZE_MAX : std::max(bytes, kLeastBytes);
+  }
   absl::Status Listen(const ServerConfig& config, bool tls);
   void StopListening(bool tls);
   void Accept(Listener* listener);
@@ -147,8 +161,10 @@ class ClientPort {
   bool accepting_ = true;
   std::map<uint64_t, std::unique_ptr<ClientConnection>> connections_;  // by id
   WaitingClients waiting_{&data_};
-  size_t memory_bytes_ = 0;  // of all clients but replicas
-  size_t input_bytes_ = 0;   // of all clients
+  bool pauses_publisher_ = false;
+  std::vector<uint64_t> paused_publishers_;  // by id
+  size_t memory_bytes_ = 0;                  // of all clients but replicas
+  size_t input_bytes_ = 0;                   // of all clients
   uint64_t last_id_ = 0;
   std::atomic<int64_t> renewed_us_ = 0;
 };

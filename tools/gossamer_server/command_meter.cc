@@ -24,8 +24,8 @@ void CommandMeter::CountForSlot(uint64_t ticks, const Command* command, size_t i
   if (!session->from_primary) stats.bytes_out += out_bytes;
 }
 
-void CommandMeter::Run(const Request& request, size_t bytes, Session* session,
-                       const std::string& out, absl::FunctionRef<const Command*()> run) {
+uint64_t CommandMeter::Run(const Request& request, size_t bytes, Session* session,
+                           const std::string& out, absl::FunctionRef<const Command*()> run) {
   const auto out_bytes = [&] {
     return out.size() + (session->buffer == nullptr ? 0 : session->buffer->shared_bytes());
   };
@@ -36,27 +36,35 @@ void CommandMeter::Run(const Request& request, size_t bytes, Session* session,
   if (!data_.slot_stats.empty())
     CountForSlot(ticks, command, bytes, out_bytes() - reply_at, session);
   if (!session->runs) data_.stats.command_ticks += ticks;
-  if (command == nullptr) return;
-  CommandStats& stats = data_.stats_by_command[data_.commands.NumberOf(*command)];
+  if (command != nullptr) {
+    CountForCommand(ticks, *command, request, bytes, out_bytes() - reply_at, *session);
+  }
+  return ticks;
+}
+
+inline void CommandMeter::CountForCommand(uint64_t ticks, const Command& command,
+                                          const Request& request, size_t in_bytes, size_t out_bytes,
+                                          const Session& session) {
+  CommandStats& stats = data_.stats_by_command[data_.commands.NumberOf(command)];
   stats.ticks += ticks;
   if (config_.latency_tracking) stats.latency.Add(clock_.NanosOf(ticks));
   const int64_t event_ms = config_.latency_event_ms;
   if (event_ms > 0 && ticks >= clock_.TicksOf(Millis(event_ms))) {
-    data_.latency.Add(command->Has(CommandFlag::kFast) ? "fast-command" : "command",
+    data_.latency.Add(command.Has(CommandFlag::kFast) ? "fast-command" : "command",
                       data_.now.wall.ms() / 1000, clock_.MicrosOf(ticks) / 1000);
   }
-  if (command->Has(CommandFlag::kSkipCommandLog)) return;
+  if (command.Has(CommandFlag::kSkipCommandLog)) return;
   const int64_t slow_us = config_.slow_commands.least;
   if (slow_us >= 0 && ticks >= clock_.TicksOf(Micros(slow_us))) {
-    Note(clock_.MicrosOf(ticks), request, *session, config_.slow_commands, &data_.slow_commands);
+    Note(clock_.MicrosOf(ticks), request, session, config_.slow_commands, &data_.slow_commands);
   }
-  const auto received = static_cast<int64_t>(bytes);
+  const auto received = static_cast<int64_t>(in_bytes);
   if (config_.large_requests.least >= 0 && received >= config_.large_requests.least) {
-    Note(received, request, *session, config_.large_requests, &data_.large_requests);
+    Note(received, request, session, config_.large_requests, &data_.large_requests);
   }
-  const auto replied = static_cast<int64_t>(out_bytes() - reply_at);
+  const auto replied = static_cast<int64_t>(out_bytes);
   if (config_.large_replies.least >= 0 && replied >= config_.large_replies.least) {
-    Note(replied, request, *session, config_.large_replies, &data_.large_replies);
+    Note(replied, request, session, config_.large_replies, &data_.large_replies);
   }
 }
 

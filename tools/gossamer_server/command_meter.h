@@ -20,13 +20,16 @@ class CommandMeter {
   CommandMeter(const ServerConfig& config, const CycleClock& clock, DataState* data)
       : config_(config), clock_(clock), data_(*data) {}
 
-  // Has run() run a request that came in so many bytes. It appends the reply to `out`.
-  void Run(const Request& request, size_t bytes, Session* session, const std::string& out,
-           absl::FunctionRef<const Command*()> run);
+  // Has run() run a request that came in so many bytes. It appends the reply to `out`. Returns
+  // the ticks that it took.
+  uint64_t Run(const Request& request, size_t bytes, Session* session, const std::string& out,
+               absl::FunctionRef<const Command*()> run);
 
  private:
   void CountForSlot(uint64_t ticks, const Command* command, size_t in_bytes, size_t out_bytes,
                     Session* session);
+  void CountForCommand(uint64_t ticks, const Command& command, const Request& request,
+                       size_t in_bytes, size_t out_bytes, const Session& session);
   void Note(int64_t size, const Request& request, const Session& session,
             const CommandLogLimit& limit, CommandLog* log);
 

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "core/base/quoted_words.h"
 #include "core/base/strings.h"
 #include "core/commands/expiry_options.h"
 #include "core/commands/glob.h"
@@ -84,21 +83,6 @@ void HostCommands::ConfigGet(Call& call) {
 }
 
 namespace {
-
-// Sets one directive, as its name and the value in one word.
-absl::Status SetDirective(const std::string& name, const std::string& value, ServerConfig* config) {
-  std::vector<std::string> values;
-  const bool several = name == "bind" || name == "client-output-buffer-limit" ||
-                       name == "latency-tracking-info-percentiles";
-  if (!several) values = {value};
-  if (several && !SplitQuotedWords(value, &values)) values.clear();
-  std::vector<std::string> directive = {name};
-  directive.insert(directive.end(), values.begin(), values.end());
-  config->kept.erase(std::string(CanonicalName(name)));
-  // What CONFIG SET says takes the place of what was there.
-  config->save_points_set = config->save_points_set && name != "save";
-  return ApplyDirective(directive, config);
-}
 
 void RefuseSet(Call& call, const std::string& name, const std::string& why) {
   call.reply.Error("ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + why);

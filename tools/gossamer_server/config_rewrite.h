@@ -1,8 +1,9 @@
 // CONFIG REWRITE puts the values of now into a configuration file, and changes nothing else of it.
 //
 // Comments, blank lines and the order stay. The first line of a directive gets the value of now,
-// further ones of it go; a directive that no line names and that is not at its default is appended
-// under a marker. Users stand at the end. SOURCE: Valkey 9.1, config.c rewriteConfig().
+// further ones of it go. The result is read back with the files that it includes, and whatever
+// still differs is appended under a marker. Users stand at the end. SOURCE: Valkey 9.1, config.c
+// rewriteConfig().
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_CONFIG_REWRITE_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_CONFIG_REWRITE_H_
 
@@ -14,10 +15,11 @@
 
 namespace gossamer::server {
 
-// Returns what the file with `text` should say; with `all` it names defaults, too. It is a pure
-// function.
+// Returns what the file with `text` should say; with `all` it names defaults, too. It reads the
+// files that `text` includes.
 std::string RewrittenConfig(std::string_view text, const ServerConfig& config, bool all = false);
 // Rewrites config.file: a new file beside it, synced, renamed over it, and the directory synced.
+// It is an error, and the file stays, if the result could not be read or would give other values.
 absl::Status RewriteConfigFile(const ServerConfig& config, bool all);
 
 }  // namespace gossamer::server

@@ -1,5 +1,6 @@
 #include "tools/gossamer_server/data_directives.h"
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <string>
@@ -146,13 +147,18 @@ absl::Status SetSave(const Words& words, C* config) {
   if (numbers.size() % 2 != 0) return absl::InvalidArgumentError("Invalid save parameters");
   // The first line takes the place of the defaults.
   if (!std::exchange(config->save_points_set, true)) config->save_points.clear();
+  const std::vector<SavePoint> earlier = config->save_points;
   for (size_t i = 0; i < numbers.size(); i += 2) {
     const auto seconds = ReadInteger(numbers[i], 1, INT32_MAX);
     const auto changes = ReadInteger(numbers[i + 1], 0, INT32_MAX);
     if (!seconds.ok() || !changes.ok()) {
       return absl::InvalidArgumentError("Invalid save parameters");
     }
-    config->save_points.push_back({*seconds, *changes});
+    // A rewritten file repeats what the command line says.
+    const auto same = [&](SavePoint old) {
+      return old.seconds == *seconds && old.changes == *changes;
+    };
+    if (std::ranges::none_of(earlier, same)) config->save_points.push_back({*seconds, *changes});
   }
   return absl::OkStatus();
 }
@@ -233,7 +239,9 @@ absl::Status SetKeyEvents(const Words& words, C* config) {
 
 absl::Status SetPercentiles(const Words& words, C* config) {
   std::vector<double> percentiles;
-  for (const std::string& word : words) {
+  const std::string all = Joined(words, " ");
+  for (const std::string_view part : SplitWords(all)) {
+    const std::string word(part);
     const std::optional<double> number = ParseDouble(word);
     if (!number || *number < 0 || *number > 100) {
       return absl::InvalidArgumentError("percentiles from 0 to 100 expected, not '" + word + "'");
@@ -257,6 +265,8 @@ constexpr Directive kDataDirectives[] = {
      GetYesNo<&C::aof_keeps_obsolete>},
     {"aof-load-truncated", 1, 1, true, SetYesNo<&C::aof_load_truncated>,
      GetYesNo<&C::aof_load_truncated>},
+    {"aof-rewrite-incremental-fsync", 1, 1, true, SetYesNo<&C::aof_incremental_sync>,
+     GetYesNo<&C::aof_incremental_sync>},
     {"aof-timestamp-enabled", 1, 1, true, SetYesNo<&C::aof_timestamps>,
      GetYesNo<&C::aof_timestamps>},
     {"aof-use-rdb-preamble", 1, 1, true, SetYesNo<&C::aof_begins_with_dump>,
@@ -335,8 +345,12 @@ constexpr Directive kDataDirectives[] = {
     {"notify-keyspace-events", 1, 1, true, SetKeyEvents,
      [](const C& c) { return KeyEventKindsText(c.data.key_events); }},
     {"proto-max-bulk-len", 1, 1, true, SetMaxBulk, GetNumber<&D::max_bulk_bytes>},
+    {"rdb-del-sync-files", 1, 1, true, SetYesNo<&C::deletes_sync_files>,
+     GetYesNo<&C::deletes_sync_files>},
     {"rdb-key-save-delay", 1, 1, true, SetNumber<&D::key_save_delay_us, INT32_MIN, INT32_MAX>,
      GetNumber<&D::key_save_delay_us>},
+    {"rdb-save-incremental-fsync", 1, 1, true, SetYesNo<&C::rdb_incremental_sync>,
+     GetYesNo<&C::rdb_incremental_sync>},
     {"rdb-version-check", 1, 1, true, SetVersionCheck,
      [](const C& c) { return std::string(kVersionChecks[c.data.tries_any_dump ? 1 : 0]); }},
     {"rdbchecksum", 1, 1, false, SetYesNo<&C::checksum_dumps>, GetYesNo<&C::checksum_dumps>},
@@ -344,6 +358,7 @@ constexpr Directive kDataDirectives[] = {
     {"repl-backlog-size", 1, 1, true, SetBytes<&C::backlog_bytes, 1>, GetBytes<&C::backlog_bytes>},
     {"repl-backlog-ttl", 1, 1, true, SetInteger<&C::backlog_ttl_s, 0, INT64_MAX>,
      GetInteger<&C::backlog_ttl_s>},
+    {"repl-diskless-sync", 1, 1, true, SetYesNo<&C::diskless_sync>, GetYesNo<&C::diskless_sync>},
     {"repl-diskless-sync-delay", 1, 1, true, SetInteger<&C::sync_delay_s, 0, INT32_MAX>,
      GetInteger<&C::sync_delay_s>},
     {"repl-diskless-sync-max-replicas", 1, 1, true, SetInteger<&C::sync_replicas, 0, INT32_MAX>,

@@ -74,12 +74,13 @@ DataHost::DataHost(ServerConfig* config, BusHost* bus, asio::io_context* io, Log
       names_(io),
       commands_(config, bus, io, log, std::move(shutdown)),
       clients_(*config, &data_, &commands_, &lock_, &loop_, log),
-      storage_(&loop_, log),
+      storage_(*config, &loop_, log),
       saver_(*config, &data_, &loop_, log),
       append_only_(*config, &data_, &storage_),
       feeds_(*config, &data_, &clients_, &loop_, log),
       primary_(
-          *config, &data_, &commands_, &loop_, log, [this] { return FindPrimary(); },
+          *config, &data_, &commands_, &received_, &names_, &loop_, log,
+          [this] { return FindPrimary(); },
           [bus, io] { asio::post(*io, [bus] { bus->TakeOver(); }); }) {
   data_.now = SampleClocks();
   data_.loading = true;
@@ -92,7 +93,7 @@ DataHost::DataHost(ServerConfig* config, BusHost* bus, asio::io_context* io, Log
                      [this] {
                        if (busy_since_us_ != kNever.us) busy_since_us_ = SampleClocks().mono.us;
                      },
-                     &migrations_});
+                     &migrations_, &outbound_});
   next_cron_ = next_second_ = data_.now.mono;
   if (config_.cluster_enabled) {
     // Until the cluster member says where keys belong they belong nowhere.
@@ -104,16 +105,11 @@ DataHost::DataHost(ServerConfig* config, BusHost* bus, asio::io_context* io, Log
 }
 
 PrimaryLink::Primary DataHost::FindPrimary() {
-  if (bus_ == nullptr) {
-    Endpoint to;
-    to.ip = IpText::From(names_.Find(config_.replica_of));
-    to.port = config_.replica_of_port;
-    return {to, ""};
-  }
+  if (bus_ == nullptr) return {config_.replica_of, config_.replica_of_port, ""};
   return OnBus(io_, [this] {
     const State& s = bus_->node().state();
     const Endpoint to = config_.ForReplicas(bus_->primary());
-    return PrimaryLink::Primary{to, s.peers.name(s.myself).str()};
+    return PrimaryLink::Primary{std::string(to.ip.view()), to.port, s.peers.name(s.myself).str()};
   });
 }
 
@@ -131,14 +127,29 @@ absl::Status DataHost::Start(std::function<void(absl::Status)> loaded) {
   loader_ =
       std::make_unique<StartLoader>(config_, *std::move(files), &data_, &commands_, &storage_);
   if (absl::Status listening = clients_.Start(); !listening.ok()) return listening;
+  WarnOfOpenAccess();
   thread_ = std::thread([this] { Loop(); });
   return absl::OkStatus();
+}
+
+void DataHost::WarnOfOpenAccess() {
+  const std::lock_guard<DataLock> held(lock_);
+  if (!clients_.IsOpenToOtherMachines()) return;
+  log_.Warning(
+      "WARNING: this server accepts connections from other machines and has no password. Anyone "
+      "who can reach its port can read, change and delete all data. Set requirepass or ACL users, "
+      "set protected-mode yes, or bind to 127.0.0.1.");
 }
 
 void DataHost::AskToEnd(int signal, std::function<void()> refused) {
   loop_.Post([this, signal, refused = std::move(refused)] {
     commands_.shutdown().Begin(signal == SIGINT ? config_.on_sigint : config_.on_sigterm, &data_,
-                               [this, refused] { asio::post(*io_, refused); });
+                               [this, refused] {
+                                 OnBus(io_, [&refused] {
+                                   refused();
+                                   return true;
+                                 });
+                               });
   });
 }
 
@@ -191,6 +202,9 @@ Instant DataHost::Work() {
   commands_.shutdown().Step(&data_);
   const Instant migrations_due = migrations_.Step();
   clients_.EndWaits();
+  if (!outbound_.backlogged()) clients_.ResumePublishers();
+  const bool delivering = inbound_.DeliverSome(&data_, &commands_);
+  primary_.ResumeAfterDisk();
   const bool feeding = feeds_.Step();
   commands_.StepHandover(&data_);
   const bool saving = saver_.Step() || append_only_.Step();
@@ -199,7 +213,8 @@ Instant DataHost::Work() {
   data_.log.Trim(config_.backlog_bytes,
                  std::min({feeds_.needed(), append_only_.needed(), migrations_.needed()}));
   PublishFacts();
-  return feeding || saving || freeing ? data_.now.mono : std::min(next_cron_, migrations_due);
+  const bool more = delivering || feeding || saving || freeing;
+  return more ? data_.now.mono : std::min(next_cron_, migrations_due);
 }
 
 std::optional<Instant> DataHost::LoadSome() {
@@ -227,6 +242,9 @@ absl::Status DataHost::EndLoading() {
 void DataHost::Open() {
   loop_.Post([this] {
     data_.loading = false;
+    if (const uint64_t keys = DropForeignSlots(&data_); keys != 0) {
+      log_.Notice("Deleted " + std::to_string(keys) + " keys of slots that belong to other nodes");
+    }
     if (!config_.replica_of.empty()) commands_.FollowConfigured(&data_);
     // What has expired since the files were written begins to go before a client can count it.
     Cron();
@@ -299,13 +317,14 @@ void DataHost::ReloadTls() {
 
 void DataHost::PublishFacts() {
   const auto tell = [](auto* fact, auto value) { fact->store(value, std::memory_order_relaxed); };
-  // The offset in another shard's history must not rank this replica before its siblings.
-  tell(&offset_, primary_.foreign() ? int64_t{0} : data_.log.end());
+  // An offset in another shard's stream, or that of a replica which cannot be elected, must not
+  // rank it before its siblings.
+  tell(&offset_, primary_.foreign() || !data_.electable() ? int64_t{0} : data_.log.end());
   tell(&has_keys_, data_.keys.size() != 0);
   tell(&linked_, primary_.up());
   tell(&fresh_us_, primary_.fresh().us);
   tell(&paused_, data_.pauses.HoldHistory(data_.now.mono));
-  tell(&complete_, data_.complete);
+  tell(&complete_, data_.electable());
 }
 
 DataFacts DataHost::Facts() const {
@@ -371,14 +390,17 @@ void DataHost::PauseWrites(Instant until, std::function<void()> paused) {
 }
 
 void DataHost::DropSlots(const SlotSet& slots) {
-  asked_.emplace_back(
-      [this, slots] { slots.ForEach([this](Slot slot) { DropSlot(slot, &data_); }); });
+  asked_.emplace_back([this, slots] {
+    slots.ForEach([this](Slot slot) {
+      // They count for the save points, as the RDB file still has them.
+      data_.stats.changes += KeysOfSlot(data_, slot);
+      DropSlot(slot, &data_);
+    });
+  });
 }
 
 void DataHost::Deliver(bool sharded, const std::string& channel, const std::string& message) {
-  asked_.emplace_back([this, sharded, channel, message] {
-    data_.subscriptions.Publish(&commands_, sharded, channel, message);
-  });
+  inbound_.Add({sharded, channel, message});
 }
 
 void DataHost::FlushData() {

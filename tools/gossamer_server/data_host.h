@@ -33,8 +33,10 @@
 #include "tools/gossamer_server/host_commands.h"
 #include "tools/gossamer_server/host_names.h"
 #include "tools/gossamer_server/log.h"
+#include "tools/gossamer_server/message_relay.h"
 #include "tools/gossamer_server/migration_host.h"
 #include "tools/gossamer_server/primary_link.h"
+#include "tools/gossamer_server/received_snapshot.h"
 #include "tools/gossamer_server/replica_feeds.h"
 #include "tools/gossamer_server/server_config.h"
 
@@ -80,6 +82,7 @@ class DataHost final : public DataSide {
  private:
   // Returns where the primary is that this node should follow.
   PrimaryLink::Primary FindPrimary();
+  void WarnOfOpenAccess();
   void Loop();
   void BeginTurn();
   Instant EndTurn();
@@ -113,8 +116,11 @@ class DataHost final : public DataSide {
   DumpSaver saver_;
   AppendOnlyFile append_only_;
   ReplicaFeeds feeds_;
+  ReceivedSnapshot received_{config_, &data_, &saver_, &append_only_, &loop_, &log_};
   PrimaryLink primary_;
-  MigrationHost migrations_{config_, &data_, &commands_, &clients_, &loop_, &log_};
+  MigrationHost migrations_{config_, &data_, &commands_, &clients_, &names_, &loop_, &log_};
+  OutboundMessages outbound_{bus_, io_, &loop_};
+  InboundMessages inbound_{&loop_, &log_};
   ExpiryWalk expiry_;
   Instant next_cron_;
   Instant next_second_;

@@ -13,6 +13,7 @@
 #include "core/storage/storage.h"
 #include "tools/gossamer_server/data_directives.h"
 #include "tools/gossamer_server/directive_values.h"
+#include "tools/gossamer_server/host_names.h"
 #include "tools/gossamer_server/process_title.h"
 #include "tools/gossamer_server/stored_users.h"
 #include "tools/gossamer_server/tls_directives.h"
@@ -134,13 +135,30 @@ absl::Status SetMegabytes(const Words& words, ServerConfig* config) {
 
 constexpr std::array<std::string_view, 2> kChannelDefaults = {"resetchannels", "allchannels"};
 
-absl::Status SetRenamedCommand(const Words& words, ServerConfig* config) {
-  // The command may have its name from an earlier directive.
-  std::string own_name = Lower(words[0]);
-  for (const auto& [own, given] : config->renamed_commands) {
-    if (given == Lower(words[0])) own_name = own;
+// Pairs of an old and a new name. Files that earlier releases rewrote have several in one line.
+absl::Status SetRenamedCommands(const Words& words, ServerConfig* config) {
+  if (words.size() % 2 != 0) {
+    return absl::InvalidArgumentError("'rename-command' has a wrong number of arguments");
   }
-  config->renamed_commands[own_name] = Lower(words[1]);
+  for (size_t i = 0; i < words.size(); i += 2) {
+    // The command may have its name from an earlier directive.
+    std::string own_name = Lower(words[i]);
+    for (const auto& [own, given] : config->renamed_commands) {
+      if (given == Lower(words[i])) own_name = own;
+    }
+    config->renamed_commands[own_name] = Lower(words[i + 1]);
+  }
+  return absl::OkStatus();
+}
+
+absl::Status SetSourceAddress(const Words& words, ServerConfig* config) {
+  config->source_address = words[0];
+  config->source_ipv4 = config->source_ipv6 = "";
+  // Here and not for each connection, as the bus must never wait for a name server.
+  for (const asio::ip::address& address : ResolveNow(words[0])) {
+    std::string& first = address.is_v6() ? config->source_ipv6 : config->source_ipv4;
+    if (first.empty()) first = address.to_string();
+  }
   return absl::OkStatus();
 }
 
@@ -151,11 +169,17 @@ std::string GetRenamedCommands(const ServerConfig& config) {
   return JoinedOf(config.renamed_commands, text, " ");
 }
 
-// `replicaof host port` or `replicaof no one`.
+// `replicaof host port` or `replicaof no one`. Earlier releases wrote `replicaof ""` for the
+// latter.
 absl::Status SetReplicaOf(const Words& words, ServerConfig* config) {
-  config->replica_of.clear();
-  config->replica_of_port = 0;
-  if (Lower(words[0]) == "no" && Lower(words[1]) == "one") return absl::OkStatus();
+  if (words == Words{""} || Lower(Joined(words, " ")) == "no one") {
+    config->replica_of.clear();
+    config->replica_of_port = 0;
+    return absl::OkStatus();
+  }
+  if (words.size() != 2) {
+    return absl::InvalidArgumentError("'replicaof' has a wrong number of arguments");
+  }
   const auto port = ReadInteger(words[1], 0, 65535);
   if (!port.ok()) return absl::InvalidArgumentError("Invalid primary port");
   config->replica_of = words[0];
@@ -242,7 +266,7 @@ constexpr Directive kServerDirectives[] = {
      GetNamed<&C::acl_all_channels, kChannelDefaults>},
     {"aclfile", 1, 1, false, SetText<&C::acl_file>, GetText<&C::acl_file>},
     {"bind", 1, kMostAddresses, true, SetBind, GetBind},
-    {"bind-source-addr", 1, 1, true, SetText<&C::source_address>, GetText<&C::source_address>},
+    {"bind-source-addr", 1, 1, true, SetSourceAddress, GetText<&C::source_address>},
     {"client-output-buffer-limit", 1, kWordsPerClass* kClientClasses, true, SetOutputLimits,
      GetOutputLimits},
     {"client-query-buffer-limit", 1, 1, true, SetQueryLimit,
@@ -284,12 +308,12 @@ constexpr Directive kServerDirectives[] = {
     {"primaryuser", 1, 1, true, SetText<&C::primary_user>, GetText<&C::primary_user>},
     {"proc-title-template", 1, 1, true, SetTitleTemplate, GetTitleTemplate},
     {"protected-mode", 1, 1, true, SetYesNo<&C::protected_mode>, GetYesNo<&C::protected_mode>},
-    {"rename-command", 2, 2, false, SetRenamedCommand, GetRenamedCommands},
+    {"rename-command", 2, SIZE_MAX, false, SetRenamedCommands, GetRenamedCommands},
     {"repl-diskless-load", 1, 1, true, SetNamed<&C::sync_load, kSyncLoads>,
      GetNamed<&C::sync_load, kSyncLoads>},
     {"repl-mptcp", 1, 1, false, SetYesNo<&C::multipath_to_primary>,
      GetYesNo<&C::multipath_to_primary>},
-    {"replicaof", 2, 2, false, SetReplicaOf, GetReplicaOf},
+    {"replicaof", 1, 2, false, SetReplicaOf, GetReplicaOf},
     {"requirepass", 1, 1, true, SetText<&C::requirepass>, GetText<&C::requirepass>},
     {"set-proc-title", 1, 1, false, SetYesNo<&C::sets_title>, GetYesNo<&C::sets_title>},
     {"tcp-keepalive", 1, 1, true, SetInteger<&C::tcp_keepalive_s, 0, kMostSeconds>,

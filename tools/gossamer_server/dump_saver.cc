@@ -4,13 +4,11 @@
 
 #include <algorithm>
 #include <chrono>
-#include <semaphore>
 #include <thread>
 #include <utility>
 
 #include "core/base/strings.h"
 #include "core/commands/data_orders.h"
-#include "tools/gossamer_server/dump_pace.h"
 #include "tools/gossamer_server/server_clock.h"
 
 namespace gossamer::server {
@@ -32,8 +30,8 @@ void DumpSaver::Begin() {
   scheduled_ = false;
   began_ = data_.now.mono;
   changes_at_cut_ = data_.stats.changes;
-  dump_ = std::make_unique<BackgroundDump>(DumpPath(config_), DumpOptions(config_, data_), &data_,
-                                           &loop_,
+  dump_ = std::make_unique<BackgroundDump>(DumpPath(config_), config_.rdb_incremental_sync,
+                                           DumpOptions(config_, data_), &data_, &loop_,
                                            [this](const std::string& error) { OnWritten(error); });
   log_.Notice("Background saving started");
 }
@@ -56,58 +54,65 @@ void DumpSaver::OnWritten(const std::string& error) {
     failed_at_ = data_.now.mono;
     return log_.Warning("Background saving error: " + error);
   }
-  ++data_.save.count;
-  data_.save.changes_saved = changes_at_cut_;
-  data_.last_save_s = SampleClocks().wall.ms() / 1000;
+  NoteSaved(changes_at_cut_);
   log_.Notice("Background saving terminated with success");
+}
+
+void DumpSaver::NoteSaved(uint64_t changes) {
+  ++data_.save.count;
+  data_.save.interrupted = false;
+  data_.save.changes_saved = changes;
+  data_.last_save_s = SampleClocks().wall.ms() / 1000;
+}
+
+void DumpSaver::NoteFileIsCurrent() {
+  data_.save.last_ok = true;
+  data_.save.interrupted = false;
+  data_.save.changes_saved = data_.stats.changes;
 }
 
 void DumpSaver::Cancel() {
   if (dump_ == nullptr || !dump_->needs_keys()) return;
-  log_.Notice("Background saving given up");
+  log_.Warning("Background saving aborted, as its data are being removed or replaced");
+  data_.save.interrupted = true;
   dump_ = nullptr;
 }
 
 bool DumpSaver::Abort() {
   const bool any = std::exchange(scheduled_, false) || running();
-  Cancel();
+  if (running()) log_.Notice("Background saving cancelled");
   dump_ = nullptr;
   return any;
 }
 
-std::string DumpSaver::SaveNow(Duration delay) {
-  // The server may end while a dump is made. Keys can be in one at a time only, and both would
-  // write the same file.
-  Cancel();
-  dump_ = nullptr;
-  std::binary_semaphore written(0);
-  std::string failure;
-  {
-    DumpWriter writer(
-        DumpPath(config_),
-        [&](std::string error) {
-          failure = std::move(error);
-          written.release();
-        },
-        UnfinishedDumpPath(config_));
-    Snapshot snapshot(&data_.keys, DumpOptions(config_, data_));
-    bool more = true;
-    while (more) {
-      more = snapshot.Step(kStepKeys);
-      if (!more || snapshot.waiting_bytes() > kSnapshotChunkBytes) writer.Add(snapshot.Take());
-    }
-    std::this_thread::sleep_for(std::chrono::microseconds(delay.us));
-    writer.Finish();
-    written.acquire();
+std::string DumpSaver::WriteNow(Duration delay) {
+  DumpWriter writer({.path = DumpPath(config_),
+                     .temporary = UnfinishedDumpPath(config_),
+                     .incremental_sync = config_.rdb_incremental_sync});
+  Snapshot::Options options = DumpOptions(config_, data_);
+  options.drain = [&writer](std::string bytes) {
+    writer.WaitForRoom();
+    writer.Add(std::move(bytes));
+  };
+  Snapshot snapshot(&data_.keys, options);
+  while (!writer.failed() && snapshot.Step(kStepKeys)) {
   }
+  writer.Add(snapshot.Take());
+  std::this_thread::sleep_for(std::chrono::microseconds(delay.us));
+  return writer.FinishAndWait();
+}
+
+std::string DumpSaver::SaveNow(Duration delay) {
+  // The server may end during a background save. Keys can be in one snapshot at a time only, and
+  // both would write the same file.
+  dump_ = nullptr;
+  std::string failure = WriteNow(delay);
   data_.save.last_ok = failure.empty();
   if (!failure.empty()) {
     log_.Warning("Failed saving the DB: " + failure);
     return failure;
   }
-  ++data_.save.count;
-  data_.save.changes_saved = data_.stats.changes;
-  data_.last_save_s = SampleClocks().wall.ms() / 1000;
+  NoteSaved(data_.stats.changes);
   log_.Notice("DB saved on disk");
   return "";
 }

@@ -34,12 +34,14 @@ class DumpSaver {
   void Schedule() { scheduled_ = true; }
   // Takes a little of the turn. Returns whether there is more to do at once.
   bool Step();
-  // Gives up the save under way unless it has all keys.
+  // Ends the save under way, unless it has all keys, and reports it as failed.
   void Cancel();
   // Gives up any save that is under way or scheduled. Returns whether there was one.
   bool Abort();
   // Saves everything before it returns: nothing, or why it failed. It takes `delay` longer.
   std::string SaveNow(Duration delay = {});
+  // Notes that something else has put the data of now into the file.
+  void NoteFileIsCurrent();
   // Has the emptied data saved when the turn ends, if there are save points.
   void AfterFlush() { flushed_ = !config_.save_points.empty(); }
   // Begins a save if one is due by the save points.
@@ -47,6 +49,9 @@ class DumpSaver {
 
  private:
   void OnWritten(const std::string& error);
+  void NoteSaved(uint64_t changes);
+  // Writes the file, and returns an empty text or why it failed.
+  std::string WriteNow(Duration delay);
 
   const ServerConfig& config_;
   DataState& data_;

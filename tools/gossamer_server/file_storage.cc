@@ -109,7 +109,7 @@ std::unique_ptr<Storage::Dump> FileStorage::BeginDump(const std::string& path,
                                                       const Snapshot::Options& options,
                                                       DataState* data, Done done) {
   return std::make_unique<BackgroundDump>(
-      path, options, data, &loop_,
+      path, config_.aof_incremental_sync, options, data, &loop_,
       [done = std::move(done)](const std::string& error) { done(OkOrText(error)); });
 }
 

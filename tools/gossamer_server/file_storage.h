@@ -13,13 +13,15 @@
 #include "tools/gossamer_server/background_thread.h"
 #include "tools/gossamer_server/event_loop.h"
 #include "tools/gossamer_server/log.h"
+#include "tools/gossamer_server/server_config.h"
 
 namespace gossamer::server {
 
 class FileStorage final : public Storage {
  public:
-  // Both outlive it.
-  FileStorage(EventLoop* loop, Log* log) : loop_(*loop), log_(*log) {}
+  // All of them outlive it.
+  FileStorage(const ServerConfig& config, EventLoop* loop, Log* log)
+      : config_(config), loop_(*loop), log_(*log) {}
 
   absl::StatusOr<std::unique_ptr<File>> Open(const std::string& path, Mode mode) override;
   std::optional<uint64_t> SizeOf(const std::string& path) const override;
@@ -35,6 +37,7 @@ class FileStorage final : public Storage {
   void Halt() override;
 
  private:
+  const ServerConfig& config_;
   EventLoop& loop_;
   Log& log_;
   BackgroundThread background_;

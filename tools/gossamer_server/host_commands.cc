@@ -5,7 +5,6 @@
 #include <utility>
 #include <vector>
 
-#include "asio/post.hpp"
 #include "core/base/strings.h"
 #include "core/commands/expiry_options.h"
 #include "core/commands/names.h"
@@ -175,11 +174,10 @@ bool HostCommands::SaveAtEnd(const DataState& data) {
   return parts_.saver->SaveNow(delay).empty();
 }
 
-// Nobody waits for the bus.
 void HostCommands::PublishToNodes(bool sharded, std::string_view channel,
                                   std::string_view message) {
-  asio::post(*io_, [bus = bus_, sharded, channel = std::string(channel),
-                    message = std::string(message)] { bus->Publish(sharded, channel, message); });
+  parts_.messages->Publish({sharded, std::string(channel), std::string(message)});
+  if (parts_.messages->backlogged()) parts_.clients->PausePublisher();
 }
 
 void HostCommands::RunQueued(const Request& request, Session* session, const std::string& reply,
@@ -227,6 +225,9 @@ bool HostCommands::EndPrimaryLink() {
 }
 
 void HostCommands::Discard(std::unique_ptr<Keyspace> keys) {
+  // When clients flush faster than the background thread frees, they have to wait for the freeing.
+  constexpr size_t kMostPending = 2;
+  if (freeing_.pending() >= kMostPending) return;
   // A function that can be copied cannot own them alone.
   freeing_.Do([keys = std::shared_ptr<Keyspace>(std::move(keys))]() mutable { keys = nullptr; });
 }
@@ -276,8 +277,8 @@ void HostCommands::RunSave(Call& call) {
   }
   if (call.data.snapshot_under_way) {
     return call.reply.Error(
-        "ERR Another dump is made, for the append-only file or for replicas. BGSAVE SCHEDULE waits "
-        "until it is done");
+        "ERR Another snapshot is in progress, for the append-only file or for replicas. BGSAVE "
+        "SCHEDULE waits until it is done");
   }
   if (background) {
     parts_.saver->Begin();
@@ -308,8 +309,14 @@ void HostCommands::ReplicaOf(Call& call) {
   if (bus_ != nullptr) return call.reply.Error("ERR REPLICAOF not allowed in cluster mode.");
   const std::vector<std::string> directive = {"replicaof", std::string(call.words[1]),
                                               std::string(call.words[2])};
+  const std::string host = config_.replica_of;
+  const uint16_t port = config_.replica_of_port;
   const absl::Status applied = ApplyDirective(directive, &config_);
   if (!applied.ok()) return call.reply.Error("ERR Invalid master port");
+  if (!host.empty() && Lower(host) == Lower(config_.replica_of) &&
+      port == config_.replica_of_port) {
+    return call.reply.Simple("OK Already connected to specified master");
+  }
   FollowConfigured(&call.data);
   call.reply.Simple("OK");
 }

@@ -22,6 +22,7 @@
 #include "tools/gossamer_server/dump_saver.h"
 #include "tools/gossamer_server/handover.h"
 #include "tools/gossamer_server/log.h"
+#include "tools/gossamer_server/message_relay.h"
 #include "tools/gossamer_server/migrate.h"
 #include "tools/gossamer_server/migration_host.h"
 #include "tools/gossamer_server/primary_link.h"
@@ -51,6 +52,7 @@ class HostCommands final : public CommandHost {
     const EventLoop* loop = nullptr;
     std::function<void()> note_progress;  // tells the bus that clients are served
     MigrationHost* migrations = nullptr;
+    OutboundMessages* messages = nullptr;
   };
   // To be called before any command runs.
   void Connect(Parts parts) { parts_ = std::move(parts); }

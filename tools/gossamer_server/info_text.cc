@@ -183,7 +183,7 @@ void AddPersistence(const ServerFacts& facts, const DataState& data, Sections* o
   out->Count("rdb_changes_since_last_save", data.stats.changes - data.save.changes_saved);
   out->Add("rdb_bgsave_in_progress", facts.saving_s >= 0 ? 1 : 0);
   out->Add("rdb_last_save_time", data.last_save_s);
-  out->Add("rdb_last_bgsave_status", data.save.last_ok ? "ok" : "err");
+  out->Add("rdb_last_bgsave_status", data.save.last_ok && !data.save.interrupted ? "ok" : "err");
   out->Add("rdb_last_bgsave_time_sec", data.save.last_seconds);
   out->Add("rdb_current_bgsave_time_sec", facts.saving_s);
   out->Count("rdb_saves", data.save.count);
@@ -281,10 +281,12 @@ void AddReplication(const ServerFacts& facts, const DataState& data, Sections* o
     out->Add("master_link_status", facts.in_sync ? "up" : "down");
     out->Add("master_last_io_seconds_ago", facts.in_sync ? facts.primary_silent_s : -1);
     if (!facts.in_sync) out->Add("master_link_down_since_seconds", facts.primary_silent_s);
+    if (!data.primary.error.empty()) out->Add("master_sync_error", data.primary.error);
     out->Add("master_sync_in_progress", facts.receives_dump ? 1 : 0);
     out->Add("slave_read_repl_offset", offset + facts.held_stream_bytes);
     out->Add("slave_repl_offset", offset);
-    out->Add("slave_priority", 100);
+    // Sentinel never promotes a replica with priority 0.
+    out->Add("slave_priority", data.electable() ? 100 : 0);
     out->Add("slave_read_only", data.options.replica_read_only ? 1 : 0);
     out->Add("replica_announced", 1);
   }
@@ -295,8 +297,9 @@ void AddReplication(const ServerFacts& facts, const DataState& data, Sections* o
     const char* const before = follower.waits_for_dump ? "wait_bgsave" : "send_bulk";
     out->Add("slave" + std::to_string(i),
              "ip=" + follower.address + ",port=" + std::to_string(follower.port) +
-                 ",state=" + (follower.online ? "online" : before) + ",offset=" +
-                 std::to_string(follower.acknowledged) + ",lag=" + std::to_string(lag_s));
+                 ",state=" + (follower.online ? "online" : before) +
+                 ",offset=" + std::to_string(std::max<int64_t>(follower.acknowledged, 0)) +
+                 ",lag=" + std::to_string(lag_s));
   }
   // Only replicas with a second connection for the dump wait so, and none gets one.
   out->Add("replicas_waiting_psync", 0);

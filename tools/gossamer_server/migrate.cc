@@ -1,6 +1,5 @@
 #include "tools/gossamer_server/migrate.h"
 
-#include <netdb.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -17,6 +16,7 @@
 #include "core/commands/numbers.h"
 #include "core/persistence/rdb_writer.h"
 #include "core/resp/reply_writer.h"
+#include "tools/gossamer_server/host_names.h"
 #include "tools/gossamer_server/sockets.h"
 #include "tools/gossamer_server/transport.h"
 
@@ -57,22 +57,16 @@ class MigrationTarget {
     return ::poll(&one, 1, 0) != 0;
   }
 
+  // Tries each address of the host.
   bool Connect(const std::string& host, const std::string& port, const TlsContext* tls) {
-    addrinfo hints{};
-    hints.ai_socktype = SOCK_STREAM;
-    hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV;
-    addrinfo* found = nullptr;
-    if (::getaddrinfo(host.c_str(), port.c_str(), &hints, &found) != 0) return false;
-    descriptor_ = OpenSocket(found->ai_family, /*multipath=*/false);
-    const int made = ::connect(descriptor_, found->ai_addr, found->ai_addrlen);
-    const bool under_way = made == 0 || errno == EINPROGRESS;
-    ::freeaddrinfo(found);
-    if (!under_way || !Wait(POLLOUT)) return false;
-    int failure = 0;
-    socklen_t size = sizeof(failure);
-    ::getsockopt(descriptor_, SOL_SOCKET, SO_ERROR, &failure, &size);
-    transport_.Begin(descriptor_, tls, TlsRole::kConnect);
-    return failure == 0 && Handshake();
+    const int64_t number = ParseInteger(port).value_or(0);
+    if (number <= 0 || number > UINT16_MAX) return false;
+    for (const asio::ip::address& address : ResolveNow(host)) {
+      if (!ConnectTo({address, static_cast<uint16_t>(number)})) continue;
+      transport_.Begin(descriptor_, tls, TlsRole::kConnect);
+      return Handshake();
+    }
+    return false;
   }
   bool Send(std::string_view bytes) {
     while (!bytes.empty()) {
@@ -105,6 +99,16 @@ class MigrationTarget {
   }
 
  private:
+  bool ConnectTo(const asio::ip::tcp::endpoint& to) {
+    if (descriptor_ >= 0) ::close(descriptor_);
+    descriptor_ = OpenSocket(to.protocol().family(), /*multipath=*/false);
+    const int made = ::connect(descriptor_, to.data(), static_cast<socklen_t>(to.size()));
+    if ((made != 0 && errno != EINPROGRESS) || !Wait(POLLOUT)) return false;
+    int failure = 0;
+    socklen_t size = sizeof(failure);
+    ::getsockopt(descriptor_, SOL_SOCKET, SO_ERROR, &failure, &size);
+    return failure == 0;
+  }
   bool Handshake() {
     using enum Transport::Step;
     for (auto step = transport_.Handshake(); step != kDone; step = transport_.Handshake()) {

@@ -10,11 +10,9 @@
 #include "core/base/strings.h"
 #include "core/commands/slot_export.h"
 #include "core/commands/slot_import.h"
-#include "tools/gossamer_server/bus_link.h"
 #include "tools/gossamer_server/dump_pace.h"
 #include "tools/gossamer_server/outbound_socket.h"
 #include "tools/gossamer_server/server_clock.h"
-#include "tools/gossamer_server/sockets.h"
 
 namespace gossamer::server {
 
@@ -24,7 +22,7 @@ class MigrationHost::Link final : public Watched {
   Link(const SlotMigrations::Ref& migration, MigrationHost* owner)
       : owner_(*owner),
         export_(migration, &owner->data_, owner->host_),
-        socket_(&owner->loop_, this) {}
+        socket_(owner->config_, &owner->names_, &owner->loop_, this) {}
 
   const SlotExport& slot_export() const { return export_; }
   // Returns null while there is no connection.
@@ -64,15 +62,14 @@ class MigrationHost::Link final : public Watched {
  private:
   void Connect() {
     const std::optional<KnownNode> target = owner_.host_->FindNode(export_.migration().target);
-    asio::ip::tcp::endpoint to;
-    if (!target || !EndpointFrom(target->address.ip, target->address.port, &to)) {
-      return export_.OnLost("its IP address is not known");
-    }
-    const absl::Status opened = socket_.Open(to, owner_.config_);
+    const Endpoint to = target ? target->address : Endpoint{};
+    const std::string host(to.ip.view());
+    const absl::Status opened = socket_.Open(host, to.port);
     if (!opened.ok()) export_.OnLost(ToStd(opened.message()));
     session_.id = owner_.clients_.NewId();
     session_.exports_slots = true;
-    session_.address = AddressText(to);
+    session_.address = (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":" +
+                       std::to_string(to.port);
     session_.since = session_.last_command = owner_.data_.now.mono;
   }
 
@@ -112,8 +109,14 @@ class MigrationHost::Link final : public Watched {
 };
 
 MigrationHost::MigrationHost(const ServerConfig& config, DataState* data, CommandHost* host,
-                             ClientPort* clients, EventLoop* loop, Log* log)
-    : config_(config), data_(*data), host_(host), clients_(*clients), loop_(*loop), log_(*log) {}
+                             ClientPort* clients, HostNames* names, EventLoop* loop, Log* log)
+    : config_(config),
+      data_(*data),
+      host_(host),
+      clients_(*clients),
+      names_(*names),
+      loop_(*loop),
+      log_(*log) {}
 
 MigrationHost::~MigrationHost() = default;
 

@@ -15,6 +15,7 @@
 #include "core/commands/data_state.h"
 #include "tools/gossamer_server/client_port.h"
 #include "tools/gossamer_server/event_loop.h"
+#include "tools/gossamer_server/host_names.h"
 #include "tools/gossamer_server/log.h"
 #include "tools/gossamer_server/server_config.h"
 
@@ -24,7 +25,7 @@ class MigrationHost {
  public:
   // All of them outlive this.
   MigrationHost(const ServerConfig& config, DataState* data, CommandHost* host, ClientPort* clients,
-                EventLoop* loop, Log* log);
+                HostNames* names, EventLoop* loop, Log* log);
   ~MigrationHost();
 
   // To be called at the end of each turn. Returns when it wants the next one.
@@ -41,6 +42,7 @@ class MigrationHost {
   DataState& data_;
   CommandHost* host_;
   ClientPort& clients_;
+  HostNames& names_;
   EventLoop& loop_;
   Log& log_;
   std::map<std::string, std::unique_ptr<Link>> links_;  // by the name of the export

@@ -1,11 +1,11 @@
 #include "tools/gossamer_server/primary_link.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <utility>
 
 #include "absl/status/status.h"
 #include "core/commands/data_orders.h"
-#include "tools/gossamer_server/bus_link.h"
 #include "tools/gossamer_server/random_id.h"
 
 namespace gossamer::server {
@@ -21,12 +21,13 @@ constexpr Instant kLongBefore{kLongAgo};
 }  // namespace
 
 PrimaryLink::PrimaryLink(const ServerConfig& config, DataState* data, CommandHost* host,
-                         EventLoop* loop, Log* log, Resolve resolve,
-                         std::function<void()> take_over)
+                         ReceivedSnapshot* received, HostNames* names, EventLoop* loop, Log* log,
+                         Resolve resolve, std::function<void()> take_over)
     : config_(config),
       data_(*data),
       host_(host),
-      socket_(loop, this),
+      received_(*received),
+      socket_(config, names, loop, this),
       log_(*log),
       resolve_(std::move(resolve)),
       take_over_(std::move(take_over)),
@@ -36,12 +37,17 @@ PrimaryLink::PrimaryLink(const ServerConfig& config, DataState* data, CommandHos
 PrimaryLink::~PrimaryLink() { End(); }
 
 void PrimaryLink::Follow(bool full_sync) {
+  if (!full_sync && socket_.open()) {
+    const Primary primary = resolve_();
+    if (socket_.IsOpenTo(primary.host, primary.port)) return;
+  }
   if (up()) down_since_ = data_.now.mono;
   End();
   full_sync_ = full_sync_ || full_sync;
   // Data of another shard are as good as none: this node must not be elected with them.
   if (full_sync) down_since_ = kLongBefore;
   following_ = true;
+  pause_after_problem_ = Seconds(1);
   next_try_ = data_.now.mono;
   Tick();
 }
@@ -58,6 +64,8 @@ void PrimaryLink::Stop() {
 void PrimaryLink::End() {
   socket_.Close();
   session_.reset();
+  received_.PassTo(nullptr);
+  waits_for_disk_ = false;
   stream_ = nullptr;
   out_.clear();
   held_ = {};
@@ -80,11 +88,10 @@ void PrimaryLink::Lost(const std::string& why) {
 
 void PrimaryLink::Connect() {
   const Primary primary = resolve_();
-  asio::ip::tcp::endpoint to;
   // Its address may be known in a moment.
-  if (!EndpointFrom(primary.address.ip, primary.address.port, &to)) return;
+  if (primary.host.empty()) return;
   next_try_ = data_.now.mono + Seconds(1);
-  if (const absl::Status opened = socket_.Open(to, config_); !opened.ok()) {
+  if (const absl::Status opened = socket_.Open(primary.host, primary.port); !opened.ok()) {
     return Lost(std::string(opened.message()));
   }
   heard_ = data_.now.mono;
@@ -97,9 +104,10 @@ void PrimaryLink::Connect() {
   options.password = config_.primary_auth;
   options.node_id = primary.node_id;
   options.hand_over = hand_over_;
-  options.sink = stream_.get();
+  received_.PassTo(stream_.get());
+  options.sink = &received_;
   // The history at hand counts if the data are that history's.
-  if (!full_sync_ && data_.log.active()) {
+  if (!full_sync_ && data_.complete && data_.log.active()) {
     options.position = {data_.log.id_to_follow(), data_.log.end()};
   }
   session_.emplace(options);
@@ -124,7 +132,8 @@ void PrimaryLink::Greet(Readiness ready) {
 
 void PrimaryLink::Read() {
   for (int i = 0; i < kReadsPerTurn && socket_.open(); ++i) {
-    if (held_.size() >= kMostHeldBytes) return;
+    waits_for_disk_ = received_.waits_for_disk();
+    if (waits_for_disk_ || held_.size() >= kMostHeldBytes) return;
     const ssize_t got = socket_.transport().Read(buffer_.get(), kReadBytes);
     if (got < 0 && (errno == EAGAIN || errno == EINTR)) return;
     if (got < 0) return Lost(socket_.transport().Failure());
@@ -142,11 +151,32 @@ void PrimaryLink::Read() {
   if (socket_.open()) socket_.Want(!out_.empty());
 }
 
+void PrimaryLink::ResumeAfterDisk() {
+  if (!waits_for_disk_ || received_.waits_for_disk()) return;
+  waits_for_disk_ = false;
+  socket_.Want(!out_.empty());
+}
+
+void PrimaryLink::OnRefusedData(const std::string& problem) {
+  constexpr Duration kLongestPause = Seconds(32);
+  log_.Warning("This replica is out of sync, and is not elected until that is fixed: " + problem);
+  const Instant now = data_.now.mono;
+  if (now - std::exchange(last_problem_, now) > Seconds(600)) pause_after_problem_ = Seconds(1);
+  // A snapshot that failed at its very end does not make the old data fresh.
+  down_since_ = kLongBefore;
+  End();
+  next_try_ = now + pause_after_problem_;
+  pause_after_problem_ = std::min(pause_after_problem_ * 2, kLongestPause);
+}
+
 void PrimaryLink::Take(std::string_view bytes) {
   const bool was_loading = loading();
   const bool was_up = up();
   std::string out;
   const absl::Status taken = session_->Feed(bytes, &out);
+  if (const std::string problem = stream_->TakeProblem(); !problem.empty()) {
+    return OnRefusedData(problem);
+  }
   if (!taken.ok()) {
     refused_ = taken.code() == absl::StatusCode::kFailedPrecondition;
     return Lost(std::string(taken.message()));
@@ -160,10 +190,6 @@ void PrimaryLink::Take(std::string_view bytes) {
     full_sync_ = false;
     hand_over_ = false;
     log_.Notice("PRIMARY <-> REPLICA sync: in step at offset " + std::to_string(data_.log.end()));
-  }
-  const std::string problem = stream_->TakeProblem();
-  if (!problem.empty()) {
-    log_.Warning("This replica keeps no data and is never elected: " + problem);
   }
   if (const std::string failure = stream_->TakeFailure(); !failure.empty()) {
     log_.Warning("A command of the primary failed here, so the data may differ: " + failure);

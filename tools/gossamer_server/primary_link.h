@@ -1,8 +1,9 @@
 // A PrimaryLink keeps a replica in step with its primary: it connects, and gives what comes to the
 // data.
 //
-// A link that was up is begun again at once, any other every second until told otherwise. Thread
-// safety: the DataLock is held.
+// A link that was up is begun again at once, any other every second until told otherwise. After
+// data that this node could not load or apply the pauses grow, as each attempt costs the primary a
+// snapshot. Thread safety: the DataLock is held.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_PRIMARY_LINK_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_PRIMARY_LINK_H_
 
@@ -12,12 +13,12 @@
 #include <string>
 
 #include "core/base/time.h"
-#include "core/bus/types.h"
 #include "core/commands/primary_stream.h"
 #include "core/replication/replica_session.h"
 #include "tools/gossamer_server/event_loop.h"
 #include "tools/gossamer_server/log.h"
 #include "tools/gossamer_server/outbound_socket.h"
+#include "tools/gossamer_server/received_snapshot.h"
 #include "tools/gossamer_server/server_config.h"
 
 namespace gossamer::server {
@@ -25,18 +26,21 @@ namespace gossamer::server {
 class PrimaryLink final : public Watched {
  public:
   struct Primary {
-    Endpoint address;     // of its client port; an empty ip while nobody knows it
+    std::string host;  // a name or an address; empty while it is not known
+    uint16_t port = 0;
     std::string node_id;  // this replica's own
   };
   using Resolve = std::function<Primary()>;
 
   // All of them outlive the link. `take_over` is called when the primary shuts down and leaves its
   // slots to this replica.
-  PrimaryLink(const ServerConfig& config, DataState* data, CommandHost* host, EventLoop* loop,
-              Log* log, Resolve resolve, std::function<void()> take_over);
+  PrimaryLink(const ServerConfig& config, DataState* data, CommandHost* host,
+              ReceivedSnapshot* received, HostNames* names, EventLoop* loop, Log* log,
+              Resolve resolve, std::function<void()> take_over);
   ~PrimaryLink() override;
 
   // Follows the primary that Resolve finds. With `full_sync` the data at hand are of no use.
+  // Otherwise a connection to that very primary stays, with the sync that it carries.
   void Follow(bool full_sync);
   // The next one to be followed is a replica of this node, and is asked to take over.
   void AskToTakeOver() {
@@ -53,6 +57,8 @@ class PrimaryLink final : public Watched {
   void OnReady(Readiness ready) override;
   // To be called now and then.
   void Tick();
+  // To be called in every turn.
+  void ResumeAfterDisk();
 
   bool up() const { return session_ && session_->streaming(); }
   // What has come of the stream and waits for the end of CLIENT PAUSE.
@@ -76,12 +82,14 @@ class PrimaryLink final : public Watched {
   void DropData();
   bool holds() const { return up() && data_.pauses.ByClient(data_.now.mono); }
   void Write(std::string_view bytes);
+  void OnRefusedData(const std::string& problem);
   void Lost(const std::string& why);
   void End();
 
   const ServerConfig& config_;
   DataState& data_;
   CommandHost* host_;
+  ReceivedSnapshot& received_;
   OutboundSocket socket_;
   Log& log_;
   Resolve resolve_;
@@ -90,6 +98,9 @@ class PrimaryLink final : public Watched {
   bool full_sync_ = false;
   bool hand_over_ = false;
   bool refused_ = false;
+  bool waits_for_disk_ = false;
+  Duration pause_after_problem_ = Seconds(1);
+  Instant last_problem_;
   std::unique_ptr<PrimaryStream> stream_;
   std::optional<ReplicaSession> session_;
   std::string out_;

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <filesystem>
 #include <optional>
 #include <utility>
@@ -13,6 +14,7 @@
 #include "core/commands/data_orders.h"
 #include "core/commands/expiry_options.h"
 #include "core/commands/numbers.h"
+#include "tools/gossamer_server/atomic_file.h"
 #include "tools/gossamer_server/random_id.h"
 #include "tools/gossamer_server/server_clock.h"
 
@@ -160,7 +162,7 @@ std::optional<bool> ReplicaFeeds::IsDumpDue() const {
   for (const auto& [id, feed] : feeds_) {
     if (feed.stage != Stage::kWaits) continue;
     // A file serves whoever comes.
-    if (!feed.takes_mark) return true;
+    if (NeedsFile(feed)) return true;
     first = std::min(first, feed.asked_at);
     ++waiting;
   }
@@ -181,7 +183,7 @@ void ReplicaFeeds::BeginDump(bool by_file) {
   const std::string history =
       "+FULLRESYNC " + data_.log.id() + " " + std::to_string(dump_->position) + "\r\n";
   for (auto& [id, feed] : feeds_) {
-    if (feed.stage != Stage::kWaits || feed.takes_mark == by_file) continue;
+    if (feed.stage != Stage::kWaits || NeedsFile(feed) != by_file) continue;
     ClientConnection* connection = clients_.Find(id);
     if (connection == nullptr) continue;
     dump_->readers.push_back(id);
@@ -191,10 +193,19 @@ void ReplicaFeeds::BeginDump(bool by_file) {
     if (feed.wants_history) Give(connection, history);
     if (!by_file) Give(connection, "$EOF:" + dump_->mark + "\r\n");
   }
+  file_failed_ = false;
   if (by_file) {
-    dump_->file = std::make_unique<DumpWriter>(FilePath(), [this](std::string error) {
-      loop_.Post([this, error = std::move(error)] { SendFile(error); });
-    });
+    // The writer of a cancelled snapshot reports its end, too, when the next one may have begun.
+    const auto on_done = [this, number = ++dumps_](std::string error) {
+      loop_.Post([this, number, error = std::move(error)] {
+        if (number == dumps_) SendFile(error);
+      });
+    };
+    dump_->file = std::make_unique<DumpWriter>(
+        DumpWriter::Options{.path = FilePath(),
+                            .incremental_sync = config_.rdb_incremental_sync,
+                            .on_room = [this] { loop_.Wake(); },
+                            .on_done = on_done});
   }
   Snapshot::Options options;
   // Networks are faster than compression.
@@ -210,7 +221,7 @@ void ReplicaFeeds::BeginDump(bool by_file) {
 }
 
 bool ReplicaFeeds::StepDump() {
-  size_t slowest = dump_->file == nullptr ? 0 : dump_->file->waiting_bytes();
+  size_t slowest = 0;
   std::vector<ClientConnection*> readers;
   for (const uint64_t id : dump_->readers) {
     ClientConnection* connection = clients_.Find(id);
@@ -222,7 +233,7 @@ bool ReplicaFeeds::StepDump() {
     Cancel();
     return false;
   }
-  if (slowest > kMostWaiting) return false;
+  if (slowest > kMostWaiting || (dump_->file != nullptr && dump_->file->full())) return false;
   const Instant end = SampleClocks().mono + kTurnTime;
   bool more = true;
   size_t keys = 1;
@@ -263,7 +274,8 @@ void ReplicaFeeds::SendFile(const std::string& error) {
   if (dump_ == nullptr || dump_->file == nullptr) return;
   const std::unique_ptr<Dump> dump = std::move(dump_);
   if (dump->snapshot != nullptr) data_.snapshot_under_way = false;
-  if (!error.empty()) log_.Warning("No dump for replicas: " + error);
+  file_failed_ = !error.empty();
+  if (file_failed_) log_.Warning("The snapshot for replicas could not be written: " + error);
   for (const uint64_t id : dump->readers) {
     const auto feed = feeds_.find(id);
     ClientConnection* connection = clients_.Find(id);
@@ -305,27 +317,32 @@ void ReplicaFeeds::Give(ClientConnection* replica, std::string_view bytes) {
   replica->Append(bytes);
 }
 
-void ReplicaFeeds::Send(Feed* feed, ClientConnection* connection) {
-  if (feed->file >= 0) {
-    std::array<char, 64 << 10> buffer;
-    while (connection->waiting() < kMostWaiting) {
-      const ssize_t got = ::read(feed->file, buffer.data(), buffer.size());
-      if (got > 0) {
-        Give(connection, {buffer.data(), static_cast<size_t>(got)});
-        continue;
-      }
+bool ReplicaFeeds::Send(Feed* feed, ClientConnection* connection) {
+  // The socket starts a turn when it has room again.
+  if (connection->waiting() >= kMostWaiting) return false;
+  std::array<char, 64 << 10> buffer;
+  while (feed->file >= 0 && connection->waiting() < kMostWaiting) {
+    const ssize_t got = ::read(feed->file, buffer.data(), buffer.size());
+    if (got > 0) {
+      Give(connection, {buffer.data(), static_cast<size_t>(got)});
+    } else if (got == 0) {
       ::close(std::exchange(feed->file, -1));
       feed->stage = Stage::kStream;
-      break;
+    } else if (errno != EINTR) {
+      log_.Warning(ErrorText("Replica " + connection->session().address +
+                             " closed: cannot read its snapshot"));
+      connection->Close();
+      return false;
     }
   }
-  if (feed->stage != Stage::kStream || feed->dump_only) return;
+  if (feed->stage != Stage::kStream || feed->dump_only) return feed->file >= 0;
   while (connection->waiting() < kMostWaiting) {
     const std::string_view piece = data_.log.From(feed->position);
-    if (piece.empty()) break;
+    if (piece.empty()) return false;
     Give(connection, piece);
     feed->position += static_cast<int64_t>(piece.size());
   }
+  return true;
 }
 
 std::string_view ReplicaFeeds::Complaint(Feed* feed, ClientConnection* connection) {
@@ -380,6 +397,7 @@ bool ReplicaFeeds::Step() {
       !data_.replica) {
     OrderReplicas({"REPLCONF", "GETACK", "*"}, &data_);
   }
+  bool more = false;
   for (auto at = feeds_.begin(); at != feeds_.end();) {
     const uint64_t id = at->first;
     Feed& feed = at->second;
@@ -390,7 +408,7 @@ bool ReplicaFeeds::Step() {
       log_.Warning("Replica " + connection->session().address + " closed: " + std::string(why));
       connection->Close();
     } else if (connection != nullptr) {
-      Send(&feed, connection);
+      more = Send(&feed, connection) || more;
     }
     if (clients_.Find(id) == nullptr) {
       Forget(id);
@@ -401,7 +419,7 @@ bool ReplicaFeeds::Step() {
   if (dump_ == nullptr && !data_.snapshot_under_way) {
     if (const std::optional<bool> by_file = IsDumpDue()) BeginDump(*by_file);
   }
-  return dump_ != nullptr && dump_->snapshot != nullptr && StepDump();
+  return (dump_ != nullptr && dump_->snapshot != nullptr && StepDump()) || more;
 }
 
 void ReplicaFeeds::PublishFollowers() {

@@ -73,7 +73,7 @@ class ReplicaFeeds {
     Instant asked_at;     // for a dump
     std::string history;  // its name, as the replica knows it; empty before it was told
     int64_t position = 0;
-    int64_t acknowledged = 0;
+    int64_t acknowledged = -1;  // until it has loaded the snapshot
     int64_t synced = -1;
     Instant acknowledged_at;
     int file = -1;
@@ -86,13 +86,18 @@ class ReplicaFeeds {
   struct Dump {
     std::unique_ptr<Snapshot> snapshot;
     DumpPace pace;
-    std::unique_ptr<DumpWriter> file;  // for those that want to know its length
+    std::unique_ptr<DumpWriter> file;  // see NeedsFile
     std::string mark;
     std::vector<uint64_t> readers;
     int64_t position = 0;
     Instant began;
   };
 
+  // A replica gets its snapshot from a file if it has to know the length first, or if
+  // repl-diskless-sync says so. The snapshot then proceeds at the disk's pace, not the replica's.
+  bool NeedsFile(const Feed& feed) const {
+    return !feed.takes_mark || (!config_.diskless_sync && !file_failed_);
+  }
   // Says whether the replicas that wait for a dump have one coming: by a file or not.
   std::optional<bool> IsDumpDue() const;
   // Replies with a dump that has no keys, which takes no time to make.
@@ -101,7 +106,8 @@ class ReplicaFeeds {
   bool StepDump();
   void EndDump();
   void SendFile(const std::string& error);
-  void Send(Feed* feed, ClientConnection* connection);
+  // Returns whether more is left of a file or of the log.
+  bool Send(Feed* feed, ClientConnection* connection);
   void Give(ClientConnection* replica, std::string_view bytes);
   // Says why a replica has to go, or nothing.
   std::string_view Complaint(Feed* feed, ClientConnection* connection);
@@ -117,6 +123,8 @@ class ReplicaFeeds {
   Log& log_;
   std::map<uint64_t, Feed> feeds_;  // by the id of the session
   std::unique_ptr<Dump> dump_;
+  uint64_t dumps_ = 0;        // that have begun
+  bool file_failed_ = false;  // the last one; so the next goes without a file where it can
   int64_t needed_ = INT64_MAX;
   Instant last_ping_;
   Instant alone_since_;  // without replicas

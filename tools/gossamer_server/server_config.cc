@@ -178,6 +178,26 @@ absl::Status ApplyConfigFile(const std::string& path, ServerConfig* config) {
   return ApplyFileAt(path, 0, config);
 }
 
+absl::Status SetDirective(const std::string& name, const std::string& value, ServerConfig* config) {
+  std::vector<std::string> values;
+  const bool several = name == "bind" || name == "client-output-buffer-limit" ||
+                       name == "latency-tracking-info-percentiles";
+  if (!several) values = {value};
+  if (several && !SplitQuotedWords(value, &values)) values.clear();
+  std::vector<std::string> directive = {name};
+  directive.insert(directive.end(), values.begin(), values.end());
+  config->kept.erase(std::string(CanonicalName(name)));
+  // What CONFIG SET says takes the place of what was there.
+  config->save_points_set = config->save_points_set && name != "save";
+  return ApplyDirective(directive, config);
+}
+
+void AnnounceOwnPorts(ServerConfig* config) {
+  if (config->cluster.port == 0) config->cluster.port = config->port;
+  if (config->cluster.cport == 0) config->cluster.cport = config->actual_bus_port();
+  if (config->cluster.tls_port == 0) config->cluster.tls_port = config->tls.port;
+}
+
 absl::Status FinishConfig(ServerConfig* config) {
   if (!config->acl_file.empty() && !config->users.empty()) {
     return absl::InvalidArgumentError(
@@ -192,9 +212,7 @@ absl::Status FinishConfig(ServerConfig* config) {
         "port " + std::to_string(config->cluster_client_port()) +
         " leaves no room for the bus at port + 10000: set cluster-port");
   }
-  if (config->cluster.port == 0) config->cluster.port = config->port;
-  if (config->cluster.cport == 0) config->cluster.cport = config->actual_bus_port();
-  if (config->cluster.tls_port == 0) config->cluster.tls_port = config->tls.port;
+  AnnounceOwnPorts(config);
   return CheckPorts(*config);
 }
 

@@ -30,7 +30,7 @@ namespace gossamer::server {
 
 // A BindAddress is an address to listen on; an optional one may be missing on this machine.
 struct BindAddress {
-  std::string ip;
+  std::string ip;  // or a host name
   bool optional = false;
 
   friend bool operator==(const BindAddress&, const BindAddress&) = default;
@@ -92,7 +92,9 @@ struct ServerConfig : StorageOptions {
   uint16_t bus_port = 0;  // 0: cluster_client_port() + 10000
   std::vector<BindAddress> bind = {{"0.0.0.0", false}};
   std::string source_address;  // of the connections to other servers; empty: the kernel's choice
-  bool multipath = false;      // directive mptcp: all ports accept Multipath TCP
+  std::string source_ipv4;     // what it was resolved to
+  std::string source_ipv6;
+  bool multipath = false;             // directive mptcp: all ports accept Multipath TCP
   bool multipath_to_primary = false;  // directive repl-mptcp
   TlsSettings tls;
   std::shared_ptr<const TlsContext> tls_context;  // as loaded from them; null without TLS
@@ -138,6 +140,10 @@ struct ServerConfig : StorageOptions {
   bool expires_lazily = true;                 // large values are freed in steps
   int64_t key_load_delay_us = 0;  // that each key takes at the start at least, for tests
   SyncLoad sync_load = SyncLoad::kDisabled;
+  bool diskless_sync = true;         // directive repl-diskless-sync
+  bool deletes_sync_files = false;   // directive rdb-del-sync-files
+  bool rdb_incremental_sync = true;  // directive rdb-save-incremental-fsync
+  bool aof_incremental_sync = true;  // directive aof-rewrite-incremental-fsync
   // What commands obey.
   DataOptions data;
   bool counts_slots = false;  // directive cluster-slot-stats-enabled
@@ -217,8 +223,11 @@ absl::Status ApplyConfigText(std::string_view text, std::string_view file, Serve
 absl::Status ApplyConfigFile(const std::string& path, ServerConfig* config);
 // Applies one directive. Its errors name no place.
 absl::Status ApplyDirective(const std::vector<std::string>& words, ServerConfig* config);
-// Sets the announced ports from the server's own where nothing else is announced, and checks what
-// only the whole can show.
+// Sets a directive as CONFIG SET does: its value is one argument, and replaces the old one.
+absl::Status SetDirective(const std::string& name, const std::string& value, ServerConfig* config);
+// Sets the announced ports from the server's own where nothing else is announced.
+void AnnounceOwnPorts(ServerConfig* config);
+// Calls AnnounceOwnPorts, and checks what only the whole can show.
 absl::Status FinishConfig(ServerConfig* config);
 // Loads config->tls_context anew. After an error it is what it was.
 absl::Status LoadTls(ServerConfig* config);

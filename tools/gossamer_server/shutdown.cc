@@ -145,11 +145,12 @@ void Shutdown::HandOver(DataState* data) {
 }
 
 void Shutdown::GiveUp(std::string_view why, DataState* data) {
-  log_.Warning(why);
   stage_ = Stage::kNone;
   mode_ = {};
   data->pauses.End(PauseReason::kShutdown);
   if (refused_) std::exchange(refused_, nullptr)();
+  // Last, so that a signal sent in reaction to this line is a first signal again.
+  log_.Warning(why);
 }
 
 // Without the data of its primary there is nothing to save: after a restart an empty dump would

@@ -17,6 +17,7 @@
 
 #include "asio/ip/v6_only.hpp"
 #include "asio/steady_timer.hpp"
+#include "tools/gossamer_server/host_names.h"
 
 namespace gossamer::server {
 namespace {
@@ -46,12 +47,11 @@ tcp::endpoint EndpointOf(int descriptor, bool remote) {
   return endpoint;
 }
 
-std::error_code Open(const BindAddress& address, uint16_t port, bool multipath,
+std::error_code Open(const asio::ip::address& ip, uint16_t port, bool multipath,
                      tcp::acceptor* acceptor) {
   std::error_code code;
-  const asio::ip::address ip = asio::ip::make_address(address.ip, code);
+  acceptor->close(code);
   const tcp::endpoint endpoint(ip, port);
-  if (code) return code;
   const int descriptor = OpenSocket(endpoint.protocol().family(), multipath);
   if (descriptor < 0) return {errno, std::generic_category()};
   acceptor->assign(endpoint.protocol(), descriptor, code);
@@ -59,6 +59,23 @@ std::error_code Open(const BindAddress& address, uint16_t port, bool multipath,
   if (!code) acceptor->set_option(tcp::acceptor::reuse_address(true), code);
   if (!code) acceptor->bind(endpoint, code);
   if (!code) acceptor->listen(kBacklog, code);
+  return code;
+}
+
+bool IsMissing(const std::error_code& code) {
+  return code == std::errc::address_not_available ||
+         code == std::errc::address_family_not_supported;
+}
+
+// Listens on the first address of a host that this machine has. As in Valkey, a name stands for an
+// IPv4 address if it has one.
+std::error_code OpenFirst(IpAddresses addresses, uint16_t port, bool multipath,
+                          tcp::acceptor* acceptor) {
+  std::ranges::stable_partition(addresses, &asio::ip::address::is_v4);
+  std::error_code code = std::make_error_code(std::errc::address_not_available);
+  for (size_t i = 0; i < addresses.size() && IsMissing(code); ++i) {
+    code = Open(addresses[i], port, multipath, acceptor);
+  }
   return code;
 }
 
@@ -83,9 +100,10 @@ int OpenSocket(int family, bool multipath) {
 }
 
 void BindSource(int descriptor, const tcp::endpoint& to, const ServerConfig& config) {
-  std::error_code error;
-  const tcp::endpoint from(asio::ip::make_address(config.source_address, error), 0);
-  if (error || from.protocol() != to.protocol()) return;
+  const std::string& source = to.address().is_v6() ? config.source_ipv6 : config.source_ipv4;
+  if (source.empty()) return;
+  std::error_code ignored;
+  const tcp::endpoint from(asio::ip::make_address(source, ignored), 0);
   // The port is chosen when the other end is known, so that it can serve for several.
   const int on = 1;
   ::setsockopt(descriptor, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &on, sizeof(on));
@@ -109,16 +127,16 @@ absl::Status ListenOn(const ServerConfig& config, uint16_t port, const std::stri
                       asio::io_context* io, std::deque<tcp::acceptor>* acceptors) {
   absl::Status failure = absl::InvalidArgumentError("cannot listen for " + what + ": no address");
   for (const BindAddress& address : config.bind) {
+    const IpAddresses found = ResolveNow(address.ip);
     const std::error_code code =
-        Open(address, port, config.multipath, &acceptors->emplace_back(*io));
+        OpenFirst(found, port, config.multipath, &acceptors->emplace_back(*io));
     if (!code) continue;
     acceptors->pop_back();
-    failure = absl::UnavailableError("cannot listen for " + what + " on " + address.ip + ":" +
-                                     std::to_string(port) + ": " + code.message());
+    failure = absl::UnavailableError(
+        "cannot listen for " + what + " on " + address.ip + ":" + std::to_string(port) + ": " +
+        (found.empty() ? "the name cannot be resolved" : code.message()));
     // An address whose port is in use is not missing, so that is an error even for an optional one.
-    const bool missing =
-        code == std::errc::address_not_available || code == std::errc::address_family_not_supported;
-    if (!address.optional || !missing) return failure;
+    if (!address.optional || !IsMissing(code)) return failure;
   }
   return acceptors->empty() ? failure : absl::OkStatus();
 }
@@ -159,6 +177,11 @@ absl::StatusOr<int> OpenUnixListener(const ServerConfig& config) {
   absl::Status failure = absl::ErrnoToStatus(errno, what);
   ::close(descriptor);
   return failure;
+}
+
+bool IsReachableFromOutside(int listener) {
+  const tcp::endpoint own = EndpointOf(listener, false);
+  return !own.address().is_loopback();
 }
 
 bool PrepareClient(int descriptor, int64_t keepalive_s, ClientAddress* address) {

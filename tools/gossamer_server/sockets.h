@@ -43,6 +43,9 @@ absl::Status OpenListeners(const ServerConfig& config, uint16_t port, const std:
 // Listens on the Unix socket, in place of a socket that an earlier process has left.
 absl::StatusOr<int> OpenUnixListener(const ServerConfig& config);
 
+// Says whether a TCP socket listens on more than a loopback address.
+bool IsReachableFromOutside(int listener);
+
 struct ClientAddress {
   std::string remote;  // ip:port, as the next one
   std::string local;

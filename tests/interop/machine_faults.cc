@@ -1,0 +1,80 @@
+// A library that tests preload into a server to make its machine misbehave. They control it through
+// the file that GOSSAMER_FAULTS names; machine_faults.py has the other end.
+#include <dlfcn.h>
+#include <fcntl.h>
+#include <netdb.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include <atomic>
+#include <cerrno>
+#include <cstdint>
+#include <cstdlib>
+#include <ctime>
+#include <string_view>
+
+namespace {
+
+struct Faults {
+  std::atomic<int64_t> suspended_s;  // which CLOCK_MONOTONIC has not counted
+  std::atomic<int64_t> disk_stalls;
+  std::atomic<int64_t> stalled_syncs;
+  std::atomic<int64_t> writeback_fails;
+  std::atomic<int64_t> writebacks;
+};
+
+Faults& SharedFaults() {
+  static Faults* const kFaults = [] {
+    const char* const path = std::getenv("GOSSAMER_FAULTS");
+    const int file = ::open(path == nullptr ? "" : path, O_RDWR | O_CLOEXEC);
+    void* const memory =
+        ::mmap(nullptr, sizeof(Faults), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+    if (memory == MAP_FAILED) std::abort();
+    return static_cast<Faults*>(memory);
+  }();
+  return *kFaults;
+}
+
+template <class Function>
+Function* Original(const char* name) {
+  return reinterpret_cast<Function*>(::dlsym(RTLD_NEXT, name));
+}
+
+}  // namespace
+
+// The names are those of the C library.
+// NOLINTBEGIN(readability-identifier-naming,readability-inconsistent-declaration-parameter-name)
+extern "C" {
+
+int clock_gettime(clockid_t clock, timespec* time) noexcept {
+  static const auto kOriginal = Original<int(clockid_t, timespec*)>("clock_gettime");
+  const int result = kOriginal(clock, time);
+  if (clock == CLOCK_MONOTONIC) time->tv_sec -= SharedFaults().suspended_s;
+  return result;
+}
+
+int fdatasync(int descriptor) {
+  if (SharedFaults().disk_stalls != 0) ++SharedFaults().stalled_syncs;
+  while (SharedFaults().disk_stalls != 0) ::usleep(1000);
+  return Original<int(int)>("fdatasync")(descriptor);
+}
+
+int sync_file_range(int /*descriptor*/, off64_t /*offset*/, off64_t /*bytes*/, unsigned /*flags*/) {
+  ++SharedFaults().writebacks;
+  if (SharedFaults().writeback_fails == 0) return 0;
+  errno = EIO;
+  return -1;
+}
+
+// Servers of tests listen on the second address of two.test only. Other names are never looked up.
+int getaddrinfo(const char* host, const char* service, const addrinfo* hints, addrinfo** found) {
+  const auto original = Original<decltype(getaddrinfo)>("getaddrinfo");
+  if (host == nullptr || std::string_view(host) != "two.test") return EAI_NONAME;
+  if (const int error = original("127.0.0.2", service, hints, found); error != 0) return error;
+  addrinfo* last = *found;
+  while (last->ai_next != nullptr) last = last->ai_next;
+  return original("127.0.0.1", service, hints, &last->ai_next);
+}
+
+}  // extern "C"
+// NOLINTEND(readability-identifier-naming,readability-inconsistent-declaration-parameter-name)

@@ -1,0 +1,128 @@
+#!/usr/bin/env python3
+"""One client cannot make a gossamer-server hold unbounded memory, or change the time that another one sees.
+
+usage: overload_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
+"""
+
+import contextlib
+import threading
+
+import case
+from servers import Blocker, Client, Reply, info, memory_kb, until
+
+
+class Overload(case.Case):
+    place = case.MEMORY
+
+    def client(self, server):
+        client = Client(server.port)
+        self.addCleanup(client.close)
+        client("PING")
+        return client
+
+    def blocker(self, key):
+        blocker = Blocker(key)
+        self.addCleanup(blocker.close)
+        return blocker
+
+
+class ReplyTest(Overload):
+    def test_a_configured_limit_ends_the_client_before_the_reply_is_built(self):
+        for option, counter in (({"client_output_buffer_limit": ("normal", "4mb", "0", "0")}, "client_output_buffer_limit_disconnections"),
+                                ({"maxmemory_clients": "4mb"}, "evicted_clients")):
+            server = self.fleet.ours(cluster_enabled="no", **option)
+            server("SET", "k", "v" * 10_000)
+            self.assertRaises(ConnectionError, self.client(server), "MGET", *["k"] * 30_000)
+            self.assertEqual(info(server)[counter], "1")
+            self.assertLess(memory_kb(server, "VmHWM"), 60_000)
+
+    def test_without_one_the_client_gets_an_error(self):
+        server = self.fleet.ours(cluster_enabled="no")
+        server("HSET", "h", "f", "v" * 1_000_000)
+        self.assertRaisesRegex(Reply, "its reply exceeds the limit", server, "HRANDFIELD", "h", -1_000_000, "WITHVALUES")
+        self.assertEqual(server("PING"), "PONG")
+
+    def test_a_script_cannot_pile_up_messages_for_a_subscriber(self):
+        server = self.fleet.ours(cluster_enabled="no", client_output_buffer_limit=("pubsub", "4mb", "0", "0"))
+        subscriber = self.client(server)
+        subscriber("SUBSCRIBE", "news")
+        server("EVAL", "for i = 1, 3000 do redis.call('PUBLISH', 'news', ARGV[1]) end", 0, "x" * 100_000)
+        self.assertRaises(ConnectionError, subscriber.read)
+        self.assertLess(memory_kb(server, "VmHWM"), 60_000)
+
+    def test_a_transaction_counts_as_input(self):
+        server = self.fleet.ours(cluster_enabled="no", client_query_buffer_limit="1mb")
+        client = self.client(server)
+        client("MULTI")
+        with self.assertRaises(ConnectionError):
+            for _ in range(20):
+                client("SET", "k", "v" * 100_000)
+
+
+class TimeTest(Overload):
+    def test_an_expiry_counts_from_after_the_slow_command_before_it(self):
+        server = self.fleet.ours(cluster_enabled="no", enable_debug_command="yes")
+        client = self.client(server)
+        client.send_bytes(b"TIME\r\nDEBUG SLEEP 0.2\r\nSET lock mine PX 100000\r\n")
+        seconds, micros = map(int, client.read())
+        self.assertEqual([client.read(), client.read()], ["OK", "OK"])
+        self.assertGreaterEqual(server("PEXPIRETIME", "lock"), seconds * 1000 + micros // 1000 + 200 + 100000)
+
+
+class PublishTest(Overload):
+    def pair(self):
+        nodes = [self.fleet.ours(), self.fleet.ours()]
+        self.fleet.form(nodes)
+        return nodes
+
+    def test_a_burst_is_paced_and_arrives_whole_and_in_order(self):
+        sender, receiver = self.pair()
+        publisher, subscriber = self.client(sender), self.client(receiver)
+        subscriber("SUBSCRIBE", "marks")
+        rounds, burst = 50, b"PUBLISH news hello\r\n" * 20_000
+
+        def publish():
+            for i in range(rounds):
+                publisher.send_bytes(burst + b"PUBLISH marks %d\r\n" % i)
+        publisher.send("CLIENT", "REPLY", "OFF")
+        threading.Thread(target=publish, daemon=True).start()
+        self.assertEqual([subscriber.read()[2] for _ in range(rounds)], [str(i) for i in range(rounds)])
+        # A million queued messages would take more than that.
+        self.assertLess(memory_kb(sender, "VmHWM"), 70_000)
+
+    def test_a_node_that_has_stopped_reading_does_not_stop_publishers(self):
+        sender, receiver = self.pair()
+        receiver.pause()
+        for _ in range(300):
+            self.assertEqual(sender("PUBLISH", "news", "x" * 100_000), 0)
+
+    def test_subscribers_are_disconnected_when_their_messages_are_dropped(self):
+        sender, receiver = self.pair()
+        subscriber, busy, blocker = self.client(receiver), self.client(receiver), self.blocker("a")
+        subscriber("SUBSCRIBE", "quiet")
+        receiver("CONFIG", "SET", "data-plane-stall-timeout", 0)
+        receiver("SET", "a", 1)
+        busy.send(*blocker.command)
+        blocker.until_running()
+        for _ in range(200):
+            sender("PUBLISH", "news", "x" * 1_000_000)
+        until(lambda: int(info(sender)["mem_cluster_links"]) < 1_000_000, "the messages to leave")
+        blocker.release()
+        self.assertRaises(ConnectionError, subscriber.read)
+        self.assertLess(memory_kb(receiver, "VmHWM"), 130_000)
+
+    def test_publish_while_the_data_are_loaded(self):
+        server = self.fleet.ours()
+        self.fleet.form([server])
+        server("MSET", *(word for i in range(1000) for word in (f"{{a}}{i}", "x" * 1000 + str(i))))
+        server("CONFIG", "SET", "rdbcompression", "no")
+        server.stop()
+        server.launch(key_load_delay=1_000_000)
+        self.assertEqual(server("PUBLISH", "news", "early"), 0)
+        with contextlib.suppress(Reply):
+            server("CONFIG", "SET", "key-load-delay", 0)
+        server.until_loaded()
+
+
+if __name__ == "__main__":
+    case.main()

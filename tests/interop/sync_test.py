@@ -1,0 +1,295 @@
+#!/usr/bin/env python3
+"""A replica's status and files match its data, and snapshots are complete or reported as failed.
+
+usage: sync_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
+"""
+
+import contextlib
+import os
+import re
+import shutil
+import socket
+import threading
+
+import case
+import servers
+from machine_faults import faulty_machine
+from servers import Client, Reply, info, until, until_ok
+
+# With this delay for each key a snapshot lasts until the test lifts it.
+STALLED_US = 1_000_000_000
+EMPTY_RDB = b"REDIS0010\xff" + bytes(8)
+
+
+def until_linked(replica):
+    until(lambda: replica.replication().get("master_link_status") == "up", "the link to be up")
+
+
+def fill(server, count, size=1, prefix="key"):
+    server("EVAL", "for i = 1, ARGV[1] do redis.call('SET', ARGV[3] .. i, string.rep('x', ARGV[2])) end", 0, count, size, prefix)
+
+
+class Standalone(case.Case):
+    def alone(self, **options):
+        return self.fleet.ours(**{"cluster_enabled": "no", "save": "", **options})
+
+    def client(self, server):
+        client = Client(server.port)
+        self.addCleanup(client.close)
+        return client
+
+    def keys_in_file(self, server):
+        """How many keys database 0 has in the RDB file of `server`."""
+        reader = self.alone()
+        reader.kill()
+        shutil.copy(os.path.join(server.directory, "dump.rdb"), reader.directory)
+        reader.start()
+        return reader("DBSIZE")
+
+
+class FullSyncTest(Standalone):
+    def replica_with_old_data(self, **options):
+        primary, replica = self.alone(), self.alone(**options)
+        fill(primary, 100)
+        fill(replica, 7, prefix="old")
+        replica("SAVE")
+        return primary, replica
+
+    def test_the_files_hold_the_new_data_when_the_link_is_up(self):
+        for options in ({}, {"save": "3600 1"}, {"appendonly": "yes"}):
+            with self.subTest(options):
+                primary, replica = self.replica_with_old_data(**options)
+                # No later save or rewrite can help.
+                replica("CONFIG", "SET", "rdb-key-save-delay", STALLED_US)
+                replica("REPLICAOF", "127.0.0.1", primary.port)
+                until_linked(replica)
+                primary("SET", "later", 1)
+                self.assertEqual(primary("WAIT", 1, 0), 1)
+                replica.kill()
+                replica.start()
+                self.assertEqual(replica("DBSIZE"), 101 if "appendonly" in options else 100)
+
+    def test_a_diskless_load_is_followed_by_a_save(self):
+        primary, replica = self.replica_with_old_data(save="3600 1000000", repl_diskless_load="swapdb")
+        replica("REPLICAOF", "127.0.0.1", primary.port)
+        until(lambda: info(replica)["rdb_saves"] == "2", "the save")
+        self.assertEqual(self.keys_in_file(replica), 100)
+
+    def test_no_file_stays_if_that_is_asked_for(self):
+        primary, replica = self.replica_with_old_data(rdb_del_sync_files="yes")
+        replica("REPLICAOF", "127.0.0.1", primary.port)
+        until_linked(replica)
+        self.assertEqual(os.listdir(replica.directory), ["log"])
+
+    def test_a_disk_that_fails_is_reported_and_does_not_stop_the_sync(self):
+        primary, replica = self.alone(repl_diskless_sync="no", save="3600 1"), self.alone(save="3600 1")
+        fill(primary, 100)
+        for server, name in ((primary, "dump.rdb"), (primary, "sync.rdb"), (replica, "dump.rdb")):
+            os.mkdir(os.path.join(server.directory, name))
+        self.assertRaises(Reply, primary, "SAVE")
+        self.assertRaisesRegex(Reply, "^MISCONF", primary, "PING")
+        replica("REPLICAOF", "127.0.0.1", primary.port)
+        until_linked(replica)
+        self.assertEqual(replica("DBSIZE"), 100)
+        until(lambda: info(replica)["rdb_last_bgsave_status"] == "err", "the failure to be reported")
+
+    def test_a_repeated_replicaof_changes_nothing(self):
+        primary, replica = self.alone(rdb_key_save_delay=STALLED_US), self.alone()
+        fill(primary, 100)
+        self.assertEqual(replica("REPLICAOF", "localhost", primary.port), "OK")
+        until(lambda: replica.replication()["master_sync_in_progress"] == "1", "the sync to begin")
+        self.assertEqual(replica("SLAVEOF", "LOCALHOST", primary.port), "OK Already connected to specified master")
+        self.assertRaises(Reply, replica, "REPLICAOF", "localhost", "no port")
+        self.assertEqual(replica("CONFIG", "GET", "replicaof")[1].lower(), f"localhost {primary.port}")
+        primary("CONFIG", "SET", "rdb-key-save-delay", 0)
+        until_linked(replica)
+        self.assertEqual(info(primary)["sync_full"], "1")
+
+    def test_a_slow_replica_does_not_hold_up_saves_and_is_not_counted(self):
+        primary = self.alone(repl_diskless_sync="no", rdbcompression="no")
+        fill(primary, 300, 100_000)
+        replica = self.client(primary)
+        replica("REPLCONF", "capa", "eof")
+        replica.send("PSYNC", "?", -1)
+        until(lambda: "state=send_bulk" in primary.replication().get("slave0", ""), "the file to be complete")
+        self.assertEqual(primary("SAVE"), "OK")
+        self.assertRegex(replica.read(), "^FULLRESYNC")
+
+    def test_wait_counts_no_replica_that_has_not_loaded_its_snapshot(self):
+        primary = self.alone()
+        primary("SET", "key", 1)
+        replica = self.client(primary)
+        replica.send("PSYNC", "?", -1)
+        until(lambda: "state=online" in primary.replication().get("slave0", ""), "the snapshot to be sent")
+        self.assertEqual(primary("WAIT", 1, 50), 0)
+        replica.send("REPLCONF", "ACK", 0)
+        self.assertEqual(primary("WAIT", 1, 0), 1)
+
+
+class FakePrimary:
+    """Answers every PSYNC with a full sync of `rdb` and then sends `stream`."""
+
+    def __init__(self, rdb, stream=b""):
+        self._payload = b"+FULLRESYNC " + b"a" * 40 + b" 0\r\n$%d\r\n" % len(rdb) + rdb + stream
+        self._listener = socket.create_server(("127.0.0.1", 0))
+        self.port = self._listener.getsockname()[1]
+        self.syncs, self.acknowledged = [], []
+        threading.Thread(target=self._serve, daemon=True).start()
+
+    def close(self):
+        self._listener.close()
+
+    def _serve(self):
+        while True:
+            with contextlib.suppress(ConnectionError), self._listener.accept()[0] as link, link.makefile("rb") as lines:
+                while head := lines.readline():
+                    words = [lines.readline() and lines.readline().strip() for _ in range(int(head[1:]))]
+                    if words[0] == b"PSYNC":
+                        self.syncs.append(words[1])
+                        link.sendall(self._payload)
+                    elif words[1:2] == [b"ACK"]:
+                        self.acknowledged.append(int(words[2]))
+                    else:
+                        link.sendall(b"+OK\r\n")
+
+
+class OutOfSyncTest(Standalone):
+    def follow(self, primary):
+        """Returns a replica that has come back for a second try, and its INFO while it is out of sync."""
+        self.addCleanup(primary.close)
+        replica = self.alone()
+        replica("SET", "own", 1)
+        replica("REPLICAOF", "127.0.0.1", primary.port)
+        status = {}
+        until(lambda: status.update(replica.replication()) or "master_sync_error" in status, "the error")
+        self.assertEqual((status["master_link_status"], status["slave_priority"]), ("down", "0"))
+        until(lambda: len(primary.syncs) >= 2, "another attempt")
+        return replica, status["master_sync_error"]
+
+    def test_a_snapshot_that_cannot_be_loaded_leaves_the_old_data(self):
+        primary = FakePrimary(b"REDIS0013\xfe\x00\x00\x01k\x01v\x1a\x06events" + bytes(40))
+        replica, error = self.follow(primary)
+        self.assertIn("cannot load the primary's RDB snapshot", error)
+        self.assertEqual(primary.acknowledged, [])
+        self.assertEqual(replica("KEYS", "*"), ["own"])
+        self.assertNotIn("dump.rdb", os.listdir(replica.directory))
+        replica("REPLICAOF", "NO", "ONE")
+        self.assertNotIn("master_sync_error", replica.replication())
+
+    def test_a_write_that_fails_is_not_acknowledged(self):
+        primary = FakePrimary(EMPTY_RDB, b"SET a text\r\nINCR a\r\nREPLCONF GETACK *\r\n")
+        _, error = self.follow(primary)
+        self.assertIn("incr: ERR value is not an integer", error)
+        self.assertLessEqual(max(primary.acknowledged, default=0), len("SET a text\r\n"))
+        self.assertEqual(primary.syncs[1], b"?")
+
+
+class SnapshotTest(Standalone):
+    def test_flushdb_and_swapdb_leave_a_save_and_a_sync_running(self):
+        primary, replica = self.alone(), self.alone()
+        for begin in (lambda: primary("BGSAVE"), lambda: replica("REPLICAOF", "127.0.0.1", primary.port)):
+            primary("FLUSHALL")
+            fill(primary, 1000)
+            primary("CONFIG", "SET", "rdb-key-save-delay", STALLED_US)
+            begin()
+            until(lambda: info(primary)["rdb_bgsave_in_progress"] == "1", "the snapshot to begin")
+            for words in (("SWAPDB", 0, 3), ("SET", "new", 1), ("SELECT", 3), ("FLUSHDB",), ("SELECT", 0)):
+                primary(*words)
+            primary("CONFIG", "SET", "rdb-key-save-delay", 0)
+            until(lambda: info(primary)["rdb_bgsave_in_progress"] == "0", "the snapshot to end")
+        until_linked(replica)
+        self.assertEqual(primary("WAIT", 1, 0), 1)
+        self.assertEqual((self.keys_in_file(primary), self.keys_in_file(replica)), (1000, 1000))
+        self.assertEqual(replica("KEYS", "*"), ["new"])
+        self.assertEqual(info(primary)["sync_full"], "1")
+
+    def test_a_save_that_flushall_ends_is_reported_as_failed(self):
+        server = self.alone(rdb_key_save_delay=STALLED_US)
+        fill(server, 10)
+        server("BGSAVE")
+        server("FLUSHALL")
+        self.assertEqual(info(server)["rdb_last_bgsave_status"], "err")
+        self.assertEqual(server("SET", "key", 1), "OK")
+        server("SAVE")
+        self.assertEqual(info(server)["rdb_last_bgsave_status"], "ok")
+
+    def test_save_waits_for_the_disk(self):
+        server = self.alone(rdbcompression="no")
+        fill(server, 500, 100_000)
+        server("SETRANGE", "string", 60_000_000, "x")
+        server("EVAL", "for i = 1, 600 do redis.call('RPUSH', 'list', string.rep('x', 100000)) end", 0)
+        pipe = os.path.join(server.directory, f"temp-{server.process.pid}.rdb")
+        os.mkfifo(pipe)
+        before = servers.memory_kb(server, "VmRSS")
+        server.client.send("SAVE")
+        size = 0
+        with open(pipe, "rb", buffering=0) as disk:
+            while piece := disk.read(4096):
+                size += len(piece)
+        # A pipe cannot be synced.
+        self.assertRaises(Reply, server.client.read)
+        self.assertGreater(size, 170_000_000)
+        self.assertLess(servers.memory_kb(server, "VmHWM") - before, 40_000)
+
+    def test_files_are_written_back_in_steps(self):
+        faults, environment = faulty_machine(self.directory)
+        server = self.alone(environment=environment, rdbcompression="no", rdb_save_incremental_fsync="no")
+        fill(server, 200, 100_000)
+        server("SAVE")
+        self.assertEqual(faults.writebacks, 0)
+        server("CONFIG", "SET", "rdb-save-incremental-fsync", "yes")
+        server("SAVE")
+        self.assertGreaterEqual(faults.writebacks, 4)
+        faults.writeback_fails = 1
+        self.assertRaisesRegex(Reply, "Input/output error", server, "SAVE")
+        server("BGREWRITEAOF")
+        until(lambda: info(server)["aof_last_bgrewrite_status"] == "err", "the rewrite to fail")
+
+
+class ClusterTest(case.Case):
+    def test_keys_of_a_slot_that_left_stay_in_the_snapshot_and_go_at_the_next_start(self):
+        source, target = self.fleet.ours(save=""), self.fleet.ours(save="")
+        self.fleet.form([source, target])
+        # The slots of b and c, 3300 and 7365, are both the source's.
+        source("SET", "b", 1)
+        source("SET", "c", 1)
+        source("CONFIG", "SET", "rdb-key-save-delay", STALLED_US)
+        source("BGSAVE")
+        target("CLUSTER", "SETSLOT", 3300, "NODE", target.id)
+        target("CLUSTER", "BUMPEPOCH")
+        until(lambda: source("DBSIZE") == 1, "the slot to leave")
+        source("CONFIG", "SET", "rdb-key-save-delay", 0)
+        until(lambda: info(source)["rdb_saves"] == "1", "the save to end")
+        source.stop()
+        source.start()
+        self.assertEqual(info(source)["rdb_last_load_keys_loaded"], "2")
+        self.assertEqual(source("KEYS", "*"), ["c"])
+
+    def test_a_repeated_cluster_replicate_changes_nothing(self):
+        primary, replica = self.fleet.ours(rdb_key_save_delay=STALLED_US), self.fleet.ours()
+        self.fleet.form([primary], [replica])
+        primary("SET", "key", 1)
+        replica("CLUSTER", "REPLICATE", primary.id)
+        until(lambda: replica.replication().get("master_sync_in_progress") == "1", "the sync to begin")
+        replica("CLUSTER", "REPLICATE", primary.id)
+        primary("CONFIG", "SET", "rdb-key-save-delay", 0)
+        until_linked(replica)
+        self.assertEqual(info(primary)["sync_full"], "1")
+
+    def test_a_replica_that_cannot_apply_is_not_counted_or_elected_until_it_is_in_sync(self):
+        primary, replica = self.fleet.ours(cluster_databases=2), self.fleet.ours()
+        self.fleet.form([primary], [replica])
+        self.fleet.attach(replica, primary, [primary, replica])
+        until_ok([primary])
+        primary("SELECT", 1)
+        primary("SET", "key", 1)
+        until(lambda: "nofailover" in primary.nodes()[replica.id]["flags"], "the primary to know")
+        self.assertEqual(primary("WAIT", 1, 50), 0)
+        self.assertTrue(re.search("select|database 1", replica.replication()["master_sync_error"]))
+        primary("DEL", "key")
+        until(lambda: "nofailover" not in primary.nodes()[replica.id]["flags"], "the replica to recover")
+        self.assertNotIn("master_sync_error", replica.replication())
+
+
+if __name__ == "__main__":
+    case.main()

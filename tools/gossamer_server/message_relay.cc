@@ -1,0 +1,67 @@
+#include "tools/gossamer_server/message_relay.h"
+
+#include <chrono>
+#include <string>
+#include <utility>
+
+#include "asio/post.hpp"
+#include "core/commands/session.h"
+
+namespace gossamer::server {
+
+void OutboundMessages::Publish(ChannelMessage message) {
+  queue_.WaitUntilBelow(kMostBytes);
+  if (queue_.Push(std::move(message))) asio::post(io_, [this] { SendBatch(); });
+}
+
+void OutboundMessages::SendBatch() {
+  // Each is encoded once for every node.
+  constexpr size_t kBatchMessages = 64;
+  // Heartbeats share the links, and would wait behind a long queue. At the limit the data thread
+  // waits, which must not depend on the network.
+  if (queue_.bytes() < kMostBytes && bus_->congested()) {
+    timer_.expires_after(std::chrono::milliseconds(1));
+    return timer_.async_wait([this](const std::error_code& cancelled) {
+      if (!cancelled) SendBatch();
+    });
+  }
+  const MessageQueue::Batch batch = queue_.Take(kBatchMessages);
+  bus_->Publish(batch.messages);
+  if (batch.bytes_before > kPauseBytes && !backlogged()) loop_.Wake();
+  if (batch.more) asio::post(io_, [this] { SendBatch(); });
+}
+
+void InboundMessages::Add(ChannelMessage message) {
+  if (queue_.bytes() >= kMostBytes) {
+    dropped_ = true;
+  } else if (queue_.Push(std::move(message))) {
+    loop_.Wake();
+  }
+}
+
+bool InboundMessages::DeliverSome(DataState* data, CommandHost* host) {
+  constexpr size_t kBatchMessages = 1024;
+  if (queue_.bytes() == 0) return false;
+  const MessageQueue::Batch batch = queue_.Take(kBatchMessages);
+  // Messages from after the gap come later than this, so no subscriber gets one.
+  if (dropped_.exchange(false)) DisconnectSubscribers(host);
+  for (const ChannelMessage& message : batch.messages) {
+    data->subscriptions.Publish(host, message.sharded, message.channel, message.text);
+  }
+  return batch.more;
+}
+
+void InboundMessages::DisconnectSubscribers(CommandHost* host) {
+  size_t subscribers = 0;
+  for (Session* session : host->sessions()) {
+    if (session->subscription_count() == 0) continue;
+    host->End(session);
+    ++subscribers;
+  }
+  if (subscribers == 0) return;
+  log_.Warning("Pub/Sub messages of other nodes were dropped, as more than " +
+               std::to_string(kMostBytes >> 20) + " MiB of them waited for the data thread. " +
+               "Subscribers disconnected: " + std::to_string(subscribers));
+}
+
+}  // namespace gossamer::server

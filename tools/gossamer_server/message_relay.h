@@ -1,0 +1,72 @@
+// These classes relay Pub/Sub messages between the data thread and the cluster bus, in bounded
+// memory and without delaying heartbeats or leases.
+#ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_MESSAGE_RELAY_H_
+#define GOSSAMER_TOOLS_GOSSAMER_SERVER_MESSAGE_RELAY_H_
+
+#include <atomic>
+#include <cstddef>
+
+#include "asio/io_context.hpp"
+#include "asio/steady_timer.hpp"
+#include "core/commands/command_host.h"
+#include "core/commands/data_state.h"
+#include "tools/gossamer_server/bus_host.h"
+#include "tools/gossamer_server/event_loop.h"
+#include "tools/gossamer_server/log.h"
+#include "tools/gossamer_server/message_queue.h"
+
+namespace gossamer::server {
+
+// OutboundMessages are those of this node's clients. The bus takes them in small batches between
+// its other work, and only as fast as its links send them. Thread safety: any thread but the bus's.
+class OutboundMessages {
+ public:
+  // All of them outlive this. `loop` is woken when backlogged() has ceased to hold.
+  OutboundMessages(BusHost* bus, asio::io_context* io, EventLoop* loop)
+      : bus_(bus), io_(*io), loop_(*loop), timer_(*io) {}
+
+  // A script or a transaction cannot be paused, so far above the mark of backlogged() this blocks
+  // until the bus has taken a batch.
+  void Publish(ChannelMessage message);
+  // Says that clients who publish have to be paused.
+  bool backlogged() const { return queue_.bytes() > kPauseBytes; }
+
+ private:
+  static constexpr size_t kPauseBytes = size_t{1} << 20;
+  static constexpr size_t kMostBytes = size_t{16} << 20;
+
+  void SendBatch();
+
+  BusHost* bus_;
+  asio::io_context& io_;
+  EventLoop& loop_;
+  asio::steady_timer timer_;
+  MessageQueue queue_;
+};
+
+// InboundMessages are those of other nodes. The bus cannot wait for the data thread, so at the
+// limit messages are dropped, and the subscribers are disconnected to let them know.
+class InboundMessages {
+ public:
+  // Both outlive this.
+  InboundMessages(EventLoop* loop, Log* log) : loop_(*loop), log_(*log) {}
+
+  // To be called on the bus's thread.
+  void Add(ChannelMessage message);
+  // Delivers a batch, and returns whether more wait. To be called with the DataLock.
+  bool DeliverSome(DataState* data, CommandHost* host);
+
+ private:
+  static constexpr size_t kMostBytes = size_t{64} << 20;
+
+  void DisconnectSubscribers(CommandHost* host);
+
+  EventLoop& loop_;
+  Log& log_;
+  MessageQueue queue_;
+  std::atomic<bool> dropped_{false};
+};
+
+}  // namespace gossamer::server
+
+#endif  // GOSSAMER_TOOLS_GOSSAMER_SERVER_MESSAGE_RELAY_H_
