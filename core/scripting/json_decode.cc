@@ -4,10 +4,12 @@
 #include <cstdint>
 #include <cstdlib>
 #include <string>
+#include <string_view>
 
 #include "core/base/strings.h"
 #include "core/scripting/libraries.h"
 #include "core/scripting/lua_state.h"
+#include "core/scripting/script_buffer.h"
 
 namespace gossamer {
 namespace {
@@ -30,7 +32,8 @@ struct Token {
   };
   Type type = Type::kEnd;
   size_t at = 0;
-  std::string text;  // of a string, or what is wrong
+  // Of a string, valid until the next token is read; or a literal that says what is wrong.
+  std::string_view text;
   lua_Number number = 0;
 };
 
@@ -46,7 +49,8 @@ bool IsDigit(char c) { return c >= '0' && c <= '9'; }
 class JsonScanner {
  public:
   // REQUIRES: a zero byte follows the text.
-  JsonScanner(std::string_view text, bool any_number) : text_(text), any_number_(any_number) {}
+  JsonScanner(lua_State* lua, std::string_view text, bool any_number)
+      : text_(text), any_number_(any_number), string_(lua) {}
 
   Token Next() {
     while (std::string_view(" \t\r\n").find(Peek()) != std::string_view::npos) ++at_;
@@ -109,7 +113,7 @@ class JsonScanner {
   }
 
   void ReadString(Token* token) {
-    std::string text;
+    string_.Clear();
     for (++at_; Peek() != '"'; ++at_) {
       const char c = Peek();
       if (c == '\0') {
@@ -117,13 +121,13 @@ class JsonScanner {
         return;
       }
       if (c != '\\') {
-        text += c;
+        string_ += c;
         continue;
       }
       constexpr std::string_view kLetters = "\"\\/bfnrt";
       const size_t letter = kLetters.find(Peek(1));
       if (Peek(1) == 'u') {
-        if (!ReadCodePoint(&text)) {
+        if (!ReadCodePoint()) {
           *token = {kError, at_, "invalid unicode escape code", 0};
           return;
         }
@@ -131,13 +135,13 @@ class JsonScanner {
         *token = {kError, at_, "invalid escape code", 0};
         return;
       } else {
-        text += "\"\\/\b\f\n\r\t"[letter];
+        string_ += "\"\\/\b\f\n\r\t"[letter];
         ++at_;
       }
     }
     ++at_;
     token->type = kString;
-    token->text = std::move(text);
+    token->text = string_.text();
   }
 
   // Reads the four digits behind a `\u`, or returns -1.
@@ -154,7 +158,7 @@ class JsonScanner {
   }
 
   // Reads `\u` with one code or two that belong together, up to its last digit.
-  bool ReadCodePoint(std::string* text) {
+  bool ReadCodePoint() {
     int code = Digits(2);
     size_t size = 6;
     if (code < 0 || (code & 0xfc00) == 0xdc00) return false;
@@ -164,7 +168,7 @@ class JsonScanner {
       code = 0x10000 + ((code & 0x3ff) << 10 | (low & 0x3ff));
       size = 12;
     }
-    const auto add = [text](int byte) { text->push_back(static_cast<char>(byte)); };
+    const auto add = [this](int byte) { string_ += static_cast<char>(byte); };
     if (code < 0x80) {
       add(code);
     } else if (code < 0x800) {
@@ -184,6 +188,7 @@ class JsonScanner {
   std::string_view text_;
   bool any_number_;
   size_t at_ = 0;
+  ScriptBuffer string_;  // the last one, without its escapes
 };
 
 class JsonDecoder {
@@ -191,7 +196,7 @@ class JsonDecoder {
   JsonDecoder(lua_State* lua, std::string_view text)
       : lua_(lua),
         most_depth_(LuaState::Of(lua).run.json.decode_depth),
-        scanner_(text, LuaState::Of(lua).run.json.decode_invalid_numbers) {}
+        scanner_(lua, text, LuaState::Of(lua).run.json.decode_invalid_numbers) {}
 
   // Pushes what the text stands for.
   void Push() {
@@ -207,7 +212,7 @@ class JsonDecoder {
 
   void Refuse(const char* expected) {
     const char* const name =
-        token_.type == kError ? token_.text.c_str() : kTokenNames[static_cast<size_t>(token_.type)];
+        token_.type == kError ? token_.text.data() : kTokenNames[static_cast<size_t>(token_.type)];
     luaL_error(lua_, "Expected %s but found %s at character %d", expected, name,
                static_cast<int>(token_.at + 1));
   }

@@ -5,19 +5,21 @@
 #include <cmath>
 #include <cstdint>
 #include <cstdio>
-#include <string>
+#include <string_view>
 
 #include "core/scripting/libraries.h"
 #include "core/scripting/lua_state.h"
+#include "core/scripting/script_buffer.h"
 
 namespace gossamer {
 namespace {
 
 class JsonEncoder {
  public:
-  explicit JsonEncoder(lua_State* lua) : lua_(lua), options_(LuaState::Of(lua).run.json) {}
+  explicit JsonEncoder(lua_State* lua)
+      : lua_(lua), options_(LuaState::Of(lua).run.json), out_(lua) {}
 
-  const std::string& text() const { return out_; }
+  void PushResult() { out_.Push(); }
 
   // Appends the value on the top, and pops it.
   void Append(int depth) {
@@ -151,14 +153,14 @@ class JsonEncoder {
 
   lua_State* lua_;
   const JsonOptions& options_;
-  std::string out_;
+  ScriptBuffer out_;
 };
 
 int EncodeJson(lua_State* lua) {
   luaL_argcheck(lua, lua_gettop(lua) == 1, 1, "expected 1 argument");
   JsonEncoder encoder(lua);
   encoder.Append(0);
-  PushText(lua, encoder.text());
+  encoder.PushResult();
   return 1;
 }
 

@@ -2,7 +2,11 @@
 // calls have to know of the script that runs.
 //
 // The library is the one that Debian compiles as C++: an error of Lua unwinds the stack, so that
-// objects on it are destroyed. No error leaves Protect. Thread safety: none.
+// objects on it are destroyed. No error leaves Protect.
+//
+// A finalizer (the __gc of a newproxy) runs only within the Protect in which it was set. Later it
+// would run with the rights of another client, without a host, or inside lua_close, where Lua 5.1.5
+// can use freed memory (CVE-2024-46981). Thread safety: none.
 #ifndef GOSSAMER_CORE_SCRIPTING_LUA_STATE_H_
 #define GOSSAMER_CORE_SCRIPTING_LUA_STATE_H_
 
@@ -39,7 +43,8 @@ struct ScriptRun {
   ScriptHost* host = nullptr;  // null while a library is loaded
   int protocol = 2;            // as redis.setresp has it
   uint64_t steps = 0;
-  uint64_t random = 0;  // the state of math.random
+  uint64_t random = 0;          // the state of math.random
+  size_t registered_bytes = 0;  // of LuaState::functions
   JsonOptions json;
 };
 
@@ -56,6 +61,13 @@ class LuaState {
   // Runs `body` so that errors of Lua end it, not the process. Returns the error, or nothing.
   std::string Protect(absl::FunctionRef<void(lua_State*)> body);
   size_t bytes() const { return bytes_; }
+  size_t free_bytes() const { return most_bytes_ - bytes_; }
+
+  // Pushes the table whose weak keys are the metatables of all proxies. Scripts have no other way
+  // to a finalizer.
+  void PushProxyMetatables(lua_State* lua) const;
+  // Removes all finalizers. Neither allocates nor runs any code of a script.
+  void RemoveFinalizers();
 
   ScriptRun run;
   // What the library that is loaded has registered.
@@ -70,7 +82,24 @@ class LuaState {
   const size_t most_bytes_;
   size_t bytes_ = 0;
   lua_State* lua_;
+  // References into the registry, to what must be at hand when no memory is left.
+  int collector_ = LUA_NOREF;
+  int proxy_metatables_ = LUA_NOREF;
+  int finalizer_name_ = LUA_NOREF;
 };
+
+// Returns whether so many bytes are free, after collecting garbage if they were not.
+bool MakeRoom(lua_State* lua, size_t bytes);
+// Raises the error that Lua itself has for a failed allocation.
+int RaiseOutOfMemory(lua_State* lua);
+
+// Returns what `call` returns, which calls the ScriptHost. Lua catches every exception, so a script
+// would go on after a std::bad_alloc had left a command half done. This way the exception ends the
+// process, as it does outside of scripts.
+template <class Call>
+auto CallHost(const Call& call) noexcept {
+  return call();
+}
 
 // Pushes a text.
 inline void PushText(lua_State* lua, std::string_view text) {

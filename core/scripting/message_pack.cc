@@ -4,11 +4,12 @@
 #include <bit>
 #include <cmath>
 #include <cstdint>
-#include <string>
+#include <string_view>
 
 #include "core/base/bytes.h"
 #include "core/scripting/libraries.h"
 #include "core/scripting/lua_state.h"
+#include "core/scripting/script_buffer.h"
 
 namespace gossamer {
 namespace {
@@ -22,9 +23,9 @@ constexpr int kMostReadDepth = 1000;
 
 class MessageWriter {
  public:
-  explicit MessageWriter(lua_State* lua) : lua_(lua) {}
+  explicit MessageWriter(lua_State* lua) : lua_(lua), out_(lua) {}
 
-  const std::string& bytes() const { return out_; }
+  void PushResult() { out_.Push(); }
 
   // Appends the value on the top, and pops it.
   void Append(int depth) {
@@ -45,7 +46,7 @@ class MessageWriter {
   }
 
  private:
-  void Byte(uint32_t byte) { out_.push_back(static_cast<char>(byte)); }
+  void Byte(uint32_t byte) { out_ += static_cast<char>(byte); }
   // A type and the lowest bytes of a number.
   void Typed(uint32_t type, uint64_t value, int bytes) {
     Byte(type);
@@ -136,7 +137,7 @@ class MessageWriter {
   }
 
   lua_State* lua_;
-  std::string out_;
+  ScriptBuffer out_;
 };
 
 // cmsgpack.pack(value ...): the values one behind the other.
@@ -148,7 +149,7 @@ int PackMessage(lua_State* lua) {
     lua_pushvalue(lua, i);
     writer.Append(0);
   }
-  PushText(lua, writer.bytes());
+  writer.PushResult();
   return 1;
 }
 

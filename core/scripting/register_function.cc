@@ -109,6 +109,11 @@ int RegisterFunction(lua_State* lua) {
     }
     facts.name = std::string(TextAt(lua, 1));
   }
+  // These are copies, which many functions may have of one string.
+  size_t& registered = LuaState::Of(lua).run.registered_bytes;
+  registered +=
+      sizeof(facts) + facts.name.size() + (facts.description ? facts.description->size() : 0);
+  if (!MakeRoom(lua, registered)) return RaiseOutOfMemory(lua);
   facts.reference = luaL_ref(lua, LUA_REGISTRYINDEX);
   LuaState::Of(lua).functions.push_back(std::move(facts));
   return 0;

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <string>
 
+#include "absl/container/flat_hash_map.h"
 #include "core/scripting/lua_state.h"
 
 namespace gossamer {
@@ -135,21 +136,70 @@ int64_t WholeNumber(lua_Number number) {
   return number >= -kEnd && number < kEnd ? static_cast<int64_t>(number) : INT64_MIN;
 }
 
-// A ValueWriter writes the value on the top and pops it.
+// A ReplyMeter tracks the size of the reply that a ValueWriter appends to a string.
+class ReplyMeter {
+ public:
+  // kCount discards the bytes and visits a shared table once, so that it takes neither the memory
+  // nor the time of the whole reply.
+  enum class Mode : uint8_t { kWrite, kCount };
+
+  ReplyMeter(Mode mode, size_t most_bytes, std::string* out)
+      : counts_(mode == Mode::kCount), most_bytes_(most_bytes), out_(*out), begin_(out->size()) {}
+
+  size_t bytes() const { return skipped_ + out_.size() - begin_; }
+  bool exceeded() const { return bytes() > most_bytes_; }
+
+  // Returns the string to write: `text`, or an empty one if that is only counted or does not fit.
+  std::string_view Admit(std::string_view text) {
+    if (!counts_ && bytes() + text.size() <= most_bytes_) return text;
+    // An upper bound of the digits that its length takes.
+    skipped_ += text.size() + std::to_string(text.size() + 4).size() - 1;
+    return "";
+  }
+  // Counts a table whose size is known, and returns whether it is.
+  bool SkipTable(const void* table) {
+    if (!counts_) return false;
+    const auto known = table_bytes_.find(table);
+    if (known != table_bytes_.end()) skipped_ += known->second;
+    return known != table_bytes_.end();
+  }
+  // `from`: bytes() before the table.
+  void EndTable(const void* table, size_t from) {
+    // Smaller ones cost little to visit again, and much to remember.
+    constexpr size_t kLeastRemembered = 256;
+    if (counts_ && bytes() - from >= kLeastRemembered) table_bytes_[table] = bytes() - from;
+  }
+  void EndValue() {
+    if (!counts_) return;
+    skipped_ = bytes();
+    out_.resize(begin_);
+  }
+
+ private:
+  bool counts_;
+  size_t most_bytes_;
+  std::string& out_;
+  size_t begin_;
+  size_t skipped_ = 0;  // bytes of the reply that are not in out_
+  absl::flat_hash_map<const void*, size_t> table_bytes_;
+};
+
+// A ValueWriter writes the value on the top and pops it. It stops when the meter is exceeded.
 class ValueWriter {
  public:
-  ValueWriter(lua_State* lua, int script_protocol, ReplyWriter* reply)
-      : lua_(lua), truth_(script_protocol == 3), reply_(*reply) {}
+  ValueWriter(lua_State* lua, int script_protocol, ReplyWriter* reply, ReplyMeter* meter)
+      : lua_(lua), truth_(script_protocol == 3), reply_(*reply), meter_(*meter) {}
 
   void Write() {
     constexpr int kSlots = 6;
+    if (meter_.exceeded()) return lua_pop(lua_, 1);
     if (lua_checkstack(lua_, kSlots) == 0) {
       reply_.Error("ERR reached lua stack limit");
       return lua_pop(lua_, 1);
     }
     switch (lua_type(lua_, -1)) {
       case LUA_TSTRING:
-        reply_.Bulk(TextAt(lua_, -1));
+        reply_.Bulk(Text());
         break;
       case LUA_TBOOLEAN:
         WriteTruth(lua_toboolean(lua_, -1) != 0);
@@ -158,15 +208,26 @@ class ValueWriter {
         reply_.Integer(WholeNumber(lua_tonumber(lua_, -1)));
         break;
       case LUA_TTABLE:
-        if (!WriteMarked()) WriteList();
+        WriteTable();
         break;
       default:
         reply_.Null();
     }
+    meter_.EndValue();
     lua_pop(lua_, 1);
   }
 
  private:
+  std::string_view Text() { return meter_.Admit(TextAt(lua_, -1)); }
+
+  void WriteTable() {
+    const void* const table = lua_topointer(lua_, -1);
+    if (meter_.SkipTable(table)) return;
+    const size_t from = meter_.bytes();
+    if (!WriteMarked()) WriteList();
+    meter_.EndTable(table, from);
+  }
+
   void WriteTruth(bool value) {
     if (truth_) return reply_.Boolean(value);
     value ? reply_.Integer(1) : reply_.Null();
@@ -184,9 +245,9 @@ class ValueWriter {
   // Writes a table that stands for a reply of a certain type. Returns false for others.
   bool WriteMarked() {
     if (Has("err", LUA_TSTRING)) {
-      reply_.Error(TextAt(lua_, -1));
+      reply_.Error(Text());
     } else if (Has("ok", LUA_TSTRING)) {
-      reply_.Simple(OneLine(TextAt(lua_, -1)));
+      reply_.Simple(OneLine(Text()));
     } else if (Has("double", LUA_TNUMBER)) {
       reply_.Double(lua_tonumber(lua_, -1));
     } else if (Has("map", LUA_TTABLE)) {
@@ -196,7 +257,7 @@ class ValueWriter {
       reply_.Set(CountPairs());
       WritePairs(false);
     } else if (Has("big_number", LUA_TSTRING)) {
-      reply_.BigNumber(OneLine(TextAt(lua_, -1)));
+      reply_.BigNumber(OneLine(Text()));
     } else if (Has("verbatim_string", LUA_TTABLE)) {
       WriteVerbatim();
     } else {
@@ -219,6 +280,7 @@ class ValueWriter {
       lua_pushvalue(lua_, -2);  // key, value, key
       Write();
       values ? Write() : lua_pop(lua_, 1);
+      if (meter_.exceeded()) return lua_pop(lua_, 1);
     }
   }
 
@@ -227,7 +289,7 @@ class ValueWriter {
     const std::string format(whole ? TextAt(lua_, -1).substr(0, 3) : "txt");
     if (whole) lua_pop(lua_, 1);
     if (!Has("string", LUA_TSTRING)) return reply_.Null();
-    const std::string_view text = TextAt(lua_, -1);
+    const std::string_view text = Text();
     if (reply_.resp3()) {
       reply_.Raw("=" + std::to_string(text.size() + 4) + "\r\n" + format + ":");
       reply_.Raw(text);
@@ -247,7 +309,7 @@ class ValueWriter {
       lua_pop(lua_, 1);
     }
     reply_.Array(static_cast<size_t>(size));
-    for (int i = 1; i <= size; ++i) {
+    for (int i = 1; i <= size && !meter_.exceeded(); ++i) {
       lua_rawgeti(lua_, -1, i);
       Write();
     }
@@ -256,6 +318,7 @@ class ValueWriter {
   lua_State* lua_;
   bool truth_;
   ReplyWriter& reply_;
+  ReplyMeter& meter_;
 };
 
 }  // namespace
@@ -263,7 +326,37 @@ class ValueWriter {
 void PushReply(lua_State* lua, std::string_view reply) { ReplyReader(lua, reply).Push(); }
 
 void WriteValue(lua_State* lua, int script_protocol, ReplyWriter* reply) {
-  ValueWriter(lua, script_protocol, reply).Write();
+  std::string unused;
+  ReplyMeter unlimited(ReplyMeter::Mode::kWrite, SIZE_MAX, &unused);
+  ValueWriter(lua, script_protocol, reply, &unlimited).Write();
+}
+
+bool WriteValueWithinLimit(lua_State* lua, int script_protocol, int client_protocol,
+                           std::string* reply) {
+  using enum ReplyMeter::Mode;
+  // A reply up to this size is written in one pass. A larger one is measured first.
+  constexpr size_t kUnmeasuredBytes = size_t{1} << 20;
+  const LuaState& state = LuaState::Of(lua);
+  const size_t before = reply->size();
+  ReplyWriter writer(client_protocol, reply);
+  size_t bytes = 0;
+  const auto fits = [&](ReplyMeter::Mode mode, size_t most_bytes) {
+    ReplyMeter meter(mode, most_bytes, reply);
+    lua_pushvalue(lua, -1);
+    ValueWriter(lua, script_protocol, &writer, &meter).Write();
+    bytes = meter.bytes();
+    if (mode == kCount || bytes > most_bytes) reply->resize(before);
+    return bytes <= most_bytes;
+  };
+  bool written = fits(kWrite, std::min(kUnmeasuredBytes, state.free_bytes()));
+  // Garbage may take all of the memory that is in use, so the whole limit bounds the count.
+  if (!written && fits(kCount, state.bytes() + state.free_bytes()) && MakeRoom(lua, bytes)) {
+    reply->reserve(before + bytes);
+    // The count is too low for a table that contains itself.
+    written = fits(kWrite, state.free_bytes());
+  }
+  lua_pop(lua, 1);
+  return written;
 }
 
 int RaiseError(lua_State* lua, std::string_view text) {

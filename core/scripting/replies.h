@@ -5,6 +5,7 @@
 #define GOSSAMER_CORE_SCRIPTING_REPLIES_H_
 
 #include <lua5.1/lua.hpp>
+#include <string>
 #include <string_view>
 
 #include "core/resp/reply_writer.h"
@@ -18,6 +19,11 @@ void PushReply(lua_State* lua, std::string_view reply);
 // Writes the value on the top for the client, and pops it. `script_protocol`: what redis.setresp
 // said; only with 3 a truth value remains one. Metatables are passed over.
 void WriteValue(lua_State* lua, int script_protocol, ReplyWriter* reply);
+
+// The same, appended to `reply` in RESP `client_protocol`. Returns false, and appends nothing, if
+// that would take more than the state's memory limit leaves free.
+bool WriteValueWithinLimit(lua_State* lua, int script_protocol, int client_protocol,
+                           std::string* reply);
 
 // Raises an error with this text, which begins with its code.
 int RaiseError(lua_State* lua, std::string_view text);

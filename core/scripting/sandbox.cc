@@ -3,11 +3,12 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <string>
+#include <string_view>
 
 #include "core/scripting/lua_state.h"
 #include "core/scripting/random_numbers.h"
 #include "core/scripting/read_only_table.h"
+#include "core/scripting/script_buffer.h"
 
 namespace gossamer {
 namespace {
@@ -16,6 +17,10 @@ namespace {
 constexpr std::array<const char*, 3> kInsecureBuiltins = {"getfenv", "setfenv", "newproxy"};
 
 // ---- Compiling ----
+
+// The lexer of Lua 5.1.5 counts the = of long brackets in an int, and doubles that count
+// (CVE-2025-46819). No code of this size can overflow it, whatever the memory limit is.
+constexpr size_t kMostCodeBytes = size_t{1} << 30;
 
 // What luaL_Reader gives piece by piece: a blank, so that no code begins as compiled code does, and
 // the text.
@@ -48,7 +53,7 @@ int Load(lua_State* lua) {
   constexpr size_t kMostBytes = size_t{64} << 20;
   luaL_checktype(lua, 1, LUA_TFUNCTION);
   const char* const name = luaL_optstring(lua, 2, "=(load)");
-  std::string code;
+  ScriptBuffer code(lua);
   for (bool more = true; more;) {
     lua_pushvalue(lua, 1);
     lua_call(lua, 0, 1);
@@ -60,7 +65,7 @@ int Load(lua_State* lua) {
     if (code.size() > kMostBytes) return luaL_error(lua, "the code is too long");
     lua_pop(lua, 1);
   }
-  if (Compile(lua, code, name)) return 1;
+  if (Compile(lua, code.text(), name)) return 1;
   lua_pushnil(lua);
   lua_insert(lua, -2);
   return 2;
@@ -117,15 +122,55 @@ int UnpackList(lua_State* lua) {
   return static_cast<int>(count);
 }
 
-// Calls the first upvalue, a function that takes a pattern. It calls itself for each part of the
-// pattern, and the stack has an end.
+// Lua's matcher recurses once for each quantifier and each parenthesis, without a bound of its own.
+// Escaped ones count here too, which errs on the safe side.
+bool IsTooDeep(std::string_view pattern) {
+  constexpr size_t kMostLevels = 8000;
+  if (pattern.size() <= kMostLevels) return false;
+  const auto levels = std::count_if(pattern.begin(), pattern.end(), [](char c) {
+    return std::string_view("?*+-()").find(c) != std::string_view::npos;
+  });
+  return static_cast<size_t>(levels) > kMostLevels;
+}
+
+// Calls the first upvalue, a function whose second argument is a pattern.
 int CallWithPattern(lua_State* lua) {
-  constexpr size_t kMostBytes = 8000;
-  const bool plain = lua_toboolean(lua, 4) != 0;
-  if (!plain && lua_type(lua, 2) == LUA_TSTRING && lua_objlen(lua, 2) > kMostBytes) {
+  if (lua_type(lua, 2) == LUA_TSTRING && IsTooDeep(TextAt(lua, 2))) {
     return luaL_error(lua, "pattern too complex");
   }
   return lua_tocfunction(lua, lua_upvalueindex(1))(lua);
+}
+
+// The same for string.find, the only one whose fourth argument turns the matcher off.
+int CallFind(lua_State* lua) {
+  const bool plain = lua_toboolean(lua, 4) != 0;
+  return plain ? lua_tocfunction(lua, lua_upvalueindex(1))(lua) : CallWithPattern(lua);
+}
+
+// newproxy([true | proxy]): a userdata with no metatable, a new one, or that of another proxy.
+// Unlike Lua's own it tells the state of each metatable.
+int NewProxy(lua_State* lua) {
+  constexpr int kProxy = 2;
+  constexpr int kKnown = 3;
+  lua_settop(lua, 1);
+  lua_newuserdata(lua, 0);
+  if (lua_toboolean(lua, 1) == 0) return 1;
+  LuaState::Of(lua).PushProxyMetatables(lua);
+  if (lua_isboolean(lua, 1)) {
+    lua_newtable(lua);
+    lua_pushvalue(lua, -1);
+    lua_pushboolean(lua, 1);
+    lua_rawset(lua, kKnown);
+  } else {
+    if (lua_getmetatable(lua, 1) == 0) lua_pushnil(lua);
+    lua_pushvalue(lua, -1);
+    lua_rawget(lua, kKnown);
+    luaL_argcheck(lua, !lua_isnil(lua, -1), 1, "boolean or proxy expected");
+    lua_pop(lua, 1);
+  }
+  lua_setmetatable(lua, kProxy);
+  lua_settop(lua, kProxy);
+  return 1;
 }
 
 int ProtectedCall(lua_State* lua) {
@@ -148,7 +193,7 @@ int CollectGarbage(lua_State* lua) {
 
 int Clock(lua_State* lua) {
   ScriptHost* const host = LuaState::Of(lua).run.host;
-  const int64_t us = host == nullptr ? 0 : host->Elapsed().us;
+  const int64_t us = host == nullptr ? 0 : CallHost([&] { return host->Elapsed().us; });
   lua_pushnumber(lua, static_cast<lua_Number>(us) / 1e6);
   return 1;
 }
@@ -178,9 +223,8 @@ void Open(lua_State* lua, const char* name, lua_CFunction opener) {
 void Adapt(lua_State* lua, std::string_view library) {
   if (library == "table") Wrap(lua, "insert", CallIfWritable);
   if (library == "string") {
-    for (const char* name : {"find", "match", "gmatch", "gfind", "gsub"}) {
-      Wrap(lua, name, CallWithPattern);
-    }
+    Wrap(lua, "find", CallFind);
+    for (const char* name : {"match", "gmatch", "gfind", "gsub"}) Wrap(lua, name, CallWithPattern);
   }
   if (library == "math") {
     Set(lua, "random", RandomNumber);
@@ -191,6 +235,10 @@ void Adapt(lua_State* lua, std::string_view library) {
 }  // namespace
 
 bool Compile(lua_State* lua, std::string_view code, const char* name) {
+  if (code.size() > kMostCodeBytes) {
+    lua_pushliteral(lua, "the code is too long");
+    return false;
+  }
   // The compiler keeps the name without holding it, so the stack does.
   lua_pushstring(lua, name);
   Source source{code, code.starts_with(LUA_SIGNATURE[0])};
@@ -231,6 +279,7 @@ void AddBuiltins(lua_State* lua) {
     lua_getglobal(lua, name);
     lua_setfield(lua, -2, name);
   }
+  lua_register(lua, "newproxy", NewProxy);
   for (const char* name : kInsecureBuiltins) {
     lua_getglobal(lua, name);
     lua_setfield(lua, LUA_REGISTRYINDEX, name);

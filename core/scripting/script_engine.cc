@@ -26,13 +26,15 @@ constexpr uint64_t kMostLoadingSteps = 50'000'000;
 // library is loaded.
 constexpr char kRunning[] = "gossamer.running";
 constexpr char kLoading[] = "gossamer.loading";
+// Also there: the read-only table that shows one of the two.
+constexpr char kGlobals[] = "gossamer.globals";
 
 void CheckSteps(lua_State* lua, lua_Debug* /*where*/) {
   ScriptRun& run = LuaState::Of(lua).run;
   run.steps += kStepsBetweenChecks;
   std::string_view why;
   if (run.host != nullptr) {
-    why = run.host->WhyEnd(run.steps);
+    why = CallHost([&] { return run.host->WhyEnd(run.steps); });
   } else if (run.steps > kMostLoadingSteps) {
     why = "ERR FUNCTION LOAD timeout";
   }
@@ -169,6 +171,8 @@ ScriptEngine::ScriptEngine(Kind kind, const ServerNames& names, size_t most_byte
     lua_pushvalue(lua, -2);
     lua_setfield(lua, -2, "_G");
     lua_pop(lua, 1);
+    lua_pushvalue(lua, -1);
+    lua_setfield(lua, LUA_REGISTRYINDEX, kGlobals);
     lua_replace(lua, LUA_GLOBALSINDEX);
     if (kind == Kind::kScripts) return;
     PushLoadingGlobals(lua, names);
@@ -201,6 +205,9 @@ absl::StatusOr<std::vector<FunctionFacts>> ScriptEngine::LoadLibrary(std::string
   state_->run = {};
   const std::string failed = state_->Protect([&](lua_State* lua) {
     lua_sethook(lua, CheckSteps, LUA_MASKCOUNT, kStepsBetweenChecks);
+    // With setfenv a function may have put any table in their place, redis.call in it.
+    lua_getfield(lua, LUA_REGISTRYINDEX, kGlobals);
+    lua_replace(lua, LUA_GLOBALSINDEX);
     lua_pushcfunction(lua, DescribeError);
     if (!Compile(lua, WithoutHead(code), "@user_function")) {
       error = "Error compiling function: " + std::string(TextAt(lua, -1));
@@ -247,10 +254,14 @@ void ScriptEngine::Run(int reference, const Arguments& arguments, ScriptHost* ho
     PushTexts(lua, arguments.arguments);
     if (script) lua_setfield(lua, -2, "ARGV");
     if (script) lua_pop(lua, 1);
-    if (lua_pcall(lua, script ? 0 : 2, 1, handler) == 0) {
-      WriteValue(lua, state_->run.protocol, &writer);
-    } else {
+    const int status = lua_pcall(lua, script ? 0 : 2, 1, handler);
+    // One of them could change the result while it is written.
+    state_->RemoveFinalizers();
+    if (status != 0) {
       writer.Error(TakeError(lua, arguments.name));
+    } else if (!WriteValueWithinLimit(lua, state_->run.protocol, arguments.client_protocol,
+                                      reply)) {
+      writer.Error("ERR the reply of the script exceeds the memory limit of scripts");
     }
   });
   state_->run.host = nullptr;

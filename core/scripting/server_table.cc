@@ -3,11 +3,13 @@
 #include <charconv>
 #include <cmath>
 #include <string>
+#include <utility>
 
 #include "core/base/sha1.h"
 #include "core/resp/double_text.h"
 #include "core/scripting/lua_state.h"
 #include "core/scripting/replies.h"
+#include "core/scripting/script_buffer.h"
 
 namespace gossamer {
 namespace {
@@ -20,11 +22,16 @@ std::string NumberText(lua_Number number) {
   return number == 0 ? "0" : DoubleText(number);
 }
 
+// There is none while a library is loaded, whose globals lack the functions that need one.
+ScriptHost& HostOf(lua_State* lua) {
+  ScriptHost* const host = LuaState::Of(lua).run.host;
+  if (host == nullptr) RaiseError(lua, "ERR this function can only be called while a script runs");
+  return *host;
+}
+
 // Gathers the arguments in LuaState::words. Returns what is wrong with them, or nothing. Numbers
 // become texts on the stack.
 std::string_view GatherWords(lua_State* lua) {
-  std::vector<std::string_view>& words = LuaState::Of(lua).words;
-  words.clear();
   const int count = lua_gettop(lua);
   if (count == 0) return kNoArguments;
   for (int i = 1; i <= count; ++i) {
@@ -35,26 +42,32 @@ std::string_view GatherWords(lua_State* lua) {
     } else if (type != LUA_TSTRING) {
       return kBadArgument;
     }
-    words.push_back(TextAt(lua, i));
   }
+  // Only now, since PushText may run a finalizer that calls a command itself.
+  std::vector<std::string_view>& words = LuaState::Of(lua).words;
+  words.clear();
+  for (int i = 1; i <= count; ++i) words.push_back(TextAt(lua, i));
   return "";
 }
 
 // Runs a command and pushes its reply. Returns whether that is an error.
 bool RunCommand(lua_State* lua) {
   LuaState& state = LuaState::Of(lua);
-  state.reply.clear();
+  ScriptHost& host = HostOf(lua);
+  // A finalizer may call another command while this reply is being read.
+  std::string reply = std::move(state.reply);
+  reply.clear();
   if (const std::string_view wrong = GatherWords(lua); !wrong.empty()) {
-    ReplyWriter(state.run.protocol, &state.reply).Error(wrong);
+    ReplyWriter(state.run.protocol, &reply).Error(wrong);
   } else {
-    state.run.host->RunCommand(state.words, state.run.protocol, &state.reply);
+    CallHost([&] { host.RunCommand(state.words, state.run.protocol, &reply); });
   }
   // The reply may need the room of many arguments.
   lua_settop(lua, 0);
-  PushReply(lua, state.reply);
-  const bool failed = state.reply.starts_with('-');
+  PushReply(lua, reply);
+  const bool failed = reply.starts_with('-');
   constexpr size_t kKeptBytes = size_t{64} << 10;
-  if (state.reply.capacity() > kKeptBytes) state.reply = std::string();
+  if (reply.capacity() <= kKeptBytes) state.reply = std::move(reply);
   return failed;
 }
 
@@ -70,7 +83,8 @@ int MayRun(lua_State* lua) {
   if (const std::string_view wrong = GatherWords(lua); !wrong.empty()) {
     return RaiseError(lua, wrong);
   }
-  const std::optional<bool> may = state.run.host->MayRun(state.words);
+  ScriptHost& host = HostOf(lua);
+  const std::optional<bool> may = CallHost([&] { return host.MayRun(state.words); });
   if (!may) return RaiseError(lua, "ERR Invalid command passed to server.acl_check_cmd()");
   lua_pushboolean(lua, *may ? 1 : 0);
   return 1;
@@ -113,13 +127,15 @@ int Log(lua_State* lua) {
   }
   const lua_Number level = lua_tonumber(lua, 1);
   if (!(level >= 0 && level <= 3)) return RaiseError(lua, "ERR Invalid log level.");
-  std::string text;
+  ScriptBuffer text(lua);
   for (int i = 2; i <= count; ++i) {
     if (lua_isstring(lua, i) == 0) continue;
-    text += (i == 2 ? "" : " ") + std::string(TextAt(lua, i));
+    if (i > 2) text += ' ';
+    text += TextAt(lua, i);
   }
   ScriptHost* const host = LuaState::Of(lua).run.host;
-  if (host != nullptr) host->Log(static_cast<ScriptLogLevel>(level), text);
+  if (host != nullptr)
+    CallHost([&] { host->Log(static_cast<ScriptLogLevel>(level), text.text()); });
   return 0;
 }
 
@@ -146,7 +162,8 @@ int SetReplication(lua_State* lua) {
                       "ERR Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or "
                       "REPL_NONE.");
   }
-  LuaState::Of(lua).run.host->TellOfChanges((targets & kToFile) != 0, (targets & kToReplicas) != 0);
+  ScriptHost& host = HostOf(lua);
+  CallHost([&] { host.TellOfChanges((targets & kToFile) != 0, (targets & kToReplicas) != 0); });
   return 0;
 }
 

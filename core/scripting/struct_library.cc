@@ -8,6 +8,7 @@
 
 #include "core/scripting/libraries.h"
 #include "core/scripting/lua_state.h"
+#include "core/scripting/script_buffer.h"
 
 namespace gossamer {
 namespace {
@@ -129,10 +130,11 @@ uint64_t BitsOf(lua_Number number) {
   return number >= -kEnd && number < kEnd ? static_cast<uint64_t>(static_cast<int64_t>(number)) : 0;
 }
 
-void AppendInteger(uint64_t bits, size_t size, bool big, std::string* out) {
-  const size_t from = out->size();
-  for (size_t i = 0; i < size; ++i, bits >>= 8) out->push_back(static_cast<char>(bits));
-  if (big) std::reverse(out->begin() + static_cast<std::ptrdiff_t>(from), out->end());
+void AppendInteger(uint64_t bits, size_t size, bool big, ScriptBuffer* out) {
+  for (size_t i = 0; i < size; ++i) {
+    const size_t byte = big ? size - 1 - i : i;
+    *out += static_cast<char>(byte < sizeof(bits) ? bits >> (8 * byte) : 0);
+  }
 }
 
 lua_Number ReadInteger(std::string_view bytes, bool big, bool is_signed) {
@@ -148,7 +150,7 @@ lua_Number ReadInteger(std::string_view bytes, bool big, bool is_signed) {
 
 // Appends or reads a floating-point number of T's size.
 template <class T>
-void AppendFraction(lua_Number number, bool big, std::string* out) {
+void AppendFraction(lua_Number number, bool big, ScriptBuffer* out) {
   const auto value = static_cast<T>(number);
   std::string bytes(reinterpret_cast<const char*>(&value), sizeof(T));
   if (big) std::reverse(bytes.begin(), bytes.end());
@@ -169,18 +171,18 @@ int PackStruct(lua_State* lua) {
   // What stands behind the last value.
   lua_pushnil(lua);
   int at = 2;
-  std::string out;
+  ScriptBuffer out(lua);
   for (Field field; format.Next(out.size(), true, &field);) {
-    out.append(field.padding, '\0');
+    for (size_t i = 0; i < field.padding; ++i) out += '\0';
     if (out.size() + field.size > kMostBytes) return luaL_error(lua, "the result is too long");
     if (field.option == 'x') {
-      out.push_back('\0');
+      out += '\0';
     } else if (field.option == 'c' || field.option == 's') {
       const std::string_view text = TextArgument(lua, at++);
       const size_t size = field.size == 0 ? text.size() : field.size;
       luaL_argcheck(lua, text.size() >= size, at, "string too short");
       out += text.substr(0, size);
-      if (field.option == 's') out.push_back('\0');
+      if (field.option == 's') out += '\0';
     } else if (field.option == 'f') {
       AppendFraction<float>(luaL_checknumber(lua, at++), format.big(), &out);
     } else if (field.option == 'd') {
@@ -189,7 +191,7 @@ int PackStruct(lua_State* lua) {
       AppendInteger(BitsOf(luaL_checknumber(lua, at++)), field.size, format.big(), &out);
     }
   }
-  PushText(lua, out);
+  out.Push();
   return 1;
 }
 

@@ -4,6 +4,9 @@
 
 #include <gtest/gtest.h>
 
+#include <cstdlib>
+#include <memory>
+#include <new>
 #include <string>
 #include <vector>
 
@@ -16,6 +19,7 @@ constexpr ServerNames kNames = {"test", "9.1.0", "7.2.4"};
 struct JoiningHost : ScriptHost {
   void RunCommand(std::span<const std::string_view> words, int /*protocol*/,
                   std::string* reply) override {
+    if (words[0] == "throw") throw std::bad_alloc();
     std::string text;
     for (const std::string_view word : words) text += word;
     *reply += "+" + text + "\r\n";
@@ -42,13 +46,14 @@ struct Engine {
     const absl::StatusOr<int> reference = engine.CompileScript(script);
     if (!reference.ok()) return std::string(reference.status().message());
     std::string reply;
-    engine.Run(*reference, {"name", {}, {}, 2, 7}, &host, &reply);
+    engine.Run(*reference, {"name", {}, {}, 2, 7, insecure}, &host, &reply);
     engine.Forget(*reference);
     return reply;
   }
 
   ScriptEngine engine;
   JoiningHost host;
+  bool insecure = false;
 };
 
 TEST(ScriptEngine, MemoryHasALimit) {
@@ -59,6 +64,162 @@ TEST(ScriptEngine, MemoryHasALimit) {
   // What it could not get it does not keep.
   EXPECT_EQ(run("return #string.rep('x', 2 ^ 17)"), ":131072\r\n");
   EXPECT_EQ(run("return pcall(string.rep, 'x', 2 ^ 21) and 1 or 2"), ":2\r\n");
+}
+
+// Defines `wide`, which refers to one string of 16 KiB `count` times, and `deep`, which has 2^60
+// leaves.
+std::string SharedValues(int count) {
+  return "local text, wide, deep = string.rep('x', 2 ^ 14), {}, {1} for i = 1, " +
+         std::to_string(count) + " do wide[i] = text end for i = 1, 60 do deep = {deep, deep} end ";
+}
+
+TEST(ScriptEngine, BuffersOfLibrariesCountAgainstTheLimit) {
+  Engine run;
+  for (const char* call : {"cjson.encode(wide)", "cjson.encode(deep)", "cmsgpack.pack(wide)",
+                           "struct.pack(string.rep('c0', #wide), unpack(wide))",
+                           "redis.log(0, unpack(wide))", "load(function() return text end)"}) {
+    // The place in the script shows that the buffer was refused, not Lua's copy of it.
+    EXPECT_EQ(run(SharedValues(200) + call + " return 1"),
+              "-ERR not enough memory script: name, on @user_script:1.\r\n")
+        << call;
+  }
+  EXPECT_EQ(run.host.log.size(), 0u);
+  EXPECT_EQ(run(SharedValues(20) + "return #cjson.encode(wide)"), ":327741\r\n");
+  EXPECT_EQ(run("collectgarbage() return 1"), ":1\r\n");
+  EXPECT_LT(run.engine.memory_bytes(), size_t{100} << 10);
+}
+
+TEST(ScriptEngine, ReplyCountsAgainstTheLimit) {
+  Engine run;
+  for (const char* value : {"wide", "deep", "{map = wide}", "{set = {[wide] = true}}",
+                            "each({ok = text})", "each({err = text})", "each({big_number = text})",
+                            "each({verbatim_string = {string = text}})", "cycle"}) {
+    EXPECT_EQ(run(SharedValues(200) +
+                  "local cycle = {} cycle[1], cycle[2] = cycle, cycle local function each(value) "
+                  "for i = 1, #wide do wide[i] = value end return wide end return " +
+                  value),
+              "-ERR the reply of the script exceeds the memory limit of scripts\r\n")
+        << value;
+  }
+}
+
+TEST(ScriptEngine, RefusedReplyIsNotBuilt) {
+  Engine run(size_t{1} << 30);
+  const absl::StatusOr<int> script = run.engine.CompileScript(SharedValues(1) + "return deep");
+  ASSERT_TRUE(script.ok());
+  std::string reply = "+before\r\n";
+  run.engine.Run(*script, {}, &run.host, &reply);
+  EXPECT_TRUE(reply.starts_with("+before\r\n-ERR the reply of the script exceeds"));
+  EXPECT_LT(reply.capacity(), size_t{4} << 20);
+}
+
+TEST(ScriptEngine, LargeReplyIsWholeAndTakesThePlaceOfGarbage) {
+  Engine run(size_t{8} << 20);
+  std::string wide = "*100\r\n";
+  for (int i = 0; i < 100; ++i) wide += "$16384\r\n" + std::string(16384, 'x') + "\r\n";
+  const std::string reply = run(SharedValues(100) +
+                                "local garbage = {} for i = 1, 400 do garbage[i] = text .. i end "
+                                "return {wide, {ok = 'between'}, wide}");
+  EXPECT_TRUE(reply == "*3\r\n" + wide + "+between\r\n" + wide) << reply.substr(0, 100);
+}
+
+TEST(ScriptEngine, DescriptionsOfFunctionsCountAgainstTheLimit) {
+  ScriptEngine engine(ScriptEngine::Kind::kLibraries, kNames, size_t{1} << 20);
+  const auto functions = engine.LoadLibrary(
+      "#!lua name=x\nlocal text = ('x'):rep(2 ^ 14) for i = 1, 200 do redis.register_function{"
+      "function_name = 'f' .. i, description = text, callback = function() end} end");
+  EXPECT_EQ(functions.status().message(), "Error registering functions: ERR not enough memory");
+}
+
+TEST(ScriptEngine, EveryFunctionThatMatchesRefusesDeepPatterns) {
+  Engine run;
+  const std::string patterns = "local deep, long = ('a?'):rep(8001), ('a'):rep(9000) ";
+  for (const char* call :
+       {"find('a', deep)", "find('a', deep, 1, false)", "match('a', deep, 1, 1)",
+        "gsub('a', deep, '', 1)", "gmatch('a', deep, 1, 1)", "gfind('a', deep, 1, 1)"}) {
+    EXPECT_NE(run(patterns + "return string." + call).find("pattern too complex"),
+              std::string::npos)
+        << call;
+  }
+  EXPECT_EQ(run(patterns + "return deep:find(deep, 1, true)"), ":1\r\n");
+  // Neither a long literal nor the deepest pattern that is allowed is refused.
+  EXPECT_EQ(run(patterns + "return {long:find(long), (long:gsub(long, 'b', 1))}"),
+            "*2\r\n:1\r\n$1\r\nb\r\n");
+  EXPECT_EQ(run(patterns + "return #long:match(deep:sub(3))"), ":8000\r\n");
+}
+
+TEST(ScriptEngine, RefusesCodeThatCouldOverflowTheLexer) {
+  // Pages that are never written take no memory.
+  constexpr size_t kBytes = (size_t{1} << 30) + 1;
+  const std::unique_ptr<char, void (*)(void*)> code(static_cast<char*>(std::calloc(kBytes, 1)),
+                                                    std::free);
+  ASSERT_NE(code, nullptr);
+  Engine run;
+  EXPECT_EQ(run({code.get(), kBytes}),
+            "Error compiling script (new function): the code is too long");
+  EXPECT_EQ(run("return [==[a]]b]==]"), "$4\r\na]]b\r\n");
+}
+
+TEST(ScriptEngine, ProxiesWorkAsInLua) {
+  Engine run;
+  run.insecure = true;
+  EXPECT_EQ(run("local a = newproxy(true) getmetatable(a).__len = function() return 7 end "
+                "return {#newproxy(a), type(newproxy()), getmetatable(newproxy(false)) == nil}"),
+            "*3\r\n:7\r\n$8\r\nuserdata\r\n:1\r\n");
+  for (const char* script : {"newproxy('')", "newproxy(1)", "newproxy(setmetatable({}, {}))"}) {
+    EXPECT_NE(run(script).find("boolean or proxy expected"), std::string::npos) << script;
+  }
+  EXPECT_EQ(run("local n = 0 local function make() getmetatable(newproxy(true)).__gc = "
+                "function() n = n + 1 end end make() make() collectgarbage() return n"),
+            ":2\r\n");
+}
+
+TEST(ScriptEngine, FinalizersDoNotOutliveTheirScript) {
+  // Garbage above half of the limit is collected before the engine does anything else.
+  for (const char* ending :
+       {"return 1", "error('x')", "local t = {} for i = 1, 2 ^ 15 do t[i] = i end return 1"}) {
+    const std::string script =
+        "local proxy = newproxy(true) getmetatable(proxy).__gc = function() "
+        "redis.log(0, 'late') redis.call('x') error('late') end " +
+        std::string(ending);
+    Engine run;
+    run.insecure = true;
+    run(script);
+    EXPECT_EQ(run("collectgarbage() return 2"), ":2\r\n") << ending;
+    EXPECT_EQ(run.host.log, "") << ending;
+    // This one is left for lua_close.
+    run(script);
+  }
+}
+
+TEST(ScriptEngine, FinalizerMayCallCommandsInTheMiddleOfAnother) {
+  Engine run;
+  run.insecure = true;
+  EXPECT_EQ(run("local calls, wrong = 0, 0 local function arm() getmetatable(newproxy(true)).__gc "
+                "= function() calls = calls + 1 redis.call('inner') arm() end end arm() "
+                "for i = 1, 20000 do "
+                "if redis.call('a', i, 'b').ok ~= 'a' .. i .. 'b' then wrong = wrong + 1 end end "
+                "return {calls > 10, wrong}"),
+            "*2\r\n:1\r\n:0\r\n");
+}
+
+TEST(ScriptEngine, SetfenvDoesNotReachALibraryThatIsLoadedLater) {
+  ScriptEngine engine(ScriptEngine::Kind::kLibraries, kNames, size_t{1} << 20);
+  const auto functions = engine.LoadLibrary(
+      "redis.register_function('f', function() setfenv(0, {call = redis.call}) end)");
+  ASSERT_TRUE(functions.ok());
+  JoiningHost host;
+  std::string reply;
+  engine.Run(functions->front().reference, {"f", {}, {}, 2, 0, true}, &host, &reply);
+  EXPECT_EQ(reply, "$-1\r\n");
+  EXPECT_EQ(engine.LoadLibrary("call('x')").status().message(),
+            "Error registering functions: ERR user_function:1: Script attempted to access "
+            "nonexistent global variable 'call'");
+}
+
+TEST(ScriptEngineDeathTest, ExceptionOfACommandIsNotSwallowed) {
+  Engine run;
+  EXPECT_DEATH(run("pcall(redis.call, 'throw') return 1"), "bad_alloc");
 }
 
 TEST(ScriptEngine, LeavesNothingToTheNextScript) {
