@@ -5,9 +5,11 @@
 
 #include <utility>
 
+#include "tools/gossamer_server/crash_report.h"
+
 namespace gossamer::server {
 
-BackgroundThread::BackgroundThread() : thread_([this] { Run(); }) {}
+BackgroundThread::BackgroundThread() : thread_(StartThread([this] { Run(); })) {}
 
 BackgroundThread::~BackgroundThread() {
   {

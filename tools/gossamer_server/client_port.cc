@@ -13,6 +13,7 @@
 
 #include "core/commands/call.h"
 #include "tools/gossamer_server/client_connection.h"
+#include "tools/gossamer_server/crash_report.h"
 #include "tools/gossamer_server/server_clock.h"
 #include "tools/gossamer_server/sockets.h"
 
@@ -78,7 +79,7 @@ absl::Status ClientPort::AddThreads(int64_t count) {
     auto thread = std::make_unique<Thread>();
     if (absl::Status made = thread->loop.status(); !made.ok()) return made;
     workers_.push_back(std::make_unique<ClientWorker>(this, &thread->loop));
-    thread->thread = std::thread([&loop = thread->loop, worker = workers_.back().get()] {
+    thread->thread = StartThread([&loop = thread->loop, worker = workers_.back().get()] {
       // It has nothing to do by itself.
       loop.Run([worker] { worker->BeginTurn(SampleClocks()); },
                [worker] { return worker->EndTurn() ? Instant{} : kNever; });

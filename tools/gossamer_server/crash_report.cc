@@ -1,6 +1,7 @@
 #include "tools/gossamer_server/crash_report.h"
 
 #include <execinfo.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -11,6 +12,7 @@
 #include <cstdint>
 #include <cstring>
 #include <string_view>
+#include <utility>
 
 #include "absl/debugging/failure_signal_handler.h"
 #include "absl/debugging/symbolize.h"
@@ -89,7 +91,49 @@ void Write(const char* piece) {
   if (text.starts_with("***") || text.starts_with("PC:")) Put(text);
 }
 
+// A SignalStack is the alternate signal stack of the thread that holds it. Abseil makes one only
+// for the thread that installs the handler. Without memory for it the thread runs without one.
+class SignalStack {
+ public:
+  SignalStack() {
+    stack_t stack{};
+    // A sanitizer brings its own.
+    if (::sigaltstack(nullptr, &stack) != 0 || (stack.ss_flags & SS_DISABLE) == 0) return;
+    memory_ = ::mmap(nullptr, kGuardBytes + kStackBytes, PROT_READ | PROT_WRITE,
+                     MAP_PRIVATE | MAP_ANONYMOUS | MAP_STACK, -1, 0);
+    if (memory_ == MAP_FAILED) return;
+    ::mprotect(memory_, kGuardBytes, PROT_NONE);
+    stack.ss_sp = static_cast<char*>(memory_) + kGuardBytes;
+    stack.ss_size = kStackBytes;
+    stack.ss_flags = 0;
+    ::sigaltstack(&stack, nullptr);
+  }
+  ~SignalStack() {
+    if (memory_ == MAP_FAILED) return;
+    stack_t none{};
+    none.ss_flags = SS_DISABLE;
+    ::sigaltstack(&none, nullptr);
+    ::munmap(memory_, kGuardBytes + kStackBytes);
+  }
+  SignalStack(const SignalStack&) = delete;
+  SignalStack& operator=(const SignalStack&) = delete;
+
+ private:
+  // Whole pages also where a page has 64 KiB. They take no memory before a signal arrives.
+  static constexpr size_t kGuardBytes = size_t{64} << 10;
+  static constexpr size_t kStackBytes = size_t{128} << 10;
+
+  void* memory_ = MAP_FAILED;
+};
+
 }  // namespace
+
+std::thread StartThread(std::function<void()> body) {
+  return std::thread([body = std::move(body)] {
+    const SignalStack stack;
+    body();
+  });
+}
 
 void InstallCrashReport(const char* program, const std::string& process, int descriptor) {
   report.descriptor = descriptor;

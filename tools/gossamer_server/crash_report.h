@@ -8,13 +8,19 @@
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_CRASH_REPORT_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_CRASH_REPORT_H_
 
+#include <functional>
 #include <string>
+#include <thread>
 
 namespace gossamer::server {
 
 // `program` is argv[0], `process` a line that tells this server from others. The report goes to
 // `descriptor` for as long as the process lives.
 void InstallCrashReport(const char* program, const std::string& process, int descriptor);
+
+// Starts a thread that has an alternate signal stack, without which an overflow of its stack would
+// leave no report. All threads of the server are to be started this way.
+std::thread StartThread(std::function<void()> body);
 
 }  // namespace gossamer::server
 

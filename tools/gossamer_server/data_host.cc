@@ -11,6 +11,7 @@
 #include "core/base/hash.h"
 #include "core/commands/data_orders.h"
 #include "tools/gossamer_server/bus_calls.h"
+#include "tools/gossamer_server/crash_report.h"
 #include "tools/gossamer_server/random_id.h"
 #include "tools/gossamer_server/server_clock.h"
 #include "tools/gossamer_server/stored_users.h"
@@ -128,7 +129,7 @@ absl::Status DataHost::Start(std::function<void(absl::Status)> loaded) {
       std::make_unique<StartLoader>(config_, *std::move(files), &data_, &commands_, &storage_);
   if (absl::Status listening = clients_.Start(); !listening.ok()) return listening;
   WarnOfOpenAccess();
-  thread_ = std::thread([this] { Loop(); });
+  thread_ = StartThread([this] { Loop(); });
   return absl::OkStatus();
 }
 

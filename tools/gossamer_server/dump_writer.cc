@@ -9,6 +9,7 @@
 
 #include "tools/gossamer_server/atomic_file.h"
 #include "tools/gossamer_server/background_thread.h"
+#include "tools/gossamer_server/crash_report.h"
 
 namespace gossamer::server {
 namespace {
@@ -55,7 +56,7 @@ DumpWriter::DumpWriter(Options options) : options_(std::move(options)) {
   if (options_.temporary.empty()) {
     options_.temporary = options_.path + ".tmp-" + std::to_string(::getpid());
   }
-  thread_ = std::thread([this] { Run(); });
+  thread_ = StartThread([this] { Run(); });
 }
 
 DumpWriter::~DumpWriter() {

@@ -274,6 +274,8 @@ int Serve(const char* program, ServerConfig* config) {
 
 int Main(int argc, char** argv) {
   const std::vector<std::string> words(argv + 1, argv + argc);
+  std::vector<std::string> again(argv, argv + argc);
+  PrepareTitle(argc, argv);
   for (const std::string& word : words) {
     if (word == "--help" || word == "-h") {
       std::fputs(kHelp, stdout);
@@ -286,8 +288,6 @@ int Main(int argc, char** argv) {
   }
   auto config = ReadConfig(words);
   if (!config.ok()) return Fail(config.status(), kUsage);
-  std::vector<std::string> again(argv, argv + argc);
-  PrepareTitle(argc, argv);
   ShowTitle(*config);
   const int code = Serve(again[0].c_str(), &*config);
   if (code != kRestart) return code;

@@ -9,6 +9,7 @@
 
 #include "absl/status/status.h"
 #include "tools/gossamer_server/atomic_file.h"
+#include "tools/gossamer_server/crash_report.h"
 
 namespace gossamer::server {
 namespace {
@@ -56,7 +57,7 @@ std::string NodesConfFile::SaveNow(const std::string& text, bool fsync) {
 
 void NodesConfFile::Start(Done done) {
   done_ = std::move(done);
-  thread_ = std::thread([this] { Work(); });
+  thread_ = StartThread([this] { Work(); });
 }
 
 void NodesConfFile::Save(std::string text, bool fsync) {
