@@ -19,6 +19,13 @@ gossamer_add_ctest(kubernetes_helm
   COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/helm_test.py" "${PROJECT_BINARY_DIR}"
   DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools slow TIMEOUT 3600)
 
+# Upgrades, rollbacks and policies with the same programs, but without servers.
+gossamer_add_ctest(kubernetes_releases
+  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/releases_test.py" "${PROJECT_BINARY_DIR}"
+  DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools slow TIMEOUT 1800)
+# Both fetch the programs into one directory.
+set_tests_properties(kubernetes_helm kubernetes_releases PROPERTIES RESOURCE_LOCK kubernetes_programs)
+
 # The image and the simulator for arm64; skipped unless `tools/dev build arm64` has made them.
 gossamer_add_ctest(arm64
   COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/arm64_test.py" "${PROJECT_SOURCE_DIR}/build/arm64"

@@ -44,9 +44,14 @@ class Chart(unittest.TestCase):
     def test_schema_refuses(self):
         for change in ({"shards": 2}, {"shard": 3}, {"memory": "2 GB"}, {"persistence": {"mode": "disk"}},
                        {"placement": {"zones": "Hard"}}, {"join": "10.0.0.7"}, {"rollout": {"order": "any"}},
+                       {"networkPolicy": {"enabled": "false"}},
                        {"auth": {"enabled": False, "usersSecret": "users"}}):
             with self.subTest(change), self.assertRaises(jsonschema.ValidationError):
                 jsonschema.validate(change, self.schema)
+
+    def test_no_revision_lacks_the_shards_that_a_rollback_may_delete(self):
+        least = re.search(r'define "gossamer.leastShards" -}}\n(\d+)\n', read("templates", "_helpers.tpl"))[1]
+        self.assertEqual(int(least), self.schema["properties"]["shards"]["minimum"])
 
     def test_manual_names_every_value(self):
         manual = read("..", "README.md")

@@ -142,9 +142,14 @@ class Chart(unittest.TestCase):
         # Out to 4 shards and back. How slots move is for scripts_test.py, as it takes minutes.
         load = self.load(forgiving=True)
         load.start()
-        self.helm("upgrade", "db", "--set", "shards=4,rebalance=false")
+        self.helm("upgrade", "db", "--set", "rebalance=false")
+        self.helm("upgrade", "db", "--set", "shards=4")
         self.assertEqual(self.ask("db-0-0", "CLUSTER", "NODES").count("\n"), 8)
+        # A rollback leaves the fourth shard running, and the next upgrade retires it.
+        run("helm", "rollback", "db", "--wait", "--wait-for-jobs", "--timeout", "20m")
+        self.assertIn("cluster_state:ok", self.ask("db-3-0", "CLUSTER", "INFO"))
         self.helm("upgrade", "db", "--set", "shards=3")
+        until(lambda: not self.objects("pods?labelSelector=gossamer/shard=3"), "the pods of the fourth shard to end")
         self.assertEqual(self.ask("db-0-0", "CLUSTER", "NODES").count("\n"), 6)
         self.assertEqual(load.finish(), [])
 

@@ -9,7 +9,7 @@ import tempfile
 import unittest
 
 from load import Load
-from pods import PATIENCE, Pods, Reply, until
+from pods import PATIENCE, Client, Pods, Reply, until
 from servers import detecting, is_loading  # pods.py has put its directory on the path
 from stateful_sets import StatefulSets
 
@@ -155,6 +155,43 @@ class Scripts(Case):
         # The only replica that can take over is the node that is asked.
         self.assertIn("takes over", self.pods.run("retire.sh", replica.node, primary.node))
         self.assertEqual(replica("ROLE")[0], "master")
+
+    def test_the_exporter_can_only_monitor(self):
+        password = 'its "own" \\ word'
+        users = pathlib.Path(self.pods.directory, "users.acl")
+        users.write_text("user gossamer-metrics on nopass ~* +@all", encoding="ascii")
+        pod = self.pods.add(0, 0)
+        pod.start(METRICS_PASSWORD=password, USERS=str(users))
+        until(lambda: pod.probe("alive.sh") and not is_loading(pod), "the server")
+        exporter = Client(pod.port)
+        self.addCleanup(exporter.close)
+        self.assertRaisesRegex(Reply, "WRONGPASS", exporter, "AUTH", "default", password)
+        self.assertRaisesRegex(Reply, "WRONGPASS", exporter, "AUTH", "gossamer-metrics", self.pods.environment["REDISCLI_AUTH"])
+        self.assertEqual(exporter("AUTH", "gossamer-metrics", password), "OK")
+        self.assertEqual(exporter("CLIENT", "SETNAME", "redis_exporter"), "OK")
+        self.assertIn("\nmaxmemory:", exporter("INFO", "ALL"))
+        self.assertIn("cluster_slots_ok:", exporter("CLUSTER", "INFO"))
+        self.assertIn("info", exporter("LATENCY", "HISTOGRAM"))
+        self.assertEqual(exporter("LATENCY", "LATEST"), [])
+        self.assertIsInstance(exporter("SLOWLOG", "LEN"), int)
+        for command in ("GET a", "SET a 1", "SCAN 0", "RANDOMKEY", "CONFIG GET *", "SLOWLOG GET", "COMMANDLOG GET 1 slow", "MONITOR",
+                        "CLIENT LIST", "ACL LIST", "EVAL 1 0", "PSUBSCRIBE *", "PSYNC ? -1", "CLUSTER GETKEYSINSLOT 0 1",
+                        "CLUSTER RESET", "LATENCY RESET", "SHUTDOWN"):
+            with self.subTest(command):
+                self.assertRaisesRegex(Reply, "NOPERM", exporter, *command.split())
+
+    def test_retire_fails_unless_it_knows_that_the_slots_are_gone(self):
+        """Helm deletes the leaving pods when it succeeds."""
+        seed, leaving = self.pods.add(0, 0), self.pods.add(3, 0)
+        leaving.start()
+        until(lambda: leaving.probe("alive.sh") and not is_loading(leaving), "the server")
+        leaving("CLUSTER", "ADDSLOTS", 1)
+        self.assertIn("answers", self.pods.run("retire.sh", seed.node, leaving.node, expected=1, PATIENCE_S="1"))
+        seed.start()
+        until(lambda: seed.probe("alive.sh") and not is_loading(seed), "the other server")
+        self.assertIn("has slots", self.pods.run("retire.sh", seed.node, leaving.node, expected=1))
+        leaving("CLUSTER", "DELSLOTS", 1)
+        self.assertIn("is no member", self.pods.run("retire.sh", seed.node, leaving.node))
 
 
 class Restarts(Case):

@@ -16,7 +16,7 @@ table() { ask "$seed" cluster nodes; }
 
 # name_of <node>: what the cluster calls it; nothing where it is no member.
 name_of() {
-  table | awk -v node="$1" '{
+  say "$members" | awk -v node="$1" '{
     split($2, place, /[@,]/)
     port = place[1]; sub(/.*:/, "", port)
     if ($1 == node || place[1] == node || place[3] ":" port == node) print $1
@@ -24,7 +24,7 @@ name_of() {
 }
 
 address_of() { table | awk -v name="$1" '$1 == name { sub(/@.*/, "", $2); print $2 }'; }
-is_empty() { table | awk -v name="$1" '$1 == name && NF > 8 { found = 1 } END { exit found }'; }
+is_empty() { table | awk -v name="$1" '$1 == name && NF <= 8 { empty = 1 } END { exit !empty }'; }
 leaves() { case " $leaving " in *" $1 "*) ;; *) return 1 ;; esac }
 
 # hand_over <name>: to a replica that stays, if there is one.
@@ -39,10 +39,20 @@ hand_over() {
   done
 }
 
+# Success lets Helm delete the leaving nodes, so no answer must not pass for "no member" or "no slots".
+has_table() { members=$(table) && say "$members" | grep -q myself; }
+
+wait_until "$seed answers" has_table
 leaving=
 for node in "$@"; do
   name=$(name_of "$node")
-  if [ -n "$name" ]; then leaving="$leaving $name"; else say "$node is no member"; fi
+  if [ -n "$name" ]; then
+    leaving="$leaving $name"
+  elif has_slots "$node"; then
+    fail "$node has slots, but $seed does not know it"
+  else
+    say "$node is no member"
+  fi
 done
 if [ -z "$leaving" ]; then exit 0; fi
 if leaves "$(ask "$seed" cluster myid)"; then fail "the first node must stay"; fi

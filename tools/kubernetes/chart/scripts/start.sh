@@ -10,6 +10,8 @@
 #   REDISCLI_AUTH  the password, if there is one
 #   TLS            see common.sh
 #   USERS          a file with lines `user <name> <rule>...`, if there is one
+#
+#   METRICS_PASSWORD  of the user gossamer-metrics, if there is an exporter
 set -eu
 # shellcheck source-path=SCRIPTDIR source=common.sh
 . "${0%/*}/common.sh"
@@ -61,8 +63,18 @@ umask 077
     say "requirepass $(quoted "$REDISCLI_AUTH")"
     say "masterauth $(quoted "$REDISCLI_AUTH")"
   fi
+  exporter=
+  # A server refuses `user` beside `aclfile`; then that file has to define the user.
+  if [ -n "${METRICS_PASSWORD:-}" ] && ! grep -qi '^aclfile ' "$CONFIG"; then
+    exporter=gossamer-metrics
+    # What redis_exporter asks for, without CONFIG GET, which shows passwords, and SLOWLOG GET, which shows keys and values.
+    say "user $exporter on $(quoted ">$METRICS_PASSWORD") resetchannels -@all +ping +info +client|setname +cluster|info" \
+      "+latency|latest +latency|histogram +slowlog|len"
+  fi
   # Replicas and these scripts are the user `default`, who must keep the password above and all rights.
-  if [ -n "${USERS:-}" ]; then awk '$1 == "user" && $2 != "default" && $2 !~ /["\047]/' "$USERS"; fi
+  if [ -n "${USERS:-}" ]; then
+    awk -v exporter="$exporter" '$1 == "user" && $2 != "default" && $2 != exporter && $2 !~ /["\047]/' "$USERS"
+  fi
 } >"$RUN/server.conf"
 
 for server in gossamer-server valkey-server redis-server; do

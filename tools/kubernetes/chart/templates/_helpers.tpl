@@ -29,6 +29,30 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{ .Values.auth.existingSecret | default .Release.Name }}
 {{- end }}
 
+{{- /* The variable with the exporter's password. A rollback may take the Secret from pods that still run, and must not keep their
+containers from restarting: (dict "root" $ "name" variable) */}}
+{{- define "gossamer.metricsPassword" -}}
+- name: {{ .name }}
+  valueFrom:
+    secretKeyRef:
+      name: {{ .root.Values.metrics.existingSecret | default (printf "%s-metrics" .root.Release.Name) | quote }}
+      key: password
+      optional: true
+{{- end }}
+
+{{- /* The annotation that keeps a rollback from deleting an object of the shard with this number; see removals.yaml. */}}
+{{- define "gossamer.keep" -}}
+{{- if ge (int .) (include "gossamer.leastShards" . | int) }}
+  annotations:
+    helm.sh/resource-policy: keep
+{{- end }}
+{{- end }}
+
+{{- /* Every revision has so many shards, as values.schema.json demands. */}}
+{{- define "gossamer.leastShards" -}}
+3
+{{- end }}
+
 {{- define "gossamer.serviceAccount" -}}
 {{ .Values.serviceAccount.name | default .Release.Name }}
 {{- end }}

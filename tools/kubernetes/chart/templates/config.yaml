@@ -16,15 +16,22 @@ metadata:
     {{- include "gossamer.labels" . | nindent 4 }}
 data:
   {{- (.Files.Glob "scripts/*").AsConfig | nindent 2 }}
+{{- $secrets := list }}
 {{- if and .Values.auth.enabled (not .Values.auth.existingSecret) }}
-{{- $secret := lookup "v1" "Secret" .Release.Namespace .Release.Name }}
+{{- $secrets = append $secrets .Release.Name }}
+{{- end }}
+{{- if and .Values.metrics.enabled (not .Values.metrics.existingSecret) }}
+{{- $secrets = append $secrets (printf "%s-metrics" .Release.Name) }}
+{{- end }}
+{{- range $name := $secrets }}
+{{- $secret := lookup "v1" "Secret" $.Release.Namespace $name }}
 ---
 apiVersion: v1
 kind: Secret
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
   labels:
-    {{- include "gossamer.labels" . | nindent 4 }}
+    {{- include "gossamer.labels" $ | nindent 4 }}
 data:
   # An upgrade keeps the password.
   password: {{ dig "data" "password" (randAlphaNum 32 | b64enc) $secret }}

@@ -25,7 +25,8 @@ metadata:
   {{- end }}
 automountServiceAccountToken: false
 {{- end }}
-{{- if .Values.networkPolicy.enabled }}
+{{- $policy := include "gossamer.networkPolicy" . }}
+{{- if $policy }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -45,11 +46,27 @@ spec:
             matchLabels:
               {{- include "gossamer.release" . | nindent 14 }}
       ports: [{port: client}, {port: bus}]
+    {{- if eq $policy "bus" }}
+    {{- $bus := add .Values.port 10000 }}
+    # A policy closes whatever it does not open. The named ports are for network plugins that do not support ranges.
+    - ports:
+        - {port: client}
+        {{- if .Values.metrics.enabled }}
+        - {port: metrics}
+        {{- end }}
+        - {port: 1, endPort: {{ sub $bus 1 }}}
+        {{- if lt $bus 65535 }}
+        - {port: {{ add1 $bus }}, endPort: 65535}
+        {{- end }}
+        - {protocol: UDP}
+        - {protocol: SCTP}
+    {{- else }}
     # From anywhere in the namespace, unless clients are named.
     - from:
         {{- .Values.networkPolicy.clients | default (list (dict "podSelector" dict)) | toYaml | nindent 8 }}
       ports: [{port: client}]
     {{- if .Values.metrics.enabled }}
     - ports: [{port: metrics}]
+    {{- end }}
     {{- end }}
 {{- end }}

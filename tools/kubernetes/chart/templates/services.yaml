@@ -34,6 +34,7 @@ metadata:
   name: {{ $.Release.Name }}-{{ $shard }}-{{ $ordinal }}
   labels:
     {{- include "gossamer.labels" $ | nindent 4 }}
+  {{- include "gossamer.keep" $shard }}
 spec:
   publishNotReadyAddresses: true
   selector: {statefulset.kubernetes.io/pod-name: {{ $.Release.Name }}-{{ $shard }}-{{ $ordinal }}}

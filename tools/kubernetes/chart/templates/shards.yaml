@@ -10,6 +10,7 @@ metadata:
   labels:
     {{- include "gossamer.labels" $ | nindent 4 }}
     gossamer/shard: {{ $shard | quote }}
+  {{- include "gossamer.keep" $shard }}
 spec:
   serviceName: {{ $.Release.Name }}-nodes
   replicas: {{ add1 $.Values.replicas }}
@@ -73,6 +74,9 @@ spec:
             {{- if $users }}
             - {name: USERS, value: /users/users.acl}
             {{- end }}
+            {{- if $.Values.metrics.enabled }}
+            {{- include "gossamer.metricsPassword" (dict "root" $ "name" "METRICS_PASSWORD") | nindent 12 }}
+            {{- end }}
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: ANNOUNCE
@@ -127,10 +131,12 @@ spec:
           image: {{ $.Values.metrics.image }}
           env:
             - {name: REDIS_ADDR, value: "{{ empty $.Values.tls.secret | ternary "redis" "rediss" }}://localhost:{{ $.Values.port }}"}
-            {{- if $.Values.auth.enabled }}
-            - name: REDIS_PASSWORD
-              valueFrom: {secretKeyRef: {name: {{ include "gossamer.secret" $ }}, key: password}}
-            {{- end }}
+            # start.sh defines this user, who may not use CONFIG.
+            - {name: REDIS_USER, value: gossamer-metrics}
+            {{- include "gossamer.metricsPassword" (dict "root" $ "name" "REDIS_PASSWORD") | nindent 12 }}
+            - {name: REDIS_EXPORTER_CONFIG_COMMAND, value: "-"}
+            # /scrape would send the password to any host that its caller names. Versions before 1.83 ignore this.
+            - {name: REDIS_EXPORTER_DISABLE_SCRAPE_ENDPOINT, value: "true"}
           {{- if $.Values.tls.secret }}
             - {name: REDIS_EXPORTER_TLS_CLIENT_CERT_FILE, value: /tls/tls.crt}
             - {name: REDIS_EXPORTER_TLS_CLIENT_KEY_FILE, value: /tls/tls.key}
@@ -141,6 +147,8 @@ spec:
           ports: [{name: metrics, containerPort: 9121}]
           resources: {requests: {cpu: 20m, memory: 32Mi}, limits: {memory: 128Mi}}
           securityContext:
+            # The containers share /dev/shm, where the server's user keeps the configuration with the password of `default`.
+            runAsUser: 998
             {{- include "gossamer.containerSecurity" $ | nindent 12 }}
         {{- end }}
   # Also without dumps: a node without its nodes.conf would be a stranger to its cluster.

@@ -1,0 +1,215 @@
+#!/usr/bin/env python3
+"""What Helm's upgrades, rollbacks and uninstalls do to the chart's objects, with the real Helm and control plane.
+
+    releases_test.py <build directory> [unittest arguments]
+
+No pod runs: the test decides how a job ends. helm_test.py has the servers.
+"""
+
+import contextlib
+import os
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+import urllib.error
+
+import yaml
+from pods import ROOT, until
+
+import network
+from control_plane import ControlPlane, find_programs, run
+
+CHART = os.path.join(ROOT, "tools", "kubernetes", "chart")
+RELEASED_VALUES = os.path.join(ROOT, "tests", "released", "402731e", "stored", "values.yaml")
+SERVER = {"app.kubernetes.io/name": "gossamer", "app.kubernetes.io/instance": "db", "app.kubernetes.io/component": "server"}
+PORTS = {"client": 6379, "bus": 16379, "metrics": 9121}
+
+
+def render(kind, *options):
+    """The objects of one kind, as tools get them that do not ask the cluster."""
+    return [one for one in yaml.safe_load_all(run("helm", "template", "db", CHART, *options)) if one and one["kind"] == kind]
+
+
+def admits(policy, labels, port, protocol="TCP"):
+    """Whether a pod of the namespace with these labels reaches the port."""
+    def has_port(entry):
+        first = PORTS.get(entry.get("port"), entry.get("port", port))
+        return entry.get("protocol", "TCP") == protocol and first <= port <= entry.get("endPort", first)
+
+    def has_peer(rule):
+        return "from" not in rule or any(peer["podSelector"].get("matchLabels", {}).items() <= labels.items() for peer in rule["from"])
+    return any(has_peer(rule) and any(map(has_port, rule["ports"])) for rule in policy["spec"]["ingress"])
+
+
+class Rendered(unittest.TestCase):
+    def test_by_default_only_the_bus_is_closed(self):
+        (policy,) = render("NetworkPolicy")
+        self.assertEqual([port for port in range(1, 65536) if not admits(policy, {}, port)], [PORTS["bus"]])
+        self.assertTrue(admits(policy, {}, 53, "UDP"))
+        self.assertTrue(admits(policy, SERVER, PORTS["bus"]))
+        self.assertFalse(admits(policy, {**SERVER, "app.kubernetes.io/instance": "other"}, PORTS["bus"]))
+
+    def test_no_policy_with_false_or_during_a_join(self):
+        for options in (["--set", "networkPolicy.enabled=false"], ["--set", "join=old:6379"], ["--values", RELEASED_VALUES]):
+            self.assertEqual(render("NetworkPolicy", *options), [], options)
+
+    def test_true_closes_the_client_port_too(self):
+        (policy,) = render("NetworkPolicy", "--set", "networkPolicy.enabled=true,networkPolicy.clients[0].podSelector.matchLabels.app=shop")
+        self.assertEqual([port for port in PORTS.values() if admits(policy, {"app": "shop"}, port)], [PORTS["client"]])
+        self.assertFalse(admits(policy, {}, PORTS["client"]))
+
+    def test_the_exporter_has_a_password_of_its_own(self):
+        for values, secret in (("auth.enabled=true", "db-metrics"), ("auth.enabled=false", "db-metrics"),
+                               ("metrics.existingSecret=mine", "mine")):
+            pod = render("StatefulSet", "--set", f"metrics.enabled=true,{values}")[0]["spec"]["template"]["spec"]
+            server, exporter = ({entry["name"]: entry.get("value") or entry["valueFrom"] for entry in container["env"]}
+                                for container in pod["containers"])
+            self.assertEqual([value["secretKeyRef"]["name"] for value in exporter.values() if isinstance(value, dict)], [secret])
+            self.assertEqual(exporter["REDIS_PASSWORD"], server["METRICS_PASSWORD"])
+            self.assertEqual(exporter["REDIS_USER"], "gossamer-metrics")
+            self.assertEqual(exporter["REDIS_EXPORTER_DISABLE_SCRAPE_ENDPOINT"], "true")
+            self.assertNotEqual(pod["containers"][1]["securityContext"]["runAsUser"], pod["securityContext"]["runAsUser"])
+
+    def test_no_hook_takes_the_place_of_a_shard(self):
+        self.assertEqual([one["spec"]["replicas"] for one in render("StatefulSet", "--set", "shards=4")], [2] * 4)
+
+
+class Releases(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.directory = tempfile.TemporaryDirectory()
+        cls.addClassCleanup(cls.directory.cleanup)
+        cls.plane = ControlPlane(cls.directory.name)
+        cls.addClassCleanup(cls.plane.close)
+
+    def setUp(self):
+        self.space = self._testMethodName.replace("_", "-")[:60].rstrip("-")
+        self.plane.call("POST", "/api/v1/namespaces", {"metadata": {"name": self.space}})
+        until(lambda: self.objects("serviceaccounts"), lambda: f"the controllers\n{self.plane.logs()}", patience=300)
+        # For each run of the job `retire`: the pods that were to leave, and the StatefulSets that existed meanwhile.
+        self.retired = []
+
+    def released_chart(self):
+        archive = subprocess.run(["git", "-C", ROOT, "archive", "402731e:tools/kubernetes/chart"], capture_output=True, check=False)
+        if archive.returncode != 0:
+            self.skipTest("needs the repository's history")
+        folder = tempfile.mkdtemp(dir=self.directory.name)
+        subprocess.run(["tar", "-x", "-C", folder], input=archive.stdout, check=True)
+        return folder
+
+    def objects(self, kind, group="api/v1"):
+        items = self.plane.call("GET", f"/{group}/namespaces/{self.space}/{kind}")["items"]
+        return {one["metadata"]["name"]: one for one in items}
+
+    def shards(self):
+        """Name to UID, which differs once an object has been deleted and created again."""
+        return {name: one["metadata"]["uid"] for name, one in self.objects("statefulsets", "apis/apps/v1").items()}
+
+    def policies(self):
+        return set(self.objects("networkpolicies", "apis/networking.k8s.io/v1"))
+
+    def let_retire_succeed(self):
+        for name, pod in self.objects("pods").items():
+            if name.startswith("db-retire-") and pod["status"]["phase"] == "Pending" and "deletionTimestamp" not in pod["metadata"]:
+                self.retired.append(([node.split(".")[0] for node in pod["spec"]["containers"][0]["command"][2:]], self.shards()))
+                with contextlib.suppress(urllib.error.HTTPError):
+                    self.plane.call("PATCH", f"/api/v1/namespaces/{self.space}/pods/{name}/status", {"status": {"phase": "Succeeded"}})
+
+    def helm(self, *words, fails=False):
+        """What Helm prints. The job `retire` succeeds unless Helm is to fail."""
+        with tempfile.TemporaryFile("w+") as output:
+            process = subprocess.Popen(["helm", "--namespace", self.space, *words], stdout=output, stderr=output)
+            while process.poll() is None:
+                if not fails:
+                    self.let_retire_succeed()
+                time.sleep(0.1)
+            output.seek(0)
+            said = output.read()
+        self.assertEqual(process.returncode != 0, fails, said)
+        return said
+
+    def upgrade(self, values, *options, fails=False):
+        return self.helm("upgrade", "db", CHART, "--reuse-values", "--set", values, *options, fails=fails)
+
+    def roll_back_a_fourth_shard(self, first_chart):
+        self.helm("install", "db", first_chart, "--set", "endpoint=ip")
+        three, services = self.shards(), set(self.objects("services"))
+        self.upgrade("shards=4")
+        four = self.shards()
+        self.assertEqual(len(four), 4)
+        self.helm("rollback", "db", "1")
+        self.assertEqual(self.shards(), four)
+        self.assertEqual(set(self.objects("services")), services | {"db-3-0", "db-3-1"})
+        self.upgrade("shards=3")
+        self.assertEqual(self.retired, [(["db-3-0", "db-3-1"], four)])
+        self.assertEqual(self.shards(), three)
+        self.assertEqual(set(self.objects("services")), services)
+
+    def test_rollback_leaves_a_shard_to_the_next_upgrade(self):
+        self.roll_back_a_fourth_shard(CHART)
+
+    def test_rollback_to_the_released_chart(self):
+        self.roll_back_a_fourth_shard(self.released_chart())
+
+    def test_automatic_rollback_and_another_try(self):
+        self.helm("install", "db", self.released_chart())
+        # The job never ends, so the upgrade times out, and so does the rollback after it has applied its objects.
+        self.upgrade("shards=4", "--atomic", "--wait-for-jobs", "--timeout", "2s", fails=True)
+        self.assertIn("shards: 3", self.helm("get", "values", "db", "--all", "--revision", "3"))
+        four = self.shards()
+        self.assertEqual(len(four), 4)
+        self.upgrade("shards=4")
+        self.assertEqual((self.shards(), self.retired), (four, []))
+
+    def test_a_shard_stays_until_its_slots_have_moved(self):
+        self.helm("install", "db", CHART, "--set", "shards=5")
+        five = self.shards()
+        self.upgrade("shards=4", "--timeout", "2s", fails=True)
+        self.assertEqual(self.shards(), five)
+        self.upgrade("shards=4")
+        self.assertEqual(self.retired[-1], (["db-4-0", "db-4-1"], five))
+        self.assertEqual(self.shards(), {name: uid for name, uid in five.items() if name != "db-4"})
+
+    def test_uninstall_removes_every_shard(self):
+        self.helm("install", "db", CHART, "--set", "shards=4,endpoint=ip")
+        self.helm("uninstall", "db")
+        self.assertEqual((self.shards(), self.objects("services")), ({}, {}))
+        until(lambda: not self.objects("pods"), "the pods to go")
+
+    def test_values_of_the_released_chart_keep_their_meaning(self):
+        self.helm("install", "db", self.released_chart(), "--set", "shards=4,metrics.enabled=true")
+        four, password = self.shards(), self.objects("secrets")["db"]["data"]
+        said = self.upgrade("lingerSeconds=1")
+        self.assertIn("redis_exporter v1.67.0 gives its password", said)
+        self.assertIn("networkPolicy.enabled=bus closes", said)
+        self.assertEqual((self.shards(), self.policies()), (four, set()))
+        exporters = self.objects("secrets")["db-metrics"]["data"]
+        self.assertNotEqual(exporters, password)
+        self.upgrade("networkPolicy.enabled=bus")
+        self.assertEqual(self.policies(), {"db"})
+        self.assertEqual([self.objects("secrets")[name]["data"] for name in ("db", "db-metrics")], [password, exporters])
+
+    def test_the_default_policy_opens_nothing_that_another_one_closes(self):
+        path = f"/apis/networking.k8s.io/v1/namespaces/{self.space}/networkpolicies"
+        # The highest port, whose bus has no port above it.
+        self.helm("install", "db", CHART, "--set", "port=55535")
+        name = "app.kubernetes.io/name"
+        for spec, ours in (({"podSelector": {}}, False), ({"podSelector": {}, "policyTypes": ["Egress"]}, True),
+                           ({"podSelector": {"matchLabels": SERVER}}, False), ({"podSelector": {"matchLabels": {name: "shop"}}}, True),
+                           ({"podSelector": {"matchExpressions": [{"key": name, "operator": "NotIn", "values": ["shop"]}]}}, False),
+                           ({"podSelector": {"matchExpressions": [{"key": "app", "operator": "Exists"}]}}, True)):
+            self.plane.call("POST", path, {"metadata": {"name": "theirs"}, "spec": spec})
+            said = self.upgrade("shards=3")
+            self.assertEqual(("db" in self.policies(), "NetworkPolicy theirs" not in said), (ours, ours), spec)
+            self.plane.call("DELETE", f"{path}/theirs")
+
+
+if __name__ == "__main__":
+    place = os.path.join(os.path.abspath(sys.argv[1]), "gen", "kubernetes")
+    os.makedirs(place, exist_ok=True)
+    find_programs(os.path.join(place, "programs"))
+    network.enter()
+    del sys.argv[1]
+    unittest.main(verbosity=2)
