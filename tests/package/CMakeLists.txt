@@ -14,6 +14,12 @@ endfunction()
 gossamer_package_test(install Install)
 gossamer_package_test(deb DebianPackages)
 gossamer_package_test(subproject Subproject)
+string(TOUPPER "${CMAKE_BUILD_TYPE}" type)
+string(REGEX MATCH "-O[1-3gs]" optimized "${CMAKE_CXX_FLAGS_${type}}")
+gossamer_add_ctest(package_hardening
+  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/hardening_test.py" "${CMAKE_READELF}" "${PROJECT_BINARY_DIR}"
+    $<NOT:$<STREQUAL:${optimized},>>
+  LABELS tools)
 # These compile the last commit from scratch.
 gossamer_package_test(git_clone GitClone slow)
 gossamer_package_test(fetch_content FetchContent slow)
