@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/base/sha1.h"
 #include "core/resp/double_text.h"
 #include "core/scripting/lua_state.h"
@@ -26,6 +27,7 @@ std::string NumberText(lua_Number number) {
 ScriptHost& HostOf(lua_State* lua) {
   ScriptHost* const host = LuaState::Of(lua).run.host;
   if (host == nullptr) RaiseError(lua, "ERR this function can only be called while a script runs");
+  GOSSAMER_CHECK(host != nullptr);  // RaiseError does not return
   return *host;
 }
 

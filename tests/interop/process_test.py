@@ -82,9 +82,9 @@ class ProcessList(Process):
 
 class StackOverflow(Process):
     def test_report_from_the_thread_that_runs_scripts(self):
-        # The limit is also the size of each thread's stack. The deepest pattern that scripts may use needs more.
-        client = self.start(before=["sh", "-c", 'ulimit -s 256 && ulimit -c 0 && exec "$@"', "sh"])
-        self.assertRaises(ConnectionError, client, "EVAL", "return ('a'):rep(8000):match(('a?'):rep(8000))", 0)
+        # The limit is also the size of each thread's stack. This pattern, which scripts may use, needs more.
+        client = self.start(before=["sh", "-c", 'ulimit -s 192 && ulimit -c 0 && exec "$@"', "sh"])
+        self.assertRaises(ConnectionError, client, "EVAL", "return ('a'):rep(4000):match(('a?'):rep(4000))", 0)
         self.assertEqual(self.process.wait(PATIENCE), -signal.SIGSEGV)
         self.assertRegex(self.log.read_text(), r"(?s)BUG REPORT START.*SIGSEGV received.*STACK TRACE.*BUG REPORT END")
 
