@@ -2,6 +2,7 @@
 // SOURCE: Valkey 9.1, bitops.c setbitCommand() and its neighbours.
 #include <algorithm>
 #include <bit>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -199,6 +200,25 @@ void BitPos(Call& call) {
 // ---- Several strings ----
 
 // BITOP operation target source ...
+// `operation` is AND, OR or XOR. The shorter string counts as padded with zeros.
+void Combine(std::string_view operation, std::string_view source, std::string* result) {
+  if (IsWord(operation, "and")) {
+    const size_t size = std::max(result->size(), source.size());
+    result->resize(std::min(result->size(), source.size()));
+    std::transform(result->begin(), result->end(), source.begin(), result->begin(),
+                   std::bit_and<char>());
+    return result->resize(size);
+  }
+  result->resize(std::max(result->size(), source.size()));
+  if (IsWord(operation, "or")) {
+    std::transform(source.begin(), source.end(), result->begin(), result->begin(),
+                   std::bit_or<char>());
+  } else {
+    std::transform(source.begin(), source.end(), result->begin(), result->begin(),
+                   std::bit_xor<char>());
+  }
+}
+
 void BitOp(Call& call) {
   const std::string_view operation = call.words[1];
   const bool inverts = IsWord(operation, "not");
@@ -209,28 +229,17 @@ void BitOp(Call& call) {
   if (inverts && call.keys.size() != 2) {
     return call.reply.Error("ERR BITOP NOT must be called with a single source key.");
   }
-  std::vector<std::string> sources;
-  size_t longest = 0;
-  for (const Key& key : call.keys.subspan(1)) {
-    const Bits bits(call, key);
+  // One source at a time, as a command may name a large one many times.
+  std::string result;
+  for (size_t i = 1; i < call.keys.size(); ++i) {
+    const Bits bits(call, call.keys[i]);
     if (!bits.ok()) return;
-    sources.emplace_back(bits.bytes());
-    longest = std::max(longest, sources.back().size());
+    Combine(i == 1 ? "or" : operation, bits.bytes(), &result);
   }
-  std::string result(longest, '\0');
-  for (size_t i = 0; i < longest; ++i) {
-    const auto byte = [i](const std::string& source) {
-      return i < source.size() ? static_cast<uint8_t>(source[i]) : uint8_t{0};
-    };
-    unsigned value = byte(sources[0]);
-    for (size_t s = 1; s < sources.size(); ++s) {
-      const unsigned other = byte(sources[s]);
-      value = IsWord(operation, "and")  ? value & other
-              : IsWord(operation, "or") ? value | other
-                                        : value ^ other;
-    }
-    result[i] = static_cast<char>(inverts ? ~value : value);
+  if (inverts) {
+    for (char& byte : result) byte = static_cast<char>(~byte);
   }
+  const size_t longest = result.size();
   const Key& to = call.keys[0];
   Entry* old = Peek(call, call.session.database, to);
   call.reply.Integer(static_cast<int64_t>(longest));

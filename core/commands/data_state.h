@@ -166,7 +166,7 @@ struct FollowedPrimary {
 // What saves of the data came to.
 struct SaveFacts {
   bool last_ok = true;
-  bool interrupted = false;   // the last one was ended by a flush, which blocks no writes
+  bool interrupted = false;   // the last one failed in a way that blocks no writes
   int64_t last_seconds = -1;  // that the last one in the background took
   uint64_t count = 0;
   uint64_t changes_saved = 0;  // of DataStats::changes

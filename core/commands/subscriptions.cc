@@ -10,11 +10,12 @@ namespace {
 
 void SendMessage(CommandHost* host, Session* session, const std::string& bytes) {
   if (!session->runs) return host->Push(session, bytes);
+  session->messages += bytes;
   if (session->messages.size() > session->most_reply_bytes) session->over_reply_limit = true;
-  if (!session->over_reply_limit) session->messages += bytes;
 }
 
 void SendWords(CommandHost* host, Session* session, std::initializer_list<std::string_view> words) {
+  if (session->over_reply_limit) return;
   std::string bytes;
   ReplyWriter reply(session->protocol, &bytes);
   reply.resp3() ? reply.Push(words.size()) : reply.Array(words.size());

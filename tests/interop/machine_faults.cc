@@ -69,7 +69,11 @@ int sync_file_range(int /*descriptor*/, off64_t /*offset*/, off64_t /*bytes*/, u
 // Servers of tests listen on the second address of two.test only. Other names are never looked up.
 int getaddrinfo(const char* host, const char* service, const addrinfo* hints, addrinfo** found) {
   const auto original = Original<decltype(getaddrinfo)>("getaddrinfo");
-  if (host == nullptr || std::string_view(host) != "two.test") return EAI_NONAME;
+  if (host == nullptr || std::string_view(host) != "two.test") {
+    addrinfo numeric = hints == nullptr ? addrinfo{} : *hints;
+    numeric.ai_flags |= AI_NUMERICHOST;
+    return original(host, service, &numeric, found);
+  }
   if (const int error = original("127.0.0.2", service, hints, found); error != 0) return error;
   addrinfo* last = *found;
   while (last->ai_next != nullptr) last = last->ai_next;

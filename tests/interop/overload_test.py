@@ -4,11 +4,11 @@
 usage: overload_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 """
 
-import contextlib
 import threading
+import time
 
 import case
-from servers import Blocker, Client, Reply, info, memory_kb, until
+from servers import Blocker, Client, Reply, info, memory_kb, request, until
 
 
 class Overload(case.Case):
@@ -50,6 +50,12 @@ class ReplyTest(Overload):
         self.assertRaises(ConnectionError, subscriber.read)
         self.assertLess(memory_kb(server, "VmHWM"), 60_000)
 
+    def test_a_source_that_is_named_many_times_is_not_copied(self):
+        server = self.fleet.ours(cluster_enabled="no")
+        server("SET", "k", "v" * 100_000)
+        self.assertEqual(server("BITOP", "OR", "result", *["k"] * 2000), 100_000)
+        self.assertLess(memory_kb(server, "VmHWM"), 60_000)
+
     def test_a_transaction_counts_as_input(self):
         server = self.fleet.ours(cluster_enabled="no", client_query_buffer_limit="1mb")
         client = self.client(server)
@@ -61,12 +67,35 @@ class ReplyTest(Overload):
 
 class TimeTest(Overload):
     def test_an_expiry_counts_from_after_the_slow_command_before_it(self):
-        server = self.fleet.ours(cluster_enabled="no", enable_debug_command="yes")
-        client = self.client(server)
-        client.send_bytes(b"TIME\r\nDEBUG SLEEP 0.2\r\nSET lock mine PX 100000\r\n")
-        seconds, micros = map(int, client.read())
+        server = self.fleet.ours(cluster_enabled="no")
+        server("SET", "a", 1)
+        client, blocker = self.client(server), self.blocker("a")
+        client.send_bytes(request(*blocker.command) + request("SET", "lock", "mine", "PX", 100000))
+        blocker.until_running()
+        time.sleep(0.01)
+        released_ms = time.time_ns() // 1_000_000
+        blocker.release()
         self.assertEqual([client.read(), client.read()], ["OK", "OK"])
-        self.assertGreaterEqual(server("PEXPIRETIME", "lock"), seconds * 1000 + micros // 1000 + 200 + 100000)
+        self.assertGreaterEqual(server("PEXPIRETIME", "lock"), released_ms + 100000)
+
+    def test_an_expiry_counts_from_no_earlier_than_its_request(self):
+        server = self.fleet.ours(cluster_enabled="no", io_threads=1)
+        server("SET", "a", 1)
+        first, second, shared = (self.client(server) for _ in range(3))
+        blockers = [self.blocker("a"), self.blocker("a")]
+        first.send(*blockers[0].command)
+        blockers[0].until_running()
+        # These two are served in the next turn, in this order.
+        second.send(*blockers[1].command)
+        shared.send("PING")
+        blockers[0].release()
+        blockers[1].until_running()
+        time.sleep(0.01)
+        sent_ms = time.time_ns() // 1_000_000
+        shared.send("SET", "lock", "mine", "PX", 100000)
+        blockers[1].release()
+        self.assertEqual([shared.read(), shared.read()], ["PONG", "OK"])
+        self.assertGreaterEqual(server("PEXPIRETIME", "lock"), sent_ms + 100000)
 
 
 class PublishTest(Overload):
@@ -119,8 +148,7 @@ class PublishTest(Overload):
         server.stop()
         server.launch(key_load_delay=1_000_000)
         self.assertEqual(server("PUBLISH", "news", "early"), 0)
-        with contextlib.suppress(Reply):
-            server("CONFIG", "SET", "key-load-delay", 0)
+        server("CONFIG", "SET", "key-load-delay", 0)
         server.until_loaded()
 
 

@@ -28,6 +28,12 @@ class Reply(Exception):
     """An error reply."""
 
 
+def request(*words):
+    """The bytes of a command."""
+    encoded = [str(word).encode() for word in words]
+    return b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(data), data) for data in encoded)
+
+
 class Client:
     """A connection that speaks RESP2, with the ssl.SSLContext `tls` in TLS."""
 
@@ -63,11 +69,7 @@ class Client:
         return self.read()
 
     def send(self, *words):
-        out = b"*%d\r\n" % len(words)
-        for word in words:
-            data = str(word).encode()
-            out += b"$%d\r\n%s\r\n" % (len(data), data)
-        self.send_bytes(out)
+        self.send_bytes(request(*words))
 
     def send_bytes(self, data):
         self._socket.sendall(data)

@@ -75,6 +75,14 @@ class FullSyncTest(Standalone):
         until(lambda: info(replica)["rdb_saves"] == "2", "the save")
         self.assertEqual(self.keys_in_file(replica), 100)
 
+    def test_without_save_points_flushed_keys_do_not_come_back_from_the_file_of_a_sync(self):
+        primary, replica = self.replica_with_old_data()
+        replica("REPLICAOF", "127.0.0.1", primary.port)
+        until_linked(replica)
+        primary("FLUSHALL")
+        self.assertEqual(primary("WAIT", 1, 0), 1)
+        self.assertEqual(os.listdir(replica.directory), ["log"])
+
     def test_no_file_stays_if_that_is_asked_for(self):
         primary, replica = self.replica_with_old_data(rdb_del_sync_files="yes")
         replica("REPLICAOF", "127.0.0.1", primary.port)
@@ -105,7 +113,7 @@ class FullSyncTest(Standalone):
         until_linked(replica)
         self.assertEqual(info(primary)["sync_full"], "1")
 
-    def test_a_slow_replica_does_not_hold_up_saves_and_is_not_counted(self):
+    def test_a_slow_replica_does_not_hold_up_saves(self):
         primary = self.alone(repl_diskless_sync="no", rdbcompression="no")
         fill(primary, 300, 100_000)
         replica = self.client(primary)
@@ -212,6 +220,16 @@ class SnapshotTest(Standalone):
         self.assertEqual(server("SET", "key", 1), "OK")
         server("SAVE")
         self.assertEqual(info(server)["rdb_last_bgsave_status"], "ok")
+
+    def test_a_shutdown_whose_save_fails_blocks_no_writes(self):
+        server = self.alone(save="3600 1")
+        os.mkdir(os.path.join(server.directory, "dump.rdb"))
+        for attempt in range(1, 21):
+            # Each signal is a first one, however soon it follows the line of the log.
+            server.process.terminate()
+            until(lambda attempt=attempt: server.log().count("can't exit") == attempt, "the shutdown to fail")
+        self.assertEqual((server("SET", "key", 1), server("PING")), ("OK", "PONG"))
+        self.assertEqual(info(server)["rdb_last_bgsave_status"], "err")
 
     def test_save_waits_for_the_disk(self):
         server = self.alone(rdbcompression="no")

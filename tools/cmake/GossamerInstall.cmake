@@ -48,6 +48,7 @@ if(TARGET gossamer-server)
   install(FILES "${server_files}/server.conf" DESTINATION "${CMAKE_INSTALL_DATADIR}/gossamer-server" COMPONENT server)
   install(FILES "${PROJECT_SOURCE_DIR}/tools/gossamer_server/README.md" "${PROJECT_SOURCE_DIR}/tools/gossamer_server/ACCESS.md"
     "${PROJECT_SOURCE_DIR}/tools/gossamer_server/BACKUP.md" "${PROJECT_SOURCE_DIR}/tools/gossamer_server/INCIDENTS.md"
+    "${PROJECT_SOURCE_DIR}/tools/gossamer_server/SAFETY.md"
     DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/gossamer-server" COMPONENT server)
   install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" RENAME copyright
     DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/gossamer-server" COMPONENT server)

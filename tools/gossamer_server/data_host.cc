@@ -408,6 +408,7 @@ void DataHost::FlushData() {
   asked_.emplace_back([this] {
     commands_.BeforeFlush();
     DropAll(RandomHex40(), &data_);
+    saver_.AfterFlush();
   });
 }
 

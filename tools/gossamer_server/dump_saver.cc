@@ -28,6 +28,8 @@ DumpSaver::DumpSaver(const ServerConfig& config, DataState* data, EventLoop* loo
 
 void DumpSaver::Begin() {
   scheduled_ = false;
+  // The file may be replaced before the loop hears of it.
+  received_path_.clear();
   began_ = data_.now.mono;
   changes_at_cut_ = data_.stats.changes;
   dump_ = std::make_unique<BackgroundDump>(DumpPath(config_), config_.rdb_incremental_sync,
@@ -60,12 +62,19 @@ void DumpSaver::OnWritten(const std::string& error) {
 
 void DumpSaver::NoteSaved(uint64_t changes) {
   ++data_.save.count;
+  received_path_.clear();
   data_.save.interrupted = false;
   data_.save.changes_saved = changes;
   data_.last_save_s = SampleClocks().wall.ms() / 1000;
 }
 
-void DumpSaver::NoteFileIsCurrent() {
+void DumpSaver::AfterFlush() {
+  flushed_ = !config_.save_points.empty();
+  if (!flushed_ && !received_path_.empty()) ::unlink(std::exchange(received_path_, {}).c_str());
+}
+
+void DumpSaver::NoteReceived(const std::string& path) {
+  received_path_ = path;
   data_.save.last_ok = true;
   data_.save.interrupted = false;
   data_.save.changes_saved = data_.stats.changes;
@@ -115,6 +124,14 @@ std::string DumpSaver::SaveNow(Duration delay) {
   NoteSaved(data_.stats.changes);
   log_.Notice("DB saved on disk");
   return "";
+}
+
+bool DumpSaver::SaveAtEnd(Duration delay) {
+  const bool was_ok = data_.save.last_ok;
+  if (SaveNow(delay).empty()) return true;
+  data_.save.last_ok = was_ok;
+  data_.save.interrupted = true;
+  return false;
 }
 
 void DumpSaver::CheckSavePoints() {

@@ -40,10 +40,13 @@ class DumpSaver {
   bool Abort();
   // Saves everything before it returns: nothing, or why it failed. It takes `delay` longer.
   std::string SaveNow(Duration delay = {});
-  // Notes that something else has put the data of now into the file.
-  void NoteFileIsCurrent();
-  // Has the emptied data saved when the turn ends, if there are save points.
-  void AfterFlush() { flushed_ = !config_.save_points.empty(); }
+  // The same for a shutdown. If it fails, the server goes on and accepts writes as before.
+  bool SaveAtEnd(Duration delay);
+  // Notes that a full sync has put the data of now into the file at `path`.
+  void NoteReceived(const std::string& path);
+  // Keeps a restart from bringing back flushed keys. With save points the emptied data are saved
+  // when the turn ends. Without, the file is removed if it came from a full sync.
+  void AfterFlush();
   // Begins a save if one is due by the save points.
   void CheckSavePoints();
 
@@ -60,6 +63,7 @@ class DumpSaver {
   std::unique_ptr<BackgroundDump> dump_;
   bool scheduled_ = false;
   bool flushed_ = false;
+  std::string received_path_;  // empty unless a full sync wrote the file last
   uint64_t changes_at_cut_ = 0;
   Instant began_;
   Instant failed_at_;

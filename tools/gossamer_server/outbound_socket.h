@@ -33,9 +33,6 @@ class OutboundSocket {
   void Close();
 
   bool open() const { return !host_.empty(); }
-  bool IsOpenTo(const std::string& host, uint16_t port) const {
-    return open() && host == host_ && port == port_;
-  }
   bool established() const { return connected_ && !transport_.handshaking(); }
   Transport& transport() { return transport_; }
   // Has the owner notified again of bytes to read, and with `writes` of room.

@@ -37,10 +37,6 @@ PrimaryLink::PrimaryLink(const ServerConfig& config, DataState* data, CommandHos
 PrimaryLink::~PrimaryLink() { End(); }
 
 void PrimaryLink::Follow(bool full_sync) {
-  if (!full_sync && socket_.open()) {
-    const Primary primary = resolve_();
-    if (socket_.IsOpenTo(primary.host, primary.port)) return;
-  }
   if (up()) down_since_ = data_.now.mono;
   End();
   full_sync_ = full_sync_ || full_sync;

@@ -40,7 +40,6 @@ class PrimaryLink final : public Watched {
   ~PrimaryLink() override;
 
   // Follows the primary that Resolve finds. With `full_sync` the data at hand are of no use.
-  // Otherwise a connection to that very primary stays, with the sync that it carries.
   void Follow(bool full_sync);
   // The next one to be followed is a replica of this node, and is asked to take over.
   void AskToTakeOver() {

@@ -53,7 +53,7 @@ absl::Status ReceivedSnapshot::OnDumpEnd() {
   if (writer != nullptr) {
     const std::string error = writer->FinishAndWait();
     if (error.empty()) {
-      saver_.NoteFileIsCurrent();
+      saver_.NoteReceived(path_);
       append_only_.ContinueFrom(path_);
       return absl::OkStatus();
     }
