@@ -156,6 +156,10 @@ void AppendOnlyFile::ContinueFrom(const std::string& path) {
   anew_ = damaged_ = facts_.scheduled = false;
   data_.aof.error.clear();
   data_.aof.synced = position_;
+  // To scripts that wait for the new files, this is a rewrite like any other.
+  ++facts_.rewrites;
+  facts_.last_ok = true;
+  facts_.failures = 0;
   facts_.bytes = facts_.bytes_at_rewrite = storage_.SizeOf(path).value_or(0);
   RemoveObsolete();
   storage_.Notice("The RDB file of the full sync is the base of the append-only file");

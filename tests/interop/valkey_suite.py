@@ -42,6 +42,7 @@ LOG_WORDS = {
     "I'm a sub-replica!": "Now a replica of*no longer of",
     "Killing*AOF*child": "AOF rewrite given up",
     "Loading DB in memory": "a dump arrives",
+    "Reused RDB file from primary sync as AOF base file": "RDB file of the full sync is the base of the append-only file",
     "Migrating to orphaned primary": "Migrating to the orphaned primary",
     "PONG contains mismatching sender ID": "answers at the address of",
     "Replica generated a reply to command": "A replica is disconnected for asking",

@@ -107,6 +107,7 @@ class ClientConnection final : public Watched {
     return std::min(hard_bytes == 0 ? SIZE_MAX : hard_bytes,
                     session_.no_evict ? SIZE_MAX : port_.MostClientBytes());
   }
+  size_t MostPushedBytes() const;
   void EndForLongReply();
   void QueueReplies();
   // Moves the replies from out_ to sending_, which is empty.

@@ -10,18 +10,26 @@
 
 namespace gossamer::server {
 
+size_t ClientConnection::MostPushedBytes() const {
+  // By default its class has no limit, and the server has no way to slow its stream down.
+  constexpr size_t kMostForMonitor = size_t{256} << 20;
+  const size_t limit_bytes = MostReplyBytes();
+  return session_.monitor && limit_bytes == SIZE_MAX ? kMostForMonitor : limit_bytes;
+}
+
 void ClientConnection::Append(std::string_view bytes) {
   if (closed_) return;
   // One script can publish without end. The worker closes the connection, as the caller may be
   // going through the subscribers.
-  if (out_.size() > MostReplyBytes()) session_.over_reply_limit = true;
+  if (out_.size() > MostPushedBytes()) session_.over_reply_limit = true;
   if (!session_.over_reply_limit) out_.text() += bytes;
   worker_->Tell(this);
 }
 
 void ClientConnection::EndForLongReply() {
   const size_t limit_bytes = MostReplyBytes();
-  limit_bytes == Limit().hard_bytes ? EndForOutput("hard") : port_.Evict(&session_, limit_bytes);
+  if (limit_bytes == Limit().hard_bytes || limit_bytes == SIZE_MAX) return EndForOutput("hard");
+  port_.Evict(&session_, limit_bytes);
 }
 
 void ClientConnection::TakeReplies() {

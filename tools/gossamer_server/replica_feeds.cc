@@ -56,6 +56,7 @@ void ReplicaFeeds::Forget(uint64_t id) {
   const auto found = feeds_.find(id);
   if (found->second.file >= 0) ::close(found->second.file);
   feeds_.erase(found);
+  if (dump_ != nullptr) std::erase(dump_->readers, id);
 }
 
 // ---- What replicas say ----
@@ -375,7 +376,11 @@ std::string_view ReplicaFeeds::Complaint(Feed* feed, ClientConnection* connectio
   const uint64_t bytes = session.net_in + (acknowledges ? 0 : session.net_out);
   const bool moved = std::exchange(feed->moved_bytes, bytes) != bytes;
   if (moved || (!acknowledges && connection->waiting() == 0)) feed->progress_at = now;
-  return now - feed->progress_at > Seconds(config_.replication_timeout_s) ? "repl-timeout" : "";
+  // The others that share its snapshot get nothing meanwhile, and must not time out with it.
+  const bool holds_up_others =
+      feed->stage == Stage::kDump && dump_ != nullptr && dump_->readers.size() > 1;
+  const Duration timeout = Millis(config_.replication_timeout_s * (holds_up_others ? 500 : 1000));
+  return now - feed->progress_at > timeout ? "repl-timeout" : "";
 }
 
 uint64_t ReplicaFeeds::UnsentBytes() const {
