@@ -11,7 +11,6 @@ namespace {
 
 constexpr std::string_view kMagic = "HYLL";
 constexpr size_t kEncodingAt = 4;
-constexpr size_t kCountAt = 8;
 constexpr int kIndexBits = 14;
 constexpr int kHashBits = 64 - kIndexBits;
 constexpr uint8_t kStaleCount = 0x80;  // in the last byte of the count

@@ -54,6 +54,8 @@ std::optional<std::string> ToDense(std::string_view bytes);
 bool MergeRegisters(std::string_view bytes, Registers* registers);
 uint64_t EstimateCount(const Registers& registers);
 
+// Where the header has its count, of 8 bytes.
+inline constexpr size_t kCountAt = 8;
 // The count in the header, unless elements came since it was written.
 std::optional<uint64_t> CachedCount(std::string_view bytes);
 void CacheCount(std::span<char> bytes, uint64_t count);

@@ -64,8 +64,14 @@ class HllKey {
     PutString(call_, key_, entry, *changed_, entry == nullptr ? Expiry{} : entry->expiry())
         ->set_form(StringForm::kEdited);
   }
-  // Keeps a count for the next one who asks. No other node needs it, so the log does not tell.
-  void Cache(uint64_t count) { CacheCount(StoredBytes(), count); }
+  // Keeps a count in the header for the next call. String commands see these bytes, so replicas and
+  // files get them too, as a write that every release accepts during a slot migration.
+  void Cache(uint64_t count) {
+    if (call_.data.writes_paused()) return;
+    CacheCount(StoredBytes(), count);
+    LogAs(call_, {"SETRANGE", key_.text, std::to_string(kCountAt),
+                  stored_.substr(kCountAt, sizeof(count))});
+  }
 
  private:
   std::string& Bytes() {

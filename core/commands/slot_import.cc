@@ -143,8 +143,9 @@ std::string ImportRefusal(DataState* data, const Session& session, const Command
   }
   if (command.name == "select" || command.name == "cluster|syncslots") return "";
   const auto imported = [import](const Key& key) { return import->slots.test(key.slot); };
-  if (!command.Has(CommandFlag::kWrite) || data->keys_of_call.empty() ||
-      !std::ranges::all_of(data->keys_of_call, imported)) {
+  // Valkey propagates PFCOUNT, which stores its result in the value.
+  const bool writes = command.Has(CommandFlag::kWrite) || command.name == "pfcount";
+  if (!writes || data->keys_of_call.empty() || !std::ranges::all_of(data->keys_of_call, imported)) {
     return "ERR expected a write to the slots that are imported";
   }
   // The source would delete keys that no file has here.

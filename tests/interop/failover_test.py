@@ -4,7 +4,6 @@
 usage: failover_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 """
 
-import os
 import signal
 import threading
 import time

@@ -97,6 +97,17 @@ TEST(PrimaryStreamTest, LimitsForClientsDropNoWrite) {
   EXPECT_TRUE(link.OnCommands("*3\r\n$3\r\nSET\r\n$1\r\nd\r\n$600000000\r\n", &answers).ok());
 }
 
+TEST(PrimaryStreamTest, TheCachedCountOfAHyperLogLogIsReplicated) {
+  CommandRig primary;
+  primary("PFADD h a b c");
+  EXPECT_EQ(primary("PFCOUNT h"), "3");
+  CommandRig replica;
+  PrimaryStream link(&replica.data, &replica, "");
+  std::string answers;
+  ASSERT_TRUE(link.OnCommands(primary.data.log.From(0), &answers).ok());
+  EXPECT_EQ(replica("GET h"), primary("GET h"));
+}
+
 TEST(PrimaryStreamTest, ObeysCommandsThatClientsMayNotCall) {
   CommandRig replica({.by_slot = false}, {{"lpop", ""},
                                           {"select", ""},
