@@ -206,16 +206,15 @@ void Combine(std::string_view operation, std::string_view source, std::string* r
     const size_t size = std::max(result->size(), source.size());
     result->resize(std::min(result->size(), source.size()));
     std::transform(result->begin(), result->end(), source.begin(), result->begin(),
-                   std::bit_and<char>());
+                   std::bit_and<>());
     return result->resize(size);
   }
   result->resize(std::max(result->size(), source.size()));
   if (IsWord(operation, "or")) {
-    std::transform(source.begin(), source.end(), result->begin(), result->begin(),
-                   std::bit_or<char>());
+    std::transform(source.begin(), source.end(), result->begin(), result->begin(), std::bit_or<>());
   } else {
     std::transform(source.begin(), source.end(), result->begin(), result->begin(),
-                   std::bit_xor<char>());
+                   std::bit_xor<>());
   }
 }
 

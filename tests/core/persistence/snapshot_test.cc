@@ -121,7 +121,8 @@ TEST(Snapshot, AStepOverLargeValuesEndsEarly) {
 
 TEST(Snapshot, ADrainGetsALargeValueInPieces) {
   Keyspace keys({false, 1, 1});
-  const std::string value(20'000'000, 'v');
+  std::string value;
+  value.resize(20'000'000, 'v');
   keys.Put({0}, keys.KeyOf("large"), nullptr, value, {});
   Loaded found;
   RdbReader reader(&found);
