@@ -54,7 +54,7 @@ void HostNames::Order(const std::string& host, IpAddresses* addresses) {
   constexpr size_t kMostHosts = 20000;
   if (first_.size() >= kMostHosts) first_.clear();
   asio::ip::address& first = first_[host];
-  std::ranges::rotate(*addresses, std::ranges::find(*addresses, first));
+  std::rotate(addresses->begin(), std::ranges::find(*addresses, first), addresses->end());
   first = (*addresses)[1 % addresses->size()];
 }
 

@@ -71,7 +71,8 @@ bool IsMissing(const std::error_code& code) {
 // IPv4 address if it has one.
 std::error_code OpenFirst(IpAddresses addresses, uint16_t port, bool multipath,
                           tcp::acceptor* acceptor) {
-  std::ranges::stable_partition(addresses, &asio::ip::address::is_v4);
+  std::stable_partition(addresses.begin(), addresses.end(),
+                        [](const asio::ip::address& address) { return address.is_v4(); });
   std::error_code code = std::make_error_code(std::errc::address_not_available);
   for (size_t i = 0; i < addresses.size() && IsMissing(code); ++i) {
     code = Open(addresses[i], port, multipath, acceptor);
