@@ -56,11 +56,12 @@ void AddEntries(const Heartbeat& heartbeat, const NameTable& names, ProductSum* 
 void AddHeader(const Header& header, const NameTable& names, ProductSum* sum) {
   const uint64_t bits = header.flags | uint64_t{header.state} << 16 |
                         uint64_t{header.mflags[0]} << 24 | uint64_t{header.mflags[1]} << 32 |
-                        uint64_t{header.mflags[2]} << 40;
+                        uint64_t{header.mflags[2]} << 40 | uint64_t{header.status} << 48;
   const uint64_t ports = header.port | uint64_t{header.pport} << 16 | uint64_t{header.cport} << 32;
   const uint64_t replicaof = header.replicaof.valid() ? names.name_hash(header.replicaof) : 0;
   sum->Add(names.name_hash(header.sender), replicaof);
   sum->Add(bits, ports);
+  if (header.lease_ms != 0) sum->Add(header.lease_ms, 0);
   sum->Add(header.current_epoch.value, header.config_epoch.value);
   sum->Add(static_cast<uint64_t>(header.repl_offset), header.slots->hash());
   const char* ip = header.ip.bytes.data();

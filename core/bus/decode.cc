@@ -213,6 +213,9 @@ class Filler {
     header.flags = LoadBig16(bytes + layout::kFlags);
     header.state = bytes[layout::kState];
     std::memcpy(header.mflags.data(), bytes + layout::kMflags, header.mflags.size());
+    if (!header.Signals(signal_bit::kLeases)) return;
+    header.lease_ms = LoadBig32(bytes + layout::kLeaseMs);
+    header.status = bytes[layout::kStatus];
   }
 
   void ReadHeartbeat(Extensions* extensions, Heartbeat* heartbeat) {

@@ -117,6 +117,8 @@ void EncodeHeader(const Header& header, const NameTable& names, uint8_t* out) {
   StoreBig16(out + layout::kFlags, header.flags);
   out[layout::kState] = header.state;
   std::memcpy(out + layout::kMflags, header.mflags.data(), header.mflags.size());
+  StoreBig32(out + layout::kLeaseMs, header.lease_ms);
+  out[layout::kStatus] = header.status;
 }
 
 struct EncodeBody {

@@ -36,6 +36,9 @@ inline constexpr size_t kReplicaOf = 2128;
 inline constexpr size_t kIp = 2168;
 inline constexpr size_t kExtensionCount = 2214;
 inline constexpr size_t kReserved = 2216;
+// Valkey takes new fields from the ends of the reserved bytes, so these are in the middle.
+inline constexpr size_t kLeaseMs = 2228;
+inline constexpr size_t kStatus = 2232;
 inline constexpr size_t kPport = 2246;
 inline constexpr size_t kCport = 2248;
 inline constexpr size_t kFlags = 2250;

@@ -38,8 +38,12 @@ struct Header {
   Epoch config_epoch;
   int64_t repl_offset = 0;
   SlotSetRef slots;  // never null in a built message
+  // Both are zero without signal_bit::kLeases, and from release 402731e.
+  uint32_t lease_ms = 0;
+  uint8_t status = 0;
 
   bool Signals(uint8_t bit) const { return (mflags[signal_byte::kBits] & bit) != 0; }
+  bool HasStatus(uint8_t bit) const { return (status & bit) != 0; }
   uint8_t signal_number() const { return mflags[signal_byte::kNumber]; }
 
   friend bool operator==(const Header&, const Header&) = default;

@@ -72,7 +72,18 @@ inline constexpr uint8_t kGranted = 0x02;    // PONG: the lease that was asked f
 inline constexpr uint8_t kBrief = 0x04;      // PING: the answer needs no more gossip than the least
 inline constexpr uint8_t kAlarm = 0x08;      // PONG: the sender's primary has fallen silent
 inline constexpr uint8_t kAutomatic = 0x10;  // AUTH_REQUEST: no operator asked for this failover
+inline constexpr uint8_t kPlanned = 0x20;   // AUTH_REQUEST: the primary has agreed to this failover
+inline constexpr uint8_t kResuming = 0x40;  // PING: the primary has given up a planned failover
+inline constexpr uint8_t kTakeOver = 0x80;  // PING: the primary asks this replica to replace it
 }  // namespace signal_bit
+
+// Bits of Header::status, which describe the sender. SOURCE: core/bus/WIRE.md 6.
+namespace status_bit {
+inline constexpr uint8_t kElected = 0x01;      // primary: it won its config epoch in an election
+inline constexpr uint8_t kUnconfirmed = 0x02;  // voter: it cannot rule out that it was replaced
+inline constexpr uint8_t kEmpty = 0x04;        // replica: it has neither keys nor functions
+inline constexpr uint8_t kUnsynced = 0x08;     // replica: it has none of its primary's data
+}  // namespace status_bit
 
 // The 46 bytes of an IP text field, exactly as on the wire: NUL padded, possibly without NUL in
 // hostile input.

@@ -4,6 +4,7 @@
 
 #include "core/base/check.h"
 #include "core/cluster/protocol/cron.h"
+#include "core/cluster/protocol/data_check.h"
 #include "core/cluster/protocol/early_warning.h"
 #include "core/cluster/protocol/election.h"
 #include "core/cluster/protocol/epochs.h"
@@ -247,7 +248,9 @@ void ClusterNode::OnQueue(Now now, LinkId link, uint64_t bytes, Effects* out) {
 
 void ClusterNode::OnConfig(Now now, const ClusterOptions& options, Effects* out) {
   Turn t(state_, now, out);
+  const int64_t lease_ms = LeaseMs(state_);
   state_.options = options;
+  if (LeaseMs(state_) != lease_ms) NoteLeaseLength(t);
   state_.peers.WakeAll();
   state_.reports.SetValidity(ReportValidityMs(options, state_.rules));
   for (const NodeKey node : state_.peers.order()) {
@@ -303,6 +306,7 @@ void ClusterNode::EndBatch(Now now, Effects* out) {
       ElectionStep(t);
     }
   };
+  if (take(todo::kCountGrants)) CountGrants(t);
   if (s.rules.state_before_failover && take(todo::kUpdateState)) UpdateClusterState(t);
   failover();
   if (take(todo::kUpdateState)) UpdateClusterState(t);
@@ -316,9 +320,19 @@ void ClusterNode::EndBatch(Now now, Effects* out) {
     t.out->Add(Persist{ticket, fsync});
   }
   if (take(todo::kBroadcastPong)) BroadcastPong(t, /*local_replicas_only=*/false, claim);
+  // Requests follow the broadcast, so that a successor asks nodes that know of its victory.
+  if (s.claim_ticket.value == 0 && take(todo::kAskForLease)) AskForLeases(t);
 }
 
 Instant ClusterNode::lease_end() const { return LeaseEnd(state_); }
+
+bool ClusterNode::accepts_replicas() const { return AcceptsReplicas(state_); }
+
+void ClusterNode::OnSyncRequest(const SyncRequest& request) { NoteSyncRequest(state_, request); }
+
+NodeKey ClusterNode::copy_source() const {
+  return ChosenReplica(state_, DataCheck::Stage::kCopying);
+}
 
 // Nobody can introduce a node to one that knows them all.
 bool ClusterNode::KeepsNames() const {

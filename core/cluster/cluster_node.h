@@ -65,6 +65,13 @@ class ClusterNode {
   Instant lease_end() const;
   // Tells how the data side is. This has no effect by itself and counts from the next input on.
   void OnData(const DataFacts& data) { state_.data = data; }
+  // A primary that has restarted takes no replica until it knows that none has newer data. The host
+  // refuses PSYNC and SYNC meanwhile, and reports each PSYNC. That has no effect by itself.
+  bool accepts_replicas() const;
+  void OnSyncRequest(const SyncRequest& request);
+  // The replica whose data the host is to copy, or kNoKey. DataFacts say how the copy goes:
+  // `copying` while it runs, LoadedData::kLatest when it is complete.
+  NodeKey copy_source() const;
   void OnConfig(Now now, const ClusterOptions& options, Effects* out);
   void OnPersisted(Now now, Ticket ticket, PersistResult result, Effects* out);
   CommandReply OnCommand(Now now, const ClusterCommand& command, const std::vector<SlotKeys>& keys,

@@ -6,13 +6,14 @@
 
 #include "core/base/check.h"
 #include "core/base/fields.h"
+#include "core/cluster/protocol/lease.h"
 #include "core/cluster/state/consistency.h"
 #include "core/cluster/state/snapshot_fields.h"
 
 namespace gossamer {
 namespace {
 
-constexpr uint32_t kFormat = 6;
+constexpr uint32_t kFormat = 7;
 // Logs of released servers have this format: without claims, and with a ring of rows or whole
 // lines.
 constexpr uint32_t kOldestFormat = 2;
@@ -20,7 +21,7 @@ constexpr uint32_t kMagic = 0x676f5353;  // "goSS"
 // Ranks and budgets are counts of nodes, or nearly so.
 constexpr int64_t kMostNodes = 1 << 20;
 constexpr int64_t kMostRetries = 1 << 20;
-constexpr uint32_t kAllTodo = todo::kDropReports * 2 - 1;
+constexpr uint32_t kAllTodo = todo::kAskForLease * 2 - 1;
 
 // Refuses a number that was read and is outside [low, high].
 template <class Archive, class T>
@@ -43,7 +44,7 @@ void DescribeElection(Archive& a, Self& e) {
   Limit(a, request.retries, int64_t{0}, kMostRetries);
   Limit(a, plan.rank, int64_t{0}, kMostNodes);
   Limit(a, plan.failed_primary_rank, int64_t{0}, kMostNodes);
-  Limit(a, e.reason, CantFailover::kNone, CantFailover::kWaitingVotes);
+  Limit(a, e.reason, CantFailover::kNone, CantFailover::kNewToPrimary);
   if constexpr (Archive::kReads) {
     if (plan.at != kLongAgo) e.plan = plan;
     if (requested) e.request = request;
@@ -54,6 +55,7 @@ template <class Archive, class Self>
 void DescribeManualFailover(Archive& a, Self& m) {
   DescribeTime(a, m.end);
   a(m.replica, m.primary_offset, m.can_start);
+  if (a.format() >= 7) a(m.forced, m.epoch);
 }
 
 template <class Archive, class Self>
@@ -61,7 +63,7 @@ void DescribeHealth(Archive& a, Self& h) {
   a(h.ok, h.reason, h.safe_to_join, h.size, h.reachable, h.failed_owner);
   DescribeTime(a, h.first_call);
   DescribeTime(a, h.minority);
-  Limit(a, h.reason, StateReason::kNone, StateReason::kNoLease);
+  Limit(a, h.reason, StateReason::kNone, StateReason::kDataCheck);
 }
 
 template <class Archive, class Self>
@@ -129,6 +131,8 @@ template <class Archive, class Self>
 void DescribeData(Archive& a, Self& d) {
   a(d.repl_offset, d.link_up, d.data_fresh.us, d.has_keys, d.writes_paused);
   Limit(a, d.data_fresh.us, kLongAgo, INT64_MAX / 4);
+  if (a.format() >= 7) a(d.has_functions, d.loaded, d.copying);
+  Limit(a, d.loaded, LoadedData::kLatest, LoadedData::kUnreplicated);
 }
 
 template <class Archive, class Self>
@@ -141,6 +145,25 @@ void DescribeFasterFailover(Archive& a, Self& s) {
   DescribeTime(a, s.leases.end);
   DescribeTime(a, s.leases.granted_unasked);
   a(s.vote_log.floor, s.vote_log.given);
+}
+
+template <class Archive, class Self>
+void DescribeLeaseGuards(Archive& a, Self& leases) {
+  a(leases.grants_received, leases.resumption, leases.epoch_request, leases.primary_lease_ms,
+    leases.new_to_primary);
+  Limit(a, leases.primary_lease_ms, int64_t{0}, int64_t{UINT32_MAX});
+  DescribeTime(a, leases.confirmed_end);
+  DescribeTime(a, leases.clients_wait_until);
+  DescribeTime(a, leases.epoch_changed);
+}
+
+// In format 6 every grant has the node's own length, and a lease can have an end before it begins.
+void UpgradeLeases(State* s) {
+  Leases& leases = s->leases;
+  for (auto& [shard, grant] : leases.grants) grant.until = grant.at + LeaseMs(*s);
+  for (auto& [key, grantor] : leases.grantors) grantor.confirmed = grantor.granted;
+  leases.confirmed_end = leases.end;
+  if (leases.begin > s->next_cron) leases.end = kLongAgo;
 }
 
 // Describes all of State but its tables of peers, links and reports.
@@ -173,6 +196,9 @@ void DescribeState(Archive& a, Self& s) {
   if (a.format() >= 4) a(s.silent_links, s.empty_claim);
   if (a.format() >= 5) DescribeTime(a, s.claim_since);
   if (a.format() >= 6) DescribeFasterFailover(a, s);
+  if (a.format() < 7) return;
+  DescribeLeaseGuards(a, s.leases);
+  a(s.data_check);
 }
 
 // Fills the map of slots from the nodes' sets. False when two nodes have the same slot.
@@ -195,15 +221,24 @@ bool LeasesNameKnownNodes(const State& s) {
   if (s.survey.version > s.peers.version()) return false;
   return (s.survey.version < s.peers.version() ||
           std::ranges::all_of(s.survey.value.heirs, known)) &&
-         (!leases.succession || known(leases.succession->predecessor)) &&
+         (!leases.succession || KnownOrNone(s, leases.succession->predecessor)) &&
+         (!leases.epoch_request || KnownOrNone(s, leases.epoch_request->collision)) &&
          std::ranges::all_of(leases.grantors, [&](const auto& g) { return known({g.first}); }) &&
-         std::ranges::all_of(leases.grants, [&](const auto& g) { return known(g.second.holder); });
+         std::ranges::all_of(leases.grants,
+                             [&](const auto& g) { return KnownOrNone(s, g.second.holder); });
+}
+
+bool DataCheckNamesKnownNodes(const State& s) {
+  if (!s.data_check) return true;
+  const DataCheck& check = *s.data_check;
+  const auto known = [&s](const DataCheck::Replica& one) { return s.peers.Contains(one.node); };
+  return KnownOrNone(s, check.chosen) && std::ranges::all_of(check.replicas, known);
 }
 
 // Checks what the rules rely on beyond CheckConsistency.
 bool IsPossible(const State& s) {
   if (!(s.peers.myself() == s.myself) || !LeasesNameKnownNodes(s)) return false;
-  if (!KnownOrNone(s, s.manual_failover.replica)) return false;
+  if (!KnownOrNone(s, s.manual_failover.replica) || !DataCheckNamesKnownNodes(s)) return false;
   if (s.pfail_count > NameTable::kMaxNames) return false;
   const MigrationPlan& plan = s.migration.value;
   if (s.migration.version == s.peers.version() &&
@@ -228,6 +263,7 @@ bool ReadState(FieldReader* in, State* s) {
   if (!s->reports.Read(in, s->peers.row_count())) return false;
   DescribeState(*in, *s);
   if (!in->ok() || in->left() != 0) return false;
+  if (format < 7) UpgradeLeases(s);
   const SlotSet not_claiming = s->slots.not_claiming();
   if (!AssignSlots(s)) return false;
   s->slots.StopClaims(not_claiming);
@@ -247,12 +283,16 @@ void DescribeFields(Archive& a, Self& grantor) {
   DescribeTime(a, grantor.answered);
   DescribeTime(a, grantor.asked);
   DescribeTime(a, grantor.granted);
+  if (a.format() < 7) return;
+  DescribeTime(a, grantor.confirmed);
+  a(grantor.asked_epoch, grantor.confirmed_epoch, grantor.refusals);
 }
 
 template <class Archive, MaybeConst<Grant> Self>
 void DescribeFields(Archive& a, Self& grant) {
   a(grant.holder, grant.alarmed);
   DescribeTime(a, grant.at);
+  if (a.format() >= 7) DescribeTime(a, grant.until);
 }
 
 template <class Archive, MaybeConst<Succession> Self>
@@ -260,6 +300,37 @@ void DescribeFields(Archive& a, Self& succession) {
   a(succession.predecessor, succession.voters, succession.grant_ends);
   DescribeTime(a, succession.own_grant_end);
   for (const MonoMs end : succession.grant_ends) Limit(a, end, -kFarthestMs, kFarthestMs - 1);
+  if (a.format() >= 7) a(succession.after_restart);
+}
+
+template <class Archive, MaybeConst<Resumption> Self>
+void DescribeFields(Archive& a, Self& resumption) {
+  a(resumption.epoch, resumption.paused);
+}
+
+template <class Archive, MaybeConst<EpochRequest> Self>
+void DescribeFields(Archive& a, Self& request) {
+  DescribeTime(a, request.since);
+  DescribeTime(a, request.not_before);
+  a(request.epoch, request.bump, request.collision, request.imports);
+  for (const auto& [slot, source] : request.imports) Limit(a, slot, Slot{0}, Slot{kSlots - 1});
+}
+
+template <class Archive, MaybeConst<SyncRequest> Self>
+void DescribeFields(Archive& a, Self& request) {
+  a(request.offset, request.older_stream);
+}
+
+template <class Archive, MaybeConst<DataCheck::Replica> Self>
+void DescribeFields(Archive& a, Self& replica) {
+  a(replica.node, replica.heard, replica.sends_status, replica.status);
+}
+
+template <class Archive, MaybeConst<DataCheck> Self>
+void DescribeFields(Archive& a, Self& check) {
+  a(check.stage, check.replicas, check.requests, check.chosen, check.skipped);
+  Limit(a, check.stage, DataCheck::Stage::kNotStarted, DataCheck::Stage::kCopying);
+  DescribeTime(a, check.deadline);
 }
 
 template <class Archive, MaybeConst<RowRun> Self>

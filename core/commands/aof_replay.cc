@@ -43,6 +43,7 @@ absl::Status AofReplay::Feed(std::string_view bytes) {
         skipped_ += taken.size();
         if (words.empty()) return absl::OkStatus();
         if (absl::Status ran = Run(words); !ran.ok()) return ran;
+        CountInStream(words[0], skipped_);
         position_ += std::exchange(skipped_, 0);
         if (!session_.transaction.open()) whole_bytes_ = position_;
         return absl::OkStatus();
@@ -50,6 +51,20 @@ absl::Status AofReplay::Feed(std::string_view bytes) {
   if (read.ok()) return read;
   return absl::Status(read.code(),
                       "byte " + std::to_string(position_) + ": " + std::string(read.message()));
+}
+
+void AofReplay::CountInStream(std::string_view word, uint64_t bytes) {
+  if (word.starts_with(kPositionAnnotation)) {
+    stream_position_ = ParsePosition(word.substr(kPositionAnnotation.size()), stream_position_);
+  } else if (stream_position_ && !word.starts_with('#')) {
+    stream_position_->offset += static_cast<int64_t>(bytes);
+  }
+  if (stream_position_ && !session_.transaction.open()) whole_offset_ = stream_position_->offset;
+}
+
+std::optional<StoredPosition> AofReplay::stream_position() const {
+  if (!stream_position_ || !whole_offset_) return std::nullopt;
+  return StoredPosition{*whole_offset_, stream_position_->id, stream_position_->former_id};
 }
 
 absl::Status AofReplay::Run(std::span<const std::string_view> words) {

@@ -7,6 +7,7 @@
 #define GOSSAMER_CORE_COMMANDS_AOF_REPLAY_H_
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -32,12 +33,15 @@ class AofReplay {
   absl::Status Feed(std::string_view bytes);
   uint64_t whole_bytes() const { return whole_bytes_; }
   uint64_t commands() const { return commands_; }
+  // Where whole_bytes() is in the replication stream, if the file has an annotation that says so.
+  std::optional<StoredPosition> stream_position() const;
   // How many writes or transactions failed and were skipped, and the first one with its error.
   uint64_t failures() const { return failures_; }
   const std::string& first_failure() const { return first_failure_; }
 
  private:
   absl::Status Run(std::span<const std::string_view> words);
+  void CountInStream(std::string_view word, uint64_t bytes);
 
   DataState& data_;
   CommandHost& host_;
@@ -47,6 +51,8 @@ class AofReplay {
   uint64_t position_ = 0;  // behind the last command
   uint64_t skipped_ = 0;   // empty lines since then
   uint64_t whole_bytes_ = 0;
+  std::optional<StoredPosition> stream_position_;  // behind the last command
+  std::optional<int64_t> whole_offset_;            // of the stream, at whole_bytes_
   uint64_t commands_ = 0;
   uint64_t failures_ = 0;
   std::string first_failure_;

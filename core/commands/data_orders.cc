@@ -15,10 +15,18 @@ bool IsSaveDue(std::span<const SavePoint> points, uint64_t changes, Duration age
 }
 
 std::vector<std::pair<std::string, std::string>> HistoryFacts(const DataState& data) {
-  const uint32_t database = data.replica ? data.stream_database.value : data.log.database();
-  return {{"repl-stream-db", std::to_string(database)},
-          {"repl-id", data.log.id()},
-          {"repl-offset", std::to_string(data.log.end())}};
+  std::vector<std::pair<std::string, std::string>> facts;
+  if (data.log.active()) {
+    const uint32_t database = data.replica ? data.stream_database.value : data.log.database();
+    facts = {{"repl-stream-db", std::to_string(database)},
+             {"repl-id", data.log.id()},
+             {"repl-offset", std::to_string(data.log.end())}};
+  }
+  if (data.keys.shape().by_slot) {
+    facts.emplace_back(kPositionField,
+                       PositionText(data.unchecked_position.value_or(PositionOf(data.log))));
+  }
+  return facts;
 }
 
 void GoOnFromDump(const DumpLoader& dump, std::string history, DataState* data) {
@@ -29,6 +37,23 @@ void GoOnFromDump(const DumpLoader& dump, std::string history, DataState* data) 
   data->log.Adopt(dump.position().id, dump.position().offset);
   data->log.Activate();
   data->log.Fork(std::move(history));
+}
+
+void ContinueOffset(const StoredPosition& position, std::string id, DataState* data) {
+  if (!data->keys.shape().by_slot || data->log.active()) return;
+  if (position.id.size() != id.size()) return data->log.Adopt(std::move(id), position.offset);
+  data->log.Adopt(IdAfterReplay(position.id, id), position.offset);
+  data->log.Activate();
+  data->log.Fork(std::move(id));
+}
+
+bool HasOnlyForeignKeys(const DataState& data) {
+  if (!data.routing->in_cluster || !data.replica || data.keys.size() == 0) return false;
+  for (uint32_t number = 0; number < kSlots; ++number) {
+    const auto slot = static_cast<Slot>(number);
+    if (IsOfMyShard(*data.routing, slot) && KeysOfSlot(data, slot) != 0) return false;
+  }
+  return true;
 }
 
 void TakeOver(std::string history, DataState* data) {

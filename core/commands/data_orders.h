@@ -28,12 +28,16 @@ struct SavePoint {
 };
 bool IsSaveDue(std::span<const SavePoint> points, uint64_t changes, Duration age);
 
-// Returns what a dump says of its place in the history, for a DumpLoader. REQUIRES: the log is
-// active.
+// Returns the auxiliary fields of an RDB file that give its place in the replication stream.
 std::vector<std::pair<std::string, std::string>> HistoryFacts(const DataState& data);
 // Goes on with the keys of a dump, in another history, as others may know more of the dump's.
 // Whoever knows no more than the dump can follow. Only counts if the dump names no history.
 void GoOnFromDump(const DumpLoader& dump, std::string history, DataState* data);
+// In a cluster, lets the offset go on from that of the loaded files where GoOnFromDump has not, so
+// that the offsets of a shard stay comparable. `id` is a new replication ID.
+void ContinueOffset(const StoredPosition& position, std::string id, DataState* data);
+// True when a replica has keys, but none of its shard: it has not synchronized since it came.
+bool HasOnlyForeignKeys(const DataState& data);
 
 // Ends that the data are those of a primary.
 void TakeOver(std::string history, DataState* data);

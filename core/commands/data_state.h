@@ -11,6 +11,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -35,6 +36,7 @@
 #include "core/commands/watched_keys.h"
 #include "core/keyspace/keyspace.h"
 #include "core/replication/replication_log.h"
+#include "core/replication/stored_position.h"
 
 namespace gossamer {
 
@@ -226,6 +228,9 @@ struct DataState {
   Instant lease_end = kNever;                        // ClusterNode::lease_end()
   std::map<std::string, ClusterView> cluster_views;  // by command and form of the reply
   ReplicationLog log;
+  // Of the loaded files, while a restarted primary compares it with its replicas. A file that is
+  // saved meanwhile keeps it.
+  std::optional<StoredPosition> unchecked_position;
   std::vector<Follower> followers;
   FollowedPrimary primary;
   Rng rng;

@@ -120,6 +120,9 @@ class Dispatcher {
     if (data_.hands_over && DependsOnRole() && WaitsForWrites(&data_, &session_)) return;
     const bool queue = session_.transaction.open() && !RunsInsideMulti(*command_);
     if (std::string error = KeyRefusal(); !error.empty()) {
+      // After a planned failover the successor pauses until it has its first lease.
+      const bool lease_is_due = data_.lease_end == Instant{} && data_.routing->ok;
+      if (lease_is_due && !session_.in_exec && WaitsForWrites(&data_, &session_)) return;
       if (command_->name == "exec") DiscardTransaction();
       return Refuse(error);
     }

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -49,6 +50,10 @@ class DumpLoader final : public RdbSink {
   const std::vector<PendingImport>& imports() const { return imports_; }
   // Where the data are in the history of which they come; without an id if the dump does not say.
   const ReplicationPosition& position() const { return position_; }
+  // The same with what a cluster node adds to it, if the file has that.
+  StoredPosition stored_position() const {
+    return stored_position_.value_or(StoredPosition{position_.offset, position_.id});
+  }
   // For which the next command of that history is, unless it says otherwise.
   DatabaseId stream_database() const { return stream_database_; }
   // See ReadOpenSlots.
@@ -72,6 +77,7 @@ class DumpLoader final : public RdbSink {
   Keyspace& into_;
   bool for_replica_;
   ReplicationPosition position_;
+  std::optional<StoredPosition> stored_position_;
   DatabaseId stream_database_;
   std::string open_slots_;
   uint64_t keys_ = 0;

@@ -36,7 +36,7 @@ Routing RoutingOf(const State& s) {
   Routing routing;
   routing.in_cluster = true;
   routing.ok = s.health.ok;
-  routing.allow_reads_when_down = s.options.allow_reads_when_down;
+  routing.allow_reads_when_down = s.options.allow_reads_when_down && !s.data_check;
   routing.allow_channels_when_down = s.options.allow_pubsubshard_when_down;
   routing.primary = s.i_am_primary();
   // Most nodes own slots, and a replica's primary does.

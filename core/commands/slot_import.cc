@@ -100,6 +100,7 @@ class ImportStep {
     command.words = {"SYNCSLOTS", "TAKE", import_.source};
     AppendSlotRanges(import_.slots, &command.words);
     const CommandReply reply = host_.RunCluster(command, {});
+    if (!reply.ok() && reply.text.ends_with(kEpochRequested)) return;
     reply.ok() ? Finish(MigrationState::kSuccess) : migrations_.Fail(&import_, reply.text);
   }
 

@@ -27,6 +27,15 @@ struct ReplicationPosition {
   int64_t offset = 0;
 };
 
+// Capabilities of REPLCONF capa that only Gossamer knows. SOURCE: core/README.md, "A primary that
+// restarts".
+// The replica saves its data to a separate file if PSYNC is refused with kNewerDataError.
+inline constexpr std::string_view kSavesNewerData = "save-newer-data";
+// A restarted primary asks for the data of its own replica, whose link is down.
+inline constexpr std::string_view kCopiesReplica = "copy-from-replica";
+inline constexpr std::string_view kNewerDataError =
+    "NEWERDATA This primary restarted without writes that the replica has";
+
 // A ReplicationSink takes what a primary sends. An error ends the session.
 class ReplicationSink {
  public:
@@ -61,7 +70,8 @@ class ReplicaSession {
     std::string node_id = {};
     // The primary is asked to become one by this request: it is a replica of this node still.
     bool hand_over = false;
-    ReplicationSink* sink = nullptr;  // outlives the session
+    ReplicationSink* sink = nullptr;   // outlives the session
+    std::string_view capability = {};  // one more for REPLCONF capa; a constant
   };
 
   explicit ReplicaSession(const Options& options);

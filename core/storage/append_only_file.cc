@@ -123,6 +123,8 @@ void AppendOnlyFile::GoOnIn(std::unique_ptr<Storage::File> file, uint64_t bytes)
   data_.aof.added.clear();
   sync_asked_ = position_ - 1;
   preface_.clear();
+  stated_id_.clear();
+  position_due_ = true;
   // The commands of a replica's primary go on for the database of the last one. One's own begin
   // with a SELECT.
   if (!data_.replica && data_.stream_database == DatabaseId{}) return;
@@ -197,6 +199,18 @@ void AppendOnlyFile::Stamp() {
   preface_ += "#TS:" + std::to_string(now_s) + "\r\n";
 }
 
+bool AppendOnlyFile::AppendPosition() {
+  if (!position_due_ || !data_.keys.shape().by_slot) return true;
+  StoredPosition position = PositionOf(data_.log);
+  position.offset = position_;
+  const std::string text =
+      position.id == stated_id_ ? std::to_string(position_) : PositionText(position);
+  if (!Append(std::string(kPositionAnnotation) + text + "\r\n")) return false;
+  stated_id_ = position.id;
+  position_due_ = false;
+  return true;
+}
+
 void AppendOnlyFile::Fail(const std::string& what, const absl::Status& why) {
   const std::string cause(why.message());
   if (std::exchange(data_.aof.error, cause) != cause) storage_.Warning(what + ": " + cause);
@@ -217,7 +231,10 @@ void AppendOnlyFile::Write() {
   if (data_.data_sets != data_set_) StartAnew();
   if (!behind()) return;
   // After an error the file may end within a command.
-  if (data_.aof.error.empty()) Stamp();
+  if (data_.aof.error.empty()) {
+    Stamp();
+    position_due_ = position_due_ || stated_id_ != data_.log.id_to_follow();
+  }
   if (!preface_.empty() && !Append(preface_)) return;
   preface_.clear();
   while (position_ != data_.log.end()) {
@@ -226,6 +243,7 @@ void AppendOnlyFile::Write() {
     if (!added.empty() && added.front().first == position_) {
       if (!Append(added.front().second)) return;
       added.pop_front();
+      position_due_ = true;
       continue;
     }
     int64_t end = left_out.empty() ? data_.log.end() : left_out.front().first;
@@ -233,13 +251,16 @@ void AppendOnlyFile::Write() {
     if (end == position_) {
       position_ = left_out.front().second;
       left_out.pop_front();
+      position_due_ = true;
       continue;
     }
     const std::string_view piece =
         data_.log.From(position_).substr(0, static_cast<size_t>(end - position_));
-    if (!Append(piece)) return;
+    if (!AppendPosition() || !Append(piece)) return;
     position_ += static_cast<int64_t>(piece.size());
   }
+  // Without it the file would seem to lack what it has left out at its end.
+  if (!AppendPosition()) return;
   if (!damaged_) data_.aof.error.clear();
   if (options_.append_fsync == AppendFsync::kAlways) SyncNow().IgnoreError();
 }

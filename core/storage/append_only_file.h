@@ -92,6 +92,8 @@ class AppendOnlyFile {
   bool Append(std::string_view bytes);
   // Has the time written next, if that is asked for and another one than before.
   void Stamp();
+  // In a cluster, writes position_ where it does not follow from the bytes since the last one.
+  bool AppendPosition();
   absl::Status SyncNow();
   void SyncInBackground();
   void OnSynced(int64_t position, const absl::Status& synced);
@@ -120,7 +122,9 @@ class AppendOnlyFile {
   int64_t sync_asked_ = 0;               // up to this position
   int64_t stamped_s_ = 0;                // the last time that the file says
   std::string preface_;                  // has to stand before the next command
-  bool syncing_ = false;                 // in the background
+  std::string stated_id_;                // the replication ID that the increment gave last
+  bool position_due_ = false;
+  bool syncing_ = false;  // in the background
   // The disk may lack what was written. Writes are refused until a rewrite has ended.
   bool damaged_ = false;
 

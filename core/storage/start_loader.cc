@@ -88,6 +88,7 @@ absl::Status StartLoader::Take(std::string_view bytes) {
     if (absl::Status read = reader_->Feed(bytes); !read.ok()) return read;
     if (!reader_->done()) return absl::OkStatus();
     TellOfEmptyKeys();
+    position_ = loader_->stored_position();
     data_.migrations.OnLoaded(loader_->imports());
     // Commands that follow may use them.
     absl::Status functions = data_.scripting.libraries.Restore(
@@ -124,6 +125,9 @@ absl::Status StartLoader::End(const StartFile& file) {
   if (replay_ && replay_->failures() != 0) {
     storage_.Warning(file.path + ": " + std::to_string(replay_->failures()) +
                      " writes failed and were skipped. The first was " + replay_->first_failure());
+  }
+  if (replay_ && (replay_->commands() != 0 || replay_->stream_position())) {
+    position_ = replay_->stream_position();
   }
   file_ = nullptr;
   ++at_;

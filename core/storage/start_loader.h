@@ -64,6 +64,9 @@ class StartLoader {
   const DumpLoader* dump() const {
     return files_.back().kind == StartFile::Kind::kDump && loader_ ? &*loader_ : nullptr;
   }
+  // Once all is loaded: where the data are in the replication stream. Nothing for an append-only
+  // file whose commands have no position.
+  const std::optional<StoredPosition>& position() const { return position_; }
 
  private:
   absl::Status Open(const StartFile& file);
@@ -90,6 +93,7 @@ class StartLoader {
   std::optional<RdbReader> reader_;
   std::optional<AofReplay> replay_;
   uint64_t replay_from_ = 0;  // bytes of the file before its commands
+  std::optional<StoredPosition> position_ = StoredPosition{};
   std::vector<char> buffer_;
 };
 

@@ -20,9 +20,7 @@ Snapshot::Options DumpOptions(const StorageOptions& storage, const DataState& da
   Snapshot::Options options;
   options.format = {storage.compress_dumps, storage.checksum_dumps};
   options.facts.emplace_back("ctime", std::to_string(data.now.wall.ms() / 1000));
-  if (data.log.active()) {
-    for (auto& fact : HistoryFacts(data)) options.facts.push_back(std::move(fact));
-  }
+  for (auto& fact : HistoryFacts(data)) options.facts.push_back(std::move(fact));
   options.functions = data.scripting.libraries.Codes();
   options.imports = data.migrations.PendingImports();
   return options;

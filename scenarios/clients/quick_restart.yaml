@@ -5,6 +5,9 @@
 # it and drops what it had. A restart later than the node timeout, or `persistence: all`, keeps the
 # writes. When the primary dies for good, what is left is served by the replica.
 #
+# That is how Valkey and Redis behave, and Gossamer with cluster-data-check-timeout 0. For its
+# default see leases/primary_restarts_empty.yaml.
+#
 # T = 15s: FAIL within 1.7 T = 25.5s, the election 2 D + 0.5s = 1.5s.
 #
 # Fails with: fail-alone
@@ -15,7 +18,7 @@ seed: 1
 cluster:
   shards: 3
   replicas_per_shard: 1
-  config: {cluster-node-timeout: 15s}
+  config: {cluster-node-timeout: 15s, cluster-data-check-timeout: 0s}
 workload: {clients: 20, rate: 500}
 duration: 180s
 timeline:

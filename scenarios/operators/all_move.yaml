@@ -11,7 +11,7 @@
 version: 1
 name: all_move
 about: All primaries move at once; an epoch has two winners, and soon one.
-seed: 7
+seed: 43
 cluster:
   shards: 5
   replicas_per_shard: 2

@@ -1,16 +1,15 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes are split in halves for little more than T = 2s; what comes before only sets the stage. Both
-# members of shard 1 are declared FAIL, and the replica replaces its primary. The kernel delivers the
-# other FAIL 30 ms later. The old primary believes it, asks for votes and wins.
+# Six nodes go through forced failovers, stalled disks and partitions, in which primaries and their
+# successors replace each other in quick succession. T = 2s.
 #
-# Its successor has a first lease from its own election, which no voter counts as a grant. So a node
-# that has just begun to follow a primary waits T for that one's lease, or until it follows in turn.
+# FORCE gives a first lease, which no voter counts as a grant. So a node that has just begun to
+# follow a primary waits T for that one's lease, or until it follows in turn.
 #
 # Fails with: successor-hasty
 version: 1
 name: first_lease
 about: A primary that was replaced and wins again at once waits for its successor's first lease.
-seed: 26120092
+seed: 28
 cluster:
   shards: 3
   replicas_per_shard: 1

@@ -11,7 +11,7 @@
 version: 1
 name: minutes_old_fail
 about: What a kernel delivers long after its sender gave up does no harm.
-seed: 13
+seed: 6
 cluster:
   shards: 3
   replicas_per_shard: 1

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes. Primary 2 is shut down and comes back. The second vote against it takes 2s, as does the
+# Six nodes. A primary is shut down and comes back. Votes against it take up to 2s, as does the
 # news that it refuses connections. Meanwhile a voter gives it a lease.
 #
 # T = 2s. A refusal lets the successor count itself for one lease from the start of that connect,
@@ -9,7 +9,7 @@
 version: 1
 name: old_refusal
 about: A successor allows for a predecessor that has restarted since it refused a connection.
-seed: 15401323
+seed: 246
 cluster:
   shards: 3
   replicas_per_shard: 1

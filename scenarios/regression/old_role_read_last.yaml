@@ -11,7 +11,7 @@
 version: 1
 name: old_role_read_last
 about: A winner's word from before its election is read last, and nobody takes it for a replica.
-seed: 85
+seed: 123
 cluster:
   shards: 3
   replicas_per_shard: 2

@@ -9,7 +9,7 @@
 version: 1
 name: overtaken_replica
 about: A node asks a replica that seems to follow a replica.
-seed: 23160116
+seed: 21
 cluster:
   shards: 7
   replicas_per_shard: 3

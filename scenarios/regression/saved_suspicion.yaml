@@ -9,7 +9,7 @@
 version: 1
 name: saved_suspicion
 about: A suspicion from nodes.conf completes no quorum.
-seed: 2949
+seed: 197
 cpu: gossamer
 cluster:
   shards: 5

@@ -33,7 +33,9 @@ Checkers MakeCheckers() {
   made.all.push_back(std::make_unique<EpochsMonotonic>());
   made.all.push_back(std::make_unique<ReplicationTree>());
   made.all.push_back(std::make_unique<OneOwner>());
-  made.all.push_back(std::make_unique<OneWriter>());
+  auto one_writer = std::make_unique<OneWriter>();
+  made.one_writer = one_writer.get();
+  made.all.push_back(std::move(one_writer));
   made.all.push_back(std::make_unique<MinorityStops>());
   made.all.push_back(std::make_unique<SavedState>());
   made.all.push_back(std::make_unique<BoundedTables>());

@@ -8,6 +8,7 @@
 #include "sim/check/checker.h"
 #include "sim/check/convergence.h"
 #include "sim/check/false_fail.h"
+#include "sim/check/one_writer.h"
 
 namespace gossamer::sim {
 
@@ -15,9 +16,10 @@ namespace gossamer::sim {
 // shows them.
 struct Checkers {
   std::vector<std::unique_ptr<Checker>> all;
-  // Reports ask this one of `all` for more than violations.
+  // Reports ask these of `all` for more than violations.
   const Convergence* convergence = nullptr;
   const FalseFail* false_fail = nullptr;
+  const OneWriter* one_writer = nullptr;
 };
 Checkers MakeCheckers();
 

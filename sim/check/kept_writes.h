@@ -1,8 +1,8 @@
 // kept_writes: no acknowledged write is lost that a successor or a disk had.
 //
-// A client may lose what its primary had not yet passed on when it died, and what a process that
-// starts again does not find on its disk. Everything else has to be there at the end, whatever
-// dumps, partial syncs and new histories came between. SOURCE: sim/workload/workload.cc
+// A client may lose a write that the surviving copies lacked at the moment at which the cluster
+// went on with them, and one that a replaced primary ran. Everything else has to be there at the
+// end, whatever full and partial syncs came between. SOURCE: sim/workload/permitted_losses.h
 #ifndef GOSSAMER_SIM_CHECK_KEPT_WRITES_H_
 #define GOSSAMER_SIM_CHECK_KEPT_WRITES_H_
 

@@ -1,53 +1,75 @@
 #include "sim/check/one_writer.h"
 
 #include <algorithm>
+#include <string>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/cluster/state/state.h"
 
 namespace gossamer::sim {
+namespace {
+
+// Returns the shards that have a voter in `peers`, sorted.
+std::vector<ShardId> VotingShards(const PeerTable& peers) {
+  std::vector<ShardId> shards;
+  for (const NodeKey key : peers.order()) {
+    if (peers.IsVoting(key)) shards.push_back(peers.facts(key).shard_id);
+  }
+  std::sort(shards.begin(), shards.end());
+  return shards;
+}
+
+}  // namespace
 
 void OneWriter::Begin() {
-  timeout_ = probe().node_timeout();
-  promoted_.assign(probe().node_count(), kNever);
-  doubts_.assign(probe().node_count(), {});
-  ordered_.assign(probe().node_count(), false);
-  shards_.assign(probe().node_count(), {});
+  nodes_.assign(probe().node_count(), {});
   for (uint32_t i = 0; i < probe().node_count(); ++i) {
-    CheckPremises(NodeIndex{i});
     const PeerTable* peers = probe().peers(NodeIndex{i});
-    if (peers != nullptr) shards_[i] = peers->facts(peers->myself()).shard_id;
+    if (peers == nullptr) continue;
+    nodes_[i].has_leases = probe().has_leases(NodeIndex{i});
+    nodes_[i].voters = peers->voters().size;
+    NoteVoters({}, NodeIndex{i});
   }
 }
 
-void OneWriter::CheckPremises(NodeIndex node) {
+void OneWriter::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
   if (probe().peers(node) == nullptr) return;
-  promised_ &= probe().has_leases(node) && probe().options(node).node_timeout == timeout_;
+  nodes_[node.value].has_leases = probe().has_leases(node);
+  nodes_[node.value].may_have_forgotten = true;
+  NoteVoters(at, node);
 }
 
-void OneWriter::OnIncident(Instant /*at*/, const Incident& incident) {
-  promised_ &= !incident.item->config.contains("cluster-node-timeout");
+void OneWriter::NoteVoters(Instant at, NodeIndex node) {
+  const PeerTable& peers = *probe().peers(node);
+  Node& n = nodes_[node.value];
+  voter_without_leases_ |= !n.has_leases && peers.IsVoting(peers.myself());
+  if (std::exchange(n.voters, peers.voters().size) == n.voters) return;
+  n.old_voters_until = at + std::max(probe().options(node).node_timeout, Seconds(1));
 }
 
-void OneWriter::OnRestart(Instant /*at*/, NodeIndex node, bool /*with_disk*/) {
-  CheckPremises(node);
+bool OneWriter::KnowsSuccessor(const Replacement& pair) const {
+  const PeerTable& peers = *probe().peers(pair.predecessor);
+  return std::ranges::any_of(peers.order(), [&](NodeKey key) {
+    return probe().IndexOf(key) == pair.successor &&
+           peers.facts(key).shard_id == peers.facts(peers.myself()).shard_id;
+  });
 }
 
-bool OneWriter::KnowsAsHeir(NodeIndex primary, NodeIndex heir) const {
-  const PeerTable* peers = probe().peers(primary);
-  const NodeKey key = probe().peers(heir)->myself();
-  return peers->Contains(key) &&
-         peers->facts(key).shard_id == peers->facts(peers->myself()).shard_id;
-}
-
-// Quorums of different voters need not meet.
+// Quorums of different shards need not meet. Which member of a shard votes does not matter.
 bool OneWriter::VotersDiffer(const Replacement& pair) const {
   const PeerTable* old = probe().peers(pair.predecessor);
-  const PeerTable& heir = *probe().peers(pair.successor);
-  return old != nullptr && std::ranges::any_of(heir.order(), [&](NodeKey key) {
-           const bool votes = old->Contains(key) && old->IsVoting(key);
-           return key != heir.myself() && key != old->myself() && heir.IsVoting(key) != votes;
-         });
+  const PeerTable* successor = probe().peers(pair.successor);
+  return old != nullptr && successor != nullptr && VotingShards(*old) != VotingShards(*successor);
+}
+
+bool OneWriter::IsExcused(Instant at, const Replacement& pair) const {
+  const Node& old = nodes_[pair.predecessor.value];
+  if (voter_without_leases_ || (old.may_have_forgotten && !KnowsSuccessor(pair))) return true;
+  const bool leased = probe().lease_end(pair.predecessor) != kNever;
+  const bool voters_changed =
+      at < old.old_voters_until || at < nodes_[pair.successor.value].old_voters_until;
+  return leased && (voters_changed || pair.voters_differed || VotersDiffer(pair));
 }
 
 SlotSet OneWriter::Served(Instant at, NodeIndex node) const {
@@ -56,65 +78,105 @@ SlotSet OneWriter::Served(Instant at, NodeIndex node) const {
   return peers->facts(peers->myself()).slots->set();
 }
 
-bool OneWriter::Overlaps(Instant at, const Replacement& pair) {
-  if (!promised_ || probe().peers(pair.predecessor) == nullptr) return false;
+bool OneWriter::Judge(Instant at, Replacement* pair) {
   // What a node decides in a turn counts for clients when the turn is over.
-  const Instant then = std::max(at, probe().busy_until(pair.successor));
-  SlotSet both = Served(then, pair.predecessor);
-  both &= Served(then, pair.successor);
-  if (both.empty() || !KnowsAsHeir(pair.predecessor, pair.successor)) return false;
-  const bool leased = probe().lease_end(pair.predecessor) != kNever;
-  const Doubt& doubt = doubts_[pair.predecessor.value];
-  const bool in_doubt = then >= doubt.from && at <= doubt.to;
-  if (leased && (in_doubt || pair.voters_differed || VotersDiffer(pair))) return false;
-  Report(at, pair.successor,
-         absl::StrCat(NodeText(pair.successor), " serves ", both.count(), " slots for which ",
-                      NodeText(pair.predecessor), ", which it replaced, still accepts writes"));
+  const Instant then = std::max(at, probe().busy_until(pair->successor));
+  const SlotSet serves = pair->successor_left ? SlotSet{} : Served(then, pair->successor);
+  pair->served |= serves;
+  const PeerTable* old = probe().peers(pair->predecessor);
+  if (old == nullptr) return false;
+  // A slot that it has given up may be moved back to it.
+  pair->served &= old->facts(old->myself()).slots->set();
+  SlotSet again = Served(then, pair->predecessor);
+  again &= pair->served;
+  if (again.empty()) return false;
+  if (IsExcused(at, *pair)) {
+    const uint64_t counted = pair->counted ? 1 : 0;
+    judged_ -= counted;
+    excused_ += counted;
+    return true;
+  }
+  const std::string predecessor = NodeText(pair->predecessor);
+  const std::string successor = NodeText(pair->successor);
+  SlotSet both = again;
+  both &= serves;
+  if (both.empty()) {
+    Report(at, pair->predecessor,
+           absl::StrCat(predecessor, " serves ", again.count(),
+                        " slots again without an election, after ", successor,
+                        " replaced it and served them"));
+  } else {
+    Report(at, pair->successor,
+           absl::StrCat(successor, " serves ", both.count(), " slots for which ", predecessor,
+                        ", which it replaced, still accepts writes"));
+  }
   return true;
 }
 
-// A promoted voter answers for what its predecessor has granted until then, and for nothing later.
-void OneWriter::NoteNewVoter(Instant at, NodeIndex node, NodeIndex voter) {
-  const Instant promoted = voter == NodeIndex{} ? kNever : promoted_[voter.value];
-  AddDoubt(at, node, promoted == kNever ? at : promoted + timeout_ * 9 / 10);
-}
-
-// The lease that a primary has from its shard needed no word of a replica that was not in it.
-void OneWriter::NoteReplica(Instant at, NodeIndex node, NodeIndex replica) {
-  const PeerTable* peers = probe().peers(node);
-  if (replica == NodeIndex{} || peers == nullptr) return;
-  const ShardId& shard = peers->facts(peers->myself()).shard_id;
-  if (std::exchange(shards_[replica.value], shard) != shard) AddDoubt(at, node, at);
-}
-
-void OneWriter::AddDoubt(Instant at, NodeIndex node, Instant from) {
-  Doubt& doubt = doubts_[node.value];
-  doubt = {at <= doubt.to ? std::min(doubt.from, from) : from, at + timeout_};
+void OneWriter::NotePromotion(NodeIndex node, NodeIndex predecessor) {
+  const Node& n = nodes_[node.value];
+  if (predecessor == NodeIndex{} || n.by_force || !n.has_leases || voter_without_leases_) {
+    ++excused_;
+    return;
+  }
+  ++judged_;
+  std::vector<NodeIndex> replaced = {predecessor};
+  // Of two siblings that were both elected, the later epoch replaces the other one.
+  for (const Replacement& pair : replacements_) {
+    const bool sibling = pair.predecessor == predecessor && !pair.successor_left;
+    if (sibling && pair.successor != node) replaced.push_back(pair.successor);
+  }
+  for (const NodeIndex old : replaced) {
+    const bool runs = probe().peers(old) != nullptr;
+    const bool later =
+        old != predecessor && runs && probe().epochs(old).config > probe().epochs(node).config;
+    Replacement pair = later ? Replacement{node, old} : Replacement{old, node};
+    pair.voters_differed = VotersDiffer(pair);
+    pair.counted = old == predecessor;
+    replacements_.push_back(pair);
+  }
 }
 
 void OneWriter::OnEvent(Instant at, NodeIndex node, const Event& event) {
-  if (event.type == EventType::kPromoted) promoted_[node.value] = at;
-  if (event.type == EventType::kSlotsChanged && probe().IndexOf(event.subject) != node) {
-    NoteNewVoter(at, node, probe().IndexOf(event.subject));
+  Node& n = nodes_[node.value];
+  switch (event.type) {
+    case EventType::kManualFailoverStarted:
+      n.forced = event.value != static_cast<int64_t>(ManualFailoverMode::kDefault);
+      n.by_force = n.by_force || event.value == static_cast<int64_t>(ManualFailoverMode::kTakeover);
+      return;
+    case EventType::kElectionStarted:
+      n.by_force = n.forced && event.value != 0;
+      return;
+    case EventType::kNodeRemoved:
+      n.may_have_forgotten = true;
+      return NoteVoters(at, node);
+    case EventType::kSlotsChanged:
+      return NoteVoters(at, node);
+    case EventType::kPromoted:
+      NotePromotion(node, probe().IndexOf(event.subject));
+      break;
+    case EventType::kBecameReplica:
+      for (Replacement& pair : replacements_) pair.successor_left |= pair.successor == node;
+      std::erase_if(replacements_, [node](const Replacement& pair) {
+        return pair.predecessor == node || (pair.successor_left && pair.served.empty());
+      });
+      return;
+    case EventType::kStateChanged:
+      break;
+    default:
+      return;
   }
-  if (event.type == EventType::kRoleChanged && probe().IndexOf(event.other) == node) {
-    NoteReplica(at, node, probe().IndexOf(event.subject));
-  }
-  if (event.type == EventType::kElectionStarted) ordered_[node.value] = event.value != 0;
-  const bool won = event.type == EventType::kElectionWon && !ordered_[node.value];
-  if (won && probe().IndexOf(event.subject) != NodeIndex{}) {
-    replacements_.push_back({probe().IndexOf(event.subject), node});
-    replacements_.back().voters_differed = VotersDiffer(replacements_.back());
-  }
-  const bool demoted = event.type == EventType::kBecameReplica;
-  if (!won && !demoted && event.type != EventType::kStateChanged) return;
-  std::erase_if(replacements_, [&](const Replacement& pair) {
-    return (pair.predecessor == node || pair.successor == node) && (demoted || Overlaps(at, pair));
-  });
+  JudgeAll(at, node);
 }
 
-void OneWriter::OnSecond(Instant at) {
-  std::erase_if(replacements_, [&](const Replacement& pair) { return Overlaps(at, pair); });
+void OneWriter::JudgeAll(Instant at, NodeIndex about) {
+  for (Replacement& pair : replacements_) {
+    const bool meant = about == NodeIndex{} || pair.predecessor == about || pair.successor == about;
+    pair.settled = meant && Judge(at, &pair);
+  }
+  std::erase_if(replacements_, [](const Replacement& pair) { return pair.settled; });
 }
+
+void OneWriter::OnSecond(Instant at) { JudgeAll(at, NodeIndex{}); }
 
 }  // namespace gossamer::sim

@@ -276,6 +276,10 @@ void PerfettoWriter::Mark(Instant at, NodeIndex node, const Event& event) {
     case EventType::kManualFailoverTimedOut:
     case EventType::kPersistFailed:
     case EventType::kSlotsLost:
+    case EventType::kDataCheckStarted:
+    case EventType::kNewerReplica:
+    case EventType::kDataCheckPassed:
+    case EventType::kDataCheckFailed:
       return Put(at, node, "other", std::string(EventTypeName(event.type)), {});
     default:
       return NoteEpoch(at, node, event);

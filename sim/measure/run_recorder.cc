@@ -106,6 +106,8 @@ void RunRecorder::AddMetrics(const RunResult& result, RunFacts* facts) const {
   metrics["elections-won"] = static_cast<int64_t>(elections.won);
   metrics["elections-expired"] = static_cast<int64_t>(elections.expired);
   metrics["elections-restarted"] = static_cast<int64_t>(elections.restarted);
+  metrics["failovers-judged"] = static_cast<int64_t>(checkers_.one_writer->judged());
+  metrics["failovers-excused"] = static_cast<int64_t>(checkers_.one_writer->excused());
   metrics["false-pfails"] = static_cast<int64_t>(counter_.counts(EventType::kPfailSet).live);
   metrics["false-fails"] = static_cast<int64_t>(counter_.counts(EventType::kFailSet).live);
   int64_t victims = 0;
@@ -195,6 +197,8 @@ RunReport RunRecorder::Finish(const Scenario& scenario, const RunOptions& option
   report.unavailability = timeline_.unavailability();
   report.false_pfails = counter_.counts(EventType::kPfailSet).live;
   report.false_fails = checkers_.false_fail->violation_count();
+  report.failovers_judged = checkers_.one_writer->judged();
+  report.failovers_excused = checkers_.one_writer->excused();
   report.live_nodes = frame_->live_nodes;
   report.load = load_.history();
   report.views = views_.history();

@@ -82,6 +82,9 @@ struct RunReport {
   Unavailability unavailability;
   uint64_t false_pfails = 0;
   uint64_t false_fails = 0;
+  // Promotions for which one_writer held its rule, and those for which leases do not promise it.
+  uint64_t failovers_judged = 0;
+  uint64_t failovers_excused = 0;
   size_t live_nodes = 0;  // at the end
   LoadHistory load;
   ViewHistory views;

@@ -319,7 +319,11 @@ DataFacts Hosts::FactsOf(uint32_t node) {
   facts.data_fresh = facts.data_fresh + hosts_[node].mono_offset;
   const bool counts = !hosts_[node].rules.heirs_have_data || !replication_->has_foreign_data(node);
   if (!counts) facts.data_fresh = {kLongAgo};
-  if (data_ != nullptr && !replication_->needs_dump(node)) data_->Describe(node, &facts);
+  facts.loaded = hosts_[node].loaded;
+  // gossamer-server keeps its offset until a full sync has ended, unless it has changed its shard.
+  const bool has_offset = hosts_[node].rules.data_check ? !replication_->has_foreign_data(node)
+                                                        : !replication_->needs_dump(node);
+  if (data_ != nullptr && has_offset) data_->Describe(node, &facts);
   return facts;
 }
 
@@ -468,6 +472,7 @@ void Hosts::NoteState(uint32_t node) {
     const State& state = h.node->state();
     replication_->SetServing(node, state.i_am_voting() && state.health.ok, now());
   }
+  if (data_ != nullptr) data_->FollowDataCheck(node);
   const NodeKey key = h.node->state().myself;
   if (key == h.key) return;
   if (h.key.valid() && by_key_[h.key.value] == node) by_key_[h.key.value] = kNobody;

@@ -90,6 +90,8 @@ struct Host {
   std::unique_ptr<ClusterNode> remains;
   Now died;
   bool died_with_host = false;
+  bool clean_shutdown = false;
+  LoadedData loaded = LoadedData::kLatest;  // by this process, where there is no workload
   // What a lane has left of a turn, and what the turn has cost before that.
   std::vector<Effect> effects_left;
   TurnCost cost_so_far;
@@ -238,9 +240,11 @@ class Hosts : public NetworkSink {
   void ReleaseHeld(uint32_t node, bool ok, Ticket failed);
   void Write(uint32_t node, const Disk::Write& write, Instant leave);
   void WriteDone(const TimedEvent& event);
+  // Says whether `primary` refuses to synchronize `replica` now, and reports the request to it.
+  bool RefusesSync(uint32_t primary, uint32_t replica);
   void SyncDue(uint32_t node, uint64_t attempt);
   void ScheduleSync(uint32_t node, Instant at);
-  void NoteOrder(uint32_t node, const gossamer::Event& order);
+  void NoteForData(uint32_t node, const gossamer::Event& event);
   void TellLostWrites();
   void NoteState(uint32_t node);
   void Rearm(uint32_t node);

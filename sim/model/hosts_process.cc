@@ -78,7 +78,7 @@ void Hosts::Execute(uint32_t node, Effect* effect, Instant leave) {
     run_.trace->Record(TraceTag::kEvent, now(), node, HashOf(event, run_.tables->pool.names()));
     const auto& told = event.type == EventType::kLinkDown ? link_watchers_ : *run_.observers;
     for (Observer* o : told) o->OnEvent(now(), NodeIndex{node}, event);
-    if (event.type == EventType::kManualFailoverStarted) NoteOrder(node, event);
+    if (data_ != nullptr) NoteForData(node, event);
   } else if (const auto* open = std::get_if<Open>(effect)) {
     network_->Open(node, open->link, open->address->get().address.endpoint, leave);
   } else if (const auto* close = std::get_if<Close>(effect)) {
@@ -91,11 +91,12 @@ void Hosts::Execute(uint32_t node, Effect* effect, Instant leave) {
     if (write.has_value()) Write(node, *write, now());
   } else if (const auto* replicate = std::get_if<Replicate>(effect)) {
     StartFollowing(node, replicate->primary, replicate->full_sync);
-    if (data_ != nullptr) data_->Replicate(node, replicate->primary.valid());
+    if (data_ != nullptr) data_->Replicate(node, replicate->primary);
   } else if (std::holds_alternative<Promote>(*effect)) {
+    const uint32_t predecessor = replication_->source(node);
     replication_->Promote(node, now());
     TellLostWrites();
-    if (data_ != nullptr) data_->Promote(node);
+    if (data_ != nullptr) data_->Promote(node, predecessor);
   } else if (const auto* pause = std::get_if<PauseWrites>(effect)) {
     replication_->PauseWrites(node, now(), pause->until - h.mono_offset);
     if (data_ != nullptr) data_->PauseWrites(node, pause->until - h.mono_offset);
@@ -192,13 +193,15 @@ void Hosts::StartFollowing(uint32_t node, NodeKey primary, bool full_sync) {
   TellLostWrites();
 }
 
-// FORCE and TAKEOVER promote a replica whatever it has.
-void Hosts::NoteOrder(uint32_t node, const gossamer::Event& order) {
-  const bool forced = order.value != static_cast<int64_t>(ManualFailoverMode::kDefault);
-  if (data_ == nullptr || !forced || !replication_->has_foreign_data(node)) return;
-  if (const uint32_t primary = IndexOf(order.subject); primary != kNobody) {
-    data_->GiveUpDataOf(primary);
-  }
+// Passes on the events that change which writes may be lost.
+void Hosts::NoteForData(uint32_t node, const gossamer::Event& event) {
+  if (event.type == EventType::kDataCheckFailed) data_->NoteDataCheckFailed(node);
+  if (event.type == EventType::kManualFailoverTimedOut) data_->SetForced(node, false);
+  if (event.type != EventType::kManualFailoverStarted) return;
+  const bool forced = event.value != static_cast<int64_t>(ManualFailoverMode::kDefault);
+  data_->SetForced(node, forced);
+  // FORCE and TAKEOVER promote a replica whatever it has.
+  if (forced && replication_->has_foreign_data(node)) data_->AcceptMissingData(node);
 }
 
 void Hosts::TellLostWrites() {
@@ -212,9 +215,21 @@ void Hosts::ScheduleSync(uint32_t node, Instant at) {
                   {.data = replication_->attempt(node), .index = node, .kind = kind::kSync});
 }
 
+bool Hosts::RefusesSync(uint32_t primary, uint32_t replica) {
+  if (!live(primary) || !live(replica) || hosts_[primary].node->accepts_replicas()) return false;
+  if (!network_->Reachable(primary, replica)) return true;
+  // Without a workload a restart loses nothing, so that a higher offset is of an older stream.
+  const bool older_stream = data_ == nullptr || data_->IsOnOlderStream(replica, primary);
+  hosts_[primary].node->OnSyncRequest({FactsOf(replica).repl_offset, older_stream});
+  return true;
+}
+
 void Hosts::SyncDue(uint32_t node, uint64_t attempt) {
   const uint32_t source = replication_->source(node);
   const bool known = source < hosts_.size() && replication_->attempt(node) == attempt;
+  if (known && RefusesSync(source, node)) {
+    return ScheduleSync(node, now() + ReplicationModel::kRetry);
+  }
   if (data_ != nullptr && known && !data_->CanContinue(node, source)) {
     replication_->RequireDump(node);
   }
@@ -334,6 +349,7 @@ void Hosts::Shutdown(uint32_t node) {
   Host& h = hosts_[node];
   if (!live(node)) return;
   if (!h.disk.full()) h.disk.Format(SavedOf(*h.node));
+  h.clean_shutdown = !h.node->state().data_check;
   if (data_ != nullptr) data_->Stop(node, true);
   // The node closes its listener first, so that nobody connects meanwhile.
   Die(node, false);
@@ -351,6 +367,7 @@ bool Hosts::Restart(uint32_t node, bool with_disk) {
   }
   h.disk.ResetTickets();
   h.released = {};
+  h.loaded = std::exchange(h.clean_shutdown, false) ? LoadedData::kLatest : LoadedData::kAtOffset;
   replication_->Restart(node, conf.has_value(), now());
   if (data_ != nullptr) data_->Start(node, conf.has_value());
   Boot(node, conf, false);

@@ -73,6 +73,10 @@ constexpr std::array<Meaning, kEventTypes> kMeanings = {{
     {"the sender", "", "", "message type, by number; absent: ping"},
     {"", "", "", "number of the write"},
     {"", "", "", "slots with keys"},
+    {"", "", "", "replicas"},
+    {"the replica", "", "", "1: its data are copied; absent: it is asked to take over"},
+    {"the replica whose data were copied", "", "", ""},
+    {"", "", "", "1: a replica has newer data; absent: a replica has not answered"},
 }};
 
 template <class Enum>
@@ -88,9 +92,9 @@ std::vector<std::string_view> ReasonWords(EventType type, int* from) {
   *from = 1;
   switch (type) {
     case EventType::kStateChanged:
-      return WordsOf(StateReasonName, *from, StateReason::kNoLease);
+      return WordsOf(StateReasonName, *from, StateReason::kDataCheck);
     case EventType::kCantFailover:
-      return WordsOf(CantFailoverName, *from, CantFailover::kWaitingVotes);
+      return WordsOf(CantFailoverName, *from, CantFailover::kNewToPrimary);
     case EventType::kVoteRefused:
       *from = 0;
       return WordsOf(VoteRefusalName, *from, VoteRefusal::kNoLink);

@@ -264,6 +264,10 @@ void Explainer::ByIt(Instant at, const Event& event) {
       return SayMore(at, "disk", "its disk fails", "more failed writes");
     case EventType::kSlotsLost:
       return Say(at, absl::StrCat("it loses ", event.value, " slots with keys"));
+    case EventType::kNewerReplica:
+      return Say(at, absl::StrCat("it finds that ", Name(event.subject), " has newer data"));
+    case EventType::kDataCheckFailed:
+      return Say(at, "it serves data that may be older than a replica's");
     default:
       return ElectionByIt(at, event);
   }

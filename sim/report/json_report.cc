@@ -278,6 +278,8 @@ Json JsonReport(const RunReport& report) {
           {"shadow_checked", report.result.traffic.shadow_checked},
           {"codec_mismatches", report.result.codec_mismatches},
           {"elections", ElectionsJson(report.elections)},
+          {"failovers_judged", report.failovers_judged},
+          {"failovers_excused", report.failovers_excused},
           {"false_fails", report.false_fails},
           {"false_pfails", report.false_pfails},
           {"unavailable_slot_us", report.unavailability.survivors},

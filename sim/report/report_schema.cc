@@ -152,6 +152,8 @@ constexpr Field kRun[] = {
     {"connects", kCount, "connections opened"},
     {"shadow_checked", kCount, "messages compared with their bytes (--transport shadow)"},
     {"codec_mismatches", kCount, "those that the codec changed"},
+    {"failovers_judged", kCount, "promotions that the invariant one_writer judged"},
+    {"failovers_excused", kCount, "promotions for which leases do not promise one_writer"},
     {"false_fails", kCount, "FAIL set on a live, reachable node"},
     {"false_pfails", kCount, "PFAIL set on a live, reachable node"},
     {"unavailable_slot_us", kCount, "slots times the time without a server, where a node is left"},

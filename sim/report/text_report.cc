@@ -210,6 +210,10 @@ std::string OutcomeText(const RunReport& report, const Paint& paint) {
                         " retried; votes: ", CountText(e.votes_granted), " granted, ",
                         CountText(refused), " refused", RefusalsText(e)),
            0);
+  if (report.failovers_judged + report.failovers_excused > 0) {
+    absl::StrAppend(&out, "Failovers judged by one_writer: ", CountText(report.failovers_judged),
+                    ", excused: ", CountText(report.failovers_excused), "\n");
+  }
   absl::StrAppend(&out,
                   "Slots without a server: ", CountText(report.unavailability.survivors / 1000000),
                   " slot-seconds");

@@ -248,6 +248,8 @@ const std::vector<MetricInfo>& Metrics() {
       {"elections-won", false, "elections won"},
       {"elections-expired", false, "elections that ran out of time"},
       {"elections-restarted", false, "elections given up for a newer epoch"},
+      {"failovers-judged", false, "promotions that the invariant one_writer judged"},
+      {"failovers-excused", false, "promotions for which leases do not promise one_writer"},
       {"false-pfails", false, "PFAIL set on a live, reachable node"},
       {"false-fails", false, "FAIL set on a live, reachable node"},
       {"victims", false, "nodes that incidents took down"},

@@ -65,6 +65,10 @@ constexpr std::string_view kEventAbouts[] = {
     "a message arrives from an unknown node that only known ones may send",
     "the state could not be saved",
     "a node loses slots that hold keys",
+    "a restarted primary begins to check whether a replica has newer data",
+    "it finds one, and asks it to take over or copies its data",
+    "it knows that it has the latest data",
+    "it gives up the check and serves the data that it has",
 };
 static_assert(std::size(kEventAbouts) == kEventTypes);
 

@@ -2,9 +2,11 @@ gossamer_layer(sim_workload
   SOURCES
     client_map.cc
     clients.cc
+    data_check.cc
     data_files.cc
     data_nodes.cc
     data_replication.cc
+    permitted_losses.cc
     simulated_storage.cc
     workload.cc
     write_history.cc
@@ -14,6 +16,7 @@ gossamer_layer(sim_workload
     clients.h
     data_nodes.h
     data_request.h
+    permitted_losses.h
     servers.h
     simulated_storage.h
     workload.h

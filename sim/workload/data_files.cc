@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/commands/data_orders.h"
 #include "core/storage/start_loader.h"
 #include "sim/workload/data_nodes.h"
 
@@ -32,6 +33,13 @@ void DataNodes::LoadAppendOnlyFile(uint32_t node) {
   GOSSAMER_CHECK(found.ok());
   StartLoader loader(storage_, *std::move(found), &n.data, &host_, files.get());
   GOSSAMER_CHECK(loader.Finish().ok());
+  if (n.restarted && loader.position()) {
+    // A server's log is not active at this point.
+    n.data.log.Deactivate();
+    ContinueOffset(*loader.position(), HistoryId(), &n.data);
+    n.data.log.Activate();
+  }
+  NoteLoaded(node, loader.position());
   if (!n.aof->Begin().ok()) files->Halt();
   KeepWrites(node);
 }

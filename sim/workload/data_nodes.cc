@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <functional>
 #include <utility>
 
 #include "core/commands/call.h"
 #include "core/commands/data_orders.h"
 #include "core/commands/dispatch.h"
 #include "core/commands/routing.h"
+#include "core/slots/key_slot.h"
 
 namespace gossamer::sim {
 namespace {
@@ -55,9 +57,8 @@ DataNodes::DataNodes(const WorkloadSpec& spec, Duration lag, uint64_t seed, cons
       history_(*history),
       rng_(seed, "data"),
       nodes_(servers->size()),
-      disks_(servers->size()) {
-  for (uint32_t i = 0; i < servers->size(); ++i) groups_.push_back(i);
-}
+      disks_(servers->size()),
+      losses_(servers->size(), history, std::bind_front(&DataNodes::VersionOf, this)) {}
 
 DataNodes::~DataNodes() = default;
 
@@ -109,6 +110,7 @@ void DataNodes::Run(uint32_t node, const DataRequest& request) {
   const DataReply reply = ReplyOf(out_);
   if (!request.write || reply.answer != Answer::kOk) return answered_(node, request, reply);
   history_.Run(request.version, before, node, queue_.now());
+  losses_.NoteWrite(request.version, KeySlot(key));
   Feed(node);
   const Instant safe = SafeAt(node);
   if (spec_.wait_replicas == 0 && safe == queue_.now()) return answered_(node, request, reply);
@@ -196,14 +198,16 @@ void DataNodes::DropSlots(uint32_t node, const SlotSet& slots) {
   const uint64_t before = data.keys.size();
   slots.ForEach([&data](Slot slot) { DropSlot(slot, &data); });
   if (data.keys.size() == before) return;
-  Lose(node, kNoServer, {kLongAgo});
+  std::vector<uint32_t> primaries;
+  for (uint32_t other = 0; other < nodes_.size(); ++other) {
+    if (nodes_[other] != nullptr && !nodes_[other]->follows) primaries.push_back(other);
+  }
+  losses_.ExcuseMissing(losses_.StillOwned(node, slots), primaries, {kLongAgo});
   Feed(node);
 }
 
 void DataNodes::Flush(uint32_t node) {
-  DataState& data = nodes_[node]->data;
-  if (data.keys.size() != 0) Lose(node, kNoServer, {kLongAgo});
-  DropAll(HistoryId(), &data);
+  DropAll(HistoryId(), &nodes_[node]->data);
   KeepWrites(node);
 }
 
@@ -211,15 +215,15 @@ void DataNodes::Describe(uint32_t node, DataFacts* facts) const {
   if (nodes_[node] == nullptr) return;
   facts->repl_offset = nodes_[node]->data.log.end();
   facts->has_keys = nodes_[node]->data.keys.size() != 0;
+  facts->loaded = nodes_[node]->loaded;
 }
 
 void DataNodes::MoveKeys(const std::vector<int64_t>& slots, uint32_t from, uint32_t to) {
   if (nodes_[from] == nullptr || nodes_[to] == nullptr) return;
   DataState& source = nodes_[from]->data;
   DataState& target = nodes_[to]->data;
-  Join(from, to);
-  keys_moved_at_ = queue_.now();
   for (const int64_t slot : slots) {
+    losses_.NoteMove(static_cast<Slot>(slot), from, to, queue_.now());
     std::vector<std::pair<std::string, std::string>> moved;
     source.keys.ScanSlot({}, static_cast<Slot>(slot), 0, SIZE_MAX, [&moved](const Entry* entry) {
       moved.emplace_back(entry->key(), entry->value());

@@ -12,6 +12,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,11 +23,13 @@
 #include "core/commands/data_state.h"
 #include "core/commands/primary_stream.h"
 #include "core/commands/session.h"
+#include "core/replication/stored_position.h"
 #include "core/storage/append_only_file.h"
 #include "sim/engine/event_queue.h"
 #include "sim/scenario/scenario.h"
 #include "sim/workload/client_map.h"
 #include "sim/workload/data_request.h"
+#include "sim/workload/permitted_losses.h"
 #include "sim/workload/servers.h"
 #include "sim/workload/simulated_storage.h"
 #include "sim/workload/write_history.h"
@@ -35,13 +38,6 @@ namespace gossamer::sim {
 
 // Returns "key:17".
 std::string KeyText(uint32_t key);
-
-// Everything at and after `from` that a node had may be gone, but for what others have.
-struct DataLoss {
-  uint32_t node = kNoServer;  // kNoServer: any node of the group
-  uint32_t group = 0;         // nodes that ever had data of each other
-  Instant from;
-};
 
 class DataNodes {
  public:
@@ -67,15 +63,26 @@ class DataNodes {
 
   // ---- What the cluster's member asks of the data (core/cluster/state/effects.h) ----
 
-  void Replicate(uint32_t node, bool follows);
-  void Promote(uint32_t node);
-  // An operator overrules `primary` in favour of a replica that has nothing of its data.
-  void GiveUpDataOf(uint32_t primary) { losses_.push_back({kNoServer, primary, {kLongAgo}}); }
+  void Replicate(uint32_t node, NodeKey primary);
+  // `predecessor` may be no node.
+  void Promote(uint32_t node, uint32_t predecessor);
+  // A failover by FORCE or TAKEOVER is under way at `node`, or is no longer.
+  void SetForced(uint32_t node, bool forced) { nodes_[node]->forced = forced; }
+  // An operator has chosen a replica that has nothing of its primary's data.
+  void AcceptMissingData(uint32_t node) { nodes_[node]->complete_until = {kLongAgo}; }
   void PauseWrites(uint32_t node, Instant until);
   void DropSlots(uint32_t node, const SlotSet& slots);
   void Flush(uint32_t node);
   // Puts what the data side says of itself into *facts.
   void Describe(uint32_t node, DataFacts* facts) const;
+
+  // ---- The data check of a restarted primary (core/cluster/protocol/data_check.h) ----
+
+  // To be called after each turn of the node.
+  void FollowDataCheck(uint32_t node);
+  void NoteDataCheckFailed(uint32_t node) { nodes_[node]->check_failed = true; }
+  // Says whether `replica` follows a stream that the data which `primary` loaded have left behind.
+  bool IsOnOlderStream(uint32_t replica, uint32_t primary) const;
 
   // ---- Replication ----
 
@@ -105,8 +112,6 @@ class DataNodes {
 
   // Returns the version that the node has of a key, or 0.
   uint32_t VersionOf(uint32_t node, uint32_t key) const;
-  const std::vector<DataLoss>& losses() const { return losses_; }
-  uint32_t GroupOf(uint32_t node) const;
 
  private:
   // Commands of clients need nothing else of the program around them.
@@ -144,8 +149,8 @@ class DataNodes {
     Node(Host* host, std::string history, uint64_t seed);
 
     DataState data;
-    PrimaryStream stream;
-    Session session;  // of every client
+    gossamer::PrimaryStream stream;  // sim/model has a class of the same name
+    Session session;                 // of every client
     uint64_t routed_version = UINT64_MAX;
     bool routed_ok = false;
     std::shared_ptr<const ClientMap> map;
@@ -166,6 +171,13 @@ class DataNodes {
     // With appendfsync always the requests of one instant share an fsync, for which others wait.
     Instant sync_began;
     Instant sync_ends;
+    LoadedData loaded = LoadedData::kLatest;
+    // From a restart until it has gone on as a replica, or as a primary with the data that it has.
+    bool restarted = false;
+    bool turned = false;   // it has had a turn after its start
+    Instant loaded_until;  // its disk had all that the last process had before
+    bool check_failed = false;
+    bool forced = false;
   };
 
   // What a node's disk has.
@@ -174,6 +186,7 @@ class DataNodes {
     Instant at = {kLongAgo};                  // it has all that the node had before
     std::unique_ptr<SimulatedStorage> files;  // of the append-only file
     Instant synced_at = {kLongAgo};           // what is left of `at` after a loss of power
+    bool clean_shutdown = false;
   };
 
   std::string HistoryId();
@@ -209,8 +222,8 @@ class DataNodes {
   void NoteKept(uint32_t node);
   void EndDiskJob(uint32_t node);
   void SecondOfDisk(uint32_t node);
-  void Lose(uint32_t node, uint32_t only, Instant from);
-  void Join(uint32_t a, uint32_t b);
+  void NoteLoaded(uint32_t node, const std::optional<StoredPosition>& position);
+  void CopyNewerReplica(uint32_t node);
 
   const WorkloadSpec& spec_;
   const StorageOptions storage_;
@@ -223,9 +236,7 @@ class DataNodes {
   Host host_;
   std::vector<std::unique_ptr<Node>> nodes_;  // null while no process runs
   std::vector<Disk> disks_;
-  std::vector<uint32_t> groups_;
-  std::vector<DataLoss> losses_;
-  Instant keys_moved_at_ = {kLongAgo};
+  PermittedLosses losses_;
   std::string out_;  // scratch
 };
 

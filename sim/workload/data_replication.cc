@@ -46,8 +46,10 @@ void DataNodes::Start(uint32_t node, bool with_disk) {
   n.data.options.min_replicas = spec_.min_replicas_to_write;
   n.data.options.min_replicas_max_lag_s = spec_.min_replicas_max_lag.us / 1'000'000;
   n.saved_at = queue_.now();
-  // Replicas find an empty process at their primary's address, and follow it.
   if (!with_disk) disks_[node] = {};
+  // The first start has nothing to lose.
+  n.restarted = queue_.now() > Instant{};
+  n.loaded_until = disks_[node].at;
   Load(node);
 }
 
@@ -56,6 +58,8 @@ void DataNodes::Stop(uint32_t node, bool orderly) {
   const bool saves = spec_.persistence == WorkloadSpec::Persistence::kAll ||
                      (orderly && spec_.persistence == WorkloadSpec::Persistence::kDumps);
   if (saves) Save(node);
+  disks_[node].clean_shutdown =
+      orderly && !nodes_[node]->restarted && (saves || nodes_[node]->aof != nullptr);
   if (nodes_[node]->aof != nullptr) {
     if (orderly) nodes_[node]->aof->End();
     NoteKept(node);
@@ -74,6 +78,7 @@ void DataNodes::Stop(uint32_t node, bool orderly) {
 // A replica lacks what is on its way, and without a link all that its primary has run meanwhile.
 Instant DataNodes::CompleteUntil(uint32_t node) const {
   const Node& n = *nodes_[node];
+  if (n.restarted) return n.loaded_until;
   if (n.source != kNoServer) return n.complete_until;
   return n.follows ? std::max(n.complete_until, disks_[node].at) : queue_.now();
 }
@@ -88,10 +93,8 @@ void DataNodes::Save(uint32_t node) {
 
 void DataNodes::Load(uint32_t node) {
   const Disk& disk = disks_[node];
-  // The first start has nothing to lose, and its empty disk would excuse every write of the run.
-  if (queue_.now() > Instant{}) Lose(node, kNoServer, disk.at);
   if (storage_.append_only) return LoadAppendOnlyFile(node);
-  if (disk.dump.empty()) return;
+  if (disk.dump.empty()) return NoteLoaded(node, StoredPosition{});
   DataState& data = nodes_[node]->data;
   DumpLoader loader(&data, &data.keys, /*for_replica=*/false);
   RdbReader reader(&loader);
@@ -99,6 +102,7 @@ void DataNodes::Load(uint32_t node) {
   GOSSAMER_CHECK(read.ok() && reader.done());
   GOSSAMER_CHECK(data.scripting.libraries.Restore(loader.functions(), true, false).ok());
   GoOnFromDump(loader, HistoryId(), &data);
+  NoteLoaded(node, loader.stored_position());
 }
 
 bool DataNodes::SavePointReached(const Node& node) const {
@@ -184,7 +188,6 @@ void DataNodes::Synchronise(uint32_t replica, uint32_t primary) {
   to.received = to.data.log.end();
   from.followers.push_back(replica);
   from.data.followers.emplace_back();
-  Join(replica, primary);
   Deliver(replica, from.data.log.end(), queue_.now());
 }
 
@@ -247,18 +250,25 @@ void DataNodes::Deliver(uint32_t replica, int64_t end, Instant sent) {
   Feed(replica);
 }
 
-void DataNodes::Replicate(uint32_t node, bool follows) {
-  if (nodes_[node] != nullptr) nodes_[node]->follows = follows;
+void DataNodes::Replicate(uint32_t node, NodeKey primary) {
+  if (nodes_[node] == nullptr) return;
+  Node& n = *nodes_[node];
+  n.follows = primary.valid();
+  n.data.unchecked_position.reset();
+  const bool starts_as_replica = std::exchange(n.restarted, false) && !n.turned;
+  losses_.NoteDemotion(node, servers_.IndexOf(primary), starts_as_replica);
 }
 
-void DataNodes::Promote(uint32_t node) {
+void DataNodes::Promote(uint32_t node, uint32_t predecessor) {
   Node& n = *nodes_[node];
-  Lose(node, n.source, n.complete_until);
-  // A sibling may have been promoted, too.
-  for (uint32_t other = 0; other < nodes_.size(); ++other) {
-    const bool sibling = other != node && other != n.source && GroupOf(other) == GroupOf(node);
-    if (sibling) Lose(node, other, n.complete_until);
-  }
+  const State& state = servers_.node(node)->state();
+  const PeerFacts& mine = state.peers.facts(state.myself);
+  // It may not know of all slots that its predecessor had.
+  SlotSet slots = predecessor < nodes_.size() ? losses_.HeldBy(predecessor) : SlotSet{};
+  slots |= mine.slots->set();
+  losses_.ExcuseMissing(slots, {node}, n.complete_until);
+  losses_.NotePromotion(node, mine.slots->set(), mine.config_epoch, queue_.now());
+  if (std::exchange(n.forced, false)) losses_.NoteForced(node);
   n.follows = false;
   Unfollow(node);
   TakeOver(HistoryId(), &n.data);
@@ -283,6 +293,7 @@ void DataNodes::Second() {
     if (disks_[i].files != nullptr) SecondOfDisk(i);
     if (nodes_[i] == nullptr || servers_.ReadyAt(i) == kNever) continue;
     Node& n = *nodes_[i];
+    CopyNewerReplica(i);
     // What was refused, as it would have closed a circle, is tried again.
     const uint32_t source = servers_.SourceOf(i);
     if (source != kNoServer && source != n.source) Synchronise(i, source);
@@ -304,21 +315,6 @@ void DataNodes::Second() {
     n.data.log.Trim(kBacklogBytes, needed);
     if (spec_.persistence == WorkloadSpec::Persistence::kDumps && SavePointReached(n)) Save(i);
   }
-}
-
-// ---- Losses ----
-
-uint32_t DataNodes::GroupOf(uint32_t node) const {
-  while (groups_[node] != node) node = groups_[node];
-  return node;
-}
-
-void DataNodes::Join(uint32_t a, uint32_t b) { groups_[GroupOf(a)] = GroupOf(b); }
-
-void DataNodes::Lose(uint32_t node, uint32_t only, Instant from) {
-  // Keys that have moved since carry older writes, of other nodes.
-  const bool moved = keys_moved_at_ >= from;
-  losses_.push_back(moved ? DataLoss{kNoServer, node, {kLongAgo}} : DataLoss{only, node, from});
 }
 
 }  // namespace gossamer::sim

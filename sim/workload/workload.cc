@@ -45,16 +45,6 @@ uint32_t Workload::OwnerOf(Slot slot) const {
   return owner;
 }
 
-// A write may be gone when its node ended before replicas had it, or started again with older data.
-bool Workload::IsExcused(const WriteHistory::Write& write) const {
-  const uint32_t group = data_.GroupOf(write.node);
-  return std::any_of(data_.losses().begin(), data_.losses().end(), [&](const DataLoss& loss) {
-    const bool concerns =
-        loss.node == kNoServer ? data_.GroupOf(loss.group) == group : loss.node == write.node;
-    return concerns && write.run_at >= loss.from;
-  });
-}
-
 void Workload::FindLosses(ClientResult* result) {
   std::vector<uint32_t> owners(kSlots, UINT32_MAX);
   std::vector<bool> served(history_.keys());
@@ -76,7 +66,7 @@ void Workload::FindLosses(ClientResult* result) {
     result->last_lost = std::max(result->last_lost, write.acknowledged_at);
     const LostWrite lost = {KeyText(write.key), write.node, write.acknowledged_at};
     if (result->lost_writes.size() < ClientResult::kNamed) result->lost_writes.push_back(lost);
-    if (IsExcused(write) || result->broken_promises.size() == ClientResult::kNamed) continue;
+    if (write.excused || result->broken_promises.size() == ClientResult::kNamed) continue;
     result->broken_promises.push_back({write.node, "the write to " + lost.key + " at " +
                                                        std::to_string(write.run_at.us / 1000) +
                                                        " ms is lost, though others had it"});

@@ -33,7 +33,6 @@ class Workload {
   // Returns the node that serves the slot by its own view, or kNoServer.
   uint32_t OwnerOf(Slot slot) const;
   void FindLosses(ClientResult* result);
-  bool IsExcused(const WriteHistory::Write& write) const;
 
   const Servers& servers_;
   WriteHistory history_;

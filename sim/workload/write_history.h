@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/base/time.h"
+#include "core/slots/slot_set.h"
 
 namespace gossamer::sim {
 
@@ -24,6 +25,8 @@ class WriteHistory {
     uint32_t node = 0;    // that ran it
     Instant run_at = {};
     Instant acknowledged_at = kNever;
+    Slot slot = 0;
+    bool excused = false;  // it may be lost
   };
 
   explicit WriteHistory(size_t keys) : newest_(keys) {}
@@ -33,6 +36,8 @@ class WriteHistory {
   uint32_t Add(uint32_t key);
   // Notes that a node ran it over the value that was there.
   void Run(uint32_t version, uint32_t before, uint32_t node, Instant at);
+  void SetSlot(uint32_t version, Slot slot) { writes_[version].slot = slot; }
+  void Excuse(uint32_t version) { writes_[version].excused = true; }
   // Notes that the client has the answer.
   void Acknowledge(uint32_t version, Instant at);
   // Returns the newest version of the key that was acknowledged, or 0.

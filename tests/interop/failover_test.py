@@ -9,7 +9,7 @@ import threading
 import time
 
 import case
-from servers import Blocker, Client, Reply, detecting, until, until_agree, until_heard, until_ok
+from servers import Blocker, Client, Reply, detecting, shorten_lease, until, until_agree, until_heard, until_ok
 
 
 READERS = {"string": ["GET"], "hash": ["HGETALL"], "set": ["SMEMBERS"], "list": ["LRANGE", 0, -1], "zset": ["ZRANGE", 0, -1, "WITHSCORES"]}
@@ -203,6 +203,7 @@ class StallTest(case.Case):
         hung, heir = members[0], members[3]
         self.fleet.form(members[:3], [heir])
         self.fleet.attach(heir, hung, members)
+        shorten_lease(hung, members[1:], 5000)
         _, blocker = self.block(hung)
         until(lambda: "falls silent" in hung.log(), "the server to notice that it hangs")
         with detecting(members[1:]):

@@ -12,7 +12,7 @@ import time
 import case
 import servers
 from machine_faults import faulty_machine
-from servers import Blocker, set_node_timeout, until, until_ok
+from servers import Blocker, set_node_timeout, shorten_lease, until, until_ok
 
 # Its slot, 3300, belongs to the first of three shards.
 KEY = "b"
@@ -34,11 +34,7 @@ class Shard(case.Case):
         self.fleet.attach(self.replica, self.primary, everybody)
         self.primary("SET", KEY, "before")
         self.assertEqual(self.primary("WAIT", 1, 0), 1)
-        # CONFIG SET would not shorten the lease that it holds.
-        self.primary.stop()
-        self.primary.start(**{"cluster-node-timeout": LEASE_MS})
-        until_ok(everybody)
-        until(lambda: "state=online" in self.primary("INFO", "replication"), "the replica to be back")
+        shorten_lease(self.primary, self.others, LEASE_MS)
         until(lambda: "Its lease lasts" in self.primary("CLUSTER", "EXPLAIN"), "the primary's first lease")
 
     def client(self):

@@ -8,7 +8,7 @@ permitted.
 import case
 import network
 import servers
-from servers import announce, detecting, owners, set_node_timeout, until, until_agree, until_ok
+from servers import announce, detecting, owners, set_node_timeout, shorten_lease, until, until_agree, until_ok
 
 
 class PartitionTest(case.Case):
@@ -36,6 +36,7 @@ class PartitionTest(case.Case):
             announce(replica, six)
         until(lambda: all(replica.replication()["master_link_status"] == "up" for replica in six[3:]), "the replicas to be in step")
         until_agree(six, "all to know the replicas")
+        servers.until_granted(six[5], six[2])
         return six
 
     def part(self, *sides):
@@ -59,9 +60,9 @@ class PartitionTest(case.Case):
         six = self.cluster()
         alone, heir = six[2], six[5]
         rest = [server for server in six if server is not alone]
-        self.part([alone], rest)
         # One voter alone can declare nobody failed, so it may keep the short timeout.
-        set_node_timeout([alone])
+        shorten_lease(alone, rest)
+        self.part([alone], rest)
         with detecting(rest):
             self.until_down([alone])
             until(lambda: heir.role == "master", "the majority to elect")
@@ -107,6 +108,7 @@ class PartitionTest(case.Case):
         six = self.cluster()
         for server in (six[5], six[2]):
             others = [s for s in six if s is not server]
+            shorten_lease(server, others)
             self.network.pull(server.host)
             with detecting(six):
                 until(lambda: all("fail" in s.nodes()[server.id]["flags"] for s in others), "FAIL about the silent host")

@@ -400,6 +400,24 @@ def lease_ms(server):
     return 0 if re.search("It has no lease|It waits for the lease", text) else math.inf
 
 
+def granted_ms(server, primary):
+    """What is left of the last grant of `server`, which is ours, to `primary`."""
+    found = re.search(r"granted it a lease for at most ([\d.]+) s", server("CLUSTER", "EXPLAIN", primary.id))
+    return float(found[1]) * 1000 if found else 0
+
+
+def until_granted(replica, primary):
+    """A replica that is new to its shard is elected only once its primary has asked it for a lease."""
+    if not replica.redis and not primary.redis and primary.nodes()[primary.id]["slots"]:
+        until(lambda: granted_ms(replica, primary) > 0, "the primary to ask its replica for a lease")
+
+
+def shorten_lease(primary, others, timeout_ms=SHORT_TIMEOUT_MS):
+    """Lowers the node timeout of `primary` before it is paused or cut off, so that a successor need not wait for a long lease."""
+    set_node_timeout([primary], timeout_ms)
+    until(lambda: all(server.redis or granted_ms(server, primary) <= timeout_ms for server in others), "the long grants to be shortened")
+
+
 @contextlib.contextmanager
 def detecting(servers, timeout_ms=SHORT_TIMEOUT_MS):
     """Gives `servers` a short node timeout, in which they may also suspect each other. Afterwards they have the long one and do not."""
@@ -408,11 +426,6 @@ def detecting(servers, timeout_ms=SHORT_TIMEOUT_MS):
         return any(re.search(rf"^({names}) \S+ \S*\bfail\b", server("CLUSTER", "NODES"), re.M) for server in servers)
 
     def calm():
-        # Voters measure their old grants by the current node timeout, and grant a successor nothing while those last. So a
-        # successor must have outlived its first lease before the timeout grows.
-        if any(lease_ms(server) != math.inf for server in servers):
-            time.sleep(timeout_ms / 1000)
-            until(lambda: all(lease_ms(server) > 0 for server in servers), "leases to be renewed")
         set_node_timeout(servers, LONG_TIMEOUT_MS)
         until(lambda: suspicious() or all(lease_ms(server) > timeout_ms for server in servers), "long leases")
         if not suspicious():
@@ -487,6 +500,7 @@ class Fleet:
         until(lambda: replica.replication().get("master_link_status") == "up", "the replica to be in step")
         announce(replica, everybody)
         until_agree(everybody, "all to know the replica")
+        until_granted(replica, primary)
 
     def close(self):
         for server in self.servers:

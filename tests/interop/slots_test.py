@@ -225,6 +225,8 @@ class SlotsTest(case.Case):
         heir("CLUSTER", "REPLICATE", voters[2].id)
         until_agree(everybody, "all to know the replica")
         sleeper, slots = voters[2], voters[2].nodes()[voters[2].id]["slots"]
+        servers.until_granted(heir, sleeper)
+        servers.shorten_lease(sleeper, [heir])
         sleeper.pause()
         awake = [voters[0], voters[1], heir]
         with detecting(awake):

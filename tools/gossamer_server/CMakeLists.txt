@@ -29,6 +29,7 @@ add_library(gossamer_server_tool STATIC
   config_rewrite.cc config_rewrite.h
   crash_report.cc crash_report.h
   cycle_clock.h
+  data_check_host.cc data_check_host.h
   data_directives.cc data_directives.h
   data_facts.h
   data_host.cc data_host.h

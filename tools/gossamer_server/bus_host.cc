@@ -1,7 +1,6 @@
 #include "tools/gossamer_server/bus_host.h"
 
 #include <algorithm>
-#include <chrono>
 #include <deque>
 #include <filesystem>
 #include <optional>
@@ -66,6 +65,8 @@ struct BusHost::Impl {
     log->SetRole(state().i_am_primary() ? 'M' : 'S');
     state_log.Note(state(), now.mono, log);
     PublishRouting();
+    const DataCheckState check{state().data_check.has_value(), node->node().copy_source()};
+    if (std::exchange(published_check, check) != check) data->SetDataCheck(check);
     data->Commit();
     Rearm();
   }
@@ -106,20 +107,15 @@ struct BusHost::Impl {
     const Instant due = node->node().NextDeadline();
     if (due == armed) return;
     armed = due;
+    TickAt(due);
+  }
+
+  void TickAt(Instant due) {
     timer.expires_after(TimeUntil(due));
     timer.async_wait([this](const std::error_code& error) {
       if (error || stopped) return;
       armed = kNever;
-      if (Silent()) return WaitInSilence();
-      Turn([this](Now now) { node->Tick(now, &effects); });
-    });
-  }
-
-  void WaitInSilence() {
-    timer.expires_after(std::chrono::milliseconds(50));
-    timer.async_wait([this](const std::error_code& error) {
-      if (error || stopped) return;
-      if (Silent()) return WaitInSilence();
+      if (Silent()) return TickAt(MonotonicNow() + Millis(50));
       Turn([this](Now now) { node->Tick(now, &effects); });
     });
   }
@@ -437,6 +433,7 @@ struct BusHost::Impl {
   // What the data side was told last of where keys belong.
   uint64_t routed_version = 0;
   Instant told_lease_end = kNever;
+  std::optional<DataCheckState> published_check;
   bool routed_ok = false;
   bool no_failover = false;  // the node was told that it has no data
   StallWatch stall;
@@ -580,9 +577,15 @@ const ClusterNode& BusHost::node() const { return impl_->node->node(); }
 
 Endpoint BusHost::primary() const {
   const State& s = impl_->state();
-  const NodeKey primary = s.my_primary();
+  const NodeKey primary = s.i_am_replica() ? s.my_primary() : node().copy_source();
   const bool known = primary.valid() && s.peers.Contains(primary);
   return known ? s.peers.facts(primary).address.endpoint : Endpoint{};
+}
+
+bool BusHost::AcceptsReplica(const SyncRequest& request) {
+  if (node().accepts_replicas()) return true;
+  impl_->Turn([&](Now now) { impl_->node->OnSyncRequest(now, request, &impl_->effects); });
+  return false;
 }
 
 void BusHost::TakeOver() {

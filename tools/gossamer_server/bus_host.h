@@ -67,8 +67,11 @@ class BusHost {
   CommandReply Command(const ClusterCommand& command, const std::vector<SlotKeys>& keys);
   void Configure(const ClusterOptions& options);
   const ClusterNode& node() const;
-  // Returns where the clients' port of this node's primary is; an empty ip while nobody knows.
+  // Returns the client address of this node's primary, or of the replica whose data it is to copy;
+  // an empty ip while that is unknown.
   Endpoint primary() const;
+  // Returns ClusterNode::accepts_replicas(), and reports a refused request to the node.
+  bool AcceptsReplica(const SyncRequest& request);
   // Runs CLUSTER FAILOVER FORCE, which a primary asks of its replica before it shuts down.
   void TakeOver();
   // Sends messages of clients to the subscribers of other nodes, or of this shard's.

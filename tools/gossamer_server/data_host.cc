@@ -94,7 +94,7 @@ DataHost::DataHost(ServerConfig* config, BusHost* bus, asio::io_context* io, Log
                      [this] {
                        if (busy_since_us_ != kNever.us) busy_since_us_ = SampleClocks().mono.us;
                      },
-                     &migrations_, &outbound_});
+                     &migrations_, &outbound_, &data_check_});
   next_cron_ = next_second_ = data_.now.mono;
   if (config_.cluster_enabled) {
     // Until the cluster member says where keys belong they belong nowhere.
@@ -170,6 +170,7 @@ void DataHost::Loop() {
   clients_.CloseAll();
   append_only_.End();
   commands_.shutdown().Save(data_);
+  data_check_.OnShutdown();
   stopped_ = true;
 }
 
@@ -206,6 +207,7 @@ Instant DataHost::Work() {
   if (!outbound_.backlogged()) clients_.ResumePublishers();
   const bool delivering = inbound_.DeliverSome(&data_, &commands_);
   primary_.ResumeAfterDisk();
+  data_check_.Step();
   const bool feeding = feeds_.Step();
   commands_.StepHandover(&data_);
   const bool saving = saver_.Step() || append_only_.Step();
@@ -228,12 +230,16 @@ std::optional<Instant> DataHost::LoadSome() {
   if (more.ok() && *more) return data_.now.mono;
   const absl::Status ended = more.ok() ? EndLoading() : more.status();
   loader_ = nullptr;
+  // The cluster member starts with them.
+  PublishFacts();
   asio::post(*io_, [this, ended] { loaded_(ended); });
   return std::nullopt;
 }
 
 absl::Status DataHost::EndLoading() {
   if (loader_->dump() != nullptr) GoOnFromDump(*loader_->dump(), RandomHex40(), &data_);
+  if (loader_->position()) ContinueOffset(*loader_->position(), RandomHex40(), &data_);
+  data_check_.OnLoaded(loader_->position());
   // What ran in the last process counts no more.
   data_.stats = {};
   std::fill(data_.stats_by_command.begin(), data_.stats_by_command.end(), CommandStats());
@@ -243,9 +249,7 @@ absl::Status DataHost::EndLoading() {
 void DataHost::Open() {
   loop_.Post([this] {
     data_.loading = false;
-    if (const uint64_t keys = DropForeignSlots(&data_); keys != 0) {
-      log_.Notice("Deleted " + std::to_string(keys) + " keys of slots that belong to other nodes");
-    }
+    if (HasOnlyForeignKeys(data_)) primary_.Follow(/*full_sync=*/true);
     if (!config_.replica_of.empty()) commands_.FollowConfigured(&data_);
     // What has expired since the files were written begins to go before a client can count it.
     Cron();
@@ -320,7 +324,11 @@ void DataHost::PublishFacts() {
   const auto tell = [](auto* fact, auto value) { fact->store(value, std::memory_order_relaxed); };
   // An offset in another shard's stream, or that of a replica which cannot be elected, must not
   // rank it before its siblings.
-  tell(&offset_, primary_.foreign() || !data_.electable() ? int64_t{0} : data_.log.end());
+  const int64_t offset = primary_.foreign() || !data_.electable() ? 0 : data_.log.end();
+  tell(&offset_, data_.unchecked_position ? data_.unchecked_position->offset : offset);
+  tell(&has_functions_, data_.scripting.libraries.function_count() != 0);
+  tell(&loaded_data_, data_check_.loaded());
+  tell(&copying_, data_check_.copying());
   tell(&has_keys_, data_.keys.size() != 0);
   tell(&linked_, primary_.up());
   tell(&fresh_us_, primary_.fresh().us);
@@ -333,6 +341,9 @@ DataFacts DataHost::Facts() const {
   DataFacts facts;
   facts.repl_offset = read(offset_);
   facts.has_keys = read(has_keys_);
+  facts.has_functions = read(has_functions_);
+  facts.loaded = read(loaded_data_);
+  facts.copying = read(copying_);
   facts.link_up = read(linked_);
   facts.data_fresh = {read(fresh_us_)};
   facts.writes_paused = read(paused_);
@@ -364,8 +375,15 @@ void DataHost::ServeUntil(Instant lease_end) {
   asked_.emplace_back([this, lease_end] { data_.lease_end = lease_end; });
 }
 
+void DataHost::SetDataCheck(const DataCheckState& state) {
+  asked_.emplace_back([this, state] { data_check_.Update(state); });
+}
+
 void DataHost::Follow(bool full_sync) {
-  asked_.emplace_back([this, full_sync] { primary_.Follow(full_sync); });
+  asked_.emplace_back([this, full_sync] {
+    data_check_.OnDemotion();
+    primary_.Follow(full_sync);
+  });
 }
 
 void DataHost::StopFollowing() {

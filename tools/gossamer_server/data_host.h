@@ -25,6 +25,7 @@
 #include "core/storage/start_loader.h"
 #include "tools/gossamer_server/bus_host.h"
 #include "tools/gossamer_server/client_port.h"
+#include "tools/gossamer_server/data_check_host.h"
 #include "tools/gossamer_server/data_lock.h"
 #include "tools/gossamer_server/data_side.h"
 #include "tools/gossamer_server/dump_saver.h"
@@ -70,6 +71,7 @@ class DataHost final : public DataSide {
   Instant busy_since() const override { return {busy_since_us_.load(std::memory_order_relaxed)}; }
   void Route(std::shared_ptr<const Routing> routing) override;
   void ServeUntil(Instant lease_end) override;
+  void SetDataCheck(const DataCheckState& state) override;
   void Follow(bool full_sync) override;
   void StopFollowing() override;
   void Promote() override;
@@ -118,6 +120,7 @@ class DataHost final : public DataSide {
   ReplicaFeeds feeds_;
   ReceivedSnapshot received_{config_, &data_, &saver_, &append_only_, &loop_, &log_};
   PrimaryLink primary_;
+  DataCheckHost data_check_{config_, &data_, &primary_, bus_, io_, &log_};
   MigrationHost migrations_{config_, &data_, &commands_, &clients_, &names_, &loop_, &log_};
   OutboundMessages outbound_{bus_, io_, &loop_};
   InboundMessages inbound_{&loop_, &log_};
@@ -135,6 +138,9 @@ class DataHost final : public DataSide {
   // What the bus is told.
   std::atomic<int64_t> offset_{0};
   std::atomic<bool> has_keys_{false};
+  std::atomic<bool> has_functions_{false};
+  std::atomic<LoadedData> loaded_data_{LoadedData::kLatest};
+  std::atomic<bool> copying_{false};
   std::atomic<bool> linked_{false};
   std::atomic<bool> paused_{false};
   std::atomic<bool> complete_{true};

@@ -17,6 +17,14 @@
 
 namespace gossamer::server {
 
+// How far a restarted primary is with comparing its data with those of its replicas.
+struct DataCheckState {
+  bool running = false;
+  NodeKey copy_source;  // ClusterNode::copy_source()
+
+  friend bool operator==(const DataCheckState&, const DataCheckState&) = default;
+};
+
 class DataSide {
  public:
   virtual ~DataSide() = default;
@@ -30,6 +38,7 @@ class DataSide {
 
   virtual void Route(std::shared_ptr<const Routing> routing) = 0;
   virtual void ServeUntil(Instant lease_end) = 0;
+  virtual void SetDataCheck(const DataCheckState& state) = 0;
   // Follows the primary. With `full_sync` the data at hand are of no use.
   virtual void Follow(bool full_sync) = 0;
   virtual void StopFollowing() = 0;

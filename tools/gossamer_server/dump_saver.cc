@@ -38,6 +38,23 @@ void DumpSaver::Begin() {
   log_.Notice("Background saving started");
 }
 
+void DumpSaver::SaveSeparately() {
+  if (running() || data_.snapshot_under_way || data_.now.mono < separate_not_before_) return;
+  const std::string path = DumpPath(config_) + ".newer-" + std::to_string(data_.now.wall.ms());
+  const auto on_done =
+      [this, path, saved = std::pair(data_.data_sets, data_.log.end())](const std::string& error) {
+        if (error.empty()) separate_ = saved;
+        separate_not_before_ = data_.now.mono + kAfterFailure;
+        log_.Warning("The primary restarted without writes that this replica has. " +
+                     (error.empty() ? "The replica's data are saved in " + path
+                                    : "No full sync until the replica's data are saved: " + error));
+        dump_ = nullptr;
+      };
+  began_ = data_.now.mono;
+  dump_ = std::make_unique<BackgroundDump>(path, config_.rdb_incremental_sync,
+                                           DumpOptions(config_, data_), &data_, &loop_, on_done);
+}
+
 bool DumpSaver::Step() {
   if (std::exchange(flushed_, false) && data_.complete) {
     // Nobody is to wait for keys that came behind the flush.

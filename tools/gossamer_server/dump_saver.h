@@ -5,8 +5,11 @@
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_DUMP_SAVER_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_DUMP_SAVER_H_
 
+#include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
+#include <utility>
 
 #include "core/commands/data_state.h"
 #include "core/persistence/snapshot.h"
@@ -27,6 +30,11 @@ class DumpSaver {
 
   // Begins a save in the background. REQUIRES: data->snapshot_under_way is false.
   void Begin();
+  // Begins to save the data to a new file beside the RDB file, which nothing overwrites or loads.
+  // Does nothing while another snapshot is made, and for a while after a failure.
+  void SaveSeparately();
+  // True when SaveSeparately has the data of now.
+  bool saved_separately() const { return separate_ == std::pair(data_.data_sets, data_.log.end()); }
   // When the dump under way began; kNever without one.
   Instant began() const { return running() ? began_ : kNever; }
   bool running() const { return dump_ != nullptr; }
@@ -67,6 +75,8 @@ class DumpSaver {
   uint64_t changes_at_cut_ = 0;
   Instant began_;
   Instant failed_at_;
+  std::optional<std::pair<uint64_t, int64_t>> separate_;  // data set and offset of that file
+  Instant separate_not_before_;
 };
 
 }  // namespace gossamer::server

@@ -340,6 +340,7 @@ void HostCommands::RunReplication(Call& call) {
     config_.replica_of.clear();
     FollowConfigured(&call.data);
   }
+  if (parts_.data_check->RefuseSync(call, parts_.feeds->SavesNewerData(call.session.id))) return;
   parts_.feeds->OnSync(call, !call.data.replica || (parts_.primary->up() && call.data.complete));
 }
 

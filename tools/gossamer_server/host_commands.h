@@ -19,6 +19,7 @@
 #include "tools/gossamer_server/background_thread.h"
 #include "tools/gossamer_server/bus_host.h"
 #include "tools/gossamer_server/client_port.h"
+#include "tools/gossamer_server/data_check_host.h"
 #include "tools/gossamer_server/dump_saver.h"
 #include "tools/gossamer_server/handover.h"
 #include "tools/gossamer_server/log.h"
@@ -53,6 +54,7 @@ class HostCommands final : public CommandHost {
     std::function<void()> note_progress;  // tells the bus that clients are served
     MigrationHost* migrations = nullptr;
     OutboundMessages* messages = nullptr;
+    DataCheckHost* data_check = nullptr;
   };
   // To be called before any command runs.
   void Connect(Parts parts) { parts_ = std::move(parts); }

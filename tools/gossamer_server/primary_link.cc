@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/status/status.h"
+#include "core/base/strings.h"
 #include "core/commands/data_orders.h"
 #include "tools/gossamer_server/random_id.h"
 
@@ -48,7 +49,13 @@ void PrimaryLink::Follow(bool full_sync) {
   Tick();
 }
 
+void PrimaryLink::CopyFromReplica() {
+  copies_ = true;
+  Follow(/*full_sync=*/true);
+}
+
 void PrimaryLink::Stop() {
+  copies_ = false;
   following_ = false;
   full_sync_ = false;
   hand_over_ = false;
@@ -106,7 +113,15 @@ void PrimaryLink::Connect() {
   if (!full_sync_ && data_.complete && data_.log.active()) {
     options.position = {data_.log.id_to_follow(), data_.log.end()};
   }
+  if (config_.cluster_enabled) options.capability = Capability();
   session_.emplace(options);
+}
+
+std::string_view PrimaryLink::Capability() const {
+  if (copies_) return kCopiesReplica;
+  const bool has_data = data_.keys.size() != 0 || data_.scripting.libraries.function_count() != 0;
+  const bool checks = config_.cluster.data_check_timeout.us > 0;
+  return checks && has_data && !received_.old_data_saved() ? kSavesNewerData : "";
 }
 
 void PrimaryLink::OnReady(Readiness ready) {
@@ -175,12 +190,13 @@ void PrimaryLink::Take(std::string_view bytes) {
   }
   if (!taken.ok()) {
     refused_ = taken.code() == absl::StatusCode::kFailedPrecondition;
+    if (refused_ && ToStd(taken.message()).ends_with(kNewerDataError)) received_.SaveOldData();
     return Lost(std::string(taken.message()));
   }
   data_.primary.state = up() ? "connected" : loading() ? "sync" : "handshake";
   if (!was_loading && loading()) {
     log_.Notice("PRIMARY <-> REPLICA sync: a dump arrives");
-    if (config_.sync_load == SyncLoad::kFlushBeforeLoad) DropData();
+    if (config_.sync_load == SyncLoad::kFlushBeforeLoad && !copies_) DropData();
   }
   if (!was_up && up()) {
     full_sync_ = false;

@@ -41,6 +41,8 @@ class PrimaryLink final : public Watched {
 
   // Follows the primary that Resolve finds. With `full_sync` the data at hand are of no use.
   void Follow(bool full_sync);
+  // The same for a restarted primary, to which Resolve gives one of its replicas. Lasts until Stop.
+  void CopyFromReplica();
   // The next one to be followed is a replica of this node, and is asked to take over.
   void AskToTakeOver() {
     hand_over_ = true;
@@ -73,6 +75,8 @@ class PrimaryLink final : public Watched {
 
  private:
   void Connect();
+  // Returns what a cluster node adds to REPLCONF capa; it may be empty.
+  std::string_view Capability() const;
   void Greet(Readiness ready);
   void Read();
   // Runs bytes of the primary.
@@ -95,6 +99,7 @@ class PrimaryLink final : public Watched {
   std::function<void()> take_over_;
   bool following_ = false;
   bool full_sync_ = false;
+  bool copies_ = false;
   bool hand_over_ = false;
   bool refused_ = false;
   bool waits_for_disk_ = false;

@@ -36,6 +36,9 @@ class ReceivedSnapshot final : public ReplicationSink {
   void PassTo(ReplicationSink* sink);
   // Says that the link must not be read until the disk has caught up. The loop is woken then.
   bool waits_for_disk() const { return writer_ != nullptr && writer_->full(); }
+  // For the data that a snapshot would replace: see DumpSaver::SaveSeparately.
+  void SaveOldData() { saver_.SaveSeparately(); }
+  bool old_data_saved() const { return saver_.saved_separately(); }
 
   absl::Status OnDumpBegin(const ReplicationPosition& position) override;
   absl::Status OnDump(std::string_view bytes) override;

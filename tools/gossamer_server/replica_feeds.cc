@@ -14,6 +14,7 @@
 #include "core/commands/data_orders.h"
 #include "core/commands/expiry_options.h"
 #include "core/commands/numbers.h"
+#include "core/replication/replica_session.h"
 #include "tools/gossamer_server/atomic_file.h"
 #include "tools/gossamer_server/random_id.h"
 #include "tools/gossamer_server/server_clock.h"
@@ -72,6 +73,8 @@ void ReplicaFeeds::OnReplconf(Call& call) {
       feed.port = static_cast<uint16_t>(number);
     } else if (IsWord(option, "capa")) {
       feed.takes_mark = feed.takes_mark || IsWord(value, "eof");
+      feed.saves_newer_data = feed.saves_newer_data || IsWord(value, kSavesNewerData);
+      feed.copies = feed.copies || IsWord(value, kCopiesReplica);
     } else if (IsWord(option, "rdb-only")) {
       feed.dump_only = number != 0;
     } else if (IsWord(option, "ack")) {
@@ -108,11 +111,10 @@ void ReplicaFeeds::OnSync(Call& call, bool linked) {
     log_.Notice("Replica " + call.session.address + " names an offset that is no number");
     return call.reply.Error(kNotInteger);
   }
-  if (!linked) {
+  Feed& feed = feeds_[call.session.id];
+  if (!linked && !(feed.copies && data_.electable())) {
     return call.reply.Error("NOMASTERLINK Can't SYNC while not connected with my master");
   }
-  const uint64_t id = call.session.id;
-  Feed& feed = feeds_[id];
   feed.wants_history = call.words.size() > 1;
   call.session.replica = true;
   feed.acknowledged_at = feed.within_limit_at = feed.progress_at = data_.now.mono;
@@ -164,6 +166,8 @@ std::optional<bool> ReplicaFeeds::IsDumpDue() const {
     if (feed.stage != Stage::kWaits) continue;
     // A file serves whoever comes.
     if (NeedsFile(feed)) return true;
+    // A shard is down while its primary waits.
+    if (feed.copies) return false;
     first = std::min(first, feed.asked_at);
     ++waiting;
   }

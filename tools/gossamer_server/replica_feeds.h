@@ -35,6 +35,10 @@ class ReplicaFeeds {
   void OnReplconf(Call& call);
   // PSYNC and SYNC. `linked`: this node is a primary, or in step with its own.
   void OnSync(Call& call, bool linked);
+  // True when the client with that id has announced kSavesNewerData.
+  bool SavesNewerData(uint64_t id) const {
+    return feeds_.contains(id) && feeds_.at(id).saves_newer_data;
+  }
 
   // Sends what there is. Returns whether there is more to do at once.
   bool Step();
@@ -67,6 +71,8 @@ class ReplicaFeeds {
     uint32_t version = 0;
     bool takes_mark = false;     // a dump that ends in a mark, not one whose length is known
     bool wants_history = false;  // it said PSYNC, not SYNC
+    bool saves_newer_data = false;
+    bool copies = false;  // kCopiesReplica
     bool dump_only = false;
     bool without_keys = false;  // rdb-filter-only
     bool with_functions = true;

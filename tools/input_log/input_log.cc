@@ -16,7 +16,8 @@ namespace {
 
 bool operator==(const DataFacts& a, const DataFacts& b) {
   return a.repl_offset == b.repl_offset && a.link_up == b.link_up && a.data_fresh == b.data_fresh &&
-         a.has_keys == b.has_keys && a.writes_paused == b.writes_paused;
+         a.has_keys == b.has_keys && a.writes_paused == b.writes_paused &&
+         a.has_functions == b.has_functions && a.loaded == b.loaded && a.copying == b.copying;
 }
 
 proto::InputLogHeader HeaderOf(const RecordedNode::Start& start, uint64_t salt, Now now) {
@@ -287,7 +288,19 @@ void RecordedNode::OnData(const DataFacts& facts) {
   out->set_data_fresh_us(facts.data_fresh.us);
   out->set_has_keys(facts.has_keys);
   out->set_writes_paused(facts.writes_paused);
+  out->set_has_functions(facts.has_functions);
+  out->set_loaded(static_cast<uint32_t>(facts.loaded));
+  out->set_copying(facts.copying);
   log_->Write(*input);
+}
+
+void RecordedNode::OnSyncRequest(Now now, const SyncRequest& request, Effects* out) {
+  proto::Input* input = Begin(proto::Input::SYNC_REQUEST, now);
+  node_->OnSyncRequest(request);
+  if (input == nullptr) return;
+  input->set_number(static_cast<uint64_t>(request.offset));
+  input->set_code(request.older_stream ? 1 : 0);
+  Finish(*out);
 }
 
 void RecordedNode::OnConfig(Now now, const ClusterOptions& options, Effects* out) {

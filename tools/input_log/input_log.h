@@ -101,6 +101,7 @@ class RecordedNode {
   void OnLinkDown(Now now, LinkId link, LinkError error, Effects* out);
   void OnQueue(Now now, LinkId link, uint64_t bytes, Effects* out);
   void OnData(const DataFacts& facts);
+  void OnSyncRequest(Now now, const SyncRequest& request, Effects* out);
   void OnConfig(Now now, const ClusterOptions& options, Effects* out);
   void OnPersisted(Now now, Ticket ticket, PersistResult result, Effects* out);
   CommandReply OnCommand(Now now, const ClusterCommand& command, const std::vector<SlotKeys>& keys,

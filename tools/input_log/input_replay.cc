@@ -44,6 +44,12 @@ std::vector<SlotKeys> KeysOf(const proto::Input& in) {
   return keys;
 }
 
+DataFacts FactsOf(const proto::InputFacts& in) {
+  const auto loaded = std::min(in.loaded(), static_cast<uint32_t>(LoadedData::kUnreplicated));
+  return {in.repl_offset(),   in.link_up(),       Instant{in.data_fresh_us()},     in.has_keys(),
+          in.writes_paused(), in.has_functions(), static_cast<LoadedData>(loaded), in.copying()};
+}
+
 // Says whether a host can have had these times after `before`; no sum of such ones overflows.
 bool ArePossible(int64_t mono_us, int64_t wall_us, Instant before) {
   constexpr int64_t kMostUs = int64_t{1} << 56;
@@ -162,9 +168,10 @@ class Replay {
       case proto::Input::QUEUE:
         return node_->OnQueue(now, link, in.number(), &effects_);
       case proto::Input::DATA:
-        return node_->OnData({in.facts().repl_offset(), in.facts().link_up(),
-                              Instant{in.facts().data_fresh_us()}, in.facts().has_keys(),
-                              in.facts().writes_paused()});
+        return node_->OnData(FactsOf(in.facts()));
+      case proto::Input::SYNC_REQUEST:
+        return node_->OnSyncRequest(now, {static_cast<int64_t>(in.number()), in.code() != 0},
+                                    &effects_);
       case proto::Input::CONFIG: {
         const auto options = ReadOptions(in.options());
         if (options.ok()) node_->OnConfig(now, *options, &effects_);

@@ -76,6 +76,15 @@ named("bool", "signals.granted", "Lease is granted", 8, nil, 0x02)
 named("bool", "signals.brief", "Brief gossip", 8, nil, 0x04)
 named("bool", "signals.alarm", "Sender's primary is silent", 8, nil, 0x08)
 named("bool", "signals.automatic", "Automatic failover", 8, nil, 0x10)
+named("bool", "signals.planned", "Planned failover", 8, nil, 0x20)
+named("bool", "signals.resuming", "Planned failover is given up", 8, nil, 0x40)
+named("bool", "signals.take_over", "Replica is to take over", 8, nil, 0x80)
+named("uint32", "lease_ms", "Length of a lease (ms)")
+named("uint8", "status", "Sender's status", base.HEX)
+named("bool", "status.elected", "Config epoch was won by election", 8, nil, 0x01)
+named("bool", "status.unconfirmed", "Voter may have been replaced", 8, nil, 0x02)
+named("bool", "status.empty", "Replica is empty", 8, nil, 0x04)
+named("bool", "status.unsynced", "Replica has no data of its primary", 8, nil, 0x08)
 named("uint8", "signals.number", "Request for a lease, or what is left of one")
 
 named("none", "gossip", "Gossip")
@@ -387,10 +396,15 @@ local function header(tvb, tree)
   mflags:add(f["mflags.extensions"], tvb(2253, 1))
   if tvb(2255, 1):uint() == 0 then return end
   local signals = tree:add(f.signals, tvb(2255, 1))
-  for _, name in ipairs({ "granted", "brief", "alarm", "automatic" }) do
+  for _, name in ipairs({ "granted", "brief", "alarm", "automatic", "planned", "resuming", "take_over" }) do
     signals:add(f["signals." .. name], tvb(2255, 1))
   end
   signals:add(f["signals.number"], tvb(2254, 1))
+  tree:add(f.lease_ms, tvb(2228, 4))
+  local status = tree:add(f.status, tvb(2232, 1))
+  for _, name in ipairs({ "elected", "unconfirmed", "empty", "unsynced" }) do
+    status:add(f["status." .. name], tvb(2232, 1))
+  end
 end
 
 local shown = 0 -- messages of the frame at hand

@@ -8,12 +8,16 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "core/cluster/state/state.h"
 
 namespace gossamer {
+
+// The error of SYNCSLOTS TAKE while the voters are being asked. The caller tries again.
+inline constexpr std::string_view kEpochRequested = "A quorum has yet to confirm the epoch";
 
 // A reply as a tree. An error has its code, but not the '-' of RESP.
 struct CommandReply {

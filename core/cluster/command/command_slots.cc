@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "core/cluster/command/command_table.h"
+#include "core/cluster/protocol/epoch_request.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/roles.h"
 #include "core/cluster/protocol/slot_ownership.h"
@@ -193,7 +194,7 @@ void AssignToNode(CommandCall& call, const SetSlot& set) {
   const bool ours_now = set.node == s.myself || set.node == s.my_primary();
   if (ours_now && s.slots.importing().erase(set.slot) > 0 && set.node == s.myself) {
     // Only a claim with a new epoch makes the others take the slot from its old owner.
-    if (!s.rules.bugs.Has(Bug::kImportWithoutEpoch)) BumpConfigEpoch(t);
+    if (!s.rules.bugs.Has(Bug::kImportWithoutEpoch)) ClaimImportedSlots(t, one, owner);
     t.Todo(todo::kBroadcastPong);
   }
 }
@@ -273,6 +274,10 @@ CommandReply TakeSlotsCommand(CommandCall& call) {
   foreign -= s.peers.facts(source).slots->set();
   if (!foreign.empty()) return CommandReply::Error("Slots are no longer owned by source node");
   if (!s.i_am_primary()) return CommandReply::Error("A replica takes no slots");
+  if (!MayTakeEpoch(call.t)) {
+    RequestEpoch(call.t);
+    return CommandReply::Error(std::string(kEpochRequested));
+  }
   if (!TakeNextEpoch(call.t)) return CommandReply::Error("No epoch is left");
   GiveSlots(call.t, slots, s.myself);
   call.t.Todo(todo::kBroadcastPong);

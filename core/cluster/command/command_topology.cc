@@ -4,6 +4,7 @@
 
 #include "core/cluster/command/command_table.h"
 #include "core/cluster/protocol/epochs.h"
+#include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/manual_failover.h"
 #include "core/cluster/protocol/membership.h"
 #include "core/cluster/protocol/roles.h"
@@ -30,6 +31,7 @@ void ReplicateNoOne(Turn& t) {
   CloseOpenSlots(t);
   ResetManualFailover(t);
   s.election.Drop();
+  DropLease(t);
   t.out->Add(Replicate{kNoKey, true});
   t.out->Add(FlushData{});
   t.Todo(todo::kSaveFsync | todo::kUpdateState | todo::kBroadcastPong);

@@ -34,6 +34,7 @@ class Explainer {
     Line("This node is ", name_(s_.myself), ", ", Role(s_.myself), ".");
     ClusterState();
     if (s_.i_am_primary()) Lease();
+    if (s_.data_check) DataCheckStage();
     if (s_.i_am_replica()) Line("  ", Failover());
     std::vector<NodeKey> missed;
     for (const NodeKey node : peers_.order()) {
@@ -48,6 +49,7 @@ class Explainer {
   const std::string& Peer(NodeKey node) {
     Line(name_(node), " is ", Role(node), ".");
     Silence(node);
+    LastGrant(node);
     if (!peers_.Has(node, flag::kFail)) {
       Reports(node);
       return text_;
@@ -104,13 +106,16 @@ class Explainer {
       Line("  Owners of slots that are FAIL: ", peers_.voters().failed_owners, ".");
     const bool covered =
         !s_.options.require_full_coverage || (s_.slots.assigned() == kSlots && !h.failed_owner);
-    if (!h.ok && covered && h.reachable >= s_.quorum() && HoldsLease(s_, now_)) {
+    if (!h.ok && covered && h.reachable >= s_.quorum() && HoldsLease(s_, now_) && !s_.data_check) {
       Line("  It has just started or left a minority, and listens for news before it serves.");
     }
   }
 
   void Lease() {
     const Leases& leases = s_.leases;
+    if (leases.epoch_request) Line("  It takes a new config epoch when a quorum has answered.");
+    if (leases.resumption)
+      Line("  It has given up a failover, and asks whether its replica has won.");
     if (!leases.needed) return;
     if (now_ < leases.begin) {
       Line("  It waits for the lease of its predecessor to end, at most ",
@@ -120,6 +125,17 @@ class Explainer {
     } else {
       Line("  It has no lease: neither its whole shard nor a quorum grants one.");
     }
+  }
+
+  void DataCheckStage() {
+    const DataCheck& check = *s_.data_check;
+    if (!check.chosen.valid()) {
+      return Line(
+          "  It has restarted, and waits to learn whether a replica has newer data, at most ",
+          SpanText(check.deadline - now_), " more.");
+    }
+    Line("  Its replica ", name_(check.chosen), " has newer data, ",
+         check.stage == DataCheck::Stage::kCopying ? "which it copies." : "and is to take over.");
   }
 
   std::string Failover() const {
@@ -136,6 +152,8 @@ class Explainer {
     }
     if (e.reason == CantFailover::kDataAge)
       return "No failover: its data are too old for cluster-replica-validity-factor.";
+    if (e.reason == CantFailover::kNewToPrimary)
+      return "No failover: its primary has never asked it for a lease, and may not know it.";
     if (!e.plan) return "No election is planned yet.";
     if (!e.request) {
       return absl::StrCat("It asks for votes in ", SpanText(e.plan->at - now_), "; before it come ",
@@ -157,6 +175,14 @@ class Explainer {
     const int64_t left_ms = std::max(asked, heard) + TimeoutOfMs(s_, node) - now_;
     Line("  It has owed an answer for ", SpanText(now_ - asked), ", and is suspected ",
          peers_.Has(node, flag::kPfail) ? "(PFAIL)" : "in " + SpanText(left_ms), ".");
+  }
+
+  void LastGrant(NodeKey node) {
+    const auto found = s_.leases.grants.find(peers_.facts(node).shard_id);
+    if (found == s_.leases.grants.end()) return;
+    const Grant& grant = found->second;
+    if (grant.holder != node || grant.until <= now_) return;
+    Line("  This node has granted it a lease for at most ", SpanText(grant.until - now_), " more.");
   }
 
   void Reports(NodeKey node) {

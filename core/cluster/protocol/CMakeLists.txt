@@ -1,8 +1,10 @@
 gossamer_layer(cluster_protocol
   SOURCES
     cron.cc
+    data_check.cc
     early_warning.cc
     election.cc
+    epoch_request.cc
     epochs.cc
     extensions.cc
     failure_detector.cc
@@ -22,11 +24,14 @@ gossamer_layer(cluster_protocol
     roles.cc
     slot_ownership.cc
     start.cc
+    succession.cc
     survey.cc
   HEADERS
     cron.h
+    data_check.h
     early_warning.h
     election.h
+    epoch_request.h
     epochs.h
     extensions.h
     failure_detector.h
@@ -46,5 +51,6 @@ gossamer_layer(cluster_protocol
     roles.h
     slot_ownership.h
     start.h
+    succession.h
     survey.h
   DEPS gossamer::cluster_state gossamer::cluster_text)

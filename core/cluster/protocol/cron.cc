@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/cluster/protocol/data_check.h"
 #include "core/cluster/protocol/early_warning.h"
 #include "core/cluster/protocol/election.h"
 #include "core/cluster/protocol/failure_detector.h"
@@ -320,6 +321,7 @@ void RunCron(Turn& t) {
   RemindHeirs(t);
   RetryFails(t);
   CheckManualFailoverTimeout(t);
+  DataCheckStep(t);
   if (s.i_am_replica()) {
     WatchPrimary(t);
     ManualFailoverStep(t);

@@ -7,6 +7,7 @@
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/links.h"
+#include "core/cluster/protocol/succession.h"
 #include "core/cluster/protocol/survey.h"
 
 namespace gossamer {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "core/cluster/protocol/data_check.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/failure_detector.h"
 #include "core/cluster/protocol/grants.h"
@@ -14,6 +15,7 @@
 #include "core/cluster/protocol/parallel_elections.h"
 #include "core/cluster/protocol/roles.h"
 #include "core/cluster/protocol/slot_ownership.h"
+#include "core/cluster/protocol/succession.h"
 
 namespace gossamer {
 namespace {
@@ -57,6 +59,19 @@ bool DataTooOld(const Turn& t) {
   if (age_ms > s.timeout_ms()) age_ms -= s.timeout_ms();
   return age_ms > s.options.repl_ping_replica_period.ms() +
                       s.timeout_ms() * s.options.replica_validity_factor;
+}
+
+// A primary that does not know this replica may hold leases from the rest of its shard alone.
+bool NewToPrimary(const State& s) {
+  const NodeKey primary = s.my_primary();
+  return s.leases.new_to_primary && s.peers.KnowsLeases(primary) && s.peers.IsVoting(primary) &&
+         !s.peers.Refuses(primary);
+}
+
+// Why this replica may not be elected without an operator.
+CantFailover Unfitness(const Turn& t) {
+  if (DataTooOld(t)) return CantFailover::kDataAge;
+  return NewToPrimary(t.s) ? CantFailover::kNewToPrimary : CantFailover::kNone;
 }
 
 bool MayRun(Turn& t) {
@@ -147,7 +162,11 @@ MessageRef MakeRequest(Turn& t) {
   Message* request = t.s.tables->pool.Make(MessageType::kAuthRequest);
   FillHeader(t, &request->header);
   if (force) request->header.mflags[0] |= mflag::kForceAck;
-  if (t.s.leases.succession) request->header.mflags[signal_byte::kBits] |= signal_bit::kAutomatic;
+  if (t.s.leases.succession) {
+    request->header.mflags[signal_byte::kBits] |=
+        ManualReady(t.s) ? signal_bit::kPlanned : signal_bit::kAutomatic;
+    request->header.lease_ms = static_cast<uint32_t>(PrimaryLeaseMs(t.s));
+  }
   return t.s.tables->pool.Seal(request);
 }
 
@@ -155,9 +174,8 @@ MessageRef MakeVote(Turn& t, NodeKey candidate, const Header& request) {
   Message* vote = t.s.tables->pool.Make(MessageType::kAuthAck);
   FillHeader(t, &vote->header);
   vote->header.current_epoch = request.current_epoch;
-  if (t.s.rules.leases && request.Signals(signal_bit::kAutomatic)) {
-    vote->header.mflags[signal_byte::kNumber] =
-        VoteAgainst(t, t.s.peers.facts(candidate).replicaof);
+  if (t.s.rules.leases && request.Signals(signal_bit::kAutomatic | signal_bit::kPlanned)) {
+    VoteAgainst(t, t.s.peers.facts(candidate).replicaof, request, &vote->header);
   }
   return t.s.tables->pool.Seal(vote);
 }
@@ -177,6 +195,7 @@ void RequestVotes(Turn& t) {
   State& s = t.s;
   if (s.current_epoch.value == UINT64_MAX) return;
   s.current_epoch = NextElectionEpoch(t);
+  s.leases.epoch_changed = t.ms;
   t.Event({.type = EventType::kCurrentEpochChanged, .epoch = s.current_epoch});
   Election& e = s.election;
   e.epoch = s.current_epoch;
@@ -186,7 +205,9 @@ void RequestVotes(Turn& t) {
     e.voters.clear();
   }
   s.leases.succession.reset();
-  if (s.rules.leases && !ManualReady(s)) s.leases.succession.emplace().predecessor = s.my_primary();
+  if (s.rules.leases && !s.manual_failover.forced) {
+    s.leases.succession.emplace().predecessor = s.my_primary();
+  }
   t.Event({.type = EventType::kElectionStarted,
            .subject = s.my_primary(),
            .epoch = e.epoch,
@@ -234,7 +255,8 @@ std::optional<VoteRefusal> NotEntitled(const State& s, NodeKey candidate, const 
   const NodeKey primary = s.peers.facts(candidate).replicaof;
   if (s.peers.IsPrimary(candidate) || !primary.valid()) return VoteRefusal::kNotReplica;
   const bool force = (header.mflags[0] & mflag::kForceAck) != 0;
-  if (!s.peers.Has(primary, flag::kFail) && !force) return VoteRefusal::kPrimaryUp;
+  if (!s.peers.Has(primary, flag::kFail) && !force && !AsksToTakeOver(s, candidate))
+    return VoteRefusal::kPrimaryUp;
   return std::nullopt;
 }
 
@@ -363,6 +385,8 @@ void NoteReportedClaim(Turn& t, NodeKey claimant, Epoch epoch) {
 void ElectionStep(Turn& t) {
   State& s = t.s;
   Election& e = s.election;
+  // A process that was stopped may find votes from before its primary resumed.
+  if (s.rules.leases) CheckManualFailoverTimeout(t);
   if (!MayRun(t)) {
     if (e.request) e.request->retry_at = kLongAgo;
     Cant(t, CantFailover::kNone);
@@ -370,10 +394,7 @@ void ElectionStep(Turn& t) {
   }
   const bool manual = ManualReady(s);
   if (!manual && LeaveReplacedPrimary(t)) return;
-  if (!manual && DataTooOld(t)) {
-    Cant(t, CantFailover::kDataAge);
-    return;
-  }
+  if (!manual && Unfitness(t) != CantFailover::kNone) return Cant(t, Unfitness(t));
   const int64_t timeout = AuthTimeoutMs(s);
   if (!e.plan || t.ms - e.plan->at > 2 * timeout) {
     Schedule(t);
@@ -496,7 +517,7 @@ void PromoteMyself(Turn& t, Epoch epoch) {
              .value = slots->count()});
   }
   ClearMyPrimaryFail(s);
-  BeginLease(t, s.leases.succession && s.election.request ? s.election.request->at : t.ms);
+  BeginLease(t);
   t.Event({.type = EventType::kPromoted,
            .subject = old,
            .epoch = s.peers.facts(s.myself).config_epoch});

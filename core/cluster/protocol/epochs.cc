@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/cluster/protocol/election.h"
+#include "core/cluster/protocol/epoch_request.h"
 #include "core/cluster/protocol/roles.h"
 
 namespace gossamer {
@@ -10,17 +11,27 @@ namespace {
 
 void SetCurrentEpoch(Turn& t, Epoch epoch) {
   t.s.current_epoch = epoch;
+  t.s.leases.epoch_changed = t.ms;
   t.Event({.type = EventType::kCurrentEpochChanged, .epoch = epoch});
 }
 
-// Says whether it is this node that takes a new epoch, of two primaries that have the same. Within
-// a shard that one gets the slots. DEVIATION: the releases always ask the names, so a primary that
-// was replaced before anybody heard of its last epoch may undo what its successor acknowledged.
+bool ClaimsMySlots(const State& s, const Header& header) {
+  SlotSet both = s.peers.facts(s.myself).slots->set();
+  both &= header.slots->set();
+  return !both.empty();
+}
+
+// Says whether it is this node that takes a new epoch, of two primaries that have the same. That
+// one gets the slots that both claim. DEVIATION: the releases always ask the names, so a primary
+// that was replaced before anybody heard of its last epoch may undo what its successor
+// acknowledged.
 bool EndsCollision(const State& s, NodeKey sender, const Header& header) {
-  const bool rivals = s.rules.leases && header.Signals(signal_bit::kLeases) &&
-                      s.SameShard(sender, s.myself) &&
-                      !s.rules.bugs.Has(Bug::kReplacedWinsCollision);
+  const bool guarded = s.rules.leases && header.Signals(signal_bit::kLeases) &&
+                       !s.rules.bugs.Has(Bug::kReplacedWinsCollision);
+  const bool rivals = guarded && s.SameShard(sender, s.myself);
   if (rivals && s.claim_ticket.value != 0) return false;
+  const bool one_was_elected = s.won_my_epoch() != header.HasStatus(status_bit::kElected);
+  if (guarded && one_was_elected && (rivals || ClaimsMySlots(s, header))) return s.won_my_epoch();
   const bool sender_serves = header.state == 0;
   if (rivals && s.health.ok != sender_serves) return s.health.ok;
   return s.peers.name(s.myself) < s.peers.name(sender);
@@ -63,12 +74,12 @@ Epoch MaxEpoch(const State& s) {
   return max;
 }
 
-bool BumpConfigEpoch(Turn& t) {
-  const Epoch max = MaxEpoch(t.s);
-  const Epoch mine = t.s.peers.facts(t.s.myself).config_epoch;
-  if (mine.value != 0 && mine == max) return false;
-  return TakeNextEpoch(t);
+bool HasHighestEpoch(const State& s) {
+  const Epoch mine = s.peers.facts(s.myself).config_epoch;
+  return mine.value != 0 && mine == MaxEpoch(s);
 }
+
+bool BumpConfigEpoch(Turn& t) { return !HasHighestEpoch(t.s) && TakeNextEpoch(t); }
 
 // DEVIATION: the releases take any epoch at once, so one damaged message lifts the whole cluster.
 // If another message says nearly the same soon after, it is no accident, and a node that went on
@@ -108,8 +119,19 @@ void ResolveCollision(Turn& t, NodeKey sender, const Header& header) {
   const Epoch mine = t.s.peers.facts(t.s.myself).config_epoch;
   if (header.config_epoch != mine || t.s.peers.facts(sender).config_epoch != mine) return;
   if (!EndsCollision(t.s, sender, header)) return;
-  if (t.s.rules.bugs.Has(Bug::kEpochsMayCollide) || !TakeNextEpoch(t)) return;
-  t.Event({.type = EventType::kEpochCollision, .subject = sender, .epoch = t.s.current_epoch});
+  // Voters grant neither of two members of a shard a lease until their collision has ended.
+  if (!t.s.leases.needed || t.s.SameShard(sender, t.s.myself) || MayTakeEpoch(t)) {
+    return EndCollision(t, sender);
+  }
+  RequestEpoch(t).collision = sender;
+}
+
+void EndCollision(Turn& t, NodeKey other) {
+  const State& s = t.s;
+  const Epoch mine = s.peers.facts(s.myself).config_epoch;
+  if (!s.peers.IsPrimary(other) || s.peers.facts(other).config_epoch != mine) return;
+  if (s.rules.bugs.Has(Bug::kEpochsMayCollide) || !TakeNextEpoch(t)) return;
+  t.Event({.type = EventType::kEpochCollision, .subject = other, .epoch = s.current_epoch});
 }
 
 }  // namespace gossamer

@@ -19,6 +19,7 @@ void SetConfigEpoch(Turn& t, NodeKey node, Epoch epoch);
 Epoch MaxEpoch(const State& s);
 // Takes currentEpoch + 1 as this node's config epoch. False when no epoch is left.
 bool TakeNextEpoch(Turn& t);
+bool HasHighestEpoch(const State& s);
 // Raises this node's config epoch above all others without asking anybody. False when it is the
 // highest already.
 bool BumpConfigEpoch(Turn& t);
@@ -31,6 +32,8 @@ bool AcceptEpoch(Turn& t, NodeKey sender, Epoch claim);
 // Gives this node a new config epoch if `sender` is a primary with the same one and a greater name.
 // An outdated header shows no collision.
 void ResolveCollision(Turn& t, NodeKey sender, const Header& header);
+// Takes a new config epoch if `other` is a primary with the same one.
+void EndCollision(Turn& t, NodeKey other);
 
 }  // namespace gossamer
 

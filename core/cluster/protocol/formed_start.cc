@@ -56,11 +56,13 @@ int64_t PongAgeMs(const FormedCluster& cluster, const FormedMember& member, int6
 void FillLeases(MonoMs now, Rng* rng, State* s) {
   const auto age_ms = static_cast<int64_t>(rng->Below(static_cast<uint64_t>(LeaseRenewalMs(*s))));
   s->peers.ForEachReplica(s->myself, [&](NodeKey replica) {
-    s->leases.grantors[replica.value] = {.asked = now - age_ms, .granted = now - age_ms};
+    s->leases.grantors[replica.value] = {
+        .asked = now - age_ms, .granted = now - age_ms, .confirmed = now - age_ms};
   });
   const NodeKey primary = s->my_primary();
   if (!primary.valid() || !s->peers.KnowsLeases(primary)) return;
-  s->leases.grants[s->peers.facts(primary).shard_id] = {.holder = primary, .at = now};
+  s->leases.grants[s->peers.facts(primary).shard_id] = {
+      .holder = primary, .at = now, .until = now + LeaseMs(*s)};
   s->peers.SetDataReceived(primary, now);
 }
 

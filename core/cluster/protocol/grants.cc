@@ -5,6 +5,7 @@
 #include "core/cluster/protocol/failure_detector.h"
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/slot_ownership.h"
+#include "core/cluster/protocol/succession.h"
 
 namespace gossamer {
 namespace {
@@ -27,11 +28,26 @@ bool IsReplaced(const State& s, NodeKey primary, const Header& ping) {
          NewerOwner(s, ping.slots->set(), ping.config_epoch).valid();
 }
 
+int64_t LeaseMsOf(const State& s, const Header& header) {
+  return header.lease_ms != 0 ? int64_t{header.lease_ms} : LeaseMs(s);
+}
+
+// The operator who shortens the timeout of dead nodes says that a refusal proves a death.
+bool IsProvenDead(const State& s, NodeKey node) { return TimeoutOfMs(s, node) < s.timeout_ms(); }
+
+MonoMs EndOf(const State& s, const Grant& grant) {
+  if (!grant.holder.valid() || !s.peers.Refuses(grant.holder)) return grant.until;
+  if (IsProvenDead(s, grant.holder)) return kLongAgo;
+  // A process that is gone cannot report that the timeout was lowered.
+  return std::min(grant.until, grant.at + LeaseMs(s));
+}
+
 // True while the holder of `grant` may serve slots that the sender of `ping` claims.
 bool StandsInTheWay(const Turn& t, const Grant& grant, const Header& ping) {
   const State& s = t.s;
-  if (!grant.holder.valid() || grant.holder == ping.sender) return false;
-  if (!s.peers.IsPrimary(grant.holder) || GrantLeftMs(t, grant.holder) == 0) return false;
+  if (grant.holder == ping.sender || t.ms >= EndOf(s, grant)) return false;
+  if (!grant.holder.valid()) return true;
+  if (!s.peers.IsPrimary(grant.holder)) return false;
   SlotSet both = s.peers.facts(grant.holder).slots->set();
   if (both.empty()) return true;
   both &= ping.slots->set();
@@ -44,41 +60,67 @@ bool GrantLease(Turn& t, NodeKey primary, const Header& ping) {
   State& s = t.s;
   if (!primary.valid() || s.peers.Has(primary, flag::kHandshake)) return false;
   if (VotedAgainst(t, primary) || IsReplaced(s, primary, ping)) return false;
+  if (IsProvisionalVoter(s) && !s.SameShard(primary, s.myself)) return false;
   // Only a peer that keeps changing its shard id gets here.
   if (s.leases.grants.size() > 2 * s.peers.size()) return false;
   Grant& grant = s.leases.grants[s.peers.facts(primary).shard_id];
   if (StandsInTheWay(t, grant, ping)) return false;
-  grant = {.holder = primary, .at = t.ms};
+  // A request for a shorter lease may be an old one that came late.
+  const MonoMs until = t.ms + LeaseMsOf(s, ping);
+  if (grant.holder != primary || until >= grant.until) {
+    grant = {.holder = primary, .at = t.ms, .until = until};
+  }
+  grant.alarmed = false;
+  if (primary == s.my_primary()) s.leases.new_to_primary = false;
   return true;
 }
 
-void DropOldGrants(Turn& t) {
-  std::erase_if(t.s.leases.grants,
-                [&t](const auto& grant) { return t.ms - grant.second.at > LeaseMs(t.s); });
+void ShortenGrant(Turn& t, NodeKey primary, const Header& answer) {
+  State& s = t.s;
+  if (answer.lease_ms == 0 || s.leases.grants.empty() || !s.peers.PingPending(primary)) return;
+  const auto found = s.leases.grants.find(s.peers.facts(primary).shard_id);
+  if (found == s.leases.grants.end()) return;
+  Grant& grant = found->second;
+  if (grant.holder != primary || s.peers.ping_sent_ms(primary) <= grant.at) return;
+  grant.until = std::min(grant.until, t.ms + answer.lease_ms);
 }
 
-int64_t GrantLeftMs(const Turn& t, NodeKey primary) {
+void DropOldGrants(Turn& t) {
+  std::erase_if(t.s.leases.grants, [&t](const auto& grant) { return t.ms > grant.second.until; });
+}
+
+int64_t GrantLeftMs(const Turn& t, NodeKey primary, int64_t length_ms) {
   const State& s = t.s;
   if (primary == s.myself) return LeaseMs(s);
-  // The operator who shortens this timeout says that a refusal proves a death.
-  if (TimeoutOfMs(s, primary) < s.timeout_ms()) return 0;
   // A replica heeds its primary's first lease only once it has won, so that it stands in the way of
   // no other grant.
   const MonoMs unasked = s.i_am_primary() ? s.leases.granted_unasked : kLongAgo;
   // A process cannot know what the one before it in its place has granted, unless the holder is
   // gone, too.
-  MonoMs granted = s.peers.Refuses(primary) ? kLongAgo : std::max(s.restarted, unasked);
+  MonoMs end = s.peers.Refuses(primary) ? kLongAgo : std::max(s.restarted, unasked) + length_ms;
   const auto grant = s.leases.grants.find(s.peers.facts(primary).shard_id);
   if (grant != s.leases.grants.end() && grant->second.holder == primary) {
-    granted = std::max(granted, grant->second.at);
+    end = std::max(end, EndOf(s, grant->second));
   }
-  return std::clamp<int64_t>(granted + LeaseMs(s) - t.ms, 0, LeaseMs(s));
+  return std::clamp<int64_t>(end - t.ms, 0, UINT32_MAX);
 }
 
-uint8_t VoteAgainst(Turn& t, NodeKey primary) {
+int64_t PrimaryLeaseMs(const State& s) {
+  return s.leases.primary_lease_ms != 0 ? s.leases.primary_lease_ms : LeaseMs(s);
+}
+
+void VoteAgainst(Turn& t, NodeKey primary, const Header& request, Header* vote) {
   t.s.peers.SetMoment(primary, Moment::kVoted, t.ms);
-  const int64_t lease_ms = LeaseMs(t.s);
-  return static_cast<uint8_t>((GrantLeftMs(t, primary) * UINT8_MAX + lease_ms - 1) / lease_ms);
+  const int64_t left_ms = GrantLeftMs(t, primary, LeaseMsOf(t.s, request));
+  // A candidate of release 402731e takes the number for a part of its own lease.
+  const int64_t whole_ms = std::max(left_ms, LeaseMs(t.s));
+  vote->lease_ms = static_cast<uint32_t>(whole_ms);
+  vote->mflags[signal_byte::kNumber] =
+      static_cast<uint8_t>((left_ms * UINT8_MAX + whole_ms - 1) / whole_ms);
+}
+
+void ForgetVoteAgainst(State& s, NodeKey node) {
+  if (s.rules.leases && !s.rules.revote_lock) s.peers.SetMoment(node, Moment::kVoted, kLongAgo);
 }
 
 bool VotedAgainst(const Turn& t, NodeKey primary) {
@@ -91,7 +133,7 @@ bool VotedAgainst(const Turn& t, NodeKey primary) {
 
 MonoMs GrantEndOfVote(const Turn& t, const Header& vote) {
   if (!vote.Signals(signal_bit::kLeases)) return t.ms;
-  return t.ms + (vote.signal_number() * LeaseMs(t.s) + UINT8_MAX - 1) / UINT8_MAX;
+  return t.ms + (vote.signal_number() * LeaseMsOf(t.s, vote) + UINT8_MAX - 1) / UINT8_MAX;
 }
 
 }  // namespace gossamer

@@ -2,7 +2,7 @@
 //
 // It gives leases to one member of a shard at a time, and none to a primary that it knows to be
 // replaced or has just voted to replace. It votes whatever it has granted, and the vote says how
-// long that still lasts. SOURCE: core/README.md, "Faster failover".
+// long that still lasts. SOURCE: core/README.md, "Leases".
 #ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_GRANTS_H_
 #define GOSSAMER_CORE_CLUSTER_PROTOCOL_GRANTS_H_
 
@@ -14,14 +14,21 @@ namespace gossamer {
 
 // Decides on the lease for which a ping of `primary` asks. True when it is granted.
 bool GrantLease(Turn& t, NodeKey primary, const Header& ping);
+// Shortens the grant to a primary whose leases are shorter now. REQUIRES: `answer` is the answer to
+// the ping that is pending.
+void ShortenGrant(Turn& t, NodeKey primary, const Header& answer);
 // Forgets grants that have ended.
 void DropOldGrants(Turn& t);
-// For how long `primary` may still count on this node.
-int64_t GrantLeftMs(const Turn& t, NodeKey primary);
+// For how long `primary`, whose leases last `length_ms`, may still count on this node.
+int64_t GrantLeftMs(const Turn& t, NodeKey primary, int64_t length_ms);
+// How long the leases of this node's primary, or of its predecessor, last.
+int64_t PrimaryLeaseMs(const State& s);
 
-// Notes a vote to replace `primary`, and returns the number by which the vote tells GrantLeftMs.
-uint8_t VoteAgainst(Turn& t, NodeKey primary);
-// True while the winner of such a vote may hold the lease that the votes gave it.
+// Notes a vote to replace `primary`, and writes GrantLeftMs into it.
+void VoteAgainst(Turn& t, NodeKey primary, const Header& request, Header* vote);
+// Lets a node that has become a replica have leases again, should it be elected.
+void ForgetVoteAgainst(State& s, NodeKey node);
+// True for one lease after such a vote, which is the time that its winner has to become known.
 bool VotedAgainst(const Turn& t, NodeKey primary);
 // When the grant of which a vote tells has ended for certain.
 MonoMs GrantEndOfVote(const Turn& t, const Header& vote);

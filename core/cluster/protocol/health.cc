@@ -34,7 +34,9 @@ void UpdateClusterState(Turn& t) {
   h.safe_to_join = true;
 
   const bool covered = s.slots.assigned() == kSlots && !h.failed_owner;
-  StateReason reason = HoldsLease(s, t.ms) ? StateReason::kNone : StateReason::kNoLease;
+  const bool leased = HoldsLease(s, t.ms) || t.ms < s.leases.clients_wait_until;
+  StateReason reason = leased ? StateReason::kNone : StateReason::kNoLease;
+  if (s.data_check) reason = StateReason::kDataCheck;
   if (s.options.require_full_coverage && !covered) reason = StateReason::kNotFullCoverage;
   if (h.reachable < s.quorum() && !s.rules.bugs.Has(Bug::kMinorityServes)) {
     reason = StateReason::kMinority;

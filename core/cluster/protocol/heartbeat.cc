@@ -2,6 +2,7 @@
 
 #include <variant>
 
+#include "core/cluster/protocol/data_check.h"
 #include "core/cluster/protocol/early_warning.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/extensions.h"
@@ -11,6 +12,7 @@
 #include "core/cluster/protocol/identity.h"
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/links.h"
+#include "core/cluster/protocol/manual_failover.h"
 #include "core/cluster/protocol/roles.h"
 #include "core/cluster/protocol/slot_ownership.h"
 
@@ -30,6 +32,13 @@ uint16_t Capabilities(const State& s) {
   if (s.rules.advertise_extensions) bits |= flag::kExtensions;
   if (s.options.replica_no_failover) bits |= flag::kNoFailover;
   return bits;
+}
+
+uint8_t StatusBits(const Turn& t) {
+  const State& s = t.s;
+  if (s.i_am_replica()) return ReplicaDataStatus(s.data);
+  return (s.won_my_epoch() ? status_bit::kElected : 0) |
+         (IsUnconfirmedVoter(s, t.ms) ? status_bit::kUnconfirmed : 0);
 }
 
 struct Signals {
@@ -56,6 +65,7 @@ MessageRef MakeHeartbeat(Turn& t, MessageType type, NodeKey receiver, bool with_
 
 Signals AnswerTo(Turn& t, NodeKey sender, const Header& ping) {
   if (!t.s.rules.leases || !ping.Signals(signal_bit::kLeases)) return {};
+  HandleFailoverSignals(t, sender, ping);
   Signals answer{.number = ping.signal_number()};
   if (ping.Signals(signal_bit::kBrief)) answer.bits |= signal_bit::kBrief;
   if (answer.number != 0 && GrantLease(t, sender, ping)) answer.bits |= signal_bit::kGranted;
@@ -104,6 +114,9 @@ void FillHeader(const Turn& t, Header* header) {
   header->config_epoch = owners.config_epoch;
   header->repl_offset = s.data.repl_offset;
   header->slots = owners.slots;
+  if (!s.rules.leases) return;
+  header->lease_ms = static_cast<uint32_t>(LeaseMs(s));
+  header->status = StatusBits(t);
 }
 
 MessageRef MakeBare(Turn& t, MessageType type, uint8_t mflags0) {
@@ -131,6 +144,8 @@ void Probe(Turn& t, NodeKey peer, uint8_t signals) {
 
 void SendPing(Turn& t, NodeKey peer, MessageType type, uint8_t signals) {
   State& s = t.s;
+  if (s.leases.resumption) signals |= signal_bit::kResuming;
+  if (AsksToTakeOver(s, peer)) signals |= signal_bit::kTakeOver;
   const MessageRef message = MakeHeartbeat(t, type, peer, PeerTakesExtensions(s, peer),
                                            {signals, OpenLeaseRequest(s, peer)});
   SendTo(t, peer, message);
@@ -186,12 +201,15 @@ void HandleHeartbeat(Turn& t, LinkId link, const LinkPeer& peer, NodeKey sender,
   const bool answer = !link.inbound() && message.type == MessageType::kPong;
   const bool fresh = answer && s.peers.AnswerIsNews(sender);
   if (answer) {
+    ShortenGrant(t, sender, header);
     HandleAnswer(t, sender);
     HandleLeaseAnswer(t, sender, header);
   }
   bool was_replica = false;
   if (!ApplyClaimedRole(t, sender, header, fresh, &was_replica)) return;
   ApplyClaimedSlots(t, sender, header, was_replica);
+  if (s.rules.leases && sender == s.my_primary()) s.leases.primary_lease_ms = header.lease_ms;
+  if (s.data_check) NoteReplicaStatus(s, sender, header);
   ResolveCollision(t, sender, header);
   ApplyGossip(t, sender, heartbeat);
   if (header.Signals(signal_bit::kAlarm)) HandleAlarm(t, sender);

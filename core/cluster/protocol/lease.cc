@@ -5,8 +5,11 @@
 #include <vector>
 
 #include "core/cluster/protocol/cron.h"
+#include "core/cluster/protocol/epoch_request.h"
 #include "core/cluster/protocol/grants.h"
 #include "core/cluster/protocol/heartbeat.h"
+#include "core/cluster/protocol/manual_failover.h"
+#include "core/cluster/protocol/succession.h"
 #include "core/cluster/protocol/survey.h"
 
 namespace gossamer {
@@ -16,33 +19,26 @@ namespace {
 constexpr int64_t kShortestLeaseMs = 1000;
 // Renewals take the place of the random ping, which leaves so often.
 constexpr int64_t kUsualRenewalMs = 1000;
+constexpr int kMostRefusalsCounted = 16;
 
 // The holder gives up a hundredth, as its clock may be slower than the grantor's.
-void ExtendLease(State& s, MonoMs asked) {
-  if (asked != kLongAgo)
-    s.leases.end = std::max(s.leases.end, asked + LeaseMs(s) - LeaseMs(s) / 100);
+void ExtendTo(const State& s, MonoMs asked, MonoMs* end) {
+  if (asked != kLongAgo) *end = std::max(*end, asked + LeaseMs(s) - LeaseMs(s) / 100);
 }
 
-// The time from which the grants of all heirs count.
-MonoMs GrantedByHeirs(Turn& t) {
+bool NeedsLease(Turn& t) {
+  return t.s.i_am_voting() && (t.s.leases.succession || !CurrentSurvey(t).heirs.empty());
+}
+
+// The time from which the grants of all other members of the shard count.
+MonoMs GrantedByShard(Turn& t) {
+  Leases& leases = t.s.leases;
+  if (leases.succession && !leases.succession->predecessor.valid()) return kLongAgo;
   MonoMs oldest = t.ms;
-  for (const NodeKey heir : CurrentSurvey(t).heirs) {
-    oldest = std::min(oldest, t.s.leases.grantors[heir.value].granted);
+  for (const NodeKey member : CurrentSurvey(t).heirs) {
+    oldest = std::min(oldest, leases.grantors[member.value].granted);
   }
   return oldest;
-}
-
-// A voter that knows of the victory grants the predecessor nothing new, but its last grant may last
-// until it grants this node one.
-bool QuorumLeftPredecessor(const Turn& t) {
-  const State& s = t.s;
-  const bool hasty = s.rules.bugs.Has(Bug::kOldRefusalTrusted);
-  if (hasty && s.peers.Refuses(s.leases.succession->predecessor)) return true;
-  return std::ranges::count_if(s.leases.grantors, [&](const auto& entry) {
-           const auto& [key, grantor] = entry;
-           const bool over = grantor.answered != kLongAgo && t.ms - grantor.answered >= LeaseMs(s);
-           return s.peers.IsVoting({key}) && (over || grantor.granted != kLongAgo);
-         }) >= s.quorum();
 }
 
 // True while a node that has just restarted may have a successor of which it knows nothing. With
@@ -56,21 +52,13 @@ bool MayHaveBeenReplaced(Turn& t) {
   });
 }
 
-// A primary does not count itself while another one of its shard, which does so too, could make a
-// second quorum with other voters.
-size_t GrantsForQuorum(Turn& t) {
-  const State& s = t.s;
-  const bool contested = s.leases.succession || MayHaveBeenReplaced(t) || VotedAgainst(t, s.myself);
-  return s.peers.voters().size / 2 + (contested ? 1 : 0);
-}
-
 // The time from which the grants of `needed` voters count.
-MonoMs GrantedByVoters(Turn& t, size_t needed) {
+MonoMs GrantedByVoters(Turn& t, size_t needed, MonoMs Grantor::*kind) {
   if (needed == 0) return t.ms;
   std::vector<MonoMs>& times = t.s.tables->times;
   times.clear();
   for (const auto& [key, grantor] : t.s.leases.grantors) {
-    if (t.s.peers.IsVoting({key})) times.push_back(grantor.granted);
+    if (t.s.peers.IsVoting({key})) times.push_back(grantor.*kind);
   }
   if (times.size() < needed) return kLongAgo;
   const auto last = times.begin() + static_cast<std::ptrdiff_t>(needed - 1);
@@ -78,60 +66,90 @@ MonoMs GrantedByVoters(Turn& t, size_t needed) {
   return *last;
 }
 
-// Extends the lease by what was granted, and returns the time from which that counts.
-MonoMs CountGrants(Turn& t) {
+// Extends the lease by the grants of voters, and returns the time from which that counts.
+MonoMs CountVoterGrants(Turn& t, size_t needed, MonoMs latest) {
   Leases& leases = t.s.leases;
-  leases.needed = !CurrentSurvey(t).heirs.empty();
-  if (leases.succession && t.ms >= leases.begin && QuorumLeftPredecessor(t)) {
-    leases.succession.reset();
-  }
-  MonoMs granted = GrantedByHeirs(t);
-  if (t.ms - granted >= LeaseMs(t.s) / 2) {
-    granted = std::max(granted, GrantedByVoters(t, GrantsForQuorum(t)));
-  }
-  ExtendLease(t.s, granted);
-  if (t.s.health.ok != HoldsLease(t.s, t.ms)) t.Todo(todo::kUpdateState);
+  ExtendTo(t.s, std::min(latest, GrantedByVoters(t, needed, &Grantor::granted)),
+           &leases.confirmed_end);
+  const MonoMs granted = std::min(latest, GrantedByVoters(t, needed, &Grantor::confirmed));
+  if (t.ms >= leases.begin) ExtendTo(t.s, granted, &leases.end);
   return granted;
+}
+
+bool IsFresh(const Turn& t, MonoMs granted) { return t.ms - granted < LeaseMs(t.s) / 2; }
+
+// A refusal is often over in a moment, so the request is repeated soon, then less and less often.
+bool RequestIsDue(const Turn& t, const Grantor& grantor) {
+  const State& s = t.s;
+  if (s.leases.epoch_request && grantor.asked_epoch != s.current_epoch) return true;
+  if (grantor.refusals == 0) return t.ms - grantor.asked >= LeaseRenewalMs(s);
+  if (grantor.asked < s.leases.begin && t.ms >= s.leases.begin) return true;
+  const int doublings = std::min<int>(grantor.refusals, kMostRefusalsCounted) - 1;
+  return t.ms - grantor.asked >= std::min(LeaseRenewalMs(s), kCronPeriodMs / 2 << doublings);
 }
 
 void AskForLease(Turn& t, NodeKey peer, uint8_t signals) {
   Grantor& grantor = t.s.leases.grantors[peer.value];
   if (!grantor.open) {
-    if (t.ms - grantor.asked < LeaseRenewalMs(t.s)) return;
+    if (!RequestIsDue(t, grantor)) return;
     grantor.request = static_cast<uint8_t>(grantor.request % UINT8_MAX + 1);
     grantor.open = true;
     grantor.asked = t.ms;
+    grantor.asked_epoch = t.s.current_epoch;
   }
   Probe(t, peer, signals);
 }
 
-// Asks no more voters than are needed, and passes over those that refuse or are slow.
+// Unless it is urgent, asks no more voters than are needed, and passes over those that refuse or
+// are slow.
 void AskQuorum(Turn& t) {
   State& s = t.s;
+  const Leases& leases = s.leases;
   size_t lacking = GrantsForQuorum(t);
-  const bool urgent = s.leases.end - t.ms < LeaseMs(s) / 2 - kCronPeriodMs * 2;
+  const bool urgent = leases.epoch_request || leases.resumption ||
+                      leases.end - t.ms < LeaseMs(s) / 2 - kCronPeriodMs * 2;
   for (const NodeKey node : s.peers.order()) {
     if (lacking == 0 && !urgent) return;
     if (node == s.myself || !s.peers.IsVoting(node)) continue;
     const Grantor& grantor = s.leases.grantors[node.value];
-    bool counts = t.ms - grantor.granted < LeaseMs(s) / 2;
+    bool counts = IsFresh(t, grantor.confirmed) &&
+                  (!leases.epoch_request || grantor.confirmed_epoch == s.current_epoch);
     if (!counts) {
       const bool idle = s.peers.HasOutLink(node) && !s.peers.PingPending(node);
       AskForLease(t, node, signal_bit::kBrief);
-      counts = idle && grantor.open;
+      counts = idle && grantor.open && grantor.refusals == 0;
     }
     if (counts && lacking > 0) --lacking;
   }
 }
 
-// The predecessor has no lease once this node's own grant and those of a quorum have ended.
-void WaitForPredecessor(Turn& t) {
-  State& s = t.s;
-  const Succession& succession = *s.leases.succession;
-  const size_t votes = std::min<size_t>(s.quorum(), succession.grant_ends.size());
-  if (votes == 0 || s.rules.bugs.Has(Bug::kSuccessorHasty)) return;
-  s.leases.begin = std::max(succession.own_grant_end, succession.grant_ends[votes - 1]);
-  if (!s.health.ok) t.Todo(todo::kUpdateState);
+// True when something waits for the next grant.
+bool AwaitsGrants(const Turn& t) {
+  const Leases& leases = t.s.leases;
+  return leases.end - t.ms <= kCronPeriodMs || leases.resumption || leases.epoch_request;
+}
+
+void NoteAnswer(Turn& t, const Header& header, Grantor* grantor) {
+  // A node of a release promises nothing, but it suspects nobody for T whom it has just heard.
+  const bool granted = !header.Signals(signal_bit::kLeases) || header.Signals(signal_bit::kGranted);
+  const bool confirmed = !header.HasStatus(status_bit::kUnconfirmed);
+  grantor->open = false;
+  if (confirmed && grantor->answered == kLongAgo) grantor->answered = t.ms;
+  if (granted) grantor->granted = grantor->asked;
+  if (granted && confirmed) {
+    grantor->confirmed = grantor->asked;
+    grantor->confirmed_epoch = grantor->asked_epoch;
+    grantor->refusals = 0;
+  } else if (grantor->refusals < kMostRefusalsCounted) {
+    ++grantor->refusals;
+  }
+}
+
+void ReleaseClients(Turn& t) {
+  if (t.s.leases.clients_wait_until == kLongAgo) return;
+  t.s.leases.clients_wait_until = kLongAgo;
+  t.out->Add(Unpause{});
+  t.Todo(todo::kUpdateState);
 }
 
 }  // namespace
@@ -147,16 +165,51 @@ Instant LeaseEnd(const State& s) {
   return bound ? Instant{std::max<MonoMs>(s.leases.end, 0) * 1000} : kNever;
 }
 
-bool HoldsLease(const State& s, MonoMs now) {
-  return LeaseEnd(s) == kNever || (now >= s.leases.begin && now < s.leases.end);
+bool HoldsLease(const State& s, MonoMs now) { return LeaseEnd(s) == kNever || now < s.leases.end; }
+
+bool IsUnconfirmedVoter(const State& s, MonoMs now) {
+  const bool doubtful = now >= s.leases.confirmed_end || IsProvisionalVoter(s);
+  return s.leases.needed && doubtful && s.i_am_voting();
+}
+
+// A primary does not count itself while another one of its shard, which does so too, could make a
+// second quorum with other voters.
+size_t GrantsForQuorum(Turn& t) {
+  const State& s = t.s;
+  const bool contested = s.leases.succession || MayHaveBeenReplaced(t) || VotedAgainst(t, s.myself);
+  return s.peers.voters().size / 2 + (contested ? 1 : 0);
+}
+
+void CountGrants(Turn& t) {
+  State& s = t.s;
+  Leases& leases = s.leases;
+  if (!s.rules.leases || !s.i_am_primary()) return;
+  EndSuccessionIfSafe(t);
+  leases.needed = NeedsLease(t);
+  const MonoMs by_shard = GrantedByShard(t);
+  ExtendTo(s, by_shard, &leases.confirmed_end);
+  if (t.ms >= leases.begin) ExtendTo(s, by_shard, &leases.end);
+  const MonoMs by_voters =
+      IsFresh(t, by_shard) ? kLongAgo : CountVoterGrants(t, GrantsForQuorum(t), t.ms);
+  ResumeIfSafe(t, by_shard != kLongAgo, by_voters != kLongAgo);
+  TakeRequestedEpoch(t);
+  if (HoldsLease(s, t.ms) || t.ms >= leases.clients_wait_until) ReleaseClients(t);
+  if (s.health.ok != HoldsLease(s, t.ms)) t.Todo(todo::kUpdateState);
+}
+
+void AskForLeases(Turn& t) {
+  State& s = t.s;
+  if (!s.rules.leases || !s.i_am_voting()) return;
+  for (const NodeKey member : CurrentSurvey(t).heirs) AskForLease(t, member, 0);
+  const bool fresh = IsFresh(t, GrantedByShard(t)) ||
+                     IsFresh(t, GrantedByVoters(t, GrantsForQuorum(t), &Grantor::confirmed));
+  if (!fresh || s.leases.epoch_request) AskQuorum(t);
 }
 
 void KeepLease(Turn& t) {
-  State& s = t.s;
-  if (!s.rules.leases || !s.i_am_primary()) return;
-  const MonoMs granted = CountGrants(t);
-  for (const NodeKey heir : CurrentSurvey(t).heirs) AskForLease(t, heir, 0);
-  if (t.ms - granted >= LeaseMs(s) / 2) AskQuorum(t);
+  CountGrants(t);
+  // Requests would wait for the disk behind a new config epoch.
+  if (t.s.claim_ticket.value == 0) AskForLeases(t);
 }
 
 uint8_t OpenLeaseRequest(const State& s, NodeKey peer) {
@@ -167,70 +220,83 @@ uint8_t OpenLeaseRequest(const State& s, NodeKey peer) {
 
 void HandleLeaseAnswer(Turn& t, NodeKey peer, const Header& header) {
   State& s = t.s;
-  const bool knows = header.Signals(signal_bit::kLeases);
-  if (knows && header.signal_number() == 0) return;
   const uint8_t request = OpenLeaseRequest(s, peer);
-  if (request == 0 || (knows && header.signal_number() != request)) return;
+  if (request == 0) return;
+  if (header.Signals(signal_bit::kLeases) && header.signal_number() != request) {
+    // The request has waited for the answer to an earlier ping.
+    if (AwaitsGrants(t)) Probe(t, peer, signal_bit::kBrief);
+    return;
+  }
   Grantor& grantor = s.leases.grantors[peer.value];
-  grantor.open = false;
-  if (grantor.answered == kLongAgo) grantor.answered = t.ms;
-  // A node of a release promises nothing, but it suspects nobody for T whom it has just heard.
-  if (knows && !header.Signals(signal_bit::kGranted)) return;
-  grantor.granted = grantor.asked;
-  if (s.leases.end - t.ms <= kCronPeriodMs) CountGrants(t);
+  NoteAnswer(t, header, &grantor);
+  if (grantor.granted == grantor.asked) ++s.leases.grants_received;
+  if (!AwaitsGrants(t)) return;
+  // Counting looks at all voters, so it waits until the grants can be enough.
+  if (s.leases.grants_received >= s.peers.voters().size / 2 || !s.peers.IsVoting(peer)) {
+    t.Todo(todo::kCountGrants);
+  }
+  if (s.leases.epoch_request && grantor.asked_epoch != s.current_epoch) {
+    AskForLease(t, peer, signal_bit::kBrief);
+  }
 }
 
-// A predecessor that starts after the refused connect began does not count itself for one lease
-// from its start, so a lease from the beginning of that connect ends first.
-void NoteRefusal(Turn& t, NodeKey peer) {
-  State& s = t.s;
-  const std::optional<Succession>& succession = s.leases.succession;
-  if (!s.i_am_primary() || !succession || succession->predecessor != peer) return;
-  if (t.ms < s.leases.begin || VotedAgainst(t, s.myself)) return;
-  ExtendLease(s,
-              std::min(s.peers.out_link_ms(peer), GrantedByVoters(t, s.peers.voters().size / 2)));
+void CountMyselfFrom(Turn& t, MonoMs since) {
+  CountVoterGrants(t, t.s.peers.voters().size / 2, since);
 }
 
-void NoteGrantEnd(Turn& t, NodeKey voter, const Header& vote) {
-  std::optional<Succession>& succession = t.s.leases.succession;
-  if (!succession || vote.current_epoch != t.s.election.epoch) return;
-  if (std::ranges::find(succession->voters, voter) != succession->voters.end()) return;
-  succession->voters.push_back(voter);
-  const MonoMs end = GrantEndOfVote(t, vote);
-  succession->grant_ends.insert(std::ranges::upper_bound(succession->grant_ends, end), end);
-  if (t.s.i_am_primary() && t.ms < t.s.leases.begin) WaitForPredecessor(t);
+void AskAnew(Turn& t) {
+  for (auto& [key, grantor] : t.s.leases.grantors) {
+    grantor = {.request = grantor.request, .answered = grantor.answered};
+  }
+  t.s.leases.grants_received = 0;
+  t.Todo(todo::kAskForLease);
 }
 
-void BeginLease(Turn& t, MonoMs asked) {
+void NoteLeaseLength(Turn& t) {
+  Leases& leases = t.s.leases;
+  if (!t.s.rules.leases) return;
+  MonoMs latest = kLongAgo;
+  ExtendTo(t.s, t.ms, &latest);
+  leases.end = std::min(leases.end, latest);
+  leases.confirmed_end = std::min(leases.confirmed_end, latest);
+  AskAnew(t);
+}
+
+void BeginLease(Turn& t) {
   State& s = t.s;
   if (!s.rules.leases) return;
   Leases& leases = s.leases;
-  for (auto& [key, grantor] : leases.grantors) grantor = {.request = grantor.request};
-  leases.needed = !CurrentSurvey(t).heirs.empty();
-  leases.begin = leases.end = kLongAgo;
-  ExtendLease(s, asked);
-  if (leases.succession) {
-    leases.succession->own_grant_end = t.ms + GrantLeftMs(t, leases.succession->predecessor);
-    WaitForPredecessor(t);
-  }
-  // A primary that was killed has granted nothing for T. Any other may have until now.
-  if (!leases.succession || !s.peers.Refuses(leases.succession->predecessor)) {
-    leases.granted_unasked = t.ms;
-  }
+  for (auto& [key, grantor] : leases.grantors) grantor.answered = kLongAgo;
+  AskAnew(t);
+  leases.needed = NeedsLease(t);
+  leases.begin = leases.end = leases.confirmed_end = kLongAgo;
+  if (leases.succession) return BeginSuccession(t);
+  ExtendTo(s, t.ms, &leases.end);
+  leases.confirmed_end = leases.end;
+  leases.granted_unasked = t.ms;
 }
 
-void NoteDemotion(Turn& t, NodeKey node) {
+void DropLease(Turn& t) {
   Leases& leases = t.s.leases;
-  if (!t.s.i_am_primary() || !leases.succession || leases.succession->predecessor != node) return;
+  ReleaseClients(t);
+  leases.needed = false;
+  leases.begin = leases.end = leases.confirmed_end = kLongAgo;
   leases.succession.reset();
-  leases.begin = kLongAgo;
+  leases.epoch_request.reset();
 }
 
 void ForgetLeasesOf(State& s, NodeKey node) {
   Leases& leases = s.leases;
+  const auto forget = [node](NodeKey* key) { *key = *key == node ? kNoKey : *key; };
   leases.grantors.erase(node.value);
-  std::erase_if(leases.grants, [node](const auto& grant) { return grant.second.holder == node; });
-  if (leases.succession && leases.succession->predecessor == node) leases.succession.reset();
+  if (!s.peers.IsPrimary(node)) {
+    std::erase_if(leases.grants, [node](const auto& grant) { return grant.second.holder == node; });
+  }
+  for (auto& [shard, grant] : leases.grants) forget(&grant.holder);
+  if (leases.succession) forget(&leases.succession->predecessor);
+  if (!leases.epoch_request) return;
+  forget(&leases.epoch_request->collision);
+  for (auto& [slot, source] : leases.epoch_request->imports) forget(&source);
 }
 
 }  // namespace gossamer

@@ -2,46 +2,57 @@
 //
 // A primary holds a lease from all other members of its shard, or else from a quorum of voters. Its
 // successor is one of the first and is elected by a quorum, so it learns when either kind ends.
-// This is the holder's side; grants.h has the other. DEVIATION: in the releases the two may serve
-// side by side for a while. SOURCE: core/README.md, "Faster failover".
+// This is the holder's side; grants.h has the other, succession.h the successor's wait. DEVIATION:
+// in the releases the two may serve side by side for a while. SOURCE: core/README.md, "Leases".
 #ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_LEASE_H_
 #define GOSSAMER_CORE_CLUSTER_PROTOCOL_LEASE_H_
 
+#include <cstddef>
 #include <cstdint>
 
 #include "core/cluster/state/state.h"
 
 namespace gossamer {
 
-// How long a lease lasts, and how often a primary renews that of its shard.
+// How long this node's leases last, and how often it renews that of its shard.
 int64_t LeaseMs(const State& s);
 int64_t LeaseRenewalMs(const State& s);
 
 // True when the node has a lease at `now`, or needs none.
 bool HoldsLease(const State& s, MonoMs now);
-// When the lease ends; kNever if none is needed. A host serves no key from then on, whatever the
-// cluster's state says: a process that was stopped may read a command before its cron runs.
+// When the lease ends; kNever if none is needed, Instant{} before the first one. A host serves no
+// key from then on, whatever the cluster's state says: a process that was stopped may read a
+// command before its cron runs.
 Instant LeaseEnd(const State& s);
+// True for a voter that may have been replaced. Its grants give no lease, but they confirm other
+// voters, so that voters which all lack a lease get one in two rounds.
+bool IsUnconfirmedVoter(const State& s, MonoMs now);
+// How many other voters make a quorum with this node.
+size_t GrantsForQuorum(Turn& t);
 
-// Counts what was granted, and asks for what is lacking. The cron calls it.
+// Extends the lease by what was granted, and does what has waited for that.
+void CountGrants(Turn& t);
+// Sends the requests that are due.
+void AskForLeases(Turn& t);
+// Does both. The cron calls it.
 void KeepLease(Turn& t);
 // The number that a ping to `peer` carries; 0 if it asks for nothing.
 uint8_t OpenLeaseRequest(const State& s, NodeKey peer);
 // Takes in the answer to a ping.
 void HandleLeaseAnswer(Turn& t, NodeKey peer, const Header& header);
-// Lets a successor count itself toward a quorum for one lease, if `peer`, which has refused the
-// connection that was opened last, is its predecessor.
-void NoteRefusal(Turn& t, NodeKey peer);
+// Lets this node count itself toward a quorum for one lease from `since`.
+void CountMyselfFrom(Turn& t, MonoMs since);
+// Lets only the grants of new requests extend the lease, and makes those at once.
+void AskAnew(Turn& t);
+// Handles a change of LeaseMs. A lease never lasts longer than this node's headers say.
+void NoteLeaseLength(Turn& t);
 
-// Notes when the grant of a voter to the predecessor ends, also if its vote comes after the
-// victory.
-void NoteGrantEnd(Turn& t, NodeKey voter, const Header& vote);
-// Gives a node that was just promoted its first lease, which counts from `asked`.
-void BeginLease(Turn& t, MonoMs asked);
-// Ends the wait for a predecessor that says that it is a replica.
-void NoteDemotion(Turn& t, NodeKey node);
-
-// Drops what is known of a node that leaves the table.
+// Starts the lease of a node that was just promoted. Only FORCE and TAKEOVER bring one without
+// grants.
+void BeginLease(Turn& t);
+// Drops the lease of a node that gives up its slots, and all that waits for it.
+void DropLease(Turn& t);
+// Drops what is known of a node that leaves the table. Grants to it last as they would have.
 void ForgetLeasesOf(State& s, NodeKey node);
 
 }  // namespace gossamer

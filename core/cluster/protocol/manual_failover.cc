@@ -1,8 +1,13 @@
 #include "core/cluster/protocol/manual_failover.h"
 
+#include <algorithm>
+
+#include "core/cluster/protocol/cron.h"
 #include "core/cluster/protocol/election.h"
+#include "core/cluster/protocol/epoch_request.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/heartbeat.h"
+#include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/links.h"
 
 namespace gossamer {
@@ -18,6 +23,22 @@ void BecomeReady(Turn& t) {
            .value = s.manual_failover.primary_offset});
   if (s.rules.manual_failover_restarts) RestartElection(t);
   t.Todo(todo::kElection);
+}
+
+// The pause ends by itself if the cron does not run, so it has to outlast the lease.
+int64_t LongestPauseMs(const State& s) {
+  const int64_t timeout_ms = s.options.manual_failover_timeout.ms();
+  const int64_t usual_ms = kPauseMultiplier * timeout_ms;
+  return s.rules.leases ? std::max(usual_ms, timeout_ms + LeaseMs(s) + kCronPeriodMs) : usual_ms;
+}
+
+// The answers of the replicas make a new epoch unnecessary, and are worth a short wait.
+bool ReplicaIsAboutToAnswer(const Turn& t) {
+  return std::ranges::any_of(t.s.leases.grantors, [&t](const auto& entry) {
+    const auto& [key, grantor] = entry;
+    return grantor.open && t.ms - grantor.asked < 2 * kCronPeriodMs &&
+           t.s.peers.facts({key}).replicaof == t.s.myself;
+  });
 }
 
 }  // namespace
@@ -37,6 +58,7 @@ void StartManualFailover(Turn& t, ManualFailoverMode mode) {
   }
   s.manual_failover.end = t.ms + s.options.manual_failover_timeout.ms();
   if (mode == ManualFailoverMode::kForce) {
+    s.manual_failover.forced = true;
     BecomeReady(t);
     return;
   }
@@ -47,10 +69,10 @@ void HandleMfStart(Turn& t, NodeKey sender) {
   State& s = t.s;
   if (!(s.peers.facts(sender).replicaof == s.myself) || !s.i_am_primary()) return;
   ResetManualFailover(t);
-  const int64_t timeout_ms = s.options.manual_failover_timeout.ms();
-  s.manual_failover.end = t.ms + timeout_ms;
+  s.manual_failover.end = t.ms + s.options.manual_failover_timeout.ms();
+  s.manual_failover.epoch = s.current_epoch;
   s.manual_failover.replica = sender;
-  t.out->Add(PauseWrites{t.now.mono + Millis(kPauseMultiplier * timeout_ms)});
+  t.out->Add(PauseWrites{t.now.mono + Millis(LongestPauseMs(s))});
   t.Event({.type = EventType::kManualFailoverStarted, .subject = s.myself, .other = sender});
   // The replica needs the paused offset as soon as possible.
   if (s.peers.HasOutLink(sender)) SendPing(t, sender, MessageType::kPing);
@@ -58,7 +80,10 @@ void HandleMfStart(Turn& t, NodeKey sender) {
 
 void ResetManualFailover(Turn& t) {
   ManualFailover& mf = t.s.manual_failover;
-  if (mf.active() && mf.replica.valid()) t.out->Add(Unpause{});
+  std::optional<Resumption>& resumption = t.s.leases.resumption;
+  const bool paused = (mf.active() && mf.replica.valid()) || (resumption && resumption->paused);
+  if (paused) t.out->Add(Unpause{});
+  resumption.reset();
   mf = ManualFailover{};
 }
 
@@ -66,7 +91,50 @@ void CheckManualFailoverTimeout(Turn& t) {
   const ManualFailover& mf = t.s.manual_failover;
   if (!mf.active() || mf.end >= t.ms || t.s.rules.bugs.Has(Bug::kFailoverNeverEnds)) return;
   t.Event({.type = EventType::kManualFailoverTimedOut});
-  ResetManualFailover(t);
+  if (!mf.replica.valid() || !t.s.leases.needed) return ResetManualFailover(t);
+  BeginResumption(t, mf.epoch, /*paused=*/true);
+  t.s.manual_failover = {};
+}
+
+void BeginResumption(Turn& t, Epoch epoch, bool paused) {
+  std::optional<Resumption>& resumption = t.s.leases.resumption;
+  resumption = Resumption{epoch, paused || (resumption && resumption->paused)};
+  AskAnew(t);
+}
+
+void ResumeIfSafe(Turn& t, bool granted_by_shard, bool granted_by_quorum) {
+  State& s = t.s;
+  std::optional<Resumption>& resumption = s.leases.resumption;
+  if (!resumption) return;
+  const bool granted = granted_by_shard || (granted_by_quorum && !ReplicaIsAboutToAnswer(t));
+  if (resumption->paused && (granted || t.ms >= s.leases.end)) {
+    resumption->paused = false;
+    t.out->Add(Unpause{});
+  }
+  if (!granted) return;
+  // The replica may have won and been cut off. It has not served, and must not come back with the
+  // higher epoch.
+  if (!granted_by_shard && s.current_epoch > resumption->epoch) RequestEpoch(t).bump = true;
+  resumption.reset();
+}
+
+void HandleFailoverSignals(Turn& t, NodeKey sender, const Header& ping) {
+  State& s = t.s;
+  ManualFailover& mf = s.manual_failover;
+  if (!sender.valid() || sender != s.my_primary() || mf.forced) return;
+  if (ping.Signals(signal_bit::kTakeOver)) {
+    if (mf.can_start || s.options.replica_no_failover) return;
+    mf = {.end = t.ms + s.options.manual_failover_timeout.ms(),
+          .replica = kNoKey,
+          .primary_offset = s.data.repl_offset};
+    t.Event({.type = EventType::kManualFailoverStarted, .subject = sender});
+    return BecomeReady(t);
+  }
+  if (!ping.Signals(signal_bit::kResuming) || !mf.active()) return;
+  // The failover stays open, as the primary may pause again for a new MFSTART.
+  if (mf.can_start) s.election.Drop();
+  mf.can_start = false;
+  mf.primary_offset = -1;
 }
 
 void ManualFailoverStep(Turn& t) {

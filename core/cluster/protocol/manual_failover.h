@@ -17,6 +17,13 @@ void HandleMfStart(Turn& t, NodeKey sender);
 void ResetManualFailover(Turn& t);
 // Ends a failover whose time limit has passed. The cron calls it.
 void CheckManualFailoverTimeout(Turn& t);
+// Has a primary that gives up a planned failover, which began in `epoch`, ask for a lease anew. If
+// writes are `paused` they stay so until it has one, as its replica may have won.
+void BeginResumption(Turn& t, Epoch epoch, bool paused);
+// Ends that wait when the shard or a quorum has granted the lease, or the old lease is over.
+void ResumeIfSafe(Turn& t, bool granted_by_shard, bool granted_by_quorum);
+// Handles the bits kResuming and kTakeOver in a ping of `sender`.
+void HandleFailoverSignals(Turn& t, NodeKey sender, const Header& ping);
 // Goes on with the election once the replica has reached the offset at which its primary paused.
 void ManualFailoverStep(Turn& t);
 // Notes, on the replica, the offset in a header of its primary that has the flag PAUSED.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/cluster/protocol/data_check.h"
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/links.h"
 #include "core/cluster/protocol/manual_failover.h"
@@ -99,6 +100,7 @@ void RemoveNode(Turn& t, NodeKey node) {
   if (s.manual_failover.replica == node) ResetManualFailover(t);
   std::erase(s.election.voters, node);
   ForgetLeasesOf(s, node);
+  DropFromDataCheck(s, node);
   t.Event({.type = EventType::kNodeRemoved, .subject = node});
   s.peers.Remove(node);
   t.Todo(todo::kUpdateState | todo::kSave);
@@ -197,6 +199,7 @@ void Reset(Turn& t, bool hard) {
   for (const NodeKey node : nodes) {
     if (!(node == s.myself)) RemoveNode(t, node);
   }
+  DropLease(t);
   s.blacklist.clear();
   s.extensions = nullptr;
   s.election = Election{};

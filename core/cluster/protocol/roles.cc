@@ -3,9 +3,11 @@
 #include "core/base/check.h"
 #include "core/cluster/protocol/election.h"
 #include "core/cluster/protocol/epochs.h"
+#include "core/cluster/protocol/grants.h"
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/manual_failover.h"
 #include "core/cluster/protocol/slot_ownership.h"
+#include "core/cluster/protocol/succession.h"
 
 namespace gossamer {
 namespace {
@@ -146,6 +148,7 @@ void BecomeReplicaOf(Turn& t, NodeKey primary, bool close_slots, bool full_sync)
   s.peers.ReplaceFlags(s.myself, kept | flag::kReplica);
   ClearMyPrimaryFail(s);
   if (close_slots) CloseOpenSlots(t);
+  if (!s.SameShard(primary, s.myself)) s.leases.new_to_primary = s.rules.leases;
   RelinkReplica(t, s.myself, primary);
   // The releases set the flag only when a primary fails while this node follows it.
   if (s.rules.clear_my_primary_fail && s.peers.Has(primary, flag::kFail)) {
@@ -155,8 +158,11 @@ void BecomeReplicaOf(Turn& t, NodeKey primary, bool close_slots, bool full_sync)
   t.out->Add(Replicate{primary, full_sync});
   ResetManualFailover(t);
   s.election.Drop();
-  s.leases.succession.reset();
-  // A primary has its first lease from its promotion, and no voter counts that as a grant.
+  s.data_check.reset();
+  DropLease(t);
+  ForgetVoteAgainst(s, s.myself);
+  s.leases.primary_lease_ms = 0;
+  // FORCE, TAKEOVER and release 402731e give a first lease that no voter counts as a grant.
   if (s.rules.leases) s.leases.granted_unasked = t.ms;
   t.Event({.type = EventType::kBecameReplica, .subject = primary, .other = old});
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/cluster/protocol/election.h"
+#include "core/cluster/protocol/epoch_request.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/failure_detector.h"
 #include "core/cluster/protocol/heartbeat.h"
@@ -86,6 +87,7 @@ void CollectGains(Turn& t, NodeKey sender, Epoch epoch, const SlotSet& claimed, 
     const bool newer = !owner.valid() || s.peers.facts(owner).config_epoch < epoch;
     if (newer || s.rules.bugs.Has(Bug::kOldClaimsWin)) result->gained.SetRange(range);
   });
+  KeepImportedSlots(s, sender, epoch, &result->gained);
   s.slots.ForEachOwner(result->gained, [&](SlotRange range, NodeKey owner) {
     if (owner == s.myself) result->dirty.SetRange(range);
     if (owner.valid() && owner == current) result->moved_from_current += range.size();
@@ -141,8 +143,20 @@ void NoteEmptyClaim(State& s, NodeKey sender, Epoch epoch) {
   s.empty_claim = {.node = sender};
 }
 
+// Redis frees the slots of a primary that says that it is a replica, and is down until the claim of
+// the successor arrives. So an UPDATE goes ahead of the new role on the same link.
+void AnnounceSuccessor(Turn& t, NodeKey successor) {
+  const State& s = t.s;
+  if (!s.rules.leases || !s.i_am_primary()) return;
+  for (const NodeKey node : s.peers.order()) {
+    const bool informed = node == s.myself || node == successor || s.peers.KnowsLeases(node);
+    if (!informed && !s.peers.Has(node, flag::kHandshake)) SendUpdate(t, node, successor);
+  }
+}
+
 // Follows the owner of this node's shard, whose data is of the same history, and tells everybody.
 void FollowInMyShard(Turn& t, NodeKey owner) {
+  AnnounceSuccessor(t, owner);
   BecomeReplicaOf(t, owner, /*close_slots=*/false, /*full_sync=*/false);
   t.Todo(todo::kSaveFsync | todo::kUpdateState | todo::kBroadcastPong);
 }
@@ -164,6 +178,7 @@ void FollowNewOwner(Turn& t, NodeKey sender, Epoch epoch, const SlotSetRef& clai
   const bool emptied = current.valid() && s.peers.slot_count(current) == 0;
   const bool stays = s.rules.bugs.Has(Bug::kReplicaLeftBehind) && s.i_am_replica();
   if (new_primary && emptied && (same_shard || (MayChangeShard(s) && !stays))) {
+    if (result.moved_from_current > 0) AnnounceSuccessor(t, sender);
     BecomeReplicaOf(t, sender, /*close_slots=*/!same_shard, /*full_sync=*/!same_shard);
     t.Todo(todo::kSaveFsync | todo::kUpdateState |
            (s.rules.bump_broadcasts ? todo::kBroadcastPong : 0));
@@ -290,7 +305,7 @@ void UpdateSlots(Turn& t, NodeKey sender, Epoch epoch, const SlotSetRef& claimed
   }
   if (!result.taken_back.empty()) {
     GiveSlots(t, result.taken_back, s.myself);
-    BumpConfigEpoch(t);
+    ClaimImportedSlots(t, result.taken_back, sender);
   }
   FollowNewOwner(t, sender, epoch, claimed, current, result);
 }

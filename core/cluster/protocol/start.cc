@@ -3,9 +3,11 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "core/cluster/protocol/data_check.h"
 #include "core/cluster/protocol/membership.h"
 #include "core/cluster/protocol/parallel_elections.h"
 #include "core/cluster/protocol/slot_ownership.h"
+#include "core/cluster/protocol/succession.h"
 
 namespace gossamer {
 namespace {
@@ -114,6 +116,8 @@ void StartFrom(Turn& t, const NodesConf& conf) {
   RestartVoteLog(s);
   s.restarted = t.ms;
   s.leases.needed = s.rules.leases && s.i_am_voting();
+  RestoreSuccession(t);
+  PrepareDataCheck(t);
   AnnounceOptions(t);
   if (s.i_am_replica() && s.my_primary().valid()) t.out->Add(Replicate{s.my_primary(), false});
   t.Todo(todo::kUpdateState);

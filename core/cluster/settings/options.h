@@ -53,6 +53,10 @@ struct ClusterOptions {
 
   // How many nodes a member keeps in its table. Valkey has no such bound.
   uint32_t max_nodes = 16384;
+
+  // cluster-data-check-timeout: how long a restarted primary waits to learn whether a replica has
+  // newer data; 0 = it does not check. DEVIATION: no release has it.
+  Duration data_check_timeout = Seconds(15);
 };
 
 }  // namespace gossamer

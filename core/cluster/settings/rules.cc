@@ -135,6 +135,7 @@ Rules Gossamer() {
   r.suspicions_polled = true;
   r.pings_paced = true;
   r.epochs_apart = true;
+  r.data_check = true;
   r.max_epoch_lead = uint64_t{1} << 32;
   return r;
 }

@@ -126,6 +126,10 @@ struct Rules {
   bool pings_paced = false;             // pings that are due together leave a few at a time
   bool epochs_apart = false;            // shards elect at the same time, each in its own epoch
 
+  // A primary that restarts checks whether a replica has newer data. SOURCE: core/README.md, "A
+  // primary that restarts".
+  bool data_check = false;
+
   // Texts.
   bool info_node_counts = true;  // cluster_nodes_pfail ... cluster_voting_nodes_fail
   bool info_bytes = false;       // cluster_stats_bytes_*

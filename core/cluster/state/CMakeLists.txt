@@ -11,6 +11,7 @@ gossamer_layer(cluster_state
     state.cc
   HEADERS
     consistency.h
+    data_check.h
     effects.h
     event.h
     failure_reports.h

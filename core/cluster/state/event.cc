@@ -50,14 +50,18 @@ constexpr std::array<std::string_view, kEventTypes> kEventNames = {
     "unknown-sender",
     "persist-failed",
     "slots-lost",
+    "data-check-started",
+    "newer-replica",
+    "data-check-passed",
+    "data-check-failed",
 };
 static_assert(!kEventNames.back().empty());
 
-constexpr std::array<std::string_view, 4> kStateReasons = {"none", "not-full-coverage", "minority",
-                                                           "no-lease"};
+constexpr std::array<std::string_view, 5> kStateReasons = {"none", "not-full-coverage", "minority",
+                                                           "no-lease", "data-check"};
 
-constexpr std::array<std::string_view, 5> kCantFailovers = {"none", "data-age", "waiting-delay",
-                                                            "expired", "waiting-votes"};
+constexpr std::array<std::string_view, 6> kCantFailovers = {
+    "none", "data-age", "waiting-delay", "expired", "waiting-votes", "new-to-primary"};
 
 constexpr std::array<std::string_view, 8> kVoteRefusals = {
     "not-safe-to-join", "old-epoch",   "already-voted", "not-replica",

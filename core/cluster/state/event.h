@@ -58,18 +58,29 @@ enum class EventType : uint8_t {
   kManualFailoverTimedOut,  //
   kReplicaMigrated,         // subject: orphaned primary; other: primary left
   kBadFrame,                // subject: peer or kNoKey; value: FrameError as a number
-  kUnknownSender,  // subject: sender of a message that only known nodes may send; value: message
-                   // type
-  kPersistFailed,  // value: ticket
-  kSlotsLost,      // value: number of slots with keys that I no longer own
+  kUnknownSender,     // subject: sender of a message that only known nodes may send; value: message
+                      // type
+  kPersistFailed,     // value: ticket
+  kSlotsLost,         // value: number of slots with keys that I no longer own
+  kDataCheckStarted,  // value: number of replicas
+  kNewerReplica,      // subject: replica; value: 1 its data are copied, 0 it is asked to take over
+  kDataCheckPassed,   // subject: the replica whose data were copied, or kNoKey
+  kDataCheckFailed,   // value: 1 a replica has newer data, 0 a replica has not answered
 };
-inline constexpr size_t kEventTypes = static_cast<size_t>(EventType::kSlotsLost) + 1;
+inline constexpr size_t kEventTypes = static_cast<size_t>(EventType::kDataCheckFailed) + 1;
 
 // The event's name in reports and files, such as "pfail-set".
 std::string_view EventTypeName(EventType type);
 
-enum class StateReason : uint8_t { kNone, kNotFullCoverage, kMinority, kNoLease };
-enum class CantFailover : uint8_t { kNone, kDataAge, kWaitingDelay, kExpired, kWaitingVotes };
+enum class StateReason : uint8_t { kNone, kNotFullCoverage, kMinority, kNoLease, kDataCheck };
+enum class CantFailover : uint8_t {
+  kNone,
+  kDataAge,
+  kWaitingDelay,
+  kExpired,
+  kWaitingVotes,
+  kNewToPrimary
+};
 enum class VoteRefusal : uint8_t {
   kNotSafeToJoin,  // the voter restarted less than the writable delay ago
   kOldEpoch,       // the request's currentEpoch is below the voter's

@@ -12,6 +12,7 @@
 
 #include "core/base/ids.h"
 #include "core/cluster/state/peer_table.h"
+#include "core/slots/slot_set.h"
 
 namespace gossamer {
 
@@ -22,36 +23,71 @@ struct Grantor {
   bool open = false;
   MonoMs answered = kLongAgo;  // first since this node was promoted, of which it knows therefore
   MonoMs asked = kLongAgo;
-  MonoMs granted = kLongAgo;  // when the last request was made that it has granted
+  MonoMs granted = kLongAgo;    // when the last request was made that it has granted
+  MonoMs confirmed = kLongAgo;  // the same without grants that had status_bit::kUnconfirmed
+  // This node's current epoch at `asked`, and at `confirmed`.
+  Epoch asked_epoch = {};
+  Epoch confirmed_epoch = {};
+  uint8_t refusals = 0;  // answers in a row that brought no such grant
 };
 
 // The last lease that this node gave to a member of one shard.
 struct Grant {
-  NodeKey holder;
-  MonoMs at = kLongAgo;
+  NodeKey holder;        // kNoKey after CLUSTER FORGET
+  MonoMs at = kLongAgo;  // when the request came that set `until`
   bool alarmed = false;  // this node has told everybody that no further request came
+  MonoMs until = kLongAgo;
 };
 
-// What a node that was elected without an operator knows of the lease of the primary before it.
+// What a successor knows of the lease of the primary before it.
 struct Succession {
-  NodeKey predecessor;
+  NodeKey predecessor;  // kNoKey: it was forgotten, or a restart found several
   MonoMs own_grant_end = kLongAgo;
   std::vector<NodeKey> voters;
   std::vector<MonoMs> grant_ends;  // of those voters, rising
+  bool after_restart = false;      // it is inferred from nodes.conf, without any votes
+};
+
+// A primary has given up a planned failover, and has yet to learn that its replica has not won.
+struct Resumption {
+  Epoch epoch;  // the current one when the failover began
+  bool paused = false;
+};
+
+// A primary needs a new config epoch, and waits until a quorum knows its current one.
+struct EpochRequest {
+  MonoMs since = kLongAgo;
+  MonoMs not_before = kLongAgo;
+  Epoch epoch = {};                      // the current one at `since`
+  bool bump = false;                     // its config epoch is to become the highest
+  NodeKey collision = {};                // a primary that has the same config epoch
+  std::map<Slot, NodeKey> imports = {};  // slots that it claims meanwhile, with their former owners
 };
 
 struct Leases {
-  bool needed = false;  // this node has slots, and others in its shard could take them
+  bool needed = false;  // this node has slots, and another node could serve them
   MonoMs begin = kLongAgo;
-  MonoMs end = kLongAgo;
+  MonoMs end = kLongAgo;                 // it stays kLongAgo until `begin`
   std::map<uint16_t, Grantor> grantors;  // by key
   // It stands from the request for votes until the lease has begun and a quorum owes the
-  // predecessor nothing any more, or the predecessor knows of the victory.
+  // predecessor nothing any more, or the shard knows of the victory.
   std::optional<Succession> succession;
   std::map<ShardId, Grant> grants;
   // Until when others may have got leases that bind this node, though it was not asked: when it
   // took the place of a voter that may have lived, or began to follow a primary.
   MonoMs granted_unasked = kLongAgo;
+  // Like `end`, but grants of unconfirmed voters count. After it this node is such a voter.
+  MonoMs confirmed_end = kLongAgo;
+  uint32_t grants_received = 0;  // since `grantors` were last cleared
+  // After a planned failover, clients wait for the first lease until then instead of failing.
+  MonoMs clients_wait_until = kLongAgo;
+  std::optional<Resumption> resumption;
+  std::optional<EpochRequest> epoch_request;
+  MonoMs epoch_changed = kLongAgo;  // when the current epoch last rose
+  // Of a replica: the length of its primary's leases, 0 if unknown; and whether it has joined the
+  // shard and has not been asked for one since.
+  int64_t primary_lease_ms = 0;
+  bool new_to_primary = false;
 };
 
 }  // namespace gossamer

@@ -21,6 +21,7 @@
 #include "core/bus/message_pool.h"
 #include "core/cluster/settings/options.h"
 #include "core/cluster/settings/rules.h"
+#include "core/cluster/state/data_check.h"
 #include "core/cluster/state/effects.h"
 #include "core/cluster/state/event.h"
 #include "core/cluster/state/failure_reports.h"
@@ -59,6 +60,9 @@ struct DataFacts {
   Instant data_fresh = {kLongAgo};
   bool has_keys = false;  // any key in the data set
   bool writes_paused = false;
+  bool has_functions = false;
+  LoadedData loaded = LoadedData::kLatest;
+  bool copying = false;  // a primary is receiving the data of ClusterNode::copy_source()
 };
 
 // A replica's attempt to be elected. SOURCE: core/cluster/PROTOCOL.md 12.
@@ -108,6 +112,8 @@ struct ManualFailover {
   NodeKey replica;              // primary side: who asked
   int64_t primary_offset = -1;  // replica side: the frozen offset; -1 unknown
   bool can_start = false;
+  bool forced = false;  // replica side: FORCE, which waits for no lease
+  Epoch epoch = {};     // primary side: the current one when it paused
 
   bool active() const { return end != kLongAgo; }
 };
@@ -197,6 +203,8 @@ inline constexpr uint32_t kRetrySave = 64;
 inline constexpr uint32_t kFreeInLinks = 128;
 // The process was stopped, and has read since what waited for it.
 inline constexpr uint32_t kDropReports = 256;
+inline constexpr uint32_t kCountGrants = 512;
+inline constexpr uint32_t kAskForLease = 1024;
 }  // namespace todo
 
 struct State {
@@ -256,6 +264,7 @@ struct State {
   Memo<Survey> survey;          // by PeerTable::version()
   Leases leases;
   VoteLog vote_log;
+  std::optional<DataCheck> data_check;
   // It is last, so that what each message needs lies side by side before it.
   SlotMap slots;
 
@@ -265,6 +274,9 @@ struct State {
   bool i_am_voting() const { return peers.IsVoting(myself); }
   bool SameShard(NodeKey a, NodeKey b) const {
     return peers.facts(a).shard_id == peers.facts(b).shard_id;
+  }
+  bool won_my_epoch() const {
+    return election.epoch.value != 0 && election.epoch == peers.facts(myself).config_epoch;
   }
   uint32_t quorum() const { return health.size / 2 + 1; }
   int64_t timeout_ms() const { return options.node_timeout.ms(); }

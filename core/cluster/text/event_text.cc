@@ -106,6 +106,25 @@ std::string FailoverText(const NamedEvent& w) {
   }
 }
 
+std::string DataCheckText(const NamedEvent& w) {
+  switch (w.event.type) {
+    case EventType::kDataCheckStarted:
+      return StrCat("Checking whether a replica has newer data; replicas: ", w.event.value);
+    case EventType::kNewerReplica:
+      return StrCat("Replica ", w.subject, " has newer data: ",
+                    w.event.value != 0 ? "copying them" : "it is asked to take over");
+    case EventType::kDataCheckPassed:
+      if (!w.event.subject.valid()) return "No replica has newer data";
+      return StrCat("The data of replica ", w.subject, " were copied");
+    case EventType::kDataCheckFailed:
+      return StrCat("Serving data that may lack acknowledged writes: ",
+                    w.event.value != 0 ? "a newer replica could be neither elected nor copied"
+                                       : "a replica has not answered in time");
+    default:
+      return "";
+  }
+}
+
 std::string ViewText(const NamedEvent& w) {
   const uint64_t epoch = w.event.epoch.value;
   switch (w.event.type) {
@@ -179,7 +198,8 @@ std::string LinkText(const NamedEvent& w) {
 std::string EventText(const Event& event, const NameInLog& name) {
   const NamedEvent words = {event, event.subject.valid() ? name(event.subject) : "nobody",
                             event.other.valid() ? name(event.other) : ""};
-  for (const auto text : {HealthText, ElectionText, FailoverText, ViewText, MembershipText}) {
+  for (const auto text :
+       {HealthText, ElectionText, FailoverText, DataCheckText, ViewText, MembershipText}) {
     if (std::string line = text(words); !line.empty()) return line;
   }
   return LinkText(words);
@@ -223,6 +243,8 @@ EventLevel LevelOf(EventType type) {
     case EventType::kLinkBufferExceeded:
     case EventType::kPersistFailed:
     case EventType::kSlotsLost:
+    case EventType::kNewerReplica:
+    case EventType::kDataCheckFailed:
       return EventLevel::kWarning;
     default:
       return EventLevel::kNotice;
@@ -239,6 +261,8 @@ std::string_view CantFailoverText(int64_t reason) {
       return "its election expired";
     case CantFailover::kWaitingVotes:
       return "it waits for votes";
+    case CantFailover::kNewToPrimary:
+      return "its primary has not asked it for a lease yet";
     case CantFailover::kNone:
       break;
   }

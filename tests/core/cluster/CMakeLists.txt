@@ -33,10 +33,13 @@ gossamer_test(cluster_snapshot_test
 gossamer_test(faster_failover_test
   SOURCES
     command/explanation_test.cc
+    protocol/data_check_test.cc
     protocol/early_warning_test.cc
+    protocol/epoch_request_test.cc
     protocol/lease_fixture.h
     protocol/lease_test.cc
     protocol/parallel_elections_test.cc
+    protocol/succession_test.cc
   DEPS gossamer::cluster_fixture)
 
 gossamer_test(cluster_rules_test

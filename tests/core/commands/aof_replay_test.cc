@@ -47,6 +47,19 @@ TEST(AofReplay, SaysUpToWhereTheFileIsGood) {
   EXPECT_EQ(rig("MGET a b"), R"(["2", "2"])");
 }
 
+TEST(AofReplay, CountsTheReplicationOffsetFromTheLastAnnotation) {
+  const std::string set = Encoded({"SET", "a", "1"});
+  const std::string id(40, 'a');
+  CommandRig rig;
+  AofReplay replay(&rig.data, &rig);
+  ASSERT_TRUE(replay.Feed(set).ok());
+  EXPECT_EQ(replay.stream_position(), std::nullopt);
+  ASSERT_TRUE(replay.Feed("#REPL:100:" + id + ":\r\n" + set + "#TS:1\r\n" + set).ok());
+  EXPECT_EQ(replay.stream_position(), (StoredPosition{100 + 2 * std::ssize(set), id}));
+  ASSERT_TRUE(replay.Feed("#REPL:500\r\n" + Encoded({"MULTI"}) + set).ok());
+  EXPECT_EQ(replay.stream_position(), (StoredPosition{500, id}));
+}
+
 TEST(AofReplay, KeepsKeysWhoseTimeIsOverForTheCommandsThatFollow) {
   CommandRig rig;
   AofReplay replay(&rig.data, &rig);

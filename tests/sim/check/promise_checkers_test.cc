@@ -6,6 +6,7 @@
 
 #include <vector>
 
+#include "core/cluster/state/state.h"
 #include "sim/check/failover_ends.h"
 #include "sim/check/fit_replica.h"
 #include "sim/check/forgotten_stay.h"
@@ -78,38 +79,48 @@ TEST(QuorumFailTest, TakesTheWordOfWhoVotedForAMoment) {
   EXPECT_EQ(bench.first(), "");
 }
 
-TEST(OneWriterTest, LetsALeaseOfFormerVotersRunOut) {
-  Bench<OneWriter> bench;
-  bench.cluster->at(0).lease_end = AtSecond(100);
-  bench.Event(10, 0, EventType::kSlotsChanged, 5);
-  bench.cluster->FailOver(3, 0, 3, 101);
-  bench.Event(20, 3, EventType::kElectionWon, 0);
-  bench.checker.OnSecond(AtSecond(25));
-  EXPECT_EQ(bench.first(), "");
-  bench.checker.OnSecond(AtSecond(26));
-  EXPECT_THAT(bench.first(), HasSubstr("node 3 serves 5461 slots for which node 0"));
+// Node 3 replaces node 0 at second 20. The lease of node 0 lasts until `lease_end_s`.
+void ReplaceNodeZero(Bench<OneWriter>* bench, int64_t lease_end_s) {
+  bench->cluster->at(0).lease_end = AtSecond(lease_end_s);
+  bench->cluster->FailOver(3, 0, 3, 101);
+  bench->Event(20, 3, EventType::kPromoted, 0);
 }
 
-TEST(OneWriterTest, LetsALeaseFromBeforeANewReplicaRunOut) {
-  for (const bool newcomer : {false, true}) {
+TEST(OneWriterTest, JudgesEveryFailoverButAForcedOne) {
+  using Mode = ManualFailoverMode;
+  for (const Mode mode : {Mode::kDefault, Mode::kForce, Mode::kTakeover}) {
     Bench<OneWriter> bench;
-    // Node 3 began in the shard with the id of all, which is node 0's no longer.
-    for (const uint32_t node : {0u, 3u}) {
-      bench.cluster->peers(0).EditFacts(bench.cluster->key(node), [newcomer](PeerFacts* facts) {
-        if (newcomer) facts->shard_id.bytes[0] = 'f';
-      });
-    }
-    bench.cluster->at(0).lease_end = AtSecond(100);
-    bench.checker.OnEvent(AtSecond(10), NodeIndex{0},
-                          {.type = EventType::kRoleChanged,
-                           .subject = bench.cluster->key(3),
-                           .other = bench.cluster->key(0)});
-    bench.cluster->FailOver(3, 0, 3, 101);
-    bench.Event(20, 3, EventType::kElectionWon, 0);
-    bench.checker.OnSecond(AtSecond(25));
-    EXPECT_EQ(bench.first().empty(), newcomer);
-    bench.checker.OnSecond(AtSecond(26));
-    EXPECT_THAT(bench.first(), HasSubstr("node 3 serves 5461 slots for which node 0"));
+    bench.Event(19, 3, EventType::kManualFailoverStarted, 0, 0, static_cast<int64_t>(mode));
+    if (mode != Mode::kTakeover) bench.Event(19, 3, EventType::kElectionStarted, 0, 101, 1);
+    ReplaceNodeZero(&bench, 21);
+    const bool judged = mode == Mode::kDefault;
+    EXPECT_EQ(bench.first().starts_with("node 3 serves 5461 slots for which node 0"), judged);
+    EXPECT_EQ(bench.checker.judged(), judged ? 1u : 0u);
+    EXPECT_EQ(bench.checker.excused(), judged ? 0u : 1u);
+  }
+}
+
+TEST(OneWriterTest, NoticesAReplacedPrimaryThatServesAgain) {
+  Bench<OneWriter> bench;
+  ReplaceNodeZero(&bench, 20);
+  bench.cluster->FailOver(3, 3, 0, 102);
+  bench.cluster->MakeReplica(3, 3, 0);
+  bench.Event(30, 3, EventType::kBecameReplica, 0);
+  bench.checker.OnSecond(AtSecond(31));
+  EXPECT_EQ(bench.first(), "");
+  bench.cluster->at(0).lease_end = AtSecond(50);
+  bench.checker.OnSecond(AtSecond(32));
+  EXPECT_THAT(bench.first(), HasSubstr("node 0 serves 5461 slots again without an election"));
+}
+
+TEST(OneWriterTest, ExcusesALeaseOfOtherVotersUntilItCanHaveRunOut) {
+  for (const int64_t changed_s : {1, 10}) {
+    Bench<OneWriter> bench;
+    for (const uint32_t node : {0u, 3u}) bench.cluster->MakeReplica(node, 2, 1);
+    bench.Event(changed_s, 0, EventType::kSlotsChanged, 2);
+    ReplaceNodeZero(&bench, 100);
+    EXPECT_EQ(bench.first().empty(), changed_s == 10);
+    EXPECT_EQ(bench.checker.excused(), changed_s == 10 ? 1u : 0u);
   }
 }
 

@@ -121,7 +121,7 @@ class EarlySuccessor : public Passing {
     State& heir = Break(5);
     heir.peers.EditFacts(
         heir.myself, [&](PeerFacts* facts) { facts->slots = old.peers.facts(old.myself).slots; });
-    Passing::OnEvent(at, NodeIndex{5}, {.type = EventType::kElectionWon, .subject = old.myself});
+    Passing::OnEvent(at, NodeIndex{5}, {.type = EventType::kPromoted, .subject = old.myself});
   }
 };
 

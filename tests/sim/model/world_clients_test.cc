@@ -179,11 +179,13 @@ TEST(WorldClients, SlotsMoveWithTheirKeys) {
   EXPECT_EQ(seen.out_of_reach, 0u);
 }
 
-// A primary that is back before anybody replaces it has what its disk has, and its replica follows.
+// In Valkey a primary that is back before it is replaced has what its disk has, and its replica
+// follows.
 TEST(WorldClients, AQuickRestartGoesBackToTheLastDump) {
   using Persistence = WorkloadSpec::Persistence;
   for (const Persistence kept : {Persistence::kDumps, Persistence::kNone, Persistence::kAll}) {
     Scenario scenario = Used();
+    scenario.rules = "valkey-9.1";
     scenario.workload->persistence = kept;
     scenario.timeline.push_back(Lasting(Fault(FaultKind::kKill, Seconds(10), {0}), Millis(300)));
     const ClientResult seen = ResultOf(scenario);

@@ -66,9 +66,18 @@ struct Shards {
     });
     return !c.SentTo(candidate, MessageType::kAuthAck).empty();
   }
+  // The member hears that `replica` has won the slots of its primary.
+  void Promote(NodeKey replica, uint64_t epoch) {
+    c.Deliver(replica, MessageType::kPing, [epoch](Message* m) {
+      m->header.replicaof = kNoKey;
+      m->header.config_epoch = m->header.current_epoch = {epoch};
+    });
+    c.EndBatch();
+  }
   void EndLink(NodeKey node, LinkError error) {
     c.node().OnLinkDown(c.now(), c.out_link(node), error, &c.effects());
   }
+  bool leased() { return c.now().mono < c.node().lease_end(); }
   bool ok() { return c.s().health.ok; }
 
   Cluster c;

@@ -1,4 +1,4 @@
-// Leases: the holder, the grantor, the successor.
+// Leases: the holder and the grantor.
 #include <gtest/gtest.h>
 
 #include "tests/core/cluster/protocol/lease_fixture.h"
@@ -105,126 +105,80 @@ TEST(GrantTest, OneMemberOfAShardAtATime) {
   EXPECT_TRUE(x.Grants(x.r));
 }
 
-void WinWith(Shards* x, uint8_t grant_left) {
-  x->HearOfFail(x->a);
-  x->Signal(x->b, MessageType::kAuthAck, 0);
-  x->Signal(x->d, MessageType::kAuthAck, 0, grant_left);
-  x->c.FinishSaves();
-  ASSERT_TRUE(x->c.s().i_am_voting());
+void SetTimeout(Shards* x, Duration timeout) {
+  ClusterOptions options = x->c.s().options;
+  options.node_timeout = timeout;
+  x->c.node().OnConfig(x->c.now(), options, &x->c.effects());
 }
 
-TEST(SuccessorTest, ServesAtOnceWhenNoGrantIsLeft) {
-  Shards x(Shards::kReplica);
-  WinWith(&x, 0);
-  EXPECT_TRUE(x.ok());
+// Returns the time for which a vote says that the voter's grant lasts.
+int64_t LeftByVote(Shards* x) {
+  EXPECT_TRUE(x->AskForVote(x->r, 4));
+  const Header vote = x->Last(x->r, MessageType::kAuthAck);
+  return int64_t{vote.lease_ms} * vote.signal_number() / 255;
 }
 
-TEST(SuccessorTest, GrantsNothingToAPredecessorThatStillClaimsItsSlots) {
-  for (const bool with_another_slot : {false, true}) {
-    Shards x(Shards::kReplica);
-    WinWith(&x, 0);
-    if (with_another_slot) x.c.GiveSlots(x.a, {{5461, 5461}});
-    const Epoch mine = x.c.facts(x.r).config_epoch;
-    x.c.Deliver(x.a, MessageType::kPing, [&](Message* m) {
-      m->header.slots = x.c.tables().pool.slot_sets().Intern(SlotsOf({{0, 5461}}));
-      m->header.config_epoch = {mine.value - (with_another_slot ? 1 : 0)};
-      m->header.mflags[signal_byte::kNumber] = 7;
+void AskFor(Shards* x, Duration lease) {
+  x->c.Deliver(x->a, MessageType::kPing, [lease](Message* m) {
+    m->header.mflags[signal_byte::kNumber] = 7;
+    m->header.lease_ms = static_cast<uint32_t>(lease.ms());
+  });
+}
+
+TEST(GrantTest, LastsAsLongAsTheHolderAskedWhateverTheVotersTimeout) {
+  Shards x(Shards::kVoter);
+  AskFor(&x, Seconds(60));
+  x.c.Advance(Seconds(20));
+  EXPECT_EQ(LeftByVote(&x), 40'000);
+}
+
+TEST(GrantTest, DoesNotGrowWithTheVotersTimeout) {
+  Shards x(Shards::kVoter);
+  AskFor(&x, Seconds(15));
+  x.c.Advance(Seconds(15));
+  SetTimeout(&x, Seconds(60));
+  x.Promote(x.r, 4);
+  EXPECT_TRUE(x.Grants(x.r));
+}
+
+TEST(GrantTest, ShrinksWhenTheHolderAnswersWithAShorterLease) {
+  Shards x(Shards::kVoter);
+  AskFor(&x, Seconds(60));
+  x.c.Advance(Seconds(1));
+  x.c.peers().SetPingSent(x.a, x.c.ms());
+  x.c.Deliver(x.a, MessageType::kPong, [](Message* m) { m->header.lease_ms = 5000; });
+  EXPECT_EQ(LeftByVote(&x), 5000);
+}
+
+TEST(GrantTest, OutlastsClusterForgetOfItsHolder) {
+  Shards x(Shards::kVoter);
+  ASSERT_TRUE(x.Grants(x.a));
+  x.Promote(x.r, 4);
+  ASSERT_TRUE(x.c.Command({"FORGET", NameOf("a").str()}).ok());
+  EXPECT_FALSE(x.Grants(x.r));
+  x.c.Advance(Seconds(15));
+  EXPECT_TRUE(x.Grants(x.r));
+}
+
+TEST(LeaseTest, ALowerTimeoutShortensIt) {
+  Shards x(Shards::kPrimary);
+  x.Run(Seconds(1), {x.r, x.b, x.d});
+  SetTimeout(&x, Seconds(2));
+  EXPECT_LT(x.c.node().lease_end(), x.c.now().mono + Seconds(2));
+}
+
+TEST(LeaseTest, AVoterWithoutALeaseOfItsOwnDoesNotCount) {
+  for (const bool confirmed : {false, true}) {
+    Shards x(Shards::kPrimary);
+    x.Run(Seconds(1), {});
+    x.c.Deliver(x.b, MessageType::kPong, [&](Message* m) {
+      m->header.mflags[signal_byte::kBits] |= signal_bit::kGranted;
+      m->header.mflags[signal_byte::kNumber] = x.Last(x.b, MessageType::kPing).signal_number();
+      m->header.status = confirmed ? 0 : status_bit::kUnconfirmed;
     });
     x.c.EndBatch();
-    const Header answer = x.Last(x.a, MessageType::kPong);
-    EXPECT_FALSE(answer.Signals(signal_bit::kGranted)) << with_another_slot;
-    EXPECT_EQ(answer.signal_number(), 7);
+    EXPECT_EQ(x.ok(), confirmed) << "it may have been replaced";
   }
-}
-
-TEST(SuccessorTest, WaitsForTheGrantOfAVoter) {
-  Shards x(Shards::kReplica);
-  WinWith(&x, 255 / 3);
-  x.Run(Millis(4900), {x.b, x.d});
-  EXPECT_FALSE(x.ok());
-  x.Run(Millis(200), {x.b, x.d});
-  EXPECT_TRUE(x.ok());
-}
-
-TEST(SuccessorTest, WaitsForItsOwnGrantUntilThePredecessorFollows) {
-  Shards x(Shards::kReplica);
-  ASSERT_TRUE(x.Grants(x.a));
-  WinWith(&x, 0);
-  EXPECT_FALSE(x.ok());
-  x.c.Deliver(x.a, MessageType::kPing, [&](Message* m) {
-    m->header.replicaof = x.r;
-    m->header.config_epoch = x.c.facts(x.r).config_epoch;
-  });
-  x.c.EndBatch();
-  EXPECT_TRUE(x.ok());
-}
-
-TEST(SuccessorTest, WaitsForTheFirstLeaseOfAPrimaryThatItHasJustBegunToFollow) {
-  Shards x(Shards::kReplica);
-  const NodeKey sibling = x.c.AddReplica("s", x.a);
-  x.c.peers().SetKnowsLeases(sibling, true);
-  x.c.Deliver(sibling, MessageType::kPing, [&](Message* m) {
-    m->header.replicaof = kNoKey;
-    m->header.slots = x.c.facts(x.a).slots;
-    m->header.config_epoch = m->header.current_epoch = {4};
-  });
-  x.c.EndBatch();
-  ASSERT_EQ(x.c.s().my_primary(), sibling);
-  x.a = sibling;
-  WinWith(&x, 0);
-  x.Run(Seconds(14), {x.b, x.d});
-  EXPECT_FALSE(x.ok());
-  x.Run(Seconds(2), {x.b, x.d});
-  EXPECT_TRUE(x.ok());
-}
-
-TEST(SuccessorTest, AVoterThatGrantsNothingYetKnowsOfItAllTheSame) {
-  Shards x(Shards::kReplica);
-  WinWith(&x, 0);
-  x.Run(Millis(100), {x.b});
-  x.Signal(x.d, MessageType::kPong, 0, x.Last(x.d, MessageType::kPing).signal_number());
-  x.Run(Seconds(30), {x.b});
-  EXPECT_TRUE(x.ok());
-}
-
-TEST(SuccessorTest, DoesNotCountItselfWhileThatVotersOldGrantMayLast) {
-  Shards x(Shards::kReplica);
-  WinWith(&x, 0);
-  x.Run(Seconds(5), {x.b});
-  x.Signal(x.d, MessageType::kPong, 0, x.Last(x.d, MessageType::kPing).signal_number());
-  x.Run(Seconds(14), {x.b});
-  EXPECT_FALSE(x.ok()) << "a may have a lease of its own and d's";
-  x.Run(Seconds(2), {x.b});
-  EXPECT_TRUE(x.ok());
-}
-
-TEST(SuccessorTest, ItsVotesAnswerForWhatItsPredecessorMayHaveGranted) {
-  Shards x(Shards::kReplica);
-  const NodeKey candidate = x.c.AddReplica("s", x.b);
-  WinWith(&x, 0);
-  x.c.Advance(Seconds(5));
-  ASSERT_TRUE(x.AskForVote(candidate, 9));
-  EXPECT_EQ(x.Last(candidate, MessageType::kAuthAck).signal_number(), 255 * 2 / 3);
-}
-
-TEST(SuccessorTest, AfterARestartItMayStillHaveAPredecessor) {
-  Shards x(Shards::kPrimary);
-  x.c.Deliver(x.r, MessageType::kPing, [&](Message* m) {
-    m->header.replicaof = kNoKey;
-    m->header.config_epoch = {};
-  });
-  x.c.s().restarted = x.c.ms();
-  x.Run(Seconds(14), {x.b});
-  EXPECT_FALSE(x.ok());
-  x.Run(Seconds(2), {x.b});
-  EXPECT_TRUE(x.ok());
-}
-
-TEST(SuccessorTest, DoesNotCountItselfUntilAQuorumKnowsOfIt) {
-  Shards x(Shards::kReplica);
-  WinWith(&x, 0);
-  x.Run(Seconds(15), {x.b});
-  EXPECT_FALSE(x.ok()) << "a and d could make a quorum, too";
 }
 
 }  // namespace

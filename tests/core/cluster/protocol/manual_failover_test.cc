@@ -283,7 +283,8 @@ class ManualPrimaryTest : public testing::Test {
 TEST_F(ManualPrimaryTest, PausesAndSaysSoAtOnce) {
   AskedBy(r);
   ASSERT_EQ(c.All<PauseWrites>().size(), 1u);
-  EXPECT_EQ(c.All<PauseWrites>()[0].until, c.now().mono + Seconds(10)) << "twice the time limit";
+  EXPECT_EQ(c.All<PauseWrites>()[0].until, c.now().mono + Millis(20'100))
+      << "the time limit, a lease and a cron";
   EXPECT_EQ(mf().end, c.ms() + 5000);
   EXPECT_EQ(mf().replica, r);
   const std::vector<MessageRef> pings = c.SentTo(r, MessageType::kPing);

@@ -1,0 +1,258 @@
+#include "core/cluster/protocol/data_check.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "core/cluster/protocol/heartbeat.h"
+#include "core/cluster/protocol/links.h"
+#include "core/cluster/protocol/manual_failover.h"
+
+namespace gossamer {
+namespace {
+
+using CheckedReplica = DataCheck::Replica;
+using CheckStage = DataCheck::Stage;
+
+// Enough for the election delays of the releases.
+constexpr int64_t kTakeOverMs = 5000;
+constexpr size_t kMostSyncRequests = 64;
+
+bool ChecksData(const State& s) {
+  return s.rules.data_check && s.options.data_check_timeout.us > 0;
+}
+
+bool IsEmpty(const DataFacts& data) { return !data.has_keys && !data.has_functions; }
+
+bool WasRequested(const State& s, const CheckedReplica& replica, bool older_stream) {
+  const SyncRequest request{s.peers.repl_offset(replica.node), older_stream};
+  return std::ranges::find(s.data_check->requests, request) != s.data_check->requests.end();
+}
+
+// Until a replica asks to synchronize it may still be applying what the last process sent.
+bool HasReported(const State& s, const CheckedReplica& replica) {
+  return replica.heard && (WasRequested(s, replica, false) || WasRequested(s, replica, true));
+}
+
+bool IsNewer(const State& s, const CheckedReplica& replica) {
+  if (!replica.heard || (replica.status & status_bit::kUnsynced) != 0) return false;
+  const bool empty = (replica.status & status_bit::kEmpty) != 0;
+  if (empty && IsEmpty(s.data)) return false;
+  if (WasRequested(s, replica, true) && !WasRequested(s, replica, false)) return false;
+  if (s.peers.repl_offset(replica.node) > s.data.repl_offset) return true;
+  // A first full sync leaves a replica at offset 0.
+  return s.data.loaded == LoadedData::kUnreplicated && replica.sends_status && !empty;
+}
+
+bool IsElectable(const State& s, const CheckedReplica& replica) {
+  return !s.peers.Has(replica.node, flag::kNoFailover);
+}
+
+// Null if no replica is newer than this node.
+const CheckedReplica* NewestReplica(const State& s) {
+  const auto rank = [&s](const CheckedReplica& one) {
+    return std::tuple(s.peers.repl_offset(one.node), one.sends_status, IsElectable(s, one),
+                      s.peers.name(one.node).view());
+  };
+  const CheckedReplica* newest = nullptr;
+  for (const CheckedReplica& replica : s.data_check->replicas) {
+    if (IsNewer(s, replica) && (newest == nullptr || rank(replica) > rank(*newest))) {
+      newest = &replica;
+    }
+  }
+  return newest;
+}
+
+void EndDataCheck(Turn& t) {
+  t.s.data_check.reset();
+  t.Todo(todo::kUpdateState);
+}
+
+void EnterStage(Turn& t, CheckStage stage, int64_t length_ms) {
+  DataCheck& check = *t.s.data_check;
+  check.stage = stage;
+  check.deadline = t.ms + length_ms;
+}
+
+bool IsChosenNewest(const State& s) {
+  const CheckedReplica* newest = NewestReplica(s);
+  return newest != nullptr && newest->node == s.data_check->chosen;
+}
+
+void ChooseAgain(Turn& t) {
+  t.s.data_check->chosen = kNoKey;
+  EnterStage(t, CheckStage::kAsking, t.s.options.data_check_timeout.ms());
+}
+
+void BeginCopy(Turn& t) {
+  EnterStage(t, CheckStage::kCopying, t.s.options.data_check_timeout.ms());
+  t.Event({.type = EventType::kNewerReplica, .subject = t.s.data_check->chosen, .value = 1});
+}
+
+// Other replicas stand for election only when their primary is FAIL. Siblings are not told, so that
+// the newest one has no rival.
+void ReportMyselfFailed(Turn& t, NodeKey replica) {
+  const State& s = t.s;
+  Message* fail = s.tables->pool.Make(MessageType::kFail);
+  FillHeader(t, &fail->header);
+  fail->body = Fail{s.myself};
+  const MessageRef message = s.tables->pool.Seal(fail);
+  for (const NodeKey node : s.peers.order()) {
+    if (node != s.myself && s.peers.IsVoting(node)) SendTo(t, node, message);
+  }
+  SendTo(t, replica, message);
+}
+
+void SkipChosen(State& s) {
+  s.data_check->skipped = true;
+  DropFromDataCheck(s, s.data_check->chosen);
+}
+
+void ChooseReplica(Turn& t, CheckedReplica replica) {
+  State& s = t.s;
+  s.data_check->chosen = replica.node;
+  if (!IsElectable(s, replica)) {
+    if (replica.sends_status) return BeginCopy(t);
+    // The time that is left is the operator's, for CLUSTER FAILOVER FORCE.
+    if (t.ms >= s.data_check->deadline) SkipChosen(s);
+    return;
+  }
+  EnterStage(t, CheckStage::kElecting, kTakeOverMs);
+  t.Event({.type = EventType::kNewerReplica, .subject = replica.node});
+  if (!replica.sends_status) ReportMyselfFailed(t, replica.node);
+  Probe(t, replica.node, signal_bit::kBrief);
+}
+
+void AskReplicas(Turn& t) {
+  State& s = t.s;
+  const DataCheck& check = *s.data_check;
+  const CheckedReplica* newest = NewestReplica(s);
+  bool waits = false;
+  for (const CheckedReplica& replica : check.replicas) {
+    if (HasReported(s, replica)) continue;
+    Probe(t, replica.node, signal_bit::kBrief);
+    // A replica that is down may be loading its data. It is worth the wait only if no other is.
+    const bool down =
+        s.peers.Refuses(replica.node) || s.peers.Has(replica.node, flag::kPfail | flag::kFail);
+    waits = waits || newest == nullptr || !down;
+  }
+  if (waits && t.ms < check.deadline) return;
+  if (newest != nullptr) {
+    // In a small cluster the election needs this node's vote.
+    if (s.health.safe_to_join) ChooseReplica(t, *newest);
+    return;
+  }
+  if (waits || check.skipped) {
+    t.Event({.type = EventType::kDataCheckFailed, .value = check.skipped ? 1 : 0});
+  } else {
+    t.Event({.type = EventType::kDataCheckPassed});
+  }
+  EndDataCheck(t);
+}
+
+void AwaitElection(Turn& t) {
+  State& s = t.s;
+  const DataCheck& check = *s.data_check;
+  const bool newest = IsChosenNewest(s);
+  if (newest && t.ms < check.deadline) return Probe(t, check.chosen, signal_bit::kBrief);
+  // The replica must not win later, when this node has taken new writes.
+  s.leases.end = kLongAgo;
+  BeginResumption(t, s.peers.facts(s.myself).config_epoch, /*paused=*/false);
+  if (!newest) return ChooseAgain(t);
+  const auto chosen = std::ranges::find(check.replicas, check.chosen, &CheckedReplica::node);
+  chosen != check.replicas.end() && chosen->sends_status ? BeginCopy(t) : SkipChosen(s);
+}
+
+void AwaitCopy(Turn& t) {
+  State& s = t.s;
+  if (!IsChosenNewest(s)) return ChooseAgain(t);
+  if (s.data.copying) EnterStage(t, CheckStage::kCopying, s.options.data_check_timeout.ms());
+  if (t.ms >= s.data_check->deadline) SkipChosen(s);
+}
+
+}  // namespace
+
+void PrepareDataCheck(Turn& t) {
+  State& s = t.s;
+  if (!ChecksData(s) || !s.i_am_voting()) return;
+  DataCheck check;
+  // A member that is still a primary in nodes.conf has never synchronized with this node.
+  for (const NodeKey node : s.peers.order()) {
+    if (s.peers.IsReplica(node) && s.SameShard(node, s.myself)) {
+      check.replicas.push_back({.node = node});
+    }
+  }
+  check.deadline = t.ms + s.options.data_check_timeout.ms();
+  if (!check.replicas.empty()) s.data_check = std::move(check);
+}
+
+void DataCheckStep(Turn& t) {
+  State& s = t.s;
+  if (!s.data_check) return;
+  DataCheck& check = *s.data_check;
+  const bool latest = s.data.loaded == LoadedData::kLatest;
+  if (latest && check.stage != CheckStage::kNotStarted) {
+    t.Event({.type = EventType::kDataCheckPassed, .subject = check.chosen});
+  }
+  if (latest || !ChecksData(s) || !s.i_am_voting()) return EndDataCheck(t);
+  if (check.stage == CheckStage::kNotStarted) {
+    check.stage = CheckStage::kAsking;
+    const auto replicas = static_cast<int64_t>(check.replicas.size());
+    t.Event({.type = EventType::kDataCheckStarted, .value = replicas});
+  }
+  // Another node has taken the address of such a replica.
+  std::erase_if(check.replicas, [&](const CheckedReplica& one) {
+    return !one.heard && s.peers.Has(one.node, flag::kNoAddr);
+  });
+  if (check.stage == CheckStage::kAsking || !check.chosen.valid()) return AskReplicas(t);
+  check.stage == CheckStage::kElecting ? AwaitElection(t) : AwaitCopy(t);
+}
+
+NodeKey ChosenReplica(const State& s, DataCheck::Stage stage) {
+  if (!s.data_check || s.data_check->stage != stage || !IsChosenNewest(s)) return kNoKey;
+  const NodeKey node = s.data_check->chosen;
+  const bool same_process =
+      s.peers.HasOutLink(node) && s.peers.data_received_ms(node) > s.peers.out_link_ms(node);
+  return same_process ? node : kNoKey;
+}
+
+bool AcceptsReplicas(const State& s) {
+  return !s.data_check && (!ChecksData(s) || s.peers.size() > 1 || s.i_am_voting());
+}
+
+uint8_t ReplicaDataStatus(const DataFacts& data) {
+  // Without a sync in this process, an offset without data may be that of another shard.
+  const bool never_synced = data.data_fresh.us < kLongAgo / 2;
+  const bool unsynced = never_synced && (data.repl_offset == 0 || IsEmpty(data));
+  return (IsEmpty(data) ? status_bit::kEmpty : 0) | (unsynced ? status_bit::kUnsynced : 0);
+}
+
+void NoteReplicaStatus(State& s, NodeKey sender, const Header& header) {
+  std::vector<CheckedReplica>& replicas = s.data_check->replicas;
+  const auto found = std::ranges::find(replicas, sender, &CheckedReplica::node);
+  if (found == replicas.end()) return;
+  if (!s.peers.IsReplica(sender) || !s.SameShard(sender, s.myself)) {
+    return DropFromDataCheck(s, sender);
+  }
+  *found = {sender, true, header.lease_ms != 0, header.status};
+}
+
+void NoteSyncRequest(State& s, const SyncRequest& request) {
+  if (!s.data_check) return;
+  std::vector<SyncRequest>& requests = s.data_check->requests;
+  std::erase(requests, request);
+  if (requests.size() >= kMostSyncRequests) requests.erase(requests.begin());
+  requests.push_back(request);
+}
+
+void DropFromDataCheck(State& s, NodeKey node) {
+  if (!s.data_check) return;
+  DataCheck& check = *s.data_check;
+  std::erase_if(check.replicas, [node](const CheckedReplica& one) { return one.node == node; });
+  if (check.chosen != node) return;
+  check.chosen = kNoKey;
+  check.stage = CheckStage::kAsking;
+}
+
+}  // namespace gossamer

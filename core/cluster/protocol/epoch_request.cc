@@ -1,0 +1,99 @@
+#include "core/cluster/protocol/epoch_request.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/cluster/protocol/epochs.h"
+#include "core/cluster/protocol/lease.h"
+
+namespace gossamer {
+namespace {
+
+// A node that is cut off has lost its lease or suspects a majority after so many timeouts.
+constexpr int64_t kTimeoutsToSpread = 2;
+
+bool QuorumGrantedInCurrentEpoch(Turn& t) {
+  const State& s = t.s;
+  const auto granted = std::ranges::count_if(s.leases.grantors, [&](const auto& entry) {
+    const auto& [key, grantor] = entry;
+    return s.peers.IsVoting({key}) && grantor.confirmed_epoch == s.current_epoch &&
+           t.ms - grantor.confirmed < LeaseMs(s);
+  });
+  return static_cast<size_t>(granted) >= GrantsForQuorum(t);
+}
+
+bool CurrentEpochHasSpread(const Turn& t) {
+  const State& s = t.s;
+  const MonoMs since = std::max(s.leases.epoch_changed, s.restarted);
+  return t.ms - since > kTimeoutsToSpread * LeaseMs(s) && HoldsLease(s, t.ms) &&
+         s.peers.voters().reachable >= s.quorum();
+}
+
+}  // namespace
+
+bool MayTakeEpoch(Turn& t) {
+  const State& s = t.s;
+  // With two voters or fewer no node is elected without this node's vote.
+  if (!s.rules.leases || !s.i_am_voting() || s.peers.voters().size <= 2) return true;
+  if (s.rules.bugs.Has(Bug::kEpochsInMinority)) return true;
+  return CurrentEpochHasSpread(t) || QuorumGrantedInCurrentEpoch(t);
+}
+
+EpochRequest& RequestEpoch(Turn& t) {
+  std::optional<EpochRequest>& request = t.s.leases.epoch_request;
+  if (!request) {
+    request = EpochRequest{.since = t.ms, .epoch = t.s.current_epoch};
+    t.Todo(todo::kAskForLease);
+  }
+  return *request;
+}
+
+void ClaimImportedSlots(Turn& t, const SlotSet& slots, NodeKey source) {
+  State& s = t.s;
+  const bool waits = s.leases.epoch_request && s.leases.epoch_request->bump;
+  // Voters grant nothing to a primary whose only slots are still another node's in their tables.
+  const bool first_slots = s.peers.slot_count(s.myself) == slots.count();
+  if (!waits && (first_slots || HasHighestEpoch(s) || MayTakeEpoch(t))) {
+    BumpConfigEpoch(t);
+    return;
+  }
+  EpochRequest& request = RequestEpoch(t);
+  if (!waits) {
+    request = {
+        .since = t.ms, .epoch = s.current_epoch, .bump = true, .collision = request.collision};
+    SaveClaim(t);
+  }
+  slots.ForEach([&](Slot slot) { request.imports[slot] = source; });
+}
+
+void KeepImportedSlots(const State& s, NodeKey sender, Epoch epoch, SlotSet* slots) {
+  const std::optional<EpochRequest>& request = s.leases.epoch_request;
+  // An election in the majority may have used an epoch that this node has seen in a minority.
+  if (!request || slots->empty() || s.SameShard(sender, s.myself)) return;
+  for (const auto& [slot, source] : request->imports) {
+    const bool replaces_source =
+        source.valid() && s.SameShard(sender, source) && epoch > s.peers.facts(source).config_epoch;
+    const bool beaten = source == sender || (epoch <= request->epoch && !replaces_source);
+    if (beaten && s.slots.owner(slot) == s.myself) slots->reset(slot);
+  }
+}
+
+void TakeRequestedEpoch(Turn& t) {
+  State& s = t.s;
+  std::optional<EpochRequest>& waiting = s.leases.epoch_request;
+  if (!waiting || t.ms < waiting->not_before) return;
+  const bool late = t.ms - waiting->since > LeaseMs(s) / 2;
+  // A collision and an atomic migration ask again if they still need an epoch.
+  if (late && !waiting->bump) return waiting.reset();
+  if (!MayTakeEpoch(t)) return;
+  // This node was cut off, and a source may have a successor by now, whose claim must come first.
+  if (late && waiting->not_before == kLongAgo && !waiting->imports.empty()) {
+    waiting->not_before = t.ms + LeaseMs(s) / 2;
+    return;
+  }
+  const EpochRequest request = *std::exchange(waiting, std::nullopt);
+  if (request.bump) BumpConfigEpoch(t);
+  if (request.collision.valid()) EndCollision(t, request.collision);
+}
+
+}  // namespace gossamer

@@ -1,0 +1,29 @@
+// Epoch requests: a primary that may be cut off takes no epoch that could outbid a successor.
+//
+// Epochs for slot imports and collisions are taken without votes. A primary takes the next one only
+// if a quorum knows the current one, so a later election has an epoch at least as high, and a tie
+// goes to the elected node. Otherwise it asks the voters first, which takes a round trip.
+// DEVIATION: the releases take any number of epochs in a minority. SOURCE: core/README.md,
+// "Leases".
+#ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_EPOCH_REQUEST_H_
+#define GOSSAMER_CORE_CLUSTER_PROTOCOL_EPOCH_REQUEST_H_
+
+#include "core/cluster/state/state.h"
+
+namespace gossamer {
+
+// True when this node may take the next epoch now.
+bool MayTakeEpoch(Turn& t);
+// Asks the voters, so that MayTakeEpoch becomes true. The caller may add to the request.
+EpochRequest& RequestEpoch(Turn& t);
+// Makes this node's config epoch the highest, now or after a request, as it has imported `slots`
+// from `source`.
+void ClaimImportedSlots(Turn& t, const SlotSet& slots, NodeKey source);
+// Removes from *slots those for which the requested epoch will beat this claim of `sender`.
+void KeepImportedSlots(const State& s, NodeKey sender, Epoch epoch, SlotSet* slots);
+// Does what was requested, if a quorum has answered.
+void TakeRequestedEpoch(Turn& t);
+
+}  // namespace gossamer
+
+#endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_EPOCH_REQUEST_H_

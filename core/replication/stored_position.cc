@@ -1,0 +1,58 @@
+#include "core/replication/stored_position.h"
+
+#include "core/base/ids.h"
+#include "core/base/integer_text.h"
+
+namespace gossamer {
+namespace {
+
+constexpr size_t kReplacedDigits = 8;
+// Offsets grow from a stored one, and must not overflow.
+constexpr int64_t kLargestStoredOffset = INT64_MAX / 2;
+
+bool IsIdOrEmpty(std::string_view text) {
+  return text.empty() || (text.size() == kNameLength &&
+                          text.find_first_not_of("0123456789abcdef") == std::string_view::npos);
+}
+
+}  // namespace
+
+StoredPosition PositionOf(const ReplicationLog& log) {
+  if (!log.active()) return {log.end()};
+  // Until something is appended under the new ID, the data have not diverged from the former one.
+  const bool diverged = log.id_to_follow() == log.id();
+  return {log.end(), log.id_to_follow(), diverged ? log.former_id() : ""};
+}
+
+std::string PositionText(const StoredPosition& position) {
+  return std::to_string(position.offset) + ":" + position.id + ":" + position.former_id;
+}
+
+std::optional<StoredPosition> ParsePosition(std::string_view text,
+                                            const std::optional<StoredPosition>& last) {
+  const size_t first = text.find(':');
+  const int64_t offset = ParseInteger(text.substr(0, first)).value_or(-1);
+  if (offset < 0 || offset > kLargestStoredOffset) return std::nullopt;
+  if (first == std::string_view::npos && last)
+    return StoredPosition{offset, last->id, last->former_id};
+  const size_t second = text.rfind(':');
+  if (first == second) return std::nullopt;
+  const std::string_view id = text.substr(first + 1, second - first - 1);
+  const std::string_view former_id = text.substr(second + 1);
+  if (!IsIdOrEmpty(id) || !IsIdOrEmpty(former_id)) return std::nullopt;
+  return StoredPosition{offset, std::string(id), std::string(former_id)};
+}
+
+std::string IdAfterReplay(std::string_view id, std::string_view random_id) {
+  return std::string(random_id.substr(0, kReplacedDigits)).append(id.substr(kReplacedDigits));
+}
+
+bool IsOnOlderStream(const StoredPosition& stored, std::string_view id) {
+  return id.size() == kNameLength && stored.former_id.ends_with(id.substr(kReplacedDigits));
+}
+
+bool IsAhead(const StoredPosition& stored, std::string_view id, int64_t offset) {
+  return offset > stored.offset && !IsOnOlderStream(stored, id);
+}
+
+}  // namespace gossamer

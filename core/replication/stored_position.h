@@ -1,0 +1,53 @@
+// StoredPosition: where the data in an RDB file or an append-only file are in the replication
+// stream, by which a restarted primary tells whether a replica is further along.
+//
+// Offsets go on across replication IDs, so a higher offset is newer unless it belongs to the stream
+// that the data left at their last promotion or restart. SOURCE: core/README.md, "A primary that
+// restarts". Thread safety: values.
+#ifndef GOSSAMER_CORE_REPLICATION_STORED_POSITION_H_
+#define GOSSAMER_CORE_REPLICATION_STORED_POSITION_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "core/replication/replication_log.h"
+
+namespace gossamer {
+
+// What a position follows: the name of an auxiliary field of RDB files, and an annotation in
+// append-only files.
+inline constexpr std::string_view kPositionField = "gossamer-position";
+inline constexpr std::string_view kPositionAnnotation = "#REPL:";
+
+struct StoredPosition {
+  int64_t offset = 0;
+  std::string id = {};         // empty: writes were not counted, as there was no replica
+  std::string former_id = {};  // of the stream that these data have diverged from; may be empty
+
+  friend bool operator==(const StoredPosition&, const StoredPosition&) = default;
+};
+
+// The position of the log's end.
+StoredPosition PositionOf(const ReplicationLog& log);
+
+// `<offset>:<id>:<former id>`.
+std::string PositionText(const StoredPosition& position);
+// An offset alone keeps the IDs of `last`, if there is one.
+std::optional<StoredPosition> ParsePosition(std::string_view text,
+                                            const std::optional<StoredPosition>& last = {});
+
+// The replication ID of data from an append-only file. It names the stream of `id` for the
+// functions below, but begins like `random_id`, so that no partial sync relies on a file that may
+// have been edited. REQUIRES: both have 40 digits.
+std::string IdAfterReplay(std::string_view id, std::string_view random_id);
+
+// True when a replica with that replication ID follows the stream that `stored` has diverged from.
+bool IsOnOlderStream(const StoredPosition& stored, std::string_view id);
+// True when a replica at that position has writes that `stored` lacks.
+bool IsAhead(const StoredPosition& stored, std::string_view id, int64_t offset);
+
+}  // namespace gossamer
+
+#endif  // GOSSAMER_CORE_REPLICATION_STORED_POSITION_H_

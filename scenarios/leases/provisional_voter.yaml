@@ -1,0 +1,27 @@
+# yaml-language-server: $schema=../../tools/schema/scenario.schema.json
+# Six nodes with slow disks. Primary 2 is killed, and its replica 5 wins with the vote of primary 0,
+# which is cut off before it hears the result. Primary 2 starts again on that side, so the two are a
+# quorum in their own eyes. On the other side replica 3 is elected in place of primary 0.
+#
+# T = 5s. Only one other voter knows of node 5, so node 5 grants node 3 no lease, and node 3 does
+# not serve beside primary 0.
+#
+# Fails with: successor-hasty
+version: 1
+name: provisional_voter
+about: A successor of which no quorum knows gives no lease to another shard.
+seed: 2225
+cluster:
+  shards: 3
+  replicas_per_shard: 1
+  config: {cluster-node-timeout: 5s}
+disk: {fsync: 200ms}
+duration: 90s
+timeline:
+  - {at: 20s, for: 10s, fault: kill, target: {node: 2}}
+  - {at: 25.7s, for: 23s, fault: partition, between: [{node: [0, 2]}, {node: [1, 3-5]}]}
+expect:
+  - {metric: failovers-judged, min: 1}
+  - {metric: failovers-excused, max: 0}
+  - {state: ok, by: end}
+  - {invariant: all}

@@ -1,0 +1,68 @@
+// A primary takes a new config epoch only while a quorum hears it.
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "tests/core/cluster/protocol/lease_fixture.h"
+
+namespace gossamer {
+namespace {
+
+// The member imports a slot of b just after the current epoch has changed.
+void ImportSlot(Shards* x) {
+  x->Run(Seconds(1), {x->r, x->b, x->d});
+  x->c.Deliver(x->b, MessageType::kPing, [](Message* m) { m->header.current_epoch = {4}; });
+  ASSERT_TRUE(x->c.Command({"SETSLOT", "6000", "IMPORTING", NameOf("b").str()}).ok());
+  ASSERT_TRUE(x->c.Command({"SETSLOT", "6000", "NODE", NameOf("m").str()}).ok());
+  x->c.EndBatch();
+}
+
+TEST(EpochRequestTest, AnImportInAMinorityGainsNoEpoch) {
+  Shards x(Shards::kPrimary);
+  ImportSlot(&x);
+  x.Run(Seconds(30), {x.r});
+  EXPECT_EQ(x.c.facts(x.a).config_epoch, Epoch{1});
+}
+
+TEST(EpochRequestTest, TheEpochComesWithTheGrantOfAQuorum) {
+  Shards x(Shards::kPrimary);
+  ImportSlot(&x);
+  x.Run(Millis(300), {x.b});
+  EXPECT_EQ(x.c.facts(x.a).config_epoch, Epoch{5});
+}
+
+TEST(EpochRequestTest, TheSourceDoesNotTakeTheSlotBackMeanwhile) {
+  Shards x(Shards::kPrimary);
+  const SlotSetRef before = x.c.facts(x.b).slots;
+  ImportSlot(&x);
+  x.c.Deliver(x.b, MessageType::kPing, [&](Message* m) { m->header.slots = before; });
+  EXPECT_EQ(x.c.s().slots.owner(6000), x.a);
+}
+
+TEST(EpochRequestTest, ASuccessorOfEitherSideTakesTheSlotEvenInAnEpochThatItHasSeen) {
+  for (const bool own : {false, true}) {
+    Shards x(Shards::kPrimary);
+    const NodeKey successor = own ? x.r : x.c.AddReplica("s", x.b);
+    ImportSlot(&x);
+    x.c.Deliver(successor, MessageType::kPing, [&](Message* m) {
+      m->header.replicaof = kNoKey;
+      m->header.config_epoch = {4};
+      m->header.slots = x.c.tables().pool.slot_sets().Intern(SlotsOf({{6000, 6000}}));
+    });
+    EXPECT_EQ(x.c.s().slots.owner(6000), successor) << own;
+  }
+}
+
+TEST(EpochRequestTest, ACollisionInAMinorityWaitsToo) {
+  Shards x(Shards::kPrimary);
+  x.Run(Seconds(1), {x.r, x.b, x.d});
+  const NodeKey other = x.c.AddPrimary("z", {}, 1);
+  x.c.Deliver(other, MessageType::kPing, [](Message* m) { m->header.current_epoch = {4}; });
+  x.Run(Seconds(1), {x.r});
+  EXPECT_EQ(x.c.facts(x.a).config_epoch, Epoch{1});
+  x.Run(Millis(300), {x.b});
+  EXPECT_EQ(x.c.facts(x.a).config_epoch, Epoch{5});
+}
+
+}  // namespace
+}  // namespace gossamer

@@ -1,0 +1,128 @@
+#include "tools/gossamer_server/data_check_host.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <fstream>
+#include <utility>
+
+#include "core/base/integer_text.h"
+#include "core/commands/data_orders.h"
+#include "tools/gossamer_server/atomic_file.h"
+#include "tools/gossamer_server/bus_calls.h"
+#include "tools/gossamer_server/random_id.h"
+
+namespace gossamer::server {
+
+DataCheckHost::DataCheckHost(const ServerConfig& config, DataState* data, PrimaryLink* link,
+                             BusHost* bus, asio::io_context* io, Log* log)
+    : config_(config), data_(*data), link_(*link), bus_(bus), io_(io), log_(*log) {}
+
+// ---- A clean shutdown ----
+
+std::string DataCheckHost::MarkerPath() const {
+  return StoredPath(config_, config_.nodes_conf + ".shutdown");
+}
+
+void DataCheckHost::OnShutdown() {
+  if (!ended_ || data_.loading || data_.replica || !OwnsSlots(*data_.routing)) return;
+  const std::string text = PositionText(PositionOf(data_.log)) + "\n";
+  // If it is lost, the next process only asks its replicas.
+  const std::string error = WriteFileAtomically(MarkerPath(), text, /*fsync=*/false);
+  if (!error.empty()) log_.Notice("The clean shutdown is not recorded: " + error);
+}
+
+std::optional<StoredPosition> DataCheckHost::TakeMarker() {
+  const std::string path = MarkerPath();
+  std::string text;
+  std::getline(std::ifstream(path), text);
+  // A second start from the same files must not find it.
+  if (::unlink(path.c_str()) != 0 || !SyncDirectoryOf(path)) return std::nullopt;
+  return ParsePosition(text);
+}
+
+void DataCheckHost::OnLoaded(const std::optional<StoredPosition>& position) {
+  if (bus_ == nullptr) return;
+  const std::optional<StoredPosition> last = TakeMarker();
+  if (!position) return;
+  // The IDs themselves differ after a replay of the append-only file.
+  if (last && last->offset == position->offset && last->id.empty() == position->id.empty()) return;
+  loaded_ = *position == StoredPosition{} ? LoadedData::kUnreplicated : LoadedData::kAtOffset;
+  data_.unchecked_position = position;
+}
+
+// ---- The check ----
+
+void DataCheckHost::Update(const DataCheckState& state) {
+  if (ended_) return;
+  if (!state.running) return End();
+  restarted_at_ = data_.unchecked_position;
+  // Expiry, eviction and commands without keys would move the offset.
+  data_.pauses.Set(PauseReason::kDataCheck, kNever);
+  if (state.copy_source == source_ || loaded_ == LoadedData::kLatest) return;
+  StopCopy();
+  source_ = state.copy_source;
+  if (source_.valid()) link_.CopyFromReplica();
+}
+
+void DataCheckHost::Step() {
+  if (!source_.valid() || !link_.up()) return;
+  StopCopy();
+  TakeOver(RandomHex40(), &data_);
+  loaded_ = LoadedData::kLatest;
+  data_.unchecked_position.reset();
+  restarted_at_.reset();
+}
+
+void DataCheckHost::StopCopy() {
+  if (!std::exchange(source_, kNoKey).valid()) return;
+  link_.Stop();
+  data_.primary.error.clear();
+}
+
+void DataCheckHost::End() {
+  ended_ = true;
+  StopCopy();
+  data_.unchecked_position.reset();
+  data_.pauses.End(PauseReason::kDataCheck);
+  if (const uint64_t keys = DropForeignSlots(&data_); keys != 0) {
+    log_.Notice("Deleted " + std::to_string(keys) + " keys of slots that belong to other nodes");
+  }
+}
+
+void DataCheckHost::OnDemotion() {
+  StopCopy();
+  data_.unchecked_position.reset();
+  restarted_at_.reset();
+}
+
+// ---- Replicas ----
+
+bool DataCheckHost::HasLostWrites(std::string_view id, int64_t offset) const {
+  if (!restarted_at_ || own_ids_.contains(id) || data_.log.CanContinue(id, offset)) return false;
+  return *restarted_at_ == StoredPosition{} || IsAhead(*restarted_at_, id, offset);
+}
+
+bool DataCheckHost::RefuseSync(Call& call, bool saves) {
+  if (bus_ == nullptr || call.session.replica) return false;
+  const bool has_position = call.words.size() > 2 && call.words[1] != "?";
+  const int64_t next = has_position ? ParseInteger(call.words[2]).value_or(0) : 0;
+  SyncRequest request{std::max<int64_t>(next, 1) - 1};
+  const std::optional<StoredPosition>& stored = data_.unchecked_position;
+  request.older_stream = has_position && stored && IsOnOlderStream(*stored, call.words[1]);
+  // A node that has lost nodes.conf, too, refuses only those replicas that have data to lose.
+  const bool asks = !ended_ || has_position;
+  if (asks && !OnBus(io_, [&] { return bus_->AcceptsReplica(request); })) {
+    call.reply.Error("LOADING This node takes no replica until it knows that none has newer data");
+    return true;
+  }
+  if (restarted_at_) own_ids_.insert(data_.log.id());
+  if (!has_position || !HasLostWrites(call.words[1], request.offset)) return false;
+  log_.Warning(
+      "Replica " + call.session.address + " has writes that this primary lost in its restart" +
+      (saves ? ": it has to save its data before the full sync" : ": the full sync replaces them"));
+  if (saves) call.reply.Error(kNewerDataError);
+  return saves;
+}
+
+}  // namespace gossamer::server
