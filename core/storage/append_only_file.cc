@@ -229,7 +229,9 @@ void AppendOnlyFile::GiveUpFiles() {
 void AppendOnlyFile::Write() {
   if (!on_) return;
   if (data_.data_sets != data_set_) StartAnew();
-  if (!behind()) return;
+  // An error refuses all writes, so it has to be able to end without one.
+  const bool retries = !data_.aof.error.empty() && file_ != nullptr && !damaged_;
+  if (!behind() && !retries) return;
   // After an error the file may end within a command.
   if (data_.aof.error.empty()) {
     Stamp();

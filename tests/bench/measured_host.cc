@@ -44,6 +44,7 @@ class NoData : public server::DataSide {
   Instant busy_since() const override { return kNever; }
   void Route(std::shared_ptr<const Routing> /*routing*/) override {}
   void ServeUntil(Instant /*lease_end*/) override {}
+  void SetDataCheck(const server::DataCheckState& /*state*/) override {}
   void Follow(bool /*full_sync*/) override {}
   void StopFollowing() override {}
   void Promote() override {}

@@ -20,9 +20,10 @@ namespace gossamer::sim {
 namespace {
 
 struct Process {
-  Process(const StorageOptions& options, Storage* storage) : aof(options, &run.data, storage) {}
+  Process(const StorageOptions& options, Storage* storage, bool by_slot)
+      : run({.by_slot = by_slot, .databases = 2}), aof(options, &run.data, storage) {}
 
-  CommandRig run{{.by_slot = false, .databases = 2}};
+  CommandRig run;
   PrimaryStream primary{&run.data, &run, ""};
   AppendOnlyFile aof;
   bool in_transaction = false;
@@ -42,6 +43,7 @@ class CrashingMachine {
  public:
   CrashingMachine(uint64_t seed, AppendFsync policy, Reached* reached)
       : rng_(seed, "crashes"),
+        by_slot_(seed % 20 == 0),
         reached_(*reached),
         storage_(seed, [this](auto operation) { return Fails(operation); }) {
     options_.append_only = true;
@@ -81,7 +83,7 @@ class CrashingMachine {
     absl::Status started;
     do {
       storage_.EndProcess();
-      p_ = std::make_unique<Process>(options_, &storage_);
+      p_ = std::make_unique<Process>(options_, &storage_, by_slot_);
       const auto files = p_->aof.FilesToLoad(true);
       ASSERT_TRUE(files.ok()) << files.status();
       started = StartLoader(options_, *files, &p_->run.data, &p_->run, &storage_).Finish();
@@ -106,9 +108,10 @@ class CrashingMachine {
     const std::string n = std::to_string(rng_.Below(1'000'000));
     // This one makes commands lie across the blocks of the log.
     if (rng_.Chance(1, 20)) return "MSET m " + std::string(20'000, 'x') + " m " + n;
+    // None of them can fail, as a primary propagates no command that did.
     const std::array<std::string, 9> commands = {
         "SELECT 0",     "SELECT 1",         "INCRBY i " + n,         "APPEND a " + n,
-        "RPUSH l " + n, "HINCRBY h f " + n, "ZINCRBY z " + n + " m", "RENAME l k",
+        "RPUSH l " + n, "HINCRBY h f " + n, "ZINCRBY z " + n + " m", "RPOPLPUSH l k",
         "DEL a"};
     return commands[rng_.Below(commands.size())];
   }
@@ -174,6 +177,7 @@ class CrashingMachine {
   }
 
   Rng rng_;
+  bool by_slot_;  // then the file has positions of the replication stream; it is slower
   Reached& reached_;
   StorageOptions options_;
   SimulatedStorage storage_;
