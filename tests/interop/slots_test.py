@@ -206,7 +206,7 @@ class SlotsTest(case.Case):
         ours.pause()
         with detecting(voters[:2]):
             until(lambda: "fail" in voters[0].nodes()[ours.id]["flags"], "Redis to call our paused node failed")
-        for slot in range(10923, 16384):
+        for slot in range(int(slots.split("-")[0]), 16384):
             voters[0]("CLUSTER", "SETSLOT", slot, "NODE", voters[0].id)
         self.assertEqual(voters[0]("CLUSTER", "BUMPEPOCH"), "BUMPED 4")
         servers.announce(voters[0], voters)
