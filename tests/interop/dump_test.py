@@ -83,7 +83,8 @@ class DumpTest(case.Case):
         self.assertEqual((first("DBSIZE"), second("DBSIZE")), (101, 101))
 
     def test_a_replica_that_was_reset_gets_all_data_again(self):
-        first, second = (self.fleet.ours(save="") for _ in range(2))
+        # After a reset it grants nothing until its grant to the forgotten primary has expired.
+        first, second = (self.fleet.ours(save="", cluster_node_timeout=3000) for _ in range(2))
         self.fleet.form([first], [second])
         self.fleet.attach(second, first, [first, second])
         first("SET", "a", 1)

@@ -248,7 +248,7 @@ class SlotsTest(case.Case):
         set_node_timeout(voters[:2])
         until(lambda: "fail" in voters[0].nodes()[ours.id]["flags"], "Redis to call our dead node failed")
         self.assertIn(voters[1]("CLUSTER", "BUMPEPOCH").split()[0], ("BUMPED", "STILL"))
-        for slot in range(10923, 11000):
+        for slot in range(10924, 11000):
             voters[1]("CLUSTER", "SETSLOT", slot, "NODE", voters[1].id)
         until(lambda: owners(voters[0])[10999] == voters[1].id, "the slots at their new owner")
         ours.start(**{"cluster-node-timeout": servers.SHORT_TIMEOUT_MS})
