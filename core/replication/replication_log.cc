@@ -21,10 +21,18 @@ std::string_view NumberLine(char mark, uint64_t number, std::array<char, 24>* ro
 
 void ReplicationLog::Deactivate() {
   active_ = false;
+  plain_end_ = -1;
   first_.clear();
   transaction_open_ = false;
   blocks_.clear();
   kept_ = 0;
+}
+
+void ReplicationLog::AppendPlain(std::initializer_list<std::string_view> words) {
+  if (!active_) return;
+  plain_begin_ = last_write_end();
+  AppendWords({words.begin(), words.size()});
+  plain_end_ = end_;
 }
 
 void ReplicationLog::Append(std::string_view bytes) {
@@ -98,6 +106,7 @@ bool ReplicationLog::ForgetTransaction() {
   database_ = kNoDatabase;
   auto left = static_cast<size_t>(end_ - transaction_begin_);
   end_ = transaction_begin_;
+  plain_end_ = -1;
   kept_ -= left;
   while (left > 0) {
     std::string& last = blocks_.back();
@@ -150,6 +159,7 @@ void ReplicationLog::Adopt(std::string id, int64_t end) {
   }
   id_ = std::move(id);
   database_ = kNoDatabase;
+  plain_end_ = -1;
   if (end == end_) return;
   end_ = end;
   blocks_.clear();

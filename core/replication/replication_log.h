@@ -30,6 +30,9 @@ class ReplicationLog {
   const std::string& former_id() const { return former_id_; }
   int64_t former_end() const { return former_end_; }
   int64_t end() const { return end_; }
+  // The end without the plain commands that follow the last write. The data are the same at every
+  // position from here to end().
+  int64_t last_write_end() const { return end_ == plain_end_ ? plain_begin_ : end_; }
   // The oldest position from which a reader can go on.
   int64_t begin() const { return end_ - static_cast<int64_t>(kept_); }
 
@@ -42,10 +45,8 @@ class ReplicationLog {
   void Append(std::string_view bytes);
   // Appends a command for a database, with a SELECT before it where the last one was for another.
   void Append(uint32_t database, std::span<const std::string_view> words);
-  // Appends a command that belongs to no database: PING, REPLCONF.
-  void AppendPlain(std::initializer_list<std::string_view> words) {
-    AppendWords({words.begin(), words.size()});
-  }
+  // Appends a command that belongs to no database and changes no data: PING, REPLCONF.
+  void AppendPlain(std::initializer_list<std::string_view> words);
   // What is appended between them stands between MULTI and EXEC if it is more than one command.
   // They may be nested.
   void BeginTransaction() {
@@ -98,6 +99,9 @@ class ReplicationLog {
   std::string former_id_;
   int64_t former_end_ = -1;
   int64_t end_ = 0;
+  // The last run of plain commands.
+  int64_t plain_begin_ = -1;
+  int64_t plain_end_ = -1;
   bool active_ = false;
   uint32_t database_ = kNoDatabase;
   uint32_t transactions_ = 0;      // that are under way, one within the other

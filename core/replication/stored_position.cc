@@ -55,4 +55,12 @@ bool IsAhead(const StoredPosition& stored, std::string_view id, int64_t offset) 
   return offset > stored.offset && !IsOnOlderStream(stored, id);
 }
 
+bool HasAllWrites(const StoredPosition& stored, const ShutdownPosition& shutdown) {
+  const StoredPosition& end = shutdown.end;
+  // The IDs themselves differ after a replay of the append-only file.
+  if (stored.offset == end.offset) return stored.id.empty() == end.id.empty();
+  return stored.id == end.id && stored.offset >= shutdown.last_write_end &&
+         stored.offset < end.offset;
+}
+
 }  // namespace gossamer

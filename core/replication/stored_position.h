@@ -29,6 +29,12 @@ struct StoredPosition {
   friend bool operator==(const StoredPosition&, const StoredPosition&) = default;
 };
 
+// Where the stream ended at a clean shutdown.
+struct ShutdownPosition {
+  StoredPosition end;
+  int64_t last_write_end = 0;  // only commands that change no data come after it
+};
+
 // The position of the log's end.
 StoredPosition PositionOf(const ReplicationLog& log);
 
@@ -47,6 +53,8 @@ std::string IdAfterReplay(std::string_view id, std::string_view random_id);
 bool IsOnOlderStream(const StoredPosition& stored, std::string_view id);
 // True when a replica at that position has writes that `stored` lacks.
 bool IsAhead(const StoredPosition& stored, std::string_view id, int64_t offset);
+// True when the data at `stored` are those that the node had when it shut down.
+bool HasAllWrites(const StoredPosition& stored, const ShutdownPosition& shutdown);
 
 }  // namespace gossamer
 

@@ -207,6 +207,16 @@ class NoNewerReplicaTest(Shard):
         self.replica.start()
         self.check_shard(self.primary, keys=2)
 
+    def test_a_ping_between_the_last_save_and_the_shutdown_is_no_write(self):
+        self.form(repl_ping_replica_period=1)
+        self.write(10)
+        self.primary("SAVE")
+        saved = self.primary.replication()["master_repl_offset"]
+        until(lambda: int(self.replica.replication()["master_repl_offset"]) > int(saved), "a PING to reach the replica")
+        self.primary.stop()
+        self.primary.start()
+        self.check_shard(self.primary)
+
     def test_after_a_clean_shutdown_it_waits_for_no_replica(self):
         for options in ({"save": "3600 1000000"}, {"appendonly": "yes"}):
             with self.subTest(options):

@@ -26,27 +26,29 @@ std::string DataCheckHost::MarkerPath() const {
 
 void DataCheckHost::OnShutdown() {
   if (!ended_ || data_.loading || data_.replica || !OwnsSlots(*data_.routing)) return;
-  const std::string text = PositionText(PositionOf(data_.log)) + "\n";
+  const std::string text = PositionText(PositionOf(data_.log)) + "\n" +
+                           std::to_string(data_.log.last_write_end()) + "\n";
   // If it is lost, the next process only asks its replicas.
   const std::string error = WriteFileAtomically(MarkerPath(), text, /*fsync=*/false);
   if (!error.empty()) log_.Notice("The clean shutdown is not recorded: " + error);
 }
 
-std::optional<StoredPosition> DataCheckHost::TakeMarker() {
+std::optional<ShutdownPosition> DataCheckHost::TakeMarker() {
   const std::string path = MarkerPath();
-  std::string text;
-  std::getline(std::ifstream(path), text);
+  std::string end_text;
+  int64_t last_write_end = 0;
+  const bool read = static_cast<bool>(std::ifstream(path) >> end_text >> last_write_end);
   // A second start from the same files must not find it.
   if (::unlink(path.c_str()) != 0 || !SyncDirectoryOf(path)) return std::nullopt;
-  return ParsePosition(text);
+  const std::optional<StoredPosition> end = ParsePosition(end_text);
+  if (!read || !end) return std::nullopt;
+  return ShutdownPosition{*end, last_write_end};
 }
 
 void DataCheckHost::OnLoaded(const std::optional<StoredPosition>& position) {
   if (bus_ == nullptr) return;
-  const std::optional<StoredPosition> last = TakeMarker();
-  if (!position) return;
-  // The IDs themselves differ after a replay of the append-only file.
-  if (last && last->offset == position->offset && last->id.empty() == position->id.empty()) return;
+  const std::optional<ShutdownPosition> shutdown = TakeMarker();
+  if (!position || (shutdown && HasAllWrites(*position, *shutdown))) return;
   loaded_ = *position == StoredPosition{} ? LoadedData::kUnreplicated : LoadedData::kAtOffset;
   data_.unchecked_position = position;
 }

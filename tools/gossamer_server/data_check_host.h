@@ -49,7 +49,7 @@ class DataCheckHost {
  private:
   std::string MarkerPath() const;
   // Reads and removes what OnShutdown wrote.
-  std::optional<StoredPosition> TakeMarker();
+  std::optional<ShutdownPosition> TakeMarker();
   void StopCopy();
   void End();
   // True when a replica at that position has writes that this primary lost in its restart.

@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <string_view>
+#include <vector>
 
 namespace gossamer {
 namespace {
@@ -39,6 +41,26 @@ TEST(StoredPositionTest, ReadsWhatItWritesAndNothingElse) {
   for (const char* text : {"", "50", "50:", "-1::", "1:xyz:", "1:::", "9223372036854775807::"}) {
     EXPECT_EQ(ParsePosition(text), std::nullopt) << text;
   }
+}
+
+TEST(StoredPositionTest, AFileIsCompleteUntilTheNextWrite) {
+  ReplicationLog log(IdOfDigit('a'));
+  log.Activate();
+  const auto complete = [&log](const StoredPosition& stored) {
+    return HasAllWrites(stored, {PositionOf(log), log.last_write_end()});
+  };
+  const StoredPosition empty = PositionOf(log);
+  log.Append(0, std::vector<std::string_view>{"SET", "k", "1"});
+  const StoredPosition saved = PositionOf(log);
+  log.AppendPlain({"PING"});
+  log.AppendPlain({"REPLCONF", "GETACK", "*"});
+  EXPECT_TRUE(complete(saved));
+  EXPECT_FALSE(complete(empty));
+  EXPECT_FALSE(complete({saved.offset, IdOfDigit('b')}));
+  log.Append(0, std::vector<std::string_view>{"SET", "k", "2"});
+  EXPECT_FALSE(complete(saved));
+  log.AppendPlain({"PING"});
+  EXPECT_FALSE(complete(saved));
 }
 
 }  // namespace
