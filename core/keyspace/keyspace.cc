@@ -250,8 +250,9 @@ std::unique_ptr<Collection> Keyspace::TakeCollection(DatabaseId database, const 
 }
 
 void Keyspace::ClearIndex(Database* database, Index* index) {
+  if (index->size() == 0) return index->Clear();
   const auto for_each = [index](const auto& visit) { index->Scan(0, SIZE_MAX, visit); };
-  if (barrier_ == nullptr || index->size() == 0) {
+  if (barrier_ == nullptr) {
     for_each([&](Entry* entry) { Free(database, entry); });
     return index->Clear();
   }

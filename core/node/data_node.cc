@@ -238,6 +238,8 @@ void DataNode::Obey(const order::ConfirmPause& /*confirm*/) {
 }
 
 void DataNode::Obey(const order::DropSlots& drop) {
+  // The data have to stay at their offset until the check ends, which drops all foreign slots.
+  if (!MayMoveSlots(data_)) return;
   drop.slots->ForEach([this](Slot slot) {
     // They count for the save points, as the RDB file still has them.
     data_.stats.changes += KeysOfSlot(data_, slot);

@@ -96,6 +96,8 @@ class DataDraw {
     for (const DirectiveRow& row : DirectiveRows()) {
       if (rng_.Chance(1, 5)) w.server[std::string(row.name)] = OneOf(row.values);
     }
+    // The default is a multiple of these node timeouts.
+    if (rng_.Chance(1, 2)) w.server["data-plane-stall-timeout"] = "500";
     MixedSpec& mixed = w.mixed.emplace();
     mixed.clients = rng_.Between(2, 5);
     mixed.rate = OneOf<int64_t>({20, 60});
@@ -106,14 +108,22 @@ class DataDraw {
     }
   }
 
-  // Adds what only runs with data nodes, each item close to another one.
+  // Adds items for the nodes that have keys. Each is close to another one, often on the same node.
   void AddItems(const ClassSet& on, Duration begin) {
     const auto add = [&](size_t kind, void (DataDraw::*draw)(TimelineItem*), int64_t most) {
       for (int64_t left = on.test(kind) ? rng_.Between(1, most) : 0; left > 0; --left) {
-        const Duration near = s_.timeline.empty() ? begin : OneOf(s_.timeline).at;
-        const int64_t range_ms = OneOf<int64_t>({10, 300, 3000});
         TimelineItem item;
-        item.at = std::max(begin, near + Millis(rng_.Between(-range_ms, range_ms)));
+        item.at = begin;
+        item.target = BusyNode();
+        if (!s_.timeline.empty()) {
+          const TimelineItem near = OneOf(s_.timeline);
+          item.at = near.at;
+          if (near.target.nodes.size() == 1 && rng_.Chance(1, 2)) item.target = near.target;
+        }
+        const int64_t range_ms = OneOf<int64_t>({10, 300, 3000});
+        item.at = std::max(begin, item.at + Millis(rng_.Between(-range_ms, range_ms)));
+        if (on.test(ClassOf(ActionKind::kCommand)) && rng_.Chance(1, 4))
+          AddSnapshotBefore(item, begin);
         (this->*draw)(&item);
         s_.timeline.push_back(std::move(item));
       }
@@ -121,6 +131,10 @@ class DataDraw {
     add(ClassOf(ActionKind::kMigrateSlots), &DataDraw::DrawMigration, 2);
     add(ClassOf(FaultKind::kStall), &DataDraw::DrawStall, 2);
     add(ClassOf(ActionKind::kCommand), &DataDraw::DrawCommand, 6);
+    add(ClassOf(FaultKind::kDiskStall), &DataDraw::DrawDiskFault<FaultKind::kDiskStall>, 1);
+    add(ClassOf(FaultKind::kDiskFull), &DataDraw::DrawDiskFault<FaultKind::kDiskFull>, 1);
+    add(ClassOf(FaultKind::kKill), &DataDraw::DrawCrash<FaultKind::kKill>, 2);
+    add(ClassOf(FaultKind::kHostLoss), &DataDraw::DrawCrash<FaultKind::kHostLoss>, 1);
     std::ranges::stable_sort(s_.timeline, {}, &TimelineItem::at);
   }
 
@@ -147,12 +161,27 @@ class DataDraw {
     return target;
   }
 
+  Duration AnyLength(int64_t longest_ms) {
+    return Millis(rng_.Between(1, OneOf<int64_t>({300, 3000, longest_ms})));
+  }
+
+  // Snapshots of so few keys are too short for a random item to meet one.
+  void AddSnapshotBefore(TimelineItem item, Duration begin) {
+    s_.workload->server.try_emplace("rdb-key-save-delay", "20000");
+    item.at = std::max(begin, item.at - Millis(rng_.Between(1, 200)));
+    item.is_fault = false;
+    item.action = ActionKind::kCommand;
+    item.command = rng_.Chance(2, 3) ? "BGSAVE" : "BGREWRITEAOF";
+    s_.timeline.push_back(std::move(item));
+  }
+
   void DrawMigration(TimelineItem* item) {
     item->is_fault = false;
     item->action = ActionKind::kMigrateSlots;
     item->slots = {AnySlot()};
     if (rng_.Chance(1, 2)) item->mode = "atomic";
     const int64_t shard = ShardOf(item->slots.front());
+    item->target = {};
     item->target.role = Target::Role::kPrimary;
     item->target.shards = {shard};
     item->to = item->target;
@@ -161,15 +190,25 @@ class DataDraw {
 
   void DrawStall(TimelineItem* item) {
     item->fault = FaultKind::kStall;
-    item->mode = rng_.Chance(2, 3) ? "data" : "bus";
-    item->length = Millis(rng_.Between(1, OneOf<int64_t>({300, 3000, 15'000})));
-    item->target = BusyNode();
+    item->mode = OneOf<std::string>({"data", "reply", "bus"});
+    item->length = AnyLength(15'000);
+  }
+
+  template <FaultKind kKind>
+  void DrawDiskFault(TimelineItem* item) {
+    item->fault = kKind;
+    item->length = AnyLength(10'000);
+  }
+
+  template <FaultKind kKind>
+  void DrawCrash(TimelineItem* item) {
+    item->fault = kKind;
+    item->length = AnyLength(6000);
   }
 
   void DrawCommand(TimelineItem* item) {
     item->is_fault = false;
     item->action = ActionKind::kCommand;
-    item->target = BusyNode();
     const DirectiveRow row = OneOf(DirectiveRows());
     const std::string value(OneOf(row.values));
     item->command = rng_.Chance(1, 6) ? "CONFIG SET " + std::string(row.name) + " '" + value + "'"

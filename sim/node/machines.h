@@ -45,6 +45,7 @@ class Machines {
   ByteStreams& streams() { return streams_; }
   // Returns null while no process runs.
   NodeProcess* process(uint32_t node) const { return processes_[node].get(); }
+  const SimulatedStorage& files(uint32_t node) const { return *files_[node]; }
 
   // Starts a process, with the files of the last one or on an empty disk. REQUIRES: none runs.
   void Start(uint32_t node, server::ServerConfig config, bool with_disk);

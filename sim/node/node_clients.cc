@@ -146,11 +146,12 @@ void NodeClients::ServeWoken() {
   for (Client* client : batch_) client->OnWoken();
 }
 
-void NodeClients::Flush() {
-  if (unsent_.empty()) return;
+bool NodeClients::Flush() {
+  if (unsent_.empty()) return false;
   flushed_.clear();
   for (Client* client : unsent_) flushed_.push_back(client->connection());
   table_.Flush(flushed_);
+  return true;
 }
 
 bool NodeClients::Write() {

@@ -36,7 +36,8 @@ class NodeClients {
   void ServeReady();
   // Serves the clients whose wait is over.
   void ServeWoken();
-  void Flush();
+  // Returns whether any connection had output.
+  bool Flush();
   // Writes what was flushed. Returns whether another turn has to follow at once.
   bool Write();
 

@@ -31,6 +31,8 @@ class NodeObserver {
                             std::string_view /*reply*/) {}
   // The commands of a turn have run, and their replies have not left.
   virtual void AfterCommands(uint32_t /*node*/) {}
+  // The node has released replies to its sockets, at the thread's time `at`.
+  virtual void OnRepliesReleased(uint32_t /*node*/, Instant /*at*/) {}
   // The data node is about to be destroyed. `orderly`: it has shut down.
   virtual void OnStop(uint32_t /*node*/, bool /*orderly*/) {}
   virtual void AfterPowerLoss(uint32_t /*node*/) {}

@@ -140,12 +140,12 @@ void NodeProcess::Hurry(Instant deadline) {
 void NodeProcess::Run(Instant limit) {
   running_ = true;
   bool over = false;
-  while (!over && !halted_ && !waits_for_bus_ && clock_.time() <= limit) {
+  while (!over && !halted_ && !blocked() && clock_.time() <= limit) {
     if (step_ == Step::kServe) {
       Serve();
       step_ = Step::kFlush;
     } else if (step_ == Step::kFlush) {
-      clients_.Flush();
+      Flush();
       step_ = Step::kWrite;
     } else {
       woken_ = clients_.Write() || woken_;
@@ -181,6 +181,12 @@ void NodeProcess::Serve() {
   waits_for_bus_ = port_.TakeWaited() && bus_stalled_;
 }
 
+void NodeProcess::Flush() {
+  if (!clients_.Flush() || halted_) return;
+  for (NodeObserver* observer : context_.observers)
+    observer->OnRepliesReleased(node_, clock_.time());
+}
+
 void NodeProcess::BeforeCommand(const Session& session) {
   for (NodeObserver* observer : context_.observers) observer->BeforeCommand(node_, session);
 }
@@ -190,6 +196,8 @@ void NodeProcess::AfterCommand(const Session& session, const Request& request,
   for (NodeObserver* observer : context_.observers) {
     observer->AfterCommand(node_, session, request, command, reply);
   }
+  const bool of_client = !session.from_primary && !session.replica;
+  if (of_client && std::exchange(stalls_before_reply_, false)) stalled_ = true;
 }
 
 void NodeProcess::PostAt(Instant at, std::function<void()> task) {
@@ -204,6 +212,7 @@ void NodeProcess::PostAt(Instant at, std::function<void()> task) {
 void NodeProcess::SetStalled(bool stalled) {
   if (exiting_ && step_ == Step::kServe) return;
   stalled_ = stalled;
+  stalls_before_reply_ = false;
   if (stalled) turn_began_ = std::min(turn_began_, scheduler_.now());
   if (!stalled && step_ == Step::kServe) turn_began_ = kNever;
   Wake();

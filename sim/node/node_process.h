@@ -70,6 +70,8 @@ class NodeProcess final : private DataThread,
 
   // Stalls the data thread alone, or lets it go on.
   void SetStalled(bool stalled);
+  // Stalls the data thread when it has run the next command of a client, before it replies.
+  void StallBeforeReply() { stalls_before_reply_ = true; }
   // The bus thread alone is stalled: a data thread that calls it waits.
   void SetBusStalled(bool stalled);
   // Begins a turn as soon as the thread is free.
@@ -147,6 +149,7 @@ class NodeProcess final : private DataThread,
   // Runs the steps of a turn until it is over, or the thread is busy beyond `limit`.
   void Run(Instant limit);
   void Serve();
+  void Flush();
   void Apply(const server::ClusterUpdate& update);
   Instant ThreadDelay();
 
@@ -176,6 +179,7 @@ class NodeProcess final : private DataThread,
   bool running_ = false;  // within Run
   bool woken_ = false;    // since the turn began
   bool stalled_ = false;
+  bool stalls_before_reply_ = false;
   bool bus_stalled_ = false;
   bool waits_for_bus_ = false;
   bool exiting_ = false;

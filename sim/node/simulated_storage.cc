@@ -19,6 +19,7 @@ class SimulatedStorage::OpenFile final : public File {
     absl::Status tried = storage_.Try(Operation::kGrow);
     if (!tried.ok()) bytes = bytes.substr(0, storage_.rng_.Below(bytes.size() + 1));
     if (runs) content_->bytes += bytes;
+    if (runs) ++storage_.counts_.appends;
     return tried;
   }
   absl::Status Truncate(uint64_t bytes) override {
@@ -30,6 +31,7 @@ class SimulatedStorage::OpenFile final : public File {
   absl::Status Sync() override {
     absl::Status tried = storage_.Try(Operation::kSync);
     if (tried.ok()) content_->Sync();
+    if (tried.ok()) ++storage_.counts_.syncs;
     if (!tried.ok() && !storage_.halted_) content_->stuck = true;
     return tried;
   }
@@ -100,7 +102,8 @@ absl::Status SimulatedStorage::MakeDirectory(const std::string& /*path*/) {
 
 absl::Status SimulatedStorage::WriteAtomically(const std::string& path, std::string_view text) {
   if (absl::Status tried = Try(Operation::kGrow); !tried.ok()) return tried;
-  files_[path] = std::make_shared<Content>(Content{std::string(text), text.size()});
+  files_[path] =
+      std::make_shared<Content>(Content{std::string(text), text.size(), ++counts_.replacements});
   // The directory is synced when the file has its name already.
   return Try(Operation::kSync);
 }
@@ -111,7 +114,7 @@ absl::Status SimulatedStorage::Link(const std::string& from, const std::string& 
 }
 
 void SimulatedStorage::Remove(const std::string& path) {
-  if (Try(Operation::kShrink).ok()) files_.erase(path);
+  if (Try(Operation::kShrink).ok()) counts_.replacements += files_.erase(path);
 }
 
 void SimulatedStorage::InBackground(Job job, Done done) {
@@ -122,6 +125,20 @@ std::unique_ptr<Storage::Dump> SimulatedStorage::BeginDump(const std::string& pa
                                                            const Snapshot::Options& options,
                                                            DataState* data, Done done) {
   return std::make_unique<SteppedDump>(this, path, options, data, std::move(done));
+}
+
+uint64_t SimulatedStorage::VersionOf(const std::string& path) const {
+  const auto found = files_.find(path);
+  return found == files_.end() ? 0 : found->second->version;
+}
+
+std::unique_ptr<SimulatedStorage> SimulatedStorage::Copy(bool synced_only) const {
+  auto copy = std::make_unique<SimulatedStorage>(0, [](Operation /*any*/) { return false; });
+  for (const auto& [path, content] : files_) {
+    const size_t size = synced_only ? content->synced_bytes : content->bytes.size();
+    copy->files_[path] = std::make_shared<Content>(Content{content->bytes.substr(0, size), size});
+  }
+  return copy;
 }
 
 void SimulatedStorage::RunJob() {

@@ -29,6 +29,13 @@ class SimulatedStorage final : public Storage {
   // Is asked before each change whether it fails. It may call Halt, to end the process right there.
   using Fails = std::function<bool(Operation)>;
 
+  // How often each kind of change has taken effect.
+  struct Counts {
+    uint64_t replacements = 0;  // a file was made, replaced or removed
+    uint64_t appends = 0;
+    uint64_t syncs = 0;
+  };
+
   SimulatedStorage(uint64_t seed, Fails fails) : rng_(seed, "storage"), fails_(std::move(fails)) {}
 
   absl::StatusOr<std::unique_ptr<File>> Open(const std::string& path, Mode mode) override;
@@ -46,6 +53,11 @@ class SimulatedStorage final : public Storage {
   void Halt() override { halted_ = true; }
 
   bool halted() const { return halted_; }
+  const Counts& counts() const { return counts_; }
+  // Returns a number that changes whenever the file is replaced or removed.
+  uint64_t VersionOf(const std::string& path) const;
+  // Returns the files as a crash would leave them or, with `synced_only`, the worst power loss.
+  std::unique_ptr<SimulatedStorage> Copy(bool synced_only) const;
   bool has_jobs() const { return !jobs_.empty(); }
   // Runs the oldest job, if there is one.
   void RunJob();
@@ -68,6 +80,7 @@ class SimulatedStorage final : public Storage {
 
     std::string bytes;
     size_t synced_bytes = 0;
+    uint64_t version = 0;
     bool stuck = false;  // a sync has failed
   };
 
@@ -77,6 +90,7 @@ class SimulatedStorage final : public Storage {
   Fails fails_;
   std::map<std::string, std::shared_ptr<Content>> files_;  // by path
   std::deque<std::pair<Job, Done>> jobs_;
+  Counts counts_;
   bool halted_ = false;
 };
 

@@ -73,8 +73,6 @@ class DataTracker::Process final : public Keyspace::Observer {
   uint32_t term = 0;
   std::shared_ptr<const Routing> routing;
   std::vector<SlotRole> slots;  // by tag
-  // Steps that the append-only file has not synced, each with its offset.
-  std::deque<std::pair<int64_t, size_t>> unsynced;
   // The term that it has followed last, and what a WAIT has confirmed of it.
   uint32_t followed = 0;
   int64_t followed_until = 0;
@@ -112,39 +110,14 @@ void DataTracker::OnLoaded(uint32_t node, server::DataNode* data) {
   data->Observe(&p);
   p.Read(&values_);
   latest_time_ = std::max(latest_time_, Expiry{p.data.now.wall.ms()});
-  const bool from_aof = machines_.process(node)->config().append_only;
-  const std::string wrong = disks_[node].Check(values_, *p.data_set, from_aof, latest_time_);
-  if (now() > Instant{} && !verdicts_.Judge(HistoryRule::kRestoredData, wrong.empty())) {
-    verdicts_.Report(HistoryRule::kRestoredData, now(), node,
-                     absl::StrCat("node ", node, " ", wrong));
-  }
   disks_[node].Add({p.data_set});
-  const ReplicationLog& log = p.data.log;
-  const std::optional<std::string> difference =
-      Compare(*p.data_set, FindStream(log.former_id()), log.former_end() - 1, latest_time_);
-  if (difference && !verdicts_.Judge(HistoryRule::kRestoredData, difference->empty())) {
-    verdicts_.Report(HistoryRule::kRestoredData, now(), node,
-                     absl::StrCat("the ", from_aof ? "append-only" : "RDB", " file of node ", node,
-                                  " ", *difference));
-  }
   p.data_sets = p.data.data_sets;
-  p.offset = log.end();
+  p.offset = p.data.log.end();
   Update(node, Cause::kOther);
 }
 
-void DataTracker::OnStop(uint32_t node, bool orderly) {
-  if (!running(node)) return;
-  Update(node, Cause::kOther);
-  const Process& p = *processes_[node];
-  // Evictions do not count as changes.
-  const bool saved = p.data.save.count != 0 && p.data.save.changes_saved == p.data.stats.changes &&
-                     p.evictions == 0;
-  if (orderly && saved && p.data.complete &&
-      !machines_.process(node)->config().save_points.empty()) {
-    disks_[node].Promised(DiskHistory::Promise::kSaved, disks_[node].last(),
-                          "its shutdown at " + InstantText(now()));
-  }
-  if (p.term != 0) BreakAllMigrations();
+void DataTracker::OnStop(uint32_t node) {
+  if (processes_[node]->term != 0) BreakAllMigrations();
   processes_[node] = nullptr;
 }
 
@@ -154,10 +127,7 @@ void DataTracker::Update(uint32_t node, Cause cause) {
   Process& p = *processes_[node];
   latest_time_ = std::max(latest_time_, Expiry{p.data.now.wall.ms()});
   const bool replaced = p.data_sets != p.data.data_sets;
-  if (replaced) {
-    p.OnChangeOfAll();
-    p.unsynced.clear();
-  }
+  if (replaced) p.OnChangeOfAll();
   const std::shared_ptr<const DataSet> before = p.data_set;
   std::vector<bool> touched = p.any_dirty ? p.dirty : std::vector<bool>();
   const bool changed = p.Read(&values_);
@@ -172,7 +142,6 @@ void DataTracker::Update(uint32_t node, Cause cause) {
   // A key may be removed and then written with the value that it had.
   if (changed || (removed && !touched.empty())) {
     disks_[node].Add(step.emplace(Step{p.data_set, std::move(touched)}));
-    if (p.data.aof.on) p.unsynced.emplace_back(p.data.log.end(), disks_[node].last());
   }
   for (uint32_t key = 0; changed && p.term != 0 && key < before->size(); ++key) {
     const ValueId value = (*p.data_set)[key];
@@ -182,6 +151,9 @@ void DataTracker::Update(uint32_t node, Cause cause) {
   }
   UpdateRole(&p);
   if (!follows) {
+    // A restarted primary copies the data of its replica, and forks the stream in the same turn.
+    Stream* const copied = replaced ? FindStream(p.data.log.former_id()) : nullptr;
+    if (copied != nullptr && p.data.log.former_end() - 1 == p.data.log.end()) Follow(&p, copied);
     Extend(&p, before, step);
   } else if (changed || replaced || stream != p.stream || p.offset != p.data.log.end()) {
     Follow(&p, stream);
@@ -260,11 +232,6 @@ void DataTracker::CheckStatus(uint32_t node) {
   Process& p = *processes_[node];
   const AofState& aof = p.data.aof;
   const bool follows = p.stream->process != p.number;
-  if (!aof.on) p.unsynced.clear();
-  for (; !p.unsynced.empty() && p.unsynced.front().first <= aof.synced; p.unsynced.pop_front()) {
-    disks_[node].Promised(DiskHistory::Promise::kSynced, p.unsynced.front().second,
-                          "an fsync that ended at " + InstantText(now()));
-  }
   if (follows && aof.on) {
     int64_t& synced = progress_[p.stream->term][node].synced;
     synced = std::max(synced, aof.synced);

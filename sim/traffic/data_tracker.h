@@ -1,13 +1,12 @@
 // A DataTracker follows the keys of the mixed clients on every node, and notes what each primary
 // had at each offset of its replication stream.
 //
-// By that it checks `replica_data`, `restored_data` and `sync_status`, and it gives KeyOrder the
+// By that it checks `replica_data` and `sync_status`, and it gives KeyOrder the
 // terms and the migrations. It reads the nodes and changes nothing. Thread safety: none.
 #ifndef GOSSAMER_SIM_TRAFFIC_DATA_TRACKER_H_
 #define GOSSAMER_SIM_TRAFFIC_DATA_TRACKER_H_
 
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -42,7 +41,7 @@ class DataTracker {
   ~DataTracker();
 
   void OnLoaded(uint32_t node, server::DataNode* data);
-  void OnStop(uint32_t node, bool orderly);
+  void OnStop(uint32_t node);
   // Takes note of what has changed. To be called between commands, and before replies leave.
   void Update(uint32_t node, Cause cause);
   // To be called after each turn, following Update.
@@ -50,6 +49,12 @@ class DataTracker {
   // Says that keys of the slots that are open on the node may be at both ends.
   void BreakMigrations(uint32_t node);
 
+  // Returns how the data differ from the primary's at that offset of the stream `id`, or an empty
+  // text. Returns nothing if those are not known.
+  std::optional<std::string> Compare(const DataSet& data, std::string_view id, int64_t offset,
+                                     Expiry now) {
+    return Compare(data, FindStream(id), offset, now);
+  }
   // Counts the nodes that have had, or have synced, a primary's data up to that position.
   int64_t CountCopies(const Position& position, bool synced) const;
   // The replicas that have the position now must not be promoted without it.
@@ -61,7 +66,7 @@ class DataTracker {
   const std::shared_ptr<const DataSet>& data_set(uint32_t node) const;
   Position position(uint32_t node) const;  // its term is 0 on a replica
   DiskHistory& disk(uint32_t node) { return disks_[node]; }
-  const Values& values() const { return values_; }
+  Values& values() { return values_; }
   // Returns the latest time that any node's clock has shown.
   Expiry latest_time() const { return latest_time_; }
 
@@ -93,8 +98,6 @@ class DataTracker {
   void Extend(Process* process, const std::shared_ptr<const DataSet>& before,
               const std::optional<Step>& step);
   void Follow(Process* process, Stream* stream);
-  // Returns how a node's data differ from those at the offset, or an empty text. Returns nothing if
-  // those are not known.
   std::optional<std::string> Compare(const DataSet& data, const Stream* stream, int64_t offset,
                                      Expiry now) const;
   void UpdateRole(Process* process);

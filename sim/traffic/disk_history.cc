@@ -25,9 +25,9 @@ void DiskHistory::Promised(Promise promise, size_t step, const std::string& why)
   if (promise == Promise::kSynced) Promised(Promise::kWritten, step, why);
 }
 
-std::string DiskHistory::Check(const Values& values, const DataSet& loaded, bool from_aof,
+std::string DiskHistory::Check(const Values& values, const DataSet& loaded, Promise promise,
                                Expiry now) const {
-  const Floor& floor = floors_[static_cast<size_t>(from_aof ? Promise::kWritten : Promise::kSaved)];
+  const Floor& floor = floors_[static_cast<size_t>(promise)];
   const auto difference = [&](size_t step) {
     return FindDifference(values, loaded, *steps_[step].after,
                           step == last() ? nullptr : &steps_[step + 1], now);
@@ -40,8 +40,8 @@ std::string DiskHistory::Check(const Values& values, const DataSet& loaded, bool
   const std::string values_text =
       absl::StrCat(KeyName(key), " is ", values.Shown(loaded[key]), " instead of ",
                    values.Shown((*steps_[wanted].after)[key]));
-  if (found == 0) return "has loaded data that it never had; against its last data, " + values_text;
-  return absl::StrCat("has loaded data that are older than promised; ", values_text, ", despite ",
+  if (found == 0) return "has data that the node never had; against its last data, " + values_text;
+  return absl::StrCat("has data that are older than promised; ", values_text, ", despite ",
                       floor.why);
 }
 

@@ -1,7 +1,6 @@
 // A DiskHistory lists the data sets that the processes of one machine have had, and how many of
 // them its files have promised to keep. A restart has to load one of them, and none before the
-// promise
-// (`restored_data`). Thread safety: none.
+// promise. Thread safety: none.
 #ifndef GOSSAMER_SIM_TRAFFIC_DISK_HISTORY_H_
 #define GOSSAMER_SIM_TRAFFIC_DISK_HISTORY_H_
 
@@ -39,6 +38,7 @@ class DiskHistory {
     kWritten,  // in the append-only file, unless the machine loses power
     kSynced,   // in the append-only file
   };
+  static constexpr size_t kPromises = 3;
 
   // Begins with an empty data set.
   explicit DiskHistory(size_t keys);
@@ -52,8 +52,8 @@ class DiskHistory {
   void LosePower() { of(Promise::kWritten) = of(Promise::kSynced); }
   void Erase() { floors_ = {}; }
 
-  // Returns what is wrong with the data that a process has loaded, or an empty text.
-  std::string Check(const Values& values, const DataSet& loaded, bool from_aof, Expiry now) const;
+  // Returns what is wrong with data from files that have to keep the promise, or an empty text.
+  std::string Check(const Values& values, const DataSet& loaded, Promise promise, Expiry now) const;
 
  private:
   struct Floor {
@@ -64,7 +64,7 @@ class DiskHistory {
   Floor& of(Promise promise) { return floors_[static_cast<size_t>(promise)]; }
 
   std::vector<Step> steps_;
-  std::array<Floor, 3> floors_;  // by Promise
+  std::array<Floor, kPromises> floors_;  // by Promise
 };
 
 }  // namespace gossamer::sim::traffic

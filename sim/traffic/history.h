@@ -32,6 +32,7 @@ struct Operation {
   uint32_t node = 0;
   Instant run_at = kNever;
   bool refused = false;
+  Instant released_at;   // of its reply, after which the node can no longer hold it back
   bool blocked = false;  // it has waited for elements
   // The commands that an EXEC has run.
   std::vector<const Operation*> transaction;

@@ -44,10 +44,18 @@ resp::Reply Normalized(const Operation& operation, resp::Reply reply) {
   return reply;
 }
 
+bool SyncsAlways(const server::ServerConfig& config) {
+  return config.append_fsync == AppendFsync::kAlways && !config.no_sync_on_rewrite;
+}
+
 }  // namespace
 
 HistoryChecks::HistoryChecks(uint32_t tags, Machines* machines, History* history)
-    : tags_(tags), machines_(*machines), history_(*history), before_(machines->size()) {}
+    : tags_(tags),
+      machines_(*machines),
+      history_(*history),
+      before_(machines->size()),
+      unreleased_(machines->size()) {}
 
 void HistoryChecks::Report(HistoryRule rule, const Operation& operation, std::string_view what,
                            const std::string& details) {
@@ -57,22 +65,56 @@ void HistoryChecks::Report(HistoryRule rule, const Operation& operation, std::st
 
 // ---- What the nodes do ----
 
+void HistoryChecks::Update(uint32_t node, Cause cause) {
+  tracker_.Update(node, cause);
+  files_.NoteStep(node);
+}
+
+void HistoryChecks::OnLoaded(uint32_t node, server::DataNode* data) {
+  files_.OnLoaded(node, data->data());
+  tracker_.OnLoaded(node, data);
+}
+
+void HistoryChecks::OnStop(uint32_t node, bool orderly) {
+  unreleased_[node].clear();
+  if (!tracker_.running(node)) return;
+  Update(node, Cause::kOther);
+  files_.OnStop(node, orderly);
+  tracker_.OnStop(node);
+}
+
 void HistoryChecks::BeforeUpdate(uint32_t node, const server::ClusterUpdate& /*update*/) {
-  tracker_.Update(node, Cause::kOther);
+  Update(node, Cause::kOther);
 }
 
 void HistoryChecks::AfterUpdate(uint32_t node, const server::ClusterUpdate& /*update*/) {
-  tracker_.Update(node, Cause::kOther);
+  Update(node, Cause::kOther);
 }
 
 void HistoryChecks::AfterCommands(uint32_t node) {
-  tracker_.Update(node, Cause::kOther);
+  Update(node, Cause::kOther);
   tracker_.CheckStatus(node);
+  files_.CheckStatus(node);
+  files_.TryRestart(node);
   CheckBacklog(node);
 }
 
+void HistoryChecks::OnRepliesReleased(uint32_t node, Instant at) {
+  // A reply may leave although the write to the file has failed.
+  const AofState& aof = tracker_.data(node).aof;
+  const bool written = aof.on && aof.error.empty() && aof.synced != INT64_MIN;
+  const bool always = SyncsAlways(machines_.process(node)->config());
+  for (const auto& [operation, step, synced] : std::exchange(unreleased_[node], {})) {
+    operation->released_at = at;
+    if (!step || !written) continue;
+    files_.Promised(node, synced && always ? Promise::kSynced : Promise::kWritten, *step,
+                    "the reply to " + operation->Text());
+  }
+  files_.TryRestart(node);
+}
+
 void HistoryChecks::BeforeCommand(uint32_t node, const Session& /*session*/) {
-  tracker_.Update(node, Cause::kOther);
+  Update(node, Cause::kOther);
   const DataState& data = tracker_.data(node);
   before_[node] = {tracker_.data_set(node), data.stats.evicted,
                    data.keys.unfreed() == 0 ? data.keys.memory_bytes() : 0};
@@ -84,16 +126,13 @@ void HistoryChecks::AfterCommand(uint32_t node, const Session& session, const Re
   if (session.replays()) return;
   const std::optional<uint32_t> connection = history_.ConnectionNamed(session.name);
   const bool by_operator = session.name == kOperatorName;
-  tracker_.Update(node, connection    ? Cause::kMixedClient
-                        : by_operator ? Cause::kOperator
-                                      : Cause::kOther);
+  Update(node, connection ? Cause::kMixedClient : by_operator ? Cause::kOperator : Cause::kOther);
   if (command != nullptr && !session.from_primary) {
     CheckMemory(node, *command);
     if (command->name == "migrate" && reply.starts_with('-')) tracker_.BreakMigrations(node);
-    if (command->name == "save" && reply.starts_with('+') &&
-        !machines_.process(node)->config().deletes_sync_files) {
-      tracker_.disk(node).Promised(Promise::kSaved, tracker_.disk(node).last(),
-                                   "SAVE at " + InstantText(now()));
+    if (command->name == "save" && reply.starts_with('+')) {
+      files_.Promised(node, Promise::kSaved, tracker_.disk(node).last(),
+                      "SAVE at " + InstantText(now()));
     }
   }
   if (!connection || session.wait == Session::Wait::kWrites) return;
@@ -139,12 +178,13 @@ void HistoryChecks::OnRun(Operation* operation, std::string_view reply) {
   Peer& peer = peers_[operation->connection];
   const std::string& name = operation->name();
   const DataState& data = tracker_.data(operation->node);
+  unreleased_[operation->node].push_back({operation, std::nullopt});
   if (name == "WATCH") {
     for (const uint32_t key : KeysOf({operation->arguments})) {
       peer.watched.emplace_back(key, DescribeKey(data.keys, key, {data.now.wall.ms()}));
     }
   } else if (name == "WAIT" || name == "WAITAOF") {
-    if (peer.last_write) claims_[operation->number] = {*peer.last_write, std::nullopt};
+    if (peer.last_write) waits_[operation->number] = *peer.last_write;
   } else if (name == "SCAN") {
     OnScan(*operation);
   } else if (name == "EXEC") {
@@ -202,7 +242,8 @@ void HistoryChecks::Specify(Operation* operation, std::vector<Arguments> command
   for (const uint32_t key : keys) {
     if (term == 0) break;
     order_.Add(Access{operation, key, term, before[key], (*tracker_.data_set(node))[key],
-                      tracker_.latest_time(), IsOpen(*data.routing, SlotOfTag(TagOf(key)))});
+                      tracker_.latest_time(), IsOpen(*data.routing, SlotOfTag(TagOf(key))),
+                      data.routing->allow_reads_when_down});
   }
   if (IsUnspecified(node, keys, reply)) return verdicts_.Excuse(HistoryRule::kLinearizable);
   // The node chooses the member, which has to be one.
@@ -235,9 +276,9 @@ void HistoryChecks::NoteWrite(const Operation& operation) {
   if (position.term == 0 || only_removals) return;
   peers_[operation.connection].last_write = position;
   if (!data.aof.on || data.aof.synced == INT64_MIN) return;
-  const server::ServerConfig& config = machines_.process(operation.node)->config();
-  const bool always = config.append_fsync == AppendFsync::kAlways && !config.no_sync_on_rewrite;
-  claims_[operation.number] = {position, always ? Promise::kSynced : Promise::kWritten};
+  Unreleased& reply = unreleased_[operation.node].back();
+  reply.step = position.step;
+  reply.synced = SyncsAlways(machines_.process(operation.node)->config());
 }
 
 void HistoryChecks::OnScan(const Operation& operation) {
@@ -298,7 +339,7 @@ void HistoryChecks::CheckBacklog(uint32_t node) {
 
 void HistoryChecks::OnReply(const Operation& operation) {
   JudgeReply(operation);
-  if (const auto claim = claims_.extract(operation.number)) JudgeClaim(operation, claim.mapped());
+  if (const auto wait = waits_.extract(operation.number)) JudgeWait(operation, wait.mapped());
   if (operation.name() == "SCAN" && operation.reply->items.size() == 2) JudgeScan(operation);
 }
 
@@ -323,20 +364,13 @@ void HistoryChecks::JudgeReply(const Operation& operation) {
   }
 }
 
-void HistoryChecks::JudgeClaim(const Operation& operation, const Claim& claim) {
+void HistoryChecks::JudgeWait(const Operation& operation, const Position& write) {
   const resp::Reply& reply = *operation.reply;
-  const Position& write = claim.write;
-  DiskHistory& disk = tracker_.disk(write.node);
   const bool same_term =
       tracker_.running(write.node) && tracker_.position(write.node).term == write.term;
-  if (claim.promise) {
-    // A reply may leave although the write to the file has failed.
-    if (!same_term || !tracker_.data(write.node).aof.error.empty()) return;
-    return disk.Promised(*claim.promise, write.step, "the reply to " + operation.Text());
-  }
   const bool on_disk = reply.items.size() == 2;
   if (on_disk && reply.items[0].integer > 0 && same_term) {
-    disk.Promised(Promise::kSynced, write.step, "the reply to " + operation.Text());
+    files_.Promised(write.node, Promise::kSynced, write.step, "the reply to " + operation.Text());
   }
   const int64_t counted = on_disk ? reply.items[1].integer : reply.integer;
   if (counted == 0) return;

@@ -20,6 +20,7 @@
 #include "sim/node/machines.h"
 #include "sim/node/node_observer.h"
 #include "sim/traffic/data_tracker.h"
+#include "sim/traffic/file_checks.h"
 #include "sim/traffic/history.h"
 #include "sim/traffic/key_order.h"
 #include "sim/traffic/specification.h"
@@ -38,14 +39,15 @@ class HistoryChecks final : public NodeObserver {
   MixedResult Finish(Instant leases_until);
 
   void OnNewDisk(uint32_t node) override { tracker_.disk(node).Erase(); }
-  void OnLoaded(uint32_t node, server::DataNode* data) override { tracker_.OnLoaded(node, data); }
+  void OnLoaded(uint32_t node, server::DataNode* data) override;
   void BeforeUpdate(uint32_t node, const server::ClusterUpdate& update) override;
   void AfterUpdate(uint32_t node, const server::ClusterUpdate& update) override;
   void BeforeCommand(uint32_t node, const Session& session) override;
   void AfterCommand(uint32_t node, const Session& session, const Request& request,
                     const Command* command, std::string_view reply) override;
   void AfterCommands(uint32_t node) override;
-  void OnStop(uint32_t node, bool orderly) override { tracker_.OnStop(node, orderly); }
+  void OnRepliesReleased(uint32_t node, Instant at) override;
+  void OnStop(uint32_t node, bool orderly) override;
   void AfterPowerLoss(uint32_t node) override { tracker_.disk(node).LosePower(); }
 
  private:
@@ -69,13 +71,15 @@ class HistoryChecks final : public NodeObserver {
     std::optional<Position> last_write;
     Scan scan;
   };
-  // What a reply says of the durability of a write.
-  struct Claim {
-    Position write;
-    std::optional<DiskHistory::Promise> promise;  // of the write's own reply
+  // A reply that its node has not released yet.
+  struct Unreleased {
+    Operation* operation = nullptr;
+    std::optional<size_t> step;  // of its write, if the append-only file is to have that by then
+    bool synced = false;         // and to have synced it
   };
 
   Instant now() const { return machines_.scheduler().now(); }
+  void Update(uint32_t node, DataTracker::Cause cause);
   void CheckClock(const Operation& operation);
   void OnRun(Operation* operation, std::string_view reply);
   void OnExec(Operation* operation, std::string_view reply);
@@ -87,7 +91,7 @@ class HistoryChecks final : public NodeObserver {
   void CheckMemory(uint32_t node, const Command& command);
   void CheckBacklog(uint32_t node);
   void JudgeReply(const Operation& operation);
-  void JudgeClaim(const Operation& operation, const Claim& claim);
+  void JudgeWait(const Operation& operation, const Position& write);
   void JudgeScan(const Operation& operation);
   void Report(HistoryRule rule, const Operation& operation, std::string_view what,
               const std::string& details);
@@ -98,10 +102,12 @@ class HistoryChecks final : public NodeObserver {
   Verdicts verdicts_;
   KeyOrder order_;
   DataTracker tracker_{tags_, &machines_, &order_, &verdicts_};
+  FileChecks files_{tags_, &machines_, &tracker_, &verdicts_};
   Specification specification_;
-  std::vector<Before> before_;      // by node
-  std::map<uint32_t, Peer> peers_;  // by connection
-  std::map<size_t, Claim> claims_;  // by operation, until its reply
+  std::vector<Before> before_;                       // by node
+  std::map<uint32_t, Peer> peers_;                   // by connection
+  std::vector<std::vector<Unreleased>> unreleased_;  // by node
+  std::map<size_t, Position> waits_;                 // the write that a WAIT is for, by operation
 };
 
 }  // namespace gossamer::sim::traffic

@@ -30,14 +30,15 @@ class Judgement {
 
   void operator()(const Handover& handover) {
     for (KeyState& key : KeysOf(handover.tag)) key.handed_over = true;
-    tags_[handover.tag].writers.clear();
+    tags_[handover.tag].servers.clear();
   }
 
   void operator()(const Access& access) {
     KeyState& key = keys_[access.key];
     if (!access.operation->reply) return Allow(&key, access.after);
     JudgeValue(access, key);
-    if (access.before != access.after && !access.open) JudgeWriter(access);
+    const bool needs_lease = access.before != access.after || !access.stale_reads;
+    if (needs_lease && !access.open) JudgeServer(access);
     // A primary may answer for a while after its successor was elected.
     const bool pending =
         key.last != nullptr && key.last->term == access.term && key.successor > access.term;
@@ -55,8 +56,8 @@ class Judgement {
     bool handed_over = false;
   };
   struct TagState {
-    // The latest answered write of each term since the last handover; the newest comes last.
-    std::vector<const Access*> writers;
+    // The latest answer of each term since the last handover; the newest comes last.
+    std::vector<const Access*> servers;
     bool broken = false;
   };
 
@@ -91,22 +92,28 @@ class Judgement {
                                                         " left ", values_.Shown(key.last->after))));
   }
 
-  void JudgeWriter(const Access& access) {
-    std::vector<const Access*>& writers = tags_[TagOf(access.key)].writers;
+  void JudgeServer(const Access& access) {
+    std::vector<const Access*>& servers = tags_[TagOf(access.key)].servers;
     const Operation& operation = *access.operation;
-    const auto earlier = std::ranges::find(writers, access.term, &Access::term);
-    const bool returns = earlier != writers.end() && *earlier != writers.back();
-    if (operation.run_at >= leases_until_) {
-      verdicts_.Excuse(HistoryRule::kExclusiveWrites);
-    } else if (!verdicts_.Judge(HistoryRule::kExclusiveWrites, !returns)) {
-      verdicts_.Report(
-          HistoryRule::kExclusiveWrites, operation.run_at, operation.node,
-          absl::StrCat("two primaries have acknowledged writes to slot ",
-                       SlotOfTag(TagOf(access.key)), "; ", (*earlier)->operation->Text(), ", then ",
-                       writers.back()->operation->Text(), ", then ", operation.Text()));
+    const auto earlier = std::ranges::find(servers, access.term, &Access::term);
+    std::string overlap;
+    if (!servers.empty() && servers.back()->term != access.term) {
+      const Operation& other = *servers.back()->operation;
+      if (earlier != servers.end()) {
+        overlap = absl::StrCat((*earlier)->operation->Text(), ", then ", other.Text(), ", then ",
+                               operation.Text());
+      } else if (other.released_at > operation.run_at) {
+        overlap = absl::StrCat("the reply to ", other.Text(), " left at ",
+                               InstantText(other.released_at), ", after ", operation.Text());
+      }
     }
-    if (earlier != writers.end()) writers.erase(earlier);
-    writers.push_back(&access);
+    if (earlier != servers.end()) servers.erase(earlier);
+    servers.push_back(&access);
+    if (operation.run_at >= leases_until_) return verdicts_.Excuse(HistoryRule::kExclusiveWrites);
+    if (verdicts_.Judge(HistoryRule::kExclusiveWrites, overlap.empty())) return;
+    verdicts_.Report(HistoryRule::kExclusiveWrites, operation.run_at, operation.node,
+                     absl::StrCat("two primaries have answered for slot ",
+                                  SlotOfTag(TagOf(access.key)), "; ", overlap));
   }
 
   const Values& values_;

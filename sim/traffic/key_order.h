@@ -1,6 +1,6 @@
 // KeyOrder checks that the commands which primaries have answered form one sequence for each key:
-// each finds the value that the one before it left (`linearizable`), and no primary writes again
-// after its successor has (`exclusive_writes`).
+// each finds the value that the one before it left (`linearizable`), and no primary answers for a
+// slot after its successor has (`exclusive_writes`).
 //
 // A term is the time for which one process is a primary; terms count from 1. Everything is added in
 // the order in which it happened, and judged at the end, when it is known which commands were
@@ -24,8 +24,9 @@ struct Access {
   uint32_t term = 0;
   ValueId before = kAbsent;
   ValueId after = kAbsent;
-  Expiry now;         // the latest that any node's clock has shown
-  bool open = false;  // its slot is being moved key by key, so that both ends take writes
+  Expiry now;                // the latest that any node's clock has shown
+  bool open = false;         // its slot is being moved key by key, so that both ends take writes
+  bool stale_reads = false;  // cluster-allow-reads-when-down
 };
 // An eviction or an operator has given a key this value.
 struct Overwrite {

@@ -42,6 +42,10 @@ uint32_t MixedClients::AddressFor(Client* client) {
   const auto moved = client->moved.find(pipeline.tag);
   const uint32_t owner =
       moved != client->moved.end() ? moved->second : client->map->owner[SlotOfTag(pipeline.tag)];
+  // Another connection pool of the client may still have an old map.
+  std::vector<uint32_t>& owners = owners_[pipeline.tag];
+  if (owner != kNoServer && std::ranges::count(owners, owner) == 0) owners.push_back(owner);
+  if (owners.size() > 1 && rng_.Chance(1, 8)) return owners[rng_.Below(owners.size())];
   const bool to_replica = pipeline.kind == Pipeline::Kind::kReplicaRead ||
                           (pipeline.kind == Pipeline::Kind::kScan && rng_.Chance(1, 3));
   const auto replicas = client->map->replicas.find(static_cast<uint16_t>(owner));

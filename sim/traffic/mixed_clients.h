@@ -2,8 +2,9 @@
 // into the History.
 //
 // A client has one pipeline in flight. It follows MOVED and ASK, reads the slot map again after an
-// error, and closes a connection that does not answer in time. It never repeats a command that may
-// have run. Clients reach every machine. Thread safety: none.
+// error, and closes a connection that does not answer in time. Now and then it tries a former owner
+// of the slot. It never repeats a command that may have run. Clients reach every machine. Thread
+// safety: none.
 #ifndef GOSSAMER_SIM_TRAFFIC_MIXED_CLIENTS_H_
 #define GOSSAMER_SIM_TRAFFIC_MIXED_CLIENTS_H_
 
@@ -77,6 +78,7 @@ class MixedClients {
   const Duration mean_pause_;
   const int64_t scan_count_;
   std::vector<Client> clients_;
+  std::map<uint32_t, std::vector<uint32_t>> owners_;  // by tag: all that a client has known
 };
 
 }  // namespace gossamer::sim::traffic

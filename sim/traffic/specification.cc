@@ -11,7 +11,7 @@ Specification::Specification()
 
 std::string Specification::RunOne(std::span<const std::string_view> arguments) {
   std::string reply;
-  gossamer::Run(arguments, &data_, this, &session_, &reply);
+  gossamer::Run(arguments, &data_, &host_, &session_, &reply);
   return reply;
 }
 

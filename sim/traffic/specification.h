@@ -9,14 +9,13 @@
 #include <string_view>
 #include <vector>
 
-#include "core/commands/dispatch/call.h"
-#include "core/commands/dispatch/dispatch.h"
 #include "sim/traffic/history.h"
+#include "sim/traffic/serverless_host.h"
 #include "sim/traffic/values.h"
 
 namespace gossamer::sim::traffic {
 
-class Specification final : private CommandHost {
+class Specification {
  public:
   Specification();
 
@@ -34,28 +33,7 @@ class Specification final : private CommandHost {
     return RunOne(std::span(arguments.begin(), arguments.size()));
   }
 
-  // The mixed clients send no command that needs a server.
-  static void Refuse(Call& call) { NotServed(call.command, &call.reply); }
-  CommandReply RunCluster(const ClusterCommand& /*command*/,
-                          const std::vector<SlotKeys>& /*keys*/) override {
-    return {};
-  }
-  std::vector<Session*> sessions() override { return {&session_}; }
-  void End(Session* /*session*/) override {}
-  void ShowMonitors(std::string_view /*line*/) override {}
-  void Push(Session* /*session*/, std::string_view /*bytes*/) override {}
-  void PublishToNodes(bool /*sharded*/, std::string_view /*channel*/,
-                      std::string_view /*message*/) override {}
-  void BeforeFlush() override {}
-  void RunConfig(Call& call) override { Refuse(call); }
-  void RunInfo(Call& call) override { Refuse(call); }
-  void RunDebug(Call& call) override { Refuse(call); }
-  void RunShutdown(Call& call) override { Refuse(call); }
-  void RunSave(Call& call) override { Refuse(call); }
-  void RunReplication(Call& call) override { Refuse(call); }
-  void RunAcl(Call& call) override { Refuse(call); }
-  void RunMigrate(Call& call) override { Refuse(call); }
-
+  ServerlessHost host_;
   DataState data_;
   Session session_;
 };

@@ -237,12 +237,12 @@ uint32_t DataNodes::VersionOf(uint32_t node, uint32_t key) const {
 
 std::vector<uint32_t> DataNodes::AllVersions(uint32_t node) {
   std::vector<uint32_t> versions;
-  const auto read = [&versions](const DataState& data) {
+  const auto read = [this, &versions](const DataState& data) {
     uint64_t seen = 0;
     for (Slot slot = 0; seen < data.keys.size({}); ++slot) {
       data.keys.ScanSlot({}, slot, 0, SIZE_MAX, [&](const Entry* entry) {
         ++seen;
-        if (KeyIn(entry->key())) versions.push_back(VersionIn(entry->value()));
+        if (KeyIn(entry->key())) versions.push_back(audit().VersionOf(*entry));
       });
     }
   };

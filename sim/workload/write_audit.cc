@@ -22,7 +22,7 @@ class WriteAudit::Process final : public Keyspace::Observer {
 
   void BeforeChange(DatabaseId /*database*/, const Entry& entry) override {
     Resolve();
-    if (!data.replica && KeyIn(entry.key())) before_ = VersionIn(entry.value());
+    if (!data.replica && KeyIn(entry.key())) before_ = audit_.VersionOf(entry);
   }
   void OnChange(DatabaseId database, std::string_view key) override {
     Resolve();
@@ -69,7 +69,8 @@ class WriteAudit::Process final : public Keyspace::Observer {
 WriteAudit::WriteAudit(Machines* machines, WriteHistory* history)
     : machines_(*machines),
       history_(*history),
-      permitted_(machines->size(), history, std::bind_front(&WriteAudit::VersionOf, this)),
+      permitted_(machines->size(), history,
+                 [this](uint32_t node, uint32_t key) { return VersionOf(node, key); }),
       processes_(machines->size()),
       files_(machines->size()),
       groups_(machines->size()) {
@@ -82,7 +83,14 @@ uint32_t WriteAudit::VersionOf(uint32_t node, uint32_t key) const {
   const Keyspace& keys = machines_.process(node)->data().data().keys;
   const std::string text = KeyText(key);
   const Entry* entry = keys.Find({}, keys.KeyOf(text));
-  return entry == nullptr ? 0 : VersionIn(entry->value());
+  return entry == nullptr ? 0 : VersionOf(*entry);
+}
+
+// An operator may have written anything to a key of the clients.
+uint32_t WriteAudit::VersionOf(const Entry& entry) const {
+  const uint32_t version = entry.type() == ValueType::kString ? VersionIn(entry.value()) : 0;
+  const bool known = version < history_.size() && history_.at(version).key == KeyIn(entry.key());
+  return known ? version : 0;
 }
 
 uint32_t WriteAudit::GroupOf(uint32_t node) const {

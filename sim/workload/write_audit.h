@@ -45,6 +45,7 @@ class WriteAudit final : public NodeObserver {
 
   // Returns the version that a running node has of a key, or 0.
   uint32_t VersionOf(uint32_t node, uint32_t key) const;
+  uint32_t VersionOf(const Entry& entry) const;
   const std::vector<DataLoss>& losses() const { return losses_; }
   uint32_t GroupOf(uint32_t node) const;
   // Nodes that could not start from their own files, with the error.

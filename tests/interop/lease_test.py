@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""A gossamer-server that was replaced while it was paused answers no read or write, and CLUSTER EXPLAIN reports it.
+"""A gossamer-server that was replaced during a command does not reply to it.
+
+These are the cases that depend on the host's disk and clock. The others are in tests/sim/node/lease_test.cc.
 
 usage: lease_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 """
@@ -46,10 +48,12 @@ class Shard(case.Case):
 
 class LeaseTest(Shard):
     def replace_primary(self):
+        name = self.primary.id
         self.primary.pause()
         set_node_timeout(self.others, LEASE_MS)
         until(lambda: self.replica("ROLE")[0] == "master", "the replica to take over")
         until_ok([self.replica])
+        self.assertIn("It has been FAIL for", self.replica("CLUSTER", "EXPLAIN", name))
 
     def begin_long_command(self, *command):
         """Returns a client whose transaction is running, and what keeps it from `command`."""
@@ -70,34 +74,6 @@ class LeaseTest(Shard):
         blocker.until_running()
         return client, blocker
 
-    def test_writes_that_wait_in_its_sockets(self):
-        name = self.primary.id
-        plain, script = self.client(), self.client()
-        self.replace_primary()
-        self.assertIn("It has been FAIL for", self.replica("CLUSTER", "EXPLAIN", name))
-        plain.send("SET", KEY, "late")
-        script.send("EVAL", f"return redis.call('set', '{KEY}', 'late')", 0)
-        self.primary.resume()
-        for client in (plain, script):
-            with self.assertRaises((servers.Reply, ConnectionError)):
-                client.read()
-
-    def check_no_reply_after_the_lease(self, *command, suspended=False):
-        client, blocker = self.begin_long_command(*command)
-        began = time.monotonic()
-        self.replace_primary()
-        self.faults.suspended_s = math.ceil(time.monotonic() - began) if suspended else 0
-        blocker.release()
-        self.primary.resume()
-        with self.assertRaises((servers.Reply, ConnectionError)):
-            client.read()
-
-    def test_a_write_that_outlasts_the_lease(self):
-        self.check_no_reply_after_the_lease("SET", KEY, "late")
-
-    def test_a_read_that_outlasts_the_lease(self):
-        self.check_no_reply_after_the_lease("GET", KEY)
-
     def test_a_write_whose_fsync_outlasts_the_lease(self):
         self.primary("CONFIG", "SET", "appendonly", "yes", "appendfsync", "always")
         until(lambda: servers.info(self.primary)["aof_rewrites"] == "1", "the append-only file")
@@ -112,7 +88,14 @@ class LeaseTest(Shard):
             client.read()
 
     def test_a_machine_that_was_suspended(self):
-        self.check_no_reply_after_the_lease("SET", KEY, "late", suspended=True)
+        client, blocker = self.begin_long_command("SET", KEY, "late")
+        began = time.monotonic()
+        self.replace_primary()
+        self.faults.suspended_s = math.ceil(time.monotonic() - began)
+        blocker.release()
+        self.primary.resume()
+        with self.assertRaises((servers.Reply, ConnectionError)):
+            client.read()
 
 
 if __name__ == "__main__":

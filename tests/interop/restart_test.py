@@ -33,12 +33,11 @@ class Shard(case.Case):
         self.keys = 0
 
     def write(self, count, replicas=1):
-        server = self.primary
-        until_ok([server])
+        until_ok([self.primary])
         for _ in range(count):
             self.keys += 1
-            server("SET", f"{{b}}{self.keys}", "x")
-        self.assertGreaterEqual(server("WAIT", replicas, 0), replicas)
+            self.primary("SET", f"{{b}}{self.keys}", "x")
+        self.assertGreaterEqual(self.primary("WAIT", replicas, 0), replicas)
 
     def restart(self, **changes):
         self.primary.kill()
@@ -66,16 +65,6 @@ class NewerReplicaTest(Shard):
         self.primary("SAVE")
         self.write(5, replicas=0)
         self.fleet.attach(self.replica, self.primary, [self.primary, self.replica])
-        self.restart()
-        self.check_shard(self.replica)
-
-    def test_a_second_start_from_the_file_of_a_clean_shutdown(self):
-        self.form(save="3600 1000000")
-        self.write(10)
-        self.primary.stop()
-        self.primary.start()
-        self.check_shard(self.primary)
-        self.write(1)
         self.restart()
         self.check_shard(self.replica)
 

@@ -123,19 +123,6 @@ class FullSyncTest(Standalone):
         self.assertEqual(primary("SAVE"), "OK")
         self.assertRegex(replica.read(), "^FULLRESYNC")
 
-    def test_a_replica_that_stops_reading_leaves_a_shared_snapshot_to_the_other(self):
-        primary, replica = self.alone(repl_diskless_sync_delay=3600, repl_diskless_sync_max_replicas=2), self.alone()
-        fill(primary, 300, 100_000)
-        stalled = self.client(primary)
-        stalled("REPLCONF", "capa", "eof")
-        stalled.send("PSYNC", "?", -1)
-        replica("REPLICAOF", "127.0.0.1", primary.port)
-        until(lambda: replica.replication()["master_sync_in_progress"] == "1", "the sync to begin")
-        for server in (primary, replica):
-            server("CONFIG", "SET", "repl-timeout", 8)
-        until_linked(replica)
-        self.assertEqual(info(primary)["sync_full"], "2")
-
     def test_wait_counts_no_replica_that_has_not_loaded_its_snapshot(self):
         primary = self.alone()
         primary("SET", "key", 1)

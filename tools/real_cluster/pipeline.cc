@@ -1,7 +1,5 @@
 #include "tools/real_cluster/pipeline.h"
 
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -14,21 +12,11 @@
 namespace gossamer::real {
 
 std::unique_ptr<Pipeline> Pipeline::Open(uint16_t port) {
-  const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-  if (fd < 0) return nullptr;
-  std::unique_ptr<Pipeline> pipeline(new Pipeline(fd));
-  const int on = 1;
-  setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
-  sockaddr_in address = {};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(port);
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  const int begun = connect(fd, reinterpret_cast<const sockaddr*>(&address), sizeof(address));
-  int failure = begun == 0 || errno == EINPROGRESS ? 0 : errno;
+  const absl::StatusOr<int> fd = BeginConnect(port);
+  if (!fd.ok()) return nullptr;
+  std::unique_ptr<Pipeline> pipeline(new Pipeline(*fd));
   // On the loopback interface a refusal has arrived by now.
-  socklen_t size = sizeof(failure);
-  if (failure == 0) getsockopt(fd, SOL_SOCKET, SO_ERROR, &failure, &size);
-  return failure == 0 ? std::move(pipeline) : nullptr;
+  return ConnectStatus(*fd).ok() ? std::move(pipeline) : nullptr;
 }
 
 Pipeline::~Pipeline() {

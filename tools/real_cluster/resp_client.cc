@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -20,6 +21,29 @@ std::string EncodeCommand(const std::vector<std::string>& words) {
     out += "$" + std::to_string(word.size()) + "\r\n" + word + "\r\n";
   }
   return out;
+}
+
+absl::StatusOr<int> BeginConnect(uint16_t port) {
+  const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+  if (fd < 0) return absl::ErrnoToStatus(errno, "socket");
+  const int on = 1;
+  setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
+  sockaddr_in address = {};
+  address.sin_family = AF_INET;
+  address.sin_port = htons(port);
+  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  const int begun = connect(fd, reinterpret_cast<const sockaddr*>(&address), sizeof(address));
+  if (begun == 0 || errno == EINPROGRESS) return fd;
+  absl::Status failure = absl::ErrnoToStatus(errno, "connect");
+  close(fd);
+  return failure;
+}
+
+absl::Status ConnectStatus(int socket) {
+  int failure = 0;
+  socklen_t size = sizeof(failure);
+  getsockopt(socket, SOL_SOCKET, SO_ERROR, &failure, &size);
+  return failure == 0 ? absl::OkStatus() : absl::ErrnoToStatus(failure, "connect");
 }
 
 void RespClient::Close() {
@@ -41,22 +65,11 @@ absl::Status RespClient::WaitFor(int16_t events, Instant deadline) const {
 
 absl::Status RespClient::Connect(Instant deadline) {
   if (socket_ >= 0) return absl::OkStatus();
-  socket_ = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-  if (socket_ < 0) return absl::ErrnoToStatus(errno, "socket");
-  sockaddr_in address = {};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(port_);
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  if (connect(socket_, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) == 0) {
-    return absl::OkStatus();
-  }
-  if (errno != EINPROGRESS) return absl::ErrnoToStatus(errno, "connect");
+  const absl::StatusOr<int> begun = BeginConnect(port_);
+  if (!begun.ok()) return begun.status();
+  socket_ = *begun;
   if (absl::Status writable = WaitFor(POLLOUT, deadline); !writable.ok()) return writable;
-  int failure = 0;
-  socklen_t size = sizeof(failure);
-  getsockopt(socket_, SOL_SOCKET, SO_ERROR, &failure, &size);
-  if (failure != 0) return absl::ErrnoToStatus(failure, "connect");
-  return absl::OkStatus();
+  return ConnectStatus(socket_);
 }
 
 absl::Status RespClient::Send(const std::string& bytes, Instant deadline) {

@@ -23,6 +23,11 @@ using resp::ReplyParser;
 // Returns a command in RESP.
 std::string EncodeCommand(const std::vector<std::string>& words);
 
+// Returns a socket that does not block, and is connecting to that port of the loopback interface.
+absl::StatusOr<int> BeginConnect(uint16_t port);
+// Returns why the socket has failed to connect, as far as that is known yet.
+absl::Status ConnectStatus(int socket);
+
 class RespClient {
  public:
   // Nothing is connected yet. `port` is on 127.0.0.1.

@@ -20,7 +20,8 @@ constexpr int64_t kTakeOverMs = 5000;
 constexpr size_t kMostSyncRequests = 64;
 
 bool ChecksData(const State& s) {
-  return s.rules.data_check && s.options.data_check_timeout.us > 0;
+  return s.rules.data_check && s.options.data_check_timeout.us > 0 &&
+         !s.rules.bugs.Has(Bug::kRestartUnchecked);
 }
 
 bool IsEmpty(const DataFacts& data) { return !data.has_keys && !data.has_functions; }

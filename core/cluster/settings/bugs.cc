@@ -235,6 +235,8 @@ constexpr std::array<BugInfo, kBugs> kTable = {{
      "the stream after a full sync begins at the end of the snapshot, not at its start", kOurs},
     {"transaction-not-atomic",
      "a transaction reaches replicas and the append-only file without MULTI and EXEC", kOurs},
+    {"unchecked-slots-move",
+     "slots leave a restarted primary before it knows that no replica has newer data", kOurs},
     {"wait-misses-transaction", "WAIT does not cover the writes of a transaction or a script",
      kReleased},
     {"watch-ignored", "EXEC runs although a watched key has changed", kOurs},
@@ -280,7 +282,6 @@ constexpr Switch kSwitches[] = {
     {Bug::kPingsInWaves, &Rules::pings_paced, false},
     {Bug::kRefusalIgnored, &Rules::refusals_start_timeout, false},
     {Bug::kSuspicionsUntold, &Rules::suspicions_told, false},
-    {Bug::kRestartUnchecked, &Rules::data_check, false},
     // These rules would make up for the bug, so that it could not be seen.
     {Bug::kFailedPrimariesUnranked, &Rules::epochs_apart, false},
     {Bug::kLostEpochWaits, &Rules::epochs_apart, false},

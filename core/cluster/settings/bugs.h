@@ -151,6 +151,7 @@ enum class Bug : uint8_t {
   kSyncNotSaved,
   kSyncSkipsWrites,
   kTransactionNotAtomic,
+  kUncheckedSlotsMove,
   kWaitMissesTransaction,
   kWatchIgnored,
 };

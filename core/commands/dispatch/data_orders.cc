@@ -86,6 +86,10 @@ void DropSlot(Slot slot, DataState* data) {
   data->keys.ClearSlot(slot);
 }
 
+bool MayMoveSlots(const DataState& data) {
+  return !data.unchecked_position || data.Has(Bug::kUncheckedSlotsMove);
+}
+
 uint64_t DropForeignSlots(DataState* data) {
   const Routing& routing = *data->routing;
   if (!routing.in_cluster || data->replica || data->Has(Bug::kForeignKeysLoaded)) return 0;

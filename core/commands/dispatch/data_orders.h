@@ -59,6 +59,12 @@ void OrderReplicas(std::initializer_list<std::string_view> words, DataState* dat
 // channels, and their statistics.
 void Reroute(std::shared_ptr<const Routing> routing, DataState* data, CommandHost* host);
 
+// Says whether slots may leave this node. They must not while a restarted primary checks whether a
+// replica has newer data: the target would get the old keys, or none.
+bool MayMoveSlots(const DataState& data);
+inline constexpr char kDataUnchecked[] =
+    "CLUSTERDOWN This node moves no slot until it knows that no replica has newer data";
+
 }  // namespace gossamer
 
 #endif  // GOSSAMER_CORE_COMMANDS_DISPATCH_DATA_ORDERS_H_

@@ -150,8 +150,21 @@ void RunCluster(Call& call, ReplyWriter* w) {
   WriteReply(reply, w);
 }
 
+// Says whether the command is a step of moving one of this node's slots key by key.
+bool MovesOwnSlot(const Call& call) {
+  if (call.words.size() < 3 || call.data.replica) return false;
+  const std::string_view name = call.words[1];
+  const bool moves =
+      IsWord(name, "setslot") || IsWord(name, "getkeysinslot") || IsWord(name, "countkeysinslot");
+  const int64_t slot = moves ? ParseInteger(call.words[2]).value_or(-1) : -1;
+  const Routing& routing = *call.data.routing;
+  return slot >= 0 && slot < int64_t{kSlots} &&
+         routing.owner[static_cast<Slot>(slot)] == routing.myself;
+}
+
 void Cluster(Call& call) {
   if (!InCluster(call)) return;
+  if (!MayMoveSlots(call.data) && MovesOwnSlot(call)) return call.reply.Error(kDataUnchecked);
   DataState& data = call.data;
   const std::vector<SlotMigrations::Ref>& moving = data.migrations.under_way();
   // What the replicas have obeyed already is not refused any more.

@@ -12,6 +12,7 @@
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
 #include "core/commands/dispatch/call.h"
+#include "core/commands/dispatch/data_orders.h"
 #include "core/commands/dispatch/slot_import.h"
 #include "core/commands/table/families.h"
 
@@ -123,6 +124,7 @@ bool ReadExport(Call& call, size_t* at, SlotMigration* one) {
 // Only lists the exports, all or none. The host gives each a connection.
 void MigrateSlots(Call& call) {
   if (!IsMigrationCall(call) || !MayMigrate(call)) return;
+  if (!MayMoveSlots(call.data)) return call.reply.Error(kDataUnchecked);
   std::vector<SlotMigration> exports;
   SlotSet named;
   for (size_t at = 2; at < call.words.size();) {

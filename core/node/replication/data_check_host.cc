@@ -85,6 +85,8 @@ void DataCheckHost::End() {
   data_.unchecked_position.reset();
   data_.pauses.End(PauseReason::kDataCheck);
   if (const uint64_t keys = DropForeignSlots(&data_); keys != 0) {
+    // They count for the save points, as the RDB file still has them.
+    data_.stats.changes += keys;
     log_.Notice("Deleted " + std::to_string(keys) + " keys of slots that belong to other nodes");
   }
 }

@@ -47,7 +47,8 @@ struct HeldSend {
   MessageRef message;
 };
 
-enum class NodeThread : uint8_t { kBus, kData };
+// kReply is the data thread, between a command and its reply.
+enum class NodeThread : uint8_t { kBus, kData, kReply };
 
 // One machine and the process on it.
 struct Host : NodeClock {

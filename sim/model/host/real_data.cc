@@ -159,6 +159,7 @@ void RealData::Stall(uint32_t node, NodeThread thread, bool stalled) {
   int& stalls = thread == NodeThread::kBus ? threads_[node].stalls : threads_[node].data_stalls;
   // The stall may have been one of an earlier process.
   stalls = std::max(stalls + (stalled ? 1 : -1), 0);
+  if (stalled && thread == NodeThread::kReply) return process(node).StallBeforeReply();
   thread == NodeThread::kBus ? process(node).SetBusStalled(stalls > 0)
                              : process(node).SetStalled(stalls > 0);
   if (!stalled && !hosts_[node].paused) loop_.Resume(node);

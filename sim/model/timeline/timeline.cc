@@ -50,6 +50,7 @@ LinkFault::Kind LinkKind(FaultKind kind) {
 }
 
 NodeThread StalledThread(const TimelineItem& item) {
+  if (item.mode == "reply") return NodeThread::kReply;
   return item.mode == "bus" ? NodeThread::kBus : NodeThread::kData;
 }
 

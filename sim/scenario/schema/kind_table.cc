@@ -95,7 +95,7 @@ constexpr KindInfo kFaults[] = {
      .about = "one thread of the process stops while the other one runs; needs a workload",
      .required = "target",
      .optional = "mode for",
-     .modes = "data bus"},
+     .modes = "data bus reply"},
 };
 static_assert(std::size(kFaults) == static_cast<size_t>(FaultKind::kStall) + 1);
 

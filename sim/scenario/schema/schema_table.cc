@@ -38,7 +38,7 @@ Words OfWords() { return {"nodes", "primaries", "replicas", "shards"}; }
 Words DirectionWords() { return {"both", "to", "from"}; }
 Words ShapeWords() { return {"halves", "bridge", "isolate", "ring"}; }
 Words ModeWords() {
-  return {"default", "force", "takeover", "soft", "hard", "atomic", "data", "bus"};
+  return {"default", "force", "takeover", "soft", "hard", "atomic", "data", "bus", "reply"};
 }
 Words AboutWords() { return {"any", "live", "victims", "survivors"}; }
 

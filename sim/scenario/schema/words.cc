@@ -143,6 +143,7 @@ constexpr WordRow kWords[] = {
     {"mode", "atomic", "by CLUSTER MIGRATESLOTS"},
     {"mode", "data", "the thread that runs commands"},
     {"mode", "bus", "the thread that serves the cluster bus"},
+    {"mode", "reply", "the data thread, from between its next command and the reply"},
     {"commands", "strings", "SET, GET, APPEND, INCRBY, MSET and others"},
     {"commands", "lists", "RPUSH, LPOP, LMOVE, LRANGE and others"},
     {"commands", "hashes", "HSET, HDEL, HINCRBYFLOAT, HGETALL and others"},

@@ -1,5 +1,5 @@
 gossamer_test(sim_node_test
-  SOURCES byte_streams_test.cc node_rig.h node_test.cc planted_bugs_test.cc restart_test.cc
+  SOURCES byte_streams_test.cc lease_test.cc node_rig.h node_test.cc restart_test.cc
   DEPS gossamer::sim_model)
 
 gossamer_test(sim_conformance_test

@@ -33,21 +33,6 @@ TEST(Node, WaitReturnsWhenTheReplicaHasTheWrite) {
   EXPECT_EQ(after->text, "2");
 }
 
-TEST(Node, AReplyDoesNotLeaveAfterAnFsyncThatOutlastedTheLease) {
-  NodeRig rig;
-  rig.scenario.workload->persistence = WorkloadSpec::Persistence::kAofAlways;
-  rig.scenario.workload->reads = {1'000'000};
-  rig.scenario.workload->server["data-plane-stall-timeout"] = "500";
-  rig.scenario.timeline = {Lasting(Fault(FaultKind::kDiskStall, Seconds(2), {0}), Seconds(8))};
-  const auto set = rig.Send(Millis(2001), 0, {{"SET", kKey, "1"}});
-  const auto get = rig.Send(Seconds(15), 3, {{"GET", kKey}});
-  rig.Run();
-  EXPECT_EQ(rig.seen.Count(EventType::kElectionWon), 1u);
-  EXPECT_EQ(set->text, "(closed)");
-  EXPECT_THAT(rig.log, HasSubstr("0: Closing client whose commands outlasted the lease"));
-  EXPECT_THAT(get->text, Not(StartsWith("MOVED")));
-}
-
 TEST(Node, ABusyDataThreadCostsAFailoverOnlyBeyondTheStallTimeoutOrInValkey) {
   const auto failovers = [](const std::string& rules, const std::string& seconds) {
     NodeRig rig;
@@ -143,6 +128,29 @@ TEST(Node, AReplicaThatDoesNotReadIsDisconnectedAtItsLimit) {
   rig.Run();
   EXPECT_THAT(rig.log, HasSubstr("overcoming of output buffer limits"));
   EXPECT_EQ(length->text, "524288");
+}
+
+TEST(Node, AReplicaThatStopsReadingLeavesASharedSnapshotToTheOther) {
+  NodeRig rig;
+  rig.scenario.replicas_per_shard = 2;
+  rig.scenario.duration = Seconds(15);
+  rig.scenario.workload->server = {{"save", ""},
+                                   {"repl-timeout", "8"},
+                                   {"repl-diskless-sync-delay", "2"},
+                                   {"rdbcompression", "no"}};
+  rig.scenario.workload->socket_buffer_bytes = 1 << 16;
+  rig.scenario.timeline = {Fault(FaultKind::kKill, Seconds(1), {3, 4}),
+                           Action(ActionKind::kRestart, Seconds(2), {3, 4}),
+                           Fault(FaultKind::kPause, Seconds(3), {3})};
+  for (int i = 0; i < 30; ++i) {
+    rig.Send(Millis(1100), 0, {{"SET", kKey + std::to_string(i), std::string(1 << 19, 'v')}});
+  }
+  const auto before = rig.Send(Seconds(6), 4, {{"INFO", "replication"}});
+  const auto after = rig.Send(Seconds(11), 4, {{"INFO", "replication"}});
+  rig.Run();
+  EXPECT_THAT(before->text, HasSubstr("master_sync_in_progress:1"));
+  EXPECT_THAT(after->text, HasSubstr("master_link_status:up"));
+  EXPECT_THAT(rig.log, Not(HasSubstr("4: Connection with primary lost")));
 }
 
 TEST(Node, ABlockedClientIsRedirectedWhenItsPrimaryStepsDown) {

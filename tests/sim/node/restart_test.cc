@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -61,6 +62,8 @@ class Shard {
     Wait(Seconds(35));
     for (const uint32_t member : members_) {
       expected_.emplace_back(Call(member, {"DBSIZE"}), std::to_string(keys));
+      if (member == primary) continue;
+      statuses_.push_back(Call(member, {"INFO", "replication"}));
     }
     expected_.emplace_back(Call(primary, {"DEL", NodeRig::Key("absent")}), "0");
   }
@@ -72,6 +75,7 @@ class Shard {
       EXPECT_EQ(expected_[i].first->text, expected_[i].second) << "expectation " << i << "\n"
                                                                << rig.log;
     }
+    for (const auto& status : statuses_) EXPECT_THAT(status->text, HasSubstr("link_status:up"));
   }
 
   NodeRig rig;
@@ -84,6 +88,7 @@ class Shard {
   Duration at_ = Seconds(2);
   int keys_ = 0;
   std::vector<std::pair<std::shared_ptr<NodeRig::Answer>, std::string>> expected_;
+  std::vector<std::shared_ptr<NodeRig::Answer>> statuses_;  // of replicas
 };
 
 TEST(NewerReplica, TakesOverFromAnEmptyPrimary) {
@@ -174,6 +179,29 @@ TEST(NewerReplica, AllRestartAndTheReplicaIsTheLast) {
   shard.Run();
   EXPECT_THAT(read->text, StartsWith("CLUSTERDOWN"));
   EXPECT_THAT(sync->text, StartsWith("LOADING"));
+}
+
+// A resharding would find no keys, and give the slot away without those that the replica has.
+TEST(NewerReplica, NoSlotLeavesDuringTheCheck) {
+  Shard shard;
+  shard.Write(10);
+  shard.Call(3, {"SAVE"});
+  shard.Kill({3});
+  shard.Start({0});
+  const std::string target(40, 'a');
+  const std::array refused = {
+      shard.Call(0, {"CLUSTER", "GETKEYSINSLOT", "3300", "10"}),
+      shard.Call(0, {"CLUSTER", "COUNTKEYSINSLOT", "3300"}),
+      shard.Call(0, {"CLUSTER", "SETSLOT", "3300", "NODE", target}),
+      shard.Call(0, {"CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "3300", "3300", "NODE", target})};
+  const auto foreign = shard.Call(0, {"CLUSTER", "SETSLOT", "16000", "STABLE"});
+  shard.Start({3});
+  shard.Expect(3, 10);
+  const auto count = shard.Call(3, {"CLUSTER", "COUNTKEYSINSLOT", "3300"});
+  shard.Run();
+  for (const auto& answer : refused) EXPECT_THAT(answer->text, StartsWith("CLUSTERDOWN"));
+  EXPECT_EQ(foreign->text, "OK");
+  EXPECT_EQ(count->text, "10");
 }
 
 TEST(NoNewerReplica, ACompleteAppendOnlyFileBeatsALaggingReplica) {

@@ -151,7 +151,7 @@ TEST(HistoryChecksTest, FindsAFileWithAStrayWrite) {
     data->log.Append(0, set);
   };
   EXPECT_THAT(Found("restored_data", scenario, 0, only_logged),
-              HasSubstr("has loaded data that it never had"));
+              HasSubstr("has data that the node never had"));
 }
 
 TEST(HistoryChecksTest, FindsAStatusThatIsNotTrue) {

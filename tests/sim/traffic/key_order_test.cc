@@ -25,8 +25,10 @@ class KeyOrderTest : public testing::Test {
     operation.arguments = {"SET", KeyName(0), after};
     operation.node = term;
     operation.run_at = Instant{} + Seconds(std::ssize(operations_));
+    operation.released_at = operation.run_at + reply_delay_;
     if (answered) operation.reply.emplace();
-    order_.Add(Access{&operation, 0, term, ValueOf(before), ValueOf(after), {}, false});
+    order_.Add(
+        Access{&operation, 0, term, ValueOf(before), ValueOf(after), {}, false, stale_reads_});
   }
 
   HistoryVerdict Judged(HistoryRule rule, Instant leases_until = kNever) {
@@ -37,6 +39,8 @@ class KeyOrderTest : public testing::Test {
   size_t Violations() { return Judged(HistoryRule::kLinearizable).violations.size(); }
 
   KeyOrder order_;
+  Duration reply_delay_;
+  bool stale_reads_ = false;
 
  private:
   Keyspace keys_{{.by_slot = false}};
@@ -99,6 +103,32 @@ TEST_F(KeyOrderTest, AReplacedPrimaryMustNotAcknowledgeWhereLeasesPromiseIt) {
       testing::HasSubstr(
           "then `SET {3560}:text c` on node 2 at 3.000 s, then `SET {3560}:text e` on node 1"));
   EXPECT_TRUE(Judged(HistoryRule::kExclusiveWrites, Instant{}).violations.empty());
+}
+
+TEST_F(KeyOrderTest, AReplacedPrimaryMustNotAnswerAReadUnlessThatIsAllowed) {
+  Write(1, "", "a");
+  order_.Add(NewTerm{0, 2, true});
+  Write(2, "a", "b");
+  stale_reads_ = true;
+  Write(1, "a", "a");
+  EXPECT_TRUE(Judged(HistoryRule::kExclusiveWrites).violations.empty());
+  stale_reads_ = false;
+  Write(1, "a", "a");
+  EXPECT_EQ(Judged(HistoryRule::kExclusiveWrites).violations.size(), 1U);
+}
+
+TEST_F(KeyOrderTest, AReplyMustNotLeaveAfterTheSuccessorHasRunACommand) {
+  reply_delay_ = Millis(999);
+  Write(1, "", "a");
+  order_.Add(NewTerm{0, 2, true});
+  reply_delay_ = Millis(1001);
+  Write(2, "a", "b");
+  EXPECT_TRUE(Judged(HistoryRule::kExclusiveWrites).violations.empty());
+  order_.Add(NewTerm{0, 3, true});
+  Write(3, "a", "c");
+  const HistoryVerdict verdict = Judged(HistoryRule::kExclusiveWrites);
+  ASSERT_EQ(verdict.violations.size(), 1U);
+  EXPECT_THAT(verdict.violations[0].text, testing::HasSubstr("left at 3.001 s, after `SET"));
 }
 
 }  // namespace

@@ -79,6 +79,21 @@ TEST(OperatorsTest, FlushesAndEvictionsBreakNoPromise) {
   }
 }
 
+TEST(OperatorsTest, WritesToTheKeysOfClientsAreNoVersions) {
+  for (const std::string write : {"'SET', k, '4000000'", "'LPUSH', k, 'x'"}) {
+    const Scenario scenario =
+        WithClients("rate: 60", 3,
+                    "{at: 2s, action: command, target: {node: 0}, command: \"EVAL \\\"for _, k in "
+                    "ipairs(redis.call('KEYS', 'key:*')) do redis.call('DEL', k) redis.call(" +
+                        write + ") end\\\" 0\"}");
+    RefusalWatcher watcher;
+    const RunResult result = World(scenario, {}, {&watcher}).Run();
+    EXPECT_THAT(watcher.refusals, IsEmpty());
+    EXPECT_GT(result.clients->lost, 0U);
+    EXPECT_THAT(result.clients->broken_promises, IsEmpty());
+  }
+}
+
 TEST(OperatorsTest, AnAtomicMigrationMovesTheKeysOrSaysWhyNot) {
   const Scenario scenario = WithClients("rate: 50", 5,
                                         "{at: 2s, action: migrate-slots, mode: atomic, target: "

@@ -67,6 +67,15 @@ TEST(CheckScenario, ItemsForSimulatedDataNodesAreRefused) {
   EXPECT_THAT(all, HasSubstr("mode 'atomic' is not supported with --real"));
 }
 
+TEST(CheckScenario, MixedClientsAreReportedAsSimulatedOnly) {
+  sim::Scenario scenario;
+  scenario.workload.emplace();
+  const auto mentioned = ::testing::Contains(HasSubstr("workload.mixed"));
+  EXPECT_THAT(PassedOver(scenario), ::testing::Not(mentioned));
+  scenario.workload->mixed.emplace();
+  EXPECT_THAT(PassedOver(scenario), mentioned);
+}
+
 TEST(CheckScenario, OptionsOfItsOwnBugsAndTooManyNodesAreRefused) {
   const auto found = Check(
       "version: 1\nname: x\nrules: {base: gossamer, bugs: [no-fail-broadcast]}\ncluster:\n  "

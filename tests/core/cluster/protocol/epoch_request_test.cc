@@ -53,6 +53,15 @@ TEST(EpochRequestTest, ASuccessorOfEitherSideTakesTheSlotEvenInAnEpochThatItHasS
   }
 }
 
+// No voter grants anything to a primary whose only slots are imports without an epoch.
+TEST(EpochRequestTest, ANodeThatIsLeftWithItsImportsNeedsNoQuorum) {
+  Shards x(Shards::kPrimary);
+  ImportSlot(&x);
+  x.c.GiveSlots(x.d, {{0, 5460}});
+  x.Run(Seconds(30), {x.r});
+  EXPECT_EQ(x.c.facts(x.a).config_epoch, Epoch{5});
+}
+
 TEST(EpochRequestTest, ACollisionInAMinorityWaitsToo) {
   Shards x(Shards::kPrimary);
   x.Run(Seconds(1), {x.r, x.b, x.d});
