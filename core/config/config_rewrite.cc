@@ -181,7 +181,7 @@ absl::StatusOr<std::string> RewrittenConfigFile(const FileReader& files, const S
   std::string rewritten = RewrittenConfig(text, files, config, all);
   if (!HaveSameUsers(ConfigOf(rewritten, files), config)) {
     return absl::FailedPreconditionError(
-        "a user that an included file defines has changed; change it there, too");
+        "a user that is defined in an included file has changed; update that file too");
   }
   ServerConfig read;
   if (const absl::Status readable = ApplyConfigText(rewritten, config.file, files, &read);

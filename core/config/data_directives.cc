@@ -174,7 +174,7 @@ template <auto field>
 absl::Status SetFileName(const Words& words, C* config) {
   const std::string& name = words[0];
   if (name.empty() || name == "." || name == ".." || name.find('/') != std::string::npos) {
-    return absl::InvalidArgumentError("the name of a file expected, not a path");
+    return absl::InvalidArgumentError("expected a file name, not a path");
   }
   config->*field = name;
   return absl::OkStatus();

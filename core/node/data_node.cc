@@ -58,7 +58,7 @@ absl::Status DataNode::Start() {
   absl::Status read = LoadUsers(config_, env_.disk.reader(), data_.commands, &data_.users);
   if (!read.ok()) return read;
   if (!config_.requirepass.empty() && data_.users.open()) {
-    env_.log.Warning("requirepass has no effect: the rules of the user 'default' say nopass");
+    env_.log.Warning("requirepass has no effect because the user 'default' has the rule nopass");
   }
   absl::StatusOr<std::vector<StartFile>> files = append_only_.FilesToLoad(config_.append_only);
   if (!files.ok()) return files.status();
@@ -210,7 +210,7 @@ void DataNode::Apply(const ClusterUpdate& update) {
 
 void DataNode::Obey(const order::Route& route) {
   if (route.routing->primary && OwnsSlots(*data_.routing) && !OwnsSlots(*route.routing)) {
-    env_.log.Notice("This primary has no slot left");
+    env_.log.Notice("This primary no longer owns any slots");
   }
   Reroute(route.routing, &data_, &commands_);
   if (config_.tls.replication) data_.primary.port = route.routing->primary_tls_port;
@@ -260,8 +260,8 @@ void DataNode::Deliver(std::span<const ChannelMessage> messages, bool after_gap)
   }
   if (subscribers != 0) {
     env_.log.Warning(
-        "Pub/Sub messages of other nodes were dropped, as too many of them waited for the data "
-        "thread. Subscribers disconnected: " +
+        "Dropped Pub/Sub messages from other nodes because the queue for the data thread is full. "
+        "Subscribers disconnected: " +
         std::to_string(subscribers));
   }
   for (const ChannelMessage& message : messages) {

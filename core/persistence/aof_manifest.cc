@@ -28,7 +28,7 @@ bool IsInDirectory(std::string_view name) {
 std::string AddFile(const std::vector<std::string>& words, AofManifest* manifest) {
   AofFile file;
   std::string type;
-  if (words.size() % 2 != 0) return "an odd number of words";
+  if (words.size() % 2 != 0) return "an odd number of fields";
   for (size_t i = 0; i < words.size(); i += 2) {
     const std::string& value = words[i + 1];
     if (words[i] == "file") file.name = value;
@@ -38,14 +38,14 @@ std::string AddFile(const std::vector<std::string>& words, AofManifest* manifest
     const auto [at, error] = std::from_chars(value.data(), end, file.number);
     if (error != std::errc() || at != end) file.number = 0;
   }
-  if (!IsInDirectory(file.name)) return "no name of a file beside the manifest";
-  if (file.number <= 0) return "no number above 0";
+  if (!IsInDirectory(file.name)) return "not the name of a file in the manifest's directory";
+  if (file.number <= 0) return "the sequence number is not positive";
   if (type == "b") {
     if (manifest->base) return "a second base";
     manifest->base = std::move(file);
   } else if (type == "i") {
     if (!manifest->increments.empty() && manifest->increments.back().number >= file.number) {
-      return "a number that does not rise";
+      return "the sequence number does not increase";
     }
     manifest->increments.push_back(std::move(file));
   } else if (type == "h") {
@@ -78,7 +78,7 @@ absl::Status ParseAofManifest(std::string_view text, AofManifest* manifest) {
     if (line.size() > kLongestLine) {
       error = "a line of " + std::to_string(line.size()) + " bytes";
     } else if (!SplitQuotedWords(line, &words)) {
-      error = "an open quote";
+      error = "an unclosed quote";
     } else if (!words.empty()) {
       error = AddFile(words, manifest);
     }
@@ -87,7 +87,7 @@ absl::Status ParseAofManifest(std::string_view text, AofManifest* manifest) {
                                       ", expected `file NAME seq NUMBER type b|i|h`");
   }
   if (manifest->base || !manifest->increments.empty()) return absl::OkStatus();
-  return absl::InvalidArgumentError("no file is named, expected a base or an increment");
+  return absl::InvalidArgumentError("no file is listed, expected a base or an incremental file");
 }
 
 }  // namespace gossamer

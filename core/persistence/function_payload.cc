@@ -53,7 +53,7 @@ std::string ReadFunctionPayload(std::string_view payload, std::vector<std::strin
   dump += payload;
   const absl::Status read = reader.Feed(dump);
   if (!read.ok()) return "failed loading functions payload: " + std::string(read.message());
-  return reader.between_items() ? "" : "failed loading functions payload: it ends too early";
+  return reader.between_items() ? "" : "failed loading functions payload: it is truncated";
 }
 
 }  // namespace gossamer

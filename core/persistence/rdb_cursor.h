@@ -37,7 +37,7 @@ class RdbCursor {
   std::string_view Take(uint64_t size) {
     if (!ok()) return {};
     if (size > kMostBytes) {
-      fault_ = "a length that no string has";
+      fault_ = "an invalid string length";
       return {};
     }
     if (size > bytes_.size() - at_) {
@@ -77,7 +77,7 @@ class RdbCursor {
       *special = first;
       return 0;
     }
-    if (fault_.empty()) fault_ = "a length of unknown form";
+    if (fault_.empty()) fault_ = "an unknown length encoding";
     return 0;
   }
 
@@ -106,7 +106,7 @@ class RdbCursor {
     if (!ok()) return {};
     room->clear();
     if (size > packed_size * kMostExpansion || !LzfExpand(packed, size, room)) {
-      fault_ = "a compressed string that does not stand for as many bytes as it says";
+      fault_ = "a compressed string with a wrong uncompressed length";
     }
     return *room;
   }

@@ -23,7 +23,7 @@ std::string_view TypeName(uint8_t type) {
     case 23:
     case 24:
     case 25:
-      return "hash whose fields expire in the form of Redis";
+      return "hash with field expiry in the Redis format";
     case 6:
     case 7:
       return "module value";
@@ -126,7 +126,7 @@ absl::Status RdbReader::Feed(std::string_view bytes) {
   }
   while (error_.ok() && !bytes.empty()) {
     if (stage_ == Stage::kDone) {
-      if (!more_follows_) Fail("bytes behind the end");
+      if (!more_follows_) Fail("trailing bytes after the end of the file");
       break;
     }
     const size_t taken = ReadItem(bytes);
@@ -163,7 +163,7 @@ size_t RdbReader::ReadMagic(std::string_view bytes) {
   if (bytes.size() < kSize) return 0;
   const bool valkey = bytes.starts_with("VALKEY");
   if (!valkey && !bytes.starts_with("REDIS")) {
-    Fail("this is no dump: it does not begin with REDIS or VALKEY");
+    Fail("not an RDB file: it does not begin with REDIS or VALKEY");
     return 0;
   }
   const std::string_view digits = bytes.substr(valkey ? 6 : 5, valkey ? 3 : 4);
@@ -171,7 +171,7 @@ size_t RdbReader::ReadMagic(std::string_view bytes) {
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), version);
   const int most = valkey ? rdb::kMostValkeyVersion : rdb::kMostRedisVersion;
   if (error != std::errc() || end != digits.data() + digits.size() || version < 1) {
-    Fail("a version that is no number");
+    Fail("a version that is not a number");
   } else if (version > most && !sink_.tries_any_version()) {
     Fail("version " + std::to_string(version) + " is newer than " + std::to_string(most) +
          ", the newest that this build reads");
@@ -188,7 +188,7 @@ size_t RdbReader::ReadChecksum(std::string_view bytes) {
   if (!at.whole()) return 0;
   // Without a checksum there is a 0.
   if (wanted != 0 && wanted != crc_) {
-    Fail("the checksum does not fit: the dump is damaged");
+    Fail("checksum mismatch: the RDB file is corrupt");
     return 0;
   }
   stage_ = Stage::kDone;
@@ -252,13 +252,14 @@ void RdbReader::ReadImport(RdbCursor* at) {
   PendingImport import{std::string(at->String(&room)), {}};
   const uint64_t ranges = at->Length();
   if (!at->ok()) return;
-  if (import.name.size() != kNameLength) return Fail("an import whose name has not 40 bytes");
+  if (import.name.size() != kNameLength)
+    return Fail("a slot import whose name is not 40 bytes long");
   if (ranges > kSlots || imports_ == kSlots) return Fail("more imports than there are slots");
   for (uint64_t i = 0; i < ranges; ++i) {
     const uint64_t first = at->Length();
     const uint64_t last = at->Length();
     if (!at->ok()) return;
-    if (first > last || last >= kSlots) return Fail("an import of what is no range of slots");
+    if (first > last || last >= kSlots) return Fail("a slot import with an invalid slot range");
     import.slots.SetRange({static_cast<Slot>(first), static_cast<Slot>(last)});
   }
   ++imports_;
@@ -276,9 +277,9 @@ void RdbReader::ReadKey(uint8_t type, RdbCursor* at) {
     return;
   }
   if (type != rdb::kStringType) {
-    error_ =
-        absl::UnimplementedError("key '" + std::string(key.substr(0, 128)) + "' is a " +
-                                 std::string(TypeName(type)) + ", which this build cannot hold");
+    error_ = absl::UnimplementedError("key '" + std::string(key.substr(0, 128)) + "' is a " +
+                                      std::string(TypeName(type)) +
+                                      ", which this build does not support");
     return;
   }
   const std::string_view value = at->String(&rooms[1]);
@@ -302,7 +303,7 @@ void RdbReader::ReadElements(uint8_t type, std::string_view key, RdbCursor* at) 
     const uint64_t parts = at->Length();
     if (!at->ok()) return;
     const uint64_t texts_each = FormOf(type)->texts_each;
-    if (parts > RdbCursor::kMostBytes) return Fail("a length that no collection has");
+    if (parts > RdbCursor::kMostBytes) return Fail("an invalid collection length");
     collection_.emplace(Unfinished{type, std::string(key), parts * texts_each, {}});
     if (parts == 0) Deliver(0);
     return;
@@ -311,7 +312,7 @@ void RdbReader::ReadElements(uint8_t type, std::string_view key, RdbCursor* at) 
   const std::string_view packed = at->String(elements.Room());
   if (!at->ok()) return;
   const bool sound = FormOf(type)->unpack(packed, &elements);
-  if (!sound) return Fail("a packed collection whose bytes make no sense");
+  if (!sound) return Fail("a corrupt packed collection");
   collection_.emplace(Unfinished{type, std::string(key), 0, {}});
   for (const std::string_view text : elements.texts()) collection_->texts.emplace_back(text);
   Deliver(0);
@@ -329,7 +330,7 @@ size_t RdbReader::ReadParts(std::string_view bytes) {
         collection_->type == rdb::kQuicklistType ? at.Length() == kPlainNode : !form.nodes;
     const bool score = form.type == ValueType::kSortedSet && collection_->left % 2 != 0;
     const std::string_view text = score ? TakeScore(collection_->type, &at) : at.String(&room);
-    if (form.nodes && at.ok() && text.empty()) at.Fail("a node of a list without any bytes");
+    if (form.nodes && at.ok() && text.empty()) at.Fail("an empty list node");
     if (collection_->type == rdb::kExpiringHashType && collection_->left % 2 != 0) {
       const auto ms = at.Little<int64_t>();
       if (ms < -1) at.Fail("a field whose expiry is negative");
@@ -342,7 +343,7 @@ size_t RdbReader::ReadParts(std::string_view bytes) {
     }
     RdbElements elements;
     if (!form.unpack(text, &elements)) {
-      Fail("a node of a list whose bytes make no sense", read);
+      Fail("a corrupt list node", read);
       return 0;
     }
     for (const std::string_view element : elements.texts()) {
@@ -363,7 +364,7 @@ void RdbReader::Deliver(size_t ahead) {
   if (done.texts.size() % form.texts_each != 0) return Fail("a field without a value", ahead);
   if (form.type == ValueType::kSortedSet &&
       !AreScores(&done.texts, done.type != rdb::kSortedSetType)) {
-    return Fail("a score that is no number", ahead);
+    return Fail("a score that is not a number", ahead);
   }
   // Some releases leave keys without elements behind.
   if (done.texts.empty()) return sink_.OnEmpty(done.key);

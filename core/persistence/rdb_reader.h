@@ -48,14 +48,14 @@ class RdbSink {
                                   const RdbKeyFacts& facts) = 0;
   virtual absl::Status OnStream(DatabaseId /*database*/, std::string_view /*key*/,
                                 Stream&& /*stream*/, const RdbKeyFacts& /*facts*/) {
-    return absl::UnimplementedError("a stream, which nobody takes");
+    return absl::UnimplementedError("a stream, which this reader does not accept");
   }
   // Is told of a collection without elements, which is no key.
   virtual void OnEmpty(std::string_view /*key*/) {}
   virtual void OnImport(const PendingImport& /*import*/) {}
   // Takes the code of a library of functions.
   virtual absl::Status OnFunctions(std::string_view /*code*/) {
-    return absl::UnimplementedError("a library of functions, which nobody takes");
+    return absl::UnimplementedError("a function library, which this reader does not accept");
   }
 
  protected:

@@ -190,7 +190,7 @@ void RdbStreamReader::ReadBlock(RdbCursor* at) {
   --blocks_left_;
   if (base.size() != kRawIdBytes || !ReadListpack(packed, &elements) ||
       !UnpackBlock(RawIdOf(base), {elements.texts()}, &stream_.entries)) {
-    at->Fail("a block of a stream whose bytes make no sense");
+    at->Fail("a corrupt stream node");
   }
 }
 
@@ -205,7 +205,7 @@ void RdbStreamReader::ReadCounts(RdbCursor* at) {
   const uint64_t groups = at->Length();
   if (!at->ok()) return;
   if (length != stream_.entries.size() || last_id < stream_.entries.last_id()) {
-    return at->Fail("a stream whose length or last id does not fit its entries");
+    return at->Fail("a stream whose length or last ID does not match its entries");
   }
   stream_.last_id = last_id;
   // XSETID of Redis 7.0 can leave it above the last id.
@@ -225,7 +225,7 @@ void RdbStreamReader::ReadGroup(RdbCursor* at) {
   const uint64_t pending = at->Length();
   if (!at->ok()) return;
   group_ = stream_.groups.Add(name, position);
-  if (group_ == nullptr) return at->Fail("two consumer groups of one name");
+  if (group_ == nullptr) return at->Fail("two consumer groups with the same name");
   --*groups_left_;
   pending_left_ = pending;
   consumers_left_.reset();
@@ -249,7 +249,7 @@ void RdbStreamReader::ReadConsumer(RdbCursor* at) {
   const uint64_t owned = at->Length();
   if (!at->ok()) return;
   consumer_ = stream_.groups.AddConsumer(group_, name, seen_ms);
-  if (consumer_ == nullptr) return at->Fail("two consumers of one name");
+  if (consumer_ == nullptr) return at->Fail("two consumers with the same name");
   consumer_->active_ms = UnlessNegative(active_ms);
   --*consumers_left_;
   owned_left_ = owned;

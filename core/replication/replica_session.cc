@@ -90,7 +90,7 @@ absl::Status ReplicaSession::Step(std::string_view* bytes, std::string* out) {
   }
   std::string line;
   if (TakeLine(bytes, &line)) return OnLine(line, out);
-  if (line_.size() > kLongestLine) return absl::InvalidArgumentError("a reply line without end");
+  if (line_.size() > kLongestLine) return absl::InvalidArgumentError("an unterminated reply line");
   return absl::OkStatus();
 }
 
@@ -113,7 +113,7 @@ absl::Status ReplicaSession::OnLine(const std::string& line, std::string* out) {
       const bool alive = line[0] == '+' || line.starts_with("-NOAUTH") ||
                          line.starts_with("-NOPERM") || line.starts_with("-MISCONF") ||
                          line.starts_with("-ERR operation not permitted");
-      if (!alive) return absl::InvalidArgumentError("the primary answers PING with " + line);
+      if (!alive) return absl::InvalidArgumentError("the primary replied to PING with " + line);
       if (!options_.password.empty()) {
         std::vector<std::string> words = {"AUTH", options_.user, options_.password};
         if (options_.user.empty()) words.erase(words.begin() + 1);
@@ -165,7 +165,7 @@ absl::Status ReplicaSession::OnSyncReply(const std::string& line) {
     int64_t offset = 0;
     if (space == std::string_view::npos || !IsId(id) ||
         !ParseNumber(rest.substr(space + 1), &offset)) {
-      return absl::InvalidArgumentError("the primary's answer to PSYNC makes no sense: " + line);
+      return absl::InvalidArgumentError("unexpected reply to PSYNC: " + line);
     }
     position_ = {std::string(id), offset};
     stage_ = Stage::kPayloadHeader;
@@ -173,12 +173,13 @@ absl::Status ReplicaSession::OnSyncReply(const std::string& line) {
   }
   if (line == "+CONTINUE" || line.starts_with("+CONTINUE ")) {
     if (position_.id.empty()) {
-      return absl::InvalidArgumentError("the primary goes on with what nobody began");
+      return absl::InvalidArgumentError(
+          "the primary accepted a partial sync that was not requested");
     }
     if (line.size() > 10) {
       const std::string_view id = std::string_view{line}.substr(10);
       if (!IsId(id)) {
-        return absl::InvalidArgumentError("the primary's answer to PSYNC makes no sense: " + line);
+        return absl::InvalidArgumentError("unexpected reply to PSYNC: " + line);
       }
       position_.id = std::string(id);
     }
@@ -186,7 +187,7 @@ absl::Status ReplicaSession::OnSyncReply(const std::string& line) {
     if (options_.sink != nullptr) options_.sink->OnContinue(position_.id);
     return absl::OkStatus();
   }
-  return absl::FailedPreconditionError("the primary refuses PSYNC: " + line);
+  return absl::FailedPreconditionError("the primary refused PSYNC: " + line);
 }
 
 absl::Status ReplicaSession::OnPayloadHeader(const std::string& line) {
@@ -199,10 +200,10 @@ absl::Status ReplicaSession::OnPayloadHeader(const std::string& line) {
   }
   int64_t length = 0;
   if (text[0] != '$' || !ParseNumber(text.substr(1), &length)) {
-    return absl::InvalidArgumentError("instead of a payload the primary sends " + line);
+    return absl::InvalidArgumentError("expected an RDB payload, but the primary sent " + line);
   }
   if (length == 0 && options_.sink != nullptr) {
-    return absl::InvalidArgumentError("the primary sends an empty payload, which is no dump");
+    return absl::InvalidArgumentError("the primary sent an empty RDB payload");
   }
   payload_left_ = static_cast<uint64_t>(length);
   stage_ = payload_left_ == 0 ? Stage::kStream : Stage::kPayloadSized;

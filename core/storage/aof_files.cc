@@ -42,7 +42,7 @@ absl::Status AofFiles::Read() {
       return absl::InvalidArgumentError(path + ", " + std::string(parsed.message()));
     }
     if (text->starts_with('\n') || text->find("\n\n") != std::string::npos) {
-      storage_.Warning(path + " has an empty line, for which Valkey and its tools would refuse it");
+      storage_.Warning(path + " contains an empty line, which Valkey and its tools would reject");
     }
     NoteNumbers();
   } else if (!absl::IsNotFound(text.status())) {
@@ -62,7 +62,7 @@ absl::Status AofFiles::TakeOverOldFile() {
   if ((!empty() && !begun) || !storage_.SizeOf(old)) return absl::OkStatus();
   const absl::Status taken = begun ? storage_.Link(old, PathOf(base)) : AdoptBase(old, base);
   if (taken.ok()) storage_.Remove(old);
-  return Explained(taken, "cannot take over " + old);
+  return Explained(taken, "cannot adopt " + old);
 }
 
 void AofFiles::NoteNumbers() {

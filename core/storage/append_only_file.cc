@@ -64,8 +64,8 @@ absl::Status AppendOnlyFile::Begin() {
   const std::string dump = DumpPath(options_);
   if (files_.empty() && storage_.SizeOf(dump).value_or(0) != 0) {
     const absl::Status adopted = files_.AdoptBase(dump, files_.NextBase(true));
-    if (!adopted.ok()) return Explained(adopted, "cannot take over " + dump);
-    storage_.Notice("The append-only file begins with the data of " + dump);
+    if (!adopted.ok()) return Explained(adopted, "cannot adopt " + dump);
+    storage_.Notice("Creating the append-only file from " + dump);
   }
   AofManifest manifest = files_.manifest();
   const bool first = manifest.increments.empty();
@@ -78,7 +78,7 @@ absl::Status AppendOnlyFile::Begin() {
   // A file that no manifest names is left of a rewrite that never ended.
   auto file = storage_.Open(path, first ? Storage::Mode::kAppendToEmpty : Storage::Mode::kAppend);
   const absl::Status begun = file.ok() && first ? files_.Replace(manifest) : file.status();
-  if (!begun.ok()) return Explained(begun, "cannot begin the append-only file");
+  if (!begun.ok()) return Explained(begun, "cannot create the append-only file");
   facts_.bytes = storage_.SizeOf(path).value_or(0);
   GoOnIn(*std::move(file), facts_.bytes);
   if (manifest.base) facts_.bytes += storage_.SizeOf(files_.PathOf(*manifest.base)).value_or(0);
@@ -93,12 +93,12 @@ void AppendOnlyFile::Configure() {
   Write();
   on_ = data_.aof.on = options_.append_only;
   if (on_) {
-    storage_.Notice("The append-only file is on; its first rewrite is scheduled");
+    storage_.Notice("The append-only file is enabled; its first rewrite is scheduled");
     return StartAnew();
   }
   if (file_ != nullptr) SyncInBackground();
   file_ = nullptr;
-  if (rewrite_ != nullptr) storage_.Notice("Background AOF rewrite given up");
+  if (rewrite_ != nullptr) storage_.Notice("Background AOF rewrite aborted");
   rewrite_ = nullptr;
   facts_.scheduled = anew_ = damaged_ = false;
   data_.aof = {};
@@ -220,7 +220,7 @@ void AppendOnlyFile::Fail(const std::string& what, const absl::Status& why) {
   if (std::exchange(data_.aof.error, cause) != cause) storage_.Warning(what + ": " + cause);
   if (options_.append_fsync != AppendFsync::kAlways) return;
   // No reply may say that the write is safe.
-  storage_.Warning("appendfsync always cannot be kept, the server ends");
+  storage_.Warning("exiting, because appendfsync always can no longer be honored");
   storage_.Halt();
 }
 
@@ -385,7 +385,7 @@ absl::Status AppendOnlyFile::BeginRewrite() {
     const bool has_preface = preface_.empty() || Append(preface_);
     if (has_preface) preface_.clear();
     if (!has_preface || !AppendPosition()) {
-      return absl::UnavailableError("cannot write the new increment: " + data_.aof.error);
+      return absl::UnavailableError("cannot write the new incremental file: " + data_.aof.error);
     }
   }
   facts_.scheduled = false;

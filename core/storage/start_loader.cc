@@ -44,9 +44,9 @@ absl::Status StartLoader::CheckDumpVersion() {
 void StartLoader::TellOfEmptyKeys() {
   if (loader_->empty_keys() == 0) return;
   for (const std::string& name : loader_->empty_names()) {
-    storage_.Notice("A key without elements is left out: " + QuoteWord(name));
+    storage_.Notice("Skipping empty key: " + QuoteWord(name));
   }
-  storage_.Notice("Keys without elements in all: " + std::to_string(loader_->empty_keys()));
+  storage_.Notice("Empty keys skipped: " + std::to_string(loader_->empty_keys()));
 }
 
 absl::Status StartLoader::Open(const StartFile& file) {
@@ -105,22 +105,23 @@ absl::Status StartLoader::Take(std::string_view bytes) {
 
 absl::Status StartLoader::End(const StartFile& file) {
   const bool whole_dump = reader_ ? reader_->done() : file.kind != Kind::kDump;
-  if (!whole_dump) return absl::DataLossError("the file ends too early");
+  if (!whole_dump) return absl::DataLossError("the file is truncated");
   const uint64_t whole = replay_ ? replay_from_ + replay_->whole_bytes() : file_bytes_;
   if (whole < file_bytes_) {
     const std::string text =
-        "Unexpected end of file reading the append only file: it ends within "
-        "a command, after " +
+        "Unexpected end of file reading the append only file: it ends in the middle of a command, "
+        "after " +
         std::to_string(whole) + " of " + std::to_string(file_bytes_) + " bytes";
     if (!file.last) return absl::DataLossError(text);
     if (!options_.aof_load_truncated) {
-      return absl::DataLossError(text + "; with aof-load-truncated yes it would be cut there");
+      return absl::DataLossError(text +
+                                 "; set aof-load-truncated yes to truncate it at that point");
     }
-    storage_.Warning(file.path + ": " + text + ". It is cut there");
+    storage_.Warning(file.path + ": " + text + ". Truncating it at that point");
     const auto opened = storage_.Open(file.path, Storage::Mode::kAppend);
     absl::Status cut = opened.ok() ? (*opened)->Truncate(whole) : opened.status();
     if (cut.ok()) cut = (*opened)->Sync();
-    if (!cut.ok()) return Explained(cut, "cannot cut it");
+    if (!cut.ok()) return Explained(cut, "cannot truncate it");
   }
   if (replay_ && replay_->failures() != 0) {
     storage_.Warning(file.path + ": " + std::to_string(replay_->failures()) +

@@ -144,7 +144,7 @@ void NodeLog::OnProcess(Instant at, NodeIndex node, ProcessChange change) {
     case ProcessChange::kPaused:
       return Say(at, node, '#', "(simulator) the process is stopped");
     default:
-      return Say(at, node, '#', "(simulator) the process goes on");
+      return Say(at, node, '#', "(simulator) the process resumes");
   }
 }
 

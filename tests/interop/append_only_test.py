@@ -99,7 +99,7 @@ class Kills(case.Case):
             path = glob.glob(f"{server.directory}/appendonlydir/*.incr.aof")[0]
             os.truncate(path, os.path.getsize(path) - cut)
             server.start()
-            self.assertIn("It is cut there", server.log())
+            self.assertIn("Truncating it at that point", server.log())
             there = server("LRANGE", "list", 0, -1)
             self.assertEqual(there, [str(i) for i in range(len(there))])
             self.assertGreater(len(there), 90)
@@ -113,7 +113,7 @@ class Kills(case.Case):
         os.truncate(path, os.path.getsize(path) - 3)
         with self.assertRaisesRegex(AssertionError, "ended with 5"):
             server.start(aof_load_truncated="no")
-        self.assertRegex(server.log(), r"incr\.aof: Unexpected end of file reading the append only file: it ends within a command, "
+        self.assertRegex(server.log(), r"incr\.aof: Unexpected end of file reading the append only file: it ends in the middle of a command, "
                                        r"after \d+ of \d+ bytes; with aof-load-truncated yes")
 
 

@@ -116,7 +116,7 @@ class DumpTest(case.Case):
             data = dump.read()
             dump.seek(data.index(b"hello"))
             dump.write(b"jello")
-        with self.assertRaisesRegex(AssertionError, r"cannot load .*dump.rdb: byte \d+: the checksum does not fit"):
+        with self.assertRaisesRegex(AssertionError, r"cannot load .*dump.rdb: byte \d+: checksum mismatch"):
             server.start()
 
     def test_redis_reads_our_dump_and_we_read_its(self):

@@ -205,7 +205,7 @@ class StallTest(case.Case):
         self.fleet.attach(heir, hung, members)
         shorten_lease(hung, members[1:], 5000)
         _, blocker = self.block(hung)
-        until(lambda: "falls silent" in hung.log(), "the server to notice that it hangs")
+        until(lambda: "suspending cluster bus traffic" in hung.log(), "the server to notice that it hangs")
         with detecting(members[1:]):
             until(lambda: heir.role == "master", "the replica to take over")
         blocker.release()

@@ -639,7 +639,7 @@ class Files(Operations):
         with commands.with_name("appendonly.aof.manifest").open("a") as manifest:
             manifest.write("\n")
         server.start()
-        self.assertIn("has an empty line", server.log())
+        self.assertIn("contains an empty line", server.log())
 
     def test_nodes_conf_is_written_as_it_was_understood(self):
         server = self.fleet.ours()

@@ -106,7 +106,7 @@ class NewerReplicaTest(Shard):
         self.write(1)
         self.restart()
         self.check_shard(self.primary)
-        self.assertEqual(self.primary.log().count("were copied"), 1)
+        self.assertEqual(self.primary.log().count("was copied"), 1)
 
 
 class RemainingLossTest(Shard):

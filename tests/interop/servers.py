@@ -397,7 +397,7 @@ def lease_ms(server):
         return math.inf  # Redis
     if lasts := re.search(r"Its lease lasts ([\d.]+) s", text):
         return float(lasts[1]) * 1000
-    return 0 if re.search("It has no lease|It waits for the lease", text) else math.inf
+    return 0 if re.search("It has no lease|It is waiting for the previous primary's lease", text) else math.inf
 
 
 def granted_ms(server, primary):

@@ -79,9 +79,9 @@ install(EXPORT gossamer NAMESPACE gossamer:: FILE gossamer-targets.cmake
   DESTINATION "${config}" COMPONENT development)
 configure_package_config_file("${CMAKE_CURRENT_LIST_DIR}/gossamer-config.cmake.in"
   "${PROJECT_BINARY_DIR}/gen/gossamer-config.cmake" INSTALL_DESTINATION "${config}")
-# Before 1.0 every minor version may break its users.
+# A program that was written for an earlier release builds with this one, so any earlier version may be requested.
 write_basic_package_version_file("${PROJECT_BINARY_DIR}/gen/gossamer-config-version.cmake"
-  VERSION "${PROJECT_VERSION}" COMPATIBILITY SameMinorVersion)
+  VERSION "${PROJECT_VERSION}" COMPATIBILITY AnyNewerVersion)
 install(FILES
   "${PROJECT_BINARY_DIR}/gen/gossamer-config.cmake" "${CMAKE_CURRENT_LIST_DIR}/GossamerLua.cmake" "${PROJECT_BINARY_DIR}/gen/gossamer-config-version.cmake"
   DESTINATION "${config}" COMPONENT development)

@@ -63,7 +63,7 @@ void ConfigApplier::ReloadTls(Instant now) {
   }
   const auto context = TlsContext::Load(config_);
   if (!context.ok()) {
-    return log_.Warning("TLS materials not reloaded, the old ones stay: " +
+    return log_.Warning("TLS materials not reloaded; keeping the previous ones: " +
                         std::string(context.status().message()));
   }
   // The bus reads the configuration, too.

@@ -46,21 +46,27 @@ constexpr int kForced = 1;
 constexpr int kRestart = -1;
 
 constexpr char kHelp[] =
-    "A member of a Valkey or Redis cluster: data, the cluster bus and failover\n"
-    "Usage: gossamer-server [CONFIG-FILE|-] [--directive word...]...\n"
+    "A Valkey-compatible server, standalone or as a node of a Valkey or Redis cluster\n"
+    "Usage: gossamer-server [CONFIG-FILE|-] [--directive argument...]...\n"
     "\n"
-    "Directives are those of valkey.conf; the command line overrides the file. - is standard "
-    "input.\n"
+    "The directives are those of valkey.conf. The command line overrides the file, and - reads "
+    "the\n"
+    "file from standard input. For example:\n"
     "  gossamer-server --port 7000 --dir /tmp/n0 --cluster-node-timeout 5000\n"
-    "  --gossamer-rules RULES   whose rules the node follows: redis-7, valkey-8.0, valkey-8.1,\n"
-    "    valkey-9.0, valkey-9.1 or gossamer, the default\n"
-    "  --gossamer-record-inputs FILE   what the node is told lately, for gossamer-sim replay-node "
-    "FILE;\n"
-    "    a ring of FILE and FILE.1 (--gossamer-record-megabytes, 256): copy FILE first, then "
-    "FILE.1\n"
-    "SIGTERM and SIGINT end the server in order, a second one at once; SIGHUP is ignored.\n"
     "\n"
-    "Exit codes: 0 orderly end, 1 forced end, 2 usage or configuration error, 5 environment\n";
+    "Additional directives:\n"
+    "  --gossamer-rules RULES   the cluster rule set: gossamer (the default), redis-7, redis-8,\n"
+    "    redis-8.6, valkey-8.0, valkey-8.1, valkey-9.0 or valkey-9.1\n"
+    "  --gossamer-record-inputs FILE   record recent cluster inputs for gossamer-sim replay-node "
+    "FILE.\n"
+    "    The log rotates between FILE and FILE.1; copy FILE first, then FILE.1\n"
+    "  --gossamer-record-megabytes N   the total size of that log (default 256)\n"
+    "\n"
+    "SIGTERM and SIGINT shut the server down gracefully; a second signal makes it exit at once.\n"
+    "SIGHUP is ignored.\n"
+    "\n"
+    "Exit codes: 0 graceful shutdown, 1 forced exit, 2 usage or configuration error,\n"
+    "5 environment error\n";
 
 // Returns the word without quotes around it. They are still there when no shell has read the
 // command line, as in a container's command: `--save ""`.
@@ -85,12 +91,12 @@ absl::Status ApplyArguments(const std::vector<std::string>& words, HostConfig* c
   for (size_t at = 0; at < words.size();) {
     if (!words[at].starts_with("--")) {
       return absl::InvalidArgumentError("unexpected argument '" + words[at] +
-                                        "', expected --directive word...");
+                                        "', expected --directive argument...");
     }
     // Name and value may be one word: "--maxmemory 1gb".
     std::vector<std::string> directive;
     if (!SplitQuotedWords(words[at].substr(2), &directive) || directive.empty()) {
-      return absl::InvalidArgumentError("'" + words[at] + "' names no directive");
+      return absl::InvalidArgumentError("'" + words[at] + "' is not a directive name");
     }
     // A first value may look like a directive. Only `--save` needs none.
     const bool bare = directive.size() == 1 && Lower(directive[0]) != "save";
@@ -161,8 +167,7 @@ void FitDescriptors(HostConfig* config, LogFile* log) {
   if (limit.rlim_cur >= wanted) return;
   const rlim_t left = limit.rlim_cur > 2 * apart ? limit.rlim_cur - apart : limit.rlim_cur / 2;
   log->Warning("maxclients lowered from " + std::to_string(config->max_clients) + " to " +
-               std::to_string(left) + ": the limit of open files is " +
-               std::to_string(limit.rlim_cur));
+               std::to_string(left) + ": the open file limit is " + std::to_string(limit.rlim_cur));
   config->max_clients = static_cast<int64_t>(std::max<rlim_t>(left, 1));
 }
 

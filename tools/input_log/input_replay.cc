@@ -256,7 +256,7 @@ absl::StatusOr<proto::InputLogHeader> TakeHeader(std::string_view* bytes) {
   bool broken = false;
   if (!Next(bytes, &part, &broken) || !part.has_header() ||
       !ArePossible(part.header().mono_us(), part.header().wall_us(), Instant{})) {
-    return absl::InvalidArgumentError("this is no log of inputs");
+    return absl::InvalidArgumentError("not an input log");
   }
   if (part.header().format() != kInputLogFormat) {
     return absl::InvalidArgumentError("a log of format " + std::to_string(part.header().format()) +

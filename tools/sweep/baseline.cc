@@ -55,7 +55,8 @@ absl::StatusOr<WorseLimit> ParseWorseLimit(std::string_view text) {
   const bool good = !share.empty() && code == std::errc() && rest + 1 == end && *rest == '%' &&
                     percent >= 0 && percent <= kMostPercent;
   if (!good) {
-    return absl::InvalidArgumentError(Quoted(text) + " is no limit, expected one like covered=10%");
+    return absl::InvalidArgumentError(Quoted(text) +
+                                      " is not a limit, expected one like covered=10%");
   }
   absl::StatusOr<SweepFigure> figure = ResolveFigure(text.substr(0, equals), FigureKeys());
   if (!figure.ok()) return figure.status();
@@ -89,7 +90,7 @@ std::string Baseline::Read(std::istream* in) {
       old_.emplace(KeyOf(*line), Old{Keep(line->figures), line->verdict});
     } else if (!in->eof()) {
       return name_ + ":" + std::to_string(number) +
-             ": this is no result of a run, expected a file of --save-baseline or of sweep";
+             ": not a run result, expected a file of --save-baseline or of sweep";
     }
   }
   return old_.empty() ? name_ + " holds no run; --save-baseline makes such a file" : "";
@@ -120,7 +121,9 @@ sim::SeedsComparison Baseline::Judge(const WorseLimit& limit, const Comparison& 
   out.name = figure.text;
   out.verdict = sim::Verdict::kInconclusive;
   if (pairs_.empty()) {
-    out.text = "no run of this scenario has these seeds there; --save-baseline makes it anew";
+    out.text =
+        "the baseline has no run of this scenario with these seeds; recreate it with "
+        "--save-baseline";
     return out;
   }
   const auto one = std::find_if(comparison.figures.begin(), comparison.figures.end(),

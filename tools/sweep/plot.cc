@@ -198,7 +198,7 @@ class Maker {
       const auto place = ParseLabel(label);
       if (!place) {
         return "--x: label '" + label + "' of axis '" + request_.x +
-               "' is no number, duration, share or rate";
+               "' is not a number, duration, share or rate";
       }
       places[label] = *place;
       if (x_unit_.empty()) x_unit_ = place->unit;

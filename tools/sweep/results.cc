@@ -39,7 +39,7 @@ class LineReader {
       return "unknown schema_version, expected 1";
     }
     if (const auto name = line_.find("sweep"); name != line_.end()) {
-      if (!name->is_string()) return "'sweep' is no string";
+      if (!name->is_string()) return "'sweep' is not a string";
       *sweep = name->get<std::string>();
     }
     const auto seed = line_.find("seed");
@@ -48,11 +48,11 @@ class LineReader {
     }
     run_->seed = seed->get<uint64_t>();
     if (const auto index = line_.find("cell_index"); index != line_.end()) {
-      if (!index->is_number_unsigned()) return "'cell_index' is no whole number";
+      if (!index->is_number_unsigned()) return "'cell_index' is not a whole number";
       run_->cell_index = index->get<uint64_t>();
     }
     if (const auto verdict = line_.find("verdict"); verdict != line_.end()) {
-      if (!verdict->is_string()) return "'verdict' is no string";
+      if (!verdict->is_string()) return "'verdict' is not a string";
       run_->verdict = verdict->get<std::string>();
     }
     if (!ReadShards(line_, &run_->unserved_shards)) {
@@ -68,7 +68,7 @@ class LineReader {
     if (cell == line_.end() || !cell->is_object()) return "'cell' is missing or no object";
     if (cell->size() > kMostAxes) return "'cell' has too many axes";
     for (const auto& [axis, label] : cell->items()) {
-      if (!label.is_string()) return "the label of axis '" + axis + "' is no string";
+      if (!label.is_string()) return "the label of axis '" + axis + "' is not a string";
       const auto& text = label.get_ref<const std::string&>();
       if (axis.size() > kMostNameBytes || text.size() > kMostNameBytes) {
         return "a name in 'cell' is too long";
@@ -189,7 +189,7 @@ namespace {
 std::string AddOneToFilter(std::string_view text, const SweepResults& results, CellFilter* filter) {
   const size_t equals = text.find('=');
   if (equals == std::string_view::npos) {
-    return Quoted(text) + " is no cell, expected AXIS=LABEL";
+    return Quoted(text) + " is not a cell, expected AXIS=LABEL";
   }
   const std::string axis(text.substr(0, equals));
   const std::string label(text.substr(equals + 1));

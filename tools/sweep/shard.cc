@@ -15,7 +15,7 @@ absl::StatusOr<Shard> ParseShard(std::string_view text) {
                     ParseU64(text.substr(slash + 1), &shard.of);
   if (!pair || shard.of == 0 || shard.of > kMostShards) {
     return absl::InvalidArgumentError(Quoted(text) +
-                                      " is no shard, expected I/N: part I of N, such as 1/4");
+                                      " is not a shard, expected I/N: part I of N, such as 1/4");
   }
   if (shard.number == 0 || shard.number > shard.of) {
     const std::string of = "/" + std::to_string(shard.of);

@@ -53,8 +53,7 @@ absl::StatusOr<UntilRule> ParseUntil(std::string_view text) {
   char* end = nullptr;
   const double percent = std::strtod(number.c_str(), &end);
   if (number.empty() || *end != '\0' || !(percent > 0 && percent < 100)) {
-    return absl::InvalidArgumentError(Quoted(number) +
-                                      " is no number of per cent between 0 and 100");
+    return absl::InvalidArgumentError(Quoted(number) + " is not a percentage between 0 and 100");
   }
   UntilRule rule;
   rule.figure = *std::move(figure);

@@ -101,29 +101,30 @@ class Explainer {
     Line("  Its cluster state is ", h.ok ? "ok" : "fail", ". It reaches ", h.reachable, " of ",
          h.size, " voting primaries; a quorum is ", s_.quorum(), ".");
     if (s_.slots.assigned() != kSlots)
-      Line("  Slots without an owner: ", kSlots - s_.slots.assigned(), ".");
-    if (h.failed_owner)
-      Line("  Owners of slots that are FAIL: ", peers_.voters().failed_owners, ".");
+      Line("  Unassigned slots: ", kSlots - s_.slots.assigned(), ".");
+    if (h.failed_owner) Line("  Slot owners marked FAIL: ", peers_.voters().failed_owners, ".");
     const bool covered =
         !s_.options.require_full_coverage || (s_.slots.assigned() == kSlots && !h.failed_owner);
     if (!h.ok && covered && h.reachable >= s_.quorum() && HoldsLease(s_, now_) && !s_.data_check) {
-      Line("  It has just started or left a minority, and listens for news before it serves.");
+      Line(
+          "  It has just started or left a minority partition, and waits for updates before it "
+          "serves.");
     }
   }
 
   void Lease() {
     const Leases& leases = s_.leases;
-    if (leases.epoch_request) Line("  It takes a new config epoch when a quorum has answered.");
+    if (leases.epoch_request) Line("  It will take a new config epoch once a quorum has answered.");
     if (leases.resumption)
-      Line("  It has given up a failover, and asks whether its replica has won.");
+      Line("  It has abandoned a manual failover and is checking whether its replica won.");
     if (!leases.needed) return;
     if (now_ < leases.begin) {
-      Line("  It waits for the lease of its predecessor to end, at most ",
+      Line("  It is waiting for the previous primary's lease to expire, at most ",
            SpanText(leases.begin - now_), " more.");
     } else if (now_ < leases.end) {
       Line("  Its lease lasts ", SpanText(leases.end - now_), " more.");
     } else {
-      Line("  It has no lease: neither its whole shard nor a quorum grants one.");
+      Line("  It has no lease: neither its whole shard nor a quorum of primaries has granted one.");
     }
   }
 
@@ -131,11 +132,12 @@ class Explainer {
     const DataCheck& check = *s_.data_check;
     if (!check.chosen.valid()) {
       return Line(
-          "  It has restarted, and waits to learn whether a replica has newer data, at most ",
+          "  It has restarted and is checking whether a replica has newer data, for at most ",
           SpanText(check.deadline - now_), " more.");
     }
     Line("  Its replica ", name_(check.chosen), " has newer data, ",
-         check.stage == DataCheck::Stage::kCopying ? "which it copies." : "and is to take over.");
+         check.stage == DataCheck::Stage::kCopying ? "which it is copying."
+                                                   : "and has been asked to take over.");
   }
 
   std::string Failover() const {
@@ -144,36 +146,38 @@ class Explainer {
     if (!primary.valid()) return "No failover: it does not know its primary.";
     if (s_.manual_failover.active()) {
       if (!s_.manual_failover.can_start)
-        return "A manual failover waits for the last writes of its primary.";
+        return "A manual failover is waiting for the primary's last writes.";
     } else if (!peers_.Has(primary, flag::kFail)) {
       return "No failover: its primary is not FAIL.";
     } else if (s_.options.replica_no_failover) {
       return "No failover: cluster-replica-no-failover is set, or it has no complete data.";
     }
     if (e.reason == CantFailover::kDataAge)
-      return "No failover: its data are too old for cluster-replica-validity-factor.";
+      return "No failover: its data is too old for cluster-replica-validity-factor.";
     if (e.reason == CantFailover::kNewToPrimary)
       return "No failover: its primary has never asked it for a lease, and may not know it.";
-    if (!e.plan) return "No election is planned yet.";
+    if (!e.plan) return "No election is scheduled yet.";
     if (!e.request) {
-      return absl::StrCat("It asks for votes in ", SpanText(e.plan->at - now_), "; before it come ",
-                          e.plan->rank, " replicas of its shard and ", e.plan->failed_primary_rank,
-                          " other shards.");
+      return absl::StrCat("It will request votes in ", SpanText(e.plan->at - now_),
+                          "; it is ranked behind ", e.plan->rank, " replicas of its shard and ",
+                          e.plan->failed_primary_rank, " other shards.");
     }
-    return absl::StrCat("It asked for votes ", SpanText(now_ - e.request->at), " ago, in epoch ",
-                        e.epoch.value, ", and has ", e.votes, " of ", s_.quorum(),
-                        e.reason == CantFailover::kExpired ? ". It asks again after 4 T." : ".");
+    return absl::StrCat(
+        "It requested votes ", SpanText(now_ - e.request->at), " ago, in epoch ", e.epoch.value,
+        ", and has ", e.votes, " of ", s_.quorum(),
+        e.reason == CantFailover::kExpired ? ". It will retry after four node timeouts." : ".");
   }
 
   void Silence(NodeKey node) {
     const MonoMs heard = peers_.data_received_ms(node);
-    Line(heard == kLongAgo ? "  No message has come from it"
-                           : "  Its last message came " + SpanText(now_ - heard) + " ago",
+    Line(heard == kLongAgo ? "  No message has been received from it"
+                           : "  Its last message arrived " + SpanText(now_ - heard) + " ago",
          peers_.Refuses(node) ? "; its machine refuses connections." : ".");
     if (!peers_.PingPending(node) || peers_.Has(node, flag::kFail)) return;
     const MonoMs asked = peers_.ping_sent_ms(node);
     const int64_t left_ms = std::max(asked, heard) + TimeoutOfMs(s_, node) - now_;
-    Line("  It has owed an answer for ", SpanText(now_ - asked), ", and is suspected ",
+    Line("  A ping has been unanswered for ", SpanText(now_ - asked),
+         ", and the node is suspected ",
          peers_.Has(node, flag::kPfail) ? "(PFAIL)" : "in " + SpanText(left_ms), ".");
   }
 
@@ -195,12 +199,14 @@ class Explainer {
       if (peers_.IsVoting(voter) && voter != node)
         (reported[voter.value] ? reporters : others).push_back(voter);
     }
-    if (reporters.empty()) return Line("  No voter reports it; FAIL takes ", s_.quorum(), ".");
+    if (reporters.empty())
+      return Line("  No voting primary reports it; FAIL requires ", s_.quorum(), ".");
     Line("  Reported by ", Names(reporters), ".");
     if (reporters.size() >= s_.quorum())
-      return Line("  That is a quorum; FAIL also takes this node's own suspicion.");
+      return Line("  That is a quorum, but FAIL also requires this node's own suspicion.");
     Line("  FAIL lacks ", s_.quorum() - reporters.size(), " of ", s_.quorum(), " reports",
-         others.empty() ? ", and there is no other voter" : "; none has come from " + Names(others),
+         others.empty() ? ", and there is no other voting primary"
+                        : "; no report from " + Names(others),
          ".");
   }
 
@@ -212,8 +218,8 @@ class Explainer {
       Line("  Its replica ", name_(replica),
            peers_.Has(replica, flag::kPfail | flag::kFail) ? " is failing, too."
            : peers_.Has(replica, flag::kNoFailover)
-               ? " says that it does not fail over."
-               : " may take over; its own explanation says what it waits for.");
+               ? " has the nofailover flag."
+               : " may take over; run CLUSTER EXPLAIN there to see what it is waiting for.");
     }
   }
 

@@ -17,7 +17,7 @@ struct NamedEvent {
   std::string other;  // empty: there is none
 };
 
-// Returns " told by X" and its like, or nothing when there is no other node.
+// Returns ", introduced by X" and its like, or nothing when there is no other node.
 std::string WithOther(const NamedEvent& w, std::string_view words) {
   return w.other.empty() ? "" : StrCat(ToAbsl(words), w.other);
 }
@@ -40,7 +40,7 @@ std::string HealthText(const NamedEvent& w) {
     case EventType::kPfailSet:
       return StrCat("Node ", w.subject, " possibly failing: silent for ", w.event.value, " ms");
     case EventType::kPfailCleared:
-      return StrCat("Node ", w.subject, " answers again: no longer possibly failing");
+      return StrCat("Node ", w.subject, " is responding again: no longer possibly failing");
     case EventType::kFailSet:
       return FailText(w);
     case EventType::kFailCleared:
@@ -50,7 +50,7 @@ std::string HealthText(const NamedEvent& w) {
     case EventType::kPersistFailed:
       return "Cannot save nodes.conf";
     case EventType::kSlotsLost:
-      return StrCat(w.event.value, " slots that hold keys belong to others now");
+      return StrCat(w.event.value, " slots that contain keys are now owned by other nodes");
     default:
       return "";
   }
@@ -112,10 +112,10 @@ std::string DataCheckText(const NamedEvent& w) {
       return StrCat("Checking whether a replica has newer data; replicas: ", w.event.value);
     case EventType::kNewerReplica:
       return StrCat("Replica ", w.subject, " has newer data: ",
-                    w.event.value != 0 ? "copying them" : "it is asked to take over");
+                    w.event.value != 0 ? "copying it" : "asking it to take over");
     case EventType::kDataCheckPassed:
       if (!w.event.subject.valid()) return "No replica has newer data";
-      return StrCat("The data of replica ", w.subject, " were copied");
+      return StrCat("The data of replica ", w.subject, " was copied");
     case EventType::kDataCheckFailed:
       return StrCat("Serving data that may lack acknowledged writes: ",
                     w.event.value != 0 ? "a newer replica could be neither elected nor copied"
@@ -143,7 +143,7 @@ std::string ViewText(const NamedEvent& w) {
     case EventType::kEpochRefused:
       return StrCat("Epoch ", epoch, " of ", w.subject, " refused: it is too far ahead");
     case EventType::kStaleIgnored:
-      return StrCat("Outdated message of ", w.subject, " ignored");
+      return StrCat("Stale message from ", w.subject, " ignored");
     case EventType::kAddressChanged:
       return StrCat("Address of ", w.subject, " changed");
     default:
@@ -154,12 +154,12 @@ std::string ViewText(const NamedEvent& w) {
 std::string MembershipText(const NamedEvent& w) {
   switch (w.event.type) {
     case EventType::kNodeAdded:
-      return StrCat("Node ", w.subject, " added", WithOther(w, ", told by "));
+      return StrCat("Node ", w.subject, " added", WithOther(w, ", introduced by "));
     case EventType::kNodeRemoved:
       return StrCat("Node ", w.subject, " removed");
     case EventType::kNodeRefused:
-      return StrCat("Node ", w.subject, " not added", WithOther(w, ", told by "),
-                    ": the table of nodes is full");
+      return StrCat("Node ", w.subject, " not added", WithOther(w, ", introduced by "),
+                    ": the node table is full");
     case EventType::kHandshakeStarted:
       return StrCat("Handshake with ", w.subject, " started");
     case EventType::kHandshakeDone:
@@ -182,11 +182,11 @@ std::string LinkText(const NamedEvent& w) {
       return StrCat(w.event.value != 0 ? "Inbound" : "Outbound", " link of ", w.subject,
                     " is down");
     case EventType::kLinkReset:
-      return StrCat("Link to ", w.subject, " given up: no answer for half the node timeout");
+      return StrCat("Link to ", w.subject, " closed: no reply for half the node timeout");
     case EventType::kLinkBufferExceeded:
-      return StrCat("Link of ", w.subject, " ended: its send buffer is full");
+      return StrCat("Link of ", w.subject, " closed: its send buffer is full");
     case EventType::kBadFrame:
-      return StrCat("Bad bytes on a bus link of ", w.subject, ": ",
+      return StrCat("Malformed message on a bus link of ", w.subject, ": ",
                     ToAbsl(FrameErrorName(static_cast<FrameError>(w.event.value))));
     default:
       return "";
@@ -196,7 +196,7 @@ std::string LinkText(const NamedEvent& w) {
 }  // namespace
 
 std::string EventText(const Event& event, const NameInLog& name) {
-  const NamedEvent words = {event, event.subject.valid() ? name(event.subject) : "nobody",
+  const NamedEvent words = {event, event.subject.valid() ? name(event.subject) : "(none)",
                             event.other.valid() ? name(event.other) : ""};
   for (const auto text :
        {HealthText, ElectionText, FailoverText, DataCheckText, ViewText, MembershipText}) {
@@ -256,17 +256,17 @@ std::string_view CantFailoverText(int64_t reason) {
     case CantFailover::kDataAge:
       return "its data is too old";
     case CantFailover::kWaitingDelay:
-      return "its delay is not over";
+      return "its election delay has not elapsed";
     case CantFailover::kExpired:
       return "its election expired";
     case CantFailover::kWaitingVotes:
-      return "it waits for votes";
+      return "it is waiting for votes";
     case CantFailover::kNewToPrimary:
       return "its primary has not asked it for a lease yet";
     case CantFailover::kNone:
       break;
   }
-  return "nothing hinders it";
+  return "nothing prevents it";
 }
 
 std::string_view RefusalText(int64_t reason) {
@@ -276,13 +276,13 @@ std::string_view RefusalText(int64_t reason) {
     case VoteRefusal::kOldEpoch:
       return "the request's epoch is old";
     case VoteRefusal::kAlreadyVoted:
-      return "the voter has voted in this epoch";
+      return "the voter has already voted in this epoch";
     case VoteRefusal::kNotReplica:
-      return "the candidate is no replica to the voter";
+      return "the voter does not see the candidate as a replica";
     case VoteRefusal::kPrimaryUp:
-      return "its primary is not FAIL to the voter";
+      return "the voter has not marked its primary FAIL";
     case VoteRefusal::kRevoteLock:
-      return "the voter voted for this shard a moment ago";
+      return "the voter recently voted for this shard";
     case VoteRefusal::kStaleSlots:
       return "a newer owner has one of its slots";
     case VoteRefusal::kNoLink:

@@ -38,7 +38,7 @@ constexpr std::string_view kNameExpected = "40 characters of 0-9a-z";
 // A remark on an id that is shorter or longer than it must be.
 std::string LengthText(std::string_view id) {
   if (id.size() < kLeastOfId || id.size() == kNameLength || id.size() > kMostOfId) return "";
-  return " (it has " + std::to_string(id.size()) + ": was the text cut or changed on its way?)";
+  return " (it has " + std::to_string(id.size()) + ": was the text truncated or altered?)";
 }
 
 std::vector<std::string_view> SplitFields(std::string_view text, char separator) {
@@ -110,7 +110,7 @@ class Parser {
     }
     // A file system may fill what a crash cut off with zeros.
     if (line.find('\0') != std::string_view::npos) {
-      return FailWord("a byte 0 in the line", line, "text");
+      return FailWord("a NUL byte in the line", line, "text");
     }
     std::vector<std::string> words;
     if (!SplitQuotedWords(line, &words)) {
@@ -122,7 +122,7 @@ class Parser {
 
   absl::Status VarsLine(const std::vector<std::string>& words) {
     if (words.size() % 2 == 0) {
-      return Fail("odd number of words after vars: " + std::to_string(words.size() - 1),
+      return Fail("odd number of fields after vars: " + std::to_string(words.size() - 1),
                   "pairs of name and value");
     }
     vars_seen_ = true;
@@ -337,7 +337,7 @@ class Parser {
                       std::string(kNameExpected) + " or '-'" + LengthText(field));
     }
     if ((node->flags & flag::kReplica) == 0) {
-      return FailWord("primary of a node that is no replica", field, "'-'");
+      return FailWord("primary ID on a node that is not a replica", field, "'-'");
     }
     if (*node->replicaof == node->name) {
       return FailWord("node replicates itself", field, "another node's id or '-'");

@@ -148,7 +148,7 @@ void WrongArity(const Command& command, ReplyWriter* reply) {
 }
 
 std::string NotServedText(const Command& command) {
-  return "ERR '" + std::string(command.name) + "' is not served by this build";
+  return "ERR '" + std::string(command.name) + "' is not supported by this build";
 }
 
 void NotServed(const Command& command, ReplyWriter* reply) { reply->Error(NotServedText(command)); }

@@ -29,9 +29,9 @@ void DumpLoader::OnEmpty(std::string_view key) {
 
 absl::StatusOr<bool> DumpLoader::IsLeftOut(DatabaseId database, const RdbKeyFacts& facts) {
   if (database.value >= into_.databases()) {
-    return absl::InvalidArgumentError(
-        "a key of database " + std::to_string(database.value) + ", where this server has " +
-        std::to_string(into_.databases()) + ": see the directives databases and cluster-databases");
+    return absl::InvalidArgumentError("a key of database " + std::to_string(database.value) +
+                                      ", but this server has " + std::to_string(into_.databases()) +
+                                      ": see the directives databases and cluster-databases");
   }
   const bool over = facts.expiry.exists() && facts.expiry.unix_ms <= data_.now.wall.ms();
   ++(over ? expired_keys_ : keys_);

@@ -63,7 +63,7 @@ class ScriptCaller final : public ScriptHost {
     if (!why_end_.empty()) return why_end_;
     steps_ = steps;
     if (!call_.host.WhileScriptRuns(call_, steps, &running_)) {
-      why_end_ = "ERR The server shuts down";
+      why_end_ = "ERR The server is shutting down";
     } else if (running_.killed) {
       why_end_ = running_.function ? "ERR Script killed by user with FUNCTION KILL."
                                    : "ERR Script killed by user with SCRIPT KILL.";

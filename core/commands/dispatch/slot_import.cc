@@ -140,7 +140,7 @@ void BeginImport(Call& call, const PendingImport& import, const std::string& sou
 std::string ImportRefusal(DataState* data, const Session& session, const Command& command) {
   const SlotMigration* const import = ImportOf(*data, session);
   if (import == nullptr || import->state == MigrationState::kCleaningUp || data->replica) {
-    return "ERR the import is over";
+    return "ERR the import has ended";
   }
   if (command.name == "select" || command.name == "cluster|syncslots") return "";
   const auto imported = [import](const Key& key) { return import->slots.test(key.slot); };
@@ -193,8 +193,8 @@ void OnImportError(DataState* data, const Session& session, std::string_view err
 void OnImportSessionEnd(DataState* data, const Session& session) {
   if (SlotMigration* const import = ImportOf(*data, session)) {
     import->session = nullptr;
-    data->migrations.Fail(import,
-                          "Connection lost to source, whose list of migrations may say why");
+    data->migrations.Fail(
+        import, "Connection lost to source; CLUSTER GETSLOTMIGRATIONS there may show the reason");
   }
 }
 

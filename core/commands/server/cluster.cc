@@ -222,7 +222,7 @@ using enum KeyUse;
 constexpr Command kClusterCommands[] = {
     {"asking", 1, kFast, kConnection, "3.0.0", Asking,
      "Lets the next command use an importing slot."},
-    {"cluster", -2, kNoFlags, kNone, "3.0.0", Cluster, "The cluster as this node sees it."},
+    {"cluster", -2, kNoFlags, kNone, "3.0.0", Cluster, "Inspects and manages the cluster."},
     {"cluster|addslots", -3, kAdmin | kStale | kNoAsyncLoading, kNone, "3.0.0", Cluster,
      "See CLUSTER HELP."},
     {"cluster|addslotsrange", -4, kAdmin | kStale | kNoAsyncLoading, kNone, "7.0.0", Cluster,
@@ -279,8 +279,8 @@ constexpr Command kClusterCommands[] = {
     {"cluster|slots", 2, kLoading | kStale, kNone, "3.0.0", Cluster, "See CLUSTER HELP.", {}, "",
      "nondeterministic_output"},
     {"readonly", 1, kLoading | kStale | kFast, kConnection, "3.0.0", ReadOnly,
-     "Lets this connection read from a replica."},
-    {"readwrite", 1, kLoading | kStale | kFast, kConnection, "3.0.0", ReadWrite, "Ends READONLY."},
+     "Allows reads from a replica on this connection."},
+    {"readwrite", 1, kLoading | kStale | kFast, kConnection, "3.0.0", ReadWrite, "Disallows reads from a replica on this connection."},
 };
 // clang-format on
 

@@ -234,7 +234,7 @@ void WriteDocs(const CommandTable& table, const Command& command, ReplyWriter* w
   w->Bulk(command.name);
   w->Map(subcommands.empty() ? 3 : 4);
   w->Bulk("summary");
-  w->Bulk(command.run == nullptr ? "Not served by this build." : command.summary);
+  w->Bulk(command.run == nullptr ? "Not supported by this build." : command.summary);
   w->Bulk("since");
   w->Bulk(command.since);
   w->Bulk("group");
@@ -319,21 +319,21 @@ using enum KeyUse;
 constexpr Command kCommandCommands[] = {
     {"command", -1, kLoading | kStale, kConnection, "2.8.13", InfoOfAll, "Describes commands.", {},
      "", "nondeterministic_output_order"},
-    {"command|count", 2, kLoading | kStale, kConnection, "2.8.13", Count, "Number of commands.",
+    {"command|count", 2, kLoading | kStale, kConnection, "2.8.13", Count, "Return the number of commands.",
      {}, "COUNT"},
     {"command|docs", -2, kLoading | kStale, kConnection, "7.0.0", Docs,
-     "What commands do; all without a name.", {}, "DOCS [<name> ...]",
+     "Return the documentation of the given commands, or of all.", {}, "DOCS [<name> ...]",
      "nondeterministic_output_order"},
     {"command|getkeys", -3, kLoading | kStale, kConnection, "2.8.13", GetKeys,
-     "The keys of a command.", {}, "GETKEYS <command> [<arg> ...]"},
+     "Return the key arguments of a command.", {}, "GETKEYS <command> [<arg> ...]"},
     {"command|getkeysandflags", -3, kLoading | kStale, kConnection, "7.0.0", GetKeysAndFlags,
-     "The keys of a command and how it uses them.", {}, "GETKEYSANDFLAGS <command> [<arg> ...]"},
-    {"command|help", 2, kLoading | kStale, kConnection, "5.0.0", WriteHelp, "This text.", {},
+     "Return the key arguments of a command with their access flags.", {}, "GETKEYSANDFLAGS <command> [<arg> ...]"},
+    {"command|help", 2, kLoading | kStale, kConnection, "5.0.0", WriteHelp, "Print this help.", {},
      "HELP"},
     {"command|info", -2, kLoading | kStale, kConnection, "2.8.13", CommandInfo,
-     "The shape of commands; all without a name.", {}, "INFO [<name> ...]",
+     "Return the arity, flags and key positions of the given commands, or of all.", {}, "INFO [<name> ...]",
      "nondeterministic_output_order"},
-    {"command|list", -2, kLoading | kStale, kConnection, "7.0.0", CommandList, "The names of commands.",
+    {"command|list", -2, kLoading | kStale, kConnection, "7.0.0", CommandList, "List the command names.",
      {}, "LIST [FILTERBY (MODULE|ACLCAT|PATTERN) <value>]", "nondeterministic_output_order"},
 };
 // clang-format on

@@ -153,8 +153,8 @@ void LatencyGraph(Call& call) {
     text += line.substr(0, line.find_last_not_of(' ') + 1) + "\n";
   }
   const int64_t now_s = call.data.now.wall.ms() / 1000;
-  text += "The first was " + std::to_string(now_s - begin->at_s) + " s ago, the last " +
-          std::to_string(now_s - all.back().at_s) + " s.\n";
+  text += "The first sample was taken " + std::to_string(now_s - begin->at_s) +
+          " s ago, the last " + std::to_string(now_s - all.back().at_s) + " s.\n";
   call.reply.Verbatim(text);
 }
 
@@ -162,8 +162,8 @@ void LatencyDoctor(Call& call) {
   const auto& events = call.data.latency.events();
   if (events.empty()) {
     return call.reply.Verbatim(
-        "Nothing is noted. CONFIG SET latency-monitor-threshold 100 notes what takes 100 ms or "
-        "longer; at 0 nothing is.\n");
+        "No latency events have been recorded. CONFIG SET latency-monitor-threshold 100 records "
+        "events of 100 ms or longer; 0 disables the monitor.\n");
   }
   std::string text;
   for (const auto& [name, event] : events) {
@@ -175,7 +175,9 @@ void LatencyDoctor(Call& call) {
     text += "SLOWLOG GET shows which commands were slow. LATENCY HISTOGRAM shows all of them.\n";
   }
   if (events.contains("expire-cycle")) {
-    text += "Many keys expire at one moment. Spread their times, or lower active-expire-effort.\n";
+    text +=
+        "Many keys expire at the same time. Spread their expiry times, or lower "
+        "active-expire-effort.\n";
   }
   call.reply.Verbatim(text);
 }
@@ -230,7 +232,7 @@ void LatencyOfCommands(Call& call) {
 // ---- Memory ----
 
 void MemoryDoctor(Call& call) {
-  call.reply.Verbatim("The keys take " + std::to_string(call.data.keys.memory_bytes()) +
+  call.reply.Verbatim("The dataset uses " + std::to_string(call.data.keys.memory_bytes()) +
                       " bytes. INFO memory shows the rest.");
 }
 
@@ -261,66 +263,66 @@ using enum Category;
 // clang-format off
 constexpr Command kDiagnosisCommands[] = {
     {"commandlog", -2, kNoFlags, kNone, "8.1.0", WriteHelp,
-     "Commands that took long, or were large."},
+     "Inspects the logs of slow commands, large requests and large replies."},
     {"commandlog|get", 4, kAdmin | kLoading | kStale, kNone, "8.1.0", CommandlogGet,
-     "The latest of a type: slow, large-request or large-reply.", {}, "GET <count> <type>",
+     "Return the latest entries of one log: slow, large-request or large-reply.", {}, "GET <count> <type>",
      "request_policy:all_nodes nondeterministic_output"},
-    {"commandlog|help", 2, kLoading | kStale, kNone, "8.1.0", WriteHelp, "This text.", {}, "HELP"},
+    {"commandlog|help", 2, kLoading | kStale, kNone, "8.1.0", WriteHelp, "Print this help.", {}, "HELP"},
     {"commandlog|len", 3, kAdmin | kLoading | kStale, kNone, "8.1.0", CommandlogLen,
-     "Number of commands kept.", {}, "LEN <type>",
+     "Return the number of entries in one log.", {}, "LEN <type>",
      "request_policy:all_nodes response_policy:agg_sum nondeterministic_output"},
     {"commandlog|reset", 3, kAdmin | kLoading | kStale, kNone, "8.1.0", CommandlogReset,
-     "Forget them.", {}, "RESET <type>",
+     "Clear the log.", {}, "RESET <type>",
      "request_policy:all_nodes response_policy:all_succeeded"},
     {"latency", -2, kNoFlags, kNone, "2.8.13", WriteHelp,
-     "Events that took latency-monitor-threshold or longer."},
+     "Inspects events that took at least latency-monitor-threshold."},
     {"latency|doctor", 2, kAdmin | kNoScript | kLoading | kStale, kNone, "2.8.13", LatencyDoctor,
-     "What was slow, and what helps.", {}, "DOCTOR",
+     "Return a latency report with advice.", {}, "DOCTOR",
      "nondeterministic_output request_policy:all_nodes response_policy:special"},
     {"latency|graph", 3, kAdmin | kNoScript | kLoading | kStale, kNone, "2.8.13", LatencyGraph,
-     "Samples of an event as bars.", {}, "GRAPH <event>",
+     "Return the samples of an event as a text graph.", {}, "GRAPH <event>",
      "nondeterministic_output request_policy:all_nodes response_policy:special"},
-    {"latency|help", 2, kLoading | kStale, kNone, "2.8.13", WriteHelp, "This text.", {}, "HELP"},
+    {"latency|help", 2, kLoading | kStale, kNone, "2.8.13", WriteHelp, "Print this help.", {}, "HELP"},
     {"latency|histogram", -2, kAdmin | kNoScript | kLoading | kStale, kNone, "7.0.0",
-     LatencyOfCommands, "How long calls took, by command.", {}, "HISTOGRAM [<command> ...]",
+     LatencyOfCommands, "Return a latency histogram for each command.", {}, "HISTOGRAM [<command> ...]",
      "nondeterministic_output request_policy:all_nodes response_policy:special"},
     {"latency|history", 3, kAdmin | kNoScript | kLoading | kStale, kNone, "2.8.13", LatencyHistory,
-     "Samples of an event: second, milliseconds.", {}, "HISTORY <event>",
+     "Return the samples of an event as timestamps and milliseconds.", {}, "HISTORY <event>",
      "nondeterministic_output request_policy:all_nodes response_policy:special"},
     {"latency|latest", 2, kAdmin | kNoScript | kLoading | kStale, kNone, "2.8.13", LatencyLatest,
-     "The last sample of each event, the greatest, their sum and number.", {}, "LATEST",
+     "Return the latest sample, maximum, sum and count of each event.", {}, "LATEST",
      "nondeterministic_output request_policy:all_nodes response_policy:special"},
     {"latency|reset", -2, kAdmin | kNoScript | kLoading | kStale, kNone, "2.8.13", LatencyReset,
-     "Forget samples.", {}, "RESET [<event> ...]",
+     "Discard the latency samples.", {}, "RESET [<event> ...]",
      "request_policy:all_nodes response_policy:agg_sum"},
-    {"memory", -2, kNoFlags, kNone, "4.0.0", WriteHelp, "Memory of the server."},
-    {"memory|doctor", 2, kNoFlags, kNone, "4.0.0", MemoryDoctor, "What the memory is used for.",
+    {"memory", -2, kNoFlags, kNone, "4.0.0", WriteHelp, "Inspects the server's memory usage."},
+    {"memory|doctor", 2, kNoFlags, kNone, "4.0.0", MemoryDoctor, "Return a short report on memory usage.",
      {}, "DOCTOR", "nondeterministic_output request_policy:all_shards response_policy:special"},
-    {"memory|help", 2, kLoading | kStale, kNone, "4.0.0", WriteHelp, "This text.", {}, "HELP"},
+    {"memory|help", 2, kLoading | kStale, kNone, "4.0.0", WriteHelp, "Print this help.", {}, "HELP"},
     {"memory|malloc-stats", 2, kLoading, kNone, "4.0.0", nullptr, "", {}, "",
      "nondeterministic_output request_policy:all_shards response_policy:special"},
-    {"memory|purge", 2, kLoading, kNone, "4.0.0", MemoryPurge, "Give back what is not needed.", {},
+    {"memory|purge", 2, kLoading, kNone, "4.0.0", MemoryPurge, "Return unused memory to the operating system.", {},
      "PURGE", "request_policy:all_shards response_policy:all_succeeded"},
-    {"memory|stats", 2, kNoFlags, kNone, "4.0.0", MemoryStats, "Bytes by use.", {}, "STATS",
+    {"memory|stats", 2, kNoFlags, kNone, "4.0.0", MemoryStats, "Return memory usage by category, in bytes.", {}, "STATS",
      "nondeterministic_output request_policy:all_shards response_policy:special"},
-    {"module", -2, kNoFlags, kNone, "4.0.0", WriteHelp, "Tells of modules."},
-    {"module|help", 2, kLoading | kStale, kNone, "5.0.0", WriteHelp, "This text.", {}, "HELP"},
-    {"module|list", 2, kAdmin | kNoScript, kNone, "4.0.0", ModuleList, "The modules: none.", {},
+    {"module", -2, kNoFlags, kNone, "4.0.0", WriteHelp, "Lists modules; this server cannot load any."},
+    {"module|help", 2, kLoading | kStale, kNone, "5.0.0", WriteHelp, "Print this help.", {}, "HELP"},
+    {"module|list", 2, kAdmin | kNoScript, kNone, "4.0.0", ModuleList, "List the loaded modules; the list is always empty.", {},
      "LIST", "nondeterministic_output_order"},
     {"module|load", -3, kAdmin | kNoScript | kNoAsyncLoading, kNone, "4.0.0"},
     {"module|loadex", -3, kAdmin | kNoScript | kNoAsyncLoading, kNone, "7.0.0"},
     {"module|unload", 3, kAdmin | kNoScript | kNoAsyncLoading, kNone, "4.0.0"},
     {"monitor", 1, kAdmin | kNoScript | kLoading | kStale, kNone, "1.0.0", Monitor,
-     "Shows every command that the server runs."},
-    {"slowlog", -2, kNoFlags, kNone, "2.2.12", WriteHelp, "Commands that took long."},
+     "Streams every command that the server runs."},
+    {"slowlog", -2, kNoFlags, kNone, "2.2.12", WriteHelp, "Inspects the log of slow commands."},
     {"slowlog|get", -2, kAdmin | kLoading | kStale, kNone, "2.2.12", SlowlogGet,
-     "The latest slow commands.", {}, "GET [<count>]",
+     "Return the latest slow log entries.", {}, "GET [<count>]",
      "request_policy:all_nodes nondeterministic_output"},
-    {"slowlog|help", 2, kLoading | kStale, kNone, "6.2.0", WriteHelp, "This text.", {}, "HELP"},
+    {"slowlog|help", 2, kLoading | kStale, kNone, "6.2.0", WriteHelp, "Print this help.", {}, "HELP"},
     {"slowlog|len", 2, kAdmin | kLoading | kStale, kNone, "2.2.12", SlowlogLen,
-     "Number of slow commands kept.", {}, "LEN",
+     "Return the number of slow log entries.", {}, "LEN",
      "request_policy:all_nodes response_policy:agg_sum nondeterministic_output"},
-    {"slowlog|reset", 2, kAdmin | kLoading | kStale, kNone, "2.2.12", SlowlogReset, "Forget them.",
+    {"slowlog|reset", 2, kAdmin | kLoading | kStale, kNone, "2.2.12", SlowlogReset, "Clear the log.",
      {}, "RESET", "request_policy:all_nodes response_policy:all_succeeded"},
 };
 // clang-format on

@@ -280,13 +280,13 @@ using enum Category;
 // clang-format off
 constexpr Command kMigrationCommands[] = {
     {"cluster|cancelslotmigrations", 2, kAdmin | kStale | kNoAsyncLoading, kNone, "9.0.0",
-     CancelSlotMigrations, "Ends all migrations of slots from this node."},
+     CancelSlotMigrations, "Cancels all atomic slot migrations from this node."},
     {"cluster|getslotmigrations", 2, kAdmin | kStale | kNoAsyncLoading, kNone, "9.0.0",
-     GetSlotMigrations, "Lists the latest migrations of slots."},
+     GetSlotMigrations, "Lists recent atomic slot migrations."},
     {"cluster|migrateslots", -4, kAdmin | kStale | kNoAsyncLoading, kNone, "9.0.0", MigrateSlots,
-     "Begins to move slots with their keys to other nodes."},
+     "Starts an atomic migration of slots to other nodes."},
     {"cluster|syncslots", -3, kAdmin | kStale | kNoAsyncLoading, kNone, "9.0.0", SyncSlots,
-     "What nodes tell each other while slots move."},
+     "Internal command that nodes exchange during an atomic slot migration."},
 };
 // clang-format on
 

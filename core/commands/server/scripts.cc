@@ -81,7 +81,7 @@ void ScriptFlush(Call& call) {
 void ScriptDebug(Call& call) {
   if (IsWord(call.words[2], "no")) return call.reply.Simple("OK");
   const bool known = IsWord(call.words[2], "yes") || IsWord(call.words[2], "sync");
-  call.reply.Error(known ? "ERR The debugger of scripts is not served by this build"
+  call.reply.Error(known ? "ERR The script debugger is not supported by this build"
                          : "ERR Use SCRIPT DEBUG YES/SYNC/NO");
 }
 
@@ -93,37 +93,37 @@ using enum KeyUse;
 constexpr Command kScriptCommands[] = {
     {"eval", -3, kNoScript | kStale | kSkipMonitor | kNoMandatoryKeys | kMovableKeys, kScripting,
      "2.6.0", Eval, 
-     "Runs a script. Its keys, so many, stand before its arguments.", {KeysCountedAt(2, kReadWrite | kAccess | kUpdate)}},
+     "Runs a Lua script with the given keys and arguments.", {KeysCountedAt(2, kReadWrite | kAccess | kUpdate)}},
     {"eval_ro", -3,
      kReadOnly | kNoScript | kStale | kSkipMonitor | kNoMandatoryKeys | kMovableKeys, kScripting,
      "7.0.0", Eval, 
-     "The same for a script that only reads.", {KeysCountedAt(2, kRead | kAccess)}},
+     "Runs a read-only Lua script.", {KeysCountedAt(2, kRead | kAccess)}},
     {"evalsha", -3, kNoScript | kStale | kSkipMonitor | kNoMandatoryKeys | kMovableKeys,
      kScripting, "2.6.0", EvalSha, 
-     "Runs a script that the server knows by its SHA-1.", {KeysCountedAt(2, kReadWrite | kAccess | kUpdate)}},
+     "Runs a cached script by its SHA-1 digest.", {KeysCountedAt(2, kReadWrite | kAccess | kUpdate)}},
     {"evalsha_ro", -3,
      kReadOnly | kNoScript | kStale | kSkipMonitor | kNoMandatoryKeys | kMovableKeys, kScripting,
      "7.0.0", EvalSha, 
-     "The same for a script that only reads.", {KeysCountedAt(2, kRead | kAccess)}},
-    {"script", -2, kNoFlags, kNone, "2.6.0", WriteHelp, "Looks after scripts that are kept."},
+     "Runs a read-only Lua script.", {KeysCountedAt(2, kRead | kAccess)}},
+    {"script", -2, kNoFlags, kNone, "2.6.0", WriteHelp, "Manages the script cache."},
     {"script|debug", -3, kNoScript, kScripting, "3.2.0", ScriptDebug,
-     "Turns the debugger off: there is none.", {}, "DEBUG NO"},
+     "Accepts only NO, as there is no script debugger.", {}, "DEBUG NO"},
     {"script|exists", -3, kNoScript | kStale, kScripting, "2.6.0", ScriptExists,
-     "Whether scripts are kept, by their SHA-1.", {}, "EXISTS <sha1> [<sha1> ...]",
+     "Checks by SHA-1 digest whether scripts are cached.", {}, "EXISTS <sha1> [<sha1> ...]",
      "request_policy:all_shards response_policy:agg_logical_and"},
     {"script|flush", -2, kNoScript | kStale, kScripting, "2.6.0", ScriptFlush,
-     "Forgets all scripts.", {}, "FLUSH [ASYNC|SYNC]",
+     "Empties the script cache.", {}, "FLUSH [ASYNC|SYNC]",
      "request_policy:all_nodes response_policy:all_succeeded"},
     {"script|help", 2, kLoading | kStale, kScripting, "5.0.0", WriteHelp,
-     "This text.", {}, "HELP"},
+     "Print this help.", {}, "HELP"},
     {"script|kill", 2, kNoScript | kAllowBusy, kScripting, "2.6.0", KillScript,
-     "Ends the script that runs, unless it has written.", {}, "KILL",
+     "Stops the running script, unless it has already written.", {}, "KILL",
      "request_policy:all_shards response_policy:one_succeeded"},
     {"script|load", 3, kNoScript | kStale, kScripting, "2.6.0", ScriptLoad,
-     "Keeps a script without running it.", {}, "LOAD <script>",
+     "Adds a script to the cache without running it.", {}, "LOAD <script>",
      "request_policy:all_nodes response_policy:all_succeeded"},
     {"script|show", 3, kNoScript | kStale, kScripting, "8.0.0", ScriptShow,
-     "Returns a script that is kept.", {}, "SHOW <sha1>"},
+     "Returns the source of a cached script.", {}, "SHOW <sha1>"},
 };
 // clang-format on
 

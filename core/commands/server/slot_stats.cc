@@ -136,7 +136,7 @@ constexpr Command kSlotStatsCommands[] = {
      kNone,
      "8.0.0",
      SlotStatsCommand,
-     "Keys, work and traffic of the slots of this shard.",
+     "Return key counts, CPU time and network traffic for the slots of this shard.",
      {},
      "SLOT-STATS (SLOTSRANGE <first> <last>|ORDERBY <metric> [LIMIT <count>] [ASC|DESC])",
      "nondeterministic_output request_policy:all_shards"},

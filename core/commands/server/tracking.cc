@@ -172,14 +172,14 @@ using enum Category;
 // clang-format off
 constexpr Command kTrackingCommands[] = {
     {"client|caching", 3, kNoScript | kLoading | kStale | kAllowBusy, kConnection, "6.0.0",
-     Caching, "Whether to track what the next command reads.", {}, "CACHING (YES|NO)"},
+     Caching, "Enable or disable tracking for the keys that the next command reads.", {}, "CACHING (YES|NO)"},
     {"client|getredir", 2, kNoScript | kLoading | kStale | kAllowBusy, kConnection, "6.0.0",
-     GetRedir, "Who is told of changes in this connection's place.", {}, "GETREDIR"},
+     GetRedir, "Return the ID of the client that receives this connection's invalidation messages.", {}, "GETREDIR"},
     {"client|tracking", -3, kNoScript | kLoading | kStale, kConnection, "6.0.0", Tracking,
-     "Tell of changes to what was read. Options: REDIRECT, PREFIX, BCAST, OPTIN, OPTOUT, NOLOOP.",
+     "Enable invalidation messages for client-side caching. Options: REDIRECT, PREFIX, BCAST, OPTIN, OPTOUT, NOLOOP.",
      {}, "TRACKING (ON|OFF) [<option> ...]"},
     {"client|trackinginfo", 2, kNoScript | kLoading | kStale, kConnection, "6.2.0", TrackingInfo,
-     "The state of tracking.", {}, "TRACKINGINFO"},
+     "Return this connection's tracking settings.", {}, "TRACKINGINFO"},
 };
 // clang-format on
 

@@ -91,15 +91,15 @@ using enum KeyUse;
 // clang-format off
 constexpr Command kTransactionCommands[] = {
     {"discard", 1, kNoScript | kLoading | kStale | kFast | kAllowBusy, kTransaction, "2.0.0",
-     Discard, "Ends a transaction without running it."},
+     Discard, "Discards the queued commands of a transaction."},
     {"exec", 1, kNoScript | kLoading | kStale | kSkipCommandLog, kTransaction, "1.2.0", Exec,
-     "Runs what was queued since MULTI."},
+     "Runs the commands queued since MULTI."},
     {"multi", 1, kNoScript | kLoading | kStale | kFast | kAllowBusy | kNoMulti, kTransaction,
      "1.2.0", Multi, "Queues the commands that follow, until EXEC."},
     {"unwatch", 1, kNoScript | kLoading | kStale | kFast | kAllowBusy, kTransaction, "2.2.0", Unwatch,
-     "Ends all that WATCH began."},
+     "Stops watching all keys."},
     {"watch", -2, kNoScript | kLoading | kStale | kFast | kAllowBusy | kNoMulti, kTransaction,
-     "2.2.0", Watch, "EXEC runs nothing if one of these keys changes before.",
+     "2.2.0", Watch, "Watches keys, so that EXEC aborts if one of them changes.",
      {KeysFrom(1, kRead)}},
 };
 // clang-format on

@@ -77,7 +77,7 @@ absl::Status AofReplay::Run(std::span<const std::string_view> words) {
   if (!IsServed(data_, request)) {
     const bool known = request.command != nullptr;
     const std::string name = "'" + std::string(words[0].substr(0, 64)) + "'";
-    return absl::UnimplementedError(known ? name + " is not served by this build"
+    return absl::UnimplementedError(known ? name + " is not supported by this build"
                                           : "unknown command " + name);
   }
   reply_.clear();

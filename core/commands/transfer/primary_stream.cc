@@ -51,7 +51,7 @@ absl::Status PrimaryStream::OnDump(std::string_view bytes) {
 }
 
 absl::Status PrimaryStream::OnDumpEnd() {
-  if (!reader_->done()) return Reject(kCannotLoad + std::string("it ends too early"));
+  if (!reader_->done()) return Reject(kCannotLoad + std::string("it is truncated"));
   const absl::Status functions =
       data_.scripting.libraries.Restore(loader_->functions(), true, false);
   if (!functions.ok()) return Reject(kCannotLoad + std::string(functions.message()));

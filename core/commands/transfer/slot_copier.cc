@@ -70,7 +70,7 @@ size_t SlotCopier::Walk(size_t keys, std::string* out) {
 
 absl::Status SlotCopier::ReadLog() {
   if (read_ < data_.log.begin() || read_ > data_.log.end()) {
-    return absl::DataLossError("the history has a gap");
+    return absl::DataLossError("the replication stream has a gap");
   }
   absl::Status read;
   while (read.ok() && read_ != data_.log.end()) {

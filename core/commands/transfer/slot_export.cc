@@ -67,7 +67,7 @@ void SlotExport::OnBytes(std::string_view bytes) {
         return absl::OkStatus();
       });
   if (!read.ok()) return OnLost("it sent " + std::string(read.message()));
-  if (message_bytes_ > kMostBytes) OnLost("it sent a message without an end");
+  if (message_bytes_ > kMostBytes) OnLost("it sent an unterminated message");
 }
 
 void SlotExport::OnReply(const std::string& line) {
@@ -83,7 +83,7 @@ void SlotExport::OnReply(const std::string& line) {
 void SlotExport::OnMessage(std::span<const std::string_view> words) {
   message_bytes_ = 0;
   if (words.size() < 3 || !IsWord(words[0], "cluster") || !IsWord(words[1], "syncslots")) {
-    OnLost("it sent another command than CLUSTER SYNCSLOTS");
+    OnLost("it sent a command other than CLUSTER SYNCSLOTS");
   } else if (IsWord(words[2], "ack")) {
     migration_->acknowledged = data_.now.wall;
   } else if (IsWord(words[2], "request-pause") && state() == MigrationState::kReplicating) {
@@ -143,7 +143,8 @@ void SlotExport::CheckTime() {
     return;
   }
   migration_->message =
-      "Unpaused before migration completed: if the target's claim arrives yet, writes are lost";
+      "Unpaused before migration completed: writes will be lost if the target's claim still "
+      "arrives";
   Enter(migration_->cancelled ? MigrationState::kCancelled : MigrationState::kFailed);
 }
 
@@ -160,7 +161,7 @@ void SlotExport::Copy(size_t keys) {
   key_bytes_ += copier_->TakeKeyBytes();
   const uint64_t change_bytes = unsent().size() - key_bytes_ + copier_->held_bytes();
   if (options_.most_unsent_bytes != 0 && change_bytes > options_.most_unsent_bytes) {
-    OnLost("more changes wait than client-output-buffer-limit allows a replica");
+    OnLost("the pending changes exceed the client-output-buffer-limit for replicas");
   }
 }
 

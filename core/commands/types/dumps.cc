@@ -83,7 +83,7 @@ struct Payload final : RdbSink {
     // A primary of an older release may have taken it.
     const bool distinct =
         call.session.replays() || collection->size() * texts_each == elements.size();
-    return distinct ? absl::OkStatus() : absl::DataLossError("an element that is there twice");
+    return distinct ? absl::OkStatus() : absl::DataLossError("a duplicate element");
   }
   absl::Status OnStream(DatabaseId /*database*/, std::string_view /*key*/, Stream&& stream,
                         const RdbKeyFacts& /*facts*/) override {
@@ -128,11 +128,11 @@ bool ReadPayload(Call& call, Payload* payload) {
     case PayloadError::kFormat:
       call.host.WriteLog(
           ScriptLogLevel::kVerbose,
-          "RESTORE refuses a damaged value: " + (why.empty() ? "it is empty, or not whole" : why));
+          "RESTORE rejected a corrupt value: " + (why.empty() ? "it is empty or truncated" : why));
       call.reply.Error("ERR Bad data format");
       return false;
     case PayloadError::kType:
-      call.reply.Error("ERR Bad data format: this build holds no value of this type");
+      call.reply.Error("ERR Bad data format: this build does not support this value type");
       return false;
   }
   return false;
@@ -204,10 +204,10 @@ using enum KeyUse;
 // clang-format off
 constexpr Command kDumpCommands[] = {
     {"dump", 2, kReadOnly, kKeyspace, "2.6.0", Dump,
-     "Returns a value as bytes that RESTORE takes.", {KeyAt(1, kRead | kAccess)}, "",
+     "Serializes a value for RESTORE.", {KeyAt(1, kRead | kAccess)}, "",
      "nondeterministic_output"},
     {"restore", -4, kWrite | kDenyOom, kKeyspaceDangerous, "2.6.0", Restore,
-     "Makes a key of the bytes that DUMP returned.", {KeyAt(1, kOverwrite | kUpdate)}},
+     "Creates a key from a DUMP payload.", {KeyAt(1, kOverwrite | kUpdate)}},
     {"restore-asking", -4, kWrite | kDenyOom | kAsking, kKeyspaceDangerous, "3.0.0", Restore,
      "RESTORE into a slot that is being imported.", {KeyAt(1, kOverwrite | kUpdate)}},
 };

@@ -80,10 +80,10 @@ constexpr Command kExpiryCommands[] = {
     {"pexpiretime", 2, kReadOnly | kFast, kKeyspace, "7.0.0", PExpireTime,
      "Returns the expiry of a key as a Unix time in milliseconds.", {KeyAt(1, kRead | kAccess)}},
     {"pttl", 2, kReadOnly | kFast, kKeyspace, "2.6.0", PTtl,
-     "Returns the milliseconds that a key has left.", {KeyAt(1, kRead | kAccess)}, "",
+     "Returns a key's remaining time to live in milliseconds.", {KeyAt(1, kRead | kAccess)}, "",
      "nondeterministic_output"},
     {"ttl", 2, kReadOnly | kFast, kKeyspace, "1.0.0", Ttl,
-     "Returns the seconds that a key has left.", {KeyAt(1, kRead | kAccess)}, "",
+     "Returns a key's remaining time to live in seconds.", {KeyAt(1, kRead | kAccess)}, "",
      "nondeterministic_output"},
 };
 // clang-format on

@@ -270,11 +270,11 @@ constexpr Command kHashExpiryCommands[] = {
     {"hpexpiretime", -5, kReadOnly | kFast, kHash, "9.0.0", HTtl,
      "Returns the expiry of fields as a Unix time in milliseconds.", {KeyAt(1, kRead | kAccess)}},
     {"hpttl", -5, kReadOnly | kFast, kHash, "9.0.0", HTtl,
-     "Returns the milliseconds that fields have left.", {KeyAt(1, kRead | kAccess)}},
+     "Returns the remaining time to live of fields in milliseconds.", {KeyAt(1, kRead | kAccess)}},
     {"hsetex", -6, kWrite | kDenyOom | kFast, kHash, "9.0.0", HSetEx,
      "Sets fields with their expiry.", {KeyAt(1, kReadWrite | kInsert)}},
     {"httl", -5, kReadOnly | kFast, kHash, "9.0.0", HTtl,
-     "Returns the seconds that fields have left.", {KeyAt(1, kRead | kAccess)}},
+     "Returns the remaining time to live of fields in seconds.", {KeyAt(1, kRead | kAccess)}},
 };
 // clang-format on
 

@@ -232,16 +232,16 @@ constexpr Command kHyperLogLogCommands[] = {
      "Adds elements to a HyperLogLog.",
      {KeyAt(1, kReadWrite | kInsert)}},
     {"pfcount", -2, kReadOnly, kHyperLogLog, "2.8.9", PfCount,
-     "Returns about how many distinct elements HyperLogLogs have together.",
+     "Estimates the number of distinct elements in the union of HyperLogLogs.",
      {KeysFrom(1, kReadWrite | kAccess)}},
     {"pfdebug", 3, kWrite | kDenyOom | kAdmin, kHyperLogLog, "2.8.9", PfDebug,
-     "Shows a HyperLogLog from within.",
+     "Inspects the internals of a HyperLogLog.",
      {KeyAt(2, kReadWrite | kAccess)}},
     {"pfmerge", -2, kWrite | kDenyOom, kHyperLogLog, "2.8.9", PfMerge,
      "Merges HyperLogLogs into one.",
      {{KeyAt(1, kReadWrite | kAccess | kInsert), KeysFrom(2, kRead | kAccess)}}},
     {"pfselftest", 1, kAdmin, kHyperLogLog, "2.8.9", PfSelfTest,
-     "Tests the HyperLogLogs of this server."},
+     "Runs a self-test of the HyperLogLog implementation."},
 };
 // clang-format on
 

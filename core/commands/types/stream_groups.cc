@@ -286,17 +286,17 @@ using enum KeyUse;
 
 // clang-format off
 constexpr Command kStreamGroupCommands[] = {
-    {"xack", -4, kWrite | kFast, kStream, "5.0.0", XAck, "Says that pending entries are done.",
+    {"xack", -4, kWrite | kFast, kStream, "5.0.0", XAck, "Acknowledges pending entries of a consumer group.",
      {KeyAt(1, kReadWrite | kUpdate)}},
     {"xautoclaim", -6, kWrite | kFast, kStream, "6.2.0", XAutoClaim,
-     "Looks for entries that have been pending for long, and gives them to a consumer.",
+     "Transfers entries that have been pending for a minimum time to a consumer.",
      {KeyAt(1, kReadWrite | kDelete)}, "", "nondeterministic_output"},
     {"xclaim", -6, kWrite | kFast, kStream, "5.0.0", XClaim,
-     "Gives pending entries to another consumer.", {KeyAt(1, kReadWrite | kUpdate)}, "",
+     "Transfers pending entries to another consumer.", {KeyAt(1, kReadWrite | kUpdate)}, "",
      "nondeterministic_output"},
-    {"xgroup", -2, kNoFlags, kNone, "5.0.0", WriteHelp, "Keeps consumer groups."},
+    {"xgroup", -2, kNoFlags, kNone, "5.0.0", WriteHelp, "Manages consumer groups."},
     {"xgroup|create", -5, kWrite | kDenyOom, kStream, "5.0.0", XGroupCreate,
-     "Makes a group that reads what is behind an id.", {KeyAt(2, kReadWrite | kInsert)},
+     "Creates a consumer group that starts reading after an ID.", {KeyAt(2, kReadWrite | kInsert)},
      "CREATE <key> <group> <id|$> [MKSTREAM] [ENTRIESREAD <count>]"},
     {"xgroup|createconsumer", 5, kWrite | kDenyOom, kStream, "6.2.0", XGroupCreateConsumer,
      "Adds a consumer to a group.", {KeyAt(2, kReadWrite | kInsert)},
@@ -306,9 +306,9 @@ constexpr Command kStreamGroupCommands[] = {
      "DELCONSUMER <key> <group> <consumer>"},
     {"xgroup|destroy", 4, kWrite, kStream, "5.0.0", XGroupDestroy, "Removes a group.",
      {KeyAt(2, kReadWrite | kDelete)}, "DESTROY <key> <group>"},
-    {"xgroup|help", 2, kLoading | kStale, kStream, "5.0.0", WriteHelp, "This text.", {}, "HELP"},
+    {"xgroup|help", 2, kLoading | kStale, kStream, "5.0.0", WriteHelp, "Print this help.", {}, "HELP"},
     {"xgroup|setid", -5, kWrite, kStream, "5.0.0", XGroupSetId,
-     "Has a group go on behind another id.", {KeyAt(2, kReadWrite | kUpdate)},
+     "Sets the last delivered ID of a group.", {KeyAt(2, kReadWrite | kUpdate)},
      "SETID <key> <group> <id|$> [ENTRIESREAD <count>]"},
 };
 // clang-format on

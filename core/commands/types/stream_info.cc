@@ -244,17 +244,17 @@ using enum KeyUse;
 
 // clang-format off
 constexpr Command kStreamInfoCommands[] = {
-    {"xinfo", -2, kNoFlags, kNone, "5.0.0", WriteHelp, "Looks into a stream."},
-    {"xinfo|consumers", 4, kReadOnly, kStream, "5.0.0", XInfoConsumers, "The consumers of a group.",
+    {"xinfo", -2, kNoFlags, kNone, "5.0.0", WriteHelp, "Inspects a stream and its consumer groups."},
+    {"xinfo|consumers", 4, kReadOnly, kStream, "5.0.0", XInfoConsumers, "List the consumers of a group.",
      {KeyAt(2, kRead | kAccess)}, "CONSUMERS <key> <group>", "nondeterministic_output"},
     {"xinfo|groups", 3, kReadOnly, kStream, "5.0.0", XInfoGroups,
-     "The groups, and how far they have read.", {KeyAt(2, kRead | kAccess)}, "GROUPS <key>"},
-    {"xinfo|help", 2, kLoading | kStale, kStream, "5.0.0", WriteHelp, "This text.", {}, "HELP"},
+     "List the consumer groups and their positions.", {KeyAt(2, kRead | kAccess)}, "GROUPS <key>"},
+    {"xinfo|help", 2, kLoading | kStale, kStream, "5.0.0", WriteHelp, "Print this help.", {}, "HELP"},
     {"xinfo|stream", -3, kReadOnly, kStream, "5.0.0", XInfoStream,
-     "Its length and its ends, or all of it.", {KeyAt(2, kRead | kAccess)},
+     "Return a summary of the stream or, with FULL, its contents.", {KeyAt(2, kRead | kAccess)},
      "STREAM <key> [FULL [COUNT <count>]]"},
     {"xpending", -3, kReadOnly, kStream, "5.0.0", XPending,
-     "Returns what a group has read and not acknowledged.", {KeyAt(1, kRead | kAccess)}, "",
+     "Returns the entries that a group has read but not acknowledged.", {KeyAt(1, kRead | kAccess)}, "",
      "nondeterministic_output"},
 };
 // clang-format on

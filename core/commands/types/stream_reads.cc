@@ -191,10 +191,10 @@ using enum KeyUse;
 // clang-format off
 constexpr Command kStreamReadCommands[] = {
     {"xread", -4, kReadOnly | kBlocking | kMovableKeys, kStream, "5.0.0", XRead,
-     "Returns the entries behind an id, or waits for some.",
+     "Returns the entries after an ID, optionally blocking until there are some.",
      {KeysAfter("STREAMS", 1, kRead | kAccess, -1, 2)}},
     {"xreadgroup", -7, kWrite | kBlocking | kMovableKeys, kStream, "5.0.0", XRead,
-     "Gives a consumer entries that are new to its group, or its pending ones again.",
+     "Reads new entries of a group for a consumer, or the consumer's pending entries.",
      {KeysAfter("STREAMS", 4, kRead | kAccess, -1, 2)}},
 };
 // clang-format on

@@ -97,7 +97,8 @@ absl::Status CheckNewDirectory(const ServerConfig& next, bool has_aof, const Fil
   const auto relative = [](const std::string& path) { return !path.empty() && path[0] != '/'; };
   if (next.cluster_enabled || has_aof || relative(next.acl_file) || relative(next.unix_socket)) {
     return absl::FailedPreconditionError(
-        "nodes.conf, an append-only file, aclfile or unixsocket is in the present one");
+        "not possible while nodes.conf, an append-only file, aclfile or unixsocket is in the "
+        "current directory");
   }
   if (files.IsDirectory(next.directory)) return absl::OkStatus();
   return absl::NotFoundError("No such directory");

@@ -34,42 +34,48 @@ struct Subcommand {
 };
 
 constexpr Subcommand kSubcommands[] = {
-    {"assert", 2, "ASSERT", "End the process as a failed check does."},
-    {"change-repl-id", 2, "CHANGE-REPL-ID", "Begin a history that no replica can go on in."},
+    {"assert", 2, "ASSERT", "Crash the server with a failed assertion."},
+    {"change-repl-id", 2, "CHANGE-REPL-ID",
+     "Change the replication ID, which forces replicas into a full sync."},
     {"close-cluster-link-on-packet-drop", 3, "CLOSE-CLUSTER-LINK-ON-PACKET-DROP (0|1)",
-     "End the link of a message that the filter drops."},
+     "Close a bus link when the packet filter drops one of its messages."},
     {"clusterlink", 5, "CLUSTERLINK KILL (TO|FROM|ALL) <node-id>",
-     "End bus links to a node, from it, or both."},
+     "Close the cluster bus links to a node, from a node, or both."},
     {"config-rewrite-force-all", 2, "CONFIG-REWRITE-FORCE-ALL",
-     "As CONFIG REWRITE, with the directives that are at their defaults, too."},
-    {"digest", 2, "DIGEST", "A digest of all data, the same on every server that has them."},
-    {"digest-value", 0, "DIGEST-VALUE <key> ...", "A digest of each key's value."},
+     "Like CONFIG REWRITE, but also write directives that have their default value."},
+    {"digest", 2, "DIGEST",
+     "Return a digest of the dataset. Servers with the same data return the same digest."},
+    {"digest-value", 0, "DIGEST-VALUE <key> ...", "Return a digest of the value of each key."},
     {"disable-cluster-reconnection", 3, "DISABLE-CLUSTER-RECONNECTION (0|1)",
-     "Whether bus links that this node opens fail."},
+     "Make outbound cluster bus connections fail, or allow them again."},
     {"drop-cluster-packet-filter", 3, "DROP-CLUSTER-PACKET-FILTER <type>",
-     "Drop messages of a type that arrive; -1 none, -2 all."},
-    {"help", 2, "HELP", "This text."},
-    {"loadaof", 2, "LOADAOF", "Drop the data and load the append-only file."},
-    {"log", 3, "LOG <text>", "Write a line into the log."},
-    {"object", 3, "OBJECT <key>", "How a key is held."},
-    {"panic", 2, "PANIC", "End the process with a crash report, by SIGABRT."},
-    {"pause-cron", 3, "PAUSE-CRON (0|1)", "Whether the regular work for keys and clients rests."},
-    {"populate", 0, "POPULATE <count> [<prefix>] [<size>]", "Make that many keys."},
-    {"protocol", 3, "PROTOCOL <type>", "A reply of that type; any other word lists them."},
+     "Drop incoming bus messages of one type; -1 drops none, -2 drops all."},
+    {"help", 2, "HELP", "Print this help."},
+    {"loadaof", 2, "LOADAOF", "Discard the dataset and reload it from the append-only file."},
+    {"log", 3, "LOG <text>", "Write a message to the server log."},
+    {"object", 3, "OBJECT <key>", "Show the internal representation of a key."},
+    {"panic", 2, "PANIC", "Crash the server with SIGABRT and write a crash report."},
+    {"pause-cron", 3, "PAUSE-CRON (0|1)",
+     "Pause or resume the periodic background work on keys and clients."},
+    {"populate", 0, "POPULATE <count> [<prefix>] [<size>]",
+     "Create the given number of string keys."},
+    {"protocol", 3, "PROTOCOL <type>",
+     "Return a test reply of the given RESP type; an unknown type lists the types."},
     {"reload", 0, "RELOAD [NOSAVE] [NOFLUSH] [MERGE]",
-     "Save the data, drop them and load them again. MERGE lets libraries replace those that are "
-     "kept."},
-    {"restart", 0, "RESTART", "Rewrite the configuration, shut down and begin anew."},
-    {"segfault", 2, "SEGFAULT", "End the process with a crash report, by SIGSEGV."},
+     "Save the dataset, discard it and load it again. With MERGE, loaded function libraries "
+     "replace existing ones."},
+    {"restart", 0, "RESTART", "Rewrite the configuration file and restart the server."},
+    {"segfault", 2, "SEGFAULT", "Crash the server with SIGSEGV and write a crash report."},
     {"set-active-expire", 3, "SET-ACTIVE-EXPIRE (0|1)",
-     "Whether keys whose time is over go by themselves."},
+     "Enable or disable the background deletion of expired keys."},
     {"set-disable-deny-scripts", 3, "SET-DISABLE-DENY-SCRIPTS (0|1)",
-     "Whether scripts may run commands that are not for them."},
+     "Allow or forbid commands that scripts normally cannot call."},
     {"set-skip-checksum-validation", 3, "SET-SKIP-CHECKSUM-VALIDATION (0|1)",
-     "Whether RESTORE takes any checksum."},
-    {"sleep", 3, "SLEEP <seconds>", "Stop serving clients for so long. Decimals allowed."},
+     "Make RESTORE skip or verify the payload checksum."},
+    {"sleep", 3, "SLEEP <seconds>",
+     "Block the server for the given number of seconds, which may be fractional."},
     {"slotmigration", 4, "SLOTMIGRATION (PREVENT-PAUSE|PREVENT-FAILOVER) (0|1)",
-     "Whether migrations stop before the source pauses, or before the target takes over."},
+     "Hold slot migrations before the source pauses writes, or before the target takes ownership."},
 };
 
 const Subcommand* Find(const std::string& name) {
@@ -195,8 +201,8 @@ void RunDebugCommand(Call& call, const Environment& env) {
   }
   if (what == "help") return WriteDebugHelp(&call.reply);
   if (what == "segfault") return env.process.Crash(Process::CrashKind::kSegfault);
-  if (what == "panic") return Abort("Panic, asked for by DEBUG PANIC", env);
-  if (what == "assert") return Abort("Assertion failed, asked for by DEBUG ASSERT", env);
+  if (what == "panic") return Abort("Panic requested by DEBUG PANIC", env);
+  if (what == "assert") return Abort("Assertion failure requested by DEBUG ASSERT", env);
   if (what == "populate") return Populate(call);
   if (what == "object") return Object(call);
   if (what == "digest") return call.reply.Simple(TextOf(DigestOfAll(call.data.keys)));

@@ -111,7 +111,8 @@ void HostCommands::RunDebug(Call& call) {
 }
 
 void HostCommands::Restart(Call& call) {
-  if (call.session.in_exec) return call.reply.Error("ERR No restart within a transaction");
+  if (call.session.in_exec)
+    return call.reply.Error("ERR The server cannot be restarted inside a transaction");
   if (config_.file.empty() || ConfigRewrite(call, /*all=*/false)) {
     shutdown_.Ask(call, {.now = true, .force = true, .restart = true});
   }
@@ -129,7 +130,7 @@ void HostCommands::Reload(Call& call) {
     return std::ranges::count_if(options, [&](std::string_view w) { return IsWord(w, option); });
   };
   if (count("nosave") + count("noflush") + count("merge") != std::ssize(options)) {
-    return call.reply.Error("ERR DEBUG RELOAD has no other options than MERGE, NOFLUSH and NOSAVE");
+    return call.reply.Error("ERR DEBUG RELOAD accepts only the options MERGE, NOFLUSH and NOSAVE");
   }
   const bool of_aof = IsWord(call.words[1], "loadaof");
   std::vector<StartFile> files = {{DumpPath(config_), StartFile::Kind::kDump}};
@@ -205,7 +206,7 @@ bool HostCommands::WhileScriptRuns(Call& call, uint64_t /*steps*/, RunningScript
       log_.Warning("Slow script detected: still in execution after " +
                    std::to_string(running->runs_for.ms()) + " ms. " +
                    (running->function ? "FUNCTION" : "SCRIPT") +
-                   " KILL ends it. Its name is: " + running->name);
+                   " KILL stops it. Script name: " + running->name);
     }
     // Time does not pass for a script.
     const Now now = call.data.now;
@@ -269,8 +270,8 @@ void HostCommands::RunSave(Call& call) {
   }
   if (call.data.snapshot_under_way) {
     return call.reply.Error(
-        "ERR Another snapshot is in progress, for the append-only file or for replicas. BGSAVE "
-        "SCHEDULE waits until it is done");
+        "ERR Another snapshot is in progress, for the append-only file or for replicas. Use BGSAVE "
+        "SCHEDULE to save after it has finished");
   }
   if (background) {
     parts_.saver->Begin();
@@ -328,7 +329,7 @@ void HostCommands::RunReplication(Call& call) {
     if (env_.member != nullptr || call.words[1] != call.data.log.id()) {
       return call.reply.Error("ERR PSYNC FAILOVER replid must match my replid.");
     }
-    log_.Notice("The primary asks this replica to take over");
+    log_.Notice("Failover requested by the primary");
     config_.replica_of.clear();
     FollowConfigured(&call.data);
   }

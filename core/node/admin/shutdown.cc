@@ -27,7 +27,7 @@ void Shutdown::Run(Call& call) {
   if (clients_.erase(call.session.id) != 0) return call.reply.Error(kShutdownFailed);
   if (call.words.size() == 2 && IsWord(call.words[1], "abort")) {
     if (stage_ != Stage::kWaits) return call.reply.Error("ERR No shutdown in progress.");
-    GiveUp("The shutdown is aborted", &call.data);
+    GiveUp("Shutdown aborted", &call.data);
     return call.reply.Simple("OK");
   }
   const std::optional<ShutdownMode> mode = ReadShutdownMode(call.words.subspan(1));
@@ -56,15 +56,15 @@ void Shutdown::Begin(const ShutdownMode& mode, DataState* data, std::function<vo
     asked_until_ = -1;
   }
   if (mode.safe && !mode.force && OwnsSlots(*data->routing)) {
-    return GiveUp("No safe shutdown: this node has slots", data);
+    return GiveUp("Safe shutdown refused: this node still owns slots", data);
   }
   // Beside a slow script no replica is fed.
   const bool alone = data->followers.empty() || data->replica;
   if ((alone && !LacksFirstRewrite(mode, *data)) || data->scripting.running != nullptr) {
     return Finish(data);
   }
-  log_.Notice(alone ? "The shutdown waits for the append-only file"
-                    : "The shutdown waits for replicas");
+  log_.Notice(alone ? "Shutdown is waiting for the append-only file"
+                    : "Shutdown is waiting for replicas to catch up");
 }
 
 void Shutdown::Step(DataState* data) {
@@ -80,16 +80,16 @@ void Shutdown::Step(DataState* data) {
     return;
   }
   log_.Notice(std::to_string(in_step) + " of " + std::to_string(online) +
-              " replicas have all writes");
+              " replicas have received all writes");
   if (in_step != online) {
-    log_.Warning("Replicas without the last writes: " + std::to_string(online - in_step));
+    log_.Warning("Replicas that are missing recent writes: " + std::to_string(online - in_step));
   }
   Finish(data);
 }
 
 void Shutdown::Finish(DataState* data) {
   if (LacksFirstRewrite(mode_, *data)) {
-    return GiveUp("No shutdown: the append-only file does not have the data yet", data);
+    return GiveUp("Shutdown refused: the initial append-only file has not been written yet", data);
   }
   if (!Save(*data) && !mode_.force) return GiveUp("Error trying to save the DB, can't exit.", data);
   if (mode_.failover && OwnsSlots(*data->routing)) HandOver(data);
@@ -103,13 +103,14 @@ void Shutdown::HandOver(DataState* data) {
   const std::vector<Follower>& all = data->followers;
   if (std::any_of(all.begin(), all.end(),
                   [](const Follower& one) { return one.version < kFirstToObey; })) {
-    return log_.Warning("No failover at shutdown: a replica is older than Valkey 9");
+    return log_.Warning("Skipping failover on shutdown: a replica is older than Valkey 9");
   }
   const auto heir = std::find_if(all.begin(), all.end(), [this](const Follower& one) {
     return one.online && one.acknowledged >= last_write_ && !one.node_id.empty();
   });
-  if (heir == all.end()) return log_.Warning("No failover at shutdown: no replica has all writes");
-  log_.Notice("Replica " + heir->node_id + " is told to take over");
+  if (heir == all.end())
+    return log_.Warning("Skipping failover on shutdown: no replica has received all writes");
+  log_.Notice("Replica " + heir->node_id + " was asked to take over");
   OrderReplicas({"CLUSTER", "FAILOVER", "FORCE", "REPLICAID", heir->node_id}, data);
 }
 

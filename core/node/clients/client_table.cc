@@ -11,10 +11,9 @@ namespace {
 
 constexpr std::string_view kTooMany = "-ERR max number of clients reached\r\n";
 constexpr std::string_view kProtected =
-    "-DENIED This server is in protected mode and has no password, so it takes connections from "
-    "its own "
-    "machine only. Set requirepass, or turn protected-mode off if nobody else can reach the "
-    "port.\r\n";
+    "-DENIED This server is in protected mode and has no password, so it accepts only local "
+    "connections. Set requirepass, or disable protected-mode if the port is not reachable from "
+    "untrusted hosts.\r\n";
 
 }  // namespace
 

@@ -257,8 +257,8 @@ void Connection::RunOne(const Request& request, size_t bytes) {
   }
   if (replica && out_.size() != reply_at) {
     // It would take the reply for a part of the stream.
-    table_.log_.Warning("A replica is disconnected for asking '" + std::string(session_.command) +
-                        "': " + session_.address);
+    table_.log_.Warning("Disconnecting a replica that sent the command '" +
+                        std::string(session_.command) + "': " + session_.address);
     Close();
   }
   if (session_.wait != Session::Wait::kNothing && !closed_) {

@@ -38,7 +38,8 @@ void Connection::Release(std::optional<Instant>* now) {
     if (!*now) *now = table_.env_.clock.Read().mono;
     if (**now >= lease_end) table_.TakeRenewal();
     if (!LeaseCovers(data_, lease_end, **now)) {
-      table_.log_.Warning("Closing client whose commands outlasted the lease: " + session_.address);
+      table_.log_.Warning("Closing client because the lease expired before its reply was sent: " +
+                          session_.address);
       return Close();
     }
   }

@@ -88,7 +88,7 @@ bool Member::IsSilent(Instant busy_since, Instant now) {
       busy_since != kNever && timeout_ms != 0 && now - busy_since > Millis(timeout_ms);
   if (std::exchange(silent_, silent) == silent) return silent;
   log_.Warning(silent ? "The data thread has made no progress for " + std::to_string(timeout_ms) +
-                            " ms: this node falls silent on the cluster bus until it does"
+                            " ms; suspending cluster bus traffic until it recovers"
                       : "The data thread has recovered; resuming cluster bus traffic");
   return silent;
 }

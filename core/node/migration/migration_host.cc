@@ -69,7 +69,9 @@ class MigrationHost::Link final : private OutboundLink::Owner {
   }
   void OnLost(const std::string& why) override {
     if (!export_.needs_connection()) return;
-    export_.OnLost(link_->established() ? why + ", and its list of migrations may say why" : why);
+    export_.OnLost(link_->established()
+                       ? why + "; CLUSTER GETSLOTMIGRATIONS on the target may show the reason"
+                       : why);
   }
 
   void Write() {

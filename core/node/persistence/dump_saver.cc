@@ -46,9 +46,11 @@ void DumpSaver::SaveSeparately() {
       [this, path, saved = std::pair(data_.data_sets, data_.log.end())](const std::string& error) {
         if (error.empty()) separate_ = saved;
         separate_not_before_ = data_.now.mono + kAfterFailure;
-        log_.Warning("The primary restarted without writes that this replica has. " +
-                     (error.empty() ? "The replica's data are saved in " + path
-                                    : "No full sync until the replica's data are saved: " + error));
+        log_.Warning(
+            "The primary restarted without writes that this replica has. " +
+            (error.empty()
+                 ? "The replica's dataset was saved to " + path
+                 : "Full sync postponed until the replica's dataset has been saved: " + error));
         dump_ = nullptr;
       };
   BeginAt(path, on_done);
@@ -98,7 +100,7 @@ void DumpSaver::NoteReceived(const std::string& path) {
 
 void DumpSaver::Cancel() {
   if (dump_ == nullptr || !dump_->needs_keys()) return;
-  log_.Warning("Background saving aborted, as its data are being removed or replaced");
+  log_.Warning("Background saving aborted because the dataset is being flushed or replaced");
   data_.save.interrupted = true;
   dump_ = nullptr;
 }

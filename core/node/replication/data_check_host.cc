@@ -26,7 +26,7 @@ void DataCheckHost::OnShutdown() {
   // If it is lost, the next process only asks its replicas.
   const absl::Status written = env_.disk.WriteAtomically(MarkerPath(), text);
   if (!written.ok())
-    log_.Notice("The clean shutdown is not recorded: " + std::string(written.message()));
+    log_.Notice("Could not record the clean shutdown: " + std::string(written.message()));
 }
 
 std::optional<ShutdownPosition> DataCheckHost::TakeMarker() {
@@ -112,14 +112,17 @@ bool DataCheckHost::RefuseSync(Call& call, bool saves) {
   // A node that has lost nodes.conf, too, refuses only those replicas that have data to lose.
   const bool asks = !ended_ || has_position;
   if (asks && !env_.member->AcceptsReplica(request)) {
-    call.reply.Error("LOADING This node takes no replica until it knows that none has newer data");
+    call.reply.Error(
+        "LOADING This node accepts no replicas until it has verified that none of them has newer "
+        "data");
     return true;
   }
   if (restarted_at_) own_ids_.insert(data_.log.id());
   if (!has_position || !HasLostWrites(call.words[1], request.offset)) return false;
-  log_.Warning(
-      "Replica " + call.session.address + " has writes that this primary lost in its restart" +
-      (saves ? ": it has to save its data before the full sync" : ": the full sync replaces them"));
+  log_.Warning("Replica " + call.session.address +
+               " has writes that this primary lost when it restarted" +
+               (saves ? "; it must save its dataset before the full sync"
+                      : "; the full sync will discard them"));
   if (saves) call.reply.Error(kNewerDataError);
   return saves;
 }

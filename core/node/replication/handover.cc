@@ -71,7 +71,7 @@ void Handover::Run(Call& call) {
     if (stage_ == Stage::kNone) return call.reply.Error("ERR No failover in progress.");
     // Nobody knows what a replica that was asked has done.
     if (stage_ == Stage::kAsks) {
-      return call.reply.Error("ERR The replica has been asked to take over already.");
+      return call.reply.Error("ERR The replica has already been asked to take over.");
     }
     End("aborted by command", &call.data);
     return call.reply.Simple("OK");
@@ -92,7 +92,7 @@ void Handover::Step(DataState* data, PrimaryLink* primary) {
   const Instant now = data->now.mono;
   data->pauses.Set(PauseReason::kFailover, kNever);
   if (stage_ == Stage::kAsks) {
-    if (primary->up()) return End("done, this node is a replica now", data);
+    if (primary->up()) return End("completed; this node is now a replica", data);
     if (!primary->refused()) return;
     config_.replica_of.clear();
     follow_(data);
@@ -105,7 +105,7 @@ void Handover::Step(DataState* data, PrimaryLink* primary) {
   }
   if (now >= deadline_) {
     if (order_.force) return Ask(order_.ip, order_.port, data, primary);
-    return End("given up, as no replica had all writes in time", data);
+    return End("aborted because no replica caught up in time", data);
   }
   // The question is a part of the history, so it is not asked all the time.
   if (now < next_question_) return;
@@ -116,7 +116,7 @@ void Handover::Step(DataState* data, PrimaryLink* primary) {
 void Handover::Ask(const std::string& ip, uint16_t port, DataState* data, PrimaryLink* primary) {
   stage_ = Stage::kAsks;
   data->hands_over = true;
-  log_.Notice("FAILOVER: " + ip + ":" + std::to_string(port) + " is asked to take over");
+  log_.Notice("FAILOVER: " + ip + ":" + std::to_string(port) + " was asked to take over");
   config_.replica_of = ip;
   config_.replica_of_port = port;
   primary->AskToTakeOver();

@@ -68,7 +68,7 @@ void PrimaryLink::End() {
 }
 
 void PrimaryLink::Reconnect() {
-  if (link_->open()) OnLost("ended by CLIENT KILL");
+  if (link_->open()) OnLost("closed by CLIENT KILL");
 }
 
 void PrimaryLink::OnLost(const std::string& why) {
@@ -161,7 +161,8 @@ void PrimaryLink::OnBytes(std::string_view bytes) {
 
 void PrimaryLink::OnRefusedData(const std::string& problem) {
   constexpr Duration kLongestPause = Seconds(32);
-  log_.Warning("This replica is out of sync, and is not elected until that is fixed: " + problem);
+  log_.Warning("This replica is out of sync and cannot be elected until it has synced again: " +
+               problem);
   const Instant now = data_.now.mono;
   if (now - std::exchange(last_problem_, now) > Seconds(600)) pause_after_problem_ = Seconds(1);
   // A snapshot that failed at its very end does not make the old data fresh.
@@ -187,28 +188,30 @@ void PrimaryLink::Take(std::string_view bytes) {
   data_.primary.state = up() ? "connected" : loading() ? "sync" : "handshake";
   if (loading() && data_.Has(Bug::kLinkUpWhileLoading)) data_.primary.state = "connected";
   if (!was_loading && loading()) {
-    log_.Notice("PRIMARY <-> REPLICA sync: a dump arrives");
+    log_.Notice("PRIMARY <-> REPLICA sync: receiving the RDB snapshot");
     if (config_.sync_load == SyncLoad::kFlushBeforeLoad && !copies_) DropData();
   }
   if (!was_up && up()) {
     full_sync_ = false;
     hand_over_ = false;
-    log_.Notice("PRIMARY <-> REPLICA sync: in step at offset " + std::to_string(data_.log.end()));
+    log_.Notice("PRIMARY <-> REPLICA sync: in sync at offset " + std::to_string(data_.log.end()));
   }
   if (const std::string failure = stream_->TakeFailure(); !failure.empty()) {
-    log_.Warning("A command of the primary failed here, so the data may differ: " + failure);
+    log_.Warning(
+        "A replicated command failed on this replica, so its data may differ from the primary's: " +
+        failure);
   }
   // The primary may be gone already, and the answer then ends the link.
   const bool takes_over = stream_->TakeFailoverRequest();
   Write(out);
   if (takes_over && env_.member != nullptr) {
-    log_.Notice("The primary shuts down and leaves its slots to this replica");
+    log_.Notice("The primary is shutting down and has asked this replica to take over");
     env_.member->TakeOver();
   }
 }
 
 void PrimaryLink::DropData() {
-  log_.Notice("The old data are dropped, as repl-diskless-load says");
+  log_.Notice("Flushing the old dataset before loading, as set by repl-diskless-load");
   host_->BeforeFlush();
   // Until a dump is whole this node is not elected, and goes on in no history.
   DropAll(env_.NewId(), &data_);

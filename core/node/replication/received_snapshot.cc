@@ -53,7 +53,8 @@ absl::Status ReceivedSnapshot::OnDumpEnd() {
       append_only_.ContinueFrom(path_);
       return absl::OkStatus();
     }
-    env_.log.Warning("The snapshot of the full sync is loaded, but not on disk: " + error);
+    env_.log.Warning(
+        "The RDB snapshot of the full sync was loaded but could not be saved to disk: " + error);
   }
   if (KeepsNoFile()) env_.disk.Remove(path_);
   data_.stats.changes += std::max<uint64_t>(data_.keys.size(), 1);

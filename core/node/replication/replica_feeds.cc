@@ -92,7 +92,7 @@ void ReplicaFeeds::OnReplconf(Call& call) {
 void ReplicaFeeds::OnSync(Call& call, bool linked) {
   if (call.session.replica) return;
   if (call.words.size() > 2 && !ParseInteger(call.words[2])) {
-    log_.Notice("Replica " + call.session.address + " names an offset that is no number");
+    log_.Notice("Replica " + call.session.address + " requested an offset that is not a number");
     return call.reply.Error(kNotInteger);
   }
   Feed& feed = feeds_[call.session.id];
@@ -106,7 +106,7 @@ void ReplicaFeeds::OnSync(Call& call, bool linked) {
     if (&other == &feed || feed.node_id.empty() || other.node_id != feed.node_id) continue;
     Connection* const old = other.stage == Stage::kAnnounced ? nullptr : clients_.Find(id);
     if (old == nullptr) continue;
-    log_.Notice("Replica " + old->session().address + " closed: the same node has connected again");
+    log_.Notice("Replica " + old->session().address + " closed: the same node has reconnected");
     old->Close();
   }
   call.session.replica = true;
@@ -249,7 +249,7 @@ bool ReplicaFeeds::StepDump() {
 void ReplicaFeeds::EndDump() {
   dump_->snapshot = nullptr;
   data_.snapshot_under_way = false;
-  log_.Notice("Dump for replicas done in " +
+  log_.Notice("RDB snapshot for replicas completed in " +
               std::to_string((env_.clock.Read().mono - dump_->began).ms()) + " ms");
   if (dump_->file != nullptr) return dump_->file->Finish();
   for (const uint64_t id : dump_->readers) {
@@ -347,7 +347,7 @@ std::string_view ReplicaFeeds::Complaint(Feed* feed, Connection* connection) {
   const bool follows = feed->stage > Stage::kWaits && !feed->dump_only;
   // A full sync of this node itself has replaced the log.
   if (follows && (feed->position < data_.log.begin() || feed->position > data_.log.end())) {
-    return "the history has a gap";
+    return "the replication stream has a gap";
   }
   const auto over = [&](uint64_t limit_bytes) {
     const auto behind_bytes = static_cast<uint64_t>(data_.log.end() - feed->position);

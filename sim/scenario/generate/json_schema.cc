@@ -364,8 +364,8 @@ Json ConfigSchema(bool running) {
                                                  : OrVariable(OptionSchema(info)));
     properties[std::string(info.name)] = std::move(option);
   }
-  return {{"description", running ? "options that may change in a running node, by Valkey's names"
-                                  : "options of a cluster member, by Valkey's names"},
+  return {{"description", running ? "options that can be changed at runtime, by their Valkey names"
+                                  : "cluster options of a node, by their Valkey names"},
           {"type", "object"},
           {"additionalProperties", false},
           {"properties", std::move(properties)}};

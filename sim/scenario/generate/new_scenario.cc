@@ -30,7 +30,7 @@ constexpr std::string_view kZonesExample =
 struct Loss {
   std::string fault = "kill";
   std::string target = "{role: primary, one: true}";
-  std::string words = "one primary dies, which one the seed draws";
+  std::string words = "one primary dies, chosen at random by the seed";
   std::vector<std::string> zones;  // that are lost
 };
 
@@ -61,8 +61,8 @@ Parsed<Loss> LossOfShare(const std::string& text) {
   if (const Parsed<uint64_t> count = ParseUnsigned(text); count.ok() && count.value() > 0) {
     const std::string number = std::to_string(count.value());
     loss.target = "{count: " + number + "}";
-    loss.words =
-        number + (count.value() == 1 ? " node dies" : " nodes die at once") + ", drawn by the seed";
+    loss.words = number + (count.value() == 1 ? " node dies" : " nodes die at once") +
+                 ", chosen at random by the seed";
     return loss;
   }
   const Parsed<Ppm> share = ParseShare(text);
@@ -73,7 +73,7 @@ Parsed<Loss> LossOfShare(const std::string& text) {
                      "of nodes"};
   }
   loss.target = "{percent: " + text + "}";
-  loss.words = text + " of all nodes die at once, drawn by the seed";
+  loss.words = text + " of all nodes die at once, chosen at random by the seed";
   return loss;
 }
 
@@ -102,7 +102,7 @@ Parsed<Loss> ReadLoss(const std::string& text, const std::optional<NodesConf>& l
   }
   loss.target = "{" + what + ": " + OneOrList(names) + "}";
   if (what != "host") return loss;
-  if (!layout) return UnitError{"host= needs a cluster that exists", "give its CLUSTER NODES"};
+  if (!layout) return UnitError{"host= needs an existing cluster", "pass its CLUSTER NODES output"};
   const Parsed<std::vector<std::string>> nodes = NodesOn(names, *layout);
   if (!nodes.ok()) return nodes.error();
   loss.target = "{node: " + OneOrList(nodes.value()) + "}";
@@ -127,8 +127,8 @@ Parsed<std::vector<std::string>> ZoneNames(const std::vector<ZoneMembers>& zones
   }
   if (!layout) {
     if (NamesOnly(zones)) return names;
-    return UnitError{"addresses need a cluster that exists",
-                     "give its CLUSTER NODES, or only names: --zones a,b,c"};
+    return UnitError{"addresses need an existing cluster",
+                     "pass its CLUSTER NODES output, or only zone names: --zones a,b,c"};
   }
   if (NamesOnly(zones)) {
     const std::vector<std::string> announced = AnnouncedZones(*layout);
@@ -174,7 +174,8 @@ void AddLines(std::string_view source, const std::string& lines, NewScenarioText
 }
 
 std::string StartText(const std::vector<NumberedLine>& lines) {
-  std::string out = "  start:\n    cluster_nodes: |   # your cluster, as its node told of it\n";
+  std::string out =
+      "  start:\n    cluster_nodes: |   # your cluster, as reported by one of its nodes\n";
   for (const NumberedLine& line : lines) out += "      " + line.text + "\n";
   return out;
 }
@@ -245,8 +246,10 @@ Parsed<NewScenarioText> WriteNewScenario(const NewScenario& wanted) {
   const std::optional<History>& history = wanted.history;
   const std::string& file = wanted.nodes_file;
   AddLines("--out",
-           "# Change what you like: gossamer-sim check says what is wrong, scenarios/README.md "
-           "what there is.\nversion: 1\nname: " +
+           "# Edit freely: gossamer-sim check validates this file, and scenarios/README.md "
+           "describes the language.\n"
+           "version: 1\n"
+           "name: " +
                InFlow(wanted.name) + "\n",
            &made);
   AddLines(history ? file : "--lose",
@@ -257,9 +260,10 @@ Parsed<NewScenarioText> WriteNewScenario(const NewScenario& wanted) {
   } else {
     AddLoss(loss.value(), at, end, &made);
   }
-  AddLines(history ? file : "--node-timeout",
-           "\ncluster:\n  config: {" + config + "}   # what CONFIG GET cluster-node-timeout says\n",
-           &made);
+  AddLines(
+      history ? file : "--node-timeout",
+      "\ncluster:\n  config: {" + config + "}   # the value of CONFIG GET cluster-node-timeout\n",
+      &made);
   AddLines("--zones", zones.value(), &made);
   if (layout) {
     AddLines(file, StartText(lines), &made);

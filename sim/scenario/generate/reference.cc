@@ -171,9 +171,10 @@ std::string MetricTable() {
                 std::string(metric.about), Joined(also)});
   }
   return out + "\nThe star is one of " + Codes(MetricStatistics()) +
-         "; values with a star but `count` are durations, those of `utilisation` shares. The other "
-         "names are those "
-         "of the same moments in reports and sweeps, which take these here as well.\n\n";
+         "; values with a star are durations, except for `count` and for `utilisation`, which is a "
+         "share. The other names are used for the same phases in reports and sweeps, and are "
+         "accepted in both places.\n"
+         "\n";
 }
 
 std::string OptionTable() {
@@ -202,10 +203,12 @@ std::string LanguageReference() {
     words += (words.empty() ? "" : ", ") + LinkTo(name);
   }
   std::string out =
-      "# Reference of the scenario language\n\n"
-      "Every key and every word that a scenario may hold. [README.md](README.md) explains the "
-      "language by example.\n"
-      "`tools/dev generate` writes this page from `gossamer-sim list reference`.\n\n"
+      "# Scenario reference\n"
+      "\n"
+      "This page lists every key and keyword of the scenario language. The [scenario "
+      "guide](README.md) explains the language with examples.\n"
+      "`tools/dev generate` writes this page from `gossamer-sim list reference`.\n"
+      "\n"
       "- Maps and their keys: " +
       maps + ".\n- Words: " + words + ".\n\n" + tables;
   out += KindTable("Faults", "fault", FaultKinds());

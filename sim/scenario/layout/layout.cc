@@ -48,9 +48,9 @@ absl::Status Check(const NodesConf& layout, std::string_view file) {
         std::pair(std::string(node.address.endpoint.ip.view()), node.address.endpoint.cport);
     const auto [other, added] = buses.emplace(bus, node.name);
     if (added) continue;
-    return absl::InvalidArgumentError(ToAbsl(std::string(file) + ": nodes " + other->second.str() +
-                                             " and " + node.name.str() + " have one address, " +
-                                             bus.first + "@" + std::to_string(bus.second)));
+    return absl::InvalidArgumentError(
+        ToAbsl(std::string(file) + ": nodes " + other->second.str() + " and " + node.name.str() +
+               " have the same address, " + bus.first + "@" + std::to_string(bus.second)));
   }
   if (running == 0) return absl::InvalidArgumentError(ToAbsl(std::string(file) + ": no node"));
   if (running > static_cast<size_t>(kMaxScenarioNodes)) {

@@ -136,8 +136,8 @@ class Finder {
     const std::vector<std::string_view> words = SplitWords(before);
     if (first == line.size() && Continues(words)) {
       error_ = At(number) +
-               "the line before goes on here: a terminal or a mail broke it; save the "
-               "reply by redis-cli cluster nodes > nodes.txt";
+               "this line continues the previous one, which a terminal or a mail program has "
+               "wrapped; save the reply with redis-cli cluster nodes > nodes.txt";
       return false;
     }
     if (first == line.size() && !words.empty() && other_.empty()) {

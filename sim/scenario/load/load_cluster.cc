@@ -70,7 +70,7 @@ bool Translate(const TreeNode& value, const OptionInfo& info, DiagnosticSink* si
       if (!number.ok() || value.quoted) {
         ErrorAt(sink, value,
                 name + ": " +
-                    (number.ok() ? "a number without quotes goes here" : number.error().message));
+                    (number.ok() ? "write the number without quotes" : number.error().message));
         return false;
       }
       *text = std::to_string(number.value());
@@ -95,7 +95,7 @@ void LoadOption(const TreeNode& key, const TreeNode& value, bool running, Diagno
     return;
   }
   if (running && info->fixed) {
-    ErrorAt(sink, key, "option " + Quoted(key.text) + " cannot change in a running node");
+    ErrorAt(sink, key, "option " + Quoted(key.text) + " cannot be changed at runtime");
     return;
   }
   if (value.kind != TreeNode::Kind::kScalar) {
@@ -205,8 +205,8 @@ bool LoadZones(const MapReader& cluster, Scenario* scenario) {
   if (!cluster.Has("zones")) return true;
   const TreeNode* value = cluster.Value("zones");
   if (value != nullptr && value->kind == TreeNode::Kind::kMap) {
-    ErrorAt(cluster.sink(), *value, "a map of zones says where the nodes of your own cluster stand",
-            "over the nodes of `shards` zones are spread: write zones: [a, b, c]");
+    ErrorAt(cluster.sink(), *value, "a zone map applies only to the nodes of an existing cluster",
+            "with `shards`, nodes are assigned to zones automatically: write zones: [a, b, c]");
     return false;
   }
   if (!cluster.Read("zones", &scenario->zones)) return false;
@@ -214,7 +214,7 @@ bool LoadZones(const MapReader& cluster, Scenario* scenario) {
   std::sort(sorted.begin(), sorted.end());
   const auto twice = std::adjacent_find(sorted.begin(), sorted.end());
   if (twice != sorted.end()) {
-    ErrorAt(cluster.sink(), *cluster.Value("zones"), "zone '" + *twice + "' stands there twice");
+    ErrorAt(cluster.sink(), *cluster.Value("zones"), "zone '" + *twice + "' appears twice");
   }
   return twice == sorted.end();
 }
@@ -243,14 +243,13 @@ void LoadCpu(const MapReader& root, CpuSpec* spec) {
   }
   if (cpu.Read("shared_cache", &spec->shared_cache) && !spec->shared_cache && !shares) {
     ErrorAt(cpu.sink(), cpu.KeyNode("shared_cache"),
-            "it concerns cores that nodes share: shared_cache needs cores_per_machine");
+            "shared_cache applies to shared cores and needs cores_per_machine");
   }
   if (!cpu.Read("background", &spec->background)) return;
   if (spec->background.value > kMostBackground.value) {
     ErrorAt(cpu.sink(), *cpu.Value("background"), "background is at most 95%");
   } else if (spec->preset == "none" && spec->background.value != 0) {
-    ErrorAt(cpu.sink(), *cpu.Value("background"),
-            "background delays work that takes time: it needs another preset than none");
+    ErrorAt(cpu.sink(), *cpu.Value("background"), "background needs a cpu preset other than none");
   }
 }
 

@@ -38,8 +38,7 @@ constexpr std::string_view kAccessControl[] = {"requirepass", "user", "rename-co
 
 // Returns why a directive that the server knows cannot be set here, or an empty text.
 std::string_view WhyNotSimulated(std::string_view name) {
-  if (FindOption(name) != nullptr)
-    return "is an option of the cluster: expected under cluster.config";
+  if (FindOption(name) != nullptr) return "is a cluster option: expected under cluster.config";
   if (server::FindDirective(name) == nullptr) return "has no effect in gossamer-server";
   if (std::ranges::count(kAccessControl, name) != 0) {
     return "would lock out the simulated clients, which do not log in";

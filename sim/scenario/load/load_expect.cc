@@ -69,10 +69,10 @@ void ReadAbout(const MapReader& reader, const KindInfo& kind, Expectation* e) {
             "about '" + e->about + "' does not belong to " + std::string(kind.word),
             "one of: " + Joined(words));
   } else if (e->about == "survivors" && e->name == "converged") {
-    ErrorAt(reader.sink(), *reader.Value("about"), "converged is about live nodes alone",
-            "leave about out");
+    ErrorAt(reader.sink(), *reader.Value("about"), "converged applies only to live nodes",
+            "remove 'about'");
   } else if (e->about == "survivors" && e->name == "served") {
-    ErrorAt(reader.sink(), *reader.Value("about"), "served is about all slots",
+    ErrorAt(reader.sink(), *reader.Value("about"), "served applies to all slots",
             "write state: covered to leave lost shards out");
   }
 }
@@ -113,7 +113,8 @@ void ReadBounds(const MapReader& reader, Expectation* e) {
     ErrorAt(reader.sink(), reader.node(), "a metric needs min or max");
   }
   if (e->never && (e->min || e->max)) {
-    ErrorAt(reader.sink(), reader.KeyNode(e->max ? "max" : "min"), "a bound beside never");
+    ErrorAt(reader.sink(), reader.KeyNode(e->max ? "max" : "min"),
+            "'never' cannot be combined with min or max");
   }
 }
 
@@ -160,7 +161,8 @@ void ReadTimes(const MapReader& reader, const LoadContext& context, Expectation*
   if (!e->within || !context.timeline_known) return;
   const std::vector<TimelineItem>& timeline = context.scenario->timeline;
   if (!reader.Has("after") && timeline.empty()) {
-    ErrorAt(reader.sink(), reader.KeyNode("within"), "within what? The timeline is empty",
+    ErrorAt(reader.sink(), reader.KeyNode("within"),
+            "'within' has no starting point because the timeline is empty",
             "add after: 0s, or use by");
     return;
   }
@@ -219,8 +221,8 @@ void LoadExpect(const MapReader& root, LoadContext* context) {
   const std::vector<const TreeNode*> nodes = root.List("expect");
   if (list == nullptr || list->kind != TreeNode::Kind::kList) return;
   if (list->items.empty()) {
-    ErrorAt(context->sink, *list, "a scenario that expects nothing checks nothing",
-            "leave expect out for the defaults");
+    ErrorAt(context->sink, *list, "an empty expect list checks nothing",
+            "remove expect to use the defaults");
     return;
   }
   if (nodes.size() > kMaxExpectations) {

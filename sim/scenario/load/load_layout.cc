@@ -49,7 +49,7 @@ const TreeNode* LayoutText(const MapReader& start, LoadContext* context, std::st
       *context->read ? (*context->read)(*name) : std::optional<std::string>();
   if (!read) {
     ErrorAt(context->sink, *value, "cannot read " + *name,
-            "it is a nodes.conf or a reply of CLUSTER NODES, beside the scenario");
+            "expected a nodes.conf or a CLUSTER NODES reply, in the scenario's directory");
     return nullptr;
   }
   *text = *read;
@@ -96,7 +96,7 @@ void WarnOfDeadNodes(const NodesConf& layout, const TreeNode& source, Diagnostic
   if (!lost.empty()) {
     warn(NamesOf(lost) + (lost.size() == 1 ? " has" : " have") +
              " no address there (noaddr) and will not run" + SlotsOf(lost),
-         "if it lives, write its ip:port in place of ':0', or take the reply of another node");
+         "if it is running, replace ':0' with its ip:port, or use the reply of another node");
   }
   if (!failed.empty()) {
     warn(NamesOf(failed) + (failed.size() == 1 ? " is" : " are") +
@@ -161,7 +161,7 @@ bool CheckNamed(const MapReader& cluster, const NodesConf& layout) {
   const std::vector<std::string> announced = AnnouncedZones(layout);
   if (announced.empty()) {
     ErrorAt(cluster.sink(), *cluster.Value("zones"),
-            "these names do not say which node of your cluster stands in which zone",
+            "zone names alone do not say which node of your cluster is in which zone",
             ZonesHelp(layout));
     return false;
   }
@@ -184,8 +184,9 @@ bool LoadLayout(const MapReader& cluster, const TreeNode& value, LoadContext* co
   for (const std::string_view key : {"shards", "replicas_per_shard"}) {
     if (!cluster.Has(key)) continue;
     good = false;
-    ErrorAt(context->sink, cluster.KeyNode(key), std::string(key) + " beside a start from a layout",
-            "leave it out: the layout says how many nodes there are");
+    ErrorAt(context->sink, cluster.KeyNode(key),
+            std::string(key) + " cannot be combined with a start from a layout",
+            "remove it: the layout determines the number of nodes");
   }
   std::string text;
   std::string name;

@@ -30,8 +30,8 @@ bool ReadFlag(const MapReader& reader, std::string_view key, bool* out) {
   bool value = false;
   if (!reader.Read(key, &value)) return !reader.Has(key);
   if (!value) {
-    ErrorAt(reader.sink(), reader.KeyNode(key), std::string(key) + ": false says nothing",
-            "leave it out");
+    ErrorAt(reader.sink(), reader.KeyNode(key), std::string(key) + ": false has no effect",
+            "remove it");
     return false;
   }
   *out = true;
@@ -79,7 +79,7 @@ bool ApplyOf(const MapReader& reader, Target* target) {
   if (target->of == Target::Of::kReplicas) role = Target::Role::kReplica;
   if (role == Target::Role::kAny) return true;
   if (target->role != Target::Role::kAny && target->role != role) {
-    ErrorAt(reader.sink(), *reader.Value("of"), "'of' and 'role' contradict each other");
+    ErrorAt(reader.sink(), *reader.Value("of"), "'of' needs percent or count");
     return false;
   }
   target->role = role;
@@ -102,8 +102,7 @@ bool ReplaceName(const NodesConf& layout, const std::vector<LayoutNode>& nodes,
   if (!index && IsNumber(node->text) && node->text.size() < kLeastIdLength) return true;
   if (!index) {
     ErrorAt(sink, *node, "no node, or more than one, is called " + Quoted(node->text),
-            "write an index, or an id or its first characters, ip:port or a host name of the "
-            "layout");
+            "write an index, a node ID or its prefix, ip:port, or a host name from the layout");
     return false;
   }
   node->text = std::to_string(*index);
@@ -135,7 +134,8 @@ bool ReadNodes(const MapReader& reader, const Scenario& scenario, Target* target
   }
   if (reader.Has("nodes")) good &= reader.Read("nodes", &target->nodes);
   if (reader.Has("node") && reader.Has("nodes")) {
-    ErrorAt(reader.sink(), reader.KeyNode("nodes"), "'nodes' beside 'node'", "put all into nodes");
+    ErrorAt(reader.sink(), reader.KeyNode("nodes"), "'nodes' cannot be combined with 'node'",
+            "list all of them in nodes");
     return false;
   }
   return good;

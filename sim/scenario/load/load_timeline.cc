@@ -68,7 +68,7 @@ void ReadTarget(const MapReader& reader, LoadContext* context, bool link, Timeli
   const TreeNode* value = reader.Value("target");
   if (value == nullptr || !LoadTarget(*value, context, &item->target)) return;
   if (!link || reader.Has("shape") || !IsEveryNode(item->target)) return;
-  ErrorAt(context->sink, *value, "every node on one side: no link is hit",
+  ErrorAt(context->sink, *value, "all nodes are on one side, so no link is affected",
           "name some nodes against all others, sides as between: [{...}, {...}], or a shape");
 }
 
@@ -82,7 +82,7 @@ void ReadShape(const MapReader& reader, TimelineItem* item) {
   for (const std::string_view key : {"between", "direction"}) {
     if (!reader.Has(key)) continue;
     ErrorAt(reader.sink(), reader.KeyNode(key), "'shape' and '" + std::string(key) + "'",
-            "a shape divides the target by itself, both ways");
+            "a shape partitions the target itself, in both directions");
   }
 }
 
@@ -111,7 +111,7 @@ void ReadDirection(const MapReader& reader, TimelineItem* item) {
   if (item->direction != Direction::kBoth && item->between.size() > 2) {
     ErrorAt(reader.sink(), *reader.Value("direction"),
             "direction " + word + " with more than two sides",
-            "it speaks of the first side and one other");
+            "a direction applies between the first side and one other");
   }
 }
 
@@ -161,7 +161,7 @@ void ReadCommand(const MapReader& reader, TimelineItem* item) {
             "write it as for valkey-cli: CONFIG SET appendonly yes");
   } else if (std::ranges::any_of(arguments, is_workload_key)) {
     ErrorAt(reader.sink(), *reader.Value("command"),
-            "keys that begin with 'key:' belong to the workload's clients", "take another name");
+            "keys that begin with 'key:' belong to the workload's clients", "use another key name");
   }
 }
 
@@ -182,20 +182,20 @@ void CheckDataNodes(const MapReader& reader, const LoadContext& context, const T
 
 void CheckDrift(const MapReader& reader, Duration drift) {
   if (drift.us == 0) {
-    ErrorAt(reader.sink(), *reader.Value("drift"), "a drift of zero does nothing");
+    ErrorAt(reader.sink(), *reader.Value("drift"), "a drift of zero has no effect");
   } else if (drift.us <= -1'000'000 || drift.us > 1'000'000) {
     ErrorAt(reader.sink(), *reader.Value("drift"), "a clock that runs backwards or twice as fast",
-            "a drift is between -1s and 1s in each second, such as 1ms");
+            "drift must be between -1s and 1s per second, such as 1ms");
   }
 }
 
 // Reports values that the kind takes and that would do nothing.
 void CheckValues(const MapReader& reader, TimelineItem* item) {
   if (reader.Read("probability", &item->probability) && item->probability.value == 0) {
-    ErrorAt(reader.sink(), *reader.Value("probability"), "a probability of 0% does nothing");
+    ErrorAt(reader.sink(), *reader.Value("probability"), "a probability of 0% has no effect");
   }
   if (reader.Read("offset", &item->offset) && item->offset.us == 0) {
-    ErrorAt(reader.sink(), *reader.Value("offset"), "an offset of zero does nothing");
+    ErrorAt(reader.sink(), *reader.Value("offset"), "an offset of zero has no effect");
   }
   if (reader.Read("drift", &item->drift)) CheckDrift(reader, item->drift);
   if (item->is_fault && item->fault == FaultKind::kClockSkew && !reader.Has("offset") &&
@@ -205,7 +205,7 @@ void CheckValues(const MapReader& reader, TimelineItem* item) {
   }
   if (reader.Has("correlation") && !reader.Has("burst")) {
     ErrorAt(reader.sink(), reader.KeyNode("correlation"), "'correlation' needs 'burst'",
-            "burst: 500ms, for which packets share their luck");
+            "add burst: 500ms, the time for which losses are correlated");
   }
 }
 

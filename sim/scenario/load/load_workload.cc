@@ -82,7 +82,7 @@ void LoadMixed(const TreeNode& node, const LoadContext& context, MixedSpec* spec
   mixed.Read("tags", &spec->tags);
   if (mixed.Read("commands", &spec->commands) && spec->commands.empty()) {
     ErrorAt(context.sink, *mixed.Value("commands"), "commands is an empty list",
-            "leave it out for all families");
+            "remove it to use all command families");
   }
   const Duration duration = context.scenario->duration;
   if (!context.duration_known || duration.us / 1'000'000 <= kMaxPipelines / spec->rate) return;
@@ -127,7 +127,7 @@ void LoadWorkload(const MapReader& root, LoadContext* context) {
   }
   if (context->scenario->replication.write_bytes_per_s != 0) {
     ErrorAt(context->sink, root.KeyNode("workload"),
-            "replication.write_rate stands for writes where there are no clients: leave it out");
+            "replication.write_rate models writes in scenarios without a workload: remove it");
   }
   CheckLength(workload, spec, *context);
   context->scenario->workload = std::move(spec);

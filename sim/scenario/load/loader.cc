@@ -56,7 +56,7 @@ void WarnIgnoredPercent(const TreeNode& root, const Scenario& scenario, Diagnost
   for (const TreeNode& key : config->keys) {
     if (key.text != "cluster-message-gossip-perc") continue;
     sink->Add(Severity::kWarning, key.place, key.length,
-              key.text + " has no effect by the rules of " + scenario.rules,
+              key.text + " has no effect under the rules of " + scenario.rules,
               "they gossip 10 %; valkey-9.1 and gossamer take the option");
   }
 }

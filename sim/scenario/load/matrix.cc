@@ -132,7 +132,7 @@ class MatrixReader {
     axis.key = key;
     axis.merges = value.kind == TreeNode::Kind::kMap;
     if (!IsLabel(key.text)) {
-      ErrorAt(sink_, key, "the name of an axis has no blanks, '$', ',' and '='");
+      ErrorAt(sink_, key, "an axis name must not contain spaces, '$', ',' or '='");
       return;
     }
     const bool list = value.kind == TreeNode::Kind::kList;
@@ -153,12 +153,12 @@ class MatrixReader {
     if (label.kind != TreeNode::Kind::kScalar || !IsLabel(label.text)) {
       ErrorAt(sink_, label,
               "axis " + Quoted(axis->name) +
-                  ": a label is a single value without blanks, '$', ',' and '='");
+                  ": a label is a single value without spaces, '$', ',' or '='");
       return;
     }
     if (IndexOf(axis->labels, label.text)) {
       // A map's key that appears twice was reported when the file was read.
-      if (!axis->merges) ErrorAt(sink_, label, Quoted(label.text) + " stands in the axis already");
+      if (!axis->merges) ErrorAt(sink_, label, Quoted(label.text) + " is already in the axis");
       return;
     }
     if (axis->merges && !CheckPartial(label, value)) return;
@@ -177,7 +177,8 @@ class MatrixReader {
     bool good = true;
     for (const TreeNode& key : value.keys) {
       if (!IndexOf(std::span(kForbidden), key.text)) continue;
-      ErrorAt(sink_, key, Quoted(key.text) + " cannot stand in an axis: it is the whole file's");
+      ErrorAt(sink_, key,
+              Quoted(key.text) + " cannot be part of an axis: it applies to the whole file");
       good = false;
     }
     return good;
@@ -247,7 +248,7 @@ class Substitution {
     if (node->text.find("${") != std::string::npos) Replace(node);
     for (TreeNode& key : node->keys) {
       if (key.text.find("${") == std::string::npos) continue;
-      ErrorAt(sink_, key, "a variable stands for a value, not for a key");
+      ErrorAt(sink_, key, "a variable can be used as a value, but not as a key");
       key.refused = true;
     }
     for (TreeNode& item : node->items) Apply(&item);
@@ -303,7 +304,7 @@ void RefuseSeedVariable(const Matrix& matrix, DiagnosticSink* sink, TreeNode* tr
   if (key == tree->keys.end()) return;
   TreeNode& seed = tree->items[static_cast<size_t>(key - tree->keys.begin())];
   if (!matrix.present || !VariableIn(seed.text)) return;
-  ErrorAt(sink, seed, "a seed is no axis", "seeds: 1..30 names those of all cells");
+  ErrorAt(sink, seed, "a seed cannot be an axis", "seeds: 1..30 sets the seeds of all cells");
   seed.refused = true;
   seed.text.clear();
 }

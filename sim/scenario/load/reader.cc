@@ -172,7 +172,7 @@ bool ReadQuantiles(const TreeNode& node, DiagnosticSink* sink, LatencySpec* spec
     }
     if (!spec->quantiles.empty() &&
         (spec->quantiles.back().second > *value || spec->quantiles.back().first == quantile)) {
-      ErrorAt(sink, *item, "latency quantiles do not rise at " + Quoted(item->text));
+      ErrorAt(sink, *item, "latency quantiles do not increase at " + Quoted(item->text));
       good = false;
     }
     spec->quantiles.emplace_back(quantile, *value);
@@ -250,7 +250,7 @@ namespace {
 std::string HelpForNoMap(const TreeNode& node, const SectionInfo& section) {
   const bool glued = node.kind == TreeNode::Kind::kScalar && !node.quoted &&
                      node.text.find(':') != std::string::npos;
-  if (glued) return "a space stands between a key's ':' and its value";
+  if (glued) return "put a space between a key's ':' and its value";
   return section.keys.size() <= kMaxListed ? "its keys are: " + Joined(section.KeyNames()) : "";
 }
 
@@ -437,7 +437,7 @@ bool MapReader::Read(std::string_view key, uint64_t* out) const {
     return false;
   }
   if (!seed && number == 0) {
-    ErrorAt(sink_, *value, std::string(key) + ": a rate of zero", "leave the key out");
+    ErrorAt(sink_, *value, std::string(key) + ": a rate of zero", "remove the key");
     return false;
   }
   if (!seed && number < static_cast<uint64_t>(row.min)) {

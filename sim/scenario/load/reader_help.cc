@@ -46,7 +46,7 @@ std::string HelpForKey(const SectionInfo& section, std::string_view key) {
     below = PlaceBelow(section, key, 1);
     if (below.empty()) return nearest;
   }
-  return "it belongs into " + below + ": {" + std::string(key) + ": ...}";
+  return "it belongs in " + below + ": {" + std::string(key) + ": ...}";
 }
 
 }  // namespace gossamer::sim

@@ -63,7 +63,7 @@ std::optional<Plan> ReadPlan(std::string_view text, DiagnosticSink* sink) {
     for (const TreeNode& value : axis.values) values += CountValues(value);
   }
   if (values * plan.cells.size() > kMaxStudyValues && plan.matrix.present) {
-    refuse("the cells stand for more than " + std::to_string(kMaxStudyValues) + " values");
+    refuse("the cells expand to more than " + std::to_string(kMaxStudyValues) + " values");
     plan.cells.clear();
   }
   return plan;
@@ -165,8 +165,8 @@ std::optional<std::vector<size_t>> ChooseCell(const Plan& plan, std::string_view
   sink->Add(Severity::kError, plan.matrix.place, plan.matrix.length,
             "this is a study of " + std::to_string(left.size()) + " cells over " + names +
                 ", where one scenario is needed",
-            "choose one by --cell " + CellText(axes, LabelsOf(plan.matrix, *left.front())) +
-                ", or run all by gossamer-sim sweep");
+            "select one with --cell " + CellText(axes, LabelsOf(plan.matrix, *left.front())) +
+                ", or run all with gossamer-sim sweep");
   return std::nullopt;
 }
 
@@ -244,7 +244,7 @@ absl::StatusOr<CellFilter> ParseCellFilter(const std::vector<StudyAxis>& axes,
     const std::string_view name = part.substr(0, equals);
     const std::string_view label = part.substr(std::min(equals + 1, part.size()));
     if (equals == part.size()) {
-      return absl::InvalidArgumentError(Quoted(part) + " is no cell, expected AXIS=LABEL");
+      return absl::InvalidArgumentError(Quoted(part) + " is not a cell, expected AXIS=LABEL");
     }
     if (axes.empty()) return absl::InvalidArgumentError("the file has no matrix");
     const auto axis = std::find(names.begin(), names.end(), name);

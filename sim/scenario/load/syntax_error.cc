@@ -114,7 +114,7 @@ SyntaxError NotClosed(std::string_view text, SourcePlace at, char opens) {
   if (open && open->opens == opens) error.help = StillOpen(*open);
   // Inside of braces YAML itself stumbles over a variable.
   if (LineAt(text, at.line).find("${") != std::string_view::npos) {
-    error.help = "within braces and brackets a variable stands in quotes: \"${victims}\"";
+    error.help = "inside braces and brackets, put a variable in quotes: \"${victims}\"";
   }
   return error;
 }
@@ -122,7 +122,7 @@ SyntaxError NotClosed(std::string_view text, SourcePlace at, char opens) {
 SyntaxError WrongClosing(std::string_view text, SourcePlace at) {
   const std::string found = "'" + CharacterAt(text, at) + "'";
   const std::optional<Bracket> open = ScanBefore(text, at).innermost();
-  if (!open) return {at, found + " closes nothing that is open", ""};
+  if (!open) return {at, found + " has no matching opening bracket", ""};
   return {at, std::string("expected '") + ClosingOf(open->opens) + "' before " + found,
           StillOpen(*open)};
 }
@@ -148,7 +148,7 @@ SyntaxError StrayColon(std::string_view text, SourcePlace at) {
     return {{at.line, ColumnOf(begin)}, "a list item needs a space after its '-'", ""};
   }
   if (line.substr(0, static_cast<size_t>(at.column - 1)).find(": ") != std::string_view::npos) {
-    return {at, "a second ':' in one value", "a text that holds ': ' stands in quotes"};
+    return {at, "a second ':' in one value", "put a string that contains ': ' in quotes"};
   }
   std::string_view before = text.substr(0, static_cast<size_t>(line.data() - text.data()));
   for (int number = at.line - 1; number > 0 && !before.empty(); --number) {
@@ -160,7 +160,7 @@ SyntaxError StrayColon(std::string_view text, SourcePlace at) {
     if (words.find(':') != std::string_view::npos) break;
     return {{number, ColumnOf(above.size() - words.size())}, "a key without its ':'", ""};
   }
-  return {at, "no key can stand before this ':'", std::string(kSameColumn)};
+  return {at, "a key is not allowed before this ':'", std::string(kSameColumn)};
 }
 
 // Returns where the quote that begins at `begin` ends, or npos.
@@ -189,11 +189,11 @@ std::optional<SyntaxError> EarlyQuote(std::string_view text, SourcePlace at) {
     if (end == std::string_view::npos) return std::nullopt;
     const std::string_view rest = WithoutBlanks(line.substr(end + 1));
     if (!rest.empty() && std::string_view(",]}:#").find(rest[0]) == std::string_view::npos) {
-      return SyntaxError{{at.line, ColumnOf(end)},
-                         "the text in quotes ends here, and more follows",
-                         line[i] == '"' ? "a \" within a text in double quotes is written \\\""
-                                        : "an apostrophe within a text in single quotes is written "
-                                          "twice, or the text stands in double quotes"};
+      return SyntaxError{
+          {at.line, ColumnOf(end)},
+          "unexpected text after the closing quote",
+          line[i] == '"' ? "inside double quotes, write \" as \\\""
+                         : "inside single quotes, write an apostrophe twice, or use double quotes"};
     }
     i = end;
   }
@@ -217,7 +217,7 @@ std::optional<SyntaxError> LostPaste(std::string_view text) {
       return SyntaxError{{number, ColumnOf(column)},
                          "the reply that begins here is not indented below its key",
                          "put " + std::to_string(key_column + 2) +
-                             " blanks before each of its lines; or save it as nodes.txt and write "
+                             " spaces before each of its lines; or save it as nodes.txt and write "
                              "start: {nodes_conf: nodes.txt}"};
     }
     const size_t last = line.find_last_not_of(kBlank);
@@ -242,7 +242,7 @@ SyntaxError ExplainSyntax(std::string_view text, SourcePlace at, std::string_vie
   if (at.line < 1 || at.column < 1) return unknown;
   if (what == "illegal document indicator in scalar" || what == "illegal EOF in scalar") {
     const std::optional<SourcePlace> quote = ScanBefore(text, at).quote();
-    if (quote) return {*quote, "the text that begins here has no closing quote", ""};
+    if (quote) return {*quote, "the string that begins here has no closing quote", ""};
   }
   if (auto lost = LostPaste(text)) return *std::move(lost);
   const std::string_view line = LineAt(text, at.line);
@@ -255,21 +255,22 @@ SyntaxError ExplainSyntax(std::string_view text, SourcePlace at, std::string_vie
   if (const auto tab = TabBefore(text, at)) return TabInIndentation(*tab);
   if (what == "illegal map value") return StrayColon(text, at);
   if (what == "end of map not found" || what == "end of sequence not found") {
-    return {at, "the indentation of this line fits no line above", std::string(kSameColumn)};
+    return {at, "the indentation of this line matches no line above", std::string(kSameColumn)};
   }
   if (what == "illegal block entry") {
-    return {at, "no list item can stand here", std::string(kSameColumn)};
+    return {at, "a list item is not allowed here", std::string(kSameColumn)};
   }
   if (what == "unknown token") {
-    return {at, "no value begins with '" + CharacterAt(text, at) + "'",
-            "a text that does stands in quotes"};
+    return {at, "a value cannot begin with '" + CharacterAt(text, at) + "'",
+            "put such a string in quotes"};
   }
   if (what == "the referenced anchor is not defined") {
-    return {at, "'" + AliasAt(text, at) + "' stands for nothing above it",
-            "a text that begins with '*' stands in quotes"};
+    return {at, "'" + AliasAt(text, at) + "' refers to no anchor above it",
+            "put a string that begins with '*' in quotes"};
   }
   if (what.substr(0, kEscape.size()) == kEscape) {
-    return {at, "'\\" + std::string(what.substr(kEscape.size())) + "' means nothing in a text",
+    return {at,
+            "'\\" + std::string(what.substr(kEscape.size())) + "' is not a valid escape sequence",
             "write \\\\ for a backslash"};
   }
   return unknown;

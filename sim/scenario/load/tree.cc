@@ -66,7 +66,7 @@ class Builder : public YAML::EventHandler {
 
   void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
     const auto found = anchors_.find(anchor);
-    if (found == anchors_.end()) Fail(PlaceOf(mark), "an alias inside of what it stands for");
+    if (found == anchors_.end()) Fail(PlaceOf(mark), "an alias refers to a value that contains it");
     Count(found->second.values, found->second.bytes, PlaceOf(mark));
     Place(found->second.node);
   }
@@ -130,7 +130,7 @@ class Builder : public YAML::EventHandler {
     values_ += values;
     bytes_ += bytes;
     if (values_ > kMaxValues || bytes_ > kMaxExpandedBytes) {
-      Fail(place, "the file stands for more than " + std::to_string(kMaxValues) + " values or " +
+      Fail(place, "the file expands to more than " + std::to_string(kMaxValues) + " values or " +
                       std::to_string(kMaxExpandedBytes) + " bytes, aliases expanded");
     }
   }
@@ -207,9 +207,9 @@ class Builder : public YAML::EventHandler {
     for (const TreeNode& key : map.keys) {
       const auto [first, added] = seen.emplace(key.text, &key);
       if (added) continue;
-      sink_->Add(Severity::kError, key.place, key.length,
-                 "key " + Quoted(key.text) + " appears twice",
-                 "it stands on line " + std::to_string(first->second->place.line) + " already");
+      sink_->Add(
+          Severity::kError, key.place, key.length, "key " + Quoted(key.text) + " appears twice",
+          "it first appears on line " + std::to_string(first->second->place.line) + " already");
     }
   }
 
@@ -245,7 +245,7 @@ bool CheckText(std::string_view text, DiagnosticSink* sink) {
     return false;
   }
   if (const auto place = FindBadByte(text)) {
-    sink->Add(Severity::kError, *place, 1, "not UTF-8 text: a byte that no character has here",
+    sink->Add(Severity::kError, *place, 1, "not UTF-8 text: invalid byte",
               "save the file as UTF-8");
     return false;
   }

@@ -145,7 +145,7 @@ Parsed<Duration> ParseDuration(std::string_view text) {
     const Unit* unit = FindUnit(kTimeUnits, name);
     if (unit == nullptr) return UnknownTimeUnit(text, number_text, name);
     if (last != nullptr && unit->size >= last->size) {
-      return UnitError{"duration " + Quoted(text) + " has its units out of order",
+      return UnitError{"duration " + Quoted(text) + " has its units in the wrong order",
                        "the largest comes first, each once: 1h30m15s"};
     }
     const std::optional<int64_t> part = Scaled(*number, unit->size, kMaxDuration - total);

@@ -100,7 +100,8 @@ TEST(Diagnosis, GraphsShowTheGreatestAsFullBars) {
   rig.data.latency.Add("command", 1001, 50);
   const std::string graph = rig("LATENCY GRAPH command");
   EXPECT_NE(graph.find("high 50 ms, low 10 ms"), std::string::npos) << graph;
-  EXPECT_NE(graph.find("The first was 10 s ago, the last 9 s."), std::string::npos) << graph;
+  EXPECT_NE(graph.find("The first sample was taken 10 s ago, the last 9 s."), std::string::npos)
+      << graph;
 }
 
 }  // namespace

@@ -38,7 +38,7 @@ TEST(Dispatch, SendsClientsToTheOwner) {
             "CROSSSLOT Keys in request don't hash to the same slot");
   EXPECT_EQ(rig("HGET hello a"),
             "WRONGTYPE Operation against a key holding the wrong kind of value");
-  EXPECT_EQ(rig("MODULE UNLOAD hello"), "ERR 'module|unload' is not served by this build");
+  EXPECT_EQ(rig("MODULE UNLOAD hello"), "ERR 'module|unload' is not supported by this build");
   rig.session.ipv6 = true;
   EXPECT_EQ(rig("GET foo"), "MOVED 12182 [h1]:2");
   auto routing = Cluster();

@@ -211,7 +211,7 @@ TEST(Scripts, SlowOnesCanBeKilled) {
   BusyRig writer;
   writer.lines = {"SCRIPT KILL"};
   EXPECT_TRUE(writer("EVAL \"redis.call('SET', 'a', 1) while true do end\" 0")
-                  .starts_with("ERR The server shuts down"));
+                  .starts_with("ERR The server is shutting down"));
   EXPECT_TRUE(writer.heard.front().starts_with("UNKILLABLE")) << writer.heard.front();
 }
 

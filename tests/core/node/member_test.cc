@@ -104,7 +104,8 @@ TEST_F(MemberTest, AStalledDataThreadSilencesTheNode) {
   EXPECT_TRUE(member_.IsSilent(began, began + Millis(10'001)));
   EXPECT_TRUE(member_.IsSilent(began, began + Seconds(11)));
   EXPECT_FALSE(member_.IsSilent(kNever, began + Seconds(12)));
-  EXPECT_THAT(log_.lines, ElementsAre(HasSubstr("falls silent"), HasSubstr("recovered")));
+  EXPECT_THAT(log_.lines,
+              ElementsAre(HasSubstr("suspending cluster bus traffic"), HasSubstr("recovered")));
   config_.stall_timeout_ms = 0;
   EXPECT_FALSE(member_.IsSilent(began, began + Seconds(1000)));
 }

@@ -37,16 +37,17 @@ TEST(AofManifest, ReadsWhatValkeyWrites) {
 TEST(AofManifest, SaysWhatIsWrongAndWhere) {
   EXPECT_THAT(ErrorOf("file a seq 1 type b\nfile b seq 2 type b\n"),
               HasSubstr("line 2: a second base, expected `file NAME"));
-  EXPECT_THAT(ErrorOf("file a seq 2 type i\nfile b seq 2 type i\n"), HasSubstr("does not rise"));
+  EXPECT_THAT(ErrorOf("file a seq 2 type i\nfile b seq 2 type i\n"),
+              HasSubstr("does not increase"));
   EXPECT_THAT(ErrorOf("file ../a seq 1 type b"), HasSubstr("line 1: no name"));
   EXPECT_THAT(ErrorOf("file .. seq 1 type b"), HasSubstr("no name"));
-  EXPECT_THAT(ErrorOf("file a seq 0 type b"), HasSubstr("no number above 0"));
-  EXPECT_THAT(ErrorOf("file a seq 1x type b"), HasSubstr("no number above 0"));
-  EXPECT_THAT(ErrorOf("file a seq 1 type"), HasSubstr("an odd number of words"));
+  EXPECT_THAT(ErrorOf("file a seq 0 type b"), HasSubstr("sequence number is not positive"));
+  EXPECT_THAT(ErrorOf("file a seq 1x type b"), HasSubstr("sequence number is not positive"));
+  EXPECT_THAT(ErrorOf("file a seq 1 type"), HasSubstr("an odd number of fields"));
   EXPECT_THAT(ErrorOf("file a seq 1"), HasSubstr("no type"));
-  EXPECT_THAT(ErrorOf("file \"a seq 1 type b"), HasSubstr("an open quote"));
+  EXPECT_THAT(ErrorOf("file \"a seq 1 type b"), HasSubstr("an unclosed quote"));
   EXPECT_THAT(ErrorOf("file " + std::string(2000, 'a')), HasSubstr("a line of 2005 bytes"));
-  EXPECT_THAT(ErrorOf("# nothing\n"), HasSubstr("no file is named"));
+  EXPECT_THAT(ErrorOf("# nothing\n"), HasSubstr("no file is listed"));
 }
 
 }  // namespace

@@ -119,13 +119,13 @@ TEST(Rdb, SaysWhatItCannotHold) {
   const std::string dump = "REDIS0010" + Hex("07 01 68 01 01 61 01 62");
   const absl::Status fed = RdbReader(&found).Feed(dump);
   EXPECT_EQ(fed.code(), absl::StatusCode::kUnimplemented);
-  EXPECT_EQ(fed.message(), "key 'h' is a module value, which this build cannot hold");
+  EXPECT_EQ(fed.message(), "key 'h' is a module value, which this build does not support");
   EXPECT_EQ(RdbReader(&found).Feed("REDIS0099").message(),
             "byte 0: version 99 is newer than 14, the newest that this build reads");
   EXPECT_EQ(RdbReader(&found).Feed("VALKEY081").message(),
             "byte 0: version 81 is newer than 80, the newest that this build reads");
   EXPECT_EQ(RdbReader(&found).Feed("GIF89a...").message(),
-            "byte 0: this is no dump: it does not begin with REDIS or VALKEY");
+            "byte 0: not an RDB file: it does not begin with REDIS or VALKEY");
 }
 
 TEST(Rdb, PayloadsOfDumpAreThoseOfRedis) {

@@ -127,7 +127,7 @@ TEST(ReplicaSession, FeedHasTheFormOfEarlierReleasesToo) {
   EXPECT_NE(out, "");
   EXPECT_EQ(error, "");
   EXPECT_FALSE(session.Feed("+OK\r\n+OK\r\n+OK\r\n-NOMASTERLINK\r\n", &out, &error));
-  EXPECT_EQ(error, "the primary refuses PSYNC: -NOMASTERLINK");
+  EXPECT_EQ(error, "the primary refused PSYNC: -NOMASTERLINK");
 }
 
 }  // namespace

@@ -86,7 +86,7 @@ TEST(NodeLogTest, TellsTheStoryOfAFailover) {
   EXPECT_THAT(winner, HasSubstr("4:M "));
   EXPECT_THAT(logs.at(2), ContainsRegex("Vote granted to [0-9a-f]{40} \\(node 3\\) for epoch 4"));
   EXPECT_THAT(logs.at(1), HasSubstr("(simulator) the process is stopped"));
-  EXPECT_THAT(logs.at(1), HasSubstr("(simulator) the process goes on"));
+  EXPECT_THAT(logs.at(1), HasSubstr("(simulator) the process resumes"));
 }
 
 TEST(NodeLogTest, SaysWhyAVoteIsRefused) {

@@ -44,7 +44,8 @@ TEST(Node, AReplyDoesNotLeaveAfterAnFsyncThatOutlastedTheLease) {
   rig.Run();
   EXPECT_EQ(rig.seen.Count(EventType::kElectionWon), 1u);
   EXPECT_EQ(set->text, "(closed)");
-  EXPECT_THAT(rig.log, HasSubstr("0: Closing client whose commands outlasted the lease"));
+  EXPECT_THAT(rig.log,
+              HasSubstr("0: Closing client because the lease expired before its reply was sent"));
   EXPECT_THAT(get->text, Not(StartsWith("MOVED")));
 }
 

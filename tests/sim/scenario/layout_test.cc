@@ -97,7 +97,7 @@ TEST(LayoutTest, ErrorsNameTheLine) {
       ErrorOf(good + Id('b') + " 10.0.0.2:6379@16379 mastr - 0 0 1 connected\n").find("x.conf:2: "),
       std::string::npos);
   EXPECT_NE(ErrorOf(good + Id('b') + " 10.0.0.1:6380@16379 master - 0 0 2 connected\n")
-                .find("have one address, 10.0.0.1@16379"),
+                .find("have the same address, 10.0.0.1@16379"),
             std::string::npos);
   EXPECT_NE(ErrorOf("").find("no node"), std::string::npos);
   EXPECT_NE(ErrorOf("\nNOAUTH Authentication required.\n").find("x.conf:2: no node, but 'NOAUTH"),

@@ -425,7 +425,7 @@ TEST(LoaderTest, WarnsOfAnOptionThatTheRulesIgnore) {
   ASSERT_EQ(warnings.size(), 1u);
   EXPECT_EQ(warnings[0].line, 4);
   EXPECT_EQ(warnings[0].column, 20);
-  EXPECT_NE(warnings[0].message.find("by the rules of valkey-9.0"), std::string::npos);
+  EXPECT_NE(warnings[0].message.find("under the rules of valkey-9.0"), std::string::npos);
 }
 
 TEST(LoaderTest, WarnsOfSlotsWithoutAnOwner) {

@@ -76,7 +76,8 @@ TEST(NodeLinesTest, SaysWhatItFoundInstead) {
   for (const std::string& broken :
        {kA + " 200-299\n300-399 400\n" + kB,
         kB.substr(0, 60) + "\nslave " + std::string(40, 'a') + " 0 17 1 connected\n"}) {
-    EXPECT_NE(ErrorOfLines(broken).find("f:2: the line before goes on here"), std::string::npos)
+    EXPECT_NE(ErrorOfLines(broken).find("f:2: this line continues the previous one"),
+              std::string::npos)
         << ErrorOfLines(broken);
   }
 }

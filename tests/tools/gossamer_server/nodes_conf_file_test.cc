@@ -58,9 +58,8 @@ TEST_F(NodesConfFileTest, TheLockOutlastsSaves) {
   ASSERT_TRUE(file.Open(path_).ok());
   ASSERT_EQ(file.SaveNow(kConf, false), "");
   NodesConfFile other;
-  EXPECT_EQ(
-      other.Open(path_).status().message(),
-      path_ + " is in use by another server: every member of a cluster needs a file of its own");
+  EXPECT_EQ(other.Open(path_).status().message(),
+            path_ + " is in use by another server: each cluster node needs its own file");
 }
 
 TEST_F(NodesConfFileTest, ADamagedFileIsRefusedWithItsLine) {

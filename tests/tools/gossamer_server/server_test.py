@@ -307,7 +307,7 @@ class CrashTest(ServerTest):
             # Where it happened, by name, down to the thread's beginning.
             self.assertRegex(self.check(server, number), r"(?s)gossamer::server::RunDebugCommand.*gossamer::server::DataHost::Loop")
             if word != "SEGFAULT":
-                self.assertIn(f"asked for by DEBUG {word}", server.log())
+                self.assertIn(f"requested by DEBUG {word}", server.log())
 
     def test_they_have_to_be_enabled(self):
         server = self.fleet.ours()
@@ -381,7 +381,7 @@ class ClientTest(ServerTest):
         server = self.fleet.ours()
         alone = self.fleet.ours(cluster_enabled="no")
         for words in (("MODULE", "LOAD", "a"), ("MODULE", "UNLOAD", "a")):
-            with self.assertRaisesRegex(servers.Reply, "is not served by this build"):
+            with self.assertRaisesRegex(servers.Reply, "is not supported by this build"):
                 alone(*words)
         self.assertEqual(server("FUNCTION", "LIST"), [])
         self.assertEqual(server("WAIT", 1, 10), 0)
@@ -743,7 +743,7 @@ class DurabilityTest(ServerTest):
         obstacle = obstruct_saves(ours, os.mkdir)
         voters[1].kill()
         servers.set_node_timeout([voters[0], ours, replica])
-        until(lambda: "what waited for it is withheld" in ours.log(), "a vote to be withheld")
+        until(lambda: "messages that depend on it are held back" in ours.log(), "a vote to be withheld")
         failures = int(re.search(r"nodes_conf_saves_failed:(\d+)", ours("INFO", "persistence")).group(1))
         self.assertGreater(failures, 0)
 

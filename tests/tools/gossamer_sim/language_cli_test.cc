@@ -349,7 +349,7 @@ TEST_F(LanguageCliTest, ABadLayoutIsAnErrorOfTheScenario) {
   EXPECT_THAT(check("start: {nodes_conf: bad.conf}"), HasSubstr("bad.conf:1: "));
   EXPECT_THAT(check("start: {cluster_nodes: \"nonsense\"}"), HasSubstr("cluster_nodes:1: "));
   EXPECT_THAT(check("shards: 3, start: {cluster_nodes: \"nonsense\"}"),
-              HasSubstr("shards beside a start from a layout"));
+              HasSubstr("shards cannot be combined with a start from a layout"));
 }
 
 // ---- Shells and manuals ----

@@ -59,7 +59,7 @@ TEST_F(SeriesCliTest, WrongBaselinesAreToldBeforeAnythingRuns) {
               HasSubstr("'covered'"));
   const Result none = Run(run + " --seeds 1..9 --baseline " + Kill("2s") + worse);
   EXPECT_EQ(none.code, 2);
-  EXPECT_THAT(none.err, HasSubstr("kill.yaml:1: this is no result of a run"));
+  EXPECT_THAT(none.err, HasSubstr("kill.yaml:1: not a run result"));
   EXPECT_EQ(Run(run + " --seeds 1..9 --baseline /nonexistent" + worse).code, 5);
 }
 

@@ -144,8 +144,8 @@ TEST_F(ShardCliTest, OtherCampaignsAreRefused) {
 TEST_F(ShardCliTest, AShardIsOneOfN) {
   for (const auto& [shard, error] : {std::pair{"0/4", "no shard '0/4', expected 1/4 to 4/4"},
                                      std::pair{"5/4", "no shard '5/4', expected 1/4 to 4/4"},
-                                     std::pair{"x", "'x' is no shard, expected I/N"},
-                                     std::pair{"1/0", "'1/0' is no shard, expected I/N"}}) {
+                                     std::pair{"x", "'x' is not a shard, expected I/N"},
+                                     std::pair{"1/0", "'1/0' is not a shard, expected I/N"}}) {
     for (const std::string command : {"sweep x.yaml", "fuzz"}) {
       const Result result = Run(command + " --shard " + shard);
       EXPECT_EQ(result.code, 2);

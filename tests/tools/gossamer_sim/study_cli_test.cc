@@ -232,10 +232,10 @@ TEST_F(StudyCliTest, ASeedIsNoAxis) {
   const Result result =
       Run("check " + Scenario("axis", "matrix: {a: {x: {seed: 1}, y: {seed: 2}}}\n"));
   EXPECT_EQ(result.code, 2);
-  EXPECT_NE(result.err.find("'seed' cannot stand in an axis"), std::string::npos) << result.err;
+  EXPECT_NE(result.err.find("'seed' cannot be part of an axis"), std::string::npos) << result.err;
   const Result variable = Run("check " + Scenario("var", "seed: ${s}\nmatrix: {s: [1, 2]}\n"));
   EXPECT_EQ(variable.code, 2);
-  EXPECT_NE(variable.err.find("a seed is no axis"), std::string::npos) << variable.err;
+  EXPECT_NE(variable.err.find("a seed cannot be an axis"), std::string::npos) << variable.err;
 }
 
 TEST_F(StudyCliTest, WrongWordsAreUsageErrors) {

@@ -250,7 +250,7 @@ TEST_F(InputLogTest, AForeignSegmentIsLeftOut) {
   log_->Flush();
   const auto node = ReplayNode("junk", ReadFile(path_), {});
   ASSERT_TRUE(node.ok()) << node.status();
-  EXPECT_EQ(node->unused_segment, "this is no log of inputs");
+  EXPECT_EQ(node->unused_segment, "not an input log");
   EXPECT_FALSE(node->difference);
 }
 

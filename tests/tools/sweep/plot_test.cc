@@ -94,7 +94,8 @@ TEST_F(PlotTest, LinesRunOverANumericAxis) {
   EXPECT_NEAR(line.marks[1].y.middle, 4.03, 0.03);
   request_.x = "knob";
   request_.series = "victims";
-  EXPECT_EQ(ErrorOf(), "--x: label 'default' of axis 'knob' is no number, duration, share or rate");
+  EXPECT_EQ(ErrorOf(),
+            "--x: label 'default' of axis 'knob' is not a number, duration, share or rate");
 }
 
 TEST_F(PlotTest, LabelsMayHaveUnits) {

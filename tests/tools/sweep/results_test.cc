@@ -95,8 +95,8 @@ TEST(ResultsTest, FiltersNameTheNearestLabel) {
   EXPECT_EQ(AddToFilter("knop=a", *results, &filter), "unknown axis 'knop'; did you mean 'knob'?");
   EXPECT_EQ(AddToFilter("size=700", *results, &filter),
             "axis 'size' has no label '700'; expected one of 6");
-  EXPECT_EQ(AddToFilter("size", *results, &filter), "'size' is no cell, expected AXIS=LABEL");
-  EXPECT_EQ(AddToFilter("", *results, &filter), "'' is no cell, expected AXIS=LABEL");
+  EXPECT_EQ(AddToFilter("size", *results, &filter), "'size' is not a cell, expected AXIS=LABEL");
+  EXPECT_EQ(AddToFilter("", *results, &filter), "'' is not a cell, expected AXIS=LABEL");
   CellFilter both;
   EXPECT_EQ(AddToFilter("size=6,knob=a", *results, &both), "");
   EXPECT_EQ(both.size(), 2u);

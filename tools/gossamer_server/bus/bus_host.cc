@@ -223,7 +223,7 @@ void BusHost::OnSaved(const std::string& error) {
   if (!ok) {
     ++saves_failed_;
     log_.Warning("Cluster configuration not saved: " + error +
-                 (saves_.holds_messages() ? "; what waited for it is withheld" : ""));
+                 (saves_.holds_messages() ? "; messages that depend on it are held back" : ""));
   }
   Turn([&](Now now) {
     // What waited leaves before anything that the node says now.

@@ -130,8 +130,9 @@ void BusLink::Begin() {
 void BusLink::Handshake() {
   const Transport::Step step = transport_.Handshake();
   if (step == Transport::Step::kFailed) {
-    log_.Write(LogLevel::kVerbose, "No bus link with " + std::string(peer_.remote_ip.view()) +
-                                       ": " + transport_.Failure());
+    log_.Write(LogLevel::kVerbose, "Cannot open a cluster bus link with " +
+                                       std::string(peer_.remote_ip.view()) + ": " +
+                                       transport_.Failure());
     return Fail(asio::error::connection_reset);
   }
   if (step != Transport::Step::kDone) {

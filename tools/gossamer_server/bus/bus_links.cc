@@ -118,7 +118,7 @@ void BusLinks::NoteOutput(BusLink& link) {
   unflushed_.push_back(link.id());
   NoteQueue(link);
   if (link.queued() <= kMostOutputBytes) return;
-  log_.Warning("a bus link is ended: its peer takes nothing and the output is full");
+  log_.Warning("closing a cluster bus link: the peer is not reading and the output buffer is full");
   Reset(link.id());
 }
 
@@ -131,7 +131,7 @@ void BusLinks::Flush() {
 void BusLinks::NoteInput(BusLink& link) {
   CountInput(link);
   if (link.closed() || input_bytes_ <= kMostInputBytes || link.input_bytes <= kSmallInput) return;
-  log_.Warning("a bus link is ended: its peer sends a frame that never ends");
+  log_.Warning("closing a cluster bus link: the peer sent an oversized message");
   Reset(link.id());
 }
 

@@ -41,7 +41,7 @@ absl::StatusOr<std::optional<NodesConf>> NodesConfFile::Open(const std::string& 
   if (::flock(descriptor_, LOCK_EX | LOCK_NB) != 0) {
     if (errno != EWOULDBLOCK) return absl::ErrnoToStatus(errno, "cannot lock " + path);
     return absl::FailedPreconditionError(
-        path + " is in use by another server: every member of a cluster needs a file of its own");
+        path + " is in use by another server: each cluster node needs its own file");
   }
   std::string text;
   if (!ReadWhole(descriptor_, &text)) return absl::ErrnoToStatus(errno, "cannot read " + path);

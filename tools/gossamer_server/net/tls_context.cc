@@ -229,7 +229,7 @@ std::string TakeTlsError() {
   ERR_clear_error();
   if (ERR_SYSTEM_ERROR(first)) return std::strerror(ERR_GET_REASON(first));
   const char* const reason = ERR_reason_error_string(first);
-  return reason == nullptr ? "OpenSSL names no reason" : reason;
+  return reason == nullptr ? "OpenSSL reported no reason" : reason;
 }
 
 }  // namespace gossamer::server

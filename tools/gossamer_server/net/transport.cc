@@ -101,7 +101,7 @@ Transport::Step Transport::StepOf(int result) {
   const int error = SSL_get_error(ssl_, result);
   if (error == SSL_ERROR_WANT_READ) return Step::kWantsRead;
   if (error == SSL_ERROR_WANT_WRITE) return Step::kWantsWrite;
-  failure_ = "TLS: " + (ERR_peek_error() == 0 ? "the connection has ended" : TakeTlsError());
+  failure_ = "TLS: " + (ERR_peek_error() == 0 ? "the connection was closed" : TakeTlsError());
   if (const auto verdict = SSL_get_verify_result(ssl_); verdict != X509_V_OK) {
     failure_.append(": ").append(X509_verify_cert_error_string(verdict));
   }
@@ -149,7 +149,8 @@ ssize_t Transport::Read(char* to, size_t room) {
   }
   if (result != 1 && SSL_get_error(ssl_, result) != SSL_ERROR_ZERO_RETURN) StepOf(result);
   const bool stuck = !std::exchange(received_, {}).empty() && !ended();
-  if (stuck && failure_.empty()) failure_ = "TLS: the peer asks for answers that it does not read";
+  if (stuck && failure_.empty())
+    failure_ = "TLS: the peer keeps requesting responses without reading them";
   if (done == 0) return ended() && failure_.empty() ? 0 : NoBytes();
   if (ended() || !failure_.empty()) {
     // The next call tells of the end. This makes the socket ask for that call.

@@ -65,7 +65,7 @@ EventLoop::~EventLoop() {
 absl::Status EventLoop::status() const {
   return epoll_ >= 0 && wake_ >= 0
              ? absl::OkStatus()
-             : absl::UnavailableError("the system has no descriptors left for an event loop");
+             : absl::UnavailableError("no file descriptors are left for an event loop");
 }
 
 void EventLoop::Watch(int descriptor, Watched* watched, bool readable, bool writable) {

@@ -26,9 +26,9 @@ TEST(ExplanationTest, SaysWhatAQuorumLacks) {
             "  No failover: its primary is not FAIL.\n"
             "a is a primary with 5461 slots.\n"
             "  Its last message came 12.0 s ago; its machine refuses connections.\n"
-            "  It has owed an answer for 12.0 s, and is suspected in 3.0 s.\n"
+            "  A ping has been unanswered for 12.0 s, and the node is suspected in 3.0 s.\n"
             "  Reported by b.\n"
-            "  FAIL lacks 1 of 2 reports; none has come from d.\n"
+            "  FAIL lacks 1 of 2 reports; no report from d.\n"
             "Peers that are neither silent nor reported: 2 of 3.\n");
 }
 
@@ -37,7 +37,7 @@ TEST(ExplanationTest, SaysWhyNoFailoverStarts) {
   x.c.s().data.data_fresh = {kLongAgo};
   x.HearOfFail(x.a);
   x.HearOfFail(x.b);
-  EXPECT_NE(Explained(&x).find("No failover: its data are too old"), std::string::npos);
+  EXPECT_NE(Explained(&x).find("No failover: its data is too old"), std::string::npos);
   EXPECT_TRUE(Explained(&x, x.b).ends_with("No failover: it has no replica.\n"));
 }
 

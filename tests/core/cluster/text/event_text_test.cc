@@ -30,9 +30,9 @@ TEST(EventTextTest, WhoToldIsNamedIfSomebodyDid) {
             "Node the-subject added");
   EXPECT_EQ(
       EventText({.type = EventType::kNodeAdded, .subject = kSubject, .other = kOther}, NameOf),
-      "Node the-subject added, told by the-other");
+      "Node the-subject added, introduced by the-other");
   EXPECT_EQ(EventText({.type = EventType::kLinkReset}, NameOf),
-            "Link to nobody given up: no answer for half the node timeout");
+            "Link to (none) closed: no reply for half the node timeout");
 }
 
 TEST(EventTextTest, ReasonsStandInWords) {

@@ -271,7 +271,8 @@ const std::string kFlagWords =
 std::vector<BadFile> BadLines() {
   const std::string tail = "- 0 0 0 connected";
   return {
-      {Me("") + std::string(3, '\0'), ":2: a byte 0 in the line: '\\x00\\x00\\x00', expected text"},
+      {Me("") + std::string(3, '\0'),
+       ":2: a NUL byte in the line: '\\x00\\x00\\x00', expected text"},
       {"foo bar\n", ":1: bad node id: 'foo', expected 40 characters of 0-9a-z or 'vars'"},
       {"var currentEpoch 1 lastVoteEpoch 0\n",
        ":1: bad node id: 'var', expected 40 characters of 0-9a-z or 'vars', nearest 'vars'"},
@@ -329,7 +330,7 @@ std::vector<BadFile> BadFields() {
       {Peer("h:1@2", "slave", "xyz 0 0 0 connected"),
        ":2: bad primary id: 'xyz', expected 40 characters of 0-9a-z or '-'"},
       {Peer("h:1@2", "master", kA + " 0 0 0 connected"),
-       ":2: primary of a node that is no replica: '" + kA + "', expected '-'"},
+       ":2: primary ID on a node that is not a replica: '" + kA + "', expected '-'"},
       {Peer("h:1@2", "slave", kB + " 0 0 0 connected"),
        ":2: node replicates itself: '" + kB + "', expected another node's id or '-'"},
       {Peer("h:1@2", "slave", missing + " 0 0 0 connected"),
@@ -364,7 +365,7 @@ std::vector<BadFile> BadFields() {
        ":2: open slot of another node: '[5->-" + kA +
            "]', expected open slots on the line of myself only"},
       {Me("") + "vars currentEpoch 1 lastVoteEpoch\n",
-       ":2: odd number of words after vars: 3, expected pairs of name and value"},
+       ":2: odd number of fields after vars: 3, expected pairs of name and value"},
       {Me("") + "vars currentEpoch x\n",
        ":2: bad currentEpoch: 'x', expected an unsigned 64-bit integer"},
       {Me("") + "vars lastVoteEpoch -1\n",
@@ -426,11 +427,10 @@ TEST(ClusterNodesTextTest, ErrorsNameTheLineThatTheTextCameFrom) {
       ParseNodesLines({{7, kA + " h:1@2 slave " + kB.substr(0, 39) + " 0 0 7 connected"}},
                       NodesGrammar::kReply, "f");
   ASSERT_FALSE(cut.ok());
-  EXPECT_EQ(
-      std::string(cut.status().message()),
-      "f:7: bad primary id: '" + kB.substr(0, 39) +
-          "', expected 40 characters of 0-9a-z or '-' (it has 39: was the text cut or changed on "
-          "its way?)");
+  EXPECT_EQ(std::string(cut.status().message()),
+            "f:7: bad primary id: '" + kB.substr(0, 39) +
+                "', expected 40 characters of 0-9a-z or '-' (it has 39: was the text truncated or "
+                "altered?)");
 }
 
 }  // namespace
