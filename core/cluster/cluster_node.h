@@ -7,7 +7,8 @@
 //
 // Whatever a decision reads is an argument or earlier state, so equal inputs give equal effects.
 // Ages use `now.mono`; wall time counts only for what is written or read in wall time. Nothing that
-// a peer, a file or a client sends aborts. SOURCE: core/README.md, "Promises". Thread safety: none.
+// a peer, a file or a client sends aborts. SOURCE: core/README.md, "Guarantees". Thread safety:
+// none.
 #ifndef GOSSAMER_CORE_CLUSTER_CLUSTER_NODE_H_
 #define GOSSAMER_CORE_CLUSTER_CLUSTER_NODE_H_
 

@@ -19,8 +19,8 @@ constexpr uint32_t kFormat = 7;
 constexpr uint32_t kOldestFormat = 2;
 constexpr uint32_t kMagic = 0x676f5353;  // "goSS"
 // Ranks and budgets are counts of nodes, or nearly so.
-constexpr int64_t kMostNodes = 1 << 20;
-constexpr int64_t kMostRetries = 1 << 20;
+constexpr int64_t kMaxSnapshotNodes = 1 << 20;
+constexpr int64_t kMaxRetries = 1 << 20;
 constexpr uint32_t kAllTodo = todo::kAskForLease * 2 - 1;
 
 // Refuses a number that was read and is outside [low, high].
@@ -41,9 +41,9 @@ void DescribeElection(Archive& a, Self& e) {
   a(requested, e.epoch, e.votes, e.voters, request.retries, plan.rank, plan.failed_primary_rank,
     plan.best_ranked, e.reason);
   DescribeTime(a, e.reason_logged);
-  Limit(a, request.retries, int64_t{0}, kMostRetries);
-  Limit(a, plan.rank, int64_t{0}, kMostNodes);
-  Limit(a, plan.failed_primary_rank, int64_t{0}, kMostNodes);
+  Limit(a, request.retries, int64_t{0}, kMaxRetries);
+  Limit(a, plan.rank, int64_t{0}, kMaxSnapshotNodes);
+  Limit(a, plan.failed_primary_rank, int64_t{0}, kMaxSnapshotNodes);
   Limit(a, e.reason, CantFailover::kNone, CantFailover::kNewToPrimary);
   if constexpr (Archive::kReads) {
     if (plan.at != kLongAgo) e.plan = plan;
@@ -183,7 +183,7 @@ void DescribeState(Archive& a, Self& s) {
   }
   a(s.cron_iteration, s.pfail_count, s.reconnect_budget);
   Limit(a, s.todo, 0u, kAllTodo);
-  Limit(a, s.reconnect_budget, -kMostNodes, kMostNodes);
+  Limit(a, s.reconnect_budget, -kMaxSnapshotNodes, kMaxSnapshotNodes);
   DescribeTime(a, s.next_cron);
   DescribeExtensions(a, s);
   auto& orphans = s.orphans;

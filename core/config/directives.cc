@@ -22,9 +22,9 @@ namespace {
 
 using Words = std::vector<std::string>;
 
-constexpr int64_t kMostSeconds = INT32_MAX;
-constexpr size_t kMostAddresses = 16;
-constexpr int64_t kMostThreads = 256;
+constexpr int64_t kMaxSeconds = INT32_MAX;
+constexpr size_t kMaxAddresses = 16;
+constexpr int64_t kMaxThreads = 256;
 constexpr size_t kWordsPerClass = 4;
 
 constexpr std::array<std::string_view, 3> kAccessWords = {"no", "local", "yes"};
@@ -97,7 +97,7 @@ absl::Status SetOutputLimits(const Words& words, ServerConfig* config) {
     if (!ReadMemory(words[i + 2], &limit.soft_bytes)) {
       return absl::InvalidArgumentError("Error in the soft limit: expected a memory value");
     }
-    const auto seconds = ReadInteger(words[i + 3], 0, kMostSeconds);
+    const auto seconds = ReadInteger(words[i + 3], 0, kMaxSeconds);
     if (!seconds.ok()) return Explained(seconds.status(), "Error in soft_seconds");
     limit.soft_s = *seconds;
   }
@@ -253,7 +253,7 @@ constexpr Directive kServerDirectives[] = {
     {"acl-pubsub-default", 1, 1, true, SetNamed<&C::acl_all_channels, kChannelDefaults>,
      GetNamed<&C::acl_all_channels, kChannelDefaults>},
     {"aclfile", 1, 1, false, SetText<&C::acl_file>, GetText<&C::acl_file>},
-    {"bind", 1, kMostAddresses, true, SetBind, GetBind},
+    {"bind", 1, kMaxAddresses, true, SetBind, GetBind},
     {"bind-source-addr", 1, 1, true, SetText<&C::source_address>, GetText<&C::source_address>},
     {"client-output-buffer-limit", 1, kWordsPerClass* kClientClasses, true, SetOutputLimits,
      GetOutputLimits},
@@ -276,7 +276,7 @@ constexpr Directive kServerDirectives[] = {
     {"hash-seed", 1, 1, false, SetText<&C::hash_seed>, GetText<&C::hash_seed>},
     {"hide-user-data-from-log", 1, 1, true, SetYesNo<&C::hides_user_data>,
      GetYesNo<&C::hides_user_data>},
-    {"io-threads", 1, 1, true, SetInteger<&C::io_threads, 1, kMostThreads>,
+    {"io-threads", 1, 1, true, SetInteger<&C::io_threads, 1, kMaxThreads>,
      GetInteger<&C::io_threads>},
     {"log-format", 1, 1, true, SetNamed<&C::log_format, kLogFormats>,
      GetNamed<&C::log_format, kLogFormats>},
@@ -304,9 +304,9 @@ constexpr Directive kServerDirectives[] = {
     {"replicaof", 1, 2, false, SetReplicaOf, GetReplicaOf},
     {"requirepass", 1, 1, true, SetText<&C::requirepass>, GetText<&C::requirepass>},
     {"set-proc-title", 1, 1, false, SetYesNo<&C::sets_title>, GetYesNo<&C::sets_title>},
-    {"tcp-keepalive", 1, 1, true, SetInteger<&C::tcp_keepalive_s, 0, kMostSeconds>,
+    {"tcp-keepalive", 1, 1, true, SetInteger<&C::tcp_keepalive_s, 0, kMaxSeconds>,
      GetInteger<&C::tcp_keepalive_s>},
-    {"timeout", 1, 1, true, SetInteger<&C::idle_timeout_s, 0, kMostSeconds>,
+    {"timeout", 1, 1, true, SetInteger<&C::idle_timeout_s, 0, kMaxSeconds>,
      GetInteger<&C::idle_timeout_s>},
     {"unixsocket", 1, 1, false, SetText<&C::unix_socket>, GetText<&C::unix_socket>},
     {"unixsocketgroup", 1, 1, false, SetText<&C::unix_socket_group>,

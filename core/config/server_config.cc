@@ -17,7 +17,7 @@ namespace {
 
 using Words = std::vector<std::string>;
 
-constexpr int kMostIncludes = 16;  // one within the other
+constexpr int kMaxIncludes = 16;  // one within the other
 
 absl::Status UnknownDirective(const std::string& name) {
   std::vector<std::string_view> names;
@@ -53,8 +53,8 @@ absl::Status ApplyFileAt(const std::string& path, Nesting nesting, ServerConfig*
 // Applies the files that match a pattern. There may be none, but a file with a plain name must
 // exist.
 absl::Status Include(const std::string& pattern, Nesting nesting, ServerConfig* config) {
-  if (nesting.depth >= kMostIncludes) {
-    return absl::InvalidArgumentError("more than " + std::to_string(kMostIncludes) +
+  if (nesting.depth >= kMaxIncludes) {
+    return absl::InvalidArgumentError("more than " + std::to_string(kMaxIncludes) +
                                       " files include one another");
   }
   std::vector<std::string> paths = nesting.files.Glob(pattern);

@@ -109,7 +109,7 @@ void ElementList::Split(Place place) {
 void ElementList::Insert(size_t place, std::string_view element) {
   const CodedText text(element);
   const auto fits = [&](size_t i) {
-    return size_of(i) == 0 || block(i).bytes() + text.bytes() <= kMostBytes;
+    return size_of(i) == 0 || block(i).bytes() + text.bytes() <= kMaxBytes;
   };
   Place found = Find(place, true);
   if (!fits(found.block)) {
@@ -137,7 +137,7 @@ void ElementList::Join(size_t block) {
   if (block + 1 < list.size()) {
     Block& first = list[block];
     Block& next = list[block + 1];
-    if (first.texts.bytes() + next.texts.bytes() <= kMostBytes / 2) {
+    if (first.texts.bytes() + next.texts.bytes() <= kMaxBytes / 2) {
       first.texts.Append(&home_.slab, next.texts, next.texts.begin(), next.texts.end(), next.size);
       first.size += next.size;
       next.texts.Free(&home_.slab);

@@ -67,7 +67,7 @@ class ElementList final : public Collection {
 
  private:
   // More bytes than this has a block only if it is a single text.
-  static constexpr size_t kMostBytes = 2048;
+  static constexpr size_t kMaxBytes = 2048;
 
   // The number of texts stands beside them, so that whoever looks for a place reads little.
   struct Block {

@@ -114,15 +114,15 @@ size_t FieldTable::CountOverAt(Expiry now) const {
 
 bool FieldTable::FitsAsLong(size_t longest) const {
   // Each change moves the bytes behind it.
-  constexpr size_t kMostBlockBytes = size_t{192} << 10;
+  constexpr size_t kMaxBlockBytes = size_t{192} << 10;
   return content() == Content::kValues && longest <= home_.packed_hash_bytes &&
-         packed_.bytes() + 2 * longest <= kMostBlockBytes;
+         packed_.bytes() + 2 * longest <= kMaxBlockBytes;
 }
 
 void FieldTable::Note(size_t longest) {
   if (large_ == nullptr) {
-    constexpr size_t kMostRemembered = 255;
-    return packed_.Remember(std::clamp(longest, packed_.longest(), kMostRemembered),
+    constexpr size_t kMaxRemembered = 255;
+    return packed_.Remember(std::clamp(longest, packed_.longest(), kMaxRemembered),
                             std::max(packed_.most(), size()));
   }
   large_->longest = std::max(large_->longest, longest);

@@ -2,7 +2,7 @@
 // and that of a sorted set, whose fields have scores, build on it.
 //
 // A small one is packed: it keeps the order in which fields came, or that of their scores, and is
-// searched one by one. With more than kMostPacked fields, or a text of more than kMostPackedBytes
+// searched one by one. With more than kMaxPacked fields, or a text of more than kMaxPackedBytes
 // (or than its keyspace allows a hash), it has an Index, whose order is that of the hashes, and
 // remains so. So has a hash once a field has an expiry. The table knows no time: it shows fields
 // whose time is over like all others. Thread safety: none.
@@ -34,9 +34,12 @@ struct Field {
 class FieldTable : public Collection {
  public:
   // Valkey's defaults for what it packs.
-  static constexpr size_t kMostPacked = 128;
-  static constexpr size_t kMostPackedOfHash = 512;
-  static constexpr size_t kMostPackedBytes = 64;
+  static constexpr size_t kMaxPacked = 128;
+  static constexpr size_t kMostPacked = kMaxPacked;  // the name in 0.2.0
+  static constexpr size_t kMaxPackedOfHash = 512;
+  static constexpr size_t kMostPackedOfHash = kMaxPackedOfHash;  // the name in 0.2.0
+  static constexpr size_t kMaxPackedBytes = 64;
+  static constexpr size_t kMostPackedBytes = kMaxPackedBytes;  // the name in 0.2.0
 
   // Where a field is, until the table changes.
   using Place = uint64_t;
@@ -130,8 +133,8 @@ class FieldTable : public Collection {
   void Note(size_t longest);
   // Says whether one more field with such a text may be packed.
   bool Fits(bool is_new, size_t longest) const {
-    const size_t most = content() == Content::kValues ? kMostPackedOfHash : kMostPacked;
-    return (longest <= kMostPackedBytes || FitsAsLong(longest)) && (!is_new || size() < most);
+    const size_t most = content() == Content::kValues ? kMaxPackedOfHash : kMaxPacked;
+    return (longest <= kMaxPackedBytes || FitsAsLong(longest)) && (!is_new || size() < most);
   }
   bool FitsAsLong(size_t longest) const;
   void Unpack();

@@ -84,8 +84,8 @@ CodedText::CodedText(std::string_view text) {
 }
 
 CodedText::CodedText(double score) {
-  constexpr double kMostExact = 9007199254740992;  // 2^53
-  const bool whole = std::abs(score) <= kMostExact && std::trunc(score) == score;
+  constexpr double kMaxExact = 9007199254740992;  // 2^53
+  const bool whole = std::abs(score) <= kMaxExact && std::trunc(score) == score;
   if (whole && !(score == 0 && std::signbit(score))) {
     SetNumber(static_cast<int64_t>(score));
     return;

@@ -24,7 +24,7 @@ size_t LargeRoom(size_t bytes) {
 Slab::~Slab() { ReleaseChunks(); }
 
 size_t Slab::RoomFor(size_t bytes) {
-  return bytes <= kMostSmall ? (bytes + kCell - 1) / kCell * kCell : LargeRoom(bytes);
+  return bytes <= kMaxSmall ? (bytes + kCell - 1) / kCell * kCell : LargeRoom(bytes);
 }
 
 Slab::Page* Slab::PageOf(void* memory) {
@@ -34,7 +34,7 @@ Slab::Page* Slab::PageOf(void* memory) {
 void* Slab::Allocate(size_t bytes) {
   const size_t room = RoomFor(bytes);
   allocated_bytes_ += room;
-  if (bytes > kMostSmall) {
+  if (bytes > kMaxSmall) {
     void* memory = std::malloc(room);
     GOSSAMER_CHECK(memory != nullptr);
     return memory;
@@ -58,7 +58,7 @@ void Slab::Free(void* memory, size_t bytes) {
   const size_t room = RoomFor(bytes);
   allocated_bytes_ -= room;
   if (room >= kLeastShared && shared_.erase(memory) != 0) return;
-  if (bytes > kMostSmall) return std::free(memory);
+  if (bytes > kMaxSmall) return std::free(memory);
   const size_t size_class = room / kCell;
   Page* page = PageOf(memory);
   std::memcpy(memory, &page->free, sizeof(void*));
@@ -70,7 +70,7 @@ void Slab::Free(void* memory, size_t bytes) {
     empty_ = page;
   }
   // Few pages are kept, as the next key comes soon.
-  if (--small_count_ == 0 && page_bytes_ > kMostChunkBytes) ReleaseChunks();
+  if (--small_count_ == 0 && page_bytes_ > kMaxChunkBytes) ReleaseChunks();
 }
 
 void* Slab::Resize(void* memory, size_t old_bytes, size_t new_bytes) {
@@ -78,7 +78,7 @@ void* Slab::Resize(void* memory, size_t old_bytes, size_t new_bytes) {
   const size_t new_room = RoomFor(new_bytes);
   const bool own = !IsShared(memory, old_room);
   if (own && old_room == new_room) return memory;
-  if (own && old_bytes > kMostSmall && new_bytes > kMostSmall) {
+  if (own && old_bytes > kMaxSmall && new_bytes > kMaxSmall) {
     // The system moves the pages of very large blocks instead of their bytes.
     void* moved = std::realloc(memory, new_room);
     GOSSAMER_CHECK(moved != nullptr);
@@ -104,7 +104,7 @@ Slab::Page* Slab::TakePage() {
     return page;
   }
   if (chunk_at_ == chunk_end_) {
-    const size_t bytes = std::clamp(std::bit_floor(page_bytes_), kFirstChunkBytes, kMostChunkBytes);
+    const size_t bytes = std::clamp(std::bit_floor(page_bytes_), kFirstChunkBytes, kMaxChunkBytes);
     void* chunk = std::aligned_alloc(kPageBytes, bytes);
     GOSSAMER_CHECK(chunk != nullptr);
     chunks_.push_back(chunk);

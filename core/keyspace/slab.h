@@ -18,7 +18,8 @@ namespace gossamer {
 
 class Slab {
  public:
-  static constexpr size_t kMostSmall = 512;
+  static constexpr size_t kMaxSmall = 512;
+  static constexpr size_t kMostSmall = kMaxSmall;  // the name in 0.2.0
   // Less is cheaper to copy than to share.
   static constexpr size_t kLeastShared = size_t{16} << 10;
 
@@ -58,7 +59,7 @@ class Slab {
 
  private:
   static constexpr size_t kPageBytes = 4096;
-  static constexpr size_t kMostChunkBytes = size_t{2} << 20;
+  static constexpr size_t kMaxChunkBytes = size_t{2} << 20;
   static constexpr size_t kFirstChunkBytes = size_t{16} << 10;
 
   // The beginning of a page. Free cells form a list; those never used begin at `fresh`.
@@ -78,7 +79,7 @@ class Slab {
   void Unlink(Page* page, size_t size_class);
   void ReleaseChunks();
 
-  std::array<Page*, kMostSmall / 8 + 1> open_{};  // pages with a free cell, by class
+  std::array<Page*, kMaxSmall / 8 + 1> open_{};  // pages with a free cell, by class
   Page* empty_ = nullptr;
   std::vector<void*> chunks_;
   // lint: allow(pointer-key) it is for look-ups only; nothing goes through it in order

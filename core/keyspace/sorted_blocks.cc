@@ -24,8 +24,8 @@ void SortedBlocks::Add(const Entry* member) {
   }
   std::vector<const Entry*>& block = blocks_[place.block];
   block.insert(block.begin() + static_cast<ptrdiff_t>(place.at), member);
-  if (block.size() <= kMostInBlock) return;
-  const auto half = block.begin() + static_cast<ptrdiff_t>(kMostInBlock / 2);
+  if (block.size() <= kMaxInBlock) return;
+  const auto half = block.begin() + static_cast<ptrdiff_t>(kMaxInBlock / 2);
   std::vector<const Entry*> rest(half, block.end());
   block.erase(half, block.end());
   blocks_.insert(blocks_.begin() + static_cast<ptrdiff_t>(place.block) + 1, std::move(rest));

@@ -68,7 +68,7 @@ class SortedBlocks {
   }
 
  private:
-  static constexpr size_t kMostInBlock = 256;
+  static constexpr size_t kMaxInBlock = 256;
 
   // A place in blocks_.
   struct Place {

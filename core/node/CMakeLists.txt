@@ -35,6 +35,6 @@ gossamer_layer(node
     replication/handover.cc replication/handover.h
     replication/primary_link.cc replication/primary_link.h
     replication/received_snapshot.cc replication/received_snapshot.h
-    replication/replica_feeds.cc replication/replica_feeds.h
+    replication/replica_links.cc replication/replica_links.h
     data_node.cc data_node.h
   DEPS gossamer::config)

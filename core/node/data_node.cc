@@ -40,7 +40,7 @@ DataNode::DataNode(ServerConfig* config, const Environment& env)
   data_.loading = true;
   data_.last_save_s = data_.now.wall.ms() / 1000;
   ApplyDataOptions(*config, &data_);
-  commands_.Connect({&clients_, &saver_, &append_only_, &feeds_, &primary_,
+  commands_.Connect({&clients_, &saver_, &append_only_, &replica_links_, &primary_,
                      [this] { PublishStatus(); }, &loader_, &migrations_, &data_check_});
   next_cron_ = next_second_ = data_.now.mono;
   if (config_.cluster_enabled) {
@@ -107,7 +107,7 @@ void DataNode::RequestShutdown(const ShutdownMode& mode, std::function<void()> r
 
 void DataNode::Disconnect() {
   primary_.Stop();
-  feeds_.CloseAll();
+  replica_links_.CloseAll();
   clients_.CloseAll();
 }
 
@@ -123,19 +123,20 @@ Instant DataNode::Poll() {
   if (data_.now.mono >= next_cron_) Cron();
   if (const std::optional<Instant> due = loader_ == nullptr ? std::nullopt : LoadSome())
     return *due;
-  feeds_.PublishFollowers();
+  replica_links_.PublishFollowers();
   commands_.shutdown().Step(&data_);
   const Instant migrations_due = migrations_.Step();
   clients_.EndWaits();
   if (env_.member != nullptr && !env_.member->backlogged()) clients_.ResumePublishers();
   primary_.ResumeReading();
   data_check_.Step();
-  const bool feeding = feeds_.Step();
+  const bool feeding = replica_links_.Step();
   commands_.StepHandover(&data_);
   const bool saving = saver_.Step() || append_only_.Step();
   const bool freeing = data_.keys.FreeSome(kFreeStep);
   append_only_.Write();
-  const int64_t needed = std::min({feeds_.needed(), append_only_.needed(), migrations_.needed()});
+  const int64_t needed =
+      std::min({replica_links_.needed(), append_only_.needed(), migrations_.needed()});
   if (!data_.Has(Bug::kBacklogUnbounded)) data_.log.Trim(config_.backlog_bytes, needed);
   PublishStatus();
   const bool more = feeding || saving || freeing;
@@ -175,7 +176,7 @@ void DataNode::Cron() {
   next_second_ = data_.now.mono + Seconds(1);
   clients_.CheckLimits();
   commands_.migrator().CloseIdle(data_.now.mono);
-  feeds_.EverySecond();
+  replica_links_.EverySecond();
   if (data_.loading) return;
   saver_.CheckSavePoints();
   append_only_.EverySecond();

@@ -29,7 +29,7 @@
 #include "core/node/replication/data_check_host.h"
 #include "core/node/replication/primary_link.h"
 #include "core/node/replication/received_snapshot.h"
-#include "core/node/replication/replica_feeds.h"
+#include "core/node/replication/replica_links.h"
 #include "core/storage/append_only_file.h"
 #include "core/storage/start_loader.h"
 
@@ -108,7 +108,7 @@ class DataNode {
   ClientTable clients_{config_, &data_, &commands_, &append_only_, env_};
   std::unique_ptr<StartLoader> loader_;  // while the data of the last process are loaded
   DumpSaver saver_{config_, &data_, env_};
-  ReplicaFeeds feeds_{config_, &data_, &clients_, env_};
+  ReplicaLinks replica_links_{config_, &data_, &clients_, env_};
   ReceivedSnapshot received_{config_, &data_, &saver_, &append_only_, env_};
   PrimaryLink primary_{config_, &data_, &commands_, &received_, env_};
   DataCheckHost data_check_{config_, &data_, &primary_, env_};

@@ -65,7 +65,7 @@ void CommandWriter::AppendCollection(const Entry& entry) {
     AppendCommand(words);
     elements.clear();
   };
-  const size_t most = kMostElements * (type == ValueType::kList || type == ValueType::kSet ? 1 : 2);
+  const size_t most = kMaxElements * (type == ValueType::kList || type == ValueType::kSet ? 1 : 2);
   const Collection& collection = *CollectionOf(entry);
   if (type == ValueType::kList) {
     static_cast<const ElementList&>(collection).VisitFrom(0, [&](std::string_view element) {

@@ -36,7 +36,7 @@ class CommandWriter {
 
  private:
   // A collection comes in commands of so many elements.
-  static constexpr size_t kMostElements = 64;
+  static constexpr size_t kMaxElements = 64;
 
   void Select(DatabaseId database);
   void AppendCommand(const std::vector<std::string_view>& words);

@@ -7,10 +7,10 @@
 namespace gossamer {
 namespace {
 
-constexpr size_t kMostLiterals = 32;
-constexpr size_t kMostDistance = size_t{1} << 13;
+constexpr size_t kMaxLiterals = 32;
+constexpr size_t kMaxDistance = size_t{1} << 13;
 constexpr size_t kLeastMatch = 3;
-constexpr size_t kMostMatch = 2 + 7 + 255;
+constexpr size_t kMaxMatch = 2 + 7 + 255;
 constexpr size_t kHashBits = 14;
 
 uint32_t ThreeBytes(std::string_view text, size_t at) {
@@ -23,7 +23,7 @@ size_t HashOf(uint32_t bytes) { return (bytes * 2654435761u) >> (32 - kHashBits)
 
 void AppendLiterals(std::string_view bytes, std::string* out) {
   while (!bytes.empty()) {
-    const size_t count = std::min(bytes.size(), kMostLiterals);
+    const size_t count = std::min(bytes.size(), kMaxLiterals);
     out->push_back(static_cast<char>(count - 1));
     out->append(bytes.substr(0, count));
     bytes.remove_prefix(count);
@@ -51,13 +51,13 @@ bool LzfCompress(std::string_view text, size_t most, std::string* out) {
     const size_t found = last[HashOf(bytes)];
     last[HashOf(bytes)] = static_cast<uint32_t>(at + 1);
     const bool matches =
-        found != 0 && at - (found - 1) <= kMostDistance && ThreeBytes(text, found - 1) == bytes;
+        found != 0 && at - (found - 1) <= kMaxDistance && ThreeBytes(text, found - 1) == bytes;
     if (!matches) {
       ++at;
       continue;
     }
     const size_t from = found - 1;
-    const size_t room = std::min(text.size() - at, kMostMatch);
+    const size_t room = std::min(text.size() - at, kMaxMatch);
     size_t length = kLeastMatch;
     while (length < room && text[from + length] == text[at + length]) ++length;
     AppendLiterals(text.substr(literals, at - literals), out);
@@ -82,7 +82,7 @@ bool LzfExpand(std::string_view packed, size_t size, std::string* out) {
   while (at < packed.size()) {
     const size_t control = static_cast<uint8_t>(packed[at++]);
     const size_t made = out->size() - before;
-    if (control < kMostLiterals) {
+    if (control < kMaxLiterals) {
       const size_t count = control + 1;
       if (count > packed.size() - at || count > size - made) return fail();
       out->append(packed.substr(at, count));

@@ -18,9 +18,11 @@ namespace gossamer {
 class RdbCursor {
  public:
   // No string of any release is longer.
-  static constexpr uint64_t kMostBytes = uint64_t{1} << 40;
+  static constexpr uint64_t kMaxBytes = uint64_t{1} << 40;
+  static constexpr uint64_t kMostBytes = kMaxBytes;  // the name in 0.2.0
   // A compressed string of a dump is at most so much shorter than what it stands for.
-  static constexpr uint64_t kMostExpansion = 264;
+  static constexpr uint64_t kMaxExpansion = 264;
+  static constexpr uint64_t kMostExpansion = kMaxExpansion;  // the name in 0.2.0
 
   explicit RdbCursor(std::string_view bytes) : bytes_(bytes) {}
 
@@ -36,7 +38,7 @@ class RdbCursor {
 
   std::string_view Take(uint64_t size) {
     if (!ok()) return {};
-    if (size > kMostBytes) {
+    if (size > kMaxBytes) {
       fault_ = "an invalid string length";
       return {};
     }
@@ -105,7 +107,7 @@ class RdbCursor {
     const std::string_view packed = Take(packed_size);
     if (!ok()) return {};
     room->clear();
-    if (size > packed_size * kMostExpansion || !LzfExpand(packed, size, room)) {
+    if (size > packed_size * kMaxExpansion || !LzfExpand(packed, size, room)) {
       fault_ = "a compressed string with a wrong uncompressed length";
     }
     return *room;

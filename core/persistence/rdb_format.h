@@ -13,8 +13,10 @@ inline constexpr int kChecksumVersion = 5;
 // That of Valkey 9, which fields that expire need.
 inline constexpr int kFieldExpiryVersion = 80;
 // The newest that we read: of Redis 7.2 to 8 and of Valkey 7.2 to 9.1.
-inline constexpr int kMostRedisVersion = 14;
-inline constexpr int kMostValkeyVersion = 80;
+inline constexpr int kMaxRedisVersion = 14;
+inline constexpr int kMostRedisVersion = kMaxRedisVersion;  // the name in 0.2.0
+inline constexpr int kMaxValkeyVersion = 80;
+inline constexpr int kMostValkeyVersion = kMaxValkeyVersion;  // the name in 0.2.0
 
 enum Opcode : uint8_t {
   kSlotImport = 243,

@@ -169,7 +169,7 @@ size_t RdbReader::ReadMagic(std::string_view bytes) {
   const std::string_view digits = bytes.substr(valkey ? 6 : 5, valkey ? 3 : 4);
   int version = 0;
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), version);
-  const int most = valkey ? rdb::kMostValkeyVersion : rdb::kMostRedisVersion;
+  const int most = valkey ? rdb::kMaxValkeyVersion : rdb::kMaxRedisVersion;
   if (error != std::errc() || end != digits.data() + digits.size() || version < 1) {
     Fail("a version that is not a number");
   } else if (version > most && !sink_.tries_any_version()) {
@@ -303,7 +303,7 @@ void RdbReader::ReadElements(uint8_t type, std::string_view key, RdbCursor* at) 
     const uint64_t parts = at->Length();
     if (!at->ok()) return;
     const uint64_t texts_each = FormOf(type)->texts_each;
-    if (parts > RdbCursor::kMostBytes) return Fail("an invalid collection length");
+    if (parts > RdbCursor::kMaxBytes) return Fail("an invalid collection length");
     collection_.emplace(Unfinished{type, std::string(key), parts * texts_each, {}});
     if (parts == 0) Deliver(0);
     return;
@@ -382,7 +382,7 @@ bool TakePayloadFooter(std::string_view* payload, bool any_version) {
   uint64_t crc = 0;
   std::memcpy(&version, payload->data() + payload->size() - kFooter, sizeof(version));
   std::memcpy(&crc, payload->data() + payload->size() - sizeof(crc), sizeof(crc));
-  const bool known = version <= rdb::kMostRedisVersion || version == rdb::kMostValkeyVersion;
+  const bool known = version <= rdb::kMaxRedisVersion || version == rdb::kMaxValkeyVersion;
   // Without a checksum there is a 0.
   const uint64_t found = Crc64(0, payload->substr(0, payload->size() - sizeof(crc)));
   payload->remove_suffix(kFooter);

@@ -19,12 +19,12 @@ namespace {
 constexpr size_t kLeastCompressed = 256;
 constexpr size_t kDrainBytes = size_t{1} << 20;
 // Compression needs the whole result in memory, as its length comes first.
-constexpr size_t kMostBufferedString = size_t{16} << 20;
+constexpr size_t kMaxBufferedString = size_t{16} << 20;
 
 // Writes a number that is written as dumps would show it again. Returns false for other texts.
 bool AppendNumber(std::string_view text, std::string* out) {
-  constexpr size_t kMostDigits = 11;
-  if (text.empty() || text.size() > kMostDigits) return false;
+  constexpr size_t kMaxDigits = 11;
+  if (text.empty() || text.size() > kMaxDigits) return false;
   int32_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc() || end != text.data() + text.size()) return false;
@@ -196,7 +196,7 @@ void RdbWriter::Write(DatabaseId database, const Entry& entry) {
 }
 
 void RdbWriter::WriteString(std::string_view text) {
-  if (drain_ == nullptr || text.size() <= kMostBufferedString) {
+  if (drain_ == nullptr || text.size() <= kMaxBufferedString) {
     AppendRdbString(text, options_.compress, &out_);
     return DrainIfFull();
   }

@@ -40,8 +40,8 @@ void Snapshot::Save(DatabaseId database, const Entry& entry) {
 }
 
 bool Snapshot::Walk(size_t keys) {
-  constexpr size_t kMostStepBytes = size_t{1} << 20;
-  const size_t full_bytes = waiting_bytes() + kMostStepBytes;
+  constexpr size_t kMaxStepBytes = size_t{1} << 20;
+  const size_t full_bytes = waiting_bytes() + kMaxStepBytes;
   // Detached entries come first, as saving them frees their memory.
   for (; keys_.SaveDetached(); --keys) {
     if (keys <= 1 || waiting_bytes() >= full_bytes) return true;

@@ -27,9 +27,9 @@ struct ReplicationPosition {
   int64_t offset = 0;
 };
 
-// Capabilities of REPLCONF capa that only Gossamer knows. SOURCE: core/README.md, "A primary that
-// restarts".
-// The replica saves its data to a separate file if PSYNC is refused with kNewerDataError.
+// Capabilities of REPLCONF capa that only Gossamer knows. SOURCE: core/cluster/FAILOVER.md, "A
+// primary that restarts". The replica saves its data to a separate file if PSYNC is refused with
+// kNewerDataError.
 inline constexpr std::string_view kSavesNewerData = "save-newer-data";
 // A restarted primary asks for the data of its own replica, whose link is down.
 inline constexpr std::string_view kCopiesReplica = "copy-from-replica";

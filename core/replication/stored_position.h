@@ -2,8 +2,8 @@
 // stream, by which a restarted primary tells whether a replica is further along.
 //
 // Offsets go on across replication IDs, so a higher offset is newer unless it belongs to the stream
-// that the data left at their last promotion or restart. SOURCE: core/README.md, "A primary that
-// restarts". Thread safety: values.
+// that the data left at their last promotion or restart. SOURCE: core/cluster/FAILOVER.md, "A
+// primary that restarts". Thread safety: values.
 #ifndef GOSSAMER_CORE_REPLICATION_STORED_POSITION_H_
 #define GOSSAMER_CORE_REPLICATION_STORED_POSITION_H_
 

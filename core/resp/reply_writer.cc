@@ -14,12 +14,12 @@ namespace {
 // Short replies are put together on the stack, as each append to a string is a call with checks.
 class ShortReply {
  public:
-  static constexpr size_t kMostTextBytes = 96;
+  static constexpr size_t kMaxTextBytes = 96;
 
   // Begins with a line that has a number.
   ShortReply(char type, int64_t number) {
     bytes_[0] = type;
-    end_ = std::to_chars(&bytes_[1], &bytes_[1 + kMostDigits], number).ptr;
+    end_ = std::to_chars(&bytes_[1], &bytes_[1 + kMaxDigits], number).ptr;
     AddLine({});
   }
   void AddLine(std::string_view text) {
@@ -30,9 +30,9 @@ class ShortReply {
   std::string_view view() const { return {bytes_.data(), end_}; }
 
  private:
-  static constexpr size_t kMostDigits = 20;
+  static constexpr size_t kMaxDigits = 20;
 
-  std::array<char, 1 + kMostDigits + 2 + kMostTextBytes + 2> bytes_;
+  std::array<char, 1 + kMaxDigits + 2 + kMaxTextBytes + 2> bytes_;
   char* end_;
 };
 
@@ -61,7 +61,7 @@ void ReplyWriter::Integer(int64_t value) { Raw(ShortReply(':', value).view()); }
 
 void ReplyWriter::Bulk(std::string_view bytes) {
   ShortReply reply('$', static_cast<int64_t>(bytes.size()));
-  if (bytes.size() <= ShortReply::kMostTextBytes) {
+  if (bytes.size() <= ShortReply::kMaxTextBytes) {
     reply.AddLine(bytes);
     return Raw(reply.view());
   }

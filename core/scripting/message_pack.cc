@@ -15,9 +15,9 @@ namespace gossamer {
 namespace {
 
 // Tables in tables; what is deeper becomes nil, so that a table may hold itself.
-constexpr int kMostDepth = 16;
+constexpr int kMaxDepth = 16;
 // Reading goes deeper, as far as the stack of any thread allows.
-constexpr int kMostReadDepth = 1000;
+constexpr int kMaxReadDepth = 1000;
 
 // ---- Writing ----
 
@@ -37,7 +37,7 @@ class MessageWriter {
       Byte(lua_toboolean(lua_, -1) != 0 ? 0xc3 : 0xc2);
     } else if (type == LUA_TNUMBER) {
       AppendNumber(lua_tonumber(lua_, -1));
-    } else if (type == LUA_TTABLE && depth < kMostDepth) {
+    } else if (type == LUA_TTABLE && depth < kMaxDepth) {
       AppendTable(depth);
     } else {
       Byte(0xc0);
@@ -247,7 +247,7 @@ class MessageReader {
     --depth_;
   }
   void BeginTable() {
-    if (++depth_ > kMostReadDepth) luaL_error(lua_, "too many values, or too deep ones");
+    if (++depth_ > kMaxReadDepth) luaL_error(lua_, "too many values, or too deep ones");
     lua_newtable(lua_);
   }
 

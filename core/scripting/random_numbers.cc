@@ -17,9 +17,9 @@ uint64_t NextBits(uint64_t* state) {
 
 // math.random([[least,] most])
 int RandomNumber(lua_State* lua) {
-  constexpr uint64_t kMost = INT32_MAX;
+  constexpr uint64_t kMax = INT32_MAX;
   const lua_Number share =
-      static_cast<lua_Number>(NextBits(&LuaState::Of(lua).run.random) % kMost) / kMost;
+      static_cast<lua_Number>(NextBits(&LuaState::Of(lua).run.random) % kMax) / kMax;
   const int arguments = lua_gettop(lua);
   if (arguments == 0) {
     lua_pushnumber(lua, share);

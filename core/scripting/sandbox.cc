@@ -20,7 +20,7 @@ constexpr std::array<const char*, 3> kInsecureBuiltins = {"getfenv", "setfenv", 
 
 // The lexer of Lua 5.1.5 counts the = of long brackets in an int, and doubles that count
 // (CVE-2025-46819). No code of this size can overflow it, whatever the memory limit is.
-constexpr size_t kMostCodeBytes = size_t{1} << 30;
+constexpr size_t kMaxCodeBytes = size_t{1} << 30;
 
 // What luaL_Reader gives piece by piece: a blank, so that no code begins as compiled code does, and
 // the text.
@@ -50,7 +50,7 @@ int LoadString(lua_State* lua) {
 
 // load(function that returns pieces [, name])
 int Load(lua_State* lua) {
-  constexpr size_t kMostBytes = size_t{64} << 20;
+  constexpr size_t kMaxBytes = size_t{64} << 20;
   luaL_checktype(lua, 1, LUA_TFUNCTION);
   const char* const name = luaL_optstring(lua, 2, "=(load)");
   ScriptBuffer code(lua);
@@ -62,7 +62,7 @@ int Load(lua_State* lua) {
     }
     more = !lua_isnil(lua, -1) && !TextAt(lua, -1).empty();
     if (more) code += TextAt(lua, -1);
-    if (code.size() > kMostBytes) return luaL_error(lua, "the code is too long");
+    if (code.size() > kMaxBytes) return luaL_error(lua, "the code is too long");
     lua_pop(lua, 1);
   }
   if (Compile(lua, code.text(), name)) return 1;
@@ -108,14 +108,14 @@ int Pairs(lua_State* lua) {
 
 // unpack(list [, first [, last]])
 int UnpackList(lua_State* lua) {
-  constexpr int64_t kMost = 8000;
+  constexpr int64_t kMax = 8000;
   luaL_checktype(lua, 1, LUA_TTABLE);
   const int64_t first = luaL_optint(lua, 2, 1);
   const int64_t last =
       lua_isnoneornil(lua, 3) ? static_cast<int64_t>(lua_objlen(lua, 1)) : luaL_checkint(lua, 3);
   if (first > last) return 0;
   const int64_t count = last - first + 1;
-  if (count > kMost || lua_checkstack(lua, static_cast<int>(count)) == 0) {
+  if (count > kMax || lua_checkstack(lua, static_cast<int>(count)) == 0) {
     return luaL_error(lua, "too many results to unpack");
   }
   for (int64_t i = first; i <= last; ++i) lua_rawgeti(lua, 1, static_cast<int>(i));
@@ -125,12 +125,12 @@ int UnpackList(lua_State* lua) {
 // Lua's matcher recurses once for each quantifier and each parenthesis, without a bound of its own.
 // Escaped ones count here too, which errs on the safe side.
 bool IsTooDeep(std::string_view pattern) {
-  constexpr size_t kMostLevels = 8000;
-  if (pattern.size() <= kMostLevels) return false;
+  constexpr size_t kMaxLevels = 8000;
+  if (pattern.size() <= kMaxLevels) return false;
   const auto levels = std::count_if(pattern.begin(), pattern.end(), [](char c) {
     return std::string_view("?*+-()").find(c) != std::string_view::npos;
   });
-  return static_cast<size_t>(levels) > kMostLevels;
+  return static_cast<size_t>(levels) > kMaxLevels;
 }
 
 // Calls the first upvalue, a function whose second argument is a pattern.
@@ -235,7 +235,7 @@ void Adapt(lua_State* lua, std::string_view library) {
 }  // namespace
 
 bool Compile(lua_State* lua, std::string_view code, const char* name) {
-  if (code.size() > kMostCodeBytes) {
+  if (code.size() > kMaxCodeBytes) {
     lua_pushliteral(lua, "the code is too long");
     return false;
   }

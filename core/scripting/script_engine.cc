@@ -20,7 +20,7 @@ namespace {
 // A script is asked whether it may go on every so many instructions, which take about 1 ms.
 constexpr int kStepsBetweenChecks = 100'000;
 // So many instructions a library may run while it is loaded.
-constexpr uint64_t kMostLoadingSteps = 50'000'000;
+constexpr uint64_t kMaxLoadingSteps = 50'000'000;
 
 // In the registry: the tables that globals are looked up in while a script runs, and while a
 // library is loaded.
@@ -35,7 +35,7 @@ void CheckSteps(lua_State* lua, lua_Debug* /*where*/) {
   std::string_view why;
   if (run.host != nullptr) {
     why = CallHost([&] { return run.host->WhyEnd(run.steps); });
-  } else if (run.steps > kMostLoadingSteps) {
+  } else if (run.steps > kMaxLoadingSteps) {
     why = "ERR FUNCTION LOAD timeout";
   }
   if (why.empty()) return;

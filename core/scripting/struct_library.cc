@@ -13,9 +13,9 @@
 namespace gossamer {
 namespace {
 
-constexpr size_t kMostIntegerBytes = 32;
+constexpr size_t kMaxIntegerBytes = 32;
 // No value of a format takes more, nor all of them.
-constexpr size_t kMostBytes = size_t{1} << 30;
+constexpr size_t kMaxBytes = size_t{1} << 30;
 
 // One value of a format.
 struct Field {
@@ -85,9 +85,9 @@ class Format {
       case 'i':
       case 'I': {
         const size_t size = Number(4);
-        if (size > kMostIntegerBytes) {
+        if (size > kMaxIntegerBytes) {
           luaL_error(lua_, "integral size %d is larger than limit of %d", static_cast<int>(size),
-                     static_cast<int>(kMostIntegerBytes));
+                     static_cast<int>(kMaxIntegerBytes));
         }
         return size;
       }
@@ -174,7 +174,7 @@ int PackStruct(lua_State* lua) {
   ScriptBuffer out(lua);
   for (Field field; format.Next(out.size(), true, &field);) {
     for (size_t i = 0; i < field.padding; ++i) out += '\0';
-    if (out.size() + field.size > kMostBytes) return luaL_error(lua, "the result is too long");
+    if (out.size() + field.size > kMaxBytes) return luaL_error(lua, "the result is too long");
     if (field.option == 'x') {
       out += '\0';
     } else if (field.option == 'c' || field.option == 's') {
@@ -212,8 +212,8 @@ size_t TakeSize(lua_State* lua, int values) {
   }
   const lua_Number size = lua_tonumber(lua, -1);
   lua_pop(lua, 1);
-  return size >= 0 && size < static_cast<lua_Number>(kMostBytes) ? static_cast<size_t>(size)
-                                                                 : kMostBytes;
+  return size >= 0 && size < static_cast<lua_Number>(kMaxBytes) ? static_cast<size_t>(size)
+                                                                : kMaxBytes;
 }
 
 // struct.unpack(format, bytes [, position]): the values, and the position behind them.
@@ -259,7 +259,7 @@ int StructSize(lua_State* lua) {
     luaL_argcheck(lua, field.option != 's', 1, "option 's' has no fixed size");
     luaL_argcheck(lua, field.option != 'c' || field.size != 0, 1, "option 'c0' has no fixed size");
     size += field.padding + field.size;
-    if (size > kMostBytes) return luaL_error(lua, "the result is too long");
+    if (size > kMaxBytes) return luaL_error(lua, "the result is too long");
   }
   lua_pushinteger(lua, static_cast<lua_Integer>(size));
   return 1;

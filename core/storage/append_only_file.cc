@@ -9,9 +9,9 @@ namespace {
 // Returns how long the next rewrite waits after so many that failed in a row.
 Duration DelayAfter(uint64_t failures) {
   constexpr uint64_t kSoon = 3;
-  constexpr uint64_t kMostDoublings = 6;
+  constexpr uint64_t kMaxDoublings = 6;
   if (failures <= kSoon) return Seconds(5);
-  return Seconds(60) * (int64_t{1} << std::min(failures - kSoon - 1, kMostDoublings));
+  return Seconds(60) * (int64_t{1} << std::min(failures - kSoon - 1, kMaxDoublings));
 }
 
 }  // namespace

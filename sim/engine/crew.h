@@ -1,4 +1,5 @@
-// A Crew lends threads to one run. The simulator starts none itself; a program gives it a crew.
+// A ThreadPool provides the threads of one run. The simulator starts no threads itself; the program
+// that embeds it supplies the pool.
 //
 // Its lock guards the few tables that those threads share. Thread safety: one thread calls Run.
 #ifndef GOSSAMER_SIM_ENGINE_CREW_H_
@@ -11,13 +12,15 @@
 
 namespace gossamer::sim {
 
-class Crew : public Lock {
+class ThreadPool : public Lock {
  public:
   virtual size_t size() const = 0;
   // Calls task(i) once for each i below size(), in any order or at the same time, and returns when
   // all have returned. A task sees all that was written before Run, and the caller all of theirs.
   virtual void Run(absl::FunctionRef<void(size_t)> task) = 0;
 };
+
+using Crew = ThreadPool;  // the name in 0.2.0
 
 }  // namespace gossamer::sim
 

@@ -6,7 +6,7 @@
 
 namespace gossamer::sim {
 
-EventQueue::EventQueue(size_t actors, Deal deal)
+EventQueue::EventQueue(size_t actors, LaneAssignment deal)
     : deal_(std::move(deal)), all_numbers_(actors + 1), agenda_(actors) {
   GOSSAMER_CHECK(actors <= kMaxActors);
   for (size_t i = 0; i < deal_.lanes; ++i) lanes_.emplace_back(new EventQueue(this, i));

@@ -23,13 +23,16 @@
 
 namespace gossamer::sim {
 
-// A Deal says which lane has which actor. Without lanes there is only the whole queue.
-struct Deal {
+// A LaneAssignment maps each actor to a lane, the part of the queue that one thread works on.
+// Without lanes there is only the whole queue.
+struct LaneAssignment {
   size_t lanes = 0;
   std::vector<uint16_t> lane_of;  // by actor
   // Events of these kinds belong to no lane, as those for the world. No lane may add one.
   std::bitset<256> common_kinds;
 };
+
+using Deal = LaneAssignment;  // the name in 0.2.0
 
 class alignas(kCacheLineBytes) EventQueue {
  public:
@@ -37,7 +40,7 @@ class alignas(kCacheLineBytes) EventQueue {
   static constexpr uint8_t kTick = Agenda::kTick;
 
   // The actors are 0 .. actors-1, besides the world. REQUIRES: actors <= kMaxActors.
-  explicit EventQueue(size_t actors, Deal deal = {});
+  explicit EventQueue(size_t actors, LaneAssignment deal = {});
   EventQueue(const EventQueue&) = delete;
   EventQueue& operator=(const EventQueue&) = delete;
 
@@ -82,7 +85,7 @@ class alignas(kCacheLineBytes) EventQueue {
 
   // ---- Lanes ----
 
-  const Deal& deal() const { return deal_; }
+  const LaneAssignment& deal() const { return deal_; }
   EventQueue& lane(size_t number) { return *lanes_[number]; }
   // Returns the events of a lane, or those of the whole queue that belong to no lane.
   Agenda& agenda() { return agenda_; }
@@ -101,7 +104,7 @@ class alignas(kCacheLineBytes) EventQueue {
   Agenda& FirstAgenda();
   void Route(const TimedEvent& event);
 
-  Deal deal_;
+  LaneAssignment deal_;
   std::vector<std::unique_ptr<EventQueue>> lanes_;  // of the whole queue, as the next one
   std::vector<uint32_t> all_numbers_;
   std::span<uint32_t> numbers_ = all_numbers_;  // by source; the world's is last

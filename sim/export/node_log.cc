@@ -16,7 +16,7 @@ namespace {
 using absl::StrCat;
 
 // So much text waits for one node before it is handed over.
-constexpr size_t kMostText = 16 << 10;
+constexpr size_t kMaxText = 16 << 10;
 
 struct Date {
   int64_t year = 0;
@@ -86,7 +86,7 @@ void NodeLog::Say(Instant at, NodeIndex node, char level, std::string_view text)
   const uint64_t process = node.value + 1 + uint64_t{n.starts - 1} * nodes_.size();
   absl::StrAppend(&n.text, process, ":", absl::string_view(&n.role, 1), " ", TimeOf(at), " ",
                   absl::string_view(&level, 1), " ", ToAbsl(text), "\n");
-  if (n.text.size() >= kMostText) HandOver(node);
+  if (n.text.size() >= kMaxText) HandOver(node);
 }
 
 void NodeLog::HandOver(NodeIndex node) {

@@ -16,8 +16,8 @@
 namespace gossamer::sim {
 namespace {
 
-constexpr size_t kMostReasonsOfAKind = 5;
-constexpr size_t kMostSlotRangesListed = 3;
+constexpr size_t kMaxReasonsOfAKind = 5;
+constexpr size_t kMaxSlotRangesListed = 3;
 
 bool IsHiddenFault(const TimelineItem& item) {
   if (!item.is_fault) return false;
@@ -43,7 +43,7 @@ bool IsHiddenFault(const TimelineItem& item) {
 std::string SlotsAreText(const SlotSet& slots) {
   const std::vector<SlotRange> ranges = slots.Ranges();
   if (slots.count() == 1) return absl::StrCat("Slot ", ranges.front().first, " is");
-  if (ranges.size() > kMostSlotRangesListed) {
+  if (ranges.size() > kMaxSlotRangesListed) {
     return absl::StrCat(slots.count(), " slots from slot ", ranges.front().first, " on are");
   }
   const auto append = [](std::string* out, SlotRange range) {
@@ -54,9 +54,9 @@ std::string SlotsAreText(const SlotSet& slots) {
 }
 
 void CutReasonsShort(std::vector<std::string>* reasons) {
-  if (reasons->size() <= kMostReasonsOfAKind + 1) return;
-  const size_t more = reasons->size() - kMostReasonsOfAKind;
-  reasons->resize(kMostReasonsOfAKind);
+  if (reasons->size() <= kMaxReasonsOfAKind + 1) return;
+  const size_t more = reasons->size() - kMaxReasonsOfAKind;
+  reasons->resize(kMaxReasonsOfAKind);
   reasons->push_back(absl::StrCat("There are ", more, " more such cases. Ask about a node of ",
                                   "another shard to see those of its shard first."));
 }

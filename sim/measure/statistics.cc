@@ -161,7 +161,7 @@ SignedRank WilcoxonSignedRank(std::span<const int64_t> differences) {
   SignedRank out;
   out.pairs = ranks.twice.size();
   out.rank_sum = static_cast<double>(ranks.twice_positive) / 2;
-  out.exact = out.pairs <= kMostExactPairs;
+  out.exact = out.pairs <= kMaxExactPairs;
   if (out.pairs > 0) out.p_value = out.exact ? ExactPValue(ranks) : NormalPValue(ranks);
   return out;
 }

@@ -13,8 +13,8 @@
 namespace gossamer::sim {
 namespace {
 
-// Says whether leases may not keep two primaries apart after the item. SOURCE: core/README.md,
-// "Leases".
+// Says whether leases may not keep two primaries apart after the item. SOURCE:
+// core/cluster/LEASES.md.
 bool EndsPromiseOfLeases(const TimelineItem& item) {
   if (!item.with_disk) return true;
   if (item.is_fault) return item.fault == FaultKind::kCorrupt;

@@ -8,7 +8,7 @@ namespace gossamer::sim {
 namespace {
 
 // The longest delay is an hour at most, which so many doublings of a microsecond pass.
-constexpr uint32_t kMostDoublings = 32;
+constexpr uint32_t kMaxDoublings = 32;
 
 Duration FirstSet(Duration first, Duration second) { return first.us != 0 ? first : second; }
 
@@ -29,7 +29,7 @@ Duration RefreshLimit(const ClientPolicy& policy) {
 Duration RetryDelay(const ClientPolicy& policy, uint32_t earlier) {
   const Duration most = std::max(policy.retry_delay_max, policy.retry_delay);
   Duration delay = policy.retry_delay;
-  for (uint32_t i = 0; i < std::min(earlier, kMostDoublings) && delay < most; ++i) {
+  for (uint32_t i = 0; i < std::min(earlier, kMaxDoublings) && delay < most; ++i) {
     delay = delay * 2;
   }
   return std::min(delay, most);

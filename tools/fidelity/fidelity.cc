@@ -133,7 +133,7 @@ std::string Verdict(bool good) { return good ? "met" : "MISSED"; }
 
 bool Fit::pooled_fits() const {
   return std::all_of(distances.begin(), distances.end(),
-                     [](double distance) { return distance <= kMostDistance; });
+                     [](double distance) { return distance <= kMaxDistance; });
 }
 
 size_t Fit::tests() const {
@@ -244,7 +244,7 @@ std::string FitText(const Fit& fit) {
   return table.Render(0) +
          "Simulated medians beside measured ones, per cent; -: not told by the logs.\n" +
          "distance: of all runs' positions in the simulated distributions from uniform, at most " +
-         Rounded(kMostDistance, 2) + ": " + Verdict(fit.pooled_fits()) + "\n" +
+         Rounded(kMaxDistance, 2) + ": " + Verdict(fit.pooled_fits()) + "\n" +
          "   (by chance: were the simulated runs the truth, 95 % of such studies would stay "
          "below)\n" +
          "X: told apart by a Kolmogorov-Smirnov test, 1 % over all (Holm): " +

@@ -4,7 +4,7 @@
 //
 // - pooled: every measured value has a position in the simulated distribution of its row. If the
 //   simulator is right, positions are uniform: their Kolmogorov-Smirnov distance from the uniform
-//   distribution is at most kMostDistance (kAimDistance is the aim). Few runs give a distance by
+//   distribution is at most kMaxDistance (kAimDistance is the aim). Few runs give a distance by
 //   chance alone: the one that 95 % of such studies would stay below, were the simulator right, is
 //   told beside.
 // - rows: no row's runs are told from the simulated ones by a Kolmogorov-Smirnov test, at 1 % over
@@ -29,7 +29,7 @@
 
 namespace gossamer::tool {
 
-inline constexpr double kMostDistance = 0.06;
+inline constexpr double kMaxDistance = 0.06;
 inline constexpr double kAimDistance = 0.05;
 inline constexpr double kAlpha = 0.01;
 inline constexpr double kMedianPercent = 3;

@@ -20,7 +20,7 @@ constexpr int64_t kTimeoutsAway = 2;
 constexpr int64_t kTimeoutsAwayRetried = 7;
 constexpr size_t kManyVictims = 4;
 constexpr size_t kColumns = 6 + kFigures.size();
-constexpr uint64_t kMostMs = 1'000'000;
+constexpr uint64_t kMaxMs = 1'000'000;
 
 struct Line {
   MeasuredRow row;  // without runs
@@ -42,7 +42,7 @@ bool ParseLine(std::string_view text, Line* line) {
   }
   for (const auto& [cell, number] : numbers) {
     uint64_t value = 0;
-    if (!ParseU64(cells[cell], &value) || value > kMostMs) return false;
+    if (!ParseU64(cells[cell], &value) || value > kMaxMs) return false;
     *number = static_cast<int64_t>(value);
   }
   const MeasuredRow& row = line->row;

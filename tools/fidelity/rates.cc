@@ -14,7 +14,7 @@
 namespace gossamer::tool {
 namespace {
 
-constexpr uint64_t kMostOfANumber = 1'000'000'000;
+constexpr uint64_t kMaxOfANumber = 1'000'000'000;
 constexpr int64_t kCores = 2;
 
 bool ParseRow(std::string_view text, RateRow* row) {
@@ -24,7 +24,7 @@ bool ParseRow(std::string_view text, RateRow* row) {
   int64_t numbers[6] = {};
   for (size_t i = 0; i < 6; ++i) {
     uint64_t value = 0;
-    if (!ParseU64(cells[i + 1], &value) || value > kMostOfANumber) return false;
+    if (!ParseU64(cells[i + 1], &value) || value > kMaxOfANumber) return false;
     numbers[i] = static_cast<int64_t>(value);
   }
   row->nodes = numbers[0];

@@ -122,8 +122,8 @@ uint64_t DataHost::Random() { return RandomSeed(); }
 
 void DataHost::Free(std::unique_ptr<Keyspace> keys) {
   // When clients flush faster than the background thread frees, they have to wait for the freeing.
-  constexpr size_t kMostPending = 2;
-  if (freeing_.pending() >= kMostPending) return;
+  constexpr size_t kMaxPending = 2;
+  if (freeing_.pending() >= kMaxPending) return;
   // A function that can be copied cannot own them alone.
   freeing_.Do([keys = std::shared_ptr<Keyspace>(std::move(keys))]() mutable { keys = nullptr; });
 }

@@ -52,8 +52,8 @@ DataFacts FactsOf(const proto::InputFacts& in) {
 
 // Says whether a host can have had these times after `before`; no sum of such ones overflows.
 bool ArePossible(int64_t mono_us, int64_t wall_us, Instant before) {
-  constexpr int64_t kMostUs = int64_t{1} << 56;
-  return mono_us >= before.us && mono_us < kMostUs && wall_us >= 0 && wall_us < kMostUs;
+  constexpr int64_t kMaxUs = int64_t{1} << 56;
+  return mono_us >= before.us && mono_us < kMaxUs && wall_us >= 0 && wall_us < kMaxUs;
 }
 
 // Who follows a replay. Each may be empty.

@@ -2,7 +2,7 @@
 // each.
 //
 // It can, because equal inputs give equal effects in whatever host. The bytes of the log are not
-// trusted. SOURCE: core/README.md, "Promises".
+// trusted. SOURCE: core/README.md, "Guarantees".
 #ifndef GOSSAMER_TOOLS_INPUT_LOG_INPUT_REPLAY_H_
 #define GOSSAMER_TOOLS_INPUT_LOG_INPUT_REPLAY_H_
 

@@ -4,7 +4,7 @@
 A comment gives its sources after the word SOURCE and a colon, up to the end of the sentence, with semicolons between them:
 
     core/cluster/PROTOCOL.md 7.2 and 9                   sections of a page that numbers them
-    core/README.md, "Promises"                           a section of another page
+    core/README.md, "Guarantees"                         a section of another page
     sim/engine/trace.h                                   a file, from the root or from beside the comment
     Valkey 9.1, networking.c processInlineBuffer()       a program's release, and a file, a function or a setting of it
     https://perfetto.dev/docs; RFC 9293; Holm (1979), "A simple sequentially rejective multiple test procedure"
@@ -140,7 +140,7 @@ def self_test() -> int:
         "// SOURCE core/cluster/PROTOCOL.md 7.2.",
         "// Reports. SOURCE core/cluster/PROTOCOL.md\n// 7.2, 7.3 and 9. Thread safety: none.",
         "int x = 0;  // SOURCE core/bus/WIRE.md 1",
-        '// SOURCE core/README.md, "Promises".',
+        '// SOURCE core/README.md, "Guarantees".',
         "# SOURCE tools/lint/layers.py; layers.py (its table of modules).",
         "-- SOURCE https://perfetto.dev/docs/reference/trace-packet-proto. More.",
         "// SOURCE Valkey 9.1, networking.c processInlineBuffer(); Linux 6.5, tcp_syn_retries.",

@@ -19,13 +19,13 @@ using sim::SecondsText;
 constexpr std::string_view kShown[] = {"first_pfail", "first_fail",    "all_fail",  "election",
                                        "promoted",    "slots_covered", "cluster_ok"};
 // Up to so many real runs have a column each; more are summed up in three columns.
-constexpr size_t kMostColumns = 4;
+constexpr size_t kMaxColumns = 4;
 
 std::vector<std::string> Head(std::span<const RealResult> real) {
   std::vector<std::string> head = {"from the injection, seconds"};
   if (real.size() == 1) {
     head.emplace_back("real");
-  } else if (real.size() <= kMostColumns) {
+  } else if (real.size() <= kMaxColumns) {
     for (const RealResult& run : real) head.push_back(absl::StrCat("real ", run.report.seed));
   } else {
     for (const char* name : {"real min", "p50", "max"}) head.emplace_back(name);
@@ -51,7 +51,7 @@ std::vector<std::string> Row(const ComparedPhase& phase, size_t runs) {
       row.push_back(values.empty() ? "-" : SecondsText(sim::Quantile(values, percent)));
     }
   };
-  if (runs <= kMostColumns) {
+  if (runs <= kMaxColumns) {
     for (const std::optional<Duration>& value : phase.real) row.push_back(SecondsText(value));
   } else {
     add(phase.RealValues(), {0, 50, 100});
@@ -103,7 +103,7 @@ std::string ClientsText(std::span<const RealResult> real,
     const auto add = [&](int64_t value) {
       row.push_back(figure.time ? SecondsText(Micros(value)) : absl::StrCat(value));
     };
-    if (real.size() <= kMostColumns) {
+    if (real.size() <= kMaxColumns) {
       std::ranges::for_each(figure.real, add);
     } else {
       std::ranges::sort(figure.real);

@@ -17,8 +17,8 @@ namespace {
 
 // This axis tells scenarios apart where one file of results holds several.
 constexpr std::string_view kScenarioAxis = "scenario";
-constexpr size_t kMostSeedsNamed = 200;
-constexpr double kMostPercent = 100000;
+constexpr size_t kMaxSeedsNamed = 200;
+constexpr double kMaxPercent = 100000;
 
 SweepLine BaselineLine(const sim::RunReport& run) {
   SweepLine line = LineOf(run, run.environment.scenario_hash);
@@ -53,7 +53,7 @@ absl::StatusOr<WorseLimit> ParseWorseLimit(std::string_view text) {
   const char* const end = share.data() + share.size();
   const auto [rest, code] = std::from_chars(share.data(), end, percent);
   const bool good = !share.empty() && code == std::errc() && rest + 1 == end && *rest == '%' &&
-                    percent >= 0 && percent <= kMostPercent;
+                    percent >= 0 && percent <= kMaxPercent;
   if (!good) {
     return absl::InvalidArgumentError(Quoted(text) +
                                       " is not a limit, expected one like covered=10%");
@@ -133,7 +133,7 @@ sim::SeedsComparison Baseline::Judge(const WorseLimit& limit, const Comparison& 
     return out;
   }
   const std::string seeds = "; " + sim::Plural(one->pairs, "pair") + " of runs with equal seeds, " +
-                            sim::RangesText(seeds_, kMostSeedsNamed);
+                            sim::RangesText(seeds_, kMaxSeedsNamed);
   if (one->only_a > one->only_b) {
     out.verdict = sim::Verdict::kFail;
     out.text = "in " + sim::Plural(one->only_a, "run") + " it no longer happens" +

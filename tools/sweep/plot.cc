@@ -19,10 +19,10 @@ namespace gossamer::tool {
 namespace {
 
 constexpr size_t kDrawsOfPlot = 2000;
-constexpr size_t kMostPanels = 4;
-constexpr size_t kMostMarks = 60;
-constexpr size_t kMostPoints = 10000;
-constexpr double kMostNumber = 1e9;
+constexpr size_t kMaxPanels = 4;
+constexpr size_t kMaxMarks = 60;
+constexpr size_t kMaxPoints = 10000;
+constexpr double kMaxNumber = 1e9;
 constexpr char kDigits[] = "0123456789";
 
 std::optional<double> ParseNumber(std::string_view text) {
@@ -33,7 +33,7 @@ std::optional<double> ParseNumber(std::string_view text) {
   double value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
   if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  if (!(std::abs(value) <= kMostNumber)) return std::nullopt;
+  if (!(std::abs(value) <= kMaxNumber)) return std::nullopt;
   return value;
 }
 
@@ -272,9 +272,9 @@ class Maker {
       cell.y.push_back(*y);
     }
     if (plot->left_out == runs_.size()) return "no run has both figures";
-    if (panels.size() > kMostPanels) {
+    if (panels.size() > kMaxPanels) {
       return "--panel: " + std::to_string(panels.size()) + " panels, expected at most " +
-             std::to_string(kMostPanels) + "; choose with --where";
+             std::to_string(kMaxPanels) + "; choose with --where";
     }
     SortByNumber(&panels);
     for (const Panel& panel : panels) {
@@ -302,7 +302,7 @@ class Maker {
   std::string AddSeries(const Line& line, Plot* plot, PlotPanel* panel) const {
     PlotSeries& series = panel->series.emplace_back();
     series.label = line.label;
-    if (line.cells.size() > kMostMarks) return "more than 60 marks; choose with --where";
+    if (line.cells.size() > kMaxMarks) return "more than 60 marks; choose with --where";
     for (const Cell& cell : line.cells) {
       if (cell.left_out > 0) plot->gaps.push_back(GapText(line, cell, *panel));
       if (cell.y.empty()) continue;
@@ -363,7 +363,7 @@ absl::StatusOr<std::vector<std::pair<double, double>>> ParsePoints(std::string_v
         comma == std::string_view::npos ? std::nullopt : ParseNumber(line.substr(comma + 1));
     const bool words = !x && !y;
     if (std::exchange(head, false) && words) continue;
-    if (!x || !y || points.size() == kMostPoints) {
+    if (!x || !y || points.size() == kMaxPoints) {
       return absl::InvalidArgumentError(std::string(path) + ":" + std::to_string(number) +
                                         ": no point, expected x,y");
     }

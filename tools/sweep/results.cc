@@ -15,12 +15,12 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr size_t kMostAxes = 32;
-constexpr size_t kMostFigures = 512;
-constexpr size_t kMostNameBytes = 256;
+constexpr size_t kMaxAxes = 32;
+constexpr size_t kMaxFigures = 512;
+constexpr size_t kMaxNameBytes = 256;
 // No figure has a value near this one, which is in the figure's own unit. Its millionths do not
 // overflow.
-constexpr double kMostValue = 1e11;
+constexpr double kMaxValue = 1e11;
 
 bool IsTime(std::string_view figure) {
   constexpr std::string_view kEnd = "_us";
@@ -66,11 +66,11 @@ class LineReader {
   std::string ReadCell() {
     const auto cell = line_.find("cell");
     if (cell == line_.end() || !cell->is_object()) return "'cell' is missing or no object";
-    if (cell->size() > kMostAxes) return "'cell' has too many axes";
+    if (cell->size() > kMaxAxes) return "'cell' has too many axes";
     for (const auto& [axis, label] : cell->items()) {
       if (!label.is_string()) return "the label of axis '" + axis + "' is not a string";
       const auto& text = label.get_ref<const std::string&>();
-      if (axis.size() > kMostNameBytes || text.size() > kMostNameBytes) {
+      if (axis.size() > kMaxNameBytes || text.size() > kMaxNameBytes) {
         return "a name in 'cell' is too long";
       }
       run_->cell.emplace_back(axis, text);
@@ -81,9 +81,9 @@ class LineReader {
   std::string ReadFigures(std::vector<std::string>* names) {
     const auto figures = line_.find("figures");
     if (figures == line_.end() || !figures->is_object()) return "'figures' is missing or no object";
-    if (figures->size() > kMostFigures) return "'figures' has too many entries";
+    if (figures->size() > kMaxFigures) return "'figures' has too many entries";
     for (const auto& [name, value] : figures->items()) {
-      if (name.size() > kMostNameBytes) return "a name in 'figures' is too long";
+      if (name.size() > kMaxNameBytes) return "a name in 'figures' is too long";
       // A later version may write figures that are no numbers.
       if (!value.is_null() && !value.is_number()) continue;
       names->push_back(name);
@@ -118,7 +118,7 @@ void SortByCell(std::vector<SweepRun>* runs) {
 
 std::optional<int64_t> FigureValueOf(std::string_view figure, double number) {
   const double value = number / (IsTime(figure) ? kMillionthsPerUnit : 1);
-  if (!(std::abs(value) <= kMostValue)) return std::nullopt;
+  if (!(std::abs(value) <= kMaxValue)) return std::nullopt;
   return std::llround(value * kMillionthsPerUnit);
 }
 

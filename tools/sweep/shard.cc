@@ -13,7 +13,7 @@ absl::StatusOr<Shard> ParseShard(std::string_view text) {
   const bool pair = slash != std::string_view::npos &&
                     ParseU64(text.substr(0, slash), &shard.number) &&
                     ParseU64(text.substr(slash + 1), &shard.of);
-  if (!pair || shard.of == 0 || shard.of > kMostShards) {
+  if (!pair || shard.of == 0 || shard.of > kMaxShards) {
     return absl::InvalidArgumentError(Quoted(text) +
                                       " is not a shard, expected I/N: part I of N, such as 1/4");
   }

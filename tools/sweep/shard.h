@@ -13,13 +13,13 @@
 
 namespace gossamer::tool {
 
-inline constexpr uint64_t kMostShards = 1'000'000;
+inline constexpr uint64_t kMaxShards = 1'000'000;
 
 struct Shard {
   uint64_t number = 1;  // from 1
   uint64_t of = 1;
 
-  bool IsValid() const { return number > 0 && number <= of && of <= kMostShards; }
+  bool IsValid() const { return number > 0 && number <= of && of <= kMaxShards; }
   bool Has(uint64_t index) const { return index % of == number - 1; }
   // Returns how many of the first `count` it has.
   uint64_t CountOf(uint64_t count) const { return count / of + (count % of >= number ? 1 : 0); }

@@ -17,7 +17,7 @@ using CheckStage = DataCheck::Stage;
 
 // Enough for the election delays of the releases.
 constexpr int64_t kTakeOverMs = 5000;
-constexpr size_t kMostSyncRequests = 64;
+constexpr size_t kMaxSyncRequests = 64;
 
 bool ChecksData(const State& s) {
   return s.rules.data_check && s.options.data_check_timeout.us > 0;
@@ -242,7 +242,7 @@ void NoteSyncRequest(State& s, const SyncRequest& request) {
   if (!s.data_check) return;
   std::vector<SyncRequest>& requests = s.data_check->requests;
   std::erase(requests, request);
-  if (requests.size() >= kMostSyncRequests) requests.erase(requests.begin());
+  if (requests.size() >= kMaxSyncRequests) requests.erase(requests.begin());
   requests.push_back(request);
 }
 

@@ -4,7 +4,7 @@
 // final and of a stream that the primary's data have left behind. Replicas of every release provide
 // both. The newest replica is asked to take over; if it is not elected, its data are copied. The
 // primary votes all the while. DEVIATION: in the releases the replicas copy whatever the primary
-// has loaded. SOURCE: core/README.md, "A primary that restarts".
+// has loaded. SOURCE: core/cluster/FAILOVER.md, "A primary that restarts".
 #ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_DATA_CHECK_H_
 #define GOSSAMER_CORE_CLUSTER_PROTOCOL_DATA_CHECK_H_
 

@@ -25,7 +25,7 @@ constexpr int64_t kFixedRankDelayMs = 1000;
 constexpr int64_t kZeroOffsetDelayMs = 500;
 constexpr int64_t kMinAuthTimeoutMs = 2000;
 constexpr int64_t kReasonRepeatMs = 1000;
-constexpr int64_t kMostRetryDoublings = 10;
+constexpr int64_t kMaxRetryDoublings = 10;
 
 int64_t AuthTimeoutMs(const State& s) { return std::max(2 * s.timeout_ms(), kMinAuthTimeoutMs); }
 
@@ -356,7 +356,7 @@ void PlanRetry(Turn& t) {
   if (!QuorumVotesAgain(s) && !s.rules.bugs.Has(Bug::kLockedVotersAsked)) return;
   // D follows T, but the disks and links for which votes wait do not.
   const int64_t base = std::max(ElectionDelayBaseMs(s), kFixedDelayBaseMs);
-  const int64_t delay = base << std::min(e.request->retries, kMostRetryDoublings);
+  const int64_t delay = base << std::min(e.request->retries, kMaxRetryDoublings);
   const auto jitter = static_cast<int64_t>(s.election_rng.Below(static_cast<uint64_t>(delay)));
   e.request->retry_at = t.ms + delay + jitter;
   ++e.request->retries;

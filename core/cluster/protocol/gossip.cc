@@ -46,7 +46,7 @@ class WallSeconds {
 // Chooses the nodes that one heartbeat tells of, and appends their entries.
 class Selector {
   static constexpr uint16_t kDetailed = mark::kPingPending | mark::kOtherEndpoint;
-  static constexpr size_t kMostAtOnce = 64;
+  static constexpr size_t kMaxAtOnce = 64;
 
  public:
   Selector(Turn& t, NodeKey receiver, Heartbeat* heartbeat)
@@ -162,7 +162,7 @@ class Selector {
     for (const NodeKey node : nodes) PrefetchLine(&hot_[node.value]);
     while (!nodes.empty() && taken() < wanted_) {
       const size_t count =
-          std::min({nodes.size(), kMostAtOnce, static_cast<size_t>(wanted_ - taken())});
+          std::min({nodes.size(), kMaxAtOnce, static_cast<size_t>(wanted_ - taken())});
       ConsiderAll(count, [nodes](size_t i) { return nodes[i]; });
       nodes = nodes.subspan(count);
     }

@@ -2,7 +2,7 @@
 //
 // It gives leases to one member of a shard at a time, and none to a primary that it knows to be
 // replaced or has just voted to replace. It votes whatever it has granted, and the vote says how
-// long that still lasts. SOURCE: core/README.md, "Leases".
+// long that still lasts. SOURCE: core/cluster/LEASES.md.
 #ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_GRANTS_H_
 #define GOSSAMER_CORE_CLUSTER_PROTOCOL_GRANTS_H_
 

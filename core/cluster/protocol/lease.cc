@@ -19,7 +19,7 @@ namespace {
 constexpr int64_t kShortestLeaseMs = 1000;
 // Renewals take the place of the random ping, which leaves so often.
 constexpr int64_t kUsualRenewalMs = 1000;
-constexpr int kMostRefusalsCounted = 16;
+constexpr int kMaxRefusalsCounted = 16;
 
 // The holder gives up a hundredth, as its clock may be slower than the grantor's.
 void ExtendTo(const State& s, MonoMs asked, MonoMs* end) {
@@ -84,7 +84,7 @@ bool RequestIsDue(const Turn& t, const Grantor& grantor) {
   if (s.leases.epoch_request && grantor.asked_epoch != s.current_epoch) return true;
   if (grantor.refusals == 0) return t.ms - grantor.asked >= LeaseRenewalMs(s);
   if (grantor.asked < s.leases.begin && t.ms >= s.leases.begin) return true;
-  const int doublings = std::min<int>(grantor.refusals, kMostRefusalsCounted) - 1;
+  const int doublings = std::min<int>(grantor.refusals, kMaxRefusalsCounted) - 1;
   return t.ms - grantor.asked >= std::min(LeaseRenewalMs(s), kCronPeriodMs / 2 << doublings);
 }
 
@@ -140,7 +140,7 @@ void NoteAnswer(Turn& t, const Header& header, Grantor* grantor) {
     grantor->confirmed = grantor->asked;
     grantor->confirmed_epoch = grantor->asked_epoch;
     grantor->refusals = 0;
-  } else if (grantor->refusals < kMostRefusalsCounted) {
+  } else if (grantor->refusals < kMaxRefusalsCounted) {
     ++grantor->refusals;
   }
 }

@@ -2,7 +2,7 @@
 //
 // Each takes an epoch that no other takes, and voters give their one vote of an epoch also when a
 // later epoch has overtaken the request. DEVIATION: the releases vote in the newest epoch only, so
-// their elections queue. SOURCE: core/README.md, "Faster failover".
+// their elections queue. SOURCE: core/cluster/FAILOVER.md, "Faster failover".
 #ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_PARALLEL_ELECTIONS_H_
 #define GOSSAMER_CORE_CLUSTER_PROTOCOL_PARALLEL_ELECTIONS_H_
 

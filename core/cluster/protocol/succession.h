@@ -2,7 +2,7 @@
 //
 // Its own grant and the votes tell when that lease ends. Until a quorum or its whole shard knows of
 // the victory it does not count itself toward a quorum, as the predecessor, or a sibling that was
-// elected too, may do the same. SOURCE: core/README.md, "Leases".
+// elected too, may do the same. SOURCE: core/cluster/LEASES.md.
 #ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_SUCCESSION_H_
 #define GOSSAMER_CORE_CLUSTER_PROTOCOL_SUCCESSION_H_
 

@@ -117,7 +117,7 @@ struct Rules {
   bool soft_reset_new_shard = true;   // a replica that is softly reset leaves its primary's shard
   bool any_reset_new_shard = false;   // a primary that is softly reset leaves its shard, too
 
-  // Faster failover. SOURCE: core/README.md, "Faster failover".
+  // Faster failover. SOURCE: core/cluster/FAILOVER.md, "Faster failover".
   bool leases = false;                  // a primary serves only while nobody can have replaced it
   bool refusals_start_timeout = false;  // a refused connection counts as an unanswered ping
   bool replicas_raise_alarm = false;    // everybody probes a primary that its replica misses
@@ -126,8 +126,8 @@ struct Rules {
   bool pings_paced = false;             // pings that are due together leave a few at a time
   bool epochs_apart = false;            // shards elect at the same time, each in its own epoch
 
-  // A primary that restarts checks whether a replica has newer data. SOURCE: core/README.md, "A
-  // primary that restarts".
+  // A primary that restarts checks whether a replica has newer data. SOURCE:
+  // core/cluster/FAILOVER.md, "A primary that restarts".
   bool data_check = false;
 
   // Texts.

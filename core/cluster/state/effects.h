@@ -2,7 +2,7 @@
 //
 // The list of kinds is closed. Messages on one link are delivered in order. A Send with a ticket
 // leaves only after the Persist of that ticket was reported done; one without a ticket never waits
-// for the disk. SOURCE: core/README.md, "Promises".
+// for the disk. SOURCE: core/README.md, "Guarantees".
 #ifndef GOSSAMER_CORE_CLUSTER_STATE_EFFECTS_H_
 #define GOSSAMER_CORE_CLUSTER_STATE_EFFECTS_H_
 

@@ -29,7 +29,7 @@ constexpr size_t kLongestGuess = 60;  // bytes of a word whose nearest is looked
 constexpr uint64_t kPortIncrement = 10000;
 constexpr uint64_t kMaxPort = 65535;
 constexpr size_t kLeastOfId = 30;  // what has so many characters is meant as an id
-constexpr size_t kMostOfId = 48;
+constexpr size_t kMaxOfId = 48;
 constexpr uint16_t kNobody = 0xffff;
 
 constexpr std::string_view kNothing;
@@ -37,7 +37,7 @@ constexpr std::string_view kNameExpected = "40 characters of 0-9a-z";
 
 // A remark on an id that is shorter or longer than it must be.
 std::string LengthText(std::string_view id) {
-  if (id.size() < kLeastOfId || id.size() == kNameLength || id.size() > kMostOfId) return "";
+  if (id.size() < kLeastOfId || id.size() == kNameLength || id.size() > kMaxOfId) return "";
   return " (it has " + std::to_string(id.size()) + ": was the text truncated or altered?)";
 }
 

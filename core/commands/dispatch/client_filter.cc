@@ -196,11 +196,11 @@ std::string ClientFilter::Read(std::span<const std::string_view> words, const Da
     const std::string_view value = words[at++];
     if (name == "maxage" || name == "idle") {
       // Nobody is as old as what does not fit.
-      constexpr int64_t kMostSeconds = int64_t{1} << 40;
+      constexpr int64_t kMaxSeconds = int64_t{1} << 40;
       const std::optional<int64_t> seconds = ParseInteger(value);
       if (!seconds) return NumberError(name);
       if (*seconds <= 0) return "ERR " + name + " should be greater than 0";
-      (name == "idle" ? least_idle_s_ : least_age_s_) = std::min(*seconds, kMostSeconds);
+      (name == "idle" ? least_idle_s_ : least_age_s_) = std::min(*seconds, kMaxSeconds);
     } else if (name == "skipme") {
       if (!IsWord(value, "yes") && !IsWord(value, "no")) return std::string(kSyntaxError);
       skip_me_ = IsWord(value, "yes");

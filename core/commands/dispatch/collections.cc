@@ -142,7 +142,7 @@ std::optional<int64_t> ReadCount(Call& call, std::string_view word, int64_t leas
 
 // With a negative count the same field may come several times. DEVIATION: Valkey has no limit, and
 // one small command can fill its memory.
-constexpr int64_t kMostRepeated = 1 << 24;
+constexpr int64_t kMaxRepeated = 1 << 24;
 
 void ReplyDrawn(Call& call, ValueType type, std::string_view option,
                 void (*reply_value)(Call& call, const Field& field)) {
@@ -153,9 +153,9 @@ void ReplyDrawn(Call& call, ValueType type, std::string_view option,
   if (call.words.size() > 2) {
     count = ReadCount(call, call.words[2], INT64_MIN, kNotInteger);
     if (!count) return;
-    if (*count < -kMostRepeated) {
+    if (*count < -kMaxRepeated) {
       return call.reply.Error("ERR value is out of range, must be at least -" +
-                              std::to_string(kMostRepeated));
+                              std::to_string(kMaxRepeated));
     }
   }
   const TypedKey<FieldTable> key(call, call.keys[0], type);

@@ -22,9 +22,9 @@ void DumpLoader::OnAux(std::string_view name, std::string_view value) {
 }
 
 void DumpLoader::OnEmpty(std::string_view key) {
-  constexpr size_t kMostNames = 10;
-  constexpr size_t kMostBytes = 128;
-  if (++empty_keys_ <= kMostNames) empty_names_.emplace_back(key.substr(0, kMostBytes));
+  constexpr size_t kMaxNames = 10;
+  constexpr size_t kMaxBytes = 128;
+  if (++empty_keys_ <= kMaxNames) empty_names_.emplace_back(key.substr(0, kMaxBytes));
 }
 
 absl::StatusOr<bool> DumpLoader::IsLeftOut(DatabaseId database, const RdbKeyFacts& facts) {

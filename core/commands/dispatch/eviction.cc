@@ -14,7 +14,7 @@ namespace {
 using Order = EvictionPolicy::Order;
 
 // So many keys go before one command at most: the next commands go on with the rest.
-constexpr int kMostAtOnce = 100;
+constexpr int kMaxAtOnce = 100;
 constexpr size_t kFreeStep = 1000;
 // An expiry is rare where few keys have one, so that samples may meet none.
 constexpr int kTries = 64;
@@ -161,7 +161,7 @@ bool MakeRoom(DataState* data) {
   };
   if (fits()) return true;
   // What is deleted already is on its way.
-  for (int i = 0; i < kMostAtOnce && !fits(); ++i) {
+  for (int i = 0; i < kMaxAtOnce && !fits(); ++i) {
     if (!data->keys.FreeSome(kFreeStep)) break;
   }
   if (fits() || data->keys.unfreed() != 0) return true;
@@ -169,7 +169,7 @@ bool MakeRoom(DataState* data) {
   if (!may_evict || data->options.eviction.order == Order::kNone) return false;
   // While writes are paused the log must stay what it is, and nothing grows.
   if (data->writes_paused()) return true;
-  for (int i = 0; i < kMostAtOnce; ++i) {
+  for (int i = 0; i < kMaxAtOnce; ++i) {
     const Victim victim = FindVictim(data);
     if (victim.entry == nullptr) return false;
     Evict(data, victim);

@@ -105,13 +105,13 @@ class PermissionCheck {
 void LogDenial(DataState* data, const Session& session, DenialReason reason, std::string_view user,
                std::string_view object) {
   // DEVIATION: longer words are cut, so that who may do nothing cannot fill the memory.
-  constexpr size_t kMostLoggedBytes = 4096;
+  constexpr size_t kMaxLoggedBytes = 4096;
   const bool multi = session.in_exec || session.transaction.open();
   AclLog::Item item;
   item.reason = reason;
   item.context = session.in_script() ? "lua" : multi ? "multi" : "toplevel";
-  item.object = object.substr(0, kMostLoggedBytes);
-  item.user = user.substr(0, kMostLoggedBytes);
+  item.object = object.substr(0, kMaxLoggedBytes);
+  item.user = user.substr(0, kMaxLoggedBytes);
   item.client = ClientLine(session, data->now.mono);
   item.updated_ms = data->now.wall.ms();
   data->acl_log.Add(std::move(item), static_cast<size_t>(data->options.most_logged_denials));

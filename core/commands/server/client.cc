@@ -140,12 +140,12 @@ void ImportSource(Call& call) {
 void Pause(Call& call) {
   const std::optional<int64_t> ms = ReadTimeoutMs(call, call.words[2]);
   if (!ms) return;
-  constexpr int64_t kMostMs = int64_t{1} << 40;
+  constexpr int64_t kMaxMs = int64_t{1} << 40;
   const bool known =
       call.words.size() == 3 ||
       (call.words.size() == 4 && (IsWord(call.words[3], "write") || IsWord(call.words[3], "all")));
   if (!known) return call.reply.Error("ERR CLIENT PAUSE mode must be WRITE or ALL");
-  const Instant until = call.data.now.mono + Millis(std::min(*ms, kMostMs));
+  const Instant until = call.data.now.mono + Millis(std::min(*ms, kMaxMs));
   call.data.pauses.Extend(call.data.now.mono, until,
                           call.words.size() == 3 || IsWord(call.words[3], "all"));
   call.reply.Simple("OK");

@@ -124,9 +124,9 @@ bool LacksReplicas(Call& call) {
     call.reply.Error(kNoGoodReplicas);
     return true;
   }
-  const auto able =
-      std::count_if(call.data.followers.begin(), call.data.followers.end(),
-                    [](const Follower& one) { return one.online && one.version >= kFirstToObey; });
+  const auto able = std::count_if(
+      call.data.followers.begin(), call.data.followers.end(),
+      [](const ConnectedReplica& one) { return one.online && one.version >= kFirstToObey; });
   if (able == 0) return false;
   // While writes are paused the stream must not go on.
   if (WaitsForWrites(&call.data, &s)) return true;

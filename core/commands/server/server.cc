@@ -31,7 +31,7 @@ void Role(Call& call) {
     call.reply.Bulk("master");
     call.reply.Integer(data.log.end());
     call.reply.Array(static_cast<size_t>(CountAcknowledged(data, INT64_MIN)));
-    for (const Follower& follower : data.followers) {
+    for (const ConnectedReplica& follower : data.followers) {
       if (!follower.online) continue;
       call.reply.Array(3);
       call.reply.Bulk(follower.address);
@@ -62,7 +62,7 @@ Copies CopiesOf(const DataState& data, const Session& session) {
   if (!session.wait_disk) return {0, CountAcknowledged(data, offset)};
   Copies copies;
   copies.here = data.aof.on && data.aof.synced >= offset ? 1 : 0;
-  for (const Follower& follower : data.followers) {
+  for (const ConnectedReplica& follower : data.followers) {
     if (follower.online && follower.synced >= offset) ++copies.replicas;
   }
   return copies;
@@ -184,16 +184,17 @@ constexpr Command kServerCommands[] = {
 }  // namespace
 
 int64_t CountAcknowledged(const DataState& data, int64_t offset) {
-  return std::count_if(data.followers.begin(), data.followers.end(), [&](const Follower& follower) {
-    return follower.online && follower.acknowledged >= offset;
-  });
+  return std::count_if(data.followers.begin(), data.followers.end(),
+                       [&](const ConnectedReplica& follower) {
+                         return follower.online && follower.acknowledged >= offset;
+                       });
 }
 
 void BeginWait(Call& call, Session::Wait wait, int64_t timeout_ms) {
-  constexpr int64_t kMostMs = int64_t{1} << 40;
+  constexpr int64_t kMaxMs = int64_t{1} << 40;
   call.session.wait = wait;
   call.session.wait_until =
-      timeout_ms == 0 || timeout_ms > kMostMs ? kNever : call.data.now.mono + Millis(timeout_ms);
+      timeout_ms == 0 || timeout_ms > kMaxMs ? kNever : call.data.now.mono + Millis(timeout_ms);
   call.data.acknowledgement_wanted = true;
 }
 

@@ -5,7 +5,7 @@
 namespace gossamer {
 namespace {
 
-constexpr uint32_t kMostFrequency = 255;
+constexpr uint32_t kMaxFrequency = 255;
 // A new key is not the next one to go.
 constexpr uint32_t kFirstFrequency = 5;
 constexpr int64_t kSecond = 1'000'000;
@@ -19,7 +19,7 @@ uint32_t MinuteOf(const DataState& data) {
 }
 
 uint32_t Grown(DataState* data, uint32_t frequency) {
-  if (frequency == kMostFrequency) return frequency;
+  if (frequency == kMaxFrequency) return frequency;
   const uint64_t above = frequency - std::min(frequency, kFirstFrequency);
   const uint64_t odds = above * static_cast<uint64_t>(data->options.lfu_log_factor) + 1;
   return data->rng.Chance(1, odds) ? frequency + 1 : frequency;
@@ -47,7 +47,7 @@ int64_t IdleSeconds(const DataState& data, const Entry& entry) {
 }
 
 uint32_t Frequency(const DataState& data, const Entry& entry) {
-  const uint32_t frequency = entry.last_use() & kMostFrequency;
+  const uint32_t frequency = entry.last_use() & kMaxFrequency;
   const int64_t decay = data.options.lfu_decay_minutes;
   if (decay == 0) return frequency;
   const uint32_t minutes = (MinuteOf(data) - (entry.last_use() >> 8)) & UINT16_MAX;
@@ -59,7 +59,7 @@ void SetIdleSeconds(const DataState& data, int64_t idle_s, Entry* entry) {
 }
 
 void SetFrequency(const DataState& data, uint32_t frequency, Entry* entry) {
-  entry->set_last_use(MinuteOf(data) << 8 | std::min(frequency, kMostFrequency));
+  entry->set_last_use(MinuteOf(data) << 8 | std::min(frequency, kMaxFrequency));
 }
 
 }  // namespace gossamer

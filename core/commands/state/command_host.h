@@ -82,8 +82,8 @@ class CommandHost {
   // slow. `steps`: how many instructions it has run. Returns false when it has to end because the
   // program does. Without a clock a script ends after so many steps.
   virtual bool WhileScriptRuns(Call& /*call*/, uint64_t steps, RunningScript* /*running*/) {
-    constexpr uint64_t kMostSteps = 1'000'000'000;
-    return steps < kMostSteps;
+    constexpr uint64_t kMaxSteps = 1'000'000'000;
+    return steps < kMaxSteps;
   }
   // Time that passes while a script runs, since any moment.
   virtual Duration ScriptClock() { return {}; }

@@ -8,21 +8,21 @@
 namespace gossamer {
 namespace {
 
-constexpr size_t kMostWords = 32;
-constexpr size_t kMostBytes = 128;  // of a word
+constexpr size_t kMaxWords = 32;
+constexpr size_t kMaxBytes = 128;  // of a word
 
 }  // namespace
 
 void CommandLog::Add(LoggedCommand entry, std::span<const std::string_view> words, size_t most) {
   if (most == 0) return Clear();
   entry.id = ++last_id_;
-  const size_t kept = words.size() > kMostWords ? kMostWords - 1 : words.size();
+  const size_t kept = words.size() > kMaxWords ? kMaxWords - 1 : words.size();
   std::vector<std::string_view> words_shown = WithoutSecrets(words);
   words_shown.resize(kept);
   for (const std::string_view word : words_shown) {
-    std::string& shown = entry.words.emplace_back(word.substr(0, kMostBytes));
-    if (word.size() > kMostBytes) {
-      shown += "... (" + std::to_string(word.size() - kMostBytes) + " more bytes)";
+    std::string& shown = entry.words.emplace_back(word.substr(0, kMaxBytes));
+    if (word.size() > kMaxBytes) {
+      shown += "... (" + std::to_string(word.size() - kMaxBytes) + " more bytes)";
     }
   }
   if (kept < words.size()) {

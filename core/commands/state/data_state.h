@@ -99,14 +99,15 @@ struct DataOptions {
 
 struct DataStats {
   // So many kinds of errors are counted apart, as scripts invent them.
-  static constexpr size_t kMostKinds = 128;
+  static constexpr size_t kMaxKinds = 128;
+  static constexpr size_t kMostKinds = kMaxKinds;  // the name in 0.2.0
 
   // `reply`: behind the `-`.
   void CountError(std::string_view reply, bool invented) {
     ++errors;
     std::string kind(reply.substr(0, reply.find_first_of(" \r")));
     const bool counted = !invented || kind == "ERR" || errors_by_kind.contains(kind) ||
-                         errors_by_kind.size() < kMostKinds;
+                         errors_by_kind.size() < kMaxKinds;
     ++errors_by_kind[counted ? std::move(kind) : "ERRORSTATS_OVERFLOW"];
   }
 
@@ -145,8 +146,8 @@ struct SlotStats {
   uint64_t bytes_out = 0;
 };
 
-// A replica that follows this node, as WAIT and INFO see it.
-struct Follower {
+// A replica that is connected to this node, as WAIT and INFO see it.
+struct ConnectedReplica {
   std::string address;
   uint16_t port = 0;
   bool online = false;
@@ -157,6 +158,8 @@ struct Follower {
   bool waits_for_dump = false;  // that is not made yet
   std::string node_id = {};     // in the cluster, if it has told
 };
+
+using Follower = ConnectedReplica;  // the name in 0.2.0
 
 // The primary that a replica follows, as ROLE and INFO show it.
 struct FollowedPrimary {
@@ -234,7 +237,7 @@ struct DataState {
   // Of the loaded files, while a restarted primary compares it with its replicas. A file that is
   // saved meanwhile keeps it.
   std::optional<StoredPosition> unchecked_position;
-  std::vector<Follower> followers;
+  std::vector<ConnectedReplica> followers;
   FollowedPrimary primary;
   Rng rng;
   Now now;

@@ -53,7 +53,7 @@ absl::StatusOr<std::string> FunctionLibraries::Load(std::string_view code, bool 
   }
   if (engine_ == nullptr) {
     engine_ = std::make_unique<ScriptEngine>(ScriptEngine::Kind::kLibraries, kServerNames,
-                                             kMostScriptBytes);
+                                             kMaxScriptBytes);
   }
   absl::StatusOr<std::vector<FunctionFacts>> functions = engine_->LoadLibrary(code);
   if (!functions.ok()) return functions.status();

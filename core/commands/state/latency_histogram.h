@@ -16,8 +16,8 @@ namespace gossamer {
 class LatencyHistogram {
  public:
   void Add(uint64_t ns) {
-    if (counts_.empty()) counts_.resize(BucketOf(kMostNs) + 1);
-    ++counts_[BucketOf(std::min(ns, kMostNs))];
+    if (counts_.empty()) counts_.resize(BucketOf(kMaxNs) + 1);
+    ++counts_[BucketOf(std::min(ns, kMaxNs))];
     ++calls_;
   }
   uint64_t calls() const { return calls_; }
@@ -36,13 +36,13 @@ class LatencyHistogram {
       count += counts_[i];
       if (count >= wanted) return UpperNs(i);
     }
-    return kMostNs;
+    return kMaxNs;
   }
 
  private:
   static constexpr uint64_t kSteps = 16;
   static constexpr int kStepBits = 4;
-  static constexpr uint64_t kMostNs = (uint64_t{1} << 33) - 1;
+  static constexpr uint64_t kMaxNs = (uint64_t{1} << 33) - 1;
 
   static size_t BucketOf(uint64_t ns) {
     if (ns < kSteps) return static_cast<size_t>(ns);

@@ -16,7 +16,7 @@ void LatencyLog::Add(std::string_view event, int64_t at_s, int64_t ms) {
     return;
   }
   e.samples.push_back({at_s, ms});
-  if (e.samples.size() > kMostSamples) e.samples.pop_front();
+  if (e.samples.size() > kMaxSamples) e.samples.pop_front();
 }
 
 int64_t LatencyLog::Forget(std::string_view event) {

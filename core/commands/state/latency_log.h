@@ -33,7 +33,7 @@ class LatencyLog {
   int64_t ForgetAll();
 
  private:
-  static constexpr size_t kMostSamples = 160;
+  static constexpr size_t kMaxSamples = 160;
 
   std::map<std::string, Event, std::less<>> events_;
 };

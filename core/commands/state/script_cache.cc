@@ -29,14 +29,14 @@ absl::StatusOr<const CachedScript*> ScriptCache::Add(std::string_view digest,
     return absl::InvalidArgumentError(wrong);
   }
   if (engine_ == nullptr) {
-    engine_ = std::make_unique<ScriptEngine>(ScriptEngine::Kind::kScripts, kServerNames,
-                                             kMostScriptBytes);
+    engine_ =
+        std::make_unique<ScriptEngine>(ScriptEngine::Kind::kScripts, kServerNames, kMaxScriptBytes);
   }
   absl::StatusOr<int> reference = engine_->CompileScript(body);
   if (!reference.ok()) return reference.status();
   script.reference = *reference;
   script.body = std::string(body);
-  if (evaluated_.size() >= kMostEvaluated) {
+  if (evaluated_.size() >= kMaxEvaluated) {
     Remove(scripts_.find(evaluated_.front()));
     ++evicted_;
   }

@@ -33,7 +33,8 @@ class Transaction {
  public:
   using Words = std::vector<std::string>;
   // One transaction of a client holds so many commands at most.
-  static constexpr size_t kMostCommands = 65536;
+  static constexpr size_t kMaxCommands = 65536;
+  static constexpr size_t kMostCommands = kMaxCommands;  // the name in 0.2.0
 
   bool open() const { return open_; }
   bool failed() const { return failed_; }
@@ -42,7 +43,7 @@ class Transaction {
   void Begin() { open_ = true; }
   // Returns false when it holds as many as it may. What ran elsewhere already has no limit.
   bool Queue(std::span<const std::string_view> words, bool unlimited = false) {
-    if (queued_.size() >= kMostCommands && !unlimited) return false;
+    if (queued_.size() >= kMaxCommands && !unlimited) return false;
     queued_.emplace_back(words.begin(), words.end());
     for (const std::string_view word : words) memory_bytes_ += sizeof(std::string) + word.size();
     return true;

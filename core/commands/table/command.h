@@ -135,7 +135,8 @@ constexpr KeySpec UnknownKeyAfter(std::string_view keyword, KeyUse use) {
 }
 
 struct Command {
-  static constexpr size_t kMostKeySpecs = 3;
+  static constexpr size_t kMaxKeySpecs = 3;
+  static constexpr size_t kMostKeySpecs = kMaxKeySpecs;  // the name in 0.2.0
 
   std::string_view name;  // in lower case; that of a subcommand as "client|kill"
   int16_t arity = 0;      // words with the name or both names; negative: at least so many
@@ -144,7 +145,7 @@ struct Command {
   std::string_view since;
   CommandFunction run = nullptr;
   std::string_view summary = {};
-  std::array<KeySpec, kMostKeySpecs> keys = {};
+  std::array<KeySpec, kMaxKeySpecs> keys = {};
   // What HELP shows of a subcommand behind its container's name; empty: no line.
   std::string_view usage = {};
   // How a client may spread it over a cluster, as COMMAND shows it; separated by blanks.

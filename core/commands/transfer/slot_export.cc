@@ -50,7 +50,7 @@ void SlotExport::OnSent(size_t bytes) {
 }
 
 void SlotExport::OnBytes(std::string_view bytes) {
-  constexpr size_t kMostBytes = size_t{16} << 10;
+  constexpr size_t kMaxBytes = size_t{16} << 10;
   heard_ = data_.now.mono;
   message_bytes_ += bytes.size();
   while (needs_connection() && state() < MigrationState::kCopying && !bytes.empty()) {
@@ -67,7 +67,7 @@ void SlotExport::OnBytes(std::string_view bytes) {
         return absl::OkStatus();
       });
   if (!read.ok()) return OnLost("it sent " + std::string(read.message()));
-  if (message_bytes_ > kMostBytes) OnLost("it sent an unterminated message");
+  if (message_bytes_ > kMaxBytes) OnLost("it sent an unterminated message");
 }
 
 void SlotExport::OnReply(const std::string& line) {

@@ -32,9 +32,9 @@ std::optional<double> ParseSeconds(std::string_view word) {
 
 // Reads a time in seconds; 0 is for ever. Returns nothing after an error reply.
 std::optional<Duration> ReadTimeout(Call& call, std::string_view word) {
-  constexpr double kMostSeconds = 1e12;
+  constexpr double kMaxSeconds = 1e12;
   const std::optional<double> seconds = ParseSeconds(word);
-  if (!seconds || *seconds > kMostSeconds) {
+  if (!seconds || *seconds > kMaxSeconds) {
     call.reply.Error(seconds ? "ERR timeout is out of range"
                              : "ERR timeout is not a float or out of range");
     return std::nullopt;

@@ -65,9 +65,9 @@ void ReplyPoint(Call& call, GeoPoint point) {
 std::optional<uint64_t> ScoreOf(const SortedKey& set, std::string_view member) {
   const auto score = set.value() == nullptr ? std::nullopt : set.value()->Score(member);
   // Other sorted sets have scores that are no place.
-  constexpr double kMostScore = uint64_t{1} << 55;
+  constexpr double kMaxScore = uint64_t{1} << 55;
   if (!score) return std::nullopt;
-  return static_cast<uint64_t>(std::clamp(*score, 0.0, kMostScore));
+  return static_cast<uint64_t>(std::clamp(*score, 0.0, kMaxScore));
 }
 
 // ---- Single members ----

@@ -260,10 +260,10 @@ constexpr Command kKeyCommands[] = {
 
 bool IsPackedList(const ElementList& list, int64_t limit) {
   // Valkey packs no more than this whatever the number of elements.
-  constexpr size_t kMostCountedBytes = 8192;
+  constexpr size_t kMaxCountedBytes = 8192;
   if (limit >= 0) {
     return list.size() <= static_cast<size_t>(std::max<int64_t>(limit, 1)) &&
-           list.packed_bytes() <= kMostCountedBytes;
+           list.packed_bytes() <= kMaxCountedBytes;
   }
   return list.packed_bytes() <= size_t{2048} << std::min<int64_t>(-limit, 5);
 }
@@ -311,10 +311,10 @@ std::string_view TypeNameOf(ValueType type) {
 
 std::string_view EncodingOf(const DataOptions& options, const Entry& entry) {
   if (entry.type() != ValueType::kString) return EncodingOfCollection(options, entry);
-  constexpr size_t kMostEmbedded = 44;
+  constexpr size_t kMaxEmbedded = 44;
   if (entry.form() == StringForm::kEdited) return "raw";
   if (entry.form() == StringForm::kPlain && ParseInteger(entry.value())) return "int";
-  return entry.value().size() <= kMostEmbedded ? "embstr" : "raw";
+  return entry.value().size() <= kMaxEmbedded ? "embstr" : "raw";
 }
 
 std::span<const Command> KeyCommands() { return kKeyCommands; }

@@ -125,10 +125,10 @@ void SPop(Call& call) {
   if (call.data.Has(Bug::kSpopReplicatedAsIs)) return;
   if (emptied && count) return LogDeletion(call, call.words[1]);
   // Replicas draw nothing themselves, and limit the size of a command.
-  constexpr size_t kMostAtOnce = 1024;
+  constexpr size_t kMaxAtOnce = 1024;
   call.data.log.BeginTransaction();
-  for (size_t at = 0; at < members.size(); at += kMostAtOnce) {
-    const auto some = std::span(members).subspan(at, std::min(kMostAtOnce, members.size() - at));
+  for (size_t at = 0; at < members.size(); at += kMaxAtOnce) {
+    const auto some = std::span(members).subspan(at, std::min(kMaxAtOnce, members.size() - at));
     std::vector<std::string_view> words = {"SREM", call.words[1]};
     words.insert(words.end(), some.begin(), some.end());
     LogAs(call, words);

@@ -244,7 +244,7 @@ void XClaim(Call& call) {
 void XAutoClaim(Call& call) {
   // So many pending entries are looked at for each one that is asked for.
   constexpr size_t kTriesEach = 10;
-  constexpr int64_t kMostAsked = INT64_MAX / 16;
+  constexpr int64_t kMaxAsked = INT64_MAX / 16;
   ClaimOptions options;
   if (!ReadMinIdle(call, "ERR Invalid min-idle-time argument for XAUTOCLAIM", &options)) return;
   const std::optional<StreamRange> range = ReadStreamRange(call, call.words[5], "+");
@@ -255,7 +255,7 @@ void XAutoClaim(Call& call) {
       options.only_ids = true;
     } else if (IsWord(call.words[at], "count") && at + 1 < call.words.size()) {
       const int64_t count = ParseInteger(call.words[++at]).value_or(0);
-      if (count < 1 || count > kMostAsked) return call.reply.Error("ERR COUNT must be > 0");
+      if (count < 1 || count > kMaxAsked) return call.reply.Error("ERR COUNT must be > 0");
       most = static_cast<size_t>(count);
     } else {
       return call.reply.Error(kSyntaxError);

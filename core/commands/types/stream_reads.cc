@@ -175,8 +175,8 @@ void XRead(Call& call) {
   call.data.log.EndTransaction();
   if (!news.empty()) return ReplyNews(news, &call.reply);
   // More would not fit into microseconds, and this is as good as for ever.
-  constexpr int64_t kMostMs = int64_t{1} << 50;
-  const Duration timeout = Millis(std::min(options.timeout_ms.value_or(0), kMostMs));
+  constexpr int64_t kMaxMs = int64_t{1} << 50;
+  const Duration timeout = Millis(std::min(options.timeout_ms.value_or(0), kMaxMs));
   if (!options.timeout_ms || !Waits(call, call.keys, ValueType::kStream, timeout)) {
     return call.reply.NullArray();
   }

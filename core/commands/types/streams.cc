@@ -122,10 +122,10 @@ std::optional<StreamRange> ReadWantedIds(Call& call, std::string_view word) {
 }
 
 bool FitsInDumps(StreamEntries::Texts fields) {
-  constexpr size_t kMostEntryBytes = size_t{1} << 30;
+  constexpr size_t kMaxEntryBytes = size_t{1} << 30;
   size_t bytes = 0;
   for (const std::string_view text : fields) bytes += text.size() + 1;
-  return bytes <= kMostEntryBytes;
+  return bytes <= kMaxEntryBytes;
 }
 
 // XADD key [NOMKSTREAM] [MAXLEN|MINID [=|~] threshold [LIMIT count]] id field value ...

@@ -8,7 +8,7 @@
 namespace gossamer {
 namespace {
 
-constexpr int kMostHalvings = 26;
+constexpr int kMaxHalvings = 26;
 constexpr double kEarthRadius = 6372797.560856;
 constexpr double kDegree = std::numbers::pi / 180;
 
@@ -65,21 +65,21 @@ GeoBounds BoundsOf(Cell cell, int halvings) {
 // Returns how fine a grid may be so that a cell and its neighbours hold the radius.
 int HalvingsFor(double radius, double latitude) {
   constexpr double kHalfAround = 20037726.37;
-  if (radius == 0) return kMostHalvings;
+  if (radius == 0) return kMaxHalvings;
   int halvings = -1;
   for (; radius < kHalfAround; radius *= 2) ++halvings;
   // Cells are narrower near the poles.
   if (std::abs(latitude) > 66) --halvings;
   if (std::abs(latitude) > 80) --halvings;
-  return std::clamp(halvings, 1, kMostHalvings);
+  return std::clamp(halvings, 1, kMaxHalvings);
 }
 
 }  // namespace
 
-uint64_t GeoScore(GeoPoint point) { return NumberOf(CellAt(point, kGeoLimits, kMostHalvings)); }
+uint64_t GeoScore(GeoPoint point) { return NumberOf(CellAt(point, kGeoLimits, kMaxHalvings)); }
 
 GeoPoint GeoPointOf(uint64_t score) {
-  const GeoBounds cell = BoundsOf({Gather(score >> 1), Gather(score)}, kMostHalvings);
+  const GeoBounds cell = BoundsOf({Gather(score >> 1), Gather(score)}, kMaxHalvings);
   const auto middle = [](double low, double high, double limit) {
     return std::clamp((low + high) / 2, -limit, limit);
   };
@@ -90,7 +90,7 @@ GeoPoint GeoPointOf(uint64_t score) {
 std::string GeoHashText(uint64_t score) {
   constexpr std::string_view kAlphabet = "0123456789bcdefghjkmnpqrstuvwxyz";
   constexpr GeoBounds kWholeEarth = {{-180, -90}, {180, 90}};
-  const uint64_t number = NumberOf(CellAt(GeoPointOf(score), kWholeEarth, kMostHalvings));
+  const uint64_t number = NumberOf(CellAt(GeoPointOf(score), kWholeEarth, kMaxHalvings));
   std::string text;
   for (int bits = 47; bits >= 2; bits -= 5) text += kAlphabet[number >> bits & 31];
   // The last character would need three bits more than there are.
@@ -150,7 +150,7 @@ std::vector<ScoreRange> GeoCover(GeoPoint center, double radius, const GeoBounds
       continue;
     }
     const uint64_t number = NumberOf(cell_at(middle, right, up));
-    const int shift = 2 * (kMostHalvings - halvings);
+    const int shift = 2 * (kMaxHalvings - halvings);
     const ScoreRange range = {number << shift, (number + 1) << shift};
     const auto same = [&range](const ScoreRange& other) { return other.begin == range.begin; };
     if (std::none_of(cover.begin(), cover.end(), same)) cover.push_back(range);

@@ -36,7 +36,7 @@ GeoPoint GeoPointOf(uint64_t score);
 // Returns the eleven characters by which maps call the place.
 std::string GeoHashText(uint64_t score);
 
-// The great circle between two places, on a ball.
+// Great-circle distance between two points on a sphere.
 double GeoDistance(GeoPoint a, GeoPoint b);
 // The corners of a rectangle of this size around a place.
 GeoBounds GeoBoundsAround(GeoPoint center, double half_width, double half_height);

@@ -51,7 +51,7 @@ struct RegisterRun {
   size_t bytes = 1;
 };
 
-constexpr uint8_t kMostSparseValue = 32;
+constexpr uint8_t kMaxSparseValue = 32;
 constexpr uint32_t kLongestValueRun = 4;
 constexpr uint32_t kLongestShortGap = 64;
 
@@ -216,7 +216,7 @@ std::optional<bool> RaiseSparse(std::string* bytes, RegisterFloor floor, size_t 
   if (run->value >= floor.value) return false;
   if (!ForEachRun(*bytes, [](uint8_t, uint32_t, uint32_t) {})) return std::nullopt;
   std::string runs;
-  if (floor.value <= kMostSparseValue) {
+  if (floor.value <= kMaxSparseValue) {
     AppendRun(&runs, run->value, floor.index - first);
     AppendRun(&runs, floor.value, 1);
     AppendRun(&runs, run->value, first + run->length - 1 - floor.index);

@@ -12,7 +12,7 @@ constexpr int kDecimals = 17;
 // Decimals that a sum is computed with beyond those shown, to round by.
 constexpr int kGuardDecimals = 3;
 // More digits than a 64-bit mantissa has, in front of the point and behind it.
-constexpr int kMostDigits = 400;
+constexpr int kMaxDigits = 400;
 
 // A decimal number by its digits: 0.d1d2d3... * 10^point.
 struct Decimal {
@@ -50,7 +50,7 @@ bool ReadDecimal(std::string_view text, Decimal* out) {
   int exponent = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), exponent);
   if (error != std::errc() || end != text.data() + text.size()) return false;
-  out->point += std::clamp(exponent, -10 * kMostDigits, 10 * kMostDigits);
+  out->point += std::clamp(exponent, -10 * kMaxDigits, 10 * kMaxDigits);
   return true;
 }
 

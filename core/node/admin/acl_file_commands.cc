@@ -11,14 +11,14 @@ namespace gossamer::server {
 namespace {
 
 void GeneratePassword(Call& call, const Environment& env) {
-  constexpr int64_t kMostBits = 4096;
+  constexpr int64_t kMaxBits = 4096;
   const auto bits = ParseInteger(call.words.size() == 3 ? call.words[2] : "256");
   if (!bits) return call.reply.Error(kNotInteger);
-  if (*bits <= 0 || *bits > kMostBits) {
+  if (*bits <= 0 || *bits > kMaxBits) {
     return call.reply.Error(
         "ERR ACL GENPASS argument must be the number of bits for the output password, a positive "
         "number up to " +
-        std::to_string(kMostBits));
+        std::to_string(kMaxBits));
   }
   call.reply.Bulk(env.RandomHex(static_cast<size_t>(*bits + 3) / 4));
 }

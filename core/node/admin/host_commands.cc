@@ -77,9 +77,9 @@ void HostCommands::RunInfo(Call& call) {
   if (parts_.primary->fresh().us != kLongAgo) {
     facts.primary_silent_s = (call.data.now.mono - parts_.primary->fresh()).us / 1'000'000;
   }
-  facts.replica_bytes = parts_.feeds->UnsentBytes();
+  facts.replica_bytes = parts_.replica_links->UnsentBytes();
   facts.failover = handover_.state();
-  const Instant began = std::min(parts_.saver->began(), parts_.feeds->dump_began());
+  const Instant began = std::min(parts_.saver->began(), parts_.replica_links->dump_began());
   if (began != kNever) facts.saving_s = (call.data.now.mono - began).us / 1'000'000;
   facts.backlog_bytes = config_.backlog_bytes;
   std::vector<std::string> sections;
@@ -212,7 +212,7 @@ bool HostCommands::WhileScriptRuns(Call& call, uint64_t /*steps*/, RunningScript
     const Now now = call.data.now;
     env_.process.ServeOthers(client->socket());
     call.data.now = now;
-    parts_.feeds->PublishFollowers();
+    parts_.replica_links->PublishFollowers();
   }
   // Half of what a script changes must not be saved.
   running->abandoned = env_.process.exiting() && !(running->wrote && shutdown_.saves());
@@ -228,7 +228,7 @@ bool HostCommands::EndPrimaryLink() {
 void HostCommands::BeforeFlush() {
   parts_.saver->Cancel();
   parts_.append_only->BeforeFlush();
-  parts_.feeds->Cancel();
+  parts_.replica_links->Cancel();
 }
 
 void HostCommands::AfterFlushAll() {
@@ -322,7 +322,7 @@ void HostCommands::RunReplication(Call& call) {
     return call.reply.Error(
         "ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.");
   }
-  if (name == "replconf") return parts_.feeds->OnReplconf(call);
+  if (name == "replconf") return parts_.replica_links->OnReplconf(call);
   if (call.words.size() > 3 && IsWord(call.words[3], "failover")) {
     if (!call.data.replica)
       return call.reply.Error("ERR PSYNC FAILOVER can't be sent to a master.");
@@ -333,8 +333,10 @@ void HostCommands::RunReplication(Call& call) {
     config_.replica_of.clear();
     FollowConfigured(&call.data);
   }
-  if (parts_.data_check->RefuseSync(call, parts_.feeds->SavesNewerData(call.session.id))) return;
-  parts_.feeds->OnSync(call, !call.data.replica || (parts_.primary->up() && call.data.complete));
+  if (parts_.data_check->RefuseSync(call, parts_.replica_links->SavesNewerData(call.session.id)))
+    return;
+  parts_.replica_links->OnSync(call,
+                               !call.data.replica || (parts_.primary->up() && call.data.complete));
 }
 
 }  // namespace gossamer::server

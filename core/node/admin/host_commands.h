@@ -24,7 +24,7 @@
 #include "core/node/replication/data_check_host.h"
 #include "core/node/replication/handover.h"
 #include "core/node/replication/primary_link.h"
-#include "core/node/replication/replica_feeds.h"
+#include "core/node/replication/replica_links.h"
 #include "core/storage/append_only_file.h"
 #include "core/storage/start_loader.h"
 
@@ -39,7 +39,7 @@ class HostCommands final : public CommandHost {
     ClientTable* clients = nullptr;
     DumpSaver* saver = nullptr;
     AppendOnlyFile* append_only = nullptr;
-    ReplicaFeeds* feeds = nullptr;
+    ReplicaLinks* replica_links = nullptr;
     PrimaryLink* primary = nullptr;
     std::function<void()> publish;  // gives the member the present DataStatus
     const std::unique_ptr<StartLoader>* loader = nullptr;  // null while nothing is loaded

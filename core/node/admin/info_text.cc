@@ -274,7 +274,7 @@ void AddReplication(const ServerFacts& facts, const DataState& data, Sections* o
   }
   out->Count("connected_slaves", data.followers.size());
   for (size_t i = 0; i < data.followers.size(); ++i) {
-    const Follower& follower = data.followers[i];
+    const ConnectedReplica& follower = data.followers[i];
     const int64_t lag_s = (data.now.mono - follower.acknowledged_at).us / 1'000'000;
     const char* const before = follower.waits_for_dump ? "wait_bgsave" : "send_bulk";
     out->Add("slave" + std::to_string(i),

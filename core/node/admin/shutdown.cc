@@ -100,12 +100,12 @@ void Shutdown::Finish(DataState* data) {
 void Shutdown::HandOver(DataState* data) {
   // All replicas read the order, and older ones do not know it.
   constexpr uint32_t kFirstToObey = 0x90000;
-  const std::vector<Follower>& all = data->followers;
+  const std::vector<ConnectedReplica>& all = data->followers;
   if (std::any_of(all.begin(), all.end(),
-                  [](const Follower& one) { return one.version < kFirstToObey; })) {
+                  [](const ConnectedReplica& one) { return one.version < kFirstToObey; })) {
     return log_.Warning("Skipping failover on shutdown: a replica is older than Valkey 9");
   }
-  const auto heir = std::find_if(all.begin(), all.end(), [this](const Follower& one) {
+  const auto heir = std::find_if(all.begin(), all.end(), [this](const ConnectedReplica& one) {
     return one.online && one.acknowledged >= last_write_ && !one.node_id.empty();
   });
   if (heir == all.end())

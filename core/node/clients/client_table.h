@@ -1,7 +1,7 @@
 // The ClientTable knows all connections of clients, admits new ones, and releases their replies.
 //
 // It is bounded, whatever clients do: connections by maxclients; what one sends ahead by
-// client-query-buffer-limit, and what all of them send by kMostInputBytes; replies by running
+// client-query-buffer-limit, and what all of them send by kMaxInputBytes; replies by running
 // nothing further while too many of them wait, and by client-output-buffer-limit; all of it by
 // maxmemory-clients. It is fair: a client runs for kTurnTime, then others are served. Thread
 // safety: the data lock is held.
@@ -49,7 +49,7 @@ class ClientTable {
   static constexpr size_t kPauseAllBytes = size_t{32} << 20;
   // All clients together hold so many bytes of unfinished requests at most. A client that exceeds
   // it with more than kSmallInput of its own is closed.
-  static constexpr size_t kMostInputBytes = size_t{512} << 20;
+  static constexpr size_t kMaxInputBytes = size_t{512} << 20;
   static constexpr size_t kSmallInput = size_t{64} << 10;
   static constexpr Duration kTurnTime = Millis(1);
 

@@ -20,9 +20,9 @@ constexpr size_t kAhead = 32;
 // another node may come between them. The bus stands still meanwhile, so this is for short work
 // only.
 bool EndsClusterTransaction(const Request& request, const Session& session) {
-  constexpr size_t kMostCommands = 16;
+  constexpr size_t kMaxCommands = 16;
   const std::vector<Transaction::Words>& queued = session.transaction.queued();
-  if (queued.size() < 2 || queued.size() > kMostCommands) return false;
+  if (queued.size() < 2 || queued.size() > kMaxCommands) return false;
   const auto is_short = [](const Transaction::Words& words) {
     return words.size() > 1 && IsWord(words[0], "cluster") && !IsWord(words[1], "flushslot") &&
            !IsWord(words[1], "getkeysinslot");
@@ -96,7 +96,7 @@ bool Connection::TooMuchInput() const {
   if (session_.imports_slots) return false;
   const size_t queued_bytes = session_.transaction.memory_bytes();
   if (session_.input_bytes + queued_bytes > table_.config_.query_limit_bytes) return true;
-  return table_.input_bytes_ > ClientTable::kMostInputBytes &&
+  return table_.input_bytes_ > ClientTable::kMaxInputBytes &&
          session_.input_bytes > ClientTable::kSmallInput;
 }
 

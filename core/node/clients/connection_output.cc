@@ -8,9 +8,9 @@ namespace gossamer::server {
 
 size_t Connection::MostPushedBytes() const {
   // By default its class has no limit, and the server has no way to slow its stream down.
-  constexpr size_t kMostForMonitor = size_t{256} << 20;
+  constexpr size_t kMaxForMonitor = size_t{256} << 20;
   const size_t limit_bytes = MostReplyBytes();
-  return session_.monitor && limit_bytes == SIZE_MAX ? kMostForMonitor : limit_bytes;
+  return session_.monitor && limit_bytes == SIZE_MAX ? kMaxForMonitor : limit_bytes;
 }
 
 void Connection::Append(std::string_view bytes) {

@@ -31,8 +31,8 @@ class CycleClock {
   uint64_t TicksOf(Duration time) const { return static_cast<uint64_t>(time.us) * per_ms_ / 1000; }
   // Costs a multiplication. Times above half an hour come out as half an hour.
   uint64_t NanosOf(uint64_t ticks) const {
-    constexpr uint64_t kMostTicks = uint64_t{1} << 43;
-    return std::min(ticks, kMostTicks) * scaled_ns_ >> kScaleBits;
+    constexpr uint64_t kMaxTicks = uint64_t{1} << 43;
+    return std::min(ticks, kMaxTicks) * scaled_ns_ >> kScaleBits;
   }
   int64_t MicrosOf(uint64_t ticks) const { return static_cast<int64_t>(ticks * 1000 / per_ms_); }
 

@@ -214,8 +214,8 @@ void Migrator::Run(Call& call) {
   std::string error = Greet(*request, target.get());
   if (error.empty() && !target->Send(commands)) error = kCannotWrite;
   if (error.empty()) error = SettleKeys(call, *request, names, target.get());
-  constexpr size_t kMostKept = 64;
-  if (!error.empty() || targets_.size() > kMostKept) targets_.erase(place);
+  constexpr size_t kMaxKept = 64;
+  if (!error.empty() || targets_.size() > kMaxKept) targets_.erase(place);
   error.empty() ? call.reply.Simple("OK") : call.reply.Error(error);
 }
 

@@ -2,8 +2,8 @@
 //
 // The cluster member decides (core/cluster/protocol/data_check.h). Until it has, this class keeps
 // the loaded data unchanged, refuses replicas, and copies a replica's data if it is asked to.
-// Afterwards it makes a newer replica that comes late save its data. SOURCE: core/README.md, "A
-// primary that restarts". Thread safety: the DataLock is held.
+// Afterwards it makes a newer replica that comes late save its data. SOURCE:
+// core/cluster/FAILOVER.md, "A primary that restarts". Thread safety: the DataLock is held.
 #ifndef GOSSAMER_CORE_NODE_REPLICATION_DATA_CHECK_HOST_H_
 #define GOSSAMER_CORE_NODE_REPLICATION_DATA_CHECK_HOST_H_
 

@@ -44,7 +44,7 @@ std::string Handover::ReadOrder(const Call& call, Order* order) {
   return "";
 }
 
-bool Handover::IsMeant(const Order& order, const Follower& follower) {
+bool Handover::IsMeant(const Order& order, const ConnectedReplica& follower) {
   return order.ip.empty() || (follower.address == order.ip && follower.port == order.port);
 }
 
@@ -56,8 +56,9 @@ std::string Handover::Refusal(const DataState& data, const Order& order) const {
     return "ERR FAILOVER with force option requires both a timeout and target HOST and IP.";
   }
   if (order.ip.empty()) return "";
-  const auto target = std::find_if(data.followers.begin(), data.followers.end(),
-                                   [&order](const Follower& f) { return IsMeant(order, f); });
+  const auto target =
+      std::find_if(data.followers.begin(), data.followers.end(),
+                   [&order](const ConnectedReplica& f) { return IsMeant(order, f); });
   if (target == data.followers.end()) {
     return "ERR FAILOVER target HOST and PORT is not a replica.";
   }
@@ -98,7 +99,7 @@ void Handover::Step(DataState* data, PrimaryLink* primary) {
     follow_(data);
     return End("refused by the replica", data);
   }
-  for (const Follower& follower : data->followers) {
+  for (const ConnectedReplica& follower : data->followers) {
     if (!IsMeant(order_, follower) || !follower.online) continue;
     if (follower.acknowledged != data->log.end()) continue;
     return Ask(follower.address, follower.port, data, primary);

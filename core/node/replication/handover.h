@@ -44,7 +44,7 @@ class Handover {
 
   static std::string ReadOrder(const Call& call, Order* order);
   std::string Refusal(const DataState& data, const Order& order) const;
-  static bool IsMeant(const Order& order, const Follower& follower);
+  static bool IsMeant(const Order& order, const ConnectedReplica& follower);
   void Ask(const std::string& ip, uint16_t port, DataState* data, PrimaryLink* primary);
   void End(const std::string& how, DataState* data);
 

@@ -11,7 +11,7 @@ namespace gossamer::server {
 namespace {
 
 // More of the stream waits at the primary while this replica is paused.
-constexpr size_t kMostHeldBytes = size_t{16} << 20;
+constexpr size_t kMaxHeldBytes = size_t{16} << 20;
 constexpr Instant kLongBefore{kLongAgo};
 
 }  // namespace
@@ -135,7 +135,7 @@ void PrimaryLink::OnConnected() {
 }
 
 bool PrimaryLink::HasRoom() const {
-  return !received_.waits_for_disk() && held_.size() < kMostHeldBytes;
+  return !received_.waits_for_disk() && held_.size() < kMaxHeldBytes;
 }
 
 bool PrimaryLink::WantsInput() {

@@ -11,7 +11,7 @@
 namespace gossamer::sim {
 namespace {
 
-constexpr size_t kMostNodesListed = 3;
+constexpr size_t kMaxNodesListed = 3;
 
 std::string ConditionPredicate(NodeCondition condition, bool one, const std::string& observer) {
   const std::string is = one ? "is" : "are";
@@ -96,7 +96,7 @@ std::string PeerText(const ClusterProbe& probe, const PeerTable& peers, NodeKey 
 std::string NodeListText(std::vector<NodeIndex> nodes) {
   std::sort(nodes.begin(), nodes.end());
   std::vector<std::string> words;
-  for (size_t i = 0; i < std::min(nodes.size(), kMostNodesListed); ++i) {
+  for (size_t i = 0; i < std::min(nodes.size(), kMaxNodesListed); ++i) {
     words.push_back(NodeText(nodes[i]));
   }
   if (nodes.size() > words.size()) {

@@ -5,7 +5,7 @@
 // whatever becomes of the successor. It follows from leases, and a failover is excused where those
 // do not promise it: FORCE and TAKEOVER; a node without leases is one of the two, or has been a
 // voter; the old primary has forgotten its successor; or slots that move have changed which shards
-// vote. SOURCE: core/README.md, "Leases".
+// vote. SOURCE: core/cluster/LEASES.md.
 #ifndef GOSSAMER_SIM_CHECK_SAFETY_ONE_WRITER_H_
 #define GOSSAMER_SIM_CHECK_SAFETY_ONE_WRITER_H_
 

@@ -7,7 +7,7 @@
 namespace gossamer::sim {
 namespace {
 
-constexpr int64_t kMostWins = 10;
+constexpr int64_t kMaxWins = 10;
 
 }  // namespace
 
@@ -19,7 +19,7 @@ void ShardSettles::OnEvent(Instant at, NodeIndex node, const Event& event) {
   wins_.push_back({shard, at});
   const auto wins =
       std::count_if(wins_.begin(), wins_.end(), [&](const Win& win) { return win.shard == shard; });
-  if (wins <= kMostWins) return;
+  if (wins <= kMaxWins) return;
   Report(at, node,
          absl::StrCat("shard ", shard, " has had ", wins, " elections won within ", timeout.ms(),
                       " ms"));

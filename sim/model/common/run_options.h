@@ -20,7 +20,8 @@
 
 namespace gossamer::sim {
 
-class Crew;
+class ThreadPool;
+using Crew = ThreadPool;  // the name in 0.2.0
 class NetworkTap;
 
 enum class Transport : uint8_t { kTyped, kWire, kShadow };
@@ -40,7 +41,7 @@ struct RunOptions {
   NetworkTap* tap = nullptr;  // is shown every packet; must outlive the world
   // Shares the work, and must outlive the world. With a crew, an observer that hears of a node's
   // event or vote may look only at that node's shard: others may be up to a millisecond ahead.
-  Crew* crew = nullptr;
+  ThreadPool* crew = nullptr;
 };
 
 // RunEnd says why a run ended.

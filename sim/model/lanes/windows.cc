@@ -8,8 +8,8 @@
 
 namespace gossamer::sim {
 
-Deal DealNodes(const Scenario& scenario, const RunOptions& options,
-               const std::vector<NodeInfo>& nodes) {
+LaneAssignment AssignLanes(const Scenario& scenario, const RunOptions& options,
+                           const std::vector<NodeInfo>& nodes) {
   const auto damages = [](const TimelineItem& item) {
     return item.is_fault && item.fault == FaultKind::kCorrupt;
   };
@@ -20,7 +20,7 @@ Deal DealNodes(const Scenario& scenario, const RunOptions& options,
     return {};
   }
   // Neighbours stay together, as their rows in the model's tables share cache lines.
-  Deal deal;
+  LaneAssignment deal;
   deal.lanes = options.crew->size();
   const auto shards = static_cast<size_t>(std::ranges::max(nodes, {}, &NodeInfo::shard).shard) + 1;
   for (const NodeInfo& node : nodes) {
@@ -33,16 +33,16 @@ Deal DealNodes(const Scenario& scenario, const RunOptions& options,
   return deal;
 }
 
-Windows::Windows(const RunContext& run, Hosts* hosts, Network* network, Crew* crew)
+Windows::Windows(const RunContext& run, Hosts* hosts, Network* network, ThreadPool* pool)
     : run_(run),
       hosts_(hosts),
       network_(network),
-      crew_(crew),
+      pool_(pool),
       length_(std::min(network->least_latency(), Journal::kLongest)),
       merge_(run.trace) {
   // A node that follows another shard does not touch it before it syncs.
   static_assert(Journal::kLongest <= ReplicationModel::kPartialSync);
-  for (size_t i = 0; i < crew->size(); ++i) {
+  for (size_t i = 0; i < pool->size(); ++i) {
     lanes_.push_back(std::make_unique<Lane>(i, run, *hosts, *network));
   }
 }
@@ -71,8 +71,8 @@ bool Windows::OpenWindow() {
   if (end_ <= start) return false;
 
   const size_t known = names.size();
-  crew_->Run([this, start](size_t i) { lanes_[i]->Run(start, end_); });
-  crew_->Run([this](size_t i) { lanes_[i]->Collect(lanes_); });
+  pool_->Run([this, start](size_t i) { lanes_[i]->Run(start, end_); });
+  pool_->Run([this](size_t i) { lanes_[i]->Collect(lanes_); });
   GOSSAMER_CHECK(names.size() == known && names.at_rest());
   uint64_t busiest = 0;
   for (const std::unique_ptr<Lane>& lane : lanes_) {
@@ -89,7 +89,7 @@ void Windows::Report() {
 
 void Windows::ForEachNode(absl::FunctionRef<void(uint32_t)> visit) {
   const std::vector<uint16_t>& lane_of = run_.queue->deal().lane_of;
-  crew_->Run([&](size_t lane) {
+  pool_->Run([&](size_t lane) {
     for (uint32_t node = 0; node < lane_of.size(); ++node) {
       if (lane_of[node] == lane) visit(node);
     }

@@ -1,4 +1,4 @@
-// Windows lets the threads of a crew share one run, with the result of a single thread.
+// Windows lets the threads of a pool share one run, with the result of a single thread.
 //
 // Shards are dealt out to lanes. No packet arrives sooner than the least latency, so within a
 // window of that length the events of different shards cannot touch one another. In each window the
@@ -30,15 +30,15 @@
 
 namespace gossamer::sim {
 
-// Deals the nodes out to the lanes of the options' crew, or to none where a run cannot be shared:
+// Assigns the nodes to the lanes of the thread pool, or to none where a run cannot be shared:
 // with clients, shared cores, damaged messages, messages as bytes, a tap, or a limit of events.
-Deal DealNodes(const Scenario& scenario, const RunOptions& options,
-               const std::vector<NodeInfo>& nodes);
+LaneAssignment AssignLanes(const Scenario& scenario, const RunOptions& options,
+                           const std::vector<NodeInfo>& nodes);
 
 class Windows {
  public:
-  // REQUIRES: the run's queue has a lane for each thread of `crew`.
-  Windows(const RunContext& run, Hosts* hosts, Network* network, Crew* crew);
+  // REQUIRES: the run's queue has a lane for each thread of `pool`.
+  Windows(const RunContext& run, Hosts* hosts, Network* network, ThreadPool* pool);
 
   // Takes the place of the queue's Pop, and gives only the events that no lane has carried out.
   bool Pop(TimedEvent* event);
@@ -58,7 +58,7 @@ class Windows {
   RunContext run_;
   Hosts* hosts_;
   Network* network_;
-  Crew* crew_;
+  ThreadPool* pool_;
   Duration length_;
   std::vector<std::unique_ptr<Lane>> lanes_;
   JournalMerge merge_;

@@ -88,7 +88,7 @@ Duration LinkFaults::DelayOf(const Entry& entry, const Packet& packet) {
 Duration LinkFaults::BurstDelay(const Entry& entry, const Packet& packet) {
   Duration delay;
   Packet copy = packet;
-  for (int k = 0; k < kMostLosses && packet.leave + delay < entry.fault.until; ++k) {
+  for (int k = 0; k < kMaxLosses && packet.leave + delay < entry.fault.until; ++k) {
     if (!Hits(entry, copy, packet.leave + delay)) break;
     delay += kFirstTimeout * (int64_t{1} << std::min(k, 9));
     copy.bits = Mix64(copy.bits + 1);

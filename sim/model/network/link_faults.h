@@ -17,7 +17,8 @@ namespace gossamer::sim {
 // TCP's first retransmission timeout is this long; it doubles with each loss.
 inline constexpr Duration kFirstTimeout = Millis(200);
 // At most so many losses of one packet are drawn.
-inline constexpr int kMostLosses = 15;
+inline constexpr int kMaxLosses = 15;
+inline constexpr int kMostLosses = kMaxLosses;  // the name in 0.2.0
 
 struct LinkFault {
   enum class Kind : uint8_t { kBlock, kDelay, kLoss, kBandwidth, kDuplicate, kCorrupt, kSlice };

@@ -52,7 +52,7 @@ Duration PacketScheduler::Latency(uint32_t from, uint32_t to, uint64_t bits) con
 // Adds up the retransmission timeouts that losses cost; each is twice the one before.
 Duration PacketScheduler::LossDelay(const PathEffect& effect, Instant leave, uint64_t bits) const {
   Duration delay;
-  for (int k = 0; k < kMostLosses; ++k) {
+  for (int k = 0; k < kMaxLosses; ++k) {
     const bool lasts = leave + delay < effect.loss_until;
     const uint32_t ppm = options_.loss_ppm + (lasts ? effect.loss_ppm : 0);
     bits = Mix64(bits + 1);

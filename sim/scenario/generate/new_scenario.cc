@@ -21,7 +21,7 @@ constexpr int64_t kRecoveryTimeouts = 6;
 constexpr Duration kLeastSettle = Seconds(20);
 constexpr Duration kMoreRecovery = Seconds(10);
 // The description of a scenario lists so many names at most.
-constexpr size_t kMostNamesInAbout = 8;
+constexpr size_t kMaxNamesInAbout = 8;
 
 constexpr std::string_view kZonesExample =
     "list the nodes of each zone by address range, pattern or address, for example "
@@ -97,7 +97,7 @@ Parsed<Loss> ReadLoss(const std::string& text, const std::optional<NodesConf>& l
                                  : what + "s " + OneOrList(names) + " are lost as a whole";
   if (what == "zone" || what == "host") loss.fault = "host-loss";
   if (what == "node") loss.words = "the processes of these nodes die: " + OneOrList(names);
-  if (names.size() > kMostNamesInAbout) {
+  if (names.size() > kMaxNamesInAbout) {
     loss.words = std::to_string(names.size()) + " " + what + "s are lost at once";
   }
   loss.target = "{" + what + ": " + OneOrList(names) + "}";

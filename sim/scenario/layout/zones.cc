@@ -15,7 +15,7 @@
 namespace gossamer::sim {
 namespace {
 
-constexpr size_t kMostSuggested = 9;
+constexpr size_t kMaxSuggested = 9;
 // Longer prefixes part machines, not zones.
 constexpr size_t kLongestV4 = 24;
 constexpr size_t kLongestV6 = 64;
@@ -81,7 +81,7 @@ std::set<std::string> RangesOf(const std::vector<Placed>& nodes, size_t bits) {
     (std::adjacent_find(own.begin(), own.end()) == own.end() ? spread : together) += 1;
   }
   const bool good =
-      ranges.size() >= 2 && ranges.size() <= kMostSuggested && spread > 0 && spread >= together * 4;
+      ranges.size() >= 2 && ranges.size() <= kMaxSuggested && spread > 0 && spread >= together * 4;
   return good ? ranges : std::set<std::string>();
 }
 

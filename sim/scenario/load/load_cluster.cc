@@ -220,7 +220,7 @@ bool LoadZones(const MapReader& cluster, Scenario* scenario) {
 }
 
 // Above this share nodes hardly ever run.
-constexpr Ppm kMostBackground{950'000};
+constexpr Ppm kMaxBackground{950'000};
 
 void LoadCpu(const MapReader& root, CpuSpec* spec) {
   const TreeNode* value = root.Value("cpu");
@@ -246,7 +246,7 @@ void LoadCpu(const MapReader& root, CpuSpec* spec) {
             "shared_cache applies to shared cores and needs cores_per_machine");
   }
   if (!cpu.Read("background", &spec->background)) return;
-  if (spec->background.value > kMostBackground.value) {
+  if (spec->background.value > kMaxBackground.value) {
     ErrorAt(cpu.sink(), *cpu.Value("background"), "background is at most 95%");
   } else if (spec->preset == "none" && spec->background.value != 0) {
     ErrorAt(cpu.sink(), *cpu.Value("background"), "background needs a cpu preset other than none");

@@ -15,7 +15,7 @@
 namespace gossamer::sim {
 namespace {
 
-constexpr size_t kMostNamed = 3;
+constexpr size_t kMaxNamed = 3;
 
 // Returns the path of a file that the scenario names, which is relative to the scenario's own.
 std::string Beside(const std::string& scenario, const std::string& path) {
@@ -59,15 +59,14 @@ const TreeNode* LayoutText(const MapReader& start, LoadContext* context, std::st
 // Returns "node 473cce13 (10.0.0.5:6379)", and how many more there are.
 std::string NamesOf(const std::vector<const NodesConfNode*>& nodes) {
   std::string out = nodes.size() == 1 ? "node " : "nodes ";
-  for (size_t i = 0; i < std::min(nodes.size(), kMostNamed); ++i) {
+  for (size_t i = 0; i < std::min(nodes.size(), kMaxNamed); ++i) {
     const NodesConfNode& node = *nodes[i];
     out += (i == 0 ? "" : ", ") + std::string(node.name.view().substr(0, 8));
     if (!Runs(node)) continue;
     out += " (" + std::string(node.address.endpoint.ip.view()) + ":" +
            std::to_string(node.address.endpoint.port) + ")";
   }
-  if (nodes.size() > kMostNamed)
-    out += " and " + std::to_string(nodes.size() - kMostNamed) + " more";
+  if (nodes.size() > kMaxNamed) out += " and " + std::to_string(nodes.size() - kMaxNamed) + " more";
   return out;
 }
 

@@ -13,7 +13,7 @@ namespace gossamer::sim {
 namespace {
 
 // Every request is remembered to the end, so that lost writes are found.
-constexpr int64_t kMostRequests = 10'000'000;
+constexpr int64_t kMaxRequests = 10'000'000;
 
 // Reads a word whose position in the key's list the enum mirrors.
 template <class Enum>
@@ -66,7 +66,7 @@ void LoadClusterDown(const MapReader& workload, ClientPolicy* policy) {
 
 void CheckLength(const MapReader& workload, const WorkloadSpec& spec, const LoadContext& context) {
   const Duration duration = context.scenario->duration;
-  if (!context.duration_known || duration.us / 1'000'000 <= kMostRequests / spec.rate) return;
+  if (!context.duration_known || duration.us / 1'000'000 <= kMaxRequests / spec.rate) return;
   ErrorAt(workload.sink(), workload.KeyNode("rate"),
           "a run has at most 10 million requests; these are " + std::to_string(spec.rate) +
               " a second for " + FormatDuration(duration));

@@ -1,7 +1,8 @@
 // These functions translate the server versions that people know into rule sets.
 //
 // Releases that behave alike in what the simulator models share a rule set
-// (core/cluster/settings/rules.h). SOURCE: core/README.md, "Rules". Thread safety: pure functions.
+// (core/cluster/settings/rules.h). SOURCE: core/cluster/RULES.md, "Rule sets". Thread safety: pure
+// functions.
 #ifndef GOSSAMER_SIM_SCENARIO_TYPES_RELEASES_H_
 #define GOSSAMER_SIM_SCENARIO_TYPES_RELEASES_H_
 

@@ -594,7 +594,7 @@ TEST(Cluster, KeysOfSlotsAreCountedAndListed) {
 TEST(Cluster, SetSlotWaitsForReplicas) {
   ClusterRig rig;
   rig.data.log.Activate();
-  Follower& replica = rig.data.followers.emplace_back();
+  ConnectedReplica& replica = rig.data.followers.emplace_back();
   replica.online = true;
   replica.version = 0x90100;
   const std::vector<std::string_view> words = {"CLUSTER", "SETSLOT", "5", "STABLE"};

@@ -102,13 +102,13 @@ TEST(Scripts, AreKeptByTheirDigest) {
   EXPECT_EQ(rig("EVAL \"return 1\" 0"), "1");
   EXPECT_EQ(rig("EVALSHA E0E1F9FABFC9D4800C877A703B823AC0578FF8DB 0"), "1");
   EXPECT_EQ(rig("SCRIPT EXISTS " + digest + " x"), "[1, 0]");
-  for (size_t i = 0; i < ScriptCache::kMostEvaluated; ++i) {
+  for (size_t i = 0; i < ScriptCache::kMaxEvaluated; ++i) {
     rig("EVAL \"return 'x" + std::to_string(i) + "'\" 0");
   }
   EXPECT_EQ(rig("SCRIPT EXISTS " + digest), "[0]");
   EXPECT_EQ(rig.data.scripting.scripts.evicted(), 1u);
   EXPECT_EQ(rig("SCRIPT LOAD \"return 1\""), "\"" + digest + "\"");
-  for (size_t i = 0; i < ScriptCache::kMostEvaluated; ++i) {
+  for (size_t i = 0; i < ScriptCache::kMaxEvaluated; ++i) {
     rig("EVAL \"return 'y" + std::to_string(i) + "'\" 0");
   }
   EXPECT_EQ(rig("EVALSHA " + digest + " 0"), "1");

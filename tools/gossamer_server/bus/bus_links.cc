@@ -61,10 +61,10 @@ void BusLinks::Open(LinkId id, const Endpoint& to) {
 }
 
 void BusLinks::Accept(tcp::socket socket) {
-  if (inbound_ >= kMostInboundLinks && !MakeRoom()) return;
+  if (inbound_ >= kMaxInboundLinks && !MakeRoom()) return;
   const LinkId id = inbound_ids_.Take();
   ++inbound_;
-  if (unknown_.size() >= 2 * kMostInboundLinks) {
+  if (unknown_.size() >= 2 * kMaxInboundLinks) {
     std::erase_if(unknown_, [this](LinkId old) { return !IsUnknown(old); });
   }
   unknown_.push_back(id);
@@ -117,7 +117,7 @@ void BusLinks::Drop(BusLink& link) {
 void BusLinks::NoteOutput(BusLink& link) {
   unflushed_.push_back(link.id());
   NoteQueue(link);
-  if (link.queued() <= kMostOutputBytes) return;
+  if (link.queued() <= kMaxOutputBytes) return;
   log_.Warning("closing a cluster bus link: the peer is not reading and the output buffer is full");
   Reset(link.id());
 }
@@ -130,7 +130,7 @@ void BusLinks::Flush() {
 
 void BusLinks::NoteInput(BusLink& link) {
   CountInput(link);
-  if (link.closed() || input_bytes_ <= kMostInputBytes || link.input_bytes <= kSmallInput) return;
+  if (link.closed() || input_bytes_ <= kMaxInputBytes || link.input_bytes <= kSmallInput) return;
   log_.Warning("closing a cluster bus link: the peer sent an oversized message");
   Reset(link.id());
 }

@@ -1,8 +1,8 @@
 // BusLinks are all connections of the cluster bus: it accepts, opens and closes them, and bounds
 // what peers can make this process hold.
 //
-// A frame is bounded by the codec's limit and all unfinished ones by kMostInputBytes, a link's
-// output by kMostOutputBytes, and inbound links by kMostInboundLinks, of which those that have not
+// A frame is bounded by the codec's limit and all unfinished ones by kMaxInputBytes, a link's
+// output by kMaxOutputBytes, and inbound links by kMaxInboundLinks, of which those that have not
 // identified themselves give way to new ones. Thread safety: the thread that runs the io_context.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_BUS_BUS_LINKS_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_BUS_BUS_LINKS_H_
@@ -30,11 +30,11 @@ namespace gossamer::server {
 
 class BusLinks {
  public:
-  static constexpr size_t kMostOutputBytes = size_t{256} << 20;
-  static constexpr size_t kMostInboundLinks = 20000;
+  static constexpr size_t kMaxOutputBytes = size_t{256} << 20;
+  static constexpr size_t kMaxInboundLinks = 20000;
   // All links together hold so many bytes of unfinished frames at most. A link that exceeds it with
   // more than kSmallInput of its own is closed.
-  static constexpr size_t kMostInputBytes = size_t{512} << 20;
+  static constexpr size_t kMaxInputBytes = size_t{512} << 20;
   static constexpr size_t kSmallInput = size_t{64} << 10;
 
   // Only is_identified is called from within a call of the owner.

@@ -17,9 +17,9 @@ class HeldInput {
  public:
   // Keeps bytes of a link for later. Returns false at the limit: the link has to be closed then.
   bool Hold(uint32_t link, ByteSpan bytes) {
-    constexpr size_t kMostBytes = size_t{64} << 20;
+    constexpr size_t kMaxBytes = size_t{64} << 20;
     std::string& held = held_[link];
-    if (held_bytes_ + bytes.size() > kMostBytes) {
+    if (held_bytes_ + bytes.size() > kMaxBytes) {
       held_bytes_ -= held.size();
       held_.erase(link);
       return false;

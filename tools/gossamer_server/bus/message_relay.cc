@@ -8,7 +8,7 @@
 namespace gossamer::server {
 
 void OutboundMessages::Publish(ChannelMessage message) {
-  queue_.WaitUntilBelow(kMostBytes);
+  queue_.WaitUntilBelow(kMaxBytes);
   if (queue_.Push(std::move(message))) asio::post(io_, [this] { SendBatch(); });
 }
 
@@ -17,7 +17,7 @@ void OutboundMessages::SendBatch() {
   constexpr size_t kBatchMessages = 64;
   // Heartbeats share the links, and would wait behind a long queue. At the limit the data thread
   // waits, which must not depend on the network.
-  if (queue_.bytes() < kMostBytes && bus_->congested()) {
+  if (queue_.bytes() < kMaxBytes && bus_->congested()) {
     timer_.expires_after(std::chrono::milliseconds(1));
     return timer_.async_wait([this](const std::error_code& cancelled) {
       if (!cancelled) SendBatch();
@@ -30,7 +30,7 @@ void OutboundMessages::SendBatch() {
 }
 
 void InboundMessages::Add(ChannelMessage message) {
-  if (queue_.bytes() >= kMostBytes) {
+  if (queue_.bytes() >= kMaxBytes) {
     dropped_ = true;
   } else if (queue_.Push(std::move(message))) {
     loop_.Wake();

@@ -31,7 +31,7 @@ class OutboundMessages {
 
  private:
   static constexpr size_t kPauseBytes = size_t{1} << 20;
-  static constexpr size_t kMostBytes = size_t{16} << 20;
+  static constexpr size_t kMaxBytes = size_t{16} << 20;
 
   void SendBatch();
 
@@ -55,7 +55,7 @@ class InboundMessages {
   bool DeliverSome(DataNode* node);
 
  private:
-  static constexpr size_t kMostBytes = size_t{64} << 20;
+  static constexpr size_t kMaxBytes = size_t{64} << 20;
 
   EventLoop& loop_;
   MessageQueue queue_;

@@ -21,7 +21,7 @@ namespace gossamer::server {
 namespace {
 
 // So many connections are accepted a turn, so that a flood of them keeps nobody waiting.
-constexpr int kMostAccepted = 64;
+constexpr int kMaxAccepted = 64;
 
 }  // namespace
 
@@ -155,7 +155,7 @@ void ClientPort::StopThreads() {
 }
 
 void ClientPort::Accept(Listener* listener) {
-  for (int i = 0; i < kMostAccepted; ++i) {
+  for (int i = 0; i < kMaxAccepted; ++i) {
     const int descriptor =
         ::accept4(listener->descriptor(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
     if (descriptor >= 0) {

@@ -14,7 +14,7 @@
 namespace gossamer::server {
 namespace {
 
-constexpr size_t kMostQueuedBytes = size_t{16} << 20;
+constexpr size_t kMaxQueuedBytes = size_t{16} << 20;
 
 // Writeback keeps the disk one window behind a file that grows.
 class Writeback {
@@ -91,12 +91,12 @@ void DumpWriter::Add(std::string bytes) {
 
 bool DumpWriter::full() {
   const std::lock_guard<std::mutex> lock(mutex_);
-  return waiting_bytes_ > kMostQueuedBytes;
+  return waiting_bytes_ > kMaxQueuedBytes;
 }
 
 void DumpWriter::WaitForRoom() {
   std::unique_lock<std::mutex> lock(mutex_);
-  changed_.wait(lock, [this] { return waiting_bytes_ <= kMostQueuedBytes; });
+  changed_.wait(lock, [this] { return waiting_bytes_ <= kMaxQueuedBytes; });
 }
 
 bool DumpWriter::failed() {
@@ -119,9 +119,9 @@ std::string DumpWriter::WriteAll(int descriptor) {
       return ErrorText("cannot write " + options_.temporary);
     }
     lock.lock();
-    const bool was_full = waiting_bytes_ > kMostQueuedBytes;
+    const bool was_full = waiting_bytes_ > kMaxQueuedBytes;
     waiting_bytes_ -= piece.size();
-    if (!was_full || waiting_bytes_ > kMostQueuedBytes) continue;
+    if (!was_full || waiting_bytes_ > kMaxQueuedBytes) continue;
     changed_.notify_all();
     loop_.Wake();
   }

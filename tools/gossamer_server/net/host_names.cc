@@ -51,8 +51,8 @@ void HostNames::Resolve(const std::string& host, Done done) {
 
 void HostNames::Order(const std::string& host, IpAddresses* addresses) {
   // Names come and go with the nodes, and the order is only a hint.
-  constexpr size_t kMostHosts = 20000;
-  if (first_.size() >= kMostHosts) first_.clear();
+  constexpr size_t kMaxHosts = 20000;
+  if (first_.size() >= kMaxHosts) first_.clear();
   asio::ip::address& first = first_[host];
   std::rotate(addresses->begin(), std::ranges::find(*addresses, first), addresses->end());
   first = (*addresses)[1 % addresses->size()];

@@ -15,7 +15,7 @@
 namespace gossamer::server {
 namespace {
 
-constexpr int kMostEvents = 256;
+constexpr int kMaxEvents = 256;
 
 epoll_event EventOf(Watched* watched, bool readable, bool writable) {
   epoll_event event{};
@@ -43,8 +43,8 @@ class MaybeLock {
 int MillisUntil(Instant due) {
   if (due == kNever) return -1;
   const int64_t us = (due - SampleClocks().mono).us;
-  constexpr int64_t kMostMs = 1000;
-  return static_cast<int>(std::clamp<int64_t>((us + 999) / 1000, 0, kMostMs));
+  constexpr int64_t kMaxMs = 1000;
+  return static_cast<int>(std::clamp<int64_t>((us + 999) / 1000, 0, kMaxMs));
 }
 
 }  // namespace
@@ -134,8 +134,8 @@ void EventLoop::TellPostponed() {
 }
 
 bool EventLoop::TellSome(int timeout_ms, const std::function<void()>& begin) {
-  std::array<epoll_event, kMostEvents> events;
-  const int count = ::epoll_wait(epoll_, events.data(), kMostEvents, timeout_ms);
+  std::array<epoll_event, kMaxEvents> events;
+  const int count = ::epoll_wait(epoll_, events.data(), kMaxEvents, timeout_ms);
   if (count < 0 && errno != EINTR) return false;
   begin();
   TellPostponed();

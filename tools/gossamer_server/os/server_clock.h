@@ -1,5 +1,5 @@
 // These are the clocks of a running server, which the core is told and never reads. SOURCE:
-// core/README.md, "Promises".
+// core/README.md, "Guarantees".
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_OS_SERVER_CLOCK_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_OS_SERVER_CLOCK_H_
 

@@ -96,7 +96,7 @@ TEST(RulesTest, WhatOnlySomeReleasesHad) {
   }
 }
 
-// SOURCE: core/README.md, "Rules".
+// SOURCE: core/cluster/RULES.md, "Rule sets".
 TEST(RulesTest, Redis8HasShardIdsButNotTheElectionsOfValkey) {
   for (const std::string_view name : {"redis-8", "redis-8.6"}) {
     const Rules rules = RulesNamed(name);

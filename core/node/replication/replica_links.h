@@ -1,11 +1,11 @@
-// ReplicaFeeds gives replicas the data of this node: a dump, then every command.
+// ReplicaLinks sends this node's data to its replicas: an RDB snapshot, then the command stream.
 //
 // A replica is a client that sent PSYNC. One dump serves all that wait for one. It goes out while
 // commands go on, which are kept in the replication log meanwhile. SOURCE: Valkey 9.1,
 // replication.c syncCommand(), replconfCommand() and replicationCron(). Thread safety: the
 // DataLock is held; replicas are served on the data's thread.
-#ifndef GOSSAMER_CORE_NODE_REPLICATION_REPLICA_FEEDS_H_
-#define GOSSAMER_CORE_NODE_REPLICATION_REPLICA_FEEDS_H_
+#ifndef GOSSAMER_CORE_NODE_REPLICATION_REPLICA_LINKS_H_
+#define GOSSAMER_CORE_NODE_REPLICATION_REPLICA_LINKS_H_
 
 #include <cstdint>
 #include <map>
@@ -24,10 +24,10 @@
 
 namespace gossamer::server {
 
-class ReplicaFeeds {
+class ReplicaLinks {
  public:
   // All of them outlive this.
-  ReplicaFeeds(const ServerConfig& config, DataState* data, ClientTable* clients,
+  ReplicaLinks(const ServerConfig& config, DataState* data, ClientTable* clients,
                const Environment& env);
 
   void OnReplconf(Call& call);
@@ -135,4 +135,4 @@ class ReplicaFeeds {
 
 }  // namespace gossamer::server
 
-#endif  // GOSSAMER_CORE_NODE_REPLICATION_REPLICA_FEEDS_H_
+#endif  // GOSSAMER_CORE_NODE_REPLICATION_REPLICA_LINKS_H_

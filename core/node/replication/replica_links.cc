@@ -1,4 +1,4 @@
-#include "core/node/replication/replica_feeds.h"
+#include "core/node/replication/replica_links.h"
 
 #include <algorithm>
 #include <array>
@@ -15,7 +15,7 @@ namespace gossamer::server {
 namespace {
 
 // While so much waits for the slowest replica it gets nothing more.
-constexpr size_t kMostWaiting = size_t{4} << 20;
+constexpr size_t kMaxWaiting = size_t{4} << 20;
 
 // Returns 0x90102 for "9.1.2", and 0 for what is no version.
 uint32_t VersionOf(std::string_view text) {
@@ -32,20 +32,20 @@ uint32_t VersionOf(std::string_view text) {
 
 }  // namespace
 
-ReplicaFeeds::ReplicaFeeds(const ServerConfig& config, DataState* data, ClientTable* clients,
+ReplicaLinks::ReplicaLinks(const ServerConfig& config, DataState* data, ClientTable* clients,
                            const Environment& env)
     : config_(config), data_(*data), clients_(*clients), env_(env), log_(env.log) {}
 
-std::string ReplicaFeeds::FilePath() const { return StoredPath(config_, "sync.rdb"); }
+std::string ReplicaLinks::FilePath() const { return StoredPath(config_, "sync.rdb"); }
 
-void ReplicaFeeds::Forget(uint64_t id) {
+void ReplicaLinks::Forget(uint64_t id) {
   feeds_.erase(id);
   if (dump_ != nullptr) std::erase(dump_->readers, id);
 }
 
 // ---- What replicas say ----
 
-void ReplicaFeeds::OnReplconf(Call& call) {
+void ReplicaLinks::OnReplconf(Call& call) {
   if (call.words.size() % 2 == 0) return call.reply.Error(kSyntaxError);
   Feed& feed = feeds_[call.session.id];
   for (size_t at = 1; at + 1 < call.words.size(); at += 2) {
@@ -89,7 +89,7 @@ void ReplicaFeeds::OnReplconf(Call& call) {
   call.reply.Simple("OK");
 }
 
-void ReplicaFeeds::OnSync(Call& call, bool linked) {
+void ReplicaLinks::OnSync(Call& call, bool linked) {
   if (call.session.replica) return;
   if (call.words.size() > 2 && !ParseInteger(call.words[2])) {
     log_.Notice("Replica " + call.session.address + " requested an offset that is not a number");
@@ -132,7 +132,7 @@ void ReplicaFeeds::OnSync(Call& call, bool linked) {
 
 // ---- Dumps ----
 
-void ReplicaFeeds::ReplyWithoutKeys(Call& call, Feed* feed) {
+void ReplicaLinks::ReplyWithoutKeys(Call& call, Feed* feed) {
   Keyspace none({.by_slot = false});
   Snapshot::Options options;
   options.format = {config_.compress_dumps, config_.checksum_dumps};
@@ -154,7 +154,7 @@ void ReplicaFeeds::ReplyWithoutKeys(Call& call, Feed* feed) {
   call.reply.Raw("$" + std::to_string(dump.size()) + "\r\n" + dump);
 }
 
-std::optional<bool> ReplicaFeeds::IsDumpDue() const {
+std::optional<bool> ReplicaLinks::IsDumpDue() const {
   Instant first = kNever;
   int64_t waiting = 0;
   for (const auto& [id, feed] : feeds_) {
@@ -172,7 +172,7 @@ std::optional<bool> ReplicaFeeds::IsDumpDue() const {
   return false;
 }
 
-void ReplicaFeeds::BeginDump(bool by_file) {
+void ReplicaLinks::BeginDump(bool by_file) {
   dump_ = std::make_unique<Dump>();
   dump_->began = data_.now.mono;
   dump_->mark = env_.NewId();
@@ -203,7 +203,7 @@ void ReplicaFeeds::BeginDump(bool by_file) {
   if (by_file) {
     dump_->file = env_.disk.BeginFile({.path = FilePath(),
                                        .incremental_sync = config_.rdb_incremental_sync,
-                                       .on_done = std::bind_front(&ReplicaFeeds::SendFile, this)});
+                                       .on_done = std::bind_front(&ReplicaLinks::SendFile, this)});
   }
   Snapshot::Options options;
   // Networks are faster than compression.
@@ -218,7 +218,7 @@ void ReplicaFeeds::BeginDump(bool by_file) {
   data_.snapshot_under_way = true;
 }
 
-bool ReplicaFeeds::StepDump() {
+bool ReplicaLinks::StepDump() {
   size_t slowest = 0;
   std::vector<Connection*> readers;
   for (const uint64_t id : dump_->readers) {
@@ -231,7 +231,7 @@ bool ReplicaFeeds::StepDump() {
     Cancel();
     return false;
   }
-  if (slowest > kMostWaiting || (dump_->file != nullptr && dump_->file->full())) return false;
+  if (slowest > kMaxWaiting || (dump_->file != nullptr && dump_->file->full())) return false;
   bool due = false;
   const bool more =
       dump_->pace.Step(dump_->snapshot.get(), data_.options.key_save_delay_us, &env_.clock, &due);
@@ -246,7 +246,7 @@ bool ReplicaFeeds::StepDump() {
   return true;
 }
 
-void ReplicaFeeds::EndDump() {
+void ReplicaLinks::EndDump() {
   dump_->snapshot = nullptr;
   data_.snapshot_under_way = false;
   log_.Notice("RDB snapshot for replicas completed in " +
@@ -264,7 +264,7 @@ void ReplicaFeeds::EndDump() {
 }
 
 // The dump is in a file now, whose length can be told.
-void ReplicaFeeds::SendFile(const std::string& error) {
+void ReplicaLinks::SendFile(const std::string& error) {
   const std::unique_ptr<Dump> dump = std::move(dump_);
   if (dump->snapshot != nullptr) data_.snapshot_under_way = false;
   file_failed_ = !error.empty();
@@ -285,7 +285,7 @@ void ReplicaFeeds::SendFile(const std::string& error) {
   env_.disk.Remove(FilePath());
 }
 
-void ReplicaFeeds::Cancel() {
+void ReplicaLinks::Cancel() {
   if (dump_ == nullptr) return;
   const std::unique_ptr<Dump> dump = std::move(dump_);
   if (dump->snapshot != nullptr) data_.snapshot_under_way = false;
@@ -294,7 +294,7 @@ void ReplicaFeeds::Cancel() {
   }
 }
 
-void ReplicaFeeds::CloseAll() {
+void ReplicaLinks::CloseAll() {
   Cancel();
   for (const auto& [id, feed] : feeds_) {
     Connection* connection = clients_.Find(id);
@@ -304,16 +304,16 @@ void ReplicaFeeds::CloseAll() {
 
 // ---- Sending ----
 
-void ReplicaFeeds::Give(Connection* replica, std::string_view bytes) {
+void ReplicaLinks::Give(Connection* replica, std::string_view bytes) {
   data_.stats.replication_out_bytes += bytes.size();
   replica->Append(bytes);
 }
 
-bool ReplicaFeeds::Send(Feed* feed, Connection* connection) {
+bool ReplicaLinks::Send(Feed* feed, Connection* connection) {
   // The socket starts a turn when it has room again.
-  if (connection->waiting() >= kMostWaiting) return false;
+  if (connection->waiting() >= kMaxWaiting) return false;
   std::array<char, 64 << 10> buffer;
-  while (feed->file != nullptr && connection->waiting() < kMostWaiting) {
+  while (feed->file != nullptr && connection->waiting() < kMaxWaiting) {
     const absl::StatusOr<size_t> got = feed->file->Read(buffer);
     if (got.value_or(0) > 0) {
       Give(connection, {buffer.data(), *got});
@@ -328,7 +328,7 @@ bool ReplicaFeeds::Send(Feed* feed, Connection* connection) {
     }
   }
   if (feed->stage != Stage::kStream || feed->dump_only) return feed->file != nullptr;
-  while (connection->waiting() < kMostWaiting) {
+  while (connection->waiting() < kMaxWaiting) {
     const std::string_view piece = data_.log.From(feed->position);
     if (piece.empty()) return false;
     Give(connection, piece);
@@ -337,7 +337,7 @@ bool ReplicaFeeds::Send(Feed* feed, Connection* connection) {
   return true;
 }
 
-std::string_view ReplicaFeeds::Complaint(Feed* feed, Connection* connection) {
+std::string_view ReplicaLinks::Complaint(Feed* feed, Connection* connection) {
   if (feed->stage == Stage::kAnnounced) return "";
   // Replicas hear the new name of the history when they connect again, and go on where they are.
   // With the old name they could follow nobody else later.
@@ -374,7 +374,7 @@ std::string_view ReplicaFeeds::Complaint(Feed* feed, Connection* connection) {
   return now - feed->progress_at > timeout ? "repl-timeout" : "";
 }
 
-uint64_t ReplicaFeeds::UnsentBytes() const {
+uint64_t ReplicaLinks::UnsentBytes() const {
   uint64_t bytes = 0;
   int64_t oldest = data_.log.end();
   for (const auto& [id, feed] : feeds_) {
@@ -386,7 +386,7 @@ uint64_t ReplicaFeeds::UnsentBytes() const {
   return bytes + static_cast<uint64_t>(data_.log.end() - oldest);
 }
 
-bool ReplicaFeeds::Step() {
+bool ReplicaLinks::Step() {
   needed_ = INT64_MAX;
   if (feeds_.empty()) return false;
   if (std::exchange(data_.acknowledgement_wanted, false) && !data_.followers.empty() &&
@@ -419,7 +419,7 @@ bool ReplicaFeeds::Step() {
   return (dump_ != nullptr && dump_->snapshot != nullptr && StepDump()) || more;
 }
 
-void ReplicaFeeds::PublishFollowers() {
+void ReplicaLinks::PublishFollowers() {
   data_.followers.clear();
   for (const auto& [id, feed] : feeds_) {
     if (feed.stage < Stage::kWaits || feed.dump_only || clients_.Find(id) == nullptr) continue;
@@ -436,7 +436,7 @@ void ReplicaFeeds::PublishFollowers() {
   }
 }
 
-void ReplicaFeeds::ForgetOldHistory() {
+void ReplicaLinks::ForgetOldHistory() {
   const bool follows = std::any_of(feeds_.begin(), feeds_.end(), [](const auto& feed) {
     return feed.second.stage != Stage::kAnnounced;
   });
@@ -456,7 +456,7 @@ void ReplicaFeeds::ForgetOldHistory() {
               " seconds without connected replicas.");
 }
 
-void ReplicaFeeds::EverySecond() {
+void ReplicaLinks::EverySecond() {
   ForgetOldHistory();
   // Who waits for the first byte of a dump must not take this node for dead.
   for (const auto& [id, feed] : feeds_) {
