@@ -46,9 +46,8 @@ if(TARGET gossamer-server)
   install(PROGRAMS "${PROJECT_SOURCE_DIR}/tools/gossamer_server/backup.py" RENAME gossamer-backup TYPE BIN COMPONENT server)
   install(FILES "${server_files}/gossamer-server.service" DESTINATION lib/systemd/system COMPONENT server)
   install(FILES "${server_files}/server.conf" DESTINATION "${CMAKE_INSTALL_DATADIR}/gossamer-server" COMPONENT server)
-  install(FILES "${PROJECT_SOURCE_DIR}/tools/gossamer_server/README.md" "${PROJECT_SOURCE_DIR}/tools/gossamer_server/ACCESS.md"
-    "${PROJECT_SOURCE_DIR}/tools/gossamer_server/BACKUP.md" "${PROJECT_SOURCE_DIR}/tools/gossamer_server/INCIDENTS.md"
-    "${PROJECT_SOURCE_DIR}/tools/gossamer_server/SAFETY.md"
+  file(GLOB server_pages "${PROJECT_SOURCE_DIR}/tools/gossamer_server/*.md")
+  install(FILES ${server_pages} "${PROJECT_SOURCE_DIR}/core/cluster/LEASES.md"
     DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/gossamer-server" COMPONENT server)
   install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" RENAME copyright
     DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/gossamer-server" COMPONENT server)
