@@ -50,4 +50,5 @@ gossamer_subdirectories(
   kubernetes
   package
   released
+  docs
   browser)

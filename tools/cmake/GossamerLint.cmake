@@ -2,7 +2,7 @@
 
 set(lint "${PROJECT_SOURCE_DIR}/tools/lint")
 
-foreach(script layers banned definitions sizes sources)
+foreach(script layers banned definitions sizes sources pages)
   gossamer_add_ctest(lint_${script}
     COMMAND "${Python3_EXECUTABLE}" "${lint}/${script}.py" --root "${PROJECT_SOURCE_DIR}"
     LABELS lint)

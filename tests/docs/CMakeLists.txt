@@ -1,0 +1,9 @@
+# The commands that the README and the tutorial show. lint_pages checks the tables and links of all pages.
+if(NOT TARGET gossamer-server OR GOSSAMER_COVERAGE OR GOSSAMER_FUZZ)
+  return()
+endif()
+
+set(pages_test "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/pages_test.py"
+  $<TARGET_FILE:gossamer-sim> $<TARGET_FILE:gossamer-server>)
+gossamer_add_ctest(docs_simulator COMMAND ${pages_test} Simulator LABELS tools)
+gossamer_add_ctest(docs_server COMMAND ${pages_test} Server LABELS interop)
