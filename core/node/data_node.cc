@@ -40,7 +40,7 @@ DataNode::DataNode(ServerConfig* config, const Environment& env)
   data_.loading = true;
   data_.last_save_s = data_.now.wall.ms() / 1000;
   ApplyDataOptions(*config, &data_);
-  commands_.Connect({&clients_, &saver_, &append_only_, &feeds_, &primary_,
+  commands_.Connect({&clients_, &saver_, &append_only_, &replica_links_, &primary_,
                      [this] { PublishStatus(); }, &loader_, &migrations_, &data_check_});
   next_cron_ = next_second_ = data_.now.mono;
   if (config_.cluster_enabled) {
@@ -58,7 +58,7 @@ absl::Status DataNode::Start() {
   absl::Status read = LoadUsers(config_, env_.disk.reader(), data_.commands, &data_.users);
   if (!read.ok()) return read;
   if (!config_.requirepass.empty() && data_.users.open()) {
-    env_.log.Warning("requirepass has no effect: the rules of the user 'default' say nopass");
+    env_.log.Warning("requirepass has no effect because the user 'default' has the rule nopass");
   }
   absl::StatusOr<std::vector<StartFile>> files = append_only_.FilesToLoad(config_.append_only);
   if (!files.ok()) return files.status();
@@ -107,7 +107,7 @@ void DataNode::RequestShutdown(const ShutdownMode& mode, std::function<void()> r
 
 void DataNode::Disconnect() {
   primary_.Stop();
-  feeds_.CloseAll();
+  replica_links_.CloseAll();
   clients_.CloseAll();
 }
 
@@ -123,19 +123,20 @@ Instant DataNode::Poll() {
   if (data_.now.mono >= next_cron_) Cron();
   if (const std::optional<Instant> due = loader_ == nullptr ? std::nullopt : LoadSome())
     return *due;
-  feeds_.PublishFollowers();
+  replica_links_.PublishFollowers();
   commands_.shutdown().Step(&data_);
   const Instant migrations_due = migrations_.Step();
   clients_.EndWaits();
   if (env_.member != nullptr && !env_.member->backlogged()) clients_.ResumePublishers();
   primary_.ResumeReading();
   data_check_.Step();
-  const bool feeding = feeds_.Step();
+  const bool feeding = replica_links_.Step();
   commands_.StepHandover(&data_);
   const bool saving = saver_.Step() || append_only_.Step();
   const bool freeing = data_.keys.FreeSome(kFreeStep);
   append_only_.Write();
-  const int64_t needed = std::min({feeds_.needed(), append_only_.needed(), migrations_.needed()});
+  const int64_t needed =
+      std::min({replica_links_.needed(), append_only_.needed(), migrations_.needed()});
   if (!data_.Has(Bug::kBacklogUnbounded)) data_.log.Trim(config_.backlog_bytes, needed);
   PublishStatus();
   const bool more = feeding || saving || freeing;
@@ -175,7 +176,7 @@ void DataNode::Cron() {
   next_second_ = data_.now.mono + Seconds(1);
   clients_.CheckLimits();
   commands_.migrator().CloseIdle(data_.now.mono);
-  feeds_.EverySecond();
+  replica_links_.EverySecond();
   if (data_.loading) return;
   saver_.CheckSavePoints();
   append_only_.EverySecond();
@@ -210,7 +211,7 @@ void DataNode::Apply(const ClusterUpdate& update) {
 
 void DataNode::Obey(const order::Route& route) {
   if (route.routing->primary && OwnsSlots(*data_.routing) && !OwnsSlots(*route.routing)) {
-    env_.log.Notice("This primary has no slot left");
+    env_.log.Notice("This primary no longer owns any slots");
   }
   Reroute(route.routing, &data_, &commands_);
   if (config_.tls.replication) data_.primary.port = route.routing->primary_tls_port;
@@ -262,8 +263,8 @@ void DataNode::Deliver(std::span<const ChannelMessage> messages, bool after_gap)
   }
   if (subscribers != 0) {
     env_.log.Warning(
-        "Pub/Sub messages of other nodes were dropped, as too many of them waited for the data "
-        "thread. Subscribers disconnected: " +
+        "Dropped Pub/Sub messages from other nodes because the queue for the data thread is full. "
+        "Subscribers disconnected: " +
         std::to_string(subscribers));
   }
   for (const ChannelMessage& message : messages) {

@@ -3,7 +3,7 @@
 # primary gets no FIN, and still has the old connection when the replica connects again. Both have
 # acknowledged the clients' last writes, but WAIT must count the replica once.
 #
-# Fails with: fail-alone
+# Fails with: wait-counts-twice
 version: 1
 name: wait_after_reboot
 about: WAIT does not count the old connection of a replica whose machine has restarted.

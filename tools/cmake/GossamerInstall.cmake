@@ -46,9 +46,8 @@ if(TARGET gossamer-server)
   install(PROGRAMS "${PROJECT_SOURCE_DIR}/tools/gossamer_server/backup.py" RENAME gossamer-backup TYPE BIN COMPONENT server)
   install(FILES "${server_files}/gossamer-server.service" DESTINATION lib/systemd/system COMPONENT server)
   install(FILES "${server_files}/server.conf" DESTINATION "${CMAKE_INSTALL_DATADIR}/gossamer-server" COMPONENT server)
-  install(FILES "${PROJECT_SOURCE_DIR}/tools/gossamer_server/README.md" "${PROJECT_SOURCE_DIR}/tools/gossamer_server/ACCESS.md"
-    "${PROJECT_SOURCE_DIR}/tools/gossamer_server/BACKUP.md" "${PROJECT_SOURCE_DIR}/tools/gossamer_server/INCIDENTS.md"
-    "${PROJECT_SOURCE_DIR}/tools/gossamer_server/SAFETY.md"
+  file(GLOB server_pages "${PROJECT_SOURCE_DIR}/tools/gossamer_server/*.md")
+  install(FILES ${server_pages} "${PROJECT_SOURCE_DIR}/core/cluster/LEASES.md"
     DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/gossamer-server" COMPONENT server)
   install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" RENAME copyright
     DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/gossamer-server" COMPONENT server)
@@ -79,9 +78,9 @@ install(EXPORT gossamer NAMESPACE gossamer:: FILE gossamer-targets.cmake
   DESTINATION "${config}" COMPONENT development)
 configure_package_config_file("${CMAKE_CURRENT_LIST_DIR}/gossamer-config.cmake.in"
   "${PROJECT_BINARY_DIR}/gen/gossamer-config.cmake" INSTALL_DESTINATION "${config}")
-# Before 1.0 every minor version may break its users.
+# A program that was written for an earlier release builds with this one, so any earlier version may be requested.
 write_basic_package_version_file("${PROJECT_BINARY_DIR}/gen/gossamer-config-version.cmake"
-  VERSION "${PROJECT_VERSION}" COMPATIBILITY SameMinorVersion)
+  VERSION "${PROJECT_VERSION}" COMPATIBILITY AnyNewerVersion)
 install(FILES
   "${PROJECT_BINARY_DIR}/gen/gossamer-config.cmake" "${CMAKE_CURRENT_LIST_DIR}/GossamerLua.cmake" "${PROJECT_BINARY_DIR}/gen/gossamer-config-version.cmake"
   DESTINATION "${config}" COMPONENT development)

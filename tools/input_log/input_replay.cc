@@ -52,8 +52,8 @@ DataFacts FactsOf(const proto::InputFacts& in) {
 
 // Says whether a host can have had these times after `before`; no sum of such ones overflows.
 bool ArePossible(int64_t mono_us, int64_t wall_us, Instant before) {
-  constexpr int64_t kMostUs = int64_t{1} << 56;
-  return mono_us >= before.us && mono_us < kMostUs && wall_us >= 0 && wall_us < kMostUs;
+  constexpr int64_t kMaxUs = int64_t{1} << 56;
+  return mono_us >= before.us && mono_us < kMaxUs && wall_us >= 0 && wall_us < kMaxUs;
 }
 
 // Who follows a replay. Each may be empty.
@@ -256,7 +256,7 @@ absl::StatusOr<proto::InputLogHeader> TakeHeader(std::string_view* bytes) {
   bool broken = false;
   if (!Next(bytes, &part, &broken) || !part.has_header() ||
       !ArePossible(part.header().mono_us(), part.header().wall_us(), Instant{})) {
-    return absl::InvalidArgumentError("this is no log of inputs");
+    return absl::InvalidArgumentError("not an input log");
   }
   if (part.header().format() != kInputLogFormat) {
     return absl::InvalidArgumentError("a log of format " + std::to_string(part.header().format()) +

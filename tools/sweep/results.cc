@@ -15,12 +15,12 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr size_t kMostAxes = 32;
-constexpr size_t kMostFigures = 512;
-constexpr size_t kMostNameBytes = 256;
+constexpr size_t kMaxAxes = 32;
+constexpr size_t kMaxFigures = 512;
+constexpr size_t kMaxNameBytes = 256;
 // No figure has a value near this one, which is in the figure's own unit. Its millionths do not
 // overflow.
-constexpr double kMostValue = 1e11;
+constexpr double kMaxValue = 1e11;
 
 bool IsTime(std::string_view figure) {
   constexpr std::string_view kEnd = "_us";
@@ -39,7 +39,7 @@ class LineReader {
       return "unknown schema_version, expected 1";
     }
     if (const auto name = line_.find("sweep"); name != line_.end()) {
-      if (!name->is_string()) return "'sweep' is no string";
+      if (!name->is_string()) return "'sweep' is not a string";
       *sweep = name->get<std::string>();
     }
     const auto seed = line_.find("seed");
@@ -48,11 +48,11 @@ class LineReader {
     }
     run_->seed = seed->get<uint64_t>();
     if (const auto index = line_.find("cell_index"); index != line_.end()) {
-      if (!index->is_number_unsigned()) return "'cell_index' is no whole number";
+      if (!index->is_number_unsigned()) return "'cell_index' is not a whole number";
       run_->cell_index = index->get<uint64_t>();
     }
     if (const auto verdict = line_.find("verdict"); verdict != line_.end()) {
-      if (!verdict->is_string()) return "'verdict' is no string";
+      if (!verdict->is_string()) return "'verdict' is not a string";
       run_->verdict = verdict->get<std::string>();
     }
     if (!ReadShards(line_, &run_->unserved_shards)) {
@@ -66,11 +66,11 @@ class LineReader {
   std::string ReadCell() {
     const auto cell = line_.find("cell");
     if (cell == line_.end() || !cell->is_object()) return "'cell' is missing or no object";
-    if (cell->size() > kMostAxes) return "'cell' has too many axes";
+    if (cell->size() > kMaxAxes) return "'cell' has too many axes";
     for (const auto& [axis, label] : cell->items()) {
-      if (!label.is_string()) return "the label of axis '" + axis + "' is no string";
+      if (!label.is_string()) return "the label of axis '" + axis + "' is not a string";
       const auto& text = label.get_ref<const std::string&>();
-      if (axis.size() > kMostNameBytes || text.size() > kMostNameBytes) {
+      if (axis.size() > kMaxNameBytes || text.size() > kMaxNameBytes) {
         return "a name in 'cell' is too long";
       }
       run_->cell.emplace_back(axis, text);
@@ -81,9 +81,9 @@ class LineReader {
   std::string ReadFigures(std::vector<std::string>* names) {
     const auto figures = line_.find("figures");
     if (figures == line_.end() || !figures->is_object()) return "'figures' is missing or no object";
-    if (figures->size() > kMostFigures) return "'figures' has too many entries";
+    if (figures->size() > kMaxFigures) return "'figures' has too many entries";
     for (const auto& [name, value] : figures->items()) {
-      if (name.size() > kMostNameBytes) return "a name in 'figures' is too long";
+      if (name.size() > kMaxNameBytes) return "a name in 'figures' is too long";
       // A later version may write figures that are no numbers.
       if (!value.is_null() && !value.is_number()) continue;
       names->push_back(name);
@@ -118,7 +118,7 @@ void SortByCell(std::vector<SweepRun>* runs) {
 
 std::optional<int64_t> FigureValueOf(std::string_view figure, double number) {
   const double value = number / (IsTime(figure) ? kMillionthsPerUnit : 1);
-  if (!(std::abs(value) <= kMostValue)) return std::nullopt;
+  if (!(std::abs(value) <= kMaxValue)) return std::nullopt;
   return std::llround(value * kMillionthsPerUnit);
 }
 
@@ -189,7 +189,7 @@ namespace {
 std::string AddOneToFilter(std::string_view text, const SweepResults& results, CellFilter* filter) {
   const size_t equals = text.find('=');
   if (equals == std::string_view::npos) {
-    return Quoted(text) + " is no cell, expected AXIS=LABEL";
+    return Quoted(text) + " is not a cell, expected AXIS=LABEL";
   }
   const std::string axis(text.substr(0, equals));
   const std::string label(text.substr(equals + 1));

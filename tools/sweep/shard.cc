@@ -13,9 +13,9 @@ absl::StatusOr<Shard> ParseShard(std::string_view text) {
   const bool pair = slash != std::string_view::npos &&
                     ParseU64(text.substr(0, slash), &shard.number) &&
                     ParseU64(text.substr(slash + 1), &shard.of);
-  if (!pair || shard.of == 0 || shard.of > kMostShards) {
+  if (!pair || shard.of == 0 || shard.of > kMaxShards) {
     return absl::InvalidArgumentError(Quoted(text) +
-                                      " is no shard, expected I/N: part I of N, such as 1/4");
+                                      " is not a shard, expected I/N: part I of N, such as 1/4");
   }
   if (shard.number == 0 || shard.number > shard.of) {
     const std::string of = "/" + std::to_string(shard.of);

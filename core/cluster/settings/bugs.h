@@ -129,6 +129,7 @@ enum class Bug : uint8_t {
   kExpiryNotReplicated,
   kExportSkipsWrites,
   kFailedWriteAcknowledged,
+  kFirstSyncAtZero,
   kFlushCutsSnapshot,
   kForeignKeysLoaded,
   kFsyncClaimedEarly,
@@ -144,6 +145,7 @@ enum class Bug : uint8_t {
   kPsyncBeyondFork,
   kReadsIgnoreLease,
   kReplyBeforeAof,
+  kRewriteDropsPosition,
   kScanSkipsSlot,
   kShutdownMarkerStays,
   kSpopReplicatedAsIs,
@@ -152,6 +154,7 @@ enum class Bug : uint8_t {
   kSyncSkipsWrites,
   kTransactionNotAtomic,
   kUncheckedSlotsMove,
+  kWaitCountsTwice,
   kWaitMissesTransaction,
   kWatchIgnored,
 };

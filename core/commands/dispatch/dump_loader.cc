@@ -22,16 +22,16 @@ void DumpLoader::OnAux(std::string_view name, std::string_view value) {
 }
 
 void DumpLoader::OnEmpty(std::string_view key) {
-  constexpr size_t kMostNames = 10;
-  constexpr size_t kMostBytes = 128;
-  if (++empty_keys_ <= kMostNames) empty_names_.emplace_back(key.substr(0, kMostBytes));
+  constexpr size_t kMaxNames = 10;
+  constexpr size_t kMaxBytes = 128;
+  if (++empty_keys_ <= kMaxNames) empty_names_.emplace_back(key.substr(0, kMaxBytes));
 }
 
 absl::StatusOr<bool> DumpLoader::IsLeftOut(DatabaseId database, const RdbKeyFacts& facts) {
   if (database.value >= into_.databases()) {
-    return absl::InvalidArgumentError(
-        "a key of database " + std::to_string(database.value) + ", where this server has " +
-        std::to_string(into_.databases()) + ": see the directives databases and cluster-databases");
+    return absl::InvalidArgumentError("a key of database " + std::to_string(database.value) +
+                                      ", but this server has " + std::to_string(into_.databases()) +
+                                      ": see the directives databases and cluster-databases");
   }
   const bool over = facts.expiry.exists() && facts.expiry.unix_ms <= data_.now.wall.ms();
   ++(over ? expired_keys_ : keys_);

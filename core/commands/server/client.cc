@@ -140,12 +140,12 @@ void ImportSource(Call& call) {
 void Pause(Call& call) {
   const std::optional<int64_t> ms = ReadTimeoutMs(call, call.words[2]);
   if (!ms) return;
-  constexpr int64_t kMostMs = int64_t{1} << 40;
+  constexpr int64_t kMaxMs = int64_t{1} << 40;
   const bool known =
       call.words.size() == 3 ||
       (call.words.size() == 4 && (IsWord(call.words[3], "write") || IsWord(call.words[3], "all")));
   if (!known) return call.reply.Error("ERR CLIENT PAUSE mode must be WRITE or ALL");
-  const Instant until = call.data.now.mono + Millis(std::min(*ms, kMostMs));
+  const Instant until = call.data.now.mono + Millis(std::min(*ms, kMaxMs));
   call.data.pauses.Extend(call.data.now.mono, until,
                           call.words.size() == 3 || IsWord(call.words[3], "all"));
   call.reply.Simple("OK");
@@ -186,43 +186,43 @@ using enum KeyUse;
 
 // clang-format off
 constexpr Command kClientCommands[] = {
-    {"client", -2, kNoFlags, kNone, "2.4.0", WriteHelp, "Connections: names, list, kill, replies."},
+    {"client", -2, kNoFlags, kNone, "2.4.0", WriteHelp, "Inspects and manages client connections."},
     {"client|capa", -3, kNoScript | kLoading | kStale | kAllowBusy, kConnection, "8.0.0", Capa,
-     "Tell what the client can do.", {}, "CAPA <option> ..."},
+     "Declare a capability of this client.", {}, "CAPA <option> ..."},
     {"client|getname", 2, kNoScript | kLoading | kStale | kAllowBusy, kConnection, "2.6.9",
-     GetName, "The name of this connection.", {}, "GETNAME"},
-    {"client|help", 2, kLoading | kStale, kConnection, "5.0.0", WriteHelp, "This text.", {},
+     GetName, "Return the name of this connection.", {}, "GETNAME"},
+    {"client|help", 2, kLoading | kStale, kConnection, "5.0.0", WriteHelp, "Print this help.", {},
      "HELP"},
     {"client|id", 2, kNoScript | kLoading | kStale | kAllowBusy, kConnection, "5.0.0", Id,
-     "The id of this connection.", {}, "ID"},
+     "Return the ID of this connection.", {}, "ID"},
     {"client|import-source", 3, kNoScript | kLoading | kStale, kConnection, "8.1.0", ImportSource,
-     "This connection fills the server, which is in import-mode.", {}, "IMPORT-SOURCE (ON|OFF)"},
+     "Mark this connection as the data source of a server in import-mode.", {}, "IMPORT-SOURCE (ON|OFF)"},
     {"client|info", 2, kNoScript | kLoading | kStale, kConnection, "6.2.0", ClientInfo,
-     "This connection, in one line.", {}, "INFO", "nondeterministic_output"},
+     "Describe this connection in one line.", {}, "INFO", "nondeterministic_output"},
     {"client|kill", -3, kAdmin | kNoScript | kLoading | kStale, kConnection, "2.4.0", Kill,
      "Close connections. Filters: ID, TYPE, USER, ADDR, LADDR, MAXAGE, SKIPME.", {},
      "KILL <ip:port>|(<filter> <value> ...)"},
     {"client|list", -2, kAdmin | kNoScript | kLoading | kStale, kConnection, "2.4.0", List,
-     "All connections, a line each, or those that the filters choose.", {},
+     "List all connections, or those that match the filters, one per line.", {},
      "LIST [<filter> <value> ...]", "nondeterministic_output"},
     {"client|no-evict", 3, kAdmin | kNoScript | kLoading | kStale | kAllowBusy, kConnection,
      "7.0.0", NoEvict, "Protect this connection from eviction.", {}, "NO-EVICT (ON|OFF)"},
     {"client|no-touch", 3, kNoScript | kLoading | kStale | kAllowBusy, kConnection, "7.2.0",
-     NoTouch, "Leave the age of keys as it is.", {}, "NO-TOUCH (ON|OFF)"},
+     NoTouch, "Do not update the LRU or LFU data of keys that this connection accesses.", {}, "NO-TOUCH (ON|OFF)"},
     {"client|pause", -3, kAdmin | kNoScript | kLoading | kStale, kConnection, "3.0.0", Pause,
-     "Hold back writes, or all commands, for a time.", {}, "PAUSE <milliseconds> [WRITE|ALL]"},
+     "Pause writes, or all commands, for the given time.", {}, "PAUSE <milliseconds> [WRITE|ALL]"},
     {"client|reply", 3, kNoScript | kLoading | kStale | kAllowBusy | kNoMulti, kConnection,
-     "3.2.0", Reply, "Which commands are answered.", {}, "REPLY (ON|OFF|SKIP)"},
+     "3.2.0", Reply, "Turn replies on or off for this connection, or skip the next one.", {}, "REPLY (ON|OFF|SKIP)"},
     {"client|setinfo", 4, kNoScript | kLoading | kStale | kAllowBusy, kConnection, "7.2.0",
-     SetInfo, "Name the client's library.", {}, "SETINFO (LIB-NAME|LIB-VER) <text>",
+     SetInfo, "Set the name or version of the client library.", {}, "SETINFO (LIB-NAME|LIB-VER) <text>",
      "request_policy:all_nodes response_policy:all_succeeded"},
     {"client|setname", 3, kNoScript | kLoading | kStale | kAllowBusy, kConnection, "2.6.9",
-     SetName, "Name this connection.", {}, "SETNAME <name>",
+     SetName, "Set the name of this connection.", {}, "SETNAME <name>",
      "request_policy:all_nodes response_policy:all_succeeded"},
     {"client|unblock", -3, kAdmin | kNoScript | kLoading | kStale, kConnection, "5.0.0", Unblock,
-     "End a client's WAIT.", {}, "UNBLOCK <id> [TIMEOUT|ERROR]"},
+     "Unblock a client that is waiting in a blocking command.", {}, "UNBLOCK <id> [TIMEOUT|ERROR]"},
     {"client|unpause", 2, kAdmin | kNoScript | kLoading | kStale, kConnection, "6.2.0", Unpause,
-     "End PAUSE.", {}, "UNPAUSE"},
+     "Resume clients after CLIENT PAUSE.", {}, "UNPAUSE"},
 };
 // clang-format on
 

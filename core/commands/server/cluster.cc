@@ -124,9 +124,9 @@ bool LacksReplicas(Call& call) {
     call.reply.Error(kNoGoodReplicas);
     return true;
   }
-  const auto able =
-      std::count_if(call.data.followers.begin(), call.data.followers.end(),
-                    [](const Follower& one) { return one.online && one.version >= kFirstToObey; });
+  const auto able = std::count_if(
+      call.data.followers.begin(), call.data.followers.end(),
+      [](const ConnectedReplica& one) { return one.online && one.version >= kFirstToObey; });
   if (able == 0) return false;
   // While writes are paused the stream must not go on.
   if (WaitsForWrites(&call.data, &s)) return true;
@@ -235,7 +235,7 @@ using enum KeyUse;
 constexpr Command kClusterCommands[] = {
     {"asking", 1, kFast, kConnection, "3.0.0", Asking,
      "Lets the next command use an importing slot."},
-    {"cluster", -2, kNoFlags, kNone, "3.0.0", Cluster, "The cluster as this node sees it."},
+    {"cluster", -2, kNoFlags, kNone, "3.0.0", Cluster, "Inspects and manages the cluster."},
     {"cluster|addslots", -3, kAdmin | kStale | kNoAsyncLoading, kNone, "3.0.0", Cluster,
      "See CLUSTER HELP."},
     {"cluster|addslotsrange", -4, kAdmin | kStale | kNoAsyncLoading, kNone, "7.0.0", Cluster,
@@ -292,8 +292,8 @@ constexpr Command kClusterCommands[] = {
     {"cluster|slots", 2, kLoading | kStale, kNone, "3.0.0", Cluster, "See CLUSTER HELP.", {}, "",
      "nondeterministic_output"},
     {"readonly", 1, kLoading | kStale | kFast, kConnection, "3.0.0", ReadOnly,
-     "Lets this connection read from a replica."},
-    {"readwrite", 1, kLoading | kStale | kFast, kConnection, "3.0.0", ReadWrite, "Ends READONLY."},
+     "Allows reads from a replica on this connection."},
+    {"readwrite", 1, kLoading | kStale | kFast, kConnection, "3.0.0", ReadWrite, "Disallows reads from a replica on this connection."},
 };
 // clang-format on
 

@@ -31,7 +31,7 @@ void Role(Call& call) {
     call.reply.Bulk("master");
     call.reply.Integer(data.log.end());
     call.reply.Array(static_cast<size_t>(CountAcknowledged(data, INT64_MIN)));
-    for (const Follower& follower : data.followers) {
+    for (const ConnectedReplica& follower : data.followers) {
       if (!follower.online) continue;
       call.reply.Array(3);
       call.reply.Bulk(follower.address);
@@ -62,7 +62,7 @@ Copies CopiesOf(const DataState& data, const Session& session) {
   if (!session.wait_disk) return {0, CountAcknowledged(data, offset)};
   Copies copies;
   copies.here = data.aof.on && data.aof.synced >= offset ? 1 : 0;
-  for (const Follower& follower : data.followers) {
+  for (const ConnectedReplica& follower : data.followers) {
     if (follower.online && follower.synced >= offset) ++copies.replicas;
   }
   return copies;
@@ -129,54 +129,54 @@ using enum KeyUse;
 // clang-format off
 constexpr Command kServerCommands[] = {
     {"bgrewriteaof", 1, kAdmin | kNoScript | kNoAsyncLoading, kNone, "1.0.0", Save,
-     "Puts the data in the place of the commands in the append-only file."},
+     "Rewrites the append-only file in the background."},
     {"bgsave", -1, kAdmin | kNoScript | kNoAsyncLoading, kNone, "1.0.0", Save,
-     "Saves the data while commands go on."},
+     "Writes an RDB snapshot in the background."},
     {"config", -2, kNoFlags, kNone, "2.0.0", WriteHelp,
      "Reads, sets and rewrites the configuration."},
     {"config|get", -3, kAdmin | kNoScript | kLoading | kStale, kNone, "2.0.0", Config,
-     "Directives and their values.", {}, "GET <pattern> ..."},
-    {"config|help", 2, kLoading | kStale, kNone, "5.0.0", WriteHelp, "This text.", {}, "HELP"},
+     "Return the directives that match the patterns, with their values.", {}, "GET <pattern> ..."},
+    {"config|help", 2, kLoading | kStale, kNone, "5.0.0", WriteHelp, "Print this help.", {}, "HELP"},
     {"config|resetstat", 2, kAdmin | kNoScript | kLoading | kStale, kNone, "2.0.0", Config,
-     "Set the counters of INFO to 0.", {}, "RESETSTAT",
+     "Reset the statistics that INFO reports.", {}, "RESETSTAT",
      "request_policy:all_nodes response_policy:all_succeeded"},
     {"config|rewrite", 2, kAdmin | kNoScript | kLoading | kStale, kNone, "2.8.0", Config,
-     "Write the values of now into the file.", {}, "REWRITE",
+     "Write the current configuration to the configuration file.", {}, "REWRITE",
      "request_policy:all_nodes response_policy:all_succeeded"},
     {"config|set", -4, kAdmin | kNoScript | kLoading | kStale, kNone, "2.0.0", Config,
-     "Set directives, all or none.", {}, "SET <directive> <value> ...",
+     "Set one or more directives atomically.", {}, "SET <directive> <value> ...",
      "request_policy:all_nodes response_policy:all_succeeded"},
     {"debug", -2, kAdmin | kNoScript | kLoading | kStale, kNone, "1.0.0", Debug,
-     "What tests need, if it is enabled."},
+     "Provides commands for testing; requires enable-debug-command."},
     {"failover", -1, kAdmin | kNoScript | kStale, kNone, "6.2.0", Replication,
-     "Hands over to a replica."},
-    {"info", -1, kLoading | kStale, kDangerous, "1.0.0", Info, "Facts and counters of the server.",
+     "Swaps roles with a replica, outside of cluster mode."},
+    {"info", -1, kLoading | kStale, kDangerous, "1.0.0", Info, "Returns the server's status and statistics.",
      {}, "", "nondeterministic_output request_policy:all_shards response_policy:special"},
     {"lastsave", 1, kLoading | kStale | kFast, kAdministration, "1.0.0", LastSave,
-     "Returns when the data were saved last.", {}, "", "nondeterministic_output"},
+     "Returns the Unix time of the last successful save.", {}, "", "nondeterministic_output"},
     {"lolwut", -1, kReadOnly | kFast, kNone, "5.0.0", Lolwut, "Returns the name and the version."},
     {"psync", -3, kAdmin | kNoScript | kNoAsyncLoading | kNoMulti, kNone, "2.8.0", Replication,
-     "Begins or continues a replica's stream."},
+     "Starts or resumes replication; sent by replicas."},
     {"replconf", -1, kAdmin | kNoScript | kLoading | kStale | kAllowBusy, kNone, "3.0.0",
-     Replication, "Tells the primary about a replica."},
+     Replication, "Passes replication settings and offsets to the primary; sent by replicas."},
     {"replicaof", 3, kAdmin | kNoScript | kStale | kNoAsyncLoading, kNone, "5.0.0", Replication,
-     "Follows another server, or none."},
+     "Makes this server a replica of another, or promotes it to primary."},
     {"role", 1, kNoScript | kLoading | kStale | kFast, kAdministration, "2.8.12", Role,
-     "Primary or replica, and of whom."},
+     "Returns the replication role, with the primary or the replicas."},
     {"save", 1, kAdmin | kNoScript | kNoAsyncLoading | kNoMulti, kNone, "1.0.0", Save,
-     "Saves the data."},
+     "Writes an RDB snapshot, blocking other clients."},
     {"shutdown", -1, kAdmin | kNoScript | kLoading | kStale | kAllowBusy | kNoMulti, kNone,
-     "1.0.0", Shutdown, "Ends the server."},
+     "1.0.0", Shutdown, "Shuts the server down."},
     {"slaveof", 3, kAdmin | kNoScript | kStale | kNoAsyncLoading, kNone, "1.0.0", Replication,
-     "Follows another server, or none."},
+     "Makes this server a replica of another, or promotes it to primary."},
     {"sync", 1, kAdmin | kNoScript | kNoAsyncLoading | kNoMulti, kNone, "1.0.0", Replication,
-     "Begins a replica's stream."},
+     "Starts replication with a full sync; sent by replicas."},
     {"time", 1, kLoading | kStale | kFast, kNone, "2.6.0", Time, "Returns the server's time.", {},
      "", "nondeterministic_output"},
-    {"wait", 3, kBlocking, kConnection, "3.0.0", Wait, "Waits until replicas have the last write.",
+    {"wait", 3, kBlocking, kConnection, "3.0.0", Wait, "Blocks until replicas have acknowledged this connection's writes.",
      {}, "", "request_policy:all_shards response_policy:agg_min"},
     {"waitaof", 4, kBlocking, kConnection, "7.2.0", WaitAof,
-     "Waits until disks have the last write.", {}, "",
+     "Blocks until this connection's writes are synced to append-only files.", {}, "",
      "request_policy:all_shards response_policy:agg_min"},
 };
 // clang-format on
@@ -184,16 +184,17 @@ constexpr Command kServerCommands[] = {
 }  // namespace
 
 int64_t CountAcknowledged(const DataState& data, int64_t offset) {
-  return std::count_if(data.followers.begin(), data.followers.end(), [&](const Follower& follower) {
-    return follower.online && follower.acknowledged >= offset;
-  });
+  return std::count_if(data.followers.begin(), data.followers.end(),
+                       [&](const ConnectedReplica& follower) {
+                         return follower.online && follower.acknowledged >= offset;
+                       });
 }
 
 void BeginWait(Call& call, Session::Wait wait, int64_t timeout_ms) {
-  constexpr int64_t kMostMs = int64_t{1} << 40;
+  constexpr int64_t kMaxMs = int64_t{1} << 40;
   call.session.wait = wait;
   call.session.wait_until =
-      timeout_ms == 0 || timeout_ms > kMostMs ? kNever : call.data.now.mono + Millis(timeout_ms);
+      timeout_ms == 0 || timeout_ms > kMaxMs ? kNever : call.data.now.mono + Millis(timeout_ms);
   call.data.acknowledgement_wanted = true;
 }
 

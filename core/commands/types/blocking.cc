@@ -32,9 +32,9 @@ std::optional<double> ParseSeconds(std::string_view word) {
 
 // Reads a time in seconds; 0 is for ever. Returns nothing after an error reply.
 std::optional<Duration> ReadTimeout(Call& call, std::string_view word) {
-  constexpr double kMostSeconds = 1e12;
+  constexpr double kMaxSeconds = 1e12;
   const std::optional<double> seconds = ParseSeconds(word);
-  if (!seconds || *seconds > kMostSeconds) {
+  if (!seconds || *seconds > kMaxSeconds) {
     call.reply.Error(seconds ? "ERR timeout is out of range"
                              : "ERR timeout is not a float or out of range");
     return std::nullopt;
@@ -138,28 +138,28 @@ using enum KeyUse;
 // clang-format off
 constexpr Command kBlockingCommands[] = {
     {"blmove", 6, kWrite | kDenyOom | kBlocking, kList, "6.2.0", MoveWhenThere,
-     "LMOVE once there is an element.",
+     "Blocking form of LMOVE.",
      {{KeyAt(1, kReadWrite | kAccess | kDelete), KeyAt(2, kReadWrite | kInsert)}}},
     {"blmpop", -5, kWrite | kBlocking | kMovableKeys, kList, "7.0.0", PopSomeWhenThere,
-     "LMPOP once there is an element.",
+     "Blocking form of LMPOP.",
      {KeysCountedAt(2, kReadWrite | kAccess | kDelete)}},
     {"blpop", -3, kWrite | kBlocking, kList, "2.0.0", PopWhenThere,
-     "LPOP once there is an element.",
+     "Blocking form of LPOP.",
      {KeysFrom(1, kReadWrite | kAccess | kDelete, 1, -2)}},
     {"brpop", -3, kWrite | kBlocking, kList, "2.0.0", PopWhenThere,
-     "RPOP once there is an element.",
+     "Blocking form of RPOP.",
      {KeysFrom(1, kReadWrite | kAccess | kDelete, 1, -2)}},
     {"brpoplpush", 4, kWrite | kDenyOom | kBlocking, kList, "2.2.0", MoveWhenThere,
-     "RPOPLPUSH once there is an element.",
+     "Blocking form of RPOPLPUSH.",
      {{KeyAt(1, kReadWrite | kAccess | kDelete), KeyAt(2, kReadWrite | kInsert)}}},
     {"bzmpop", -5, kWrite | kBlocking | kMovableKeys, kSortedSet, "7.0.0", PopSomeWhenThere,
-     "ZMPOP once there is a member.",
+     "Blocking form of ZMPOP.",
      {KeysCountedAt(2, kReadWrite | kAccess | kDelete)}},
     {"bzpopmax", -3, kWrite | kBlocking | kFast, kSortedSet, "5.0.0", PopWhenThere,
-     "ZPOPMAX once there is a member.",
+     "Blocking form of ZPOPMAX.",
      {KeysFrom(1, kReadWrite | kAccess | kDelete, 1, -2)}},
     {"bzpopmin", -3, kWrite | kBlocking | kFast, kSortedSet, "5.0.0", PopWhenThere,
-     "ZPOPMIN once there is a member.",
+     "Blocking form of ZPOPMIN.",
      {KeysFrom(1, kReadWrite | kAccess | kDelete, 1, -2)}},
 };
 // clang-format on

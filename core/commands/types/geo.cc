@@ -65,9 +65,9 @@ void ReplyPoint(Call& call, GeoPoint point) {
 std::optional<uint64_t> ScoreOf(const SortedKey& set, std::string_view member) {
   const auto score = set.value() == nullptr ? std::nullopt : set.value()->Score(member);
   // Other sorted sets have scores that are no place.
-  constexpr double kMostScore = uint64_t{1} << 55;
+  constexpr double kMaxScore = uint64_t{1} << 55;
   if (!score) return std::nullopt;
-  return static_cast<uint64_t>(std::clamp(*score, 0.0, kMostScore));
+  return static_cast<uint64_t>(std::clamp(*score, 0.0, kMaxScore));
 }
 
 // ---- Single members ----
@@ -484,27 +484,27 @@ constexpr KeyUse kStored = kOverwrite | kUpdate;
 // clang-format off
 constexpr Command kGeoCommands[] = {
     {"geoadd", -5, kWrite | kDenyOom, kGeo, "3.2.0", GeoAdd,
-     "Adds places, or moves them.", {KeyAt(1, kReadWrite | kUpdate)}},
+     "Adds members to a geospatial index, or updates their positions.", {KeyAt(1, kReadWrite | kUpdate)}},
     {"geodist", -4, kReadOnly, kGeo, "3.2.0", GeoDist,
-     "Returns how far two places are from each other.", {KeyAt(1, kRead | kAccess)}},
+     "Returns the distance between two geospatial members.", {KeyAt(1, kRead | kAccess)}},
     {"geohash", -2, kReadOnly, kGeo, "3.2.0", GeoHash,
-     "Returns places as geohashes.", {KeyAt(1, kRead | kAccess)}},
+     "Returns the positions of members as geohashes.", {KeyAt(1, kRead | kAccess)}},
     {"geopos", -2, kReadOnly, kGeo, "3.2.0", GeoPos,
-     "Returns the longitudes and latitudes of places.", {KeyAt(1, kRead | kAccess)}},
+     "Returns the longitudes and latitudes of members.", {KeyAt(1, kRead | kAccess)}},
     {"georadius", -6, kWrite | kDenyOom | kMovableKeys, kGeo, "3.2.0", GeoSearch,
-     "Returns or stores the places around a point.",
+     "Returns or stores the members within a radius of a point.",
      {{KeyAt(1, kRead | kAccess), KeysAfter("STORE", 6, kStored), KeysAfter("STOREDIST", 6, kStored)}}},
     {"georadius_ro", -6, kReadOnly, kGeo, "3.2.10", GeoSearch,
-     "Returns the places around a point.", {KeyAt(1, kRead | kAccess)}},
+     "Returns the members within a radius of a point.", {KeyAt(1, kRead | kAccess)}},
     {"georadiusbymember", -5, kWrite | kDenyOom | kMovableKeys, kGeo, "3.2.0", GeoSearch,
-     "Returns or stores the places around a member.",
+     "Returns or stores the members within a radius of another member.",
      {{KeyAt(1, kRead | kAccess), KeysAfter("STORE", 5, kStored), KeysAfter("STOREDIST", 5, kStored)}}},
     {"georadiusbymember_ro", -5, kReadOnly, kGeo, "3.2.10", GeoSearch,
-     "Returns the places around a member.", {KeyAt(1, kRead | kAccess)}},
+     "Returns the members within a radius of another member.", {KeyAt(1, kRead | kAccess)}},
     {"geosearch", -7, kReadOnly, kGeo, "6.2.0", GeoSearch,
-     "Returns the places within a circle, a box or a polygon.", {KeyAt(1, kRead | kAccess)}},
+     "Returns the members within a circle, a box or a polygon.", {KeyAt(1, kRead | kAccess)}},
     {"geosearchstore", -8, kWrite | kDenyOom, kGeo, "6.2.0", GeoSearch,
-     "Stores the places within a circle, a box or a polygon.",
+     "Stores the members within a circle, a box or a polygon.",
      {{KeyAt(1, kStored), KeyAt(2, kRead | kAccess)}}},
 };
 // clang-format on

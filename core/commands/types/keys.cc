@@ -222,9 +222,9 @@ constexpr Command kKeyCommands[] = {
     {"del", -2, kWrite, kKeyspace, "1.0.0", Del, "Deletes keys.", {KeysFrom(1, kRemove | kDelete)},
      "", "request_policy:multi_shard response_policy:agg_sum"},
     {"exists", -2, kReadOnly | kFast, kKeyspace, "1.0.0", Exists,
-     "Counts the keys that are there.", {KeysFrom(1, kRead)}, "",
+     "Counts how many of the given keys exist.", {KeysFrom(1, kRead)}, "",
      "request_policy:multi_shard response_policy:agg_sum"},
-    {"memory|usage", -3, kReadOnly, kNone, "4.0.0", MemoryUsage, "Bytes that a key takes.",
+    {"memory|usage", -3, kReadOnly, kNone, "4.0.0", MemoryUsage, "Return the memory that a key uses, in bytes.",
      {KeyAt(2, kRead)}, "USAGE <key> [SAMPLES <count>]"},
     {"migrate", -6, kWrite | kMovableKeys, kKeyspaceDangerous, "2.6.0", Migrate,
      "Moves keys to another server.",
@@ -232,24 +232,24 @@ constexpr Command kKeyCommands[] = {
      "", "nondeterministic_output"},
     {"move", 3, kWrite | kFast, kKeyspace, "1.0.0", Move, "Moves a key to another database.",
      {KeyAt(1, kReadWrite | kAccess | kUpdate)}},
-    {"object", -2, kNoFlags, kNone, "2.2.3", WriteHelp, "Looks into a key."},
-    {"object|encoding", 3, kReadOnly, kKeyspace, "2.2.3", ObjectEncoding, "How the value is held.",
+    {"object", -2, kNoFlags, kNone, "2.2.3", WriteHelp, "Inspects the internals of a key."},
+    {"object|encoding", 3, kReadOnly, kKeyspace, "2.2.3", ObjectEncoding, "Return the internal encoding of the value.",
      {KeyAt(2, kRead)}, "ENCODING <key>", "nondeterministic_output"},
     {"object|freq", 3, kReadOnly, kKeyspace, "4.0.0", ObjectFreq,
-     "How often the key is used, on a scale of its own.", {KeyAt(2, kRead)}, "FREQ <key>",
+     "Return the key's logarithmic access frequency counter.", {KeyAt(2, kRead)}, "FREQ <key>",
      "nondeterministic_output"},
-    {"object|help", 2, kLoading | kStale, kKeyspace, "6.2.0", WriteHelp, "This text.", {}, "HELP"},
+    {"object|help", 2, kLoading | kStale, kKeyspace, "6.2.0", WriteHelp, "Print this help.", {}, "HELP"},
     {"object|idletime", 3, kReadOnly, kKeyspace, "2.2.3", ObjectIdleTime,
-     "Seconds since the last use.", {KeyAt(2, kRead)}, "IDLETIME <key>", "nondeterministic_output"},
+     "Return the seconds since the key was last accessed.", {KeyAt(2, kRead)}, "IDLETIME <key>", "nondeterministic_output"},
     {"object|refcount", 3, kReadOnly, kKeyspace, "2.2.3", ObjectRefCount,
-     "How many keys share the value: always 1.", {KeyAt(2, kRead)}, "REFCOUNT <key>",
+     "Return the reference count of the value, which is always 1.", {KeyAt(2, kRead)}, "REFCOUNT <key>",
      "nondeterministic_output"},
-    {"rename", 3, kWrite, kKeyspace, "1.0.0", Rename, "Gives a key another name.",
+    {"rename", 3, kWrite, kKeyspace, "1.0.0", Rename, "Renames a key.",
      {{KeyAt(1, kReadWrite | kAccess | kDelete), KeyAt(2, kOverwrite | kUpdate)}}},
     {"renamenx", 3, kWrite | kFast, kKeyspace, "1.0.0", RenameNx,
-     "Gives a key another name that is free.",
+     "Renames a key if the new name does not exist.",
      {{KeyAt(1, kReadWrite | kAccess | kDelete), KeyAt(2, kOverwrite | kInsert)}}},
-    {"touch", -2, kReadOnly | kFast, kKeyspace, "3.2.1", Touch, "Notes a use of keys.",
+    {"touch", -2, kReadOnly | kFast, kKeyspace, "3.2.1", Touch, "Updates the last access time of keys.",
      {KeysFrom(1, kRead)}, "", "request_policy:multi_shard response_policy:agg_sum"},
     {"type", 2, kReadOnly | kFast, kKeyspace, "1.0.0", Type, "Returns the type of a value.",
      {KeyAt(1, kRead)}},
@@ -260,10 +260,10 @@ constexpr Command kKeyCommands[] = {
 
 bool IsPackedList(const ElementList& list, int64_t limit) {
   // Valkey packs no more than this whatever the number of elements.
-  constexpr size_t kMostCountedBytes = 8192;
+  constexpr size_t kMaxCountedBytes = 8192;
   if (limit >= 0) {
     return list.size() <= static_cast<size_t>(std::max<int64_t>(limit, 1)) &&
-           list.packed_bytes() <= kMostCountedBytes;
+           list.packed_bytes() <= kMaxCountedBytes;
   }
   return list.packed_bytes() <= size_t{2048} << std::min<int64_t>(-limit, 5);
 }
@@ -311,10 +311,10 @@ std::string_view TypeNameOf(ValueType type) {
 
 std::string_view EncodingOf(const DataOptions& options, const Entry& entry) {
   if (entry.type() != ValueType::kString) return EncodingOfCollection(options, entry);
-  constexpr size_t kMostEmbedded = 44;
+  constexpr size_t kMaxEmbedded = 44;
   if (entry.form() == StringForm::kEdited) return "raw";
   if (entry.form() == StringForm::kPlain && ParseInteger(entry.value())) return "int";
-  return entry.value().size() <= kMostEmbedded ? "embstr" : "raw";
+  return entry.value().size() <= kMaxEmbedded ? "embstr" : "raw";
 }
 
 std::span<const Command> KeyCommands() { return kKeyCommands; }

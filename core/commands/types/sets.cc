@@ -125,10 +125,10 @@ void SPop(Call& call) {
   if (call.data.Has(Bug::kSpopReplicatedAsIs)) return;
   if (emptied && count) return LogDeletion(call, call.words[1]);
   // Replicas draw nothing themselves, and limit the size of a command.
-  constexpr size_t kMostAtOnce = 1024;
+  constexpr size_t kMaxAtOnce = 1024;
   call.data.log.BeginTransaction();
-  for (size_t at = 0; at < members.size(); at += kMostAtOnce) {
-    const auto some = std::span(members).subspan(at, std::min(kMostAtOnce, members.size() - at));
+  for (size_t at = 0; at < members.size(); at += kMaxAtOnce) {
+    const auto some = std::span(members).subspan(at, std::min(kMaxAtOnce, members.size() - at));
     std::vector<std::string_view> words = {"SREM", call.words[1]};
     words.insert(words.end(), some.begin(), some.end());
     LogAs(call, words);
@@ -248,43 +248,43 @@ constexpr Command kSetCommands[] = {
     {"scard", 2, kReadOnly | kFast, kSet, "1.0.0", SCard,
      "Returns the number of members.", {KeyAt(1, kRead)}},
     {"sdiff", -2, kReadOnly, kSet, "1.0.0", Combined,
-     "Returns members of the first set that no other one has.", {KeysFrom(1, kRead | kAccess)}, "",
+     "Returns the difference between the first set and the others.", {KeysFrom(1, kRead | kAccess)}, "",
      "nondeterministic_output_order"},
     {"sdiffstore", -3, kWrite | kDenyOom, kSet, "1.0.0", StoreCombined,
-     "Stores what SDIFF returns.",
+     "Stores the difference between the first set and the others.",
      {{KeyAt(1, kOverwrite | kUpdate), KeysFrom(2, kRead | kAccess)}}},
     {"sinter", -2, kReadOnly, kSet, "1.0.0", Combined,
-     "Returns the members that all sets have.", {KeysFrom(1, kRead | kAccess)}, "",
+     "Returns the intersection of sets.", {KeysFrom(1, kRead | kAccess)}, "",
      "nondeterministic_output_order"},
     {"sintercard", -3, kReadOnly | kMovableKeys, kSet, "7.0.0", SInterCard,
-     "Counts the members that all sets have.",
+     "Counts the members in the intersection of sets.",
      {KeysCountedAt(1, kRead | kAccess)}},
     {"sinterstore", -3, kWrite | kDenyOom, kSet, "1.0.0", StoreCombined,
-     "Stores what SINTER returns.",
+     "Stores the intersection of sets.",
      {{KeyAt(1, kOverwrite | kUpdate), KeysFrom(2, kRead | kAccess)}}},
     {"sismember", 3, kReadOnly | kFast, kSet, "1.0.0", SIsMember,
-     "Says whether a member is there.", {KeyAt(1, kRead)}},
+     "Checks whether a member is in a set.", {KeyAt(1, kRead)}},
     {"smembers", 2, kReadOnly, kSet, "1.0.0", SMembers,
      "Returns all members.", {KeyAt(1, kRead | kAccess)}, "",
      "nondeterministic_output_order"},
     {"smismember", -3, kReadOnly | kFast, kSet, "6.2.0", SMIsMember,
-     "Says which members are there.", {KeyAt(1, kRead | kAccess)}},
+     "Checks which of several members are in a set.", {KeyAt(1, kRead | kAccess)}},
     {"smove", 4, kWrite | kFast, kSet, "1.0.0", SMove,
      "Moves a member to another set.",
      {{KeyAt(1, kReadWrite | kAccess | kDelete), KeyAt(2, kReadWrite | kInsert)}}},
     {"spop", -2, kWrite | kFast, kSet, "1.0.0", SPop,
-     "Removes members drawn by chance, and returns them.",
+     "Removes and returns random members of a set.",
      {KeyAt(1, kReadWrite | kAccess | kDelete)}, "", "nondeterministic_output"},
     {"srandmember", -2, kReadOnly, kSet, "1.0.0", SRandMember,
-     "Returns members drawn by chance.", {KeyAt(1, kRead | kAccess)}, "",
+     "Returns random members of a set.", {KeyAt(1, kRead | kAccess)}, "",
      "nondeterministic_output"},
     {"srem", -3, kWrite | kFast, kSet, "1.0.0", SRem,
      "Removes members.", {KeyAt(1, kReadWrite | kDelete)}},
     {"sunion", -2, kReadOnly, kSet, "1.0.0", Combined,
-     "Returns the members that any set has.", {KeysFrom(1, kRead | kAccess)}, "",
+     "Returns the union of sets.", {KeysFrom(1, kRead | kAccess)}, "",
      "nondeterministic_output_order"},
     {"sunionstore", -3, kWrite | kDenyOom, kSet, "1.0.0", StoreCombined,
-     "Stores what SUNION returns.",
+     "Stores the union of sets.",
      {{KeyAt(1, kOverwrite | kUpdate), KeysFrom(2, kRead | kAccess)}}},
 };
 // clang-format on

@@ -175,8 +175,8 @@ void XRead(Call& call) {
   call.data.log.EndTransaction();
   if (!news.empty()) return ReplyNews(news, &call.reply);
   // More would not fit into microseconds, and this is as good as for ever.
-  constexpr int64_t kMostMs = int64_t{1} << 50;
-  const Duration timeout = Millis(std::min(options.timeout_ms.value_or(0), kMostMs));
+  constexpr int64_t kMaxMs = int64_t{1} << 50;
+  const Duration timeout = Millis(std::min(options.timeout_ms.value_or(0), kMaxMs));
   if (!options.timeout_ms || !Waits(call, call.keys, ValueType::kStream, timeout)) {
     return call.reply.NullArray();
   }
@@ -191,10 +191,10 @@ using enum KeyUse;
 // clang-format off
 constexpr Command kStreamReadCommands[] = {
     {"xread", -4, kReadOnly | kBlocking | kMovableKeys, kStream, "5.0.0", XRead,
-     "Returns the entries behind an id, or waits for some.",
+     "Returns the entries after an ID, optionally blocking until there are some.",
      {KeysAfter("STREAMS", 1, kRead | kAccess, -1, 2)}},
     {"xreadgroup", -7, kWrite | kBlocking | kMovableKeys, kStream, "5.0.0", XRead,
-     "Gives a consumer entries that are new to its group, or its pending ones again.",
+     "Reads new entries of a group for a consumer, or the consumer's pending entries.",
      {KeysAfter("STREAMS", 4, kRead | kAccess, -1, 2)}},
 };
 // clang-format on

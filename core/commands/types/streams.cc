@@ -122,10 +122,10 @@ std::optional<StreamRange> ReadWantedIds(Call& call, std::string_view word) {
 }
 
 bool FitsInDumps(StreamEntries::Texts fields) {
-  constexpr size_t kMostEntryBytes = size_t{1} << 30;
+  constexpr size_t kMaxEntryBytes = size_t{1} << 30;
   size_t bytes = 0;
   for (const std::string_view text : fields) bytes += text.size() + 1;
-  return bytes <= kMostEntryBytes;
+  return bytes <= kMaxEntryBytes;
 }
 
 // XADD key [NOMKSTREAM] [MAXLEN|MINID [=|~] threshold [LIMIT count]] id field value ...
@@ -288,12 +288,12 @@ constexpr Command kStreamCommands[] = {
      {KeyAt(1, kReadWrite | kDelete)}},
     {"xlen", 2, kReadOnly | kFast, kStream, "5.0.0", XLen, "Returns the number of entries.",
      {KeyAt(1, kRead)}},
-    {"xrange", -4, kReadOnly, kStream, "5.0.0", XRange, "Returns the entries between two ids.",
+    {"xrange", -4, kReadOnly, kStream, "5.0.0", XRange, "Returns the entries between two IDs.",
      {KeyAt(1, kRead | kAccess)}},
     {"xrevrange", -4, kReadOnly, kStream, "5.0.0", XRange,
-     "Returns the entries between two ids, the newest first.", {KeyAt(1, kRead | kAccess)}},
+     "Returns the entries between two IDs, newest first.", {KeyAt(1, kRead | kAccess)}},
     {"xsetid", -3, kWrite | kDenyOom | kFast, kStream, "5.0.0", XSetId,
-     "Sets what a stream remembers of its past.", {KeyAt(1, kReadWrite | kUpdate)}},
+     "Sets the last ID and the counters of a stream.", {KeyAt(1, kReadWrite | kUpdate)}},
     {"xtrim", -4, kWrite, kStream, "5.0.0", XTrim, "Removes the oldest entries.",
      {KeyAt(1, kReadWrite | kDelete)}, "", "nondeterministic_output"},
 };

@@ -77,9 +77,9 @@ void HostCommands::RunInfo(Call& call) {
   if (parts_.primary->fresh().us != kLongAgo) {
     facts.primary_silent_s = (call.data.now.mono - parts_.primary->fresh()).us / 1'000'000;
   }
-  facts.replica_bytes = parts_.feeds->UnsentBytes();
+  facts.replica_bytes = parts_.replica_links->UnsentBytes();
   facts.failover = handover_.state();
-  const Instant began = std::min(parts_.saver->began(), parts_.feeds->dump_began());
+  const Instant began = std::min(parts_.saver->began(), parts_.replica_links->dump_began());
   if (began != kNever) facts.saving_s = (call.data.now.mono - began).us / 1'000'000;
   facts.backlog_bytes = config_.backlog_bytes;
   std::vector<std::string> sections;
@@ -111,7 +111,8 @@ void HostCommands::RunDebug(Call& call) {
 }
 
 void HostCommands::Restart(Call& call) {
-  if (call.session.in_exec) return call.reply.Error("ERR No restart within a transaction");
+  if (call.session.in_exec)
+    return call.reply.Error("ERR The server cannot be restarted inside a transaction");
   if (config_.file.empty() || ConfigRewrite(call, /*all=*/false)) {
     shutdown_.Ask(call, {.now = true, .force = true, .restart = true});
   }
@@ -129,7 +130,7 @@ void HostCommands::Reload(Call& call) {
     return std::ranges::count_if(options, [&](std::string_view w) { return IsWord(w, option); });
   };
   if (count("nosave") + count("noflush") + count("merge") != std::ssize(options)) {
-    return call.reply.Error("ERR DEBUG RELOAD has no other options than MERGE, NOFLUSH and NOSAVE");
+    return call.reply.Error("ERR DEBUG RELOAD accepts only the options MERGE, NOFLUSH and NOSAVE");
   }
   const bool of_aof = IsWord(call.words[1], "loadaof");
   std::vector<StartFile> files = {{DumpPath(config_), StartFile::Kind::kDump}};
@@ -205,13 +206,13 @@ bool HostCommands::WhileScriptRuns(Call& call, uint64_t /*steps*/, RunningScript
       log_.Warning("Slow script detected: still in execution after " +
                    std::to_string(running->runs_for.ms()) + " ms. " +
                    (running->function ? "FUNCTION" : "SCRIPT") +
-                   " KILL ends it. Its name is: " + running->name);
+                   " KILL stops it. Script name: " + running->name);
     }
     // Time does not pass for a script.
     const Now now = call.data.now;
     env_.process.ServeOthers(client->socket());
     call.data.now = now;
-    parts_.feeds->PublishFollowers();
+    parts_.replica_links->PublishFollowers();
   }
   // Half of what a script changes must not be saved.
   running->abandoned = env_.process.exiting() && !(running->wrote && shutdown_.saves());
@@ -227,7 +228,7 @@ bool HostCommands::EndPrimaryLink() {
 void HostCommands::BeforeFlush() {
   parts_.saver->Cancel();
   parts_.append_only->BeforeFlush();
-  parts_.feeds->Cancel();
+  parts_.replica_links->Cancel();
 }
 
 void HostCommands::AfterFlushAll() {
@@ -269,8 +270,8 @@ void HostCommands::RunSave(Call& call) {
   }
   if (call.data.snapshot_under_way) {
     return call.reply.Error(
-        "ERR Another snapshot is in progress, for the append-only file or for replicas. BGSAVE "
-        "SCHEDULE waits until it is done");
+        "ERR Another snapshot is in progress, for the append-only file or for replicas. Use BGSAVE "
+        "SCHEDULE to save after it has finished");
   }
   if (background) {
     parts_.saver->Begin();
@@ -321,19 +322,21 @@ void HostCommands::RunReplication(Call& call) {
     return call.reply.Error(
         "ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.");
   }
-  if (name == "replconf") return parts_.feeds->OnReplconf(call);
+  if (name == "replconf") return parts_.replica_links->OnReplconf(call);
   if (call.words.size() > 3 && IsWord(call.words[3], "failover")) {
     if (!call.data.replica)
       return call.reply.Error("ERR PSYNC FAILOVER can't be sent to a master.");
     if (env_.member != nullptr || call.words[1] != call.data.log.id()) {
       return call.reply.Error("ERR PSYNC FAILOVER replid must match my replid.");
     }
-    log_.Notice("The primary asks this replica to take over");
+    log_.Notice("Failover requested by the primary");
     config_.replica_of.clear();
     FollowConfigured(&call.data);
   }
-  if (parts_.data_check->RefuseSync(call, parts_.feeds->SavesNewerData(call.session.id))) return;
-  parts_.feeds->OnSync(call, !call.data.replica || (parts_.primary->up() && call.data.complete));
+  if (parts_.data_check->RefuseSync(call, parts_.replica_links->SavesNewerData(call.session.id)))
+    return;
+  parts_.replica_links->OnSync(call,
+                               !call.data.replica || (parts_.primary->up() && call.data.complete));
 }
 
 }  // namespace gossamer::server

@@ -8,9 +8,9 @@ namespace gossamer::server {
 
 size_t Connection::MostPushedBytes() const {
   // By default its class has no limit, and the server has no way to slow its stream down.
-  constexpr size_t kMostForMonitor = size_t{256} << 20;
+  constexpr size_t kMaxForMonitor = size_t{256} << 20;
   const size_t limit_bytes = MostReplyBytes();
-  return session_.monitor && limit_bytes == SIZE_MAX ? kMostForMonitor : limit_bytes;
+  return session_.monitor && limit_bytes == SIZE_MAX ? kMaxForMonitor : limit_bytes;
 }
 
 void Connection::Append(std::string_view bytes) {
@@ -38,7 +38,8 @@ void Connection::Release(std::optional<Instant>* now) {
     if (!*now) *now = table_.env_.clock.Read().mono;
     if (**now >= lease_end) table_.TakeRenewal();
     if (!LeaseCovers(data_, lease_end, **now)) {
-      table_.log_.Warning("Closing client whose commands outlasted the lease: " + session_.address);
+      table_.log_.Warning("Closing client because the lease expired before its reply was sent: " +
+                          session_.address);
       return Close();
     }
   }

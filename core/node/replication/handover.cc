@@ -44,7 +44,7 @@ std::string Handover::ReadOrder(const Call& call, Order* order) {
   return "";
 }
 
-bool Handover::IsMeant(const Order& order, const Follower& follower) {
+bool Handover::IsMeant(const Order& order, const ConnectedReplica& follower) {
   return order.ip.empty() || (follower.address == order.ip && follower.port == order.port);
 }
 
@@ -56,8 +56,9 @@ std::string Handover::Refusal(const DataState& data, const Order& order) const {
     return "ERR FAILOVER with force option requires both a timeout and target HOST and IP.";
   }
   if (order.ip.empty()) return "";
-  const auto target = std::find_if(data.followers.begin(), data.followers.end(),
-                                   [&order](const Follower& f) { return IsMeant(order, f); });
+  const auto target =
+      std::find_if(data.followers.begin(), data.followers.end(),
+                   [&order](const ConnectedReplica& f) { return IsMeant(order, f); });
   if (target == data.followers.end()) {
     return "ERR FAILOVER target HOST and PORT is not a replica.";
   }
@@ -71,7 +72,7 @@ void Handover::Run(Call& call) {
     if (stage_ == Stage::kNone) return call.reply.Error("ERR No failover in progress.");
     // Nobody knows what a replica that was asked has done.
     if (stage_ == Stage::kAsks) {
-      return call.reply.Error("ERR The replica has been asked to take over already.");
+      return call.reply.Error("ERR The replica has already been asked to take over.");
     }
     End("aborted by command", &call.data);
     return call.reply.Simple("OK");
@@ -92,20 +93,20 @@ void Handover::Step(DataState* data, PrimaryLink* primary) {
   const Instant now = data->now.mono;
   data->pauses.Set(PauseReason::kFailover, kNever);
   if (stage_ == Stage::kAsks) {
-    if (primary->up()) return End("done, this node is a replica now", data);
+    if (primary->up()) return End("completed; this node is now a replica", data);
     if (!primary->refused()) return;
     config_.replica_of.clear();
     follow_(data);
     return End("refused by the replica", data);
   }
-  for (const Follower& follower : data->followers) {
+  for (const ConnectedReplica& follower : data->followers) {
     if (!IsMeant(order_, follower) || !follower.online) continue;
     if (follower.acknowledged != data->log.end()) continue;
     return Ask(follower.address, follower.port, data, primary);
   }
   if (now >= deadline_) {
     if (order_.force) return Ask(order_.ip, order_.port, data, primary);
-    return End("given up, as no replica had all writes in time", data);
+    return End("aborted because no replica caught up in time", data);
   }
   // The question is a part of the history, so it is not asked all the time.
   if (now < next_question_) return;
@@ -116,7 +117,7 @@ void Handover::Step(DataState* data, PrimaryLink* primary) {
 void Handover::Ask(const std::string& ip, uint16_t port, DataState* data, PrimaryLink* primary) {
   stage_ = Stage::kAsks;
   data->hands_over = true;
-  log_.Notice("FAILOVER: " + ip + ":" + std::to_string(port) + " is asked to take over");
+  log_.Notice("FAILOVER: " + ip + ":" + std::to_string(port) + " was asked to take over");
   config_.replica_of = ip;
   config_.replica_of_port = port;
   primary->AskToTakeOver();

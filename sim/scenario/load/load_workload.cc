@@ -13,7 +13,7 @@ namespace gossamer::sim {
 namespace {
 
 // Every request is remembered to the end, so that lost writes are found.
-constexpr int64_t kMostRequests = 10'000'000;
+constexpr int64_t kMaxRequests = 10'000'000;
 
 // Reads a word whose position in the key's list the enum mirrors.
 template <class Enum>
@@ -66,7 +66,7 @@ void LoadClusterDown(const MapReader& workload, ClientPolicy* policy) {
 
 void CheckLength(const MapReader& workload, const WorkloadSpec& spec, const LoadContext& context) {
   const Duration duration = context.scenario->duration;
-  if (!context.duration_known || duration.us / 1'000'000 <= kMostRequests / spec.rate) return;
+  if (!context.duration_known || duration.us / 1'000'000 <= kMaxRequests / spec.rate) return;
   ErrorAt(workload.sink(), workload.KeyNode("rate"),
           "a run has at most 10 million requests; these are " + std::to_string(spec.rate) +
               " a second for " + FormatDuration(duration));
@@ -82,7 +82,7 @@ void LoadMixed(const TreeNode& node, const LoadContext& context, MixedSpec* spec
   mixed.Read("tags", &spec->tags);
   if (mixed.Read("commands", &spec->commands) && spec->commands.empty()) {
     ErrorAt(context.sink, *mixed.Value("commands"), "commands is an empty list",
-            "leave it out for all families");
+            "remove it to use all command families");
   }
   const Duration duration = context.scenario->duration;
   if (!context.duration_known || duration.us / 1'000'000 <= kMaxPipelines / spec->rate) return;
@@ -127,7 +127,7 @@ void LoadWorkload(const MapReader& root, LoadContext* context) {
   }
   if (context->scenario->replication.write_bytes_per_s != 0) {
     ErrorAt(context->sink, root.KeyNode("workload"),
-            "replication.write_rate stands for writes where there are no clients: leave it out");
+            "replication.write_rate models writes in scenarios without a workload: remove it");
   }
   CheckLength(workload, spec, *context);
   context->scenario->workload = std::move(spec);
