@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# A primary is cut off from the other nodes, but not from its clients. It takes writes until it
-# notices that it reaches no majority, and they are lost when it returns to follow its successor.
-# min-replicas-to-write bounds that: the primary refuses writes once its replica has been silent for
-# a second.
+# A primary is partitioned from the other nodes, but not from its clients. It accepts writes until
+# it notices that it has no majority, and they are lost when it returns as a replica of its
+# successor. min-replicas-to-write bounds the loss: the primary rejects writes once its replica has
+# been silent for a second.
 #
-# 500 requests a second, half of them writes, a third of these to the node: 83 a second. They are
-# taken for 1s, and up to 1s more until the age is a full second and another one is counted.
+# Of 500 requests per second, half are writes, and a third of those go to this node: 83 per second.
+# They are accepted for 1s, and for up to 1s more because the lag is counted in whole seconds.
 #
 # Fails with: minority-serves
 version: 1
 name: cut_off_primary
-about: min-replicas-to-write bounds the writes that a cut-off primary takes in vain.
+about: min-replicas-to-write bounds the writes that a partitioned primary accepts and then loses.
 seed: 1
 cluster:
   shards: 3

@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# The same as primary_dies, but the machine is gone and tells nobody. The replica serves the slots
-# after some seconds, and the application does not find out: this library sets no time limit, so
-# every request for these keys waits for the dead machine. A third of 500 requests a second do, for
-# 60s, except in the few clients that get a CLUSTERDOWN during the election and read a new slot map.
-# With `timeout: 1s` none waits at the end.
+# Like primary_dies, but the machine disappears without resetting its connections. The replica
+# serves the slots after a few seconds, but the application does not notice: this library has no
+# timeout, so every request for these keys waits for the dead machine. That affects a third of 500
+# requests per second for 60s, except in the few clients that get CLUSTERDOWN during the election
+# and refresh their slot map. With `timeout: 1s`, no request is waiting at the end.
 #
 # Fails with: winner-without-quorum
 version: 1
 name: dead_machine
-about: Without a time limit clients wait for a machine that has been replaced.
+about: Clients without a timeout keep waiting for a lost machine after it has been replaced.
 seed: 1
 cluster:
   shards: 3

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Clients use every data type, transactions, scripts, expiry and blocking pops on a few hot keys.
-# Meanwhile an operator rewrites the append-only files and moves slots in both ways, a data thread
-# stalls until its node is replaced, and a machine loses power. The report's line "cases judged"
-# says how much each checker of the clients' history had to judge.
+# Clients use every data type, transactions, scripts, expiry and blocking commands on a few hot
+# keys. Meanwhile, an operator rewrites the append-only files and migrates slots with both methods,
+# a data thread stalls until its node is replaced, and a machine loses power. The report's line
+# "cases judged" shows how many cases each history checker verified.
 #
 # Fails with: watch-ignored
 version: 1

@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# An application of 20 processes with ioredis uses six nodes in three shards. A primary's process
-# dies. Requests for its keys fail until its replica serves them, and no write is lost that had an
-# answer: a killed process's replica is 1ms behind.
+# An application with 20 ioredis clients uses six nodes in three shards. A primary is killed, and
+# requests for its keys fail until its replica serves them. The replica is only 1ms behind, so at
+# most one acknowledged write is lost.
 #
-# T = 5s. FAIL within 1.7 T = 8.5s, the election 2 D + 0.5s = 1.5s; ioredis tries a request 16 times
-# 100ms apart, so that errors come 1.6s late and end when the new primary answers: 10s in all, and
-# 1.6s for requests that began before.
+# T = 5s. FAIL comes within 1.7 T = 8.5s, and the election takes 2 D + 0.5s = 1.5s. ioredis retries
+# 16 times, 100ms apart, so errors start 1.6s late and end when the new primary answers: 10s in
+# total, plus 1.6s for requests that began earlier.
 #
 # Fails with: fail-alone
 version: 1
 name: primary_dies
-about: What an application sees of a dead primary.
+about: What an application sees when a primary is killed.
 seed: 1
 cluster:
   shards: 3

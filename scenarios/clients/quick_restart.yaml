@@ -1,19 +1,19 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# A primary's process is killed and starts again at once, as service managers do it, before anybody
-# has replaced it. It has what its last dump had: by Valkey's save points nothing yet, as the third
-# of 100 writes a second stays below 10,000 in 60s and 300s have not gone by. Its replica follows
-# it and drops what it had. A restart later than the node timeout, or `persistence: all`, keeps the
-# writes. When the primary dies for good, what is left is served by the replica.
+# A primary is killed and restarts immediately, as under a service manager, before it can be
+# replaced. It loads its last RDB snapshot, but no save point has been reached yet: a third of 100
+# writes per second stays below 10,000 in 60s, and 300s have not passed. Its replica syncs from it
+# and loses its own data too. A restart after the node timeout, or `persistence: all`, keeps the
+# writes. When the primary later dies permanently, the replica serves what is left.
 #
 # That is how Valkey and Redis behave, and Gossamer with cluster-data-check-timeout 0. For its
 # default see leases/primary_restarts_empty.yaml.
 #
-# T = 15s: FAIL within 1.7 T = 25.5s, the election 2 D + 0.5s = 1.5s.
+# T = 15s: FAIL comes within 1.7 T = 25.5s, the election 2 D + 0.5s = 1.5s.
 #
 # Fails with: fail-alone
 version: 1
 name: quick_restart
-about: A primary that restarts before it is replaced brings back old data.
+about: A primary that restarts before it is replaced brings back stale data.
 seed: 1
 cluster:
   shards: 3

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# All six nodes are restarted in turn while an application uses them. Each primary hands over to its
-# replica first: writes pause for a moment, requests are redirected, none fails and none is lost.
+# All six nodes are restarted in turn while an application uses them. Each primary fails over to its
+# replica first. Writes pause briefly and requests are redirected, but none fails or is lost.
 #
 # Fails with: no-demotion
 version: 1

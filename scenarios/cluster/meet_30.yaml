@@ -1,15 +1,15 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# 30 nodes that know nobody are introduced to each other with CLUSTER MEET, get their slots and
-# their primaries, and become one cluster.
+# 30 new nodes are joined with CLUSTER MEET, receive their slots and primaries, and form one
+# cluster.
 #
-# T = 15s. Handshakes end within T. Then every node must hear from each primary itself which slots
-# it has: its next ping to it is due T/2 after the last answer, and news of the primary in gossip
-# can put that off three times more. 3 T = 45s.
+# T = 15s. Handshakes complete within T. Every node must then learn each primary's slots from that
+# primary. Its next ping is due T/2 after the last reply, and gossip can postpone it three more
+# times. 3 T = 45s.
 #
 # Fails with: no-introductions
 version: 1
 name: meet_30
-about: 30 strangers meet and agree on slots, roles and epochs.
+about: 30 new nodes meet and agree on slots, roles and epochs.
 seed: 1
 cluster:
   shards: 15

@@ -1,16 +1,15 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six strangers meet, on lines of 50ms, and at 200ms five of them restart for a second: the MEETs
-# are on their way and nobody reads them. Handshakes go on over new connections, as MEETs, until
-# they are answered. If the next heartbeat were an ordinary PING, the others would answer it, but
-# never learn who asked, and know nobody.
+# Six new nodes meet over links with 50ms latency. At 200ms, five of them restart for a second, so
+# the MEETs in flight are lost. The handshakes continue with MEETs on new connections until they are
+# answered. With an ordinary PING instead, the others would reply but never add the sender.
 #
-# T = 15s. Connections are opened again with each tick: 1.1s + 0.1s + 4 * 50ms; gossip brings the
-# rest within a few heartbeats. The slots' owners are heard of within 3 T = 45s.
+# T = 15s. Connections are reopened on each cron tick: 1.1s + 0.1s + 4 * 50ms. Gossip spreads the
+# rest within a few heartbeats, and all slot owners are known within 3 T = 45s.
 #
 # Fails with: V-461
 version: 1
 name: meet_lost
-about: MEETs that get lost with their connections are sent again.
+about: MEETs that are lost with their connections are sent again.
 seed: 1
 rules: valkey-8.0
 cluster:

@@ -1,15 +1,15 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# A virtual machine's wall clock gains a fifth of a second in each second, another's loses as much:
-# after a minute they are 12s off. Gossiped times of the fast one lie in the future and are not
-# believed; those of the slow one are old news. Detection follows the monotonic clocks and notices
-# nothing.
+# One wall clock gains a fifth of a second per second, and another loses as much, so each is 12s off
+# after a minute. Gossiped timestamps from the fast clock are in the future and are ignored, and
+# those from the slow clock look old. Failure detection uses the monotonic clocks and is unaffected.
 #
-# T = 5s, D = 167ms. FAIL within 1.7 T = 8.5s; the election takes 2 D, votes and ticks 0.5s: 9.4s.
+# T = 5s, D = 167ms. FAIL comes within 1.7 T = 8.5s; the election takes 2 D, plus 0.5s for votes and
+# cron ticks: 9.4s.
 #
 # Fails with: trust-the-future
 version: 1
 name: clock_drift
-about: Two wall clocks drift apart by minutes; a primary's death is found as ever.
+about: Wall clocks that drift apart do not affect failure detection.
 seed: 1
 cluster:
   shards: 15

@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Thirty nodes in fifteen shards. One node's clock jumps a minute ahead, and gossip carries its
-# times of last answers: a minute in the future. Whoever believed them would not ping the others
-# for so long. A primary dies right then; it must be found as if all clocks agreed.
+# Thirty nodes in fifteen shards. One node's clock jumps a minute ahead, so it gossips pong times
+# that are a minute in the future. A node that accepted them would stop pinging for that long. A
+# primary dies at that moment, and must be detected as if all clocks agreed.
 #
-# T = 5s, D = min(T/30, 500ms) = 167ms. FAIL within 1.7 T: the last voter's ping starts T/2 after
-# the answer before, stays unanswered for T, and 0.2 T bring the reports together: 8.5s. The
-# election takes 2 D at most, votes and ticks 0.5s: 9.4s. The reverse jump, a minute back, is worth
-# nothing: older times than one's own are not taken.
+# T = 5s, D = min(T/30, 500ms) = 167ms. FAIL comes within 1.7 T: the last voter pings T/2 after the
+# previous reply and waits T, and collecting the reports takes 0.2 T: 8.5s. The election takes 2 D
+# at most, plus 0.5s for votes and cron ticks: 9.4s. A jump backwards has no effect, because older
+# pong times are ignored.
 #
 # Fails with: trust-the-future
 version: 1

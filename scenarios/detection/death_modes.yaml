@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# 30 nodes in 15 shards. Three primaries go one after the other, each in another way: killed,
-# stopped, lost with its machine. How a node dies makes no difference to when that is found out: a
-# refused connect does not start the clock, the next due ping does.
+# 30 nodes in 15 shards. Three primaries fail in turn: one is killed, one is paused, and one loses
+# its machine. Under these rules, the kind of failure does not affect the detection time, because
+# the timeout starts with the next ping and not with a refused connection.
 #
 # T = 15s is the node timeout, D = 500ms the unit of election delays, fixed before 9.0. The faults
 # are 6 T apart, so that each meets a settled cluster. FAIL comes after T, and within 1.7 T: the
-# last voter's ping starts T/2 after the answer before, stays unanswered for T, and 0.2 T bring the
-# reports together. The election takes 2 D at most, votes and ticks 0.5s: 1.7 T + 2 D + 0.5s = 27s.
+# last voter pings T/2 after the previous reply and waits T, and collecting the reports takes 0.2 T.
+# The election takes 2 D at most, plus 0.5s for votes and cron ticks: 1.7 T + 2 D + 0.5s = 27s.
 #
 # Fails with: no-due-pings
 version: 1

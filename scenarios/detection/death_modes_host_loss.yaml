@@ -1,18 +1,18 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # 30 nodes in 15 shards. The machine of one primary vanishes: nothing answers at all. The files
-# death_modes_kill, _pause and _host_loss differ in the fault alone, so that one seed brings all
+# death_modes_kill, _pause and _host_loss differ only in the fault, so that one seed brings all
 # three to the same state. Over 50 seeds the median first FAIL must lie between 20.5s and 23s in
 # each.
 #
 # T = 15s is the node timeout, D = 500ms the unit of election delays, fixed before 9.0. FAIL comes
-# after T, and within 1.7 T: the last voter's ping starts T/2 after the answer before, stays
-# unanswered for T, and 0.2 T bring the reports together. The election takes 2 D at most, votes and
-# ticks 0.5s: 1.7 T + 2 D + 0.5s = 27s.
+# after T, and within 1.7 T: the last voter pings T/2 after the previous reply and waits T, and
+# collecting the reports takes 0.2 T. The election takes 2 D at most, plus 0.5s for votes and cron
+# ticks: 1.7 T + 2 D + 0.5s = 27s.
 #
 # Fails with: no-due-pings
 version: 1
 name: death_modes_host_loss
-about: Detection time of a host-loss; to be compared with the other ways to die.
+about: Detection time of a lost host, for comparison with a kill and a pause.
 seed: 1
 rules: valkey-8.0
 cpu: none

@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Twelve nodes in six shards. Two primaries cannot reach each other; everybody else reaches both.
-# Each of the two suspects the other, for as long as the cut lasts, and that is all: FAIL takes
-# four of six.
+# Twelve nodes in six shards. Two primaries cannot reach each other, but all other nodes reach both.
+# Each suspects the other while the partition lasts, and nothing more happens, because FAIL needs
+# four of six voters.
 #
-# T = 5s. The cut lasts 12 T, far longer than any report lives.
+# T = 5s. The partition lasts 12 T, far longer than any failure report.
 #
 # Fails with: fail-alone
 version: 1
 name: one_suspicion
-about: Two primaries that cannot hear each other stay in the cluster; the others hear both.
+about: Two primaries that cannot reach each other stay in the cluster, because the others reach both.
 seed: 1
 cluster:
   shards: 6

@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six primaries without replicas. One is stopped for 25s (SIGSTOP, a stalled disk, a hypervisor)
-# and goes on. It was marked FAIL, nobody could take its slots, so every node takes it back.
+# Six primaries without replicas. One is paused for 25s, as by SIGSTOP, a stalled disk or a
+# hypervisor, and then resumes. It is marked FAIL, but it cannot be replaced, so every node clears
+# the flag.
 #
-# T = 5s. FAIL of a primary that still owns its slots is undone no sooner than 2 T after it was
-# set: FAIL comes within 1.7 T = 8.5s, so by 78.5s it may be undone, and the node is back at 85s.
-# Its kernel has kept their pings; the answers go out with its first turn and end FAIL: two ticks,
-# 200ms.
+# T = 5s. FAIL on a primary that still owns its slots is cleared no sooner than 2 T after it was
+# set. FAIL comes within 1.7 T = 8.5s, so it can be cleared from 78.5s, and the node resumes at 85s.
+# Its kernel has queued the pings, and the replies clear FAIL within two cron ticks, or 200ms.
 #
 # Fails with: fail-never-cleared
 version: 1
 name: paused_returns
-about: A primary that nobody could replace is taken back when it answers again.
+about: FAIL is cleared on a primary without replicas when it responds again.
 seed: 1
 cluster:
   shards: 6

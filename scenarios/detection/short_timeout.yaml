@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Sixty nodes with a node timeout of one second. Each node must have news of every other one twice
-# a second, and reports live two seconds: the shorter T, the more gossip is worth.
+# Sixty nodes with a node timeout of one second. Each node must hear about every other node twice
+# per second, and failure reports last two seconds, so gossip matters more than with a long timeout.
 #
 # T = 1s, D = min(T/30, 500ms) = 33ms. PFAIL comes within 1.5 T and two ticks of 100ms, FAIL within
 # 1.7 T and two ticks: 1.9s. The election takes 2 D at most, votes and two ticks 0.2s: 2.2s.
@@ -8,7 +8,7 @@
 # Fails with: R-2285
 version: 1
 name: short_timeout
-about: With a node timeout of a second a dead primary is replaced within two.
+about: With a node timeout of one second, a dead primary is replaced in about two.
 seed: 1
 cluster:
   shards: 30

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# One primary with one replica, which dies. There is one voter, so its own suspicion is a quorum:
-# nobody else could report anything.
+# One primary with one replica, which dies. There is only one voter, so its own suspicion is a
+# quorum.
 #
 # T = 5s. The primary's next ping is due T/2 after the last answer and stays unanswered for T; 1.5
 # T = 7.5s, and two ticks of its cron. The run ends 8s after the kill: FAIL must have come.

@@ -1,14 +1,15 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Three primaries with slots and an empty one, such as a node that was just added. Primary 1 and
-# the empty one are cut off from primary 0 only. Both suspect it, but only one of them has a vote,
-# and FAIL takes two of three: nothing may happen.
+# Three primaries with slots and one without, such as a node that was just added. Primary 1 and the
+# empty primary are partitioned from primary 0 only. Both suspect it, but only one is a voter, and
+# FAIL needs two of three, so nothing may happen.
 #
-# T = 5s. The empty primary is a replica that was reset and met again, 25s before the cut, 5 T.
+# T = 5s. The empty primary is a replica that was reset and met again, 25s before the partition, 5
+# T.
 #
 # Fails with: V-634
 version: 1
 name: slotless_primary
-about: A primary without slots has no say in who is dead.
+about: A primary without slots does not count toward the FAIL quorum.
 seed: 1
 cluster:
   shards: 3

@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Eight nodes in four shards. A replica's machine is a hundred times slower than usual for 7s, and
-# its disk stalls for 13s of it and after. It waits for the disk as long as that lasts, not a
-# hundred times as long, and is then one of them again.
+# Eight nodes in four shards. A replica runs a hundred times slower for 7s, and its disk stalls for
+# 13s, overlapping with that. It must wait only as long as the stall lasts, not a hundred times as
+# long, and then rejoin.
 #
 # T = 2s.
 #
 # Fails with: V-1032
 version: 1
 name: slow_stall
-about: A slow node whose disk stalls is back when both are over.
+about: A slow node with a stalled disk recovers when both faults have ended.
 seed: 1
 cluster:
   shards: 4

@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Ten nodes in five shards; FAIL takes three voters. Primaries 1 and 2 cannot reach primary 0 for a
-# while and report it. Before they hear from it again both die, with their reports standing in the
-# others' tables. A minute later primary 3 loses sight of primary 0 for a moment: the two old
-# reports and its own suspicion would be three, but a report counts for 2 T only.
+# Ten nodes in five shards; FAIL needs three voters. Primaries 1 and 2 cannot reach primary 0 for a
+# while and report it. Both die before they can withdraw their reports. A minute later, primary 3
+# briefly loses contact with primary 0. The two old reports and its own suspicion would make three,
+# but a report expires after 2 T.
 #
-# T = 5s, and reports live 10s. They are made from 65s on and not renewed after 76s; the second cut
-# is seen as PFAIL from 145s on, when they are at least 59s old.
+# T = 5s, and reports last 10s. They are made from 65s on and not renewed after 76s; the second
+# partition is seen as PFAIL from 145s on, when they are at least 59s old.
 #
 # Fails with: reports-never-expire
 version: 1
 name: stale_reports
-about: Reports of nodes that died do not help to declare another one dead a minute later.
+about: Failure reports from nodes that died a minute ago do not count toward a FAIL.
 seed: 1
 cluster:
   shards: 5

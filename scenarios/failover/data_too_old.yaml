@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards. A replica has lost its primary's data stream long ago; then the
-# primary dies. What the replica holds is too old to be served, so it does not ask for votes: the
-# slots stay down until somebody who knows better forces it. Here nobody does.
+# Six nodes in three shards. A replica lost its replication link long ago, and then its primary
+# dies. The replica's data is too old, so it does not start an election. The slots stay down until
+# an operator forces a failover, which does not happen here.
 #
-# T = 5s and a validity factor of 1: data may be 10s (repl-ping-replica-period) + 1 T old, and T
-# more for the failure to be noticed: 20s. The stream breaks 60s after the cut (repl-timeout), so
-# at 180s the data are older than a minute.
+# T = 5s, and the validity factor is 1, so the data may be 10s (repl-ping-replica-period) + 1 T old,
+# plus T for detecting the failure: 20s. The link breaks 60s after the partition (repl-timeout), so
+# at 180s the data is more than a minute old.
 #
 # Fails with: data-age-ignored
 version: 1
 name: data_too_old
-about: A replica whose data are too old does not take over by itself.
+about: A replica whose data is too old does not fail over automatically.
 seed: 1
 cluster:
   shards: 3

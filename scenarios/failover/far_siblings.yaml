@@ -1,17 +1,17 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Fifteen nodes in five shards of three, 100ms from each other, under the rules of 9.0. A primary
-# dies and both of its replicas have the same data. Only one of them may ask for votes at first: of
-# equal offsets the smaller name comes first, and the other one waits 2 D longer, until votes and
-# claim are there.
+# Fifteen nodes in five shards of three, 100ms apart, under Valkey 9.0 rules. A primary dies, and
+# both of its replicas have the same data. Only one may request votes at first: with equal offsets,
+# the smaller node ID ranks first, and the other replica waits 2 D longer, by which time the
+# winner's claim has arrived.
 #
-# T = 15s, D = 500ms, one way is L = 100ms. FAIL within 1.7 T = 25.5s. The first replica starts
-# within 2 D, request, votes and claim take 3 L = 0.3s; the other one waits for at least D - L =
-# 0.4s more, whatever is drawn. Ticks 0.5s: 1.7 T + 2 D + 2 L + 0.5s = 27.2s.
+# T = 15s, D = 500ms, the one-way latency is L = 100ms. FAIL comes within 1.7 T = 25.5s. The first
+# replica starts within 2 D, request, votes and claim take 3 L = 0.3s; the other one waits for at
+# least D - L = 0.4s more, whatever the random delay. Ticks 0.5s: 1.7 T + 2 D + 2 L + 0.5s = 27.2s.
 #
 # Fails with: V-762
 version: 1
 name: far_siblings
-about: Of two replicas with equal data, far from each other, only one asks for votes.
+about: Only one of two distant replicas with equal data requests votes.
 seed: 1
 rules: valkey-9.0
 cluster:

@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Thirty nodes in fifteen shards, 150ms from each other, under the rules of 9.0. Six primaries die
-# at once. Shards wait for each other, but by less than a request needs: requests meet, and the
-# loser of an epoch sees the winner's claim. It starts anew right then, not after 4 T = 20s.
+# Thirty nodes in fifteen shards, 150ms apart, under Valkey 9.0 rules. Six primaries die at once.
+# The shards take turns, but the gap is shorter than a request's latency, so elections collide. The
+# loser of an epoch sees the winner's claim and retries immediately, instead of after 4 T = 20s.
 #
-# T = 5s, D = 167ms, K = 6, one way is L = 150ms. FAIL within 1.7 T and 2 L: 8.8s. A round takes
-# its place r D, up to 2 D, and 2 L for the votes: K D + 2 D + 2 L = 1.7s. A lost one costs 2 D + 3
-# L = 0.8s more, and three of them in a row are rare: 2.4s, ticks 0.2s. Sum 13.1s.
+# T = 5s, D = 167ms, K = 6, the one-way latency is L = 150ms. FAIL comes within 1.7 T and 2 L: 8.8s.
+# A round takes its place r D, up to 2 D, and 2 L for the votes: K D + 2 D + 2 L = 1.7s. A lost one
+# costs 2 D + 3 L = 0.8s more, and three of them in a row are rare: 2.4s, ticks 0.2s. Sum 13.1s.
 #
 # Fails with: V-1009
 version: 1
 name: lost_round
-about: An election that lost its epoch to another shard starts anew at once.
+about: An election that lost its epoch to another shard restarts immediately.
 seed: 1
 rules: valkey-9.0
 cluster:

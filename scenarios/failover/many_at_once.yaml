@@ -1,18 +1,18 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Sixty nodes in thirty shards. Ten primaries die at one instant, each shard needs an epoch of its
-# own, and a voter votes once per epoch. So the replicas start one after the other, by the order of
-# their shards: the r-th waits r D longer.
+# Sixty nodes in thirty shards. Ten primaries die at once. Each shard needs its own epoch, because a
+# voter votes once per epoch. The replicas therefore start in the order of their shards, and the
+# r-th waits r D longer.
 #
 # T = 15s, D = min(T/30, 500ms) = 500ms, K = 10. 20 voters are left and 16 are needed: four of five
-# must suspect, and be heard by one node: 1.8 T = 27s. The first shard starts at once, the next
-# ones move up as it is done: K D at most, but most of them are done before the last is FAIL; 2 D
-# for the last, votes and ticks 0.5s: 1.7 T + K D + 2 D + 0.5s = 32s. Few elections are lost: 18 in
-# all.
+# must suspect, and be heard by one node: 1.8 T = 27s. The first shard starts at once, the next ones
+# move up as it is done: K D at most, but most of them are done before the last is FAIL; 2 D for the
+# last, plus 0.5s for votes and cron ticks: 1.7 T + K D + 2 D + 0.5s = 32s. Few elections are lost:
+# 18 in all.
 #
 # Fails with: V-1018
 version: 1
 name: many_at_once
-about: Ten of thirty primaries die at once; their replicas do not get in each other's way.
+about: Ten of thirty primaries die at once, and their replicas take turns.
 seed: 1
 cluster:
   shards: 30

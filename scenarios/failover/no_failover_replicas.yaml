@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Nine nodes in three shards over three zones. Zone c is a far one: its replicas may not take over
-# by themselves (cluster-replica-no-failover). Zones a and b lose a shard's primary and its other
-# replica: the last replica, in zone c, stays what it is, until an operator orders it to take over.
+# Nine nodes in three shards over three zones. Zone c is remote, so its replicas have
+# cluster-replica-no-failover set. A shard loses its primary and its replica in zones a and b. The
+# last replica, in zone c, waits until an operator forces a failover.
 #
-# T = 5s, D = 167ms. The order comes 30s after the deaths, 6 T: FAIL stands long since. FORCE
-# starts at once; votes, two fsyncs and ticks: 0.5s.
+# T = 5s, D = 167ms. The command comes 30s = 6 T after the failures, long after the FAIL. FORCE
+# starts immediately, and votes, two fsyncs and cron ticks take 0.5s.
 #
 # Fails with: no-failover-ignored
 version: 1

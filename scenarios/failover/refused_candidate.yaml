@@ -1,16 +1,17 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Ten nodes in five shards. A primary is given a slot by an operator and takes a new epoch for it,
-# while its replica cannot hear it. Then its machine is lost. The replica asks for votes with the
-# old epoch and without the slot; every voter knows better and refuses. Who refuses tells why: with
-# that news (UPDATE) the replica wins its second round.
+# Ten nodes in five shards. A primary receives a slot and takes a new epoch while its replica is
+# partitioned from it. Then its machine is lost. The replica requests votes with the old epoch and
+# without the slot, and every voter rejects it. The voters also send an UPDATE, with which the
+# replica wins its second election.
 #
-# T = 5s, D = 167ms. FAIL within 1.7 T = 8.5s; the first round starts within 2 D, the second one 4
-# T = 20s later, and again 2 D, votes and ticks 0.5s: 1.7 T + 4 T + 4 D + 1s = 30.2s.
+# T = 5s, D = 167ms. FAIL comes within 1.7 T = 8.5s; the first round starts within 2 D, the second
+# one 4 T = 20s later, and again 2 D, plus 0.5s for votes and cron ticks: 1.7 T + 4 T + 4 D + 1s =
+# 30.2s.
 #
 # Fails with: V-2178
 version: 1
 name: refused_candidate
-about: A replica that missed its primary's last epoch is refused once, told why, and wins.
+about: A replica that missed its primary's last epoch is rejected once, receives an UPDATE, and wins.
 seed: 1
 cluster:
   shards: 5

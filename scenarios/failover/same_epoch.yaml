@@ -1,17 +1,17 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Thirty nodes in fifteen shards, 100ms apart from each other. Five primaries die at once: their
-# replicas start elections so close together that requests of the same epoch cross on the wire. A
-# voter gives its vote to the first one and refuses the others, which start anew.
+# Thirty nodes in fifteen shards, 100ms apart. Five primaries die at once, and their replicas start
+# elections so close together that requests for the same epoch cross. A voter grants the first
+# request and rejects the others, whose senders retry.
 #
-# T = 5s, D = 500ms and fixed, one way is L = 100ms: 8.0 does not keep shards apart. FAIL within
-# 1.7 T = 8.5s and one round trip 2 L. A round: up to 2 D until it starts, 2 L for the votes, a
-# tick. Who loses its round waits 4 T = 20s for the next; two more rounds suffice: 8.7s + 3 * 1.3s
-# + 40s.
+# T = 5s, D is fixed at 500ms, and the one-way latency is L = 100ms. Valkey 8.0 does not stagger
+# shards. FAIL comes within 1.7 T = 8.5s plus a round trip of 2 L. A round takes up to 2 D to start,
+# 2 L for the votes, and a cron tick. A loser waits 4 T = 20s, and two more rounds suffice: 8.7s + 3
+# * 1.3s + 40s.
 #
 # Fails with: vote-twice
 version: 1
 name: same_epoch
-about: Elections of several shards meet in one epoch; no voter votes twice in it.
+about: Elections of several shards collide in one epoch, and no voter votes twice.
 seed: 1
 rules: valkey-8.0
 cluster:

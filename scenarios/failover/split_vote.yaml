@@ -1,18 +1,18 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Ten nodes in five shards. Two primaries die at once; three voters are left, and all three must
-# vote for the same replica. With this seed both become FAIL in the same message. Each best replica
-# knows of no other failed shard before its own and starts at once: one epoch, two candidates, no
-# winner, and so no claim that would restart the losers. They ask again 0.5 to 1s later. The
-# releases ask again after 4 T, a minute.
+# Ten nodes in five shards. Two primaries die at once, so all three remaining voters must vote for
+# the same replica. With this seed, both are marked FAIL by the same message. Neither replica knows
+# of a failed shard ranked before its own, so both start immediately in the same epoch. Neither
+# wins, so there is no claim that would restart them. Gossamer retries after 0.5 to 1s, while Valkey
+# and Redis wait 4 T, or a minute.
 #
 # T = 15s, D = 500ms. All three voters must suspect, and be heard by one node: 1.8 T = 27s. A retry
-# comes within 2 D, one after a second meeting 4 D later; 2 D for a shard that had to wait, votes
-# and ticks 0.5s: 31.5s.
+# comes within 2 D, one after a second meeting 4 D later; 2 D for a shard that had to wait, plus
+# 0.5s for votes and cron ticks: 31.5s.
 #
 # Fails with: split-vote-waits
 version: 1
 name: split_vote
-about: Two candidates split the votes of one epoch and are apart soon afterwards.
+about: Two candidates split the votes of one epoch and retry soon afterwards.
 seed: 4
 rules: gossamer
 cluster:

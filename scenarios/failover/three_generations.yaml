@@ -1,17 +1,18 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Nine nodes in three shards of three. The primary of a shard dies and returns, then its successor,
-# then that one's successor: whoever returns follows the one who leads now, and can lead again.
+# Nine nodes in three shards of three. A shard's primary dies and returns, then its successor does,
+# and then the next successor. Each returns as a replica of the current primary, and can be elected
+# again.
 #
-# T = 5s, D = 167ms. FAIL within 1.7 T: the last voter's ping starts T/2 after the answer before,
-# stays unanswered for T, and 0.2 T bring the reports together: 8.5s. The first replica starts
-# within 2 D, the other one 2 D later, votes and ticks 0.5s: 1.7 T + 4 D + 0.5s = 9.7s. A node that
+# T = 5s, D = 167ms. FAIL comes within 1.7 T: the last voter pings T/2 after the previous reply and
+# waits T, and collecting the reports takes 0.2 T: 8.5s. The first replica starts within 2 D, the
+# other one 2 D later, plus 0.5s for votes and cron ticks: 1.7 T + 4 D + 0.5s = 9.7s. A node that
 # returns is taken back with its first answer: T/5 until it is tried, and a primary serves 2s after
 # its start.
 #
 # Fails with: old-claims-win
 version: 1
 name: three_generations
-about: Primary, successor and their successor die in turn; each returns and follows.
+about: Three successive primaries of a shard die, and each returns as a replica.
 seed: 1
 cluster:
   shards: 3

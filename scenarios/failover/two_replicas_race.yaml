@@ -3,9 +3,9 @@
 # exactly one does, and the other one follows it.
 #
 # T = 15s is the node timeout, D = min(T/30, 500ms) = 500ms the unit of election delays. FAIL comes
-# within 1.7 T: the last voter's ping starts T/2 after the answer before, stays unanswered for T,
-# and 0.2 T bring the reports together. The replica of rank 0 starts within 2 D and the other one 2
-# D later; even if that one had to win, 1.7 T + 4 D + 0.5s = 28s.
+# within 1.7 T: the last voter pings T/2 after the previous reply and waits T, and collecting the
+# reports takes 0.2 T. The replica of rank 0 starts within 2 D and the other one 2 D later; even if
+# that one had to win, 1.7 T + 4 D + 0.5s = 28s.
 #
 # Fails with: winner-without-quorum
 version: 1

@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Ten nodes in five shards, on disks that need 200ms for an fsync. A primary dies; while its
-# replica collects votes the machines of two voters lose power and come back. What they had
-# promised is on their disks: nobody can get a second vote of the same epoch.
+# Ten nodes in five shards, with an fsync time of 200ms. A primary dies, and while its replica
+# collects votes, two voters lose power and restart. Their votes are on disk, so neither votes twice
+# in the same epoch.
 #
-# T = 5s, D = 167ms. FAIL within 1.7 T = 8.5s. Request and vote each wait for an fsync. The
+# T = 5s, D = 167ms. FAIL comes within 1.7 T = 8.5s. Request and vote each wait for an fsync. The
 # machines fail 7.5s after the kill, about when the election runs; without them 2 of 5 voters are
-# left, so the rest waits for their return at 80s, for T + T/2 until they are sure again, for a
-# next round 4 T after the first: 80s + 20s + 2 D + 1s = 101.4s.
+# left, so the rest waits for their return at 80s, for T + T/2 until they are sure again, for a next
+# round 4 T after the first: 80s + 20s + 2 D + 1s = 101.4s.
 #
 # Fails with: V-1032
 version: 1

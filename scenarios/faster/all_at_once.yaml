@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Sixty nodes in thirty shards, 20ms apart; fourteen primaries are killed, so that every election
-# needs every voter that is left.
+# Sixty nodes in thirty shards, 20ms apart. Fourteen primaries are killed, so every election needs
+# all remaining voters.
 #
-# T = 15s. Each replica asks once, in an epoch of its own. Three crons and three round trips.
+# T = 15s. Each replica requests votes once, in its own epoch. The limit allows three cron ticks and
+# three round trips.
 #
 # Fails with: elections-queue
 version: 1

@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# A hundred and twenty nodes at rest, with a ping interval of whole seconds, which puts the pings of
-# the releases in step.
+# 120 idle nodes with a ping interval of whole seconds, which synchronizes the pings of Valkey and
+# Redis into waves.
 #
-# T = 6s. The limit is 30 messages a second and node.
+# T = 6s. The limit is 30 messages per second per node.
 #
 # Fails with: pings-in-waves
 version: 1
 name: calm_without_waves
-about: Pings that leave a few at a time make most others needless.
+about: Paced pings make most other pings unnecessary.
 seed: 1
 cluster:
   shards: 60

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Sixty nodes in thirty shards; a primary is cut off from all others and goes on running.
+# Sixty nodes in thirty shards. A primary is partitioned from all other nodes and keeps running.
 #
 # T = 15s. Its lease ends within T, and its replica is elected after 15.5s to 17.3s. By its own
 # suspicions it would stop only after 17.7s or more.
@@ -7,7 +7,7 @@
 # Fails with: lease-ignored
 version: 1
 name: cut_off_stops_first
-about: A primary that is cut off has stopped when its successor begins.
+about: A partitioned primary stops serving before its successor starts.
 seed: 1
 cluster:
   shards: 30

@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # Ten nodes in five shards. A primary and its replica cannot reach each other for an hour, and then
-# the primary stands still for 5s. So does another one, whose replica raises an alarm.
+# the primary is paused for 5s. Another primary is paused too, and its replica raises an alarm.
 #
-# T = 15s. Each voter waits T for itself, whoever has waited before: no FAIL. The first primary has
-# its lease from the voters all the time.
+# T = 15s. Each voter waits its own T, regardless of earlier suspicions, so there is no FAIL. The
+# first primary gets its lease from the voters throughout.
 #
 # Fails with: alarm-believed
 version: 1
 name: false_alarm
-about: An old suspicion or an alarm shortens the wait of nobody else.
+about: An old suspicion or an alarm does not shorten another node's timeout.
 seed: 1
 cluster:
   shards: 5

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Thirty nodes in fifteen shards; the process of a primary is killed. Its kernel ends its connections
-# and refuses new ones, so everybody starts to wait with its next cron.
+# Thirty nodes in fifteen shards. A primary is killed. Its kernel closes its connections and refuses
+# new ones, so every node starts the timeout on its next cron tick.
 #
-# T = 15s, and three crons.
+# T = 15s, plus three cron ticks.
 #
 # Fails with: refusal-ignored
 version: 1

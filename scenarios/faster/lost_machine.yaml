@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Thirty nodes in fifteen shards; the machine of a primary is lost. Its replica misses the request for
-# a lease and has everybody probe it.
+# Thirty nodes in fifteen shards. A primary's machine is lost. Its replica notices the missing lease
+# request and asks all nodes to ping it.
 #
 # T = 15s. Requests come every 1.5s and are overdue 0.5s later; with three crons 17.3s.
 #
 # Fails with: no-alarm
 version: 1
 name: lost_machine
-about: A lost machine is missed by its replica within two seconds.
+about: A replica notices its primary's lost machine within two seconds.
 seed: 1
 cluster:
   shards: 15

@@ -1,13 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Two hundred nodes. A primary is killed, and its replica is cut off while the others agree on FAIL.
-# Their connections to it end, so the FAIL never arrives.
+# Two hundred nodes. A primary is killed, and its replica is partitioned while the others agree on
+# FAIL. Their connections to it are closed, so the FAIL never arrives.
 #
-# T = 15s. Voters remind it every T / 2; it is back within T / 2 of the heal.
+# T = 15s. Voters repeat the notification every T / 2, so it arrives within T / 2 after the
+# partition heals.
 #
 # Fails with: suspicions-untold
 version: 1
 name: missed_fail
-about: A replica that has missed the FAIL of its primary is told again.
+about: A replica that missed its primary's FAIL is notified again.
 seed: 1
 cluster:
   shards: 100

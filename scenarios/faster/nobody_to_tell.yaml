@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Two hundred primaries without replicas; one is killed. No member of its shard collects the reports,
-# and with T = 30s heartbeats are rare.
+# Two hundred primaries without replicas, of which one is killed. Its shard has no other member to
+# collect the reports, and with T = 30s heartbeats are rare.
 #
-# From T / 8 after the suspicion one node in T / 8 asks all voters; the limit gives it three times as
-# long.
+# Starting T / 8 after the suspicion, one node polls all voters in each T / 8. The limit allows
+# three times as long.
 #
 # Fails with: no-poll
 version: 1
 name: nobody_to_tell
-about: Somebody asks the voters about a suspect that has no replica.
+about: The voters are polled about a suspect that has no replica.
 seed: 3
 cluster:
   shards: 200

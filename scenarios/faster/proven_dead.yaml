@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes whose operator says that two seconds of refused connections prove a death. One primary is
-# killed; later another one stands still for 10s, and its kernel refuses nothing.
+# Six nodes with cluster-dead-node-timeout set to two seconds. One primary is killed. Later, another
+# is paused for 10s, and its kernel keeps accepting connections.
 #
-# The first is replaced after 2s and three crons. The second has all of T = 15s.
+# The first is replaced after 2s and three cron ticks. The second gets the full T = 15s.
 #
 # Fails with: refusal-ignored
 version: 1

@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes. A primary loses sight of all but its replica, which goes on granting it leases. The
-# voters declare it FAIL and elect that replica.
+# Six nodes. A primary loses contact with all nodes except its replica, which keeps granting it
+# leases. The voters mark it FAIL and elect that replica.
 #
-# T = 5s. The successor serves when the old primary has said that it follows, a round trip later.
+# T = 5s. The successor serves once the old primary has confirmed that it is a replica, one round
+# trip later.
 #
 # Fails with: successor-hasty
 version: 1

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Sixty nodes in thirty shards; a primary is killed. Each voter tells its replica in the moment in
-# which it suspects it.
+# Sixty nodes in thirty shards. A primary is killed, and each voter notifies its replica as soon as
+# it suspects the primary.
 #
 # T = 15s. All suspect it within two crons after that, and the replica has its quorum.
 #

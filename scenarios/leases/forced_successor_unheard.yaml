@@ -2,8 +2,9 @@
 # Six nodes with clients and slow disks. A plain CLUSTER FAILOVER is followed by FORCE. The replica
 # wins and serves at once, but its disk is full, so no other node hears of it.
 #
-# T = 3s. After 5s the old primary gives the first failover up and resumes in a new epoch. FORCE does
-# not wait for a lease, so what the replica has acknowledged meanwhile is lost.
+# T = 3s. After 5s, the old primary abandons the first failover and resumes in a new epoch. FORCE
+# does not wait for a lease, so the writes that the replica has acknowledged in the meantime are
+# lost.
 #
 # Fails with: no-demotion
 version: 1

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes with clients beside each. Primary 0 pauses for a plain CLUSTER FAILOVER and is cut off
-# before it hears that its replica has won.
+# Six nodes, each with local clients. Primary 0 pauses for a plain CLUSTER FAILOVER, and is
+# partitioned before it learns that its replica has won.
 #
 # T = 15s. It keeps writes paused after the failover's timeout, as it gets no new lease, and the
 # successor waits until the old one has ended. No acknowledged write is lost.
@@ -8,7 +8,7 @@
 # Fails with: manual-failover-hasty
 version: 1
 name: manual_failover_then_cut
-about: A primary is cut off just after it has paused for a plain CLUSTER FAILOVER.
+about: A primary is partitioned just after it has paused for a plain CLUSTER FAILOVER.
 seed: 1
 cluster: {shards: 3, replicas_per_shard: 1}
 network: {latency: 1ms}

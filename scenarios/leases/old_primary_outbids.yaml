@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Ten nodes with clients. Two primaries are cut off and move a slot back and forth eight times, while
-# the majority replaces both.
+# Ten nodes with clients. Two primaries are partitioned and move a slot back and forth eight times,
+# while the majority replaces both.
 #
 # T = 15s. Only the first move gets an epoch, as no quorum confirms another. So neither outbids its
 # successor when the partition heals, and what the successors acknowledged stays.
@@ -8,7 +8,7 @@
 # Fails with: epochs-in-minority
 version: 1
 name: old_primary_outbids
-about: Cut-off primaries that move slots gain no epochs over their successors.
+about: Partitioned primaries that move slots cannot outbid their successors' epochs.
 seed: 1
 cluster: {shards: 5, replicas_per_shard: 1}
 # No workload: a real SETSLOT would wait for the replicas, which are cut off, and move no slot.

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes with clients. Primary 0 loses all but its replica, which renews its lease until it is cut
-# off too and elected. Then the successor is told to forget primary 0, and passes that on.
+# Six nodes with clients. Primary 0 loses contact with all nodes except its replica, which renews
+# its lease until it is partitioned too and elected. The successor then receives CLUSTER FORGET for
+# primary 0, and propagates it.
 #
 # T = 15s. The successor still waits for the end of that lease.
 #

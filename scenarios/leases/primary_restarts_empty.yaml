@@ -2,7 +2,7 @@
 # Six nodes with clients that WAIT for one replica. A primary without persistence is killed and is
 # back after 1s, long before it would be replaced.
 #
-# It refuses clients and its replica, learns that the replica is ahead, and has it take over.
+# It rejects clients and its replica, learns that the replica is ahead, and asks it to take over.
 #
 # Fails with: restart-unchecked
 version: 1

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes with clients. Primary 0 loses all but its replica, which renews its lease until it is cut
-# off too and elected. Then the successor restarts, and no longer knows what it has granted.
+# Six nodes with clients. Primary 0 loses contact with all nodes except its replica, which renews
+# its lease until it is partitioned too and elected. The successor then restarts, and no longer
+# knows what it has granted.
 #
 # T = 15s. Its nodes.conf has another primary in its shard, so it waits for a whole lease.
 #

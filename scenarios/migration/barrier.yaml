@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Twelve nodes in four shards of three, and each primary shall keep two replicas whatever happens
-# (cluster-migration-barrier 2). Shard 0 loses both of its replicas; nobody has one to spare.
+# Twelve nodes in four shards of three, with cluster-migration-barrier 2, so each primary must keep
+# two replicas. Shard 0 loses both of its replicas, and no shard has one to spare.
 #
-# T = 5s. FAIL within 1.7 T, orphaned for more than 5s from 14s on: for the remaining minute nobody
-# moves.
+# T = 5s. FAIL comes within 1.7 T, so the primary has been orphaned for more than 5s after 14s. No
+# replica migrates in the remaining minute.
 #
 # Fails with: barrier-ignored
 version: 1

@@ -1,11 +1,10 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Twelve nodes in four shards of three, 50ms from each other. Shard 0 loses both of its replicas,
-# the others have two. A cluster with spare replicas heals itself: one of them, and only one, moves
-# to the orphaned primary, although all of them find out at about the same time.
+# Twelve nodes in four shards of three, 50ms apart. Shard 0 loses both of its replicas. Exactly one
+# spare replica migrates to the orphaned primary, although all of them notice at about the same
+# time.
 #
-# T = 5s. The replicas are FAIL within 1.7 T = 8.5s, the primary is then an orphan, and 5s later
-# the replica with the smallest name moves, with a tick of 100ms; views are looked at each second:
-# 15s.
+# T = 5s. The replicas are FAIL within 1.7 T = 8.5s, the primary is then an orphan, and 5s later the
+# replica with the smallest ID moves, with a tick of 100ms; views are sampled once per second: 15s.
 #
 # Fails with: migration-herd
 version: 1

@@ -2,15 +2,15 @@
 # Thirty nodes in fifteen shards in the middle of an upgrade: primaries run 9.1, replicas still
 # 8.0. Two primaries die. Old candidates wait 500ms to 1s whatever T is, new voters answer them.
 #
-# T = 15s; at this T the delays of both releases are the same, D = 500ms. FAIL within 1.7 T =
-# 25.5s. 8.0 does not keep shards apart: if both meet in one epoch, one repeats its round at once.
-# 2 D + 2 D, votes and ticks 0.5s: 28s; a round that is lost to the other shard waits 4 T more,
-# which two that are drawn from 500ms do rarely.
+# T = 15s; at this T the delays of both versions are the same, D = 500ms. FAIL comes within 1.7 T =
+# 25.5s. 8.0 does not stagger shards: if both meet in one epoch, one repeats its round at once. 2 D
+# + 2 D, plus 0.5s for votes and cron ticks: 28s; a round that is lost to the other shard waits 4 T
+# more, which is rare with random delays of up to 500ms.
 #
 # Fails with: no-fail-broadcast
 version: 1
 name: half_upgraded
-about: Old replicas take over from new primaries.
+about: Valkey 8.0 replicas take over from Valkey 9.1 primaries.
 seed: 1
 rules: valkey-9.1
 cluster:

@@ -1,16 +1,17 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # Thirty-six nodes in twelve shards of three: a third each of 8.0, 9.0 and 9.1, as a fleet that is
 # upgraded zone by zone. A zone's network fails for a minute, then a manual failover is ordered for
-# two of its nodes. Mixed releases understand each other's heartbeats, reports, votes and claims.
+# two of its nodes. Mixed versions understand each other's heartbeats, reports, votes and claims.
 #
-# T = 5s. 8 voters are left and 7 are needed: FAIL within 1.7 T = 8.5s. The slowest delays are
-# those of 8.0: up to 2 D = 1s, and 1s more for the second replica, votes and ticks 0.5s: 11s. (A
-# round of 8.0 that is lost would wait 4 T = 20s; where votes take a millisecond that is rare.)
+# T = 5s. 8 voters are left and 7 are needed: FAIL comes within 1.7 T = 8.5s. The slowest delays are
+# those of 8.0: up to 2 D = 1s, and 1s more for the second replica, plus 0.5s for votes and cron
+# ticks: 11s. (A round of 8.0 that is lost would wait 4 T = 20s; where votes take a millisecond that
+# is rare.)
 #
 # Fails with: winner-without-quorum
 version: 1
 name: three_releases
-about: Zones of three releases fail over to each other.
+about: Zones that run three different Valkey versions fail over to each other.
 seed: 1
 cluster:
   shards: 12

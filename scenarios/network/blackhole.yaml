@@ -1,15 +1,15 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Twelve nodes in six shards. A firewall forgets the open connections of one primary: they stay
-# open and carry nothing, while new ones work. Nodes do not wait for TCP, which would take a
-# quarter of an hour: a link that has not answered for T/2 is given up and opened anew, in time.
+# Twelve nodes in six shards. A firewall drops the state of one primary's connections, so they stay
+# open but deliver nothing, while new ones work. Nodes do not wait for TCP to time out, which would
+# take 15 minutes. They reopen a link that has not answered for T/2, which is soon enough.
 #
-# T = 5s. A ping is unanswered for T/2, the new link's answers come at once: suspicion would need
+# T = 5s. A ping is unanswered for T/2, and the new link answers immediately. A suspicion would need
 # T.
 #
 # Fails with: no-link-reset
 version: 1
 name: blackhole
-about: Connections that carry nothing are replaced before anybody is suspected.
+about: Blackholed connections are replaced before any node is suspected.
 seed: 1
 cluster:
   shards: 6

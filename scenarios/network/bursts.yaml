@@ -1,17 +1,17 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Thirty primaries and as many replicas. For two minutes each path between them is dead for a
-# twentieth of the time, in bursts of 1s: as bad as 5 % of single losses by the average, and much
-# worse to bear. A burst is shorter than T/2, so that a ping it swallows is answered in time after
-# the next retransmission; nobody may be declared dead. One primary really dies.
+# Thirty primaries with one replica each. For two minutes, each path is down 5 % of the time, in
+# bursts of 1s, which is much harder to tolerate than 5 % independent loss. A burst is shorter than
+# T/2, so a retransmitted ping is still answered in time, and no live node may be marked FAIL. One
+# primary really dies.
 #
-# T = 10s, D = 333ms. FAIL within 1.7 T = 17s, and 1.4s for what a burst held back: copies are sent
+# T = 10s, D = 333ms. FAIL comes within 1.7 T = 17s, and 1.4s for retransmissions: copies are sent
 # 0.2, 0.6 and 1.4s after the first. The election takes 2 D; request and vote may wait another 1.4s
-# each, ticks 0.5s: 22.4s.
+# each, plus 0.5s for cron ticks: 22.4s.
 #
 # Fails with: no-due-pings
 version: 1
 name: bursts
-about: Losses in bursts of a second on every path; one primary dies, only that one is replaced.
+about: With one-second loss bursts on every path, only the primary that dies is replaced.
 seed: 1
 cluster:
   shards: 30

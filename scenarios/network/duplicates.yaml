@@ -1,10 +1,11 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Fifteen nodes in five shards of three. A middlebox repeats every message. A zone with two of five
-# primaries is cut off, and its operators order a replica there to take over. It gets each of its
-# two votes twice: four, where three are needed. A vote counts once per voter.
+# Fifteen nodes in five shards of three. A middlebox duplicates every message. A zone with two of
+# the five primaries is partitioned, and an operator starts a failover there. The replica receives
+# each of its two votes twice, which makes four where three are needed. A vote must count once per
+# voter.
 #
-# T = 5s. TCP would drop repeated segments; this is harsher than life, and what a resent message of
-# a bug would do. The order times out after 5s.
+# T = 5s. TCP would drop duplicate segments, so this models a bug that sends messages twice. The
+# failover times out after 5s.
 #
 # Fails with: acks-not-checked
 version: 1

@@ -1,17 +1,17 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Thirty nodes in fifteen shards. Every tenth message from and to the primaries arrives with a
-# flipped bit, for a minute. The bus has no checksum of its own and relies on that of TCP; this is
-# what would be at stake. Most such messages are taken for what they say: a slot changes hands, a
-# node is somebody else, and views may differ for good where nobody claims a slot any more, so
-# convergence is not asked for. An epoch that is more than 2^32 ahead is refused: one such bit
-# would bring the cluster near the end of all epochs. Votes and disks stay sound.
+# Thirty nodes in fifteen shards. For a minute, every tenth message from and to the primaries
+# arrives with a flipped bit. The cluster bus relies on the TCP checksum and has none of its own, so
+# most such messages are accepted. Slots can change owners, nodes can be misidentified, and views
+# can differ permanently about unclaimed slots, so convergence is not expected. An epoch that is
+# more than 2^32 ahead is rejected, because one flipped bit could nearly exhaust the epochs. Votes
+# and disks remain correct.
 #
 # T = 5s. No bound depends on time.
 #
 # Fails with: epochs-unbounded
 version: 1
 name: flipped_bits
-about: Flipped bits in bus messages do not run away with the epoch.
+about: Flipped bits in bus messages do not exhaust the epochs.
 seed: 1
 cluster:
   shards: 15

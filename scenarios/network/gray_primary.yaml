@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Twelve nodes in six shards. One primary is gray: for a minute every message from and to it takes
-# up to three seconds longer and every fifth packet is lost. It answers late, but it answers: a few
-# suspicions, no FAIL. Who wants such a node replaced must lower T, or do it by hand, as here.
+# Twelve nodes in six shards. One primary has a gray failure: for a minute, its messages are delayed
+# by up to three seconds, and every fifth packet is lost. It answers late, which causes a few
+# suspicions but no FAIL. To replace such a node, lower T or start a manual failover, as here.
 #
-# T = 10s. Two ways of 3s and a few retransmissions stay below T nearly always; single suspicions
-# end with the next answer. The operator's failover needs four messages of up to 3s each with a
-# fifth lost, within the 15s that its configuration gives.
+# T = 10s. A round trip of up to 6s and a few retransmissions nearly always stay below T, and each
+# suspicion ends with the next reply. The manual failover needs four messages of up to 3s each, and
+# has a timeout of 15s.
 #
 # Fails with: fail-alone
 version: 1

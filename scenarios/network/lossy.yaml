@@ -1,15 +1,15 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Sixty nodes in thirty shards, and one packet in twenty gets lost everywhere. Lost packets come
-# 200ms later, then 400ms ...: heartbeats are late, sometimes by seconds, but nobody is silent for
-# T = 5s. A primary that really dies is found hardly later than on a good network.
+# Sixty nodes in thirty shards, with 5 % packet loss on every link. Lost packets are retransmitted
+# after 200ms, then 400ms, and so on. Heartbeats are sometimes seconds late, but no node is silent
+# for T = 5s. A primary that really dies is detected almost as quickly as on a good network.
 #
-# T = 5s, D = 167ms. FAIL within 1.7 T = 8.5s, and 0.2s for what had to be sent again. The election
-# takes 2 D, request and votes may be late by 0.6s, ticks 0.5s: 10.1s.
+# T = 5s, D = 167ms. FAIL comes within 1.7 T = 8.5s, and 0.2s for what had to be sent again. The
+# election takes 2 D, request and votes may be late by 0.6s, plus 0.5s for cron ticks: 10.1s.
 #
 # Fails with: no-due-pings
 version: 1
 name: lossy
-about: Five per cent of packets lost everywhere; one primary dies, only that one is replaced.
+about: With 5 % packet loss everywhere, only the primary that dies is replaced.
 seed: 1
 cluster:
   shards: 30

@@ -1,16 +1,17 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# A tenth of all messages takes half a second longer, so that those of the other connection between
-# the same two nodes overtake them: pings, votes and news of roles arrive in any order. A failover,
-# a manual failover and the way back must leave everybody with the same view.
+# A tenth of all messages is delayed by half a second, so messages on the other connection between
+# the same two nodes overtake them. Pings, votes and role changes arrive in any order. After an
+# automatic failover, a manual one and the way back, all nodes must have the same view.
 #
-# T = 5s, D = 167ms. FAIL within 1.7 T = 8.5s, and 0.5s for each of ping, answer and report; the
-# election takes 2 D, request and vote 0.5s more each, ticks 0.5s: 11.9s. Late requests of two
-# replicas may split the votes; the next try comes 4 T later: 31.9s, in two runs of a hundred.
+# T = 5s, D = 167ms. FAIL comes within 1.7 T = 8.5s, and 0.5s for each of ping, answer and report;
+# the election takes 2 D, request and vote 0.5s more each, plus 0.5s for cron ticks: 11.9s. Late
+# requests of two replicas may split the votes; the next try comes 4 T later: 31.9s, in two runs of
+# a hundred.
 #
 # Fails with: old-claims-win
 version: 1
 name: overtaken
-about: Messages overtake each other on the way; roles and slots end up the same everywhere.
+about: Roles and slots converge although messages are reordered.
 seed: 1
 cluster:
   shards: 6

@@ -1,15 +1,15 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Nine nodes in three shards of three. What primary 0 and its replicas send takes between 1ms and
-# 2s, and as a node talks over two connections, one's news overtake the other's. Its operators let
-# the shard fail over twice: messages from before a change of roles arrive after those from after
-# it. They carry an older epoch and are passed over as a whole.
+# Nine nodes in three shards of three. Messages from primary 0 and its replicas take between 1ms and
+# 2s, and because each pair of nodes has two connections, they can be reordered. An operator fails
+# the shard over twice, so messages from before a role change arrive after newer ones. They carry an
+# older epoch and are ignored entirely.
 #
 # T = 10s. Two failovers, 30s apart; each needs a few messages of up to 2s.
 #
 # Fails with: no-demotion
 version: 1
 name: reordered_demotion
-about: Outdated claims of a role that arrive late are ignored.
+about: Stale role claims that arrive late are ignored.
 seed: 1
 cluster:
   shards: 3

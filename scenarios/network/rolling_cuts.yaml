@@ -1,18 +1,18 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Five primaries; FAIL takes three. One is cut off from two of the others for 9s, and then from the
-# next two: four suspicions, but never three at once. A voter that hears it again takes its report
-# back with its next gossip, so that reports do not add up.
+# Five primaries; FAIL needs three. One is partitioned from two others for 9s, and then from the
+# remaining two. That causes four suspicions, but never three at once. A voter that reaches it again
+# withdraws its report with its next gossip, so the reports do not add up.
 #
-# T = 5s. A cut brings suspicions after T to 1.5 T, from 65s on. They end within 2s of the heal at
-# 69s, as silent links are opened anew, and everybody is told with the next heartbeats, T/2 later:
-# 73.5s. The next suspicions come at 74s at the earliest, when reports that stand would live until
-# 79s. In five nodes every heartbeat speaks of all others. Where it speaks of a tenth of many,
-# taking back is slower, and cuts that follow each other within 2 T may add up to a FAIL.
+# T = 5s. A partition causes suspicions after T to 1.5 T, from 65s on. They end within 2s of the
+# heal at 69s, as silent links are reopened, and the withdrawals spread within T/2: 73.5s. The next
+# suspicions come at 74s at the earliest, and reports that were not withdrawn would last until 79s.
+# With five nodes, every heartbeat mentions all others. In a large cluster, withdrawals spread more
+# slowly, and partitions within 2 T of each other can add up to a FAIL.
 #
 # Fails with: reports-not-withdrawn
 version: 1
 name: rolling_cuts
-about: Suspicions of some voters after others do not add up.
+about: Successive suspicions by different voters do not add up to a quorum.
 seed: 1
 cluster:
   shards: 5

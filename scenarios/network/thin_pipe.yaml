@@ -1,15 +1,15 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Sixty nodes in thirty shards over two zones. The line between the zones collapses to 64 kbit/s
-# for each pair of nodes. Heartbeats of 60 nodes take 3 kB, 0.4s on such a line: gossip is slower,
-# nobody is lost, and a primary that dies meanwhile is still replaced in time.
+# Sixty nodes in thirty shards over two zones. The bandwidth between the zones drops to 64 kbit/s
+# per pair of nodes, so a 3 kB heartbeat takes 0.4s. Gossip is slower, but no live node is marked
+# FAIL, and a primary that dies is still replaced in time.
 #
-# T = 5s, D = 167ms. FAIL within 1.7 T = 8.5s and two transmissions of 0.4s; the election takes 2
-# D, votes of 2.3 kB 0.3s each way, ticks 0.5s: 10.9s.
+# T = 5s, D = 167ms. FAIL comes within 1.7 T = 8.5s and two transmissions of 0.4s; the election
+# takes 2 D, votes of 2.3 kB 0.3s each way, plus 0.5s for cron ticks: 10.9s.
 #
 # Fails with: no-due-pings
 version: 1
 name: thin_pipe
-about: Failover works over a line of 64 kbit/s.
+about: Failover works over links of 64 kbit/s.
 seed: 1
 cluster:
   shards: 30

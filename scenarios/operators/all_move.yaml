@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Fifteen nodes in five shards; all primaries get new addresses at once, over links of up to 200ms.
-# They restart, are suspected and replaced while others vote: the old primaries of two shards vote
-# in one election of an epoch, the new ones in another, so the epoch has two winners. Nobody voted
-# twice, and the rule for equal epochs parts the two within moments. A table may hold two siblings
-# for each other's replicas until the claim that is under way arrives.
+# Fifteen nodes in five shards, with latencies of up to 200ms. All primaries restart with new
+# addresses at once, and are suspected and replaced during other elections. The old primaries of two
+# shards vote in one election and their successors in another of the same epoch, so that epoch has
+# two winners although no node voted twice. The collision rule separates them quickly. Until the
+# claims arrive, a node may see two siblings as each other's replicas.
 #
 # T = 1s.
 #
 # Fails with: epochs-may-collide
 version: 1
 name: all_move
-about: All primaries move at once; an epoch has two winners, and soon one.
+about: All primaries change their address at once, and an epoch briefly has two winners.
 seed: 43
 cluster:
   shards: 5

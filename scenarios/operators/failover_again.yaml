@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards. A replica is ordered to take over while it cannot reach the other
-# voters: the order times out after 3s and its election after 2 T = 10s. The operator tries again
-# at 75s, before the replica's next own attempt would be due, and the order is carried out.
+# Six nodes in three shards. A replica receives CLUSTER FAILOVER while it cannot reach the other
+# voters. The failover times out after 3s, and its election after 2 T = 10s. The operator retries at
+# 75s, before the replica's own retry would be due, and the failover succeeds.
 #
-# T = 5s. The second order takes one exchange with the primary and one round of votes: 0.5s.
+# T = 5s. The second failover takes one exchange with the primary and one round of votes: 0.5s.
 #
 # Fails with: V-1274
 version: 1
 name: failover_again
-about: A manual failover that failed can be tried again right away.
+about: A failed manual failover can be retried immediately.
 seed: 1
 cluster:
   shards: 3

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards. An operator moves a shard's primary to the replica, back, and there
-# again, five seconds apart: kernel updates in a hurry. A vote for a shard does not stop the next
-# one.
+# Six nodes in three shards. An operator fails a shard over three times, five seconds apart. A vote
+# for a shard must not block the next one.
 #
 # T = 15s. Each failover takes one exchange with the primary and one round of votes: 0.5s. All
 # three are done within T.

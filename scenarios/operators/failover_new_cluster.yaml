@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes that have just met: nothing was written yet, every offset is 0. An operator tries a
-# manual failover before any data come in. The paused primary's offset is 0 and that is an offset
-# like any other: the replica has reached it.
+# Six nodes that have just met and have no data, so every offset is 0. An operator starts a manual
+# failover. The paused primary's offset of 0 is a valid offset, and the replica has reached it.
 #
 # T = 5s. One exchange with the primary and one round of votes: 0.5s, done long before 5s are over.
 #

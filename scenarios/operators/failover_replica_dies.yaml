@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards. A replica is ordered to take over, its primary stops writing for it,
-# and the replica's process is stopped right then. The primary gives up after 5s and serves again:
-# an order never blocks a shard for longer.
+# Six nodes in three shards. A replica starts a manual failover and is paused just after its primary
+# has paused writes. The primary gives up after 5s and serves again, so a manual failover never
+# blocks a shard for longer.
 #
 # T = 15s. cluster-manual-failover-timeout is 5s. The replica is back after 30s and follows as
 # before.
@@ -9,7 +9,7 @@
 # Fails with: failover-never-ends
 version: 1
 name: failover_replica_dies
-about: A primary that paused for a replica that died goes on after five seconds.
+about: A primary resumes writes five seconds after its replica stops responding during a manual failover.
 seed: 1
 cluster:
   shards: 3

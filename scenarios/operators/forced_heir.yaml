@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# A replica is moved to another shard. Before it has got the data, for which a primary waits 5s, an
-# operator sends it CLUSTER FAILOVER FORCE. It is elected, and every key of the shard is gone, as in
-# the releases: FORCE asks for no data.
+# A replica is moved to another shard. During the 5s before its full sync starts, an operator sends
+# it CLUSTER FAILOVER FORCE. It is elected and all keys of the shard are lost, as in Valkey and
+# Redis, because FORCE does not check for data.
 #
 # Fails with: no-demotion
 version: 1
 name: forced_heir
-about: FORCE promotes a replica that has just come to a shard, without the shard's keys.
+about: FORCE promotes a replica that has just joined a shard and has none of its keys.
 seed: 1
 cluster:
   shards: 3

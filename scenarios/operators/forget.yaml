@@ -1,8 +1,7 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Twelve nodes in six shards. A replica is shut down for good, and an operator's loop sends CLUSTER
-# FORGET to one node after the other, a second apart. Those that still know the node gossip about
-# it; those that have forgotten it must not take it back for a minute, and they tell the others to
-# forget it too.
+# Twelve nodes in six shards. A replica is shut down permanently, and an operator sends CLUSTER
+# FORGET to one node per second. Nodes that still know the replicgossip about it. Those that have
+# forgotten it must not add it again for a minute, and they ask the others to forget it too.
 #
 # T = 5s. FORGET's blacklist lasts 60s, the loop 11s; FORGOTTEN_NODE travels with the next
 # heartbeat.

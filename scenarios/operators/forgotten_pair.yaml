@@ -8,7 +8,7 @@
 # Fails with: forget-without-blacklist
 version: 1
 name: forgotten_pair
-about: Two live nodes are forgotten one after the other; the others go on without them.
+about: Two live nodes are forgotten in turn, and the others continue without them.
 seed: 1
 rules: valkey-8.0
 cluster:

@@ -1,17 +1,17 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Node 3 once took shard 0 over and gave its slots back, so its epoch is above that of primary 0.
-# Now it follows 0. That looks like old word from before its claim; the answer to a later ping
-# cannot be old, and is believed. So it is elected when 0 dies.
+# Node 3 once took over shard 0 and gave the slots back, so its epoch is higher than that of primary
+# 0, which it now replicates. Its messages therefore look like stale ones from before its claim. A
+# reply to a later ping cannot be stale and is accepted, so node 3 is elected when node 0 dies.
 #
-# Valkey 9.1 never believes it (--rules valkey-9.1): the others take node 3 for a primary, refuse it
-# their votes, and shard 0 is lost until an operator says CLUSTER BUMPEPOCH or TAKEOVER.
+# Valkey 9.1 never accepts it (--rules valkey-9.1). The other nodes treat node 3 as a primary and
+# deny it their votes, so shard 0 is down until an operator sends CLUSTER BUMPEPOCH or TAKEOVER.
 #
 # T = 2s. Detection takes up to 1.5 T, the election below a second.
 #
 # Fails with: former-owner-ignored
 version: 1
 name: former_owner
-about: A former owner of slots that follows an older primary is believed, and replaces it.
+about: A former slot owner that now replicates an older primary can replace it.
 seed: 1
 cluster:
   config: {cluster-node-timeout: 2s}

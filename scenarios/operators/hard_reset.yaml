@@ -1,15 +1,16 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Ten nodes in five shards. Somebody runs CLUSTER RESET HARD on a primary: at its address there is
-# another node now, with another name and without slots. Whoever finds out calls the old one FAIL,
-# not only unreachable, and its replica takes over.
+# Ten nodes in five shards. An operator runs CLUSTER RESET HARD on a primary, so its address now
+# belongs to a node with a different ID and no slots. The first node to notice marks the old ID as
+# FAIL, and its replica takes over.
 #
-# T = 5s, D = 167ms. The next heartbeat to it is due within T/2 and its answer bears another name:
-# FAIL at once. The election takes 2 D at most, votes and ticks 0.5s: T/2 + 2 D + 0.7s = 3.6s.
+# T = 5s, D = 167ms. The next heartbeat to it is due within T/2 and its answer bears a different ID:
+# FAIL at once. The election takes 2 D at most, plus 0.5s for votes and cron ticks: T/2 + 2 D + 0.7s
+# = 3.6s.
 #
 # Fails with: V-1191
 version: 1
 name: hard_reset
-about: A primary that was reset is replaced as soon as somebody hears its new name.
+about: A primary that was hard reset is replaced as soon as a peer sees its new ID.
 seed: 1
 cluster:
   shards: 5

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Four primaries without replicas. Primary 2 dies for good; then primary 1 loses its disk, comes
-# back as a stranger and is met. Gossip tells it of the dead node, but not of that one's slots: only
-# a node itself says what it owns. So the newcomer knows of no owner where the others know a dead
-# one, and that is as it must be.
+# Four primaries without replicas. Primary 2 dies permanently. Then primary 1 loses its disk, and
+# rejoins as a new node. It learns of the dead node through gossip, but not of its slots, because
+# only a node itself announces them. It therefore correctly sees no owner where the others see a
+# dead one.
 #
 # T = 5s.
 #

@@ -1,15 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Nine nodes in three shards of three. A shard is failed over by hand while everything that the
-# replica sends to the other shards takes 400ms longer. They hear from the old primary first that
-# it is a replica now, and draw the conclusion: its primary has the slots. At no moment do slots
-# lack an owner.
+# Nine nodes in three shards of three. During a manual failover, the replica's messages to other
+# shards are delayed by 400ms. Those shards first learn from the old primary that it is now a
+# replica, and conclude that its new primary owns the slots. The slots are never unassigned.
 #
-# T = 5s. Nobody may say cluster_state:fail, not for an instant.
+# T = 5s. No node may report cluster_state:fail, even briefly.
 #
 # Fails with: R-13018
 version: 1
 name: late_winner
-about: The old primary's farewell arrives before the winner's claim, and no slot is without an owner.
+about: No slot is unassigned when the old primary's demotion arrives before the winner's claim.
 seed: 1
 cluster:
   shards: 3

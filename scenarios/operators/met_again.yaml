@@ -1,14 +1,15 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards, one of them 400ms away. One node is told to forget another, and all do
-# so until an operator thinks better of it. A replica is reset hard and met under its new name. Names come and go while messages about them are
-# still under way; whether those travel as objects or as bytes must change nothing.
+# Six nodes in three shards, one of them 400ms away. A node is forgotten by the whole cluster and
+# then met again. A replica is hard reset and met under its new ID. Node IDs are thus added and
+# removed while messages about them are in flight, and the result must be the same whether messages
+# travel as objects or as bytes.
 #
 # T = 1s.
 #
 # Fails with: no-introductions
 version: 1
 name: met_again
-about: Names come and go while slow messages still carry them.
+about: Node IDs are added and removed while delayed messages still refer to them.
 seed: 4
 cluster:
   shards: 3

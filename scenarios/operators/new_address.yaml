@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Ten nodes in five shards. Containers move: a primary, and later a replica, restart under another
-# address with their old disks. Each opens connections to the others, who read its new address from
-# them: nobody needs to be met again, nobody is replaced.
+# Ten nodes in five shards. A primary, and later a replica, restart at a new address with their old
+# disks, as containers do. The other nodes learn the new address from the node's connections, so no
+# MEET and no failover is needed.
 #
 # T = 5s. The restarted node's first pings go out with its first ticks; a primary serves again 2s
 # after its start, two ticks and a round trip: 2.5s.
@@ -9,7 +9,7 @@
 # Fails with: address-stuck
 version: 1
 name: new_address
-about: Nodes that return under another address are recognised.
+about: Nodes that return at a new address are recognized.
 seed: 1
 cluster:
   shards: 5

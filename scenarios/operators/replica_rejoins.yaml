@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards. A replica is taken out (RESET HARD), the others forget its old name,
-# and it joins again under a new one: MEET with one node, then REPLICATE. All others learn of it by
+# Six nodes in three shards. A replica is taken out (RESET HARD), the others forget its old ID, and
+# it joins again under a new one: MEET with one node, then REPLICATE. All others learn of it by
 # gossip alone.
 #
-# T = 5s. News of a node travel with heartbeats, of which every node sends one each T/2 to each
-# other: everybody knows it within T. 10s after the MEET the REPLICATE finds its primary known.
+# T = 5s. Every node sends each other node a heartbeat every T/2, so all know the new node within T.
+# The REPLICATE comes 10s after the MEET, when the primary is known.
 #
 # Fails with: no-introductions
 version: 1

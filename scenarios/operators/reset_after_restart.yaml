@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards. Primary 0 hands over to its replica, restarts as the replica that it is
-# now, and is reset softly. As a primary without slots it has config epoch 0, less than it once
-# claimed its slots with: it has nothing to claim, so that is no claim that fell.
+# Six nodes in three shards. Primary 0 fails over to its replica, restarts as a replica, and is soft
+# reset. It is now a primary without slots and with config epoch 0. That is lower than its earlier
+# epoch, but it claims nothing, so this does not count as a decreasing epoch.
 #
 # Fails with: forgets-vote
 version: 1

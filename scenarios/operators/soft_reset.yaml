@@ -1,16 +1,15 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards. Primary 0 is reset softly: it keeps its name and claims nothing any
-# more. The others mark its slots as not claimed and keep it for their last owner, so nobody takes
-# them over by himself. Views agree nevertheless. Its replica still follows it; told to fail over
-# by force, it asks the others for their votes and serves the slots again, and the former primary
-# follows it.
+# Six nodes in three shards. Primary 0 is soft reset, so it keeps its ID but claims no slots. The
+# other nodes mark its slots as unclaimed but keep it as their last owner, so there is no automatic
+# failover, although all views agree. After CLUSTER FAILOVER FORCE, its replica is elected and
+# serves the slots, and the former primary becomes its replica.
 #
 # T = 2s. Request, votes and claim take three messages and a cron.
 #
 # Fails with: winner-without-quorum
 version: 1
 name: soft_reset
-about: A primary that was reset softly stays the last owner of its slots until its replica is told to fail over.
+about: After a soft reset, a primary remains the last owner of its slots until its replica is forced to fail over.
 seed: 1
 cluster:
   shards: 3

@@ -1,17 +1,17 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards. Two replicas of different shards are ordered to take over at the same
-# moment, without votes (CLUSTER FAILOVER TAKEOVER). Each takes the next epoch, and so the same
-# one. As soon as they hear of each other, the one with the smaller name takes another.
+# Six nodes in three shards. Two replicas of different shards receive CLUSTER FAILOVER TAKEOVER at
+# the same moment, so both take the same next epoch. As soon as they learn of each other, the one
+# with the smaller ID takes a new epoch.
 #
-# T = 5s. Promotions are broadcast at once: the collision is found within a round trip. An old
-# primary says that it follows with the epoch that both had; who knows the new one by then takes
-# that for outdated, and believes its next heartbeat, due within T/2, or T if gossip had news of
-# it: 5s.
+# T = 5s. Promotions are broadcast immediately, so the collision is found within a round trip. An
+# old primary announces its demotion with the shared epoch. A node that already knows the new epoch
+# treats this as stale, and accepts the next heartbeat, which is due within T/2, or T if gossip
+# postpones it: 5s.
 #
 # Fails with: epochs-may-collide
 version: 1
 name: takeover_collision
-about: Two takeovers at one moment share an epoch until one of them moves on.
+about: Two simultaneous takeovers share an epoch until one of them takes a new one.
 seed: 1
 cluster:
   shards: 3

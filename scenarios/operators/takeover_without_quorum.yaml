@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Fifteen nodes in five shards of three over three zones. Zones a and b burn down, and with them
-# the majority of voters: no FAIL, no election. An operator orders all replicas of zone c that are
-# left to take over without votes, which is what TAKEOVER is for. When the other zones are rebuilt
-# from their disks, half an hour of progress wins: the epochs of zone c are newer.
+# Fifteen nodes in five shards of three over three zones. Zones a and b are lost, with the majority
+# of the voters, so there is no FAIL and no election. An operator sends TAKEOVER to the remaining
+# replicas in zone c. When the other zones are restored from their disks, zone c keeps the slots,
+# because its epochs are newer.
 #
 # T = 5s. The takeover serves at once; nodes that return hear of it with their first answers, and
 # primaries serve 2s after their start: 5s.
@@ -10,7 +10,7 @@
 # Fails with: takeover-without-epoch
 version: 1
 name: takeover_without_quorum
-about: After the loss of a quorum TAKEOVER rescues the cluster; those that return submit.
+about: TAKEOVER rescues a cluster that lost its quorum, and returning primaries become replicas.
 seed: 1
 cluster:
   shards: 5

@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Nine nodes in three shards of three. A shard is failed over by hand, and nothing between the
-# winner and primary 2 passes for 4s. Primary 2 learns of the failover from the old primary alone.
-# It must move the slots along with the role: a replica that owns slots serves nobody.
+# Nine nodes in three shards of three. During a manual failover, the winner is partitioned from
+# primary 2 for 4s. Primary 2 learns of the failover only from the old primary. It must move the
+# slots along with the role, because a replica cannot serve slots.
 #
-# T = 5s. The old primary's farewell is broadcast at once; 1s later all views agree.
+# T = 5s. The old primary broadcasts its demotion immediately, and all views agree 1s later.
 #
 # Fails with: V-2301
 version: 1
 name: unheard_winner
-about: Who hears of a failover from the old primary alone still knows who owns the slots.
+about: A node that learns of a failover only from the old primary still finds the new slot owner.
 seed: 1
 cluster:
   shards: 3

@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Nine nodes in three shards of three, under the rules of 8.0. Primaries 1 and 2 cannot reach each
-# other; replicas reach both. Then primary 0 dies. Each of the two voters has only its own
-# suspicion; the replicas have both reports, find the quorum, and tell everybody: FAIL messages are
-# the only way by which the voters learn what they may vote on.
+# Nine nodes in three shards of three, under Valkey 8.0 rules. Primaries 1 and 2 cannot reach each
+# other, but the replicas reach both. Then primary 0 dies. Each voter has only its own suspicion.
+# The replicas have both reports and broadcast the FAIL, which is the only way for the voters to
+# learn of it.
 #
-# T = 5s, D = 500ms, fixed before 9.0. FAIL within 1.7 T = 8.5s. Replicas start within 2 D, the
-# second one 1s later, votes and ticks 0.5s: 11s.
+# T = 5s, D = 500ms, fixed before 9.0. FAIL comes within 1.7 T = 8.5s. Replicas start within 2 D,
+# the second one 1s later, plus 0.5s for votes and cron ticks: 11s.
 #
 # Fails with: R-7395
 version: 1
 name: bridge
-about: Two voters that cannot hear each other elect a successor, as replicas tell them what they see.
+about: Two voters that cannot reach each other elect a successor, because replicas broadcast the FAIL.
 seed: 1
 rules: valkey-8.0
 cluster:

@@ -1,17 +1,16 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Eight nodes in four shards, cut into two halves of two shards. Three of four voters are a quorum
-# and no half has them: nobody is marked FAIL, nobody is elected, both halves stop serving, and go
-# on where they were once the cut is over.
+# Eight nodes in four shards, partitioned into two halves of two shards. A quorum is three of four
+# voters, and neither half has one. No node is marked FAIL or elected. Both halves stop serving, and
+# resume unchanged after the partition.
 #
-# T = 5s. Both halves say cluster_state:fail when they suspect half of the voters, within 1.5 T.
-# After the heal a stalled connection is tried again within as long as the cut lasted, but the bus
-# opens new ones every T/5; the last suspicion falls within T/2, a primary waits 5s then: 60s after
-# the heal is far more than enough.
+# T = 5s. Both halves report cluster_state:fail within 1.5 T. After the heal, the bus opens new
+# connections within T/5, the last suspicion clears within T/2, and primaries then wait 5s, so 60s
+# is ample.
 #
 # Fails with: quorum-of-the-living
 version: 1
 name: even_halves
-about: Two equal halves, neither has a quorum; nothing is decided.
+about: Neither of two equal halves has a quorum, so nothing changes.
 seed: 1
 cluster:
   shards: 4

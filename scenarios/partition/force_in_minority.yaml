@@ -1,16 +1,15 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Fifteen nodes in five shards of three. A zone with two primaries is cut off. Its operators are
-# impatient and order a replica there to take over (CLUSTER FAILOVER FORCE). FORCE asks nobody for
-# consent, but it takes the votes of a quorum as ever, three of five, and there are two: nothing
-# happens there.
+# Fifteen nodes in five shards of three. A zone with two primaries is partitioned, and an operator
+# sends CLUSTER FAILOVER FORCE to a replica in it. FORCE does not need the primary, but it still
+# needs three of five votes. Only two are reachable, so nothing happens.
 #
 # T = 5s, D = 167ms. The majority replaces the two lost primaries within 1.7 T + 6 D + 0.5s = 10s.
-# The order times out after 5s.
+# The failover times out after 5s.
 #
 # Fails with: winner-without-quorum
 version: 1
 name: force_in_minority
-about: FAILOVER FORCE in a minority fails for want of votes.
+about: FAILOVER FORCE fails in a minority partition because it lacks votes.
 seed: 1
 cluster:
   shards: 5

@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Ten nodes in five shards. One primary is cut off from all others for a minute. The majority
-# replaces it; after the heal it hears so and becomes a replica of its successor.
+# Ten nodes in five shards. One primary is partitioned from all other nodes for a minute. The
+# majority replaces it, and after the heal it becomes a replica of its successor.
 #
 # T = 15s is the node timeout, D = min(T/30, 500ms) = 500ms the unit of election delays. FAIL comes
-# within 1.7 T: the last voter's ping starts T/2 after the answer before, stays unanswered for T,
-# and 0.2 T bring the reports together. The election takes 2 D at most, votes and ticks 0.5s: 1.7 T
-# + 2 D + 0.5s = 27s, well before the heal. After the heal 60s = 4 T are left to agree.
+# within 1.7 T: the last voter pings T/2 after the previous reply and waits T, and collecting the
+# reports takes 0.2 T. The election takes 2 D at most, plus 0.5s for votes and cron ticks: 1.7 T + 2
+# D + 0.5s = 27s, well before the heal. After the heal 60s = 4 T are left to agree.
 #
 # Fails with: no-demotion
 version: 1
 name: minority_primary
-about: A primary alone in a minority is replaced, and submits after the heal.
+about: An isolated primary is replaced, and becomes a replica after the partition heals.
 seed: 1
 cluster:
   shards: 5

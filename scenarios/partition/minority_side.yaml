@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Fifteen nodes in five shards of three, over three zones. A zone is cut off, a third of the nodes:
-# one primary, and replicas of the other shards. The majority replaces the primary; the minority
-# cannot mark anybody FAIL and elects nobody, although it holds a replica of every other shard.
+# Fifteen nodes in five shards of three, over three zones. One zone is partitioned, with one primary
+# and replicas of the other shards. The majority replaces that primary. The minority cannot mark any
+# node FAIL or elect a replica.
 #
 # T = 5s, D = 167ms. In the majority FAIL comes within 1.7 T = 8.5s and the second replica starts
-# within 4 D, votes and ticks 0.5s, as much again for news that cross: 10s. The cut lasts 8 T;
-# after the heal everybody is in one cluster within another 8 T.
+# within 4 D, plus 0.5s for votes and cron ticks, as much again for messages that cross: 10s. The
+# partition lasts 8 T; after the heal all nodes are in one cluster within another 8 T.
 #
 # Fails with: quorum-of-the-living
 version: 1
 name: minority_side
-about: The minority of a partition elects nobody; after the heal it follows the majority.
+about: The minority side of a partition holds no election, and follows the majority afterwards.
 seed: 1
 cluster:
   shards: 5

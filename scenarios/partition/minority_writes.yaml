@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Ten nodes in five shards, each primary is written to with 1 MB/s. Primary 0 is cut off alone. Its
-# clients go on writing until it finds that it is in a minority; what they wrote since the cut is
-# lost when it submits to its successor. The shorter T, the less.
+# Ten nodes in five shards, with 1 MB/s of writes per primary. Primary 0 is isolated. Its clients
+# keep writing until it notices that it is in a minority, and those writes are lost when it becomes
+# a replica of its successor. A shorter T loses less.
 #
-# T = 5s. It suspects three of the other four after T to 1.5 T and says cluster_state:fail, and ok
-# again once it follows its successor: two changes. As slots without an owner do not count here
-# (cluster-require-full-coverage), nobody else says fail: two changes in all.
+# T = 5s. After T to 1.5 T, it suspects three of the other four primaries and reports
+# cluster_state:fail. It reports ok again as a replica. With cluster-require-full-coverage off, no
+# other node reports fail, so there are two state changes in total.
 #
 # Fails with: minority-serves
 version: 1

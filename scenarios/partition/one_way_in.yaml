@@ -1,14 +1,15 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Ten nodes in five shards. Nothing reaches primary 0; what it sends would pass, but its
-# connections need answers. For the others it is as good as dead. It suspects everybody, and as
-# FAIL takes others' reports, which cannot reach it, it declares nobody dead.
+# Ten nodes in five shards. No packets reach primary 0. Its own packets would pass, but its
+# connections need ACKs, so it looks dead to the others. It suspects all other nodes, but cannot
+# mark any of them FAIL without their reports.
 #
-# T = 5s, D = 167ms. FAIL within 1.7 T = 8.5s, the election takes 2 D, votes and ticks 0.5s: 9.4s.
+# T = 5s, D = 167ms. FAIL comes within 1.7 T = 8.5s, the election takes 2 D, plus 0.5s for votes and
+# cron ticks: 9.4s.
 #
 # Fails with: fail-alone
 version: 1
 name: one_way_in
-about: A primary that can only send is replaced, and takes nobody down with it.
+about: A primary that can only send is replaced, and causes no other failover.
 seed: 1
 cluster:
   shards: 5

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Ten nodes in five shards. Nothing that primary 0 sends arrives; it still receives. Nobody gets
-# answers from it, and so it is replaced like a dead one. It hears of that at once, and submits:
-# even before the heal nobody is left who takes it for the owner.
+# Ten nodes in five shards. Primary 0 can receive but not send, so it is replaced as if it were
+# dead. It learns of this immediately and becomes a replica, even before the partition heals.
 #
-# T = 5s, D = 167ms. FAIL within 1.7 T = 8.5s, the election takes 2 D, votes and ticks 0.5s: 9.4s.
+# T = 5s, D = 167ms. FAIL comes within 1.7 T = 8.5s, the election takes 2 D, plus 0.5s for votes and
+# cron ticks: 9.4s.
 #
 # Fails with: no-demotion
 version: 1

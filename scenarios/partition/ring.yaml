@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Fifteen primaries on a circle, each cut off from those far from it: everybody hears nine of
-# fifteen, and no two hear the same ones. Everybody is suspected by six; six reports and one's own
-# suspicion are seven, and a quorum is eight. Nobody may become FAIL. The replicas, which hear all,
-# carry the reports around.
+# Fifteen primaries form a ring, and each is partitioned from the distant ones, so each reaches a
+# different nine of the fifteen. Every primary is suspected by six others. Even with one more
+# suspicion, that is below the quorum of eight, so none may be marked FAIL. The replicas reach all
+# nodes and relay the reports.
 #
 # Fails with: fail-alone
 version: 1
 name: ring
-about: Every primary sees a majority and no two the same one; suspicions everywhere, no FAIL.
+about: Every primary reaches a different majority, which causes suspicions but no FAIL.
 seed: 1
 cluster:
   shards: 15

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Ten nodes in five shards. Primary 0 dies, its replica takes over, and when the old primary
-# returns the two cannot reach each other. It claims its slots with its old epoch, at everybody
-# else; they tell it who owns them now (UPDATE), and it submits to a successor that it cannot hear.
-# The cut lasts to the end, so nothing else can have told it.
+# Ten nodes in five shards. Primary 0 dies and its replica takes over. When the old primary returns,
+# the two cannot reach each other. It claims its slots with its old epoch, the other nodes reply
+# with an UPDATE, and it becomes a replica of a successor that it cannot reach. The partition lasts
+# until the end, so only the UPDATE can have informed it.
 #
 # T = 5s. The old primary returns at 90s, its first heartbeats go out at once, and a node that it
 # pings answers with an UPDATE; the rest of the minute proves that it stays so.
@@ -10,7 +10,7 @@
 # Fails with: no-update
 version: 1
 name: told_by_others
-about: An old primary that cannot hear its successor is told of it by others.
+about: An old primary that cannot reach its successor learns of it from other nodes.
 seed: 1
 cluster:
   shards: 5

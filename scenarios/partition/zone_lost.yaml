@@ -3,14 +3,15 @@
 # power, a third of the primaries with them; it is back five minutes later, on the same disks. The
 # cluster serves every slot meanwhile and after.
 #
-# T = 15s, D = 500ms, K = 6 primaries in the zone. 14 voters are left and 11 are needed: 1.8 T =
-# 27s until the last FAIL, 1.7 T = 25.5s for most. Shards go one after the other: K D + 2 D, votes
-# and ticks 0.5s: 30s. After the return all nodes answer within T/5, and a primary serves after 2s.
+# T = 15s, D = 500ms, K = 6 primaries in the zone. 14 voters are left and 11 are needed: 1.8 T = 27s
+# until the last FAIL, 1.7 T = 25.5s for most. Shards go one after the other: K D + 2 D, plus 0.5s
+# for votes and cron ticks: 30s. After the return all nodes answer within T/5, and a primary serves
+# after 2s.
 #
 # Fails with: R-2285
 version: 1
 name: zone_lost
-about: A zone of three loses power and comes back.
+about: One of three zones loses power and returns.
 seed: 1
 cluster:
   shards: 20

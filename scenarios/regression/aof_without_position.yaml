@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # A primary loses power, and with it the unsynced end of its append-only file. Its replica has all
-# writes, rewrites its own file without an RDB preamble, and restarts. That file must still say
-# where its data are in the replication stream. Otherwise the primary finds no replica with newer
-# data, and the full sync deletes the only copy.
+# writes, rewrites its own file without an RDB preamble, and restarts. That file must still record
+# the replication offset. Otherwise, the primary finds no replica with newer data, and the full sync
+# deletes the only copy.
 #
 # Fails with: winner-without-quorum
 version: 1

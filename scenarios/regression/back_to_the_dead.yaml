@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Nine nodes in three shards of three. Primary 0 dies, and for three seconds nothing passes between
-# its two replicas. One of them is elected meanwhile. The other one hears of it from a voter and
-# follows it. Then the kernels deliver what was held up: the winner's heartbeats from before its
-# election, in which it still follows node 0.
+# Nine nodes in three shards of three. Primary 0 dies, and its two replicas are partitioned from
+# each other for three seconds. One is elected, and the other learns of this from a voter and
+# follows it. Then the kernels deliver the delayed heartbeats from before the election, in which the
+# winner is still a replica of node 0.
 #
-# These are outdated, as the winner's own epoch is higher. Who believes them finds itself behind a
-# replica of node 0, follows node 0 directly, finds it dead, and is elected: the shard has a second
-# primary, which owns no slot.
+# These are stale, because the winner's own epoch is higher. A node that accepted them would see
+# itself as a sub-replica, switch to node 0, find it dead and be elected. The shard would then have
+# a second primary without slots.
 #
-# T = 2s. FAIL within 1.7 T = 3.4s, so the election falls into the cut or just after it.
+# T = 2s. FAIL comes within 1.7 T = 3.4s, so the election falls into the partition or just after it.
 #
 # Fails with: V-2811
 version: 1

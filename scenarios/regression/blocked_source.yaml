@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# The target of a migration is paused, so its source blocks in MIGRATE for a minute, falls silent on
-# the bus and is replaced. It still owns its slots in its own view, but it serves nobody.
+# The target of a migration is paused, so the source blocks in MIGRATE for a minute, stops answering
+# on the bus and is replaced. It still owns its slots in its own view, but it serves no clients.
 #
 # Fails with: promotion-keeps-id
 version: 1

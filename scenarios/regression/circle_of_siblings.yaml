@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Twelve nodes, whose links take up to 300 ms, are made into a cluster: three shards of four. The
-# operator tells each replica whom to follow before everybody has heard of the slots.
+# Twelve nodes with latencies of up to 300 ms form a cluster of three shards of four. The operator
+# assigns the replicas before all nodes know the slots.
 #
-# A node that was just made a replica has an older heartbeat under way, in which it still claims to
-# be a primary without slots. A sibling hears the newer word first, as that came over another link,
-# then the older one. Valkey 9.0 and 9.1 take its sender for the new primary of their shard, which
-# has no slots in their view, and follow it. Two siblings that do so follow each other for ever:
-# neither gets data, and nobody can replace their primary when it dies.
+# A new replica still has an older heartbeat in flight, in which it claims to be a primary without
+# slots. A sibling receives the newer heartbeat first, over the other link, and then the older one.
+# Valkey 9.0 and 9.1 treat the sender as the new primary of their apparently empty shard, and follow
+# it. Two siblings that do this replicate from each other forever, so neither gets data or can
+# replace the real primary.
 #
 # Fails with: empty-claim-believed
 version: 1

@@ -1,11 +1,10 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards that keep their replicas (cluster-allow-replica-migration is off).
-# Primary 0's machine is off for 30s. Node 3 takes over and gives all slots to shard 1. Node 0 comes
-# back with all its keys and hears that they belong to another shard, which it may not join. It
-# stays a primary without slots, and must drop the keys: if it got the slots back, they would rise
-# from the dead.
+# Six nodes in three shards, with cluster-allow-replica-migration off. Primary 0's machine is down
+# for 30s. Node 3 takes over and moves all slots to shard 1. Node 0 returns with all its keys and
+# learns that they belong to another shard, which it may not join. It stays a primary without slots
+# and must delete the keys, which would otherwise reappear if it got the slots back.
 #
-# T = 2s. Node 3 leads the shard by 24s at the latest. Keys are dropped with the news.
+# T = 2s. Node 3 leads the shard by 24s at the latest. Keys are dropped when it learns this.
 #
 # Fails with: V-1285
 version: 1

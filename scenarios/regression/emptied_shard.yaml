@@ -3,12 +3,12 @@
 # shard (cluster-allow-replica-migration is off there) and stays, without slots. Its replica may,
 # and goes where the slots are: there is nothing left to replicate.
 #
-# T = 5s. The new owner tells everybody at once; views are looked at each second: 1s.
+# T = 5s. The new owner broadcasts its claim; views are sampled once per second: 1s.
 #
 # Fails with: V-981
 version: 1
 name: emptied_shard
-about: A replica that may leave an emptied shard does so, even if its primary may not.
+about: A replica leaves a shard that lost all its slots, even if its primary may not.
 seed: 1
 cluster:
   shards: 3

@@ -1,13 +1,12 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards. The machine of shard 0's replica is replaced by one with an empty disk.
-# The new node is met and told to follow primary 0, whose process dies while it still sends its
-# data. The shard's only replica is empty now.
+# Six nodes in three shards. The replica of shard 0 is replaced by a machine with an empty disk. The
+# new node joins and starts replicating primary 0, which is killed during the full sync. The shard's
+# only replica is now empty.
 #
-# Voters do not compare data: whoever asks first gets their votes. If the empty replica asked, it
-# would win, and the old primary would come back as its replica and throw all keys away. But data
-# that were never complete count as too old, so it does not ask. The shard is down until its primary
-# is back with everything. With a cluster-replica-validity-factor of 0 no data are too old, and the
-# keys are lost.
+# Voters do not compare data, so the empty replica would win an election, and the old primary would
+# return as its replica and lose all keys. However, a replica that has never synced counts as too
+# stale and does not start an election. The shard stays down until its primary returns with all
+# data. With cluster-replica-validity-factor 0, there is no staleness limit and the keys are lost.
 #
 # T = 2s. Sending the data takes 5s, of which 2s have passed. The primary is back at 72s and serves
 # 2s after its start; ticks and answers take 0.5s: 2.5s.

@@ -1,9 +1,10 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Eight nodes. Primary 0 takes epoch 5 for a slot, but its disk stalls and nobody hears of it. Its
-# replica 4 is elected, in epoch 5 too. When the disk answers, node 0 asks its shard for a lease.
+# Eight nodes. Primary 0 takes epoch 5 for a slot, but its disk stalls before it can announce this.
+# Its replica 4 is elected, also in epoch 5. When the disk recovers, node 0 asks its shard for a
+# lease.
 #
-# T = 1s. Nobody grants one to a primary whose slots a member of its shard has with an epoch that is
-# as high, so the two never serve at once.
+# T = 1s. No lease is granted to a primary whose slots another shard member owns with an equal or
+# higher epoch, so the two never serve at the same time.
 #
 # Fails with: lease-ignored
 version: 1

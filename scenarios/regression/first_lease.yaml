@@ -8,7 +8,7 @@
 # Fails with: successor-hasty
 version: 1
 name: first_lease
-about: A primary that was replaced and wins again at once waits for its successor's first lease.
+about: A replaced primary that is immediately promoted again waits for its successor's first lease.
 seed: 28
 cluster:
   shards: 3

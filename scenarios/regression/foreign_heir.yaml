@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Shard 2 loses both replicas for good. A replica of another shard comes to help, and the shard's
-# primary dies before it has sent its data, for which Redis and Valkey wait five seconds by default.
-# What the newcomer has is another shard's. If it is elected, the primary is its replica when it
-# returns, and every key of the shard is gone. So it must not stand; the shard is back with its
-# primary.
+# Shard 2 loses both replicas permanently, and a replica of another shard migrates to it. The
+# primary dies before the full sync, which Redis and Valkey delay by five seconds by default, so the
+# new replica still has its old shard's data. If it were elected, the primary would return as its
+# replica and all keys of the shard would be lost. It must not start an election; the shard recovers
+# when its primary returns.
 #
 # T = 5s. The replicas are FAIL at 40s + 1.7 T at the latest, and a replica migrates 5s later.
 #
 # Fails with: foreign-data-elected
 version: 1
 name: foreign_heir
-about: A replica that has just come to a shard does not take over without its data.
+about: A replica that has just migrated to a shard is not elected without that shard's data.
 seed: 1
 cluster:
   shards: 3

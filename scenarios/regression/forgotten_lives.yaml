@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards. A replica that runs on is forgotten by all others. It still knows them,
-# and as they open no connection to it any more, it sends them one MEET after the other. It was
-# forgotten on purpose and must stay out.
+# Six nodes in three shards. All other nodes forget a replica that keeps running. It still knows
+# them, and because they no longer connect to it, it keeps sending them MEETs. It was forgotten
+# deliberately and must stay out.
 #
 # T = 5s. FORGET's blacklist lasts 60s; the run goes on for two minutes more.
 #
 # Fails with: V-2788
 version: 1
 name: forgotten_lives
-about: A node that was forgotten while it runs does not come back by itself.
+about: A running node that was forgotten does not rejoin by itself.
 seed: 1
 cluster:
   shards: 3

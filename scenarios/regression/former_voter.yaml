@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Another node has replaced a primary that lost power. It comes back and repeats its last suspicion,
-# of a primary that a minority of the voters cannot reach by now. It has no vote any more: its word
-# must not make the quorum that declares that primary dead.
+# A primary loses power and is replaced. It returns and repeats its last suspicion, about a primary
+# that a minority of the voters now cannot reach. It is no longer a voter, so its report must not
+# complete the quorum for FAIL.
 #
 # Fails with: former-voters-count
 version: 1
 name: former_voter
-about: A former primary's last suspicions make no quorum.
+about: A former primary's last suspicions do not count toward a quorum.
 seed: 1
 cluster:
   shards: 3

@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Five primaries. Node 0 gives slot 0 to node 1 and gets another one from node 2 at the same moment.
-# Nodes 0 and 1 take the same epoch for that, and one of them takes a newer one. What node 1 says
-# needs 800ms more, so the others hear from node 0 first: it has the newer epoch in half of the
-# runs, and does not claim slot 0 any more. So that slot is anybody's, and node 1 gets it with its
-# lower epoch.
+# Five primaries. Node 0 gives slot 0 to node 1, and at the same moment receives another slot from
+# node 2. Nodes 0 and 1 take the same epoch, and one of them then takes a newer one. Node 1's
+# messages are delayed by 800ms, so the others hear from node 0 first. In half of the runs it has
+# the newer epoch, but it no longer claims slot 0. The slot is therefore unclaimed, and node 1 gets
+# it despite its lower epoch.
 #
 # T = 5s. The claim is there after 0.8s; with heartbeats it is heard again within T.
 #
 # Fails with: given-up-slots-kept
 version: 1
 name: given_up_slot
-about: A slot that its owner gave up goes to who claims it, also with a lower epoch.
+about: A slot that its owner gave up goes to the next claimant, even with a lower epoch.
 seed: 1
 cluster:
   shards: 5

@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Ten primaries without replicas. One is stopped for 9s, is called FAIL and goes on. Each node takes
-# it back with the first answer that it gets itself once 2 T have passed. The first ones to do so
-# tell the others that it answers. Whoever took that for an answer to itself would put off its own
-# ping, again and again, and say for as long that the cluster is down.
+# Ten primaries without replicas. One is paused for 9s, is marked FAIL, and resumes. After 2 T, each
+# node clears the FAIL on the first reply that it receives itself. The first nodes to do so gossip
+# the new pong time. A node that adopted that time would keep postponing its own ping, and keep
+# reporting the cluster as down.
 #
 # T = 5s. FAIL comes within 1.7 T = 8.5s and ends 2 T later at the earliest, at 78.5s. The next ping
-# is due within T/2 = 2.5s, ticks 0.5s: 81.5s.
+# is due within T/2 = 2.5s, plus 0.5s for cron ticks: 81.5s.
 #
 # Fails with: V-2512
 version: 1
 name: hearsay
-about: A node that failed is asked itself whether it is back, however often others say so.
+about: Each node pings a failed node itself, regardless of gossip that it is back.
 seed: 2
 cluster:
   shards: 10

@@ -7,7 +7,7 @@
 # Fails with: successor-hasty
 version: 1
 name: heir_of_a_voter
-about: A new voter answers for the leases that its predecessor gave.
+about: A new voter accounts for the leases that its predecessor granted.
 seed: 3008597
 cluster:
   shards: 5

@@ -1,15 +1,15 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards. For half a minute every second message from and to the primaries arrives
-# with a flipped bit, some of them in the name of a node that gossip tells of. A name that cannot be
-# one voids the gossip of the whole message. Otherwise there would be a node that nobody can forget,
-# and a nodes.conf that cannot be read.
+# Six nodes in three shards. For half a minute, every second message from and to the primaries
+# arrives with a flipped bit, sometimes in a gossiped node ID. An invalid ID voids all gossip in the
+# message. Otherwise, it would create a node that cannot be forgotten and a nodes.conf that cannot
+# be read.
 #
 # T = 5s. No bound depends on time.
 #
 # Fails with: R-12921
 version: 1
 name: illegal_names
-about: Gossip about names that cannot exist is thrown away.
+about: Gossip with invalid node IDs is discarded.
 seed: 3
 cluster:
   shards: 3

@@ -8,7 +8,7 @@
 # Fails with: R-3083
 version: 1
 name: last_slot
-about: A primary that gives its last slot away stays a primary if it is told to.
+about: With replica migration off, a primary that gives away its last slot stays a primary.
 seed: 1
 cluster:
   shards: 3

@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Forty-two nodes in 21 shards. Ten primaries die at one instant, and the eleven that are left are
-# just a quorum: every one of them must report a dead node, and one node must have heard all eleven
-# before the first report expires. So heartbeats tell of all nodes that are suspected, not only of a
-# few that are drawn. Otherwise reports run out as fast as new ones come, and shards with a healthy
-# replica stay down for minutes.
+# Forty-two nodes in 21 shards. Ten primaries die at once, and the remaining eleven are exactly a
+# quorum. All of them must report a dead node, and one node must receive all eleven reports before
+# the first expires. Heartbeats therefore mention every suspected node, not only a random sample.
+# Otherwise, reports expire as fast as new ones arrive, and shards with a healthy replica stay down
+# for minutes.
 #
-# T = 5s, D = 167ms, K = 10. Reports live 2 T. The last voter suspects within 1.5 T, and in another
+# T = 5s, D = 167ms, K = 10. Reports last 2 T. The last voter suspects within 1.5 T, and in another
 # 0.4 T all are heard: 9.5s. Shards go one after the other, most of them before the last is FAIL: K
-# D / 4 + 2 D = 0.8s, votes and ticks 0.5s: 10.8s.
+# D / 4 + 2 D = 0.8s, plus 0.5s for votes and cron ticks: 10.8s.
 #
 # Fails with: R-2285
 version: 1

@@ -1,13 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes. Voter 2 reports primary 1 while replica 4 cannot hear it, and dies. Its kernel goes on
-# sending, and the report arrives 11s later. The releases count it as new, for another 2 T.
+# Six nodes. Voter 2 reports primary 1 while it is partitioned from replica 4, and then dies. Its
+# kernel keeps retransmitting, and the report arrives 11s later. Valkey and Redis treat it as new
+# for another 2 T.
 #
-# T = 2s. A voter that has left a ping unanswered for T has no say.
+# T = 2s. Reports from a voter that has not answered a ping for T do not count.
 #
 # Fails with: silent-links-stay
 version: 1
 name: last_words
-about: What a dead voter's kernel delivers late is no report.
+about: A report that a dead voter's kernel delivers late does not count.
 seed: 6502909
 cluster:
   shards: 3

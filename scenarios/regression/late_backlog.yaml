@@ -1,13 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes. Node 0 is stopped while a voter suspects node 2, and opens new connections to say so.
-# When node 0 goes on it accepts them after its first cron, and is cut off from both.
+# Six nodes. While node 0 is paused, a voter suspects node 2 and opens new connections to report it.
+# When node 0 resumes, it accepts them after its first cron, and is partitioned from both nodes.
 #
-# T = 3s. The next cron drops those reports too, which else would make a quorum with its own.
+# T = 3s. The next cron also drops those reports, which would otherwise form a quorum with its own
+# suspicion.
 #
 # Fails with: fail-alone
 version: 1
 name: late_backlog
-about: A node that was stopped drops old reports that it reads on new connections.
+about: A resumed node drops stale reports that it reads on new connections.
 seed: 23223933
 cluster:
   shards: 3

@@ -2,13 +2,13 @@
 # Twelve nodes during an upgrade: the primaries are Valkey 8.0's, which vote for a shard once in 2 T.
 # One of them dies, and two of its replicas get one vote each.
 #
-# T = 1s. Candidates that asked again at once would find each voter free at another moment, for
-# ever. They wait 4 T here, as the releases do, until both are free.
+# T = 1s. Candidates that retried immediately would find the two voters available at different
+# times, forever. Here they wait 4 T, as in Valkey, until both are available.
 #
 # Fails with: locked-voters-asked
 version: 1
 name: locked_voters
-about: Candidates give old voters the time to become free.
+about: Candidates wait until Valkey 8.0 voters can vote for their shard again.
 seed: 4004348
 cluster:
   shards: 3

@@ -3,13 +3,14 @@
 # About when they are asked, the connections between the candidate and one of them are reset. A vote
 # that finds no connection must not cost the whole round: the next one is 4 T = 20s away.
 #
-# T = 5s, D = 167ms. FAIL within 1.7 T = 8.5s, the election takes 2 D, a new connection a tick of
-# 0.1s, votes and ticks 0.5s: 9.5s. With three voters the reports may take T/2 more: 11s.
+# T = 5s, D = 167ms. FAIL comes within 1.7 T = 8.5s, the election takes 2 D, a new connection a tick
+# of 0.1s, plus 0.5s for votes and cron ticks: 9.5s. With three voters the reports may take T/2
+# more: 11s.
 #
 # Fails with: vote-needs-link
 version: 1
 name: lost_vote
-about: A vote that finds no connection to the candidate is not lost.
+about: A vote is not lost when there is no outbound link to the candidate.
 seed: 2
 cluster:
   shards: 3

@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in two zones. For 30 s most packets get lost, for 35 s nothing passes between the zones
-# on connections that are open. Then everything is well again.
+# Six nodes in two zones. Most packets are lost for 30 s, and existing connections between the zones
+# deliver nothing for 35 s. Then the network recovers.
 #
-# Nodes open connections meanwhile, say who is FAIL, get no answer, and give them up. Their kernels
-# do not: Linux goes on sending what a closed socket still holds, less and less often, for 102 s.
-# The other side has a connection over which nothing ever came, so it takes it for a new one and
-# believes the FAIL, 51 s late: a healthy node is FAIL, and the cluster is down for up to 2 T.
+# Meanwhile, nodes open connections, send FAIL messages, get no reply and close them. Linux keeps
+# retransmitting the data of a closed socket for 102 s. The receiver has seen nothing on that
+# connection, so it treats it as new and accepts the FAIL 51 s late. A healthy node is marked FAIL,
+# and the cluster is down for up to 2 T.
 #
 # Fails with: silent-links-stay
 version: 1
 name: minutes_old_fail
-about: What a kernel delivers long after its sender gave up does no harm.
+about: A FAIL that a kernel delivers long after it was sent is not accepted.
 seed: 6
 cluster:
   shards: 3

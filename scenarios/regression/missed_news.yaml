@@ -1,15 +1,15 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Thirty nodes, whose links take up to 300 ms, are made into a cluster. Some miss that another got
-# slots, or hear its last word as a primary after its first as a replica. Gossip vouches for everybody
-# so often that no ping is due.
+# Thirty nodes with latencies of up to 300 ms form a cluster. Some miss another node's slot
+# assignment, or receive its last message as a primary after its first as a replica. Gossip
+# refreshes pong times so often that no ping is ever due.
 #
-# T = 15s. After T / 2 a node asks one primary without slots each second. The releases wait until a
-# random ping goes there, which takes minutes with 200 nodes.
+# T = 15s. After T / 2, a node pings one primary without slots per second. Valkey and Redis wait for
+# a random ping to that node, which takes minutes with 200 nodes.
 #
 # Fails with: empty-claim-believed
 version: 1
 name: missed_news
-about: Nodes ask for the news that they have missed while they met.
+about: Nodes fetch the slot and role changes that they missed while the cluster formed.
 seed: 1
 cluster:
   shards: 10

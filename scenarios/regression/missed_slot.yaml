@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes. Node 2 has the highest epoch and takes no new one for a slot that it gets while its replica
-# is cut off. Then its machine dies.
+# Six nodes. Node 2 has the highest epoch and takes no new one for a slot that it gets while its
+# replica is partitioned. Then its machine dies.
 #
-# The voters know of the slot, and tell the candidate. In the releases they see equal epochs and say
-# nothing, so that the slot stays with the dead primary and the cluster is down for good.
+# The voters know of the slot and notify the candidate. In Valkey and Redis, they see equal epochs
+# and send nothing, so the slot stays with the dead primary and the cluster stays down.
 #
 # Fails with: R-12344
 version: 1
 name: missed_slot
-about: A successor serves a slot that its primary got while the two were apart.
+about: A successor serves a slot that its primary received while the two were partitioned.
 seed: 1
 cluster:
   shards: 3

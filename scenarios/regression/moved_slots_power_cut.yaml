@@ -2,10 +2,10 @@
 # Six nodes in three shards. An operator moves ten slots to another shard, one after the other. Ten
 # seconds later the machines of that shard lose their power for a while.
 #
-# The first slot brings its new owner a new epoch, which is saved with fsync; the epoch is the
-# highest then, so the other slots bring none. Redis and Valkey save these without fsync: what the
-# kernel had not written by itself is gone. The former owner does not claim the slots any more, the
-# new one does not know of them, and they stay without a server.
+# With the first slot, the new owner takes a new epoch, which is saved with fsync. That epoch is
+# then the highest, so the other slots need no new one. Redis and Valkey save those without fsync,
+# and lose whatever the kernel had not flushed. The former owner no longer claims the slots and the
+# new one does not know of them, so they stay unassigned.
 #
 # Fails with: slot-commands-unsynced
 version: 1

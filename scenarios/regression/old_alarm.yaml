@@ -1,21 +1,22 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Nine nodes in three shards of three, written to all the time. While the network is worked on,
-# replicas may not fail over (cluster-replica-no-failover). Primary 0 is cut off, called FAIL, and
-# back again. A minute later its machine is replaced by an empty one, which answers under another
-# name: FAIL at once.
+# Nine nodes in three shards of three, under constant writes. During network maintenance,
+# cluster-replica-no-failover is set. Primary 0 is partitioned, marked FAIL, and returns. A minute
+# later, its machine is replaced by an empty one that answers with a different ID, which causes an
+# immediate FAIL.
 #
-# A replica tells with its heartbeats whether its primary has failed. When all replicas say so, they
-# have also told each other how far their data go, and the best one asks for votes without waiting.
-# A replica that goes on saying so since the first time makes its sibling start at once with offsets
-# from before the second one: each takes itself for the best one, and both ask in the same epoch.
+# A replica's heartbeats announce whether its primary has failed. Once all replicas announce this,
+# they have also exchanged their offsets, and the best one requests votes without waiting. If a
+# replica never withdrew its announcement after the first failure, its sibling would start
+# immediately with outdated offsets. Both would consider themselves the best, and request votes in
+# the same epoch.
 #
-# T = 5s. The cut lasts 3 T, and FAIL comes within 1.7 T. It ends 2 T after it came, and a ping is
-# due T/2 later: by 41.5s. Failovers are allowed again at 60s.
+# T = 5s. The partition lasts 3 T, and FAIL comes within 1.7 T. It ends 2 T after it came, and a
+# ping is due T/2 later: by 41.5s. Failovers are allowed again at 60s.
 #
 # Fails with: V-4533
 version: 1
 name: old_alarm
-about: Replicas that once saw their primary fail still wait for each other's news the next time.
+about: Replicas exchange their offsets again when their primary fails a second time.
 seed: 46
 cluster:
   shards: 3

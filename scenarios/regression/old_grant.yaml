@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in two zones. A vote takes 2s, longer than its voter refuses leases to the old primary.
-# That one gets a lease from it just before it hears of the victory.
+# Six nodes in two zones. A vote takes 2s, which is longer than the voter withholds leases from the
+# old primary. The old primary therefore gets a lease just before the voter learns the result.
 #
 # T = 2s. The successor does not count itself toward a quorum until that lease is over.
 #

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes. A primary is shut down and comes back. Votes against it take up to 2s, as does the
-# news that it refuses connections. Meanwhile a voter gives it a lease.
+# Six nodes. A primary is shut down and comes back. Votes against it take up to 2s, as does learning
+# that it refuses connections. Meanwhile a voter gives it a lease.
 #
 # T = 2s. A refusal lets the successor count itself for one lease from the start of that connect,
 # and a primary that has restarted does not count itself for as long.

@@ -1,16 +1,18 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Nine nodes in three shards of three. Replica 3 is told to take over while everything that it sends
-# takes between 1ms and 1s. It sends to each node over two connections: its claim over its own, and
-# over the other one perhaps an answer from before its election, in which it still follows node 0.
-# Who reads that answer last must ignore all of it, as node 0 follows node 3 by now. Who ignores
-# only a part takes the two for each other's replicas until it hears from node 3 again, T/2 later.
+# Nine nodes in three shards of three. Replica 3 starts a manual failover while its messages take
+# between 1ms and 1s. Its claim travels on its outbound link, while a reply from before the
+# election, in which it is still a replica of node 0, may travel on the other link. A node that
+# reads this reply last must ignore all of it, because node 0 is now a replica of node 3. Ignoring
+# only part of it makes the two look like each other's replicas until node 3's next heartbeat, T/2
+# later.
 #
-# T = 10s. Request, vote and claim take 1s, 1ms and 1s at most. Views are looked at each second: 3s.
+# T = 10s. Request, vote and claim take 1s, 1ms and 1s at most. Views are sampled once per second:
+# 3s.
 #
 # Fails with: V-1777
 version: 1
 name: old_role_read_last
-about: A winner's word from before its election is read last, and nobody takes it for a replica.
+about: A winner's message from before its election arrives last and is ignored.
 seed: 123
 cluster:
   shards: 3

@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Five nodes. Replica 4 announces the address of node 3 by mistake (cluster-announce-ip). The
-# primaries call it there, reach node 3, and drop it. The operator forgets both nodes and has them
-# meet the cluster again.
+# Five nodes. Replica 4 mistakenly announces the address of node 3 (cluster-announce-ip). The
+# primaries connect to that address, reach node 3, and drop the link. The operator forgets both
+# nodes and has them meet the cluster again.
 #
-# When 4 does so, a primary calls back where 4 says that it lives. Node 3 answers, so the primary
-# takes the connection on which 4 speaks for that of node 3. Valkey 8.1 to 9.1 do not look at the
-# name in later messages (--rules valkey-9.1): what 4 says of itself counts as said by 3, and 3 is a
-# replica in their eyes. A message that names another node than its connection must be ignored.
+# When node 4 does so, a primary connects back to its announced address. Node 3 answers, so the
+# primary binds node 4's inbound link to node 3. Valkey 8.1 to 9.1 do not check the ID in later
+# messages (--rules valkey-9.1), so they attribute node 4's claims to node 3 and see it as a
+# replica. A message whose sender differs from its link's node must be ignored.
 #
 # T = 2s. Node 3 has been a primary all the time. Whether Valkey is misled depends on the order of
 # the handshakes: it is with this seed, and with 8 of the first 20.
@@ -14,7 +14,7 @@
 # Fails with: forget-without-blacklist
 version: 1
 name: one_address
-about: Two nodes announce one address, and what one of them says is not taken for the other's word.
+about: Two nodes announce the same address, and their messages are not confused.
 seed: 6
 cluster:
   config: {cluster-node-timeout: 2s, cluster-blacklist-ttl: 1s}

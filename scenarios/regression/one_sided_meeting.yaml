@@ -1,20 +1,20 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards, 200ms from each other. Replica 5 is reset and meets node 0. It hears
-# from node 0 and knows everybody; then its own words to node 0 are cut off for 10s, so that node 0
-# gives the handshake up, and nobody knows node 5. Until 8.0 it stays like that. Now who has no
-# connection from a node that it knows sends it another MEET. So node 5 becomes a replica like any
-# other, and is elected when its primary dies.
+# Six nodes in three shards, 200ms apart. Replica 5 is reset and meets node 0, from which it learns
+# of all nodes. Its own messages to node 0 are then blocked for 10s, so node 0 abandons the
+# handshake and no node knows node 5. Up to Valkey 8.0, this is permanent. Since 8.1, a node sends
+# another MEET to a known node that has no inbound link. Node 5 thus becomes a normal replica, and
+# is elected when its primary dies.
 #
-# T = 5s, D = 167ms, one way is L = 200ms. Node 5 accepts a connection from node 0 between 0.8s and
-# 1s after the order to meet, and would answer the first ping on it 2 L later: the cut at 1.1s comes
-# between the two. The next MEETs leave after T, so that everybody knows node 5 long before 60s.
-# FAIL comes within 1.7 T and 2 L: 8.9s. The election takes 2 D, votes and claim 3 L, ticks 0.5s:
-# 10.4s.
+# T = 5s, D = 167ms, the one-way latency is L = 200ms. Node 5 accepts a connection from node 0
+# between 0.8s and 1s after the MEET, and would answer the first ping on it 2 L later: the partition
+# at 1.1s comes between the two. The next MEETs leave after T, so that all nodes know node 5 long
+# before 60s. FAIL comes within 1.7 T and 2 L: 8.9s. The election takes 2 D, votes and claim 3 L,
+# plus 0.5s for cron ticks: 10.4s.
 #
 # Fails with: no-introductions
 version: 1
 name: one_sided_meeting
-about: A handshake that ended well on one side only is made up for.
+about: A handshake that completed on only one side is repeated.
 seed: 1
 cluster:
   shards: 3

@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Three primaries. While node 1 is stopped, node 0 suspects node 2 for a second and says so. Node 1
-# reads that 13 s later, but not that it was taken back, as it is cut off by then.
+# Three primaries. While node 1 is paused, node 0 suspects node 2 for a second and reports it. Node
+# 1 reads the report 13 s later, but not its withdrawal, because it is partitioned by then.
 #
-# When it suspects node 2 itself, the old word must not make a quorum.
+# When node 1 itself suspects node 2, the stale report must not complete a quorum.
 #
 # Fails with: old-words-count
 version: 1
 name: overslept_report
-about: What a stopped process finds in its sockets makes no quorum later.
+about: Stale reports in a resumed node's sockets do not complete a quorum.
 seed: 1006894
 cluster:
   shards: 3

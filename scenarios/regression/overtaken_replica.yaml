@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Twenty-eight nodes lose most packets for a while, and a primary is replaced. One node reads a
-# sibling's last word about the old primary after its first about the new one. Gossip vouches for that
-# sibling so often that no ping is due.
+# Twenty-eight nodes lose most packets for a while, and a primary is replaced. One node receives a
+# sibling's last message about the old primary after its first about the new one. Gossip refreshes
+# that sibling's pong time so often that no ping is due.
 #
-# T = 10s. After T / 2 a node asks who follows a node without slots.
+# T = 10s. After T / 2, a node pings any replica whose primary has no slots.
 #
 # Fails with: empty-claim-believed
 version: 1
 name: overtaken_replica
-about: A node asks a replica that seems to follow a replica.
+about: A node pings a replica that appears to replicate another replica.
 seed: 21
 cluster:
   shards: 7

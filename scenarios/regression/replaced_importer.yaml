@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# A primary is replaced behind a slow link. An operator opens an import on it, and it takes the slot
-# when the source stops claiming it, although that went to a third node. Then it loses its own slots
-# to its successor. It used to wait for ever for an epoch, which no voter grants to such a node, and
-# kept the slot against its owner.
+# A primary behind a slow link is replaced. An operator opens an import on it, and it takes the slot
+# when the source stops claiming it, although the slot went to a third node. It then loses its own
+# slots to its successor. No voter grants such a node an epoch, so it must give the imported slot up
+# instead of waiting forever.
 #
 # Fails with: old-claims-win
 version: 1

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Nine nodes. Primary 2 dies and is replaced. Then an operator tells a replica to follow the dead
-# one, which still is a primary in every table. The releases from 8.0 on elect that replica in its
-# place, without slots: the shard has two primaries for ever, and one replica fewer.
+# Nine nodes. Primary 2 dies and is replaced. An operator then tells a replica to replicate the dead
+# node, which is still a primary in every node table. Since 8.0, Valkey elects that replica without
+# slots, so the shard permanently has two primaries and one replica fewer.
 #
 # Fails with: V-2261
 version: 1

@@ -1,15 +1,15 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes. Replicas 3 and 5 are told to take over at the same moment and ask for the votes of one
-# epoch. For half a second they cannot hear each other, so the loser has the news of the victory
+# Six nodes. Replicas 3 and 5 start manual failovers at the same moment and request votes in the
+# same epoch. They are partitioned from each other for half a second, so the loser learns the result
 # from the winner's former primary.
 #
-# T = 5s. The loser asks again at once. The releases do that only if the winner's own claim is the
-# first that they hear of its epoch; here the order times out.
+# T = 5s. The loser retries immediately. Valkey does so only if the winner's own claim is the first
+# message with that epoch, so there the failover times out.
 #
 # Fails with: split-vote-waits
 version: 1
 name: reported_winner
-about: A candidate that hears from a third node who has won its epoch asks again at once.
+about: A candidate retries immediately when a third node reports that its epoch was won.
 seed: 1
 cluster:
   shards: 3

@@ -2,13 +2,13 @@
 # Ten nodes in five shards. Node 3 dies while it suspects node 2, and is replaced. When it starts again,
 # two of the five voters suspect node 2 as well.
 #
-# It reads its suspicion in nodes.conf, and that it votes. Were that the third word, a primary that most
-# voters hear would be FAIL, and be replaced.
+# Its nodes.conf says that it is a voter and suspects node 2. If that counted as the third report, a
+# primary that most voters can reach would be marked FAIL and replaced.
 #
 # Fails with: former-voters-count
 version: 1
 name: saved_suspicion
-about: A suspicion from nodes.conf completes no quorum.
+about: A suspicion loaded from nodes.conf does not complete a quorum.
 seed: 197
 cpu: gossamer
 cluster:

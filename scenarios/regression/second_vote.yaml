@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards, on disks that need 200ms for an fsync. Nodes 1 and 4 are cut off from
-# nodes 0, 3 and 5; node 2 hears both sides. Replica 3 asks for votes. Node 2 gives its own, and
-# 100ms later, before that is on its disk, its machine loses power. It comes back on the other side
-# of the cut, where replica 4 asks for votes in the same epoch.
+# Six nodes in three shards, with an fsync time of 200ms. Nodes 1 and 4 are partitioned from nodes
+# 0, 3 and 5, while node 2 reaches both sides. Replica 3 requests votes. Node 2 votes for it, but
+# loses power 100ms later, before the vote is on disk. It restarts on the other side of the
+# partition, where replica 4 requests votes in the same epoch.
 #
-# A vote leaves when the disk has it, so nobody got the first one. If it leaves at once, node 2
-# votes twice, and the epoch has two winners.
+# A vote is sent only once it is on disk, so the first one was never received. If it were sent
+# immediately, node 2 would vote twice and the epoch would have two winners.
 #
 # T = 5s. The second request comes 3.2s after node 2 is back: it votes again after 2s, and by then
 # node 4 has a new connection to it, as a ping is due every T/2.

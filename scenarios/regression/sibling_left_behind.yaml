@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Nine nodes in three shards of three. Replica 3 takes over from node 0 by order, while nothing
-# passes between it and its sibling, node 4. Node 4 hears of the failover from node 0 alone, which
-# follows node 3 now. It must follow node 3, too.
+# Nine nodes in three shards of three. Replica 3 takes over from node 0 in a manual failover while
+# it is partitioned from its sibling, node 4. Node 4 learns of the failover only from node 0, which
+# is now a replica of node 3. It must follow node 3 too.
 #
 # If it only notes that node 0 has no slots any more, it stays a replica of a replica. The winner's
 # claim, which comes later, takes no slot from its primary and so does not move it.
@@ -11,7 +11,7 @@
 # Fails with: R-15472
 version: 1
 name: sibling_left_behind
-about: A replica that hears of a failover from the old primary alone follows the new one.
+about: A replica that learns of a failover only from the old primary follows the new one.
 seed: 1
 cluster:
   shards: 3

@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards. Node 1 gets a slot, and with it a new epoch, just as its disk stands still.
-# Until the epoch is on disk it says nothing. Then it is cut off, and its replica takes over.
+# Six nodes in three shards. Node 1 receives a slot and takes a new epoch just as its disk stalls.
+# It sends nothing until the epoch is on disk. Then it is partitioned, and its replica takes over.
 #
-# It waits for nothing but the disk, so it would not notice that it reaches nobody, and clients on its
-# side would go on writing. T = 2s: it stops after that. The successor serves after 2.9s.
+# It is waiting only for the disk, so it would not notice the partition, and clients on its side
+# would keep writing. It must stop after T = 2s. The successor serves after 2.9s.
 #
 # Fails with: silent-claimant-serves
 version: 1
 name: silent_claimant
-about: A primary whose disk stands still stops serving before it is replaced.
+about: A primary whose disk is stalled stops serving before it is replaced.
 seed: 1
 cluster:
   shards: 3

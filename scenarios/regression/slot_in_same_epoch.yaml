@@ -1,12 +1,11 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # Ten nodes in five shards. Primary 0 gives slot 0 to primary 1, and at the same moment its replica
-# takes over all that it had (CLUSTER FAILOVER TAKEOVER). Both receivers take the next epoch without
-# asking anybody, so both claim slot 0 with the same one, and each node believes whom it hears
-# first.
+# runs CLUSTER FAILOVER TAKEOVER. Both take the next epoch without an election, so both claim slot 0
+# with the same epoch, and each node accepts the claim that arrives first.
 #
-# It ends when the two hear of each other: the one with the smaller name takes another epoch, and
-# with it the slot. If that is the replica, the keys that were moved are lost. Slots should not be
-# moved while their shard fails over.
+# When the two learn of each other, the one with the smaller ID takes a new epoch, and with it the
+# slot. If that is the replica, the migrated keys are lost. Do not migrate slots while their shard
+# is failing over.
 #
 # T = 5s. The claims are broadcast at once. What node 0 says of its new role may count as outdated
 # until its next heartbeat. That is due within T/2, and gossip about node 0 can put it off by as
@@ -15,7 +14,7 @@
 # Fails with: epochs-may-collide
 version: 1
 name: slot_in_same_epoch
-about: A slot that two nodes got with one epoch belongs to one of them soon.
+about: A slot that two nodes claim with the same epoch soon has a single owner.
 seed: 1
 cluster:
   shards: 5

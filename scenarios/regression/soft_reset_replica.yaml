@@ -1,18 +1,17 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Three primaries serve all slots. Nodes 3 and 4 are a new shard that still waits for slots: 3 is to
-# lead it, 4 follows. Each got an epoch of its own when the cluster was made, 4 the higher one.
+# Three primaries serve all slots. Nodes 3 and 4 form a new shard without slots, with 4 as the
+# replica of 3. Each got its own epoch when the cluster was created, and node 4's is higher.
 #
-# The operator changes his mind and takes 4 out with CLUSTER RESET SOFT. The others still know it
-# and hear that it is a primary without slots. If it had kept the shard of its former primary, 3
-# would take it for the newer leader of that shard and follow it: the roles would be swapped. So it
-# takes a new shard, and 3 stays what it is.
+# The operator then removes node 4 with CLUSTER RESET SOFT. The others still know it, and learn that
+# it is a primary without slots. If it kept its shard ID, node 3 would treat it as that shard's
+# newer primary and follow it, which would swap their roles. It therefore takes a new shard ID.
 #
 # T = 2s. Only node 4 ever becomes a replica, at 10s. The MEET at 32s brings it back as a primary.
 #
 # Fails with: V-2989
 version: 1
 name: soft_reset_replica
-about: A replica of an empty shard is reset softly, and its primary stays a primary.
+about: After a soft reset of an empty shard's replica, its primary stays a primary.
 seed: 1
 cluster:
   config: {cluster-node-timeout: 2s}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Nine nodes in three shards of three. The machine of a replica is given to somebody else: at its
-# address there is another node now, which belongs to another cluster. Whoever finds out calls the
-# old one FAIL, and asks nobody in: only an operator's MEET does that.
+# Nine nodes in three shards of three. A replica's address is reused by a node of another cluster.
+# The first node to notice marks the old node FAIL, but does not add the new one, which only an
+# operator's MEET may do.
 #
 # T = 5s. The next heartbeat to the address is due within T/2; the minute after it proves the rest.
 #

@@ -2,13 +2,13 @@
 # Six nodes. The open connections between replica 4 and voter 2 carry nothing any more. The voter
 # opens a new one, on which the replica hears it all the time. Then the replica's primary dies.
 #
-# T = 5s. A link that leaves a ping unanswered for T is replaced, whatever comes on the other one.
-# The releases keep it until the kernel gives up, and send their requests for votes into it.
+# T = 5s. A link whose ping is unanswered for T is replaced, even if the inbound link works. Valkey
+# and Redis keep it until the kernel gives up, and lose the vote requests that they send on it.
 #
 # Fails with: silent-links-stay
 version: 1
 name: stuck_link
-about: A link that is stuck is replaced although its peer is heard on the other one.
+about: A dead outbound link is replaced even though the inbound link works.
 seed: 1
 cluster:
   shards: 3

@@ -1,13 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Eight nodes that were introduced to each other, which leaves node 7, a replica, with the highest
-# epoch. It takes over without a new one while its disk stands still, and loses power.
+# Eight nodes are joined with MEET, which leaves node 7, a replica, with the highest epoch. It takes
+# over without a new epoch while its disk is stalled, and then loses power.
 #
-# Had it told anybody, its primary would follow it, and it would start again as that one's replica.
+# If it had announced the takeover, its primary would follow it, and it would restart as that node's
+# replica.
 #
 # Fails with: claims-before-disk
 version: 1
 name: takeover_in_own_epoch
-about: A takeover that needs no new epoch waits for the disk all the same.
+about: A takeover that needs no new epoch still waits for the disk.
 seed: 2131
 cluster:
   shards: 4

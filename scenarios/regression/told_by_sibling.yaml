@@ -1,17 +1,17 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Nine nodes in three shards of three. Replica 3 takes over from node 0 by order, but what it sends
-# to node 0 takes 10s. Its sibling follows it at once and tells node 0 so, with the new owner's
-# slots and epoch. Only a primary may say who owns slots: node 0 waits until somebody tells it of
-# node 3 by an UPDATE, and then follows a primary. Who believes the sibling follows node 3 while it
-# still holds that one for its own replica, until it hears from it.
+# Nine nodes in three shards of three. Replica 3 takes over from node 0 in a manual failover, but
+# its messages to node 0 take 10s. Its sibling follows it immediately, and sends node 0 heartbeats
+# with the new owner's slots and epoch. Only a primary's claim may move slots, so node 0 waits for
+# an UPDATE about node 3. If it accepted the sibling's heartbeat, it would follow node 3 while still
+# seeing that node as its own replica.
 #
-# T = 30s. Node 0 claims its slots at everybody and is corrected within moments; views are looked at
-# each second: 5s.
+# T = 30s. Node 0 claims its slots at all nodes and is corrected within moments; views are sampled
+# once per second: 5s.
 #
 # Fails with: V-754
 version: 1
 name: told_by_sibling
-about: A replica's word on who owns its primary's slots counts for nothing.
+about: A replica's heartbeat cannot change the owner of slots.
 seed: 1
 cluster:
   shards: 3

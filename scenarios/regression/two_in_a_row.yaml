@@ -1,20 +1,20 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Nine nodes in three shards of three, 40ms from each other. A primary dies, and both of its
-# replicas have the same data. Each voter gives one vote in an epoch, but the second replica may ask
-# in the next epoch before it has heard that the first one won: then both win, one after the other,
-# and what clients wrote to the first one in between is lost.
+# Nine nodes in three shards of three, 40ms apart. A primary dies, and both of its replicas have the
+# same data. Each voter votes once per epoch, but the second replica can request votes in the next
+# epoch before it learns that the first has won. Both then win in turn, and the writes to the first
+# in between are lost.
 #
-# T = 2s, D = 67ms, one way is L = 40ms. In 9.0 the first replica waits for a random time and for
-# its next tick, and the second one, which waits 2 D = 133ms longer, may follow it at once. Here the
-# first one waits only until both have said that their primary has failed, and everybody has heard
-# its claim 4 L = 160ms after the FAIL; the other one waits for at least 3 D = 200ms. The two voters
-# that are left suspect within 1.5 T, and one hears so from the other within T/2: 2 T = 4s, and 0.3s
-# for ticks and latency. The claim comes 4 L and a tick later: 4.6s.
+# T = 2s, D = 67ms, the one-way latency is L = 40ms. In 9.0 the first replica waits for a random
+# time and for its next tick, and the second one, which waits 2 D = 133ms longer, may follow it at
+# once. Here the first one waits only until both have said that their primary has failed, and all
+# nodes have received its claim 4 L = 160ms after the FAIL; the other one waits for at least 3 D =
+# 200ms. The two voters that are left suspect within 1.5 T, and one hears so from the other within
+# T/2: 2 T = 4s, and 0.3s for ticks and latency. The claim comes 4 L and a tick later: 4.6s.
 #
 # Fails with: winner-without-quorum
 version: 1
 name: two_in_a_row
-about: Of two replicas with equal data only one is elected, not one after the other.
+about: Only one of two replicas with equal data is elected.
 seed: 8
 cluster:
   shards: 3

@@ -1,19 +1,18 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards, 50ms from each other. A primary's machine is to go, so the machine
-# orders the replica to take over (CLUSTER FAILOVER). An operator's program sees it go, too, and
-# orders the same replica to do so by force, while it waits for its votes. The second order starts
-# the election anew, in the next epoch. A voter that has just voted for this shard votes again:
-# otherwise the first election's votes come too late, the second one gets none, and both orders
-# time out.
+# Six nodes in three shards, 50ms apart. A primary's machine is about to be removed, so its replica
+# receives CLUSTER FAILOVER. While it waits for votes, another tool sends it CLUSTER FAILOVER FORCE,
+# which restarts the election in the next epoch. A voter that has just voted for this shard must
+# vote again. Otherwise, the first election's votes arrive too late, the second gets none, and both
+# failovers time out.
 #
-# T = 5s, one way is L = 50ms. The primary's word is there after 2 L, so the first request leaves
-# 0.1s after the order, and its votes come back 2 L later. The second order comes between the two,
-# at 0.15s.
+# T = 5s, and the one-way latency is L = 50ms. The primary's reply arrives after 2 L, so the first
+# request is sent 0.1s after the command, and its votes return 2 L later. The second command comes
+# in between, at 0.15s.
 #
 # Fails with: V-1305
 version: 1
 name: two_orders
-about: A second order to fail over, given while the first one is carried out, does no harm.
+about: A second CLUSTER FAILOVER during the first one does no harm.
 seed: 1
 cluster:
   shards: 3

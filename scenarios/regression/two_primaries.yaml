@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards that keep their replicas (cluster-allow-replica-migration is off).
-# Primary 0 dies, node 3 takes over, and node 5 leaves its shard to join this one. Then node 3 dies,
-# too, and 5 takes over. Node 0 comes back and never knew 5: it is told of 5's slots before it is
-# told of 5's shard, and takes that for another one, which it may not join.
+# Six nodes in three shards, with cluster-allow-replica-migration off. Primary 0 dies, node 3 takes
+# over, and node 5 moves to this shard. Then node 3 dies too, and node 5 takes over. Node 0 returns
+# and learns of node 5's slots before its shard ID, so it assumes a different shard, which it may
+# not join.
 #
 # When it hears that both are in one shard it must follow 5, whose epoch is higher. Otherwise the
 # shard has two primaries, one of them without slots, and no replica.

@@ -1,9 +1,10 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes with clients. Primary 1 gets a slot and takes epoch 4 for it, but its disk stalls, so it
-# tells nobody. Its replica is elected with the same epoch and serves for 11s.
+# Six nodes with clients. Primary 1 receives a slot and takes epoch 4, but its disk stalls before it
+# can announce this. Its replica is elected with the same epoch and serves for 11s.
 #
-# Of two primaries of a shard with one epoch, the one that serves takes the next. In the releases
-# the smaller name does: here the old primary, which gets its slots back with its old data.
+# If two primaries of a shard have the same epoch, the one that is serving takes the next. In Valkey
+# and Redis, the one with the smaller ID does. Here that is the old primary, which gets its slots
+# back with its stale data.
 #
 # Fails with: V-969
 version: 1

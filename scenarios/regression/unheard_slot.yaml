@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards. An operator moves a slot to node 1, whose machine loses its power at that
-# moment. The former owner has given the slot away, and the new one never told anybody.
+# Six nodes in three shards. An operator moves a slot to node 1, which loses power at that moment.
+# The former owner has given the slot away, and the new one has not announced it.
 #
-# From Valkey 8.0 on a primary has its replicas obey SETSLOT before it does, so that its successor
-# knows of the slot. Redis 7.0 leaves the slot to nobody.
+# Since Valkey 8.0, replicas apply SETSLOT before their primary, so the successor knows of the slot.
+# Redis 7.0 leaves it unassigned.
 #
 # Fails with: R-12344
 version: 1
 name: unheard_slot
-about: A slot is served although its new owner dies before it can tell anybody.
+about: A slot is served although its new owner dies before announcing it.
 seed: 1
 cluster:
   shards: 3

@@ -2,12 +2,12 @@
 # Forty-eight nodes. A primary gets a slot and a new epoch while its replica cannot hear it, and dies.
 # Voters refuse the replica and tell it of that epoch.
 #
-# T = 10s. The news does not end the FAIL, and the replica asks again at once: 1.8 T in all.
+# T = 10s. The UPDATE does not end the FAIL, and the replica asks again at once: 1.8 T in all.
 #
 # Fails with: V-2178
 version: 1
 name: update_of_the_dead
-about: A candidate that learns its dead primary's last epoch asks again at once.
+about: A candidate retries immediately when it learns its dead primary's last epoch.
 seed: 1
 cluster:
   shards: 24

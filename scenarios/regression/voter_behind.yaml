@@ -1,14 +1,15 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Eight nodes. Primary 0 gets a slot of primary 1 and dies before anybody hears its claim. Voter 3
-# cannot hear node 1 just then, holds the slot for node 1's and refuses its vote, which is needed.
+# Eight nodes. Primary 0 receives a slot from primary 1, and dies before its claim is delivered.
+# Voter 3 is partitioned from node 1 at that time, still sees node 1 as the owner, and denies its
+# vote, which is needed.
 #
-# T = 5s. The voter asks node 1 and the candidate asks again, a few times at most. The releases
+# T = 5s. The voter asks node 1 and the candidate asks again, a few times at most. Valkey and Redis
 # wait 4 T, and lose the slot if the old primary comes back without it meanwhile.
 #
 # Fails with: split-vote-waits
 version: 1
 name: voter_behind
-about: A candidate that a voter refuses for outdated reasons soon asks again.
+about: A candidate soon retries when a voter with outdated information rejects it.
 seed: 1
 cluster:
   shards: 4

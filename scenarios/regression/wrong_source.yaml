@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Three primaries. An operator with an old map has node 1 import a slot from node 0, which does not own
-# it and refuses; the import stays open. Later node 0 gets another slot and says so.
+# Three primaries. An operator with an outdated slot map tells node 1 to import a slot from node 0,
+# which does not own it and refuses, so the import stays open. Later, node 0 receives another slot
+# and announces it.
 #
 # From Valkey 8.0 on node 1 concludes that node 0 has given up the slot that it imports, and takes it
 # with a new epoch. Its owner, node 2, drops the keys.

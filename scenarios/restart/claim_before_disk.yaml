@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards. Primary 0 is down and its replica is told to take over while its disk
-# stalls. Before the claim is on disk it loses power. Nobody has heard of the claim, so nobody
-# follows it: the replica comes back as a replica, primary 0 as the primary, and the shard is served.
-# Were the claim told by a heartbeat meanwhile, each of the two would follow the other for ever.
+# Six nodes in three shards. Primary 0 is down, and its replica starts a takeover while its disk is
+# stalled. It loses power before the claim is on disk. The claim was never sent, so both nodes
+# restart in their old roles and the shard is served. If a heartbeat had carried the claim, the two
+# would follow each other forever.
 #
-# T = 2s. Primary 0 is back at 50s; it serves when a majority has called it alive again, after 2 T
-# at most, and 0.5s of ticks.
+# T = 2s. Primary 0 is back at 50s; it serves when a majority has cleared its FAIL, after 2 T at
+# most, and 0.5s of ticks.
 #
 # Fails with: claims-before-disk
 version: 1
 name: claim_before_disk
-about: A replica loses power before its takeover is on disk; the shard is not lost by it.
+about: A shard survives when a replica loses power before its takeover is on disk.
 seed: 1
 cluster:
   shards: 3

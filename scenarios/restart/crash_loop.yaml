@@ -1,9 +1,8 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Ten nodes in five shards. Primary 4 dies and is replaced, by the votes of the others. Then
-# primary 0 crashes every ten seconds and is back after three: faster than anybody can find it
-# dead. It is never replaced and its slots are down for 5s of every 10s, as a primary serves no
-# sooner than 2s after its start. A supervisor should leave it down for T and more. It never
-# forgets in which epoch it voted.
+# Ten nodes in five shards. Primary 4 dies and is replaced. Then primary 0 crashes every ten seconds
+# and restarts after three, which is too quick for failure detection. It is never replaced, and its
+# slots are down for 5s of every 10s, because a primary waits 2s after starting. A supervisor should
+# keep it down for longer than T. It must never forget the epoch of its last vote.
 #
 # T = 15s. Silence never lasts T, so there is no suspicion: one election, for primary 4, within 1.7
 # T + 2 D + 0.5s = 27s.

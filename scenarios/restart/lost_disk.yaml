@@ -1,17 +1,17 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Ten nodes in five shards. A primary's machine dies and is replaced: same address, empty disk. The
-# process that answers there has another name, knows nobody and owns nothing. The others called the
-# old one FAIL and elected its replica; the new one is met and made a replica by hand.
+# Ten nodes in five shards. A primary's machine is replaced by one with the same address and an
+# empty disk. The new process has a different ID, and knows no nodes or slots. The others mark the
+# old node FAIL and elect its replica. An operator then adds the new node as a replica.
 #
-# T = 5s, D = 167ms. The new machine is there after 2s, before anybody could suspect: the first
-# answer under another name is FAIL. It resets the old connections, and somebody opens a new one
-# with the next heartbeat; the replica starts at once: 2s and 1s for a heartbeat, a tick and the
+# T = 5s, D = 167ms. The new machine is up after 2s, before any suspicion, and its first reply with
+# a different ID causes the FAIL. It resets the old connections, a peer reconnects with its next
+# heartbeat, and the replica starts immediately: 2s, plus 1s for a heartbeat, a cron tick and the
 # votes.
 #
 # Fails with: V-1191
 version: 1
 name: lost_disk
-about: A node that returns with an empty disk is another node; the old one is replaced.
+about: A node that returns with an empty disk is a new node, and the old one is replaced.
 seed: 1
 cluster:
   shards: 5

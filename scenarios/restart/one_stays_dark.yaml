@@ -1,17 +1,18 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards lose power at once. Five machines come back, that of primary 0 does not.
-# Its replica is there, but it has not synced since its start: its data may be of any age, so it
-# never asks for votes, and the slots of that shard stay down until somebody repairs the machine or
-# decides by hand (CLUSTER FAILOVER TAKEOVER). redis-server 7.0.15 and Valkey 9.1 do the same:
+# Six nodes in three shards lose power at once. All machines return except that of primary 0. Its
+# replica has not synced since it started, so its data counts as too old and it never starts an
+# election. The shard stays down until the machine is repaired or an operator sends CLUSTER FAILOVER
+# TAKEOVER. Redis 7.0.15 and Valkey 9.1 behave the same way:
 #
 #   gossamer-sim run scenarios/restart/one_stays_dark.yaml --real redis-server
 #
-# T = 2s. The others call primary 0 FAIL within 1.7 T; the replica says once why it does not run.
+# T = 2s. The others mark primary 0 FAIL within 1.7 T, and the replica logs once why it cannot fail
+# over.
 #
 # Fails with: data-age-ignored
 version: 1
 name: one_stays_dark
-about: After a power cut one primary's machine stays dark; its shard is lost, although its replica is back.
+about: After a power cut, a shard stays down if its primary never returns, even though its replica does.
 seed: 1
 cluster:
   shards: 3

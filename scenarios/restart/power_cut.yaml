@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Thirty nodes in fifteen shards. A primary dies and is replaced; a minute later the power of all
-# of them fails, and they start again from their disks at one instant. Everybody still knows the
+# Thirty nodes in fifteen shards. A primary dies and is replaced; a minute later the power of all of
+# them fails, and they start again from their disks at the same instant. Every node still knows the
 # new primary, its epoch, and in which epoch it voted.
 #
 # T = 15s. All start within one instant and connect at once; primaries serve 2s after their start,
@@ -9,7 +9,7 @@
 # Fails with: forgets-vote
 version: 1
 name: power_cut
-about: All nodes lose power at once and come back where they were.
+about: All nodes lose power at once and restart with their previous state.
 seed: 1
 cluster:
   shards: 15

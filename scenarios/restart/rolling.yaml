@@ -9,7 +9,7 @@
 # Fails with: no-demotion
 version: 1
 name: rolling
-about: A rolling restart with manual failovers costs no slot a moment.
+about: A rolling restart with manual failovers leaves no slot unserved.
 seed: 1
 cluster:
   shards: 6

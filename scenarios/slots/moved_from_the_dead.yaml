@@ -1,17 +1,17 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Ten nodes in five shards. A primary gives ten slots away and dies before its replica heard of it;
-# nor can the replica hear the receiver. It asks for votes for all that it believes to be its
-# shard's. The voters compare the epoch of each slot's owner with that of the request and refuse;
-# with that comes the news, and the second round is won, for the slots that are left.
+# Ten nodes in five shards. A primary gives ten slots away and dies before its replica learns of
+# this. The replica cannot reach the new owner either, so it requests votes for all of the shard's
+# former slots. The voters compare each slot owner's epoch with the request's, reject it and send an
+# UPDATE. The replica wins its second election, for the remaining slots.
 #
-# T = 5s, D = 167ms. The others agree on FAIL within 1.7 T = 8.5s. If the one who found the quorum
-# is cut off from the replica, nobody repeats it: the replica collects the reports by gossip, T
-# more. The second round comes 4 T after the first: 1.7 T + T + 4 T + 0.5s = 34s.
+# T = 5s, D = 167ms. The others agree on FAIL within 1.7 T = 8.5s. If the node that broadcasts it is
+# partitioned from the replica, the replica must collect the reports by gossip, which takes another
+# T. The second election comes 4 T after the first: 1.7 T + T + 4 T + 0.5s = 34s.
 #
 # Fails with: V-2178
 version: 1
 name: moved_from_the_dead
-about: A replica that missed that slots moved away does not take them back.
+about: A replica that missed a slot migration does not take the slots back.
 seed: 1
 cluster:
   shards: 5

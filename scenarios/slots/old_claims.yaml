@@ -1,17 +1,17 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Ten nodes in five shards. A primary is cut off, the majority replaces it, and its successor gives
-# slot 0 to shard 1. After the heal the old primary still claims everything, with its old epoch, at
-# everybody. Nobody believes it. It follows who took its last slot: if it hears of shard 1's claim
-# last, it joins that shard, and a spare replica of shard 1 migrates to the successor in its place.
-# Whoever moves slots during an outage should look where the replicas ended up.
+# Ten nodes in five shards. A primary is partitioned and replaced, and its successor gives slot 0 to
+# shard 1. After the heal, the old primary still claims all its slots with its old epoch, and every
+# node ignores it. It follows whichever node took its last slot. If that is shard 1, it joins that
+# shard, and a spare replica of shard 1 migrates to the successor. After moving slots during an
+# outage, check where the replicas ended up.
 #
-# T = 5s. At 70s the successor leads, at 80s the slot moves on, at 100s the cut is over. Every node
-# sees two changes, those of the 3277 slots and that of slot 0.
+# T = 5s. At 70s the successor leads, at 80s the slot moves on, at 100s the partition heals. Every
+# node sees two changes, those of the 3277 slots and that of slot 0.
 #
 # Fails with: old-claims-win
 version: 1
 name: old_claims
-about: What an old primary claims after a partition changes nobody's table.
+about: An old primary's stale claims after a partition are ignored.
 seed: 1
 cluster:
   shards: 5

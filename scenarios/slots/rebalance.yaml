@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Ten nodes in five shards. A tool moves slots: 40 from shard 1 to shard 0, then 40 from shard 3 to
-# shard 2, and some of the first ones on to shard 4. The receiver takes a new epoch with its first
-# slot; that is what makes all others believe it and not the old owner.
+# Ten nodes in five shards. A tool moves 40 slots from shard 1 to shard 0, then 40 from shard 3 to
+# shard 2, and then some of the first ones to shard 4. Each target takes a new epoch with its first
+# slot, which makes its claim beat the old owner's.
 #
-# T = 15s. A move is broadcast at once; views are looked at each second: 1s. Without the new epoch
-# everybody would have to hear first from the old owner that it gave the slots away: up to T/2 and
+# T = 15s. A move is broadcast at once; views are sampled once per second: 1s. Without the new epoch
+# every node would have to hear first from the old owner that it gave the slots away: up to T/2 and
 # more.
 #
 # Fails with: import-without-epoch
 version: 1
 name: rebalance
-about: Slots move between shards, and everybody agrees where they are.
+about: Slots move between shards, and all nodes agree on their owners.
 seed: 1
 cluster:
   shards: 5

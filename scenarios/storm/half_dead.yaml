@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # ctest-labels: slow
 # ctest-timeout: 900
-# 1000 shards of one primary and one replica. 500 primaries die at one instant: 500 voters are left
-# and 501 are needed. Nobody can be marked FAIL and nobody can be elected; the report names it: 500
-# of 501 voting primaries.
+# 1000 shards of one primary and one replica. 500 primaries die at once, which leaves 500 voters
+# where 501 are needed. No node can be marked FAIL or elected, and the report says so: 500 of 501
+# voting primaries.
 #
 # No bound depends on time. 60 s after the fault are 4 T, twice the life of a failure report.
 #

@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # ctest-labels: slow
 # ctest-timeout: 1200
-# 1000 shards of one primary and one replica. 100 primaries (10 %) die, all at one instant; their
-# replicas must take over.
+# 1000 shards of one primary and one replica. 100 primaries (10 %) die, all at the same instant;
+# their replicas must take over.
 #
 # T = 15 s, D = min(T / 30, 500 ms) = 500 ms, K = 100 dead primaries. 501 votes are needed and 900
 # voters are left. 56 % of the survivors must suspect them: up to 2 T = 30 s until the last FAIL.
-# Elections start within 2 D, and the shards drain at about D / 20 each: 2 D + K D / 20 + 0.5 s = 4 s;
-# two that meet repeat their round, within 6 D. Sum 37 s.
+# Elections start within 2 D, and the shards drain at about D / 20 each: 2 D + K D / 20 + 0.5 s = 4
+# s; two that collide repeat their round, within 6 D. Sum 37 s.
 #
 # These limits are for detection by heartbeats. The faster failover of `gossamer` needs little over T.
 #

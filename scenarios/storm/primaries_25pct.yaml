@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # ctest-labels: slow
 # ctest-timeout: 900
-# 1000 shards of one primary and one replica. 250 primaries (25 %) die, all at one instant; their
-# replicas must take over.
+# 1000 shards of one primary and one replica. 250 primaries (25 %) die, all at the same instant;
+# their replicas must take over.
 #
 # T = 15 s, D = min(T / 30, 500 ms) = 500 ms, K = 250 dead primaries. 501 votes are needed and 750
 # voters are left. 67 % of the survivors must suspect them: up to 2.2 T = 33 s until the last FAIL.

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # ctest-labels: slow
 # ctest-timeout: 900
-# 1000 shards of one primary and one replica. 330 primaries (33 %) die, all at one instant; their
-# replicas must take over.
+# 1000 shards of one primary and one replica. 330 primaries (33 %) die, all at the same instant;
+# their replicas must take over.
 #
 # T = 15 s, D = min(T / 30, 500 ms) = 500 ms, K = 330 dead primaries. 501 votes are needed and 670
 # voters are left. 75 % of the survivors must suspect them and be heard by one node: each round of

@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # ctest-labels: slow
 # ctest-timeout: 900
-# 1000 shards of one primary and one replica. 499 primaries (49.9 %) die at one instant; their
+# 1000 shards of one primary and one replica. 499 primaries (49.9 %) die at the same instant; their
 # replicas must take over.
 #
 # T = 15s is the node timeout, D = min(T/30, 500ms) = 500ms the unit of election delays, K the
 # number of dead primaries. All 501 voters left must suspect each victim and be heard by one node:
-# 1.5 T until the last one suspects. A report lives 2 T, and whoever was heard too early must be
-# heard once more, T: 4.5 T = 67.5s. Elections start within 2 D, and the shards follow each other at
-# D/20: 2 D + K D/20 + 0.5s = 14s. Sum 81.5s.
+# 1.5 T until the last one suspects. A report lasts 2 T, and a voter that was heard too early must
+# be heard once more, T: 4.5 T = 67.5s. Elections start within 2 D, and the shards follow each other
+# at D/20: 2 D + K D/20 + 0.5s = 14s. Sum 81.5s.
 #
 # These limits are for detection by heartbeats. The faster failover of `gossamer` needs little over T.
 #

@@ -5,18 +5,18 @@
 #
 #   gossamer-sim sweep scenarios/storm/published_curve.yaml --jobs 2 --out curve.jsonl
 #
-# What work costs decides how long hundreds of elections take one after the other: each is a broadcast,
-# a save and an fsync on every voter, and two that meet repeat. `costs` starts from `redis-7`, measured on
-# a small virtual machine over loopback; the published machines were larger and had real networks.
-# `reference` is the one set that the figures are given for: 9 % of the processor's work, walks through
-# failure reports that wait for memory as the measured ones do (80 % of it), an fsync of 0.5 ms, and a
-# network with a tail. It was chosen by the published figures, as nobody has measured those machines. The
-# others show what each of these decides: `free` and `none` the path of a vote, `burst` and
-# `baseline` what a node can send, `caches` the walks, `no_tail` the network's tail, `percent_15`
-# and `percent_100` the work. The moment of the kill is drawn from one ping interval.
+# CPU costs determine how long hundreds of consecutive elections take. Each needs a broadcast, and a
+# save and an fsync on every voter, and colliding elections are repeated. `costs` starts from
+# `redis-7`, which was measured over loopback on a small virtual machine, whereas the published
+# machines were larger and had real networks. The documented figures use `reference`: 9 % of the CPU
+# costs, 80 % of the measured cost of scanning failure reports, an fsync of 0.5 ms, and a latency
+# tail. It was fitted to the published figures, because the costs of those machines are unknown. The
+# other sets isolate one factor each: `free` and `none` the duration of a vote, `burst` and
+# `baseline` the send bandwidth, `caches` the scans, `no_tail` the latency tail, and `percent_15`
+# and `percent_100` the CPU costs. The time of the kill is random within one ping interval.
 version: 1
 name: published_curve
-about: The published recovery times of 2000 nodes, and what computing and fsync do to them.
+about: The published recovery times of 2000 nodes, and how CPU and fsync costs affect them.
 seeds: 1..30
 rules: valkey-9.0
 matrix:

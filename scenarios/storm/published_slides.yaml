@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Slides of a conference: 10 % of 1998 nodes die, T = 15 s, and the cluster needs about 20 s from the
-# kill. `reference` are the costs that stand for the published machines in published_curve.yaml,
-# where they are explained; with `free` no work takes time and no vote waits for a disk.
+# According to conference slides, a cluster with T = 15 s recovers about 20 s after 10 % of its 1998
+# nodes are killed. published_curve.yaml explains the `reference` costs. With `free`, CPU work and
+# fsyncs take no time.
 #
 #   gossamer-sim sweep scenarios/storm/published_slides.yaml --jobs 2
 version: 1

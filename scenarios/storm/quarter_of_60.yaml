@@ -1,11 +1,12 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # Sixty nodes in twenty shards of three; a quarter of all nodes, about five primaries among them,
-# die at one instant, and no shard loses its last node. The storms of this directory in small.
+# die at the same instant, and no shard loses its last node. This is a small version of the other
+# storms.
 #
 # T = 15s, D = 500ms, K <= 9. At least 11 of 20 voters are left and 11 are needed; with five dead
 # ones three of four must suspect, and be heard by one node: 1.9 T = 28.5s. Shards go one after the
-# other, most before the last is FAIL: K D / 4 + 2 D, votes and ticks 0.5s: 31s. One seed in a
-# hundred kills ten primaries and leaves no quorum.
+# other, most before the last is FAIL: K D / 4 + 2 D, plus 0.5s for votes and cron ticks: 31s. One
+# seed in a hundred kills ten primaries and leaves no quorum.
 #
 # Fails with: R-2285
 version: 1

@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # ctest-cell: nodes=100,loss=t15_host_10,rules=gossamer
-# How much sooner Gossamer's rules recover than those of Valkey 9.1: by cluster size, node timeout, and
-# how many primaries are lost in which way. `kill` ends processes, `host` takes their machines away:
+# Compares the recovery times of Gossamer and Valkey 9.1 by cluster size, node timeout, and the
+# number and kind of failures. `kill` kills processes and `host` loses their machines, so
 # `t15_host_10` loses the machines of 10 % of the primaries with T = 15 s.
 #
 #   tools/dev failover
 #
-# Costs and network are the `reference` of storm/published_curve.yaml. The moment of the loss is drawn
-# from one ping interval. The duration leaves room for two lost elections.
+# CPU costs and the network are the `reference` of storm/published_curve.yaml. The time of the
+# failure is random within one ping interval. The duration allows for two lost elections.
 version: 1
 name: faster_failover
-about: Time until all slots are served again, Gossamer's rules beside Valkey 9.1's.
+about: Time until all slots are served again, for Gossamer and Valkey 9.1.
 seeds: 1..30
 matrix:
   nodes:

@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # ctest-cell: size=n100,loss=kill,knob=default
-# What makes detection and failover faster, and what it costs: each knob alone, by cluster size and
-# by how a tenth of the primaries is lost. `calm` has no incident: 1 % of all packets are lost and a
-# node in fifty stops for 2 s, and nobody may be taken for dead.
+# Shows which settings make detection and failover faster, and what they cost. It changes one
+# setting at a time, by cluster size and by how a tenth of the primaries is lost. `calm` has no
+# failure: 1 % of the packets are lost and one node in fifty is paused for 2 s, and no node may be
+# marked FAIL.
 #
 #   gossamer-sim sweep scenarios/study/gossip_knobs.yaml --jobs 2 --out knobs.jsonl
 #
@@ -12,7 +13,7 @@
 # 2 D + 0.5 s; 2 T in all.
 version: 1
 name: gossip_knobs
-about: Detection and failover time against traffic and processor time, by knob, size and loss.
+about: Failover time against traffic and CPU time, by setting, cluster size and kind of failure.
 seeds: 1..20
 matrix:
   size:

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # ctest-cell: old=valkey_9_1,loss=kill,new=90
-# A cluster of 100 nodes on its way from Valkey to Gossamer loses a tenth of its primaries. `new` is the
-# share of nodes, in per cent, that follow Gossamer's rules already.
+# A cluster of 100 nodes that is migrating from Valkey to Gossamer loses a tenth of its primaries.
+# `new` is the percentage of nodes that already use Gossamer's rules.
 #
 #   gossamer-sim sweep scenarios/study/mixed_failover.yaml --end-when-covered
 version: 1

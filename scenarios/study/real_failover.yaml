@@ -1,13 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Sixty nodes, few enough for real processes on one machine. Three primaries are killed; later three
-# others stand still for good, which is as near to a lost machine as one machine comes.
+# Sixty nodes, few enough to run as real processes on one machine. Three primaries are killed.
+# Later, three others are paused permanently, which is the closest that a single machine can come to
+# losing a host.
 #
-# T = 5s. The limits leave room for the releases.
+# T = 5s. The limits allow for Valkey and Redis.
 #
 # Fails with: fail-alone
 version: 1
 name: real_failover
-about: Failover times of real servers, after a kill and after a silence.
+about: Failover times of real servers after a kill and after a pause.
 seed: 1
 cluster:
   shards: 30

@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # ctest-cell: nodes=30,rules=gossamer
-# What a cluster of a given size costs, for those who plan one: traffic and processor time of the bus
-# at rest, the time that a node takes in a rolling upgrade (two shards are restarted), and the time to
-# replace a primary whose machine is lost. Both rules are charged the measured costs of gossamer-server.
+# Capacity planning by cluster size: the traffic and CPU time of the idle cluster bus, the time per
+# node of a rolling upgrade (two shards are restarted), and the time to replace a primary whose
+# machine is lost. Both rule sets use the measured CPU costs of gossamer-server.
 #
 #   gossamer-sim sweep scenarios/study/scale.yaml --end-when-covered --figure rest_cpu_percent_node \
 #     --figure rest_messages_per_s_node --figure rest_bytes_per_s_node --figure restart_per_node --figure covered
 version: 1
 name: scale
-about: The bus at rest, a rolling upgrade and a failover, from 30 to 1000 nodes.
+about: Idle bus load, rolling upgrade time and failover time, from 30 to 1000 nodes.
 seeds: 1..5
 matrix:
   nodes:

@@ -182,7 +182,7 @@ class Releases(unittest.TestCase):
         self.helm("install", "db", self.released_chart(), "--set", "shards=4,metrics.enabled=true")
         four, password = self.shards(), self.objects("secrets")["db"]["data"]
         said = self.upgrade("lingerSeconds=1")
-        self.assertIn("redis_exporter v1.67.0 gives its password", said)
+        self.assertIn("redis_exporter v1.67.0 reveals its password", said)
         self.assertIn("networkPolicy.enabled=bus closes", said)
         self.assertEqual((self.shards(), self.policies()), (four, set()))
         exporters = self.objects("secrets")["db-metrics"]["data"]

@@ -33,9 +33,9 @@ set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS
   "libabsl-dev, liblua5.1-0-dev, libprotobuf-dev, nlohmann-json3-dev, libyaml-cpp-dev")
 set(CPACK_DEBIAN_SERVER_PACKAGE_NAME gossamer-server)
 set(CPACK_DEBIAN_SERVER_PACKAGE_SECTION database)
-set(CPACK_DEBIAN_SERVER_DESCRIPTION "strings in memory for Valkey and Redis clients, alone or in a cluster
- A member of clusters of its own kind, or beside Valkey and Redis nodes, with replicas, failover and dumps. Enable it by
- systemctl enable --now gossamer-server once /etc/gossamer/server.conf says what you want.")
+set(CPACK_DEBIAN_SERVER_DESCRIPTION "Valkey-compatible in-memory data store, standalone or clustered
+ It supports replication, failover and persistence, and can join clusters of Valkey and Redis nodes. Edit
+ /etc/gossamer/server.conf, then run systemctl enable --now gossamer-server.")
 set(CPACK_DEBIAN_SERVER_PACKAGE_DEPENDS adduser)
 # For gossamer-backup. The container image goes without Python.
 set(CPACK_DEBIAN_SERVER_PACKAGE_RECOMMENDS "python3-redis, redis-tools")

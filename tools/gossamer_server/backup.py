@@ -108,7 +108,7 @@ class Node:
                 words += [f"--{name}", value]
         done = subprocess.run(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
         if done.returncode != 0:
-            raise Failure(f"{self} gives no dump: {done.stdout.strip()}")
+            raise Failure(f"{self} did not send an RDB snapshot: {done.stdout.strip()}")
 
 
 def slot_of(key: bytes) -> int:
@@ -160,7 +160,7 @@ def wait_for(condition: Callable[[], bool], what: str, timeout_s: float = TIMEOU
     end = time.monotonic() + timeout_s
     while not condition():
         if time.monotonic() > end:
-            raise Failure(f"waited {timeout_s} s in vain for {what}")
+            raise Failure(f"timed out after {timeout_s} s waiting for {what}")
         time.sleep(0.02)
 
 
@@ -250,7 +250,7 @@ def take_snapshot(entry: Node, store: Path) -> Path:
         with concurrent.futures.ThreadPoolExecutor(len(cluster.primaries)) as pool:
             shards = list(pool.map(save, range(SLOTS), cluster.primaries))
         if Cluster(entry).layout != cluster.layout:
-            raise Failure("slots have changed their primary meanwhile, so keys may be missing; try again")
+            raise Failure("slots changed their primary during the snapshot, so keys may be missing; try again")
         # Releases without that directive have one database.
         databases = int((entry("CONFIG", "GET", "cluster-databases") or [1])[-1])
         manifest = {"version": MANIFEST_VERSION, "taken": taken.isoformat(), "databases": databases, "shards": shards}
@@ -426,23 +426,23 @@ def parse_options() -> argparse.Namespace:
     for name in ("user", "cacert", "cert", "key"):
         group.add_argument(f"--{name}")
     reads = argparse.ArgumentParser(add_help=False)
-    reads.add_argument("snapshot", type=Path, help="a snapshot, or a directory of them for the newest")
-    reads.add_argument("--server", type=program, default="gossamer-server", help="the program that reads the dumps")
+    reads.add_argument("snapshot", type=Path, help="a snapshot, or a directory whose newest snapshot is used")
+    reads.add_argument("--server", type=program, default="gossamer-server", help="the server program that loads the RDB files")
 
     parser = argparse.ArgumentParser("gossamer-backup", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     commands = parser.add_subparsers(dest="command", required=True)
     command = commands.add_parser("snapshot", parents=[login], help="makes a snapshot and prints its path")
     command.add_argument("node", help="HOST:PORT of any node")
     command.add_argument("directory", type=Path, help="where the snapshots of this cluster are kept")
-    command.add_argument("--keep", type=count, help="after a success, removes all but so many newest ones")
+    command.add_argument("--keep", type=count, help="after a success, keeps only this many of the newest snapshots")
     command.set_defaults(run=run_snapshot)
     command = commands.add_parser("restore", parents=[reads, login], help="writes a snapshot into a cluster")
     command.add_argument("node", help="HOST:PORT of any node")
-    command.add_argument("--replace", action="store_true", help="also if it has keys; those of the snapshot take their place")
+    command.add_argument("--replace", action="store_true", help="restores into a non-empty cluster, overwriting keys with the same names")
     command.set_defaults(run=run_restore)
-    command = commands.add_parser("drill", parents=[reads, login], help="restores into a scratch cluster; tells the time and the loss")
+    command = commands.add_parser("drill", parents=[reads, login], help="restores into a temporary cluster; reports time and data loss")
     command.add_argument("--shards", type=count, help="default: as many as the snapshot has")
-    command.add_argument("--against", dest="node", metavar="HOST:PORT", help="the living cluster, which is only read")
+    command.add_argument("--against", dest="node", metavar="HOST:PORT", help="the live cluster to compare with; it is only read")
     command.set_defaults(run=run_drill)
     return parser.parse_args()
 

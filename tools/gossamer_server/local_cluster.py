@@ -57,7 +57,7 @@ def start(arguments: argparse.Namespace, ports: List[int]) -> None:
         if running_pid(folder, port) is not None:
             continue
         if ask(port, "ping"):
-            raise SystemExit(f"port {port} belongs to another server: take --port")
+            raise SystemExit(f"port {port} is used by another server; choose other ports with --port")
         start_node(arguments.replicas or arguments.server if i >= SHARDS else arguments.server, folder, port,
                    arguments.node_timeout)
     wait_until("answer", ports, "ping", holds="PONG")

@@ -66,7 +66,7 @@ bool ReadAmount(const MapReader& reader, Target* target) {
   }
   good &= ReadEnum(reader, Section::kTarget, "of", &target->of);
   if (good && reader.Has("of") && !target->percent && !target->count) {
-    ErrorAt(reader.sink(), reader.KeyNode("of"), "'of' needs percent or count beside it");
+    ErrorAt(reader.sink(), reader.KeyNode("of"), "'of' needs percent or count");
     return false;
   }
   return good;
@@ -79,7 +79,7 @@ bool ApplyOf(const MapReader& reader, Target* target) {
   if (target->of == Target::Of::kReplicas) role = Target::Role::kReplica;
   if (role == Target::Role::kAny) return true;
   if (target->role != Target::Role::kAny && target->role != role) {
-    ErrorAt(reader.sink(), *reader.Value("of"), "'of' needs percent or count");
+    ErrorAt(reader.sink(), *reader.Value("of"), "'of' and 'role' contradict each other");
     return false;
   }
   target->role = role;

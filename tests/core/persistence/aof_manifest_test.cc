@@ -39,8 +39,8 @@ TEST(AofManifest, SaysWhatIsWrongAndWhere) {
               HasSubstr("line 2: a second base, expected `file NAME"));
   EXPECT_THAT(ErrorOf("file a seq 2 type i\nfile b seq 2 type i\n"),
               HasSubstr("does not increase"));
-  EXPECT_THAT(ErrorOf("file ../a seq 1 type b"), HasSubstr("line 1: no name"));
-  EXPECT_THAT(ErrorOf("file .. seq 1 type b"), HasSubstr("no name"));
+  EXPECT_THAT(ErrorOf("file ../a seq 1 type b"), HasSubstr("line 1: not the name"));
+  EXPECT_THAT(ErrorOf("file .. seq 1 type b"), HasSubstr("not the name"));
   EXPECT_THAT(ErrorOf("file a seq 0 type b"), HasSubstr("sequence number is not positive"));
   EXPECT_THAT(ErrorOf("file a seq 1x type b"), HasSubstr("sequence number is not positive"));
   EXPECT_THAT(ErrorOf("file a seq 1 type"), HasSubstr("an odd number of fields"));

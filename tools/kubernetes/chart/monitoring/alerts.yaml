@@ -13,7 +13,7 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.pod }} does not answer; its shard has one node less'
+          summary: '{{ $labels.pod }} is not responding; its shard has one node fewer'
       - alert: GossamerReplicaBehind
         expr: redis_master_link_up{PODS} == 0
         for: 5m
@@ -25,7 +25,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.pod }} uses {{ $value | humanizePercentage }} of maxmemory; soon it evicts keys or refuses writes'
+          summary: '{{ $labels.pod }} uses {{ $value | humanizePercentage }} of maxmemory; it will soon evict keys or reject writes'
       - alert: GossamerNotSaved
         expr: redis_rdb_last_bgsave_status{PODS} == 0 or redis_aof_last_write_status{PODS} == 0
         for: 5m
@@ -36,4 +36,4 @@ groups:
         expr: increase(redis_rejected_connections_total{PODS}[5m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.pod }} has refused clients: maxclients is reached'
+          summary: '{{ $labels.pod }} has rejected connections because maxclients was reached'

@@ -52,7 +52,7 @@ comes_true() {
 wait_until() {
   awaited=$1
   shift
-  comes_true "$@" || fail "waited in vain until $awaited"
+  comes_true "$@" || fail "timed out waiting until $awaited"
 }
 
 # has_slots <node>: whether it is a primary with slots of its own.

@@ -21,4 +21,4 @@ state=$(ask "$1" cluster info)
 if [ "$(say "$state" | field cluster_state)" != ok ] || [ "$(say "$state" | field cluster_slots_assigned)" != 16384 ]; then
   fail "not every slot is served"
 fi
-[ "$(ask "$1" info replication | field master_link_status)" != down ] || fail "the primary's data are not here yet"
+[ "$(ask "$1" info replication | field master_link_status)" != down ] || fail "the replica has not synced yet"

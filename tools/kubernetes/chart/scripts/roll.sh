@@ -37,7 +37,7 @@ look() {
 }
 
 is_old() {
-  comes_true look "$1" || fail "Kubernetes does not tell of pod $1: ${answer:-no answer from $API}"
+  comes_true look "$1" || fail "cannot get the status of pod $1: ${answer:-no answer from $API}"
   [ "$revision" != "$wanted" ]
 }
 

@@ -40,7 +40,7 @@ taken_over() {
 # replaced it.
 if [ "$FAILOVER_S" -gt 0 ] && [ -e "$DATA/running" ] && [ -n "$(replicas)" ]; then
   say "the last run ended without saving: a replica has $FAILOVER_S s to take over"
-  PATIENCE_S=$FAILOVER_S comes_true taken_over || say "none did: starting with the data that are here"
+  PATIENCE_S=$FAILOVER_S comes_true taken_over || say "no replica took over; starting with the local data"
 fi
 
 wait_until "$ANNOUNCE has an address" located "$ANNOUNCE:0" >/dev/null
