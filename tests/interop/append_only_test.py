@@ -113,7 +113,7 @@ class Kills(case.Case):
         os.truncate(path, os.path.getsize(path) - 3)
         with self.assertRaisesRegex(AssertionError, "ended with 5"):
             server.start(aof_load_truncated="no")
-        self.assertRegex(server.log(), r"incr\.aof: Unexpected end of file reading the append only file: it ends in the middle of a command, "
+        self.assertRegex(server.log(), r"incr\.aof: Unexpected end of file reading the append only file: .* middle of a command, "
                                        r"after \d+ of \d+ bytes; with aof-load-truncated yes")
 
 

@@ -74,7 +74,8 @@ LOG_WORDS = {
     "Bad file format reading the append only file": "cannot load*.aof: byte",
     "Can't handle foreign type or opcode 150 in RDB with version 75": "cannot load*unknown type",
     "Can't handle RDB format version": "cannot load*version*is newer than",
-    '"Invalid AOF manifest file format"': r'"an empty line\\|not the name of a file\\|sequence number is not positive\\|an odd number of fields"',
+    '"Invalid AOF manifest file format"':
+        r'"an empty line\\|not the name of a file\\|sequence number is not positive\\|an odd number of fields"',
     "skipping empty key: ": "Skipping empty key: ?",
     "empty keys skipped": "Empty keys skipped",
     "CRC error": "checksum mismatch",

@@ -137,7 +137,7 @@ def self_test() -> int:
         return findings.rules()
 
     link, table = "[a](core/A.md)\n\n", "| a | b |\n|---|---|\n"
-    cases = (
+    cases: tuple[tuple[str, set[str]], ...] = (
         (link + table + "| 1 | `x\\|y` |\n| | 2 |\n", set()),
         ("[a](core/A.md#12-the-cron-again) [b](core/A.md#a-1) [c](core) [d](https://example.com/x.md#y)\n", set()),
         (link + "```\n| a |\n[x](missing.md)\n```\n", set()),
