@@ -69,7 +69,7 @@ class ElementList final : public Collection {
   // More bytes than this has a block only if it is a single text.
   static constexpr size_t kMaxBytes = 2048;
 
-  // The number of texts stands beside them, so that whoever looks for a place reads little.
+  // The number of texts stands beside them, so that a lookup by index reads little.
   struct Block {
     PackedTexts texts;
     size_t size = 0;

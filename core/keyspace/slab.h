@@ -41,7 +41,7 @@ class Slab {
   void* Resize(void* memory, size_t old_bytes, size_t new_bytes);
 
   // Returns an owner of an allocation of kLeastShared or more, which keeps its bytes as they are
-  // even after Free or Resize. Any thread may read them and drop the owner. Nobody may change them
+  // even after Free or Resize. Any thread may read them and drop the owner. None may change them
   // from now on.
   std::shared_ptr<const void> Share(const void* memory);
   bool IsShared(const void* memory, size_t bytes) const {

@@ -135,7 +135,7 @@ void StreamEntries::ForEach(absl::FunctionRef<void(const StreamEntry&)> visit) c
 // ---- Changing ----
 
 void StreamEntries::Append(StreamId id, Texts fields, BlockLimits limits) {
-  // Dumps say in 32 bits how long a block is, and need more bytes for it.
+  // Snapshots say in 32 bits how long a block is, and need more bytes for it.
   constexpr size_t kMaxBlockBytes = size_t{1} << 28;
   if (limits.bytes == 0 || limits.bytes > kMaxBlockBytes) limits.bytes = kMaxBlockBytes;
   if (limits.entries == 0) limits.entries = SIZE_MAX;

@@ -20,7 +20,7 @@ class RdbCursor {
   // No string of any release is longer.
   static constexpr uint64_t kMaxBytes = uint64_t{1} << 40;
   static constexpr uint64_t kMostBytes = kMaxBytes;  // the name in 0.2.0
-  // A compressed string of a dump is at most so much shorter than what it stands for.
+  // A compressed string of an RDB file is at most so much shorter than what it stands for.
   static constexpr uint64_t kMaxExpansion = 264;
   static constexpr uint64_t kMostExpansion = kMaxExpansion;  // the name in 0.2.0
 

@@ -1,4 +1,4 @@
-// The numbers of the dump format, RDB. SOURCE: Valkey 9.1, rdb.h.
+// The constants of the RDB format. SOURCE: Valkey 9.1, rdb.h.
 #ifndef GOSSAMER_CORE_PERSISTENCE_RDB_FORMAT_H_
 #define GOSSAMER_CORE_PERSISTENCE_RDB_FORMAT_H_
 
@@ -6,9 +6,9 @@
 
 namespace gossamer::rdb {
 
-// The oldest version that can hold strings as we write them. Everybody from Redis 7.0 on reads it.
+// The oldest version that can hold strings as we write them. Every server since Redis 7.0 reads it.
 inline constexpr int kWrittenVersion = 10;
-// Older dumps end without a checksum.
+// Older RDB files end without a checksum.
 inline constexpr int kChecksumVersion = 5;
 // That of Valkey 9, which fields that expire need.
 inline constexpr int kFieldExpiryVersion = 80;

@@ -394,7 +394,7 @@ PayloadError ReadDumpPayload(std::string_view payload, RdbSink* sink, std::strin
     return PayloadError::kChecksum;
   const auto type = static_cast<uint8_t>(payload[0]);
   if (type != rdb::kStringType && !FormOf(type) && !rdb::IsStream(type)) return PayloadError::kType;
-  // A key without a name, so that the value is read as in a dump.
+  // A key without a name, so that the value is read as in an RDB file.
   RdbReader reader(sink);
   std::string item = "REDIS0010";
   item.push_back(payload[0]);

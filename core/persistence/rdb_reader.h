@@ -1,9 +1,9 @@
-// An RdbReader reads a dump in whatever pieces it arrives.
+// An RdbReader reads an RDB file in whatever pieces it arrives.
 //
 // It reads the versions of Redis up to 8 and of Valkey 7.2 to 9.1. What it is given is never
 // trusted: lengths are checked before memory follows them, and the checksum at the end is compared.
 // An error is final and names the byte where it was found; absl::StatusCode::kUnimplemented says
-// that the dump is in order, but has something that this build cannot hold. SOURCE: Valkey 9.1,
+// that the RDB file is in order, but has something that this build cannot hold. SOURCE: Valkey 9.1,
 // rdb.c rdbLoadRio(). Thread safety: none.
 #ifndef GOSSAMER_CORE_PERSISTENCE_RDB_READER_H_
 #define GOSSAMER_CORE_PERSISTENCE_RDB_READER_H_
@@ -25,7 +25,7 @@ namespace gossamer {
 class RdbCursor;
 class RdbStreamReader;
 
-// What a dump says of a key besides its value.
+// What an RDB file says of a key besides its value.
 struct RdbKeyFacts {
   Expiry expiry;
   std::optional<uint64_t> idle_s;

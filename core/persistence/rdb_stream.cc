@@ -90,7 +90,7 @@ int64_t TakeCounter(RdbCursor* at) {
   return static_cast<int64_t>(std::min<uint64_t>(at->Length(), INT64_MAX));
 }
 
-// Dumps say "none" by -1.
+// RDB files say "none" by -1.
 std::optional<int64_t> UnlessNegative(int64_t number) {
   return number < 0 ? std::nullopt : std::optional(number);
 }

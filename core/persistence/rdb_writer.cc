@@ -21,7 +21,7 @@ constexpr size_t kDrainBytes = size_t{1} << 20;
 // Compression needs the whole result in memory, as its length comes first.
 constexpr size_t kMaxBufferedString = size_t{16} << 20;
 
-// Writes a number that is written as dumps would show it again. Returns false for other texts.
+// Writes a number that is written as RDB files would show it again. Returns false for other texts.
 bool AppendNumber(std::string_view text, std::string* out) {
   constexpr size_t kMaxDigits = 11;
   if (text.empty() || text.size() > kMaxDigits) return false;

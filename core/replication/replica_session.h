@@ -21,7 +21,7 @@
 
 namespace gossamer {
 
-// A position in a replication history: the bytes of the stream up to `offset` are known.
+// A position in a replication stream: the bytes of the stream up to `offset` are known.
 struct ReplicationPosition {
   std::string id;  // empty: none
   int64_t offset = 0;
@@ -39,17 +39,17 @@ inline constexpr std::string_view kNewerDataError =
 // A ReplicationSink takes what a primary sends. An error ends the session.
 class ReplicationSink {
  public:
-  // A dump follows, which is the data at this position.
+  // A snapshot follows, which is the data at this position.
   virtual absl::Status OnDumpBegin(const ReplicationPosition& position) = 0;
   virtual absl::Status OnDump(std::string_view bytes) = 0;
   virtual absl::Status OnDumpEnd() = 0;
-  // The commands go on from where the sink is, in a history that may have another name now.
+  // The commands go on from where the sink is, possibly under a new replication ID.
   virtual void OnContinue(const std::string& history) = 0;
   // Takes bytes of commands, and appends what is to be answered to *out.
   virtual absl::Status OnCommands(std::string_view bytes, std::string* out) = 0;
   // The end of the last whole command.
   virtual int64_t offset() const = 0;
-  // Up to where the data are on this node's disk; nothing if it keeps no append-only file.
+  // Up to where the data is on this node's disk; nothing if it keeps no append-only file.
   virtual std::optional<int64_t> synced() const { return std::nullopt; }
 
  protected:

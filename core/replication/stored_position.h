@@ -24,7 +24,7 @@ inline constexpr std::string_view kPositionAnnotation = "#REPL:";
 struct StoredPosition {
   int64_t offset = 0;
   std::string id = {};         // empty: writes were not counted, as there was no replica
-  std::string former_id = {};  // of the stream that these data have diverged from; may be empty
+  std::string former_id = {};  // of the stream that this data has diverged from; may be empty
 
   friend bool operator==(const StoredPosition&, const StoredPosition&) = default;
 };

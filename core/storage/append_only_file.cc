@@ -59,7 +59,7 @@ absl::Status AppendOnlyFile::Begin() {
   data_.aof.on = on_;
   if (!on_) return absl::OkStatus();
   RemoveObsolete();
-  // DEVIATION: Valkey begins with no data where there is only a dump file. Whoever turns the
+  // DEVIATION: Valkey begins with no data where there is only an RDB file. A user who turns the
   // directive on wants to keep what there is.
   const std::string dump = DumpPath(options_);
   if (files_.empty() && storage_.SizeOf(dump).value_or(0) != 0) {
@@ -364,7 +364,7 @@ absl::Status AppendOnlyFile::BeginIncrement() {
     manifest.increments.push_back(new_increment_);
     if (absl::Status named = files_.Replace(std::move(manifest)); !named.ok()) {
       if (files_.manifest().increments.back() != new_increment_) return named;
-      // Nobody knows which of the two increments is the last one after a loss of power.
+      // It is unknown which of the two increments is the last one after a loss of power.
       Fail("cannot sync the manifest of the append-only file", named);
       GiveUpFiles();
       return named;

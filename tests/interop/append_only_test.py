@@ -114,7 +114,7 @@ class Kills(case.Case):
         with self.assertRaisesRegex(AssertionError, "ended with 5"):
             server.start(aof_load_truncated="no")
         self.assertRegex(server.log(), r"incr\.aof: Unexpected end of file reading the append only file: .* middle of a command, "
-                                       r"after \d+ of \d+ bytes; with aof-load-truncated yes")
+                                       r"after \d+ of \d+ bytes; set aof-load-truncated yes")
 
 
 class Files(case.Case):

@@ -378,7 +378,7 @@ class Figures(Operations):
         third.kill()
         until(lambda: "fail (not-full-coverage)" in first.log(), "a slot to be missing")
         second.kill()
-        until(lambda: "stays fail (minority)" in first.log(), "the minority")
+        until(lambda: "is still fail (minority)" in first.log(), "the minority")
         self.assertIn(f"PING sent to node {names[1]}", first.log())
         until(lambda: f"Node {names[3]} reported node {names[1]} as not reachable" in first.log(), "the report")
 

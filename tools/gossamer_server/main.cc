@@ -42,7 +42,7 @@ namespace {
 constexpr int kUsage = 2;
 constexpr int kEnvironment = 5;
 constexpr int kForced = 1;
-// No exit code: the program is to begin anew.
+// No exit code: the program is to begin again.
 constexpr int kRestart = -1;
 
 constexpr char kHelp[] =
@@ -204,7 +204,7 @@ class Signals {
         log_->Notice("Received signal " + std::to_string(number) + ", ignored");
         return Wait();
       }
-      // The second signal must work even if the last save hangs. Whoever reads the line below may
+      // The second signal must work even if the last save hangs. A reader of the line below may
       // send it right away, so its handler is set first.
       std::snprintf(unfinished_dump, sizeof(unfinished_dump), "%s",
                     UnfinishedDumpPath(config_, ::getpid()).c_str());

@@ -15,7 +15,7 @@ namespace gossamer {
 // Notes how the outbound link to `peer` ended.
 void NoteLinkEnd(Turn& t, NodeKey peer, bool refused);
 
-// Tells everybody when this node's primary no longer asks for its lease. The cron calls it.
+// Alerts all nodes when this node's primary no longer asks for its lease. The cron calls it.
 void WatchPrimary(Turn& t);
 // Probes the primary that `replica` misses.
 void HandleAlarm(Turn& t, NodeKey replica);

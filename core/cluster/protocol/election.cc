@@ -50,7 +50,7 @@ void Cant(Turn& t, CantFailover reason) {
            .value = static_cast<int64_t>(reason)});
 }
 
-// True when this node's data are too old to serve. SOURCE: core/cluster/PROTOCOL.md 12.1.
+// True when this node's data is too old to serve. SOURCE: core/cluster/PROTOCOL.md 12.1.
 bool DataTooOld(const Turn& t) {
   const State& s = t.s;
   if (s.rules.bugs.Has(Bug::kDataAgeIgnored)) return false;
@@ -115,7 +115,7 @@ void Schedule(Turn& t) {
   State& s = t.s;
   s.election.Drop();
   Election::Plan plan{.at = t.ms};
-  // A replica that an operator chose waits for nobody, even if its primary died before it was
+  // A replica that an operator chose does not wait, even if its primary died before it was
   // ready.
   if (!s.manual_failover.active()) {
     const int64_t base = ElectionDelayBaseMs(s);
@@ -292,7 +292,7 @@ std::optional<VoteRefusal> Objection(Turn& t, NodeKey candidate, const Header& h
 // ---- The candidate's side again: rivals ----
 
 // True when a quorum would vote for a shard twice within 2 T. Before 8.1, which brought the flag,
-// voters do not. If they are asked all the time, each is free at another moment and nobody wins.
+// voters do not. If they are asked all the time, each is free at another moment and none wins.
 bool QuorumVotesAgain(const State& s) {
   return std::ranges::count_if(s.peers.order(), [&s](NodeKey node) {
            return s.peers.IsVoting(node) && !s.peers.Has(node, flag::kFail) &&
@@ -439,7 +439,7 @@ void ElectionStep(Turn& t) {
 
 void HandleVoteRequest(Turn& t, NodeKey candidate, const Header& header) {
   State& s = t.s;
-  // A rival may split the votes so that nobody wins, and then no claim ends this node's election.
+  // A rival may split the votes so that none wins, and then no claim ends this node's election.
   if (header.current_epoch >= s.election.epoch && !NotEntitled(s, candidate, header)) PlanRetry(t);
   LearnMissedFail(t, candidate, header);
   if (!s.i_am_voting()) return;
@@ -451,7 +451,7 @@ void HandleVoteRequest(Turn& t, NodeKey candidate, const Header& header) {
   if (newer.valid()) {
     Refuse(t, candidate, header, VoteRefusal::kStaleSlots);
     if (s.rules.update_refused_candidate) SendUpdate(t, candidate, newer);
-    // It may be this node that is behind: nobody tells it when an owner gives a slot away.
+    // It may be this node that is behind: it is not notified when an owner gives a slot away.
     if (s.rules.heirs_learn_slots && newer != s.myself) Probe(t, newer, signal_bit::kBrief);
     return;
   }

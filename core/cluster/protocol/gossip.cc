@@ -168,7 +168,7 @@ class Selector {
     }
   }
 
-  // Appends the fit ones among `count` nodes. In a wave or a storm nobody can foretell which nodes
+  // Appends the fit ones among `count` nodes. In a wave or a storm one cannot predict which nodes
   // owe an answer or are gone, so no branch asks. REQUIRES: there is room for all of them.
   template <class NodeAt>
   void ConsiderAll(size_t count, NodeAt node_at) {
@@ -400,14 +400,14 @@ class Receiver {
     return true;
   }
 
-  // Zero for a quiet row: the node is known and nobody suspects it, so that the entry can change
+  // Zero for a quiet row: the node is known and not suspected, so that the entry can change
   // its pong time at most. A node that owes an answer is quiet, too; a tenth of them do in a wave.
   static uint32_t Unrest(const PeerTable::Hot& row, const GossipEntry& entry) {
     return ((row.marks ^ mark::kKnown) & (mark::kKnown | mark::kHasReports)) |
            ((row.flags | entry.flags) & kFailing);
   }
 
-  // Refreshes a quiet row without a branch, as nobody can foretell which entries are news.
+  // Refreshes a quiet row without a branch, as one cannot predict which entries are news.
   void TrustQuiet(PeerTable::Hot* row, const GossipEntry& entry) const {
     const auto trusted = static_cast<uint32_t>((row->marks & mark::kTrust) != 0);
     row->pong = std::max(row->pong, PongTick(entry) * trusted);
@@ -472,7 +472,7 @@ class Receiver {
     // A node that is introduced by name is in no handshake with this one. DEVIATION: the releases
     // take the flags as they are.
     uint16_t local = flag::kHandshake | flag::kMeet;
-    // DEVIATION: in the releases everybody passes such a suspicion on as its own, so that one
+    // DEVIATION: in the releases every node passes such a suspicion on as its own, so that one
     // voter's word makes a quorum.
     if (s_.rules.suspicions_are_own) local |= flag::kPfail;
     const auto flags = static_cast<uint16_t>(entry.flags & ~local);

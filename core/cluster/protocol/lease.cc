@@ -42,7 +42,7 @@ MonoMs GrantedByShard(Turn& t) {
 }
 
 // True while a node that has just restarted may have a successor of which it knows nothing. With
-// two voters or fewer nobody is elected without its own vote.
+// two voters or fewer no node is elected without its own vote.
 bool MayHaveBeenReplaced(Turn& t) {
   const State& s = t.s;
   if (t.ms - s.restarted >= LeaseMs(s)) return false;
@@ -130,7 +130,7 @@ bool AwaitsGrants(const Turn& t) {
 }
 
 void NoteAnswer(Turn& t, const Header& header, Grantor* grantor) {
-  // A node of a release promises nothing, but it suspects nobody for T whom it has just heard.
+  // A node of a release promises nothing, but it suspects no node for T that it has just heard.
   const bool granted = !header.Signals(signal_bit::kLeases) || header.Signals(signal_bit::kGranted);
   const bool confirmed = !header.HasStatus(status_bit::kUnconfirmed);
   grantor->open = false;

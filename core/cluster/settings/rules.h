@@ -4,7 +4,7 @@
 // version. Each set is written after one patch release: "redis-7" after Redis 7.0.15, "redis-8"
 // after 8.0.6, "redis-8.6" after 8.6.3, "valkey-8.0" after 8.0.1 (without the fixes of 8.0.5, as
 // the clusters that it was measured against), "valkey-8.1" after 8.1.1, "valkey-9.0" after 9.0.4,
-// "valkey-9.1" after 9.1.0. "gossamer" is 9.1 with known bugs mended, a shuffled gossip ring and a
+// "valkey-9.1" after 9.1.0. "gossamer" is 9.1 with known bugs fixed, a shuffled gossip ring and a
 // faster failover. SOURCE: core/cluster/PROTOCOL.md 2.
 #ifndef GOSSAMER_CORE_CLUSTER_SETTINGS_RULES_H_
 #define GOSSAMER_CORE_CLUSTER_SETTINGS_RULES_H_
@@ -66,7 +66,7 @@ struct Rules {
   bool light_needs_pong = true;      // light header only after a PONG on the current link
   bool silent_links_end = false;     // a link that brings nothing for T is closed
   bool links_keep_identity =
-      false;  // mends the bound link that carries headers of other nodes unnoticed
+      false;  // fixes the bound link that carries headers of other nodes unnoticed
   bool extension_shard = true;         // extensions 1 to 5; without them only the host name is told
   bool extension_client_ports = true;  // extensions 6 and 7
   bool extension_zone = true;          // extension 8
@@ -96,7 +96,7 @@ struct Rules {
   bool election_continues_after_scheduling =
       true;                              // a due election starts in the step that scheduled it
   bool empty_shards_fail_over = true;    // also a primary without slots is replaced
-  bool empty_claims_wait = false;        // its heir is followed only if it says so when asked
+  bool empty_claims_wait = false;        // its successor is followed only if it says so when asked
   bool ranks_may_improve = true;         // a waiting replica whose rank gets better starts sooner
   bool restart_on_newer_claim = true;    // a claim at or above my election's epoch restarts it
   bool manual_failover_restarts = true;  // a ready manual failover resets a running election
@@ -108,21 +108,21 @@ struct Rules {
   bool heirs_learn_slots = false;   // voters tell a candidate of its primary's slots that it missed
   bool safe_to_join_votes = false;  // no vote before the restart delay has passed
   bool my_primary_fail_flag = false;
-  bool clear_my_primary_fail = false;  // mends the flag that is never taken back
+  bool clear_my_primary_fail = false;  // fixes the flag that is never taken back
   bool votes_by_voter = false;         // one ACK per voter and exactly of my election's epoch
   bool votes_find_links = false;  // requests are repeated on new links, votes take the request's
   bool contested_election_retries = false;  // a candidate with rivals soon asks for votes again
   bool state_before_failover = true;  // deferred work recomputes the state before it runs elections
-  bool migration_broadcasts = true;   // a node that changes its shard tells everybody at once
+  bool migration_broadcasts = true;   // a node that changes its shard broadcasts that at once
   bool soft_reset_new_shard = true;   // a replica that is softly reset leaves its primary's shard
   bool any_reset_new_shard = false;   // a primary that is softly reset leaves its shard, too
 
   // Faster failover. SOURCE: core/cluster/FAILOVER.md, "Faster failover".
-  bool leases = false;                  // a primary serves only while nobody can have replaced it
+  bool leases = false;                  // a primary serves only while no node can have replaced it
   bool refusals_start_timeout = false;  // a refused connection counts as an unanswered ping
-  bool replicas_raise_alarm = false;    // everybody probes a primary that its replica misses
+  bool replicas_raise_alarm = false;    // all nodes probe a primary that its replica misses
   bool suspicions_told = false;         // a voter tells the suspect's shard at once
-  bool suspicions_polled = false;       // about a suspicion that lasts somebody asks all voters
+  bool suspicions_polled = false;       // one node polls all voters about a lasting suspicion
   bool pings_paced = false;             // pings that are due together leave a few at a time
   bool epochs_apart = false;            // shards elect at the same time, each in its own epoch
 

@@ -67,7 +67,7 @@ Entry* Peek(Call& call, DatabaseId database, const Key& key) {
   if (entry == nullptr || !entry->expires() || !IsOver(call, *entry)) return entry;
   // While writes are paused the log must stay what it is.
   const bool paused = call.data.writes_paused();
-  // A primary removes the keys of its replicas, and so does whoever imports keys; but a write needs
+  // A primary removes the keys of its replicas, and so does an importing client; but a write needs
   // the place.
   const bool kept = (call.data.replica || call.data.options.import_mode) &&
                     !call.command.Has(CommandFlag::kWrite);

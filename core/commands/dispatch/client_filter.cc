@@ -116,7 +116,7 @@ bool ClientFilter::Takes(const Session& session, const Session& me, Instant now)
   if (skip_me_ && session.id == me.id) return false;
   if (!ids_.empty() && !ids_.contains(session.id)) return false;
   if (not_ids_.contains(session.id)) return false;
-  // For a slow script the time stands still, so that others may have come later than now.
+  // For a slow script the time is frozen, so that others may have come later than now.
   if (least_age_s_ != 0 && now - session.since < Seconds(least_age_s_)) return false;
   if (least_idle_s_ != 0 && now - session.last_command < Seconds(least_idle_s_)) return false;
   return std::all_of(std::begin(kTexts), std::end(kTexts), [&](const auto& text) {
@@ -195,7 +195,7 @@ std::string ClientFilter::Read(std::span<const std::string_view> words, const Da
     if (at == words.size()) return std::string(kSyntaxError);
     const std::string_view value = words[at++];
     if (name == "maxage" || name == "idle") {
-      // Nobody is as old as what does not fit.
+      // No client is older than a value that overflows.
       constexpr int64_t kMaxSeconds = int64_t{1} << 40;
       const std::optional<int64_t> seconds = ParseInteger(value);
       if (!seconds) return NumberError(name);

@@ -474,7 +474,7 @@ bool WaitsForWrites(DataState* data, Session* session) {
 
 Request Prepare(const DataState& data, const Session& session, Words words) {
   const Command* command = data.commands.Find(words[0]);
-  // The history has changes under their usual names, whatever clients have to call them.
+  // The stream has changes under their usual names, whatever clients have to call them.
   if (command == nullptr && session.replays()) {
     const Command* const row = data.commands.FindRow(Lower(words[0]));
     if (row != nullptr && IsPropagated(*row)) command = row;

@@ -54,7 +54,7 @@ class PermissionCheck {
     return command_.has_keys() && !HasUse(command_.keys[0].use, KeyUse::kNotKey);
   }
 
-  // Everybody may leave a channel.
+  // Any user may unsubscribe.
   size_t LastChannel() const {
     if (Is({"publish", "spublish"})) return 1;
     return Is({"subscribe", "psubscribe", "ssubscribe"}) ? words_.size() - 1 : 0;
@@ -167,7 +167,7 @@ void EndRevokedSessions(Call& call) {
   for (Session* session : call.host.sessions()) {
     const AclUser& user = UserOf(call.data, *session);
     if (!user.removed && MayKeepSubscriptions(user, *session)) continue;
-    // Whoever asked for the change still gets its reply.
+    // The client that made the change still gets its reply.
     session->closing = true;
     if (session != &call.session) call.host.End(session);
   }

@@ -63,7 +63,7 @@ class ImportStep {
     if (import_.session != nullptr) host_.End(std::exchange(import_.session, nullptr));
   }
 
-  // A replica removes no keys. Its new primary ends the import, or sends a dump without it.
+  // A replica removes no keys. Its new primary ends the import, or sends a snapshot without it.
   void LeaveToPrimary() {
     if (import_.state == MigrationState::kOnPrimary) return;
     Disconnect();
@@ -123,7 +123,7 @@ class ImportStep {
 
 void BeginImport(Call& call, const PendingImport& import, const std::string& source) {
   DataState& data = call.data;
-  // Elements would be added to whatever an old dump has left in these slots.
+  // Elements would be added to whatever an old snapshot has left in these slots.
   DropForeignKeys(import.slots, &data);
   data.log.Append(WireCommand(EstablishWords(import, source)));
   SlotMigration migration;

@@ -19,7 +19,7 @@
 namespace gossamer {
 namespace {
 
-// ---- Who is connected ----
+// ---- Connected clients ----
 
 void List(Call& call) {
   ClientFilter filter;
@@ -167,7 +167,7 @@ void Unblock(Call& call) {
   }
   const std::optional<int64_t> id = ParseInteger(call.words[2]);
   if (!id) return call.reply.Error(kNotInteger);
-  // Whoever waits gets what there is, or an error.
+  // Blocked clients get what is available, or an error.
   for (Session* session : call.host.sessions()) {
     if (static_cast<int64_t>(session->id) != *id) continue;
     if (session->wait != Session::Wait::kReplicas && session->wait != Session::Wait::kElements) {

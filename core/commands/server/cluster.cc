@@ -110,7 +110,7 @@ int64_t SetSlotTimeoutMs(const Call& call) {
   return ms;
 }
 
-// Has the replicas obey SETSLOT before this node does, so that whoever succeeds it knows who has
+// Has the replicas obey SETSLOT before this node does, so that its successor knows who has
 // the slot. Returns true when the command waits for them, or has failed for lack of them. SOURCE:
 // Valkey 9.1, cluster_legacy.c clusterCommandSetSlot().
 bool LacksReplicas(Call& call) {
@@ -178,7 +178,7 @@ void Cluster(Call& call) {
 // of each key.
 void FlushSlot(Call& call) {
   if (!InCluster(call)) return;
-  // Nobody else counts the words of CLUSTER's subcommands.
+  // No other code checks the arity of CLUSTER's subcommands.
   if (!call.command.Fits(call.words.size())) return WrongArity(call.command, &call.reply);
   const std::optional<int64_t> slot = ParseInteger(call.words[2]);
   if (!slot || *slot < 0 || *slot >= kSlots) {

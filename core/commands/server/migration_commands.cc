@@ -21,7 +21,7 @@ namespace {
 // The functions that return a bool have put an error into the reply when it is false.
 
 bool IsMigrationCall(Call& call) {
-  // Nobody else counts the words of CLUSTER's subcommands.
+  // No other code checks the arity of CLUSTER's subcommands.
   if (call.command.Fits(call.words.size())) return InCluster(call);
   WrongArity(call.command, &call.reply);
   return false;

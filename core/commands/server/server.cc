@@ -199,7 +199,7 @@ void BeginWait(Call& call, Session::Wait wait, int64_t timeout_ms) {
 }
 
 bool HasCopies(const DataState& data, const Session& session) {
-  // Nobody will count copies any more, or sync the file.
+  // Copies will no longer be counted, nor the file synced.
   if (data.replica || (session.wait_disk.value_or(0) > 0 && !data.aof.on)) return true;
   const Copies copies = CopiesOf(data, session);
   return copies.replicas >= session.wait_replicas &&

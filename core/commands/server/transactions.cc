@@ -34,7 +34,7 @@ void Exec(Call& call) {
   if (!transaction.open()) return call.reply.Error("ERR EXEC without MULTI");
   const bool paused = call.data.writes_paused() && !transaction.failed();
   if (paused && MayLog(call) && WaitsForWrites(&call.data, &call.session)) return;
-  // Whoever asks for a key whose time is over has it removed, which is a change.
+  // Looking up an expired key removes it, which is a change.
   for (const WatchedKey& one : call.session.watched) {
     Peek(call, one.database, call.data.keys.KeyOf(one.key));
   }

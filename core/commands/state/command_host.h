@@ -47,7 +47,7 @@ class CommandHost {
   // Ends another connection soon, without a reply.
   virtual void End(Session* session) = 0;
 
-  // Ends the connection to the primary soon, which is then made anew. Returns whether there was
+  // Ends the connection to the primary soon, which is then reopened. Returns whether there was
   // one.
   virtual bool EndPrimaryLink() { return false; }
 
@@ -59,12 +59,12 @@ class CommandHost {
   // Sends a message to the subscribers of other nodes, or of this shard's.
   virtual void PublishToNodes(bool sharded, std::string_view channel, std::string_view message) = 0;
 
-  // Frees keys that nobody uses any more, at a time of the host's choice.
+  // Frees keys that are no longer used, at a time of the host's choice.
   virtual void Discard(std::unique_ptr<Keyspace> /*keys*/) {}
 
   // All keys are about to be removed or replaced, so a snapshot under way has to end.
   virtual void BeforeFlush() = 0;
-  // FLUSHALL has run, so the last dump has keys that must not come back.
+  // FLUSHALL has run, so the last snapshot has keys that must not come back.
   virtual void AfterFlushAll() {}
 
   virtual void RunConfig(Call& call) = 0;
@@ -74,7 +74,7 @@ class CommandHost {
   // BGSAVE, SAVE, REPLICAOF, PSYNC, SYNC, REPLCONF: files and other servers.
   virtual void RunSave(Call& call) = 0;
   virtual void RunReplication(Call& call) = 0;
-  // ACL LOAD, SAVE and GENPASS: a file, and numbers that nobody can guess.
+  // ACL LOAD, SAVE and GENPASS: a file, and unpredictable numbers.
   virtual void RunAcl(Call& call) = 0;
   // MIGRATE: keys go to another server.
   virtual void RunMigrate(Call& call) = 0;

@@ -1,4 +1,4 @@
-// DataState is everything that the data side of a node remembers: keys, options, counters, history.
+// DataState is everything that the data side of a node remembers: keys, options, counters, stream.
 //
 // It is to commands what State is to the rules of the cluster: they are free functions that read
 // and change it, and do nothing else. The host sets `now` and `routing` before it runs commands.
@@ -62,7 +62,7 @@ struct DataOptions {
   int64_t max_replayed_bulk_bytes = int64_t{16} << 30;
   int64_t sparse_hll_bytes = 3000;  // a longer HyperLogLog is dense
   int64_t expire_effort = 1;        // 1 to 10
-  // No writes while the last dump failed. Off where no dumps are asked for.
+  // No writes while the last snapshot failed. Off where no snapshots are asked for.
   bool writes_need_dumps = false;
   int64_t min_replicas = 0;
   int64_t min_replicas_max_lag_s = 10;
@@ -71,7 +71,7 @@ struct DataOptions {
   bool replicas_delete_lazily = true;  // lazyfree-lazy-server-del; this node always does
   // Another server fills this one: keys whose time is over go when that one says so.
   bool import_mode = false;
-  int64_t key_save_delay_us = 0;          // that a dump takes for each key at least, for tests
+  int64_t key_save_delay_us = 0;          // that a snapshot takes for each key at least, for tests
   int64_t most_logged_denials = 128;      // that ACL LOG has
   bool tries_any_dump = false;            // rdb-version-check relaxed
   int64_t listed_migrations = 1000;       // that CLUSTER GETSLOTMIGRATIONS has
@@ -152,7 +152,7 @@ struct ConnectedReplica {
   uint16_t port = 0;
   bool online = false;
   uint32_t version = 0;      // as REPLCONF VERSION said: 0x90100 is 9.1.0
-  int64_t acknowledged = 0;  // bytes of the history; below 0: nothing since its full sync
+  int64_t acknowledged = 0;  // bytes of the stream; below 0: nothing since its full sync
   int64_t synced = -1;       // of them on its disk; below 0: it does not say
   Instant acknowledged_at;
   bool waits_for_dump = false;  // that is not made yet
@@ -177,7 +177,7 @@ struct SaveFacts {
   int64_t last_seconds = -1;  // that the last one in the background took
   uint64_t count = 0;
   uint64_t changes_saved = 0;  // of DataStats::changes
-  // Of the dump that the server began with: keys whose time was not over, and the others.
+  // Of the snapshot that the server began with: keys whose time was not over, and the others.
   uint64_t loaded_keys = 0;
   uint64_t expired_keys = 0;
 };
@@ -186,11 +186,11 @@ struct SaveFacts {
 struct AofState {
   bool on = false;
   std::string error;   // why the last write failed; empty: it did not
-  int64_t synced = 0;  // bytes of the history that are on disk for certain
-  // Commands of the history that are for replicas alone, and that the file has not passed yet:
+  int64_t synced = 0;  // bytes of the stream that are on disk for certain
+  // Commands of the stream that are for replicas alone, and that the file has not passed yet:
   // where each begins and ends.
   std::deque<std::pair<int64_t, int64_t>> left_out;
-  // Commands for the file alone, each with the position of the history before which it stands.
+  // Commands for the file alone, each with the position of the stream before which it stands.
   std::deque<std::pair<int64_t, std::string>> added;
 
   void LeaveOut(int64_t end, size_t bytes) {
@@ -252,16 +252,16 @@ struct DataState {
   // Counts how often other data took the place of these, of which the log does not tell.
   uint64_t data_sets = 0;
   bool loading = false;
-  // FAILOVER has asked a replica to take over, and nobody knows yet which of the two is the
+  // FAILOVER has asked a replica to take over, and it is still open which of the two is the
   // primary.
   bool hands_over = false;
-  // Keys whose time is over go by themselves, not only when somebody asks for them.
+  // Expired keys are removed in the background, not only when they are accessed.
   bool active_expiry = true;
   bool skips_checksums = false;  // for tests: RESTORE reads damaged values
   bool cron_paused = false;      // for tests: the host does none of its regular work
   Pauses pauses;
   SlotMigrations migrations{&keys, &pauses, &now};
-  // Somebody may be watching by MONITOR.
+  // A MONITOR client may be connected.
   bool monitored = false;
 
   DataStats stats;
@@ -278,7 +278,7 @@ struct DataState {
   bool snapshot_under_way = false;
   // A client waits for replicas, so that they should say what they have.
   bool acknowledgement_wanted = false;
-  // The data were above maxmemory, with nothing to evict, when the command under way began.
+  // The data was above maxmemory, with nothing to evict, when the command under way began.
   bool out_of_memory = false;
 
   std::vector<KeyEvent> key_events;  // not published yet
@@ -287,7 +287,7 @@ struct DataState {
   std::vector<Key> keys_of_call;
 };
 
-// Counts the replicas that have the history up to `offset`.
+// Counts the replicas that have the stream up to `offset`.
 int64_t CountAcknowledged(const DataState& data, int64_t offset);
 
 }  // namespace gossamer

@@ -107,10 +107,10 @@ struct Session {
   // What the connection waits for, before its next request is read.
   enum class Wait : uint8_t {
     kNothing,
-    kWrites,    // to be allowed again; the same command then runs anew
+    kWrites,    // to be allowed again; the same command then runs again
     kReplicas,  // to have `wait_offset`, or for `wait_until`
-    kCopies,    // the same; then the command runs anew
-    kElements,  // of `wait_type` in one of `wait_keys`, or for `wait_until`; then it runs anew
+    kCopies,    // the same; then the command runs again
+    kElements,  // of `wait_type` in one of `wait_keys`, or for `wait_until`; then it runs again
   };
 
   uint64_t id = 0;
@@ -123,7 +123,7 @@ struct Session {
   bool closing = false;     // after the reply
   bool in_exec = false;     // its transaction runs, so nothing may wait
   int script_protocol = 0;  // in which its script gets replies; 0: none runs
-  // Who hears of what its script changes, as set_repl says.
+  // Where its script's writes are propagated, as set_repl says.
   bool tells_file = true;
   bool tells_replicas = true;
   // EXEC has asked whether the node's state allows what it runs. One of its commands may change it.

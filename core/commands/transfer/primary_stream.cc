@@ -35,7 +35,7 @@ absl::Status PrimaryStream::Diverge(std::string why) {
   return Reject(std::move(why));
 }
 
-// ---- The dump ----
+// ---- The snapshot ----
 
 absl::Status PrimaryStream::OnDumpBegin(const ReplicationPosition& position) {
   position_ = position;

@@ -85,7 +85,7 @@ absl::Status SlotCopier::ReadLog() {
   return read;
 }
 
-// MULTI and EXEC are left out with all else that has no key: nobody sees the target's keys yet.
+// MULTI and EXEC are left out with all else that has no key: the target's keys are still hidden.
 void SlotCopier::OnLogged(std::span<const std::string_view> words, std::string_view bytes) {
   if (words[0] == "SELECT") {
     logged_database_ = {static_cast<uint32_t>(ParseInteger(words.back()).value_or(0))};

@@ -152,7 +152,7 @@ Entry* PutPayload(Call& call, const Key& key, Entry* old, Payload* payload, Expi
 
 // Tells replicas of the key, with the client's options and a time that is the same everywhere.
 void LogRestore(Call& call, const RestoreOptions& options, const Entry& entry) {
-  // A string is written anew, in a version that any release reads.
+  // A string is written again, in a version that any release reads.
   std::string own;
   const bool logs = call.data.log.active() && !call.data.replica;
   if (logs && entry.type() == ValueType::kString) AppendDumpPayload(entry, &own);

@@ -198,7 +198,7 @@ class QueryReader {
     query_.shape = Shape::kCircle;
     const bool by_member = name_.starts_with("georadiusbymember");
     if (by_member && set_.value() == nullptr) {
-      // Without a key nobody looks at the member and its radius.
+      // Without a key, the member and its radius are not checked.
       query_.has_center = true;
       Take(3);
       return "";

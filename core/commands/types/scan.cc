@@ -107,7 +107,7 @@ class Found {
   }
 
   void Reply(std::string_view cursor) {
-    // Whoever asks for a key whose time is over has it removed.
+    // Looking up an expired key removes it.
     for (const std::string& key : over_) {
       Peek(call_, call_.session.database, call_.data.keys.KeyOf(key));
     }
@@ -325,7 +325,7 @@ bool ReadFlushMode(Call& call) {
   return known;
 }
 
-// Puts an empty keyspace in the place of the keys, so that nobody waits until they are freed.
+// Puts an empty keyspace in the place of the keys, so that no client waits until they are freed.
 void DropAllKeys(Call& call) {
   auto keys = std::make_unique<Keyspace>(call.data.keys.shape());
   call.data.keys.Exchange(keys.get());

@@ -21,7 +21,7 @@ struct PendingFilter {
   StreamRange range;
   size_t most = 0;
   uint64_t min_idle_ms = 0;
-  const StreamConsumer* owner = nullptr;  // null: anybody
+  const StreamConsumer* owner = nullptr;  // null: any
 };
 
 using PendingList = std::vector<std::pair<StreamId, PendingEntry>>;

@@ -327,7 +327,7 @@ void IncrByFloat(Call& call) {
   PutString(call, key, entry, sum.text, entry == nullptr ? Expiry() : entry->expiry())
       ->set_form(StringForm::kText);
   Changed(call);
-  // Whoever repeats the addition elsewhere might round in another way.
+  // A replica that repeated the addition might round differently.
   LogAs(call, {"SET", key.text, sum.text, "KEEPTTL"});
   call.reply.Bulk(sum.text);
 }

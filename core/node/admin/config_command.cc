@@ -27,7 +27,7 @@ void HostCommands::RunConfig(Call& call) {
   parts_.clients->stats() = {};
   parts_.clients->stats().SampleRates(0, call.data.now.mono);
   if (env_.member != nullptr && !call.data.loading) env_.member->ResetCounters();
-  // Save points count changes since the last dump.
+  // Save points count changes since the last snapshot.
   const uint64_t changes = call.data.stats.changes;
   call.data.stats = {};
   call.data.scripting.scripts.ResetEvicted();
@@ -92,7 +92,7 @@ bool IsFixedHereAlone(std::string_view name) {
          name == "user" || name == "io-threads-do-reads";
 }
 
-// Only dumps can go on in another directory.
+// Only snapshots can continue in another directory.
 absl::Status CheckNewDirectory(const ServerConfig& next, bool has_aof, const FileReader& files) {
   const auto relative = [](const std::string& path) { return !path.empty() && path[0] != '/'; };
   if (next.cluster_enabled || has_aof || relative(next.acl_file) || relative(next.unix_socket)) {

@@ -212,7 +212,7 @@ void RunDebugCommand(Call& call, const Environment& env) {
   std::optional<std::string> error;
   if (what == "sleep") {
     Sleep(call.words[2], &env.clock);
-    // For a script the time stands still.
+    // For a script the time is frozen.
     if (!call.session.in_script()) AdvanceTime(env.clock.Read(), &call.data.now);
   } else if (what == "set-skip-checksum-validation") {
     call.data.skips_checksums = call.words[2] != "0";

@@ -88,7 +88,7 @@ void HostCommands::RunInfo(Call& call) {
     facts.load = {loader->began().wall.ms() / 1000, loader->total_bytes(), loader->read_bytes()};
   }
   facts.aof = parts_.append_only->Facts();
-  // The cluster member begins when the data are there.
+  // The cluster member begins when the data is loaded.
   if (env_.member != nullptr && !call.data.loading) facts.bus = env_.member->facts();
   call.reply.Verbatim(InfoText(facts, config_, call.data, sections));
 }
@@ -166,7 +166,7 @@ void HostCommands::Reload(Call& call) {
 bool HostCommands::SaveAtEnd(const DataState& data) {
   // Keys can be in one snapshot at a time only.
   BeforeFlush();
-  // Tests slow dumps down, and may have done so for ever. The server is to end all the same.
+  // Tests slow snapshots down, and may have done so for ever. The server is to end all the same.
   const auto keys = static_cast<int64_t>(std::min<uint64_t>(data.keys.size(), INT32_MAX));
   const Duration delay = std::min(Micros(config_.data.key_save_delay_us) * keys, Seconds(1));
   return parts_.saver->SaveAtEnd(delay);
@@ -263,7 +263,7 @@ void HostCommands::RunSave(Call& call) {
   if (parts_.saver->running()) {
     return call.reply.Error("ERR Background save already in progress");
   }
-  // A dump must not hold half of a transaction.
+  // A snapshot must not hold half of a transaction.
   if ((call.data.snapshot_under_way && may_wait) || (background && call.session.in_exec)) {
     parts_.saver->Schedule();
     return call.reply.Simple("Background saving scheduled");
@@ -287,7 +287,7 @@ void HostCommands::FollowConfigured(DataState* data) {
     data->replica = true;
     data->primary.ip = config_.replica_of;
     data->primary.port = config_.replica_of_port;
-    // What the same transaction wrote before goes to nobody, so these data are no history's.
+    // What the same transaction wrote before is not replicated, so the data is in no stream.
     const bool forgotten = data->log.ForgetTransaction();
     data->data_sets += forgotten ? 1 : 0;
     return parts_.primary->Follow(forgotten);

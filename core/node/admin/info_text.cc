@@ -181,7 +181,7 @@ void AddPersistence(const ServerFacts& facts, const DataState& data, Sections* o
   }
   const AofFacts& aof = facts.aof;
   out->Add("aof_enabled", data.aof.on ? 1 : 0);
-  // Whoever copies the directory waits for this, and must not see files go.
+  // A tool that copies the directory waits for this, and must not see files go.
   out->Add("aof_rewrite_in_progress", aof.rewriting || aof.removing ? 1 : 0);
   out->Add("aof_rewrite_scheduled", aof.scheduled ? 1 : 0);
   out->Add("aof_last_rewrite_time_sec", aof.last_seconds);
@@ -283,7 +283,7 @@ void AddReplication(const ServerFacts& facts, const DataState& data, Sections* o
                  ",offset=" + std::to_string(std::max<int64_t>(follower.acknowledged, 0)) +
                  ",lag=" + std::to_string(lag_s));
   }
-  // Only replicas with a second connection for the dump wait so, and none gets one.
+  // Only replicas with a second connection for the snapshot wait so, and none gets one.
   out->Add("replicas_waiting_psync", 0);
   out->Add("master_failover_state", facts.failover);
   out->Add("master_replid", data.log.id());

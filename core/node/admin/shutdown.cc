@@ -123,7 +123,7 @@ void Shutdown::GiveUp(std::string_view why, DataState* data) {
   log_.Warning(why);
 }
 
-// Without the data of its primary there is nothing to save: after a restart an empty dump would
+// Without the data of its primary there is nothing to save: after a restart an empty snapshot would
 // pass for them. So would a part of the file that was being loaded.
 bool Shutdown::Save(const DataState& data) {
   if (!saves() || !data.complete || data.loading) return true;

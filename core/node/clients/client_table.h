@@ -105,7 +105,7 @@ class ClientTable {
   void Evict(Session* client, size_t bytes);
   // Returns maxmemory-clients in bytes; SIZE_MAX without a limit.
   size_t MostClientBytes() const {
-    // With less nobody could connect to raise the limit.
+    // With less no client could connect to raise the limit.
     constexpr uint64_t kLeastBytes = uint64_t{128} << 10;
     if (config_.clients_memory.amount == 0) return SIZE_MAX;
     const uint64_t bytes = config_.clients_memory.BytesOf(data_.options.max_memory);

@@ -17,7 +17,7 @@ namespace {
 constexpr size_t kAhead = 32;
 
 // Tools take a slot by DELSLOTS, ADDSLOTS and BUMPEPOCH in one transaction, and no message of
-// another node may come between them. The bus stands still meanwhile, so this is for short work
+// another node may come between them. The bus is paused meanwhile, so this is for short work
 // only.
 bool EndsClusterTransaction(const Request& request, const Session& session) {
   constexpr size_t kMaxCommands = 16;
@@ -296,7 +296,7 @@ void Connection::EndWait() {
   if (session_.wait == Session::Wait::kReplicas) EndWaitForReplicas(data_, &session_, &out_.text());
   session_.resumed = !parked_.empty() || session_.wait == Session::Wait::kCopies;
   session_.wait = Session::Wait::kNothing;
-  // Whoever was woken for nothing keeps its place.
+  // A client that was woken in vain keeps its place.
   if (!parked_.empty() && !RunParked()) return;
   table_.waiting_.Remove(std::exchange(ticket_, 0));
   Resume();

@@ -60,7 +60,7 @@ void Connection::OnWritten() {
 
 void Connection::CountOutput(size_t bytes) {
   session_.output_bytes = bytes;
-  // The seconds begin anew however shortly it was below the limit.
+  // The seconds begin again however shortly it was below the limit.
   if (bytes <= Limit().soft_bytes) over_since_ = 0;
 }
 

@@ -58,7 +58,7 @@ void DumpSaver::SaveSeparately() {
 
 bool DumpSaver::Step() {
   if (std::exchange(flushed_, false) && data_.complete) {
-    // Nobody is to wait for keys that came behind the flush.
+    // No client is to wait for keys that came behind the flush.
     scheduled_ = data_.keys.size() != 0 || data_.snapshot_under_way;
     if (!scheduled_) SaveNow();
   }

@@ -70,7 +70,7 @@ void Handover::Run(Call& call) {
   std::string error = ReadOrder(call, &order);
   if (error.empty() && order.abort) {
     if (stage_ == Stage::kNone) return call.reply.Error("ERR No failover in progress.");
-    // Nobody knows what a replica that was asked has done.
+    // It is unknown what a replica that was asked has done.
     if (stage_ == Stage::kAsks) {
       return call.reply.Error("ERR The replica has already been asked to take over.");
     }
@@ -108,7 +108,7 @@ void Handover::Step(DataState* data, PrimaryLink* primary) {
     if (order_.force) return Ask(order_.ip, order_.port, data, primary);
     return End("aborted because no replica caught up in time", data);
   }
-  // The question is a part of the history, so it is not asked all the time.
+  // The question is a part of the stream, so it is not asked all the time.
   if (now < next_question_) return;
   next_question_ = now + Seconds(1);
   data->acknowledgement_wanted = true;

@@ -21,7 +21,7 @@ namespace gossamer::server {
 
 class Handover {
  public:
-  // `follow` makes this node follow whom the configuration names, or nobody. Both pointers outlive
+  // `follow` makes this node follow the configured primary, if there is one. Both pointers outlive
   // this.
   Handover(ServerConfig* config, Log* log, std::function<void(DataState*)> follow);
 

@@ -114,7 +114,7 @@ void PrimaryLink::Connect() {
   options.hand_over = hand_over_;
   received_.PassTo(stream_.get());
   options.sink = &received_;
-  // The history at hand counts if the data are that history's.
+  // The stream at hand counts if the data belongs to it.
   if (!full_sync_ && data_.complete && data_.log.active()) {
     options.position = {data_.log.id_to_follow(), data_.log.end()};
   }
@@ -213,7 +213,7 @@ void PrimaryLink::Take(std::string_view bytes) {
 void PrimaryLink::DropData() {
   log_.Notice("Flushing the old dataset before loading, as set by repl-diskless-load");
   host_->BeforeFlush();
-  // Until a dump is whole this node is not elected, and goes on in no history.
+  // Until a snapshot is whole this node is not elected, and continues no stream.
   DropAll(env_.NewId(), &data_);
   data_.log.Deactivate();
   data_.scripting.libraries.Clear();

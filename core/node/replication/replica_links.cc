@@ -130,7 +130,7 @@ void ReplicaLinks::OnSync(Call& call, bool linked) {
   log_.Notice("Replica " + call.session.address + " asks for a full synchronization");
 }
 
-// ---- Dumps ----
+// ---- Snapshots ----
 
 void ReplicaLinks::ReplyWithoutKeys(Call& call, Feed* feed) {
   Keyspace none({.by_slot = false});
@@ -159,7 +159,7 @@ std::optional<bool> ReplicaLinks::IsDumpDue() const {
   int64_t waiting = 0;
   for (const auto& [id, feed] : feeds_) {
     if (feed.stage != Stage::kWaits) continue;
-    // A file serves whoever comes.
+    // A file can serve any replica that comes later.
     if (NeedsFile(feed)) return true;
     // A shard is down while its primary waits.
     if (feed.copies) return false;
@@ -183,7 +183,7 @@ void ReplicaLinks::BeginDump(bool by_file) {
       !data_.writes_paused()) {
     data_.log.AppendPlain({"PING"});
   }
-  // The stream that follows the dump has to name its database.
+  // The stream that follows the snapshot has to name its database.
   data_.log.ForgetDatabase();
   dump_->position = data_.log.end();
   const std::string history =
@@ -263,7 +263,7 @@ void ReplicaLinks::EndDump() {
   dump_ = nullptr;
 }
 
-// The dump is in a file now, whose length can be told.
+// The snapshot is in a file now, whose length can be told.
 void ReplicaLinks::SendFile(const std::string& error) {
   const std::unique_ptr<Dump> dump = std::move(dump_);
   if (dump->snapshot != nullptr) data_.snapshot_under_way = false;
@@ -339,8 +339,8 @@ bool ReplicaLinks::Send(Feed* feed, Connection* connection) {
 
 std::string_view ReplicaLinks::Complaint(Feed* feed, Connection* connection) {
   if (feed->stage == Stage::kAnnounced) return "";
-  // Replicas hear the new name of the history when they connect again, and go on where they are.
-  // With the old name they could follow nobody else later.
+  // Replicas learn the new replication ID when they reconnect, and continue from their offset.
+  // With the old ID they could not follow another primary later.
   if (!feed->history.empty() && feed->history != data_.log.id())
     return "the replication ID changed";
   const Instant now = data_.now.mono;
@@ -360,7 +360,7 @@ std::string_view ReplicaLinks::Complaint(Feed* feed, Connection* connection) {
     ++clients_.stats().output_limit_closed;
     return "overcoming of output buffer limits";
   }
-  // While it gets or loads a dump a replica acknowledges nothing, and after SYNC it never does.
+  // While it gets or loads a snapshot a replica acknowledges nothing, and after SYNC it never does.
   connection->CountSent();
   const Session& session = connection->session();
   const bool acknowledges = feed->stage == Stage::kStream && feed->wants_history;
@@ -450,7 +450,7 @@ void ReplicaLinks::ForgetOldHistory() {
   const int64_t alone_s = (data_.now.mono - alone_since_).us / 1'000'000;
   if (ttl_s == 0 || alone_s <= ttl_s) return;
   data_.log.Deactivate();
-  // What is written from now on is not counted, so nobody may go on from the old position.
+  // What is written from now on is not counted, so no replica may resume from the old position.
   data_.log.Adopt(env_.NewId(), data_.log.end());
   log_.Notice("Replication backlog freed after " + std::to_string(ttl_s) +
               " seconds without connected replicas.");
@@ -458,7 +458,7 @@ void ReplicaLinks::ForgetOldHistory() {
 
 void ReplicaLinks::EverySecond() {
   ForgetOldHistory();
-  // Who waits for the first byte of a dump must not take this node for dead.
+  // A replica that waits for its snapshot must not take this node for dead.
   for (const auto& [id, feed] : feeds_) {
     const bool waits =
         feed.stage == Stage::kWaits || (feed.stage == Stage::kFile && feed.file == nullptr);

@@ -41,23 +41,23 @@ class ReplicaLinks {
   // Sends what there is. Returns whether there is more to do at once.
   bool Step();
   void EverySecond();
-  // The oldest position of the history that a replica needs still; none: the greatest number.
+  // The oldest position of the stream that a replica needs still; none: the greatest number.
   int64_t needed() const { return needed_; }
   // Brings DataState::followers up to date.
   void PublishFollowers();
   // What is held because replicas have not taken it yet.
   uint64_t UnsentBytes() const;
-  // When the dump under way began; kNever without one.
+  // When the snapshot under way began; kNever without one.
   Instant dump_began() const { return dump_ == nullptr ? kNever : dump_->began; }
-  // Gives up the dump under way. Its replicas try again.
+  // Gives up the snapshot under way. Its replicas try again.
   void Cancel();
-  // Ends all feeds, as their history is over.
+  // Closes all replica links, as their replication stream has ended.
   void CloseAll();
 
  private:
   enum class Stage : uint8_t {
     kAnnounced,    // told of itself, and has not asked for data
-    kWaits,        // for a dump
+    kWaits,        // for a snapshot
     kDump,         // gets one
     kFile,         // gets one from a file
     kAcknowledge,  // has it, and says so when it has loaded it
@@ -67,14 +67,14 @@ class ReplicaLinks {
     Stage stage = Stage::kAnnounced;
     uint16_t port = 0;
     uint32_t version = 0;
-    bool takes_mark = false;     // a dump that ends in a mark, not one whose length is known
+    bool takes_mark = false;     // a snapshot that ends in a mark, not one whose length is known
     bool wants_history = false;  // it said PSYNC, not SYNC
     bool saves_newer_data = false;
     bool copies = false;  // kCopiesReplica
     bool dump_only = false;
     bool without_keys = false;  // rdb-filter-only
     bool with_functions = true;
-    Instant asked_at;     // for a dump
+    Instant asked_at;     // for a snapshot
     std::string history;  // its name, as the replica knows it; empty before it was told
     int64_t position = 0;
     int64_t acknowledged = -1;  // until it has loaded the snapshot
@@ -86,7 +86,7 @@ class ReplicaLinks {
     Instant progress_at;       // when it last showed that it lives
     uint64_t moved_bytes = 0;  // on its connection, until then
   };
-  // A dump for replicas that asked at about one time.
+  // A snapshot for replicas that asked at about one time.
   struct Dump {
     std::unique_ptr<Snapshot> snapshot;
     DumpPace pace;
@@ -102,9 +102,9 @@ class ReplicaLinks {
   bool NeedsFile(const Feed& feed) const {
     return !feed.takes_mark || (!config_.diskless_sync && !file_failed_);
   }
-  // Says whether the replicas that wait for a dump have one coming: by a file or not.
+  // Says whether the replicas that wait for a snapshot have one coming: by a file or not.
   std::optional<bool> IsDumpDue() const;
-  // Replies with a dump that has no keys, which takes no time to make.
+  // Replies with a snapshot that has no keys, which takes no time to make.
   void ReplyWithoutKeys(Call& call, Feed* feed);
   void BeginDump(bool by_file);
   bool StepDump();

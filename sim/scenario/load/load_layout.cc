@@ -104,7 +104,7 @@ void WarnOfDeadNodes(const NodesConf& layout, const TreeNode& source, Diagnostic
   }
 }
 
-// Warns of a cluster without all of its slots, which is one, but rarely what somebody means to
+// Warns of a cluster without all of its slots, which is one, but rarely what the user means to
 // simulate.
 void WarnOfLostSlots(const NodesConf& layout, const TreeNode& source, DiagnosticSink* sink) {
   const size_t lost = kSlots - OwnedSlots(layout).count();

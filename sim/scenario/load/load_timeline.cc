@@ -57,7 +57,7 @@ void CheckKeys(const MapReader& reader, const KindInfo& kind) {
   }
 }
 
-// Says whether the target is every node, so that a fault of links leaves nobody on the other side.
+// Says whether the target is every node, so that a fault of links leaves no node on the other side.
 bool IsEveryNode(const Target& target) {
   const bool part = target.count || (target.percent && target.percent->value < 1'000'000);
   return target.role == Target::Role::kAny && target.shards.empty() && target.zones.empty() &&

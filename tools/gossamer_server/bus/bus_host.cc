@@ -284,7 +284,7 @@ void BusHost::ResetCounters() {
 }
 
 void BusHost::Publish(const std::vector<ChannelMessage>& messages) {
-  // Clients may publish while the data are loaded, when there is no link yet.
+  // Clients may publish while the data is loaded, when there is no link yet.
   if (node_ == nullptr) return;
   Turn([&](Now now) {
     for (const ChannelMessage& one : messages) {

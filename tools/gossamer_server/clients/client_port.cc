@@ -20,7 +20,7 @@
 namespace gossamer::server {
 namespace {
 
-// So many connections are accepted a turn, so that a flood of them keeps nobody waiting.
+// So many connections are accepted a turn, so that a flood of them delays no client.
 constexpr int kMaxAccepted = 64;
 
 }  // namespace

@@ -96,7 +96,7 @@ void Transport::End() {
   ERR_clear_error();
 }
 
-// OpenSSL judges by the errors of the thread. Whoever causes some therefore takes them.
+// OpenSSL judges by the errors of the thread. The code that causes errors must clear them.
 Transport::Step Transport::StepOf(int result) {
   const int error = SSL_get_error(ssl_, result);
   if (error == SSL_ERROR_WANT_READ) return Step::kWantsRead;
