@@ -589,7 +589,7 @@ class Files(Operations):
         self.assertEqual([server("KEYS", "*"), server("HLEN", "some")], [["some"], 1])
         dump.write_bytes(b"REDIS0010\x02\x04void\x00\xff" + bytes(8))
         server("DEBUG", "RELOAD", "NOSAVE")
-        self.assertIn('left out: "void"', server.log())
+        self.assertIn('Skipping empty key: "void"', server.log())
 
     def test_fields_that_are_over_go_as_soon_as_the_files_are_loaded(self):
         server = self.alone(appendonly="yes", enable_debug_command="yes")
