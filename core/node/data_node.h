@@ -110,7 +110,7 @@ class DataNode {
   DumpSaver saver_{config_, &data_, env_};
   ReplicaLinks replica_links_{config_, &data_, &clients_, env_};
   ReceivedSnapshot received_{config_, &data_, &saver_, &append_only_, env_};
-  PrimaryLink primary_{config_, &data_, &commands_, &received_, env_};
+  PrimaryLink primary_{config_, &data_, &commands_, &received_, &append_only_, env_};
   DataCheckHost data_check_{config_, &data_, &primary_, env_};
   MigrationHost migrations_{&data_, &commands_, &clients_, env_};
   ExpiryWalk expiry_;

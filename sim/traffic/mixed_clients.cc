@@ -10,6 +10,8 @@ namespace gossamer::sim::traffic {
 namespace {
 
 constexpr Duration kTimeout = Millis(1500);
+// Every third client waits long enough to get a reply that a failover has overtaken.
+constexpr Duration kLongTimeout = Seconds(10);
 // A scan of the whole keyspace takes about so many calls.
 constexpr int64_t kScanCalls = 8;
 
@@ -88,7 +90,8 @@ void MixedClients::Send(Client* client, Connection* connection, Arguments argume
   Operation* const operation = history_.Add(connection->number, std::move(arguments));
   operation->sent_at = scheduler_.now();
   if (client->unanswered++ == 0) {
-    client->deadline = scheduler_.now() + kTimeout;
+    const bool patient = (client - clients_.data()) % 3 == 1;
+    client->deadline = scheduler_.now() + (patient ? kLongTimeout : kTimeout);
     scheduler_.At(client->deadline, [this, client] { OnTimeout(client); });
   }
   const std::vector<std::string_view> views(operation->arguments.begin(),

@@ -70,6 +70,7 @@ def main():
     parser.add_argument("bugs", nargs="*")
     parser.add_argument("--seeds", type=int, default=20_000)
     parser.add_argument("--keep", type=pathlib.Path, help="a directory for the findings, such as tests/fuzz/planted")
+    parser.add_argument("--no-shrink", action="store_true", help="only count the runs")
     arguments = parser.parse_intermixed_args()
     listed = run(arguments.program, "list", "bugs")[1].splitlines()
     names = [line.split()[0] for line in listed]
@@ -85,9 +86,11 @@ def main():
             number, finding = found
             if arguments.keep:
                 shutil.copy(finding, arguments.keep / f"{bug}.yaml")
-            shrunk.append(shrink(arguments.program, finding))
+            if not arguments.no_shrink:
+                shrunk.append(shrink(arguments.program, finding))
         how = ", ".join(f"`{word}`" for word in (finding.name.rsplit("_", 1)[0], options) if word)
-        print(f"| {bug} | {number:,} | {how} | {shrunk[-1][0]} | {shrunk[-1][1]} |", flush=True)
+        size = "" if arguments.no_shrink else f" {shrunk[-1][0]} | {shrunk[-1][1]} |"
+        print(f"| {bug} | {number:,} | {how} |{size}", flush=True)
     if shrunk:
         nodes, events, seconds = zip(*shrunk)
         print(f"{len(shrunk)} found; shrunk to a median of {statistics.median(nodes):g} nodes and {statistics.median(events):g} events, "

@@ -17,11 +17,13 @@ constexpr Instant kLongBefore{kLongAgo};
 }  // namespace
 
 PrimaryLink::PrimaryLink(const ServerConfig& config, DataState* data, CommandHost* host,
-                         ReceivedSnapshot* received, const Environment& env)
+                         ReceivedSnapshot* received, AppendOnlyFile* append_only,
+                         const Environment& env)
     : config_(config),
       data_(*data),
       host_(host),
       received_(*received),
+      append_only_(*append_only),
       env_(env),
       log_(env.log),
       link_(env.dialer.NewLink(this)),
@@ -223,6 +225,8 @@ void PrimaryLink::DropData() {
 void PrimaryLink::Write(std::string_view bytes) {
   out_ += bytes;
   if (out_.empty()) return;
+  // As with replies, and as in Valkey, a crash does not lose what this replica has acknowledged.
+  if (append_only_.behind()) append_only_.Write();
   const absl::StatusOr<size_t> put = link_->Write(out_);
   if (!put.ok()) return OnLost(std::string(put.status().message()));
   out_.erase(0, *put);

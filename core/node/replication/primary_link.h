@@ -17,6 +17,7 @@
 #include "core/node/environment/environment.h"
 #include "core/node/replication/received_snapshot.h"
 #include "core/replication/replica_session.h"
+#include "core/storage/append_only_file.h"
 
 namespace gossamer::server {
 
@@ -24,7 +25,7 @@ class PrimaryLink final : private OutboundLink::Owner {
  public:
   // All of them outlive the link.
   PrimaryLink(const ServerConfig& config, DataState* data, CommandHost* host,
-              ReceivedSnapshot* received, const Environment& env);
+              ReceivedSnapshot* received, AppendOnlyFile* append_only, const Environment& env);
   ~PrimaryLink() override;
 
   // Follows the primary that the cluster member or the configuration names. With `full_sync` the
@@ -92,6 +93,7 @@ class PrimaryLink final : private OutboundLink::Owner {
   DataState& data_;
   CommandHost* host_;
   ReceivedSnapshot& received_;
+  AppendOnlyFile& append_only_;
   const Environment& env_;
   Log& log_;
   const std::unique_ptr<OutboundLink> link_;

@@ -33,6 +33,21 @@ TEST(Node, WaitReturnsWhenTheReplicaHasTheWrite) {
   EXPECT_EQ(after->text, "2");
 }
 
+TEST(Node, AReplicaWritesItsAppendOnlyFileBeforeItAcknowledges) {
+  NodeRig rig;
+  rig.scenario.workload->persistence = WorkloadSpec::Persistence::kAofAlways;
+  rig.scenario.workload->reads = {1'000'000};
+  // So the replica reads the write and the request for an acknowledgement at once.
+  TimelineItem stall = Lasting(Fault(FaultKind::kStall, Seconds(2), {3}), Millis(100));
+  stall.mode = "data";
+  rig.scenario.timeline = {stall,
+                           Lasting(Fault(FaultKind::kDiskStall, Seconds(2), {3}), Millis(600))};
+  const auto waited = rig.Send(Millis(2001), 0, {{"SET", kKey, "1"}, {"WAIT", "1", "0"}});
+  rig.Run();
+  EXPECT_EQ(waited->text, "1");
+  EXPECT_GE(waited->at, AtMs(2600));
+}
+
 TEST(Node, ABusyDataThreadCostsAFailoverOnlyBeyondTheStallTimeoutOrInValkey) {
   const auto failovers = [](const std::string& rules, const std::string& seconds) {
     NodeRig rig;
