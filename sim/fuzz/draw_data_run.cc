@@ -155,14 +155,17 @@ class DataDraw {
   // Returns a node of a shard that has keys of the mixed clients.
   Target BusyNode() {
     const int64_t shard = ShardOf(AnySlot());
-    const int64_t replica = rng_.Between(0, s_.replicas_per_shard);
+    const int64_t replica = rng_.Chance(1, 3) ? 0 : rng_.Between(0, s_.replicas_per_shard);
     Target target;
     target.nodes = {replica == 0 ? shard : s_.shards + shard * s_.replicas_per_shard + replica - 1};
     return target;
   }
 
-  Duration AnyLength(int64_t longest_ms) {
-    return Millis(rng_.Between(1, OneOf<int64_t>({300, 3000, longest_ms})));
+  // Half of them are long enough for a failover.
+  Duration AnyLength() {
+    const int64_t timeout_ms = OptionsOf(s_.config).node_timeout.ms();
+    if (rng_.Chance(1, 2)) return Millis(rng_.Between(2 * timeout_ms, 6 * timeout_ms));
+    return Millis(rng_.Between(1, OneOf<int64_t>({300, 2 * timeout_ms})));
   }
 
   // Snapshots of so few keys are too short for a random item to meet one.
@@ -191,19 +194,19 @@ class DataDraw {
   void DrawStall(TimelineItem* item) {
     item->fault = FaultKind::kStall;
     item->mode = OneOf<std::string>({"data", "reply", "bus"});
-    item->length = AnyLength(15'000);
+    item->length = AnyLength();
   }
 
   template <FaultKind kKind>
   void DrawDiskFault(TimelineItem* item) {
     item->fault = kKind;
-    item->length = AnyLength(10'000);
+    item->length = AnyLength();
   }
 
   template <FaultKind kKind>
   void DrawCrash(TimelineItem* item) {
     item->fault = kKind;
-    item->length = AnyLength(6000);
+    item->length = AnyLength();
   }
 
   void DrawCommand(TimelineItem* item) {

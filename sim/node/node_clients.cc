@@ -146,12 +146,11 @@ void NodeClients::ServeWoken() {
   for (Client* client : batch_) client->OnWoken();
 }
 
-bool NodeClients::Flush() {
-  if (unsent_.empty()) return false;
+std::span<server::Connection* const> NodeClients::Flush() {
   flushed_.clear();
   for (Client* client : unsent_) flushed_.push_back(client->connection());
-  table_.Flush(flushed_);
-  return true;
+  if (!flushed_.empty()) table_.Flush(flushed_);
+  return flushed_;
 }
 
 bool NodeClients::Write() {

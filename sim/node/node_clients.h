@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <span>
 #include <vector>
 
 #include "core/base/rng.h"
@@ -36,8 +37,8 @@ class NodeClients {
   void ServeReady();
   // Serves the clients whose wait is over.
   void ServeWoken();
-  // Returns whether any connection had output.
-  bool Flush();
+  // Returns the connections that had output.
+  std::span<server::Connection* const> Flush();
   // Writes what was flushed. Returns whether another turn has to follow at once.
   bool Write();
 

@@ -4,6 +4,7 @@
 #define GOSSAMER_SIM_NODE_NODE_OBSERVER_H_
 
 #include <cstdint>
+#include <span>
 #include <string_view>
 
 #include "core/config/log_options.h"
@@ -31,8 +32,10 @@ class NodeObserver {
                             std::string_view /*reply*/) {}
   // The commands of a turn have run, and their replies have not left.
   virtual void AfterCommands(uint32_t /*node*/) {}
-  // The node has released replies to its sockets, at the thread's time `at`.
-  virtual void OnRepliesReleased(uint32_t /*node*/, Instant /*at*/) {}
+  // The node has released replies to its sockets, at the thread's time `at`. It has closed those of
+  // the connections whose replies it holds back.
+  virtual void OnRepliesReleased(uint32_t /*node*/, Instant /*at*/,
+                                 std::span<server::Connection* const> /*connections*/) {}
   // The data node is about to be destroyed. `orderly`: it has shut down.
   virtual void OnStop(uint32_t /*node*/, bool /*orderly*/) {}
   virtual void AfterPowerLoss(uint32_t /*node*/) {}

@@ -182,9 +182,11 @@ void NodeProcess::Serve() {
 }
 
 void NodeProcess::Flush() {
-  if (!clients_.Flush() || halted_) return;
-  for (NodeObserver* observer : context_.observers)
-    observer->OnRepliesReleased(node_, clock_.time());
+  const std::span<server::Connection* const> flushed = clients_.Flush();
+  if (flushed.empty() || halted_) return;
+  for (NodeObserver* observer : context_.observers) {
+    observer->OnRepliesReleased(node_, clock_.time(), flushed);
+  }
 }
 
 void NodeProcess::BeforeCommand(const Session& session) {

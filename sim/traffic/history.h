@@ -32,7 +32,8 @@ struct Operation {
   uint32_t node = 0;
   Instant run_at = kNever;
   bool refused = false;
-  Instant released_at;   // of its reply, after which the node can no longer hold it back
+  // When the node released its reply, which the client may no longer have waited for.
+  std::optional<Instant> released_at;
   bool blocked = false;  // it has waited for elements
   // The commands that an EXEC has run.
   std::vector<const Operation*> transaction;

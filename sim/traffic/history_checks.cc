@@ -99,12 +99,20 @@ void HistoryChecks::AfterCommands(uint32_t node) {
   CheckBacklog(node);
 }
 
-void HistoryChecks::OnRepliesReleased(uint32_t node, Instant at) {
+void HistoryChecks::OnRepliesReleased(uint32_t node, Instant at,
+                                      std::span<server::Connection* const> connections) {
+  std::set<uint32_t> open;
+  for (server::Connection* connection : connections) {
+    const std::optional<uint32_t> number = history_.ConnectionNamed(connection->session().name);
+    if (number && !connection->closed()) open.insert(*number);
+  }
+
   // A reply may leave although the write to the file has failed.
   const AofState& aof = tracker_.data(node).aof;
   const bool written = aof.on && aof.error.empty() && aof.synced != INT64_MIN;
   const bool always = SyncsAlways(machines_.process(node)->config());
   for (const auto& [operation, step, synced] : std::exchange(unreleased_[node], {})) {
+    if (!open.contains(operation->connection)) continue;
     operation->released_at = at;
     if (!step || !written) continue;
     files_.Promised(node, synced && always ? Promise::kSynced : Promise::kWritten, *step,

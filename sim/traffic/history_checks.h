@@ -12,6 +12,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -46,7 +47,8 @@ class HistoryChecks final : public NodeObserver {
   void AfterCommand(uint32_t node, const Session& session, const Request& request,
                     const Command* command, std::string_view reply) override;
   void AfterCommands(uint32_t node) override;
-  void OnRepliesReleased(uint32_t node, Instant at) override;
+  void OnRepliesReleased(uint32_t node, Instant at,
+                         std::span<server::Connection* const> connections) override;
   void OnStop(uint32_t node, bool orderly) override;
   void AfterPowerLoss(uint32_t node) override { tracker_.disk(node).LosePower(); }
 

@@ -35,10 +35,10 @@ class Judgement {
 
   void operator()(const Access& access) {
     KeyState& key = keys_[access.key];
+    const bool needs_lease = access.before != access.after || !access.stale_reads;
+    if (access.operation->released_at && needs_lease && !access.open) JudgeServer(access);
     if (!access.operation->reply) return Allow(&key, access.after);
     JudgeValue(access, key);
-    const bool needs_lease = access.before != access.after || !access.stale_reads;
-    if (needs_lease && !access.open) JudgeServer(access);
     // A primary may answer for a while after its successor was elected.
     const bool pending =
         key.last != nullptr && key.last->term == access.term && key.successor > access.term;
@@ -102,9 +102,9 @@ class Judgement {
       if (earlier != servers.end()) {
         overlap = absl::StrCat((*earlier)->operation->Text(), ", then ", other.Text(), ", then ",
                                operation.Text());
-      } else if (other.released_at > operation.run_at) {
+      } else if (*other.released_at > operation.run_at) {
         overlap = absl::StrCat("the reply to ", other.Text(), " left at ",
-                               InstantText(other.released_at), ", after ", operation.Text());
+                               InstantText(*other.released_at), ", after ", operation.Text());
       }
     }
     if (earlier != servers.end()) servers.erase(earlier);

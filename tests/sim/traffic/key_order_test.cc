@@ -25,7 +25,7 @@ class KeyOrderTest : public testing::Test {
     operation.arguments = {"SET", KeyName(0), after};
     operation.node = term;
     operation.run_at = Instant{} + Seconds(std::ssize(operations_));
-    operation.released_at = operation.run_at + reply_delay_;
+    if (answered) operation.released_at = operation.run_at + reply_delay_;
     if (answered) operation.reply.emplace();
     order_.Add(
         Access{&operation, 0, term, ValueOf(before), ValueOf(after), {}, false, stale_reads_});
