@@ -5,21 +5,21 @@ gossamer_layer(sim_fuzz
     draw_cluster.cc
     draw_data_run.cc
     draw_data_run.h
-    draw_duty.cc
+    draw_liveness.cc
     draw_scenario.cc
     draw_timeline.cc
-    duty_failures.cc
-    duty_members.cc
-    duty_orders.cc
-    duty_slots.cc
-    duty_suspicions.cc
+    liveness_failures.cc
+    liveness_members.cc
+    liveness_orders.cc
+    liveness_slots.cc
+    liveness_suspicions.cc
     shrink.cc
     symptom.cc
   HEADERS
     classes.h
     coverage.h
     draw_cluster.h
-    draw_duty.h
+    draw_liveness.h
     draw_scenario.h
     draw_timeline.h
     shrink.h

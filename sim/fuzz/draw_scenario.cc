@@ -9,7 +9,7 @@
 #include "sim/fuzz/classes.h"
 #include "sim/fuzz/draw_cluster.h"
 #include "sim/fuzz/draw_data_run.h"
-#include "sim/fuzz/draw_duty.h"
+#include "sim/fuzz/draw_liveness.h"
 #include "sim/fuzz/draw_timeline.h"
 #include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/load/loader.h"
@@ -34,14 +34,14 @@ ClassSet DrawClasses(uint64_t seed) {
 // A restart of one node takes a shutdown, a failover before it and the return of the replica.
 constexpr Duration kRollingStep = Seconds(4);
 
-// How a run goes: something happens, or something happens and then the cluster has to do a duty, or
-// it has a quiet life and one duty, or it is a data run (draw_data_run.h).
-enum class Plan : uint8_t { kTrouble, kTroubleAndDuty, kDuty, kData };
+// How a run goes: something happens, or something happens and then the cluster has a liveness test,
+// or it has a quiet life and one liveness test, or it is a data run (draw_data_run.h).
+enum class Plan : uint8_t { kTrouble, kTroubleAndLiveness, kLiveness, kData };
 
 Plan DrawPlan(uint64_t seed, bool beyond) {
   if (beyond) return Plan::kTrouble;
   const uint64_t draw = Rng(seed, "fuzz-plan").Below(8);
-  return draw < 4 ? Plan::kTrouble : draw < 5 ? Plan::kTroubleAndDuty : Plan::kDuty;
+  return draw < 4 ? Plan::kTrouble : draw < 5 ? Plan::kTroubleAndLiveness : Plan::kLiveness;
 }
 
 // After these, who has replicas and how long things take is another matter.
@@ -168,16 +168,16 @@ Scenario DrawScenario(uint64_t seed, const FuzzWishes& wishes) {
   const Plan plan = wishes.data_only || for_data ? Plan::kData : DrawPlan(seed, wishes.beyond);
   if (plan == Plan::kData) {
     s = DrawDataRun(seed, on, wishes);
-  } else if (plan != Plan::kDuty) {
+  } else if (plan != Plan::kLiveness) {
     TimelineDraw(seed, on, wishes.beyond, &s).Fill();
   }
   MakeLongMigrationsAtomic(&s);
   ExpectAll(wishes.beyond, &s);
   SetDuration(&s);
-  if (plan == Plan::kDuty) {
-    DutyDraw(seed, wishes, &s).Draw(SettledAt(s));
-  } else if (plan == Plan::kTroubleAndDuty && MayReplace(s)) {
-    DutyDraw(seed, wishes, &s).DrawReplacement(s.duration);
+  if (plan == Plan::kLiveness) {
+    LivenessDraw(seed, wishes, &s).Draw(SettledAt(s));
+  } else if (plan == Plan::kTroubleAndLiveness && MayReplace(s)) {
+    LivenessDraw(seed, wishes, &s).DrawReplacement(s.duration);
   }
   MakeLongMigrationsAtomic(&s);
   for (TimelineItem& item : s.timeline) item.text = Describe(item);
@@ -186,7 +186,7 @@ Scenario DrawScenario(uint64_t seed, const FuzzWishes& wishes) {
 }
 
 Scenario VaryScenario(const Scenario& parent, uint64_t seed, const FuzzWishes& wishes) {
-  if (HasDuty(parent) || IsDataRun(parent)) return DrawScenario(seed, wishes);
+  if (HasLivenessTest(parent) || IsDataRun(parent)) return DrawScenario(seed, wishes);
   Scenario s = parent;
   s.seed = seed;
   s.name = "fuzz_" + std::to_string(seed);

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-#include "sim/fuzz/draw_duty.h"
+#include "sim/fuzz/draw_liveness.h"
 #include "sim/fuzz/draw_scenario.h"
 #include "sim/fuzz/draw_timeline.h"
 #include "sim/model/start/start.h"
@@ -21,7 +21,7 @@ namespace gossamer::sim {
 namespace {
 
 constexpr int64_t kFewestShards = 3;
-constexpr int64_t kMostPairs = 16;
+constexpr int64_t kMaxPairs = 16;
 
 // Moves a scenario's nodes into a cluster of another size.
 class Resizer {
@@ -88,7 +88,8 @@ class Resizer {
   int64_t replicas_;
 };
 
-// Says whether a smaller cluster has the same duty: nothing names a node or demands a number.
+// Says whether a smaller cluster has the same liveness test: nothing names a node or demands a
+// number.
 bool HoldsAtAnySize(const Scenario& s) {
   const auto names_nodes = [](const TimelineItem& item) {
     return !item.target.nodes.empty() || !item.target.shards.empty() || !item.between.empty();
@@ -108,8 +109,8 @@ class Shrinker {
   explicit Shrinker(const Scenario& scenario) : s_(scenario) {}
 
   std::vector<Scenario> All(bool controlled) {
-    if (HasDuty(s_) && !controlled) {
-      // Whatever is left out of a duty's timeline, or moved, is no mistake of the cluster.
+    if (HasLivenessTest(s_) && !controlled) {
+      // Whatever is left out of a liveness test's timeline, or moved, is no mistake of the cluster.
       if (HoldsAtAnySize(s_)) FewerShards();
       PlainerWorld();
       return std::move(out_);
@@ -388,7 +389,7 @@ class Shrinker {
     const TimelineItem& item = s_.timeline[index];
     const bool against_all = item.between.empty() && item.shape == PartitionShape::kSides;
     if (!against_all || item.target.nodes.size() != 1) return;
-    for (int64_t other = 0; other < std::min(s_.node_count(), kMostPairs); ++other) {
+    for (int64_t other = 0; other < std::min(s_.node_count(), kMaxPairs); ++other) {
       AddItemChange(index, [other](TimelineItem* changed) {
         changed->between = {std::exchange(changed->target, {}), {}};
         changed->between[1].nodes = {other};

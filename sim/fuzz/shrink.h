@@ -15,8 +15,8 @@
 namespace gossamer::sim {
 
 // Returns each relative that is one step smaller or simpler: the boldest steps come first.
-// A duty may fail rightly once its timeline is another, so that stays as it is, unless the caller
-// holds each relative against its control.
+// A liveness test may fail rightly once its timeline is another, so that stays as it is, unless the
+// caller holds each relative against its control.
 std::vector<Scenario> SmallerScenarios(const Scenario& scenario, bool controlled = false);
 
 // Returns the control of a scenario: the same without its planted bugs or, if it has none, under

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "sim/fuzz/classes.h"
-#include "sim/fuzz/draw_duty.h"
+#include "sim/fuzz/draw_liveness.h"
 #include "sim/fuzz/draw_timeline.h"
 #include "sim/scenario/generate/scenario_text.h"
 #include "sim/scenario/load/loader.h"
@@ -117,7 +117,7 @@ TEST(DrawScenarioTest, ReassignsReplicasOnLossyNetworksForSafety) {
     const bool reassigns = std::ranges::any_of(s.timeline, [](const TimelineItem& item) {
       return !item.is_fault && item.action == ActionKind::kReplicate;
     });
-    if (!HasDuty(s) || !reassigns || s.loss.value == 0 || ExpectsAState(s)) continue;
+    if (!HasLivenessTest(s) || !reassigns || s.loss.value == 0 || ExpectsAState(s)) continue;
     ++lossy;
     EXPECT_EQ(s.expect.front().kind, ExpectKind::kInvariant) << seed;
   }
@@ -155,7 +155,7 @@ TEST(DrawScenarioTest, DrawsEveryClassOften) {
 TEST(DrawScenarioTest, KeepsThePromise) {
   for (uint64_t seed = 1; seed <= 500; ++seed) {
     const Scenario s = DrawScenario(seed, Wishes(false));
-    if (HasDuty(s) || ClassesOf(s).test(ClassOf(Feature::kMixedClients))) continue;
+    if (HasLivenessTest(s) || ClassesOf(s).test(ClassOf(Feature::kMixedClients))) continue;
     size_t lost = 0;
     for (const TimelineItem& item : s.timeline) {
       EXPECT_TRUE(item.with_disk);
@@ -178,19 +178,20 @@ TEST(DrawScenarioTest, DrawsOnlySmallDataRunsOnRequest) {
   }
 }
 
-TEST(DrawScenarioTest, HasSomeRunsDoADuty) {
-  uint64_t duties = 0;
+TEST(DrawScenarioTest, SomeRunsHaveALivenessTest) {
+  uint64_t tests = 0;
   for (uint64_t seed = 1; seed <= 500; ++seed) {
     const Scenario s = DrawScenario(seed, Wishes(false));
-    if (!HasDuty(s)) continue;
-    ++duties;
+    if (!HasLivenessTest(s)) continue;
+    ++tests;
     for (const TimelineItem& item : s.timeline) EXPECT_LE(item.at + RecoveryBound(s), s.duration);
-    EXPECT_FALSE(HasDuty(DrawScenario(seed, Wishes(true)))) << "beyond the promise there are none";
+    EXPECT_FALSE(HasLivenessTest(DrawScenario(seed, Wishes(true))))
+        << "beyond the promise there are none";
     const Scenario varied = VaryScenario(s, seed + 1000, Wishes(false));
     EXPECT_TRUE(varied == DrawScenario(seed + 1000, Wishes(false)));
   }
-  EXPECT_GT(duties, 100u);
-  EXPECT_LT(duties, 400u);
+  EXPECT_GT(tests, 100u);
+  EXPECT_LT(tests, 400u);
 }
 
 }  // namespace

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "core/base/strings.h"
-#include "sim/fuzz/draw_duty.h"
+#include "sim/fuzz/draw_liveness.h"
 #include "sim/fuzz/shrink.h"
 #include "sim/fuzz/symptom.h"
 #include "sim/report/text/explain.h"
@@ -76,7 +76,7 @@ class Search {
                        [this](const sim::Scenario& s) { return s.shards < best_.shards; });
   }
   // Says whether the timeline was left alone, as nothing tells a bug from a rightful miss.
-  bool KeptTimeline() const { return sim::HasDuty(best_) && !controlled_; }
+  bool KeptTimeline() const { return sim::HasLivenessTest(best_) && !controlled_; }
 
  private:
   // Begins where the last step succeeded, as what failed before it will mostly fail again.

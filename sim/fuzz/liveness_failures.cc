@@ -1,14 +1,14 @@
-// This file has the duties of a cluster whose nodes die.
+// This file has the liveness tests of a cluster whose nodes die.
 #include <algorithm>
 #include <utility>
 
 #include "sim/fuzz/draw_cluster.h"
-#include "sim/fuzz/draw_duty.h"
+#include "sim/fuzz/draw_liveness.h"
 #include "sim/model/start/start.h"
 
 namespace gossamer::sim {
 
-void DutyDraw::LosePrimaries(Duration at) {
+void LivenessDraw::LosePrimaries(Duration at) {
   const bool siblings = s_.replicas_per_shard > 1 && !releases_ && rng_.Chance(1, 3);
   if (siblings) {
     // One replica hears of the other's victory late, after news from before it.
@@ -37,11 +37,11 @@ void DutyDraw::LosePrimaries(Duration at) {
   ExpectFailWithin(releases_ ? by_gossip : timeout_ + noticed + slack_);
 }
 
-void DutyDraw::DrawReplacement(Duration at) {
+void LivenessDraw::DrawReplacement(Duration at) {
   Replace(at, rng_.Between(1, std::max<int64_t>((s_.shards - 1) / 2, 1)));
 }
 
-void DutyDraw::Replace(Duration at, int64_t count) {
+void LivenessDraw::Replace(Duration at, int64_t count) {
   TimelineItem& loss =
       Add(at, OneOf<FaultKind>({FaultKind::kKill, FaultKind::kHostLoss, FaultKind::kPause}));
   loss.target.role = Target::Role::kPrimary;
@@ -57,7 +57,7 @@ void DutyDraw::Replace(Duration at, int64_t count) {
 }
 
 // A primary gets a slot while its replica cannot hear it, and dies. Voters tell the replica of it.
-void DutyDraw::LoseCandidatesTrust(Duration at) {
+void LivenessDraw::LoseCandidatesTrust(Duration at) {
   const int64_t shard = AnyShard();
   const int64_t giver = (shard + 1) % s_.shards;
   Cut(at, timeout_ * 2, Nodes({shard}), Nodes({ReplicaOf(shard)}));
@@ -71,7 +71,7 @@ void DutyDraw::LoseCandidatesTrust(Duration at) {
 }
 
 // Two voters cannot hear each other while a third primary dies. Replicas hear both.
-void DutyDraw::LoseSeenByFew(Duration at) {
+void LivenessDraw::LoseSeenByFew(Duration at) {
   const std::vector<int64_t> shards = ShuffledShards();
   const Duration limit = Detection() + timeout_ + ElectionTime(1);
   Cut(at, timeout_ * 3 + limit, Nodes({shards[0]}), Nodes({shards[1]}));
@@ -82,7 +82,7 @@ void DutyDraw::LoseSeenByFew(Duration at) {
 
 // The open connections between a candidate and voters that it needs carry nothing any more. Those
 // open new ones, on which it hears them all the time.
-void DutyDraw::LoseBehindStuckLink(Duration at) {
+void LivenessDraw::LoseBehindStuckLink(Duration at) {
   s_.config["cluster-ping-interval"] = std::to_string(timeout_.ms() / 10);
   const std::vector<int64_t> shards = ShuffledShards();
   const Duration death = at + Detection() + timeout_ + Within(timeout_);
@@ -96,7 +96,7 @@ void DutyDraw::LoseBehindStuckLink(Duration at) {
 
 // A primary gets a slot and dies before anybody hears its claim. Voters that cannot hear the giver
 // refuse the candidate at first.
-void DutyDraw::LoseNewOwner(Duration at) {
+void LivenessDraw::LoseNewOwner(Duration at) {
   const std::vector<int64_t> shards = ShuffledShards();
   const int64_t giver = shards[0];
   const int64_t taker = shards.back();
@@ -107,7 +107,7 @@ void DutyDraw::LoseNewOwner(Duration at) {
   ExpectState("covered", at, Detection() + timeout_ + ElectionTime(1));
 }
 
-void DutyDraw::LoseReplicas(Duration at) {
+void LivenessDraw::LoseReplicas(Duration at) {
   const bool for_good = timeout_ > Seconds(4) || rng_.Chance(2, 3);
   // A single primary has nobody to agree with that its replica is dead.
   const bool enough = 1 + s_.replicas_per_shard >= wishes_.min_nodes;
@@ -133,7 +133,7 @@ void DutyDraw::LoseReplicas(Duration at) {
 }
 
 // An old primary comes back and cannot reach its successor. Others tell it who that is.
-void DutyDraw::Return(Duration at) {
+void LivenessDraw::Return(Duration at) {
   const int64_t shard = AnyShard();
   const Duration away = Detection() + ElectionTime(1) + timeout_;
   Hit(at, FaultKind::kKill, shard, away);
@@ -143,7 +143,7 @@ void DutyDraw::Return(Duration at) {
 }
 
 // Almost half of the primaries of a cluster that is spread far die, so that elections meet.
-void DutyDraw::LoseMany(Duration at) {
+void LivenessDraw::LoseMany(Duration at) {
   Grow(rng_.Between(5, 20), 1);
   if (timeout_ >= Seconds(5) && rng_.Chance(1, 2)) {
     SetLatency({{{500'000, Millis(rng_.Between(20, 150))}}});
@@ -157,7 +157,7 @@ void DutyDraw::LoseMany(Duration at) {
 }
 
 // Primaries are killed where nothing else is wrong. Beyond T, only crons and exchanges take time.
-void DutyDraw::LoseOnTime(Duration at) {
+void LivenessDraw::LoseOnTime(Duration at) {
   Grow(rng_.Between(3, 12), 1);
   const int64_t count = (s_.shards - 1) / 2;
   TimelineItem& loss = Add(at, FaultKind::kKill);
@@ -170,7 +170,7 @@ void DutyDraw::LoseOnTime(Duration at) {
 }
 
 // Of a primary's replicas only one asks for votes, also if they have seen it fail before.
-void DutyDraw::ElectOne(Duration at) {
+void LivenessDraw::ElectOne(Duration at) {
   const int64_t shard = AnyShard();
   const bool again = rng_.Chance(2, 3);
   if (again) {
@@ -194,7 +194,7 @@ void DutyDraw::ElectOne(Duration at) {
 
 // A primary loses its replicas, and stops before one that migrates to it can have its data: that
 // waits for 5 s, and a full sync takes as long.
-void DutyDraw::LoseOrphan(Duration at) {
+void LivenessDraw::LoseOrphan(Duration at) {
   const int64_t shard = AnyShard();
   Add(at, FaultKind::kKill).target = ReplicasOf(shard);
   Hit(at + timeout_ + Seconds(6) + Within(Seconds(3)), FaultKind::kPause, shard, Detection() * 3);
@@ -203,7 +203,7 @@ void DutyDraw::LoseOrphan(Duration at) {
 
 // A voter is cut off between its vote and the news of the victory, and the old primary comes back
 // on its side. Each of the two has one other voter then.
-void DutyDraw::SplitAfterVote(Duration at) {
+void LivenessDraw::SplitAfterVote(Duration at) {
   SetFsync(Millis(200));
   const std::vector<int64_t> shards = ShuffledShards();
   const Duration away = timeout_ + Seconds(1) + Within(timeout_ * 2);
@@ -217,7 +217,7 @@ void DutyDraw::SplitAfterVote(Duration at) {
 
 // Two siblings reach one voter each when they first ask, and those vote for a shard once in 2 T.
 // They ask together where their ranks are closer than the time of a save.
-void DutyDraw::SplitOldVoters(Duration at) {
+void LivenessDraw::SplitOldVoters(Duration at) {
   UpgradeReplicas();
   SetFsync(Millis(200));
   s_.config["cluster-node-timeout"] = "1000";

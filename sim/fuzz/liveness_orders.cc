@@ -1,12 +1,12 @@
-// This file has the duties of a cluster whose operator orders failovers.
+// This file has the liveness tests of a cluster whose operator orders failovers.
 #include <algorithm>
 #include <utility>
 
-#include "sim/fuzz/draw_duty.h"
+#include "sim/fuzz/draw_liveness.h"
 
 namespace gossamer::sim {
 
-void DutyDraw::OrderFailovers(Duration at) {
+void LivenessDraw::OrderFailovers(Duration at) {
   const int64_t shard = AnyShard();
   // Some releases vote for a shard once in 2 T.
   const int64_t times = releases_ ? 1 : rng_.Between(1, 3);
@@ -24,7 +24,7 @@ void DutyDraw::OrderFailovers(Duration at) {
 }
 
 // An order comes as soon as the nodes have met, before any of them has data.
-void DutyDraw::OrderFirst(Duration /*at*/) {
+void LivenessDraw::OrderFirst(Duration /*at*/) {
   s_.start = StartKind::kMeet;
   TimelineItem& order = Add(Seconds(8), ActionKind::kFailover);
   order.target = Nodes({ReplicaOf(AnyShard())});
@@ -35,7 +35,7 @@ void DutyDraw::OrderFirst(Duration /*at*/) {
 
 // The first order fails, as the replica reaches no voter. The second one comes before the replica
 // would ask again by itself.
-void DutyDraw::OrderAgain(Duration at) {
+void LivenessDraw::OrderAgain(Duration at) {
   s_.config["cluster-manual-failover-timeout"] = std::to_string(timeout_.ms() / 2);
   const int64_t shard = AnyShard();
   std::vector<int64_t> others = ShuffledShards();
@@ -52,7 +52,7 @@ void DutyDraw::OrderAgain(Duration at) {
 }
 
 // Some nodes hear the winner late, or only others' word of it.
-void DutyDraw::OrderWithLateNews(Duration at) {
+void LivenessDraw::OrderWithLateNews(Duration at) {
   const int64_t shard = AnyShard();
   const int64_t winner = ReplicaOf(shard);
   const bool cut = rng_.Chance(1, 2);
@@ -82,7 +82,7 @@ void DutyDraw::OrderWithLateNews(Duration at) {
 }
 
 // The replica's connections break just before the order, so that requests and votes wait for them.
-void DutyDraw::OrderWithoutLinks(Duration at) {
+void LivenessDraw::OrderWithoutLinks(Duration at) {
   const int64_t replica = ReplicaOf(AnyShard());
   Hit(at, FaultKind::kResetConnection, replica);
   Tell(at + Within(Millis(150)), ActionKind::kFailover, replica).mode = "force";
@@ -91,7 +91,7 @@ void DutyDraw::OrderWithoutLinks(Duration at) {
 
 // Two replicas ask for the votes of one epoch. Who loses it, or splits it, asks again before the
 // 4 T are over that a failed election costs.
-void DutyDraw::OrderTwo(Duration at) {
+void LivenessDraw::OrderTwo(Duration at) {
   s_.config["cluster-manual-failover-timeout"] = std::to_string(timeout_.ms() * 3);
   const std::vector<int64_t> shards = ShuffledShards();
   if (!releases_ && rng_.Chance(1, 2)) {
@@ -106,7 +106,7 @@ void DutyDraw::OrderTwo(Duration at) {
 }
 
 // A replica takes over without a vote, and loses power before its disk has that.
-void DutyDraw::TakeOverAndCrash(Duration at) {
+void LivenessDraw::TakeOverAndCrash(Duration at) {
   const int64_t shard = AnyShard();
   const int64_t replica = ReplicaOf(shard);
   const Duration away = Detection() * 3;
@@ -118,7 +118,7 @@ void DutyDraw::TakeOverAndCrash(Duration at) {
 }
 
 // A replica wins while its disk is full, and may say nothing. Afterwards everybody must hear it.
-void DutyDraw::OrderOntoFullDisk(Duration at) {
+void LivenessDraw::OrderOntoFullDisk(Duration at) {
   UpgradeReplicas();
   const std::vector<int64_t> shards = ShuffledShards();
   TimelineItem& pause = Add(at, FaultKind::kPause);

@@ -1,13 +1,13 @@
-// This file has the duties of a cluster whose nodes live and are suspected all the same.
+// This file has the liveness tests of a cluster whose nodes live and are suspected all the same.
 #include <algorithm>
 #include <utility>
 
-#include "sim/fuzz/draw_duty.h"
+#include "sim/fuzz/draw_liveness.h"
 
 namespace gossamer::sim {
 
 // Fewer voters than a quorum lose sight of one that the others hear.
-void DutyDraw::Suspect(Duration at) {
+void LivenessDraw::Suspect(Duration at) {
   std::vector<int64_t> shards = ShuffledShards();
   const Target suspect = Nodes({shards[0]});
   // In a small cluster with frequent pings, suspicions are taken back soon enough for others to
@@ -28,14 +28,14 @@ void DutyDraw::Suspect(Duration at) {
 }
 
 // A primary stands still for less than T, and long enough for its replicas to raise an alarm.
-void DutyDraw::Stall(Duration at) {
+void LivenessDraw::Stall(Duration at) {
   Hit(at, FaultKind::kPause, AnyShard(), timeout_ / 3 + Within(timeout_ / 3));
   ExpectNever("fail-set");
 }
 
 // A node without a replica stops until the others have given it up, and comes back. In a cluster of
 // some size they go on telling each other how it was.
-void DutyDraw::Doze(Duration at) {
+void LivenessDraw::Doze(Duration at) {
   Grow(rng_.Between(8, 20), 0);
   const Duration length = timeout_ * 9 / 5;
   Hit(at, FaultKind::kPause, AnyShard(), length);
@@ -44,7 +44,7 @@ void DutyDraw::Doze(Duration at) {
 
 // One voter less than a quorum loses sight of a primary and stops. Long afterwards another one
 // loses sight of it, too.
-void DutyDraw::SuspectLongApart(Duration at) {
+void LivenessDraw::SuspectLongApart(Duration at) {
   s_.config["cluster-replica-no-failover"] = "yes";
   const std::vector<int64_t> shards = ShuffledShards();
   const Target first = AlmostQuorum(shards);
@@ -59,7 +59,7 @@ void DutyDraw::SuspectLongApart(Duration at) {
 }
 
 // A primary dies with a suspicion and is replaced. When it is back, almost a quorum shares it.
-void DutyDraw::SuspectByFormerVoter(Duration at) {
+void LivenessDraw::SuspectByFormerVoter(Duration at) {
   const std::vector<int64_t> shards = ShuffledShards();
   const Duration away = Detection() * 3 + ElectionTime(1);
   const Duration back = at + Detection() + away;
@@ -73,7 +73,7 @@ void DutyDraw::SuspectByFormerVoter(Duration at) {
 }
 
 // A node stops with a suspicion, and sleeps through the time in which the others share it.
-void DutyDraw::Oversleep(Duration at) {
+void LivenessDraw::Oversleep(Duration at) {
   const std::vector<int64_t> shards = ShuffledShards();
   const int64_t sleeper = ReplicaOf(shards[0]);
   const int64_t suspect = ReplicaOf(shards[1]);
@@ -83,7 +83,7 @@ void DutyDraw::Oversleep(Duration at) {
 }
 
 // No primary reaches anybody, so that all nodes suspect each other when the network is back.
-void DutyDraw::IsolatePrimaries(Duration at) {
+void LivenessDraw::IsolatePrimaries(Duration at) {
   TimelineItem& cut = Add(at, FaultKind::kPartition);
   cut.length = Detection() + Within(timeout_ * 4);
   cut.target.role = Target::Role::kPrimary;
@@ -91,7 +91,7 @@ void DutyDraw::IsolatePrimaries(Duration at) {
 }
 
 // The network loses most packets for a while, and kernels deliver some of them minutes later.
-void DutyDraw::DeliverLate(Duration at) {
+void LivenessDraw::DeliverLate(Duration at) {
   Hit(at, FaultKind::kBlackhole, AnyShard(), timeout_ * 6);
   TimelineItem& loss = Add(at, FaultKind::kLoss);
   loss.length = timeout_ * 3 + Within(timeout_ * 3);

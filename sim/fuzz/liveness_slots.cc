@@ -1,20 +1,20 @@
-// This file has the duties of a cluster whose slots move.
+// This file has the liveness tests of a cluster whose slots move.
 #include <algorithm>
 #include <utility>
 
-#include "sim/fuzz/draw_duty.h"
+#include "sim/fuzz/draw_liveness.h"
 #include "sim/model/start/start.h"
 
 namespace gossamer::sim {
 
 // With a workload the source gets its SETSLOT NODE after the target, and may hear the target's
 // claim first. It has no key of the slot by then, which `kept_writes` checks.
-void DutyDraw::ExpectNoLossButByOneMove() {
+void LivenessDraw::ExpectNoLossButByOneMove() {
   if (s_.workload) return ExpectCount("slots-lost", 0, 1);
   ExpectNever("slots-lost");
 }
 
-void DutyDraw::MoveSlots(Duration at) {
+void LivenessDraw::MoveSlots(Duration at) {
   const std::vector<int64_t> shards = ShuffledShards();
   const Slot first = SlotsOfShard(shards[0], s_.shards).first;
   TimelineItem& move = Add(at, ActionKind::kMigrateSlots);
@@ -29,7 +29,7 @@ void DutyDraw::MoveSlots(Duration at) {
 
 // Two slots move in one moment. Both new owners take an epoch, and most nodes hear one of them
 // late.
-void DutyDraw::MoveTwice(Duration at) {
+void LivenessDraw::MoveTwice(Duration at) {
   const std::vector<int64_t> shards = ShuffledShards();
   const Duration late = std::min(timeout_ / 6, Millis(800));
   TimelineItem& delay = Add(at, FaultKind::kDelay);
@@ -50,7 +50,7 @@ void DutyDraw::MoveTwice(Duration at) {
 
 // An operator with an old map asks the wrong node for a slot, and leaves the import open. Later
 // that node gets another slot, and says so.
-void DutyDraw::MoveFromWrongNode(Duration at) {
+void LivenessDraw::MoveFromWrongNode(Duration at) {
   const std::vector<int64_t> shards = ShuffledShards();
   const auto first_of = [&](size_t i) { return SlotsOfShard(shards[i], s_.shards).first; };
   Tell(at, ActionKind::kMigrateSlots, shards[0], shards[1]).slots = {first_of(2)};
@@ -59,7 +59,7 @@ void DutyDraw::MoveFromWrongNode(Duration at) {
 }
 
 // A primary is lost just as it gets a slot: with its machine, or with its disk and its network.
-void DutyDraw::MoveToTheDying(Duration at) {
+void LivenessDraw::MoveToTheDying(Duration at) {
   const std::vector<int64_t> shards = ShuffledShards();
   const Duration away = Detection() * 2 + ElectionTime(2);
   const bool stalls = rng_.Chance(1, 2);
@@ -75,7 +75,7 @@ void DutyDraw::MoveToTheDying(Duration at) {
 }
 
 // A whole shard loses power some time after it got a slot.
-void DutyDraw::MoveAndLosePower(Duration at) {
+void LivenessDraw::MoveAndLosePower(Duration at) {
   const std::vector<int64_t> shards = ShuffledShards();
   Tell(at, ActionKind::kMigrateSlots, shards[0], shards[1]).slots = {
       SlotsOfShard(shards[0], s_.shards).first};
@@ -87,7 +87,7 @@ void DutyDraw::MoveAndLosePower(Duration at) {
 
 // A shard gives all its slots away, and those of its nodes follow them that may. A primary that was
 // away meanwhile drops its keys.
-void DutyDraw::EmptyShard(Duration at) {
+void LivenessDraw::EmptyShard(Duration at) {
   const std::vector<int64_t> shards = ShuffledShards();
   int64_t giver = shards[0];
   const bool replicas_may = rng_.Chance(1, 3);

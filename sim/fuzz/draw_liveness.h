@@ -1,13 +1,13 @@
-// Duties are what a healthy cluster does within a known time: replacing the dead, following an
-// operator's orders, moving slots, keeping replicas where they are needed.
+// Liveness tests check what a healthy cluster does within a known time: replacing failed primaries,
+// obeying an operator's commands, moving slots, keeping replicas where they are needed.
 //
-// A duty is a short timeline that chance would seldom draw, mostly with expectations of its own. A
-// mistake that makes a cluster slow or careless, but not wrong for good, shows in these alone.
+// Each is a short timeline that a random draw would seldom produce, mostly with expectations of its
+// own. A bug that makes a cluster slow or careless, but not permanently wrong, shows only in these.
 // Bounds follow from the node timeout T, the unit of election delays D, the network and the disk;
 // they hold for rules `gossamer`, and are wider where a node follows a release. SOURCE:
 // core/cluster/PROTOCOL.md 7 and 12.
-#ifndef GOSSAMER_SIM_FUZZ_DRAW_DUTY_H_
-#define GOSSAMER_SIM_FUZZ_DRAW_DUTY_H_
+#ifndef GOSSAMER_SIM_FUZZ_DRAW_LIVENESS_H_
+#define GOSSAMER_SIM_FUZZ_DRAW_LIVENESS_H_
 
 #include <cstdint>
 #include <optional>
@@ -21,25 +21,25 @@
 
 namespace gossamer::sim {
 
-class DutyDraw {
+class LivenessDraw {
  public:
   // `scenario` has its cluster. It and the wishes must outlive this.
-  DutyDraw(uint64_t seed, const FuzzWishes& wishes, Scenario* scenario);
+  LivenessDraw(uint64_t seed, const FuzzWishes& wishes, Scenario* scenario);
 
-  // Adds one duty of any kind to a scenario without other incidents, at `at`.
+  // Adds one liveness test of any kind to a scenario without other incidents, at `at`.
   void Draw(Duration at);
   // Has a cluster that has been through a lot replace some of its primaries at `at`.
   void DrawReplacement(Duration at);
 
  private:
-  struct Duty {
-    void (DutyDraw::*draw)(Duration at);
+  struct Test {
+    void (LivenessDraw::*draw)(Duration at);
     uint32_t weight;
     bool fits;  // it may be asked of this cluster
   };
-  std::vector<Duty> Duties() const;
+  std::vector<Test> Tests() const;
 
-  // In duty_failures.cc.
+  // In liveness_failures.cc.
   void LosePrimaries(Duration at);
   void LoseCandidatesTrust(Duration at);
   void LoseSeenByFew(Duration at);
@@ -55,7 +55,7 @@ class DutyDraw {
   void SplitOldVoters(Duration at);
   void Replace(Duration at, int64_t count);
 
-  // In duty_suspicions.cc.
+  // In liveness_suspicions.cc.
   void Suspect(Duration at);
   void Stall(Duration at);
   void Doze(Duration at);
@@ -65,7 +65,7 @@ class DutyDraw {
   void IsolatePrimaries(Duration at);
   void DeliverLate(Duration at);
 
-  // In duty_orders.cc.
+  // In liveness_orders.cc.
   void OrderFailovers(Duration at);
   void OrderFirst(Duration at);
   void OrderAgain(Duration at);
@@ -75,7 +75,7 @@ class DutyDraw {
   void OrderOntoFullDisk(Duration at);
   void TakeOverAndCrash(Duration at);
 
-  // In duty_slots.cc.
+  // In liveness_slots.cc.
   void MoveSlots(Duration at);
   void MoveTwice(Duration at);
   void MoveFromWrongNode(Duration at);
@@ -84,7 +84,7 @@ class DutyDraw {
   void EmptyShard(Duration at);
   void ExpectNoLossButByOneMove();
 
-  // In duty_members.cc.
+  // In liveness_members.cc.
   void MeetSlowly(Duration at);
   void MeetAndRestart(Duration at);
   void KeepStrangerOut(Duration at);
@@ -114,8 +114,8 @@ class DutyDraw {
   // Gives the primaries of a mixed cluster the rules of Valkey 8.0, and the replicas ours.
   void UpgradeReplicas();
 
-  // Returns true in a third of the runs. These keep a setting under which the duty has no time
-  // limit, so that the safety checks see that setting too.
+  // Returns true in a third of the runs. These keep a setting under which the liveness test has no
+  // time limit, so that the safety checks see that setting too.
   bool SafetyOnly() { return safety_rng_.Chance(1, 3); }
   // Removes the expectations that the cluster recovers and agrees.
   void DropLiveness();
@@ -156,9 +156,13 @@ class DutyDraw {
   bool releases_;   // some nodes follow the rules of a release
 };
 
-// Says whether the scenario has a duty. Its moments belong together, so it is not varied.
-bool HasDuty(const Scenario& scenario);
+// Says whether the scenario has a liveness test. Its moments belong together, so it is not varied.
+bool HasLivenessTest(const Scenario& scenario);
+
+// The names in release 0.2.
+using DutyDraw = LivenessDraw;
+inline bool HasDuty(const Scenario& scenario) { return HasLivenessTest(scenario); }
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_FUZZ_DRAW_DUTY_H_
+#endif  // GOSSAMER_SIM_FUZZ_DRAW_LIVENESS_H_

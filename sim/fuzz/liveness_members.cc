@@ -1,13 +1,13 @@
-// This file has the duties of a cluster whose members come and go.
+// This file has the liveness tests of a cluster whose members come and go.
 #include <algorithm>
 #include <utility>
 
-#include "sim/fuzz/draw_duty.h"
+#include "sim/fuzz/draw_liveness.h"
 
 namespace gossamer::sim {
 
 // Nodes meet over a network on which later words overtake earlier ones.
-void DutyDraw::MeetSlowly(Duration /*at*/) {
+void LivenessDraw::MeetSlowly(Duration /*at*/) {
   // Siblings mislead each other, so there are few shards and large ones.
   constexpr int64_t kLargestShard = 8;
   const int64_t shards = std::max<int64_t>(3, wishes_.min_nodes / kLargestShard);
@@ -24,7 +24,7 @@ void DutyDraw::MeetSlowly(Duration /*at*/) {
 }
 
 // Processes end while their introductions are under way.
-void DutyDraw::MeetAndRestart(Duration /*at*/) {
+void LivenessDraw::MeetAndRestart(Duration /*at*/) {
   s_.start = StartKind::kMeet;
   s_.loss = {};
   SetLatency({{{500'000, Millis(50)}}});
@@ -35,14 +35,14 @@ void DutyDraw::MeetAndRestart(Duration /*at*/) {
 }
 
 // A node without a past gets a replica's address. It is nobody's acquaintance.
-void DutyDraw::KeepStrangerOut(Duration at) {
+void LivenessDraw::KeepStrangerOut(Duration at) {
   const int64_t replica = ReplicaOf(AnyShard());
   Hit(at, FaultKind::kHostLoss, replica, Millis(100) + Within(Detection())).with_disk = false;
   ExpectNever("node-added");
   AllowOutsider();
 }
 
-void DutyDraw::ForgetTheLiving(Duration at) {
+void LivenessDraw::ForgetTheLiving(Duration at) {
   // The forgotten node must hear of it while the others remember.
   s_.config.erase("cluster-blacklist-ttl");
   ForgetEverywhere(at, ReplicaOf(AnyShard()));
@@ -50,24 +50,24 @@ void DutyDraw::ForgetTheLiving(Duration at) {
   AllowOutsider();
 }
 
-void DutyDraw::ForgetEverywhere(Duration at, int64_t node) {
+void LivenessDraw::ForgetEverywhere(Duration at, int64_t node) {
   TimelineItem& order = Add(at, ActionKind::kForget);
   order.target = AllBut(node);
   order.to = Nodes({node});
 }
 
-void DutyDraw::AllowOutsider() {
+void LivenessDraw::AllowOutsider() {
   std::erase_if(s_.expect, [](const Expectation& e) { return e.name == "ok"; });
 }
 
-Duration DutyDraw::JoinAnew(Duration at, int64_t node, int64_t host) {
+Duration LivenessDraw::JoinAnew(Duration at, int64_t node, int64_t host) {
   Tell(at, ActionKind::kReset, node).mode = rng_.Chance(1, 2) ? "soft" : "hard";
   Tell(at + Detection(), ActionKind::kMeet, node, host);
   return at + Detection() * 4;
 }
 
 // A replica begins again as a primary without slots. It stays one, and has no say in who is dead.
-void DutyDraw::JoinWithoutSlots(Duration at) {
+void LivenessDraw::JoinWithoutSlots(Duration at) {
   const std::vector<int64_t> shards = ShuffledShards();
   const int64_t node = ReplicaOf(shards.back());
   at = JoinAnew(at, node, AnyShard());
@@ -79,7 +79,7 @@ void DutyDraw::JoinWithoutSlots(Duration at) {
 }
 
 // A primary comes back after two failovers, to a successor that joined its shard meanwhile.
-void DutyDraw::ReturnToNewcomer(Duration at) {
+void LivenessDraw::ReturnToNewcomer(Duration at) {
   s_.config["cluster-allow-replica-migration"] = "no";
   const std::vector<int64_t> shards = ShuffledShards();
   const int64_t heir = ReplicaOf(shards[0]);
@@ -97,7 +97,7 @@ void DutyDraw::ReturnToNewcomer(Duration at) {
 
 // A replica is removed and added to another shard, as `valkey-cli --cluster del-node` and
 // `add-node` do it. Then it is the only one that can replace its new primary.
-void DutyDraw::ReassignReplica(Duration at) {
+void LivenessDraw::ReassignReplica(Duration at) {
   // An introduction that gets lost is the operator's to repeat.
   const bool lossy = s_.loss.value > 0 && SafetyOnly();
   if (!lossy) s_.loss = {};
