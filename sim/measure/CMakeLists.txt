@@ -1,5 +1,6 @@
 gossamer_layer(sim_measure
   SOURCES
+    cluster_history.cc
     event_counter.cc
     failover_timeline.cc
     incident_times.cc
@@ -22,6 +23,7 @@ gossamer_layer(sim_measure
     statistics.cc
     view_sampler.cc
   HEADERS
+    cluster_history.h
     event_counter.h
     failover_timeline.h
     impact.h

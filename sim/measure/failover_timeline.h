@@ -186,6 +186,7 @@ class FailoverTimeline : public Observer {
   };
   // Tells which slots were served when, whoever lost or took them.
   const SlotService& service() const { return service_; }
+  const Reach& reach() const { return reach_; }
   // Returns stretches that rise and do not touch.
   const std::vector<RefusedTime>& refusals() const { return refusals_; }
   // Returns the counts of live nodes whose cluster_state is not ok. The first entry is of the

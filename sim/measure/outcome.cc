@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <map>
 #include <set>
 #include <vector>
 
@@ -97,10 +98,23 @@ OutageTotals TotalsOf(const std::vector<SlotOutage>& outages, Instant end) {
   return totals;
 }
 
+uint32_t PeakOf(const std::vector<SlotOutage>& outages) {
+  std::map<Instant, int64_t> changes;
+  for (const SlotOutage& outage : outages) {
+    changes[outage.from] += outage.slots;
+    if (outage.until) changes[*outage.until] -= outage.slots;
+  }
+  int64_t slots = 0;
+  int64_t peak = 0;
+  for (const auto& [at, change] : changes) peak = std::max(peak, slots += change);
+  return static_cast<uint32_t>(peak);
+}
+
 void AddSlots(const RunReport& run, Outcome* out) {
   const Instant end = run.result.ended_at;
   const OutageTotals no_server = TotalsOf(run.outages, end);
   out->slots_out = no_server.slots;
+  out->slots_out_peak = PeakOf(run.outages);
   out->slots_out_at_end = no_server.open.count();
   const std::vector<Duration>& lengths = no_server.back.empty() ? no_server.to_end : no_server.back;
   if (!lengths.empty()) {
@@ -125,7 +139,7 @@ void AddSlots(const RunReport& run, Outcome* out) {
   unserved |= refused.open;
   if (!run.formed) {
     unserved = SlotSet::All();
-    out->slots_out = out->slots_out_at_end = kSlots;
+    out->slots_out = out->slots_out_at_end = out->slots_out_peak = kSlots;
     out->out_median = out->out_worst = end - Instant{};
   }
   out->slots_unassigned = run.formed ? run.unassigned_slots : 0;
@@ -237,6 +251,10 @@ ClientOutcome ClientsOf(const RunReport& run, const Outcome& service) {
   out.lost = seen.lost;
   out.out_of_reach = seen.out_of_reach;
   out.stale_reads = seen.stale_reads;
+  out.acknowledged = seen.acknowledged;
+  for (const uint64_t hanging : seen.series.Hanging()) {
+    out.peak_hanging = std::max(out.peak_hanging, hanging);
+  }
   out.count = static_cast<uint32_t>(seen.at_end.size());
   // An interruption that has ended explains the errors before its end.
   Instant explained;
@@ -256,6 +274,33 @@ ClientOutcome ClientsOf(const RunReport& run, const Outcome& service) {
   const bool never_served = service.down_at_end() && !service.too_soon;
   out.too_soon = out.unrecovered > 0 && !never_served && EndsTooSoon(run, since);
   return out;
+}
+
+// REQUIRES: `outcome` has everything about slots and clients.
+std::optional<Duration> RecoveryTime(const RunReport& run, const Outcome& outcome) {
+  if (!IsRecovered(outcome.service())) return std::nullopt;
+  std::vector<Interruption> all = outcome.details.interruptions;
+  if (outcome.clients) {
+    if (!IsRecovered(outcome.clients->recovery())) return std::nullopt;
+    for (const ErrorTime& time : run.result.clients->error_times) {
+      all.push_back({time.from, time.to});
+    }
+    for (const HangTime& time : run.result.clients->hang_times) all.push_back({time.from, time.to});
+  }
+  std::stable_sort(all.begin(), all.end(),
+                   [](const Interruption& a, const Interruption& b) { return a.from < b.from; });
+  Duration longest;
+  for (const Interruption& one : Merged(all, Duration{})) {
+    const Instant until = one.until.value_or(run.result.ended_at);
+    // A request that a fault hits was sent shortly before it.
+    const auto next = std::lower_bound(run.disturbances.begin(), run.disturbances.end(), one.from);
+    Instant cause = next == run.disturbances.begin() ? one.from : *(next - 1);
+    if (next != run.disturbances.end() && *next <= std::min(until, one.from + kSameInterruption)) {
+      cause = *next;
+    }
+    longest = std::max(longest, until - cause);
+  }
+  return longest;
 }
 
 }  // namespace
@@ -306,6 +351,7 @@ Outcome OutcomeOf(const RunReport& run) {
     ++(failover.paused ? out.failovers_of_paused : out.failovers_of_slow);
   }
   if (run.result.clients != nullptr) out.clients = ClientsOf(run, out);
+  out.recovery_time = RecoveryTime(run, out);
   if (run.scenario.replication.write_bytes_per_s == 0) return out;
   out.lost_bytes = 0;
   for (const LostWrites& lost : run.lost_writes) {

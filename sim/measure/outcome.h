@@ -49,7 +49,9 @@ struct ClientOutcome {
   // Clients with a request that hangs, or whose requests still fail.
   uint32_t unrecovered = 0;
   bool errors_at_end = false;
-  bool too_soon = false;  // the run ends too soon to say that they never recover
+  bool too_soon = false;      // the run ends too soon to say that they never recover
+  uint64_t acknowledged = 0;  // writes
+  uint64_t peak_hanging = 0;  // the most requests that hung at the end of a RequestStep
 
   Recovery recovery() const;
 };
@@ -120,6 +122,11 @@ struct Outcome {
     std::vector<SlotRange> unserved;
     std::vector<NeedlessFailover> needless_failovers;
   } details;
+
+  uint32_t slots_out_peak = 0;  // the most slots that had no server at the same time
+  // The longest time from a fault or an action until every slot was served, errors had ended and no
+  // request hung. It is zero if nothing was disrupted, and empty if the run does not recover.
+  std::optional<Duration> recovery_time;
 
   bool down_at_end() const { return slots_unserved > 0 || slots_out_at_end > 0 || refused_at_end; }
   uint32_t needless_failovers() const { return failovers_of_paused + failovers_of_slow; }

@@ -84,6 +84,7 @@ std::vector<Observer*> RunRecorder::observers() {
   all.push_back(&rolling_);
   all.push_back(&needless_);
   all.push_back(&views_);
+  all.push_back(&history_);
   all.push_back(frame_.get());
   return all;
 }
@@ -218,6 +219,7 @@ RunReport RunRecorder::Finish(const Scenario& scenario, const RunOptions& option
   report.live_nodes = frame_->live_nodes;
   report.load = load_.history();
   report.views = views_.history();
+  report.history = history_.history();
   const RunFacts facts = Facts(report);
   report.expectations = Evaluate(scenario, facts);
   for (const auto& checker : checkers_.all) {

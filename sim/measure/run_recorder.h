@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "sim/check/checkers.h"
+#include "sim/measure/cluster_history.h"
 #include "sim/measure/event_counter.h"
 #include "sim/measure/failover_timeline.h"
 #include "sim/measure/load_sampler.h"
@@ -61,6 +62,7 @@ class RunRecorder {
   RollingRestarts rolling_;
   NeedlessFailovers needless_;
   ViewSampler views_{&timeline_};
+  HistoryRecorder history_{&timeline_.reach()};
   std::unique_ptr<Frame> frame_;
 };
 

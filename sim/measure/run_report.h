@@ -29,6 +29,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/measure/cluster_history.h"
 #include "sim/measure/failover_timeline.h"
 #include "sim/measure/load_sampler.h"
 #include "sim/measure/needless_failovers.h"
@@ -110,6 +111,8 @@ struct RunReport {
   std::vector<NeedlessFailover> needless_failovers;
   // The sorted times of faults, their ends, actions, and processes that start or stop.
   std::vector<Instant> disturbances;
+
+  ClusterHistory history;
 
   uint64_t virtual_us() const { return static_cast<uint64_t>(result.ended_at.us); }
 };

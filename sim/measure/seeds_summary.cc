@@ -84,6 +84,7 @@ void SeedsSummary::Add(RunReport run) {
     ++whole_failures_;
     first = true;
   }
+  if (candidates_.size() < kTypicalCandidates) candidates_.push_back(run);
   if (first) all.whole.push_back(std::move(run));
 }
 
@@ -161,8 +162,28 @@ bool SeedsSummary::AddVerdicts(const RunReport& run) {
   return first;
 }
 
+void SeedsSummary::ChooseTypical() {
+  std::vector<Duration> times;
+  for (const SeedImpact& seed : report_.impacts) {
+    if (seed.impact.recovery_time) times.push_back(*seed.impact.recovery_time);
+  }
+  if (report_.runs == 1 || times.empty()) return;
+  std::sort(times.begin(), times.end());
+  const Duration median = Quantile(times, 50);
+  std::optional<Duration> nearest;
+  for (size_t i = 0; i < candidates_.size(); ++i) {
+    const std::optional<Duration>& time = report_.impacts[i].impact.recovery_time;
+    if (!time) continue;
+    const Duration distance = std::max(*time - median, median - *time);
+    if (nearest && *nearest <= distance) continue;
+    nearest = distance;
+    report_.typical = std::move(candidates_[i]);
+  }
+}
+
 SeedsReport SeedsSummary::Finish() {
   GOSSAMER_CHECK(report_.runs > 0);
+  ChooseTypical();
   for (SeedPhase& phase : report_.phases) {
     std::sort(phase.values.begin(), phase.values.end());
     phase.missing = report_.runs - phase.values.size();

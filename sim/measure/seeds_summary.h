@@ -13,6 +13,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -90,6 +91,9 @@ struct SeedsReport {
   std::string baseline;  // what the comparisons are made with; empty: none
   std::vector<SeedsComparison> comparisons;
   std::vector<uint64_t> warned;  // the sorted seeds whose runs have warnings
+  // Of the first kTypicalCandidates runs, the one whose recovery time is nearest to the median of
+  // all runs. It is empty if there is only one run, or if none of those recovers.
+  std::optional<RunReport> typical;
 
   const RunReport& first() const { return whole.front(); }
   size_t passed() const { return runs - failed.size() - inconclusive.size(); }
@@ -106,6 +110,8 @@ struct SeedsReport {
 
 // The whole reports of so many runs that did not pass are kept.
 inline constexpr size_t kWholeFailures = 20;
+// The typical run is chosen among so many, so that it need not be simulated again.
+inline constexpr size_t kTypicalCandidates = 20;
 
 class SeedsSummary {
  public:
@@ -120,6 +126,7 @@ class SeedsSummary {
   bool AddIncidents(const RunReport& run);
   bool AddPhases(size_t incident, const RunReport& run);
   bool AddVerdicts(const RunReport& run);
+  void ChooseTypical();
 
   struct Extremes {
     Duration least;
@@ -128,6 +135,7 @@ class SeedsSummary {
   SeedsReport report_;
   std::vector<Extremes> extremes_;  // by phase of report_
   size_t whole_failures_ = 0;
+  std::vector<RunReport> candidates_;  // the first runs
 };
 
 // REQUIRES: `runs` are of one scenario, by rising seed, and at least one.

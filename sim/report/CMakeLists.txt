@@ -3,17 +3,42 @@ gossamer_embed(html_script_source sim/report/html/html_script.h
   "kUplotScript=${uplot}/uPlot.iife.min.js"
   "kUplotStyle=${uplot}/uPlot.min.css"
   "kUplotLicence=${uplot}/LICENSE"
-  kPageScript=html/html_page.js)
+  kPageScript=html/page/text.js
+  kPageScript=html/page/svg.js
+  kPageScript=html/page/run.js
+  kPageScript=html/page/view.js
+  kPageScript=html/page/time_chart.js
+  kPageScript=html/page/glyphs.js
+  kPageScript=html/page/map_layout.js
+  kPageScript=html/page/cluster_map.js
+  kPageScript=html/page/shard_chart.js
+  kPageScript=html/page/player.js
+  kPageScript=html/page/line_charts.js
+  kPageScript=html/page/main.js)
+gossamer_embed(html_style_source sim/report/html/html_style.h
+  kHtmlStyle=html/page/base.css
+  kHtmlStyle=html/page/summary.css
+  kHtmlStyle=html/page/replay.css
+  kHtmlStyle=html/page/details.css)
 
 gossamer_layer(sim_report
   SOURCES
     "${html_script_source}"
+    "${html_style_source}"
+    common/brief.cc
+    common/brief.h
     common/client_report.cc
     common/impact_text.cc
     common/output_filter.cc
     common/processor_text.cc
+    common/rounded_text.cc
+    common/rounded_text.h
     common/run_command.cc
     common/stage_text.cc
+    common/step_text.cc
+    common/step_text.h
+    common/story.cc
+    common/story.h
     json/event_schema.cc
     json/event_writer.cc
     json/json_report.cc
@@ -21,17 +46,28 @@ gossamer_layer(sim_report
     json/schema_fields.cc
     text/explain.cc
     text/seeds_report.cc
+    text/terminal_report.cc
+    text/terminal_report.h
     text/text_report.cc
     formats/csv_report.cc
     formats/github_annotations.cc
     formats/junit_report.cc
     formats/markdown_report.cc
     formats/prometheus_report.cc
+    html/dot_plot.cc
+    html/dot_plot.h
     html/html_charts.cc
+    html/html_details.cc
+    html/html_details.h
     html/html_plots.cc
     html/html_report.cc
     html/html_shards.cc
-    html/html_style.cc
+    html/markup.cc
+    html/markup.h
+    html/replay_data.cc
+    html/replay_data.h
+    html/slot_curve.cc
+    html/slot_curve.h
     html/svg.cc
   HEADERS
     common/client_report.h

@@ -12,6 +12,7 @@ gossamer_layer(sim_workload
     operator_client.h
     permitted_losses.cc
     request_pool.cc
+    request_series.cc
     request_pool.h
     resharder.cc
     resharder.h
@@ -27,6 +28,7 @@ gossamer_layer(sim_workload
     client_map.h
     client_network.h
     client_result.h
+    request_series.h
     clients.h
     data_nodes.h
     data_request.h

@@ -12,6 +12,7 @@
 
 #include "core/base/time.h"
 #include "sim/engine/delay_histogram.h"
+#include "sim/workload/request_series.h"
 
 namespace gossamer::sim {
 
@@ -35,6 +36,12 @@ struct ErrorTime {
   Instant from;  // the first failed request began
   Instant to;    // the last one failed
   uint64_t errors = 0;
+};
+
+// A period in which requests hung, from when the first was sent until the last one ended.
+struct HangTime {
+  Instant from;
+  Instant to;
 };
 
 struct LostWrite {
@@ -131,6 +138,9 @@ struct ClientResult {
   std::vector<ClientAtEnd> at_end;  // one per client
 
   std::optional<MixedResult> mixed;  // if the workload has such clients
+
+  RequestSeries series;
+  std::vector<HangTime> hang_times;  // of requests that ended; sorted and disjoint
 
   uint64_t failed() const {
     uint64_t all = 0;

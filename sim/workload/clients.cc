@@ -115,6 +115,7 @@ void Clients::Arrive(uint64_t number) {
   request.write = !rng_.Chance(spec_.reads.value, 1'000'000);
   request.expected = history_.newest(request.key);
   request.began = queue_.now();
+  ++result_.series.At(request.began).sent;
   if (spec_.policy.give_up_after.us != 0) {
     Add(queue_.now() + spec_.policy.give_up_after, kind::kGiveUp, row, request.number);
   }
@@ -139,8 +140,21 @@ void Clients::End(uint32_t row, bool failed) {
   ++result_.requests;
   result_.writes += request.write ? 1 : 0;
   result_.redirected += request.redirections > 0 ? 1 : 0;
+  RequestStep& step = result_.series.At(queue_.now());
+  ++(failed ? step.errors : step.ok);
+  if (queue_.now() - request.began > ClientResult::kHangsAfter) NoteEndOfHang(request.began);
   request.number = 0;
   free_requests_.push_back(row);
+}
+
+void Clients::NoteEndOfHang(Instant began) {
+  ++result_.series.At(began + ClientResult::kHangsAfter).hanging_change;
+  --result_.series.At(queue_.now()).hanging_change;
+  std::vector<HangTime>& times = result_.hang_times;
+  for (; !times.empty() && times.back().to >= began; times.pop_back()) {
+    began = std::min(began, times.back().from);
+  }
+  times.push_back({began, queue_.now()});
 }
 
 void Clients::Succeed(uint32_t row, const Try& by) {
@@ -177,6 +191,7 @@ ClientResult Clients::Finish() {
     result_.longest_wait = std::max(result_.longest_wait, queue_.now() - request.began);
     if (queue_.now() - request.began <= ClientResult::kHangsAfter) continue;
     ++result_.hanging;
+    ++result_.series.At(request.began + ClientResult::kHangsAfter).hanging_change;
     Instant& since = result_.at_end[request.client].hanging_since;
     since = std::min(since, request.began);
   }

@@ -120,6 +120,7 @@ class Clients {
   void Succeed(uint32_t row, const Try& by);
   void Fail(uint32_t row, ClientError why);
   void End(uint32_t row, bool failed);
+  void NoteEndOfHang(Instant began);
 
   uint32_t Choose(const Request& request);
   uint32_t ChooseForRetry(const Request& request);

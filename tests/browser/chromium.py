@@ -1,5 +1,6 @@
 """A headless Chromium, driven over a pipe with its DevTools protocol: no driver, no port, no third-party package."""
 
+import base64
 import json
 import os
 import select
@@ -73,9 +74,10 @@ class Page:
             raise RuntimeError(got["exceptionDetails"])
         return got["result"].get("value")
 
-    def press(self, key, code):
+    def press(self, key, code, shift=False):
         for kind in ("keyDown", "keyUp"):
-            self._call("Input.dispatchKeyEvent", type=kind, key=key, code=key, windowsVirtualKeyCode=code)
+            self._call("Input.dispatchKeyEvent", type=kind, key=key, code=key, windowsVirtualKeyCode=code,
+                       modifiers=8 if shift else 0)
 
     def mouse(self, *steps, button="left"):
         """Each step is ("mouseMoved" | "mousePressed" | "mouseReleased", x, y, clicks)."""
@@ -92,8 +94,16 @@ class Page:
         listed = [{"name": name.replace("_", "-"), "value": value} for name, value in features.items()]
         self._call("Emulation.setEmulatedMedia", media=media, features=listed)
 
-    def resize(self, width, height):
-        self._call("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1, mobile=False)
+    def resize(self, width, height, scale=1):
+        self._call("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=scale, mobile=False)
+
+    def screenshot(self):
+        """The window as PNG."""
+        return base64.b64decode(self._call("Page.captureScreenshot")["data"])
+
+    def pdf(self):
+        """The page as it prints."""
+        return base64.b64decode(self._call("Page.printToPDF")["data"])
 
     def _call(self, method, **params):
         self._next += 1

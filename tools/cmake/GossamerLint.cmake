@@ -14,7 +14,7 @@ endforeach()
 # Over the sources it runs by `tools/dev tidy`.
 gossamer_add_ctest(lint_tidy_self_test COMMAND "${Python3_EXECUTABLE}" "${lint}/tidy.py" --self-test LABELS lint)
 
-foreach(script format shell python)
+foreach(script format shell python page)
   gossamer_add_ctest(lint_${script} COMMAND "${lint}/${script}.sh" LABELS lint)
   gossamer_add_ctest(lint_${script}_self_test COMMAND "${lint}/${script}.sh" --self-test LABELS lint)
 endforeach()

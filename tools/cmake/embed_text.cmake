@@ -1,5 +1,6 @@
 # Writes OUT, a C++ source that defines each text as a std::string_view of the namespace gossamer::sim, as HEADER declares
-# them, and beside it the text's SHA-256 as a Content-Security-Policy names it. Run when a text changes:
+# them, and beside it the text's SHA-256 as a Content-Security-Policy names it. The files of a constant that is named
+# several times are joined in that order. Run when a text changes:
 # cmake -D OUT=<file> -D HEADER=<path> -D "TEXTS=<constant>=<file>;..." -P embed_text.cmake
 
 # base64(<variable> <hex>): of 256 bits.
@@ -22,6 +23,7 @@ function(base64 variable hex)
 endfunction()
 
 set(source "// Made by tools/cmake/embed_text.cmake.\n#include \"${HEADER}\"\n\nnamespace gossamer::sim {\n\n")
+set(constants "")
 foreach(pair IN LISTS TEXTS)
   string(REGEX MATCH "^([A-Za-z]+)=(.*)$" matched "${pair}")
   set(constant "${CMAKE_MATCH_1}")
@@ -34,7 +36,13 @@ foreach(pair IN LISTS TEXTS)
       message(FATAL_ERROR "${file} holds ${forbidden}, which cannot be embedded in a page")
     endif()
   endforeach()
-  file(SHA256 "${file}" hash)
+  list(APPEND constants ${constant})
+  string(APPEND text_of_${constant} "${text}")
+endforeach()
+list(REMOVE_DUPLICATES constants)
+foreach(constant IN LISTS constants)
+  set(text "${text_of_${constant}}")
+  string(SHA256 hash "${text}")
   base64(hash "${hash}")
   string(APPEND source "const std::string_view ${constant} = R\"embed(${text})embed\";\n"
     "const std::string_view ${constant}Sha256 = \"sha256-${hash}\";\n\n")

@@ -4,6 +4,8 @@ add_library(gossamer_sweep STATIC
   baseline.h
   compare.cc
   compare.h
+  compare_page.cc
+  compare_page.h
   figures.cc
   figures.h
   json_field.h
@@ -13,6 +15,8 @@ add_library(gossamer_sweep STATIC
   line_writer.h
   outcome_tally.cc
   outcome_tally.h
+  page_figures.cc
+  page_figures.h
   plot.cc
   plot.h
   plot_svg.cc
@@ -31,6 +35,8 @@ add_library(gossamer_sweep STATIC
   sweep_line.h
   sweep_merge.cc
   sweep_merge.h
+  sweep_page.cc
+  sweep_page.h
   sweep_table.cc
   sweep_table.h)
 target_include_directories(gossamer_sweep PUBLIC "${PROJECT_SOURCE_DIR}")

@@ -213,7 +213,7 @@ std::vector<RunPair> PairCells(const CellsOf& a, const CellsOf& b, size_t* unpai
     } else {
       pairs.push_back({pair.first->figures, pair.second->figures, pair.first->verdict,
                        pair.second->verdict, pair.first->unserved_shards,
-                       pair.second->unserved_shards});
+                       pair.second->unserved_shards, key.first});
     }
   }
   return pairs;

@@ -34,6 +34,7 @@ struct RunPair {
   std::string verdict_b = {};
   std::vector<int64_t> unserved_shards_a = {};
   std::vector<int64_t> unserved_shards_b = {};
+  uint64_t seed = 0;
 };
 
 // Lengths are millionths of the figure's unit.

@@ -42,6 +42,7 @@ struct Incident {
       primaries;  // those victims that were primaries with slots, in their own view
   std::vector<int64_t> lost_shards;   // shards of which no live node is left after it
   std::vector<std::string> refusals;  // what could not be done, as "node 3: ERR ..."
+  std::vector<uint16_t> sides = {};   // of a fault of links: see LinkFault::side
 };
 
 // A ProcessChange is what became of a node's process.

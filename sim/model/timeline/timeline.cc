@@ -312,6 +312,7 @@ void Timeline::ApplyLinkFault(const TimelineItem& item, Rng* rng, Entry* entry) 
     entry->incident.refusals.emplace_back("the sides: no link is between them");
     return;
   }
+  entry->incident.sides = fault.side;
   if (item.fault == FaultKind::kResetConnection) {
     ResetBetween(fault.side);
     return;

@@ -1,9 +1,10 @@
 // These functions draw the line charts of the HTML report: over virtual time, and cumulative
 // distributions.
 //
-// Each is a figure that holds its data as JSON, which html_page.js draws with uPlot, and a still
-// drawing of the same for print and for readers without scripts. There is none without data. `id`
-// is the prefix of the ids in it and must be unique in the page. Thread safety: pure functions.
+// Each is a figure that holds its data as JSON, which page/line_charts.js draws with uPlot, and a
+// still drawing of the same for print and for readers without scripts. There is none without data.
+// `id` is the prefix of the ids in it and must be unique in the page. Thread safety: pure
+// functions.
 #ifndef GOSSAMER_SIM_REPORT_HTML_HTML_PLOTS_H_
 #define GOSSAMER_SIM_REPORT_HTML_HTML_PLOTS_H_
 

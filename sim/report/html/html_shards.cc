@@ -43,7 +43,7 @@ struct ShardRow {
 
 // Puts the slowest first: lost, never covered, then by cover; shards that only lost replicas come
 // last.
-bool Slower(const ShardRow& a, const ShardRow& b) {
+bool SlowerShard(const ShardRow& a, const ShardRow& b) {
   const auto rank = [](const ShardRow& row) {
     const VictimTimes& v = *row.victim;
     if (!v.was_primary) return std::make_pair(3, -(v.first_fail ? v.first_fail->us : INT64_MAX));
@@ -65,7 +65,7 @@ std::vector<ShardRow> RowsOf(const IncidentTimes& incident) {
   std::vector<ShardRow> rows;
   rows.reserve(by_shard.size());
   for (const auto& [shard, row] : by_shard) rows.push_back(row);
-  std::sort(rows.begin(), rows.end(), Slower);
+  std::sort(rows.begin(), rows.end(), SlowerShard);
   return rows;
 }
 

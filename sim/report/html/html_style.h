@@ -1,5 +1,5 @@
-// The style sheet of the HTML report is light or dark as the reader prefers, and serves print and
-// focus.
+// The style sheet of the HTML pages: page/*.css, joined. The definitions are generated at build
+// time.
 #ifndef GOSSAMER_SIM_REPORT_HTML_HTML_STYLE_H_
 #define GOSSAMER_SIM_REPORT_HTML_HTML_STYLE_H_
 
@@ -7,8 +7,10 @@
 
 namespace gossamer::sim {
 
-// It holds no '<', '>' or '&', so that it needs no escaping in a style element.
+// It holds no '<' or '&', so that it needs no escaping in a style element.
 extern const std::string_view kHtmlStyle;
+// Its hash, as a Content-Security-Policy names it.
+extern const std::string_view kHtmlStyleSha256;
 
 }  // namespace gossamer::sim
 

@@ -213,7 +213,10 @@ Json ImpactJson(const Outcome& impact) {
           {"primaries_restarted", impact.primaries_restarted},
           {"needless_failovers", ArrayOf(impact.details.needless_failovers, NeedlessJson)},
           {"clients", clients ? Json(RecoveryName(clients->recovery())) : Json()},
-          {"clients_unrecovered", clients ? Json(clients->unrecovered) : Json()}};
+          {"clients_unrecovered", clients ? Json(clients->unrecovered) : Json()},
+          {"slots_out_peak", impact.slots_out_peak},
+          {"recovery_us", impact.recovery_time ? Json(impact.recovery_time->us) : Json()},
+          {"peak_hanging", clients ? Json(clients->peak_hanging) : Json()}};
 }
 
 Json ExpectationsJson(const RunReport& report) {

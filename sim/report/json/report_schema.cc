@@ -190,6 +190,12 @@ constexpr Field kImpact[] = {
     {"relapses", kCount, "how often service went down again after the last fault or action"},
     {"primaries_restarted", kCount, "that an action killed and started again at once"},
     {"clients_unrecovered", kCountOrNull, "whose requests still hang or fail at the end"},
+    {"slots_out_peak", kCount, "the most slots that had no server at the same time"},
+    {"recovery_us", kTimeOrNull,
+     "the longest time from a fault until every slot was served and no request failed or hung; "
+     "null if the run does not recover"},
+    {"peak_hanging", kCountOrNull,
+     "the most requests that had waited for over a second at the same time, sampled"},
 };
 
 constexpr Field kNeedlessFailover[] = {

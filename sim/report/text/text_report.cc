@@ -413,9 +413,9 @@ std::string ExpectationsText(const RunReport& report, const Paint& paint) {
 
 std::string RulesNote(const RunReport& report) {
   if (report.rules != "gossamer") return {};
-  return "Rules gossamer are those of gossamer-server, which mends faults of the releases. For a "
-         "cluster of Valkey or Redis add its own, such as --rules valkey-9.1; gossamer-sim list "
-         "rules tells which.";
+  return "Rules gossamer are those of gossamer-server, which fixes known bugs of Valkey and Redis. "
+         "To simulate one of those, name its version, such as --rules valkey-9.1 (see gossamer-sim "
+         "list rules).";
 }
 
 std::string ScenarioText(const RunReport& report, std::string_view impact, const Paint& paint) {

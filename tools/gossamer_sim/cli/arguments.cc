@@ -227,6 +227,9 @@ void CheckRun(const Raw& raw, Arguments* out) {
   if (out->reports.digest_only && out->reports.json) {
     throw UsageError("--digest-only beside --json");
   }
+  if (out->reports.verbose && (out->reports.json || out->reports.digest_only)) {
+    throw UsageError("--verbose cannot be combined with --json or --digest-only");
+  }
   if (out->cells.size() > 1 && out->command != Command::kSweep) {
     throw UsageError("--cell: more than one; name all axes in one, such as a=1,b=2");
   }
@@ -329,6 +332,7 @@ void Check(const Raw& raw, Arguments* out) {
     case Command::kCompare:
       ReadSeeds(raw, out);
       ReadJobs(raw, out);
+      CheckReportFiles(*out);
       CheckCompare(*out);
       break;
     case Command::kPlot:

@@ -85,6 +85,7 @@ struct ReportArguments {
   std::string prometheus;
   std::string html;
   bool github_annotations = false;
+  bool verbose = false;
 };
 
 // The results of an earlier series: paths, empty: none.

@@ -92,6 +92,15 @@ bool SameFile(const std::string& a, const std::string& b) {
 
 }  // namespace
 
+bool IsSamePath(const std::string& a, const std::string& b) {
+  if (a.empty() || b.empty()) return false;
+  std::error_code ignored;
+  const auto resolved = [&](const std::string& path) {
+    return fs::weakly_canonical(fs::absolute(path, ignored), ignored);
+  };
+  return SameFile(a, b) || (!resolved(a).empty() && resolved(a) == resolved(b));
+}
+
 std::string FileNameOf(std::string name) {
   for (char& c : name) {
     const bool plain = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||

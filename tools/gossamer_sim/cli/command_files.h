@@ -25,6 +25,9 @@ std::vector<std::pair<const char*, const std::string*>> ReportsOf(const Argument
 // input (kUsage). Returns kPass when there are none.
 ExitCode CheckCommandFiles(const Arguments& arguments);
 
+// Says whether both paths name the same file, which need not exist. An empty path names none.
+bool IsSamePath(const std::string& a, const std::string& b);
+
 }  // namespace gossamer::tool
 
 #endif  // GOSSAMER_TOOLS_GOSSAMER_SIM_CLI_COMMAND_FILES_H_

@@ -32,7 +32,8 @@ void AddGlobal(CLI::App* app, Raw* raw, Arguments* out) {
 }
 
 void AddReportFiles(CLI::App* run, Raw* raw, Arguments* out) {
-  run->add_option("--html", out->reports.html, "One self-contained page with charts to a file")
+  run->add_option("--html", out->reports.html,
+                  "Write a self-contained page with a replay of the run")
       ->group("Reports");
   run->add_option("--junit", out->reports.junit, "JUnit XML to a file")->group("Reports");
   run->add_option("--markdown", out->reports.markdown, "A Markdown summary to a file")
@@ -113,6 +114,9 @@ void AddRun(CLI::App* app, Raw* raw, Arguments* out) {
   run->add_flag("--fail-fast", out->fail_fast, "End at the first run that fails")
       ->group("What runs");
   run->add_flag("--json", out->reports.json, "One JSON object on stdout, nothing else")
+      ->group("Reports");
+  run->add_flag("-v,--verbose", out->reports.verbose,
+                "Print all tables, not just the summary; the default when output is not a terminal")
       ->group("Reports");
   AddTraces(run, raw, out);
   run->add_option("--record", out->trace.record, "A recording for replay and diff")
@@ -239,6 +243,8 @@ void AddSweep(CLI::App* app, Raw* raw, Arguments* out) {
       ->add_option("--out", out->sweep.file,
                    "A JSON line per run; runs that it has are not repeated; default: "
                    "NAME.sweep.jsonl")
+      ->group("Output");
+  sweep->add_option("--html", out->reports.html, "Write a page that ranks and plots the cells")
       ->group("Output");
   sweep->add_flag("--fresh", out->sweep.fresh, "Start this file anew")->group("Output");
   sweep->add_flag("--report", out->sweep.report_only, "Run nothing: the table of what the file has")

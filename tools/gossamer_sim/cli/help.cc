@@ -76,11 +76,12 @@ constexpr Examples kExamples[] = {
     {"fidelity", R"(  gossamer-sim fidelity --jobs 2
   gossamer-sim fidelity --rows valkey-30-5000 --runs 200
 )"},
-    {"sweep", R"(  gossamer-sim sweep study.yaml --seeds 1..30
+    {"sweep", R"(  gossamer-sim sweep study.yaml --seeds 1..30 --html study.html
   gossamer-sim sweep study.yaml --cell victims=100 --until "covered 5" --figure covered
   gossamer-sim sweep study.yaml --report --figure pfail_to_covered --figure false_fails
 )"},
     {"compare", R"(  gossamer-sim compare scenarios/quickstart.yaml --rules valkey-8.0 valkey-9.1
+  gossamer-sim compare scenarios/quickstart.yaml --rules valkey-9.1 gossamer --html compare.html
   gossamer-sim compare before.yaml after.yaml --seeds 1..100 --jobs 2 --json difference.json
   gossamer-sim compare results.jsonl --cell-a knob=default --cell-b knob=ring --figure promoted
   gossamer-sim compare before.jsonl after.jsonl

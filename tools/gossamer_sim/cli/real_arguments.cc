@@ -27,6 +27,7 @@ const char* OnlySimulated(const Arguments& a) {
       {"--csv", !a.reports.csv.empty()},
       {"--html", !a.reports.html.empty()},
       {"--prometheus", !a.reports.prometheus.empty()},
+      {"--verbose", a.reports.verbose},
       {"--digest-only", a.reports.digest_only},
       {"--fail-fast", a.fail_fast},
       {"--save-baseline", !a.baseline.save.empty()},

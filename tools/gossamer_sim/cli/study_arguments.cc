@@ -52,7 +52,11 @@ void AddCompare(CLI::App* app, Raw* raw, Arguments* out) {
       ->expected(1)
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)
       ->group("Output");
-  compare->add_option("--json", study->json, "The same as JSON to a file")->group("Output");
+  compare->add_option("--json", study->json, "Write the comparison as JSON")->group("Output");
+  compare
+      ->add_option("--html", out->reports.html,
+                   "Write a page that says which is better, with plots")
+      ->group("Output");
 }
 
 void AddPlot(CLI::App* app, Arguments* out) {

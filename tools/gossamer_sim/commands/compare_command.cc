@@ -16,11 +16,15 @@
 #include "sim/scenario/types/diagnostics.h"
 #include "sim/scenario/types/releases.h"
 #include "sim/text/paint.h"
+#include "tools/gossamer_sim/cli/command_files.h"
 #include "tools/gossamer_sim/commands/commands.h"
+#include "tools/gossamer_sim/output/report_files.h"
+#include "tools/gossamer_sim/run/build_info.h"
 #include "tools/gossamer_sim/run/progress.h"
 #include "tools/gossamer_sim/run/run_pool.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
 #include "tools/sweep/compare.h"
+#include "tools/sweep/compare_page.h"
 #include "tools/sweep/figures.h"
 #include "tools/sweep/results.h"
 #include "tools/sweep/run_figures.h"
@@ -90,6 +94,19 @@ ExitCode Print(const Arguments& arguments, const Comparison& comparison) {
   return ExitCode::kEnvironment;
 }
 
+// Prints the comparison, and writes its page if one was asked for.
+ExitCode ReportComparison(const Arguments& arguments, const Comparison& comparison,
+                          const std::vector<RunPair>& pairs, ComparePageOptions options,
+                          ReportFiles* page) {
+  const ExitCode code = Print(arguments, comparison);
+  if (!page->has_page()) return code;
+  const std::vector<std::string>& figures = arguments.study.figures;
+  options.chosen_figures = !figures.empty() && figures != std::vector<std::string>{"all"};
+  options.version = Version() + " (" + BuildId() + ")";
+  const bool written = page->WritePage(ComparePage(comparison, pairs, options));
+  return written ? code : Worse(code, ExitCode::kEnvironment);
+}
+
 // Reads a file of results. Returns what is wrong with its text, or nothing. *out stays empty when
 // the file cannot be read, which stderr says already.
 std::string ReadResults(const std::string& path, std::optional<SweepResults>* out) {
@@ -124,7 +141,7 @@ std::vector<std::string> FiguresOfBoth(const SweepResults& a, const SweepResults
 }
 
 // Compares cells of one file of results, or equal cells of two.
-ExitCode CompareResults(const Arguments& arguments) {
+ExitCode CompareResults(const Arguments& arguments, ReportFiles* page) {
   const StudyArguments& study = arguments.study;
   std::optional<SweepResults> read[2];
   std::string error;
@@ -169,7 +186,7 @@ ExitCode CompareResults(const Arguments& arguments) {
   comparison.name_a = name(arguments.files.front(), study.cell_a);
   comparison.name_b = name(arguments.files.back(), study.cell_b);
   comparison.unpaired = unpaired;
-  return Print(arguments, comparison);
+  return ReportComparison(arguments, comparison, pairs, {}, page);
 }
 
 // A Side is one of the two settings that are run and compared.
@@ -263,16 +280,22 @@ class FigureListener : public RunListener {
   void OnDone(size_t index, RunOutcome* outcome) override {
     const bool ended = outcome->report && outcome->code != ExitCode::kInterrupted;
     if (ended) lines_[index] = LineOf(*outcome->report, "");
+    if (ended && index / 2 < sim::kTypicalCandidates) {
+      served_[outcome->report->seed][index % 2] = sim::html::ServedLineOf(*outcome->report);
+    }
     outcome->report.reset();
   }
   // Returns the line of the run with that index, or nothing if it did not end.
   const std::optional<SweepLine>& Of(size_t index) const { return lines_[index]; }
+  // Returns the slots served in the first pairs. Only pairs in which both runs ended are valid.
+  const ServedBySeed& served() const { return served_; }
 
  private:
+  ServedBySeed served_;
   std::vector<std::optional<SweepLine>> lines_;
 };
 
-ExitCode CompareRuns(const Arguments& arguments) {
+ExitCode CompareRuns(const Arguments& arguments, ReportFiles* page) {
   std::vector<ScenarioFile> files;
   const ExitCode read =
       ReadScenarioFiles(arguments.files, WantsColor(arguments.color, STDERR_FILENO), &files);
@@ -298,8 +321,8 @@ ExitCode CompareRuns(const Arguments& arguments) {
     if (listener.Of(i) && listener.Of(i + 1)) {
       const SweepLine& a = *listener.Of(i);
       const SweepLine& b = *listener.Of(i + 1);
-      pairs.push_back(
-          {a.figures, b.figures, a.verdict, b.verdict, a.unserved_shards, b.unserved_shards});
+      pairs.push_back({a.figures, b.figures, a.verdict, b.verdict, a.unserved_shards,
+                       b.unserved_shards, a.seed});
       continue;
     }
     if (Interrupted()) continue;
@@ -316,7 +339,8 @@ ExitCode CompareRuns(const Arguments& arguments) {
   Comparison comparison = CompareWithHarms(arguments, pairs, figures);
   comparison.name_a = sides[0].name;
   comparison.name_b = sides[1].name;
-  const ExitCode printed = Print(arguments, comparison);
+  const ExitCode printed =
+      ReportComparison(arguments, comparison, pairs, {.served = listener.served()}, page);
   return Interrupted() ? ExitCode::kInterrupted : printed;
 }
 
@@ -324,7 +348,12 @@ ExitCode CompareRuns(const Arguments& arguments) {
 
 ExitCode CompareCommand(const Arguments& arguments) {
   const bool results = !arguments.study.cell_a.empty() || IsResultsFile(arguments.files.front());
-  return results ? CompareResults(arguments) : CompareRuns(arguments);
+  if (IsSamePath(arguments.reports.html, arguments.study.json)) {
+    return Fail(ExitCode::kUsage, "--html and --json name the same file");
+  }
+  ReportFiles page;
+  if (!page.OpenPage(arguments.reports.html)) return ExitCode::kEnvironment;
+  return results ? CompareResults(arguments, &page) : CompareRuns(arguments, &page);
 }
 
 }  // namespace gossamer::tool

@@ -15,6 +15,7 @@
 #include "sim/report/formats/github_annotations.h"
 #include "sim/report/json/json_report.h"
 #include "sim/report/text/seeds_report.h"
+#include "sim/report/text/terminal_report.h"
 #include "sim/report/text/text_report.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/commands/commands.h"
@@ -89,9 +90,13 @@ void PrintResults(const Arguments& arguments, std::FILE* out,
     return;
   }
   const sim::Paint paint(WantsColor(arguments.color, fileno(out)));
+  // Scripts read the full text, so only a terminal gets the short one.
+  const bool brief = !arguments.reports.verbose && isatty(fileno(out)) != 0;
   for (const sim::SeedsReport& file : files) {
-    const std::string text = ShowsSummary(arguments) ? sim::SeedsText(file, paint)
-                                                     : sim::TextReport(file.first(), paint);
+    if (brief && &file != &files.front()) std::fputs("\n", out);
+    const std::string text = brief                     ? sim::TerminalReport(file, paint)
+                             : ShowsSummary(arguments) ? sim::SeedsText(file, paint)
+                                                       : sim::TextReport(file.first(), paint);
     std::fputs(text.c_str(), out);
   }
 }

@@ -20,6 +20,7 @@
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/cli/command_files.h"
 #include "tools/gossamer_sim/commands/commands.h"
+#include "tools/gossamer_sim/output/report_files.h"
 #include "tools/gossamer_sim/output/sweep_report.h"
 #include "tools/gossamer_sim/run/build_info.h"
 #include "tools/gossamer_sim/run/progress.h"
@@ -58,7 +59,8 @@ class Sweep : public RunListener {
   explicit Sweep(const Arguments& arguments) : arguments_(arguments) {}
 
   ExitCode Run() {
-    for (const auto step : {&Sweep::ReadOptions, &Sweep::ReadStudy, &Sweep::ReadLines}) {
+    for (const auto step :
+         {&Sweep::ReadOptions, &Sweep::ReadStudy, &Sweep::OpenPage, &Sweep::ReadLines}) {
       const ExitCode code = (this->*step)();
       if (code != ExitCode::kPass) return code;
     }
@@ -169,6 +171,13 @@ class Sweep : public RunListener {
     } else {
       seeds_.push_back(study_.cells.front().scenario.seed);
     }
+  }
+
+  ExitCode OpenPage() {
+    if (IsSamePath(arguments_.reports.html, path_)) {
+      return Fail(ExitCode::kUsage, "--html would overwrite the results in " + path_);
+    }
+    return page_.OpenPage(arguments_.reports.html) ? ExitCode::kPass : ExitCode::kEnvironment;
   }
 
   ExitCode ReadLines() {
@@ -318,12 +327,15 @@ class Sweep : public RunListener {
     for (const SweepLine* line : lines) broken_ = broken_ || !writer_.Add(WriteLine(*line));
   }
 
-  ExitCode Report() const {
+  ExitCode Report() {
     SweepReport report = {study_.name, path_, study_.axes, {}, figures_, arguments_.sweep.until};
     for (size_t c = 0; c < cells_.size(); ++c) {
       if (chosen_[c]) report.cells.push_back({CellOf(c).labels, &cells_[c]});
     }
-    const ExitCode code = PrintSweepTable(report);
+    ExitCode code = PrintSweepTable(report);
+    if (page_.has_page() && !page_.WritePage(SweepPageOf(report))) {
+      code = Worse(code, ExitCode::kEnvironment);
+    }
     const size_t missing = Missing();
     if (Interrupted() && missing > 0) {
       std::fprintf(stderr, "gossamer-sim: interrupted, %s%s missing; the same command goes on\n",
@@ -356,6 +368,7 @@ class Sweep : public RunListener {
   std::vector<size_t> ranks_;                       // by cell, with a shard
   std::optional<ShardMark> mark_;                   // for lines of a shard
   LineWriter writer_;
+  ReportFiles page_;
   bool broken_ = false;  // the file cannot be written any more
 };
 

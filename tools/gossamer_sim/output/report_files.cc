@@ -128,6 +128,11 @@ bool ReportFiles::CloseOne(File* file) {
   return Failed(file->path, file->error);
 }
 
+bool ReportFiles::WritePage(std::string_view page) {
+  files_.front().Put(page);
+  return CloseOne(&files_.front());
+}
+
 void ReportFiles::Add(const sim::RunReport& run) {
   for (File& file : files_) {
     if (file.writer) file.writer->Add(run);

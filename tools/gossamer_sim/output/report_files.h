@@ -1,5 +1,5 @@
 // ReportFiles are the files that `run` writes besides what it prints: --junit, --markdown, --csv,
-// --prometheus, --html, --save-baseline.
+// --prometheus, --html, --save-baseline; or the page of `sweep` or `compare`.
 //
 // Each is written beside its place and renamed, so that nobody ever reads half a report; what
 // exists and is no regular file (a link, a pipe, a device) is written in place.
@@ -34,6 +34,11 @@ class ReportFiles {
   void EndFile(const sim::SeedsReport& file);
   // `failed` has the runs without a report.
   bool Write(std::span<const sim::SeedsReport> files, std::span<const sim::FailedRun> failed);
+  // These take the place of all the above for a command that writes only a page. An empty path
+  // opens nothing. They return false as Open and Write do. WritePage REQUIRES has_page().
+  bool OpenPage(const std::string& path) { return path.empty() || OpenOne(path) != nullptr; }
+  bool has_page() const { return !files_.empty(); }
+  bool WritePage(std::string_view page);
   // Serves the handler of SIGABRT: puts what Open wrote for the case that the program fails itself,
   // a JUnit file with one error, where the report would stand.
   static void KeepAfterAbort();

@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "sim/text/text_format.h"
+#include "tools/gossamer_sim/run/build_info.h"
 #include "tools/sweep/run_figures.h"
+#include "tools/sweep/sweep_page.h"
 #include "tools/sweep/sweep_table.h"
 
 namespace gossamer::tool {
@@ -29,6 +31,15 @@ ExitCode PrintSweepTable(const SweepReport& report) {
               SweepHeadline(report.axes, rows).c_str(),
               SweepTable(report.axes, rows, figures).c_str());
   return code;
+}
+
+std::string SweepPageOf(const SweepReport& report) {
+  SweepPageInput input = {
+      report.name, report.axes, {}, report.figures, Version() + " (" + BuildId() + ")"};
+  for (const SweepReport::Cell& cell : report.cells) {
+    input.rows.push_back({cell.labels, cell.runs->Lines()});
+  }
+  return SweepPage(input);
 }
 
 void PrintOpenCells(const SweepReport& report) {

@@ -30,6 +30,8 @@ struct SweepReport {
 
 // Prints the table of the cells. Returns the worst verdict of their runs.
 ExitCode PrintSweepTable(const SweepReport& report);
+// Returns the same as an HTML page.
+std::string SweepPageOf(const SweepReport& report);
 // Says in how many cells the figure of `until` is not known well enough.
 void PrintOpenCells(const SweepReport& report);
 

@@ -1,0 +1,367 @@
+#include "sim/report/common/brief.h"
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+
+#include "absl/strings/str_cat.h"
+#include "core/base/strings.h"
+#include "sim/measure/outcome_text.h"
+#include "sim/report/common/rounded_text.h"
+#include "sim/report/common/step_text.h"
+#include "sim/text/text_format.h"
+
+namespace gossamer::sim {
+namespace {
+
+// A shorter refusal is a side effect of every failover, and is left to the details.
+constexpr Duration kNotableRefusal = Seconds(1);
+
+std::string ShareOfSlots(uint32_t slots) { return RoundedShare(slots, kSlots); }
+
+std::string RoundedPlural(uint64_t count, const std::string& noun) {
+  return RoundedCount(count) + " " + noun + (count == 1 ? "" : "s");
+}
+
+Recovery ClientRecovery(const Outcome& o) {
+  return o.clients ? o.clients->recovery() : Recovery::kUnaffected;
+}
+
+bool HasLostWrites(const Outcome& o) {
+  return o.clients ? o.clients->lost > 0 : o.lost_bytes.value_or(0) > 0;
+}
+
+// Returns "for 23 s", or "for up to 23 s" if the slots differ.
+std::string OutageLength(const Outcome& o) {
+  const bool alike = o.out_median * 10 >= o.out_worst * 9;
+  return (alike ? "for " : "for up to ") + RoundedLength(o.out_worst);
+}
+
+// ---- The verdict ----
+
+void AddLastingOutage(const Outcome& o, std::vector<std::string>* effects) {
+  const size_t lost = o.lost_shards.size();
+  if (lost > 0) {
+    effects->push_back("loses " + (lost == 1 ? ShardsText(o.lost_shards) : Plural(lost, "shard")));
+  }
+  const bool all = o.refused_at_end || o.slots_unserved + o.slots_unassigned >= kSlots;
+  const uint32_t slots = std::max(o.slots_unserved, o.slots_out_at_end);
+  effects->push_back(all ? "stops the whole cluster"
+                         : "leaves " + ShareOfSlots(slots) + " of the slots down");
+  if (o.too_soon) effects->back() += " until the run ends";
+}
+
+void AddServiceEffects(const Outcome& o, std::vector<std::string>* effects) {
+  if (o.service() == Recovery::kUnstable) {
+    effects->emplace_back("takes the service down again and again");
+    return;
+  }
+  if (o.down_at_end()) return AddLastingOutage(o, effects);
+  if (o.slots_out > 0) {
+    const bool in_turn = o.slots_out_peak * 2 <= o.slots_out;
+    effects->push_back(absl::StrCat("takes ", ShareOfSlots(o.slots_out), " of the slots down ",
+                                    in_turn ? "in turn, each " : "", OutageLength(o)));
+  }
+  if (o.refused >= kNotableRefusal || (o.slots_out == 0 && o.refused > Duration{})) {
+    effects->push_back("stops the whole cluster for " + RoundedLength(o.refused));
+  } else if (o.slots_out == 0 && o.slots_refused > 0) {
+    effects->push_back(absl::StrCat("blocks ", ShareOfSlots(o.slots_refused), " of the slots for ",
+                                    RoundedLength(o.refused_worst)));
+  }
+}
+
+void AddClientEffects(const Outcome& o, std::vector<std::string>* effects) {
+  if (o.clients) {
+    const ClientOutcome& c = *o.clients;
+    if (!IsRecovered(c.recovery()) && !o.down_at_end()) {
+      effects->push_back(absl::StrCat("leaves ", c.unrecovered, " of ", Plural(c.count, "client"),
+                                      c.waiting > 0 ? " hanging" : " failing"));
+    } else if (effects->empty() && c.errors > 0) {
+      effects->push_back("fails " + RoundedPlural(c.errors, "request"));
+    } else if (effects->empty() && c.recovery() == Recovery::kRecovered) {
+      effects->push_back("delays requests by up to " + RoundedLength(c.slowest));
+    }
+  }
+  if (!HasLostWrites(o)) return;
+  effects->push_back("loses " + (o.clients ? RoundedPlural(o.clients->lost, "write")
+                                           : BytesText(*o.lost_bytes) + " of writes"));
+}
+
+std::string VerdictSentence(const RunReport& run, const Outcome& o) {
+  if (!run.formed) return "The cluster never forms.";
+  std::vector<std::string> effects;
+  if (!run.violations.empty()) {
+    const auto first = std::ranges::min_element(run.violations, {}, &Violation::at);
+    effects.push_back("breaks the invariant " + first->invariant);
+  }
+  AddServiceEffects(o, &effects);
+  AddClientEffects(o, &effects);
+  if (effects.size() < 2 && o.needless_failovers() > 0) {
+    effects.push_back("causes " + Plural(o.needless_failovers(), "needless failover"));
+  }
+  if (effects.empty()) effects.emplace_back("causes no outage");
+  return absl::StrCat(CauseText(run), " ", ListText(effects), ".");
+}
+
+// From the best to the worst.
+enum class Severity : uint8_t {
+  kNoOutage,
+  kRecovers,
+  kLosesWrites,
+  kUndecided,
+  kClientsStuck,
+  kUnstable,
+  kStaysDown
+};
+constexpr const char* kSeverityNames[] = {"No outage",     "Recovers", "Loses writes", "Undecided",
+                                          "Clients stuck", "Unstable", "Stays down"};
+
+Severity SeverityOf(const Outcome& o) {
+  if (o.service() == Recovery::kNever) return Severity::kStaysDown;
+  if (o.service() == Recovery::kUnstable) return Severity::kUnstable;
+  if (ClientRecovery(o) == Recovery::kNever) return Severity::kClientsStuck;
+  const Recovery worse = std::max(o.service(), ClientRecovery(o));
+  if (worse == Recovery::kUndecided) return Severity::kUndecided;
+  if (worse == Recovery::kRecovered) return Severity::kRecovers;
+  return HasLostWrites(o) ? Severity::kLosesWrites : Severity::kNoOutage;
+}
+
+void SetStatus(const SeedsReport& seeds, Brief* brief) {
+  Severity worst = Severity::kNoOutage;
+  for (const SeedImpact& seed : seeds.impacts) worst = std::max(worst, SeverityOf(seed.impact));
+  brief->status = kSeverityNames[static_cast<size_t>(worst)];
+  brief->tone = worst >= Severity::kClientsStuck ? Tone::kBad
+                : worst == Severity::kNoOutage   ? Tone::kGood
+                                                 : Tone::kDoubt;
+  if (!seeds.violated.empty() && worst < Severity::kClientsStuck) {
+    brief->status = "Invariant broken";
+    brief->tone = Tone::kBad;
+    return;
+  }
+  const auto count = static_cast<size_t>(std::ranges::count_if(
+      seeds.impacts, [&](const SeedImpact& seed) { return SeverityOf(seed.impact) == worst; }));
+  if (worst >= Severity::kLosesWrites && count < seeds.runs) {
+    absl::StrAppend(&brief->status, " in ", CountText(count), " of ", Plural(seeds.runs, "seed"));
+  }
+}
+
+// ---- The tiles ----
+
+Tile SlotsTile(const RunReport& run, const Outcome& o) {
+  const std::string title = "Slots unavailable";
+  if (o.slots_out_at_end > 0) {
+    std::string note = o.unserved_shards.empty() ? "" : Capitalized(ShardsText(o.unserved_shards));
+    if (o.slots_unserved > o.slots_out_at_end) {
+      note = "Another " + ShareOfSlots(o.slots_unserved - o.slots_out_at_end) + " are refused";
+    } else if (o.slots_out > o.slots_out_at_end) {
+      note = "Another " + ShareOfSlots(o.slots_out - o.slots_out_at_end) + " " + OutageLength(o);
+    }
+    return {title, ShareOfSlots(o.slots_out_at_end), "to the end", note, true};
+  }
+  if (o.down_at_end()) {
+    return {title, o.slots_unserved > 0 ? ShareOfSlots(o.slots_unserved) : "Some",
+            "refused to the end", "Nodes answer CLUSTERDOWN", true};
+  }
+  if (o.slots_out > 0) {
+    std::set<int64_t> shards;
+    for (const SlotOutage& outage : run.outages) shards.insert(outage.shard);
+    const auto all = std::max(static_cast<size_t>(run.scenario.shards), shards.size());
+    std::string note = absl::StrCat(CountText(shards.size()), " of ", Plural(all, "shard"));
+    if (o.slots_out_peak < o.slots_out) note += ", " + ShareOfSlots(o.slots_out_peak) + " at once";
+    return {title, ShareOfSlots(o.slots_out), OutageLength(o), note, o.unstable};
+  }
+  if (o.slots_refused > 0) {
+    return {title, ShareOfSlots(o.slots_refused), "refused for " + RoundedLength(o.refused_worst),
+            "Nodes answer CLUSTERDOWN", o.unstable};
+  }
+  return {title, "0 %", "", "Every slot has a server throughout"};
+}
+
+Tile ClientsTile(const Outcome& o) {
+  const std::string title = "What clients saw";
+  if (!o.clients) return {title, "", "Not measured", "The scenario has no workload"};
+  const ClientOutcome& c = *o.clients;
+  const std::string errors = c.errors == 1 ? "error" : "errors";
+  if (c.waiting > 0) {
+    return {title, RoundedCount(c.waiting), c.waiting == 1 ? "request hangs" : "requests hang",
+            absl::StrCat("For up to ", RoundedLength(c.longest_wait), ", besides ",
+                         RoundedPlural(c.errors, "error")),
+            true};
+  }
+  const std::string share =
+      RoundedShare(c.errors, c.requests) + " of " + RoundedPlural(c.requests, "request");
+  if (c.errors_at_end) return {title, RoundedCount(c.errors), errors + ", ongoing", share, true};
+  return {title, RoundedCount(c.errors),
+          c.errors == 0 ? errors : errors + " in " + RoundedLength(c.error_time),
+          c.peak_hanging > 0 ? "Up to " + RoundedPlural(c.peak_hanging, "request") + " hung at once"
+                             : share};
+}
+
+Tile WritesTile(const RunReport& run, const Outcome& o) {
+  const std::string title = "Acknowledged writes lost";
+  const std::string shards = Plural(o.lost_shards.size(), "shard") + " without a live copy";
+  if (o.clients) {
+    const ClientOutcome& c = *o.clients;
+    Tile tile = {title, RoundedCount(c.lost), "of " + RoundedCount(c.acknowledged),
+                 c.lost == 0 ? "All can be read at the end" : "No longer in the cluster"};
+    if (run.result.clients->mixed) tile.note = "Not counting the mixed clients";
+    if (c.out_of_reach > 0) {
+      tile.note = absl::StrCat(RoundedCount(c.out_of_reach), c.lost == 0 ? "" : " more",
+                               " cannot be read at the end");
+    }
+    return tile;
+  }
+  if (!o.lost_bytes) {
+    return {title, "", "Not measured",
+            o.lost_shards.empty() ? "Needs a workload or a write_rate" : shards};
+  }
+  Tile tile = {title, BytesText(*o.lost_bytes), "", "At the scenario's write_rate"};
+  if (*o.lost_bytes > 0)
+    tile.note = "Up to " + RoundedLength(o.lost_writes) + " of a shard's writes";
+  if (!o.lost_shards.empty()) tile.note = "Not counting " + shards;
+  return tile;
+}
+
+Tile RecoveryTile(const Outcome& o) {
+  const std::string title = "Recovery";
+  switch (SeverityOf(o)) {
+    case Severity::kStaysDown:
+      return {title, "None", "by the end of the run",
+              o.lost_shards.empty() ? Capitalized(o.cause)
+                                    : "No node is left of " + ShardsText(o.lost_shards),
+              true};
+    case Severity::kUnstable:
+      return {title, "None", "that lasts", Plural(o.relapses, "relapse") + " without a new fault",
+              true};
+    case Severity::kClientsStuck:
+      return {
+          title, "None",
+          absl::StrCat("for ", o.clients->unrecovered, " of ", Plural(o.clients->count, "client")),
+          o.down_at_end() ? "Slots are still down, too" : "Although every slot is served", true};
+    case Severity::kUndecided:
+      return {title, "Not yet", "", "The run ends too soon to tell", true};
+    case Severity::kRecovers:
+      return {title, RoundedLength(o.recovery_time.value_or(Duration{})), "after the fault",
+              ClientRecovery(o) == Recovery::kRecovered ? "Until no request fails or hangs"
+                                                        : "Until every slot is served"};
+    case Severity::kNoOutage:
+    case Severity::kLosesWrites:
+      break;
+  }
+  return {title, "", "Not needed", "Service is never interrupted"};
+}
+
+// Returns "worst of 20 seeds: 24 s" or "no end in 3 of 20 seeds".
+std::string WorstSeedText(const SeedMeasure& measure, const SeedsReport& seeds) {
+  size_t endless = 0;
+  int64_t worst = 0;
+  for (const SeedImpact& seed : seeds.impacts) {
+    const std::optional<int64_t> value = measure.of(seed.impact);
+    endless += value ? 0 : 1;
+    worst = std::max(worst, value.value_or(0));
+  }
+  const std::string all = Plural(seeds.runs, "seed");
+  if (endless > 0) return absl::StrCat("no end in ", CountText(endless), " of ", all);
+  return worst == 0 ? "same in all " + all : "worst of " + all + ": " + measure.text(worst);
+}
+
+using Measured = std::optional<int64_t>;
+std::string MicrosText(int64_t us) { return RoundedLength(Micros(us)); }
+std::string AmountText(int64_t count) { return RoundedCount(static_cast<uint64_t>(count)); }
+
+constexpr SeedMeasure kSeedMeasures[] = {
+    {"Longest outage of a slot", 0, [](const Outcome&) { return true; },
+     [](const Outcome& o) {
+       const Duration worst = o.slots_out > 0 ? o.out_worst : o.refused_worst;
+       return IsRecovered(o.service()) ? Measured(worst.us) : Measured();
+     },
+     MicrosText},
+    {"Client errors", 1, [](const Outcome& o) { return o.clients.has_value(); },
+     [](const Outcome& o) {
+       return IsRecovered(o.clients->recovery()) ? Measured(o.clients->errors) : Measured();
+     },
+     AmountText},
+    {"Acknowledged writes lost", 2, [](const Outcome& o) { return o.clients.has_value(); },
+     [](const Outcome& o) { return Measured(o.clients->lost); }, AmountText},
+    {"Acknowledged writes lost", 2, [](const Outcome& o) { return !o.clients && o.lost_bytes; },
+     [](const Outcome& o) { return Measured(*o.lost_bytes); },
+     [](int64_t bytes) { return BytesText(static_cast<uint64_t>(bytes)); }},
+    {"Recovery", 3, [](const Outcome&) { return true; },
+     [](const Outcome& o) { return o.recovery_time ? Measured(o.recovery_time->us) : Measured(); },
+     MicrosText},
+};
+
+}  // namespace
+
+std::span<const SeedMeasure> SeedMeasures() { return kSeedMeasures; }
+
+const RunReport& ShownRun(const SeedsReport& seeds) {
+  const RunReport* shown = nullptr;
+  std::tuple<Severity, bool, bool> worst;
+  for (const RunReport& run : seeds.whole) {
+    if (run.verdict == Verdict::kPass && run.warnings.empty() && run.violations.empty()) continue;
+    const std::tuple rank(std::max(SeverityOf(OutcomeOf(run)), Severity::kUndecided),
+                          !run.violations.empty(), run.verdict == Verdict::kFail);
+    if (shown != nullptr && rank <= worst) continue;
+    shown = &run;
+    worst = rank;
+  }
+  return shown != nullptr ? *shown : seeds.typical ? *seeds.typical : seeds.first();
+}
+
+Brief BriefOf(const SeedsReport& seeds) {
+  const RunReport& run = ShownRun(seeds);
+  const Outcome outcome = OutcomeOf(run);
+  Brief brief;
+  SetStatus(seeds, &brief);
+  brief.verdict = VerdictSentence(run, outcome);
+  brief.tiles = {SlotsTile(run, outcome), ClientsTile(outcome), WritesTile(run, outcome),
+                 RecoveryTile(outcome)};
+  for (const SeedMeasure& measure : kSeedMeasures) {
+    if (seeds.runs == 1 || !measure.applies(outcome)) continue;
+    std::string& note = brief.tiles[measure.tile].note;
+    absl::StrAppend(&note, note.empty() ? "" : "; ", WorstSeedText(measure, seeds));
+  }
+  return brief;
+}
+
+std::vector<std::string> SetupOf(const SeedsReport& seeds) {
+  const RunReport& run = ShownRun(seeds);
+  const Scenario& scenario = run.scenario;
+  std::string size = Plural(static_cast<uint64_t>(scenario.node_count()), "node") + ", " +
+                     Plural(static_cast<uint64_t>(scenario.shards), "shard");
+  if (scenario.zones.size() > 1) size += ", " + Plural(scenario.zones.size(), "zone");
+  std::vector<std::string> setup = {size, "rules " + RulesText(run),
+                                    "node timeout " + RoundedLength(run.node_timeout)};
+  if (scenario.workload && scenario.workload->library != "none") {
+    setup.push_back(scenario.workload->library);
+  }
+  setup.push_back(absl::StrCat("seed ", run.seed));
+  if (seeds.runs > 1) {
+    const bool typical = seeds.typical && &run == &*seeds.typical;
+    absl::StrAppend(&setup.back(), typical ? ", typical of " : ", one of ", CountText(seeds.runs));
+  }
+  return setup;
+}
+
+std::vector<std::string> FailuresOf(const SeedsReport& seeds, size_t limit) {
+  std::vector<std::string> lines;
+  for (const SeedsComparison& comparison : seeds.comparisons) {
+    if (comparison.verdict == Verdict::kPass) continue;
+    lines.push_back(
+        absl::StrCat(comparison.name, " against ", seeds.baseline, ": ", comparison.text));
+  }
+  const RunReport& shown = ShownRun(seeds);
+  const RunReport* const other = seeds.FirstNotPassed();
+  const RunReport& run = shown.verdict == Verdict::kPass && other != nullptr ? *other : shown;
+  for (const std::string& reason : run.reasons) {
+    lines.push_back(seeds.runs == 1 ? reason : absl::StrCat("seed ", run.seed, ": ", reason));
+  }
+  if (lines.size() <= limit) return lines;
+  const size_t more = lines.size() - limit;
+  lines.resize(limit);
+  lines.push_back(absl::StrCat("and ", more, " more"));
+  return lines;
+}
+
+}  // namespace gossamer::sim

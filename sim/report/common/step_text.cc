@@ -1,0 +1,164 @@
+#include "sim/report/common/step_text.h"
+
+#include <algorithm>
+#include <iterator>
+#include <string_view>
+#include <vector>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "core/base/strings.h"
+#include "sim/report/common/rounded_text.h"
+#include "sim/text/text_format.h"
+
+namespace gossamer::sim {
+namespace {
+
+// In both, '@' stands for the nodes.
+struct StepWords {
+  std::string_view cause;
+  std::string_view label;
+};
+
+// In the order of FaultKind.
+constexpr StepWords kFaultWords[] = {
+    {"killing @", "@ killed"},
+    {"losing @", "@ lost"},
+    {"pausing @", "@ paused"},
+    {"slowing down @", "@ slowed down"},
+    {"shutting down @", "@ shut down"},
+    {"cutting off @", "@ cut off"},
+    {"network delay", "network delay at @"},
+    {"packet loss", "packet loss at @"},
+    {"packet duplication", "packet duplication at @"},
+    {"packet corruption", "packet corruption at @"},
+    {"packet reordering", "packet reordering at @"},
+    {"packet fragmentation", "packet fragmentation at @"},
+    {"a bandwidth limit", "bandwidth limit at @"},
+    {"resetting connections", "connections of @ reset"},
+    {"a network black hole", "network black hole at @"},
+    {"a disk stall on @", "disk stall on @"},
+    {"a full disk on @", "disk full on @"},
+    {"disk corruption on @", "disk corruption on @"},
+    {"clock skew on @", "clock skew on @"},
+    {"a stalled thread on @", "thread stalled on @"},
+};
+static_assert(std::size(kFaultWords) == static_cast<size_t>(FaultKind::kStall) + 1);
+
+// In the order of ActionKind.
+constexpr StepWords kActionWords[] = {
+    {"restarting @", "@ restarted"},
+    {"a manual failover", "manual failover on @"},
+    {"CLUSTER MEET", "CLUSTER MEET on @"},
+    {"CLUSTER FORGET", "CLUSTER FORGET on @"},
+    {"resetting @", "CLUSTER RESET on @"},
+    {"CLUSTER REPLICATE", "CLUSTER REPLICATE on @"},
+    {"a rolling restart of @", "rolling restart of @"},
+    {"changing the address of @", "new address for @"},
+    {"a configuration change", "CONFIG SET on @"},
+    {"a slot migration", "slot migration from @"},
+    {"a command", "command on @"},
+};
+static_assert(std::size(kActionWords) == static_cast<size_t>(ActionKind::kCommand) + 1);
+
+StepWords StepWordsOf(const TimelineItem& item) {
+  if (!item.is_fault) return kActionWords[static_cast<size_t>(item.action)];
+  if (item.fault == FaultKind::kPartition) {
+    if (item.direction != Direction::kBoth) {
+      return {"a one-way network partition", "one-way network partition"};
+    }
+    if (!item.between.empty() || item.shape != PartitionShape::kSides) {
+      return {"a network partition", "network partition"};
+    }
+  }
+  return kFaultWords[static_cast<size_t>(item.fault)];
+}
+
+// Returns "zone a", "shard 3", "a primary" or "60 of 200 nodes".
+std::string TargetText(const ClusterHistory& history, const ClusterHistory::Step& step) {
+  const size_t count = step.nodes.size();
+  if (count == 0) return "no node";
+  if (count == 1) return step.primaries == 1 ? "a primary" : "a replica";
+  if (count == history.nodes.size()) return "all " + Plural(count, "node");
+  const ClusterHistory::Node& first = history.nodes[step.nodes.front().value];
+  const auto is_exactly = [&](const auto& belongs) {
+    return static_cast<size_t>(std::ranges::count_if(history.nodes, belongs)) == count &&
+           std::ranges::all_of(step.nodes,
+                               [&](NodeIndex node) { return belongs(history.nodes[node.value]); });
+  };
+  if (is_exactly([&](const auto& node) { return node.zone == first.zone; })) {
+    return "zone " + first.zone;
+  }
+  if (is_exactly([&](const auto& node) { return node.shard == first.shard; })) {
+    return absl::StrCat("all of shard ", first.shard);
+  }
+  if (step.primaries == count) return Plural(count, "primary");
+  if (step.primaries == 0) return Plural(count, "replica");
+  return absl::StrCat(CountText(count), " of ", Plural(history.nodes.size(), "node"));
+}
+
+std::string WithTarget(std::string_view pattern, const std::string& target) {
+  std::string text(pattern);
+  if (const size_t at = text.find('@'); at != std::string::npos) text.replace(at, 1, target);
+  return text;
+}
+
+// Returns the faults of the run that hit a node, or its actions if there are none.
+std::vector<const ClusterHistory::Step*> CauseSteps(const RunReport& run) {
+  std::vector<const ClusterHistory::Step*> faults;
+  std::vector<const ClusterHistory::Step*> actions;
+  for (const ClusterHistory::Step& step : run.history.steps) {
+    if (step.nodes.empty()) continue;
+    (run.scenario.timeline[step.number].is_fault ? faults : actions).push_back(&step);
+  }
+  return faults.empty() ? actions : faults;
+}
+
+}  // namespace
+
+std::string NodeLabel(const RunReport& run, NodeIndex node) {
+  const std::string_view name = run.names.Of(node.value);
+  if (name.empty()) return absl::StrCat("node ", node.value);
+  return std::string(name.substr(name.find(' ') + 1));  // without the ID
+}
+
+std::string StepLabel(const RunReport& run, const ClusterHistory::Step& step) {
+  const TimelineItem& item = run.scenario.timeline[step.number];
+  const std::string_view pattern = StepWordsOf(item).label;
+  const bool one = step.nodes.size() == 1;
+  std::string label =
+      WithTarget(pattern, one ? NodeLabel(run, step.nodes.front()) : TargetText(run.history, step));
+  const bool begins_with_name = one && !run.names.empty() && pattern.front() == '@';
+  if (!begins_with_name) label = Capitalized(label);
+  return item.is_fault && item.length ? label + " for " + RoundedLength(*item.length) : label;
+}
+
+std::string CauseText(const RunReport& run) {
+  const std::vector<const ClusterHistory::Step*> steps = CauseSteps(run);
+  if (steps.empty()) return "The run";
+  const TimelineItem& item = run.scenario.timeline[steps.front()->number];
+  if (steps.size() > 1) {
+    return "A series of " + Plural(steps.size(), item.is_fault ? "fault" : "action");
+  }
+  return Capitalized(WithTarget(StepWordsOf(item).cause, TargetText(run.history, *steps.front())));
+}
+
+Instant ClockZero(const RunReport& run) {
+  const std::vector<const ClusterHistory::Step*> steps = CauseSteps(run);
+  return steps.empty() ? Instant{} : steps.front()->at;
+}
+
+std::string ListText(std::span<const std::string> items) {
+  std::string text;
+  for (size_t i = 0; i < items.size(); ++i) {
+    absl::StrAppend(&text, i == 0 ? "" : i + 1 == items.size() ? " and " : ", ", items[i]);
+  }
+  return text;
+}
+
+std::string Capitalized(std::string text) {
+  if (!text.empty()) text.front() = absl::ascii_toupper(static_cast<unsigned char>(text.front()));
+  return text;
+}
+
+}  // namespace gossamer::sim

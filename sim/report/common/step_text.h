@@ -1,0 +1,34 @@
+// These functions name the nodes, faults and actions of a run for readers who have not seen its
+// scenario. Thread safety: pure functions.
+#ifndef GOSSAMER_SIM_REPORT_COMMON_STEP_TEXT_H_
+#define GOSSAMER_SIM_REPORT_COMMON_STEP_TEXT_H_
+
+#include <span>
+#include <string>
+
+#include "core/base/time.h"
+#include "sim/measure/run_report.h"
+
+namespace gossamer::sim {
+
+// Returns the node's announced name, host name or address if the scenario has them, else "node 3".
+std::string NodeLabel(const RunReport& run, NodeIndex node);
+
+// Returns "Zone a lost for 45 s". REQUIRES: `step` is one of run.history.steps.
+std::string StepLabel(const RunReport& run, const ClusterHistory::Step& step);
+
+// Returns what happens to the cluster, as the subject of a sentence: "Losing zone a".
+std::string CauseText(const RunReport& run);
+
+// Returns the zero of the replay's clock: the first fault, else the first action, else the start.
+Instant ClockZero(const RunReport& run);
+
+// Returns "a", "a and b" or "a, b and c".
+std::string ListText(std::span<const std::string> items);
+
+// Returns `text` with a capital first letter.
+std::string Capitalized(std::string text);
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_REPORT_COMMON_STEP_TEXT_H_

@@ -1,0 +1,285 @@
+#include "sim/report/common/story.h"
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <optional>
+#include <span>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "sim/measure/outcome_text.h"
+#include "sim/report/common/rounded_text.h"
+#include "sim/report/common/step_text.h"
+#include "sim/text/text_format.h"
+
+namespace gossamer::sim {
+namespace {
+
+using Story = std::vector<StoryEntry>;
+using NodeChange = ClusterHistory::Change;
+
+constexpr size_t kMaxStorySteps = 100;
+constexpr size_t kMaxEntriesOfAKind = 30;
+// Up to so many events of a kind each get a sentence of their own.
+constexpr size_t kFewEvents = 4;
+constexpr size_t kMaxStoryNodes = 8;
+
+// ---- Nodes ----
+
+enum class Transition : uint8_t {
+  kDown,
+  kCutOff,
+  kBack,
+  kSuspected,
+  kFailed,
+  kCandidate,
+  kPromoted,
+  kDemoted,
+};
+struct TransitionWords {
+  const char* one;
+  const char* many;
+};
+constexpr TransitionWords kTransitionWords[] = {
+    {"goes down", "go down"},
+    {"is cut off from the majority", "are cut off from the majority"},
+    {"is back", "are back"},
+    {"is suspected (PFAIL)", "are suspected (PFAIL)"},
+    {"is marked as failed (FAIL)", "are marked as failed (FAIL)"},
+    {"asks for votes", "ask for votes"},
+    {"takes over", "take over"},
+    {"becomes a replica", "become replicas"},
+};
+using ChangesByTransition = std::array<std::vector<NodeChange>, std::size(kTransitionWords)>;
+
+// Says whether the sentence of a fault or an action already covers the change.
+bool IsPartOfStep(const ClusterHistory& history, const NodeChange& change) {
+  const auto steps =
+      std::ranges::equal_range(history.steps, change.at, {}, &ClusterHistory::Step::at);
+  return std::ranges::any_of(steps, [&](const ClusterHistory::Step& step) {
+    return std::ranges::find(step.nodes, change.node) != step.nodes.end();
+  });
+}
+
+// Each change has the role that the node had before it.
+ChangesByTransition Classify(const ClusterHistory& history) {
+  using Presence = NodeState::Presence;
+  ChangesByTransition out;
+  std::vector<NodeState> states;
+  for (const ClusterHistory::Node& node : history.nodes) states.push_back(node.first);
+  for (NodeChange change : history.changes) {
+    const NodeState now = change.state;
+    const NodeState old = std::exchange(states[change.node.value], now);
+    change.state.primary = old.primary;
+    const auto add = [&](Transition kind) { out[static_cast<size_t>(kind)].push_back(change); };
+    if (now.presence != old.presence) {
+      if (now.presence == Presence::kCutOff) {
+        add(Transition::kCutOff);
+      } else if (!IsPartOfStep(history, change)) {
+        add(now.presence == Presence::kUp ? Transition::kBack : Transition::kDown);
+      }
+    }
+    if (now.flag > old.flag) {
+      add(now.flag == NodeState::Flag::kFail ? Transition::kFailed : Transition::kSuspected);
+    }
+    if (now.election != old.election && now.election != NodeState::Election::kNone) {
+      add(now.primary ? Transition::kPromoted : Transition::kCandidate);
+    }
+    if (old.primary && !now.primary) add(Transition::kDemoted);
+  }
+  return out;
+}
+
+std::string OneNodeText(const RunReport& run, Transition kind, const NodeChange& change) {
+  const ClusterHistory::Node& node = run.history.nodes[change.node.value];
+  const std::string label = NodeLabel(run, change.node);
+  std::string text = absl::StrCat(run.names.empty() ? Capitalized(label) : label, " (",
+                                  change.state.primary ? "primary" : "replica", " of shard ",
+                                  node.shard, node.zone.empty() ? "" : ", zone ", node.zone, ") ",
+                                  kTransitionWords[static_cast<size_t>(kind)].one);
+  if (change.replaces != NodeIndex{} && kind == Transition::kCandidate) {
+    text += " to replace " + NodeLabel(run, change.replaces);
+  } else if (change.replaces != NodeIndex{} && kind == Transition::kPromoted) {
+    text += " from " + NodeLabel(run, change.replaces);
+  }
+  return text;
+}
+
+// Returns "3 primaries and 5 replicas".
+std::string RolesText(size_t primaries, size_t all) {
+  std::vector<std::string> parts;
+  if (primaries > 0) parts.push_back(Plural(primaries, "primary"));
+  if (all > primaries) parts.push_back(Plural(all - primaries, "replica"));
+  return ListText(parts);
+}
+
+StoryEntry GroupEntry(const RunReport& run, Transition kind, std::span<const NodeChange> group) {
+  std::vector<NodeChange> distinct(group.begin(), group.end());
+  std::ranges::stable_sort(distinct, {}, &NodeChange::node);
+  distinct.erase(std::ranges::unique(distinct, {}, &NodeChange::node).begin(), distinct.end());
+  StoryEntry entry = {group.back().at, OneNodeText(run, kind, group.back())};
+  size_t primaries = 0;
+  for (const NodeChange& change : distinct) {
+    primaries += change.state.primary ? 1 : 0;
+    if (distinct.size() <= kMaxStoryNodes) entry.nodes.push_back(change.node);
+  }
+  if (distinct.size() > 1) {
+    entry.text = absl::StrCat(RolesText(primaries, distinct.size()), " ",
+                              kTransitionWords[static_cast<size_t>(kind)].many);
+  }
+  return entry;
+}
+
+// Splits `changes` into groups that each span at most `window`.
+std::vector<std::span<const NodeChange>> GroupsOf(std::span<const NodeChange> changes,
+                                                  Duration window) {
+  std::vector<std::span<const NodeChange>> groups;
+  while (!changes.empty()) {
+    size_t size = 1;
+    while (size < changes.size() && changes[size].at <= changes.front().at + window) ++size;
+    groups.push_back(changes.first(size));
+    changes = changes.subspan(size);
+  }
+  return groups;
+}
+
+void AddTransitions(const RunReport& run, Transition kind, std::span<const NodeChange> changes,
+                    Story* story) {
+  Duration window = changes.size() <= kFewEvents ? Duration{} : Seconds(1);
+  while (GroupsOf(changes, window).size() > kMaxEntriesOfAKind) window = window * 2;
+  size_t so_far = 0;
+  for (const std::span<const NodeChange> group : GroupsOf(changes, window)) {
+    StoryEntry entry = GroupEntry(run, kind, group);
+    so_far += group.size();
+    if (kind == Transition::kPromoted && changes.size() > 1) {
+      absl::StrAppend(&entry.text, ": ", CountText(so_far), " of ",
+                      Plural(changes.size(), "failover"), " done");
+    }
+    entry.text += ".";
+    story->push_back(std::move(entry));
+  }
+}
+
+// ---- Faults, slots and clients ----
+
+void AddSteps(const RunReport& run, Story* story) {
+  const std::span<const ClusterHistory::Step> steps = run.history.steps;
+  for (const ClusterHistory::Step& step : steps.first(std::min(steps.size(), kMaxStorySteps))) {
+    const std::string label = StepLabel(run, step);
+    StoryEntry entry = {step.at, label};
+    const size_t count = step.nodes.size();
+    const bool mixed = step.primaries > 0 && step.primaries < count;
+    if (step.sides.empty() && mixed) entry.text += ": " + RolesText(step.primaries, count);
+    if (count == 1) {
+      absl::StrAppend(&entry.text, " (", step.primaries == 1 ? "primary" : "replica", " of shard ",
+                      run.history.nodes[step.nodes.front().value].shard, ")");
+    }
+    entry.text += ".";
+    if (count <= kMaxStoryNodes) entry.nodes = step.nodes;
+    story->push_back(std::move(entry));
+    if (!step.undone_at) continue;
+    story->push_back(
+        {*step.undone_at, steps.size() == 1 ? "The fault ends." : "A fault ends: " + label + "."});
+  }
+}
+
+struct PeriodWords {
+  const char* begin;  // null: another sentence says it
+  const char* end;
+};
+
+// Adds the longest periods if there are too many.
+void AddPeriods(std::vector<Interruption> periods, const PeriodWords& words, Story* story) {
+  std::ranges::stable_sort(periods, std::greater(), [](const Interruption& period) {
+    return period.until.value_or(kNever) - period.from;
+  });
+  periods.resize(std::min(periods.size(), kMaxEntriesOfAKind / 2));
+  for (const Interruption& period : periods) {
+    if (words.begin != nullptr) story->push_back({period.from, words.begin});
+    if (period.until) story->push_back({*period.until, words.end});
+  }
+}
+
+void AddServicePeriods(const RunReport& run, const Outcome& outcome, Story* story) {
+  std::vector<Interruption> refusals;
+  for (const RefusedTime& time : run.refusals) refusals.push_back({time.from, time.until});
+  AddPeriods(refusals,
+             {"The cluster refuses all requests (CLUSTERDOWN).", "The cluster accepts requests."},
+             story);
+  AddPeriods(outcome.details.interruptions, {nullptr, "Every slot is served again."}, story);
+}
+
+void AddClientPeriods(const ClientResult& seen, const ClientOutcome& outcome, Story* story) {
+  std::vector<Interruption> hangs;
+  Instant lasting = kNever;
+  for (const ClientAtEnd& client : seen.at_end) lasting = std::min(lasting, client.hanging_since);
+  for (const HangTime& time : seen.hang_times) {
+    if (time.to < lasting) {
+      hangs.push_back({time.from + ClientResult::kHangsAfter, time.to});
+    } else {
+      lasting = std::min(lasting, time.from);
+    }
+  }
+  if (lasting != kNever) hangs.push_back({lasting + ClientResult::kHangsAfter, {}});
+  AddPeriods(hangs, {"Requests hang: they have had no answer for a second.", "No request hangs."},
+             story);
+
+  // An ErrorTime begins when its first request was sent, which may be long before that failed.
+  std::vector<Interruption> errors;
+  const std::vector<RequestStep>& steps = seen.series.steps();
+  const Duration step = seen.series.step();
+  for (const ErrorTime& time : seen.error_times) {
+    int64_t i = time.from.us / step.us;
+    while (i < std::ssize(steps) && steps[static_cast<size_t>(i)].errors == 0) ++i;
+    errors.push_back({std::min(Instant{} + step * (i + 1), time.to), time.to});
+  }
+  if (outcome.errors_at_end && !errors.empty()) errors.back().until.reset();
+  AddPeriods(errors, {"Clients get errors.", "The last request fails."}, story);
+}
+
+std::string EndText(const Outcome& outcome) {
+  const std::string service = ServiceProblem(outcome);
+  const std::string problem = service.empty() ? ClientProblem(outcome) : service;
+  return problem.empty() ? "The run ends with every slot served."
+                         : "The run ends. " + Capitalized(problem) + ".";
+}
+
+Story JoinedByMillisecond(Story story, Instant zero) {
+  std::ranges::stable_sort(story, {}, &StoryEntry::at);
+  const auto millisecond = [&](Instant at) { return (at.us - zero.us % 1000 + 1000) / 1000; };
+  Story joined;
+  for (StoryEntry& entry : story) {
+    if (joined.empty() || millisecond(joined.back().at) != millisecond(entry.at)) {
+      joined.push_back(std::move(entry));
+      continue;
+    }
+    StoryEntry& last = joined.back();
+    last.at = entry.at;
+    last.text += " " + entry.text;
+    last.nodes.insert(last.nodes.end(), entry.nodes.begin(), entry.nodes.end());
+  }
+  return joined;
+}
+
+}  // namespace
+
+std::vector<StoryEntry> StoryOf(const RunReport& run, const Outcome& outcome) {
+  Story story = {{Instant{}, "The run starts."}};
+  AddSteps(run, &story);
+  const ChangesByTransition changes = Classify(run.history);
+  for (size_t kind = 0; kind < changes.size(); ++kind) {
+    AddTransitions(run, static_cast<Transition>(kind), changes[kind], &story);
+  }
+  AddServicePeriods(run, outcome, &story);
+  if (outcome.clients) AddClientPeriods(*run.result.clients, *outcome.clients, &story);
+  for (size_t i = 0; i < run.violations.size() && i < kMaxEntriesOfAKind; ++i) {
+    const Violation& violation = run.violations[i];
+    story.push_back({Instant{} + violation.at, absl::StrCat("The invariant ", violation.invariant,
+                                                            " is broken: ", violation.text, ".")});
+  }
+  story.push_back({run.result.ended_at, EndText(outcome)});
+  return JoinedByMillisecond(std::move(story), ClockZero(run));
+}
+
+}  // namespace gossamer::sim

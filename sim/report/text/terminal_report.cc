@@ -1,0 +1,102 @@
+#include "sim/report/text/terminal_report.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "core/base/strings.h"
+#include "sim/measure/phases.h"
+#include "sim/measure/stages.h"
+#include "sim/report/common/brief.h"
+#include "sim/report/common/rounded_text.h"
+#include "sim/report/text/text_report.h"
+#include "sim/text/text_format.h"
+
+namespace gossamer::sim {
+namespace {
+
+constexpr size_t kTerminalFailures = 3;
+constexpr size_t kTitleColumns = 26;
+
+std::string TileLines(const Tile& tile, const Paint& paint) {
+  const std::string figure =
+      absl::StrCat(tile.value, tile.value.empty() || tile.unit.empty() ? "" : " ", tile.unit);
+  const size_t indent = 2 + kTitleColumns;
+  std::string lines = Wrap(tile.note.empty() ? figure : figure + ". " + tile.note, indent);
+  lines = paint.First(tile.lasting ? Tone::kBad : Tone::kTitle, figure, lines);
+  return lines.replace(2, tile.title.size(), tile.title);
+}
+
+// Draws a bar per stage, from its median begin to its median end.
+std::string PhaseLines(const RunReport& run, const Paint& paint) {
+  constexpr int64_t kColumns = 30;
+  constexpr const char* kTitles[] = {"Detect the failure", "Tell every node", "Elect a replica",
+                                     "Announce the new primary"};
+  std::vector<StageSamples> stages;
+  Duration widest = Micros(1);
+  for (const Stage stage : kStages) {
+    stages.push_back(SamplesOf(stage, run.incidents));
+    if (!stages.back().ends.empty()) widest = std::max(widest, Quantile(stages.back().ends, 50));
+  }
+  std::string out;
+  for (size_t i = 0; i < stages.size(); ++i) {
+    const StageSamples& samples = stages[i];
+    if (samples.expected == 0) continue;
+    absl::StrAppendFormat(&out, "  %-*s", static_cast<int>(kTitleColumns), kTitles[i]);
+    if (samples.lengths.empty()) {
+      out += "did not happen\n";
+      continue;
+    }
+    const auto column = [&](const std::vector<Duration>& times) {
+      return static_cast<size_t>(Quantile(times, 50).us * (kColumns - 1) / widest.us);
+    };
+    std::string bar(column(samples.begins), ' ');
+    bar.resize(column(samples.ends) + 1, '#');
+    bar.resize(kColumns, ' ');
+    const std::string median = RoundedLength(Quantile(samples.lengths, 50));
+    const std::string longest = RoundedLength(samples.lengths.back());
+    absl::StrAppend(&out, "|", paint(Tone::kBar, bar), "| ", median,
+                    longest == median ? "" : ", at most " + longest);
+    if (samples.lengths.size() < samples.expected) {
+      absl::StrAppend(&out, " (", samples.lengths.size(), " of ", samples.expected, ")");
+    }
+    out += "\n";
+  }
+  return out.empty() ? out : out + "\n";
+}
+
+std::string ClosingLines(const SeedsReport& seeds, const Paint& paint) {
+  const bool one = seeds.runs == 1;
+  std::string out = absl::StrCat(one ? "Digest: " : "Digest of digests: ",
+                                 DigestText(one ? seeds.first().result.digest : seeds.digest), "\n",
+                                 paint(Tone::kTitle, "Verdict:"), " ",
+                                 paint(ToneOf(seeds.verdict), VerdictName(seeds.verdict)));
+  if (!one) {
+    absl::StrAppend(&out, " (", seeds.passed(), " passed, ", seeds.failed.size(), " failed, ",
+                    seeds.inconclusive.size(), " inconclusive)");
+  }
+  out += "\n" + WarningLines(seeds.Warnings(), paint);
+  for (const std::string& line : FailuresOf(seeds, kTerminalFailures)) out += Wrap("- " + line, 2);
+  if (seeds.FirstNotPassed() == nullptr) return out;
+  const RunReport& shown = ShownRun(seeds);
+  const RunReport& failed = shown.verdict == Verdict::kPass ? *seeds.FirstNotPassed() : shown;
+  return absl::StrCat(out, paint(Tone::kTitle, "To reproduce:"), "\n  ", ReproduceCommand(failed),
+                      "\n");
+}
+
+}  // namespace
+
+std::string TerminalReport(const SeedsReport& seeds, const Paint& paint) {
+  const RunReport& run = ShownRun(seeds);
+  const Brief brief = BriefOf(seeds);
+  std::string out = WrapItems(run.scenario.name + ":", SetupOf(seeds), ",", 0) + "\n";
+  out += paint.First(brief.tone, brief.status, Wrap(brief.status + ": " + brief.verdict, 0)) + "\n";
+  for (const Tile& tile : brief.tiles) out += TileLines(tile, paint);
+  return absl::StrCat(
+      out, "\n", PhaseLines(run, paint),
+      paint(Tone::kNote, "--verbose prints all tables; --html FILE writes a replay."), "\n",
+      ClosingLines(seeds, paint));
+}
+
+}  // namespace gossamer::sim

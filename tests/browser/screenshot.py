@@ -1,0 +1,26 @@
+#!/usr/bin/env python3
+"""Saves the first screen of a page as a picture.
+
+usage: screenshot.py PAGE.html PICTURE.png
+"""
+
+import pathlib
+import sys
+
+import chromium
+
+WIDTH, HEIGHT = 1280, 800
+
+
+def main(page_path: str, picture_path: str) -> None:
+    with chromium.Page(WIDTH, HEIGHT) as page:
+        page.resize(WIDTH, HEIGHT, scale=1.5)
+        page.emulate("screen", prefers_color_scheme="light")
+        page.open(pathlib.Path(page_path).resolve().as_uri())
+        pathlib.Path(picture_path).write_bytes(page.screenshot())
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 3:
+        sys.exit(__doc__)
+    main(*sys.argv[1:])

@@ -1,0 +1,45 @@
+// The page of `compare` says which of two settings is better for users and how sure that is, and
+// shows both on the same axes. It has no scripts. Thread safety: values and pure functions.
+#ifndef GOSSAMER_TOOLS_SWEEP_COMPARE_PAGE_H_
+#define GOSSAMER_TOOLS_SWEEP_COMPARE_PAGE_H_
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "sim/report/html/slot_curve.h"
+#include "sim/text/paint.h"
+#include "tools/sweep/compare.h"
+
+namespace gossamer::tool {
+
+struct Judgement {
+  std::string status;  // "B is better"
+  sim::Tone tone = sim::Tone::kNote;
+  std::string sentence;
+};
+
+// A side is better if it has significantly less of some figure of `comparison`, significantly more
+// of none, and no more runs that never recover. The first such figure is named.
+Judgement Judge(const Comparison& comparison, std::span<const RunPair> pairs);
+
+// The slots served in A and in B.
+using ServedBySeed = std::map<uint64_t, std::array<sim::html::ServedLine, 2>>;
+
+struct ComparePageOptions {
+  // Whether the user chose the figures. If not, the judgement is about HarmFigures.
+  bool chosen_figures = false;
+  ServedBySeed served = {};  // of some pairs; stored results have none
+  std::string version = {};
+};
+
+// REQUIRES: `comparison` is that of `pairs`.
+std::string ComparePage(const Comparison& comparison, std::span<const RunPair> pairs,
+                        const ComparePageOptions& options);
+
+}  // namespace gossamer::tool
+
+#endif  // GOSSAMER_TOOLS_SWEEP_COMPARE_PAGE_H_

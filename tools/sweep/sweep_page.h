@@ -1,0 +1,29 @@
+// The page of `sweep` names the best and the worst cell of a study, and plots each figure with a
+// row per cell and a dot per run. It has no scripts. Thread safety: a pure function.
+#ifndef GOSSAMER_TOOLS_SWEEP_SWEEP_PAGE_H_
+#define GOSSAMER_TOOLS_SWEEP_SWEEP_PAGE_H_
+
+#include <string>
+#include <vector>
+
+#include "sim/scenario/load/study.h"
+#include "tools/sweep/figures.h"
+#include "tools/sweep/sweep_table.h"
+
+namespace gossamer::tool {
+
+struct SweepPageInput {
+  std::string name;  // of the study
+  std::vector<sim::StudyAxis> axes;
+  std::vector<SweepRow> rows;
+  // The first one ranks the cells. If there are none, the page shows HarmFigures and ranks by the
+  // outage.
+  std::vector<SweepFigure> figures;
+  std::string version;
+};
+
+std::string SweepPage(const SweepPageInput& input);
+
+}  // namespace gossamer::tool
+
+#endif  // GOSSAMER_TOOLS_SWEEP_SWEEP_PAGE_H_
