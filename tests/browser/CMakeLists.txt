@@ -6,3 +6,8 @@ endif()
 gossamer_add_ctest(html_page
   COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/html_page_test.py" $<TARGET_FILE:gossamer-sim>
   DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools TIMEOUT 300)
+
+set(replay "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/replay_test.py" $<TARGET_FILE:gossamer-sim>)
+gossamer_add_ctest(html_replay COMMAND ${replay} DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools TIMEOUT 300)
+gossamer_add_ctest(html_replay_storm
+  COMMAND ${replay} --storm DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools slow TIMEOUT 1800)

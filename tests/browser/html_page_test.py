@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The HTML page of a run, as a reader's browser shows it.
+"""The HTML page of a run with its details open, as a reader's browser shows it. replay_test.py has the replay.
 
 usage: html_page_test.py <gossamer-sim>, from the root of the repository. Needs Chromium (Debian package chromium).
 """
@@ -34,6 +34,8 @@ CHARTS = """
 # What the keyboard must reach: what is shown.
 FOCUSABLE = ("[...document.querySelectorAll('a[href], button, input, select, summary, [tabindex=\"0\"]')]"
              ".filter(element => element.getClientRects().length)")
+
+OPEN_DETAILS = "document.querySelectorAll('.details > details').forEach(details => details.open = true)"
 
 # Scrolls to every line chart, so that each is drawn, and back.
 DRAW_ALL = """
@@ -90,7 +92,9 @@ CONTRAST = """
     if (!element.textContent.trim() || element.classList.contains('key')) continue;
     const style = getComputedStyle(element);
     const ink = luminance(rgb(element.closest('svg') ? style.fill : style.color));
-    const paper = luminance(behind(element));
+    // Inverse text stands on a shape, and the palest of those has the colour of harm.
+    const paper = luminance(element.classList.contains('inverse') ? rgb(getComputedStyle(document.querySelector('svg .harm')).fill)
+      : behind(element));
     worst = Math.min(worst, (Math.max(ink, paper) + 0.05) / (Math.min(ink, paper) + 0.05));
   }
   return worst;
@@ -111,6 +115,7 @@ class HtmlPageTest(unittest.TestCase):
         cls.report = json.loads(run(*cls.arguments, "--html", cls.path))
         cls.page = chromium.Page(1280, 900)
         cls.page.open(pathlib.Path(cls.path).as_uri())
+        cls.page.evaluate(OPEN_DETAILS)
         cls.page.evaluate(DRAW_ALL)
 
     @classmethod
@@ -271,6 +276,7 @@ class HtmlPageTest(unittest.TestCase):
         with chromium.Page(1280, 900) as page:
             page.allow_scripts(False)
             page.open(pathlib.Path(self.path).as_uri())
+            page.evaluate(OPEN_DETAILS)
             self.assertEqual(page.evaluate("document.querySelectorAll('.chart').length"), 0)
             self.check_drawings(page, 4 + page.evaluate("document.querySelectorAll('figure.plot').length"))
             self.assertEqual(page.problems, [])
@@ -291,7 +297,7 @@ class HtmlPageTest(unittest.TestCase):
         text = self.page.evaluate("document.body.innerText")
         self.assertIn(self.report["runs"][0]["digest"], text)
         covered = sorted(run["incidents"][0]["slots_covered_us"] for run in self.report["runs"])
-        self.assertIn(f"{covered[-1] // 1000 / 1000:.3f} s", text)
+        self.assertIn(f"max {covered[-1] // 1000 / 1000:.3f}", text)
 
     def test_the_keyboard_reaches_everything(self):
         count = self.page.evaluate(f"{FOCUSABLE}.length")

@@ -19,7 +19,7 @@ namespace {
 namespace html = sim::html;
 
 constexpr const char* kSideLetters[] = {"A", "B"};
-constexpr double kStrongEvidence = 0.001;
+constexpr double kStrongEvidence = 0.01;
 
 const FigureValues& SideOf(const RunPair& pair, size_t side) { return side == 0 ? pair.a : pair.b; }
 
@@ -63,7 +63,7 @@ std::string Advantage(const FigureComparison& one, size_t side, std::span<const 
 }
 
 std::string PValueText(double p) {
-  return p < kStrongEvidence ? "p < 0.001" : absl::StrFormat("p = %.2g", p);
+  return p < 0.001 ? "p\u00a0<\u00a00.001" : absl::StrFormat("p\u00a0=\u00a0%.1g", p);
 }
 
 std::string Evidence(const FigureComparison& one, size_t side) {
@@ -115,16 +115,18 @@ sim::Tile SidesTile(const FigureComparison& one, std::span<const RunPair> pairs)
     const size_t b = RunsWith(pairs, 1, figure.first);
     tile.value = absl::StrCat(a, " \u2192 ", b);
     tile.unit = "of " + sim::Plural(pairs.size(), "run");
+    tile.note = "Runs of A and B";
     tile.lasting = a + b > 0;
   } else {
     tile.value =
         RoundedFigure(figure, one.median_a) + " \u2192 " + RoundedFigure(figure, one.median_b);
-    tile.unit = "median";
+    tile.unit = "";
+    tile.note = "Medians of A and B";
   }
   const std::optional<size_t> side = WinnerOf(one);
-  tile.note = !side ? "From A to B; no clear difference"
-                    : absl::StrCat("From A to B; ", kSideLetters[*side], " is better in ",
-                                   PairsWonBy(one, *side), " of ", sim::Plural(one.pairs, "pair"));
+  tile.spread = !side ? "No clear difference"
+                      : absl::StrCat(kSideLetters[*side], " is better in ", PairsWonBy(one, *side),
+                                     " of ", sim::Plural(one.pairs, "pair"));
   return tile;
 }
 

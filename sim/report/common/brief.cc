@@ -14,9 +14,6 @@
 namespace gossamer::sim {
 namespace {
 
-// A shorter refusal is a side effect of every failover, and is left to the details.
-constexpr Duration kNotableRefusal = Seconds(1);
-
 std::string ShareOfSlots(uint32_t slots) { return RoundedShare(slots, kSlots); }
 
 std::string RoundedPlural(uint64_t count, const std::string& noun) {
@@ -34,7 +31,9 @@ bool HasLostWrites(const Outcome& o) {
 // Returns "for 23 s", or "for up to 23 s" if the slots differ.
 std::string OutageLength(const Outcome& o) {
   const bool alike = o.out_median * 10 >= o.out_worst * 9;
-  return (alike ? "for " : "for up to ") + RoundedLength(o.out_worst);
+  const bool repeated = o.recovery_time && o.out_worst > *o.recovery_time;
+  return absl::StrCat(alike ? "for " : "for up to ", RoundedLength(o.out_worst),
+                      repeated ? " in total" : "");
 }
 
 // ---- The verdict ----
@@ -42,7 +41,8 @@ std::string OutageLength(const Outcome& o) {
 void AddLastingOutage(const Outcome& o, std::vector<std::string>* effects) {
   const size_t lost = o.lost_shards.size();
   if (lost > 0) {
-    effects->push_back("loses " + (lost == 1 ? ShardsText(o.lost_shards) : Plural(lost, "shard")));
+    effects->push_back("wipes out " +
+                       (lost == 1 ? ShardsText(o.lost_shards) : Plural(lost, "shard")));
   }
   const bool all = o.refused_at_end || o.slots_unserved + o.slots_unassigned >= kSlots;
   const uint32_t slots = std::max(o.slots_unserved, o.slots_out_at_end);
@@ -60,7 +60,7 @@ void AddServiceEffects(const Outcome& o, std::vector<std::string>* effects) {
   if (o.slots_out > 0) {
     const bool in_turn = o.slots_out_peak * 2 <= o.slots_out;
     effects->push_back(absl::StrCat("takes ", ShareOfSlots(o.slots_out), " of the slots down ",
-                                    in_turn ? "in turn, each " : "", OutageLength(o)));
+                                    in_turn ? "in turn " : "", OutageLength(o)));
   }
   if (o.refused >= kNotableRefusal || (o.slots_out == 0 && o.refused > Duration{})) {
     effects->push_back("stops the whole cluster for " + RoundedLength(o.refused));
@@ -87,6 +87,13 @@ void AddClientEffects(const Outcome& o, std::vector<std::string>* effects) {
                                            : BytesText(*o.lost_bytes) + " of writes"));
 }
 
+std::string Subject(const std::vector<std::string>& causes) {
+  if (causes.empty()) return "The run";
+  if (causes.size() == 1) return Capitalized(causes[0]);
+  if (causes.size() > 2) return "A series of " + Plural(causes.size(), "event");
+  return Capitalized(causes[0]) + (causes[0] == causes[1] ? " twice" : ", then " + causes[1] + ",");
+}
+
 std::string VerdictSentence(const RunReport& run, const Outcome& o) {
   if (!run.formed) return "The cluster never forms.";
   std::vector<std::string> effects;
@@ -100,7 +107,7 @@ std::string VerdictSentence(const RunReport& run, const Outcome& o) {
     effects.push_back("causes " + Plural(o.needless_failovers(), "needless failover"));
   }
   if (effects.empty()) effects.emplace_back("causes no outage");
-  return absl::StrCat(CauseText(run), " ", ListText(effects), ".");
+  return absl::StrCat(Subject(CausesOf(run)), " ", ListText(effects), ".");
 }
 
 // From the best to the worst.
@@ -182,14 +189,14 @@ Tile ClientsTile(const Outcome& o) {
   if (!o.clients) return {title, "", "Not measured", "The scenario has no workload"};
   const ClientOutcome& c = *o.clients;
   const std::string errors = c.errors == 1 ? "error" : "errors";
-  if (c.waiting > 0) {
+  if (c.waiting > 0 && (!c.errors_at_end || c.waiting > c.errors)) {
     return {title, RoundedCount(c.waiting), c.waiting == 1 ? "request hangs" : "requests hang",
-            absl::StrCat("For up to ", RoundedLength(c.longest_wait), ", besides ",
+            absl::StrCat("For up to ", RoundedLength(c.longest_wait), "; ",
                          RoundedPlural(c.errors, "error")),
             true};
   }
-  const std::string share =
-      RoundedShare(c.errors, c.requests) + " of " + RoundedPlural(c.requests, "request");
+  const std::string share = (c.errors == 0 ? "In " : RoundedShare(c.errors, c.requests) + " of ") +
+                            RoundedPlural(c.requests, "request");
   if (c.errors_at_end) return {title, RoundedCount(c.errors), errors + ", ongoing", share, true};
   return {title, RoundedCount(c.errors),
           c.errors == 0 ? errors : errors + " in " + RoundedLength(c.error_time),
@@ -222,7 +229,7 @@ Tile WritesTile(const RunReport& run, const Outcome& o) {
   return tile;
 }
 
-Tile RecoveryTile(const Outcome& o) {
+Tile RecoveryTile(const RunReport& run, const Outcome& o) {
   const std::string title = "Recovery";
   switch (SeverityOf(o)) {
     case Severity::kStaysDown:
@@ -241,7 +248,8 @@ Tile RecoveryTile(const Outcome& o) {
     case Severity::kUndecided:
       return {title, "Not yet", "", "The run ends too soon to tell", true};
     case Severity::kRecovers:
-      return {title, RoundedLength(o.recovery_time.value_or(Duration{})), "after the fault",
+      return {title, RoundedLength(o.recovery_time.value_or(Duration{})),
+              CausesOf(run).size() > 1 ? "at most" : "after the fault",
               ClientRecovery(o) == Recovery::kRecovered ? "Until no request fails or hangs"
                                                         : "Until every slot is served"};
     case Severity::kNoOutage:
@@ -251,7 +259,7 @@ Tile RecoveryTile(const Outcome& o) {
   return {title, "", "Not needed", "Service is never interrupted"};
 }
 
-// Returns "worst of 20 seeds: 24 s" or "no end in 3 of 20 seeds".
+// Returns "Worst of 20 seeds: 24 s" or "No recovery in 3 of 20 seeds".
 std::string WorstSeedText(const SeedMeasure& measure, const SeedsReport& seeds) {
   size_t endless = 0;
   int64_t worst = 0;
@@ -261,8 +269,8 @@ std::string WorstSeedText(const SeedMeasure& measure, const SeedsReport& seeds) 
     worst = std::max(worst, value.value_or(0));
   }
   const std::string all = Plural(seeds.runs, "seed");
-  if (endless > 0) return absl::StrCat("no end in ", CountText(endless), " of ", all);
-  return worst == 0 ? "same in all " + all : "worst of " + all + ": " + measure.text(worst);
+  if (endless > 0) return absl::StrCat("No recovery in ", CountText(endless), " of ", all);
+  return worst == 0 ? "Same in all " + all : "Worst of " + all + ": " + measure.text(worst);
 }
 
 using Measured = std::optional<int64_t>;
@@ -280,7 +288,7 @@ constexpr SeedMeasure kSeedMeasures[] = {
      [](const Outcome& o) {
        return IsRecovered(o.clients->recovery()) ? Measured(o.clients->errors) : Measured();
      },
-     AmountText},
+     [](int64_t count) { return RoundedPlural(static_cast<uint64_t>(count), "error"); }},
     {"Acknowledged writes lost", 2, [](const Outcome& o) { return o.clients.has_value(); },
      [](const Outcome& o) { return Measured(o.clients->lost); }, AmountText},
     {"Acknowledged writes lost", 2, [](const Outcome& o) { return !o.clients && o.lost_bytes; },
@@ -316,11 +324,10 @@ Brief BriefOf(const SeedsReport& seeds) {
   SetStatus(seeds, &brief);
   brief.verdict = VerdictSentence(run, outcome);
   brief.tiles = {SlotsTile(run, outcome), ClientsTile(outcome), WritesTile(run, outcome),
-                 RecoveryTile(outcome)};
+                 RecoveryTile(run, outcome)};
   for (const SeedMeasure& measure : kSeedMeasures) {
     if (seeds.runs == 1 || !measure.applies(outcome)) continue;
-    std::string& note = brief.tiles[measure.tile].note;
-    absl::StrAppend(&note, note.empty() ? "" : "; ", WorstSeedText(measure, seeds));
+    brief.tiles[measure.tile].spread = WorstSeedText(measure, seeds);
   }
   return brief;
 }

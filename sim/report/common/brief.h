@@ -18,12 +18,16 @@
 
 namespace gossamer::sim {
 
+// A shorter refusal of all requests is a side effect of every failover, and is left to the details.
+inline constexpr Duration kNotableRefusal = Seconds(1);
+
 struct Tile {
-  std::string title;     // "Slots unavailable"
-  std::string value;     // "40 %"
-  std::string unit;      // "for 23 s"
-  std::string note;      // "4 of 10 shards"
-  bool lasting = false;  // the harm has not ended when the run does
+  std::string title;        // "Slots unavailable"
+  std::string value;        // "40 %"
+  std::string unit;         // "for 23 s"
+  std::string note;         // "4 of 10 shards"
+  bool lasting = false;     // the harm has not ended when the run does
+  std::string spread = {};  // over the seeds: "Worst of 20 seeds: 24 s"
 };
 
 struct Brief {
@@ -37,7 +41,7 @@ struct Brief {
 // one with the worst outcome, else a typical one. It is a part of `seeds`.
 const RunReport& ShownRun(const SeedsReport& seeds);
 
-// Describes ShownRun(seeds), with the worst of all seeds in the notes.
+// Describes ShownRun(seeds), and in each tile the worst of all seeds.
 Brief BriefOf(const SeedsReport& seeds);
 
 // Returns "30 nodes, 10 shards, 3 zones", "rules valkey-9.1", ..., "seed 4, typical of 20".

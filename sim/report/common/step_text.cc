@@ -103,15 +103,8 @@ std::string WithTarget(std::string_view pattern, const std::string& target) {
   return text;
 }
 
-// Returns the faults of the run that hit a node, or its actions if there are none.
-std::vector<const ClusterHistory::Step*> CauseSteps(const RunReport& run) {
-  std::vector<const ClusterHistory::Step*> faults;
-  std::vector<const ClusterHistory::Step*> actions;
-  for (const ClusterHistory::Step& step : run.history.steps) {
-    if (step.nodes.empty()) continue;
-    (run.scenario.timeline[step.number].is_fault ? faults : actions).push_back(&step);
-  }
-  return faults.empty() ? actions : faults;
+bool IsFaultThatHit(const RunReport& run, const ClusterHistory::Step& step) {
+  return !step.nodes.empty() && run.scenario.timeline[step.number].is_fault;
 }
 
 }  // namespace
@@ -133,19 +126,33 @@ std::string StepLabel(const RunReport& run, const ClusterHistory::Step& step) {
   return item.is_fault && item.length ? label + " for " + RoundedLength(*item.length) : label;
 }
 
-std::string CauseText(const RunReport& run) {
-  const std::vector<const ClusterHistory::Step*> steps = CauseSteps(run);
-  if (steps.empty()) return "The run";
-  const TimelineItem& item = run.scenario.timeline[steps.front()->number];
-  if (steps.size() > 1) {
-    return "A series of " + Plural(steps.size(), item.is_fault ? "fault" : "action");
+std::vector<std::string> CausesOf(const RunReport& run) {
+  std::vector<std::string> causes;
+  const auto precedes_steps = [&](const SlotOutage& outage) {
+    return run.history.steps.empty() || outage.from < run.history.steps.front().at;
+  };
+  if (run.scenario.start != StartKind::kFormed &&
+      (std::ranges::any_of(run.outages, precedes_steps) ||
+       std::ranges::any_of(run.refused_slots, precedes_steps))) {
+    causes.emplace_back("the startup");
   }
-  return Capitalized(WithTarget(StepWordsOf(item).cause, TargetText(run.history, *steps.front())));
+  bool after_fault = false;
+  for (const ClusterHistory::Step& step : run.history.steps) {
+    const TimelineItem& item = run.scenario.timeline[step.number];
+    const bool repairs = after_fault && !item.is_fault && item.action == ActionKind::kRestart;
+    after_fault = after_fault || IsFaultThatHit(run, step);
+    if (step.nodes.empty() || repairs) continue;
+    causes.push_back(WithTarget(StepWordsOf(item).cause, TargetText(run.history, step)));
+  }
+  return causes;
 }
 
 Instant ClockZero(const RunReport& run) {
-  const std::vector<const ClusterHistory::Step*> steps = CauseSteps(run);
-  return steps.empty() ? Instant{} : steps.front()->at;
+  const std::vector<ClusterHistory::Step>& steps = run.history.steps;
+  for (const ClusterHistory::Step& step : steps) {
+    if (IsFaultThatHit(run, step)) return step.at;
+  }
+  return steps.empty() ? Instant{} : steps.front().at;
 }
 
 std::string ListText(std::span<const std::string> items) {

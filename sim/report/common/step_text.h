@@ -5,6 +5,7 @@
 
 #include <span>
 #include <string>
+#include <vector>
 
 #include "core/base/time.h"
 #include "sim/measure/run_report.h"
@@ -17,8 +18,9 @@ std::string NodeLabel(const RunReport& run, NodeIndex node);
 // Returns "Zone a lost for 45 s". REQUIRES: `step` is one of run.history.steps.
 std::string StepLabel(const RunReport& run, const ClusterHistory::Step& step);
 
-// Returns what happens to the cluster, as the subject of a sentence: "Losing zone a".
-std::string CauseText(const RunReport& run);
+// Returns what may have caused harm, in order: "losing zone a", "a manual failover". Restarts after
+// a fault are left out.
+std::vector<std::string> CausesOf(const RunReport& run);
 
 // Returns the zero of the replay's clock: the first fault, else the first action, else the start.
 Instant ClockZero(const RunReport& run);

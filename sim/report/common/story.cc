@@ -4,6 +4,7 @@
 #include <array>
 #include <iterator>
 #include <optional>
+#include <set>
 #include <span>
 #include <utility>
 
@@ -204,9 +205,10 @@ void AddPeriods(std::vector<Interruption> periods, const PeriodWords& words, Sto
 void AddServicePeriods(const RunReport& run, const Outcome& outcome, Story* story) {
   std::vector<Interruption> refusals;
   for (const RefusedTime& time : run.refusals) refusals.push_back({time.from, time.until});
-  AddPeriods(refusals,
-             {"The cluster refuses all requests (CLUSTERDOWN).", "The cluster accepts requests."},
-             story);
+  AddPeriods(
+      refusals,
+      {"The cluster refuses all requests (CLUSTERDOWN).", "The cluster accepts requests again."},
+      story);
   AddPeriods(outcome.details.interruptions, {nullptr, "Every slot is served again."}, story);
 }
 
@@ -235,7 +237,21 @@ void AddClientPeriods(const ClientResult& seen, const ClientOutcome& outcome, St
     errors.push_back({std::min(Instant{} + step * (i + 1), time.to), time.to});
   }
   if (outcome.errors_at_end && !errors.empty()) errors.back().until.reset();
-  AddPeriods(errors, {"Clients get errors.", "The last request fails."}, story);
+  AddPeriods(errors, {"Clients get errors.", "Client errors end."}, story);
+}
+
+// The whole text of a violation can be very long; the details have it.
+void AddViolations(const RunReport& run, Story* story) {
+  std::set<std::pair<Duration, std::string>> told;
+  for (const Violation& violation : run.violations) {
+    if (told.size() == kMaxEntriesOfAKind) break;
+    if (!told.emplace(violation.at, violation.invariant).second) continue;
+    story->push_back(
+        {Instant{} + violation.at,
+         absl::StrCat("The invariant ", violation.invariant, " is broken, ",
+                      SecondsText(violation.at), " s into the run: ",
+                      Clip(violation.text.substr(0, violation.text.find(';')), 120), ".")});
+  }
 }
 
 std::string EndText(const Outcome& outcome) {
@@ -273,11 +289,7 @@ std::vector<StoryEntry> StoryOf(const RunReport& run, const Outcome& outcome) {
   }
   AddServicePeriods(run, outcome, &story);
   if (outcome.clients) AddClientPeriods(*run.result.clients, *outcome.clients, &story);
-  for (size_t i = 0; i < run.violations.size() && i < kMaxEntriesOfAKind; ++i) {
-    const Violation& violation = run.violations[i];
-    story.push_back({Instant{} + violation.at, absl::StrCat("The invariant ", violation.invariant,
-                                                            " is broken: ", violation.text, ".")});
-  }
+  AddViolations(run, &story);
   story.push_back({run.result.ended_at, EndText(outcome)});
   return JoinedByMillisecond(std::move(story), ClockZero(run));
 }

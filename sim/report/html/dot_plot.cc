@@ -21,7 +21,7 @@ std::string PercentAt(const AxisScale& scale, int64_t value) {
 }
 
 std::string RowSummary(const DotRow& row, const DotAxis& axis) {
-  const std::string endless = absl::StrCat("no end in ", CountText(row.endless), " of ",
+  const std::string endless = absl::StrCat("no recovery in ", CountText(row.endless), " of ",
                                            Plural(row.endless + row.dots.size(), "run"));
   if (row.dots.empty()) return row.endless == 0 ? "did not happen" : Element("b", "harm", endless);
   std::vector<const Dot*> sorted;
@@ -30,8 +30,10 @@ std::string RowSummary(const DotRow& row, const DotAxis& axis) {
   const Dot& worst = *sorted.back();
   std::string text = axis.text(worst.value);
   if (sorted.front()->value != worst.value) {
-    text = absl::StrCat("median ", axis.text(sorted[(sorted.size() - 1) / 2]->value), ", worst ",
-                        text, " (", worst.name, ")");
+    const int64_t twice_median =
+        sorted[(sorted.size() - 1) / 2]->value + sorted[sorted.size() / 2]->value;
+    text = absl::StrCat("median ", axis.text(twice_median / 2), ", worst ", text, " (", worst.name,
+                        ")");
   } else if (sorted.size() > 1) {
     text += " in " + Plural(sorted.size(), "run");
   }

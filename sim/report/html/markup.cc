@@ -61,7 +61,10 @@ std::string Pill(std::string_view status, Tone tone) {
 }
 
 std::string VerdictHeading(std::string_view status, Tone tone, std::string_view verdict) {
-  return Element("div", "verdict", Pill(status, tone) + Element("h1", "", XmlEscape(verdict))) +
+  constexpr size_t kShortVerdict = 75;
+  return Element("div", "verdict",
+                 Pill(status, tone) + Element("h1", verdict.size() > kShortVerdict ? "long" : "",
+                                              XmlEscape(verdict))) +
          "\n";
 }
 
@@ -73,7 +76,8 @@ std::string Tiles(std::span<const Tile> tiles) {
     out +=
         Element("div", "card",
                 Element("h2", "", XmlEscape(tile.title)) +
-                    Element("p", tile.lasting ? "big harm" : "big", figure) + Paragraph(tile.note));
+                    Element("p", tile.lasting ? "big harm" : "big", figure) + Paragraph(tile.note) +
+                    (tile.spread.empty() ? "" : Paragraph(tile.spread, "soft")));
   }
   return Element("div", "tiles", out) + "\n";
 }

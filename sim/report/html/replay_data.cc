@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "nlohmann/json.hpp"
+#include "sim/report/common/brief.h"
 #include "sim/report/common/rounded_text.h"
 #include "sim/report/common/step_text.h"
 #include "sim/report/html/slot_curve.h"
@@ -18,11 +19,11 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 // Together these keep the data of 2000 nodes below 300 kB.
-constexpr size_t kMaxReplayChanges = 10'000;
-constexpr size_t kMaxReplayOutages = 1200;
+constexpr size_t kMaxReplayChanges = 8000;
+constexpr size_t kMaxReplayOutages = 1000;
 constexpr size_t kMaxReplayRefusals = 200;
 constexpr size_t kMaxReplayFaults = 100;
-constexpr size_t kMaxSidesBytes = 24'000;
+constexpr size_t kMaxSidesBytes = 16'000;
 
 class ReplayClock {
  public:
@@ -178,7 +179,7 @@ Json RefusalsData(const RunReport& run, const ReplayClock& clock) {
 Json LabelsData(const Outcome& outcome) {
   const std::string refused =
       outcome.refused_at_end ? "to the end" : "for " + RoundedLength(outcome.refused);
-  return {{"down", RoundedShare(outcome.slots_out_peak, kSlots) + " without a server"},
+  return {{"down", RoundedShare(outcome.slots_out_peak, kSlots) + " down"},
           {"refused", "All requests refused " + refused}};
 }
 
@@ -271,16 +272,32 @@ Instant PosterTime(const RunReport& run, const Outcome& outcome, const SlotCurve
   if (down.empty()) return ClockZero(run);
   // The last moment of the peak shows the most: flags are set, and elections run.
   const auto peak = std::ranges::max_element(down, {}, &SlotPoint::slots);
-  return peak + 1 == down.end() ? peak->at : std::max(peak->at, (peak + 1)->at - Millis(1));
+  Instant end = peak + 1 == down.end() ? run.result.ended_at : (peak + 1)->at;
+  const auto skip_if_brief = [&](Instant from, std::optional<Instant> until) {
+    if (from < end && until && *until >= end && *until - from < kNotableRefusal) end = from;
+  };
+  for (const RefusedTime& time : run.refusals) skip_if_brief(time.from, time.until);
+  for (const SlotOutage& time : run.refused_slots) skip_if_brief(time.from, time.until);
+  return std::max(peak->at, end - Millis(1));
 }
 
-Json FirstView(const RunReport& run, const Outcome& outcome, std::span<const StoryEntry> story,
+// Returns the range of the events around `poster`, up to the first long silence on each side.
+Json FirstView(const RunReport& run, std::span<const StoryEntry> story, Instant poster,
                const ReplayClock& clock) {
   const Instant end = run.result.ended_at;
-  if (story.size() <= 2) return {clock(Instant{}), clock(end)};
-  const Instant first = story[1].at;
-  const bool all = !outcome.recovery_time || !run.violations.empty() || story.size() == 3;
-  const Instant last = all ? end : story[story.size() - 2].at;
+  if (story.size() <= 3) return {clock(Instant{}), clock(end)};
+  const std::span<const StoryEntry> events = story.subspan(1, story.size() - 2);
+  Instant first = std::min(poster, events.back().at);
+  Instant last = poster;
+  const auto is_near = [&](Duration gap) {
+    return gap <= std::max(run.node_timeout * 4, (last - first) * 3);
+  };
+  for (size_t i = events.size(); i-- > 0;) {
+    if (events[i].at < first && is_near(first - events[i].at)) first = events[i].at;
+  }
+  for (const StoryEntry& event : events) {
+    if (event.at > last && is_near(event.at - last)) last = event.at;
+  }
   const Duration margin = std::max((last - first) / 8, Seconds(1));
   return {clock(std::max(first - margin, Instant{})), clock(std::min(last + margin, end))};
 }
@@ -291,10 +308,11 @@ std::string ReplayData(const RunReport& run, const Outcome& outcome,
                        std::span<const StoryEntry> story) {
   const ReplayClock clock(ClockZero(run));
   const SlotCurve down = CurveOf(OutagesOf(run));
+  const Instant poster = PosterTime(run, outcome, down);
   Json data = {{"from", clock(Instant{})},
                {"until", clock(run.result.ended_at)},
-               {"view", FirstView(run, outcome, story, clock)},
-               {"poster", clock(PosterTime(run, outcome, down))}};
+               {"view", FirstView(run, story, poster, clock)},
+               {"poster", clock(poster)}};
   AddNodeData(run, clock, &data);
   data["down"] = CurveData(down, clock);
   data["refused"] = CurveData(CurveOf(run.refused_slots), clock);

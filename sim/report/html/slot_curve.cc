@@ -12,7 +12,7 @@
 namespace gossamer::sim::html {
 namespace {
 
-constexpr size_t kMaxCurvePoints = 1500;
+constexpr size_t kMaxCurvePoints = 800;
 
 // Keeps the highest and the last point of each period.
 SlotCurve Thinned(const SlotCurve& curve, Duration period) {
@@ -73,7 +73,8 @@ std::string ServedChart(std::span<const ServedLine> lines) {
   const AxisScale y{0, kSlots, 0, 100};
   std::string paths;
   for (const ServedLine& line : lines) {
-    absl::StrAppend(&paths, R"(<path vector-effect="non-scaling-stroke" class=")", line.css, "\" d=\"M0 0");
+    absl::StrAppend(&paths, R"(<path vector-effect="non-scaling-stroke" class=")", line.css,
+                    "\" d=\"M0 0");
     for (const SlotPoint& point : line.unserved) {
       absl::StrAppend(&paths, "H", Px(x.Tenths((point.at - line.zero).us)), "V",
                       Px(y.Tenths(point.slots)));

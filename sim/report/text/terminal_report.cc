@@ -23,7 +23,9 @@ std::string TileLines(const Tile& tile, const Paint& paint) {
   const std::string figure =
       absl::StrCat(tile.value, tile.value.empty() || tile.unit.empty() ? "" : " ", tile.unit);
   const size_t indent = 2 + kTitleColumns;
-  std::string lines = Wrap(tile.note.empty() ? figure : figure + ". " + tile.note, indent);
+  std::string text = figure;
+  for (const std::string& more : {tile.note, tile.spread}) text += more.empty() ? "" : ". " + more;
+  std::string lines = Wrap(text + ".", indent, 0);
   lines = paint.First(tile.lasting ? Tone::kBad : Tone::kTitle, figure, lines);
   return lines.replace(2, tile.title.size(), tile.title);
 }
@@ -31,8 +33,8 @@ std::string TileLines(const Tile& tile, const Paint& paint) {
 // Draws a bar per stage, from its median begin to its median end.
 std::string PhaseLines(const RunReport& run, const Paint& paint) {
   constexpr int64_t kColumns = 30;
-  constexpr const char* kTitles[] = {"Detect the failure", "Tell every node", "Elect a replica",
-                                     "Announce the new primary"};
+  constexpr const char* kTitles[] = {"Detection", "FAIL propagation", "Election",
+                                     "Slot map propagation"};
   std::vector<StageSamples> stages;
   Duration widest = Micros(1);
   for (const Stage stage : kStages) {
@@ -77,7 +79,9 @@ std::string ClosingLines(const SeedsReport& seeds, const Paint& paint) {
                     seeds.inconclusive.size(), " inconclusive)");
   }
   out += "\n" + WarningLines(seeds.Warnings(), paint);
-  for (const std::string& line : FailuresOf(seeds, kTerminalFailures)) out += Wrap("- " + line, 2);
+  for (const std::string& line : FailuresOf(seeds, kTerminalFailures)) {
+    out += "  - " + Clip(line, kReportWidth - 4) + "\n";
+  }
   if (seeds.FirstNotPassed() == nullptr) return out;
   const RunReport& shown = ShownRun(seeds);
   const RunReport& failed = shown.verdict == Verdict::kPass ? *seeds.FirstNotPassed() : shown;

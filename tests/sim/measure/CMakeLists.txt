@@ -12,5 +12,5 @@ gossamer_test(sim_measure_test
     view_sampler_test.cc
   DEPS gossamer::sim_report nlohmann_json::nlohmann_json)
 gossamer_test(sim_outcome_test
-  SOURCES end_state_probe.cc end_state_probe.h outcome_property_test.cc outcome_test.cc run_text.h
+  SOURCES brief_test.cc end_state_probe.cc end_state_probe.h outcome_property_test.cc outcome_test.cc run_text.h
   DEPS gossamer::sim_fuzz gossamer::sim_report nlohmann_json::nlohmann_json)

@@ -92,9 +92,9 @@ TEST(Outcome, NeverIsInNoMedianAndNoTile) {
                     Not(HasSubstr("30.0 s"))));
   EXPECT_EQ(SeedsJson(runs)["service"]["never"], 2);
   EXPECT_THAT(HtmlReport(runs),
-              AllOf(HasSubstr(">never</b><span>service never recovers, in 2 of 2 seeds"),
-                    Not(HasSubstr("by the new owner, median seed"))));
-  EXPECT_THAT(HtmlReport(Runs{runs[0]}), Not(HasSubstr("to all slots covered")));
+              AllOf(HasSubstr("<b>None</b>"), HasSubstr("No recovery in 2 of 2 seeds"),
+                    Not(HasSubstr("Worst of 2 seeds"))));
+  EXPECT_THAT(HtmlReport(Runs{runs[0]}), Not(HasSubstr("Until every slot is served")));
 }
 
 TEST(Outcome, ARunThatEndsDuringAFailoverIsUndecided) {

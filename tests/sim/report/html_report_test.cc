@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "nlohmann/json.hpp"
+#include "sim/report/html/html_charts.h"
 #include "sim/report/html/html_script.h"
 #include "sim/report/html/html_style.h"
 #include "sim/report/html/svg.h"
@@ -98,8 +99,9 @@ XmlNode ParsePage(const std::string& html) {
     if (reference.front() == '#') reference.erase(0, 1);
     EXPECT_EQ(ids.count(reference), 1u) << reference;
   }
-  // Every drawing says what it is and draws something besides its grid.
+  // Every drawing of the details says what it is and draws something besides its grid.
   for (const XmlNode* svg : root.All("svg")) {
+    if (svg->Attribute("viewBox").empty()) continue;
     EXPECT_NE(svg->All("title").size(), 0u);
     EXPECT_NE(svg->All("desc").size(), 0u);
     size_t marks = svg->All("rect").size();
@@ -145,9 +147,11 @@ TEST(HtmlReportTest, HasEveryPart) {
   const std::string html = HtmlReport(std::vector<RunReport>{WithLoad(HappyReport())});
   const XmlNode root = ParsePage(html);
   std::vector<std::string> titles;
-  for (const XmlNode* h3 : root.All("h3")) titles.push_back(h3->text);
-  EXPECT_THAT(titles, ElementsAre("Phases", "Distributions", "Incidents", "Shards",
-                                  "What the nodes saw", "Bus traffic", "CPU", "Expectations"));
+  for (const XmlNode* summary : root.All("summary")) {
+    for (const XmlNode* title : summary->All("b")) titles.push_back(title->text);
+  }
+  EXPECT_THAT(titles, ElementsAre("Summary", "Every event", "Checks", "Faults and actions",
+                                  "Phases", "Failure detection", "Bus traffic", "CPU"));
   EXPECT_THAT(root.All("pre").at(0)->AllText(),
               HasSubstr("gossamer-sim run scenarios/quickstart.yaml --seed 42"));
   EXPECT_EQ(root.All("svg").size(), 9u);
@@ -171,7 +175,9 @@ TEST(HtmlReportTest, IsTheSameForTheSameRun) {
 TEST(HtmlReportTest, NeedsNothingFromElsewhere) {
   const std::string html = HtmlReport(std::vector<RunReport>{WithLoad(HappyReport())});
   EXPECT_NE(html.find("default-src 'none'"), std::string::npos);
-  EXPECT_EQ(html.find("url("), std::string::npos);
+  for (size_t at = html.find("url("); at != std::string::npos; at = html.find("url(", at + 1)) {
+    EXPECT_EQ(html[at + 4], '#');
+  }
   EXPECT_EQ(kHtmlStyle.find_first_of("<&"), std::string_view::npos);
   for (const char* wanted :
        {"prefers-color-scheme: dark", "@media print", ":focus-visible", "max-height: none"}) {
@@ -244,8 +250,8 @@ TEST(HtmlReportTest, CumulativeCurvesRiseToTheShareThatCameSoFar) {
   EXPECT_EQ(data[0]["lines"].back()["share_ppm"], 750000);
 }
 
-TEST(HtmlReportTest, HoldsARowForEachOf500Shards) {
-  const std::string html = HtmlReport(std::vector<RunReport>{BigReport()});
+TEST(HtmlReportTest, ShardFiguresHoldARowForEachOf500Shards) {
+  const std::string html = "<div>" + ShardFigures("s", BigReport()) + "</div>";
   const XmlNode root = ParsePage(html);
   EXPECT_EQ(Rows(root, "shard "), 500u);
   EXPECT_LT(html.size(), 2u << 20);
@@ -255,7 +261,7 @@ TEST(HtmlReportTest, HoldsARowForEachOf500Shards) {
 
 TEST(HtmlReportTest, ShowsTheSeedThatFailedAndDistributionsOverAll) {
   const XmlNode root = ParsePage(HtmlReport(ThreeSeeds()));
-  EXPECT_THAT(root.AllText(), HasSubstr("what is of one run below is seed 3, fail"));
+  EXPECT_THAT(root.AllText(), HasSubstr("seed 3, one of 3"));
   EXPECT_THAT(root.All("pre").at(0)->AllText(), HasSubstr("--seed 3"));
   EXPECT_EQ(Rows(root, "first FAIL anywhere: 3 samples, median 22.000 s"), 1u);
   EXPECT_EQ(Rows(root, "cluster ok on 100 %: 2 of 3 samples"), 1u);

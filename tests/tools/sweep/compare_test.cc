@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "nlohmann/json.hpp"
+#include "tools/sweep/compare_page.h"
 #include "tools/sweep/run_figures.h"
 
 namespace gossamer::tool {
@@ -31,6 +32,33 @@ TEST(CompareTest, AConstantGainIsFoundInNoise) {
   EXPECT_EQ(one.smaller, 12u);
   EXPECT_DOUBLE_EQ(one.difference, -410'000);
   EXPECT_EQ(VerdictText(one), "B is 0.410 s faster, 0.410 to 0.410");
+}
+
+Judgement JudgeBy(const std::vector<RunPair>& pairs, const std::vector<std::string>& names) {
+  std::vector<SweepFigure> figures;
+  for (const std::string& name : names) figures.push_back(Figure(name));
+  return Judge(Compare(pairs, figures), pairs);
+}
+
+TEST(CompareTest, TheBetterSideIsNamedOnlyWithEvidence) {
+  EXPECT_EQ(JudgeBy(Pairs(-410'000, 0, 12), {"promoted"}).status, "B is better");
+  EXPECT_EQ(JudgeBy(Pairs(410'000, 0, 12), {"promoted"}).status, "A is better");
+  EXPECT_EQ(JudgeBy(Pairs(0, 0, 12), {"promoted"}).status, "No difference");
+  EXPECT_EQ(JudgeBy(Pairs(-550'000, 100'000, 12), {"promoted"}).status, "No winner");
+  EXPECT_EQ(JudgeBy(Pairs(-410'000, 0, 3), {"promoted"}).sentence,
+            "Too few runs differ to tell which is better; add seeds.");
+}
+
+TEST(CompareTest, AFasterSideThatLosesWritesOrDoesNotRecoverIsNotBetter) {
+  std::vector<RunPair> pairs = Pairs(-410'000, 0, 20);
+  for (size_t i = 0; i < pairs.size(); ++i) {
+    pairs[i].a["client_lost_writes"] = 0;
+    pairs[i].b["client_lost_writes"] = i < 8 ? kMillionths : 0;
+  }
+  EXPECT_EQ(JudgeBy(pairs, {"promoted", "client_lost_writes"}).status, "Trade-off");
+  pairs[0].b["never_recovers"] = kMillionths;
+  EXPECT_EQ(JudgeBy(pairs, {"promoted"}).sentence,
+            "Neither is clearly better: A does not recover in 0 of 20 runs, and B in 1.");
 }
 
 TEST(CompareTest, DifferencesOnBothSidesShowNothing) {

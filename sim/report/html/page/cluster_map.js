@@ -53,9 +53,11 @@ class ClusterMap {
     const down = this.shards.filter(state => state === "down" || state === "lost").length;
     const served = run.servedAt(now);
     this.status.classList.toggle("harm", served < 1);
-    this.status.textContent = run.refusesAt(now) ? "Refuses all requests (CLUSTERDOWN)" :
+    const refused = served + run.downAt(now) < 1;
+    this.status.textContent =
+      refused ? `Refuses ${served === 0 ? "all" : "some"} requests (CLUSTERDOWN)` :
       down > 0 ? `${exactText(down)} of ${exactText(run.shards)} shards down` :
-      served < 1 ? `${shareText(1 - served)} of the slots are refused` : "Every shard is served";
+      "Every shard is served";
     this["in-force"].textContent = this.faults.length === 0 ? "" :
       `Outlined: ${this.faults.map(fault => fault.label).join("; ")}`;
   }
@@ -124,7 +126,7 @@ class ClusterMap {
         const bulge = px(Math.min(cellWidth / 2 - size / 2, 26) * 1.2);
         const [x0, x1] = [px(from.x + size / 2 + 1), px(to.x + size / 2 + 1)];
         return `M${x0} ${px(from.y)}C${x0 + bulge} ${px(from.y)} ${x1 + bulge} ${px(to.y)} ` +
-          `${x1} ${px(to.y)}`;
+          `${x1} ${px(to.y)}m5 -4l-5 4 5 4`;
       });
     return path(arrows.join(""), "succession");
   }

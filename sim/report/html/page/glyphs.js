@@ -9,7 +9,7 @@ const GLYPH_NAMES = {
   unnoticed: "unnoticed",
   suspected: "suspected",
   failed: "failed",
-  flagged: "up, but flagged",
+  flagged: "up, flagged",
 };
 const MIN_SIGN_SIZE = 10;
 

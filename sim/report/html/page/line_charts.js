@@ -94,7 +94,8 @@ class Chart {
     this.box.tabIndex = 0;
     this.box.setAttribute("role", "slider");
     this.box.setAttribute("aria-label", this.data.title +
-      ": chart. Arrows, Page Up and Down, Home and End move; plus and minus zoom, Escape shows all.");
+      ": chart. Arrows, Page Up and Down, Home and End move; " +
+      "plus and minus zoom, Escape shows all.");
     this.box.addEventListener("keydown", event => this.onKey(event));
     this.box.addEventListener("focus", () => this.draw());
     this.bar = document.createElement("div");

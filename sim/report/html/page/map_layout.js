@@ -58,7 +58,7 @@ function packedLayout(run, bands, width, height) {
     Math.ceil(count / Math.floor(inner / cell)) * cell + 2 * BAND_PADDING));
   const total = cell => heightsAt(cell).reduce((a, b) => a + b + BAND_GAP);
   let cell = 30;
-  while (cell > 2 && total(cell) > height) --cell;
+  while (cell > 2 && total(cell) > height) cell -= 0.5;
   const perRow = Math.floor(inner / cell);
   const left = Math.round((MAP_LEFT + width - perRow * cell) / 2);
   const spare = Math.max(0, height - total(cell)) / counts.length;

@@ -82,13 +82,9 @@ class Run {
     return [...new Set(times)].sort((a, b) => a - b);
   }
 
-  refusesAt(time) {
-    return this.refusals.some(period => isDuring(period, time));
-  }
-
   // Returns "served", "refused", "down" or "lost" for each shard.
   shardsAt(time, states) {
-    const shards = Array(this.shards).fill(this.refusesAt(time) ? "refused" : "served");
+    const shards = Array(this.shards).fill(this.servedAt(time) === 0 ? "refused" : "served");
     for (const outage of this.outages.filter(period => isDuring(period, time))) {
       // Shard -1 stands for a cluster that has not formed.
       if (outage.shard < 0) return shards.fill("down");
@@ -118,7 +114,7 @@ class Run {
       // One request is always on its way.
       const backlog = sum(sent) - sum(ok) - sum(errors);
       return {
-        from, until, ok: rate(sum(ok)), errors: rate(sum(errors)),
+        from, until, sent: rate(sum(sent)), ok: rate(sum(ok)), errors: rate(sum(errors)),
         waiting: backlog > 1 ? rate(backlog) : 0, hanging: hanging[end - 1],
       };
     });

@@ -1,7 +1,8 @@
 // Draws faults, slots served, requests and hanging requests on one time axis, with the cursor.
 
 const FAULT_ROW = 23;
-const MAX_FAULT_ROWS = 4;
+const MAX_FAULT_ROWS = 3;
+const MAX_EDGES = 10;
 const LANE_TITLE = 32;
 const AXIS_HEIGHT = 46;
 const MIN_BAR_WIDTH = 7;
@@ -25,7 +26,8 @@ class TimeChart {
       this.drawScrubber() + "<g class=\"cursor\"></g>");
   }
 
-  // Gives each fault in view a row. A label stands in its bar, or beside it if there is room.
+  // Gives each fault in view a row. A label stands in its bar, or before it near the right edge.
+  // Faults for which no row is free share a last one, without labels.
   placeFaults() {
     const used = [];
     return this.run.faults.filter(fault => this.view.overlaps(fault)).map(fault => {
@@ -33,11 +35,10 @@ class TimeChart {
       const width = textWidth(fault.label, true) + 14;
       const before = left + width > this.right && left - PLOT_LEFT > this.right - left;
       const begin = before ? Math.max(left - width, PLOT_LEFT) : left;
-      let row = used.findIndex(end => end <= begin);
-      if (row < 0 && used.length < MAX_FAULT_ROWS) row = used.length;
-      const crowded = row < 0;
-      if (crowded) row = used.indexOf(Math.min(...used));
-      used[row] = Math.max(used[row] || 0, right, crowded || before ? left + 4 : left + width);
+      const free = used.findIndex(end => end <= begin);
+      const row = free < 0 ? used.length : free;
+      const crowded = row === MAX_FAULT_ROWS;
+      if (!crowded) used[row] = Math.max(right, before ? left + 4 : left + width);
       const room = (before ? left - PLOT_LEFT : this.right - left) - 10;
       const label = crowded ? "" : fitText(fault.label, room, true);
       return {fault, row, left, right, before, label};
@@ -58,6 +59,14 @@ class TimeChart {
   drawFaults(placed) {
     let out = text(0, 14, "Fault", "strong");
     if (this.run.faults.length === 0) out += text(PLOT_LEFT + 8, 14, "none");
+    const hidden = this.run.faults.length - placed.length;
+    if (hidden > 0) {
+      out += text(this.width / 2, this.lanes[0].top - 11,
+        `${hidden} more ${hidden === 1 ? "fault or action" : "faults or actions"} out of view`,
+        "mid");
+    }
+    const crowded = placed.filter(({row}) => row === MAX_FAULT_ROWS).length;
+    if (crowded > 0) out += text(0, MAX_FAULT_ROWS * FAULT_ROW + 14, `${crowded} more`);
     for (const {fault, row, left, right, before, label} of placed) {
       const y = row * FAULT_ROW;
       out += `<g><title>${escapeText(fault.label)}</title>` +
@@ -125,7 +134,11 @@ class TimeChart {
     const stepWidth = run.requests.step * (this.right - PLOT_LEFT) / view.length;
     this.bars = run.requestBars(2 ** Math.max(0, Math.ceil(Math.log2(MIN_BAR_WIDTH / stepWidth))));
     const bars = this.bars.filter(bar => view.overlaps(bar));
-    const most = Math.max(1, ...bars.map(bar => bar.ok + bar.errors + bar.waiting));
+    const total = bar => bar.ok + bar.errors + bar.waiting;
+    const tallest = bars.reduce((a, b) => total(b) > total(a) ? b : a);
+    // A backlog that drains at once would flatten everything else.
+    const ceiling = 2.2 * Math.max(...bars.map(bar => bar.sent));
+    const most = Math.max(1, Math.min(total(tallest), ceiling));
     const tick = niceStep(most / 2.6);
     const marks = [0, tick, 2 * tick].filter(mark => mark <= most * 1.02);
     const title = this.width < 600 ? "Requests/s" : "Client requests per second";
@@ -133,16 +146,26 @@ class TimeChart {
     const paths = {ok: "", errors: "", waiting: ""};
     for (const bar of bars) {
       const width = x(bar.until) - x(bar.from) - 1;
+      const scale = Math.min(1, most / total(bar));
       let base = 0;
       for (const outcome of Object.keys(paths)) {
         if (bar[outcome] === 0 || width <= 0) continue;
-        const top = lane.y(base + bar[outcome]);
+        const top = lane.y(base + bar[outcome] * scale);
         // A few errors among many requests must still be seen.
         paths[outcome] += box(x(bar.from) + 0.5, top, width, Math.max(lane.y(base) - top, 1));
-        base += bar[outcome];
+        base += bar[outcome] * scale;
       }
     }
-    return frame + Object.entries(paths).map(([css, commands]) => path(commands, css)).join("");
+    return frame + Object.entries(paths).map(([css, commands]) => path(commands, css)).join("") +
+      (total(tallest) > most ? this.drawPeakLabel(tallest, total(tallest)) : "");
+  }
+
+  drawPeakLabel(bar, rate) {
+    const label = `Off the scale: ${roundedText(rate)}/s`;
+    const after = this.x(bar.until) + 2 * MIN_BAR_WIDTH;
+    const fits = after + textWidth(label) < this.right;
+    return text(fits ? after : this.x(bar.from) - 2 * MIN_BAR_WIDTH, this.lanes[1].top + 12, label,
+      fits ? "halo" : "halo end");
   }
 
   // Interpolates between the ends of steps, at which the hanging requests were counted.
@@ -175,7 +198,7 @@ class TimeChart {
     const edges = new Set(placed.flatMap(({fault}) => [fault.from, fault.until]).filter(inView));
     const violations = this.run.violations.filter(([time]) => inView(time))
       .sort((a, b) => a[0] - b[0]);
-    let out = path([...edges].map(across).join(""), "edge") +
+    let out = path(edges.size > MAX_EDGES ? "" : [...edges].map(across).join(""), "edge") +
       path(violations.map(([time]) => across(time)).join(""), "violation");
     if (violations.length > 0) {
       const [time, invariant] = violations[0];

@@ -1,0 +1,199 @@
+// The first screen of a report, and the history and the series behind its replay, from real runs.
+
+#include "sim/report/common/brief.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "sim/report/common/rounded_text.h"
+#include "sim/report/common/story.h"
+#include "sim/report/html/replay_data.h"
+#include "sim/report/text/terminal_report.h"
+#include "sim/text/text_format.h"
+#include "tests/sim/measure/run_text.h"
+
+namespace gossamer::sim {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+
+RunReport RunSix(const std::string& timeline, const std::string& more = "", uint64_t seed = 1) {
+  return RunText("cluster: {config: {cluster-node-timeout: 2s}}\nduration: 30s\ntimeline: [" +
+                     timeline + "]\n" + more,
+                 seed);
+}
+
+Brief BriefOfRun(const RunReport& run) { return BriefOf(SummarizeSeeds(Runs{run})); }
+
+// Returns the states that the node goes through, as "primary down fail".
+std::vector<std::string> StatesOf(const RunReport& run, uint32_t node) {
+  constexpr const char* kPresence[] = {"", " down", " paused", " cut"};
+  constexpr const char* kFlag[] = {"", " pfail", " fail"};
+  constexpr const char* kElection[] = {"", " candidate", " promoted"};
+  std::vector<std::string> states;
+  for (const ClusterHistory::Change& change : run.history.changes) {
+    if (change.node.value != node) continue;
+    const NodeState& state = change.state;
+    states.push_back(std::string(state.primary ? "primary" : "replica") +
+                     kPresence[static_cast<size_t>(state.presence)] +
+                     kFlag[static_cast<size_t>(state.flag)] +
+                     kElection[static_cast<size_t>(state.election)]);
+  }
+  return states;
+}
+
+TEST(ClusterHistory, FollowsAFailoverAndTheReturnOfTheOldPrimary) {
+  const RunReport run = RunSix("{at: 10s, for: 10s, fault: kill, target: {node: 0}}");
+  const std::vector<std::string> victim = StatesOf(run, 0);
+  ASSERT_GE(victim.size(), 4u);
+  EXPECT_THAT(std::vector(victim.begin(), victim.begin() + 3),
+              ElementsAre("primary down", "primary down pfail", "primary down fail"));
+  EXPECT_EQ(victim.back(), "replica");
+  EXPECT_THAT(StatesOf(run, 3), ElementsAre("replica candidate", "primary promoted"));
+  EXPECT_THAT(StatesOf(run, 1), ElementsAre());
+}
+
+TEST(ClusterHistory, WhatANodeThatIsCutOffThinksOfOthersDoesNotCount) {
+  const RunReport run = RunSix("{at: 10s, fault: partition, target: {node: 4}}");
+  EXPECT_THAT(StatesOf(run, 4),
+              ElementsAre("replica cut", "replica cut pfail", "replica cut fail"));
+  EXPECT_EQ(run.history.changes.size(), 3u);
+  EXPECT_THAT(run.history.steps.at(0).sides, ElementsAre(2, 2, 2, 2, 1, 2));
+}
+
+TEST(ClusterHistory, ANodeThatReturnsWithANewIdLosesItsFlag) {
+  const RunReport run = RunSix(
+      "{at: 10s, fault: kill, target: {node: 4}},"
+      "{at: 20s, action: restart, with_disk: false, target: {node: 4}}");
+  EXPECT_EQ(StatesOf(run, 4).back(), "primary");
+}
+
+TEST(RequestSeries, LongRunsKeepTheirSumsInFewSteps) {
+  RequestSeries series;
+  for (int64_t second = 0; second < 10'000; ++second) ++series.At(Instant{} + Seconds(second)).ok;
+  ++series.At(Instant{} + Seconds(40)).hanging_change;
+  --series.At(Instant{} + Seconds(100)).hanging_change;
+  EXPECT_EQ(series.step(), Seconds(32));
+  ASSERT_EQ(series.steps().size(), 313u);
+  EXPECT_EQ(series.steps().front().ok, 32u);
+  EXPECT_EQ(series.steps().back().ok, 16u);
+  std::vector<uint64_t> hanging = series.Hanging();
+  hanging.resize(4);
+  EXPECT_THAT(hanging, ElementsAre(0, 1, 1, 0));
+}
+
+TEST(RoundedText, HasTwoDigitsAndHidesNoHarm) {
+  EXPECT_EQ(RoundedCount(7), "7");
+  EXPECT_EQ(RoundedCount(9951), "10,000");
+  EXPECT_EQ(RoundedLength(Micros(400)), "<1 ms");
+  EXPECT_EQ(RoundedLength(Millis(996)), "1 s");
+  EXPECT_EQ(RoundedLength(Millis(7249)), "7.2 s");
+  EXPECT_EQ(RoundedLength(Seconds(160)), "160 s");
+  EXPECT_EQ(RoundedLength(Seconds(1500)), "25 min");
+  EXPECT_EQ(RoundedShare(1, kSlots), "<0.1 %");
+  EXPECT_EQ(RoundedShare(kSlots - 1, kSlots), ">99 %");
+}
+
+TEST(Brief, PassedChecksNeverHideAnOutage) {
+  const RunReport run =
+      RunSix("{at: 10s, fault: kill, target: {shard: 1}}", "expect: [{invariant: all}]\n");
+  ASSERT_EQ(run.verdict, Verdict::kPass);
+  const Brief brief = BriefOfRun(run);
+  EXPECT_EQ(brief.status, "Stays down");
+  EXPECT_EQ(brief.verdict, "Killing all of shard 1 wipes out shard 1 and stops the whole cluster.");
+  EXPECT_TRUE(brief.tiles[0].lasting);
+  EXPECT_EQ(brief.tiles[3].value, "None");
+}
+
+TEST(Brief, SaysWhenNothingIsLostOrTheRunEndsTooSoon) {
+  const Brief calm = BriefOfRun(RunSix("{at: 10s, fault: kill, target: {node: 4}}"));
+  EXPECT_EQ(calm.status + ": " + calm.verdict, "No outage: Killing a replica causes no outage.");
+  const Brief early = BriefOfRun(RunSix("{at: 29s, fault: kill, target: {node: 0}}"));
+  EXPECT_EQ(early.status, "Undecided");
+  EXPECT_EQ(early.tiles[3].value, "Not yet");
+}
+
+TEST(Brief, RecoveryCountsFromTheFaultThatCausedEachOutage) {
+  const RunReport run = RunSix(
+      "{at: 8s, for: 6s, fault: kill, target: {node: 0}}, {at: 22s, fault: kill, target: {node: "
+      "3}}");
+  const Outcome outcome = OutcomeOf(run);
+  ASSERT_EQ(run.outages.size(), 2u);
+  EXPECT_GT(outcome.out_worst, Seconds(4));
+  EXPECT_THAT(outcome.recovery_time, testing::Optional(testing::Lt(Seconds(3))));
+  EXPECT_THAT(BriefOfRun(run).verdict,
+              testing::MatchesRegex("Killing a primary twice .* in total."));
+}
+
+TEST(Brief, ShowsTheSeedThatDoesNotRecoverAndCountsIt) {
+  const std::string one = "{at: 10s, fault: kill, target: {node: 1}}";
+  const Runs runs = {RunSix(one, "", 1),
+                     RunSix("{at: 10s, fault: kill, target: {shard: 1}}", "", 2),
+                     RunSix(one, "", 3)};
+  const SeedsReport seeds = SummarizeSeeds(runs);
+  EXPECT_EQ(ShownRun(seeds).seed, 2u);
+  EXPECT_EQ(BriefOf(seeds).status, "Stays down in 1 of 3 seeds");
+  EXPECT_EQ(BriefOf(seeds).tiles[3].spread, "No recovery in 1 of 3 seeds");
+  const std::string text = TerminalReport(seeds);
+  EXPECT_THAT(text,
+              HasSubstr("\nVerdict: fail (2 passed, 1 failed, 0 inconclusive)\n  - seed 2: "));
+  EXPECT_THAT(text, HasSubstr("\nDigest of digests: " + DigestText(seeds.digest) + "\n"));
+}
+
+// Everything flaps for an hour among 2000 nodes.
+RunReport FlappingReport() {
+  constexpr uint32_t kNodes = 2000;
+  RunReport run =
+      RunSix("{at: 10s, for: 5s, fault: partition, target: {node: 0}}", "workload: {rate: 10}\n");
+  run.result.ended_at = Instant{} + Seconds(3700);
+  run.history = {};
+  run.outages.clear();
+  for (uint32_t i = 0; i < kNodes; ++i) {
+    run.history.nodes.push_back({std::string(1, static_cast<char>('a' + i % 3)), i % 1000, {}});
+  }
+  for (uint32_t i = 0; i < 72'000; ++i) {
+    const Instant at = Instant{} + Millis(20'000 + 50 * int64_t{i});
+    const uint32_t round = i / kNodes;
+    const NodeState state = {.primary = round % 2 == 0,
+                             .presence = static_cast<NodeState::Presence>(round % 4),
+                             .flag = static_cast<NodeState::Flag>(round % 3),
+                             .election = static_cast<NodeState::Election>(round % 3)};
+    run.history.changes.push_back({at, NodeIndex{i % kNodes}, state, {}});
+    if (i % 8 == 0) {
+      run.outages.push_back({i / 8 % 1000, {{0, 15}}, 16, at, at + Millis(300)});
+      run.refusals.push_back({at, at + Millis(100)});
+    }
+    if (i % 100 != 0) continue;
+    std::vector<uint16_t> sides(kNodes, 2);
+    sides[i % kNodes] = 1;
+    run.history.steps.push_back({0, at, at + Seconds(1), {NodeIndex{i % kNodes}}, 1, sides});
+  }
+  run.refused_slots = run.outages;
+  return run;
+}
+
+TEST(ReplayData, StaysSmallHoweverMuchHappens) {
+  const RunReport run = FlappingReport();
+  const Outcome outcome = OutcomeOf(run);
+  // The rest of 300 kB is for the names of nodes and the charts of the details.
+  EXPECT_LT(html::ReplayData(run, outcome, StoryOf(run, outcome)).size(), 240'000u);
+
+  ClusterHistory history = run.history;
+  LimitChanges(4000, &history);
+  EXPECT_LE(history.changes.size(), 4000u);
+  const auto last_states = [](const ClusterHistory& of) {
+    std::vector<NodeState> states(of.nodes.size());
+    for (const ClusterHistory::Change& change : of.changes)
+      states[change.node.value] = change.state;
+    return states;
+  };
+  EXPECT_TRUE(last_states(history) == last_states(run.history));
+}
+
+}  // namespace
+}  // namespace gossamer::sim

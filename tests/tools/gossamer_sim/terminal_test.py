@@ -1,0 +1,75 @@
+#!/usr/bin/env python3
+"""What `run` prints to a terminal and to a pipe, and how the commands that write a page refuse bad files.
+
+usage: terminal_test.py <gossamer-sim>, from the root of the repository.
+"""
+
+import os
+import pathlib
+import pty
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+
+GOSSAMER_SIM = ""
+QUICKSTART = "scenarios/quickstart.yaml"
+
+
+def piped(*arguments):
+    return subprocess.run([GOSSAMER_SIM, *map(str, arguments), "--quiet"], capture_output=True, text=True)
+
+
+def on_terminal(*arguments):
+    reader, writer = pty.openpty()
+    with subprocess.Popen([GOSSAMER_SIM, *arguments, "--quiet", "--color", "never"], stdout=writer), open(reader, "rb", 0) as terminal:
+        os.close(writer)
+        output = b""
+        try:
+            while chunk := terminal.read(4096):
+                output += chunk
+        except OSError:  # how Linux says that the other side is closed
+            pass
+    return output.decode().replace("\r\n", "\n")
+
+
+def script_lines(text):
+    return re.findall(r"^(?:Digest|Verdict).*", text, re.MULTILINE)
+
+
+class TerminalTest(unittest.TestCase):
+    def test_a_terminal_gets_one_screen_with_the_lines_that_scripts_read(self):
+        for more in ((), ("--seeds", "1..3"), ("--bugs", "no-fail-broadcast"), ("--stop-at", "70s")):
+            with self.subTest(more):
+                text = on_terminal("run", QUICKSTART, *more)
+                self.assertRegex(text, r"(?s)Killing a primary.*Slots unavailable.*Recovery.*Detection.*Digest.*Verdict:")
+                self.assertLessEqual(len(text.splitlines()), 24)
+                self.assertLessEqual(max(map(len, text.splitlines())), 100)
+                self.assertEqual(script_lines(text), script_lines(piped("run", QUICKSTART, *more).stdout))
+
+    def test_a_pipe_and_verbose_get_all_tables(self):
+        def without_wall_time(text):
+            return re.sub(r"(?s)Peak memory:.*?\nDigest", "", text)
+
+        full = piped("run", QUICKSTART).stdout
+        self.assertIn("Victims of incident 0", full)
+        self.assertEqual(without_wall_time(on_terminal("run", QUICKSTART, "--verbose")), without_wall_time(full))
+        self.assertEqual(piped("run", QUICKSTART, "--verbose", "--json").returncode, 2)
+
+    def test_a_page_overwrites_no_results_and_is_opened_before_the_runs(self):
+        with tempfile.TemporaryDirectory() as name:
+            directory = pathlib.Path(name)
+            sweep = ("sweep", QUICKSTART, "--out", directory / "results")
+            compare = ("compare", QUICKSTART, "--rules", "gossamer", "valkey-9.1", "--json", directory / "results")
+            for command in (sweep, compare):
+                with self.subTest(command[0]):
+                    self.assertEqual(piped(*command, "--html", f"{directory}/./results").returncode, 2)
+                    self.assertEqual(piped(*command, "--html", "-").returncode, 2)
+                    self.assertEqual(piped(*command, "--html", directory / "missing" / "page.html").returncode, 5)
+                    self.assertEqual(list(directory.iterdir()), [])
+
+
+if __name__ == "__main__":
+    GOSSAMER_SIM = sys.argv.pop(1)
+    unittest.main()
