@@ -97,11 +97,10 @@ NodeState::Flag HistoryRecorder::FlagOf(NodeIndex observer, NodeIndex subject) c
 void HistoryRecorder::SetFlag(Instant at, NodeIndex observer, NodeIndex subject,
                               NodeState::Flag flag) {
   const NodeState::Flag old = FlagOf(observer, subject);
-  if (old == flag) return;
+  if (old == flag || nodes_[observer.value].state.presence != NodeState::Presence::kUp) return;
   Tracked& tracked = nodes_[subject.value];
   tracked.flagged_by.resize(nodes_.size());
   tracked.flagged_by[observer.value] = flag;
-  if (nodes_[observer.value].state.presence != NodeState::Presence::kUp) return;
   if (old != NodeState::Flag::kNone) --tracked.observers[static_cast<size_t>(old)];
   if (flag != NodeState::Flag::kNone) ++tracked.observers[static_cast<size_t>(flag)];
   Record(at, subject);
@@ -157,16 +156,12 @@ void HistoryRecorder::OnEvent(Instant at, NodeIndex node, const Event& event) {
 
 void HistoryRecorder::SetPresence(Instant at, NodeIndex node, NodeState::Presence presence) {
   NodeState& state = nodes_[node.value].state;
-  const bool was_up = state.presence == NodeState::Presence::kUp;
-  state.presence = presence;
-  if (was_up == (presence == NodeState::Presence::kUp)) return;
-  for (uint32_t i = 0; i < nodes_.size(); ++i) {
-    const NodeState::Flag flag = FlagOf(node, NodeIndex{i});
-    if (flag == NodeState::Flag::kNone) continue;
-    uint32_t& observers = nodes_[i].observers[static_cast<size_t>(flag)];
-    observers = was_up ? observers - 1 : observers + 1;
-    Record(at, NodeIndex{i});
+  if (state.presence == NodeState::Presence::kUp && presence != state.presence) {
+    for (uint32_t i = 0; i < nodes_.size(); ++i) {
+      SetFlag(at, node, NodeIndex{i}, NodeState::Flag::kNone);
+    }
   }
+  state.presence = presence;
 }
 
 void HistoryRecorder::OnProcess(Instant at, NodeIndex node, ProcessChange change) {
@@ -178,9 +173,6 @@ void HistoryRecorder::OnProcess(Instant at, NodeIndex node, ProcessChange change
   } else {
     SetPresence(at, node, Presence::kDown);
     nodes_[node.value].state.election = NodeState::Election::kNone;
-    for (uint32_t i = 0; i < nodes_.size(); ++i) {
-      SetFlag(at, node, NodeIndex{i}, NodeState::Flag::kNone);
-    }
   }
   Record(at, node);
 }

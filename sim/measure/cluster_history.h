@@ -23,8 +23,9 @@ namespace gossamer::sim {
 
 struct NodeState {
   enum class Presence : uint8_t { kUp, kDown, kPaused, kCutOff };
-  // The worst flag that any node which is up has set on this one. It does not improve while this
-  // node is down.
+  // The worst flag that another node has set on this one. Only nodes that have been up since they
+  // set it count, because a node that is cut off suspects all others. It does not improve while
+  // this node is down.
   enum class Flag : uint8_t { kNone, kPfail, kFail };
   // A node stays kPromoted until it goes down or becomes a replica.
   enum class Election : uint8_t { kNone, kCandidate, kPromoted };
@@ -96,7 +97,7 @@ class HistoryRecorder : public Observer {
     NodeIndex replaces;
     NodeKey key;
     std::vector<NodeState::Flag> flagged_by;  // by observer; empty until one flags it
-    std::array<uint32_t, 3> observers{};      // by flag, of those that are up
+    std::array<uint32_t, 3> observers{};      // by flag
   };
 
   // Records the node's state if it has changed.

@@ -7,6 +7,7 @@ usage: html_page_test.py <gossamer-sim>, from the root of the repository. Needs 
 import json
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -295,7 +296,8 @@ class HtmlPageTest(unittest.TestCase):
 
     def test_its_figures_are_the_reports(self):
         text = self.page.evaluate("document.body.innerText")
-        self.assertIn(self.report["runs"][0]["digest"], text)
+        seed = int(re.search(r"seed (\d+), typical of 20", text).group(1))
+        self.assertIn(self.report["runs"][seed - 1]["digest"], text)
         covered = sorted(run["incidents"][0]["slots_covered_us"] for run in self.report["runs"])
         self.assertIn(f"max {covered[-1] // 1000 / 1000:.3f}", text)
 

@@ -141,7 +141,7 @@ class Replay:
             self.assert_rounds(shown["served"], 100 - 100 * sum(one["slots"] for one in outages) / SLOTS)
 
         def reached(victim, key):
-            return victim[key] is not None and victim[key] // 1000 <= now
+            return victim.get(key) is not None and victim[key] // 1000 <= now
 
         expected = collections.Counter()
         for victim in self.incident["victim_times"] if now >= 0 else ():
@@ -183,7 +183,7 @@ class Replay:
         self.assertEqual(press("ArrowLeft", shift=True)["ms"], events[-2]["ms"] - 1000)
 
     def test_a_promotion_shows_at_its_millisecond_and_on_the_right_node(self):
-        victim = next(one for one in self.incident["victim_times"] if one["promoted_us"])
+        victim = next(one for one in self.incident["victim_times"] if one.get("promoted_us"))
         before = seek(victim["promoted_us"] // 1000 - 1)
         after = seek(victim["promoted_us"] // 1000)
         self.check_moment(before)
@@ -342,19 +342,21 @@ class OtherPages(PageTest):
         return path
 
     def test_names_from_a_scenario_stay_text(self):
-        markup = "</script><img/src=x>"
+        markup = "</script><img>"
         lines = [f"{i + 1:040x} 10.0.0.{i + 1}:6379@16379,db{i}.example.com " +
                  (f"master - 0 0 {i + 1} connected {slots}" if slots else f"slave {1:040x} 0 0 1 connected")
                  for i, slots in enumerate(("0-99", "100-199", "200-16383", ""))]
         lines[0] = lines[0].replace("master", "myself,master")
-        cluster = {"config": {"cluster-node-timeout": "2s"}, "start": {"cluster_nodes": "\n".join(lines)},
-                   "zones": {markup: ["10.0.0.1"], "b": ["10.0.0.2", "10.0.0.3", "10.0.0.4"]}}
+        cluster = {"config": {"cluster-node-timeout": "2s"}, "start": {"cluster_nodes": "\n".join(lines)}}
         file = self.scenario("names", about=markup, cluster=cluster, timeline=[{"at": "8s", "fault": "kill", "target": {"node": 0}}])
-        self.open(simulate("run", "names", file)[0])
+        path = simulate("run", "names", file)[0]
+        # The loader refuses such a host name, but the scripts must not rely on that.
+        path.write_text(path.read_text().replace(".example.com", markup.replace("<", "\\u003c")))
+        self.open(path)
         _, x, y = seek(0)["nodes"][0]
         click(box_of(".map")["x"] + x, box_of(".map")["y"] + y)
-        self.assertIn(f"db0.example.com:6379, zone {markup}: primary, down", text_of(".tip"))
-        self.assertIn("db0.example.com:6379 killed", text_of(".sentence"))
+        self.assertIn(f"db0{markup}:6379: primary, down", text_of(".tip"))
+        self.assertIn(f"db0{markup}:6379 killed", text_of(".sentence"))
         self.assertEqual(PAGE.evaluate("[document.images.length, document.querySelectorAll('.map .name').length]"), [0, 4])
 
     def test_a_violation_is_marked_on_the_axis(self):

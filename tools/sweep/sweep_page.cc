@@ -4,6 +4,7 @@
 #include <span>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "sim/report/common/step_text.h"
 #include "sim/report/html/markup.h"
 #include "sim/text/text_format.h"
@@ -34,7 +35,8 @@ struct Ranking {
 };
 
 std::string CellName(const SweepPageInput& input, const SweepRow& row) {
-  return input.axes.empty() ? input.name : sim::CellText(input.axes, row.labels);
+  if (input.axes.empty()) return input.name;
+  return absl::StrReplaceAll(sim::CellText(input.axes, row.labels), {{",", ", "}});
 }
 
 Ranking RankingOf(const SweepPageInput& input) {
@@ -84,11 +86,15 @@ std::vector<sim::Tile> RankingTiles(const Ranking& ranking) {
   std::vector<sim::Tile> tiles;
   if (!ranking.cells.empty()) {
     const auto tile = [&](const char* title, const RankedCell& cell) {
-      return sim::Tile{absl::StrCat(title, ": ", FigureNoun(ranking.figure)),
-                       RoundedFigure(ranking.figure, cell.median), "median", cell.name};
+      return sim::Tile{title,
+                       RoundedFigure(ranking.figure, cell.median),
+                       FigureNoun(ranking.figure),
+                       cell.name,
+                       false,
+                       "Median over its seeds"};
     };
-    tiles = {tile("Best", ranking.cells.front()),
-             tile("Worst that recovers", ranking.cells.back())};
+    tiles = {tile("Best cell", ranking.cells.front()),
+             tile("Worst cell that recovers", ranking.cells.back())};
   }
   const std::string of = "of " + sim::Plural(ranking.runs, "run");
   tiles.push_back({"Not recovered", sim::CountText(ranking.unrecovered_runs), of,

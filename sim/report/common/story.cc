@@ -132,13 +132,15 @@ StoryEntry GroupEntry(const RunReport& run, Transition kind, std::span<const Nod
   return entry;
 }
 
-// Splits `changes` into groups that each span at most `window`.
+// Splits `changes` into groups that each span at most `window`. A sentence comes at the end of its
+// group, so the first instant is a group of its own: causes must come before their effects.
 std::vector<std::span<const NodeChange>> GroupsOf(std::span<const NodeChange> changes,
                                                   Duration window) {
   std::vector<std::span<const NodeChange>> groups;
   while (!changes.empty()) {
     size_t size = 1;
-    while (size < changes.size() && changes[size].at <= changes.front().at + window) ++size;
+    const Instant last = changes.front().at + (groups.empty() ? Duration{} : window);
+    while (size < changes.size() && changes[size].at <= last) ++size;
     groups.push_back(changes.first(size));
     changes = changes.subspan(size);
   }
@@ -285,7 +287,15 @@ std::vector<StoryEntry> StoryOf(const RunReport& run, const Outcome& outcome) {
   AddSteps(run, &story);
   const ChangesByTransition changes = Classify(run.history);
   for (size_t kind = 0; kind < changes.size(); ++kind) {
-    AddTransitions(run, static_cast<Transition>(kind), changes[kind], &story);
+    // Only the failure of a primary leads to an election, so it gets its own sentences.
+    std::vector<NodeChange> by_role[2];
+    const bool apart = static_cast<Transition>(kind) == Transition::kFailed;
+    for (const NodeChange& change : changes[kind]) {
+      by_role[apart && !change.state.primary ? 1 : 0].push_back(change);
+    }
+    for (const std::vector<NodeChange>& some : by_role) {
+      AddTransitions(run, static_cast<Transition>(kind), some, &story);
+    }
   }
   AddServicePeriods(run, outcome, &story);
   if (outcome.clients) AddClientPeriods(*run.result.clients, *outcome.clients, &story);

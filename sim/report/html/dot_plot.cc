@@ -29,7 +29,7 @@ std::string RowSummary(const DotRow& row, const DotAxis& axis) {
   std::ranges::stable_sort(sorted, {}, &Dot::value);
   const Dot& worst = *sorted.back();
   std::string text = axis.text(worst.value);
-  if (sorted.front()->value != worst.value) {
+  if (axis.text(sorted.front()->value) != text) {
     const int64_t twice_median =
         sorted[(sorted.size() - 1) / 2]->value + sorted[sorted.size() / 2]->value;
     text = absl::StrCat("median ", axis.text(twice_median / 2), ", worst ", text, " (", worst.name,

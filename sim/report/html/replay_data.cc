@@ -199,12 +199,12 @@ std::string SidesData(const ClusterHistory::Step& step, size_t nodes) {
   }
   std::map<uint16_t, size_t> sizes;
   for (const uint16_t side : step.sides) ++sizes[side];
-  // The largest side is the background, unless some nodes are on no side.
+  // The largest side is the background, unless it has an equal or some nodes are on no side.
   uint16_t background = 0;
-  size_t largest = 2;
+  size_t largest = 0;
   for (const auto& [side, size] : sizes) {
     if (sizes.contains(0) || size < largest) continue;
-    background = side;
+    background = size > largest ? side : 0;
     largest = size;
   }
   for (size_t i = 0; i < nodes; ++i) {

@@ -66,6 +66,12 @@ TEST(ClusterHistory, WhatANodeThatIsCutOffThinksOfOthersDoesNotCount) {
   EXPECT_THAT(run.history.steps.at(0).sides, ElementsAre(2, 2, 2, 2, 1, 2));
 }
 
+TEST(ClusterHistory, NorDoesItCountWhenThatNodeIsBack) {
+  const RunReport run = RunSix("{at: 10s, for: 10s, fault: partition, target: {node: 4}}");
+  EXPECT_EQ(StatesOf(run, 4).back(), "replica");
+  EXPECT_EQ(run.history.changes.size(), StatesOf(run, 4).size());
+}
+
 TEST(ClusterHistory, ANodeThatReturnsWithANewIdLosesItsFlag) {
   const RunReport run = RunSix(
       "{at: 10s, fault: kill, target: {node: 4}},"
@@ -143,6 +149,14 @@ TEST(Brief, ShowsTheSeedThatDoesNotRecoverAndCountsIt) {
   EXPECT_THAT(text,
               HasSubstr("\nVerdict: fail (2 passed, 1 failed, 0 inconclusive)\n  - seed 2: "));
   EXPECT_THAT(text, HasSubstr("\nDigest of digests: " + DigestText(seeds.digest) + "\n"));
+}
+
+TEST(ReplayData, NamesCannotEndItsElement) {
+  RunReport run = RunSix("{at: 10s, fault: kill, target: {node: 0}}");
+  run.history.nodes[0].zone = "</script><img>";
+  const std::string page = HtmlReport(Runs{run});
+  EXPECT_THAT(page, HasSubstr("zone &lt;/script&gt;&lt;img&gt;"));
+  EXPECT_EQ(page.find("<img>"), std::string::npos);
 }
 
 // Everything flaps for an hour among 2000 nodes.

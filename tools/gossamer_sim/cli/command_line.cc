@@ -22,12 +22,13 @@ namespace {
 void AddGlobal(CLI::App* app, Raw* raw, Arguments* out) {
   app->set_version_flag("--version", VersionText(), "Print version, build and digest version")
       ->group("Everywhere");
-  app->add_flag("-q,--quiet", out->quiet, "No progress and no first line")->group("Everywhere");
+  app->add_flag("-q,--quiet", out->quiet, "Print no progress and no header line")
+      ->group("Everywhere");
   app->add_option("--progress", raw->progress,
-                  "auto: one line on a terminal, else plain: a line every 10 s; none")
+                  "auto: a status line on a terminal, else plain; plain: a line every 10 s")
       ->group("Everywhere");
   app->add_option("--color", raw->color,
-                  "auto: on a terminal, unless NO_COLOR is set; CLICOLOR_FORCE demands them")
+                  "auto: on a terminal unless NO_COLOR is set, or if CLICOLOR_FORCE is set")
       ->group("Everywhere");
 }
 
@@ -35,67 +36,66 @@ void AddReportFiles(CLI::App* run, Raw* raw, Arguments* out) {
   run->add_option("--html", out->reports.html,
                   "Write a self-contained page with a replay of the run")
       ->group("Reports");
-  run->add_option("--junit", out->reports.junit, "JUnit XML to a file")->group("Reports");
-  run->add_option("--markdown", out->reports.markdown, "A Markdown summary to a file")
+  run->add_option("--junit", out->reports.junit, "Write JUnit XML")->group("Reports");
+  run->add_option("--markdown", out->reports.markdown, "Write a Markdown summary")
       ->group("Reports");
-  run->add_option("--csv", out->reports.csv, "A row per run and incident to a file")
-      ->group("Reports");
+  run->add_option("--csv", out->reports.csv, "Write a row per run and incident")->group("Reports");
   run->add_option("--prometheus", out->reports.prometheus,
-                  "Metrics in Prometheus's text format to a file")
+                  "Write metrics in Prometheus's text format")
       ->group("Reports");
   run->add_option("--annotations", raw->annotations,
-                  "github: what did not pass as workflow commands on stderr; none")
+                  "github: print failures as workflow commands on stderr")
       ->group("Reports");
 }
 
 void AddBaseline(CLI::App* run, Arguments* out) {
   run->add_option("--save-baseline", out->baseline.save,
-                  "The figures of every run to a file, for a later --baseline")
+                  "Write the figures of every run, for a later --baseline")
       ->group("Against an earlier run");
   run->add_option("--baseline", out->baseline.file,
                   "Compare with the figures in this file, seed by seed")
       ->group("Against an earlier run");
   run->add_option("--max-worse", out->baseline.max_worse,
-                  "Fail when this figure (list figures) is worse by more: covered=10%")
+                  "Fail if a figure (list figures) gets worse by more than this: covered=10%")
       ->allow_extra_args(false)
       ->group("Against an earlier run");
 }
 
 void AddTraces(CLI::App* run, Raw* raw, Arguments* out) {
-  run->add_option("--events", out->trace.events,
-                  "Every event as JSON lines to a file, or - for stdout")
+  run->add_option("--events", out->trace.events, "Write every event as a JSON line; - is stdout")
       ->group("Traces of one run");
-  run->add_option("--perfetto", out->trace.perfetto, "A trace for ui.perfetto.dev to a file")
+  run->add_option("--perfetto", out->trace.perfetto, "Write a trace for ui.perfetto.dev")
       ->group("Traces of one run");
-  run->add_option("--pcap", out->trace.pcap,
-                  "The bus's messages as a capture for Wireshark to a file")
+  run->add_option("--pcap", out->trace.pcap, "Write the bus messages as a capture for Wireshark")
       ->group("Traces of one run");
-  run->add_option("--node-log", out->trace.node_log, "A log per node, as Valkey's, to a directory")
+  run->add_option("--node-log", out->trace.node_log, "Write a Valkey-style log for each node")
       ->group("Traces of one run");
   run->add_option("--only-nodes", out->trace.only_nodes,
-                  "Of these four, only some nodes: 0-9,17, or names as in the scenario")
+                  "Limit these traces to some nodes: 0-9,17, or names from the scenario")
       ->group("Traces of one run");
   run->add_option("--only-types", raw->only_types,
-                  "Of these four, only some types: events (list events), messages such as auth-req")
+                  "Limit them to some events (list events) or message types, such as auth-req")
       ->group("Traces of one run");
   run->add_option("--window", raw->window,
-                  "Of these four, only a stretch of virtual time: A..B, A.. or ..B")
+                  "Limit them to a range of virtual time: A..B, A.. or ..B")
       ->group("Traces of one run");
 }
 
 void AddRunOptions(CLI::App* run, Raw* raw) {
   const std::pair<const char*, std::pair<std::string*, const char*>> options[] = {
       {"--seed", {&raw->seed, "A number, 0xHEX or random; default: the scenario's own"}},
-      {"--seeds", {&raw->seeds, "Many seeds, from A to B: a summary over them"}},
-      {"--jobs", {&raw->jobs, "Runs at the same time, with --seeds or several files"}},
-      {"--threads", {&raw->threads, "Within a run; default: all cores for one large run, else 1"}},
+      {"--seeds", {&raw->seeds, "Run every seed from A to B and summarize them"}},
+      {"--jobs", {&raw->jobs, "Number of parallel runs, with --seeds or several files"}},
+      {"--threads",
+       {&raw->threads, "Threads per run; default: all cores for one large run, else 1"}},
       {"--rules",
        {&raw->rules, "Rule set or server version instead of the scenario's (list rules)"}},
-      {"--bugs", {&raw->bugs, "Bugs to plant beside the scenario's (list bugs)"}},
+      {"--bugs", {&raw->bugs, "Bugs to inject in addition to the scenario's (list bugs)"}},
       {"--cpu", {&raw->cpu, "CPU preset instead of the scenario's (list cpus)"}},
-      {"--transport", {&raw->transport, "Messages as objects, as bytes, or as both, compared"}},
-      {"--stop-at", {&raw->stop_at, "End at this virtual time, such as 90s"}},
-      {"--max-events", {&raw->max_events, "End after so many simulator events"}}};
+      {"--transport",
+       {&raw->transport, "Pass messages as objects, as bytes, or as both and compare them"}},
+      {"--stop-at", {&raw->stop_at, "Stop at this virtual time, such as 90s"}},
+      {"--max-events", {&raw->max_events, "Stop after this many simulator events"}}};
   for (const auto& [name, target] : options) {
     run->add_option(name, *target.first, target.second)->group("What runs");
   }
@@ -111,18 +111,18 @@ void AddRun(CLI::App* app, Raw* raw, Arguments* out) {
       ->required();
   AddRunOptions(run, raw);
   AddCell(run, out, "The cell of a file with a matrix: victims=100,knob=ping_2s");
-  run->add_flag("--fail-fast", out->fail_fast, "End at the first run that fails")
+  run->add_flag("--fail-fast", out->fail_fast, "Stop at the first run that fails")
       ->group("What runs");
-  run->add_flag("--json", out->reports.json, "One JSON object on stdout, nothing else")
+  run->add_flag("--json", out->reports.json, "Print the report as JSON, and nothing else")
       ->group("Reports");
   run->add_flag("-v,--verbose", out->reports.verbose,
                 "Print all tables, not just the summary; the default when output is not a terminal")
       ->group("Reports");
   AddTraces(run, raw, out);
-  run->add_option("--record", out->trace.record, "A recording for replay and diff")
+  run->add_option("--record", out->trace.record, "Write a recording for replay and diff")
       ->group("Traces of one run");
   run->add_flag("--record-full", out->trace.record_full,
-                "With the records themselves: a larger file")
+                "Include every record in it, which makes the file larger")
       ->group("Traces of one run");
   AddReportFiles(run, raw, out);
   AddBaseline(run, out);
@@ -132,9 +132,9 @@ void AddRun(CLI::App* app, Raw* raw, Arguments* out) {
 }
 
 void AddOthers(CLI::App* app, Raw* raw, Arguments* out) {
-  CLI::App* check = app->add_subcommand("check", "Read scenarios and say what is wrong with them");
+  CLI::App* check = app->add_subcommand("check", "Validate scenario files");
   check->add_option("FILE", out->files, "Scenario files")->required();
-  check->add_option("--format", raw->format, "How: as a compiler does, objects, or annotations")
+  check->add_option("--format", raw->format, "Compiler-style text, JSON, or GitHub annotations")
       ->group("Output");
 
   CLI::App* list = app->add_subcommand("list", "List what scenarios and options may name");
@@ -147,48 +147,55 @@ void AddOthers(CLI::App* app, Raw* raw, Arguments* out) {
   completion->add_option("SHELL", raw->word, Joined(CompletionShells()))->required();
   app->add_subcommand("man", "Print the manual page: gossamer-sim man | man -l -");
 
-  CLI::App* digests = app->add_subcommand("digests", "Hold the digests of shipped scenarios");
-  digests->add_option("--check", out->digests.file, "The file: scenario, seed, digest a line")
+  CLI::App* digests =
+      app->add_subcommand("digests", "Check the stored digests of the shipped scenarios");
+  digests
+      ->add_option("--check", out->digests.file,
+                   "The file, with a scenario, a seed and a digest per line")
       ->required();
   digests->add_flag(
       "--update", out->digests.update,
-      "Write it instead: seeds 1 to 3 of every scenario beside and below it, 1 above 1000 nodes");
+      "Rewrite it: seeds 1 to 3 of each scenario in its tree, seed 1 above 1000 nodes");
   digests->add_option("--transport", raw->transport, "typed, wire or shadow");
-  digests->add_option("--jobs", raw->jobs, "Runs at the same time");
-  digests->add_option("--threads", raw->threads, "Within a run; default: 1");
-  digests->add_option("--min-nodes", raw->min_nodes, "Only scenarios with at least so many nodes");
-  digests->add_option("--max-nodes", raw->max_nodes, "Only scenarios with at most so many nodes");
+  digests->add_option("--jobs", raw->jobs, "Number of parallel runs");
+  digests->add_option("--threads", raw->threads, "Threads per run; default: 1");
+  digests->add_option("--min-nodes", raw->min_nodes,
+                      "Only scenarios with at least this many nodes");
+  digests->add_option("--max-nodes", raw->max_nodes, "Only scenarios with at most this many nodes");
   digests->add_option("--max-seed", raw->max_seed, "Only seeds up to this one");
 }
 
 void AddFidelity(CLI::App* app, Raw* raw, Arguments* out) {
   CLI::App* fidelity =
-      app->add_subcommand("fidelity", "Simulated times against those of real clusters");
-  fidelity->add_option("DIR", out->files, "Of runs.csv and rates.csv; default: tests/fidelity")
+      app->add_subcommand("fidelity", "Compare simulated times with those of real clusters");
+  fidelity
+      ->add_option("DIR", out->files,
+                   "Directory with runs.csv and rates.csv; default: tests/fidelity")
       ->expected(0, 1);
-  fidelity->add_option("--runs", raw->runs, "Simulated runs a row; default: 1000");
+  fidelity->add_option("--runs", raw->runs, "Simulated runs per row; default: 1000");
   fidelity->add_option("--rows", out->fidelity.only_rows,
-                       "Only runs of rows with this in their name: 30-5000");
+                       "Only rows whose name contains this: 30-5000");
   fidelity->add_flag("--saturated", out->fidelity.saturated,
-                     "The runs on a saturated machine instead");
-  fidelity->add_option("--jobs", raw->jobs, "Runs at the same time");
+                     "Use the measurements from a saturated machine");
+  fidelity->add_option("--jobs", raw->jobs, "Number of parallel runs");
   fidelity->add_option("--cpu", raw->cpu, "CPU preset; default: redis-7-debug");
-  fidelity->add_option("--samples", out->fidelity.samples, "Every simulated value to a CSV file")
+  fidelity->add_option("--samples", out->fidelity.samples, "Write every simulated value as CSV")
       ->group("Output");
 }
 
 void AddComparisons(CLI::App* app, Raw* raw, Arguments* out) {
   CLI::App* replay = app->add_subcommand("replay", "Run a recording again, and compare");
-  replay->add_option("FILE", out->files, "What run --record wrote")->required()->expected(1);
+  replay->add_option("FILE", out->files, "A file from run --record")->required()->expected(1);
 
   CLI::App* node = app->add_subcommand(
       "replay-node", "Run a server's node again from its log of inputs, and compare what it does");
-  node->add_option("FILE", out->files, "What gossamer-server --gossamer-record-inputs wrote")
+  node->add_option("FILE", out->files, "A file from gossamer-server --gossamer-record-inputs")
       ->required()
       ->expected(1);
   node->add_flag("--events", out->show_events, "Print the node's events with their times");
 
-  CLI::App* diff = app->add_subcommand("diff", "Where two runs part, and what followed in each");
+  CLI::App* diff =
+      app->add_subcommand("diff", "Show where two runs diverge, and what followed in each");
   diff->add_option("A B", out->files, "Two recordings or scenario files")->required()->expected(2);
   AddCell(diff, out, "For scenario files with a matrix: victims=100,knob=ping_2s");
   diff->add_option("--seed", raw->seed, "For scenario files; default: the scenario's own");
@@ -197,16 +204,16 @@ void AddComparisons(CLI::App* app, Raw* raw, Arguments* out) {
 }
 
 void AddExplain(CLI::App* app, Raw* raw, Arguments* out) {
-  CLI::App* explain = app->add_subcommand("explain", "What happened to one node, and why");
+  CLI::App* explain = app->add_subcommand("explain", "Show what happened to one node, and why");
   explain->add_option("FILE", out->files, "A scenario file")->required()->expected(1);
   explain->add_option(
       "--node", raw->node,
       "The node: its number from 0; in a cluster from a layout also its id, address or name; "
-      "without it you are told which are worth a look");
+      "if omitted, relevant nodes are suggested");
   explain->add_option("--at", raw->at, "Explain what led to this virtual time; default: all");
   explain->add_option("--seed", raw->seed, "A number or 0xHEX; default: the scenario's own");
   explain->add_option("--rules", raw->rules, "Protocol rules instead of the scenario's");
-  explain->add_option("--bugs", raw->bugs, "Bugs to plant beside the scenario's");
+  explain->add_option("--bugs", raw->bugs, "Bugs to inject in addition to the scenario's");
   explain->add_option("--cpu", raw->cpu, "CPU preset instead of the scenario's");
   AddCell(explain, out, "The cell of a file with a matrix: victims=100,knob=ping_2s");
 }
@@ -218,8 +225,8 @@ void AddSweep(CLI::App* app, Raw* raw, Arguments* out) {
       ->expected(1);
   sweep->add_option("--seeds", raw->seeds, "From A to B; default: the file's own")
       ->group("What runs");
-  AddCell(sweep, out, "Only cells with these labels: victims=100; of several options, any");
-  sweep->add_option("--jobs", raw->jobs, "Runs at the same time; default: all cores")
+  AddCell(sweep, out, "Only cells with these labels: victims=100; repeat it to add cells");
+  sweep->add_option("--jobs", raw->jobs, "Number of parallel runs; default: all cores")
       ->group("What runs");
   sweep
       ->add_option("--rules", raw->rules,
@@ -229,29 +236,32 @@ void AddSweep(CLI::App* app, Raw* raw, Arguments* out) {
       ->group("What runs");
   sweep
       ->add_option("--until", out->sweep.until,
-                   "A cell ends when this figure's median is known to so many per cent: covered 5")
+                   "Stop a cell once a figure's median is known within a percentage: covered 5")
       ->group("What runs");
   sweep
       ->add_flag("--end-when-covered", out->sweep.end_when_covered,
-                 "A run ends when the slots of its victims are served again")
+                 "Stop each run once its victims' slots are served again")
       ->group("What runs");
-  sweep->add_option("--shard", raw->shard, "Of many machines: run part I of N (see merge)")
+  sweep->add_option("--shard", raw->shard, "Run part I of N, to use many machines (see merge)")
       ->group("What runs");
-  sweep->add_option("--min-seeds", raw->min_seeds, "With --until: not before so many; default: 5")
+  sweep
+      ->add_option("--min-seeds", raw->min_seeds,
+                   "With --until: run at least this many seeds; default: 5")
       ->group("What runs");
   sweep
       ->add_option("--out", out->sweep.file,
-                   "A JSON line per run; runs that it has are not repeated; default: "
+                   "Results, a JSON line per run; stored runs are not repeated; default: "
                    "NAME.sweep.jsonl")
       ->group("Output");
   sweep->add_option("--html", out->reports.html, "Write a page that ranks and plots the cells")
       ->group("Output");
-  sweep->add_flag("--fresh", out->sweep.fresh, "Start this file anew")->group("Output");
-  sweep->add_flag("--report", out->sweep.report_only, "Run nothing: the table of what the file has")
+  sweep->add_flag("--fresh", out->sweep.fresh, "Discard the stored results and start again")
+      ->group("Output");
+  sweep->add_flag("--report", out->sweep.report_only, "Run nothing; report the stored results")
       ->group("Output");
   sweep
       ->add_option("--figure", out->sweep.figures,
-                   "A figure of the table: covered, or a difference: covered-first_fail")
+                   "A figure to show: covered, or a difference: covered-first_fail")
       ->allow_extra_args(false)
       ->group("Output");
 }

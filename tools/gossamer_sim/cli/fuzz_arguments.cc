@@ -34,51 +34,52 @@ void ReadNodes(FuzzArguments* fuzz) {
 void AddFuzz(CLI::App* app, Raw* raw, Arguments* out) {
   FuzzArguments* fuzz = &out->fuzz;
   CLI::App* command = app->add_subcommand(
-      "fuzz", "Invent clusters and faults by the thousand, and keep what breaks a rule");
+      "fuzz", "Run random clusters and faults, and keep those that break an invariant");
   command->add_option("--budget", fuzz->budget_text, "Wall time, such as 10m; default: 1m")
       ->group("What runs");
   command->add_option("--seeds", raw->seeds, "From A to B; default: from 1 until time is up")
       ->group("What runs");
-  command->add_option("--shard", raw->shard, "Of many machines: run part I of N (see merge)")
+  command->add_option("--shard", raw->shard, "Run part I of N, to use many machines (see merge)")
       ->group("What runs");
   command
       ->add_option("--block", fuzz->block_text,
-                   "Seeds that learn from each other, and stay on one machine; default: 16384")
+                   "Seeds that share coverage feedback and run on one machine; default: 16384")
       ->group("What runs");
-  command->add_option("--jobs", raw->jobs, "Runs at the same time; default: all cores")
+  command->add_option("--jobs", raw->jobs, "Number of parallel runs; default: all cores")
       ->group("What runs");
   command->add_option("--nodes", fuzz->nodes_text, "Sizes of clusters; default: 3..50")
       ->group("What runs");
-  command->add_option("--rules", raw->rules, "Whose protocol is tried; default: gossamer")
+  command->add_option("--rules", raw->rules, "The rule set to test; default: gossamer")
       ->group("What runs");
-  command->add_option("--bugs", raw->bugs, "Bugs to plant, to see whether they are found")
+  command->add_option("--bugs", raw->bugs, "Bugs to inject, to see whether they are found")
       ->group("What runs");
   command
       ->add_flag("--beyond", fuzz->beyond,
-                 "Also what no cluster promises to survive; only safety is judged then")
+                 "Include faults that no cluster can survive, and check only safety")
       ->group("What runs");
   command
       ->add_flag("--data", fuzz->data_only,
                  "Only runs with mixed clients, which test the data plane")
       ->group("What runs");
-  command->add_flag("--fail-fast", out->fail_fast, "End at the first finding")->group("What runs");
+  command->add_flag("--fail-fast", out->fail_fast, "Stop at the first finding")->group("What runs");
   command->add_option("--findings", fuzz->findings, "Directory for findings; default: findings")
       ->group("Output");
   command
       ->add_option("--out", fuzz->out,
-                   "The results, a JSON line per block; blocks that it has are not run again")
+                   "Results, a JSON line per block; stored blocks are not repeated")
       ->group("Output");
 
   CLI::App* shrink = app->add_subcommand(
-      "shrink", "The smallest scenario that still fails as this one does, and why");
+      "shrink", "Reduce a failing scenario to a minimal one that fails the same way");
   shrink->add_option("FILE", out->files, "A scenario that fails")->required()->expected(1);
   shrink->add_option("--seed", raw->seed, "A number or 0xHEX; default: the scenario's own")
       ->group("What runs");
   shrink->add_option("--rules", raw->rules, "Protocol rules instead of the scenario's (list rules)")
       ->group("What runs");
-  shrink->add_option("--bugs", raw->bugs, "Bugs to plant beside the scenario's (list bugs)")
+  shrink
+      ->add_option("--bugs", raw->bugs, "Bugs to inject in addition to the scenario's (list bugs)")
       ->group("What runs");
-  shrink->add_option("--jobs", raw->jobs, "Runs at the same time; default: all cores")
+  shrink->add_option("--jobs", raw->jobs, "Number of parallel runs; default: all cores")
       ->group("What runs");
   shrink->add_option("--out", fuzz->shrunk, "The smaller scenario; default: NAME_small.yaml")
       ->group("Output");

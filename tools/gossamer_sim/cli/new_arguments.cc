@@ -89,9 +89,11 @@ void AddNew(CLI::App* app, Arguments* out) {
                    "gossamer-server")
       ->excludes("--rules")
       ->group("The cluster");
-  command->add_option("--shards", wanted->shards_text, "Without NODES: so many; default: 3")
+  command
+      ->add_option("--shards", wanted->shards_text,
+                   "Without NODES: the number of shards; default: 3")
       ->group("The cluster");
-  command->add_option("--replicas", wanted->replicas_text, "Of each shard; default: 1")
+  command->add_option("--replicas", wanted->replicas_text, "Replicas per shard; default: 1")
       ->group("The cluster");
   command
       ->add_option(

@@ -65,7 +65,7 @@ void AddRealOptions(CLI::App* run, RealArguments* out) {
                   "With --real: time from readiness to the first fault; default: the scenario's")
       ->group("Real servers");
   run->add_option("--simulated-seeds", out->simulated_seeds_text,
-                  "With --real: compare with seeds 1 to so many; default 200")
+                  "With --real: compare with seeds 1 to N; default: 200")
       ->group("Real servers");
   run->add_option("--real-dir", out->directory,
                   "With --real: a directory for the nodes' files and logs, which are kept")

@@ -15,8 +15,7 @@ namespace {
 
 void AddCompare(CLI::App* app, Raw* raw, Arguments* out) {
   StudyArguments* study = &out->study;
-  CLI::App* compare =
-      app->add_subcommand("compare", "What B changes against A, over runs with equal seeds");
+  CLI::App* compare = app->add_subcommand("compare", "Compare two settings over the same seeds");
   compare
       ->add_option("A B", out->files,
                    "Two scenario files; one with two settings; cells of a sweep's results; or two "
@@ -24,27 +23,27 @@ void AddCompare(CLI::App* app, Raw* raw, Arguments* out) {
       ->required()
       ->expected(1, 2);
   const std::pair<const char*, std::pair<std::vector<std::string>*, const char*>> pairs[] = {
-      {"--rules", {&study->rules, "Two words: the protocol rules of A and of B"}},
-      {"--cpu", {&study->cpus, "Two words: the CPU presets of A and of B"}},
+      {"--rules", {&study->rules, "The protocol rules of A and of B"}},
+      {"--cpu", {&study->cpus, "The CPU presets of A and of B"}},
       {"--config",
-       {&study->configs, "Two words, cluster-* options of A and of B: NAME=VALUE,..."}}};
+       {&study->configs, "The cluster-* options of A and of B, each as NAME=VALUE,..."}}};
   for (const auto& [name, target] : pairs) {
     compare->add_option(name, *target.first, target.second)->expected(2)->group("What differs");
   }
   compare
       ->add_option("--cell-a", study->cell_a,
-                   "Of results, the cells of A; several narrow them: a=1,b=2")
+                   "With results: the cells of A, which have all these labels: a=1,b=2")
       ->expected(1)
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)
       ->group("What differs");
   compare
       ->add_option("--cell-b", study->cell_b,
-                   "Of results, the cells of B; several narrow them: a=1,b=2")
+                   "With results: the cells of B, which have all these labels: a=1,b=2")
       ->expected(1)
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)
       ->group("What differs");
   compare->add_option("--seeds", raw->seeds, "From A to B; default: 1..20")->group("What runs");
-  compare->add_option("--jobs", raw->jobs, "Runs at the same time")->group("What runs");
+  compare->add_option("--jobs", raw->jobs, "Number of parallel runs")->group("What runs");
   compare
       ->add_option("--figure,--figures", study->figures,
                    "Only this figure, or a difference of two: covered-first_fail; may be repeated; "
@@ -62,32 +61,33 @@ void AddCompare(CLI::App* app, Raw* raw, Arguments* out) {
 void AddPlot(CLI::App* app, Arguments* out) {
   StudyArguments* study = &out->study;
   CLI::App* plot = app->add_subcommand("plot", "Draw the results of a sweep as an SVG picture");
-  plot->add_option("RESULTS", out->files, "What sweep wrote")->required()->expected(1);
+  plot->add_option("RESULTS", out->files, "A results file from sweep")->required()->expected(1);
   plot->add_option("--out", study->out, "The picture")->required();
   plot->add_option("--x", study->x, "A figure; with --as lines an axis with numbers as labels")
       ->required();
   plot->add_option("--y", study->y, "A figure, or a difference of two: covered-first_fail")
       ->required();
-  plot->add_option("--as", study->as, "One mark a cell, or lines over an axis");
-  plot->add_option("--panel", study->panel, "One panel a label of this axis");
-  plot->add_option("--series", study->series, "One mark or line a label; default: every cell");
-  plot->add_option("--where", study->where,
-                   "Only runs of these cells; several narrow them: a=1,b=2")
+  plot->add_option("--as", study->as, "A mark per cell, or lines over an axis");
+  plot->add_option("--panel", study->panel, "A panel for each label of this axis");
+  plot->add_option("--series", study->series,
+                   "A mark or line for each label of this axis; default: for each cell");
+  plot->add_option("--where", study->where, "Only cells that have all these labels: a=1,b=2")
       ->expected(1)
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
   plot->add_flag("--trace", study->trace, "Join the marks of a panel in the order of the results");
-  plot->add_option("--points", study->points, "Of lines: measured points beside them, x,y a line");
+  plot->add_option("--points", study->points,
+                   "With --as lines: measured points to add, one x,y per line");
 }
 
 void AddMerge(CLI::App* app, Arguments* out) {
   CLI::App* merge =
-      app->add_subcommand("merge", "Put the results of shards together, and print the report");
-  merge->add_option("RESULTS", out->files, "What sweep or fuzz wrote with --shard")->required();
-  merge->add_option("--out", out->sweep.file, "All results, as of one machine")->required();
-  merge->add_option("--figure", out->sweep.figures, "Of sweep: a figure of the table, as there")
+      app->add_subcommand("merge", "Merge the results of shards and print the report");
+  merge->add_option("RESULTS", out->files, "Files from sweep or fuzz with --shard")->required();
+  merge->add_option("--out", out->sweep.file, "The merged results")->required();
+  merge->add_option("--figure", out->sweep.figures, "For a sweep: a figure to show")
       ->allow_extra_args(false);
   merge->add_option("--findings", out->fuzz.findings,
-                    "Of fuzz: the directory for findings; default: findings");
+                    "For fuzz: the directory for findings; default: findings");
 }
 
 }  // namespace

@@ -60,8 +60,9 @@ class ShardChart {
 
   drawCaption(row, y, width) {
     const [first, last] = [row.outages[0], row.outages[row.outages.length - 1]];
-    const caption = this.caption(row);
     const after = width - this.x(last.until) - 8;
+    const whole = this.caption(row);
+    const caption = textWidth(whole) <= after ? whole : whole.split(",")[0];
     const fits = textWidth(caption) <= after;
     const left = fits ? this.x(last.until) + 8 : this.x(first.from) + 6;
     return text(PLOT_LEFT - 6, y, row.shard, "strong end") +
