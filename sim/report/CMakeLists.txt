@@ -3,23 +3,23 @@ gossamer_embed(html_script_source sim/report/html/html_script.h
   "kUplotScript=${uplot}/uPlot.iife.min.js"
   "kUplotStyle=${uplot}/uPlot.min.css"
   "kUplotLicence=${uplot}/LICENSE"
-  kPageScript=html/page/text.js
-  kPageScript=html/page/svg.js
-  kPageScript=html/page/run.js
-  kPageScript=html/page/view.js
-  kPageScript=html/page/time_chart.js
-  kPageScript=html/page/glyphs.js
-  kPageScript=html/page/map_layout.js
-  kPageScript=html/page/cluster_map.js
-  kPageScript=html/page/shard_chart.js
-  kPageScript=html/page/player.js
-  kPageScript=html/page/line_charts.js
-  kPageScript=html/page/main.js)
+  kPageScript=page/text.js
+  kPageScript=page/svg.js
+  kPageScript=page/run.js
+  kPageScript=page/view.js
+  kPageScript=page/time_chart.js
+  kPageScript=page/glyphs.js
+  kPageScript=page/map_layout.js
+  kPageScript=page/cluster_map.js
+  kPageScript=page/shard_chart.js
+  kPageScript=page/player.js
+  kPageScript=page/line_charts.js
+  kPageScript=page/main.js)
 gossamer_embed(html_style_source sim/report/html/html_style.h
-  kHtmlStyle=html/page/base.css
-  kHtmlStyle=html/page/summary.css
-  kHtmlStyle=html/page/replay.css
-  kHtmlStyle=html/page/details.css)
+  kHtmlStyle=page/base.css
+  kHtmlStyle=page/summary.css
+  kHtmlStyle=page/replay.css
+  kHtmlStyle=page/details.css)
 
 gossamer_layer(sim_report
   SOURCES

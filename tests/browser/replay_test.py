@@ -248,7 +248,8 @@ class ZoneLoss(Replay, PageTest):
         start = seek(5000)["ms"]
         press(" ")
         self.assertEqual(text_of(".play"), "Pause")
-        PAGE.evaluate("(async () => { while (document.querySelector('.time').ariaValueNow <= 5) await new Promise(requestAnimationFrame) })()")
+        PAGE.evaluate("(async () => { while (document.querySelector('.time').ariaValueNow <= 5)"
+                      " await new Promise(requestAnimationFrame) })()")
         paused = press(" ")["ms"]
         self.assertGreater(paused, start)
         PAGE.evaluate("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))")

@@ -53,7 +53,7 @@ if [[ ${1:-} == --self-test ]]; then
   exit
 fi
 
-cd "$root/sim/report/html/page"
+cd "$root/sim/report/page"
 status=0
 scripts ./*.js || status=1
 styles ./*.css || status=1

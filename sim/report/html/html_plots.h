@@ -1,7 +1,7 @@
 // These functions draw the line charts of the HTML report: over virtual time, and cumulative
 // distributions.
 //
-// Each is a figure that holds its data as JSON, which page/line_charts.js draws with uPlot, and a
+// Each is a figure that holds its data as JSON, which line_charts.js draws with uPlot, and a
 // still drawing of the same for print and for readers without scripts. There is none without data.
 // `id` is the prefix of the ids in it and must be unique in the page. Thread safety: pure
 // functions.

@@ -1,5 +1,5 @@
-// These are the scripts of the HTML report: uPlot (third_party/uplot) and ours (page/*.js, joined).
-// The definitions are generated at build time.
+// These are the scripts of the HTML report: uPlot (third_party/uplot) and ours
+// (sim/report/page/*.js, joined). The definitions are generated at build time.
 #ifndef GOSSAMER_SIM_REPORT_HTML_HTML_SCRIPT_H_
 #define GOSSAMER_SIM_REPORT_HTML_HTML_SCRIPT_H_
 

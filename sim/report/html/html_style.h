@@ -1,5 +1,5 @@
-// The style sheet of the HTML pages: page/*.css, joined. The definitions are generated at build
-// time.
+// The style sheet of the HTML pages: sim/report/page/*.css, joined. The definitions are generated
+// at build time.
 #ifndef GOSSAMER_SIM_REPORT_HTML_HTML_STYLE_H_
 #define GOSSAMER_SIM_REPORT_HTML_HTML_STYLE_H_
 

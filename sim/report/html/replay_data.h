@@ -1,5 +1,5 @@
-// ReplayData() returns the JSON from which the scripts in page/ draw the replay of a run. All
-// sentences are made here; the scripts only draw. Thread safety: a pure function.
+// ReplayData() returns the JSON from which the scripts in sim/report/page draw the replay of a run.
+// All sentences are made here; the scripts only draw. Thread safety: a pure function.
 //
 // Times are whole milliseconds since ClockZero, rounded down. An end of null means "never".
 //

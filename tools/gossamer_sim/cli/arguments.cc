@@ -289,6 +289,13 @@ void ReadSeries(const Raw& raw, Arguments* out) {
   ReadRules(raw, out);
 }
 
+void ReadCompare(const Raw& raw, Arguments* out) {
+  ReadSeeds(raw, out);
+  ReadJobs(raw, out);
+  CheckReportFiles(*out);
+  CheckCompare(*out);
+}
+
 // Takes the one word that says what a command prints.
 void CheckWord(std::string_view command, const std::vector<std::string_view>& words, const Raw& raw,
                Arguments* out) {
@@ -330,10 +337,7 @@ void Check(const Raw& raw, Arguments* out) {
       CheckNew(out);
       break;
     case Command::kCompare:
-      ReadSeeds(raw, out);
-      ReadJobs(raw, out);
-      CheckReportFiles(*out);
-      CheckCompare(*out);
+      ReadCompare(raw, out);
       break;
     case Command::kPlot:
       CheckPlot(*out);
