@@ -20,6 +20,11 @@ std::string RoundedPlural(uint64_t count, const std::string& noun) {
   return RoundedCount(count) + " " + noun + (count == 1 ? "" : "s");
 }
 
+// REQUIRES: `run` is one of `seeds`.
+const Outcome& OutcomeIn(const SeedsReport& seeds, const RunReport& run) {
+  return std::ranges::find(seeds.impacts, run.seed, &SeedImpact::seed)->impact;
+}
+
 Recovery ClientRecovery(const Outcome& o) {
   return o.clients ? o.clients->recovery() : Recovery::kUnaffected;
 }
@@ -308,7 +313,7 @@ const RunReport& ShownRun(const SeedsReport& seeds) {
   std::tuple<Severity, bool, bool> worst;
   for (const RunReport& run : seeds.whole) {
     if (run.verdict == Verdict::kPass && run.warnings.empty() && run.violations.empty()) continue;
-    const std::tuple rank(std::max(SeverityOf(OutcomeOf(run)), Severity::kUndecided),
+    const std::tuple rank(std::max(SeverityOf(OutcomeIn(seeds, run)), Severity::kUndecided),
                           !run.violations.empty(), run.verdict == Verdict::kFail);
     if (shown != nullptr && rank <= worst) continue;
     shown = &run;
@@ -319,7 +324,7 @@ const RunReport& ShownRun(const SeedsReport& seeds) {
 
 Brief BriefOf(const SeedsReport& seeds) {
   const RunReport& run = ShownRun(seeds);
-  const Outcome outcome = OutcomeOf(run);
+  const Outcome& outcome = OutcomeIn(seeds, run);
   Brief brief;
   SetStatus(seeds, &brief);
   brief.verdict = VerdictSentence(run, outcome);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <iterator>
+#include <map>
 #include <optional>
 #include <set>
 #include <span>
@@ -56,11 +57,11 @@ using ChangesByTransition = std::array<std::vector<NodeChange>, std::size(kTrans
 
 // Says whether the sentence of a fault or an action already covers the change.
 bool IsPartOfStep(const ClusterHistory& history, const NodeChange& change) {
-  const auto steps =
-      std::ranges::equal_range(history.steps, change.at, {}, &ClusterHistory::Step::at);
-  return std::ranges::any_of(steps, [&](const ClusterHistory::Step& step) {
-    return std::ranges::find(step.nodes, change.node) != step.nodes.end();
-  });
+  auto step = std::ranges::lower_bound(history.steps, change.at, {}, &ClusterHistory::Step::at);
+  for (; step != history.steps.end() && step->at == change.at; ++step) {
+    if (std::ranges::find(step->nodes, change.node) != step->nodes.end()) return true;
+  }
+  return false;
 }
 
 // Each change has the role that the node had before it.
@@ -116,14 +117,13 @@ std::string RolesText(size_t primaries, size_t all) {
 }
 
 StoryEntry GroupEntry(const RunReport& run, Transition kind, std::span<const NodeChange> group) {
-  std::vector<NodeChange> distinct(group.begin(), group.end());
-  std::ranges::stable_sort(distinct, {}, &NodeChange::node);
-  distinct.erase(std::ranges::unique(distinct, {}, &NodeChange::node).begin(), distinct.end());
+  std::map<NodeIndex, bool> distinct;  // whether it was a primary
+  for (const NodeChange& change : group) distinct.emplace(change.node, change.state.primary);
   StoryEntry entry = {group.back().at, OneNodeText(run, kind, group.back())};
   size_t primaries = 0;
-  for (const NodeChange& change : distinct) {
-    primaries += change.state.primary ? 1 : 0;
-    if (distinct.size() <= kMaxStoryNodes) entry.nodes.push_back(change.node);
+  for (const auto& [node, primary] : distinct) {
+    primaries += primary ? 1 : 0;
+    if (distinct.size() <= kMaxStoryNodes) entry.nodes.push_back(node);
   }
   if (distinct.size() > 1) {
     entry.text = absl::StrCat(RolesText(primaries, distinct.size()), " ",
