@@ -291,6 +291,7 @@ class Partition(Replay, PageTest):
 
         first = PAGE.evaluate(SHOWN)
         self.assertLess(last_tick(first), 60)
+        self.assertEqual(first["status"], "1 of 5 shards down")
         self.assertIn("1 more fault or action out of view", first["axis"])
         self.assertLess(last_tick(press("+")), last_tick(first))
         self.assertEqual(press("-")["ms"], first["ms"])

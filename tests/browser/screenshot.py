@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Saves the first screen of a page as a picture.
+"""Saves the first screen of a run's page as a picture, just after its first failover.
 
 usage: screenshot.py PAGE.html PICTURE.png
 """
@@ -9,7 +9,16 @@ import sys
 
 import chromium
 
-WIDTH, HEIGHT = 1280, 800
+WIDTH, HEIGHT = 1280, 812
+
+PREPARE = """
+document.documentElement.style.overflow = 'hidden';
+window.dispatchEvent(new Event('resize'));
+for (let event = 0; event < 100; ++event) {
+  if (document.querySelector('.succession') && !document.querySelector('.status').innerText.includes('CLUSTERDOWN')) break;
+  document.querySelector('.next').click();
+}
+"""
 
 
 def main(page_path: str, picture_path: str) -> None:
@@ -17,6 +26,7 @@ def main(page_path: str, picture_path: str) -> None:
         page.resize(WIDTH, HEIGHT, scale=1.5)
         page.emulate("screen", prefers_color_scheme="light")
         page.open(pathlib.Path(page_path).resolve().as_uri())
+        page.evaluate(PREPARE)
         pathlib.Path(picture_path).write_bytes(page.screenshot())
 
 

@@ -270,11 +270,13 @@ Instant PosterTime(const RunReport& run, const Outcome& outcome, const SlotCurve
   }
   if (!outcome.recovery_time) return run.result.ended_at;
   if (down.empty()) return ClockZero(run);
-  // The last moment of the peak shows the most: flags are set, and elections run.
+  // The last moment of the peak shows the most: flags are set, and elections run. A brief
+  // refusal at that moment would make the outage look worse than it is.
   const auto peak = std::ranges::max_element(down, {}, &SlotPoint::slots);
   Instant end = peak + 1 == down.end() ? run.result.ended_at : (peak + 1)->at;
   const auto skip_if_brief = [&](Instant from, std::optional<Instant> until) {
-    if (from < end && until && *until >= end && *until - from < kNotableRefusal) end = from;
+    const bool covers_end = from < end && until && *until + Millis(1) >= end;
+    if (covers_end && *until - from < kNotableRefusal) end = from;
   };
   for (const RefusedTime& time : run.refusals) skip_if_brief(time.from, time.until);
   for (const SlotOutage& time : run.refused_slots) skip_if_brief(time.from, time.until);
