@@ -227,6 +227,9 @@ void CheckRun(const Raw& raw, Arguments* out) {
   if (out->reports.digest_only && out->reports.json) {
     throw UsageError("--digest-only beside --json");
   }
+  if (out->reports.verbose && (out->reports.json || out->reports.digest_only)) {
+    throw UsageError("--verbose cannot be combined with --json or --digest-only");
+  }
   if (out->cells.size() > 1 && out->command != Command::kSweep) {
     throw UsageError("--cell: more than one; name all axes in one, such as a=1,b=2");
   }
@@ -286,6 +289,13 @@ void ReadSeries(const Raw& raw, Arguments* out) {
   ReadRules(raw, out);
 }
 
+void ReadCompare(const Raw& raw, Arguments* out) {
+  ReadSeeds(raw, out);
+  ReadJobs(raw, out);
+  CheckReportFiles(*out);
+  CheckCompare(*out);
+}
+
 // Takes the one word that says what a command prints.
 void CheckWord(std::string_view command, const std::vector<std::string_view>& words, const Raw& raw,
                Arguments* out) {
@@ -327,9 +337,7 @@ void Check(const Raw& raw, Arguments* out) {
       CheckNew(out);
       break;
     case Command::kCompare:
-      ReadSeeds(raw, out);
-      ReadJobs(raw, out);
-      CheckCompare(*out);
+      ReadCompare(raw, out);
       break;
     case Command::kPlot:
       CheckPlot(*out);

@@ -27,6 +27,7 @@ const char* OnlySimulated(const Arguments& a) {
       {"--csv", !a.reports.csv.empty()},
       {"--html", !a.reports.html.empty()},
       {"--prometheus", !a.reports.prometheus.empty()},
+      {"--verbose", a.reports.verbose},
       {"--digest-only", a.reports.digest_only},
       {"--fail-fast", a.fail_fast},
       {"--save-baseline", !a.baseline.save.empty()},
@@ -64,7 +65,7 @@ void AddRealOptions(CLI::App* run, RealArguments* out) {
                   "With --real: time from readiness to the first fault; default: the scenario's")
       ->group("Real servers");
   run->add_option("--simulated-seeds", out->simulated_seeds_text,
-                  "With --real: compare with seeds 1 to so many; default 200")
+                  "With --real: compare with seeds 1 to N; default: 200")
       ->group("Real servers");
   run->add_option("--real-dir", out->directory,
                   "With --real: a directory for the nodes' files and logs, which are kept")
