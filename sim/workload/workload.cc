@@ -98,7 +98,7 @@ void Workload::FindLosses(ClientResult* result) {
     if (!promised || result->broken_promises.size() == ClientResult::kNamed) continue;
     result->broken_promises.push_back({write.node, "the write to " + lost.key + " at " +
                                                        std::to_string(write.run_at.us / 1000) +
-                                                       " ms is lost, though others had it"});
+                                                       " ms is lost, although a copy existed"});
   }
   // A read that misses a lost write tells of the loss, not of a replica that is behind.
   for (const Clients::StaleRead& read : clients_.stale_reads()) {

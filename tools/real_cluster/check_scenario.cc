@@ -101,7 +101,7 @@ std::vector<std::string> PassedOver(const sim::Scenario& scenario) {
     lines.emplace_back("zones: names for targets only, all nodes are on this machine");
   }
   if (scenario.replication.write_bytes_per_s > 0) {
-    lines.emplace_back("replication.write_rate: nobody writes");
+    lines.emplace_back("replication.write_rate: no client writes");
   }
   if (scenario.workload) {
     lines.emplace_back(

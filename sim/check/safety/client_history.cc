@@ -8,11 +8,11 @@ std::string_view ClientHistory::rule() const {
   // In the order of HistoryRule.
   static constexpr std::array<std::string_view, kHistoryRules> kRules = {
       "between failovers and restarts, mixed clients see each key as one copy",
-      "with leases, a replaced primary acknowledges no write after its successor",
+      "with leases, a replaced primary answers no command after its successor",
       "the copies that WAIT and WAITAOF count exist, and survive a promotion",
       "a replica has the data that its primary had at the same offset",
-      "a node restarts with data that it once had, as new as its files promised",
-      "a link that is up and an acknowledged offset mean what they say",
+      "a node's files hold data that it once had, at least as recent as it has promised",
+      "the replication link status and acknowledged offsets are accurate",
       "SCAN returns every key that existed throughout",
       "the replication backlog and the keys stay within their limits"};
   return kRules[static_cast<size_t>(rule_)];

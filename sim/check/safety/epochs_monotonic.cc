@@ -31,7 +31,7 @@ void EpochsMonotonic::Look(Instant at, NodeIndex node) {
     }
     if (least->value > 0 && value.value > least->value && value.value - least->value > kLeap) {
       Report(at, node,
-             absl::StrCat(NodeText(node), "'s ", what, " leapt from ", least->value, " to ",
+             absl::StrCat(NodeText(node), "'s ", what, " jumped from ", least->value, " to ",
                           value.value));
     }
     *least = value;

@@ -21,8 +21,7 @@ void FitReplica::OnEvent(Instant at, NodeIndex node, const Event& event) {
   const ClusterOptions& options = probe().options(node);
   if (options.replica_no_failover) {
     Report(at, node,
-           absl::StrCat(NodeText(node),
-                        " stands for election in spite of cluster-replica-no-failover"));
+           absl::StrCat(NodeText(node), " starts an election despite cluster-replica-no-failover"));
     return;
   }
   // Who has synced since the last full second is not in the list yet.
@@ -32,7 +31,7 @@ void FitReplica::OnEvent(Instant at, NodeIndex node, const Event& event) {
                          options.repl_ping_replica_period + kAgeMargin;
   if (at - synced <= limit) return;
   Report(at, node,
-         absl::StrCat(NodeText(node), " stands for election with data that are ",
+         absl::StrCat(NodeText(node), " starts an election with data that is ",
                       (at - synced).ms() / 1000, " s old"));
 }
 

@@ -115,7 +115,7 @@ void ReplicationTree::Judge(Instant at, NodeIndex node, const std::vector<NodeKe
   }
   Report(at, node,
          absl::StrCat("in the view of ", NodeText(node), " replication ",
-                      circle ? "runs in a circle: " : "chains too far: ", text));
+                      circle ? "forms a cycle: " : "chains too far: ", text));
 }
 
 }  // namespace gossamer::sim

@@ -208,15 +208,14 @@ std::string ViewFigures(std::string_view id, const RunReport& run) {
              PlotUnit::kMean,
              views.step_seconds(),
              {{"PFAIL", "agree", {}}, {"FAIL", "bad", {}}}};
-  Plot state{
-      absl::StrCat(ToAbsl(id), "-state"),
-      "Cluster state",
-      "Live nodes whose cluster_state is not ok, and shards with slots that nobody serves, at full "
-      "seconds." +
-          steps,
-      PlotUnit::kCount,
-      views.step_seconds(),
-      {{"nodes not ok", "bad", {}}, {"shards not served", "elect", {}}}};
+  Plot state{absl::StrCat(ToAbsl(id), "-state"),
+             "Cluster state",
+             "Live nodes whose cluster_state is not ok, and shards with unserved slots, at full "
+             "seconds." +
+                 steps,
+             PlotUnit::kCount,
+             views.step_seconds(),
+             {{"nodes not ok", "bad", {}}, {"shards not served", "elect", {}}}};
   for (const ViewSample& sample : views.steps()) {
     flags.lines[0].values.push_back(sample.pfail_milli);
     flags.lines[1].values.push_back(sample.fail_milli);

@@ -57,7 +57,7 @@ std::string SpreadSection(const SeedsReport& seeds, const RunReport& shown) {
   if (seeds.runs == 1) {
     return Card(
         kTitle, "",
-        Paragraph("This is one seed. Add --seeds 1..20 to see how much chance matters.", "soft"),
+        Paragraph("This is one seed. Add --seeds 1..20 to see the random variation.", "soft"),
         "seeds");
   }
   std::string plots;

@@ -33,7 +33,7 @@ constexpr const char* kLegend =
     "<span class=\"key agree\"></span> the thin one below it: until all know of the FAIL;\n"
     "<span class=\"key lost\"></span> the whole shard was lost;\n"
     "<span class=\"key waits\"></span> it got no further. Points: PFAIL (hollow), FAIL, elected,\n"
-    "covered. \"12: 12 to 678 +1\" is shard 12, its node 12, the heir 678, and one more "
+    "covered. \"12: 12 to 678 +1\" is shard 12, its node 12, the successor 678, and one more "
     "victim.</p>\n";
 
 struct ShardRow {
@@ -165,7 +165,7 @@ std::string Block(const std::string& id, const std::string& title, const Inciden
                   size_t count) {
   const int64_t height = kHeadHeight + kRowHeight * static_cast<int64_t>(count) + 2;
   Svg svg(id, height, title, "A row per shard, slowest first; each row speaks its times.", true);
-  svg.Text("tick", 40, 300, "shard: node to its heir");
+  svg.Text("tick", 40, 300, "shard: node to its successor");
   const std::pair<const char*, int64_t> columns[] = {
       {"PFAIL", 7700}, {"FAIL", 8300}, {"elected", 8900}, {"covered", 9500}};
   for (const auto& [name, x] : columns) svg.Text("tick end", x, 300, name);

@@ -241,7 +241,7 @@ Json EventSchema() {
       {"$schema", "http://json-schema.org/draft-07/schema#"},
       {"title", "Gossamer event"},
       {"description",
-       "One line of gossamer-sim run --events. Keys whose value is zero or nobody are absent."},
+       "One line of gossamer-sim run --events. Keys whose value is zero or no node are absent."},
       {"type", "object"},
       {"properties", {{"event", {{"enum", std::move(names)}}}}},
       {"required", {"event"}},

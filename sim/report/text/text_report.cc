@@ -90,7 +90,7 @@ std::string IncidentTable(const RunReport& report, const Paint& paint) {
     if (lost == 0) continue;
     const std::string text =
         absl::StrCat("incident ", incident.number, " took every node of ", Plural(lost, "shard"),
-                     ": nobody serves their slots until a node of theirs is back");
+                     ": their slots are not served until a node of theirs is back");
     out += paint.First(Tone::kBad, "every node", Wrap(text, 2));
   }
   if (report.incidents.size() > kIncidentsShown) {
@@ -230,7 +230,7 @@ std::string TotalsText(const RunReport& report, const Paint& paint) {
   for (const IncidentTimes& incident : report.incidents) {
     if (incident.observers > 0) continue;
     absl::StrAppend(&out, "Incident ", incident.number,
-                    " hit every live node: nobody is left to see its phases and its costs\n");
+                    " hit every live node: no node is left to observe its phases and its costs\n");
   }
   for (const IncidentTimes& incident : report.incidents) {
     const std::string quorum = QuorumText(incident);

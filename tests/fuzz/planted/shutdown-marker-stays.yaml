@@ -1,6 +1,6 @@
 version: 1
 name: fuzz_112
-about: 'kept_writes: the write to key:2 at 18035 ms is lost, though others had it'
+about: 'kept_writes: the write to key:2 at 18035 ms is lost, although a copy existed'
 seed: 112
 rules: {base: gossamer, bugs: shutdown-marker-stays}
 cluster:

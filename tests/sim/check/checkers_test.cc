@@ -299,7 +299,7 @@ TEST(ReplicationTreeTest, RefusesACircleOnce) {
   bench.Event(2, 5, EventType::kRoleChanged, 0);
   for (int64_t second = 2; second <= 17; ++second) bench.checker.OnSecond(AtSecond(second));
   ASSERT_EQ(bench.checker.violation_count(), 1u);
-  EXPECT_THAT(bench.first(), HasSubstr("in the view of node 5 replication runs in a circle: "));
+  EXPECT_THAT(bench.first(), HasSubstr("in the view of node 5 replication forms a cycle: "));
   EXPECT_THAT(bench.first(), HasSubstr("node 0"));
   EXPECT_THAT(bench.first(), HasSubstr("node 3"));
   bench.cluster->peers(5).SetFlags(bench.cluster->key(1), flag::kPfail);

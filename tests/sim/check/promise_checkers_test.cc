@@ -141,7 +141,7 @@ TEST(FitReplicaTest, RefusesWhoIsHeldBack) {
   bench.Event(20, 3, EventType::kElectionStarted, 0, 7, /*value=*/1);
   EXPECT_EQ(bench.first(), "") << "an operator may order it";
   bench.Event(20, 3, EventType::kElectionStarted, 0);
-  EXPECT_EQ(bench.first(), "node 3 stands for election in spite of cluster-replica-no-failover");
+  EXPECT_EQ(bench.first(), "node 3 starts an election despite cluster-replica-no-failover");
 }
 
 TEST(FitReplicaTest, RefusesOldData) {
@@ -155,7 +155,7 @@ TEST(FitReplicaTest, RefusesOldData) {
   bench.Event(70, 3, EventType::kElectionStarted, 0);
   EXPECT_EQ(bench.first(), "") << "2 T, 10 s and 10 s";
   bench.Event(71, 3, EventType::kElectionStarted, 0);
-  EXPECT_EQ(bench.first(), "node 3 stands for election with data that are 51 s old");
+  EXPECT_EQ(bench.first(), "node 3 starts an election with data that is 51 s old");
 }
 
 TEST(FitReplicaTest, AllowsForAMomentInSyncWithANewPrimary) {

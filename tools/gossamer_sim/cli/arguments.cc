@@ -110,7 +110,7 @@ void CheckBaseline(const Arguments& arguments) {
       (!arguments.simulation.seed_range || seeds < kFewestBaselineSeeds)) {
     throw UsageError("--baseline: expected --seeds A..B with at least " +
                      std::to_string(kFewestBaselineSeeds) +
-                     " seeds; fewer cannot tell a difference from chance");
+                     " seeds; fewer cannot distinguish a difference from random variation");
   }
 }
 

@@ -37,7 +37,7 @@ std::vector<Suggestion> WorthALook(const sim::RunReport& report) {
       (replaced ? others : lost)
           .push_back({victim.node, (victim.was_primary ? "primary, hit by: " : "hit by: ") +
                                        incident.text +
-                                       (replaced ? "" : "; nobody serves its slots since")});
+                                       (replaced ? "" : "; its slots have not been served since")});
       if (victim.promoted && victim.winner != sim::NodeIndex{}) {
         winners.push_back(
             {victim.winner, "took the place of node " + std::to_string(victim.node.value)});
