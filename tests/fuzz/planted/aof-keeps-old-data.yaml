@@ -1,31 +1,31 @@
 version: 1
-name: fuzz_88
-about: 'restored_data: node 4 has loaded data that it never had; against its last data, {7182}:text is "v60v167" until 1767225618259 instead of "v167" until 1767225618259'
-seed: 88
+name: fuzz_1
+about: 'restored_data: after a power loss, the append-only file of node 3 has data that are older than promised; {3560}:text is "v27...v29v28...................................................." instead of "v208............................................................", despite an fsync that ended at 22.132 s'
+seed: 1
 rules: {base: gossamer, bugs: aof-keeps-old-data}
 cluster:
   shards: 3
   replicas_per_shard: 1
   config: {cluster-node-timeout: 1s}
-workload: {clients: 2, rate: 5, keys: 30, reads: 30%, persistence: aof-always, server: {maxmemory: 128kb, replica-serve-stale-data: no}, mixed: {clients: 2, rate: 20, tags: 2}}
-duration: 24s
+replication: {lag: 200ms}
+workload: {clients: 2, rate: 20, keys: 30, reads: 30%, persistence: all, server: {repl-backlog-size: 16kb}, socket_buffer: 64, mixed: {clients: 3, rate: 20, tags: 1, commands: [strings, lists, sets, keys, transactions, wait, replica-reads]}}
+duration: 46s
 timeline:
-  - {at: 4.34s, for: 500ms, fault: kill, target: {node: 1}}
-  - {at: 4.438s, action: command, target: {node: 4}, command: BGSAVE}
-  - {at: 5.98s, for: 1.77s, fault: kill, target: {role: primary, shard: 1, one: true}}
-  - {at: 6.206s, action: command, target: {node: 4}, command: SHUTDOWN NOSAVE NOW}
-  - {at: 6.46s, for: 1.69s, fault: kill, target: {role: primary, shard: 1, one: true}}
-  - {at: 6.463s, action: migrate-slots, target: {role: primary, shard: 1}, to: {role: primary, shard: 0}, slots: 5500}
-  - {at: 6.464s, action: command, target: {node: 3}, command: CLIENT PAUSE 300 WRITE}
-  - {at: 6.807s, action: command, target: {node: 3}, command: CLIENT UNPAUSE}
-  - {at: 8.42s, for: 4.68s, fault: reorder, target: {node: 3}, latency: 5ms, probability: 30%, burst: 300ms}
-  - {at: 9.436s, action: restart, target: {node: 4}}
-  - {at: 10.07s, for: 100ms, fault: kill, target: {node: 1}}
-  - {at: 11.51s, for: 1.11s, fault: shutdown, target: {node: 4}}
-  - {at: 13.33s, for: 90ms, fault: disk-stall, target: {role: primary, shard: 1, one: true}}
-  - {at: 13.338s, action: command, target: {node: 1}, command: SHUTDOWN NOSAVE NOW}
-  - {at: 13.344s, action: command, target: {node: 3}, command: CONFIG SET save '5 10'}
-  - {at: 15.16s, for: 2.09s, fault: host-loss, target: {role: primary}}
-  - {at: 17.106s, action: restart, target: {node: 1}}
+  - {at: 9.21s, for: 4.68s, fault: kill, target: {node: 4}}
+  - {at: 9.23s, for: 69ms, fault: kill, target: {node: 3}}
+  - {at: 9.51s, for: 1.661s, fault: stall, target: {node: 3}, mode: bus}
+  - {at: 13.59s, for: 1.3s, fault: reorder, target: {role: primary, one: true}, latency: 400ms, probability: 30%}
+  - {at: 13.595s, for: 3.516s, fault: host-loss, target: {node: 3}}
+  - {at: 15.54s, action: command, target: {node: 0}, command: CONFIG SET appendonly yes}
+  - {at: 15.65s, for: 500ms, fault: kill, target: {node: 2}}
+  - {at: 18.82s, for: 840ms, fault: duplicate, target: {role: primary, one: true}, direction: to, probability: 80%}
+  - {at: 22.153s, action: command, target: {node: 0}, command: CONFIG SET repl-timeout '2'}
+  - {at: 22.244s, action: migrate-slots, target: {role: primary, shard: 0}, to: {role: primary, shard: 2}, slots: 0}
+  - {at: 24.4s, for: 490ms, fault: partition, target: {all: true}, shape: ring}
+  - {at: 29.934s, for: 2.593s, fault: stall, target: {node: 3}}
+  - {at: 30.08s, for: 1.74s, fault: partition, target: {node: 2}, direction: to}
+  - {at: 30.648s, action: command, target: {node: 0}, command: CLIENT PAUSE 1200 ALL}
+  - {at: 31.03s, for: 8.64s, fault: reorder, target: {all: true}, shape: ring, latency: 1s, probability: 80%}
+  - {at: 35.26s, for: 1.63s, fault: reorder, target: {shard: 0}, direction: to, latency: 2s, probability: 5%}
 expect:
   - {invariant: restored_data}

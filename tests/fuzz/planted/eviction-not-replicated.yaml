@@ -1,30 +1,32 @@
 version: 1
-name: fuzz_103
-about: 'replica_data: node 3 differs from node 0 at offset 8878; {3560}:counter is "11" until 1767225606063 instead of nothing'
-seed: 103
+name: fuzz_105
+about: 'replica_data: node 4 differs from node 0 at offset 20627; {3560}:counter is "8" instead of "1"'
+seed: 105
 rules: {base: gossamer, bugs: eviction-not-replicated}
 cluster:
-  shards: 3
+  shards: 4
   replicas_per_shard: 1
-  zones: [a, b]
-  config: {cluster-node-timeout: 1s}
-network: {loss: 0.1%}
-replication: {lag: 200ms}
-workload: {clients: 2, rate: 20, keys: 30, reads: 30%, persistence: aof-always, server: {client-output-buffer-limit: replica 256kb 128kb 1, maxmemory: 4kb, maxmemory-policy: allkeys-random, repl-diskless-sync-delay: 1}, mixed: {clients: 5, rate: 60, tags: 6, commands: [strings, lists, hashes, streams, keys, expiry, scan]}}
-duration: 12s
+  zones: [a, b, c]
+  config: {cluster-node-timeout: 2s}
+disk: {fsync: 20ms}
+workload: {clients: 2, rate: 20, keys: 30, reads: 30%, value_size: 20000, persistence: none, server: {auto-aof-rewrite-min-size: 4kb, data-plane-stall-timeout: 500, maxmemory: 4kb, maxmemory-policy: allkeys-lru, no-appendfsync-on-rewrite: yes, rdb-key-save-delay: 20000, repl-diskless-sync: no}, mixed: {clients: 3, rate: 60, tags: 1, commands: [strings, lists, hashes, sorted-sets, expiry, scripts, wait]}}
+duration: 31s
 timeline:
-  - {at: 3s, action: migrate-slots, target: {role: primary, shard: 1}, to: {role: primary, shard: 2}, slots: 5616}
-  - {at: 3s, action: migrate-slots, target: {role: primary, shard: 1}, to: {role: primary, shard: 0}, slots: 5616}
-  - {at: 3s, action: command, target: {node: 5}, command: CLIENT KILL TYPE replica}
-  - {at: 3.108s, action: command, target: {node: 2}, command: CONFIG SET repl-diskless-sync 'no'}
-  - {at: 3.36s, action: failover, target: {role: replica, shard: 2, one: true}, mode: force}
-  - {at: 3.36s, for: 895ms, fault: stall, target: {node: 3}}
-  - {at: 3.552s, action: command, target: {node: 1}, command: CLIENT PAUSE 1200 ALL}
-  - {at: 3.72s, for: 90ms, fault: slow, target: {node: 5}, factor: 10}
-  - {at: 3.723s, action: command, target: {node: 3}, command: SCRIPT FLUSH}
-  - {at: 3.73s, action: failover, target: {role: replica, shard: 2, one: true}}
-  - {at: 3.82s, for: 1.56s, fault: kill, target: {count: 3}}
-  - {at: 4.15s, for: 420ms, fault: kill, target: {node: 5}}
-  - {at: 4.155s, action: command, target: {node: 2}, command: SAVE}
+  - {at: 9.613s, action: migrate-slots, target: {role: primary, shard: 0}, mode: atomic, to: {role: primary, shard: 3}, slots: 0}
+  - {at: 9.873s, for: 8.816s, fault: kill, target: {node: 0}}
+  - {at: 10.043s, action: command, target: {node: 0}, command: BGREWRITEAOF}
+  - {at: 10.11s, for: 220ms, fault: delay, between: [{zone: a}, {zone: [b, c]}], latency: 2s, burst: 300ms}
+  - {at: 10.112s, action: migrate-slots, target: {role: primary, shard: 0}, mode: atomic, to: {role: primary, shard: 1}, slots: 0}
+  - {at: 10.125s, action: command, target: {node: 0}, command: SCRIPT FLUSH}
+  - {at: 10.13s, for: 1.84s, fault: partition, target: {node: 2}}
+  - {at: 10.165s, action: command, target: {node: 2}, command: BGSAVE}
+  - {at: 10.287s, for: 6.116s, fault: stall, target: {node: 2}, mode: reply}
+  - {at: 10.307s, action: command, target: {node: 2}, command: BGSAVE}
+  - {at: 10.34s, action: command, target: {node: 2}, command: FLUSHALL}
+  - {at: 11.629s, for: 6.175s, fault: disk-full, target: {node: 0}}
+  - {at: 11.781s, action: command, target: {node: 0}, command: BGREWRITEAOF}
+  - {at: 11.962s, for: 9.183s, fault: disk-stall, target: {node: 0}}
+  - {at: 12.678s, for: 2.108s, fault: kill, target: {node: 4}}
+  - {at: 12.685s, action: command, target: {node: 4}, command: CLIENT KILL TYPE primary}
 expect:
   - {invariant: replica_data}

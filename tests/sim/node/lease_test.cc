@@ -15,7 +15,7 @@ using ::testing::StartsWith;
 
 using Arguments = std::vector<std::string>;
 
-const std::string kKey = NodeRig::Key("k");
+const std::string kLeasedKey = NodeRig::Key("k");
 
 // The parameter is a command for the primary, node 0. A fault holds that node up from 2 s to 9 s,
 // and its successor takes a write at 8 s.
@@ -33,10 +33,10 @@ class ReplacedPrimary : public ::testing::TestWithParam<Arguments> {
 
   // Returns what the primary answers to the command, which is sent at `at`.
   std::string AnswerTo(Duration at) {
-    rig_.Send(Seconds(1), 0, {{"SET", kKey, "old"}});
+    rig_.Send(Seconds(1), 0, {{"SET", kLeasedKey, "old"}});
     const auto answer = rig_.Send(at, 0, {GetParam()});
-    const auto successor = rig_.Send(Seconds(8), 3, {{"SET", kKey, "new"}});
-    const auto value = rig_.Send(Seconds(10), 3, {{"GET", kKey}});
+    const auto successor = rig_.Send(Seconds(8), 3, {{"SET", kLeasedKey, "new"}});
+    const auto value = rig_.Send(Seconds(10), 3, {{"GET", kLeasedKey}});
     rig_.Run();
     EXPECT_EQ(successor->text, "OK");
     EXPECT_EQ(value->text, "new");
@@ -66,7 +66,7 @@ TEST_P(ReplacedPrimary, HoldsBackAReplyThatOutlastedTheLease) {
 
 INSTANTIATE_TEST_SUITE_P(
     Commands, ReplacedPrimary,
-    ::testing::Values(Arguments{"GET", kKey}, Arguments{"SET", kKey, "late"},
+    ::testing::Values(Arguments{"GET", kLeasedKey}, Arguments{"SET", kLeasedKey, "late"},
                       Arguments{"EVAL", "return redis.call('SET', '{b}k', 'late')", "0"}));
 
 TEST(Lease, AReplyDoesNotLeaveAfterAnFsyncThatOutlastedIt) {
@@ -75,7 +75,7 @@ TEST(Lease, AReplyDoesNotLeaveAfterAnFsyncThatOutlastedIt) {
   rig.scenario.workload->reads = {1'000'000};
   rig.scenario.workload->server["data-plane-stall-timeout"] = "500";
   rig.scenario.timeline = {Lasting(Fault(FaultKind::kDiskStall, Seconds(2), {0}), Seconds(8))};
-  const auto set = rig.Send(Millis(2001), 0, {{"SET", kKey, "1"}});
+  const auto set = rig.Send(Millis(2001), 0, {{"SET", kLeasedKey, "1"}});
   const auto role = rig.Send(Seconds(15), 3, {{"ROLE"}});
   rig.Run();
   EXPECT_EQ(set->text, "(closed)");
