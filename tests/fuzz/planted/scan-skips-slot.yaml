@@ -1,28 +1,27 @@
 version: 1
-name: fuzz_1
-about: 'complete_scan: a scan has missed a key; `SCAN 5412 MATCH {* COUNT 1` on node 0 at 1.148 s ended it without {3560}:text, which existed throughout'
-seed: 1
+name: fuzz_5
+about: 'complete_scan: a scan has missed a key; `SCAN 117 MATCH {* COUNT 1` on node 0 at 0.792 s ended it without {12009}:text, which existed throughout'
+seed: 5
 rules: {base: gossamer, bugs: scan-skips-slot}
+cpu: redis-7
 cluster:
-  shards: 3
-  replicas_per_shard: 1
-  config: {cluster-node-timeout: 1s}
+  shards: 6
+  replicas_per_shard: 0
+  config: {cluster-node-timeout: 2s}
 replication: {lag: 200ms}
-workload: {clients: 2, rate: 20, keys: 30, reads: 30%, persistence: all, server: {repl-backlog-size: 16kb}, socket_buffer: 64, mixed: {clients: 4, rate: 20, tags: 1}}
-duration: 46s
+workload: {clients: 2, rate: 5, keys: 30, reads: 30%, persistence: none, server: {maxmemory-policy: allkeys-lru, repl-diskless-load: swapdb, repl-diskless-sync-delay: 1}, mixed: {clients: 5, rate: 20, tags: 6}}
+duration: 98s
 timeline:
-  - {at: 9.21s, for: 4.68s, fault: kill, target: {node: 4}}
-  - {at: 13.59s, for: 1.3s, fault: reorder, target: {role: primary, one: true}, latency: 400ms, probability: 30%}
-  - {at: 13.599s, action: migrate-slots, target: {role: primary, shard: 0}, to: {role: primary, shard: 2}, slots: 0}
-  - {at: 15.65s, for: 500ms, fault: kill, target: {node: 2}}
-  - {at: 17.496s, action: migrate-slots, target: {role: primary, shard: 0}, to: {role: primary, shard: 1}, slots: 0}
-  - {at: 18.82s, for: 840ms, fault: duplicate, target: {role: primary, one: true}, direction: to, probability: 80%}
-  - {at: 24.4s, for: 490ms, fault: partition, target: {all: true}, shape: ring}
-  - {at: 30.08s, for: 1.74s, fault: partition, target: {node: 2}, direction: to}
-  - {at: 31.028s, for: 2.155s, fault: stall, target: {node: 3}}
-  - {at: 31.03s, for: 8.64s, fault: reorder, target: {all: true}, shape: ring, latency: 1s, probability: 80%}
-  - {at: 35.26s, for: 1.63s, fault: reorder, target: {shard: 0}, direction: to, latency: 2s, probability: 5%}
-  - {at: 35.727s, action: command, target: {node: 3}, command: CLIENT UNPAUSE}
-  - {at: 35.91s, action: command, target: {node: 3}, command: CONFIG SET appendfsync no}
+  - {at: 15.62s, for: 2.32s, fault: pause, target: {node: 5}}
+  - {at: 24s, for: 2.25s, fault: kill, target: {role: primary}}
+  - {at: 33.18s, action: restart, target: {node: 2}}
+  - {at: 33.906s, for: 230ms, fault: disk-stall, target: {node: 3}}
+  - {at: 33.94s, for: 12.89s, fault: kill, target: {node: 3}}
+  - {at: 34.23s, for: 2.386s, fault: disk-full, target: {node: 3}}
+  - {at: 41.66s, for: 1.99s, fault: kill, target: {node: 0}}
+  - {at: 55.13s, for: 170ms, fault: reorder, between: [{node: 5}, {node: 0-4}], direction: from, latency: 400ms, probability: 30%, burst: 300ms}
+  - {at: 63.579s, for: 9.108s, fault: kill, target: {node: 2}}
+  - {at: 64.6s, action: rolling-restart, target: {shard: 0}}
+  - {at: 64.68s, action: restart, target: {role: primary, one: true}}
 expect:
   - {invariant: complete_scan}

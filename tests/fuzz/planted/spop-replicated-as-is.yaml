@@ -1,29 +1,31 @@
 version: 1
-name: fuzz_2
-about: 'replica_data: node 4 differs from node 1 at offset 342712; {7182}:set is set [f1] instead of set [f0]'
-seed: 2
+name: fuzz_1
+about: 'restored_data: after a power loss, the append-only file of node 0 has data that the node never had; against its last data, {3560}:done is list [f3, f4] instead of list [f1, f4]'
+seed: 1
 rules: {base: gossamer, bugs: spop-replicated-as-is}
-cpu: {preset: gossamer, scale: 10, cores_per_machine: 2, nodes_per_machine: 8}
 cluster:
   shards: 3
   replicas_per_shard: 1
-  zones: [a, b]
-  config: {cluster-node-timeout: 2s, cluster-replica-validity-factor: 0}
-disk: {fsync: 200ms}
+  config: {cluster-node-timeout: 1s}
 replication: {lag: 200ms}
-workload: {clients: 2, rate: 20, keys: 30, reads: 30%, value_size: 20000, persistence: aof-no, server: {aof-use-rdb-preamble: no, rdb-key-save-delay: 20000, repl-backlog-size: 16kb, repl-timeout: 2, shutdown-timeout: 0}, mixed: {clients: 3, rate: 20, tags: 2}}
-duration: 21s
+workload: {clients: 2, rate: 20, keys: 30, reads: 30%, persistence: all, server: {repl-backlog-size: 16kb}, socket_buffer: 64, mixed: {clients: 3, rate: 20, tags: 1, commands: [strings, lists, sets, keys, transactions, wait, replica-reads]}}
+duration: 46s
 timeline:
-  - {at: 6.655s, action: migrate-slots, target: {role: primary, shard: 1}, to: {role: primary, shard: 0}, slots: 5500}
-  - {at: 6.73s, fault: kill, target: {node: 0}}
-  - {at: 6.86s, for: 2.18s, fault: disk-full, target: {node: 2}}
-  - {at: 6.86s, for: 1.87s, fault: kill, target: {node: 2}}
-  - {at: 6.95s, for: 3.34s, fault: disk-full, target: {node: 4}}
-  - {at: 7.03s, action: restart, target: {node: 4}}
-  - {at: 7.06s, for: 2.25s, fault: kill, target: {node: 5}}
-  - {at: 7.1s, for: 170ms, fault: disk-full, target: {node: 4}}
-  - {at: 7.103s, action: migrate-slots, target: {role: primary, shard: 1}, to: {role: primary, shard: 0}, slots: 5500}
-  - {at: 7.36s, action: restart, target: {node: 4}}
-  - {at: 8.898s, for: 76ms, fault: stall, target: {node: 1}, mode: bus}
+  - {at: 9.21s, for: 4.68s, fault: kill, target: {node: 4}}
+  - {at: 9.23s, for: 69ms, fault: kill, target: {node: 3}}
+  - {at: 9.51s, for: 1.661s, fault: stall, target: {node: 3}, mode: bus}
+  - {at: 13.59s, for: 1.3s, fault: reorder, target: {role: primary, one: true}, latency: 400ms, probability: 30%}
+  - {at: 13.595s, for: 3.516s, fault: host-loss, target: {node: 3}}
+  - {at: 15.54s, action: command, target: {node: 0}, command: CONFIG SET appendonly yes}
+  - {at: 15.65s, for: 500ms, fault: kill, target: {node: 2}}
+  - {at: 18.82s, for: 840ms, fault: duplicate, target: {role: primary, one: true}, direction: to, probability: 80%}
+  - {at: 22.153s, action: command, target: {node: 0}, command: CONFIG SET repl-timeout '2'}
+  - {at: 22.244s, action: migrate-slots, target: {role: primary, shard: 0}, to: {role: primary, shard: 2}, slots: 0}
+  - {at: 24.4s, for: 490ms, fault: partition, target: {all: true}, shape: ring}
+  - {at: 29.934s, for: 2.593s, fault: stall, target: {node: 3}}
+  - {at: 30.08s, for: 1.74s, fault: partition, target: {node: 2}, direction: to}
+  - {at: 30.648s, action: command, target: {node: 0}, command: CLIENT PAUSE 1200 ALL}
+  - {at: 31.03s, for: 8.64s, fault: reorder, target: {all: true}, shape: ring, latency: 1s, probability: 80%}
+  - {at: 35.26s, for: 1.63s, fault: reorder, target: {shard: 0}, direction: to, latency: 2s, probability: 5%}
 expect:
-  - {invariant: replica_data}
+  - {invariant: restored_data}
