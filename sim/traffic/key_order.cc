@@ -35,7 +35,9 @@ class Judgement {
 
   void operator()(const Access& access) {
     KeyState& key = keys_[access.key];
-    const bool needs_lease = access.before != access.after || !access.stale_reads;
+    // A read that removes an expired key is no write.
+    const bool needs_lease =
+        !access.stale_reads || !values_.Matches(access.before, access.after, access.now);
     if (access.operation->released_at && needs_lease && !access.open) JudgeServer(access);
     if (!access.operation->reply) return Allow(&key, access.after);
     JudgeValue(access, key);

@@ -16,6 +16,7 @@ import time
 # Where a bug cannot show in the usual campaign, that of 3 to 10 nodes with our rules and within the promise.
 OPTIONS = {
     "--beyond": ["R-12921", "data-age-ignored", "epochs-unbounded", "forget-without-blacklist", "takeover-without-epoch"],
+    "--data": ["restart-unchecked"],
     "--nodes 20..30": ["R-2285"],
     "--nodes 3..24": ["empty-claim-believed"],
     # A later rule of ours makes up for these.

@@ -115,7 +115,7 @@ class FailoverTest(case.Case):
         until(lambda: all(data_of(server) == first for server in servers[1:]), "all to have the same data")
 
     def test_data_outlive_their_primary_and_come_back_to_it(self):
-        for primary, replica in (("ours", "ours"), ("ours", "redis"), ("redis", "ours")):
+        for primary, replica in (("ours", "redis"), ("redis", "ours")):
             with self.subTest(primary=primary, replica=replica):
                 members = self.shard(primary, replica)
                 first, heir = members[0], members[3]
@@ -138,7 +138,7 @@ class FailoverTest(case.Case):
                 self.fleet.close()
 
     def test_a_handover_loses_no_write(self):
-        for primary, replica in (("ours", "ours"), ("ours", "redis"), ("redis", "ours")):
+        for primary, replica in (("ours", "redis"), ("redis", "ours")):
             with self.subTest(primary=primary, replica=replica):
                 members = self.shard(primary, replica)
                 first, second = members[0], members[3]

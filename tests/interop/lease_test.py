@@ -32,6 +32,7 @@ class Shard(case.Case):
         everybody = [self.fleet.ours(enable_debug_command="yes", environment=environment if i == 0 else None) for i in range(4)]
         self.primary, *self.others = everybody
         self.replica = everybody[3]
+        self.name = self.primary.id
         self.fleet.form(everybody[:3], [self.replica])
         self.fleet.attach(self.replica, self.primary, everybody)
         self.primary("SET", KEY, "before")
@@ -48,12 +49,11 @@ class Shard(case.Case):
 
 class LeaseTest(Shard):
     def replace_primary(self):
-        name = self.primary.id
         self.primary.pause()
         set_node_timeout(self.others, LEASE_MS)
         until(lambda: self.replica("ROLE")[0] == "master", "the replica to take over")
         until_ok([self.replica])
-        self.assertIn("It has been FAIL for", self.replica("CLUSTER", "EXPLAIN", name))
+        self.assertIn("It has been FAIL for", self.replica("CLUSTER", "EXPLAIN", self.name))
 
     def begin_long_command(self, *command):
         """Returns a client whose transaction is running, and what keeps it from `command`."""

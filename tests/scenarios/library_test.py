@@ -54,8 +54,7 @@ def main():
     files = sorted(ROOT.rglob("*.yaml"))
     nodes = sizes(sys.argv[1], files)
     problems = [f"{path}: {what}" for path in files for what in problems_of(path, bugs, digests, nodes[path])]
-    unit = "".join(pathlib.Path(test).read_text(encoding="utf-8")
-                   for test in ("tests/core/cluster/settings/bugs_test.cc", "tests/sim/node/planted_bugs_test.cc"))
+    unit = pathlib.Path("tests/core/cluster/settings/bugs_test.cc").read_text(encoding="utf-8")
     everything = "".join(path.read_text(encoding="utf-8") for path in files)
     for bug, enumerator in zip(bugs, enumerators(), strict=True):
         found = pathlib.Path(f"tests/fuzz/planted/{bug}.yaml").exists()

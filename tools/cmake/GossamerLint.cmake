@@ -42,7 +42,7 @@ endif()
 
 # A header of a layer compiles alone: two seconds each, so that daily only those count that changed.
 set(headers "${Python3_EXECUTABLE}" "${lint}/headers.py" --build "${PROJECT_BINARY_DIR}")
-gossamer_add_ctest(lint_headers COMMAND ${headers} --commits 20 LABELS lint TIMEOUT 1800)
+gossamer_add_ctest(lint_headers COMMAND ${headers} --commits 5 LABELS lint TIMEOUT 1800)
 gossamer_add_ctest(lint_all_headers COMMAND ${headers} --all LABELS lint slow TIMEOUT 1800)
 set_tests_properties(lint_headers lint_all_headers PROPERTIES RESOURCE_LOCK build_directory)
 

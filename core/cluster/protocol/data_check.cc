@@ -65,6 +65,22 @@ const CheckedReplica* NewestReplica(const State& s) {
   return newest;
 }
 
+// Says whether the shard has a member that this node does not know as a replica. That may be its
+// predecessor, which had all data, and has stepped down since nodes.conf was saved.
+bool HasOtherPrimary(const State& s) {
+  return std::ranges::any_of(s.peers.order(), [&s](NodeKey node) {
+    return node != s.myself && !s.peers.IsReplica(node) && s.SameShard(node, s.myself);
+  });
+}
+
+void AddReplicas(const State& s, DataCheck* check) {
+  for (const NodeKey node : s.peers.order()) {
+    if (!s.peers.IsReplica(node) || !s.SameShard(node, s.myself)) continue;
+    if (std::ranges::count(check->replicas, node, &CheckedReplica::node) != 0) continue;
+    check->replicas.push_back({.node = node});
+  }
+}
+
 void EndDataCheck(Turn& t) {
   t.s.data_check.reset();
   t.Todo(todo::kUpdateState);
@@ -144,6 +160,8 @@ void AskReplicas(Turn& t) {
     if (s.health.safe_to_join) ChooseReplica(t, *newest);
     return;
   }
+  // This node would not serve sooner, and a predecessor that runs reports its role by then.
+  if (!s.health.safe_to_join && HasOtherPrimary(s)) return;
   if (waits || check.skipped) {
     t.Event({.type = EventType::kDataCheckFailed, .value = check.skipped ? 1 : 0});
   } else {
@@ -178,14 +196,9 @@ void PrepareDataCheck(Turn& t) {
   State& s = t.s;
   if (!ChecksData(s) || !s.i_am_voting()) return;
   DataCheck check;
-  // A member that is still a primary in nodes.conf has never synchronized with this node.
-  for (const NodeKey node : s.peers.order()) {
-    if (s.peers.IsReplica(node) && s.SameShard(node, s.myself)) {
-      check.replicas.push_back({.node = node});
-    }
-  }
+  AddReplicas(s, &check);
   check.deadline = t.ms + s.options.data_check_timeout.ms();
-  if (!check.replicas.empty()) s.data_check = std::move(check);
+  if (!check.replicas.empty() || HasOtherPrimary(s)) s.data_check = std::move(check);
 }
 
 void DataCheckStep(Turn& t) {
@@ -202,6 +215,7 @@ void DataCheckStep(Turn& t) {
     const auto replicas = static_cast<int64_t>(check.replicas.size());
     t.Event({.type = EventType::kDataCheckStarted, .value = replicas});
   }
+  if (!check.skipped) AddReplicas(s, &check);
   // Another node has taken the address of such a replica.
   std::erase_if(check.replicas, [&](const CheckedReplica& one) {
     return !one.heard && s.peers.Has(one.node, flag::kNoAddr);

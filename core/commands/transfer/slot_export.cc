@@ -157,6 +157,7 @@ void SlotExport::Copy(size_t keys) {
   if (const absl::Status copied = copier_->Step(keys, &out_); !copied.ok()) {
     return Fail("Changes cannot be read: " + std::string(copied.message()));
   }
+  migration_->unsent_bytes = unsent().size();
   // A key may be larger than the limit.
   key_bytes_ += copier_->TakeKeyBytes();
   const uint64_t change_bytes = unsent().size() - key_bytes_ + copier_->held_bytes();

@@ -199,7 +199,7 @@ TEST(EpochsMonotonicTest, RefusesALeap) {
   EXPECT_EQ(bench.first(), "");
   bench.cluster->at(1).current = Epoch{uint64_t{1} << 50};
   bench.checker.OnSecond(AtSecond(3));
-  EXPECT_THAT(bench.first(), HasSubstr("node 1's currentEpoch leapt from"));
+  EXPECT_THAT(bench.first(), HasSubstr("node 1's currentEpoch jumped from"));
 }
 
 TEST(EpochsMonotonicTest, LetsAReplicaCarryAnyConfigEpoch) {

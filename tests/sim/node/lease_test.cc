@@ -48,26 +48,26 @@ class ReplacedPrimary : public ::testing::TestWithParam<Arguments> {
 
 TEST_P(ReplacedPrimary, RefusesWhatWaitedInItsSocketsWhileItWasPaused) {
   HoldUp(FaultKind::kPause);
-  EXPECT_THAT(AnswerTo(Millis(8500)),
-              ::testing::AnyOf(HasSubstr("CLUSTERDOWN"), HasSubstr("cluster is down")));
+  EXPECT_THAT(AnswerTo(Millis(8500)), StartsWith("CLUSTERDOWN"));
 }
 
 TEST_P(ReplacedPrimary, RefusesWhileItsBusThreadHasNotNoticed) {
   HoldUp(FaultKind::kStall).mode = "bus";
-  EXPECT_THAT(AnswerTo(Millis(8500)),
-              ::testing::AnyOf(HasSubstr("CLUSTERDOWN"), HasSubstr("cluster is down")));
+  EXPECT_THAT(AnswerTo(Millis(8500)), StartsWith("CLUSTERDOWN"));
 }
 
 TEST_P(ReplacedPrimary, HoldsBackAReplyThatOutlastedTheLease) {
   HoldUp(FaultKind::kStall).mode = "reply";
   EXPECT_EQ(AnswerTo(Micros(2'000'001)), "(closed)");
-  EXPECT_THAT(rig_.log, HasSubstr("0: Closing client whose commands outlasted the lease"));
+  EXPECT_THAT(rig_.log, HasSubstr("0: Closing client because the lease expired"));
 }
 
-INSTANTIATE_TEST_SUITE_P(
-    Commands, ReplacedPrimary,
-    ::testing::Values(Arguments{"GET", kLeasedKey}, Arguments{"SET", kLeasedKey, "late"},
-                      Arguments{"EVAL", "return redis.call('SET', '{b}k', 'late')", "0"}));
+INSTANTIATE_TEST_SUITE_P(Commands, ReplacedPrimary,
+                         ::testing::Values(Arguments{"GET", kLeasedKey},
+                                           Arguments{"SET", kLeasedKey, "late"},
+                                           Arguments{"EVAL",
+                                                     "return redis.call('SET', KEYS[1], 'late')",
+                                                     "1", kLeasedKey}));
 
 TEST(Lease, AReplyDoesNotLeaveAfterAnFsyncThatOutlastedIt) {
   NodeRig rig;
@@ -79,7 +79,7 @@ TEST(Lease, AReplyDoesNotLeaveAfterAnFsyncThatOutlastedIt) {
   const auto role = rig.Send(Seconds(15), 3, {{"ROLE"}});
   rig.Run();
   EXPECT_EQ(set->text, "(closed)");
-  EXPECT_THAT(rig.log, HasSubstr("0: Closing client whose commands outlasted the lease"));
+  EXPECT_THAT(rig.log, HasSubstr("0: Closing client because the lease expired"));
   EXPECT_THAT(role->text, StartsWith("master"));
 }
 

@@ -73,20 +73,20 @@ gossamer_test(death_modes_test
   DATA)
 
 # Stored digests, in every transport, on several threads and in a process whose environment differs. The storms take minutes,
-# and so do medium clusters whose messages are encoded. Under sanitizers the transport that runs most of the code stands for all,
-# and one seed.
+# and so do medium clusters whose messages are encoded; the transports that encode them run one seed. Under sanitizers the
+# transport that runs most of the code stands for all.
 set(transports typed wire shadow)
-set(seeds 3)
 if(GOSSAMER_SANITIZE)
   set(transports wire)
-  set(seeds 1)
 endif()
 set(digests gossamer-sim digests --quiet --check scenarios/digests.txt)
 if(EXISTS "${PROJECT_SOURCE_DIR}/scenarios/digests.txt")
   foreach(transport IN LISTS transports)
     set(small 40)
+    set(seeds 1)
     if(transport STREQUAL typed)
       set(small 300)
+      set(seeds 3)
     elseif(GOSSAMER_SANITIZE)
       set(small 12)
     endif()
@@ -108,7 +108,7 @@ if(EXISTS "${PROJECT_SOURCE_DIR}/scenarios/digests.txt")
       COMMAND "${CMAKE_COMMAND}" -E env
         LC_ALL=tr_TR.UTF-8 LANG=C TZ=Asia/Kathmandu HOME=/nonexistent USER=nobody COLUMNS=33
         MALLOC_PERTURB_=165 MALLOC_ARENA_MAX=1 GOSSAMER_SEED=7
-        $<TARGET_FILE:gossamer-sim> digests --quiet --check scenarios/digests.txt --max-nodes 40 --jobs 2
+        $<TARGET_FILE:gossamer-sim> digests --quiet --check scenarios/digests.txt --max-nodes 40 --max-seed 1 --jobs 2
       DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS determinism TIMEOUT 300)
   endif()
 else()

@@ -25,7 +25,7 @@ TEST(ExplanationTest, SaysWhatAQuorumLacks) {
             "  Its cluster state is ok. It reaches 3 of 3 voting primaries; a quorum is 2.\n"
             "  No failover: its primary is not FAIL.\n"
             "a is a primary with 5461 slots.\n"
-            "  Its last message came 12.0 s ago; its machine refuses connections.\n"
+            "  Its last message arrived 12.0 s ago; its machine refuses connections.\n"
             "  A ping has been unanswered for 12.0 s, and the node is suspected in 3.0 s.\n"
             "  Reported by b.\n"
             "  FAIL lacks 1 of 2 reports; no report from d.\n"
