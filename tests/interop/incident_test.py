@@ -94,7 +94,7 @@ class Quick(Incident):
 
     def test_errors(self):
         new = [case.programs["simulator"], "new", "--from-inputs"]
-        self.assertIn("no log of inputs", self.run_program(*new, __file__, expected=2))
+        self.assertIn("not an input log", self.run_program(*new, __file__, expected=2))
         self.assertIn("cannot read", self.run_program(*new, f"{self.directory}/none", expected=5))
         self.assertIn("--lose", self.run_program(*new, __file__, "--lose", 1, expected=2))
 
