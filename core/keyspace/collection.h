@@ -11,19 +11,42 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
+#include <map>
 #include <memory>
 #include <new>
+#include <vector>
 
 #include "core/keyspace/entry.h"
 #include "core/keyspace/slab.h"
 
 namespace gossamer {
 
+class Collection;
+class FrozenValue;
+
 // What all collections of a keyspace share. It outlives them.
 struct CollectionHome {
+  // A collection whose key is gone. Its elements before `position` are freed.
+  struct Unfreed {
+    std::unique_ptr<Collection> collection;
+    uint64_t position = 0;
+  };
+
+  // Calls visit(view) for each frozen view of a value. REQUIRES: they are of the type View.
+  template <class View, class Visit>
+  void ForEachView(const void* value, Visit visit) const {
+    if (frozen.empty()) return;
+    const auto [begin, end] = frozen.equal_range(value);
+    for (auto at = begin; at != end; ++at) visit(static_cast<View*>(at->second));
+  }
+
   Slab slab;
   uint64_t seed = 0;             // of the hashes of fields
   size_t packed_hash_bytes = 0;  // a hash may stay packed with such texts, however long they are
+  std::vector<Unfreed> unfreed = {};
+  // By the address of a collection, or of the entry of a string.
+  // lint: allow(pointer-key) nothing depends on the order
+  std::multimap<const void*, FrozenValue*> frozen = {};
 };
 
 class Collection {
@@ -51,6 +74,7 @@ class Collection {
   virtual bool FreeSome(uint64_t* position, size_t elements) = 0;
   // Returns what the collection takes.
   virtual size_t memory_bytes() const = 0;
+  const CollectionHome& home() const { return home_; }
 
  protected:
   // All kinds have this size.

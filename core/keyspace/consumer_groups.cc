@@ -87,4 +87,13 @@ bool ConsumerGroups::Acknowledge(ConsumerGroup* group, StreamId id) {
   return true;
 }
 
+bool ConsumerGroups::FreeSome(size_t count) {
+  for (; count > 0 && !groups_.empty(); --count) {
+    auto& [name, group] = *groups_.begin();
+    group.pending.empty() ? Erase(std::string(name))
+                          : void(Acknowledge(&group, group.pending.rbegin()->first));
+  }
+  return !groups_.empty();
+}
+
 }  // namespace gossamer

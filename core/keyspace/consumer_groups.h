@@ -73,6 +73,8 @@ class ConsumerGroups {
   void Assign(ConsumerGroup* group, StreamId id, const PendingEntry& pending);
   // Returns whether the entry was pending.
   bool Acknowledge(ConsumerGroup* group, StreamId id);
+  // Removes up to so many pending entries and groups. Returns whether any are left.
+  bool FreeSome(size_t count);
 
  private:
   std::map<std::string, ConsumerGroup, std::less<>> groups_;

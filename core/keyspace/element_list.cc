@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/keyspace/frozen_values.h"
+
 namespace gossamer {
 
 ElementList::~ElementList() { Erase(0, size()); }
@@ -10,16 +12,13 @@ ElementList::~ElementList() { Erase(0, size()); }
 size_t ElementList::size() const { return many_ == nullptr ? only_.count() : many_->size; }
 
 size_t ElementList::memory_bytes() const {
-  size_t bytes = kObjectBytes + (many_ == nullptr ? 0 : blocks() * sizeof(Block));
-  for (size_t i = 0; i < blocks(); ++i) bytes += block(i).memory_bytes();
-  return bytes;
+  if (many_ == nullptr) return kObjectBytes + only_.memory_bytes();
+  return kObjectBytes + blocks() * sizeof(Block) + many_->memory_bytes;
 }
 
 size_t ElementList::packed_bytes() const {
-  size_t bytes = 0;
   // Each text has its length at both ends.
-  for (size_t i = 0; i < blocks(); ++i) bytes += block(i).bytes() + size_of(i);
-  return bytes;
+  return (many_ == nullptr ? only_.bytes() : many_->bytes) + size();
 }
 
 std::unique_ptr<Collection> ElementList::Copy() const {
@@ -70,38 +69,50 @@ HeldText ElementList::at(size_t place) const {
 
 // ---- Changing ----
 
+template <class Change>
+void ElementList::Edit(Block* block, Change change) {
+  PackedTexts& texts = block->texts;
+  home_.ForEachView<FrozenList>(this, [&](FrozenList* view) { view->Preserve(block->id, texts); });
+  many_->size -= block->size;
+  many_->bytes -= texts.bytes();
+  many_->memory_bytes -= texts.memory_bytes();
+  change(&texts);
+  block->size = static_cast<uint16_t>(texts.count());
+  many_->size += block->size;
+  many_->bytes += texts.bytes();
+  many_->memory_bytes += texts.memory_bytes();
+}
+
 void ElementList::Replace(size_t block, size_t at, size_t removed,
                           std::span<const CodedText> texts) {
-  PackedTexts& changed = many_ == nullptr ? only_ : many_->list[block].texts;
-  const size_t begin = at == size_of(block) ? changed.end() : PlaceIn(changed, at);
-  size_t end = begin;
-  for (size_t i = 0; i < removed; ++i) end = changed.Next(end);
-  changed.Replace(&home_.slab, begin, end, removed, texts);
-  if (many_ == nullptr) return;
-  many_->list[block].size = changed.count();
-  many_->size += texts.size() - removed;
+  const auto replace = [&](PackedTexts* changed) {
+    const size_t begin = at == size_of(block) ? changed->end() : PlaceIn(*changed, at);
+    size_t end = begin;
+    for (size_t i = 0; i < removed; ++i) end = changed->Next(end);
+    changed->Replace(&home_.slab, begin, end, removed, texts);
+  };
+  many_ == nullptr ? replace(&only_) : Edit(&many_->list[block], replace);
 }
 
 void ElementList::Split(Place place) {
   if (many_ == nullptr) {
     many_ = std::make_unique<Blocks>();
-    many_->size = only_.count();
-    many_->list.push_back({std::exchange(only_, {}), many_->size});
+    Edit(&many_->list.emplace_back(many_->New()),
+         [this](PackedTexts* texts) { *texts = std::exchange(only_, {}); });
   }
   std::deque<Block>& list = many_->list;
   const auto at = list.begin() + static_cast<ptrdiff_t>(place.block);
+  Block rest = many_->New();
   if (place.at == 0) {
-    list.insert(at, Block());
+    list.insert(at, rest);
     return;
   }
-  Block rest;
-  rest.size = at->size - place.at;
-  if (rest.size != 0) {
+  if (const size_t moved = at->size - place.at; moved != 0) {
     const size_t from = PlaceIn(at->texts, place.at);
     const size_t end = at->texts.end();
-    rest.texts.Append(&home_.slab, at->texts, from, end, rest.size);
-    at->texts.Replace(&home_.slab, from, end, rest.size, {});
-    at->size = place.at;
+    Slab* const slab = &home_.slab;
+    Edit(&rest, [&](PackedTexts* texts) { texts->Append(slab, at->texts, from, end, moved); });
+    Edit(&*at, [&](PackedTexts* texts) { texts->Replace(slab, from, end, moved, {}); });
   }
   list.insert(at + 1, rest);
 }
@@ -138,32 +149,39 @@ void ElementList::Join(size_t block) {
     Block& first = list[block];
     Block& next = list[block + 1];
     if (first.texts.bytes() + next.texts.bytes() <= kMaxBytes / 2) {
-      first.texts.Append(&home_.slab, next.texts, next.texts.begin(), next.texts.end(), next.size);
-      first.size += next.size;
-      next.texts.Free(&home_.slab);
+      Edit(&first, [&](PackedTexts* texts) {
+        texts->Append(&home_.slab, next.texts, next.texts.begin(), next.texts.end(), next.size);
+      });
+      Edit(&next, [this](PackedTexts* texts) { texts->Free(&home_.slab); });
       list.erase(list.begin() + static_cast<ptrdiff_t>(block) + 1);
     }
   }
   if (list.size() > 1) return;
-  if (!list.empty()) only_ = list.front().texts;
+  if (!list.empty()) {
+    Edit(&list.front(), [this](PackedTexts* texts) { only_ = std::exchange(*texts, {}); });
+  }
   many_.reset();
 }
 
 void ElementList::Erase(size_t begin, size_t end) {
   if (begin == end) return;
+  if (many_ == nullptr) return Replace(0, begin, end - begin, {});
   Place place = Find(begin, false);
+  // The blocks that become empty are neighbors, and are removed together.
+  size_t emptied = 0;
   for (size_t left = end - begin; left > 0; place.at = 0) {
-    const size_t size = size_of(place.block);
-    const size_t removed = std::min(left, size - place.at);
+    const size_t block = place.block + emptied;
+    const size_t removed = std::min(left, size_of(block) - place.at);
     left -= removed;
-    Replace(place.block, place.at, removed, {});
-    if (many_ == nullptr) return;
-    if (removed == size) {
-      many_->list.erase(many_->list.begin() + static_cast<ptrdiff_t>(place.block));
-    } else {
+    Replace(block, place.at, removed, {});
+    if (size_of(block) == 0) {
+      ++emptied;
+    } else if (emptied == 0) {
       ++place.block;
     }
   }
+  const auto first = many_->list.begin() + static_cast<ptrdiff_t>(place.block);
+  many_->list.erase(first, first + static_cast<ptrdiff_t>(emptied));
   // Those before and behind what is gone are neighbours now.
   Join(place.block == 0 ? 0 : place.block - 1);
 }

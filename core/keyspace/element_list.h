@@ -28,6 +28,7 @@ class ElementList final : public Collection {
   size_t memory_bytes() const override;
   // Returns what Valkey would need to pack all elements, by and large.
   size_t packed_bytes() const;
+  bool has_several_blocks() const { return many_ != nullptr; }
 
   // Returns the element until the list changes. REQUIRES: there is one.
   HeldText at(size_t place) const;
@@ -66,17 +67,25 @@ class ElementList final : public Collection {
   }
 
  private:
+  friend class FrozenList;
+
   // More bytes than this has a block only if it is a single text.
   static constexpr size_t kMaxBytes = 2048;
 
   // The number of texts stands beside them, so that a lookup by index reads little.
   struct Block {
     PackedTexts texts;
-    size_t size = 0;
+    uint64_t size : 16 = 0;
+    uint64_t id : 48 = 0;  // by which a FrozenList knows the block
   };
   struct Blocks {
-    std::deque<Block> list;  // none is empty
-    size_t size = 0;         // of all
+    Block New() { return {{}, 0, next_id++ & ((uint64_t{1} << 48) - 1)}; }
+
+    std::deque<Block> list;   // none is empty
+    size_t size = 0;          // of all
+    size_t bytes = 0;         // of all texts
+    size_t memory_bytes = 0;  // of all blocks in the slab
+    uint64_t next_id = 0;
   };
   // A text in a block, by its number there.
   struct Place {
@@ -93,6 +102,9 @@ class ElementList final : public Collection {
   // Returns where the element at a place is, or the end of the last block. With `at_end` the end of
   // a block is meant instead of the beginning of the next.
   Place Find(size_t place, bool at_end) const;
+  // Calls change(texts) for one of several blocks, and keeps views and sums up to date.
+  template <class Change>
+  void Edit(Block* block, Change change);
   // Changes texts of a block.
   void Replace(size_t block, size_t at, size_t removed, std::span<const CodedText> texts);
   // Parts a block in two, one of which may be empty.

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/base/sip_hash.h"
+#include "core/keyspace/frozen_values.h"
 
 namespace gossamer {
 namespace {
@@ -43,6 +44,10 @@ std::unique_ptr<Collection> FieldTable::Copy() const {
 bool FieldTable::FreeSome(uint64_t* position, size_t elements) {
   packed_.Free(&home_.slab);
   if (large_ == nullptr) return false;
+  if (!large_->order.empty()) {
+    large_->order.ClearSome(elements);
+    if (!large_->order.empty()) return true;
+  }
   // The index does not own its entries.
   *position = large_->index.Scan(*position, elements, [this](Entry* field) { Free(field); });
   if (*position != 0) return true;
@@ -112,6 +117,10 @@ size_t FieldTable::CountOverAt(Expiry now) const {
 
 // ---- Changing ----
 
+void FieldTable::BeforeChange(std::string_view name) const {
+  home_.ForEachView<FrozenFields>(this, [name](FrozenFields* view) { view->Preserve(name); });
+}
+
 bool FieldTable::FitsAsLong(size_t longest) const {
   // Each change moves the bytes behind it.
   constexpr size_t kMaxBlockBytes = size_t{192} << 10;
@@ -144,6 +153,7 @@ bool FieldTable::Put(std::string_view name, std::string_view value, Expiry expir
     }
     Unpack();
   }
+  BeforeChange(name);
   Entry* const old = large_->index.Find(name, KeyedHash(name, home_.seed));
   if (old != nullptr && old->value().size() == value.size() && old->expiry() == expiry) {
     if (!value.empty()) std::memcpy(old->mutable_value().data(), value.data(), value.size());
@@ -155,6 +165,7 @@ bool FieldTable::Put(std::string_view name, std::string_view value, Expiry expir
 
 void FieldTable::SetExpiry(std::string_view name, Expiry expiry) {
   if (large_ == nullptr) Unpack();
+  BeforeChange(name);
   Entry* const field = EntryAt(*PlaceOf(name));
   if (!field->expires() || !expiry.exists()) return PutEntry(name, field->value(), field, expiry);
   large_->order.Remove(*field);
@@ -214,6 +225,7 @@ bool FieldTable::Erase(std::string_view name) {
     packed_.Replace(&home_.slab, *place, Behind(*place, each), each, {});
     return true;
   }
+  BeforeChange(name);
   Entry* const field = EntryAt(*place);
   large_->index.Erase(field, KeyedHash(name, home_.seed));
   if (field->expires()) large_->order.Remove(*field);

@@ -57,6 +57,8 @@ class FieldTable : public Collection {
   size_t longest() const { return large_ == nullptr ? packed_.longest() : large_->longest; }
   size_t most() const { return large_ == nullptr ? packed_.most() : large_->most; }
 
+  bool packed() const { return large_ == nullptr; }
+
   std::optional<Field> Find(std::string_view name) const;
   bool Contains(std::string_view name) const { return PlaceOf(name).has_value(); }
   Field at(Place place) const;
@@ -145,6 +147,8 @@ class FieldTable : public Collection {
   std::unique_ptr<Large> large_;
 
  private:
+  // To be called before a field of a table that is not packed is added, changed or removed.
+  void BeforeChange(std::string_view name) const;
   void Free(Entry* field);
 };
 

@@ -5,19 +5,22 @@
 
 #include "core/base/check.h"
 #include "core/base/sip_hash.h"
+#include "core/keyspace/frozen_values.h"
 #include "core/keyspace/stream.h"
 #include "core/slots/key_slot.h"
 
 namespace gossamer {
+namespace {
+
+Entry* IfExpiring(Entry* entry) { return entry != nullptr && entry->expires() ? entry : nullptr; }
+
+}  // namespace
 
 Keyspace::Keyspace(const Shape& shape)
     : slots_(shape.by_slot ? kSlots : 1), seed_(shape.seed), databases_(shape.databases) {
   home_->seed = shape.seed;
   home_->packed_hash_bytes = shape.packed_hash_bytes;
-  for (Database& database : databases_) {
-    database.slots.resize(slots_);
-    database.expiring_by_slot.resize(slots_);
-  }
+  for (Database& database : databases_) database.slots = SlotIndexes(slots_);
   NumberDatabases();
 }
 
@@ -29,6 +32,7 @@ void Keyspace::NumberDatabases() {
 Keyspace::~Keyspace() {
   // Observers may have gone before.
   observers_.clear();
+  AbandonViews();
   EndCut();
   for (uint32_t i = 0; i < databases(); ++i) Clear({i});
   while (FreeSome(SIZE_MAX / 2)) {
@@ -41,7 +45,7 @@ Key Keyspace::KeyOf(std::string_view text) const {
 
 uint64_t Keyspace::size() const {
   uint64_t size = 0;
-  for (const Database& database : databases_) size += database.size;
+  for (const Database& database : databases_) size += database.slots.size();
   return size;
 }
 
@@ -54,15 +58,26 @@ uint64_t Keyspace::shown_size(DatabaseId database) const {
 Entry* Keyspace::Make(std::string_view key, size_t value_bytes, Expiry expiry) {
   const size_t bytes = Entry::BytesFor(key.size(), value_bytes, expiry.exists());
   Entry* entry = Entry::Make(home_->slab.Allocate(bytes), key, value_bytes, expiry);
-  entry->set_saved(saved_);
+  entry->set_saved(generation_);
   return entry;
 }
 
-void Keyspace::CountExpiry(Database* database, Slot slot, bool before, bool after) {
-  if (before == after) return;
-  const uint64_t change = after ? 1 : ~uint64_t{0};
-  database->expiring += change;
-  database->expiring_by_slot[slot] += static_cast<uint32_t>(change);
+void Keyspace::IndexExpiry(Database* database, const Key& key, const Entry* old, Entry* now) {
+  SlotIndexes& expiring = database->expiring;
+  if (old != nullptr && now != nullptr) {
+    expiring.Replace(key.slot, old, now, key.hash);
+  } else if (old != nullptr) {
+    expiring.Erase(key.slot, old, key.hash);
+    --indexed_;
+  } else if (now != nullptr) {
+    if (expiring.slots() == 0) expiring = SlotIndexes(slots_);
+    expiring.Insert(key.slot, now, key.hash, seed_);
+    ++indexed_;
+  }
+}
+
+std::unique_ptr<FrozenValue> Keyspace::Freeze(const Entry& entry) {
+  return FrozenValue::OfLarge(entry, home_.get());
 }
 
 void Keyspace::Touch(DatabaseId database, Entry* entry) {
@@ -80,16 +95,16 @@ void Keyspace::ShowBarrier(DatabaseId database, Entry* entry) {
 }
 
 void Keyspace::ShowBarrierAs(DatabaseId id_at_cut, Entry* entry) {
-  if (entry->saved() == saved_) return;
-  entry->set_saved(saved_);
+  if (entry->saved() == generation_) return;
+  entry->set_saved(generation_);
   if (barrier_ != nullptr) barrier_->Save(id_at_cut, *entry);
 }
 
 Entry* Keyspace::Put(DatabaseId database, const Key& key, Entry* old, std::string_view value,
                      Expiry expiry) {
   Database& db = at(database);
-  CountExpiry(&db, key.slot, old != nullptr && old->expires(), expiry.exists());
   if (old != nullptr) Touch(database, old);
+  if (old != nullptr && old->wide()) PinString(*old);
   const bool fits = old != nullptr && old->type() == ValueType::kString &&
                     old->expires() == expiry.exists() && old->value().size() == value.size() &&
                     !home_->slab.IsShared(old, value.size());
@@ -107,12 +122,13 @@ Entry* Keyspace::Put(DatabaseId database, const Key& key, Entry* old, std::strin
 }
 
 void Keyspace::Place(Database* database, const Key& key, Entry* old, Entry* now) {
+  IndexExpiry(database, key, IfExpiring(old), IfExpiring(now));
   if (old == nullptr) {
-    database->slots[key.slot].Insert(now, key.hash, seed_, KeyedHash);
-    ++database->size;
+    database->slots.Insert(key.slot, now, key.hash, seed_);
+    ++indexed_;
   } else {
     now->set_last_use(old->last_use());
-    database->slots[key.slot].Replace(old, now, key.hash);
+    database->slots.Replace(key.slot, old, now, key.hash);
     Free(database, old);
   }
 }
@@ -120,7 +136,6 @@ void Keyspace::Place(Database* database, const Key& key, Entry* old, Entry* now)
 Entry* Keyspace::PutCollection(DatabaseId database, const Key& key, Entry* old, ValueType type,
                                std::unique_ptr<Collection> value, Expiry expiry) {
   Database& db = at(database);
-  CountExpiry(&db, key.slot, old != nullptr && old->expires(), expiry.exists());
   if (old != nullptr) Touch(database, old);
   Collection* const collection = value.release();
   Entry* entry = Make(key.text, sizeof(collection), expiry);
@@ -141,11 +156,13 @@ void Keyspace::Reschedule(DatabaseId database, const Entry& hash) {
   Schedule(&at(database), hash, fields.expires() ? fields.soonest().expiry : Expiry{});
 }
 
+// Returns roughly what a hash's place in the schedule and the order of its fields take.
+size_t Keyspace::ScheduleBytes(const Entry& hash) { return 224 + hash.key().size(); }
+
 void Keyspace::Schedule(Database* database, const Entry& hash, Expiry due) {
   auto& fields = static_cast<FieldTable&>(*CollectionOf(hash));
   if (fields.scheduled() == due) return;
-  // What its place in the schedule and the order of its fields take, by and large.
-  const size_t bytes = 224 + hash.key().size();
+  const size_t bytes = ScheduleBytes(hash);
   if (fields.scheduled().exists()) {
     database->field_schedule.erase({fields.scheduled(), std::string(hash.key())});
     home_->slab.Uncount(bytes);
@@ -157,72 +174,79 @@ void Keyspace::Schedule(Database* database, const Entry& hash, Expiry due) {
   fields.set_scheduled(due);
 }
 
-void Keyspace::Free(Database* database, Entry* entry) {
-  if (entry->type() == ValueType::kHash) Schedule(database, *entry, {});
-  FreeUnscheduled(entry);
-}
-
-void Keyspace::FreeUnscheduled(Entry* entry) {
-  // So many elements take some 20 µs.
-  constexpr size_t kFreedAtOnce = 1000;
-  if (entry->type() != ValueType::kString) {
-    std::unique_ptr<Collection> collection(CollectionOf(*entry));
-    if (collection->size() > kFreedAtOnce) unfreed_.push_back({std::move(collection), 0});
-  }
-  home_->slab.Free(entry, entry->bytes());
-}
-
-bool Keyspace::FreeSome(size_t elements) {
-  if (unfreed_.empty()) return false;
-  Unfreed& last = unfreed_.back();
-  if (!last.collection->FreeSome(&last.position, elements)) unfreed_.pop_back();
-  return !unfreed_.empty();
-}
-
-Entry* Keyspace::Resize(DatabaseId database, const Key& key, Entry* entry, size_t value_bytes) {
+Entry* Keyspace::Resize(DatabaseId database, const Key& key, Entry* entry, size_t value_bytes,
+                        std::optional<ByteRange> changed) {
   Touch(database, entry);
   const size_t old_value_bytes = entry->value().size();
-  if (old_value_bytes == value_bytes && !home_->slab.IsShared(entry, value_bytes)) return entry;
-  const Expiry expiry = entry->expiry();
-  const size_t old_bytes = entry->bytes();
-  const size_t bytes = Entry::BytesFor(key.text.size(), value_bytes, expiry.exists());
-  // A header that is of one size before and after may stay where it is, and the rest with it.
-  const bool same_header = bytes - value_bytes == old_bytes - old_value_bytes;
-  Entry* moved = nullptr;
-  if (same_header) {
-    moved = static_cast<Entry*>(home_->slab.Resize(entry, old_bytes, bytes));
-    moved->set_value_bytes(value_bytes);
+  // The key of a wide entry is behind the value, where shrinking would cut it off.
+  const bool in_place =
+      entry->wide() ? value_bytes >= old_value_bytes : !Entry::IsWide(key.text.size(), value_bytes);
+  std::vector<FrozenString*> views;
+  if (changed && in_place) {
+    home_->ForEachView<FrozenString>(entry, [&](FrozenString* view) { views.push_back(view); });
+    for (FrozenString* view : views) view->Preserve(changed->begin, changed->end);
   } else {
-    moved = Make(entry->key(), value_bytes, expiry);
-    moved->set_type(entry->type());
-    moved->set_last_use(entry->last_use());
-    const size_t kept = std::min(old_value_bytes, value_bytes);
-    if (kept != 0) std::memcpy(moved->mutable_value().data(), entry->value().data(), kept);
+    PinString(*entry);
   }
-  if (moved != entry) at(database).slots[key.slot].Replace(entry, moved, key.hash);
-  if (!same_header) home_->slab.Free(entry, old_bytes);
+  if (old_value_bytes == value_bytes && !home_->slab.IsShared(entry, value_bytes)) return entry;
+  Database& db = at(database);
+  Entry* moved = nullptr;
+  if (in_place) {
+    const size_t bytes = Entry::BytesFor(key.text.size(), value_bytes, entry->expires());
+    moved = static_cast<Entry*>(home_->slab.Resize(entry, entry->bytes(), bytes));
+    moved->set_value_bytes(value_bytes);
+    if (moved != entry) {
+      db.slots.Replace(key.slot, entry, moved, key.hash);
+      if (moved->expires()) IndexExpiry(&db, key, entry, moved);
+      for (FrozenString* view : views) view->Follow(*moved, home_.get());
+    }
+  } else {
+    moved = Make(entry->key(), value_bytes, entry->expiry());
+    entry->value().copy(moved->mutable_value().data(), value_bytes);
+    Place(&db, key, entry, moved);
+  }
   if (value_bytes > old_value_bytes) {
     std::memset(moved->mutable_value().data() + old_value_bytes, 0, value_bytes - old_value_bytes);
   }
   return moved;
 }
 
+Entry* Keyspace::MoveString(DatabaseId database, const Key& key, Entry* entry,
+                            DatabaseId to_database, const Key& to) {
+  Entry* const old = Find(to_database, to);
+  if (!Entry::IsWide(0, entry->value().size())) {
+    Entry* const copy = Put(to_database, to, old, entry->value(), entry->expiry());
+    copy->set_form(entry->form());
+    Erase(database, key, entry);
+    return copy;
+  }
+  if (old != nullptr) Touch(to_database, old);
+  Unlist(database, key, entry);
+  PinString(*entry);
+  const size_t bytes = Entry::BytesFor(to.text.size(), entry->value().size(), entry->expires());
+  auto* const moved = static_cast<Entry*>(home_->slab.Resize(entry, entry->bytes(), bytes));
+  moved->set_key(to.text);
+  Place(&at(to_database), to, old, moved);
+  if (old == nullptr) TellOfChange(to_database, to.text);
+  return moved;
+}
+
 Entry* Keyspace::SetExpiry(DatabaseId database, const Key& key, Entry* entry, Expiry expiry) {
   Touch(database, entry);
   Database& db = at(database);
-  CountExpiry(&db, key.slot, entry->expires(), expiry.exists());
-  if (entry->expires() == expiry.exists()) {
-    if (expiry.exists()) entry->set_expiry(expiry);
+  const Entry* const indexed = IfExpiring(entry);
+  if (entry->wide() || entry->expires() == expiry.exists()) {
+    entry->set_expiry(expiry);
+    if (indexed != IfExpiring(entry)) IndexExpiry(&db, key, indexed, IfExpiring(entry));
     return entry;
   }
   Entry* moved = Make(entry->key(), entry->value().size(), expiry);
   moved->set_type(entry->type());
   moved->set_last_use(entry->last_use());
   moved->set_form(entry->form());
-  if (!entry->value().empty()) {
-    std::memcpy(moved->mutable_value().data(), entry->value().data(), entry->value().size());
-  }
-  db.slots[key.slot].Replace(entry, moved, key.hash);
+  entry->value().copy(moved->mutable_value().data(), entry->value().size());
+  db.slots.Replace(key.slot, entry, moved, key.hash);
+  IndexExpiry(&db, key, indexed, IfExpiring(moved));
   home_->slab.Free(entry, entry->bytes());
   return moved;
 }
@@ -230,9 +254,9 @@ Entry* Keyspace::SetExpiry(DatabaseId database, const Key& key, Entry* entry, Ex
 void Keyspace::Unlist(DatabaseId database, const Key& key, Entry* entry) {
   Touch(database, entry);
   Database& db = at(database);
-  CountExpiry(&db, key.slot, entry->expires(), false);
-  db.slots[key.slot].Erase(entry, key.hash);
-  --db.size;
+  IndexExpiry(&db, key, IfExpiring(entry), nullptr);
+  db.slots.Erase(key.slot, entry, key.hash);
+  --indexed_;
 }
 
 void Keyspace::Erase(DatabaseId database, const Key& key, Entry* entry) {
@@ -249,89 +273,28 @@ std::unique_ptr<Collection> Keyspace::TakeCollection(DatabaseId database, const 
   return collection;
 }
 
-void Keyspace::ClearIndex(Database* database, Index* index) {
-  if (index->size() == 0) return index->Clear();
-  const auto for_each = [index](const auto& visit) { index->Scan(0, SIZE_MAX, visit); };
-  if (barrier_ == nullptr) {
-    for_each([&](Entry* entry) { Free(database, entry); });
-    return index->Clear();
-  }
-  if (!database->field_schedule.empty()) {
-    for_each([&](Entry* entry) {
-      if (entry->type() == ValueType::kHash) Schedule(database, *entry, {});
-    });
-  }
-  detached_.push_back({database->id_at_cut, std::exchange(*index, {})});
-}
-
-bool Keyspace::SaveDetached() {
-  if (detached_.empty()) return false;
-  Detached& last = detached_.back();
-  last.position = last.index.Scan(last.position, 1, [&](Entry* entry) {
-    ShowBarrierAs(last.id_at_cut, entry);
-    FreeUnscheduled(entry);
-  });
-  if (last.position == 0) detached_.pop_back();
-  return true;
-}
-
-void Keyspace::Clear(DatabaseId database) {
-  TellOfChangeOfAll();
-  Database& db = at(database);
-  for (Index& index : db.slots) ClearIndex(&db, &index);
-  std::fill(db.expiring_by_slot.begin(), db.expiring_by_slot.end(), 0);
-  db.size = db.expiring = 0;
-}
-
-void Keyspace::ClearSlot(Slot slot) {
-  TellOfChangeOfAll();
-  for (Database& db : databases_) {
-    db.size -= db.slots[slot].size();
-    db.expiring -= std::exchange(db.expiring_by_slot[slot], 0);
-    ClearIndex(&db, &db.slots[slot]);
-  }
-}
-
 void Keyspace::Swap(DatabaseId a, DatabaseId b) {
-  TellOfChangeOfAll();
+  if (a == b) return;
+  for (const DatabaseId database : {a, b}) TellOfChanges({database});
   std::swap(at(a), at(b));
   current_ids_[at(a).id_at_cut.value] = a;
   current_ids_[at(b).id_at_cut.value] = b;
-  TellOfChangeOfAll();
+  for (const DatabaseId database : {a, b}) TellOfChanges({database});
 }
 
 void Keyspace::Exchange(Keyspace* other) {
-  TellOfChangeOfAll();
+  TellOfChanges({});
+  AbandonViews();
+  other->AbandonViews();
   std::swap(databases_, other->databases_);
   std::swap(current_ids_, other->current_ids_);
-  std::swap(saved_, other->saved_);
+  std::swap(indexed_, other->indexed_);
+  std::swap(generation_, other->generation_);
+  std::swap(abandoned_cuts_, other->abandoned_cuts_);
   std::swap(home_, other->home_);
   std::swap(home_->packed_hash_bytes, other->home_->packed_hash_bytes);
-  std::swap(unfreed_, other->unfreed_);
-  TellOfChangeOfAll();
-}
-
-Entry* Keyspace::Random(DatabaseId database, Rng* rng) const {
-  const Database& db = at(database);
-  const uint64_t shown = shown_size(database);
-  if (shown == 0) return nullptr;
-  uint64_t rank = rng->Below(shown);
-  for (Slot slot = 0;; ++slot) {
-    if (hidden(slot)) continue;
-    if (rank < db.slots[slot].size()) return db.slots[slot].Random(rng);
-    rank -= db.slots[slot].size();
-  }
-}
-
-Entry* Keyspace::Sample(DatabaseId database, Rng* rng) const {
-  const Database& db = at(database);
-  if (db.size == 0) return nullptr;
-  auto slot = static_cast<uint32_t>(rng->Below(slots_));
-  for (uint32_t left = slots_; left > 0; --left, slot = slot + 1 == slots_ ? 0 : slot + 1) {
-    const Index& index = db.slots[slot];
-    if (index.size() != 0 && !hidden(static_cast<Slot>(slot))) return index.Random(rng);
-  }
-  return nullptr;
+  std::swap(garbage_, other->garbage_);
+  TellOfChanges({});
 }
 
 void Keyspace::Observe(Observer* observer, bool on) {
@@ -341,15 +304,29 @@ void Keyspace::Observe(Observer* observer, bool on) {
 
 void Keyspace::Cut(Barrier* barrier) {
   GOSSAMER_CHECK(barrier_ == nullptr);
-  saved_ = !saved_;
+  // The next generation may still be that of an entry which no snapshot has seen since.
+  if (abandoned_cuts_ == Entry::kGenerations - 1) {
+    for (uint32_t i = 0; i < databases(); ++i) {
+      Scan({i}, {}, SIZE_MAX, [this](Entry* entry) { entry->set_saved(generation_); });
+    }
+    abandoned_cuts_ = 0;
+  }
+  generation_ = (generation_ + 1) % Entry::kGenerations;
   barrier_ = barrier;
   NumberDatabases();
 }
 
 void Keyspace::EndCut() {
   barrier_ = nullptr;
+  abandoned_cuts_ = 0;
   while (SaveDetached()) {
   }
+}
+
+void Keyspace::AbandonCut() {
+  barrier_ = nullptr;
+  ++abandoned_cuts_;
+  for (Detached& slot : std::exchange(detached_, {})) garbage_.push_back(std::move(slot));
 }
 
 }  // namespace gossamer

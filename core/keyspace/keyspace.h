@@ -2,7 +2,7 @@
 //
 // In cluster mode a key's slot chooses its index, so that the keys of a slot are counted, listed
 // and dropped without looking at others. Outside it each database has one index. The keyspace knows
-// no time: an expiry is kept and counted, and whoever calls decides what is due.
+// no time: it keeps the keys with an expiry in a second index, and the caller decides what is due.
 //
 // A Barrier sees each entry that exists before it is changed or removed for the first time since a
 // cut. This is how a snapshot gets the data of one moment while commands go on. Entries that are
@@ -14,6 +14,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -27,6 +28,7 @@
 #include "core/keyspace/field_table.h"
 #include "core/keyspace/index.h"
 #include "core/keyspace/slab.h"
+#include "core/keyspace/slot_indexes.h"
 #include "core/keyspace/sorted_table.h"
 #include "core/slots/slot_set.h"
 
@@ -60,6 +62,23 @@ class Keyspace {
   using FieldSchedule = std::set<std::pair<Expiry, std::string>>;
 
   enum class Reach : uint8_t { kAll, kShown };
+  // Whether the memory of many keys is freed before the call returns, or left to FreeSome.
+  enum class Freeing : uint8_t { kNow, kLazy };
+
+  // The keys that one operation has changed in bulk.
+  struct Scope {
+    bool Has(DatabaseId in, const Key& key) const {
+      return database.value_or(in) == in && (slots == nullptr || slots->test(key.slot));
+    }
+
+    std::optional<DatabaseId> database = {};  // nothing: all
+    const SlotSet* slots = nullptr;           // null: all
+  };
+  // The bytes of a string from `begin` up to `end`.
+  struct ByteRange {
+    size_t begin;
+    size_t end;
+  };
 
   struct Shape {
     bool by_slot = true;
@@ -85,6 +104,8 @@ class Keyspace {
     // All keys, or many of them. It is told before and after: who was there, or is, may have
     // changed.
     virtual void OnChangeOfAll() = 0;
+    // The same, for an observer that needs to know which keys.
+    virtual void OnChangeOfMany(const Scope& /*scope*/) { OnChangeOfAll(); }
 
    protected:
     ~Observer() = default;
@@ -125,9 +146,17 @@ class Keyspace {
   // Returns an owner that keeps the bytes of a string as they are, whatever becomes of its key. Any
   // thread may hold it. REQUIRES: they are Slab::kLeastShared or more.
   std::shared_ptr<const void> Share(const Entry& string) { return home_->slab.Share(&string); }
+  // Returns a view of a large value as it is now (frozen_values.h), or null for a small one.
+  std::unique_ptr<FrozenValue> Freeze(const Entry& entry);
   // To be called before a string is changed in place, with the length that it is to have. New bytes
-  // are 0. Returns the entry, which may have moved.
-  Entry* Resize(DatabaseId database, const Key& key, Entry* entry, size_t value_bytes);
+  // are 0. If only the bytes of `changed` are going to change, a snapshot under way copies no
+  // others. Returns the entry, which may have moved.
+  Entry* Resize(DatabaseId database, const Key& key, Entry* entry, size_t value_bytes,
+                std::optional<ByteRange> changed = {});
+  // Gives a string and its expiry to another key. A large value is not copied. Returns the new
+  // entry.
+  Entry* MoveString(DatabaseId database, const Key& key, Entry* entry, DatabaseId to_database,
+                    const Key& to);
   // Returns the entry, which may have moved.
   Entry* SetExpiry(DatabaseId database, const Key& key, Entry* entry, Expiry expiry);
   // To be called before a collection is changed in place. Tells the observer, and the barrier too,
@@ -143,12 +172,21 @@ class Keyspace {
   void Observe(Observer* observer, bool on);
   // The elements of a large collection are left to FreeSome.
   void Erase(DatabaseId database, const Key& key, Entry* entry);
-  // Frees about so many elements of collections whose keys are gone. Returns whether some are left.
+  // Frees about so many keys that were cleared lazily, or elements of collections whose keys are
+  // gone. Returns whether some are left.
   bool FreeSome(size_t elements);
-  size_t unfreed() const { return unfreed_.size(); }
+  // Returns how many collections and cleared slots wait for FreeSome.
+  size_t unfreed() const { return home_->unfreed.size() + garbage_.size(); }
+  // Frees the collections that were left to FreeSome since unfreed() returned `count`.
+  void FreeDownTo(size_t count);
+  // See Slab::ReleasePages.
+  bool ReleasePages(bool all, absl::FunctionRef<void(std::span<char>)> release) {
+    return home_->slab.ReleasePages(all, release);
+  }
 
-  void Clear(DatabaseId database);
+  void Clear(DatabaseId database, Freeing freeing = Freeing::kNow);
   void ClearSlot(Slot slot);
+  void ClearSlots(const SlotSet& slots, Freeing freeing);
   void Swap(DatabaseId a, DatabaseId b);
   // Exchanges all contents with a keyspace of the same shape. REQUIRES: neither has a barrier.
   void Exchange(Keyspace* other);
@@ -168,10 +206,21 @@ class Keyspace {
                     Visit visit) const {
     return at(database).slots[slot].Scan(position, least, visit);
   }
-  // Returns an entry of the database drawn evenly, or null when it shows none.
-  Entry* Random(DatabaseId database, Rng* rng) const;
-  // Returns one that is quick to find: of a slot drawn evenly, or of the next one that has keys.
-  Entry* Sample(DatabaseId database, Rng* rng) const;
+  // The same for the keys with an expiry; the others cost nothing.
+  template <class Visit>
+  uint64_t ScanExpiring(DatabaseId database, Slot slot, uint64_t position, size_t least,
+                        Visit visit) const {
+    return expiring(database) == 0 ? 0 : at(database).expiring[slot].Scan(position, least, visit);
+  }
+  // Return a uniformly random entry of the database that is not hidden, or null if there is none.
+  Entry* Random(DatabaseId database, Rng* rng) const {
+    return at(database).slots.Random(hidden_, rng);
+  }
+  Entry* RandomExpiring(DatabaseId database, Rng* rng) const {
+    return at(database).expiring.Random(hidden_, rng);
+  }
+  // The name of Random in 0.2.0.
+  Entry* Sample(DatabaseId database, Rng* rng) const { return Random(database, rng); }
 
   // Hides the keys of these slots, and of no others, from whoever does not name them.
   void Hide(const SlotSet& slots) { hidden_ = slots; }
@@ -179,11 +228,12 @@ class Keyspace {
   uint64_t shown_size(DatabaseId database) const;
 
   // From now on `barrier` sees every entry that is there, once: before it changes, or when Touch is
-  // called for it. What is put later is not seen. REQUIRES: every entry was seen, or removed, since
-  // the last cut, whether or not that still has a barrier.
+  // called for it. What is put later is not seen. REQUIRES: there is no barrier.
   void Cut(Barrier* barrier);
-  // Frees the detached entries, too.
+  // Frees the detached entries, too. REQUIRES: every entry is seen or removed before the next cut.
   void EndCut();
+  // Ends a cut whose barrier has not seen all entries. Detached ones are left to FreeSome.
+  void AbandonCut();
   bool has_barrier() const { return barrier_ != nullptr; }
   // Returns the number that a database has now, given its number at the cut. Swap changes it.
   DatabaseId CurrentIdOf(DatabaseId at_cut) const { return current_ids_[at_cut.value]; }
@@ -193,10 +243,10 @@ class Keyspace {
 
   uint32_t databases() const { return static_cast<uint32_t>(databases_.size()); }
   uint32_t slots() const { return slots_; }
-  uint64_t size(DatabaseId database) const { return at(database).size; }
+  uint64_t size(DatabaseId database) const { return at(database).slots.size(); }
   uint64_t size() const;
   // How many keys have an expiry.
-  uint64_t expiring(DatabaseId database) const { return at(database).expiring; }
+  uint64_t expiring(DatabaseId database) const { return at(database).expiring.size(); }
   const FieldSchedule& field_schedule(DatabaseId database) const {
     return at(database).field_schedule;
   }
@@ -204,12 +254,12 @@ class Keyspace {
     return at(database).slots[slot].size();
   }
   uint64_t expiring_in_slot(DatabaseId database, Slot slot) const {
-    return at(database).expiring_by_slot[slot];
+    return expiring(database) == 0 ? 0 : at(database).expiring[slot].size();
   }
   // Returns the memory that keys take, with an estimate for their place in the index. It follows
   // from the keys alone.
-  uint64_t memory_bytes() const { return entry_bytes() + size() * kIndexBytes; }
-  // The same without the index, in constant time.
+  uint64_t memory_bytes() const { return entry_bytes() + indexed_ * kIndexBytes; }
+  // The same without the index.
   uint64_t entry_bytes() const { return home_->slab.allocated_bytes(); }
 
  private:
@@ -217,18 +267,17 @@ class Keyspace {
   static constexpr uint64_t kIndexBytes = 10;
 
   struct Database {
-    std::vector<Index> slots;
-    std::vector<uint32_t> expiring_by_slot;
+    SlotIndexes slots;
+    SlotIndexes expiring;  // it has no slots until a key has an expiry
     FieldSchedule field_schedule;
-    uint64_t size = 0;
-    uint64_t expiring = 0;
     DatabaseId id_at_cut;
   };
-  // The entries of a cleared slot that wait for the barrier. Those before `position` are freed.
+  // The entries of a cleared slot that are not freed yet: those from `position` on.
   struct Detached {
     DatabaseId id_at_cut;
     Index index;
     uint64_t position = 0;
+    FieldSchedule field_schedule = {};
   };
 
   template <class Value>
@@ -238,26 +287,34 @@ class Keyspace {
   void TellOfChange(DatabaseId database, std::string_view key) const {
     for (Observer* observer : observers_) observer->OnChange(database, key);
   }
-  void TellOfChangeOfAll() const {
-    for (Observer* observer : observers_) observer->OnChangeOfAll();
+  void TellOfChanges(const Scope& scope) const {
+    for (Observer* observer : observers_) observer->OnChangeOfMany(scope);
   }
   const Database& at(DatabaseId database) const { return databases_[database.value]; }
   Database& at(DatabaseId database) { return databases_[database.value]; }
-  void CountExpiry(Database* database, Slot slot, bool before, bool after);
+  // Updates the index of keys with an expiry. Each entry is null if it has none.
+  void IndexExpiry(Database* database, const Key& key, const Entry* old, Entry* now);
   Entry* Make(std::string_view key, size_t value_bytes, Expiry expiry);
   // Puts an entry in the place of another one, or of none.
   void Place(Database* database, const Key& key, Entry* old, Entry* now);
   // Takes an entry from its index.
   void Unlist(DatabaseId database, const Key& key, Entry* entry);
+  void ShowBarrierAs(DatabaseId id_at_cut, Entry* entry);
+  void NumberDatabases();
+  void Schedule(Database* database, const Entry& hash, Expiry due);
+  static size_t ScheduleBytes(const Entry& hash);
+
+  // These are in keyspace_freeing.cc.
+
   // Frees an entry with its value.
   void Free(Database* database, Entry* entry);
   // The same for an entry that is not in the schedule of expiring fields.
   void FreeUnscheduled(Entry* entry);
-  // Empties an index: frees its entries or, while there is a barrier, detaches them.
-  void ClearIndex(Database* database, Index* index);
-  void ShowBarrierAs(DatabaseId id_at_cut, Entry* entry);
-  void NumberDatabases();
-  void Schedule(Database* database, const Entry& hash, Expiry due);
+  // Has the frozen views of a string keep its bytes as they are.
+  void PinString(const Entry& string);
+  void AbandonViews();
+  // Empties a slot. While there is a barrier its entries are detached.
+  void ClearIndex(Database* database, Slot slot, Freeing freeing);
 
   uint32_t slots_;
   uint64_t seed_;
@@ -265,15 +322,12 @@ class Keyspace {
   std::vector<Database> databases_;
   Barrier* barrier_ = nullptr;
   std::vector<DatabaseId> current_ids_;  // by the number at the cut
-  std::vector<Detached> detached_;
+  std::vector<Detached> detached_;       // they wait for the barrier
+  std::vector<Detached> garbage_;        // they wait for FreeSome
   std::vector<Observer*> observers_;
-  // Collections whose keys are gone.
-  struct Unfreed {
-    std::unique_ptr<Collection> collection;
-    uint64_t position = 0;
-  };
-  std::vector<Unfreed> unfreed_;
-  bool saved_ = false;  // the mark of entries that the latest snapshot has
+  uint64_t indexed_ = 0;         // entries in all indexes
+  uint32_t generation_ = 0;      // Entry::saved() of those that the latest snapshot has
+  uint32_t abandoned_cuts_ = 0;  // since all entries last had one generation
   SlotSet hidden_;
 };
 

@@ -89,6 +89,10 @@ class PackedTexts {
     return header().bytes == kManyBytes ? CountBytes() : header().bytes;
   }
   size_t count() const { return data_ == nullptr ? 0 : header().count; }
+  // Returns the texts as they are stored, for TakeCodedText.
+  std::string_view coded() const {
+    return data_ == nullptr ? std::string_view() : std::string_view(data_ + kHeaderBytes, bytes());
+  }
   // Returns what the block takes.
   size_t memory_bytes() const { return data_ == nullptr ? 0 : Slab::RoomFor(end()); }
 

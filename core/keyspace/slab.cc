@@ -13,9 +13,10 @@ namespace {
 
 constexpr size_t kCell = 8;
 
-// Large sizes go up in eighths of a power of two.
+// Sizes go up in quarters of a power of two, as the classes of jemalloc do. From kLeastShared on
+// they go up in eighths, because the unused pages at the end of an allocation are not resident.
 size_t LargeRoom(size_t bytes) {
-  const size_t step = std::max(std::bit_floor(bytes - 1) / 8, size_t{16});
+  const size_t step = std::bit_floor(bytes - 1) / (bytes <= Slab::kLeastShared ? 4 : 8);
   return (bytes + step - 1) / step * step;
 }
 
@@ -66,8 +67,7 @@ void Slab::Free(void* memory, size_t bytes) {
   if (page->used-- == page->room) Link(page, size_class);
   if (page->used == 0) {
     Unlink(page, size_class);
-    page->next = empty_;
-    empty_ = page;
+    empty_.push_back(page);
   }
   // Few pages are kept, as the next key comes soon.
   if (--small_count_ == 0 && page_bytes_ > kMaxChunkBytes) ReleaseChunks();
@@ -79,7 +79,7 @@ void* Slab::Resize(void* memory, size_t old_bytes, size_t new_bytes) {
   const bool own = !IsShared(memory, old_room);
   if (own && old_room == new_room) return memory;
   if (own && old_bytes > kMaxSmall && new_bytes > kMaxSmall) {
-    // The system moves the pages of very large blocks instead of their bytes.
+    // The heap can often extend a large block in place.
     void* moved = std::realloc(memory, new_room);
     GOSSAMER_CHECK(moved != nullptr);
     allocated_bytes_ += new_room - old_room;
@@ -97,10 +97,30 @@ std::shared_ptr<const void> Slab::Share(const void* memory) {
   return owner;
 }
 
+bool Slab::ReleasePages(bool all, absl::FunctionRef<void(std::span<char>)> release) {
+  constexpr size_t kAtOnce = 256;
+  const size_t reserve = all ? 0 : std::max(allocated_bytes_ / kPageBytes / 32, kAtOnce);
+  // Waiting for a whole batch saves system calls, as neighboring pages are released together.
+  const auto due = [&] { return empty_.size() >= reserve + (all ? 1 : kAtOnce); };
+  if (!due()) return false;
+  const std::span<Page*> pages = std::span(empty_).last(std::min(empty_.size(), kAtOnce));
+  std::ranges::sort(pages);
+  std::span<char> run;
+  for (Page* page : pages) {
+    char* const begin = reinterpret_cast<char*>(page);
+    if (!run.empty() && run.data() + run.size() != begin) release(std::exchange(run, {}));
+    run = {run.empty() ? begin : run.data(), run.size() + kPageBytes};
+  }
+  release(run);
+  released_.insert(released_.end(), pages.rbegin(), pages.rend());
+  empty_.resize(empty_.size() - pages.size());
+  return due();
+}
+
 Slab::Page* Slab::TakePage() {
-  if (empty_ != nullptr) {
-    Page* page = empty_;
-    empty_ = page->next;
+  if (std::vector<Page*>& unused = empty_.empty() ? released_ : empty_; !unused.empty()) {
+    Page* const page = unused.back();
+    unused.pop_back();
     return page;
   }
   if (chunk_at_ == chunk_end_) {
@@ -143,7 +163,8 @@ void Slab::ReleaseChunks() {
   for (void* chunk : chunks_) std::free(chunk);
   chunks_.clear();
   open_.fill(nullptr);
-  empty_ = nullptr;
+  empty_ = std::vector<Page*>();
+  released_ = std::vector<Page*>();
   chunk_at_ = chunk_end_ = nullptr;
   page_bytes_ = 0;
 }

@@ -1,9 +1,9 @@
 // The Slab allocates entries: small ones from pages by size, large ones from the heap.
 //
 // A class for each multiple of 8 bytes wastes less than a general allocator does, which has steps
-// of 16 and a header of 8. Pages come from chunks that grow up to 2 MiB; a page that is empty
-// serves any class again, and all memory goes back when the last entry goes. Errors: running out of
-// memory aborts, as everywhere. Thread safety: none.
+// of 16 and a header of 8. Pages come from chunks that grow up to 2 MiB. An empty page serves any
+// class again, and the host can return it to the operating system (ReleasePages). Errors: running
+// out of memory aborts, as everywhere. Thread safety: none.
 #ifndef GOSSAMER_CORE_KEYSPACE_SLAB_H_
 #define GOSSAMER_CORE_KEYSPACE_SLAB_H_
 
@@ -12,7 +12,10 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <span>
 #include <vector>
+
+#include "absl/functional/function_ref.h"
 
 namespace gossamer {
 
@@ -55,7 +58,12 @@ class Slab {
   // Returns how many bytes are allocated, with what rounding adds.
   size_t allocated_bytes() const { return allocated_bytes_; }
   // Returns how many bytes are held for small allocations, used or not.
-  size_t page_bytes() const { return page_bytes_; }
+  size_t page_bytes() const { return page_bytes_ - released_.size() * kPageBytes; }
+
+  // Passes up to a megabyte of empty pages to `release`, which may discard their contents; the
+  // addresses have to stay usable. A reserve is kept for the next allocations unless `all` is set.
+  // Returns whether more pages can be released.
+  bool ReleasePages(bool all, absl::FunctionRef<void(std::span<char>)> release);
 
  private:
   static constexpr size_t kPageBytes = 4096;
@@ -80,7 +88,8 @@ class Slab {
   void ReleaseChunks();
 
   std::array<Page*, kMaxSmall / 8 + 1> open_{};  // pages with a free cell, by class
-  Page* empty_ = nullptr;
+  std::vector<Page*> empty_;
+  std::vector<Page*> released_;
   std::vector<void*> chunks_;
   // lint: allow(pointer-key) it is for look-ups only; nothing goes through it in order
   std::map<const void*, std::shared_ptr<const void>> shared_;

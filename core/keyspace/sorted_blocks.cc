@@ -1,41 +1,138 @@
 #include "core/keyspace/sorted_blocks.h"
 
+#include <iterator>
 #include <utility>
 
 namespace gossamer {
+namespace {
 
-SortedBlocks::Place SortedBlocks::PlaceOf(const Entry& member) const {
-  const double score = ScoreOf(member);
-  return Find(
-      [&](const Entry& one) { return ComesBefore(ScoreOf(one), one.key(), score, member.key()); });
+// Returns a predicate that holds for the members before this one.
+auto BeforeMember(const Entry& member) {
+  return [&member, score = SortedBlocks::ScoreOf(member)](const Entry& one) {
+    return SortedBlocks::ComesBefore(SortedBlocks::ScoreOf(one), one.key(), score, member.key());
+  };
+}
+
+template <class T>
+auto IteratorAt(std::vector<T>* items, size_t at) {
+  return items->begin() + static_cast<ptrdiff_t>(at);
+}
+
+// Moves the items from position `at` on to the end of *to.
+template <class T>
+void MoveTail(std::vector<T>* from, size_t at, std::vector<T>* to) {
+  to->insert(to->end(), std::make_move_iterator(IteratorAt(from, at)),
+             std::make_move_iterator(from->end()));
+  from->erase(IteratorAt(from, at), from->end());
+  from->shrink_to_fit();
+}
+
+}  // namespace
+
+void SortedBlocks::Node::UpdateLast() {
+  last = size == 0 ? nullptr : leaf() ? members.back() : children.back().last;
+}
+
+SortedBlocks::Node SortedBlocks::Node::Split() {
+  Node rest;
+  MoveTail(&members, (members.size() + 1) / 2, &rest.members);
+  MoveTail(&children, children.size() / 2, &rest.children);
+  rest.size = rest.members.size();
+  for (const Node& child : rest.children) rest.size += child.size;
+  size -= rest.size;
+  UpdateLast();
+  rest.UpdateLast();
+  return rest;
+}
+
+void SortedBlocks::Node::Insert(const Entry* member) {
+  if (leaf()) {
+    members.insert(IteratorAt(&members, PlaceFor(BeforeMember(*member))), member);
+  } else {
+    const size_t at = ChildFor(BeforeMember(*member));
+    children[at].Insert(member);
+    if (children[at].load() >= kMaxLoad) {
+      Node rest = children[at].Split();
+      children.insert(IteratorAt(&children, at + 1), std::move(rest));
+    }
+  }
+  ++size;
+  UpdateLast();
+}
+
+void SortedBlocks::Node::Erase(const Entry& member) {
+  if (leaf()) {
+    members.erase(IteratorAt(&members, PlaceFor(BeforeMember(member))));
+    if (members.size() < members.capacity() / 4) members.shrink_to_fit();
+  } else {
+    const size_t at = ChildFor(BeforeMember(member));
+    children[at].Erase(member);
+    children[at].size == 0 ? void(children.erase(IteratorAt(&children, at))) : MergeSmall(at);
+  }
+  --size;
+  UpdateLast();
+}
+
+void SortedBlocks::Node::MergeSmall(size_t child) {
+  if (children.size() == 1) return;
+  const size_t first = std::min(child, children.size() - 2);
+  Node& left = children[first];
+  Node& right = children[first + 1];
+  if (left.load() + right.load() > kMaxLoad / 2) return;
+  MoveTail(&right.members, 0, &left.members);
+  MoveTail(&right.children, 0, &left.children);
+  left.size += right.size;
+  left.last = right.last;
+  children.erase(IteratorAt(&children, first + 1));
+}
+
+void SortedBlocks::Node::DropLastLeaf() {
+  if (leaf()) {
+    *this = Node();
+    return;
+  }
+  size -= children.back().size;
+  children.back().DropLastLeaf();
+  size += children.back().size;
+  if (children.back().size == 0) children.pop_back();
+}
+
+const SortedBlocks::Node& SortedBlocks::LeafOf(size_t* position) const {
+  const Node* node = &root_;
+  while (!node->leaf()) {
+    node = node->children.data();
+    for (; *position >= node->size; ++node) *position -= node->size;
+  }
+  return *node;
 }
 
 const Entry& SortedBlocks::at(size_t position) const {
-  size_t block = 0;
-  for (; position >= blocks_[block].size(); ++block) position -= blocks_[block].size();
-  return *blocks_[block][position];
+  const Node& leaf = LeafOf(&position);
+  return *leaf.members[position];
 }
 
 void SortedBlocks::Add(const Entry* member) {
-  Place place = PlaceOf(*member);
-  if (place.block == blocks_.size()) {
-    if (blocks_.empty()) blocks_.emplace_back();
-    place = {blocks_.size() - 1, blocks_.back().size()};
-  }
-  std::vector<const Entry*>& block = blocks_[place.block];
-  block.insert(block.begin() + static_cast<ptrdiff_t>(place.at), member);
-  if (block.size() <= kMaxInBlock) return;
-  const auto half = block.begin() + static_cast<ptrdiff_t>(kMaxInBlock / 2);
-  std::vector<const Entry*> rest(half, block.end());
-  block.erase(half, block.end());
-  blocks_.insert(blocks_.begin() + static_cast<ptrdiff_t>(place.block) + 1, std::move(rest));
+  root_.Insert(member);
+  if (root_.load() < kMaxLoad) return;
+  Node first = std::exchange(root_, {});
+  root_.size = first.size;
+  Node second = first.Split();
+  root_.children.push_back(std::move(first));
+  root_.children.push_back(std::move(second));
+  root_.UpdateLast();
 }
 
 void SortedBlocks::Remove(const Entry& member) {
-  const Place place = PlaceOf(member);
-  std::vector<const Entry*>& block = blocks_[place.block];
-  block.erase(block.begin() + static_cast<ptrdiff_t>(place.at));
-  if (block.empty()) blocks_.erase(blocks_.begin() + static_cast<ptrdiff_t>(place.block));
+  root_.Erase(member);
+  while (root_.children.size() == 1) {
+    Node only = std::move(root_.children[0]);
+    root_ = std::move(only);
+  }
+}
+
+void SortedBlocks::ClearSome(size_t members) {
+  const size_t left = root_.size - std::min(root_.size, members);
+  while (root_.size > left) root_.DropLastLeaf();
 }
 
 }  // namespace gossamer

@@ -1,9 +1,9 @@
 // SortedBlocks are the members of a sorted set in the order of their scores.
 //
-// Members with one score stand in the order of their bytes. They are entries, whose value is the
-// score. They stand in blocks, so that a position in the order costs a look at the size of each
-// block. The fields of a hash that expire stand so, too, with their expiry as the score. Thread
-// safety: none.
+// Members with one score are in the order of their bytes. They are entries, whose value is the
+// score. The blocks are the leaves of a B+ tree that counts the members of each subtree, so that a
+// lookup by score or by position takes logarithmic time. The fields of a hash that expire are kept
+// in the same way, with their expiry as the score. Thread safety: none.
 #ifndef GOSSAMER_CORE_KEYSPACE_SORTED_BLOCKS_H_
 #define GOSSAMER_CORE_KEYSPACE_SORTED_BLOCKS_H_
 
@@ -29,65 +29,91 @@ class SortedBlocks {
     return a_score != b_score ? a_score < b_score : a < b;
   }
 
-  bool empty() const { return blocks_.empty(); }
+  bool empty() const { return root_.size == 0; }
   void Add(const Entry* member);
   // REQUIRES: it is there, with the score that it had when it was added.
   void Remove(const Entry& member);
+  // Forgets about so many members. Until empty(), nothing else may be called.
+  void ClearSome(size_t members);
 
   // Counts those for which before(member) is true. REQUIRES: they stand before the others.
   template <class Before>
   size_t CountWhile(Before before) const {
-    const Place place = Find(before);
-    size_t count = place.at;
-    for (size_t i = 0; i < place.block; ++i) count += blocks_[i].size();
-    return count;
+    size_t count = 0;
+    const Node* node = &root_;
+    while (!node->leaf()) {
+      const size_t child = node->ChildFor(before);
+      for (size_t i = 0; i < child; ++i) count += node->children[i].size;
+      node = &node->children[child];
+    }
+    return count + node->PlaceFor(before);
   }
   // Returns the member at a position. REQUIRES: there is one.
   const Entry& at(size_t position) const;
   // Calls visit(member) from a position on, until it returns false.
   template <class Visit>
   void VisitFrom(size_t position, Visit visit) const {
-    for (const std::vector<const Entry*>& block : blocks_) {
-      for (; position < block.size(); ++position) {
-        if (!visit(*block[position])) return;
+    while (position < root_.size) {
+      size_t at = position;
+      const Node& leaf = LeafOf(&at);
+      for (; at < leaf.size; ++at, ++position) {
+        if (!visit(*leaf.members[at])) return;
       }
-      position -= block.size();
     }
   }
-  // The same in the other direction. REQUIRES: `position` is that of a member of `size` ones.
+  // The same in the other direction. REQUIRES: there is a member at `position`.
   template <class Visit>
-  void VisitBackFrom(size_t position, size_t size, Visit visit) const {
-    size_t first = size;  // position of a block's first member
-    for (auto block = blocks_.rbegin(); block != blocks_.rend(); ++block) {
-      first -= block->size();
-      if (position < first) continue;
-      for (size_t at = std::min(position - first + 1, block->size()); at > 0; --at) {
-        if (!visit(*(*block)[at - 1])) return;
+  void VisitBackFrom(size_t position, size_t /*size*/, Visit visit) const {
+    for (size_t end = position + 1; end > 0;) {
+      size_t at = end - 1;
+      const Node& leaf = LeafOf(&at);
+      for (++at; at > 0; --at, --end) {
+        if (!visit(*leaf.members[at - 1])) return;
       }
     }
   }
 
  private:
-  static constexpr size_t kMaxInBlock = 256;
+  // A leaf has members, any other node has children. Only the root can be empty.
+  struct Node {
+    bool leaf() const { return children.empty(); }
+    // Both return the first one that does not come before what is looked for. If there is none,
+    // that is the last child, or the end of the members.
+    template <class Before>
+    size_t ChildFor(Before before) const {
+      const auto found = std::partition_point(children.begin(), children.end() - 1,
+                                              [&](const Node& one) { return before(*one.last); });
+      return static_cast<size_t>(found - children.begin());
+    }
+    template <class Before>
+    size_t PlaceFor(Before before) const {
+      const auto found = std::partition_point(members.begin(), members.end(),
+                                              [&](const Entry* one) { return before(*one); });
+      return static_cast<size_t>(found - members.begin());
+    }
+    // How full the node is; kMaxLoad is the limit.
+    size_t load() const { return members.size() + children.size() * kChildLoad; }
+    void UpdateLast();
+    // Removes the second half, and returns it.
+    Node Split();
+    void Insert(const Entry* member);
+    void Erase(const Entry& member);
+    // Merges a child with a neighbor if both are small.
+    void MergeSmall(size_t child);
+    void DropLastLeaf();
 
-  // A place in blocks_.
-  struct Place {
-    size_t block = 0;
-    size_t at = 0;
+    size_t size = 0;  // members in the subtree
+    const Entry* last = nullptr;
+    std::vector<const Entry*> members;
+    std::vector<Node> children;
   };
-  // Returns the first place whose member does not come before what is looked for.
-  template <class Before>
-  Place Find(Before before) const {
-    const auto block = std::partition_point(
-        blocks_.begin(), blocks_.end(), [&before](const auto& one) { return before(*one.back()); });
-    if (block == blocks_.end()) return {blocks_.size(), 0};
-    const auto at = std::partition_point(block->begin(), block->end(),
-                                         [&before](const Entry* one) { return before(*one); });
-    return {static_cast<size_t>(block - blocks_.begin()), static_cast<size_t>(at - block->begin())};
-  }
-  Place PlaceOf(const Entry& member) const;
+  static constexpr size_t kMaxLoad = 256;
+  static constexpr size_t kChildLoad = 8;
 
-  std::vector<std::vector<const Entry*>> blocks_;  // none is empty
+  // Returns the leaf with the member at *position, and makes *position relative to that leaf.
+  const Node& LeafOf(size_t* position) const;
+
+  Node root_;
 };
 
 }  // namespace gossamer

@@ -42,6 +42,7 @@ GroupPosition Stream::Advance(const GroupPosition& position, StreamId id) const 
 StreamValue::StreamValue(CollectionHome* home, Stream stream)
     : Collection(home), stream_(std::make_unique<Stream>(std::move(stream))) {
   static_assert(sizeof(StreamValue) <= kObjectBytes);
+  stream_->entries.set_owner(this);
   Recount();
 }
 
@@ -53,8 +54,9 @@ bool StreamValue::FreeSome(uint64_t* /*position*/, size_t elements) {
   StreamEntries::TrimRule rule;
   rule.max_length = size() - std::min(size(), elements);
   stream_->entries.Trim(rule);
+  const bool pending = stream_->groups.FreeSome(elements);
   Recount();
-  return size() != 0;
+  return size() != 0 || pending;
 }
 
 void StreamValue::Recount() {

@@ -2,6 +2,8 @@
 
 #include <iterator>
 
+#include "core/keyspace/frozen_values.h"
+
 namespace gossamer {
 namespace {
 
@@ -120,10 +122,12 @@ std::vector<StreamEntry> StreamEntries::Newest(StreamRange range, size_t most) c
 
 void StreamEntries::ForEachBlock(
     absl::FunctionRef<void(std::string_view, std::span<const StreamEntry>)> visit) const {
-  for (const auto& block : blocks_) {
-    Cursor at(block);
-    visit(at.names(), at.TakeAll());
-  }
+  for (const auto& block : blocks_) VisitBlock(block, visit);
+}
+
+void StreamEntries::VisitBlock(const Blocks::value_type& block, BlockVisitor visit) {
+  Cursor at(block);
+  visit(at.names(), at.TakeAll());
 }
 
 void StreamEntries::ForEach(absl::FunctionRef<void(const StreamEntry&)> visit) const {
@@ -133,6 +137,12 @@ void StreamEntries::ForEach(absl::FunctionRef<void(const StreamEntry&)> visit) c
 }
 
 // ---- Changing ----
+
+void StreamEntries::BeforeChange(const Blocks::value_type& block) const {
+  if (owner_ == nullptr) return;
+  owner_->home().ForEachView<FrozenStream>(owner_,
+                                           [&block](FrozenStream* view) { view->Preserve(block); });
+}
 
 void StreamEntries::Append(StreamId id, Texts fields, BlockLimits limits) {
   // Snapshots say in 32 bits how long a block is, and need more bytes for it.
@@ -157,10 +167,12 @@ void StreamEntries::BeginBlock(StreamId id, Texts names) {
   Block& block = blocks_.emplace_hint(blocks_.end(), id, Block{})->second;
   for (const std::string_view name : names) AppendCoded(name, &block.bytes);
   block.name_bytes = block.bytes.size();
+  block.number = begun_blocks_++;
   bytes_ += block.name_bytes;
 }
 
 void StreamEntries::Pack(StreamId id, Texts texts, size_t step, bool has_names) {
+  BeforeChange(*blocks_.rbegin());
   Block& block = blocks_.rbegin()->second;
   const size_t before = block.bytes.size();
   size_t bytes = 0;
@@ -177,6 +189,7 @@ void StreamEntries::Pack(StreamId id, Texts texts, size_t step, bool has_names) 
 }
 
 void StreamEntries::Cut(Blocks::iterator block, size_t begin, size_t end, size_t entries) {
+  BeforeChange(*block);
   std::string& bytes = block->second.bytes;
   size_ -= entries;
   block->second.size -= entries;

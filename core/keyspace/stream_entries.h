@@ -25,6 +25,8 @@
 
 namespace gossamer {
 
+class Collection;
+
 // An entry as a stream shows it, until the entries change.
 struct StreamEntry {
   StreamId id;
@@ -86,19 +88,27 @@ class StreamEntries {
   bool Erase(StreamId id);
   // Returns how many entries went.
   size_t Trim(const TrimRule& rule);
+  // Has the frozen views of `owner` preserve each block before it changes.
+  void set_owner(const Collection* owner) { owner_ = owner; }
 
  private:
+  friend class FrozenStream;
+
   struct Block {
     std::string bytes;
     size_t name_bytes = 0;
     size_t size = 0;
     size_t appended = 0;  // with the entries that were removed since
     StreamId last;
+    uint64_t number = 0;  // in the order in which the blocks were begun
   };
   // By the id of the first entry that each ever had.
   using Blocks = std::map<StreamId, Block>;
   class Cursor;
 
+  using BlockVisitor = absl::FunctionRef<void(std::string_view, std::span<const StreamEntry>)>;
+  static void VisitBlock(const Blocks::value_type& block, BlockVisitor visit);
+  void BeforeChange(const Blocks::value_type& block) const;
   // Appends an entry of every `step`th text to the last block.
   void Pack(StreamId id, Texts texts, size_t step, bool has_names);
   // Removes so many entries, which stand between two places of a block.
@@ -107,6 +117,8 @@ class StreamEntries {
   Blocks blocks_;
   size_t size_ = 0;
   size_t bytes_ = 0;  // in all blocks
+  uint64_t begun_blocks_ = 0;
+  const Collection* owner_ = nullptr;
 };
 
 }  // namespace gossamer

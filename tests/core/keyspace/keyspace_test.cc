@@ -79,6 +79,11 @@ TEST(Keyspace, HoldsWhatItWasTold) {
     uint64_t expiring = 0;
     for (const auto& [name, wanted] : model) expiring += wanted.expiry.exists() ? 1 : 0;
     EXPECT_EQ(keys.expiring(kFirst), expiring);
+    for (uint32_t slot = 0; slot < keys.slots(); ++slot) {
+      keys.ScanExpiring(kFirst, static_cast<Slot>(slot), 0, SIZE_MAX, [&](Entry* entry) {
+        EXPECT_TRUE(entry->expires() && keys.Find(kFirst, keys.KeyOf(entry->key())) == entry);
+      });
+    }
     keys.Swap(kFirst, kSecond);
     EXPECT_EQ(Read(keys, kSecond), model);
     EXPECT_EQ(keys.size(kFirst), 0u);
@@ -117,6 +122,21 @@ TEST(Keyspace, ABarrierSeesTheDataOfItsCut) {
     } while (!(position == KeyPosition{}));
     keys.EndCut();
     ASSERT_EQ(copy.seen, at_cut);
+  }
+}
+
+TEST(Keyspace, ACutSeesAllKeysAfterAnyNumberOfAbandonedOnes) {
+  for (const uint32_t abandoned : {1U, Entry::kGenerations - 1, 2 * Entry::kGenerations - 1}) {
+    Keyspace keys({false, 1, 5});
+    Entry* const entry = keys.Put(kFirst, keys.KeyOf("k"), nullptr, "v", {});
+    Copy copy;
+    for (uint32_t i = 0; i < abandoned; ++i) {
+      keys.Cut(&copy);
+      keys.AbandonCut();
+    }
+    keys.Cut(&copy);
+    keys.ShowBarrier(kFirst, entry);
+    EXPECT_EQ(copy.seen.size(), 1U) << abandoned;
   }
 }
 

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstring>
 #include <vector>
 
@@ -76,6 +77,26 @@ TEST(Slab, GivesBackWhatNobodyUses) {
   EXPECT_LT(held, size_t{100000} * 88 * 11 / 10 + (size_t{2} << 20));
   for (void* cell : cells) slab.Free(cell, 88);
   EXPECT_EQ(slab.page_bytes(), 0u);
+}
+
+TEST(Slab, ReleasesEmptyPagesAndUsesThemAgain) {
+  Slab slab;
+  std::vector<void*> cells(100000);
+  for (void*& cell : cells) cell = std::memset(slab.Allocate(88), 1, 88);
+  const size_t held = slab.page_bytes();
+  for (size_t i = 1; i < cells.size(); ++i) slab.Free(cells[i], 88);
+  size_t released = 0;
+  const auto release = [&released](std::span<char> pages) {
+    std::ranges::fill(pages, 0);
+    released += pages.size();
+  };
+  while (slab.ReleasePages(/*all=*/false, release)) {
+  }
+  EXPECT_GT(released, size_t{100000} * 88 - (size_t{2} << 20));
+  EXPECT_EQ(slab.page_bytes(), held - released);
+  EXPECT_EQ(*static_cast<char*>(cells[0]), 1);
+  for (size_t i = 1; i < cells.size(); ++i) slab.Allocate(88);
+  EXPECT_EQ(slab.page_bytes(), held);
 }
 
 }  // namespace

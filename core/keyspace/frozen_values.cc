@@ -1,0 +1,192 @@
+#include "core/keyspace/frozen_values.h"
+
+#include <algorithm>
+
+#include "core/base/sip_hash.h"
+
+namespace gossamer {
+namespace {
+
+// Encoding a collection of this size, or compressing a string of twice the size, takes about half a
+// millisecond.
+constexpr size_t kLargeValueBytes = size_t{64} << 10;
+
+std::unique_ptr<FrozenValue> ViewOfLarge(ValueType type, const Collection& collection) {
+  if (collection.memory_bytes() <= kLargeValueBytes) return nullptr;
+  if (type == ValueType::kStream) {
+    return std::make_unique<FrozenStream>(static_cast<const StreamValue&>(collection).stream());
+  }
+  if (type == ValueType::kList) {
+    const auto& list = static_cast<const ElementList&>(collection);
+    return list.has_several_blocks() ? std::make_unique<FrozenList>(list) : nullptr;
+  }
+  const auto& table = static_cast<const FieldTable&>(collection);
+  return table.packed() ? nullptr : std::make_unique<FrozenFields>(table);
+}
+
+}  // namespace
+
+std::unique_ptr<FrozenValue> FrozenValue::OfLarge(const Entry& entry, CollectionHome* home) {
+  std::unique_ptr<FrozenValue> view;
+  const void* value = &entry;
+  if (entry.type() != ValueType::kString) {
+    value = CollectionOf(entry);
+    view = ViewOfLarge(entry.type(), *CollectionOf(entry));
+  } else if (entry.value().size() > 2 * kLargeValueBytes) {
+    view = std::make_unique<FrozenString>(entry);
+  }
+  if (view != nullptr) view->Register(value, home);
+  return view;
+}
+
+void FrozenValue::Register(const void* value, CollectionHome* home) {
+  Unregister();
+  home_ = home;
+  registration_ = home->frozen.emplace(value, this);
+}
+
+void FrozenValue::Unregister() {
+  if (home_ != nullptr) std::exchange(home_, nullptr)->frozen.erase(registration_);
+}
+
+void FrozenValue::Abandon() {
+  Unregister();
+  abandoned_ = true;
+  owner_ = nullptr;
+}
+
+// ---- Strings ----
+
+std::string_view FrozenString::PieceAt(size_t number) const {
+  return std::string_view(data_, size())
+      .substr(std::min(number * kPieceBytes, size()), kPieceBytes);
+}
+
+std::string_view FrozenString::Next() {
+  if (abandoned()) return {};
+  auto preserved = preserved_.extract(next_++);
+  if (preserved.empty()) return PieceAt(next_ - 1);
+  current_ = std::move(preserved.mapped());
+  return current_;
+}
+
+void FrozenString::Preserve(size_t begin, size_t end) {
+  end = std::min(end, size());
+  if (begin >= end) return;
+  for (size_t i = std::max(begin / kPieceBytes, next_); i * kPieceBytes < end; ++i) {
+    preserved_.try_emplace(i, PieceAt(i));
+  }
+}
+
+void FrozenString::Follow(const Entry& entry, CollectionHome* home) {
+  data_ = entry.value().data();
+  Register(&entry, home);
+}
+
+// ---- Hashes, sets and sorted sets ----
+
+uint64_t FrozenFields::HashOf(std::string_view name) const {
+  return KeyedHash(name, table_.home().seed);
+}
+
+void FrozenFields::Preserve(std::string_view name) {
+  changed_ = true;
+  const uint64_t hash = HashOf(name);
+  if (IsScanned(hash)) return;
+  const auto [place, first] = preserved_.try_emplace({hash, std::string(name)});
+  const std::optional<Field> old = first ? table_.Find(name) : std::nullopt;
+  if (old) place->second = {std::string(old->value.view()), old->expiry, old->score};
+}
+
+bool FrozenFields::Next(absl::FunctionRef<void(const Field&)> visit) {
+  if (abandoned()) return false;
+  if (!preserved_.empty() && IsScanned(preserved_.begin()->first.first)) {
+    const auto node = preserved_.extract(preserved_.begin());
+    if (const std::optional<OldField>& old = node.mapped()) {
+      visit({HeldText(node.key().second), HeldText(old->value), old->expiry, old->score});
+    }
+    return true;
+  }
+  if (scanned_all_) return false;
+  constexpr size_t kPieceBytes = 4096;
+  const size_t fields = kPieceBytes * table_.size() / table_.memory_bytes() + 1;
+  const uint64_t from = position_;
+  position_ = table_.Scan(from, fields, [&](FieldTable::Place place) {
+    const Field field = table_.at(place);
+    if (changed_) {
+      // An index that has shrunk shows some fields again.
+      const uint64_t hash = HashOf(field.name.view());
+      if (hash < from || preserved_.contains({hash, std::string(field.name.view())})) return;
+    }
+    visit(field);
+  });
+  scanned_all_ = position_ == 0;
+  return true;
+}
+
+// ---- Lists ----
+
+FrozenList::FrozenList(const ElementList& list)
+    : FrozenValue(list.size()),
+      blocks_(list.many_->list.begin(), list.many_->list.end()),
+      first_new_id_(list.many_->next_id) {}
+
+void FrozenList::Preserve(uint64_t id, const PackedTexts& texts) {
+  if (id < first_new_id_) preserved_.try_emplace(id, texts.coded());
+}
+
+bool FrozenList::Next(absl::FunctionRef<void(std::string_view)> visit) {
+  if (abandoned() || next_ == blocks_.size()) return false;
+  const ElementList::Block& block = blocks_[next_++];
+  const auto preserved = preserved_.extract(block.id);
+  std::string_view coded = preserved.empty() ? block.texts.coded() : preserved.mapped();
+  while (!coded.empty()) visit(TakeCodedText(&coded).view());
+  return true;
+}
+
+// ---- Streams ----
+
+FrozenStream::FrozenStream(const Stream& stream)
+    : FrozenValue(stream.entries.size()),
+      entries_(stream.entries),
+      summary_{entries_.blocks(),     entries_.first_id(),  stream.last_id,
+               stream.max_deleted_id, stream.entries_added, {}},
+      first_new_number_(entries_.begun_blocks_) {
+  for (const auto& [name, from] : stream.groups.by_name()) {
+    Group& group = summary_.groups.emplace_back(Group{name, from.position, {}, {}});
+    group.pending.reserve(from.pending.size());
+    for (const auto& [id, pending] : from.pending) {
+      group.pending.push_back({id, pending.delivered_ms, pending.deliveries});
+    }
+    for (const auto& [consumer_name, consumer] : from.consumers) {
+      std::vector<StreamId> ids;
+      ids.reserve(consumer.pending.size());
+      for (const StreamId id : consumer.pending) ids.push_back(id);
+      group.consumers.push_back({consumer_name, consumer.seen_ms, std::move(ids)});
+    }
+  }
+}
+
+void FrozenStream::Preserve(const StreamEntries::Blocks::value_type& block) {
+  const bool unread = !last_read_ || block.first > *last_read_;
+  if (unread && block.second.number < first_new_number_) {
+    preserved_.try_emplace(block.first, block.second);
+  }
+}
+
+bool FrozenStream::Next(StreamEntries::BlockVisitor visit) {
+  if (abandoned()) return false;
+  const StreamEntries::Blocks& blocks = entries_.blocks_;
+  const auto live = last_read_ ? blocks.upper_bound(*last_read_) : blocks.begin();
+  const bool has_live = live != blocks.end() && live->second.number < first_new_number_;
+  const bool is_preserved =
+      !preserved_.empty() && (!has_live || preserved_.begin()->first <= live->first);
+  if (!has_live && !is_preserved) return false;
+  const auto& block = is_preserved ? *preserved_.begin() : *live;
+  last_read_ = block.first;
+  StreamEntries::VisitBlock(block, visit);
+  if (is_preserved) preserved_.erase(preserved_.begin());
+  return true;
+}
+
+}  // namespace gossamer
