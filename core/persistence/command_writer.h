@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -16,33 +17,32 @@
 
 namespace gossamer {
 
+class ValueEncoder;
+
 class CommandWriter {
  public:
   void Write(DatabaseId database, const Entry& entry);
+  // Returns an encoder for a key with a large value, of which `value` is a view. Each of its steps
+  // appends whole commands. It selects no database.
+  static std::unique_ptr<ValueEncoder> EncoderOf(const Entry& entry,
+                                                 std::unique_ptr<FrozenValue> value);
   // A command that is in the form of the wire already.
   void Repeat(DatabaseId database, std::string_view command) {
     Select(database);
     out_ += command;
   }
   // A command that belongs to no database.
-  void Plain(const std::vector<std::string>& words) { AppendCommand({words.begin(), words.end()}); }
+  void Plain(const std::vector<std::string>& words);
   // A line that tells tools when the commands behind it were written, as a Unix time.
   void Stamp(int64_t time_s) { out_ += "#TS:" + std::to_string(time_s) + "\r\n"; }
-  void Functions(std::string_view code) { AppendCommand({"FUNCTION", "LOAD", code}); }
+  void Functions(std::string_view code) { Plain({"FUNCTION", "LOAD", std::string(code)}); }
 
   size_t waiting_bytes() const { return out_.size(); }
   // Returns the bytes made since the last call.
   std::string Take() { return std::exchange(out_, {}); }
 
  private:
-  // A collection comes in commands of so many elements.
-  static constexpr size_t kMaxElements = 64;
-
   void Select(DatabaseId database);
-  void AppendCommand(const std::vector<std::string_view>& words);
-  void AppendCollection(const Entry& entry);
-  void AppendStream(std::string_view key, const Stream& stream);
-  void AppendGroups(std::string_view key, const Stream& stream);
 
   std::optional<DatabaseId> database_;
   std::string out_;

@@ -325,6 +325,12 @@ size_t RdbReader::ReadParts(std::string_view bytes) {
   size_t read = 0;
   const Form form = *FormOf(collection_->type);
   for (; collection_->left > 0; --collection_->left, read = at.at()) {
+    constexpr size_t kPartTexts = 2048;
+    const bool between_elements = collection_->left % form.texts_each == 0;
+    if (collection_->texts.size() >= kPartTexts && between_elements && sink_.takes_parts()) {
+      Deliver(read);
+      if (!error_.ok()) return 0;
+    }
     std::string room;
     const bool plain =
         collection_->type == rdb::kQuicklistType ? at.Length() == kPlainNode : !form.nodes;
@@ -357,22 +363,26 @@ size_t RdbReader::ReadParts(std::string_view bytes) {
 }
 
 void RdbReader::Deliver(size_t ahead) {
-  Unfinished done = std::move(*collection_);
-  collection_.reset();
-  const RdbKeyFacts facts = std::exchange(facts_, {});
-  const Form form = *FormOf(done.type);
-  if (done.texts.size() % form.texts_each != 0) return Fail("a field without a value", ahead);
-  if (form.type == ValueType::kSortedSet &&
-      !AreScores(&done.texts, done.type != rdb::kSortedSetType)) {
+  const uint8_t type = collection_->type;
+  const Form form = *FormOf(type);
+  std::vector<std::string> owned = std::exchange(collection_->texts, {});
+  if (owned.size() % form.texts_each != 0) return Fail("a field without a value", ahead);
+  if (form.type == ValueType::kSortedSet && !AreScores(&owned, type != rdb::kSortedSetType)) {
     return Fail("a score that is not a number", ahead);
   }
-  // Some releases leave keys without elements behind.
-  if (done.texts.empty()) return sink_.OnEmpty(done.key);
-  const std::vector<std::string_view> texts(done.texts.begin(), done.texts.end());
-  if (absl::Status taken = sink_.OnElements(database_, done.key, form.type, texts, facts);
-      !taken.ok()) {
-    error_ = taken;
+  const std::vector<std::string_view> texts(owned.begin(), owned.end());
+  const std::string& key = collection_->key;
+  if (collection_->left != 0) {
+    collection_->has_parts = true;
+    error_.Update(sink_.OnPart(database_, key, form.type, texts, facts_));
+    return facts_.field_expiries.clear();
   }
+  // Some releases leave keys without elements behind.
+  texts.empty() && !collection_->has_parts
+      ? sink_.OnEmpty(key)
+      : error_.Update(sink_.OnElements(database_, key, form.type, texts, facts_));
+  collection_.reset();
+  facts_ = {};
 }
 
 bool TakePayloadFooter(std::string_view* payload, bool any_version) {

@@ -46,6 +46,14 @@ class RdbSink {
   virtual absl::Status OnElements(DatabaseId database, std::string_view key, ValueType type,
                                   std::span<const std::string_view> elements,
                                   const RdbKeyFacts& facts) = 0;
+  // A sink that returns true gets the leading elements of a large collection in calls of OnPart, as
+  // they arrive, and only the last ones in OnElements.
+  virtual bool takes_parts() const { return false; }
+  virtual absl::Status OnPart(DatabaseId /*database*/, std::string_view /*key*/, ValueType /*type*/,
+                              std::span<const std::string_view> /*elements*/,
+                              const RdbKeyFacts& /*facts*/) {
+    return absl::OkStatus();
+  }
   virtual absl::Status OnStream(DatabaseId /*database*/, std::string_view /*key*/,
                                 Stream&& /*stream*/, const RdbKeyFacts& /*facts*/) {
     return absl::UnimplementedError("a stream, which this reader does not accept");
@@ -103,6 +111,7 @@ class RdbReader {
   void ReadElements(uint8_t type, std::string_view key, RdbCursor* at);
   void ReadStreamPart(RdbCursor* at);
   size_t ReadParts(std::string_view bytes);
+  // Passes the elements at hand to the sink, and ends the collection if none are left to read.
   void Deliver(size_t ahead);
 
   // A collection of which some elements were read.
@@ -111,6 +120,7 @@ class RdbReader {
     std::string key;
     uint64_t left = 0;  // texts, or nodes
     std::vector<std::string> texts;
+    bool has_parts = false;  // the sink has got some of them
   };
 
   RdbSink& sink_;

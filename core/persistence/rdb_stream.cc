@@ -8,6 +8,7 @@
 #include "core/base/integer_text.h"
 #include "core/persistence/packed_values.h"
 #include "core/persistence/rdb_writer.h"
+#include "core/persistence/value_encoder.h"
 
 namespace gossamer {
 namespace {
@@ -55,21 +56,26 @@ void PackBlock(std::string_view names, std::span<const StreamEntry> entries, Lis
   }
 }
 
-void AppendGroup(const ConsumerGroup& group, std::string* out) {
-  AppendId(group.position.last_id, out);
-  AppendRdbLength(static_cast<uint64_t>(group.position.entries_read.value_or(-1)), out);
-  AppendRdbLength(group.pending.size(), out);
-  for (const auto& [id, pending] : group.pending) {
-    AppendRawId(id, out);
+void EncodeGroup(const FrozenStream::Group& group, ValueEncoder* encoder) {
+  encoder->Once([&group](std::string* out) {
+    AppendRdbString(group.name, false, out);
+    AppendId(group.position.last_id, out);
+    AppendRdbLength(static_cast<uint64_t>(group.position.entries_read.value_or(-1)), out);
+    AppendRdbLength(group.pending.size(), out);
+  });
+  encoder->ForEach(group.pending, [](const FrozenStream::Pending& pending, std::string* out) {
+    AppendRawId(pending.id, out);
     AppendLittle(pending.delivered_ms, out);
     AppendRdbLength(static_cast<uint64_t>(pending.deliveries), out);
-  }
-  AppendRdbLength(group.consumers.size(), out);
-  for (const auto& [name, consumer] : group.consumers) {
-    AppendRdbString(name, false, out);
-    AppendLittle(consumer.seen_ms, out);
-    AppendRdbLength(consumer.pending.size(), out);
-    for (const StreamId id : consumer.pending) AppendRawId(id, out);
+  });
+  encoder->Once([&group](std::string* out) { AppendRdbLength(group.consumers.size(), out); });
+  for (const FrozenStream::Consumer& consumer : group.consumers) {
+    encoder->Once([&consumer](std::string* out) {
+      AppendRdbString(consumer.name, false, out);
+      AppendLittle(consumer.seen_ms, out);
+      AppendRdbLength(consumer.pending.size(), out);
+    });
+    encoder->ForEach(consumer.pending, AppendRawId);
   }
 }
 
@@ -149,24 +155,37 @@ void AppendRdbStream(const Stream& stream, bool compress, std::string* out) {
 
 void AppendRdbStream(const Stream& stream, absl::FunctionRef<void(std::string_view)> append_block,
                      std::string* out) {
-  AppendRdbLength(stream.entries.blocks(), out);
-  stream.entries.ForEachBlock([&](std::string_view names, std::span<const StreamEntry> entries) {
-    AppendRdbLength(kRawIdBytes, out);
-    AppendRawId(entries[0].id, out);
-    ListpackWriter pack;
-    PackBlock(names, entries, &pack);
-    append_block(pack.Finish());
-  });
-  AppendRdbLength(stream.entries.size(), out);
-  AppendId(stream.last_id, out);
-  AppendId(stream.entries.first_id(), out);
-  AppendId(stream.max_deleted_id, out);
-  AppendRdbLength(static_cast<uint64_t>(stream.entries_added), out);
-  AppendRdbLength(stream.groups.by_name().size(), out);
-  for (const auto& [name, group] : stream.groups.by_name()) {
-    AppendRdbString(name, false, out);
-    AppendGroup(group, out);
+  FrozenStream view(stream);
+  ValueEncoder encoder;
+  const auto append = [&](std::string_view block, std::string* /*out*/) { append_block(block); };
+  EncodeRdbStream(&view, append, &encoder);
+  while (encoder.Step(out)) {
   }
+}
+
+void EncodeRdbStream(FrozenStream* stream,
+                     std::function<void(std::string_view block, std::string* out)> append_block,
+                     ValueEncoder* encoder) {
+  const FrozenStream::Summary& summary = stream->summary();
+  encoder->Once([&summary](std::string* out) { AppendRdbLength(summary.blocks, out); });
+  encoder->Repeat([stream, append_block = std::move(append_block)](std::string* out) {
+    return stream->Next([&](std::string_view names, std::span<const StreamEntry> entries) {
+      AppendRdbLength(kRawIdBytes, out);
+      AppendRawId(entries[0].id, out);
+      ListpackWriter pack;
+      PackBlock(names, entries, &pack);
+      append_block(pack.Finish(), out);
+    });
+  });
+  encoder->Once([stream, &summary](std::string* out) {
+    AppendRdbLength(stream->size(), out);
+    AppendId(summary.last_id, out);
+    AppendId(summary.first_id, out);
+    AppendId(summary.max_deleted_id, out);
+    AppendRdbLength(static_cast<uint64_t>(summary.entries_added), out);
+    AppendRdbLength(summary.groups.size(), out);
+  });
+  for (const FrozenStream::Group& group : summary.groups) EncodeGroup(group, encoder);
 }
 
 void RdbStreamReader::ReadPart(RdbCursor* at) {

@@ -13,6 +13,7 @@
 #define GOSSAMER_CORE_PERSISTENCE_RDB_STREAM_H_
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -25,10 +26,17 @@
 
 namespace gossamer {
 
+class FrozenStream;
+class ValueEncoder;
+
 void AppendRdbStream(const Stream& stream, bool compress, std::string* out);
 // The same, where `append_block` appends each block of entries to *out as an RDB string.
 void AppendRdbStream(const Stream& stream, absl::FunctionRef<void(std::string_view)> append_block,
                      std::string* out);
+// The same as tasks of an encoder, which the view has to outlive.
+void EncodeRdbStream(FrozenStream* stream,
+                     std::function<void(std::string_view block, std::string* out)> append_block,
+                     ValueEncoder* encoder);
 
 // Reads a stream in small parts, so that no byte is looked at again when more arrive. What it
 // returns has all properties that commands rely on, whatever the bytes were.

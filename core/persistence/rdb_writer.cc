@@ -3,6 +3,7 @@
 #include <array>
 #include <charconv>
 #include <cstring>
+#include <deque>
 #include <system_error>
 
 #include "absl/functional/function_ref.h"
@@ -11,6 +12,7 @@
 #include "core/persistence/lzf.h"
 #include "core/persistence/rdb_format.h"
 #include "core/persistence/rdb_stream.h"
+#include "core/persistence/value_encoder.h"
 
 namespace gossamer {
 namespace {
@@ -74,6 +76,15 @@ rdb::Type TypeOf(const Entry& entry) {
   }
 }
 
+template <class AppendString>
+void AppendField(rdb::Type type, const Field& field, AppendString append_string, std::string* out) {
+  append_string(field.name.view());
+  if (type == rdb::kSortedSetType) return AppendLittle(field.score, out);
+  if (type != rdb::kSetType) append_string(field.value.view());
+  if (type != rdb::kExpiringHashType) return;
+  AppendLittle<int64_t>(field.expiry.exists() ? field.expiry.unix_ms : -1, out);
+}
+
 // `append_string` appends each string of the value to *out.
 void AppendValue(const Entry& entry, absl::FunctionRef<void(std::string_view)> append_string,
                  std::string* out) {
@@ -91,12 +102,72 @@ void AppendValue(const Entry& entry, absl::FunctionRef<void(std::string_view)> a
     });
     return;
   }
-  const bool expires = TypeOf(entry) == rdb::kExpiringHashType;
+  const rdb::Type type = TypeOf(entry);
   static_cast<const FieldTable&>(collection).ForEach([&](const Field& field) {
-    append_string(field.name.view());
-    if (entry.type() == ValueType::kHash) append_string(field.value.view());
-    if (entry.type() == ValueType::kSortedSet) AppendLittle(field.score, out);
-    if (expires) AppendLittle<int64_t>(field.expiry.exists() ? field.expiry.unix_ms : -1, out);
+    AppendField(type, field, append_string, out);
+  });
+}
+
+// A LargeString is the task that writes a frozen string. Its first piece decides whether it is
+// compressed. Pieces that LZF has compressed one by one are a valid stream together, but they have
+// to be held until the last one, because their total length comes first.
+class LargeString {
+ public:
+  LargeString(FrozenString* string, bool compress) : string_(*string), compress_(compress) {}
+
+  bool operator()(std::string* out) {
+    const std::string_view piece = string_.Next();
+    const bool first = !std::exchange(begun_, true);
+    if (compress_ && !piece.empty()) {
+      const size_t most = first ? piece.size() / 8 * 7 : 2 * piece.size();
+      compress_ = LzfCompress(piece, most, &packed_.emplace_back());
+      packed_bytes_ += packed_.back().size();
+      if (compress_) return true;
+    }
+    if (compress_) return WritePacked(out);
+    if (first) AppendRdbLength(string_.size(), out);
+    *out += piece;
+    return !piece.empty();
+  }
+
+ private:
+  bool WritePacked(std::string* out) {
+    if (packed_.empty()) return false;
+    if (packed_bytes_ != 0) {
+      out->push_back(static_cast<char>(rdb::kCompressed));
+      AppendRdbLength(std::exchange(packed_bytes_, 0), out);
+      AppendRdbLength(string_.size(), out);
+    }
+    *out += packed_.front();
+    packed_.pop_front();
+    return true;
+  }
+
+  FrozenString& string_;
+  bool compress_;
+  bool begun_ = false;
+  std::deque<std::string> packed_;
+  size_t packed_bytes_ = 0;
+};
+
+void EncodeLarge(rdb::Type type, bool compress, ValueEncoder* encoder) {
+  if (type == rdb::kStringType) {
+    return encoder->Repeat(LargeString(&encoder->view<FrozenString>(), compress));
+  }
+  // An element is written in one step, and copying is many times faster than compressing.
+  const auto append = [compress](std::string_view text, std::string* out) {
+    AppendRdbString(text, compress && text.size() <= kDrainBytes, out);
+  };
+  if (type == rdb::kStreamType2) {
+    return EncodeRdbStream(&encoder->view<FrozenStream>(), append, encoder);
+  }
+  const size_t size = encoder->view<FrozenValue>().size();
+  encoder->Once([size](std::string* out) { AppendRdbLength(size, out); });
+  encoder->Repeat([encoder, type, append](std::string* out) {
+    const auto append_string = [&](std::string_view text) { append(text, out); };
+    if (type == rdb::kListType) return encoder->view<FrozenList>().Next(append_string);
+    return encoder->view<FrozenFields>().Next(
+        [&](const Field& field) { AppendField(type, field, append_string, out); });
   });
 }
 
@@ -183,14 +254,35 @@ void RdbWriter::Resize(DatabaseId database, uint64_t keys, uint64_t expiring) {
   AppendRdbLength(expiring, &out_);
 }
 
-void RdbWriter::Write(DatabaseId database, const Entry& entry) {
+void RdbWriter::WriteKey(DatabaseId database, const Entry& entry, const KeyUsage& usage) {
   Select(database);
   if (entry.expires()) {
     out_.push_back(static_cast<char>(rdb::kExpiryMs));
     AppendLittle(entry.expiry().unix_ms, &out_);
   }
+  if (usage.idle_s) {
+    out_.push_back(static_cast<char>(rdb::kIdle));
+    AppendRdbLength(*usage.idle_s, &out_);
+  }
+  if (usage.frequency) {
+    out_.push_back(static_cast<char>(rdb::kFrequency));
+    out_.push_back(static_cast<char>(*usage.frequency));
+  }
   out_.push_back(static_cast<char>(TypeOf(entry)));
   AppendRdbString(entry.key(), false, &out_);
+}
+
+std::unique_ptr<ValueEncoder> RdbWriter::WriteLarge(DatabaseId database, const Entry& entry,
+                                                    const KeyUsage& usage,
+                                                    std::unique_ptr<FrozenValue> value) {
+  WriteKey(database, entry, usage);
+  auto encoder = std::make_unique<ValueEncoder>(std::move(value));
+  EncodeLarge(TypeOf(entry), options_.compress, encoder.get());
+  return encoder;
+}
+
+void RdbWriter::Write(DatabaseId database, const Entry& entry, const KeyUsage& usage) {
+  WriteKey(database, entry, usage);
   AppendValue(
       entry, [this](std::string_view text) { WriteString(text); }, &out_);
 }

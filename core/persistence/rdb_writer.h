@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <cstring>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,6 +19,8 @@
 #include "core/persistence/rdb_format.h"
 
 namespace gossamer {
+
+class ValueEncoder;
 
 // Appends the bytes of a number, the lowest first.
 template <class T>
@@ -34,6 +37,12 @@ void AppendRdbString(std::string_view text, bool compress, std::string* out);
 void AppendPayloadFooter(size_t from, std::string* out, int version = rdb::kWrittenVersion);
 // Appends what DUMP returns for a key.
 void AppendDumpPayload(const Entry& entry, std::string* out);
+
+// How recently or how often a key was used, for eviction after the file is loaded.
+struct KeyUsage {
+  std::optional<uint64_t> idle_s = {};
+  std::optional<uint8_t> frequency = {};
+};
 
 class RdbWriter {
  public:
@@ -60,7 +69,12 @@ class RdbWriter {
   void Import(const PendingImport& import);
   // Says how many keys of a database may follow, for readers that make room.
   void Resize(DatabaseId database, uint64_t keys, uint64_t expiring);
-  void Write(DatabaseId database, const Entry& entry);
+  void Write(DatabaseId database, const Entry& entry, const KeyUsage& usage = {});
+  // Writes the key alone. The output of the returned encoder has to follow it directly, and is not
+  // covered by this writer's checksum. `value` is a view of the entry's value.
+  std::unique_ptr<ValueEncoder> WriteLarge(DatabaseId database, const Entry& entry,
+                                           const KeyUsage& usage,
+                                           std::unique_ptr<FrozenValue> value);
   void End();
 
   size_t waiting_bytes() const { return out_.size(); }
@@ -69,6 +83,7 @@ class RdbWriter {
 
  private:
   void Select(DatabaseId database);
+  void WriteKey(DatabaseId database, const Entry& entry, const KeyUsage& usage);
   void WriteString(std::string_view text);
   void DrainIfFull();
 

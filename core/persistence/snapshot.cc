@@ -1,8 +1,16 @@
 #include "core/persistence/snapshot.h"
 
+#include "core/persistence/crc64.h"
+#include "core/persistence/value_encoder.h"
+
 namespace gossamer {
 
-Snapshot::Snapshot(Keyspace* keys, const Options& options) : keys_(*keys), writer_(options.format) {
+Snapshot::Snapshot(Keyspace* keys, const Options& options)
+    : keys_(*keys),
+      checksum_(options.format.checksum && !options.as_commands),
+      freezes_(options.drain == nullptr),
+      usage_(options.usage),
+      writer_({options.format.compress, /*checksum=*/false}) {
   if (options.as_commands) {
     commands_.emplace();
     if (options.stamp_s) commands_->Stamp(*options.stamp_s);
@@ -11,7 +19,12 @@ Snapshot::Snapshot(Keyspace* keys, const Options& options) : keys_(*keys), write
     keys_.Cut(this);
     return;
   }
-  writer_.DrainInto(options.drain);
+  if (options.drain != nullptr) {
+    writer_.DrainInto([this, drain = options.drain](std::string bytes) {
+      Output(std::move(bytes));
+      drain(Take());
+    });
+  }
   bool fields_expire = false;
   for (uint32_t i = 0; i < keys_.databases(); ++i) {
     fields_expire = fields_expire || !keys_.field_schedule({i}).empty();
@@ -29,22 +42,37 @@ Snapshot::Snapshot(Keyspace* keys, const Options& options) : keys_(*keys), write
 }
 
 Snapshot::~Snapshot() {
-  keys_.EndCut();
-  constexpr size_t kAtOnce = 1000;
-  while (!done_) done_ = !Walk(kAtOnce);
+  if (!done_) keys_.AbandonCut();
 }
 
 void Snapshot::Save(DatabaseId database, const Entry& entry) {
-  commands_ ? commands_->Write(database, entry) : writer_.Write(database, entry);
   ++saved_;
+  const KeyUsage usage = usage_ == nullptr ? KeyUsage() : usage_(entry);
+  std::unique_ptr<FrozenValue> large = freezes_ ? keys_.Freeze(entry) : nullptr;
+  std::unique_ptr<ValueEncoder> encoder;
+  if (large == nullptr) {
+    commands_ ? commands_->Write(database, entry) : writer_.Write(database, entry, usage);
+    // While the output cannot leave, commands go on saving keys. One buffer for all of them would
+    // take ever longer to grow and to pass on.
+    constexpr size_t kMaxPartBytes = size_t{1} << 20;
+    if (!freezes_ || written_bytes() < kMaxPartBytes) return;
+  } else if (commands_) {
+    commands_->Repeat(database, "");
+    encoder = CommandWriter::EncoderOf(entry, std::move(large));
+  } else {
+    encoder = writer_.WriteLarge(database, entry, usage, std::move(large));
+  }
+  queue_.push_back({TakeWritten(), std::move(encoder)});
 }
 
 bool Snapshot::Walk(size_t keys) {
-  constexpr size_t kMaxStepBytes = size_t{1} << 20;
-  const size_t full_bytes = waiting_bytes() + kMaxStepBytes;
+  constexpr size_t kMaxStepBytes = size_t{64} << 10;
+  const auto full = [this, full_bytes = written_bytes() + kMaxStepBytes] {
+    return !queue_.empty() || written_bytes() >= full_bytes;
+  };
   // Detached entries come first, as saving them frees their memory.
   for (; keys_.SaveDetached(); --keys) {
-    if (keys <= 1 || waiting_bytes() >= full_bytes) return true;
+    if (keys <= 1 || full()) return true;
   }
   if (database_.value == keys_.databases()) return false;
   const DatabaseId current = keys_.CurrentIdOf(database_);
@@ -53,7 +81,7 @@ bool Snapshot::Walk(size_t keys) {
       keys_.Scan(current, position_, keys, [this](Entry* entry) { entries_.push_back(entry); });
   for (Entry* entry : entries_) {
     // The next step begins at the same position, and skips the entries that are saved.
-    if (waiting_bytes() >= full_bytes) return true;
+    if (full()) return true;
     keys_.ShowBarrier(current, entry);
   }
   position_ = next;
@@ -61,12 +89,41 @@ bool Snapshot::Walk(size_t keys) {
   return database_.value != keys_.databases();
 }
 
+void Snapshot::Output(std::string bytes) {
+  out_.empty() ? void(out_ = std::move(bytes)) : void(out_ += bytes);
+}
+
+void Snapshot::StepQueue() {
+  Part& part = queue_.front();
+  if (!part.bytes.empty()) Output(std::exchange(part.bytes, {}));
+  if (part.value == nullptr || !part.value->Step(&out_)) queue_.pop_front();
+}
+
 bool Snapshot::Step(size_t keys) {
-  if (done_ || Walk(keys)) return !done_;
+  if (done_) return false;
+  if (!queue_.empty()) {
+    StepQueue();
+  } else if (!Walk(keys) && queue_.empty()) {
+    Finish();
+  }
+  return !done_;
+}
+
+void Snapshot::Finish() {
   done_ = true;
-  if (!commands_) writer_.End();
   keys_.EndCut();
-  return false;
+  if (!commands_) writer_.End();
+  Output(TakeWritten());
+  if (!checksum_) return;
+  // The writer has left room for it.
+  out_.resize(out_.size() - sizeof(crc_));
+  AppendLittle(Crc64(crc_, out_), &out_);
+}
+
+std::string Snapshot::Take() {
+  if (queue_.empty()) Output(TakeWritten());
+  if (checksum_ && !done_) crc_ = Crc64(crc_, out_);
+  return std::exchange(out_, {});
 }
 
 }  // namespace gossamer

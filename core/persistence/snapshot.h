@@ -3,7 +3,8 @@
 //
 // It goes through the keys in small steps. Whoever changes a key that it has not reached yet saves
 // that first (Keyspace::Barrier), so nothing is copied but what changes meanwhile, and no process
-// is forked. Databases may be cleared or swapped meanwhile, and slots cleared.
+// is forked. A large value is frozen instead (core/keyspace/frozen_values.h), and written in steps
+// of its own. Databases may be cleared or swapped meanwhile, and slots cleared.
 // Keys whose time was over at the beginning are left out unless a replica wants them.
 // Thread safety: that of the keyspace.
 #ifndef GOSSAMER_CORE_PERSISTENCE_SNAPSHOT_H_
@@ -11,6 +12,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -37,37 +41,56 @@ class Snapshot final : public Keyspace::Barrier {
     std::vector<PendingImport> imports = {};
     // The Unix time with which commands begin, if they are to tell it.
     std::optional<int64_t> stamp_s = {};
-    // See RdbWriter::DrainInto. It does not apply to commands.
+    // See RdbWriter::DrainInto. With it large values are written at once. It does not apply to
+    // commands.
     RdbWriter::Drain drain = nullptr;
+    std::function<KeyUsage(const Entry&)> usage = nullptr;
   };
 
   // Begins one. REQUIRES: the last snapshot of the keyspace was destroyed. `keys` outlives this.
   Snapshot(Keyspace* keys, const Options& options);
-  // Goes through the rest without output.
   ~Snapshot();
   Snapshot(const Snapshot&) = delete;
   Snapshot& operator=(const Snapshot&) = delete;
 
-  // Saves about so many keys more, or fewer once they have added a megabyte. Returns false when all
-  // are saved and the output is complete.
+  // Saves about so many keys more, fewer if they are large, or a part of a very large one. Returns
+  // false when all are saved and the output is complete.
   bool Step(size_t keys);
   // Returns the bytes made since the last call.
-  std::string Take() { return commands_ ? commands_->Take() : writer_.Take(); }
-  size_t waiting_bytes() const {
-    return commands_ ? commands_->waiting_bytes() : writer_.waiting_bytes();
-  }
+  std::string Take();
+  size_t waiting_bytes() const { return out_.size() + (queue_.empty() ? written_bytes() : 0); }
   uint64_t saved() const { return saved_; }
 
   void Save(DatabaseId database, const Entry& entry) override;
 
  private:
+  // Output that has to wait for its turn: bytes, then possibly a large value.
+  struct Part {
+    std::string bytes;
+    std::unique_ptr<ValueEncoder> value;
+  };
+
+  size_t written_bytes() const {
+    return commands_ ? commands_->waiting_bytes() : writer_.waiting_bytes();
+  }
+  std::string TakeWritten() { return commands_ ? commands_->Take() : writer_.Take(); }
+  void Output(std::string bytes);
   // Gives the barrier about so many entries. Returns false at the end.
   bool Walk(size_t keys);
+  void StepQueue();
+  void Finish();
 
   Keyspace& keys_;
+  const bool checksum_;
+  const bool freezes_;
+  const std::function<KeyUsage(const Entry&)> usage_;
   RdbWriter writer_;
   std::optional<CommandWriter> commands_;  // in its place
-  DatabaseId database_;                    // by its number at the cut
+  // The output is out_, then the queue, then what the writer holds.
+  std::string out_;
+  std::deque<Part> queue_;
+  uint64_t crc_ = 0;     // of the bytes that were taken
+  DatabaseId database_;  // by its number at the cut
   KeyPosition position_;
   uint64_t saved_ = 0;
   bool done_ = false;

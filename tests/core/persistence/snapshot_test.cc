@@ -97,6 +97,7 @@ TEST(Snapshot, HasTheDataOfItsBeginning) {
       ASSERT_EQ(found.keys, at_cut);
     }
     for (uint32_t i = 0; i < kDatabases; ++i) keys.Clear({i});
+    keys.FreeDownTo(0);
     EXPECT_EQ(keys.memory_bytes(), 0U);
   }
 }
