@@ -146,6 +146,7 @@ absl::Status ReplicaSession::OnLine(const std::string& line, std::string* out) {
       {"listening-port", std::to_string(options_.listening_port)},
       {"capa", "eof", "capa", "psync2"},
       {"version", kVersion}};
+  if (!options_.announced_host.empty()) requests.push_back({"ip-address", options_.announced_host});
   if (!options_.capability.empty()) requests.push_back({"capa", std::string(options_.capability)});
   if (!options_.node_id.empty()) requests.push_back({"SET-CLUSTER-NODE-ID", options_.node_id});
   for (std::vector<std::string>& words : requests) {

@@ -72,6 +72,7 @@ class ReplicaSession {
     bool hand_over = false;
     ReplicationSink* sink = nullptr;   // outlives the session
     std::string_view capability = {};  // one more for REPLCONF capa; a constant
+    std::string announced_host = {};   // empty: the primary takes that of the connection
   };
 
   explicit ReplicaSession(const Options& options);

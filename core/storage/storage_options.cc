@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/commands/dispatch/data_orders.h"
+#include "core/commands/state/access_clock.h"
 
 namespace gossamer {
 
@@ -23,6 +24,7 @@ Snapshot::Options DumpOptions(const StorageOptions& storage, const DataState& da
   for (auto& fact : HistoryFacts(data)) options.facts.push_back(std::move(fact));
   options.functions = data.scripting.libraries.Codes();
   options.imports = data.migrations.PendingImports();
+  options.usage = UsageToSave(data);
   return options;
 }
 

@@ -17,17 +17,13 @@ constexpr std::string_view kKnownFlags = "OSMPxbtRBdcuAUreTIiEN";
 
 // The class of the client.
 std::string TypeOfClient(const Session& s) {
+  if (s.replays()) return "master";
   if (s.replica) return "replica";
   return s.subscription_count() != 0 ? "pubsub" : "normal";
 }
 
-// An address of IPv6 stands in brackets before its port.
-std::string IpOfClient(const Session& s) {
-  std::string ip = s.address.substr(0, s.address.rfind(':'));
-  return ip.starts_with('[') ? ip.substr(1, ip.size() - 2) : ip;
-}
-
 std::string UserOfClient(const Session& s) {
+  if (s.replays()) return "(superuser)";
   return s.user == nullptr ? std::string(kDefaultUser) : s.user->name;
 }
 
@@ -37,7 +33,7 @@ constexpr struct {
 } kTexts[] = {
     {"addr", [](const Session& s) { return s.address; }},
     {"laddr", [](const Session& s) { return s.local_address; }},
-    {"ip", IpOfClient},
+    {"ip", [](const Session& s) { return s.ip(); }},
     {"name", [](const Session& s) { return s.name; }},
     {"lib-name", [](const Session& s) { return s.lib_name; }},
     {"lib-ver", [](const Session& s) { return s.lib_version; }},
@@ -70,6 +66,7 @@ std::string FlagsOfClient(const Session& s) {
   if (s.closing) flags += 'c';
   if (s.replica) flags += 'S';
   if (s.monitor) flags += 'O';
+  if (s.replays()) flags += 'M';
   if (s.subscription_count() != 0) flags += 'P';
   if (s.wait != Session::Wait::kNothing) flags += 'b';
   if (s.transaction.open()) flags += 'x';

@@ -17,31 +17,37 @@ std::unique_ptr<Collection> MakeCollection(const Keyspace& keys, ValueType type,
                                            std::span<const std::string_view> elements,
                                            std::span<const Expiry> field_expiries) {
   if (type == ValueType::kStream) return keys.NewStream({});
+  std::unique_ptr<Collection> collection;
+  if (type == ValueType::kList) collection = keys.NewList();
+  if (type == ValueType::kSortedSet) collection = keys.NewSorted();
+  if (type == ValueType::kSet) collection = keys.NewMembers();
+  if (type == ValueType::kHash) collection = keys.NewFields();
+  AddElements(type, elements, field_expiries, collection.get());
+  return collection;
+}
+
+void AddElements(ValueType type, std::span<const std::string_view> elements,
+                 std::span<const Expiry> field_expiries, Collection* collection) {
   if (type == ValueType::kList) {
-    auto list = keys.NewList();
-    for (const std::string_view element : elements) list->Insert(list->size(), element);
-    return list;
+    auto& list = static_cast<ElementList&>(*collection);
+    for (const std::string_view element : elements) list.Insert(list.size(), element);
+    return;
   }
-  if (type == ValueType::kSortedSet) {
-    auto set = keys.NewSorted();
-    for (size_t i = 0; i + 1 < elements.size(); i += 2) {
-      double score = 0;
-      std::memcpy(&score, elements[i + 1].data(), sizeof(score));
-      set->PutScore(elements[i], score);
-    }
-    return set;
-  }
+  auto& table = static_cast<FieldTable&>(*collection);
   if (type == ValueType::kSet) {
-    auto members = keys.NewMembers();
-    for (const std::string_view member : elements) members->Put(member, "");
-    return members;
+    for (const std::string_view member : elements) table.Put(member, "");
+    return;
   }
-  auto fields = keys.NewFields();
   for (size_t i = 0; i + 1 < elements.size(); i += 2) {
-    fields->Put(elements[i], elements[i + 1],
+    if (type == ValueType::kHash) {
+      table.Put(elements[i], elements[i + 1],
                 field_expiries.empty() ? Expiry{} : field_expiries[i / 2]);
+      continue;
+    }
+    double score = 0;
+    std::memcpy(&score, elements[i + 1].data(), sizeof(score));
+    static_cast<SortedTable&>(table).PutScore(elements[i], score);
   }
-  return fields;
 }
 
 void StoreCollection(Call& call, const Key& key, ValueType type,

@@ -24,6 +24,9 @@ namespace gossamer {
 std::unique_ptr<Collection> MakeCollection(const Keyspace& keys, ValueType type,
                                            std::span<const std::string_view> elements,
                                            std::span<const Expiry> field_expiries = {});
+// Adds such elements to a collection that is no stream.
+void AddElements(ValueType type, std::span<const std::string_view> elements,
+                 std::span<const Expiry> field_expiries, Collection* collection);
 
 // Puts a collection in the place of whatever the key holds. An empty one removes the key.
 void StoreCollection(Call& call, const Key& key, ValueType type, std::unique_ptr<Collection> value);

@@ -73,17 +73,37 @@ uint64_t KeysOfSlot(const DataState& data, Slot slot) {
 }
 
 void DropSlot(Slot slot, DataState* data) {
-  for (uint32_t i = 0; i < data->keys.databases(); ++i) {
-    const DatabaseId database{i};
-    uint64_t position = 0;
-    do {
-      position = data->keys.ScanSlot(database, slot, position, 1000, [&](const Entry* entry) {
-        const std::array<std::string_view, 2> words = {"UNLINK", entry->key()};
-        if (!data->replica) data->log.Append(i, words);
+  SlotSet slots;
+  slots.set(slot);
+  DropKeysOfSlots(slots, data);
+}
+
+uint64_t DropKeysOfSlots(const SlotSet& slots, DataState* data) {
+  // Propagating so many deletions takes a few milliseconds.
+  constexpr uint64_t kMaxSingleKeys = 10'000;
+  constexpr uint32_t kFlushSlotVersion = 0x90000;
+  uint64_t keys = 0;
+  slots.ForEach([&](Slot slot) { keys += KeysOfSlot(*data, slot); });
+  if (keys == 0) return 0;
+  const bool many = keys > kMaxSingleKeys;
+  const bool whole_slots = many && std::ranges::all_of(data->followers, [](const auto& replica) {
+                             return replica.version >= kFlushSlotVersion;
+                           });
+  slots.ForEach([&](Slot slot) {
+    if (data->replica || !data->log.active() || KeysOfSlot(*data, slot) == 0) return;
+    if (whole_slots) {
+      return data->log.AppendPlain({"CLUSTER", "FLUSHSLOT", std::to_string(slot), "ASYNC"});
+    }
+    for (uint32_t i = 0; i < data->keys.databases(); ++i) {
+      data->keys.ScanSlot({i}, slot, 0, SIZE_MAX, [&](const Entry* entry) {
+        data->log.Append(i, std::array<std::string_view, 2>{"UNLINK", entry->key()});
       });
-    } while (position != 0);
-  }
-  data->keys.ClearSlot(slot);
+    }
+  });
+  // A replica gets the slots one by one, so it cannot know that there are many keys.
+  const bool lazy = many || data->replica;
+  data->keys.ClearSlots(slots, lazy ? Keyspace::Freeing::kLazy : Keyspace::Freeing::kNow);
+  return keys;
 }
 
 bool MayMoveSlots(const DataState& data) {
@@ -93,22 +113,22 @@ bool MayMoveSlots(const DataState& data) {
 uint64_t DropForeignSlots(DataState* data) {
   const Routing& routing = *data->routing;
   if (!routing.in_cluster || data->replica || data->Has(Bug::kForeignKeysLoaded)) return 0;
-  uint64_t dropped = 0;
+  SlotSet slots;
   for (uint32_t number = 0; number < kSlots; ++number) {
     const auto slot = static_cast<Slot>(number);
     const uint16_t owner = routing.owner[slot];
     const bool foreign = owner != Routing::kNobody && owner != routing.myself;
-    if (!foreign || routing.importing.contains(slot)) continue;
-    const uint64_t keys = KeysOfSlot(*data, slot);
-    if (keys != 0) DropSlot(slot, data);
-    dropped += keys;
+    if (foreign && !routing.importing.contains(slot)) slots.set(slot);
   }
+  const uint64_t dropped = DropKeysOfSlots(slots, data);
   data->stats.changes += dropped;
   return dropped;
 }
 
 void DropAll(std::string history, DataState* data) {
-  for (uint32_t i = 0; i < data->keys.databases(); ++i) data->keys.Clear({i});
+  for (uint32_t i = 0; i < data->keys.databases(); ++i) {
+    data->keys.Clear({i}, Keyspace::Freeing::kLazy);
+  }
   ++data->data_sets;
   data->log.Adopt(std::move(history), data->log.end());
 }

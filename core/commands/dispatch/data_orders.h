@@ -45,6 +45,9 @@ void TakeOver(std::string history, DataState* data);
 uint64_t KeysOfSlot(const DataState& data, Slot slot);
 // Removes the keys of a slot, and tells replicas.
 void DropSlot(Slot slot, DataState* data);
+// The same for several; returns the number of keys. Many keys are freed in the background, and are
+// propagated as CLUSTER FLUSHSLOT unless a connected replica is older than Valkey 9.0.
+uint64_t DropKeysOfSlots(const SlotSet& slots, DataState* data);
 // On a primary that has just loaded its files: removes the keys of slots that belong to other nodes
 // and are not being imported, and returns their number. They are from before the slots left, and
 // would be served again if the slots came back. Keys of unassigned slots stay.

@@ -319,7 +319,9 @@ class Dispatcher {
     if (HasDiskError(data_) && command_->name == "ping") return DiskError(data_);
     data_.out_of_memory = false;
     if (data_.options.max_memory == 0) return "";
-    data_.out_of_memory = !MakeRoom(&data_) && !data_.Has(Bug::kMaxmemoryIgnored);
+    const bool grows = Runs(CommandFlag::kDenyOom) || RunsScript(*command_);
+    data_.out_of_memory =
+        EvictSome(&data_, grows) == MemoryState::kFull && !data_.Has(Bug::kMaxmemoryIgnored);
     TellOfEvicted();
     return data_.out_of_memory && Runs(CommandFlag::kDenyOom) ? std::string(kOutOfMemory) : "";
   }

@@ -57,38 +57,58 @@ absl::Status DumpLoader::OnString(DatabaseId database, std::string_view key, std
   return absl::OkStatus();
 }
 
+absl::Status DumpLoader::OnPart(DatabaseId database, std::string_view key, ValueType type,
+                                std::span<const std::string_view> elements,
+                                const RdbKeyFacts& facts) {
+  if (!unfinished_) {
+    const absl::StatusOr<Entry*> entry =
+        LoadCollection(database, key, type, MakeCollection(into_, type, {}), facts);
+    if (!entry.ok()) return entry.status();
+    unfinished_ = *entry;
+  }
+  if (const Entry* entry = *unfinished_) {
+    AddElements(type, elements, facts.field_expiries, CollectionOf(*entry));
+  }
+  return absl::OkStatus();
+}
+
 absl::Status DumpLoader::OnElements(DatabaseId database, std::string_view key, ValueType type,
                                     std::span<const std::string_view> elements,
                                     const RdbKeyFacts& facts) {
-  std::unique_ptr<Collection> value = MakeCollection(into_, type, elements, facts.field_expiries);
-  if (!facts.field_expiries.empty() && !keeps_expired()) {
-    auto& fields = static_cast<FieldTable&>(*value);
-    while (fields.expires() && fields.soonest().expiry.IsOverAt({data_.now.wall.ms()})) {
-      fields.Erase(fields.soonest().name.view());
-    }
-    if (fields.size() == 0) {
-      ++expired_keys_;
-      return absl::OkStatus();
-    }
+  absl::Status added = OnPart(database, key, type, elements, facts);
+  Entry* const entry = std::exchange(unfinished_, {}).value_or(nullptr);
+  if (entry == nullptr || type != ValueType::kHash) return added;
+  auto& fields = static_cast<FieldTable&>(*CollectionOf(*entry));
+  const Expiry now = keeps_expired() ? Expiry{} : Expiry{data_.now.wall.ms()};
+  while (fields.expires() && fields.soonest().expiry.IsOverAt(now)) {
+    fields.Erase(fields.soonest().name.view());
   }
-  return LoadCollection(database, key, type, std::move(value), facts);
+  into_.Reschedule(database, *entry);
+  if (fields.size() == 0) {
+    into_.Erase(database, into_.KeyOf(key), entry);
+    --keys_;
+    ++expired_keys_;
+  }
+  return added;
 }
 
 absl::Status DumpLoader::OnStream(DatabaseId database, std::string_view key, Stream&& stream,
                                   const RdbKeyFacts& facts) {
-  return LoadCollection(database, key, ValueType::kStream, into_.NewStream(std::move(stream)),
-                        facts);
+  std::unique_ptr<Collection> value = into_.NewStream(std::move(stream));
+  return LoadCollection(database, key, ValueType::kStream, std::move(value), facts).status();
 }
 
-absl::Status DumpLoader::LoadCollection(DatabaseId database, std::string_view key, ValueType type,
-                                        std::unique_ptr<Collection> value,
-                                        const RdbKeyFacts& facts) {
+absl::StatusOr<Entry*> DumpLoader::LoadCollection(DatabaseId database, std::string_view key,
+                                                  ValueType type, std::unique_ptr<Collection> value,
+                                                  const RdbKeyFacts& facts) {
   const absl::StatusOr<bool> left_out = IsLeftOut(database, facts);
-  if (!left_out.ok() || *left_out) return left_out.status();
+  if (!left_out.ok()) return left_out.status();
+  if (*left_out) return nullptr;
   const Key place = into_.KeyOf(key);
-  NoteLoaded(facts, into_.PutCollection(database, place, into_.Find(database, place), type,
-                                        std::move(value), facts.expiry));
-  return absl::OkStatus();
+  Entry* const entry = into_.PutCollection(database, place, into_.Find(database, place), type,
+                                           std::move(value), facts.expiry);
+  NoteLoaded(facts, entry);
+  return entry;
 }
 
 }  // namespace gossamer

@@ -35,6 +35,10 @@ class DumpLoader final : public RdbSink {
   absl::Status OnElements(DatabaseId database, std::string_view key, ValueType type,
                           std::span<const std::string_view> elements,
                           const RdbKeyFacts& facts) override;
+  bool takes_parts() const override { return true; }
+  absl::Status OnPart(DatabaseId database, std::string_view key, ValueType type,
+                      std::span<const std::string_view> elements,
+                      const RdbKeyFacts& facts) override;
   absl::Status OnStream(DatabaseId database, std::string_view key, Stream&& stream,
                         const RdbKeyFacts& facts) override;
 
@@ -69,8 +73,10 @@ class DumpLoader final : public RdbSink {
   bool keeps_expired() const { return for_replica_ || !position_.id.empty(); }
   // Says whether the key is to be left out, or why it cannot be taken.
   absl::StatusOr<bool> IsLeftOut(DatabaseId database, const RdbKeyFacts& facts);
-  absl::Status LoadCollection(DatabaseId database, std::string_view key, ValueType type,
-                              std::unique_ptr<Collection> value, const RdbKeyFacts& facts);
+  // Returns null if the key is left out.
+  absl::StatusOr<Entry*> LoadCollection(DatabaseId database, std::string_view key, ValueType type,
+                                        std::unique_ptr<Collection> value,
+                                        const RdbKeyFacts& facts);
   void NoteLoaded(const RdbKeyFacts& facts, Entry* entry);
 
   const DataState& data_;
@@ -80,6 +86,8 @@ class DumpLoader final : public RdbSink {
   std::optional<StoredPosition> stored_position_;
   DatabaseId stream_database_;
   std::string open_slots_;
+  // The key whose parts are arriving; null if it is left out.
+  std::optional<Entry*> unfinished_;
   uint64_t keys_ = 0;
   uint64_t expired_keys_ = 0;
   uint64_t empty_keys_ = 0;

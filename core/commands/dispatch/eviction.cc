@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -13,22 +14,20 @@ namespace {
 
 using Order = EvictionPolicy::Order;
 
-// So many keys go before one command at most: the next commands go on with the rest.
-constexpr int kMaxAtOnce = 100;
-constexpr size_t kFreeStep = 1000;
-// An expiry is rare where few keys have one, so that samples may meet none.
-constexpr int kTries = 64;
+using Candidate = EvictionState::Candidate;
 
 struct Victim {
   DatabaseId database;
   Entry* entry = nullptr;
-  int64_t worth = 0;  // the least goes
 };
 
+uint64_t UsedBytes(const DataState& data) { return data.keys.memory_bytes() + kEmptyServerBytes; }
+
+// The key with the least worth goes first. Time does not raise it; only use does.
 int64_t WorthOf(const DataState& data, const Entry& entry) {
   switch (data.options.eviction.order) {
     case Order::kLeastRecent:
-      return -IdleSeconds(data, entry);
+      return data.now.mono.us / 1'000'000 - IdleSeconds(data, entry);
     case Order::kLeastFrequent:
       return Frequency(data, entry);
     case Order::kSoonestExpiry:
@@ -40,55 +39,102 @@ int64_t WorthOf(const DataState& data, const Entry& entry) {
   return 0;
 }
 
-// Returns the next key with an expiry behind a place that is drawn, or null if none is shown.
-Entry* NextExpiring(DataState* data, DatabaseId database) {
-  const Keyspace& keys = data->keys;
-  auto slot = static_cast<Slot>(data->rng.Below(keys.slots()));
-  for (uint32_t passed = 0; keys.expiring_in_slot(database, slot) == 0 || keys.hidden(slot);) {
-    if (++passed == keys.slots()) return nullptr;
-    slot = static_cast<Slot>((slot + 1U) % keys.slots());
+Entry* SampleKey(DataState* data, DatabaseId database) {
+  return data->options.eviction.only_expiring ? data->keys.RandomExpiring(database, &data->rng)
+                                              : data->keys.Random(database, &data->rng);
+}
+
+// The databases take turns.
+Victim RandomVictim(DataState* data) {
+  DatabaseId& database = data->eviction.last_database;
+  for (uint32_t i = 0; i < data->keys.databases(); ++i) {
+    database.value = (database.value + 1) % data->keys.databases();
+    if (Entry* entry = SampleKey(data, database)) return {database, entry};
   }
-  Entry* found = nullptr;
-  for (uint64_t position = data->rng.Below(UINT64_MAX); found == nullptr;) {
-    position = keys.ScanSlot(database, slot, position, kTries, [&found](Entry* entry) {
-      if (entry->expires()) found = entry;
-    });
+  return {};
+}
+
+// Adds the good ones among a few keys of each database to the pool. Returns false if there is no
+// key that may be evicted.
+bool FillPool(DataState* data) {
+  constexpr size_t kPoolSize = 16;
+  std::vector<Candidate>& pool = data->eviction.pool;
+  bool found = false;
+  for (uint32_t i = 0; i < data->keys.databases(); ++i) {
+    for (int64_t left = data->options.eviction_samples; left > 0; --left) {
+      const Entry* const entry = SampleKey(data, {i});
+      if (entry == nullptr) break;
+      found = true;
+      const int64_t worth = WorthOf(*data, *entry);
+      if (pool.size() == kPoolSize) {
+        if (worth >= pool.front().worth) continue;
+        pool.erase(pool.begin());
+      }
+      const auto place = std::ranges::lower_bound(pool, worth, std::greater(), &Candidate::worth);
+      pool.insert(place, {worth, {i}, std::string(entry->key())});
+    }
   }
   return found;
 }
 
-// Returns the worst of a few samples from every database.
 Victim FindVictim(DataState* data) {
   const EvictionPolicy& policy = data->options.eviction;
-  Victim victim;
-  for (uint32_t i = 0; i < data->keys.databases(); ++i) {
-    const DatabaseId database{i};
-    const uint64_t candidates =
-        policy.only_expiring ? data->keys.expiring(database) : data->keys.size(database);
-    if (candidates == 0) continue;
-    int64_t left = policy.order == Order::kRandom ? 1 : data->options.eviction_samples;
-    for (int tries = 0; tries < kTries && left > 0; ++tries) {
-      Entry* entry = data->keys.Sample(database, &data->rng);
-      if (entry == nullptr) break;
-      if (policy.only_expiring && !entry->expires()) continue;
-      --left;
-      const int64_t worth = WorthOf(*data, *entry);
-      if (victim.entry == nullptr || worth < victim.worth) victim = {database, entry, worth};
+  if (policy.order == Order::kRandom) return RandomVictim(data);
+  std::vector<Candidate>& pool = data->eviction.pool;
+  if (std::exchange(data->eviction.policy, policy) != policy) pool.clear();
+  while (FillPool(data)) {
+    while (!pool.empty()) {
+      const Candidate best = std::move(pool.back());
+      pool.pop_back();
+      // The key may have been used, changed or deleted since it was sampled.
+      const Key key = data->keys.KeyOf(best.key);
+      Entry* const entry = data->keys.Find(best.database, key);
+      const bool eligible = entry != nullptr && !data->keys.hidden(key.slot) &&
+                            (entry->expires() || !policy.only_expiring);
+      if (eligible && WorthOf(*data, *entry) <= best.worth) return {best.database, entry};
     }
-    if (victim.entry != nullptr) continue;
-    Entry* const rare = NextExpiring(data, database);
-    if (rare != nullptr) victim = {database, rare, WorthOf(*data, *rare)};
   }
-  return victim;
+  return {};
 }
 
 void Evict(DataState* data, const Victim& victim) {
   const std::string name(victim.entry->key());
   const std::array<std::string_view, 2> words = {"UNLINK", name};
-  if (!data->Has(Bug::kEvictionNotReplicated)) data->log.Append(victim.database.value, words);
+  // The log of a replica is a copy of its primary's.
+  if (!data->replica && !data->Has(Bug::kEvictionNotReplicated)) {
+    data->log.Append(victim.database.value, words);
+  }
   data->keys.Erase(victim.database, data->keys.KeyOf(name), victim.entry);
   NoteKeyEvent(data, KeyEventKind::kEvicted, "evicted", victim.database, name);
   ++data->stats.evicted;
+}
+
+// Returns how many keys go at once. A key takes a few microseconds, and the time grows with the
+// tenacity as Valkey's limit does: linearly up to 10, then by 15 % a step.
+uint64_t StepsAtOnce(int64_t tenacity) {
+  if (tenacity >= 100) return UINT64_MAX;
+  auto steps = static_cast<uint64_t>(16 * std::clamp<int64_t>(tenacity, 1, 10));
+  for (int64_t i = 10; i < tenacity; ++i) steps += steps * 15 / 100;
+  return steps;
+}
+
+// Says whether this node leaves its keys alone at the moment, however much memory they take.
+bool IsLimitSuspended(const DataState& data) {
+  return data.loading || data.scripting.running != nullptr ||
+         (data.replica && data.options.replica_ignores_max_memory);
+}
+
+// Frees memory of keys that are gone, or else evicts one. Returns false if neither is possible.
+bool FreeOrEvict(DataState* data) {
+  constexpr size_t kFreeStep = 32;
+  if (data->keys.unfreed() != 0) {
+    data->keys.FreeSome(kFreeStep);
+    return true;
+  }
+  if (data->options.import_mode || data->options.eviction.order == Order::kNone) return false;
+  const Victim victim = FindVictim(data);
+  if (victim.entry != nullptr) Evict(data, victim);
+  return victim.entry != nullptr;
 }
 
 size_t ExpireOnReplica(DataState* data, ExpiryWalk* walk, size_t most) {
@@ -155,27 +201,30 @@ size_t ExpireFields(DataState* data, ExpiryWalk* walk, size_t most) {
 
 }  // namespace
 
-bool MakeRoom(DataState* data) {
-  const auto fits = [data] {
-    return data->keys.memory_bytes() + kEmptyServerBytes <= data->options.max_memory;
-  };
-  if (fits()) return true;
-  // What is deleted already is on its way.
-  for (int i = 0; i < kMaxAtOnce && !fits(); ++i) {
-    if (!data->keys.FreeSome(kFreeStep)) break;
-  }
-  if (fits() || data->keys.unfreed() != 0) return true;
-  const bool may_evict = !data->replica && !data->options.import_mode;
-  if (!may_evict || data->options.eviction.order == Order::kNone) return false;
+bool FitsMaxMemory(const DataState& data) {
+  return data.options.max_memory == 0 || UsedBytes(data) <= data.options.max_memory;
+}
+
+MemoryState EvictSome(DataState* data, bool before_write) {
+  EvictionState& state = data->eviction;
+  const uint64_t limit = data->options.max_memory;
+  const bool new_limit = std::exchange(state.limit_bytes, limit) != limit;
   // While writes are paused the log must stay what it is, and nothing grows.
-  if (data->writes_paused()) return true;
-  for (int i = 0; i < kMaxAtOnce; ++i) {
-    const Victim victim = FindVictim(data);
-    if (victim.entry == nullptr) return false;
-    Evict(data, victim);
-    if (fits()) return true;
+  const bool paused = data->writes_paused() && data->options.eviction.order != Order::kNone;
+  const bool suspended = paused || IsLimitSuspended(*data);
+  if (new_limit || suspended) state.level_bytes = UsedBytes(*data);
+  state.level_bytes = std::min(state.level_bytes, UsedBytes(*data));
+  if (suspended || FitsMaxMemory(*data)) return MemoryState::kFits;
+  const uint64_t allowed = std::max(state.level_bytes, limit) + limit / 32;
+  const uint64_t steps = StepsAtOnce(data->options.eviction_tenacity);
+  for (uint64_t step = 0; step < steps || (before_write && UsedBytes(*data) > allowed); ++step) {
+    if (!FreeOrEvict(data)) {
+      state.level_bytes = UsedBytes(*data);
+      return MemoryState::kFull;
+    }
+    if (FitsMaxMemory(*data)) return MemoryState::kFits;
   }
-  return true;
+  return MemoryState::kEvicting;
 }
 
 size_t ExpireSome(DataState* data, ExpiryWalk* walk, size_t most) {
@@ -193,12 +242,12 @@ size_t ExpireSome(DataState* data, ExpiryWalk* walk, size_t most) {
     std::vector<std::string> due;
     if (data->keys.expiring_in_slot(walk->database, walk->slot) != 0 &&
         !data->keys.hidden(walk->slot)) {
-      walk->position = data->keys.ScanSlot(walk->database, walk->slot, walk->position,
-                                           most - visited, [&](const Entry* entry) {
-                                             ++visited;
-                                             if (IsExpired(*data, *entry))
-                                               due.emplace_back(entry->key());
-                                           });
+      const auto check = [&](const Entry* entry) {
+        ++visited;
+        if (IsExpired(*data, *entry)) due.emplace_back(entry->key());
+      };
+      walk->position = data->keys.ScanExpiring(walk->database, walk->slot, walk->position,
+                                               most - visited, check);
     } else {
       walk->position = 0;
     }

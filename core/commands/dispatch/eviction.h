@@ -19,9 +19,19 @@ namespace gossamer {
 // fits into less.
 inline constexpr uint64_t kEmptyServerBytes = 1024;
 
-// Removes keys by the policy until the data fit into maxmemory, but only so many at once. Returns
-// false when they do not fit and nothing may go.
-bool MakeRoom(DataState* data);
+enum class MemoryState : uint8_t {
+  kFits,      // or the limit does not apply at the moment
+  kEvicting,  // the next call goes on
+  kFull,      // nothing may be evicted
+};
+
+bool FitsMaxMemory(const DataState& data);
+// Evicts keys by the policy until the data fits into maxmemory, but only as many as
+// maxmemory-eviction-tenacity allows at once. With `before_write` it also evicts whatever earlier
+// writes have added beyond 1/32 of the limit, so that no write rate can outrun it.
+MemoryState EvictSome(DataState* data, bool before_write);
+// Calls EvictSome for a write. Returns false if the write has to be refused.
+inline bool MakeRoom(DataState* data) { return EvictSome(data, true) != MemoryState::kFull; }
 
 // Where active expiry is among all keys.
 struct ExpiryWalk {
@@ -33,7 +43,7 @@ struct ExpiryWalk {
 };
 
 // Looks at up to `most` keys for those whose time is over, and removes them, and up to as many such
-// fields of hashes. Slots without any expiry cost nothing. Returns how many it removed. A replica
+// fields of hashes. Keys without an expiry cost nothing. Returns how many it removed. A replica
 // looks only at the keys that its own clients wrote.
 size_t ExpireSome(DataState* data, ExpiryWalk* walk, size_t most);
 

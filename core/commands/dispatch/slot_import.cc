@@ -19,9 +19,11 @@ SlotMigration* ImportOf(const DataState& data, const Session& session) {
 }
 
 void DropForeignKeys(const SlotSet& slots, DataState* data) {
-  slots.ForEach([data](Slot slot) {
-    if (!IsOfMyShard(*data->routing, slot) && KeysOfSlot(*data, slot) != 0) DropSlot(slot, data);
+  SlotSet foreign;
+  slots.ForEach([&](Slot slot) {
+    if (!IsOfMyShard(*data->routing, slot)) foreign.set(slot);
   });
+  DropKeysOfSlots(foreign, data);
 }
 
 // An ImportStep does what is due for one import.

@@ -49,7 +49,11 @@ void Kill(Call& call) {
   int64_t killed = 0;
   // The connection to the primary is no client's, but is ended like one.
   const FollowedPrimary& primary = call.data.primary;
-  const bool is_primary = filter.TakesPrimary(primary.ip + ":" + std::to_string(primary.port));
+  const bool is_primary =
+      filter.TakesPrimary(primary.ip + ":" + std::to_string(primary.port)) ||
+      std::ranges::any_of(call.host.exports(), [&](const Session* link) {
+        return link->replays() && filter.Takes(*link, call.session, call.data.now.mono);
+      });
   if (call.data.replica && is_primary && call.host.EndPrimaryLink()) ++killed;
   for (Session* session : call.host.sessions()) {
     if (!filter.Takes(*session, call.session, call.data.now.mono)) continue;
@@ -175,6 +179,7 @@ void Unblock(Call& call) {
     }
     session->wait_until = call.data.now.mono;
     session->wait_fails = error;
+    call.data.waits_changed = true;
     return call.reply.Integer(1);
   }
   call.reply.Integer(0);

@@ -236,7 +236,10 @@ void MemoryDoctor(Call& call) {
                       " bytes. INFO memory shows the rest.");
 }
 
-void MemoryPurge(Call& call) { call.reply.Simple("OK"); }
+void MemoryPurge(Call& call) {
+  call.host.PurgeMemory(&call.data.keys);
+  call.reply.Simple("OK");
+}
 
 void MemoryStats(Call& call) {
   const Keyspace& keys = call.data.keys;

@@ -54,6 +54,18 @@ uint32_t Frequency(const DataState& data, const Entry& entry) {
   return frequency - std::min(frequency, static_cast<uint32_t>(minutes / decay));
 }
 
+std::function<KeyUsage(const Entry&)> UsageToSave(const DataState& data) {
+  if (CountsUses(data)) {
+    return [&data](const Entry& entry) {
+      return KeyUsage{.frequency = static_cast<uint8_t>(Frequency(data, entry))};
+    };
+  }
+  if (data.options.eviction.order != EvictionPolicy::Order::kLeastRecent) return nullptr;
+  return [&data](const Entry& entry) {
+    return KeyUsage{.idle_s = static_cast<uint64_t>(IdleSeconds(data, entry))};
+  };
+}
+
 void SetIdleSeconds(const DataState& data, int64_t idle_s, Entry* entry) {
   entry->set_last_use(SecondOf(data) - static_cast<uint32_t>(idle_s));
 }

@@ -7,8 +7,10 @@
 #define GOSSAMER_CORE_COMMANDS_STATE_ACCESS_CLOCK_H_
 
 #include <cstdint>
+#include <functional>
 
 #include "core/commands/state/data_state.h"
+#include "core/persistence/rdb_writer.h"
 
 namespace gossamer {
 
@@ -23,6 +25,10 @@ uint32_t Frequency(const DataState& data, const Entry& entry);
 // Sets the clock as RESTORE and dumps say it.
 void SetIdleSeconds(const DataState& data, int64_t idle_s, Entry* entry);
 void SetFrequency(const DataState& data, uint32_t frequency, Entry* entry);
+
+// Returns what a snapshot stores of each key's clock under the present policy, or null for nothing.
+// `data` outlives the result.
+std::function<KeyUsage(const Entry&)> UsageToSave(const DataState& data);
 
 inline bool CountsUses(const DataState& data) {
   return data.options.eviction.order == EvictionPolicy::Order::kLeastFrequent;

@@ -42,7 +42,7 @@ class CommandHost {
   virtual std::optional<KnownNode> FindNode(std::string_view /*id*/) { return std::nullopt; }
   // All connections of clients, by id.
   virtual std::vector<Session*> sessions() = 0;
-  // The connections by which this node sends slots.
+  // The connections that this node has opened: to send slots, and to its primary.
   virtual std::vector<Session*> exports() { return {}; }
   // Ends another connection soon, without a reply.
   virtual void End(Session* session) = 0;
@@ -61,6 +61,8 @@ class CommandHost {
 
   // Frees keys that are no longer used, at a time of the host's choice.
   virtual void Discard(std::unique_ptr<Keyspace> /*keys*/) {}
+  // Returns all unused memory to the operating system.
+  virtual void PurgeMemory(Keyspace* /*keys*/) {}
 
   // All keys are about to be removed or replaced, so a snapshot under way has to end.
   virtual void BeforeFlush() = 0;

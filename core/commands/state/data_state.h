@@ -6,6 +6,7 @@
 #ifndef GOSSAMER_CORE_COMMANDS_STATE_DATA_STATE_H_
 #define GOSSAMER_CORE_COMMANDS_STATE_DATA_STATE_H_
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <deque>
@@ -49,11 +50,31 @@ struct EvictionPolicy {
   friend bool operator==(const EvictionPolicy&, const EvictionPolicy&) = default;
 };
 
+// What eviction remembers from one call to the next.
+struct EvictionState {
+  struct Candidate {
+    int64_t worth = 0;  // when it was sampled
+    DatabaseId database;
+    std::string key;
+  };
+
+  // The best candidates among the samples so far, the best one last, and what they are best for.
+  std::vector<Candidate> pool;
+  EvictionPolicy policy;
+  DatabaseId last_database;  // that a random victim came from
+  // Data above the limit that no recent write has brought, as after maxmemory was lowered, is
+  // evicted in the background. This is how far that has come, and for which limit.
+  uint64_t level_bytes = 0;
+  uint64_t limit_bytes = 0;
+};
+
 // The directives of Valkey that concern data.
 struct DataOptions {
   uint64_t max_memory = 0;  // bytes; 0: no limit
   EvictionPolicy eviction;
   int64_t eviction_samples = 5;
+  int64_t eviction_tenacity = 10;  // 0 to 100
+  bool replica_ignores_max_memory = true;
   int64_t lfu_log_factor = 10;
   int64_t lfu_decay_minutes = 1;
   int64_t max_bulk_bytes = int64_t{512} << 20;
@@ -278,6 +299,9 @@ struct DataState {
   bool snapshot_under_way = false;
   // A client waits for replicas, so that they should say what they have.
   bool acknowledgement_wanted = false;
+  // A command has changed what a blocked client waits for, other than by changing a key.
+  bool waits_changed = false;
+  EvictionState eviction;
   // The data was above maxmemory, with nothing to evict, when the command under way began.
   bool out_of_memory = false;
 
@@ -289,6 +313,13 @@ struct DataState {
 
 // Counts the replicas that have the stream up to `offset`.
 int64_t CountAcknowledged(const DataState& data, int64_t offset);
+// Counts the replicas that min-replicas-to-write counts.
+inline int64_t CountGoodReplicas(const DataState& data) {
+  return std::ranges::count_if(data.followers, [&data](const ConnectedReplica& replica) {
+    const Duration lag = data.now.mono - replica.acknowledged_at;
+    return replica.online && lag <= Seconds(data.options.min_replicas_max_lag_s);
+  });
+}
 
 }  // namespace gossamer
 

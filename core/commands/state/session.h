@@ -204,6 +204,11 @@ struct Session {
     return sizeof(Session) + input_bytes + awaited_bytes + output_bytes + name_bytes +
            transaction.memory_bytes();
   }
+  // Returns the address without its port, and without the brackets of IPv6.
+  std::string ip() const {
+    const std::string host = address.substr(0, address.rfind(':'));
+    return host.starts_with('[') ? host.substr(1, host.size() - 2) : host;
+  }
   // What it says was allowed and logged elsewhere.
   bool replays() const { return from_primary && !imports_slots; }
   bool in_script() const { return script_protocol != 0; }

@@ -32,11 +32,13 @@ void WatchedKeys::OnChange(DatabaseId database, std::string_view key) {
   found->second.changed_at = ++changes_;
 }
 
-void WatchedKeys::OnChangeOfAll() {
+void WatchedKeys::OnChangeOfMany(const Keyspace::Scope& scope) {
   ++changes_;
   for (auto& [place, watched] : watched_) {
     const auto& [database, name] = place;
-    const Entry* entry = keys_.Find(DatabaseId{database}, keys_.KeyOf(name));
+    const Key key = keys_.KeyOf(name);
+    if (!scope.Has({database}, key)) continue;
+    const Entry* entry = keys_.Find({database}, key);
     watched.came_expired =
         entry != nullptr && entry->expires() && entry->expiry().unix_ms <= now_.wall.ms();
     if (entry != nullptr && !watched.came_expired) watched.changed_at = changes_;

@@ -30,7 +30,8 @@ class WatchedKeys final : public Keyspace::Observer {
   size_t size() const { return watched_.size(); }
 
   void OnChange(DatabaseId database, std::string_view key) override;
-  void OnChangeOfAll() override;
+  void OnChangeOfAll() override { OnChangeOfMany({}); }
+  void OnChangeOfMany(const Keyspace::Scope& scope) override;
 
  private:
   using Place = std::pair<uint32_t, std::string>;

@@ -75,6 +75,12 @@ absl::Status PrimaryStream::OnDumpEnd() {
   return absl::OkStatus();
 }
 
+void PrimaryStream::DiscardSnapshot() {
+  reader_ = nullptr;
+  loader_ = nullptr;
+  if (keys_ != nullptr) host_.Discard(std::move(keys_));
+}
+
 void PrimaryStream::OpenSlots() {
   std::erase_if(open_slots_, [this](const OpenSlotFact& open) {
     ClusterCommand command;
@@ -153,9 +159,11 @@ absl::Status PrimaryStream::Apply(std::span<const std::string_view> words) {
                    ", which this build does not support");
   }
   if (data_.Has(Bug::kFailedWriteAcknowledged) && request.command->Has(CommandFlag::kDenyOom) &&
-      data_.options.max_memory != 0 && !MakeRoom(&data_)) {
+      !FitsMaxMemory(data_)) {
     return absl::OkStatus();
   }
+  const bool evicts = data_.options.max_memory != 0 && !data_.options.replica_ignores_max_memory;
+  if (evicts) EvictSome(&data_, /*before_write=*/true);
   std::string reply;
   host_.RunQueued(request, &session_, reply,
                   [&] { return gossamer::Run(request, &data_, &host_, &session_, &reply); });
@@ -164,10 +172,10 @@ absl::Status PrimaryStream::Apply(std::span<const std::string_view> words) {
   }
   if (session_.replay_failure.empty()) return absl::OkStatus();
   failure_ = std::exchange(session_.replay_failure, {});
-  // A writable replica may differ from its primary by the operator's choice. After a failed SELECT,
-  // though, the writes would go to the wrong database.
+  // A replica that is writable or evicts may differ from its primary by the operator's choice.
+  // After a failed SELECT, though, the writes would go to the wrong database.
   const bool writable = !data_.options.replica_read_only && !data_.routing->in_cluster;
-  if (writable && !failure_.starts_with("select:")) return absl::OkStatus();
+  if ((writable || evicts) && !failure_.starts_with("select:")) return absl::OkStatus();
   return Diverge("a command of the primary failed here: " + std::exchange(failure_, {}));
 }
 

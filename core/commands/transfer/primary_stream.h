@@ -37,6 +37,10 @@ class PrimaryStream final : public ReplicationSink {
   int64_t offset() const override { return data_.log.end(); }
   std::optional<int64_t> synced() const override;
 
+  // Has the host free the keys of a snapshot that will not be completed.
+  void DiscardSnapshot();
+  // The session in which the primary's commands run.
+  Session& session() { return session_; }
   // Opens the slots that were on the move when the dump was made. To be called now and then, as
   // this node may not know the other end of a move yet.
   void OpenSlots();

@@ -4,6 +4,7 @@
 
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
+#include "core/persistence/value_encoder.h"
 #include "core/slots/key_slot.h"
 
 namespace gossamer {
@@ -15,9 +16,21 @@ SlotCopier::SlotCopier(DataState* data, const SlotSet& slots)
   data_.keys.Observe(this, true);
 }
 
+SlotCopier::~SlotCopier() { data_.keys.Observe(this, false); }
+
 absl::Status SlotCopier::Step(size_t keys, std::string* out) {
   if (absl::Status read = ReadLog(); !read.ok()) return read;
-  while (keys > 0 && !whole()) keys -= std::min(keys, Walk(keys, out));
+  constexpr size_t kKeysPerScan = 4;
+  constexpr size_t kMaxStepBytes = size_t{64} << 10;
+  for (const size_t full = key_bytes_ + kMaxStepBytes; keys > 0 && !whole() && key_bytes_ < full;) {
+    if (!large_.empty()) {
+      StepLargeValue();
+      keys = 0;
+    } else {
+      keys -= std::min(keys, Walk(std::min(keys, kKeysPerScan)));
+    }
+    if (walked() && large_.empty()) FinishSlot(out);
+  }
   *out += ready_.Take();
   return absl::OkStatus();
 }
@@ -39,12 +52,25 @@ void SlotCopier::BeforeChange(DatabaseId database, const Entry& entry) {
 }
 
 void SlotCopier::Write(DatabaseId database, const Entry& entry) {
+  if (std::unique_ptr<FrozenValue> value = data_.keys.Freeze(entry)) {
+    large_.emplace_back(database, CommandWriter::EncoderOf(entry, std::move(value)));
+    return;
+  }
   const size_t before = ready_.waiting_bytes();
   ready_.Write(database, entry);
   key_bytes_ += ready_.waiting_bytes() - before;
 }
 
-size_t SlotCopier::Walk(size_t keys, std::string* out) {
+void SlotCopier::StepLargeValue() {
+  auto& [database, encoder] = large_.front();
+  std::string commands;
+  const bool more = encoder->Step(&commands);
+  ready_.Repeat(database, commands);
+  key_bytes_ += commands.size();
+  if (!more) large_.pop_front();
+}
+
+size_t SlotCopier::Walk(size_t keys) {
   size_t visited = 0;
   position_ =
       data_.keys.ScanSlot(database_, left_.back(), position_, keys, [&](const Entry* entry) {
@@ -55,7 +81,11 @@ size_t SlotCopier::Walk(size_t keys, std::string* out) {
           Write(database_, *entry);
         }
       });
-  if (position_ != 0 || ++database_.value != data_.keys.databases()) return visited;
+  if (position_ == 0) ++database_.value;
+  return visited;
+}
+
+void SlotCopier::FinishSlot(std::string* out) {
   // New writers name their database again.
   *out += std::exchange(ready_, {}).Take();
   *out += std::exchange(held_, {}).Take();
@@ -63,7 +93,6 @@ size_t SlotCopier::Walk(size_t keys, std::string* out) {
   left_.pop_back();
   database_ = {};
   early_.clear();
-  return visited;
 }
 
 // ---- Changes ----

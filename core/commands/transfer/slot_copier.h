@@ -13,6 +13,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
+#include <memory>
 #include <set>
 #include <span>
 #include <string>
@@ -31,12 +33,12 @@ class SlotCopier final : private Keyspace::Observer {
  public:
   // `data` outlives the copier, which is of no use once the slots were flushed.
   SlotCopier(DataState* data, const SlotSet& slots);
-  ~SlotCopier() { data_.keys.Observe(this, false); }
+  ~SlotCopier();
   SlotCopier(const SlotCopier&) = delete;
   SlotCopier& operator=(const SlotCopier&) = delete;
 
-  // Appends to *out what has changed since the last call, and about so many keys more. An error is
-  // final.
+  // Appends to *out what has changed since the last call, and about so many keys more, fewer if
+  // they are large, or a part of a very large one. An error is final.
   absl::Status Step(size_t keys, std::string* out);
 
   // All keys are written; only changes follow.
@@ -60,7 +62,10 @@ class SlotCopier final : private Keyspace::Observer {
   absl::Status ReadLog();
   void OnLogged(std::span<const std::string_view> words, std::string_view bytes);
   // Goes on in the slot at hand. Returns how many keys it came by.
-  size_t Walk(size_t keys, std::string* out);
+  size_t Walk(size_t keys);
+  void StepLargeValue();
+  bool walked() const { return database_.value == data_.keys.databases(); }
+  void FinishSlot(std::string* out);
 
   DataState& data_;
   std::vector<Slot> left_;  // the last one is at hand
@@ -68,6 +73,8 @@ class SlotCopier final : private Keyspace::Observer {
   DatabaseId database_;
   uint64_t position_ = 0;
   std::set<std::pair<uint32_t, std::string>> early_;  // by database and name
+  // The frozen values of the slot at hand that are not written completely.
+  std::deque<std::pair<DatabaseId, std::unique_ptr<ValueEncoder>>> large_;
   CommandWriter ready_;
   CommandWriter held_;
   size_t key_bytes_ = 0;

@@ -42,13 +42,14 @@ class Bits {
   std::string_view bytes() const {
     return entry_ == nullptr ? std::string_view() : entry_->value();
   }
-  // Returns the string for a change, at least so long.
-  std::span<char> Change(uint64_t least_bytes) {
+  // Returns the string, at least so long, for a change of `bits` bits from `offset` on.
+  std::span<char> Change(uint64_t least_bytes, uint64_t offset, uint64_t bits) {
     if (entry_ == nullptr) {
       entry_ = PutString(call_, key_, nullptr, std::string(least_bytes, '\0'), {});
     } else {
       const size_t size = std::max<size_t>(entry_->value().size(), least_bytes);
-      entry_ = call_.data.keys.Resize(call_.session.database, key_, entry_, size);
+      entry_ = call_.data.keys.Resize(call_.session.database, key_, entry_, size,
+                                      {{offset / 8, (offset + bits + 7) / 8}});
     }
     entry_->set_form(StringForm::kEdited);
     return entry_->mutable_value();
@@ -87,7 +88,7 @@ void SetBit(Call& call) {
   const bool after = call.words[3] == "1";
   call.reply.Integer(before ? 1 : 0);
   if (before == after && *offset / 8 < bits.bytes().size()) return;
-  SetBitAt(bits.Change(*offset / 8 + 1), *offset, after);
+  SetBitAt(bits.Change(*offset / 8 + 1, *offset, 1), *offset, after);
   Changed(call);
 }
 
@@ -373,7 +374,7 @@ void BitField(Call& call) {
       needed = std::max(needed, (step.offset + static_cast<uint64_t>(step.bits) + 7) / 8);
   }
   const bool grows = needed > bits.bytes().size();
-  if (grows) bits.Change(needed);
+  if (grows) bits.Change(needed, 0, 0);
   bool changed = false;
   call.reply.Array(steps->size());
   for (const FieldStep& step : *steps) {
@@ -391,7 +392,8 @@ void BitField(Call& call) {
     }
     call.reply.Integer(adds ? *after : before);
     if (*after == before && !adds && !grows) continue;
-    const std::span<char> bytes = bits.Change(needed);
+    const std::span<char> bytes =
+        bits.Change(needed, step.offset, static_cast<uint64_t>(step.bits));
     for (int i = 0; i < step.bits; ++i) {
       SetBitAt(bytes, step.offset + static_cast<uint64_t>(i),
                (static_cast<uint64_t>(*after) >> (step.bits - 1 - i) & 1) != 0);

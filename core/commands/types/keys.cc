@@ -65,10 +65,11 @@ void Transfer(Call& call, DatabaseId database, const Key& to, SourceKey source) 
   const ValueType type = from->type();
   Entry* const old = keys.Find(database, to);
   Entry* entry = nullptr;
-  if (type == ValueType::kString) {
+  if (type == ValueType::kString && source == SourceKey::kGoes) {
+    entry = keys.MoveString(own, call.keys[0], from, database, to);
+  } else if (type == ValueType::kString) {
     entry = keys.Put(database, to, old, from->value(), expiry);
     entry->set_form(from->form());
-    if (source == SourceKey::kGoes) keys.Erase(own, call.keys[0], from);
   } else {
     auto value = source == SourceKey::kGoes ? keys.TakeCollection(own, call.keys[0], from)
                                             : CollectionOf(*from)->Copy();

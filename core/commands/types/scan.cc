@@ -340,7 +340,9 @@ void FlushDb(Call& call) {
   if (removed == call.data.keys.size() && !call.data.keys.has_barrier()) {
     DropAllKeys(call);
   } else {
-    call.data.keys.Clear(call.session.database);
+    const bool sync = IsWord(call.words.back(), "sync");
+    call.data.keys.Clear(call.session.database,
+                         sync ? Keyspace::Freeing::kNow : Keyspace::Freeing::kLazy);
   }
   Changed(call, std::max<uint64_t>(removed, 1));
   call.reply.Simple("OK");

@@ -80,6 +80,7 @@ void XGroupSetId(Call& call) {
   const std::optional<StreamId> id = ReadGroupId(call, key.stream());
   if (!id) return;
   key.ChangeQuietly().groups.Find(call.words[3])->position = {*id, options.entries_read};
+  call.data.waits_changed = true;
   NoteGroupChange(call, key, "xgroup-setid");
   call.reply.Simple("OK");
 }

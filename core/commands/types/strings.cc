@@ -245,7 +245,8 @@ int64_t Overwrite(Call& call, Entry* entry, size_t offset, std::string_view text
   const Key& key = call.keys[0];
   if (entry == nullptr) entry = PutString(call, key, nullptr, "", {});
   const size_t size = std::max(entry->value().size(), offset + text.size());
-  entry = call.data.keys.Resize(call.session.database, key, entry, size);
+  entry = call.data.keys.Resize(call.session.database, key, entry, size,
+                                {{offset, offset + text.size()}});
   std::copy(text.begin(), text.end(),
             entry->mutable_value().begin() + static_cast<int64_t>(offset));
   entry->set_form(StringForm::kEdited);
