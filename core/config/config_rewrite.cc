@@ -34,7 +34,7 @@ std::string ArgumentsOf(std::string_view name, const ServerConfig& config) {
     if (config.replica_of.empty()) return "no one";
     return Argument(config.replica_of) + " " + std::to_string(config.replica_of_port);
   }
-  if (name == "bind") {
+  if (name == "bind" && !config.bind.empty()) {
     const auto text = [](const BindAddress& one) {
       return Argument((one.optional ? "-" : "") + one.ip);
     };
@@ -44,7 +44,8 @@ std::string ArgumentsOf(std::string_view name, const ServerConfig& config) {
   DirectiveText(name, config, &value);
   const Directive* directive = FindDirective(name);
   // Other values with several arguments are keywords and numbers.
-  const bool several = directive != nullptr && directive->most_words > 1 && !value.empty();
+  const bool several = directive != nullptr && directive->most_words > 1 &&
+                       directive->support == Support::kObeyed && !value.empty();
   return several ? value : Argument(value);
 }
 
@@ -59,8 +60,8 @@ std::vector<std::string_view> Lines(std::string_view text) {
 }
 
 // Returns what the lines of `text` and the files that they include say.
-ServerConfig ConfigOf(std::string_view text, const FileReader& files) {
-  ServerConfig config;
+ServerConfig ConfigOf(std::string_view text, const FileReader& files, const Origin& origin) {
+  ServerConfig config(origin);
   // A line that cannot be read any more is replaced, if its directive is known.
   for (const std::string_view line : Lines(text)) {
     ApplyConfigText(line, "", files, &config).IgnoreError();
@@ -71,7 +72,7 @@ ServerConfig ConfigOf(std::string_view text, const FileReader& files) {
 // Returns the directives to which a start with `text` would give other values than those of now.
 std::set<std::string, std::less<>> Differences(std::string_view text, const FileReader& files,
                                                const ServerConfig& config) {
-  const ServerConfig read = ConfigOf(text, files);
+  const ServerConfig read = ConfigOf(text, files, config.origin);
   // What is announced follows the ports, which are compared by themselves.
   ServerConfig announcing = read;
   announcing.port = config.port;
@@ -129,7 +130,7 @@ std::string RenameLines(const ServerConfig& read, const ServerConfig& config) {
 // the directives that are not `named`.
 std::string MissingLines(std::string_view text, const FileReader& files, const ServerConfig& config,
                          bool all, const std::set<std::string, std::less<>>& named) {
-  const ServerConfig read = ConfigOf(text, files);
+  const ServerConfig read = ConfigOf(text, files, config.origin);
   const auto different = Differences(text, files, config);
   std::string lines;
   for (const std::string& name : DirectiveNames()) {
@@ -148,7 +149,7 @@ std::string MissingLines(std::string_view text, const FileReader& files, const S
 
 // Returns the lines of the users, but for those that the files define which `text` includes.
 std::string UserLines(std::string_view text, const FileReader& files, const ServerConfig& config) {
-  const UserDirectives included = ConfigOf(text, files).users;
+  const UserDirectives included = ConfigOf(text, files, config.origin).users;
   // Password hashes begin with `#`, and stay as Valkey writes them.
   const auto shown = [](const std::string& word) {
     return word.starts_with('#') ? word : Argument(word);
@@ -179,11 +180,11 @@ absl::StatusOr<std::string> RewrittenConfigFile(const FileReader& files, const S
   // A file that is gone is written again, as Valkey does.
   const std::string text = files.Read(config.file).value_or("");
   std::string rewritten = RewrittenConfig(text, files, config, all);
-  if (!HaveSameUsers(ConfigOf(rewritten, files), config)) {
+  if (!HaveSameUsers(ConfigOf(rewritten, files, config.origin), config)) {
     return absl::FailedPreconditionError(
         "a user that is defined in an included file has changed; update that file too");
   }
-  ServerConfig read;
+  ServerConfig read(config.origin);
   if (const absl::Status readable = ApplyConfigText(rewritten, config.file, files, &read);
       !readable.ok()) {
     return Explained(readable, "the server would not start with it");

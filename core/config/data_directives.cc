@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/config/directive_values.h"
+#include "core/config/directive_rows.h"
 #include "core/config/shutdown_mode.h"
 #include "core/resp/double_text.h"
 
@@ -54,12 +54,6 @@ std::string GetPolicy(const C& config) {
   return "noeviction";
 }
 
-template <uint64_t DataOptions::*field>
-absl::Status SetMemory(const Words& words, C* config) {
-  if (ReadMemory(words[0], &(config->data.*field))) return absl::OkStatus();
-  return absl::InvalidArgumentError("argument must be a memory value");
-}
-
 absl::Status SetClientsMemory(const Words& words, C* config) {
   const std::string& text = words[0];
   MemoryShare share{0, text.ends_with('%')};
@@ -103,35 +97,6 @@ absl::Status SetMigrationLag(const Words& words, C* config) {
 }
 
 constexpr std::array<std::string_view, 2> kVersionChecks = {"strict", "relaxed"};
-
-absl::Status SetVersionCheck(const Words& words, C* config) {
-  const auto choice = ReadChoice(words[0], kVersionChecks);
-  if (choice.ok()) config->data.tries_any_dump = *choice == 1;
-  return choice.status();
-}
-
-absl::Status SetMaxBulk(const Words& words, C* config) {
-  constexpr uint64_t kLeast = uint64_t{1} << 20;
-  uint64_t bytes = 0;
-  if (!ReadMemory(words[0], &bytes) || bytes < kLeast || bytes > INT64_MAX) {
-    return absl::InvalidArgumentError("argument must be a memory value of at least " +
-                                      std::to_string(kLeast) + " bytes");
-  }
-  config->data.max_bulk_bytes = static_cast<int64_t>(bytes);
-  return absl::OkStatus();
-}
-
-template <int64_t DataOptions::*field, int64_t min, int64_t max>
-absl::Status SetNumber(const Words& words, C* config) {
-  const auto number = ReadInteger(words[0], min, max);
-  if (number.ok()) config->data.*field = *number;
-  return number.status();
-}
-
-template <int64_t DataOptions::*field>
-std::string GetNumber(const C& config) {
-  return std::to_string(config.data.*field);
-}
 
 // Pairs of seconds and changes. In a file each line adds one; `save ""` removes all.
 absl::Status SetSave(const Words& words, C* config) {
@@ -180,52 +145,7 @@ absl::Status SetFileName(const Words& words, C* config) {
   return absl::OkStatus();
 }
 
-template <auto field, uint64_t min>
-absl::Status SetBytes(const Words& words, C* config) {
-  uint64_t bytes = 0;
-  if (!ReadMemory(words[0], &bytes) || bytes < min) {
-    return absl::InvalidArgumentError("argument must be a memory value");
-  }
-  config->*field = bytes;
-  return absl::OkStatus();
-}
-
-template <auto field>
-std::string GetBytes(const C& config) {
-  return std::to_string(config.*field);
-}
-
 constexpr std::array<std::string_view, 3> kAppendFsync = {"always", "everysec", "no"};
-
-absl::Status SetAppendFsync(const Words& words, C* config) {
-  const auto choice = ReadChoice(words[0], kAppendFsync);
-  if (choice.ok()) config->append_fsync = static_cast<AppendFsync>(*choice);
-  return choice.status();
-}
-
-template <CommandLogLimit C::*limit>
-absl::Status SetLeast(const Words& words, C* config) {
-  const auto number = ReadInteger(words[0], -1, INT64_MAX);
-  if (number.ok()) (config->*limit).least = *number;
-  return number.status();
-}
-
-template <CommandLogLimit C::*limit>
-std::string GetLeast(const C& config) {
-  return std::to_string((config.*limit).least);
-}
-
-template <CommandLogLimit C::*limit>
-absl::Status SetKept(const Words& words, C* config) {
-  const auto number = ReadInteger(words[0], 0, INT64_MAX);
-  if (number.ok()) (config->*limit).kept = *number;
-  return number.status();
-}
-
-template <CommandLogLimit C::*limit>
-std::string GetKept(const C& config) {
-  return std::to_string((config.*limit).kept);
-}
 
 using D = DataOptions;
 
@@ -257,152 +177,97 @@ std::string GetPercentiles(const C& config) {
 }
 
 constexpr Directive kDataDirectives[] = {
-    {"acllog-max-len", 1, 1, true, SetNumber<&D::most_logged_denials, 0, INT64_MAX>,
-     GetNumber<&D::most_logged_denials>},
-    {"active-expire-effort", 1, 1, true, SetNumber<&D::expire_effort, 1, 10>,
-     GetNumber<&D::expire_effort>},
-    {"aof-disable-auto-gc", 1, 1, true, SetYesNo<&C::aof_keeps_obsolete>,
-     GetYesNo<&C::aof_keeps_obsolete>},
-    {"aof-load-truncated", 1, 1, true, SetYesNo<&C::aof_load_truncated>,
-     GetYesNo<&C::aof_load_truncated>},
-    {"aof-rewrite-incremental-fsync", 1, 1, true, SetYesNo<&C::aof_incremental_sync>,
-     GetYesNo<&C::aof_incremental_sync>},
-    {"aof-timestamp-enabled", 1, 1, true, SetYesNo<&C::aof_timestamps>,
-     GetYesNo<&C::aof_timestamps>},
-    {"aof-use-rdb-preamble", 1, 1, true, SetYesNo<&C::aof_begins_with_dump>,
-     GetYesNo<&C::aof_begins_with_dump>},
-    {"appenddirname", 1, 1, false, SetFileName<&C::aof_directory>, GetText<&C::aof_directory>},
-    {"appendfilename", 1, 1, false, SetFileName<&C::aof_name>, GetText<&C::aof_name>},
-    {"appendfsync", 1, 1, true, SetAppendFsync,
-     [](const C& c) { return std::string(kAppendFsync[static_cast<size_t>(c.append_fsync)]); }},
-    {"appendonly", 1, 1, true, SetYesNo<&C::append_only>, GetYesNo<&C::append_only>},
-    {"auto-aof-rewrite-min-size", 1, 1, true, SetBytes<&C::aof_rewrite_min_bytes, 0>,
-     GetBytes<&C::aof_rewrite_min_bytes>},
-    {"auto-aof-rewrite-percentage", 1, 1, true,
-     SetInteger<&C::aof_rewrite_percentage, 0, INT32_MAX>, GetInteger<&C::aof_rewrite_percentage>},
-    {"cluster-databases", 1, 1, false, SetInteger<&C::cluster_databases, 1, INT32_MAX>,
-     GetInteger<&C::cluster_databases>},
-    {"cluster-slot-migration-log-max-len", 1, 1, true,
-     SetNumber<&D::listed_migrations, 0, INT64_MAX>, GetNumber<&D::listed_migrations>},
-    {"cluster-slot-stats-enabled", 1, 1, true, SetYesNo<&C::counts_slots>,
-     GetYesNo<&C::counts_slots>},
-    {"busy-reply-threshold", 1, 1, true, SetInteger<&C::busy_script_ms, 0, INT64_MAX>,
-     GetInteger<&C::busy_script_ms>},
-    {"commandlog-large-reply-max-len", 1, 1, true, SetKept<&C::large_replies>,
-     GetKept<&C::large_replies>},
-    {"commandlog-large-request-max-len", 1, 1, true, SetKept<&C::large_requests>,
-     GetKept<&C::large_requests>},
-    {"commandlog-reply-larger-than", 1, 1, true, SetLeast<&C::large_replies>,
-     GetLeast<&C::large_replies>},
-    {"commandlog-request-larger-than", 1, 1, true, SetLeast<&C::large_requests>,
-     GetLeast<&C::large_requests>},
-    {"data-plane-stall-timeout", 1, 1, true, SetInteger<&C::stall_timeout_ms, 0, INT32_MAX>,
-     GetInteger<&C::stall_timeout_ms>},
-    {"databases", 1, 1, false, SetInteger<&C::databases, 1, INT32_MAX>, GetInteger<&C::databases>},
-    {"dbfilename", 1, 1, true, SetFileName<&C::dump_file>, GetText<&C::dump_file>},
-    {"hash-max-listpack-entries", 1, 1, true, SetNumber<&D::packed_hash_fields, 0, INT64_MAX>,
-     GetNumber<&D::packed_hash_fields>},
-    {"hash-max-listpack-value", 1, 1, true, SetNumber<&D::packed_hash_bytes, 0, INT64_MAX>,
-     GetNumber<&D::packed_hash_bytes>},
-    {"hll-sparse-max-bytes", 1, 1, true, SetNumber<&D::sparse_hll_bytes, 0, INT64_MAX>,
-     GetNumber<&D::sparse_hll_bytes>},
-    {"import-mode", 1, 1, true,
-     [](const Words& words, C* c) { return ReadYesNo(words[0], &c->data.import_mode); },
-     [](const C& c) { return YesNo(c.data.import_mode); }},
-    {"key-load-delay", 1, 1, true, SetInteger<&C::key_load_delay_us, INT32_MIN, INT32_MAX>,
-     GetInteger<&C::key_load_delay_us>},
-    {"latency-monitor-threshold", 1, 1, true, SetInteger<&C::latency_event_ms, 0, INT64_MAX>,
-     GetInteger<&C::latency_event_ms>},
-    {"latency-tracking", 1, 1, true, SetYesNo<&C::latency_tracking>,
-     GetYesNo<&C::latency_tracking>},
-    {"latency-tracking-info-percentiles", 0, 100, true, SetPercentiles, GetPercentiles},
-    {"lazyfree-lazy-expire", 1, 1, true, SetYesNo<&C::expires_lazily>,
-     GetYesNo<&C::expires_lazily>},
-    {"lazyfree-lazy-server-del", 1, 1, true,
-     [](const Words& words, C* c) { return ReadYesNo(words[0], &c->data.replicas_delete_lazily); },
-     [](const C& c) { return YesNo(c.data.replicas_delete_lazily); }},
-    {"lfu-decay-time", 1, 1, true, SetNumber<&D::lfu_decay_minutes, 0, INT32_MAX>,
-     GetNumber<&D::lfu_decay_minutes>},
-    {"lfu-log-factor", 1, 1, true, SetNumber<&D::lfu_log_factor, 0, INT32_MAX>,
-     GetNumber<&D::lfu_log_factor>},
-    {"list-max-listpack-size", 1, 1, true, SetNumber<&D::packed_list, INT32_MIN, INT32_MAX>,
-     GetNumber<&D::packed_list>},
-    {"lua-enable-insecure-api", 1, 1, true,
-     [](const Words& words, C* c) { return ReadYesNo(words[0], &c->data.insecure_scripts); },
-     [](const C& c) { return YesNo(c.data.insecure_scripts); }},
-    {"maxmemory", 1, 1, true, SetMemory<&D::max_memory>,
-     [](const C& c) { return std::to_string(c.data.max_memory); }},
-    {"maxmemory-clients", 1, 1, true, SetClientsMemory, GetClientsMemory},
-    {"maxmemory-policy", 1, 1, true, SetPolicy, GetPolicy},
-    {"maxmemory-samples", 1, 1, true, SetNumber<&D::eviction_samples, 1, 64>,
-     GetNumber<&D::eviction_samples>},
-    {"min-replicas-max-lag", 1, 1, true, SetNumber<&D::min_replicas_max_lag_s, 0, INT32_MAX>,
-     GetNumber<&D::min_replicas_max_lag_s>},
-    {"min-replicas-to-write", 1, 1, true, SetNumber<&D::min_replicas, 0, INT32_MAX>,
-     GetNumber<&D::min_replicas>},
-    {"no-appendfsync-on-rewrite", 1, 1, true, SetYesNo<&C::no_sync_on_rewrite>,
-     GetYesNo<&C::no_sync_on_rewrite>},
-    {"notify-keyspace-events", 1, 1, true, SetKeyEvents,
-     [](const C& c) { return KeyEventKindsText(c.data.key_events); }},
-    {"proto-max-bulk-len", 1, 1, true, SetMaxBulk, GetNumber<&D::max_bulk_bytes>},
-    {"rdb-del-sync-files", 1, 1, true, SetYesNo<&C::deletes_sync_files>,
-     GetYesNo<&C::deletes_sync_files>},
-    {"rdb-key-save-delay", 1, 1, true, SetNumber<&D::key_save_delay_us, INT32_MIN, INT32_MAX>,
-     GetNumber<&D::key_save_delay_us>},
-    {"rdb-save-incremental-fsync", 1, 1, true, SetYesNo<&C::rdb_incremental_sync>,
-     GetYesNo<&C::rdb_incremental_sync>},
-    {"rdb-version-check", 1, 1, true, SetVersionCheck,
-     [](const C& c) { return std::string(kVersionChecks[c.data.tries_any_dump ? 1 : 0]); }},
-    {"rdbchecksum", 1, 1, false, SetYesNo<&C::checksum_dumps>, GetYesNo<&C::checksum_dumps>},
-    {"rdbcompression", 1, 1, true, SetYesNo<&C::compress_dumps>, GetYesNo<&C::compress_dumps>},
-    {"repl-backlog-size", 1, 1, true, SetBytes<&C::backlog_bytes, 1>, GetBytes<&C::backlog_bytes>},
-    {"repl-backlog-ttl", 1, 1, true, SetInteger<&C::backlog_ttl_s, 0, INT64_MAX>,
-     GetInteger<&C::backlog_ttl_s>},
-    {"repl-diskless-sync", 1, 1, true, SetYesNo<&C::diskless_sync>, GetYesNo<&C::diskless_sync>},
-    {"repl-diskless-sync-delay", 1, 1, true, SetInteger<&C::sync_delay_s, 0, INT32_MAX>,
-     GetInteger<&C::sync_delay_s>},
-    {"repl-diskless-sync-max-replicas", 1, 1, true, SetInteger<&C::sync_replicas, 0, INT32_MAX>,
-     GetInteger<&C::sync_replicas>},
-    {"repl-timeout", 1, 1, true, SetInteger<&C::replication_timeout_s, 1, INT32_MAX>,
-     GetInteger<&C::replication_timeout_s>},
-    {"replica-read-only", 1, 1, true,
-     [](const Words& words, C* c) { return ReadYesNo(words[0], &c->data.replica_read_only); },
-     [](const C& c) { return YesNo(c.data.replica_read_only); }},
-    {"replica-serve-stale-data", 1, 1, true,
-     [](const Words& words, C* c) {
-       return ReadYesNo(words[0], &c->data.replica_serves_stale_data);
-     },
-     [](const C& c) { return YesNo(c.data.replica_serves_stale_data); }},
-    {"save", 0, 1000, true, SetSave, GetSave},
-    {"set-max-intset-entries", 1, 1, true, SetNumber<&D::packed_integers, 0, INT64_MAX>,
-     GetNumber<&D::packed_integers>},
-    {"set-max-listpack-entries", 1, 1, true, SetNumber<&D::packed_set_members, 0, INT64_MAX>,
-     GetNumber<&D::packed_set_members>},
-    {"set-max-listpack-value", 1, 1, true, SetNumber<&D::packed_set_bytes, 0, INT64_MAX>,
-     GetNumber<&D::packed_set_bytes>},
-    {"shutdown-on-sigint", 0, 6, true, SetShutdown<&C::on_sigint>,
-     [](const C& c) { return ShutdownModeText(c.on_sigint); }},
-    {"shutdown-on-sigterm", 0, 6, true, SetShutdown<&C::on_sigterm>,
-     [](const C& c) { return ShutdownModeText(c.on_sigterm); }},
-    {"shutdown-timeout", 1, 1, true, SetInteger<&C::shutdown_timeout_s, 0, INT32_MAX>,
-     GetInteger<&C::shutdown_timeout_s>},
-    {"slot-migration-max-failover-repl-bytes", 1, 1, true, SetMigrationLag,
-     GetNumber<&D::migration_lag_bytes>},
-    {"slowlog-log-slower-than", 1, 1, true, SetLeast<&C::slow_commands>,
-     GetLeast<&C::slow_commands>},
-    {"slowlog-max-len", 1, 1, true, SetKept<&C::slow_commands>, GetKept<&C::slow_commands>},
-    {"stop-writes-on-bgsave-error", 1, 1, true, SetYesNo<&C::stop_writes_unsaved>,
-     GetYesNo<&C::stop_writes_unsaved>},
-    {"stream-node-max-bytes", 1, 1, true, SetMemory<&D::stream_block_bytes>,
-     [](const C& c) { return std::to_string(c.data.stream_block_bytes); }},
-    {"stream-node-max-entries", 1, 1, true, SetNumber<&D::stream_block_entries, 0, INT64_MAX>,
-     GetNumber<&D::stream_block_entries>},
-    {"tracking-table-max-keys", 1, 1, true, SetNumber<&D::most_tracked_keys, 0, INT64_MAX>,
-     GetNumber<&D::most_tracked_keys>},
-    {"zset-max-listpack-entries", 1, 1, true, SetNumber<&D::packed_sorted_members, 0, INT64_MAX>,
-     GetNumber<&D::packed_sorted_members>},
-    {"zset-max-listpack-value", 1, 1, true, SetNumber<&D::packed_sorted_bytes, 0, INT64_MAX>,
-     GetNumber<&D::packed_sorted_bytes>},
+    Integer<&C::data, &D::most_logged_denials>("acllog-max-len", 0, INT64_MAX),
+    Integer<&C::data, &D::expire_effort>("active-expire-effort", 1, 10),
+    Flag<&C::aof_keeps_obsolete>("aof-disable-auto-gc").Hidden(),
+    Flag<&C::aof_load_truncated>("aof-load-truncated"),
+    Flag<&C::aof_incremental_sync>("aof-rewrite-incremental-fsync"),
+    Flag<&C::aof_timestamps>("aof-timestamp-enabled"),
+    Flag<&C::aof_begins_with_dump>("aof-use-rdb-preamble"),
+    Custom("appenddirname", "file name", SetFileName<&C::aof_directory>, GetText<&C::aof_directory>)
+        .Fixed(),
+    Custom("appendfilename", "file name", SetFileName<&C::aof_name>, GetText<&C::aof_name>).Fixed(),
+    Choice<&C::append_fsync>("appendfsync", kAppendFsync),
+    Flag<&C::append_only>("appendonly"),
+    Memory<&C::aof_rewrite_min_bytes>("auto-aof-rewrite-min-size"),
+    Integer<&C::aof_rewrite_percentage>("auto-aof-rewrite-percentage", 0, INT32_MAX),
+    Integer<&C::busy_script_ms>("busy-reply-threshold", 0, INT64_MAX),
+    Integer<&C::cluster_databases>("cluster-databases", 1, INT32_MAX).Fixed(),
+    Integer<&C::data, &D::listed_migrations>("cluster-slot-migration-log-max-len", 0, INT64_MAX),
+    Flag<&C::counts_slots>("cluster-slot-stats-enabled"),
+    Integer<&C::large_replies, &CommandLogLimit::kept>("commandlog-large-reply-max-len", 0,
+                                                       INT64_MAX),
+    Integer<&C::large_requests, &CommandLogLimit::kept>("commandlog-large-request-max-len", 0,
+                                                        INT64_MAX),
+    Integer<&C::large_replies, &CommandLogLimit::least>("commandlog-reply-larger-than", -1,
+                                                        INT64_MAX),
+    Integer<&C::large_requests, &CommandLogLimit::least>("commandlog-request-larger-than", -1,
+                                                         INT64_MAX),
+    Integer<&C::stall_timeout_ms>("data-plane-stall-timeout", 0, INT32_MAX),
+    Integer<&C::databases>("databases", 1, INT32_MAX).Fixed(),
+    Custom("dbfilename", "file name", SetFileName<&C::dump_file>, GetText<&C::dump_file>),
+    Integer<&C::data, &D::packed_hash_fields>("hash-max-listpack-entries", 0, INT64_MAX),
+    Memory<&C::data, &D::packed_hash_bytes>("hash-max-listpack-value", 0, INT64_MAX),
+    Memory<&C::data, &D::sparse_hll_bytes>("hll-sparse-max-bytes", 0, INT64_MAX),
+    Flag<&C::data, &D::import_mode>("import-mode"),
+    Integer<&C::key_load_delay_us>("key-load-delay", INT32_MIN, INT32_MAX).Hidden(),
+    Integer<&C::latency_event_ms>("latency-monitor-threshold", 0, INT64_MAX),
+    Flag<&C::latency_tracking>("latency-tracking"),
+    Custom("latency-tracking-info-percentiles", "numbers, 0 to 100", SetPercentiles, GetPercentiles)
+        .Arguments(0, 100),
+    Flag<&C::expires_lazily>("lazyfree-lazy-expire"),
+    Flag<&C::data, &D::replicas_delete_lazily>("lazyfree-lazy-server-del"),
+    Integer<&C::data, &D::lfu_decay_minutes>("lfu-decay-time", 0, INT32_MAX),
+    Integer<&C::data, &D::lfu_log_factor>("lfu-log-factor", 0, INT32_MAX),
+    Integer<&C::data, &D::packed_list>("list-max-listpack-size", INT32_MIN, INT32_MAX),
+    Flag<&C::data, &D::insecure_scripts>("lua-enable-insecure-api").Hidden(),
+    Memory<&C::data, &D::max_memory>("maxmemory"),
+    Custom("maxmemory-clients", "bytes or percentage", SetClientsMemory, GetClientsMemory),
+    Integer<&C::data, &D::eviction_tenacity>("maxmemory-eviction-tenacity", 0, 100).Lenient(),
+    Custom("maxmemory-policy", "an eviction policy", SetPolicy, GetPolicy),
+    Integer<&C::data, &D::eviction_samples>("maxmemory-samples", 1, 64),
+    Integer<&C::data, &D::min_replicas_max_lag_s>("min-replicas-max-lag", 0, INT32_MAX),
+    Integer<&C::data, &D::min_replicas>("min-replicas-to-write", 0, INT32_MAX),
+    Flag<&C::no_sync_on_rewrite>("no-appendfsync-on-rewrite"),
+    Custom("notify-keyspace-events", "event classes", SetKeyEvents,
+           [](const C& c) { return KeyEventKindsText(c.data.key_events); }),
+    Memory<&C::data, &D::max_bulk_bytes>("proto-max-bulk-len", 1 << 20, INT64_MAX),
+    Flag<&C::deletes_sync_files>("rdb-del-sync-files"),
+    Integer<&C::data, &D::key_save_delay_us>("rdb-key-save-delay", INT32_MIN, INT32_MAX).Hidden(),
+    Flag<&C::rdb_incremental_sync>("rdb-save-incremental-fsync"),
+    Choice<&C::data, &D::tries_any_dump>("rdb-version-check", kVersionChecks),
+    Flag<&C::checksum_dumps>("rdbchecksum").Fixed(),
+    Flag<&C::compress_dumps>("rdbcompression"),
+    Memory<&C::backlog_bytes>("repl-backlog-size", 1),
+    Integer<&C::backlog_ttl_s>("repl-backlog-ttl", 0, INT64_MAX),
+    Flag<&C::diskless_sync>("repl-diskless-sync"),
+    Integer<&C::sync_delay_s>("repl-diskless-sync-delay", 0, INT32_MAX),
+    Integer<&C::sync_replicas>("repl-diskless-sync-max-replicas", 0, INT32_MAX),
+    Integer<&C::replication_timeout_s>("repl-timeout", 1, INT32_MAX),
+    Flag<&C::data, &D::replica_ignores_max_memory>("replica-ignore-maxmemory").Lenient(),
+    Flag<&C::data, &D::replica_read_only>("replica-read-only"),
+    Flag<&C::data, &D::replica_serves_stale_data>("replica-serve-stale-data"),
+    Custom("save", "pairs of seconds and changes", SetSave, GetSave).Arguments(0, 1000),
+    Integer<&C::data, &D::packed_integers>("set-max-intset-entries", 0, INT64_MAX),
+    Integer<&C::data, &D::packed_set_members>("set-max-listpack-entries", 0, INT64_MAX),
+    Integer<&C::data, &D::packed_set_bytes>("set-max-listpack-value", 0, INT64_MAX),
+    Custom("shutdown-on-sigint", "options of SHUTDOWN", SetShutdown<&C::on_sigint>,
+           [](const C& c) { return ShutdownModeText(c.on_sigint); })
+        .Arguments(0, 6),
+    Custom("shutdown-on-sigterm", "options of SHUTDOWN", SetShutdown<&C::on_sigterm>,
+           [](const C& c) { return ShutdownModeText(c.on_sigterm); })
+        .Arguments(0, 6),
+    Integer<&C::shutdown_timeout_s>("shutdown-timeout", 0, INT32_MAX),
+    Custom("slot-migration-max-failover-repl-bytes", "bytes or -1", SetMigrationLag,
+           [](const C& c) { return std::to_string(c.data.migration_lag_bytes); }),
+    Integer<&C::slow_commands, &CommandLogLimit::least>("slowlog-log-slower-than", -1, INT64_MAX),
+    Integer<&C::slow_commands, &CommandLogLimit::kept>("slowlog-max-len", 0, INT64_MAX),
+    Flag<&C::stop_writes_unsaved>("stop-writes-on-bgsave-error"),
+    Memory<&C::data, &D::stream_block_bytes>("stream-node-max-bytes"),
+    Integer<&C::data, &D::stream_block_entries>("stream-node-max-entries", 0, INT64_MAX),
+    Integer<&C::data, &D::most_tracked_keys>("tracking-table-max-keys", 0, INT64_MAX),
+    Integer<&C::data, &D::packed_sorted_members>("zset-max-listpack-entries", 0, INT64_MAX),
+    Memory<&C::data, &D::packed_sorted_bytes>("zset-max-listpack-value", 0, INT64_MAX),
 };
 
 }  // namespace

@@ -1,11 +1,13 @@
-// Directives are the words of valkey.conf that this server obeys, as data.
+// The table of directives: for each one the values that it takes, and whether this server obeys it.
 //
-// The cluster-* options are in core/cluster/settings/config_options.h, the words that it only keeps
-// in kept_directives.h. SOURCE: Valkey 9.1, config.c. Thread safety: constants and pure functions.
+// The options of the cluster protocol are in core/cluster/settings/config_options.h, which the
+// simulator shares. SOURCE: Valkey 9.1, config.c. Thread safety: constants and pure functions.
 #ifndef GOSSAMER_CORE_CONFIG_DIRECTIVES_H_
 #define GOSSAMER_CORE_CONFIG_DIRECTIVES_H_
 
 #include <cstddef>
+#include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,19 +17,70 @@
 
 namespace gossamer::server {
 
+enum class Support : uint8_t {
+  kObeyed,
+  kMeaningless,     // it tunes something that this server does differently
+  kNotImplemented,  // it belongs to a feature that this server lacks
+};
+
 struct Directive {
+  enum class Type : uint8_t { kYesNo, kInteger, kMemory, kChoice, kText };
+  using Words = std::vector<std::string>;
+
+  // Sets the value from the arguments after the name. After an error the value may be partly set.
+  absl::Status Apply(Words words, ServerConfig* config) const;
+  // Returns the value as CONFIG GET shows it.
+  std::string Text(const ServerConfig& config) const;
+
+  // These return a modified copy, for the rows of the table.
+  constexpr Directive Fixed() const { return With(&Directive::settable, false); }
+  constexpr Directive Hidden() const { return With(&Directive::hidden, true); }
+  constexpr Directive Lenient() const { return With(&Directive::lenient, true); }
+  constexpr Directive Arguments(size_t least, size_t most) const {
+    return With(&Directive::least_words, least).With(&Directive::most_words, most);
+  }
+  template <class T>
+  constexpr Directive With(T Directive::*field, T value) const {
+    Directive copy = *this;
+    copy.*field = value;
+    return copy;
+  }
+
   std::string_view name;
-  size_t least_words;
-  size_t most_words;
-  bool settable;  // by CONFIG SET
-  // `words` are those after the name.
-  absl::Status (*set)(const std::vector<std::string>& words, ServerConfig* config);
-  std::string (*get)(const ServerConfig& config);
+  Type type = Type::kText;
+  int64_t min = 0;
+  int64_t max = 0;  // for kMemory it is unsigned
+  std::span<const std::string_view> choices = {};
+  std::string_view syntax = "text";  // of kText, for the manual
+  size_t least_words = 1;
+  size_t most_words = 1;
+  bool settable = true;  // by CONFIG SET
+  bool hidden = false;   // CONFIG GET shows it only when it is asked for by name
+  // Release 0.2.0 started with any value, so an invalid one costs only a warning at startup.
+  bool lenient = false;
+
+  // An obeyed directive has one of these pairs; the first is for kText.
+  absl::Status (*set)(const Words& words, ServerConfig* config) = nullptr;
+  std::string (*get)(const ServerConfig& config) = nullptr;
+  void (*store)(int64_t value, ServerConfig* config) = nullptr;
+  int64_t (*load)(const ServerConfig& config) = nullptr;
+
+  // The value of any other one is in ServerConfig::inactive.
+  Support support = Support::kObeyed;
+  std::string_view fallback = {};  // its default
+  std::string_view reason = {};    // why it is not obeyed, as a sentence
+};
+
+struct DirectiveAlias {
+  std::string_view alias;
+  std::string_view name;
 };
 
 const std::vector<Directive>& Directives();
 // Finds a directive by its name in lower case; returns null for others.
 const Directive* FindDirective(std::string_view name);
+// Returns the other names of directives and of the cluster's options.
+std::span<const DirectiveAlias> DirectiveAliases();
 
 // Reads bytes as configuration files write them: 64mb, 1gb, 1000. Returns false for anything else.
 bool ReadMemory(const std::string& text, uint64_t* bytes);

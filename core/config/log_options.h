@@ -1,9 +1,10 @@
-// The values of the directives loglevel, log-format and log-timestamp-format.
+// The values of the directives that concern the log.
 #ifndef GOSSAMER_CORE_CONFIG_LOG_OPTIONS_H_
 #define GOSSAMER_CORE_CONFIG_LOG_OPTIONS_H_
 
 #include <array>
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 namespace gossamer::server {
@@ -13,6 +14,12 @@ inline constexpr std::array<std::string_view, 5> kLogLevelNames = {"debug", "ver
                                                                    "warning", "nothing"};
 enum class LogFormat : uint8_t { kLegacy, kLogfmt, kJson };
 enum class LogStamp : uint8_t { kLegacy, kIso8601, kMilliseconds };
+
+struct SyslogSettings {
+  bool enabled = false;
+  std::string ident = "valkey";
+  uint8_t facility = 0;  // local0 to local7, then user
+};
 
 }  // namespace gossamer::server
 

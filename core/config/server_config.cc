@@ -8,8 +8,8 @@
 #include "core/base/words.h"
 #include "core/cluster/settings/config_options.h"
 #include "core/cluster/text/ip_literal.h"
+#include "core/commands/table/command_table.h"
 #include "core/config/directives.h"
-#include "core/config/kept_directives.h"
 #include "core/resp/request_parser.h"
 
 namespace gossamer::server {
@@ -22,7 +22,6 @@ constexpr int kMaxIncludes = 16;  // one within the other
 absl::Status UnknownDirective(const std::string& name) {
   std::vector<std::string_view> names;
   for (const Directive& directive : Directives()) names.push_back(directive.name);
-  for (const KeptDirective& kept : KeptDirectives()) names.push_back(kept.name);
   for (const OptionInfo& option : OptionInfos()) names.push_back(option.name);
   for (const DirectiveAlias& alias : DirectiveAliases()) names.push_back(alias.alias);
   names.emplace_back("include");
@@ -33,8 +32,11 @@ absl::Status UnknownDirective(const std::string& name) {
 }
 
 absl::Status CheckPorts(const ServerConfig& config) {
-  if (config.port == 0 && config.tls.port == 0) {
-    return absl::InvalidArgumentError("port and tls-port are both 0; expected one to listen on");
+  const bool has_port = config.port != 0 || config.tls.port != 0;
+  if ((!has_port || config.bind.empty()) && config.unix_socket.empty()) {
+    return absl::InvalidArgumentError(
+        std::string(has_port ? "bind is empty" : "port and tls-port are both 0") +
+        "; expected a port or a unixsocket to listen on");
   }
   if (!config.cluster_enabled || config.cluster_client_port() != 0) return absl::OkStatus();
   return absl::InvalidArgumentError(config.cluster.tls_cluster
@@ -57,8 +59,14 @@ absl::Status Include(const std::string& pattern, Nesting nesting, ServerConfig* 
     return absl::InvalidArgumentError("more than " + std::to_string(kMaxIncludes) +
                                       " files include one another");
   }
-  std::vector<std::string> paths = nesting.files.Glob(pattern);
-  if (paths.empty() && pattern.find_first_of("*?[") == std::string::npos) paths = {pattern};
+  // Valkey looks in `dir`, release 0.2.0 in the working directory.
+  std::vector<std::string> paths;
+  if (!config->origin.valkey_defaults) paths = nesting.files.Glob(pattern);
+  if (paths.empty() && pattern.find_first_of("*?[") == std::string::npos) {
+    paths = {StoredPath(*config, pattern)};
+  } else if (paths.empty()) {
+    paths = nesting.files.Glob(StoredPath(*config, pattern));
+  }
   for (const std::string& path : paths) {
     absl::Status applied = ApplyFileAt(path, {nesting.files, nesting.depth + 1}, config);
     if (!applied.ok()) return applied;
@@ -125,7 +133,30 @@ absl::Status ApplyClusterOption(const std::string& name, const std::string& valu
           : "Hostnames may only contain alphanumeric characters, hyphens or dots");
 }
 
+absl::Status ApplyStrictly(const std::vector<std::string>& words, ServerConfig* config) {
+  const std::string given = Lower(words[0]);
+  const std::string name(CanonicalName(given));
+  Words values(words.begin() + 1, words.end());
+  if (const Directive* directive = FindDirective(name)) {
+    return directive->Apply(std::move(values), config);
+  }
+  if (FindOption(name) == nullptr) return UnknownDirective(given);
+  if (values.size() == 1) return ApplyClusterOption(name, values[0], config);
+  return absl::InvalidArgumentError("'" + given + "' takes one argument");
+}
+
 }  // namespace
+
+ServerConfig::ServerConfig(Origin started) : origin(std::move(started)) {
+  aof_always_has_base = true;
+  if (!origin.start_directory.empty()) directory = origin.start_directory;
+  if (!origin.valkey_defaults) return;
+  cluster_enabled = false;
+  protected_mode = true;
+  bind.push_back({"::", /*optional=*/true});
+  title_template = kValkeyTitle;
+  sync_delay_s = 5;
+}
 
 std::string_view CanonicalName(std::string_view name) {
   for (const DirectiveAlias& alias : DirectiveAliases()) {
@@ -135,24 +166,13 @@ std::string_view CanonicalName(std::string_view name) {
 }
 
 absl::Status ApplyDirective(const std::vector<std::string>& words, ServerConfig* config) {
-  const std::string given = Lower(words[0]);
-  const std::string name(CanonicalName(given));
-  const Words values(words.begin() + 1, words.end());
-  if (const Directive* directive = FindDirective(name)) {
-    if (values.size() >= directive->least_words && values.size() <= directive->most_words) {
-      return directive->set(values, config);
-    }
-    return absl::InvalidArgumentError("'" + given + "' has a wrong number of arguments");
-  }
-  if (FindOption(name) != nullptr) {
-    if (values.size() == 1) return ApplyClusterOption(name, values[0], config);
-    return absl::InvalidArgumentError("'" + given + "' takes one argument");
-  }
-  if (FindKept(name) == nullptr && !IsFormer(name)) return UnknownDirective(given);
-  if (values.empty()) {
-    return absl::InvalidArgumentError("'" + given + "' has a wrong number of arguments");
-  }
-  config->kept[name] = Joined(values, " ");
+  absl::Status applied = ApplyStrictly(words, config);
+  const Directive* const directive = FindDirective(CanonicalName(Lower(words[0])));
+  const bool lenient = directive != nullptr && directive->lenient && words.size() > 1 &&
+                       !config->origin.valkey_defaults;
+  if (applied.ok() || !lenient) return applied;
+  config->skipped.push_back("Ignoring the invalid directive " + Quoted(Joined(words, " ")) + ": " +
+                            std::string(applied.message()));
   return absl::OkStatus();
 }
 
@@ -167,17 +187,9 @@ absl::Status ApplyConfigFile(const std::string& path, const FileReader& files,
 }
 
 absl::Status SetDirective(const std::string& name, const std::string& value, ServerConfig* config) {
-  std::vector<std::string> values;
-  const bool several = name == "bind" || name == "client-output-buffer-limit" ||
-                       name == "latency-tracking-info-percentiles";
-  if (!several) values = {value};
-  if (several && !SplitQuotedWords(value, &values)) values.clear();
-  std::vector<std::string> directive = {name};
-  directive.insert(directive.end(), values.begin(), values.end());
-  config->kept.erase(std::string(CanonicalName(name)));
   // What CONFIG SET says takes the place of what was there.
   config->save_points_set = config->save_points_set && name != "save";
-  return ApplyDirective(directive, config);
+  return ApplyStrictly({name, value}, config);
 }
 
 void AnnounceOwnPorts(ServerConfig* config) {
@@ -204,35 +216,63 @@ absl::Status FinishConfig(ServerConfig* config) {
   return CheckPorts(*config);
 }
 
+absl::Status CheckForStart(const ServerConfig& config, const FileReader& files) {
+  if (!files.IsDirectory(config.directory)) {
+    return absl::InvalidArgumentError("dir " + Quoted(config.directory) +
+                                      " is not a directory, so no data could be loaded or saved");
+  }
+  const CommandTable commands({});
+  std::vector<std::string_view> names;
+  for (const Command& command : commands.rows()) names.push_back(command.name);
+  for (const auto& [name, given] : config.renamed_commands) {
+    if (commands.Find(name) != nullptr) continue;
+    const std::string_view nearest = NearestWord(name, names);
+    return absl::InvalidArgumentError("rename-command: no such command " + Quoted(name) +
+                                      (nearest.empty() ? "" : ", nearest is " + Quoted(nearest)));
+  }
+  return absl::OkStatus();
+}
+
+std::vector<std::string> IgnoredDirectives(const ServerConfig& config, const ServerConfig& before) {
+  std::vector<std::string> lines;
+  for (const auto& [name, value] : config.inactive) {
+    const Directive& directive = *FindDirective(name);
+    if (directive.Text(before) == value) continue;
+    const bool missing = directive.support == Support::kNotImplemented;
+    lines.push_back("The directive " + Quoted(name + " " + value) +
+                    (missing ? " is not implemented. " : " has no effect. ") +
+                    std::string(directive.reason));
+  }
+  return lines;
+}
+
+bool IsAnnounceableHost(std::string_view host) {
+  constexpr size_t kMaxBytes = 255;
+  const auto plain = [](char c) { return c > ' ' && c <= '~' && c != ',' && c != '='; };
+  return !host.empty() && host.size() <= kMaxBytes && std::ranges::all_of(host, plain);
+}
+
 bool DirectiveText(std::string_view name, const ServerConfig& config, std::string* text) {
   name = CanonicalName(name);
   if (const Directive* directive = FindDirective(name)) {
-    *text = directive->get(config);
+    *text = directive->Text(config);
     return true;
   }
-  if (FindOption(name) != nullptr) {
-    *text = OptionText(name, config.cluster);
-    return true;
-  }
-  const KeptDirective* kept = FindKept(name);
-  if (kept == nullptr) return false;
-  const auto given = config.kept.find(name);
-  *text = given == config.kept.end() ? std::string(kept->fallback) : given->second;
+  if (FindOption(name) == nullptr) return false;
+  *text = OptionText(name, config.cluster);
   return true;
 }
 
 bool IsSettable(std::string_view name) {
   name = CanonicalName(name);
   if (const Directive* directive = FindDirective(name)) return directive->settable;
-  if (const OptionInfo* option = FindOption(name)) return !option->fixed;
-  const KeptDirective* kept = FindKept(name);
-  return kept != nullptr && !kept->fixed;
+  const OptionInfo* const option = FindOption(name);
+  return option != nullptr && !option->fixed;
 }
 
 std::vector<std::string> DirectiveNames() {
   std::vector<std::string> names;
   for (const Directive& directive : Directives()) names.emplace_back(directive.name);
-  for (const KeptDirective& kept : KeptDirectives()) names.emplace_back(kept.name);
   for (const OptionInfo& option : OptionInfos()) names.emplace_back(option.name);
   std::sort(names.begin(), names.end());
   names.erase(std::unique(names.begin(), names.end()), names.end());

@@ -74,11 +74,24 @@ struct MemoryShare {
   }
 };
 
-struct ServerConfig : StorageOptions {
-  ServerConfig() { aof_always_has_base = true; }
+enum class Supervisor : uint8_t { kNone, kUpstart, kSystemd, kAuto };
 
+inline constexpr char kValkeyTitle[] = "{title} {listen-addr} {server-mode}";
+
+// How the process was started, which the meaning of a configuration depends on.
+struct Origin {
+  bool valkey_defaults = false;
+  std::string start_directory = {};  // absolute; empty: unknown, so that paths stay as they are
+};
+
+struct ServerConfig : StorageOptions {
+  // Has the defaults.
+  ServerConfig() : ServerConfig(Origin()) {}
+  explicit ServerConfig(Origin started);
+
+  Origin origin;
   std::string file;       // absolute; empty: none, or standard input
-  uint16_t port = 6379;   // 0: clients come by TLS only
+  uint16_t port = 6379;   // 0: clients come by TLS or by the Unix socket only
   uint16_t bus_port = 0;  // 0: cluster_client_port() + 10000
   std::vector<BindAddress> bind = {{"0.0.0.0", false}};
   std::string source_address;  // of the connections to other servers; empty: the kernel's choice
@@ -90,6 +103,14 @@ struct ServerConfig : StorageOptions {
   LogFormat log_format = LogFormat::kLegacy;
   LogStamp log_stamp = LogStamp::kLegacy;
   LogLevel log_level = LogLevel::kNotice;
+  SyslogSettings syslog;
+  bool logs_crashes = true;
+  bool daemonize = false;  // obeyed only with Valkey's defaults
+  Supervisor supervisor = Supervisor::kNone;
+  std::string cpu_list;
+  bool disables_huge_pages = true;
+  bool purges_in_background = true;  // directive jemalloc-bg-thread
+  int64_t hz = 10;
   std::string rules = "gossamer";  // directive gossamer-rules
   // The paths of these two are from `directory` on; empty: none.
   std::string pid_file;
@@ -106,6 +127,9 @@ struct ServerConfig : StorageOptions {
   std::string primary_user;
   std::string primary_auth;
   int64_t max_clients = 10000;
+  int64_t tcp_backlog = 511;
+  uint32_t socket_mark = 0;
+  int64_t default_protocol = 2;
   int64_t tcp_keepalive_s = 300;
   int64_t idle_timeout_s = 0;  // 0: idle clients stay
   int64_t io_threads = 1;      // that serve clients, the data's own among them
@@ -140,6 +164,11 @@ struct ServerConfig : StorageOptions {
   int64_t databases = 16;
   std::string replica_of;  // a host; empty: none
   uint16_t replica_of_port = 0;
+  // What Sentinel learns of a replica. Without a host or a port the connection's own are used.
+  std::string announced_host;
+  uint16_t announced_port = 0;
+  bool replica_announced = true;
+  int64_t replica_priority = 100;
   // Without a password only this machine may connect.
   bool protected_mode = false;
   CommandLogLimit slow_commands = {10000, 128};              // microseconds
@@ -172,9 +201,10 @@ struct ServerConfig : StorageOptions {
   uint64_t record_bytes = uint64_t{256} << 20;
   // Ports that nobody announces are 0 until FinishConfig.
   ClusterOptions cluster = WithoutPorts();
-  // These are directives of Valkey that are kept and have no effect in this build, with their
-  // words.
-  std::map<std::string, std::string, std::less<>> kept;
+  // The values of the directives that are not obeyed, where they are not the default.
+  std::map<std::string, std::string, std::less<>> inactive;
+  // What was wrong with the lenient directives that were skipped.
+  std::vector<std::string> skipped;
 
   // By the old name, in lower case, stands the new one; if it is empty, nobody may call the
   // command.
@@ -215,6 +245,13 @@ absl::Status SetDirective(const std::string& name, const std::string& value, Ser
 void AnnounceOwnPorts(ServerConfig* config);
 // Calls AnnounceOwnPorts, and checks what only the whole can show.
 absl::Status FinishConfig(ServerConfig* config);
+// Checks at startup what would lose data or leave a command open if it were wrong.
+absl::Status CheckForStart(const ServerConfig& config, const FileReader& files);
+// Returns a line for the log about each directive that is not obeyed, unless it has the same value
+// in `before`.
+std::vector<std::string> IgnoredDirectives(const ServerConfig& config, const ServerConfig& before);
+// Says whether a replica's announced address can be shown in a line of INFO.
+bool IsAnnounceableHost(std::string_view host);
 // Gives the value of a directive as CONFIG GET shows it. Returns false for one that is not known.
 bool DirectiveText(std::string_view name, const ServerConfig& config, std::string* text);
 // Returns the directive's own name, if `name` is another one of it; else `name`.

@@ -14,7 +14,8 @@
 namespace gossamer::server {
 namespace {
 
-constexpr Duration kCronEvery = Millis(100);
+// A lower `hz` slows only active expiry, as timeouts of the replication link depend on this.
+constexpr int64_t kLeastCronHz = 10;
 constexpr Duration kLoadTurnTime = Millis(5);
 // Active expiry looks at so many keys at once, for each step of active-expire-effort. A key costs
 // some 20 ns.
@@ -97,6 +98,14 @@ void DataNode::Open() {
   data_.loading = false;
   if (HasOnlyForeignKeys(data_)) primary_.Follow(/*full_sync=*/true);
   if (!config_.replica_of.empty()) commands_.FollowConfigured(&data_);
+  if (config_.cluster_enabled && !data_.replica && data_.keys.size() != 0 &&
+      !OwnsSlots(*data_.routing)) {
+    env_.log.Warning(
+        "This node has loaded " + std::to_string(data_.keys.size()) +
+        " keys but owns no hash slots, so it cannot serve them. For a standalone server, restart "
+        "with 'cluster-enabled no' or '--defaults valkey'. For a cluster of one node, run CLUSTER "
+        "ADDSLOTSRANGE 0 16383.");
+  }
   // What has expired since the files were written begins to go before a client can count it.
   Cron();
 }
@@ -126,21 +135,40 @@ Instant DataNode::Poll() {
   replica_links_.PublishFollowers();
   commands_.shutdown().Step(&data_);
   const Instant migrations_due = migrations_.Step();
-  clients_.EndWaits();
+  const Instant timeout_due = clients_.EndWaits();
   if (env_.member != nullptr && !env_.member->backlogged()) clients_.ResumePublishers();
   primary_.ResumeReading();
   data_check_.Step();
+  const bool evicting = EvictKeys();
   const bool feeding = replica_links_.Step();
   commands_.StepHandover(&data_);
   const bool saving = saver_.Step() || append_only_.Step();
-  const bool freeing = data_.keys.FreeSome(kFreeStep);
+  const bool freeing = data_.keys.FreeSome(kFreeStep) || ReleaseMemory();
   append_only_.Write();
   const int64_t needed =
       std::min({replica_links_.needed(), append_only_.needed(), migrations_.needed()});
   if (!data_.Has(Bug::kBacklogUnbounded)) data_.log.Trim(config_.backlog_bytes, needed);
   PublishStatus();
-  const bool more = feeding || saving || freeing;
-  return more ? data_.now.mono : std::min(next_cron_, migrations_due);
+  const bool more = evicting || feeding || saving || freeing;
+  return more ? data_.now.mono : std::min({next_cron_, migrations_due, timeout_due});
+}
+
+bool DataNode::EvictKeys() {
+  if (data_.cron_paused) return false;
+  const uint64_t before = data_.stats.evicted;
+  const MemoryState state = EvictSome(&data_, /*before_write=*/false);
+  if (data_.stats.evicted != before) NotifyClients();
+  return state == MemoryState::kEvicting;
+}
+
+bool DataNode::ReleaseMemory() {
+  return data_.keys.ReleasePages(
+      /*all=*/false, [this](std::span<char> pages) { env_.process.ReleasePages(pages); });
+}
+
+void DataNode::NotifyClients() {
+  PublishKeyEvents(&data_, &commands_);
+  if (data_.tracking.HasNews()) data_.tracking.Tell(&commands_, nullptr);
 }
 
 // Notes what took the time since the turn began, if that was long.
@@ -153,23 +181,23 @@ void DataNode::NoteLatency(std::string_view event) {
 void DataNode::ExpireKeys() {
   const size_t unfreed = data_.keys.unfreed();
   // While much is over, it goes on sooner.
-  const size_t most = kExpiryStep * static_cast<size_t>(data_.options.expire_effort);
+  const size_t most =
+      kExpiryStep *
+      static_cast<size_t>(data_.options.expire_effort * std::min(config_.hz, kLeastCronHz)) /
+      kLeastCronHz;
   if (ExpireSome(&data_, &expiry_, most) > most / 10) next_cron_ = data_.now.mono + Millis(5);
-  while (!config_.expires_lazily && data_.keys.unfreed() > unfreed) data_.keys.FreeSome(kFreeStep);
+  if (!config_.expires_lazily) data_.keys.FreeDownTo(unfreed);
   NoteLatency("expire-cycle");
 }
 
 void DataNode::Cron() {
-  next_cron_ = data_.now.mono + kCronEvery;
+  next_cron_ = data_.now.mono + Millis(1000 / std::max(config_.hz, kLeastCronHz));
   if (data_.cron_paused) return;
   if (data_.active_expiry && !data_.loading && !data_.options.import_mode &&
       !data_.writes_paused()) {
     ExpireKeys();
-    // A lower limit is kept at once, not when the next command comes.
-    if (data_.options.max_memory != 0) MakeRoom(&data_);
   }
-  PublishKeyEvents(&data_, &commands_);
-  if (data_.tracking.HasNews()) data_.tracking.Tell(&commands_, nullptr);
+  NotifyClients();
   primary_.Tick();
   data_.stats.most_memory = std::max(data_.stats.most_memory, data_.keys.memory_bytes());
   if (data_.now.mono < next_second_) return;
@@ -241,11 +269,8 @@ void DataNode::Obey(const order::ConfirmPause& /*confirm*/) {
 void DataNode::Obey(const order::DropSlots& drop) {
   // The data have to stay at their offset until the check ends, which drops all foreign slots.
   if (!MayMoveSlots(data_)) return;
-  drop.slots->ForEach([this](Slot slot) {
-    // They count for the save points, as the RDB file still has them.
-    data_.stats.changes += KeysOfSlot(data_, slot);
-    DropSlot(slot, &data_);
-  });
+  // They count for the save points, as the RDB file still has them.
+  data_.stats.changes += DropKeysOfSlots(*drop.slots, &data_);
 }
 
 void DataNode::Obey(const order::FlushData& /*flush*/) {

@@ -86,6 +86,11 @@ class DataNode {
   absl::Status EndLoading();
   void Cron();
   void ExpireKeys();
+  // Each does a little, and returns whether there is more to do.
+  bool EvictKeys();
+  bool ReleaseMemory();
+  // Sends keyspace notifications and invalidations for changes that no command has made.
+  void NotifyClients();
   void NoteLatency(std::string_view event);
   void PublishStatus();
 

@@ -53,7 +53,9 @@ class ReplyTest(Overload):
     def test_a_monitor_that_does_not_read_is_disconnected(self):
         server = self.fleet.ours(cluster_enabled="no")
         self.client(server)("MONITOR")
-        server("EVAL", "for i = 1, 300 do redis.call('EXISTS', ARGV[1]) end", 0, "x" * 1_000_000)
+        # Between the scripts the server begins to send the output, which still counts.
+        for _ in range(2):
+            server("EVAL", "for i = 1, 150 do redis.call('EXISTS', ARGV[1]) end", 0, "x" * 1_000_000)
         until(lambda: info(server)["client_output_buffer_limit_disconnections"] == "1", "the monitor to be disconnected")
 
     def test_a_source_that_is_named_many_times_is_not_copied(self):

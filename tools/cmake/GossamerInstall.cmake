@@ -53,6 +53,8 @@ if(TARGET gossamer-server)
     DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/gossamer-server" COMPONENT server)
   install(FILES "${PROJECT_SOURCE_DIR}/third_party/lua/LICENSE" RENAME copyright.lua
     DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/gossamer-server" COMPONENT server)
+  install(FILES "${PROJECT_SOURCE_DIR}/third_party/jemalloc/LICENSE" RENAME copyright.jemalloc
+    DESTINATION "${CMAKE_INSTALL_DATADIR}/doc/gossamer-server" COMPONENT server)
 endif()
 
 # ---- development ----

@@ -43,12 +43,16 @@ add_library(gossamer_server_tool STATIC
   os/crash_report.cc os/crash_report.h
   os/data_lock.h
   os/event_loop.cc os/event_loop.h
+  os/heap.cc os/heap.h
   os/local_files.cc os/local_files.h
   os/log_file.cc os/log_file.h
   os/process_files.cc os/process_files.h
   os/process_title.cc os/process_title.h
   os/random_id.h
+  os/resources.cc os/resources.h
   os/server_clock.h
+  os/supervision.cc os/supervision.h
+  command_line.cc command_line.h
   config_applier.cc config_applier.h
   data_host.cc data_host.h
   system_info.cc system_info.h)
@@ -60,3 +64,14 @@ gossamer_reuse_pch(gossamer_server_tool)
 
 gossamer_program(gossamer-server SOURCES main.cc DEPS gossamer_server_tool)
 target_compile_definitions(gossamer-server PRIVATE "GOSSAMER_VERSION=\"${PROJECT_VERSION}\"")
+
+# A sanitizer brings its own heap. tests/bench/README.md compares the allocators.
+if(NOT GOSSAMER_SANITIZE AND NOT GOSSAMER_FUZZ)
+  find_library(GOSSAMER_JEMALLOC_LIBRARY libjemalloc_pic.a)
+  if(GOSSAMER_JEMALLOC_LIBRARY)
+    target_link_libraries(gossamer-server PRIVATE "${GOSSAMER_JEMALLOC_LIBRARY}" ${CMAKE_DL_LIBS})
+  else()
+    message(WARNING "Without jemalloc, gossamer-server keeps the memory of large values that were deleted. Install it:\n"
+      "  apt-get install -y libjemalloc-dev")
+  endif()
+endif()

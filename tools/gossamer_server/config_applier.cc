@@ -3,7 +3,10 @@
 #include <utility>
 
 #include "tools/gossamer_server/bus/bus_calls.h"
+#include "tools/gossamer_server/os/crash_report.h"
+#include "tools/gossamer_server/os/heap.h"
 #include "tools/gossamer_server/os/process_title.h"
+#include "tools/gossamer_server/os/resources.h"
 
 namespace gossamer::server {
 
@@ -19,10 +22,19 @@ std::optional<ConfigRefusal> ConfigApplier::Prepare(const ServerConfig& next,
     oom_score_.Set(config_, replica).IgnoreError();
     if (!allowed.ok()) return ConfigRefusal{"oom-score-adj", std::string(allowed.message())};
   }
+  if (const int64_t room = MakeRoomForClients(next.max_clients); room < next.max_clients) {
+    return ConfigRefusal{"maxclients",
+                         "The operating system is not able to handle the specified number of "
+                         "clients, try with " +
+                             std::to_string(room)};
+  }
   // A file is read again even if its name is the same.
   const auto tls = changed.lower_bound("tls-");
   if (tls != changed.end() && tls->starts_with("tls-")) {
-    if (const absl::Status loaded = LoadTls(&prepared_); !loaded.ok()) {
+    absl::Status loaded = LoadTls(&prepared_);
+    if (loaded.ok() && prepared_.tls_context != nullptr)
+      loaded = prepared_.tls_context->CheckExpiry();
+    if (!loaded.ok()) {
       return ConfigRefusal{*tls,
                            "Unable to update TLS configuration: " + std::string(loaded.message())};
     }
@@ -46,6 +58,8 @@ void ConfigApplier::Commit(bool replica) {
   log_.SetFormat(config_.log_format, config_.log_stamp);
   oom_score_.Set(config_, replica).IgnoreError();
   ShowTitle(config_);
+  EnableCrashReport(config_.logs_crashes);
+  PurgeHeapInBackground(config_.purges_in_background);
 }
 
 void ConfigApplier::Refresh(Instant now, bool replica) {
@@ -62,9 +76,10 @@ void ConfigApplier::ReloadTls(Instant now) {
     return log_.Write(LogLevel::kDebug, "TLS materials unchanged");
   }
   const auto context = TlsContext::Load(config_);
-  if (!context.ok()) {
+  if (const absl::Status usable = context.ok() ? (*context)->CheckExpiry() : context.status();
+      !usable.ok()) {
     return log_.Warning("TLS materials not reloaded; keeping the previous ones: " +
-                        std::string(context.status().message()));
+                        std::string(usable.message()));
   }
   // The bus reads the configuration, too.
   OnBus(bus_io_, [&] { config_.tls_context = *context; });

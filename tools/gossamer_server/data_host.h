@@ -12,6 +12,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <thread>
 #include <utility>
@@ -30,6 +31,7 @@
 #include "tools/gossamer_server/os/background_thread.h"
 #include "tools/gossamer_server/os/data_lock.h"
 #include "tools/gossamer_server/os/event_loop.h"
+#include "tools/gossamer_server/os/heap.h"
 #include "tools/gossamer_server/os/log_file.h"
 #include "tools/gossamer_server/os/server_clock.h"
 #include "tools/gossamer_server/system_info.h"
@@ -67,6 +69,8 @@ class DataHost final : public DataSide, private Process {
   const ProcessInfo& info() const override { return info_; }
   uint64_t Random() override;
   void Free(std::unique_ptr<Keyspace> keys) override;
+  void ReleasePages(std::span<char> pages) override { DiscardPages(pages); }
+  void PurgeHeap() override { PurgeHeapNow(); }
   void OnLoaded(const absl::Status& status) override;
   void Exit() override { io_->stop(); }
   bool exiting() const override { return loop_.stopped(); }

@@ -1,5 +1,4 @@
 // gossamer-server is a cluster member on real sockets.
-#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -10,31 +9,31 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
-#include <filesystem>
 #include <functional>
-#include <iostream>
-#include <iterator>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
-#include "absl/status/statusor.h"
 #include "asio/executor_work_guard.hpp"
 #include "asio/io_context.hpp"
 #include "asio/signal_set.hpp"
-#include "core/base/quoted_words.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
+#include "core/commands/util/names.h"
+#include "core/config/directive_manual.h"
 #include "tools/gossamer_server/bus/bus_host.h"
+#include "tools/gossamer_server/command_line.h"
 #include "tools/gossamer_server/data_host.h"
-#include "tools/gossamer_server/net/host_config.h"
 #include "tools/gossamer_server/os/crash_report.h"
-#include "tools/gossamer_server/os/local_files.h"
+#include "tools/gossamer_server/os/heap.h"
 #include "tools/gossamer_server/os/log_file.h"
 #include "tools/gossamer_server/os/process_files.h"
 #include "tools/gossamer_server/os/process_title.h"
+#include "tools/gossamer_server/os/resources.h"
+#include "tools/gossamer_server/os/supervision.h"
 
 namespace gossamer::server {
 namespace {
@@ -54,6 +53,11 @@ constexpr char kHelp[] =
     "file from standard input. For example:\n"
     "  gossamer-server --port 7000 --dir /tmp/n0 --cluster-node-timeout 5000\n"
     "\n"
+    "Options:\n"
+    "  --defaults valkey   use Valkey's defaults: no cluster, protected mode, IPv4 and IPv6.\n"
+    "    A link named valkey-server or redis-server does the same\n"
+    "  --list-directives   print all directives with their values, defaults and support\n"
+    "\n"
     "Additional directives:\n"
     "  --gossamer-rules RULES   the cluster rule set: gossamer (the default), redis-7, redis-8,\n"
     "    redis-8.6, valkey-8.0, valkey-8.1, valkey-9.0 or valkey-9.1\n"
@@ -68,107 +72,9 @@ constexpr char kHelp[] =
     "Exit codes: 0 graceful shutdown, 1 forced exit, 2 usage or configuration error,\n"
     "5 environment error\n";
 
-// Returns the word without quotes around it. They are still there when no shell has read the
-// command line, as in a container's command: `--save ""`.
-std::string Unquoted(const std::string& word) {
-  std::vector<std::string> words;
-  const bool quoted = word.size() >= 2 && (word[0] == '"' || word[0] == '\'');
-  return quoted && SplitQuotedWords(word, &words) && words.size() == 1 ? words[0] : word;
-}
-
-// Shows how the words were grouped, as a forgotten value makes the next directive one.
-std::string DirectiveShown(const std::vector<std::string>& directive) {
-  const std::string name = Lower(directive[0]);
-  const bool secret = name == "user" || name.ends_with("pass") || name.ends_with("auth");
-  std::string shown = directive[0];
-  for (size_t i = 1; i < directive.size() && !secret; ++i) shown += " " + QuoteWord(directive[i]);
-  return "'" + shown + "'";
-}
-
-// Applies the directives of the command line. Each is `--name word...`, up to the next `--`.
-absl::Status ApplyArguments(const std::vector<std::string>& words, HostConfig* config) {
-  UserDirectives users_of_file = config->users;
-  for (size_t at = 0; at < words.size();) {
-    if (!words[at].starts_with("--")) {
-      return absl::InvalidArgumentError("unexpected argument '" + words[at] +
-                                        "', expected --directive argument...");
-    }
-    // Name and value may be one word: "--maxmemory 1gb".
-    std::vector<std::string> directive;
-    if (!SplitQuotedWords(words[at].substr(2), &directive) || directive.empty()) {
-      return absl::InvalidArgumentError("'" + words[at] + "' is not a directive name");
-    }
-    // A first value may look like a directive. Only `--save` needs none.
-    const bool bare = directive.size() == 1 && Lower(directive[0]) != "save";
-    if (bare && at + 1 < words.size()) directive.push_back(Unquoted(words[++at]));
-    for (++at; at < words.size() && !words[at].starts_with("--"); ++at) {
-      directive.push_back(Unquoted(words[at]));
-    }
-    // CONFIG REWRITE puts the users of the command line into the file, too.
-    const bool user = directive.size() > 1 && Lower(directive[0]) == "user";
-    if (user && users_of_file.erase(directive[1]) != 0) config->users.erase(directive[1]);
-    if (const absl::Status applied = ApplyDirective(directive, config); !applied.ok()) {
-      return absl::InvalidArgumentError("command line, " + DirectiveShown(directive) + ": " +
-                                        std::string(applied.message()));
-    }
-  }
-  return absl::OkStatus();
-}
-
-// `-` is standard input.
-absl::Status ReadConfigFile(const std::string& path, HostConfig* config) {
-  if (path == "-") {
-    const std::string text{std::istreambuf_iterator<char>(std::cin), {}};
-    return ApplyConfigText(text, "standard input", LocalFiles(), config);
-  }
-  std::error_code ignored;
-  config->file = std::filesystem::absolute(path, ignored).string();
-  return ApplyConfigFile(path, LocalFiles(), config);
-}
-
-absl::StatusOr<HostConfig> ReadConfig(std::vector<std::string> words) {
-  HostConfig config;
-  absl::Status read;
-  if (!words.empty() && !words[0].starts_with("--")) {
-    read = ReadConfigFile(words[0], &config);
-    words.erase(words.begin());
-    // Words behind the file are read as one more line of it.
-    if (!words.empty() && !words[0].starts_with("--")) words[0].insert(0, "--");
-  }
-  if (read.ok()) read = ApplyArguments(words, &config);
-  if (read.ok()) read = FinishConfig(&config);
-  if (read.ok()) read = LoadTls(&config);
-  if (!read.ok()) return read;
-  ResolveSourceAddress(&config);
-  return config;
-}
-
 int Fail(const absl::Status& failure, int code) {
   std::fprintf(stderr, "gossamer-server: %s\n", std::string(failure.message()).c_str());
   return code;
-}
-
-// So many descriptors are kept for files, listeners and the bus; clients get the others.
-constexpr rlim_t kReservedDescriptors = 32;
-constexpr rlim_t kBusDescriptors = 4096;
-
-// Raises the limit of open files until maxclients fit, or lowers maxclients where that is not
-// allowed.
-void FitDescriptors(HostConfig* config, LogFile* log) {
-  rlimit limit{};
-  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
-  const rlim_t apart = kReservedDescriptors + kBusDescriptors;
-  const rlim_t wanted = static_cast<rlim_t>(config->max_clients) + apart;
-  if (limit.rlim_cur < wanted) {
-    limit.rlim_cur = std::min(wanted, limit.rlim_max);
-    ::setrlimit(RLIMIT_NOFILE, &limit);
-    ::getrlimit(RLIMIT_NOFILE, &limit);
-  }
-  if (limit.rlim_cur >= wanted) return;
-  const rlim_t left = limit.rlim_cur > 2 * apart ? limit.rlim_cur - apart : limit.rlim_cur / 2;
-  log->Warning("maxclients lowered from " + std::to_string(config->max_clients) + " to " +
-               std::to_string(left) + ": the open file limit is " + std::to_string(limit.rlim_cur));
-  config->max_clients = static_cast<int64_t>(std::max<rlim_t>(left, 1));
 }
 
 // The file that the last save writes until it is whole, for the handler of the second signal.
@@ -220,9 +126,12 @@ class Signals {
   std::function<void(int)> end_;
 };
 
-void LogKept(const HostConfig& config, LogFile* log) {
-  const std::string names = JoinedOf(config.kept, [](const auto& kept) { return kept.first; });
-  if (!names.empty()) log->Notice("Directives without effect in this build: " + names);
+void WarnOfConfig(const HostConfig& config, LogFile* log) {
+  for (const std::string& line : config.skipped) log->Warning(line);
+  for (const std::string& line : IgnoredDirectives(config, ServerConfig())) log->Warning(line);
+  if (config.tls_context == nullptr) return;
+  const absl::Status current = config.tls_context->CheckExpiry();
+  if (!current.ok()) log->Warning(ToStd(current.message()));
 }
 
 std::string ProcessLine(const HostConfig& config) {
@@ -238,17 +147,12 @@ std::string PortsText(const HostConfig& config) {
   };
   add("tcp", config.port);
   add("tls", config.tls.port);
+  if (ports.empty()) ports.push_back("unix at " + StoredPath(config, config.unix_socket));
   if (config.cluster_enabled) add("cluster bus", config.actual_bus_port());
   return Joined(ports);
 }
 
-int Serve(const char* program, HostConfig* config) {
-  LogFile log;
-  const absl::Status opened = log.Open(config->log_file, config->log_level);
-  if (!opened.ok()) return Fail(opened, kEnvironment);
-  log.SetFormat(config->log_format, config->log_stamp);
-  InstallCrashReport(program, ProcessLine(*config), log.descriptor());
-  FitDescriptors(config, &log);
+int Serve(HostConfig* config, Supervision* supervision, LogFile& log) {
   // This is the bus's thread. The keys and their clients have one of their own, and so have saves.
   asio::io_context io(1);
   // Without a cluster there is nothing to do here between two signals.
@@ -266,6 +170,7 @@ int Serve(const char* program, HostConfig* config) {
     if (!started.ok()) return io.stop();
     data.Open();
     log.Notice("Ready to accept connections " + PortsText(*config));
+    supervision->OnReady();
   };
   if (const absl::Status listening = data.Start(open); !listening.ok()) {
     log.Warning(ToStd(listening.message()));
@@ -275,8 +180,9 @@ int Serve(const char* program, HostConfig* config) {
   const PidFile pid_file(*config, &log);
   Signals signals(*config, &io, &log,
                   [&](int number) { data.AskToEnd(number, [&signals] { signals.Begin(); }); });
-  LogKept(*config, &log);
+  supervision->OnListening();
   io.run();
+  supervision->OnStopping();
   ends = true;
   data.RequestStop();
   // A command that runs may still need the bus.
@@ -294,6 +200,24 @@ int Serve(const char* program, HostConfig* config) {
   return data.restarts() ? kRestart : 0;
 }
 
+int Start(const char* program, HostConfig* config) {
+  LogFile log;
+  if (const absl::Status opened = log.Open(*config); !opened.ok()) {
+    return Fail(opened, kEnvironment);
+  }
+  WarnOfConfig(*config, &log);
+  Supervision supervision(*config, &log);
+  if (supervision.detaches()) {
+    if (const std::optional<int> parent_code = supervision.Detach()) return *parent_code;
+    if (config->pid_file.empty()) config->pid_file = "/var/run/valkey.pid";
+  }
+  InstallCrashReport(program, ProcessLine(*config), log.descriptor());
+  EnableCrashReport(config->logs_crashes);
+  ClaimResources(config, &log);
+  PurgeHeapInBackground(config->purges_in_background);
+  return Serve(config, &supervision, log);
+}
+
 int Main(int argc, char** argv) {
   const std::vector<std::string> words(argv + 1, argv + argc);
   std::vector<std::string> again(argv, argv + argc);
@@ -304,14 +228,21 @@ int Main(int argc, char** argv) {
       return 0;
     }
     if (word == "--version" || word == "-v") {
-      std::printf("gossamer-server %s\n", GOSSAMER_VERSION);
+      // Scripts that manage Valkey look for this field.
+      const std::string valkey = " v=" + std::string(kServerNames.version);
+      std::printf("gossamer-server %s%s\n", GOSSAMER_VERSION,
+                  HasValkeyName(again[0]) ? valkey.c_str() : "");
+      return 0;
+    }
+    if (word == "--list-directives") {
+      std::fputs(DirectiveTable().c_str(), stdout);
       return 0;
     }
   }
-  auto config = ReadConfig(words);
+  auto config = ReadConfig(again[0], words);
   if (!config.ok()) return Fail(config.status(), kUsage);
   ShowTitle(*config);
-  const int code = Serve(again[0].c_str(), &*config);
+  const int code = Start(again[0].c_str(), &*config);
   if (code != kRestart) return code;
   std::vector<char*> arguments(again.size() + 1);
   std::ranges::transform(again, arguments.begin(), [](std::string& word) { return word.data(); });

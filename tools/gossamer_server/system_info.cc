@@ -4,7 +4,10 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include <filesystem>
 #include <fstream>
+
+#include "tools/gossamer_server/os/heap.h"
 
 namespace gossamer::server {
 namespace {
@@ -34,6 +37,17 @@ uint64_t SystemInfo::ResidentBytes() const {
   uint64_t resident = 0;
   file >> total >> resident;
   return resident * static_cast<uint64_t>(::sysconf(_SC_PAGESIZE));
+}
+
+uint64_t SystemInfo::SystemMemoryBytes() const {
+  return static_cast<uint64_t>(::sysconf(_SC_PHYS_PAGES) * ::sysconf(_SC_PAGESIZE));
+}
+
+ProcessInfo::Heap SystemInfo::HeapBytes() const { return HeapStatistics(); }
+
+std::string SystemInfo::Executable() const {
+  std::error_code unknown;
+  return std::filesystem::read_symlink("/proc/self/exe", unknown);
 }
 
 ProcessInfo::Cpu SystemInfo::CpuTimes() const {

@@ -19,6 +19,9 @@ class SystemInfo final : public ProcessInfo {
   int64_t id() const override;
   std::string OperatingSystem() const override;
   uint64_t ResidentBytes() const override;
+  uint64_t SystemMemoryBytes() const override;
+  Heap HeapBytes() const override;
+  std::string Executable() const override;
   Cpu CpuTimes() const override;
   TlsFacts Certificates() const override;
 

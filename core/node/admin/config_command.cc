@@ -10,7 +10,7 @@
 #include "core/commands/util/glob.h"
 #include "core/config/config_rewrite.h"
 #include "core/config/data_options.h"
-#include "core/config/kept_directives.h"
+#include "core/config/directives.h"
 #include "core/config/user_directives.h"
 #include "core/node/admin/host_commands.h"
 
@@ -61,8 +61,10 @@ void HostCommands::ConfigGet(Call& call) {
   const auto patterns = call.words.subspan(2);
   std::vector<std::pair<std::string, std::string>> found;
   for (const std::string& name : names) {
+    const Directive* const directive = FindDirective(name);
+    const bool hidden = directive != nullptr && directive->hidden;
     const bool wanted = std::any_of(patterns.begin(), patterns.end(), [&](std::string_view p) {
-      return IsHidden(name) ? Lower(p) == name : GlobMatches(Lower(p), name);
+      return hidden ? Lower(p) == name : GlobMatches(Lower(p), name);
     });
     std::string text;
     if (wanted && DirectiveText(name, config_, &text)) found.emplace_back(name, text);
@@ -148,7 +150,7 @@ bool HostCommands::ReadSettings(Call& call, ServerConfig* next, std::set<std::st
     } else {
       applied = SetDirective(name, value, next);
     }
-    if (applied.ok() && name == "dir" && value != text) {
+    if (applied.ok() && name == "dir" && next->directory != text) {
       applied = CheckNewDirectory(*next, parts_.append_only->has_files(), env_.disk.reader());
     }
     if (applied.ok()) continue;
@@ -173,6 +175,7 @@ void HostCommands::ConfigSet(Call& call) {
   if (const std::optional<ConfigRefusal> refused = env_.process.PrepareConfig(next, seen)) {
     return RefuseSet(call, refused->directive, refused->why);
   }
+  for (const std::string& line : IgnoredDirectives(next, config_)) log_.Warning(line);
   Reconfigure(std::move(next), &call.data);
   if (seen.contains("requirepass")) call.data.users.SetDefaultPassword(config_.requirepass);
   call.reply.Simple("OK");

@@ -71,6 +71,7 @@ void HostCommands::RunInfo(Call& call) {
   }
   facts.clock = &parts_.clients->cycle_clock();
   facts.in_sync = parts_.primary->up();
+  facts.clients += facts.in_sync ? 1 : 0;
   facts.receives_dump = parts_.primary->loading();
   facts.held_stream_bytes = static_cast<int64_t>(parts_.primary->held_bytes());
   facts.same_history = parts_.primary->reloading();
@@ -223,6 +224,22 @@ bool HostCommands::EndPrimaryLink() {
   const bool up = parts_.primary->up();
   parts_.primary->Reconnect();
   return up;
+}
+
+std::vector<Session*> HostCommands::exports() {
+  std::vector<Session*> sessions = parts_.migrations->sessions();
+  if (Session* primary = parts_.primary->session()) {
+    if (primary->id == 0) primary->id = parts_.clients->NewId();
+    sessions.push_back(primary);
+  }
+  return sessions;
+}
+
+void HostCommands::PurgeMemory(Keyspace* keys) {
+  const auto release = [this](std::span<char> pages) { env_.process.ReleasePages(pages); };
+  while (keys->ReleasePages(/*all=*/true, release)) {
+  }
+  env_.process.PurgeHeap();
 }
 
 void HostCommands::BeforeFlush() {

@@ -59,7 +59,7 @@ class HostCommands final : public CommandHost {
                           const std::vector<SlotKeys>& keys) override;
   std::optional<KnownNode> FindNode(std::string_view id) override;
   std::vector<Session*> sessions() override { return parts_.clients->sessions(); }
-  std::vector<Session*> exports() override { return parts_.migrations->sessions(); }
+  std::vector<Session*> exports() override;
   void End(Session* session) override { parts_.clients->End(session); }
   bool EndPrimaryLink() override;
   void ShowMonitors(std::string_view line) override { parts_.clients->ShowMonitors(line); }
@@ -68,6 +68,7 @@ class HostCommands final : public CommandHost {
   }
   void PublishToNodes(bool sharded, std::string_view channel, std::string_view message) override;
   void Discard(std::unique_ptr<Keyspace> keys) override { env_.process.Free(std::move(keys)); }
+  void PurgeMemory(Keyspace* keys) override;
   void BeforeFlush() override;
   void AfterFlushAll() override;
   void RunConfig(Call& call) override;

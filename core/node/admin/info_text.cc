@@ -6,6 +6,7 @@
 #include <cstdlib>
 
 #include "core/commands/dispatch/eviction.h"
+#include "core/commands/util/names.h"
 #include "core/resp/double_text.h"
 
 namespace gossamer::server {
@@ -51,6 +52,14 @@ std::string Human(uint64_t bytes) {
   return text.data();
 }
 
+// Returns part / whole with two decimals.
+std::string Ratio(uint64_t part, uint64_t whole) {
+  std::array<char, 32> text{};
+  std::snprintf(text.data(), text.size(), "%.2f",
+                whole == 0 ? 0 : static_cast<double>(part) / static_cast<double>(whole));
+  return text.data();
+}
+
 std::string SecondsText(Duration time) {
   constexpr int64_t kSecond = 1'000'000;
   return std::to_string(time.us / kSecond) + "." +
@@ -63,19 +72,27 @@ void AddServer(const ServerFacts& facts, const ServerConfig& config, Sections* o
   out->Add("redis_git_sha1", "00000000");
   out->Add("redis_git_dirty", 0);
   out->Add("redis_build_id", "0");
-  out->Add("redis_mode", config.cluster_enabled ? "cluster" : "standalone");
-  out->Add("server_name", "gossamer");
+  for (const std::string_view field : {"redis_mode", "server_mode"}) {
+    out->Add(field, config.cluster_enabled ? "cluster" : "standalone");
+  }
+  out->Add("server_name", kServerNames.name);
+  out->Add("valkey_version", kServerNames.version);
   out->Add("os", facts.process->OperatingSystem());
   out->Add("arch_bits", static_cast<int64_t>(sizeof(void*) * 8));
   out->Add("multiplexing_api", "epoll");
   out->Add("process_id", facts.process->id());
+  std::string supervisor;
+  DirectiveText("supervised", config, &supervisor);
+  out->Add("process_supervised", supervisor);
   out->Add("run_id", facts.run_id);
   out->Add("tcp_port", config.port != 0 ? config.port : config.tls.port);
   out->Add("server_time_usec", facts.now.wall.us);
   out->Add("uptime_in_seconds", facts.uptime_s);
   out->Add("uptime_in_days", facts.uptime_s / kSecondsPerDay);
-  out->Add("hz", 10);
-  out->Add("configured_hz", 10);
+  out->Add("hz", config.hz);
+  out->Add("configured_hz", config.hz);
+  out->Add("lru_clock", facts.now.mono.us / 1'000'000 & Entry::kClockMask);
+  out->Add("executable", facts.process->Executable());
   out->Add("config_file", config.file);
   out->Add("io_threads_active", config.io_threads > 1 ? 1 : 0);
   if (facts.shutdown_at != kNever) {
@@ -111,6 +128,7 @@ void AddScripts(const ScriptingState& state, Sections* out) {
   const ScriptCache& scripts = state.scripts;
   const FunctionLibraries& libraries = state.libraries;
   out->Count("used_memory_lua", scripts.engine_bytes());
+  out->Add("used_memory_lua_human", Human(scripts.engine_bytes()));
   out->Count("used_memory_vm_eval", scripts.engine_bytes());
   out->Count("used_memory_scripts_eval", scripts.memory_bytes());
   out->Count("number_of_cached_scripts", scripts.size());
@@ -120,6 +138,16 @@ void AddScripts(const ScriptingState& state, Sections* out) {
   out->Count("used_memory_vm_total", scripts.engine_bytes() + libraries.engine_bytes());
   out->Count("used_memory_functions", libraries.memory_bytes());
   out->Count("used_memory_scripts", scripts.memory_bytes() + libraries.memory_bytes());
+}
+
+void AddHeap(const ProcessInfo::Heap& heap, Sections* out) {
+  out->Count("allocator_allocated", heap.allocated_bytes);
+  out->Count("allocator_active", heap.active_bytes);
+  out->Count("allocator_resident", heap.resident_bytes);
+  out->Add("allocator_frag_ratio", Ratio(heap.active_bytes, heap.allocated_bytes));
+  out->Add("allocator_frag_bytes", static_cast<int64_t>(heap.active_bytes - heap.allocated_bytes));
+  out->Add("allocator_rss_ratio", Ratio(heap.resident_bytes, heap.active_bytes));
+  out->Add("allocator_rss_bytes", static_cast<int64_t>(heap.resident_bytes - heap.active_bytes));
 }
 
 void AddMemory(const ServerFacts& facts, const ServerConfig& config, const DataState& data,
@@ -136,17 +164,21 @@ void AddMemory(const ServerFacts& facts, const ServerConfig& config, const DataS
   out->Count("used_memory_peak", peak);
   out->Add("used_memory_peak_human", Human(peak));
   out->Count("used_memory_overhead", kEmptyServerBytes);
+  out->Add("used_memory_peak_perc", Ratio(100 * used, peak) + "%");
+  out->Count("used_memory_startup", kEmptyServerBytes);
   out->Count("used_memory_dataset", keys);
+  out->Add("used_memory_dataset_perc", Ratio(100 * keys, used) + "%");
+  AddHeap(facts.process->HeapBytes(), out);
+  out->Count("total_system_memory", facts.process->SystemMemoryBytes());
+  out->Add("total_system_memory_human", Human(facts.process->SystemMemoryBytes()));
   AddScripts(data.scripting, out);
   out->Count("maxmemory", data.options.max_memory);
   out->Add("maxmemory_human", Human(data.options.max_memory));
   std::string policy;
   DirectiveText("maxmemory-policy", config, &policy);
   out->Add("maxmemory_policy", policy);
-  std::array<char, 32> ratio{};
-  std::snprintf(ratio.data(), ratio.size(), "%.2f",
-                static_cast<double>(resident) / static_cast<double>(used));
-  out->Add("mem_fragmentation_ratio", ratio.data());
+  out->Add("mem_fragmentation_ratio", Ratio(resident, used));
+  out->Add("mem_fragmentation_bytes", static_cast<int64_t>(resident - used));
   const auto log_bytes = static_cast<uint64_t>(data.log.end() - data.log.begin());
   out->Count("mem_replication_backlog", log_bytes);
   out->Count("mem_total_replication_buffers", std::max(log_bytes, facts.replica_bytes));
@@ -155,7 +187,8 @@ void AddMemory(const ServerFacts& facts, const ServerConfig& config, const DataS
   out->Count("mem_cluster_links", facts.bus.link_bytes);
   out->Add("mem_aof_buffer", 0);
   out->Add("mem_not_counted_for_evict", 0);
-  out->Add("mem_allocator", "libc");
+  out->Add("mem_allocator", "slab");
+  out->Add("active_defrag_running", 0);
   out->Count("lazyfree_pending_objects", data.keys.unfreed());
 }
 
@@ -169,6 +202,8 @@ void AddPersistence(const ServerFacts& facts, const DataState& data, Sections* o
   out->Add("rdb_last_bgsave_time_sec", data.save.last_seconds);
   out->Add("rdb_current_bgsave_time_sec", facts.saving_s);
   out->Count("rdb_saves", data.save.count);
+  for (const std::string_view field : {"rdb_last_cow_size", "aof_last_cow_size"})
+    out->Add(field, 0);
   out->Count("rdb_last_load_keys_expired", data.save.expired_keys);
   out->Count("rdb_last_load_keys_loaded", data.save.loaded_keys);
   if (data.loading) {
@@ -228,6 +263,7 @@ void AddStats(const ServerStats& port, const DataState& state, Sections* out) {
   out->Count("pubsub_patterns", subscriptions.names(SubscriptionKind::kPattern).size());
   out->Count("pubsubshard_channels", subscriptions.names(SubscriptionKind::kShard).size());
   out->Add("latest_fork_usec", 0);
+  out->Add("total_forks", 0);
   out->Count("migrate_cached_sockets", port.migrate_connections);
   out->Count("slave_expires_tracked_keys", state.expiring_on_replica.size());
   out->Count("tracking_total_keys", tracking.known_keys());
@@ -254,7 +290,8 @@ void AddTurns(const ServerFacts& facts, const DataState& data, Sections* out) {
              turns_per_s == 0 ? 0 : stats.turn_ns_per_s.value() / turns_per_s / 1000);
 }
 
-void AddReplication(const ServerFacts& facts, const DataState& data, Sections* out) {
+void AddReplication(const ServerFacts& facts, const ServerConfig& config, const DataState& data,
+                    Sections* out) {
   const int64_t offset = data.log.end();
   out->Add("role", data.replica ? "slave" : "master");
   if (data.replica) {
@@ -268,11 +305,14 @@ void AddReplication(const ServerFacts& facts, const DataState& data, Sections* o
     out->Add("slave_read_repl_offset", offset + facts.held_stream_bytes);
     out->Add("slave_repl_offset", offset);
     // Sentinel never promotes a replica with priority 0.
-    out->Add("slave_priority", data.electable() ? 100 : 0);
+    out->Add("slave_priority", data.electable() ? config.replica_priority : 0);
     out->Add("slave_read_only", data.options.replica_read_only ? 1 : 0);
-    out->Add("replica_announced", 1);
+    out->Add("replica_announced", config.replica_announced ? 1 : 0);
   }
   out->Count("connected_slaves", data.followers.size());
+  if (data.options.min_replicas != 0 && data.options.min_replicas_max_lag_s != 0) {
+    out->Add("min_slaves_good_slaves", CountGoodReplicas(data));
+  }
   for (size_t i = 0; i < data.followers.size(); ++i) {
     const ConnectedReplica& follower = data.followers[i];
     const int64_t lag_s = (data.now.mono - follower.acknowledged_at).us / 1'000'000;
@@ -358,14 +398,35 @@ void AddTls(const TlsFacts& facts, int64_t now_s, Sections* out) {
   add("tls_ca_cert", facts.authority);
 }
 
+// Estimates the average from the first keys in the order of their hashes, which is a random one.
+int64_t AverageTtlMs(const DataState& data, DatabaseId database) {
+  constexpr size_t kSamples = 200;
+  double sum_ms = 0;
+  size_t seen = 0;
+  size_t live = 0;
+  const auto add = [&](const Entry* entry) {
+    ++seen;
+    if (entry->expiry().IsOverAt({data.now.wall.ms()})) return;
+    sum_ms += static_cast<double>(entry->expiry().unix_ms - data.now.wall.ms());
+    ++live;
+  };
+  const size_t wanted = std::min<size_t>(kSamples, data.keys.expiring(database));
+  for (uint32_t slot = 0; slot < data.keys.slots() && seen < wanted; ++slot) {
+    data.keys.ScanExpiring(database, static_cast<Slot>(slot), 0, wanted - seen, add);
+  }
+  constexpr double kMaxMs = 9e18;
+  return live == 0 ? 0 : static_cast<int64_t>(std::min(sum_ms / static_cast<double>(live), kMaxMs));
+}
+
 void AddKeyspace(const DataState& data, Sections* out) {
   for (uint32_t i = 0; i < data.keys.databases(); ++i) {
     const uint64_t keys = data.keys.shown_size({i});
     if (keys == 0) continue;
-    out->Add("db" + std::to_string(i), "keys=" + std::to_string(keys) +
-                                           ",expires=" + std::to_string(data.keys.expiring({i})) +
-                                           ",avg_ttl=0,keys_with_volatile_items=" +
-                                           std::to_string(data.keys.field_schedule({i}).size()));
+    out->Add(
+        "db" + std::to_string(i),
+        "keys=" + std::to_string(keys) + ",expires=" + std::to_string(data.keys.expiring({i})) +
+            ",avg_ttl=" + std::to_string(AverageTtlMs(data, {i})) +
+            ",keys_with_volatile_items=" + std::to_string(data.keys.field_schedule({i}).size()));
   }
 }
 
@@ -384,7 +445,7 @@ std::string InfoText(const ServerFacts& facts, const ServerConfig& config, const
     AddStats(facts.stats, data, &out);
     AddTurns(facts, data, &out);
   }
-  if (out.Begin("Replication")) AddReplication(facts, data, &out);
+  if (out.Begin("Replication")) AddReplication(facts, config, data, &out);
   if (out.Begin("CPU")) AddCpu(facts.process->CpuTimes(), &out);
   if (out.Begin("Commandstats", true)) AddCommandStats(facts, data, &out);
   if (out.Begin("Latencystats", true)) AddLatencyStats(config, data, &out);

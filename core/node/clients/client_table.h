@@ -1,7 +1,7 @@
 // The ClientTable knows all connections of clients, admits new ones, and releases their replies.
 //
 // It is bounded, whatever clients do: connections by maxclients; what one sends ahead by
-// client-query-buffer-limit, and what all of them send by kMaxInputBytes; replies by running
+// client-query-buffer-limit; replies by running
 // nothing further while too many of them wait, and by client-output-buffer-limit; all of it by
 // maxmemory-clients. It is fair: a client runs for kTurnTime, then others are served. Thread
 // safety: the data lock is held.
@@ -47,10 +47,6 @@ class ClientTable {
   // all clients take kPauseAllBytes. It is still read: many send a whole pipeline before they read.
   static constexpr size_t kPauseBytes = size_t{256} << 10;
   static constexpr size_t kPauseAllBytes = size_t{32} << 20;
-  // All clients together hold so many bytes of unfinished requests at most. A client that exceeds
-  // it with more than kSmallInput of its own is closed.
-  static constexpr size_t kMaxInputBytes = size_t{512} << 20;
-  static constexpr size_t kSmallInput = size_t{64} << 10;
   static constexpr Duration kTurnTime = Millis(1);
 
   // All of them outlive the table.
@@ -78,8 +74,8 @@ class ClientTable {
   // To be called every second.
   void CheckLimits();
   // Resumes clients that wait for writes to be allowed, for replicas or for elements, if their time
-  // has come. To be called in each turn.
-  void EndWaits() { waiting_.EndWaits(); }
+  // has come. To be called in each turn. Returns when the next timeout is due.
+  Instant EndWaits() { return waiting_.EndWaits(); }
   // Stops the client whose request is running from sending more, until ResumePublishers.
   void PausePublisher() { pauses_publisher_ = true; }
   void ResumePublishers();
@@ -128,7 +124,6 @@ class ClientTable {
   bool pauses_publisher_ = false;
   std::vector<uint64_t> paused_publishers_;  // by id
   size_t memory_bytes_ = 0;                  // of all clients but replicas
-  size_t input_bytes_ = 0;                   // of all clients
   uint64_t last_id_ = 0;
 };
 

@@ -44,6 +44,7 @@ Connection::Connection(ClientTable* table, ClientSocket* socket, const PeerInfo&
   session_.buffer = &out_;
   // A client that came before there was a password stays.
   session_.authenticated = data_.users.open();
+  session_.protocol = static_cast<int>(table_.config_.default_protocol);
   session_.since = session_.last_command = data_.now.mono;
   table_.connections_[session_.id] = this;
   ++table_.stats_.connections;
@@ -76,10 +77,8 @@ void Connection::OnUnwantedInput() {
 
 // ---- Input ----
 
-// Notes how many bytes have come since the last whole request, for this client and in the sum of
-// all.
+// Notes how many bytes have come since the last whole request.
 void Connection::CountInput(size_t bytes) {
-  table_.input_bytes_ += bytes - session_.input_bytes;
   session_.input_bytes = bytes;
   session_.parsed_bytes = session_.awaited_bytes = 0;
 }
@@ -95,9 +94,7 @@ bool Connection::TooMuchInput() const {
   // The source of an import sends what its own limits have let in.
   if (session_.imports_slots) return false;
   const size_t queued_bytes = session_.transaction.memory_bytes();
-  if (session_.input_bytes + queued_bytes > table_.config_.query_limit_bytes) return true;
-  return table_.input_bytes_ > ClientTable::kMaxInputBytes &&
-         session_.input_bytes > ClientTable::kSmallInput;
+  return session_.input_bytes + queued_bytes > table_.config_.query_limit_bytes;
 }
 
 bool Connection::wants_input() const {
@@ -133,6 +130,7 @@ size_t Connection::Serve(const Input& input, Scratch* scratch) {
   ended_ = input.ended;
   CountSent();
   session_.net_in += input.received;
+  if (input.received > 0) active_at_ = data_.now.mono;
   table_.stats_.net_in += input.received;
   table_.stats_.reads += input.received > 0 ? 1 : 0;
   std::string_view bytes = input.bytes;

@@ -77,8 +77,8 @@ class Connection {
   void EndWait();
   // Ends the pause that ClientTable::PausePublisher has caused.
   void ResumePublishing();
-  // Closes the connection if too many replies have waited for too long, or if the last command came
-  // longer ago than the directive `timeout` allows.
+  // Closes the connection if too many replies have waited for too long, or if no command has run
+  // and no byte has moved for as long as the directive `timeout` allows.
   void CheckLimits();
   // Brings the session's count of sent bytes up to date.
   void CountSent() { session_.net_out = socket_.sent_bytes(); }
@@ -143,9 +143,10 @@ class Connection {
   bool closed_ = false;
   bool ended_ = false;
   bool runnable_ = false;
-  bool blocked_ = false;  // the socket took no more of outgoing_
-  bool paused_ = false;   // its requests wait until its replies are sent
+  size_t blocked_bytes_ = 0;  // of outgoing_, that the socket did not take
+  bool paused_ = false;       // its requests wait until its replies are sent
   bool publishes_too_fast_ = false;
+  Instant active_at_;       // when bytes last arrived, or the client took a part of a long reply
   int64_t over_since_ = 0;  // seconds above the soft limit
   uint64_t ticket_ = 0;     // among the waiting clients; 0: it is none
   // The command that waits for elements. It is a copy, as the input belongs to the host.

@@ -1,4 +1,5 @@
 // The part of Connection that releases replies and limits what waits for a client.
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -17,7 +18,7 @@ void Connection::Append(std::string_view bytes) {
   if (closed_) return;
   // One script can publish without end. Flush closes the connection, as the caller may be
   // going through the subscribers.
-  if (out_.size() > MostPushedBytes()) session_.over_reply_limit = true;
+  if (out_.size() + blocked_bytes_ > MostPushedBytes()) session_.over_reply_limit = true;
   if (!session_.over_reply_limit) out_.text() += bytes;
   socket_.Wake();
 }
@@ -31,7 +32,8 @@ void Connection::EndForLongReply() {
 void Connection::Release(std::optional<Instant>* now) {
   if (closed_) return;
   if (session_.over_reply_limit) return EndForLongReply();
-  reports_writes_ = !outgoing_.empty() || blocked_ || session_.closing || paused_ || !wants_input();
+  reports_writes_ =
+      !outgoing_.empty() || blocked_bytes_ != 0 || session_.closing || paused_ || !wants_input();
   if (!outgoing_.empty()) return;
   const Instant lease_end = std::exchange(session_.replies_lease_end, kNever);
   if (lease_end != kNever && !out_.empty()) {
@@ -48,9 +50,11 @@ void Connection::Release(std::optional<Instant>* now) {
 
 void Connection::OnWritten() {
   if (closed_) return;
-  blocked_ = reports_writes_ = !outgoing_.empty();
+  blocked_bytes_ = outgoing_.size();
+  reports_writes_ = blocked_bytes_ != 0;
+  if (waiting() < session_.output_bytes) active_at_ = data_.now.mono;
   CountOutput(waiting());
-  if (blocked_) return TooMuchOutput() ? EndForOutput("hard") : CountMemory();
+  if (blocked_bytes_ != 0) return TooMuchOutput() ? EndForOutput("hard") : CountMemory();
   if (session_.closing && out_.empty()) return Close();
   // It may have stopped because of what waited.
   if (std::exchange(paused_, false) || (session_.input_bytes != 0 && MayRead())) runnable_ = true;
@@ -84,8 +88,10 @@ void Connection::CheckLimits() {
   over_since_ = over ? over_since_ + 1 : 0;
   if (over && over_since_ > limit.soft_s) return EndForOutput("soft");
   const int64_t idle_s = table_.config_.idle_timeout_s;
-  const bool waits = session_.wait != Session::Wait::kNothing || session_.subscription_count() != 0;
-  if (idle_s != 0 && !waits && (data_.now.mono - session_.last_command).us > Seconds(idle_s).us) {
+  const bool waits = session_.wait != Session::Wait::kNothing ||
+                     session_.subscription_count() != 0 || session_.monitor;
+  const Duration idle = data_.now.mono - std::max(session_.last_command, active_at_);
+  if (idle_s != 0 && !waits && idle > Seconds(idle_s)) {
     table_.log_.Write(LogLevel::kVerbose, "Closing idle client");
     Close();
   }

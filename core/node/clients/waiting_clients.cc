@@ -10,11 +10,16 @@ namespace gossamer::server {
 
 uint64_t WaitingClients::Add(Connection* client) {
   const Session& session = client->session();
-  Waiter& waiter = waiters_[++last_ticket_] = {client, session.database, {}};
-  if (session.wait == Session::Wait::kElements) waiter.keys = session.wait_keys;
-  for (const std::string& key : waiter.keys) {
-    queues_[waiter.database.value][key][last_ticket_] = client;
+  Waiter& waiter = waiters_[++last_ticket_] = {client, session.database};
+  if (session.wait == Session::Wait::kElements) {
+    waiter.keys = session.wait_keys;
+    waiter.in_group = session.wait_type == ValueType::kStream && session.wait_group;
   }
+  for (const std::string& key : waiter.keys) {
+    Queue& queue = queues_[waiter.database.value][key];
+    if (queue.clients.emplace(last_ticket_, client).second && waiter.in_group) ++queue.in_groups;
+  }
+  List(last_ticket_, &waiter);
   data_.keys.Observe(this, !queues_.empty());
   return last_ticket_;
 }
@@ -22,16 +27,45 @@ uint64_t WaitingClients::Add(Connection* client) {
 void WaitingClients::Remove(uint64_t ticket) {
   const auto found = waiters_.find(ticket);
   if (found == waiters_.end()) return;
-  const uint32_t database = found->second.database.value;
-  Queues& queues = queues_[database];
-  for (const std::string& key : found->second.keys) {
+  const Waiter& waiter = found->second;
+  Queues& queues = queues_[waiter.database.value];
+  for (const std::string& key : waiter.keys) {
     Queue& queue = queues[key];
-    queue.erase(ticket);
-    if (queue.empty()) queues.erase(key);
+    if (queue.clients.erase(ticket) != 0 && waiter.in_group) --queue.in_groups;
+    if (queue.clients.empty()) queues.erase(key);
   }
-  if (queues.empty()) queues_.erase(database);
+  if (queues.empty()) queues_.erase(waiter.database.value);
+  Unlist(ticket, waiter);
   waiters_.erase(found);
   data_.keys.Observe(this, !queues_.empty());
+}
+
+void WaitingClients::List(uint64_t ticket, Waiter* waiter) {
+  const Session& s = waiter->client->session();
+  const bool paused = s.wait == Session::Wait::kWrites;
+  // A client that waited for elements keeps its timeout when it is woken into a pause.
+  waiter->until = paused && waiter->keys.empty() ? kNever : s.wait_until;
+  if (waiter->until != kNever) timeouts_.emplace(waiter->until, ticket);
+  if (paused) {
+    paused_.insert(ticket);
+  } else if (s.wait != Session::Wait::kElements) {
+    awaiting_copies_.insert(ticket);
+    seen_copies_.clear();
+  }
+}
+
+void WaitingClients::Unlist(uint64_t ticket, const Waiter& waiter) {
+  timeouts_.erase({waiter.until, ticket});
+  paused_.erase(ticket);
+  awaiting_copies_.erase(ticket);
+}
+
+void WaitingClients::Wake(uint64_t ticket) {
+  waiters_.at(ticket).client->EndWait();
+  const auto still = waiters_.find(ticket);
+  if (still == waiters_.end()) return;
+  Unlist(ticket, still->second);
+  List(ticket, &still->second);
 }
 
 const WaitingClients::Queue* WaitingClients::QueueOf(DatabaseId database,
@@ -43,13 +77,9 @@ const WaitingClients::Queue* WaitingClients::QueueOf(DatabaseId database,
 }
 
 size_t WaitingClients::CountKeys(bool by_groups) const {
-  const auto counts = [by_groups](const Queue::value_type& waiter) {
-    const Session& s = waiter.second->session();
-    return !by_groups || (s.wait_type == ValueType::kStream && s.wait_group);
-  };
   size_t keys = 0;
   for (const auto& [database, queues] : queues_) {
-    for (const auto& [key, queue] : queues) keys += std::ranges::any_of(queue, counts) ? 1 : 0;
+    for (const auto& [key, queue] : queues) keys += !by_groups || queue.in_groups != 0 ? 1 : 0;
   }
   return keys;
 }
@@ -60,18 +90,18 @@ void WaitingClients::OnChange(DatabaseId database, std::string_view key) {
   if (!known && QueueOf(database, key) != nullptr) ready_.emplace_back(database, key);
 }
 
-void WaitingClients::OnChangeOfAll() {
-  for (const auto& [database, queues] : queues_) {
-    for (const auto& [key, queue] : queues) {
-      const Entry* entry = data_.keys.Find({database}, data_.keys.KeyOf(key));
-      if (entry != nullptr && !IsExpired(data_, *entry)) OnChange({database}, key);
-    }
-  }
-}
-
 void WaitingClients::ServeReadyKeys() {
   // Nobody may see half of what a slow script does.
   if (data_.scripting.running != nullptr) return;
+  if (std::exchange(all_changed_, false)) {
+    for (const auto& [database, queues] : queues_) {
+      for (const auto& [key, queue] : queues) {
+        const Entry* entry = data_.keys.Find({database}, data_.keys.KeyOf(key));
+        const bool exists = entry != nullptr && !IsExpired(data_, *entry);
+        if (exists || queue.in_groups != 0) OnChange({database}, key);
+      }
+    }
+  }
   while (!ready_.empty()) {
     const auto [database, key] = std::move(ready_.front());
     ready_.pop_front();
@@ -83,26 +113,26 @@ void WaitingClients::ServeKey(DatabaseId database, const std::string& key) {
   uint64_t ticket = 0;
   // Each client that is served changes the queue.
   while (const Queue* queue = QueueOf(database, key)) {
-    const auto next = queue->upper_bound(ticket);
-    if (next == queue->end()) return;
+    const auto next = queue->clients.upper_bound(ticket);
+    if (next == queue->clients.end()) return;
     ticket = next->first;
     const Entry* entry = data_.keys.Find(database, data_.keys.KeyOf(key));
-    if (entry == nullptr) return;
+    // Consumers get an error when their stream is gone.
+    if (entry == nullptr && queue->in_groups == 0) return;
     const Session& s = next->second->session();
-    const bool ready =
-        s.wait_type == ValueType::kStream ? HasStreamNews(data_, s) : entry->type() == s.wait_type;
-    if (ready) next->second->EndWait();
+    const bool ready = s.wait_type == ValueType::kStream
+                           ? HasStreamNews(data_, s)
+                           : entry != nullptr && entry->type() == s.wait_type;
+    if (ready) Wake(ticket);
   }
 }
 
 bool WaitingClients::IsOver(const Waiter& waiter, bool rerouted) const {
   const Session& s = waiter.client->session();
-  // Who waited for elements keeps its timeout when it is woken into a pause.
   if (!waiter.keys.empty() && s.wait_until <= data_.now.mono) return true;
   if (s.wait == Session::Wait::kWrites) return !data_.writes_paused();
   if (s.wait_until <= data_.now.mono) return true;
   if (s.wait != Session::Wait::kElements) return HasCopies(data_, s);
-  // That a group of consumers is gone shows in no key that is there.
   if (s.wait_type == ValueType::kStream && HasStreamNews(data_, s)) return true;
   if (!rerouted) return false;
   // It has to be sent after a slot that has gone, but not ahead of one that is still on its way.
@@ -111,20 +141,37 @@ bool WaitingClients::IsOver(const Waiter& waiter, bool rerouted) const {
   return routing.owner[data_.keys.KeyOf(s.wait_keys[0]).slot] != routing.myself;
 }
 
-void WaitingClients::EndWaits() {
+bool WaitingClients::HaveCopiesChanged() {
+  std::vector<int64_t> copies = {data_.aof.on, data_.aof.synced, data_.replica};
+  for (const ConnectedReplica& replica : data_.followers) {
+    copies.insert(copies.end(), {replica.online, replica.acknowledged, replica.synced});
+  }
+  return std::exchange(seen_copies_, copies) != copies;
+}
+
+Instant WaitingClients::EndWaits() {
   const bool replica = data_.replica && !data_.hands_over;
   const bool rerouted = seen_routing_ != data_.routing || seen_replica_ != replica;
-  constexpr size_t kFew = 64;
-  if (rerouted || waiters_.size() <= kFew || data_.now.mono - seen_at_ >= Millis(1)) {
-    seen_at_ = data_.now.mono;
-    seen_routing_ = data_.routing;
-    seen_replica_ = replica;
-    for (auto at = waiters_.begin(); at != waiters_.end();) {
-      const Waiter& waiter = (at++)->second;
-      if (IsOver(waiter, rerouted)) waiter.client->EndWait();
-    }
+  if (rerouted) seen_routing_ = data_.routing;
+  seen_replica_ = replica;
+  std::set<uint64_t> tickets;
+  if (std::exchange(data_.waits_changed, false) || rerouted) {
+    for (const auto& [ticket, waiter] : waiters_) tickets.insert(tickets.end(), ticket);
+  }
+  if (!data_.writes_paused()) tickets.insert(paused_.begin(), paused_.end());
+  if (!awaiting_copies_.empty() && HaveCopiesChanged()) {
+    tickets.insert(awaiting_copies_.begin(), awaiting_copies_.end());
+  }
+  for (auto at = timeouts_.begin(); at != timeouts_.end() && at->first <= data_.now.mono; ++at) {
+    tickets.insert(at->second);
+  }
+  for (const uint64_t ticket : tickets) {
+    const auto waiter = waiters_.find(ticket);
+    if (waiter != waiters_.end() && IsOver(waiter->second, rerouted)) Wake(ticket);
   }
   ServeReady();
+  const auto next = timeouts_.upper_bound({data_.now.mono, UINT64_MAX});
+  return next == timeouts_.end() ? kNever : next->first;
 }
 
 }  // namespace gossamer::server

@@ -2,7 +2,8 @@
 // elements.
 //
 // Who waits for elements is served right behind the command that brought them, first come first
-// served, so that no other command takes them. That costs time for the clients of that key alone.
+// served, so that no other command takes them. That costs time for the clients of that key alone,
+// and clients cost nothing while they wait.
 // SOURCE: Valkey 9.1, blocked.c handleClientsBlockedOnKeys(). Thread safety: the DataLock is held.
 #ifndef GOSSAMER_CORE_NODE_CLIENTS_WAITING_CLIENTS_H_
 #define GOSSAMER_CORE_NODE_CLIENTS_WAITING_CLIENTS_H_
@@ -11,6 +12,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -37,10 +39,11 @@ class WaitingClients final : private Keyspace::Observer {
 
   // Serves those whose keys have changed. To be called between commands.
   void ServeReady() {
-    if (!ready_.empty()) ServeReadyKeys();
+    if (!ready_.empty() || all_changed_) ServeReadyKeys();
   }
   // Also lets those go on whose wait is over for another reason. To be called in each turn.
-  void EndWaits();
+  // Returns when the next timeout is due.
+  Instant EndWaits();
 
   // Counts the keys that somebody waits for; with `by_groups`, a consumer of a stream.
   size_t CountKeys(bool by_groups) const;
@@ -49,25 +52,43 @@ class WaitingClients final : private Keyspace::Observer {
   struct Waiter {
     Connection* client;
     DatabaseId database;
-    std::vector<std::string> keys;
+    std::vector<std::string> keys = {};
+    bool in_group = false;  // a consumer of streams
+    Instant until = kNever;
   };
-  using Queue = std::map<uint64_t, Connection*>;             // by ticket
+  struct Queue {
+    std::map<uint64_t, Connection*> clients;  // by ticket
+    size_t in_groups = 0;                     // how many of them are consumers of streams
+  };
   using Queues = std::map<std::string, Queue, std::less<>>;  // by key
 
   void OnChange(DatabaseId database, std::string_view key) override;
-  void OnChangeOfAll() override;
+  void OnChangeOfAll() override { all_changed_ = true; }
   const Queue* QueueOf(DatabaseId database, std::string_view key) const;
   void ServeReadyKeys();
   void ServeKey(DatabaseId database, const std::string& key);
   bool IsOver(const Waiter& waiter, bool rerouted) const;
+  // Lists a waiter by what can end its wait besides a key, or removes it from these lists.
+  void List(uint64_t ticket, Waiter* waiter);
+  void Unlist(uint64_t ticket, const Waiter& waiter);
+  // Lets a waiter's command go on. It may begin to wait for something else.
+  void Wake(uint64_t ticket);
+  // Says whether the replicas or the append-only file have progressed since the last call.
+  bool HaveCopiesChanged();
 
   DataState& data_;
   std::map<uint64_t, Waiter> waiters_;  // by ticket
   uint64_t last_ticket_ = 0;
   std::map<uint32_t, Queues> queues_;  // by database; none is empty
   std::deque<std::pair<DatabaseId, std::string>> ready_;
+  bool all_changed_ = false;
+  // Tickets: of those with a timeout, of those that a pause holds, and of those in WAIT and the
+  // like.
+  std::set<std::pair<Instant, uint64_t>> timeouts_;
+  std::set<uint64_t> paused_;
+  std::set<uint64_t> awaiting_copies_;
   // How things stood when EndWaits looked last.
-  Instant seen_at_;
+  std::vector<int64_t> seen_copies_;
   std::shared_ptr<const Routing> seen_routing_;
   bool seen_replica_ = false;
 };

@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 
 #include "absl/functional/function_ref.h"
@@ -32,12 +33,22 @@ class ProcessInfo {
     CpuTime thread;  // the calling one
   };
 
+  // All are 0 where the heap does not report them.
+  struct Heap {
+    uint64_t allocated_bytes = 0;
+    uint64_t active_bytes = 0;  // in pages that hold an allocation
+    uint64_t resident_bytes = 0;
+  };
+
   virtual ~ProcessInfo() = default;
 
   virtual int64_t id() const = 0;
   virtual std::string OperatingSystem() const = 0;
   // Returns 0 where that is not known.
   virtual uint64_t ResidentBytes() const = 0;
+  virtual uint64_t SystemMemoryBytes() const { return 0; }
+  virtual Heap HeapBytes() const { return {}; }
+  virtual std::string Executable() const { return ""; }
   virtual Cpu CpuTimes() const = 0;
   virtual TlsFacts Certificates() const = 0;
 };
@@ -59,6 +70,11 @@ class Process {
   virtual uint64_t Random() = 0;
   // Frees keys that are no longer used, in the background if it can.
   virtual void Free(std::unique_ptr<Keyspace> keys) = 0;
+  // Returns memory whose contents are no longer needed to the operating system. The addresses stay
+  // usable.
+  virtual void ReleasePages(std::span<char> /*pages*/) {}
+  // Has the heap return what it does not use.
+  virtual void PurgeHeap() {}
 
   // Reports that the files are loaded, or why they cannot be. After a success the host starts the
   // cluster member, and then calls DataNode::Open.

@@ -29,7 +29,11 @@ PrimaryLink::PrimaryLink(const ServerConfig& config, DataState* data, CommandHos
       link_(env.dialer.NewLink(this)),
       down_since_(kLongBefore) {}
 
-PrimaryLink::~PrimaryLink() { End(); }
+PrimaryLink::~PrimaryLink() {
+  // The host may be gone, so it gets no keys to free.
+  stream_ = nullptr;
+  End();
+}
 
 void PrimaryLink::Follow(bool full_sync) {
   if (up()) down_since_ = data_.now.mono;
@@ -63,10 +67,17 @@ void PrimaryLink::End() {
   session_.reset();
   received_.PassTo(nullptr);
   reading_stopped_ = false;
+  if (stream_ != nullptr) stream_->DiscardSnapshot();
   stream_ = nullptr;
   out_.clear();
   held_ = {};
   data_.primary.state = "connect";
+}
+
+Session* PrimaryLink::session() {
+  if (!up()) return nullptr;
+  stream_->session().last_command = heard_;
+  return &stream_->session();
 }
 
 void PrimaryLink::Reconnect() {
@@ -107,9 +118,13 @@ void PrimaryLink::Connect() {
   heard_ = data_.now.mono;
   data_.primary.state = "connecting";
   stream_ = std::make_unique<PrimaryStream>(&data_, host_, primary.node_id);
+  stream_->session().address = AddressText(primary.host, primary.port);
+  stream_->session().since = data_.now.mono;
   ReplicaSession::Options options;
   options.listening_port =
       config_.tls.replication && config_.tls.port != 0 ? config_.tls.port : config_.port;
+  if (config_.announced_port != 0) options.listening_port = config_.announced_port;
+  options.announced_host = config_.announced_host;
   options.user = config_.primary_user;
   options.password = config_.primary_auth;
   options.node_id = primary.node_id;

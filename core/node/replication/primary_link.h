@@ -51,6 +51,8 @@ class PrimaryLink final : private OutboundLink::Owner {
   void ResumeReading();
 
   bool up() const { return session_ && session_->streaming(); }
+  // Returns the link as CLIENT LIST shows it, or null unless it is up.
+  Session* session();
   // What has come of the stream and waits for the end of CLIENT PAUSE.
   size_t held_bytes() const { return held_.size(); }
   // The data at hand are of another shard.

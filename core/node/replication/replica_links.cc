@@ -8,6 +8,7 @@
 
 #include "core/base/strings.h"
 #include "core/commands/dispatch/data_orders.h"
+#include "core/commands/state/access_clock.h"
 #include "core/commands/util/numbers.h"
 #include "core/replication/replica_session.h"
 
@@ -82,7 +83,12 @@ void ReplicaLinks::OnReplconf(Call& call) {
       }
       feed.without_keys = true;
       feed.with_functions = !value.empty();
-    } else if (!IsWord(option, "ip-address")) {
+    } else if (IsWord(option, "ip-address")) {
+      if (!IsAnnounceableHost(value)) {
+        return call.reply.Error("ERR REPLCONF ip-address expects an IP address or a host name");
+      }
+      feed.announced_host = value;
+    } else {
       return call.reply.Error("ERR Unrecognized REPLCONF option: " + std::string(option));
     }
   }
@@ -206,8 +212,8 @@ void ReplicaLinks::BeginDump(bool by_file) {
                                        .on_done = std::bind_front(&ReplicaLinks::SendFile, this)});
   }
   Snapshot::Options options;
-  // Networks are faster than compression.
-  options.format = {by_file && config_.compress_dumps, config_.checksum_dumps};
+  options.format = {config_.compress_dumps, config_.checksum_dumps};
+  options.usage = UsageToSave(data_);
   options.facts = HistoryFacts(data_);
   if (std::string open = OpenSlotsText(*data_.routing); !open.empty()) {
     options.facts.emplace_back(kOpenSlotsField, std::move(open));
@@ -423,8 +429,8 @@ void ReplicaLinks::PublishFollowers() {
   data_.followers.clear();
   for (const auto& [id, feed] : feeds_) {
     if (feed.stage < Stage::kWaits || feed.dump_only || clients_.Find(id) == nullptr) continue;
-    const std::string& address = clients_.Find(id)->session().address;
-    const std::string ip = address.substr(0, address.rfind(':'));
+    const std::string ip =
+        feed.announced_host.empty() ? clients_.Find(id)->session().ip() : feed.announced_host;
     data_.followers.push_back({ip, feed.port, feed.stage == Stage::kStream, feed.version,
                                feed.acknowledged, feed.synced, feed.acknowledged_at,
                                feed.stage < Stage::kAcknowledge && feed.file == nullptr,

@@ -65,6 +65,7 @@ class ReplicaLinks {
   };
   struct Feed {
     Stage stage = Stage::kAnnounced;
+    std::string announced_host;
     uint16_t port = 0;
     uint32_t version = 0;
     bool takes_mark = false;     // a snapshot that ends in a mark, not one whose length is known

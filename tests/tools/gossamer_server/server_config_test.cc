@@ -3,7 +3,9 @@
 #include <string>
 
 #include "absl/status/status.h"
+#include "core/cluster/settings/config_options.h"
 #include "core/config/config_rewrite.h"
+#include "core/config/cpu_list.h"
 #include "core/config/directives.h"
 #include "gtest/gtest.h"
 #include "tools/gossamer_server/os/local_files.h"
@@ -66,7 +68,7 @@ TEST(ServerConfig, OtherNamesAndUnits) {
                             "x", LocalFiles(), &config),
             absl::OkStatus());
   EXPECT_EQ(config.primary_auth, "secret");
-  EXPECT_EQ(config.kept["replica-priority"], "7");
+  EXPECT_EQ(config.replica_priority, 7);
   EXPECT_EQ(config.cluster.replica_validity_factor, 3);
   EXPECT_EQ(config.query_limit_bytes, uint64_t{2} << 20);
   std::string text;
@@ -76,6 +78,53 @@ TEST(ServerConfig, OtherNamesAndUnits) {
   EXPECT_EQ(text, "normal 1073741824 67108864 5 slave 2048 1000 3 pubsub 9 8 7");
   ASSERT_TRUE(DirectiveText("masterauth", config, &text));
   EXPECT_EQ(text, "secret");
+}
+
+TEST(ServerConfig, EveryDirectiveTakesItsDefaultAndSaysWhyItIsNotObeyed) {
+  for (const Directive& directive : Directives()) {
+    const bool obeyed = directive.set != nullptr || directive.store != nullptr;
+    EXPECT_EQ(directive.support == Support::kObeyed, obeyed) << directive.name;
+    EXPECT_EQ(directive.reason.empty(), obeyed) << directive.name;
+    if (directive.most_words == SIZE_MAX && obeyed) continue;
+    ServerConfig config;
+    EXPECT_EQ(directive.Apply({directive.Text(config)}, &config), absl::OkStatus())
+        << directive.name;
+    EXPECT_TRUE(config.inactive.empty()) << directive.name;
+  }
+  for (const OptionInfo& option : OptionInfos()) {
+    EXPECT_TRUE(option.used() || FindDirective(option.name) != nullptr) << option.name;
+  }
+}
+
+TEST(ServerConfig, WhatIsNotObeyedIsNamedOnce) {
+  ServerConfig config;
+  ASSERT_EQ(ApplyConfigText("activedefrag YES\nactiverehashing yes\nhz banana\n", "x", LocalFiles(),
+                            &config),
+            absl::OkStatus());
+  EXPECT_EQ(IgnoredDirectives(config, ServerConfig()),
+            std::vector<std::string>{"The directive 'activedefrag yes' is not implemented. There "
+                                     "is no active defragmentation."});
+  EXPECT_TRUE(IgnoredDirectives(config, config).empty());
+  ASSERT_EQ(config.skipped.size(), 1U);
+  EXPECT_NE(config.skipped[0].find("hz banana"), std::string::npos);
+  EXPECT_NE(SetDirective("hz", "banana", &config), absl::OkStatus());
+  ServerConfig strict(Origin{.valkey_defaults = true});
+  EXPECT_NE(ApplyDirective({"hz", "banana"}, &strict), absl::OkStatus());
+}
+
+TEST(ServerConfig, ARelativeDirectoryCountsFromThePreviousOneOnlyAsInValkey) {
+  for (const bool valkey : {false, true}) {
+    ServerConfig config(Origin{valkey, "/start"});
+    ASSERT_EQ(ApplyConfigText("dir ./a/\ndir b\n", "x", LocalFiles(), &config), absl::OkStatus());
+    EXPECT_EQ(config.directory, valkey ? "/start/a/b" : "/start/b");
+  }
+}
+
+TEST(ServerConfig, CpuListsHaveRangesAndStrides) {
+  EXPECT_EQ(ReadCpuList("0-7:3,9"), (std::vector<int>{0, 3, 6, 9}));
+  for (const char* wrong : {"x", "3-1", "0-7:0", "1-", "-1", "1,,2", "1024", "1:2:3"}) {
+    EXPECT_EQ(ReadCpuList(wrong), std::nullopt) << wrong;
+  }
 }
 
 TEST(ServerConfig, MemoryIsNumberAndUnit) {
@@ -126,7 +175,7 @@ TEST(ServerConfig, StockFilesOfEveryReleaseAreTaken) {
     ServerConfig config;
     EXPECT_EQ(ApplyConfigFile(path, LocalFiles(), &config), absl::OkStatus());
     EXPECT_EQ(FinishConfig(&config), absl::OkStatus());
-    EXPECT_GT(config.kept.size(), 5U) << name;
+    EXPECT_EQ(config.skipped, std::vector<std::string>()) << name;
     EXPECT_EQ(config.log_file, "") << name;
   }
 }

@@ -157,7 +157,7 @@ class ConfigTest(ServerTest):
                          "normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60")
         process.terminate()
         self.assertEqual(process.wait(timeout=servers.PATIENCE), 0)
-        self.assertRegex(process.stdout.read().decode(), r"Directives without effect in this build: .*lazyfree-lazy-eviction")
+        self.assertRegex(process.stdout.read().decode(), r"The directive 'lazyfree-lazy-eviction no' has no effect")
 
     def test_rewrite_keeps_the_file_and_a_restart_reads_it(self):
         port = servers.free_ports(1)[0]

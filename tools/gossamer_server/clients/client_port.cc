@@ -82,24 +82,30 @@ absl::Status ClientPort::Start() {
   if (absl::Status started = AddThreads(config_.io_threads); !started.ok()) return started;
   absl::Status listening = Listen(config_, /*tls=*/false);
   listening.Update(Listen(config_, /*tls=*/true));
-  if (listening.ok() && !config_.unix_socket.empty()) ListenLocally();
-  return listening;
+  if (!listening.ok() || config_.unix_socket.empty()) return listening;
+  absl::Status local = ListenLocally();
+  if (local.ok() || listeners_.empty()) return local;
+  // DEVIATION: Valkey exits. The path in a valkey.conf is often that of another user.
+  log_.Warning(std::string(local.message()));
+  return absl::OkStatus();
 }
 
-// DEVIATION: Valkey ends if it cannot. The path in a valkey.conf is often that of another user.
-void ClientPort::ListenLocally() {
+absl::Status ClientPort::ListenLocally() {
   const absl::StatusOr<int> descriptor = OpenUnixListener(config_);
-  if (!descriptor.ok()) return log_.Warning(std::string(descriptor.status().message()));
+  if (!descriptor.ok()) return descriptor.status();
   local_ = listeners_.emplace_back(std::make_unique<Listener>(this, *descriptor, false)).get();
   loop_->Watch(*descriptor, local_, true, false);
+  return absl::OkStatus();
 }
 
 absl::Status ClientPort::Listen(const ServerConfig& config, bool tls) {
   const uint16_t port = config.client_port(tls);
-  if (port == 0) return absl::OkStatus();
+  if (port == 0 || config.bind.empty()) return absl::OkStatus();
   std::vector<int> descriptors;
   absl::Status listening = OpenListeners(config, port, "clients", &descriptors);
   for (const int descriptor : descriptors) {
+    const absl::Status marked = MarkSocket(descriptor, config.socket_mark);
+    if (!marked.ok()) log_.Warning(std::string(marked.message()));
     listeners_.push_back(std::make_unique<Listener>(this, descriptor, tls));
     loop_->Watch(descriptor, listeners_.back().get(), true, false);
   }

@@ -64,7 +64,7 @@ class ClientPort {
   absl::Status Listen(const ServerConfig& config, bool tls);
   void StopListening(bool tls);
   void Accept(Listener* listener);
-  void ListenLocally();
+  absl::Status ListenLocally();
   void Take(int descriptor, bool tls);
 
   const HostConfig& config_;

@@ -13,9 +13,9 @@
 namespace gossamer::server {
 
 struct HostConfig : ServerConfig {
-  std::shared_ptr<const TlsContext> tls_context;  // null without TLS
-  std::string source_ipv4;                        // what source_address was resolved to
-  std::string source_ipv6;
+  std::shared_ptr<const TlsContext> tls_context = {};  // null without TLS
+  std::string source_ipv4 = {};                        // what source_address was resolved to
+  std::string source_ipv6 = {};
 
   // Each returns what such connections use, or null if that is no TLS.
   const TlsContext* cluster_tls() const {

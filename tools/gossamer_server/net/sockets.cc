@@ -25,7 +25,6 @@ namespace {
 
 using asio::ip::tcp;
 
-constexpr int kBacklog = 511;
 constexpr int kProbes = 3;
 constexpr auto kPause = std::chrono::milliseconds(100);
 
@@ -48,18 +47,18 @@ tcp::endpoint EndpointOf(int descriptor, bool remote) {
   return endpoint;
 }
 
-std::error_code Open(const asio::ip::address& ip, uint16_t port, bool multipath,
+std::error_code Open(const asio::ip::address& ip, uint16_t port, const ServerConfig& config,
                      tcp::acceptor* acceptor) {
   std::error_code code;
   acceptor->close(code);
   const tcp::endpoint endpoint(ip, port);
-  const int descriptor = OpenSocket(endpoint.protocol().family(), multipath);
+  const int descriptor = OpenSocket(endpoint.protocol().family(), config.multipath);
   if (descriptor < 0) return {errno, std::generic_category()};
   acceptor->assign(endpoint.protocol(), descriptor, code);
   if (!code && ip.is_v6()) acceptor->set_option(asio::ip::v6_only(true), code);
   if (!code) acceptor->set_option(tcp::acceptor::reuse_address(true), code);
   if (!code) acceptor->bind(endpoint, code);
-  if (!code) acceptor->listen(kBacklog, code);
+  if (!code) acceptor->listen(static_cast<int>(config.tcp_backlog), code);
   return code;
 }
 
@@ -70,13 +69,13 @@ bool IsMissing(const std::error_code& code) {
 
 // Listens on the first address of a host that this machine has. As in Valkey, a name stands for an
 // IPv4 address if it has one.
-std::error_code OpenFirst(IpAddresses addresses, uint16_t port, bool multipath,
+std::error_code OpenFirst(IpAddresses addresses, uint16_t port, const ServerConfig& config,
                           tcp::acceptor* acceptor) {
   std::stable_partition(addresses.begin(), addresses.end(),
                         [](const asio::ip::address& address) { return address.is_v4(); });
   std::error_code code = std::make_error_code(std::errc::address_not_available);
   for (size_t i = 0; i < addresses.size() && IsMissing(code); ++i) {
-    code = Open(addresses[i], port, multipath, acceptor);
+    code = Open(addresses[i], port, config, acceptor);
   }
   return code;
 }
@@ -133,8 +132,7 @@ absl::Status ListenOn(const ServerConfig& config, uint16_t port, const std::stri
   absl::Status failure = absl::InvalidArgumentError("cannot listen for " + what + ": no address");
   for (const BindAddress& address : config.bind) {
     const IpAddresses found = ResolveNow(address.ip);
-    const std::error_code code =
-        OpenFirst(found, port, config.multipath, &acceptors->emplace_back(*io));
+    const std::error_code code = OpenFirst(found, port, config, &acceptors->emplace_back(*io));
     if (!code) continue;
     acceptors->pop_back();
     failure = absl::UnavailableError(
@@ -176,12 +174,19 @@ absl::StatusOr<int> OpenUnixListener(const ServerConfig& config) {
   if (::bind(descriptor, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) == 0 &&
       (owners == nullptr || ::chown(path.c_str(), ::geteuid(), owners->gr_gid) == 0) &&
       (config.unix_socket_mode == 0 || ::chmod(path.c_str(), config.unix_socket_mode) == 0) &&
-      ::listen(descriptor, kBacklog) == 0) {
+      ::listen(descriptor, static_cast<int>(config.tcp_backlog)) == 0) {
     return descriptor;
   }
   absl::Status failure = absl::ErrnoToStatus(errno, what);
   ::close(descriptor);
   return failure;
+}
+
+absl::Status MarkSocket(int descriptor, uint32_t mark) {
+  if (mark == 0 || ::setsockopt(descriptor, SOL_SOCKET, SO_MARK, &mark, sizeof(mark)) == 0) {
+    return absl::OkStatus();
+  }
+  return absl::ErrnoToStatus(errno, "Cannot apply socket-mark-id");
 }
 
 bool IsReachableFromOutside(int listener) {

@@ -44,6 +44,9 @@ absl::Status OpenListeners(const ServerConfig& config, uint16_t port, const std:
 // Listens on the Unix socket, in place of a socket that an earlier process has left.
 absl::StatusOr<int> OpenUnixListener(const ServerConfig& config);
 
+// Applies socket-mark-id to a listener, whose connections inherit it. 0 is no mark.
+absl::Status MarkSocket(int descriptor, uint32_t mark);
+
 // Says whether a TCP socket listens on more than a loopback address.
 bool IsReachableFromOutside(int listener);
 

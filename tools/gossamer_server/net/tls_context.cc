@@ -106,9 +106,6 @@ absl::Status UseCertificate(const std::string& prefix, const std::string& certif
   if (SSL_CTX_use_certificate_chain_file(context, certificate.c_str()) != 1) {
     return TlsRefusal(prefix + "cert-file", certificate);
   }
-  if (X509_cmp_current_time(X509_get0_notAfter(SSL_CTX_get0_certificate(context))) < 0) {
-    return TlsRefusal(prefix + "cert-file", certificate, "the certificate has expired");
-  }
   // With a password, be it empty, OpenSSL does not ask for one at the terminal.
   SSL_CTX_set_default_passwd_cb_userdata(context, password.data());
   const bool fits = SSL_CTX_use_PrivateKey_file(context, key.c_str(), SSL_FILETYPE_PEM) == 1 &&
@@ -220,6 +217,16 @@ absl::StatusOr<std::shared_ptr<const TlsContext>> TlsContext::Load(const ServerC
   }
   ERR_clear_error();
   return std::shared_ptr<const TlsContext>(made);
+}
+
+absl::Status TlsContext::CheckExpiry() const {
+  const auto expired = [this](TlsRole role) {
+    return X509_cmp_current_time(X509_get0_notAfter(SSL_CTX_get0_certificate(native(role)))) < 0;
+  };
+  const std::string why = "the certificate has expired";
+  if (expired(TlsRole::kAcceptClient)) return TlsRefusal("tls-cert-file", settings_.cert_file, why);
+  if (!expired(TlsRole::kConnect)) return absl::OkStatus();
+  return TlsRefusal("tls-client-cert-file", settings_.client_cert_file, why);
 }
 
 bool TlsContext::IsOutdated() const { return StampOfFiles(settings_) != stamp_; }

@@ -31,6 +31,9 @@ class TlsContext {
 
   ssl_ctx_st* native(TlsRole role) const { return roles_[static_cast<size_t>(role)].get(); }
   const TlsFacts& facts() const { return facts_; }
+  // Returns an error if one of the server's own certificates has expired. The server starts with
+  // such a one, but never changes to it.
+  absl::Status CheckExpiry() const;
   // Says whether a file has changed since it was loaded.
   bool IsOutdated() const;
 

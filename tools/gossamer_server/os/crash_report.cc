@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <cerrno>
 #include <csignal>
 #include <cstddef>
@@ -32,6 +33,7 @@ struct Report {
   std::array<char, 512> process{};
   size_t process_size = 0;
   bool begun = false;
+  std::atomic<bool> enabled{true};
 };
 Report report;
 
@@ -77,6 +79,7 @@ void PutStack() {
 // PutStack() writes another: Abseil follows frame pointers, which optimised code and the C library
 // lack.
 void Write(const char* piece) {
+  if (!report.enabled) return;
   if (piece == nullptr) {
     Put(kStack);
     PutStack();
@@ -150,6 +153,8 @@ void InstallCrashReport(const char* program, const std::string& process, int des
   // Abseil counts SIGTERM among the failures, but here it asks for an orderly end.
   std::signal(SIGTERM, SIG_DFL);
 }
+
+void EnableCrashReport(bool on) { report.enabled = on; }
 
 void Segfault() {
   const auto size = static_cast<size_t>(::sysconf(_SC_PAGESIZE));

@@ -18,6 +18,9 @@ namespace gossamer::server {
 // `descriptor` for as long as the process lives.
 void InstallCrashReport(const char* program, const std::string& process, int descriptor);
 
+// Implements crash-log-enabled. It may be called from any thread.
+void EnableCrashReport(bool on);
+
 // Starts a thread that has an alternate signal stack, without which an overflow of its stack would
 // leave no report. All threads of the server are to be started this way.
 std::thread StartThread(std::function<void()> body);

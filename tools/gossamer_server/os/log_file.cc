@@ -1,5 +1,7 @@
 #include "tools/gossamer_server/os/log_file.h"
 
+#include <fcntl.h>
+#include <syslog.h>
 #include <unistd.h>
 
 #include <array>
@@ -49,16 +51,42 @@ std::string LogField(std::string_view text) {
 }  // namespace
 
 LogFile::~LogFile() {
-  if (file_ != stdout) std::fclose(file_);
+  if (descriptor_ != STDOUT_FILENO) ::close(descriptor_);
+  if (syslog_ident_) ::closelog();
 }
 
-absl::Status LogFile::Open(const std::string& path, LogLevel level) {
-  level_ = level;
-  if (path.empty()) return absl::OkStatus();
-  std::FILE* file = std::fopen(path.c_str(), "ae");
-  if (file == nullptr) return absl::ErrnoToStatus(errno, "cannot open the log file " + path);
-  file_ = file;
-  return absl::OkStatus();
+absl::Status LogFile::Open(const ServerConfig& config) {
+  level_ = config.log_level;
+  SetFormat(config.log_format, config.log_stamp);
+  if (const SyslogSettings& syslog = config.syslog; syslog.enabled) {
+    constexpr std::array kFacilities = {LOG_LOCAL0, LOG_LOCAL1, LOG_LOCAL2, LOG_LOCAL3, LOG_LOCAL4,
+                                        LOG_LOCAL5, LOG_LOCAL6, LOG_LOCAL7, LOG_USER};
+    ::openlog(syslog_ident_.emplace(syslog.ident).c_str(), LOG_PID | LOG_NDELAY,
+              kFacilities[syslog.facility]);
+  }
+  if (config.log_file.empty()) return absl::OkStatus();
+  // Valkey puts a relative path into `dir`. Release 0.2.0 put it into the working directory, where
+  // it stays if it exists already, or if it cannot be created in `dir`.
+  const bool compatible = !config.origin.valkey_defaults;
+  const bool stays = compatible && ::access(config.log_file.c_str(), F_OK) == 0;
+  path_ = stays ? config.log_file : StoredPath(config, config.log_file);
+  if (Reopen()) return absl::OkStatus();
+  absl::Status failure = absl::ErrnoToStatus(errno, "cannot open the log file " + path_);
+  path_ = config.log_file;
+  return compatible && Reopen() ? absl::OkStatus() : failure;
+}
+
+bool LogFile::Reopen() {
+  const int opened = ::open(path_.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0666);
+  if (opened < 0) return false;
+  if (descriptor_ == STDOUT_FILENO) {
+    descriptor_ = opened;
+  } else {
+    // The crash report has the number of the descriptor.
+    ::dup3(opened, descriptor_, O_CLOEXEC);
+    ::close(opened);
+  }
+  return true;
 }
 
 void LogFile::Write(LogLevel level, std::string_view text) {
@@ -83,9 +111,19 @@ void LogFile::Write(LogLevel level, std::string_view text) {
              ",\"message\":" + LogField(text) + "}";
       break;
   }
+  line += '\n';
+  if (syslog_ident_) {
+    constexpr std::array kPriorities = {LOG_DEBUG, LOG_INFO, LOG_NOTICE, LOG_WARNING};
+    ::syslog(kPriorities[rank], "%s", std::string(text).c_str());
+  }
   const std::lock_guard<std::mutex> lock(mutex_);
-  std::fprintf(file_, "%s\n", line.c_str());
-  std::fflush(file_);
+  // If that fails, as when descriptors run out, the line goes to the previous file.
+  if (!path_.empty()) Reopen();
+  for (std::string_view rest = line; !rest.empty();) {
+    const ssize_t written = ::write(descriptor_, rest.data(), rest.size());
+    if (written < 0 && errno != EINTR) return;
+    if (written > 0) rest.remove_prefix(static_cast<size_t>(written));
+  }
 }
 
 }  // namespace gossamer::server

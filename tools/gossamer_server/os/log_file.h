@@ -1,17 +1,21 @@
 // The LogFile writes lines in Valkey's format, `pid:role day month year time level text`, or with
-// these as fields of logfmt or JSON, to a file or standard output. Thread safety: Write may be
-// called from any thread.
+// these as fields of logfmt or JSON, to a file or standard output, and to syslog. The file
+// is opened again for each line, so that it can be rotated without a signal. Thread safety: Write
+// may be called from any thread.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_OS_LOG_FILE_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_OS_LOG_FILE_H_
 
+#include <unistd.h>
+
 #include <atomic>
 #include <cstdint>
-#include <cstdio>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "absl/status/status.h"
+#include "core/config/server_config.h"
 #include "core/node/environment/log.h"
 
 namespace gossamer::server {
@@ -23,10 +27,10 @@ class LogFile final : public Log {
   LogFile(const LogFile&) = delete;
   LogFile& operator=(const LogFile&) = delete;
 
-  // Opens the log; an empty path is standard output.
-  absl::Status Open(const std::string& path, LogLevel level);
+  // Opens the log as configured. To be called once, before there are other threads.
+  absl::Status Open(const ServerConfig& config);
   // Returns a descriptor that is open for as long as the log lives.
-  int descriptor() const { return ::fileno(file_); }
+  int descriptor() const { return descriptor_; }
   void SetLevel(LogLevel level) { level_ = level; }
   void SetFormat(LogFormat format, LogStamp stamp) {
     format_ = format;
@@ -38,8 +42,13 @@ class LogFile final : public Log {
   void Write(LogLevel level, std::string_view text) override;
 
  private:
+  // Points descriptor_ at the file that has the name path_ now. Returns false with errno set.
+  bool Reopen();
+
   std::mutex mutex_;
-  std::FILE* file_ = stdout;
+  std::string path_;  // empty: standard output
+  int descriptor_ = STDOUT_FILENO;
+  std::optional<std::string> syslog_ident_;
   std::atomic<LogLevel> level_{LogLevel::kNotice};
   std::atomic<LogFormat> format_{LogFormat::kLegacy};
   std::atomic<LogStamp> stamp_{LogStamp::kLegacy};

@@ -1,0 +1,200 @@
+#!/usr/bin/env python3
+"""gossamer-server in Valkey's place: its defaults, paths, service managers, and what Sentinel and other tools read.
+
+usage: drop_in_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
+"""
+
+import contextlib
+import os
+import pathlib
+import signal
+import socket
+import subprocess
+import time
+
+import case
+from servers import PATIENCE, Client, Reply, free_ports, info, memory_kb, request, until
+
+
+class DropIn(case.Case):
+    place = case.MEMORY
+
+    def setUp(self):
+        super().setUp()
+        self.home = pathlib.Path(self.directory)
+        self.port = free_ports(1)[0]
+
+    def launch(self, *words, program=None, **options):
+        process = subprocess.Popen([program or case.programs["server"], *map(str, words)], cwd=self.home, stdout=subprocess.DEVNULL,
+                                   **options)
+        self.addCleanup(lambda: (process.kill(), process.wait()))
+        return process
+
+    def connect(self, port=None):
+        found = []
+
+        def answers():
+            with contextlib.suppress(OSError):
+                found.append(Client(port or self.port))
+                self.addCleanup(found[-1].close)
+                return info(found[-1])["loading"] == "0"
+        until(answers, "the server to answer")
+        return found[-1]
+
+    def refusal(self, *words, expected=2):
+        return self.run_program(case.programs["server"], "--port", self.port, *words, expected=expected, cwd=self.home, timeout=PATIENCE)
+
+
+class Defaults(DropIn):
+    def test_a_link_has_the_defaults_of_valkey_and_detaches(self):
+        link = self.home / "valkey-server"
+        link.symlink_to(case.programs["server"])
+        (self.home / "valkey.conf").write_text(f"port {self.port}\ndaemonize yes\npidfile pid\nlogfile log\n")
+        self.run_program(link, "valkey.conf", cwd=self.home, timeout=PATIENCE)
+        pid = int((self.home / "pid").read_text())
+        self.addCleanup(os.kill, pid, signal.SIGKILL)
+        client = self.connect()
+        self.assertEqual(client("SET", "k", 1), "OK")
+        self.assertEqual(client("CONFIG", "GET", "protected-mode", "bind"), ["bind", "0.0.0.0 -::", "protected-mode", "yes"])
+        self.assertEqual(pathlib.Path(f"/proc/{pid}/cmdline").read_text().rstrip("\0"), f"{link} *:{self.port}")
+        client("CONFIG", "REWRITE")
+        self.assertNotIn("cluster-enabled", (self.home / "valkey.conf").read_text())
+        self.assertIn("cannot listen", self.run_program(link, "valkey.conf", cwd=self.home, timeout=PATIENCE, expected=5))
+
+    def test_the_released_defaults_stay_and_the_log_says_what_to_do(self):
+        first = self.launch("--defaults", "valkey", "--port", self.port)
+        client = self.connect()
+        client("SET", "k", 1)
+        client("SAVE")
+        first.kill()
+        first.wait()
+        second = self.launch("--port", self.port, "--bind", "127.0.0.1", "--daemonize", "yes", "--logfile", "log")
+        self.assertRaisesRegex(Reply, "CLUSTERDOWN", self.connect(), "GET", "k")
+        self.assertIsNone(second.poll())
+        self.assertRegex((self.home / "log").read_text(), "(?s)'daemonize yes' has no effect.*1 keys but owns no hash slots")
+
+    def test_mistakes_that_would_hurt_later_stop_the_start(self):
+        self.assertIn("no such command 'flushal', nearest is 'flushall'", self.refusal("--rename-command", "FLUSHAL", ""))
+        self.assertIn("not/there' is not a directory", self.refusal("--dir", "not/there"))
+        self.assertIn("expected valkey or gossamer", self.refusal("--defaults", "memcached"))
+
+    def test_the_manual_has_the_table_of_directives(self):
+        page = pathlib.Path(case.HERE, "../../tools/gossamer_server/DIRECTIVES.md").read_text()
+        self.assertTrue(self.run_program(case.programs["server"], "--list-directives") in page, "run tools/dev generate")
+
+
+class Process(DropIn):
+    def test_paths_count_from_dir_and_the_log_can_be_rotated(self):
+        (self.home / "data").mkdir()
+        (self.home / "data/local.conf").write_text("maxmemory 1gb\n")
+        (self.home / "c").write_text(f"port {self.port}\nbind 127.0.0.1\ncluster-enabled no\ndir data\nlogfile log\ninclude local.conf\n")
+        self.launch("c")
+        client = self.connect()
+        self.assertEqual(client("CONFIG", "GET", "dir", "maxmemory"), ["dir", f"{self.home}/data", "maxmemory", str(1 << 30)])
+        (self.home / "data/log").rename(self.home / "data/log.1")
+        client("SAVE")
+        self.assertIn("DB saved on disk", (self.home / "data/log").read_text())
+
+    def test_files_in_the_working_directory_are_still_found(self):
+        (self.home / "data").mkdir()
+        (self.home / "log").touch()
+        (self.home / "local.conf").write_text("hz 20\n")
+        (self.home / "c").write_text(f"port {self.port}\nbind 127.0.0.1\ncluster-enabled no\ndir data\nlogfile log\ninclude local.conf\n")
+        self.launch("c")
+        self.assertEqual(info(self.connect())["hz"], "20")
+        until(lambda: "Ready to accept" in (self.home / "log").read_text(), "the old log to be continued")
+
+    def test_systemd_is_notified_and_a_unix_socket_will_do(self):
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as manager, socket.socket(socket.AF_UNIX) as client:
+            manager.bind(str(self.home / "notify"))
+            manager.settimeout(PATIENCE)
+            process = self.launch("--defaults", "valkey", "--port", 0, "--unixsocket", "s", "--supervised", "auto", "--daemonize", "yes",
+                                  env={**os.environ, "NOTIFY_SOCKET": str(self.home / "notify")})
+            self.assertIn(b"Loading", manager.recv(999))
+            self.assertIn(b"READY=1", manager.recv(999))
+            client.connect(str(self.home / "s"))
+            client.sendall(request("SHUTDOWN"))
+            self.assertIn(b"STOPPING=1", manager.recv(999))
+            self.assertEqual(process.wait(PATIENCE), 0)
+
+    def test_the_kernel_gets_backlog_and_cpus(self):
+        cpu = min(os.sched_getaffinity(0))
+        server = self.fleet.ours(cluster_enabled="no", tcp_backlog=77, server_cpulist=cpu)
+        self.assertEqual(self.run_program("ss", "-Hltn", f"sport = {server.port}").split()[2], "77")
+        self.assertEqual(os.sched_getaffinity(server.process.pid), {cpu})
+
+    def test_maxclients_cannot_exceed_the_descriptors(self):
+        self.launch("-c", 'ulimit -n 256 && exec "$@"', "-", case.programs["server"], "--defaults", "valkey", "--port", self.port,
+                    program="sh")
+        self.assertRaisesRegex(Reply, "try with 128", self.connect(), "CONFIG", "SET", "maxclients", 5000)
+
+    def test_deleted_keys_give_their_memory_back(self):
+        server = self.fleet.ours(cluster_enabled="no")
+        if info(server)["allocator_allocated"] == "0":
+            self.skipTest("this build has no jemalloc")
+        for command in ("'SET', i, string.rep('x', i % 10 == 0 and 2000 or 300)", "'DEL', i % 200000"):
+            server("EVAL", f"for i = 1, 200000 do redis.call({command}) end", 0)
+        until(lambda: memory_kb(server, "VmRSS") < memory_kb(server, "VmHWM") / 3, "resident memory to fall")
+
+    def test_a_slow_upload_and_a_monitor_are_not_idle(self):
+        server = self.fleet.ours(cluster_enabled="no")
+        upload, monitor, idle = (self.connect(server.port) for _ in range(3))
+        monitor("MONITOR")
+        upload.send_bytes(b"*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$9999\r\n")
+        idle("CONFIG", "SET", "timeout", 3)
+        while info(server)["connected_clients"] == "4":
+            upload.send_bytes(b"x")
+            time.sleep(0.1)
+        self.assertEqual(info(server)["connected_clients"], "3")
+        self.assertRaises(ConnectionError, idle, "PING")
+
+
+class Replicas(DropIn):
+    def test_sentinel_sees_what_a_replica_announces(self):
+        primary = self.fleet.ours(cluster_enabled="no", min_replicas_to_write=1)
+        replica = self.fleet.ours(cluster_enabled="no", replicaof=f"127.0.0.1 {primary.port}", replica_priority=7, replica_announced="no",
+                                  replica_announce_ip="replica.example", replica_announce_port=1234)
+        until(lambda: info(primary)["min_slaves_good_slaves"] == "1", "the replica")
+        self.assertRegex(info(primary)["slave0"], "^ip=replica.example,port=1234,")
+        self.assertEqual([info(replica)[field] for field in ("slave_priority", "replica_announced", "server_mode")], ["7", "0", "standalone"])
+        until(lambda: info(replica)["master_link_status"] == "up", "the link")
+        self.assertRegex(replica("CLIENT", "LIST", "TYPE", "master"), f"addr=127.0.0.1:{primary.port} .* flags=M ")
+        primary("SET", "k", 1, "EX", 1000)
+        self.assertRegex(info(primary)["db0"], r"avg_ttl=(1000000|9\d{5}),")
+
+    def test_a_full_sync_is_compressed(self):
+        primary = self.fleet.ours(cluster_enabled="no")
+        primary("SET", "k", "text" * 250_000)
+        replica = self.fleet.ours(cluster_enabled="no", replicaof=("127.0.0.1", str(primary.port)))
+        until(lambda: info(replica)["master_link_status"] == "up", "the full sync")
+        self.assertEqual(replica("GET", "k"), "text" * 250_000)
+        self.assertLess(int(info(replica)["total_net_repl_input_bytes"]), 100_000)
+
+    def test_redis_loads_large_values_that_were_saved_in_steps(self):
+        primary = self.fleet.ours(cluster_enabled="no", enable_debug_command="yes", maxmemory_policy="allkeys-lru")
+        primary("EVAL", """for i = 1, 30000 do
+                             redis.call('APPEND', 'text', 'piece ' .. i) redis.call('RPUSH', 'list', 'element ' .. i)
+                             redis.call('ZADD', 'zset', i, i) redis.call('XADD', 'stream', i, 'f', i)
+                           end""", 0)
+        replica = self.fleet.redis(cluster_enabled="no", enable_debug_command="yes", replicaof=("127.0.0.1", str(primary.port)))
+        until(lambda: info(replica)["master_link_status"] == "up", "the full sync")
+        self.assertEqual(replica("DEBUG", "DIGEST"), primary("DEBUG", "DIGEST"))
+
+    def test_a_flushed_slot_stays_empty_on_the_replica_and_after_a_restart(self):
+        primary, replica = (self.fleet.ours(appendonly="yes") for _ in range(2))
+        self.fleet.form([primary], [replica])
+        self.fleet.attach(replica, primary, [primary, replica])
+        primary("EVAL", "for i = 1, 11000 do redis.call('SET', '{a}' .. i, i) end", 1, "{a}")
+        primary("CLUSTER", "FLUSHSLOT", 15495)
+        primary("SET", "stays", 1)
+        self.assertEqual(primary("WAIT", 1, 0), 1)
+        self.assertEqual(replica("DBSIZE"), 1)
+        self.assertIn("cmdstat_cluster|flushslot", replica("INFO", "commandstats"))
+        for server in (replica, primary):
+            server.stop()
+        primary.start()
+        self.assertEqual(primary("DBSIZE"), 1)
+
+
+if __name__ == "__main__":
+    case.main()
