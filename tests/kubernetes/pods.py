@@ -17,10 +17,7 @@ from servers import Client, PATIENCE, Reply, free_ports, until  # noqa: E402,F40
 ELECTION_WON = "election won"
 # Stands for the name service: the names of pods lead to the addresses in $HOSTS.
 GETENT = """#!/bin/sh
-case $2 in
-  *[!0-9.]*) sed -n "s/^$2 //p" "$HOSTS" ;;
-  *) echo "$2" ;;
-esac
+sed -n "s/^$2 //p" "$HOSTS"
 """
 
 
@@ -59,8 +56,8 @@ class Pods:
         self.environment["TLS"] = os.path.join(self.directory, "tls")
         self._tls = make_certificates(self.environment["TLS"])
 
-    def add(self, shard, ordinal, **config):
-        self.pods.append(Pod(self, f"db-{shard}-{ordinal}.db-nodes.test", free_ports(1)[0], config))
+    def add(self, shard, ordinal, address="127.0.0.1", port=None, **config):
+        self.pods.append(Pod(self, f"db-{shard}-{ordinal}.db-nodes.test", address, port or free_ports(1)[0], config))
         self.tell_names()
         return self.pods[-1]
 
@@ -98,12 +95,12 @@ class Pods:
 
 
 class Pod:
-    def __init__(self, pods, host, port, config):
+    def __init__(self, pods, host, address, port, config):
         self._pods = pods
         self.host = host
         self.port = port
         self.node = f"{host}:{port}"
-        self.address = "127.0.0.1"
+        self.address = address
         self.data = os.path.join(pods.directory, host)
         os.makedirs(self.data)
         # So long that nobody takes a node for dead because the machine is busy.

@@ -4,12 +4,13 @@
 import functools
 import os
 import pathlib
+import socket
 import sys
 import tempfile
 import unittest
 
 from load import Load
-from pods import PATIENCE, Client, Pods, Reply, until
+from pods import PATIENCE, Client, Pods, Reply, free_ports, until
 from servers import detecting, is_loading  # pods.py has put its directory on the path
 from stateful_sets import StatefulSets
 
@@ -64,6 +65,45 @@ class Case(unittest.TestCase):
         self.addCleanup(sets.close)
         return load, sets
 
+    def form_pair(self):
+        """A cluster of two primaries, faster than with form.sh. The second has only slot 0."""
+        pods = first, second = self.pods.pods
+        until(lambda: all(pod.probe("alive.sh") and not is_loading(pod) for pod in pods), "the servers")
+        first("CLUSTER", "ADDSLOTSRANGE", 1, 16383)
+        second("CLUSTER", "ADDSLOTS", 0)
+        second("CLUSTER", "MEET", first.address, first.port)
+        until(lambda: all(pod("CLUSTER", "NODES").count(".db-nodes.test") == 2 for pod in pods), "both to know the host names")
+        return pods
+
+    def recreate(self, addresses):
+        """Ends all pods, and gives them these addresses for their next start."""
+        for pod in self.pods.pods:
+            pod("CLUSTER", "SAVECONFIG")
+            pod.process.terminate()
+        for pod, address in zip(self.pods.pods, addresses, strict=True):
+            pod.process.wait()
+            pod.address = address
+        self.pods.tell_names()
+
+    def start_with_old_addresses_silent(self):
+        """Connection attempts to 127.0.0.1 get no answer, as at the address of a deleted pod: a full listen queue ignores them."""
+        for pod in self.pods.pods:
+            listener = self.enterContext(socket.create_server(("127.0.0.1", pod.port + 10000), backlog=0))
+            self.enterContext(socket.create_connection(listener.getsockname()))
+        for pod in self.pods.pods:
+            pod.start()
+        for pod in self.pods.pods:
+            until(lambda: pod.probe("alive.sh") and not is_loading(pod) and "disconnected" not in pod("CLUSTER", "NODES"),
+                  "the server to try all old addresses")
+
+    def heal(self):
+        """One probe per pod must be enough. Repeated probes could succeed by chance, between two connection attempts."""
+        pods = self.pods.pods
+        for pod in pods:
+            pod.probe("ready.sh")
+        until(lambda: all(f" {peer.address}:{peer.port}@" in pod("CLUSTER", "NODES") for pod in pods for peer in pods),
+              "the pods to find one another")
+
     def with_role(self, role):
         return [pod for pod in self.pods.pods if pod("ROLE")[0] == role]
 
@@ -82,22 +122,71 @@ class Case(unittest.TestCase):
 
 class Scripts(Case):
     def test_restart_with_new_addresses(self):
-        """All pods are made anew at once, so that no address in nodes.conf is right."""
+        """All pods are recreated at once, so that no address in nodes.conf is right. CLUSTER NODES shows them as `connected`."""
         self.start(range(3))
         self.form(3)
         Load(*self.pods.entry())("SET", "greeting", "hello")
+        self.recreate(f"127.0.1.{i + 1}" for i in range(6))
+        self.start_with_old_addresses_silent()
+        self.heal()
         for pod in self.pods.pods:
-            pod.process.terminate()
-        for i, pod in enumerate(self.pods.pods):
-            pod.process.wait()
-            pod.address = f"127.0.1.{i + 1}"
-        self.pods.tell_names()
-        for pod in self.pods.pods:
-            pod.start()
-        # For the node timeout they may believe that all is well, at the addresses that they remember.
-        until(lambda: all([pod.probe("ready.sh") and "127.0.0.1:" not in pod("CLUSTER", "NODES") for pod in self.pods.pods]),
-              "the pods to find one another")
+            pod.until_ready()
         self.assertEqual(Load(*self.pods.entry())("GET", "greeting"), "hello")
+
+    def test_restart_with_addresses_that_strangers_have_taken(self):
+        """A node erases the address and the ports of a peer when another node answers there."""
+        (port,) = free_ports(1)
+        pods = [self.pods.add(shard, 0, f"127.0.1.{shard + 1}", port, **{"cluster-ping-interval": 200}) for shard in range(2)]
+        for pod in pods:
+            pod.start()
+        self.form_pair()
+        others = self.make_pods(SERVER)
+        strangers = [others.add(shard, 0, pod.address, port) for shard, pod in enumerate(pods)]
+        self.recreate(["127.0.2.1", "127.0.2.2"])
+        for pod in strangers + pods:
+            pod.start()
+        until(lambda: all(pod.probe("alive.sh") and not is_loading(pod) for pod in strangers + pods), "the servers")
+        until(lambda: all("noaddr" in pod("CLUSTER", "NODES") for pod in pods), "the strangers to answer")
+        # The DNS records are still the old ones.
+        for pod, stranger in zip(pods, strangers):
+            self.pods.run("ready.sh", f"{pod.address}:{port}", expected=1, HOSTS=others.environment["HOSTS"])
+            self.assertNotIn(f"{stranger.address}:", pod("CLUSTER", "NODES"))
+        self.heal()
+        # A primary stays marked as failed for two node timeouts.
+        with detecting(pods):
+            for pod in pods:
+                pod.until_ready()
+        self.assertEqual([stranger("CLUSTER", "NODES").count("\n") for stranger in strangers], [1, 1])
+
+    def test_crashed_primary_finds_a_replica_whose_address_it_erased(self):
+        (port,) = free_ports(1)
+        crashed, successor = self.pods.add(0, 0, "127.0.1.1", port), self.pods.add(0, 1, "127.0.1.2", port)
+        successor.start()
+        until(lambda: successor.probe("alive.sh") and not is_loading(successor), "the successor")
+        pathlib.Path(crashed.data, "running").touch()
+        pathlib.Path(crashed.data, "nodes.conf").write_text(
+            f"{'a' * 40} {crashed.address}:{port}@{port + 10000},{crashed.host} myself,master - 0 0 1 connected 0-16383\n"
+            f"{'b' * 40} :0@0,{successor.host} slave,noaddr {'a' * 40} 0 0 1 disconnected\n"
+            "vars currentEpoch 1 lastVoteEpoch 0\n", encoding="ascii")
+        crashed.start(FAILOVER_S="3")
+        until(lambda: crashed.probe("alive.sh"), "the server")
+        self.assertIn("a replica has 3 s to take over", crashed.log())
+        self.assertNotIn("no replica took over", crashed.log())
+
+    def test_retire_over_ipv6(self):
+        try:
+            socket.create_server(("::1", 0), family=socket.AF_INET6).close()
+        except OSError:
+            self.skipTest("needs IPv6 on the loopback interface")
+        self.start(range(2), replicas=0, address="::1")
+        staying, leaving = self.form_pair()
+        for pod in (staying, leaving):
+            pod.until_ready()
+        # This key is in slot 0.
+        leaving("SET", "k596", "moved")
+        self.assertIn("left:", self.pods.run("retire.sh", f"[::1]:{staying.port}", f"[::1]:{leaving.port}"))
+        self.assertRegex(staying("CLUSTER", "NODES"), rf"^\w+ ::1:{staying.port}@\S+ myself,master .* 0-16383\n$")
+        self.assertEqual(staying("GET", "k596"), "moved")
 
     def test_crashed_primary_waits(self):
         """What its last dump lacks is with its replica, which must have taken over before it is back."""
@@ -217,7 +306,14 @@ class Restarts(Case):
 
 
 class Moves(Case):
-    """Minutes each: thousands of slots move one by one, or all nodes are replaced twice."""
+    """The slow tests. Most take minutes: thousands of slots move one by one, or all nodes are replaced twice."""
+
+    def test_form_does_not_take_a_connection_attempt_for_a_link(self):
+        self.start(range(2), replicas=0)
+        self.form_pair()
+        self.recreate(["127.0.1.1", "127.0.1.2"])
+        self.start_with_old_addresses_silent()
+        self.assertIn(f"{self.pods.pods[1].node} joins", self.form(2, REBALANCE="no"))
 
     def test_scale_out_and_in_under_load(self):
         self.start(range(3), replicas=0)

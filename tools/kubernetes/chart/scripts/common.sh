@@ -1,5 +1,6 @@
 #!/bin/sh
-# What the scripts share. Nodes are written as <host or address>:<port>. The client takes its password from REDISCLI_AUTH.
+# What the scripts share. Nodes are written as <host or address>:<port>, an IPv6 address with or without brackets. The client
+# takes its password from REDISCLI_AUTH.
 # Where the nodes speak TLS, the variable TLS names a folder with tls.crt, tls.key and ca.crt.
 
 if command -v valkey-cli >/dev/null; then client=valkey-cli; else client=redis-cli; fi
@@ -14,9 +15,21 @@ fail() {
   exit 1
 }
 
+# host_of <node>: without brackets, as in CLUSTER NODES and for the client's -h.
+host_of() {
+  bare=${1%:*}
+  bare=${bare#\[}
+  say "${bare%\]}"
+}
+
 # located <node>: the same with the address that its name has now. Fails where it has none.
 located() {
-  address=$(getent ahosts "${1%:*}" | awk 'NR == 1 { print $1 }')
+  address=$(host_of "$1")
+  # Only names are looked up: getent rewrites or rejects an address of a family that the pod has only on its loopback interface.
+  case $address in
+    *:*) ;;
+    *[!0-9.]*) address=$(timeout 5 getent ahosts "$address" | awk 'NR == 1 { print $1 }') ;;
+  esac
   [ -n "$address" ] && say "$address:${1##*:}"
 }
 
@@ -57,6 +70,19 @@ wait_until() {
 
 # has_slots <node>: whether it is a primary with slots of its own.
 has_slots() { ask "$1" cluster nodes | awk '$3 ~ /myself,master/ && NF > 8 { found = 1 } END { exit !found }'; }
+
+# peers <node>: a line `linked|unlinked <ID> <address>` for each node that it knows, itself included. `connected` in CLUSTER NODES
+# is not enough, because it also describes a connection attempt that nobody answers. An inbound link proves that the peer is there.
+peers() {
+  { ask "$1" cluster links; ask "$1" cluster nodes; } | awk '
+    NF == 1 && key == "direction" { direction = $1 }
+    NF == 1 && key == "node" && direction == "from" { inbound[$1] }
+    { key = $1 }
+    NF >= 8 {
+      linked = $3 ~ /myself/ || ($1 in inbound && $8 == "connected" && $3 !~ /(^|,)(fail|noaddr|handshake)/)
+      print linked ? "linked" : "unlinked", $1, $2
+    }'
+}
 
 role() { ask "$1" role | head -n 1; }
 

@@ -20,7 +20,7 @@ is_primary() { [ "$(role "$1")" = master ]; }
 in_step() { [ "$(ask "$1" info replication | field master_link_status)" = up ]; }
 
 # connected <node>: the names of those that it is in touch with.
-connected() { ask "$1" cluster nodes | awk '$8 == "connected" { print $1 }'; }
+connected() { peers "$1" | awk '$1 == "linked" { print $2 }'; }
 
 # knows_all <node> <name>...
 knows_all() {

@@ -5,15 +5,28 @@
 # shellcheck source-path=SCRIPTDIR source=common.sh
 . "${0%/*}/common.sh"
 
-# Pods that are made anew have new addresses. When all are at once, nobody finds anybody but by name. The name may lead to what
-# had the address before, or has it since: only the node that is meant will do.
+# find_peer <node> <ID> <address in CLUSTER NODES>: introduces the peer if its host name now resolves to another address.
+find_peer() {
+  IFS='@,' read -r known bus host _ <<END
+$3
+END
+  port=${known##*:}
+  # A node erases a peer's address and ports when another node answers there. All pods of a release have the same ports.
+  if [ "$port" = 0 ]; then port=${1##*:} bus=$((${1##*:} + 10000)); fi
+  peer=$(located "$host:$port") || return 0
+  # A cached DNS record may point to an address that now belongs to another cluster, which MEET would merge with this one.
+  if [ "$peer" != "$known" ] && [ "$(ask "$peer" cluster myid)" = "$2" ]; then
+    ask "$1" cluster meet "${peer%:*}" "$port" "$bus" >/dev/null
+  fi
+}
+
+# Recreated pods have new addresses. When all are recreated at once, only their host names lead to them. The attempts run in
+# parallel, so that unreachable peers cannot make the probe time out, and on a sample, because gossip spreads the other addresses.
 find_peers() {
-  ask "$1" cluster nodes | awk '$8 == "disconnected" { print $1, $2 }' | while IFS=' @,' read -r id known bus host _; do
-    peer=$(located "${host:-}:${known##*:}") || continue
-    if [ "$peer" != "$known" ] && [ "$(ask "$peer" cluster myid)" = "$id" ]; then
-      ask "$1" cluster meet "${peer%:*}" "${peer##*:}" "$bus" >/dev/null
-    fi
-  done
+  peers "$1" | grep '^unlinked .*,' | shuf -n 8 | {
+    while read -r _ id place; do find_peer "$1" "$id" "$place" & done
+    wait
+  }
 }
 
 find_peers "$1"

@@ -16,10 +16,10 @@ table() { ask "$seed" cluster nodes; }
 
 # name_of <node>: what the cluster calls it; nothing where it is no member.
 name_of() {
-  say "$members" | awk -v node="$1" '{
+  say "$members" | awk -v id="$1" -v node="$(host_of "$1"):${1##*:}" '{
     split($2, place, /[@,]/)
     port = place[1]; sub(/.*:/, "", port)
-    if ($1 == node || place[1] == node || place[3] ":" port == node) print $1
+    if ($1 == id || place[1] == node || place[3] ":" port == node) print $1
   }'
 }
 

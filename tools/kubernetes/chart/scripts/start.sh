@@ -18,11 +18,12 @@ set -eu
 
 quoted() { printf '"%s"' "$(printf %s "$1" | sed 's/[\\"]/\\&/g')"; }
 
-# replicas: those that this node had as a primary, as host name and port.
+# replicas: those that this node had as a primary, as host name and port. One flagged noaddr has lost its port, which is ours.
 replicas() {
-  awk '
+  awk -v own_port="${NODE##*:}" '
     { split($2, place, /[@,]/); port = place[1]; sub(/.*:/, "", port) }
     match($2, /,tls-port=[1-9][0-9]*/) { port = substr($2, RSTART + 10, RLENGTH - 10) }
+    $3 ~ /noaddr/ { port = own_port }
     $3 ~ /myself,master/ { self = $1 }
     $3 ~ /slave/ { primary[place[3] ":" port] = $4 }
     END { for (node in primary) if (primary[node] == self) print node }' "$DATA/nodes.conf"
