@@ -23,8 +23,13 @@ gossamer_add_ctest(kubernetes_helm
 gossamer_add_ctest(kubernetes_releases
   COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/releases_test.py" "${PROJECT_BINARY_DIR}"
   DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools slow TIMEOUT 1800)
-# Both fetch the programs into one directory.
-set_tests_properties(kubernetes_helm kubernetes_releases PROPERTIES RESOURCE_LOCK kubernetes_programs)
+
+# The alert rules and the dashboard as Helm renders them, evaluated by promtool.
+gossamer_add_ctest(kubernetes_alerts
+  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/alerts_test.py" "${PROJECT_BINARY_DIR}"
+  DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools slow)
+# All three fetch the programs into one directory.
+set_tests_properties(kubernetes_helm kubernetes_releases kubernetes_alerts PROPERTIES RESOURCE_LOCK kubernetes_programs)
 
 # The image and the simulator for arm64; skipped unless `tools/dev build arm64` has made them.
 gossamer_add_ctest(arm64

@@ -1,4 +1,25 @@
-{{- $pods := printf "namespace=%q, pod=~%q" .Release.Namespace (printf "%s-[0-9]+-[0-9]+" .Release.Name) }}
+{{- /*
+Fills in a file of ../monitoring: (dict "root" $ "file" name). PromQL strings get single quotes, which JSON need not escape.
+
+  PODS                label matchers for the servers of the release
+  EXPECTED            a vector with the labels `namespace` and `pod` for each server that should exist
+  NAMESPACE, RELEASE  their names
+*/}}
+{{- define "gossamer.monitoring" -}}
+{{- $release := .root.Release }}
+{{- $shards := list }}
+{{- range $shard := until (int .root.Values.shards) }}
+{{- $pods := list }}
+{{- range $ordinal := until (int (add1 $.root.Values.replicas)) }}
+{{- $pods = append $pods (printf "label_replace(vector(1), 'pod', 'RELEASE-%d-%d', '', '')" $shard $ordinal) }}
+{{- end }}
+{{- $shards = append $shards (printf "(%s)" (join " or " $pods)) }}
+{{- end }}
+{{- .root.Files.Get (printf "monitoring/%s" .file)
+  | replace "EXPECTED" (printf "label_replace(%s, 'namespace', 'NAMESPACE', '', '')" (join " or " $shards))
+  | replace "PODS" "namespace='NAMESPACE', pod=~'RELEASE-[0-9]+-[0-9]+'"
+  | replace "NAMESPACE" $release.Namespace | replace "RELEASE" $release.Name }}
+{{- end }}
 {{- if and .Values.metrics.enabled .Values.metrics.podMonitor }}
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -22,7 +43,7 @@ metadata:
   labels:
     {{- include "gossamer.labels" . | nindent 4 }}
 spec:
-  {{- .Files.Get "monitoring/alerts.yaml" | replace "PODS" $pods | nindent 2 }}
+  {{- include "gossamer.monitoring" (dict "root" . "file" "alerts.yaml") | nindent 2 }}
 {{- end }}
 {{- if and .Values.metrics.enabled .Values.metrics.dashboard }}
 ---
@@ -36,5 +57,5 @@ metadata:
     grafana_dashboard: "1"
 data:
   gossamer-{{ .Release.Namespace }}-{{ .Release.Name }}.json: |
-    {{- .Files.Get "monitoring/dashboard.json" | replace "PODS" ($pods | replace "\"" "\\\"") | replace "RELEASE" .Release.Name | nindent 4 }}
+    {{- include "gossamer.monitoring" (dict "root" . "file" "dashboard.json") | nindent 4 }}
 {{- end }}
