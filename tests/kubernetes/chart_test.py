@@ -44,7 +44,7 @@ class Chart(unittest.TestCase):
     def test_schema_refuses(self):
         for change in ({"shards": 2}, {"shard": 3}, {"memory": "2 GB"}, {"persistence": {"mode": "disk"}},
                        {"placement": {"zones": "Hard"}}, {"join": "10.0.0.7"}, {"rollout": {"order": "any"}},
-                       {"networkPolicy": {"enabled": "false"}},
+                       {"networkPolicy": {"enabled": "false"}}, {"ipFamilies": ["IPv6", "IPv6"]}, {"unhealthyPodEvictionPolicy": "Always"},
                        {"auth": {"enabled": False, "usersSecret": "users"}}):
             with self.subTest(change), self.assertRaises(jsonschema.ValidationError):
                 jsonschema.validate(change, self.schema)

@@ -57,7 +57,7 @@ class ControlPlane:
                     advertise_address=ADDRESS,
                     cert_dir=self._path("certificates"), token_auth_file=self._path("tokens.csv"), authorization_mode="RBAC",
                     service_account_issuer="https://kubernetes.default.svc", service_account_key_file=key,
-                    service_account_signing_key_file=key, service_cluster_ip_range="10.96.0.0/16",
+                    service_account_signing_key_file=key, service_cluster_ip_range="10.96.0.0/16,fd96::/112",
                     endpoint_reconciler_type="none", disable_admission_plugins="TaintNodesByCondition")
         until(self._answers, lambda: f"the API server\n{self.logs()}")
         # There the controllers make the volumes. Every slot that moves is written down by every node, too much for a busy disk.

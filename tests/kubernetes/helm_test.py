@@ -25,7 +25,9 @@ ZONES = ["a", "a", "b", "b", "c", "c"]
 BUILD = ""
 
 
-class Chart(unittest.TestCase):
+class Case(unittest.TestCase):
+    """Each subclass has its own control plane."""
+
     @classmethod
     def setUpClass(cls):
         cls.directory = tempfile.TemporaryDirectory()
@@ -35,35 +37,30 @@ class Chart(unittest.TestCase):
         until(lambda: cls.plane.call("GET", "/api/v1/namespaces/default/serviceaccounts")["items"],
               lambda: f"the controllers\n{cls.plane.logs()}", patience=300)
 
-    def test_values(self):
-        """What any set of values renders is accepted to the last field."""
-        for values in ("shards=3", "placement.zones=hard,placement.hosts=hard", "placement.zones=any,placement.hosts=any",
-                       "endpoint=ip,replicas=2,persistence.mode=aof,persistence.keep=false,persistence.storageClass=fast",
-                       "auth.enabled=false,persistence.mode=none,serviceAccount.name=other,join=old.example.com:6379",
-                       "auth.existingSecret=mine,networkPolicy.enabled=true,metrics.enabled=true,metrics.dashboard=true",
-                       "networkPolicy.enabled=true,networkPolicy.clients[0].podSelector.matchLabels.app=shop,config.maxclients=500",
-                       "image.pullSecrets[0].name=key,podAnnotations.note=yes,sysctls.net\\.core\\.somaxconn=1024",
-                       "placement.tolerations[0].operator=Exists,placement.priorityClassName=system-cluster-critical",
-                       "tls.secret=tls,tls.clientCertificates=false,auth.usersSecret=users,metrics.enabled=true",
-                       "rollout.order=ordinal,rollout.image=other:1", "placement.nodeSelector.disk=fast,placement.hosts=any"):
-            with self.subTest(values):
-                text = run("helm", "template", "trial", CHART, "--set", values)
-                run("kubectl", "create", "--dry-run=server", "--validate=strict", "-f", "-", given=text)
-
-    def test_life_of_a_cluster(self):
+    def run_with_pods(self, steps, ipv6_only=False):
         hosts = network.Network(40)
         self.addCleanup(hosts.close)
-        run("ip", "address", "add", f"{ADDRESS}/24", "dev", "br0")
+        if ipv6_only:
+            api_address = "fd77::fe"
+            run("ip", "address", "add", f"{api_address}/64", "dev", "br0", "nodad")
+            for i, host in enumerate(hosts.hosts):
+                host.ip = f"fd77::{i + 1:x}"
+                run("ip", "-n", host.name, "-4", "address", "flush", "dev", "eth0")
+                run("ip", "-n", host.name, "address", "add", f"{host.ip}/64", "dev", "eth0", "nodad")
+        else:
+            api_address = ADDRESS
+            run("ip", "address", "add", f"{api_address}/24", "dev", "br0")
+        self.network = hosts
         self.tls = make_certificates(f"{self.directory.name}/tls")
         run("kubectl", "create", "secret", "generic", "tls", f"--from-file={self.directory.name}/tls")
         run("kubectl", "create", "secret", "generic", "users", "--from-literal=users.acl=user shop on >bread +@read")
         self.client_host, *others = hosts.hosts
-        self.kubelet = Kubelet(self.plane, f"{BUILD}/gen/kubernetes/bundle/rootfs", others, self.directory.name)
+        self.kubelet = Kubelet(self.plane, api_address, f"{BUILD}/gen/kubernetes/bundle/rootfs", others, self.directory.name)
         self.make_nodes()
         self.kubelet.start()
         self.addCleanup(self.kubelet.close)
         try:
-            self.live()
+            steps()
         except BaseException:
             print(self.kubelet.logs(), run("kubectl", "get", "pods,statefulsets,jobs,pvc", "-o", "wide"))
             raise
@@ -114,6 +111,27 @@ class Chart(unittest.TestCase):
         return {pod["metadata"]["labels"]["gossamer/shard"]: ZONES[int(pod["spec"]["nodeName"].removeprefix("machine-"))]
                 for pod in pods if pod["metadata"]["name"].endswith(f"-{ordinal}")}
 
+
+class Chart(Case):
+    def test_values(self):
+        """What any set of values renders is accepted to the last field."""
+        for values in ("shards=3", "placement.zones=hard,placement.hosts=hard", "placement.zones=any,placement.hosts=any",
+                       "endpoint=ip,replicas=2,persistence.mode=aof,persistence.keep=false,persistence.storageClass=fast",
+                       "auth.enabled=false,persistence.mode=none,serviceAccount.name=other,join=old.example.com:6379",
+                       "auth.existingSecret=mine,networkPolicy.enabled=true,metrics.enabled=true,metrics.dashboard=true",
+                       "networkPolicy.enabled=true,networkPolicy.clients[0].podSelector.matchLabels.app=shop,config.maxclients=500",
+                       "image.pullSecrets[0].name=key,podAnnotations.note=yes,sysctls.net\\.core\\.somaxconn=1024",
+                       "placement.tolerations[0].operator=Exists,placement.priorityClassName=system-cluster-critical",
+                       "tls.secret=tls,tls.clientCertificates=false,auth.usersSecret=users,metrics.enabled=true",
+                       "ipFamilies={IPv6,IPv4},endpoint=ip,unhealthyPodEvictionPolicy=AlwaysAllow",
+                       "rollout.order=ordinal,rollout.image=other:1", "placement.nodeSelector.disk=fast,placement.hosts=any"):
+            with self.subTest(values):
+                text = run("helm", "template", "trial", CHART, "--set", values)
+                run("kubectl", "create", "--dry-run=server", "--validate=strict", "-f", "-", given=text)
+
+    def test_life_of_a_cluster(self):
+        self.run_with_pods(self.live)
+
     def live(self):
         self.helm("install", "db")
         first, second = self.zones(0), self.zones(1)
@@ -163,6 +181,37 @@ class Chart(unittest.TestCase):
         self.helm("upgrade", "db", "--set", "persistence.keep=false")
         run("helm", "uninstall", "db", "--wait")
         until(lambda: not self.objects("persistentvolumeclaims?labelSelector=gossamer/shard!=3"), "the volumes to go")
+
+
+class Ipv6(Case):
+    def test_pods_without_ipv4(self):
+        self.run_with_pods(self.live, ipv6_only=True)
+
+    def addresses(self):
+        return {pod["metadata"]["name"]: pod["status"].get("podIP")
+                for pod in self.objects("pods?labelSelector=app.kubernetes.io/component=server")}
+
+    def live(self):
+        self.helm("install", "db", "--set", "ipFamilies={IPv6}")
+        load = self.load()
+        load.start()
+        self.helm("upgrade", "db", "--set", "config.maxclients=5000")
+        self.assertEqual(self.kubelet.logs(0).lower().count(ELECTION_WON), 3)
+        self.assertEqual(load.finish(), [])
+
+        # All pods are recreated at once, and packets to their old addresses are dropped. No job runs.
+        values, old = load.values, self.addresses()
+        run("kubectl", "delete", "pods", "--selector", "app.kubernetes.io/component=server")
+        for host in self.network.hosts:
+            if host.ip in old.values():
+                self.network.pull(host)
+        until(lambda: len(set(self.addresses().values()) - {None, *old.values()}) == 6, "new pods")
+        run("kubectl", "wait", "--for=condition=Ready", "--timeout=2m", "pods", *old)
+        new = self.addresses()
+        until(lambda: all(f" {address}:6379@" in self.ask(pod, "CLUSTER", "NODES") for pod in new for address in new.values()),
+              "all nodes to know the new addresses")
+        load = self.load()
+        self.assertEqual([key for key, value in values.items() if load("GET", key) != value], [])
 
 
 if __name__ == "__main__":

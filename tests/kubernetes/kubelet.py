@@ -13,8 +13,6 @@ import threading
 import time
 import urllib.error
 
-from control_plane import ADDRESS
-
 # Arguments: the root, user:group, pairs of a volume's folder and its place, "--", the command.
 ENTER = """
 set -e
@@ -31,9 +29,10 @@ exec chroot --userspec="$user" "$root" "$@"
 
 
 class Kubelet(threading.Thread):
-    def __init__(self, plane, root, hosts, directory):
+    def __init__(self, plane, api_address, root, hosts, directory):
         super().__init__(daemon=True)
         self.plane = plane
+        self._api_address = api_address
         self.root = root
         self.directory = directory
         # An address comes back into use as late as possible, so that a pod that is made anew has another one.
@@ -58,7 +57,7 @@ class Kubelet(threading.Thread):
 
     def _tell_names(self):
         """Stands for the name service."""
-        lines = ["127.0.0.1 localhost\n", f"{ADDRESS} kubernetes.default.svc\n"]
+        lines = ["127.0.0.1 localhost\n", f"{self._api_address} kubernetes.default.svc\n"]
         for pod in self.pods.values():
             if "subdomain" in pod["spec"] and "podIP" in pod["status"]:
                 name, space = pod["metadata"]["name"], pod["metadata"]["namespace"]

@@ -8,6 +8,7 @@ No pod runs: the test decides how a job ends. helm_test.py has the servers.
 
 import contextlib
 import os
+import re
 import subprocess
 import sys
 import tempfile
@@ -190,6 +191,95 @@ class Releases(unittest.TestCase):
         self.upgrade("networkPolicy.enabled=bus")
         self.assertEqual(self.policies(), {"db"})
         self.assertEqual([self.objects("secrets")[name]["data"] for name in ("db", "db-metrics")], [password, exporters])
+
+    def test_address_families(self):
+        def families():
+            services = self.objects("services")
+            return [services[name]["spec"]["ipFamilies"] for name in ("db", "db-nodes", "db-0-0")]
+        # The control plane is dual-stack, with IPv4 as its primary family.
+        for values, shared in (("shards=3", ["IPv4"]), ("ipFamilies={IPv6}", ["IPv6"]), ("ipFamilies={IPv6,IPv4}", ["IPv6", "IPv4"])):
+            self.helm("install", "db", CHART, "--set", f"endpoint=ip,{values}")
+            self.assertEqual(families(), [shared, shared, shared[:1]])
+            self.helm("uninstall", "db")
+        self.helm("install", "db", self.released_chart(), "--set", "endpoint=ip")
+        self.upgrade("ipFamilies={IPv4,IPv6}")
+        self.assertEqual(families(), [["IPv4", "IPv6"], ["IPv4", "IPv6"], ["IPv4"]])
+
+    def servers(self):
+        return {name: pod for name, pod in self.objects("pods").items() if SERVER.items() <= pod["metadata"]["labels"].items()}
+
+    def test_volumes_expand_as_the_manual_says(self):
+        self.plane.call("POST", "/apis/storage.k8s.io/v1/storageclasses", {
+            "metadata": {"name": "growing"}, "provisioner": "kubernetes.io/host-path", "allowVolumeExpansion": True})
+        # The claims belong to the StatefulSets then, and the API server stores this size as 8Gi.
+        self.helm("install", "db", CHART, "--set", "shards=4,persistence.keep=false",
+                  "--set", "persistence.storageClass=growing,persistence.size=8192Mi")
+
+        def claims():
+            return self.objects("persistentvolumeclaims")
+
+        def all_are_owned():
+            owners = [[owner["uid"] for owner in one["metadata"].get("ownerReferences", []) if owner["kind"] == "StatefulSet"]
+                      for one in (*claims().values(), *self.servers().values())]
+            return sorted(owners) == sorted([[uid] for uid in self.shards().values()] * 4)
+
+        def identities():
+            return {name: (one["metadata"]["uid"], one["metadata"]["labels"], one["metadata"].get("deletionTimestamp"))
+                    for name, one in (claims() | self.servers()).items()}
+        until(lambda: all_are_owned() and all(claim["status"]["phase"] == "Bound" for claim in claims().values()), "the volumes")
+        before = identities()
+        self.upgrade("lingerSeconds=5")
+        for values in ("persistence.size=16Gi", "persistence.storageClass=other"):
+            self.assertIn("Expand volumes", self.upgrade(values, fails=True))
+
+        with open(os.path.join(CHART, "..", "README.md"), encoding="utf-8") as manual:
+            commands = re.search(r"## Expand volumes\n.*?```\n(.*?)```", manual.read(), re.DOTALL)[1]
+        run("kubectl", "config", "set-context", "--current", "--namespace", self.space)
+        self.addCleanup(run, "kubectl", "config", "set-context", "--current", "--namespace", "default")
+        # No pod runs, so there is nothing to wait for.
+        run("sh", "-ec", commands.replace(" --wait --wait-for-jobs", "").replace("tools/kubernetes/chart", CHART))
+        until(all_are_owned, "the new StatefulSets to adopt the pods and the claims")
+        self.assertEqual(identities(), before)
+        self.assertEqual({claim["spec"]["resources"]["requests"]["storage"] for claim in claims().values()}, {"16Gi"})
+        # roll.sh restarts a pod only if its revision is another one.
+        until(lambda: [one["status"].get("updatedReplicas") for one in self.objects("statefulsets", "apis/apps/v1").values()] == [2] * 4,
+              "the pods to count as up to date")
+
+        self.assertIn("Forbidden", self.helm("rollback", "db", "2", fails=True))
+        run("kubectl", "delete", "statefulset", "--all", "--cascade=orphan")
+        self.helm("rollback", "db", "2")
+        until(all_are_owned, "the StatefulSets of the rollback to adopt the pods and the claims")
+        self.assertEqual(identities(), before)
+
+    def test_evictions(self):
+        def report(ready):
+            for name in self.servers():
+                self.plane.call("PATCH", f"/api/v1/namespaces/{self.space}/pods/{name}/status", {"status": {
+                    "phase": "Running", "conditions": [{"type": "Ready", "status": str(name in ready)}]}})
+
+            def is_counted():
+                budget = self.objects("poddisruptionbudgets", "apis/policy/v1")["db"]
+                status = budget["status"]
+                return (status.get("observedGeneration"), status["expectedPods"], status["currentHealthy"]) == (
+                    budget["metadata"]["generation"], 6, len(ready))
+            until(is_counted, "the disruption controller")
+
+        def can_evict(name):
+            try:
+                self.plane.call("POST", f"/api/v1/namespaces/{self.space}/pods/{name}/eviction?dryRun=All",
+                                {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": name}})
+            except urllib.error.HTTPError as error:
+                self.assertEqual(error.code, 429)
+                return False
+            return True
+        self.helm("install", "db", CHART)
+        until(lambda: len(self.servers()) == 6, "the pods")
+        pods = set(self.servers())
+        for policy, when_none_is_ready in (("IfHealthyBudget", set()), ("AlwaysAllow", pods)):
+            self.upgrade(f"unhealthyPodEvictionPolicy={policy}")
+            for ready, evictable in ((pods, pods), (pods - {"db-0-0"}, {"db-0-0"}), (set(), when_none_is_ready)):
+                report(ready)
+                self.assertEqual(set(filter(can_evict, pods)), evictable, (policy, ready))
 
     def test_the_default_policy_opens_nothing_that_another_one_closes(self):
         path = f"/apis/networking.k8s.io/v1/namespaces/{self.space}/networkpolicies"

@@ -57,12 +57,32 @@ containers from restarting: (dict "root" $ "name" variable) */}}
 {{ .Values.serviceAccount.name | default .Release.Name }}
 {{- end }}
 
-{{- /* maxmemory in bytes: a share of the memory that the container may use. */}}
-{{- define "gossamer.maxmemory" -}}
+{{- /* A quantity such as 8Gi in bytes. */}}
+{{- define "gossamer.bytes" -}}
 {{- $units := dict "" 1 "k" 1000 "M" 1000000 "G" 1000000000 "T" 1000000000000
   "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 }}
-{{- $number := regexFind "^[0-9]+" .Values.memory }}
-{{- div (mul (int64 $number) (get $units (trimPrefix $number .Values.memory)) .Values.maxmemoryPercent) 100 }}
+{{- $number := regexFind "^[0-9]+" . }}
+{{- mul (int64 $number) (get $units (trimPrefix $number .)) }}
+{{- end }}
+
+{{- /* maxmemory in bytes: a share of the memory that the container may use. */}}
+{{- define "gossamer.maxmemory" -}}
+{{- div (mul (include "gossamer.bytes" .Values.memory) .Values.maxmemoryPercent) 100 }}
+{{- end }}
+
+{{- /* Kubernetes rejects a changed volumeClaimTemplate, but only after Helm has run the hooks and applied other objects. This
+stops the upgrade before that: (dict "root" $ "shard" number) */}}
+{{- define "gossamer.checkVolume" -}}
+{{- $name := printf "%s-%d" .root.Release.Name .shard }}
+{{- $wanted := .root.Values.persistence }}
+{{- range lookup "apps/v1" "StatefulSet" .root.Release.Namespace $name | dig "spec" "volumeClaimTemplates" list }}
+{{- $size := .spec.resources.requests.storage }}
+{{- $class := .spec.storageClassName | default "" }}
+{{- if or (ne (include "gossamer.bytes" $size) (include "gossamer.bytes" $wanted.size)) (ne $class ($wanted.storageClass | default "")) }}
+{{- fail (printf "StatefulSet %s has persistence.size=%s and persistence.storageClass=%q, which an upgrade cannot change; %s"
+  $name $size $class "see \"Expand volumes\" in the chart's README") }}
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{- /* A text or a whole number, which would be written as 1e+06 otherwise. */}}

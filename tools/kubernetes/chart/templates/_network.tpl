@@ -29,3 +29,11 @@
 {{- end }}
 {{- $found }}
 {{- end }}
+
+{{- /* The address families of a Service. Without them, Kubernetes uses the cluster's primary family. */}}
+{{- define "gossamer.ipFamilies" -}}
+{{- with .Values.ipFamilies }}
+  ipFamilyPolicy: {{ eq (len .) 1 | ternary "SingleStack" "RequireDualStack" }}
+  ipFamilies: {{ toJson . }}
+{{- end }}
+{{- end }}

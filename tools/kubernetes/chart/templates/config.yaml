@@ -43,6 +43,8 @@ cluster-preferred-endpoint-type {{ .Values.endpoint }}
 # The pods of a StatefulSet are one shard, whatever happens to the others.
 cluster-allow-replica-migration no
 protected-mode no
+# The pod's address may be of either family. The dash makes IPv6 optional, for machines that have it disabled.
+bind * -::*
 maxmemory {{ include "gossamer.maxmemory" . }}
 maxmemory-policy {{ .Values.maxmemoryPolicy }}
 {{- if eq .Values.persistence.mode "none" }}

@@ -7,6 +7,9 @@ metadata:
 spec:
   # Of all shards together: two primaries that leave at once would need each other's votes.
   maxUnavailable: 1
+  {{- with .Values.unhealthyPodEvictionPolicy }}
+  unhealthyPodEvictionPolicy: {{ . }}
+  {{- end }}
   selector:
     matchLabels:
       {{- include "gossamer.servers" . | nindent 6 }}

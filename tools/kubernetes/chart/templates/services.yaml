@@ -6,6 +6,7 @@ metadata:
   labels:
     {{- include "gossamer.labels" . | nindent 4 }}
 spec:
+  {{- include "gossamer.ipFamilies" . }}
   selector:
     {{- include "gossamer.servers" . | nindent 4 }}
   ports: [{name: client, port: {{ .Values.port }}, targetPort: client}]
@@ -18,6 +19,7 @@ metadata:
   labels:
     {{- include "gossamer.labels" . | nindent 4 }}
 spec:
+  {{- include "gossamer.ipFamilies" . }}
   clusterIP: None
   publishNotReadyAddresses: true
   selector:
@@ -36,6 +38,10 @@ metadata:
     {{- include "gossamer.labels" $ | nindent 4 }}
   {{- include "gossamer.keep" $shard }}
 spec:
+  {{- with $.Values.ipFamilies }}
+  # A node announces only one address.
+  ipFamilies: [{{ first . }}]
+  {{- end }}
   publishNotReadyAddresses: true
   selector: {statefulset.kubernetes.io/pod-name: {{ $.Release.Name }}-{{ $shard }}-{{ $ordinal }}}
   ports: [{name: client, port: {{ $.Values.port }}}, {name: bus, port: {{ add $.Values.port 10000 }}}]

@@ -2,6 +2,7 @@
 {{- $users := .Values.auth.usersSecret }}
 {{- $usersVersion := and $users (lookup "v1" "Secret" .Release.Namespace $users | dig "metadata" "resourceVersion" "") }}
 {{- range $shard := until (int .Values.shards) }}
+{{- include "gossamer.checkVolume" (dict "root" $ "shard" $shard) }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
