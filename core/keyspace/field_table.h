@@ -90,6 +90,16 @@ class FieldTable : public Collection {
       position = Scan(position, Index::kSplitAt, [&](Place place) { visit(at(place)); });
     } while (position != 0);
   }
+  // The same until visit(field) returns false.
+  template <class Visit>
+  void ForEachWhile(Visit visit) const {
+    constexpr size_t kAtOnce = 16;
+    bool more = true;
+    uint64_t position = 0;
+    do {
+      position = Scan(position, kAtOnce, [&](Place place) { more = more && visit(at(place)); });
+    } while (more && position != 0);
+  }
   // Calls visit(place) for the fields from `position` on, as Index::Scan does. A small table is
   // visited as a whole.
   template <class Visit>

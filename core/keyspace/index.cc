@@ -14,6 +14,9 @@ namespace {
 
 // Blocks below this share of kSplitAt on average are merged.
 constexpr uint32_t kMergeFactor = 4;
+// Random hashes never fill a block so far. Keys that are added or removed in the order of a scan
+// do: a copy of a large set, or an RDB file that was written with the same hash seed.
+constexpr uint32_t kCrowdedBlock = 3 * Index::kSplitAt;
 
 // Arrays grow in quarters of a power of two.
 uint32_t RoomFor(uint32_t items) {
@@ -99,6 +102,11 @@ void Index::Insert(Entry* entry, uint64_t hash, uint64_t seed, HashFunction hash
   *place.block = Block(items, size + 1);
   ++size_;
   if (size_ > uint64_t{kSplitAt} * blocks()) Split(seed, hash_of);
+  // Blocks are split in turn, so the crowded one has to wait for others, most of which are empty.
+  constexpr int kMaxSplits = 32;
+  for (int i = 0; i < kMaxSplits && PlaceOf(hash).block->size() > kCrowdedBlock; ++i) {
+    Split(seed, hash_of);
+  }
 }
 
 void Index::Replace(const Entry* old, Entry* now, uint64_t hash) {
@@ -128,7 +136,13 @@ void Index::Erase(const Entry* entry, uint64_t hash) {
   }
   *place.block = Block(items, size - 1);
   --size_;
-  if (many_ && size_ < uint64_t{kSplitAt} / kMergeFactor * blocks()) Merge();
+  // Several merges are due after a crowded block has held them up.
+  constexpr int kMaxMerges = 256;
+  const auto sparse = [this] {
+    return many_ && size_ < uint64_t{kSplitAt} / kMergeFactor * blocks();
+  };
+  for (int i = 0; i < kMaxMerges && sparse() && Merge(); ++i) {
+  }
 }
 
 void Index::Clear() {
@@ -233,13 +247,13 @@ void Index::Split(uint64_t seed, HashFunction hash_of) {
   ++split_;
 }
 
-// Undoes the latest split.
-void Index::Merge() {
+bool Index::Merge() {
   if (split_ == 0) ShrinkDirectory();
-  if (!many_) return;
-  --split_;
-  Block* places = &directory()[2 * split_];
+  if (!many_) return false;
+  Block* places = &directory()[2 * (split_ - 1)];
   const uint32_t size = places[0].size() + places[1].size();
+  if (size > 2 * kSplitAt) return false;
+  --split_;
   Item* merged = NewArray<Item>(RoomFor(size));
   uint32_t at = 0;
   for (const uint64_t half : {0, 1}) {
@@ -251,6 +265,7 @@ void Index::Merge() {
   }
   places[0] = Block(merged, size);
   places[1] = Block();
+  return true;
 }
 
 void Index::ShrinkDirectory() {

@@ -110,7 +110,8 @@ class Index {
   // Returns the block of that number, in the order of hashes.
   Block* BlockAt(uint32_t number) const;
   void Split(uint64_t seed, HashFunction hash_of);
-  void Merge();
+  // Undoes the latest split, unless the block would be too large. Returns whether it did.
+  bool Merge();
   void GrowDirectory();
   void ShrinkDirectory();
   void Swap(Index* other) noexcept;

@@ -159,13 +159,10 @@ void ForCommon(std::vector<const FieldTable*> sets, Visit visit) {
   // The smallest is gone through.
   std::sort(sets.begin(), sets.end(),
             [](const FieldTable* a, const FieldTable* b) { return a->size() < b->size(); });
-  bool more = true;
-  sets[0]->ForEach([&](const Field& member) {
+  sets[0]->ForEachWhile([&](const Field& member) {
     const std::string_view name = member.name.view();
-    const bool common = more && std::all_of(sets.begin() + 1, sets.end(), [name](const auto* set) {
-                          return Contains(set, name);
-                        });
-    if (common) more = visit(name);
+    const auto has = [name](const FieldTable* set) { return Contains(set, name); };
+    return !std::all_of(sets.begin() + 1, sets.end(), has) || visit(name);
   });
 }
 
@@ -182,6 +179,14 @@ std::unique_ptr<FieldTable> Combine(const Keyspace& keys, Operation operation,
   for (size_t i = 0; i < sets.size(); ++i) {
     if (sets[i] == nullptr) continue;
     const bool adds = operation == Operation::kUnion || i == 0;
+    if (!adds && sets[i]->size() > result->size()) {
+      std::vector<std::string> common;
+      result->ForEach([&](const Field& member) {
+        if (sets[i]->Contains(member.name.view())) common.emplace_back(member.name.view());
+      });
+      for (const std::string& name : common) result->Erase(name);
+      continue;
+    }
     sets[i]->ForEach([&](const Field& member) {
       const std::string_view name = member.name.view();
       adds ? void(result->Put(name, "")) : void(result->Erase(name));

@@ -148,17 +148,17 @@ void Intersect(const std::vector<Source>& sources, const Combination& wanted, So
   const Source& least = *std::min_element(sources.begin(), sources.end(), smaller);
   if (least.table == nullptr) return;
   const auto limit = static_cast<size_t>(wanted.limit);
-  least.table->ForEach([&](const Field& member) {
-    if (limit != 0 && result->size() == limit) return;
+  least.table->ForEachWhile([&](const Field& member) {
     // Sums of more than two depend on the order: the smallest set comes first, as in Valkey.
     double score = least.ScoreOf(member);
     for (const Source& source : sources) {
       if (&source == &least) continue;
       const std::optional<Field> found = source.table->Find(member.name.view());
-      if (!found) return;
+      if (!found) return true;
       score = Combine(score, source.Weighted(*found), wanted.aggregate);
     }
     result->PutScore(member.name.view(), score);
+    return result->size() != limit;
   });
 }
 

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <array>
 #include <map>
 #include <set>
 #include <string>
@@ -122,6 +123,29 @@ TEST(Index, DrawsEvenly) {
   for (const auto& [key, count] : drawn) {
     EXPECT_GT(count, 50) << key;
     EXPECT_LT(count, 160) << key;
+  }
+}
+
+// These are the first entries in a scan of 16 million, or the last ones.
+TEST(Index, TakesEntriesInTheOrderOfAScan) {
+  constexpr uint64_t kEntries = 100'000;
+  constexpr auto kHash = [](std::string_view key, uint64_t inverted) -> uint64_t {
+    return (std::stoull(std::string(key)) << 40) ^ inverted;
+  };
+  for (const uint64_t inverted : {uint64_t{0}, ~uint64_t{0}}) {
+    Index index;
+    std::vector<std::array<uint64_t, 2>> memory(kEntries);
+    for (uint64_t i = 0; i < kEntries; ++i) {
+      const std::string key = std::to_string(i);
+      index.Insert(Entry::Make(&memory[i], key, 0, {}), kHash(key, inverted), inverted, kHash);
+    }
+    for (uint64_t i = kEntries; i-- > 0;) {
+      const std::string key = std::to_string(i);
+      const Entry* const entry = index.Find(key, kHash(key, inverted));
+      ASSERT_NE(entry, nullptr) << key;
+      index.Erase(entry, kHash(key, inverted));
+    }
+    EXPECT_LT(index.memory_bytes(), 100U);
   }
 }
 
