@@ -15,12 +15,16 @@ function(gossamer_depend_on_command target program)
 endfunction()
 
 # One ctest entry: labels, timeout (longer under instrumentation), a command that runs from the given directory.
-# Unit, determinism, scenario and lint tests that are neither slow nor large also get the label quick. The target
-# tests_<label> builds the targets that the commands of the tests with that label name.
+# Unit, determinism, scenario and lint tests that are neither slow nor large also get the label quick. Unit tests and fuzz
+# targets of the code that gossamer-server runs get the label server. The target tests_<label>
+# builds the targets that the commands of the tests with that label name.
 function(gossamer_add_ctest name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "TIMEOUT;DIRECTORY" "LABELS;COMMAND")
   if(";${arg_LABELS};" MATCHES ";(unit|determinism|scenario|lint);" AND NOT ";${arg_LABELS};" MATCHES ";(slow|large);")
     list(APPEND arg_LABELS quick)
+  endif()
+  if("unit" IN_LIST arg_LABELS AND CMAKE_CURRENT_SOURCE_DIR MATCHES "/tests/(core|tools/gossamer_server)(/[a-z_/]+)?$")
+    list(APPEND arg_LABELS server)
   endif()
   foreach(label IN LISTS arg_LABELS)
     if(NOT TARGET tests_${label})
@@ -124,7 +128,11 @@ function(gossamer_fuzz name)
     target_link_libraries(fuzz_${name} PRIVATE gossamer_fuzz_replay)
     set(arguments --mutations=4000)
   endif()
-  gossamer_add_ctest(fuzz_${name} COMMAND fuzz_${name} ${arguments} ${corpus} LABELS unit fuzz TIMEOUT ${arg_TIMEOUT})
+  set(labels unit fuzz)
+  if(NOT arg_DEPS MATCHES "gossamer::sim|gossamer_sweep|gossamer_real_cluster")
+    list(APPEND labels server)
+  endif()
+  gossamer_add_ctest(fuzz_${name} COMMAND fuzz_${name} ${arguments} ${corpus} LABELS ${labels} TIMEOUT ${arg_TIMEOUT})
 endfunction()
 
 # gossamer_expect_digest(<test> <file> <run>): the test's report must end with the verdict pass and the digest that the file
