@@ -31,12 +31,13 @@ def stolen_ticks() -> int:
         return int(stat.readline().split()[8])
 
 
-def free_port() -> int:
-    """Below the ports of outgoing connections, so that none of them takes it while the server restarts."""
+def free_port(skip: int = 0) -> int:
+    """Below the ports of outgoing connections, so that none of them takes it while the server restarts. Passes over `skip` free ones."""
     for port in range(20000 + os.getpid() % 10000, 32768):
         with socket.socket() as probe, contextlib.suppress(OSError):
             probe.bind(("127.0.0.1", port))
-            return port
+            if (skip := skip - 1) < 0:
+                return port
     sys.exit("no free port below 32768")
 
 
