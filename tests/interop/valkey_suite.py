@@ -21,7 +21,7 @@ import subprocess
 import sys
 import tempfile
 
-# Of tests/, those that Valkey's runtest takes. The tests of modules and of Sentinel are not among them.
+# Of tests/, those that Valkey's runtest takes. The tests of modules are not among them; see also sentinel_suite.py.
 DIRECTORIES = ("unit/cluster", "integration", "unit/type", "unit")
 KINDS = ("differs", "internals", "log", "missing")
 COLUMNS = ("pass", "unlisted", *KINDS)
@@ -96,17 +96,11 @@ LOG_WORDS = {
     "*integrity check failed*": "*RESTORE rejected a corrupt value*",
     ".aof .*No such file": ".aof: No such file",
 }
-# Stands in the place of valkey-server. The suite waits for the line, and expects Valkey's default of cluster-enabled.
+# Stands in the place of valkey-server, under whose name the server has Valkey's defaults. The suite waits for the line.
 LAUNCHER = """#!/bin/bash
-words=("$@")
-if [[ -f "$1" ]]; then
-  sed -i '/^enable-debug-assert/d; /^pidfile/d' "$1"
-  first=1
-  while (( first < $# )) && [[ "${{words[first]}}" != --* ]]; do first=$((first + 1)); done
-  grep -q '^cluster-enabled' "$1" || words=("${{@:1:first}}" --cluster-enabled no "${{@:first+1}}")
-fi
+[[ ! -f "$1" ]] || sed -i '/^pidfile/d' "$1"
 echo "$$:M PID: $$ Server initialized"
-exec -a "$0" "{server}" "${{words[@]}}"
+exec -a "$0" "{server}" "$@"
 """
 
 
