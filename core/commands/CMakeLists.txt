@@ -24,6 +24,7 @@ gossamer_layer(commands
     state/slot_migrations.cc
     state/subscriptions.cc
     state/watched_keys.cc
+    dispatch/arguments.cc
     dispatch/call.cc
     dispatch/client_filter.cc
     dispatch/collections.cc
@@ -118,6 +119,7 @@ gossamer_layer(commands
     state/slot_migrations.h
     state/subscriptions.h
     state/watched_keys.h
+    dispatch/arguments.h
     dispatch/call.h
     dispatch/client_filter.h
     dispatch/collections.h

@@ -7,6 +7,8 @@
 #include <cstdlib>
 #include <system_error>
 
+#include "absl/strings/charconv.h"
+
 namespace gossamer {
 
 std::string DoubleText(double value) {
@@ -42,9 +44,26 @@ std::string DoubleText(double value) {
          (exponent < 0 ? "-" : "+") + std::to_string(std::abs(exponent));
 }
 
-std::optional<double> ParseDouble(std::string_view text) {
-  // from_chars takes no '+'.
+// from_chars takes no '+'.
+static std::string_view WithoutPlus(std::string_view text) {
   if (text.size() > 1 && text[0] == '+' && text[1] != '-' && text[1] != '+') text.remove_prefix(1);
+  return text;
+}
+
+std::optional<double> ParseRoundedDouble(std::string_view text) {
+  if (const std::optional<double> value = ParseDouble(text)) return value;
+  text = WithoutPlus(text);
+  const char* const end = text.data() + text.size();
+  double value = 0;
+  const auto read = std::from_chars(text.data(), end, value);
+  if (read.ec != std::errc::result_out_of_range || read.ptr != end) return std::nullopt;
+  // Unlike the standard one, Abseil's tells an overflow from an underflow.
+  absl::from_chars(text.data(), end, value);
+  return std::copysign(std::abs(value) > 1 ? HUGE_VAL : 0.0, value);
+}
+
+std::optional<double> ParseDouble(std::string_view text) {
+  text = WithoutPlus(text);
   double value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
   if (text.empty() || end != text.data() + text.size() || std::isnan(value)) return std::nullopt;

@@ -51,7 +51,7 @@ void ReplyWriter::Header(char type, size_t size) {
 
 void ReplyWriter::Error(std::string_view text) {
   const size_t from = out_->size();
-  Line('-', text);
+  Line('-', text.substr(0, text.find_last_not_of("\r\n") + 1));
   for (size_t i = from; i + 2 < out_->size(); ++i) {
     if ((*out_)[i] == '\r' || (*out_)[i] == '\n') (*out_)[i] = ' ';
   }

@@ -81,10 +81,20 @@ Entry* FindToWrite(Call& call, const Key& key) {
   return entry;
 }
 
+void CountRead(Call& call, const Key& key, bool found) {
+  ++(found ? call.data.stats.hits : call.data.stats.misses);
+  if (!found) NoteKeyEvent(call, KeyEventKind::kMiss, "keymiss", key.text);
+}
+
 const Entry* FindToRead(Call& call, const Key& key) {
   const Entry* entry = FindToWrite(call, key);
-  ++(entry == nullptr ? call.data.stats.misses : call.data.stats.hits);
-  if (entry == nullptr) NoteKeyEvent(call, KeyEventKind::kMiss, "keymiss", key.text);
+  CountRead(call, key, entry != nullptr);
+  return entry;
+}
+
+const Entry* PeekToRead(Call& call, const Key& key) {
+  const Entry* entry = Peek(call, call.session.database, key);
+  CountRead(call, key, entry != nullptr);
   return entry;
 }
 

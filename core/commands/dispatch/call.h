@@ -52,10 +52,14 @@ Expiry ExpiryClock(const Call& call);
 bool EndsNow(const Call& call, Expiry expiry);
 // Returns the key's entry for reading, or null if there is none. Counts hits and misses.
 const Entry* FindToRead(Call& call, const Key& key);
-// The same for a command that writes, or that only asks whether a key is there: nothing is counted.
+// The same for a command that writes: nothing is counted.
 Entry* FindToWrite(Call& call, const Key& key);
 // Finds the entry without the trace that a use leaves.
 Entry* Peek(Call& call, DatabaseId database, const Key& key);
+// The same in the client's database for a command that reads, so it counts a hit or a miss.
+const Entry* PeekToRead(Call& call, const Key& key);
+// Counts a hit or a miss for a key that was found in another way.
+void CountRead(Call& call, const Key& key, bool found);
 
 // Returns what TYPE says: string, list, set, zset, hash, stream.
 std::string_view TypeNameOf(ValueType type);

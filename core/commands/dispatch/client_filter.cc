@@ -4,6 +4,7 @@
 #include <array>
 #include <iterator>
 #include <optional>
+#include <utility>
 
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
@@ -63,40 +64,41 @@ std::string NumberError(std::string_view name) {
   return "ERR " + std::string(name) + " is not an integer or out of range";
 }
 
-}  // namespace
-
-std::string FlagsOfClient(const Session& s) {
+std::string FlagLetters(const Session& s, bool watched_key_changed) {
   std::string flags;
-  if (s.closing) flags += 'c';
   if (s.replica) flags += 'S';
   if (s.monitor) flags += 'O';
   if (s.subscription_count() != 0) flags += 'P';
+  if (s.transaction.open() || s.transaction.running()) flags += 'x';
   if (s.wait != Session::Wait::kNothing) flags += 'b';
-  if (s.transaction.open()) flags += 'x';
   if (s.tracking.on) flags += 't';
   if (s.tracking.broken) flags += 'R';
   if (s.tracking.broadcast) flags += 'B';
+  if (watched_key_changed) flags += 'd';
+  if (s.closing) flags += 'c';
   if (s.readonly) flags += 'r';
   if (s.no_evict) flags += 'e';
   if (s.no_touch) flags += 'T';
+  if (s.import_source) flags += 'I';
   if (s.imports_slots) flags += 'i';
   if (s.exports_slots) flags += 'E';
-  if (s.import_source) flags += 'I';
   return flags.empty() ? "N" : flags;
 }
 
-std::string ClientLine(const Session& s, Instant now) {
+std::string LineOfClient(const Session& s, Instant now, bool watched_key_changed) {
   const auto number = [](uint64_t value) { return std::to_string(value); };
   const auto seconds = [now](Instant since) {
     return std::to_string((now - since).us / Seconds(1).us);
   };
-  const std::string queued =
-      s.transaction.open() ? number(s.transaction.queued().size()) : std::string("-1");
+  const std::string queued = s.transaction.open()      ? number(s.transaction.queued().size())
+                             : s.transaction.running() ? number(*s.transaction.running())
+                                                       : std::string("-1");
   const std::string redirect = s.tracking.on ? number(s.tracking.redirect) : std::string("-1");
   return "id=" + number(s.id) + " addr=" + s.address + " laddr=" + s.local_address +
          " fd=-1 name=" + s.name + " age=" + seconds(s.since) + " idle=" + seconds(s.last_command) +
-         " flags=" + FlagsOfClient(s) + " capa=" + (s.follows_redirects ? "r" : "") +
-         " db=" + number(s.database.value) + " sub=" + number(s.subscriptions[0].size()) +
+         " flags=" + FlagLetters(s, watched_key_changed) +
+         " capa=" + (s.follows_redirects ? "r" : "") + " db=" + number(s.database.value) +
+         " sub=" + number(s.subscriptions[0].size()) +
          " psub=" + number(s.subscriptions[1].size()) +
          " ssub=" + number(s.subscriptions[2].size()) + " multi=" + queued +
          " watch=" + number(s.watched.size()) + " qbuf=" + number(s.input_bytes - s.parsed_bytes) +
@@ -110,6 +112,16 @@ std::string ClientLine(const Session& s, Instant now) {
          " lib-name=" + s.lib_name + " lib-ver=" + s.lib_version +
          " tot-net-in=" + number(s.net_in) + " tot-net-out=" + number(s.net_out) +
          " tot-cmds=" + number(s.commands);
+}
+
+}  // namespace
+
+std::string FlagsOfClient(const Session& s) { return FlagLetters(s, false); }
+
+std::string ClientLine(const Session& s, Instant now) { return LineOfClient(s, now, false); }
+
+std::string ClientLine(const Session& s, const DataState& data) {
+  return LineOfClient(s, data.now.mono, data.watched.HasChanged(s));
 }
 
 bool ClientFilter::Takes(const Session& session, const Session& me, Instant now) const {
@@ -174,7 +186,7 @@ std::string ClientFilter::ReadValue(const std::string& name, std::string_view va
   } else if (plain == "db") {
     const std::string shown = plain == name ? "DB" : "NOT-DB";
     const std::optional<int64_t> number = ParseInteger(value);
-    if (!number) return NumberError(shown);
+    if (!number || !std::in_range<int32_t>(*number)) return NumberError(shown);
     const uint32_t databases = data.keys.databases();
     if (*number < 0 || *number >= databases) {
       return "ERR " + shown + " number should be between 0 and " + std::to_string(databases - 1);

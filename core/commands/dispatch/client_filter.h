@@ -21,6 +21,8 @@ namespace gossamer {
 struct DataState;
 
 // Returns what CLIENT LIST shows of the client.
+std::string ClientLine(const Session& session, const DataState& data);
+// The same without the flag `d`, which says that a watched key has changed.
 std::string ClientLine(const Session& session, Instant now);
 // Returns the letters that CLIENT LIST has for what the client does.
 std::string FlagsOfClient(const Session& session);

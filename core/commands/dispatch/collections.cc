@@ -1,11 +1,14 @@
 #include "core/commands/dispatch/collections.h"
 
+#include <algorithm>
+#include <cmath>
 #include <cstring>
 #include <set>
 #include <string>
 #include <utility>
 
 #include "core/base/strings.h"
+#include "core/commands/dispatch/arguments.h"
 #include "core/commands/dispatch/call.h"
 #include "core/commands/state/access_clock.h"
 #include "core/commands/util/numbers.h"
@@ -44,6 +47,19 @@ std::unique_ptr<Collection> MakeCollection(const Keyspace& keys, ValueType type,
   return fields;
 }
 
+static void DropSignsOfZeros(const DataOptions& options, SortedTable* set) {
+  if (!IsListpackSize(options, set->size(), set->longest())) return;
+  std::vector<std::string> members;
+  set->ForEach([&members](const Field& member) {
+    if (member.score == 0 && std::signbit(member.score)) members.emplace_back(member.name.view());
+  });
+  for (const std::string& member : members) {
+    // An equal score would be no change.
+    set->EraseMember(member);
+    set->PutScore(member, 0);
+  }
+}
+
 void StoreCollection(Call& call, const Key& key, ValueType type,
                      std::unique_ptr<Collection> value) {
   const DatabaseId database = call.session.database;
@@ -52,6 +68,9 @@ void StoreCollection(Call& call, const Key& key, ValueType type,
     if (old == nullptr) return;
     Remove(call, key, old);
   } else {
+    if (type == ValueType::kSortedSet) {
+      DropSignsOfZeros(call.data.options, static_cast<SortedTable*>(value.get()));
+    }
     NoteNew(call.data,
             call.data.keys.PutCollection(database, key, old, type, std::move(value), {}));
     if (old == nullptr) NoteKeyEvent(call, KeyEventKind::kNew, "new", key.text);
@@ -144,25 +163,36 @@ std::optional<int64_t> ReadCount(Call& call, std::string_view word, int64_t leas
 // one small command can fill its memory.
 constexpr int64_t kMaxRepeated = 1 << 24;
 
+// Reads `count [option]`. Returns nothing after an error reply.
+static std::optional<int64_t> ReadDrawCount(Call& call, std::string_view option) {
+  const std::optional<int64_t> count = ReadInRange(call, call.words[2], -INT64_MAX);
+  if (!count) return std::nullopt;
+  const bool with_values = call.words.size() == 4 && IsWord(call.words[3], option);
+  if (call.words.size() > 3 && !with_values) {
+    call.reply.Error(kSyntaxError);
+  } else if (with_values && std::abs(*count) > INT64_MAX / 2) {
+    call.reply.Error("ERR value is out of range");
+  } else {
+    return count;
+  }
+  return std::nullopt;
+}
+
 void ReplyDrawn(Call& call, ValueType type, std::string_view option,
                 void (*reply_value)(Call& call, const Field& field)) {
-  const bool with_values =
-      reply_value != nullptr && call.words.size() == 4 && IsWord(call.words[3], option);
-  if (call.words.size() > (with_values ? 4 : 3)) return call.reply.Error(kSyntaxError);
+  if (reply_value == nullptr && call.words.size() > 3) return call.reply.Error(kSyntaxError);
+  const bool with_values = call.words.size() > 3;
   std::optional<int64_t> count;
-  if (call.words.size() > 2) {
-    count = ReadCount(call, call.words[2], INT64_MIN, kNotInteger);
-    if (!count) return;
-    if (*count < -kMaxRepeated) {
-      return call.reply.Error("ERR value is out of range, must be at least -" +
-                              std::to_string(kMaxRepeated));
-    }
-  }
+  if (call.words.size() > 2 && !(count = ReadDrawCount(call, option))) return;
   const TypedKey<FieldTable> key(call, call.keys[0], type);
   if (!key.ok()) return;
   const Expiry now = ExpiryClock(call);
   if (key.size() == 0 || key.size() == key.value()->CountOverAt(now)) {
     return count ? call.reply.Array(0) : call.reply.Null();
+  }
+  if (count.value_or(0) < -kMaxRepeated) {
+    return call.reply.Error("ERR value is out of range, must be at least -" +
+                            std::to_string(kMaxRepeated));
   }
   const FieldTable& table = *key.value();
   const auto drawn = DrawFields(table, count.value_or(-1), &call.data.rng, now);
@@ -177,25 +207,24 @@ void ReplyDrawn(Call& call, ValueType type, std::string_view option,
   }
 }
 
-std::optional<PopOptions> ReadPopOptions(Call& call, std::string_view first,
-                                         std::string_view last) {
-  const auto keys = ReadCount(call, call.words[1], 1, "ERR numkeys should be greater than 0");
+std::optional<PopOptions> ReadPopOptions(Call& call, std::string_view first, std::string_view last,
+                                         size_t at) {
+  const auto keys = ReadCount(call, call.words[at], 1, "ERR numkeys should be greater than 0");
   if (!keys) return std::nullopt;
-  const uint64_t at = 2 + static_cast<uint64_t>(*keys);
-  const std::string_view end = at < call.words.size() ? call.words[at] : std::string_view();
-  const bool counted = at + 3 == call.words.size() && IsWord(call.words[at + 1], "count");
-  if ((!IsWord(end, first) && !IsWord(end, last)) || (!counted && at + 1 != call.words.size())) {
-    call.reply.Error(kSyntaxError);
-    return std::nullopt;
-  }
+  auto rest = call.words.subspan(std::min(at + 1 + static_cast<size_t>(*keys), call.words.size()));
+  const bool has_end = !rest.empty() && (IsWord(rest[0], first) || IsWord(rest[0], last));
   PopOptions options;
-  options.first = IsWord(end, first);
-  if (counted) {
-    const auto count = ReadCount(call, call.words[at + 2], 1, "ERR count should be greater than 0");
+  options.first = has_end && IsWord(rest[0], first);
+  size_t expected = 1;
+  if (has_end && rest.size() >= 3 && IsWord(rest[1], "count")) {
+    const auto count = ReadCount(call, rest[2], 1, "ERR count should be greater than 0");
     if (!count) return std::nullopt;
     options.count = static_cast<uint64_t>(*count);
+    expected = 3;
   }
-  return options;
+  if (has_end && rest.size() == expected) return options;
+  call.reply.Error(kSyntaxError);
+  return std::nullopt;
 }
 
 }  // namespace gossamer

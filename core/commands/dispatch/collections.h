@@ -25,6 +25,12 @@ std::unique_ptr<Collection> MakeCollection(const Keyspace& keys, ValueType type,
                                            std::span<const std::string_view> elements,
                                            std::span<const Expiry> field_expiries = {});
 
+// Says whether Valkey would keep a sorted set in a listpack, which turns a score of -0 into 0.
+inline bool IsListpackSize(const DataOptions& options, size_t members, size_t longest_bytes) {
+  return members <= static_cast<size_t>(options.packed_sorted_members) &&
+         longest_bytes <= static_cast<size_t>(options.packed_sorted_bytes);
+}
+
 // Puts a collection in the place of whatever the key holds. An empty one removes the key.
 void StoreCollection(Call& call, const Key& key, ValueType type, std::unique_ptr<Collection> value);
 
@@ -40,6 +46,10 @@ class CollectionKey {
   // Notes an event that the command's name does not tell.
   void Note(KeyEventKind kind, std::string_view event) const {
     NoteKeyEvent(call_, kind, event, key_.text);
+  }
+  // For a key that a write command only reads: counts the hit or the miss.
+  void CountAsRead() const {
+    if (call_.command.Has(CommandFlag::kWrite)) CountRead(call_, key_, entry_ != nullptr || !ok_);
   }
   // Removes the key if nothing is left in it.
   void DropIfEmpty();
@@ -116,9 +126,10 @@ struct PopOptions {
   bool first = false;
   uint64_t count = 1;
 };
-// Reads `numkeys key ... end [COUNT count]` from the second word on, where the end is one of these
+// Reads `numkeys key ... end [COUNT count]` from word `at` on, where the end is one of these
 // words. Returns nothing after an error reply.
-std::optional<PopOptions> ReadPopOptions(Call& call, std::string_view first, std::string_view last);
+std::optional<PopOptions> ReadPopOptions(Call& call, std::string_view first, std::string_view last,
+                                         size_t at = 1);
 // Replies with the name of the first key that has elements and with what pop(&value) takes of it,
 // and logs it as `command`, which older releases know, too. `pop` returns how many it took.
 template <class Value, class Pop>

@@ -22,7 +22,6 @@ struct CommandEvent {
 };
 constexpr CommandEvent kCommandEvents[] = {
     {"append", EventKind::kString, "append"},
-    {"bitfield", EventKind::kString, "setbit"},
     {"bitop", EventKind::kString, "set", true},
     {"decr", EventKind::kString, "incrby"},
     {"decrby", EventKind::kString, "incrby"},
@@ -47,6 +46,7 @@ constexpr CommandEvent kCommandEvents[] = {
     {"pfmerge", EventKind::kString, "pfadd"},
     {"psetex", EventKind::kString, "set", true},
     {"restore", EventKind::kGeneric, "restore", true},
+    {"restore-asking", EventKind::kGeneric, "restore", true},
     {"rpush", EventKind::kList, "rpush"},
     {"rpushx", EventKind::kList, "rpush"},
     {"sadd", EventKind::kSet, "sadd"},
@@ -61,7 +61,6 @@ constexpr CommandEvent kCommandEvents[] = {
     {"srem", EventKind::kSet, "srem"},
     {"sunionstore", EventKind::kSet, "sunionstore", true},
     {"zdiffstore", EventKind::kSortedSet, "zdiffstore", true},
-    {"zincrby", EventKind::kSortedSet, "zincr"},
     {"zinterstore", EventKind::kSortedSet, "zinterstore", true},
     {"zrangestore", EventKind::kSortedSet, "zrangestore", true},
     {"zrem", EventKind::kSortedSet, "zrem"},

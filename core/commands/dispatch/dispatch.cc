@@ -25,12 +25,12 @@ using Words = std::span<const std::string_view>;
 constexpr size_t kShown = 128;  // of a word that is quoted
 
 std::string UnknownCommand(Words words) {
-  std::string text = "ERR unknown command '" + std::string(words[0].substr(0, kShown)) +
-                     "', with args beginning with: ";
-  for (size_t i = 1; i < words.size() && text.size() < 2 * kShown; ++i) {
-    text += "'" + std::string(words[i].substr(0, kShown)) + "' ";
+  std::string arguments;
+  for (size_t i = 1; i < words.size() && arguments.size() < kShown; ++i) {
+    arguments += "'" + std::string(words[i].substr(0, kShown - arguments.size())) + "' ";
   }
-  return text;
+  return "ERR unknown command '" + std::string(words[0].substr(0, kShown)) +
+         "', with args beginning with: " + arguments;
 }
 
 // These words begin lines of HTTP. A web page can make a browser send commands in a request, so the
@@ -71,6 +71,12 @@ bool MayListen(const Command& command) {
          std::find(kNames.begin(), kNames.end(), command.name) != kNames.end();
 }
 
+std::string SubscriberError(const Command& command) {
+  return "ERR Can't execute '" + std::string(command.name) +
+         "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this "
+         "context";
+}
+
 // CLIENT REPLY OFF drops all replies; SKIP drops its own and that of the next command. To be called
 // once for each.
 bool DropsReply(Session* session) {
@@ -101,16 +107,20 @@ class Dispatcher {
   const Command* ran() const { return ran_ ? command_ : nullptr; }
 
   void Run() {
-    if (std::string error = Refusal(); !error.empty()) return Refuse(error);
+    if (std::string error = Refusal(); !error.empty()) return RefuseNow(error);
     if (command_ == nullptr) return;
     if (IsRestricted(data_, session_) && !request_.permitted) {
       const std::string error = CheckPermissions(&data_, session_, *command_, request_.words);
       if (!error.empty()) return Deny(error);
     }
+    if (session_.protocol == 2 && session_.subscription_count() != 0 && !session_.in_exec &&
+        !MayListen(*command_)) {
+      return RefuseNow(SubscriberError(*command_));
+    }
     flags_ = FlagsOf(data_, *command_, request_.words);
     // Where keys belong is not known yet, either.
-    if (data_.loading && !command_->Has(CommandFlag::kLoading) && !session_.from_primary) {
-      return Refuse("LOADING Valkey is loading the dataset in memory");
+    if (data_.loading && !session_.from_primary && NeedsLoadedData()) {
+      return RefuseNow("LOADING Valkey is loading the dataset in memory");
     }
     const RunningScript* const running = data_.scripting.running;
     const bool busy = running != nullptr && running->slow && !session_.in_script();
@@ -129,9 +139,7 @@ class Dispatcher {
     if (command_->run == nullptr) return Refuse(NotServedText(*command_));
     if (std::string error = StateRefusal(); !error.empty()) return RefuseNow(error);
     if (queue) {
-      if (!session_.transaction.Queue(request_.words, session_.from_primary)) {
-        return Refuse("ERR too many queued commands");
-      }
+      session_.transaction.Queue(request_.words);
       if (command_->name == "select") NoteQueuedSelect();
       return reply_.Simple("QUEUED");
     }
@@ -169,11 +177,12 @@ class Dispatcher {
     RefuseNow(error);
   }
 
-  // A transaction ends if the node's state does not allow what it holds.
+  // A refused EXEC ends the transaction, or the connection would go on queueing.
   void RefuseNow(const std::string& error) {
-    if (command_->name != "exec") return Refuse(error);
+    if (request_.command == nullptr || request_.command->name != "exec") return Refuse(error);
     DiscardTransaction();
-    Refuse("EXECABORT Transaction discarded because of: " + error);
+    Refuse("EXECABORT Transaction discarded because of: " +
+           error.substr(error.starts_with("ERR ") ? 4 : 0));
   }
 
   void DiscardTransaction() {
@@ -194,6 +203,9 @@ class Dispatcher {
   }
   bool Runs(CommandFlag flag) const {
     return AnyFlags([flag](CommandFlag flags) { return HasFlag(flags, flag); });
+  }
+  bool NeedsLoadedData() const {
+    return AnyFlags([](CommandFlag flags) { return !HasFlag(flags, CommandFlag::kLoading); });
   }
   bool NeedsFreshData() const {
     return AnyFlags([](CommandFlag flags) { return !HasFlag(flags, CommandFlag::kStale); });
@@ -240,12 +252,6 @@ class Dispatcher {
       if (subcommand != nullptr) command_ = subcommand;
     }
     if (!session_.in_exec) session_.command = command_->name;
-    if (session_.protocol == 2 && session_.subscription_count() != 0 && !session_.in_exec &&
-        !MayListen(*command_)) {
-      return "ERR Can't execute '" + std::string(command_->name) +
-             "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this "
-             "context";
-    }
     if (session_.transaction.open() && command_->Has(CommandFlag::kNoMulti)) {
       return "ERR Command '" + std::string(command_->name) + "' not allowed inside a transaction";
     }
@@ -437,7 +443,7 @@ std::string WhyNoWrites(const DataState& data) {
     return writable ? "" : "READONLY You can't write against a read only replica.";
   }
   if (HasDiskError(data)) return DiskError(data);
-  if (data.options.min_replicas == 0) return "";
+  if (data.options.min_replicas == 0 || data.options.min_replicas_max_lag_s == 0) return "";
   const auto good = std::count_if(
       data.followers.begin(), data.followers.end(), [&data](const ConnectedReplica& follower) {
         const Duration lag = data.now.mono - follower.acknowledged_at;

@@ -42,7 +42,10 @@ bool TakeExpiryOption(std::span<const std::string_view> words, size_t* at, Expir
   }};
   for (const Name& name : kNames) {
     if (!IsWord(words[*at], name.name)) continue;
-    if (option->kind != ExpiryOption::Kind::kNone) return false;
+    // The same option may be repeated, and then its last value counts.
+    const bool repeated = option->kind == name.kind && option->form.seconds == name.form.seconds &&
+                          option->form.relative == name.form.relative;
+    if (option->kind != ExpiryOption::Kind::kNone && !repeated) return false;
     option->kind = name.kind;
     option->form = name.form;
     if (name.kind != ExpiryOption::Kind::kSet) return true;

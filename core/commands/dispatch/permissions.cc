@@ -112,7 +112,7 @@ void LogDenial(DataState* data, const Session& session, DenialReason reason, std
   item.context = session.in_script() ? "lua" : multi ? "multi" : "toplevel";
   item.object = object.substr(0, kMaxLoggedBytes);
   item.user = user.substr(0, kMaxLoggedBytes);
-  item.client = ClientLine(session, data->now.mono);
+  item.client = ClientLine(session, *data);
   item.updated_ms = data->now.wall.ms();
   data->acl_log.Add(std::move(item), static_cast<size_t>(data->options.most_logged_denials));
   ++data->stats.denied[static_cast<size_t>(reason)];

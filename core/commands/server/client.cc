@@ -30,7 +30,7 @@ void List(Call& call) {
   for (Session* session : call.host.exports()) sessions.push_back(session);
   for (const Session* session : sessions) {
     if (filter.Takes(*session, call.session, call.data.now.mono)) {
-      text += ClientLine(*session, call.data.now.mono) + "\n";
+      text += ClientLine(*session, call.data) + "\n";
     }
   }
   call.reply.Verbatim(text);
@@ -65,9 +65,7 @@ void Kill(Call& call) {
   killed > 0 ? call.reply.Simple("OK") : call.reply.Error("ERR No such client");
 }
 
-void ClientInfo(Call& call) {
-  call.reply.Verbatim(ClientLine(call.session, call.data.now.mono) + "\n");
-}
+void ClientInfo(Call& call) { call.reply.Verbatim(ClientLine(call.session, call.data) + "\n"); }
 
 void Id(Call& call) { call.reply.Integer(static_cast<int64_t>(call.session.id)); }
 
@@ -89,7 +87,7 @@ void SetInfo(Call& call) {
     return call.reply.Error("ERR Unrecognized option '" + std::string(call.words[2]) + "'");
   }
   if (!IsClientName(call.words[3])) {
-    return call.reply.Error("ERR " + option +
+    return call.reply.Error("ERR " + std::string(call.words[2]) +
                             " cannot contain spaces, newlines or special characters.");
   }
   (option == "lib-name" ? call.session.lib_name : call.session.lib_version) =
@@ -157,10 +155,7 @@ void Unpause(Call& call) {
 }
 
 void Unblock(Call& call) {
-  if (call.words.size() > 4) {
-    return call.reply.Error("ERR unknown subcommand or wrong number of arguments for '" +
-                            std::string(call.words[1]) + "'. Try CLIENT HELP.");
-  }
+  // Valkey ignores the reason if more words follow it.
   const bool error = call.words.size() == 4 && IsWord(call.words[3], "error");
   if (call.words.size() == 4 && !error && !IsWord(call.words[3], "timeout")) {
     return call.reply.Error("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");

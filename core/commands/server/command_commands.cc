@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/base/strings.h"
@@ -40,11 +41,11 @@ constexpr std::array<Named<CommandFlag>, 19> kFlagNames = {{
     {CommandFlag::kAsking, "asking"},
     {CommandFlag::kFast, "fast"},
     {CommandFlag::kNoAuth, "no_auth"},
-    {CommandFlag::kAllowBusy, "allow_busy"},
+    {CommandFlag::kNoMandatoryKeys, "no_mandatory_keys"},
     {CommandFlag::kNoAsyncLoading, "no_async_loading"},
     {CommandFlag::kNoMulti, "no_multi"},
-    {CommandFlag::kNoMandatoryKeys, "no_mandatory_keys"},
     {CommandFlag::kMovableKeys, "movablekeys"},
+    {CommandFlag::kAllowBusy, "allow_busy"},
 }};
 
 constexpr std::array<Named<KeyUse>, 11> kUseNames = {{
@@ -223,7 +224,18 @@ std::string_view GroupOf(const Command& command) {
       "server", "server",      "bitmap",     "connection", "server", "geo",
       "hash",   "hyperloglog", "generic",    "generic",    "list",   "scripting",
       "set",    "generic",     "sorted-set", "stream",     "string", "transactions"};
-  if (command.name.starts_with("cluster")) return "cluster";
+  // The commands, with their subcommands, whose group does not follow from the ACL category.
+  constexpr std::pair<std::string_view, std::string_view> kOthers[] = {
+      {"asking", "cluster"},      {"client", "connection"},     {"cluster", "cluster"},
+      {"clusterscan", "cluster"}, {"command", "server"},        {"dbsize", "server"},
+      {"flushall", "server"},     {"flushdb", "server"},        {"function", "scripting"},
+      {"object", "generic"},      {"pubsub", "pubsub"},         {"readonly", "cluster"},
+      {"readwrite", "cluster"},   {"restore-asking", "server"}, {"script", "scripting"},
+      {"swapdb", "server"},       {"wait", "generic"},          {"waitaof", "generic"},
+      {"xgroup", "stream"},       {"xinfo", "stream"}};
+  for (const auto& [name, group] : kOthers) {
+    if (name == command.name.substr(0, command.name.find('|'))) return group;
+  }
   if (command.Has(CommandFlag::kPubsub)) return "pubsub";
   return kGroups[static_cast<size_t>(command.category)];
 }
@@ -263,7 +275,7 @@ void WriteKeys(Call& call, bool with_uses) {
   const auto words = call.words.subspan(2);
   const Command* command = call.data.commands.FindCalled(words);
   if (command == nullptr) return call.reply.Error("ERR Invalid command specified");
-  if (!command->has_keys()) {
+  if (!command->has_keys() || HasUse(command->keys[0].use, KeyUse::kNotKey)) {
     return call.reply.Error("ERR The command has no key arguments");
   }
   if (!command->Fits(words.size())) {
@@ -271,7 +283,8 @@ void WriteKeys(Call& call, bool with_uses) {
   }
   std::vector<FoundKey> positions;
   // EVAL and its like may have no keys, and a number that cannot be right is taken for none.
-  if (!FindKeys(*command, words, &positions) && !command->Has(CommandFlag::kMovableKeys)) {
+  if (!FindKeys(*command, words, &positions)) positions.clear();
+  if (positions.empty() && !command->Has(CommandFlag::kNoMandatoryKeys)) {
     return call.reply.Error("ERR Invalid arguments specified for command");
   }
   call.reply.Array(positions.size());

@@ -5,6 +5,7 @@
 
 #include "core/base/hash.h"
 #include "core/base/strings.h"
+#include "core/commands/dispatch/arguments.h"
 #include "core/commands/dispatch/call.h"
 #include "core/commands/dispatch/dispatch.h"
 #include "core/commands/dispatch/permissions.h"
@@ -123,21 +124,15 @@ void Reset(Call& call) {
   s.readonly = s.asking = false;
   s.transaction.Take();
   s.no_evict = s.no_touch = s.import_source = s.monitor = false;
-  s.follows_redirects = false;
   s.reply = ReplyMode::kOn;
   s.name.clear();
   call.reply.Simple("RESET");
 }
 
 void Select(Call& call) {
-  const std::optional<int64_t> number = ParseInteger(call.words[1]);
-  if (!number) return call.reply.Error(kNotInteger);
-  if (*number < 0 || *number >= call.data.keys.databases()) {
-    const bool never = call.data.routing->in_cluster && call.data.keys.databases() == 1;
-    return call.reply.Error(never ? "ERR SELECT is not allowed in cluster mode"
-                                  : "ERR DB index is out of range");
-  }
-  call.session.database = {static_cast<uint32_t>(*number)};
+  const std::optional<DatabaseId> database = ReadDatabase(call, call.words[1]);
+  if (!database) return;
+  call.session.database = *database;
   call.reply.Simple("OK");
 }
 

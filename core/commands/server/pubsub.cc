@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "core/commands/dispatch/arguments.h"
 #include "core/commands/dispatch/call.h"
 #include "core/commands/dispatch/dispatch.h"
 #include "core/commands/dispatch/help.h"
@@ -35,6 +36,10 @@ void Confirm(Call& call, std::string_view what, std::string_view name, bool name
 }
 
 void Subscribe(Call& call) {
+  // The older two are allowed in a transaction only because applications rely on that.
+  if (call.session.in_exec && KindOf(call.command) == SubscriptionKind::kShard) {
+    return call.reply.Error("ERR SSUBSCRIBE isn't allowed for a DENY BLOCKING client");
+  }
   for (const std::string_view name : call.words.subspan(1)) {
     call.data.subscriptions.Add(KindOf(call.command), name, &call.session);
     Confirm(call, call.command.name, name, true);
@@ -76,7 +81,7 @@ void Publish(Call& call) {
 
 // PUBSUB CHANNELS and SHARDCHANNELS.
 void Channels(Call& call) {
-  if (call.words.size() > 3) return WrongArity(call.command, &call.reply);
+  if (call.words.size() > 3) return WrongSubcommandOptions(call);
   const bool sharded = call.command.name == "pubsub|shardchannels";
   std::vector<std::string_view> found;
   for (const auto& [name, subscribers] : call.data.subscriptions.names(
@@ -90,7 +95,8 @@ void Channels(Call& call) {
 // PUBSUB NUMSUB and SHARDNUMSUB.
 void CountSubscribers(Call& call) {
   const bool sharded = call.command.name == "pubsub|shardnumsub";
-  call.reply.Map(call.words.size() - 2);
+  // Not a map in RESP3 either: a channel may be named twice, and client libraries expect this.
+  call.reply.Array(2 * (call.words.size() - 2));
   for (const std::string_view name : call.words.subspan(2)) {
     call.reply.Bulk(name);
     call.reply.Integer(static_cast<int64_t>(call.data.subscriptions.Count(

@@ -37,6 +37,8 @@ void Eval(Call& call) {
 }
 
 void EvalSha(Call& call) {
+  constexpr size_t kDigestLetters = 40;
+  if (call.words[1].size() != kDigestLetters) return call.reply.Error(kNoScriptFound);
   const std::optional<size_t> keys = ReadKeyCount(call, kNotInteger);
   if (!keys) return;
   const std::string digest = Lower(call.words[1]);

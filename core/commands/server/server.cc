@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "core/commands/dispatch/arguments.h"
 #include "core/commands/dispatch/call.h"
 #include "core/commands/dispatch/help.h"
 #include "core/commands/table/families.h"
@@ -69,40 +70,38 @@ Copies CopiesOf(const DataState& data, const Session& session) {
 }
 
 // Has the client wait for its last write to be in so many places.
-void WaitForCopies(Call& call, std::optional<int64_t> here, std::string_view replicas_word,
-                   std::string_view timeout_word) {
-  const std::optional<int64_t> replicas = ParseInteger(replicas_word);
-  if (!replicas) return call.reply.Error(kNotInteger);
-  const std::optional<int64_t> timeout_ms = ReadTimeoutMs(call, timeout_word);
-  if (!timeout_ms) return;
+void WaitForCopies(Call& call, std::optional<int64_t> here, int64_t replicas, int64_t timeout_ms) {
   Session& s = call.session;
   const ReplicationLog& log = call.data.log;
   s.wait_offset = log.has_unfinished_writes() ? log.end() + 1 : s.last_write;
-  s.wait_replicas = *replicas;
+  s.wait_replicas = replicas;
   s.wait_disk = here;
   if (HasCopies(call.data, s) || s.in_exec) return ReplyWithCopies(call.data, s, &call.reply);
-  BeginWait(call, Session::Wait::kReplicas, *timeout_ms);
+  BeginWait(call, Session::Wait::kReplicas, timeout_ms);
 }
 
 void Wait(Call& call) {
   if (call.data.replica) {
     return call.reply.Error("ERR WAIT cannot be used with replica instances.");
   }
-  WaitForCopies(call, std::nullopt, call.words[1], call.words[2]);
+  const std::optional<int64_t> replicas = ParseInteger(call.words[1]);
+  if (!replicas) return call.reply.Error(kNotInteger);
+  const std::optional<int64_t> timeout_ms = ReadTimeoutMs(call, call.words[2]);
+  if (timeout_ms) WaitForCopies(call, std::nullopt, *replicas, *timeout_ms);
 }
 
 void WaitAof(Call& call) {
-  const std::optional<int64_t> here = ParseInteger(call.words[1]);
+  const std::optional<int64_t> here = ReadInRange(call, call.words[1], 0, 1);
+  if (!here) return;
+  const int64_t replicas = ParseInteger(call.words[2]).value_or(-1);
+  if (replicas < 0) return call.reply.Error("ERR value is out of range, must be positive");
+  const std::optional<int64_t> timeout_ms = ReadTimeoutMs(call, call.words[3]);
+  if (!timeout_ms) return;
   if (call.data.replica) {
     return call.reply.Error("ERR WAITAOF cannot be used with replica instances.");
   }
-  if (!here || *here < 0 || *here > 1) {
-    return call.reply.Error("ERR value is out of range, value must between 0 and 1");
-  }
-  if (*here == 1 && !call.data.aof.on) {
-    return call.reply.Error(kNoFileToSync);
-  }
-  WaitForCopies(call, here, call.words[2], call.words[3]);
+  if (*here == 1 && !call.data.aof.on) return call.reply.Error(kNoFileToSync);
+  WaitForCopies(call, here, replicas, *timeout_ms);
 }
 
 // ---- Time and files ----

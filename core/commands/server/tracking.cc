@@ -29,7 +29,7 @@ std::string ReadMode(Call& call, TrackingMode* mode, Session** target) {
     if (IsWord(word, "redirect") && has_value) {
       if (*target != nullptr) return "ERR A client can only redirect to a single other client";
       const std::optional<int64_t> id = ParseInteger(call.words[++at]);
-      if (!id) return "ERR Invalid client ID";
+      if (!id) return std::string(kNotInteger);
       *target = FindSession(call, *id);
       if (*target == nullptr) return "ERR The client ID you want redirect to does not exist";
       mode->redirect = (*target)->id;
@@ -97,8 +97,8 @@ void Tracking(Call& call) {
   TrackingMode mode;
   Session* target = nullptr;
   const bool on = IsWord(call.words[2], "on");
-  if (!on && !IsWord(call.words[2], "off")) return call.reply.Error(kSyntaxError);
   std::string error = ReadMode(call, &mode, &target);
+  if (error.empty() && !on && !IsWord(call.words[2], "off")) error = kSyntaxError;
   const TrackingMode& now = call.session.tracking;
   if (error.empty() && on) error = Contradiction(now, mode);
   if (!error.empty()) return call.reply.Error(error);
@@ -121,7 +121,7 @@ void Tracking(Call& call) {
 void Caching(Call& call) {
   TrackingMode& mode = call.session.tracking;
   const bool yes = IsWord(call.words[2], "yes");
-  if (!mode.on || (!mode.opt_in && !mode.opt_out)) {
+  if (!mode.on) {
     return call.reply.Error(
         "ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or "
         "OPTOUT mode enabled");

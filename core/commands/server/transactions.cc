@@ -49,6 +49,7 @@ void Exec(Call& call) {
   if (changed) return call.reply.NullArray();
   call.reply.Array(queued.size());
   call.session.in_exec = call.session.state_checked = true;
+  transaction.set_running(queued.size());
   const bool atomic = !call.data.Has(Bug::kTransactionNotAtomic);
   if (atomic) call.data.log.BeginTransaction();
   for (const Transaction::Words& words : queued) {
@@ -62,6 +63,7 @@ void Exec(Call& call) {
   }
   if (atomic) call.data.log.EndTransaction();
   call.session.in_exec = call.session.state_checked = false;
+  transaction.set_running(std::nullopt);
 }
 
 void Discard(Call& call) {

@@ -32,20 +32,23 @@ class ReplyBuffer;
 class Transaction {
  public:
   using Words = std::vector<std::string>;
-  // One transaction of a client holds so many commands at most.
+  // Not enforced: only client-query-buffer-limit bounds a transaction. Kept for code that names it.
   static constexpr size_t kMaxCommands = 65536;
   static constexpr size_t kMostCommands = kMaxCommands;  // the name in 0.2.0
 
   bool open() const { return open_; }
   bool failed() const { return failed_; }
+  // Counted as in Valkey, so that client-query-buffer-limit admits the same transactions.
   size_t memory_bytes() const { return memory_bytes_; }
+  // While EXEC runs the commands: how many they are.
+  std::optional<size_t> running() const { return running_; }
+  void set_running(std::optional<size_t> commands) { running_ = commands; }
 
   void Begin() { open_ = true; }
-  // Returns false when it holds as many as it may. What ran elsewhere already has no limit.
-  bool Queue(std::span<const std::string_view> words, bool unlimited = false) {
-    if (queued_.size() >= kMaxCommands && !unlimited) return false;
+  // Always succeeds. The result and the second parameter are kept for code written against 0.2.0.
+  bool Queue(std::span<const std::string_view> words, bool /*unlimited*/ = false) {
     queued_.emplace_back(words.begin(), words.end());
-    for (const std::string_view word : words) memory_bytes_ += sizeof(std::string) + word.size();
+    for (const std::string_view word : words) memory_bytes_ += sizeof(void*) + word.size();
     return true;
   }
   // Notes that a command could not be queued. It does nothing while no transaction is open.
@@ -61,6 +64,7 @@ class Transaction {
   bool open_ = false;
   bool failed_ = false;
   std::optional<DatabaseId> selected_;
+  std::optional<size_t> running_;
   std::vector<Words> queued_;
   size_t memory_bytes_ = 0;
 };

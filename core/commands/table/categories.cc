@@ -27,6 +27,9 @@ std::vector<std::string_view> CategoriesOf(const Command& command) {
       command.category == Category::kKeyspaceDangerous || command.category == Category::kSort;
   if (command.category == Category::kSort) names.insert(names.end(), {"@set", "@list"});
   if (dangerous) names.emplace_back("@dangerous");
+  std::ranges::sort(names, {}, [](std::string_view name) {
+    return std::ranges::find(kCategoryNames, name.substr(1));
+  });
   return names;
 }
 

@@ -140,9 +140,10 @@ size_t BeginOf(const Command& command, const KeySpec& spec, Words words) {
   return begin;
 }
 
-// Returns what SET or BITFIELD does with its key, which depends on the options.
+// Returns what a command does with a key whose flags are variable.
 KeyUse VariableUse(const Command& command, Words words) {
   using enum KeyUse;
+  if (command.category == Category::kGeo) return kOverwrite | kUpdate;
   if (command.name == "set") {
     const auto gets = [](std::string_view word) { return Equal(word, "get"); };
     return std::any_of(words.begin() + 3, words.end(), gets) ? kReadWrite | kAccess | kUpdate

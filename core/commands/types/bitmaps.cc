@@ -32,8 +32,10 @@ void SetBitAt(std::span<char> bytes, uint64_t offset, bool bit) {
 // The string of a key, or an empty one. ok() is false after WRONGTYPE.
 class Bits {
  public:
-  Bits(Call& call, const Key& key) : call_(call), key_(key) {
+  enum class Use : uint8_t { kRead, kWrite };
+  Bits(Call& call, const Key& key, Use use = Use::kRead) : call_(call), key_(key) {
     entry_ = FindToWrite(call, key);
+    if (use == Use::kRead) CountRead(call, key, entry_ != nullptr);
     ok_ = entry_ == nullptr || entry_->type() == ValueType::kString;
     if (!ok_) call.reply.Error(kWrongType);
   }
@@ -81,7 +83,7 @@ void SetBit(Call& call) {
   if (call.words[3] != "0" && call.words[3] != "1") {
     return call.reply.Error("ERR bit is not an integer or out of range");
   }
-  Bits bits(call, call.keys[0]);
+  Bits bits(call, call.keys[0], Bits::Use::kWrite);
   if (!bits.ok()) return;
   const bool before = BitAt(bits.bytes(), *offset);
   const bool after = call.words[3] == "1";
@@ -119,16 +121,13 @@ bool ReadRangeWords(Call& call, size_t at, RangeWords* range) {
     call.reply.Error(kSyntaxError);
     return false;
   }
-  if (given == 3) {
-    range->in_bits = IsWord(call.words[at + 2], "bit");
-    if (!range->in_bits && !IsWord(call.words[at + 2], "byte")) {
-      call.reply.Error(kSyntaxError);
-      return false;
-    }
-  }
   if (given >= 1 && !(range->start = ParseInteger(call.words[at]))) {
     call.reply.Error(kNotInteger);
     return false;
+  }
+  if (given == 3) {
+    range->in_bits = IsWord(call.words[at + 2], "bit");
+    if (!range->in_bits && !IsWord(call.words[at + 2], "byte")) return Reject(call, kSyntaxError);
   }
   if (given >= 2 && !(range->end = ParseInteger(call.words[at + 1]))) {
     call.reply.Error(kNotInteger);
@@ -272,6 +271,14 @@ int64_t ReadField(std::string_view bytes, const FieldStep& step) {
                         : static_cast<int64_t>(value);
 }
 
+// Returns what SET or INCRBY would store without an overflow.
+__int128 WantedValue(const FieldStep& step, int64_t before) {
+  if (step.kind == FieldStep::Kind::kAdd) return static_cast<__int128>(before) + step.value;
+  // For an unsigned field, a negative value is a large one.
+  if (!step.is_signed) return static_cast<uint64_t>(step.value);
+  return step.value;
+}
+
 // Brings a number into the range of the field. Returns nothing where that fails.
 std::optional<int64_t> Fit(const FieldStep& step, __int128 value) {
   const __int128 one = 1;
@@ -361,10 +368,11 @@ void BitField(Call& call) {
   const auto steps = ReadSteps(call);
   if (!steps) return;
   const auto reads = [](const FieldStep& step) { return step.kind == FieldStep::Kind::kGet; };
-  if (!call.command.Has(CommandFlag::kWrite) && !std::all_of(steps->begin(), steps->end(), reads)) {
+  const bool writes = !std::all_of(steps->begin(), steps->end(), reads);
+  if (writes && !call.command.Has(CommandFlag::kWrite)) {
     return call.reply.Error("ERR BITFIELD_RO only supports the GET subcommand");
   }
-  Bits bits(call, call.keys[0]);
+  Bits bits(call, call.keys[0], writes ? Bits::Use::kWrite : Bits::Use::kRead);
   if (!bits.ok()) return;
   // The string gets as long as the last change needs it, also where that fails in the end.
   uint64_t needed = 0;
@@ -383,14 +391,13 @@ void BitField(Call& call) {
       continue;
     }
     const bool adds = step.kind == FieldStep::Kind::kAdd;
-    const std::optional<int64_t> after =
-        Fit(step, adds ? static_cast<__int128>(before) + step.value : step.value);
+    const std::optional<int64_t> after = Fit(step, WantedValue(step, before));
     if (!after) {
       call.reply.Null();
       continue;
     }
     call.reply.Integer(adds ? *after : before);
-    if (*after == before && !adds && !grows) continue;
+    if (*after == before && !grows) continue;
     const std::span<char> bytes = bits.Change(needed);
     for (int i = 0; i < step.bits; ++i) {
       SetBitAt(bytes, step.offset + static_cast<uint64_t>(i),
@@ -399,6 +406,7 @@ void BitField(Call& call) {
     Changed(call);
     changed = true;
   }
+  if (changed) NoteKeyEvent(call, KeyEventKind::kString, "setbit", call.keys[0].text);
   if (grows && !changed) Changed(call);
 }
 

@@ -2,16 +2,18 @@
 // command does once there is one, and is told to replicas as that. SOURCE: Valkey 9.1, t_list.c
 // blockingPopGenericCommand() and blocked.c handleClientsBlockedOnKeys().
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "core/base/strings.h"
 #include "core/commands/dispatch/call.h"
+#include "core/commands/dispatch/collections.h"
 #include "core/commands/dispatch/dispatch.h"
 #include "core/commands/table/families.h"
+#include "core/commands/util/numbers.h"
 #include "core/resp/double_text.h"
 
 namespace gossamer {
@@ -19,31 +21,22 @@ namespace {
 
 using Arguments = std::vector<std::string_view>;
 
-// Timeouts may be written as C writes floats in hexadecimal: 0x1.8p1.
-std::optional<double> ParseSeconds(std::string_view word) {
-  if (!word.starts_with("0x") && !word.starts_with("0X")) return ParseDouble(word);
-  // from_chars would take a sign, `inf` and `nan` behind the prefix.
-  if (word.find_first_of("-iInN") == 2) return std::nullopt;
-  const char* const end = word.data() + word.size();
-  double seconds = 0;
-  const auto read = std::from_chars(word.data() + 2, end, seconds, std::chars_format::hex);
-  return read.ec == std::errc() && read.ptr == end ? std::optional(seconds) : std::nullopt;
-}
-
 // Reads a time in seconds; 0 is for ever. Returns nothing after an error reply.
 std::optional<Duration> ReadTimeout(Call& call, std::string_view word) {
-  constexpr double kMaxSeconds = 1e12;
-  const std::optional<double> seconds = ParseSeconds(word);
-  if (!seconds || *seconds > kMaxSeconds) {
-    call.reply.Error(seconds ? "ERR timeout is out of range"
-                             : "ERR timeout is not a float or out of range");
-    return std::nullopt;
-  }
-  if (*seconds < 0) {
+  const std::optional<double> seconds = ParseWideDouble(word);
+  const double ms = std::ceil(seconds.value_or(0) * 1000);
+  if (!seconds) {
+    call.reply.Error("ERR timeout is not a float or out of range");
+  } else if (ms < 0) {
     call.reply.Error("ERR timeout is negative");
-    return std::nullopt;
+  } else if (ms > static_cast<double>(INT64_MAX - call.now_ms())) {
+    call.reply.Error("ERR timeout is out of range");
+  } else {
+    // More would not fit into microseconds, and this is 30,000 years.
+    constexpr double kMaxMs = 1e15;
+    return Millis(static_cast<int64_t>(std::min(ms, kMaxMs)));
   }
-  return Micros(static_cast<int64_t>(std::ceil(*seconds * 1000)) * 1000);
+  return std::nullopt;
 }
 
 // Returns the first of the keys that is there, or null. A client that has waited looks for the type
@@ -99,34 +92,31 @@ void PopWhenThere(Call& call) {
 
 // BLMPOP and BZMPOP: timeout count key ...
 void PopSomeWhenThere(Call& call) {
+  const bool sorted = call.command.name == "bzmpop";
+  if (!ReadPopOptions(call, sorted ? "min" : "left", sorted ? "max" : "right", 2)) return;
   const auto timeout = ReadTimeout(call, call.words[1]);
   if (!timeout) return;
   Arguments words(call.words.begin() + 1, call.words.end());
   words[0] = call.command.name.substr(1);
-  const ValueType type = words[0][0] == 'z' ? ValueType::kSortedSet : ValueType::kList;
-  const bool ready = FindReady(call, call.keys, type) != nullptr;
-  // Wrong words are told at once.
-  const std::vector<Key> keys(call.keys.begin(), call.keys.end());
-  const bool resumed = call.session.resumed;
-  const std::string popped = ready || !resumed ? RunAs(call, words) : "*-1\r\n";
-  call.session.resumed = resumed;
-  if (!popped.starts_with("*-1") && popped != "_\r\n") {
-    call.session.resumed = false;
-    return call.reply.Raw(popped);
-  }
-  if (!Waits(call, keys, type, *timeout)) call.reply.NullArray();
+  const ValueType type = sorted ? ValueType::kSortedSet : ValueType::kList;
+  if (FindReady(call, call.keys, type) != nullptr) return call.reply.Raw(RunAs(call, words));
+  if (!Waits(call, call.keys, type, *timeout)) call.reply.NullArray();
 }
 
 // BLMOVE and BRPOPLPUSH: source target ... timeout
 void MoveWhenThere(Call& call) {
+  for (const std::string_view end : call.words.subspan(3, call.words.size() - 4)) {
+    if (!IsWord(end, "left") && !IsWord(end, "right")) return call.reply.Error(kSyntaxError);
+  }
   const auto timeout = ReadTimeout(call, call.words.back());
   if (!timeout) return;
   Arguments words(call.words.begin(), call.words.end() - 1);
   words[0] = call.command.name.substr(1);
   const std::span<const Key> source = call.keys.first(1);
   if (FindReady(call, source, ValueType::kList) == nullptr) {
-    if (!Waits(call, source, ValueType::kList, *timeout)) call.reply.Null();
-    return;
+    if (Waits(call, source, ValueType::kList, *timeout)) return;
+    // Every timeout is a null array. Where it cannot block, it replies as LMOVE does.
+    return call.session.in_exec ? call.reply.Null() : call.reply.NullArray();
   }
   call.reply.Raw(RunAs(call, words));
 }

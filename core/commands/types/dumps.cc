@@ -46,13 +46,15 @@ bool ReadOptions(Call& call, RestoreOptions* options) {
       options->absolute = true;
     } else if (more && IsWord(word, "idletime") && !options->frequency) {
       options->idle_s = ParseInteger(call.words[++at]);
-      if (!options->idle_s || *options->idle_s < 0) {
+      if (!options->idle_s) return Reject(call, kNotInteger);
+      if (*options->idle_s < 0) {
         call.reply.Error("ERR Invalid IDLETIME value, must be >= 0");
         return false;
       }
     } else if (more && IsWord(word, "freq") && !options->idle_s) {
       options->frequency = ParseInteger(call.words[++at]);
-      if (!options->frequency || *options->frequency < 0 || *options->frequency > 255) {
+      if (!options->frequency) return Reject(call, kNotInteger);
+      if (*options->frequency < 0 || *options->frequency > 255) {
         call.reply.Error("ERR Invalid FREQ value, must be >= 0 and <= 255");
         return false;
       }

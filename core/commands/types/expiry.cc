@@ -36,12 +36,12 @@ void PExpireAt(Call& call) { Expire(call, {false, false}); }
 
 // Replies with the time, or with -2 for no key and -1 for no expiry.
 void ReplyTime(Call& call, TimeForm form) {
-  const Entry* entry = Peek(call, call.session.database, call.keys[0]);
+  const Entry* entry = PeekToRead(call, call.keys[0]);
   if (entry == nullptr) return call.reply.Integer(-2);
   if (!entry->expires()) return call.reply.Integer(-1);
   int64_t ms = entry->expiry().unix_ms;
   if (form.relative) ms = std::max<int64_t>(ms - call.now_ms(), 0);
-  call.reply.Integer(form.seconds ? (ms + (form.relative ? 500 : 0)) / 1000 : ms);
+  call.reply.Integer(form.seconds ? ms / 1000 + ms % 1000 / 500 : ms);
 }
 
 void Ttl(Call& call) { ReplyTime(call, {true, true}); }

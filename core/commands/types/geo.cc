@@ -239,7 +239,7 @@ class QueryReader {
 
   std::string ReadPolygon() {
     const std::optional<int64_t> corners = ParseInteger(Take(1)[0]);
-    if (!corners) return "ERR invalid number of vertices";
+    if (!corners || !std::in_range<int32_t>(*corners)) return "ERR invalid number of vertices";
     if (*corners < 3 || static_cast<uint64_t>(*corners) > left() / 2) {
       return "ERR GEOSEARCH BYPOLYGON must have at least 3 vertices";
     }
@@ -456,6 +456,7 @@ void Store(Call& call, const Query& q, const std::vector<GeoMatch>& found) {
 
 void GeoSearch(Call& call) {
   const SortedKey set(call, call.keys[call.command.name == "geosearchstore" ? 1 : 0]);
+  set.CountAsRead();
   if (!set.ok()) return;
   Query q;
   const std::string error = QueryReader(call, set).Read(&q);
@@ -480,6 +481,7 @@ using enum Category;
 using enum KeyUse;
 
 constexpr KeyUse kStored = kOverwrite | kUpdate;
+constexpr KeyUse kStoredByOption = kStored | kVariableFlags;
 
 // clang-format off
 constexpr Command kGeoCommands[] = {
@@ -493,12 +495,14 @@ constexpr Command kGeoCommands[] = {
      "Returns the longitudes and latitudes of members.", {KeyAt(1, kRead | kAccess)}},
     {"georadius", -6, kWrite | kDenyOom | kMovableKeys, kGeo, "3.2.0", GeoSearch,
      "Returns or stores the members within a radius of a point.",
-     {{KeyAt(1, kRead | kAccess), KeysAfter("STORE", 6, kStored), KeysAfter("STOREDIST", 6, kStored)}}},
+     {{KeyAt(1, kRead | kAccess), KeysAfter("STORE", 6, kStoredByOption),
+       KeysAfter("STOREDIST", 6, kStoredByOption)}}},
     {"georadius_ro", -6, kReadOnly, kGeo, "3.2.10", GeoSearch,
      "Returns the members within a radius of a point.", {KeyAt(1, kRead | kAccess)}},
     {"georadiusbymember", -5, kWrite | kDenyOom | kMovableKeys, kGeo, "3.2.0", GeoSearch,
      "Returns or stores the members within a radius of another member.",
-     {{KeyAt(1, kRead | kAccess), KeysAfter("STORE", 5, kStored), KeysAfter("STOREDIST", 5, kStored)}}},
+     {{KeyAt(1, kRead | kAccess), KeysAfter("STORE", 5, kStoredByOption),
+       KeysAfter("STOREDIST", 5, kStoredByOption)}}},
     {"georadiusbymember_ro", -5, kReadOnly, kGeo, "3.2.10", GeoSearch,
      "Returns the members within a radius of another member.", {KeyAt(1, kRead | kAccess)}},
     {"geosearch", -7, kReadOnly, kGeo, "6.2.0", GeoSearch,

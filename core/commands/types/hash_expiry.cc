@@ -106,10 +106,11 @@ void ChangeExpiries(Call& call, FieldWords names, Expiry expiry, const ExpiryCon
 // HEXPIRE and its kin: key time [NX|XX|GT|LT] FIELDS count field ...
 void HExpire(Call& call) {
   const size_t list_at = FindFieldList(call, 3);
-  const FieldWords names = ReadFieldList(call, list_at);
-  if (names.empty()) return;
+  if (list_at + 1 >= call.words.size()) return call.reply.Error(kWrongFieldCount);
   const auto condition = ReadExpiryCondition(call, call.words.subspan(3, list_at - 3));
   if (!condition) return;
+  const FieldWords names = ReadFieldList(call, list_at);
+  if (names.empty()) return;
   const auto expiry = ReadFieldExpiry(call, call.words[2], TimeFormOf(call.command));
   if (expiry) ChangeExpiries(call, names, *expiry, *condition);
 }
@@ -180,6 +181,7 @@ void HGetEx(Call& call) {
   FieldRequest request;
   if (!ReadFieldRequest(call, false, &request)) return;
   HashKey hash(call, call.keys[0]);
+  hash.CountAsRead();
   if (!hash.ok()) return;
   const std::optional<Expiry> expiry = ReadOptionalExpiry(call, request.option);
   if (!expiry) return;
@@ -260,7 +262,8 @@ constexpr Command kHashExpiryCommands[] = {
     {"hexpiretime", -5, kReadOnly | kFast, kHash, "9.0.0", HTtl,
      "Returns the expiry of fields as a Unix time in seconds.", {KeyAt(1, kRead | kAccess)}},
     {"hgetex", -5, kWrite | kFast, kHash, "9.0.0", HGetEx,
-     "Returns the values of fields, and changes their expiry.", {KeyAt(1, kReadWrite | kAccess)}},
+     "Returns the values of fields, and changes their expiry.",
+     {KeyAt(1, kReadWrite | kAccess | kUpdate)}},
     {"hpersist", -5, kWrite | kFast, kHash, "9.0.0", HPersist,
      "Removes the expiry of fields.", {KeyAt(1, kReadWrite | kUpdate)}},
     {"hpexpire", -6, kWrite | kFast, kHash, "9.0.0", HExpire,

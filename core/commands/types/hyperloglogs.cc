@@ -164,6 +164,17 @@ void PfMerge(Call& call) {
 
 // ---- For tests of the server ----
 
+// Returns whether it was sparse; nothing after an error reply.
+std::optional<bool> StoreDense(Call& call, HllKey* hll) {
+  const std::optional<bool> was_sparse = hll->MakeDense();
+  if (!was_sparse) call.reply.Error(kDamaged);
+  if (was_sparse.value_or(false)) {
+    hll->Store(false);
+    Changed(call);
+  }
+  return was_sparse;
+}
+
 void ReplyRegisters(Call& call, const HllKey& hll) {
   const auto registers = std::make_unique<Registers>();
   if (!MergeRegisters(hll.bytes(), registers.get())) return call.reply.Error(kDamaged);
@@ -176,7 +187,10 @@ void PfDebug(Call& call) {
   HllKey hll(call, call.keys[0], FindToWrite(call, call.keys[0]));
   if (!hll.present()) return call.reply.Error("ERR The specified key does not exist");
   if (!hll.ok()) return;
-  if (IsWord(what, "getreg")) return ReplyRegisters(call, hll);
+  if (IsWord(what, "getreg")) {
+    if (StoreDense(call, &hll).has_value()) ReplyRegisters(call, hll);
+    return;
+  }
   if (IsWord(what, "encoding")) return call.reply.Simple(IsDense(hll.bytes()) ? "dense" : "sparse");
   if (IsWord(what, "decode")) {
     if (IsDense(hll.bytes())) return call.reply.Error("ERR HLL encoding is not sparse");
@@ -184,13 +198,8 @@ void PfDebug(Call& call) {
     return text ? call.reply.Bulk(*text) : call.reply.Error(kDamaged);
   }
   if (IsWord(what, "todense")) {
-    const std::optional<bool> was_sparse = hll.MakeDense();
-    if (!was_sparse) return call.reply.Error(kDamaged);
-    if (*was_sparse) {
-      hll.Store(false);
-      Changed(call);
-    }
-    return call.reply.Integer(*was_sparse ? 1 : 0);
+    if (const auto was_sparse = StoreDense(call, &hll)) call.reply.Integer(*was_sparse ? 1 : 0);
+    return;
   }
   call.reply.Error("ERR Unknown PFDEBUG subcommand '" + std::string(what.substr(0, 128)) + "'");
 }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/base/strings.h"
+#include "core/commands/dispatch/arguments.h"
 #include "core/commands/dispatch/call.h"
 #include "core/commands/dispatch/help.h"
 #include "core/commands/state/access_clock.h"
@@ -32,7 +33,7 @@ void Del(Call& call) {
 
 void Exists(Call& call) {
   const auto present = std::count_if(call.keys.begin(), call.keys.end(), [&](const Key& key) {
-    return Peek(call, call.session.database, key) != nullptr;
+    return PeekToRead(call, key) != nullptr;
   });
   call.reply.Integer(present);
 }
@@ -47,7 +48,7 @@ void Touch(Call& call) {
 }
 
 void Type(Call& call) {
-  const Entry* entry = Peek(call, call.session.database, call.keys[0]);
+  const Entry* entry = PeekToRead(call, call.keys[0]);
   call.reply.Simple(entry == nullptr ? "none" : TypeNameOf(entry->type()));
 }
 
@@ -95,19 +96,6 @@ void MoveName(Call& call, bool replace) {
 
 void Rename(Call& call) { MoveName(call, true); }
 void RenameNx(Call& call) { MoveName(call, false); }
-
-// Reads the number of a database, with an error in the reply if there is none such.
-std::optional<DatabaseId> ReadDatabase(Call& call, std::string_view word) {
-  const std::optional<int64_t> number = ParseInteger(word);
-  if (!number) {
-    call.reply.Error(kNotInteger);
-  } else if (*number < 0 || *number >= call.data.keys.databases()) {
-    call.reply.Error("ERR DB index is out of range");
-  } else {
-    return DatabaseId{static_cast<uint32_t>(*number)};
-  }
-  return std::nullopt;
-}
 
 void Copy(Call& call) {
   DatabaseId database = call.session.database;
@@ -157,7 +145,9 @@ void Migrate(Call& call) { call.host.RunMigrate(call); }
 
 // Returns the entry, or null with a null in the reply.
 const Entry* ObjectOf(Call& call) {
-  const Entry* entry = Peek(call, call.session.database, call.keys[0]);
+  const Entry* entry = call.command.name.starts_with("object")
+                           ? PeekToRead(call, call.keys[0])
+                           : Peek(call, call.session.database, call.keys[0]);
   if (entry == nullptr) call.reply.Null();
   return entry;
 }
@@ -198,11 +188,12 @@ void ObjectFreq(Call& call) {
 
 // MEMORY USAGE key [SAMPLES count].
 void MemoryUsage(Call& call) {
-  if (call.words.size() != 3 && (call.words.size() != 5 || !IsWord(call.words[3], "samples"))) {
-    return call.reply.Error(kSyntaxError);
-  }
-  if (call.words.size() == 5 && ParseInteger(call.words[4]).value_or(-1) < 0) {
-    return call.reply.Error(kSyntaxError);
+  for (size_t at = 3; at < call.words.size(); at += 2) {
+    if (at + 1 == call.words.size() || !IsWord(call.words[at], "samples")) {
+      return call.reply.Error(kSyntaxError);
+    }
+    const std::optional<int64_t> samples = ParseInteger(call.words[at + 1]);
+    if (!samples || *samples < 0) return call.reply.Error(samples ? kSyntaxError : kNotInteger);
   }
   if (const Entry* entry = ObjectOf(call)) {
     const size_t inside =
@@ -311,10 +302,12 @@ std::string_view TypeNameOf(ValueType type) {
 
 std::string_view EncodingOf(const DataOptions& options, const Entry& entry) {
   if (entry.type() != ValueType::kString) return EncodingOfCollection(options, entry);
-  constexpr size_t kMaxEmbedded = 44;
   if (entry.form() == StringForm::kEdited) return "raw";
   if (entry.form() == StringForm::kPlain && ParseInteger(entry.value())) return "int";
-  return entry.value().size() <= kMaxEmbedded ? "embstr" : "raw";
+  // Valkey embeds a string if its object, with the key and the expiry, fits into this size.
+  constexpr size_t kMaxEmbedded = 128;
+  const size_t headers = (entry.key().size() < 32 ? 15 : 17) + (entry.expires() ? 8 : 0);
+  return headers + entry.key().size() + entry.value().size() <= kMaxEmbedded ? "embstr" : "raw";
 }
 
 std::span<const Command> KeyCommands() { return kKeyCommands; }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/base/strings.h"
+#include "core/commands/dispatch/arguments.h"
 #include "core/commands/dispatch/call.h"
 #include "core/commands/dispatch/collections.h"
 #include "core/commands/table/families.h"
@@ -167,8 +168,10 @@ void LMPop(Call& call) {
 }
 
 void LRem(Call& call) {
-  const std::optional<int64_t> count = ParseInteger(call.words[2]);
-  if (!count) return call.reply.Error(kNotInteger);
+  // The log of an older release may have the lowest integer.
+  const int64_t least = call.session.from_primary ? INT64_MIN : -INT64_MAX;
+  const std::optional<int64_t> count = ReadInRange(call, call.words[2], least);
+  if (!count) return;
   ListKey list(call, call.keys[0]);
   if (!list.ok()) return;
   const uint64_t most = *count == 0 ? UINT64_MAX
@@ -195,6 +198,7 @@ void LTrim(Call& call) {
   call.reply.Simple("OK");
   if (list.value() == nullptr) return;
   const uint64_t removed = list.size() - (kept.end - kept.begin);
+  if (removed == 0) return list.Note(KeyEventKind::kList, "ltrim");
   list.Change().Erase(kept.end, list.size());
   list.Change().Erase(0, kept.begin);
   list.DropIfEmpty();

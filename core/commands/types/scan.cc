@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/base/strings.h"
@@ -125,8 +126,9 @@ class Found {
 };
 
 void Scan(Call& call) {
-  uint64_t cursor = 0;
-  if (!ParseU64(call.words[1], &cursor)) return call.reply.Error("ERR invalid cursor");
+  const std::optional<uint64_t> given = ParseLenientUnsigned(call.words[1]);
+  if (!given) return call.reply.Error("ERR invalid cursor");
+  uint64_t cursor = *given;
   ScanOptions options;
   const std::string error = ReadScanOptions(call, 2, &options);
   if (!error.empty()) return call.reply.Error(error);
@@ -149,19 +151,19 @@ void ScanFields(Call& call) {
   const ValueType type = name == "hscan"   ? ValueType::kHash
                          : name == "sscan" ? ValueType::kSet
                                            : ValueType::kSortedSet;
-  uint64_t cursor = 0;
-  if (!ParseU64(call.words[2], &cursor)) return call.reply.Error("ERR invalid cursor");
-  ScanOptions options;
-  if (const std::string error = ReadScanOptions(call, 3, &options); !error.empty()) {
-    return call.reply.Error(error);
-  }
+  const std::optional<uint64_t> cursor = ParseLenientUnsigned(call.words[2]);
+  if (!cursor) return call.reply.Error("ERR invalid cursor");
   const TypedKey<FieldTable> key(call, call.keys[0], type);
   if (!key.ok()) return;
+  ScanOptions options;
+  // Without a key, the options are not checked.
+  const std::string error = key.value() == nullptr ? "" : ReadScanOptions(call, 3, &options);
+  if (!error.empty()) return call.reply.Error(error);
   std::vector<FieldTable::Place> found;
   uint64_t position = 0;
   if (key.value() != nullptr) {
     position = key.value()->Scan(
-        ReverseBits(cursor), static_cast<size_t>(options.count), [&](FieldTable::Place place) {
+        ReverseBits(*cursor), static_cast<size_t>(options.count), [&](FieldTable::Place place) {
           const Field field = key.value()->at(place);
           if (field.expiry.IsOverAt(ExpiryClock(call))) return;
           if (!options.pattern || GlobMatches(*options.pattern, field.name.view())) {
@@ -364,8 +366,9 @@ void SwapDb(Call& call) {
   std::vector<DatabaseId> databases;
   const std::optional<int64_t> numbers[] = {ParseInteger(call.words[1]),
                                             ParseInteger(call.words[2])};
-  if (!numbers[0]) return call.reply.Error("ERR invalid first DB index");
-  if (!numbers[1]) return call.reply.Error("ERR invalid second DB index");
+  const auto is_int = [](std::optional<int64_t> n) { return n && std::in_range<int32_t>(*n); };
+  if (!is_int(numbers[0])) return call.reply.Error("ERR invalid first DB index");
+  if (!is_int(numbers[1])) return call.reply.Error("ERR invalid second DB index");
   for (const std::optional<int64_t>& number : numbers) {
     if (*number < 0 || *number >= call.data.keys.databases()) {
       return call.reply.Error("ERR DB index is out of range");

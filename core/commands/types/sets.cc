@@ -146,6 +146,7 @@ std::optional<std::vector<const FieldTable*>> ReadSets(Call& call, size_t first)
   std::vector<const FieldTable*> sets;
   for (const Key& key : call.keys.subspan(first)) {
     const SetKey set(call, key);
+    set.CountAsRead();
     if (!set.ok()) return std::nullopt;
     sets.push_back(set.value());
   }

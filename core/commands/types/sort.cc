@@ -26,8 +26,8 @@ struct Options {
   int64_t count = -1;  // below 0: all
   bool descending = false;
   bool by_text = false;
-  // Without a `*` in BY the order stays what it is.
-  bool keeps_order() const { return by && by->find('*') == std::string_view::npos; }
+  // After a BY without `*` the order stays what it is, whatever other BY options say.
+  bool keeps_order = false;
 };
 
 struct Item {
@@ -74,6 +74,7 @@ bool ReadOptions(Call& call, Options* options) {
                          " option of SORT denied due to insufficient ACL permissions.");
         return false;
       }
+      if (IsWord(word, "by") && !looks_up) options->keeps_order = true;
       IsWord(word, "by") ? void(options->by = pattern) : options->get.push_back(pattern);
     } else {
       call.reply.Error(kSyntaxError);
@@ -89,15 +90,16 @@ std::optional<std::vector<Item>> ReadItems(Call& call, Options* options) {
   const Entry* entry = FindToRead(call, call.keys[0]);
   if (entry == nullptr) return items;
   const auto add = [&items](std::string_view text) { items.push_back({std::string(text), {}, 0}); };
+  const bool backwards = options->keeps_order && options->descending;
   if (entry->type() == ValueType::kList) {
     const auto& list = static_cast<const ElementList&>(*CollectionOf(*entry));
-    list.VisitFrom(0, [&add](std::string_view element) {
+    const auto next = [&add](std::string_view element) {
       add(element);
       return true;
-    });
+    };
+    backwards ? list.VisitBackFrom(list.size() - 1, next) : list.VisitFrom(0, next);
   } else if (entry->type() == ValueType::kSortedSet) {
     const auto& set = static_cast<const SortedTable&>(*CollectionOf(*entry));
-    const bool backwards = options->keeps_order() && options->descending;
     const auto next = [&add](const Field& member) {
       add(member.name.view());
       return true;
@@ -105,8 +107,9 @@ std::optional<std::vector<Item>> ReadItems(Call& call, Options* options) {
     backwards ? set.VisitBackFrom(set.size() - 1, next) : set.VisitFrom(0, next);
   } else if (entry->type() == ValueType::kSet) {
     // A set has no order to keep. What is stored, or a script sees, must be the same on every node.
-    if (options->keeps_order() && (options->store || call.session.in_script())) {
+    if (options->keeps_order && (options->store || call.session.in_script())) {
       options->by.reset();
+      options->keeps_order = false;
       options->by_text = true;
     }
     static_cast<const FieldTable&>(*CollectionOf(*entry)).ForEach([&add](const Field& member) {
@@ -130,7 +133,7 @@ std::optional<std::string> LookUp(Call& call, std::string_view pattern, const st
   const size_t arrow = rest.find("->");
   const bool field = arrow != std::string_view::npos && arrow + 2 < rest.size();
   name += field ? rest.substr(0, arrow) : rest;
-  const Entry* entry = Peek(call, call.session.database, call.data.keys.KeyOf(name));
+  const Entry* entry = FindToRead(call, call.data.keys.KeyOf(name));
   if (entry == nullptr) return std::nullopt;
   if (!field && entry->type() == ValueType::kString) return std::string(entry->value());
   if (!field || entry->type() != ValueType::kHash) return std::nullopt;
@@ -182,7 +185,7 @@ void Sort(Call& call) {
   if (!ReadOptions(call, &options)) return;
   auto items = ReadItems(call, &options);
   if (!items) return;
-  if (!options.keeps_order()) {
+  if (!options.keeps_order) {
     if (!Weigh(call, options, &*items)) return;
     SortItems(options, &*items);
   }

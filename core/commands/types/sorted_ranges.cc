@@ -32,7 +32,6 @@ struct Range {
   std::string_view high;
   int64_t offset = 0;
   int64_t count = -1;  // below 0: all
-  bool limited = false;
   bool with_scores = false;
 };
 
@@ -42,9 +41,11 @@ struct ScoreEnd {
   double score = 0;
   bool open = false;
 };
+// Unlike a score, an end may be empty, which is 0, or lie beyond the range of a double.
 std::optional<ScoreEnd> ReadScoreEnd(std::string_view word) {
   const bool open = word.starts_with("(");
-  const std::optional<double> score = ParseDouble(word.substr(open ? 1 : 0));
+  word = word.substr(0, word.find('\0')).substr(open ? 1 : 0);
+  const std::optional<double> score = word.empty() ? 0 : ParseRoundedDouble(word);
   return score ? std::optional(ScoreEnd{*score, open}) : std::nullopt;
 }
 
@@ -108,7 +109,7 @@ std::string_view FindSpan(const SortedTable* set, const Range& range, Span* span
 
 // Leaves what LIMIT leaves of the span.
 void Limit(const Range& range, Span* span) {
-  if (!range.limited) return;
+  if (range.by == By::kPosition) return;
   const size_t size = span->size();
   const size_t skipped =
       range.offset < 0 ? size : std::min(size, static_cast<size_t>(range.offset));
@@ -129,6 +130,9 @@ void Limit(const Range& range, Span* span) {
 std::string_view ReadOptions(const Call& call, size_t at, bool may_choose, Range* range) {
   for (; at < call.words.size(); ++at) {
     const std::string_view word = call.words[at];
+    // A choice is made once, except in the log of an older release.
+    const bool may_turn = may_choose && (!range->reverse || call.session.from_primary);
+    const bool may_order = may_choose && (range->by == By::kPosition || call.session.from_primary);
     if (IsWord(word, "withscores") && call.command.name != "zrangestore") {
       range->with_scores = true;
     } else if (IsWord(word, "limit") && at + 2 < call.words.size()) {
@@ -137,19 +141,18 @@ std::string_view ReadOptions(const Call& call, size_t at, bool may_choose, Range
       if (!offset || !count) return kNotInteger;
       range->offset = *offset;
       range->count = *count;
-      range->limited = true;
       at += 2;
-    } else if (may_choose && IsWord(word, "rev")) {
+    } else if (may_turn && IsWord(word, "rev")) {
       range->reverse = true;
-    } else if (may_choose && IsWord(word, "byscore")) {
+    } else if (may_order && IsWord(word, "byscore")) {
       range->by = By::kScore;
-    } else if (may_choose && IsWord(word, "bylex")) {
+    } else if (may_order && IsWord(word, "bylex")) {
       range->by = By::kBytes;
     } else {
       return kSyntaxError;
     }
   }
-  if (range->limited && range->by == By::kPosition) {
+  if (range->count != -1 && range->by == By::kPosition) {
     return "ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX";
   }
   if (range->with_scores && range->by == By::kBytes) {
@@ -221,6 +224,7 @@ void ZRangeStore(Call& call) {
     return call.reply.Error(error);
   }
   const SortedKey set(call, call.keys[1]);
+  set.CountAsRead();
   if (!set.ok()) return;
   FindSpan(set.value(), range, &span);
   Limit(range, &span);

@@ -66,8 +66,8 @@ struct Added {
 };
 
 // Returns nothing when the score would be no number.
-std::optional<Added> AddMember(SortedKey* set, const AddOptions& options, std::string_view member,
-                               double score) {
+std::optional<Added> AddMember(const Call& call, SortedKey* set, const AddOptions& options,
+                               std::string_view member, double score) {
   const std::optional<double> before = ScoreIn(*set, member);
   if (before ? options.only_new : options.only_present) return Added();
   if (options.adds_up && before) score += *before;
@@ -75,7 +75,12 @@ std::optional<Added> AddMember(SortedKey* set, const AddOptions& options, std::s
   if (before && options.only_greater && score <= *before) return Added();
   if (before && options.only_less && score >= *before) return Added();
   if (before == score) return Added{score, false, false};
-  set->Change().PutScore(member, score);
+  SortedTable& table = set->Change();
+  const bool plain_zero =
+      score == 0 &&
+      IsListpackSize(call.data.options, std::max(table.most(), table.size() + (before ? 0 : 1)),
+                     std::max(table.longest(), member.size()));
+  table.PutScore(member, plain_zero ? 0 : score);
   return Added{score, !before, true};
 }
 
@@ -99,14 +104,10 @@ void ZAdd(Call& call) {
 void ZIncrBy(Call& call) {
   const std::optional<double> by = ParseDouble(call.words[2]);
   if (!by) return call.reply.Error(kNotFloat);
-  SortedKey set(call, call.keys[0]);
-  if (!set.ok()) return;
   AddOptions options;
   options.adds_up = true;
-  const auto added = AddMember(&set, options, call.words[3], *by);
-  if (!added) return call.reply.Error("ERR resulting score is not a number (NaN)");
-  Changed(call);
-  ReplyScore(call, added->score);
+  const ScoredMember member = {*by, call.words[3]};
+  AddMembers(call, options, {&member, 1});
 }
 
 // ---- Members ----
@@ -259,7 +260,7 @@ void AddMembers(Call& call, const AddOptions& options, std::span<const ScoredMem
   int64_t changed = 0;
   Added last;
   for (const auto& [score, member] : members) {
-    const auto one = AddMember(&set, options, member, score);
+    const auto one = AddMember(call, &set, options, member, score);
     if (!one) return call.reply.Error("ERR resulting score is not a number (NaN)");
     last = *one;
     added += one->is_new ? 1 : 0;

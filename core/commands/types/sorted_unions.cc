@@ -32,6 +32,7 @@ struct Source {
   bool scored = false;
   double weight = 1;
 
+  size_t size() const { return table == nullptr ? 0 : table->size(); }
   // An infinite score has no product with the weight 0: then this is a NaN.
   double Weighted(const Field& member) const { return (scored ? member.score : 1) * weight; }
   double ScoreOf(const Field& member) const {
@@ -57,6 +58,7 @@ std::string_view ReadOption(const Call& call, size_t* at, Combination* wanted) {
   const size_t left = call.words.size() - *at - 1;
   const bool combines = !IsDifference(call) && call.command.name != "zintercard";
   if (combines && IsWord(word, "weights") && left >= wanted->sources) {
+    wanted->weights.clear();
     for (size_t i = 0; i < wanted->sources; ++i) {
       const std::optional<double> weight = ParseDouble(call.words[++*at]);
       if (!weight) return "ERR weight value is not a float";
@@ -114,7 +116,7 @@ bool ReadOptions(Call& call, size_t at, Combination* wanted) {
 std::optional<std::vector<Source>> FindSources(Call& call) {
   std::vector<Source> sources;
   for (const Key& key : call.keys.subspan(IsStore(call) ? 1 : 0)) {
-    const Entry* entry = Peek(call, call.session.database, key);
+    const Entry* entry = FindToRead(call, key);
     Source source;
     if (entry != nullptr) {
       if (entry->type() != ValueType::kSet && entry->type() != ValueType::kSortedSet) {
@@ -135,22 +137,21 @@ void Unite(const std::vector<Source>& sources, Aggregate aggregate, SortedTable*
     source.table->ForEach([&](const Field& member) {
       const std::string_view name = member.name.view();
       const std::optional<double> before = result->Score(name);
-      const double score = source.ScoreOf(member);
-      result->PutScore(name, before ? Combine(*before, score, aggregate) : score);
+      const double own = source.ScoreOf(member);
+      const double score = before ? Combine(*before, own, aggregate) : own;
+      // The table takes 0 and -0 for the same score.
+      if (before == 0 && score == 0) result->EraseMember(name);
+      result->PutScore(name, score);
     });
   }
 }
 
 void Intersect(const std::vector<Source>& sources, const Combination& wanted, SortedTable* result) {
-  const auto smaller = [](const Source& a, const Source& b) {
-    return (a.table == nullptr ? 0 : a.table->size()) < (b.table == nullptr ? 0 : b.table->size());
-  };
-  const Source& least = *std::min_element(sources.begin(), sources.end(), smaller);
+  const Source& least = sources[0];
   if (least.table == nullptr) return;
   const auto limit = static_cast<size_t>(wanted.limit);
   least.table->ForEach([&](const Field& member) {
     if (limit != 0 && result->size() == limit) return;
-    // Sums of more than two depend on the order: the smallest set comes first, as in Valkey.
     double score = least.ScoreOf(member);
     for (const Source& source : sources) {
       if (&source == &least) continue;
@@ -185,6 +186,9 @@ void ZCombine(Call& call) {
   wanted.sources = *count;
   if (!ReadOptions(call, first + 1 + *count, &wanted)) return;
   for (size_t i = 0; i < wanted.weights.size(); ++i) (*sources)[i].weight = wanted.weights[i];
+  // Sums of more than two scores depend on their order, so the smallest set comes first, as in
+  // Valkey.
+  if (!IsDifference(call)) std::ranges::stable_sort(*sources, {}, &Source::size);
   auto result = call.data.keys.NewSorted();
   if (IsDifference(call)) {
     Subtract(*sources, result.get());

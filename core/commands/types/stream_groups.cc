@@ -63,6 +63,9 @@ void XGroupCreate(Call& call) {
   StreamKey key(call, call.keys[0]);
   if (!key.ok()) return;
   if (key.stream() == nullptr && !options.makes_stream) return call.reply.Error(kGroupNeedsKey);
+  // Options may be repeated, but only in as many words as all of them take. The log of an older
+  // release may have more.
+  if (call.words.size() > 8 && !call.session.from_primary) return WrongSubcommandOptions(call);
   const std::optional<StreamId> id = ReadGroupId(call, key.stream());
   if (!id) return;
   if (key.ChangeQuietly().groups.Add(call.words[3], {*id, options.entries_read}) == nullptr) {
@@ -77,6 +80,7 @@ void XGroupSetId(Call& call) {
   if (!ReadGroupOptions(call, &options)) return;
   StreamKey key(call, call.keys[0]);
   if (NeedGroupOfSubcommand(call, key, kGroupNeedsKey) == nullptr) return;
+  if (call.words.size() > 7 && !call.session.from_primary) return WrongSubcommandOptions(call);
   const std::optional<StreamId> id = ReadGroupId(call, key.stream());
   if (!id) return;
   key.ChangeQuietly().groups.Find(call.words[3])->position = {*id, options.entries_read};

@@ -2,8 +2,8 @@
 
 #include <string>
 
-#include "absl/strings/ascii.h"
 #include "core/base/strings.h"
+#include "core/commands/util/numbers.h"
 
 namespace gossamer {
 namespace {
@@ -24,12 +24,14 @@ std::optional<StreamId> ReadRangeEnd(Call& call, std::string_view word, bool fir
 }  // namespace
 
 std::optional<StreamId> ParseStreamId(std::string_view word, uint64_t sequence) {
-  StreamId id{0, sequence};
+  constexpr size_t kMaxBytes = 127;
+  if (word.size() > kMaxBytes) return std::nullopt;
+  word = word.substr(0, word.find('\0'));
   const size_t dash = word.find('-');
-  const bool sound =
-      ParseU64(word.substr(0, dash), &id.ms) &&
-      (dash == std::string_view::npos || ParseU64(word.substr(dash + 1), &id.sequence));
-  return sound ? std::optional(id) : std::nullopt;
+  const std::optional<uint64_t> ms = ParseLenientUnsigned(word.substr(0, dash));
+  const std::optional<uint64_t> second =
+      dash == std::string_view::npos ? sequence : ParseLenientUnsigned(word.substr(dash + 1));
+  return ms && second ? std::optional(StreamId{*ms, *second}) : std::nullopt;
 }
 
 std::optional<StreamId> ReadStreamId(Call& call, std::string_view word, uint64_t sequence) {
@@ -96,12 +98,6 @@ const ConsumerGroup* NeedGroupOfSubcommand(Call& call, const StreamKey& key,
                      "' for key name '" + std::string(key.name()) + "'");
   }
   return nullptr;
-}
-
-void WrongSubcommandOptions(Call& call) {
-  call.reply.Error("ERR unknown subcommand or wrong number of arguments for '" +
-                   std::string(call.words[1]) + "'. Try " +
-                   absl::AsciiStrToUpper(ToAbsl(call.words[0])) + " HELP.");
 }
 
 }  // namespace gossamer

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/commands/dispatch/arguments.h"
 #include "core/commands/dispatch/collections.h"
 #include "core/keyspace/stream.h"
 
@@ -72,7 +73,6 @@ void ReplyEntries(std::span<const StreamEntry> entries, ReplyWriter* reply);
 const ConsumerGroup* NeedGroup(Call& call, const StreamKey& key, std::string_view name);
 const ConsumerGroup* NeedGroupOfSubcommand(Call& call, const StreamKey& key,
                                            std::string_view no_key_error);
-void WrongSubcommandOptions(Call& call);
 
 }  // namespace gossamer
 

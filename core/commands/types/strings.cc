@@ -67,7 +67,8 @@ bool ReadSetOptions(const Call& call, SetOptions* options) {
     if (IsWord(word, "xx")) condition = Condition::kPresent;
     if (IsWord(word, "ifeq")) condition = Condition::kEqual;
     if (condition != Condition::kNone) {
-      if (options->condition != Condition::kNone) return false;
+      const bool repeated = options->condition == condition && condition != Condition::kEqual;
+      if (options->condition != Condition::kNone && !repeated) return false;
       options->condition = condition;
       if (condition != Condition::kEqual) continue;
       if (++at == call.words.size()) return false;
@@ -96,7 +97,8 @@ bool Holds(const SetOptions& options, const Entry* entry) {
 }
 
 // Sets the value, and tells the log the moment at which it ends. What is over already goes at once.
-void SetValue(Call& call, Entry* old, std::string_view value, Expiry expiry) {
+// `kept`: the expiry is the one that the key had.
+void SetValue(Call& call, Entry* old, std::string_view value, Expiry expiry, bool kept = false) {
   if (EndsNow(call, expiry)) {
     if (old != nullptr) RemoveAsExpired(call, call.keys[0], old);
     return;
@@ -104,7 +106,7 @@ void SetValue(Call& call, Entry* old, std::string_view value, Expiry expiry) {
   PutString(call, call.keys[0], old, value, expiry);
   Changed(call);
   if (!expiry.exists()) return;
-  NoteKeyEvent(call, KeyEventKind::kGeneric, "expire", call.keys[0].text);
+  if (!kept) NoteKeyEvent(call, KeyEventKind::kGeneric, "expire", call.keys[0].text);
   // These words say just that.
   if (call.words.size() == 5 && IsWord(call.words[3], "pxat")) return;
   const IntegerText ms(expiry.unix_ms);
@@ -123,6 +125,7 @@ void Set(Call& call) {
     expiry = *read;
   }
   Entry* old = FindToWrite(call, call.keys[0]);
+  if (options.get) CountRead(call, call.keys[0], old != nullptr);
   const bool reads = options.get || options.condition == SetOptions::Condition::kEqual;
   if (reads && !IsString(call, old)) return;
   const bool holds = Holds(options, old);
@@ -134,7 +137,7 @@ void Set(Call& call) {
   if (!holds) return;
   const bool keep = options.expiry.kind == ExpiryOption::Kind::kKeep;
   if (keep && old != nullptr) expiry = old->expiry();
-  SetValue(call, old, call.words[2], expiry);
+  SetValue(call, old, call.words[2], expiry, keep);
   if (!options.get) call.reply.Simple("OK");
 }
 
@@ -155,6 +158,7 @@ void SetNx(Call& call) {
 
 void GetSet(Call& call) {
   Entry* old = FindToWrite(call, call.keys[0]);
+  CountRead(call, call.keys[0], old != nullptr);
   if (!IsString(call, old)) return;
   ReplyValue(call, old);
   SetValue(call, old, call.words[2], {});
@@ -163,6 +167,7 @@ void GetSet(Call& call) {
 
 void GetDel(Call& call) {
   Entry* entry = FindToWrite(call, call.keys[0]);
+  CountRead(call, call.keys[0], entry != nullptr);
   if (!IsString(call, entry)) return;
   ReplyValue(call, entry);
   if (entry == nullptr) return;
@@ -197,6 +202,7 @@ void GetEx(Call& call) {
   }
   const Key& key = call.keys[0];
   Entry* entry = FindToWrite(call, key);
+  CountRead(call, key, entry != nullptr);
   if (!IsString(call, entry)) return;
   ReplyValue(call, entry);
   if (entry == nullptr || option.kind == ExpiryOption::Kind::kNone) return;
@@ -387,8 +393,11 @@ void MSetEx(Call& call) {
   for (size_t at = options_at; at < call.words.size(); ++at) {
     const bool absent = IsWord(call.words[at], "nx");
     if (absent || IsWord(call.words[at], "xx")) {
-      if (condition != SetOptions::Condition::kNone) return call.reply.Error(kSyntaxError);
-      condition = absent ? SetOptions::Condition::kAbsent : SetOptions::Condition::kPresent;
+      const auto given = absent ? SetOptions::Condition::kAbsent : SetOptions::Condition::kPresent;
+      if (condition != SetOptions::Condition::kNone && condition != given) {
+        return call.reply.Error(kSyntaxError);
+      }
+      condition = given;
     } else if (!TakeExpiryOption(call.words, &at, &option) ||
                option.kind == ExpiryOption::Kind::kPersist) {
       return call.reply.Error(kSyntaxError);
@@ -427,7 +436,18 @@ void MSetEx(Call& call) {
 // ---- LCS ----
 
 void Lcs(Call& call) {
+  const std::array<const Entry*, 2> entries = {FindToRead(call, call.keys[0]),
+                                               FindToRead(call, call.keys[1])};
+  std::array<std::string_view, 2> values;
+  for (size_t i = 0; i < values.size(); ++i) {
+    if (entries[i] == nullptr) continue;
+    if (entries[i]->type() != ValueType::kString) {
+      return call.reply.Error("ERR The specified keys must contain string values");
+    }
+    values[i] = entries[i]->value();
+  }
   LcsOptions options;
+  options.most_table_bytes = MostStringBytes(call);
   for (size_t at = 3; at < call.words.size(); ++at) {
     const std::string_view word = call.words[at];
     if (IsWord(word, "idx")) {
@@ -446,14 +466,6 @@ void Lcs(Call& call) {
   }
   if (options.indexes && options.length) {
     return call.reply.Error("ERR If you want both the length and indexes, please just use IDX.");
-  }
-  std::array<std::string_view, 2> values;
-  for (size_t i = 0; i < values.size(); ++i) {
-    const Entry* entry = FindToRead(call, call.keys[i]);
-    if (entry != nullptr && entry->type() != ValueType::kString) {
-      return call.reply.Error("ERR The specified keys must contain string values");
-    }
-    if (entry != nullptr) values[i] = entry->value();
   }
   WriteLcs(values[0], values[1], options, &call.reply);
 }

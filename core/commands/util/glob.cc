@@ -46,6 +46,7 @@ bool MatchesOne(std::string_view pattern, size_t* at, char c) {
 }  // namespace
 
 bool GlobMatches(std::string_view pattern, std::string_view text) {
+  if (text.empty()) return pattern.empty() || pattern == "*";
   size_t at = 0;
   size_t star = std::string_view::npos;  // behind the last one met
   size_t retry = 0;                      // where the text goes on if that star takes one more

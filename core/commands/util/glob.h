@@ -15,6 +15,7 @@
 
 namespace gossamer {
 
+// As with Valkey's keys, only the empty pattern and `*` alone match the empty text.
 bool GlobMatches(std::string_view pattern, std::string_view text);
 // Returns the slot to which all keys belong that match, if the pattern says so.
 std::optional<Slot> SlotOfPattern(std::string_view pattern);

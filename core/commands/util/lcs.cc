@@ -8,8 +8,6 @@
 namespace gossamer {
 namespace {
 
-constexpr uint64_t kMaxCells = uint64_t{1} << 28;  // 1 GiB
-
 // A common run of both strings, by its first and last places.
 struct MatchRun {
   size_t a_first, a_last;
@@ -59,7 +57,7 @@ void WriteRuns(const std::vector<MatchRun>& runs, size_t total, const LcsOptions
 
 void WriteLcs(std::string_view a, std::string_view b, const LcsOptions& options,
               ReplyWriter* reply) {
-  if ((a.size() + 1) > kMaxCells / (b.size() + 1)) {
+  if ((a.size() + 1) > options.most_table_bytes / sizeof(uint32_t) / (b.size() + 1)) {
     return reply->Error(
         "ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len");
   }

@@ -16,6 +16,7 @@ struct LcsOptions {
   bool indexes = false;
   bool match_lengths = false;
   int64_t least_match = 0;
+  uint64_t most_table_bytes = uint64_t{1} << 30;
 };
 
 // It takes a table of 4 bytes for each pair of characters. Strings for which that is too much are

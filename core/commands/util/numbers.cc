@@ -3,7 +3,11 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
+#include <limits>
 #include <system_error>
+
+#include "absl/strings/str_format.h"
+#include "core/resp/double_text.h"
 
 namespace gossamer {
 namespace {
@@ -11,8 +15,11 @@ namespace {
 constexpr int kDecimals = 17;
 // Decimals that a sum is computed with beyond those shown, to round by.
 constexpr int kGuardDecimals = 3;
-// More digits than a 64-bit mantissa has, in front of the point and behind it.
-constexpr int kMaxDigits = 400;
+// The range of a long double, by the position of the point and the digits of the largest one.
+constexpr int kMaxPoint = 4933;
+constexpr int kMinPoint = -4950;
+constexpr std::string_view kMaxDigits = "118973149535723176505";
+constexpr size_t kMaxTextBytes = 5119;
 
 // A decimal number by its digits: 0.d1d2d3... * 10^point.
 struct Decimal {
@@ -21,8 +28,8 @@ struct Decimal {
   int point = 0;
 };
 
-// Returns false for text that is no number, or none that has a place here.
-bool ReadDecimal(std::string_view text, Decimal* out) {
+// Returns false for text that is not a decimal number.
+bool ReadDigits(std::string_view text, Decimal* out) {
   if (!text.empty() && (text[0] == '-' || text[0] == '+')) {
     out->negative = text[0] == '-';
     text.remove_prefix(1);
@@ -46,12 +53,53 @@ bool ReadDecimal(std::string_view text, Decimal* out) {
   if (at == text.size()) return true;
   if (text[at] != 'e' && text[at] != 'E') return false;
   text.remove_prefix(at + 1);
-  if (text.starts_with('+')) text.remove_prefix(1);
+  const bool negative = text.starts_with('-');
+  if (negative || text.starts_with('+')) text.remove_prefix(1);
   int exponent = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), exponent);
-  if (error != std::errc() || end != text.data() + text.size()) return false;
-  out->point += std::clamp(exponent, -10 * kMaxDigits, 10 * kMaxDigits);
-  return true;
+  for (const char c : text) {
+    if (c < '0' || c > '9') return false;
+    // Beyond this, no digits can bring the number back into range.
+    exponent = std::min(10 * exponent + (c - '0'), 10 * kMaxPoint);
+  }
+  out->point += negative ? -exponent : exponent;
+  return !text.empty();
+}
+
+// Reads a number such as -0x1.8p1.
+std::optional<double> ReadHexadecimal(std::string_view text) {
+  const bool negative = text.starts_with('-');
+  if (negative || text.starts_with('+')) text.remove_prefix(1);
+  if (!text.starts_with("0x") && !text.starts_with("0X")) return std::nullopt;
+  // from_chars would take a sign, `inf` and `nan` behind the prefix.
+  if (text.find_first_of("-iInN") == 2) return std::nullopt;
+  const char* const end = text.data() + text.size();
+  double value = 0;
+  const auto read = std::from_chars(text.data() + 2, end, value, std::chars_format::hex);
+  if (read.ec != std::errc() || read.ptr != end) return std::nullopt;
+  return negative ? -value : value;
+}
+
+// Drops leading zeros, and says whether a long double can hold the number.
+bool Normalize(Decimal* number) {
+  const size_t zeros = std::min(number->digits.find_first_not_of('0'), number->digits.size());
+  number->digits.erase(0, zeros);
+  number->point = number->digits.empty() ? 0 : number->point - static_cast<int>(zeros);
+  if (number->point == kMaxPoint) return number->digits <= kMaxDigits;
+  return number->point >= kMinPoint && number->point < kMaxPoint;
+}
+
+// Returns false for text that is not a finite long double.
+bool ReadDecimal(std::string_view text, Decimal* out) {
+  if (text.size() > kMaxTextBytes) return false;
+  const std::optional<double> hexadecimal = ReadHexadecimal(text);
+  if (!hexadecimal) return ReadDigits(text, out) && Normalize(out);
+  return ReadDigits(absl::StrFormat("%.*f", kDecimals + kGuardDecimals, *hexadecimal), out) &&
+         Normalize(out);
+}
+
+bool IsInfinity(std::string_view text) {
+  const std::optional<double> value = ParseDouble(text);
+  return value && std::isinf(*value);
 }
 
 // Writes the number with `whole` digits before the point and `decimals` behind it.
@@ -90,20 +138,39 @@ std::string Shown(bool negative, const std::string& digits, int whole) {
 
 }  // namespace
 
+std::optional<uint64_t> ParseLenientUnsigned(std::string_view text) {
+  if (ParseInteger(text).value_or(0) < 0) return std::nullopt;
+  text = text.substr(0, text.find('\0'));
+  text.remove_prefix(std::min(text.find_first_not_of(" \t\n\v\f\r"), text.size()));
+  const bool negative = text.starts_with('-');
+  if (negative || text.starts_with('+')) text.remove_prefix(1);
+  uint64_t value = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return negative ? 0 - value : value;
+}
+
+std::optional<double> ParseWideDouble(std::string_view text) {
+  if (const std::optional<double> value = ParseDouble(text)) return value;
+  if (const std::optional<double> value = ReadHexadecimal(text)) return value;
+  Decimal number;
+  if (!ReadDecimal(text, &number)) return std::nullopt;
+  using Limits = std::numeric_limits<double>;
+  const double size = number.point > 0 ? Limits::max() : Limits::min();
+  return number.negative ? -size : size;
+}
+
 DecimalSum AddDecimals(std::string_view a, std::string_view b) {
   Decimal x;
   Decimal y;
+  bool finite = true;
   for (const auto& [text, number] : {std::pair{a, &x}, std::pair{b, &y}}) {
-    std::string word(text);
-    std::transform(word.begin(), word.end(), word.begin(),
-                   [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
-    const bool has_sign = word.starts_with('-') || word.starts_with('+');
-    const std::string_view plain = std::string_view(word).substr(has_sign ? 1 : 0);
-    if (plain == "inf" || plain == "infinity") return {DecimalSum::Error::kNotFinite, {}};
-    if (!ReadDecimal(text, number)) return {DecimalSum::Error::kNoNumber, {}};
+    if (ReadDecimal(text, number)) continue;
+    if (!IsInfinity(text)) return {DecimalSum::Error::kNoNumber, {}};
+    finite = false;
   }
+  if (!finite) return {DecimalSum::Error::kNotFinite, {}};
   const int whole = std::max({x.point, y.point, 0}) + 2;
-  if (whole > 5000) return {DecimalSum::Error::kNotFinite, {}};
   const int decimals = kDecimals + kGuardDecimals;
   std::string first = Aligned(x, whole, decimals);
   std::string second = Aligned(y, whole, decimals);
@@ -122,6 +189,8 @@ DecimalSum AddDecimals(std::string_view a, std::string_view b) {
     one.back() = '1';
     sum = Combine(sum, one, false);
   }
+  Decimal result = {negative, sum, whole};
+  if (!Normalize(&result)) return {DecimalSum::Error::kNotFinite, {}};
   return {DecimalSum::Error::kNone, Shown(negative, sum, whole)};
 }
 

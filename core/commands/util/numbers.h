@@ -5,12 +5,21 @@
 #define GOSSAMER_CORE_COMMANDS_UTIL_NUMBERS_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "core/base/integer_text.h"
 
 namespace gossamer {
+
+// Reads a cursor or a part of a stream ID. Valkey uses strtoull for these, so leading white space,
+// a plus sign and leading zeros are accepted.
+std::optional<uint64_t> ParseLenientUnsigned(std::string_view text);
+
+// Reads a number that Valkey reads as a long double: it may be hexadecimal, and may lie beyond the
+// range of a double, in which case the nearest finite double other than zero is returned.
+std::optional<double> ParseWideDouble(std::string_view text);
 
 // Adds two decimal numbers exactly, as INCRBYFLOAT does, and shows at most 17 decimals.
 //

@@ -50,6 +50,7 @@ constexpr Subcommand kSubcommands[] = {
      "Make outbound cluster bus connections fail, or allow them again."},
     {"drop-cluster-packet-filter", 3, "DROP-CLUSTER-PACKET-FILTER <type>",
      "Drop incoming bus messages of one type; -1 drops none, -2 drops all."},
+    {"error", 3, "ERROR <text>", "Return the given text as an error reply."},
     {"help", 2, "HELP", "Print this help."},
     {"loadaof", 2, "LOADAOF", "Discard the dataset and reload it from the append-only file."},
     {"log", 3, "LOG <text>", "Write a message to the server log."},
@@ -200,6 +201,7 @@ void RunDebugCommand(Call& call, const Environment& env) {
     return call.reply.Error(SyntaxError(call.words[1]));
   }
   if (what == "help") return WriteDebugHelp(&call.reply);
+  if (what == "error") return call.reply.Error(call.words[2]);
   if (what == "segfault") return env.process.Crash(Process::CrashKind::kSegfault);
   if (what == "panic") return Abort("Panic requested by DEBUG PANIC", env);
   if (what == "assert") return Abort("Assertion failure requested by DEBUG ASSERT", env);
