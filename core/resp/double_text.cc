@@ -12,10 +12,10 @@
 namespace gossamer {
 
 std::string DoubleText(double value) {
-  constexpr double kMaxWhole = 4.6e18;
+  constexpr double kMaxWhole = 0x1p62;
   if (std::isnan(value)) return "nan";
   if (std::isinf(value)) return value < 0 ? "-inf" : "inf";
-  if (std::abs(value) < kMaxWhole && value == std::trunc(value)) {
+  if (std::abs(value) <= kMaxWhole && value == std::trunc(value)) {
     return value == 0 && std::signbit(value) ? "-0" : std::to_string(static_cast<int64_t>(value));
   }
   std::array<char, 32> buffer;

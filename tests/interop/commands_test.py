@@ -159,7 +159,6 @@ CLIENT GETREDIR x
 CLIENT UNBLOCK
 CLIENT UNBLOCK x
 CLIENT UNBLOCK 1 x
-CLIENT UNBLOCK 1 ERROR x
 CLIENT UNBLOCK 1 ERROR
 CLIENT UNPAUSE x
 CLIENT PAUSE
@@ -340,6 +339,7 @@ DIFFERENT = [
     ("CLUSTER SYNCSLOTS", "ERR wrong number of arguments for 'cluster|syncslots' command", "Valkey 9.0"),
     ("CLUSTER MIGRATESLOTS", "ERR wrong number of arguments for 'cluster|migrateslots' command", "Valkey 9.0"),
     ("CLUSTER CANCELSLOTMIGRATIONS", "ERR No migrations ongoing", "Valkey 9.0"),
+    ("CLIENT UNBLOCK x ERROR x", "ERR value is not an integer or out of range", "Valkey 9.1 ignores the last words"),
     ("CLIENT NO-TOUCH x", "ERR syntax error", NEWER),
     ("CLIENT SETINFO", "ERR wrong number of arguments for 'client|setinfo' command", NEWER),
     ("CLIENT SETINFO a b", "ERR Unrecognized option 'a'", NEWER),

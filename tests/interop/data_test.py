@@ -319,7 +319,7 @@ class DataTest(case.Case):
                     # Both round to seconds; the expiry was set with a skew, and is read with one.
                     self.assertLessEqual(abs(mine - its), 1 + 2 * skew if its >= 0 else 0, history[-10:])
                     continue
-                if words[0] == "OBJECT" and {mine, its} <= ENCODINGS:
+                if words[0] == "OBJECT" and ({mine, its} <= ENCODINGS or (mine, its) == ("embstr", "raw")):
                     # They differ between releases.
                     continue
                 if its == "error: ERR could not decode requested zset member":

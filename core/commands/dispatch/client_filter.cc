@@ -101,7 +101,8 @@ std::string LineOfClient(const Session& s, Instant now, bool watched_key_changed
          " sub=" + number(s.subscriptions[0].size()) +
          " psub=" + number(s.subscriptions[1].size()) +
          " ssub=" + number(s.subscriptions[2].size()) + " multi=" + queued +
-         " watch=" + number(s.watched.size()) + " qbuf=" + number(s.input_bytes - s.parsed_bytes) +
+         " watch=" + number(watched_key_changed ? 0 : s.watched.size()) +
+         " qbuf=" + number(s.input_bytes - s.parsed_bytes) +
          " qbuf-free=" + number(s.awaited_bytes) + " argv-mem=" + number(s.parsed_bytes) +
          " multi-mem=" + number(s.transaction.memory_bytes()) +
          " rbs=0 rbp=0 obl=0 oll=" + (s.output_bytes > 0 ? "1" : "0") +

@@ -19,11 +19,12 @@ std::optional<Expiry> ReadExpiry(Call& call, std::string_view text, TimeForm for
   int64_t ms = *number;
   const bool overflows = (form.seconds && __builtin_mul_overflow(ms, kMsPerSecond, &ms)) ||
                          (form.relative && __builtin_add_overflow(ms, call.now_ms(), &ms));
-  if (overflows || ms == Expiry::kNone || (only_positive && *number <= 0)) {
+  if (overflows || (only_positive && *number <= 0)) {
     call.reply.Error("ERR invalid expire time in '" + std::string(call.command.name) + "' command");
     return std::nullopt;
   }
-  return Expiry{ms};
+  // The lowest integer stands for no expiry.
+  return Expiry{ms == Expiry::kNone ? ms + 1 : ms};
 }
 
 bool TakeExpiryOption(std::span<const std::string_view> words, size_t* at, ExpiryOption* option) {

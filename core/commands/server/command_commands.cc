@@ -208,8 +208,7 @@ void CommandInfo(Call& call) {
   call.reply.Array(call.words.size() - 2);
   for (const std::string_view name : call.words.subspan(2)) {
     const Command* command = Find(call, name);
-    command == nullptr ? call.reply.NullArray()
-                       : WriteInfo(call.data.commands, *command, &call.reply);
+    command == nullptr ? call.reply.Null() : WriteInfo(call.data.commands, *command, &call.reply);
   }
 }
 

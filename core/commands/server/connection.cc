@@ -21,7 +21,7 @@ constexpr std::string_view kWrongPassword =
 
 void Ping(Call& call) {
   if (call.words.size() > 2) return WrongArity(call.command, &call.reply);
-  if (call.session.subscription_count() != 0 && !call.reply.resp3()) {
+  if (call.session.subscription_count() != 0 && !call.reply.resp3() && !call.session.in_script()) {
     call.reply.Array(2);
     call.reply.Bulk("pong");
     return call.reply.Bulk(call.words.size() == 2 ? call.words[1] : "");

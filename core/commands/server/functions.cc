@@ -134,7 +134,8 @@ void FunctionList(Call& call) {
   if (!ReadListOptions(call, &options)) return;
   std::vector<const FunctionLibraries::ByName::value_type*> shown;
   for (const auto& one : call.data.scripting.libraries.all()) {
-    if (!options.named || GlobMatches(options.pattern, one.first)) shown.push_back(&one);
+    if (!options.named || GlobMatches(Lower(options.pattern), Lower(one.first)))
+      shown.push_back(&one);
   }
   call.reply.Array(shown.size());
   for (const auto* one : shown) {

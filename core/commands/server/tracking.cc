@@ -61,7 +61,7 @@ std::string Overlap(const std::vector<std::string>& old, const std::vector<std::
   };
   for (size_t i = 0; i < wanted.size(); ++i) {
     for (const std::string& known : old) {
-      if (wanted[i] != known && overlap(wanted[i], known)) {
+      if (overlap(wanted[i], known)) {
         return text(wanted[i], "an existing", known);
       }
     }
@@ -103,6 +103,7 @@ void Tracking(Call& call) {
   if (error.empty() && on) error = Contradiction(now, mode);
   if (!error.empty()) return call.reply.Error(error);
   if (on) {
+    if (mode.broadcast && mode.prefixes.empty()) mode.prefixes.emplace_back();
     // More prefixes are added to those of before.
     for (const std::string& prefix : now.prefixes) {
       const auto& wanted = mode.prefixes;
@@ -110,7 +111,8 @@ void Tracking(Call& call) {
         mode.prefixes.push_back(prefix);
       }
     }
-    if (mode.broadcast && mode.prefixes.empty()) mode.prefixes.emplace_back();
+    // An error names the first one that overlaps.
+    std::ranges::sort(mode.prefixes);
     call.data.tracking.Enable(mode, &call.session, target);
   } else if (now.on) {
     call.data.tracking.Disable(&call.session);

@@ -142,6 +142,8 @@ bool ReadPayload(Call& call, Payload* payload) {
 
 // Puts the value in the place of `old`.
 Entry* PutPayload(Call& call, const Key& key, Entry* old, Payload* payload, Expiry expiry) {
+  // A key that is replaced is new, too.
+  if (old != nullptr) NoteKeyEvent(call, KeyEventKind::kNew, "new", key.text);
   if (payload->type == ValueType::kString) return PutString(call, key, old, payload->text, expiry);
   Entry* entry = call.data.keys.PutCollection(call.session.database, key, old, payload->type,
                                               std::move(payload->collection), expiry);

@@ -159,7 +159,7 @@ struct Query {
 
 struct GeoMatch {
   HeldText member;
-  uint64_t score = 0;
+  double score = 0;
   double distance = 0;  // metres
 };
 
@@ -417,7 +417,7 @@ std::vector<GeoMatch> Search(const SortedTable& set, Query* q) {
       if (enough() || score >= static_cast<double>(range.end)) return false;
       const auto place = static_cast<uint64_t>(score);
       const std::optional<double> distance = DistanceWithin(*q, GeoPointOf(place));
-      if (distance) found.push_back({member.name, place, *distance});
+      if (distance) found.push_back({member.name, score, *distance});
       return true;
     });
   }
@@ -439,18 +439,18 @@ void Store(Call& call, const Query& q, const std::vector<GeoMatch>& found) {
   scores.reserve(found.size());
   std::vector<std::string_view> elements;
   for (const GeoMatch& one : found) {
-    scores.push_back(q.stores_distance ? one.distance / q.unit : static_cast<double>(one.score));
+    scores.push_back(q.stores_distance ? one.distance / q.unit : one.score);
     elements.push_back(one.member.view());
     elements.emplace_back(reinterpret_cast<const char*>(&scores.back()), sizeof(double));
   }
   const Key to = call.data.keys.KeyOf(*q.store);
+  auto value = MakeCollection(call.data.keys, ValueType::kSortedSet, elements);
+  StoreCollection(call, to, ValueType::kSortedSet, std::move(value));
   const bool searches = call.command.name.starts_with("geosearch");
   if (!found.empty()) {
     NoteKeyEvent(call, KeyEventKind::kSortedSet, searches ? "geosearchstore" : "georadiusstore",
                  to.text);
   }
-  auto value = MakeCollection(call.data.keys, ValueType::kSortedSet, elements);
-  StoreCollection(call, to, ValueType::kSortedSet, std::move(value));
   call.reply.Integer(static_cast<int64_t>(found.size()));
 }
 
@@ -472,7 +472,7 @@ void GeoSearch(Call& call) {
     call.reply.Bulk(one.member.view());
     if (q.with_distance) call.reply.Bulk(DistanceText(one.distance / q.unit));
     if (q.with_score) call.reply.Integer(static_cast<int64_t>(one.score));
-    if (q.with_place) ReplyPoint(call, GeoPointOf(one.score));
+    if (q.with_place) ReplyPoint(call, GeoPointOf(static_cast<uint64_t>(one.score)));
   }
 }
 

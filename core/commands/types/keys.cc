@@ -76,7 +76,8 @@ void Transfer(Call& call, DatabaseId database, const Key& to, SourceKey source) 
     entry = keys.PutCollection(database, to, old, type, std::move(value), expiry);
   }
   entry->set_last_use(clock);
-  if (old == nullptr) NoteKeyEvent(&call.data, KeyEventKind::kNew, "new", database, to.text);
+  // Also for a key that is replaced.
+  NoteKeyEvent(&call.data, KeyEventKind::kNew, "new", database, to.text);
 }
 
 void MoveName(Call& call, bool replace) {

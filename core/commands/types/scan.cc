@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_format.h"
 #include "core/base/strings.h"
 #include "core/commands/dispatch/call.h"
 #include "core/commands/dispatch/collections.h"
@@ -145,6 +146,12 @@ void Scan(Call& call) {
   found.Reply(std::to_string(cursor == 0 ? 0 : cursor | high_bit));
 }
 
+// Valkey shows the scores of a skiplist with 17 digits here, unlike anywhere else.
+std::string ScannedScore(const Call& call, const FieldTable& set, double score) {
+  const bool packed = IsListpackSize(call.data.options, set.most(), set.longest());
+  return packed ? DoubleText(score) : absl::StrFormat("%.17g", score);
+}
+
 // HSCAN, SSCAN and ZSCAN.
 void ScanFields(Call& call) {
   const std::string_view name = call.command.name;
@@ -180,7 +187,7 @@ void ScanFields(Call& call) {
     call.reply.Bulk(field.name.view());
     if (!values) continue;
     call.reply.Bulk(type == ValueType::kHash ? std::string(field.value.view())
-                                             : DoubleText(field.score));
+                                             : ScannedScore(call, *key.value(), field.score));
   }
 }
 
@@ -375,7 +382,7 @@ void SwapDb(Call& call) {
     }
     databases.push_back({static_cast<uint32_t>(*number)});
   }
-  call.data.keys.Swap(databases[0], databases[1]);
+  if (databases[0] != databases[1]) call.data.keys.Swap(databases[0], databases[1]);
   Changed(call);
   call.reply.Simple("OK");
 }

@@ -209,8 +209,9 @@ void Sort(Call& call) {
     for_each_result([&](const Result& text) { list->Insert(list->size(), text.value_or("")); });
     call.reply.Integer(static_cast<int64_t>(results));
     const Key to = call.data.keys.KeyOf(*options.store);
+    StoreCollection(call, to, ValueType::kList, std::move(list));
     if (results != 0) NoteKeyEvent(call, KeyEventKind::kList, "sortstore", to.text);
-    return StoreCollection(call, to, ValueType::kList, std::move(list));
+    return;
   }
   call.reply.Array(results);
   for_each_result([&](const Result& text) { text ? call.reply.Bulk(*text) : call.reply.Null(); });

@@ -66,8 +66,9 @@ struct Added {
 };
 
 // Returns nothing when the score would be no number.
-std::optional<Added> AddMember(const Call& call, SortedKey* set, const AddOptions& options,
-                               std::string_view member, double score) {
+// `all_fit`: the command's members alone would fit into a listpack.
+std::optional<Added> AddMember(const Call& call, bool all_fit, SortedKey* set,
+                               const AddOptions& options, std::string_view member, double score) {
   const std::optional<double> before = ScoreIn(*set, member);
   if (before ? options.only_new : options.only_present) return Added();
   if (options.adds_up && before) score += *before;
@@ -76,10 +77,9 @@ std::optional<Added> AddMember(const Call& call, SortedKey* set, const AddOption
   if (before && options.only_less && score >= *before) return Added();
   if (before == score) return Added{score, false, false};
   SortedTable& table = set->Change();
+  const size_t members = std::max(table.most(), table.size() + (before ? 0 : 1));
   const bool plain_zero =
-      score == 0 &&
-      IsListpackSize(call.data.options, std::max(table.most(), table.size() + (before ? 0 : 1)),
-                     std::max(table.longest(), member.size()));
+      score == 0 && all_fit && IsListpackSize(call.data.options, members, table.longest());
   table.PutScore(member, plain_zero ? 0 : score);
   return Added{score, !before, true};
 }
@@ -256,11 +256,14 @@ constexpr Command kSortedSetCommands[] = {
 void AddMembers(Call& call, const AddOptions& options, std::span<const ScoredMember> members) {
   SortedKey set(call, call.keys[0]);
   if (!set.ok()) return;
+  const bool all_fit = std::ranges::all_of(members, [&](const ScoredMember& one) {
+    return IsListpackSize(call.data.options, members.size(), one.member.size());
+  });
   int64_t added = 0;
   int64_t changed = 0;
   Added last;
   for (const auto& [score, member] : members) {
-    const auto one = AddMember(call, &set, options, member, score);
+    const auto one = AddMember(call, all_fit, &set, options, member, score);
     if (!one) return call.reply.Error("ERR resulting score is not a number (NaN)");
     last = *one;
     added += one->is_new ? 1 : 0;

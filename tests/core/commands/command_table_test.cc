@@ -65,7 +65,7 @@ void Compare(const json& ours, const json& valkeys) {
   }
 }
 
-// valkey_9_1_command.json is the reply of Valkey 9.1.0 to COMMAND.
+// valkey_9_1_command.json is the reply of Valkey 9.1.0 to COMMAND, with the key flags of 9.1.2.
 TEST(CommandTable, HasTheShapeOfValkeysCommands) {
   std::ifstream file("tests/core/commands/valkey_9_1_command.json");
   const json valkeys = json::parse(file);

@@ -78,6 +78,7 @@ TEST(Keys, ScanMeetsAllKeysWhereverTheyAre) {
     EXPECT_EQ(rig("SCAN x"), "ERR invalid cursor");
     EXPECT_EQ(rig("SCAN 0 COUNT 0"), "ERR syntax error");
     EXPECT_EQ(rig("SCAN 0 TYPE text"), "ERR unknown type name 'text'");
+    rig("SADD s a");
     EXPECT_EQ(rig("SSCAN s 0 NOSCORES"), "ERR NOSCORES option can only be used in ZSCAN");
     // Any number is taken.
     EXPECT_EQ(rig("SCAN 18446744073709551615")[0], '[');
@@ -198,7 +199,8 @@ TEST(Keys, EvictionKeepsToMaxmemory) {
 
 TEST(Keys, ObjectLooksIntoThem) {
   CommandRig rig;
-  rig("MSET i 123 e abc r 'a text that has more than forty-four characters in it'");
+  rig("MSET i 123 e abc m " + std::string(112, 'x') + " r " + std::string(113, 'x'));
+  EXPECT_EQ(rig("OBJECT ENCODING m"), "\"embstr\"");
   EXPECT_EQ(rig("OBJECT ENCODING i"), "\"int\"");
   EXPECT_EQ(rig("OBJECT ENCODING e"), "\"embstr\"");
   EXPECT_EQ(rig("OBJECT ENCODING r"), "\"raw\"");
@@ -218,6 +220,7 @@ TEST(Glob, MatchesAsValkeyDoes) {
     bool matches;
   } kCases[] = {
       {"*", "", true},
+      {"**", "", false},
       {"h?llo", "hello", true},
       {"h?llo", "hllo", false},
       {"h*o", "hello", true},
