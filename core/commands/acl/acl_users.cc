@@ -115,6 +115,7 @@ std::optional<AclRuleError> AclUsers::Change(AclUser user,
   if (!IsAclWord(user.name)) {
     return AclRuleError{"", "Usernames can't contain spaces or null characters"};
   }
+  std::vector<std::string> joined;
   for (size_t at = 0; at < rules.size(); ++at) {
     const std::string_view first = rules[at];
     std::string rule(first);
@@ -126,6 +127,9 @@ std::optional<AclRuleError> AclUsers::Change(AclUser user,
       }
       rule.append(" ").append(rules[at]);
     }
+    joined.push_back(std::move(rule));
+  }
+  for (const std::string& rule : joined) {
     const std::string_view reason = Apply(rule, &user);
     if (!reason.empty()) return AclRuleError{rule, std::string(reason)};
   }

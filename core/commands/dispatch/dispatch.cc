@@ -576,8 +576,8 @@ const Command* Run(const Request& request, DataState* data, CommandHost* host, S
   if (!outermost) return ran;
   if (data->tracking.HasNews()) data->tracking.Tell(host, session);
   // What CLIENT CACHING said is for one command, or for a transaction.
-  if (session->tracking.caching && !session->transaction.open() && ran != nullptr &&
-      ran->name != "client|caching") {
+  if (session->tracking.caching && !session->transaction.open() && !session->runs_anew() &&
+      (ran == nullptr || ran->name != "client|caching")) {
     session->tracking.caching = false;
   }
   // ASKING counts for the next command, however long that waits, or for a whole transaction.

@@ -307,7 +307,9 @@ class QueryReader {
     if (IsWord(word, "bybox") && left() >= 3 && (free || q.shape == Shape::kBox)) {
       return ReadSides(Take(3));
     }
-    if (IsWord(word, "bypolygon") && left() >= 2 && free && !q.has_center) return ReadPolygon();
+    if (IsWord(word, "bypolygon") && left() >= 2 && (free || polygon) && !q.has_center) {
+      return ReadPolygon();
+    }
     return std::string(kSyntaxError);
   }
 

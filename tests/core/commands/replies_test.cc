@@ -152,6 +152,15 @@ TEST(ValkeyReplies, WhatChangesNothingKeepsAWatch) {
   });
 }
 
+TEST(ValkeyReplies, ARefusedCommandUsesUpClientCaching) {
+  CommandRig rig;
+  rig("CLIENT TRACKING ON OPTIN");
+  rig("CLIENT CACHING YES");
+  EXPECT_TRUE(rig.session.tracking.caching);
+  rig("GET");
+  EXPECT_FALSE(rig.session.tracking.caching);
+}
+
 TEST(ValkeyReplies, HGetExNeedsWritePermission) {
   ExpectExchanges({
       {"ACL SETUSER reader on nopass +@all %R~*", "OK"},
