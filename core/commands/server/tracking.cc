@@ -29,7 +29,7 @@ std::string ReadMode(Call& call, TrackingMode* mode, Session** target) {
     if (IsWord(word, "redirect") && has_value) {
       if (*target != nullptr) return "ERR A client can only redirect to a single other client";
       const std::optional<int64_t> id = ParseInteger(call.words[++at]);
-      if (!id) return "ERR Invalid client ID";
+      if (!id) return std::string(kNotInteger);
       *target = FindSession(call, *id);
       if (*target == nullptr) return "ERR The client ID you want redirect to does not exist";
       mode->redirect = (*target)->id;
@@ -61,7 +61,7 @@ std::string Overlap(const std::vector<std::string>& old, const std::vector<std::
   };
   for (size_t i = 0; i < wanted.size(); ++i) {
     for (const std::string& known : old) {
-      if (wanted[i] != known && overlap(wanted[i], known)) {
+      if (overlap(wanted[i], known)) {
         return text(wanted[i], "an existing", known);
       }
     }
@@ -97,12 +97,13 @@ void Tracking(Call& call) {
   TrackingMode mode;
   Session* target = nullptr;
   const bool on = IsWord(call.words[2], "on");
-  if (!on && !IsWord(call.words[2], "off")) return call.reply.Error(kSyntaxError);
   std::string error = ReadMode(call, &mode, &target);
+  if (error.empty() && !on && !IsWord(call.words[2], "off")) error = kSyntaxError;
   const TrackingMode& now = call.session.tracking;
   if (error.empty() && on) error = Contradiction(now, mode);
   if (!error.empty()) return call.reply.Error(error);
   if (on) {
+    if (mode.broadcast && mode.prefixes.empty()) mode.prefixes.emplace_back();
     // More prefixes are added to those of before.
     for (const std::string& prefix : now.prefixes) {
       const auto& wanted = mode.prefixes;
@@ -110,7 +111,8 @@ void Tracking(Call& call) {
         mode.prefixes.push_back(prefix);
       }
     }
-    if (mode.broadcast && mode.prefixes.empty()) mode.prefixes.emplace_back();
+    // An error names the first one that overlaps.
+    std::ranges::sort(mode.prefixes);
     call.data.tracking.Enable(mode, &call.session, target);
   } else if (now.on) {
     call.data.tracking.Disable(&call.session);
@@ -121,7 +123,7 @@ void Tracking(Call& call) {
 void Caching(Call& call) {
   TrackingMode& mode = call.session.tracking;
   const bool yes = IsWord(call.words[2], "yes");
-  if (!mode.on || (!mode.opt_in && !mode.opt_out)) {
+  if (!mode.on) {
     return call.reply.Error(
         "ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or "
         "OPTOUT mode enabled");

@@ -46,13 +46,15 @@ bool ReadOptions(Call& call, RestoreOptions* options) {
       options->absolute = true;
     } else if (more && IsWord(word, "idletime") && !options->frequency) {
       options->idle_s = ParseInteger(call.words[++at]);
-      if (!options->idle_s || *options->idle_s < 0) {
+      if (!options->idle_s) return Reject(call, kNotInteger);
+      if (*options->idle_s < 0) {
         call.reply.Error("ERR Invalid IDLETIME value, must be >= 0");
         return false;
       }
     } else if (more && IsWord(word, "freq") && !options->idle_s) {
       options->frequency = ParseInteger(call.words[++at]);
-      if (!options->frequency || *options->frequency < 0 || *options->frequency > 255) {
+      if (!options->frequency) return Reject(call, kNotInteger);
+      if (*options->frequency < 0 || *options->frequency > 255) {
         call.reply.Error("ERR Invalid FREQ value, must be >= 0 and <= 255");
         return false;
       }
@@ -140,6 +142,8 @@ bool ReadPayload(Call& call, Payload* payload) {
 
 // Puts the value in the place of `old`.
 Entry* PutPayload(Call& call, const Key& key, Entry* old, Payload* payload, Expiry expiry) {
+  // A key that is replaced is new, too.
+  if (old != nullptr) NoteKeyEvent(call, KeyEventKind::kNew, "new", key.text);
   if (payload->type == ValueType::kString) return PutString(call, key, old, payload->text, expiry);
   Entry* entry = call.data.keys.PutCollection(call.session.database, key, old, payload->type,
                                               std::move(payload->collection), expiry);

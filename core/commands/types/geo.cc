@@ -159,7 +159,7 @@ struct Query {
 
 struct GeoMatch {
   HeldText member;
-  uint64_t score = 0;
+  double score = 0;
   double distance = 0;  // metres
 };
 
@@ -239,7 +239,7 @@ class QueryReader {
 
   std::string ReadPolygon() {
     const std::optional<int64_t> corners = ParseInteger(Take(1)[0]);
-    if (!corners) return "ERR invalid number of vertices";
+    if (!corners || !std::in_range<int32_t>(*corners)) return "ERR invalid number of vertices";
     if (*corners < 3 || static_cast<uint64_t>(*corners) > left() / 2) {
       return "ERR GEOSEARCH BYPOLYGON must have at least 3 vertices";
     }
@@ -307,7 +307,9 @@ class QueryReader {
     if (IsWord(word, "bybox") && left() >= 3 && (free || q.shape == Shape::kBox)) {
       return ReadSides(Take(3));
     }
-    if (IsWord(word, "bypolygon") && left() >= 2 && free && !q.has_center) return ReadPolygon();
+    if (IsWord(word, "bypolygon") && left() >= 2 && (free || polygon) && !q.has_center) {
+      return ReadPolygon();
+    }
     return std::string(kSyntaxError);
   }
 
@@ -417,7 +419,7 @@ std::vector<GeoMatch> Search(const SortedTable& set, Query* q) {
       if (enough() || score >= static_cast<double>(range.end)) return false;
       const auto place = static_cast<uint64_t>(score);
       const std::optional<double> distance = DistanceWithin(*q, GeoPointOf(place));
-      if (distance) found.push_back({member.name, place, *distance});
+      if (distance) found.push_back({member.name, score, *distance});
       return true;
     });
   }
@@ -439,23 +441,24 @@ void Store(Call& call, const Query& q, const std::vector<GeoMatch>& found) {
   scores.reserve(found.size());
   std::vector<std::string_view> elements;
   for (const GeoMatch& one : found) {
-    scores.push_back(q.stores_distance ? one.distance / q.unit : static_cast<double>(one.score));
+    scores.push_back(q.stores_distance ? one.distance / q.unit : one.score);
     elements.push_back(one.member.view());
     elements.emplace_back(reinterpret_cast<const char*>(&scores.back()), sizeof(double));
   }
   const Key to = call.data.keys.KeyOf(*q.store);
+  auto value = MakeCollection(call.data.keys, ValueType::kSortedSet, elements);
+  StoreCollection(call, to, ValueType::kSortedSet, std::move(value));
   const bool searches = call.command.name.starts_with("geosearch");
   if (!found.empty()) {
     NoteKeyEvent(call, KeyEventKind::kSortedSet, searches ? "geosearchstore" : "georadiusstore",
                  to.text);
   }
-  auto value = MakeCollection(call.data.keys, ValueType::kSortedSet, elements);
-  StoreCollection(call, to, ValueType::kSortedSet, std::move(value));
   call.reply.Integer(static_cast<int64_t>(found.size()));
 }
 
 void GeoSearch(Call& call) {
   const SortedKey set(call, call.keys[call.command.name == "geosearchstore" ? 1 : 0]);
+  set.CountAsRead();
   if (!set.ok()) return;
   Query q;
   const std::string error = QueryReader(call, set).Read(&q);
@@ -471,7 +474,7 @@ void GeoSearch(Call& call) {
     call.reply.Bulk(one.member.view());
     if (q.with_distance) call.reply.Bulk(DistanceText(one.distance / q.unit));
     if (q.with_score) call.reply.Integer(static_cast<int64_t>(one.score));
-    if (q.with_place) ReplyPoint(call, GeoPointOf(one.score));
+    if (q.with_place) ReplyPoint(call, GeoPointOf(static_cast<uint64_t>(one.score)));
   }
 }
 
@@ -480,6 +483,7 @@ using enum Category;
 using enum KeyUse;
 
 constexpr KeyUse kStored = kOverwrite | kUpdate;
+constexpr KeyUse kStoredByOption = kStored | kVariableFlags;
 
 // clang-format off
 constexpr Command kGeoCommands[] = {
@@ -493,12 +497,14 @@ constexpr Command kGeoCommands[] = {
      "Returns the longitudes and latitudes of members.", {KeyAt(1, kRead | kAccess)}},
     {"georadius", -6, kWrite | kDenyOom | kMovableKeys, kGeo, "3.2.0", GeoSearch,
      "Returns or stores the members within a radius of a point.",
-     {{KeyAt(1, kRead | kAccess), KeysAfter("STORE", 6, kStored), KeysAfter("STOREDIST", 6, kStored)}}},
+     {{KeyAt(1, kRead | kAccess), KeysAfter("STORE", 6, kStoredByOption),
+       KeysAfter("STOREDIST", 6, kStoredByOption)}}},
     {"georadius_ro", -6, kReadOnly, kGeo, "3.2.10", GeoSearch,
      "Returns the members within a radius of a point.", {KeyAt(1, kRead | kAccess)}},
     {"georadiusbymember", -5, kWrite | kDenyOom | kMovableKeys, kGeo, "3.2.0", GeoSearch,
      "Returns or stores the members within a radius of another member.",
-     {{KeyAt(1, kRead | kAccess), KeysAfter("STORE", 5, kStored), KeysAfter("STOREDIST", 5, kStored)}}},
+     {{KeyAt(1, kRead | kAccess), KeysAfter("STORE", 5, kStoredByOption),
+       KeysAfter("STOREDIST", 5, kStoredByOption)}}},
     {"georadiusbymember_ro", -5, kReadOnly, kGeo, "3.2.10", GeoSearch,
      "Returns the members within a radius of another member.", {KeyAt(1, kRead | kAccess)}},
     {"geosearch", -7, kReadOnly, kGeo, "6.2.0", GeoSearch,

@@ -5,8 +5,10 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "absl/strings/str_format.h"
 #include "core/base/strings.h"
 #include "core/commands/dispatch/call.h"
 #include "core/commands/dispatch/collections.h"
@@ -125,8 +127,9 @@ class Found {
 };
 
 void Scan(Call& call) {
-  uint64_t cursor = 0;
-  if (!ParseU64(call.words[1], &cursor)) return call.reply.Error("ERR invalid cursor");
+  const std::optional<uint64_t> given = ParseLenientUnsigned(call.words[1]);
+  if (!given) return call.reply.Error("ERR invalid cursor");
+  uint64_t cursor = *given;
   ScanOptions options;
   const std::string error = ReadScanOptions(call, 2, &options);
   if (!error.empty()) return call.reply.Error(error);
@@ -143,25 +146,31 @@ void Scan(Call& call) {
   found.Reply(std::to_string(cursor == 0 ? 0 : cursor | high_bit));
 }
 
+// Valkey shows the scores of a skiplist with 17 digits here, unlike anywhere else.
+std::string ScannedScore(const Call& call, const FieldTable& set, double score) {
+  const bool packed = IsListpackSize(call.data.options, set.most(), set.longest());
+  return packed ? DoubleText(score) : absl::StrFormat("%.17g", score);
+}
+
 // HSCAN, SSCAN and ZSCAN.
 void ScanFields(Call& call) {
   const std::string_view name = call.command.name;
   const ValueType type = name == "hscan"   ? ValueType::kHash
                          : name == "sscan" ? ValueType::kSet
                                            : ValueType::kSortedSet;
-  uint64_t cursor = 0;
-  if (!ParseU64(call.words[2], &cursor)) return call.reply.Error("ERR invalid cursor");
-  ScanOptions options;
-  if (const std::string error = ReadScanOptions(call, 3, &options); !error.empty()) {
-    return call.reply.Error(error);
-  }
+  const std::optional<uint64_t> cursor = ParseLenientUnsigned(call.words[2]);
+  if (!cursor) return call.reply.Error("ERR invalid cursor");
   const TypedKey<FieldTable> key(call, call.keys[0], type);
   if (!key.ok()) return;
+  ScanOptions options;
+  // Without a key, the options are not checked.
+  const std::string error = key.value() == nullptr ? "" : ReadScanOptions(call, 3, &options);
+  if (!error.empty()) return call.reply.Error(error);
   std::vector<FieldTable::Place> found;
   uint64_t position = 0;
   if (key.value() != nullptr) {
     position = key.value()->Scan(
-        ReverseBits(cursor), static_cast<size_t>(options.count), [&](FieldTable::Place place) {
+        ReverseBits(*cursor), static_cast<size_t>(options.count), [&](FieldTable::Place place) {
           const Field field = key.value()->at(place);
           if (field.expiry.IsOverAt(ExpiryClock(call))) return;
           if (!options.pattern || GlobMatches(*options.pattern, field.name.view())) {
@@ -178,7 +187,7 @@ void ScanFields(Call& call) {
     call.reply.Bulk(field.name.view());
     if (!values) continue;
     call.reply.Bulk(type == ValueType::kHash ? std::string(field.value.view())
-                                             : DoubleText(field.score));
+                                             : ScannedScore(call, *key.value(), field.score));
   }
 }
 
@@ -366,15 +375,16 @@ void SwapDb(Call& call) {
   std::vector<DatabaseId> databases;
   const std::optional<int64_t> numbers[] = {ParseInteger(call.words[1]),
                                             ParseInteger(call.words[2])};
-  if (!numbers[0]) return call.reply.Error("ERR invalid first DB index");
-  if (!numbers[1]) return call.reply.Error("ERR invalid second DB index");
+  const auto is_int = [](std::optional<int64_t> n) { return n && std::in_range<int32_t>(*n); };
+  if (!is_int(numbers[0])) return call.reply.Error("ERR invalid first DB index");
+  if (!is_int(numbers[1])) return call.reply.Error("ERR invalid second DB index");
   for (const std::optional<int64_t>& number : numbers) {
     if (*number < 0 || *number >= call.data.keys.databases()) {
       return call.reply.Error("ERR DB index is out of range");
     }
     databases.push_back({static_cast<uint32_t>(*number)});
   }
-  call.data.keys.Swap(databases[0], databases[1]);
+  if (databases[0] != databases[1]) call.data.keys.Swap(databases[0], databases[1]);
   Changed(call);
   call.reply.Simple("OK");
 }

@@ -66,8 +66,9 @@ struct Added {
 };
 
 // Returns nothing when the score would be no number.
-std::optional<Added> AddMember(SortedKey* set, const AddOptions& options, std::string_view member,
-                               double score) {
+// `all_fit`: the command's members alone would fit into a listpack.
+std::optional<Added> AddMember(const Call& call, bool all_fit, SortedKey* set,
+                               const AddOptions& options, std::string_view member, double score) {
   const std::optional<double> before = ScoreIn(*set, member);
   if (before ? options.only_new : options.only_present) return Added();
   if (options.adds_up && before) score += *before;
@@ -75,7 +76,11 @@ std::optional<Added> AddMember(SortedKey* set, const AddOptions& options, std::s
   if (before && options.only_greater && score <= *before) return Added();
   if (before && options.only_less && score >= *before) return Added();
   if (before == score) return Added{score, false, false};
-  set->Change().PutScore(member, score);
+  SortedTable& table = set->Change();
+  const size_t members = std::max(table.most(), table.size() + (before ? 0 : 1));
+  const bool plain_zero =
+      score == 0 && all_fit && IsListpackSize(call.data.options, members, table.longest());
+  table.PutScore(member, plain_zero ? 0 : score);
   return Added{score, !before, true};
 }
 
@@ -99,14 +104,10 @@ void ZAdd(Call& call) {
 void ZIncrBy(Call& call) {
   const std::optional<double> by = ParseDouble(call.words[2]);
   if (!by) return call.reply.Error(kNotFloat);
-  SortedKey set(call, call.keys[0]);
-  if (!set.ok()) return;
   AddOptions options;
   options.adds_up = true;
-  const auto added = AddMember(&set, options, call.words[3], *by);
-  if (!added) return call.reply.Error("ERR resulting score is not a number (NaN)");
-  Changed(call);
-  ReplyScore(call, added->score);
+  const ScoredMember member = {*by, call.words[3]};
+  AddMembers(call, options, {&member, 1});
 }
 
 // ---- Members ----
@@ -255,11 +256,14 @@ constexpr Command kSortedSetCommands[] = {
 void AddMembers(Call& call, const AddOptions& options, std::span<const ScoredMember> members) {
   SortedKey set(call, call.keys[0]);
   if (!set.ok()) return;
+  const bool all_fit = std::ranges::all_of(members, [&](const ScoredMember& one) {
+    return IsListpackSize(call.data.options, members.size(), one.member.size());
+  });
   int64_t added = 0;
   int64_t changed = 0;
   Added last;
   for (const auto& [score, member] : members) {
-    const auto one = AddMember(&set, options, member, score);
+    const auto one = AddMember(call, all_fit, &set, options, member, score);
     if (!one) return call.reply.Error("ERR resulting score is not a number (NaN)");
     last = *one;
     added += one->is_new ? 1 : 0;
