@@ -26,7 +26,7 @@ server::ServerConfig NodeConfig(const WorkloadSpec& spec, const ClusterOptions& 
   config.max_clients = INT32_MAX;
   config.debug_access = server::Access::kYes;
   config.data.min_replicas = spec.min_replicas_to_write;
-  config.data.min_replicas_max_lag_s = spec.min_replicas_max_lag.us / 1'000'000;
+  config.data.min_replicas_max_lag_s = spec.min_replicas_max_lag_s();
   SetPersistence(spec.persistence, &config);
   config.foreign_data_are_stale = rules.heirs_have_data;
   config.replicates_setslot = rules.setslot_on_replicas;

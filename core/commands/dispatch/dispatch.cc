@@ -446,12 +446,7 @@ std::string WhyNoWrites(const DataState& data) {
   }
   if (HasDiskError(data)) return DiskError(data);
   if (data.options.min_replicas == 0 || data.options.min_replicas_max_lag_s == 0) return "";
-  const auto good = std::count_if(
-      data.followers.begin(), data.followers.end(), [&data](const ConnectedReplica& follower) {
-        const Duration lag = data.now.mono - follower.acknowledged_at;
-        return follower.online && lag <= Seconds(data.options.min_replicas_max_lag_s);
-      });
-  return good < data.options.min_replicas ? std::string(kNoGoodReplicas) : "";
+  return CountGoodReplicas(data) < data.options.min_replicas ? std::string(kNoGoodReplicas) : "";
 }
 
 void EndSession(DataState* data, Session* session) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/base/strings.h"
+#include "core/commands/dispatch/arguments.h"
 #include "core/commands/dispatch/call.h"
 #include "core/commands/dispatch/collections.h"
 #include "core/commands/dispatch/help.h"
@@ -48,7 +49,7 @@ std::optional<int64_t> ReadShown(Call& call, std::string_view word) {
 
 void SlowlogGet(Call& call) {
   constexpr int64_t kShown = 10;
-  if (call.words.size() > 3) return WrongArity(call.command, &call.reply);
+  if (call.words.size() > 3) return WrongSubcommandOptions(call);
   const auto most = call.words.size() == 3 ? ReadShown(call, call.words[2]) : std::optional(kShown);
   if (most) WriteEntries(call.data.slow_commands, *most, &call.reply);
 }
@@ -73,9 +74,9 @@ CommandLog* FindLog(Call& call) {
 }
 
 void CommandlogGet(Call& call) {
-  const CommandLog* log = FindLog(call);
-  if (log == nullptr) return;
-  if (const auto most = ReadShown(call, call.words[2])) WriteEntries(*log, *most, &call.reply);
+  const auto most = ReadShown(call, call.words[2]);
+  if (const CommandLog* log = most ? FindLog(call) : nullptr)
+    WriteEntries(*log, *most, &call.reply);
 }
 
 void CommandlogLen(Call& call) {

@@ -384,7 +384,7 @@ void SwapDb(Call& call) {
     }
     databases.push_back({static_cast<uint32_t>(*number)});
   }
-  if (databases[0] != databases[1]) call.data.keys.Swap(databases[0], databases[1]);
+  call.data.keys.Swap(databases[0], databases[1]);
   Changed(call);
   call.reply.Simple("OK");
 }

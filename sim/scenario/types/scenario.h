@@ -289,6 +289,10 @@ struct WorkloadSpec {
   Persistence persistence = Persistence::kDumps;
   int64_t min_replicas_to_write = 0;
   Duration min_replicas_max_lag = Seconds(10);
+  // The same as the directive takes it, for which 0 turns the check off.
+  int64_t min_replicas_max_lag_s() const {
+    return min_replicas_max_lag < Seconds(1) ? 1 : min_replicas_max_lag.us / Seconds(1).us;
+  }
   std::map<std::string, std::string> server;  // directives of all nodes, as CONFIG SET takes them
   int64_t socket_buffer_bytes = 4'194'304;    // of a connection, in each direction
   std::optional<MixedSpec> mixed;             // further clients

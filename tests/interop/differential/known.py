@@ -48,12 +48,6 @@ def _differs(name, words):
         # Valkey finds no key in PFMERGE without sources, and some in commands that it would reject.
         inner = words[_NAMES_COMMAND[name]:]
         return (inner[0].lower() == "pfmerge" and len(inner) == 2) or _is_sloppy_count(inner)
-    if name == "slowlog|get":
-        # Both reject these, with different texts.
-        return len(words) > 3
-    if name == "commandlog|get" and len(words) == 4:
-        return (words[3].lower() not in ("slow", "large-request", "large-reply") and
-                (integer(words[2]) is None or int(words[2]) < -1))
     return False
 
 

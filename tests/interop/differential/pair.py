@@ -152,8 +152,6 @@ class Pair:
             return
         words = guards.limit_effects(words)
         if self._queued is None:
-            if rules.affects_other_databases(self, words):
-                self._exchange(["UNWATCH"])
             self._exchange(guards.shorten_timeouts(words))
         elif rules.needs_data(words):
             # Its rule looks at the data just before and after it, so it gets its own transaction.

@@ -75,12 +75,6 @@ def agree(outcome):
     return _RULES[outcome.name](outcome)
 
 
-def affects_other_databases(pair, words):
-    """Gossamer's FLUSHDB and SWAPDB also abort transactions that watch keys in other databases."""
-    name = words[0].lower()
-    return name == "swapdb" or (name == "flushdb" and any(sent[0] == "SELECT" for sent in pair.transcript))
-
-
 # ---- Order ----
 
 
