@@ -27,7 +27,8 @@ class ReplyWriter {
   bool overflowed() const { return end_ == 0; }
 
   void Simple(std::string_view text) { Line('+', text); }
-  // `text` begins with its code, as "ERR syntax error". Line ends in it become blanks.
+  // `text` begins with its code, as "ERR syntax error". Line ends are dropped at its end, and
+  // become blanks elsewhere.
   void Error(std::string_view text);
   void Integer(int64_t value);
   void Bulk(std::string_view bytes);

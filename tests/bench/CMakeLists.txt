@@ -54,7 +54,7 @@ if(GOSSAMER_BENCH AND GOSSAMER_TESTS)
     COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/server_bench.py" $<TARGET_FILE:gossamer-server> --rounds 1
       --only "^(SET|GET in TLS|MGET of 10|EVAL|XADD), .*pipeline 16$|^mix"
     LABELS bench)
-  foreach(row IN ITEMS "eviction;200;lru, standalone" "pause;20000;^set, BGSAVE" "memory;1000;^100 B")
+  foreach(row IN ITEMS "eviction;3000;lru, standalone" "pause;20000;^set, BGSAVE" "memory;1000;^100 B")
     list(POP_FRONT row name size only)
     gossamer_add_ctest(bench_${name}
       COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/${name}_bench.py" $<TARGET_FILE:gossamer-server> --size ${size} --only "${only}"

@@ -52,7 +52,7 @@ TEST(ReplyWriter, NumbersOfAnyKind) {
 TEST(ReplyWriter, AnErrorIsOneLine) {
   std::string out = "+before\r\n";
   ReplyWriter(2, &out).Error("ERR two\r\nlines\n");
-  EXPECT_EQ(out, "+before\r\n-ERR two  lines \r\n");
+  EXPECT_EQ(out, "+before\r\n-ERR two  lines\r\n");
 }
 
 }  // namespace

@@ -1,8 +1,10 @@
 // How the process relates to whatever started it: a service manager that waits for notifications,
 // or a shell that it detaches from.
 //
-// SOURCE: sd_notify(3); Valkey 9.1, server.c serverIsSupervised(). Thread safety: none. Detach has
-// to be called before there are other threads.
+// SOURCE: https://www.freedesktop.org/software/systemd/man/sd_notify.html; Valkey 9.1,
+// server.c serverIsSupervised().
+//
+// Thread safety: none. Detach has to be called before there are other threads.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_OS_SUPERVISION_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_OS_SUPERVISION_H_
 
