@@ -32,4 +32,23 @@ void AppendUtf8(uint32_t point, std::string* out) {
   for (int i = more - 1; i >= 0; --i) *out += static_cast<char>(0x80 | (point >> (6 * i) & 0x3f));
 }
 
+std::string EscapeBytes(std::string_view text) {
+  constexpr char kHex[] = "0123456789abcdef";
+  std::string out;
+  while (!text.empty()) {
+    uint32_t point = 0;
+    const size_t length = DecodeUtf8(text, &point);
+    // Below U+00A0, only ASCII's letters, digits and signs are not control characters.
+    if (length > 0 && (point >= 0xa0 || (point >= ' ' && point < 0x7f))) {
+      out += text.substr(0, length);
+      text.remove_prefix(length);
+    } else {
+      const auto byte = static_cast<unsigned char>(text.front());
+      out += {'\\', 'x', kHex[byte >> 4], kHex[byte & 15]};
+      text.remove_prefix(1);
+    }
+  }
+  return out;
+}
+
 }  // namespace gossamer

@@ -17,6 +17,9 @@ size_t DecodeUtf8(std::string_view text, uint32_t* point);
 // Appends the bytes of a code point.
 void AppendUtf8(uint32_t point, std::string* out);
 
+// Returns the text with \xHH in place of each byte of a control character or of invalid UTF-8.
+std::string EscapeBytes(std::string_view text);
+
 }  // namespace gossamer
 
 #endif  // GOSSAMER_CORE_BASE_UTF8_H_

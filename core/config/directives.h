@@ -32,18 +32,18 @@ struct Directive {
   // Returns the value as CONFIG GET shows it.
   std::string Text(const ServerConfig& config) const;
 
-  // These return a modified copy, for the rows of the table.
-  constexpr Directive Fixed() const { return With(&Directive::settable, false); }
-  constexpr Directive Hidden() const { return With(&Directive::hidden, true); }
-  constexpr Directive Lenient() const { return With(&Directive::lenient, true); }
-  constexpr Directive Arguments(size_t least, size_t most) const {
-    return With(&Directive::least_words, least).With(&Directive::most_words, most);
-  }
+  // These return a modified copy, for the rows of the table. Clang 14 needs the template first.
   template <class T>
   constexpr Directive With(T Directive::*field, T value) const {
     Directive copy = *this;
     copy.*field = value;
     return copy;
+  }
+  constexpr Directive Fixed() const { return With(&Directive::settable, false); }
+  constexpr Directive Hidden() const { return With(&Directive::hidden, true); }
+  constexpr Directive Lenient() const { return With(&Directive::lenient, true); }
+  constexpr Directive Arguments(size_t least, size_t most) const {
+    return With(&Directive::least_words, least).With(&Directive::most_words, most);
   }
 
   std::string_view name;

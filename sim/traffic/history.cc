@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "core/base/utf8.h"
 #include "sim/traffic/values.h"
 
 namespace gossamer::sim::traffic {
@@ -43,10 +44,10 @@ Operation* History::Next(uint32_t connection) const {
   return not_run_[connection].empty() ? nullptr : not_run_[connection].front();
 }
 
-void Verdicts::Report(HistoryRule rule, Instant at, uint32_t node, std::string text) {
+void Verdicts::Report(HistoryRule rule, Instant at, uint32_t node, std::string_view text) {
   std::vector<HistoryVerdict::Violation>& all = of(rule).violations;
   const auto later = std::ranges::upper_bound(all, at, {}, &HistoryVerdict::Violation::at);
-  all.insert(later, {at, node, std::move(text)});
+  all.insert(later, {at, node, EscapeBytes(text)});
   if (all.size() > ClientResult::kNamed) all.pop_back();
 }
 

@@ -72,7 +72,8 @@ class Verdicts {
     return holds;
   }
   void Excuse(HistoryRule rule) { ++of(rule).excused; }
-  void Report(HistoryRule rule, Instant at, uint32_t node, std::string text);
+  // `text` may quote binary values; they are escaped.
+  void Report(HistoryRule rule, Instant at, uint32_t node, std::string_view text);
   const std::array<HistoryVerdict, kHistoryRules>& all() const { return all_; }
 
  private:

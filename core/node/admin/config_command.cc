@@ -167,10 +167,11 @@ void HostCommands::ConfigSet(Call& call) {
   std::set<std::string> seen;
   if (!ReadSettings(call, &next, &seen)) return;
   FollowPorts(config_, seen, &next);
-  const std::string port = next.port != config_.port ? "port" : "tls-port";
-  // Of what can be set, only ports can contradict one another.
+  // Of what can be set, only addresses and ports can contradict one another.
   if (const absl::Status whole = FinishConfig(&next); !whole.ok()) {
-    return RefuseSet(call, port, std::string(whole.message()));
+    const char* const port = next.port != config_.port ? "port" : "tls-port";
+    const bool unbound = next.bind.empty() && seen.contains("bind");
+    return RefuseSet(call, unbound ? "bind" : port, std::string(whole.message()));
   }
   if (const std::optional<ConfigRefusal> refused = env_.process.PrepareConfig(next, seen)) {
     return RefuseSet(call, refused->directive, refused->why);

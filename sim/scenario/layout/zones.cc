@@ -8,7 +8,10 @@
 #include <set>
 #include <utility>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_replace.h"
 #include "core/base/strings.h"
+#include "core/base/utf8.h"
 #include "core/cluster/text/ip_literal.h"
 #include "sim/scenario/layout/layout.h"
 
@@ -169,6 +172,10 @@ std::string InFlow(const std::string& text) {
         return letter(c) || std::string_view(" ._-:/*%#'=+@").find(c) != std::string_view::npos;
       });
   if (plain && Lower(text) != "null") return text;
+  // Only double quotes can hold a control character, such as a newline.
+  if (std::ranges::any_of(text, [](char c) { return absl::ascii_iscntrl(c); })) {
+    return '"' + EscapeBytes(absl::StrReplaceAll(text, {{"\\", "\\\\"}, {"\"", "\\\""}})) + '"';
+  }
   std::string out = "'";
   for (const char c : text) out += c == '\'' ? "''" : std::string(1, c);
   return out + "'";

@@ -74,5 +74,14 @@ timeline:
   EXPECT_TRUE(again.timeline == scenario->timeline);
 }
 
+TEST(ScenarioTextTest, ControlCharactersAreReadBack) {
+  std::vector<Diagnostic> diagnostics;
+  std::optional<Scenario> scenario =
+      LoadScenario("version: 1\ncluster: {shards: 3}\n", "plain.yaml", &diagnostics);
+  ASSERT_TRUE(scenario.has_value()) << Render(diagnostics);
+  scenario->about = "two\nlines,\ta \"quote\", a \\ and \xc3\xa9";
+  EXPECT_EQ(Reloaded(*scenario).about, scenario->about);
+}
+
 }  // namespace
 }  // namespace gossamer::sim

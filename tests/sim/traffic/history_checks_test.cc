@@ -11,6 +11,7 @@
 #include "core/commands/dispatch/call.h"
 #include "core/slots/key_slot.h"
 #include "sim/check/checkers.h"
+#include "sim/traffic/history.h"
 #include "sim/traffic/values.h"
 #include "tests/sim/traffic/traffic_fixture.h"
 
@@ -175,6 +176,12 @@ TEST(HistoryChecksTest, FindsAWriteAboveMaxmemory) {
   });
   EXPECT_THAT(Found("bounded_memory", Using("strings"), 0, late_limit),
               HasSubstr("has run a write above maxmemory"));
+}
+
+TEST(VerdictsTest, BinaryValuesAreEscapedInAViolation) {
+  traffic::Verdicts verdicts;
+  verdicts.Report(HistoryRule{}, Instant(), 0, "read \"\xff\n\xc3\xa9\"");
+  EXPECT_EQ(verdicts.all()[0].violations.at(0).text, "read \"\\xff\\x0a\xc3\xa9\"");
 }
 
 }  // namespace
