@@ -35,9 +35,9 @@ FAMILIES: dict[str, tuple[str, list[str], list[str]]] = {
         "RPUSH l x ; LREM l -1 x", "RPUSH l z ; LPOS l z RANK -1", "LPUSH l p ; LINSERT l AFTER p q", "OBJECT ENCODING l",
         "MEMORY USAGE l"], ["LPOS l nothing", "LREM l 0 nothing", "LINDEX l %"]),
     "set": ("redis.call('SADD', 's', 'm' .. i) if i <= 10 then redis.call('SADD', 'few', 'm' .. i) end", [
-        "SISMEMBER s m@", "SREM s m@ ; SADD s m@", "SCARD s", "SRANDMEMBER s", "SRANDMEMBER s 5", "SPOP s", "SPOP s 2", "SSCAN s 0 COUNT 10",
-        "SMOVE s t m% ; SMOVE t s m%", "SINTER s few", "SINTERCARD 2 s few", "SINTERCARD 2 s s LIMIT 5", "SINTERSTORE t s few",
-        "SDIFF few s", "OBJECT ENCODING s"], ["SUNIONSTORE t s few"]),
+        "SISMEMBER s m@", "SREM s m@ ; SADD s m@", "SCARD s", "SRANDMEMBER s", "SRANDMEMBER s 5", "SPOP s", "SPOP s 2",
+        "SSCAN s 0 COUNT 10", "SMOVE s t m% ; SMOVE t s m%", "SINTER s few", "SINTERCARD 2 s few", "SINTERCARD 2 s s LIMIT 5",
+        "SINTERSTORE t s few", "SDIFF few s", "OBJECT ENCODING s"], ["SUNIONSTORE t s few"]),
     "sorted set": ("redis.call('ZADD', 'z', i, i) if i <= 10 then redis.call('ZADD', 'few', i, i) end", [
         "ZSCORE z @", "ZREM z % ; ZADD z % %", "ZINCRBY z 1 7", "ZRANK z %", "ZREVRANK z %", "ZCOUNT z % +inf", "ZCARD z", "ZRANGE z % %",
         "ZREVRANGE z % %", "ZRANGEBYSCORE z % +inf LIMIT 0 10", "ZREVRANGEBYSCORE z % -inf LIMIT 0 10", "ZRANGESTORE t z % %",

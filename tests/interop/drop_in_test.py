@@ -156,7 +156,8 @@ class Replicas(DropIn):
                                   replica_announce_ip="replica.example", replica_announce_port=1234)
         until(lambda: info(primary)["min_slaves_good_slaves"] == "1", "the replica")
         self.assertRegex(info(primary)["slave0"], "^ip=replica.example,port=1234,")
-        self.assertEqual([info(replica)[field] for field in ("slave_priority", "replica_announced", "server_mode")], ["7", "0", "standalone"])
+        self.assertEqual([info(replica)[field] for field in ("slave_priority", "replica_announced", "server_mode")],
+                         ["7", "0", "standalone"])
         until(lambda: info(replica)["master_link_status"] == "up", "the link")
         self.assertRegex(replica("CLIENT", "LIST", "TYPE", "master"), f"addr=127.0.0.1:{primary.port} .* flags=M ")
         primary("SET", "k", 1, "EX", 1000)

@@ -51,7 +51,7 @@ class PortsTest(case.Case):
         server, other = self.fleet.ours(), self.fleet.ours()
         before = server("CONFIG", "GET", "*")
         for name, value, why in (("port", other.port, "Unable to listen on this port.*in use"), ("port", 0, "both 0"),
-                                 ("bind", "127.0.0.2 999.0.0.1", "Failed to bind.*999"), ("bind", "", "arguments"),
+                                 ("bind", "127.0.0.2 999.0.0.1", "Failed to bind.*999"), ("bind", "", "bind is empty"),
                                  ("tls-port", free_ports(1)[0], "TLS configuration")):
             self.assertRaisesRegex(Reply, f"'{name}'.*{why}", server, "CONFIG", "SET", "timeout", 99, name, value)
             self.assertEqual(server("CONFIG", "GET", "*"), before)

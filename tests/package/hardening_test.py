@@ -35,7 +35,7 @@ class Hardening(unittest.TestCase):
     @unittest.skipUnless(FORTIFIED, "_FORTIFY_SOURCE needs an optimized build")
     def test_the_server_calls_the_checked_functions_of_the_c_library(self):
         self.assertTrue("UND __snprintf_chk" in read("lib/libgossamer_node.a", "--syms"))
-        self.assertTrue("UND __fprintf_chk" in read("lib/libgossamer_server_tool.a", "--syms"))
+        self.assertTrue("UND __syslog_chk" in read("lib/libgossamer_server_tool.a", "--syms"))
 
 
 if __name__ == "__main__":

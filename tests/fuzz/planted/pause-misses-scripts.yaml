@@ -1,30 +1,29 @@
 version: 1
-name: fuzz_12
-about: 'linearizable: a command has had the wrong effect; `EVAL redis.call(''INCR'',KEYS[2]) return redis.call(''SET'',KEYS[1],ARGV[1],''GET'') 2 {3560}:text {3560}:counter v129` on node 0 at 11.477 s left nothing in {3560}:text instead of "v129"'
-seed: 12
+name: fuzz_164
+about: 'linearizable: a command has had the wrong effect; `EVAL redis.call(''SET'',KEYS[1],ARGV[1]) redis.call(''INCR'',KEYS[2]) return redis.call(''LPOP'',KEYS[1]) 2 {3560}:text {3560}:counter v255` on node 0 at 8.473 s left nothing in {3560}:counter instead of "1"'
+seed: 164
 rules: {base: gossamer, bugs: pause-misses-scripts}
+cpu: redis-7
 cluster:
   shards: 3
-  replicas_per_shard: 1
-  zones: [a, b]
-  config: {cluster-manual-failover-timeout: 20s, cluster-node-timeout: 1s, cluster-replica-validity-factor: 0}
+  replicas_per_shard: 2
+  zones: [a, b, c]
+  config: {cluster-node-timeout: 2s}
+network: {latency: [200us, 40ms], between_zones: {latency: 30ms}}
 disk: {fsync: 20ms}
-workload: {clients: 2, rate: 5, keys: 30, reads: 30%, wait: 1, server: {aof-use-rdb-preamble: no, maxmemory: 16kb, maxmemory-policy: allkeys-random, repl-backlog-size: 16kb}, mixed: {clients: 2, rate: 60, tags: 2, commands: [lists, streams, keys, expiry, scripts, blocking, replica-reads]}}
-duration: 14s
+workload: {clients: 2, rate: 20, keys: 30, reads: 30%, value_size: 20000, persistence: aof-everysec, server: {repl-timeout: 12, shutdown-timeout: 0}, mixed: {clients: 5, rate: 60, tags: 2, commands: [strings, lists, hashes, sets, expiry, scripts, blocking, wait, scan]}}
+duration: 24s
 timeline:
-  - {at: 3s, for: 1.031s, fault: stall, target: {node: 3}}
-  - {at: 3s, action: command, target: {node: 3}, command: SHUTDOWN SAVE}
-  - {at: 3s, for: 1.257s, fault: disk-full, target: {node: 3}}
-  - {at: 3.62s, fault: kill, target: {node: 5}}
-  - {at: 3.63s, action: failover, target: {role: replica, node: [0-1, 3-4], one: true}}
-  - {at: 3.72s, action: config-set, target: {all: true}, config: {cluster-node-timeout: 15s}}
-  - {at: 3.81s, fault: reset-connection, between: [{node: 0}, {node: [1, 3-4]}]}
-  - {at: 3.877s, action: command, target: {node: 4}, command: CLIENT PAUSE 1200 ALL}
-  - {at: 3.9s, for: 3.62s, fault: reorder, between: [{node: [0, 3]}, {node: [1, 4]}], latency: 400ms, probability: 30%}
-  - {at: 3.91s, action: failover, target: {role: replica, node: [0-1, 3-4], one: true}}
-  - {at: 3.96s, for: 1.67s, fault: reorder, between: [{node: 3}, {node: [0-1, 4]}], latency: 2s, probability: 80%}
-  - {at: 3.98s, action: failover, target: {role: replica, node: [0-1, 3-4], one: true}}
-  - {at: 6.361s, action: restart, target: {node: 3}}
-  - {at: 6.365s, action: command, target: {node: 1}, command: CONFIG SET repl-diskless-sync 'no'}
+  - {at: 6.7s, for: 7.858s, fault: host-loss, target: {node: 4}}
+  - {at: 6.851s, action: migrate-slots, target: {role: primary, shard: 1}, mode: atomic, to: {role: primary, shard: 2}, slots: 5500}
+  - {at: 7.93s, for: 3.5s, fault: slice, between: [{node: [2, 7-8]}, {node: [1, 3-4]}], latency: 1ms, size: 16}
+  - {at: 7.95s, fault: reset-connection, target: {count: 4}}
+  - {at: 8.098s, action: migrate-slots, target: {role: primary, shard: 0}, mode: atomic, to: {role: primary, shard: 2}, slots: 0}
+  - {at: 8.1s, for: 210ms, fault: pause, target: {role: primary, shard: 1, one: true}}
+  - {at: 8.27s, for: 170ms, fault: slice, between: [{node: 6}, {node: [0-5, 7-8]}], latency: 20ms, size: 300}
+  - {at: 8.46s, for: 930ms, fault: pause, target: {node: 1}}
+  - {at: 8.61s, for: 2.82s, fault: shutdown, target: {role: primary, shard: 1, one: true}}
+  - {at: 8.78s, for: 190ms, fault: blackhole, between: [{zone: a}, {zone: [b, c]}]}
+  - {at: 8.95s, for: 210ms, fault: slice, target: {shard: 1}, latency: 20ms, size: 16}
 expect:
   - {invariant: linearizable}

@@ -30,7 +30,7 @@ const std::vector<std::string>& CandidateValues() {
       "nosave now", "default", "always", "everysec", "allkeys-lru", "volatile-ttl", "KEA", "Ex",
       "debug", "warning", "json", "logfmt", "iso8601", "milliseconds", "swapdb", "relaxed",
       "absolute", "relative", "allchannels", "optional", "CN", "hostname", "unknown-endpoint",
-      "best-effort", "TLSv1.2 TLSv1.3", "TLSv1.3"};
+      "best-effort", "panic", "TLSv1.2 TLSv1.3", "TLSv1.3"};
   // clang-format on
   return kValues;
 }
@@ -84,8 +84,12 @@ class ConfigRoundTripTest : public testing::Test {
     const std::vector<std::string>& values = CandidateValues();
     for (const std::string& name : DirectiveNames()) {
       if (!IsSettable(name) || !rng->Chance(1, 3)) continue;
-      while (!Set(name, values[rng->Below(values.size())], config)) {
+      const size_t first = rng->Below(values.size());
+      bool accepted = false;
+      for (size_t i = 0; i < values.size() && !accepted; ++i) {
+        accepted = Set(name, values[(first + i) % values.size()], config);
       }
+      EXPECT_TRUE(accepted) << name << " takes no candidate value";
     }
   }
 
