@@ -77,7 +77,7 @@ timeline:
 TEST(ScenarioTextTest, ControlCharactersAreReadBack) {
   std::vector<Diagnostic> diagnostics;
   std::optional<Scenario> scenario =
-      LoadScenario("version: 1\ncluster: {shards: 3}\n", "plain.yaml", &diagnostics);
+      LoadScenario("version: 1\nname: plain\n", "plain.yaml", &diagnostics);
   ASSERT_TRUE(scenario.has_value()) << Render(diagnostics);
   scenario->about = "two\nlines,\ta \"quote\", a \\ and \xc3\xa9";
   EXPECT_EQ(Reloaded(*scenario).about, scenario->about);
