@@ -6,6 +6,8 @@ gossamer_layer(sim_fuzz
     draw_data_run.cc
     draw_data_run.h
     draw_liveness.cc
+    draw_operations.cc
+    draw_operations.h
     draw_scenario.cc
     draw_timeline.cc
     liveness_failures.cc

@@ -10,7 +10,7 @@ namespace {
 // These stand in the order of Feature.
 constexpr std::array<std::string_view, kFeatures> kFeatureNames = {
     "options",   "zones",  "mixed-rules", "costs",      "latency",      "steady-loss",
-    "slow-disk", "writes", "cold-start",  "meet-start", "mixed-clients"};
+    "slow-disk", "writes", "cold-start",  "meet-start", "mixed-clients", "hosts", "pods", "data-size"};
 
 }  // namespace
 
@@ -24,6 +24,7 @@ ClassSet ClassesOf(const Scenario& s) {
   ClassSet set;
   for (const TimelineItem& item : s.timeline) {
     set.set(item.is_fault ? ClassOf(item.fault) : ClassOf(item.action));
+    if (item.pod != PodSpec()) set.set(ClassOf(Feature::kPods));
   }
   bool mixed = false;
   bool options = s.config.size() > 1;
@@ -45,6 +46,8 @@ ClassSet ClassesOf(const Scenario& s) {
   set.set(ClassOf(Feature::kColdStart), s.start == StartKind::kCold);
   set.set(ClassOf(Feature::kMeetStart), s.start == StartKind::kMeet);
   set.set(ClassOf(Feature::kMixedClients), s.workload && s.workload->mixed);
+  set.set(ClassOf(Feature::kHosts), !s.hosts.empty());
+  set.set(ClassOf(Feature::kDataSize), s.data.has_value());
   return set;
 }
 

@@ -28,11 +28,14 @@ enum class Feature : uint8_t {
   kColdStart,
   kMeetStart,
   kMixedClients,
+  kHosts,
+  kPods,
+  kDataSize,
 };
 
 inline constexpr size_t kFaultKinds = static_cast<size_t>(FaultKind::kStall) + 1;
-inline constexpr size_t kActionKinds = static_cast<size_t>(ActionKind::kCommand) + 1;
-inline constexpr size_t kFeatures = static_cast<size_t>(Feature::kMixedClients) + 1;
+inline constexpr size_t kActionKinds = static_cast<size_t>(ActionKind::kRebalance) + 1;
+inline constexpr size_t kFeatures = static_cast<size_t>(Feature::kDataSize) + 1;
 inline constexpr size_t kClasses = kFaultKinds + kActionKinds + kFeatures;
 
 using ClassSet = std::bitset<kClasses>;

@@ -183,7 +183,10 @@ Scenario DrawCluster(uint64_t seed, const ClassSet& on, const FuzzWishes& wishes
 }
 
 bool FollowsRelease(const Scenario& scenario) {
-  return scenario.rules != "gossamer" ||
+  const auto returns_as_one = [](const TimelineItem& item) {
+    return item.pod.rules.value_or("gossamer") != "gossamer";
+  };
+  return scenario.rules != "gossamer" || std::ranges::any_of(scenario.timeline, returns_as_one) ||
          std::any_of(scenario.overrides.begin(), scenario.overrides.end(),
                      [](const NodeOverride& over) { return over.rules.has_value(); });
 }

@@ -10,6 +10,7 @@
 #include "sim/fuzz/draw_cluster.h"
 #include "sim/fuzz/draw_data_run.h"
 #include "sim/fuzz/draw_liveness.h"
+#include "sim/fuzz/draw_operations.h"
 #include "sim/fuzz/draw_timeline.h"
 #include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/load/loader.h"
@@ -25,6 +26,7 @@ ClassSet DrawClasses(uint64_t seed) {
   // Only data runs have these two. Their stream is their own, so that other runs keep their seeds.
   Rng data_rng(seed, "fuzz-data-classes");
   for (size_t i = 0; i < kClasses; ++i) {
+    if (IsOperationsClass(i)) continue;
     const bool of_data = i == ClassOf(FaultKind::kStall) || i == ClassOf(ActionKind::kCommand);
     on.set(i, of_data ? data_rng.Chance(2, 3) : rng.Chance(1, 2));
   }
@@ -39,7 +41,7 @@ constexpr Duration kRollingStep = Seconds(4);
 enum class Plan : uint8_t { kTrouble, kTroubleAndLiveness, kLiveness, kData };
 
 Plan DrawPlan(uint64_t seed, bool beyond) {
-  if (beyond) return Plan::kTrouble;
+  if (beyond || seed >= kFirstOperationsSeed) return Plan::kTrouble;
   const uint64_t draw = Rng(seed, "fuzz-plan").Below(8);
   return draw < 4 ? Plan::kTrouble : draw < 5 ? Plan::kTroubleAndLiveness : Plan::kLiveness;
 }
@@ -58,7 +60,7 @@ Duration EndOf(const TimelineItem& item, const Scenario& s) {
   Duration end = item.latest() + item.length.value_or(Duration{});
   if (item.mode != "atomic") end += MigrationTime(s, item.slots.size());
   if (!item.is_fault && item.action == ActionKind::kRollingRestart) end += kRollingStep * nodes;
-  return end;
+  return end + OperationTime(item, s);
 }
 
 // Key by key, a whole shard with a lagging replica would take hours.
@@ -172,6 +174,10 @@ Scenario DrawScenario(uint64_t seed, const FuzzWishes& wishes) {
     TimelineDraw(seed, on, wishes.beyond, &s).Fill();
   }
   MakeLongMigrationsAtomic(&s);
+  if (plan == Plan::kTrouble && seed >= kFirstOperationsSeed) {
+    SetDuration(&s);
+    DrawOperations(seed, wishes, &s);
+  }
   ExpectAll(wishes.beyond, &s);
   SetDuration(&s);
   if (plan == Plan::kLiveness) {
@@ -186,7 +192,9 @@ Scenario DrawScenario(uint64_t seed, const FuzzWishes& wishes) {
 }
 
 Scenario VaryScenario(const Scenario& parent, uint64_t seed, const FuzzWishes& wishes) {
-  if (HasLivenessTest(parent) || IsDataRun(parent)) return DrawScenario(seed, wishes);
+  if (HasLivenessTest(parent) || IsDataRun(parent) || seed >= kFirstOperationsSeed) {
+    return DrawScenario(seed, wishes);
+  }
   Scenario s = parent;
   s.seed = seed;
   s.name = "fuzz_" + std::to_string(seed);

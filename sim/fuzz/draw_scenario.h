@@ -35,6 +35,10 @@ struct FuzzWishes {
   bool data_only = false;  // every run is one for the data plane (sim/fuzz/README.md)
 };
 
+// From this seed on, scenarios also have hosts, pods, a data size or scaling (draw_operations.h).
+// The seeds below it never have, so that stored campaigns and findings keep their meaning.
+inline constexpr uint64_t kFirstOperationsSeed = 1'000'000'000;
+
 // REQUIRES: 3 <= min_nodes <= max_nodes.
 Scenario DrawScenario(uint64_t seed, const FuzzWishes& wishes);
 

@@ -396,6 +396,9 @@ bool TimelineDraw::DrawAction(ActionKind kind, TimelineItem* item) {
       DrawSlots(item);
       return true;
     case ActionKind::kCommand:
+    case ActionKind::kAddNode:
+    case ActionKind::kRemoveNode:
+    case ActionKind::kRebalance:
       break;
   }
   return false;

@@ -16,6 +16,7 @@
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/schema/describe.h"
 #include "sim/scenario/schema/schema_table.h"
+#include "sim/scenario/types/added_nodes.h"
 
 namespace gossamer::sim {
 namespace {
@@ -58,6 +59,7 @@ class Resizer {
     }
     if (item->between.empty() && !Move(&item->target)) return false;
     if (item->to && !Move(&*item->to)) return false;
+    if (item->to_shard) *item->to_shard %= shards_;
     if (!item->slots.empty()) MoveSlots(item);
     return true;
   }
@@ -101,7 +103,27 @@ bool HoldsAtAnySize(const Scenario& s) {
 
 bool NeedsWorkload(const TimelineItem& item) {
   return item.is_fault ? item.fault == FaultKind::kStall
-                       : item.action == ActionKind::kCommand || item.mode == "atomic";
+                       : item.Is(ActionKind::kCommand) || (item.mode == "atomic" && !IsScaling(item));
+}
+
+// Says whether an item names a node or a shard that no item before it adds.
+bool NamesMissingNodes(const Scenario& s) {
+  int64_t nodes = s.node_count();
+  int64_t shards = s.shards;
+  const auto misses = [&](const Target& target) {
+    return (!target.nodes.empty() && target.nodes.back() >= nodes) ||
+           (!target.shards.empty() && target.shards.back() >= shards) || target.count > nodes;
+  };
+  for (const TimelineItem& item : s.timeline) {
+    if (misses(item.target) || (item.to && misses(*item.to)) || item.to_shard >= shards ||
+        std::ranges::any_of(item.between, misses)) {
+      return true;
+    }
+    if (!item.Is(ActionKind::kAddNode)) continue;
+    nodes += 1 + item.replicas;
+    if (!item.to_shard) ++shards;
+  }
+  return false;
 }
 
 class Shrinker {
@@ -158,6 +180,7 @@ class Shrinker {
         s->nodes_conf_file.clear();
         s->start = StartKind::kFormed;
         s->overrides.clear();
+        for (HostSpec& host : s->hosts) host.nodes.clear();
         return true;
       });
       return;
@@ -262,7 +285,13 @@ class Shrinker {
     const Scenario usual;
     if (s_.cpu.preset != usual.cpu.preset) Reset(&Scenario::cpu);
     if (s_.replication.write_bytes_per_s > 0) Reset(&Scenario::replication);
-    if (s_.workload && std::ranges::none_of(s_.timeline, NeedsWorkload)) Reset(&Scenario::workload);
+    if (s_.dns_delay.us > 0) {
+      Reset(&Scenario::dns_delay);
+    } else if (s_.workload && std::ranges::none_of(s_.timeline, NeedsWorkload)) {
+      Reset(&Scenario::workload);
+    }
+    if (s_.data && std::ranges::none_of(s_.timeline, NeedsWorkload)) Reset(&Scenario::data);
+    if (s_.refuses_vanished) Reset(&Scenario::refuses_vanished);
     if (s_.fsync != usual.fsync) Reset(&Scenario::fsync);
     if (s_.loss.value > 0) Reset(&Scenario::loss);
     if (s_.between_zones) Reset(&Scenario::between_zones);
@@ -272,7 +301,8 @@ class Shrinker {
       const LatencySpec steady{{{500'000, Micros(300)}}};
       return std::exchange(s->latency, steady).quantiles != steady.quantiles;
     });
-    Add([](Scenario* s) { return std::exchange(s->zones, {}).empty() ? false : !UsesZones(*s); });
+    if (!s_.zones.empty() && !Uses(&Target::zones)) Reset(&Scenario::zones);
+    if (!s_.hosts.empty() && !Uses(&Target::hosts)) Reset(&Scenario::hosts);
     for (size_t i = 0; i < s_.overrides.size(); ++i) {
       Add([i](Scenario* s) {
         s->overrides.erase(s->overrides.begin() + static_cast<std::ptrdiff_t>(i));
@@ -284,8 +314,10 @@ class Shrinker {
       Add([name = entry.first](Scenario* s) { return s->config.erase(name) > 0; });
     }
   }
-  static bool UsesZones(const Scenario& s) {
-    const auto uses = [](const Target& target) { return !target.zones.empty(); };
+  // Says whether a target has this condition.
+  bool Uses(std::vector<std::string> Target::*names) const {
+    const Scenario& s = s_;
+    const auto uses = [names](const Target& target) { return !(target.*names).empty(); };
     return std::any_of(s.timeline.begin(), s.timeline.end(),
                        [&](const TimelineItem& item) {
                          return uses(item.target) || (item.to && uses(*item.to)) ||
@@ -303,6 +335,7 @@ class Shrinker {
         return std::exchange(item->direction, Direction::kBoth) != Direction::kBoth;
       });
       AddItemChange(i, [](TimelineItem* item) { return !std::exchange(item->with_disk, true); });
+      AddItemChange(i, [](TimelineItem* item) { return std::exchange(item->pod, {}) != PodSpec(); });
       AddItemChange(i, [](TimelineItem* item) {
         return !item->is_fault && item->action == ActionKind::kFailover &&
                std::exchange(item->mode, "default") != "default";
@@ -417,16 +450,20 @@ std::optional<Scenario> WithSize(const Scenario& scenario, int64_t shards, int64
 }
 
 std::vector<Scenario> SmallerScenarios(const Scenario& scenario, bool controlled) {
-  return Shrinker(scenario).All(controlled);
+  std::vector<Scenario> smaller = Shrinker(scenario).All(controlled);
+  if (!AddedNodes(scenario).empty()) std::erase_if(smaller, NamesMissingNodes);
+  return smaller;
 }
 
 std::optional<Scenario> ControlOf(const Scenario& scenario) {
   Scenario control = scenario;
   control.bugs.clear();
   for (NodeOverride& over : control.overrides) over.bugs.clear();
+  for (TimelineItem& item : control.timeline) item.pod.bugs.clear();
   if (control != scenario) return control;
   control.rules = Scenario().rules;
   for (NodeOverride& over : control.overrides) over.rules.reset();
+  for (TimelineItem& item : control.timeline) item.pod.rules.reset();
   if (control != scenario) return control;
   return std::nullopt;
 }

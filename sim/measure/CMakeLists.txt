@@ -21,6 +21,7 @@ gossamer_layer(sim_measure
     slot_service.cc
     stages.cc
     statistics.cc
+    sync_counter.cc
     view_sampler.cc
   HEADERS
     cluster_history.h
@@ -44,6 +45,7 @@ gossamer_layer(sim_measure
     slot_service.h
     stages.h
     statistics.h
+    sync_counter.h
     view_sampler.h
   DEPS gossamer::sim_check gossamer::sim_model gossamer::sim_scenario absl::flat_hash_map
   PRIVATE_DEPS gossamer::sim_text absl::strings absl::str_format)

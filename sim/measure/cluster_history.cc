@@ -54,10 +54,11 @@ void HistoryRecorder::Attach(std::shared_ptr<const ClusterProbe> probe) {
       tracked.key = peers->myself();
       tracked.state.primary = peers->IsPrimary(tracked.key);
     } else {
-      // Only a node that the layout lists as failed is down from the start.
+      // The layout lists it as failed, or the timeline adds it.
+      const bool failed = info == nullptr || info->present;
       tracked.state = {.primary = info != nullptr && info->starts_as_primary,
                        .presence = NodeState::Presence::kDown,
-                       .flag = NodeState::Flag::kFail};
+                       .flag = failed ? NodeState::Flag::kFail : NodeState::Flag::kNone};
     }
     tracked.recorded = tracked.state;
     history_.nodes.push_back(

@@ -30,6 +30,25 @@ void NameNodes(RunReport* report) {
   for (Violation& violation : report->violations) violation.text = names.Named(violation.text);
 }
 
+void AddSyncMetrics(const SyncTotals& syncs, RunFacts* facts) {
+  facts->metrics["partial-syncs"] = static_cast<int64_t>(syncs.partial);
+  facts->metrics["full-syncs"] = static_cast<int64_t>(syncs.full);
+  facts->metrics["aborted-syncs"] = static_cast<int64_t>(syncs.aborted);
+  facts->metrics["unsynced-replicas"] = static_cast<int64_t>(syncs.unsynced);
+}
+
+void AddScalingMetrics(const std::vector<TimelineStep>& steps, RunFacts* facts) {
+  int64_t moved = 0;
+  int64_t failed = 0;
+  for (const TimelineStep& step : steps) {
+    if (!step.progress) continue;
+    moved += step.progress->moved_slots;
+    if (step.progress->gave_up || !step.progress->took) ++failed;
+  }
+  facts->metrics["moved-slots"] = moved;
+  facts->metrics["failed-operations"] = failed;
+}
+
 }  // namespace
 
 class RunRecorder::Frame : public Observer {
@@ -52,7 +71,10 @@ class RunRecorder::Frame : public Observer {
   void OnWritesLost(Instant, const LostWrites& lost) override { lost_writes.push_back(lost); }
   void OnEnd(Instant) override {
     // Restarts at a fault's end and rolling restarts are refused long after the incident.
-    for (size_t i = 0; i < steps.size(); ++i) steps[i].refusals = incidents_[i]->refusals;
+    for (size_t i = 0; i < steps.size(); ++i) {
+      steps[i].refusals = incidents_[i]->refusals;
+      steps[i].progress = incidents_[i]->progress;
+    }
     for (uint32_t i = 0; i < world_->node_count(); ++i) {
       if (world_->live(NodeIndex{i})) ++live_nodes;
     }
@@ -82,6 +104,7 @@ std::vector<Observer*> RunRecorder::observers() {
   all.push_back(&counter_);
   all.push_back(&load_);
   all.push_back(&rolling_);
+  all.push_back(&syncs_);
   all.push_back(&needless_);
   all.push_back(&views_);
   all.push_back(&history_);
@@ -168,6 +191,8 @@ RunFacts RunRecorder::Facts(const RunReport& report) const {
   for (const Instant at : frame_->disturbances) facts.steps.push_back(SinceStart(at));
   AddStates(&facts);
   AddMetrics(result, &facts);
+  if (report.syncs) AddSyncMetrics(*report.syncs, &facts);
+  AddScalingMetrics(report.steps, &facts);
   AddOutcomeFacts(OutcomeOf(report), &facts);
   for (size_t i = 0; i < kEventTypes; ++i) {
     const EventCounts& counts = counter_.counts()[i];
@@ -210,6 +235,7 @@ RunReport RunRecorder::Finish(const Scenario& scenario, const RunOptions& option
   AddService(&report);
   report.rolling_restarts = rolling_.Finish(report.outages, result.ended_at);
   report.lost_writes = frame_->lost_writes;
+  if (scenario.data) report.syncs = syncs_.totals();
   report.elections = timeline_.elections();
   report.unavailability = timeline_.unavailability();
   report.false_pfails = counter_.counts(EventType::kPfailSet).live;

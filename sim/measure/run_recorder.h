@@ -60,6 +60,7 @@ class RunRecorder {
   EventCounter counter_;
   LoadSampler load_;
   RollingRestarts rolling_;
+  SyncCounter syncs_;
   NeedlessFailovers needless_;
   ViewSampler views_{&timeline_};
   HistoryRecorder history_{&timeline_.reach()};

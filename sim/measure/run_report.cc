@@ -93,6 +93,10 @@ std::string MissingText(const IncidentTimes& incident, const Outcome& outcome) {
 std::vector<std::string> OpenEnds(const RunReport& report) {
   std::vector<std::string> open;
   for (const TimelineStep& step : report.steps) {
+    if (step.progress && !step.progress->took) {
+      open.push_back(
+          absl::StrCat("the run ended during ", step.text, ": ", ProgressText(*step.progress)));
+    }
     // An action that restarts what is down may find nothing.
     if (!step.nodes.empty() || step.refusals.empty() || step.word == "restart") continue;
     open.push_back(absl::StrCat(step.text, " at ", SecondsText(step.at - Instant{}),
@@ -242,6 +246,15 @@ std::string QuorumText(const IncidentTimes& incident) {
   if (incident.voters == 0 || incident.has_quorum()) return {};
   return absl::StrCat(incident.voters_left, " of ", incident.voters, " voting primaries are left, ",
                       incident.quorum(), " are needed");
+}
+
+std::string ProgressText(const Progress& progress) {
+  const std::string slots = Plural(progress.moved_slots, "slot");
+  const std::string so_far = progress.moved_slots == 0 ? "" : ", with " + slots + " moved";
+  if (!progress.took) return "not finished" + so_far;
+  const std::string time = SecondsText(*progress.took) + " s";
+  if (progress.gave_up) return "gave up after " + time + so_far;
+  return progress.moved_slots == 0 ? "finished in " + time : "moved " + slots + " in " + time;
 }
 
 std::string RollingText(const RollingRestart& restart) {

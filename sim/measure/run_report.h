@@ -34,6 +34,7 @@
 #include "sim/measure/load_sampler.h"
 #include "sim/measure/needless_failovers.h"
 #include "sim/measure/rolling_restart.h"
+#include "sim/measure/sync_counter.h"
 #include "sim/measure/view_sampler.h"
 #include "sim/model/world.h"
 #include "sim/scenario/expect/expectations.h"
@@ -58,6 +59,7 @@ struct TimelineStep {
   std::string text;
   std::vector<NodeIndex> nodes;
   std::vector<std::string> refusals;  // what could not be done: "node 3: ERR ..."
+  std::optional<Progress> progress = std::nullopt;
 };
 
 struct RunReport {
@@ -82,6 +84,7 @@ struct RunReport {
   std::vector<RefusedTime> refusals;
   std::vector<RollingRestart> rolling_restarts;
   std::vector<LostWrites> lost_writes;  // by time
+  std::optional<SyncTotals> syncs;      // of a scenario with `data`
   ElectionTotals elections;
   Unavailability unavailability;
   uint64_t false_pfails = 0;
@@ -154,6 +157,8 @@ std::string QuorumText(const IncidentTimes& incident);
 // Returns "60 of 60 nodes were restarted in 95.300 s; writes to a shard paused for at most 0.004 s
 // ...".
 std::string RollingText(const RollingRestart& restart);
+// Returns "moved 4,096 slots in 61.200 s", "gave up after 5.000 s" or "not finished".
+std::string ProgressText(const Progress& progress);
 
 }  // namespace gossamer::sim
 

@@ -27,8 +27,10 @@ gossamer_layer(sim_model
     cpu/report_walk.cc
     host/conf_store.cc
     host/data_servers.cc
+    host/data_size.cc
     host/disk.cc
     host/effect_executor.cc
+    host/full_sync.cc
     host/hosts.cc
     host/loop_timers.cc
     host/modelled_data.cc
@@ -43,12 +45,17 @@ gossamer_layer(sim_model
     lanes/lane.cc
     lanes/windows.cc
     start/operator.cc
+    start/placement.cc
     start/start.cc
     start/start_layout.cc
     start/start_parts.cc
     timeline/host_access.cc
+    timeline/joining.cc
     timeline/moments.cc
     timeline/node_actions.cc
+    timeline/scaling.cc
+    timeline/slot_mover.cc
+    timeline/slot_plan.cc
     timeline/timeline.cc
     checksum.cc
     world.cc
@@ -82,8 +89,10 @@ gossamer_layer(sim_model
     host/conf_store.h
     host/data_plane.h
     host/data_servers.h
+    host/data_size.h
     host/disk.h
     host/effect_executor.h
+    host/full_sync.h
     host/host.h
     host/host_registry.h
     host/hosts.h
@@ -99,13 +108,18 @@ gossamer_layer(sim_model
     lanes/lane.h
     lanes/windows.h
     start/operator.h
+    start/placement.h
     start/start.h
     start/start_layout.h
     start/start_parts.h
     timeline/cluster_access.h
     timeline/host_access.h
+    timeline/joining.h
     timeline/moments.h
     timeline/node_actions.h
+    timeline/scaling.h
+    timeline/slot_mover.h
+    timeline/slot_plan.h
     timeline/timeline.h
     checksum.h
     world.h

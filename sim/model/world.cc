@@ -96,10 +96,10 @@ World::Impl::Impl(const Scenario& the_scenario, const RunOptions& the_options,
       replication(scenario.replication, nodes.size(),
                   [this](uint32_t a, uint32_t b) {
                     return hosts.live(a) && hosts.live(b) && network.Reachable(a, b);
-                  }),
+                  }, DataSize(scenario)),
       hosts(Context(), nodes.size(), &cpu, &replication),
       network(ConfigureNetwork(), &queue, &transport, &hosts),
-      timeline(scenario, Context(), &hosts, &network, &cpu, &nodes),
+      timeline(scenario, Context(), &hosts, &network, &cpu, &nodes, options.bugs),
       operator_(scenario, Context(), &hosts, &nodes),
       checksum(nodes.size()),
       sums(nodes.size()) {
@@ -175,6 +175,7 @@ NetworkOptions World::Impl::ConfigureNetwork() {
                            : made.latency;
   made.loss_ppm = scenario.loss.value;
   made.bytes_per_s = scenario.bandwidth_bytes_per_s;
+  made.refuses_vanished = scenario.refuses_vanished;
   made.tap = options.tap;
   made.keepalive = hosts.host(0).options.node_timeout * kKeepaliveTimeouts;
   return made;
@@ -194,6 +195,8 @@ void World::Impl::Handle(const TimedEvent& event) {
     case kind::kTimeline:
     case kind::kTimelineEnd:
     case kind::kRolling:
+    case kind::kDataFile:
+    case kind::kScaling:
       return timeline.Handle(event);
     case kind::kOperator:
       return operator_.Handle();

@@ -136,6 +136,9 @@ void ByteStreams::SendSyn(Stream* stream, uint32_t address, Instant began, int t
       acceptor.closed_ ? SetTimer<&ByteStreams::Fail>(reply, &opener)
                        : SetTimer<&ByteStreams::Establish>(reply, &opener);
       if (!acceptor.closed_) acceptors_[node](SocketPtr(&acceptor));
+    } else if (node == kNoServer && servers_.refuses_vacant()) {
+      const Duration round_trip = servers_.Latency(kNoServer, 0, 0) * 2;
+      SetTimer<&ByteStreams::Fail>(scheduler_.now() + round_trip, &opener);
     } else if (kFirstSynRetry * (int64_t{2} << tries) < kTcpConnectLimit) {
       SendSyn(stream, address, began, tries + 1);
     } else {

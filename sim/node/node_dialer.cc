@@ -134,6 +134,7 @@ std::unique_ptr<server::BlockingLink> NodeDialer::ConnectBlocking(const std::str
                                                                   uint16_t port, Duration timeout) {
   const uint32_t address = AddressOf(host, port);
   const uint32_t target = address == kNoServer ? kNoServer : servers_.HolderOf(address);
+  if (target == kNoServer && servers_.refuses_vacant()) return nullptr;
   if (target == kNoServer || !streams_.Passes(node_, target)) {
     thread_.thread_clock().Sleep(timeout);
     return nullptr;

@@ -65,6 +65,8 @@ class Servers {
   }
   // Returns the node that has the address now, or kNoServer. A host name follows its node.
   virtual uint32_t HolderOf(uint32_t address) const { return address; }
+  // Says whether a connect to an address that no node has is refused. Otherwise nothing answers.
+  virtual bool refuses_vacant() const { return false; }
 };
 
 }  // namespace gossamer::sim

@@ -1,5 +1,6 @@
 gossamer_layer(sim_scenario
   SOURCES
+    types/added_nodes.cc
     types/client_library.cc
     types/decimal.cc
     types/diagnostics.cc
@@ -14,11 +15,13 @@ gossamer_layer(sim_scenario
     schema/kind_table.cc
     schema/schema_table.cc
     schema/words.cc
+    layout/host_map.cc
     layout/layout.cc
     layout/node_lines.cc
     layout/node_names.cc
     layout/zones.cc
     load/load_cluster.cc
+    load/load_data.cc
     load/load_expect.cc
     load/load_layout.cc
     load/load_target.cc
@@ -39,6 +42,7 @@ gossamer_layer(sim_scenario
     generate/reference.cc
     generate/scenario_text.cc
   HEADERS
+    types/added_nodes.h
     types/client_library.h
     types/decimal.h
     types/diagnostics.h
@@ -51,8 +55,10 @@ gossamer_layer(sim_scenario
     expect/expectations.h
     expect/run_length.h
     schema/describe.h
+    schema/schema_data.h
     schema/schema_table.h
     schema/schema_workload.h
+    layout/host_map.h
     layout/layout.h
     layout/node_lines.h
     layout/node_names.h

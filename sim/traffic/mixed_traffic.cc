@@ -17,6 +17,7 @@ namespace {
 // core/cluster/LEASES.md.
 bool EndsPromiseOfLeases(const TimelineItem& item) {
   if (!item.with_disk) return true;
+  if (item.pod.rules && !FindRules(*item.pod.rules)->leases) return true;
   if (item.is_fault) return item.fault == FaultKind::kCorrupt;
   switch (item.action) {
     case ActionKind::kFailover:
@@ -25,6 +26,8 @@ bool EndsPromiseOfLeases(const TimelineItem& item) {
     case ActionKind::kForget:
     case ActionKind::kReset:
     case ActionKind::kReplicate:
+    case ActionKind::kAddNode:
+    case ActionKind::kRemoveNode:
       return true;
     case ActionKind::kCommand:
       return Lower(item.command).find("cluster") != std::string::npos ||

@@ -45,7 +45,7 @@ RespClient* RequestPool::ConnectionFor(uint32_t client, uint32_t machine, uint32
 
 void RequestPool::Send(uint32_t client, uint32_t machine, uint32_t node,
                        const DataRequest& request) {
-  RespClient* const connection = machines_.process(node) == nullptr
+  RespClient* const connection = node == kNoServer || machines_.process(node) == nullptr
                                      ? nullptr
                                      : ConnectionFor(client, machine, node, request.readonly);
   if (connection == nullptr) return answered_(node, request, {.answer = Answer::kRefused});

@@ -20,7 +20,7 @@ class SimulatedBackend final : public ClientBackend {
 
   Contact Probe(uint32_t machine, uint32_t address) override {
     const uint32_t node = servers_.HolderOf(address);
-    if (node == kNoServer) return Contact::kVacant;
+    if (node == kNoServer) return servers_.refuses_vacant() ? Contact::kRefused : Contact::kVacant;
     const bool local = machine == kNoServer || machine == node;
     const bool passes = local ? servers_.host_up(node) : servers_.Reachable(machine, node);
     if (!passes) return Contact::kUnreachable;

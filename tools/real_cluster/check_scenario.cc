@@ -9,6 +9,7 @@
 #include "core/cluster/text/nodes_conf.h"
 #include "sim/scenario/layout/layout.h"
 #include "sim/scenario/schema/schema_table.h"
+#include "sim/scenario/types/added_nodes.h"
 
 namespace gossamer::real {
 namespace {
@@ -61,17 +62,35 @@ void CheckConfig(const std::map<std::string, std::string>& config, sim::SourcePl
   }
 }
 
+// Returns the first key of the item that only simulated nodes obey, or nothing.
+std::string_view SimulatedKey(const sim::TimelineItem& item) {
+  const sim::PodSpec usual;
+  if (item.pod.address != usual.address) return "address";
+  if (item.pod.rules) return "rules";
+  if (item.pod.on_sigterm != usual.on_sigterm) return "shutdown_on_sigterm";
+  if (item.pod.stop != usual.stop) return "stop";
+  const bool rolls = !item.is_fault && item.action == sim::ActionKind::kRollingRestart;
+  return rolls && !item.with_disk ? "with_disk" : "";
+}
+
+void RefuseWithReal(const std::string& what, sim::SourcePlace place, sim::DiagnosticSink* sink) {
+  sink->Add(sim::Severity::kError, place, 1, what + " is not supported with --real",
+            "without --real this file runs");
+}
+
 }  // namespace
 
 void CheckScenario(const sim::Scenario& scenario, sim::DiagnosticSink* sink) {
   for (const sim::TimelineItem& item : scenario.timeline) {
     CheckConfig(item.config, item.place, sink);
-    const bool atomic = item.mode == "atomic";
-    if (!item.is_fault && (atomic || item.action == sim::ActionKind::kCommand)) {
-      sink->Add(sim::Severity::kError, item.place, 1,
-                std::string(atomic ? "mode 'atomic'" : "action 'command'") +
-                    " is not supported with --real",
-                "without --real this file runs");
+    if (item.Is(sim::ActionKind::kCommand) || sim::IsScaling(item)) {
+      RefuseWithReal("action '" + std::string(sim::WordOf(item)) + "'", item.place, sink);
+    } else if (item.mode == "atomic") {
+      RefuseWithReal("mode 'atomic'", item.place, sink);
+    }
+    if (const std::string_view key = SimulatedKey(item); !key.empty()) {
+      RefuseWithReal("'" + std::string(key) + "' of " + std::string(sim::WordOf(item)), item.place,
+                     sink);
     }
     const std::string_view need = item.is_fault ? NeedOf(item.fault) : std::string_view();
     if (need.empty()) continue;
@@ -79,6 +98,8 @@ void CheckScenario(const sim::Scenario& scenario, sim::DiagnosticSink* sink) {
               "fault '" + std::string(sim::FaultName(item.fault)) + "' needs " + std::string(need),
               "with --real the faults are kill, pause and shutdown; without it this file runs");
   }
+  if (scenario.data) RefuseWithReal("the section 'data'", {}, sink);
+  if (scenario.dns_delay.us > 0) RefuseWithReal("network.dns_delay", {}, sink);
   CheckConfig(scenario.config, {}, sink);
   bool bugs = !scenario.bugs.empty();
   for (const sim::NodeOverride& entry : scenario.overrides) {
@@ -99,6 +120,9 @@ std::vector<std::string> PassedOver(const sim::Scenario& scenario) {
   std::vector<std::string> lines;
   if (!scenario.zones.empty()) {
     lines.emplace_back("zones: names for targets only, all nodes are on this machine");
+  }
+  if (!scenario.hosts.empty()) {
+    lines.emplace_back("hosts: names for targets only, all nodes are on this machine");
   }
   if (scenario.replication.write_bytes_per_s > 0) {
     lines.emplace_back("replication.write_rate: no client writes");

@@ -50,6 +50,7 @@ class Convergence : public Checker {
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnIncident(Instant at, const Incident& incident) override;
   void OnIncidentEnd(Instant at, const Incident& incident) override;
+  void OnProgress(Instant at, const Incident& /*incident*/) override { Disturb(at); }
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
   void OnProcess(Instant at, NodeIndex node, ProcessChange change) override;
   void OnSecond(Instant at) override;

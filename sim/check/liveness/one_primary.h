@@ -26,6 +26,7 @@ class OnePrimary : public Checker {
   Kind kind() const override { return Kind::kLiveness; }
   void OnIncident(Instant at, const Incident& incident) override;
   void OnIncidentEnd(Instant at, const Incident& incident) override;
+  void OnProgress(Instant at, const Incident& /*incident*/) override { disturbed_ = at; }
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
   void OnEnd(Instant at) override;
 

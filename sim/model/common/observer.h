@@ -8,6 +8,7 @@
 #include <compare>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,6 +32,13 @@ struct NodeIndex {
   constexpr auto operator<=>(const NodeIndex&) const = default;
 };
 
+// Progress is how far an action has come that adds or removes nodes, or moves slots over time.
+struct Progress {
+  uint32_t moved_slots = 0;
+  std::optional<Duration> took;  // none while it runs
+  bool gave_up = false;
+};
+
 // An Incident is a fault or an action that was carried out.
 struct Incident {
   uint32_t number = 0;  // position in the scenario's timeline
@@ -43,6 +51,7 @@ struct Incident {
   std::vector<int64_t> lost_shards;   // shards of which no live node is left after it
   std::vector<std::string> refusals;  // what could not be done, as "node 3: ERR ..."
   std::vector<uint16_t> sides = {};   // of a fault of links: see LinkFault::side
+  std::optional<Progress> progress = std::nullopt;
 };
 
 // A ProcessChange is what became of a node's process.
@@ -70,6 +79,16 @@ struct LostWrites {
   Duration writes;      // how long clients wrote them: bytes / write_rate
 };
 
+// A SyncEnd is the end of a replica's attempt to synchronize, in a scenario with `data`.
+struct SyncEnd {
+  // kAborted is a full sync that exceeded the output buffer limit.
+  enum class Kind : uint8_t { kPartial, kFull, kAborted };
+
+  NodeIndex replica;
+  Kind kind = Kind::kPartial;
+  Duration took;
+};
+
 class Observer {
  public:
   virtual ~Observer() = default;
@@ -85,6 +104,8 @@ class Observer {
                           const DurableEpochs&) {}
   // Tells of an incident. It lives as long as the run, and may be refused more until the end.
   virtual void OnIncident(Instant, const Incident&) {}
+  // Tells that an incident with a Progress has taken a further step.
+  virtual void OnProgress(Instant, const Incident&) {}
   // Tells that a fault with a length was undone.
   virtual void OnIncidentEnd(Instant, const Incident&) {}
   // Tells that a node started again (`with_disk` or blank). It is not called for the first start.
@@ -95,6 +116,7 @@ class Observer {
   // Tells that acknowledged writes are lost, within the turn in which it happened: of a promotion
   // before the core's kPromoted is told or after it, at the same instant.
   virtual void OnWritesLost(Instant, const LostWrites&) {}
+  virtual void OnSyncEnd(Instant, const SyncEnd&) {}
   // With a workload the nodes write the server's log, at the level notice, if an observer says yes.
   virtual bool WatchesServerLog() const { return false; }
   virtual void OnServerLog(Instant, NodeIndex, bool /*warning*/, std::string_view /*line*/) {}

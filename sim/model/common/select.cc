@@ -14,6 +14,7 @@ bool Among(const std::vector<T>& list, const U& value) {
 bool Meets(const Target& target, const SelectView& view, Selectable which, uint32_t node) {
   const NodeInfo& info = (*view.nodes)[node];
   if (!Among(target.shards, info.shard) || !Among(target.zones, info.zone)) return false;
+  if (!Among(target.hosts, info.host)) return false;
   if (!Among(target.nodes, static_cast<int64_t>(node))) return false;
   if (target.killed.has_value()) {
     if (*target.killed != view.is_down(node)) return false;
@@ -70,7 +71,18 @@ std::vector<NodeIndex> SelectShards(const Target& target, const SelectView& view
 std::vector<NodeIndex> Matches(const Target& target, const SelectView& view, Selectable which) {
   std::vector<NodeIndex> matches;
   for (uint32_t i = 0; i < view.nodes->size(); ++i) {
-    if (Meets(target, view, which, i)) matches.push_back(NodeIndex{i});
+    if ((*view.nodes)[i].present && Meets(target, view, which, i)) matches.push_back(NodeIndex{i});
+  }
+  return matches;
+}
+
+std::vector<NodeIndex> AbsentMatches(const Target& target, const SelectView& view) {
+  std::vector<NodeIndex> matches;
+  if (target.count || target.percent || target.killed) return matches;
+  for (const NodeInfo& info : *view.nodes) {
+    if (!info.present && Meets(target, view, Selectable::kAny, info.index.value)) {
+      matches.push_back(info.index);
+    }
   }
   return matches;
 }

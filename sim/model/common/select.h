@@ -26,10 +26,13 @@ struct SelectView {
 // Selectable says whether nodes that are down count when the target does not say.
 enum class Selectable : uint8_t { kAny, kUp };
 
-// Returns every node that meets the target's conditions.
+// Returns every node that is present and meets the target's conditions.
 std::vector<NodeIndex> Matches(const Target& target, const SelectView& view, Selectable which);
 
-// Returns those that are drawn among them. `percent` rounds up. With keep_one_per_shard nodes are
+// Returns the nodes that will meet them when they are added; none if the target draws.
+std::vector<NodeIndex> AbsentMatches(const Target& target, const SelectView& view);
+
+// Returns those that are drawn among Matches. `percent` rounds up. With keep_one_per_shard nodes are
 // passed over that are the last ones up in their shard.
 std::vector<NodeIndex> Select(const Target& target, const SelectView& view, Selectable which,
                               Rng* rng);

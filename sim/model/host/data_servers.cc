@@ -19,7 +19,13 @@ DataServers::DataServers(const Scenario& scenario, const std::vector<NodeInfo>* 
       queue_(*queue),
       latency_(scenario.latency.quantiles),
       between_zones_(scenario.between_zones.value_or(scenario.latency).quantiles),
-      data_have_threads_(scenario.cpu.preset == "gossamer") {}
+      data_have_threads_(scenario.cpu.preset == "gossamer"),
+      refuses_vacant_(scenario.refuses_vanished),
+      dns_delay_(scenario.dns_delay) {}
+
+bool DataServers::HasIp(uint32_t node, std::string_view ip) const {
+  return nodes_[node].ip == ip && network_.topology().has_address(node);
+}
 
 Instant DataServers::ReadyAt(uint32_t node) const {
   if (!hosts_.live(node)) return kNever;
@@ -35,7 +41,7 @@ uint32_t DataServers::NodeAt(std::string_view host_and_port) const {
   const size_t colon = host_and_port.rfind(':');
   const std::string_view host = host_and_port.substr(0, colon);
   const auto found = std::find_if(nodes_.begin(), nodes_.end(), [&](const NodeInfo& info) {
-    return info.ip == host && std::to_string(info.port) == host_and_port.substr(colon + 1);
+    return HasIp(info.index.value, host) && std::to_string(info.port) == host_and_port.substr(colon + 1);
   });
   return found == nodes_.end() ? kNoServer : found->index.value;
 }
@@ -59,19 +65,26 @@ uint32_t DataServers::AddressOf(std::string_view host_and_port) const {
 
 uint32_t DataServers::HolderOf(uint32_t address) const {
   Address& a = addresses_[address];
-  if (a.holder == kNoServer || (!a.announced && nodes_[a.holder].ip != a.host)) FindHolder(&a);
-  return a.holder;
+  if (a.holder == kNoServer || (!a.announced && !HasIp(a.holder, a.host))) FindHolder(&a);
+  if (a.holder == kNoServer || !a.announced) return a.holder;
+  const NodeInfo& info = nodes_[a.holder];
+  const bool stale =
+      a.by_dns && !info.previous_ip.empty() && queue_.now() < info.moved_at + dns_delay_;
+  if (!stale && HasIp(a.holder, info.ip)) return a.holder;
+  return NodeAt((stale ? info.previous_ip : info.ip) + ":" + std::to_string(info.port));
 }
 
 void DataServers::FindHolder(Address* address) const {
   address->holder = kNoServer;
   for (const NodeInfo& info : nodes_) {
-    bool has_host = info.ip == address->host;
+    bool has_host = HasIp(info.index.value, address->host);
+    bool by_dns = false;
     bool has_port = std::to_string(info.port) == address->port;
     if (const ClusterNode* running = node(info.index.value)) {
       const State& s = running->state();
       const PeerAddress& own = s.peers.facts(s.myself).address;
-      has_host = has_host || own.hostname == address->host || own.client_ipv4 == address->host;
+      by_dns = own.hostname == address->host;
+      has_host = has_host || by_dns || own.client_ipv4 == address->host;
       for (const bool tls : {false, true}) {
         has_port = has_port || std::to_string(ClientPort(s, s.myself, tls)) == address->port;
       }
@@ -79,6 +92,7 @@ void DataServers::FindHolder(Address* address) const {
     if (!has_host || !has_port) continue;
     address->holder = info.index.value;
     address->announced = info.ip != address->host;
+    address->by_dns = by_dns;
     return;
   }
 }

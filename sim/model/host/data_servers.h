@@ -50,6 +50,7 @@ class DataServers final : public Servers {
   }
   uint32_t AddressOf(std::string_view host_and_port) const override;
   uint32_t HolderOf(uint32_t address) const override;
+  bool refuses_vacant() const override { return refuses_vacant_; }
 
  private:
   struct Address {
@@ -57,8 +58,10 @@ class DataServers final : public Servers {
     std::string port;
     uint32_t holder = kNoServer;  // at the last look-up
     bool announced = false;       // the holder announces the host, which therefore follows it
+    bool by_dns = false;          // it does so as its host name
   };
 
+  bool HasIp(uint32_t node, std::string_view ip) const;
   void FindHolder(Address* address) const;
 
   const std::vector<NodeInfo>& nodes_;
@@ -69,6 +72,8 @@ class DataServers final : public Servers {
   Quantiles latency_;
   Quantiles between_zones_;
   bool data_have_threads_;  // of their own, beside the cluster bus
+  bool refuses_vacant_;
+  Duration dns_delay_;
   // Addresses get their numbers on first use.
   mutable std::vector<Address> addresses_;
   mutable std::map<std::string, uint32_t, std::less<>> address_numbers_;

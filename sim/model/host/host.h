@@ -79,11 +79,17 @@ struct Host : NodeClock {
   Now died;
   bool died_with_host = false;
   bool clean_shutdown = false;
+  bool gives_up_address = false;  // when the process ends
   LoadedData loaded = LoadedData::kLatest;  // by this process, where there is no workload
   // What a lane has left of a turn, and what the turn has cost before that.
   std::vector<Effect> effects_left;
   TurnCost cost_so_far;
 };
+
+// Says whether the server has atomic slot migration and `shutdown-on-sigterm failover`.
+inline bool IsValkey9OrLater(const Rules& rules) {
+  return rules.name.starts_with("valkey-9") || rules.name == "gossamer";
+}
 
 // What hosts need of the run that they are part of. All of it outlives them.
 struct RunContext {

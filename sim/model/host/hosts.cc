@@ -168,6 +168,22 @@ CommandReply Hosts::Command(uint32_t node, std::vector<std::string> words) {
   return loop_.RunCommand(node, command);
 }
 
+void Hosts::BeginShutdown(uint32_t node, bool failover, bool saves) {
+  if (real_ != nullptr) {
+    real_->nodes().machines().process(node)->config().on_sigterm.failover |= failover;
+    return Shutdown(node);
+  }
+  const std::vector<uint32_t> replicas = modelled_.replication().InSyncWith(node);
+  constexpr uint32_t kBySaving = UINT32_MAX;
+  saves ? Pause(node, kBySaving) : Shutdown(node);
+  for (const uint32_t replica : replicas) modelled_.replication().CatchUp(replica, now());
+  // All replicas read the order, so that none may be too old for it.
+  const auto obeys = [this](uint32_t replica) { return IsValkey9OrLater(hosts_[replica].rules); };
+  if (failover && !replicas.empty() && std::ranges::all_of(replicas, obeys)) {
+    Command(replicas.front(), {"FAILOVER", "FORCE"});
+  }
+}
+
 void Hosts::Configure(uint32_t node, const ClusterOptions& options) {
   hosts_[node].options = options;
   if (running(node)) loop_.Configure(node, options);

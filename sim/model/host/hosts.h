@@ -85,6 +85,11 @@ class Hosts : public NetworkSink {
   // An orderly end: everything is saved first. A node with keys waits for its replicas, and is
   // killed if it cannot save.
   void Shutdown(uint32_t node) { processes_.Shutdown(node); }
+  // The same, but replicas get the rest of the stream first. With `failover` one of them is told to
+  // take over. If it `saves` modelled data, the process only stands still, and the caller ends it
+  // with Exit. REQUIRES: the node is live.
+  void BeginShutdown(uint32_t node, bool failover, bool saves);
+  void Exit(uint32_t node) { processes_.Exit(node); }
   // False when the disk cannot be read. REQUIRES: not running.
   bool Restart(uint32_t node, bool with_disk) { return processes_.Restart(node, with_disk); }
 

@@ -93,7 +93,14 @@ void ModelledData::Handle(const TimedEvent& event) {
   if (known && RefusesSync(source, node)) {
     return ScheduleSync(node, now() + ReplicationModel::kRetry);
   }
-  const Instant again = replication_->Sync(node, static_cast<uint32_t>(attempt), now());
+  SyncTimes times;
+  if (known && hosts_[source].node != nullptr) {
+    times = replication_->data_size().FullSyncTimes(hosts_[source].node->state(), hosts_[node].rules);
+  }
+  const Instant again = replication_->Sync(node, static_cast<uint32_t>(attempt), now(), times);
+  if (const std::optional<SyncEnd> end = replication_->TakeSyncEnd()) {
+    for (Observer* o : *run_.observers) o->OnSyncEnd(now(), *end);
+  }
   ReportLostWrites();
   if (again != kNever) ScheduleSync(node, again);
 }
@@ -144,6 +151,7 @@ void ModelledData::OnExit(uint32_t node) {
 void ModelledData::OnRestart(uint32_t node, bool with_data) {
   Host& h = hosts_[node];
   h.loaded = std::exchange(h.clean_shutdown, false) ? LoadedData::kLatest : LoadedData::kAtOffset;
+  if (h.loaded != LoadedData::kLatest) replication_->NoteCrash(node);
   replication_->Restart(node, with_data, now());
   ReportLostWrites();
 }

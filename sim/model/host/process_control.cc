@@ -51,6 +51,7 @@ void ProcessControl::Die(uint32_t node, bool with_host) {
   h.disk.Abort();
   loop_->Stop(node);
   ++h.incarnation;
+  if (std::exchange(h.gives_up_address, false)) network_->ReleaseAddress(node);
   data_->OnExit(node);
   NoteProcess(node, with_host ? ProcessChange::kHostLost : ProcessChange::kKilled);
 }

@@ -6,8 +6,12 @@
 namespace gossamer::sim {
 
 ReplicationModel::ReplicationModel(const ReplicationSpec& spec, size_t nodes,
-                                   std::function<bool(uint32_t, uint32_t)> reachable)
-    : spec_(spec), reachable_(std::move(reachable)), rows_(nodes, Row(spec)) {}
+                                   std::function<bool(uint32_t, uint32_t)> reachable, const DataSize& size)
+    : spec_(spec),
+      reachable_(std::move(reachable)),
+      rows_(nodes, Row(spec)),
+      size_(size),
+      full_syncs_(size.spec() ? nodes : 0) {}
 
 // ---- Streams ----
 
@@ -31,10 +35,24 @@ void ReplicationModel::Settle(Row* row, Instant now) {
   }
 }
 
+// Takes what has arrived over a link that is up. The primary closes a link on which too much waits.
+void ReplicationModel::Receive(uint32_t node, Instant now) {
+  Row& row = rows_[node];
+  const std::optional<DataSpec>& data = size_.spec();
+  if (data &&
+      ExceedsLimit(Received(row, now).written - row.held.written, data->hard_limit_bytes, *data)) {
+    SetLink(&row, Link::kDown, now);
+    row.lost = true;
+    row.fresh = now;
+  } else {
+    Settle(&row, now);
+  }
+}
+
 void ReplicationModel::Settle(Instant now) {
   for (uint32_t i = 0; i < rows_.size(); ++i) {
     Row& row = rows_[i];
-    if (row.link == Link::kUp && reachable_(i, row.source)) Settle(&row, now);
+    if (row.link == Link::kUp && reachable_(i, row.source)) Receive(i, now);
   }
 }
 
@@ -66,7 +84,7 @@ DataFacts ReplicationModel::Facts(uint32_t node, Instant now) {
   Row& row = rows_[node];
   if (row.link == Link::kUp) {
     if (reachable_(node, row.source)) {
-      Settle(&row, now);
+      Receive(node, now);
     } else if (now - row.fresh > kTimeout) {
       SetLink(&row, Link::kDown, now);
       row.lost = true;
@@ -161,14 +179,59 @@ Instant ReplicationModel::Follow(uint32_t node, uint32_t source, bool full_sync,
   return now + kPartialSync;
 }
 
-Instant ReplicationModel::Sync(uint32_t node, uint32_t attempt, Instant now) {
+bool ReplicationModel::CanContinue(const Row& replica, Instant now) const {
+  const Row& source = rows_[replica.source];
+  const std::optional<int64_t> common = Common(replica, source, now);
+  if (replica.full_sync || replica.no_position || !common) return false;
+  const auto missed = static_cast<uint64_t>(Length(source, now).written - *common);
+  return *common == replica.held.written && missed <= size_.spec()->backlog_bytes;
+}
+
+// Returns when to go on, or kNever once the replica has its data.
+Instant ReplicationModel::SyncBySize(uint32_t node, const SyncTimes& times, Instant now) {
+  Row& row = rows_[node];
+  FullSync& sync = full_syncs_[node];
+  if (row.link != Link::kSyncing) {
+    if (CanContinue(row, now)) {
+      sync_end_ = {NodeIndex{node}, SyncEnd::Kind::kPartial, {}};
+      return kNever;
+    }
+    SetLink(&row, Link::kSyncing, now);
+    row.no_position = true;
+    sync = FullSync(times, now);
+  }
+  Row& source = rows_[row.source];
+  switch (sync.Advance(now, reachable_(node, row.source), Length(source, now).written,
+                       *size_.spec())) {
+    case FullSync::Status::kRunning:
+      return sync.next();
+    case FullSync::Status::kDone:
+      row.no_position = source.no_position = false;
+      sync_end_ = {NodeIndex{node}, SyncEnd::Kind::kFull, now - sync.began()};
+      return kNever;
+    case FullSync::Status::kOverflowed:
+      sync_end_ = {NodeIndex{node}, SyncEnd::Kind::kAborted, now - sync.began()};
+      break;
+    case FullSync::Status::kTimedOut:
+      break;
+  }
+  SetLink(&row, Link::kDown, now);
+  return now + kRetry;
+}
+
+Instant ReplicationModel::Sync(uint32_t node, uint32_t attempt, Instant now,
+                               const SyncTimes& times) {
   Row& row = rows_[node];
   if (row.attempt != attempt || row.source >= kUnknown || !row.running) return kNever;
-  if (!rows_[row.source].running || !reachable_(node, row.source)) {
+  const bool transfers = size_.spec() && row.link == Link::kSyncing;
+  if (!transfers && (!rows_[row.source].running || !reachable_(node, row.source))) {
     SetLink(&row, Link::kDown, now);
     return now + kRetry;
   }
-  if (row.full_sync && row.link == Link::kDown) {
+  if (size_.spec()) {
+    if (row.link == Link::kUp) return kNever;
+    if (const Instant again = SyncBySize(node, times, now); again != kNever) return again;
+  } else if (row.full_sync && row.link == Link::kDown) {
     SetLink(&row, Link::kSyncing, now);
     return now + kFullSync;
   }
@@ -185,6 +248,14 @@ Instant ReplicationModel::Sync(uint32_t node, uint32_t attempt, Instant now) {
   // A source that is behind has another history: what it has not is given up.
   Settle(&row, now);
   return kNever;
+}
+
+std::vector<uint32_t> ReplicationModel::InSyncWith(uint32_t node) const {
+  std::vector<uint32_t> replicas;
+  for (uint32_t i = 0; i < rows_.size(); ++i) {
+    if (rows_[i].source == node && linked(i) && reachable_(i, node)) replicas.push_back(i);
+  }
+  return replicas;
 }
 
 void ReplicationModel::Stop(uint32_t node, Instant now,
@@ -217,6 +288,11 @@ void ReplicationModel::Restart(uint32_t node, bool with_data, Instant now) {
   row.fresh = {kLongAgo};
   row.writes_paused_until = now;
   ++row.attempt;
+}
+
+void ReplicationModel::NoteCrash(uint32_t node) {
+  rows_[node].no_position = true;
+  for (Row& row : rows_) row.no_position = row.no_position || row.source == node;
 }
 
 void ReplicationModel::PauseWrites(uint32_t node, Instant now, Instant until) {

@@ -9,7 +9,8 @@
 // replica that restarts while its primary is away is never elected.
 //
 // Streams branch with each promotion, which tells how much of what clients had written is lost by
-// it: see LostWrites. Thread safety: Facts, SetServing and TakeRetry touch only the node and its
+// it: see LostWrites. With a DataSize, the backlog and the output buffer limits decide which sync a
+// replica gets, and a full one takes the time of its data. Thread safety: Facts, SetServing and TakeRetry touch only the node and its
 // source; else none.
 #ifndef GOSSAMER_SIM_MODEL_HOST_REPLICATION_H_
 #define GOSSAMER_SIM_MODEL_HOST_REPLICATION_H_
@@ -25,6 +26,8 @@
 #include "core/base/time.h"
 #include "core/cluster/state/state.h"
 #include "sim/model/common/observer.h"
+#include "sim/model/host/data_size.h"
+#include "sim/model/host/full_sync.h"
 #include "sim/model/host/primary_stream.h"
 #include "sim/scenario/types/scenario.h"
 
@@ -41,11 +44,13 @@ class ReplicationModel {
   static constexpr Duration kPartialSync = Millis(5);
   static constexpr Duration kFullSync = Seconds(5);
   static constexpr Duration kRetry = Seconds(1);
-  static constexpr Duration kTimeout = Seconds(60);
+  static constexpr Duration kTimeout = FullSync::kTimeout;
 
   // `reachable` says whether both nodes' processes are at work and packets get through.
   ReplicationModel(const ReplicationSpec& spec, size_t nodes,
-                   std::function<bool(uint32_t, uint32_t)> reachable);
+                   std::function<bool(uint32_t, uint32_t)> reachable, const DataSize& size = {});
+
+  const DataSize& data_size() const { return size_; }
 
   // Returns what the node's data side says now; ages are on the virtual clock.
   DataFacts Facts(uint32_t node, Instant now);
@@ -72,8 +77,8 @@ class ReplicationModel {
   // Returns the number of the node's current attempt.
   uint32_t attempt(uint32_t node) const { return rows_[node].attempt; }
   // Takes the next step of the attempt, which is due. Returns when to call again, or kNever when
-  // the link is up or another attempt counts.
-  Instant Sync(uint32_t node, uint32_t attempt, Instant now);
+  // the link is up or another attempt counts. With a DataSize a full sync takes `times`.
+  Instant Sync(uint32_t node, uint32_t attempt, Instant now, const SyncTimes& times = {});
   // Returns true once after a link timed out behind a blocked path: a Sync is to be called for the
   // current attempt.
   bool TakeRetry(uint32_t node) {
@@ -83,6 +88,15 @@ class ReplicationModel {
   }
   // Counts what has arrived until now. It is called before a process ends or links change.
   void Settle(Instant now);
+  // Returns the replicas that receive the node's stream at this moment.
+  std::vector<uint32_t> InSyncWith(uint32_t node) const;
+  // Gives a replica the rest of the stream of its source, which has waited for that and stopped.
+  void CatchUp(uint32_t replica, Instant now) {
+    rows_[replica].held = Length(rows_[rows_[replica].source], now);
+  }
+  // Notes that the node's files do not say where its stream ended. With a DataSize, neither it nor
+  // its replicas can continue with a partial sync.
+  void NoteCrash(uint32_t node);
   // Ends the node's process. Calls retry(replica, when) for each of its replicas, which lost their
   // link.
   void Stop(uint32_t node, Instant now, const std::function<void(uint32_t, Instant)>& retry);
@@ -103,6 +117,8 @@ class ReplicationModel {
 
   // Returns what was lost since the last call.
   std::vector<LostWrites> TakeLost() { return std::exchange(lost_, {}); }
+  // Returns how the last call of Sync ended an attempt, once, and only with a DataSize.
+  std::optional<SyncEnd> TakeSyncEnd() { return std::exchange(sync_end_, std::nullopt); }
 
  private:
   enum class Link : uint8_t { kDown, kSyncing, kUp };
@@ -118,6 +134,7 @@ class ReplicationModel {
     bool paused = false;
     bool serving = false;  // a primary that takes writes
     bool lost = false;
+    bool no_position = false;  // in its source's stream, from which a partial sync could go on
     uint32_t followers = 0;  // whose link is not down
     PrimaryStream stream;    // of a primary that runs
     StreamLength held;       // of others, and of who is about to change
@@ -137,6 +154,9 @@ class ReplicationModel {
   StreamLength Length(const Row& row, Instant now) const;
   StreamLength Received(const Row& replica, Instant now) const;
   void Settle(Row* row, Instant now);
+  void Receive(uint32_t node, Instant now);
+  bool CanContinue(const Row& replica, Instant now) const;
+  Instant SyncBySize(uint32_t node, const SyncTimes& times, Instant now);
   void SetLink(Row* replica, Link link, Instant now);
   void SetFeed(Row* row, Instant now);
   uint32_t NewRoot();
@@ -150,6 +170,9 @@ class ReplicationModel {
   std::vector<Row> rows_;
   std::vector<Branch> branches_;
   std::vector<LostWrites> lost_;
+  DataSize size_;
+  std::vector<FullSync> full_syncs_;  // by node, while its link is kSyncing; only with a size
+  std::optional<SyncEnd> sync_end_;
 };
 
 }  // namespace gossamer::sim

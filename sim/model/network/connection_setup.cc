@@ -34,9 +34,8 @@ ConnectionSetup::ConnectionSetup(const NetworkContext& context, PacketScheduler*
 
 void ConnectionSetup::Open(uint32_t node, LinkId link, const Endpoint& address, Instant leave) {
   ++connects_;
-  const uint32_t peer = topology_.NodeAt(address);
-  if (Refuses(node, link, peer, leave)) return;
-  const uint32_t index = table_.Allocate(node, peer);
+  if (Refuses(node, link, address, leave)) return;
+  const uint32_t index = table_.Allocate(node, topology_.NodeAt(address));
   table_.BindOut(index, link);
   Connection& row = table_[index];
   row.Set(conn::kConnecting);
@@ -47,7 +46,7 @@ void ConnectionSetup::Open(uint32_t node, LinkId link, const Endpoint& address, 
 }
 
 bool ConnectionSetup::TryOpen(uint32_t node, LinkId link, const Endpoint& address, Instant leave) {
-  if (!Refuses(node, link, topology_.NodeAt(address), leave)) return false;
+  if (!Refuses(node, link, address, leave)) return false;
   ++connects_;
   return true;
 }
@@ -67,11 +66,16 @@ void ConnectionSetup::Absorb(ConnectionSetup* view) {
 
 // ---- Refusals ----
 
-// Says whether nobody listens at `peer` and nothing hides that from `node`. Nobody will listen in
+// Says whether nobody listens at `address` and nothing hides that from `node`. Nobody will listen in
 // the next moment either, so that the answer is known at once; storms refuse millions of connects,
 // which therefore have no row. What the process sends on `link` meanwhile would be lost with it.
-bool ConnectionSetup::Refuses(uint32_t node, LinkId link, uint32_t peer, Instant leave) {
-  if (peer == kNobody || topology_.Listens(peer, leave) || !topology_.Reachable(node, peer)) {
+bool ConnectionSetup::Refuses(uint32_t node, LinkId link, const Endpoint& address, Instant leave) {
+  uint32_t peer = topology_.NodeAt(address);
+  if (peer == kNobody) {
+    // The network refuses for the former holder, and takes as long as that would.
+    if (packets_.options().refuses_vanished) peer = topology_.FormerAt(address);
+    if (peer == kNobody || peer == node) return false;
+  } else if (topology_.Listens(peer, leave) || !topology_.Reachable(node, peer)) {
     return false;
   }
   const uint64_t bits = packets_.FirstDraw(node, peer, leave);

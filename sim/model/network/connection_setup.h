@@ -45,7 +45,7 @@ class ConnectionSetup {
   void Absorb(ConnectionSetup* view);
 
  private:
-  bool Refuses(uint32_t node, LinkId link, uint32_t peer, Instant leave);
+  bool Refuses(uint32_t node, LinkId link, const Endpoint& address, Instant leave);
   bool SynIsLost(const PathEffect& effect, uint64_t bits) const;
   void SendSyn(uint32_t index, uint32_t tries, Instant leave);
   // Schedules the next try, on behalf of the `end` at which the SYN was lost.

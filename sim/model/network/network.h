@@ -66,6 +66,9 @@ class Network {
     topology_.SetAddress(node, ip, cport);
   }
   const IpText& ip(uint32_t node) const { return topology_.ip(node); }
+  // Leaves the node without an address until the next SetAddress.
+  void ReleaseAddress(uint32_t node) { topology_.ReleaseAddress(node); }
+  const Topology& topology() const { return topology_; }
   // Says whether a process runs and listens. Without one, connects are refused.
   void SetProcess(uint32_t node, bool up) { topology_.SetProcess(node, up); }
   void SetNodelay(uint32_t node, bool nodelay) { topology_.SetNodelay(node, nodelay); }

@@ -48,6 +48,7 @@ struct NetworkOptions {
   uint32_t loss_ppm = 0;
   uint64_t bytes_per_s = 0;   // what one node can send, 0: no limit
   Duration keepalive;         // after this silence an acceptor finds a dead connection dead
+  bool refuses_vanished = false;  // connects to an address that a node has given up
   NetworkTap* tap = nullptr;  // is shown what arrives
 };
 

@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
@@ -23,14 +24,22 @@ class Topology {
         process_up_(nodes),
         nodelay_(nodes, 1),
         listens_until_(nodes),
+        has_address_(nodes),
         address_(nodes) {}
 
   // Replaces the node's previous address.
   void SetAddress(uint32_t node, const IpText& ip, uint16_t cport);
+  // Leaves the node without an address, if it has one. ip() and cport() still return that one.
+  void ReleaseAddress(uint32_t node);
+  bool has_address(uint32_t node) const { return has_address_[node] != 0; }
   const IpText& ip(uint32_t node) const { return address_[node].ip; }
   uint16_t cport(uint32_t node) const { return address_[node].cport; }
   // Returns the node that has the address, or kNobody.
   uint32_t NodeAt(const Endpoint& endpoint) const;
+  // Returns the node that gave the address up, if no node has it now, or kNobody.
+  uint32_t FormerAt(const Endpoint& endpoint) const;
+  // Returns the free address with the node's port that another node gave up longest ago.
+  std::optional<IpText> OldestVanished(uint32_t node) const;
 
   bool host_up(uint32_t node) const { return host_up_[node] != 0; }
   void SetHost(uint32_t node, bool up) { host_up_[node] = up; }
@@ -61,6 +70,7 @@ class Topology {
   struct Address {
     IpText ip;
     uint16_t cport = 0;
+    friend bool operator==(const Address&, const Address&) = default;
   };
 
   LinkFaults faults_;
@@ -68,8 +78,11 @@ class Topology {
   std::vector<uint8_t> process_up_;
   std::vector<uint8_t> nodelay_;
   std::vector<Instant> listens_until_;
+  std::vector<uint8_t> has_address_;
   std::vector<Address> address_;
   absl::flat_hash_map<uint64_t, uint32_t> by_address_;  // never iterated
+  std::vector<Address> vanished_;                       // oldest first
+  absl::flat_hash_map<uint64_t, uint32_t> former_;      // by vanished address; never iterated
 };
 
 }  // namespace gossamer::sim

@@ -17,7 +17,7 @@ constexpr uint32_t kMeetsAtOnce = 50;
 
 Operator::Operator(const Scenario& scenario, const RunContext& run, Hosts* hosts,
                    const std::vector<NodeInfo>* nodes)
-    : scenario_(scenario), run_(run), hosts_(hosts), nodes_(nodes), placed_(nodes->size()) {}
+    : scenario_(scenario), run_(run), hosts_(hosts), nodes_(nodes), placed_(static_cast<size_t>(scenario.node_count())) {}
 
 void Operator::Again(Duration wait) {
   run_.queue->Add(run_.queue->now() + wait, kWorldActor, kWorldActor, {.kind = kind::kOperator});
@@ -26,14 +26,14 @@ void Operator::Again(Duration wait) {
 void Operator::Begin() { Again({}); }
 
 void Operator::SetEpochs() {
-  for (const NodeInfo& info : *nodes_) {
+  for (const NodeInfo& info : founders()) {
     if (!info.starts_as_primary) continue;
     hosts_->Command(info.index.value, {"SET-CONFIG-EPOCH", std::to_string(info.shard + 1)});
   }
 }
 
 void Operator::MeetSome() {
-  const auto count = static_cast<uint32_t>(nodes_->size());
+  const auto count = static_cast<uint32_t>(founders().size());
   const uint32_t last = std::min(count, met_ + kMeetsAtOnce);
   for (uint32_t i = std::max<uint32_t>(met_, 1); i < last; ++i) {
     const NodeInfo& info = (*nodes_)[i];
@@ -44,10 +44,10 @@ void Operator::MeetSome() {
 }
 
 bool Operator::EverybodyKnown() const {
-  for (uint32_t i = 0; i < hosts_->size(); ++i) {
+  for (uint32_t i = 0; i < founders().size(); ++i) {
     if (!hosts_->running(i)) continue;
     const PeerTable& peers = hosts_->host(i).node->state().peers;
-    if (peers.size() < hosts_->size()) return false;
+    if (peers.size() < founders().size()) return false;
     for (const NodeKey key : peers.order()) {
       if (peers.Has(key, flag::kHandshake)) return false;
     }
@@ -56,7 +56,7 @@ bool Operator::EverybodyKnown() const {
 }
 
 void Operator::AddSlots() {
-  for (const NodeInfo& info : *nodes_) {
+  for (const NodeInfo& info : founders()) {
     const uint32_t node = info.index.value;
     if (!info.starts_as_primary || placed_[node] || !hosts_->live(node)) continue;
     placed_[node] = true;
@@ -67,7 +67,7 @@ void Operator::AddSlots() {
 }
 
 void Operator::Replicate() {
-  for (const NodeInfo& info : *nodes_) {
+  for (const NodeInfo& info : founders()) {
     if (info.starts_as_primary || placed_[info.index.value]) continue;
     const NodeKey primary = hosts_->host(static_cast<uint32_t>(info.shard)).key;
     const std::string name = run_.tables->pool.names().name(primary).str();
@@ -80,7 +80,7 @@ void Operator::Handle() {
     case Step::kMeet:
       if (met_ == 0) SetEpochs();
       MeetSome();
-      if (met_ == nodes_->size()) step_ = Step::kWait;
+      if (met_ == founders().size()) step_ = Step::kWait;
       return Again(kLook);
     case Step::kWait:
       if (EverybodyKnown()) {

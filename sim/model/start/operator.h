@@ -9,6 +9,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <vector>
 
 #include "sim/model/common/node_info.h"
@@ -30,6 +31,8 @@ class Operator {
  private:
   enum class Step : uint8_t { kMeet, kWait, kReplicate, kDone };
 
+  // Returns the nodes of the start, without those that the timeline adds.
+  std::span<const NodeInfo> founders() const { return {nodes_->data(), placed_.size()}; }
   void SetEpochs();
   void MeetSome();
   bool EverybodyKnown() const;

@@ -12,24 +12,17 @@
 #include "core/cluster/settings/config_options.h"
 #include "core/cluster/start/formed_start.h"
 #include "sim/model/common/select.h"
+#include "sim/model/start/placement.h"
 #include "sim/model/start/start_layout.h"
 #include "sim/model/start/start_parts.h"
 #include "sim/scenario/layout/layout.h"
+#include "sim/scenario/types/added_nodes.h"
 
 namespace gossamer::sim {
 namespace {
 
 // Where time is synchronised, a node's wall clock may be off by so much.
 constexpr Duration kClockError = Millis(2);
-
-// REQUIRES: rules of that name exist, which the loader has checked.
-Rules RulesOf(const std::string& name, const std::vector<Bug>& bugs,
-              const std::vector<Bug>& more_bugs) {
-  Rules rules = *FindRules(name);
-  for (const Bug bug : bugs) Plant(bug, &rules);
-  for (const Bug bug : more_bugs) Plant(bug, &rules);
-  return rules;
-}
 
 // ---- Formed and cold ----
 
@@ -122,7 +115,71 @@ void StartFormed(const Scenario& scenario, uint64_t seed, Network* network,
   ConnectAll(linked, network);
 }
 
+// Appends a node that is the `place`-th of its shard.
+void AppendNode(const Scenario& scenario, uint64_t seed, int64_t shard, int64_t place,
+                std::vector<NodeInfo>* nodes) {
+  NodeInfo info;
+  info.index = NodeIndex{static_cast<uint32_t>(nodes->size())};
+  info.starts_as_primary = place == 0;
+  info.shard = shard;
+  if (!scenario.zones.empty()) {
+    info.zone = scenario.zones[static_cast<size_t>(shard + place) % scenario.zones.size()];
+  }
+  info.name = DrawNodeName(seed, info.index.value);
+  info.ip = std::string(NodeIp(info.index.value, 0).view());
+  info.port = kClientPort;
+  info.cport = kBusPort;
+  info.ordinal = info.index.value;
+  nodes->push_back(std::move(info));
+}
+
+std::vector<NodeInfo> GeneratedNodes(const Scenario& scenario, uint64_t seed) {
+  std::vector<NodeInfo> nodes;
+  for (int64_t shard = 0; shard < scenario.shards; ++shard) {
+    AppendNode(scenario, seed, shard, 0, &nodes);
+  }
+  for (int64_t shard = 0; shard < scenario.shards; ++shard) {
+    for (int64_t place = 1; place <= scenario.replicas_per_shard; ++place) {
+      AppendNode(scenario, seed, shard, place, &nodes);
+    }
+  }
+  return nodes;
+}
+
+void AppendAddedNodes(const Scenario& scenario, uint64_t seed, std::vector<NodeInfo>* nodes) {
+  for (const AddedNode& added : AddedNodes(scenario)) {
+    const int64_t place = std::ranges::count(*nodes, added.shard, &NodeInfo::shard);
+    AppendNode(scenario, seed, added.shard, place, nodes);
+    NodeInfo& info = nodes->back();
+    info.starts_as_primary = added.primary;
+    info.present = false;
+    // It gets its address as a node that moves does, which avoids those of a layout.
+    info.ip = std::string(NodeIp(info.index.value, 1).view());
+  }
+}
+
+SelectView ViewAtStart(const std::vector<NodeInfo>& nodes) {
+  SelectView view;
+  view.nodes = &nodes;
+  view.is_primary = [&nodes](uint32_t i) { return nodes[i].starts_as_primary; };
+  view.is_down = [](uint32_t) { return false; };
+  return view;
+}
+
 // ---- From a layout ----
+
+// Returns 3 for a node that announces the name "valkey-3" or "valkey-3.valkey.default.svc".
+std::optional<int64_t> OrdinalOf(const PeerAddress& address) {
+  for (const std::string_view name : {address.hostname, address.human_nodename}) {
+    const std::string_view pod = name.substr(0, name.find('.'));
+    const size_t dash = pod.rfind('-');
+    uint64_t ordinal = 0;
+    if (dash != std::string_view::npos && ParseU64(pod.substr(dash + 1), &ordinal)) {
+      return static_cast<int64_t>(ordinal);
+    }
+  }
+  return std::nullopt;
+}
 
 std::vector<NodeInfo> NodesOfLayout(const NodesConf& conf) {
   std::vector<NodeInfo> nodes;
@@ -137,12 +194,21 @@ std::vector<NodeInfo> NodesOfLayout(const NodesConf& conf) {
     info.port = node.address.endpoint.port;
     info.cport = node.address.endpoint.cport;
     info.zone = node.address.availability_zone;
+    info.ordinal = OrdinalOf(node.address).value_or(info.index.value);
     nodes.push_back(std::move(info));
   }
   return nodes;
 }
 
 }  // namespace
+
+Rules RulesOf(const std::string& name, const std::vector<Bug>& bugs,
+              const std::vector<Bug>& more_bugs) {
+  Rules rules = *FindRules(name);
+  for (const Bug bug : bugs) Plant(bug, &rules);
+  for (const Bug bug : more_bugs) Plant(bug, &rules);
+  return rules;
+}
 
 absl::StatusOr<NodesConf> ReadStartConf(const Scenario& scenario) {
   if (scenario.layout == nullptr) return absl::FailedPreconditionError("the layout was not read");
@@ -166,42 +232,25 @@ IpText NodeIp(uint32_t index, uint32_t move) {
 
 std::vector<NodeInfo> DescribeNodes(const Scenario& scenario, uint64_t seed,
                                     const std::optional<NodesConf>& conf) {
-  if (conf.has_value()) return NodesOfLayout(*conf);
-  std::vector<NodeInfo> nodes;
-  const int64_t count = scenario.node_count();
-  for (int64_t i = 0; i < count; ++i) {
-    NodeInfo info;
-    info.index = NodeIndex{static_cast<uint32_t>(i)};
-    info.starts_as_primary = i < scenario.shards;
-    const int64_t replica = i - scenario.shards;
-    info.shard = info.starts_as_primary ? i : replica / scenario.replicas_per_shard;
-    const int64_t place = info.starts_as_primary ? 0 : 1 + replica % scenario.replicas_per_shard;
-    if (!scenario.zones.empty()) {
-      const auto zone = static_cast<size_t>(info.shard + place) % scenario.zones.size();
-      info.zone = scenario.zones[zone];
-    }
-    info.name = DrawNodeName(seed, i);
-    info.ip = std::string(NodeIp(info.index.value, 0).view());
-    info.port = kClientPort;
-    info.cport = kBusPort;
-    nodes.push_back(std::move(info));
-  }
+  std::vector<NodeInfo> nodes = conf ? NodesOfLayout(*conf) : GeneratedNodes(scenario, seed);
+  AppendAddedNodes(scenario, seed, &nodes);
+  PlaceOnHosts(scenario, &nodes);
   return nodes;
 }
 
 std::vector<NodeIndex> NodesAtStart(const Target& target, uint64_t seed, std::string_view what,
                                     size_t index, const std::vector<NodeInfo>& nodes) {
-  SelectView view;
-  view.nodes = &nodes;
-  view.is_primary = [&nodes](uint32_t i) { return nodes[i].starts_as_primary; };
-  view.is_down = [](uint32_t) { return false; };
   Rng rng(seed, what, index);
-  return Select(target, view, Selectable::kAny, &rng);
+  return Select(target, ViewAtStart(nodes), Selectable::kAny, &rng);
 }
 
 std::vector<NodeIndex> OverriddenNodes(const Scenario& scenario, size_t index, uint64_t seed,
                                        const std::vector<NodeInfo>& nodes) {
-  return NodesAtStart(scenario.overrides[index].target, seed, "override", index, nodes);
+  const Target& target = scenario.overrides[index].target;
+  std::vector<NodeIndex> all = NodesAtStart(target, seed, "override", index, nodes);
+  const std::vector<NodeIndex> later = AbsentMatches(target, ViewAtStart(nodes));
+  all.insert(all.end(), later.begin(), later.end());
+  return all;
 }
 
 void ConfigureHosts(const Scenario& scenario, const RunOptions& options,
@@ -244,7 +293,9 @@ void ConfigureHosts(const Scenario& scenario, const RunOptions& options,
 void StartHosts(const Scenario& scenario, uint64_t seed, const std::optional<NodesConf>& conf,
                 Network* network, ReplicationModel* replication, Hosts* hosts,
                 std::vector<NodeInfo>* nodes) {
-  for (const NodeInfo& info : *nodes) {
+  const std::vector<NodeInfo> first(nodes->begin(),
+                                    std::ranges::find(*nodes, false, &NodeInfo::present));
+  for (const NodeInfo& info : first) {
     const uint32_t i = info.index.value;
     network->SetAddress(i, IpText::From(info.ip), hosts->host(i).options.cport);
     network->SetNodelay(i, hosts->host(i).rules.tcp_nodelay_outbound);
@@ -252,18 +303,17 @@ void StartHosts(const Scenario& scenario, uint64_t seed, const std::optional<Nod
   switch (scenario.start) {
     case StartKind::kFormed:
     case StartKind::kCold:
-      StartFormed(scenario, seed, network, replication, hosts, *nodes);
+      StartFormed(scenario, seed, network, replication, hosts, first);
       return;
     case StartKind::kNodesConf:
-      StartLayout(*conf, seed, network, replication, hosts, *nodes);
+      StartLayout(*conf, seed, network, replication, hosts, first);
       return;
     case StartKind::kMeet:
-      for (NodeInfo& info : *nodes) {
-        const uint32_t i = info.index.value;
+      for (uint32_t i = 0; i < first.size(); ++i) {
         replication->Begin(i, ReplicationModel::kNone, 0, Instant{});
         hosts->Boot(i, std::nullopt, false);
         const State& state = hosts->host(i).node->state();
-        info.name = state.peers.name(state.myself);
+        (*nodes)[i].name = state.peers.name(state.myself);
       }
       return;
   }

@@ -33,7 +33,7 @@ inline constexpr uint16_t kBusPort = 16379;
 // not.
 absl::StatusOr<NodesConf> ReadStartConf(const Scenario& scenario);
 
-// Says who the nodes are. `conf` is that of a nodes_conf start.
+// Says who the nodes are, also those that the timeline adds. `conf` is that of a nodes_conf start.
 std::vector<NodeInfo> DescribeNodes(const Scenario& scenario, uint64_t seed,
                                     const std::optional<NodesConf>& conf);
 // Returns the slots of a shard where nobody says otherwise, as even as can be.
@@ -48,6 +48,10 @@ std::vector<NodeIndex> NodesAtStart(const Target& target, uint64_t seed, std::st
 // Returns the nodes that the `index`-th override of the scenario is about.
 std::vector<NodeIndex> OverriddenNodes(const Scenario& scenario, size_t index, uint64_t seed,
                                        const std::vector<NodeInfo>& nodes);
+
+// Returns the rules with both lists of bugs planted. REQUIRES: rules of that name exist.
+Rules RulesOf(const std::string& name, const std::vector<Bug>& bugs,
+              const std::vector<Bug>& more_bugs);
 
 // Sets each host's options, rules and clocks.
 void ConfigureHosts(const Scenario& scenario, const RunOptions& options,

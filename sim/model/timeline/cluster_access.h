@@ -40,6 +40,8 @@ class ClusterAccess {
   virtual bool IsServing(NodeIndex node) = 0;
   // Says whether the node answers and takes the cluster for ok.
   virtual bool SeesClusterOk(NodeIndex node) = 0;
+  // Says whether the process saves its data before it exits, or loads them before it answers.
+  virtual bool IsBusyWithData(NodeIndex /*node*/) { return false; }
   // Returns a replica of `primary` that answers, or nothing.
   virtual std::optional<NodeIndex> LiveReplicaOf(NodeIndex primary) = 0;
 
@@ -75,6 +77,12 @@ class ClusterAccess {
   virtual std::string Restart(NodeIndex node, bool with_disk) = 0;
   // Ends the process if it runs, and starts it with its disk under another address.
   virtual std::string RestartElsewhere(NodeIndex node) = 0;
+  // These are ShutDown and Restart as `pod` says. The defaults serve a cluster whose owner accepts
+  // only scenarios that leave its fields `stop`, `on_sigterm`, `address` and `rules` alone.
+  virtual std::string StopPod(NodeIndex node, const PodSpec& /*pod*/) { return ShutDown(node); }
+  virtual std::string StartPod(NodeIndex node, bool with_disk, const PodSpec& /*pod*/) {
+    return Restart(node, with_disk);
+  }
 };
 
 }  // namespace gossamer::sim

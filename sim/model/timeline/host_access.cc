@@ -3,26 +3,29 @@
 #include <utility>
 
 #include "core/cluster/settings/config_options.h"
+#include "sim/model/common/kinds.h"
 #include "sim/model/start/start.h"
 #include "sim/model/timeline/node_actions.h"
 
 namespace gossamer::sim {
 
 HostAccess::HostAccess(const RunContext& run, Hosts* hosts, Network* network,
-                       std::vector<NodeInfo>* nodes)
+                       std::vector<NodeInfo>* nodes, std::vector<Bug> bugs)
     : run_(run),
       hosts_(hosts),
       network_(network),
       nodes_(nodes),
+      bugs_(std::move(bugs)),
       moves_(hosts->size()),
-      ended_by_(hosts->size(), kNoFault) {
+      ended_by_(hosts->size(), kNoFault),
+      work_(hosts->size()) {
   view_.nodes = nodes;
   view_.is_primary = [this](uint32_t i) {
     const Host& host = hosts_->host(i);
     const ClusterNode* node = host.node ? host.node.get() : host.remains.get();
     return node == nullptr ? (*nodes_)[i].starts_as_primary : node->state().i_am_primary();
   };
-  view_.is_down = [this](uint32_t i) { return !hosts_->running(i); };
+  view_.is_down = [this](uint32_t i) { return !hosts_->running(i) && !loads(i); };
 }
 
 NodeContact HostAccess::ContactOf(NodeIndex node) const {
@@ -102,14 +105,104 @@ std::vector<std::string> HostAccess::Configure(NodeIndex node,
   return refusals;
 }
 
-std::string HostAccess::ShutDown(NodeIndex node) {
-  hosts_->Shutdown(node.value);
+// ---- Processes ----
+
+void HostAccess::PrepareToLeave(NodeIndex node, const PodSpec& pod) {
+  if (pod.address == PodSpec::Address::kSame) return;
+  if (hosts_->running(node.value)) {
+    hosts_->host(node.value).gives_up_address = true;
+  } else {
+    network_->ReleaseAddress(node.value);
+  }
+}
+
+void HostAccess::Move(NodeIndex node, bool reuse) {
+  const Topology& topology = network_->topology();
+  Endpoint address;
+  address.cport = hosts_->host(node.value).options.cport;
+  const std::optional<IpText> vanished =
+      reuse ? topology.OldestVanished(node.value) : std::nullopt;
+  // A layout, or a node that has reused it, may have the address that is next.
+  constexpr int kPlaces = 256;
+  for (int i = 0; i < kPlaces; ++i) {
+    address.ip = vanished ? *vanished : NodeIp(node.value, ++moves_[node.value]);
+    if (topology.NodeAt(address) == kNobody) break;
+  }
+  network_->SetAddress(node.value, address.ip, address.cport);
+  NodeInfo& info = (*nodes_)[node.value];
+  info.previous_ip = std::exchange(info.ip, std::string(address.ip.view()));
+  info.moved_at = now();
+}
+
+void HostAccess::Kill(NodeIndex node, const PodSpec& pod) {
+  PrepareToLeave(node, pod);
+  work_[node.value].kind = Work::kNone;
+  hosts_->Kill(node.value);
+}
+
+void HostAccess::LoseHost(NodeIndex node, const PodSpec& pod) {
+  PrepareToLeave(node, pod);
+  work_[node.value].kind = Work::kNone;
+  hosts_->LoseHost(node.value);
+}
+
+std::string HostAccess::StopPod(NodeIndex node, const PodSpec& pod) {
+  if (pod.stop == PodSpec::Stop::kKill || loads(node.value)) {
+    Kill(node, pod);
+    return {};
+  }
+  PrepareToLeave(node, pod);
+  if (!Answers(node)) return {};
+  const Rules& rules = HostOf(node).rules;
+  const bool asked = pod.on_sigterm == PodSpec::OnSigterm::kFailover && IsServing(node);
+  const bool failover = asked && IsValkey9OrLater(rules);
+  const Duration saving = data_size().SaveTime(StateOf(node));
+  if (failover || saving.us > 0) {
+    hosts_->BeginShutdown(node.value, failover, /*saves=*/saving.us > 0);
+  } else {
+    hosts_->Shutdown(node.value);
+  }
+  if (saving.us > 0) BeginWork(node, Work::kSaving, saving);
+  if (asked == failover) return {};
+  return std::string(rules.name) +
+         " has no shutdown-on-sigterm failover; shut down as a primary";
+}
+
+std::string HostAccess::StartPod(NodeIndex node, bool with_disk, const PodSpec& pod) {
+  if (!(*nodes_)[node.value].present) return "has been removed";
+  ended_by_[node.value] = kNoFault;
+  Kill(node, pod);
+  if (!network_->topology().has_address(node.value)) {
+    Move(node, /*reuse=*/pod.address == PodSpec::Address::kReused);
+  }
+  Host& host = hosts_->host(node.value);
+  if (pod.rules) host.rules = RulesOf(*pod.rules, pod.bugs, bugs_);
+  const bool has_files = with_disk && host.remains != nullptr && !host.disk.corrupt();
+  const Duration loading =
+      has_files ? data_size().LoadTime(host.remains->state(), host.rules) : Duration{};
+  if (loading.us == 0) return Boot(node, with_disk);
+  host.lost = false;
+  network_->SetHostUp(node.value);
+  BeginWork(node, Work::kLoading, loading);
   return {};
 }
 
-std::string HostAccess::Restart(NodeIndex node, bool with_disk) {
-  ended_by_[node.value] = kNoFault;
-  if (hosts_->running(node.value)) hosts_->Kill(node.value);
+void HostAccess::BeginWork(NodeIndex node, Work::Kind what, Duration length) {
+  Work& work = work_[node.value];
+  work = {what, work.number + 1};
+  run_.queue->Add(now() + length, kWorldActor, kWorldActor,
+                  {.data = work.number, .index = node.value, .kind = kind::kDataFile});
+}
+
+void HostAccess::FinishWork(const TimedEvent& event) {
+  Work& work = work_[event.index];
+  if (work.number != event.data) return;
+  const Work::Kind done = std::exchange(work.kind, Work::kNone);
+  if (done == Work::kSaving) hosts_->Exit(event.index);
+  if (done == Work::kLoading) Boot(NodeIndex{event.index}, /*with_disk=*/true);
+}
+
+std::string HostAccess::Boot(NodeIndex node, bool with_disk) {
   if (!hosts_->Restart(node.value, with_disk)) {
     return "its nodes.conf is damaged: the process does not start";
   }
@@ -117,12 +210,31 @@ std::string HostAccess::Restart(NodeIndex node, bool with_disk) {
   return {};
 }
 
+void HostAccess::Add(NodeIndex node) {
+  NodeInfo& info = (*nodes_)[node.value];
+  info.present = true;
+  Restart(node, /*with_disk=*/false);
+  const State& state = StateOf(node);
+  info.name = state.peers.name(state.myself);
+}
+
+void HostAccess::Remove(NodeIndex node) {
+  Kill(node, {});
+  network_->ReleaseAddress(node.value);
+  ended_by_[node.value] = kNoFault;
+  (*nodes_)[node.value].present = false;
+}
+
+std::string HostAccess::ShutDown(NodeIndex node) { return StopPod(node, {}); }
+
+std::string HostAccess::Restart(NodeIndex node, bool with_disk) {
+  return StartPod(node, with_disk, {});
+}
+
 std::string HostAccess::RestartElsewhere(NodeIndex node) {
-  hosts_->Kill(node.value);
-  const IpText ip = NodeIp(node.value, ++moves_[node.value]);
-  network_->SetAddress(node.value, ip, hosts_->host(node.value).options.cport);
-  (*nodes_)[node.value].ip = std::string(ip.view());
-  return Restart(node, true);
+  PodSpec pod;
+  pod.address = PodSpec::Address::kNew;
+  return StartPod(node, true, pod);
 }
 
 }  // namespace gossamer::sim

@@ -15,8 +15,9 @@ namespace gossamer::sim {
 
 class HostAccess : public ClusterAccess {
  public:
-  // All must outlive it.
-  HostAccess(const RunContext& run, Hosts* hosts, Network* network, std::vector<NodeInfo>* nodes);
+  // The pointers must outlive it. `bugs` are planted in all rules with which nodes return.
+  HostAccess(const RunContext& run, Hosts* hosts, Network* network, std::vector<NodeInfo>* nodes,
+             std::vector<Bug> bugs = {});
   HostAccess(const HostAccess&) = delete;  // view_ looks at it
   HostAccess& operator=(const HostAccess&) = delete;
 
@@ -26,6 +27,7 @@ class HostAccess : public ClusterAccess {
   bool Answers(NodeIndex node) override { return hosts_->live(node.value); }
   bool IsServing(NodeIndex node) override;
   bool SeesClusterOk(NodeIndex node) override;
+  bool IsBusyWithData(NodeIndex node) override { return work_[node.value].kind != Work::kNone; }
   std::optional<NodeIndex> LiveReplicaOf(NodeIndex primary) override;
   std::string Command(NodeIndex node, std::vector<std::string> words) override;
   std::string Replicate(NodeIndex node, NodeIndex primary) override;
@@ -43,6 +45,25 @@ class HostAccess : public ClusterAccess {
   std::string ShutDown(NodeIndex node) override;
   std::string Restart(NodeIndex node, bool with_disk) override;
   std::string RestartElsewhere(NodeIndex node) override;
+  std::string StopPod(NodeIndex node, const PodSpec& pod) override;
+  std::string StartPod(NodeIndex node, bool with_disk, const PodSpec& pod) override;
+  // These end the process at once, and the second its machine too.
+  void Kill(NodeIndex node, const PodSpec& pod);
+  void LoseHost(NodeIndex node, const PodSpec& pod);
+  // Handles an event of kind::kDataFile.
+  void FinishWork(const TimedEvent& event);
+  // Starts a node that is not present, with an empty disk.
+  void Add(NodeIndex node);
+  // Ends a node for good, and frees its address.
+  void Remove(NodeIndex node);
+
+  // Returns what the node's process knows. REQUIRES: it runs.
+  const State& StateOf(NodeIndex node) const { return hosts_->host(node.value).node->state(); }
+  const Host& HostOf(NodeIndex node) const { return hosts_->host(node.value); }
+  bool Reachable(NodeIndex a, NodeIndex b) const { return network_->Reachable(a.value, b.value); }
+  // Says whether the nodes store keys, as they do with a workload.
+  bool has_keys() const { return hosts_->data_nodes() != nullptr; }
+  const DataSize& data_size() const { return hosts_->replication().data_size(); }
 
   // A process that a fault ended is its to start again, unless somebody else did so meanwhile.
   void SetEndedBy(NodeIndex node, uint32_t fault) { ended_by_[node.value] = fault; }
@@ -51,13 +72,30 @@ class HostAccess : public ClusterAccess {
  private:
   static constexpr uint32_t kNoFault = UINT32_MAX;
 
+  // What a process does with its data file. While it loads, its member does not exist yet.
+  struct Work {
+    enum Kind : uint8_t { kNone, kSaving, kLoading };
+    Kind kind = kNone;
+    uint32_t number = 0;  // tells the event of this work from those of earlier ones
+  };
+
+  bool loads(uint32_t node) const { return work_[node].kind == Work::kLoading; }
+  void BeginWork(NodeIndex node, Work::Kind what, Duration length);
+  std::string Boot(NodeIndex node, bool with_disk);
+  // A node that is to return elsewhere loses its address when its process has ended.
+  void PrepareToLeave(NodeIndex node, const PodSpec& pod);
+  // Gives the node another address. REQUIRES: its process does not run.
+  void Move(NodeIndex node, bool reuse);
+
   RunContext run_;
   Hosts* hosts_;
   Network* network_;
   std::vector<NodeInfo>* nodes_;
+  std::vector<Bug> bugs_;
   SelectView view_;
   std::vector<uint32_t> moves_;     // address changes, by node
   std::vector<uint32_t> ended_by_;  // by node
+  std::vector<Work> work_;          // by node
 };
 
 }  // namespace gossamer::sim

@@ -1,5 +1,6 @@
 #include "sim/model/timeline/node_actions.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/ascii.h"
@@ -8,11 +9,9 @@
 namespace gossamer::sim {
 namespace {
 
-// A rolling restart looks every so often, gives a failover and a start so long, and leaves a node
-// down for a moment.
+// A rolling restart looks every so often, gives a failover and a start so long.
 constexpr Duration kRollPoll = Millis(100);
 constexpr Duration kRollFailover = Seconds(10);
-constexpr Duration kRollDown = Seconds(1);
 // A shutdown waits for replicas. Kubernetes kills the process after so long.
 constexpr Duration kRollExit = Seconds(30);
 constexpr Duration kRollUp = Seconds(60);
@@ -35,6 +34,9 @@ std::string WhySpared(FaultKind kind, NodeIndex node, ClusterAccess* cluster) {
   const bool of_process = kind == FaultKind::kKill || kind == FaultKind::kPause ||
                           kind == FaultKind::kShutdown || kind == FaultKind::kStall;
   if (of_process && cluster->view().is_down(node.value)) return "is not running";
+  if (kind == FaultKind::kPause && cluster->IsBusyWithData(node)) {
+    return "is saving or loading its data";
+  }
   if (kind == FaultKind::kShutdown && !cluster->Answers(node)) return "does not answer";
   return {};
 }
@@ -96,7 +98,7 @@ void ActOnNode(const TimelineItem& item, NodeIndex node, const std::vector<NodeI
   const auto note = [&](const std::string& why) { NoteRefusal(node, why, refusals); };
   switch (item.action) {
     case ActionKind::kRestart:
-      return note(cluster->Restart(node, item.with_disk));
+      return note(cluster->StartPod(node, item.with_disk, item.pod));
     case ActionKind::kAddressChange:
       return note(cluster->RestartElsewhere(node));
     case ActionKind::kFailover:
@@ -150,7 +152,7 @@ std::vector<NodeIndex> ChooseVictims(const TimelineItem& item, ClusterAccess* cl
 ActionPlan PlanAction(const TimelineItem& item, ClusterAccess* cluster, Rng* rng,
                       RefusalTexts* refusals) {
   const bool down_too =
-      item.action == ActionKind::kRestart || item.action == ActionKind::kConfigSet;
+      item.action == ActionKind::kRestart || item.action == ActionKind::kConfigSet || item.action == ActionKind::kRemoveNode;
   const SelectView& view = cluster->view();
   ActionPlan plan;
   plan.nodes = Select(item.target, view, down_too ? Selectable::kAny : Selectable::kUp, rng);
@@ -166,11 +168,55 @@ void Act(const TimelineItem& item, const ActionPlan& plan, ClusterAccess* cluste
   }
 }
 
+void ForgetEverywhere(NodeIndex gone, const std::string& id, ClusterAccess* cluster,
+                      RefusalTexts* refusals) {
+  for (const NodeInfo& other : *cluster->view().nodes) {
+    if (other.index == gone || cluster->view().is_down(other.index.value)) continue;
+    NoteRefusal(other.index, cluster->Command(other.index, {"FORGET", id}), refusals);
+  }
+}
+
 // ---- Rolling restart ----
+
+RestartSequence::RestartSequence(const TimelineItem& item, std::vector<NodeIndex> nodes,
+                                 const ClusterAccess& cluster)
+    : nodes_(std::move(nodes)), pod_(item.pod), with_disk_(item.with_disk), since_(cluster.now()) {
+  const SelectView& view = cluster.view();
+  if (pod_.order == PodSpec::Order::kReplicasFirst) {
+    std::stable_partition(nodes_.begin(), nodes_.end(),
+                          [&](NodeIndex node) { return !view.is_primary(node.value); });
+  } else if (pod_.order == PodSpec::Order::kOrdinal) {
+    std::stable_sort(nodes_.begin(), nodes_.end(), [&](NodeIndex a, NodeIndex b) {
+      return (*view.nodes)[a.value].ordinal > (*view.nodes)[b.value].ordinal;
+    });
+  }
+}
+
+void RestartSequence::Enter(Phase phase, Instant now) {
+  phase_ = phase;
+  since_ = now;
+}
+
+bool RestartSequence::HasSaved(NodeIndex node, ClusterAccess* cluster, RefusalTexts* refusals) {
+  if (!cluster->IsBusyWithData(node)) return true;
+  if (cluster->now() - since_ < kRollExit) return false;
+  NoteRefusal(node, "did not save its data within 30 s, and was killed", refusals);
+  PodSpec kill = pod_;
+  kill.stop = PodSpec::Stop::kKill;
+  cluster->StopPod(node, kill);
+  return true;
+}
+
+bool RestartSequence::Rejoin(NodeIndex node, ClusterAccess* cluster, RefusalTexts* refusals) {
+  const std::optional<std::string> result = joining_->Continue(cluster);
+  if (!result) return false;
+  if (NoteRefusal(node, *result, refusals)) ForgetEverywhere(node, old_id_, cluster, refusals);
+  return true;
+}
 
 // Returns true when the node serves no slots, or nobody takes them over in time.
 bool RestartSequence::MayGoDown(NodeIndex node, ClusterAccess* cluster, RefusalTexts* refusals) {
-  if (!cluster->IsServing(node)) return true;
+  if (!pod_.failover_first || !cluster->IsServing(node)) return true;
   if (cluster->now() - since_ > kRollFailover) {
     NoteRefusal(node, "no replica took over in time; restarted as a primary", refusals);
     return true;
@@ -189,22 +235,29 @@ std::optional<Duration> RestartSequence::Continue(ClusterAccess* cluster, Refusa
   switch (phase_) {
     case Phase::kFailover:
       if (!MayGoDown(node, cluster, refusals)) return kRollPoll;
-      NoteRefusal(node, cluster->ShutDown(node), refusals);
-      phase_ = Phase::kDown;
-      since_ = cluster->now();
-      return kRollDown;
+      old_id_ = cluster->ContactOf(node).id;
+      NoteRefusal(node, cluster->StopPod(node, pod_), refusals);
+      Enter(Phase::kSave, cluster->now());
+      [[fallthrough]];
+    case Phase::kSave:
+      if (!HasSaved(node, cluster, refusals)) return kRollPoll;
+      Enter(Phase::kDown, cluster->now());
+      return pod_.down;
     case Phase::kDown:
       if (cluster->Answers(node) && cluster->now() - since_ < kRollExit) return kRollPoll;
-      NoteRefusal(node, cluster->Restart(node, true), refusals);
-      phase_ = Phase::kUp;
-      since_ = cluster->now();
+      NoteRefusal(node, cluster->StartPod(node, with_disk_, pod_), refusals);
+      if (!with_disk_) joining_.emplace(node, /*as_replica=*/true, cluster->now());
+      Enter(with_disk_ ? Phase::kUp : Phase::kJoin, cluster->now());
+      return kRollPoll;
+    case Phase::kJoin:
+      if (Rejoin(node, cluster, refusals)) Enter(Phase::kUp, cluster->now());
       return kRollPoll;
     case Phase::kUp:
+      if (cluster->IsBusyWithData(node)) since_ = cluster->now();
       if (!cluster->SeesClusterOk(node) && cluster->now() - since_ < kRollUp) return kRollPoll;
       ++at_;
-      phase_ = Phase::kFailover;
       asked_ = false;
-      since_ = cluster->now();
+      Enter(Phase::kFailover, cluster->now());
       return kRollPoll;
   }
   return std::nullopt;

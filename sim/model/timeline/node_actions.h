@@ -16,6 +16,7 @@
 #include "core/base/rng.h"
 #include "core/base/time.h"
 #include "sim/model/timeline/cluster_access.h"
+#include "sim/model/timeline/joining.h"
 #include "sim/scenario/types/scenario.h"
 
 namespace gossamer::sim {
@@ -39,30 +40,47 @@ struct ActionPlan {
 ActionPlan PlanAction(const TimelineItem& item, ClusterAccess* cluster, Rng* rng,
                       RefusalTexts* refusals);
 
-// Carries out an action at once. REQUIRES: it is no rolling restart.
+// Carries out an action at once. REQUIRES: it is no rolling restart, and no scaling.
 void Act(const TimelineItem& item, const ActionPlan& plan, ClusterAccess* cluster,
          RefusalTexts* refusals);
 
+// Sends CLUSTER FORGET for `id` to every running node but `gone`, which had that ID.
+void ForgetEverywhere(NodeIndex gone, const std::string& id, ClusterAccess* cluster,
+                      RefusalTexts* refusals);
+
 // A RestartSequence is a rolling restart. Of one node after the other it hands the slots to a
 // replica, ends the process, starts it again, and goes on when the node takes the cluster for ok.
+// A node that returns without its disk joins its shard as a replica, and its old ID is forgotten.
 class RestartSequence {
  public:
   RestartSequence(std::vector<NodeIndex> nodes, Instant now)
       : nodes_(std::move(nodes)), since_(now) {}
+  // The same with the order and the options of a timeline item.
+  RestartSequence(const TimelineItem& item, std::vector<NodeIndex> nodes,
+                  const ClusterAccess& cluster);
 
   // Does what is due. Returns when to come back, or nothing at the end.
   std::optional<Duration> Continue(ClusterAccess* cluster, RefusalTexts* refusals);
 
  private:
-  enum class Phase : uint8_t { kFailover, kDown, kUp };
+  enum class Phase : uint8_t { kFailover, kSave, kDown, kJoin, kUp };
 
   bool MayGoDown(NodeIndex node, ClusterAccess* cluster, RefusalTexts* refusals);
+  // Returns true when the node has saved its data, or was killed because that took too long.
+  bool HasSaved(NodeIndex node, ClusterAccess* cluster, RefusalTexts* refusals);
+  // Returns true when the node has joined, or never will.
+  bool Rejoin(NodeIndex node, ClusterAccess* cluster, RefusalTexts* refusals);
+  void Enter(Phase phase, Instant now);
 
   std::vector<NodeIndex> nodes_;
+  PodSpec pod_;
+  bool with_disk_ = true;
   size_t at_ = 0;
   Phase phase_ = Phase::kFailover;
   bool asked_ = false;  // a replica was asked to take over
   Instant since_;       // the beginning of the phase
+  std::string old_id_;  // of the node that is away
+  std::optional<Joining> joining_;
 };
 
 }  // namespace gossamer::sim

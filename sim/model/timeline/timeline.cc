@@ -7,6 +7,7 @@
 
 #include "sim/model/common/kinds.h"
 #include "sim/model/timeline/moments.h"
+#include "sim/scenario/types/added_nodes.h"
 
 namespace gossamer::sim {
 namespace {
@@ -65,14 +66,14 @@ bool HitsSomething(const LinkFault& fault) {
 }  // namespace
 
 Timeline::Timeline(const Scenario& scenario, const RunContext& run, Hosts* hosts, Network* network,
-                   CpuModel* cpu, std::vector<NodeInfo>* nodes)
+                   CpuModel* cpu, std::vector<NodeInfo>* nodes, std::vector<Bug> bugs)
     : scenario_(scenario),
       run_(run),
       hosts_(hosts),
       network_(network),
       cpu_(cpu),
       nodes_(nodes),
-      access_(run, hosts, network, nodes),
+      access_(run, hosts, network, nodes, std::move(bugs)),
       entries_(scenario.timeline.size()) {}
 
 void Timeline::Schedule() {
@@ -88,6 +89,10 @@ void Timeline::Handle(const TimedEvent& event) {
       return Inject(event.index);
     case kind::kTimelineEnd:
       return Undo(event.index);
+    case kind::kDataFile:
+      return access_.FinishWork(event);
+    case kind::kScaling:
+      return Scale(event.index);
     default:
       return Roll(event.index);
   }
@@ -137,13 +142,34 @@ void Timeline::NotePrimaries(Incident* incident) {
 
 // ---- Actions ----
 
+ActionPlan Timeline::PlanOf(Rng* rng, Incident* incident) {
+  const TimelineItem& item = *incident->item;
+  if (HasTarget(item)) return PlanAction(item, &access_, rng, &incident->refusals);
+  ActionPlan plan;
+  if (item.Is(ActionKind::kRebalance)) {
+    Target primaries;
+    primaries.role = Target::Role::kPrimary;
+    plan.nodes = Matches(primaries, access_.view(), Selectable::kUp);
+  }
+  auto index = static_cast<uint32_t>(scenario_.node_count());
+  for (const AddedNode& added : AddedNodes(scenario_)) {
+    if (added.item == incident->number) plan.nodes.push_back(NodeIndex{index});
+    ++index;
+  }
+  return plan;
+}
+
 void Timeline::ApplyAction(const TimelineItem& item, Rng* rng, Incident* incident) {
-  ActionPlan plan = PlanAction(item, &access_, rng, &incident->refusals);
+  ActionPlan plan = PlanOf(rng, incident);
   incident->victims = plan.nodes;
   NotePrimaries(incident);
   if (item.action == ActionKind::kRollingRestart) {
-    rolling_.emplace_back(incident->number, RestartSequence(std::move(plan.nodes), now()));
+    rolling_.emplace_back(incident->number, RestartSequence(item, std::move(plan.nodes), access_));
     Roll(static_cast<uint32_t>(rolling_.size() - 1));
+  } else if (IsScaling(item) || (scenario_.data && item.Is(ActionKind::kMigrateSlots))) {
+    entries_[incident->number].scaling = std::make_unique<Scaling>(plan.others, &access_, incident);
+    run_.queue->Add(now(), kWorldActor, kWorldActor,
+                    {.index = incident->number, .kind = kind::kScaling});
   } else {
     Act(item, plan, &access_, &incident->refusals);
   }
@@ -155,6 +181,15 @@ void Timeline::Roll(uint32_t number) {
   if (!wait) return;
   run_.queue->Add(now() + *wait, kWorldActor, kWorldActor,
                   {.index = number, .kind = kind::kRolling});
+}
+
+void Timeline::Scale(uint32_t number) {
+  Entry& entry = entries_[number];
+  const std::optional<Duration> wait = entry.scaling->Continue();
+  for (Observer* o : *run_.observers) o->OnProgress(now(), entry.incident);
+  if (!wait) return;
+  run_.queue->Add(now() + *wait, kWorldActor, kWorldActor,
+                  {.index = number, .kind = kind::kScaling});
 }
 
 // ---- Faults ----
@@ -174,10 +209,10 @@ void Timeline::ApplyNodeFault(const TimelineItem& item, NodeIndex node, Entry* e
   switch (item.fault) {
     case FaultKind::kKill:
       access_.SetEndedBy(node, entry->incident.number);
-      return hosts_->Kill(node.value);
+      return access_.Kill(node, item.pod);
     case FaultKind::kHostLoss:
       access_.SetEndedBy(node, entry->incident.number);
-      return hosts_->LoseHost(node.value);
+      return access_.LoseHost(node, item.pod);
     case FaultKind::kPause:
       return hosts_->Pause(node.value, entry->incident.number);
     case FaultKind::kSlow:
@@ -185,7 +220,8 @@ void Timeline::ApplyNodeFault(const TimelineItem& item, NodeIndex node, Entry* e
       return SetWorst(node);
     case FaultKind::kShutdown:
       access_.SetEndedBy(node, entry->incident.number);
-      return hosts_->Shutdown(node.value);
+      NoteRefusal(node, access_.StopPod(node, item.pod), &entry->incident.refusals);
+      return;
     case FaultKind::kDiskStall:
       return hosts_->StallDisk(node.value, now() + item.length.value_or(kEndless));
     case FaultKind::kDiskCorrupt:
@@ -225,7 +261,7 @@ void Timeline::UndoNodeFault(const TimelineItem& item, NodeIndex node, Entry* en
     case FaultKind::kHostLoss:
     case FaultKind::kShutdown:
       if (!access_.IsEndedBy(node, entry->incident.number)) return;
-      NoteRefusal(node, access_.Restart(node, item.with_disk), &entry->incident.refusals);
+      NoteRefusal(node, access_.StartPod(node, item.with_disk, item.pod), &entry->incident.refusals);
       return;
     case FaultKind::kPause:
       return hosts_->Resume(node.value, entry->incident.number);
@@ -251,6 +287,12 @@ std::vector<uint16_t> Timeline::Sides(const TimelineItem& item, Rng* rng, Entry*
       if (side[node.value] != 0) continue;
       side[node.value] = number;
       entry->incident.victims.push_back(node);
+    }
+    // A node that is added later stands on the side of its zone, host or shard.
+    if (std::ranges::count(side, number) > 0) {
+      for (const NodeIndex node : AbsentMatches(target, access_.view())) {
+        if (side[node.value] == 0) side[node.value] = number;
+      }
     }
     ++number;
   };

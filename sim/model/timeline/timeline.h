@@ -10,19 +10,22 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <utility>
 #include <vector>
 
 #include "sim/model/host/hosts.h"
 #include "sim/model/timeline/host_access.h"
 #include "sim/model/timeline/node_actions.h"
+#include "sim/model/timeline/scaling.h"
 
 namespace gossamer::sim {
 
 class Timeline {
  public:
+  // `bugs` are planted in all rules with which nodes return.
   Timeline(const Scenario& scenario, const RunContext& run, Hosts* hosts, Network* network,
-           CpuModel* cpu, std::vector<NodeInfo>* nodes);
+           CpuModel* cpu, std::vector<NodeInfo>* nodes, std::vector<Bug> bugs = {});
 
   // Puts every item into the queue.
   void Schedule();
@@ -34,6 +37,7 @@ class Timeline {
     std::vector<uint32_t> link_faults;
     uint32_t blackhole = 0;
     bool over = false;
+    std::unique_ptr<Scaling> scaling;
   };
 
   Instant now() const { return run_.queue->now(); }
@@ -44,6 +48,8 @@ class Timeline {
 
   void ApplyAction(const TimelineItem& item, Rng* rng, Incident* incident);
   void Roll(uint32_t number);
+  ActionPlan PlanOf(Rng* rng, Incident* incident);
+  void Scale(uint32_t number);
 
   void ApplyFault(const TimelineItem& item, Rng* rng, Entry* entry);
   void ApplyNodeFault(const TimelineItem& item, NodeIndex node, Entry* entry);

@@ -58,8 +58,11 @@ constexpr StepWords kActionWords[] = {
     {"a configuration change", "CONFIG SET on @"},
     {"a slot migration", "slot migration from @"},
     {"a command", "command on @"},
+    {"adding nodes", "@ added"},
+    {"removing @", "removal of @"},
+    {"a rebalance", "rebalance"},
 };
-static_assert(std::size(kActionWords) == static_cast<size_t>(ActionKind::kCommand) + 1);
+static_assert(std::size(kActionWords) == static_cast<size_t>(ActionKind::kRebalance) + 1);
 
 StepWords StepWordsOf(const TimelineItem& item) {
   if (!item.is_fault) return kActionWords[static_cast<size_t>(item.action)];
@@ -74,11 +77,17 @@ StepWords StepWordsOf(const TimelineItem& item) {
   return kFaultWords[static_cast<size_t>(item.fault)];
 }
 
-// Returns "zone a", "shard 3", "a primary" or "60 of 200 nodes".
-std::string TargetText(const ClusterHistory& history, const ClusterHistory::Step& step) {
+// Returns "zone a", "host w1", "shard 3", "a primary" or "60 of 200 nodes".
+std::string TargetText(const RunReport& run, const ClusterHistory::Step& step) {
+  const ClusterHistory& history = run.history;
   const size_t count = step.nodes.size();
   if (count == 0) return "no node";
+  if (run.scenario.timeline[step.number].Is(ActionKind::kAddNode)) return Plural(count, "node");
   if (count == 1) return step.primaries == 1 ? "a primary" : "a replica";
+  const Target& target = run.scenario.timeline[step.number].target;
+  Target whole_host;
+  whole_host.hosts = target.hosts;
+  if (target.hosts.size() == 1 && target == whole_host) return "host " + target.hosts.front();
   if (count == history.nodes.size()) return "all " + Plural(count, "node");
   const ClusterHistory::Node& first = history.nodes[step.nodes.front().value];
   const auto is_exactly = [&](const auto& belongs) {
@@ -120,7 +129,7 @@ std::string StepLabel(const RunReport& run, const ClusterHistory::Step& step) {
   const std::string_view pattern = StepWordsOf(item).label;
   const bool one = step.nodes.size() == 1;
   std::string label =
-      WithTarget(pattern, one ? NodeLabel(run, step.nodes.front()) : TargetText(run.history, step));
+      WithTarget(pattern, one ? NodeLabel(run, step.nodes.front()) : TargetText(run, step));
   const bool begins_with_name = one && !run.names.empty() && pattern.front() == '@';
   if (!begins_with_name) label = Capitalized(label);
   return item.is_fault && item.length ? label + " for " + RoundedLength(*item.length) : label;
@@ -142,7 +151,7 @@ std::vector<std::string> CausesOf(const RunReport& run) {
     const bool repairs = after_fault && !item.is_fault && item.action == ActionKind::kRestart;
     after_fault = after_fault || IsFaultThatHit(run, step);
     if (step.nodes.empty() || repairs) continue;
-    causes.push_back(WithTarget(StepWordsOf(item).cause, TargetText(run.history, step)));
+    causes.push_back(WithTarget(StepWordsOf(item).cause, TargetText(run, step)));
   }
   return causes;
 }

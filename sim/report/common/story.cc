@@ -174,8 +174,10 @@ void AddSteps(const RunReport& run, Story* story) {
     const size_t count = step.nodes.size();
     const bool mixed = step.primaries > 0 && step.primaries < count;
     if (step.sides.empty() && mixed) entry.text += ": " + RolesText(step.primaries, count);
+    const TimelineItem& item = run.scenario.timeline[step.number];
+    const bool primary = item.Is(ActionKind::kAddNode) ? !item.to_shard : step.primaries == 1;
     if (count == 1) {
-      absl::StrAppend(&entry.text, " (", step.primaries == 1 ? "primary" : "replica", " of shard ",
+      absl::StrAppend(&entry.text, " (", primary ? "primary" : "replica", " of shard ",
                       run.history.nodes[step.nodes.front().value].shard, ")");
     }
     entry.text += ".";

@@ -51,6 +51,7 @@ std::string IncidentTable(const RunReport& run) {
   for (const RollingRestart& restart : run.rolling_restarts) {
     out += Paragraph(absl::StrCat("Rolling restart: ", RollingText(restart), "."));
   }
+  if (run.syncs) out += Paragraph("Replication: " + SyncText(*run.syncs) + ".");
   for (const IncidentTimes& incident : run.incidents) {
     const std::string quorum = QuorumText(incident);
     if (quorum.empty()) continue;
@@ -65,7 +66,8 @@ std::string StepsTable(const RunReport& run) {
   Table table({"at, s", "what", "nodes", "refused"}, "words");
   for (size_t i = 0; i < run.steps.size() && i < kIncidentsListed; ++i) {
     const TimelineStep& step = run.steps[i];
-    table.Add({SecondsText(step.at - Instant{}), step.text, CountText(step.nodes.size()),
+    const std::string progress = step.progress ? ": " + ProgressText(*step.progress) : "";
+    table.Add({SecondsText(step.at - Instant{}), step.text + progress, CountText(step.nodes.size()),
                step.refusals.empty() ? std::string() : step.refusals.front()});
   }
   std::string out = table.Markup();

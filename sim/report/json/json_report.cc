@@ -92,6 +92,13 @@ Json IncidentJson(const IncidentTimes& incident, const NodeNames& names) {
   return out;
 }
 
+Json ProgressJson(const std::optional<Progress>& progress) {
+  if (!progress) return {};
+  return {{"moved_slots", progress->moved_slots},
+          {"took_us", progress->took ? Json(progress->took->us) : Json()},
+          {"gave_up", progress->gave_up}};
+}
+
 Json StepJson(const TimelineStep& step) {
   Json nodes = Json::array();
   for (const NodeIndex node : step.nodes) nodes.push_back(node.value);
@@ -99,7 +106,8 @@ Json StepJson(const TimelineStep& step) {
           {"what", step.word},
           {"text", step.text},
           {"nodes", std::move(nodes)},
-          {"refusals", step.refusals}};
+          {"refusals", step.refusals},
+          {"progress", ProgressJson(step.progress)}};
 }
 
 Json RangeJson(const SlotRange& range) { return {range.first, range.last}; }
@@ -118,6 +126,15 @@ Json OutageJson(const SlotOutage& outage) {
 Json RefusedTimeJson(const RefusedTime& refusal) {
   return {{"from_us", refusal.from.us},
           {"until_us", refusal.until ? Json(refusal.until->us) : Json()}};
+}
+
+Json SyncsJson(const std::optional<SyncTotals>& syncs) {
+  if (!syncs) return {};
+  return {{"partial", syncs->partial},
+          {"full", syncs->full},
+          {"aborted", syncs->aborted},
+          {"longest_full_us", syncs->longest_full.us},
+          {"unsynced_replicas", syncs->unsynced}};
 }
 
 Json RollingJson(const RollingRestart& restart) {
@@ -313,6 +330,7 @@ Json JsonReport(const RunReport& report) {
           {"outages", ArrayOf(report.outages, OutageJson)},
           {"refusals", ArrayOf(report.refusals, RefusedTimeJson)},
           {"rolling_restarts", ArrayOf(report.rolling_restarts, RollingJson)},
+          {"syncs", SyncsJson(report.syncs)},
           {"memory", MemoryJson(report.result.memory)},
           {"processors", ProcessorJson(report)}};
 }

@@ -70,6 +70,12 @@ constexpr Field kStep[] = {
     {"text", kText, "with its target, in words"},
 };
 
+constexpr Field kProgress[] = {
+    {"moved_slots", kCount, "that have a new owner"},
+    {"took_us", kTimeOrNull, "until it finished or gave up; null: cut off"},
+    {"gave_up", kFlag, "it stopped at an error, which is among the refusals"},
+};
+
 constexpr Field kElections[] = {
     {"scheduled", kCount, "a replica fixed when to ask for votes"},
     {"started", kCount, "a replica asked for votes"},
@@ -252,6 +258,14 @@ constexpr Field kRefusal[] = {
     {"until_us", kTimeOrNull, "null: to the end"},
 };
 
+constexpr Field kSyncs[] = {
+    {"partial", kCount, "partial syncs"},
+    {"full", kCount, "full syncs that completed"},
+    {"aborted", kCount, "full syncs that exceeded the output buffer limit"},
+    {"longest_full_us", kTime, "of those that completed"},
+    {"unsynced_replicas", kCount, "live replicas without a replication link at the end"},
+};
+
 constexpr Field kRollingRestart[] = {
     {"number", kCount, "position in the scenario's timeline"},
     {"nodes", kCount, "to be restarted"},
@@ -347,6 +361,12 @@ Json ProcessorSchema() {
   return out;
 }
 
+Json ObjectOrNull(std::span<const Field> fields) {
+  Json out = Object(fields);
+  out["type"] = {"object", "null"};
+  return out;
+}
+
 Json ClientsSchema() {
   Json errors = Json::object();
   for (const std::string_view name : kClientErrorNames) {
@@ -417,7 +437,7 @@ Json RunSchema() {
                                    {"bytes", FormSchema(kCount)},
                                    {"entries", FormSchema(kCount)}});
   const Json step = Object(
-      kStep, {{"nodes", Nodes("that it hit")}, {"refusals", Texts("what could not be done")}});
+      kStep, {{"nodes", Nodes("that it hit")}, {"refusals", Texts("what could not be done")}, {"progress", About("of scaling and timed slot migrations; else null", ObjectOrNull(kProgress))}});
   const Json outage = Object(kOutage, {{"ranges", About("rising", ListOf(RangeSchema()))}});
   fields.update(
       Json{{"impact", About("what the faults cost the users of the cluster", ImpactSchema())},
@@ -426,6 +446,7 @@ Json RunSchema() {
            {"refusals",
             About("half of the live nodes or more refused all requests", ListOf(Object(kRefusal)))},
            {"rolling_restarts", ListOf(Object(kRollingRestart))},
+           {"syncs", About("of replicas; null without `data`", ObjectOrNull(kSyncs))},
            {"incidents", About("faults that took nodes away", ListOf(Reference("incident")))},
            {"expectations", About("each entry of `expect`, or the defaults", ListOf(expectation))},
            {"violations", About("of invariants, the first ones", ListOf(violation))},

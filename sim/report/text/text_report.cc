@@ -167,7 +167,7 @@ std::string StepsText(const RunReport& report, const Paint& paint) {
                     [&](const IncidentTimes& i) { return i.at == step.at && i.text == step.text; });
     if ((incident && step.refusals.empty()) || ++shown > kIncidentsShown) continue;
     out += Wrap(absl::StrCat(SecondsText(step.at - Instant{}), " s  ", step.text, ": ",
-                             Plural(step.nodes.size(), "node")),
+                             Plural(step.nodes.size(), "node"), step.progress ? "; " + ProgressText(*step.progress) : ""),
                 2);
     if (step.nodes.size() <= kVictimsShown) {
       out += NamesText({step.nodes.begin(), step.nodes.end()}, report.names);
@@ -225,6 +225,7 @@ std::string TotalsText(const RunReport& report, const Paint& paint) {
   for (const RollingRestart& restart : report.rolling_restarts) {
     out += Wrap(absl::StrCat("Rolling restart: ", RollingText(restart)), 0);
   }
+  if (report.syncs) out += Wrap("Replication: " + SyncText(*report.syncs), 0);
   absl::StrAppend(&out, "False FAILs: ", CountText(report.false_fails),
                   ", false PFAILs: ", CountText(report.false_pfails), "\n");
   for (const IncidentTimes& incident : report.incidents) {

@@ -168,6 +168,8 @@ std::string DefinitionOf(ValueType type) {
       return "rate";
     case ValueType::kLatency:
       return "latency";
+    case ValueType::kSize:
+      return "size";
     case ValueType::kZones:
       return "zones";
     default:
@@ -213,6 +215,8 @@ Json KindsOfValue(const KeyInfo& row, Section section) {
     case ValueType::kNames:
       if (row.words == nullptr) return Reference("names");
       return AnyOf({WordSchema(row.key, row.words()), ListOf(WordSchema(row.key, row.words()))});
+    case ValueType::kHosts:
+      return AnyOf({Integer(row.min, row.max), Reference("zones")});
     case ValueType::kSeeds:
       return AnyOf({Integer(0, INT64_MAX), Text(Pattern("{{number}}[.][.]{{number}}"))});
     case ValueType::kMatrix:

@@ -11,9 +11,11 @@
 #include "core/cluster/settings/config_options.h"
 #include "core/cluster/text/nodes_conf.h"
 #include "sim/scenario/expect/expectations.h"
+#include "sim/scenario/layout/host_map.h"
 #include "sim/scenario/layout/zones.h"
 #include "sim/scenario/schema/describe.h"
 #include "sim/scenario/schema/schema_table.h"
+#include "sim/scenario/types/added_nodes.h"
 #include "sim/scenario/types/client_library.h"
 #include "sim/scenario/types/units.h"
 
@@ -62,6 +64,7 @@ std::string TargetText(const Target& target) {
             WordAt(Section::kTarget, "role", target.role));
   map.AddIf(!target.shards.empty(), "shard", Numbers(target.shards));
   map.AddIf(!target.zones.empty(), "zone", Names(target.zones));
+  map.AddIf(!target.hosts.empty(), "host", Names(target.hosts));
   map.AddIf(!target.nodes.empty(), "node", Numbers(target.nodes));
   if (target.killed) map.Add("killed", *target.killed ? "true" : "false");
   if (target.percent) map.Add("percent", FormatShare(*target.percent));
@@ -145,6 +148,20 @@ std::string CpuText(const CpuSpec& cpu) {
   return all == "{preset: " + cpu.preset + "}" ? cpu.preset : all;
 }
 
+void AddPod(const PodSpec& pod, Map* map) {
+  const PodSpec usual;
+  const auto word = [&](std::string_view key, auto field) {
+    map->AddIf(pod.*field != usual.*field, key, WordAt(Section::kTimelineItem, key, pod.*field));
+  };
+  word("order", &PodSpec::order);
+  map->AddIf(!pod.failover_first, "failover_first", "false");
+  word("stop", &PodSpec::stop);
+  word("shutdown_on_sigterm", &PodSpec::on_sigterm);
+  map->AddIf(pod.down != usual.down, "down", FormatDuration(pod.down));
+  word("address", &PodSpec::address);
+  if (pod.rules) map->Add("rules", RulesText(*pod.rules, pod.bugs));
+}
+
 std::string ItemText(const TimelineItem& item) {
   Map map;
   map.Add("at", item.spread.us == 0
@@ -155,7 +172,7 @@ std::string ItemText(const TimelineItem& item) {
                                        : ActionKinds()[static_cast<size_t>(item.action)];
   map.Add(item.is_fault ? "fault" : "action", kind.word);
   if (item.between.empty()) {
-    map.Add("target", TargetText(item.target));
+    map.AddIf(HasTarget(item), "target", TargetText(item.target));
   } else {
     std::vector<std::string> sides;
     for (const Target& side : item.between) sides.push_back(TargetText(side));
@@ -177,6 +194,7 @@ std::string ItemText(const TimelineItem& item) {
   map.AddIf(item.factor > 1, "factor", std::to_string(item.factor));
   map.AddIf(item.offset.us != 0, "offset", FormatDuration(item.offset));
   map.AddIf(item.drift.us != 0, "drift", FormatDuration(item.drift));
+  AddPod(item.pod, &map);
   map.AddIf(!item.with_disk, "with_disk", "false");
   const std::string_view usual = kind.modes.substr(0, kind.modes.find(' '));
   map.AddIf(!item.mode.empty() && item.mode != usual, "mode", item.mode);
@@ -184,6 +202,8 @@ std::string ItemText(const TimelineItem& item) {
   map.AddIf(!item.config.empty(), "config", ConfigText(item.config));
   map.AddIf(!item.slots.empty(), "slots", Numbers(item.slots));
   map.AddIf(!item.command.empty(), "command", InFlow(item.command));
+  map.AddIf(item.replicas > 0, "replicas", std::to_string(item.replicas));
+  if (item.to_shard) map.Add("to_shard", std::to_string(*item.to_shard));
   return map.Braces();
 }
 
@@ -213,6 +233,11 @@ std::string LayoutText(const NodesConf& layout) {
   return out;
 }
 
+std::string HostsText(const Scenario& s) {
+  if (s.layout != nullptr) return ZonesText(MembersOfHosts(s.hosts, *s.layout));
+  return "[" + JoinedOf(s.hosts, [](const HostSpec& host) { return InFlow(host.name); }) + "]";
+}
+
 std::string ClusterText(const Scenario& s) {
   std::string out = "cluster:\n";
   if (s.layout != nullptr) {
@@ -228,6 +253,7 @@ std::string ClusterText(const Scenario& s) {
     for (const std::string& zone : s.zones) zones.push_back(InFlow(zone));
     out += "  zones: [" + Joined(zones) + "]\n";
   }
+  if (!s.hosts.empty()) out += "  hosts: " + HostsText(s) + "\n";
   if (!s.config.empty()) out += "  config: " + ConfigText(s.config) + "\n";
   if (!s.overrides.empty()) out += "  nodes:\n";
   for (const NodeOverride& over : s.overrides) {
@@ -249,6 +275,8 @@ std::string WorldText(const Scenario& s) {
   }
   network.AddIf(s.loss.value > 0, "loss", FormatShare(s.loss));
   network.AddIf(s.bandwidth_bytes_per_s > 0, "bandwidth", FormatRate(s.bandwidth_bytes_per_s));
+  network.AddIf(s.refuses_vanished, "vanished_address", "refuse");
+  network.AddIf(s.dns_delay.us > 0, "dns_delay", FormatDuration(s.dns_delay));
   const ReplicationSpec standard;
   Map replication;
   replication.AddIf(s.replication.write_bytes_per_s > 0, "write_rate",
@@ -259,6 +287,24 @@ std::string WorldText(const Scenario& s) {
   if (s.fsync != Scenario().fsync) out += "disk: {fsync: " + FormatDuration(s.fsync) + "}\n";
   if (!replication.empty()) out += "replication: " + replication.Braces() + "\n";
   return out;
+}
+
+std::string DataText(const DataSpec& data) {
+  const DataSpec usual;
+  Map map;
+  const auto add = [&](std::string_view key, auto field, auto format) {
+    map.AddIf(data.*field != usual.*field, key, format(data.*field));
+  };
+  add("size_per_shard", &DataSpec::shard_bytes, FormatSize);
+  add("save_speed", &DataSpec::save_bytes_per_s, FormatRate);
+  add("load_speed", &DataSpec::load_bytes_per_s, FormatRate);
+  add("transfer_speed", &DataSpec::transfer_bytes_per_s, FormatRate);
+  add("migrate_speed", &DataSpec::migrate_bytes_per_s, FormatRate);
+  add("backlog", &DataSpec::backlog_bytes, FormatSize);
+  add("output_buffer_limit", &DataSpec::hard_limit_bytes, FormatSize);
+  add("output_buffer_soft_limit", &DataSpec::soft_limit_bytes, FormatSize);
+  add("output_buffer_soft_time", &DataSpec::soft_limit_time, FormatDuration);
+  return map.Braces();
 }
 
 // Adds the keys in which `policy` differs from `usual`.
@@ -352,6 +398,7 @@ std::string ScenarioText(const Scenario& s) {
   }
   if (const std::string cpu = CpuText(s.cpu); cpu != "none") out += "cpu: " + cpu + "\n";
   out += ClusterText(s) + WorldText(s);
+  if (s.data) out += "data: " + DataText(*s.data) + "\n";
   if (s.workload) out += "workload: " + WorkloadText(*s.workload) + "\n";
   out += "duration: " + FormatDuration(s.duration) + "\n";
   if (!s.timeline.empty()) out += "timeline:\n";

@@ -101,31 +101,43 @@ bool IsMember(const NodesConfNode& node, std::string_view member) {
          Fits(node.address.human_nodename, member);
 }
 
-std::string AssignZones(const std::vector<ZoneMembers>& zones, NodesConf* layout) {
-  std::vector<std::string> zone_of(layout->nodes.size());
-  for (const ZoneMembers& zone : zones) {
-    for (const std::string& member : zone.members) {
+std::string GroupNodes(const std::vector<ZoneMembers>& groups, std::string_view noun,
+                       const NodesConf& layout, std::vector<std::string>* group_of) {
+  const std::string kind(noun);
+  const std::string is = kind == "host" ? " on " : " in ";
+  group_of->assign(layout.nodes.size(), "");
+  for (const auto& [name, members] : groups) {
+    for (const std::string& member : members) {
       bool any = false;
-      for (size_t i = 0; i < layout->nodes.size(); ++i) {
-        const NodesConfNode& node = layout->nodes[i];
+      for (size_t i = 0; i < layout.nodes.size(); ++i) {
+        const NodesConfNode& node = layout.nodes[i];
         if (!Runs(node) || !IsMember(node, member)) continue;
         any = true;
-        if (!zone_of[i].empty() && zone_of[i] != zone.zone) {
-          return "node " + AddressOf(node) + " is in zone " + zone_of[i] + " and in zone " +
-                 zone.zone;
+        std::string& own = (*group_of)[i];
+        if (!own.empty() && own != name) {
+          return "node " + AddressOf(node) + " is" + is + kind + " " + own + " and" + is + kind +
+                 " " + name;
         }
-        zone_of[i] = zone.zone;
+        own = name;
       }
-      if (!any) return "no node is '" + member + "', of zone " + zone.zone;
+      if (!any) return "no node is '" + member + "', of " + kind + " " + name;
     }
   }
-  for (size_t i = 0; i < layout->nodes.size(); ++i) {
-    NodesConfNode& node = layout->nodes[i];
-    if (!Runs(node)) continue;
-    if (zone_of[i].empty()) return "node " + AddressOf(node) + " is in no zone";
-    node.address.availability_zone = std::move(zone_of[i]);
+  for (size_t i = 0; i < layout.nodes.size(); ++i) {
+    if (!Runs(layout.nodes[i]) || !(*group_of)[i].empty()) continue;
+    return "node " + AddressOf(layout.nodes[i]) + " is" + is + "no " + kind;
   }
   return "";
+}
+
+std::string AssignZones(const std::vector<ZoneMembers>& zones, NodesConf* layout) {
+  std::vector<std::string> zone_of;
+  std::string wrong = GroupNodes(zones, "zone", *layout, &zone_of);
+  for (size_t i = 0; wrong.empty() && i < layout->nodes.size(); ++i) {
+    NodesConfNode& node = layout->nodes[i];
+    if (Runs(node)) node.address.availability_zone = std::move(zone_of[i]);
+  }
+  return wrong;
 }
 
 std::vector<std::string> AnnouncedZones(const NodesConf& layout) {

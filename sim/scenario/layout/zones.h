@@ -24,6 +24,11 @@ struct ZoneMembers {
 
 bool IsMember(const NodesConfNode& node, std::string_view member);
 
+// Finds the group of every node that runs, by its line in the layout. `noun` is "zone" or "host".
+// Returns what is wrong, if anything, as AssignZones does.
+std::string GroupNodes(const std::vector<ZoneMembers>& groups, std::string_view noun,
+                       const NodesConf& layout, std::vector<std::string>* group_of);
+
 // Puts every node that runs into its zone, in place of what it announces. Returns what is wrong, if
 // anything: a member that means nobody, a node in no zone or in two.
 std::string AssignZones(const std::vector<ZoneMembers>& zones, NodesConf* layout);

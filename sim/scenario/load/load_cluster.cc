@@ -167,11 +167,7 @@ void LoadOverrides(const MapReader& cluster, LoadContext* context) {
     if (const TreeNode* config = reader.Value("config")) {
       LoadConfig(*config, false, context->sink, &over.config);
     }
-    if (const TreeNode* rules = reader.Value("rules")) {
-      std::string base;
-      LoadRules(reader, *rules, &base, &over.bugs);
-      if (!base.empty()) over.rules = std::move(base);
-    }
+    LoadOwnRules(reader, &over.rules, &over.bugs);
     if (!reader.Has("config") && !reader.Has("rules")) {
       ErrorAt(context->sink, *item, "an override without config or rules changes nothing");
     }
@@ -199,6 +195,15 @@ bool LoadSize(const MapReader& cluster, Scenario* scenario) {
   return good;
 }
 
+// Reports a name that appears twice.
+bool AreDistinct(std::vector<std::string> names, const std::string& noun, const TreeNode& value,
+                 DiagnosticSink* sink) {
+  std::sort(names.begin(), names.end());
+  const auto twice = std::adjacent_find(names.begin(), names.end());
+  if (twice != names.end()) ErrorAt(sink, value, noun + " '" + *twice + "' appears twice");
+  return twice == names.end();
+}
+
 // Reads failure domains. Returns false if they are wrong.
 bool LoadZones(const MapReader& cluster, Scenario* scenario) {
   if (scenario->layout != nullptr) return LoadLayoutZones(cluster, scenario);
@@ -210,13 +215,37 @@ bool LoadZones(const MapReader& cluster, Scenario* scenario) {
     return false;
   }
   if (!cluster.Read("zones", &scenario->zones)) return false;
-  std::vector<std::string> sorted = scenario->zones;
-  std::sort(sorted.begin(), sorted.end());
-  const auto twice = std::adjacent_find(sorted.begin(), sorted.end());
-  if (twice != sorted.end()) {
-    ErrorAt(cluster.sink(), *cluster.Value("zones"), "zone '" + *twice + "' appears twice");
+  return AreDistinct(scenario->zones, "zone", *value, cluster.sink());
+}
+
+// Reads the machines that nodes share. Returns false if they are wrong.
+bool LoadHosts(const MapReader& cluster, Scenario* scenario) {
+  const TreeNode* value = cluster.Value("hosts");
+  if (value == nullptr) return !cluster.Has("hosts");
+  if (scenario->layout != nullptr) return LoadLayoutHosts(*value, cluster.sink(), scenario);
+  if (scenario->start == StartKind::kNodesConf) return false;  // the layout has errors
+  if (value->kind == TreeNode::Kind::kMap) {
+    ErrorAt(cluster.sink(), *value, "a host map applies only to the nodes of an existing cluster",
+            "with `shards`, nodes are assigned to hosts automatically: write hosts: 3");
+    return false;
   }
-  return twice == sorted.end();
+  std::vector<std::string> names;
+  if (value->kind == TreeNode::Kind::kScalar && IsNumber(value->text)) {
+    int64_t count = 0;
+    if (!cluster.Read("hosts", &count)) return false;
+    for (int64_t i = 0; i < count; ++i) names.push_back("host-" + std::to_string(i));
+  } else if (!cluster.Read("hosts", &names) || !AreDistinct(names, "host", *value, cluster.sink())) {
+    return false;
+  }
+  if (names.size() < scenario->zones.size()) {
+    ErrorAt(cluster.sink(), *value,
+            "fewer hosts than zones: " + std::to_string(names.size()) + " for " +
+                std::to_string(scenario->zones.size()),
+            "a host lies in one zone, so every zone needs a host");
+    return false;
+  }
+  for (std::string& name : names) scenario->hosts.push_back({std::move(name), {}});
+  return true;
 }
 
 // Above this share nodes hardly ever run.
@@ -267,6 +296,15 @@ void LoadConfig(const TreeNode& node, bool running, DiagnosticSink* sink,
   }
 }
 
+void LoadOwnRules(const MapReader& parent, std::optional<std::string>* rules,
+                  std::vector<Bug>* bugs) {
+  const TreeNode* value = parent.Value("rules");
+  if (value == nullptr) return;
+  std::string base;
+  LoadRules(parent, *value, &base, bugs);
+  if (!base.empty()) *rules = std::move(base);
+}
+
 void LoadCluster(const MapReader& root, LoadContext* context) {
   const TreeNode* value = root.Value("cluster");
   context->cluster_known = value != nullptr || !root.Has("cluster");
@@ -279,6 +317,7 @@ void LoadCluster(const MapReader& root, LoadContext* context) {
   context->cluster_known = LoadSize(cluster, context->scenario);
   if (!LoadStart(cluster, context)) context->cluster_known = false;
   if (!LoadZones(cluster, context->scenario)) context->cluster_known = false;
+  if (!LoadHosts(cluster, context->scenario)) context->cluster_known = false;
   if (const TreeNode* config = cluster.Value("config")) {
     LoadConfig(*config, false, context->sink, &context->scenario->config);
   }
@@ -293,6 +332,13 @@ void LoadNetwork(const MapReader& root, LoadContext* context) {
     network.Read("latency", &scenario->latency);
     network.Read("loss", &scenario->loss);
     network.Read("bandwidth", &scenario->bandwidth_bytes_per_s);
+    ReadEnum(network, Section::kNetwork, "vanished_address", &scenario->refuses_vanished);
+    network.Read("dns_delay", &scenario->dns_delay);
+    if (scenario->dns_delay.us > 0 && !root.Has("workload")) {
+      ErrorAt(context->sink, network.KeyNode("dns_delay"),
+              "dns_delay needs a workload: only clients resolve host names",
+              "add workload: {rate: 100}");
+    }
     if (const TreeNode* zones = network.Value("between_zones")) {
       const MapReader between(*zones, Section::kBetweenZones, context->sink);
       between.Read("latency", &scenario->between_zones);

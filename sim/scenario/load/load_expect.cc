@@ -206,6 +206,7 @@ void AddDefaults(Scenario* scenario) {
   fail.never = true;
   add(ExpectKind::kInvariant, "all");
   add(ExpectKind::kState, "served").by = scenario->duration;
+  if (scenario->data) add(ExpectKind::kMetric, "aborted-syncs").max = 0;
   if (scenario->workload) add(ExpectKind::kMetric, "client-unrecovered").max = 0;
   for (Expectation& e : scenario->expect) e.text = Describe(e);
 }

@@ -1,5 +1,5 @@
 // This file reads starts from a cluster that exists: its nodes, who of them runs, and in which
-// zones they stand.
+// zones and on which hosts they stand.
 #include <algorithm>
 #include <memory>
 #include <utility>
@@ -7,6 +7,7 @@
 #include "core/base/strings.h"
 #include "core/bus/types.h"
 #include "core/cluster/text/nodes_conf.h"
+#include "sim/scenario/layout/host_map.h"
 #include "sim/scenario/layout/layout.h"
 #include "sim/scenario/layout/zones.h"
 #include "sim/scenario/load/load_parts.h"
@@ -127,15 +128,17 @@ void KeepFromFailover(const NodesConf& layout, std::vector<NodeOverride>* overri
   overrides->push_back(std::move(over));
 }
 
-// Reads a map from zones to their members. Returns none, and reports it, when it is something else.
-std::vector<ZoneMembers> ReadMembers(const TreeNode& value, DiagnosticSink* sink) {
+// Reads a map from zones or hosts to their members. Returns none, and reports it, when it is
+// something else.
+std::vector<ZoneMembers> ReadMembers(const TreeNode& value, const std::string& noun,
+                                     DiagnosticSink* sink) {
   std::vector<ZoneMembers> zones;
   bool good = true;
   for (size_t i = 0; i < value.keys.size(); ++i) {
     ZoneMembers zone{value.keys[i].text, {}};
     const TreeNode& item = value.items[i];
     if (!IsName(zone.zone)) {
-      ErrorAt(sink, value.keys[i], "a zone's name has letters, digits, '-', '_' and '.'");
+      ErrorAt(sink, value.keys[i], "a " + noun + "'s name has letters, digits, '-', '_' and '.'");
       good = false;
     }
     const bool list = item.kind == TreeNode::Kind::kList;
@@ -144,8 +147,8 @@ std::vector<ZoneMembers> ReadMembers(const TreeNode& value, DiagnosticSink* sink
         zone.members.push_back(member.text);
         continue;
       }
-      ErrorAt(sink, member, "a zone takes an address range, a node or a list of these",
-              "zones: {a: 10.1.0.0/16, b: [10.2.0.7, 10.2.0.8]}");
+      ErrorAt(sink, member, "a " + noun + " takes an address range, a node or a list of these",
+              noun + "s: {a: 10.1.0.0/16, b: [10.2.0.7, 10.2.0.8]}");
       good = false;
     }
     zones.push_back(std::move(zone));
@@ -212,7 +215,7 @@ bool LoadLayoutZones(const MapReader& cluster, Scenario* scenario) {
   const TreeNode* value = cluster.Value("zones");
   if (cluster.Has("zones") && value == nullptr) return false;
   if (value != nullptr && value->kind == TreeNode::Kind::kMap) {
-    const std::vector<ZoneMembers> zones = ReadMembers(*value, cluster.sink());
+    const std::vector<ZoneMembers> zones = ReadMembers(*value, "zone", cluster.sink());
     if (zones.empty()) return false;
     NodesConf layout = *scenario->layout;
     if (std::string wrong = AssignZones(zones, &layout); !wrong.empty()) {
@@ -231,6 +234,20 @@ bool LoadLayoutZones(const MapReader& cluster, Scenario* scenario) {
   scenario->zones.erase(std::unique(scenario->zones.begin(), scenario->zones.end()),
                         scenario->zones.end());
   return true;
+}
+
+bool LoadLayoutHosts(const TreeNode& value, DiagnosticSink* sink, Scenario* scenario) {
+  if (value.kind != TreeNode::Kind::kMap || value.keys.empty()) {
+    ErrorAt(sink, value, "hosts does not say which node of your cluster is on which host",
+            std::string(kHostsHelp));
+    return false;
+  }
+  const std::vector<ZoneMembers> members = ReadMembers(value, "host", sink);
+  if (members.empty()) return false;
+  std::string wrong = AssignHosts(members, *scenario->layout, &scenario->hosts);
+  if (wrong.empty()) return true;
+  ErrorAt(sink, value, std::move(wrong), std::string(kHostsHelp));
+  return false;
 }
 
 }  // namespace gossamer::sim

@@ -2,8 +2,12 @@
 #ifndef GOSSAMER_SIM_SCENARIO_LOAD_LOAD_PARTS_H_
 #define GOSSAMER_SIM_SCENARIO_LOAD_LOAD_PARTS_H_
 
+#include <algorithm>
 #include <map>
+#include <optional>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/load/reader.h"
@@ -22,6 +26,9 @@ struct LoadContext {
   bool cluster_known = false;
   bool duration_known = false;
   bool timeline_known = false;
+  // Targets may name what the items above them in the file add.
+  int64_t added_nodes = 0;
+  int64_t added_shards = 0;
 };
 
 // Reads the options of a `config:` map and translates them into Valkey's notation. With `running`,
@@ -29,12 +36,31 @@ struct LoadContext {
 void LoadConfig(const TreeNode& node, bool running, DiagnosticSink* sink,
                 std::map<std::string, std::string>* config);
 
+// Reads a word whose position in the key's list the enum mirrors. Returns false if it is wrong,
+// which has been reported. Without the key *out stays.
+template <class Enum>
+bool ReadEnum(const MapReader& reader, Section section, std::string_view key, Enum* out) {
+  std::string word;
+  if (!reader.Read(key, &word)) return !reader.Has(key);
+  const std::vector<std::string_view> words = SchemaSection(section).Find(key)->words();
+  *out = static_cast<Enum>(std::find(words.begin(), words.end(), word) - words.begin());
+  return true;
+}
+
+// Reads the key "rules" of an override or a timeline item, if `parent` has it.
+void LoadOwnRules(const MapReader& parent, std::optional<std::string>* rules,
+                  std::vector<Bug>* bugs);
+
 // Reads a start from a layout; `value` is that of the key "start", of `cluster`. Returns false if
 // the cluster is unknown because of it.
 bool LoadLayout(const MapReader& cluster, const TreeNode& value, LoadContext* context);
 // Reads the zones of a scenario that has a layout. Returns false if they are wrong, which has been
 // reported.
 bool LoadLayoutZones(const MapReader& cluster, Scenario* scenario);
+// The same for its hosts; `value` is that of the key "hosts".
+bool LoadLayoutHosts(const TreeNode& value, DiagnosticSink* sink, Scenario* scenario);
+inline constexpr std::string_view kHostsHelp =
+    "list the nodes of each host, for example hosts: {worker-1: [10.0.0.1:6379, 10.0.0.2:6379]}";
 
 // Returns false if something is wrong with the target, which has been reported.
 bool LoadTarget(const TreeNode& node, LoadContext* context, Target* target);
@@ -46,6 +72,7 @@ void LoadTree(const TreeNode& tree, const TextReader& read, DiagnosticSink* sink
 // These read sections of the root map. LoadCluster comes before the others.
 void LoadCluster(const MapReader& root, LoadContext* context);
 void LoadNetwork(const MapReader& root, LoadContext* context);
+void LoadData(const MapReader& root, LoadContext* context);
 void LoadWorkload(const MapReader& root, LoadContext* context);
 void LoadRulesAndCpu(const MapReader& root, LoadContext* context);
 void LoadTimeline(const MapReader& root, LoadContext* context);

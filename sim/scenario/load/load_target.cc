@@ -14,17 +14,6 @@ namespace {
 // Digits alone are an index, unless they are as long as the beginning of an id.
 constexpr size_t kLeastIdLength = 12;
 
-// Returns the position of the word under `key` in the key's own list of words, which an enum
-// mirrors, or 0 without the key.
-template <class Enum>
-bool ReadEnum(const MapReader& reader, Section section, std::string_view key, Enum* out) {
-  std::string word;
-  if (!reader.Read(key, &word)) return !reader.Has(key);
-  const std::vector<std::string_view> words = SchemaSection(section).Find(key)->words();
-  *out = static_cast<Enum>(std::find(words.begin(), words.end(), word) - words.begin());
-  return true;
-}
-
 // Reads `all: true` and `one: true`; the opposite would say nothing.
 bool ReadFlag(const MapReader& reader, std::string_view key, bool* out) {
   bool value = false;
@@ -150,34 +139,54 @@ bool WithinLimit(const MapReader& reader, std::string_view key, int64_t value, i
   return false;
 }
 
+// Reports the names under `key` that are not `known`. `how` says how to give the cluster some.
+bool AreKnown(const MapReader& reader, const std::string& key,
+              const std::vector<std::string>& names, const std::vector<std::string_view>& known,
+              const std::string& how) {
+  bool good = true;
+  for (size_t i = 0; i < names.size(); ++i) {
+    if (std::find(known.begin(), known.end(), names[i]) != known.end()) continue;
+    good = false;
+    const TreeNode& value = *reader.Value(key);
+    const TreeNode& place = value.kind == TreeNode::Kind::kList ? value.items[i] : value;
+    ErrorAt(reader.sink(), place, "unknown " + key + " " + Quoted(names[i]),
+            known.empty() ? how : NearestHelp(names[i], known));
+  }
+  return good;
+}
+
 // Checks that what the target refers to exists in this cluster.
-bool CheckAgainst(const MapReader& reader, const Scenario& scenario, const Target& target) {
+bool CheckAgainst(const MapReader& reader, const LoadContext& context, const Target& target) {
+  const Scenario& scenario = *context.scenario;
+  const int64_t shards = scenario.shards + context.added_shards;
+  const int64_t nodes = scenario.node_count() + context.added_nodes;
   bool good = true;
   if (!target.shards.empty()) {
-    good &= WithinLimit(reader, "shard", target.shards.back(), scenario.shards, "shards");
+    good &= WithinLimit(reader, "shard", target.shards.back(), shards, "shards");
   }
   if (!target.nodes.empty()) {
     good &= WithinLimit(reader, reader.Has("node") ? "node" : "nodes", target.nodes.back(),
-                        scenario.node_count(), "nodes");
+                        nodes, "nodes");
   }
   const bool of_shards = target.of == Target::Of::kShards;
-  const int64_t most = of_shards ? scenario.shards : scenario.node_count();
+  const int64_t most = of_shards ? shards : nodes;
   if (target.count && *target.count > most) {
     good = false;
     ErrorAt(reader.sink(), *reader.Value("count"),
             "count " + std::to_string(*target.count) + " is more than the " + std::to_string(most) +
                 (of_shards ? " shards" : " nodes") + " of the cluster");
   }
-  const std::vector<std::string_view> zones(scenario.zones.begin(), scenario.zones.end());
-  for (size_t i = 0; i < target.zones.size(); ++i) {
-    if (std::find(zones.begin(), zones.end(), target.zones[i]) != zones.end()) continue;
-    good = false;
-    const TreeNode& value = *reader.Value("zone");
-    const TreeNode& place = value.kind == TreeNode::Kind::kList ? value.items[i] : value;
-    ErrorAt(reader.sink(), place, "unknown zone " + Quoted(target.zones[i]),
-            !zones.empty()               ? NearestHelp(target.zones[i], zones)
-            : scenario.layout != nullptr ? ZonesHelp(*scenario.layout)
-                                         : "the cluster has no zones: add zones: [...] to it");
+  const bool own = scenario.layout != nullptr;
+  if (!target.zones.empty()) {
+    good &= AreKnown(reader, "zone", target.zones, {scenario.zones.begin(), scenario.zones.end()},
+                     own ? ZonesHelp(*scenario.layout)
+                         : "the cluster has no zones: add zones: [...] to it");
+  }
+  if (!target.hosts.empty()) {
+    std::vector<std::string_view> hosts;
+    for (const HostSpec& host : scenario.hosts) hosts.push_back(host.name);
+    good &= AreKnown(reader, "host", target.hosts, hosts,
+                     std::string(own ? kHostsHelp : "the cluster has no hosts: add hosts: 3 to it"));
   }
   return good;
 }
@@ -195,6 +204,7 @@ bool LoadTarget(const TreeNode& node, LoadContext* context, Target* target) {
   bool good = ReadEnum(reader, Section::kTarget, "role", &target->role);
   if (reader.Has("shard")) good &= reader.Read("shard", &target->shards);
   if (reader.Has("zone")) good &= reader.Read("zone", &target->zones);
+  if (reader.Has("host")) good &= reader.Read("host", &target->hosts);
   if (reader.Has("killed")) good &= reader.Read("killed", &target->killed);
   if (reader.Has("keep_one_per_shard")) {
     good &= reader.Read("keep_one_per_shard", &target->keep_one_per_shard);
@@ -202,7 +212,7 @@ bool LoadTarget(const TreeNode& node, LoadContext* context, Target* target) {
   good &= ReadNodes(reader, *context->scenario, target);
   good &= ReadAmount(reader, target);
   good = good && ApplyOf(reader, target);
-  if (good && context->cluster_known) good = CheckAgainst(reader, *context->scenario, *target);
+  if (good && context->cluster_known) good = CheckAgainst(reader, *context, *target);
   return good;
 }
 

@@ -61,7 +61,7 @@ void CheckKeys(const MapReader& reader, const KindInfo& kind) {
 bool IsEveryNode(const Target& target) {
   const bool part = target.count || (target.percent && target.percent->value < 1'000'000);
   return target.role == Target::Role::kAny && target.shards.empty() && target.zones.empty() &&
-         target.nodes.empty() && !target.killed && !part && !target.keep_one_per_shard;
+         target.hosts.empty() && target.nodes.empty() && !target.killed && !part && !target.keep_one_per_shard;
 }
 
 void ReadTarget(const MapReader& reader, LoadContext* context, bool link, TimelineItem* item) {
@@ -137,8 +137,8 @@ void ReadTo(const MapReader& reader, LoadContext* context, TimelineItem* item) {
 void ReadMode(const MapReader& reader, const KindInfo& kind, TimelineItem* item) {
   const std::vector<std::string_view> words = SplitWords(kind.modes);
   if (words.empty()) return;
-  // The default of migrate-slots has one representation, so that equal scenarios compare equal.
-  const bool migrates = !item->is_fault && item->action == ActionKind::kMigrateSlots;
+  // The default of a migration has one representation, so that equal scenarios compare equal.
+  const bool migrates = words.back() == "atomic";
   if (!migrates) item->mode = words.front();
   std::string word;
   if (!reader.Read("mode", &word)) return;
@@ -165,19 +165,70 @@ void ReadCommand(const MapReader& reader, TimelineItem* item) {
   }
 }
 
+// Reads how the item stops processes, and how they return.
+void ReadPod(const MapReader& reader, TimelineItem* item) {
+  PodSpec& pod = item->pod;
+  reader.Read("with_disk", &item->with_disk);
+  ReadEnum(reader, Section::kTimelineItem, "address", &pod.address);
+  LoadOwnRules(reader, &pod.rules, &pod.bugs);
+  ReadEnum(reader, Section::kTimelineItem, "shutdown_on_sigterm", &pod.on_sigterm);
+  ReadEnum(reader, Section::kTimelineItem, "stop", &pod.stop);
+  reader.Read("down", &pod.down);
+  ReadEnum(reader, Section::kTimelineItem, "order", &pod.order);
+  reader.Read("failover_first", &pod.failover_first);
+  if (pod.stop == PodSpec::Stop::kKill && pod.on_sigterm != PodSpec::OnSigterm::kDefault) {
+    ErrorAt(reader.sink(), reader.KeyNode("shutdown_on_sigterm"),
+            "shutdown_on_sigterm has no effect with stop: kill", "remove one of them");
+  }
+  if (!item->is_fault || reader.Has("for")) return;
+  for (const std::string_view key : {"with_disk", "address", "rules"}) {
+    if (!reader.Has(key)) continue;
+    ErrorAt(reader.sink(), reader.KeyNode(key), "'" + std::string(key) + "' of a fault needs 'for'",
+            "for: 30s, after which the node starts again");
+  }
+}
+
 // Reports items that need the server's data plane, which only runs with a workload.
 void CheckDataNodes(const MapReader& reader, const LoadContext& context, const TimelineItem& item) {
-  const bool needed = item.is_fault ? item.fault == FaultKind::kStall
-                                    : item.action == ActionKind::kCommand || item.mode == "atomic";
+  const bool atomic =
+      item.Is(ActionKind::kMigrateSlots) && item.mode == "atomic" && !context.scenario->data;
+  const bool needed =
+      item.is_fault ? item.fault == FaultKind::kStall : item.Is(ActionKind::kCommand) || atomic;
   if (!needed || context.scenario->workload) return;
-  const bool atomic = item.mode == "atomic";
   ErrorAt(reader.sink(),
           *reader.Value(atomic          ? "mode"
                         : item.is_fault ? "fault"
                                         : "action"),
           "'" + (atomic ? "mode: atomic" : std::string(WordOf(item))) +
               "' needs a workload: without one the nodes run no data plane",
-          "add workload: {rate: 100}");
+          atomic ? "add workload: {rate: 100}, or data: {size_per_shard: 1GB}"
+                 : "add workload: {rate: 100}");
+}
+
+// Reads which nodes an add-node adds, and lets later items refer to those of all its `times`.
+void ReadAddedNodes(const MapReader& reader, int64_t times, LoadContext* context,
+                    TimelineItem* item) {
+  if (!item->Is(ActionKind::kAddNode)) return;
+  reader.Read("replicas", &item->replicas);
+  reader.Read("to_shard", &item->to_shard);
+  if (reader.Has("replicas") && reader.Has("to_shard")) {
+    ErrorAt(reader.sink(), reader.KeyNode("replicas"), "'replicas' beside 'to_shard'",
+            "replicas belong to a new shard; to_shard adds one replica to an existing shard");
+  }
+  const int64_t shards = context->scenario->shards + context->added_shards;
+  if (context->cluster_known && item->to_shard >= shards) {
+    ErrorAt(reader.sink(), *reader.Value("to_shard"),
+            "shard " + std::to_string(*item->to_shard) + " does not exist: there are " +
+                std::to_string(shards) + " shards, from 0");
+  }
+  if (!item->to_shard) context->added_shards += times;
+  context->added_nodes += times * (1 + item->replicas);
+  const int64_t nodes = context->scenario->node_count() + context->added_nodes;
+  if (context->cluster_known && nodes > kMaxScenarioNodes) {
+    ErrorAt(reader.sink(), reader.node(),
+            "the cluster grows to " + std::to_string(nodes) + " nodes, at most " +
+                std::to_string(kMaxScenarioNodes));
+  }
 }
 
 void CheckDrift(const MapReader& reader, Duration drift) {
@@ -279,7 +330,7 @@ bool LoadItem(const TreeNode& node, LoadContext* context, std::vector<TimelineIt
   reader.Read("size", &item->piece_bytes);
   reader.Read("rate", &item->rate_bytes_per_s);
   reader.Read("factor", &item->factor);
-  reader.Read("with_disk", &item->with_disk);
+  ReadPod(reader, item);
   reader.Read("slots", &item->slots);
   CheckValues(reader, item);
   ReadTo(reader, context, item);
@@ -291,14 +342,11 @@ bool LoadItem(const TreeNode& node, LoadContext* context, std::vector<TimelineIt
   if (const TreeNode* config = reader.Value("config")) {
     LoadConfig(*config, true, context->sink, &item->config);
   }
-  if (item->is_fault && reader.Has("with_disk") && !reader.Has("for")) {
-    ErrorAt(context->sink, reader.KeyNode("with_disk"), "'with_disk' of a fault needs 'for'",
-            "for: 30s, after which the node starts again");
-  }
   if (has_time) CheckTimes(reader, *context, *item);
   Duration every;
   int64_t times = 1;
   const bool good = ReadRepeat(reader, *context, item->latest(), &every, &times);
+  ReadAddedNodes(reader, times, context, item);
   if (kind == nullptr || !has_time || !good) return false;
   item->text = Describe(*item);
   for (int64_t i = 0; i < times && items->size() <= kMaxItems; ++i) {

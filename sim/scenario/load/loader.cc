@@ -80,6 +80,7 @@ void LoadTree(const TreeNode& tree, const TextReader& read, DiagnosticSink* sink
   LoadRulesAndCpu(root, &context);
   LoadCluster(root, &context);
   LoadNetwork(root, &context);
+  LoadData(root, &context);
   LoadWorkload(root, &context);
   LoadTimeline(root, &context);
   LoadExpect(root, &context);

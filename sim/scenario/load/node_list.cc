@@ -5,6 +5,7 @@
 
 #include "core/base/strings.h"
 #include "sim/scenario/load/load_parts.h"
+#include "sim/scenario/types/added_nodes.h"
 #include "sim/scenario/load/tree.h"
 #include "sim/scenario/types/diagnostics.h"
 
@@ -38,6 +39,7 @@ Parsed<std::vector<int64_t>> ParseNodeList(std::string_view text, const Scenario
   LoadContext context;
   context.sink = &sink;
   context.scenario = &copy;
+  context.added_nodes = std::ssize(AddedNodes(scenario));
   context.cluster_known = true;
   Target target;
   if (LoadTarget(map, &context, &target)) return std::move(target.nodes);

@@ -387,6 +387,21 @@ bool Take(const Parsed<T>& parsed, std::string_view key, const TreeNode& node, D
   return true;
 }
 
+bool ReadSize(const TreeNode* node, const KeyInfo& row, DiagnosticSink* sink, uint64_t* out) {
+  uint64_t bytes = 0;
+  if (node == nullptr || !Take(ParseSize(node->text), row.key, *node, sink, &bytes)) return false;
+  const auto min = static_cast<uint64_t>(row.min);
+  const auto max = static_cast<uint64_t>(row.max);
+  if (bytes < min || bytes > max) {
+    ErrorAt(sink, *node,
+            std::string(row.key) + " " + Quoted(node->text) + " is out of range, expected " +
+                FormatSize(min) + " to " + FormatSize(max));
+    return false;
+  }
+  *out = bytes;
+  return true;
+}
+
 }  // namespace
 
 bool MapReader::Read(std::string_view key, bool* out) const {
@@ -396,7 +411,7 @@ bool MapReader::Read(std::string_view key, bool* out) const {
 }
 
 bool MapReader::Read(std::string_view key, int64_t* out) const {
-  const KeyInfo& row = Row(key, {ValueType::kInteger});
+  const KeyInfo& row = Row(key, {ValueType::kInteger, ValueType::kHosts});
   const TreeNode* value = Scalar(key, true);
   int64_t number = 0;
   if (value == nullptr || !Take(ParseInteger(value->text), key, *value, sink_, &number))
@@ -427,7 +442,8 @@ bool MapReader::Read(std::string_view key, uint32_t* out) const {
 }
 
 bool MapReader::Read(std::string_view key, uint64_t* out) const {
-  const KeyInfo& row = Row(key, {ValueType::kSeed, ValueType::kRate});
+  const KeyInfo& row = Row(key, {ValueType::kSeed, ValueType::kRate, ValueType::kSize});
+  if (row.type == ValueType::kSize) return ReadSize(Scalar(key), row, sink_, out);
   const bool seed = row.type == ValueType::kSeed;
   const TreeNode* value = Scalar(key, seed);
   if (value == nullptr) return false;
@@ -548,7 +564,7 @@ bool MapReader::Read(std::string_view key, std::vector<int64_t>* out) const {
 }
 
 bool MapReader::Read(std::string_view key, std::vector<std::string>* out) const {
-  const KeyInfo& row = Row(key, {ValueType::kNames, ValueType::kZones});
+  const KeyInfo& row = Row(key, {ValueType::kNames, ValueType::kZones, ValueType::kHosts});
   const TreeNode* value = Value(key);
   if (value == nullptr) return false;
   std::vector<std::string> names;

@@ -68,7 +68,7 @@ class MapReader {
   bool Read(std::string_view key, bool* out) const;         // kBoolean
   bool Read(std::string_view key, int64_t* out) const;      // kInteger
   bool Read(std::string_view key, uint32_t* out) const;     // kInteger, kFactor (percent)
-  bool Read(std::string_view key, uint64_t* out) const;     // kSeed, kRate
+  bool Read(std::string_view key, uint64_t* out) const;     // kSeed, kRate, kSize
   bool Read(std::string_view key, Duration* out) const;     // kDuration, kOffset, kMoment
   bool Read(std::string_view key, TimeRange* out) const;    // kMoments
   bool Read(std::string_view key, Ppm* out) const;          // kShare

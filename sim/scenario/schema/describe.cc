@@ -7,6 +7,7 @@
 #include "core/base/words.h"
 #include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/schema/schema_table.h"
+#include "sim/scenario/types/added_nodes.h"
 #include "sim/scenario/types/units.h"
 
 namespace gossamer::sim {
@@ -43,6 +44,21 @@ std::string Amount(const Target& target) {
   return *target.count == 1 ? "one " : std::to_string(*target.count) + " ";
 }
 
+// Returns what differs from a plain restart.
+std::vector<std::string> PodParameters(const PodSpec& pod) {
+  std::vector<std::string> words;
+  if (pod.order == PodSpec::Order::kReplicasFirst) words.emplace_back("replicas first");
+  if (pod.order == PodSpec::Order::kOrdinal) words.emplace_back("by ordinal");
+  if (!pod.failover_first) words.emplace_back("no failover first");
+  if (pod.stop == PodSpec::Stop::kKill) words.emplace_back("killed");
+  if (pod.on_sigterm == PodSpec::OnSigterm::kFailover) words.emplace_back("failover on SIGTERM");
+  if (pod.down != PodSpec().down) words.push_back("down for " + FormatDuration(pod.down));
+  if (pod.address == PodSpec::Address::kNew) words.emplace_back("new address");
+  if (pod.address == PodSpec::Address::kReused) words.emplace_back("reused address");
+  if (pod.rules) words.push_back("rules " + *pod.rules);
+  return words;
+}
+
 std::string Parameters(const TimelineItem& item) {
   std::string out;
   const auto add = [&](const std::string& text) { out += (out.empty() ? "" : ", ") + text; };
@@ -56,9 +72,14 @@ std::string Parameters(const TimelineItem& item) {
   if (item.factor > 1) add("factor " + std::to_string(item.factor));
   if (item.offset.us != 0) add(FormatDuration(item.offset));
   if (item.drift.us != 0) add(FormatDuration(item.drift) + " each second");
+  for (const std::string& text : PodParameters(item.pod)) add(text);
   if (!item.with_disk) add("without its disk");
   if (!item.mode.empty() && item.mode != "default") add(item.mode);
   if (item.to) add("to " + Describe(*item.to));
+  if (item.to_shard) add("replica of shard " + std::to_string(*item.to_shard));
+  if (item.replicas > 0) {
+    add("with " + std::to_string(item.replicas) + (item.replicas == 1 ? " replica" : " replicas"));
+  }
   if (!item.command.empty()) add(item.command);
   if (!item.slots.empty()) add("slots " + Listed(item.slots));
   for (const auto& [name, text] : item.config) add(name + " " + text);
@@ -128,13 +149,17 @@ std::string Describe(const Target& target) {
     out += target.zones.size() == 1 ? " in zone " : " in zones ";
     out += Joined(target.zones);
   }
+  if (!target.hosts.empty()) {
+    out += target.hosts.size() == 1 ? " on host " : " on hosts ";
+    out += Joined(target.hosts);
+  }
   if (target.keep_one_per_shard) out += ", keeping one per shard";
   return out;
 }
 
 std::string Describe(const TimelineItem& item) {
   std::string out(WordOf(item));
-  if (item.between.empty()) {
+  if (item.between.empty() && HasTarget(item)) {
     out += " " + Describe(item.target);
     const bool link = item.is_fault && FaultKinds()[static_cast<size_t>(item.fault)].link;
     if (link) out += item.shape == PartitionShape::kSides ? " | all others" : ShapeText(item.shape);

@@ -8,6 +8,7 @@
 #include "core/cluster/settings/rules.h"
 #include "core/cluster/state/event.h"
 #include "sim/scenario/expect/expectations.h"
+#include "sim/scenario/schema/schema_data.h"
 #include "sim/scenario/schema/schema_workload.h"
 
 namespace gossamer::sim {
@@ -37,6 +38,12 @@ Words RoleWords() { return {"any", "primary", "replica"}; }
 Words OfWords() { return {"nodes", "primaries", "replicas", "shards"}; }
 Words DirectionWords() { return {"both", "to", "from"}; }
 Words ShapeWords() { return {"halves", "bridge", "isolate", "ring"}; }
+Words VanishedWords() { return {"drop", "refuse"}; }
+// These stand in the order of PodSpec's enums.
+Words AddressWords() { return {"same", "new", "reused"}; }
+Words StopWords() { return {"shutdown", "kill"}; }
+Words SigtermWords() { return {"default", "failover"}; }
+Words OrderWords() { return {"index", "replicas-first", "ordinal"}; }
 Words ModeWords() {
   return {"default", "force", "takeover", "soft", "hard", "atomic", "data", "bus", "reply"};
 }
@@ -97,6 +104,10 @@ constexpr KeyInfo kScenarioKeys[] = {
      .type = kSection,
      .about = "the replication stream from primaries to replicas",
      .child = Section::kReplication},
+    {.key = "data",
+     .type = kSection,
+     .about = "the size of the data set, in a scenario without a workload",
+     .child = Section::kData},
     {.key = "workload",
      .type = kSection,
      .about = "the application's clients and their requests",
@@ -181,6 +192,12 @@ constexpr KeyInfo kClusterKeys[] = {
      .type = kZones,
      .about = "failure domains; the nodes of each shard are spread over them. For an existing "
               "cluster, a map assigns nodes to zones by address range, pattern (10.1.*) or node"},
+    {.key = "hosts",
+     .type = kHosts,
+     .about = "machines that nodes share, each in one zone; a number names them host-0, host-1 and "
+              "so on. For an existing cluster, a map assigns nodes to hosts as for zones",
+     .min = 1,
+     .max = kMaxScenarioNodes},
     {.key = "config",
      .type = kConfig,
      .about = "cluster-* options of all nodes, by Valkey's names"},
@@ -236,6 +253,16 @@ constexpr KeyInfo kNetworkKeys[] = {
      .type = kRate,
      .about = "outbound bandwidth of each node; unlimited by default",
      .min = 1000},
+    {.key = "vanished_address",
+     .type = kWord,
+     .about = "what happens to connection attempts to an address that a node has given up",
+     .default_text = "drop",
+     .words = VanishedWords},
+    {.key = "dns_delay",
+     .type = kDuration,
+     .about = "time until a node's announced host name resolves to its new address; needs a workload",
+     .default_text = "0s",
+     .max = 3600 * kSecond},
 };
 
 constexpr KeyInfo kBetweenZonesKeys[] = {
@@ -337,10 +364,45 @@ constexpr KeyInfo kTimelineKeys[] = {
      .type = kBoolean,
      .about = "false: the node starts with an empty disk, as a new node",
      .default_text = "true"},
+    {.key = "address",
+     .type = kWord,
+     .about = "the address with which the node returns; it gives up the old one when it stops",
+     .default_text = "same",
+     .words = AddressWords},
+    {.key = "rules",
+     .type = kWordOrSection,
+     .about = "rule set or server version with which the node returns",
+     .child = Section::kRules,
+     .words = RuleNames},
+    {.key = "shutdown_on_sigterm",
+     .type = kWord,
+     .about = "what a primary does when it is shut down, as the directive shutdown-on-sigterm",
+     .default_text = "default",
+     .words = SigtermWords},
+    {.key = "stop",
+     .type = kWord,
+     .about = "how a rolling restart ends each process",
+     .default_text = "shutdown",
+     .words = StopWords},
+    {.key = "down",
+     .type = kDuration,
+     .about = "how long each node of a rolling restart stays away",
+     .default_text = "1s",
+     .min = 1000,
+     .max = kDay},
+    {.key = "order",
+     .type = kWord,
+     .about = "the order of a rolling restart",
+     .default_text = "index",
+     .words = OrderWords},
+    {.key = "failover_first",
+     .type = kBoolean,
+     .about = "a rolling restart sends CLUSTER FAILOVER to a replica before it stops a primary",
+     .default_text = "true"},
     {.key = "mode",
      .type = kWord,
-     .about = "failover: default, force, takeover; reset: soft, hard; migrate-slots: default, "
-              "atomic; stall: data, bus",
+     .about = "failover: default, force, takeover; reset: soft, hard; migrate-slots, rebalance and "
+              "remove-node: default, atomic; stall: data, bus",
      .words = ModeWords},
     {.key = "to",
      .type = kSection,
@@ -352,6 +414,15 @@ constexpr KeyInfo kTimelineKeys[] = {
      .about = "slots to move: a slot, a range or a list",
      .max = 16383},
     {.key = "command", .about = "a command of the server with its arguments: CLIENT PAUSE 500"},
+    {.key = "replicas",
+     .type = kInteger,
+     .about = "replicas that join with a new primary",
+     .default_text = "0",
+     .max = 100},
+    {.key = "to_shard",
+     .type = kInteger,
+     .about = "the shard that a new node joins as a replica",
+     .max = kMaxScenarioNodes - 1},
 };
 
 constexpr KeyInfo kTargetKeys[] = {
@@ -362,6 +433,7 @@ constexpr KeyInfo kTargetKeys[] = {
      .words = RoleWords},
     {.key = "shard", .type = kNumbers, .about = "shards, from 0", .max = kMaxScenarioNodes - 1},
     {.key = "zone", .type = kNames, .about = "zones"},
+    {.key = "host", .type = kNames, .about = "hosts, as cluster.hosts names them"},
     {.key = "node",
      .type = kNodes,
      .about = "nodes by index: first the primary of each shard, then the replicas; in a cluster "
@@ -439,6 +511,7 @@ constexpr SectionInfo kSectionTable[] = {
     {"between_zones", "links between zones", kBetweenZonesKeys},
     {"disk", "the disks", kDiskKeys},
     {"replication", "the replication stream", kReplicationKeys},
+    {"data", "the size of the data set, and the time that it takes to handle it", kDataKeys},
     {"workload", "the clients of an application", kWorkloadKeys},
     {"mixed", "clients with many commands, whose histories are checked", kMixedKeys},
     {"timeline item", "a fault or an action", kTimelineKeys},
@@ -477,8 +550,10 @@ std::string_view ValueTypeText(ValueType type) {
       "a map of lists or of maps",
       "a list of maps from axis to label",
       "a list of names, or a map {a: 10.1.0.0/16, b: [10.2.0.7, 10.2.0.8]}",
-      "a map of directives"};
-  static_assert(std::size(kTexts) == static_cast<size_t>(kDirectives) + 1);
+      "a map of directives",
+      "a number, a list of names, or a map {worker-1: [10.0.0.1:6379, 10.0.0.2:6379]}",
+      "a size with its unit, such as 4GB or 256MiB"};
+  static_assert(std::size(kTexts) == static_cast<size_t>(kSize) + 1);
   return kTexts[static_cast<size_t>(type)];
 }
 

@@ -50,6 +50,8 @@ enum class ValueType : uint8_t {
   kExclusions,     // cells of a study
   kZones,          // as kNames, or a map from a zone to a node, a range of addresses or a list
   kDirectives,     // directive of the server: value
+  kHosts,          // a number within [min, max], or as kZones
+  kSize,           // 4GB, within [min, max] bytes
 };
 // Names the type in a few words, for messages and documents: "a duration with its unit, such as
 // 15s".
@@ -67,6 +69,7 @@ enum class Section : uint8_t {
   kBetweenZones,
   kDisk,
   kReplication,
+  kData,
   kWorkload,
   kMixed,
   kTimelineItem,

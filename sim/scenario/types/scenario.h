@@ -57,6 +57,7 @@ struct Target {
   Role role = Role::kAny;          // the role at the moment of selection, in the node's own view
   std::vector<int64_t> shards;     // empty: any
   std::vector<std::string> zones;  // empty: any
+  std::vector<std::string> hosts;  // empty: any
   std::vector<int64_t> nodes;      // node indexes, empty: any
   std::optional<bool> killed;      // true: only nodes that are down
   Of of = Of::kNodes;              // what percent and count refer to
@@ -102,6 +103,9 @@ enum class ActionKind : uint8_t {
   kConfigSet,
   kMigrateSlots,
   kCommand,
+  kAddNode,
+  kRemoveNode,
+  kRebalance,
 };
 // kTo hits only what the target, or the first side, sends to the others; kFrom only what the others
 // send to it.
@@ -118,6 +122,27 @@ enum class PartitionShape : uint8_t { kSides, kHalves, kBridge, kIsolate, kRing 
 
 // A fault without `for` lasts so long: an hour more than the longest scenario.
 inline constexpr Duration kEndless = Seconds((30 * 24 + 1) * 3600);
+
+// A PodSpec says how an item stops a process, and what is different when it returns.
+struct PodSpec {
+  // kReused is an address that another node has given up, if there is one, and otherwise a new one.
+  enum class Address : uint8_t { kSame, kNew, kReused };
+  enum class Stop : uint8_t { kShutdown, kKill };
+  enum class OnSigterm : uint8_t { kDefault, kFailover };
+  enum class Order : uint8_t { kIndex, kReplicasFirst, kOrdinal };
+
+  Address address = Address::kSame;
+  std::optional<std::string> rules;  // that the node follows from then on
+  std::vector<Bug> bugs;             // beside these rules
+  OnSigterm on_sigterm = OnSigterm::kDefault;
+  // Only a rolling restart has these.
+  Stop stop = Stop::kShutdown;
+  Duration down = Seconds(1);
+  Order order = Order::kIndex;
+  bool failover_first = true;
+
+  friend bool operator==(const PodSpec&, const PodSpec&) = default;
+};
 
 // A TimelineItem is one line of the timeline: a fault or an action. Fields that its kind does not
 // use keep their defaults.
@@ -144,16 +169,20 @@ struct TimelineItem {
   Duration offset;                // clock-skew: jump of the wall clock
   Duration drift;                 // clock-skew: what it gains in each second
   bool with_disk = true;          // restart
+  PodSpec pod;                    // kill, host-loss, shutdown, restart, rolling-restart
   std::string mode;               // one of the kind's KindInfo::modes; empty: the first
   std::optional<Target> to;       // meet, forget, replicate: the other node
   std::map<std::string, std::string>
       config;                  // config-set: cluster-* option to text, as ApplyOption reads it
   std::vector<int64_t> slots;  // migrate-slots: rising
   std::string command;         // command: its arguments, as SplitQuotedWords reads them
+  std::optional<int64_t> to_shard;  // add-node: the shard of a new replica; none: a new shard
+  int64_t replicas = 0;             // add-node: of the new shard
   SourcePlace place;
   std::string text;  // one line for reports: "kill 10% of nodes"
 
   Duration latest() const { return at + spread; }
+  bool Is(ActionKind kind) const { return !is_fault && action == kind; }
 
   friend bool operator==(const TimelineItem&, const TimelineItem&) = default;
 };
@@ -196,6 +225,14 @@ struct NodeOverride {
   friend bool operator==(const NodeOverride&, const NodeOverride&) = default;
 };
 
+// A HostSpec is a named machine that nodes share. It lies in one zone.
+struct HostSpec {
+  std::string name;
+  std::vector<int64_t> nodes;  // rising; empty in a generated cluster, where the model places them
+
+  friend bool operator==(const HostSpec&, const HostSpec&) = default;
+};
+
 struct CpuSpec {
   std::string preset = "none";          // a word of list cpus
   uint32_t scale_percent = 100;         // of what the processor does
@@ -213,6 +250,23 @@ struct ReplicationSpec {
   Duration lag = Millis(1);
 
   friend bool operator==(const ReplicationSpec&, const ReplicationSpec&) = default;
+};
+
+// A DataSpec gives the nodes of a scenario without a workload an amount of data, but no keys.
+struct DataSpec {
+  uint64_t shard_bytes = 0;  // of keys and values, in an average shard of the start
+  // A speed of 0 is the measured one of the node's server (sim/model/host/data_size.h).
+  uint64_t save_bytes_per_s = 0;
+  uint64_t load_bytes_per_s = 0;
+  uint64_t transfer_bytes_per_s = 0;
+  uint64_t migrate_bytes_per_s = 0;  // key by key
+  uint64_t backlog_bytes = uint64_t{10} << 20;
+  // These are the parts of client-output-buffer-limit for replicas. A size of 0 is no limit.
+  uint64_t hard_limit_bytes = uint64_t{256} << 20;
+  uint64_t soft_limit_bytes = uint64_t{64} << 20;
+  Duration soft_limit_time = Seconds(60);
+
+  friend bool operator==(const DataSpec&, const DataSpec&) = default;
 };
 
 // A ClientPolicy is what a client library does when something goes wrong.
@@ -312,6 +366,7 @@ struct Scenario {
   int64_t shards = 3;
   int64_t replicas_per_shard = 1;
   std::vector<std::string> zones;
+  std::vector<HostSpec> hosts;
   std::map<std::string, std::string>
       config;  // cluster-* options for all nodes, texts as ApplyOption reads them
   StartKind start = StartKind::kFormed;
@@ -326,13 +381,17 @@ struct Scenario {
   std::optional<LatencySpec> between_zones;
   Ppm loss;
   uint64_t bandwidth_bytes_per_s = 0;  // per node, 0: unlimited
+  bool refuses_vanished = false;       // connects to an address that a node has given up
+  Duration dns_delay;                  // until a host name resolves to a node's new address
   Duration fsync = Millis(1);
   ReplicationSpec replication;
+  std::optional<DataSpec> data;          // never beside a workload
   std::optional<WorkloadSpec> workload;  // without it nobody uses the cluster
   Duration duration = Seconds(60);
   std::vector<TimelineItem> timeline;  // rising in `at`, equal times in the file's order
   std::vector<Expectation> expect;     // filled with the defaults when the file has none
 
+  // Counts the nodes of the start; added_nodes.h has the others.
   int64_t node_count() const {
     return layout != nullptr ? layout_nodes : shards * (1 + replicas_per_shard);
   }

@@ -324,6 +324,14 @@ std::string FormatDuration(Duration duration) {
 
 std::string FormatShare(Ppm share) { return Decimal(share.value, 4) + "%"; }
 
+std::string FormatSize(uint64_t bytes) {
+  for (const std::string_view name : {"TB", "GiB", "GB", "MiB", "MB", "KiB", "kB"}) {
+    const auto size = static_cast<uint64_t>(FindUnit(kSizeUnits, name)->size);
+    if (bytes >= size && bytes % size == 0) return std::to_string(bytes / size) + std::string(name);
+  }
+  return std::to_string(bytes) + "B";
+}
+
 std::string FormatRate(uint64_t bytes_per_s) {
   for (const std::string_view name : {"GB", "MB", "kB"}) {
     const auto size = static_cast<uint64_t>(FindUnit(kSizeUnits, name)->size);

@@ -72,10 +72,11 @@ bool SameValue(std::string_view a, std::string_view b);
 using gossamer::Quoted;  // messages on values quote them
 
 // These write exact forms that the parsers above read: "90s", "2.5ms", "1h30m", "0s"; "10%",
-// "0.05%"; "10MB/s".
+// "0.05%"; "10MB/s"; "4GB", "256MiB".
 std::string FormatDuration(Duration duration);
 std::string FormatShare(Ppm share);
 std::string FormatRate(uint64_t bytes_per_s);
+std::string FormatSize(uint64_t bytes);
 
 }  // namespace gossamer::sim
 

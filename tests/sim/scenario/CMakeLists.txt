@@ -5,6 +5,7 @@ gossamer_test(scenario_test
     file_text_test.cc
     layout_test.cc
     loader_errors_test.cc
+    loader_operations_test.cc
     loader_test.cc
     new_scenario_test.cc
     node_lines_test.cc

@@ -84,6 +84,9 @@ TEST(SchemaTableTest, DefaultsAreValuesOfTheirType) {
         case ValueType::kBoolean:
           EXPECT_TRUE(ParseBoolean(row.default_text).ok());
           break;
+        case ValueType::kSize:
+          EXPECT_TRUE(ParseSize(row.default_text).ok());
+          break;
         case ValueType::kFactor:
           EXPECT_TRUE(ParseFactor(row.default_text).ok());
           break;
@@ -134,6 +137,7 @@ constexpr Frame kFrames[] = {
     {Section::kBetweenZones, "{version: 1, name: x, network: {between_zones: {", "}}}"},
     {Section::kDisk, "{version: 1, name: x, disk: {", "}}"},
     {Section::kReplication, "{version: 1, name: x, replication: {", "}}"},
+    {Section::kData, "{version: 1, name: x, data: {", "}}"},
     {Section::kTarget, "{version: 1, name: x, timeline: [{at: 40s, fault: kill, target: {", "}}]}"},
 };
 
@@ -148,6 +152,7 @@ std::vector<Diagnostic> WithNonsense(const Frame& frame, std::string_view key) {
     if (row.key == "name") text += "name: x, ";
     if (row.key == "base") text += "base: gossamer, ";
     if (row.key == "preset") text += "preset: none, ";
+    if (row.key == "size_per_shard") text += "size_per_shard: 1GB, ";
     if (row.key == "target") text += "target: {node: 0}, ";
   }
   text += std::string(frame.after) + "\n";

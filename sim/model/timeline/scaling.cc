@@ -1,0 +1,169 @@
+#include "sim/model/timeline/scaling.h"
+
+#include <algorithm>
+#include <map>
+#include <string>
+
+#include "sim/model/timeline/node_actions.h"
+
+namespace gossamer::sim {
+namespace {
+
+constexpr Duration kScalingPoll = Millis(100);
+// A drained node stays for a moment, and at most so long for all nodes to learn of the new owners.
+constexpr Duration kDrainedPause = Seconds(1);
+constexpr Duration kDrainedPatience = Seconds(60);
+
+bool HasMet(const State& observer, NodeKey key) {
+  return key.valid() && observer.peers.Contains(key) && !observer.peers.Has(key, flag::kHandshake);
+}
+
+}  // namespace
+
+Scaling::Scaling(const std::vector<NodeIndex>& others, HostAccess* cluster, Incident* incident)
+    : cluster_(cluster), incident_(incident), progress_(incident->progress.emplace()) {
+  const TimelineItem& item = *incident->item;
+  for (const NodeIndex node : incident->victims) {
+    if (item.Is(ActionKind::kAddNode)) {
+      const bool primary = (*cluster->view().nodes)[node.value].starts_as_primary;
+      cluster->Add(node);
+      joining_.emplace_back(node, Joining(node, /*as_replica=*/!primary, cluster->now()));
+    }
+    if (item.Is(ActionKind::kRemoveNode)) leaving_.push_back(node);
+    const auto to = std::ranges::find_if(others, [node](NodeIndex other) { return other != node; });
+    if (to != others.end()) moves_.push_back({node, *to, item.slots});
+  }
+  progress_.gave_up = incident->victims.empty() || (item.to && moves_.empty());
+  if (item.Is(ActionKind::kRebalance) || LeavingOwner()) PlanBalance();
+}
+
+// ---- Planning ----
+
+bool Scaling::Leaves(NodeIndex node) const { return std::ranges::count(leaving_, node) > 0; }
+
+std::optional<NodeIndex> Scaling::LeavingOwner() const {
+  for (const NodeIndex node : leaving_) {
+    const NodeKey key = cluster_->HostOf(node).key;
+    for (const NodeInfo& info : *cluster_->view().nodes) {
+      if (!cluster_->Answers(info.index)) continue;
+      const State& observer = cluster_->StateOf(info.index);
+      if (HasMet(observer, key) && observer.peers.slot_count(key) > 0) return node;
+    }
+  }
+  return std::nullopt;
+}
+
+std::optional<std::vector<SlotHolder>> Scaling::FindHolders() {
+  const std::vector<NodeInfo>& nodes = *cluster_->view().nodes;
+  const auto asked = std::ranges::find_if(
+      nodes, [this](const NodeInfo& info) { return cluster_->IsServing(info.index); });
+  if (asked == nodes.end()) return std::nullopt;
+  const State& view = cluster_->StateOf(asked->index);
+  std::vector<SlotHolder> holders;
+  uint32_t slots = 0;
+  for (const NodeInfo& info : nodes) {
+    if (!cluster_->Answers(info.index)) continue;
+    const State& own = cluster_->StateOf(info.index);
+    if (!own.i_am_primary() || !HasMet(view, own.myself)) continue;
+    holders.push_back({info.index, own.peers.facts(own.myself).slots->set(), Leaves(info.index)});
+    if (holders.back().slots != view.peers.facts(own.myself).slots->set()) return std::nullopt;
+    slots += holders.back().slots.count();
+  }
+  if (slots != kSlots) return std::nullopt;
+  return holders;
+}
+
+void Scaling::PlanBalance() {
+  std::optional<std::vector<SlotHolder>> holders = FindHolders();
+  if (holders && !std::ranges::all_of(*holders, &SlotHolder::leaves)) {
+    moves_ = PlanMoves(*std::move(holders), /*evens_out=*/leaving_.empty());
+    return;
+  }
+  progress_.gave_up = true;
+  incident_->refusals.emplace_back(
+      holders ? "the cluster: no primary would be left"
+              : "the cluster: some slots have no primary that answers, or the nodes disagree on it");
+}
+
+// ---- Stages ----
+
+std::optional<Duration> Scaling::JoinNodes() {
+  std::erase_if(joining_, [this](std::pair<NodeIndex, Joining>& one) {
+    const std::optional<std::string> result = one.second.Continue(cluster_);
+    if (result && !NoteRefusal(one.first, *result, &incident_->refusals)) progress_.gave_up = true;
+    return result.has_value();
+  });
+  return joining_.empty() ? std::nullopt : std::optional(kScalingPoll);
+}
+
+std::optional<Duration> Scaling::MoveSlots() {
+  while (!progress_.gave_up && (mover_ || next_move_ < moves_.size())) {
+    if (!mover_) {
+      mover_.emplace(moves_[next_move_++], incident_->item->mode == "atomic", cluster_,
+                     &incident_->refusals);
+    }
+    progress_.moved_slots -= static_cast<uint32_t>(mover_->moved());
+    const std::optional<Duration> wait = mover_->Continue();
+    progress_.moved_slots += static_cast<uint32_t>(mover_->moved());
+    if (wait) return wait;
+    progress_.gave_up = !mover_->complete();
+    mover_.reset();
+  }
+  return std::nullopt;
+}
+
+// A replica refuses to forget its primary.
+void Scaling::ReassignReplicas() {
+  const std::vector<NodeInfo>& nodes = *cluster_->view().nodes;
+  std::map<NodeIndex, int> replicas;  // by primary that stays
+  std::vector<NodeIndex> orphans;
+  for (const NodeInfo& info : nodes) {
+    if (Leaves(info.index) || !cluster_->Answers(info.index)) continue;
+    const State& own = cluster_->StateOf(info.index);
+    if (own.i_am_voting()) {
+      own.peers.ForEachReplica(own.myself, [&](NodeKey) { ++replicas[info.index]; });
+      replicas.emplace(info.index, 0);
+    }
+    const auto is_followed = [&](NodeIndex node) {
+      return own.i_am_replica() && own.my_primary() == cluster_->HostOf(node).key;
+    };
+    if (std::ranges::any_of(leaving_, is_followed)) orphans.push_back(info.index);
+  }
+  for (const NodeIndex orphan : orphans) {
+    const auto fewest =
+        std::ranges::min_element(replicas, {}, [](const auto& entry) { return entry.second; });
+    if (fewest == replicas.end()) return;
+    ++fewest->second;
+    NoteRefusal(orphan, cluster_->Replicate(orphan, fewest->first), &incident_->refusals);
+  }
+}
+
+std::optional<Duration> Scaling::RemoveNodes() {
+  if (progress_.gave_up || leaving_.empty()) return std::nullopt;
+  if (!drained_) {
+    drained_ = cluster_->now();
+    if (!moves_.empty()) return kDrainedPause;
+  }
+  if (const std::optional<NodeIndex> owner = LeavingOwner()) {
+    if (cluster_->now() - *drained_ < kDrainedPatience) return kScalingPoll;
+    NoteRefusal(*owner, "still has slots, and was not removed", &incident_->refusals);
+    progress_.gave_up = true;
+    return std::nullopt;
+  }
+  ReassignReplicas();
+  for (const NodeIndex node : leaving_) cluster_->Remove(node);
+  for (const NodeIndex node : leaving_) {
+    ForgetEverywhere(node, cluster_->ContactOf(node).id, cluster_, &incident_->refusals);
+  }
+  return std::nullopt;
+}
+
+std::optional<Duration> Scaling::Continue() {
+  std::optional<Duration> wait = JoinNodes();
+  if (!wait) wait = MoveSlots();
+  if (!wait) wait = RemoveNodes();
+  if (!wait) progress_.took = cluster_->now() - incident_->at;
+  return wait;
+}
+
+}  // namespace gossamer::sim

@@ -1,0 +1,26 @@
+#include "sim/scenario/types/added_nodes.h"
+
+namespace gossamer::sim {
+
+std::vector<AddedNode> AddedNodes(const Scenario& scenario) {
+  std::vector<AddedNode> added;
+  int64_t shards = scenario.shards;
+  for (size_t i = 0; i < scenario.timeline.size(); ++i) {
+    const TimelineItem& item = scenario.timeline[i];
+    if (!item.Is(ActionKind::kAddNode)) continue;
+    const int64_t shard = item.to_shard ? *item.to_shard : shards++;
+    added.push_back({i, shard, !item.to_shard});
+    added.insert(added.end(), static_cast<size_t>(item.replicas), {i, shard, false});
+  }
+  return added;
+}
+
+bool IsScaling(const TimelineItem& item) {
+  return item.Is(ActionKind::kRemoveNode) || !HasTarget(item);
+}
+
+bool HasTarget(const TimelineItem& item) {
+  return !item.Is(ActionKind::kAddNode) && !item.Is(ActionKind::kRebalance);
+}
+
+}  // namespace gossamer::sim

@@ -1,0 +1,31 @@
+// These functions say which nodes the timeline adds to a cluster, and which items have no target.
+//
+// Added nodes get the indexes after Scenario::node_count(), and added shards the numbers after
+// Scenario::shards, in the order of the timeline. Thread safety: pure functions.
+#ifndef GOSSAMER_SIM_SCENARIO_TYPES_ADDED_NODES_H_
+#define GOSSAMER_SIM_SCENARIO_TYPES_ADDED_NODES_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <vector>
+
+#include "sim/scenario/types/scenario.h"
+
+namespace gossamer::sim {
+
+struct AddedNode {
+  size_t item = 0;  // in Scenario::timeline
+  int64_t shard = 0;
+  bool primary = false;
+};
+
+std::vector<AddedNode> AddedNodes(const Scenario& scenario);
+
+// Says whether the item is add-node, remove-node or rebalance.
+bool IsScaling(const TimelineItem& item);
+// Says whether the item's kind names its nodes with a target or with sides.
+bool HasTarget(const TimelineItem& item);
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_SCENARIO_TYPES_ADDED_NODES_H_

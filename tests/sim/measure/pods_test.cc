@@ -1,0 +1,103 @@
+#include <string>
+
+#include "tests/sim/measure/finished_run.h"
+
+namespace gossamer::sim {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+const std::string kPods = "cluster: {config: {cluster-node-timeout: 5s}}\nduration: 100s\n";
+
+std::string Rolling(const std::string& keys) {
+  return "timeline: [{at: 10s, action: rolling-restart, target: {all: true}, " + keys + "}]\n";
+}
+
+TEST(PodsTest, ARollingRestartKeepsItsOrder) {
+  EXPECT_THAT(NodesOf(FinishedRun(kPods + Rolling("order: ordinal")).starts),
+              ElementsAre(5, 4, 3, 2, 1, 0));
+  EXPECT_THAT(NodesOf(FinishedRun(kPods + Rolling("order: replicas-first")).starts),
+              ElementsAre(3, 4, 5, 0, 1, 2));
+}
+
+TEST(PodsTest, OrdinalsComeFromAnnouncedNames) {
+  const FinishedRun run(R"(cluster:
+  start:
+    cluster_nodes: |
+      0123456789abcdef0123456789abcdef01234567 10.0.0.1:6379@16379,db-2.db.svc master - 0 0 1 connected 0-99
+      1123456789abcdef0123456789abcdef01234567 10.0.0.2:6379@16379,db-10.db.svc master - 0 0 2 connected 100-199
+      2123456789abcdef0123456789abcdef01234567 10.0.0.3:6379@16379,db-0.db.svc master - 0 0 3 connected 200-16383
+)" + Rolling("order: ordinal"));
+  EXPECT_THAT(NodesOf(run.starts), ElementsAre(1, 0, 2));
+}
+
+TEST(PodsTest, WithoutAFailoverAPrimaryReturnsAsOne) {
+  const FinishedRun run(kPods + Rolling("failover_first: false, stop: kill, down: 2s"));
+  EXPECT_THAT(run.promotions, IsEmpty());
+  EXPECT_EQ(run.starts.at(0).at, Instant{} + Seconds(12));
+}
+
+TEST(PodsTest, EachNodeTakesTheAddressOfTheOneBefore) {
+  const FinishedRun run(kPods + "rules: valkey-8.1\n" + Rolling("address: reused, rules: valkey-9.1"));
+  EXPECT_TRUE(run.Passes());
+  EXPECT_EQ(run.info(0).ip, "10.1.0.1");
+  for (uint32_t i = 1; i < 6; ++i) EXPECT_EQ(run.info(i).ip, "10.0.0." + std::to_string(i));
+  for (uint32_t i = 0; i < 6; ++i) EXPECT_EQ(run.state(i).rules.name, "valkey-9.1");
+}
+
+TEST(PodsTest, ANodeWithAnEmptyVolumeJoinsItsShardAgain) {
+  const FinishedRun run(kPods + R"(timeline:
+  - {at: 10s, action: rolling-restart, target: {node: 0}, with_disk: false})");
+  EXPECT_TRUE(run.Passes());
+  EXPECT_THAT(run.report.steps.at(0).refusals, IsEmpty());
+  EXPECT_EQ(run.PrimaryOf(0), 3u);
+  EXPECT_NE(run.state(0).peers.name(run.state(0).myself), run.info(0).name);
+  for (uint32_t i = 0; i < 6; ++i) EXPECT_EQ(run.state(i).peers.size(), 6u);
+}
+
+TEST(PodsTest, FailoverOnSigtermNeedsNoDetectionAndLosesNoWrite) {
+  const std::string item =
+      "timeline: [{at: 10s, fault: shutdown, target: {node: 0}, shutdown_on_sigterm: failover}]\n";
+  for (const std::string writes : {"replication: {write_rate: 1MB/s}\n", "workload: {rate: 20}\n"}) {
+    const FinishedRun run(kPods + writes + "rules: valkey-9.1\n" + item);
+    EXPECT_LT(run.promotions.at(0).at, Instant{} + Millis(10'200)) << writes;
+    EXPECT_THAT(run.report.lost_writes, IsEmpty());
+  }
+  const FinishedRun old(kPods + "rules: valkey-8.1\n" + item);
+  EXPECT_GT(old.promotions.at(0).at, Instant{} + Seconds(15));
+  EXPECT_THAT(old.report.steps.at(0).refusals,
+              ElementsAre(HasSubstr("valkey-8.1 has no shutdown-on-sigterm failover")));
+}
+
+// Only refused connections start the short timeout.
+TEST(PodsTest, AVanishedAddressDropsOrRefuses) {
+  const auto replaced_after = [](const std::string& vanished) {
+    const FinishedRun run(
+        "cluster: {config: {cluster-node-timeout: 5s, cluster-dead-node-timeout: 500ms}}\n"
+        "network: {vanished_address: " + vanished + "}\n"
+        "timeline: [{at: 10s, for: 20s, fault: kill, target: {node: 0}, address: new}]");
+    return run.promotions.at(0).at - (Instant{} + Seconds(10));
+  };
+  EXPECT_GE(replaced_after("drop"), Seconds(5));
+  EXPECT_LT(replaced_after("refuse"), Seconds(2));
+}
+
+TEST(PodsTest, ClientsFollowAHostNameAfterTheDelay) {
+  const auto error_time = [](const std::string& delay) {
+    const FinishedRun run(R"(cluster:
+  shards: 1
+  replicas_per_shard: 0
+  config: {cluster-announce-hostname: db-0, cluster-preferred-endpoint-type: hostname}
+workload: {rate: 20, clients: 1, retries: 0}
+timeline: [{at: 10s, action: restart, target: {node: 0}, address: new}]
+network: {vanished_address: refuse, dns_delay: )" + delay + "}");
+    return run.report.result.clients->error_time();
+  };
+  EXPECT_LT(error_time("0s"), Seconds(3));
+  EXPECT_NEAR(static_cast<double>(error_time("20s").ms()), 20'000, 1'000);
+}
+
+}  // namespace
+}  // namespace gossamer::sim
