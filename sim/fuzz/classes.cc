@@ -9,8 +9,8 @@ namespace {
 
 // These stand in the order of Feature.
 constexpr std::array<std::string_view, kFeatures> kFeatureNames = {
-    "options",   "zones",  "mixed-rules", "costs",      "latency",      "steady-loss",
-    "slow-disk", "writes", "cold-start",  "meet-start", "mixed-clients", "hosts", "pods", "data-size"};
+    "options", "zones",      "mixed-rules", "costs",         "latency", "steady-loss", "slow-disk",
+    "writes",  "cold-start", "meet-start",  "mixed-clients", "hosts",   "pods",        "data-size"};
 
 }  // namespace
 

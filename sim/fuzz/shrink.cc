@@ -102,8 +102,9 @@ bool HoldsAtAnySize(const Scenario& s) {
 }
 
 bool NeedsWorkload(const TimelineItem& item) {
-  return item.is_fault ? item.fault == FaultKind::kStall
-                       : item.Is(ActionKind::kCommand) || (item.mode == "atomic" && !IsScaling(item));
+  return item.is_fault
+             ? item.fault == FaultKind::kStall
+             : item.Is(ActionKind::kCommand) || (item.mode == "atomic" && !IsScaling(item));
 }
 
 // Says whether an item names a node or a shard that no item before it adds.
@@ -335,7 +336,8 @@ class Shrinker {
         return std::exchange(item->direction, Direction::kBoth) != Direction::kBoth;
       });
       AddItemChange(i, [](TimelineItem* item) { return !std::exchange(item->with_disk, true); });
-      AddItemChange(i, [](TimelineItem* item) { return std::exchange(item->pod, {}) != PodSpec(); });
+      AddItemChange(i,
+                    [](TimelineItem* item) { return std::exchange(item->pod, {}) != PodSpec(); });
       AddItemChange(i, [](TimelineItem* item) {
         return !item->is_fault && item->action == ActionKind::kFailover &&
                std::exchange(item->mode, "default") != "default";

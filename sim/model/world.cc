@@ -93,10 +93,12 @@ World::Impl::Impl(const Scenario& the_scenario, const RunOptions& the_options,
           Rng(options.seed, "background").Next64()),
       transport(options.transport, options.shadow_every, Rng(options.seed, "transport").Next64(),
                 &tables.pool),
-      replication(scenario.replication, nodes.size(),
-                  [this](uint32_t a, uint32_t b) {
-                    return hosts.live(a) && hosts.live(b) && network.Reachable(a, b);
-                  }, DataSize(scenario)),
+      replication(
+          scenario.replication, nodes.size(),
+          [this](uint32_t a, uint32_t b) {
+            return hosts.live(a) && hosts.live(b) && network.Reachable(a, b);
+          },
+          DataSize(scenario)),
       hosts(Context(), nodes.size(), &cpu, &replication),
       network(ConfigureNetwork(), &queue, &transport, &hosts),
       timeline(scenario, Context(), &hosts, &network, &cpu, &nodes, options.bugs),

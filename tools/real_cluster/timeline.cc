@@ -173,7 +173,8 @@ void RealTimeline::ApplyAction(const TimelineItem& item, Rng* rng, RealIncident*
   AddVictims(plan.nodes, incident);
   incident->at = Now();
   if (item.action == ActionKind::kRollingRestart) {
-    rolling_.push_back({incident, sim::RestartSequence(item, std::move(plan.nodes), access_), Now()});
+    rolling_.push_back(
+        {incident, sim::RestartSequence(item, std::move(plan.nodes), access_), Now()});
   } else {
     Act(item, plan, &access_, &incident->refusals);
   }

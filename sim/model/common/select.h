@@ -32,8 +32,8 @@ std::vector<NodeIndex> Matches(const Target& target, const SelectView& view, Sel
 // Returns the nodes that will meet them when they are added; none if the target draws.
 std::vector<NodeIndex> AbsentMatches(const Target& target, const SelectView& view);
 
-// Returns those that are drawn among Matches. `percent` rounds up. With keep_one_per_shard nodes are
-// passed over that are the last ones up in their shard.
+// Returns those that are drawn among Matches. `percent` rounds up. With keep_one_per_shard nodes
+// are passed over that are the last ones up in their shard.
 std::vector<NodeIndex> Select(const Target& target, const SelectView& view, Selectable which,
                               Rng* rng);
 

@@ -41,7 +41,8 @@ uint32_t DataServers::NodeAt(std::string_view host_and_port) const {
   const size_t colon = host_and_port.rfind(':');
   const std::string_view host = host_and_port.substr(0, colon);
   const auto found = std::find_if(nodes_.begin(), nodes_.end(), [&](const NodeInfo& info) {
-    return HasIp(info.index.value, host) && std::to_string(info.port) == host_and_port.substr(colon + 1);
+    return HasIp(info.index.value, host) &&
+           std::to_string(info.port) == host_and_port.substr(colon + 1);
   });
   return found == nodes_.end() ? kNoServer : found->index.value;
 }

@@ -79,7 +79,7 @@ struct Host : NodeClock {
   Now died;
   bool died_with_host = false;
   bool clean_shutdown = false;
-  bool gives_up_address = false;  // when the process ends
+  bool gives_up_address = false;            // when the process ends
   LoadedData loaded = LoadedData::kLatest;  // by this process, where there is no workload
   // What a lane has left of a turn, and what the turn has cost before that.
   std::vector<Effect> effects_left;

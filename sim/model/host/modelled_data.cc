@@ -95,7 +95,8 @@ void ModelledData::Handle(const TimedEvent& event) {
   }
   SyncTimes times;
   if (known && hosts_[source].node != nullptr) {
-    times = replication_->data_size().FullSyncTimes(hosts_[source].node->state(), hosts_[node].rules);
+    times =
+        replication_->data_size().FullSyncTimes(hosts_[source].node->state(), hosts_[node].rules);
   }
   const Instant again = replication_->Sync(node, static_cast<uint32_t>(attempt), now(), times);
   if (const std::optional<SyncEnd> end = replication_->TakeSyncEnd()) {

@@ -6,7 +6,8 @@
 namespace gossamer::sim {
 
 ReplicationModel::ReplicationModel(const ReplicationSpec& spec, size_t nodes,
-                                   std::function<bool(uint32_t, uint32_t)> reachable, const DataSize& size)
+                                   std::function<bool(uint32_t, uint32_t)> reachable,
+                                   const DataSize& size)
     : spec_(spec),
       reachable_(std::move(reachable)),
       rows_(nodes, Row(spec)),
@@ -201,8 +202,8 @@ Instant ReplicationModel::SyncBySize(uint32_t node, const SyncTimes& times, Inst
     sync = FullSync(times, now);
   }
   Row& source = rows_[row.source];
-  switch (sync.Advance(now, reachable_(node, row.source), Length(source, now).written,
-                       *size_.spec())) {
+  switch (
+      sync.Advance(now, reachable_(node, row.source), Length(source, now).written, *size_.spec())) {
     case FullSync::Status::kRunning:
       return sync.next();
     case FullSync::Status::kDone:

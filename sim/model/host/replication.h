@@ -10,8 +10,8 @@
 //
 // Streams branch with each promotion, which tells how much of what clients had written is lost by
 // it: see LostWrites. With a DataSize, the backlog and the output buffer limits decide which sync a
-// replica gets, and a full one takes the time of its data. Thread safety: Facts, SetServing and TakeRetry touch only the node and its
-// source; else none.
+// replica gets, and a full one takes the time of its data. Thread safety: Facts, SetServing and
+// TakeRetry touch only the node and its source; else none.
 #ifndef GOSSAMER_SIM_MODEL_HOST_REPLICATION_H_
 #define GOSSAMER_SIM_MODEL_HOST_REPLICATION_H_
 
@@ -135,9 +135,9 @@ class ReplicationModel {
     bool serving = false;  // a primary that takes writes
     bool lost = false;
     bool no_position = false;  // in its source's stream, from which a partial sync could go on
-    uint32_t followers = 0;  // whose link is not down
-    PrimaryStream stream;    // of a primary that runs
-    StreamLength held;       // of others, and of who is about to change
+    uint32_t followers = 0;    // whose link is not down
+    PrimaryStream stream;      // of a primary that runs
+    StreamLength held;         // of others, and of who is about to change
     Instant writes_paused_until;
     Instant fresh{kLongAgo};
     uint32_t branch = 0;         // of which `held` or `stream` is a part

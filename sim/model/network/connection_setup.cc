@@ -66,9 +66,10 @@ void ConnectionSetup::Absorb(ConnectionSetup* view) {
 
 // ---- Refusals ----
 
-// Says whether nobody listens at `address` and nothing hides that from `node`. Nobody will listen in
-// the next moment either, so that the answer is known at once; storms refuse millions of connects,
-// which therefore have no row. What the process sends on `link` meanwhile would be lost with it.
+// Says whether nobody listens at `address` and nothing hides that from `node`. Nobody will listen
+// in the next moment either, so that the answer is known at once; storms refuse millions of
+// connects, which therefore have no row. What the process sends on `link` meanwhile would be lost
+// with it.
 bool ConnectionSetup::Refuses(uint32_t node, LinkId link, const Endpoint& address, Instant leave) {
   uint32_t peer = topology_.NodeAt(address);
   if (peer == kNobody) {

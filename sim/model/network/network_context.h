@@ -46,10 +46,10 @@ struct NetworkOptions {
   Quantiles latency;           // one way, within a zone
   Quantiles between_zones;
   uint32_t loss_ppm = 0;
-  uint64_t bytes_per_s = 0;   // what one node can send, 0: no limit
-  Duration keepalive;         // after this silence an acceptor finds a dead connection dead
+  uint64_t bytes_per_s = 0;       // what one node can send, 0: no limit
+  Duration keepalive;             // after this silence an acceptor finds a dead connection dead
   bool refuses_vanished = false;  // connects to an address that a node has given up
-  NetworkTap* tap = nullptr;  // is shown what arrives
+  NetworkTap* tap = nullptr;      // is shown what arrives
 };
 
 // The state that the views of lanes share with the whole network.

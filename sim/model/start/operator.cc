@@ -17,7 +17,11 @@ constexpr uint32_t kMeetsAtOnce = 50;
 
 Operator::Operator(const Scenario& scenario, const RunContext& run, Hosts* hosts,
                    const std::vector<NodeInfo>* nodes)
-    : scenario_(scenario), run_(run), hosts_(hosts), nodes_(nodes), placed_(static_cast<size_t>(scenario.node_count())) {}
+    : scenario_(scenario),
+      run_(run),
+      hosts_(hosts),
+      nodes_(nodes),
+      placed_(static_cast<size_t>(scenario.node_count())) {}
 
 void Operator::Again(Duration wait) {
   run_.queue->Add(run_.queue->now() + wait, kWorldActor, kWorldActor, {.kind = kind::kOperator});

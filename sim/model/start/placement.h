@@ -12,8 +12,8 @@
 namespace gossamer::sim {
 
 // A node that a host lists stays there. Each of the others gets the host of its zone that has the
-// fewest nodes of its shard, and among those the fewest nodes. Hosts without a list are dealt out to
-// the zones in turn. REQUIRES: the nodes have their shards and zones.
+// fewest nodes of its shard, and among those the fewest nodes. Hosts without a list are dealt out
+// to the zones in turn. REQUIRES: the nodes have their shards and zones.
 void PlaceOnHosts(const Scenario& scenario, std::vector<NodeInfo>* nodes);
 
 }  // namespace gossamer::sim

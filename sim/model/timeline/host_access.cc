@@ -120,8 +120,7 @@ void HostAccess::Move(NodeIndex node, bool reuse) {
   const Topology& topology = network_->topology();
   Endpoint address;
   address.cport = hosts_->host(node.value).options.cport;
-  const std::optional<IpText> vanished =
-      reuse ? topology.OldestVanished(node.value) : std::nullopt;
+  const std::optional<IpText> vanished = reuse ? topology.OldestVanished(node.value) : std::nullopt;
   // A layout, or a node that has reused it, may have the address that is next.
   constexpr int kPlaces = 256;
   for (int i = 0; i < kPlaces; ++i) {
@@ -164,8 +163,7 @@ std::string HostAccess::StopPod(NodeIndex node, const PodSpec& pod) {
   }
   if (saving.us > 0) BeginWork(node, Work::kSaving, saving);
   if (asked == failover) return {};
-  return std::string(rules.name) +
-         " has no shutdown-on-sigterm failover; shut down as a primary";
+  return std::string(rules.name) + " has no shutdown-on-sigterm failover; shut down as a primary";
 }
 
 std::string HostAccess::StartPod(NodeIndex node, bool with_disk, const PodSpec& pod) {

@@ -81,8 +81,9 @@ void Scaling::PlanBalance() {
   }
   progress_.gave_up = true;
   incident_->refusals.emplace_back(
-      holders ? "the cluster: no primary would be left"
-              : "the cluster: some slots have no primary that answers, or the nodes disagree on it");
+      holders
+          ? "the cluster: no primary would be left"
+          : "the cluster: some slots have no primary that answers, or the nodes disagree on it");
 }
 
 // ---- Stages ----

@@ -32,7 +32,8 @@ class Scaling {
 
  private:
   void PlanBalance();
-  // Returns the primaries that a serving node knows, or nothing if a slot's owner is not among them.
+  // Returns the primaries that a serving node knows, or nothing if a slot's owner is not among
+  // them.
   std::optional<std::vector<SlotHolder>> FindHolders();
   bool Leaves(NodeIndex node) const;
   // Returns a node that leaves, and that some node takes for an owner of slots.

@@ -50,7 +50,8 @@ std::optional<NodeIndex> SlotMover::Silent() const {
 
 bool SlotMover::SetSlot(NodeIndex node, const char* what, NodeIndex other) {
   const std::string slot = std::to_string(move_.slots[moved_]);
-  return Note(node, cluster_->Command(node, {"SETSLOT", slot, what, cluster_->ContactOf(other).id}));
+  return Note(node,
+              cluster_->Command(node, {"SETSLOT", slot, what, cluster_->ContactOf(other).id}));
 }
 
 bool SlotMover::Begin() {
@@ -65,7 +66,8 @@ bool SlotMover::Begin() {
 
 bool SlotMover::Commit() {
   if (!atomic_) {
-    if (!SetSlot(move_.to, "NODE", move_.to) || !SetSlot(move_.from, "NODE", move_.to)) return false;
+    if (!SetSlot(move_.to, "NODE", move_.to) || !SetSlot(move_.from, "NODE", move_.to))
+      return false;
     ++moved_;
     begun_ = false;
     return true;

@@ -2,8 +2,8 @@
 //
 // With a workload the nodes move their keys themselves, and it waits for them. Otherwise it sends
 // the commands that change the owner, after the time that the data take (data_size.h). Thread
-// safety: none. Errors: it stops at the first one, which it puts down as a refusal. Key by key, that
-// leaves a slot open; an atomic migration leaves all as it was.
+// safety: none. Errors: it stops at the first one, which it puts down as a refusal. Key by key,
+// that leaves a slot open; an atomic migration leaves all as it was.
 #ifndef GOSSAMER_SIM_MODEL_TIMELINE_SLOT_MOVER_H_
 #define GOSSAMER_SIM_MODEL_TIMELINE_SLOT_MOVER_H_
 
@@ -36,7 +36,9 @@ class SlotMover {
   bool Commit();
   bool SetSlot(NodeIndex node, const char* what, NodeIndex other);
   // An empty `error` is none.
-  bool Note(NodeIndex node, const std::string& error) { return NoteRefusal(node, error, refusals_); }
+  bool Note(NodeIndex node, const std::string& error) {
+    return NoteRefusal(node, error, refusals_);
+  }
 
   // Returns whether the nodes are still moving their keys.
   bool WatchKeys();

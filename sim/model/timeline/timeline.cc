@@ -261,7 +261,8 @@ void Timeline::UndoNodeFault(const TimelineItem& item, NodeIndex node, Entry* en
     case FaultKind::kHostLoss:
     case FaultKind::kShutdown:
       if (!access_.IsEndedBy(node, entry->incident.number)) return;
-      NoteRefusal(node, access_.StartPod(node, item.with_disk, item.pod), &entry->incident.refusals);
+      NoteRefusal(node, access_.StartPod(node, item.with_disk, item.pod),
+                  &entry->incident.refusals);
       return;
     case FaultKind::kPause:
       return hosts_->Resume(node.value, entry->incident.number);

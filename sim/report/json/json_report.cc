@@ -102,12 +102,9 @@ Json ProgressJson(const std::optional<Progress>& progress) {
 Json StepJson(const TimelineStep& step) {
   Json nodes = Json::array();
   for (const NodeIndex node : step.nodes) nodes.push_back(node.value);
-  return {{"at_us", step.at.us},
-          {"what", step.word},
-          {"text", step.text},
-          {"nodes", std::move(nodes)},
-          {"refusals", step.refusals},
-          {"progress", ProgressJson(step.progress)}};
+  return {{"at_us", step.at.us},       {"what", step.word},
+          {"text", step.text},         {"nodes", std::move(nodes)},
+          {"refusals", step.refusals}, {"progress", ProgressJson(step.progress)}};
 }
 
 Json RangeJson(const SlotRange& range) { return {range.first, range.last}; }

@@ -437,7 +437,10 @@ Json RunSchema() {
                                    {"bytes", FormSchema(kCount)},
                                    {"entries", FormSchema(kCount)}});
   const Json step = Object(
-      kStep, {{"nodes", Nodes("that it hit")}, {"refusals", Texts("what could not be done")}, {"progress", About("of scaling and timed slot migrations; else null", ObjectOrNull(kProgress))}});
+      kStep, {{"nodes", Nodes("that it hit")},
+              {"refusals", Texts("what could not be done")},
+              {"progress",
+               About("of scaling and timed slot migrations; else null", ObjectOrNull(kProgress))}});
   const Json outage = Object(kOutage, {{"ranges", About("rising", ListOf(RangeSchema()))}});
   fields.update(
       Json{{"impact", About("what the faults cost the users of the cluster", ImpactSchema())},

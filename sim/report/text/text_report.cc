@@ -167,7 +167,8 @@ std::string StepsText(const RunReport& report, const Paint& paint) {
                     [&](const IncidentTimes& i) { return i.at == step.at && i.text == step.text; });
     if ((incident && step.refusals.empty()) || ++shown > kIncidentsShown) continue;
     out += Wrap(absl::StrCat(SecondsText(step.at - Instant{}), " s  ", step.text, ": ",
-                             Plural(step.nodes.size(), "node"), step.progress ? "; " + ProgressText(*step.progress) : ""),
+                             Plural(step.nodes.size(), "node"),
+                             step.progress ? "; " + ProgressText(*step.progress) : ""),
                 2);
     if (step.nodes.size() <= kVictimsShown) {
       out += NamesText({step.nodes.begin(), step.nodes.end()}, report.names);

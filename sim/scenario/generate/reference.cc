@@ -142,14 +142,20 @@ std::string SmallWords() {
     Section section;
     std::string_view key;
   };
-  constexpr Place kPlaces[] = {
-      {Section::kRules, "base"},         {Section::kCpu, "preset"},
-      {Section::kCluster, "start"},      {Section::kTarget, "role"},
-      {Section::kTarget, "of"},          {Section::kTimelineItem, "direction"},
-      {Section::kTimelineItem, "shape"}, {Section::kTimelineItem, "mode"},
-      {Section::kTimelineItem, "address"}, {Section::kTimelineItem, "shutdown_on_sigterm"},
-      {Section::kTimelineItem, "stop"}, {Section::kTimelineItem, "order"},
-      {Section::kNetwork, "vanished_address"}, {Section::kExpectation, "about"}};
+  constexpr Place kPlaces[] = {{Section::kRules, "base"},
+                               {Section::kCpu, "preset"},
+                               {Section::kCluster, "start"},
+                               {Section::kTarget, "role"},
+                               {Section::kTarget, "of"},
+                               {Section::kTimelineItem, "direction"},
+                               {Section::kTimelineItem, "shape"},
+                               {Section::kTimelineItem, "mode"},
+                               {Section::kTimelineItem, "address"},
+                               {Section::kTimelineItem, "shutdown_on_sigterm"},
+                               {Section::kTimelineItem, "stop"},
+                               {Section::kTimelineItem, "order"},
+                               {Section::kNetwork, "vanished_address"},
+                               {Section::kExpectation, "about"}};
   std::string out = "## Words\n\n" + Head({"key", "word", "meaning"});
   for (const Place& place : kPlaces) {
     for (const std::string_view word : SchemaSection(place.section).Find(place.key)->words()) {

@@ -17,7 +17,8 @@ namespace gossamer::sim {
 std::string AssignHosts(const std::vector<ZoneMembers>& members, const NodesConf& layout,
                         std::vector<HostSpec>* hosts);
 
-// Returns the hosts with the IDs of their nodes as members, from which AssignHosts makes them again.
+// Returns the hosts with the IDs of their nodes as members, from which AssignHosts makes them
+// again.
 std::vector<ZoneMembers> MembersOfHosts(const std::vector<HostSpec>& hosts,
                                         const NodesConf& layout);
 

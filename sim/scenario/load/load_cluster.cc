@@ -234,7 +234,8 @@ bool LoadHosts(const MapReader& cluster, Scenario* scenario) {
     int64_t count = 0;
     if (!cluster.Read("hosts", &count)) return false;
     for (int64_t i = 0; i < count; ++i) names.push_back("host-" + std::to_string(i));
-  } else if (!cluster.Read("hosts", &names) || !AreDistinct(names, "host", *value, cluster.sink())) {
+  } else if (!cluster.Read("hosts", &names) ||
+             !AreDistinct(names, "host", *value, cluster.sink())) {
     return false;
   }
   if (names.size() < scenario->zones.size()) {

@@ -165,8 +165,8 @@ bool CheckAgainst(const MapReader& reader, const LoadContext& context, const Tar
     good &= WithinLimit(reader, "shard", target.shards.back(), shards, "shards");
   }
   if (!target.nodes.empty()) {
-    good &= WithinLimit(reader, reader.Has("node") ? "node" : "nodes", target.nodes.back(),
-                        nodes, "nodes");
+    good &= WithinLimit(reader, reader.Has("node") ? "node" : "nodes", target.nodes.back(), nodes,
+                        "nodes");
   }
   const bool of_shards = target.of == Target::Of::kShards;
   const int64_t most = of_shards ? shards : nodes;
@@ -178,15 +178,16 @@ bool CheckAgainst(const MapReader& reader, const LoadContext& context, const Tar
   }
   const bool own = scenario.layout != nullptr;
   if (!target.zones.empty()) {
-    good &= AreKnown(reader, "zone", target.zones, {scenario.zones.begin(), scenario.zones.end()},
-                     own ? ZonesHelp(*scenario.layout)
-                         : "the cluster has no zones: add zones: [...] to it");
+    good &= AreKnown(
+        reader, "zone", target.zones, {scenario.zones.begin(), scenario.zones.end()},
+        own ? ZonesHelp(*scenario.layout) : "the cluster has no zones: add zones: [...] to it");
   }
   if (!target.hosts.empty()) {
     std::vector<std::string_view> hosts;
     for (const HostSpec& host : scenario.hosts) hosts.push_back(host.name);
-    good &= AreKnown(reader, "host", target.hosts, hosts,
-                     std::string(own ? kHostsHelp : "the cluster has no hosts: add hosts: 3 to it"));
+    good &=
+        AreKnown(reader, "host", target.hosts, hosts,
+                 std::string(own ? kHostsHelp : "the cluster has no hosts: add hosts: 3 to it"));
   }
   return good;
 }

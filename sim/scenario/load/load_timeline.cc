@@ -61,7 +61,8 @@ void CheckKeys(const MapReader& reader, const KindInfo& kind) {
 bool IsEveryNode(const Target& target) {
   const bool part = target.count || (target.percent && target.percent->value < 1'000'000);
   return target.role == Target::Role::kAny && target.shards.empty() && target.zones.empty() &&
-         target.hosts.empty() && target.nodes.empty() && !target.killed && !part && !target.keep_one_per_shard;
+         target.hosts.empty() && target.nodes.empty() && !target.killed && !part &&
+         !target.keep_one_per_shard;
 }
 
 void ReadTarget(const MapReader& reader, LoadContext* context, bool link, TimelineItem* item) {

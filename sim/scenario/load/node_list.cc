@@ -5,8 +5,8 @@
 
 #include "core/base/strings.h"
 #include "sim/scenario/load/load_parts.h"
-#include "sim/scenario/types/added_nodes.h"
 #include "sim/scenario/load/tree.h"
+#include "sim/scenario/types/added_nodes.h"
 #include "sim/scenario/types/diagnostics.h"
 
 namespace gossamer::sim {

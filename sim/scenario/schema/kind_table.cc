@@ -136,7 +136,8 @@ constexpr KindInfo kActions[] = {
      .about = "a client sends `command`; an error reply is a refusal; needs a workload",
      .required = "target command"},
     {.word = "add-node",
-     .about = "a new primary without slots joins with its `replicas`, or a new replica of `to_shard`",
+     .about =
+         "a new primary without slots joins with its `replicas`, or a new replica of `to_shard`",
      .optional = "replicas to_shard"},
     {.word = "remove-node",
      .about = "the nodes' slots move to the other primaries; then they are stopped and forgotten",

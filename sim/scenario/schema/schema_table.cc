@@ -260,7 +260,8 @@ constexpr KeyInfo kNetworkKeys[] = {
      .words = VanishedWords},
     {.key = "dns_delay",
      .type = kDuration,
-     .about = "time until a node's announced host name resolves to its new address; needs a workload",
+     .about =
+         "time until a node's announced host name resolves to its new address; needs a workload",
      .default_text = "0s",
      .max = 3600 * kSecond},
 };

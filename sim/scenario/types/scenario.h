@@ -173,9 +173,9 @@ struct TimelineItem {
   std::string mode;               // one of the kind's KindInfo::modes; empty: the first
   std::optional<Target> to;       // meet, forget, replicate: the other node
   std::map<std::string, std::string>
-      config;                  // config-set: cluster-* option to text, as ApplyOption reads it
-  std::vector<int64_t> slots;  // migrate-slots: rising
-  std::string command;         // command: its arguments, as SplitQuotedWords reads them
+      config;                       // config-set: cluster-* option to text, as ApplyOption reads it
+  std::vector<int64_t> slots;       // migrate-slots: rising
+  std::string command;              // command: its arguments, as SplitQuotedWords reads them
   std::optional<int64_t> to_shard;  // add-node: the shard of a new replica; none: a new shard
   int64_t replicas = 0;             // add-node: of the new shard
   SourcePlace place;

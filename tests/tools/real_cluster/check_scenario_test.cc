@@ -69,17 +69,18 @@ TEST(CheckScenario, ItemsForSimulatedDataNodesAreRefused) {
 
 TEST(CheckScenario, PodsDataAndScalingAreRefused) {
   const std::string rolling = "  - {at: 60s, action: rolling-restart, target: {all: true}, ";
-  EXPECT_THAT(Check(std::string(kHead) + rolling + "order: ordinal, down: 2s, failover_first: false}\n"),
-              IsEmpty());
-  const std::string all = sim::Render(
-      Check(std::string(kHead) + rolling + "stop: kill}\n" + rolling + "with_disk: false}\n" + rolling +
-            "shutdown_on_sigterm: failover}\n"
-            "  - {at: 70s, action: restart, target: {node: 0}, rules: valkey-9.1}\n"
-            "  - {at: 70s, fault: kill, for: 1s, target: {node: 0}, address: new}\n"
-            "  - {at: 80s, action: add-node}\n"
-            "  - {at: 80s, action: rebalance}\n"
-            "  - {at: 80s, action: remove-node, target: {node: 0}}\n"
-            "data: {size_per_shard: 1GB}\n"));
+  EXPECT_THAT(
+      Check(std::string(kHead) + rolling + "order: ordinal, down: 2s, failover_first: false}\n"),
+      IsEmpty());
+  const std::string all = sim::Render(Check(
+      std::string(kHead) + rolling + "stop: kill}\n" + rolling + "with_disk: false}\n" + rolling +
+      "shutdown_on_sigterm: failover}\n"
+      "  - {at: 70s, action: restart, target: {node: 0}, rules: valkey-9.1}\n"
+      "  - {at: 70s, fault: kill, for: 1s, target: {node: 0}, address: new}\n"
+      "  - {at: 80s, action: add-node}\n"
+      "  - {at: 80s, action: rebalance}\n"
+      "  - {at: 80s, action: remove-node, target: {node: 0}}\n"
+      "data: {size_per_shard: 1GB}\n"));
   for (const std::string what :
        {"'stop' of rolling-restart", "'with_disk' of rolling-restart",
         "'shutdown_on_sigterm' of rolling-restart", "'rules' of restart", "'address' of kill",
