@@ -14,7 +14,8 @@ std::string WithData(const std::string& more, const std::string& timeline) {
   return "rules: valkey-9.1\nduration: 120s\nreplication: {write_rate: 1MB/s}\n"
          "cluster: {shards: 4, config: {cluster-node-timeout: 2s}}\n"
          "data: {size_per_shard: 1GB, save_speed: 250MB/s, transfer_speed: 100MB/s, "
-         "load_speed: 200MB/s" + more + "}\ntimeline: [" + timeline + "]\n";
+         "load_speed: 200MB/s" +
+         more + "}\ntimeline: [" + timeline + "]\n";
 }
 
 // Partial, full and aborted syncs, and replicas that are not in sync at the end.

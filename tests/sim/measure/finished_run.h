@@ -39,7 +39,9 @@ class FinishedRun : private Observer {
   bool runs(uint32_t node) const { return world_->node(NodeIndex{node}) != nullptr; }
   // These REQUIRE that the node runs.
   const State& state(uint32_t node) const { return world_->node(NodeIndex{node})->state(); }
-  uint32_t PrimaryOf(uint32_t node) const { return world_->IndexOf(state(node).my_primary()).value; }
+  uint32_t PrimaryOf(uint32_t node) const {
+    return world_->IndexOf(state(node).my_primary()).value;
+  }
 
   // Returns how many slots each node claims.
   std::vector<uint32_t> Slots() const {

@@ -40,7 +40,8 @@ TEST(PodsTest, WithoutAFailoverAPrimaryReturnsAsOne) {
 }
 
 TEST(PodsTest, EachNodeTakesTheAddressOfTheOneBefore) {
-  const FinishedRun run(kPods + "rules: valkey-8.1\n" + Rolling("address: reused, rules: valkey-9.1"));
+  const FinishedRun run(kPods + "rules: valkey-8.1\n" +
+                        Rolling("address: reused, rules: valkey-9.1"));
   EXPECT_TRUE(run.Passes());
   EXPECT_EQ(run.info(0).ip, "10.1.0.1");
   for (uint32_t i = 1; i < 6; ++i) EXPECT_EQ(run.info(i).ip, "10.0.0." + std::to_string(i));
@@ -60,7 +61,8 @@ TEST(PodsTest, ANodeWithAnEmptyVolumeJoinsItsShardAgain) {
 TEST(PodsTest, FailoverOnSigtermNeedsNoDetectionAndLosesNoWrite) {
   const std::string item =
       "timeline: [{at: 10s, fault: shutdown, target: {node: 0}, shutdown_on_sigterm: failover}]\n";
-  for (const std::string writes : {"replication: {write_rate: 1MB/s}\n", "workload: {rate: 20}\n"}) {
+  for (const std::string writes :
+       {"replication: {write_rate: 1MB/s}\n", "workload: {rate: 20}\n"}) {
     const FinishedRun run(kPods + writes + "rules: valkey-9.1\n" + item);
     EXPECT_LT(run.promotions.at(0).at, Instant{} + Millis(10'200)) << writes;
     EXPECT_THAT(run.report.lost_writes, IsEmpty());
@@ -76,7 +78,9 @@ TEST(PodsTest, AVanishedAddressDropsOrRefuses) {
   const auto replaced_after = [](const std::string& vanished) {
     const FinishedRun run(
         "cluster: {config: {cluster-node-timeout: 5s, cluster-dead-node-timeout: 500ms}}\n"
-        "network: {vanished_address: " + vanished + "}\n"
+        "network: {vanished_address: " +
+        vanished +
+        "}\n"
         "timeline: [{at: 10s, for: 20s, fault: kill, target: {node: 0}, address: new}]");
     return run.promotions.at(0).at - (Instant{} + Seconds(10));
   };
@@ -92,7 +96,8 @@ TEST(PodsTest, ClientsFollowAHostNameAfterTheDelay) {
   config: {cluster-announce-hostname: db-0, cluster-preferred-endpoint-type: hostname}
 workload: {rate: 20, clients: 1, retries: 0}
 timeline: [{at: 10s, action: restart, target: {node: 0}, address: new}]
-network: {vanished_address: refuse, dns_delay: )" + delay + "}");
+network: {vanished_address: refuse, dns_delay: )" +
+                          delay + "}");
     return run.report.result.clients->error_time();
   };
   EXPECT_LT(error_time("0s"), Seconds(3));

@@ -19,7 +19,8 @@ const std::string kScaledData =
 
 std::string ScaleOut(const std::string& mode) {
   return "timeline:\n  - {at: 5s, action: add-node, replicas: 1}\n"
-         "  - {at: 15s, action: rebalance, mode: " + mode + "}\n";
+         "  - {at: 15s, action: rebalance, mode: " +
+         mode + "}\n";
 }
 
 std::string ProgressOf(const FinishedRun& run, size_t step) {
@@ -104,7 +105,8 @@ TEST(ScalingTest, ARebalanceIsRefusedOrCutOff) {
   EXPECT_THAT(down.report.steps.at(2).refusals, ElementsAre(HasSubstr("no primary that answers")));
   const FinishedRun cut(kScaled + kScaledData + "duration: 17s\n" + ScaleOut("atomic"));
   EXPECT_EQ(cut.report.verdict, Verdict::kInconclusive);
-  EXPECT_THAT(cut.report.reasons, ElementsAre("the run ended during rebalance (atomic): not finished"));
+  EXPECT_THAT(cut.report.reasons,
+              ElementsAre("the run ended during rebalance (atomic): not finished"));
 }
 
 TEST(ScalingTest, ARemovedShardIsDrainedAndForgotten) {
@@ -133,7 +135,8 @@ TEST(ScalingTest, ADeadNodeIsRemovedOnlyWithoutSlots) {
   - {at: 20s, action: remove-node, target: {all: true}})");
   EXPECT_EQ(ProgressOf(run, 1), "gave up after 0.000 s");
   EXPECT_EQ(ProgressOf(run, 2), "finished in 0.000 s");
-  EXPECT_THAT(run.report.steps.at(3).refusals, ElementsAre("the cluster: no primary would be left"));
+  EXPECT_THAT(run.report.steps.at(3).refusals,
+              ElementsAre("the cluster: no primary would be left"));
   EXPECT_EQ(run.state(1).peers.size(), 5u);
 }
 
@@ -144,7 +147,8 @@ timeline:
   - {at: 5s, fault: partition, between: [{zone: a}, {zone: [b, c]}]}
   - {at: 6s, action: add-node, to_shard: 1})");
   EXPECT_EQ(run.info(6).zone, "a");
-  EXPECT_THAT(run.report.steps.at(1).refusals, ElementsAre(HasSubstr("has not joined the cluster")));
+  EXPECT_THAT(run.report.steps.at(1).refusals,
+              ElementsAre(HasSubstr("has not joined the cluster")));
 }
 
 TEST(ScalingTest, RealKeysMoveWithTheirSlots) {

@@ -99,7 +99,8 @@ TEST(LoadOperationsTest, EachMistakeGetsOneMessage) {
       {item("fault: kill, target: {host: a}"), "unknown host 'a'"},
       {item("fault: kill, target: {node: 0}, address: new"), "'address' of a fault needs 'for'"},
       {item("fault: kill, target: {node: 0}, rules: redis-7"), "'rules' of a fault needs 'for'"},
-      {item("action: rolling-restart, target: {node: 0}, stop: kill, shutdown_on_sigterm: failover"),
+      {item(
+           "action: rolling-restart, target: {node: 0}, stop: kill, shutdown_on_sigterm: failover"),
        "has no effect with stop: kill"},
       {"network: {dns_delay: 5s}", "dns_delay needs a workload"},
       {"data: {backlog: 1MB}", "data has no 'size_per_shard'"},
