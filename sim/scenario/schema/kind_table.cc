@@ -16,11 +16,11 @@ constexpr KindInfo kFaults[] = {
      .about = "the process is killed; its host resets its connections and refuses new ones; it "
               "restarts after `for`",
      .required = "target",
-     .optional = "for with_disk"},
+     .optional = "for with_disk address rules"},
     {.word = "host-loss",
      .about = "the machine disappears: packets get no reply and no reset; it returns after `for`",
      .required = "target",
-     .optional = "for with_disk"},
+     .optional = "for with_disk address rules"},
     {.word = "pause",
      .about = "the process stops (SIGSTOP); its kernel still answers",
      .required = "target",
@@ -34,7 +34,7 @@ constexpr KindInfo kFaults[] = {
      .about = "a graceful shutdown: state is saved and connections are closed; the process "
               "restarts after `for`",
      .required = "target",
-     .optional = "for with_disk"},
+     .optional = "for with_disk address rules shutdown_on_sigterm"},
     {.word = "partition",
      .about = "all packets are dropped",
      .link = true,
@@ -105,7 +105,7 @@ constexpr KindInfo kActions[] = {
     {.word = "restart",
      .about = "the process is started again; a running one is killed first",
      .required = "target",
-     .optional = "with_disk"},
+     .optional = "with_disk address rules"},
     {.word = "failover",
      .about = "CLUSTER FAILOVER on replicas",
      .required = "target",
@@ -120,8 +120,9 @@ constexpr KindInfo kActions[] = {
      .modes = "soft hard"},
     {.word = "replicate", .about = "CLUSTER REPLICATE of node `to`", .required = "target to"},
     {.word = "rolling-restart",
-     .about = "restarts the nodes one at a time, with a failover first for each primary",
-     .required = "target"},
+     .about = "restarts the nodes one at a time, by default with a failover first for each primary",
+     .required = "target",
+     .optional = "order failover_first stop shutdown_on_sigterm down with_disk address rules"},
     {.word = "address-change",
      .about = "the process restarts with its disk under another address",
      .required = "target"},
@@ -134,8 +135,21 @@ constexpr KindInfo kActions[] = {
     {.word = "command",
      .about = "a client sends `command`; an error reply is a refusal; needs a workload",
      .required = "target command"},
+    {.word = "add-node",
+     .about =
+         "a new primary without slots joins with its `replicas`, or a new replica of `to_shard`",
+     .optional = "replicas to_shard"},
+    {.word = "remove-node",
+     .about = "the nodes' slots move to the other primaries; then they are stopped and forgotten",
+     .required = "target",
+     .optional = "mode",
+     .modes = "default atomic"},
+    {.word = "rebalance",
+     .about = "slots move until all primaries, also those without slots, have equal shares",
+     .optional = "mode",
+     .modes = "default atomic"},
 };
-static_assert(std::size(kActions) == static_cast<size_t>(ActionKind::kCommand) + 1);
+static_assert(std::size(kActions) == static_cast<size_t>(ActionKind::kRebalance) + 1);
 
 constexpr KindInfo kExpects[] = {
     {.word = "state",
