@@ -221,9 +221,14 @@ void Index::Split(uint64_t seed, HashFunction hash_of) {
   Item* items = block.items();
   // As entries stand in the order of their hashes, the halves are neighbours.
   const uint32_t half = size == 0 ? 0 : Lower(block, uint64_t{1} << 15);
-  constexpr uint32_t kAhead = 8;
+  constexpr uint32_t kAhead = 16;
+  constexpr size_t kShortKeyEndBytes = 31;  // the key often lies in the next cache line
   for (uint32_t i = 0; i < size; ++i) {
-    if (i + kAhead < size) __builtin_prefetch(items[i + kAhead].entry());
+    if (i + kAhead < size) {
+      const auto* ahead = reinterpret_cast<const char*>(items[i + kAhead].entry());
+      __builtin_prefetch(ahead);
+      __builtin_prefetch(ahead + kShortKeyEndBytes);
+    }
     Entry* entry = items[i].entry();
     // Each tag loses its first bit to the prefix, and gets another one of the hash behind it.
     const uint64_t hash = hash_of(entry->key(), seed);

@@ -7,7 +7,7 @@
 namespace gossamer {
 namespace {
 
-constexpr size_t kSlices = 8;
+constexpr size_t kSlices = 16;
 using Table = std::array<std::array<uint64_t, 256>, kSlices>;
 
 constexpr uint64_t Reflected(uint64_t word) {
@@ -36,15 +36,21 @@ constexpr Table MakeTable() {
 
 constexpr Table kTable = MakeTable();
 
+// Returns the contribution of eight bytes that are followed by `following` more.
+uint64_t Lookup(uint64_t word, size_t following) {
+  uint64_t crc = 0;
+  for (size_t i = 0; i < 8; ++i) crc ^= kTable[following + 7 - i][(word >> (8 * i)) & 0xff];
+  return crc;
+}
+
 }  // namespace
 
 uint64_t Crc64(uint64_t crc, std::string_view bytes) {
   while (bytes.size() >= kSlices) {
-    uint64_t word;
-    std::memcpy(&word, bytes.data(), sizeof(word));
-    word ^= crc;
-    crc = 0;
-    for (size_t i = 0; i < kSlices; ++i) crc ^= kTable[kSlices - 1 - i][(word >> (8 * i)) & 0xff];
+    uint64_t words[2];
+    std::memcpy(words, bytes.data(), sizeof(words));
+    // The second word does not depend on the CRC so far, so its lookups overlap the previous step.
+    crc = Lookup(words[1], 0) ^ Lookup(words[0] ^ crc, 8);
     bytes.remove_prefix(kSlices);
   }
   for (const char c : bytes) {

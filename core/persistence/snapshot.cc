@@ -77,8 +77,13 @@ bool Snapshot::Walk(size_t keys) {
   if (database_.value == keys_.databases()) return false;
   const DatabaseId current = keys_.CurrentIdOf(database_);
   entries_.clear();
-  const KeyPosition next =
-      keys_.Scan(current, position_, keys, [this](Entry* entry) { entries_.push_back(entry); });
+  const KeyPosition next = keys_.Scan(current, position_, keys, [this](Entry* entry) {
+    // Hash order is random in memory, so each entry is a cache miss. These can overlap.
+    constexpr size_t kCacheLineBytes = 64;
+    __builtin_prefetch(entry);
+    __builtin_prefetch(reinterpret_cast<const char*>(entry) + kCacheLineBytes);
+    entries_.push_back(entry);
+  });
   for (Entry* entry : entries_) {
     // The next step begins at the same position, and skips the entries that are saved.
     if (full()) return true;
