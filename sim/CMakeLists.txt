@@ -10,6 +10,7 @@ gossamer_subdirectories(
   model
   check
   measure
+  audit
   report
   export
   record
@@ -25,6 +26,7 @@ gossamer_umbrella(sim
   sim_model
   sim_check
   sim_measure
+  sim_audit
   sim_report
   sim_export
   sim_record

@@ -18,6 +18,8 @@ gossamer_layer(sim_measure
     run_recorder.cc
     run_report.cc
     seeds_summary.cc
+    settled.cc
+    settled.h  # internal, and not installed
     slot_service.cc
     stages.cc
     statistics.cc

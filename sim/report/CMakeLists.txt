@@ -20,11 +20,23 @@ gossamer_embed(html_style_source sim/report/html/html_style.h
   kHtmlStyle=page/summary.css
   kHtmlStyle=page/replay.css
   kHtmlStyle=page/details.css)
+gossamer_embed(audit_style_source sim/report/audit/audit_style.h kAuditStyle=page/audit.css)
 
 gossamer_layer(sim_report
   SOURCES
     "${html_script_source}"
     "${html_style_source}"
+    "${audit_style_source}"
+    audit/advice_text.cc
+    audit/advice_text.h
+    audit/audit_html.cc
+    audit/audit_json.cc
+    audit/audit_markdown.cc
+    audit/audit_report.h
+    audit/audit_style.h
+    audit/audit_text.cc
+    audit/finding_text.cc
+    audit/finding_text.h
     common/brief.cc
     common/brief.h
     common/client_report.cc
@@ -97,6 +109,7 @@ gossamer_layer(sim_report
     html/html_style.h
     html/svg.h
   DEPS
+    gossamer::sim_audit
     gossamer::sim_measure
     gossamer::sim_model
     gossamer::sim_scenario

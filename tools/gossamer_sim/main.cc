@@ -35,6 +35,8 @@ ExitCode Dispatch(const Arguments& arguments) {
   switch (arguments.command) {
     case Command::kRun:
       return RunCommand(arguments);
+    case Command::kAudit:
+      return AuditCommand(arguments);
     case Command::kNew:
       return NewCommand(arguments);
     case Command::kCheck:

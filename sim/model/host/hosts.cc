@@ -157,7 +157,7 @@ void Hosts::Handle(const TimedEvent& event) {
 // ---- Operators ----
 
 CommandReply Hosts::Command(uint32_t node, std::vector<std::string> words) {
-  if (!live(node)) return CommandReply::Error("the node does not answer");
+  if (!live(node)) return {CommandReply::Kind::kError, "ERR the node does not answer", 0, {}};
   ClusterCommand command;
   command.words = std::move(words);
   if (command.words[0] == "SETSLOT") {

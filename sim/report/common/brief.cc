@@ -116,7 +116,7 @@ std::string VerdictSentence(const RunReport& run, const Outcome& o) {
 }
 
 // From the best to the worst.
-enum class Severity : uint8_t {
+enum class Damage : uint8_t {
   kNoOutage,
   kRecovers,
   kLosesWrites,
@@ -128,31 +128,31 @@ enum class Severity : uint8_t {
 constexpr const char* kSeverityNames[] = {"No outage",     "Recovers", "Loses writes", "Undecided",
                                           "Clients stuck", "Unstable", "Stays down"};
 
-Severity SeverityOf(const Outcome& o) {
-  if (o.service() == Recovery::kNever) return Severity::kStaysDown;
-  if (o.service() == Recovery::kUnstable) return Severity::kUnstable;
-  if (ClientRecovery(o) == Recovery::kNever) return Severity::kClientsStuck;
+Damage DamageOf(const Outcome& o) {
+  if (o.service() == Recovery::kNever) return Damage::kStaysDown;
+  if (o.service() == Recovery::kUnstable) return Damage::kUnstable;
+  if (ClientRecovery(o) == Recovery::kNever) return Damage::kClientsStuck;
   const Recovery worse = std::max(o.service(), ClientRecovery(o));
-  if (worse == Recovery::kUndecided) return Severity::kUndecided;
-  if (worse == Recovery::kRecovered) return Severity::kRecovers;
-  return HasLostWrites(o) ? Severity::kLosesWrites : Severity::kNoOutage;
+  if (worse == Recovery::kUndecided) return Damage::kUndecided;
+  if (worse == Recovery::kRecovered) return Damage::kRecovers;
+  return HasLostWrites(o) ? Damage::kLosesWrites : Damage::kNoOutage;
 }
 
 void SetStatus(const SeedsReport& seeds, Brief* brief) {
-  Severity worst = Severity::kNoOutage;
-  for (const SeedImpact& seed : seeds.impacts) worst = std::max(worst, SeverityOf(seed.impact));
+  Damage worst = Damage::kNoOutage;
+  for (const SeedImpact& seed : seeds.impacts) worst = std::max(worst, DamageOf(seed.impact));
   brief->status = kSeverityNames[static_cast<size_t>(worst)];
-  brief->tone = worst >= Severity::kClientsStuck ? Tone::kBad
-                : worst == Severity::kNoOutage   ? Tone::kGood
-                                                 : Tone::kDoubt;
-  if (!seeds.violated.empty() && worst < Severity::kClientsStuck) {
+  brief->tone = worst >= Damage::kClientsStuck ? Tone::kBad
+                : worst == Damage::kNoOutage   ? Tone::kGood
+                                               : Tone::kDoubt;
+  if (!seeds.violated.empty() && worst < Damage::kClientsStuck) {
     brief->status = "Invariant broken";
     brief->tone = Tone::kBad;
     return;
   }
   const auto count = static_cast<size_t>(std::ranges::count_if(
-      seeds.impacts, [&](const SeedImpact& seed) { return SeverityOf(seed.impact) == worst; }));
-  if (worst >= Severity::kLosesWrites && count < seeds.runs) {
+      seeds.impacts, [&](const SeedImpact& seed) { return DamageOf(seed.impact) == worst; }));
+  if (worst >= Damage::kLosesWrites && count < seeds.runs) {
     absl::StrAppend(&brief->status, " in ", CountText(count), " of ", Plural(seeds.runs, "seed"));
   }
 }
@@ -236,29 +236,29 @@ Tile WritesTile(const RunReport& run, const Outcome& o) {
 
 Tile RecoveryTile(const RunReport& run, const Outcome& o) {
   const std::string title = "Recovery";
-  switch (SeverityOf(o)) {
-    case Severity::kStaysDown:
+  switch (DamageOf(o)) {
+    case Damage::kStaysDown:
       return {title, "None", "by the end of the run",
               o.lost_shards.empty() ? Capitalized(o.cause)
                                     : "No node is left of " + ShardsText(o.lost_shards),
               true};
-    case Severity::kUnstable:
+    case Damage::kUnstable:
       return {title, "None", "that lasts", Plural(o.relapses, "relapse") + " without a new fault",
               true};
-    case Severity::kClientsStuck:
+    case Damage::kClientsStuck:
       return {
           title, "None",
           absl::StrCat("for ", o.clients->unrecovered, " of ", Plural(o.clients->count, "client")),
           o.down_at_end() ? "Slots are still down, too" : "Although every slot is served", true};
-    case Severity::kUndecided:
+    case Damage::kUndecided:
       return {title, "Not yet", "", "The run ends too soon to tell", true};
-    case Severity::kRecovers:
+    case Damage::kRecovers:
       return {title, RoundedLength(o.recovery_time.value_or(Duration{})),
               CausesOf(run).size() > 1 ? "at most" : "after the fault",
               ClientRecovery(o) == Recovery::kRecovered ? "Until no request fails or hangs"
                                                         : "Until every slot is served"};
-    case Severity::kNoOutage:
-    case Severity::kLosesWrites:
+    case Damage::kNoOutage:
+    case Damage::kLosesWrites:
       break;
   }
   return {title, "", "Not needed", "Service is never interrupted"};
@@ -310,10 +310,10 @@ std::span<const SeedMeasure> SeedMeasures() { return kSeedMeasures; }
 
 const RunReport& ShownRun(const SeedsReport& seeds) {
   const RunReport* shown = nullptr;
-  std::tuple<Severity, bool, bool> worst;
+  std::tuple<Damage, bool, bool> worst;
   for (const RunReport& run : seeds.whole) {
     if (run.verdict == Verdict::kPass && run.warnings.empty() && run.violations.empty()) continue;
-    const std::tuple rank(std::max(SeverityOf(OutcomeIn(seeds, run)), Severity::kUndecided),
+    const std::tuple rank(std::max(DamageOf(OutcomeIn(seeds, run)), Damage::kUndecided),
                           !run.violations.empty(), run.verdict == Verdict::kFail);
     if (shown != nullptr && rank <= worst) continue;
     shown = &run;

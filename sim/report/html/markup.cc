@@ -100,7 +100,7 @@ std::string Folded(std::string_view title, std::string_view gist, std::string_vi
 }
 
 std::string Page(std::string_view title, std::string_view version, Scripts scripts,
-                 std::string_view markup) {
+                 std::string_view markup, const PageKind& kind) {
   const bool scripted = scripts == Scripts::kReplay;
   std::string out =
       "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\"/>\n"
@@ -119,10 +119,11 @@ std::string Page(std::string_view title, std::string_view version, Scripts scrip
         &out, "<!-- The line charts are drawn by uPlot, https://github.com/leeoniya/uPlot.\n\n",
         ToAbsl(kUplotLicence), "\n-->\n<style>", ToAbsl(kUplotStyle), "</style>\n");
   }
-  absl::StrAppend(&out, "<style>", ToAbsl(kHtmlStyle), "</style>\n</head>\n<body>\n<main>\n",
-                  ToAbsl(markup), "</main>\n<footer class=\"note\">gossamer-sim ",
-                  XmlEscape(version),
-                  ". All times are simulated. sim/report/README.md explains the figures."
+  absl::StrAppend(&out, "<style>", ToAbsl(kHtmlStyle), ToAbsl(kind.style),
+                  "</style>\n</head>\n<body>\n<main>\n", ToAbsl(markup),
+                  "</main>\n<footer class=\"note\">gossamer-sim ", XmlEscape(version),
+                  ". All times are simulated. ", ToAbsl(kind.manual),
+                  " explains the figures."
                   "</footer>\n");
   if (scripted) {
     absl::StrAppend(&out, "<script>", ToAbsl(kUplotScript), "</script>\n<script>",

@@ -44,9 +44,14 @@ std::string Card(std::string_view title, std::string_view note, std::string_view
 std::string Folded(std::string_view title, std::string_view gist, std::string_view markup);
 
 enum class Scripts : bool { kNone, kReplay };
+// What differs between the kinds of pages.
+struct PageKind {
+  std::string_view style;  // follows the common style sheet
+  std::string_view manual = "sim/report/README.md";
+};
 // Returns a whole document that loads nothing, and in which only our own scripts can run.
 std::string Page(std::string_view title, std::string_view version, Scripts scripts,
-                 std::string_view markup);
+                 std::string_view markup, const PageKind& kind = {});
 
 }  // namespace gossamer::sim::html
 

@@ -182,7 +182,8 @@ void CheckTraces(const Raw& raw, Arguments* out) {
 
 // Says whether a command that runs many seeds takes all cores unless --jobs says otherwise.
 bool UsesAllCores(Command command) {
-  return command == Command::kSweep || command == Command::kFuzz || command == Command::kShrink;
+  return command == Command::kSweep || command == Command::kFuzz || command == Command::kShrink ||
+         command == Command::kAudit;
 }
 
 void ReadJobs(const Raw& raw, Arguments* out) {
@@ -333,6 +334,10 @@ void Check(const Raw& raw, Arguments* out) {
     case Command::kShrink:
       ReadSeries(raw, out);
       break;
+    case Command::kAudit:
+      ReadJobs(raw, out);
+      CheckAudit(out);
+      break;
     case Command::kNew:
       CheckNew(out);
       break;
@@ -371,7 +376,9 @@ void Check(const Raw& raw, Arguments* out) {
 // Returns the command line as one would type it into a shell.
 std::string TypedText(int argc, const char* const* argv) {
   std::string out = "gossamer-sim";
-  for (int i = 1; i < argc; ++i) out += " " + sim::ShellWord(argv[i]);
+  for (const std::string& word : WithoutPasswords({argv + 1, argv + argc})) {
+    out += " " + sim::ShellWord(word);
+  }
   return out;
 }
 

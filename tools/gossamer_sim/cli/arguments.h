@@ -13,6 +13,7 @@
 #include "core/base/time.h"
 #include "core/cluster/settings/bugs.h"
 #include "sim/model/world.h"
+#include "tools/gossamer_sim/cli/audit_arguments.h"
 #include "tools/gossamer_sim/cli/fuzz_arguments.h"
 #include "tools/gossamer_sim/cli/new_arguments.h"
 #include "tools/gossamer_sim/cli/real_arguments.h"
@@ -41,7 +42,8 @@ enum class Command {
   kPlot,
   kMerge,
   kPrint,
-  kNew
+  kNew,
+  kAudit
 };
 enum class CheckFormat { kText, kJson, kGithub };
 
@@ -157,6 +159,7 @@ struct Arguments {
   FuzzArguments fuzz;    // fuzz, shrink
   StudyArguments study;  // compare, plot
   NewArguments new_scenario;
+  AuditArguments audit;
 };
 
 // Returns the options of a run of `scenario` that the command line asks for.

@@ -292,6 +292,7 @@ std::string ReadRuleSet(std::string_view option, const std::string& text) {
 void AddCommands(CLI::App* app, Raw* raw, Arguments* out) {
   app->require_subcommand(1);
   AddGlobal(app, raw, out);
+  AddAudit(app, raw, out);
   AddRun(app, raw, out);
   AddNew(app, out);
   AddOthers(app, raw, out);
@@ -377,6 +378,7 @@ const CLI::App& CheckWords(const CLI::App& app, int argc, const char* const* arg
 
 Command CommandOf(const CLI::App& app) {
   if (app.got_subcommand("completion") || app.got_subcommand("man")) return Command::kPrint;
+  if (app.got_subcommand("audit")) return Command::kAudit;
   if (app.got_subcommand("new")) return Command::kNew;
   if (app.got_subcommand("check")) return Command::kCheck;
   if (app.got_subcommand("list")) return Command::kList;

@@ -16,6 +16,7 @@ ExitCode RunCommand(const Arguments& arguments);
 // Runs `run --real`, with a scenario that was read.
 ExitCode RealCommand(const Arguments& arguments, const ScenarioFile& file,
                      const std::vector<uint64_t>& seeds);
+ExitCode AuditCommand(const Arguments& arguments);
 ExitCode NewCommand(const Arguments& arguments);
 ExitCode CheckCommand(const Arguments& arguments);
 ExitCode ListCommand(const Arguments& arguments);

@@ -46,6 +46,12 @@ Progress::Progress(ProgressMode mode, bool quiet, size_t runs, int64_t total_us)
 }
 
 std::string Progress::Text(int64_t done_us, double seconds) const {
+  if (!label_.empty()) {
+    constexpr size_t kBarColumns = 30;
+    const size_t filled = finished_ * kBarColumns / std::max<size_t>(runs_, 1);
+    return absl::StrFormat("%s [%-*s] %d of %d runs", label_, static_cast<int>(kBarColumns),
+                           std::string(filled, '#'), finished_.load(), runs_);
+  }
   const double virtual_s = static_cast<double>(done_us) / 1e6;
   std::string text = absl::StrFormat(
       "%3d %%  %.0f of %.0f virtual s, %.1f times real time", done_us * 100 / total_us_, virtual_s,

@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <utility>
 
 namespace gossamer::tool {
 
@@ -27,6 +28,8 @@ class Progress {
   // `total_us` is the virtual time of all runs together.
   Progress(ProgressMode mode, bool quiet, size_t runs, int64_t total_us);
 
+  // Shows a bar of finished runs after `label`, which suits runs that end early.
+  void ShowAsBar(std::string label) { label_ = std::move(label); }
   void Advance(int64_t virtual_us) { done_us_ += virtual_us; }
   // Notes that a run ended, `left_us` before its planned end.
   void Finish(int64_t left_us) {
@@ -43,6 +46,7 @@ class Progress {
 
   enum class Style { kNone, kLine, kPlain };
   Style style_ = Style::kNone;
+  std::string label_;  // of a bar
   size_t runs_;
   int64_t total_us_;
   std::atomic<int64_t> done_us_{0};

@@ -15,6 +15,7 @@
 #include <utility>
 
 #include "sim/measure/run_recorder.h"
+#include "sim/measure/settled.h"
 #include "tools/gossamer_sim/run/build_info.h"
 #include "tools/gossamer_sim/run/thread_crew.h"
 
@@ -55,27 +56,23 @@ class ProgressObserver : public sim::Observer {
   Instant last_;
 };
 
-// Ends a run for RunRequest::end_when_covered.
-class CoverWatch : public sim::Observer {
+// Ends a run for RunRequest::end_when_covered and end_when_settled.
+class EndWatch : public sim::Observer {
  public:
-  explicit CoverWatch(const sim::FailoverTimeline* timeline) : timeline_(timeline) {}
+  EndWatch(const RunRequest& request, const sim::FailoverTimeline* timeline)
+      : request_(request), timeline_(timeline) {}
   void Watch(sim::World* world) { world_ = world; }
   bool WatchesLinks() const override { return false; }
   void OnSecond(Instant at) override {
-    const auto over = [at](const sim::TimelineItem& item) {
-      return Instant{} + item.latest() + item.length.value_or(Duration{}) < at;
-    };
-    const auto covered = [](const sim::IncidentTimes& i) {
-      return i.NeedsCover() && i.CoveredKnown(sim::kShares.size() - 1).has_value();
-    };
-    ended_ = !timeline_->incidents().empty() &&
-             std::ranges::all_of(timeline_->incidents(), covered) &&
-             std::ranges::all_of(world_->scenario().timeline, over);
+    const sim::Scenario& scenario = world_->scenario();
+    ended_ = (request_.end_when_covered && sim::IsCovered(scenario, *timeline_, at)) ||
+             (request_.end_when_settled && sim::HasSettled(scenario, *timeline_, at));
     if (ended_) world_->Interrupt();
   }
   bool ended() const { return ended_; }
 
  private:
+  const RunRequest& request_;
   const sim::FailoverTimeline* timeline_;
   sim::World* world_ = nullptr;
   bool ended_ = false;
@@ -176,8 +173,8 @@ class Pool {
     ProgressObserver progress(progress_);
     std::vector<sim::Observer*> observers = recorder.observers();
     observers.push_back(&progress);
-    CoverWatch cover(&recorder.timeline());
-    if (request.end_when_covered) observers.push_back(&cover);
+    EndWatch early_end(request, &recorder.timeline());
+    if (request.end_when_covered || request.end_when_settled) observers.push_back(&early_end);
     observers.insert(observers.end(), request.extras.begin(), request.extras.end());
     sim::RunResult result;
     {
@@ -186,13 +183,13 @@ class Pool {
       if (const size_t threads = ThreadsOf(request); threads > 1)
         options.crew = &crew.emplace(threads);
       sim::World world(*request.scenario, options, std::move(observers));
-      cover.Watch(&world);
+      early_end.Watch(&world);
       Enter({index, &world});
       result = world.Run();
       Leave(&world);
     }
     std::optional<sim::Scenario> shortened;
-    if (cover.ended()) {
+    if (early_end.ended()) {
       shortened.emplace(*request.scenario).duration = result.ended_at - Instant{};
       result.end = sim::RunEnd::kDuration;
     }

@@ -29,6 +29,8 @@ struct RunRequest {
   // The run ends with the second in which the timeline is over and every node knows who serves its
   // victims' slots, and is judged as if that were its duration.
   bool end_when_covered = false;
+  // The same once the cluster has settled (sim/measure/settled.h).
+  bool end_when_settled = false;
   // Threads within the run; 0: as many as pay. Extras may look at any node, so with them there is
   // one.
   size_t threads = 1;

@@ -1,0 +1,37 @@
+// What a user can ask of an audit, and how it grades its findings.
+//
+// SOURCE: sim/audit/README.md. Thread safety: values.
+#ifndef GOSSAMER_SIM_AUDIT_OPTIONS_H_
+#define GOSSAMER_SIM_AUDIT_OPTIONS_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "core/base/time.h"
+#include "sim/scenario/types/scenario.h"
+
+namespace gossamer::sim::audit {
+
+enum class Risk : uint8_t { kNone, kWarning, kCritical };
+
+// The first three are in the order of Level.
+enum class Topic : uint8_t { kNodes, kHosts, kZones, kRestarts, kSettings };
+
+struct Options {
+  size_t depth = 1;     // 2: pairs of nodes, of hosts and of zones, too
+  std::string library;  // of the clients; empty: none are simulated
+  uint64_t seeds = 0;   // 0: up to 10, by the size of the cluster
+  std::set<Topic> skipped;
+  // How nodes are lost. By default hosts and zones fall silent, and a node's process is killed if
+  // hosts are known.
+  std::optional<FaultKind> fault;
+  std::optional<Duration> tolerate_pause;
+  std::optional<Duration> max_outage;  // a longer one is critical
+};
+
+}  // namespace gossamer::sim::audit
+
+#endif  // GOSSAMER_SIM_AUDIT_OPTIONS_H_

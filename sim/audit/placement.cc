@@ -1,0 +1,189 @@
+#include "sim/audit/placement.h"
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "core/bus/types.h"
+#include "core/cluster/text/nodes_conf.h"
+#include "sim/scenario/layout/layout.h"
+
+namespace gossamer::sim::audit {
+namespace {
+
+// Shards whose sizes are within about this ratio count as equally large.
+constexpr double kSameSizeRatio = 1.03;
+
+bool Selects(const NodeOverride& over, size_t node) {
+  return std::ranges::find(over.target.nodes, static_cast<int64_t>(node)) !=
+         over.target.nodes.end();
+}
+
+std::string AddressOf(const NodesConfNode& node) {
+  const Endpoint& endpoint = node.address.endpoint;
+  std::string host(endpoint.ip.view());
+  if (HasSpareIp(node) && !node.address.hostname.empty()) host = node.address.hostname;
+  if (host.find(':') != std::string::npos) host = "[" + host + "]";
+  return absl::StrCat(host, ":", endpoint.port != 0 ? endpoint.port : endpoint.pport);
+}
+
+std::string ProfileText(const Scenario& cluster, size_t node) {
+  std::string text = cluster.rules;
+  for (const NodeOverride& over : cluster.overrides) {
+    if (over.rules && Selects(over, node)) text = *over.rules;
+  }
+  for (const auto& [name, value] : ConfigOf(cluster, node)) {
+    const bool identity = name.starts_with("cluster-announce") || name == "availability-zone";
+    if (!identity) absl::StrAppend(&text, " ", name, "=", value);
+  }
+  return text;
+}
+
+void AddDomains(const Scenario& cluster, Placement* placement) {
+  for (const HostSpec& host : cluster.hosts) {
+    for (const int64_t node : host.nodes) {
+      placement->nodes[static_cast<size_t>(node)].host = placement->hosts.size();
+    }
+    placement->hosts.push_back({host.name, {host.nodes.begin(), host.nodes.end()}});
+  }
+  for (const std::string& name : cluster.zones) {
+    Domain zone{name, {}};
+    for (size_t i = 0; i < placement->nodes.size(); ++i) {
+      PlacedNode& node = placement->nodes[i];
+      if (cluster.layout->nodes[node.line].address.availability_zone != name) continue;
+      node.zone = placement->zones.size();
+      zone.nodes.push_back(i);
+    }
+    if (!zone.nodes.empty()) placement->zones.push_back(std::move(zone));
+  }
+}
+
+int64_t SizeClass(const Placement& placement, uint32_t slots) {
+  const double average = static_cast<double>(kSlots) / static_cast<double>(placement.voters);
+  return std::llround(std::log(slots / average) / std::log(kSameSizeRatio));
+}
+
+// Adds the effect on one shard that has slots, and returns its part of the signature.
+std::string PredictShard(const Placement& placement, size_t shard, std::span<const size_t> lost,
+                         Prediction* out) {
+  bool primary_lost = false;
+  bool copy_left = false;
+  bool candidate_left = false;
+  std::vector<std::string> members;
+  for (const size_t index : placement.shards[shard].nodes) {
+    const PlacedNode& node = placement.nodes[index];
+    if (!node.up) continue;
+    const bool gone = std::ranges::find(lost, index) != lost.end();
+    primary_lost = primary_lost || (gone && node.primary);
+    copy_left = copy_left || !gone;
+    candidate_left = candidate_left || (!gone && node.electable);
+    members.push_back(absl::StrCat(gone ? "-" : "+", node.primary ? "p" : "r", node.profile));
+  }
+  // How many replicas are lost beside a primary that survives has no effect on service.
+  if (!primary_lost && copy_left) return "";
+  const uint32_t slots = placement.shards[shard].slots;
+  out->slots += slots;
+  if (!copy_left) out->lost_shards.push_back(shard);
+  if (copy_left && !candidate_left) out->unelectable_shards.push_back(shard);
+  std::ranges::sort(members);
+  return absl::StrCat(SizeClass(placement, slots), absl::StrJoin(members, ""));
+}
+
+}  // namespace
+
+const std::vector<Domain>& Placement::domains(Level level) const {
+  return level == Level::kNode ? singles : level == Level::kHost ? hosts : zones;
+}
+
+size_t Placement::DomainOf(size_t node, Level level) const {
+  return level == Level::kNode ? node : level == Level::kHost ? nodes[node].host : nodes[node].zone;
+}
+
+bool Placement::Votes(size_t node) const {
+  return nodes[node].primary && nodes[node].up && shards[nodes[node].shard].slots > 0;
+}
+
+std::optional<size_t> Placement::PrimaryOf(size_t shard) const {
+  for (const size_t node : shards[shard].nodes) {
+    if (nodes[node].primary) return node;
+  }
+  return std::nullopt;
+}
+
+size_t Placement::SpareVoters() const {
+  return live_voters - std::min(live_voters, voters / 2 + 1);
+}
+
+size_t Placement::VotersIn(const Domain& domain) const {
+  return static_cast<size_t>(
+      std::ranges::count_if(domain.nodes, [this](size_t node) { return Votes(node); }));
+}
+
+bool Placement::Exposed(size_t shard, Level level) const {
+  const std::optional<size_t> primary = PrimaryOf(shard);
+  if (!primary || !Votes(*primary) || domains(level).empty()) return false;
+  return std::ranges::none_of(shards[shard].nodes, [&](size_t node) {
+    return nodes[node].up && nodes[node].electable &&
+           DomainOf(node, level) != DomainOf(*primary, level);
+  });
+}
+
+std::map<std::string, std::string> ConfigOf(const Scenario& cluster, size_t node) {
+  std::map<std::string, std::string> config = cluster.config;
+  for (const NodeOverride& over : cluster.overrides) {
+    if (!Selects(over, node)) continue;
+    for (const auto& [name, value] : over.config) config[name] = value;
+  }
+  return config;
+}
+
+Placement PlacementOf(const Scenario& cluster) {
+  const NodesConf& layout = *cluster.layout;
+  Placement placement;
+  placement.shards.resize(static_cast<size_t>(ShardCount(layout)));
+  std::map<std::string, size_t> profiles;
+  for (const LayoutNode& running : RunningNodes(layout)) {
+    const size_t index = placement.nodes.size();
+    const NodesConfNode& line = layout.nodes[running.line];
+    PlacedNode& node = placement.nodes.emplace_back();
+    node.line = running.line;
+    node.shard = static_cast<size_t>(running.shard);
+    node.primary = running.primary;
+    node.up = (line.flags & flag::kFail) == 0;
+    node.electable = ConfigOf(cluster, index)["cluster-replica-no-failover"] != "yes";
+    node.profile = profiles.emplace(ProfileText(cluster, index), profiles.size()).first->second;
+    PlacedShard& shard = placement.shards[node.shard];
+    shard.nodes.push_back(index);
+    for (const SlotRange& range : line.slots) shard.slots += range.last - range.first + 1u;
+    placement.singles.push_back({AddressOf(line), {index}});
+    placement.live_voters += placement.Votes(index) ? 1 : 0;
+  }
+  for (const NodesConfNode& line : layout.nodes) placement.voters += line.slots.empty() ? 0 : 1;
+  AddDomains(cluster, &placement);
+  return placement;
+}
+
+Prediction Predict(const Placement& placement, std::span<const size_t> lost) {
+  Prediction out;
+  std::map<size_t, std::vector<size_t>> by_shard;
+  for (const size_t index : lost) {
+    const PlacedNode& node = placement.nodes[index];
+    if (!node.up) continue;
+    out.primaries += placement.Votes(index) ? 1 : 0;
+    out.replicas += node.primary ? 0 : 1;
+    if (placement.shards[node.shard].slots > 0) by_shard[node.shard].push_back(index);
+  }
+  std::vector<std::string> parts;
+  for (const auto& [shard, nodes] : by_shard) {
+    std::string part = PredictShard(placement, shard, nodes, &out);
+    if (!part.empty()) parts.push_back(std::move(part));
+  }
+  out.quorum_lost = out.primaries > placement.SpareVoters();
+  std::ranges::sort(parts);
+  out.signature = absl::StrJoin(parts, " ");
+  return out;
+}
+
+}  // namespace gossamer::sim::audit

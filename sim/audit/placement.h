@@ -1,0 +1,95 @@
+// A Placement says which node has which role in which shard, and on which host and in which zone it
+// runs. Nodes and shards keep the numbers that they have in the audited cluster, whatever is moved.
+//
+// SOURCE: sim/audit/README.md. Thread safety: values and pure functions.
+#ifndef GOSSAMER_SIM_AUDIT_PLACEMENT_H_
+#define GOSSAMER_SIM_AUDIT_PLACEMENT_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "sim/scenario/types/scenario.h"
+
+namespace gossamer::sim::audit {
+
+enum class Level : uint8_t { kNode, kHost, kZone };
+inline constexpr Level kLevels[] = {Level::kNode, Level::kHost, Level::kZone};
+
+// A failure domain: nodes that can be lost together.
+struct Domain {
+  std::string name;  // of a node: ip:port
+  std::vector<size_t> nodes;
+};
+
+struct PlacedNode {
+  size_t line = 0;  // in the layout
+  size_t shard = 0;
+  bool primary = false;
+  bool up = true;
+  bool electable = true;  // false with cluster-replica-no-failover
+  // Nodes with the same profile have the same rules and the same failover options.
+  size_t profile = 0;
+  // Indexes into Placement::hosts and Placement::zones, if these are known.
+  size_t host = 0;
+  size_t zone = 0;
+};
+
+struct PlacedShard {
+  uint32_t slots = 0;
+  std::vector<size_t> nodes;
+};
+
+struct Placement {
+  std::vector<PlacedNode> nodes;
+  std::vector<PlacedShard> shards;
+  std::vector<Domain> singles;  // one per node
+  std::vector<Domain> hosts;
+  std::vector<Domain> zones;
+  // The primaries with slots, and those of them that are up. No move changes these.
+  size_t voters = 0;
+  size_t live_voters = 0;
+
+  const std::vector<Domain>& domains(Level level) const;
+  // REQUIRES: domains(level) is not empty.
+  size_t DomainOf(size_t node, Level level) const;
+  bool Votes(size_t node) const;
+  std::optional<size_t> PrimaryOf(size_t shard) const;
+  // Returns how many voters can be lost while the others still have a majority.
+  size_t SpareVoters() const;
+  size_t VotersIn(const Domain& domain) const;
+  // Says whether losing one domain takes the shard's primary and all replicas that could be
+  // elected.
+  bool Exposed(size_t shard, Level level) const;
+};
+
+// REQUIRES: `cluster` has a layout, and its overrides select nodes by index.
+Placement PlacementOf(const Scenario& cluster);
+// Returns the cluster-* options of one node.
+std::map<std::string, std::string> ConfigOf(const Scenario& cluster, size_t node);
+
+// What can be said about a loss without simulating it.
+struct Prediction {
+  size_t primaries = 0;  // with slots
+  size_t replicas = 0;
+  uint32_t slots = 0;                      // of these primaries
+  std::vector<size_t> lost_shards;         // no copy is left
+  std::vector<size_t> unelectable_shards;  // copies are left, but none may be elected
+  bool quorum_lost = false;
+  // Losses with equal signatures hit shards of the same size and shape in the same way.
+  std::string signature;
+
+  bool recovers() const {
+    return lost_shards.empty() && unelectable_shards.empty() && !quorum_lost;
+  }
+};
+// REQUIRES: `lost` has no node twice.
+Prediction Predict(const Placement& placement, std::span<const size_t> lost);
+
+}  // namespace gossamer::sim::audit
+
+#endif  // GOSSAMER_SIM_AUDIT_PLACEMENT_H_

@@ -1,0 +1,37 @@
+#include "sim/measure/settled.h"
+
+#include <algorithm>
+
+namespace gossamer::sim {
+namespace {
+
+bool FaultsAreOver(const Scenario& scenario, const FailoverTimeline& timeline, Instant now) {
+  return !timeline.incidents().empty() &&
+         std::ranges::all_of(scenario.timeline, [now](const TimelineItem& item) {
+           return Instant{} + item.latest() + item.length.value_or(Duration{}) < now;
+         });
+}
+
+bool IsDealtWith(const VictimTimes& victim) {
+  if (victim.returned) return true;
+  return victim.fail_known.back() && (!victim.was_primary || victim.covered_known.back());
+}
+
+}  // namespace
+
+bool IsCovered(const Scenario& scenario, const FailoverTimeline& timeline, Instant now) {
+  return FaultsAreOver(scenario, timeline, now) &&
+         std::ranges::all_of(timeline.incidents(), [](const IncidentTimes& incident) {
+           return incident.NeedsCover() && incident.CoveredKnown(kShares.size() - 1).has_value();
+         });
+}
+
+bool HasSettled(const Scenario& scenario, const FailoverTimeline& timeline, Instant now) {
+  return FaultsAreOver(scenario, timeline, now) && timeline.service().all_served() &&
+         timeline.not_ok() == 0 &&
+         std::ranges::all_of(timeline.incidents(), [](const IncidentTimes& incident) {
+           return std::ranges::all_of(incident.victims, IsDealtWith);
+         });
+}
+
+}  // namespace gossamer::sim

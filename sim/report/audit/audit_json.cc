@@ -1,0 +1,136 @@
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "nlohmann/json.hpp"
+#include "sim/report/audit/advice_text.h"
+#include "sim/report/audit/audit_report.h"
+#include "sim/report/audit/finding_text.h"
+
+namespace gossamer::sim::audit {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+constexpr int kAuditSchemaVersion = 1;
+
+Json HarmJson(const Harm& harm, Risk risk, bool rate_known) {
+  constexpr const char* kDataLosses[] = {"none", "since_snapshot", "all"};
+  const auto if_recovered = [&](Duration length) {
+    return harm.slots_unserved == 0 ? Json(length.us) : Json();
+  };
+  Json out = {{"risk", RiskName(risk)},
+              {"text", HarmText(harm)},
+              {"slots_down", harm.slots_down},
+              {"slots_stay_down", harm.slots_stay_down},
+              {"slots_lost", harm.slots_lost},
+              {"slots_unserved", harm.slots_unserved},
+              {"quorum_lost", harm.quorum_lost},
+              {"outage_us", if_recovered(harm.outage)},
+              {"shortest_outage_us", if_recovered(harm.shortest_outage)},
+              {"cluster_down_us", if_recovered(harm.cluster_down)},
+              {"lost_writes_us", harm.lost_writes.us},
+              {"lost_bytes", rate_known ? Json(harm.lost_bytes) : Json()},
+              {"data_loss", kDataLosses[static_cast<size_t>(harm.data_loss)]},
+              {"aborted_syncs", harm.aborted_syncs},
+              {"seed", harm.seed},
+              {"clients", nullptr}};
+  if (const std::optional<ClientOutcome>& clients = harm.clients) {
+    out["clients"] = {{"requests", clients->requests},
+                      {"errors", clients->errors},
+                      {"error_time_us", clients->error_time.us},
+                      {"slowest_us", clients->slowest.us},
+                      {"unrecovered", clients->unrecovered}};
+  }
+  return out;
+}
+
+Json FindingJson(const Audit& audit, const Finding& finding, size_t rank) {
+  constexpr const char* kEvents[] = {"none",       "loss",          "restart",  "full_restart",
+                                     "shard_loss", "stale_replica", "full_sync"};
+  const bool rate_known = audit.facts.scenario.replication.write_bytes_per_s > 0;
+  Json cases = Json::array();
+  for (const Case& one : finding.group.cases) {
+    Json& names = cases.emplace_back(Json::array());
+    for (const size_t domain : one)
+      names.push_back(audit.today.domains(finding.group.level)[domain].name);
+  }
+  const std::optional<Harm>& after = finding.after;
+  return {{"rank", rank},
+          {"event", kEvents[static_cast<size_t>(finding.event)]},
+          {"level", LevelName(finding.group.level)},
+          {"cases", std::move(cases)},
+          {"title", TitleOf(audit, finding, 3)},
+          {"reason", ReasonOf(audit, finding)},
+          {"today", HarmJson(finding.today, finding.risk, rate_known)},
+          {"after", after ? HarmJson(*after, finding.risk_after, rate_known) : Json()},
+          {"change", after ? Json(ChangeName(ChangeOf(finding.today, *after))) : Json()}};
+}
+
+Json NodesJson(const Audit& audit) {
+  Json nodes = Json::array();
+  const Placement& today = audit.today;
+  const auto role = [](const PlacedNode& node) {
+    return Json{{"shard", node.shard}, {"role", node.primary ? "primary" : "replica"}};
+  };
+  for (size_t i = 0; i < today.nodes.size(); ++i) {
+    const PlacedNode& node = today.nodes[i];
+    nodes.push_back({{"address", today.singles[i].name},
+                     {"host", today.hosts.empty() ? Json() : Json(today.hosts[node.host].name)},
+                     {"zone", today.zones.empty() ? Json() : Json(today.zones[node.zone].name)},
+                     {"up", node.up},
+                     {"today", role(node)},
+                     {"after", role(audit.after.nodes[i])}});
+  }
+  return nodes;
+}
+
+Json TimeoutJson(const TimeoutSearch& search) {
+  Json candidates = Json::array();
+  for (const TimeoutSearch::Candidate& candidate : search.candidates) {
+    candidates.push_back(
+        {{"node_timeout_us", candidate.node_timeout.us}, {"failures", candidate.failures}});
+  }
+  return {{"pause_us", search.pause.us},
+          {"pauses", search.pauses},
+          {"lowest_us", search.lowest ? Json(search.lowest->us) : Json()},
+          {"candidates", std::move(candidates)}};
+}
+
+}  // namespace
+
+std::string AuditJson(const Audit& audit, std::string_view version) {
+  const Summary summary = SummaryOf(audit);
+  Json findings = Json::array();
+  for (const Finding& finding : audit.findings) {
+    findings.push_back(FindingJson(audit, finding, findings.size() + 1));
+  }
+  Json advice = Json::array();
+  for (const Advice& item : AdviceOf(audit)) {
+    advice.push_back({{"kind", item.moves_nodes ? "step" : "setting"},
+                      {"title", item.title},
+                      {"commands", item.commands},
+                      {"note", item.note}});
+  }
+  const Json out = {
+      {"schema_version", kAuditSchemaVersion},
+      {"version", version},
+      {"source", audit.facts.source},
+      {"server", audit.facts.server},
+      {"rules", audit.facts.scenario.rules},
+      {"node_timeout_us", audit.node_timeout.us},
+      {"risk", RiskName(audit.risk())},
+      {"verdict", summary.verdict},
+      {"findings", std::move(findings)},
+      {"advice", std::move(advice)},
+      {"additions", AdditionsOf(audit)},
+      {"node_timeout_search", audit.timeout_search ? TimeoutJson(*audit.timeout_search) : Json()},
+      {"nodes", NodesJson(audit)},
+      {"seeds", audit.seeds},
+      {"runs", audit.runs},
+      {"cases_not_simulated", audit.cases_not_simulated},
+      {"notes", summary.notes}};
+  return out.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+}
+
+}  // namespace gossamer::sim::audit

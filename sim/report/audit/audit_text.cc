@@ -1,0 +1,143 @@
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "core/base/strings.h"
+#include "sim/report/audit/advice_text.h"
+#include "sim/report/audit/audit_report.h"
+#include "sim/report/audit/finding_text.h"
+#include "sim/scenario/types/diagnostics.h"
+#include "sim/text/text_format.h"
+
+namespace gossamer::sim::audit {
+namespace {
+
+constexpr size_t kFindingsOnScreen = 10;
+constexpr size_t kStepsOnScreen = 3;
+constexpr int kTitleColumns = 46;
+constexpr int kHarmColumns = 20;
+constexpr size_t kTitleIndent = 5;
+
+std::string Lines(const std::string& text, size_t indent, size_t hang = 0) {
+  return Wrap(Printable(text), indent, hang);
+}
+
+// Returns the title with as many names as fit into its column, but at least one.
+std::string FittingTitle(const Audit& audit, const Finding& finding) {
+  size_t names = 3;
+  while (names > 1 && TitleOf(audit, finding, names).size() > kTitleColumns) --names;
+  return Printable(TitleOf(audit, finding, names));
+}
+
+std::string FindingLines(const Audit& audit, size_t index, bool verbose, const Paint& paint) {
+  const Finding& finding = audit.findings[index];
+  std::string out =
+      absl::StrFormat("%3d  %-*s  ", index + 1, kTitleColumns, FittingTitle(audit, finding));
+  constexpr size_t kHarmAt = kTitleIndent + kTitleColumns + 2;
+  if (out.size() > kHarmAt) out = out.substr(0, out.size() - 2) + "\n" + std::string(kHarmAt, ' ');
+  const auto harm = [&](const Harm& one, Risk risk, int columns) {
+    const std::string text = absl::StrFormat("%-*s", columns, HarmText(one));
+    return risk == Risk::kNone ? text
+                               : paint(risk == Risk::kCritical ? Tone::kBad : Tone::kDoubt, text);
+  };
+  out += harm(finding.today, finding.risk, finding.after ? kHarmColumns : 0);
+  if (finding.after) {
+    const Change change = ChangeOf(finding.today, *finding.after);
+    const Tone tone = change == Change::kSame    ? Tone::kNote
+                      : change == Change::kWorse ? Tone::kDoubt
+                                                 : Tone::kGood;
+    out += harm(*finding.after, finding.risk_after, kHarmColumns) + paint(tone, ChangeName(change));
+  }
+  out += "\n";
+  std::vector<std::string> remarks;
+  if (std::string reason = ReasonOf(audit, finding); !reason.empty()) remarks.push_back(reason);
+  if (verbose) {
+    constexpr size_t kMostNames = 100;
+    const std::vector<std::string> names = CaseNames(audit, finding);
+    if (names.size() > 1) remarks.push_back("Cases: " + Enumeration(names, kMostNames));
+    const auto details = [&](const char* when, const Harm& one) {
+      const std::vector<std::string> all = DetailsOf(audit, one);
+      if (!all.empty()) remarks.push_back(when + absl::StrJoin(all, "; "));
+    };
+    details("Today: ", finding.today);
+    if (finding.after) details("After: ", *finding.after);
+  } else if (finding.today.clients) {
+    remarks.push_back(ClientsText(audit, *finding.today.clients));
+  }
+  for (const std::string& remark : remarks)
+    out += paint(Tone::kNote, Lines(remark, kTitleIndent + 2));
+  return out;
+}
+
+std::string FindingsText(const Audit& audit, bool verbose, const Paint& paint) {
+  const std::string head =
+      audit.has_advice()
+          ? absl::StrFormat("%-*s%s", kHarmColumns, "Slots down today", "After the advice")
+          : "Slots down";
+  std::string out =
+      paint(Tone::kTitle, absl::StrFormat("     %-*s  %s", kTitleColumns, "If you", head)) + "\n";
+  const size_t shown =
+      verbose ? audit.findings.size() : std::min(audit.findings.size(), kFindingsOnScreen);
+  for (size_t i = 0; i < shown; ++i) out += FindingLines(audit, i, verbose, paint);
+  if (shown == audit.findings.size()) return out;
+  const std::span<const Finding> rest = std::span(audit.findings).subspan(shown);
+  const auto risky =
+      std::ranges::count_if(rest, [](const Finding& f) { return f.risk != Risk::kNone; });
+  const auto worse = std::ranges::count_if(rest, [](const Finding& finding) {
+    return finding.after && ChangeOf(finding.today, *finding.after) == Change::kWorse;
+  });
+  return out +
+         Lines(absl::StrCat(Plural(rest.size(), "lesser finding"),
+                            risky > 0 ? absl::StrCat(", ", risky, " critical or a warning") : "",
+                            worse > 0 ? absl::StrCat(", ", worse, " worse after the advice") : "",
+                            ": --verbose shows all"),
+               kTitleIndent);
+}
+
+std::string AdviceText(const Audit& audit, bool verbose, const Paint& paint) {
+  const std::vector<Advice> advice = AdviceOf(audit);
+  if (advice.empty()) return "";
+  std::string out =
+      "\n" + paint(Tone::kTitle, "Advice, in this order (the audit runs none of it)") + "\n";
+  size_t steps = 0;
+  for (size_t i = 0; i < advice.size(); ++i) {
+    const Advice& item = advice[i];
+    if (item.moves_nodes && ++steps > kStepsOnScreen && !verbose) {
+      if (steps < audit.steps.size()) continue;
+      out += Lines(Plural(steps - kStepsOnScreen, "more step") + ": --verbose shows all",
+                   kTitleIndent);
+      continue;
+    }
+    out += absl::StrFormat("%3d  ", i + 1) +
+           Lines(item.title + ". " + item.note, kTitleIndent).substr(kTitleIndent);
+    // Commands are not wrapped, so that they can be copied.
+    for (const std::string& command : item.commands) out += "       " + Printable(command) + "\n";
+  }
+  return out;
+}
+
+std::string Section(std::string_view title, const std::vector<std::string>& sentences,
+                    const Paint& paint) {
+  std::string out;
+  for (const std::string& sentence : sentences) out += Lines(sentence, 2, 2);
+  return out.empty() ? out : "\n" + paint(Tone::kTitle, title) + "\n" + out;
+}
+
+}  // namespace
+
+std::string AuditText(const Audit& audit, bool verbose, const Paint& paint) {
+  const Summary summary = SummaryOf(audit);
+  const std::string status = summary.status + ":";
+  std::string out = Lines(audit.facts.source + ": " + absl::StrJoin(summary.setup, "; "), 0, 2);
+  out += "\n" + paint.First(summary.tone, status, Lines(status + " " + summary.verdict, 0, 2));
+  out += Lines(summary.lead, 2) + "\n" + FindingsText(audit, verbose, paint);
+  if (audit.timeout_search) out += Section("Node timeout", {TimeoutText(audit)}, paint);
+  out += AdviceText(audit, verbose, paint);
+  return out + Section("What no command can fix", AdditionsOf(audit), paint) +
+         Section("Notes", summary.notes, paint);
+}
+
+}  // namespace gossamer::sim::audit

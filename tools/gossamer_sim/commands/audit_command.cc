@@ -1,0 +1,138 @@
+// `audit` reads a cluster, runs the audit's scenarios on all cores, and writes its reports.
+#include <unistd.h>
+
+#include <cstdio>
+#include <filesystem>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/audit/audit.h"
+#include "sim/report/audit/audit_report.h"
+#include "sim/report/audit/finding_text.h"
+#include "sim/scenario/generate/scenario_text.h"
+#include "tools/gossamer_sim/cli/command_files.h"
+#include "tools/gossamer_sim/commands/commands.h"
+#include "tools/gossamer_sim/input/read_cluster.h"
+#include "tools/gossamer_sim/output/report_files.h"
+#include "tools/gossamer_sim/run/build_info.h"
+#include "tools/gossamer_sim/run/run_pool.h"
+
+namespace gossamer::tool {
+namespace {
+
+namespace audit = sim::audit;
+
+// Keeps only the Harm of each run.
+class AuditSeries : public RunSeries {
+ public:
+  explicit AuditSeries(std::span<const audit::Job> jobs) : jobs_(jobs), harms_(jobs.size()) {}
+
+  size_t size() const override { return jobs_.size(); }
+  RunRequest RequestOf(size_t index) override {
+    RunRequest request;
+    request.scenario = jobs_[index].scenario;
+    request.options.seed = jobs_[index].seed;
+    request.end_when_settled = jobs_[index].may_end_early;
+    return request;
+  }
+  bool Wanted(size_t /*index*/) override { return error_.empty(); }
+  void OnDone(size_t index, RunOutcome outcome) override {
+    if (outcome.report != nullptr) {
+      harms_[index] = audit::HarmOf(*outcome.report);
+    } else if (error_.empty()) {
+      error_ = outcome.error;
+    }
+  }
+
+  absl::StatusOr<std::vector<audit::Harm>> TakeResult() {
+    if (Interrupted()) return absl::CancelledError("interrupted; there is no result");
+    if (!error_.empty()) return absl::UnavailableError(error_);
+    return std::move(harms_);
+  }
+
+ private:
+  std::span<const audit::Job> jobs_;
+  std::vector<audit::Harm> harms_;
+  std::string error_;
+};
+
+audit::Runner RunnerFor(const Arguments& arguments) {
+  return [&arguments](std::span<const audit::Job> jobs,
+                      std::string_view stage) -> absl::StatusOr<std::vector<audit::Harm>> {
+    int64_t total_us = 0;
+    for (const audit::Job& job : jobs) total_us += job.scenario->duration.us;
+    Progress progress(arguments.progress, arguments.quiet, jobs.size(), total_us);
+    progress.ShowAsBar("Simulating " + std::string(stage));
+    AuditSeries series(jobs);
+    if (!RunAll(&series, arguments.jobs, &progress)) return absl::UnavailableError("out of memory");
+    return series.TakeResult();
+  };
+}
+
+ExitCode FailWith(const absl::Status& status) {
+  const ExitCode code = absl::IsCancelled(status)     ? ExitCode::kInterrupted
+                        : absl::IsUnavailable(status) ? ExitCode::kEnvironment
+                                                      : ExitCode::kUsage;
+  return Fail(code, sim::Printable(std::string(status.message())));
+}
+
+bool WriteScenarios(const audit::Audit& result, const std::string& directory) {
+  const auto path_of = [&](size_t rank) {
+    return directory + "/finding-" + std::to_string(rank) + ".yaml";
+  };
+  size_t rank = 0;
+  for (const audit::Finding& finding : result.findings) {
+    sim::Scenario scenario = finding.scenario;
+    scenario.name = "finding-" + std::to_string(++rank);
+    audit::Finding first_case = finding;
+    if (first_case.group.cases.size() > 1) first_case.group.cases.resize(1);
+    scenario.about = audit::TitleOf(result, first_case, 1) + ".";
+    ReportFiles file;
+    if (!file.OpenPage(path_of(rank)) || !file.WritePage(sim::ScenarioText(scenario))) return false;
+  }
+  // An earlier audit may have had more findings, which would pass for those of this one.
+  std::error_code ignored;
+  while (std::filesystem::remove(path_of(++rank), ignored)) {
+  }
+  return true;
+}
+
+}  // namespace
+
+ExitCode AuditCommand(const Arguments& arguments) {
+  const AuditArguments& wanted = arguments.audit;
+  const ReportArguments& reports = arguments.reports;
+  if (IsSamePath(reports.html, reports.markdown)) {
+    return Fail(ExitCode::kUsage, "--html and --markdown name the same file; expected two");
+  }
+  sim::ClusterFacts facts;
+  if (const ExitCode code = ReadCluster(wanted.cluster, &facts); code != ExitCode::kPass)
+    return code;
+  ReportFiles page;
+  ReportFiles markdown;
+  if (!page.OpenPage(reports.html) || !markdown.OpenPage(reports.markdown)) {
+    return ExitCode::kEnvironment;
+  }
+  std::error_code error;
+  if (!wanted.scenarios.empty()) std::filesystem::create_directories(wanted.scenarios, error);
+  if (error) {
+    return Fail(ExitCode::kEnvironment,
+                "cannot create " + wanted.scenarios + ": " + error.message());
+  }
+
+  const auto result = audit::RunAudit(std::move(facts), wanted.options, RunnerFor(arguments));
+  if (!result.ok()) return FailWith(result.status());
+  const sim::Paint paint(WantsColor(arguments.color, STDOUT_FILENO));
+  const std::string text = reports.json ? audit::AuditJson(*result, Version())
+                                        : audit::AuditText(*result, reports.verbose, paint);
+  std::fputs(text.c_str(), stdout);
+  bool written = !page.has_page() || page.WritePage(audit::AuditHtml(*result, Version()));
+  written &= !markdown.has_page() || markdown.WritePage(audit::AuditMarkdown(*result));
+  written &= wanted.scenarios.empty() || WriteScenarios(*result, wanted.scenarios);
+  if (!written) return ExitCode::kEnvironment;
+  return wanted.fail_on && result->risk() >= *wanted.fail_on ? ExitCode::kFinding : ExitCode::kPass;
+}
+
+}  // namespace gossamer::tool
