@@ -25,9 +25,9 @@ constexpr int64_t kSettledAfterTimeouts = 5;
 constexpr Duration kClientRecoveryTime = Seconds(70);
 constexpr Duration kLongestFullSync = Seconds(1800);
 
-// The processor time for the losses, today and after the advice: 8 s at 30 nodes, 250 s from 300.
+// The processor time for the losses, today and after the advice: 6 s at 30 nodes, 120 s from 300.
 double BudgetMs(size_t nodes) {
-  return 8'000 * std::pow(std::clamp(static_cast<double>(nodes), 30.0, 300.0) / 30, 1.5);
+  return 6'000 * std::pow(std::clamp(static_cast<double>(nodes), 30.0, 300.0) / 30, 1.3);
 }
 
 // A finding whose runs are under way. Index 0 is today, 1 after the advice.
@@ -84,7 +84,7 @@ class Auditor {
     if (!audit_.steps.empty()) {
       const TrialId id = trials_.Add(today().Rehearsal(audit_.steps), 1, End::kAtDuration);
       if (absl::Status status = trials_.Run("commands"); !status.ok()) return status;
-      const Harm& harm = audit_.rehearsal.emplace(trials_.harm(id));
+      const Harm& harm = trials_.harm(id);
       const auto failovers = std::ranges::count_if(
           audit_.steps, [](const Step& step) { return step.front().is_failover(); });
       audit_.rehearsal_failed =
@@ -105,8 +105,8 @@ class Auditor {
     absl::StatusOr<TimeoutSearch> search =
         SearchNodeTimeout(today(), *options().tolerate_pause, &trials_);
     if (!search.ok()) return search.status();
-    if (search->lowest && *search->lowest != audit_.node_timeout) {
-      Advise({Setting::Kind::kNodeTimeout, static_cast<uint64_t>(search->lowest->us / 1000)});
+    if (search->lowest && search->advised != audit_.node_timeout) {
+      Advise({Setting::Kind::kNodeTimeout, static_cast<uint64_t>(search->advised.us / 1000)});
     }
     audit_.timeout_search = *std::move(search);
     return absl::OkStatus();
@@ -179,6 +179,8 @@ class Auditor {
       finding.risk = finding.risk_after = RiskOf(finding, finding.today);
       if (pending.outage[1]) {
         finding.risk_after = RiskOf(finding, finding.after.emplace(HarmAt(1, pending)));
+        const bool fixed = finding.risk_after == Risk::kNone && finding.risk != Risk::kNone;
+        finding.change = fixed ? Change::kFixed : ChangeOf(finding.today, *finding.after);
       }
       const bool needs_keys = finding.today.data_loss != DataLoss::kNone;
       finding.scenario = needs_keys ? KeysScenarioOf(finding, 0) : ScenarioOf(finding, 0);

@@ -42,6 +42,7 @@ struct Finding {
   Harm today;
   std::optional<Harm> after;  // if there is advice
   Risk risk_after = Risk::kNone;
+  Change change = Change::kSame;
   Scenario scenario;  // shows `today` for the first case; to be written with ScenarioText
 };
 
@@ -54,9 +55,7 @@ struct Audit {
   std::vector<Finding> findings;  // the worst first
 
   std::vector<Step> steps;
-  // What sending the steps costs. If that run failed, `steps` is empty.
-  std::optional<Harm> rehearsal;
-  bool rehearsal_failed = false;
+  bool rehearsal_failed = false;  // the steps failed in a simulation, and were dropped
   std::vector<Setting> settings;
   std::vector<Shortfall> shortfalls;  // that remain after the steps
   std::optional<TimeoutSearch> timeout_search;

@@ -84,7 +84,6 @@ Change ChangeOf(const Harm& before, const Harm& after) {
   if (before.lasting() != after.lasting()) return after.lasting() ? Change::kWorse : Change::kFixed;
   const int differences[] = {
       CompareRoughly(before.slots_stay_down, after.slots_stay_down, 10, 0),
-      CompareRoughly(before.slots_unserved, after.slots_unserved, 10, 0),
       CompareRoughly(static_cast<int>(before.data_loss), static_cast<int>(after.data_loss), 0, 0),
       before.lasting() ? 0 : CompareRoughly(before.slots_down, after.slots_down, 10, 0),
       CompareRoughly(before.outage.us, after.outage.us, 20, Seconds(1).us)};

@@ -23,9 +23,11 @@ struct TimeoutSearch {
   };
   Duration pause;
   uint64_t pauses = 0;                // per candidate
-  std::vector<Candidate> candidates;  // ascending; today's timeout is one of them
+  std::vector<Candidate> candidates;  // ascending
   // The lowest candidate without a failure, above which no candidate has one either.
   std::optional<Duration> lowest;
+  // Below the length of the pause a rare failure may have been missed, so this is one step higher.
+  Duration advised;
 };
 
 // Errors are those of Trials::Run.

@@ -37,6 +37,8 @@ gossamer_layer(sim_report
     audit/audit_text.cc
     audit/finding_text.cc
     audit/finding_text.h
+    audit/summary_text.cc
+    audit/summary_text.h
     common/brief.cc
     common/brief.h
     common/client_report.cc

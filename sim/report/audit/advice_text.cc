@@ -86,7 +86,7 @@ Advice SettingAdvice(const Audit& audit, const Setting& setting) {
   return {title,
           {absl::StrCat(CliOf(audit), " --cluster call ", ShellWord(entry), " config set ",
                         setting.directive(), " ", ShellWord(setting.text()))},
-          absl::StrCat(note, " Put it into the configuration files too.")};
+          note};
 }
 
 std::string PrimariesText(size_t count) {
@@ -119,7 +119,7 @@ std::string AdditionOf(const Audit& audit, const Shortfall& shortfall) {
       "Add ", Plural(more, noun), " and move at least ", PrimariesText(shortfall.primaries),
       " there", domains.size() >= 3 ? ", or add a shard" : "", ". A majority survives only if no ",
       noun, " holds more than ", spare, " of the ", PrimariesText(audit.after.voters),
-      ", which is impossible with ", Plural(domains.size(), noun), ".");
+      ", which is impossible with ", Plural(domains.size(), noun), ". Then run the audit again.");
 }
 
 }  // namespace
@@ -149,17 +149,17 @@ std::string TimeoutText(const Audit& audit) {
   const std::string pauses =
       absl::StrCat(search.pauses, " pauses of ", FormatDuration(search.pause));
   if (!search.lowest) return "No node timeout that was tried survived " + pauses + ".";
-  std::string text = absl::StrCat("The lowest node timeout at which no primary failed in ", pauses,
-                                  " is ", FormatDuration(*search.lowest), ".");
-  for (size_t i = 0; i < search.candidates.size(); ++i) {
-    const TimeoutSearch::Candidate& candidate = search.candidates[i];
-    const bool next_lower =
-        i + 1 < search.candidates.size() && search.candidates[i + 1].node_timeout == *search.lowest;
-    const bool today = candidate.node_timeout == audit.node_timeout;
-    if (candidate.failures == 0 || (!next_lower && !today)) continue;
-    absl::StrAppend(&text, " At ", today ? "today's " : "", FormatDuration(candidate.node_timeout),
-                    ", ", candidate.failures, " of them made one fail.");
+  std::string text =
+      absl::StrCat("Use ", FormatDuration(search.advised), ". No primary failed in ", pauses,
+                   " with a node timeout of ", FormatDuration(*search.lowest), " or more");
+  const auto lower =
+      std::ranges::find_if(search.candidates.rbegin(), search.candidates.rend(),
+                           [](const TimeoutSearch::Candidate& one) { return one.failures > 0; });
+  if (lower != search.candidates.rend()) {
+    absl::StrAppend(&text, ", and ", lower->failures, " did with ",
+                    FormatDuration(lower->node_timeout));
   }
+  text += search.advised == *search.lowest ? "." : "; the rest is margin.";
   const auto primary = std::ranges::find_if(audit.findings, [](const Finding& finding) {
     return finding.event == Event::kLoss && finding.after && finding.today.outage > Duration{} &&
            finding.after->outage > Duration{};

@@ -19,6 +19,9 @@ struct Advice {
   bool moves_nodes = false;  // it is a step, and not a setting
 };
 
+inline constexpr char kKeepSettings[] =
+    "CONFIG SET lasts until a restart, so put settings into the configuration files too.";
+
 // Returns one item per step and per setting, in the order in which to apply them.
 std::vector<Advice> AdviceOf(const Audit& audit);
 // Returns one sentence for each shortfall.

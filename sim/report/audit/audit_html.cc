@@ -9,6 +9,7 @@
 #include "sim/report/audit/audit_report.h"
 #include "sim/report/audit/audit_style.h"
 #include "sim/report/audit/finding_text.h"
+#include "sim/report/audit/summary_text.h"
 #include "sim/report/html/markup.h"
 #include "sim/text/escape.h"
 
@@ -17,7 +18,7 @@ namespace {
 
 using html::Element;
 
-constexpr size_t kNamesInTitle = 3;
+constexpr size_t kNamesInTitle = 2;
 constexpr size_t kNamesInFold = 500;
 
 std::string Small(const std::string& text) {
@@ -27,7 +28,8 @@ std::string Small(const std::string& text) {
 // ---- Findings ----
 
 // `most_slots` fill the bar.
-std::string CostCell(const Audit& audit, const Harm& harm, Risk risk, uint32_t most_slots) {
+std::string CostCell(const Audit& audit, Event event, const Harm& harm, Risk risk,
+                     uint32_t most_slots) {
   const auto part = [&](const char* css, uint32_t slots) {
     if (slots == 0) return std::string();
     return absl::StrCat("<i class=\"", css, "\" style=\"width:",
@@ -42,9 +44,10 @@ std::string CostCell(const Audit& audit, const Harm& harm, Risk risk, uint32_t m
   const std::string bar =
       Element("span", "bar", part("stuck", harm.slots_stay_down) + part("", passing));
   const std::string clients = harm.clients ? ClientsText(audit, *harm.clients) : "";
-  return absl::StrCat("<td title=\"", XmlEscape(absl::StrJoin(DetailsOf(audit, harm), "; ")), "\">",
-                      Element("div", "cost", bar + Element("span", css, XmlEscape(HarmText(harm)))),
-                      Small(clients), "</td>");
+  return absl::StrCat(
+      "<td title=\"", XmlEscape(absl::StrJoin(DetailsOf(audit, harm), "; ")), "\">",
+      Element("div", "cost", bar + Element("span", css, XmlEscape(HarmText(event, harm)))),
+      Small(clients), "</td>");
 }
 
 std::string FindingsCard(const Audit& audit) {
@@ -67,10 +70,10 @@ std::string FindingsCard(const Audit& audit) {
                       Element("td", "",
                               Element("b", "", XmlEscape(TitleOf(audit, finding, kNamesInTitle))) +
                                   Small(ReasonOf(audit, finding))) +
-                      CostCell(audit, finding.today, finding.risk, most_slots);
+                      CostCell(audit, finding.event, finding.today, finding.risk, most_slots);
     if (finding.after) {
-      const std::string_view change = ChangeName(ChangeOf(finding.today, *finding.after));
-      row += CostCell(audit, *finding.after, finding.risk_after, most_slots) +
+      const std::string_view change = ChangeName(finding.change);
+      row += CostCell(audit, finding.event, *finding.after, finding.risk_after, most_slots) +
              Element("td", change, change);
     }
     rows += Element("tr", "", row) + "\n";
@@ -94,7 +97,7 @@ std::string DetailsFold(const Audit& audit) {
   for (const Finding& finding : audit.findings) {
     const auto all = [&](const Harm& harm) {
       std::vector<std::string> details = DetailsOf(audit, harm);
-      details.insert(details.begin(), HarmText(harm));
+      details.insert(details.begin(), HarmText(finding.event, harm));
       return absl::StrJoin(details, "; ");
     };
     table.Add({absl::StrCat(++rank), TitleOf(audit, finding, kNamesInFold), all(finding.today),
@@ -188,6 +191,7 @@ std::string AdviceCard(const Audit& audit) {
                        html::Command(absl::StrJoin(item.commands, "\n")) + Small(item.note));
   }
   if (out.empty()) return out;
+  if (!audit.settings.empty()) out += Element("li", "note", kKeepSettings);
   return html::Card("Advice, in this order", "Gossamer runs none of it",
                     Element("ul", "steps", out));
 }

@@ -6,6 +6,7 @@
 #include "sim/report/audit/advice_text.h"
 #include "sim/report/audit/audit_report.h"
 #include "sim/report/audit/finding_text.h"
+#include "sim/report/audit/summary_text.h"
 
 namespace gossamer::sim::audit {
 namespace {
@@ -14,13 +15,13 @@ using Json = nlohmann::ordered_json;
 
 constexpr int kAuditSchemaVersion = 1;
 
-Json HarmJson(const Harm& harm, Risk risk, bool rate_known) {
+Json HarmJson(Event event, const Harm& harm, Risk risk, bool rate_known) {
   constexpr const char* kDataLosses[] = {"none", "since_snapshot", "all"};
   const auto if_recovered = [&](Duration length) {
     return harm.slots_unserved == 0 ? Json(length.us) : Json();
   };
   Json out = {{"risk", RiskName(risk)},
-              {"text", HarmText(harm)},
+              {"text", HarmText(event, harm)},
               {"slots_down", harm.slots_down},
               {"slots_stay_down", harm.slots_stay_down},
               {"slots_lost", harm.slots_lost},
@@ -56,15 +57,16 @@ Json FindingJson(const Audit& audit, const Finding& finding, size_t rank) {
       names.push_back(audit.today.domains(finding.group.level)[domain].name);
   }
   const std::optional<Harm>& after = finding.after;
-  return {{"rank", rank},
-          {"event", kEvents[static_cast<size_t>(finding.event)]},
-          {"level", LevelName(finding.group.level)},
-          {"cases", std::move(cases)},
-          {"title", TitleOf(audit, finding, 3)},
-          {"reason", ReasonOf(audit, finding)},
-          {"today", HarmJson(finding.today, finding.risk, rate_known)},
-          {"after", after ? HarmJson(*after, finding.risk_after, rate_known) : Json()},
-          {"change", after ? Json(ChangeName(ChangeOf(finding.today, *after))) : Json()}};
+  return {
+      {"rank", rank},
+      {"event", kEvents[static_cast<size_t>(finding.event)]},
+      {"level", LevelName(finding.group.level)},
+      {"cases", std::move(cases)},
+      {"title", TitleOf(audit, finding, 3)},
+      {"reason", ReasonOf(audit, finding)},
+      {"today", HarmJson(finding.event, finding.today, finding.risk, rate_known)},
+      {"after", after ? HarmJson(finding.event, *after, finding.risk_after, rate_known) : Json()},
+      {"change", after ? Json(ChangeName(finding.change)) : Json()}};
 }
 
 Json NodesJson(const Audit& audit) {
@@ -94,6 +96,7 @@ Json TimeoutJson(const TimeoutSearch& search) {
   return {{"pause_us", search.pause.us},
           {"pauses", search.pauses},
           {"lowest_us", search.lowest ? Json(search.lowest->us) : Json()},
+          {"advised_us", search.lowest ? Json(search.advised.us) : Json()},
           {"candidates", std::move(candidates)}};
 }
 

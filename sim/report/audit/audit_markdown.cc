@@ -7,6 +7,7 @@
 #include "sim/report/audit/advice_text.h"
 #include "sim/report/audit/audit_report.h"
 #include "sim/report/audit/finding_text.h"
+#include "sim/report/audit/summary_text.h"
 #include "sim/scenario/types/diagnostics.h"
 #include "sim/text/escape.h"
 
@@ -15,8 +16,8 @@ namespace {
 
 constexpr size_t kNamesInCell = 12;
 
-std::string MarkdownHarm(const Audit& audit, const Harm& harm, Risk risk) {
-  const std::string text = MarkdownEscape(HarmText(harm));
+std::string MarkdownHarm(const Audit& audit, Event event, const Harm& harm, Risk risk) {
+  const std::string text = MarkdownEscape(HarmText(event, harm));
   std::string out = risk == Risk::kNone ? text : "**" + text + "**";
   for (const std::string& detail : DetailsOf(audit, harm)) out += "; " + MarkdownEscape(detail);
   return out;
@@ -32,10 +33,11 @@ std::string MarkdownFindings(const Audit& audit) {
     absl::StrAppend(&out, "| ", ++rank, " | ",
                     MarkdownEscape(TitleOf(audit, finding, kNamesInCell) +
                                    (reason.empty() ? "" : ". " + reason)),
-                    " | ", MarkdownHarm(audit, finding.today, finding.risk), " |");
+                    " | ", MarkdownHarm(audit, finding.event, finding.today, finding.risk), " |");
     if (finding.after) {
-      absl::StrAppend(&out, " ", MarkdownHarm(audit, *finding.after, finding.risk_after), " | ",
-                      ToAbsl(ChangeName(ChangeOf(finding.today, *finding.after))), " |");
+      absl::StrAppend(&out, " ",
+                      MarkdownHarm(audit, finding.event, *finding.after, finding.risk_after), " | ",
+                      ToAbsl(ChangeName(finding.change)), " |");
     }
     out += "\n";
   }
@@ -66,6 +68,7 @@ std::string AuditMarkdown(const Audit& audit) {
     // Nothing in a line can end an indented code block.
     for (const std::string& command : item.commands) out += "    " + Printable(command) + "\n";
   }
+  if (!audit.settings.empty()) absl::StrAppend(&out, "\n", kKeepSettings, "\n");
   return out + MarkdownSection("What no command can fix", AdditionsOf(audit)) +
          MarkdownSection("Notes", summary.notes);
 }

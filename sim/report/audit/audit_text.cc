@@ -9,6 +9,7 @@
 #include "sim/report/audit/advice_text.h"
 #include "sim/report/audit/audit_report.h"
 #include "sim/report/audit/finding_text.h"
+#include "sim/report/audit/summary_text.h"
 #include "sim/scenario/types/diagnostics.h"
 #include "sim/text/text_format.h"
 
@@ -39,13 +40,13 @@ std::string FindingLines(const Audit& audit, size_t index, bool verbose, const P
   constexpr size_t kHarmAt = kTitleIndent + kTitleColumns + 2;
   if (out.size() > kHarmAt) out = out.substr(0, out.size() - 2) + "\n" + std::string(kHarmAt, ' ');
   const auto harm = [&](const Harm& one, Risk risk, int columns) {
-    const std::string text = absl::StrFormat("%-*s", columns, HarmText(one));
+    const std::string text = absl::StrFormat("%-*s", columns, HarmText(finding.event, one));
     return risk == Risk::kNone ? text
                                : paint(risk == Risk::kCritical ? Tone::kBad : Tone::kDoubt, text);
   };
   out += harm(finding.today, finding.risk, finding.after ? kHarmColumns : 0);
   if (finding.after) {
-    const Change change = ChangeOf(finding.today, *finding.after);
+    const Change change = finding.change;
     const Tone tone = change == Change::kSame    ? Tone::kNote
                       : change == Change::kWorse ? Tone::kDoubt
                                                  : Tone::kGood;
@@ -86,9 +87,8 @@ std::string FindingsText(const Audit& audit, bool verbose, const Paint& paint) {
   const std::span<const Finding> rest = std::span(audit.findings).subspan(shown);
   const auto risky =
       std::ranges::count_if(rest, [](const Finding& f) { return f.risk != Risk::kNone; });
-  const auto worse = std::ranges::count_if(rest, [](const Finding& finding) {
-    return finding.after && ChangeOf(finding.today, *finding.after) == Change::kWorse;
-  });
+  const auto worse = std::ranges::count_if(
+      rest, [](const Finding& finding) { return finding.change == Change::kWorse; });
   return out +
          Lines(absl::StrCat(Plural(rest.size(), "lesser finding"),
                             risky > 0 ? absl::StrCat(", ", risky, " critical or a warning") : "",
@@ -116,7 +116,7 @@ std::string AdviceText(const Audit& audit, bool verbose, const Paint& paint) {
     // Commands are not wrapped, so that they can be copied.
     for (const std::string& command : item.commands) out += "       " + Printable(command) + "\n";
   }
-  return out;
+  return audit.settings.empty() ? out : out + Lines(kKeepSettings, 2);
 }
 
 std::string Section(std::string_view title, const std::vector<std::string>& sentences,

@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "sim/audit/audit.h"
-#include "sim/text/paint.h"
 
 namespace gossamer::sim::audit {
 
@@ -21,6 +20,8 @@ std::string Enumeration(std::span<const std::string> items, size_t most,
                         std::string_view conjunction = "and");
 // Returns "shard 4" or "shards 4 and 7".
 std::string ShardsText(std::span<const size_t> shards);
+// Returns "33 %".
+std::string SlotShare(uint32_t slots);
 std::string Capitalized(std::string text);
 
 std::string_view LevelName(Level level);
@@ -34,20 +35,10 @@ std::string TitleOf(const Audit& audit, const Finding& finding, size_t most);
 // Returns why the harm lasts, or nothing if it does not.
 std::string ReasonOf(const Audit& audit, const Finding& finding);
 // Returns "33 % for 23 s", "11 % stay down" or "no outage".
-std::string HarmText(const Harm& harm);
+std::string HarmText(Event event, const Harm& harm);
 // Returns what HarmText leaves out: refusals, lost writes and clients.
 std::vector<std::string> DetailsOf(const Audit& audit, const Harm& harm);
 std::string ClientsText(const Audit& audit, const ClientOutcome& clients);
-
-struct Summary {
-  std::string status;  // "At risk", "Warnings" or "OK"
-  Tone tone = Tone::kGood;
-  std::string verdict;  // one sentence
-  std::string lead;     // what the advice achieves
-  std::vector<std::string> setup;
-  std::vector<std::string> notes;  // assumptions, and what was not simulated
-};
-Summary SummaryOf(const Audit& audit);
 
 }  // namespace gossamer::sim::audit
 

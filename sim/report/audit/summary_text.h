@@ -1,0 +1,27 @@
+// The Summary of an audit: its verdict, what the advice achieves, and what it rests on.
+//
+// The texts may contain names from the cluster and must be escaped. Thread safety: a pure function.
+#ifndef GOSSAMER_SIM_REPORT_AUDIT_SUMMARY_TEXT_H_
+#define GOSSAMER_SIM_REPORT_AUDIT_SUMMARY_TEXT_H_
+
+#include <string>
+#include <vector>
+
+#include "sim/audit/audit.h"
+#include "sim/text/paint.h"
+
+namespace gossamer::sim::audit {
+
+struct Summary {
+  std::string status;  // "At risk", "Warnings" or "OK"
+  Tone tone = Tone::kGood;
+  std::string verdict;  // one sentence
+  std::string lead;     // what the advice achieves
+  std::vector<std::string> setup;
+  std::vector<std::string> notes;  // assumptions, and what was not simulated
+};
+Summary SummaryOf(const Audit& audit);
+
+}  // namespace gossamer::sim::audit
+
+#endif  // GOSSAMER_SIM_REPORT_AUDIT_SUMMARY_TEXT_H_
