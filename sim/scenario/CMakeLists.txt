@@ -15,10 +15,15 @@ gossamer_layer(sim_scenario
     schema/kind_table.cc
     schema/schema_table.cc
     schema/words.cc
+    layout/cluster_address.cc
     layout/host_map.cc
+    layout/kubernetes_hosts.cc
+    layout/kubernetes_list.cc
     layout/layout.cc
+    layout/node_labels.cc
     layout/node_lines.cc
     layout/node_names.cc
+    layout/shard_spread.cc
     layout/zones.cc
     load/load_cluster.cc
     load/load_data.cc
@@ -37,8 +42,12 @@ gossamer_layer(sim_scenario
     load/study.cc
     load/syntax_error.cc
     load/tree.cc
+    generate/cluster_description.cc
+    generate/cluster_placement.cc
+    generate/cluster_settings.cc
     generate/json_schema.cc
     generate/new_scenario.cc
+    generate/node_report.cc
     generate/reference.cc
     generate/scenario_text.cc
   HEADERS
@@ -58,10 +67,15 @@ gossamer_layer(sim_scenario
     schema/schema_data.h
     schema/schema_table.h
     schema/schema_workload.h
+    layout/cluster_address.h
     layout/host_map.h
+    layout/kubernetes_hosts.h
+    layout/kubernetes_list.h
     layout/layout.h
+    layout/node_labels.h
     layout/node_lines.h
     layout/node_names.h
+    layout/shard_spread.h
     layout/zones.h
     load/load_parts.h
     load/loader.h
@@ -72,10 +86,14 @@ gossamer_layer(sim_scenario
     load/study.h
     load/syntax_error.h
     load/tree.h
+    generate/cluster_description.h
+    generate/cluster_placement.h
+    generate/cluster_settings.h
     generate/json_schema.h
     generate/new_scenario.h
+    generate/node_report.h
     generate/reference.h
     generate/scenario_text.h
-  DEPS gossamer::base gossamer::cluster gossamer::sim_text nlohmann_json::nlohmann_json
+  DEPS gossamer::base gossamer::cluster gossamer::resp gossamer::sim_text nlohmann_json::nlohmann_json
   PRIVATE_DEPS gossamer::config yaml-cpp::yaml-cpp)
 gossamer_cold(gossamer_sim_scenario)

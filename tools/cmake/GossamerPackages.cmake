@@ -45,7 +45,7 @@ set(CPACK_DEBIAN_SERVER_PACKAGE_CONTROL_EXTRA
 if(CMAKE_CROSSCOMPILING)
   # dpkg-shlibdeps knows installed libraries only. These are Debian 12's.
   set(libraries "libabsl20220623, libc6 (>= 2.36), libgcc-s1, libprotobuf32, libstdc++6 (>= 12)")
-  set(CPACK_DEBIAN_RUNTIME_PACKAGE_DEPENDS "${libraries}, libyaml-cpp0.7")
+  set(CPACK_DEBIAN_RUNTIME_PACKAGE_DEPENDS "${libraries}, libssl3, libyaml-cpp0.7")
   string(APPEND CPACK_DEBIAN_SERVER_PACKAGE_DEPENDS ", ${libraries}, libssl3")
 else()
   set(CPACK_DEBIAN_RUNTIME_PACKAGE_SHLIBDEPS ON)

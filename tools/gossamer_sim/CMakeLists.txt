@@ -30,6 +30,8 @@ gossamer_reuse_pch(gossamer_sim_tool)
 # The command line. These are the only sources that include CLI11, so that it is compiled once.
 add_library(gossamer_sim_arguments STATIC
   cli/arguments.cc cli/arguments.h
+  cli/audit_arguments.cc cli/audit_arguments.h
+  cli/cluster_arguments.cc cli/cluster_arguments.h
   cli/command_line.cc cli/command_line.h
   cli/completion.cc cli/completion.h
   cli/fuzz_arguments.cc cli/fuzz_arguments.h
@@ -43,10 +45,23 @@ target_link_libraries(gossamer_sim_arguments
 gossamer_reuse_pch(gossamer_sim_arguments)
 gossamer_cold(gossamer_sim_arguments)
 
+find_package(OpenSSL 3 QUIET)
+gossamer_require(OpenSSL::SSL libssl-dev)
+
 gossamer_program(gossamer-sim
   SOURCES
     cli/command_files.cc
     cli/command_files.h
+    input/cluster_sources.cc
+    input/cluster_sources.h
+    input/live_cluster.cc
+    input/live_cluster.h
+    input/node_connection.cc
+    input/node_connection.h
+    input/password.cc
+    input/password.h
+    input/read_cluster.cc
+    input/read_cluster.h
     output/file_spool.cc
     output/file_spool.h
     output/load_errors.cc
@@ -73,6 +88,7 @@ gossamer_program(gossamer-sim
     replay/input_ring.h
     replay/rerun.cc
     replay/rerun.h
+    commands/audit_command.cc
     commands/check_command.cc
     commands/commands.h
     commands/compare_command.cc
@@ -96,7 +112,7 @@ gossamer_program(gossamer-sim
     commands/sweep_command.cc
     main.cc
   DEPS gossamer_sim_arguments gossamer_sim_tool gossamer_sweep gossamer_fidelity gossamer_real_cluster gossamer_input_log
-    absl::time nlohmann_json::nlohmann_json)
+    absl::time nlohmann_json::nlohmann_json OpenSSL::SSL)
 gossamer_cold(gossamer-sim)
 
 # The man page and the shells' completions, from the program's own description of its command line.

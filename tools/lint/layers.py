@@ -50,7 +50,8 @@ SIM: dict[str, tuple[str, ...]] = {
     "model": ("engine", "scenario", "node", "workload", "traffic"),
     "check": ("engine", "model"),
     "measure": ("engine", "text", "scenario", "workload", "model", "check"),
-    "report": ("text", "scenario", "workload", "model", "measure"),
+    "audit": ("scenario", "measure"),
+    "report": ("text", "scenario", "workload", "model", "measure", "audit"),
     "export": ("scenario", "model", "check", "report"),
     "record": ("engine", "model"),
     "fuzz": ("scenario", "model", "measure"),
@@ -66,9 +67,9 @@ SUBFOLDERS: dict[str, tuple[str, ...]] = {
     "sim/scenario": ("types", "expect", "schema", "layout", "load", "generate"),
     "sim/model": ("common", "network cpu", "host", "lanes start", "timeline"),
     "sim/check": ("common", "safety liveness quality"),
-    "sim/report": ("common", "json", "text", "formats html"),
+    "sim/report": ("common", "json", "text", "formats html", "audit"),
     "tools/gossamer_server": ("os", "net", "disk", "bus clients"),
-    "tools/gossamer_sim": ("run", "cli", "output fuzz replay", "commands"),
+    "tools/gossamer_sim": ("run", "cli", "input output fuzz replay", "commands"),
 }
 
 # A folder of core/, sim/ or tools/ with more C++ files than this needs subfolders.

@@ -7,9 +7,11 @@
 
 #include "core/base/strings.h"
 #include "core/base/words.h"
+#include "sim/scenario/generate/scenario_text.h"
 #include "sim/scenario/layout/layout.h"
 #include "sim/scenario/layout/node_lines.h"
 #include "sim/scenario/load/reader.h"
+#include "sim/scenario/types/node_options.h"
 
 namespace gossamer::sim {
 namespace {
@@ -40,18 +42,28 @@ std::string OneOrList(const std::vector<std::string>& items) {
   return items.size() == 1 ? out : "[" + out + "]";
 }
 
-// Returns ip:port of the nodes on machines with these addresses.
+// Returns ip:port of the nodes on machines with these names or addresses.
 Parsed<std::vector<std::string>> NodesOn(const std::vector<std::string>& hosts,
+                                         const std::vector<ZoneMembers>& named,
                                          const NodesConf& layout) {
   std::vector<std::string> nodes;
   for (const std::string& host : hosts) {
     const size_t before = nodes.size();
+    const auto found = std::ranges::find(named, host, &ZoneMembers::zone);
+    const std::vector<std::string> members =
+        found == named.end() ? std::vector{host} : found->members;
     for (const NodesConfNode& node : layout.nodes) {
-      if (!Runs(node) || !IsMember(node, host)) continue;
+      const auto selects = [&](const std::string& member) { return IsMember(node, member); };
+      if (!Runs(node) || std::ranges::none_of(members, selects)) continue;
       nodes.push_back(std::string(node.address.endpoint.ip.view()) + ":" +
                       std::to_string(node.address.endpoint.port));
     }
-    if (nodes.size() == before) return UnitError{"no node has the address " + InFlow(host), ""};
+    if (nodes.size() > before) continue;
+    std::vector<std::string_view> names;
+    for (const ZoneMembers& other : named) names.push_back(other.zone);
+    if (names.empty()) return UnitError{"no node has the address " + InFlow(host), ""};
+    return UnitError{"no node has the address " + InFlow(host) + ", and no host has that name",
+                     NearestHelp(host, names)};
   }
   return nodes;
 }
@@ -77,7 +89,8 @@ Parsed<Loss> LossOfShare(const std::string& text) {
   return loss;
 }
 
-Parsed<Loss> ReadLoss(const std::string& text, const std::optional<NodesConf>& layout) {
+Parsed<Loss> ReadLoss(const NewScenario& wanted, const std::optional<NodesConf>& layout) {
+  const std::string& text = wanted.lose;
   if (text.empty()) return Loss{};
   const size_t equals = text.find('=');
   if (equals == std::string::npos) return LossOfShare(text);
@@ -102,8 +115,15 @@ Parsed<Loss> ReadLoss(const std::string& text, const std::optional<NodesConf>& l
   }
   loss.target = "{" + what + ": " + OneOrList(names) + "}";
   if (what != "host") return loss;
-  if (!layout) return UnitError{"host= needs an existing cluster", "pass its CLUSTER NODES output"};
-  const Parsed<std::vector<std::string>> nodes = NodesOn(names, *layout);
+  const auto is_named = [&](const std::string& name) {
+    return std::ranges::find(wanted.hosts, name, &ZoneMembers::zone) != wanted.hosts.end();
+  };
+  if (std::ranges::all_of(names, is_named) || (!layout && !wanted.hosts.empty())) return loss;
+  if (!layout) {
+    return UnitError{"host= needs an existing cluster or named hosts",
+                     "pass its CLUSTER NODES output, or add --hosts h1,h2,h3"};
+  }
+  const Parsed<std::vector<std::string>> nodes = NodesOn(names, wanted.hosts, *layout);
   if (!nodes.ok()) return nodes.error();
   loss.target = "{node: " + OneOrList(nodes.value()) + "}";
   return loss;
@@ -142,6 +162,23 @@ Parsed<std::vector<std::string>> ZoneNames(const std::vector<ZoneMembers>& zones
   return UnitError{std::move(wrong), "every node must be in exactly one zone"};
 }
 
+// Returns the key `zones` or `hosts`. Long lists of members get a line per zone or host.
+std::string GroupsText(const std::string& key, const std::vector<ZoneMembers>& groups) {
+  constexpr size_t kLongestLine = 100;
+  if (groups.empty()) return "";
+  if (NamesOnly(groups)) {
+    return "  " + key + ": [" +
+           JoinedOf(groups, [](const ZoneMembers& group) { return InFlow(group.zone); }) + "]\n";
+  }
+  std::string out = "  " + key + ": " + ZonesText(groups) + "\n";
+  if (out.size() <= kLongestLine) return out;
+  out = "  " + key + ":\n";
+  for (const ZoneMembers& group : groups) {
+    out += "    " + InFlow(group.zone) + ": [" + JoinedOf(group.members, InFlow) + "]\n";
+  }
+  return out;
+}
+
 // Returns the line of zones, or nothing where the nodes' own announcement is enough.
 Parsed<std::string> ZonesLine(const NewScenario& wanted, const Loss& loss,
                               const std::optional<NodesConf>& layout) {
@@ -160,10 +197,7 @@ Parsed<std::string> ZonesLine(const NewScenario& wanted, const Loss& loss,
     return UnitError{"--lose: unknown zone " + Quoted(lost),
                      "the zones are " + JoinedOf(known, InFlow) + ", and --zones sets others"};
   }
-  if (zones.empty()) return std::string();
-  if (!NamesOnly(zones)) return "  zones: " + ZonesText(zones) + "\n";
-  return "  zones: [" + JoinedOf(zones, [](const ZoneMembers& zone) { return InFlow(zone.zone); }) +
-         "]\n";
+  return GroupsText("zones", zones);
 }
 
 // Appends whole lines that come from one option or file.
@@ -206,6 +240,28 @@ void AddRules(const std::string& rules, NewScenarioText* made) {
            made);
 }
 
+std::string OverridesText(const std::vector<NewScenario::Override>& overrides) {
+  std::string out = overrides.empty() ? "" : "  nodes:   # where they differ from the others\n";
+  for (const NewScenario::Override& own : overrides) {
+    out += "    - target: {node: [" + JoinedOf(own.nodes, InFlow) + "]}\n";
+    if (!own.rules.empty()) out += "      rules: " + own.rules + "\n";
+    if (!own.config.empty()) out += "      config: " + ConfigText(own.config) + "\n";
+  }
+  return out;
+}
+
+void AddDataAndWrites(const NewScenario& wanted, NewScenarioText* made) {
+  if (wanted.data) {
+    AddLines("--data-size",
+             "data: " + DataText(*wanted.data) + "   # remove it to add a workload\n", made);
+  }
+  if (wanted.write_bytes_per_s == 0) return;
+  AddLines(
+      "--write-rate",
+      "replication: {write_rate: " + FormatRate(wanted.write_bytes_per_s) + "}   # per primary\n",
+      made);
+}
+
 std::string HistoryText(const History& history, Duration at, Duration end) {
   std::string out = "duration: " + FormatDuration(end + history.length) + "\n";
   if (history.steps.empty()) return out;
@@ -224,6 +280,22 @@ std::string HistoryText(const History& history, Duration at, Duration end) {
 
 }  // namespace
 
+const std::string& SourceOfLine(const NewScenarioText& made, int line) {
+  // What concerns the whole text is its size, and so the nodes, which come last.
+  const auto index = static_cast<size_t>(line);
+  return index == 0 || index > made.sources.size() ? made.sources.back() : made.sources[index - 1];
+}
+
+void SetConfig(std::map<std::string, std::string> config, NewScenario* wanted) {
+  wanted->node_timeout = OptionsOf(config).node_timeout;
+  config.erase("cluster-node-timeout");
+  wanted->options.clear();
+  for (const auto& option : config) {
+    const std::string braces = ConfigText({option});
+    wanted->options.push_back(braces.substr(1, braces.size() - 2));
+  }
+}
+
 Parsed<NewScenarioText> WriteNewScenario(const NewScenario& wanted) {
   std::optional<NodesConf> layout;
   std::vector<NumberedLine> lines;
@@ -234,7 +306,7 @@ Parsed<NewScenarioText> WriteNewScenario(const NewScenario& wanted) {
     layout = *std::move(parsed);
     lines = *std::move(found);
   }
-  const Parsed<Loss> loss = ReadLoss(wanted.lose, layout);
+  const Parsed<Loss> loss = ReadLoss(wanted, layout);
   if (!loss.ok()) return UnitError{"--lose: " + loss.error().message, loss.error().help};
   NewScenarioText made;
   const Parsed<std::string> zones = ZonesLine(wanted, loss.value(), layout);
@@ -252,19 +324,24 @@ Parsed<NewScenarioText> WriteNewScenario(const NewScenario& wanted) {
            "name: " +
                InFlow(wanted.name) + "\n",
            &made);
-  AddLines(history ? file : "--lose",
-           "about: " + InFlow(history ? history->about : loss.value().words) + "\n", &made);
+  if (!wanted.cluster_only) {
+    AddLines(history ? file : "--lose",
+             "about: " + InFlow(history ? history->about : loss.value().words) + "\n", &made);
+  }
   AddRules(wanted.rules, &made);
   if (history) {
     AddLines(file, HistoryText(*history, at, end), &made);
-  } else {
+  } else if (!wanted.cluster_only) {
     AddLoss(loss.value(), at, end, &made);
   }
-  AddLines(
-      history ? file : "--node-timeout",
-      "\ncluster:\n  config: {" + config + "}   # the value of CONFIG GET cluster-node-timeout\n",
-      &made);
+  AddDataAndWrites(wanted, &made);
+  AddLines(history                  ? file
+           : wanted.options.empty() ? "--node-timeout"
+                                    : "--config",
+           "\ncluster:\n  config: {" + config + "}   # as CONFIG GET reports them\n", &made);
   AddLines("--zones", zones.value(), &made);
+  AddLines("--hosts", GroupsText("hosts", wanted.hosts), &made);
+  AddLines(file, OverridesText(wanted.overrides), &made);
   if (layout) {
     AddLines(file, StartText(lines), &made);
   } else {

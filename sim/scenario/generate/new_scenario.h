@@ -6,6 +6,7 @@
 #define GOSSAMER_SIM_SCENARIO_GENERATE_NEW_SCENARIO_H_
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -48,7 +49,22 @@ struct NewScenario {
   std::string lose;
   std::optional<History> history;    // takes the place of `lose`
   std::vector<std::string> options;  // beside the node timeout, each as "name: value"
+  // Hosts are written as zones are. Names alone are hosts of `shards`.
+  std::vector<ZoneMembers> hosts;
+  struct Override {
+    std::vector<std::string> nodes;  // addresses or IDs
+    std::string rules;               // empty: those of the cluster
+    std::map<std::string, std::string> config;
+  };
+  std::vector<Override> overrides;
+  std::optional<DataSpec> data;
+  uint64_t write_bytes_per_s = 0;  // per primary
+  bool cluster_only = false;       // the scenario has no timeline and no duration
 };
+
+// Sets the node timeout and the other options from a map like Scenario::config. REQUIRES:
+// ApplyOption accepts every entry.
+void SetConfig(std::map<std::string, std::string> config, NewScenario* wanted);
 
 struct NewScenarioText {
   std::string text;
@@ -56,6 +72,9 @@ struct NewScenarioText {
   // For each line of `text`, the option of `gossamer-sim new` or the file that it comes from.
   std::vector<std::string> sources;
 };
+
+// Returns the source of a line, counted from 1 as in a Diagnostic. Line 0 is the whole text.
+const std::string& SourceOfLine(const NewScenarioText& made, int line);
 
 // The loader has not seen the text, so it may still find errors; `sources` says whose they are.
 Parsed<NewScenarioText> WriteNewScenario(const NewScenario& wanted);

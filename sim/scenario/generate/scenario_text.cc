@@ -115,12 +115,6 @@ std::string OptionValue(std::string_view name, const std::string& text) {
   return InFlow(text);
 }
 
-std::string ConfigText(const std::map<std::string, std::string>& config) {
-  Map map;
-  for (const auto& [name, text] : config) map.Add(name, OptionValue(name, text));
-  return map.Braces();
-}
-
 std::string RulesText(const std::string& base, const std::vector<Bug>& bugs) {
   if (bugs.empty()) return base;
   std::vector<std::string> names;
@@ -289,24 +283,6 @@ std::string WorldText(const Scenario& s) {
   return out;
 }
 
-std::string DataText(const DataSpec& data) {
-  const DataSpec usual;
-  Map map;
-  const auto add = [&](std::string_view key, auto field, auto format) {
-    map.AddIf(data.*field != usual.*field, key, format(data.*field));
-  };
-  add("size_per_shard", &DataSpec::shard_bytes, FormatSize);
-  add("save_speed", &DataSpec::save_bytes_per_s, FormatRate);
-  add("load_speed", &DataSpec::load_bytes_per_s, FormatRate);
-  add("transfer_speed", &DataSpec::transfer_bytes_per_s, FormatRate);
-  add("migrate_speed", &DataSpec::migrate_bytes_per_s, FormatRate);
-  add("backlog", &DataSpec::backlog_bytes, FormatSize);
-  add("output_buffer_limit", &DataSpec::hard_limit_bytes, FormatSize);
-  add("output_buffer_soft_limit", &DataSpec::soft_limit_bytes, FormatSize);
-  add("output_buffer_soft_time", &DataSpec::soft_limit_time, FormatDuration);
-  return map.Braces();
-}
-
 // Adds the keys in which `policy` differs from `usual`.
 void AddPolicy(const ClientPolicy& policy, const ClientPolicy& usual, Map* map) {
   const auto number = [&](std::string_view key, int64_t ClientPolicy::*field) {
@@ -388,6 +364,30 @@ std::string WorkloadText(const WorkloadSpec& w) {
 }
 
 }  // namespace
+
+std::string ConfigText(const std::map<std::string, std::string>& config) {
+  Map map;
+  for (const auto& [name, text] : config) map.Add(name, OptionValue(name, text));
+  return map.Braces();
+}
+
+std::string DataText(const DataSpec& data) {
+  const DataSpec usual;
+  Map map;
+  const auto add = [&](std::string_view key, auto field, auto format) {
+    map.AddIf(data.*field != usual.*field, key, format(data.*field));
+  };
+  add("size_per_shard", &DataSpec::shard_bytes, FormatSize);
+  add("save_speed", &DataSpec::save_bytes_per_s, FormatRate);
+  add("load_speed", &DataSpec::load_bytes_per_s, FormatRate);
+  add("transfer_speed", &DataSpec::transfer_bytes_per_s, FormatRate);
+  add("migrate_speed", &DataSpec::migrate_bytes_per_s, FormatRate);
+  add("backlog", &DataSpec::backlog_bytes, FormatSize);
+  add("output_buffer_limit", &DataSpec::hard_limit_bytes, FormatSize);
+  add("output_buffer_soft_limit", &DataSpec::soft_limit_bytes, FormatSize);
+  add("output_buffer_soft_time", &DataSpec::soft_limit_time, FormatDuration);
+  return map.Braces();
+}
 
 std::string ScenarioText(const Scenario& s) {
   std::string out = "version: 1\nname: " + InFlow(s.name) + "\n";

@@ -7,6 +7,7 @@
 #ifndef GOSSAMER_SIM_SCENARIO_GENERATE_SCENARIO_TEXT_H_
 #define GOSSAMER_SIM_SCENARIO_GENERATE_SCENARIO_TEXT_H_
 
+#include <map>
 #include <string>
 
 #include "sim/scenario/types/scenario.h"
@@ -14,6 +15,10 @@
 namespace gossamer::sim {
 
 std::string ScenarioText(const Scenario& scenario);
+
+// These return the values of the keys `config` and `data`, in braces.
+std::string ConfigText(const std::map<std::string, std::string>& config);
+std::string DataText(const DataSpec& data);
 
 }  // namespace gossamer::sim
 

@@ -22,6 +22,7 @@ namespace fs = std::filesystem;
 bool TakesFiles(Command command) {
   switch (command) {
     case Command::kRun:
+    case Command::kAudit:
     case Command::kNew:
     case Command::kReplay:
     case Command::kReplayNode:
@@ -45,6 +46,11 @@ bool TakesFiles(Command command) {
   return false;
 }
 
+const ClusterArguments& ClusterOf(const Arguments& arguments) {
+  return arguments.command == Command::kAudit ? arguments.audit.cluster
+                                              : arguments.new_scenario.cluster;
+}
+
 std::vector<std::string> InputsOf(const Arguments& arguments) {
   std::vector<std::string> inputs;
   for (const std::string& file : arguments.files) {
@@ -60,6 +66,9 @@ std::vector<std::string> InputsOf(const Arguments& arguments) {
   for (const std::string& file :
        {arguments.study.points, arguments.baseline.file, arguments.new_scenario.inputs}) {
     if (!file.empty()) inputs.push_back(file);
+  }
+  for (std::string& file : InputFiles(ClusterOf(arguments))) {
+    inputs.push_back(std::move(file));
   }
   return inputs;
 }
@@ -127,7 +136,10 @@ ExitCode CheckCommandFiles(const Arguments& arguments) {
   ExitCode code = ExitCode::kPass;
   for (const std::string& input : InputsOf(arguments)) {
     // `run` tells of unreadable scenarios when it reads them, because its reports have them too.
-    const bool told_later = arguments.command == Command::kRun && input != arguments.baseline.file;
+    // The reader of a cluster adds that an address would do as well.
+    const bool told_later =
+        (arguments.command == Command::kRun && input != arguments.baseline.file) ||
+        input == ClusterOf(arguments).file;
     const std::string why = told_later ? "" : WhyUnreadable(input);
     if (!why.empty()) {
       std::fprintf(stderr, "gossamer-sim: cannot read %s: %s\n", input.c_str(), why.c_str());

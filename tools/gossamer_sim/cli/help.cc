@@ -22,12 +22,19 @@ struct Examples {
   std::string_view lines;
 };
 constexpr Examples kExamples[] = {
-    {"gossamer-sim", R"(  gossamer-sim run scenarios/quickstart.yaml
+    {"gossamer-sim", R"(  gossamer-sim audit 10.0.0.1:6379 --html audit.html
+  gossamer-sim run scenarios/quickstart.yaml
   gossamer-sim run scenarios/quickstart.yaml --seeds 1..20 --html report.html
   gossamer-sim new nodes.txt --server-version valkey-8.1 --lose shard=0 --out first.yaml
   gossamer-sim check scenarios/*/*.yaml
   gossamer-sim explain scenarios/quickstart.yaml --seed 7 --node 1
   gossamer-sim list faults
+)"},
+    {"audit", R"(  gossamer-sim audit 10.0.0.1:6379 --user ops --askpass --tls --html audit.html
+  gossamer-sim audit nodes.txt --server-version valkey-8.1 --zones a=10.1.*,b=10.2.*,c=10.3.*
+  kubectl get pods,nodes -o json > pods.json
+  gossamer-sim audit nodes.txt --kubernetes pods.json --library jedis-5 --tolerate-pause 3s
+  gossamer-sim audit 10.0.0.1:6379 --quiet --max-outage 30s --skip restarts --json > audit.json
 )"},
     {"run", R"(  gossamer-sim run scenarios/quickstart.yaml
   gossamer-sim run scenarios/storm/ten_percent_2000.yaml --seeds 1..20 --jobs 2 --json > storm.json
@@ -41,7 +48,8 @@ constexpr Examples kExamples[] = {
   gossamer-sim run scenarios/quickstart.yaml --seeds 1..50 --baseline base.jsonl \
     --max-worse covered=10%
 )"},
-    {"new", R"(  redis-cli cluster nodes > nodes.txt
+    {"new", R"(  gossamer-sim new 10.0.0.7:6379 --kubernetes pods.json --lose host=worker-2 --out worker.yaml
+  redis-cli cluster nodes > nodes.txt
   gossamer-sim new nodes.txt --server-version redis-7.0.15 --lose host=10.0.0.7 --out host.yaml
   gossamer-sim new nodes.txt --lose zone=a --zones a=10.1.0.0/16,b=10.2.0.0/16 --out zone_a.yaml
   gossamer-sim new --shards 30 --replicas 1 --lose 10% --out storm.yaml
@@ -150,6 +158,15 @@ constexpr std::pair<std::string_view, std::string_view> kValueNames[] = {
     {"--min-nodes", "N"},
     {"--max-nodes", "N"},
     {"--max-seed", "N"},
+    {"--depth", "1|2"},
+    {"--library", "LIBRARY"},
+    {"--tolerate-pause", "TIME"},
+    {"--skip", "TOPIC,..."},
+    {"--fault", "kill|host-loss"},
+    {"--seed-count", "N"},
+    {"--fail-on", "RISK"},
+    {"--max-outage", "TIME"},
+    {"--scenarios", "DIRECTORY"},
     {"--lose", "WHAT"},
     {"--zones", "ZONE=WHO,..."},
     {"--node-timeout", "TIME"},

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "nlohmann/json.hpp"
+#include "sim/scenario/layout/shard_spread.h"
 #include "tools/gossamer_sim/commands/commands.h"
 #include "tools/gossamer_sim/output/load_errors.h"
 #include "tools/gossamer_sim/run/progress.h"
@@ -27,7 +28,19 @@ constexpr int kCheckSchemaVersion = 1;
 struct CheckedFile : ScenarioFile {
   size_t cells = 0;
   bool was_read = false;
+  bool badly_placed = false;  // one zone or host has all nodes of a shard
 };
+
+void WarnOfPlacement(CheckedFile* file) {
+  for (std::string& message : sim::ConcentratedShards(*file->scenario)) {
+    sim::Diagnostic& d = file->diagnostics.emplace_back();
+    d.severity = sim::Severity::kWarning;
+    d.file = file->path;
+    d.message = std::move(message);
+    d.help = "gossamer-sim audit shows what each loss costs and which replicas to move";
+    file->badly_placed = true;
+  }
+}
 
 std::optional<CheckedFile> ReadChecked(const std::string& path) {
   std::optional<std::string> text = ReadWholeFile(path, kMaxScenarioBytes);
@@ -39,6 +52,7 @@ std::optional<CheckedFile> ReadChecked(const std::string& path) {
   if (!study) return file;
   file.cells = study->cells.size();
   file.scenario = std::move(study->cells.front().scenario);
+  WarnOfPlacement(&file);
   return file;
 }
 
@@ -102,9 +116,10 @@ void PrintText(const std::vector<CheckedFile>& files, bool color) {
     const sim::Scenario& scenario = *file.scenario;
     const std::string cells =
         scenario.cell.empty() ? "" : ", " + std::to_string(file.cells) + " cells, of the first";
-    std::printf("%s: ok, %s%s, %" PRId64 " nodes, %zu timeline items, %zu expectations\n",
-                file.path.c_str(), scenario.name.c_str(), cells.c_str(), scenario.node_count(),
-                scenario.timeline.size(), scenario.expect.size());
+    const char* verdict = file.badly_placed ? "valid but badly placed" : "ok";
+    std::printf("%s: %s, %s%s, %" PRId64 " nodes, %zu timeline items, %zu expectations\n",
+                file.path.c_str(), verdict, scenario.name.c_str(), cells.c_str(),
+                scenario.node_count(), scenario.timeline.size(), scenario.expect.size());
   }
 }
 

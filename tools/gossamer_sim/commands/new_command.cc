@@ -11,6 +11,7 @@
 #include "sim/scenario/generate/new_scenario.h"
 #include "sim/text/escape.h"
 #include "tools/gossamer_sim/commands/commands.h"
+#include "tools/gossamer_sim/input/cluster_sources.h"
 #include "tools/gossamer_sim/replay/incident_scenario.h"
 #include "tools/gossamer_sim/replay/input_ring.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
@@ -47,10 +48,7 @@ bool CheckNewScenario(const sim::NewScenarioText& made) {
   std::vector<sim::Diagnostic> diagnostics;
   const bool loads = ParseScenario(made.text, "", &diagnostics).has_value();
   for (const sim::Diagnostic& d : diagnostics) {
-    // What concerns the whole text is its size, and so the nodes, which come last.
-    const auto line = static_cast<size_t>(d.line);
-    const std::string& source =
-        line == 0 || line > made.sources.size() ? made.sources.back() : made.sources[line - 1];
+    const std::string& source = sim::SourceOfLine(made, d.line);
     const std::string text =
         sim::Printable(source + ": " + d.message + (d.help.empty() ? "" : "; " + d.help));
     if (d.severity == sim::Severity::kError) {
@@ -77,6 +75,20 @@ ExitCode TakeIncident(const std::string& path, sim::NewScenario* scenario) {
   return ExitCode::kPass;
 }
 
+sim::NewScenario FromOptionsAlone(const NewArguments& wanted) {
+  const ClusterArguments& cluster = wanted.cluster;
+  sim::NewScenario scenario;
+  scenario.shards = wanted.shards;
+  scenario.replicas_per_shard = wanted.replicas;
+  scenario.zones = cluster.zones;
+  scenario.hosts = cluster.hosts;
+  scenario.rules = cluster.rules.value_or("");
+  sim::SetConfig(cluster.config, &scenario);
+  if (cluster.shard_bytes > 0u) scenario.data.emplace().shard_bytes = *cluster.shard_bytes;
+  scenario.write_bytes_per_s = cluster.write_bytes_per_s.value_or(0);
+  return scenario;
+}
+
 void SayWhatIsNext(const Arguments& arguments) {
   const std::string& path = arguments.new_scenario.out;
   if (!path.empty()) {
@@ -93,36 +105,33 @@ void SayWhatIsNext(const Arguments& arguments) {
 
 ExitCode NewCommand(const Arguments& arguments) {
   const NewArguments& wanted = arguments.new_scenario;
-  sim::NewScenario scenario;
-  scenario.name = NameOf(arguments);
-  if (!arguments.files.empty()) {
-    std::optional<std::string> text = ReadWholeFile(arguments.files.front(), kMaxScenarioBytes);
-    if (!text) return ExitCode::kEnvironment;
-    scenario.nodes = *std::move(text);
-    scenario.nodes_file =
-        arguments.files.front() == "-" ? "standard input" : arguments.files.front();
+  sim::ClusterDescription description;
+  sim::NewScenario& scenario = description.scenario;
+  if (wanted.cluster.given()) {
+    ClusterArguments cluster = wanted.cluster;
+    cluster.persistence = true;  // a scenario does not use it, so there is nothing to assume
+    const ExitCode code = ReadDescription(cluster, /*default_rules=*/"", &description);
+    if (code != ExitCode::kPass) return code;
+  } else {
+    scenario = FromOptionsAlone(wanted);
   }
-  scenario.shards = wanted.shards;
-  scenario.replicas_per_shard = wanted.replicas;
-  scenario.zones = wanted.zones;
-  scenario.node_timeout = wanted.node_timeout;
-  scenario.rules = arguments.simulation.rules.value_or("");
+  scenario.name = NameOf(arguments);
   scenario.lose = wanted.lose;
   if (!wanted.inputs.empty()) {
     const ExitCode code = TakeIncident(wanted.inputs, &scenario);
     if (code != ExitCode::kPass) return code;
   }
   const auto made = sim::WriteNewScenario(scenario);
-  if (!made.ok()) {
-    const sim::UnitError& error = made.error();
-    return Fail(ExitCode::kUsage, error.message + (error.help.empty() ? "" : "; " + error.help));
-  }
+  if (!made.ok()) return FailWith(made.error());
   if (!CheckNewScenario(made.value())) return ExitCode::kUsage;
   if (wanted.out.empty()) {
     std::fputs(made.value().text.c_str(), stdout);
     std::fflush(stdout);
   } else if (const ExitCode code = Write(made.value().text, wanted); code != ExitCode::kPass) {
     return code;
+  }
+  for (const std::string& assumption : description.assumptions) {
+    if (!arguments.quiet) std::fprintf(stderr, "note: %s\n", assumption.c_str());
   }
   if (!made.value().note.empty()) std::fprintf(stderr, "note: %s\n", made.value().note.c_str());
   if (!arguments.quiet) SayWhatIsNext(arguments);

@@ -1,0 +1,59 @@
+// DescribeCluster() combines all that is known about an existing cluster into the input of
+// WriteNewScenario(), and lists what had to be assumed.
+//
+// SOURCE: tools/gossamer_sim/input/README.md. Thread safety: a pure function. Errors and
+// assumptions name the options of gossamer-sim.
+#ifndef GOSSAMER_SIM_SCENARIO_GENERATE_CLUSTER_DESCRIPTION_H_
+#define GOSSAMER_SIM_SCENARIO_GENERATE_CLUSTER_DESCRIPTION_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/scenario/generate/new_scenario.h"
+#include "sim/scenario/generate/node_report.h"
+#include "sim/scenario/layout/kubernetes_list.h"
+#include "sim/scenario/layout/zones.h"
+#include "sim/scenario/types/units.h"
+
+namespace gossamer::sim {
+
+struct ClusterSources {
+  std::string name;   // of the file or the node that `nodes` is from
+  std::string nodes;  // a reply of CLUSTER NODES, or a nodes.conf
+
+  // These are empty for a file. The keys are node IDs.
+  std::map<std::string, NodeReport> reports;
+  ServerFields shard_zones;
+  // The IP address that another node has for the node flagged `myself`; empty if unknown.
+  std::string own_ip;
+
+  std::optional<KubernetesList> kubernetes;
+
+  // These come from the command line and replace what the cluster reports.
+  std::vector<ZoneMembers> zones;
+  std::vector<ZoneMembers> hosts;
+  std::optional<std::string> rules;
+  std::map<std::string, std::string> config;
+  std::optional<uint64_t> shard_bytes;
+  std::optional<uint64_t> write_bytes_per_s;
+  std::optional<bool> persistence;
+
+  // The rule set of a cluster whose version is unknown. If it is empty, the rules stay unset.
+  std::string default_rules;
+};
+
+struct ClusterDescription {
+  NewScenario scenario;                      // without a name and without a loss
+  std::string server;                        // "Valkey 9.1.2"; empty if unknown
+  std::vector<int64_t> without_persistence;  // node indexes, ascending
+  std::vector<std::string> assumptions;      // printable sentences
+};
+
+Parsed<ClusterDescription> DescribeCluster(const ClusterSources& sources);
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_SCENARIO_GENERATE_CLUSTER_DESCRIPTION_H_

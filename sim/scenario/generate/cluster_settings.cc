@@ -1,0 +1,362 @@
+#include "sim/scenario/generate/cluster_settings.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "core/base/strings.h"
+#include "core/base/words.h"
+#include "core/bus/types.h"
+#include "core/cluster/settings/config_options.h"
+#include "core/cluster/settings/rules.h"
+#include "sim/scenario/layout/layout.h"
+#include "sim/scenario/layout/node_labels.h"
+#include "sim/scenario/schema/schema_data.h"
+#include "sim/scenario/types/releases.h"
+
+namespace gossamer::sim {
+namespace {
+
+constexpr auto kLargestSizeBytes = static_cast<uint64_t>(kMaxDataBytes);
+
+// A value for each node index; an empty text where it is unknown.
+using ValueOfNode = std::vector<std::string>;
+
+// Returns the most frequent known value, or an empty text.
+std::string MostFrequent(const ValueOfNode& values) {
+  std::map<std::string, size_t> counts;
+  std::string best;
+  size_t best_count = 0;
+  for (const std::string& value : values) {
+    if (value.empty() || ++counts[value] <= best_count) continue;
+    best = value;
+    best_count = counts[value];
+  }
+  return best;
+}
+
+// Returns the mean with two significant digits, since a sample is no more exact than that.
+// REQUIRES: there is a value.
+uint64_t RoundedMean(const std::map<int64_t, uint64_t>& values) {
+  uint64_t sum = 0;
+  for (const auto& [shard, value] : values) sum += std::min(value, kLargestSizeBytes);
+  const uint64_t mean = sum / values.size();
+  uint64_t unit = 1;
+  while (mean / unit >= 100) unit *= 10;
+  return (mean + unit / 2) / unit * unit;
+}
+
+struct ServerRelease {
+  std::string title;  // "Valkey 9.1.2"; empty if unknown
+  std::string rules;
+  bool exact = true;  // false: `rules` are those of the nearest known release
+};
+
+ServerRelease ReleaseOf(const NodeReport& report) {
+  if (FieldText(report.info, "server_name") == "gossamer") {
+    const std::string rules(FieldText(report.config, "gossamer-rules"));
+    return {"gossamer-server", FindRules(rules) ? rules : "gossamer"};
+  }
+  // Valkey also reports a redis_version, which is always 7.2.4.
+  const bool valkey = report.info.contains("valkey_version");
+  const std::string product = valkey ? "valkey" : "redis";
+  std::vector<uint64_t> parts;
+  for (const std::string_view part :
+       SplitWords(FieldText(report.info, product + "_version"), ".-")) {
+    uint64_t number = 0;
+    if (parts.size() == 3 || !ParseU64(part, &number) || number > 9999) break;
+    parts.push_back(number);
+  }
+  if (parts.size() < 2) return {};
+  const std::string version = JoinedOf(
+      parts, [](uint64_t n) { return std::to_string(n); }, ".");
+  return {
+      (valkey ? "Valkey " : "Redis ") + version,
+      std::string(NearestRuleSet(product, static_cast<int>(parts[0]), static_cast<int>(parts[1]))),
+      ParseRules(product + "-" + version).ok()};
+}
+
+// Reads the class of replicas from "normal 0 0 0 slave 268435456 67108864 60 pubsub ...".
+void ReadBufferLimits(std::string_view text, DataSpec* data) {
+  constexpr uint64_t kLongestSoftTimeS = 86'400;
+  const std::vector<std::string_view> words = SplitWords(text);
+  for (size_t i = 0; i + 3 < words.size(); i += 4) {
+    uint64_t hard = 0;
+    uint64_t soft = 0;
+    uint64_t seconds = 0;
+    if ((words[i] != "slave" && words[i] != "replica") || !ParseU64(words[i + 1], &hard) ||
+        !ParseU64(words[i + 2], &soft) || !ParseU64(words[i + 3], &seconds)) {
+      continue;
+    }
+    data->hard_limit_bytes = std::min(hard, kLargestSizeBytes);
+    data->soft_limit_bytes = std::min(soft, kLargestSizeBytes);
+    data->soft_limit_time = Seconds(static_cast<int64_t>(std::min(seconds, kLongestSoftTimeS)));
+  }
+}
+
+std::optional<uint64_t> DataBytesOf(const NodeReport& report) {
+  std::optional<uint64_t> bytes = FieldNumber(report.info, "used_memory_dataset");
+  if (!bytes) bytes = FieldNumber(report.info, "used_memory");
+  // INFO has a line such as "db0:keys=5,..." for each database with keys.
+  const bool has_keys = std::ranges::any_of(report.info, [](const auto& field) {
+    return field.first.starts_with("db") && field.second.starts_with("keys=") &&
+           !field.second.starts_with("keys=0");
+  });
+  return bytes && !has_keys ? 0 : bytes;
+}
+
+std::optional<bool> HasPersistence(const NodeReport& report) {
+  if (FieldText(report.info, "aof_enabled") == "1") return true;
+  if (FieldText(report.config, "appendonly") == "yes") return true;
+  if (!report.config.contains("save")) return std::nullopt;
+  return !FieldText(report.config, "save").empty();
+}
+
+class SettingsReader {
+ public:
+  SettingsReader(const ClusterSources& sources, const NodesConf& layout, ClusterDescription* out)
+      : sources_(sources), layout_(layout), nodes_(RunningNodes(layout)), out_(*out) {}
+
+  void Read() {
+    SayWhoDidNotAnswer();
+    ReadRules();
+    ReadOptions();
+    GroupOverrides();
+    ReadData();
+    ReadWriteRate();
+    ReadPersistence();
+  }
+
+ private:
+  bool live() const { return !sources_.reports.empty(); }
+  void Assume(std::string sentence) { out_.assumptions.push_back(std::move(sentence)); }
+
+  // Returns an empty report for a node that was not asked.
+  const NodeReport& ReportOf(const LayoutNode& node) const {
+    static const NodeReport kNotAsked;
+    const auto found = sources_.reports.find(layout_.nodes[node.line].name.str());
+    return found == sources_.reports.end() ? kNotAsked : found->second;
+  }
+
+  // Returns the lines of the nodes that are up and whose report satisfies the predicate.
+  template <class Predicate>
+  std::vector<size_t> LinesWhere(Predicate predicate) const {
+    std::vector<size_t> lines;
+    for (const LayoutNode& node : nodes_) {
+      if (IsUp(layout_.nodes[node.line]) && predicate(ReportOf(node))) lines.push_back(node.line);
+    }
+    return lines;
+  }
+
+  ValueOfNode ConfigValues(std::string_view name) const {
+    ValueOfNode values;
+    for (const LayoutNode& node : nodes_) {
+      values.emplace_back(FieldText(ReportOf(node).config, name));
+    }
+    return values;
+  }
+
+  bool AnyConfig() const {
+    return !LinesWhere([](const NodeReport& r) { return !r.config.empty(); }).empty();
+  }
+
+  void SayWhoDidNotAnswer() {
+    if (!live()) return;
+    const auto silent = LinesWhere([](const NodeReport& r) { return !r.error.empty(); });
+    if (!silent.empty()) {
+      const std::string& why = sources_.reports.at(layout_.nodes[silent[0]].name.str()).error;
+      Assume(std::to_string(silent.size()) + " of " + std::to_string(nodes_.size()) +
+             " nodes could not be read (" + NodeLabel(layout_.nodes[silent[0]]) + ": " + why +
+             "); they are assumed to be up, with the version and options of the others.");
+    }
+    for (const auto& [command, fields] :
+         {std::pair{"INFO", &NodeReport::info}, std::pair{"CONFIG GET", &NodeReport::config}}) {
+      const auto member = fields;
+      const auto refused =
+          LinesWhere([&](const NodeReport& r) { return r.error.empty() && (r.*member).empty(); });
+      const auto answered = LinesWhere([&](const NodeReport& r) { return !(r.*member).empty(); });
+      if (refused.empty() || answered.empty()) continue;
+      Assume(std::string(command) + " is refused by " + NodeLabels(layout_, refused) +
+             "; the values of the other nodes are assumed.");
+    }
+  }
+
+  void ReadRules() {
+    ValueOfNode rules;
+    std::map<std::string, size_t> titles;
+    for (const LayoutNode& node : nodes_) {
+      const ServerRelease release = ReleaseOf(ReportOf(node));
+      rules.push_back(release.rules);
+      if (release.title.empty() || ++titles[release.title] > 1) continue;
+      if (release.exact || sources_.rules) continue;
+      Assume(release.title + " has no rule set; the nearest one, " + release.rules + ", is used.");
+    }
+    out_.server = JoinedOf(titles, [&](const auto& title) {
+      if (titles.size() == 1) return title.first;
+      return title.first + " (" + std::to_string(title.second) +
+             (title.second == 1 ? " node)" : " nodes)");
+    });
+    std::string& common = out_.scenario.rules;
+    common = sources_.rules.value_or(MostFrequent(rules));
+    for (size_t i = 0; i < rules.size() && !sources_.rules; ++i) {
+      if (!rules[i].empty() && rules[i] != common) own_[i].first = rules[i];
+    }
+    if (!common.empty() || sources_.default_rules.empty()) return;
+    common = sources_.default_rules;
+    Assume("The server version is unknown; " + common + " is assumed (--server-version).");
+  }
+
+  // Returns each node's value in the notation of OptionText.
+  ValueOfNode OptionValues(std::string_view name) {
+    ValueOfNode values = ConfigValues(name);
+    std::string refused;
+    for (std::string& value : values) {
+      if (value.empty()) continue;
+      ClusterOptions options;
+      const bool valid = ApplyOption(name, value, &options).ok();
+      if (!valid) refused = value;
+      value = valid ? OptionText(name, options) : "";
+    }
+    if (!refused.empty()) {
+      Assume(std::string(name) + " " + Quoted(refused) + " cannot be simulated and is ignored.");
+    }
+    return values;
+  }
+
+  void ReadOptions() {
+    std::map<std::string, std::string> config = sources_.config;
+    for (const std::string_view option : SimulatedOptionNames()) {
+      const std::string name(option);
+      if (config.contains(name)) continue;
+      const ValueOfNode values = OptionValues(name);
+      const std::string common = MostFrequent(values);
+      if (!common.empty() && common != OptionText(name, {})) config[name] = common;
+      for (size_t i = 0; i < values.size(); ++i) {
+        if (!values[i].empty() && values[i] != common) own_[i].second[name] = values[i];
+      }
+    }
+    // The loader turns the flag nofailover into an override, which only a later one can undo.
+    const auto no_failover = config.find("cluster-replica-no-failover");
+    for (size_t i = 0; i < nodes_.size(); ++i) {
+      if (no_failover == config.end() || no_failover->second != "no") break;
+      if ((layout_.nodes[nodes_[i].line].flags & flag::kNoFailover) == 0) continue;
+      own_[i].second.insert(*no_failover);
+    }
+    SetConfig(config, &out_.scenario);
+    if (AnyConfig()) return;
+    const std::string why = live() ? "CONFIG GET is refused, so the " : "The ";
+    if (config.contains("cluster-node-timeout")) {
+      Assume(why + "other cluster options are assumed to have their defaults (--config).");
+    } else {
+      Assume(why + "node timeout is assumed to be " + FormatDuration(out_.scenario.node_timeout) +
+             ", and the other cluster options to have their defaults (--node-timeout, --config).");
+    }
+  }
+
+  // Nodes that differ from the rest in the same way share one override.
+  void GroupOverrides() {
+    const std::vector<std::string> selectors = NodeSelectors(layout_);
+    std::map<OwnSettings, std::vector<std::string>> groups;
+    for (const auto& [index, settings] : own_) {
+      groups[settings].push_back(selectors[nodes_[index].line]);
+    }
+    for (const auto& [settings, members] : groups) {
+      out_.scenario.overrides.push_back({members, settings.first, settings.second});
+    }
+  }
+
+  // Returns one value per shard with slots: that of its primary, or else that of a replica.
+  template <class ValueOf>
+  std::map<int64_t, uint64_t> PerShard(ValueOf value_of) const {
+    std::set<int64_t> with_slots;
+    std::map<int64_t, uint64_t> values;
+    for (const LayoutNode& node : nodes_) {  // primaries come first
+      if (!layout_.nodes[node.line].slots.empty()) with_slots.insert(node.shard);
+      const std::optional<uint64_t> value = value_of(ReportOf(node));
+      if (value && with_slots.contains(node.shard)) values.emplace(node.shard, *value);
+    }
+    return values;
+  }
+
+  void ReadData() {
+    DataSpec data;
+    const std::map<int64_t, uint64_t> sizes = PerShard(DataBytesOf);
+    if (sources_.shard_bytes) {
+      data.shard_bytes = *sources_.shard_bytes;
+    } else if (sizes.empty()) {
+      Assume("The data size is unknown; syncs and restarts take no time for data (--data-size).");
+    } else if (data.shard_bytes = RoundedMean(sizes); data.shard_bytes > 0) {
+      Assume("The data size, " + FormatSize(data.shard_bytes) +
+             " per shard, is estimated from memory use (--data-size).");
+    }
+    if (data.shard_bytes == 0) return;
+    ValueOfNode backlogs = ConfigValues("repl-backlog-size");
+    for (size_t i = 0; i < nodes_.size(); ++i) {
+      if (backlogs[i].empty())
+        backlogs[i] = FieldText(ReportOf(nodes_[i]).info, "repl_backlog_size");
+    }
+    const bool backlog_known = ParseU64(MostFrequent(backlogs), &data.backlog_bytes);
+    data.backlog_bytes = std::min(data.backlog_bytes, kLargestSizeBytes);
+    const ValueOfNode limits = ConfigValues("client-output-buffer-limit");
+    ReadBufferLimits(MostFrequent(limits), &data);
+    if (MostFrequent(limits).empty()) {
+      Assume(std::string(backlog_known ? "The" : "The replication backlog and the") +
+             " output buffer limits of replicas are assumed to be the defaults.");
+    } else if (Differ(backlogs) || Differ(limits)) {
+      Assume(
+          "The nodes differ in backlog size or output buffer limits; the most frequent values "
+          "are used.");
+    }
+    out_.scenario.data = data;
+  }
+
+  static bool Differ(const ValueOfNode& values) {
+    std::set<std::string> distinct(values.begin(), values.end());
+    distinct.erase("");
+    return distinct.size() > 1;
+  }
+
+  void ReadWriteRate() {
+    const auto rates = PerShard([](const NodeReport& r) { return r.write_bytes_per_s; });
+    if (sources_.write_bytes_per_s) {
+      out_.scenario.write_bytes_per_s = *sources_.write_bytes_per_s;
+    } else if (rates.empty()) {
+      Assume("The write rate is unknown; no writes are assumed (--write-rate).");
+    } else {
+      out_.scenario.write_bytes_per_s = RoundedMean(rates);
+    }
+  }
+
+  void ReadPersistence() {
+    for (size_t i = 0; i < nodes_.size(); ++i) {
+      const std::optional<bool> has =
+          sources_.persistence ? sources_.persistence : HasPersistence(ReportOf(nodes_[i]));
+      if (has == false) out_.without_persistence.push_back(static_cast<int64_t>(i));
+    }
+    const auto unknown = LinesWhere([](const NodeReport& r) { return !HasPersistence(r); });
+    if (sources_.persistence || unknown.empty()) return;
+    const bool all = LinesWhere([](const NodeReport& r) { return HasPersistence(r); }).empty();
+    Assume((all ? "All nodes" : "The nodes " + NodeLabels(layout_, unknown)) +
+           " are assumed to have persistence (--persistence).");
+  }
+
+  // The rule set and the options in which one node differs from the rest.
+  using OwnSettings = std::pair<std::string, std::map<std::string, std::string>>;
+
+  const ClusterSources& sources_;
+  const NodesConf& layout_;
+  const std::vector<LayoutNode> nodes_;
+  ClusterDescription& out_;
+  std::map<size_t, OwnSettings> own_;  // by node index
+};
+
+}  // namespace
+
+void DescribeSettings(const ClusterSources& sources, const NodesConf& layout,
+                      ClusterDescription* description) {
+  SettingsReader(sources, layout, description).Read();
+}
+
+}  // namespace gossamer::sim

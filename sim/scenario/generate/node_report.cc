@@ -1,0 +1,93 @@
+#include "sim/scenario/generate/node_report.h"
+
+#include "core/base/strings.h"
+#include "core/cluster/settings/config_options.h"
+
+namespace gossamer::sim {
+namespace {
+
+// Returns the value of a key in a map of RESP2, which is an array of keys and values.
+const resp::Reply& ReplyField(const resp::Reply& map, std::string_view key) {
+  static const resp::Reply kMissing;
+  for (size_t i = 0; i + 1 < map.items.size(); i += 2) {
+    if (map.items[i].text == key) return map.items[i + 1];
+  }
+  return kMissing;
+}
+
+}  // namespace
+
+std::vector<std::string_view> SimulatedOptionNames() {
+  std::vector<std::string_view> names;
+  for (const OptionInfo& info : OptionInfos()) {
+    // CLUSTER NODES has the addresses and the flag nofailover, also of nodes that do not answer.
+    const bool in_topology = info.name.starts_with("cluster-announce-") ||
+                             info.name == "cluster-preferred-endpoint-type" ||
+                             info.name == "cluster-replica-no-failover";
+    const bool of_cluster = info.name.starts_with("cluster-") || info.name.starts_with("repl-");
+    if (info.used() && of_cluster && !in_topology) names.push_back(info.name);
+  }
+  return names;
+}
+
+std::vector<std::string_view> WantedConfigNames() {
+  std::vector<std::string_view> names = SimulatedOptionNames();
+  names.insert(names.end(), {"appendonly", "availability-zone", "client-output-buffer-limit",
+                             "gossamer-rules", "repl-backlog-size", "save"});
+  return names;
+}
+
+ServerFields ReadInfoReply(const resp::Reply& reply) {
+  ServerFields fields;
+  if (reply.kind != resp::Reply::Kind::kBulk) return fields;
+  for (const std::string_view line : SplitWords(reply.text, "\r\n")) {
+    const size_t colon = line.find(':');
+    if (colon == std::string_view::npos || line.starts_with('#')) continue;
+    fields.emplace(line.substr(0, colon), line.substr(colon + 1));
+  }
+  return fields;
+}
+
+void AddConfigReply(const resp::Reply& reply, ServerFields* config) {
+  for (size_t i = 0; i + 1 < reply.items.size(); i += 2) {
+    (*config)[reply.items[i].text] = reply.items[i + 1].text;
+  }
+}
+
+ServerFields ReadShardZones(const resp::Reply& reply) {
+  ServerFields zones;
+  for (const resp::Reply& shard : reply.items) {
+    for (const resp::Reply& node : ReplyField(shard, "nodes").items) {
+      const std::string& zone = ReplyField(node, "availability-zone").text;
+      if (!zone.empty()) zones[ReplyField(node, "id").text] = zone;
+    }
+  }
+  return zones;
+}
+
+std::string_view FieldText(const ServerFields& fields, std::string_view name) {
+  const auto found = fields.find(name);
+  return found == fields.end() ? std::string_view() : found->second;
+}
+
+std::optional<uint64_t> FieldNumber(const ServerFields& fields, std::string_view name) {
+  uint64_t number = 0;
+  return ParseU64(FieldText(fields, name), &number) ? std::optional(number) : std::nullopt;
+}
+
+std::optional<uint64_t> WriteRateBetween(const ServerFields& before, const ServerFields& after,
+                                         Duration elapsed) {
+  constexpr uint64_t kTwoPingsBytes = 28;
+  // No server writes this much between two samples, and the bound keeps the product in range.
+  constexpr uint64_t kMaxGrowthBytes = uint64_t{1} << 40;
+  const std::optional<uint64_t> from = FieldNumber(before, "master_repl_offset");
+  const std::optional<uint64_t> to = FieldNumber(after, "master_repl_offset");
+  // The offset jumps when a replica finishes a full sync, which also changes its replication ID.
+  const bool same_history = FieldText(before, "master_replid") == FieldText(after, "master_replid");
+  if (!from || !to || !same_history || *to < *from || elapsed.us <= 0) return std::nullopt;
+  const uint64_t growth = *to - *from;
+  if (growth > kMaxGrowthBytes) return std::nullopt;
+  return growth <= kTwoPingsBytes ? 0 : growth * 1'000'000 / static_cast<uint64_t>(elapsed.us);
+}
+
+}  // namespace gossamer::sim

@@ -1,0 +1,51 @@
+// A NodeReport is what one node of a live cluster answered. These functions read the replies.
+//
+// Replies are untrusted: one of an unexpected shape adds nothing. SOURCE: Valkey 9.1, INFO, CONFIG
+// GET and CLUSTER SHARDS. Thread safety: values and pure functions.
+#ifndef GOSSAMER_SIM_SCENARIO_GENERATE_NODE_REPORT_H_
+#define GOSSAMER_SIM_SCENARIO_GENERATE_NODE_REPORT_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/time.h"
+#include "core/resp/reply_parser.h"
+
+namespace gossamer::sim {
+
+// The fields of INFO, or the values of CONFIG GET, by name.
+using ServerFields = std::map<std::string, std::string, std::less<>>;
+
+struct NodeReport {
+  std::string error;    // why the node did not answer, as a printable clause; else empty
+  ServerFields info;    // empty if INFO was refused
+  ServerFields config;  // empty if CONFIG was refused
+  std::optional<uint64_t> write_bytes_per_s;
+};
+
+// Returns the options of a scenario's `config` that are read from a live cluster.
+std::vector<std::string_view> SimulatedOptionNames();
+// Returns all names to ask CONFIG GET for. None of them holds a secret.
+std::vector<std::string_view> WantedConfigNames();
+
+ServerFields ReadInfoReply(const resp::Reply& reply);
+void AddConfigReply(const resp::Reply& reply, ServerFields* config);
+// Returns the availability zones in a reply of CLUSTER SHARDS, by node ID.
+ServerFields ReadShardZones(const resp::Reply& reply);
+
+// These return an empty text, or nothing, for a field that is missing or is no number.
+std::string_view FieldText(const ServerFields& fields, std::string_view name);
+std::optional<uint64_t> FieldNumber(const ServerFields& fields, std::string_view name);
+
+// Returns how fast the replication offset grew between two replies of INFO, or nothing if they do
+// not tell. The pings of an idle primary count as 0.
+std::optional<uint64_t> WriteRateBetween(const ServerFields& before, const ServerFields& after,
+                                         Duration elapsed);
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_SCENARIO_GENERATE_NODE_REPORT_H_

@@ -1,0 +1,29 @@
+// FindKubernetesHosts() finds the Kubernetes node on which each node of a cluster runs.
+//
+// SOURCE: tools/gossamer_sim/input/README.md. Thread safety: a pure function.
+#ifndef GOSSAMER_SIM_SCENARIO_LAYOUT_KUBERNETES_HOSTS_H_
+#define GOSSAMER_SIM_SCENARIO_LAYOUT_KUBERNETES_HOSTS_H_
+
+#include <string>
+#include <vector>
+
+#include "core/cluster/text/nodes_conf.h"
+#include "sim/scenario/layout/kubernetes_list.h"
+#include "sim/scenario/types/units.h"
+
+namespace gossamer::sim {
+
+// Both have one entry per node of the layout, which is empty if the list does not tell.
+struct KubernetesHosts {
+  std::vector<std::string> host_of;
+  std::vector<std::string> zone_of;
+};
+
+// A node is matched by its announced host name, else by a pod's address, else by the address of a
+// Kubernetes node. It is an error if a node matches pods on several hosts, or if it matches nothing
+// although it has an address and is not marked as failed.
+Parsed<KubernetesHosts> FindKubernetesHosts(const KubernetesList& list, const NodesConf& layout);
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_SCENARIO_LAYOUT_KUBERNETES_HOSTS_H_

@@ -1,0 +1,43 @@
+// ReadKubernetesList() reads the saved output of `kubectl get pods,nodes`, as JSON or as tables.
+//
+// The input is untrusted, and so are the texts in the result. SOURCE:
+// tools/gossamer_sim/input/README.md. Thread safety: a pure function.
+#ifndef GOSSAMER_SIM_SCENARIO_LAYOUT_KUBERNETES_LIST_H_
+#define GOSSAMER_SIM_SCENARIO_LAYOUT_KUBERNETES_LIST_H_
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace gossamer::sim {
+
+// Addresses are in the form of CanonicalIp. Texts that the list does not have are empty.
+struct KubernetesPod {
+  std::string name;
+  std::string name_space;
+  std::vector<std::string> ips;
+  std::string node;
+  std::string zone;
+  bool terminating = false;
+};
+
+struct KubernetesNode {
+  std::string name;
+  std::vector<std::string> ips;
+  std::string zone;
+};
+
+struct KubernetesList {
+  // Only pods that are on a node and have not finished: the address of a finished pod may already
+  // belong to another one.
+  std::vector<KubernetesPod> pods;
+  std::vector<KubernetesNode> nodes;  // a name can appear more than once
+};
+
+// Appends the pods and nodes in `bytes` to *list and skips other resources. Returns what is wrong,
+// or an empty string. It is an error if there is neither a pod nor a node.
+std::string ReadKubernetesList(std::string_view bytes, KubernetesList* list);
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_SCENARIO_LAYOUT_KUBERNETES_LIST_H_

@@ -1,0 +1,138 @@
+#!/usr/bin/env python3
+"""`gossamer-sim new` reads mock nodes on the loopback interface. Usage: live_input_test.py GOSSAMER_SIM"""
+
+import os
+import socketserver
+import subprocess
+import sys
+import tempfile
+import threading
+import unittest
+
+PASSWORD = "s3cret-word"
+Reply = str | bytes | list["Reply"]
+
+
+def encode(reply: Reply) -> bytes:
+    """Bytes are sent as they are."""
+    if isinstance(reply, bytes):
+        return reply
+    if isinstance(reply, list):
+        return b"*%d\r\n" % len(reply) + b"".join(map(encode, reply))
+    return b"$%d\r\n%s\r\n" % (len(reply), reply.encode())
+
+
+class Session(socketserver.StreamRequestHandler):
+    server: "Node"
+    disable_nagle_algorithm = True
+
+    def handle(self) -> None:
+        allowed = not self.server.needs_password
+        while (line := self.rfile.readline(1)) == b"*":
+            words = [(self.rfile.readline(), self.rfile.readline())[1].decode().strip() for _ in range(int(self.rfile.readline()))]
+            if words[0] == "AUTH":
+                allowed = words[-1] == PASSWORD
+                reply: Reply = b"+OK\r\n" if allowed else f"-WRONGPASS {words[-1]}\r\n".encode()
+            else:
+                reply = self.server.answer(words) if allowed else b"-NOAUTH Authentication required.\r\n"
+            self.wfile.write(encode(reply))
+        if line:
+            self.wfile.write(b"-ERR Protocol error\r\n")
+
+
+class Node(socketserver.ThreadingTCPServer):
+    daemon_threads = True
+
+    def __init__(self, letter: str) -> None:
+        super().__init__(("127.0.0.1", 0), Session)
+        self.address = f"127.0.0.1:{self.server_address[1]}"
+        self.needs_password = False
+        self.commands: set[str] = set()
+        self.config: dict[str, str] | None = {"cluster-node-timeout": "5000", "cluster-require-full-coverage": "no"}
+        self.replies: dict[str, Reply] = {
+            "PING": b"+PONG\r\n",
+            "INFO": f"redis_version:7.2.4\r\nvalkey_version:8.1.3\r\navailability_zone:zone-{letter}\r\n",
+            "CLUSTER MYID": letter * 40,
+        }
+        threading.Thread(target=self.serve_forever, args=(0.01,), daemon=True).start()
+
+    def answer(self, words: list[str]) -> Reply:
+        command = " ".join(words[:2]) if words[0] in ("CLUSTER", "CONFIG") else words[0]
+        self.commands.add(command)
+        if command == "CONFIG GET" and self.config is not None:
+            return [words[2], self.config[words[2]]] if words[2] in self.config else []
+        return self.replies.get(command, b"-ERR unknown command\r\n")
+
+
+class LiveInput(unittest.TestCase):
+    def setUp(self) -> None:
+        self.seed, self.peer = Node("a"), Node("b")
+        for node in (self.seed, self.peer):
+            self.addCleanup(node.server_close)
+            self.addCleanup(node.shutdown)
+            node.replies["CLUSTER NODES"] = (
+                f"{'a' * 40} {self.seed.address}@1 myself,master - 0 0 1 connected 0-8191\n"
+                f"{'b' * 40} {self.peer.address}@2 master - 0 0 2 connected 8192-16383\n"
+            )
+
+    def sim(self, *words: str, code: int = 0, stdin: str = "", **variables: str) -> subprocess.CompletedProcess[str]:
+        environment = {name: value for name, value in os.environ.items() if not name.endswith("CLI_AUTH")} | variables
+        done = subprocess.run([program, *words], input=stdin, env=environment, capture_output=True, text=True, timeout=60)
+        self.assertEqual(done.returncode, code, done.stderr)
+        self.assertNotIn(PASSWORD, done.stdout + done.stderr)
+        return done
+
+    def assert_error(self, part: str, code: int, *words: str) -> None:
+        message = self.sim("new", *words, code=code).stderr
+        self.assertIn(part, message)
+        self.assertEqual(message.count("\n"), 1, message)
+
+    def test_scenario_has_what_was_read(self) -> None:
+        scenario = self.sim("new", self.seed.address, "--lose", "zone=zone-b").stdout
+        for part in ("rules: valkey-8.1", "cluster-node-timeout: 5s", "cluster-require-full-coverage: false", "zone-a:"):
+            self.assertIn(part, scenario)
+        read_only = {"PING", "INFO", "CONFIG GET", "CLUSTER NODES", "CLUSTER SHARDS", "CLUSTER MYID"}
+        self.assertEqual(self.seed.commands | self.peer.commands, read_only)
+        with tempfile.NamedTemporaryFile("w", suffix=".yaml") as file:
+            file.write(scenario)
+            file.flush()
+            checked = self.sim("check", file.name)
+        self.assertIn(f"{self.seed.address} in zone zone-a", checked.stderr)
+        self.assertIn("valid but badly placed", checked.stdout)
+
+    def test_gaps_become_assumptions(self) -> None:
+        self.seed.config = None
+        self.peer.replies["CLUSTER MYID"] = "c" * 40
+        notes = self.sim("new", self.seed.address).stderr
+        self.assertIn("another server answers", notes)
+        self.assertIn("CONFIG GET is refused, so the node timeout is assumed to be 15s", notes)
+
+    def test_passwords(self) -> None:
+        self.seed.needs_password = self.peer.needs_password = True
+        address = self.seed.address
+        self.assert_error("needs a password", 2, address)
+        self.assert_error("wrong password", 2, address, "-a", PASSWORD + "x")
+        self.assert_error("port", 2, f"redis://:{PASSWORD}@127.0.0.1:0")
+        for done in (
+            self.sim("new", address, REDISCLI_AUTH=PASSWORD),
+            self.sim("new", "-u", f"valkey://ops:{PASSWORD}@{address}"),
+            self.sim("new", address, "--askpass", stdin=PASSWORD + "\n"),
+        ):
+            self.assertIn("zone-b", done.stdout)
+
+    def test_other_servers(self) -> None:
+        address = self.seed.address
+        self.assert_error("without --tls", 5, address, "--tls")
+        del self.seed.replies["CLUSTER NODES"]
+        for mode, part in (("standalone", "standalone server"), ("sentinel", "Sentinel")):
+            self.seed.replies["INFO"] = f"redis_mode:{mode}\r\n"
+            self.assert_error(part, 2, address)
+        for greeting, part in ((b"HTTP/1.1 400 Bad Request\r\n", "does not speak RESP"), (b"\x15\x03\x03\r\n", "add --tls")):
+            self.seed.replies["PING"] = greeting
+            self.assert_error(part, 5, address)
+        self.assert_error("HOST:PORT", 5, "no-such-file.txt")
+
+
+if __name__ == "__main__":
+    program = sys.argv.pop(1)
+    unittest.main(verbosity=2)
