@@ -107,6 +107,7 @@ class OperationsDraw {
     if (FollowsRelease(s_) && rng_.Chance(1, 2)) pod.rules = "gossamer";
     if (wishes_.beyond && rng_.Chance(1, 4)) pod.rules = Pick({"valkey-8.0", "valkey-9.1"});
     item.with_disk = !wishes_.beyond || !rng_.Chance(1, 4);
+    if (wishes_.beyond && !s_.workload) pod.with_data = !rng_.Chance(1, 3);
     if (s_.workload) DrawHostNames();
     AddAction(ActionKind::kRollingRestart, std::move(item));
   }

@@ -352,6 +352,7 @@ Outcome OutcomeOf(const RunReport& run) {
   }
   if (run.result.clients != nullptr) out.clients = ClientsOf(run, out);
   out.recovery_time = RecoveryTime(run, out);
+  out.emptied_shards = run.result.emptied_shards;
   if (run.scenario.replication.write_bytes_per_s == 0) return out;
   out.lost_bytes = 0;
   for (const LostWrites& lost : run.lost_writes) {

@@ -127,6 +127,8 @@ struct Outcome {
   // The longest time from a fault or an action until every slot was served, errors had ended and no
   // request hung. It is zero if nothing was disrupted, and empty if the run does not recover.
   std::optional<Duration> recovery_time;
+  // These shards are served at the end, but have lost all of their data in a restart. Sorted.
+  std::vector<int64_t> emptied_shards;
 
   bool down_at_end() const { return slots_unserved > 0 || slots_out_at_end > 0 || refused_at_end; }
   uint32_t needless_failovers() const { return failovers_of_paused + failovers_of_slow; }

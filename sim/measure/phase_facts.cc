@@ -177,6 +177,7 @@ StateHistory ServedHistory(const Outcome& outcome, Duration end) {
 void AddOutcomeFacts(const Outcome& outcome, RunFacts* facts) {
   facts->states["served"] = ServedHistory(outcome, facts->ended_at);
   facts->metrics["lost-shards"] = static_cast<int64_t>(outcome.lost_shards.size());
+  facts->metrics["emptied-shards"] = static_cast<int64_t>(outcome.emptied_shards.size());
   if (!outcome.clients) return;
   facts->metrics["client-unrecovered"] = outcome.clients->unrecovered;
   if (IsRecovered(outcome.clients->recovery())) return;

@@ -1,6 +1,7 @@
 #include "sim/model/world.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "core/base/check.h"
@@ -19,6 +20,7 @@
 #include "sim/model/start/operator.h"
 #include "sim/model/start/start.h"
 #include "sim/model/timeline/timeline.h"
+#include "sim/scenario/types/added_nodes.h"
 #include "sim/traffic/mixed_traffic.h"
 #include "sim/workload/workload.h"
 
@@ -33,6 +35,16 @@ std::optional<NodesConf> ConfOf(const Scenario& scenario) {
   auto conf = ReadStartConf(scenario);
   GOSSAMER_CHECK(conf.ok());  // whoever makes a world has tried ReadStartConf
   return *std::move(conf);
+}
+
+std::vector<int64_t> EmptiedShards(const Hosts& hosts, const std::vector<NodeInfo>& nodes) {
+  std::set<int64_t> shards;
+  for (const NodeInfo& info : nodes) {
+    const ClusterNode* node = hosts.host(info.index.value).node.get();
+    if (node == nullptr || !hosts.replication().emptied(info.index.value)) continue;
+    if (node->state().i_am_voting() && !node->state().data_check) shards.insert(info.shard);
+  }
+  return {shards.begin(), shards.end()};
 }
 
 }  // namespace
@@ -111,6 +123,7 @@ World::Impl::Impl(const Scenario& the_scenario, const RunOptions& the_options,
   // that start from a file emit events at once.
   std::vector<Observer*> waiting;
   waiting.swap(observers);
+  if (RestartsWithoutData(scenario)) replication.AssumeKeys();
   StartHosts(scenario, options.seed, conf, &network, &replication, &hosts, &nodes);
   observers.swap(waiting);
   tables.pool.names().Settle();
@@ -296,6 +309,7 @@ RunResult World::Run() {
   w.result.traffic.connects = w.network.connects();
   w.result.traffic.shadow_checked = w.transport.checked();
   w.result.codec_mismatches = w.transport.mismatches();
+  w.result.emptied_shards = EmptiedShards(w.hosts, w.nodes);
   if (w.workload) {
     ClientResult clients = w.workload->Finish();
     if (w.traffic) clients.mixed = w.traffic->Finish();

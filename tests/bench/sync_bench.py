@@ -19,12 +19,15 @@ SLOTS = 16384
 ENTRY_BYTES = 12 + 256
 # Each value is a piece of ARGV[1].
 FILL = """for i = tonumber(ARGV[2]), tonumber(ARGV[3]) do
-  redis.call('SET', string.format('key:%08d', i), string.sub(ARGV[1], i % 1000 + 1, i % 1000 + 256))
+  redis.call('SET', string.format(ARGV[4], i), string.sub(ARGV[1], i % 1000 + 1, i % 1000 + 256))
 end"""
-# The slots that move key by key, and atomically.
-KEY_BY_KEY_SLOTS = 128
-ATOMIC_SLOTS = 4096
-# What valkey-cli needs for a slot and for its checks is measured with an empty primary, and subtracted.
+KEYS_IN_ALL_SLOTS = "key:%08d"
+KEYS_IN_SLOT_0 = "{06S}%07d"
+# A migration moves only this part of the data, and its time is scaled up.
+KEY_BY_KEY_PART = 20
+ATOMIC_PART = 2
+EMPTY_SLOTS = 200
+# The time with an empty primary is the fixed cost of an operation.
 SIZE_SHARES = (0, 1, 3, 8)
 
 
@@ -36,11 +39,11 @@ def seconds(begin: Callable[[], object], done: Callable[[], bool] = lambda: True
     return time.monotonic() - began
 
 
-def fill(client: rig.Client, size_bytes: int) -> None:
+def fill(client: rig.Client, size_bytes: int, pattern: str) -> None:
     pool = hashlib.shake_128(b"values").hexdigest(1000)
     keys = size_bytes // ENTRY_BYTES
     for first in range(0, keys, 50000):
-        client("EVAL", FILL, 0, pool, first, min(first + 50000, keys) - 1)
+        client("EVAL", FILL, 0, pool, first, min(first + 50000, keys) - 1, pattern)
 
 
 def join(primary: rig.Client, node: rig.Client) -> str:
@@ -67,27 +70,36 @@ def full_sync_s(program: str, primary: rig.Client) -> float:
     return took_s
 
 
-def migrations_s(program: str, cli: str, source: rig.Client) -> tuple[float, float]:
-    """Returns the times key by key and atomically, each scaled to all slots."""
+def reshard_s(cli: str, source: rig.Client, target: str, slots: int) -> float:
+    """Moves the lowest slots of the source key by key."""
+    words = [cli, "--cluster", "reshard", f"127.0.0.1:{source.port}", "--cluster-from", source("CLUSTER", "MYID"),
+             "--cluster-to", target, "--cluster-slots", str(slots), "--cluster-yes"]
+    return seconds(lambda: subprocess.run(words, check=True, stdout=subprocess.DEVNULL))
+
+
+def migrations_s(program: str, cli: str, source: rig.Client, size_bytes: int) -> dict[str, float]:
     with rig.server(program, "--cluster-enabled", "yes") as target:
         name = join(source, target)
+        # All keys are in one slot, so that the noise of the cost per slot does not hide their cost.
+        fill(source, size_bytes // KEY_BY_KEY_PART, KEYS_IN_SLOT_0)
         while "cluster_state:ok" not in target("CLUSTER", "INFO"):
             time.sleep(0.05)
-        reshard = [cli, "--cluster", "reshard", f"127.0.0.1:{source.port}", "--cluster-from", source("CLUSTER", "MYID"),
-                   "--cluster-to", name, "--cluster-slots", str(KEY_BY_KEY_SLOTS), "--cluster-yes"]
-        key_by_key_s = seconds(lambda: subprocess.run(reshard, check=True, stdout=subprocess.DEVNULL))
-        first = SLOTS - ATOMIC_SLOTS
-        atomic_s = seconds(lambda: source("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", first, SLOTS - 1, "NODE", name),
-                           lambda: f" {first}-{SLOTS - 1}" in target("CLUSTER", "NODES"))
-    return key_by_key_s * SLOTS / KEY_BY_KEY_SLOTS, atomic_s * SLOTS / ATOMIC_SLOTS
+        one_slot_s = reshard_s(cli, source, name, 1)
+        times_s = {"migration key by key": one_slot_s * KEY_BY_KEY_PART}
+        if size_bytes == 0:
+            times_s["empty slot"] = (reshard_s(cli, source, name, 1 + EMPTY_SLOTS) - one_slot_s) / EMPTY_SLOTS
+        first = SLOTS - SLOTS // ATOMIC_PART
+        times_s["atomic migration"] = ATOMIC_PART * seconds(
+            lambda: source("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", first, SLOTS - 1, "NODE", name),
+            lambda: f" {first}-{SLOTS - 1}" in target("CLUSTER", "NODES"))
+    return times_s
 
 
 def measure(program: str, cli: str, size_bytes: int) -> dict[str, float]:
     with rig.server(program, slots=SLOTS) as primary:
-        fill(primary, size_bytes)
+        fill(primary, size_bytes, KEYS_IN_ALL_SLOTS)
         times_s = {"save": seconds(lambda: primary("SAVE")), "load": load_s(program, primary), "full sync": full_sync_s(program, primary)}
-        times_s["migration key by key"], times_s["atomic migration"] = migrations_s(program, cli, primary)
-    return times_s
+        return times_s | migrations_s(program, cli, primary, size_bytes)
 
 
 def find_cli(programs: dict[str, str]) -> str:
@@ -99,7 +111,7 @@ def find_cli(programs: dict[str, str]) -> str:
 
 
 def main() -> None:
-    programs, arguments = rig.parse(__doc__, 100, "megabytes of the smallest data set; the others have 3 and 8 times as many")
+    programs, arguments = rig.parse(__doc__, 40, "megabytes of the smallest data set; the others have 3 and 8 times as many")
     cli = find_cli(programs)
     sizes_mb = [arguments.size * share for share in SIZE_SHARES]
     rig.print_row("Server", "Operation", *(f"{mb} MB" for mb in sizes_mb), "Speed", f"Predicted for {sizes_mb[-1]} MB", heading=True)
@@ -107,7 +119,8 @@ def main() -> None:
         if not re.search(arguments.only, name):
             continue
         results = [measure(program, cli, mb * 1_000_000) for mb in sizes_mb]
-        for operation in results[0]:
+        rig.print_row(name, "an empty slot, key by key", f"{results[0]['empty slot'] * 1000:.1f} ms", *[""] * 5)
+        for operation in results[1]:
             times_s = [result[operation] for result in results]
             speed = (sizes_mb[1] + sizes_mb[2]) / (times_s[1] + times_s[2] - 2 * times_s[0])
             predicted_s = times_s[0] + sizes_mb[3] / speed

@@ -67,6 +67,7 @@ std::string_view SimulatedKey(const sim::TimelineItem& item) {
   const sim::PodSpec usual;
   if (item.pod.address != usual.address) return "address";
   if (item.pod.rules) return "rules";
+  if (!item.pod.with_data) return "with_data";
   if (item.pod.on_sigterm != usual.on_sigterm) return "shutdown_on_sigterm";
   if (item.pod.stop != usual.stop) return "stop";
   const bool rolls = !item.is_fault && item.action == sim::ActionKind::kRollingRestart;

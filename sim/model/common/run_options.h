@@ -87,6 +87,9 @@ struct RunResult {
   SharedWork work;
   std::shared_ptr<const ClientResult> clients;  // null without a workload
   uint64_t codec_mismatches = 0;                // shadow or wire transport found a difference
+  // The sorted shards whose primary serves, at the end, a data set that began empty with a restart
+  // (PodSpec::with_data).
+  std::vector<int64_t> emptied_shards;
 };
 
 }  // namespace gossamer::sim

@@ -9,12 +9,12 @@ namespace {
 
 constexpr uint64_t kMegabyte = 1'000'000;
 
-uint32_t SlotsInShardOf(const State& s) {
-  const NodeKey owner = s.i_am_primary() ? s.myself : s.my_primary();
-  return owner.valid() && s.peers.Contains(owner) ? s.peers.slot_count(owner) : 0;
-}
-
 }  // namespace
+
+uint32_t SlotsInShardOf(const State& node) {
+  const NodeKey owner = node.i_am_primary() ? node.myself : node.my_primary();
+  return owner.valid() && node.peers.Contains(owner) ? node.peers.slot_count(owner) : 0;
+}
 
 DataSize::DataSize(const Scenario& scenario)
     : spec_(scenario.data),

@@ -23,6 +23,9 @@ struct SyncTimes {
   Duration load;      // what the replica needs after that
 };
 
+// Returns how many slots the node knows in its own shard.
+uint32_t SlotsInShardOf(const State& node);
+
 class DataSize {
  public:
   DataSize() = default;

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -79,6 +80,8 @@ struct Host : NodeClock {
   Now died;
   bool died_with_host = false;
   bool clean_shutdown = false;
+  std::optional<uint32_t> successor;        // is told to take over at the end of this shutdown
+  bool saves_no_data = false;               // the next process finds only a nodes.conf
   bool gives_up_address = false;            // when the process ends
   LoadedData loaded = LoadedData::kLatest;  // by this process, where there is no workload
   // What a lane has left of a turn, and what the turn has cost before that.

@@ -179,9 +179,22 @@ void Hosts::BeginShutdown(uint32_t node, bool failover, bool saves) {
   for (const uint32_t replica : replicas) modelled_.replication().CatchUp(replica, now());
   // All replicas read the order, so that none may be too old for it.
   const auto obeys = [this](uint32_t replica) { return IsValkey9OrLater(hosts_[replica].rules); };
-  if (failover && !replicas.empty() && std::ranges::all_of(replicas, obeys)) {
-    Command(replicas.front(), {"FAILOVER", "FORCE"});
-  }
+  const bool hands_over = failover && !replicas.empty() && std::ranges::all_of(replicas, obeys);
+  hosts_[node].successor = hands_over ? std::optional(replicas.front()) : std::nullopt;
+  if (!saves) HandOver(node);
+}
+
+void Hosts::FinishSaving(uint32_t node) {
+  Exit(node);
+  HandOver(node);
+}
+
+// The order is the last thing that a primary sends, after its final snapshot.
+// SOURCE: Valkey 9.1, server.c finishShutdown().
+void Hosts::HandOver(uint32_t node) {
+  const std::optional<uint32_t> replica = std::exchange(hosts_[node].successor, std::nullopt);
+  if (!replica || !live(*replica) || modelled_.replication().source(*replica) != node) return;
+  if (network_->Reachable(node, *replica)) Command(*replica, {"FAILOVER", "FORCE"});
 }
 
 void Hosts::Configure(uint32_t node, const ClusterOptions& options) {

@@ -86,9 +86,10 @@ class Hosts : public NetworkSink {
   // killed if it cannot save.
   void Shutdown(uint32_t node) { processes_.Shutdown(node); }
   // The same, but replicas get the rest of the stream first. With `failover` one of them is told to
-  // take over. If it `saves` modelled data, the process only stands still, and the caller ends it
-  // with Exit. REQUIRES: the node is live.
+  // take over when the process ends. If it `saves` modelled data, the process only stands still,
+  // and the caller ends it with FinishSaving. REQUIRES: the node is live.
   void BeginShutdown(uint32_t node, bool failover, bool saves);
+  void FinishSaving(uint32_t node);
   void Exit(uint32_t node) { processes_.Exit(node); }
   // False when the disk cannot be read. REQUIRES: not running.
   bool Restart(uint32_t node, bool with_disk) { return processes_.Restart(node, with_disk); }
@@ -149,6 +150,8 @@ class Hosts : public NetworkSink {
   bool CanAccept(uint32_t node) override;
 
  private:
+  void HandOver(uint32_t node);
+
   // The kernel's queue of connections to accept.
   static constexpr uint32_t kAcceptBacklog = 511;
 

@@ -80,8 +80,9 @@ void ModelledData::ScheduleSync(uint32_t node, Instant at) {
 bool ModelledData::RefusesSync(uint32_t primary, uint32_t replica) {
   if (!live(primary) || !live(replica) || hosts_[primary].node->accepts_replicas()) return false;
   if (!network_->Reachable(primary, replica)) return true;
-  // Without keys a restart loses nothing, so that a higher offset is of an older stream.
-  hosts_[primary].node->OnSyncRequest({FactsOf(replica).repl_offset, /*older_stream=*/true});
+  // A restart with data loses nothing here, so that a higher offset is of an older stream.
+  const bool older_stream = hosts_[primary].loaded != LoadedData::kUnreplicated;
+  hosts_[primary].node->OnSyncRequest({FactsOf(replica).repl_offset, older_stream});
   return true;
 }
 
@@ -152,8 +153,13 @@ void ModelledData::OnExit(uint32_t node) {
 void ModelledData::OnRestart(uint32_t node, bool with_data) {
   Host& h = hosts_[node];
   h.loaded = std::exchange(h.clean_shutdown, false) ? LoadedData::kLatest : LoadedData::kAtOffset;
+  const bool unsaved = std::exchange(h.saves_no_data, false) && with_data;
+  if (unsaved) h.loaded = LoadedData::kUnreplicated;
   if (h.loaded != LoadedData::kLatest) replication_->NoteCrash(node);
-  replication_->Restart(node, with_data, now());
+  replication_->Restart(node, with_data && !unsaved, now());
+  if (unsaved && h.remains != nullptr && SlotsInShardOf(h.remains->state()) > 0) {
+    replication_->NoteEmptied(node);
+  }
   ReportLostWrites();
 }
 

@@ -100,6 +100,7 @@ DataFacts ReplicationModel::Facts(uint32_t node, Instant now) {
   facts.has_keys = written() && length.written > 0;
   facts.writes_paused = row.writes_paused_until > now;
   if (row.source == kNone) return facts;
+  facts.has_keys = facts.has_keys || (assumes_keys_ && !row.emptied);
   facts.link_up = row.link == Link::kUp;
   facts.data_fresh = row.fresh;
   return facts;
@@ -180,6 +181,13 @@ Instant ReplicationModel::Follow(uint32_t node, uint32_t source, bool full_sync,
   return now + kPartialSync;
 }
 
+// Decides without a DataSize.
+bool ReplicationModel::NeedsFullSync(const Row& replica, Instant now) const {
+  const Row& source = rows_[replica.source];
+  return replica.full_sync ||
+         ((replica.emptied || source.emptied) && !Common(replica, source, now));
+}
+
 bool ReplicationModel::CanContinue(const Row& replica, Instant now) const {
   const Row& source = rows_[replica.source];
   const std::optional<int64_t> common = Common(replica, source, now);
@@ -199,7 +207,7 @@ Instant ReplicationModel::SyncBySize(uint32_t node, const SyncTimes& times, Inst
     }
     SetLink(&row, Link::kSyncing, now);
     row.no_position = true;
-    sync = FullSync(times, now);
+    sync = FullSync(rows_[row.source].emptied ? SyncTimes{times.delay, {}, {}} : times, now);
   }
   Row& source = rows_[row.source];
   switch (
@@ -232,7 +240,7 @@ Instant ReplicationModel::Sync(uint32_t node, uint32_t attempt, Instant now,
   if (size_.spec()) {
     if (row.link == Link::kUp) return kNever;
     if (const Instant again = SyncBySize(node, times, now); again != kNever) return again;
-  } else if (row.full_sync && row.link == Link::kDown) {
+  } else if (row.link == Link::kDown && NeedsFullSync(row, now)) {
     SetLink(&row, Link::kSyncing, now);
     return now + kFullSync;
   }
@@ -242,6 +250,7 @@ Instant ReplicationModel::Sync(uint32_t node, uint32_t attempt, Instant now,
   }
   SetLink(&row, Link::kUp, now);
   row.full_sync = false;
+  row.emptied = rows_[row.source].emptied;
   row.foreign = false;
   row.led = false;
   row.successor = kNone;
@@ -364,6 +373,7 @@ void ReplicationModel::Discard(uint32_t node, Instant now) {
       AddLoss(node, node, bytes);
   }
   row.held = {};
+  row.emptied = false;
   row.branch = NewRoot();
   row.told_lost = 0;
 }

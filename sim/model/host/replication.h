@@ -102,6 +102,13 @@ class ReplicationModel {
   void Stop(uint32_t node, Instant now, const std::function<void(uint32_t, Instant)>& retry);
   // Begins a new process, with the data of the last one or without.
   void Restart(uint32_t node, bool with_data, Instant now);
+  // Notes that the data set with which the node has just restarted is empty, although its shard has
+  // data. The mark passes to every replica that copies it.
+  void NoteEmptied(uint32_t node) { rows_[node].emptied = true; }
+  bool emptied(uint32_t node) const { return rows_[node].emptied; }
+  // Lets replicas report keys even if nobody writes, so that they count as newer than an emptied
+  // primary.
+  void AssumeKeys() { assumes_keys_ = true; }
   void PauseWrites(uint32_t node, Instant now, Instant until);
   void Unpause(uint32_t node, Instant now);
   void Flush(uint32_t node, Instant now);
@@ -134,6 +141,7 @@ class ReplicationModel {
     bool paused = false;
     bool serving = false;  // a primary that takes writes
     bool lost = false;
+    bool emptied = false;
     bool no_position = false;  // in its source's stream, from which a partial sync could go on
     uint32_t followers = 0;    // whose link is not down
     PrimaryStream stream;      // of a primary that runs
@@ -155,6 +163,7 @@ class ReplicationModel {
   StreamLength Received(const Row& replica, Instant now) const;
   void Settle(Row* row, Instant now);
   void Receive(uint32_t node, Instant now);
+  bool NeedsFullSync(const Row& replica, Instant now) const;
   bool CanContinue(const Row& replica, Instant now) const;
   Instant SyncBySize(uint32_t node, const SyncTimes& times, Instant now);
   void SetLink(Row* replica, Link link, Instant now);
@@ -171,6 +180,7 @@ class ReplicationModel {
   std::vector<Branch> branches_;
   std::vector<LostWrites> lost_;
   DataSize size_;
+  bool assumes_keys_ = false;
   std::vector<FullSync> full_syncs_;  // by node, while its link is kSyncing; only with a size
   std::optional<SyncEnd> sync_end_;
 };

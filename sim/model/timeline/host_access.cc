@@ -1,5 +1,6 @@
 #include "sim/model/timeline/host_access.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/cluster/settings/config_options.h"
@@ -155,15 +156,23 @@ std::string HostAccess::StopPod(NodeIndex node, const PodSpec& pod) {
   const Rules& rules = HostOf(node).rules;
   const bool asked = pod.on_sigterm == PodSpec::OnSigterm::kFailover && IsServing(node);
   const bool failover = asked && IsValkey9OrLater(rules);
-  const Duration saving = data_size().SaveTime(StateOf(node));
-  if (failover || saving.us > 0) {
-    hosts_->BeginShutdown(node.value, failover, /*saves=*/saving.us > 0);
+  const Duration saving = HasData(node, pod) ? data_size().SaveTime(StateOf(node)) : Duration{};
+  // Valkey acts on a signal in its next cron. That keeps the elections of primaries that are
+  // stopped together apart. SOURCE: Valkey 9.1, server.c serverCron().
+  if (const Host& host = HostOf(node); failover && rules.name != "gossamer" && host.due != kNever) {
+    BeginWork(node, Work::kSignalled, std::max(host.due - host.mono_offset - now(), Duration{}));
+    work_[node.value].saving = saving;
   } else {
-    hosts_->Shutdown(node.value);
+    BeginShutdown(node, failover, saving);
   }
-  if (saving.us > 0) BeginWork(node, Work::kSaving, saving);
   if (asked == failover) return {};
   return std::string(rules.name) + " has no shutdown-on-sigterm failover; shut down as a primary";
+}
+
+void HostAccess::BeginShutdown(NodeIndex node, bool failover, Duration saving) {
+  if (!failover && saving.us == 0) return hosts_->Shutdown(node.value);
+  hosts_->BeginShutdown(node.value, failover, /*saves=*/saving.us > 0);
+  if (saving.us > 0) BeginWork(node, Work::kSaving, saving);
 }
 
 std::string HostAccess::StartPod(NodeIndex node, bool with_disk, const PodSpec& pod) {
@@ -175,7 +184,9 @@ std::string HostAccess::StartPod(NodeIndex node, bool with_disk, const PodSpec& 
   }
   Host& host = hosts_->host(node.value);
   if (pod.rules) host.rules = RulesOf(*pod.rules, pod.bugs, bugs_);
-  const bool has_files = with_disk && host.remains != nullptr && !host.disk.corrupt();
+  host.saves_no_data = !pod.with_data;
+  const bool has_files =
+      with_disk && HasData(node, pod) && host.remains != nullptr && !host.disk.corrupt();
   const Duration loading =
       has_files ? data_size().LoadTime(host.remains->state(), host.rules) : Duration{};
   if (loading.us == 0) return Boot(node, with_disk);
@@ -187,7 +198,7 @@ std::string HostAccess::StartPod(NodeIndex node, bool with_disk, const PodSpec& 
 
 void HostAccess::BeginWork(NodeIndex node, Work::Kind what, Duration length) {
   Work& work = work_[node.value];
-  work = {what, work.number + 1};
+  work = {what, work.number + 1, {}};
   run_.queue->Add(now() + length, kWorldActor, kWorldActor,
                   {.data = work.number, .index = node.value, .kind = kind::kDataFile});
 }
@@ -196,8 +207,11 @@ void HostAccess::FinishWork(const TimedEvent& event) {
   Work& work = work_[event.index];
   if (work.number != event.data) return;
   const Work::Kind done = std::exchange(work.kind, Work::kNone);
-  if (done == Work::kSaving) hosts_->Exit(event.index);
-  if (done == Work::kLoading) Boot(NodeIndex{event.index}, /*with_disk=*/true);
+  const NodeIndex node{event.index};
+  if (done == Work::kSignalled && Answers(node))
+    BeginShutdown(node, /*failover=*/true, work.saving);
+  if (done == Work::kSaving) hosts_->FinishSaving(node.value);
+  if (done == Work::kLoading) Boot(node, /*with_disk=*/true);
 }
 
 std::string HostAccess::Boot(NodeIndex node, bool with_disk) {

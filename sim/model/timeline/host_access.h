@@ -72,14 +72,20 @@ class HostAccess : public ClusterAccess {
  private:
   static constexpr uint32_t kNoFault = UINT32_MAX;
 
-  // What a process does with its data file. While it loads, its member does not exist yet.
+  // A phase of a shutdown or a start. While a process loads, its member does not exist yet.
   struct Work {
-    enum Kind : uint8_t { kNone, kSaving, kLoading };
+    enum Kind : uint8_t { kNone, kSignalled, kSaving, kLoading };
     Kind kind = kNone;
     uint32_t number = 0;  // tells the event of this work from those of earlier ones
+    Duration saving;      // follows kSignalled
   };
 
   bool loads(uint32_t node) const { return work_[node].kind == Work::kLoading; }
+  // Says whether there is a data set to save or to load.
+  bool HasData(NodeIndex node, const PodSpec& pod) const {
+    return pod.with_data && !hosts_->replication().emptied(node.value);
+  }
+  void BeginShutdown(NodeIndex node, bool failover, Duration saving);
   void BeginWork(NodeIndex node, Work::Kind what, Duration length);
   std::string Boot(NodeIndex node, bool with_disk);
   // A node that is to return elsewhere loses its address when its process has ended.

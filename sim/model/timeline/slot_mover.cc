@@ -10,8 +10,8 @@ namespace gossamer::sim {
 namespace {
 
 constexpr Duration kMovePoll = Millis(100);
-// The round trips of the commands that move an empty slot.
-constexpr Duration kSlotOverhead = Millis(1);
+// What valkey-cli needs for an empty slot. SOURCE: sim/model/README.md, "Data size".
+constexpr Duration kSlotOverhead = Millis(10);
 // An operator interrupts a tool that has hung for so long. The nodes wait for repl-timeout.
 constexpr Duration kToolPatience = Seconds(5);
 constexpr Duration kAtomicPatience = FullSync::kTimeout;

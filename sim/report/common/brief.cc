@@ -30,7 +30,8 @@ Recovery ClientRecovery(const Outcome& o) {
 }
 
 bool HasLostWrites(const Outcome& o) {
-  return o.clients ? o.clients->lost > 0 : o.lost_bytes.value_or(0) > 0;
+  if (o.clients) return o.clients->lost > 0;
+  return o.lost_bytes.value_or(0) > 0 || !o.emptied_shards.empty();
 }
 
 // Returns "for 23 s", or "for up to 23 s" if the slots differ.
@@ -88,6 +89,9 @@ void AddClientEffects(const Outcome& o, std::vector<std::string>* effects) {
     }
   }
   if (!HasLostWrites(o)) return;
+  if (!o.emptied_shards.empty()) {
+    return effects->push_back("loses all data of " + ShardsText(o.emptied_shards));
+  }
   effects->push_back("loses " + (o.clients ? RoundedPlural(o.clients->lost, "write")
                                            : BytesText(*o.lost_bytes) + " of writes"));
 }
@@ -222,6 +226,10 @@ Tile WritesTile(const RunReport& run, const Outcome& o) {
                                " cannot be read at the end");
     }
     return tile;
+  }
+  if (!o.emptied_shards.empty()) {
+    return {title, "All", "of " + ShardsText(o.emptied_shards), "Restarted without persistence",
+            true};
   }
   if (!o.lost_bytes) {
     return {title, "", "Not measured",

@@ -223,7 +223,7 @@ bool LosesBytes(const Outcome& o) { return o.lost_bytes.value_or(0) > 0; }
 // Without keys the model cannot say what the disks of a lost shard hold.
 bool KeepsWrites(const Outcome& o) {
   const bool known = o.clients || (o.lost_bytes && o.lost_shards.empty());
-  return known && !LosesWrites(o) && !LosesBytes(o);
+  return known && !LosesWrites(o) && !LosesBytes(o) && o.emptied_shards.empty();
 }
 
 std::string LostBytesOfSeeds(const Seeds& s) {
@@ -370,6 +370,12 @@ constexpr Statement kStatements[] = {
      }},
 
     // What becomes of their writes.
+    {[](O o) { return !o.emptied_shards.empty(); },
+     [](O o) { return "all data of " + ShardsText(o.emptied_shards) + " is lost"; },
+     [](S s) {
+       return absl::StrCat("all data of a shard is lost", s.In(), ": ",
+                           ShardsText(s.Shards(&Outcome::emptied_shards)));
+     }},
     {LosesBytes,
      [](O o) {
        return absl::StrCat("acknowledged writes are lost: ", BytesText(*o.lost_bytes), ", ",

@@ -216,6 +216,7 @@ Json ImpactJson(const Outcome& impact) {
           {"refused_us", impact.refused.us},
           {"refused_at_end", impact.refused_at_end},
           {"lost_shards", impact.lost_shards},
+          {"emptied_shards", impact.emptied_shards},
           {"lost_bytes", writes ? Json(*impact.lost_bytes) : Json(nullptr)},
           {"lost_writes_us", writes ? Json(impact.lost_writes.us) : Json(nullptr)},
           {"service", RecoveryName(impact.service())},

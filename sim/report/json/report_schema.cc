@@ -398,6 +398,7 @@ Json ImpactSchema() {
   return Object(
       kImpact,
       {{"lost_shards", Nodes("shards whose slots no live node has at the end")},
+       {"emptied_shards", Nodes("shards that are served at the end, but have lost their data")},
        {"service", About("whether service came back and stayed", Words(words))},
        {"unserved_ranges", About("the unserved slots", ListOf(RangeSchema()))},
        {"unserved_shards", Nodes("shards without a server at the end, or else those that refuse")},

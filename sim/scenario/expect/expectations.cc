@@ -270,6 +270,8 @@ const std::vector<MetricInfo>& Metrics() {
       {"victims", false, "nodes that incidents took down"},
       {"primary-victims", false, "victims that were primaries with slots"},
       {"lost-shards", false, "shards whose slots have no live owner at the end"},
+      {"emptied-shards", false,
+       "shards that are served without their data at the end, after `with_data: false`"},
       {"lost-writes", false,
        "duration of the acknowledged writes that a successor lacks, in the worst shard; needs a "
        "write_rate"},

@@ -159,6 +159,7 @@ void AddPod(const PodSpec& pod, Map* map) {
   word("shutdown_on_sigterm", &PodSpec::on_sigterm);
   map->AddIf(pod.down != usual.down, "down", FormatDuration(pod.down));
   word("address", &PodSpec::address);
+  map->AddIf(!pod.with_data, "with_data", "false");
   if (pod.rules) map->Add("rules", RulesText(*pod.rules, pod.bugs));
 }
 

@@ -6,6 +6,7 @@
 #include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/load/load_parts.h"
 #include "sim/scenario/schema/describe.h"
+#include "sim/scenario/types/added_nodes.h"
 #include "sim/scenario/types/moment_names.h"
 #include "sim/scenario/types/units.h"
 
@@ -207,6 +208,7 @@ void AddDefaults(Scenario* scenario) {
   add(ExpectKind::kInvariant, "all");
   add(ExpectKind::kState, "served").by = scenario->duration;
   if (scenario->data) add(ExpectKind::kMetric, "aborted-syncs").max = 0;
+  if (RestartsWithoutData(*scenario)) add(ExpectKind::kMetric, "emptied-shards").max = 0;
   if (scenario->workload) add(ExpectKind::kMetric, "client-unrecovered").max = 0;
   for (Expectation& e : scenario->expect) e.text = Describe(e);
 }

@@ -170,6 +170,7 @@ void ReadCommand(const MapReader& reader, TimelineItem* item) {
 void ReadPod(const MapReader& reader, TimelineItem* item) {
   PodSpec& pod = item->pod;
   reader.Read("with_disk", &item->with_disk);
+  reader.Read("with_data", &pod.with_data);
   ReadEnum(reader, Section::kTimelineItem, "address", &pod.address);
   LoadOwnRules(reader, &pod.rules, &pod.bugs);
   ReadEnum(reader, Section::kTimelineItem, "shutdown_on_sigterm", &pod.on_sigterm);
@@ -182,10 +183,22 @@ void ReadPod(const MapReader& reader, TimelineItem* item) {
             "shutdown_on_sigterm has no effect with stop: kill", "remove one of them");
   }
   if (!item->is_fault || reader.Has("for")) return;
-  for (const std::string_view key : {"with_disk", "address", "rules"}) {
+  for (const std::string_view key : {"with_disk", "with_data", "address", "rules"}) {
     if (!reader.Has(key)) continue;
     ErrorAt(reader.sink(), reader.KeyNode(key), "'" + std::string(key) + "' of a fault needs 'for'",
             "for: 30s, after which the node starts again");
+  }
+}
+
+void CheckWithData(const MapReader& reader, const LoadContext& context, const TimelineItem& item) {
+  if (!reader.Has("with_data")) return;
+  if (context.scenario->workload) {
+    ErrorAt(reader.sink(), reader.KeyNode("with_data"),
+            "with a workload, its persistence decides which data a node has after a restart",
+            "remove with_data, and write workload: {persistence: none}");
+  } else if (item.pod.with_data && !item.with_disk) {
+    ErrorAt(reader.sink(), reader.KeyNode("with_data"), "a node without its disk has no data",
+            "remove with_data");
   }
 }
 
@@ -332,6 +345,7 @@ bool LoadItem(const TreeNode& node, LoadContext* context, std::vector<TimelineIt
   reader.Read("rate", &item->rate_bytes_per_s);
   reader.Read("factor", &item->factor);
   ReadPod(reader, item);
+  CheckWithData(reader, *context, *item);
   reader.Read("slots", &item->slots);
   CheckValues(reader, item);
   ReadTo(reader, context, item);

@@ -1,5 +1,7 @@
 #include "sim/scenario/types/added_nodes.h"
 
+#include <algorithm>
+
 namespace gossamer::sim {
 
 std::vector<AddedNode> AddedNodes(const Scenario& scenario) {
@@ -21,6 +23,11 @@ bool IsScaling(const TimelineItem& item) {
 
 bool HasTarget(const TimelineItem& item) {
   return !item.Is(ActionKind::kAddNode) && !item.Is(ActionKind::kRebalance);
+}
+
+bool RestartsWithoutData(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.timeline,
+                             [](const TimelineItem& item) { return !item.pod.with_data; });
 }
 
 }  // namespace gossamer::sim

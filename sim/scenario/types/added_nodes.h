@@ -1,4 +1,4 @@
-// These functions say which nodes the timeline adds to a cluster, and which items have no target.
+// These functions say which nodes the timeline adds to a cluster, and classify its items.
 //
 // Added nodes get the indexes after Scenario::node_count(), and added shards the numbers after
 // Scenario::shards, in the order of the timeline. Thread safety: pure functions.
@@ -25,6 +25,8 @@ std::vector<AddedNode> AddedNodes(const Scenario& scenario);
 bool IsScaling(const TimelineItem& item);
 // Says whether the item's kind names its nodes with a target or with sides.
 bool HasTarget(const TimelineItem& item);
+// Says whether some item restarts nodes with `with_data: false`.
+bool RestartsWithoutData(const Scenario& scenario);
 
 }  // namespace gossamer::sim
 

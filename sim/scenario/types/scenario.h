@@ -135,6 +135,7 @@ struct PodSpec {
   std::optional<std::string> rules;  // that the node follows from then on
   std::vector<Bug> bugs;             // beside these rules
   OnSigterm on_sigterm = OnSigterm::kDefault;
+  bool with_data = true;  // false: no persistence, so it returns with its nodes.conf but no keys
   // Only a rolling restart has these.
   Stop stop = Stop::kShutdown;
   Duration down = Seconds(1);

@@ -10,6 +10,7 @@
 
 #include "sim/fuzz/classes.h"
 #include "sim/fuzz/draw_liveness.h"
+#include "sim/fuzz/draw_operations.h"
 #include "sim/fuzz/draw_timeline.h"
 #include "sim/scenario/generate/scenario_text.h"
 #include "sim/scenario/load/loader.h"
@@ -143,11 +144,31 @@ TEST(DrawScenarioTest, DrawsEveryClassOften) {
       for (size_t i = 0; i < kClasses; ++i) seen[i] += classes.test(i) ? 1 : 0;
     }
     for (size_t i = 0; i < kClasses; ++i) {
-      if (!beyond && (i == ClassOf(FaultKind::kCorrupt) || i == ClassOf(FaultKind::kDiskCorrupt))) {
+      if (IsOperationsClass(i)) {
+        EXPECT_EQ(seen[i], 0) << ClassName(i) << " would change the scenario of a known seed";
+      } else if (!beyond &&
+                 (i == ClassOf(FaultKind::kCorrupt) || i == ClassOf(FaultKind::kDiskCorrupt))) {
         EXPECT_EQ(seen[i], 0) << ClassName(i);
       } else {
         EXPECT_GE(seen[i], kSeeds / 50) << ClassName(i) << (beyond ? " beyond the promise" : "");
       }
+    }
+  }
+}
+
+TEST(DrawScenarioTest, DrawsEveryOperationOftenAndAsAValidFile) {
+  constexpr uint64_t kSeeds = 100;
+  for (const bool beyond : {false, true}) {
+    std::array<uint64_t, kClasses> seen{};
+    for (uint64_t seed = kFirstOperationsSeed; seed < kFirstOperationsSeed + kSeeds; ++seed) {
+      const Scenario scenario = DrawScenario(seed, Wishes(beyond));
+      ExpectLoads(scenario);
+      const ClassSet classes = ClassesOf(scenario);
+      for (size_t i = 0; i < kClasses; ++i) seen[i] += classes.test(i) ? 1 : 0;
+    }
+    for (size_t i = 0; i < kClasses; ++i) {
+      if (!IsOperationsClass(i)) continue;
+      EXPECT_GE(seen[i], kSeeds / 10) << ClassName(i) << (beyond ? " beyond the promise" : "");
     }
   }
 }

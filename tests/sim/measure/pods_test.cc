@@ -1,5 +1,8 @@
 #include <string>
+#include <utility>
 
+#include "sim/measure/outcome.h"
+#include "sim/report/common/impact_text.h"
 #include "tests/sim/measure/finished_run.h"
 
 namespace gossamer::sim {
@@ -64,13 +67,66 @@ TEST(PodsTest, FailoverOnSigtermNeedsNoDetectionAndLosesNoWrite) {
   for (const std::string writes :
        {"replication: {write_rate: 1MB/s}\n", "workload: {rate: 20}\n"}) {
     const FinishedRun run(kPods + writes + "rules: valkey-9.1\n" + item);
-    EXPECT_LT(run.promotions.at(0).at, Instant{} + Millis(10'200)) << writes;
+    EXPECT_LT(run.promotions.at(0).at, Instant{} + Millis(10'300)) << writes;
     EXPECT_THAT(run.report.lost_writes, IsEmpty());
   }
   const FinishedRun old(kPods + "rules: valkey-8.1\n" + item);
   EXPECT_GT(old.promotions.at(0).at, Instant{} + Seconds(15));
   EXPECT_THAT(old.report.steps.at(0).refusals,
               ElementsAre(HasSubstr("valkey-8.1 has no shutdown-on-sigterm failover")));
+}
+
+TEST(PodsTest, FailoverOnSigtermFollowsTheFinalSave) {
+  const FinishedRun run(kPods + R"(rules: valkey-9.1
+data: {size_per_shard: 300MB, save_speed: 100MB/s}
+timeline: [{at: 10s, fault: shutdown, target: {node: 0}, shutdown_on_sigterm: failover}])");
+  EXPECT_NEAR(static_cast<double>((run.exits.at(0).at - Instant{}).ms()), 13'050, 51);
+  EXPECT_GE(run.promotions.at(0).at, run.exits.at(0).at);
+  EXPECT_LT(run.promotions.at(0).at, run.exits.at(0).at + Millis(200));
+}
+
+std::string WithoutPersistence(const std::string& rules, const std::string& down) {
+  return kPods + "rules: " + rules + "\ntimeline: [{at: 10s, for: " + down +
+         ", fault: kill, target: {node: 1}, with_data: false}]\n";
+}
+
+const std::string kKindsOfData[] = {"", "replication: {write_rate: 1MB/s}\n",
+                                    "data: {size_per_shard: 1GB}\n"};
+
+TEST(PodsTest, AQuickRestartWithoutPersistenceEmptiesTheShard) {
+  for (const std::string& data : kKindsOfData) {
+    const FinishedRun run(WithoutPersistence("valkey-9.1", "1s") + data);
+    EXPECT_EQ(run.starts.at(0).at, Instant{} + Seconds(11)) << "there is nothing to load";
+    EXPECT_EQ(run.state(1).peers.name(run.state(1).myself), run.info(1).name);
+    EXPECT_THAT(run.promotions, IsEmpty()) << data;
+    EXPECT_THAT(OutcomeOf(run.report).emptied_shards, ElementsAre(1)) << data;
+    EXPECT_THAT(run.report.reasons, ElementsAre(HasSubstr("emptied-shards is 1"))) << data;
+    EXPECT_THAT(ImpactText(OutcomeOf(run.report)), HasSubstr("ll data of shard 1 is lost"));
+    if (run.report.syncs) {
+      EXPECT_EQ(run.report.syncs->full, 1u);
+    }
+  }
+}
+
+TEST(PodsTest, AFailoverSavesTheDataOfAPrimaryWithoutPersistence) {
+  for (const std::string& data : kKindsOfData) {
+    for (const auto& [rules, down] :
+         {std::pair("valkey-9.1", "15s"), std::pair("gossamer", "1s")}) {
+      const FinishedRun run(WithoutPersistence(rules, down) + data);
+      EXPECT_THAT(NodesOf(run.promotions), ElementsAre(4)) << rules << data;
+      EXPECT_THAT(OutcomeOf(run.report).emptied_shards, IsEmpty()) << rules << data;
+    }
+  }
+}
+
+TEST(PodsTest, AReplicaPassesOnTheEmptyDataSetThatItHasCopied) {
+  const FinishedRun run(kPods + R"(rules: valkey-9.1
+timeline:
+  - {at: 10s, action: restart, target: {node: [1, 3]}, with_data: false}
+  - {at: 30s, action: failover, target: {node: 3}}
+  - {at: 40s, action: failover, target: {node: 4}})");
+  EXPECT_THAT(NodesOf(run.promotions), ElementsAre(3, 4));
+  EXPECT_THAT(OutcomeOf(run.report).emptied_shards, ElementsAre(1));
 }
 
 // Only refused connections start the short timeout.

@@ -79,10 +79,10 @@ TEST(ScalingTest, ARebalanceTakesTheTimeOfItsData) {
   EXPECT_TRUE(atomic.Passes());
   EXPECT_THAT(atomic.Slots(), ElementsAre(4096, 4096, 4096, 0, 0, 0, 4096, 0));
   EXPECT_THAT(ProgressOf(atomic, 1), HasSubstr("moved 4,096 slots in 15."));
-  const FinishedRun by_key(kScaled + kScaledData + ScaleOut("default"));
+  const FinishedRun by_key(kScaled + kScaledData + "duration: 100s\n" + ScaleOut("default"));
   EXPECT_TRUE(by_key.Passes());
   EXPECT_EQ(by_key.Slots(), atomic.Slots());
-  EXPECT_THAT(ProgressOf(by_key, 1), HasSubstr("moved 4,096 slots in 34.0")) << "1 ms per slot";
+  EXPECT_THAT(ProgressOf(by_key, 1), HasSubstr("moved 4,096 slots in 70.9")) << "10 ms per slot";
 }
 
 TEST(ScalingTest, ADeathLeavesOneSlotOpenOrNothingChanged) {
@@ -92,7 +92,7 @@ TEST(ScalingTest, ADeathLeavesOneSlotOpenOrNothingChanged) {
   EXPECT_THAT(atomic.report.steps.at(1).refusals, ElementsAre("node 6: has closed the connection"));
   EXPECT_THAT(atomic.Slots(), ElementsAre(5461, 5462, 5461, 0, 0, 0, 0, 0));
   const FinishedRun by_key(kScaled + kScaledData + ScaleOut("default") + death);
-  EXPECT_THAT(ProgressOf(by_key, 1), HasSubstr("with 120 slots moved")) << "of 8.3 ms each";
+  EXPECT_THAT(ProgressOf(by_key, 1), HasSubstr("with 57 slots moved")) << "of 17.3 ms each";
   EXPECT_EQ(by_key.state(1).slots.migrating().size(), 1u);
 }
 

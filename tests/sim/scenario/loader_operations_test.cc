@@ -61,7 +61,8 @@ timeline:
   - {at: 30s, action: rolling-restart, target: {all: true}, order: ordinal, down: 5s,
      failover_first: false, shutdown_on_sigterm: failover, address: reused, with_disk: false,
      rules: {base: valkey-9.1, bugs: vote-twice}}
-  - {at: 31s, action: rolling-restart, target: {node: 0}, stop: kill, order: replicas-first}
+  - {at: 31s, action: rolling-restart, target: {node: 0}, stop: kill, order: replicas-first,
+     with_data: false}
   - {at: 32s, action: add-node, replicas: 2, every: 1s, times: 2}
   - {at: 40s, action: add-node, to_shard: 4}
   - {at: 41s, action: rebalance, mode: atomic}
@@ -102,6 +103,11 @@ TEST(LoadOperationsTest, EachMistakeGetsOneMessage) {
       {item(
            "action: rolling-restart, target: {node: 0}, stop: kill, shutdown_on_sigterm: failover"),
        "has no effect with stop: kill"},
+      {item("fault: kill, target: {node: 0}, with_data: false"), "of a fault needs 'for'"},
+      {item("action: restart, target: {node: 0}, with_data: true, with_disk: false"),
+       "a node without its disk has no data"},
+      {"workload: {rate: 1}\n" + item("action: restart, target: {node: 0}, with_data: false"),
+       "its persistence decides"},
       {"network: {dns_delay: 5s}", "dns_delay needs a workload"},
       {"data: {backlog: 1MB}", "data has no 'size_per_shard'"},
       {"data: {size_per_shard: 0B}", "'0B' is out of range, expected 1B to 10TB"},
