@@ -1,10 +1,11 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # Twelve pods run on four Kubernetes nodes. One of these is drained: its three pods get SIGTERM at
 # once, and return 30s later with new addresses. With `shutdown-on-sigterm failover`, each primary
-# among them tells its replica to take over, so no slot waits for the node timeout. The two
-# elections may collide; the loser asks again at once.
+# among them tells its replica to take over, so no slot waits for the node timeout. Each primary
+# acts on the signal in its next cron, so the two elections are up to 100ms apart.
 #
-# T = 15s. Without the option, the slots would be unserved for more than T.
+# T = 15s. Without the option, the slots would be unserved for more than T. In a few seeds the
+# elections coincide and split the votes; Valkey then waits almost 4 T before it tries again.
 #
 # Fails with: no-demotion
 version: 1

@@ -19,7 +19,7 @@ cluster:
 network:
   latency: {p50: 300us, p99: 2ms}
 replication: {write_rate: 1MB/s}
-data: {size_per_shard: 1GB, backlog: 64MiB}
+data: {size_per_shard: 1GB, save_speed: 100MB/s, load_speed: 100MB/s, backlog: 64MiB}
 duration: 400s
 timeline:
   - {at: 60s, action: rolling-restart, target: {all: true}, order: ordinal, down: 5s, address: new, rules: valkey-9.1}

@@ -86,6 +86,14 @@ bool ModelledData::RefusesSync(uint32_t primary, uint32_t replica) {
   return true;
 }
 
+// A replica connects to an address, and copies whichever process it finds there.
+bool ModelledData::FollowsBlank(uint32_t replica, uint32_t source) const {
+  if (hosts_[replica].node == nullptr || hosts_[source].node == nullptr) return false;
+  const State& state = hosts_[replica].node->state();
+  return state.my_primary() != hosts_[source].key && SlotsInShardOf(state) > 0 &&
+         SlotsInShardOf(hosts_[source].node->state()) == 0;
+}
+
 void ModelledData::Handle(const TimedEvent& event) {
   const uint32_t node = event.index;
   const uint64_t attempt = event.data;
@@ -102,6 +110,9 @@ void ModelledData::Handle(const TimedEvent& event) {
   const Instant again = replication_->Sync(node, static_cast<uint32_t>(attempt), now(), times);
   if (const std::optional<SyncEnd> end = replication_->TakeSyncEnd()) {
     for (Observer* o : *run_.observers) o->OnSyncEnd(now(), *end);
+  }
+  if (known && replication_->linked(node) && FollowsBlank(node, source)) {
+    replication_->NoteEmptied(node);
   }
   ReportLostWrites();
   if (again != kNever) ScheduleSync(node, again);
@@ -153,6 +164,8 @@ void ModelledData::OnExit(uint32_t node) {
 void ModelledData::OnRestart(uint32_t node, bool with_data) {
   Host& h = hosts_[node];
   h.loaded = std::exchange(h.clean_shutdown, false) ? LoadedData::kLatest : LoadedData::kAtOffset;
+  // With a new ID and a new address, nothing leads its replicas to it.
+  if (std::exchange(h.moved, false) && !with_data) replication_->Abandon(node);
   const bool unsaved = std::exchange(h.saves_no_data, false) && with_data;
   if (unsaved) h.loaded = LoadedData::kUnreplicated;
   if (h.loaded != LoadedData::kLatest) replication_->NoteCrash(node);

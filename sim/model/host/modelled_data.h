@@ -62,6 +62,7 @@ class ModelledData final : public DataPlane {
   bool live(uint32_t node) const { return registry_->live(node); }
   DataFacts FactsOf(uint32_t node);
   // Says whether `primary` refuses to synchronize `replica` now, and reports the request to it.
+  bool FollowsBlank(uint32_t replica, uint32_t source) const;
   bool RefusesSync(uint32_t primary, uint32_t replica);
   void ScheduleSync(uint32_t node, Instant at);
   void ReportLostWrites();

@@ -184,8 +184,8 @@ Instant ReplicationModel::Follow(uint32_t node, uint32_t source, bool full_sync,
 // Decides without a DataSize.
 bool ReplicationModel::NeedsFullSync(const Row& replica, Instant now) const {
   const Row& source = rows_[replica.source];
-  return replica.full_sync ||
-         ((replica.emptied || source.emptied) && !Common(replica, source, now));
+  const bool emptied = assumes_keys_ && (replica.emptied || source.emptied);
+  return replica.full_sync || (emptied && !Common(replica, source, now));
 }
 
 bool ReplicationModel::CanContinue(const Row& replica, Instant now) const {
@@ -303,6 +303,12 @@ void ReplicationModel::Restart(uint32_t node, bool with_data, Instant now) {
 void ReplicationModel::NoteCrash(uint32_t node) {
   rows_[node].no_position = true;
   for (Row& row : rows_) row.no_position = row.no_position || row.source == node;
+}
+
+void ReplicationModel::Abandon(uint32_t node) {
+  for (Row& row : rows_) {
+    if (row.source == node) row.source = kUnknown;
+  }
 }
 
 void ReplicationModel::PauseWrites(uint32_t node, Instant now, Instant until) {

@@ -102,13 +102,15 @@ class ReplicationModel {
   void Stop(uint32_t node, Instant now, const std::function<void(uint32_t, Instant)>& retry);
   // Begins a new process, with the data of the last one or without.
   void Restart(uint32_t node, bool with_data, Instant now);
-  // Notes that the data set with which the node has just restarted is empty, although its shard has
-  // data. The mark passes to every replica that copies it.
+  // Notes that the node's data set has just become empty, although its shard had data. The mark
+  // passes to every replica that copies it.
   void NoteEmptied(uint32_t node) { rows_[node].emptied = true; }
   bool emptied(uint32_t node) const { return rows_[node].emptied; }
   // Lets replicas report keys even if nobody writes, so that they count as newer than an emptied
   // primary.
   void AssumeKeys() { assumes_keys_ = true; }
+  // Leaves the replicas of a node that is not running without a source.
+  void Abandon(uint32_t node);
   void PauseWrites(uint32_t node, Instant now, Instant until);
   void Unpause(uint32_t node, Instant now);
   void Flush(uint32_t node, Instant now);

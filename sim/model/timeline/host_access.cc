@@ -9,6 +9,16 @@
 #include "sim/model/timeline/node_actions.h"
 
 namespace gossamer::sim {
+namespace {
+
+Duration TimeToCron(const Host& host, Instant now) {
+  if (host.due == kNever) return {};
+  Instant at = std::max(now, host.due - host.mono_offset);
+  if (host.rules.cron_drifts) at = std::max(at, host.timers.NextCron());
+  return at - now;
+}
+
+}  // namespace
 
 HostAccess::HostAccess(const RunContext& run, Hosts* hosts, Network* network,
                        std::vector<NodeInfo>* nodes, std::vector<Bug> bugs)
@@ -132,6 +142,7 @@ void HostAccess::Move(NodeIndex node, bool reuse) {
   NodeInfo& info = (*nodes_)[node.value];
   info.previous_ip = std::exchange(info.ip, std::string(address.ip.view()));
   info.moved_at = now();
+  hosts_->host(node.value).moved = true;
 }
 
 void HostAccess::Kill(NodeIndex node, const PodSpec& pod) {
@@ -159,8 +170,8 @@ std::string HostAccess::StopPod(NodeIndex node, const PodSpec& pod) {
   const Duration saving = HasData(node, pod) ? data_size().SaveTime(StateOf(node)) : Duration{};
   // Valkey acts on a signal in its next cron. That keeps the elections of primaries that are
   // stopped together apart. SOURCE: Valkey 9.1, server.c serverCron().
-  if (const Host& host = HostOf(node); failover && rules.name != "gossamer" && host.due != kNever) {
-    BeginWork(node, Work::kSignalled, std::max(host.due - host.mono_offset - now(), Duration{}));
+  if (failover && rules.name != "gossamer") {
+    BeginWork(node, Work::kSignalled, TimeToCron(HostOf(node), now()));
     work_[node.value].saving = saving;
   } else {
     BeginShutdown(node, failover, saving);

@@ -271,7 +271,7 @@ const std::vector<MetricInfo>& Metrics() {
       {"primary-victims", false, "victims that were primaries with slots"},
       {"lost-shards", false, "shards whose slots have no live owner at the end"},
       {"emptied-shards", false,
-       "shards that are served without their data at the end, after `with_data: false`"},
+       "shards that are served at the end, but lost all data in a restart; not with a workload"},
       {"lost-writes", false,
        "duration of the acknowledged writes that a successor lacks, in the worst shard; needs a "
        "write_rate"},

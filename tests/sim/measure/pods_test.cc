@@ -129,6 +129,17 @@ timeline:
   EXPECT_THAT(OutcomeOf(run.report).emptied_shards, ElementsAre(1));
 }
 
+TEST(PodsTest, AReplicaCopiesAnEmptyVolumeOnlyAtTheOldAddress) {
+  const auto emptied = [](const std::string& address) {
+    const FinishedRun run(kPods + "rules: valkey-9.1\ntimeline: [{at: 10s, action: restart, " +
+                          "target: {node: 0}, with_disk: false, address: " + address + "}]");
+    EXPECT_THAT(NodesOf(run.promotions), ElementsAre(3)) << address;
+    return OutcomeOf(run.report).emptied_shards;
+  };
+  EXPECT_THAT(emptied("same"), ElementsAre(0));
+  EXPECT_THAT(emptied("new"), IsEmpty());
+}
+
 // Only refused connections start the short timeout.
 TEST(PodsTest, AVanishedAddressDropsOrRefuses) {
   const auto replaced_after = [](const std::string& vanished) {

@@ -262,6 +262,9 @@ TEST(LoaderTest, EveryFaultAndActionInWords) {
        "config-set nodes (cluster-node-timeout 5000)"},
       {"action: migrate-slots, target: {node: 1}, to: {node: 0}, slots: [5, 7-9]",
        "migrate-slots node 1 (to node 0, slots 5, 7-9)"},
+      {"action: add-node, to_shard: 1", "add-node (replica of shard 1)"},
+      {"action: remove-node, target: {shard: 1}", "remove-node nodes of shard 1"},
+      {"action: rebalance, mode: atomic", "rebalance (atomic)"},
   };
   std::vector<std::string_view> seen;
   for (const Flow& row : kRows) {
