@@ -111,7 +111,7 @@ def find_cli(programs: dict[str, str]) -> str:
 
 
 def main() -> None:
-    programs, arguments = rig.parse(__doc__, 40, "megabytes of the smallest data set; the others have 3 and 8 times as many")
+    programs, arguments = rig.parse(__doc__, 30, "megabytes of the smallest data set; the others have 3 and 8 times as many")
     cli = find_cli(programs)
     sizes_mb = [arguments.size * share for share in SIZE_SHARES]
     rig.print_row("Server", "Operation", *(f"{mb} MB" for mb in sizes_mb), "Speed", f"Predicted for {sizes_mb[-1]} MB", heading=True)

@@ -23,8 +23,9 @@ DataSize::DataSize(const Scenario& scenario)
 
 // SOURCE: sim/model/README.md, "Data size".
 DataSize::Speeds DataSize::SpeedsOf(const Rules& rules) const {
-  constexpr Speeds kValkey = {100 * kMegabyte, 100 * kMegabyte, 100 * kMegabyte, 5 * kMegabyte};
-  constexpr Speeds kGossamer = {100 * kMegabyte, 100 * kMegabyte, 100 * kMegabyte, 5 * kMegabyte};
+  constexpr uint64_t kGigabitPerS = 125 * kMegabyte;
+  constexpr Speeds kValkey = {53 * kMegabyte, 54 * kMegabyte, kGigabitPerS, 5 * kMegabyte};
+  constexpr Speeds kGossamer = {61 * kMegabyte, 111 * kMegabyte, kGigabitPerS, 7 * kMegabyte};
   Speeds speeds = rules.name == "gossamer" ? kGossamer : kValkey;
   if (!spec_) return speeds;
   const auto set = [](uint64_t given, uint64_t* speed) { *speed = given != 0 ? given : *speed; };
@@ -65,9 +66,8 @@ Duration DataSize::MigrationTime(uint32_t slots, bool atomic, const Rules& from,
                                  const Rules& to) const {
   const Speeds source = SpeedsOf(from);
   if (!atomic) return TimeOf(slots, source.migrate_bytes_per_s);
-  // The target applies the snapshot while it arrives.
-  return TimeOf(slots, std::min({source.save_bytes_per_s, source.transfer_bytes_per_s,
-                                 SpeedsOf(to).load_bytes_per_s}));
+  // The source writes no RDB file, and the target applies the keys while they arrive.
+  return TimeOf(slots, std::min(source.transfer_bytes_per_s, SpeedsOf(to).load_bytes_per_s));
 }
 
 }  // namespace gossamer::sim
