@@ -10,6 +10,10 @@ gossamer_fuzz(loader
   SOURCES loader_fuzz.cc
   DEPS gossamer::base gossamer::sim_scenario)
 
+gossamer_fuzz(cluster_input
+  SOURCES cluster_input_fuzz.cc
+  DEPS gossamer::base gossamer::resp gossamer::sim_scenario)
+
 gossamer_fuzz(results
   SOURCES results_fuzz.cc
   DEPS gossamer::base gossamer_sweep)

@@ -64,6 +64,7 @@ gossamer_interop(tls 12)
 gossamer_interop(waiting 4)
 
 gossamer_interop_slow(applications applications)
+gossamer_interop_slow(audit audit)
 gossamer_interop_slow(incident_kinds incident Kinds)
 gossamer_interop_slow(presets presets)
 gossamer_interop_slow(real_times real_times)

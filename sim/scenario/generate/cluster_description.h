@@ -49,6 +49,7 @@ struct ClusterDescription {
   NewScenario scenario;                      // without a name and without a loss
   std::string server;                        // "Valkey 9.1.2"; empty if unknown
   std::vector<int64_t> without_persistence;  // node indexes, ascending
+  std::vector<int64_t> snapshots_only;       // those with persistence but no append-only file
   std::vector<std::string> assumptions;      // printable sentences
 };
 

@@ -107,9 +107,13 @@ std::optional<uint64_t> DataBytesOf(const NodeReport& report) {
   return bytes && !has_keys ? 0 : bytes;
 }
 
+bool HasAppendOnlyFile(const NodeReport& report) {
+  return FieldText(report.info, "aof_enabled") == "1" ||
+         FieldText(report.config, "appendonly") == "yes";
+}
+
 std::optional<bool> HasPersistence(const NodeReport& report) {
-  if (FieldText(report.info, "aof_enabled") == "1") return true;
-  if (FieldText(report.config, "appendonly") == "yes") return true;
+  if (HasAppendOnlyFile(report)) return true;
   if (!report.config.contains("save")) return std::nullopt;
   return !FieldText(report.config, "save").empty();
 }
@@ -334,12 +338,15 @@ class SettingsReader {
       const std::optional<bool> has =
           sources_.persistence ? sources_.persistence : HasPersistence(ReportOf(nodes_[i]));
       if (has == false) out_.without_persistence.push_back(static_cast<int64_t>(i));
+      if (has == true && !sources_.persistence && !HasAppendOnlyFile(ReportOf(nodes_[i]))) {
+        out_.snapshots_only.push_back(static_cast<int64_t>(i));
+      }
     }
     const auto unknown = LinesWhere([](const NodeReport& r) { return !HasPersistence(r); });
     if (sources_.persistence || unknown.empty()) return;
     const bool all = LinesWhere([](const NodeReport& r) { return HasPersistence(r); }).empty();
     Assume((all ? "All nodes" : "The nodes " + NodeLabels(layout_, unknown)) +
-           " are assumed to have persistence (--persistence).");
+           " are assumed to keep their data in a restart (--persistence).");
   }
 
   // The rule set and the options in which one node differs from the rest.

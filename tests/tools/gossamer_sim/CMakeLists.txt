@@ -27,8 +27,20 @@ gossamer_add_ctest(gossamer_sim_workflows_test
   COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/workflows_test.py" $<TARGET_FILE:gossamer-sim>
   DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS unit)
 
+gossamer_add_ctest(gossamer_sim_live_input_test
+  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/live_input_test.py" $<TARGET_FILE:gossamer-sim>
+  DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS unit)
+
 gossamer_add_ctest(gossamer_sim_terminal_test
   COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/terminal_test.py" $<TARGET_FILE:gossamer-sim>
+  DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools)
+
+gossamer_add_ctest(gossamer_sim_live_input_test
+  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/live_input_test.py" $<TARGET_FILE:gossamer-sim>
+  DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools)
+
+gossamer_add_ctest(gossamer_sim_audit_test
+  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/audit_test.py" $<TARGET_FILE:gossamer-sim>
   DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools)
 
 # What other programs read, read by them.

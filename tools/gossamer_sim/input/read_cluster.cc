@@ -69,6 +69,7 @@ ExitCode ReadCluster(const ClusterArguments& arguments, sim::ClusterFacts* facts
   facts->scenario = *std::move(scenario);
   facts->server = std::move(description.server);
   facts->without_persistence = std::move(description.without_persistence);
+  facts->snapshots_only = std::move(description.snapshots_only);
   facts->cli_options = ValkeyCliOptions(arguments.connection);
   return ExitCode::kPass;
 }

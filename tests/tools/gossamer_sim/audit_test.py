@@ -1,0 +1,183 @@
+#!/usr/bin/env python3
+"""`gossamer-sim audit` on small clusters in files. Usage: audit_test.py GOSSAMER_SIM"""
+
+import hashlib
+import itertools
+import json
+import os
+import random
+import subprocess
+import sys
+import tempfile
+import unittest
+
+PROGRAM = ""
+QUICK = {"--node-timeout": "1s", "--seed-count": "1"}
+LOSSES = ("--skip", "restarts,settings")
+ZONES = "abc"
+
+
+def node_id(address):
+    return hashlib.sha1(address.encode()).hexdigest()
+
+
+def place(shards):
+    """Turns ["ab", "cc"], the zones of each shard's primary and replicas, into lists of addresses."""
+    number = itertools.count(1)
+    return [[f"10.{ZONES.index(zone)}.0.{next(number)}:6379" for zone in shard] for shard in shards]
+
+
+def nodes_text(shards):
+    lines = []
+    for i, (primary, *replicas) in enumerate(shards):
+        slots = f"{16384 * i // len(shards)}-{16384 * (i + 1) // len(shards) - 1}"
+        lines.append(f"{node_id(primary)} {primary}@16379 master - 0 0 {i + 1} connected {slots}\n")
+        lines += [f"{node_id(one)} {one}@16379 slave {node_id(primary)} 0 0 {i + 1} connected\n" for one in replicas]
+    return "".join(lines)
+
+
+def zone_of(address):
+    return ZONES[int(address.split(".")[1])]
+
+
+def applied(shards, advice):
+    """The shards after the printed commands."""
+    shards = [list(shard) for shard in shards]
+    for command in (command for item in advice if item["kind"] == "step" for command in item["commands"]):
+        _, _, host, _, port, _, verb, *rest = command.split()
+        node = f"{host}:{port}"
+        own = next(shard for shard in shards if node in shard[1:])
+        own.remove(node)
+        if verb == "failover":
+            own.insert(0, node)
+        else:
+            next(shard for shard in shards if node_id(shard[0]) == rest[0]).append(node)
+    return shards
+
+
+class Audit(unittest.TestCase):
+    def setUp(self):
+        directory = tempfile.TemporaryDirectory()
+        self.addCleanup(directory.cleanup)
+        self.directory = directory.name
+
+    def call(self, *words):
+        return subprocess.run([PROGRAM, *words], cwd=self.directory, capture_output=True, text=True, check=False)
+
+    def read(self, name):
+        with open(os.path.join(self.directory, name), encoding="utf-8") as file:
+            return file.read()
+
+    def audit(self, shards, *words, name="nodes.txt", text=None):
+        with open(os.path.join(self.directory, name), "w", encoding="utf-8") as file:
+            file.write(text or nodes_text(shards))
+        zones = sorted({zone_of(node) for shard in shards for node in shard})
+        members = ",".join(f"{zone}=10.{ZONES.index(zone)}.*" for zone in zones)
+        quick = [word for option, value in QUICK.items() if option not in words for word in (option, value)]
+        return self.call("audit", name, "-q", "--zones", members, *quick, *words)
+
+    def result(self, shards, *words, **options):
+        done = self.audit(shards, "--json", *words, **options)
+        self.assertIn(done.returncode, (0, 1), done.stderr)
+        return json.loads(done.stdout)
+
+    def finding(self, result, event, case=None):
+        return next(one for one in result["findings"] if one["event"] == event and (case is None or case in one["cases"]))
+
+    def test_a_shard_in_one_zone_ranks_first_and_one_swap_fixes_it(self):
+        result = self.result(place(["ab", "bb", "ca"]), *LOSSES)
+        worst = result["findings"][0]
+        self.assertEqual((worst["cases"], worst["change"]), ([["b"]], "fixed"))
+        self.assertEqual((worst["today"]["slots_lost"], worst["today"]["slots_unserved"]), (5461, 16384))
+        self.assertFalse(worst["today"]["quorum_lost"])
+        self.assertEqual([len(item["commands"]) for item in result["advice"]], [2])
+        self.assertEqual(result["verdict"], "Losing zone b stops the cluster until it is restored.")
+
+    def test_a_failover_restores_the_quorum_and_makes_another_loss_worse(self):
+        result = self.result(place(["ab", "ac", "bc"]), *LOSSES)
+        self.assertTrue(self.finding(result, "loss", ["a"])["today"]["quorum_lost"])
+        self.assertEqual([item["commands"] for item in result["advice"]], [["valkey-cli -h 10.2.0.4 -p 6379 cluster failover"]])
+        self.assertEqual(self.finding(result, "loss", ["c"])["change"], "worse")
+
+    def test_the_commands_fix_every_shuffled_cluster(self):
+        draw = random.Random(1)
+        for count, size in [(3, 2), (3, 3), (5, 2), (6, 2)] * 3:
+            zones = list(ZONES * count * size)[:count * size]
+            draw.shuffle(zones)
+            shards = place(["".join(zones[i:i + size]) for i in range(0, len(zones), size)])
+            with self.subTest(shards=shards):
+                result = self.result(shards, "--skip", "nodes,restarts,settings")
+                after = applied(shards, result["advice"])
+                self.assertEqual([len(shard) for shard in after], [size] * count)
+                self.assertTrue(all(len(set(map(zone_of, shard))) > 1 for shard in after))
+                self.assertLess(max(sum(zone_of(shard[0]) == zone for shard in after) for zone in ZONES) * 2, count)
+                self.assertEqual({(one["after"] or one["today"])["risk"] for one in result["findings"]}, {"none"})
+
+    def test_what_has_to_be_added(self):
+        for shards, addition in [(["ab", "ab", "ba"], "Add 1 zone"), (["ab", "bc"], "Add 1 shard"), (["ab", "bc", "c"], "Add a replica")]:
+            result = self.result(place(shards), *LOSSES)
+            self.assertEqual((result["risk"], result["advice"]), ("critical", []))
+            self.assertTrue(result["additions"][0].startswith(addition), result["additions"])
+
+    def test_equivalent_cases_are_run_once(self):
+        shards = place(["ab", "bc", "ca"])
+        result = self.result(shards, *LOSSES)
+        self.assertEqual((len(result["findings"]), result["runs"]), (3, 3))
+        self.assertEqual(self.finding(result, "loss", [shards[0][0]])["cases"], [[shard[0]] for shard in shards])
+        pairs = self.result(shards, *LOSSES, "--depth", "2")
+        self.assertEqual(self.finding(pairs, "loss", shards[0])["today"]["slots_lost"], 5461)
+
+    def test_exit_codes(self):
+        good = place(["ab", "bc", "ca"])
+        self.assertEqual(self.audit(good, "--skip", "restarts").returncode, 0)
+        self.assertEqual(self.audit(good, "--skip", "restarts", "--fail-on", "warning").returncode, 1)
+        self.assertEqual(self.audit(good, *LOSSES, "--max-outage", "500ms").returncode, 1)
+        bad = place(["ab", "bb", "ca"])
+        self.assertEqual(self.audit(bad, *LOSSES).returncode, 1)
+        self.assertEqual(self.audit(bad, *LOSSES, "--fail-on", "never").returncode, 0)
+        for words in (["--depth", "3"], ["--library", "jedi"], ["--skip", "zone"], ["--tolerate-pause", "3"], ["--seed-count", "0"]):
+            done = self.audit(good, *words)
+            self.assertEqual(done.returncode, 2)
+            self.assertIn(words[0], done.stderr)
+
+    def test_risky_settings_are_shown_and_fixed(self):
+        result = self.result(place(["ab", "bc", "ca"]), "--skip", "nodes,zones", "--persistence", "no", "--node-timeout", "3s",
+                             "--data-size", "4GB", "--write-rate", "20MB/s")
+        self.assertEqual(self.finding(result, "restart")["today"]["data_loss"], "all")
+        for event in ("restart", "full_restart", "shard_loss", "stale_replica", "full_sync"):
+            self.assertEqual(self.finding(result, event)["change"], "fixed", event)
+        self.assertEqual({item["commands"][0].split()[6] for item in result["advice"]},
+                         {"appendonly", "cluster-require-full-coverage", "cluster-replica-validity-factor", "client-output-buffer-limit"})
+
+    def test_the_node_timeout_for_a_pause(self):
+        result = self.result(place(["ab", "bc", "ca"]), *LOSSES, "--node-timeout", "15s", "--tolerate-pause", "3s")
+        search = result["node_timeout_search"]
+        self.assertGreater(search["candidates"][0]["failures"], 0)
+        self.assertTrue(2_700_000 <= search["advised_us"] <= 3_500_000, search)
+        self.assertEqual(result["findings"][0]["change"], "better")
+
+    def test_clients_see_the_outage(self):
+        worst = self.result(place(["ab", "bc", "ca"]), "--skip", "zones,restarts,settings", "--node-timeout", "15s", "--library", "jedis-5")
+        self.assertGreater(worst["findings"][0]["today"]["clients"]["error_time_us"], 15_000_000)
+
+    def test_a_damaged_cluster_is_the_first_finding(self):
+        shards = place(["ab", "bc", "c"])
+        text = nodes_text(shards).replace("master - 0 0 3", "master,fail - 0 0 3")
+        self.assertEqual(self.result(shards, text=text)["verdict"], "The cluster does not serve 100 % of its slots now.")
+
+    def test_a_finding_runs_as_a_scenario(self):
+        result = self.result(place(["ab", "bb", "ca"]), *LOSSES, "--scenarios", "found")
+        self.assertEqual(len(os.listdir(os.path.join(self.directory, "found"))), len(result["findings"]))
+        self.assertEqual(self.call("run", "found/finding-1.yaml").returncode, 1)
+        self.assertEqual(self.call("run", "found/finding-2.yaml").returncode, 0)
+
+    def test_names_stay_text(self):
+        done = self.audit(place(["ab", "bb", "ca"]), *LOSSES, "--html", "a.html", "--markdown", "a.md", name="<script>\x1b[31m|.txt")
+        self.assertNotIn("\x1b", done.stdout)
+        self.assertIn("&lt;script&gt;", self.read("a.html"))
+        self.assertNotIn("<script>", self.read("a.html") + self.read("a.md"))
+
+
+if __name__ == "__main__":
+    PROGRAM = os.path.abspath(sys.argv.pop(1))
+    unittest.main()
