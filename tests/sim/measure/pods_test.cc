@@ -131,8 +131,13 @@ timeline:
 
 TEST(PodsTest, AReplicaCopiesAnEmptyVolumeOnlyAtTheOldAddress) {
   const auto emptied = [](const std::string& address) {
-    const FinishedRun run(kPods + "rules: valkey-9.1\ntimeline: [{at: 10s, action: restart, " +
-                          "target: {node: 0}, with_disk: false, address: " + address + "}]");
+    // Left to itself, the replica would take over before it connects again.
+    const FinishedRun run(R"(rules: valkey-9.1
+cluster: {config: {cluster-node-timeout: 5s, cluster-replica-no-failover: true}}
+timeline:
+  - {at: 30s, action: failover, mode: force, target: {node: 3}}
+  - {at: 10s, action: restart, target: {node: 0}, with_disk: false, address: )" +
+                          address + "}");
     EXPECT_THAT(NodesOf(run.promotions), ElementsAre(3)) << address;
     return OutcomeOf(run.report).emptied_shards;
   };
