@@ -1,7 +1,6 @@
 gossamer_test(scenario_test
   SOURCES
     cluster_description_test.cc
-    cluster_description_test.cc
     diagnostics_test.cc
     expectations_test.cc
     file_text_test.cc

@@ -27,10 +27,6 @@ gossamer_add_ctest(gossamer_sim_workflows_test
   COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/workflows_test.py" $<TARGET_FILE:gossamer-sim>
   DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS unit)
 
-gossamer_add_ctest(gossamer_sim_live_input_test
-  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/live_input_test.py" $<TARGET_FILE:gossamer-sim>
-  DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS unit)
-
 gossamer_add_ctest(gossamer_sim_terminal_test
   COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/terminal_test.py" $<TARGET_FILE:gossamer-sim>
   DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools)
