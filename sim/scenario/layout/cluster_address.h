@@ -1,7 +1,7 @@
 // These functions read the address of a live node: HOST:PORT, [IPV6]:PORT or a URI.
 //
-// An address can contain a password, so errors never quote it. SOURCE: the URIs of valkey-cli -u.
-// Thread safety: pure functions.
+// An address can contain a password, so errors never quote it. SOURCE: Valkey 9.1, cli_common.c
+// parseUri(). Thread safety: pure functions.
 #ifndef GOSSAMER_SIM_SCENARIO_LAYOUT_CLUSTER_ADDRESS_H_
 #define GOSSAMER_SIM_SCENARIO_LAYOUT_CLUSTER_ADDRESS_H_
 

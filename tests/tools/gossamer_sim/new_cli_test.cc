@@ -45,7 +45,8 @@ TEST_F(NewCliTest, ToStandardOutputAndFromStandardInput) {
   EXPECT_EQ(made.code, 0) << made.err;
   const Result checked = Run("check " + File("first.yaml", made.out));
   EXPECT_EQ(checked.code, 0) << checked.err;
-  EXPECT_THAT(checked.err, IsEmpty());
+  // All nodes but one have the address 127.0.0.1.
+  EXPECT_THAT(checked.err, HasSubstr("warning: 5 shards have all their nodes on one host"));
   const Result zone = Run("new " + reply_ + " --lose zone=a");
   EXPECT_EQ(zone.code, 2);
   EXPECT_THAT(zone.err, HasSubstr("--zones a=10.1.0.0/16"));
