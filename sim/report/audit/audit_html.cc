@@ -36,13 +36,13 @@ std::string CostCell(const Audit& audit, Event event, const Harm& harm, Risk ris
                         std::max<uint32_t>(std::min(slots, most_slots) * 100 / most_slots, 2),
                         "%\"></i>");
   };
-  const uint32_t passing = harm.slots_down - std::min(harm.slots_down, harm.slots_stay_down);
+  const uint32_t stuck = event == Event::kShardLoss ? harm.slots_unserved : harm.slots_stay_down;
+  const uint32_t passing = harm.slots_down - std::min(harm.slots_down, stuck);
   const char* const css = risk == Risk::kCritical  ? "harm"
                           : risk == Risk::kWarning ? "worse"
                           : harm.slots_down == 0   ? "soft"
                                                    : "";
-  const std::string bar =
-      Element("span", "bar", part("stuck", harm.slots_stay_down) + part("", passing));
+  const std::string bar = Element("span", "bar", part("stuck", stuck) + part("", passing));
   const std::string clients = harm.clients ? ClientsText(audit, *harm.clients) : "";
   return absl::StrCat(
       "<td title=\"", XmlEscape(absl::StrJoin(DetailsOf(audit, harm), "; ")), "\">",

@@ -4,7 +4,6 @@
 #include <set>
 #include <utility>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/base/strings.h"
@@ -85,11 +84,6 @@ std::string ShardsText(std::span<const size_t> shards) {
 }
 
 std::string SlotShare(uint32_t slots) { return RoundedShare(slots, kSlots); }
-
-std::string Capitalized(std::string text) {
-  if (!text.empty()) text[0] = absl::ascii_toupper(static_cast<unsigned char>(text[0]));
-  return text;
-}
 
 std::string_view LevelName(Level level) {
   constexpr std::string_view kNames[] = {"node", "host", "zone"};

@@ -22,7 +22,6 @@ std::string Enumeration(std::span<const std::string> items, size_t most,
 std::string ShardsText(std::span<const size_t> shards);
 // Returns "33 %".
 std::string SlotShare(uint32_t slots);
-std::string Capitalized(std::string text);
 
 std::string_view LevelName(Level level);
 std::string_view RiskName(Risk risk);

@@ -154,9 +154,7 @@ std::vector<std::string> NotesOf(const Audit& audit) {
     unknown.emplace_back("zones");
   }
   if (!unknown.empty()) {
-    notes.push_back(absl::StrCat(Capitalized(Enumeration(unknown, 2)),
-                                 " are unknown, so their loss was not simulated: pass --",
-                                 absl::StrJoin(unknown, ", --"), " or --kubernetes."));
+    notes.push_back("The loss of " + Enumeration(unknown, 2) + " was not simulated.");
   }
   if (audit.cases_not_simulated > 0) {
     notes.push_back("Sampled: " + Plural(audit.cases_not_simulated, "case") +

@@ -120,6 +120,11 @@ class LiveInput(unittest.TestCase):
         ):
             self.assertIn("zone-b", done.stdout)
 
+    def test_usage_errors_hide_passwords(self) -> None:
+        uri = f"redis://ops:{PASSWORD}@127.0.0.1"
+        for words in ([uri], ["audit", "nodes.txt", uri]):
+            self.assertIn("***", self.sim(*words, code=2).stderr)
+
     def test_other_servers(self) -> None:
         address = self.seed.address
         self.assert_error("without --tls", 5, address, "--tls")

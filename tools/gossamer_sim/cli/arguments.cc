@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "CLI/App.hpp"
+#include "absl/strings/str_replace.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
 #include "core/cluster/settings/bugs.h"
@@ -453,6 +454,12 @@ std::optional<Arguments> ReadArguments(int argc, const char* const* argv, ExitCo
     std::string what = help == "gossamer-sim" ? "a command is required" : error.what();
     if (const size_t type = what.find(" TEXT "); type != std::string::npos) {
       what.replace(type, 6, " value ");
+    }
+    // CLI11 repeats the arguments that it did not expect.
+    const std::vector<std::string> typed(argv, argv + argc);
+    const std::vector<std::string> safe = WithoutPasswords(typed);
+    for (size_t i = 0; i < typed.size(); ++i) {
+      if (typed[i] != safe[i]) absl::StrReplaceAll({{typed[i], safe[i]}}, &what);
     }
     std::fprintf(stderr, "gossamer-sim: %s; see %s --help\n", what.c_str(), help.c_str());
   } catch (const UsageError& error) {

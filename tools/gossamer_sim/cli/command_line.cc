@@ -312,7 +312,8 @@ const CLI::App& CommandNamed(const CLI::App& app, std::string_view word) {
   for (const CLI::App* sub : app.get_subcommands({})) names.push_back(sub->get_name());
   const std::vector<std::string_view> known(names.begin(), names.end());
   if (std::find(known.begin(), known.end(), word) == known.end()) {
-    throw UsageError("unknown command " + Quoted(word) + Suggestion(word, known));
+    throw UsageError("unknown command " + Quoted(WithoutPasswords({std::string(word)}).front()) +
+                     Suggestion(word, known));
   }
   return *app.get_subcommand(std::string(word));
 }
