@@ -311,6 +311,15 @@ void CheckTerminal(const Raw& raw, Arguments* out) {
   out->color = static_cast<ColorMode>(OneOf("--color", raw.color, {"auto", "always", "never"}));
 }
 
+void ReadAudit(const Raw& raw, Arguments* out) {
+  ReadJobs(raw, out);
+  CheckAudit(out);
+}
+
+CheckFormat ReadCheckFormat(const Raw& raw) {
+  return static_cast<CheckFormat>(OneOf("--format", raw.format, {"text", "json", "github"}));
+}
+
 void Check(const Raw& raw, Arguments* out) {
   CheckTerminal(raw, out);
   switch (out->command) {
@@ -336,8 +345,7 @@ void Check(const Raw& raw, Arguments* out) {
       ReadSeries(raw, out);
       break;
     case Command::kAudit:
-      ReadJobs(raw, out);
-      CheckAudit(out);
+      ReadAudit(raw, out);
       break;
     case Command::kNew:
       CheckNew(out);
@@ -363,8 +371,7 @@ void Check(const Raw& raw, Arguments* out) {
       CheckWord("schema", SchemaWords(), raw, out);
       break;
     case Command::kCheck:
-      out->check_format =
-          static_cast<CheckFormat>(OneOf("--format", raw.format, {"text", "json", "github"}));
+      out->check_format = ReadCheckFormat(raw);
       break;
     case Command::kMerge:
     case Command::kReplay:
