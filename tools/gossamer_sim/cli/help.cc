@@ -48,7 +48,7 @@ constexpr Examples kExamples[] = {
   gossamer-sim run scenarios/quickstart.yaml --seeds 1..50 --baseline base.jsonl \
     --max-worse covered=10%
 )"},
-    {"new", R"(  gossamer-sim new 10.0.0.7:6379 --kubernetes pods.json --lose host=worker-2 --out worker.yaml
+    {"new", R"(  gossamer-sim new 10.0.0.7:6379 --kubernetes pods.json --lose host=worker-2
   redis-cli cluster nodes > nodes.txt
   gossamer-sim new nodes.txt --server-version redis-7.0.15 --lose host=10.0.0.7 --out host.yaml
   gossamer-sim new nodes.txt --lose zone=a --zones a=10.1.0.0/16,b=10.2.0.0/16 --out zone_a.yaml
