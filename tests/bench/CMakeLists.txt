@@ -48,7 +48,7 @@ gossamer_bench(costs NO_MAIN
 
 # These need the Debian packages redis-server, redis-tools and openssl.
 if(GOSSAMER_BENCH AND GOSSAMER_TESTS)
-  gossamer_add_ctest(bench_costs_of_redis COMMAND costs_bench --server redis-server --dry-run LABELS bench)
+  gossamer_add_ctest(bench_costs_of_redis COMMAND costs_bench --server redis-server --dry-run LABELS bench slow)
   # One load of each kind. dev_commands_test runs the other scripts.
   gossamer_add_ctest(bench_server
     COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/server_bench.py" $<TARGET_FILE:gossamer-server> --rounds 1
