@@ -66,6 +66,10 @@ struct Audit {
   uint64_t cases_not_simulated = 0;
   uint64_t findings_without_clients = 0;
   bool pairs_sampled = false;
+  // Checks of settings that could not be made: the full sync would take more than 30 minutes; the
+  // cluster is damaged, or cannot lose a voter.
+  bool full_sync_too_long = false;
+  bool outage_settings_skipped = false;
 
   bool has_advice() const { return !steps.empty() || !settings.empty(); }
   Risk risk() const { return findings.empty() ? Risk::kNone : findings.front().risk; }

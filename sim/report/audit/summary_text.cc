@@ -167,6 +167,16 @@ std::vector<std::string> NotesOf(const Audit& audit) {
     notes.push_back("Sampled: clients were not simulated for " +
                     Plural(audit.findings_without_clients, "lesser finding") + ".");
   }
+  if (audit.full_sync_too_long) {
+    notes.emplace_back(
+        "Not checked: client-output-buffer-limit, because a full sync may take more than 30 "
+        "minutes.");
+  }
+  if (audit.outage_settings_skipped) {
+    notes.emplace_back(
+        "Not checked: cluster-require-full-coverage and cluster-replica-validity-factor, which "
+        "need a healthy cluster of three shards or more.");
+  }
   if (audit.today.live_voters < audit.today.voters) {
     notes.emplace_back("A primary is down, so no moves are proposed. Repair the cluster first.");
   }

@@ -149,6 +149,15 @@ class Audit(unittest.TestCase):
         self.assertEqual({item["commands"][0].split()[6] for item in result["advice"]},
                          {"appendonly", "cluster-require-full-coverage", "cluster-replica-validity-factor", "client-output-buffer-limit"})
 
+    def test_settings_that_cannot_be_checked_are_named(self):
+        def unchecked(shards, size):
+            result = self.result(place(shards), "--skip", "nodes,zones,restarts", "--data-size", size, "--write-rate", "1MB/s")
+            return [note.split()[2].rstrip(",") for note in result["notes"] if note.startswith("Not checked:")]
+
+        self.assertEqual(unchecked(["ab", "bc", "ca"], "100MB"), [])
+        self.assertEqual(unchecked(["ab", "bc", "ca"], "200GB"), ["client-output-buffer-limit"])
+        self.assertEqual(unchecked(["ab", "bc"], "100MB"), ["cluster-require-full-coverage"])
+
     def test_the_node_timeout_for_a_pause(self):
         result = self.result(place(["ab", "bc", "ca"]), *LOSSES, "--node-timeout", "15s", "--tolerate-pause", "3s")
         search = result["node_timeout_search"]
