@@ -14,18 +14,18 @@ bool Calendar::Push(const TimedEvent& event) {
   if (number <= cursor_ || number - cursor_ >= kBuckets) return false;
   const auto bucket = static_cast<uint32_t>(number) & (kBuckets - 1);
   uint32_t& first = first_[bucket];
-  if (first == kNil || pool_[first].size == pool_[first].events.size()) {
+  if (first == kNil || ChunkAt(first).size == ChunkAt(first).events.size()) {
     if (free_ == kNil) {
-      free_ = static_cast<uint32_t>(pool_.size());
-      pool_.emplace_back();
+      if (chunks_ % kChunksPerBlock == 0) pool_.push_back(std::make_unique<Block>());
+      free_ = chunks_++;
     }
     const uint32_t fresh = free_;
-    free_ = std::exchange(pool_[fresh].next, first);
+    free_ = std::exchange(ChunkAt(fresh).next, first);
     first = fresh;
     occupied_.Add(bucket);
     next_ = std::min(next_, number);
   }
-  Chunk& chunk = pool_[first];
+  Chunk& chunk = ChunkAt(first);
   chunk.events[chunk.size++] = event;
   ++closed_;
   return true;
@@ -38,8 +38,8 @@ void Calendar::OpenNext() {
   open_.erase(open_.begin(), open_.begin() + static_cast<std::ptrdiff_t>(std::exchange(at_, 0)));
   const size_t sorted = open_.size();
   for (uint32_t& first = first_[bucket]; first != kNil;) {
-    Chunk& chunk = pool_[first];
-    if (chunk.next != kNil) PrefetchBytes(&pool_[chunk.next], sizeof(Chunk));
+    Chunk& chunk = ChunkAt(first);
+    if (chunk.next != kNil) PrefetchBytes(&ChunkAt(chunk.next), sizeof(Chunk));
     open_.insert(open_.end(), chunk.events.begin(), chunk.events.begin() + chunk.size);
     chunk.size = 0;
     const uint32_t next = std::exchange(chunk.next, free_);

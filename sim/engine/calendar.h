@@ -9,6 +9,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <vector>
 
 #include "sim/engine/bucket_set.h"
@@ -48,8 +49,7 @@ class Calendar {
 
   size_t size() const { return closed_ + (open_.size() - at_); }
   size_t memory_bytes() const {
-    return (pool_.capacity()) * sizeof(Chunk) + open_.capacity() * sizeof(TimedEvent) +
-           sizeof(*this);
+    return pool_.size() * sizeof(Block) + open_.capacity() * sizeof(TimedEvent) + sizeof(*this);
   }
 
  private:
@@ -63,6 +63,13 @@ class Calendar {
     std::array<TimedEvent, 15> events;
   };
 
+  // The pool grows by blocks, since moving it would need twice its memory at the peak of a storm.
+  static constexpr uint32_t kChunksPerBlock = 32;
+  using Block = std::array<Chunk, kChunksPerBlock>;
+
+  Chunk& ChunkAt(uint32_t index) {
+    return (*pool_[index / kChunksPerBlock])[index % kChunksPerBlock];
+  }
   // REQUIRES: closed_ > 0.
   void OpenNext();
 
@@ -71,7 +78,8 @@ class Calendar {
   std::vector<TimedEvent> open_;  // sorted
   size_t at_ = 0;                 // first of open_ that was not taken
   size_t closed_ = 0;             // events in buckets
-  std::vector<Chunk> pool_;
+  std::vector<std::unique_ptr<Block>> pool_;
+  uint32_t chunks_ = 0;  // of the pool that have been used
   uint32_t free_ = kNil;
   std::array<uint32_t, kBuckets> first_;
   BucketSet<kBuckets> occupied_;

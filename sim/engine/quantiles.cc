@@ -16,26 +16,20 @@ Quantiles::Quantiles(const std::vector<std::pair<uint32_t, Duration>>& points) {
   base_ = points.front().second.us;
   if (points.size() == 1) return;
   constant_ = false;
+  if (points.front().first > 0) segments_.push_back({.value = base_});
   for (size_t i = 0; i < points.size(); ++i) {
     Segment segment;
     segment.bits = BitsOf(points[i].first);
     segment.value = points[i].second.us;
     if (i + 1 < points.size() && BitsOf(points[i + 1].first) > segment.bits) {
-      segment.width = BitsOf(points[i + 1].first) - segment.bits;
-      segment.span = points[i + 1].second.us - segment.value;
+      const uint64_t width = BitsOf(points[i + 1].first) - segment.bits;
+      const auto span = static_cast<uint64_t>(points[i + 1].second.us - segment.value);
+      segment.slope = span / width;
+      segment.fraction =
+          static_cast<uint64_t>(((__uint128_t{span % width} << 64) + width - 1) / width);
     }
     segments_.push_back(segment);
   }
-}
-
-Duration Quantiles::Interpolate(uint32_t bits) const {
-  size_t i = segments_.size();
-  while (i > 0 && segments_[i - 1].bits > bits) --i;
-  if (i == 0) return Duration{base_};
-  const Segment& s = segments_[i - 1];
-  const auto into = static_cast<int64_t>(bits - s.bits);
-  // Durations of links are far below 2^31 µs, so that the product fits.
-  return Duration{s.value + s.span * into / static_cast<int64_t>(s.width)};
 }
 
 }  // namespace gossamer::sim

@@ -6,6 +6,7 @@
 #ifndef GOSSAMER_SIM_ENGINE_QUANTILES_H_
 #define GOSSAMER_SIM_ENGINE_QUANTILES_H_
 
+#include <cstddef>
 #include <cstdint>
 #include <utility>
 #include <vector>
@@ -27,19 +28,29 @@ class Quantiles {
     return Interpolate(bits);
   }
   Duration min() const { return Duration{base_}; }
+  Duration max() const { return constant_ ? min() : Duration{segments_.back().value}; }
   bool zero() const { return constant_ && base_ == 0; }
 
  private:
-  // In a Segment values rise from `value` by `span` over `width`, from `bits` on up to the next
-  // one.
+  // From `bits` up to the next segment, values rise from `value` by slope + fraction / 2^64 for
+  // each step of the bits. The fraction is rounded up, which gives the result of an exact division.
   struct Segment {
     uint64_t bits = 0;
-    uint64_t width = 1;
     int64_t value = 0;
-    int64_t span = 0;
+    uint64_t slope = 0;
+    uint64_t fraction = 0;
   };
 
-  Duration Interpolate(uint32_t bits) const;
+  // The segment is found without a branch, which would be mispredicted half of the time.
+  Duration Interpolate(uint32_t bits) const {
+    size_t i = 0;
+    for (size_t next = 1; next < segments_.size(); ++next)
+      i += segments_[next].bits <= bits ? 1 : 0;
+    const Segment& s = segments_[i];
+    const uint64_t into = bits - s.bits;
+    const auto part = static_cast<uint64_t>((__uint128_t{s.fraction} * into) >> 64);
+    return Duration{s.value + static_cast<int64_t>(s.slope * into + part)};
+  }
 
   bool constant_ = true;
   int64_t base_ = 0;
