@@ -13,6 +13,7 @@ add_library(gossamer_sim_tool STATIC
   run/build_info.h
   run/exit_code.cc
   run/exit_code.h
+  run/contention.h
   run/progress.cc
   run/progress.h
   run/run_pool.cc

@@ -1,10 +1,12 @@
 #include "tools/gossamer_sim/run/thread_crew.h"
 
 #include <sched.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
 #include <fstream>
+#include <string>
 #include <system_error>
 #include <utility>
 
@@ -50,6 +52,9 @@ size_t UsableCores() {
 }
 
 ThreadCrew::ThreadCrew(size_t size) : seats_(size) {
+  seats_[0].thread_id = gettid();
+  period_began_ = std::chrono::steady_clock::now();
+  waited_before_ = WaitedForCores();
   threads_.reserve(size);
   try {
     for (size_t seat = 1; seat < size; ++seat) threads_.emplace_back([this, seat] { Work(seat); });
@@ -65,21 +70,65 @@ ThreadCrew::~ThreadCrew() {
   for (std::thread& thread : threads_) thread.join();
 }
 
+// Zero if the kernel does not report it. SOURCE: https://docs.kernel.org/scheduler/sched-stats.html
+Contention::Duration ThreadCrew::WaitedForCores() const {
+  int64_t sum_ns = 0;
+  for (const Seat& seat : seats_) {
+    std::ifstream stats("/proc/self/task/" + std::to_string(seat.thread_id) + "/schedstat");
+    int64_t ran_ns = 0;
+    int64_t waited_ns = 0;
+    if (stats >> ran_ns >> waited_ns) sum_ns += waited_ns;
+  }
+  return Contention::Duration(sum_ns);
+}
+
+bool ThreadCrew::ShouldWorkAlone() {
+  const auto now = std::chrono::steady_clock::now();
+  if (now - period_began_ >= contention_.period()) {
+    const Contention::Duration waited = WaitedForCores();
+    contention_.EndPeriod(now - period_began_, waited - waited_before_);
+    period_began_ = now;
+    waited_before_ = waited;
+  }
+  return contention_.alone();
+}
+
 void ThreadCrew::Run(absl::FunctionRef<void(size_t)> task) {
+  if (!ShouldWorkAlone()) return RunShared(task);
+  for (size_t seat = 0; seat < seats_.size(); ++seat) Attempt(task, seat);
+  RethrowError();
+}
+
+void ThreadCrew::RunShared(absl::FunctionRef<void(size_t)> task) {
   task_ = &task;
   const uint32_t round = ++round_;
   round_.notify_all();
   for (size_t seat = 0; seat < seats_.size(); ++seat) TryTask(seat, round);
-  std::exception_ptr error;
   for (Seat& seat : seats_) {
     if (seat.ended.load(std::memory_order_acquire) != round)
       AwaitChange(seat.ended, round - 1, false);
+  }
+  RethrowError();
+}
+
+void ThreadCrew::Attempt(absl::FunctionRef<void(size_t)> task, size_t seat) {
+  try {
+    task(seat);
+  } catch (...) {
+    seats_[seat].error = std::current_exception();
+  }
+}
+
+void ThreadCrew::RethrowError() {
+  std::exception_ptr error;
+  for (Seat& seat : seats_) {
     if (seat.error) error = std::exchange(seat.error, nullptr);
   }
   if (error) std::rethrow_exception(error);
 }
 
 void ThreadCrew::Work(size_t seat) {
+  seats_[seat].thread_id = gettid();
   for (uint32_t round = 0;;) {
     round = AwaitChange(round_, round, true);
     if (dismissed_) return;
@@ -93,11 +142,7 @@ void ThreadCrew::TryTask(size_t seat, uint32_t round) {
   uint32_t before = round - 1;
   if (mine.begun.load(std::memory_order_relaxed) != before) return;
   if (!mine.begun.compare_exchange_strong(before, round)) return;
-  try {
-    (*task_)(seat);
-  } catch (...) {
-    mine.error = std::current_exception();
-  }
+  Attempt(*task_, seat);
   mine.ended = round;
   mine.ended.notify_one();
 }
