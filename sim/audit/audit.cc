@@ -19,8 +19,8 @@ using End = Trials::End;
 using Persistence = WorkloadSpec::Persistence;
 
 constexpr uint64_t kMostSeeds = 10;
-// A run that ends once the cluster has settled takes about so many node timeouts.
-constexpr int64_t kSettledAfterTimeouts = 5;
+// A run that ends once the cluster has settled goes on for about so many node timeouts.
+constexpr int64_t kSettledAfterTimeouts = 3;
 // Some client libraries refresh their slot map only once a minute.
 constexpr Duration kClientRecoveryTime = Seconds(70);
 constexpr Duration kLongestFullSync = Seconds(1800);
@@ -224,8 +224,8 @@ class Auditor {
                         group.today.slots);
     });
     const double budget_ms = BudgetMs(audit_.today.nodes.size());
-    const double run_ms =
-        EstimateCostMs(today().cluster(), audit_.node_timeout * kSettledAfterTimeouts);
+    const double run_ms = EstimateCostMs(
+        today().cluster(), today().SettleTime() + audit_.node_timeout * kSettledAfterTimeouts);
     double once_ms = 0;      // what does not recover is run once, to its end
     double per_seed_ms = 0;  // the rest
     std::set<std::string> keys;
@@ -273,14 +273,15 @@ class Auditor {
       if (listed.insert(event).second) List(event, {Level::kNode, {{node}}, {node}, {}, {}});
     };
     const bool written = audit_.facts.scenario.replication.write_bytes_per_s > 0;
-    const bool syncs =
-        written && today().cluster().data && today().FullSyncTime() <= kLongestFullSync;
+    const bool syncs = written && today().cluster().data;
+    audit_.full_sync_too_long = syncs && today().FullSyncTime() > kLongestFullSync;
+    audit_.outage_settings_skipped = placement.SpareVoters() == 0 || IsDamaged();
     for (size_t node = 0; node < placement.nodes.size(); ++node) {
       const PlacedNode& placed = placement.nodes[node];
       const std::optional<size_t> primary = placement.PrimaryOf(placed.shard);
       if (!placed.up || !primary || !placement.Votes(*primary)) continue;
-      if (!placed.primary && syncs) list(Event::kFullSync, *primary);
-      if (placement.SpareVoters() == 0 || IsDamaged()) continue;
+      if (!placed.primary && syncs && !audit_.full_sync_too_long) list(Event::kFullSync, *primary);
+      if (audit_.outage_settings_skipped) continue;
       const ClusterOptions config = OptionsOf(ConfigOf(today().cluster(), node));
       if (config.require_full_coverage) list(Event::kShardLoss, *primary);
       if (!placed.primary && placed.electable && config.replica_validity_factor != 0) {

@@ -10,12 +10,12 @@
 #include "sim/scenario/layout/layout.h"
 #include "sim/scenario/types/client_library.h"
 #include "sim/scenario/types/node_options.h"
+#include "sim/scenario/types/steady_state.h"
 
 namespace gossamer::sim::audit {
 namespace {
 
 // In node timeouts. An election that fails is repeated after four, and several can fail in a row.
-constexpr int64_t kSettleTimeouts = 2;
 constexpr int64_t kTwoElectionsTimeouts = 6;
 constexpr int64_t kManyElectionsTimeouts = 30;
 constexpr Duration kMargin = Seconds(10);
@@ -142,7 +142,10 @@ Target Variant::TargetOf(std::span<const size_t> nodes) const {
   return target;
 }
 
-Duration Variant::SettleTime() const { return std::max(node_timeout() * kSettleTimeouts, kMargin); }
+Duration Variant::SettleTime() const {
+  return std::max(SteadyFrom(cluster_.node_count(), OptionsOf(cluster_.config), cluster_.rules),
+                  kMargin);
+}
 
 TimelineItem Variant::Fault(FaultKind kind, std::span<const size_t> nodes) const {
   TimelineItem item;

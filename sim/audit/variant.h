@@ -71,11 +71,12 @@ class Variant {
   Scenario Pauses(Duration length, int64_t count, int64_t times) const;
   // An operator sends the commands, with time for a sync after each step.
   Scenario Rehearsal(std::span<const Step> steps) const;
+  // Nothing happens in a scenario before this time.
+  Duration SettleTime() const;
 
  private:
   Target TargetOf(std::span<const size_t> nodes) const;
   TimelineItem Fault(FaultKind kind, std::span<const size_t> nodes) const;
-  Duration SettleTime() const;
   Scenario With(std::vector<TimelineItem> timeline, Duration after_settling) const;
 
   Placement placement_;

@@ -8,6 +8,7 @@ gossamer_layer(sim_scenario
     types/moment_names.cc
     types/node_options.cc
     types/releases.cc
+    types/steady_state.cc
     types/units.cc
     expect/expectations.cc
     expect/run_length.cc
@@ -60,6 +61,7 @@ gossamer_layer(sim_scenario
     types/node_options.h
     types/releases.h
     types/scenario.h
+    types/steady_state.h
     types/units.h
     expect/expectations.h
     expect/run_length.h

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/cluster/protocol/cron.h"
+#include "sim/scenario/types/steady_state.h"
 
 namespace gossamer::sim {
 namespace {
@@ -16,12 +17,6 @@ Id MakeId(uint64_t seed, std::string_view label, int64_t index) {
   for (char& c : id.bytes) c = kHex[rng.Below(16)];
   return id;
 }
-
-// With this ping interval and above so many nodes heartbeats fall into step
-// (sim/model/README.md). With others they do so from other sizes on, by themselves within two
-// minutes.
-constexpr Duration kStepInterval = Millis(7500);
-constexpr size_t kLargestOutOfStep = 1100;
 
 // Draws how long ago the pongs of peers were heard of, as is found in step.
 class PongWave {
@@ -82,8 +77,7 @@ uint16_t CapabilityFlags(const Host& host) {
 }
 
 void DrawPongWave(uint64_t seed, const State& state, FormedCluster* cluster) {
-  const bool large = cluster->members.size() > kLargestOutOfStep;
-  if (!large || PingIntervalMs(state) != kStepInterval.ms()) return;
+  if (!StartsWithWave(std::ssize(cluster->members), Millis(PingIntervalMs(state)))) return;
   PongWave wave(seed);
   for (FormedMember& member : cluster->members) member.pong_age = wave.Draw();
 }

@@ -12,15 +12,14 @@
 #include "sim/scenario/layout/node_lines.h"
 #include "sim/scenario/load/reader.h"
 #include "sim/scenario/types/node_options.h"
+#include "sim/scenario/types/steady_state.h"
 
 namespace gossamer::sim {
 namespace {
 
-// From a start the cluster settles for so many node timeouts, and it has as many to recover after
-// the fault: an election that fails is tried again after four.
-constexpr int64_t kSettleTimeouts = 4;
+// The cluster has so many node timeouts to recover after the fault: an election that fails is tried
+// again after four.
 constexpr int64_t kRecoveryTimeouts = 6;
-constexpr Duration kLeastSettle = Seconds(20);
 constexpr Duration kMoreRecovery = Seconds(10);
 // The description of a scenario lists so many names at most.
 constexpr size_t kMaxNamesInAbout = 8;
@@ -214,6 +213,19 @@ std::string StartText(const std::vector<NumberedLine>& lines) {
   return out;
 }
 
+// Returns the first whole second at which the cluster is in its steady state.
+Duration FaultTime(const NewScenario& wanted, const std::optional<NodesConf>& layout) {
+  // Reports need some seconds of normal operation to compare with.
+  constexpr Duration kShortestLead = Seconds(10);
+  ClusterOptions options;
+  options.node_timeout = wanted.node_timeout;
+  options.ping_interval = wanted.ping_interval;
+  const int64_t nodes = layout ? std::ranges::count_if(layout->nodes, Runs)
+                               : wanted.shards * (1 + wanted.replicas_per_shard);
+  const Duration steady = SteadyFrom(nodes, options, wanted.rules);
+  return std::max(kShortestLead, Seconds((steady.ms() + 999) / 1000));
+}
+
 void AddLoss(const Loss& loss, Duration at, Duration end, NewScenarioText* made) {
   AddLines("--node-timeout",
            "# After the fault there is time to recover, even if the first election fails.\n"
@@ -288,6 +300,7 @@ const std::string& SourceOfLine(const NewScenarioText& made, int line) {
 
 void SetConfig(std::map<std::string, std::string> config, NewScenario* wanted) {
   wanted->node_timeout = OptionsOf(config).node_timeout;
+  wanted->ping_interval = OptionsOf(config).ping_interval;
   config.erase("cluster-node-timeout");
   wanted->options.clear();
   for (const auto& option : config) {
@@ -311,7 +324,7 @@ Parsed<NewScenarioText> WriteNewScenario(const NewScenario& wanted) {
   NewScenarioText made;
   const Parsed<std::string> zones = ZonesLine(wanted, loss.value(), layout);
   if (!zones.ok()) return zones.error();
-  const Duration at = std::max(wanted.node_timeout * kSettleTimeouts, kLeastSettle);
+  const Duration at = FaultTime(wanted, layout);
   const Duration end = at + wanted.node_timeout * kRecoveryTimeouts + kMoreRecovery;
   std::string config = "cluster-node-timeout: " + FormatDuration(wanted.node_timeout);
   for (const std::string& option : wanted.options) config += ", " + option;

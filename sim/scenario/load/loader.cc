@@ -10,6 +10,7 @@
 #include "sim/scenario/load/load_parts.h"
 #include "sim/scenario/load/reader.h"
 #include "sim/scenario/load/tree.h"
+#include "sim/scenario/types/steady_state.h"
 #include "sim/scenario/types/units.h"
 
 namespace gossamer::sim {
@@ -32,18 +33,21 @@ void LoadName(const MapReader& root, Scenario* scenario) {
           "a name is one line of 1 to " + std::to_string(kMaxName) + " bytes");
 }
 
-// Warns of faults before the steady state, from which their bounds are derived, and which a formed
-// start reaches only after a few timeouts.
+// Warns of faults that come before a formed start has become a steady state.
 void WarnEarlyFault(const Scenario& scenario, DiagnosticSink* sink) {
-  if (scenario.start != StartKind::kFormed) return;
+  if (scenario.start != StartKind::kFormed && scenario.start != StartKind::kNodesConf) return;
   const auto first = std::find_if(scenario.timeline.begin(), scenario.timeline.end(),
                                   [](const TimelineItem& item) { return item.is_fault; });
-  const Duration settled = OptionsOf(scenario.config).node_timeout * 2;
-  if (first == scenario.timeline.end() || first->at >= settled) return;
+  const ClusterOptions options = OptionsOf(scenario.config);
+  const Duration steady = SteadyFrom(scenario.node_count(), options, scenario.rules);
+  if (first == scenario.timeline.end() || first->at >= steady) return;
+  const std::string why = steady == options.node_timeout * 2
+                              ? "2 T = " + FormatDuration(steady)
+                              : "heartbeat waves have formed at this size and node timeout";
   sink->Add(Severity::kWarning, first->place, 1,
-            "the first fault comes at " + FormatDuration(first->at) +
-                ", before 2 T = " + FormatDuration(settled) + ": the cluster may not have settled",
-            "faults from 4 T = " + FormatDuration(settled * 2) + " on meet a settled cluster");
+            "the first fault comes at " + FormatDuration(first->at) + ", before " + why +
+                ": detection times may differ from those of a long-running cluster",
+            "inject faults at " + FormatDuration(steady) + " or later");
 }
 
 // Warns of cluster-message-gossip-perc under rules that do not know it.

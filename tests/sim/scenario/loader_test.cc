@@ -466,7 +466,7 @@ TEST(LoaderTest, WarnsOfAFaultInAnUnsettledCluster) {
   EXPECT_EQ(warnings[0].severity, Severity::kWarning);
   EXPECT_EQ(warnings[0].line, 3);
   EXPECT_NE(warnings[0].message.find("29s, before 2 T = 30s"), std::string::npos);
-  EXPECT_NE(warnings[0].help.find("4 T = 60s"), std::string::npos);
+  EXPECT_NE(warnings[0].help.find("at 30s or later"), std::string::npos);
   const std::string early(kEarly);
   EXPECT_TRUE(WarningsOf("cluster: {start: cold}\n" + early).empty());
   EXPECT_TRUE(WarningsOf("cluster: {config: {cluster-node-timeout: 5s}}\n" + early).empty());
@@ -476,6 +476,22 @@ TEST(LoaderTest, WarnsOfAFaultInAnUnsettledCluster) {
       "duration: 90s\ntimeline: [{at: [29s, 40s], fault: kill, target: {node: 0}}]\n";
   ASSERT_EQ(WarningsOf(range).size(), 1u);
   EXPECT_NE(WarningsOf(range)[0].message.find("29s, before 2 T"), std::string::npos);
+}
+
+TEST(LoaderTest, WarnsOfAFaultBeforeHeartbeatWavesHaveFormed) {
+  const auto warnings = [](const char* rules, int shards, const char* timeout, const char* at) {
+    return WarningsOf(std::string("rules: ") + rules + "\nduration: 300s\ncluster: {shards: " +
+                      std::to_string(shards) + ", config: {cluster-node-timeout: " + timeout +
+                      "}}\ntimeline: [{at: " + at + ", fault: kill, target: {node: 0}}]\n");
+  };
+  ASSERT_EQ(warnings("valkey-9.1", 150, "6s", "119s").size(), 1u);
+  EXPECT_EQ(warnings("valkey-9.1", 150, "6s", "119s")[0].help, "inject faults at 120s or later");
+  EXPECT_EQ(warnings("valkey-9.1", 600, "5s", "60s").size(), 1u);
+  EXPECT_TRUE(warnings("valkey-9.1", 150, "6s", "120s").empty());
+  EXPECT_TRUE(warnings("valkey-9.1", 150, "5s", "10s").empty());
+  EXPECT_TRUE(warnings("valkey-9.1", 50, "6s", "12s").empty());
+  EXPECT_TRUE(warnings("valkey-9.1", 600, "15s", "30s").empty()) << "it starts with a wave";
+  EXPECT_TRUE(warnings("gossamer", 150, "6s", "12s").empty());
 }
 
 TEST(LoaderTest, WarnsOfWhatHasNoEffect) {

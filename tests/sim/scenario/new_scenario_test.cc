@@ -83,8 +83,20 @@ TEST(NewScenarioTest, OrAClusterOfAnySize) {
   EXPECT_EQ(scenario.node_count(), 90);
   EXPECT_EQ(scenario.zones.size(), 3u);
   EXPECT_EQ(scenario.rules, "valkey-8.0");
-  EXPECT_EQ(scenario.timeline[0].at, Seconds(20));
-  EXPECT_EQ(scenario.duration, Seconds(60));
+  EXPECT_EQ(scenario.timeline[0].at, Seconds(10));
+  EXPECT_EQ(scenario.duration, Seconds(50));
+}
+
+TEST(NewScenarioTest, PlacesTheFaultWhereTheSteadyStateBegins) {
+  NewScenario wanted;
+  wanted.name = "large";
+  wanted.shards = 150;
+  wanted.rules = "valkey-9.1";
+  EXPECT_EQ(Loaded(wanted).timeline[0].at, Seconds(30));
+  wanted.node_timeout = Seconds(10);
+  EXPECT_EQ(Loaded(wanted).timeline[0].at, Seconds(120));
+  wanted.rules = "";
+  EXPECT_EQ(Loaded(wanted).timeline[0].at, Seconds(20));
 }
 
 }  // namespace
