@@ -18,6 +18,11 @@ inline void PrefetchLine(const void* memory) {
   // calls.
   asm volatile("");
 }
+// Does the same for memory that is not needed at once, and leaves the first-level cache alone.
+inline void PrefetchForLater(const void* memory) {
+  __builtin_prefetch(memory, 0, 2);
+  asm volatile("");
+}
 inline void PrefetchBytes(const void* memory, size_t bytes) {
   for (size_t at = 0; at < bytes; at += kCacheLineBytes) {
     PrefetchLine(static_cast<const char*>(memory) + at);

@@ -29,6 +29,12 @@ namespace gossamer {
 template <class T>
 concept Scalar = std::is_integral_v<T> || std::is_enum_v<T>;
 
+template <class T>
+concept SortedMap = requires {
+  typename T::key_compare;
+  typename T::mapped_type;
+};
+
 class FieldWriter {
  public:
   static constexpr bool kReads = false;
@@ -71,8 +77,8 @@ class FieldWriter {
     out_.U32(static_cast<uint32_t>(all.size()));
     for (const T& one : all) Put(one);
   }
-  template <class K, class V>
-  void Put(const std::map<K, V>& all) {
+  template <SortedMap T>
+  void Put(const T& all) {
     out_.U32(static_cast<uint32_t>(all.size()));
     for (const auto& [key, value] : all) (*this)(key, value);
   }
@@ -149,12 +155,12 @@ class FieldReader {
     all.clear();
     for (uint32_t n = Count(); n > 0 && ok(); --n) Take(all.emplace_back());
   }
-  template <class K, class V>
-  void Take(std::map<K, V>& all) {
+  template <SortedMap T>
+  void Take(T& all) {
     all.clear();
     for (uint32_t n = Count(); n > 0 && ok(); --n) {
-      K key{};
-      V value{};
+      typename T::key_type key{};
+      typename T::mapped_type value{};
       (*this)(key, value);
       Require(all.emplace(key, value).second);
     }

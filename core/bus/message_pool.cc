@@ -2,6 +2,7 @@
 
 #include <exception>
 
+#include "core/base/cache_line.h"
 #include "core/base/check.h"
 #include "core/bus/codec.h"
 #include "core/bus/layout.h"
@@ -118,6 +119,7 @@ Message* MessagePool::Make(MessageType type) {
   } else {
     message = free.back();
     free.pop_back();
+    if (!free.empty()) PrefetchBytes(free.back(), sizeof(Message));
     message_bytes_ -= BytesOf(*message);
   }
   message->type = type;

@@ -25,6 +25,7 @@ gossamer_layer(sim_model
     cpu/cpu.cc
     cpu/cpu_costs.cc
     cpu/report_walk.cc
+    host/bulk_refusals.cc
     host/conf_store.cc
     host/data_servers.cc
     host/data_size.cc
@@ -86,6 +87,7 @@ gossamer_layer(sim_model
     cpu/cpu_costs.h
     cpu/cpu_presets.h
     cpu/report_walk.h
+    host/bulk_refusals.h
     host/conf_store.h
     host/data_plane.h
     host/data_servers.h

@@ -60,6 +60,8 @@ struct World::Impl {
   void Second();
   void AddChecksum();
   void MeasureMemory();
+  // The events of the run that the main thread has carried out.
+  uint64_t popped() const { return queue.popped() - hosts.observer_events(); }
   RunContext Context();
   NetworkOptions ConfigureNetwork();
 
@@ -117,6 +119,7 @@ World::Impl::Impl(const Scenario& the_scenario, const RunOptions& the_options,
       operator_(scenario, Context(), &hosts, &nodes),
       checksum(nodes.size()),
       sums(nodes.size()) {
+  if (nodes.size() >= options.bulk_connects_from && !scenario.workload) hosts.EnableBulkConnects();
   hosts.Connect(&network);
   if (queue.deal().lanes > 0) MakeLanes();
   // Observers hear of the run from OnStart on, which shows them the nodes as they are then. Nodes
@@ -204,6 +207,7 @@ void World::Impl::Handle(const TimedEvent& event) {
   if (kind::IsOfNetwork(event.kind)) return network.Handle(event);
   if (event.kind <= kind::kLastOfHosts) return hosts.Handle(event);
   if (event.kind > kind::kLastOfWorld) return workload->Handle(event);
+  hosts.DeliverRefusals();
   switch (event.kind) {
     case kind::kSecond:
       return Second();
@@ -289,7 +293,7 @@ RunResult World::Run() {
   while (!w.ended && (w.windows ? w.windows->Pop(&event) : w.queue.Pop(&event))) {
     if (large) FetchAhead(event, &w.queue, w.network, w.hosts);
     w.Handle(event);
-    if (w.options.max_events != 0 && w.queue.popped() >= w.options.max_events && !w.ended) {
+    if (w.options.max_events != 0 && w.popped() >= w.options.max_events && !w.ended) {
       w.result.end = RunEnd::kMaxEvents;
       break;
     }
@@ -298,13 +302,13 @@ RunResult World::Run() {
       break;
     }
   }
+  w.hosts.DeliverRefusals();
   w.AddChecksum();
   w.MeasureMemory();
   w.result.ended_at = w.queue.now();
   w.result.digest = w.trace.digest();
   if (w.windows) w.windows->Report();
-  w.result.work =
-      w.windows ? w.windows->Work(w.queue.popped()) : SharedWork{.alone = w.queue.popped()};
+  w.result.work = w.windows ? w.windows->Work(w.popped()) : SharedWork{.alone = w.popped()};
   w.result.traffic.events = w.result.work.in_lanes + w.result.work.alone;
   w.result.traffic.connects = w.network.connects();
   w.result.traffic.shadow_checked = w.transport.checked();

@@ -1,5 +1,6 @@
 gossamer_layer(cluster_protocol
   SOURCES
+    bulk_connects.cc
     cron.cc
     data_check.cc
     early_warning.cc
@@ -8,7 +9,9 @@ gossamer_layer(cluster_protocol
     epochs.cc
     extensions.cc
     failure_detector.cc
-    gossip.cc
+    gossip_blocks.h
+    gossip_processing.cc
+    gossip_selection.cc
     grants.cc
     health.cc
     heartbeat.cc
@@ -25,6 +28,7 @@ gossamer_layer(cluster_protocol
     succession.cc
     survey.cc
   HEADERS
+    bulk_connects.h
     cron.h
     data_check.h
     early_warning.h

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/cluster/protocol/bulk_connects.h"
 #include "core/cluster/protocol/data_check.h"
 #include "core/cluster/protocol/early_warning.h"
 #include "core/cluster/protocol/election.h"
@@ -115,7 +116,9 @@ bool KeepConnected(Turn& t, NodeKey node) {
     return false;
   }
   RepairOneSided(t, node);
-  if (!s.peers.HasOutLink(node) && MayConnect(t, node)) OpenLink(t, node);
+  if (!s.peers.HasOutLink(node) && MayConnect(t, node)) {
+    s.peers.InBulk(node) ? s.peers.bulk_links().Open(node) : OpenLink(t, node);
+  }
   return true;
 }
 
@@ -200,8 +203,14 @@ void PingStray(Turn& t) {
     oldest = node;
     heard = s.peers.data_received_ms(node);
   };
-  for (const NodeKey node : s.peers.order()) {
-    if (s.peers.IsVoting(node)) continue;
+  // Such nodes are rare, and the table is searched much faster by key than in its order.
+  std::vector<NodeKey> heads;
+  for (NodeKey node{0}; node.value < s.peers.row_count(); ++node.value) {
+    if (s.peers.IsVoting(node) || !s.peers.Contains(node)) continue;
+    if (s.peers.IsPrimary(node) || s.peers.HasReplicas(node)) heads.push_back(node);
+  }
+  std::ranges::sort(heads, {}, [&s](NodeKey node) { return s.peers.order_position(node); });
+  for (const NodeKey node : heads) {
     if (s.peers.IsPrimary(node)) consider(node);
     s.peers.ForEachReplica(node, consider);
   }
@@ -246,6 +255,12 @@ void CheckNode(Turn& t, NodeKey node, PingPace* pace) {
   CheckSilence(t, node);
 }
 
+// The earliest time at which a node that owes an answer may be suspected.
+MonoMs SuspicionDue(const State& s, NodeKey node) {
+  return std::max(s.peers.ping_sent_ms(node), s.peers.data_received_ms(node)) +
+         TimeoutOfMs(s, node);
+}
+
 // Lets the cron pass over a node that is not there until it is to be tried or becomes suspect.
 void LetSleep(Turn& t, NodeKey node) {
   State& s = t.s;
@@ -253,9 +268,22 @@ void LetSleep(Turn& t, NodeKey node) {
   if (s.peers.HasOutLink(node) || s.peers.HasInLink(node) || s.peers.Has(node, kRestless)) return;
   MonoMs until = ConnectDue(t, node);
   if (s.peers.PingPending(node) && !s.peers.Has(node, flag::kPfail | flag::kFail)) {
-    const MonoMs silent_since =
-        std::max(s.peers.ping_sent_ms(node), s.peers.data_received_ms(node));
-    until = std::min(until, silent_since + TimeoutOfMs(s, node));
+    until = std::min(until, SuspicionDue(s, node));
+  }
+  if (until > t.ms + kCronPeriodMs) s.peers.Sleep(node, until);
+}
+
+// Lets the cron do no more than connect to a node in bulk, until it is to be pinged or suspected.
+void LetSleepInBulk(Turn& t, NodeKey node) {
+  constexpr int64_t kLongSleepMs = 3'600'000;
+  State& s = t.s;
+  const bool budget_left = !s.rules.throttle_reconnects || s.reconnect_budget > 0;
+  if (!budget_left || s.peers.HasInLink(node) || s.manual_failover.active()) return;
+  MonoMs until = t.ms + kLongSleepMs;
+  if (!s.peers.PingPending(node)) {
+    until = s.peers.pong_ms(node) + PingIntervalMs(s);
+  } else if (!s.peers.Has(node, flag::kPfail | flag::kFail)) {
+    until = SuspicionDue(s, node);
   }
   if (until > t.ms + kCronPeriodMs) s.peers.Sleep(node, until);
 }
@@ -266,14 +294,15 @@ void CheckNodes(Turn& t) {
   PingPace pace(t);
   s.peers.CollectCronRows(t.ms, PingIntervalMs(s) + pace.least_wait_ms(), &rows);
   pace.Postpone(t, &rows);
+  const int64_t half = HalfTimeoutMs(s);
+  s.reconnect_budget =
+      static_cast<int64_t>(s.peers.size()) * kCronPeriodMs / half * kReconnectsPerHalfTimeout;
+  BeginBulkRound(t, &rows);
   const NodeKey paused_for = s.manual_failover.replica;
   if (paused_for.valid() && s.peers.Contains(paused_for) &&
       std::find(rows.begin(), rows.end(), paused_for) == rows.end()) {
     rows.push_back(paused_for);
   }
-  const int64_t half = HalfTimeoutMs(s);
-  s.reconnect_budget =
-      static_cast<int64_t>(s.peers.size()) * kCronPeriodMs / half * kReconnectsPerHalfTimeout;
   s.pfail_count = s.peers.sleeping_pfail();
   for (size_t i = 0; i < rows.size(); ++i) {
     if (i + kPeersAhead < rows.size()) s.peers.Prefetch(rows[i + kPeersAhead]);
@@ -288,6 +317,7 @@ void CheckNodes(Turn& t) {
     if (!s.peers.Contains(node) || s.peers.Has(node, flag::kNoAddr | flag::kHandshake)) continue;
     CheckNode(t, node, &pace);
     if (s.rules.reconnects_wait) LetSleep(t, node);
+    if (s.peers.InBulk(node)) LetSleepInBulk(t, node);
   }
 }
 

@@ -60,12 +60,12 @@ void TakeShardId(Turn& t, NodeKey sender, const ShardId* claimed) {
   State& s = t.s;
   ShardId shard = s.peers.facts(sender).shard_id;
   const NodeKey primary = s.peers.facts(sender).replicaof;
-  if (claimed != nullptr) {
+  if (claimed == nullptr) {
+    if (primary.valid()) shard = s.peers.facts(primary).shard_id;
+  } else if (!(*claimed == shard)) {
     const bool at_home = primary.valid() && s.peers.facts(primary).shard_id == *claimed;
     const bool refused = s.rules.replicas_share_shard && s.peers.IsReplica(sender) && !at_home;
     if (!refused) shard = *claimed;
-  } else if (primary.valid()) {
-    shard = s.peers.facts(primary).shard_id;
   }
   if (!(shard == s.peers.facts(sender).shard_id)) {
     s.peers.EditFacts(sender, [&shard](PeerFacts* facts) { facts->shard_id = shard; });

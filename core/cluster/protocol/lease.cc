@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <span>
 #include <vector>
 
 #include "core/cluster/protocol/cron.h"
@@ -52,31 +53,58 @@ bool MayHaveBeenReplaced(Turn& t) {
   });
 }
 
-// The time from which the grants of `needed` voters count.
-MonoMs GrantedByVoters(Turn& t, size_t needed, MonoMs Grantor::*kind) {
-  if (needed == 0) return t.ms;
-  std::vector<MonoMs>& times = t.s.tables->times;
-  times.clear();
+// The times from which the grants of `needed` voters count: all grants, and confirmed ones.
+struct VoterGrants {
+  MonoMs granted = kLongAgo;
+  MonoMs confirmed = kLongAgo;
+};
+
+MonoMs NthLatest(std::span<MonoMs> times, size_t n) {
+  const auto nth = times.begin() + static_cast<std::ptrdiff_t>(n - 1);
+  std::nth_element(times.begin(), nth, times.end(), std::greater<>());
+  return *nth;
+}
+
+VoterGrants GrantedByVoters(Turn& t, size_t needed) {
+  if (needed == 0) return {t.ms, t.ms};
+  const size_t room = t.s.leases.grantors.size();
+  t.s.tables->times.resize(2 * room);
+  const std::span<MonoMs> granted = std::span(t.s.tables->times).first(room);
+  const std::span<MonoMs> confirmed = std::span(t.s.tables->times).last(room);
+  size_t voters = 0;
+  bool all_confirmed = true;
   for (const auto& [key, grantor] : t.s.leases.grantors) {
-    if (t.s.peers.IsVoting({key})) times.push_back(grantor.*kind);
+    if (!t.s.peers.IsVoting({key})) continue;
+    granted[voters] = grantor.granted;
+    confirmed[voters++] = grantor.confirmed;
+    all_confirmed = all_confirmed && grantor.granted == grantor.confirmed;
   }
-  if (times.size() < needed) return kLongAgo;
-  const auto last = times.begin() + static_cast<std::ptrdiff_t>(needed - 1);
-  std::nth_element(times.begin(), last, times.end(), std::greater<>());
-  return *last;
+  if (voters < needed) return {};
+  const MonoMs by_all = NthLatest(granted.first(voters), needed);
+  return {by_all, all_confirmed ? by_all : NthLatest(confirmed.first(voters), needed)};
 }
 
 // Extends the lease by the grants of voters, and returns the time from which that counts.
 MonoMs CountVoterGrants(Turn& t, size_t needed, MonoMs latest) {
   Leases& leases = t.s.leases;
-  ExtendTo(t.s, std::min(latest, GrantedByVoters(t, needed, &Grantor::granted)),
-           &leases.confirmed_end);
-  const MonoMs granted = std::min(latest, GrantedByVoters(t, needed, &Grantor::confirmed));
+  const VoterGrants grants = GrantedByVoters(t, needed);
+  ExtendTo(t.s, std::min(latest, grants.granted), &leases.confirmed_end);
+  const MonoMs granted = std::min(latest, grants.confirmed);
   if (t.ms >= leases.begin) ExtendTo(t.s, granted, &leases.end);
   return granted;
 }
 
 bool IsFresh(const Turn& t, MonoMs granted) { return t.ms - granted < LeaseMs(t.s) / 2; }
+
+// Says whether the confirmed grants of a quorum are fresh.
+bool HasFreshQuorum(Turn& t) {
+  size_t lacking = GrantsForQuorum(t);
+  const auto& grantors = t.s.leases.grantors;
+  for (auto at = grantors.begin(); lacking > 0 && at != grantors.end(); ++at) {
+    if (IsFresh(t, at->second.confirmed) && t.s.peers.IsVoting({at->first})) --lacking;
+  }
+  return lacking == 0;
+}
 
 // A refusal is often over in a moment, so the request is repeated soon, then less and less often.
 bool RequestIsDue(const Turn& t, const Grantor& grantor) {
@@ -201,8 +229,7 @@ void AskForLeases(Turn& t) {
   State& s = t.s;
   if (!s.rules.leases || !s.i_am_voting()) return;
   for (const NodeKey member : CurrentSurvey(t).heirs) AskForLease(t, member, 0);
-  const bool fresh = IsFresh(t, GrantedByShard(t)) ||
-                     IsFresh(t, GrantedByVoters(t, GrantsForQuorum(t), &Grantor::confirmed));
+  const bool fresh = IsFresh(t, GrantedByShard(t)) || HasFreshQuorum(t);
   if (!fresh || s.leases.epoch_request) AskQuorum(t);
 }
 

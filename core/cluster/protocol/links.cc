@@ -33,6 +33,7 @@ void OpenLink(Turn& t, NodeKey peer) {
 }
 
 void FreeOutLink(Turn& t, NodeKey peer) {
+  if (t.s.peers.InBulk(peer)) return t.s.peers.TakeOutOfBulk(peer);
   if (t.s.peers.HasOutLink(peer)) FreeLink(t, t.s.peers.out_link(peer));
 }
 

@@ -18,13 +18,13 @@ void FreeInLink(Turn& t, NodeKey peer);
 void FreeLink(Turn& t, LinkId link);
 // Forgets a link that is gone already, without asking the host to close it.
 void ForgetLink(Turn& t, LinkId link);
-// Notes that the inbound `link` belongs to `peer`, and closes an older one of the same peer.
-// SOURCE: core/cluster/PROTOCOL.md 4.2.
 // Notes that something came over an inbound link.
 void NoteWord(State& s, LinkId link);
 // Closes inbound links over which nothing came for T. Who opens a link speaks at once, and gives it
 // up when no answer comes; its kernel may still deliver what was said, minutes later.
 void FreeSilentLinks(Turn& t);
+// Notes that the inbound `link` belongs to `peer`, and closes an older one of the same peer.
+// SOURCE: core/cluster/PROTOCOL.md 4.2.
 void BindInLink(Turn& t, LinkId link, NodeKey peer);
 
 // Queues `message` on `link` and counts it. It leaves once `after` is on disk.

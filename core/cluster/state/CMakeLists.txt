@@ -10,6 +10,7 @@ gossamer_layer(cluster_state
     peer_table_snapshot.cc
     state.cc
   HEADERS
+    bulk_links.h
     consistency.h
     data_check.h
     effects.h
@@ -24,4 +25,5 @@ gossamer_layer(cluster_state
     slot_map.h
     snapshot_fields.h
     state.h
-  DEPS gossamer::base gossamer::slots gossamer::bus gossamer::cluster_settings absl::flat_hash_map)
+  DEPS gossamer::base gossamer::slots gossamer::bus gossamer::cluster_settings absl::btree
+       absl::flat_hash_map)

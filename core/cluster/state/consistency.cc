@@ -88,6 +88,7 @@ std::string CheckLinks(const State& s) {
     for (const bool inbound : {false, true}) {
       if (!(inbound ? s.peers.HasInLink(node) : s.peers.HasOutLink(node))) continue;
       const LinkId link = inbound ? s.peers.in_link(node) : s.peers.out_link(node);
+      if (link == PeerTable::kBulkLink && s.peers.InBulk(node)) continue;
       if (!s.links.Contains(link)) return NameIn(s, node) + " has a link that is gone";
       if (!(s.links.peer(link) == node)) return NameIn(s, node) + " has another node's link";
     }

@@ -10,6 +10,7 @@
 #include <optional>
 #include <vector>
 
+#include "absl/container/btree_map.h"
 #include "core/base/ids.h"
 #include "core/cluster/state/peer_table.h"
 #include "core/slots/slot_set.h"
@@ -67,8 +68,9 @@ struct EpochRequest {
 struct Leases {
   bool needed = false;  // this node has slots, and another node could serve them
   MonoMs begin = kLongAgo;
-  MonoMs end = kLongAgo;                 // it stays kLongAgo until `begin`
-  std::map<uint16_t, Grantor> grantors;  // by key
+  MonoMs end = kLongAgo;  // it stays kLongAgo until `begin`
+  // By key. A cron may walk all of them, so they lie side by side; an insertion moves them.
+  absl::btree_map<uint16_t, Grantor> grantors;
   // It stands from the request for votes until the lease has begun and a quorum owes the
   // predecessor nothing any more, or the shard knows of the victory.
   std::optional<Succession> succession;

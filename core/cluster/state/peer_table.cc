@@ -247,6 +247,7 @@ void PeerTable::Refresh(NodeKey key) {
                                     (IsPlain(row) ? mark::kPlain : 0));
   const size_t block = key.value / kBlock;
   const uint64_t bit = uint64_t{1} << (key.value % kBlock);
+  if ((asleep_[block] & bit) != 0) first_wake_ = 0;
   asleep_[block] &= ~bit;
   if (NeedsAttention(row)) {
     attention_[block] |= bit;
@@ -273,6 +274,7 @@ void PeerTable::ClearPing(NodeKey key) {
 }
 
 void PeerTable::SetOutLink(NodeKey key, LinkId link, MonoMs created) {
+  if (InBulk(key)) TakeOutOfBulk(key);
   cold_[key.value].out_link = link.value;
   cold_[key.value].out_time = ToTick(created);
   SetMark(key, mark::kOutLink);
@@ -294,6 +296,23 @@ void PeerTable::SetInLink(NodeKey key, LinkId link) {
 void PeerTable::ClearInLink(NodeKey key, MonoMs freed) {
   cold_[key.value].in_link = ToTick(freed);
   ClearMark(key, mark::kInLink);
+}
+
+void PeerTable::PutInBulk(NodeKey key) {
+  bulk_.Reserve(row_count());
+  cold_[key.value].out_link = kBulkLink.value;
+  SetMark(key, mark::kInBulk);
+}
+
+void PeerTable::TakeOutOfBulk(NodeKey key) {
+  SetConnectAttempt(key, out_link_ms(key));
+  bulk_.Forget(key);
+  ClearMark(key, mark::kInBulk);
+}
+
+void PeerTable::BeginBulkRound(MonoMs now) {
+  bulk_.BeginRound(asleep_, [this](NodeKey key) { SetConnectAttempt(key, bulk_round_ms_); });
+  bulk_round_ms_ = now;
 }
 
 MonoMs PeerTable::moment(NodeKey key, Moment which) const {
@@ -350,16 +369,27 @@ void PeerTable::Sleep(NodeKey key, MonoMs until) {
   if ((attention_[block] & ~asleep_[block] & bit) == 0) return;
   asleep_[block] |= bit;
   sleepers_.push_back({ToTick(until), key.value, Has(key, flag::kPfail)});
+  first_wake_ = 0;
 }
 
 void PeerTable::WakeAll() {
   std::fill(asleep_.begin(), asleep_.end(), 0);
   sleepers_.clear();
+  first_wake_ = 0;
+}
+
+void PeerTable::WakeInto(std::vector<NodeKey>* rows) {
+  for (const Sleeper& sleeper : sleepers_) rows->push_back(NodeKey{sleeper.key});
+  std::ranges::sort(*rows, {}, [this](NodeKey key) { return order_position(key); });
+  WakeAll();
+  sleeping_pfail_ = 0;
 }
 
 // Ends the sleep of rows whose time has come, and forgets those that a change has woken.
 void PeerTable::Wake(uint32_t now) {
-  sleeping_pfail_ = 0;
+  if (now < first_wake_) return;
+  uint32_t pfails = 0;
+  uint32_t first_wake = UINT32_MAX;
   size_t kept = 0;
   for (const Sleeper& sleeper : sleepers_) {
     uint64_t& word = asleep_[sleeper.key / kBlock];
@@ -369,10 +399,13 @@ void PeerTable::Wake(uint32_t now) {
       word &= ~bit;
       continue;
     }
-    sleeping_pfail_ += sleeper.pfail ? 1 : 0;
+    pfails += sleeper.pfail ? 1 : 0;
+    first_wake = std::min(first_wake, sleeper.until);
     sleepers_[kept++] = sleeper;
   }
   sleepers_.resize(kept);
+  sleeping_pfail_ = pfails;
+  first_wake_ = first_wake;
 }
 
 // Rows that need attention come back to the block's bound when they leave that state (Refresh), and
@@ -421,7 +454,7 @@ void PeerTable::PrefetchCron() const {
   PrefetchBytes(attention_.data(), attention_.size() * sizeof(uint64_t));
   PrefetchBytes(asleep_.data(), asleep_.size() * sizeof(uint64_t));
   PrefetchBytes(block_pong_.data(), block_pong_.size() * sizeof(uint32_t));
-  PrefetchBytes(sleepers_.data(), sleepers_.size() * sizeof(Sleeper));
+  if (bulk_.unused()) PrefetchBytes(sleepers_.data(), sleepers_.size() * sizeof(Sleeper));
 }
 
 size_t PeerTable::memory_bytes() const {
@@ -431,7 +464,7 @@ size_t PeerTable::memory_bytes() const {
              sizeof(uint16_t) +
          (attention_.capacity() + asleep_.capacity() + by_position_.capacity()) * sizeof(uint64_t) +
          sleepers_.capacity() * sizeof(Sleeper) + block_pong_.capacity() * sizeof(uint32_t) +
-         moments_.capacity() * (2 * sizeof(uint32_t) + 1);
+         bulk_.memory_bytes() + moments_.capacity() * (2 * sizeof(uint32_t) + 1);
 }
 
 void PeerTable::CheckInvariants() const {

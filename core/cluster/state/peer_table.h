@@ -23,6 +23,7 @@
 #include "core/base/ids.h"
 #include "core/base/rng.h"
 #include "core/bus/name_table.h"
+#include "core/cluster/state/bulk_links.h"
 #include "core/cluster/state/peer_facts.h"
 
 namespace gossamer {
@@ -54,6 +55,7 @@ inline constexpr uint16_t kClaimSincePing = 0x0800;  // its config epoch changed
 inline constexpr uint16_t kForgotMe = 0x1000;        // it says that it was told to forget this node
 inline constexpr uint16_t kLeases = 0x2000;          // its headers say that it knows leases
 inline constexpr uint16_t kRefuses = 0x4000;         // the last news of it is a refused connection
+inline constexpr uint16_t kInBulk = 0x8000;          // see protocol/bulk_connects.h
 }  // namespace mark
 
 // Times that few nodes have, so that rows need no room for them.
@@ -155,6 +157,7 @@ class PeerTable {
       visit(NodeKey{k});
     }
   }
+  bool HasReplicas(NodeKey primary) const { return first_replica_[primary.value] != kNoReplica; }
   size_t ReplicaCount(NodeKey primary) const;
   // The config epoch that counts for `key`: a replica of a known primary has its primary's. SOURCE:
   // core/cluster/PROTOCOL.md 3.1.
@@ -199,13 +202,17 @@ class PeerTable {
   int64_t repl_offset(NodeKey key) const { return cold_[key.value].repl_offset; }
   void SetReplOffset(NodeKey key, int64_t offset) { cold_[key.value].repl_offset = offset; }
 
-  bool HasOutLink(NodeKey key) const { return (marks(key) & mark::kOutLink) != 0; }
+  bool HasOutLink(NodeKey key) const {
+    return (marks(key) & mark::kOutLink) != 0 || (InBulk(key) && bulk_.open(key));
+  }
   bool HasInLink(NodeKey key) const { return (marks(key) & mark::kInLink) != 0; }
   // REQUIRES: HasOutLink(key) of the first, HasInLink(key) of the second.
   LinkId out_link(NodeKey key) const { return LinkId{cold_[key.value].out_link}; }
   LinkId in_link(NodeKey key) const { return LinkId{cold_[key.value].in_link}; }
   // When the outbound link was created or, without one, when it was last tried to create one.
-  MonoMs out_link_ms(NodeKey key) const { return ToMs(cold_[key.value].out_time); }
+  MonoMs out_link_ms(NodeKey key) const {
+    return InBulk(key) && bulk_.tried(key) ? bulk_round_ms_ : ToMs(cold_[key.value].out_time);
+  }
   // When the last inbound link was lost, or the node added if it never had one. REQUIRES:
   // !HasInLink.
   MonoMs in_link_freed_ms(NodeKey key) const { return ToMs(cold_[key.value].in_link); }
@@ -222,6 +229,18 @@ class PeerTable {
     hot_[key.value].marks &= static_cast<uint16_t>(~bits);
     Refresh(key);
   }
+
+  // The outbound link of a peer in bulk is in bulk_links(), not in mark::kOutLink, and has this id.
+  static constexpr LinkId kBulkLink = LinkId::Make(false, LinkId::kSlotMask, 0);
+  bool InBulk(NodeKey key) const { return (marks(key) & mark::kInBulk) != 0; }
+  // REQUIRES: !HasOutLink(key).
+  void PutInBulk(NodeKey key);
+  // Closes the peer's link, if any. SetOutLink does this, too. REQUIRES: InBulk(key).
+  void TakeOutOfBulk(NodeKey key);
+  // Begins a round of connects in bulk, with one to each sleeping row. REQUIRES: those are in bulk.
+  void BeginBulkRound(MonoMs now);
+  const BulkLinks& bulk_links() const { return bulk_; }
+  BulkLinks& bulk_links() { return bulk_; }
 
   // A moment is kLongAgo when it is unset.
   MonoMs moment(NodeKey key, Moment which) const;
@@ -275,7 +294,10 @@ class PeerTable {
   // Says that a cron has nothing to do for `key` until then, unless its flags or marks change.
   void Sleep(NodeKey key, MonoMs until);
   void WakeAll();
-  // The number of sleeping rows that are PFAIL, as of the last CollectCronRows.
+  // Wakes all rows, and adds them to what CollectCronRows has just collected.
+  void WakeInto(std::vector<NodeKey>* rows);
+  // The numbers of sleeping rows and of those that are PFAIL, right after CollectCronRows.
+  size_t sleeping() const { return sleepers_.size(); }
   uint32_t sleeping_pfail() const { return sleeping_pfail_; }
   const std::vector<NodeKey>& pfail() const { return pfail_; }
 
@@ -359,6 +381,9 @@ class PeerTable {
   std::vector<uint64_t> asleep_;     // one bit a row; its sleeper is valid while it is set
   std::vector<Sleeper> sleepers_;
   uint32_t sleeping_pfail_ = 0;
+  uint32_t first_wake_ = UINT32_MAX;  // no sleep ends before this tick; 0: a change has ended one
+  BulkLinks bulk_;
+  MonoMs bulk_round_ms_ = kLongAgo;
   std::vector<uint64_t> by_position_;  // scratch of CollectCronRows: one bit a place of the order
   std::vector<uint32_t> block_pong_;   // per block of rows: no eligible row has an older pong
   absl::flat_hash_map<uint32_t, uint32_t> moments_;  // by MomentIndex: a tick

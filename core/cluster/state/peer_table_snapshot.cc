@@ -129,6 +129,7 @@ bool PeerTable::Read(FieldReader* in, SlotSetTable* slot_sets) {
     Refresh(key);
   }
   asleep_ = std::move(asleep);
+  first_wake_ = 0;
   return true;
 }
 

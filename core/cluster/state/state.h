@@ -9,9 +9,11 @@
 #define GOSSAMER_CORE_CLUSTER_STATE_STATE_H_
 
 #include <array>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "core/base/ids.h"
@@ -47,6 +49,9 @@ struct HostTables {
   std::vector<MonoMs> times;
   std::vector<uint32_t> chosen;  // by key: the stamp of the last message that told of the node
   uint32_t chosen_stamp = 0;
+  // Memory that the host will need next. Gossip prefetches it piece by piece. It is never read, so
+  // it may have been freed.
+  std::span<const std::byte> ahead;
 };
 
 // What the data side of this member last said. The host refreshes it before any input whose

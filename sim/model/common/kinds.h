@@ -31,11 +31,12 @@ inline constexpr uint8_t kLastOfNetwork = 15;
 constexpr bool IsOfNetwork(uint8_t kind) { return kind != kTick && kind <= kLastOfNetwork; }
 
 // Handled by Hosts; `index` is a node.
-inline constexpr uint8_t kWake = 16;        // the node's processor is free again
-inline constexpr uint8_t kPersisted = 17;   // data: number of the write
-inline constexpr uint8_t kQueueNote = 18;   // data: bytes, extra and flags unused; see Hosts
-inline constexpr uint8_t kSync = 19;        // a replica's link to its primary is due
-inline constexpr uint8_t kRestOfTurn = 20;  // effects that a lane could not carry out
+inline constexpr uint8_t kWake = 16;          // the node's processor is free again
+inline constexpr uint8_t kPersisted = 17;     // data: number of the write
+inline constexpr uint8_t kQueueNote = 18;     // data: bytes, extra and flags unused; see Hosts
+inline constexpr uint8_t kSync = 19;          // a replica's link to its primary is due
+inline constexpr uint8_t kRestOfTurn = 20;    // effects that a lane could not carry out
+inline constexpr uint8_t kBulkRefusals = 21;  // only for observers: see BulkRefusals
 inline constexpr uint8_t kLastOfHosts = 31;
 
 // Handled by the world.

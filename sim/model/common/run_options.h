@@ -4,6 +4,7 @@
 #define GOSSAMER_SIM_MODEL_COMMON_RUN_OPTIONS_H_
 
 #include <array>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -39,13 +40,17 @@ struct RunOptions {
   bool digest = true;         // off only to measure its cost
   TraceSink* sink = nullptr;  // is given the trace; must outlive the world
   NetworkTap* tap = nullptr;  // is shown every packet; must outlive the world
+  // Clusters of at least this many nodes retry dead peers in bulk (host/bulk_refusals.h). This
+  // changes the digest and the number of events, but not what any node does.
+  size_t bulk_connects_from = 256;
   // Shares the work, and must outlive the world. With a crew, an observer that hears of a node's
   // event or vote may look only at that node's shard: others may be up to a millisecond ahead.
   ThreadPool* crew = nullptr;
 };
 
-// RunEnd says why a run ended.
-enum class RunEnd : uint8_t { kDuration, kStopAt, kMaxEvents, kInterrupted };
+// RunEnd says why a run ended. A program that interrupts a run because the cluster has settled
+// (RunRecorder::Settled) replaces kInterrupted by kSettled.
+enum class RunEnd : uint8_t { kDuration, kStopAt, kMaxEvents, kInterrupted, kSettled };
 
 struct TrafficTotals {
   std::array<uint64_t, kMessageTypes + 1> messages{};  // delivered, by type

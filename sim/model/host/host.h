@@ -10,6 +10,7 @@
 #include <span>
 #include <vector>
 
+#include "absl/container/inlined_vector.h"
 #include "core/cluster/cluster_node.h"
 #include "sim/engine/event_queue.h"
 #include "sim/engine/trace.h"
@@ -48,6 +49,21 @@ struct HeldSend {
   MessageRef message;
 };
 
+// The refusals of a node's last connects in bulk, which it has yet to notice (bulk_refusals.h).
+struct PendingRefusals {
+  struct Entry {
+    NodeKey peer;
+    uint16_t index = 0;  // of the peer's host
+    uint16_t step = 0;   // it is noticed this many Refusals::kStep after `origin`
+  };
+
+  Instant next = kNever;  // when the first of them is noticed
+  Instant origin;
+  std::vector<Entry> entries;
+  absl::InlinedVector<uint64_t, 2> steps;  // a bit for each step in which one is noticed
+  uint64_t topology_version = 0;           // in which peers were put in bulk; 0: none are
+};
+
 // kReply is the data thread, between a command and its reply.
 enum class NodeThread : uint8_t { kBus, kData, kReply };
 
@@ -57,7 +73,8 @@ struct Host : NodeClock {
   NodeKey key;                        // the name of `node`
   Instant due = kNever;               // its cron, as the node's own clock has it; kNever: not armed
   LoopTimers timers;                  // where the next cron counts from the end of the last one
-  bool dozing = false;                // the cron is due, and the loop sleeps on for a moment
+  PendingRefusals refusals;
+  bool dozing = false;  // the cron is due, and the loop sleeps on for a moment
   bool paused = false;
   std::vector<uint32_t> paused_by;
   bool lost = false;    // the machine is gone

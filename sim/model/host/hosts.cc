@@ -27,6 +27,7 @@ void Hosts::Connect(Network* network) {
   modelled_.Connect(network);
   conf_.Connect(network);
   executor_.Connect(network);
+  bulk_.Connect(network, shared_->bulk_connects);
   loop_.Connect(network);
   processes_.Connect(network);
 }
@@ -146,6 +147,9 @@ void Hosts::Handle(const TimedEvent& event) {
     }
     case kind::kRestOfTurn:
       return loop_.FinishRestOfTurn(node);
+    case kind::kBulkRefusals:
+      ++observer_events_;
+      return bulk_.Deliver(node, now());
     case kind::kSync:
       if (real_ == nullptr) modelled_.Handle(event);
       return;

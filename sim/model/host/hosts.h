@@ -5,6 +5,7 @@
 //
 //   ProcessControl  starts, pauses and ends processes
 //   NodeLoop        queues inputs and runs turns, at the prices of TurnCosts
+//   BulkRefusals    delivers the refusals of dead peers without events
 //   EffectExecutor  routes each effect of a turn
 //   ConfStore       saves nodes.conf, and holds the messages that wait for a save
 //   DataPlane       replication and keys: ModelledData, or RealData with a workload
@@ -26,6 +27,7 @@
 #include "sim/engine/delay_histogram.h"
 #include "sim/engine/event_queue.h"
 #include "sim/model/cpu/cpu.h"
+#include "sim/model/host/bulk_refusals.h"
 #include "sim/model/host/conf_store.h"
 #include "sim/model/host/data_plane.h"
 #include "sim/model/host/effect_executor.h"
@@ -50,6 +52,8 @@ class Hosts : public NetworkSink {
   Hosts& operator=(const Hosts&) = delete;
   // To be called once, before anything runs.
   void Connect(Network* network);
+  // Lets nodes retry dead peers in bulk. To be called before Connect. REQUIRES: no data nodes.
+  void EnableBulkConnects() { shared_->bulk_connects = true; }
   // Runs these data nodes in place of ReplicationModel, which gives them their first links. To be
   // called when the hosts have started, before anything else runs.
   void Connect(DataNodes* data);
@@ -125,6 +129,11 @@ class Hosts : public NetworkSink {
   // The timeline begins: what inputs waited from now on is counted apart.
   void NoteDisturbed() { loop_.queue_delay().disturbed = true; }
 
+  // Brings the nodes' links up to date. To be called before the world looks at them or acts.
+  void DeliverRefusals() { bulk_.DeliverAll(); }
+  // The number of events so far that only served observers, and do not count as events of the run.
+  uint64_t observer_events() const { return observer_events_; }
+
   // Carries out an event of one of the hosts' kinds.
   void Handle(const TimedEvent& event);
 
@@ -161,6 +170,7 @@ class Hosts : public NetworkSink {
     HostRegistry registry;
     CpuModel* cpu;
     std::vector<Observer*> link_watchers;
+    bool bulk_connects = false;
   };
 
   Instant now() const { return run_.queue->now(); }
@@ -175,8 +185,11 @@ class Hosts : public NetworkSink {
   std::span<Host> hosts_ = shared_->registry.hosts();
   ConfStore conf_{run_, hosts_};
   EffectExecutor executor_{run_, &shared_->link_watchers, &conf_, data_};
-  NodeLoop loop_{run_, {&shared_->registry, shared_->cpu, &conf_, data_, &executor_, lane_}};
+  BulkRefusals bulk_{run_, &shared_->registry, shared_->cpu, &shared_->link_watchers};
+  NodeLoop loop_{run_,
+                 {&shared_->registry, shared_->cpu, &conf_, data_, &executor_, &bulk_, lane_}};
   ProcessControl processes_{run_, &shared_->registry, shared_->cpu, &conf_, data_, &loop_};
+  uint64_t observer_events_ = 0;
 };
 
 }  // namespace gossamer::sim

@@ -43,6 +43,7 @@ NodeLoop::NodeLoop(const RunContext& run, const Parts& parts)
       conf_(parts.conf),
       data_(parts.data),
       executor_(parts.executor),
+      bulk_(parts.bulk),
       lane_(parts.lane) {}
 
 // ---- Waiting for the processor ----
@@ -72,6 +73,7 @@ void NodeLoop::TakeRefusals(uint32_t node, std::span<const LinkId> links) {
 
 void NodeLoop::TickDue(uint32_t node) {
   Host& h = hosts_[node];
+  bulk_->Deliver(node, now());
   if (h.node != nullptr && !h.tick_waiting && h.rules.cron_drifts && !h.dozing) {
     const Instant wakes = h.timers.WakesForCron(now());
     if (wakes > now()) {
@@ -168,6 +170,9 @@ void NodeLoop::Wake(uint32_t node) {
 
 void NodeLoop::Turn(uint32_t node, HostInput* inputs, size_t count) {
   Host& h = hosts_[node];
+  // Within an instant, events are ordered by their source, and that of a refusal is the node.
+  const bool precedes_refusals = inputs->kind == HostInput::Kind::kMessage && inputs->peer < node;
+  bulk_->Deliver(node, precedes_refusals ? now() - Micros(1) : now());
   const bool free = cpu_->Free(node);
   const Now began = h.ClocksAt(now());
   Now at = began;
@@ -205,7 +210,9 @@ void NodeLoop::Apply(uint32_t node, Now at, HostInput* input) {
   switch (input->kind) {
     case HostInput::Kind::kTick:
       h.tick_waiting = false;
+      bulk_->BeforeCron(node);
       h.node->Tick(at, &effects_);
+      bulk_->AfterCron(node);
       data_->OnCron(node);
       return;
     case HostInput::Kind::kMessage: {
@@ -224,8 +231,7 @@ void NodeLoop::Apply(uint32_t node, Now at, HostInput* input) {
       return;
     }
     case HostInput::Kind::kLinkDown:
-      h.node->OnLinkDown(at, input->link, static_cast<LinkError>(input->code), &effects_);
-      return;
+      return ApplyLinkDown(node, at, input->link, static_cast<LinkError>(input->code));
     case HostInput::Kind::kQueue:
       h.node->OnQueue(at, input->link, input->number, &effects_);
       return;
@@ -236,6 +242,15 @@ void NodeLoop::Apply(uint32_t node, Now at, HostInput* input) {
       return;
     }
   }
+}
+
+void NodeLoop::ApplyLinkDown(uint32_t node, Now at, LinkId link, LinkError error) {
+  ClusterNode& member = *hosts_[node].node;
+  const LinkTable& links = member.state().links;
+  const NodeKey refuser =
+      error == LinkError::kRefused && links.Contains(link) ? links.peer(link) : kNoKey;
+  member.OnLinkDown(at, link, error, &effects_);
+  if (refuser.valid()) bulk_->NoteRefusal(node, refuser);
 }
 
 // Writes follow the work, and each begins when the one before has ended.
@@ -332,6 +347,7 @@ void NodeLoop::Stop(uint32_t node) {
   h.accepts_waiting = 0;
   h.due = kNever;
   h.inbox.clear();
+  bulk_->Stop(node);
   cpu_->Abort(node, now());
   WakeFirst(node);
   run_.queue->Disarm(node);
@@ -353,6 +369,7 @@ void NodeLoop::Resume(uint32_t node) {
 bool NodeLoop::IsLocal(const TimedEvent& event) const {
   const Host& h = hosts_[event.destination()];
   if (h.node == nullptr || registry_->entangled(h.shard) || !h.node->KeepsNames()) return false;
+  if (bulk_->MayNotify(event.destination())) return false;
   const auto local = [&h](const HostInput& input) { return InputIsLocal(h, input); };
   if ((event.kind == kind::kWake || h.dozing) && !std::ranges::all_of(h.inbox, local)) return false;
   switch (event.kind) {

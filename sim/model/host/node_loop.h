@@ -18,6 +18,7 @@
 #include "core/cluster/cluster_node.h"
 #include "sim/engine/delay_histogram.h"
 #include "sim/model/cpu/cpu.h"
+#include "sim/model/host/bulk_refusals.h"
 #include "sim/model/host/conf_store.h"
 #include "sim/model/host/data_plane.h"
 #include "sim/model/host/effect_executor.h"
@@ -37,6 +38,7 @@ class NodeLoop {
     ConfStore* conf = nullptr;
     DataPlane* data = nullptr;
     EffectExecutor* executor = nullptr;
+    BulkRefusals* bulk = nullptr;
     HostLane* lane = nullptr;  // null on the main thread
   };
 
@@ -99,6 +101,7 @@ class NodeLoop {
   void Wake(uint32_t node);
   void Turn(uint32_t node, HostInput* inputs, size_t count);
   void Apply(uint32_t node, Now at, HostInput* input);
+  void ApplyLinkDown(uint32_t node, Now at, LinkId link, LinkError error);
   void Finish(uint32_t node, Effects* effects, Instant leave);
   void FinishAfterTurn(uint32_t node);
   void FinishTurn(uint32_t node, TurnCost cost);
@@ -114,6 +117,7 @@ class NodeLoop {
   ConfStore* conf_;
   DataPlane* data_;
   EffectExecutor* executor_;
+  BulkRefusals* bulk_;
   HostLane* lane_;
   const Network* network_ = nullptr;
   Effects effects_;

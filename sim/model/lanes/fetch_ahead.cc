@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <span>
 #include <variant>
 
 #include "core/base/cache_line.h"
@@ -121,7 +122,8 @@ void FetchGossipRows(const TimedEvent& event, const Hosts& hosts) {
   // Entries in no order lie in most lines of the table, which is fetched faster from end to end.
   const bool many = heartbeat->gossip.size() * 2 * PeerTable::kRowsPerLine > peers.row_count();
   if (many && state->rules.sampling != GossipSampling::kShuffledRing) {
-    return PrefetchBytes(peers.hot(), peers.row_count() * sizeof(PeerTable::Hot));
+    state->tables->ahead = std::as_bytes(std::span(peers.hot(), peers.row_count()));
+    return;
   }
   for (size_t i = 0; i < heartbeat->gossip.size(); i += PeerTable::kRowsPerLine) {
     const size_t row = heartbeat->gossip[i].node.value;

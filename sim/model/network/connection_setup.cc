@@ -17,6 +17,9 @@ constexpr uint32_t kSynTries = 10;
 constexpr uint32_t kLinearSynTries = 4;
 constexpr Duration kFirstSynTimeout = Seconds(1);
 
+// A tap tells connects apart by their links, so those in bulk get slots that no node uses.
+Refusal BulkRefusalBy(uint32_t peer) { return {LinkId::Make(false, (1u << 16) | peer, 0), peer}; }
+
 }  // namespace
 
 ConnectionSetup::ConnectionSetup(const NetworkContext& context, PacketScheduler* packets,
@@ -83,15 +86,36 @@ bool ConnectionSetup::Refuses(uint32_t node, LinkId link, const Endpoint& addres
   PathEffect effect;
   if (topology_.faults().any()) effect = topology_.faults().On({node, peer, 0, leave, bits});
   if (SynIsLost(effect, bits)) return false;
-  const Instant arrives = leave + packets_.Latency(node, peer, bits) + effect.delay;
-  const Instant noticed =
-      Refusals::NoticedAt(arrives + packets_.Latency(peer, node, Mix64(bits + 1)) + Micros(1));
   const Refusal refusal{link, peer};
-  tap_.ShowRefused(PacketKind::kSyn, node, refusal, arrives);
+  const Instant noticed = SendRefusedSyn(node, refusal, leave + effect.delay, bits);
   if (const auto batch = refusals_.Add(node, queue_->now(), noticed, refusal)) {
     queue_->Add(noticed, node, node, {.data = *batch, .index = node, .kind = kind::kRefusals});
   }
   return true;
+}
+
+Instant ConnectionSetup::SendRefusedSyn(uint32_t node, const Refusal& refusal, Instant leave,
+                                        uint64_t bits) const {
+  const Instant arrives = leave + packets_.Latency(node, refusal.peer, bits);
+  tap_.ShowRefused(PacketKind::kSyn, node, refusal, arrives);
+  const Duration back = packets_.Latency(refusal.peer, node, Mix64(bits + 1));
+  return Refusals::NoticedAt(arrives + back + Micros(1));
+}
+
+bool ConnectionSetup::KeepsRefusing(uint32_t node, uint32_t peer, const Endpoint& address) const {
+  return packets_.options().loss_ppm == 0 && !topology_.faults().any() &&
+         topology_.NodeAt(address) == peer && !topology_.Listens(peer, queue_->now()) &&
+         topology_.Reachable(node, peer);
+}
+
+Instant ConnectionSetup::RefuseInBulk(uint32_t node, uint32_t peer) {
+  ++connects_;
+  const Instant now = queue_->now();
+  return SendRefusedSyn(node, BulkRefusalBy(peer), now, packets_.FirstDraw(node, peer, now));
+}
+
+void ConnectionSetup::ShowBulkRefusal(uint32_t node, uint32_t peer) const {
+  tap_.ShowRefused(PacketKind::kRefusal, node, BulkRefusalBy(peer), queue_->now());
 }
 
 void ConnectionSetup::RefusalsArrive(uint32_t node, uint64_t batch) {

@@ -32,6 +32,11 @@ class ConnectionSetup {
   // Adds a connection without a handshake, as if it had been idle for long.
   void AddEstablished(uint32_t opener, LinkId out, uint32_t acceptor, LinkId in);
 
+  // See the functions of Network with these names.
+  bool KeepsRefusing(uint32_t node, uint32_t peer, const Endpoint& address) const;
+  Instant RefuseInBulk(uint32_t node, uint32_t peer);
+  void ShowBulkRefusal(uint32_t node, uint32_t peer) const;
+
   // These handle kind::kSyn, kSynReply, kAccept, kSynRetry and kRefusals.
   void SynArrives(const TimedEvent& event);
   void SynReplyArrives(const TimedEvent& event);
@@ -46,6 +51,8 @@ class ConnectionSetup {
 
  private:
   bool Refuses(uint32_t node, LinkId link, const Endpoint& address, Instant leave);
+  // Returns when the opener notices the refusal of a SYN that leaves at `leave`.
+  Instant SendRefusedSyn(uint32_t node, const Refusal& refusal, Instant leave, uint64_t bits) const;
   bool SynIsLost(const PathEffect& effect, uint64_t bits) const;
   void SendSyn(uint32_t index, uint32_t tries, Instant leave);
   // Schedules the next try, on behalf of the `end` at which the SYN was lost.

@@ -95,6 +95,10 @@ void Network::Absorb(Network* view) {
   packets_.Absorb(view->packets_);
 }
 
+Duration Network::max_latency() const {
+  return std::max(packets_.options().latency.max(), packets_.options().between_zones.max());
+}
+
 Duration Network::least_latency() const {
   return std::min(packets_.options().latency.min(), packets_.options().between_zones.min());
 }

@@ -98,6 +98,19 @@ class Network {
   // Returns the node at the other end, or kNobody.
   uint32_t PeerOf(uint32_t node, LinkId link) const;
 
+  // Says whether `peer` has `address` and refuses every connect of `node`, until the version of the
+  // topology changes or a link fault begins.
+  bool KeepsRefusing(uint32_t node, uint32_t peer, const Endpoint& address) const {
+    return setup_.KeepsRefusing(node, peer, address);
+  }
+  // Makes such a connect now, and returns when its refusal is noticed: at the time that Open would
+  // give, but the sink is not notified. The caller then shows the refusal to the tap, if any.
+  Instant RefuseInBulk(uint32_t node, uint32_t peer) { return setup_.RefuseInBulk(node, peer); }
+  void ShowBulkRefusal(uint32_t node, uint32_t peer) const { setup_.ShowBulkRefusal(node, peer); }
+  bool has_tap() const { return packets_.options().tap != nullptr; }
+  // No packet takes longer, without losses and faults.
+  Duration max_latency() const;
+
   // Returns when a packet of a connection that is not the bus's arrives, behind one that arrives at
   // `previous`. It does not share a node's bandwidth with other connections.
   Instant ArrivalOf(const Packet& packet, Instant previous) const;

@@ -44,11 +44,6 @@ uint64_t PacketScheduler::NextDraw(uint32_t index, int end, Instant leave) {
   return DrawAt(options_.seed, who, static_cast<uint64_t>(leave.us));
 }
 
-Duration PacketScheduler::Latency(uint32_t from, uint32_t to, uint64_t bits) const {
-  const bool near = to == kNobody || options_.zone[from] == options_.zone[to];
-  return (near ? options_.latency : options_.between_zones).At(static_cast<uint32_t>(bits));
-}
-
 // Adds up the retransmission timeouts that losses cost; each is twice the one before.
 Duration PacketScheduler::LossDelay(const PathEffect& effect, Instant leave, uint64_t bits) const {
   Duration delay;

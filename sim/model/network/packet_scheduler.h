@@ -7,6 +7,7 @@
 #ifndef GOSSAMER_SIM_MODEL_NETWORK_PACKET_SCHEDULER_H_
 #define GOSSAMER_SIM_MODEL_NETWORK_PACKET_SCHEDULER_H_
 
+#include <array>
 #include <cstdint>
 #include <span>
 
@@ -27,7 +28,13 @@ class PacketScheduler {
   // These return the random bits for a connection's first packet, and for the next one of `end`.
   uint64_t FirstDraw(uint32_t opener, uint32_t acceptor, Instant leave) const;
   uint64_t NextDraw(uint32_t index, int end, Instant leave);
-  Duration Latency(uint32_t from, uint32_t to, uint64_t bits) const;
+  Duration Latency(uint32_t from, uint32_t to, uint64_t bits) const {
+    const bool near = to == kNobody || options_.zone[from] == options_.zone[to];
+    // An index, since a branch would often be mispredicted.
+    const std::array<const Quantiles*, 2> by_nearness = {&options_.between_zones,
+                                                         &options_.latency};
+    return by_nearness[near ? 1 : 0]->At(static_cast<uint32_t>(bits));
+  }
 
   // Returns when a packet of `bytes` that is sent at `leave` arrives, behind all earlier ones.
   Instant Arrival(uint32_t index, int end, uint64_t bytes, Instant leave, uint64_t bits,

@@ -20,6 +20,7 @@ void Topology::SetAddress(uint32_t node, const IpText& ip, uint16_t cport) {
 }
 
 void Topology::ReleaseAddress(uint32_t node) {
+  ++version_;
   if (!has_address(node)) return;
   has_address_[node] = 0;
   const uint64_t hash = AddressHash(address_[node].ip, address_[node].cport);

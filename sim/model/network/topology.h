@@ -42,12 +42,16 @@ class Topology {
   std::optional<IpText> OldestVanished(uint32_t node) const;
 
   bool host_up(uint32_t node) const { return host_up_[node] != 0; }
-  void SetHost(uint32_t node, bool up) { host_up_[node] = up; }
+  void SetHost(uint32_t node, bool up) {
+    host_up_[node] = up;
+    ++version_;
+  }
   bool process_up(uint32_t node) const { return process_up_[node] != 0; }
   // The listening socket of a dead process stays open until `listens_until`.
   void SetProcess(uint32_t node, bool up, Instant listens_until = {}) {
     process_up_[node] = up;
     listens_until_[node] = listens_until;
+    ++version_;
   }
   Instant listens_until(uint32_t node) const { return listens_until_[node]; }
   // Says whether a socket listens on `node` at `at`, even if its process is dead.
@@ -57,6 +61,9 @@ class Topology {
   // Says whether the node sets TCP_NODELAY on the connections that it opens.
   bool nodelay(uint32_t node) const { return nodelay_[node] != 0; }
   void SetNodelay(uint32_t node, bool nodelay) { nodelay_[node] = nodelay; }
+
+  // This number rises whenever an address, a host or a process changes.
+  uint64_t version() const { return version_; }
 
   LinkFaults& faults() { return faults_; }
   const LinkFaults& faults() const { return faults_; }
@@ -74,6 +81,7 @@ class Topology {
   };
 
   LinkFaults faults_;
+  uint64_t version_ = 1;
   std::vector<uint8_t> host_up_;
   std::vector<uint8_t> process_up_;
   std::vector<uint8_t> nodelay_;

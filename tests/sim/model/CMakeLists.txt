@@ -21,6 +21,7 @@ gossamer_test(sim_model_test
 
 gossamer_test(sim_world_test
   SOURCES
+    bulk_refusals_test.cc
     moments_test.cc
     start_layout_test.cc
     world_clients_test.cc
@@ -28,5 +29,5 @@ gossamer_test(sim_world_test
     world_test.cc
     world_faults_test.cc
     world_fixture.h
-  DEPS gossamer::sim_model
+  DEPS gossamer::sim_model gossamer::sim_fuzz
   LABELS unit)

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <chrono>
 #include <filesystem>
 #include <sstream>
 #include <stdexcept>
@@ -34,6 +35,7 @@ Outcome RunOn(size_t threads, const sim::Scenario& scenario, uint64_t seed) {
   requests[0].scenario = &scenario;
   requests[0].options.seed = seed;
   requests[0].options.sink = &recorder;
+  requests[0].options.bulk_connects_from = seed % 2 == 0 ? 0 : SIZE_MAX;
   requests[0].threads = threads;
   const RunOutcome outcome = std::move(RunAll(requests, 1, nullptr)[0]);
   if (outcome.report == nullptr) throw std::runtime_error(outcome.error);
@@ -108,6 +110,23 @@ timeline:
     const sim::SharedWork work = RunOn(2, *storm, 1).work;
     EXPECT_GT(work.in_lanes, 2 * work.alone) << rules;
   }
+}
+
+TEST(ThreadCrewTest, WorksAloneLongerEachTimeThatCoresAreScarce) {
+  using std::chrono::milliseconds;
+  Contention contention;
+  contention.EndPeriod(milliseconds(60), milliseconds(20));
+  EXPECT_FALSE(contention.alone());
+  for (const int pause_ms : {100, 200, 400, 800, 1600, 3000, 3000}) {
+    contention.EndPeriod(milliseconds(60), milliseconds(21));
+    EXPECT_TRUE(contention.alone());
+    EXPECT_EQ(contention.period(), milliseconds(pause_ms));
+    contention.EndPeriod(contention.period(), contention.period());
+    EXPECT_FALSE(contention.alone());
+  }
+  contention.EndPeriod(milliseconds(60), milliseconds(0));
+  contention.EndPeriod(milliseconds(60), milliseconds(60));
+  EXPECT_EQ(contention.period(), milliseconds(100));
 }
 
 TEST(ThreadCrewTest, DoesEachTaskOnceARound) {

@@ -1,30 +1,21 @@
-#include "core/cluster/protocol/gossip.h"
-
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <cstring>
 #include <span>
 
 #include "core/base/cache_line.h"
 #include "core/cluster/protocol/failure_detector.h"
-#include "core/cluster/protocol/links.h"
-#include "core/cluster/protocol/membership.h"
+#include "core/cluster/protocol/gossip.h"
+#include "core/cluster/protocol/gossip_blocks.h"
 
 namespace gossamer {
 namespace {
 
 constexpr int64_t kMinEntries = 3;
 constexpr int64_t kDefaultPercent = 10;
-constexpr uint32_t kFutureToleranceMs = 500;
-// A gossip time further back than this is as good as none. The bound keeps 32-bit ticks
-// unambiguous.
-constexpr uint32_t kTrustWindowS = 1000000;
-// Rows are far apart in memory, but their order is known: this many entries are fetched ahead.
-constexpr size_t kEntriesAhead = 32;
-// One message may introduce so many nodes. DEVIATION: no release has a bound.
-constexpr int kMaxIntroductions = 1024;
-
-// ---- Selection ----
+// Rows are far apart in memory, so this many random nodes are drawn and fetched at a time.
+constexpr size_t kDrawsAtOnce = 32;
 
 // Turns ticks of the peer table into the whole seconds of the wall clock that entries carry.
 class WallSeconds {
@@ -35,7 +26,7 @@ class WallSeconds {
     offset_rest_ms_ = static_cast<uint32_t>(at_tick_0_ms % 1000);
   }
   uint32_t Of(uint32_t tick) const {
-    return tick == 0 ? 0 : offset_s_ + (offset_rest_ms_ + tick) / 1000;
+    return (offset_s_ + (offset_rest_ms_ + tick) / 1000) & -static_cast<uint32_t>(tick != 0);
   }
 
  private:
@@ -46,7 +37,6 @@ class WallSeconds {
 // Chooses the nodes that one heartbeat tells of, and appends their entries.
 class Selector {
   static constexpr uint16_t kDetailed = mark::kPingPending | mark::kOtherEndpoint;
-  static constexpr size_t kMaxAtOnce = 64;
 
  public:
   Selector(Turn& t, NodeKey receiver, Heartbeat* heartbeat)
@@ -111,8 +101,9 @@ class Selector {
   bool Fit(NodeKey node, bool* unfit) const {
     *unfit = false;
     if (node == s_.myself || node == receiver_) return false;
-    const PeerTable::Hot& row = hot_[node.value];
+    PeerTable::Hot row = hot_[node.value];
     if ((row.flags & flag::kPfail) != 0 && failing_apart_) return false;
+    if (s_.peers.InBulk(node) && s_.peers.HasOutLink(node)) row.marks |= mark::kOutLink;
     *unfit = PeerTable::IsUnfit(row);
     return !*unfit;
   }
@@ -122,7 +113,7 @@ class Selector {
   void SampleRandom() {
     StartChoosing();
     const std::vector<NodeKey>& order = s_.peers.order();
-    std::array<NodeKey, kEntriesAhead> drawn;
+    std::array<NodeKey, kDrawsAtOnce> drawn;
     for (int64_t tries = 3 * wanted_; tries > 0 && fresh_ > 0 && taken() < wanted_;) {
       const auto needed = static_cast<size_t>(std::min({tries, fresh_, wanted_ - taken()}));
       const size_t draws = std::min(needed, drawn.size());
@@ -159,20 +150,80 @@ class Selector {
   void TakeNodes(std::span<const NodeKey> nodes) {
     PrefetchBytes(nodes.data(), nodes.size_bytes());
     PrefetchBytes(next_, nodes.size() * sizeof(GossipEntry));
-    for (const NodeKey node : nodes) PrefetchLine(&hot_[node.value]);
     while (!nodes.empty() && taken() < wanted_) {
       const size_t count =
-          std::min({nodes.size(), kMaxAtOnce, static_cast<size_t>(wanted_ - taken())});
-      ConsiderAll(count, [nodes](size_t i) { return nodes[i]; });
+          std::min({nodes.size(), gossip_block::kSize, static_cast<size_t>(wanted_ - taken())});
+      TakeBlock(nodes.first(count));
       nodes = nodes.subspan(count);
     }
   }
 
-  // Appends the fit ones among `count` nodes. In a wave or a storm one cannot predict which nodes
-  // owe an answer or are gone, so no branch asks. REQUIRES: there is room for all of them.
-  template <class NodeAt>
-  void ConsiderAll(size_t count, NodeAt node_at) {
-    const uint32_t barred = flag::kHandshake | flag::kNoAddr | (failing_apart_ ? flag::kPfail : 0);
+  uint32_t BarredFlags() const {
+    return flag::kHandshake | flag::kNoAddr | (failing_apart_ ? flag::kPfail : 0);
+  }
+
+  // Appends the fit ones among at most a block of nodes. REQUIRES: there is room for all of them.
+  void TakeBlock(std::span<const NodeKey> nodes) {
+    namespace block = gossip_block;
+    block::Words rows;
+#pragma GCC unroll 4
+    for (size_t i = 0; i < nodes.size(); ++i) block::Put(hot_[nodes[i].value], i, &rows);
+    block::PrefetchAhead(s_.tables);
+    const uint32_t barred = BarredFlags();
+    constexpr uint32_t kUseful = block::Marks(mark::kOutLink | mark::kHasSlots);
+    const uint32_t myself = s_.myself.value;
+    const uint32_t receiver = receiver_.value;
+    const WallSeconds seconds = seconds_;
+    block::Words entries;
+    block::Results fits{};
+    block::Results has_details{};
+    for (size_t i = 0; i < nodes.size(); ++i) {
+      const uint32_t node = nodes[i].value;
+      const uint32_t bits = rows[2 * i + 1];
+      entries[2 * i] = node | bits << 16;
+      entries[2 * i + 1] = seconds.Of(rows[2 * i]);
+      fits[i] = static_cast<uint8_t>(((bits & barred) == 0) & ((bits & kUseful) != 0) &
+                                     (node != myself) & (node != receiver));
+      has_details[i] = (bits & block::Marks(kDetailed)) != 0;
+    }
+    uint64_t fit = block::BitsOf(fits);
+    if (s_.peers.bulk_links().may_be_open()) {
+      for (uint64_t left = ~fit & block::FirstBits(nodes.size()); left != 0; left &= left - 1) {
+        const int i = std::countr_zero(left);
+        bool unfit;
+        fit |= uint64_t{Fit(nodes[static_cast<size_t>(i)], &unfit)} << i;
+      }
+    }
+    AppendBlock(entries, nodes.size(), fit, block::BitsOf(has_details));
+  }
+
+  void AppendBlock(const gossip_block::Words& entries, size_t count, uint64_t fit,
+                   uint64_t detailed) {
+    GossipEntry* const first = next_;
+    if (fit == gossip_block::FirstBits(gossip_block::kSize)) {
+      // Inline moves are faster than the string instruction that one large copy would become.
+#pragma GCC unroll 32
+      for (size_t i = 0; i < gossip_block::kSize; i += 2) {
+        std::memcpy(static_cast<void*>(first + i), &entries[2 * i], 2 * sizeof(GossipEntry));
+      }
+      next_ += gossip_block::kSize;
+    } else {
+      GossipEntry* to = first;
+      for (size_t i = 0; i < count; to += (fit >> i++) & 1) {
+        std::memcpy(static_cast<void*>(to), &entries[2 * i], sizeof(GossipEntry));
+      }
+      next_ = to;
+    }
+    for (uint64_t left = detailed & fit; left != 0; left &= left - 1) {
+      const GossipEntry* entry = first + std::popcount(fit & ~left & (left - 1));
+      AppendDetails(entry->node, static_cast<uint32_t>(entry - begin_));
+    }
+  }
+
+  // Appends the fit ones among the rows of a cache line. In a wave or a storm one cannot predict
+  // which nodes owe an answer or are gone, so no branch asks. REQUIRES: there is room for all.
+  void ConsiderLine(size_t first_row) {
+    const uint32_t barred = BarredFlags();
     const uint32_t myself = s_.myself.value;
     const uint32_t receiver = receiver_.value;
     const WallSeconds seconds = seconds_;
@@ -180,8 +231,8 @@ class Selector {
     GossipEntry* const first = next_;
     size_t fit = 0;
     uint64_t detailed = 0;
-    for (size_t i = 0; i < count; ++i) {
-      const NodeKey node = node_at(i);
+    for (size_t i = 0; i < PeerTable::kRowsPerLine; ++i) {
+      const NodeKey node{static_cast<uint16_t>(first_row + i)};
       const PeerTable::Hot row = hot[node.value];
       const uint64_t takes = uint64_t{(row.flags & barred) == 0} &
                              uint64_t{(row.marks & (mark::kOutLink | mark::kHasSlots)) != 0} &
@@ -225,9 +276,8 @@ class Selector {
   void TakeRows(size_t first, size_t rows) {
     const size_t end = first + rows;
     if (chosen_ == nullptr && rows == PeerTable::kRowsPerLine) {
-      if (TakeLine(first)) return;
-      return ConsiderAll(rows,
-                         [first](size_t i) { return NodeKey{static_cast<uint16_t>(first + i)}; });
+      if (!TakeLine(first)) ConsiderLine(first);
+      return;
     }
     for (size_t k = first; k < end; ++k) {
       const NodeKey node{static_cast<uint16_t>(k)};
@@ -319,177 +369,6 @@ class Selector {
   uint32_t stamp_ = 0;
 };
 
-// ---- Processing ----
-
-// Applies the entries of one message.
-class Receiver {
-  static constexpr uint16_t kFailing = flag::kPfail | flag::kFail;
-
- public:
-  Receiver(Turn& t, NodeKey sender, const Heartbeat& heartbeat)
-      : t_(t),
-        s_(t.s),
-        sender_(sender),
-        heartbeat_(heartbeat),
-        latest_s_(static_cast<uint32_t>(t.now.wall.ms() / 1000) + 1 + ExtraToleranceS(t)),
-        latest_tick_(t.s.peers.ToTick(t.ms) + kFutureToleranceMs + ExtraToleranceS(t) * 1000),
-        tick_offset_(static_cast<uint32_t>(t.now.wall.ms() - t.ms + t.s.peers.base_ms())) {}
-
-  void Run() {
-    const GossipEntry* entries = heartbeat_.gossip.data();
-    const size_t count = heartbeat_.gossip.size();
-    const PeerTable::Hot* hot = s_.peers.hot();
-    for (size_t i = 0; i < std::min(count, kEntriesAhead); ++i) {
-      PrefetchLine(&hot[entries[i].node.value]);
-    }
-    for (size_t i = 0; i < count; ++i) {
-      i = TrustFrom(entries, i, count);
-      if (i < count) ApplySlow(entries[i], static_cast<uint32_t>(i));
-    }
-  }
-
- private:
-  // How many seconds a pong time may lie in the future beyond the usual difference of clocks.
-  static uint32_t ExtraToleranceS(const Turn& t) {
-    return t.s.rules.bugs.Has(Bug::kTrustTheFuture) ? 3600 : 0;
-  }
-
-  // Applies entries from `i` on as long as they do no more than refresh pong times. Returns the
-  // first that does, or `count`.
-  size_t TrustFrom(const GossipEntry* entries, size_t i, size_t count) const {
-    PeerTable::Hot* hot = s_.peers.hot();
-    const size_t rows = s_.peers.row_count();
-    while (i < count) {
-      if (i + kEntriesAhead < count) {
-        PrefetchLine(&hot[entries[i + kEntriesAhead].node.value]);
-      }
-      const GossipEntry& entry = entries[i];
-      if (i + PeerTable::kRowsPerLine <= count && LooksLikeLine(&entry) &&
-          TrustLine(hot, rows, &entry)) {
-        i += PeerTable::kRowsPerLine;
-        continue;
-      }
-      if (entry.node.value >= rows || Unrest(hot[entry.node.value], entry) != 0) return i;
-      TrustQuiet(&hot[entry.node.value], entry);
-      ++i;
-    }
-    return count;
-  }
-
-  // Guesses whether the next entries are about a cache line of rows. It is one test, so that the
-  // processor foretells it easily where entries are in no order.
-  static bool LooksLikeLine(const GossipEntry* entries) {
-    constexpr uint32_t kLast = PeerTable::kRowsPerLine - 1;
-    const uint32_t first = entries[0].node.value;
-    return ((first & kLast) | (first ^ entries[kLast].node.value ^ kLast)) == 0;
-  }
-
-  // Does the same for entries about a whole cache line of rows. Returns false, and does nothing, if
-  // they are about other rows.
-  bool TrustLine(PeerTable::Hot* hot, size_t rows, const GossipEntry* entries) const {
-    const size_t first = entries[0].node.value;
-    if (first + PeerTable::kRowsPerLine > rows) return false;
-    PeerTable::Hot* line = hot + first;
-    uint32_t strange = 0;
-    for (uint32_t i = 0; i < PeerTable::kRowsPerLine; ++i) {
-      strange |= (entries[i].node.value ^ (static_cast<uint32_t>(first) + i)) |
-                 Unrest(line[i], entries[i]);
-    }
-    if (strange != 0) return false;
-    for (size_t i = 0; i < PeerTable::kRowsPerLine; ++i) TrustQuiet(&line[i], entries[i]);
-    return true;
-  }
-
-  // Zero for a quiet row: the node is known and not suspected, so that the entry can change
-  // its pong time at most. A node that owes an answer is quiet, too; a tenth of them do in a wave.
-  static uint32_t Unrest(const PeerTable::Hot& row, const GossipEntry& entry) {
-    return ((row.marks ^ mark::kKnown) & (mark::kKnown | mark::kHasReports)) |
-           ((row.flags | entry.flags) & kFailing);
-  }
-
-  // Refreshes a quiet row without a branch, as one cannot predict which entries are news.
-  void TrustQuiet(PeerTable::Hot* row, const GossipEntry& entry) const {
-    const auto trusted = static_cast<uint32_t>((row->marks & mark::kTrust) != 0);
-    row->pong = std::max(row->pong, PongTick(entry) * trusted);
-  }
-
-  // When the sender last had an answer of the node; zero if that lies in the future. SOURCE:
-  // core/cluster/PROTOCOL.md 6.4.
-  uint32_t PongTick(const GossipEntry& entry) const {
-    const uint32_t tick = entry.pong_received_s * 1000u - tick_offset_;
-    return latest_s_ - entry.pong_received_s <= kTrustWindowS && tick <= latest_tick_ ? tick : 0;
-  }
-
-  void ApplySlow(const GossipEntry& entry, uint32_t index) {
-    const NodeKey node = entry.node;
-    if (!s_.peers.Contains(node)) {
-      Introduce(entry, index);
-      return;
-    }
-    if (node == s_.myself) return;
-    const bool failing = (entry.flags & kFailing) != 0;
-    // A sender whose MEET binds no link is not known yet, so it reports nothing.
-    if (sender_.valid()) {
-      failing ? ReportFailing(t_, node, sender_) : ReportAlive(t_, node, sender_);
-    }
-    if (!failing) TrustSlow(node, entry);
-    RepairAddress(node, entry, index);
-  }
-
-  void TrustSlow(NodeKey node, const GossipEntry& entry) {
-    if (s_.peers.PingPending(node)) return;
-    if ((s_.peers.marks(node) & mark::kHasReports) != 0 && LiveReports(t_, node) > 0) return;
-    constexpr uint16_t kAbnormal = flag::kPfail | flag::kFail | flag::kHandshake | flag::kMeet;
-    if (s_.rules.trust_needs_normal_peer && s_.peers.Has(node, kAbnormal)) return;
-    uint32_t& pong = s_.peers.hot()[node.value].pong;
-    pong = std::max(pong, PongTick(entry));
-  }
-
-  // Where the sender thinks that the node is.
-  Endpoint EndpointOf(NodeKey node, uint32_t index) const {
-    const auto at =
-        std::lower_bound(heartbeat_.endpoints.begin(), heartbeat_.endpoints.end(), index,
-                         [](const GossipEndpoint& e, uint32_t wanted) { return e.index < wanted; });
-    if (at != heartbeat_.endpoints.end() && at->index == index) return at->endpoint;
-    const Endpoint* canonical = s_.tables->pool.names().canonical_endpoint(node);
-    return canonical == nullptr ? Endpoint{} : *canonical;
-  }
-
-  void RepairAddress(NodeKey node, const GossipEntry& entry, uint32_t index) {
-    if (!s_.peers.Has(node, flag::kPfail | flag::kFail)) return;
-    if ((entry.flags & (flag::kNoAddr | flag::kPfail | flag::kFail)) != 0) return;
-    const Endpoint endpoint = EndpointOf(node, index);
-    if (endpoint == s_.peers.facts(node).address.endpoint) return;
-    ChangeAddress(t_, node, endpoint);
-  }
-
-  void Introduce(const GossipEntry& entry, uint32_t index) {
-    if (!sender_.valid() || (entry.flags & flag::kNoAddr) != 0) return;
-    if (s_.rules.bugs.Has(Bug::kNoIntroductions)) return;
-    const NodeName name = s_.tables->pool.names().name(entry.node);
-    if (Blacklisted(t_, name) || introductions_ >= kMaxIntroductions) return;
-    ++introductions_;
-    // A node that is introduced by name is in no handshake with this one. DEVIATION: the releases
-    // take the flags as they are.
-    uint16_t local = flag::kHandshake | flag::kMeet;
-    // DEVIATION: in the releases every node passes such a suspicion on as its own, so that one
-    // voter's word makes a quorum.
-    if (s_.rules.suspicions_are_own) local |= flag::kPfail;
-    const auto flags = static_cast<uint16_t>(entry.flags & ~local);
-    AddNode(t_, name, EndpointOf(entry.node, index), flags, sender_);
-  }
-
-  Turn& t_;
-  State& s_;
-  NodeKey sender_;
-  const Heartbeat& heartbeat_;
-  // Pong times beyond these lie too far in the future, by the sender's clock and by this node's.
-  uint32_t latest_s_;
-  uint32_t latest_tick_;
-  uint32_t tick_offset_;
-  int introductions_ = 0;
-};
-
 }  // namespace
 
 void SelectGossip(Turn& t, NodeKey receiver, Heartbeat* heartbeat, bool brief) {
@@ -498,12 +377,6 @@ void SelectGossip(Turn& t, NodeKey receiver, Heartbeat* heartbeat, bool brief) {
 
 void GossipAbout(Turn& t, NodeKey node, Heartbeat* heartbeat) {
   Selector(t, kNoKey, heartbeat).RunAbout(node);
-}
-
-void ApplyGossip(Turn& t, NodeKey sender, const Heartbeat& heartbeat) {
-  t.s.stats.gossip_entries_received += heartbeat.gossip.size();
-  if (!heartbeat.gossip_valid && !t.s.rules.bugs.Has(Bug::kIllegalNamesBelieved)) return;
-  Receiver(t, sender, heartbeat).Run();
 }
 
 }  // namespace gossamer
