@@ -52,6 +52,10 @@ void RollingRestarts::OnEvent(Instant at, NodeIndex node, const Event& event) {
   }
 }
 
+bool RollingRestarts::running() const {
+  return std::ranges::any_of(restarts_, [](const Restart& restart) { return !restart.finished; });
+}
+
 std::vector<RollingRestart> RollingRestarts::Finish(const std::vector<SlotOutage>& outages,
                                                     Instant end) const {
   std::vector<RollingRestart> all;

@@ -39,6 +39,7 @@ class RollingRestarts : public Observer {
   void OnIncident(Instant at, const Incident& incident) override;
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
 
+  bool running() const;
   // Returns them by number. REQUIRES: the run is over; `outages` are its own.
   std::vector<RollingRestart> Finish(const std::vector<SlotOutage>& outages, Instant end) const;
 

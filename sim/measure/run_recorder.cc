@@ -9,7 +9,9 @@
 #include "core/base/strings.h"
 #include "core/cluster/cluster_node.h"
 #include "sim/measure/phase_facts.h"
+#include "sim/measure/settled.h"
 #include "sim/scenario/schema/schema_table.h"
+#include "sim/scenario/types/units.h"
 
 namespace gossamer::sim {
 namespace {
@@ -49,6 +51,19 @@ void AddScalingMetrics(const std::vector<TimelineStep>& steps, RunFacts* facts) 
   facts->metrics["failed-operations"] = failed;
 }
 
+// An expectation fails at an early end only if the rest of the run could not have changed that.
+void ReopenEarlyFailures(const Scenario& whole, RunFacts facts,
+                         std::vector<ExpectationResult>* results) {
+  facts.complete = false;
+  const std::vector<ExpectationResult> so_far = Evaluate(whole, facts);
+  for (size_t i = 0; i < so_far.size(); ++i) {
+    ExpectationResult& result = (*results)[i];
+    if (result.verdict != Verdict::kFail || so_far[i].verdict == Verdict::kFail) continue;
+    result.verdict = Verdict::kInconclusive;
+    result.reason += "; the run ended early, at " + FormatDuration(facts.ended_at);
+  }
+}
+
 }  // namespace
 
 class RunRecorder::Frame : public Observer {
@@ -78,6 +93,12 @@ class RunRecorder::Frame : public Observer {
     for (uint32_t i = 0; i < world_->node_count(); ++i) {
       if (world_->live(NodeIndex{i})) ++live_nodes;
     }
+  }
+
+  bool ActionInProgress() const {
+    return std::ranges::any_of(incidents_, [](const Incident* incident) {
+      return incident->progress && !incident->progress->took && !incident->progress->gave_up;
+    });
   }
 
   std::optional<Instant> first_incident;
@@ -110,6 +131,12 @@ std::vector<Observer*> RunRecorder::observers() {
   all.push_back(&history_);
   all.push_back(frame_.get());
   return all;
+}
+
+bool RunRecorder::Settled(const Scenario& scenario, Instant now) const {
+  return HasSettled(scenario, timeline_, now) && !frame_->ActionInProgress() &&
+         !rolling_.running() && checkers_.convergence->history().back().agree &&
+         (!scenario.data || syncs_.CountUnsynced() == 0);
 }
 
 void RunRecorder::AddStates(RunFacts* facts) const {
@@ -226,6 +253,8 @@ RunReport ReportHead(const Scenario& scenario, const RunOptions& options) {
 RunReport RunRecorder::Finish(const Scenario& scenario, const RunOptions& options,
                               const RunResult& result, const RunEnvironment& environment) const {
   RunReport report = ReportHead(scenario, options);
+  const bool settled = result.end == RunEnd::kSettled;
+  if (settled) report.scenario.duration = SinceStart(result.ended_at);
   report.environment = environment;
   report.node_timeout = frame_->node_timeout;
   report.result = result;
@@ -247,7 +276,8 @@ RunReport RunRecorder::Finish(const Scenario& scenario, const RunOptions& option
   report.views = views_.history();
   report.history = history_.history();
   const RunFacts facts = Facts(report);
-  report.expectations = Evaluate(scenario, facts);
+  report.expectations = Evaluate(report.scenario, facts);
+  if (settled) ReopenEarlyFailures(scenario, facts, &report.expectations);
   for (const auto& checker : checkers_.all) {
     if (checker->kind() == Checker::Kind::kQuality) continue;
     report.violation_count += checker->violation_count();

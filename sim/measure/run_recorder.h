@@ -41,6 +41,13 @@ class RunRecorder {
   // recorder.
   std::vector<Observer*> observers();
 
+  // Says whether nothing is left to wait for: the cluster has dealt with all faults (HasSettled),
+  // no action is in progress, the nodes' views agree, and with `data` all replicas are in sync.
+  // To be called by an observer's OnSecond, after those of the recorder.
+  bool Settled(const Scenario& scenario, Instant now) const;
+
+  // A run that ended with RunEnd::kSettled is judged as if that were its duration, but what the
+  // rest of the duration might have fulfilled is inconclusive, not failed.
   // REQUIRES: the run is over (OnEnd was called).
   RunReport Finish(const Scenario& scenario, const RunOptions& options, const RunResult& result,
                    const RunEnvironment& environment) const;

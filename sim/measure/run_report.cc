@@ -145,7 +145,7 @@ RunCheck CheckRun(bool complete, const RunReport& report) {
 }
 
 bool IsComplete(const RunReport& report) {
-  return report.result.end == RunEnd::kDuration &&
+  return (report.result.end == RunEnd::kDuration || report.result.end == RunEnd::kSettled) &&
          report.result.ended_at - Instant{} >= report.scenario.duration;
 }
 
@@ -213,6 +213,8 @@ std::string_view RunEndName(RunEnd end) {
       return "stop-at";
     case RunEnd::kMaxEvents:
       return "max-events";
+    case RunEnd::kSettled:
+      return "settled";
     case RunEnd::kInterrupted:
       break;
   }

@@ -38,13 +38,16 @@ void SyncCounter::OnSyncEnd(Instant /*at*/, const SyncEnd& end) {
   }
 }
 
-void SyncCounter::OnEnd(Instant /*at*/) {
+uint64_t SyncCounter::CountUnsynced() const {
+  uint64_t unsynced = 0;
   for (uint32_t i = 0; i < probe_->node_count(); ++i) {
     const NodeIndex node{i};
-    if (probe_->live(node) && !probe_->epochs(node).is_primary && !probe_->in_sync(node)) {
-      ++totals_.unsynced;
-    }
+    if (probe_->live(node) && !probe_->epochs(node).is_primary && !probe_->in_sync(node))
+      ++unsynced;
   }
+  return unsynced;
 }
+
+void SyncCounter::OnEnd(Instant /*at*/) { totals_.unsynced = CountUnsynced(); }
 
 }  // namespace gossamer::sim

@@ -30,6 +30,8 @@ class SyncCounter : public Observer {
   void OnSyncEnd(Instant at, const SyncEnd& end) override;
   void OnEnd(Instant at) override;
 
+  // Counts the live replicas that are not in sync now.
+  uint64_t CountUnsynced() const;
   const SyncTotals& totals() const { return totals_; }
 
  private:

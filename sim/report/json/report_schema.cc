@@ -458,7 +458,7 @@ Json RunSchema() {
            {"node_names", Texts("by index: id and address; empty without a layout")},
            {"reasons", Texts("why the verdict is no pass")},
            {"timeline", About("faults and actions as carried out", ListOf(step))},
-           {"end", Words({"duration", "stop-at", "max-events", "interrupted"})},
+           {"end", Words({"duration", "stop-at", "max-events", "interrupted", "settled"})},
            {"traffic",
             About("by type of message", {{"type", "object"}, {"additionalProperties", traffic}})},
            {"elections", ElectionsSchema()},

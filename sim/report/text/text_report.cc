@@ -312,6 +312,7 @@ std::string RunLine(const RunReport& report) {
                          SecondsText(Micros(static_cast<int64_t>(report.virtual_us()))),
                          SecondsText(Micros(static_cast<int64_t>(wall_us))), tenths / 10,
                          tenths % 10, CountText(report.result.traffic.events)) +
+         (report.result.end == RunEnd::kSettled ? "Ended early: the cluster had settled\n" : "") +
          ThreadsLine(report.result.work);
 }
 
@@ -389,7 +390,8 @@ std::string ReproduceCommand(const RunReport& report) {
   } else if (report.result.end == RunEnd::kMaxEvents) {
     options.max_events = report.result.traffic.events;
   }
-  return RunCommand("run", report.scenario.file, report.scenario.cell, options);
+  return RunCommand("run", report.scenario.file, report.scenario.cell, options) +
+         (report.result.end == RunEnd::kSettled ? " --end-when-settled" : "");
 }
 
 namespace {

@@ -112,6 +112,7 @@ TEST_F(CliTest, UsageErrorsSayWhatIsMeant) {
       {"run x.yaml --seed 1 --seeds 1..2", "beside"},
       {"run x.yaml --jobs 0", "--jobs"},
       {"run x.yaml --stop-at 15", "--stop-at"},
+      {"run x.yaml --end-when-settled --record r", "--stop-at"},
       {"run x.yaml --json --events -", "stdout"},
       {"run x.yaml --seeds 1..2 --events f", "one seed"},
       {"run x.yaml --seeds 1..2 --perfetto f", "--perfetto takes one scenario and one seed"},
@@ -214,6 +215,44 @@ TEST_F(CliTest, AnEarlyEndIsInconclusive) {
     EXPECT_EQ(result.code, 3) << end;
     EXPECT_THAT(result.out, HasSubstr("Verdict: inconclusive"));
   }
+}
+
+constexpr char kLongAfterAKill[] =
+    "duration: 600s\ntimeline: [{at: 30s, fault: kill, target: {node: 0}}]\n";
+
+TEST_F(CliTest, ARunCanEndOnceTheClusterHasSettled) {
+  const std::string run = "run --json --rules valkey-9.1 " + Scenario("settles", kLongAfterAKill);
+  const Result result = Run(run + " --end-when-settled");
+  EXPECT_EQ(result.code, 0);
+  const auto early = nlohmann::json::parse(result.out);
+  const auto whole = nlohmann::json::parse(Run(run).out);
+  EXPECT_EQ(early["end"], "settled");
+  EXPECT_EQ(early["incidents"], whole["incidents"]);
+  const int64_t ok_us = 30'000'000 + whole["incidents"][0]["cluster_ok_us"].get<int64_t>();
+  EXPECT_EQ(early["virtual_us"], (ok_us / 1'000'000 + 1) * 1'000'000);
+}
+
+TEST_F(CliTest, ASettledRunDoesNotFailForWhatCouldStillHappen) {
+  const std::string file =
+      Scenario("waits", kLongAfterAKill + std::string("expect: [{metric: messages, min: 3000}]\n"));
+  EXPECT_EQ(Run("run " + file).code, 0);
+  const Result early = Run("run --end-when-settled " + file);
+  EXPECT_EQ(early.code, 3);
+  EXPECT_THAT(early.out, HasSubstr("run " + file + " --seed 1 --end-when-settled"));
+  const std::string broken =
+      Scenario("breaks", kLongAfterAKill + std::string("expect: [{event: fail-set, never: true}]"));
+  EXPECT_EQ(Run("run --end-when-settled " + broken).code, 1);
+}
+
+TEST_F(CliTest, ARunDoesNotSettleBeforeItsLastActionIsDone) {
+  const std::string file = Scenario("rolls", R"(duration: 600s
+timeline:
+  - {at: 30s, for: 5s, fault: kill, target: {node: 3}}
+  - {at: 100s, action: rolling-restart, target: {all: true}}
+)");
+  const Result result = Run("run --end-when-settled " + file);
+  EXPECT_EQ(result.code, 0) << result.out << result.err;
+  EXPECT_THAT(result.out, HasSubstr("Ended early: the cluster had settled"));
 }
 
 TEST_F(CliTest, AnInterruptEndsCleanlyWithWhatIsKnown) {

@@ -213,6 +213,10 @@ void CheckRun(const Raw& raw, Arguments* out) {
     out->simulation.stop_at = stop.value();
   }
   out->simulation.max_events = Number("--max-events", raw.max_events);
+  if (out->simulation.end_when_settled && !out->trace.record.empty()) {
+    throw UsageError(
+        "--record needs to know the end in advance: replace --end-when-settled by --stop-at");
+  }
   CheckTraces(raw, out);
   if (out->trace.record_full && out->trace.record.empty()) {
     throw UsageError("--record-full without --record");

@@ -60,6 +60,7 @@ struct SimulationArguments {
   std::optional<std::string> cpu;
   std::optional<Duration> stop_at;
   uint64_t max_events = 0;
+  bool end_when_settled = false;
 };
 
 // What is written while a run goes on. Texts are paths; empty: none.

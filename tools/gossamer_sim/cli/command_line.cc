@@ -111,6 +111,9 @@ void AddRun(CLI::App* app, Raw* raw, Arguments* out) {
       ->required();
   AddRunOptions(run, raw);
   AddCell(run, out, "The cell of a file with a matrix: victims=100,knob=ping_2s");
+  run->add_flag("--end-when-settled", out->simulation.end_when_settled,
+                "End each run once the cluster has recovered and all nodes agree")
+      ->group("What runs");
   run->add_flag("--fail-fast", out->fail_fast, "Stop at the first run that fails")
       ->group("What runs");
   run->add_flag("--json", out->reports.json, "Print the report as JSON, and nothing else")

@@ -34,6 +34,7 @@ const char* OnlySimulated(const Arguments& a) {
       {"--baseline", !a.baseline.file.empty()},
       {"--annotations", a.reports.github_annotations},
       {"--max-events", a.simulation.max_events != 0},
+      {"--end-when-settled", a.simulation.end_when_settled},
       {"--bugs", !a.simulation.bugs.empty()},
       {"--transport", a.simulation.transport != sim::Transport::kTyped}};
   for (const auto& [name, given] : options) {

@@ -34,7 +34,7 @@ class AuditSeries : public RunSeries {
     RunRequest request;
     request.scenario = jobs_[index].scenario;
     request.options.seed = jobs_[index].seed;
-    request.end_when_settled = jobs_[index].may_end_early;
+    if (jobs_[index].may_end_early) request.early_end = EarlyEnd::kWhenRecovered;
     return request;
   }
   bool Wanted(size_t /*index*/) override { return error_.empty(); }

@@ -201,6 +201,13 @@ ExitCode RunCommand(const Arguments& arguments) {
     return read;
   }
   for (const ScenarioFile& file : files) {
+    if (arguments.simulation.end_when_settled && file.scenario->workload) {
+      std::fprintf(stderr,
+                   "%s: error: --end-when-settled does not work with a workload, because clients "
+                   "recover later than the cluster; shorten `duration` instead\n",
+                   file.path.c_str());
+      return ExitCode::kUsage;
+    }
     if (file.scenario->start != sim::StartKind::kNodesConf) continue;
     if (const auto conf = sim::ReadStartConf(*file.scenario); !conf.ok()) {
       std::fprintf(stderr, "%s: error: %s\n", file.path.c_str(),

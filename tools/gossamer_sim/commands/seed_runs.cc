@@ -61,6 +61,7 @@ RunRequest SeedRuns::RequestOf(size_t index) {
   request.scenario = &*file.scenario;
   request.options = OptionsFor(arguments_, *file.scenario, SeedOf(index));
   request.scenario_hash = file.hash;
+  if (arguments_.simulation.end_when_settled) request.early_end = EarlyEnd::kWhenSettled;
   request.threads = arguments_.threads.value_or(size() == 1 ? 0 : 1);
   return request;
 }

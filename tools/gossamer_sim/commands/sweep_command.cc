@@ -301,7 +301,7 @@ class Sweep : public RunListener {
         request.scenario = &CellOf(c).scenario;
         request.options = OptionsFor(arguments_, *request.scenario, seeds_[s]);
         request.scenario_hash = hashes_[c];
-        request.end_when_covered = arguments_.sweep.end_when_covered;
+        if (arguments_.sweep.end_when_covered) request.early_end = EarlyEnd::kWhenCovered;
         planned_.emplace_back(c, s);
         total_us += request.scenario->duration.us;
       }

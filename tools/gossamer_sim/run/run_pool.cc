@@ -56,24 +56,35 @@ class ProgressObserver : public sim::Observer {
   Instant last_;
 };
 
-// Ends a run for RunRequest::end_when_covered and end_when_settled.
+// Ends a run for RunRequest::early_end.
 class EndWatch : public sim::Observer {
  public:
-  EndWatch(const RunRequest& request, const sim::FailoverTimeline* timeline)
-      : request_(request), timeline_(timeline) {}
+  EndWatch(EarlyEnd when, const sim::RunRecorder* recorder) : when_(when), recorder_(recorder) {}
   void Watch(sim::World* world) { world_ = world; }
   bool WatchesLinks() const override { return false; }
   void OnSecond(Instant at) override {
-    const sim::Scenario& scenario = world_->scenario();
-    ended_ = (request_.end_when_covered && sim::IsCovered(scenario, *timeline_, at)) ||
-             (request_.end_when_settled && sim::HasSettled(scenario, *timeline_, at));
+    ended_ = Holds(world_->scenario(), at);
     if (ended_) world_->Interrupt();
   }
   bool ended() const { return ended_; }
 
  private:
-  const RunRequest& request_;
-  const sim::FailoverTimeline* timeline_;
+  bool Holds(const sim::Scenario& scenario, Instant at) const {
+    switch (when_) {
+      case EarlyEnd::kWhenCovered:
+        return sim::IsCovered(scenario, recorder_->timeline(), at);
+      case EarlyEnd::kWhenRecovered:
+        return sim::HasSettled(scenario, recorder_->timeline(), at);
+      case EarlyEnd::kWhenSettled:
+        return recorder_->Settled(scenario, at);
+      case EarlyEnd::kNever:
+        break;
+    }
+    return false;
+  }
+
+  EarlyEnd when_;
+  const sim::RunRecorder* recorder_;
   sim::World* world_ = nullptr;
   bool ended_ = false;
 };
@@ -173,8 +184,8 @@ class Pool {
     ProgressObserver progress(progress_);
     std::vector<sim::Observer*> observers = recorder.observers();
     observers.push_back(&progress);
-    EndWatch early_end(request, &recorder.timeline());
-    if (request.end_when_covered || request.end_when_settled) observers.push_back(&early_end);
+    EndWatch early_end(request.early_end, &recorder);
+    if (request.early_end != EarlyEnd::kNever) observers.push_back(&early_end);
     observers.insert(observers.end(), request.extras.begin(), request.extras.end());
     sim::RunResult result;
     {
@@ -189,7 +200,9 @@ class Pool {
       Leave(&world);
     }
     std::optional<sim::Scenario> shortened;
-    if (early_end.ended()) {
+    if (early_end.ended() && request.early_end == EarlyEnd::kWhenSettled) {
+      result.end = sim::RunEnd::kSettled;
+    } else if (early_end.ended()) {
       shortened.emplace(*request.scenario).duration = result.ended_at - Instant{};
       result.end = sim::RunEnd::kDuration;
     }

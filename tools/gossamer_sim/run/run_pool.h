@@ -21,16 +21,21 @@
 
 namespace gossamer::tool {
 
+// A run can end with the first second in which a condition holds. It is then judged as if that were
+// its duration.
+enum class EarlyEnd : uint8_t {
+  kNever,
+  kWhenCovered,    // sim::IsCovered
+  kWhenRecovered,  // sim::HasSettled
+  kWhenSettled,    // sim::RunRecorder::Settled; the report says that the run ended early
+};
+
 struct RunRequest {
   const sim::Scenario* scenario = nullptr;  // must outlive the run
   sim::RunOptions options;
   std::string scenario_hash;
   std::vector<sim::Observer*> extras;  // called after all others
-  // The run ends with the second in which the timeline is over and every node knows who serves its
-  // victims' slots, and is judged as if that were its duration.
-  bool end_when_covered = false;
-  // The same once the cluster has settled (sim/measure/settled.h).
-  bool end_when_settled = false;
+  EarlyEnd early_end = EarlyEnd::kNever;
   // Threads within the run; 0: as many as pay. Extras may look at any node, so with them there is
   // one.
   size_t threads = 1;
