@@ -1,6 +1,5 @@
 gossamer_layer(cluster_protocol
   SOURCES
-    bulk_connects.cc
     cron.cc
     data_check.cc
     early_warning.cc
@@ -9,9 +8,7 @@ gossamer_layer(cluster_protocol
     epochs.cc
     extensions.cc
     failure_detector.cc
-    gossip_blocks.h
-    gossip_processing.cc
-    gossip_selection.cc
+    gossip.cc
     grants.cc
     health.cc
     heartbeat.cc
@@ -28,7 +25,6 @@ gossamer_layer(cluster_protocol
     succession.cc
     survey.cc
   HEADERS
-    bulk_connects.h
     cron.h
     data_check.h
     early_warning.h

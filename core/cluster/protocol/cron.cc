@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <vector>
 
-#include "core/cluster/protocol/bulk_connects.h"
 #include "core/cluster/protocol/data_check.h"
 #include "core/cluster/protocol/early_warning.h"
 #include "core/cluster/protocol/election.h"
@@ -18,6 +17,7 @@
 #include "core/cluster/protocol/replica_migration.h"
 #include "core/cluster/protocol/slot_ownership.h"
 #include "core/cluster/protocol/survey.h"
+#include "core/cluster/state/bulk_connects.h"
 
 namespace gossamer {
 namespace {

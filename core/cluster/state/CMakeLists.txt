@@ -1,6 +1,9 @@
 gossamer_layer(cluster_state
   SOURCES
+    bulk_connects.cc
+    bulk_connects.h
     consistency.cc
+    gossip_blocks.h
     event.cc
     failure_reports.cc
     gossip_ring.cc

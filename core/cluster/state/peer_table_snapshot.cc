@@ -137,6 +137,8 @@ bool PeerTable::Read(FieldReader* in, SlotSetTable* slot_sets) {
 bool PeerTable::PlaceRow(const SavedRow& saved, SlotSetTable* slot_sets) {
   const NodeKey key = saved.key;
   const bool has_slots = (saved.hot.marks & mark::kHasSlots) != 0;
+  // Only simulators put peers in bulk, and they take no snapshots.
+  if ((saved.hot.marks & mark::kInBulk) != 0) return false;
   if ((saved.hot.marks & mark::kKnown) == 0 || has_slots != !saved.slots.empty()) return false;
   const bool follows = saved.replicaof.valid();
   if (follows && (saved.replicaof.value >= hot_.size() || saved.replicaof == key)) return false;

@@ -3,7 +3,7 @@
 #include <bit>
 
 #include "core/base/check.h"
-#include "core/cluster/protocol/bulk_connects.h"
+#include "core/cluster/state/bulk_connects.h"
 #include "sim/model/common/kinds.h"
 
 namespace gossamer::sim {

@@ -53,7 +53,7 @@ TEST(NewScenarioTest, AZoneOfYourOwnClusterIsLost) {
   EXPECT_EQ(scenario.zones, (std::vector<std::string>{"a", "b"}));
   ASSERT_EQ(scenario.timeline.size(), 1u);
   EXPECT_EQ(scenario.timeline[0].fault, FaultKind::kHostLoss);
-  EXPECT_EQ(scenario.timeline[0].at, Seconds(60));
+  EXPECT_EQ(scenario.timeline[0].at, Seconds(30));
   EXPECT_EQ(scenario.timeline[0].target.zones, (std::vector<std::string>{"b"}));
 }
 

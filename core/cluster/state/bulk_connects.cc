@@ -1,4 +1,4 @@
-#include "core/cluster/protocol/bulk_connects.h"
+#include "core/cluster/state/bulk_connects.h"
 
 #include <algorithm>
 

@@ -9,8 +9,8 @@
 // address, the peer is no longer in bulk.
 //
 // Thread safety: none. Errors: none.
-#ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_BULK_CONNECTS_H_
-#define GOSSAMER_CORE_CLUSTER_PROTOCOL_BULK_CONNECTS_H_
+#ifndef GOSSAMER_CORE_CLUSTER_STATE_BULK_CONNECTS_H_
+#define GOSSAMER_CORE_CLUSTER_STATE_BULK_CONNECTS_H_
 
 #include <vector>
 
@@ -32,11 +32,11 @@ void EndBulkConnects(State& s);
 
 // ---- For the cron ----
 
-// Begins a cron's connects in bulk. Connects to all sleeping peers if the reconnect budget covers
-// them and `rows`. Otherwise the order of the table decides which are tried, so it wakes them and
-// adds them to `rows`. REQUIRES: no row has changed since CollectCronRows.
+// Begins a cron's connects in bulk, with one to each sleeping peer. Where the order of the table
+// matters, as when the reconnect budget is too small, it wakes them and adds them to `rows`
+// instead. REQUIRES: no row has changed since CollectCronRows.
 void BeginBulkRound(Turn& t, std::vector<NodeKey>* rows);
 
 }  // namespace gossamer
 
-#endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_BULK_CONNECTS_H_
+#endif  // GOSSAMER_CORE_CLUSTER_STATE_BULK_CONNECTS_H_

@@ -2,8 +2,8 @@
 //
 // One loop only copies the entries' rows, so that many cache misses overlap. Another one, which the
 // compiler vectorizes, examines the copies. Thread safety: none.
-#ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_GOSSIP_BLOCKS_H_
-#define GOSSAMER_CORE_CLUSTER_PROTOCOL_GOSSIP_BLOCKS_H_
+#ifndef GOSSAMER_CORE_CLUSTER_STATE_GOSSIP_BLOCKS_H_
+#define GOSSAMER_CORE_CLUSTER_STATE_GOSSIP_BLOCKS_H_
 
 #include <algorithm>
 #include <array>
@@ -66,4 +66,4 @@ inline void PrefetchAhead(HostTables* tables) {
 
 }  // namespace gossamer::gossip_block
 
-#endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_GOSSIP_BLOCKS_H_
+#endif  // GOSSAMER_CORE_CLUSTER_STATE_GOSSIP_BLOCKS_H_
