@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <array>
 #include <bit>
-#include <cstring>
 #include <span>
 
 #include "core/base/cache_line.h"
 #include "core/cluster/protocol/failure_detector.h"
 #include "core/cluster/protocol/membership.h"
 #include "core/cluster/state/gossip_blocks.h"
+#include "core/cluster/state/wall_seconds.h"
 
 namespace gossamer {
 namespace {
@@ -20,23 +20,6 @@ constexpr int64_t kMinEntries = 3;
 constexpr int64_t kDefaultPercent = 10;
 // Rows are far apart in memory, so this many random nodes are drawn and fetched at a time.
 constexpr size_t kDrawsAtOnce = 32;
-
-// Turns ticks of the peer table into the whole seconds of the wall clock that entries carry.
-class WallSeconds {
- public:
-  explicit WallSeconds(const Turn& t) {
-    const int64_t at_tick_0_ms = t.now.wall.ms() - t.ms + t.s.peers.base_ms();
-    offset_s_ = static_cast<uint32_t>(at_tick_0_ms / 1000);
-    offset_rest_ms_ = static_cast<uint32_t>(at_tick_0_ms % 1000);
-  }
-  uint32_t Of(uint32_t tick) const {
-    return (offset_s_ + (offset_rest_ms_ + tick) / 1000) & -static_cast<uint32_t>(tick != 0);
-  }
-
- private:
-  uint32_t offset_s_;
-  uint32_t offset_rest_ms_;
-};
 
 // Chooses the nodes that one heartbeat tells of, and appends their entries.
 class Selector {
@@ -204,20 +187,7 @@ class Selector {
   void AppendBlock(const gossip_block::Words& entries, size_t count, uint64_t fit,
                    uint64_t detailed) {
     GossipEntry* const first = next_;
-    if (fit == gossip_block::FirstBits(gossip_block::kSize)) {
-      // Inline moves are faster than the string instruction that one large copy would become.
-#pragma GCC unroll 32
-      for (size_t i = 0; i < gossip_block::kSize; i += 2) {
-        std::memcpy(static_cast<void*>(first + i), &entries[2 * i], 2 * sizeof(GossipEntry));
-      }
-      next_ += gossip_block::kSize;
-    } else {
-      GossipEntry* to = first;
-      for (size_t i = 0; i < count; to += (fit >> i++) & 1) {
-        std::memcpy(static_cast<void*>(to), &entries[2 * i], sizeof(GossipEntry));
-      }
-      next_ = to;
-    }
+    next_ = gossip_block::CopySelected(entries, count, fit, first);
     for (uint64_t left = detailed & fit; left != 0; left &= left - 1) {
       const GossipEntry* entry = first + std::popcount(fit & ~left & (left - 1));
       AppendDetails(entry->node, static_cast<uint32_t>(entry - begin_));

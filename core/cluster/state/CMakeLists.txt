@@ -4,6 +4,7 @@ gossamer_layer(cluster_state
     bulk_connects.h
     consistency.cc
     gossip_blocks.h
+    wall_seconds.h
     event.cc
     failure_reports.cc
     gossip_ring.cc

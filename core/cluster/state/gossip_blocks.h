@@ -55,6 +55,24 @@ inline uint64_t BitsOf(const Results& results) {
 // Returns the bits of the first `count` positions. REQUIRES: 0 < count <= kSize.
 inline uint64_t FirstBits(size_t count) { return ~uint64_t{0} >> (kSize - count); }
 
+// Copies those of the first `count` entries whose bits are set, and returns the end of the copies.
+// REQUIRES: `to` has room for `count` entries.
+inline GossipEntry* CopySelected(const Words& entries, size_t count, uint64_t bits,
+                                 GossipEntry* to) {
+  if (bits == FirstBits(kSize)) {
+    // Inline moves are faster than the string instruction that one large copy would become.
+#pragma GCC unroll 32
+    for (size_t i = 0; i < kSize; i += 2) {
+      std::memcpy(static_cast<void*>(to + i), &entries[2 * i], 2 * sizeof(GossipEntry));
+    }
+    return to + kSize;
+  }
+  for (size_t i = 0; i < count; to += (bits >> i++) & 1) {
+    std::memcpy(static_cast<void*>(to), &entries[2 * i], sizeof(GossipEntry));
+  }
+  return to;
+}
+
 // Prefetches the next part of HostTables::ahead. Hundreds of lines at once would overlap with no
 // work, and the processor would drop most of them.
 inline void PrefetchAhead(HostTables* tables) {
