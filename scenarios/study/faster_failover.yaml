@@ -57,6 +57,14 @@ matrix:
   rules:
     valkey: {rules: valkey-9.1}
     gossamer: {rules: gossamer}
+# With T = 5 s, 2000 Valkey nodes need two minutes to form heartbeat waves, so a fault at 10 s is too early.
+exclude:
+  - {nodes: 2000, loss: t5_kill_1, rules: valkey}
+  - {nodes: 2000, loss: t5_kill_10, rules: valkey}
+  - {nodes: 2000, loss: t5_kill_33, rules: valkey}
+  - {nodes: 2000, loss: t5_host_1, rules: valkey}
+  - {nodes: 2000, loss: t5_host_10, rules: valkey}
+  - {nodes: 2000, loss: t5_host_33, rules: valkey}
 cpu: {preset: redis-7, scale: 0.09, memory_scale: 0.8}
 disk: {fsync: 500us}
 network:

@@ -44,11 +44,6 @@ TEST(ShippedScenariosTest, AllLoadWithoutAWarning) {
   for (const auto& [path, text] : files) {
     std::vector<Diagnostic> diagnostics;
     EXPECT_TRUE(LoadStudy(text, path, &diagnostics).has_value());
-    // The study publishes no figure for Valkey in these cells, where waves would have to form.
-    std::erase_if(diagnostics, [](const Diagnostic& d) {
-      return d.message.find("heartbeat waves") != std::string::npos &&
-             d.message.find("nodes=2000,loss=t5") != std::string::npos;
-    });
     EXPECT_TRUE(diagnostics.empty()) << Render(diagnostics);
   }
 }
