@@ -9,6 +9,7 @@ gossamer_layer(sim_scenario
     types/node_options.cc
     types/releases.cc
     types/steady_state.cc
+    types/steady_state.h
     types/units.cc
     expect/expectations.cc
     expect/run_length.cc
@@ -61,7 +62,6 @@ gossamer_layer(sim_scenario
     types/node_options.h
     types/releases.h
     types/scenario.h
-    types/steady_state.h
     types/units.h
     expect/expectations.h
     expect/run_length.h
