@@ -1,4 +1,4 @@
-// BulkLinks: the outbound links of peers that are in bulk (protocol/bulk_connects.h), one bit each.
+// BulkLinks: the outbound links of peers that are in bulk (state/bulk_connects.h), one bit each.
 //
 // A cron opens hundreds of them at once and all are refused soon after, so neither step touches the
 // peers' rows. Thread safety: none.

@@ -55,7 +55,7 @@ inline constexpr uint16_t kClaimSincePing = 0x0800;  // its config epoch changed
 inline constexpr uint16_t kForgotMe = 0x1000;        // it says that it was told to forget this node
 inline constexpr uint16_t kLeases = 0x2000;          // its headers say that it knows leases
 inline constexpr uint16_t kRefuses = 0x4000;         // the last news of it is a refused connection
-inline constexpr uint16_t kInBulk = 0x8000;          // see protocol/bulk_connects.h
+inline constexpr uint16_t kInBulk = 0x8000;          // see state/bulk_connects.h
 }  // namespace mark
 
 // Times that few nodes have, so that rows need no room for them.

@@ -1,4 +1,4 @@
-// BulkRefusals is the host's side of connects in bulk (core/cluster/protocol/bulk_connects.h).
+// BulkRefusals is the host's side of connects in bulk (core/cluster/state/bulk_connects.h).
 //
 // It draws the same round trip for each connect as the network would, but queues no event for the
 // refusal. Nothing can tell that a node has noticed a refusal until the node or the world acts
