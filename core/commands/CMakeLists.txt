@@ -38,6 +38,7 @@ gossamer_layer(commands
     dispatch/help.cc
     dispatch/permissions.cc
     dispatch/request_keys.cc
+    dispatch/request_lookup.cc
     dispatch/script_runs.cc
     dispatch/slot_import.cc
     transfer/aof_replay.cc

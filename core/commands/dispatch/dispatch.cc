@@ -56,13 +56,6 @@ bool RunsInsideMulti(const Command& command) {
   return std::find(kNames.begin(), kNames.end(), command.name) != kNames.end();
 }
 
-// Says whether the command can occur in a replication stream or an append-only file.
-bool IsPropagated(const Command& command) {
-  constexpr std::array<std::string_view, 9> kNames = {
-      "pfcount", "select", "multi", "exec", "ping", "publish", "spublish", "function", "cluster"};
-  return command.Has(CommandFlag::kWrite) || std::ranges::count(kNames, command.name) != 0;
-}
-
 // What a client of RESP2 may ask while it listens to channels, as it could not tell replies from
 // messages.
 bool MayListen(const Command& command) {
@@ -431,14 +424,6 @@ class Dispatcher {
 
 }  // namespace
 
-void FindKeysOfCall(DataState* data, const Command& command, Words words) {
-  data->keys_of_call.clear();
-  std::vector<FoundKey> positions;
-  // What is wrong with a number of keys is the command's to say.
-  if (!command.has_keys() || !FindKeys(command, words, &positions)) return;
-  for (const auto& [at, use] : positions) data->keys_of_call.push_back(data->keys.KeyOf(words[at]));
-}
-
 std::string WhyNoWrites(const DataState& data) {
   if (data.replica) {
     const bool writable = !data.options.replica_read_only && !data.routing->in_cluster;
@@ -473,44 +458,6 @@ bool WaitsForWrites(DataState* data, Session* session) {
                                              : data->writes_paused() && !session->from_primary;
   if (paused) session->wait = Session::Wait::kWrites;
   return paused;
-}
-
-Request Prepare(const DataState& data, const Session& session, Words words) {
-  const Command* command = data.commands.Find(words[0]);
-  // The stream has changes under their usual names, whatever clients have to call them.
-  if (command == nullptr && session.replays()) {
-    const Command* const row = data.commands.FindRow(Lower(words[0]));
-    if (row != nullptr && IsPropagated(*row)) command = row;
-  }
-  return PrepareAs(command, data, session, words);
-}
-
-Request PrepareAs(const Command* command, const DataState& data, const Session& session,
-                  Words words) {
-  Request request{words, command, {}};
-  if (command == nullptr || !command->has_keys()) return request;
-  const KeySpec& first = command->keys[0];
-  if (first.kind != KeySpec::Kind::kRange || !first.keyword.empty()) return request;
-  const auto position = static_cast<size_t>(first.first);
-  if (position >= words.size()) return request;
-  request.key = data.keys.KeyOf(words[position]);
-  data.keys.Prefetch(session.database, request.key);
-  return request;
-}
-
-bool IsServed(const DataState& data, const Request& request) {
-  const Command* command = request.command;
-  if (command == nullptr) return false;
-  const Command* subcommand = nullptr;
-  if (command->container && request.words.size() > 1) {
-    subcommand = data.commands.FindSubcommand(*command, request.words[1]);
-  }
-  if (subcommand != nullptr) command = subcommand;
-  return command->run != nullptr || !command->Has(CommandFlag::kWrite);
-}
-
-void PrefetchEntry(const DataState& data, const Session& session, const Request& request) {
-  if (!request.key.text.empty()) data.keys.PrefetchEntry(session.database, request.key);
 }
 
 const Command* RunFound(const Request& request, DataState* data, CommandHost* host,

@@ -1,0 +1,71 @@
+// The part of dispatch.h that finds the command and the keys of a request.
+#include <algorithm>
+#include <array>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "core/base/strings.h"
+#include "core/commands/dispatch/dispatch.h"
+
+namespace gossamer {
+namespace {
+
+// Says whether the command can occur in a replication stream or an append-only file.
+bool IsPropagated(const Command& command) {
+  constexpr std::array<std::string_view, 9> kNames = {
+      "pfcount", "select", "multi", "exec", "ping", "publish", "spublish", "function", "cluster"};
+  return command.Has(CommandFlag::kWrite) || std::ranges::count(kNames, command.name) != 0;
+}
+
+}  // namespace
+
+void FindKeysOfCall(DataState* data, const Command& command,
+                    std::span<const std::string_view> words) {
+  data->keys_of_call.clear();
+  std::vector<FoundKey> positions;
+  // What is wrong with a number of keys is the command's to say.
+  if (!command.has_keys() || !FindKeys(command, words, &positions)) return;
+  for (const auto& [at, use] : positions) data->keys_of_call.push_back(data->keys.KeyOf(words[at]));
+}
+
+Request Prepare(const DataState& data, const Session& session,
+                std::span<const std::string_view> words) {
+  const Command* command = data.commands.Find(words[0]);
+  // The stream has changes under their usual names, whatever clients have to call them.
+  if (command == nullptr && session.replays()) {
+    const Command* const row = data.commands.FindRow(Lower(words[0]));
+    if (row != nullptr && IsPropagated(*row)) command = row;
+  }
+  return PrepareAs(command, data, session, words);
+}
+
+Request PrepareAs(const Command* command, const DataState& data, const Session& session,
+                  std::span<const std::string_view> words) {
+  Request request{words, command, {}};
+  if (command == nullptr || !command->has_keys()) return request;
+  const KeySpec& first = command->keys[0];
+  if (first.kind != KeySpec::Kind::kRange || !first.keyword.empty()) return request;
+  const auto position = static_cast<size_t>(first.first);
+  if (position >= words.size()) return request;
+  request.key = data.keys.KeyOf(words[position]);
+  data.keys.Prefetch(session.database, request.key);
+  return request;
+}
+
+bool IsServed(const DataState& data, const Request& request) {
+  const Command* command = request.command;
+  if (command == nullptr) return false;
+  const Command* subcommand = nullptr;
+  if (command->container && request.words.size() > 1) {
+    subcommand = data.commands.FindSubcommand(*command, request.words[1]);
+  }
+  if (subcommand != nullptr) command = subcommand;
+  return command->run != nullptr || !command->Has(CommandFlag::kWrite);
+}
+
+void PrefetchEntry(const DataState& data, const Session& session, const Request& request) {
+  if (!request.key.text.empty()) data.keys.PrefetchEntry(session.database, request.key);
+}
+
+}  // namespace gossamer
