@@ -8,6 +8,7 @@ gossamer_subdirectories(
   scripting
   keyspace
   replication
+  sync
   persistence
   commands
   storage

@@ -15,6 +15,7 @@ gossamer_layer(commands
     acl/acl_users.cc
     state/access_clock.cc
     state/command_log.cc
+    state/commit_gate.cc
     state/function_libraries.cc
     state/key_events.cc
     state/key_tracking.cc
@@ -37,6 +38,8 @@ gossamer_layer(commands
     dispatch/expiry_options.cc
     dispatch/help.cc
     dispatch/permissions.cc
+    dispatch/reply_conditions.cc
+    dispatch/reply_conditions.h
     dispatch/request_keys.cc
     dispatch/request_lookup.cc
     dispatch/script_runs.cc
@@ -106,6 +109,7 @@ gossamer_layer(commands
     state/access_clock.h
     state/command_host.h
     state/command_log.h
+    state/commit_gate.h
     state/data_state.h
     state/function_libraries.h
     state/key_events.h

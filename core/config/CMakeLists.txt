@@ -17,5 +17,5 @@ gossamer_layer(config
     tls_directives.cc tls_directives.h
     tls_settings.h
     user_directives.cc user_directives.h
-  DEPS gossamer::storage absl::statusor)
+  DEPS gossamer::storage gossamer::sync absl::statusor)
 gossamer_cold(gossamer_config)

@@ -18,6 +18,9 @@ using Words = std::vector<std::string>;
 using C = ServerConfig;
 using Order = EvictionPolicy::Order;
 
+using SyncOptions = sync_replication::Options;
+constexpr std::array<std::string_view, 2> kSyncReadModes = {"lease", "confirmed"};
+
 struct PolicyName {
   std::string_view name;
   EvictionPolicy policy;
@@ -228,6 +231,7 @@ constexpr Directive kDataDirectives[] = {
     Integer<&C::data, &D::eviction_samples>("maxmemory-samples", 1, 64),
     Integer<&C::data, &D::min_replicas_max_lag_s>("min-replicas-max-lag", 0, INT32_MAX),
     Integer<&C::data, &D::min_replicas>("min-replicas-to-write", 0, INT32_MAX),
+    Integer<&C::sync, &SyncOptions::min_replicas>("min-sync-replicas", 0, INT32_MAX),
     Flag<&C::no_sync_on_rewrite>("no-appendfsync-on-rewrite"),
     Custom("notify-keyspace-events", "event classes", SetKeyEvents,
            [](const C& c) { return KeyEventKindsText(c.data.key_events); }),
@@ -265,6 +269,11 @@ constexpr Directive kDataDirectives[] = {
     Flag<&C::stop_writes_unsaved>("stop-writes-on-bgsave-error"),
     Memory<&C::data, &D::stream_block_bytes>("stream-node-max-bytes"),
     Integer<&C::data, &D::stream_block_entries>("stream-node-max-entries", 0, INT64_MAX),
+    Flag<&C::sync, &SyncOptions::eligible>("sync-eligible"),
+    Choice<&C::sync, &SyncOptions::reads>("sync-reads", kSyncReadModes),
+    Integer<&C::sync, &SyncOptions::replica_timeout_ms>("sync-replica-timeout", 10, INT32_MAX),
+    Flag<&C::sync, &SyncOptions::enabled>("sync-replication"),
+    Integer<&C::sync, &SyncOptions::witnesses>("sync-witnesses", 0, 15),
     Integer<&C::data, &D::most_tracked_keys>("tracking-table-max-keys", 0, INT64_MAX),
     Integer<&C::data, &D::packed_sorted_members>("zset-max-listpack-entries", 0, INT64_MAX),
     Memory<&C::data, &D::packed_sorted_bytes>("zset-max-listpack-value", 0, INT64_MAX),

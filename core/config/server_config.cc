@@ -207,6 +207,9 @@ absl::Status FinishConfig(ServerConfig* config) {
     return absl::InvalidArgumentError(
         "replicaof is not allowed in cluster mode; CLUSTER REPLICATE makes a replica");
   }
+  if (!config->cluster_enabled && config->sync.enabled) {
+    return absl::InvalidArgumentError("sync-replication yes needs cluster-enabled yes");
+  }
   if (config->cluster_enabled && config->bus_port == 0 && config->cluster_client_port() > 55535) {
     return absl::InvalidArgumentError(
         "port " + std::to_string(config->cluster_client_port()) +

@@ -26,6 +26,7 @@
 #include "core/config/shutdown_mode.h"
 #include "core/config/tls_settings.h"
 #include "core/storage/storage_options.h"
+#include "core/sync/options.h"
 
 namespace gossamer::server {
 
@@ -157,6 +158,7 @@ struct ServerConfig : StorageOptions {
   bool aof_incremental_sync = true;  // directive aof-rewrite-incremental-fsync
   // What commands obey.
   DataOptions data;
+  sync_replication::Options sync;
   bool counts_slots = false;  // directive cluster-slot-stats-enabled
   int64_t cluster_databases = 1;
   // Outside of a cluster the server is alone, or follows another one.

@@ -36,5 +36,12 @@ gossamer_layer(node
     replication/primary_link.cc replication/primary_link.h
     replication/received_snapshot.cc replication/received_snapshot.h
     replication/replica_links.cc replication/replica_links.h
+    sync/gossip_view.cc sync/gossip_view.h
+    sync/slot_handover.cc sync/slot_handover.h
+    sync/state_keeper.cc sync/state_keeper.h
+    sync/sync_commands.cc
+    sync/sync_host.cc sync/sync_host.h
+    sync/sync_link.cc sync/sync_link.h
+    sync/sync_text.cc sync/sync_text.h
     data_node.cc data_node.h
   DEPS gossamer::config)

@@ -10,6 +10,7 @@
 #include "core/commands/dispatch/data_orders.h"
 #include "core/config/data_options.h"
 #include "core/config/user_directives.h"
+#include "core/node/sync/sync_host.h"
 
 namespace gossamer::server {
 namespace {
@@ -36,13 +37,19 @@ DataState NewDataState(const ServerConfig& config, const Environment& env) {
 }  // namespace
 
 DataNode::DataNode(ServerConfig* config, const Environment& env)
-    : config_(*config), env_(env), data_(NewDataState(*config, env)) {
+    : config_(*config),
+      env_(env),
+      data_(NewDataState(*config, env)),
+      sync_(std::make_unique<SyncHost>(
+          config_, &data_, SyncHost::Parts{&clients_, &append_only_, &replica_links_, &primary_},
+          env_)) {
   data_.now = env_.clock.Read();
   data_.loading = true;
   data_.last_save_s = data_.now.wall.ms() / 1000;
   ApplyDataOptions(*config, &data_);
   commands_.Connect({&clients_, &saver_, &append_only_, &replica_links_, &primary_,
-                     [this] { PublishStatus(); }, &loader_, &migrations_, &data_check_});
+                     [this] { PublishStatus(); }, &loader_, &migrations_, &data_check_,
+                     sync_.get()});
   next_cron_ = next_second_ = data_.now.mono;
   if (config_.cluster_enabled) {
     // Until the cluster member says where keys belong they belong nowhere.
@@ -52,6 +59,8 @@ DataNode::DataNode(ServerConfig* config, const Environment& env)
     data_.routing = std::move(routing);
   }
 }
+
+DataNode::~DataNode() = default;
 
 // ---- Start and end ----
 
@@ -63,6 +72,8 @@ absl::Status DataNode::Start() {
   }
   absl::StatusOr<std::vector<StartFile>> files = append_only_.FilesToLoad(config_.append_only);
   if (!files.ok()) return files.status();
+  if (absl::Status started = sync_->Start(); !started.ok()) return started;
+  loads_append_only_ = !files->empty() && files->front().kind != StartFile::Kind::kDump;
   loader_ =
       std::make_unique<StartLoader>(config_, *std::move(files), &data_, &commands_, &env_.disk);
   return absl::OkStatus();
@@ -87,7 +98,10 @@ std::optional<Instant> DataNode::LoadSome() {
 absl::Status DataNode::EndLoading() {
   if (loader_->dump() != nullptr) GoOnFromDump(*loader_->dump(), env_.NewId(), &data_);
   if (loader_->position()) ContinueOffset(*loader_->position(), env_.NewId(), &data_);
-  data_check_.OnLoaded(loader_->position());
+  // In a synchronous shard the record says which copy is complete.
+  data_check_.OnLoaded(sync_->has_copy() ? std::nullopt : loader_->position());
+  absl::Status proven = sync_->OnLoaded(loads_append_only_, loader_->position());
+  if (!proven.ok()) return proven;
   // What ran in the last process counts no more.
   data_.stats = {};
   std::fill(data_.stats_by_command.begin(), data_.stats_by_command.end(), CommandStats());
@@ -96,7 +110,7 @@ absl::Status DataNode::EndLoading() {
 
 void DataNode::Open() {
   data_.loading = false;
-  if (HasOnlyForeignKeys(data_)) primary_.Follow(/*full_sync=*/true);
+  if (!sync_->has_copy() && HasOnlyForeignKeys(data_)) primary_.Follow(/*full_sync=*/true);
   if (!config_.replica_of.empty()) commands_.FollowConfigured(&data_);
   if (config_.cluster_enabled && !data_.replica && data_.keys.size() != 0 &&
       !OwnsSlots(*data_.routing)) {
@@ -124,6 +138,7 @@ void DataNode::Stop() {
   append_only_.End();
   commands_.shutdown().Save(data_);
   data_check_.OnShutdown();
+  sync_->OnShutdown();
 }
 
 // ---- Turns ----
@@ -145,12 +160,13 @@ Instant DataNode::Poll() {
   const bool saving = saver_.Step() || append_only_.Step();
   const bool freeing = data_.keys.FreeSome(kFreeStep) || ReleaseMemory();
   append_only_.Write();
+  const Instant sync_due = sync_->Step();
   const int64_t needed =
       std::min({replica_links_.needed(), append_only_.needed(), migrations_.needed()});
   if (!data_.Has(Bug::kBacklogUnbounded)) data_.log.Trim(config_.backlog_bytes, needed);
   PublishStatus();
   const bool more = evicting || feeding || saving || freeing;
-  return more ? data_.now.mono : std::min({next_cron_, migrations_due, timeout_due});
+  return more ? data_.now.mono : std::min({next_cron_, migrations_due, timeout_due, sync_due});
 }
 
 bool DataNode::EvictKeys() {
@@ -225,16 +241,26 @@ DataStatus DataNode::status() const {
   facts.link_up = primary_.up();
   facts.data_fresh = primary_.fresh();
   facts.writes_paused = data_.pauses.HoldHistory(data_.now.mono);
-  return {facts, data_.electable()};
+  if (!sync_->has_record()) return {facts, data_.electable()};
+  // A copy in the in-sync set lacks nothing, however long ago it heard from its primary.
+  if (sync_->in_sync()) facts.data_fresh = data_.now.mono;
+  return {facts, data_.electable() && sync_->in_sync(), /*stays_in_shard=*/true};
 }
+
+sync_replication::Status DataNode::sync_status() const { return sync_->status(); }
+
+void DataNode::NoteFirstStart() { sync_->NoteFirstStart(); }
 
 void DataNode::PublishStatus() {
   if (env_.member != nullptr) env_.member->PublishStatus(status());
 }
 
 void DataNode::Apply(const ClusterUpdate& update) {
-  for (const ClusterOrder& order : update)
+  sync_->BeforeOrders();
+  for (const ClusterOrder& order : update) {
     std::visit([this](const auto& one) { Obey(one); }, order);
+  }
+  sync_->AfterOrders();
 }
 
 void DataNode::Obey(const order::Route& route) {
@@ -269,11 +295,14 @@ void DataNode::Obey(const order::ConfirmPause& /*confirm*/) {
 void DataNode::Obey(const order::DropSlots& drop) {
   // The data have to stay at their offset until the check ends, which drops all foreign slots.
   if (!MayMoveSlots(data_)) return;
+  // In a synchronous shard no claim alone deletes keys; SlotHandover does.
+  if (data_.commit.enabled()) return;
   // They count for the save points, as the RDB file still has them.
   data_.stats.changes += DropKeysOfSlots(*drop.slots, &data_);
 }
 
 void DataNode::Obey(const order::FlushData& /*flush*/) {
+  sync_->GiveUpCopy();
   commands_.BeforeFlush();
   DropAll(env_.NewId(), &data_);
   saver_.AfterFlush();

@@ -32,13 +32,17 @@
 #include "core/node/replication/replica_links.h"
 #include "core/storage/append_only_file.h"
 #include "core/storage/start_loader.h"
+#include "core/sync/status.h"
 
 namespace gossamer::server {
+
+class SyncHost;
 
 class DataNode {
  public:
   // The configuration outlives the node, which changes it for CONFIG SET and REPLICAOF.
   DataNode(ServerConfig* config, const Environment& env);
+  ~DataNode();
   DataNode(const DataNode&) = delete;
   DataNode& operator=(const DataNode&) = delete;
 
@@ -69,6 +73,8 @@ class DataNode {
   // Says whether commands have given Poll something to send to replicas since the last call.
   bool TakePollWanted() {
     const bool grew = std::exchange(polled_until_, data_.log.end()) != data_.log.end();
+    const CommitGate& gate = data_.commit;
+    if (gate.poll_wanted || (gate.holds() && (grew || gate.round_wanted))) return true;
     return !data_.followers.empty() && (grew || data_.acknowledgement_wanted);
   }
 
@@ -77,6 +83,10 @@ class DataNode {
   // Notifies `observer` of every change of a key, for as long as the node lives.
   void Observe(Keyspace::Observer* observer) { data_.keys.Observe(observer, true); }
   DataStatus status() const;
+  sync_replication::Status sync_status() const;
+  // For a host that begins with a formed cluster: this node has no earlier life, so with
+  // sync-replication it creates its shard's record although it owns slots.
+  void NoteFirstStart();
   // DEBUG RESTART has caused the exit.
   bool restarts() { return commands_.shutdown().restarts(); }
 
@@ -118,6 +128,8 @@ class DataNode {
   PrimaryLink primary_{config_, &data_, &commands_, &received_, &append_only_, env_};
   DataCheckHost data_check_{config_, &data_, &primary_, env_};
   MigrationHost migrations_{&data_, &commands_, &clients_, env_};
+  const std::unique_ptr<SyncHost> sync_;
+  bool loads_append_only_ = false;
   ExpiryWalk expiry_;
   Instant next_cron_;
   Instant next_second_;

@@ -128,6 +128,9 @@ absl::Status ReplicaSession::OnLine(const std::string& line, std::string* out) {
       break;
     case Stage::kReplconf: {
       if (--replconfs_left_ > 0) return absl::OkStatus();
+      if (!options_.sync_copy.empty() && line[0] != '+') {
+        return absl::FailedPreconditionError("the primary refused this replica's term: " + line);
+      }
       const bool known = !position_.id.empty();
       std::vector<std::string> words = {"PSYNC", known ? position_.id : "?",
                                         std::to_string(known ? position_.offset + 1 : -1)};
@@ -149,6 +152,10 @@ absl::Status ReplicaSession::OnLine(const std::string& line, std::string* out) {
   if (!options_.announced_host.empty()) requests.push_back({"ip-address", options_.announced_host});
   if (!options_.capability.empty()) requests.push_back({"capa", std::string(options_.capability)});
   if (!options_.node_id.empty()) requests.push_back({"SET-CLUSTER-NODE-ID", options_.node_id});
+  // It comes last, as only the last reply is looked at.
+  if (!options_.sync_copy.empty()) {
+    requests.push_back({std::string(kSyncCopyOption), options_.sync_copy});
+  }
   for (std::vector<std::string>& words : requests) {
     words.insert(words.begin(), "REPLCONF");
     *out += Request(words);

@@ -36,6 +36,10 @@ inline constexpr std::string_view kCopiesReplica = "copy-from-replica";
 inline constexpr std::string_view kNewerDataError =
     "NEWERDATA This primary restarted without writes that the replica has";
 
+// The REPLCONF option by which a replica names its shard, term and copy. SOURCE:
+// core/sync/README.md, "Replication".
+inline constexpr std::string_view kSyncCopyOption = "sync-copy";
+
 // A ReplicationSink takes what a primary sends. An error ends the session.
 class ReplicationSink {
  public:
@@ -73,6 +77,8 @@ class ReplicaSession {
     ReplicationSink* sink = nullptr;   // outlives the session
     std::string_view capability = {};  // one more for REPLCONF capa; a constant
     std::string announced_host = {};   // empty: the primary takes that of the connection
+    // The value of kSyncCopyOption, which the primary has to accept; empty: none.
+    std::string sync_copy = {};
   };
 
   explicit ReplicaSession(const Options& options);

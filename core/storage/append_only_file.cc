@@ -273,6 +273,12 @@ void AppendOnlyFile::Write() {
 
 // ---- The disk ----
 
+bool AppendOnlyFile::SyncIfAlways() {
+  if (options_.append_fsync != AppendFsync::kAlways || file_ == nullptr) return false;
+  if (data_.aof.synced < position_) SyncNow().IgnoreError();
+  return current() && data_.aof.synced >= position_;
+}
+
 absl::Status AppendOnlyFile::SyncNow() {
   sync_asked_ = position_;
   absl::Status synced = file_->Sync();

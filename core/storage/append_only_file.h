@@ -63,6 +63,9 @@ class AppendOnlyFile {
   bool current() const { return on_ && !anew_ && data_set_ == data_.data_sets && !behind(); }
   // Writes what the log has got. To be called before replies go out.
   void Write();
+  // Under appendfsync always, also syncs what an earlier process or policy has left unsynced.
+  // Returns whether a loss of power would take nothing now.
+  bool SyncIfAlways();
   // Takes a little of the turn for a rewrite. Returns whether there is more to do at once.
   bool Step();
   void EverySecond();

@@ -83,6 +83,7 @@ class NodeProcess final : private DataThread,
   // Says that a request of now would be answered before long.
   bool responsive() const;
   const server::DataNode& data() const { return data_; }
+  void NoteFirstStart() { data_.NoteFirstStart(); }
   server::ServerConfig& config() { return config_; }
 
   // ---- For the bus thread ----
@@ -135,6 +136,7 @@ class NodeProcess final : private DataThread,
   int64_t id() const override { return node_; }
   std::string OperatingSystem() const override { return "gossamer-sim"; }
   uint64_t ResidentBytes() const override { return 0; }
+  std::string BootId() const override { return std::to_string(files_.power_losses()); }
   Cpu CpuTimes() const override { return {}; }
   server::TlsFacts Certificates() const override { return {}; }
 

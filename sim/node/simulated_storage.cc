@@ -164,6 +164,7 @@ void SimulatedStorage::EndProcess() {
 }
 
 void SimulatedStorage::LosePower() {
+  ++power_losses_;
   for (const auto& [path, content] : files_) {
     content->synced_bytes += rng_.Below(content->bytes.size() - content->synced_bytes + 1);
     content->bytes.resize(content->synced_bytes);

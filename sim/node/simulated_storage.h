@@ -58,6 +58,7 @@ class SimulatedStorage final : public Storage {
   uint64_t VersionOf(const std::string& path) const;
   // Returns the files as a crash would leave them or, with `synced_only`, the worst power loss.
   std::unique_ptr<SimulatedStorage> Copy(bool synced_only) const;
+  uint64_t power_losses() const { return power_losses_; }
   bool has_jobs() const { return !jobs_.empty(); }
   // Runs the oldest job, if there is one.
   void RunJob();
@@ -91,6 +92,7 @@ class SimulatedStorage final : public Storage {
   std::map<std::string, std::shared_ptr<Content>> files_;  // by path
   std::deque<std::pair<Job, Done>> jobs_;
   Counts counts_;
+  uint64_t power_losses_ = 0;
   bool halted_ = false;
 };
 

@@ -45,6 +45,12 @@ uint64_t SystemInfo::SystemMemoryBytes() const {
 
 ProcessInfo::Heap SystemInfo::HeapBytes() const { return HeapStatistics(); }
 
+std::string SystemInfo::BootId() const {
+  std::string id;
+  std::ifstream("/proc/sys/kernel/random/boot_id") >> id;
+  return id;
+}
+
 std::string SystemInfo::Executable() const {
   std::error_code unknown;
   return std::filesystem::read_symlink("/proc/self/exe", unknown);

@@ -21,6 +21,7 @@ class SystemInfo final : public ProcessInfo {
   uint64_t ResidentBytes() const override;
   uint64_t SystemMemoryBytes() const override;
   Heap HeapBytes() const override;
+  std::string BootId() const override;
   std::string Executable() const override;
   Cpu CpuTimes() const override;
   TlsFacts Certificates() const override;

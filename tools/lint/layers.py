@@ -31,13 +31,14 @@ CORE: dict[str, tuple[str, ...]] = {
     "scripting": ("base", "resp"),
     "keyspace": ("base", "slots"),
     "replication": ("base", "resp"),
+    "sync": ("base", "slots", "cluster/settings", "replication"),
     "persistence": ("base", "slots", "keyspace"),
     "commands": ("base", "slots", "bus", "cluster", "resp", "scripting", "keyspace", "replication", "persistence"),
     "storage": ("base", "persistence", "commands"),
-    "config": ("base", "cluster", "resp", "commands", "storage"),
+    "config": ("base", "cluster", "resp", "commands", "storage", "sync"),
     "node": (
         "base", "slots", "bus", "cluster", "resp", "scripting", "keyspace", "replication", "persistence", "commands", "storage",
-        "config",
+        "config", "sync",
     ),
 }
 SIM: dict[str, tuple[str, ...]] = {
@@ -63,7 +64,7 @@ FOLDERS = {"core": CORE, "sim": SIM}
 # the folder is what the folder may.
 SUBFOLDERS: dict[str, tuple[str, ...]] = {
     "core/commands": ("util", "table", "acl", "state", "dispatch", "transfer types server"),
-    "core/node": ("environment", "member persistence clients", "replication migration", "admin"),
+    "core/node": ("environment", "member persistence clients", "replication migration", "sync", "admin"),
     "sim/scenario": ("types", "expect", "schema", "layout", "load", "generate"),
     "sim/model": ("common", "network cpu", "host", "lanes start", "timeline"),
     "sim/check": ("common", "safety liveness quality"),

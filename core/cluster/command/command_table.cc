@@ -26,8 +26,9 @@ constexpr CommandEntry kTable[] = {
     {"explain", -2, ExplainCommand, "EXPLAIN [<node-id>]",
      "Show which nodes are unreachable, which primaries report them, and what a failover is "
      "waiting for."},
-    {"failover", -2, FailoverCommand, "FAILOVER [FORCE|TAKEOVER]",
-     "Promote this replica. FORCE does not contact the primary; TAKEOVER also skips the election."},
+    {"failover", -2, FailoverCommand, "FAILOVER [FORCE|TAKEOVER|ACCEPT-LOSS]",
+     "Promote this replica. FORCE does not contact the primary; TAKEOVER also skips the election. "
+     "ACCEPT-LOSS makes a node of a synchronous shard serve although it may lack writes."},
     {"flushslots", 2, FlushSlotsCommand, "FLUSHSLOTS", "Unassign all slots of this node."},
     {"forget", 3, ForgetCommand, "FORGET <node-id>",
      "Remove a node from the node table and blacklist it temporarily."},
@@ -71,6 +72,8 @@ constexpr CommandEntry kTable[] = {
      "MIGRATESLOTS SLOTSRANGE <start> <end> [<start> <end> ...] NODE <node-id> [SLOTSRANGE ...]",
      "Migrate slots and their keys to other nodes atomically."},
     {"slot-stats", -4, NoDataPlane, "", ""},
+    {"sync", 3, NoDataPlane, "SYNC (ENABLE|DISABLE)",
+     "Turn synchronous replication on or off for the shard of this primary."},
     {"syncslots", -3, TakeSlotsCommand, "", ""},
 };
 

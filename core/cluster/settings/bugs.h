@@ -157,8 +157,32 @@ enum class Bug : uint8_t {
   kWaitCountsTwice,
   kWaitMissesTransaction,
   kWatchIgnored,
+  // Each removes one safeguard of synchronous replication (core/sync/README.md).
+  kSyncAllCopies,
+  kSyncAwaitJoiner,
+  kSyncCaughtUp,
+  kSyncCommitAnswer,
+  kSyncCommitRelease,
+  kSyncConfirmDrop,
+  kSyncConfirmFirst,
+  kSyncCopyId,
+  kSyncFollowTerm,
+  kSyncHoldReads,
+  kSyncInSet,
+  kSyncKeepKeys,
+  kSyncKeepRecord,
+  kSyncLeaseWait,
+  kSyncNewerRecord,
+  kSyncNoTimeout,
+  kSyncOneSeat,
+  kSyncOneVote,
+  kSyncReadRound,
+  kSyncSavedTerm,
+  kSyncSeatAfterConfirm,
+  kSyncTermInConfirm,
+  kSyncWaitBeforeGrow,
 };
-inline constexpr size_t kBugs = static_cast<size_t>(Bug::kWatchIgnored) + 1;
+inline constexpr size_t kBugs = static_cast<size_t>(Bug::kSyncWaitBeforeGrow) + 1;
 
 struct BugInfo {
   std::string_view name;

@@ -113,6 +113,7 @@ bool MayMoveSlots(const DataState& data) {
 uint64_t DropForeignSlots(DataState* data) {
   const Routing& routing = *data->routing;
   if (!routing.in_cluster || data->replica || data->Has(Bug::kForeignKeysLoaded)) return 0;
+  if (data->commit.enabled()) return 0;
   SlotSet slots;
   for (uint32_t number = 0; number < kSlots; ++number) {
     const auto slot = static_cast<Slot>(number);

@@ -13,6 +13,7 @@
 #include "core/commands/dispatch/command_outcome.h"
 #include "core/commands/dispatch/eviction.h"
 #include "core/commands/dispatch/permissions.h"
+#include "core/commands/dispatch/reply_conditions.h"
 #include "core/commands/dispatch/request_keys.h"
 #include "core/commands/dispatch/script_runs.h"
 #include "core/commands/dispatch/slot_import.h"
@@ -125,7 +126,8 @@ class Dispatcher {
     if (std::string error = KeyRefusal(); !error.empty()) {
       // After a planned failover the successor pauses until it has its first lease.
       const bool lease_is_due = data_.lease_end == Instant{} && data_.routing->ok;
-      if (lease_is_due && !session_.in_exec && WaitsForWrites(&data_, &session_)) return;
+      const bool may_wait = (lease_is_due || refused_by_gate_) && !session_.in_exec;
+      if (may_wait && WaitsForWrites(&data_, &session_)) return;
       if (command_->name == "exec") DiscardTransaction();
       return Refuse(error);
     }
@@ -291,7 +293,11 @@ class Dispatcher {
     if (IsOpen(*data_.routing, slot)) {
       SurveyOpenSlot(data_, session_, *command_, request_.words, &access);
     }
-    return Redirection(*data_.routing, slot, access);
+    std::string error = Redirection(*data_.routing, slot, access);
+    if (!data_.commit.holds() || !error.empty() || access.channel) return error;
+    error = data_.commit.RefusalFor(slot);
+    refused_by_gate_ = !error.empty();
+    return error;
   }
 
   // Says why the node's present state allows no such command.
@@ -356,6 +362,7 @@ class Dispatcher {
     Call call{data_, host_, session_, *command_, request_.words, data_.keys_of_call, reply_};
     ran_ = true;
     if (!data_.slot_stats.empty()) NoteSlot();
+    if (data_.commit.holds()) NoteAccess(call);
     const size_t events = data_.key_events.size();
     // The keys that a read finds expired leave the replicas together.
     const bool together = call.keys.size() > 1 && command_->Has(CommandFlag::kReadOnly);
@@ -420,6 +427,7 @@ class Dispatcher {
   const Command* command_ = nullptr;
   CommandFlag flags_ = CommandFlag::kNoFlags;  // for these words
   bool ran_ = false;
+  bool refused_by_gate_ = false;
 };
 
 }  // namespace
@@ -430,6 +438,7 @@ std::string WhyNoWrites(const DataState& data) {
     return writable ? "" : "READONLY You can't write against a read only replica.";
   }
   if (HasDiskError(data)) return DiskError(data);
+  if (!data.commit.write_refusal.empty()) return data.commit.write_refusal;
   if (data.options.min_replicas == 0 || data.options.min_replicas_max_lag_s == 0) return "";
   return CountGoodReplicas(data) < data.options.min_replicas ? std::string(kNoGoodReplicas) : "";
 }
@@ -516,7 +525,9 @@ const Command* Run(const Request& request, DataState* data, CommandHost* host, S
                    std::string* out) {
   // The commands of a transaction run within EXEC.
   const bool outermost = !std::exchange(session->runs, true);
-  const Command* const ran = RunOne(request, data, host, session, out);
+  const auto run = [&] { return RunOne(request, data, host, session, out); };
+  const bool held = data->commit.holds() && outermost;
+  const Command* const ran = held ? RunHeld(data, session, run) : run();
   if (!outermost) return ran;
   if (data->tracking.HasNews()) data->tracking.Tell(host, session);
   // What CLIENT CACHING said is for one command, or for a transaction.

@@ -109,6 +109,9 @@ std::string ScriptCaller::Refusal(const Command& command) const {
     return "ERR Write commands are not allowed from read-only scripts.";
   }
   if (!command.Has(CommandFlag::kWrite)) return "";
+  if (data_.commit.enabled() && !(call_.session.tells_replicas && call_.session.tells_file)) {
+    return "ERR With sync-replication every write is replicated; set_repl has to be REPL_ALL";
+  }
   // A script that wrote already goes on: half of it would be worse.
   if (running_.wrote) return "";
   if (std::string why = WhyNoWrites(data_); !why.empty()) return why;
@@ -136,6 +139,10 @@ std::string ScriptCaller::KeyRefusal(const Command& command) {
   access.lease_over = data_.now.mono >= data_.lease_end;
   if (!Redirection(*data_.routing, slot, access).empty()) {
     return "ERR Script attempted to access a non local key in a cluster node";
+  }
+  if (const std::string_view why = access.channel ? "" : data_.commit.RefusalFor(slot);
+      !why.empty()) {
+    return std::string(why);
   }
   const bool any_slot =
       HasFlag(script_.flags, ScriptFlag::kAllowCrossSlotKeys | ScriptFlag::kUndeclared);

@@ -34,6 +34,7 @@ class ImportStep {
 
   void Run() {
     if (data_.replica) return LeaveToPrimary();
+    if (data_.commit.holds() && IsUpToRecord()) return;
     if (const std::string_view why = Obstacle(); !why.empty()) migrations_.Fail(&import_, why);
     if (import_.state == MigrationState::kCleaningUp) {
       Disconnect();
@@ -51,7 +52,7 @@ class ImportStep {
     const auto granted = [](const SlotMigration& one) {
       return one.state == MigrationState::kGranted;
     };
-    if (migrations_.Find(granted) != nullptr) return;
+    if (!data_.commit.enabled() && migrations_.Find(granted) != nullptr) return;
     if (import_.answer_at) Answer();
     if (import_.state == MigrationState::kTakingOver) TakeSlots();
   }
@@ -73,6 +74,17 @@ class ImportStep {
     migrations_.Enter(&import_, MigrationState::kOnPrimary);
   }
 
+  // With synchronous replication the shard's record may have taken the slots, and then nothing must
+  // delete their keys. Returns whether there is nothing else to do.
+  bool IsUpToRecord() {
+    using enum SlotMigration::Acceptance;
+    if (!data_.commit.serving() || import_.acceptance == kProposed) return true;
+    if (import_.acceptance == kNone) return false;
+    import_.message.clear();
+    if (!data_.pauses.HoldHistory(data_.now.mono)) Finish(MigrationState::kSuccess);
+    return true;
+  }
+
   // Says why the import cannot go on, or nothing.
   std::string_view Obstacle() {
     if (import_.session == nullptr) return "A failover occurred during slot import, or a restart";
@@ -87,10 +99,14 @@ class ImportStep {
 
   void Answer() {
     if (CountAcknowledged(data_, *import_.answer_at) < CountAcknowledged(data_, INT64_MIN)) return;
+    if (data_.commit.holds() && data_.commit.committed < *import_.answer_at) return;
     import_.answer_at.reset();
     if (import_.state == MigrationState::kWaitingForPaused) return Say("REQUEST-PAUSE");
     import_.deadline = data_.now.mono + migrations_.options().handover;
-    Say("REQUEST-FAILOVER");
+    import_.target_term = data_.commit.term;
+    if (import_.target_term == 0) return Say("REQUEST-FAILOVER");
+    host_.Push(import_.session, WireCommand({"CLUSTER", "SYNCSLOTS", "REQUEST-FAILOVER",
+                                             std::to_string(import_.target_term)}));
   }
 
   void TakeSlots() {
@@ -179,6 +195,7 @@ void OnImportMessage(Call& call) {
   } else if (is("paused", MigrationState::kWaitingForPaused)) {
     ask_replicas(MigrationState::kRequesting);
   } else if (is("failover-granted", MigrationState::kRequesting)) {
+    if (data.commit.enabled()) return data.migrations.Fail(import, kMigrationMixedModes);
     if (!ParseU64(call.words.back(), &import->source_epoch)) import->source_epoch = 0;
     data.migrations.Enter(import, MigrationState::kTakingOver);
   } else if (!IsWord(call.words[2], "capa")) {

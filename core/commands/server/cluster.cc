@@ -291,6 +291,8 @@ constexpr Command kClusterCommands[] = {
      "nondeterministic_output"},
     {"cluster|slots", 2, kLoading | kStale, kNone, "3.0.0", Cluster, "See CLUSTER HELP.", {}, "",
      "nondeterministic_output"},
+    {"cluster|sync", 3, kAdmin | kNoScript | kStale | kNoAsyncLoading, kNone, "9.1.0", Cluster,
+     "See CLUSTER HELP."},
     {"readonly", 1, kLoading | kStale | kFast, kConnection, "3.0.0", ReadOnly,
      "Allows reads from a replica on this connection."},
     {"readwrite", 1, kLoading | kStale | kFast, kConnection, "3.0.0", ReadWrite, "Disallows reads from a replica on this connection."},

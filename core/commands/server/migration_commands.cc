@@ -32,6 +32,7 @@ bool MayMigrate(Call& call) {
   const Routing& routing = *call.data.routing;
   if (!routing.primary)
     return Reject(call, "ERR Slot migration can only be used on primary nodes.");
+  if (!call.data.commit.refusal.empty()) return Reject(call, call.data.commit.refusal);
   if (!routing.importing.empty()) return Reject(call, "ERR Slots are being manually imported");
   return routing.migrating.empty() || Reject(call, "ERR Slots are being manually migrated");
 }
@@ -110,6 +111,10 @@ bool ReadExport(Call& call, size_t* at, SlotMigration* one) {
   }
   if (const auto slot = SharedSlot(SlotsUnderWay(call.data, /*exports=*/true), one->slots)) {
     return Reject(call, "ERR I am already migrating slot " + std::to_string(*slot) + ".");
+  }
+  if (const auto slot = SharedSlot(call.data.commit.released, one->slots)) {
+    return Reject(call,
+                  "ERR Slot " + std::to_string(*slot) + " has been released to another shard.");
   }
   if (*at + 1 >= call.words.size() || !IsWord(call.words[*at], "node")) {
     return Reject(call, kSyntaxError);
@@ -230,6 +235,9 @@ bool MayImport(Call& call, const SyncFields& fields) {
   if (SharedSlot(SlotsUnderWay(call.data, /*exports=*/false), fields.slots)) {
     return Reject(call,
                   "ERR Slot is already being imported on the target by a different migration");
+  }
+  if (SharedSlot(call.data.commit.reserved, fields.slots)) {
+    return Reject(call, "ERR The last handover of these slots has not ended on the target");
   }
   return AreOwnedBy(call, fields.slots, fields.source,
                     "ERR Target node does not agree about current slot ownership");

@@ -25,6 +25,7 @@
 #include "core/commands/acl/acl_log.h"
 #include "core/commands/acl/acl_users.h"
 #include "core/commands/state/command_log.h"
+#include "core/commands/state/commit_gate.h"
 #include "core/commands/state/key_events.h"
 #include "core/commands/state/key_tracking.h"
 #include "core/commands/state/latency_histogram.h"
@@ -178,6 +179,7 @@ struct ConnectedReplica {
   Instant acknowledged_at;
   bool waits_for_dump = false;  // that is not made yet
   std::string node_id = {};     // in the cluster, if it has told
+  uint64_t sync_copy = 0;       // its copy ID, if it follows this node in the present term
 };
 
 using Follower = ConnectedReplica;  // the name in 0.2.0
@@ -255,6 +257,7 @@ struct DataState {
   Instant lease_end = kNever;                        // ClusterNode::lease_end()
   std::map<std::string, ClusterView> cluster_views;  // by command and form of the reply
   ReplicationLog log;
+  CommitGate commit;
   // Of the loaded files, while a restarted primary compares it with its replicas. A file that is
   // saved meanwhile keeps it.
   std::optional<StoredPosition> unchecked_position;

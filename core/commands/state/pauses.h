@@ -15,7 +15,7 @@
 
 namespace gossamer {
 
-enum class PauseReason : uint8_t { kClient, kShutdown, kFailover, kDataCheck, kMigration };
+enum class PauseReason : uint8_t { kClient, kShutdown, kFailover, kDataCheck, kTerm, kMigration };
 
 class Pauses {
  public:
@@ -39,16 +39,16 @@ class Pauses {
   }
   // Returns what INFO calls the longest pause.
   std::string_view reason() const {
-    constexpr std::array<std::string_view, 5> kNames = {
-        "client_pause", "shutdown_in_progress", "failover_in_progress", "data_check_in_progress",
-        "slot_migration_in_progress"};
+    constexpr std::array<std::string_view, 6> kNames = {
+        "client_pause",           "shutdown_in_progress",      "failover_in_progress",
+        "data_check_in_progress", "term_election_in_progress", "slot_migration_in_progress"};
     return kNames[static_cast<size_t>(std::ranges::max_element(until_) - until_.begin())];
   }
 
  private:
   static constexpr Instant kOver = {INT64_MIN};
 
-  std::array<Instant, 5> until_ = {kOver, kOver, kOver, kOver, kOver};  // by reason
+  std::array<Instant, 6> until_ = {kOver, kOver, kOver, kOver, kOver, kOver};  // by reason
   Instant writes_until_ = kOver;
   bool reads_too_ = false;
 };

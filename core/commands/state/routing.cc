@@ -39,6 +39,7 @@ Routing RoutingOf(const State& s) {
   routing.allow_reads_when_down = s.options.allow_reads_when_down && !s.data_check;
   routing.allow_channels_when_down = s.options.allow_pubsubshard_when_down;
   routing.primary = s.i_am_primary();
+  routing.shard_id = s.peers.facts(s.myself).shard_id.str();
   // Most nodes own slots, and a replica's primary does.
   std::vector<uint16_t> numbers(s.peers.row_count(), Routing::kNobody);
   const auto number_of = [&](NodeKey node) {

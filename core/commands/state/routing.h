@@ -33,6 +33,7 @@ struct Routing {
   bool allow_reads_when_down = false;
   bool allow_channels_when_down = true;
   bool primary = true;  // this node
+  std::string shard_id;
   uint16_t myself = kNobody;
   uint16_t my_primary = kNobody;
   std::string primary_ip;  // of my_primary, for ROLE

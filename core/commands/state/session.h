@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "core/base/time.h"
+#include "core/commands/state/commit_gate.h"
 #include "core/keyspace/keyspace.h"
 #include "core/keyspace/stream_id.h"
 
@@ -165,6 +166,10 @@ struct Session {
   // The end of the lease under which the unsent replies were made, or kNever if they depend on
   // none. The host resets it when it takes them, and asks LeaseCovers before they leave.
   Instant replies_lease_end = kNever;
+  // With synchronous replication: what the unsent replies wait for, which the host resets when it
+  // takes them, and the slot that the request under way has accessed (kSlots: several or all).
+  ReplyCondition reply_condition;
+  std::optional<uint32_t> accessed_slot;
   // The host's limit for one reply. A client that exceeds it is to be disconnected.
   size_t most_reply_bytes = SIZE_MAX;
   bool over_reply_limit = false;

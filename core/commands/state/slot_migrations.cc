@@ -74,7 +74,7 @@ void SlotMigrations::Enter(SlotMigration* migration, MigrationState state) {
   for (const Ref& one : under_way_) {
     if (!one->exports) {
       hidden |= one->slots;
-    } else if (one->state >= MigrationState::kPaused) {
+    } else if (one->state >= MigrationState::kPaused && one->deadline != kNever) {
       pauses_.Set(PauseReason::kMigration, kNever);
     }
   }

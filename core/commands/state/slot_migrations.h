@@ -72,8 +72,12 @@ struct SlotMigration {
   WallTime acknowledged;  // by the other side
   Instant next_ack;
   std::shared_ptr<const Routing> checked;  // by which the slots were the source's last
-  // Until when the source pauses, or the target may rely on that.
+  // Until when the source pauses, or the target may rely on that; kNever: it does not pause.
   Instant deadline = kNever;
+
+  // With synchronous replication the shards' records hand the slots over (core/node/sync). The
+  // target has asked for them in this term of its own; 0: not yet.
+  uint64_t target_term = 0;
 
   // Of an export.
   uint64_t unsent_bytes = 0;
@@ -84,6 +88,9 @@ struct SlotMigration {
   // The source is not answered yet, and will be when the replicas have the history up to here.
   std::optional<int64_t> answer_at;
   uint64_t source_epoch = 0;
+  // With synchronous replication: whether the shard's record has taken the slots.
+  enum class Acceptance : uint8_t { kNone, kProposed, kConfirmed };
+  Acceptance acceptance = Acceptance::kNone;
 
   bool over() const { return state >= MigrationState::kSuccess; }
   // As in `0-99 200-200`.
@@ -104,6 +111,8 @@ struct MigrationOptions {
 
 inline constexpr std::string_view kMigrationSilent = "Timed out after too long with no interaction";
 inline constexpr std::string_view kMigrationOutOfTurn = "Unexpected state machine transition";
+inline constexpr std::string_view kMigrationMixedModes =
+    "Only one of the two shards replicates synchronously; see CLUSTER SYNC";
 
 // Returns a command in the form of the wire.
 std::string WireCommand(const std::vector<std::string>& words);

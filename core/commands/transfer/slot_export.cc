@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "core/base/integer_text.h"
 #include "core/base/strings.h"
 
 namespace gossamer {
@@ -89,7 +90,11 @@ void SlotExport::OnMessage(std::span<const std::string_view> words) {
   } else if (IsWord(words[2], "request-pause") && state() == MigrationState::kReplicating) {
     Enter(MigrationState::kWaitingToPause);
   } else if (IsWord(words[2], "request-failover") && state() == MigrationState::kPaused) {
-    requested_ = true;
+    uint64_t& term = migration_->target_term;
+    if (words.size() < 4 || !ParseU64(words[3], &term)) term = 0;
+    if ((term != 0) != data_.commit.enabled()) return Fail(kMigrationMixedModes);
+    // Between synchronous shards the records hand the slots over (core/node/sync).
+    requested_ = term == 0;
   } else if (!IsWord(words[2], "capa")) {
     Fail(kMigrationOutOfTurn);
   }
@@ -98,6 +103,7 @@ void SlotExport::OnMessage(std::span<const std::string_view> words) {
 // ---- Steps ----
 
 void SlotExport::Step(size_t keys) {
+  if (state() == MigrationState::kGranted && migration_->target_term != 0) return AwaitHandover();
   if (!migration_->over()) CheckOwner();
   if (!migration_->over()) CheckTime();
   if (!needs_connection() || !copier_) return;
@@ -121,6 +127,14 @@ void SlotExport::Step(size_t keys) {
     migration_->next_ack = data_.now.mono + Seconds(1);
     Say("ACK");
   }
+}
+
+// No timeout gives released slots back. It only lets the clients of all other slots go on.
+void SlotExport::AwaitHandover() {
+  copier_.reset();
+  if (data_.now.mono < migration_->deadline) return;
+  migration_->deadline = kNever;
+  Enter(MigrationState::kGranted);
 }
 
 void SlotExport::CheckOwner() {

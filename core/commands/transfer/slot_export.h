@@ -63,6 +63,7 @@ class SlotExport {
   void Establish();
   void OnReply(const std::string& line);
   void OnMessage(std::span<const std::string_view> words);
+  void AwaitHandover();
   void CheckOwner();
   void CheckTime();
   void Copy(size_t keys);

@@ -167,8 +167,11 @@ void HostCommands::ConfigSet(Call& call) {
   std::set<std::string> seen;
   if (!ReadSettings(call, &next, &seen)) return;
   FollowPorts(config_, seen, &next);
-  // Of what can be set, only addresses and ports can contradict one another.
+  // Of what can be set, only these directives can contradict others.
   if (const absl::Status whole = FinishConfig(&next); !whole.ok()) {
+    if (next.sync.enabled && !next.cluster_enabled) {
+      return RefuseSet(call, "sync-replication", std::string(whole.message()));
+    }
     const char* const port = next.port != config_.port ? "port" : "tls-port";
     const bool unbound = next.bind.empty() && seen.contains("bind");
     return RefuseSet(call, unbound ? "bind" : port, std::string(whole.message()));

@@ -10,6 +10,8 @@
 #include "core/node/admin/debug_commands.h"
 #include "core/node/admin/info_text.h"
 #include "core/node/clients/connection.h"
+#include "core/node/sync/sync_host.h"
+#include "core/node/sync/sync_text.h"
 
 namespace gossamer::server {
 
@@ -29,7 +31,11 @@ CommandReply HostCommands::RunCluster(const ClusterCommand& command,
                                       const std::vector<SlotKeys>& keys) {
   // It answers by what it knows of the keys.
   parts_.publish();
-  return env_.member->Command(command, keys);
+  return parts_.sync->RunCluster(command, keys);
+}
+
+void HostCommands::RunMigrate(Call& call) {
+  call.data.commit.enabled() ? call.reply.Error(kKeyByKeyError) : migrator_.Run(call);
 }
 
 std::optional<KnownNode> HostCommands::FindNode(std::string_view id) {
@@ -89,6 +95,8 @@ void HostCommands::RunInfo(Call& call) {
     facts.load = {loader->began().wall.ms() / 1000, loader->total_bytes(), loader->read_bytes()};
   }
   facts.aof = parts_.append_only->Facts();
+  facts.sync = parts_.sync->status();
+  facts.held_clients = parts_.clients->held_clients();
   // The cluster member begins when the data is loaded.
   if (env_.member != nullptr && !call.data.loading) facts.bus = env_.member->facts();
   call.reply.Verbatim(InfoText(facts, config_, call.data, sections));
@@ -339,7 +347,10 @@ void HostCommands::RunReplication(Call& call) {
     return call.reply.Error(
         "ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.");
   }
-  if (name == "replconf") return parts_.replica_links->OnReplconf(call);
+  if (name == "replconf") {
+    if (!parts_.sync->OnReplconf(call)) parts_.replica_links->OnReplconf(call);
+    return;
+  }
   if (call.words.size() > 3 && IsWord(call.words[3], "failover")) {
     if (!call.data.replica)
       return call.reply.Error("ERR PSYNC FAILOVER can't be sent to a master.");
@@ -350,8 +361,8 @@ void HostCommands::RunReplication(Call& call) {
     config_.replica_of.clear();
     FollowConfigured(&call.data);
   }
-  if (parts_.data_check->RefuseSync(call, parts_.replica_links->SavesNewerData(call.session.id)))
-    return;
+  const bool saves = parts_.replica_links->SavesNewerData(call.session.id);
+  if (parts_.data_check->RefuseSync(call, saves) || parts_.sync->RefuseSync(call)) return;
   parts_.replica_links->OnSync(call,
                                !call.data.replica || (parts_.primary->up() && call.data.complete));
 }

@@ -30,6 +30,8 @@
 
 namespace gossamer::server {
 
+class SyncHost;
+
 class HostCommands final : public CommandHost {
  public:
   // Both outlive this.
@@ -45,6 +47,7 @@ class HostCommands final : public CommandHost {
     const std::unique_ptr<StartLoader>* loader = nullptr;  // null while nothing is loaded
     MigrationHost* migrations = nullptr;
     DataCheckHost* data_check = nullptr;
+    SyncHost* sync = nullptr;
   };
   // To be called before any command runs.
   void Connect(Parts parts) { parts_ = std::move(parts); }
@@ -78,7 +81,7 @@ class HostCommands final : public CommandHost {
   void RunSave(Call& call) override;
   void RunReplication(Call& call) override;
   void RunAcl(Call& call) override { RunAclCommand(call, config_, env_); }
-  void RunMigrate(Call& call) override { migrator_.Run(call); }
+  void RunMigrate(Call& call) override;
   bool WhileScriptRuns(Call& call, uint64_t steps, RunningScript* running) override;
   Duration ScriptClock() override;
   void WriteLog(ScriptLogLevel level, std::string_view text) override;

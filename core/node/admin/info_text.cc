@@ -7,6 +7,7 @@
 
 #include "core/commands/dispatch/eviction.h"
 #include "core/commands/util/names.h"
+#include "core/node/sync/sync_text.h"
 #include "core/resp/double_text.h"
 
 namespace gossamer::server {
@@ -446,6 +447,11 @@ std::string InfoText(const ServerFacts& facts, const ServerConfig& config, const
     AddTurns(facts, data, &out);
   }
   if (out.Begin("Replication")) AddReplication(facts, config, data, &out);
+  if (out.Begin("Sync", /*rare=*/facts.sync.role == sync_replication::Role::kOff)) {
+    for (const auto& [name, value] : SyncInfoFields(facts.sync, facts.held_clients)) {
+      out.Add(name, value);
+    }
+  }
   if (out.Begin("CPU")) AddCpu(facts.process->CpuTimes(), &out);
   if (out.Begin("Commandstats", true)) AddCommandStats(facts, data, &out);
   if (out.Begin("Latencystats", true)) AddLatencyStats(config, data, &out);

@@ -16,6 +16,7 @@
 #include "core/node/environment/member_port.h"
 #include "core/node/environment/process.h"
 #include "core/storage/append_only_file.h"
+#include "core/sync/status.h"
 
 namespace gossamer::server {
 
@@ -57,6 +58,8 @@ struct ServerFacts {
   AofFacts aof;
   uint64_t backlog_bytes = 0;
   BusFacts bus;
+  sync_replication::Status sync;
+  size_t held_clients = 0;
   const CycleClock* clock = nullptr;  // in whose ticks the times of commands are
 };
 

@@ -118,6 +118,49 @@ void ClientTable::ShowMonitors(std::string_view line) {
   }
 }
 
+void ClientTable::WakeCommitted(Duration timeout) {
+  const Instant now = data_.now.mono;
+  std::vector<Connection*> late;
+  std::erase_if(at_gate_, [&](Connection* connection) {
+    const bool passes = data_.commit.Passes(connection->held_for_, now);
+    if (!passes && now - connection->held_since_ < timeout) return false;
+    connection->at_gate_ = false;
+    passes ? connection->socket_.Wake() : late.push_back(connection);
+    return true;
+  });
+  if (late.empty()) return;
+  log_.Warning("Closing clients whose replies were not committed within cluster-node-timeout: " +
+               std::to_string(late.size()));
+  for (Connection* connection : late) connection->Close();
+}
+
+void ClientTable::CloseUncommitted() {
+  const Instant now = env_.clock.Read().mono;
+  const auto settle = [&](ReplyCondition* condition, bool has_replies) {
+    return data_.commit.Passes(std::exchange(*condition, {}), now) || !has_replies;
+  };
+  std::vector<Connection*> unsure;
+  for (const auto& [id, connection] : connections_) {
+    const bool held_settled = settle(&connection->held_for_, !connection->held_.empty());
+    // A blocked client has read that its keys are empty, which its timeout would report.
+    Session& session = connection->session_;
+    const bool blocked = session.wait > Session::Wait::kWrites;
+    const bool rest_settled =
+        settle(&session.reply_condition, blocked || !connection->out_.empty());
+    if (!held_settled || !rest_settled) unsure.push_back(connection);
+  }
+  if (unsure.empty()) return;
+  log_.Warning("Closing clients whose replies were not committed when the term ended: " +
+               std::to_string(unsure.size()));
+  for (Connection* connection : unsure) connection->Close();
+}
+
+void ClientTable::DropConditions() {
+  for (const auto& [id, connection] : connections_) {
+    connection->held_for_ = connection->session_.reply_condition = {};
+  }
+}
+
 void ClientTable::CloseAll() {
   while (!connections_.empty()) connections_.begin()->second->Close();
 }

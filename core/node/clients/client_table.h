@@ -80,6 +80,14 @@ class ClientTable {
   void PausePublisher() { pauses_publisher_ = true; }
   void ResumePublishers();
   void CloseAll();
+  // Has the host flush the connections whose replies pass the CommitGate now, and closes those that
+  // have waited for `timeout`: an error would say that the command has not run.
+  void WakeCommitted(Duration timeout);
+  // Closes the connections whose replies depend on a term that has ended.
+  void CloseUncommitted();
+  // Lets all replies leave, as synchronous replication is off.
+  void DropConditions();
+  size_t held_clients() const { return at_gate_.size(); }
 
   // Returns the connection of a session, or null if it is closed.
   Connection* Find(uint64_t id);
@@ -121,6 +129,7 @@ class ClientTable {
   ServerStats stats_;
   std::map<uint64_t, Connection*> connections_;  // by id
   WaitingClients waiting_{&data_};
+  std::vector<Connection*> at_gate_;
   bool pauses_publisher_ = false;
   std::vector<uint64_t> paused_publishers_;  // by id
   size_t memory_bytes_ = 0;                  // of all clients but replicas

@@ -55,6 +55,7 @@ void Connection::Close() {
   CountInput(0);
   table_.memory_bytes_ -= std::exchange(counted_memory_bytes_, 0);
   table_.waiting_.Remove(std::exchange(ticket_, 0));
+  if (std::exchange(at_gate_, false)) std::erase(table_.at_gate_, this);
   EndSession(&data_, &session_);
   table_.connections_.erase(session_.id);
   socket_.Close();

@@ -58,7 +58,9 @@ class Connection {
   // Returns true once when Serve has to be called although nothing has arrived.
   bool TakeRunnable() { return std::exchange(runnable_, false); }
   // Says that the connection has to be flushed and written before the turn ends.
-  bool has_output() const { return !out_.empty() || session_.closing || session_.over_reply_limit; }
+  bool has_output() const {
+    return !out_.empty() || !held_.empty() || session_.closing || session_.over_reply_limit;
+  }
   bool wants_input() const;
   // How many bytes the unfinished request is known to lack, up to 1 MiB.
   size_t awaited_bytes() const { return session_.awaited_bytes; }
@@ -83,7 +85,7 @@ class Connection {
   // Brings the session's count of sent bytes up to date.
   void CountSent() { session_.net_out = socket_.sent_bytes(); }
   // Bytes that the client has not taken. Only for the thread that serves the connection.
-  size_t waiting() const { return out_.size() + outgoing_.size(); }
+  size_t waiting() const { return out_.size() + held_.size() + outgoing_.size(); }
 
  private:
   friend class ClientTable;
@@ -116,6 +118,10 @@ class Connection {
 
   // Moves the replies to outgoing_ if that is empty. *now is read from the clock on first use.
   void Release(std::optional<Instant>* now);
+  // Closes the connection, and returns false, if the lease has ended under which out_ was made.
+  bool CheckLease(std::optional<Instant>* now);
+  // Release with synchronous replication, where replies pass through held_.
+  void ReleaseCommitted(std::optional<Instant>* now);
   bool TooMuchOutput() const;
   // Returns the lowest limit that the configuration puts on what waits for this client.
   size_t MostReplyBytes() const {
@@ -138,6 +144,12 @@ class Connection {
   Session session_;
   RequestReader reader_;
   ReplyBuffer out_;
+  // Replies that wait at the CommitGate. Later ones collect in out_, so that they cannot keep these
+  // waiting.
+  ReplyBuffer held_;
+  ReplyCondition held_for_;
+  Instant held_since_;
+  bool at_gate_ = false;  // it is in the table's list
   ReplyBuffer outgoing_;
   bool reports_writes_ = false;
   bool closed_ = false;

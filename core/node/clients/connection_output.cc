@@ -18,7 +18,14 @@ void Connection::Append(std::string_view bytes) {
   if (closed_) return;
   // One script can publish without end. Flush closes the connection, as the caller may be
   // going through the subscribers.
-  if (out_.size() + blocked_bytes_ > MostPushedBytes()) session_.over_reply_limit = true;
+  if (out_.size() + held_.size() + blocked_bytes_ > MostPushedBytes()) {
+    session_.over_reply_limit = true;
+  }
+  // Keyspace notifications reveal writes, which are logged after the event.
+  const bool may_be_event = data_.options.key_events != 0 && session_.subscription_count() != 0;
+  if (data_.commit.serving() && may_be_event && data_.commit.refusal.empty()) {
+    session_.reply_condition.offset = ReplyCondition::kLogEnd;
+  }
   if (!session_.over_reply_limit) out_.text() += bytes;
   socket_.Wake();
 }
@@ -35,17 +42,44 @@ void Connection::Release(std::optional<Instant>* now) {
   reports_writes_ =
       !outgoing_.empty() || blocked_bytes_ != 0 || session_.closing || paused_ || !wants_input();
   if (!outgoing_.empty()) return;
+  if (!session_.reply_condition.none() || !held_.empty()) return ReleaseCommitted(now);
+  if (CheckLease(now)) std::swap(outgoing_, out_);
+}
+
+bool Connection::CheckLease(std::optional<Instant>* now) {
   const Instant lease_end = std::exchange(session_.replies_lease_end, kNever);
-  if (lease_end != kNever && !out_.empty()) {
-    if (!*now) *now = table_.env_.clock.Read().mono;
-    if (**now >= lease_end) table_.TakeRenewal();
-    if (!LeaseCovers(data_, lease_end, **now)) {
-      table_.log_.Warning("Closing client because the lease expired before its reply was sent: " +
-                          session_.address);
-      return Close();
-    }
+  if (lease_end == kNever || out_.empty()) return true;
+  if (!*now) *now = table_.env_.clock.Read().mono;
+  if (**now >= lease_end) table_.TakeRenewal();
+  if (LeaseCovers(data_, lease_end, **now)) return true;
+  table_.log_.Warning("Closing client because the lease expired before its reply was sent: " +
+                      session_.address);
+  Close();
+  return false;
+}
+
+void Connection::ReleaseCommitted(std::optional<Instant>* now) {
+  if (!*now) *now = table_.env_.clock.Read().mono;
+  const auto hold = [&] {
+    if (!held_.empty() || out_.empty()) return;
+    std::swap(held_, out_);
+    held_for_ = std::exchange(session_.reply_condition, {});
+    held_for_.offset = std::min(held_for_.offset, data_.log.end());
+    held_since_ = **now;
+    // The condition is the stronger proof.
+    session_.replies_lease_end = kNever;
+  };
+  hold();
+  if (held_.empty()) return;
+  if (data_.commit.Passes(held_for_, **now)) {
+    std::swap(outgoing_, held_);
+    hold();
+    if (held_.empty()) return;
+    // OnWritten asks for another flush, which finds out whether these have to wait.
+    reports_writes_ = true;
+  } else if (!std::exchange(at_gate_, true)) {
+    table_.at_gate_.push_back(this);
   }
-  std::swap(outgoing_, out_);
 }
 
 void Connection::OnWritten() {
@@ -55,10 +89,12 @@ void Connection::OnWritten() {
   if (waiting() < session_.output_bytes) active_at_ = data_.now.mono;
   CountOutput(waiting());
   if (blocked_bytes_ != 0) return TooMuchOutput() ? EndForOutput("hard") : CountMemory();
-  if (session_.closing && out_.empty()) return Close();
+  // ClientTable::WakeCommitted goes on from here.
+  if (at_gate_) return CountMemory();
+  if (session_.closing && waiting() == 0) return Close();
   // It may have stopped because of what waited.
   if (std::exchange(paused_, false) || (session_.input_bytes != 0 && MayRead())) runnable_ = true;
-  if (!out_.empty()) socket_.Wake();
+  if (waiting() != 0) socket_.Wake();
   CountMemory();
 }
 

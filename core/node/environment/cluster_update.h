@@ -60,6 +60,8 @@ struct DataStatus {
   // The data are those of some offset in this shard's replication stream. Otherwise the node must
   // not be elected.
   bool complete = true;
+  // The shard replicates synchronously, so no member may leave it without an operator.
+  bool stays_in_shard = false;
 };
 
 }  // namespace gossamer::server

@@ -48,6 +48,8 @@ class ProcessInfo {
   virtual uint64_t ResidentBytes() const = 0;
   virtual uint64_t SystemMemoryBytes() const { return 0; }
   virtual Heap HeapBytes() const { return {}; }
+  // Returns a text without blanks that changes when the kernel starts, or nothing if there is none.
+  virtual std::string BootId() const { return ""; }
   virtual std::string Executable() const { return ""; }
   virtual Cpu CpuTimes() const = 0;
   virtual TlsFacts Certificates() const = 0;

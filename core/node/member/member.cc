@@ -20,12 +20,16 @@ DataFacts Member::FactsFor(const DataStatus& status, Now now) const {
 
 bool Member::NoteCompleteness(const DataStatus& status) {
   const bool barred = !status.complete && !config_.failover_without_data;
-  return std::exchange(barred_, barred) != barred;
+  const bool changed = barred != barred_ || status.stays_in_shard != stays_in_shard_;
+  barred_ = barred;
+  stays_in_shard_ = status.stays_in_shard;
+  return changed;
 }
 
 ClusterOptions Member::Options() const {
   ClusterOptions options = config_.cluster;
   options.replica_no_failover = options.replica_no_failover || barred_;
+  options.allow_replica_migration = options.allow_replica_migration && !stays_in_shard_;
   return options;
 }
 

@@ -60,6 +60,7 @@ class Member {
   StateLog state_log_;
   ClusterUpdate update_;
   bool barred_ = false;
+  bool stays_in_shard_ = false;
   bool silent_ = false;
 
   // Writes are paused for the later of these two.

@@ -94,6 +94,14 @@ void PrimaryLink::OnLost(const std::string& why) {
   next_try_ = data_.now.mono + Seconds(was_up ? 0 : 1);
 }
 
+void PrimaryLink::CheckClaim() {
+  if (guard_ == nullptr || guard_->claim() == claim_) return;
+  claim_ = guard_->claim();
+  if (link_->open()) OnLost("the term of the shard has changed");
+  next_try_ = data_.now.mono;
+  Tick();
+}
+
 PrimaryLink::Primary PrimaryLink::FindPrimary() const {
   Primary found{config_.replica_of, config_.replica_of_port, ""};
   if (env_.member == nullptr) return found;
@@ -108,6 +116,7 @@ PrimaryLink::Primary PrimaryLink::FindPrimary() const {
 }
 
 void PrimaryLink::Connect() {
+  if (!claim_) return;
   const Primary primary = FindPrimary();
   // Its address may be known in a moment.
   if (primary.host.empty()) return;
@@ -129,6 +138,7 @@ void PrimaryLink::Connect() {
   options.password = config_.primary_auth;
   options.node_id = primary.node_id;
   options.hand_over = hand_over_;
+  options.sync_copy = *claim_;
   received_.PassTo(stream_.get());
   options.sink = &received_;
   // The stream at hand counts if the data belongs to it.
@@ -192,6 +202,7 @@ void PrimaryLink::OnRefusedData(const std::string& problem) {
 void PrimaryLink::Take(std::string_view bytes) {
   const bool was_loading = loading();
   const bool was_up = up();
+  if (guard_ != nullptr && guard_->claim() != claim_) return CheckClaim();
   std::string out;
   const absl::Status taken = session_->Feed(bytes, &out);
   if (const std::string problem = stream_->TakeProblem(); !problem.empty()) {
@@ -220,8 +231,10 @@ void PrimaryLink::Take(std::string_view bytes) {
   }
   // The primary may be gone already, and the answer then ends the link.
   const bool takes_over = stream_->TakeFailoverRequest();
+  // Clients of the primary wait for this.
+  if (up() && !claim_->empty()) out += session_->Ack();
   Write(out);
-  if (takes_over && env_.member != nullptr) {
+  if (takes_over && env_.member != nullptr && (guard_ == nullptr || guard_->MayTakeOver())) {
     log_.Notice("The primary is shutting down and has asked this replica to take over");
     env_.member->TakeOver();
   }
@@ -242,6 +255,9 @@ void PrimaryLink::Write(std::string_view bytes) {
   if (out_.empty()) return;
   // As with replies, and as in Valkey, a crash does not lose what this replica has acknowledged.
   if (append_only_.behind()) append_only_.Write();
+  if (guard_ != nullptr && (guard_->claim() != claim_ || !guard_->MayAcknowledge())) {
+    return OnLost("this replica may acknowledge nothing");
+  }
   const absl::StatusOr<size_t> put = link_->Write(out_);
   if (!put.ok()) return OnLost(std::string(put.status().message()));
   out_.erase(0, *put);

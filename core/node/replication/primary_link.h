@@ -23,10 +23,29 @@ namespace gossamer::server {
 
 class PrimaryLink final : private OutboundLink::Owner {
  public:
+  // A Guard is what synchronous replication asks of the link.
+  class Guard {
+   public:
+    // Returns the value of kSyncCopyOption: empty for asynchronous replication, and nothing while
+    // this node may follow no primary. A link ends as soon as it changes.
+    virtual const std::optional<std::string>& claim() const = 0;
+    // Is called before every message to the primary. After false nothing is sent.
+    virtual bool MayAcknowledge() = 0;
+    virtual bool MayTakeOver() const = 0;
+
+   protected:
+    ~Guard() = default;
+  };
+
   // All of them outlive the link.
   PrimaryLink(const ServerConfig& config, DataState* data, CommandHost* host,
               ReceivedSnapshot* received, AppendOnlyFile* append_only, const Environment& env);
   ~PrimaryLink() override;
+
+  // To be called before Follow. The guard outlives all other calls.
+  void SetGuard(Guard* guard) { guard_ = guard; }
+  // Begins the link again if the guard's claim has changed.
+  void CheckClaim();
 
   // Follows the primary that the cluster member or the configuration names. With `full_sync` the
   // present data are of no use.
@@ -99,6 +118,8 @@ class PrimaryLink final : private OutboundLink::Owner {
   const Environment& env_;
   Log& log_;
   const std::unique_ptr<OutboundLink> link_;
+  Guard* guard_ = nullptr;
+  std::optional<std::string> claim_ = "";  // of the link, or of the last attempt
   bool following_ = false;
   bool full_sync_ = false;
   bool copies_ = false;

@@ -69,6 +69,7 @@ void ReplicaLinks::OnReplconf(Call& call) {
         feed.synced = std::max(feed.synced, ParseInteger(call.words[at + 3]).value_or(-1));
       }
       if (feed.stage == Stage::kAcknowledge) feed.stage = Stage::kStream;
+      if (feed.sync_copy != 0) data_.commit.poll_wanted = true;
       return;
     } else if (IsWord(option, "getack")) {
       return;
@@ -308,6 +309,14 @@ void ReplicaLinks::CloseAll() {
   }
 }
 
+void ReplicaLinks::CloseSyncCopies() {
+  for (const auto& [id, feed] : feeds_) {
+    Connection* connection = clients_.Find(id);
+    if (connection != nullptr && feed.sync_copy != 0) connection->Close();
+  }
+  PublishFollowers();
+}
+
 // ---- Sending ----
 
 void ReplicaLinks::Give(Connection* replica, std::string_view bytes) {
@@ -434,7 +443,7 @@ void ReplicaLinks::PublishFollowers() {
     data_.followers.push_back({ip, feed.port, feed.stage == Stage::kStream, feed.version,
                                feed.acknowledged, feed.synced, feed.acknowledged_at,
                                feed.stage < Stage::kAcknowledge && feed.file == nullptr,
-                               feed.node_id});
+                               feed.node_id, feed.sync_copy});
     if (feed.stage > Stage::kWaits && data_.Has(Bug::kLoadingReplicaCounts) &&
         !std::exchange(data_.followers.back().online, true)) {
       data_.followers.back().acknowledged = feed.position;
@@ -449,7 +458,7 @@ void ReplicaLinks::ForgetOldHistory() {
   // The append-only file and slots that leave need the log, too, and a replica may have to take
   // over.
   if (follows || data_.replica || data_.aof.on || !data_.migrations.under_way().empty() ||
-      !data_.log.active()) {
+      !data_.log.active() || data_.commit.enabled()) {
     alone_since_ = data_.now.mono;
   }
   const int64_t ttl_s = config_.backlog_ttl_s;

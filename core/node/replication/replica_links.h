@@ -38,6 +38,11 @@ class ReplicaLinks {
     return feeds_.contains(id) && feeds_.at(id).saves_newer_data;
   }
 
+  // The client with that id has named its copy, and follows this node in its present term.
+  void SetSyncCopy(uint64_t id, uint64_t copy) { feeds_[id].sync_copy = copy; }
+  // The term has ended: closes the links that were made in it.
+  void CloseSyncCopies();
+
   // Sends what there is. Returns whether there is more to do at once.
   bool Step();
   void EverySecond();
@@ -83,6 +88,7 @@ class ReplicaLinks {
     Instant acknowledged_at;
     std::unique_ptr<Storage::File> file;  // of the snapshot, while it is sent
     std::string node_id;
+    uint64_t sync_copy = 0;
     Instant within_limit_at;   // when it was last behind by less than the soft limit
     Instant progress_at;       // when it last showed that it lives
     uint64_t moved_bytes = 0;  // on its connection, until then

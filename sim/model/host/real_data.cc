@@ -40,6 +40,7 @@ void RealData::Begin(ReplicationModel* start) {
       if (hosts_[i].node == nullptr) continue;
       // A caller may have started it before.
       if (machines_.process(i) == nullptr) data_.Start(i, /*with_disk=*/false);
+      process(i).NoteFirstStart();
       data_.EndTurn(i);
     }
   });

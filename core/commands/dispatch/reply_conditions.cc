@@ -1,0 +1,40 @@
+#include "core/commands/dispatch/reply_conditions.h"
+
+#include <optional>
+#include <utility>
+
+namespace gossamer {
+
+void NoteAccess(const Call& call) {
+  std::optional<uint32_t>& accessed = call.session.accessed_slot;
+  if (call.command.Has(CommandFlag::kPubsub)) return;
+  for (const Key& key : call.keys) {
+    accessed = accessed.value_or(key.slot) == key.slot ? key.slot : kSlots;
+  }
+  // A primary that is down still answers DBSIZE and SCAN, by which an operator compares copies.
+  if (call.command.has_keys() || !call.data.commit.refusal.empty()) return;
+  if (call.command.Has(CommandFlag::kWrite) || call.command.Has(CommandFlag::kReadOnly)) {
+    accessed = kSlots;
+  }
+}
+
+const Command* RunHeld(DataState* data, Session* session, absl::FunctionRef<const Command*()> run) {
+  CommitGate& gate = data->commit;
+  gate.BeginRequest(data->log);
+  const int64_t log_end = data->log.end();
+  const uint64_t evicted = data->stats.evicted;
+  const Command* const ran = run();
+  const std::optional<uint32_t> slot = std::exchange(session->accessed_slot, std::nullopt);
+  // The source of an import gets no replies. It waits for the commit in its own way.
+  ReplyCondition unused;
+  ReplyCondition* const condition = session->imports_slots ? &unused : &session->reply_condition;
+  if (!slot) return ran;
+  if (data->log.end() != log_end) {
+    gate.NoteWrite(data->stats.evicted == evicted ? *slot : kSlots, data->log, condition);
+  } else if (!data->Has(Bug::kSyncHoldReads)) {
+    gate.NoteRead(*slot, data->now.mono, condition);
+  }
+  return ran;
+}
+
+}  // namespace gossamer

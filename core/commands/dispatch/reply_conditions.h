@@ -1,0 +1,18 @@
+// These functions work out what the reply to a request depends on, while the CommitGate holds
+// replies. Thread safety: that of DataState.
+#ifndef GOSSAMER_CORE_COMMANDS_DISPATCH_REPLY_CONDITIONS_H_
+#define GOSSAMER_CORE_COMMANDS_DISPATCH_REPLY_CONDITIONS_H_
+
+#include "absl/functional/function_ref.h"
+#include "core/commands/dispatch/call.h"
+
+namespace gossamer {
+
+// Notes which data a command is about to use, also within a transaction or a script.
+void NoteAccess(const Call& call);
+// Has run() run one whole request, and updates Session::reply_condition.
+const Command* RunHeld(DataState* data, Session* session, absl::FunctionRef<const Command*()> run);
+
+}  // namespace gossamer
+
+#endif  // GOSSAMER_CORE_COMMANDS_DISPATCH_REPLY_CONDITIONS_H_

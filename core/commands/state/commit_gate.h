@@ -1,0 +1,82 @@
+// The CommitGate is all that commands and connections know of synchronous replication.
+//
+// A primary runs a command at once, notes what its reply depends on, and holds the reply until the
+// gate lets it pass. core/node/sync sets the public fields. With the mode off nothing here runs.
+// SOURCE: core/sync/README.md, "Replies". Thread safety: that of DataState.
+#ifndef GOSSAMER_CORE_COMMANDS_STATE_COMMIT_GATE_H_
+#define GOSSAMER_CORE_COMMANDS_STATE_COMMIT_GATE_H_
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/time.h"
+#include "core/replication/replication_log.h"
+#include "core/slots/slot_set.h"
+
+namespace gossamer {
+
+// What has to be true before some replies may leave.
+struct ReplyCondition {
+  // Stands for the end of the log at the time when the replies are flushed.
+  static constexpr int64_t kLogEnd = INT64_MAX;
+
+  int64_t offset = -1;  // the commit offset has reached this
+  uint64_t round = 0;   // the in-sync replicas have answered this round, or a read lease runs
+
+  bool none() const { return offset < 0 && round == 0; }
+};
+
+class CommitGate {
+ public:
+  enum class State : uint8_t {
+    kOff,
+    kReplica,
+    kWaiting,  // a primary that may not serve
+    kServing,
+  };
+
+  bool enabled() const { return state != State::kOff; }
+  bool holds() const { return state >= State::kWaiting; }
+  bool serving() const { return state == State::kServing; }
+
+  // Returns the error for a command on keys of that slot, or nothing.
+  std::string_view RefusalFor(Slot slot) const;
+
+  // Takes the whole log for uncommitted, as a new primary has to.
+  void Reset(const ReplicationLog& log);
+  // To be called before a request runs. What was logged between requests concerns all slots.
+  void BeginRequest(const ReplicationLog& log);
+  // To be called after it. `slot` is that of its keys, or kSlots for several or all. The first is
+  // for a request that has appended to the log.
+  void NoteWrite(uint32_t slot, const ReplicationLog& log, ReplyCondition* condition);
+  void NoteRead(uint32_t slot, Instant now, ReplyCondition* condition);
+  // Says whether replies may leave at `now`, and asks for a round if they need one.
+  bool Passes(const ReplyCondition& condition, Instant now);
+
+  State state = State::kOff;
+  uint64_t term = 0;
+  int64_t committed = -1;
+  std::string refusal;        // of all commands on keys
+  std::string write_refusal;  // of those that write
+  SlotSet released;           // to another shard, whatever the routing says
+  SlotSet reserved;           // not to be imported: the record has them, or is handing them over
+  bool poll_wanted = false;   // something has come in that may change these fields
+
+  uint64_t next_round = 1;  // it begins after all requests that have run
+  uint64_t confirmed_round = 0;
+  bool round_wanted = false;
+  Instant lease_end;
+  Instant lease_renewal;  // from then on a read asks for a round
+
+ private:
+  // Behind the last write of each slot, of any slot, and of those that concern all slots.
+  std::vector<int64_t> slot_offsets_;
+  int64_t last_offset_ = 0;
+  int64_t common_offset_ = 0;
+};
+
+}  // namespace gossamer
+
+#endif  // GOSSAMER_CORE_COMMANDS_STATE_COMMIT_GATE_H_

@@ -1,0 +1,46 @@
+#include "core/node/sync/gossip_view.h"
+
+#include <algorithm>
+
+namespace gossamer::server {
+
+bool SeemsDown(const State& s, NodeKey node) {
+  return s.peers.Has(node, flag::kPfail | flag::kFail) || s.peers.Refuses(node);
+}
+
+sync_replication::ClusterView GossipView(const State& s, const Routing& routing,
+                                         const ServerConfig& config) {
+  sync_replication::ClusterView view;
+  view.myself = MyNodeId(routing);
+  view.shard = routing.shard_id;
+  if (routing.primary) {
+    view.primary = view.myself;
+  } else if (routing.my_primary != Routing::kNobody) {
+    view.primary = routing.places[routing.my_primary].node_id;
+  }
+  view.nodes.reserve(s.peers.size());
+  for (const NodeKey node : s.peers.order()) {
+    if (s.peers.Has(node, flag::kHandshake)) continue;
+    const PeerFacts& facts = s.peers.facts(node);
+    const Endpoint endpoint = config.ForReplicas(facts.address.endpoint);
+    const bool myself = node == s.myself;
+    view.nodes.push_back({.id = s.peers.name(node).str(),
+                          .shard = myself ? view.shard : facts.shard_id.str(),
+                          .host = std::string(endpoint.ip.view()),
+                          .port = endpoint.port,
+                          .zone = facts.address.availability_zone,
+                          .primary = s.peers.IsPrimary(node),
+                          .capable = myself || s.peers.KnowsLeases(node),
+                          .suspected = !myself && SeemsDown(s, node),
+                          .failed = s.peers.Has(node, flag::kFail)});
+  }
+  std::ranges::sort(view.nodes, {}, &sync_replication::NodeView::id);
+  view.voters = s.peers.voters().size;
+  view.node_timeout = config.cluster.node_timeout;
+  view.owns_slots = routing.primary && s.peers.slot_count(s.myself) != 0;
+  view.settled = s.health.safe_to_join;
+  view.may_fail_over = !config.cluster.replica_no_failover;
+  return view;
+}
+
+}  // namespace gossamer::server

@@ -1,0 +1,74 @@
+// A SlotHandover ends atomic slot migrations between shards that replicate synchronously. The
+// migration copies the keys; the records of the two shards then decide which one serves them, and
+// gossip follows. SOURCE: core/sync/README.md, "Slots". Thread safety: the data lock is held.
+#ifndef GOSSAMER_CORE_NODE_SYNC_SLOT_HANDOVER_H_
+#define GOSSAMER_CORE_NODE_SYNC_SLOT_HANDOVER_H_
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <tuple>
+
+#include "core/commands/state/data_state.h"
+#include "core/node/sync/sync_link.h"
+#include "core/sync/participant.h"
+
+namespace gossamer::server {
+
+class SlotHandover {
+ public:
+  // All of them outlive this.
+  SlotHandover(const ServerConfig& config, DataState* data,
+               sync_replication::Participant* participant, const Environment& env);
+
+  // Tells the gate and the imports what the record says. To be called whenever that may have
+  // changed.
+  void Publish();
+  // Does what is due. Returns whether anything is under way. To be called within DataNode::Poll.
+  bool Step();
+  // Answers a source that has released slots to this shard.
+  sync_replication::Answer::Verdict OnRequest(const sync_replication::Record& source);
+  // An operator has added slots to this node, or removed them.
+  void OnAssigned(const SlotSet& added, const SlotSet& removed);
+
+ private:
+  using Record = sync_replication::Record;
+
+  // REQUIRES for all of these: the node serves.
+  const Record& proposed() const { return participant_.leader()->record(); }
+  const Record& confirmed() const;
+  void Release();
+  void AskTarget();
+  void EndRelease(bool granted);
+  void EndExports();
+  void DeleteGivenKeys();
+  // Returns whether it has to be called again soon.
+  bool ClaimTakenSlots();
+  void ApplyAssignments();
+
+  const ServerConfig& config_;
+  DataState& data_;
+  sync_replication::Participant& participant_;
+  const Environment& env_;
+
+  // To the target's primary, while there is a release.
+  std::unique_ptr<SyncLink> link_;
+  std::string target_;
+  std::string asked_about_;  // a migration's name
+  Instant next_request_;
+  Duration pause_;
+
+  // Term, version and whether it was confirmed, of the record that the gate reflects.
+  std::optional<std::tuple<uint64_t, uint64_t, bool>> published_;
+  bool deletes_ = false;
+  std::shared_ptr<const Routing> claimed_in_;  // the routing in which nothing is left to claim
+  Instant next_claim_;
+  SlotSet added_;
+  SlotSet removed_;
+  bool assigned_ = false;
+};
+
+}  // namespace gossamer::server
+
+#endif  // GOSSAMER_CORE_NODE_SYNC_SLOT_HANDOVER_H_

@@ -1,0 +1,70 @@
+#include "core/node/sync/state_keeper.h"
+
+#include <utility>
+
+namespace gossamer::server {
+
+using sync_replication::CopyProof;
+using sync_replication::Durability;
+
+StateKeeper::StateKeeper(const ServerConfig& config, const DataState& data,
+                         AppendOnlyFile* append_only, sync_replication::Store* store,
+                         const Environment& env)
+    : config_(config), data_(data), append_only_(*append_only), store_(*store), env_(env) {}
+
+// Nodes that share a directory differ in their cluster-config-file.
+std::string StateKeeper::Path() const {
+  const bool usual = config_.nodes_conf == "nodes.conf";
+  return StoredPath(config_, usual ? "sync.conf" : config_.nodes_conf + ".sync");
+}
+
+absl::Status StateKeeper::Load() {
+  if (!env_.disk.SizeOf(Path())) return absl::OkStatus();
+  const absl::StatusOr<std::string> text = env_.disk.reader().Read(Path());
+  const absl::Status loaded = text.ok() ? store_.Load(*text) : text.status();
+  if (loaded.ok()) return loaded;
+  return absl::InvalidArgumentError(
+      "cannot load " + Path() + ": " + std::string(loaded.message()) +
+      ". Without the file the node starts, but has no seat in a committee and no in-sync copy");
+}
+
+bool StateKeeper::Save(const std::string& text) {
+  const absl::Status written = env_.disk.WriteAtomically(Path(), text);
+  const std::string error(written.message());
+  if (std::exchange(last_error_, error) != error && !written.ok()) {
+    env_.log.Warning("Cannot save " + Path() + ": " + error);
+  }
+  return written.ok();
+}
+
+const std::string& StateKeeper::boot_id() {
+  if (!boot_id_) boot_id_ = env_.process.info().BootId();
+  return *boot_id_;
+}
+
+bool StateKeeper::MayAcknowledge() {
+  Durability durability = Durability::kNone;
+  if (append_only_.current() && data_.aof.error.empty()) {
+    durability = append_only_.SyncIfAlways() ? Durability::kSynced : Durability::kWritten;
+  }
+  const CopyProof& stored = store_.state().proof;
+  // A proof from before a reboot says nothing about what this kernel has been given.
+  const bool outdated = durability == Durability::kWritten && stored.boot_id != boot_id();
+  const bool holds = store_.PromisesAtMost(durability);
+  if (holds && stored.durability == durability && !outdated) return true;
+  if (data_.now.mono < next_attempt_) return holds;
+  if (store_.SetProof({durability, boot_id()})) return true;
+  next_attempt_ = data_.now.mono + Seconds(1);
+  return store_.PromisesAtMost(durability);
+}
+
+void StateKeeper::OnShutdown() {
+  if (store_.state().shard.empty() || data_.loading || !data_.electable()) return;
+  // Files whose offset does not count writes could be of any time.
+  if (!data_.log.active()) return;
+  CopyProof proof = store_.state().proof;
+  proof.shutdown = {PositionOf(data_.log), data_.log.last_write_end()};
+  store_.SetProof(proof);
+}
+
+}  // namespace gossamer::server

@@ -1,0 +1,52 @@
+// A StateKeeper keeps sync.conf: it reads and writes the file, and works out which proof of its
+// data a node can give there. SOURCE: core/sync/README.md, "Restarts". Thread safety: the data lock
+// is held.
+#ifndef GOSSAMER_CORE_NODE_SYNC_STATE_KEEPER_H_
+#define GOSSAMER_CORE_NODE_SYNC_STATE_KEEPER_H_
+
+#include <optional>
+#include <string>
+
+#include "absl/status/status.h"
+#include "core/commands/state/data_state.h"
+#include "core/config/server_config.h"
+#include "core/node/environment/environment.h"
+#include "core/storage/append_only_file.h"
+#include "core/sync/store.h"
+
+namespace gossamer::server {
+
+class StateKeeper {
+ public:
+  // All of them outlive this.
+  StateKeeper(const ServerConfig& config, const DataState& data, AppendOnlyFile* append_only,
+              sync_replication::Store* store, const Environment& env);
+
+  // Gives the store the file, if there is one. An error says what an operator can do.
+  absl::Status Load();
+  // As Store::Host::Save.
+  bool Save(const std::string& text);
+  const std::string& boot_id();
+
+  // Says whether this node may acknowledge all of its log, since the file promises nothing that
+  // does not hold for it. REQUIRES: the append-only file was just written.
+  bool MayAcknowledge();
+  // To be called after the last save of the data.
+  void OnShutdown();
+
+ private:
+  std::string Path() const;
+
+  const ServerConfig& config_;
+  const DataState& data_;
+  AppendOnlyFile& append_only_;
+  sync_replication::Store& store_;
+  const Environment& env_;
+  std::optional<std::string> boot_id_;
+  std::string last_error_;
+  Instant next_attempt_;  // after a failure
+};
+
+}  // namespace gossamer::server
+
+#endif  // GOSSAMER_CORE_NODE_SYNC_STATE_KEEPER_H_

@@ -1,0 +1,167 @@
+// The part of SyncHost that runs commands: those of other nodes, and those of operators.
+#include <string>
+#include <utility>
+
+#include "absl/strings/str_split.h"
+#include "core/base/integer_text.h"
+#include "core/base/strings.h"
+#include "core/node/sync/gossip_view.h"
+#include "core/node/sync/sync_host.h"
+#include "core/node/sync/sync_text.h"
+
+namespace gossamer::server {
+namespace {
+
+bool IsArgument(const ClusterCommand& command, size_t index, std::string_view name) {
+  return index < command.words.size() && IsWord(command.words[index], name);
+}
+
+CommandReply ReplyOf(const absl::Status& status) {
+  if (status.ok()) return CommandReply::Ok();
+  const std::string code = absl::IsUnavailable(status) ? "TRYAGAIN " : "ERR ";
+  return {CommandReply::Kind::kError, code + std::string(status.message()), 0, {}};
+}
+
+}  // namespace
+
+// ---- Other nodes ----
+
+bool SyncHost::OnReplconf(Call& call) {
+  if (env_.member == nullptr || call.words.size() != 3) return false;
+  const bool request = IsWord(call.words[1], "sync");
+  if (!request && !IsWord(call.words[1], kSyncCopyOption)) return false;
+  // A term must not end in the middle of a script or a transaction.
+  if (data_.scripting.running != nullptr || call.session.in_exec) {
+    call.reply.Error("BUSY A script or a transaction is running");
+  } else {
+    request ? OnRequest(call) : OnCopyClaim(call);
+  }
+  return true;
+}
+
+void SyncHost::OnRequest(Call& call) {
+  using Kind = sync_replication::Request::Kind;
+  const absl::StatusOr<sync_replication::Request> request =
+      sync_replication::ParseRequest(call.words[2]);
+  if (!request.ok()) {
+    return call.reply.Error("ERR Invalid sync request: " + std::string(request.status().message()));
+  }
+  bool suspected = false;
+  if (request->kind == Kind::kSuspect && !data_.loading) {
+    env_.member->Inspect([&](const ClusterNode& member) {
+      const std::optional<NodeName> name = NodeName::Parse(request->suspect);
+      const NodeKey node = name ? member.state().peers.Find(*name) : kNoKey;
+      suspected = node.valid() && node != member.state().myself && SeemsDown(member.state(), node);
+    });
+  }
+  sync_replication::Answer answer;
+  if (request->kind != Kind::kHandover) {
+    // A promise counts from the real time, which is later than that of the turn.
+    AdvanceTime(env_.clock.Read(), &data_.now);
+    answer = participant_.OnRequest(*request, suspected, data_.now.mono);
+  } else if (request->record) {
+    answer.verdict = handover_.OnRequest(*request->record);
+  }
+  // The answer may tell a successor that this node no longer uses its lease.
+  if (Activate()) Advance();
+  data_.commit.poll_wanted = active_;
+  call.reply.Simple(AnswerText(answer));
+}
+
+void SyncHost::OnCopyClaim(Call& call) {
+  const std::vector<std::string> parts =
+      absl::StrSplit(ToAbsl(call.words[2]), absl::MaxSplits(':', 2));
+  uint64_t term = 0;
+  uint64_t copy = 0;
+  if (parts.size() != 3 || !ParseU64(parts[1], &term) || !ParseU64(parts[2], &copy) || copy == 0) {
+    return call.reply.Error("ERR REPLCONF sync-copy expects shard:term:copy");
+  }
+  if (term == 0 || term != data_.commit.term || parts[0] != participant_.view().shard) {
+    return call.reply.Error("NOMASTERLINK This node is not the primary of that term");
+  }
+  // What the connection has acknowledged so far may be of another term.
+  if (call.session.replica) return call.reply.Error("ERR REPLCONF sync-copy must precede PSYNC");
+  parts_.replica_links->SetSyncCopy(call.session.id, copy);
+  call.reply.Simple("OK");
+}
+
+bool SyncHost::RefuseSync(Call& call) const {
+  // SYNC is what backup tools send, and an operator may want the data of a shard that is down.
+  if (!data_.commit.holds() || data_.commit.term != 0 || call.words.size() == 1) return false;
+  call.reply.Error("NOMASTERLINK This primary feeds no replica until it has won a term");
+  return true;
+}
+
+// ---- Operators ----
+
+CommandReply SyncHost::RunCluster(const ClusterCommand& command,
+                                  const std::vector<SlotKeys>& keys) {
+  const bool failover = IsArgument(command, 0, "failover");
+  if (IsArgument(command, 0, "sync") || (failover && IsArgument(command, 1, "accept-loss"))) {
+    return RunOperatorCommand(command);
+  }
+  if (!data_.commit.enabled() || command.from_primary) return env_.member->Command(command, keys);
+  if (failover && data_.replica && has_record() && !in_sync()) {
+    return CommandReply::Error(
+        "This replica is not in the in-sync set, so it may lack acknowledged writes. CLUSTER "
+        "FAILOVER ACCEPT-LOSS promotes it all the same");
+  }
+  if (IsArgument(command, 0, "setslot") && !IsArgument(command, 2, "stable")) {
+    return {CommandReply::Kind::kError, std::string(kKeyByKeyError), 0, {}};
+  }
+  for (const char* name :
+       {"addslots", "addslotsrange", "delslots", "delslotsrange", "flushslots"}) {
+    if (IsArgument(command, 0, name)) return AssignSlots(command, keys);
+  }
+  CommandReply reply = env_.member->Command(command, keys);
+  if (reply.ok() && IsArgument(command, 0, "explain") && command.words.size() == 1) {
+    reply.text += SyncExplanation(status());
+  }
+  return reply;
+}
+
+CommandReply SyncHost::RunOperatorCommand(const ClusterCommand& command) {
+  const bool enables = IsArgument(command, 1, "enable");
+  const bool disables = IsArgument(command, 1, "disable");
+  if (command.words.size() != 2 || (IsArgument(command, 0, "sync") && !enables && !disables)) {
+    return CommandReply::Error(
+        "expected CLUSTER SYNC ENABLE, CLUSTER SYNC DISABLE or CLUSTER "
+        "FAILOVER ACCEPT-LOSS, without further arguments");
+  }
+  if (data_.routing->shard_id.empty())
+    return ReplyOf(absl::UnavailableError("The node is starting"));
+  RefreshView();
+  rechecks_ = data_.commit.poll_wanted = true;
+  const bool changes = enables ? !has_copy() : disables && has_copy();
+  if (changes && !data_.migrations.under_way().empty()) {
+    return ReplyOf(absl::UnavailableError("A slot migration is under way"));
+  }
+  if (enables && changes &&
+      (!data_.routing->migrating.empty() || !data_.routing->importing.empty())) {
+    return CommandReply::Error("A slot is importing or migrating; finish that migration first");
+  }
+  if (enables) return ReplyOf(participant_.Enable(ViewOfData()));
+  return ReplyOf(disables ? participant_.Disable() : participant_.AcceptLoss(ViewOfData()));
+}
+
+CommandReply SyncHost::AssignSlots(const ClusterCommand& command,
+                                   const std::vector<SlotKeys>& keys) {
+  const auto own_slots = [this] {
+    SlotSet slots;
+    env_.member->Inspect([&slots](const ClusterNode& member) {
+      slots = member.state().peers.facts(member.state().myself).slots->set();
+    });
+    return slots;
+  };
+  const SlotSet before = own_slots();
+  CommandReply reply = env_.member->Command(command, keys);
+  if (!reply.ok()) return reply;
+  SlotSet added = own_slots();
+  SlotSet removed = before;
+  removed -= added;
+  added -= before;
+  handover_.OnAssigned(added, removed);
+  return reply;
+}
+
+}  // namespace gossamer::server

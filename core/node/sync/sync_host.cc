@@ -1,0 +1,268 @@
+#include "core/node/sync/sync_host.h"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "core/node/sync/gossip_view.h"
+
+namespace gossamer::server {
+namespace {
+
+using sync_replication::Leader;
+using sync_replication::Role;
+
+constexpr std::string_view kNoTermError =
+    "CLUSTERDOWN This primary may not serve its shard yet; see sync_missing in INFO";
+constexpr std::string_view kNoMajorityError =
+    "CLUSTERDOWN This primary reaches neither an in-sync replica nor a majority of its committee";
+constexpr std::string_view kMinReplicasError =
+    "NOSYNCREPLICAS Fewer replicas are in sync than min-sync-replicas asks for";
+
+void SetText(std::string_view text, std::string* to) {
+  if (*to != text) *to = text;
+}
+
+}  // namespace
+
+SyncHost::SyncHost(const ServerConfig& config, DataState* data, const Parts& parts,
+                   const Environment& env)
+    : config_(config),
+      data_(*data),
+      parts_(parts),
+      env_(env),
+      participant_(config.sync, data->options.bugs, this),
+      keeper_(config, *data, parts.append_only, &participant_.store(), env),
+      handover_(config, data, &participant_, env) {
+  parts_.primary->SetGuard(this);
+}
+
+// ---- The life of the process ----
+
+absl::Status SyncHost::Start() {
+  return env_.member == nullptr ? absl::OkStatus() : keeper_.Load();
+}
+
+absl::Status SyncHost::OnLoaded(bool append_only, const std::optional<StoredPosition>& position) {
+  participant_.OnLoaded({append_only, position, has_copy() ? keeper_.boot_id() : ""},
+                        data_.now.mono);
+  if (!has_copy()) return absl::OkStatus();
+  // The first orders of the member must neither delete keys nor begin a link.
+  ChangeGate(CommitGate::State::kWaiting, 0);
+  claim_.reset();
+  parts_.primary->CheckClaim();
+  // New files that are written from now on would pass for those of the old copy.
+  if (!participant_.store().failing()) return absl::OkStatus();
+  return absl::FailedPreconditionError("cannot save the state of synchronous replication");
+}
+
+// ---- Turns ----
+
+void SyncHost::BeforeOrders() {
+  if (std::exchange(complete_, data_.electable()) && !complete_) GiveUpCopy();
+}
+
+void SyncHost::AfterOrders() {
+  if (Activate()) Advance();
+}
+
+bool SyncHost::Activate() {
+  rechecks_ = false;
+  const Routing& routing = *data_.routing;
+  if (env_.member == nullptr || routing.shard_id.empty()) return false;
+  // A node that ceases to be concerned needs one more step, to open the gate.
+  active_ = participant_.IsConcerned(routing.shard_id) || data_.commit.enabled();
+  if (active_ && (viewed_ != data_.routing || data_.now.mono >= next_view_)) RefreshView();
+  return active_;
+}
+
+void SyncHost::RefreshView() {
+  viewed_ = data_.routing;
+  next_view_ = data_.now.mono + Millis(100);
+  env_.member->Inspect([this](const ClusterNode& member) {
+    participant_.SetView(GossipView(member.state(), *viewed_, config_));
+  });
+}
+
+Instant SyncHost::Work() {
+  // Timers are this accurate while a reply or a change of the record waits for one.
+  constexpr Duration kTick = Millis(10);
+  if (!Activate()) {
+    contacts_.clear();
+    return kNever;
+  }
+  CommitGate& gate = data_.commit;
+  const bool was_paused = data_.writes_paused();
+  BeforeOrders();
+  TakeAnswers();
+  if (participant_.leader() != nullptr && keeper_.MayAcknowledge()) own_offset_ = data_.log.end();
+  const int64_t log_end = data_.log.end();
+  Advance();
+  const bool handing_over = handover_.Step();
+  parts_.clients->WakeCommitted(config_.cluster.node_timeout);
+  if (std::exchange(gate.round_wanted, false)) participant_.BeginRound(gate.next_round++);
+  gate.poll_wanted = false;
+  SendRequests();
+  const Leader* const leader = participant_.leader();
+  const bool unwritten = data_.log.end() != log_end ||
+                         (leader != nullptr && own_offset_ < 0 && !participant_.store().failing());
+  if (unwritten || (was_paused && !data_.writes_paused())) return data_.now.mono;
+  const bool waits = leader != nullptr &&
+                     (leader->open() || !gate.serving() || parts_.clients->held_clients() != 0);
+  return waits || handing_over ? data_.now.mono + kTick : kNever;
+}
+
+sync_replication::DataView SyncHost::ViewOfData() {
+  replicas_.clear();
+  for (const ConnectedReplica& replica : data_.followers) {
+    if (replica.sync_copy == 0 || !replica.online) continue;
+    // 0 is also what a replica has acknowledged before its first message.
+    replicas_.push_back({replica.sync_copy, replica.acknowledged > 0 ? replica.acknowledged : -1});
+  }
+  const SlotMigrations& migrations = data_.migrations;
+  const auto hands_over = [](const SlotMigration& one) {
+    return one.exports ? one.state >= MigrationState::kPaused
+                       : one.state == MigrationState::kRequesting ||
+                             one.state == MigrationState::kTakingOver;
+  };
+  return {.log_end = data_.log.end(),
+          .own_offset = own_offset_,
+          .empty = data_.keys.size() == 0 && data_.scripting.libraries.function_count() == 0,
+          .importing = migrations.Find([](const auto& one) { return !one.exports; }) != nullptr,
+          .busy = data_.unchecked_position || migrations.Find(hands_over) != nullptr,
+          .streaming = parts_.primary->up(),
+          .replicas = replicas_};
+}
+
+void SyncHost::Advance() {
+  participant_.Step(ViewOfData(), data_.now.mono);
+  UpdateGate();
+  handover_.Publish();
+  UpdateClaim();
+}
+
+void SyncHost::TakeOver(bool without_voters) {
+  ClusterCommand command;
+  command.words = {"FAILOVER", without_voters ? "TAKEOVER" : "FORCE"};
+  env_.member->Command(command, {});
+}
+
+// ---- The gate ----
+
+void SyncHost::UpdateGate() {
+  using enum CommitGate::State;
+  CommitGate& gate = data_.commit;
+  const Leader* const leader = participant_.leader();
+  const Role role = participant_.role();
+  const CommitGate::State state = role == Role::kOff       ? kOff
+                                  : role == Role::kReplica ? kReplica
+                                  : role == Role::kWaiting ? kWaiting
+                                                           : kServing;
+  const uint64_t term = leader == nullptr ? 0 : leader->record().term;
+  if (state != gate.state || term != gate.term) ChangeGate(state, term);
+  if (state != kServing) return;
+  gate.committed = leader->committed();
+  const Leader::ReadProof proof = leader->read_proof();
+  gate.confirmed_round = proof.round;
+  gate.lease_end = proof.lease_end;
+  gate.lease_renewal = proof.lease_end == kNever
+                           ? kNever
+                           : Instant{proof.lease_end.us - sync_replication::kLease.us / 2};
+  const Leader::Stall stall = leader->stall();
+  const std::string_view refusal = stall == Leader::Stall::kNone         ? ""
+                                   : stall == Leader::Stall::kNoMajority ? kNoMajorityError
+                                                                         : kMinReplicasError;
+  SetText(refusal, &gate.refusal);
+  SetText(refusal.empty() && !leader->HasMinReplicas() ? kMinReplicasError : refusal,
+          &gate.write_refusal);
+}
+
+void SyncHost::ChangeGate(CommitGate::State state, uint64_t term) {
+  using enum CommitGate::State;
+  CommitGate& gate = data_.commit;
+  const sync_replication::Record* const record = participant_.record();
+  const bool disabled_here = state == kOff && record != nullptr &&
+                             record->primary == participant_.view().myself && gate.serving();
+  if (disabled_here) {
+    parts_.clients->DropConditions();
+    parts_.clients->WakeCommitted(config_.cluster.node_timeout);
+  } else if (gate.serving()) {
+    parts_.clients->CloseUncommitted();
+  }
+  if (term != gate.term) {
+    parts_.replica_links->CloseSyncCopies();
+    own_offset_ = -1;
+  }
+  // A term takes a few round trips, for which clients had better wait than get an error.
+  if (state != kWaiting) {
+    data_.pauses.End(PauseReason::kTerm);
+  } else if (gate.state != kWaiting) {
+    data_.pauses.Set(PauseReason::kTerm, data_.now.mono + Seconds(1));
+  }
+  gate.state = state;
+  gate.term = term;
+  gate.committed = -1;
+  gate.confirmed_round = 0;
+  gate.lease_end = gate.lease_renewal = {};
+  gate.refusal = gate.write_refusal = state == kWaiting ? kNoTermError : "";
+  if (term != 0) data_.log.Activate();
+  if (term != 0 && data_.log.end() == 0) data_.log.AppendPlain({"PING"});
+  if (state == kServing) gate.Reset(data_.log);
+}
+
+// ---- The link to the primary ----
+
+void SyncHost::UpdateClaim() {
+  const std::optional<uint64_t> term = participant_.term_to_follow();
+  const uint64_t copy = participant_.store().state().copy;
+  const bool same = claim_ && term == followed_term_ && copy == followed_as_;
+  followed_term_ = term;
+  followed_as_ = copy;
+  if (same) return;
+  if (!has_copy()) {
+    claim_ = "";
+  } else if (term) {
+    claim_ = participant_.view().shard + ":" + std::to_string(*term) + ":" + std::to_string(copy);
+  } else {
+    claim_.reset();
+  }
+  parts_.primary->CheckClaim();
+}
+
+bool SyncHost::MayAcknowledge() {
+  // Data that have just become incomplete need a new copy ID first.
+  if (!has_copy()) return true;
+  BeforeOrders();
+  return followed_as_ == participant_.store().state().copy && keeper_.MayAcknowledge();
+}
+
+// ---- Messages ----
+
+void SyncHost::TakeAnswers() {
+  for (auto& [node, contact] : contacts_) {
+    if (const std::optional<sync_replication::Answer> answer = contact.link->TakeAnswer()) {
+      participant_.OnAnswer(node, contact.question, *answer);
+    }
+    if (contact.link->TakeFailure()) participant_.OnUnreachable(node);
+  }
+}
+
+void SyncHost::SendRequests() {
+  const std::vector<std::string>& wanted = participant_.contacts();
+  std::erase_if(contacts_,
+                [&](const auto& one) { return !std::ranges::binary_search(wanted, one.first); });
+  for (const std::string& node : wanted) {
+    Contact& contact = contacts_[node];
+    if (!contact.link) contact.link = std::make_unique<SyncLink>(config_, &data_.now.mono, env_);
+    if (!contact.link->ready()) {
+      const sync_replication::NodeView* const address = participant_.view().Find(node);
+      if (address != nullptr) contact.link->Maintain(*address);
+      if (!contact.link->established()) participant_.OnConnecting(node);
+    } else if (auto question = participant_.Ask(node, data_.now.mono)) {
+      contact.question = *std::move(question);
+      contact.link->Send(contact.question.request);
+    }
+  }
+}
+
+}  // namespace gossamer::server

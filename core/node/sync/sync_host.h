@@ -1,0 +1,127 @@
+// A SyncHost connects a data node to synchronous replication (core/sync): it carries the messages,
+// sets the CommitGate, and guards the replication links. While the mode is off it only answers as a
+// witness. SOURCE: core/sync/README.md. Thread safety: the data lock is held.
+#ifndef GOSSAMER_CORE_NODE_SYNC_SYNC_HOST_H_
+#define GOSSAMER_CORE_NODE_SYNC_SYNC_HOST_H_
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "core/commands/dispatch/call.h"
+#include "core/node/clients/client_table.h"
+#include "core/node/replication/primary_link.h"
+#include "core/node/replication/replica_links.h"
+#include "core/node/sync/slot_handover.h"
+#include "core/node/sync/state_keeper.h"
+#include "core/node/sync/sync_link.h"
+#include "core/sync/participant.h"
+
+namespace gossamer::server {
+
+class SyncHost final : private sync_replication::Participant::Host, private PrimaryLink::Guard {
+ public:
+  struct Parts {
+    ClientTable* clients = nullptr;
+    AppendOnlyFile* append_only = nullptr;
+    ReplicaLinks* replica_links = nullptr;
+    PrimaryLink* primary = nullptr;
+  };
+  // All of them outlive this.
+  SyncHost(const ServerConfig& config, DataState* data, const Parts& parts, const Environment& env);
+
+  // ---- The life of the process ----
+
+  // Reads sync.conf. After an error the node must not start.
+  absl::Status Start();
+  // The data are loaded: `append_only` from such a file, and up to `position`.
+  absl::Status OnLoaded(bool append_only, const std::optional<StoredPosition>& position);
+  // Says whether the node was a member of a synchronous shard when sync.conf was written.
+  bool has_copy() const { return !participant_.store().state().shard.empty(); }
+  void NoteFirstStart() { participant_.NoteFirstStart(); }
+  void OnShutdown() { keeper_.OnShutdown(); }
+
+  // ---- Turns ----
+
+  // To be called before and after the orders of the cluster member are obeyed.
+  void BeforeOrders();
+  void AfterOrders();
+  // The data are about to be discarded.
+  void GiveUpCopy() { participant_.GiveUpCopy(); }
+  // To be called in every turn, once the append-only file is written. Returns when the next one is
+  // due.
+  Instant Step() { return active_ || config_.sync.enabled || rechecks_ ? Work() : kNever; }
+
+  // ---- Commands (sync_commands.cc) ----
+
+  // Each returns true if it has replied.
+  bool OnReplconf(Call& call);
+  bool RefuseSync(Call& call) const;
+  // Runs a CLUSTER command, or has the member run it.
+  CommandReply RunCluster(const ClusterCommand& command, const std::vector<SlotKeys>& keys);
+
+  sync_replication::Status status() const { return participant_.status(); }
+  bool in_sync() const { return participant_.in_sync(); }
+  // Says whether the shard's record decides whether this node may take over.
+  bool has_record() const { return active_ && has_copy(); }
+
+ private:
+  struct Contact {
+    std::unique_ptr<SyncLink> link;
+    sync_replication::Participant::Question question;
+  };
+
+  bool Save(const std::string& text) override { return keeper_.Save(text); }
+  uint64_t Random() override { return env_.process.Random(); }
+  void Notice(const std::string& text) override { env_.log.Notice("Sync replication: " + text); }
+  void TakeOver(bool without_voters) override;
+
+  const std::optional<std::string>& claim() const override { return claim_; }
+  bool MayAcknowledge() override;
+  bool MayTakeOver() const override { return !has_record() || in_sync(); }
+
+  Instant Work();
+  // Says whether the participant has anything to do, and gives it a current view if so.
+  bool Activate();
+  void RefreshView();
+  sync_replication::DataView ViewOfData();
+  // Has the participant act, and applies the result.
+  void Advance();
+  void UpdateGate();
+  void ChangeGate(CommitGate::State state, uint64_t term);
+  void UpdateClaim();
+  void TakeAnswers();
+  void SendRequests();
+
+  void OnRequest(Call& call);
+  void OnCopyClaim(Call& call);
+  CommandReply RunOperatorCommand(const ClusterCommand& command);
+  CommandReply AssignSlots(const ClusterCommand& command, const std::vector<SlotKeys>& keys);
+
+  const ServerConfig& config_;
+  DataState& data_;
+  const Parts parts_;
+  const Environment& env_;
+  sync_replication::Participant participant_;
+  StateKeeper keeper_;
+  SlotHandover handover_;
+  bool active_ = false;
+  bool rechecks_ = false;                  // whether it is active
+  std::shared_ptr<const Routing> viewed_;  // by the participant
+  Instant next_view_;
+  bool complete_ = true;     // DataState::electable(), when it was last looked at
+  int64_t own_offset_ = -1;  // that this node's copy acknowledges while it leads
+  std::vector<sync_replication::ReplicaProgress> replicas_;
+  std::optional<std::string> claim_ = "";
+  std::optional<uint64_t> followed_term_;
+  uint64_t followed_as_ = 0;  // a copy ID
+  std::map<std::string, Contact> contacts_;
+};
+
+}  // namespace gossamer::server
+
+#endif  // GOSSAMER_CORE_NODE_SYNC_SYNC_HOST_H_

@@ -1,0 +1,98 @@
+#include "core/node/sync/sync_link.h"
+
+#include <algorithm>
+
+#include "core/base/quoted_words.h"
+#include "core/commands/state/slot_migrations.h"
+
+namespace gossamer::server {
+
+SyncLink::SyncLink(const ServerConfig& config, const Instant* now, const Environment& env)
+    : config_(config), now_(*now), log_(env.log), link_(env.dialer.NewLink(this)) {}
+
+void SyncLink::Maintain(const sync_replication::NodeView& node) {
+  if (link_->open()) {
+    const Duration timeout = std::max(config_.cluster.node_timeout, Seconds(1));
+    // After a partition a new connection is up sooner than TCP retransmits on the old one.
+    if (!ready() && now_ - waiting_since_ > (established() ? timeout : Seconds(1))) OnLost("");
+    return;
+  }
+  if (now_ < next_attempt_ || node.host.empty()) return;
+  address_ = AddressText(node.host, node.port);
+  waiting_since_ = now_;
+  if (!link_->Open(node.host, node.port).ok()) OnLost("");
+}
+
+void SyncLink::OnConnected() {
+  const std::string& user = config_.primary_user;
+  authenticating_ = !config_.primary_auth.empty();
+  if (!authenticating_) return;
+  Write(user.empty() ? WireCommand({"AUTH", config_.primary_auth})
+                     : WireCommand({"AUTH", user, config_.primary_auth}));
+}
+
+void SyncLink::Send(const sync_replication::Request& request) {
+  asking_ = true;
+  waiting_since_ = now_;
+  Write(WireCommand({"REPLCONF", "SYNC", RequestText(request)}));
+}
+
+std::optional<sync_replication::Answer> SyncLink::TakeAnswer() {
+  std::optional<sync_replication::Answer> answer = std::move(answer_);
+  answer_.reset();
+  return answer;
+}
+
+void SyncLink::Write(std::string_view bytes) {
+  out_ += bytes;
+  if (out_.empty()) return;
+  const absl::StatusOr<size_t> written = link_->Write(out_);
+  if (!written.ok()) return OnLost("");
+  out_.erase(0, *written);
+}
+
+void SyncLink::OnBytes(std::string_view bytes) {
+  // Several times the longest record.
+  constexpr size_t kMaxLineBytes = size_t{4} << 20;
+  while (link_->open() && !bytes.empty()) {
+    const size_t end = bytes.find('\n');
+    in_ += bytes.substr(0, end);
+    if (in_.size() > kMaxLineBytes) return Refuse("its reply is longer than 4 MiB");
+    if (end == std::string_view::npos) return;
+    bytes.remove_prefix(end + 1);
+    if (in_.ends_with('\r')) in_.pop_back();
+    OnLine(std::exchange(in_, {}));
+  }
+}
+
+void SyncLink::OnLine(std::string_view line) {
+  constexpr size_t kShownBytes = 200;
+  if (!line.starts_with('+')) return Refuse("it replied " + QuoteWord(line.substr(0, kShownBytes)));
+  if (std::exchange(authenticating_, false)) return;
+  if (!std::exchange(asking_, false)) return Refuse("it sent a reply without a request");
+  absl::StatusOr<sync_replication::Answer> answer = sync_replication::ParseAnswer(line.substr(1));
+  if (!answer.ok())
+    return Refuse("its reply is invalid: " + std::string(answer.status().message()));
+  answer_ = *std::move(answer);
+  pause_ = {};
+  last_problem_.clear();
+}
+
+void SyncLink::Refuse(const std::string& why) {
+  if (std::exchange(last_problem_, why) != why) {
+    log_.Warning("Node " + address_ + " takes no part in synchronous replication: " + why);
+  }
+  OnLost(why);
+}
+
+void SyncLink::OnLost(const std::string& /*why*/) {
+  link_->Close();
+  out_.clear();
+  in_.clear();
+  asking_ = authenticating_ = false;
+  failed_ = true;
+  next_attempt_ = now_ + pause_;
+  pause_ = std::clamp(pause_ * 2, Millis(100), Millis(500));
+}
+
+}  // namespace gossamer::server

@@ -1,0 +1,64 @@
+#include "core/node/sync/sync_text.h"
+
+#include <cstdint>
+
+#include "core/base/words.h"
+
+namespace gossamer::server {
+namespace {
+
+std::string NodesOf(const std::vector<sync_replication::Holder>& holders, const char* separator) {
+  return JoinedOf(
+      holders, [](const sync_replication::Holder& one) { return one.node; }, separator);
+}
+
+std::string StateName(sync_replication::Role role) {
+  using enum sync_replication::Role;
+  return role == kServing ? "serving" : role == kWaiting ? "waiting" : "replica";
+}
+
+}  // namespace
+
+std::vector<std::pair<std::string, std::string>> SyncInfoFields(
+    const sync_replication::Status& status, size_t held_clients) {
+  using enum sync_replication::Role;
+  if (status.role == kOff) return {{"sync_enabled", "0"}};
+  const sync_replication::Record record = status.record.value_or(sync_replication::Record{});
+  std::vector<std::pair<std::string, std::string>> fields = {
+      {"sync_enabled", "1"},
+      {"sync_state", StateName(status.role)},
+      {"sync_record_id", record.shard},
+      {"sync_record_version", std::to_string(record.version)},
+      {"sync_in_sync_nodes", NodesOf(record.copies, ",")},
+      {"sync_committee_nodes", NodesOf(record.seats, ",")},
+      {"sync_commit_offset", std::to_string(status.commit_offset)},
+      {"sync_missing", status.missing}};
+  const std::pair<std::string, uint64_t> numbers[] = {{"term", status.term},
+                                                      {"record_confirmed", status.confirmed},
+                                                      {"in_sync_copies", record.copies.size()},
+                                                      {"is_in_sync", status.in_sync},
+                                                      {"committee_seats", record.seats.size()},
+                                                      {"held_clients", held_clients}};
+  // redis_exporter passes on an unknown field only if it is a number whose name begins like this.
+  for (const std::string prefix : {"sync_", "cluster_sync_"}) {
+    for (const auto& [name, value] : numbers)
+      fields.emplace_back(prefix + name, std::to_string(value));
+  }
+  fields.emplace_back("cluster_sync_serving", status.role == kServing ? "1" : "0");
+  fields.emplace_back("cluster_sync_waiting", status.role == kWaiting ? "1" : "0");
+  return fields;
+}
+
+std::string SyncExplanation(const sync_replication::Status& status) {
+  std::string text = "Synchronous replication: this node is " +
+                     std::string(status.role == sync_replication::Role::kReplica ? "a " : "") +
+                     StateName(status.role) + ", in term " + std::to_string(status.term) + ".\n";
+  if (status.record) {
+    text += "  In-sync set: " + NodesOf(status.record->copies, " ") + "\n";
+    text += "  Committee: " + NodesOf(status.record->seats, " ") + "\n";
+  }
+  if (!status.missing.empty()) text += "  Missing: " + status.missing + ".\n";
+  return text;
+}
+
+}  // namespace gossamer::server

@@ -1,0 +1,16 @@
+gossamer_layer(sync
+  SOURCES
+    committee.cc committee.h
+    election.cc election.h
+    fields.cc fields.h
+    leader.cc leader.h
+    message.cc message.h
+    options.h
+    participant.cc participant.h
+    participant_status.cc
+    record.cc record.h
+    state_file.cc state_file.h
+    status.h
+    store.cc store.h
+    view.h
+  DEPS gossamer::cluster gossamer::replication absl::statusor)

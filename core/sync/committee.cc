@@ -1,0 +1,64 @@
+#include "core/sync/committee.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "core/base/hash.h"
+
+namespace gossamer::sync_replication {
+namespace {
+
+using NodeViews = std::vector<const NodeView*>;
+
+bool HasSeat(const std::vector<Holder>& seats, const std::string& node) {
+  return std::ranges::count(seats, node, &Holder::node) != 0;
+}
+
+NodeViews::const_iterator BestWitness(const ClusterView& view, const std::vector<Holder>& seats,
+                                      const NodeViews& chosen, const NodeViews& others) {
+  const uint64_t seed = HashText(view.shard);
+  const auto cost = [&](const NodeView* node) {
+    return std::tuple(std::ranges::count(chosen, node->zone, &NodeView::zone),
+                      std::ranges::count(chosen, node->host, &NodeView::host),
+                      !HasSeat(seats, node->id), HashText(node->id, seed));
+  };
+  return std::ranges::min_element(others, {}, cost);
+}
+
+}  // namespace
+
+std::vector<std::string> ChooseCommittee(const ClusterView& view, const std::vector<Holder>& seats,
+                                         int64_t witnesses,
+                                         absl::FunctionRef<bool(const std::string&)> silent) {
+  NodeViews chosen;
+  NodeViews others;
+  NodeViews down;
+  size_t members = 0;
+  for (const NodeView& node : view.nodes) {
+    const bool seated = HasSeat(seats, node.id);
+    const bool up = node.id == view.myself || (!node.failed && !silent(node.id));
+    if (node.id != view.myself && !seated && (!node.capable || !up)) continue;
+    const bool member = node.shard == view.shard;
+    members += member ? 1 : 0;
+    NodeViews& group = !up ? down : member ? chosen : others;
+    group.insert(node.id == view.myself ? group.begin() : group.end(), &node);
+  }
+  const size_t all = chosen.size() + others.size() + down.size();
+  const size_t wanted = std::min(all, members + static_cast<size_t>(witnesses));
+  for (int64_t i = 0; i < witnesses && !others.empty(); ++i) {
+    const auto best = BestWitness(view, seats, chosen, others);
+    chosen.push_back(*best);
+    others.erase(best);
+  }
+  std::ranges::stable_partition(down,
+                                [&](const NodeView* one) { return one->shard == view.shard; });
+  chosen.insert(chosen.end(), down.begin(), down.end());
+  // An even committee survives no more failures than one that is a seat smaller.
+  const size_t size = std::min(wanted, chosen.size());
+  chosen.resize(size % 2 == 0 && size != 0 ? size - 1 : size);
+  std::vector<std::string> ids;
+  for (const NodeView* node : chosen) ids.push_back(node->id);
+  return ids;
+}
+
+}  // namespace gossamer::sync_replication

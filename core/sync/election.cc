@@ -1,0 +1,35 @@
+#include "core/sync/election.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace gossamer::sync_replication {
+
+Election::Election(Request question, const Holder& own_seat, Instant deadline)
+    : question_(std::move(question)), granted_{own_seat}, deadline_(deadline) {}
+
+bool Election::Awaits(const std::string& node) const {
+  return std::ranges::any_of(record().seats, [&](const Holder& seat) {
+    return seat.node == node && !Contains(granted_, seat);
+  });
+}
+
+void Election::OnAnswer(const std::string& node, const Request& request, const Answer& answer) {
+  if (request.kind != question_.kind || request.term != question_.term ||
+      request.suspect != question_.suspect || request.record != question_.record) {
+    return;
+  }
+  highest_term_ = std::max(highest_term_, answer.term);
+  const Holder seat{node, answer.seat};
+  if (answer.verdict == Answer::Verdict::kGranted && !Contains(granted_, seat)) {
+    granted_.push_back(seat);
+  }
+}
+
+bool Election::won() const {
+  return IsMajority(record().seats, [this](const Holder& one) { return Contains(granted_, one); });
+}
+
+void Election::EndBy(Instant deadline) { deadline_ = std::min(deadline_, deadline); }
+
+}  // namespace gossamer::sync_replication

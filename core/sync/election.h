@@ -1,0 +1,46 @@
+// An Election collects the answers of a committee to one question: a trial, a vote, or whether the
+// primary is down. Thread safety: none.
+#ifndef GOSSAMER_CORE_SYNC_ELECTION_H_
+#define GOSSAMER_CORE_SYNC_ELECTION_H_
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "core/base/time.h"
+#include "core/sync/message.h"
+#include "core/sync/record.h"
+
+namespace gossamer::sync_replication {
+
+class Election {
+ public:
+  // `question` has a record, whose committee is asked. `own_seat` has granted it, if it is in
+  // there.
+  Election(Request question, const Holder& own_seat, Instant deadline);
+
+  const Request& question() const { return question_; }
+  Request::Kind kind() const { return question_.kind; }
+  // Says whether that node has a seat and has not granted it yet.
+  bool Awaits(const std::string& node) const;
+  // Ignores the answer to another question.
+  void OnAnswer(const std::string& node, const Request& request, const Answer& answer);
+  bool won() const;
+  // Of all answers.
+  uint64_t highest_term() const { return highest_term_; }
+
+  Instant deadline() const { return deadline_; }
+  void EndBy(Instant deadline);
+
+ private:
+  const Record& record() const { return *question_.record; }
+
+  Request question_;
+  std::vector<Holder> granted_;
+  uint64_t highest_term_ = 0;
+  Instant deadline_;
+};
+
+}  // namespace gossamer::sync_replication
+
+#endif  // GOSSAMER_CORE_SYNC_ELECTION_H_

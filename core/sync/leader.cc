@@ -1,0 +1,297 @@
+#include "core/sync/leader.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace gossamer::sync_replication {
+
+Leader::Leader(Record first, Self self, const Options& options, const BugSet& bugs, Instant now)
+    : options_(options),
+      bugs_(bugs),
+      self_(std::move(self)),
+      now_(now),
+      log_end_(self_.log_end),
+      record_(std::move(first)),
+      proposed_at_(now) {
+  Await();
+}
+
+// ---- Records ----
+
+void Leader::Propose(Record next) {
+  next.version = record_.version + 1;
+  record_ = std::move(next);
+  open_ = true;
+  saved_ = false;
+  proposed_at_ = now_;
+  for (auto& [node, peer] : peers_) peer.has_record = false;
+  Await();
+}
+
+void Leader::OnSaved() {
+  saved_ = true;
+  CountConfirmations();
+}
+
+void Leader::CountConfirmations() {
+  const auto stored = [this](const Holder& seat) {
+    const Peer* const peer = FindPeer(seat.node);
+    return seat == self_.seat || (peer != nullptr && peer->has_record && peer->seat == seat.id);
+  };
+  if (!open_ || !saved_ || !IsMajority(record_.seats, stored)) return;
+  open_ = false;
+  confirmed_ = record_;
+  Await();
+}
+
+Leader::Track& Leader::TrackOf(uint64_t copy) {
+  const auto found = std::ranges::find(tracks_, copy, [](const Track& t) { return t.copy.id; });
+  if (found != tracks_.end()) return *found;
+  return tracks_.emplace_back(Track{.copy = {"", copy}, .mark = log_end_, .mark_at = now_});
+}
+
+void Leader::Await() {
+  for (Track& track : tracks_) track.awaited = track.joining = false;
+  const auto await = [this](const Record& record) {
+    for (const Holder& copy : record.copies) {
+      if (copy == self_.copy) continue;
+      Track& track = TrackOf(copy.id);
+      track.copy = copy;
+      track.awaited = true;
+    }
+  };
+  if (!confirmed_ || !bugs_.Has(Bug::kSyncAwaitJoiner)) await(record_);
+  if (confirmed_ && !bugs_.Has(Bug::kSyncConfirmDrop)) await(*confirmed_);
+}
+
+// ---- Answers ----
+
+const Leader::Peer* Leader::FindPeer(const std::string& node) const {
+  const auto found = peers_.find(node);
+  return found == peers_.end() ? nullptr : &found->second;
+}
+
+bool Leader::HasRecord(const std::string& node) const {
+  const Peer* const peer = FindPeer(node);
+  return peer != nullptr && peer->has_record;
+}
+
+bool Leader::OwesRound(const std::string& node, uint64_t round) const {
+  const Peer* const peer = FindPeer(node);
+  return peer != nullptr && peer->proof.round < round &&
+         std::ranges::any_of(tracks_, [peer](const Track& track) {
+           return track.awaited && track.copy.id == peer->copy;
+         });
+}
+
+bool Leader::IsSilent(const std::string& node, Duration time) const {
+  const Peer* const peer = FindPeer(node);
+  return peer != nullptr && peer->waiting_since != kNever && now_ - peer->waiting_since > time;
+}
+
+void Leader::OnAsked(const std::string& node) {
+  Peer& peer = peers_[node];
+  peer.waiting_since = std::min(peer.waiting_since, now_);
+}
+
+void Leader::OnUnreachable(const std::string& node) {
+  OnAsked(node);
+  peers_[node].unreachable = true;
+}
+
+void Leader::OnAnswer(const std::string& node, const Answer& answer, Instant sent_at,
+                      uint64_t round) {
+  Peer& peer = peers_[node];
+  // A node that cannot save is as good as silent.
+  if (answer.seat == 0 || answer.term < record_.term) return;
+  const bool in_term = answer.term == record_.term;
+  if (peer.copy != answer.copy) peer.proof = {};
+  peer.seat = answer.seat;
+  peer.copy = answer.copy;
+  peer.eligible = answer.eligible;
+  peer.unreachable = false;
+  peer.has_record = (in_term || bugs_.Has(Bug::kSyncTermInConfirm)) && !answer.newer_record &&
+                    answer.record_term == record_.term && answer.record_version == record_.version;
+  peer.waiting_since = kNever;
+  // The margin is for clocks that run at different rates.
+  if (in_term) peer.proof = {round, sent_at + Micros(kLease.us * 95 / 100)};
+  CountConfirmations();
+}
+
+void Leader::ForgetSilent(const std::vector<std::string>& contacts, Duration time) {
+  std::erase_if(peers_, [&](const auto& entry) {
+    const Instant since = entry.second.waiting_since;
+    return std::ranges::count(contacts, entry.first) == 0 &&
+           (since == kNever || now_ - since > time);
+  });
+}
+
+Leader::ReadProof Leader::read_proof() const {
+  ReadProof all{UINT64_MAX, kNever};
+  if (bugs_.Has(Bug::kSyncReadRound)) return all;
+  for (const Track& track : tracks_) {
+    if (!track.awaited) continue;
+    const Peer* const peer = FindPeer(track.copy.node);
+    const ReadProof one =
+        peer != nullptr && peer->copy == track.copy.id ? peer->proof : ReadProof{};
+    all.round = std::min(all.round, one.round);
+    all.lease_end =
+        options_.reads == ReadMode::kLease ? std::min(all.lease_end, one.lease_end) : Instant{};
+  }
+  return all;
+}
+
+// ---- The commit offset ----
+
+void Leader::Advance(const ClusterView& view, const DataView& data, bool may_grow, Instant now) {
+  // While this process did not run, it is not the others that were late.
+  constexpr Duration kLongestTurn = Millis(300);
+  if (const Duration gap = now - std::exchange(now_, now); gap > kLongestTurn) {
+    proposed_at_ = proposed_at_ + gap;
+    for (Track& track : tracks_) track.mark_at = track.mark_at + gap;
+    for (auto& [node, peer] : peers_) {
+      if (peer.waiting_since != kNever) peer.waiting_since = peer.waiting_since + gap;
+    }
+  }
+  log_end_ = data.log_end;
+  TakeAcknowledgements(data);
+  for (Track& track : tracks_) {
+    if (track.copy.node.empty()) {
+      for (const auto& [node, peer] : peers_) {
+        if (peer.copy == track.copy.id) track.copy.node = node;
+      }
+    }
+    track.member = view.IsMember(track.copy.node);
+    track.joining = !track.awaited && may_grow && !open_ && !IsUnwanted(track) &&
+                    (track.close || track.joining || bugs_.Has(Bug::kSyncCaughtUp));
+  }
+  Commit(data.own_offset);
+}
+
+void Leader::TakeAcknowledgements(const DataView& data) {
+  for (Track& track : tracks_) track.connected = false;
+  for (const ReplicaProgress& replica : data.replicas) {
+    Track& track = TrackOf(replica.copy);
+    track.connected = true;
+    // More than was sent would acknowledge writes in advance.
+    track.acknowledged = std::max(track.acknowledged, std::min(replica.acknowledged, log_end_));
+    if (replica.acknowledged < track.mark) continue;
+    track.close = track.acknowledged == log_end_ || (now_ - track.mark_at) * 4 <= timeout();
+    track.mark = log_end_;
+    track.mark_at = now_;
+  }
+  std::erase_if(tracks_, [](const Track& track) { return !track.awaited && !track.connected; });
+}
+
+void Leader::Commit(int64_t own_offset) {
+  std::optional<int64_t> replicas;
+  for (const Track& track : tracks_) {
+    if (!track.awaited && (!track.joining || bugs_.Has(Bug::kSyncCaughtUp))) continue;
+    const int64_t so_far = replicas.value_or(track.acknowledged);
+    replicas = bugs_.Has(Bug::kSyncAllCopies) ? std::max(so_far, track.acknowledged)
+                                              : std::min(so_far, track.acknowledged);
+  }
+  committed_ = std::max(committed_, std::min(own_offset, replicas.value_or(own_offset)));
+}
+
+// ---- The in-sync set ----
+
+bool Leader::IsOverdue(const Track& track) const {
+  if (now_ - track.mark_at > timeout() || IsSilent(track.copy.node, timeout())) return true;
+  const Peer* const peer = FindPeer(track.copy.node);
+  if (peer == nullptr) return false;
+  // Its process has ended, or has come back with another copy.
+  return (peer->unreachable && !track.connected) ||
+         (peer->seat != 0 && peer->copy != track.copy.id);
+}
+
+bool Leader::IsUnwanted(const Track& track) const {
+  const Peer* const peer = FindPeer(track.copy.node);
+  return IsOverdue(track) || !track.member || (peer != nullptr && !peer->eligible);
+}
+
+bool Leader::MayDrop(size_t copies) const {
+  return std::cmp_greater(copies - 1, options_.min_replicas);
+}
+
+bool Leader::HasMinReplicas() const {
+  const auto in_both = [this](const Holder& copy) {
+    return confirmed_ && Contains(confirmed_->copies, copy);
+  };
+  return std::ranges::count_if(record_.copies, in_both) > options_.min_replicas;
+}
+
+Leader::Stall Leader::stall() const {
+  const auto blocks = [this](const Track& track) { return track.awaited && IsOverdue(track); };
+  if (std::ranges::none_of(tracks_, blocks)) return Stall::kNone;
+  if (open_) return now_ - proposed_at_ > timeout() ? Stall::kNoMajority : Stall::kNone;
+  return MayDrop(record_.copies.size()) ? Stall::kNone : Stall::kMinReplicas;
+}
+
+std::optional<std::vector<Holder>> Leader::NextCopies() const {
+  if (open_) return std::nullopt;
+  std::optional<std::vector<Holder>> next;
+  const auto copies = [&]() -> std::vector<Holder>& {
+    return next ? *next : next.emplace(record_.copies);
+  };
+  // What this node has inherited may have been acknowledged in an earlier term.
+  const int64_t needed = std::max(committed_, self_.log_end);
+  for (const Track& track : tracks_) {
+    if (track.joining && (track.acknowledged >= needed || bugs_.Has(Bug::kSyncCaughtUp))) {
+      copies().push_back(track.copy);
+    }
+  }
+  // Where only some may go, those go first that hold up replies.
+  for (const bool overdue : {true, false}) {
+    for (const Track& track : tracks_) {
+      if (!track.awaited || !IsUnwanted(track) || IsOverdue(track) != overdue) continue;
+      if (MayDrop((next ? *next : record_.copies).size())) std::erase(copies(), track.copy);
+    }
+  }
+  return next;
+}
+
+// ---- The committee ----
+
+bool Leader::Responds(const Holder& seat) const {
+  const Peer* const peer = FindPeer(seat.node);
+  return seat == self_.seat || (peer != nullptr && peer->seat == seat.id && !peer->unreachable &&
+                                !IsSilent(seat.node, timeout()));
+}
+
+std::optional<std::vector<Holder>> Leader::NextSeats(const std::vector<std::string>& wanted) const {
+  if (open_ && !(confirmed_ && bugs_.Has(Bug::kSyncSeatAfterConfirm))) return std::nullopt;
+  const auto present_seat = [this](const std::string& node) {
+    const Peer* const peer = FindPeer(node);
+    return node == self_.seat.node ? self_.seat : Holder{node, peer == nullptr ? 0 : peer->seat};
+  };
+  const auto responds = [this](const Holder& seat) { return Responds(seat); };
+  std::vector<Holder> next = record_.seats;
+  // Takes the change unless it could not be confirmed, which would block all later ones. Says
+  // whether the record is complete.
+  const auto change = [&](std::vector<Holder> seats) {
+    if (!IsMajority(seats, responds)) return false;
+    next = std::move(seats);
+    return !bugs_.Has(Bug::kSyncOneSeat);
+  };
+  bool all_seated = true;
+  for (const std::string& node : wanted) {
+    if (std::ranges::count(next, node, &Holder::node) != 0) continue;
+    std::vector<Holder> seats = next;
+    seats.push_back(present_seat(node));
+    if (Responds(seats.back()) && change(seats)) return next;
+    all_seated = all_seated && next == seats;
+  }
+  for (const Holder& seat : record_.seats) {
+    const uint64_t id = present_seat(seat.node).id;
+    const bool lost = id != 0 && id != seat.id;
+    if (!lost && (!all_seated || std::ranges::count(wanted, seat.node) != 0)) continue;
+    std::vector<Holder> seats = next;
+    std::erase(seats, seat);
+    if (change(std::move(seats))) return next;
+  }
+  if (next == record_.seats) return std::nullopt;
+  return next;
+}
+
+}  // namespace gossamer::sync_replication

@@ -1,0 +1,133 @@
+// A Leader is a primary's state during a term that it has won: it gets records confirmed, computes
+// the commit offset and the read lease, and decides which copies and seats to add or drop. SOURCE:
+// core/sync/README.md, "Replies" and "Changing the record". Thread safety: none.
+#ifndef GOSSAMER_CORE_SYNC_LEADER_H_
+#define GOSSAMER_CORE_SYNC_LEADER_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/base/time.h"
+#include "core/cluster/settings/bugs.h"
+#include "core/sync/message.h"
+#include "core/sync/options.h"
+#include "core/sync/record.h"
+#include "core/sync/view.h"
+
+namespace gossamer::sync_replication {
+
+class Leader {
+ public:
+  // What the primary itself brings to the term.
+  struct Self {
+    Holder copy;
+    Holder seat;
+    int64_t log_end = 0;
+  };
+  // What the awaited copies have answered; see CommitGate.
+  struct ReadProof {
+    uint64_t round = 0;
+    Instant lease_end;
+  };
+  // Why a primary can commit nothing.
+  enum class Stall : uint8_t { kNone, kMinReplicas, kNoMajority };
+
+  // Proposes the first record of the term. The options and the bugs outlive the leader.
+  Leader(Record first, Self self, const Options& options, const BugSet& bugs, Instant now);
+
+  // The latest proposal, which may be confirmed.
+  const Record& record() const { return record_; }
+  // The latest confirmed record of this term, if there is one.
+  const std::optional<Record>& confirmed() const { return confirmed_; }
+  bool open() const { return open_; }
+  const Self& self() const { return self_; }
+  int64_t committed() const { return committed_; }
+  ReadProof read_proof() const;
+  Stall stall() const;
+  bool HasMinReplicas() const;
+
+  // REQUIRES: !open(), and `next` is record() with changes; it gets the next version.
+  void Propose(Record next);
+  // The proposal is on this node's disk.
+  void OnSaved();
+
+  // Says whether the node has stored record().
+  bool HasRecord(const std::string& node) const;
+  // Says whether the node has a copy that is awaited and has not answered that round.
+  bool OwesRound(const std::string& node, uint64_t round) const;
+  // Says whether the node has left a request unanswered for so long.
+  bool IsSilent(const std::string& node, Duration time) const;
+  void OnAsked(const std::string& node);
+  void OnUnreachable(const std::string& node);
+  // The request was sent at `sent_at`, after `round` began.
+  void OnAnswer(const std::string& node, const Answer& answer, Instant sent_at, uint64_t round);
+
+  // Takes the time and the acknowledgements. `may_grow`: this node owes no lease.
+  void Advance(const ClusterView& view, const DataView& data, bool may_grow, Instant now);
+  // Each returns what the next record should have, or nothing if that is what this one has.
+  std::optional<std::vector<Holder>> NextCopies() const;
+  std::optional<std::vector<Holder>> NextSeats(const std::vector<std::string>& wanted) const;
+  // Forgets the nodes that have been silent for long, so that they are tried again.
+  void ForgetSilent(const std::vector<std::string>& contacts, Duration time);
+
+ private:
+  // What a node has answered last.
+  struct Peer {
+    uint64_t seat = 0;
+    uint64_t copy = 0;
+    bool eligible = true;
+    bool has_record = false;
+    bool unreachable = false;
+    Instant waiting_since = kNever;  // for an answer
+    ReadProof proof;                 // of its copy
+  };
+  // A replica's copy that is awaited or connected.
+  struct Track {
+    Holder copy;  // without a node until that has answered
+    bool awaited = false;
+    // Replies wait for it although no record says so, or under load it would never be at the commit
+    // offset.
+    bool joining = false;
+    bool connected = false;
+    bool member = true;
+    int64_t acknowledged = -1;
+    // The end of the log at a time. It moves on when it is acknowledged.
+    int64_t mark = 0;
+    Instant mark_at;
+    bool close = false;  // the last mark was acknowledged soon
+  };
+
+  Duration timeout() const { return Millis(options_.replica_timeout_ms); }
+  const Peer* FindPeer(const std::string& node) const;
+  Track& TrackOf(uint64_t copy);
+  // Makes the tracks agree with the proposed and the confirmed record.
+  void Await();
+  void CountConfirmations();
+  void TakeAcknowledgements(const DataView& data);
+  void Commit(int64_t own_offset);
+  bool IsOverdue(const Track& track) const;
+  bool IsUnwanted(const Track& track) const;
+  bool MayDrop(size_t copies) const;
+  bool Responds(const Holder& seat) const;
+
+  const Options& options_;
+  const BugSet& bugs_;
+  const Self self_;
+  Instant now_;
+  int64_t log_end_;
+  Record record_;
+  std::optional<Record> confirmed_;
+  bool open_ = true;
+  bool saved_ = false;
+  Instant proposed_at_;
+  int64_t committed_ = -1;
+  std::map<std::string, Peer> peers_;
+  std::vector<Track> tracks_;
+};
+
+}  // namespace gossamer::sync_replication
+
+#endif  // GOSSAMER_CORE_SYNC_LEADER_H_

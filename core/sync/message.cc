@@ -1,0 +1,81 @@
+#include "core/sync/message.h"
+
+#include <array>
+#include <utility>
+
+#include "core/sync/fields.h"
+
+namespace gossamer::sync_replication {
+namespace {
+
+constexpr std::array<std::string_view, 6> kKindNames = {"query", "suspect", "trial",
+                                                        "vote",  "lead",    "handover"};
+constexpr std::array<std::string_view, 3> kVerdictNames = {"none", "granted", "refused"};
+
+// Reads the record with which a message may end, and returns the first error of all fields.
+absl::Status ReadLastRecord(Fields* fields, std::optional<Record>* record) {
+  if (!fields->Has("shard")) return fields->status();
+  absl::StatusOr<Record> parsed = ParseRecord(fields->TakeRest());
+  if (parsed.ok()) *record = *std::move(parsed);
+  return parsed.status();
+}
+
+}  // namespace
+
+std::string RequestText(const Request& request) {
+  std::string text = "v1=" + std::string(kKindNames[static_cast<size_t>(request.kind)]) +
+                     " about=" + request.shard + " in-term=" + std::to_string(request.term);
+  if (!request.suspect.empty()) text += " suspect=" + request.suspect;
+  if (request.record) text += " " + RecordText(*request.record);
+  return text;
+}
+
+absl::StatusOr<Request> ParseRequest(std::string_view text) {
+  using enum Request::Kind;
+  Fields fields(text);
+  Request request;
+  request.kind = static_cast<Request::Kind>(fields.Choice("v1", kKindNames));
+  request.shard = fields.Name("about");
+  request.term = fields.Number("in-term", kMaxTerm);
+  if (request.kind == kSuspect) request.suspect = fields.Name("suspect");
+  if (absl::Status read = ReadLastRecord(&fields, &request.record); !read.ok()) return read;
+  if (!request.record && request.kind != kQuery && request.kind != kLead) {
+    return absl::InvalidArgumentError("expected a record with this request");
+  }
+  if (request.kind == kHandover) {
+    if (!request.record->release) return absl::InvalidArgumentError("expected a release");
+  } else if (request.record && request.record->shard != request.shard) {
+    return absl::InvalidArgumentError("expected a record of the shard " + request.shard);
+  }
+  return request;
+}
+
+std::string AnswerText(const Answer& answer) {
+  std::string text = "seat=" + std::to_string(answer.seat) +
+                     " copy=" + std::to_string(answer.copy) +
+                     " in-term=" + std::to_string(answer.term) +
+                     " record-term=" + std::to_string(answer.record_term) +
+                     " record-version=" + std::to_string(answer.record_version) +
+                     " verdict=" + std::string(kVerdictNames[static_cast<size_t>(answer.verdict)]) +
+                     " eligible=" + (answer.eligible ? "1" : "0") +
+                     " needs-successor=" + (answer.needs_successor ? "1" : "0");
+  if (answer.newer_record) text += " " + RecordText(*answer.newer_record);
+  return text;
+}
+
+absl::StatusOr<Answer> ParseAnswer(std::string_view text) {
+  Fields fields(text);
+  Answer answer;
+  answer.seat = fields.Number("seat");
+  answer.copy = fields.Number("copy");
+  answer.term = fields.Number("in-term", kMaxTerm);
+  answer.record_term = fields.Number("record-term", kMaxTerm);
+  answer.record_version = fields.Number("record-version", kMaxTerm);
+  answer.verdict = static_cast<Answer::Verdict>(fields.Choice("verdict", kVerdictNames));
+  answer.eligible = fields.Number("eligible", 1) != 0;
+  answer.needs_successor = fields.Number("needs-successor", 1) != 0;
+  if (absl::Status read = ReadLastRecord(&fields, &answer.newer_record); !read.ok()) return read;
+  return answer;
+}
+
+}  // namespace gossamer::sync_replication

@@ -1,0 +1,66 @@
+// Nodes exchange these messages as the argument and the reply of REPLCONF SYNC. Any of them may be
+// lost, repeated or late. SOURCE: core/sync/README.md, "Messages". Thread safety: values.
+#ifndef GOSSAMER_CORE_SYNC_MESSAGE_H_
+#define GOSSAMER_CORE_SYNC_MESSAGE_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "absl/status/statusor.h"
+#include "core/base/time.h"
+#include "core/sync/record.h"
+
+namespace gossamer::sync_replication {
+
+// With each answer to its primary a copy promises not to serve for so long. It is short because a
+// read without a lease only takes one more round trip, whereas a failover has to wait for it.
+inline constexpr Duration kLease = Millis(150);
+
+struct Request {
+  enum class Kind : uint8_t {
+    kQuery,     // asks for a newer record
+    kSuspect,   // granted if the node `suspect` seems down to the receiver, too
+    kTrial,     // granted if a vote would be, for a high enough term; changes no term
+    kVote,      // for the sender, in `term`
+    kLead,      // from the winner of `term`
+    kHandover,  // to the target of the release in `record`, which is the source's
+  };
+
+  Kind kind = Kind::kQuery;
+  std::string shard;
+  uint64_t term = 0;
+  std::string suspect = {};
+  // The sender's. Only kQuery and kLead may come without one.
+  std::optional<Record> record = {};
+};
+
+struct Answer {
+  enum class Verdict : uint8_t {
+    kNone,  // not granted; for a handover: not decided yet
+    kGranted,
+    kRefused,  // a handover, for good
+  };
+
+  uint64_t seat = 0;
+  uint64_t copy = 0;  // 0 unless the sender is a member of the shard and has loaded its data
+  uint64_t term = 0;
+  // Of the sender's record.
+  uint64_t record_term = 0;
+  uint64_t record_version = 0;
+  Verdict verdict = Verdict::kNone;
+  bool eligible = false;         // sync-eligible
+  bool needs_successor = false;  // the sender is the shard's primary, and can win no term
+  std::optional<Record> newer_record = {};
+};
+
+// The texts are single lines. InvalidArgument names the field that is wrong.
+std::string RequestText(const Request& request);
+absl::StatusOr<Request> ParseRequest(std::string_view text);
+std::string AnswerText(const Answer& answer);
+absl::StatusOr<Answer> ParseAnswer(std::string_view text);
+
+}  // namespace gossamer::sync_replication
+
+#endif  // GOSSAMER_CORE_SYNC_MESSAGE_H_

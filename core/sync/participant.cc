@@ -1,0 +1,446 @@
+#include "core/sync/participant.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/sync/committee.h"
+
+namespace gossamer::sync_replication {
+namespace {
+
+constexpr Duration kHeartbeat = Millis(500);
+constexpr Duration kRetry = Millis(100);
+constexpr Duration kSaveRetry = Millis(500);
+
+}  // namespace
+
+Participant::Participant(const Options& options, const BugSet& bugs, Host* host)
+    : options_(options), bugs_(bugs), host_(*host), store_(host, bugs) {}
+
+// ---- The copy and the record ----
+
+void Participant::OnLoaded(const LoadedFiles& loaded, Instant now) {
+  loaded_ = true;
+  was_enabled_ = options_.enabled;
+  if (store_.state().shard.empty()) return;
+  if (Proves(store_.state().proof, loaded) || bugs_.Has(Bug::kSyncCopyId)) {
+    // The last process may have promised just before it ended.
+    promise_.others_until = now + kLease;
+    return;
+  }
+  host_.Notice("The files do not prove that this node has all writes that it acknowledged");
+  GiveUpCopy();
+}
+
+void Participant::GiveUpCopy() {
+  if (!store_.state().shard.empty()) store_.NewCopy(std::string(store_.state().shard));
+}
+
+bool Participant::IsConcerned(std::string_view shard) const {
+  return options_.enabled || was_enabled_ || !store_.state().shard.empty() ||
+         store_.Find(shard) != nullptr;
+}
+
+void Participant::SetView(ClusterView view) {
+  if (view.primary != view_.primary || view.shard != view_.shard) {
+    election_.reset();
+    next_election_ = {};
+    primary_needs_successor_ = false;
+    takeover_at_ = kNever;
+    takeovers_ = 0;
+    Announce();
+  }
+  view_ = std::move(view);
+  reviews_ = true;
+}
+
+bool Participant::owes_lease() const {
+  return now_ < std::max(promise_.until, promise_.others_until);
+}
+
+Duration Participant::Jitter(Duration most) {
+  return Micros(static_cast<int64_t>(host_.Random() % static_cast<uint64_t>(most.us + 1)));
+}
+
+void Participant::Step(const DataView& data, Instant now) {
+  now_ = now;
+  CheckCreation(data);
+  const std::string_view shard = has_record() ? std::string_view(view_.shard) : "";
+  if (store_.state().shard != shard) store_.NewCopy(std::string(shard));
+  CheckLeadership();
+  const bool outdated = election_ && (!has_record() || now >= election_->deadline() ||
+                                      IsNewer(*record(), *election_->question().record));
+  if (outdated) election_.reset();
+  if (has_record() && !view_.is_primary()) WatchPrimary();
+  if (has_record() && view_.is_primary() && !leader_) Stand(data);
+  if (leader_) Lead(data);
+  UpdateContacts(data);
+}
+
+void Participant::CheckCreation(const DataView& data) {
+  const bool turned_on = !std::exchange(was_enabled_, options_.enabled) && options_.enabled;
+  // Without slots and data there is nothing that a lost record could have protected.
+  const bool blank = entry() == nullptr && !view_.owns_slots && data.empty;
+  may_create_ = options_.enabled && view_.is_primary() && !has_record() &&
+                (may_create_ || turned_on || blank);
+  // A blank node may yet become a replica, and would leave a useless record behind.
+  const auto in_shard = [this](const NodeView& node) { return node.shard == view_.shard; };
+  const bool due =
+      may_create_ && !data.busy &&
+      (view_.owns_slots || data.importing || std::ranges::count_if(view_.nodes, in_shard) > 1);
+  if (due && now_ >= next_save_ && !CreateRecord().ok()) next_save_ = now_ + kSaveRetry;
+  needs_record_ = options_.enabled && entry() == nullptr && (due || !may_create_);
+}
+
+absl::Status Participant::CreateRecord() {
+  if (store_.state().shard != view_.shard) store_.NewCopy(view_.shard);
+  Record first = record() == nullptr ? Record{.shard = view_.shard} : *record();
+  // Slots may have moved in any way while the mode was off.
+  if (first.phase == Phase::kDisabled) first.given = first.taken = {};
+  first.term = entry() == nullptr ? 0 : NextGeneration(entry()->term);
+  first.version = 0;
+  first.phase = Phase::kOn;
+  first.primary = view_.myself;
+  first.copies = {copy()};
+  first.seats = {seat()};
+  first.release.reset();
+  if (first.term >= kMaxTerm / 2) return absl::FailedPreconditionError("No term is left");
+  if (seat().id == 0 || !store_.Merge(first)) {
+    return absl::FailedPreconditionError("The record cannot be saved; see the log");
+  }
+  host_.Notice("Created a record for this shard, with this node as its only copy");
+  next_election_ = {};
+  know_disabled_.clear();
+  return absl::OkStatus();
+}
+
+// ---- Winning a term ----
+
+void Participant::CheckLeadership() {
+  if (!leader_) return;
+  const Record& own = leader_->record();
+  const bool superseded = !has_record() || own.shard != view_.shard || IsNewer(*record(), own);
+  const bool holds = !superseded && view_.is_primary() && entry()->term == own.term &&
+                     leader_->self().copy == copy();
+  if (holds) return;
+  host_.Notice("Term " + std::to_string(own.term) + " of this primary has ended");
+  leader_.reset();
+  // Gossip needs time to report a successor, and a rival needs time to win.
+  next_election_ = now_ + (superseded ? view_.node_timeout : kRetry + Jitter(kRetry));
+  Announce();
+}
+
+void Participant::BeginElection(Request::Kind kind, uint64_t term) {
+  const std::string suspect = kind == Request::Kind::kSuspect ? view_.primary : "";
+  election_.emplace(Request{kind, view_.shard, term, suspect, *record()}, seat(),
+                    now_ + std::max(view_.node_timeout, Seconds(1)));
+  reviews_ = true;
+  Announce();
+}
+
+void Participant::Stand(const DataView& data) {
+  // A node that has restarted may have been replaced, and must not depose its successor.
+  const bool unsure = !view_.settled && record()->primary != view_.myself;
+  if (!in_sync() || unsure || now_ < next_election_) return election_.reset();
+  // The trial keeps a node that cannot win from raising terms.
+  if (!election_) BeginElection(Request::Kind::kTrial, entry()->term);
+  if (election_->kind() == Request::Kind::kTrial && election_->won()) {
+    const uint64_t term = std::max(entry()->term, election_->highest_term()) + 1;
+    if (term > kMaxTerm || !store_.Grant(term, *record())) {
+      next_election_ = now_ + kSaveRetry;
+      return election_.reset();
+    }
+    BeginElection(Request::Kind::kVote, term);
+  }
+  if (election_->kind() != Request::Kind::kVote) return;
+  if (election_->question().term != entry()->term) {
+    next_election_ = now_ + kRetry + Jitter(kRetry);
+    return election_.reset();
+  }
+  if (election_->won()) BeginTerm(data);
+}
+
+void Participant::BeginTerm(const DataView& data) {
+  election_.reset();
+  Record first = *record();
+  first.term = entry()->term;
+  first.version = 0;
+  first.primary = view_.myself;
+  if (!Contains(first.copies, copy())) first.copies.push_back(copy());
+  for (const Holder& other : record()->copies) {
+    const bool may_drop = std::cmp_greater(first.copies.size() - 1, options_.min_replicas);
+    if (may_drop && other != copy() && view_.Suspects(other.node)) std::erase(first.copies, other);
+  }
+  host_.Notice("Won term " + std::to_string(first.term) +
+               "; in-sync copies: " + std::to_string(first.copies.size()));
+  leader_.emplace(std::move(first), Leader::Self{copy(), seat(), data.log_end}, options_, bugs_,
+                  now_);
+  next_save_ = {};
+  reviews_ = true;
+}
+
+// ---- Leading ----
+
+void Participant::Lead(const DataView& data) {
+  SaveProposal();
+  const bool may_grow = !owes_lease() || bugs_.Has(Bug::kSyncWaitBeforeGrow);
+  leader_->Advance(view_, data, may_grow, now_);
+  if (!leader_->open() && !owes_lease() && leader_->record().phase == Phase::kDisabling) {
+    return EndSyncReplication();
+  }
+  if (std::optional<std::vector<Holder>> copies = leader_->NextCopies()) {
+    Record next = leader_->record();
+    for (const Holder& one : next.copies) {
+      if (!Contains(*copies, one)) host_.Notice("Dropping " + one.node + " from the in-sync set");
+    }
+    for (const Holder& one : *copies) {
+      if (!Contains(next.copies, one)) host_.Notice("Adding " + one.node + " to the in-sync set");
+    }
+    next.copies = *std::move(copies);
+    Propose(std::move(next));
+  }
+  if (!reviews_) return;
+  wanted_seats_ = ChooseCommittee(
+      view_, leader_->record().seats, options_.witnesses,
+      [this](const std::string& node) { return leader_->IsSilent(node, view_.node_timeout); });
+  if (std::optional<std::vector<Holder>> seats = leader_->NextSeats(wanted_seats_)) {
+    Record next = leader_->record();
+    next.seats = *std::move(seats);
+    Propose(std::move(next));
+  }
+}
+
+void Participant::Propose(Record next) {
+  leader_->Propose(std::move(next));
+  SaveProposal();
+}
+
+// A proposal that cannot be saved is not sent. It stays in force, since the file may have it.
+void Participant::SaveProposal() {
+  if (!IsNewer(leader_->record(), *record()) || now_ < next_save_) return;
+  if (!store_.Merge(leader_->record())) {
+    next_save_ = now_ + kSaveRetry;
+    return;
+  }
+  leader_->OnSaved();
+  reviews_ = true;
+  Announce();
+}
+
+bool Participant::Amend(absl::FunctionRef<void(Record*)> change) {
+  if (role() != Role::kServing || leader_->open()) return false;
+  Record next = leader_->record();
+  change(&next);
+  Propose(std::move(next));
+  return true;
+}
+
+void Participant::EndSyncReplication() {
+  if (now_ < next_save_) return;
+  Record last = leader_->record();
+  last.term = NextGeneration(last.term) - 1;
+  last.phase = Phase::kDisabled;
+  if (!store_.Merge(last)) {
+    next_save_ = now_ + kSaveRetry;
+    return;
+  }
+  host_.Notice("Synchronous replication is disabled for this shard");
+  leader_.reset();
+  store_.NewCopy("");
+  reviews_ = true;
+  Announce();
+}
+
+// ---- Following ----
+
+// Gossip elects a successor when a primary fails. It does not when the primary is up but has no
+// complete copy, or when too few voters are left.
+void Participant::WatchPrimary() {
+  constexpr Duration kRankDelay = Millis(300);
+  constexpr int kMaxDoublings = 3;
+  const bool able = in_sync() && view_.may_fail_over && !store_.failing() && !view_.primary.empty();
+  const bool few_voters = view_.voters <= 2;
+  if (!able || !few_voters || !view_.Suspects(view_.primary)) {
+    election_.reset();
+  } else if (!election_) {
+    BeginElection(Request::Kind::kSuspect, entry()->term);
+  }
+  if (!able || (!primary_needs_successor_ && !(election_ && election_->won()))) {
+    takeover_at_ = kNever;
+    return;
+  }
+  if (takeover_at_ == kNever) {
+    takeover_at_ = now_;
+    for (const Holder& other : record()->copies) {
+      if (other == copy()) break;
+      if (other.node != view_.primary) takeover_at_ = takeover_at_ + kRankDelay;
+    }
+  }
+  if (now_ < takeover_at_) return;
+  takeover_at_ = now_ + Seconds(int64_t{1} << std::min(takeovers_++, kMaxDoublings));
+  host_.Notice(primary_needs_successor_ ? "Taking over from a primary that can win no term"
+                                        : "Taking over: the committee finds the primary down");
+  host_.TakeOver(few_voters);
+}
+
+// ---- Messages ----
+
+Answer Participant::OnRequest(const Request& request, bool suspected, Instant now) {
+  using enum Request::Kind;
+  now_ = std::max(now_, now);
+  const bool merged = !request.record || store_.Merge(*request.record);
+  const bool granted =
+      (request.kind == kSuspect && suspected && merged) ||
+      (request.kind == kTrial && merged && store_.IsCurrent(*request.record)) ||
+      (request.kind == kVote && merged && store_.Grant(request.term, *request.record));
+  CheckLeadership();
+  Answer answer{.seat = merged ? store_.state().seat : 0, .eligible = options_.eligible};
+  if (granted) answer.verdict = Answer::Verdict::kGranted;
+  const Entry* const known = store_.Find(request.shard);
+  if (known == nullptr) return answer;
+  answer.term = known->term;
+  answer.record_term = known->record.term;
+  answer.record_version = known->record.version;
+  const bool newer = request.record ? IsNewer(known->record, *request.record)
+                                    : request.kind == kQuery || known->record.term > request.term;
+  if (newer && !(request.record && bugs_.Has(Bug::kSyncNewerRecord))) {
+    answer.newer_record = known->record;
+  }
+  if (!loaded_ || request.shard != store_.state().shard) return answer;
+  answer.copy = store_.state().copy;
+  answer.needs_successor = request.shard == view_.shard && role() == Role::kWaiting && !leader_ &&
+                           (!in_sync() || store_.failing());
+  if (request.kind == kLead && request.term == known->term) {
+    if (promise_.term != request.term) {
+      promise_.others_until = std::max(promise_.others_until, promise_.until);
+    }
+    promise_ = {known->record.primary, request.term, now_ + kLease, promise_.others_until};
+  }
+  return answer;
+}
+
+void Participant::UpdateContacts(const DataView& data) {
+  constexpr Duration kRetrySilent = Seconds(60);
+  if (std::exchange(streaming_, data.streaming) != data.streaming) reviews_ = true;
+  if (!std::exchange(reviews_, false)) return;
+  const bool spreads_end = record() != nullptr && !has_record() && view_.is_primary();
+  // Whoever does not hear from the winner of a term may have missed a record.
+  const bool asks = has_record() && (view_.is_primary() || !streaming_ ||
+                                     view_.Suspects(view_.primary) || !term_to_follow());
+  const std::vector<Holder> none;
+  const std::vector<Holder>& seats = record() == nullptr ? none : record()->seats;
+  contacts_.clear();
+  for (const NodeView& node : view_.nodes) {
+    if (node.id == view_.myself) continue;
+    const bool involved = (node.shard == view_.shard && node.capable) || node.id == view_.primary ||
+                          std::ranges::count(seats, node.id, &Holder::node) != 0;
+    const bool wanted = leader_ && std::ranges::count(wanted_seats_, node.id) != 0;
+    const bool informs = spreads_end && !know_disabled_.contains(node.id);
+    if (wanted || (involved && (asks || needs_record_ || informs))) contacts_.push_back(node.id);
+  }
+  std::erase_if(schedules_,
+                [this](const auto& one) { return std::ranges::count(contacts_, one.first) == 0; });
+  if (leader_) leader_->ForgetSilent(contacts_, kRetrySilent);
+}
+
+std::optional<Participant::Question> Participant::Ask(const std::string& node, Instant now) {
+  const Schedule& schedule = schedules_[node];
+  const bool due = schedule.serial != serial_ || now >= schedule.next_at;
+  if (!due && !(leader_ && leader_->OwesRound(node, round_))) return std::nullopt;
+  Question question{{.shard = view_.shard}, now, round_, serial_};
+  Request& request = question.request;
+  // The first record of a term has to be on disk before others hear of the term.
+  if (leader_ && record()->term == leader_->record().term) {
+    request.kind = Request::Kind::kLead;
+    request.term = record()->term;
+    if (!leader_->HasRecord(node)) request.record = *record();
+    leader_->OnAsked(node);
+  } else if (election_ && election_->Awaits(node)) {
+    request = election_->question();
+  } else if (record() != nullptr) {
+    request.record = *record();
+  }
+  return question;
+}
+
+void Participant::OnAnswer(const std::string& node, const Question& question,
+                           const Answer& answer) {
+  const Request& request = question.request;
+  if (request.shard != view_.shard) return;
+  const bool leads = request.kind == Request::Kind::kLead;
+  const Duration pause = leads ? kHeartbeat : has_record() ? kRetry : Seconds(1);
+  schedules_[node] = {question.serial, question.sent_at + pause};
+  if (answer.newer_record && answer.newer_record->shard == view_.shard) {
+    store_.Merge(*answer.newer_record);
+    reviews_ = true;
+  }
+  if (record() == nullptr) return;
+  if (!has_record() && answer.record_term == record()->term) know_disabled_.insert(node);
+  // Its holder has left the term, and uses the lease no longer.
+  if (node == promise_.holder && answer.term > promise_.term &&
+      Contains(record()->seats, {node, answer.seat})) {
+    promise_.until = {};
+  }
+  if (node == view_.primary) primary_needs_successor_ = answer.needs_successor;
+  if (election_) {
+    election_->OnAnswer(node, request, answer);
+    const bool refused = request.kind == Request::Kind::kVote && election_->Awaits(node);
+    if (refused) election_->EndBy(now_ + kRetry + Jitter(kRetry));
+  }
+  if (!leader_ || !leads || request.term != leader_->record().term) return;
+  if (answer.term > request.term && !bugs_.Has(Bug::kSyncTermInConfirm)) {
+    // A candidate has raised it. Only a yet higher term brings the committee back.
+    store_.Grant(answer.term, *record());
+  }
+  reviews_ = reviews_ || request.record;
+  leader_->OnAnswer(node, answer, question.sent_at, question.round);
+}
+
+void Participant::OnConnecting(const std::string& node) {
+  if (leader_) leader_->OnAsked(node);
+}
+
+void Participant::OnUnreachable(const std::string& node) {
+  if (leader_) leader_->OnUnreachable(node);
+  if (node == view_.primary) primary_needs_successor_ = false;
+}
+
+// ---- Operators ----
+
+absl::Status Participant::Enable(const DataView& data) {
+  if (!view_.is_primary()) return absl::FailedPreconditionError("Send this command to the primary");
+  if (has_record()) {
+    if (record()->phase == Phase::kOn) return absl::OkStatus();
+    return absl::UnavailableError("Synchronous replication is being disabled");
+  }
+  if (data.busy) return absl::UnavailableError("A data check or a slot migration is under way");
+  return CreateRecord();
+}
+
+absl::Status Participant::Disable() {
+  if (!view_.is_primary()) return absl::FailedPreconditionError("Send this command to the primary");
+  if (role() == Role::kOff || (has_record() && record()->phase == Phase::kDisabling)) return {};
+  if (!leader_) return absl::FailedPreconditionError("This primary has no term: " + Missing());
+  if (leader_->record().release) return absl::UnavailableError("Slots are being handed over");
+  if (Amend([](Record* next) { next->phase = Phase::kDisabling; })) return absl::OkStatus();
+  return absl::UnavailableError("The last change of the record is not confirmed yet");
+}
+
+absl::Status Participant::AcceptLoss(const DataView& data) {
+  if (role() == Role::kOff) {
+    return absl::FailedPreconditionError("This shard does not replicate synchronously");
+  }
+  const bool follows = data.streaming && !view_.Suspects(view_.primary);
+  const bool serves = leader_ && leader_->confirmed() && !leader_->record().release &&
+                      leader_->stall() != Leader::Stall::kNoMajority;
+  if (follows || serves) {
+    return absl::FailedPreconditionError("The shard has a primary, so there is no loss to accept");
+  }
+  absl::Status created = CreateRecord();
+  CheckLeadership();
+  next_election_ = {};
+  if (created.ok() && !view_.is_primary()) host_.TakeOver(/*without_voters=*/true);
+  return created;
+}
+
+}  // namespace gossamer::sync_replication

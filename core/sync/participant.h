@@ -1,0 +1,178 @@
+// A Participant is one node's part in synchronous replication: a member of its own shard, and a
+// witness for others. It does no I/O and reads no clock. SOURCE: core/sync/README.md.
+//
+// The host gives it the view of the cluster, calls Step in every turn and after every other input,
+// carries requests to contacts() and their answers back, and holds replies by role() and leader().
+// Thread safety: none.
+#ifndef GOSSAMER_CORE_SYNC_PARTICIPANT_H_
+#define GOSSAMER_CORE_SYNC_PARTICIPANT_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "absl/status/status.h"
+#include "core/base/time.h"
+#include "core/sync/election.h"
+#include "core/sync/leader.h"
+#include "core/sync/message.h"
+#include "core/sync/options.h"
+#include "core/sync/status.h"
+#include "core/sync/store.h"
+#include "core/sync/view.h"
+
+namespace gossamer::sync_replication {
+
+class Participant {
+ public:
+  class Host : public Store::Host {
+   public:
+    virtual void Notice(const std::string& text) = 0;
+    // Has gossip make this replica the primary: by the voters, or `without_voters`.
+    virtual void TakeOver(bool without_voters) = 0;
+
+   protected:
+    ~Host() = default;
+  };
+  // A request on its way, which the host gives back with the answer.
+  struct Question {
+    Request request;
+    Instant sent_at;
+    uint64_t round = 0;
+    uint64_t serial = 0;
+  };
+
+  // All of them outlive the participant. The options may change between calls.
+  Participant(const Options& options, const BugSet& bugs, Host* host);
+
+  // Load it, if there is a file, before any other call.
+  Store& store() { return store_; }
+  const Store& store() const { return store_; }
+  // Keeps the copy ID if the files prove it, and gives it up otherwise.
+  void OnLoaded(const LoadedFiles& loaded, Instant now);
+  // The data are about to lose writes that they may have acknowledged.
+  void GiveUpCopy();
+  // This node's shard has no earlier record, although the node may own slots.
+  void NoteFirstStart() { may_create_ = options_.enabled; }
+  // Says whether a node of that shard has to call SetView and Step at all.
+  bool IsConcerned(std::string_view shard) const;
+
+  void SetView(ClusterView view);
+  const ClusterView& view() const { return view_; }
+  // REQUIRES: OnLoaded and SetView were called.
+  void Step(const DataView& data, Instant now);
+
+  // ---- Messages ----
+
+  // `suspected`: what gossip says here of Request::suspect. REQUIRES: it is no handover.
+  Answer OnRequest(const Request& request, bool suspected, Instant now);
+  // Sorted.
+  const std::vector<std::string>& contacts() const { return contacts_; }
+  // Returns what is due for a contact that has no unanswered request.
+  std::optional<Question> Ask(const std::string& node, Instant now);
+  void OnAnswer(const std::string& node, const Question& question, const Answer& answer);
+  // The host is connecting to a contact, or has failed to.
+  void OnConnecting(const std::string& node);
+  void OnUnreachable(const std::string& node);
+  // Has all awaited copies answer a request that is sent from now on. Rounds rise.
+  void BeginRound(uint64_t round) { round_ = round; }
+
+  // ---- Operators. FailedPrecondition says why not; Unavailable: not at this moment. ----
+
+  absl::Status Enable(const DataView& data);
+  absl::Status Disable();
+  absl::Status AcceptLoss(const DataView& data);
+  // Proposes a changed record. Returns false unless this node serves and its record is confirmed.
+  bool Amend(absl::FunctionRef<void(Record*)> change);
+
+  // ---- Results ----
+
+  Role role() const;
+  // Null unless this node has won the present term.
+  const Leader* leader() const { return leader_ ? &*leader_ : nullptr; }
+  // The record of this node's shard, or null.
+  const Record* record() const;
+  bool in_sync() const;
+  // Returns the term in which this replica may take its primary's stream, if there is one.
+  std::optional<uint64_t> term_to_follow() const;
+  Status status() const;
+
+ private:
+  struct Schedule {
+    uint64_t serial = 0;  // of the last answered request
+    Instant next_at;
+  };
+  // The read lease that this node's copy has promised.
+  struct Promise {
+    std::string holder;
+    uint64_t term = 0;
+    Instant until;
+    Instant others_until;  // for earlier holders
+  };
+
+  const Entry* entry() const { return store_.Find(view_.shard); }
+  // The shard has a record that is not disabled.
+  bool has_record() const;
+  Holder copy() const { return {view_.myself, store_.state().copy}; }
+  Holder seat() const { return {view_.myself, store_.state().seat}; }
+  bool owes_lease() const;
+  Duration Jitter(Duration most);
+  // Has all contacts asked again, as there is something new to say.
+  void Announce() { ++serial_; }
+
+  void CheckCreation(const DataView& data);
+  // Begins a generation in which this node is the only copy and has the only seat.
+  absl::Status CreateRecord();
+  void CheckLeadership();
+  void Stand(const DataView& data);
+  void BeginElection(Request::Kind kind, uint64_t term);
+  void BeginTerm(const DataView& data);
+  void Lead(const DataView& data);
+  void Propose(Record next);
+  void SaveProposal();
+  void EndSyncReplication();
+  void WatchPrimary();
+  void UpdateContacts(const DataView& data);
+  std::string Missing() const;
+  std::string MissingOnLeader() const;
+
+  const Options& options_;
+  const BugSet& bugs_;
+  Host& host_;
+  Store store_;
+  ClusterView view_;
+  Instant now_;
+  bool loaded_ = false;
+  bool was_enabled_ = false;
+  bool may_create_ = false;  // a record, since no earlier one can be in force
+  bool needs_record_ = false;
+  Promise promise_;
+
+  std::optional<Election> election_;
+  Instant next_election_;
+  std::optional<Leader> leader_;
+  Instant next_save_;  // of a proposal
+  std::vector<std::string> wanted_seats_;
+  bool reviews_ = true;  // the committee and the contacts, as their inputs have changed
+  uint64_t round_ = 0;
+
+  // Of a replica.
+  bool streaming_ = false;
+  bool primary_needs_successor_ = false;
+  Instant takeover_at_ = kNever;
+  int takeovers_ = 0;  // in a row
+
+  std::vector<std::string> contacts_;
+  std::map<std::string, Schedule> schedules_;
+  std::set<std::string> know_disabled_;
+  uint64_t serial_ = 1;
+};
+
+}  // namespace gossamer::sync_replication
+
+#endif  // GOSSAMER_CORE_SYNC_PARTICIPANT_H_

@@ -1,0 +1,104 @@
+// The part of Participant that reports its state.
+#include <algorithm>
+#include <string>
+
+#include "core/sync/participant.h"
+
+namespace gossamer::sync_replication {
+namespace {
+
+std::string NodeList(const std::vector<Holder>& holders) {
+  std::string text;
+  for (const Holder& holder : holders) text.append(text.empty() ? "" : " ").append(holder.node);
+  return text;
+}
+
+}  // namespace
+
+const Record* Participant::record() const {
+  const Entry* const own = entry();
+  return own == nullptr ? nullptr : &own->record;
+}
+
+bool Participant::has_record() const {
+  const Record* const own = record();
+  return own != nullptr && own->phase != Phase::kDisabled;
+}
+
+bool Participant::in_sync() const {
+  return has_record() && (Contains(record()->copies, copy()) || bugs_.Has(Bug::kSyncInSet));
+}
+
+Role Participant::role() const {
+  if (!has_record() && !needs_record_) return Role::kOff;
+  if (!view_.is_primary()) return Role::kReplica;
+  const bool serves = leader_ && (leader_->confirmed() || bugs_.Has(Bug::kSyncConfirmFirst)) &&
+                      (!owes_lease() || bugs_.Has(Bug::kSyncLeaseWait));
+  return serves ? Role::kServing : Role::kWaiting;
+}
+
+std::optional<uint64_t> Participant::term_to_follow() const {
+  if (!has_record() || view_.is_primary() || record()->primary != view_.primary) return {};
+  if (record()->term != entry()->term && !bugs_.Has(Bug::kSyncFollowTerm)) return {};
+  return record()->term;
+}
+
+Status Participant::status() const {
+  Status status{.role = role(), .seat = seat().id, .copy = copy().id, .in_sync = in_sync()};
+  if (const Entry* const own = entry()) {
+    status.record = own->record;
+    status.term = own->term;
+  }
+  if (leader_) {
+    status.confirmed = !leader_->open();
+    status.commit_offset = std::max<int64_t>(leader_->committed(), 0);
+  }
+  if (status.role != Role::kOff) status.missing = Missing();
+  return status;
+}
+
+std::string Participant::Missing() const {
+  if (store_.failing()) return "this node cannot save its sync state file; see the log";
+  if (!has_record()) {
+    return "sync-replication is set, but this node has no record of its shard. If the shard is "
+           "changing to this mode, run CLUSTER SYNC ENABLE on its primary";
+  }
+  if (leader_) return MissingOnLeader();
+  if (!in_sync() && streaming_) {
+    return options_.eligible ? "this replica has not joined the in-sync set yet"
+                             : "this replica has sync-eligible no";
+  }
+  if (!in_sync()) {
+    return "this node may lack acknowledged writes, so it cannot take over. The last complete "
+           "copies were on: " +
+           NodeList(record()->copies) +
+           ". If none can return with its data, CLUSTER FAILOVER ACCEPT-LOSS makes this node serve";
+  }
+  if (!view_.is_primary() && !election_) {
+    if (!primary_needs_successor_ || view_.may_fail_over) return "";
+    return "the primary has no complete copy, and this replica has cluster-replica-no-failover; "
+           "CLUSTER FAILOVER FORCE makes it take over";
+  }
+  return "a new term needs a majority of the committee: " + NodeList(record()->seats);
+}
+
+std::string Participant::MissingOnLeader() const {
+  const Record& own = leader_->record();
+  const Leader::Stall stall = leader_->stall();
+  if (!leader_->confirmed() || stall == Leader::Stall::kNoMajority) {
+    return "the record needs a majority of the committee: " + NodeList(own.seats);
+  }
+  if (owes_lease()) return "the read lease of the previous primary has not ended yet";
+  if (stall == Leader::Stall::kMinReplicas || !leader_->HasMinReplicas()) {
+    return "fewer replicas are in sync than min-sync-replicas asks for";
+  }
+  if (own.release) {
+    return "the shard " + own.release->target_shard + " has not said whether it has taken " +
+           std::to_string(own.release->slots.count()) + " slots";
+  }
+  if (own.copies.size() == 1) return "no replica is in sync, so there can be no failover";
+  if (own.seats.size() < 3) return "failover needs a committee of three nodes";
+  return "";
+}
+
+}  // namespace gossamer::sync_replication

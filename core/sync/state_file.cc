@@ -1,0 +1,114 @@
+#include "core/sync/state_file.h"
+
+#include <array>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_split.h"
+#include "core/base/strings.h"
+#include "core/sync/fields.h"
+
+namespace gossamer::sync_replication {
+namespace {
+
+constexpr std::array<std::string_view, 3> kDurabilityNames = {"none", "written", "synced"};
+
+void ReadCopy(Fields* fields, StoredState* state) {
+  state->copy = fields->Number("copy");
+  state->shard = fields->Name("of");
+  if (state->copy == 0) fields->Fail("copy", "with a number above 0");
+  CopyProof& proof = state->proof;
+  proof.durability = static_cast<Durability>(fields->Choice("durability", kDurabilityNames));
+  proof.boot_id = fields->Text("boot");
+  if (!fields->Has("shutdown")) return;
+  const std::optional<StoredPosition> end = ParsePosition(fields->Text("shutdown"));
+  if (!end) return fields->Fail("shutdown", "with offset:replication-id:former-id");
+  proof.shutdown = {*end, static_cast<int64_t>(fields->Number("last-write", INT64_MAX))};
+}
+
+absl::Status ReadEntry(Fields* fields, StoredState* state) {
+  const uint64_t term = fields->Number("in-term", kMaxTerm);
+  absl::StatusOr<Record> record = ParseRecord(fields->TakeRest());
+  if (!fields->status().ok()) return fields->status();
+  if (!record.ok()) return record.status();
+  if (term < record->term)
+    return absl::InvalidArgumentError("expected in-term to be at least term");
+  const std::string shard = record->shard;
+  if (state->entries.try_emplace(shard, Entry{term, *std::move(record)}).second) return {};
+  return absl::InvalidArgumentError("expected one record of the shard " + shard + ", not two");
+}
+
+absl::Status ReadStateLine(std::string_view line, StoredState* state, bool* ended) {
+  Fields fields(line);
+  if (state->seat == 0) {
+    const uint64_t format = fields.Number("format");
+    if (format != 1) fields.Fail("format", "with 1; a later release may have written this file");
+    state->seat = fields.Number("seat");
+    if (state->seat == 0) fields.Fail("seat", "with a number above 0");
+  } else if (fields.Has("copy") && state->shard.empty()) {
+    ReadCopy(&fields, state);
+  } else if (fields.Has("records")) {
+    *ended = true;
+    if (fields.Number("records") != state->entries.size()) {
+      fields.Fail("records",
+                  "with the number of records, " + std::to_string(state->entries.size()));
+    }
+  } else {
+    return ReadEntry(&fields, state);
+  }
+  return fields.status();
+}
+
+}  // namespace
+
+bool Proves(const CopyProof& proof, const LoadedFiles& loaded) {
+  if (proof.shutdown && loaded.position && HasAllWrites(*loaded.position, *proof.shutdown)) {
+    return true;
+  }
+  if (!loaded.append_only) return false;
+  const bool same_kernel = !proof.boot_id.empty() && proof.boot_id == loaded.boot_id;
+  return proof.durability == Durability::kSynced ||
+         (proof.durability == Durability::kWritten && same_kernel);
+}
+
+std::string StateText(const StoredState& state) {
+  std::string text = "format=1 seat=" + std::to_string(state.seat) + "\n";
+  if (!state.shard.empty()) {
+    const CopyProof& proof = state.proof;
+    text += "copy=" + std::to_string(state.copy) + " of=" + state.shard +
+            " durability=" + std::string(kDurabilityNames[static_cast<size_t>(proof.durability)]) +
+            " boot=" + proof.boot_id;
+    if (proof.shutdown) {
+      text += " shutdown=" + PositionText(proof.shutdown->end) +
+              " last-write=" + std::to_string(proof.shutdown->last_write_end);
+    }
+    text += "\n";
+  }
+  for (const auto& [shard, entry] : state.entries) {
+    text += "in-term=" + std::to_string(entry.term) + " " + RecordText(entry.record) + "\n";
+  }
+  return text + "records=" + std::to_string(state.entries.size()) + "\n";
+}
+
+absl::StatusOr<StoredState> ParseState(std::string_view text) {
+  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+  if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
+  StoredState state;
+  bool ended = false;
+  size_t number = 0;
+  for (const absl::string_view raw : absl::StrSplit(ToAbsl(text), '\n')) {
+    ++number;
+    const std::string_view line = ToStd(absl::StripAsciiWhitespace(raw));
+    if (line.empty()) continue;
+    const absl::Status read = ended ? absl::InvalidArgumentError("expected the end of the file")
+                                    : ReadStateLine(line, &state, &ended);
+    if (read.ok()) continue;
+    return absl::InvalidArgumentError("line " + std::to_string(number) + ": " +
+                                      std::string(read.message()));
+  }
+  if (!ended) return absl::InvalidArgumentError("it is truncated; expected a last line 'records='");
+  return state;
+}
+
+}  // namespace gossamer::sync_replication

@@ -1,0 +1,60 @@
+// StoredState is the content of sync.conf. SOURCE: core/sync/README.md, "sync.conf". Thread safety:
+// values.
+#ifndef GOSSAMER_CORE_SYNC_STATE_FILE_H_
+#define GOSSAMER_CORE_SYNC_STATE_FILE_H_
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "absl/status/statusor.h"
+#include "core/replication/stored_position.h"
+#include "core/sync/record.h"
+
+namespace gossamer::sync_replication {
+
+// What holds for every offset that a node acknowledges, from the weakest on.
+enum class Durability : uint8_t {
+  kNone,
+  kWritten,  // to the append-only file
+  kSynced,
+};
+
+// Why the files of a node hold all that its copy has acknowledged.
+struct CopyProof {
+  Durability durability = Durability::kNone;
+  std::string boot_id = {};  // of the kernel that has the written data
+  std::optional<ShutdownPosition> shutdown = {};
+};
+
+// What a process finds when it starts.
+struct LoadedFiles {
+  bool append_only = false;  // the data are from an append-only file
+  std::optional<StoredPosition> position = {};
+  std::string boot_id = {};
+};
+bool Proves(const CopyProof& proof, const LoadedFiles& loaded);
+
+struct Entry {
+  uint64_t term = 0;  // the highest that the node has granted or seen in a record
+  Record record;
+};
+
+struct StoredState {
+  uint64_t seat = 0;
+  std::string shard;  // whose data the copy is; empty: there is no copy
+  uint64_t copy = 0;
+  CopyProof proof;
+  std::map<std::string, Entry, std::less<>> entries;  // by shard
+};
+
+std::string StateText(const StoredState& state);
+// InvalidArgument names the line and what is wrong with it.
+absl::StatusOr<StoredState> ParseState(std::string_view text);
+
+}  // namespace gossamer::sync_replication
+
+#endif  // GOSSAMER_CORE_SYNC_STATE_FILE_H_

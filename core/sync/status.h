@@ -1,0 +1,35 @@
+// A Status is what INFO, CLUSTER EXPLAIN and the simulator's checkers see of synchronous
+// replication on one node. Thread safety: values.
+#ifndef GOSSAMER_CORE_SYNC_STATUS_H_
+#define GOSSAMER_CORE_SYNC_STATUS_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "core/sync/record.h"
+
+namespace gossamer::sync_replication {
+
+enum class Role : uint8_t {
+  kOff,  // the shard replicates asynchronously
+  kReplica,
+  kWaiting,  // a primary that may not serve
+  kServing,
+};
+
+struct Status {
+  Role role = Role::kOff;
+  std::optional<Record> record = {};  // of this node's shard
+  uint64_t term = 0;                  // the highest that this node knows
+  uint64_t seat = 0;                  // this node's IDs; 0: it has none yet
+  uint64_t copy = 0;
+  bool in_sync = false;    // its copy is in the record's set
+  bool confirmed = false;  // known on the primary only, as is the next one
+  int64_t commit_offset = 0;
+  std::string missing = {};  // why the shard does not serve, or has no redundancy; may be empty
+};
+
+}  // namespace gossamer::sync_replication
+
+#endif  // GOSSAMER_CORE_SYNC_STATUS_H_

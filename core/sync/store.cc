@@ -1,0 +1,88 @@
+#include "core/sync/store.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace gossamer::sync_replication {
+
+absl::Status Store::Load(std::string_view text) {
+  absl::StatusOr<StoredState> parsed = ParseState(text);
+  if (!parsed.ok()) return parsed.status();
+  state_ = *std::move(parsed);
+  if (bugs_.Has(Bug::kSyncSavedTerm)) {
+    for (auto& [shard, entry] : state_.entries) entry.term = entry.record.term;
+  }
+  return absl::OkStatus();
+}
+
+const Entry* Store::Find(std::string_view shard) const {
+  const auto found = state_.entries.find(shard);
+  return found == state_.entries.end() ? nullptr : &found->second;
+}
+
+uint64_t Store::NewId() { return std::max<uint64_t>(host_.Random(), 1); }
+
+bool Store::Replace(StoredState next) {
+  if (next.seat == 0) next.seat = NewId();
+  failing_ = !host_.Save(StateText(next));
+  if (failing_) {
+    // The file may have either proof.
+    copy_unsaved_ = copy_unsaved_ || next.proof.durability > state_.proof.durability;
+    return false;
+  }
+  state_ = std::move(next);
+  copy_unsaved_ = false;
+  return true;
+}
+
+bool Store::Merge(const Record& record) {
+  // Far more shards than a cluster has in its life; a peer cannot fill the disk with entries.
+  constexpr size_t kMaxEntries = 16384;
+  const Entry* const old = Find(record.shard);
+  if (old != nullptr && !IsNewer(record, old->record)) return true;
+  if (old == nullptr && state_.entries.size() >= kMaxEntries) return false;
+  StoredState next = state_;
+  Entry& entry = next.entries[record.shard];
+  const auto seated = [this](const Record& one) {
+    return std::ranges::count(one.seats, state_.seat, &Holder::id) != 0;
+  };
+  const bool unseated = seated(entry.record) && !seated(record) && record.shard != state_.shard;
+  entry = {std::max(entry.term, record.term), record};
+  if (unseated && bugs_.Has(Bug::kSyncKeepRecord)) next.entries.erase(record.shard);
+  return Replace(std::move(next));
+}
+
+bool Store::IsCurrent(const Record& record) const {
+  const Entry* const entry = Find(record.shard);
+  if (entry == nullptr || entry->record.phase == Phase::kDisabled) return false;
+  return !IsNewer(entry->record, record) || bugs_.Has(Bug::kSyncNewerRecord);
+}
+
+bool Store::Grant(uint64_t term, const Record& record) {
+  if (!IsCurrent(record)) return false;
+  const uint64_t own = Find(record.shard)->term;
+  if (term <= own) return term == own && bugs_.Has(Bug::kSyncOneVote);
+  StoredState next = state_;
+  next.entries[record.shard].term = term;
+  return Replace(std::move(next));
+}
+
+void Store::NewCopy(const std::string& shard) {
+  state_.shard = shard;
+  state_.copy = shard.empty() ? 0 : NewId();
+  state_.proof = {};
+  copy_unsaved_ = true;
+  Replace(state_);
+}
+
+bool Store::SetProof(const CopyProof& proof) {
+  StoredState next = state_;
+  next.proof = proof;
+  return Replace(std::move(next));
+}
+
+bool Store::PromisesAtMost(Durability durability) const {
+  return !copy_unsaved_ && !state_.proof.shutdown && state_.proof.durability <= durability;
+}
+
+}  // namespace gossamer::sync_replication

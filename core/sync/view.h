@@ -1,0 +1,75 @@
+// These values tell the protocol what gossip and the data side know. Either may be out of date:
+// they decide when a node acts, never whether that is safe. Thread safety: values.
+#ifndef GOSSAMER_CORE_SYNC_VIEW_H_
+#define GOSSAMER_CORE_SYNC_VIEW_H_
+
+#include <algorithm>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/time.h"
+
+namespace gossamer::sync_replication {
+
+struct NodeView {
+  std::string id;
+  std::string shard = {};
+  std::string host = {};
+  uint16_t port = 0;  // the one that replicas use
+  std::string zone = {};
+  bool primary = false;
+  bool capable = true;     // it is known to run Gossamer
+  bool suspected = false;  // PFAIL or FAIL, or it refuses connections
+  bool failed = false;     // FAIL
+};
+
+struct ClusterView {
+  const NodeView* Find(std::string_view id) const {
+    const auto found = std::ranges::lower_bound(nodes, id, {}, &NodeView::id);
+    return found != nodes.end() && found->id == id ? &*found : nullptr;
+  }
+  bool Suspects(std::string_view id) const {
+    const NodeView* const node = Find(id);
+    return id != myself && (node == nullptr || node->suspected);
+  }
+  bool IsMember(std::string_view id) const {
+    const NodeView* const node = Find(id);
+    return node != nullptr && node->shard == shard;
+  }
+  bool is_primary() const { return primary == myself; }
+
+  std::string myself;
+  std::string shard;
+  std::string primary;          // this node, or the one that it follows; empty if that is unknown
+  std::vector<NodeView> nodes;  // all, this one included, sorted by ID
+  uint32_t voters = 0;          // primaries with slots
+  Duration node_timeout = Seconds(15);
+  bool owns_slots = false;
+  bool settled = true;        // since it started, it has had time to hear of a successor
+  bool may_fail_over = true;  // not cluster-replica-no-failover
+};
+
+// A replica whose link to this node was made in the present term.
+struct ReplicaProgress {
+  uint64_t copy = 0;
+  int64_t acknowledged = -1;
+};
+
+struct DataView {
+  int64_t log_end = 0;
+  // The offset that this node's own copy acknowledges.
+  int64_t own_offset = 0;
+  bool empty = false;      // no keys and no functions
+  bool importing = false;  // slots of another shard
+  // A data check or a handover of slots is under way, which this protocol cannot take over.
+  bool busy = false;
+  bool streaming = false;  // a replica's link is up
+  std::span<const ReplicaProgress> replicas = {};
+};
+
+}  // namespace gossamer::sync_replication
+
+#endif  // GOSSAMER_CORE_SYNC_VIEW_H_
