@@ -26,9 +26,12 @@ gossamer_layer(sim_check
     safety/vote_once.cc
     liveness/convergence.cc
     liveness/one_primary.cc
+    liveness/sync_progress.cc
     quality/false_fail.cc
     checkers.cc
     # Internal headers, which are not installed.
+    liveness/sync_progress.h
+    safety/no_lost_write.h
     common/failover_obstacle.h
     common/node_conditions.h
     common/unserved_cause.h

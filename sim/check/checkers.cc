@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/check/liveness/one_primary.h"
+#include "sim/check/liveness/sync_progress.h"
 #include "sim/check/safety/bounded_tables.h"
 #include "sim/check/safety/client_history.h"
 #include "sim/check/safety/durable_vote.h"
@@ -14,6 +15,7 @@
 #include "sim/check/safety/kept_writes.h"
 #include "sim/check/safety/lost_writes.h"
 #include "sim/check/safety/minority_stops.h"
+#include "sim/check/safety/no_lost_write.h"
 #include "sim/check/safety/one_owner.h"
 #include "sim/check/safety/one_writer.h"
 #include "sim/check/safety/quorum_fail.h"
@@ -48,6 +50,8 @@ Checkers MakeCheckers() {
   for (size_t rule = 0; rule < kHistoryRules; ++rule) {
     made.all.push_back(std::make_unique<ClientHistory>(static_cast<HistoryRule>(rule)));
   }
+  made.all.push_back(std::make_unique<NoLostWrite>());
+  made.all.push_back(std::make_unique<SyncProgress>());
   made.all.push_back(std::make_unique<ForgottenStay>());
   made.all.push_back(std::make_unique<ShardSettles>());
   made.all.push_back(std::make_unique<OnePrimary>());

@@ -12,6 +12,7 @@
 #include "sim/fuzz/draw_liveness.h"
 #include "sim/fuzz/draw_operations.h"
 #include "sim/fuzz/draw_timeline.h"
+#include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/schema/describe.h"
@@ -115,6 +116,8 @@ void ExpectInvariants(bool beyond, Scenario* s) {
   const bool corrupt = ClassesOf(*s).test(ClassOf(FaultKind::kCorrupt));
   for (const NameInfo& info : InvariantNames()) {
     if (info.name == "all" || info.name == "false_fail") continue;
+    const bool of_sync = info.name == "no_lost_write" || info.name == "sync_progress";
+    if (of_sync && !StartsWithSyncReplication(*s)) continue;
     if (info.name == "convergence" && AgreesLate(*s)) continue;
     if ((info.name == "convergence" || info.name == "one_primary") && IsDataRun(*s)) continue;
     const bool known = std::any_of(

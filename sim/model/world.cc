@@ -171,6 +171,7 @@ void World::Impl::BeginWorkload() {
       std::make_unique<DataServers>(scenario, &nodes, &hosts, &network, &cpu, &replication, &queue);
   workload = std::make_unique<Workload>(spec, scenario.replication.lag, options.seed,
                                         std::move(beside), servers.get(), &queue, &trace);
+  workload->CheckDurability(scenario);
   if (spec.mixed) {
     traffic = std::make_unique<MixedTraffic>(scenario, options.seed, &workload->data(), &trace);
   }
@@ -316,7 +317,7 @@ RunResult World::Run() {
   w.result.emptied_shards = EmptiedShards(w.hosts, w.nodes);
   if (w.workload) {
     ClientResult clients = w.workload->Finish();
-    if (w.traffic) clients.mixed = w.traffic->Finish();
+    if (w.traffic) w.traffic->Finish(&clients);
     w.result.clients = std::make_shared<const ClientResult>(std::move(clients));
     for (Observer* o : w.observers) o->OnClients(w.queue.now(), *w.result.clients);
   }

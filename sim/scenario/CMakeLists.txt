@@ -11,6 +11,8 @@ gossamer_layer(sim_scenario
     types/steady_state.cc
     types/steady_state.h
     types/units.cc
+    expect/durable_promise.cc
+    expect/durable_promise.h
     expect/expectations.cc
     expect/run_length.cc
     schema/describe.cc

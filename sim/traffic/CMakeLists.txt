@@ -3,6 +3,7 @@ gossamer_layer(sim_traffic
     command_mix.cc command_mix.h
     data_tracker.cc data_tracker.h
     disk_history.cc disk_history.h
+    durable_order.cc durable_order.h
     file_checks.cc file_checks.h
     history.cc history.h
     history_checks.cc history_checks.h

@@ -1,6 +1,5 @@
 #include "sim/traffic/history.h"
 
-#include <algorithm>
 #include <charconv>
 #include <utility>
 
@@ -45,10 +44,7 @@ Operation* History::Next(uint32_t connection) const {
 }
 
 void Verdicts::Report(HistoryRule rule, Instant at, uint32_t node, std::string_view text) {
-  std::vector<HistoryVerdict::Violation>& all = of(rule).violations;
-  const auto later = std::ranges::upper_bound(all, at, {}, &HistoryVerdict::Violation::at);
-  all.insert(later, {at, node, EscapeBytes(text)});
-  if (all.size() > ClientResult::kNamed) all.pop_back();
+  of(rule).Report(at, node, EscapeBytes(text));
 }
 
 resp::Reply ParseReply(std::string_view bytes) {

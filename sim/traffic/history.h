@@ -40,6 +40,7 @@ struct Operation {
   // What the specification replies, where it applies.
   std::optional<resp::Reply> expected;
   std::optional<resp::Reply> reply;  // as the client got it
+  Instant answered_at = kNever;
 
   const std::string& name() const { return arguments.front(); }
   // Returns "`LPOP {778}:queue` on node 3 at 12.345 s".

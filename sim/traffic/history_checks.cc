@@ -16,8 +16,9 @@ using Kind = resp::Reply::Kind;
 using Promise = DiskHistory::Promise;
 
 // Errors that the state of a node causes, also within a transaction or a script.
-constexpr std::array<std::string_view, 7> kStateErrors = {
-    "-OOM", "-NOREPLICAS", "-MISCONF", "-READONLY", "-CLUSTERDOWN", "-UNBLOCKED", "non local key"};
+constexpr std::array<std::string_view, 8> kStateErrors = {
+    "-OOM",      "-NOSYNCREPLICAS", "-NOREPLICAS", "-MISCONF",
+    "-READONLY", "-CLUSTERDOWN",    "-UNBLOCKED",  "non local key"};
 
 std::vector<uint32_t> KeysOf(const std::vector<Arguments>& commands) {
   std::vector<uint32_t> keys;
@@ -50,8 +51,10 @@ bool SyncsAlways(const server::ServerConfig& config) {
 
 }  // namespace
 
-HistoryChecks::HistoryChecks(uint32_t tags, Machines* machines, History* history)
+HistoryChecks::HistoryChecks(uint32_t tags, bool holds_replies, Machines* machines,
+                             History* history)
     : tags_(tags),
+      holds_replies_(holds_replies),
       machines_(*machines),
       history_(*history),
       before_(machines->size()),
@@ -101,24 +104,29 @@ void HistoryChecks::AfterCommands(uint32_t node) {
 
 void HistoryChecks::OnRepliesReleased(uint32_t node, Instant at,
                                       std::span<server::Connection* const> connections) {
+  // Only the client can tell then which replies have left.
+  if (holds_replies_) return files_.TryRestart(node);
   std::set<uint32_t> open;
   for (server::Connection* connection : connections) {
     const std::optional<uint32_t> number = history_.ConnectionNamed(connection->session().name);
     if (number && !connection->closed()) open.insert(*number);
   }
 
-  // A reply may leave although the write to the file has failed.
-  const AofState& aof = tracker_.data(node).aof;
-  const bool written = aof.on && aof.error.empty() && aof.synced != INT64_MIN;
-  const bool always = SyncsAlways(machines_.process(node)->config());
-  for (const auto& [operation, step, synced] : std::exchange(unreleased_[node], {})) {
-    if (!open.contains(operation->connection)) continue;
-    operation->released_at = at;
-    if (!step || !written) continue;
-    files_.Promised(node, synced && always ? Promise::kSynced : Promise::kWritten, *step,
-                    "the reply to " + operation->Text());
+  for (const Unreleased& reply : std::exchange(unreleased_[node], {})) {
+    if (!open.contains(reply.operation->connection)) continue;
+    reply.operation->released_at = at;
+    NoteReleased(node, reply);
   }
   files_.TryRestart(node);
+}
+
+void HistoryChecks::NoteReleased(uint32_t node, const Unreleased& reply) {
+  // A reply may leave although the write to the file has failed.
+  const AofState& aof = tracker_.data(node).aof;
+  if (!reply.step || !aof.on || !aof.error.empty() || aof.synced == INT64_MIN) return;
+  const bool synced = reply.synced && SyncsAlways(machines_.process(node)->config());
+  files_.Promised(node, synced ? Promise::kSynced : Promise::kWritten, *reply.step,
+                  "the reply to " + reply.operation->Text());
 }
 
 void HistoryChecks::BeforeCommand(uint32_t node, const Session& /*session*/) {
@@ -346,6 +354,13 @@ void HistoryChecks::CheckBacklog(uint32_t node) {
 // ---- What the clients get ----
 
 void HistoryChecks::OnReply(const Operation& operation) {
+  std::vector<Unreleased>& held = unreleased_[operation.node];
+  const auto reply = std::ranges::find(held, &operation, &Unreleased::operation);
+  if (holds_replies_ && reply != held.end()) {
+    // A node that has stepped down since may have replaced its files.
+    if (tracker_.position(operation.node).term != 0) NoteReleased(operation.node, *reply);
+    held.erase(reply);
+  }
   JudgeReply(operation);
   if (const auto wait = waits_.extract(operation.number)) JudgeWait(operation, wait.mapped());
   if (operation.name() == "SCAN" && operation.reply->items.size() == 2) JudgeScan(operation);
@@ -412,9 +427,30 @@ void HistoryChecks::JudgeScan(const Operation& operation) {
   }
 }
 
-MixedResult HistoryChecks::Finish(Instant leases_until) {
-  order_.Judge(tags_, tracker_.values(), leases_until, &verdicts_);
+std::vector<FinalValue> HistoryChecks::FinalValues() {
+  std::vector<FinalValue> all;
+  for (uint32_t node = 0; node < machines_.size(); ++node) {
+    if (!tracker_.running(node)) continue;
+    const Routing& routing = *tracker_.data(node).routing;
+    const uint32_t term = tracker_.position(node).term;
+    for (uint32_t key = 0; term != 0 && key < tags_ * kKeysPerTag; ++key) {
+      const Slot slot = SlotOfTag(TagOf(key));
+      if (routing.owner[slot] != routing.myself || IsOpen(routing, slot)) continue;
+      all.push_back(
+          {key, node, term, (*tracker_.data_set(node))[key], tracker_.latest_time(), now()});
+    }
+  }
+  return all;
+}
+
+MixedResult HistoryChecks::Finish(Instant leases_until,
+                                  const std::optional<DurablePromise>& promise) {
+  order_.Judge(tags_, tracker_.values(), leases_until, &verdicts_, promise.has_value());
   MixedResult result;
+  if (promise) {
+    result.no_lost_write =
+        JudgeDurableOrder(tags_, order_, FinalValues(), tracker_.values(), *promise, &verdicts_);
+  }
   result.verdicts = verdicts_.all();
   for (const Operation& operation : history_.operations()) {
     ++result.commands;

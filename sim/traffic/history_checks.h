@@ -20,7 +20,9 @@
 
 #include "sim/node/machines.h"
 #include "sim/node/node_observer.h"
+#include "sim/scenario/expect/durable_promise.h"
 #include "sim/traffic/data_tracker.h"
+#include "sim/traffic/durable_order.h"
 #include "sim/traffic/file_checks.h"
 #include "sim/traffic/history.h"
 #include "sim/traffic/key_order.h"
@@ -30,14 +32,16 @@ namespace gossamer::sim::traffic {
 
 class HistoryChecks final : public NodeObserver {
  public:
-  // The pointers outlive all calls.
-  HistoryChecks(uint32_t tags, Machines* machines, History* history);
+  // The pointers outlive all calls. `holds_replies`: a reply may leave turns after its command, or
+  // never, as with synchronous replication.
+  HistoryChecks(uint32_t tags, bool holds_replies, Machines* machines, History* history);
 
   // To be called when a client has got the operation's reply.
   void OnReply(const Operation& operation);
   void OnProtocolError(uint32_t node, const std::string& error);
-  // To be called once, at the end. Leases promise nothing from `leases_until` on.
-  MixedResult Finish(Instant leases_until);
+  // To be called once, at the end. Leases promise nothing from `leases_until` on. With a
+  // `promise`, failovers and restarts excuse nothing.
+  MixedResult Finish(Instant leases_until, const std::optional<DurablePromise>& promise);
 
   void OnNewDisk(uint32_t node) override { tracker_.disk(node).Erase(); }
   void OnLoaded(uint32_t node, server::DataNode* data) override;
@@ -89,6 +93,9 @@ class HistoryChecks final : public NodeObserver {
   void Specify(Operation* operation, std::vector<Arguments> commands, std::string_view reply);
   bool IsUnspecified(uint32_t node, const std::vector<uint32_t>& keys, std::string_view reply);
   void NoteWrite(const Operation& operation);
+  // Notes what the reply promises of the node's append-only file.
+  void NoteReleased(uint32_t node, const Unreleased& reply);
+  std::vector<FinalValue> FinalValues();
   void OnScan(const Operation& operation);
   void CheckMemory(uint32_t node, const Command& command);
   void CheckBacklog(uint32_t node);
@@ -99,6 +106,7 @@ class HistoryChecks final : public NodeObserver {
               const std::string& details);
 
   const uint32_t tags_;
+  const bool holds_replies_;
   Machines& machines_;
   History& history_;
   Verdicts verdicts_;

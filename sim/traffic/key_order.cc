@@ -11,9 +11,11 @@ namespace {
 
 class Judgement {
  public:
-  Judgement(uint32_t tags, const Values& values, Instant leases_until, Verdicts* verdicts)
+  Judgement(uint32_t tags, const Values& values, Instant leases_until, bool leases_only,
+            Verdicts* verdicts)
       : values_(values),
         leases_until_(leases_until),
+        leases_only_(leases_only),
         verdicts_(*verdicts),
         tags_(tags),
         keys_(size_t{tags} * kKeysPerTag) {}
@@ -39,6 +41,7 @@ class Judgement {
     const bool needs_lease =
         !access.stale_reads || !values_.Matches(access.before, access.after, access.now);
     if (access.operation->released_at && needs_lease && !access.open) JudgeServer(access);
+    if (leases_only_) return;
     if (!access.operation->reply) return Allow(&key, access.after);
     JudgeValue(access, key);
     // A primary may answer for a while after its successor was elected.
@@ -120,6 +123,7 @@ class Judgement {
 
   const Values& values_;
   const Instant leases_until_;
+  const bool leases_only_;
   Verdicts& verdicts_;
   std::vector<TagState> tags_;
   std::vector<KeyState> keys_;
@@ -127,9 +131,9 @@ class Judgement {
 
 }  // namespace
 
-void KeyOrder::Judge(uint32_t tags, const Values& values, Instant leases_until,
-                     Verdicts* verdicts) const {
-  Judgement judgement(tags, values, leases_until, verdicts);
+void KeyOrder::Judge(uint32_t tags, const Values& values, Instant leases_until, Verdicts* verdicts,
+                     bool leases_only) const {
+  Judgement judgement(tags, values, leases_until, leases_only, verdicts);
   for (const Fact& fact : facts_) std::visit(judgement, fact);
 }
 

@@ -54,8 +54,11 @@ class KeyOrder {
   using Fact = std::variant<Access, Overwrite, NewTerm, Handover, BrokenMigration>;
 
   void Add(const Fact& fact) { facts_.push_back(fact); }
-  // Leases promise nothing from `leases_until` on.
-  void Judge(uint32_t tags, const Values& values, Instant leases_until, Verdicts* verdicts) const;
+  const std::vector<Fact>& facts() const { return facts_; }
+  // Leases promise nothing from `leases_until` on. `leases_only`: the caller judges the values
+  // (durable_order.h).
+  void Judge(uint32_t tags, const Values& values, Instant leases_until, Verdicts* verdicts,
+             bool leases_only = false) const;
 
  private:
   std::vector<Fact> facts_;

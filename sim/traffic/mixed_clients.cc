@@ -97,7 +97,10 @@ void MixedClients::Send(Client* client, Connection* connection, Arguments argume
   const std::vector<std::string_view> views(operation->arguments.begin(),
                                             operation->arguments.end());
   connection->resp->Send(views, [this, client, connection, operation](const resp::Reply* reply) {
-    if (reply != nullptr) operation->reply = *reply;
+    if (reply != nullptr) {
+      operation->reply = *reply;
+      operation->answered_at = scheduler_.now();
+    }
     OnReply(client, connection, operation);
     // In a task of its own, as a connection must not be replaced from within its callback.
     if (--client->unanswered == 0)

@@ -6,6 +6,7 @@
 
 #include "core/base/hash.h"
 #include "core/base/strings.h"
+#include "sim/scenario/expect/durable_promise.h"
 #include "sim/traffic/history.h"
 #include "sim/traffic/history_checks.h"
 #include "sim/traffic/mixed_clients.h"
@@ -38,6 +39,8 @@ bool EndsPromiseOfLeases(const TimelineItem& item) {
 }
 
 Instant LeasesPromisedUntil(const Scenario& scenario, const Machines& machines) {
+  // A replaced primary may still send the replies that its successor has acknowledged.
+  if (UsesSyncReplication(scenario)) return {};
   for (uint32_t node = 0; node < machines.size(); ++node) {
     if (!machines.bus()->rules(node).leases) return {};
   }
@@ -51,7 +54,8 @@ struct MixedTraffic::Impl {
   Impl(const Scenario& the_scenario, Machines* the_machines)
       : scenario(the_scenario),
         machines(*the_machines),
-        checks(static_cast<uint32_t>(scenario.workload->mixed->tags), &machines, &history) {}
+        checks(static_cast<uint32_t>(scenario.workload->mixed->tags), UsesSyncReplication(scenario),
+               &machines, &history) {}
 
   const Scenario& scenario;
   Machines& machines;
@@ -79,8 +83,12 @@ MixedTraffic::MixedTraffic(const Scenario& scenario, uint64_t seed, DataNodes* n
 
 MixedTraffic::~MixedTraffic() = default;
 
-MixedResult MixedTraffic::Finish() {
-  return impl_->checks.Finish(LeasesPromisedUntil(impl_->scenario, impl_->machines));
+void MixedTraffic::Finish(ClientResult* result) {
+  result->mixed = impl_->checks.Finish(LeasesPromisedUntil(impl_->scenario, impl_->machines),
+                                       DurablePromiseOf(impl_->scenario));
+  if (!result->durability) return;
+  result->durability->no_lost_write.Add(result->mixed->no_lost_write);
+  result->durability->linearizable.Add(result->mixed->of(HistoryRule::kLinearizable));
 }
 
 void MixedTraffic::Disconnect() { impl_->clients.reset(); }

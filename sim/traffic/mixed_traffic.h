@@ -23,8 +23,8 @@ class MixedTraffic {
   MixedTraffic(const MixedTraffic&) = delete;
   MixedTraffic& operator=(const MixedTraffic&) = delete;
 
-  // To be called once, at the end of the run.
-  MixedResult Finish();
+  // To be called once, at the end of the run. Adds its findings to those of the plain clients.
+  void Finish(ClientResult* result);
   // Closes the clients' connections. To be called before `nodes` are destroyed.
   void Disconnect();
 

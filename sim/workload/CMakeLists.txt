@@ -2,8 +2,11 @@ gossamer_layer(sim_workload
   SOURCES
     client_connections.cc
     client_map.cc
+    client_result.cc
     clients.cc
     data_nodes.cc
+    durable_writes.cc
+    durable_writes.h
     key_values.h
     map_refresher.cc
     node_config.cc
@@ -23,6 +26,8 @@ gossamer_layer(sim_workload
     write_audit.cc
     write_audit.h
     write_history.cc
+    write_stalls.cc
+    write_stalls.h
   HEADERS
     client_backend.h
     client_map.h

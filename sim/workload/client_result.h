@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/base/time.h"
+#include "core/slots/slot_set.h"
 #include "sim/engine/delay_histogram.h"
 #include "sim/workload/request_series.h"
 
@@ -90,6 +91,10 @@ struct HistoryVerdict {
     std::string text;
   };
 
+  // These two keep the earliest violations, by time.
+  void Report(Instant at, uint32_t node, std::string text);
+  void Add(const HistoryVerdict& other);
+
   uint64_t judged = 0;                // cases to which the rule was applied
   uint64_t excused = 0;               // cases for which nothing is promised
   std::vector<Violation> violations;  // the first ClientResult::kNamed
@@ -101,8 +106,29 @@ struct MixedResult {
   uint64_t refused = 0;  // with a redirection or another error, without having run
   uint64_t unanswered = 0;
   std::array<HistoryVerdict, kHistoryRules> verdicts;
+  HistoryVerdict no_lost_write;  // empty unless ClientResult::durability is set
 
   const HistoryVerdict& of(HistoryRule rule) const { return verdicts[static_cast<size_t>(rule)]; }
+};
+
+// Writes to a slot, or to all slots of its owner, that keep failing at the end of the run.
+struct WriteStall {
+  // So many have failed or hang, at least, and none has succeeded since.
+  static constexpr size_t kFailures = 3;
+
+  uint32_t node = 0;  // that owns the slot, or kNoServer
+  Slot slot = 0;
+  Instant since;         // the first of them began
+  Instant repeated_at;   // the last kFailures began then or later
+  std::string obstacle;  // why the shard cannot serve; empty if it could
+  std::string missing;   // what its nodes say that they wait for
+};
+
+// The verdicts on the guarantees of synchronous replication, for plain and mixed clients together.
+struct DurabilityResult {
+  HistoryVerdict no_lost_write;  // its cases are acknowledged writes
+  HistoryVerdict linearizable;   // in its strict form
+  std::vector<WriteStall> stalls;
 };
 
 struct ClientResult {
@@ -141,6 +167,9 @@ struct ClientResult {
 
   RequestSeries series;
   std::vector<HangTime> hang_times;  // of requests that ended; sorted and disjoint
+
+  // With sync-replication, or if the scenario expects no_lost_write by name.
+  std::optional<DurabilityResult> durability;
 
   uint64_t failed() const {
     uint64_t all = 0;

@@ -168,7 +168,18 @@ void Clients::Succeed(uint32_t row, const Try& by) {
     const Instant since = history_.at(request.expected).acknowledged_at;
     stale_reads_.push_back({request.expected, request.began - since});
   }
+  if (history_.keeps_requests() && !by.sent.readonly) {
+    const uint32_t version = request.write ? by.sent.version : by.reply.version;
+    history_.Note({request.key, version, by.node, request.write, true, request.began, now});
+  }
   End(row, /*failed=*/false);
+}
+
+void Clients::NoteFailedWrite(const Request& request) {
+  if (!history_.keeps_requests() || !request.write) return;
+  const uint32_t node =
+      request.address == kNoServer ? kNoServer : backend_->HolderOf(request.address);
+  history_.Note({request.key, 0, node, true, false, request.began, queue_.now()});
 }
 
 void Clients::Fail(uint32_t row, ClientError why) {
@@ -180,6 +191,10 @@ void Clients::Fail(uint32_t row, ClientError why) {
   times.back().from = std::min(times.back().from, began);
   times.back().to = now;
   ++times.back().errors;
+  // Errors such as OOM, and too low a count of WAIT, come from a shard that serves.
+  if (why != ClientError::kOther && why != ClientError::kNotReplicated) {
+    NoteFailedWrite(requests_[row]);
+  }
   End(row, /*failed=*/true);
 }
 
@@ -191,6 +206,7 @@ ClientResult Clients::Finish() {
     result_.longest_wait = std::max(result_.longest_wait, queue_.now() - request.began);
     if (queue_.now() - request.began <= ClientResult::kHangsAfter) continue;
     ++result_.hanging;
+    NoteFailedWrite(request);
     ++result_.series.At(request.began + ClientResult::kHangsAfter).hanging_change;
     Instant& since = result_.at_end[request.client].hanging_since;
     since = std::min(since, request.began);

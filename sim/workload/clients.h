@@ -120,6 +120,8 @@ class Clients {
   void Succeed(uint32_t row, const Try& by);
   void Fail(uint32_t row, ClientError why);
   void End(uint32_t row, bool failed);
+  // Enters a write that has failed or hangs into the history.
+  void NoteFailedWrite(const Request& request);
   void NoteEndOfHang(Instant began);
 
   uint32_t Choose(const Request& request);

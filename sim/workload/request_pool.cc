@@ -24,7 +24,7 @@ DataReply DataReplyOf(const resp::Reply* reply,
   if (begins("TRYAGAIN")) return {.answer = Answer::kTryAgain};
   if (begins("CLUSTERDOWN")) return {.answer = Answer::kClusterDown};
   if (begins("LOADING") || begins("MASTERDOWN")) return {.answer = Answer::kLoading};
-  if (begins("NOREPLICAS")) return {.answer = Answer::kNoReplicas};
+  if (begins("NOREPLICAS") || begins("NOSYNCREPLICAS")) return {.answer = Answer::kNoReplicas};
   return {.answer = Answer::kError};
 }
 

@@ -6,7 +6,10 @@
 
 #include "core/base/hash.h"
 #include "core/slots/key_slot.h"
+#include "sim/scenario/expect/durable_promise.h"
+#include "sim/workload/durable_writes.h"
 #include "sim/workload/write_audit.h"
+#include "sim/workload/write_stalls.h"
 
 namespace gossamer::sim {
 
@@ -23,6 +26,12 @@ Workload::Workload(const WorkloadSpec& spec, Duration lag, uint64_t seed,
     trace->Record(TraceTag::kAnswer, queue->now(), node, CombineHash(asked, answered));
     clients_.OnAnswered(node, request, reply);
   });
+}
+
+void Workload::CheckDurability(const Scenario& scenario) {
+  if (!DurablePromiseOf(scenario)) return;
+  durable_ = &scenario;
+  history_.KeepRequests();
 }
 
 void Workload::Handle(const TimedEvent& event) {
@@ -58,34 +67,35 @@ uint32_t Workload::ServedVersion(uint32_t owner, Slot slot, uint32_t key) {
   return target == kNoServer || servers_.node(target) == nullptr ? 0 : data_.VersionOf(target, key);
 }
 
-std::vector<bool> Workload::MarkSurvivors() {
+std::vector<uint32_t> Workload::MarkSurvivors() {
   std::vector<uint32_t> owners(kSlots, UINT32_MAX);
+  std::vector<uint32_t> by_key(history_.keys(), kNoServer);
   std::vector<bool> served(history_.keys(), true);
   for (uint32_t key = 0; key < history_.keys(); ++key) {
-    if (history_.newest(key) == 0) continue;
+    if (history_.newest(key) == 0 && durable_ == nullptr) continue;
     const Slot slot = KeySlot(KeyText(key));
     if (owners[slot] == UINT32_MAX) owners[slot] = OwnerOf(slot);
+    by_key[key] = owners[slot];
     served[key] = owners[slot] != kNoServer;
     if (served[key]) history_.Survive(ServedVersion(owners[slot], slot, key));
   }
-  if (std::find(served.begin(), served.end(), false) == served.end()) return served;
+  if (std::find(served.begin(), served.end(), false) == served.end()) return by_key;
   // Any copy of a key that is not served could still become the one that is.
   for (uint32_t node = 0; node < servers_.size(); ++node) {
     for (const uint32_t version : data_.AllVersions(node)) {
       if (!served[history_.at(version).key]) history_.Survive(version);
     }
   }
-  return served;
+  return by_key;
 }
 
-void Workload::FindLosses(ClientResult* result) {
-  const std::vector<bool> served = MarkSurvivors();
+void Workload::FindLosses(const std::vector<uint32_t>& owners, ClientResult* result) {
   for (uint32_t version = 1; version < history_.size(); ++version) {
     const WriteHistory::Write& write = history_.at(version);
     if (write.acknowledged_at == kNever) continue;
     ++result->acknowledged;
     if (history_.survived(version)) {
-      if (!served[write.key]) ++result->out_of_reach;
+      if (owners[write.key] == kNoServer) ++result->out_of_reach;
       continue;
     }
     if (result->lost++ == 0) result->first_lost = result->last_lost = write.acknowledged_at;
@@ -94,7 +104,7 @@ void Workload::FindLosses(ClientResult* result) {
     const LostWrite lost = {KeyText(write.key), write.node, write.acknowledged_at};
     if (result->lost_writes.size() < ClientResult::kNamed) result->lost_writes.push_back(lost);
     // Only a cluster that continues with a copy has promised anything about it.
-    const bool promised = served[write.key] && !write.excused;
+    const bool promised = owners[write.key] != kNoServer && !write.excused;
     if (!promised || result->broken_promises.size() == ClientResult::kNamed) continue;
     result->broken_promises.push_back({write.node, "the write to " + lost.key + " at " +
                                                        std::to_string(write.run_at.us / 1000) +
@@ -108,9 +118,32 @@ void Workload::FindLosses(ClientResult* result) {
   }
 }
 
+std::vector<WriteStall> Workload::FindStalls() {
+  std::vector<KeyHolder> holders;
+  for (uint32_t key = 0; key < history_.keys(); ++key) {
+    const uint32_t owner = OwnerOf(KeySlot(KeyText(key)));
+    holders.push_back({owner, owner != kNoServer});
+  }
+  std::vector<WriteStall> stalls = FindWriteStalls(history_, holders);
+  // Clients cannot tell whether a complete copy and a majority are left.
+  const bool stops = std::ranges::any_of(durable_->timeline, [](const TimelineItem& item) {
+    return !item.is_fault || !item.length || item.fault == FaultKind::kKill ||
+           item.fault == FaultKind::kHostLoss || item.fault == FaultKind::kShutdown ||
+           item.fault == FaultKind::kDiskFull;
+  });
+  for (WriteStall& stall : stalls) stall.obstacle = stops ? "copies or seats may be lost" : "";
+  return stalls;
+}
+
 ClientResult Workload::Finish() {
   ClientResult result = clients_.Finish();
-  FindLosses(&result);
+  const std::vector<uint32_t> owners = MarkSurvivors();
+  FindLosses(owners, &result);
+  if (durable_ != nullptr) {
+    result.durability = JudgeDurability(history_, owners, *DurablePromiseOf(*durable_),
+                                        data_.machines().scheduler().now());
+    if (UsesSyncReplication(*durable_)) result.durability->stalls = FindStalls();
+  }
   for (const auto& [node, error] : data_.audit().unreadable()) {
     result.broken_promises.push_back({node, "cannot start from its own files: " + error});
   }

@@ -27,6 +27,9 @@ class Workload {
   DataNodes& data() { return data_; }
   const DataNodes& data() const { return data_; }
   const WriteHistory& history() const { return history_; }
+  // Has Finish judge the guarantees of synchronous replication, if the scenario promises or expects
+  // them. To be called before the first event. `scenario` outlives it.
+  void CheckDurability(const Scenario& scenario);
   void Handle(const TimedEvent& event);
   // Returns what clients saw, and which of their writes are left now.
   ClientResult Finish();
@@ -36,11 +39,13 @@ class Workload {
   uint32_t OwnerOf(Slot slot) const;
   // Returns the version that a client would read from the slot's owner, or 0.
   uint32_t ServedVersion(uint32_t owner, Slot slot, uint32_t key);
-  // Marks the writes that still exist. Returns, by key, whether its slot is served.
-  std::vector<bool> MarkSurvivors();
-  void FindLosses(ClientResult* result);
+  // Marks the writes that still exist. Returns, by key, the node that serves it, or kNoServer.
+  std::vector<uint32_t> MarkSurvivors();
+  void FindLosses(const std::vector<uint32_t>& owners, ClientResult* result);
+  std::vector<WriteStall> FindStalls();
 
   const Servers& servers_;
+  const Scenario* durable_ = nullptr;  // see CheckDurability
   WriteHistory history_;
   DataNodes data_;
   Clients clients_;

@@ -114,6 +114,7 @@ void WriteAudit::NoteRun(uint32_t node, uint32_t version, uint32_t before) {
 void WriteAudit::NoteDeletion(uint32_t version) {
   for (; version != 0 && version < history_.size(); version = history_.at(version).before) {
     history_.Excuse(version);
+    history_.NoteDeleted(version, now());
   }
 }
 

@@ -7,6 +7,7 @@
 #ifndef GOSSAMER_SIM_WORKLOAD_WRITE_HISTORY_H_
 #define GOSSAMER_SIM_WORKLOAD_WRITE_HISTORY_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <vector>
@@ -26,7 +27,18 @@ class WriteHistory {
     Instant run_at = {};
     Instant acknowledged_at = kNever;
     Slot slot = 0;
-    bool excused = false;  // it may be lost
+    bool excused = false;         // it may be lost with asynchronous replication
+    Instant deleted_at = kNever;  // by an eviction or an operator
+  };
+  // A request that went to a primary.
+  struct Request {
+    uint32_t key = 0;
+    uint32_t version = 0;  // that it wrote or found, if it succeeded
+    uint32_t node = 0;     // of its last try, or kNoServer
+    bool write = false;
+    bool succeeded = false;
+    Instant began;
+    Instant ended;
   };
 
   explicit WriteHistory(size_t keys) : newest_(keys) {}
@@ -38,6 +50,9 @@ class WriteHistory {
   void Run(uint32_t version, uint32_t before, uint32_t node, Instant at);
   void SetSlot(uint32_t version, Slot slot) { writes_[version].slot = slot; }
   void Excuse(uint32_t version) { writes_[version].excused = true; }
+  void NoteDeleted(uint32_t version, Instant at) {
+    writes_[version].deleted_at = std::min(writes_[version].deleted_at, at);
+  }
   // Notes that the client has the answer.
   void Acknowledge(uint32_t version, Instant at);
   // Returns the newest version of the key that was acknowledged, or 0.
@@ -53,10 +68,18 @@ class WriteHistory {
   void Survive(uint32_t version);
   bool survived(uint32_t version) const { return survived_[version]; }
 
+  // Requests are only kept on demand, as a run may have millions.
+  void KeepRequests() { keeps_requests_ = true; }
+  bool keeps_requests() const { return keeps_requests_; }
+  void Note(const Request& request) { requests_.push_back(request); }
+  const std::vector<Request>& requests() const { return requests_; }
+
  private:
   std::vector<Write> writes_ = {Write{}};  // by version
   std::vector<bool> survived_ = {true};
   std::vector<uint32_t> newest_;  // by key
+  bool keeps_requests_ = false;
+  std::vector<Request> requests_;
 };
 
 }  // namespace gossamer::sim

@@ -19,8 +19,12 @@ std::string_view ClientHistory::rule() const {
 }
 
 void ClientHistory::OnClients(Instant /*at*/, const ClientResult& clients) {
-  if (!clients.mixed) return;
-  for (const HistoryVerdict::Violation& violation : clients.mixed->of(rule_).violations) {
+  // The strict form includes the verdict on the mixed clients.
+  const bool strict = clients.durability && rule_ == HistoryRule::kLinearizable;
+  if (!strict && !clients.mixed) return;
+  const HistoryVerdict& verdict =
+      strict ? clients.durability->linearizable : clients.mixed->of(rule_);
+  for (const HistoryVerdict::Violation& violation : verdict.violations) {
     Report(violation.at, NodeIndex{violation.node}, violation.text);
   }
 }

@@ -53,6 +53,22 @@ std::string LostText(const ClientResult& c, const NodeNames& names) {
                       names.Named(absl::StrCat("node ", first.node)));
 }
 
+std::string JudgedText(const HistoryVerdict& verdict, std::string_view what) {
+  return absl::StrCat(Plural(verdict.judged, what), " judged, ", CountText(verdict.excused),
+                      " excused");
+}
+
+nlohmann::ordered_json DurabilityJson(const std::optional<DurabilityResult>& durability) {
+  auto checks = nlohmann::ordered_json::array();
+  if (!durability) return checks;
+  for (const auto& [name, verdict] : {std::pair("no_lost_write", &durability->no_lost_write),
+                                      std::pair("linearizable", &durability->linearizable)}) {
+    checks.push_back(
+        {{"invariant", name}, {"judged", verdict->judged}, {"excused", verdict->excused}});
+  }
+  return checks;
+}
+
 void AddMixedLines(const MixedResult& mixed, std::vector<ClientLine>* lines) {
   lines->push_back({"mixed commands", absl::StrCat(CountText(mixed.commands), ", ",
                                                    CountText(mixed.refused), " of them refused, ",
@@ -119,6 +135,10 @@ std::vector<ClientLine> ClientLines(const RunReport& report) {
                                                  SecondsText(c.stalest), " s")});
   }
   if (c.mixed) AddMixedLines(*c.mixed, &lines);
+  if (c.durability) {
+    lines.push_back({"no_lost_write", JudgedText(c.durability->no_lost_write, "write")});
+    lines.push_back({"strict linearizable", JudgedText(c.durability->linearizable, "case")});
+  }
   return lines;
 }
 
@@ -167,7 +187,8 @@ nlohmann::ordered_json ClientsJson(const RunReport& report) {
           {"out_of_reach", c.out_of_reach},
           {"stale_reads", c.stale_reads},
           {"stalest_us", c.stalest.us},
-          {"mixed", MixedJson(c.mixed)}};
+          {"mixed", MixedJson(c.mixed)},
+          {"durability", DurabilityJson(c.durability)}};
 }
 
 }  // namespace gossamer::sim

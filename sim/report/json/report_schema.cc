@@ -374,11 +374,13 @@ Json ClientsSchema() {
   }
   Json mixed = Object(kMixed, {{"checks", ListOf(Object(kHistoryCheck))}});
   mixed["type"] = {"object", "null"};
-  Json out = Object(kClients,
-                    {{"errors", About("requests that ended with one, by kind", Object({}, errors))},
-                     {"error_times", About("less than a second apart", ListOf(Object(kErrorTime)))},
-                     {"lost_writes", About("the first ones", ListOf(Object(kLostWrite)))},
-                     {"mixed", About("null without mixed clients", mixed)}});
+  Json out = Object(
+      kClients, {{"errors", About("requests that ended with one, by kind", Object({}, errors))},
+                 {"error_times", About("less than a second apart", ListOf(Object(kErrorTime)))},
+                 {"lost_writes", About("the first ones", ListOf(Object(kLostWrite)))},
+                 {"mixed", About("null without mixed clients", mixed)},
+                 {"durability",
+                  About("empty unless no_lost_write is in force", ListOf(Object(kHistoryCheck)))}});
   out["type"] = {"object", "null"};
   return out;
 }

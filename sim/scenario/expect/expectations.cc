@@ -369,7 +369,9 @@ const std::vector<NameInfo>& InvariantNames() {
       {"fit_replica", "no replica starts an election if it is ineligible or its data is too old"},
       {"lost_writes", "no acknowledged write is lost that the successor had received"},
       {"kept_writes", "no acknowledged client write is lost if a successor or a disk had it"},
-      {"linearizable", "between failovers and restarts, mixed clients see each key as one copy"},
+      {"linearizable",
+       "between failovers and restarts, mixed clients see each key as one copy; strict form: all "
+       "clients, always"},
       {"exclusive_writes",
        "with leases, a replaced primary answers no command after its successor"},
       {"confirmed_writes", "the copies that WAIT and WAITAOF count exist, and survive a promotion"},
@@ -379,6 +381,12 @@ const std::vector<NameInfo>& InvariantNames() {
       {"sync_status", "the replication link status and acknowledged offsets are accurate"},
       {"complete_scan", "SCAN returns every key that existed throughout"},
       {"bounded_memory", "the replication backlog and the keys stay within their limits"},
+      {"no_lost_write",
+       "no acknowledged write is lost; in `all` only with sync-replication; either way it makes "
+       "linearizable strict"},
+      {"sync_progress",
+       "with sync-replication, after faults have ended, a shard with a complete copy and a "
+       "majority accepts writes"},
       {"forgotten_stay", "gossip does not re-add a node that was removed with CLUSTER FORGET"},
       {"shard_settles", "no shard has more than ten elections won within T"},
       {"one_primary",

@@ -392,8 +392,9 @@ TEST(SabotageTest, ARunAsItIsBreaksNoRule) {
 TEST(SabotageTest, EveryCheckerFindsItsRuleBroken) {
   const Scenario scenario = SmallScenario();
   Checkers named = MakeCheckers();
-  // The checkers of client histories have their sabotages in tests/sim/traffic.
-  ASSERT_EQ(std::size(kSabotages) + kHistoryRules, named.all.size());
+  // The checkers of client histories and the two of synchronous replication are tested in
+  // tests/sim/traffic.
+  ASSERT_EQ(std::size(kSabotages) + kHistoryRules + 2, named.all.size());
   for (const Sabotage& sabotage : kSabotages) {
     SCOPED_TRACE(sabotage.checker);
     Checkers checkers = MakeCheckers();

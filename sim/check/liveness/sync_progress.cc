@@ -1,0 +1,32 @@
+#include "sim/check/liveness/sync_progress.h"
+
+#include "absl/strings/str_cat.h"
+#include "sim/node/servers.h"
+
+namespace gossamer::sim {
+
+void SyncProgress::OnIncident(Instant at, const Incident& incident) {
+  disturbed_ = at;
+  apart_.OnIncident(incident);
+}
+
+void SyncProgress::OnIncidentEnd(Instant at, const Incident& incident) {
+  disturbed_ = at;
+  apart_.OnIncidentEnd(incident);
+}
+
+void SyncProgress::OnClients(Instant at, const ClientResult& clients) {
+  if (!clients.durability || !apart_.empty()) return;
+  const Instant deadline = disturbed_ + SyncProgressBound(probe().node_timeout());
+  for (const WriteStall& stall : clients.durability->stalls) {
+    if (stall.repeated_at < deadline || !stall.obstacle.empty()) continue;
+    const NodeIndex node = stall.node == kNoServer ? NodeIndex{} : NodeIndex{stall.node};
+    Report(
+        at, node,
+        absl::StrCat("a shard that could serve acknowledges no writes; slot ", stall.slot, " of ",
+                     NodeText(node), " since ", TimeText(stall.since), ", and the faults ended at ",
+                     TimeText(disturbed_), stall.missing.empty() ? "" : ": ", stall.missing));
+  }
+}
+
+}  // namespace gossamer::sim

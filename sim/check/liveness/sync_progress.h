@@ -1,0 +1,42 @@
+// sync_progress: once the faults are over, a shard that has a complete copy and a majority of its
+// committee acknowledges writes again.
+//
+// A shard that stays down loses nothing and is linearizable, so the safety checkers pass it.
+// SOURCE: sim/README.md, "Checkers of synchronous replication".
+#ifndef GOSSAMER_SIM_CHECK_LIVENESS_SYNC_PROGRESS_H_
+#define GOSSAMER_SIM_CHECK_LIVENESS_SYNC_PROGRESS_H_
+
+#include <string_view>
+
+#include "core/base/time.h"
+#include "sim/check/common/checker.h"
+#include "sim/check/common/disturbance.h"
+
+namespace gossamer::sim {
+
+// Returns how long after the last fault, action or restart a shard may refuse writes: 2 T to detect
+// a failure, two lost elections of 4 T, and a full sync.
+inline Duration SyncProgressBound(Duration node_timeout) { return node_timeout * 10 + Seconds(10); }
+
+class SyncProgress : public Checker {
+ public:
+  std::string_view name() const override { return "sync_progress"; }
+  std::string_view rule() const override {
+    return "after faults have ended, a shard with a complete copy and a majority accepts writes";
+  }
+  Kind kind() const override { return Kind::kLiveness; }
+  void OnIncident(Instant at, const Incident& incident) override;
+  void OnIncidentEnd(Instant at, const Incident& incident) override;
+  void OnProcess(Instant at, NodeIndex /*node*/, ProcessChange /*change*/) override {
+    disturbed_ = at;
+  }
+  void OnClients(Instant at, const ClientResult& clients) override;
+
+ private:
+  Instant disturbed_;
+  FaultsApart apart_;
+};
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_CHECK_LIVENESS_SYNC_PROGRESS_H_
