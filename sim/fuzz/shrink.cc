@@ -103,7 +103,7 @@ bool HoldsAtAnySize(const Scenario& s) {
 
 bool NeedsWorkload(const TimelineItem& item) {
   return item.is_fault
-             ? item.fault == FaultKind::kStall
+             ? item.fault == FaultKind::kStall || item.mode == "monotonic"
              : item.Is(ActionKind::kCommand) || (item.mode == "atomic" && !IsScaling(item));
 }
 

@@ -342,6 +342,9 @@ Instant World::busy_until(NodeIndex node) const {
   return silent == kNever || silent <= now() ? busy : std::max(busy, silent);
 }
 bool World::waits_for_core(NodeIndex node) const { return impl_->cpu.waits_for_core(node.value); }
+Duration World::monotonic_gain(NodeIndex node) const {
+  return impl_->hosts.host(node.value).MonotonicGainAt(now());
+}
 uint64_t World::cpu_nanos(NodeIndex node) const { return impl_->cpu.used_nanos(node.value, now()); }
 const QueueDelay& World::queue_delay() const { return impl_->hosts.queue_delay(); }
 bool World::live(NodeIndex node) const { return impl_->hosts.live(node.value); }

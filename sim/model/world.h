@@ -62,6 +62,8 @@ class World {
   // Returns when the node's event loop goes on; until then it does one thing and serves nobody.
   Instant busy_until(NodeIndex node) const;
   bool waits_for_core(NodeIndex node) const;
+  // Returns what the node's monotonic clock has gained by drift; negative if it has lost time.
+  Duration monotonic_gain(NodeIndex node) const;
   const QueueDelay& queue_delay() const;
   const Scenario& scenario() const;
   const RunOptions& options() const;

@@ -14,5 +14,5 @@ gossamer_layer(sim_node
     scheduler.cc scheduler.h
     simulated_storage.cc
     thread_clock.h
-  HEADERS servers.h simulated_storage.h
+  HEADERS clock_drift.h servers.h simulated_storage.h
   DEPS gossamer::sim_engine gossamer::node)

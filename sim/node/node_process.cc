@@ -172,7 +172,7 @@ void NodeProcess::Serve() {
   for (const std::function<void()>& task : std::exchange(posted_, {})) task();
   dialer_.Dispatch();
   clients_.ServeReady();
-  poll_due_ = clock_.ToVirtual(data_.Poll());
+  poll_due_ = clock_.WhenDue(data_.Poll());
   // What these commands write reaches replicas in the next turn.
   data_.TakePollWanted();
   clients_.ServeWoken();

@@ -31,6 +31,8 @@ class Servers {
   // while it stands still.
   virtual Instant ReadyAt(uint32_t node) const = 0;
   virtual Now NowOf(uint32_t node) const = 0;
+  // Returns what the monotonic clock gains per second; -1 s while it stands still.
+  virtual Duration MonotonicDrift(uint32_t /*node*/) const { return {}; }
   virtual bool disk_full(uint32_t node) const = 0;
   // Returns when an fsync ends that begins now.
   virtual Instant SyncedAt(uint32_t node) const = 0;

@@ -12,6 +12,7 @@
 #include "core/base/rng.h"
 #include "core/base/time.h"
 #include "core/node/environment/clock.h"
+#include "sim/node/clock_drift.h"
 #include "sim/node/scheduler.h"
 #include "sim/node/servers.h"
 
@@ -31,11 +32,19 @@ class ThreadClock final : public server::Clock {
   // Converts from the node's monotonic clock to the virtual one, and back.
   Instant ToVirtual(Instant mono) const { return mono - Offset(); }
   Instant ToMonotonic(Instant at) const { return at + Offset(); }
+  // Returns when a timer for `mono` fires, if the clock keeps its rate; kNever if it stands still.
+  Instant WhenDue(Instant mono) {
+    const Duration drift = servers_.MonotonicDrift(node_);
+    if (drift.us == 0 || mono == kNever) return ToVirtual(mono);
+    return WhenClockHasRun(time(), mono - Read().mono, drift);
+  }
 
   Now Read() override {
     const Now now = servers_.NowOf(node_);
     const Duration ahead = time() - scheduler_.now();
-    return {now.mono + ahead, now.wall + ahead};
+    // A slow clock gains less than `ahead` until the virtual clock has caught up.
+    latest_ = std::max(latest_, now.mono + ahead);
+    return {latest_, now.wall + ahead};
   }
   // At the rate that a CycleClock assumes at first.
   uint64_t Ticks() override { return static_cast<uint64_t>(time().us) * 2000; }
@@ -54,6 +63,7 @@ class ThreadClock final : public server::Clock {
   const Scheduler& scheduler_;
   Rng& rng_;
   Instant time_;
+  Instant latest_{kLongAgo};  // that Read has returned
 };
 
 }  // namespace gossamer::sim

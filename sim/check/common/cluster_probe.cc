@@ -61,7 +61,10 @@ class WorldProbe : public ClusterProbe {
     return world_.node(node)->state().health.reason;
   }
   bool has_leases(NodeIndex node) const override { return world_.node(node)->state().rules.leases; }
-  Instant lease_end(NodeIndex node) const override { return world_.node(node)->lease_end(); }
+  Instant lease_end(NodeIndex node) const override {
+    const Instant end = world_.node(node)->lease_end();
+    return end == kNever ? end : end - world_.monotonic_gain(node);
+  }
   bool believes_old_roles(NodeIndex node) const override {
     return !world_.node(node)->state().rules.drop_stale_demotion;
   }

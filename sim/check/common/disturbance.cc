@@ -49,11 +49,17 @@ bool ChangesViews(EventType type) {
   }
 }
 
+bool SlowsTimers(const TimelineItem& item) {
+  // The protocol allows for clock rates that differ by 1 %.
+  return item.mode == "monotonic" && item.drift < Millis(-10);
+}
+
 Duration QuietPeriod(Duration node_timeout) { return std::max(node_timeout * 6, Seconds(60)); }
 
 void FaultsApart::OnIncident(const Incident& incident) {
   // A fault that hits nobody does not end either.
-  const bool apart = incident.item->is_fault && KeepsApart(incident.item->fault);
+  const TimelineItem& item = *incident.item;
+  const bool apart = item.is_fault && (KeepsApart(item.fault) || SlowsTimers(item));
   if (apart && !incident.victims.empty()) numbers_.push_back(incident.number);
 }
 

@@ -13,6 +13,8 @@ namespace gossamer::sim {
 
 // Says whether after such an event a node may see another role, owner or epoch.
 bool ChangesViews(EventType type);
+// Says whether the item makes a monotonic clock so slow that timeouts come late.
+bool SlowsTimers(const TimelineItem& item);
 // Returns how long after the last fault, action or restart a cluster has settled.
 Duration QuietPeriod(Duration node_timeout);
 

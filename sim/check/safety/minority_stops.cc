@@ -3,13 +3,15 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "sim/check/common/disturbance.h"
 
 namespace gossamer::sim {
 namespace {
 
 bool Slows(const Incident& incident) {
   const TimelineItem& item = *incident.item;
-  return item.is_fault && (item.fault == FaultKind::kSlow || item.fault == FaultKind::kStall);
+  return item.is_fault &&
+         (item.fault == FaultKind::kSlow || item.fault == FaultKind::kStall || SlowsTimers(item));
 }
 
 }  // namespace

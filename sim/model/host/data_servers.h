@@ -34,6 +34,7 @@ class DataServers final : public Servers {
   bool host_up(uint32_t node) const override { return network_.host_up(node); }
   Instant ReadyAt(uint32_t node) const override;
   Now NowOf(uint32_t node) const override { return hosts_.NowOf(node); }
+  Duration MonotonicDrift(uint32_t node) const override { return hosts_.host(node).mono_drift; }
   bool disk_full(uint32_t node) const override { return hosts_.host(node).disk.full(); }
   Instant SyncedAt(uint32_t node) const override {
     return queue_.now() + hosts_.host(node).disk.SyncTime(queue_.now());

@@ -48,6 +48,16 @@ void Hosts::Stall(uint32_t node, NodeThread thread, bool stalled) {
   if (real_ != nullptr && running(node)) real_->Stall(node, thread, stalled);
 }
 
+void Hosts::DriftMonotonicClock(uint32_t node, Duration drift) {
+  Host& h = hosts_[node];
+  h.DriftMonotonic(now(), drift);
+  if (!running(node)) return;
+  // The timers of both threads were set for the old rate.
+  h.due = kNever;
+  loop_.Rearm(node);
+  data_nodes()->Resume(node);
+}
+
 void Hosts::FindLinkWatchers() {
   for (Observer* o : *run_.observers) {
     if (o->WatchesLinks()) shared_->link_watchers.push_back(o);

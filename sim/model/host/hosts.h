@@ -108,6 +108,8 @@ class Hosts : public NetworkSink {
   void SkewClock(uint32_t node, Duration offset, Duration drift) {
     hosts_[node].SkewClock(now(), offset, drift);
   }
+  // The monotonic clock gains `drift` more in each second from now on. REQUIRES: a workload.
+  void DriftMonotonicClock(uint32_t node, Duration drift);
 
   // Stalls one thread of a process, or lets it go on. Does nothing without data nodes.
   void Stall(uint32_t node, NodeThread thread, bool stalled);

@@ -4,25 +4,42 @@
 #ifndef GOSSAMER_SIM_MODEL_HOST_NODE_CLOCK_H_
 #define GOSSAMER_SIM_MODEL_HOST_NODE_CLOCK_H_
 
-#include <cstdint>
+#include <algorithm>
 
 #include "core/base/time.h"
+#include "sim/node/clock_drift.h"
 
 namespace gossamer::sim {
 
 struct NodeClock {
   // Returns what both clocks show at the virtual instant `now`.
   Now ClocksAt(Instant now) const {
-    return {now + mono_offset, WallTime{(now + WallOffsetAt(now)).us}};
+    return {now + mono_offset + MonotonicGainAt(now), WallTime{(now + WallOffsetAt(now)).us}};
   }
 
   // Returns the wall clock minus the virtual clock.
   Duration WallOffsetAt(Instant now) const {
-    if (wall_drift.us == 0) return wall_offset;
-    const int64_t elapsed_us = (now - drift_since).us;
-    // Whole seconds are multiplied separately, so that long runs do not overflow.
-    return wall_offset + Micros(elapsed_us / 1'000'000 * wall_drift.us +
-                                elapsed_us % 1'000'000 * wall_drift.us / 1'000'000);
+    return wall_offset + ClockGain(now - drift_since, wall_drift);
+  }
+
+  // Returns what the monotonic clock has gained by drift; negative if it has lost time.
+  Duration MonotonicGainAt(Instant now) const {
+    return mono_gain + ClockGain(now - mono_drift_since, mono_drift);
+  }
+
+  // Returns the virtual instant at which the monotonic clock shows `mono`, if it keeps its rate;
+  // kNever if it stands still before that.
+  Instant WhenMonotonicShows(Instant mono, Instant now) const {
+    if (mono_drift.us == 0) return mono - (mono_offset + mono_gain);
+    return WhenClockHasRun(now, mono - ClocksAt(now).mono, mono_drift);
+  }
+
+  // Makes the monotonic clock gain `drift` more per second from `now` on. It never runs backwards.
+  void DriftMonotonic(Instant now, Duration drift) {
+    mono_gain = MonotonicGainAt(now);
+    mono_drift_since = now;
+    mono_drift_sum += drift;
+    mono_drift = std::max(mono_drift_sum, Seconds(-1));
   }
 
   // Steps the wall clock by `offset`, and makes it gain `drift` more per second from `now` on.
@@ -32,7 +49,11 @@ struct NodeClock {
     drift_since = now;
   }
 
-  Duration mono_offset;  // the monotonic clock minus the virtual clock
+  Duration mono_offset;     // the monotonic clock minus the virtual clock, without drift
+  Duration mono_gain;       // by drift, at `mono_drift_since`
+  Duration mono_drift;      // what the monotonic clock gains per second; -1 s: it stands still
+  Duration mono_drift_sum;  // of all faults in force
+  Instant mono_drift_since;
   Duration wall_offset;  // the wall clock minus the virtual clock, at `drift_since`
   Duration wall_drift;   // what the wall clock gains per second
   Instant drift_since;

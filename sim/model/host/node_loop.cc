@@ -274,13 +274,13 @@ void NodeLoop::FinishTurn(uint32_t node, TurnCost cost) {
   AdoptState(node);
 }
 
-// Sets the timer of the node's cron if it is not set for what the node wants.
 void NodeLoop::Rearm(uint32_t node) {
   Host& h = hosts_[node];
   const Instant due = h.node->NextDeadline();
   if (due == h.due || h.tick_waiting) return;
   h.due = due;
-  Instant at = due - h.mono_offset;
+  Instant at = due == kNever ? due - h.mono_offset : h.WhenMonotonicShows(due, now());
+  if (at == kNever && due != kNever) return run_.queue->Disarm(node);
   if (h.rules.cron_drifts) at = std::max(at, h.timers.NextCron());
   run_.queue->Arm(node, at);
 }

@@ -76,6 +76,8 @@ class NodeLoop {
   void Start(uint32_t node, Effects* effects);
   // Publishes the member's state to the data plane and the registry, and arms its cron.
   void AdoptState(uint32_t node);
+  // Sets the timer of the cron, unless it is set for what the member wants.
+  void Rearm(uint32_t node);
   // Discards the inputs and timers of a process that has died, and frees its core.
   void Stop(uint32_t node);
   // Frees the core of a process that has been paused.
@@ -107,7 +109,6 @@ class NodeLoop {
   void FinishTurn(uint32_t node, TurnCost cost);
   // Defers the effects from `first` on to the main thread.
   void LeaveRestOfTurn(uint32_t node, size_t first, const TurnCost& cost);
-  void Rearm(uint32_t node);
 
   RunContext run_;
   HostRegistry* registry_;

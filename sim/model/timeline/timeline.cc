@@ -227,6 +227,7 @@ void Timeline::ApplyNodeFault(const TimelineItem& item, NodeIndex node, Entry* e
     case FaultKind::kDiskCorrupt:
       return hosts_->host(node.value).disk.SetCorrupt();
     case FaultKind::kClockSkew:
+      if (item.mode == "monotonic") return hosts_->DriftMonotonicClock(node.value, item.drift);
       return hosts_->SkewClock(node.value, item.offset, item.drift);
     case FaultKind::kStall:
       return hosts_->Stall(node.value, StalledThread(item), true);
@@ -270,6 +271,7 @@ void Timeline::UndoNodeFault(const TimelineItem& item, NodeIndex node, Entry* en
     case FaultKind::kDiskFull:
       return SetWorst(node);
     case FaultKind::kClockSkew:
+      if (item.mode == "monotonic") return hosts_->DriftMonotonicClock(node.value, -item.drift);
       return hosts_->SkewClock(node.value, -item.offset, -item.drift);
     case FaultKind::kStall:
       return hosts_->Stall(node.value, StalledThread(item), false);

@@ -138,9 +138,9 @@ void ReadTo(const MapReader& reader, LoadContext* context, TimelineItem* item) {
 void ReadMode(const MapReader& reader, const KindInfo& kind, TimelineItem* item) {
   const std::vector<std::string_view> words = SplitWords(kind.modes);
   if (words.empty()) return;
-  // The default of a migration has one representation, so that equal scenarios compare equal.
-  const bool migrates = words.back() == "atomic";
-  if (!migrates) item->mode = words.front();
+  // The default of these has one representation, so that equal scenarios compare equal.
+  const bool empty_default = words.back() == "atomic" || words.back() == "monotonic";
+  if (!empty_default) item->mode = words.front();
   std::string word;
   if (!reader.Read("mode", &word)) return;
   if (std::find(words.begin(), words.end(), word) == words.end()) {
@@ -219,6 +219,18 @@ void CheckDataNodes(const MapReader& reader, const LoadContext& context, const T
                  : "add workload: {rate: 100}");
 }
 
+void CheckMonotonicClock(const MapReader& reader, const LoadContext& context,
+                         const TimelineItem& item) {
+  if (item.mode != "monotonic") return;
+  if (reader.Has("offset")) {
+    ErrorAt(reader.sink(), reader.KeyNode("offset"), "a monotonic clock does not jump",
+            "use drift: 10ms, or drift: -1s for a clock that stands still");
+  } else if (!context.scenario->workload) {
+    ErrorAt(reader.sink(), *reader.Value("mode"), "'mode: monotonic' needs a workload",
+            "add workload: {rate: 100}");
+  }
+}
+
 // Reads which nodes an add-node adds, and lets later items refer to those of all its `times`.
 void ReadAddedNodes(const MapReader& reader, int64_t times, LoadContext* context,
                     TimelineItem* item) {
@@ -246,9 +258,10 @@ void ReadAddedNodes(const MapReader& reader, int64_t times, LoadContext* context
 }
 
 void CheckDrift(const MapReader& reader, Duration drift) {
+  const bool may_stop = reader.Has("mode") && reader.Value("mode")->text == "monotonic";
   if (drift.us == 0) {
     ErrorAt(reader.sink(), *reader.Value("drift"), "a drift of zero has no effect");
-  } else if (drift.us <= -1'000'000 || drift.us > 1'000'000) {
+  } else if (drift.us < (may_stop ? -1'000'000 : -999'999) || drift.us > 1'000'000) {
     ErrorAt(reader.sink(), *reader.Value("drift"), "a clock that runs backwards or twice as fast",
             "drift must be between -1s and 1s per second, such as 1ms");
   }
@@ -353,6 +366,7 @@ bool LoadItem(const TreeNode& node, LoadContext* context, std::vector<TimelineIt
   if (kind != nullptr) {
     ReadMode(reader, *kind, item);
     CheckDataNodes(reader, *context, *item);
+    CheckMonotonicClock(reader, *context, *item);
   }
   if (const TreeNode* config = reader.Value("config")) {
     LoadConfig(*config, true, context->sink, &item->config);

@@ -90,9 +90,11 @@ constexpr KindInfo kFaults[] = {
      .about = "the stored state is corrupted, which the next start detects",
      .required = "target"},
     {.word = "clock-skew",
-     .about = "the wall clock jumps by `offset`, or drifts by `drift` per second",
+     .about = "the wall clock jumps by `offset`, or drifts by `drift` per second; with `mode: "
+              "monotonic` the monotonic clock drifts instead, and stands still at `drift: -1s`",
      .required = "target",
-     .optional = "offset drift for"},
+     .optional = "offset drift mode for",
+     .modes = "default monotonic"},
     {.word = "stall",
      .about = "one thread of the process stops while the other one runs; needs a workload",
      .required = "target",

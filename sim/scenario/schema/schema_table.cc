@@ -45,7 +45,8 @@ Words StopWords() { return {"shutdown", "kill"}; }
 Words SigtermWords() { return {"default", "failover"}; }
 Words OrderWords() { return {"index", "replicas-first", "ordinal"}; }
 Words ModeWords() {
-  return {"default", "force", "takeover", "soft", "hard", "atomic", "data", "bus", "reply"};
+  return {"default", "force", "takeover", "soft",  "hard",
+          "atomic",  "data",  "bus",      "reply", "monotonic"};
 }
 Words AboutWords() { return {"any", "live", "victims", "survivors"}; }
 
@@ -360,7 +361,7 @@ constexpr KeyInfo kTimelineKeys[] = {
      .min = 1000},
     {.key = "factor", .type = kInteger, .about = "slowdown factor", .min = 2, .max = 1'000'000},
     {.key = "offset", .type = kOffset, .about = "jump of the wall clock, forwards or back"},
-    {.key = "drift", .type = kOffset, .about = "what the wall clock gains per second"},
+    {.key = "drift", .type = kOffset, .about = "what the clock gains per second"},
     {.key = "with_disk",
      .type = kBoolean,
      .about = "false: the node starts with an empty disk, as a new node",
@@ -407,7 +408,7 @@ constexpr KeyInfo kTimelineKeys[] = {
     {.key = "mode",
      .type = kWord,
      .about = "failover: default, force, takeover; reset: soft, hard; migrate-slots, rebalance and "
-              "remove-node: default, atomic; stall: data, bus",
+              "remove-node: default, atomic; stall: data, bus; clock-skew: default, monotonic",
      .words = ModeWords},
     {.key = "to",
      .type = kSection,
