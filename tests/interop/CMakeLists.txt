@@ -71,6 +71,8 @@ gossamer_interop_slow(real_times real_times)
 gossamer_interop_slow(sixty sixty)
 gossamer_interop_slow(soak soak)
 
+gossamer_add_ctest(durable_checker COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/durable_checker_test.py" LABELS interop)
+
 set(real_run "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/real_run_test.py" $<TARGET_FILE:gossamer-sim>)
 gossamer_add_ctest(real_run COMMAND ${real_run} Untimed DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop)
 set_tests_properties(real_run PROPERTIES COST 22)
