@@ -72,6 +72,9 @@ gossamer_interop_slow(sixty sixty)
 gossamer_interop_slow(soak soak)
 
 gossamer_add_ctest(durable_checker COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/durable_checker_test.py" LABELS interop)
+set(durable_faults "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/durable_faults_test.py" $<TARGET_FILE:gossamer-server>)
+gossamer_add_ctest(interop_durable_faults_async LABELS interop
+  COMMAND ${durable_faults} --mode async --expect-loss --kind partition-with-clients --faults 2 --shards 3 --node-timeout 1000)
 
 set(real_run "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/real_run_test.py" $<TARGET_FILE:gossamer-sim>)
 gossamer_add_ctest(real_run COMMAND ${real_run} Untimed DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop)

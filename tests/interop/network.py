@@ -9,11 +9,14 @@ import ctypes
 import os
 import subprocess
 import sys
+import threading
 
 import case
 
 _INSIDE = "GOSSAMER_INTEROP_NETWORK"
 _CLONE_NEWNET = 0x40000000
+# An Ethernet address that no host has.
+_NOBODY = "02:00:00:00:00:01"
 _libc = ctypes.CDLL(None, use_errno=True)
 
 
@@ -64,7 +67,7 @@ class Host:
     @contextlib.contextmanager
     def inside(self):
         """Sockets that are made meanwhile are this host's, and stay it. Loopback reaches it whatever its cable does."""
-        with open("/proc/self/ns/net", "rb") as before, open(f"/run/netns/{self.name}", "rb") as there:
+        with open("/proc/thread-self/ns/net", "rb") as before, open(f"/run/netns/{self.name}", "rb") as there:
             _set_namespace(there)
             try:
                 yield
@@ -78,6 +81,7 @@ class Network:
     def __init__(self, count):
         self.hosts = [Host(f"h{i}", f"10.77.0.{i + 1}") for i in range(count)]
         self._bridges = []
+        self._lock = threading.Lock()
         self._bridge(0)
         for host in self.hosts:
             _run("ip", "netns", "add", host.name)
@@ -88,18 +92,32 @@ class Network:
         self.heal()
 
     def _bridge(self, number):
-        while len(self._bridges) <= number:
-            name = f"br{len(self._bridges)}"
-            _run("ip", "link", "add", name, "type", "bridge")
-            _run("ip", "link", "set", name, "up")
-            self._bridges.append(name)
+        with self._lock:
+            while len(self._bridges) <= number:
+                name = f"br{len(self._bridges)}"
+                _run("ip", "link", "add", name, "type", "bridge")
+                _run("ip", "link", "set", name, "up")
+                self._bridges.append(name)
         return self._bridges[number]
 
     def part(self, *sides):
         """Hosts see those of their side only; packets to others vanish, as behind a dead switch."""
         for number, side in enumerate(sides):
-            for host in side:
-                _run("ip", "link", "set", f"v{host.name}", "master", self._bridge(number), "up")
+            self.move(side, number)
+
+    def move(self, hosts, side):
+        """Puts `hosts` on the side with this number. All begin on side 0."""
+        for host in hosts:
+            _run("ip", "link", "set", f"v{host.name}", "master", self._bridge(side), "up")
+
+    @contextlib.contextmanager
+    def dropping(self, pairs):
+        """Meanwhile packets vanish from the first host of each pair to the second. All other paths work."""
+        for source, target in pairs:
+            _run("ip", "-n", source.name, "neigh", "replace", target.ip, "lladdr", _NOBODY, "dev", "eth0", "nud", "permanent")
+        yield
+        for source, target in pairs:
+            _run("ip", "-n", source.name, "neigh", "del", target.ip, "dev", "eth0")
 
     def pull(self, host):
         """Pulls the cable of a host."""

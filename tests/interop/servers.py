@@ -37,9 +37,9 @@ def request(*words):
 class Client:
     """A connection that speaks RESP2, with the ssl.SSLContext `tls` in TLS."""
 
-    def __init__(self, port, host="127.0.0.1", tls=None, encoding="utf-8"):
+    def __init__(self, port, host="127.0.0.1", tls=None, encoding="utf-8", timeout_s=PATIENCE):
         self._encoding = encoding  # of bulk replies
-        self._socket = socket.create_connection((host, port), timeout=PATIENCE)
+        self._socket = socket.create_connection((host, port), timeout=timeout_s)
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         # Otherwise the kernel grows it, up to tens of megabytes, by how fast the test happened to read. Replies that a test leaves
         # unread must wait in the server.
