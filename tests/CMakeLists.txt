@@ -45,6 +45,7 @@ gossamer_subdirectories(
   golden
   scenarios
   determinism
+  models
   fuzz
   interop
   kubernetes

@@ -1,0 +1,11 @@
+# The models of synchronous replication. They share no code with the server, so instrumented builds have nothing to learn.
+if(GOSSAMER_SANITIZE OR GOSSAMER_COVERAGE OR GOSSAMER_FUZZ)
+  return()
+endif()
+
+gossamer_program(model_check
+  SOURCES explorer.h migration_model.cc migration_model.h model_check.cc shard_model.cc shard_model.h)
+
+set(check "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/models_test.py" $<TARGET_FILE:model_check>)
+gossamer_add_ctest(models COMMAND ${check} SmallBounds LABELS tools)
+gossamer_add_ctest(models_full COMMAND ${check} FullBounds LABELS tools slow TIMEOUT 1800)

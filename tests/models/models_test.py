@@ -1,0 +1,97 @@
+#!/usr/bin/env python3
+"""The models are safe with all safeguards and unsafe without any one: `models_test.py <model_check> [unittest arguments]`."""
+
+import pathlib
+import re
+import subprocess
+import sys
+import unittest
+
+PROGRAM = ""
+THREE = "members=3 witnesses=0"
+VARIANTS = "fixed-wait=1 store-on-grant=1"
+STALE_READ = "read misses a write"
+LATE_READ = "read beside an asynchronous primary"
+# Model and bounds, the violation, and the safeguards whose removal leads to it.
+REMOVALS = [
+    ("shard restarts=0 terms=2 records=4", STALE_READ,
+     "in-set newer-record saved-term term-in-confirm confirm-drop await-joiner caught-up follow-term hold-reads read-round seat-id"),
+    ("shard restarts=0 terms=3 records=5", STALE_READ, "confirm-first one-vote"),
+    ("shard restarts=0 terms=2 records=3 wipes=1", STALE_READ, "copy-id"),
+    ("shard restarts=0 terms=2 records=3 lease=1", STALE_READ, "lease-wait"),
+    (f"shard restarts=0 terms=2 records=2 {THREE}", STALE_READ, "all-copies"),
+    (f"shard restarts=0 terms=3 records=4 {THREE} outside=1 lease=1", STALE_READ, "wait-before-grow"),
+    ("shard restarts=0 terms=2 records=4 moves=1", STALE_READ, "one-seat keep-record"),
+    ("shard restarts=0 terms=2 records=5 moves=1", STALE_READ, "seat-after-confirm"),
+    ("shard restarts=0 terms=2 records=3 disable=1", LATE_READ, "confirm-disable keep-phase keep-disabled"),
+    ("shard restarts=0 terms=2 records=3 disable=1", "write lost in disabling", "disabled-no-copy"),
+    ("shard restarts=0 terms=2 records=3 disable=1 lease=1", LATE_READ, "wait-before-disable"),
+    ("migration", "two owners", "commit-release no-timeout"),
+    ("migration", "keys lost", "commit-answer keep-keys"),
+]
+
+
+class Case(unittest.TestCase):
+    def check(self, arguments, exit_code):
+        done = subprocess.run([PROGRAM, *arguments.split()], text=True, capture_output=True, check=False)
+        self.assertEqual(done.returncode, exit_code, f"{arguments}\n{done.stdout}{done.stderr}")
+        return done.stdout
+
+    def assert_safe(self, arguments, *reached):
+        """No violation, although the model reaches these goals."""
+        output = self.check(arguments, 0)
+        print(f"{arguments}: {output}", end="")
+        self.assertLessEqual(set(reached), set(output.strip().split("; ")), arguments)
+
+
+class SmallBounds(Case):
+    def test_each_safeguard_is_needed(self):
+        for arguments, violation, safeguards in REMOVALS:
+            for safeguard in safeguards.split():
+                with self.subTest(safeguard):
+                    self.assertIn(f"violation: {violation},", self.check(f"{arguments} without={safeguard}", 1))
+
+    def test_the_same_bounds_are_safe_with_all_safeguards(self):
+        # These two take seconds, and FullBounds includes them.
+        large = {"wait-before-grow", "seat-after-confirm"}
+        for arguments in sorted({arguments for arguments, _, safeguards in REMOVALS if safeguards not in large}):
+            self.assert_safe(arguments)
+
+    def test_the_manual_lists_the_safeguards_that_are_removed(self):
+        manual = pathlib.Path(__file__).with_name("README.md").read_text(encoding="utf-8")
+        listed = re.findall(r"^\| `([a-z-]+)` \|", manual.partition("## Safeguards")[2], re.MULTILINE)
+        self.assertCountEqual(listed, " ".join(safeguards for _, _, safeguards in REMOVALS).split())
+
+    def test_a_shard_goes_on_without_any_one_node(self):
+        self.assert_safe("shard dead=0 disable=1", "1 acknowledges", "1 disables")
+        self.assert_safe("shard dead=1 disable=1", "0 acknowledges", "0 disables")
+        self.assert_safe("shard dead=2 disable=1", "0 acknowledges", "1 acknowledges")
+
+    def test_variants(self):
+        self.assert_safe(f"shard terms=2 records=4 wipes=1 lease=1 disable=1 {VARIANTS}", "1 acknowledges", "1 disables")
+
+    def test_a_migration_ends_either_way(self):
+        self.assert_safe("migration", "the slot moves", "the slot stays")
+
+    def test_bad_arguments(self):
+        for arguments in ("", "shard members=4", "shard records=8", "shard terms=x", "shard size=1", "shard without=keep-keys",
+                          "migration without=in-set", "migration terms=2"):
+            self.assertEqual(self.check(arguments, 2), "")
+
+
+class FullBounds(Case):
+    def test_safe(self):
+        for bounds in ("writes=2 wipes=2", "wipes=1 lease=1", f"wipes=1 lease=1 {VARIANTS}",
+                       f"{THREE} records=4", f"{THREE} records=4 outside=1 lease=1",
+                       "spares=1 moves=1 records=4", "spares=1 moves=1 terms=2"):
+            self.assert_safe(f"shard {bounds}", "0 acknowledges", "1 acknowledges")
+
+    def test_safe_while_the_mode_is_turned_off(self):
+        for bounds in ("wipes=1", f"lease=1 {VARIANTS}", f"{THREE} records=4 outside=1 restarts=0 lease=1 {VARIANTS}",
+                       "moves=1 terms=2 store-on-grant=1"):
+            self.assert_safe(f"shard disable=1 {bounds}", "0 disables", "1 disables")
+
+
+if __name__ == "__main__":
+    PROGRAM = sys.argv.pop(1)
+    unittest.main(verbosity=2)
