@@ -254,9 +254,10 @@ std::optional<std::vector<Holder>> Leader::NextCopies() const {
 // ---- The committee ----
 
 bool Leader::Responds(const Holder& seat) const {
+  if (seat == self_.seat) return true;
   const Peer* const peer = FindPeer(seat.node);
-  return seat == self_.seat || (peer != nullptr && peer->seat == seat.id && !peer->unreachable &&
-                                !IsSilent(seat.node, timeout()));
+  return peer != nullptr && seat.id != 0 && peer->seat == seat.id && !peer->unreachable &&
+         !IsSilent(seat.node, timeout());
 }
 
 std::optional<std::vector<Holder>> Leader::NextSeats(const std::vector<std::string>& wanted) const {
