@@ -15,6 +15,7 @@ gossamer_subdirectories(
   core/keyspace
   core/scripting
   core/replication
+  core/sync
   core/persistence
   core/commands
   core/node

@@ -64,6 +64,10 @@ Duration Participant::Jitter(Duration most) {
 
 void Participant::Step(const DataView& data, Instant now) {
   now_ = now;
+  if (store_.failing() && now >= next_repair_) {
+    next_repair_ = now + kSaveRetry;
+    store_.SaveAgain();
+  }
   CheckCreation(data);
   const std::string_view shard = has_record() ? std::string_view(view_.shard) : "";
   if (store_.state().shard != shard) store_.NewCopy(std::string(shard));
@@ -74,6 +78,8 @@ void Participant::Step(const DataView& data, Instant now) {
   if (has_record() && !view_.is_primary()) WatchPrimary();
   if (has_record() && view_.is_primary() && !leader_) Stand(data);
   if (leader_) Lead(data);
+  if (bugs_.Has(Bug::kSyncFollowTerm) && has_record())
+    old_terms_[record()->primary] = record()->term;
   UpdateContacts(data);
 }
 

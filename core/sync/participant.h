@@ -152,6 +152,8 @@ class Participant {
   bool may_create_ = false;  // a record, since no earlier one can be in force
   bool needs_record_ = false;
   Promise promise_;
+  Instant next_repair_;                        // of a store that fails
+  std::map<std::string, uint64_t> old_terms_;  // by primary, for a planted bug
 
   std::optional<Election> election_;
   Instant next_election_;

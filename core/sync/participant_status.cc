@@ -38,8 +38,9 @@ Role Participant::role() const {
 }
 
 std::optional<uint64_t> Participant::term_to_follow() const {
-  if (!has_record() || view_.is_primary() || record()->primary != view_.primary) return {};
-  if (record()->term != entry()->term && !bugs_.Has(Bug::kSyncFollowTerm)) return {};
+  if (!has_record() || view_.is_primary()) return {};
+  if (old_terms_.contains(view_.primary)) return old_terms_.at(view_.primary);
+  if (record()->primary != view_.primary || record()->term != entry()->term) return {};
   return record()->term;
 }
 

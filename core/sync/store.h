@@ -38,6 +38,9 @@ class Store {
   // The last attempt to save has failed.
   bool failing() const { return failing_; }
 
+  // Saves the state as it is, which ends failing() if the disk works again.
+  void SaveAgain() { Replace(state_); }
+
   // Stores the record if it is newer than the present one. Returns false if that cannot be saved.
   bool Merge(const Record& record);
   // Says whether a candidate with that record may have a term at all.

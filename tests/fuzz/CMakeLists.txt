@@ -57,6 +57,10 @@ gossamer_fuzz(replica_session
   SOURCES replica_session_fuzz.cc
   DEPS gossamer::replication)
 
+gossamer_fuzz(sync_text
+  SOURCES sync_text_fuzz.cc
+  DEPS gossamer::sync)
+
 gossamer_fuzz(script_data
   SOURCES script_data_fuzz.cc
   DEPS gossamer::scripting)

@@ -1,0 +1,188 @@
+// What operators do to a shard. random_shard_test.cc covers failovers.
+#include "core/sync/participant.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace gossamer::sync_replication {
+namespace {
+
+using ::testing::HasSubstr;
+
+struct TestNode final : Participant::Host {
+  bool Save(const std::string& /*text*/) override { return disk_works; }
+  uint64_t Random() override { return ++*ids; }
+  void Notice(const std::string& /*text*/) override {}
+  void TakeOver(bool without_voters) override { takeover = without_voters; }
+
+  uint64_t* ids = nullptr;
+  Options options;
+  BugSet bugs;
+  Participant participant{options, bugs, this};
+  bool up = true;
+  bool disk_works = true;
+  std::optional<bool> takeover;
+};
+
+// The members a and b, and the witness w.
+class ParticipantTest : public ::testing::Test {
+ protected:
+  ParticipantTest() {
+    for (const char* id : {"a", "b", "w"}) {
+      nodes_[id].ids = &ids_;
+      nodes_[id].participant.OnLoaded({}, now_);
+    }
+    Elect("a");
+  }
+  Participant& a() { return nodes_["a"].participant; }
+  Participant& b() { return nodes_["b"].participant; }
+
+  void Elect(const std::string& primary) {
+    for (const char* id : {"a", "b"}) {
+      ClusterView view;
+      view.myself = id;
+      view.shard = "s";
+      view.primary = primary;
+      view.voters = 3;
+      view.node_timeout = Seconds(1);
+      view.owns_slots = primary == id;
+      for (const auto& [name, node] : nodes_) {
+        view.nodes.push_back({.id = name, .shard = name == "w" ? "t" : "s", .suspected = !node.up});
+      }
+      nodes_[id].participant.SetView(view);
+    }
+  }
+
+  void Pass(Duration time) {
+    for (const Instant end = now_ + time; now_ < end; now_ = now_ + Millis(10)) {
+      if (nodes_["a"].up) Turn("a", "b");
+      if (nodes_["b"].up) Turn("b", "a");
+    }
+  }
+
+  void Turn(const std::string& id, const std::string& sibling) {
+    Participant& own = nodes_[id].participant;
+    const Participant& other = nodes_[sibling].participant;
+    std::vector<ReplicaProgress> replicas;
+    if (nodes_[sibling].up && other.term_to_follow()) replicas.push_back({other.status().copy, 1});
+    const bool streaming = nodes_[sibling].up && own.term_to_follow();
+    own.Step({.log_end = 1, .own_offset = 1, .streaming = streaming, .replicas = replicas}, now_);
+    for (const std::string& contact : std::vector(own.contacts())) {
+      TestNode& peer = nodes_[contact];
+      if (!peer.up) {
+        own.OnUnreachable(contact);
+      } else if (const auto question = own.Ask(contact, now_)) {
+        own.OnAnswer(contact, *question,
+                     peer.participant.OnRequest(question->request, false, now_));
+      }
+    }
+  }
+
+  void Enable() {
+    ASSERT_TRUE(a().Enable({}).ok());
+    Pass(Seconds(1));
+    ASSERT_EQ(a().status().missing, "");
+  }
+
+  uint64_t ids_ = 0;
+  Instant now_;
+  std::map<std::string, TestNode> nodes_;
+};
+
+TEST_F(ParticipantTest, ARecordGrowsToAllCopiesAndSeats) {
+  EXPECT_FALSE(b().Enable({}).ok());
+  Enable();
+  EXPECT_EQ(a().role(), Role::kServing);
+  EXPECT_EQ(b().role(), Role::kReplica);
+  EXPECT_TRUE(b().in_sync());
+  EXPECT_EQ(b().record()->seats.size(), 3U);
+}
+
+TEST_F(ParticipantTest, ANodeThatIsDownGetsNoSeat) {
+  nodes_["w"].up = false;
+  ASSERT_TRUE(a().Enable({}).ok());
+  Pass(Millis(500));
+  for (const Holder& seat : a().record()->seats) EXPECT_NE(seat.node, "w");
+  EXPECT_TRUE(a().status().confirmed);
+}
+
+TEST_F(ParticipantTest, DisablingNeedsAMajorityAndReachesANodeThatWasDown) {
+  Enable();
+  nodes_["b"].up = nodes_["w"].up = false;
+  ASSERT_TRUE(a().Disable().ok());
+  Pass(Seconds(3));
+  EXPECT_EQ(a().role(), Role::kServing);
+  nodes_["w"].up = true;
+  Pass(Seconds(1));
+  EXPECT_EQ(a().role(), Role::kOff);
+  nodes_["b"].up = true;
+  Pass(Seconds(2));
+  EXPECT_EQ(b().role(), Role::kOff);
+  EXPECT_EQ(b().status().copy, 0U);
+  Enable();
+  EXPECT_EQ(a().status().term, kTermsPerGeneration + 1);
+}
+
+TEST_F(ParticipantTest, ADroppedReplicaServesOnlyAfterAcceptLoss) {
+  Enable();
+  EXPECT_FALSE(b().AcceptLoss({.streaming = true}).ok());
+  nodes_["b"].up = false;
+  Pass(Seconds(2));
+  nodes_["a"].up = false;
+  nodes_["b"].up = true;
+  Elect("b");
+  Pass(Seconds(10));
+  EXPECT_EQ(b().role(), Role::kWaiting);
+  EXPECT_THAT(b().status().missing, HasSubstr("last complete copies were on: a."));
+  ASSERT_TRUE(b().AcceptLoss({}).ok());
+  Pass(Seconds(1));
+  EXPECT_EQ(b().role(), Role::kServing);
+  // The old primary finds the new generation, whatever gossip tells it.
+  nodes_["a"].up = true;
+  nodes_["b"].up = false;
+  Elect("a");
+  Pass(Seconds(1));
+  EXPECT_EQ(a().role(), Role::kWaiting);
+}
+
+TEST_F(ParticipantTest, APrimaryWithoutACopyHasItsReplicaTakeOver) {
+  Enable();
+  a().GiveUpCopy();
+  nodes_["a"].up = false;
+  Elect("a");
+  nodes_["a"].up = true;
+  Pass(Seconds(1));
+  EXPECT_EQ(a().role(), Role::kWaiting);
+  EXPECT_EQ(nodes_["b"].takeover, false);
+}
+
+TEST_F(ParticipantTest, ANodeNoticesThatItsDiskWorksAgain) {
+  Enable();
+  nodes_["b"].disk_works = false;
+  EXPECT_FALSE(b().store().SetProof({}));
+  Pass(Seconds(1));
+  EXPECT_THAT(b().status().missing, HasSubstr("cannot save"));
+  nodes_["b"].disk_works = true;
+  Pass(Seconds(1));
+  EXPECT_EQ(b().status().missing, "");
+}
+
+TEST_F(ParticipantTest, TheLastReplicaStaysInTheSetWithMinSyncReplicas) {
+  nodes_["a"].options.min_replicas = 1;
+  Enable();
+  nodes_["b"].up = false;
+  Pass(Seconds(3));
+  EXPECT_EQ(a().record()->copies.size(), 2U);
+  EXPECT_EQ(a().leader()->stall(), Leader::Stall::kMinReplicas);
+  nodes_["a"].options.min_replicas = 0;
+  Pass(Millis(100));
+  EXPECT_EQ(a().leader()->confirmed()->copies.size(), 1U);
+}
+
+}  // namespace
+}  // namespace gossamer::sync_replication

@@ -1,0 +1,27 @@
+// Runs the real Participants of one shard under a random scheduler that also plays gossip, so that
+// any node may take itself for the primary at any time. The data are a log of numbered writes.
+#ifndef GOSSAMER_TESTS_CORE_SYNC_RANDOM_SHARD_H_
+#define GOSSAMER_TESTS_CORE_SYNC_RANDOM_SHARD_H_
+
+#include <cstdint>
+#include <string>
+
+#include "core/cluster/settings/bugs.h"
+
+namespace gossamer::sync_replication {
+
+struct RandomRun {
+  std::string violation;  // the first one; empty: none
+  int replies = 0;
+  int terms = 0;
+  bool had_to_recover = false;  // a complete copy and a majority were left when the faults ended
+};
+
+RandomRun RunRandomShard(uint64_t seed, const BugSet& bugs);
+// Cuts off the first primary, and elects two others in turn while its read lease runs. The second
+// has to join the in-sync set first. Random faults hardly ever do that in time.
+RandomRun RunTwoFailovers(uint64_t seed, const BugSet& bugs);
+
+}  // namespace gossamer::sync_replication
+
+#endif  // GOSSAMER_TESTS_CORE_SYNC_RANDOM_SHARD_H_
