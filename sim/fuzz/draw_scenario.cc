@@ -11,6 +11,7 @@
 #include "sim/fuzz/draw_data_run.h"
 #include "sim/fuzz/draw_liveness.h"
 #include "sim/fuzz/draw_operations.h"
+#include "sim/fuzz/draw_sync_run.h"
 #include "sim/fuzz/draw_timeline.h"
 #include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/expect/expectations.h"
@@ -156,7 +157,10 @@ Duration RecoveryBound(const Scenario& s) {
 void SetDuration(Scenario* s) {
   Duration last;
   for (const TimelineItem& item : s->timeline) last = std::max(last, EndOf(item, *s));
-  const Duration tail = IsDataRun(*s) ? DataRunTail(*s) : RecoveryBound(*s);
+  const bool progress = std::ranges::count(s->expect, "sync_progress", &Expectation::name) > 0;
+  const Duration tail = progress        ? SyncRunTail(*s)
+                        : IsDataRun(*s) ? DataRunTail(*s)
+                                        : RecoveryBound(*s);
   const Duration end = Seconds((last + tail).us / 1'000'000 + 1);
   for (Expectation& e : s->expect) {
     if (e.by == s->duration) e.by = end;
@@ -167,6 +171,14 @@ void SetDuration(Scenario* s) {
 
 Scenario DrawScenario(uint64_t seed, const FuzzWishes& wishes) {
   const ClassSet on = DrawClasses(seed);
+  if (wishes.sync_only) {
+    Scenario s = DrawSyncRun(seed, on, wishes);
+    for (TimelineItem& item : s.timeline) item.text = Describe(item);
+    // It has TAKEOVER and empty disks.
+    ExpectAll(/*beyond=*/true, &s);
+    SetDuration(&s);
+    return s;
+  }
   Scenario s = DrawCluster(seed, on, wishes);
   const bool for_data =
       s.workload && wishes.min_nodes <= kDataRunNodes && Rng(seed, "fuzz-data-run").Chance(1, 2);

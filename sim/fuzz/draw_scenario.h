@@ -33,6 +33,7 @@ struct FuzzWishes {
   int64_t min_nodes = 3;
   int64_t max_nodes = 50;
   bool data_only = false;  // every run is one for the data plane (sim/fuzz/README.md)
+  bool sync_only = false;  // every run has synchronous replication (draw_sync_run.h)
 };
 
 // From this seed on, scenarios also have hosts, pods, a data size or scaling (draw_operations.h).

@@ -13,6 +13,7 @@
 #include "sim/fuzz/draw_scenario.h"
 #include "sim/fuzz/draw_timeline.h"
 #include "sim/model/start/start.h"
+#include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/schema/describe.h"
 #include "sim/scenario/schema/schema_table.h"
@@ -232,7 +233,11 @@ class Shrinker {
         return std::exchange(w->*field, kUsual.*field) != kUsual.*field;
       });
     }
+    const bool skews_clocks = std::ranges::count(s_.timeline, "monotonic", &TimelineItem::mode) > 0;
     for (const auto& directive : s_.workload->server) {
+      // Without these a sound cluster loses writes, or answers stale reads.
+      if (directive.first == "sync-replication") continue;
+      if (directive.first == "sync-reads" && skews_clocks) continue;
       AddWorkloadChange([&](WorkloadSpec* w) { return w->server.erase(directive.first) > 0; });
     }
     AddWorkloadChange([](WorkloadSpec* w) {
@@ -474,6 +479,9 @@ void ExpectOnly(const Symptom& symptom, Scenario* scenario) {
   std::vector<Expectation> left;
   for (const Expectation& e : scenario->expect) {
     if (e.name == symptom.rule) left.push_back(e);
+    // Without the mode, only this expectation makes `linearizable` strict.
+    const bool makes_strict = e.name == "no_lost_write" && !StartsWithSyncReplication(*scenario);
+    if (makes_strict && symptom.rule == "linearizable") left.push_back(e);
   }
   if (left.empty()) {
     Expectation& e = left.emplace_back();

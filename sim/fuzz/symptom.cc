@@ -6,7 +6,9 @@
 namespace gossamer::sim {
 namespace {
 
-bool IsSafety(const Violation& violation) { return violation.invariant != "convergence"; }
+bool IsSafety(const Violation& violation) {
+  return violation.invariant != "convergence" && violation.invariant != "sync_progress";
+}
 
 bool Expects(const Scenario& scenario, const std::string& invariant) {
   return std::any_of(scenario.expect.begin(), scenario.expect.end(), [&](const Expectation& e) {

@@ -4,7 +4,9 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -12,6 +14,7 @@
 #include "sim/fuzz/draw_liveness.h"
 #include "sim/fuzz/draw_operations.h"
 #include "sim/fuzz/draw_timeline.h"
+#include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/generate/scenario_text.h"
 #include "sim/scenario/load/loader.h"
 
@@ -197,6 +200,30 @@ TEST(DrawScenarioTest, DrawsOnlySmallDataRunsOnRequest) {
     EXPECT_LE(s.node_count(), 9);
     ExpectLoads(s);
   }
+}
+
+TEST(DrawScenarioTest, DrawsRunsWithSyncReplicationOnRequest) {
+  FuzzWishes wishes;
+  wishes.sync_only = true;
+  std::set<int64_t> shards;
+  size_t stopped_clocks = 0;
+  for (uint64_t seed = 1; seed <= 300; ++seed) {
+    const Scenario s = DrawScenario(seed, wishes);
+    ExpectLoads(s);
+    shards.insert(s.shards);
+    EXPECT_TRUE(StartsWithSyncReplication(s));
+    EXPECT_EQ(DurablePromiseOf(s)->ends_at, kNever) << seed;
+    for (const char* name : {"no_lost_write", "linearizable", "sync_progress"}) {
+      EXPECT_EQ(std::ranges::count(s.expect, name, &Expectation::name), 1) << name;
+    }
+    for (const TimelineItem& item : s.timeline) {
+      if (item.mode != "monotonic" || std::abs(item.drift.us) < 5000) continue;
+      ++stopped_clocks;
+      EXPECT_EQ(s.workload->server.at("sync-reads"), "confirmed");
+    }
+  }
+  EXPECT_EQ(shards, std::set<int64_t>({1, 2, 3, 4}));
+  EXPECT_GT(stopped_clocks, 0U);
 }
 
 TEST(DrawScenarioTest, SomeRunsHaveALivenessTest) {

@@ -61,6 +61,10 @@ void AddFuzz(CLI::App* app, Raw* raw, Arguments* out) {
       ->add_flag("--data", fuzz->data_only,
                  "Only runs with mixed clients, which test the data plane")
       ->group("What runs");
+  command
+      ->add_flag("--sync", fuzz->sync_only,
+                 "Only runs with sync-replication, which must lose no acknowledged write")
+      ->group("What runs");
   command->add_flag("--fail-fast", out->fail_fast, "Stop at the first finding")->group("What runs");
   command->add_option("--findings", fuzz->findings, "Directory for findings; default: findings")
       ->group("Output");

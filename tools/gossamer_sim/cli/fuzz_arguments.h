@@ -27,6 +27,7 @@ struct FuzzArguments {
   uint64_t block = 0;  // seeds that learn from each other, on one machine; 0: the default
   bool beyond = false;
   bool data_only = false;
+  bool sync_only = false;
   std::string out;                    // path of the results; empty: none, or a shard's
   std::string findings = "findings";  // a directory; also of merge
 

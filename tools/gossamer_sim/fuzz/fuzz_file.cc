@@ -29,6 +29,7 @@ Json PlanJson(const FuzzPlan& plan) {
                {"min_nodes", plan.wishes.min_nodes}, {"max_nodes", plan.wishes.max_nodes},
                {"block_seeds", plan.block_seeds},    {"first_seed", plan.first_seed}};
   json["data"] = plan.wishes.data_only;
+  json["sync"] = plan.wishes.sync_only;
   if (plan.HasEnd()) json["last_seed"] = plan.last_seed;
   return json;
 }
@@ -45,6 +46,7 @@ bool ReadPlan(const Json& json, FuzzPlan* plan) {
     plan->wishes.bugs.push_back(static_cast<Bug>(name - names.begin()));
   }
   ReadField(json, "data", &plan->wishes.data_only);
+  ReadField(json, "sync", &plan->wishes.sync_only);
   ReadField(json, "last_seed", &plan->last_seed);
   return ReadField(json, "rules", &plan->wishes.rules) &&
          ReadField(json, "beyond", &plan->wishes.beyond) &&
@@ -195,8 +197,8 @@ absl::StatusOr<FuzzFile> ReadFuzzText(std::string_view text, const std::string& 
 std::string Difference(const FuzzPlan& plan, const FuzzPlan& expected) {
   const Json ours = PlanJson(plan);
   const Json theirs = PlanJson(expected);
-  for (const char* key : {"rules", "bugs", "beyond", "data", "fail_fast", "min_nodes", "max_nodes",
-                          "block_seeds", "first_seed", "last_seed"}) {
+  for (const char* key : {"rules", "bugs", "beyond", "data", "sync", "fail_fast", "min_nodes",
+                          "max_nodes", "block_seeds", "first_seed", "last_seed"}) {
     const Json a = ours.value(key, Json("open"));
     const Json b = theirs.value(key, Json("open"));
     if (a != b) return std::string(key) + " " + a.dump() + ", not " + b.dump();
