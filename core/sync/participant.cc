@@ -84,6 +84,9 @@ void Participant::Step(const DataView& data, Instant now) {
 }
 
 void Participant::CheckCreation(const DataView& data) {
+  if (was_enabled_ && !options_.enabled && has_record()) {
+    host_.Notice("The shard's record stays in force; CLUSTER SYNC DISABLE on the primary ends it");
+  }
   const bool turned_on = !std::exchange(was_enabled_, options_.enabled) && options_.enabled;
   // Without slots and data there is nothing that a lost record could have protected.
   const bool blank = entry() == nullptr && !view_.owns_slots && data.empty;

@@ -50,6 +50,10 @@ Status Participant::status() const {
     status.record = own->record;
     status.term = own->term;
   }
+  for (const auto& [shard, other] : store_.state().entries) {
+    const bool in_force = shard != store_.state().shard && other.record.phase != Phase::kDisabled;
+    status.seats_held += in_force ? static_cast<size_t>(std::ranges::count(other.record.seats, seat().id, &Holder::id)) : 0;
+  }
   if (leader_) {
     status.confirmed = !leader_->open();
     status.commit_offset = std::max<int64_t>(leader_->committed(), 0);

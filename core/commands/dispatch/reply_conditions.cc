@@ -4,6 +4,19 @@
 #include <utility>
 
 namespace gossamer {
+namespace {
+
+// Says whether a command that names no key can change or reveal data all the same.
+bool UsesAllData(const Call& call) {
+  const Command& command = call.command;
+  if (command.Has(CommandFlag::kWrite) || command.Has(CommandFlag::kReadOnly)) return true;
+  // That it is aborted shows a write.
+  if (command.name == "exec") return !call.session.watched.empty();
+  return command.name == "fcall" || command.name.starts_with("function|") ||
+         command.name.ends_with("keysinslot");
+}
+
+}  // namespace
 
 void NoteAccess(const Call& call) {
   std::optional<uint32_t>& accessed = call.session.accessed_slot;
@@ -12,10 +25,8 @@ void NoteAccess(const Call& call) {
     accessed = accessed.value_or(key.slot) == key.slot ? key.slot : kSlots;
   }
   // A primary that is down still answers DBSIZE and SCAN, by which an operator compares copies.
-  if (call.command.has_keys() || !call.data.commit.refusal.empty()) return;
-  if (call.command.Has(CommandFlag::kWrite) || call.command.Has(CommandFlag::kReadOnly)) {
-    accessed = kSlots;
-  }
+  if (!call.keys.empty() || !call.data.commit.refusal.empty()) return;
+  if (UsesAllData(call)) accessed = kSlots;
 }
 
 const Command* RunHeld(DataState* data, Session* session, absl::FunctionRef<const Command*()> run) {

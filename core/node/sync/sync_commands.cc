@@ -1,4 +1,5 @@
 // The part of SyncHost that runs commands: those of other nodes, and those of operators.
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -93,6 +94,16 @@ bool SyncHost::RefuseSync(Call& call) const {
 }
 
 // ---- Operators ----
+
+sync_replication::Status SyncHost::status() const {
+  sync_replication::Status status = participant_.status();
+  const auto refuses = [](const auto& one) { return !one.second.link->problem().empty(); };
+  const auto first = std::ranges::find_if(contacts_, refuses);
+  if (!status.missing.empty() && first != contacts_.end()) {
+    status.missing += "; " + first->second.link->problem();
+  }
+  return status;
+}
 
 CommandReply SyncHost::RunCluster(const ClusterCommand& command,
                                   const std::vector<SlotKeys>& keys) {

@@ -64,7 +64,7 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   // Runs a CLUSTER command, or has the member run it.
   CommandReply RunCluster(const ClusterCommand& command, const std::vector<SlotKeys>& keys);
 
-  sync_replication::Status status() const { return participant_.status(); }
+  sync_replication::Status status() const;
   bool in_sync() const { return participant_.in_sync(); }
   // Says whether the shard's record decides whether this node may take over.
   bool has_record() const { return active_ && has_copy(); }

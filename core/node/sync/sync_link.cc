@@ -67,7 +67,12 @@ void SyncLink::OnBytes(std::string_view bytes) {
 
 void SyncLink::OnLine(std::string_view line) {
   constexpr size_t kShownBytes = 200;
-  if (!line.starts_with('+')) return Refuse("it replied " + QuoteWord(line.substr(0, kShownBytes)));
+  if (!line.starts_with('+')) {
+    const bool denied =
+        authenticating_ || line.starts_with("-NOAUTH") || line.starts_with("-NOPERM");
+    return Refuse("it replied " + QuoteWord(line.substr(0, kShownBytes)) +
+                  (denied ? " (check primaryuser and primaryauth on this node)" : ""));
+  }
   if (std::exchange(authenticating_, false)) return;
   if (!std::exchange(asking_, false)) return Refuse("it sent a reply without a request");
   absl::StatusOr<sync_replication::Answer> answer = sync_replication::ParseAnswer(line.substr(1));
@@ -75,13 +80,12 @@ void SyncLink::OnLine(std::string_view line) {
     return Refuse("its reply is invalid: " + std::string(answer.status().message()));
   answer_ = *std::move(answer);
   pause_ = {};
-  last_problem_.clear();
+  problem_.clear();
 }
 
 void SyncLink::Refuse(const std::string& why) {
-  if (std::exchange(last_problem_, why) != why) {
-    log_.Warning("Node " + address_ + " takes no part in synchronous replication: " + why);
-  }
+  const std::string problem = "node " + address_ + " takes no part, as " + why;
+  if (std::exchange(problem_, problem) != problem) log_.Warning("Sync replication: " + problem);
   OnLost(why);
 }
 

@@ -34,6 +34,8 @@ class SyncLink final : private OutboundLink::Owner {
   std::optional<sync_replication::Answer> TakeAnswer();
   // Says whether a connection has failed since the last call.
   bool TakeFailure() { return std::exchange(failed_, false); }
+  // Why the node has refused the last request, for an operator; empty if it has not.
+  const std::string& problem() const { return problem_; }
 
  private:
   void OnConnected() override;
@@ -59,7 +61,7 @@ class SyncLink final : private OutboundLink::Owner {
   Instant next_attempt_;
   Duration pause_;  // before the attempt after that one
   bool failed_ = false;
-  std::string last_problem_;
+  std::string problem_;
   std::optional<sync_replication::Answer> answer_;
 };
 
