@@ -21,6 +21,8 @@ gossamer_layer(sim_workload
     resharder.h
     retry_policy.cc
     routing_table.cc
+    shard_prospects.cc
+    shard_prospects.h
     simulated_backend.h
     workload.cc
     write_audit.cc

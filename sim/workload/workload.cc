@@ -8,10 +8,21 @@
 #include "core/slots/key_slot.h"
 #include "sim/scenario/expect/durable_promise.h"
 #include "sim/workload/durable_writes.h"
+#include "sim/workload/shard_prospects.h"
 #include "sim/workload/write_audit.h"
 #include "sim/workload/write_stalls.h"
 
 namespace gossamer::sim {
+namespace {
+
+// With synchronous replication, a primary that gossip names may lack a term or the slot.
+bool IsHeldBack(const NodeProcess* process, Slot slot) {
+  if (process == nullptr) return false;
+  const CommitGate& gate = process->data().data().commit;
+  return gate.enabled() && (!gate.serving() || gate.released.test(slot));
+}
+
+}  // namespace
 
 Workload::Workload(const WorkloadSpec& spec, Duration lag, uint64_t seed,
                    std::vector<uint32_t> beside, const Servers* servers, EventQueue* queue,
@@ -39,7 +50,7 @@ void Workload::Handle(const TimedEvent& event) {
   clients_.Handle(event);
 }
 
-uint32_t Workload::OwnerOf(Slot slot) const {
+uint32_t Workload::OwnerOf(Slot slot) {
   uint32_t owner = kNoServer;
   Epoch newest;
   for (uint32_t i = 0; i < servers_.size(); ++i) {
@@ -48,6 +59,7 @@ uint32_t Workload::OwnerOf(Slot slot) const {
     if (servers_.NowOf(i).mono >= node->lease_end()) continue;
     const State& s = node->state();
     if (!s.health.ok || !s.i_am_primary() || s.slots.owner(slot) != s.myself) continue;
+    if (IsHeldBack(data_.machines().process(i), slot)) continue;
     const Epoch epoch = s.peers.facts(s.myself).config_epoch;
     if (owner != kNoServer && epoch.value <= newest.value) continue;
     owner = i;
@@ -125,13 +137,13 @@ std::vector<WriteStall> Workload::FindStalls() {
     holders.push_back({owner, owner != kNoServer});
   }
   std::vector<WriteStall> stalls = FindWriteStalls(history_, holders);
-  // Clients cannot tell whether a complete copy and a majority are left.
-  const bool stops = std::ranges::any_of(durable_->timeline, [](const TimelineItem& item) {
-    return !item.is_fault || !item.length || item.fault == FaultKind::kKill ||
-           item.fault == FaultKind::kHostLoss || item.fault == FaultKind::kShutdown ||
-           item.fault == FaultKind::kDiskFull;
-  });
-  for (WriteStall& stall : stalls) stall.obstacle = stops ? "copies or seats may be lost" : "";
+  const WorkloadSpec& spec = *durable_->workload;
+  const ShardProspects prospects(data_.machines(),
+                                 std::max(spec.wait_replicas, spec.min_replicas_to_write));
+  for (WriteStall& stall : stalls) {
+    stall.obstacle = prospects.Obstacle(stall.slot);
+    stall.missing = prospects.Missing(stall.slot);
+  }
   return stalls;
 }
 

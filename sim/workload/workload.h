@@ -36,7 +36,7 @@ class Workload {
 
  private:
   // Returns the node that serves the slot by its own view, or kNoServer.
-  uint32_t OwnerOf(Slot slot) const;
+  uint32_t OwnerOf(Slot slot);
   // Returns the version that a client would read from the slot's owner, or 0.
   uint32_t ServedVersion(uint32_t owner, Slot slot, uint32_t key);
   // Marks the writes that still exist. Returns, by key, the node that serves it, or kNoServer.

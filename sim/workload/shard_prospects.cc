@@ -1,0 +1,127 @@
+#include "sim/workload/shard_prospects.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+
+namespace gossamer::sim {
+
+ShardProspects::ShardProspects(const Machines& machines, int64_t replicas_for_write)
+    : replicas_for_write_(replicas_for_write) {
+  for (uint32_t i = 0; i < machines.size(); ++i) {
+    NodeProcess* const process = machines.process(i);
+    const ClusterNode* const member = machines.servers().node(i);
+    if (process == nullptr || member == nullptr) continue;
+    const Routing& routing = *process->data().data().routing;
+    if (routing.myself == Routing::kNobody) continue;
+    Running node{i, &routing, &process->config(), process->data().sync_status(), {}};
+    const State& s = member->state();
+    for (const NodeKey peer : s.peers.order()) {
+      const auto place =
+          std::ranges::find(routing.places, s.peers.name(peer).str(), &Routing::Place::node_id);
+      if (place == routing.places.end() || s.peers.slot_count(peer) == 0) continue;
+      node.owners[static_cast<uint16_t>(place - routing.places.begin())] =
+          peer == s.myself ? routing.shard_id : s.peers.facts(peer).shard_id.str();
+    }
+    running_.push_back(std::move(node));
+  }
+}
+
+std::vector<const ShardProspects::Running*> ShardProspects::MembersOf(
+    const std::string& shard) const {
+  std::vector<const Running*> members;
+  for (const Running& node : running_) {
+    if (node.routing->shard_id == shard) members.push_back(&node);
+  }
+  return members;
+}
+
+const sync_replication::Record* ShardProspects::RecordOf(const std::string& shard) const {
+  const sync_replication::Record* newest = nullptr;
+  for (const Running* member : MembersOf(shard)) {
+    const auto& own = member->status.record;
+    if (own && (newest == nullptr || IsNewer(*own, *newest))) newest = &*own;
+  }
+  return newest;
+}
+
+std::set<std::string> ShardProspects::ShardsOf(Slot slot) const {
+  std::set<std::string> shards;
+  for (const Running& node : running_) {
+    const auto owner = node.owners.find(node.routing->owner[slot]);
+    if (owner != node.owners.end()) shards.insert(owner->second);
+    const sync_replication::Record* const record = RecordOf(node.routing->shard_id);
+    if (record == nullptr) continue;
+    if (record->taken.test(slot)) shards.insert(record->shard);
+    if (record->release && record->release->slots.test(slot)) {
+      shards.insert({record->shard, record->release->target_shard});
+    }
+  }
+  return shards;
+}
+
+std::string ShardProspects::ShardObstacle(const std::string& shard) const {
+  const sync_replication::Record* const record = RecordOf(shard);
+  if (record == nullptr) return "no running member has a record";
+  if (record->phase == sync_replication::Phase::kDisabled) return "the mode is off";
+  bool complete = false;
+  int64_t copies = 0;  // that are in the in-sync set, or may join it
+  int64_t wanted = replicas_for_write_;
+  for (const Running* member : MembersOf(shard)) {
+    const bool in_set = Contains(record->copies, {MyNodeId(*member->routing), member->status.copy});
+    const bool may_lead = member->routing->primary || !member->config->cluster.replica_no_failover;
+    complete = complete || (in_set && may_lead);
+    copies += in_set || member->config->sync.eligible ? 1 : 0;
+    wanted = std::max<int64_t>(wanted, member->config->sync.min_replicas);
+  }
+  if (!complete) return "no complete copy runs that may take over";
+  const auto runs = [this](const sync_replication::Holder& seat) {
+    return std::ranges::any_of(running_, [&seat](const Running& node) {
+      return MyNodeId(*node.routing) == seat.node && node.status.seat == seat.id;
+    });
+  };
+  if (!IsMajority(record->seats, runs)) return "no majority of the committee runs";
+  return copies > wanted ? "" : "fewer replicas run than a write needs";
+}
+
+// The rules of the ordinary protocol apply in addition to the record.
+std::string ShardProspects::ClusterObstacle() const {
+  std::set<std::string> shards;
+  std::set<std::string> voting;
+  bool full_coverage = false;
+  for (const Running& node : running_) {
+    for (const auto& [number, shard] : node.owners) shards.insert(shard);
+    if (node.owners.contains(node.routing->myself)) voting.insert(node.routing->shard_id);
+    full_coverage = full_coverage || node.config->cluster.require_full_coverage;
+  }
+  if (shards.size() > 2 && voting.size() * 2 <= shards.size()) return "most voters are down";
+  const auto stays_down = [&](const std::string& shard) {
+    return !voting.contains(shard) && !ShardObstacle(shard).empty();
+  };
+  const bool uncovered = full_coverage && std::ranges::any_of(shards, stays_down);
+  return uncovered ? "another shard is down, and full coverage is required" : "";
+}
+
+std::string ShardProspects::Obstacle(Slot slot) const {
+  const std::set<std::string> shards = ShardsOf(slot);
+  if (shards.empty()) return "no running node knows an owner";
+  for (const std::string& shard : shards) {
+    if (std::string obstacle = ShardObstacle(shard); !obstacle.empty()) return obstacle;
+  }
+  return ClusterObstacle();
+}
+
+std::string ShardProspects::Missing(Slot slot) const {
+  std::string text;
+  for (const std::string& shard : ShardsOf(slot)) {
+    for (const Running* member : MembersOf(shard)) {
+      if (member->status.missing.empty()) continue;
+      absl::StrAppend(&text, text.empty() ? "" : "; ", "node ", member->index, " says \"",
+                      member->status.missing, "\"");
+    }
+  }
+  return text;
+}
+
+}  // namespace gossamer::sim
