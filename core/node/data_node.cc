@@ -100,7 +100,8 @@ absl::Status DataNode::EndLoading() {
   if (loader_->position()) ContinueOffset(*loader_->position(), env_.NewId(), &data_);
   // In a synchronous shard the record says which copy is complete.
   data_check_.OnLoaded(sync_->has_copy() ? std::nullopt : loader_->position());
-  absl::Status proven = sync_->OnLoaded(loads_append_only_, loader_->position());
+  absl::Status proven =
+      sync_->OnLoaded({loads_append_only_, loader_->truncated(), loader_->position()});
   if (!proven.ok()) return proven;
   // What ran in the last process counts no more.
   data_.stats = {};

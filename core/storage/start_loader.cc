@@ -117,6 +117,7 @@ absl::Status StartLoader::End(const StartFile& file) {
       return absl::DataLossError(text +
                                  "; set aof-load-truncated yes to truncate it at that point");
     }
+    truncated_ = true;
     storage_.Warning(file.path + ": " + text + ". Truncating it at that point");
     const auto opened = storage_.Open(file.path, Storage::Mode::kAppend);
     absl::Status cut = opened.ok() ? (*opened)->Truncate(whole) : opened.status();

@@ -67,6 +67,8 @@ class StartLoader {
   // Once all is loaded: where the data are in the replication stream. Nothing for an append-only
   // file whose commands have no position.
   const std::optional<StoredPosition>& position() const { return position_; }
+  // The last file ended within a command or a transaction, which was cut off.
+  bool truncated() const { return truncated_; }
 
  private:
   absl::Status Open(const StartFile& file);
@@ -83,6 +85,7 @@ class StartLoader {
   Now began_;
   uint64_t total_bytes_ = 0;
   uint64_t read_bytes_ = 0;
+  bool truncated_ = false;
   bool keeps_libraries_ = false;
   bool replaces_libraries_ = false;
 

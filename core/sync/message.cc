@@ -32,6 +32,9 @@ std::string RequestText(const Request& request) {
 
 absl::StatusOr<Request> ParseRequest(std::string_view text) {
   using enum Request::Kind;
+  // Several times the longest record.
+  constexpr size_t kMaxBytes = size_t{1} << 20;
+  if (text.size() > kMaxBytes) return absl::InvalidArgumentError("expected at most 1 MiB");
   Fields fields(text);
   Request request;
   request.kind = static_cast<Request::Kind>(fields.Choice("v1", kKindNames));
@@ -51,14 +54,14 @@ absl::StatusOr<Request> ParseRequest(std::string_view text) {
 }
 
 std::string AnswerText(const Answer& answer) {
-  std::string text = "seat=" + std::to_string(answer.seat) +
-                     " copy=" + std::to_string(answer.copy) +
-                     " in-term=" + std::to_string(answer.term) +
-                     " record-term=" + std::to_string(answer.record_term) +
-                     " record-version=" + std::to_string(answer.record_version) +
-                     " verdict=" + std::string(kVerdictNames[static_cast<size_t>(answer.verdict)]) +
-                     " eligible=" + (answer.eligible ? "1" : "0") +
-                     " needs-successor=" + (answer.needs_successor ? "1" : "0");
+  std::string text =
+      "seat=" + std::to_string(answer.seat) + " copy=" + std::to_string(answer.copy) +
+      " offset=" + std::to_string(answer.offset) + " in-term=" + std::to_string(answer.term) +
+      " record-term=" + std::to_string(answer.record_term) +
+      " record-version=" + std::to_string(answer.record_version) +
+      " verdict=" + std::string(kVerdictNames[static_cast<size_t>(answer.verdict)]) +
+      " eligible=" + (answer.eligible ? "1" : "0") +
+      " needs-successor=" + (answer.needs_successor ? "1" : "0");
   if (answer.newer_record) text += " " + RecordText(*answer.newer_record);
   return text;
 }
@@ -68,6 +71,7 @@ absl::StatusOr<Answer> ParseAnswer(std::string_view text) {
   Answer answer;
   answer.seat = fields.Number("seat");
   answer.copy = fields.Number("copy");
+  answer.offset = static_cast<int64_t>(fields.Number("offset", INT64_MAX));
   answer.term = fields.Number("in-term", kMaxTerm);
   answer.record_term = fields.Number("record-term", kMaxTerm);
   answer.record_version = fields.Number("record-version", kMaxTerm);

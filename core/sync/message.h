@@ -44,7 +44,8 @@ struct Answer {
   };
 
   uint64_t seat = 0;
-  uint64_t copy = 0;  // 0 unless the sender is a member of the shard and has loaded its data
+  uint64_t copy = 0;   // 0 unless the sender is a member of the shard and has loaded its data
+  int64_t offset = 0;  // the end of that copy's log
   uint64_t term = 0;
   // Of the sender's record.
   uint64_t record_term = 0;

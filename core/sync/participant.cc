@@ -26,6 +26,7 @@ void Participant::OnLoaded(const LoadedFiles& loaded, Instant now) {
   if (Proves(store_.state().proof, loaded) || bugs_.Has(Bug::kSyncCopyId)) {
     // The last process may have promised just before it ended.
     promise_.others_until = now + kLease;
+    if (!store_.state().proof.shutdown && !bugs_.Has(Bug::kSyncCopyId)) offsets_.emplace();
     return;
   }
   host_.Notice("The files do not prove that this node has all writes that it acknowledged");
@@ -37,7 +38,7 @@ void Participant::GiveUpCopy() {
 }
 
 bool Participant::IsConcerned(std::string_view shard) const {
-  return options_.enabled || was_enabled_ || !store_.state().shard.empty() ||
+  return options_.enabled || was_enabled_ || enabling_ || !store_.state().shard.empty() ||
          store_.Find(shard) != nullptr;
 }
 
@@ -64,6 +65,8 @@ Duration Participant::Jitter(Duration most) {
 
 void Participant::Step(const DataView& data, Instant now) {
   now_ = now;
+  log_end_ = data.log_end;
+  if (data.streaming) offsets_.reset();
   if (store_.failing() && now >= next_repair_) {
     next_repair_ = now + kSaveRetry;
     store_.SaveAgain();
@@ -90,23 +93,41 @@ void Participant::CheckCreation(const DataView& data) {
   const bool turned_on = !std::exchange(was_enabled_, options_.enabled) && options_.enabled;
   // Without slots and data there is nothing that a lost record could have protected.
   const bool blank = entry() == nullptr && !view_.owns_slots && data.empty;
+  const bool unsure = entry() == nullptr && view_.owns_slots && !may_create_;
+  if (turned_on && unsure && view_.is_primary()) Enable(data).IgnoreError();
   may_create_ = options_.enabled && view_.is_primary() && !has_record() &&
-                (may_create_ || turned_on || blank);
+                (may_create_ || (turned_on && !unsure) || blank);
+  enabling_ = enabling_ && view_.is_primary() && entry() == nullptr;
   // A blank node may yet become a replica, and would leave a useless record behind.
   const auto in_shard = [this](const NodeView& node) { return node.shard == view_.shard; };
-  const bool due =
-      may_create_ && !data.busy &&
-      (view_.owns_slots || data.importing || std::ranges::count_if(view_.nodes, in_shard) > 1);
-  if (due && now_ >= next_save_ && !CreateRecord().ok()) next_save_ = now_ + kSaveRetry;
-  needs_record_ = options_.enabled && entry() == nullptr && (due || !may_create_);
+  const bool in_use =
+      view_.owns_slots || data.importing || std::ranges::count_if(view_.nodes, in_shard) > 1;
+  const bool due = !data.busy && ((may_create_ && in_use) || (enabling_ && !UnaskedMember()));
+  if (due && now_ >= next_save_ && !CreateRecord(enabling_ && needs_record_).ok()) {
+    next_save_ = now_ + kSaveRetry;
+  }
+  // A primary that serves asynchronously goes on with that while it asks its members.
+  needs_record_ =
+      options_.enabled && entry() == nullptr && (enabling_ ? needs_record_ : due || !may_create_);
 }
 
-absl::Status Participant::CreateRecord() {
+const NodeView* Participant::UnaskedMember() const {
+  const auto unasked = std::ranges::find_if(view_.nodes, [this](const NodeView& node) {
+    // What a node runs is not known before it has been heard since this one started.
+    return node.shard == view_.shard && node.id != view_.myself &&
+           !without_record_.contains(node.id) && (node.capable || needs_record_);
+  });
+  return unasked == view_.nodes.end() ? nullptr : &*unasked;
+}
+
+absl::Status Participant::CreateRecord(bool supersedes) {
   if (store_.state().shard != view_.shard) store_.NewCopy(view_.shard);
   Record first = record() == nullptr ? Record{.shard = view_.shard} : *record();
   // Slots may have moved in any way while the mode was off.
   if (first.phase == Phase::kDisabled) first.given = first.taken = {};
-  first.term = entry() == nullptr ? 0 : NextGeneration(entry()->term);
+  first.term = entry() != nullptr ? NextGeneration(entry()->term)
+               : supersedes       ? NextGeneration(0)
+                                  : 0;
   first.version = 0;
   first.phase = Phase::kOn;
   first.primary = view_.myself;
@@ -120,6 +141,8 @@ absl::Status Participant::CreateRecord() {
   host_.Notice("Created a record for this shard, with this node as its only copy");
   next_election_ = {};
   know_disabled_.clear();
+  offsets_.reset();
+  enabling_ = false;
   return absl::OkStatus();
 }
 
@@ -147,10 +170,26 @@ void Participant::BeginElection(Request::Kind kind, uint64_t term) {
   Announce();
 }
 
+// Nothing shows that an append-only file was cut between two commands, except a copy that is ahead.
+// That one is complete whatever the reason, so it had better take over.
+bool Participant::is_behind() const {
+  return offsets_ &&
+         std::ranges::any_of(*offsets_, [this](const auto& one) { return one.second > log_end_; });
+}
+
+bool Participant::AwaitsOffsets() {
+  if (!offsets_) return false;
+  offsets_due_ = std::min(offsets_due_, now_ + Seconds(1));
+  return now_ < offsets_due_ && std::ranges::any_of(record()->copies, [this](const Holder& one) {
+           return one.node != view_.myself && !offsets_->contains(one.node);
+         });
+}
+
 void Participant::Stand(const DataView& data) {
   // A node that has restarted may have been replaced, and must not depose its successor.
   const bool unsure = !view_.settled && record()->primary != view_.myself;
   if (!in_sync() || unsure || now_ < next_election_) return election_.reset();
+  if (AwaitsOffsets() || is_behind()) return election_.reset();
   // The trial keeps a node that cannot win from raising terms.
   if (!election_) BeginElection(Request::Kind::kTrial, entry()->term);
   if (election_->kind() == Request::Kind::kTrial && election_->won()) {
@@ -171,6 +210,7 @@ void Participant::Stand(const DataView& data) {
 
 void Participant::BeginTerm(const DataView& data) {
   election_.reset();
+  offsets_.reset();
   Record first = *record();
   first.term = entry()->term;
   first.version = 0;
@@ -268,7 +308,7 @@ void Participant::WatchPrimary() {
   constexpr Duration kRankDelay = Millis(300);
   constexpr int kMaxDoublings = 3;
   const bool able = in_sync() && view_.may_fail_over && !store_.failing() && !view_.primary.empty();
-  const bool few_voters = view_.voters <= 2;
+  const bool few_voters = view_.voters <= 2 || !view_.reaches_quorum;
   if (!able || !few_voters || !view_.Suspects(view_.primary)) {
     election_.reset();
   } else if (!election_) {
@@ -317,8 +357,9 @@ Answer Participant::OnRequest(const Request& request, bool suspected, Instant no
   }
   if (!loaded_ || request.shard != store_.state().shard) return answer;
   answer.copy = store_.state().copy;
+  answer.offset = log_end_;
   answer.needs_successor = request.shard == view_.shard && role() == Role::kWaiting && !leader_ &&
-                           (!in_sync() || store_.failing());
+                           (!in_sync() || store_.failing() || is_behind());
   if (request.kind == kLead && request.term == known->term) {
     if (promise_.term != request.term) {
       promise_.others_until = std::max(promise_.others_until, promise_.until);
@@ -333,9 +374,11 @@ void Participant::UpdateContacts(const DataView& data) {
   if (std::exchange(streaming_, data.streaming) != data.streaming) reviews_ = true;
   if (!std::exchange(reviews_, false)) return;
   const bool spreads_end = record() != nullptr && !has_record() && view_.is_primary();
-  // Whoever does not hear from the winner of a term may have missed a record.
-  const bool asks = has_record() && (view_.is_primary() || !streaming_ ||
-                                     view_.Suspects(view_.primary) || !term_to_follow());
+  // A replica that does not hear from the winner of a term may have missed a record. One that does
+  // only keeps its connections, since a witness may accept no more when they are needed.
+  const bool calm = streaming_ && !view_.Suspects(view_.primary) && term_to_follow();
+  if (std::exchange(calm_, calm) && !calm) Announce();
+  const bool asks = has_record() || needs_record_ || enabling_;
   const std::vector<Holder> none;
   const std::vector<Holder>& seats = record() == nullptr ? none : record()->seats;
   contacts_.clear();
@@ -345,7 +388,7 @@ void Participant::UpdateContacts(const DataView& data) {
                           std::ranges::count(seats, node.id, &Holder::node) != 0;
     const bool wanted = leader_ && std::ranges::count(wanted_seats_, node.id) != 0;
     const bool informs = spreads_end && !know_disabled_.contains(node.id);
-    if (wanted || (involved && (asks || needs_record_ || informs))) contacts_.push_back(node.id);
+    if (wanted || (involved && (asks || informs))) contacts_.push_back(node.id);
   }
   std::erase_if(schedules_,
                 [this](const auto& one) { return std::ranges::count(contacts_, one.first) == 0; });
@@ -377,13 +420,21 @@ void Participant::OnAnswer(const std::string& node, const Question& question,
   const Request& request = question.request;
   if (request.shard != view_.shard) return;
   const bool leads = request.kind == Request::Kind::kLead;
-  const Duration pause = leads ? kHeartbeat : has_record() ? kRetry : Seconds(1);
+  const Duration pause = leads          ? kHeartbeat
+                         : calm_        ? Seconds(5)
+                         : has_record() ? kRetry
+                                        : Seconds(1);
   schedules_[node] = {question.serial, question.sent_at + pause};
   if (answer.newer_record && answer.newer_record->shard == view_.shard) {
     store_.Merge(*answer.newer_record);
     reviews_ = true;
   }
-  if (record() == nullptr) return;
+  if (record() == nullptr) {
+    if (!answer.newer_record) without_record_.insert(node);
+    return;
+  }
+  if (offsets_)
+    (*offsets_)[node] = Contains(record()->copies, {node, answer.copy}) ? answer.offset : 0;
   if (!has_record() && answer.record_term == record()->term) know_disabled_.insert(node);
   // Its holder has left the term, and uses the lease no longer.
   if (node == promise_.holder && answer.term > promise_.term &&
@@ -411,6 +462,7 @@ void Participant::OnConnecting(const std::string& node) {
 
 void Participant::OnUnreachable(const std::string& node) {
   if (leader_) leader_->OnUnreachable(node);
+  if (offsets_) (*offsets_)[node] = 0;
   if (node == view_.primary) primary_needs_successor_ = false;
 }
 
@@ -423,11 +475,17 @@ absl::Status Participant::Enable(const DataView& data) {
     return absl::UnavailableError("Synchronous replication is being disabled");
   }
   if (data.busy) return absl::UnavailableError("A data check or a slot migration is under way");
-  return CreateRecord();
+  if (entry() != nullptr) return CreateRecord(/*supersedes=*/true);
+  // This node may have lost its state file, and with it the knowledge that a replica is complete.
+  if (!std::exchange(enabling_, true)) without_record_.clear();
+  reviews_ = true;
+  Announce();
+  return absl::OkStatus();
 }
 
 absl::Status Participant::Disable() {
   if (!view_.is_primary()) return absl::FailedPreconditionError("Send this command to the primary");
+  enabling_ = false;
   if (role() == Role::kOff || (has_record() && record()->phase == Phase::kDisabling)) return {};
   if (!leader_) return absl::FailedPreconditionError("This primary has no term: " + Missing());
   if (leader_->record().release) return absl::UnavailableError("Slots are being handed over");
@@ -445,7 +503,7 @@ absl::Status Participant::AcceptLoss(const DataView& data) {
   if (follows || serves) {
     return absl::FailedPreconditionError("The shard has a primary, so there is no loss to accept");
   }
-  absl::Status created = CreateRecord();
+  absl::Status created = CreateRecord(/*supersedes=*/true);
   CheckLeadership();
   next_election_ = {};
   if (created.ok() && !view_.is_primary()) host_.TakeOver(/*without_voters=*/true);

@@ -126,8 +126,14 @@ class Participant {
   void Announce() { ++serial_; }
 
   void CheckCreation(const DataView& data);
-  // Begins a generation in which this node is the only copy and has the only seat.
-  absl::Status CreateRecord();
+  // Returns a member that has not said yet that it has no record either, or null.
+  const NodeView* UnaskedMember() const;
+  // Begins a generation in which this node is the only copy and has the only seat. `supersedes`:
+  // there may be a record that this node has lost.
+  absl::Status CreateRecord(bool supersedes);
+  // These compare a restarted node's log with those of the other copies.
+  bool AwaitsOffsets();
+  bool is_behind() const;
   void CheckLeadership();
   void Stand(const DataView& data);
   void BeginElection(Request::Kind kind, uint64_t term);
@@ -151,6 +157,13 @@ class Participant {
   bool was_enabled_ = false;
   bool may_create_ = false;  // a record, since no earlier one can be in force
   bool needs_record_ = false;
+  bool enabling_ = false;                 // as soon as no member turns out to have a record
+  std::set<std::string> without_record_;  // members that have said so
+  int64_t log_end_ = 0;
+  // Of the other in-sync copies, by node, while this one has only the proof of an append-only file.
+  // An unreachable one has 0.
+  std::optional<std::map<std::string, int64_t>> offsets_;
+  Instant offsets_due_ = kNever;
   Promise promise_;
   Instant next_repair_;                        // of a store that fails
   std::map<std::string, uint64_t> old_terms_;  // by primary, for a planted bug
@@ -165,6 +178,7 @@ class Participant {
 
   // Of a replica.
   bool streaming_ = false;
+  bool calm_ = false;  // it follows a primary that is not suspected
   bool primary_needs_successor_ = false;
   Instant takeover_at_ = kNever;
   int takeovers_ = 0;  // in a row

@@ -52,18 +52,25 @@ Status Participant::status() const {
   }
   for (const auto& [shard, other] : store_.state().entries) {
     const bool in_force = shard != store_.state().shard && other.record.phase != Phase::kDisabled;
-    status.seats_held += in_force ? static_cast<size_t>(std::ranges::count(other.record.seats, seat().id, &Holder::id)) : 0;
+    status.seats_held +=
+        in_force
+            ? static_cast<size_t>(std::ranges::count(other.record.seats, seat().id, &Holder::id))
+            : 0;
   }
   if (leader_) {
     status.confirmed = !leader_->open();
     status.commit_offset = std::max<int64_t>(leader_->committed(), 0);
   }
-  if (status.role != Role::kOff) status.missing = Missing();
+  if (status.role != Role::kOff || enabling_) status.missing = Missing();
   return status;
 }
 
 std::string Participant::Missing() const {
   if (store_.failing()) return "this node cannot save its sync state file; see the log";
+  if (const NodeView* const member = enabling_ ? UnaskedMember() : nullptr) {
+    return "enabling waits until the member " + member->id +
+           " has answered, as it may have a record. CLUSTER FORGET removes a node that is gone";
+  }
   if (!has_record()) {
     return "sync-replication is set, but this node has no record of its shard. If the shard is "
            "changing to this mode, run CLUSTER SYNC ENABLE on its primary";
@@ -79,6 +86,7 @@ std::string Participant::Missing() const {
            NodeList(record()->copies) +
            ". If none can return with its data, CLUSTER FAILOVER ACCEPT-LOSS makes this node serve";
   }
+  if (view_.is_primary() && is_behind()) return "an in-sync replica is ahead, and has to take over";
   if (!view_.is_primary() && !election_) {
     if (!primary_needs_successor_ || view_.may_fail_over) return "";
     return "the primary has no complete copy, and this replica has cluster-replica-no-failover; "

@@ -68,6 +68,8 @@ bool Proves(const CopyProof& proof, const LoadedFiles& loaded) {
   }
   if (!loaded.append_only) return false;
   const bool same_kernel = !proof.boot_id.empty() && proof.boot_id == loaded.boot_id;
+  // Only a loss of power is likely to cut a write short, and then it was not synced.
+  if (loaded.truncated && same_kernel) return false;
   return proof.durability == Durability::kSynced ||
          (proof.durability == Durability::kWritten && same_kernel);
 }

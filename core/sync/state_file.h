@@ -33,6 +33,7 @@ struct CopyProof {
 // What a process finds when it starts.
 struct LoadedFiles {
   bool append_only = false;  // the data are from an append-only file
+  bool truncated = false;    // which ended within a command
   std::optional<StoredPosition> position = {};
   std::string boot_id = {};
 };

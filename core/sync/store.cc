@@ -5,6 +5,16 @@
 
 namespace gossamer::sync_replication {
 
+namespace {
+
+// Says whether a shard can have got from one term to the other. One message must not use up all.
+bool IsPlausible(uint64_t known, uint64_t term) {
+  constexpr uint64_t kMaxGenerations = 100'000;
+  return term <= known + kMaxGenerations * kTermsPerGeneration;
+}
+
+}  // namespace
+
 absl::Status Store::Load(std::string_view text) {
   absl::StatusOr<StoredState> parsed = ParseState(text);
   if (!parsed.ok()) return parsed.status();
@@ -41,6 +51,7 @@ bool Store::Merge(const Record& record) {
   const Entry* const old = Find(record.shard);
   if (old != nullptr && !IsNewer(record, old->record)) return true;
   if (old == nullptr && state_.entries.size() >= kMaxEntries) return false;
+  if (!IsPlausible(old == nullptr ? 0 : old->term, record.term)) return false;
   StoredState next = state_;
   Entry& entry = next.entries[record.shard];
   const auto seated = [this](const Record& one) {
@@ -62,6 +73,7 @@ bool Store::Grant(uint64_t term, const Record& record) {
   if (!IsCurrent(record)) return false;
   const uint64_t own = Find(record.shard)->term;
   if (term <= own) return term == own && bugs_.Has(Bug::kSyncOneVote);
+  if (!IsPlausible(own, term)) return false;
   StoredState next = state_;
   next.entries[record.shard].term = term;
   return Replace(std::move(next));

@@ -92,7 +92,8 @@ uint64_t DropKeysOfSlots(const SlotSet& slots, DataState* data) {
   slots.ForEach([&](Slot slot) {
     if (data->replica || !data->log.active() || KeysOfSlot(*data, slot) == 0) return;
     if (whole_slots) {
-      return data->log.AppendPlain({"CLUSTER", "FLUSHSLOT", std::to_string(slot), "ASYNC"});
+      // AppendPlain would say that the data are the same before and after it.
+      return data->log.Append(WireCommand({"CLUSTER", "FLUSHSLOT", std::to_string(slot), "ASYNC"}));
     }
     for (uint32_t i = 0; i < data->keys.databases(); ++i) {
       data->keys.ScanSlot({i}, slot, 0, SIZE_MAX, [&](const Entry* entry) {

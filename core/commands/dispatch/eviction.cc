@@ -121,7 +121,7 @@ uint64_t StepsAtOnce(int64_t tenacity) {
 // Says whether this node leaves its keys alone at the moment, however much memory they take.
 bool IsLimitSuspended(const DataState& data) {
   return data.loading || data.scripting.running != nullptr ||
-         (data.replica && data.options.replica_ignores_max_memory);
+         (data.replica && (data.options.replica_ignores_max_memory || data.commit.enabled()));
 }
 
 // Frees memory of keys that are gone, or else evicts one. Returns false if neither is possible.
@@ -181,7 +181,16 @@ size_t ExpireFieldsOf(DataState* data, DatabaseId database, const std::string& n
   return removed;
 }
 
-// The same for all hashes. The databases take turns in being the first.
+bool HasExpiredFields(DataState* data, DatabaseId database, const Key& key) {
+  const Expiry now{data->now.wall.ms()};
+  const Keyspace::FieldSchedule& schedule = data->keys.field_schedule(database);
+  if (schedule.empty() || !schedule.begin()->first.IsOverAt(now)) return false;
+  const Entry* const entry = data->keys.Find(database, key);
+  return entry != nullptr && entry->type() == ValueType::kHash &&
+         static_cast<const FieldTable&>(*CollectionOf(*entry)).CountOverAt(now) != 0;
+}
+
+// ExpireFieldsOf for all hashes. The databases take turns in being the first.
 size_t ExpireFields(DataState* data, ExpiryWalk* walk, size_t most) {
   size_t removed = 0;
   for (uint32_t i = 0; i < data->keys.databases() && removed < most; ++i) {
@@ -200,6 +209,16 @@ size_t ExpireFields(DataState* data, ExpiryWalk* walk, size_t most) {
 }
 
 }  // namespace
+
+bool HidesExpired(DataState* data, DatabaseId database, const Key& key) {
+  const Entry* const entry = data->keys.Find(database, key);
+  return entry != nullptr && (IsExpired(*data, *entry) || HasExpiredFields(data, database, key));
+}
+
+void RemoveExpiredFields(DataState* data, DatabaseId database, const Key& key) {
+  if (!HasExpiredFields(data, database, key)) return;
+  ExpireFieldsOf(data, database, std::string(key.text), SIZE_MAX);
+}
 
 bool FitsMaxMemory(const DataState& data) {
   return data.options.max_memory == 0 || UsedBytes(data) <= data.options.max_memory;

@@ -1,7 +1,10 @@
 #include "core/commands/dispatch/reply_conditions.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
+
+#include "core/commands/dispatch/eviction.h"
 
 namespace gossamer {
 namespace {
@@ -21,12 +24,22 @@ bool UsesAllData(const Call& call) {
 void NoteAccess(const Call& call) {
   std::optional<uint32_t>& accessed = call.session.accessed_slot;
   if (call.command.Has(CommandFlag::kPubsub)) return;
+  // Only a logged deletion keeps a successor whose clock is behind from showing a field again.
+  const bool expires = call.data.commit.serving() && !call.data.writes_paused() &&
+                       !call.session.from_primary && !call.data.options.import_mode;
   for (const Key& key : call.keys) {
+    if (expires) RemoveExpiredFields(&call.data, call.session.database, key);
     accessed = accessed.value_or(key.slot) == key.slot ? key.slot : kSlots;
   }
   // A primary that is down still answers DBSIZE and SCAN, by which an operator compares copies.
   if (!call.keys.empty() || !call.data.commit.refusal.empty()) return;
   if (UsesAllData(call)) accessed = kSlots;
+}
+
+bool ReadsExpired(DataState* data, const Session& session) {
+  return data->commit.serving() && std::ranges::any_of(data->keys_of_call, [&](const Key& key) {
+           return HidesExpired(data, session.database, key);
+         });
 }
 
 const Command* RunHeld(DataState* data, Session* session, absl::FunctionRef<const Command*()> run) {

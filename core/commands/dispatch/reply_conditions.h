@@ -10,6 +10,8 @@ namespace gossamer {
 
 // Notes which data a command is about to use, also within a transaction or a script.
 void NoteAccess(const Call& call);
+// Says whether DataState::keys_of_call have expired data, whose deletion has to be logged first.
+bool ReadsExpired(DataState* data, const Session& session);
 // Has run() run one whole request, and updates Session::reply_condition.
 const Command* RunHeld(DataState* data, Session* session, absl::FunctionRef<const Command*()> run);
 

@@ -162,7 +162,9 @@ absl::Status PrimaryStream::Apply(std::span<const std::string_view> words) {
       !FitsMaxMemory(data_)) {
     return absl::OkStatus();
   }
-  const bool evicts = data_.options.max_memory != 0 && !data_.options.replica_ignores_max_memory;
+  // A synchronous replica has to hold all that its primary has.
+  const bool evicts = data_.options.max_memory != 0 && !data_.options.replica_ignores_max_memory &&
+                      !data_.commit.enabled();
   if (evicts) EvictSome(&data_, /*before_write=*/true);
   std::string reply;
   host_.RunQueued(request, &session_, reply,

@@ -36,6 +36,7 @@ sync_replication::ClusterView GossipView(const State& s, const Routing& routing,
   }
   std::ranges::sort(view.nodes, {}, &sync_replication::NodeView::id);
   view.voters = s.peers.voters().size;
+  view.reaches_quorum = 2 * s.peers.voters().reachable > view.voters;
   view.node_timeout = config.cluster.node_timeout;
   view.owns_slots = routing.primary && s.peers.slot_count(s.myself) != 0;
   view.settled = s.health.safe_to_join;

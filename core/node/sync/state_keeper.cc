@@ -22,7 +22,11 @@ absl::Status StateKeeper::Load() {
   if (!env_.disk.SizeOf(Path())) return absl::OkStatus();
   const absl::StatusOr<std::string> text = env_.disk.reader().Read(Path());
   const absl::Status loaded = text.ok() ? store_.Load(*text) : text.status();
-  if (loaded.ok()) return loaded;
+  if (loaded.ok()) {
+    // The last process may have ended before the file's name was on disk.
+    store_.SaveAgain();
+    return loaded;
+  }
   return absl::InvalidArgumentError(
       "cannot load " + Path() + ": " + std::string(loaded.message()) +
       ". Without the file the node starts, but has no seat in a committee and no in-sync copy");

@@ -28,9 +28,9 @@ CommandReply ReplyOf(const absl::Status& status) {
 // ---- Other nodes ----
 
 bool SyncHost::OnReplconf(Call& call) {
-  if (env_.member == nullptr || call.words.size() != 3) return false;
-  const bool request = IsWord(call.words[1], "sync");
-  if (!request && !IsWord(call.words[1], kSyncCopyOption)) return false;
+  const bool request = call.words.size() == 4 && IsWord(call.words[1], "sync");
+  const bool claims = call.words.size() == 3 && IsWord(call.words[1], kSyncCopyOption);
+  if (env_.member == nullptr || (!request && !claims)) return false;
   // A term must not end in the middle of a script or a transaction.
   if (data_.scripting.running != nullptr || call.session.in_exec) {
     call.reply.Error("BUSY A script or a transaction is running");
@@ -42,13 +42,18 @@ bool SyncHost::OnReplconf(Call& call) {
 
 void SyncHost::OnRequest(Call& call) {
   using Kind = sync_replication::Request::Kind;
+  if (data_.routing->shard_id.empty()) return call.reply.Error("LOADING The node is starting");
+  // Nodes can swap their addresses, and none must take another one's seat.
+  if (call.words[2] != MyNodeId(*data_.routing)) {
+    return call.reply.Error("ERR This is another node, " + MyNodeId(*data_.routing));
+  }
   const absl::StatusOr<sync_replication::Request> request =
-      sync_replication::ParseRequest(call.words[2]);
+      sync_replication::ParseRequest(call.words[3]);
   if (!request.ok()) {
     return call.reply.Error("ERR Invalid sync request: " + std::string(request.status().message()));
   }
   bool suspected = false;
-  if (request->kind == Kind::kSuspect && !data_.loading) {
+  if (request->kind == Kind::kSuspect) {
     env_.member->Inspect([&](const ClusterNode& member) {
       const std::optional<NodeName> name = NodeName::Parse(request->suspect);
       const NodeKey node = name ? member.state().peers.Find(*name) : kNoKey;

@@ -43,9 +43,9 @@ absl::Status SyncHost::Start() {
   return env_.member == nullptr ? absl::OkStatus() : keeper_.Load();
 }
 
-absl::Status SyncHost::OnLoaded(bool append_only, const std::optional<StoredPosition>& position) {
-  participant_.OnLoaded({append_only, position, has_copy() ? keeper_.boot_id() : ""},
-                        data_.now.mono);
+absl::Status SyncHost::OnLoaded(sync_replication::LoadedFiles loaded) {
+  if (has_copy()) loaded.boot_id = keeper_.boot_id();
+  participant_.OnLoaded(loaded, data_.now.mono);
   if (!has_copy()) return absl::OkStatus();
   // The first orders of the member must neither delete keys nor begin a link.
   ChangeGate(CommitGate::State::kWaiting, 0);
@@ -254,11 +254,11 @@ void SyncHost::SendRequests() {
   for (const std::string& node : wanted) {
     Contact& contact = contacts_[node];
     if (!contact.link) contact.link = std::make_unique<SyncLink>(config_, &data_.now.mono, env_);
-    if (!contact.link->ready()) {
-      const sync_replication::NodeView* const address = participant_.view().Find(node);
-      if (address != nullptr) contact.link->Maintain(*address);
-      if (!contact.link->established()) participant_.OnConnecting(node);
-    } else if (auto question = participant_.Ask(node, data_.now.mono)) {
+    const sync_replication::NodeView* const address = participant_.view().Find(node);
+    if (address != nullptr) contact.link->Maintain(*address);
+    if (!contact.link->established()) participant_.OnConnecting(node);
+    if (!contact.link->ready()) continue;
+    if (auto question = participant_.Ask(node, data_.now.mono)) {
       contact.question = *std::move(question);
       contact.link->Send(contact.question.request);
     }

@@ -38,8 +38,8 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
 
   // Reads sync.conf. After an error the node must not start.
   absl::Status Start();
-  // The data are loaded: `append_only` from such a file, and up to `position`.
-  absl::Status OnLoaded(bool append_only, const std::optional<StoredPosition>& position);
+  // The data are loaded. The boot ID is filled in here.
+  absl::Status OnLoaded(sync_replication::LoadedFiles loaded);
   // Says whether the node was a member of a synchronous shard when sync.conf was written.
   bool has_copy() const { return !participant_.store().state().shard.empty(); }
   void NoteFirstStart() { participant_.NoteFirstStart(); }

@@ -12,13 +12,16 @@ SyncLink::SyncLink(const ServerConfig& config, const Instant* now, const Environ
 
 void SyncLink::Maintain(const sync_replication::NodeView& node) {
   if (link_->open()) {
+    if (node.port != port_ || node.host != host_) return OnLost("");
     const Duration timeout = std::max(config_.cluster.node_timeout, Seconds(1));
     // After a partition a new connection is up sooner than TCP retransmits on the old one.
     if (!ready() && now_ - waiting_since_ > (established() ? timeout : Seconds(1))) OnLost("");
     return;
   }
   if (now_ < next_attempt_ || node.host.empty()) return;
-  address_ = AddressText(node.host, node.port);
+  node_ = node.id;
+  host_ = node.host;
+  port_ = node.port;
   waiting_since_ = now_;
   if (!link_->Open(node.host, node.port).ok()) OnLost("");
 }
@@ -34,7 +37,7 @@ void SyncLink::OnConnected() {
 void SyncLink::Send(const sync_replication::Request& request) {
   asking_ = true;
   waiting_since_ = now_;
-  Write(WireCommand({"REPLCONF", "SYNC", RequestText(request)}));
+  Write(WireCommand({"REPLCONF", "SYNC", node_, RequestText(request)}));
 }
 
 std::optional<sync_replication::Answer> SyncLink::TakeAnswer() {
@@ -67,6 +70,7 @@ void SyncLink::OnBytes(std::string_view bytes) {
 
 void SyncLink::OnLine(std::string_view line) {
   constexpr size_t kShownBytes = 200;
+  if (line.starts_with("-LOADING") || line.starts_with("-BUSY")) return OnLost("");
   if (!line.starts_with('+')) {
     const bool denied =
         authenticating_ || line.starts_with("-NOAUTH") || line.starts_with("-NOPERM");
@@ -84,7 +88,7 @@ void SyncLink::OnLine(std::string_view line) {
 }
 
 void SyncLink::Refuse(const std::string& why) {
-  const std::string problem = "node " + address_ + " takes no part, as " + why;
+  const std::string problem = "node " + AddressText(host_, port_) + " takes no part, as " + why;
   if (std::exchange(problem_, problem) != problem) log_.Warning("Sync replication: " + problem);
   OnLost(why);
 }

@@ -4,6 +4,7 @@
 #ifndef GOSSAMER_CORE_NODE_SYNC_SYNC_LINK_H_
 #define GOSSAMER_CORE_NODE_SYNC_SYNC_LINK_H_
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -52,7 +53,9 @@ class SyncLink final : private OutboundLink::Owner {
   const Instant& now_;
   Log& log_;
   const std::unique_ptr<OutboundLink> link_;
-  std::string address_;
+  std::string node_;
+  std::string host_;
+  uint16_t port_ = 0;
   std::string out_;
   std::string in_;
   bool authenticating_ = false;

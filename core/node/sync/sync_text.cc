@@ -23,7 +23,11 @@ std::vector<std::pair<std::string, std::string>> SyncInfoFields(
     const sync_replication::Status& status, size_t held_clients) {
   using enum sync_replication::Role;
   const std::string seats_held = std::to_string(status.seats_held);
-  if (status.role == kOff) return {{"sync_enabled", "0"}, {"sync_witness_seats", seats_held}};
+  if (status.role == kOff) {
+    return {{"sync_enabled", "0"},
+            {"sync_witness_seats", seats_held},
+            {"sync_missing", status.missing}};
+  }
   const sync_replication::Record record = status.record.value_or(sync_replication::Record{});
   std::vector<std::pair<std::string, std::string>> fields = {
       {"sync_enabled", "1"},

@@ -24,6 +24,7 @@ struct TestNode final : Participant::Host {
   Options options;
   BugSet bugs;
   Participant participant{options, bugs, this};
+  int64_t log_end = 1;
   bool up = true;
   bool disk_works = true;
   std::optional<bool> takeover;
@@ -70,8 +71,12 @@ class ParticipantTest : public ::testing::Test {
     const Participant& other = nodes_[sibling].participant;
     std::vector<ReplicaProgress> replicas;
     if (nodes_[sibling].up && other.term_to_follow()) replicas.push_back({other.status().copy, 1});
-    const bool streaming = nodes_[sibling].up && own.term_to_follow();
-    own.Step({.log_end = 1, .own_offset = 1, .streaming = streaming, .replicas = replicas}, now_);
+    const bool streaming = nodes_[sibling].up && own.term_to_follow() && other.leader() != nullptr;
+    own.Step({.log_end = nodes_[id].log_end,
+              .own_offset = 1,
+              .streaming = streaming,
+              .replicas = replicas},
+             now_);
     for (const std::string& contact : std::vector(own.contacts())) {
       TestNode& peer = nodes_[contact];
       if (!peer.up) {
@@ -101,6 +106,44 @@ TEST_F(ParticipantTest, ARecordGrowsToAllCopiesAndSeats) {
   EXPECT_EQ(b().role(), Role::kReplica);
   EXPECT_TRUE(b().in_sync());
   EXPECT_EQ(b().record()->seats.size(), 3U);
+}
+
+TEST_F(ParticipantTest, EnablingWaitsForAMemberThatMayHaveARecord) {
+  nodes_["b"].up = false;
+  ASSERT_TRUE(a().Enable({}).ok());
+  Pass(Seconds(3));
+  EXPECT_EQ(a().role(), Role::kOff);
+  EXPECT_THAT(a().status().missing, HasSubstr("until the member b has answered"));
+  const Record old{
+      .shard = "s", .term = 3, .primary = "a", .copies = {{"a", 99}}, .seats = {{"a", 99}}};
+  ASSERT_TRUE(b().store().Merge(old));
+  nodes_["b"].up = true;
+  Pass(Seconds(1));
+  EXPECT_EQ(a().role(), Role::kWaiting);
+  EXPECT_EQ(*a().record(), old);
+}
+
+TEST_F(ParticipantTest, OneMessageCannotUseUpTheTerms) {
+  Enable();
+  Record last = *a().record();
+  last.term = kMaxTerm;
+  a().OnRequest({.shard = "s", .record = last}, false, now_);
+  a().OnRequest({Request::Kind::kVote, "s", kMaxTerm, "", *a().record()}, false, now_);
+  EXPECT_EQ(a().status().term, 1U);
+}
+
+TEST_F(ParticipantTest, ARestartedPrimaryYieldsToACopyThatIsAhead) {
+  Enable();
+  ASSERT_TRUE(a().store().SetProof({Durability::kSynced}));
+  Elect("b");
+  a().Step({}, now_);
+  Elect("a");
+  a().OnLoaded({.append_only = true}, now_);
+  nodes_["b"].log_end = 2;
+  b().Step({.log_end = 2}, now_);
+  Pass(Seconds(3));
+  EXPECT_EQ(a().role(), Role::kWaiting);
+  EXPECT_EQ(nodes_["b"].takeover, false);
 }
 
 TEST_F(ParticipantTest, ANodeThatIsDownGetsNoSeat) {
@@ -153,9 +196,6 @@ TEST_F(ParticipantTest, ADroppedReplicaServesOnlyAfterAcceptLoss) {
 TEST_F(ParticipantTest, APrimaryWithoutACopyHasItsReplicaTakeOver) {
   Enable();
   a().GiveUpCopy();
-  nodes_["a"].up = false;
-  Elect("a");
-  nodes_["a"].up = true;
   Pass(Seconds(1));
   EXPECT_EQ(a().role(), Role::kWaiting);
   EXPECT_EQ(nodes_["b"].takeover, false);
