@@ -70,12 +70,20 @@ class SyncDraw {
     if (rng_.Chance(1, 2)) w.server["sync-reads"] = "confirmed";
     if (s_.replicas_per_shard > 0 && rng_.Chance(1, 4)) w.server["min-sync-replicas"] = "1";
     if (rng_.Chance(1, 3)) w.server["sync-witnesses"] = OneOf<std::string>({"1", "2", "3"});
-    if (rng_.Chance(1, 3)) w.server["sync-replica-timeout"] = OneOf<std::string>({"300", "3000"});
+    if (rng_.Chance(1, 3)) {
+      const bool brief = rng_.Chance(1, 2) && s_.replication.lag < Millis(50);
+      w.server["sync-replica-timeout"] = brief ? "300" : "3000";
+    }
     // A shard whose copies do not outlast a restart soon stays down, and then shows nothing more.
     if (rng_.Chance(1, 3)) w.persistence = kAofAlways;
     if (rng_.Chance(2, 3)) s_.config["cluster-require-full-coverage"] = "no";
     if (s_.replicas_per_shard == 0) w.wait_replicas = w.min_replicas_to_write = 0;
     w.rate = 20;
+    // With a slower fsync for each write, clients time out although nothing has failed.
+    const bool syncs_always =
+        w.persistence == kAofAlways ||
+        std::ranges::count(s_.timeline, "CONFIG SET appendfsync always", &TimelineItem::command) > 0;
+    if (syncs_always) s_.fsync = std::min(s_.fsync, Millis(20));
   }
 
   // Any two clocks stay within 1 % of each other.
