@@ -176,7 +176,7 @@ void Leader::TakeAcknowledgements(const DataView& data) {
     // More than was sent would acknowledge writes in advance.
     track.acknowledged = std::max(track.acknowledged, std::min(replica.acknowledged, log_end_));
     if (replica.acknowledged < track.mark) continue;
-    track.close = track.acknowledged == log_end_ || (now_ - track.mark_at) * 4 <= timeout();
+    track.close = track.acknowledged == log_end_ || (now_ - track.mark_at) * 2 <= timeout();
     track.mark = log_end_;
     track.mark_at = now_;
   }

@@ -26,7 +26,8 @@ void Participant::OnLoaded(const LoadedFiles& loaded, Instant now) {
   if (Proves(store_.state().proof, loaded) || bugs_.Has(Bug::kSyncCopyId)) {
     // The last process may have promised just before it ended.
     promise_.others_until = now + kLease;
-    if (!store_.state().proof.shutdown && !bugs_.Has(Bug::kSyncCopyId)) offsets_.emplace();
+    const bool exact = Proves({.shutdown = store_.state().proof.shutdown}, loaded);
+    if (!exact && !bugs_.Has(Bug::kSyncCopyId)) offsets_.emplace();
     return;
   }
   host_.Notice("The files do not prove that this node has all writes that it acknowledged");
@@ -65,7 +66,8 @@ Duration Participant::Jitter(Duration most) {
 
 void Participant::Step(const DataView& data, Instant now) {
   now_ = now;
-  log_end_ = data.log_end;
+  // Expiry may add to a log that has not been compared yet.
+  if (!offsets_ || log_end_ < 0) log_end_ = data.log_end;
   if (data.streaming) offsets_.reset();
   if (store_.failing() && now >= next_repair_) {
     next_repair_ = now + kSaveRetry;
@@ -122,6 +124,8 @@ const NodeView* Participant::UnaskedMember() const {
 
 absl::Status Participant::CreateRecord(bool supersedes) {
   if (store_.state().shard != view_.shard) store_.NewCopy(view_.shard);
+  // Otherwise a crash would leave a record whose only copy is gone.
+  host_.ProveCopy();
   Record first = record() == nullptr ? Record{.shard = view_.shard} : *record();
   // Slots may have moved in any way while the mode was off.
   if (first.phase == Phase::kDisabled) first.given = first.taken = {};
@@ -357,7 +361,7 @@ Answer Participant::OnRequest(const Request& request, bool suspected, Instant no
   }
   if (!loaded_ || request.shard != store_.state().shard) return answer;
   answer.copy = store_.state().copy;
-  answer.offset = log_end_;
+  answer.offset = std::max<int64_t>(log_end_, 0);
   answer.needs_successor = request.shard == view_.shard && role() == Role::kWaiting && !leader_ &&
                            (!in_sync() || store_.failing() || is_behind());
   if (request.kind == kLead && request.term == known->term) {

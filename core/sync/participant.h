@@ -33,6 +33,8 @@ class Participant {
   class Host : public Store::Host {
    public:
     virtual void Notice(const std::string& text) = 0;
+    // Saves the best proof that holds for the copy.
+    virtual void ProveCopy() {}
     // Has gossip make this replica the primary: by the voters, or `without_voters`.
     virtual void TakeOver(bool without_voters) = 0;
 
@@ -159,7 +161,7 @@ class Participant {
   bool needs_record_ = false;
   bool enabling_ = false;                 // as soon as no member turns out to have a record
   std::set<std::string> without_record_;  // members that have said so
-  int64_t log_end_ = 0;
+  int64_t log_end_ = -1;
   // Of the other in-sync copies, by node, while this one has only the proof of an append-only file.
   // An unreachable one has 0.
   std::optional<std::map<std::string, int64_t>> offsets_;

@@ -71,6 +71,9 @@ std::string Participant::Missing() const {
     return "enabling waits until the member " + member->id +
            " has answered, as it may have a record. CLUSTER FORGET removes a node that is gone";
   }
+  if (!has_record() && view_.is_primary() && !view_.owns_slots) {
+    return "this node has data but neither slots nor a record; make it a replica of its shard";
+  }
   if (!has_record()) {
     return "sync-replication is set, but this node has no record of its shard. If the shard is "
            "changing to this mode, run CLUSTER SYNC ENABLE on its primary";

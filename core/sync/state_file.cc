@@ -63,8 +63,10 @@ absl::Status ReadStateLine(std::string_view line, StoredState* state, bool* ende
 }  // namespace
 
 bool Proves(const CopyProof& proof, const LoadedFiles& loaded) {
-  if (proof.shutdown && loaded.position && HasAllWrites(*loaded.position, *proof.shutdown)) {
-    return true;
+  if (proof.shutdown && loaded.position) {
+    if (HasAllWrites(*loaded.position, *proof.shutdown)) return true;
+    // The files are older than the node's last write, whatever else speaks for them.
+    if (loaded.position->offset < proof.shutdown->last_write_end) return false;
   }
   if (!loaded.append_only) return false;
   const bool same_kernel = !proof.boot_id.empty() && proof.boot_id == loaded.boot_id;

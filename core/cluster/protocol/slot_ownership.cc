@@ -185,6 +185,10 @@ void FollowNewOwner(Turn& t, NodeKey sender, Epoch epoch, const SlotSetRef& clai
     return;
   }
   FollowOwnerOfMyShard(t, sender);
+  if (new_primary && emptied) {
+    // A successor may have taken the other slots first. Its claims will not be news again.
+    for (const NodeKey node : s.peers.order()) FollowOwnerOfMyShard(t, node);
+  }
   // Before shards had ids, this was the only place where a replica of a replica noticed that it was
   // one.
   if (!s.rules.extension_shard) LeaveSubReplica(t);

@@ -5,16 +5,16 @@
 #include <utility>
 
 #include "core/commands/dispatch/eviction.h"
+#include "core/slots/key_slot.h"
 
 namespace gossamer {
 namespace {
 
 // Says whether a command that names no key can change or reveal data all the same.
-bool UsesAllData(const Call& call) {
-  const Command& command = call.command;
+bool UsesAllData(const Command& command) {
   if (command.Has(CommandFlag::kWrite) || command.Has(CommandFlag::kReadOnly)) return true;
-  // That it is aborted shows a write.
-  if (command.name == "exec") return !call.session.watched.empty();
+  // These are for a function that keeps the node from committing anything.
+  if (command.Has(CommandFlag::kAllowBusy)) return false;
   return command.name == "fcall" || command.name.starts_with("function|") ||
          command.name.ends_with("keysinslot");
 }
@@ -23,17 +23,23 @@ bool UsesAllData(const Call& call) {
 
 void NoteAccess(const Call& call) {
   std::optional<uint32_t>& accessed = call.session.accessed_slot;
+  const auto note = [&accessed](Slot slot) {
+    accessed = accessed.value_or(slot) == slot ? slot : kSlots;
+  };
   if (call.command.Has(CommandFlag::kPubsub)) return;
   // Only a logged deletion keeps a successor whose clock is behind from showing a field again.
   const bool expires = call.data.commit.serving() && !call.data.writes_paused() &&
                        !call.session.from_primary && !call.data.options.import_mode;
   for (const Key& key : call.keys) {
     if (expires) RemoveExpiredFields(&call.data, call.session.database, key);
-    accessed = accessed.value_or(key.slot) == key.slot ? key.slot : kSlots;
+    note(key.slot);
   }
   // A primary that is down still answers DBSIZE and SCAN, by which an operator compares copies.
   if (!call.keys.empty() || !call.data.commit.refusal.empty()) return;
-  if (UsesAllData(call)) accessed = kSlots;
+  if (UsesAllData(call.command)) accessed = kSlots;
+  if (call.command.name != "exec") return;
+  // Whether it is aborted depends on these.
+  for (const WatchedKey& watched : call.session.watched) note(KeySlot(watched.key));
 }
 
 bool ReadsExpired(DataState* data, const Session& session) {

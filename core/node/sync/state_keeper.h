@@ -29,7 +29,8 @@ class StateKeeper {
   const std::string& boot_id();
 
   // Says whether this node may acknowledge all of its log, since the file promises nothing that
-  // does not hold for it. REQUIRES: the append-only file was just written.
+  // does not hold for it. It improves the proof where it can. The append-only file should be
+  // written first, or there is none.
   bool MayAcknowledge();
   // To be called after the last save of the data.
   void OnShutdown();

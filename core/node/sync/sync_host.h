@@ -78,6 +78,7 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   bool Save(const std::string& text) override { return keeper_.Save(text); }
   uint64_t Random() override { return env_.process.Random(); }
   void Notice(const std::string& text) override { env_.log.Notice("Sync replication: " + text); }
+  void ProveCopy() override { keeper_.MayAcknowledge(); }
   void TakeOver(bool without_voters) override;
 
   const std::optional<std::string>& claim() const override { return claim_; }

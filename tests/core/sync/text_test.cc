@@ -92,6 +92,8 @@ TEST(SyncTextTest, FilesProveACopyOnlyIfNothingCanBeMissing) {
   EXPECT_TRUE(Proves(shutdown, {.position = StoredPosition{100, id}}));
   EXPECT_FALSE(Proves(shutdown, {.position = StoredPosition{99, id}}));
   EXPECT_FALSE(Proves(shutdown, {}));
+  const CopyProof both{Durability::kSynced, "x", shutdown.shutdown};
+  EXPECT_FALSE(Proves(both, {.append_only = true, .position = StoredPosition{99, id}}));
 }
 
 }  // namespace
