@@ -80,9 +80,9 @@ class SyncDraw {
     if (s_.replicas_per_shard == 0) w.wait_replicas = w.min_replicas_to_write = 0;
     w.rate = 20;
     // With a slower fsync for each write, clients time out although nothing has failed.
-    const bool syncs_always =
-        w.persistence == kAofAlways ||
-        std::ranges::count(s_.timeline, "CONFIG SET appendfsync always", &TimelineItem::command) > 0;
+    const bool syncs_always = w.persistence == kAofAlways ||
+                              std::ranges::count(s_.timeline, "CONFIG SET appendfsync always",
+                                                 &TimelineItem::command) > 0;
     if (syncs_always) s_.fsync = std::min(s_.fsync, Millis(20));
   }
 

@@ -32,6 +32,7 @@ void SlotService::Begin(Instant at, const ClusterProbe* probe, const Reach* reac
   answer_.assign(nodes, Answer::kNoServer);
   starting_.assign(nodes, 1);
   blocked_.assign(nodes, 0);
+  held_back_.assign(nodes, 0);
   OnNodes(at);
   const bool has_slots = !owned_.empty();
   if (has_slots) formed_at_ = at;
@@ -83,6 +84,8 @@ void SlotService::OnSecond(Instant at) {
   for (uint32_t i = 0; i < stale_.size(); ++i) {
     if (stale_[i] != 0) LookAtAll(NodeIndex{i});
     blocked_[i] = Up(NodeIndex{i}) && probe_->busy_until(NodeIndex{i}) > at + kBlockedAfter ? 1 : 0;
+    const uint8_t held_back = probe_->sync_obstacle(NodeIndex{i}).empty() ? 0 : 1;
+    blocked_[i] |= std::exchange(held_back_[i], held_back) & held_back;
     LookAtAnswer(NodeIndex{i});
   }
 }

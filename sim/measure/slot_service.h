@@ -5,7 +5,8 @@
 //
 // It has a server while that primary also has no reason of its own to refuse requests: it reaches a
 // majority, holds its lease, and is past the delay and the data check after a restart. Its event
-// loop is not blocked for more than a second either, which is checked at each full second.
+// loop is not blocked for more than a second either, which is checked at each full second. The
+// same goes for a primary that synchronous replication keeps from serving.
 //
 // It does not matter which node that is: a new primary, one that came back, or another shard's.
 // Live nodes run, are not paused, and reach most live voting primaries (sim/check/common/reach.h).
@@ -109,13 +110,14 @@ class SlotService {
   Instant now_;
   std::vector<uint8_t> up_;  // by node: live and reachable
   uint32_t up_count_ = 0;
-  std::vector<NodeKey> key_;       // by node: last known
-  std::vector<uint8_t> stale_;     // by node: to be looked at again at the next second
-  std::vector<SlotSet> sees_;      // by node: slots that it holds to be served
-  std::vector<SlotSet> claims_;    // by node: slots that it serves in its own view
-  std::vector<Answer> answer_;     // by node
-  std::vector<uint8_t> starting_;  // by node: its first process has not been ok yet
-  std::vector<uint8_t> blocked_;   // by node: its event loop
+  std::vector<NodeKey> key_;        // by node: last known
+  std::vector<uint8_t> stale_;      // by node: to be looked at again at the next second
+  std::vector<SlotSet> sees_;       // by node: slots that it holds to be served
+  std::vector<SlotSet> claims_;     // by node: slots that it serves in its own view
+  std::vector<Answer> answer_;      // by node
+  std::vector<uint8_t> starting_;   // by node: its first process has not been ok yet
+  std::vector<uint8_t> blocked_;    // by node: its event loop
+  std::vector<uint8_t> held_back_;  // by node: by synchronous replication, at the last second
   SlotCounts seen_by_;
   SlotCounts owned_by_;
   SlotCounts claimed_by_;       // nodes whose answer is not kNoServer

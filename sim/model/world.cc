@@ -355,6 +355,10 @@ NodeIndex World::IndexOf(NodeKey key) const {
 const HostTables& World::tables() const { return impl_->tables; }
 const Scenario& World::scenario() const { return impl_->scenario; }
 const RunOptions& World::options() const { return impl_->options; }
+std::string World::SyncObstacle(NodeIndex node) const {
+  return workload() == nullptr ? "" : workload()->data().SyncObstacle(node.value);
+}
+
 const Workload* World::workload() const { return impl_->workload.get(); }
 
 }  // namespace gossamer::sim

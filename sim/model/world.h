@@ -69,6 +69,8 @@ class World {
   const RunOptions& options() const;
   // Returns the clients and the keys of the nodes, or null if the scenario has no workload.
   const Workload* workload() const;
+  // Returns why synchronous replication keeps this primary from serving, or nothing.
+  std::string SyncObstacle(NodeIndex node) const;
 
  private:
   struct Impl;

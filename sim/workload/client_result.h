@@ -129,6 +129,10 @@ struct DurabilityResult {
   HistoryVerdict no_lost_write;  // its cases are acknowledged writes
   HistoryVerdict linearizable;   // in its strict form
   std::vector<WriteStall> stalls;
+  // The cost, as the plain clients see it.
+  DelayHistogram write_latency;
+  // The longest time in which a shard acknowledged no write, from its first one to the end.
+  Duration longest_write_gap;
 };
 
 struct ClientResult {

@@ -231,6 +231,12 @@ void DataNodes::MoveKeys(const std::vector<int64_t>& slots, uint32_t from, uint3
 
 void DataNodes::GiveUpDataOf(uint32_t primary) { audit().GiveUpDataOf(primary); }
 
+std::string DataNodes::SyncObstacle(uint32_t node) const {
+  const NodeProcess* const process = impl_->machines.process(node);
+  if (process == nullptr || process->data().data().commit.refusal.empty()) return "";
+  return process->data().sync_status().missing;
+}
+
 uint32_t DataNodes::VersionOf(uint32_t node, uint32_t key) const {
   return impl_->audit.VersionOf(node, key);
 }

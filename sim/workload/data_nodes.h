@@ -84,6 +84,10 @@ class DataNodes {
   // The same, and the sync is over when this returns, as in a cluster that has run for long.
   void BeginInSync(uint32_t replica, uint32_t primary);
 
+  // Returns what a primary lacks if synchronous replication makes it refuse all commands on keys,
+  // and nothing otherwise.
+  std::string SyncObstacle(uint32_t node) const;
+
   // ---- Clients ----
 
   // Sends a request of a client that runs on `machine`, which is a node or kNoServer.

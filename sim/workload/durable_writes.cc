@@ -147,6 +147,22 @@ class DurabilityJudge {
   DurabilityResult result_;
 };
 
+// Keys that have the same owner at the end count as one shard.
+void MeasureWrites(const WriteHistory& history, const std::vector<uint32_t>& owners, Instant end,
+                   DurabilityResult* result) {
+  std::map<uint32_t, Instant> last;  // by owner
+  const auto note_gap = [result](Duration gap) {
+    result->longest_write_gap = std::max(result->longest_write_gap, gap);
+  };
+  for (const WriteHistory::Request& request : history.requests()) {
+    if (!request.write || !request.succeeded) continue;
+    result->write_latency.Add(request.ended - request.began);
+    Instant& previous = last.try_emplace(owners[request.key], request.ended).first->second;
+    note_gap(request.ended - std::exchange(previous, request.ended));
+  }
+  for (const auto& [owner, at] : last) note_gap(end - at);
+}
+
 }  // namespace
 
 DurabilityResult JudgeDurability(const WriteHistory& history, const std::vector<uint32_t>& owners,
@@ -156,7 +172,9 @@ DurabilityResult JudgeDurability(const WriteHistory& history, const std::vector<
   for (uint32_t version = 1; version < history.size(); ++version) {
     judge.JudgeWrite(version, owners[history.at(version).key], end);
   }
-  return judge.TakeResult();
+  DurabilityResult result = judge.TakeResult();
+  MeasureWrites(history, owners, end, &result);
+  return result;
 }
 
 }  // namespace gossamer::sim

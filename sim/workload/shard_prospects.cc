@@ -13,6 +13,8 @@ ShardProspects::ShardProspects(const Machines& machines, int64_t replicas_for_wr
     NodeProcess* const process = machines.process(i);
     const ClusterNode* const member = machines.servers().node(i);
     if (process == nullptr || member == nullptr) continue;
+    // It is paused for good.
+    if (machines.servers().ReadyAt(i) == kNever) continue;
     const Routing& routing = *process->data().data().routing;
     if (routing.myself == Routing::kNobody) continue;
     Running node{i, &routing, &process->config(), process->data().sync_status(), {}};

@@ -31,6 +31,7 @@ class WorldProbe : public ClusterProbe {
     const ClusterNode* core = world_.node(node);
     return core == nullptr ? defaults_ : core->state().options;
   }
+  std::string sync_obstacle(NodeIndex node) const override { return world_.SyncObstacle(node); }
   Duration replica_lag() const override { return world_.scenario().replication.lag; }
   std::optional<NodesConf> conf(NodeIndex node, Instant at) const override {
     const ClusterNode* core = world_.node(node);

@@ -247,8 +247,10 @@ class SlotDiagnosis {
   Cause Refusal(NodeIndex node) {
     const State& s = StateOf(node);
     const bool leased = HoldsLease(s, probe_.now().us / 1000);
-    if (s.health.ok && leased) return {};
+    const std::string obstacle = probe_.sync_obstacle(node);
+    if (s.health.ok && leased && obstacle.empty()) return {};
     const std::string refuses = NodeText(node) + " refuses requests because ";
+    if (!obstacle.empty()) return {refuses + obstacle};
     if (s.claim_ticket.value != 0 && s.health.reason == StateReason::kMinority) {
       return {refuses + "it has not been able to save its new config epoch in nodes.conf"};
     }

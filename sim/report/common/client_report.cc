@@ -138,6 +138,12 @@ std::vector<ClientLine> ClientLines(const RunReport& report) {
   if (c.durability) {
     lines.push_back({"no_lost_write", JudgedText(c.durability->no_lost_write, "write")});
     lines.push_back({"strict linearizable", JudgedText(c.durability->linearizable, "case")});
+    const DelayHistogram& writes = c.durability->write_latency;
+    lines.push_back(
+        {"write latency", absl::StrCat("p50 ", ThousandthsText(writes.QuantileUs(50)), ", p99 ",
+                                       ThousandthsText(writes.QuantileUs(99)))});
+    lines.push_back({"longest gap between a shard's writes",
+                     SecondsText(c.durability->longest_write_gap) + " s"});
   }
   return lines;
 }
