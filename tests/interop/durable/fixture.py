@@ -1,0 +1,72 @@
+"""The base of tests that operate a cluster with synchronous replication on this machine's loopback."""
+
+import contextlib
+
+import case
+from servers import PATIENCE_MS, Client, Reply, until
+
+from . import checker, cluster
+from .workload import Behavior, Workload
+
+
+def until_sync(server, **fields):
+    """Waits until INFO sync has these values."""
+    def holds():
+        state = cluster.sync_info(server)
+        return all(state.get(name) == str(value) for name, value in fields.items())
+    until(holds, lambda: f"{fields} at port {server.port}, which has {cluster.sync_info(server)}")
+
+
+def until_served(server, *command):
+    """Repeats a command while the server refuses it, and returns the reply."""
+    outcome = []
+
+    def served():
+        try:
+            outcome[:] = [server(*command)]
+        except Reply as error:
+            outcome[:] = [error]
+            if str(error).split()[0] not in ("CLUSTERDOWN", "MOVED", "NOSYNCREPLICAS", "LOADING"):
+                raise
+        return not isinstance(outcome[0], Reply)
+    until(served, lambda: f"port {server.port} to serve {command}: {outcome[0]}")
+    return outcome[0]
+
+
+class Case(case.Case):
+    place = case.MEMORY
+    # None: so long that no node is suspected and no replica dropped, however busy the machine is.
+    timeout_ms = None
+
+    def start(self, **options):
+        start = cluster.starter(self.fleet, case.programs["server"], self.timeout_ms, sync=True)
+        return start(**{"sync_replica_timeout": self.timeout_ms or PATIENCE_MS, **options})
+
+    def form(self, *sizes, spares=0, **options):
+        """Returns shards of these sizes. `self.spares` are nodes without slots."""
+        members = [[self.start(**options) for _ in range(size)] for size in sizes]
+        self.spares = [self.start(**options) for _ in range(spares)]
+        self.shards = cluster.form(self.fleet, members, self.spares, sync=options.get("sync_replication") != "no")
+        return self.shards
+
+    def pair(self, **options):
+        """Returns the primary and the replica of a cluster that has one shard and a witness."""
+        return self.form(2, spares=1, **options)[0].members
+
+    def connect(self, server):
+        return self.enterContext(contextlib.closing(Client(server.port)))
+
+    @contextlib.contextmanager
+    def load(self, shards, connect=Client):
+        """Clients use `shards` meanwhile. Afterwards each must take a write, and the history must be linearizable."""
+        workload = Workload(connect=connect)
+        self.addCleanup(workload.stop)
+        for shard in shards:
+            for _ in range(3):
+                workload.add_client(shard, Behavior(pause_s=0.005, timeout_s=(self.timeout_ms or PATIENCE_MS) / 1000))
+            workload.until_write(shard)
+        yield workload
+        for shard in shards:
+            workload.until_write(shard)
+        verdict = checker.check(workload.finish(shards))
+        self.assertFalse(verdict.anomalies, str(verdict))

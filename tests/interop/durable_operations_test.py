@@ -1,0 +1,228 @@
+#!/usr/bin/env python3
+"""Synchronous replication as operators use it. No case here depends on a timeout; durable_failover_test.py has those.
+
+usage: durable_operations_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
+"""
+
+import functools
+import os
+import ssl
+import subprocess
+
+import case
+from durable import cluster, fixture
+from durable.cluster import sync_info
+from durable.fixture import until_served, until_sync
+from durable.history import OK
+from servers import Client, Reply, owners, until, until_agree
+
+
+class Operations(fixture.Case):
+    def test_enable_and_disable_under_load(self):
+        shards = self.form(2, 2, sync_replication="no")
+        everybody = self.fleet.servers
+        with self.load(shards) as workload:
+            for command in ("ENABLE", "DISABLE", "ENABLE"):
+                for shard in shards:
+                    self.assertEqual(shard.primary("CLUSTER", "SYNC", command), "OK")
+                    shard.sync = command == "ENABLE"
+                for server in everybody:
+                    until_sync(server, enabled=int(command == "ENABLE"))
+                for shard in shards:
+                    shard.until_whole()
+                    workload.until_write(shard)
+        self.assertEqual({operation.error for operation in workload.history.operations if operation.outcome != OK}, set())
+
+    def hold_write(self, primary, replica):
+        """Pauses the replica, and returns a client that waits for the reply to its write of key b."""
+        replica.pause()
+        writer = self.connect(primary)
+        writer.send("SET", "b", "held")
+        until_sync(primary, held_clients=1)
+        return writer
+
+    def test_shutdown_acknowledges_no_held_write(self):
+        primary, replica = self.pair()
+        writer = self.hold_write(primary, replica)
+        self.assertRaises(ConnectionError, primary, "SHUTDOWN", "NOW")
+        self.assertRaises(ConnectionError, writer.read)
+
+    def test_a_held_write_does_not_block_a_takeover(self):
+        shard, = self.form(3, spares=2)
+        primary, stalled, successor = shard.members
+        writer = self.hold_write(primary, stalled)
+        successor("CLUSTER", "FAILOVER", "TAKEOVER")
+        self.assertRaises(ConnectionError, writer.read)
+        stalled.resume()
+        self.assertEqual(until_served(successor, "SET", "b", "after"), "OK")
+        shard.until_whole()
+
+    def test_disable_releases_held_writes_and_reaches_a_replica_that_was_down(self):
+        primary, replica = self.pair()
+        writer = self.hold_write(primary, replica)
+        primary("CLUSTER", "SYNC", "DISABLE")
+        self.assertEqual(writer.read(), "OK")
+        replica.kill()
+        replica.start()
+        until_sync(replica, enabled=0)
+        replica("READONLY")
+        until(lambda: replica.replication()["master_link_status"] == "up", "the replica to follow")
+        self.assertEqual(until_served(replica, "GET", "b"), "held")
+
+    def test_the_record_overrides_the_directive_after_a_restart(self):
+        shard, = self.form(2, spares=1, sync_replication="no", appendonly="yes")
+        for command, directive in (("ENABLE", "no"), ("DISABLE", "yes")):
+            shard.sync = command == "ENABLE"
+            shard.primary("CLUSTER", "SYNC", command)
+            for member in shard.members:
+                until_sync(member, enabled=int(shard.sync))
+            shard.until_whole()
+            until_served(shard.primary, "SET", "b", command)
+            for member in shard.members:
+                member.stop()
+            for member in shard.members:
+                member.start(sync_replication=directive)
+            shard.until_whole()
+            self.assertEqual(until_served(shard.primary, "GET", "b"), command)
+            self.assertEqual(sync_info(shard.primary)["enabled"], str(int(shard.sync)))
+
+    def test_info_and_explain_say_what_is_missing(self):
+        primary = self.start()
+        self.fleet.form([primary])
+        self.assertRegex(sync_info(primary)["missing"], "no replica")
+        replica = self.start()
+        primary("CLUSTER", "MEET", replica.address, replica.port)
+        until_agree([primary, replica], "the nodes to meet")
+        replica("CLUSTER", "REPLICATE", primary.id)
+        until_sync(primary, in_sync_copies=2, record_confirmed=1)
+        self.assertRegex(sync_info(primary)["missing"], "three nodes")
+        self.assertIn(sync_info(primary)["missing"], primary("CLUSTER", "EXPLAIN"))
+        witness = self.start()
+        primary("CLUSTER", "MEET", witness.address, witness.port)
+        until_sync(primary, committee_seats=3, record_confirmed=1, missing="")
+        self.assertCountEqual(sync_info(primary)["committee_nodes"].split(","), [primary.id, replica.id, witness.id])
+        self.assertIn("sync_state:serving", primary("INFO"))
+        for member in (primary, replica):
+            self.assertRaisesRegex(Reply, "no loss to accept", member, "CLUSTER", "FAILOVER", "ACCEPT-LOSS")
+
+    def test_a_cluster_made_and_reduced_by_redis_cli(self):
+        servers = [self.start() for _ in range(6)]
+        addresses = [f"{server.address}:{server.port}" for server in servers]
+        self.redis_cli("--cluster", "create", *addresses, "--cluster-replicas", 1, "--cluster-yes")
+        for primary in servers[:3]:
+            until_sync(primary, state="serving", in_sync_copies=2, committee_seats=5, record_confirmed=1)
+        removed = servers[-1].id
+        self.redis_cli("--cluster", "del-node", addresses[0], removed)
+        for primary in servers[:3]:
+            until(lambda: removed not in primary("INFO", "sync"), lambda: f"the node to leave {sync_info(primary)}")
+            until_sync(primary, state="serving", record_confirmed=1)
+
+    def test_a_replica_changes_its_shard(self):
+        old, new = self.form(2, 1)
+        with self.load([old, new]):
+            old.replicas[0]("CLUSTER", "REPLICATE", new.primary.id)
+            until_sync(old.primary, in_sync_nodes=old.primary.id, record_confirmed=1)
+            until_sync(new.primary, in_sync_copies=2, record_confirmed=1)
+
+    def test_after_disable_a_write_does_not_wait(self):
+        primary, replica = self.pair()
+        self.assertRaises(Reply, replica, "CLUSTER", "SYNC", "DISABLE")
+        primary("CLUSTER", "SYNC", "DISABLE")
+        for server in (primary, replica):
+            until_sync(server, enabled=0)
+        replica.pause()
+        self.assertEqual(primary("SET", "a", 1), "OK")
+
+    def test_a_replica_joins_under_load_if_it_is_eligible(self):
+        shard, = self.form(2, spares=1)
+        joiner, = self.spares
+        joiner("CONFIG", "SET", "sync-eligible", "no")
+        with self.load([shard]) as workload:
+            joiner("CLUSTER", "REPLICATE", shard.primary.id)
+            until(lambda: shard.primary("WAIT", 2, 10) == 2, "the new replica to catch up")
+            workload.until_write(shard)
+            self.assertNotIn(joiner.id, sync_info(shard.primary)["in_sync_nodes"])
+            joiner("CONFIG", "SET", "sync-eligible", "yes")
+            until_sync(shard.primary, in_sync_copies=3, record_confirmed=1)
+            joiner("CONFIG", "SET", "sync-eligible", "no")
+            until_sync(shard.primary, in_sync_copies=2, record_confirmed=1)
+
+    def fail_over(self, shard, connect=Client):
+        primary, replica = shard.members
+        term = int(sync_info(primary)["term"])
+        with self.load([shard], connect) as workload:
+            replica("CLUSTER", "FAILOVER")
+            workload.until_write(shard, [replica])
+            shard.until_whole()
+        self.assertIs(shard.primary, replica)
+        self.assertGreater(int(sync_info(replica)["term"]), term)
+
+    def test_passwords(self):
+        shard, = self.form(2, spares=1, sync_replication="no")
+        for server in self.fleet.servers:
+            server("CONFIG", "SET", "masterauth", "secret", "requirepass", "secret")
+        self.assertRaisesRegex(Reply, "^NOAUTH", self.connect(shard.primary), "CLUSTER", "SYNC", "ENABLE")
+        shard.primary("CLIENT", "KILL", "TYPE", "replica")
+        shard.primary("CLUSTER", "SYNC", "ENABLE")
+        shard.sync = True
+        shard.until_whole()
+
+        def connect(*address, **options):
+            client = Client(*address, **options)
+            client("AUTH", "secret")
+            return client
+        self.fail_over(shard, connect)
+
+    def test_a_replication_user_needs_no_further_permissions(self):
+        user = ("replicator", "on", ">secret", "+psync", "+replconf", "+ping")
+        shard, = self.form(2, spares=1, user=user, primaryuser="replicator", primaryauth="secret")
+        self.fail_over(shard)
+        self.assertIn("user=replicator", self.spares[0]("CLIENT", "LIST"))
+        self.assertEqual([server("ACL", "LOG") for server in self.fleet.servers], [[]] * 3)
+
+    def test_io_threads(self):
+        self.fail_over(self.form(2, spares=1, io_threads=3)[0])
+
+    def test_tls(self):
+        case.need("openssl", "openssl")
+        key, certificate = (os.path.join(self.directory, name) for name in ("tls.key", "tls.crt"))
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", "-subj", "/CN=node",
+                        "-keyout", key, "-out", certificate], check=True, capture_output=True)
+        context = ssl.create_default_context(cafile=certificate)
+        context.check_hostname = False
+        context.load_cert_chain(certificate, key)
+        shard, = self.form(2, spares=1, tls=context, tls_ca_cert_file=certificate, tls_cert_file=certificate, tls_key_file=key,
+                           tls_cluster="yes", tls_replication="yes", io_threads=2)
+        self.fail_over(shard, functools.partial(Client, tls=context))
+
+    def test_slots_move_atomically_and_not_key_by_key(self):
+        source, target = self.form(2, 2)
+        slot, key = cluster.slot_of(source.tag), f"{{{source.tag}}}key"
+        source.primary("SET", key, 1)
+        for server, *command in ((source.primary, "CLUSTER", "SETSLOT", slot, "MIGRATING", target.primary.id),
+                                 (target.primary, "CLUSTER", "SETSLOT", slot, "IMPORTING", source.primary.id),
+                                 (source.primary, "MIGRATE", "127.0.0.1", target.primary.port, key, 0, 1000)):
+            self.assertRaisesRegex(Reply, "(?i)sync", server, *command)
+        with self.load([source]) as workload:
+            for old, new in ((source, target), (target, source)):
+                old.primary("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", slot, slot, "NODE", new.primary.id)
+                workload.until_write(source, [new.primary])
+                until(lambda: all(owners(server)[slot] == new.primary.id for server in self.fleet.servers), "all to know the owner")
+                until(lambda: not any(member("CLUSTER", "COUNTKEYSINSLOT", slot) for member in old.members), "the old keys to go")
+                self.assertEqual(until_served(new.primary, "GET", key), "1")
+
+    def test_slots_move_only_between_shards_in_the_same_mode(self):
+        durable, other = self.form(2, 2)
+        other.primary("CLUSTER", "SYNC", "DISABLE")
+        until_sync(other.primary, enabled=0)
+        for source, target in ((durable, other), (other, durable)):
+            slot = cluster.slot_of(source.tag)
+            source.primary("SET", source.tag, 1)
+            source.primary("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", slot, slot, "NODE", target.primary.id)
+            until(lambda: {"EXPORT", "failed"} <= set(source.primary("CLUSTER", "GETSLOTMIGRATIONS")[0]), "the migration to fail")
+            self.assertEqual(source.primary("INCR", source.tag), 2)
+            until(lambda: target.primary("CLUSTER", "COUNTKEYSINSLOT", slot) == 0, "the target to delete its copy")
+
+
+if __name__ == "__main__":
+    case.main()
