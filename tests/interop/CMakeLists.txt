@@ -78,6 +78,15 @@ gossamer_add_ctest(durable_checker COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURR
 set(durable_faults "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/durable_faults_test.py" $<TARGET_FILE:gossamer-server>)
 gossamer_add_ctest(interop_durable_faults_async LABELS interop
   COMMAND ${durable_faults} --mode async --expect-loss --kind partition-with-clients --faults 2 --shards 3 --node-timeout 1000)
+foreach(row IN ITEMS "sync;5;208" "sync-confirmed;2;26" "sync;1;26")
+  list(POP_FRONT row mode shards faults)
+  gossamer_add_ctest(interop_durable_faults_${shards}_shards LABELS interop slow TIMEOUT 1800
+    COMMAND ${durable_faults} --mode ${mode} --shards ${shards} --faults ${faults})
+  set_tests_properties(interop_durable_faults_${shards}_shards PROPERTIES RUN_SERIAL TRUE)
+endforeach()
+gossamer_add_ctest(interop_durable_demo LABELS interop slow
+  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/durable_demo.py" $<TARGET_FILE:gossamer-server> redis-server)
+set_tests_properties(interop_durable_demo PROPERTIES RUN_SERIAL TRUE)
 
 set(real_run "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/real_run_test.py" $<TARGET_FILE:gossamer-sim>)
 gossamer_add_ctest(real_run COMMAND ${real_run} Untimed DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop)

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Kills, pauses, partitions and fails over real servers while clients record a history, which durable/checker.py then judges.
 
-Each server has its own network namespace and an append-only file. Shards have two nodes, and the last one has three. The test passes if
-the checker finds nothing, and is skipped where network namespaces are not permitted.
+Each server has its own network namespace and an append-only file. Shards have two nodes, and the last of several has three. A single
+shard gets a witness. The test passes if the checker finds nothing, and is skipped where network namespaces are not permitted.
 """
 
 import argparse
@@ -30,31 +30,32 @@ def parse():
     parser.add_argument("--faults", type=int, default=len(nemesis.KINDS), help="default: one of each kind")
     parser.add_argument("--kind", action="append", choices=nemesis.KINDS, metavar="KIND", help=f"only these of: {' '.join(nemesis.KINDS)}")
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--shards", type=int, default=5, help="a minority of them is hit at once; default: 5")
+    parser.add_argument("--shards", type=int, default=5, help="a minority of them, or one, is hit at once; default: 5")
     parser.add_argument("--node-timeout", type=int, default=500, metavar="MS", help="default: 500")
     parser.add_argument("--expect-loss", action="store_true", help="end no fault early, and pass only if acknowledged writes are lost")
     parser.add_argument("--keep", metavar="DIRECTORY", help="for the history and the logs; default: a temporary one if the test fails")
     arguments = parser.parse_args()
-    if arguments.shards < 3 or arguments.faults < 1:
-        parser.error("it takes at least 3 shards and 1 fault")
+    if arguments.shards < (3 if arguments.mode == "async" else 1) or arguments.faults < 1:
+        parser.error("it takes at least 1 fault and 1 shard, or 3 shards with --mode async")
     return arguments
 
 
 def record(arguments, fleet, workload):
-    sizes = [2] * (arguments.shards - 1) + [3]
-    net = network.Network(sum(sizes) + arguments.shards + 1)
+    sizes, witnesses = ([2], 1) if arguments.shards == 1 else ([2] * (arguments.shards - 1) + [3], 0)
+    net = network.Network(sum(sizes) + witnesses + arguments.shards + 1)
     hosts = iter(net.hosts)
     sync = arguments.mode != "async"
     start = cluster.starter(fleet, arguments.server, arguments.node_timeout, sync)
     options = {"appendonly": "yes", **MODES[arguments.mode], **({"sync_replica_timeout": arguments.node_timeout} if sync else {})}
-    shards = cluster.form(fleet, [[start(host=next(hosts), **options) for _ in range(size)] for size in sizes], sync=sync)
+    *members, spares = ([start(host=next(hosts), **options) for _ in range(size)] for size in (*sizes, witnesses))
+    shards = cluster.form(fleet, members, spares, sync)
     majority_host, *client_hosts = hosts
     for shard, host in zip(shards, client_hosts):
         for _ in range(2):
             workload.add_client(shard, host=majority_host)
         for behavior in STICKY_CLIENTS:
             workload.add_client(shard, behavior, host)
-    faults = nemesis.Nemesis(net, shards, workload, client_hosts, arguments.node_timeout / 1000)
+    faults = nemesis.Nemesis(net, shards, workload, client_hosts, arguments.node_timeout / 1000, spares)
     faults.run(arguments.faults, arguments.seed, arguments.kind or nemesis.KINDS, lasting=arguments.expect_loss)
     workload.finish(shards, majority_host)
 

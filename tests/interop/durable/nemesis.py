@@ -132,12 +132,13 @@ KINDS = [name.replace("_", "-") for name in vars(_Attack) if not name.startswith
 class Nemesis:
     """`client_hosts` has a host for each shard, whose clients a partition may leave on the primary's side."""
 
-    def __init__(self, network, shards, workload, client_hosts, timeout_s):
+    def __init__(self, network, shards, workload, client_hosts, timeout_s, spares=()):
         self.network = network
         self.shards = shards
         self.workload = workload
         self.client_hosts = client_hosts
         self.timeout_s = timeout_s
+        self.spares = spares
 
     def _inject(self, kind, shard, rng, lasting):
         self.workload.until_write(shard)
@@ -165,11 +166,11 @@ class Nemesis:
         rng = random.Random(seed)
         plan = [kind for _ in range(0, count, len(kinds)) for kind in rng.sample(kinds, len(kinds))][:count]
         # Elections need a majority of the primaries.
-        at_once = (len(self.shards) - 1) // 2
+        at_once = max(1, (len(self.shards) - 1) // 2)
         with concurrent.futures.ThreadPoolExecutor(at_once) as pool:
             for first in range(0, count, at_once):
                 attacks = [pool.submit(self._inject, kind, shard, random.Random(rng.random()), lasting)
                            for kind, shard in zip(plan[first:first + at_once], rng.sample(self.shards, at_once))]
                 for attack in attacks:
                     attack.result()
-                cluster.until_settled(self.shards)
+                cluster.until_settled(self.shards, self.spares)
