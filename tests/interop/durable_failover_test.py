@@ -144,6 +144,23 @@ class Failover(Case):
             primary.kill()
             workload.until_write(shard, [replica])
 
+    def test_an_old_primary_rejoins_after_its_shard_has_given_a_slot_away(self):
+        source, target, _ = self.form(2, 2, 2)
+        old, successor = source.members
+        old.kill()
+        until_served(successor, "SET", source.tag, 1)
+        slot = cluster.slot_of(source.tag)
+        successor("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", slot, slot, "NODE", target.primary.id)
+        until_served(target.primary, "GET", source.tag)
+        # It is to hear from its successor first, and lose its last slot to the other shard.
+        for member in target.members:
+            member.pause()
+        old.start()
+        until(lambda: old.nodes()[successor.id]["slots"], "the old primary to hear of its successor")
+        for member in target.members:
+            member.resume()
+        cluster.until_settled(self.shards)
+
     def test_either_primary_dies_during_a_migration(self):
         source, target, _ = self.form(2, 2, 2)
         slot = cluster.slot_of(source.tag)
