@@ -78,7 +78,7 @@ gossamer_add_ctest(durable_checker COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURR
 set(durable_faults "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/durable_faults_test.py" $<TARGET_FILE:gossamer-server>)
 gossamer_add_ctest(interop_durable_faults_async LABELS interop
   COMMAND ${durable_faults} --mode async --expect-loss --kind partition-with-clients --faults 2 --shards 3 --node-timeout 1000)
-foreach(row IN ITEMS "sync;5;208" "sync-confirmed;2;26" "sync;1;26")
+foreach(row IN ITEMS "sync;5;210" "sync-confirmed;2;28" "sync;1;28")
   list(POP_FRONT row mode shards faults)
   gossamer_add_ctest(interop_durable_faults_${shards}_shards LABELS interop slow TIMEOUT 1800
     COMMAND ${durable_faults} --mode ${mode} --shards ${shards} --faults ${faults})

@@ -125,6 +125,12 @@ class _Attack:
     def failover_takeover(self):
         yield from self._fail_over("TAKEOVER")
 
+    def takeover_from_isolated_primary(self):
+        """The old primary has had no time to suspect anything, so this is where stale reads are most likely."""
+        with contextlib.contextmanager(self.partition_with_clients)(), contextlib.contextmanager(self.failover_takeover)():
+            self._nemesis.workload.write_then_read(self._shard, self._replica, self._primary, self._rng)
+            yield
+
 
 KINDS = [name.replace("_", "-") for name in vars(_Attack) if not name.startswith("_") and name != "survivors"]
 

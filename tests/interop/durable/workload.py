@@ -72,6 +72,10 @@ class _Session:
             self._connection.close()
         self._connection = None
 
+    def turn_to(self, node):
+        self.close()
+        self._target = node.address, node.port
+
     def _leave(self, error):
         self.close()
         if isinstance(error, Reply) and str(error).startswith("MOVED"):
@@ -163,6 +167,18 @@ class Workload:
               f"a write to shard {shard.number} at {' or '.join(names)}")
         if self._crashes:
             raise self._crashes[0]
+
+    def write_then_read(self, shard, successor, predecessor, rng):
+        """As soon as `successor` acknowledges a write, reads that key from `predecessor`. Both are asked from their own hosts."""
+        with contextlib.closing(_Session("prober", shard, Behavior(), self)) as session:
+            key = self.draw(shard, rng, writes=False).key
+
+            def ask(node, step):
+                session.turn_to(node)
+                with node.host.inside():
+                    return session.perform([step])
+            until(lambda: ask(successor, Step(APPEND, key, next(self._values))), f"a write at {successor.address}")
+            ask(predecessor, Step(READ, key))
 
     def stop(self):
         self._stop.set()
