@@ -13,9 +13,17 @@ import case
 from durable import cluster, fixture
 from durable.cluster import sync_info
 from durable.fixture import until_served, until_sync
-from servers import Reply, owners, until
+from servers import PATIENCE, Reply, owners, until
 
 REFUSED = "^(CLUSTERDOWN|MOVED|NOSYNCREPLICAS) "
+
+
+def until_export_reaches(source, stage):
+    """Polls without a pause, since a stage lasts milliseconds. It may be over all the same."""
+    stages = ("replicating", "failover-paused", "failover-granted", "success", "failed")
+    end_s = time.monotonic() + PATIENCE
+    while not set(stages[stages.index(stage):]) & set(source("CLUSTER", "GETSLOTMIGRATIONS")[0]):
+        assert time.monotonic() < end_s, source("CLUSTER", "GETSLOTMIGRATIONS")
 
 
 class Case(fixture.Case):
@@ -165,12 +173,12 @@ class Failover(Case):
         source, target, _ = self.form(2, 2, 2)
         slot = cluster.slot_of(source.tag)
         with self.load([source]) as workload:
-            for delay_s in (0, 0.002, 0.004, 0.008):
+            for stage in ("replicating", "failover-paused", "failover-granted"):
                 for side in (0, 1):
                     old, new = (source, target) if owners(source.primary)[slot] == source.primary.id else (target, source)
                     victim = (old, new)[side].primary
                     old.primary("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", slot, slot, "NODE", new.primary.id)
-                    time.sleep(delay_s)
+                    until_export_reaches(old.primary, stage)
                     victim.kill()
                     victim.start()
                     cluster.until_settled(self.shards)

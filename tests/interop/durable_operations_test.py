@@ -101,6 +101,7 @@ class Operations(fixture.Case):
         primary("CLUSTER", "MEET", witness.address, witness.port)
         until_sync(primary, committee_seats=3, record_confirmed=1, missing="")
         self.assertCountEqual(sync_info(primary)["committee_nodes"].split(","), [primary.id, replica.id, witness.id])
+        until_sync(witness, enabled=0, witness_seats=1)
         self.assertIn("sync_state:serving", primary("INFO"))
         for member in (primary, replica):
             self.assertRaisesRegex(Reply, "no loss to accept", member, "CLUSTER", "FAILOVER", "ACCEPT-LOSS")
@@ -172,6 +173,16 @@ class Operations(fixture.Case):
             client("AUTH", "secret")
             return client
         self.fail_over(shard, connect)
+
+    def test_a_primary_without_the_password_says_so(self):
+        primary, replica = self.pair()
+        for server in (replica, *self.spares):
+            server("CONFIG", "SET", "requirepass", "secret")
+            server("CLIENT", "KILL", "TYPE", "normal")
+        primary("CONFIG", "SET", "sync-replica-timeout", 200)
+        until(lambda: "primaryauth" in sync_info(primary)["missing"], lambda: f"a hint in {sync_info(primary)}")
+        primary("CONFIG", "SET", "primaryauth", "secret")
+        self.shards[0].until_whole()
 
     def test_a_replication_user_needs_no_further_permissions(self):
         user = ("replicator", "on", ">secret", "+psync", "+replconf", "+ping")

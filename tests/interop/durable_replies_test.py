@@ -15,7 +15,7 @@ from durable import cluster
 from durable.fixture import until_sync
 from servers import PATIENCE_MS, Client, Fleet, Reply, info, request, until
 
-LIBRARY = "#!lua name=lib\nredis.register_function('add', function(k) return redis.call('INCR', k[1] or 'b') end)"
+LIBRARY = "#!lua name=lib\nredis.register_function('add', function(k) return redis.call('INCR', k[1]) end)"
 
 
 class HeldReplies(unittest.TestCase):
@@ -156,6 +156,23 @@ class HeldReplies(unittest.TestCase):
         self.assertRaisesRegex(Reply, "^LATE", failing.read)
         self.replica("READONLY")
         self.assertEqual([self.replica("GET", key) for key in ("{a}1", "{a}2", "b", "c")], ["1"] * 4)
+
+    def test_whoever_sees_a_new_function_waits(self):
+        self.replica.pause()
+        self.hold("FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('one', function() return 1 end)")
+        self.hold("FCALL", "one", 0)
+        self.hold("FUNCTION", "LIST")
+        loaded, result, libraries = self.release()
+        self.assertEqual([loaded, result, len(libraries)], ["lib", 1, 1])
+
+    def test_an_aborted_transaction_waits_for_the_write_that_aborted_it(self):
+        client = self.connect(self.primary)
+        for command in (("WATCH", "a"), ("MULTI",), ("INCR", "a")):
+            client(*command)
+        self.replica.pause()
+        self.hold("SET", "a", 1)
+        self.hold("EXEC", client=client)
+        self.assertEqual(self.release(), ["OK", None])
 
     def test_a_script_cannot_keep_a_write_from_the_replica(self):
         self.replica("READONLY")
