@@ -13,7 +13,7 @@ import case
 from durable import cluster, fixture
 from durable.cluster import sync_info
 from durable.fixture import until_served, until_sync
-from servers import PATIENCE, Reply, owners, until
+from servers import PATIENCE, Reply, owners, request, until
 
 REFUSED = "^(CLUSTERDOWN|MOVED|NOSYNCREPLICAS) "
 
@@ -74,6 +74,18 @@ class Failover(Case):
         with self.load([shard]) as workload:
             shard.primary.kill()
             workload.until_write(shard, shard.replicas)
+
+    def test_a_majority_of_the_primaries_dies(self):
+        shards = self.form(2, 2, 2)
+        dead = [shard.primary for shard in shards[:2]]
+        with self.load(shards) as workload:
+            for primary in dead:
+                primary.kill()
+            for shard in shards[:2]:
+                workload.until_write(shard, shard.replicas)
+            for primary in dead:
+                primary.start()
+            cluster.until_settled(shards)
 
     def test_the_death_of_the_witness_stops_nothing(self):
         shard, = self.form(2, spares=1)
@@ -359,12 +371,25 @@ class Restarts(Case):
     def test_a_primary_without_sync_conf(self):
         self.restart_primary(lambda primary: pathlib.Path(primary.directory, "sync.conf").unlink())
 
-    def test_a_primary_whose_append_only_file_ends_within_a_command(self):
+    def test_a_primary_with_all_its_data_needs_no_successor(self):
+        primary, _ = self.pair(appendonly="yes", cluster_replica_no_failover="yes")
+        primary("SET", "b", "new")
+        primary.kill()
+        primary.start()
+        self.assert_recovers()
+
+    def restart_with_a_cut_file(self, before):
         def cut(primary):
             path = max(pathlib.Path(primary.directory, "appendonlydir").glob("*.incr.aof"))
             whole = path.read_bytes()
-            path.write_bytes(whole[:whole.rindex(b"new")])
+            path.write_bytes(whole[:whole.rindex(before)])
         self.restart_primary(cut)
+
+    def test_a_primary_whose_append_only_file_ends_within_a_command(self):
+        self.restart_with_a_cut_file(b"new")
+
+    def test_a_primary_whose_append_only_file_lacks_its_last_command(self):
+        self.restart_with_a_cut_file(request("SET", "b", "new"))
 
     def test_a_damaged_sync_conf_stops_the_start_until_it_is_removed(self):
         primary, replica = self.pair(appendonly="yes")
