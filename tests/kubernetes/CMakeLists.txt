@@ -13,6 +13,7 @@ gossamer_add_ctest(kubernetes_scripts COMMAND ${scripts} Scripts DIRECTORY "${PR
 gossamer_add_ctest(kubernetes_restarts COMMAND ${scripts} Restarts DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop TIMEOUT 1200)
 set_tests_properties(kubernetes_scripts kubernetes_restarts PROPERTIES COST 58)
 gossamer_add_ctest(kubernetes_moves COMMAND ${scripts} Moves DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop slow TIMEOUT 1200)
+gossamer_add_ctest(kubernetes_sync COMMAND ${scripts} Sync DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop slow TIMEOUT 1200)
 
 # The whole chart and the image with Kubernetes' own programs, fetched where the machine can; skipped where it cannot.
 gossamer_add_ctest(kubernetes_helm

@@ -38,6 +38,13 @@ def node_down(*pods):
     return [{"alertname": "GossamerNodeDown", "namespace": "shop", "pod": pod, "severity": "warning"} for pod in pods]
 
 
+def sync_metrics(pod, **changes):
+    """Those of a healthy primary with synchronous replication, except for `changes`."""
+    healthy = {"serving": UP, "waiting": "0x30", "record_confirmed": UP, "in_sync_copies": "2x30", "is_in_sync": UP,
+               "committee_seats": "5x30"}
+    return [series(f"redis_cluster_sync_{name}", pod, values) for name, values in (healthy | changes).items()]
+
+
 class Alerts(unittest.TestCase):
     def check(self, inputs, firing, panels=None, values="shards=3"):
         """`firing` maps a time to the labels of all alerts that fire then, and `panels` maps a title to its value at 20 minutes."""
@@ -110,6 +117,25 @@ class Alerts(unittest.TestCase):
                 alert = {"alertname": f"Gossamer{name}", "severity": severity, "namespace": "shop", "pod": "db-0-1", "instance": "first"}
                 self.check(servers() + [series(f"redis_{metric}", "db-0-1", values) for metric, values in metrics.items()],
                            {"4m": [], "20m": [alert]})
+
+    def test_sync_replication_is_silent_during_a_restart(self):
+        primary = sync_metrics("db-0-0", in_sync_copies="2x4 1x2 2x22")
+        # Only a primary collects confirmations.
+        replica = sync_metrics("db-0-1", serving="0x30", record_confirmed="0x30", is_in_sync="1x4 0x2 1x22")
+        self.check(servers() + primary + replica, {f"{minute}m": [] for minute in range(12)}, {"What synchronous replication lacks": 0})
+
+    def test_problems_of_sync_replication(self):
+        for name, severity, changes in (
+                ("PrimaryWaiting", "critical", {"serving": DOWN, "waiting": "0x4 1x25", "record_confirmed": DOWN}),
+                ("RecordUnconfirmed", "critical", {"record_confirmed": DOWN}),
+                ("SingleCopy", "critical", {"in_sync_copies": "2x4 1x25"}),
+                ("ReplicaOutOfSync", "warning", {"serving": "0x30", "is_in_sync": DOWN, "in_sync_copies": "2x4 1x25"}),
+                ("CommitteeSmall", "warning", {"committee_seats": "5x4 1x25"})):
+            with self.subTest(name):
+                alert = {"alertname": f"GossamerSync{name}", "severity": severity, "namespace": "shop", "pod": "db-0-1",
+                         "instance": "first"}
+                self.check(servers() + sync_metrics("db-0-1", **changes), {"4m": [], "20m": [alert]},
+                           {"What synchronous replication lacks": int("is_in_sync" in changes)})
 
 
 if __name__ == "__main__":

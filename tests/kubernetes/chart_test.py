@@ -45,7 +45,8 @@ class Chart(unittest.TestCase):
         for change in ({"shards": 2}, {"shard": 3}, {"memory": "2 GB"}, {"persistence": {"mode": "disk"}},
                        {"placement": {"zones": "Hard"}}, {"join": "10.0.0.7"}, {"rollout": {"order": "any"}},
                        {"networkPolicy": {"enabled": "false"}}, {"ipFamilies": ["IPv6", "IPv6"]}, {"unhealthyPodEvictionPolicy": "Always"},
-                       {"auth": {"enabled": False, "usersSecret": "users"}}):
+                       {"auth": {"enabled": False, "usersSecret": "users"}}, {"syncReplication": {"enabled": "yes"}},
+                       {"syncReplication": {"witnesses": 0}}, {"syncReplication": {"reads": "any"}}):
             with self.subTest(change), self.assertRaises(jsonschema.ValidationError):
                 jsonschema.validate(change, self.schema)
 
@@ -62,6 +63,7 @@ class Chart(unittest.TestCase):
         used = set(re.findall(r"\.Values\.([\w.]+)", "".join(read("templates", name) for name in os.listdir(f"{CHART}/templates"))))
         # A template may hold a part of the values in a variable.
         used |= {f"placement.{name}" for name in re.findall(r"\$place\.(\w+)", read("templates", "_placement.tpl"))}
+        used |= {f"syncReplication.{name}" for name in re.findall(r"(?:\$sync|default dict\))\.(\w+)", read("templates", "_helpers.tpl"))}
         self.assertEqual(set(leaves(self.values)) - used, set())
 
     def test_scripts_are_shell(self):

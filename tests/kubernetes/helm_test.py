@@ -124,6 +124,7 @@ class Chart(Case):
                        "placement.tolerations[0].operator=Exists,placement.priorityClassName=system-cluster-critical",
                        "tls.secret=tls,tls.clientCertificates=false,auth.usersSecret=users,metrics.enabled=true",
                        "ipFamilies={IPv6,IPv4},endpoint=ip,unhealthyPodEvictionPolicy=AlwaysAllow",
+                       "syncReplication.enabled=true,syncReplication.minReplicas=1,replicas=2,atomicMigration=true",
                        "rollout.order=ordinal,rollout.image=other:1", "placement.nodeSelector.disk=fast,placement.hosts=any"):
             with self.subTest(values):
                 text = run("helm", "template", "trial", CHART, "--set", values)

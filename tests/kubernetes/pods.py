@@ -108,6 +108,10 @@ class Pod:
                         "repl-diskless-sync-delay": 0, **config}
         self.process = None
 
+    def configure(self, **config):
+        """Changes directives for the next start."""
+        self._config.update(config)
+
     def start(self, **environment):
         config = os.path.join(self.data, "chart.conf")
         with open(config, "w", encoding="ascii") as text:

@@ -73,6 +73,24 @@ class Rendered(unittest.TestCase):
             self.assertEqual(exporter["REDIS_EXPORTER_DISABLE_SCRAPE_ENDPOINT"], "true")
             self.assertNotEqual(pod["containers"][1]["securityContext"]["runAsUser"], pod["securityContext"]["runAsUser"])
 
+    def test_sync_replication(self):
+        def rendered(*options):
+            """The mode's directives, and what the job is told."""
+            config = render("ConfigMap", *options)[0]["data"]["server.conf"]
+            (job,) = render("Job", *options)[0]["spec"]["template"]["spec"]["containers"]
+            return [line for line in config.splitlines() if "sync-" in line], {one["name"]: one.get("value") for one in job["env"]}["SYNC"]
+        for options in ([], ["--values", RELEASED_VALUES], ["--set", "syncReplication.minReplicas=1"]):
+            self.assertEqual(rendered(*options), ([], "no"), options)
+        values = "enabled=true minReplicas=1 replicaTimeoutMilliseconds=2000000 witnesses=3 reads=confirmed"
+        self.assertEqual(rendered(*(f"--set=syncReplication.{value}" for value in values.split())), (
+            ["sync-replication yes", "min-sync-replicas 1", "sync-replica-timeout 2000000", "sync-witnesses 3", "sync-reads confirmed"],
+            "yes"))
+
+    def test_sync_replication_refuses_values_that_cannot_work(self):
+        for values, reason in (("replicas=0", "needs replicas"), ("syncReplication.minReplicas=2", "needs replicas"),
+                               ("join=old:6379", "while join is set"), ("config.min-sync-replicas=1", "under syncReplication")):
+            self.assertRaisesRegex(AssertionError, reason, render, "Job", "--set", f"syncReplication.enabled=true,{values}")
+
     def test_no_hook_takes_the_place_of_a_shard(self):
         self.assertEqual([one["spec"]["replicas"] for one in render("StatefulSet", "--set", "shards=4")], [2] * 4)
 
@@ -133,6 +151,14 @@ class Releases(unittest.TestCase):
 
     def upgrade(self, values, *options, fails=False):
         return self.helm("upgrade", "db", CHART, "--reuse-values", "--set", values, *options, fails=fails)
+
+    def test_sync_replication_with_the_values_of_an_earlier_chart(self):
+        self.helm("install", "db", self.released_chart())
+        self.upgrade("shards=3")
+        self.assertNotIn("sync-", self.objects("configmaps")["db-config"]["data"]["server.conf"])
+        self.upgrade("syncReplication.enabled=true")
+        self.assertIn("sync-replication yes\nmin-sync-replicas 0\nsync-replica-timeout 1000\nsync-witnesses 5\nsync-reads lease\n",
+                      self.objects("configmaps")["db-config"]["data"]["server.conf"])
 
     def roll_back_a_fourth_shard(self, first_chart):
         self.helm("install", "db", first_chart, "--set", "endpoint=ip")

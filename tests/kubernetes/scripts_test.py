@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """The scripts of the Helm chart with real servers on this machine: `scripts_test.py <gossamer-server> [unittest arguments]`."""
 
+import collections
 import functools
 import os
 import pathlib
@@ -106,6 +107,28 @@ class Case(unittest.TestCase):
 
     def with_role(self, role):
         return [pod for pod in self.pods.pods if pod("ROLE")[0] == role]
+
+    def shares(self):
+        """How many slots each primary has, in rising order."""
+        counts = collections.Counter()
+        for first, last, primary, *_ in self.pods.pods[0]("CLUSTER", "SLOTS"):
+            counts[primary[2]] += last - first + 1
+        return sorted(counts.values())
+
+    def scale_out_and_in(self, **config):
+        """Under load, three shards become five and three again, by atomic migration."""
+        load = Load(*self.pods.entry(), forgiving=True)
+        load.start()
+        self.start([3, 4], **config)
+        self.assertIn(" move from ", self.form(5))
+        self.assertEqual(self.shares(), [3276] + [3277] * 4)
+        self.assertNotIn(" move from ", self.form(5))
+        self.pods.run("retire.sh", self.pods.pods[0].node, *(pod.node for pod in self.pods.pods[6:]))
+        self.assertEqual(self.shares(), [5461, 5461, 5462])
+        self.assertIn("cluster_known_nodes:6\r", self.pods.pods[0]("CLUSTER", "INFO"))
+        self.assertEqual(load.finish(), [])
+        self.assertGreater(load.redirections, 0)
+        self.assertNotIn("cluster|setslot", "".join(pod("INFO", "commandstats") for pod in self.pods.pods))
 
     def upgrade(self, sets, program):
         """All replicas restart first, and each shard fails over once."""
@@ -333,6 +356,23 @@ class Moves(Case):
         self.assertEqual(load.finish(), [])
         self.assertGreater(load.redirections, 0)
 
+    def test_scale_out_and_in_by_atomic_migration(self):
+        self.pods.environment["MIGRATION"] = "atomic"
+        self.start(range(3))
+        self.form(3)
+        self.scale_out_and_in()
+
+    def test_atomic_migration_gives_up_with_the_reason(self):
+        self.start(range(2), replicas=0)
+        source, target = self.form_pair()
+        for pod in (source, target):
+            pod.until_ready()
+        target("ACL", "SETUSER", "default", "-cluster|syncslots")
+        self.assertIn("failed", self.pods.run("rebalance.sh", source.node, expected=1, MIGRATION="atomic", PATIENCE_S="3"))
+        target("ACL", "SETUSER", "default", "+@all")
+        self.pods.run("rebalance.sh", source.node, MIGRATION="atomic")
+        self.assertEqual(self.shares(), [8192, 8192])
+
     def test_upgrade_from_valkey_and_back(self):
         """Each server goes on with the files of the other one."""
         if "VALKEY" not in os.environ:
@@ -394,6 +434,101 @@ class Moves(Case):
             self.form(3, after)
             before.close()
         self.assertEqual(load.finish(), [])
+
+
+class Sync(Case):
+    """Synchronous replication."""
+
+    ON = {"sync-replication": "yes"}
+
+    def facts(self, pod):
+        return dict(line.split(":", 1) for line in pod("INFO", "sync").splitlines() if ":" in line)
+
+    def install(self, **config):
+        self.pods.environment["SYNC"] = "yes"
+        self.start(range(3), **self.ON, **config)
+        self.form(3)
+        self.assert_all_in_sync(self.pods.pods)
+
+    def assert_all_in_sync(self, pods):
+        ids = {pod("CLUSTER", "MYID") for pod in pods}
+        for pod in pods:
+            pod.until_ready()
+            facts = self.facts(pod)
+            self.assertEqual((facts["sync_is_in_sync"], facts["sync_in_sync_copies"]), ("1", "2"), pod.node)
+            committee = set(facts["sync_committee_nodes"].split(","))
+            self.assertTrue(len(committee) >= 3 and committee <= ids, facts)
+
+    def change(self, wanted):
+        """What an upgrade of syncReplication.enabled does before its job runs."""
+        self.pods.environment["SYNC"] = wanted
+        for pod in self.pods.pods:
+            pod.configure(**{"sync-replication": wanted})
+
+    def test_on_and_off_under_load(self):
+        load, sets = self.start_under_load()
+        self.change("yes")
+        self.upgrade(sets, SERVER)
+        self.assert_all_in_sync(self.pods.pods)
+        self.change("no")
+        self.upgrade(sets, SERVER)
+        self.assertEqual([self.facts(pod)["sync_enabled"] for pod in self.pods.pods], ["0"] * 6)
+        self.assertEqual(load.finish(), [])
+
+    def test_scale_out_and_in(self):
+        """The four nodes that leave are witnesses of the shards that stay."""
+        self.install()
+        self.scale_out_and_in(**self.ON)
+        self.assert_all_in_sync(self.pods.pods[:6])
+
+    def test_replica_outside_the_set_is_not_ready_and_holds_up_an_upgrade(self):
+        self.install()
+        primary, replica = self.pods.pods[:2]
+        replica.configure(**{"sync-eligible": "no"})
+        sets = StatefulSets(self.pods, lambda: None)
+        self.addCleanup(sets.close)
+        sets.revision += 1
+        self.assertIn("db-0-1 is ready again", self.form(3, script="roll.sh", expected=1, PATIENCE_S="6", **sets.environment))
+        self.assertEqual(sets.restarted, [replica])
+        self.assertIn("sync-eligible no", self.pods.run("ready.sh", replica.node, expected=1))
+        self.assertIn("sync-eligible no", self.form(3, expected=1, PATIENCE_S="2"))
+        self.assertTrue(primary.probe("ready.sh"))
+
+    def test_all_pods_return_at_the_addresses_of_others(self):
+        (port,) = free_ports(1)
+        addresses = [f"127.0.1.{i + 1}" for i in range(6)]
+        for i, address in enumerate(addresses):
+            self.pods.add(i // 2, i % 2, address, port, **self.ON, **{"cluster-ping-interval": 200, "save": "3600 1"}).start()
+        self.form(3, SYNC="yes")
+        Load(*self.pods.entry())("SET", "greeting", "hello")
+        self.recreate(addresses[1:] + addresses[:1])
+        for pod in self.pods.pods:
+            pod.start()
+        # Only the probes introduce the pods to one another.
+        until(lambda: sum(pod.probe("ready.sh") for pod in self.pods.pods) == 6, "all pods to be ready")
+        self.assert_all_in_sync(self.pods.pods)
+        self.assertEqual(Load(*self.pods.entry())("GET", "greeting"), "hello")
+
+    def test_retire_keeps_the_replicas_that_a_shard_needs(self):
+        self.pods.use_tls()
+        self.install(**{"min-sync-replicas": 1})
+        self.assertIn("lower that first", self.pods.run("retire.sh", self.pods.pods[0].node, self.pods.pods[3].node, expected=1))
+        self.assert_all_in_sync(self.pods.pods)
+
+    def test_image_without_the_mode_is_refused(self):
+        """Pods that have restarted with the new values meanwhile are released when the values change back."""
+        self.pods.program = PEER
+        self.start(range(3))
+        self.form(3)
+        replica = self.pods.pods[1]
+        replica.stop()
+        self.pods.program = SERVER
+        replica.configure(**self.ON)
+        replica.start()
+        self.assertIn("upgrade the image first", self.form(3, expected=1, SYNC="yes"))
+        self.assertFalse(replica.probe("ready.sh"))
+        self.form(3, SYNC="no")
+        self.assertTrue(replica.probe("ready.sh"))
 
 
 if __name__ == "__main__":

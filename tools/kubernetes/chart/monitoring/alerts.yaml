@@ -29,6 +29,37 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.pod }} has lost its primary and cannot take over with the latest data'
+      # These series exist only with synchronous replication. Gossip can show a slot as served while its primary may not answer.
+      - alert: GossamerSyncPrimaryWaiting
+        expr: redis_cluster_sync_waiting{PODS} == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.pod }} is a primary that may not serve; sync_missing in its INFO sync says what it lacks'
+      - alert: GossamerSyncRecordUnconfirmed
+        expr: redis_cluster_sync_record_confirmed{PODS} == 0 and redis_cluster_sync_serving{PODS} == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.pod }} reaches no majority of its committee; its shard can neither drop a replica nor fail over'
+      - alert: GossamerSyncSingleCopy
+        expr: redis_cluster_sync_in_sync_copies{PODS} < 2 and redis_cluster_sync_serving{PODS} == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.pod }} has the only copy of its new writes; its shard cannot fail over'
+      - alert: GossamerSyncReplicaOutOfSync
+        expr: redis_cluster_sync_is_in_sync{PODS} == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.pod }} is not in the in-sync set of its shard and cannot take over'
+      - alert: GossamerSyncCommitteeSmall
+        expr: redis_cluster_sync_committee_seats{PODS} < 3 and redis_cluster_sync_serving{PODS} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The committee of {{ $labels.pod }} has {{ $value }} seats; its shard stops if one of them fails'
       - alert: GossamerMemoryFull
         expr: redis_memory_used_bytes{PODS} / (redis_memory_max_bytes{PODS} > 0) > 0.9
         for: 10m

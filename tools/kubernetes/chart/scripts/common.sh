@@ -84,13 +84,54 @@ peers() {
     }'
 }
 
+is_alive() { [ "$(ask "$1" ping)" = PONG ]; }
+
 role() { ask "$1" role | head -n 1; }
 
-# The replica that lacks the least of the data, as <node>; nothing where none is in step.
+# primaries <node>: those of its cluster that have not failed, as <node>.
+primaries() { ask "$1" cluster nodes | awk '$3 ~ /master/ && $3 !~ /fail(,|$)|noaddr/ { sub(/@.*/, "", $2); print $2 }'; }
+
+# has_record <node>: whether its shard replicates synchronously, as far as it knows.
+has_record() { [ -n "$(ask "$1" info sync | field sync_record_id)" ]; }
+
+# any_has_record <node>: whether any shard of its cluster does.
+any_has_record() {
+  for owner in $(primaries "$1"); do
+    if has_record "$owner"; then return 0; fi
+  done
+  return 1
+}
+
+# is_in_sync <node>: it serves or could take over, so it has every acknowledged write. True where its shard replicates
+# asynchronously. A replica that was away may hold an outdated record, so that record must be the one that its primary has confirmed.
+is_in_sync() {
+  own=$(ask "$1" info)
+  leading=$own
+  if [ "$(say "$own" | field role)" = slave ]; then
+    [ "$(say "$own" | field sync_enabled)" = 1 ] || return 0
+    [ "$(say "$own" | field master_link_status)" = up ] || return 1
+    leading=$(ask "$(say "$own" | field master_host):$(say "$own" | field master_port)" info)
+  fi
+  [ -n "$leading" ] || return 1
+  say "$own
+$leading" | awk -F: '
+    $1 ~ /^sync_(enabled|term|record_id|record_version)$/ { if ($1 in seen && seen[$1] != $2) differs = 1; seen[$1] = $2 }
+    $0 == "sync_enabled:1" { enabled = 1 }
+    $0 == "sync_is_in_sync:0" { differs = 1 }
+    $0 == "sync_state:serving" { serving = 1 }
+    $1 == "sync_record_confirmed" { confirmed = $2 }
+    END { exit enabled && (differs || !serving || !confirmed) }'
+}
+
+# best_replica <node>: the one that can take over and lacks the least of the data, as <node>; nothing where there is none.
 best_replica() {
-  ask "$1" info replication | tr ',' '=' | awk -F= '
-    /^slave[0-9]+:/ && $6 == "online" && ($8 > most || !best) { most = $8; best = $2 ":" $4 }
-    END { print best }'
+  for candidate in $(ask "$1" info replication | tr ',' '=' |
+    awk -F= '/^slave[0-9]+:/ && $6 == "online" { print $8, $2 ":" $4 }' | sort -s -k 1,1nr | cut -d ' ' -f 2); do
+    if is_in_sync "$candidate"; then
+      say "$candidate"
+      return
+    fi
+  done
 }
 
 # step_down <node>: whether it is no primary, or its best replica takes over now.
@@ -107,14 +148,8 @@ step_down() {
   return 1
 }
 
-agreed() { $client --cluster check "$(located "$1")" | grep -q 'All nodes agree about slots'; }
-
-# rebalance <node> <option>...: slots move between the primaries of its cluster with their keys. An earlier run may have
-# broken off in the middle of a slot.
-rebalance() {
-  PATIENCE_S=60 wait_until "all nodes agree about the slots" agreed "$1"
+# close_open_slots <node>: an earlier key-by-key migration in its cluster may have broken off in the middle of a slot.
+close_open_slots() {
   entry=$(located "$1")
-  shift
   if ! $client --cluster check "$entry" >/dev/null; then $client --cluster fix "$entry" --cluster-yes; fi
-  $client --cluster rebalance "$entry" "$@"
 }

@@ -6,6 +6,8 @@
 #
 #   JOIN       a node of an existing cluster, whose primaries get these nodes as replicas; retire.sh then has these take over
 #   REBALANCE  no: slots that have an owner stay there
+#   MIGRATION  see rebalance.sh
+#   SYNC       yes or no: turns synchronous replication on or off
 set -eu
 # shellcheck source-path=SCRIPTDIR source=common.sh
 . "${0%/*}/common.sh"
@@ -153,5 +155,8 @@ for nodes in "$@"; do
   # shellcheck disable=SC2086  # a list
   wait_until "the primary of $nodes takes keys" is_serving $nodes
 done
-if [ "${REBALANCE:-yes}" = yes ] && [ -z "${JOIN:-}" ]; then rebalance "$seed" --cluster-use-empty-masters; fi
+if [ -z "${JOIN:-}" ]; then
+  if [ -n "${SYNC:-}" ]; then "${0%/*}/sync.sh" "$SYNC" "$@"; fi
+  if [ "${REBALANCE:-yes}" = yes ]; then "${0%/*}/rebalance.sh" "$seed"; fi
+fi
 ask "$seed" cluster info | head -n 7

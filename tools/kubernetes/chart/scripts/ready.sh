@@ -1,5 +1,6 @@
 #!/bin/sh
-# Readiness: the node sees every slot served and, as a replica, has its primary's data.
+# Readiness: the node sees every slot served and, as a replica, has its primary's data. With synchronous replication it is in
+# the in-sync set, so that the disruption budget protects the other copies until then.
 #
 #   ready.sh <node>
 # shellcheck source-path=SCRIPTDIR source=common.sh
@@ -35,3 +36,4 @@ if [ "$(say "$state" | field cluster_state)" != ok ] || [ "$(say "$state" | fiel
   fail "not every slot is served"
 fi
 [ "$(ask "$1" info replication | field master_link_status)" != down ] || fail "the replica has not synced yet"
+is_in_sync "$1" || fail "not in the in-sync set of a primary that serves: $(ask "$1" info sync | field sync_missing)"

@@ -8,6 +8,8 @@
 #   API        the URL of Kubernetes' API server
 #   ACCOUNT    a folder with `token` and `ca.crt` for it
 #   NAMESPACE  of the pods
+#
+# It passes its other variables to form.sh.
 set -eu
 # shellcheck source-path=SCRIPTDIR source=common.sh
 . "${0%/*}/common.sh"
@@ -46,15 +48,28 @@ is_renewed() { look "$1" && [ "$revision" = "$wanted" ] && [ "$ready" = True ]; 
 # An eviction is refused while the disruption budget has no room.
 evict() { answer=$(api "$pods/$1/eviction" --data "{\"apiVersion\":\"policy/v1\",\"kind\":\"Eviction\",\"metadata\":{\"name\":\"$1\"}}"); }
 
+# others_in_sync <node> <node of its shard>...
+others_in_sync() {
+  spared=$1
+  shift
+  for other in "$@"; do
+    [ "$other" = "$spared" ] || is_in_sync "$other" || return 1
+  done
+}
+
+# spare <node> <node of its shard>...: waits until the shard can do without it. Readiness says the same, but some seconds late.
+spare() { if has_record "$1"; then wait_until "the other copies of $1 are in sync" others_in_sync "$@"; fi; }
+
 renew() {
   say "$1 restarts"
   comes_true evict "$1" || fail "$1 cannot be evicted: $answer"
   wait_until "$1 is ready again" is_renewed "$1"
 }
 
-# has_last_copy <node>: it holds keys, and no primary feeds it. Then it may have to take over.
+# has_last_copy <node>: it holds keys or is in the in-sync set, and no primary feeds it. Then it may have to take over.
 has_last_copy() {
-  [ "$(ask "$1" dbsize)" -gt 0 ] 2>/dev/null && ! ask "$1" info replication | grep -q '^master_link_status:up'
+  [ "$(ask "$1" dbsize)" -gt 0 ] 2>/dev/null || [ "$(ask "$1" info sync | field sync_is_in_sync)" = 1 ] || return 1
+  ! ask "$1" info replication | grep -q '^master_link_status:up'
 }
 
 members=$*
@@ -66,15 +81,25 @@ for node in $members; do
   fi
 done
 "${0%/*}/form.sh" "$@"
-for node in $members; do
-  if is_old "${node%%.*}" && [ "$(role "$node")" = slave ]; then renew "${node%%.*}"; fi
+for nodes in "$@"; do
+  for node in $nodes; do
+    if is_old "${node%%.*}" && [ "$(role "$node")" = slave ]; then
+      # shellcheck disable=SC2086  # a list
+      spare "$node" $nodes
+      renew "${node%%.*}"
+    fi
+  done
 done
 for nodes in "$@"; do
   for node in $nodes; do
     is_old "${node%%.*}" || continue
+    # shellcheck disable=SC2086  # a list
+    spare "$node" $nodes
     # stop.sh would hand over too, but cannot keep the pod from ending when no replica takes over.
     if [ "$node" != "$nodes" ] && has_slots "$node"; then
       PATIENCE_S=10 wait_until "a replica has taken over from $node" step_down "$node"
+      # shellcheck disable=SC2086  # a list
+      spare "$node" $nodes
     fi
     renew "${node%%.*}"
   done

@@ -85,6 +85,34 @@ stops the upgrade before that: (dict "root" $ "shard" number) */}}
 {{- end }}
 {{- end }}
 
+{{- /* "yes" or "no". With --reuse-values, a release of an earlier chart has none of these values. */}}
+{{- define "gossamer.sync" -}}
+{{- (.Values.syncReplication | default dict).enabled | default false | ternary "yes" "no" }}
+{{- end }}
+
+{{- /* The directives of synchronous replication. Without it there are none, so that the image can be Valkey's. */}}
+{{- define "gossamer.syncConfig" -}}
+{{- range $directive, $_ := .Values.config }}
+{{- if regexMatch "^(min-)?sync-" (lower $directive) }}
+{{- fail (printf "config.%s is not supported; use the values under syncReplication" $directive) }}
+{{- end }}
+{{- end }}
+{{- if eq (include "gossamer.sync" .) "yes" }}
+{{- $sync := .Values.syncReplication }}
+{{- if lt (int .Values.replicas) (max 1 ($sync.minReplicas | default 0)) }}
+{{- fail "syncReplication needs replicas of at least 1, and at least syncReplication.minReplicas" }}
+{{- end }}
+{{- if .Values.join }}
+{{- fail "syncReplication cannot be enabled while join is set; enable it after the old nodes have been retired" }}
+{{- end }}
+sync-replication yes
+min-sync-replicas {{ $sync.minReplicas | default 0 | int }}
+sync-replica-timeout {{ $sync.replicaTimeoutMilliseconds | default 1000 | int }}
+sync-witnesses {{ $sync.witnesses | default 5 | int }}
+sync-reads {{ $sync.reads | default "lease" }}
+{{- end }}
+{{- end }}
+
 {{- /* A text or a whole number, which would be written as 1e+06 otherwise. */}}
 {{- define "gossamer.setting" -}}
 {{ kindIs "string" . | ternary . (int64 .) }}

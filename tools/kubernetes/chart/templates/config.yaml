@@ -58,6 +58,7 @@ tls-auth-clients {{ .Values.tls.clientCertificates | ternary "yes" "no" }}
 # The kubelet brings a renewed Secret to running pods.
 tls-auto-reload-interval 60
 {{- end }}
+{{- include "gossamer.syncConfig" . }}
 {{- range $directive, $value := .Values.config }}
 {{ $directive }} {{ include "gossamer.setting" $value }}
 {{- end }}

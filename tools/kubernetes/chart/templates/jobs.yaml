@@ -7,6 +7,7 @@
 {{- end }}
 {{- $shards = append $shards (join " " $nodes) }}
 {{- end }}
+{{- $migration := .Values.atomicMigration | default false | ternary "atomic" "" }}
 {{- $rolls := eq .Values.rollout.order "replicasFirst" }}
 # Forms the cluster, takes in what is new and restarts what is old. Each release and upgrade has a job of its own, so that one that
 # failed is tried again by `helm upgrade`.
@@ -21,7 +22,8 @@ spec:
   template:
     {{- include "gossamer.jobPod" (dict "root" . "rolls" $rolls
       "command" (prepend $shards ($rolls | ternary "/scripts/roll.sh" "/scripts/form.sh"))
-      "environment" (dict "JOIN" .Values.join "REBALANCE" (.Values.rebalance | ternary "yes" "no"))) | nindent 4 }}
+      "environment" (dict "JOIN" .Values.join "REBALANCE" (.Values.rebalance | ternary "yes" "no")
+        "MIGRATION" $migration "SYNC" (include "gossamer.sync" .))) | nindent 4 }}
 {{- $leaving := list }}
 {{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
 {{- $labels := .metadata.labels | default dict }}
@@ -49,6 +51,6 @@ metadata:
 spec:
   backoffLimit: 10
   template:
-    {{- include "gossamer.jobPod" (dict "root" . "environment" (dict "LINGER_S" .Values.lingerSeconds)
+    {{- include "gossamer.jobPod" (dict "root" . "environment" (dict "LINGER_S" .Values.lingerSeconds "MIGRATION" $migration)
       "command" (concat (list "/scripts/retire.sh" (first $shards | splitList " " | first)) $leaving)) | nindent 4 }}
 {{- end }}
