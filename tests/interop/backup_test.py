@@ -4,7 +4,7 @@
 import pathlib
 
 import case
-from servers import Reply
+from servers import Reply, until
 
 BACKUP = pathlib.Path(case.HERE, "../../tools/gossamer_server/backup.py")
 IN_2100_MS = 4102444800000
@@ -84,6 +84,24 @@ class BackupTest(case.Case):
         self.assertIn("shard-0.rdb is damaged", self.use("drill", expected=1))
         (taken[2] / "manifest.json").write_text('{\n"version": }')
         self.assertIn("manifest.json:2: ", self.use("drill", expected=1))
+
+    def test_a_primary_that_has_lost_its_synchronous_copy_is_not_taken(self):
+        server = self.fleet.ours(sync_replication="yes", save="")
+        self.fleet.form([server])
+        server("SET", "a", 1)
+        good = pathlib.Path(self.snapshot(server))
+        server.kill()
+        server.start()
+        self.assertIn("may lack acknowledged writes", self.snapshot(server, "--keep", 1, expected=1))
+        self.assertEqual(list(self.store.iterdir()), [good])
+        server("CLUSTER", "FAILOVER", "ACCEPT-LOSS")
+        until(lambda: "sync_state:serving" in server("INFO", "sync") and "cluster_state:ok" in server("CLUSTER", "INFO"), "the primary")
+        self.use("restore", address(server))
+        self.assertEqual(server("GET", "a"), "1")
+        server("ACL", "SETUSER", "default", "-info")
+        self.assertIn("permission", self.snapshot(server, expected=1))
+        server("CONFIG", "SET", "sync-replication", "no")
+        self.snapshot(server)
 
 
 if __name__ == "__main__":

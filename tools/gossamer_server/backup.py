@@ -234,8 +234,24 @@ def sync(path: Path) -> None:
         os.close(descriptor)
 
 
+def check_complete(cluster: Cluster) -> None:
+    """With synchronous replication, a primary that lacks acknowledged writes keeps its slots and still sends what it has."""
+    for node in cluster.primaries:
+        try:
+            info = node("INFO", "sync").decode()
+        except Failure:
+            # Only a cluster in that mode has to allow its backup user INFO.
+            if b"yes" in node("CONFIG", "GET", "sync-replication"):
+                raise
+            continue
+        facts = dict(line.split(":", 1) for line in info.splitlines() if ":" in line)
+        if facts.get("sync_state", "serving") != "serving":
+            raise Failure(f"{node} does not serve its shard, so its data may be incomplete: {facts['sync_missing']}")
+
+
 def take_snapshot(entry: Node, store: Path) -> Path:
     cluster = Cluster(entry)
+    check_complete(cluster)
     taken = datetime.datetime.now(datetime.timezone.utc)
     store.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(prefix=".partial-", dir=store) as partial:
@@ -251,6 +267,7 @@ def take_snapshot(entry: Node, store: Path) -> Path:
             shards = list(pool.map(save, range(SLOTS), cluster.primaries))
         if Cluster(entry).layout != cluster.layout:
             raise Failure("slots changed their primary during the snapshot, so keys may be missing; try again")
+        check_complete(cluster)
         # Releases without that directive have one database.
         databases = int((entry("CONFIG", "GET", "cluster-databases") or [1])[-1])
         manifest = {"version": MANIFEST_VERSION, "taken": taken.isoformat(), "databases": databases, "shards": shards}
