@@ -5,6 +5,8 @@ gossamer_layer(sim_audit
     cases.cc
     cases.h
     cluster_facts.h
+    durability.cc
+    durability.h
     harm.cc
     harm.h
     node_timeout.cc

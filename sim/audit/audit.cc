@@ -53,7 +53,7 @@ class Auditor {
                                         ": no running primary has slots, so nothing can be lost");
     }
     for (const auto stage : {&Auditor::PlanSteps, &Auditor::ChooseNodeTimeout, &Auditor::RunToday,
-                             &Auditor::RunAfter, &Auditor::RunClients}) {
+                             &Auditor::RunAfter, &Auditor::RunClients, &Auditor::RunDurability}) {
       if (absl::Status status = (this->*stage)(); !status.ok()) return status;
     }
     Conclude();
@@ -170,6 +170,13 @@ class Auditor {
       }
     }
     return trials_.Run("clients");
+  }
+
+  absl::Status RunDurability() {
+    if (!Wants(Topic::kDurability) || IsDamaged()) return absl::OkStatus();
+    const auto comparison = CompareReplication(today(), &trials_);
+    if (comparison.ok()) audit_.replication = *comparison;
+    return comparison.status();
   }
 
   void Conclude() {

@@ -15,6 +15,7 @@
 #include "core/base/time.h"
 #include "sim/audit/cases.h"
 #include "sim/audit/cluster_facts.h"
+#include "sim/audit/durability.h"
 #include "sim/audit/harm.h"
 #include "sim/audit/node_timeout.h"
 #include "sim/audit/options.h"
@@ -59,6 +60,7 @@ struct Audit {
   std::vector<Setting> settings;
   std::vector<Shortfall> shortfalls;  // that remain after the steps
   std::optional<TimeoutSearch> timeout_search;
+  std::optional<ReplicationComparison> replication;
 
   uint64_t seeds = 0;  // of the losses that recover
   uint64_t runs = 0;

@@ -5,6 +5,7 @@
 #define GOSSAMER_SIM_AUDIT_CLUSTER_FACTS_H_
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,8 @@ struct ClusterFacts {
   std::vector<int64_t> without_persistence;
   // The same for nodes that have RDB snapshots but no append-only file.
   std::vector<int64_t> snapshots_only;
+  // The directives of synchronous replication if all shards use it, and otherwise nothing.
+  std::map<std::string, std::string> sync_directives;
   // What could not be read and what was used instead, one sentence each.
   std::vector<std::string> assumptions;
   // What a valkey-cli command needs to reach the nodes, such as "--tls --user ops". It never

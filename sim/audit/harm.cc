@@ -14,6 +14,15 @@ DataLoss DataLossOf(const RunReport& run, const Outcome& outcome) {
                                                           : DataLoss::kNone;
 }
 
+WriteCosts WriteCostsOf(const RunReport& run, const Outcome& outcome) {
+  if (!outcome.clients || !run.result.clients->durability) return {};
+  const DurabilityResult& writes = *run.result.clients->durability;
+  return {.resumed = outcome.clients->acknowledged > 0 && !outcome.down_at_end(),
+          .lost = outcome.clients->lost,
+          .longest_gap = writes.longest_write_gap,
+          .median_latency = Micros(static_cast<int64_t>(writes.write_latency.QuantileUs(50)))};
+}
+
 // Returns -1, 0 or 1 as `after` is clearly lower than `before`, about equal or clearly higher.
 int CompareRoughly(int64_t before, int64_t after, int64_t percent, int64_t least) {
   const int64_t tolerance = std::max(std::max(before, after) * percent / 100, least);
@@ -55,6 +64,7 @@ Harm HarmOf(const RunReport& run) {
   for (const TimelineStep& step : run.steps) harm.refused_commands += step.refusals.size();
   harm.promotions = run.elections.won;
   harm.clients = outcome.clients;
+  harm.writes = WriteCostsOf(run, outcome);
   harm.seed = run.seed;
   return harm;
 }

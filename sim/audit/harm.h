@@ -16,6 +16,14 @@ namespace gossamer::sim::audit {
 // The data that a restart destroys on the primary and on its replicas.
 enum class DataLoss : uint8_t { kNone, kSinceSnapshot, kAll };
 
+// What the writers of a workload saw. It is empty unless no_lost_write is in force.
+struct WriteCosts {
+  bool resumed = false;  // writes were acknowledged, and all slots are served at the end
+  uint64_t lost = 0;     // acknowledged writes
+  Duration longest_gap;  // between the acknowledged writes of a shard
+  Duration median_latency;
+};
+
 struct Harm {
   uint32_t slots_down = 0;       // had no server at some time
   uint32_t slots_stay_down = 0;  // have none at the end
@@ -37,6 +45,7 @@ struct Harm {
   uint64_t refused_commands = 0;
   uint64_t promotions = 0;
   std::optional<ClientOutcome> clients;
+  WriteCosts writes;
   uint64_t seed = 0;  // the worst one
 
   // Says whether something stays broken or lost.

@@ -18,7 +18,7 @@ namespace gossamer::sim::audit {
 enum class Risk : uint8_t { kNone, kWarning, kCritical };
 
 // The first three are in the order of Level.
-enum class Topic : uint8_t { kNodes, kHosts, kZones, kRestarts, kSettings };
+enum class Topic : uint8_t { kNodes, kHosts, kZones, kRestarts, kSettings, kDurability };
 
 struct Options {
   size_t depth = 1;     // 2: pairs of nodes, of hosts and of zones, too

@@ -63,7 +63,8 @@ std::string Setting::text() const {
 Variant::Variant(const ClusterFacts& facts)
     : placement_(PlacementOf(facts.scenario)),
       cluster_(facts.scenario),
-      persistence_(placement_.nodes.size(), WorkloadSpec::Persistence::kAofEverySecond) {
+      persistence_(placement_.nodes.size(), WorkloadSpec::Persistence::kAofEverySecond),
+      sync_directives_(facts.sync_directives) {
   for (size_t i = 0; i < placement_.nodes.size(); ++i) index_of_.push_back(static_cast<int64_t>(i));
   for (const int64_t node : facts.snapshots_only) {
     persistence_[static_cast<size_t>(node)] = WorkloadSpec::Persistence::kDumps;
@@ -164,18 +165,35 @@ Scenario Variant::With(std::vector<TimelineItem> timeline, Duration after_settli
   return scenario;
 }
 
+Scenario Variant::WithSync(Scenario scenario) const {
+  using enum WorkloadSpec::Persistence;
+  if (sync_directives_.empty()) return scenario;
+  // Lost writes at this rate are a figure of asynchronous replication.
+  scenario.replication.write_bytes_per_s = 0;
+  if (placement_.nodes.size() > kMostSyncNodes) return scenario;
+  WorkloadSpec& workload = scenario.workload.emplace();
+  workload.policy = FindLibrary(workload.library).policy;
+  workload.rate = 10;
+  workload.keys = 100;
+  workload.server = sync_directives_;
+  const auto any_has = [this](auto kind) { return std::ranges::count(persistence_, kind) > 0; };
+  workload.persistence = any_has(kNone) ? kNone : any_has(kDumps) ? kDumps : kAofEverySecond;
+  scenario.data.reset();
+  return scenario;
+}
+
 Scenario Variant::Idle() const { return With({}, node_timeout() * kTwoElectionsTimeouts); }
 
 Scenario Variant::Loss(std::span<const size_t> nodes, FaultKind fault, bool recovers) const {
-  return With({Fault(fault, nodes)},
-              node_timeout() * (recovers ? kManyElectionsTimeouts : kTwoElectionsTimeouts));
+  const int64_t timeouts = recovers ? kManyElectionsTimeouts : kTwoElectionsTimeouts;
+  return WithSync(With({Fault(fault, nodes)}, node_timeout() * timeouts));
 }
 
 Scenario Variant::Restart(std::span<const size_t> nodes, Duration down) const {
   TimelineItem crash = Fault(FaultKind::kKill, nodes);
   crash.length = down;
   const Duration loading = cluster_.data ? FullSyncTime() : Duration{};
-  return With({crash}, down + loading + node_timeout() * kManyElectionsTimeouts);
+  return WithSync(With({crash}, down + loading + node_timeout() * kManyElectionsTimeouts));
 }
 
 Scenario Variant::LossDuringOutage(size_t primary) const {
@@ -187,7 +205,8 @@ Scenario Variant::LossDuringOutage(size_t primary) const {
   outage.at = crash.at + Millis(100);
   outage.spread = {};
   outage.length = kNetworkOutageTime;
-  return With({crash, outage}, kNetworkOutageTime * 2 + node_timeout() * kTwoElectionsTimeouts);
+  return WithSync(
+      With({crash, outage}, kNetworkOutageTime * 2 + node_timeout() * kTwoElectionsTimeouts));
 }
 
 Scenario Variant::FullSync(size_t replica) const {
@@ -233,7 +252,7 @@ Scenario Variant::Rehearsal(std::span<const Step> steps) const {
 
 Scenario WithClients(Scenario scenario, const std::string& library,
                      WorkloadSpec::Persistence persistence, Duration length) {
-  WorkloadSpec& workload = scenario.workload.emplace();
+  WorkloadSpec& workload = scenario.workload ? *scenario.workload : scenario.workload.emplace();
   workload.library = library;
   workload.policy = FindLibrary(library).policy;
   workload.persistence = persistence;

@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -43,6 +44,9 @@ inline constexpr Duration kRestartTime = Seconds(1);
 inline constexpr Duration kFullRestartTime = Seconds(10);
 inline constexpr Duration kNetworkOutageTime = Seconds(60);
 
+// Synchronous replication needs whole servers, which are simulated for up to so many nodes.
+inline constexpr size_t kMostSyncNodes = 100;
+
 class Variant {
  public:
   explicit Variant(const ClusterFacts& facts);
@@ -54,6 +58,7 @@ class Variant {
   const Scenario& cluster() const { return cluster_; }
   Duration node_timeout() const;  // the longest of any node
   WorkloadSpec::Persistence PersistenceOf(size_t node) const { return persistence_[node]; }
+  const std::map<std::string, std::string>& sync_directives() const { return sync_directives_; }
   // Returns a generous estimate for the largest shard. REQUIRES: cluster().data.
   Duration FullSyncTime() const;
 
@@ -77,12 +82,15 @@ class Variant {
  private:
   Target TargetOf(std::span<const size_t> nodes) const;
   TimelineItem Fault(FaultKind kind, std::span<const size_t> nodes) const;
+  // Adds the mode, if the cluster uses it.
+  Scenario WithSync(Scenario scenario) const;
   Scenario With(std::vector<TimelineItem> timeline, Duration after_settling) const;
 
   Placement placement_;
   Scenario cluster_;
   std::vector<int64_t> index_of_;  // in `cluster_`, where indexes follow the roles
   std::vector<WorkloadSpec::Persistence> persistence_;
+  std::map<std::string, std::string> sync_directives_;
 };
 
 // Returns the scenario with real keys and an application, in place of a data size. It ends `length`

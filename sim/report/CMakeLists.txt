@@ -35,6 +35,8 @@ gossamer_layer(sim_report
     audit/audit_report.h
     audit/audit_style.h
     audit/audit_text.cc
+    audit/durability_text.cc
+    audit/durability_text.h
     audit/finding_text.cc
     audit/finding_text.h
     audit/summary_text.cc

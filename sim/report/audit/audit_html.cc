@@ -8,6 +8,7 @@
 #include "sim/report/audit/advice_text.h"
 #include "sim/report/audit/audit_report.h"
 #include "sim/report/audit/audit_style.h"
+#include "sim/report/audit/durability_text.h"
 #include "sim/report/audit/finding_text.h"
 #include "sim/report/audit/summary_text.h"
 #include "sim/report/html/markup.h"
@@ -196,6 +197,14 @@ std::string AdviceCard(const Audit& audit) {
                     Element("ul", "steps", out));
 }
 
+std::string DurabilityCard(const Audit& audit) {
+  if (!audit.replication) return "";
+  const DurabilityTable content = DurabilityTableOf(audit);
+  html::Table table(content.rows.front(), "words");
+  for (size_t i = 1; i < content.rows.size(); ++i) table.Add(content.rows[i]);
+  return html::Card(content.title, "", table.Markup() + Small(content.note));
+}
+
 std::string ListCard(const char* title, const std::vector<std::string>& sentences) {
   return sentences.empty() ? "" : html::Card(title, "", html::List(sentences, "steps"));
 }
@@ -208,7 +217,8 @@ std::string AuditHtml(const Audit& audit, std::string_view version) {
   std::string side = MapCard(audit) + ListCard("What no command can fix", AdditionsOf(audit));
   if (audit.timeout_search) side += ListCard("Node timeout", {TimeoutText(audit)});
   side += AdviceCard(audit);
-  const std::string left = FindingsCard(audit) + ListCard("Notes", summary.notes);
+  const std::string left =
+      FindingsCard(audit) + DurabilityCard(audit) + ListCard("Notes", summary.notes);
   const std::string body =
       html::Masthead(title, summary.setup) +
       html::VerdictHeading(summary.status, summary.tone, summary.verdict) +

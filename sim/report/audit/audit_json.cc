@@ -1,3 +1,4 @@
+#include <array>
 #include <string>
 #include <utility>
 #include <vector>
@@ -100,6 +101,28 @@ Json TimeoutJson(const TimeoutSearch& search) {
           {"candidates", std::move(candidates)}};
 }
 
+Json ReplicationJson(const Audit& audit) {
+  if (!audit.replication) return {};
+  const auto events = [](const std::array<WriteCosts, kShardEvents>& all) {
+    constexpr const char* kNames[] = {"no_failure", "primary_lost", "primary_cut_off",
+                                      "replica_lost"};
+    Json out;
+    for (size_t i = 0; i < kShardEvents; ++i) {
+      out[kNames[i]] = {{"lost_writes", all[i].lost},
+                        {"write_gap_us", all[i].resumed ? Json(all[i].longest_gap.us) : Json()},
+                        {"median_write_latency_us", all[i].median_latency.us}};
+    }
+    return out;
+  };
+  const ReplicationComparison& comparison = *audit.replication;
+  return {{"primary", audit.today.singles[comparison.primary].name},
+          {"reduced_to_shards",
+           comparison.reduced_shards == 0 ? Json() : Json(comparison.reduced_shards)},
+          {"writes_per_second", ReplicationComparison::kWritesPerS},
+          {"asynchronous", events(comparison.asynchronous)},
+          {"synchronous", events(comparison.synchronous)}};
+}
+
 }  // namespace
 
 std::string AuditJson(const Audit& audit, std::string_view version) {
@@ -128,6 +151,8 @@ std::string AuditJson(const Audit& audit, std::string_view version) {
       {"advice", std::move(advice)},
       {"additions", AdditionsOf(audit)},
       {"node_timeout_search", audit.timeout_search ? TimeoutJson(*audit.timeout_search) : Json()},
+      {"sync_replication", !audit.facts.sync_directives.empty()},
+      {"replication_comparison", ReplicationJson(audit)},
       {"nodes", NodesJson(audit)},
       {"seeds", audit.seeds},
       {"runs", audit.runs},

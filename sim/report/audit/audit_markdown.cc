@@ -6,6 +6,7 @@
 #include "core/base/strings.h"
 #include "sim/report/audit/advice_text.h"
 #include "sim/report/audit/audit_report.h"
+#include "sim/report/audit/durability_text.h"
 #include "sim/report/audit/finding_text.h"
 #include "sim/report/audit/summary_text.h"
 #include "sim/scenario/types/diagnostics.h"
@@ -44,6 +45,17 @@ std::string MarkdownFindings(const Audit& audit) {
   return out;
 }
 
+std::string MarkdownDurability(const Audit& audit) {
+  if (!audit.replication) return "";
+  const DurabilityTable table = DurabilityTableOf(audit);
+  std::string out = "\n### " + table.title + "\n\n";
+  for (const std::vector<std::string>& row : table.rows) {
+    out += "| " + absl::StrJoin(row, " | ") + " |\n";
+    if (&row == &table.rows.front()) out += "|---|--:|--:|\n";
+  }
+  return out + "\n" + MarkdownEscape(table.note) + "\n";
+}
+
 std::string MarkdownSection(const char* title, const std::vector<std::string>& sentences) {
   std::string out;
   for (const std::string& sentence : sentences) out += "- " + MarkdownEscape(sentence) + "\n";
@@ -70,7 +82,7 @@ std::string AuditMarkdown(const Audit& audit) {
   }
   if (!audit.settings.empty()) absl::StrAppend(&out, "\n", kKeepSettings, "\n");
   return out + MarkdownSection("What no command can fix", AdditionsOf(audit)) +
-         MarkdownSection("Notes", summary.notes);
+         MarkdownDurability(audit) + MarkdownSection("Notes", summary.notes);
 }
 
 }  // namespace gossamer::sim::audit

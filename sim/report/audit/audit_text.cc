@@ -8,6 +8,7 @@
 #include "core/base/strings.h"
 #include "sim/report/audit/advice_text.h"
 #include "sim/report/audit/audit_report.h"
+#include "sim/report/audit/durability_text.h"
 #include "sim/report/audit/finding_text.h"
 #include "sim/report/audit/summary_text.h"
 #include "sim/scenario/types/diagnostics.h"
@@ -119,6 +120,15 @@ std::string AdviceText(const Audit& audit, bool verbose, const Paint& paint) {
   return audit.settings.empty() ? out : out + Lines(kKeepSettings, 2);
 }
 
+std::string DurabilityText(const Audit& audit, const Paint& paint) {
+  if (!audit.replication) return "";
+  const DurabilityTable content = DurabilityTableOf(audit);
+  TextTable table(content.rows.front());
+  for (size_t i = 1; i < content.rows.size(); ++i) table.Add(content.rows[i]);
+  return "\n" + paint(Tone::kTitle, content.title) + "\n" + table.Render(2) +
+         paint(Tone::kNote, Lines(content.note, 2));
+}
+
 std::string Section(std::string_view title, const std::vector<std::string>& sentences,
                     const Paint& paint) {
   std::string out;
@@ -137,7 +147,7 @@ std::string AuditText(const Audit& audit, bool verbose, const Paint& paint) {
   if (audit.timeout_search) out += Section("Node timeout", {TimeoutText(audit)}, paint);
   out += AdviceText(audit, verbose, paint);
   return out + Section("What no command can fix", AdditionsOf(audit), paint) +
-         Section("Notes", summary.notes, paint);
+         DurabilityText(audit, paint) + Section("Notes", summary.notes, paint);
 }
 
 }  // namespace gossamer::sim::audit

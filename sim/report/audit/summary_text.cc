@@ -138,6 +138,7 @@ std::vector<std::string> SetupOf(const Audit& audit) {
   std::string size = Plural(today.nodes.size(), "node") + ", " + Plural(today.voters, "shard");
   if (!today.hosts.empty()) size += ", " + Plural(today.hosts.size(), "host");
   if (!today.zones.empty()) size += ", " + Plural(today.zones.size(), "zone");
+  if (!audit.facts.sync_directives.empty()) size += ", sync-replication";
   const std::string rules = "rules " + audit.facts.scenario.rules;
   return {size, audit.facts.server.empty() ? rules : audit.facts.server + " (" + rules + ")",
           "node timeout " + RoundedLength(audit.node_timeout),
@@ -176,6 +177,14 @@ std::vector<std::string> NotesOf(const Audit& audit) {
     notes.emplace_back(
         "Not checked: cluster-require-full-coverage and cluster-replica-validity-factor, which "
         "need a healthy cluster of three shards or more.");
+  }
+  if (!audit.replication && !audit.options.skipped.contains(Topic::kDurability)) {
+    notes.emplace_back(
+        "Not compared: sync-replication, which takes a healthy cluster with replicas.");
+  }
+  if (!audit.facts.sync_directives.empty() && audit.today.nodes.size() > kMostSyncNodes) {
+    notes.push_back("With more than " + Plural(kMostSyncNodes, "node") +
+                    ", the findings are simulated without sync-replication.");
   }
   if (audit.today.live_voters < audit.today.voters) {
     notes.emplace_back("A primary is down, so no moves are proposed. Repair the cluster first.");

@@ -50,7 +50,8 @@ struct ClusterDescription {
   std::string server;                        // "Valkey 9.1.2"; empty if unknown
   std::vector<int64_t> without_persistence;  // node indexes, ascending
   std::vector<int64_t> snapshots_only;       // those with persistence but no append-only file
-  std::vector<std::string> assumptions;      // printable sentences
+  std::map<std::string, std::string> sync_directives;  // if all shards use sync-replication
+  std::vector<std::string> assumptions;                // printable sentences
 };
 
 Parsed<ClusterDescription> DescribeCluster(const ClusterSources& sources);

@@ -131,6 +131,7 @@ class SettingsReader {
     ReadData();
     ReadWriteRate();
     ReadPersistence();
+    ReadSyncReplication();
   }
 
  private:
@@ -331,6 +332,32 @@ class SettingsReader {
     } else {
       out_.scenario.write_bytes_per_s = RoundedMean(rates);
     }
+  }
+
+  // The shard's record decides, not the directive, so INFO is asked.
+  void ReadSyncReplication() {
+    const auto in_mode = [](const NodeReport& r) {
+      return FieldText(r.info, "sync_enabled") == "1";
+    };
+    const auto with = LinesWhere(in_mode);
+    if (with.empty()) return;
+    const auto without =
+        LinesWhere([&](const NodeReport& r) { return !r.info.empty() && !in_mode(r); });
+    // A witness without slots belongs to no shard that could have a record.
+    if (std::ranges::any_of(without,
+                            [&](size_t line) { return !layout_.nodes[line].slots.empty(); })) {
+      return Assume("Only the nodes " + NodeLabels(layout_, with) +
+                    " use sync-replication; it is assumed to be off.");
+    }
+    out_.sync_directives["sync-replication"] = "yes";
+    const ServerFields& config = ReportOf({.line = with.front()}).config;
+    for (const char* name : {"min-sync-replicas", "sync-replica-timeout", "sync-witnesses"}) {
+      if (const auto number = FieldNumber(config, name)) {
+        out_.sync_directives[name] = std::to_string(*number);
+      }
+    }
+    if (FieldText(config, "sync-reads") == "confirmed")
+      out_.sync_directives["sync-reads"] = "confirmed";
   }
 
   void ReadPersistence() {

@@ -33,7 +33,8 @@ std::vector<std::string_view> SimulatedOptionNames() {
 std::vector<std::string_view> WantedConfigNames() {
   std::vector<std::string_view> names = SimulatedOptionNames();
   names.insert(names.end(), {"appendonly", "availability-zone", "client-output-buffer-limit",
-                             "gossamer-rules", "repl-backlog-size", "save"});
+                             "gossamer-rules", "min-sync-replicas", "repl-backlog-size", "save",
+                             "sync-reads", "sync-replica-timeout", "sync-witnesses"});
   return names;
 }
 

@@ -68,13 +68,13 @@ class Audit(unittest.TestCase):
         with open(os.path.join(self.directory, name), encoding="utf-8") as file:
             return file.read()
 
-    def audit(self, shards, *words, name="nodes.txt", text=None):
+    def audit(self, shards, *words, name="nodes.txt", text=None, durability=False):
         with open(os.path.join(self.directory, name), "w", encoding="utf-8") as file:
             file.write(text or nodes_text(shards))
         zones = sorted({zone_of(node) for shard in shards for node in shard})
         members = ",".join(f"{zone}=10.{ZONES.index(zone)}.*" for zone in zones)
         quick = [word for option, value in QUICK.items() if option not in words for word in (option, value)]
-        return self.call("audit", name, "-q", "--zones", members, *quick, *words)
+        return self.call("audit", name, "-q", "--zones", members, *quick, *words, *([] if durability else ["--skip", "durability"]))
 
     def result(self, shards, *words, **options):
         done = self.audit(shards, "--json", *words, **options)
@@ -179,6 +179,28 @@ class Audit(unittest.TestCase):
         self.assertEqual(len(os.listdir(os.path.join(self.directory, "found"))), len(result["findings"]))
         self.assertEqual(self.call("run", "found/finding-1.yaml").returncode, 1)
         self.assertEqual(self.call("run", "found/finding-2.yaml").returncode, 0)
+
+    def test_what_sync_replication_would_save_and_cost(self):
+        result = self.result(place(["ab", "bc", "ca"]), *LOSSES, "--html", "a.html", "--markdown", "a.md", durability=True)
+        today, synchronous = (result["replication_comparison"][mode] for mode in ("asynchronous", "synchronous"))
+        self.assertFalse(result["sync_replication"])
+        self.assertGreater(today["primary_cut_off"]["lost_writes"], 50)
+        self.assertEqual({event["lost_writes"] for event in synchronous.values()}, {0})
+        self.assertGreater(synchronous["no_failure"]["median_write_latency_us"], today["no_failure"]["median_write_latency_us"])
+        self.assertGreater(synchronous["replica_lost"]["write_gap_us"], 5 * today["replica_lost"]["write_gap_us"])
+        for page in ("a.html", "a.md"):
+            self.assertIn("What sync-replication would save and cost", self.read(page))
+
+    def test_a_large_cluster_is_compared_at_a_smaller_size(self):
+        result = self.result(place(["ab", "bc", "ca"] * 6), "--skip", "nodes,restarts,settings", durability=True)
+        comparison = result["replication_comparison"]
+        self.assertEqual(comparison["reduced_to_shards"], 15)
+        self.assertGreater(comparison["asynchronous"]["primary_cut_off"]["lost_writes"], 50)
+
+    def test_a_cluster_without_replicas_is_not_compared(self):
+        result = self.result(place(["a", "b", "c"]), *LOSSES, durability=True)
+        self.assertIsNone(result["replication_comparison"])
+        self.assertTrue(any(note.startswith("Not compared:") for note in result["notes"]))
 
     def test_names_stay_text(self):
         done = self.audit(place(["ab", "bb", "ca"]), *LOSSES, "--html", "a.html", "--markdown", "a.md", name="<script>\x1b[31m|.txt")

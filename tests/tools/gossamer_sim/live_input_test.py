@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """`gossamer-sim new` reads mock nodes on the loopback interface. Usage: live_input_test.py GOSSAMER_SIM"""
 
+import json
 import os
 import socketserver
 import subprocess
@@ -106,6 +107,19 @@ class LiveInput(unittest.TestCase):
         notes = self.sim("new", self.seed.address).stderr
         self.assertIn("another server answers", notes)
         self.assertIn("CONFIG GET is refused, so the node timeout is assumed to be 15s", notes)
+
+    def test_audit_recognises_sync_replication(self) -> None:
+        def audit() -> dict[str, object]:
+            words = ("--json", "--fail-on", "never", "--skip", "zones,restarts,settings", "--seed-count", "1")
+            return dict(json.loads(self.sim("audit", self.seed.address, *words).stdout))
+
+        info = "redis_version:7.2.4\r\nsync_enabled:1\r\n"
+        self.seed.replies["INFO"] = info
+        partly = audit()
+        self.assertFalse(partly["sync_replication"])
+        self.assertIn("use sync-replication; it is assumed to be off", str(partly["notes"]))
+        self.peer.replies["INFO"] = info
+        self.assertTrue(audit()["sync_replication"])
 
     def test_passwords(self) -> None:
         self.seed.needs_password = self.peer.needs_password = True

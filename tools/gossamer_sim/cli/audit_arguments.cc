@@ -44,7 +44,7 @@ void AddAudit(CLI::App* app, Raw* raw, Arguments* out) {
   simulated("--library", typed.library, "Report what this client library sees, such as jedis-5");
   simulated("--tolerate-pause", typed.tolerate_pause,
             "Find the lowest node timeout at which pauses of this length cause no failover");
-  simulated("--skip", typed.skip, "Leave out nodes, hosts, zones, restarts or settings")
+  simulated("--skip", typed.skip, "Leave out nodes, hosts, zones, restarts, settings or durability")
       ->allow_extra_args(false);
   simulated("--fault", typed.fault,
             "How nodes are lost: kill (connections are refused) or host-loss (no reply); default: "
@@ -83,14 +83,18 @@ void CheckAudit(Arguments* arguments) {
     options.library = *typed.library;
   }
   if (typed.seeds) options.seeds = ReadSeedCount(*typed.seeds);
-  const std::vector<std::string_view> topics = {"nodes", "hosts", "zones", "restarts", "settings"};
+  const std::vector<std::string_view> topics = {"nodes",    "hosts",    "zones",
+                                                "restarts", "settings", "durability"};
   for (const std::string& list : typed.skip) {
     for (const std::string_view word : SplitWords(list, ", ")) {
       options.skipped.insert(
           static_cast<sim::audit::Topic>(OneOf("--skip", std::string(word), topics)));
     }
   }
-  if (options.skipped.size() == topics.size()) throw UsageError("--skip leaves nothing to audit");
+  // The comparison of replication modes yields no findings.
+  const size_t skipped =
+      options.skipped.size() - options.skipped.count(sim::audit::Topic::kDurability);
+  if (skipped == topics.size() - 1) throw UsageError("--skip leaves nothing to audit");
   if (typed.fault) {
     const bool kill = OneOf("--fault", *typed.fault, {"kill", "host-loss"}) == 0;
     options.fault = kill ? sim::FaultKind::kKill : sim::FaultKind::kHostLoss;

@@ -70,6 +70,7 @@ ExitCode ReadCluster(const ClusterArguments& arguments, sim::ClusterFacts* facts
   facts->server = std::move(description.server);
   facts->without_persistence = std::move(description.without_persistence);
   facts->snapshots_only = std::move(description.snapshots_only);
+  facts->sync_directives = std::move(description.sync_directives);
   facts->cli_options = ValkeyCliOptions(arguments.connection);
   return ExitCode::kPass;
 }
