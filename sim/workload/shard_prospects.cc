@@ -101,6 +101,8 @@ std::string ShardProspects::ClusterObstacle() const {
   const auto stays_down = [&](const std::string& shard) {
     return !voting.contains(shard) && !ShardObstacle(shard).empty();
   };
+  // Of two voters, each needs the other. The committee replaces one that is down, if it can.
+  if (shards.size() == 2 && std::ranges::any_of(shards, stays_down)) return "a voter is down";
   const bool uncovered = full_coverage && std::ranges::any_of(shards, stays_down);
   return uncovered ? "another shard is down, and full coverage is required" : "";
 }

@@ -4,6 +4,7 @@
 #include "absl/strings/str_format.h"
 #include "core/cluster/cluster_node.h"
 #include "sim/model/world.h"
+#include "sim/scenario/expect/durable_promise.h"
 
 namespace gossamer::sim {
 namespace {
@@ -30,6 +31,9 @@ class WorldProbe : public ClusterProbe {
   const ClusterOptions& options(NodeIndex node) const override {
     const ClusterNode* core = world_.node(node);
     return core == nullptr ? defaults_ : core->state().options;
+  }
+  bool committees_elect() const override {
+    return world_.scenario().shards <= 2 && StartsWithSyncReplication(world_.scenario());
   }
   std::string sync_obstacle(NodeIndex node) const override { return world_.SyncObstacle(node); }
   Duration replica_lag() const override { return world_.scenario().replication.lag; }

@@ -79,6 +79,8 @@ class ClusterProbe {
   // These say whether the node's rules have leases, and when it stops serving without a new one.
   virtual bool has_leases(NodeIndex /*node*/) const { return false; }
   virtual Instant lease_end(NodeIndex /*node*/) const { return kNever; }
+  // Says whether the cluster has synchronous replication, and too few shards for the voters.
+  virtual bool committees_elect() const { return false; }
   // Returns why synchronous replication keeps this primary from serving, or nothing.
   virtual std::string sync_obstacle(NodeIndex /*node*/) const { return {}; }
   // Says whether the node's rules believe a peer's outdated word that it is a replica.

@@ -36,7 +36,7 @@ std::vector<uint32_t> Reach::LiveVoters() const {
   for (uint32_t i = 0; i < cut_off_.size(); ++i) {
     const PeerTable* peers = probe_->peers(NodeIndex{i});
     if (peers == nullptr || !probe_->live(NodeIndex{i})) continue;
-    if (peers->IsVoting(peers->myself())) voters.push_back(i);
+    if (peers->IsVoting(peers->myself()) || probe_->committees_elect()) voters.push_back(i);
   }
   return voters;
 }

@@ -4,7 +4,8 @@
 // voting primaries, itself included; it is cut off otherwise. A cut between two nodes that reach
 // all others cuts nobody off. Reach looks when a partition begins or ends; a link that is cut one
 // way counts as cut. Faults that only slow a node or its links down leave it reachable: whoever
-// declares it dead is wrong. It is no observer by itself: whoever owns one passes the calls on.
+// declares it dead is wrong. Where committees elect, all live nodes count as voters. It is no
+// observer by itself: whoever owns one passes the calls on.
 // Thread safety: none.
 #ifndef GOSSAMER_SIM_CHECK_COMMON_REACH_H_
 #define GOSSAMER_SIM_CHECK_COMMON_REACH_H_

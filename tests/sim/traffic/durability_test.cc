@@ -1,0 +1,175 @@
+// no_lost_write, the strict form of linearizable and sync_progress, on whole runs.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/check/checkers.h"
+#include "tests/sim/traffic/traffic_fixture.h"
+
+namespace gossamer::sim {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+constexpr char kByName[] = "expect: [{invariant: no_lost_write}]\n";
+constexpr char kPlain[] = "workload: {clients: 4, keys: 30, rate: 200, reads: 50%}\n";
+constexpr char kMixed[] = "workload: {keys: 1, rate: 1, reads: 100%, mixed: {tags: 1}}\n";
+// The replica lacks the writes of the last 200 ms.
+constexpr char kLaggingFailover[] =
+    "replication: {lag: 200ms}\ntimeline: [{at: 2s, fault: kill, target: {node: 0}}]\n";
+
+struct DurabilityRun {
+  std::map<std::string, std::string, std::less<>> found;  // by checker
+  ClientResult clients;
+};
+
+// `rest` is what follows the cluster in the scenario, which lasts `seconds`.
+DurabilityRun RunWithCheckers(const std::string& rest, int seconds = 7) {
+  std::vector<Diagnostic> diagnostics;
+  const std::optional<Scenario> scenario = LoadScenario(
+      kSixNodes + rest + "duration: " + std::to_string(seconds) + "s\n", "", &diagnostics);
+  EXPECT_TRUE(scenario.has_value()) << Render(diagnostics);
+  const Checkers checkers = MakeCheckers();
+  std::vector<Observer*> observers;
+  for (const auto& checker : checkers.all) observers.push_back(checker.get());
+  DurabilityRun run;
+  run.clients = *World(scenario.value(), {}, observers).Run().clients;
+  for (const auto& checker : checkers.all) {
+    for (const Breach& breach : checker->violations()) {
+      run.found[std::string(checker->name())] += breach.text + "\n";
+    }
+  }
+  return run;
+}
+
+TEST(DurabilityTest, AsynchronousFailoverLosesWritesOfPlainClients) {
+  DurabilityRun run = RunWithCheckers(std::string(kPlain) + kLaggingFailover + kByName);
+  EXPECT_THAT(run.found["no_lost_write"], HasSubstr("an acknowledged write is lost; the write to"));
+  EXPECT_THAT(run.found["linearizable"], HasSubstr("a read is stale"));
+  const HistoryVerdict& verdict = run.clients.durability->no_lost_write;
+  EXPECT_EQ(verdict.violations.size(), run.clients.lost);
+  EXPECT_EQ(verdict.judged, run.clients.acknowledged);
+  EXPECT_EQ(verdict.excused, 0U);
+}
+
+TEST(DurabilityTest, AsynchronousFailoverLosesWritesOfMixedClients) {
+  DurabilityRun run = RunWithCheckers(std::string(kMixed) + kLaggingFailover + kByName);
+  EXPECT_THAT(run.found["no_lost_write"], AllOf(HasSubstr("is lost; `"), HasSubstr("{3560}:")));
+  EXPECT_THAT(run.found["linearizable"], HasSubstr("has missed what a client had seen"));
+}
+
+TEST(DurabilityTest, WithoutTheModeTheyAreInForceOnlyByName) {
+  const DurabilityRun run = RunWithCheckers(std::string(kPlain) + kLaggingFailover);
+  EXPECT_GT(run.clients.lost, 0U);
+  EXPECT_FALSE(run.clients.durability.has_value());
+  EXPECT_THAT(run.found, testing::IsEmpty());
+}
+
+TEST(DurabilityTest, AReplacedPrimaryAnswersStaleReads) {
+  DurabilityRun run =
+      RunWithCheckers(std::string(kMixed) + kByName +
+                      "timeline: [{at: 2s, for: 4s, fault: partition, target: {node: 0}},"
+                      "{at: 2s, action: failover, mode: takeover, target: {node: 3}}]\n");
+  EXPECT_THAT(run.found["linearizable"],
+              testing::ContainsRegex("had seen; `[^\n]*` on node 0 [^\n]* but `[^\n]*` on node 3"));
+}
+
+TEST(DurabilityTest, AnOrderlyFailoverAMigrationAndAFlushLoseNothing) {
+  const DurabilityRun run = RunWithCheckers(
+      std::string("workload: {keys: 30, rate: 200, reads: 50%, mixed: {}}\n") + kByName +
+      "timeline: [{at: 2s, action: failover, target: {node: 3}},"
+      "{at: 3s, action: migrate-slots, mode: atomic, target: {node: 1}, to: {node: 2}, slots: "
+      "5500},"
+      "{at: 5s, action: command, command: FLUSHALL, target: {node: 2}}]\n");
+  EXPECT_THAT(run.found, testing::IsEmpty());
+  EXPECT_GT(run.clients.mixed->no_lost_write.judged, 100U);
+  EXPECT_EQ(run.clients.mixed->no_lost_write.excused, 0U);
+}
+
+TEST(DurabilityTest, AShardThatStaysDownHasLostNothing) {
+  DurabilityRun run = RunWithCheckers(
+      std::string("workload: {keys: 30, reads: 0%, rate: 100, persistence: none}\n") + kByName +
+      "timeline: [{at: 2s, fault: kill, target: {shard: 0}}]\n");
+  EXPECT_EQ(run.found["no_lost_write"], "");
+  EXPECT_GT(run.clients.durability->no_lost_write.excused, 0U);
+}
+
+TEST(DurabilityTest, AResetExcusesOnlyLaterLosses) {
+  const auto lost_with_reset_at = [](const std::string& at) {
+    return RunWithCheckers(std::string(kPlain) + kByName +
+                           "replication: {lag: 200ms}\ntimeline: [{at: 2s, fault: kill, target: "
+                           "{node: 0}}, {action: reset, target: {node: 5}, at: " +
+                           at + "}]\n")
+        .found["no_lost_write"];
+  };
+  EXPECT_EQ(lost_with_reset_at("2s"), "");
+  EXPECT_THAT(lost_with_reset_at("6900ms"), Not(""));
+}
+
+// The checker `sync_progress` judges from 20 s after the last fault on.
+DurabilityRun RunInSyncMode(const std::string& timeline) {
+  return RunWithCheckers(
+      "workload: {keys: 30, rate: 30, reads: 0%, persistence: none, "
+      "server: {sync-replication: \"yes\"}}\ntimeline: [" +
+          timeline + "]\n",
+      32);
+}
+
+TEST(SyncProgressTest, AShardWithoutACompleteCopyMayStayDown) {
+  const DurabilityRun run =
+      RunInSyncMode("{at: 4s, for: 1s, fault: host-loss, target: {shard: 0}}");
+  EXPECT_THAT(run.found, testing::IsEmpty());
+  EXPECT_THAT(
+      run.clients.durability->stalls,
+      testing::Contains(AllOf(testing::Field(&WriteStall::obstacle, HasSubstr("no complete copy")),
+                              testing::Field(&WriteStall::missing, HasSubstr("ACCEPT-LOSS")))));
+  EXPECT_GT(run.clients.durability->no_lost_write.excused, 0U);
+}
+
+TEST(SyncProgressTest, AShardThatCouldServeMustNotStayDown) {
+  // The primary has a complete copy and a majority, but CLIENT PAUSE holds up every write.
+  DurabilityRun run = RunInSyncMode(
+      "{at: 4s, fault: kill, target: {node: 3}}, {at: 5s, action: command, target: {node: 0}, "
+      "command: CLIENT PAUSE 60000 WRITE}");
+  EXPECT_THAT(run.found["sync_progress"], HasSubstr("a shard that could serve acknowledges no"));
+}
+
+TEST(SyncProgressTest, AFailoverLosesNothingAndEnds) {
+  const DurabilityRun run = RunInSyncMode("{at: 4s, fault: host-loss, target: {node: 0}}");
+  EXPECT_THAT(run.found, testing::IsEmpty());
+  EXPECT_THAT(run.clients.durability->stalls, testing::IsEmpty());
+  EXPECT_EQ(run.clients.durability->no_lost_write.judged, run.clients.acknowledged);
+  EXPECT_GT(run.clients.durability->longest_write_gap, Seconds(1));
+}
+
+// Node 0 is cut off and replaced, and its lease has to end in time.
+std::string LeaseViolations(const std::string& drift) {
+  return RunWithCheckers(std::string(kMixed) +
+                         "timeline: [{at: 2s, for: 4s, fault: partition, target: {node: 0}},"
+                         "{at: 2s, for: 4s, fault: clock-skew, mode: monotonic, target: {node: 0},"
+                         " drift: " +
+                         drift + "}]\n")
+      .found["exclusive_writes"];
+}
+
+TEST(MonotonicClockTest, LeasesSurviveADriftOfOnePercentButNotAClockThatStandsStill) {
+  EXPECT_EQ(LeaseViolations("-10ms"), "");
+  EXPECT_THAT(LeaseViolations("-1s"), HasSubstr("two primaries have answered"));
+}
+
+TEST(MonotonicClockTest, TimersOfBothThreadsRunAgainAfterTheClockStoodStill) {
+  const DurabilityRun run = RunWithCheckers(
+      std::string(kMixed) + kByName +
+      "timeline: [{at: 1s, for: 2s, fault: clock-skew, mode: monotonic, drift: -1s, target: "
+      "{count: 6}}, {at: 4s, action: failover, target: {node: 3}}]\n");
+  EXPECT_THAT(run.found, testing::IsEmpty());
+}
+
+}  // namespace
+}  // namespace gossamer::sim
