@@ -60,6 +60,9 @@ bool MayReplace(const Scenario& s) {
 Duration EndOf(const TimelineItem& item, const Scenario& s) {
   const int64_t nodes = s.node_count();
   Duration end = item.latest() + item.length.value_or(Duration{});
+  // Such a run replaces one pod, and has a long tail anyway.
+  if (StartsWithSyncReplication(s) && item.pod != PodSpec())
+    return end + item.pod.down + kRollingStep;
   if (item.mode != "atomic") end += MigrationTime(s, item.slots.size());
   if (!item.is_fault && item.action == ActionKind::kRollingRestart) end += kRollingStep * nodes;
   return end + OperationTime(item, s);
@@ -176,6 +179,11 @@ Scenario DrawScenario(uint64_t seed, const FuzzWishes& wishes) {
     for (TimelineItem& item : s.timeline) item.text = Describe(item);
     // It has TAKEOVER and empty disks.
     ExpectAll(/*beyond=*/true, &s);
+    // Through such small buffers, writes may reach a replica only after their clients have given
+    // up.
+    if (s.workload->socket_buffer_bytes < WorkloadSpec().socket_buffer_bytes) {
+      std::erase_if(s.expect, [](const Expectation& e) { return e.name == "sync_progress"; });
+    }
     SetDuration(&s);
     return s;
   }

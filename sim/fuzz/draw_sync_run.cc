@@ -261,6 +261,27 @@ class SyncDraw {
     item.mode = "atomic";
     item.slots = {slot_};
     item.to = OfRole(slot_shard_, Target::Role::kPrimary);
+    for (int64_t left = rng_.Between(0, 2); left > 0; --left) {
+      DisturbHandover(rng_.Chance(1, 2) ? from : slot_shard_);
+    }
+  }
+
+  // A handover takes a few round trips and fsyncs. A stalled disk makes it longer.
+  void DisturbHandover(int64_t shard) {
+    using enum FaultKind;
+    const Duration step = s_.fsync + s_.replication.lag + Millis(2);
+    if (rng_.Chance(1, 3)) {
+      Target others;
+      others.role = Target::Role::kReplica;
+      AddFault(kDiskStall, std::move(others));
+    }
+    at_ += Micros(rng_.Between(0, step.us * 5));
+    if (s_.replicas_per_shard > 0 && rng_.Chance(1, 3)) {
+      AddAction(ActionKind::kFailover, OfRole(shard, Target::Role::kReplica)).mode = "takeover";
+    } else {
+      const FaultKind kind = OneOf<FaultKind>({kKill, kHostLoss, kPartition, kPartition, kPause});
+      AddFault(kind, OfRole(shard, Target::Role::kPrimary));
+    }
   }
 
   // Only confirmed reads allow for it. With the pause it is a suspended virtual machine.

@@ -25,6 +25,8 @@ OPTIONS = {
 }
 # From this one on, `list bugs` has those of the data plane.
 FIRST_DATA_BUG = "aof-keeps-old-data"
+# And from this one on, those of synchronous replication.
+FIRST_SYNC_BUG = "sync-all-copies"
 
 
 def run(*command):
@@ -41,7 +43,7 @@ def passes_without_bug(program, finding):
 
 def find(program, bug, options, seeds, folder):
     """The number of the first run that shows the bug, and its file; or nothing."""
-    sizes = [] if "--nodes" in options or "--data" in options else ["--nodes", "3..10"]
+    sizes = [] if "--nodes" in options or "--data" in options or "--sync" in options else ["--nodes", "3..10"]
     first = 1
     while first <= seeds:
         findings = folder / str(first)
@@ -76,9 +78,11 @@ def main():
     listed = run(arguments.program, "list", "bugs")[1].splitlines()
     names = [line.split()[0] for line in listed]
     data_bugs = names[names.index(FIRST_DATA_BUG):]
+    sync_bugs = names[names.index(FIRST_SYNC_BUG):]
     shrunk = []
     for bug in arguments.bugs or names:
-        options = next((words for words, bugs in OPTIONS.items() if bug in bugs), "--data" if bug in data_bugs else "")
+        usual = "--sync" if bug in sync_bugs else "--data" if bug in data_bugs else ""
+        options = next((words for words, bugs in OPTIONS.items() if bug in bugs), usual)
         with tempfile.TemporaryDirectory() as folder:
             found = find(arguments.program, bug, options, arguments.seeds, pathlib.Path(folder))
             if not found:

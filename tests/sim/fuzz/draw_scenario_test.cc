@@ -207,15 +207,17 @@ TEST(DrawScenarioTest, DrawsRunsWithSyncReplicationOnRequest) {
   wishes.sync_only = true;
   std::set<int64_t> shards;
   size_t stopped_clocks = 0;
+  int64_t with_progress = 0;
   for (uint64_t seed = 1; seed <= 300; ++seed) {
     const Scenario s = DrawScenario(seed, wishes);
     ExpectLoads(s);
     shards.insert(s.shards);
     EXPECT_TRUE(StartsWithSyncReplication(s));
     EXPECT_EQ(DurablePromiseOf(s)->ends_at, kNever) << seed;
-    for (const char* name : {"no_lost_write", "linearizable", "sync_progress"}) {
+    for (const char* name : {"no_lost_write", "linearizable"}) {
       EXPECT_EQ(std::ranges::count(s.expect, name, &Expectation::name), 1) << name;
     }
+    with_progress += std::ranges::count(s.expect, "sync_progress", &Expectation::name);
     for (const TimelineItem& item : s.timeline) {
       if (item.mode != "monotonic" || std::abs(item.drift.us) < 5000) continue;
       ++stopped_clocks;
@@ -224,6 +226,7 @@ TEST(DrawScenarioTest, DrawsRunsWithSyncReplicationOnRequest) {
   }
   EXPECT_EQ(shards, std::set<int64_t>({1, 2, 3, 4}));
   EXPECT_GT(stopped_clocks, 0U);
+  EXPECT_GT(with_progress, 200);
 }
 
 TEST(DrawScenarioTest, SomeRunsHaveALivenessTest) {
