@@ -18,7 +18,7 @@ bool IsPlausible(uint64_t known, uint64_t term) {
 absl::Status Store::Load(std::string_view text) {
   absl::StatusOr<StoredState> parsed = ParseState(text);
   if (!parsed.ok()) return parsed.status();
-  state_ = *std::move(parsed);
+  Adopt(*std::move(parsed));
   if (bugs_.Has(Bug::kSyncSavedTerm)) {
     for (auto& [shard, entry] : state_.entries) entry.term = entry.record.term;
   }
@@ -26,8 +26,15 @@ absl::Status Store::Load(std::string_view text) {
 }
 
 const Entry* Store::Find(std::string_view shard) const {
+  if (own_entry_ != nullptr && shard == own_entry_->record.shard) return own_entry_;
   const auto found = state_.entries.find(shard);
   return found == state_.entries.end() ? nullptr : &found->second;
+}
+
+void Store::Adopt(StoredState state) {
+  own_entry_ = nullptr;
+  state_ = std::move(state);
+  own_entry_ = Find(state_.shard);
 }
 
 uint64_t Store::NewId() { return std::max<uint64_t>(host_.Random(), 1); }
@@ -40,7 +47,7 @@ bool Store::Replace(StoredState next) {
     copy_unsaved_ = copy_unsaved_ || next.proof.durability > state_.proof.durability;
     return false;
   }
-  state_ = std::move(next);
+  Adopt(std::move(next));
   copy_unsaved_ = false;
   return true;
 }

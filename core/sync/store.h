@@ -28,6 +28,8 @@ class Store {
 
   // Both outlive the store.
   Store(Host* host, const BugSet& bugs) : host_(*host), bugs_(bugs) {}
+  Store(const Store&) = delete;
+  Store& operator=(const Store&) = delete;
 
   // Takes the file of an earlier process. Errors are those of ParseState.
   absl::Status Load(std::string_view text);
@@ -59,11 +61,14 @@ class Store {
 
  private:
   uint64_t NewId();
+  void Adopt(StoredState state);
   bool Replace(StoredState next);
 
   Host& host_;
   const BugSet& bugs_;
   StoredState state_;
+  // A member looks its own shard up many times in each turn.
+  const Entry* own_entry_ = nullptr;
   bool failing_ = false;
   bool copy_unsaved_ = false;
 };

@@ -26,8 +26,11 @@ void CommitGate::NoteWrite(uint32_t slot, const ReplicationLog& log, ReplyCondit
 }
 
 void CommitGate::NoteRead(uint32_t slot, Instant now, ReplyCondition* condition) {
-  const int64_t written = slot < slot_offsets_.size() ? slot_offsets_[slot] : last_offset_;
-  condition->offset = std::max({condition->offset, written, common_offset_});
+  // The table is too large for the cache, so it is read only while some write is uncommitted.
+  if (last_offset_ > committed) {
+    const int64_t written = slot < slot_offsets_.size() ? slot_offsets_[slot] : last_offset_;
+    condition->offset = std::max({condition->offset, written, common_offset_});
+  }
   condition->round = next_round;
   round_wanted = round_wanted || now >= lease_renewal;
 }

@@ -60,6 +60,12 @@ bool Connection::CheckLease(std::optional<Instant>* now) {
 
 void Connection::ReleaseCommitted(std::optional<Instant>* now) {
   if (!*now) *now = table_.env_.clock.Read().mono;
+  // Most reads need not wait. This way they do not use a third buffer.
+  if (held_.empty() && !out_.empty() && data_.commit.Passes(session_.reply_condition, **now)) {
+    session_.reply_condition = {};
+    session_.replies_lease_end = kNever;
+    return std::swap(outgoing_, out_);
+  }
   const auto hold = [&] {
     if (!held_.empty() || out_.empty()) return;
     std::swap(held_, out_);
