@@ -19,7 +19,8 @@ std::shared_ptr<const LinkFault> FaultOf(const Incident& incident, size_t nodes)
 
 }  // namespace
 
-void Reach::Begin(const ClusterProbe* probe) {
+void Reach::Begin(const ClusterProbe* probe, bool voters_only) {
+  all_vote_ = !voters_only && probe->committees_elect();
   probe_ = probe;
   cut_off_.assign(probe->node_count(), false);
   since_.assign(probe->node_count(), Instant{});
@@ -36,7 +37,7 @@ std::vector<uint32_t> Reach::LiveVoters() const {
   for (uint32_t i = 0; i < cut_off_.size(); ++i) {
     const PeerTable* peers = probe_->peers(NodeIndex{i});
     if (peers == nullptr || !probe_->live(NodeIndex{i})) continue;
-    if (peers->IsVoting(peers->myself()) || probe_->committees_elect()) voters.push_back(i);
+    if (peers->IsVoting(peers->myself()) || all_vote_) voters.push_back(i);
   }
   return voters;
 }

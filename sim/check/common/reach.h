@@ -23,8 +23,8 @@ namespace gossamer::sim {
 
 class Reach {
  public:
-  // `probe` must outlive it.
-  void Begin(const ClusterProbe* probe);
+  // `probe` must outlive it. `voters_only`: also where committees elect.
+  void Begin(const ClusterProbe* probe, bool voters_only = false);
   // Returns the nodes that the incident cuts off and that were not cut off before, rising. There
   // are none unless it is a partition.
   std::vector<NodeIndex> OnIncident(Instant at, const Incident& incident);
@@ -55,6 +55,7 @@ class Reach {
   void LookAtCuts();
 
   const ClusterProbe* probe_ = nullptr;
+  bool all_vote_ = false;
   std::vector<bool> cut_off_;   // by node
   std::vector<Instant> since_;  // by node: when it last returned; zero: it was never away
   std::vector<Cut> in_force_;

@@ -17,7 +17,7 @@ bool Slows(const Incident& incident) {
 }  // namespace
 
 void MinorityStops::Begin() {
-  reach_.Begin(&probe());
+  reach_.Begin(&probe(), /*voters_only=*/true);
   since_.assign(probe().node_count(), kNever);
   deadline_.assign(probe().node_count(), {});
   slow_.assign(probe().node_count(), 0);
