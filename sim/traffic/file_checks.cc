@@ -39,9 +39,11 @@ FileChecks::FileChecks(uint32_t tags, Machines* machines, DataTracker* tracker, 
 void FileChecks::NoteStep(uint32_t node) {
   Node& n = nodes_[node];
   const DataState& data = tracker_.data(node);
-  const Mark mark = {tracker_.disk(node).last(), data.log.end(), data.stats.changes,
-                     machines_.files(node).counts()};
+  Mark mark = {tracker_.disk(node).last(), data.log.end(), data.stats.changes,
+               machines_.files(node).counts()};
   const Mark last = std::exchange(n.last, mark);
+  // A synchronous replica writes its file before it acknowledges, so before the step is noted here.
+  if (data.commit.enabled() && data.replica) mark.disk = last.disk;
   const bool replaced = std::exchange(n.data_sets, data.data_sets) != data.data_sets;
   // Offsets of the old data mean nothing for the new ones.
   if (replaced || !data.aof.on) n.pending[IndexOf(Promise::kSynced)].clear();
