@@ -181,13 +181,15 @@ std::string FileChecks::TryFiles(uint32_t node, Promise promise) {
 void FileChecks::CheckSlots(uint32_t node) {
   const DataState& data = tracker_.data(node);
   if (data.loading || data.unchecked_position || data.writes_paused()) return;
+  // With synchronous replication only the shard's record deletes keys, and that takes a term.
+  if (data.commit.holds() && !data.commit.serving()) return;
   if (std::exchange(nodes_[node].slots_checked, true) || data.replica) return;
   const Routing& routing = *data.routing;
   for (uint32_t key = 0; key < keys_; ++key) {
     const Slot slot = SlotOfTag(TagOf(key));
     const uint16_t owner = routing.owner[slot];
     if (owner == Routing::kNobody || owner == routing.myself || routing.importing.contains(slot) ||
-        data.keys.hidden(slot) || (*tracker_.data_set(node))[key] == kAbsent) {
+        data.keys.hidden(slot) || data.commit.reserved.test(slot) || (*tracker_.data_set(node))[key] == kAbsent) {
       continue;
     }
     Judge(node, absl::StrCat("node ", node),

@@ -155,6 +155,7 @@ constexpr WordRow kWords[] = {
     {"mode", "takeover", "without votes"},
     {"mode", "soft", "forget the slots, roles and other nodes"},
     {"mode", "hard", "like soft, with a new node ID and epochs reset to zero"},
+    {"mode", "monotonic", "the monotonic clock drifts, not the wall clock"},
     {"mode", "atomic", "by CLUSTER MIGRATESLOTS"},
     {"mode", "data", "the thread that runs commands"},
     {"mode", "bus", "the thread that serves the cluster bus"},
