@@ -97,6 +97,11 @@ class Auditor {
     }
     audit_.after = after().placement();
     if (!audit_.rehearsal_failed) audit_.shortfalls = ShortfallsOf(relevant);
+    // A committee of three nodes takes the place of the voters.
+    if (!audit_.facts.sync_directives.empty() && relevant.nodes.size() >= 3) {
+      std::erase_if(audit_.shortfalls,
+                    [](const Shortfall& one) { return one.kind == Shortfall::Kind::kShards; });
+    }
     return absl::OkStatus();
   }
 
@@ -375,6 +380,9 @@ class Auditor {
 
   Harm HarmAt(size_t when, const Pending& pending) const {
     Harm harm = trials_.harm(*pending.outage[when]);
+    // Its clients, if any, are only there because synchronous replication needs a workload.
+    harm.clients.reset();
+    harm.data_loss = DataLoss::kNone;
     if (!pending.keys[when]) return harm;
     const Harm& keys = trials_.harm(*pending.keys[when]);
     harm.data_loss = keys.data_loss;

@@ -17,7 +17,9 @@ DataLoss DataLossOf(const RunReport& run, const Outcome& outcome) {
 WriteCosts WriteCostsOf(const RunReport& run, const Outcome& outcome) {
   if (!outcome.clients || !run.result.clients->durability) return {};
   const DurabilityResult& writes = *run.result.clients->durability;
-  return {.resumed = outcome.clients->acknowledged > 0 && !outcome.down_at_end(),
+  // Clients that ask only a partitioned primary for the slot map never find its successor.
+  const bool stranded = outcome.clients->unrecovered == outcome.clients->count;
+  return {.resumed = outcome.clients->acknowledged > 0 && !outcome.down_at_end() && !stranded,
           .lost = outcome.clients->lost,
           .longest_gap = writes.longest_write_gap,
           .median_latency = Micros(static_cast<int64_t>(writes.write_latency.QuantileUs(50)))};

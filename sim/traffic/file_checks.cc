@@ -189,7 +189,8 @@ void FileChecks::CheckSlots(uint32_t node) {
     const Slot slot = SlotOfTag(TagOf(key));
     const uint16_t owner = routing.owner[slot];
     if (owner == Routing::kNobody || owner == routing.myself || routing.importing.contains(slot) ||
-        data.keys.hidden(slot) || data.commit.reserved.test(slot) || (*tracker_.data_set(node))[key] == kAbsent) {
+        data.keys.hidden(slot) || data.commit.reserved.test(slot) ||
+        (*tracker_.data_set(node))[key] == kAbsent) {
       continue;
     }
     Judge(node, absl::StrCat("node ", node),

@@ -55,7 +55,7 @@ SIM: dict[str, tuple[str, ...]] = {
     "report": ("text", "scenario", "workload", "model", "measure", "audit"),
     "export": ("scenario", "model", "check", "report"),
     "record": ("engine", "model"),
-    "fuzz": ("scenario", "model", "measure"),
+    "fuzz": ("scenario", "model", "check", "measure"),
 }
 FOLDERS = {"core": CORE, "sim": SIM}
 

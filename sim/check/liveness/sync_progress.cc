@@ -1,7 +1,6 @@
 #include "sim/check/liveness/sync_progress.h"
 
 #include "absl/strings/str_cat.h"
-#include "sim/node/servers.h"
 
 namespace gossamer::sim {
 
@@ -20,7 +19,7 @@ void SyncProgress::OnClients(Instant at, const ClientResult& clients) {
   const Instant deadline = disturbed_ + SyncProgressBound(probe().node_timeout());
   for (const WriteStall& stall : clients.durability->stalls) {
     if (stall.repeated_at < deadline || !stall.obstacle.empty()) continue;
-    const NodeIndex node = stall.node == kNoServer ? NodeIndex{} : NodeIndex{stall.node};
+    const NodeIndex node = stall.node < probe().node_count() ? NodeIndex{stall.node} : NodeIndex{};
     Report(
         at, node,
         absl::StrCat("a shard that could serve acknowledges no writes; slot ", stall.slot, " of ",

@@ -17,7 +17,7 @@ std::string WriteLatencyCell(const WriteCosts& costs) {
 std::string LostWritesCell(const WriteCosts& costs) { return CountText(costs.lost); }
 
 std::string WriteGapCell(const WriteCosts& costs) {
-  if (!costs.resumed) return "stays down";
+  if (!costs.resumed) return "no recovery";
   return absl::StrFormat("%.1f s", static_cast<double>(costs.longest_gap.us) / 1e6);
 }
 
