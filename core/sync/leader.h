@@ -1,6 +1,6 @@
 // A Leader is a primary's state during a term that it has won: it gets records confirmed, computes
 // the commit offset and the read lease, and decides which copies and seats to add or drop. SOURCE:
-// core/sync/README.md, "Replies" and "Changing the record". Thread safety: none.
+// core/sync/README.md, "Changing the record". Thread safety: none.
 #ifndef GOSSAMER_CORE_SYNC_LEADER_H_
 #define GOSSAMER_CORE_SYNC_LEADER_H_
 

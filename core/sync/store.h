@@ -1,6 +1,6 @@
 // A Store keeps a node's StoredState, and applies the rules by which a seat stores records and
 // grants terms. A change counts only once it is on disk. SOURCE: core/sync/README.md, "Changing the
-// record" and "Taking over". Thread safety: none.
+// record". Thread safety: none.
 #ifndef GOSSAMER_CORE_SYNC_STORE_H_
 #define GOSSAMER_CORE_SYNC_STORE_H_
 

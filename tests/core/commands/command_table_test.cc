@@ -89,7 +89,7 @@ TEST(CommandTable, HasTheShapeOfValkeysCommands) {
     for (const json& subcommand : command[9]) self(subcommand, self);
   };
   for (const json& command : valkeys) compare(command, compare);
-  EXPECT_EQ(ours.erase("cluster|explain"), 1u) << "the one command of our own";
+  for (const char* own : {"cluster|explain", "cluster|sync"}) EXPECT_EQ(ours.erase(own), 1u) << own;
   EXPECT_EQ(compared, ours.size());
   EXPECT_GT(compared, 390u);
 }

@@ -30,7 +30,7 @@ const std::vector<std::string>& CandidateValues() {
       "nosave now", "default", "always", "everysec", "allkeys-lru", "volatile-ttl", "KEA", "Ex",
       "debug", "warning", "json", "logfmt", "iso8601", "milliseconds", "swapdb", "relaxed",
       "absolute", "relative", "allchannels", "optional", "CN", "hostname", "unknown-endpoint",
-      "best-effort", "panic", "TLSv1.2 TLSv1.3", "TLSv1.3"};
+      "best-effort", "panic", "TLSv1.2 TLSv1.3", "TLSv1.3", "confirmed"};
   // clang-format on
   return kValues;
 }
@@ -108,6 +108,11 @@ TEST_F(ConfigRoundTripTest, EveryValueOfEveryDirective) {
     config = Restart(config);
     for (const auto& [name, text] : ValuesOf(config)) seen[name].insert(text);
   }
+  // Only a cluster node takes its other value.
+  Write("main.conf", "cluster-enabled yes\n");
+  config = Start();
+  EXPECT_TRUE(Set("sync-replication", "yes", &config));
+  seen["sync-replication"].insert(ValuesOf(Restart(config)).at("sync-replication"));
   // The server keeps no value for it.
   seen.erase("cluster-config-save-behavior");
   for (const auto& [name, values] : seen) {
