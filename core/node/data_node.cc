@@ -170,6 +170,15 @@ Instant DataNode::Poll() {
   return more ? data_.now.mono : std::min({next_cron_, migrations_due, timeout_due, sync_due});
 }
 
+// While many replies wait, short turns let the replicas work beside this node and not after it. An
+// fsync in each turn needs long ones.
+int DataNode::connections_per_turn() const {
+  constexpr int kWhileHolding = 10;
+  constexpr size_t kFewClients = 4;
+  const bool syncs = data_.aof.on && config_.append_fsync == AppendFsync::kAlways;
+  return clients_.held_clients() < kFewClients || syncs ? INT32_MAX : kWhileHolding;
+}
+
 bool DataNode::EvictKeys() {
   if (data_.cron_paused) return false;
   const uint64_t before = data_.stats.evicted;

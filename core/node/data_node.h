@@ -77,6 +77,8 @@ class DataNode {
     if (gate.poll_wanted || (gate.holds() && (grew || gate.round_wanted))) return true;
     return !data_.followers.empty() && (grew || data_.acknowledgement_wanted);
   }
+  // How many ready connections the host had better serve before the next Poll.
+  int connections_per_turn() const;
 
   ClientTable& clients() { return clients_; }
   const DataState& data() const { return data_; }

@@ -113,6 +113,7 @@ Instant DataHost::Poll() {
   }
   const bool delivering = inbound_.DeliverSome(&node_);
   const Instant due = node_.Poll();
+  loop_.LimitEvents(node_.connections_per_turn());
   return delivering ? now : due;
 }
 

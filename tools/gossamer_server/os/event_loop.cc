@@ -135,7 +135,8 @@ void EventLoop::TellPostponed() {
 
 bool EventLoop::TellSome(int timeout_ms, const std::function<void()>& begin) {
   std::array<epoll_event, kMaxEvents> events;
-  const int count = ::epoll_wait(epoll_, events.data(), kMaxEvents, timeout_ms);
+  const int count =
+      ::epoll_wait(epoll_, events.data(), std::min(kMaxEvents, event_limit_), timeout_ms);
   if (count < 0 && errno != EINTR) return false;
   begin();
   TellPostponed();

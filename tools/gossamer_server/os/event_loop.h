@@ -62,6 +62,9 @@ class EventLoop {
   // Begins a turn.
   void Wake();
   void Stop();
+  // Has a turn take at most so many ready descriptors; the others come in later turns. Only for the
+  // loop's thread.
+  void LimitEvents(int most) { event_limit_ = most; }
 
   // Runs turns until Stop. Each begins with `begin`, once it is known that there is work, and ends
   // with `end`, which returns when the next turn is due at the latest.
@@ -88,6 +91,7 @@ class EventLoop {
   int epoll_ = -1;
   int wake_ = -1;  // an eventfd
   std::atomic<bool> stopped_{false};
+  int event_limit_ = INT32_MAX;
   std::mutex mutex_;  // guards posted_
   std::vector<std::function<void()>> posted_;
   std::vector<std::unique_ptr<Watched>> retired_;
