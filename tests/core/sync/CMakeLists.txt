@@ -3,3 +3,7 @@ gossamer_test(sync_test
   DEPS gossamer::sync)
 # It is the inner loop of some thousand runs.
 set_source_files_properties(random_shard.cc PROPERTIES COMPILE_OPTIONS -O2 SKIP_PRECOMPILE_HEADERS ON)
+if(GOSSAMER_SANITIZE)
+  # The search for planted bugs takes minutes there, and runs no other code.
+  set_property(TEST sync_test APPEND PROPERTY ENVIRONMENT "GTEST_FILTER=-*FindsEachMissingSafeguard")
+endif()
