@@ -50,8 +50,8 @@ std::vector<std::string> ChooseCommittee(const ClusterView& view, const std::vec
     chosen.push_back(*best);
     others.erase(best);
   }
-  std::ranges::stable_partition(down,
-                                [&](const NodeView* one) { return one->shard == view.shard; });
+  std::stable_partition(down.begin(), down.end(),
+                        [&](const NodeView* one) { return one->shard == view.shard; });
   chosen.insert(chosen.end(), down.begin(), down.end());
   // An even committee survives no more failures than one that is a seat smaller.
   const size_t size = std::min(wanted, chosen.size());

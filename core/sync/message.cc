@@ -16,8 +16,9 @@ constexpr std::array<std::string_view, 3> kVerdictNames = {"none", "granted", "r
 absl::Status ReadLastRecord(Fields* fields, std::optional<Record>* record) {
   if (!fields->Has("shard")) return fields->status();
   absl::StatusOr<Record> parsed = ParseRecord(fields->TakeRest());
-  if (parsed.ok()) *record = *std::move(parsed);
-  return parsed.status();
+  if (!parsed.ok()) return parsed.status();
+  *record = *std::move(parsed);
+  return absl::OkStatus();
 }
 
 }  // namespace

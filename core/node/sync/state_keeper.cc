@@ -21,7 +21,7 @@ std::string StateKeeper::Path() const {
 absl::Status StateKeeper::Load() {
   if (!env_.disk.SizeOf(Path())) return absl::OkStatus();
   const absl::StatusOr<std::string> text = env_.disk.reader().Read(Path());
-  const absl::Status loaded = text.ok() ? store_.Load(*text) : text.status();
+  absl::Status loaded = text.ok() ? store_.Load(*text) : text.status();
   if (loaded.ok()) {
     // The last process may have ended before the file's name was on disk.
     store_.SaveAgain();

@@ -66,8 +66,8 @@ constexpr std::string_view kEventAbouts[] = {
     "the state could not be saved",
     "a node loses slots that hold keys",
     "a restarted primary begins to check whether a replica has newer data",
-    "a restarted primary finds a replica with newer data, and asks it to take over or copies its "
-    "data",
+    ("a restarted primary finds a replica with newer data, and asks it to take over or copies its "
+     "data"),
     "a restarted primary has confirmed that it has the latest data",
     "a restarted primary abandons the check and serves the data that it has",
 };

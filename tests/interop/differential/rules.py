@@ -33,7 +33,7 @@ class Outcome(NamedTuple):
         return self.pair.inspect(self.pair.theirs, *words).plain()
 
 
-ADDED_COMMAND = "cluster|explain"
+ADDED_COMMANDS = ("cluster|explain", "cluster|sync")
 _RULES = {}
 _NEED_DATA = set()
 _IN_SCRIPTS = set()
@@ -123,7 +123,7 @@ def _hash_table_order(outcome):
 @rule("acl|cat command|list")
 def _command_names(outcome):
     return outcome.equal(lambda frame: unordered(
-        frame.holding([name for name in frame.value if name.value != ADDED_COMMAND])))
+        frame.holding([name for name in frame.value if name.value not in ADDED_COMMANDS])))
 
 
 @rule("hgetall")
@@ -535,7 +535,7 @@ def _decimal_sum(outcome):
 def _by_name(frame):
     """Rows of COMMAND INFO, and their subcommands, come in the order of a hash table."""
     rows = [row.holding([*row.value[:9], _by_name(row.value[9])]) if row.is_aggregate else row
-            for row in frame.value if not row.is_aggregate or row.value[0].value != ADDED_COMMAND]
+            for row in frame.value if not row.is_aggregate or row.value[0].value not in ADDED_COMMANDS]
     return frame.holding(sorted(rows, key=lambda row: repr(row.plain() and row.plain()[0])))
 
 
@@ -559,6 +559,7 @@ def _command_docs(outcome):
             fields = dict(zip(docs.plain()[::2], docs.value[1::2]))
             found[name] = (docs.kind, fields["summary"].kind, fields["group"], fields["since"],
                            "subcommands" in fields and facts(fields["subcommands"]))
-        found.pop(Frame("$", ADDED_COMMAND), None)
+        for added in ADDED_COMMANDS:
+            found.pop(Frame("$", added), None)
         return found
     return outcome.equal(facts)
