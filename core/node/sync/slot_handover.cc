@@ -219,13 +219,20 @@ bool SlotHandover::ClaimTakenSlots() {
   const Routing& routing = *data_.routing;
   SlotSet slots = confirmed().taken;
   slots &= proposed().taken;
-  slots -= data_.commit.released;
+  // A sibling that was elected during an import has all slots but the new ones, so gossip demotes
+  // neither node. The holder of the term decides.
+  std::vector<bool> sibling;
+  for (const Routing::Place& place : routing.places) {
+    sibling.push_back(participant_.view().IsMember(place.node_id));
+  }
   std::map<uint16_t, SlotSet> by_owner;
-  slots.ForEach([&](Slot slot) {
+  for (uint32_t number = 0; number < kSlots; ++number) {
+    const auto slot = static_cast<Slot>(number);
     const uint16_t owner = routing.owner[slot];
-    const bool foreign = owner != routing.myself && owner != Routing::kNobody;
-    if (foreign && !removed_.test(slot)) by_owner[owner].set(slot);
-  });
+    if (owner == routing.myself || owner == Routing::kNobody) continue;
+    const bool ours = (sibling[owner] || slots.test(slot)) && !data_.commit.released.test(slot);
+    if (ours && !removed_.test(slot)) by_owner[owner].set(slot);
+  }
   if (by_owner.empty()) claimed_in_ = data_.routing;
   for (const auto& [owner, owned] : by_owner) {
     if (data_.migrations.options().prevents_takeover) break;
