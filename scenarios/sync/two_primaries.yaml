@@ -2,6 +2,8 @@
 # A replica that does not know that it was dropped is elected while its primary imports a slot. Each
 # then owns some of the shard's slots, so gossip demotes neither. The holder of the term claims them
 # all.
+#
+# Fails with: sync-in-set
 version: 1
 name: two_primaries
 about: A shard whose slots are split between two of its nodes serves again.
