@@ -124,7 +124,7 @@ const NodeView* Participant::UnaskedMember() const {
 
 absl::Status Participant::CreateRecord(bool supersedes) {
   if (store_.state().shard != view_.shard) store_.NewCopy(view_.shard);
-  // Otherwise a crash would leave a record whose only copy is gone.
+  // Without a saved proof, a crash would leave a record whose only copy is gone.
   host_.ProveCopy();
   Record first = record() == nullptr ? Record{.shard = view_.shard} : *record();
   // Slots may have moved in any way while the mode was off.
@@ -440,7 +440,7 @@ void Participant::OnAnswer(const std::string& node, const Question& question,
   if (offsets_)
     (*offsets_)[node] = Contains(record()->copies, {node, answer.copy}) ? answer.offset : 0;
   if (!has_record() && answer.record_term == record()->term) know_disabled_.insert(node);
-  // Its holder has left the term, and uses the lease no longer.
+  // The holder of the promise has left its term, so it no longer uses the lease.
   if (node == promise_.holder && answer.term > promise_.term &&
       Contains(record()->seats, {node, answer.seat})) {
     promise_.until = {};
@@ -453,7 +453,7 @@ void Participant::OnAnswer(const std::string& node, const Question& question,
   }
   if (!leader_ || !leads || request.term != leader_->record().term) return;
   if (answer.term > request.term && !bugs_.Has(Bug::kSyncTermInConfirm)) {
-    // A candidate has raised it. Only a yet higher term brings the committee back.
+    // A candidate has raised that seat's term. Only a yet higher one brings the seat back.
     store_.Grant(answer.term, *record());
   }
   reviews_ = reviews_ || request.record;

@@ -5,15 +5,6 @@
 #include "core/sync/participant.h"
 
 namespace gossamer::sync_replication {
-namespace {
-
-std::string NodeList(const std::vector<Holder>& holders) {
-  std::string text;
-  for (const Holder& holder : holders) text.append(text.empty() ? "" : " ").append(holder.node);
-  return text;
-}
-
-}  // namespace
 
 const Record* Participant::record() const {
   const Entry* const own = entry();

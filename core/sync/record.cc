@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/strings.h"
+#include "core/base/words.h"
 #include "core/sync/fields.h"
 
 namespace gossamer::sync_replication {
@@ -14,11 +15,8 @@ namespace {
 constexpr std::array<std::string_view, 3> kPhaseNames = {"on", "disabling", "disabled"};
 
 std::string HoldersText(const std::vector<Holder>& holders) {
-  std::string text;
-  for (const Holder& holder : holders) {
-    text.append(text.empty() ? "" : ",").append(holder.node + ":" + std::to_string(holder.id));
-  }
-  return text;
+  const auto text = [](const Holder& one) { return one.node + ":" + std::to_string(one.id); };
+  return JoinedOf(holders, text, ",");
 }
 
 std::vector<Holder> ReadHolders(std::string_view key, Fields* fields) {
@@ -39,12 +37,10 @@ std::vector<Holder> ReadHolders(std::string_view key, Fields* fields) {
 }
 
 std::string SlotsText(const SlotSet& slots) {
-  std::string text;
-  for (const SlotRange range : slots.Ranges()) {
-    text.append(text.empty() ? "" : ",")
-        .append(std::to_string(range.first) + "-" + std::to_string(range.last));
-  }
-  return text;
+  const auto text = [](SlotRange range) {
+    return std::to_string(range.first) + "-" + std::to_string(range.last);
+  };
+  return JoinedOf(slots.Ranges(), text, ",");
 }
 
 SlotSet ReadSlots(std::string_view key, Fields* fields) {
@@ -67,6 +63,11 @@ SlotSet ReadSlots(std::string_view key, Fields* fields) {
 
 bool Contains(const std::vector<Holder>& holders, const Holder& holder) {
   return std::ranges::find(holders, holder) != holders.end();
+}
+
+std::string NodeList(const std::vector<Holder>& holders, std::string_view separator) {
+  const auto node = [](const Holder& one) { return one.node; };
+  return JoinedOf(holders, node, separator);
 }
 
 bool IsMajority(const std::vector<Holder>& seats, absl::FunctionRef<bool(const Holder&)> test) {

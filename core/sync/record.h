@@ -25,6 +25,8 @@ struct Holder {
   friend bool operator==(const Holder&, const Holder&) = default;
 };
 bool Contains(const std::vector<Holder>& holders, const Holder& holder);
+// Returns the IDs of their nodes, with the separator between them.
+std::string NodeList(const std::vector<Holder>& holders, std::string_view separator = " ");
 // Says whether more than half of them pass the test.
 bool IsMajority(const std::vector<Holder>& seats, absl::FunctionRef<bool(const Holder&)> test);
 

@@ -19,10 +19,6 @@ constexpr std::string_view kNoMajorityError =
 constexpr std::string_view kMinReplicasError =
     "NOSYNCREPLICAS Fewer replicas are in sync than min-sync-replicas asks for";
 
-void SetText(std::string_view text, std::string* to) {
-  if (*to != text) *to = text;
-}
-
 }  // namespace
 
 SyncHost::SyncHost(const ServerConfig& config, DataState* data, const Parts& parts,
@@ -172,9 +168,8 @@ void SyncHost::UpdateGate() {
   const std::string_view refusal = stall == Leader::Stall::kNone         ? ""
                                    : stall == Leader::Stall::kNoMajority ? kNoMajorityError
                                                                          : kMinReplicasError;
-  SetText(refusal, &gate.refusal);
-  SetText(refusal.empty() && !leader->HasMinReplicas() ? kMinReplicasError : refusal,
-          &gate.write_refusal);
+  gate.refusal = refusal;
+  gate.write_refusal = refusal.empty() && !leader->HasMinReplicas() ? kMinReplicasError : refusal;
 }
 
 void SyncHost::ChangeGate(CommitGate::State state, uint64_t term) {
@@ -230,8 +225,8 @@ void SyncHost::UpdateClaim() {
 }
 
 bool SyncHost::MayAcknowledge() {
-  // Data that have just become incomplete need a new copy ID first.
   if (!has_copy()) return true;
+  // Data that have just become incomplete need a new copy ID first.
   BeforeOrders();
   return followed_as_ == participant_.store().state().copy && keeper_.MayAcknowledge();
 }

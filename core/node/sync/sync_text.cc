@@ -2,15 +2,8 @@
 
 #include <cstdint>
 
-#include "core/base/words.h"
-
 namespace gossamer::server {
 namespace {
-
-std::string NodesOf(const std::vector<sync_replication::Holder>& holders, const char* separator) {
-  return JoinedOf(
-      holders, [](const sync_replication::Holder& one) { return one.node; }, separator);
-}
 
 std::string StateName(sync_replication::Role role) {
   using enum sync_replication::Role;
@@ -35,8 +28,8 @@ std::vector<std::pair<std::string, std::string>> SyncInfoFields(
       {"sync_state", StateName(status.role)},
       {"sync_record_id", record.shard},
       {"sync_record_version", std::to_string(record.version)},
-      {"sync_in_sync_nodes", NodesOf(record.copies, ",")},
-      {"sync_committee_nodes", NodesOf(record.seats, ",")},
+      {"sync_in_sync_nodes", NodeList(record.copies, ",")},
+      {"sync_committee_nodes", NodeList(record.seats, ",")},
       {"sync_commit_offset", std::to_string(status.commit_offset)},
       {"sync_missing", status.missing}};
   const std::pair<std::string, uint64_t> numbers[] = {{"term", status.term},
@@ -60,8 +53,8 @@ std::string SyncExplanation(const sync_replication::Status& status) {
                      std::string(status.role == sync_replication::Role::kReplica ? "a " : "") +
                      StateName(status.role) + ", in term " + std::to_string(status.term) + ".\n";
   if (status.record) {
-    text += "  In-sync set: " + NodesOf(status.record->copies, " ") + "\n";
-    text += "  Committee: " + NodesOf(status.record->seats, " ") + "\n";
+    text += "  In-sync set: " + NodeList(status.record->copies) + "\n";
+    text += "  Committee: " + NodeList(status.record->seats) + "\n";
   }
   if (!status.missing.empty()) text += "  Missing: " + status.missing + ".\n";
   return text;
