@@ -16,7 +16,7 @@ add_library(gossamer_server_tool STATIC
   bus/bus_host.cc bus/bus_host.h
   bus/bus_link.cc bus/bus_link.h
   bus/bus_links.cc bus/bus_links.h
-  bus/bus_port.cc bus/bus_port.h
+  bus/bus_port.cc bus/bus_port.h bus/shared_value.h
   bus/data_side.h
   bus/debug_bus.cc bus/debug_bus.h
   bus/held_input.h

@@ -4,7 +4,7 @@ endif()
 
 gossamer_test(gossamer_server_test
   SOURCES aligned_clocks_test.cc cycle_clock_test.cc nodes_conf_file_test.cc
-          config_round_trip_test.cc server_config_test.cc
+          config_round_trip_test.cc server_config_test.cc shared_value_test.cc
   DEPS gossamer_server_tool)
 
 # The server as a process; needs the Debian packages redis-server and redis-tools.

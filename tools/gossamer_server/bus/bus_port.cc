@@ -50,34 +50,4 @@ void BusPort::TakeOver() {
   asio::post(*io_, [bus = bus_] { bus->Command({{"FAILOVER", "FORCE"}}, {}); });
 }
 
-void BusPort::PublishStatus(const DataStatus& status) {
-  const auto store = [](auto* field, auto value) {
-    field->store(value, std::memory_order_relaxed);
-  };
-  const DataFacts& facts = status.facts;
-  store(&offset_, facts.repl_offset);
-  store(&has_keys_, facts.has_keys);
-  store(&has_functions_, facts.has_functions);
-  store(&loaded_data_, facts.loaded);
-  store(&copying_, facts.copying);
-  store(&linked_, facts.link_up);
-  store(&fresh_us_, facts.data_fresh.us);
-  store(&paused_, facts.writes_paused);
-  store(&complete_, status.complete);
-}
-
-DataStatus BusPort::status() const {
-  const auto read = [](const auto& fact) { return fact.load(std::memory_order_relaxed); };
-  DataFacts facts;
-  facts.repl_offset = read(offset_);
-  facts.has_keys = read(has_keys_);
-  facts.has_functions = read(has_functions_);
-  facts.loaded = read(loaded_data_);
-  facts.copying = read(copying_);
-  facts.link_up = read(linked_);
-  facts.data_fresh = {read(fresh_us_)};
-  facts.writes_paused = read(paused_);
-  return {facts, read(complete_)};
-}
-
 }  // namespace gossamer::server

@@ -15,6 +15,7 @@
 #include "core/node/environment/member_port.h"
 #include "tools/gossamer_server/bus/bus_host.h"
 #include "tools/gossamer_server/bus/message_relay.h"
+#include "tools/gossamer_server/bus/shared_value.h"
 #include "tools/gossamer_server/os/event_loop.h"
 
 namespace gossamer::server {
@@ -33,7 +34,7 @@ class BusPort final : public MemberPort {
   void ResetCounters() override;
   std::optional<std::string> Debug(const std::vector<std::string>& words) override;
 
-  void PublishStatus(const DataStatus& status) override;
+  void PublishStatus(const DataStatus& status) override { status_.Store(status); }
   void ConfirmPause() override;
   void TakeOver() override;
   Instant lease_end() const override { return {lease_end_us_.load(std::memory_order_relaxed)}; }
@@ -41,7 +42,7 @@ class BusPort final : public MemberPort {
   bool backlogged() const override { return outbound_.backlogged(); }
 
   // Its fields may be of two successive publications.
-  DataStatus status() const;
+  DataStatus status() const { return status_.Load(); }
   void RenewLease(Instant end) { lease_end_us_.store(end.us, std::memory_order_relaxed); }
 
  private:
@@ -49,16 +50,7 @@ class BusPort final : public MemberPort {
   asio::io_context* io_;
   OutboundMessages outbound_;
   std::atomic<int64_t> lease_end_us_{0};
-
-  std::atomic<int64_t> offset_{0};
-  std::atomic<bool> has_keys_{false};
-  std::atomic<bool> has_functions_{false};
-  std::atomic<LoadedData> loaded_data_{LoadedData::kLatest};
-  std::atomic<bool> copying_{false};
-  std::atomic<bool> linked_{false};
-  std::atomic<bool> paused_{false};
-  std::atomic<bool> complete_{true};
-  std::atomic<int64_t> fresh_us_{kLongAgo};
+  SharedValue<DataStatus> status_;
 };
 
 }  // namespace gossamer::server
