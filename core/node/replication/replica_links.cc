@@ -106,6 +106,12 @@ void ReplicaLinks::OnSync(Call& call, bool linked) {
   if (!linked && !(feed.copies && data_.electable())) {
     return call.reply.Error("NOMASTERLINK Can't SYNC while not connected with my master");
   }
+  // Two nodes that were told to replicate each other would both report a link without any primary.
+  const Routing& routing = *data_.routing;
+  if (!feed.copies && routing.my_primary != Routing::kNobody &&
+      feed.node_id == routing.places[routing.my_primary].node_id) {
+    return call.reply.Error("NOMASTERLINK This node is a replica of the one that asks");
+  }
   feed.wants_history = call.words.size() > 1;
   // A replica whose machine has restarted leaves its old connection open here. WAIT and
   // min-replicas-to-write would count it twice until that one times out.
