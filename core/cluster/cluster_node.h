@@ -65,7 +65,12 @@ class ClusterNode {
   // The host serves no key from this moment on, even if no input has told the node of the time.
   Instant lease_end() const;
   // Tells how the data side is. This has no effect by itself and counts from the next input on.
-  void OnData(const DataFacts& data) { state_.data = data; }
+  void OnData(const DataFacts& data) {
+    if (data.sync_term != state_.data.sync_term) {
+      state_.todo |= todo::kUpdateState | todo::kCountGrants;
+    }
+    state_.data = data;
+  }
   // A primary that has restarted takes no replica until it knows that none has newer data. The host
   // refuses PSYNC and SYNC meanwhile, and reports each PSYNC. That has no effect by itself.
   bool accepts_replicas() const;

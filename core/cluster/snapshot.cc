@@ -13,7 +13,7 @@
 namespace gossamer {
 namespace {
 
-constexpr uint32_t kFormat = 7;
+constexpr uint32_t kFormat = 8;
 // Logs of released servers have this format: without claims, and with a ring of rows or whole
 // lines.
 constexpr uint32_t kOldestFormat = 2;
@@ -132,6 +132,8 @@ void DescribeData(Archive& a, Self& d) {
   a(d.repl_offset, d.link_up, d.data_fresh.us, d.has_keys, d.writes_paused);
   Limit(a, d.data_fresh.us, kLongAgo, INT64_MAX / 4);
   if (a.format() >= 7) a(d.has_functions, d.loaded, d.copying);
+  if (a.format() >= 8) a(d.sync_term);
+  Limit(a, d.sync_term, SyncTerm::kNone, SyncTerm::kFollowed);
   Limit(a, d.loaded, LoadedData::kLatest, LoadedData::kUnreplicated);
 }
 

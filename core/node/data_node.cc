@@ -73,7 +73,6 @@ absl::Status DataNode::Start() {
   absl::StatusOr<std::vector<StartFile>> files = append_only_.FilesToLoad(config_.append_only);
   if (!files.ok()) return files.status();
   if (absl::Status started = sync_->Start(); !started.ok()) return started;
-  loads_append_only_ = !files->empty() && files->front().kind != StartFile::Kind::kDump;
   loader_ =
       std::make_unique<StartLoader>(config_, *std::move(files), &data_, &commands_, &env_.disk);
   return absl::OkStatus();
@@ -101,7 +100,7 @@ absl::Status DataNode::EndLoading() {
   // In a synchronous shard the record says which copy is complete.
   data_check_.OnLoaded(sync_->has_copy() ? std::nullopt : loader_->position());
   absl::Status proven =
-      sync_->OnLoaded({loads_append_only_, loader_->truncated(), loader_->position()});
+      sync_->OnLoaded({loader_->append_only(), loader_->truncated(), loader_->position()});
   if (!proven.ok()) return proven;
   // What ran in the last process counts no more.
   data_.stats = {};
@@ -252,6 +251,7 @@ DataStatus DataNode::status() const {
   facts.data_fresh = primary_.fresh();
   facts.writes_paused = data_.pauses.HoldHistory(data_.now.mono);
   if (!sync_->has_record()) return {facts, data_.electable()};
+  facts.sync_term = sync_->term();
   // A copy in the in-sync set lacks nothing, however long ago it heard from its primary.
   if (sync_->in_sync()) facts.data_fresh = data_.now.mono;
   return {facts, data_.electable() && sync_->in_sync(), /*stays_in_shard=*/true};

@@ -131,7 +131,6 @@ class DataNode {
   DataCheckHost data_check_{config_, &data_, &primary_, env_};
   MigrationHost migrations_{&data_, &commands_, &clients_, env_};
   const std::unique_ptr<SyncHost> sync_;
-  bool loads_append_only_ = false;
   ExpiryWalk expiry_;
   Instant next_cron_;
   Instant next_second_;

@@ -67,6 +67,7 @@ class StartLoader {
   // Once all is loaded: where the data are in the replication stream. Nothing for an append-only
   // file whose commands have no position.
   const std::optional<StoredPosition>& position() const { return position_; }
+  bool append_only() const { return !files_.empty() && files_[0].kind != StartFile::Kind::kDump; }
   // The last file ended within a command or a transaction, which was cut off.
   bool truncated() const { return truncated_; }
 

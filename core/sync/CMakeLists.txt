@@ -1,6 +1,7 @@
 gossamer_layer(sync
   SOURCES
     committee.cc committee.h
+    creation.cc creation.h
     election.cc election.h
     fields.cc fields.h
     leader.cc leader.h

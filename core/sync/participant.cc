@@ -20,8 +20,7 @@ Participant::Participant(const Options& options, const BugSet& bugs, Host* host)
 // ---- The copy and the record ----
 
 void Participant::OnLoaded(const LoadedFiles& loaded, Instant now) {
-  loaded_ = true;
-  was_enabled_ = options_.enabled;
+  creation_.Start(options_.enabled);
   if (store_.state().shard.empty()) return;
   if (Proves(store_.state().proof, loaded) || bugs_.Has(Bug::kSyncCopyId)) {
     // The last process may have promised just before it ended.
@@ -39,8 +38,8 @@ void Participant::GiveUpCopy() {
 }
 
 bool Participant::IsConcerned(std::string_view shard) const {
-  return options_.enabled || was_enabled_ || enabling_ || !store_.state().shard.empty() ||
-         store_.Find(shard) != nullptr;
+  return options_.enabled || creation_.directive() || creation_.requested() ||
+         !store_.state().shard.empty() || store_.Find(shard) != nullptr;
 }
 
 void Participant::SetView(ClusterView view) {
@@ -89,40 +88,43 @@ void Participant::Step(const DataView& data, Instant now) {
 }
 
 void Participant::CheckCreation(const DataView& data) {
-  if (was_enabled_ && !options_.enabled && has_record()) {
-    host_.Notice("The shard's record stays in force; CLUSTER SYNC DISABLE on the primary ends it");
+  if (creation_.directive() != options_.enabled) {
+    if (!options_.enabled && has_record()) {
+      host_.Notice(
+          "The shard's record stays in force; CLUSTER SYNC DISABLE on the primary ends it");
+    }
+    reviews_ = true;
+    Announce();
   }
-  const bool turned_on = !std::exchange(was_enabled_, options_.enabled) && options_.enabled;
-  // Without slots and data there is nothing that a lost record could have protected.
-  const bool blank = entry() == nullptr && !view_.owns_slots && data.empty;
-  const bool unsure = entry() == nullptr && view_.owns_slots && !may_create_;
-  if (turned_on && unsure && view_.is_primary()) Enable(data).IgnoreError();
-  may_create_ = options_.enabled && view_.is_primary() && !has_record() &&
-                (may_create_ || (turned_on && !unsure) || blank);
-  enabling_ = enabling_ && view_.is_primary() && entry() == nullptr;
-  // A blank node may yet become a replica, and would leave a useless record behind.
-  const auto in_shard = [this](const NodeView& node) { return node.shard == view_.shard; };
-  const bool in_use =
-      view_.owns_slots || data.importing || std::ranges::count_if(view_.nodes, in_shard) > 1;
-  const bool due = !data.busy && ((may_create_ && in_use) || (enabling_ && !UnaskedMember()));
-  if (due && now_ >= next_save_ && !CreateRecord(enabling_ && needs_record_).ok()) {
-    next_save_ = now_ + kSaveRetry;
-  }
-  // A primary that serves asynchronously goes on with that while it asks its members.
-  needs_record_ =
-      options_.enabled && entry() == nullptr && (enabling_ ? needs_record_ : due || !may_create_);
+  const Creation::Due due = creation_.Update(view_, data, options_.enabled, record());
+  if (due == Creation::Due::kNothing || now_ < next_save_) return;
+  const absl::Status created = due == Creation::Due::kOnRequest
+                                   ? CreateRecord(Phase::kEnabling, creation_.needs_record())
+                                   : CreateRecord(Phase::kOn, /*supersedes=*/false);
+  if (!created.ok()) next_save_ = now_ + kSaveRetry;
 }
 
-const NodeView* Participant::UnaskedMember() const {
-  const auto unasked = std::ranges::find_if(view_.nodes, [this](const NodeView& node) {
-    // What a node runs is not known before it has been heard since this one started.
-    return node.shard == view_.shard && node.id != view_.myself &&
-           !without_record_.contains(node.id) && (node.capable || needs_record_);
-  });
-  return unasked == view_.nodes.end() ? nullptr : &*unasked;
+const NodeView* Participant::UninformedMember() const {
+  return view_.FindSibling([this](const std::string& id) { return !leader_->HasRecord(id); });
 }
 
-absl::Status Participant::CreateRecord(bool supersedes) {
+bool Participant::Learn(const Record& other) {
+  const bool serves_without = role() == Role::kOff && view_.is_primary() && view_.owns_slots;
+  const bool is_new = record() == nullptr || IsNewer(other, *record());
+  if (!serves_without || !is_new || other.shard != view_.shard || other.phase != Phase::kEnabling) {
+    return store_.Merge(other);
+  }
+  // This node was promoted before the record reached it, and has writes that no copy in it has.
+  Record cancelled = Disabled(other);
+  cancelled.primary = view_.myself;
+  if (!store_.Merge(cancelled)) return false;
+  host_.Notice("A failover has interrupted CLUSTER SYNC ENABLE; send it again, to this primary");
+  reviews_ = true;
+  Announce();
+  return true;
+}
+
+absl::Status Participant::CreateRecord(Phase phase, bool supersedes) {
   if (store_.state().shard != view_.shard) store_.NewCopy(view_.shard);
   // Without a saved proof, a crash would leave a record whose only copy is gone.
   host_.ProveCopy();
@@ -133,7 +135,7 @@ absl::Status Participant::CreateRecord(bool supersedes) {
                : supersedes       ? NextGeneration(0)
                                   : 0;
   first.version = 0;
-  first.phase = Phase::kOn;
+  first.phase = phase;
   first.primary = view_.myself;
   first.copies = {copy()};
   first.seats = {seat()};
@@ -146,7 +148,7 @@ absl::Status Participant::CreateRecord(bool supersedes) {
   next_election_ = {};
   know_disabled_.clear();
   offsets_.reset();
-  enabling_ = false;
+  creation_.Cancel();
   return absl::OkStatus();
 }
 
@@ -241,6 +243,9 @@ void Participant::Lead(const DataView& data) {
   if (!leader_->open() && !owes_lease() && leader_->record().phase == Phase::kDisabling) {
     return EndSyncReplication();
   }
+  if (leader_->record().phase == Phase::kEnabling && UninformedMember() == nullptr) {
+    Amend([](Record* next) { next->phase = Phase::kOn; });
+  }
   if (std::optional<std::vector<Holder>> copies = leader_->NextCopies()) {
     Record next = leader_->record();
     for (const Holder& one : next.copies) {
@@ -290,10 +295,7 @@ bool Participant::Amend(absl::FunctionRef<void(Record*)> change) {
 
 void Participant::EndSyncReplication() {
   if (now_ < next_save_) return;
-  Record last = leader_->record();
-  last.term = NextGeneration(last.term) - 1;
-  last.phase = Phase::kDisabled;
-  if (!store_.Merge(last)) {
+  if (!store_.Merge(Disabled(leader_->record()))) {
     next_save_ = now_ + kSaveRetry;
     return;
   }
@@ -341,7 +343,7 @@ void Participant::WatchPrimary() {
 Answer Participant::OnRequest(const Request& request, bool suspected, Instant now) {
   using enum Request::Kind;
   now_ = std::max(now_, now);
-  const bool merged = !request.record || store_.Merge(*request.record);
+  const bool merged = !request.record || Learn(*request.record);
   const bool granted =
       (request.kind == kSuspect && suspected && merged) ||
       (request.kind == kTrial && merged && store_.IsCurrent(*request.record)) ||
@@ -359,7 +361,7 @@ Answer Participant::OnRequest(const Request& request, bool suspected, Instant no
   if (newer && !(request.record && bugs_.Has(Bug::kSyncNewerRecord))) {
     answer.newer_record = known->record;
   }
-  if (!loaded_ || request.shard != store_.state().shard) return answer;
+  if (request.shard != store_.state().shard) return answer;
   answer.copy = store_.state().copy;
   answer.offset = std::max<int64_t>(log_end_, 0);
   answer.needs_successor = request.shard == view_.shard && role() == Role::kWaiting && !leader_ &&
@@ -382,7 +384,7 @@ void Participant::UpdateContacts(const DataView& data) {
   // only keeps its connections, since a witness may accept no more when they are needed.
   const bool calm = streaming_ && !view_.Suspects(view_.primary) && term_to_follow();
   if (std::exchange(calm_, calm) && !calm) Announce();
-  const bool asks = has_record() || needs_record_ || enabling_;
+  const bool asks = has_record() || creation_.needs_record() || creation_.requested();
   const std::vector<Holder> none;
   const std::vector<Holder>& seats = record() == nullptr ? none : record()->seats;
   contacts_.clear();
@@ -430,13 +432,11 @@ void Participant::OnAnswer(const std::string& node, const Question& question,
                                         : Seconds(1);
   schedules_[node] = {question.serial, question.sent_at + pause};
   if (answer.newer_record && answer.newer_record->shard == view_.shard) {
-    store_.Merge(*answer.newer_record);
+    Learn(*answer.newer_record);
     reviews_ = true;
   }
-  if (record() == nullptr) {
-    if (!answer.newer_record) without_record_.insert(node);
-    return;
-  }
+  if (!has_record() && !answer.newer_record) creation_.NoteNoRecord(node);
+  if (record() == nullptr) return;
   if (offsets_)
     (*offsets_)[node] = Contains(record()->copies, {node, answer.copy}) ? answer.offset : 0;
   if (!has_record() && answer.record_term == record()->term) know_disabled_.insert(node);
@@ -475,13 +475,12 @@ void Participant::OnUnreachable(const std::string& node) {
 absl::Status Participant::Enable(const DataView& data) {
   if (!view_.is_primary()) return absl::FailedPreconditionError("Send this command to the primary");
   if (has_record()) {
-    if (record()->phase == Phase::kOn) return absl::OkStatus();
+    if (record()->phase != Phase::kDisabling) return absl::OkStatus();
     return absl::UnavailableError("Synchronous replication is being disabled");
   }
   if (data.busy) return absl::UnavailableError("A data check or a slot migration is under way");
-  if (entry() != nullptr) return CreateRecord(/*supersedes=*/true);
   // This node may have lost its state file, and with it the knowledge that a replica is complete.
-  if (!std::exchange(enabling_, true)) without_record_.clear();
+  creation_.Request();
   reviews_ = true;
   Announce();
   return absl::OkStatus();
@@ -489,9 +488,10 @@ absl::Status Participant::Enable(const DataView& data) {
 
 absl::Status Participant::Disable() {
   if (!view_.is_primary()) return absl::FailedPreconditionError("Send this command to the primary");
-  enabling_ = false;
+  creation_.Cancel();
   if (role() == Role::kOff || (has_record() && record()->phase == Phase::kDisabling)) return {};
   if (!leader_) return absl::FailedPreconditionError("This primary has no term: " + Missing());
+  if (leader_->record().phase == Phase::kEnabling) return absl::UnavailableError(Missing());
   if (leader_->record().release) return absl::UnavailableError("Slots are being handed over");
   if (Amend([](Record* next) { next->phase = Phase::kDisabling; })) return absl::OkStatus();
   return absl::UnavailableError("The last change of the record is not confirmed yet");
@@ -507,7 +507,7 @@ absl::Status Participant::AcceptLoss(const DataView& data) {
   if (follows || serves) {
     return absl::FailedPreconditionError("The shard has a primary, so there is no loss to accept");
   }
-  absl::Status created = CreateRecord(/*supersedes=*/true);
+  absl::Status created = CreateRecord(Phase::kOn, /*supersedes=*/true);
   CheckLeadership();
   next_election_ = {};
   if (created.ok() && !view_.is_primary()) host_.TakeOver(/*without_voters=*/true);

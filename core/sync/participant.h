@@ -18,6 +18,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "core/base/time.h"
+#include "core/sync/creation.h"
 #include "core/sync/election.h"
 #include "core/sync/leader.h"
 #include "core/sync/message.h"
@@ -60,7 +61,7 @@ class Participant {
   // The data are about to lose writes that they may have acknowledged.
   void GiveUpCopy();
   // This node's shard has no earlier record, although the node may own slots.
-  void NoteFirstStart() { may_create_ = options_.enabled; }
+  void NoteFirstStart() { creation_.NoteFirstStart(options_.enabled); }
   // Says whether a node of that shard has to call SetView and Step at all.
   bool IsConcerned(std::string_view shard) const;
 
@@ -71,7 +72,8 @@ class Participant {
 
   // ---- Messages ----
 
-  // `suspected`: what gossip says here of Request::suspect. REQUIRES: it is no handover.
+  // `suspected`: what gossip says here of Request::suspect. REQUIRES: OnLoaded was called; it is
+  // no handover; the view is current if the request is about this node's shard.
   Answer OnRequest(const Request& request, bool suspected, Instant now);
   // Sorted.
   const std::vector<std::string>& contacts() const { return contacts_; }
@@ -118,8 +120,7 @@ class Participant {
   };
 
   const Entry* entry() const { return store_.Find(view_.shard); }
-  // The shard has a record that is not disabled.
-  bool has_record() const;
+  bool has_record() const { return IsInForce(record()); }
   Holder copy() const { return {view_.myself, store_.state().copy}; }
   Holder seat() const { return {view_.myself, store_.state().seat}; }
   bool owes_lease() const;
@@ -128,11 +129,13 @@ class Participant {
   void Announce() { ++serial_; }
 
   void CheckCreation(const DataView& data);
-  // Returns a member that has not said yet that it has no record either, or null.
-  const NodeView* UnaskedMember() const;
   // Begins a generation in which this node is the only copy and has the only seat. `supersedes`:
   // there may be a record that this node has lost.
-  absl::Status CreateRecord(bool supersedes);
+  absl::Status CreateRecord(Phase phase, bool supersedes);
+  // Returns a member that may not have the record of the phase kEnabling, or null.
+  const NodeView* UninformedMember() const;
+  // Stores a record that another node has sent. Returns false if it cannot.
+  bool Learn(const Record& other);
   // These compare a restarted node's log with those of the other copies.
   bool AwaitsOffsets();
   bool is_behind() const;
@@ -155,12 +158,7 @@ class Participant {
   Store store_;
   ClusterView view_;
   Instant now_;
-  bool loaded_ = false;
-  bool was_enabled_ = false;
-  bool may_create_ = false;  // a record, since no earlier one can be in force
-  bool needs_record_ = false;
-  bool enabling_ = false;                 // as soon as no member turns out to have a record
-  std::set<std::string> without_record_;  // members that have said so
+  Creation creation_;
   int64_t log_end_ = -1;
   // Of the other in-sync copies, by node, while this one has only the proof of an append-only file.
   // An unreachable one has 0.

@@ -11,17 +11,12 @@ const Record* Participant::record() const {
   return own == nullptr ? nullptr : &own->record;
 }
 
-bool Participant::has_record() const {
-  const Record* const own = record();
-  return own != nullptr && own->phase != Phase::kDisabled;
-}
-
 bool Participant::in_sync() const {
   return has_record() && (Contains(record()->copies, copy()) || bugs_.Has(Bug::kSyncInSet));
 }
 
 Role Participant::role() const {
-  if (!has_record() && !needs_record_) return Role::kOff;
+  if (!has_record() && !creation_.needs_record()) return Role::kOff;
   if (!view_.is_primary()) return Role::kReplica;
   const bool serves = leader_ && (leader_->confirmed() || bugs_.Has(Bug::kSyncConfirmFirst)) &&
                       (!owes_lease() || bugs_.Has(Bug::kSyncLeaseWait));
@@ -42,7 +37,7 @@ Status Participant::status() const {
     status.term = own->term;
   }
   for (const auto& [shard, other] : store_.state().entries) {
-    const bool in_force = shard != store_.state().shard && other.record.phase != Phase::kDisabled;
+    const bool in_force = shard != store_.state().shard && IsInForce(&other.record);
     status.seats_held +=
         in_force
             ? static_cast<size_t>(std::ranges::count(other.record.seats, seat().id, &Holder::id))
@@ -52,15 +47,17 @@ Status Participant::status() const {
     status.confirmed = !leader_->open();
     status.commit_offset = std::max<int64_t>(leader_->committed(), 0);
   }
-  if (status.role != Role::kOff || enabling_) status.missing = Missing();
+  if (status.role != Role::kOff || creation_.requested()) status.missing = Missing();
   return status;
 }
 
 std::string Participant::Missing() const {
   if (store_.failing()) return "this node cannot save its sync state file; see the log";
-  if (const NodeView* const member = enabling_ ? UnaskedMember() : nullptr) {
+  const bool spreads = leader_ && leader_->record().phase == Phase::kEnabling;
+  if (const NodeView* const member =
+          spreads ? UninformedMember() : creation_.UnaskedMember(view_)) {
     return "enabling waits until the member " + member->id +
-           " has answered, as it may have a record. CLUSTER FORGET removes a node that is gone";
+           " has answered. CLUSTER FORGET removes a node that is gone";
   }
   if (!has_record() && view_.is_primary() && !view_.owns_slots) {
     return "this node has data but neither slots nor a record; make it a replica of its shard";

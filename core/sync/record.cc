@@ -12,7 +12,7 @@
 namespace gossamer::sync_replication {
 namespace {
 
-constexpr std::array<std::string_view, 3> kPhaseNames = {"on", "disabling", "disabled"};
+constexpr std::array<std::string_view, 4> kPhaseNames = {"enabling", "on", "disabling", "disabled"};
 
 std::string HoldersText(const std::vector<Holder>& holders) {
   const auto text = [](const Holder& one) { return one.node + ":" + std::to_string(one.id); };
@@ -75,6 +75,12 @@ bool IsMajority(const std::vector<Holder>& seats, absl::FunctionRef<bool(const H
 }
 
 // Two nodes have the same term only if an operator has begun a generation on each.
+Record Disabled(Record record) {
+  record.term = NextGeneration(record.term) - 1;
+  record.phase = Phase::kDisabled;
+  return record;
+}
+
 bool IsNewer(const Record& a, const Record& b) {
   return std::tie(a.term, a.primary, a.version) > std::tie(b.term, b.primary, b.version);
 }

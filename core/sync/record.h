@@ -30,7 +30,7 @@ std::string NodeList(const std::vector<Holder>& holders, std::string_view separa
 // Says whether more than half of them pass the test.
 bool IsMajority(const std::vector<Holder>& seats, absl::FunctionRef<bool(const Holder&)> test);
 
-enum class Phase : uint8_t { kOn, kDisabling, kDisabled };
+enum class Phase : uint8_t { kEnabling, kOn, kDisabling, kDisabled };
 
 // Slots that a shard has stopped serving, until it learns whether the target has taken them.
 struct Release {
@@ -68,6 +68,12 @@ inline constexpr uint64_t kMaxTerm = uint64_t{1} << 62;
 inline uint64_t NextGeneration(uint64_t term) {
   return (term / kTermsPerGeneration + 1) * kTermsPerGeneration;
 }
+
+inline bool IsInForce(const Record* record) {
+  return record != nullptr && record->phase != Phase::kDisabled;
+}
+// Returns the record that ends the generation of this one.
+Record Disabled(Record record);
 
 // Orders the records of one shard.
 bool IsNewer(const Record& a, const Record& b);

@@ -72,7 +72,7 @@ bool Store::Merge(const Record& record) {
 
 bool Store::IsCurrent(const Record& record) const {
   const Entry* const entry = Find(record.shard);
-  if (entry == nullptr || entry->record.phase == Phase::kDisabled) return false;
+  if (entry == nullptr || !IsInForce(&entry->record)) return false;
   return !IsNewer(entry->record, record) || bugs_.Has(Bug::kSyncNewerRecord);
 }
 

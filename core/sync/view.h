@@ -22,6 +22,7 @@ struct NodeView {
   std::string zone = {};
   bool primary = false;
   bool capable = true;     // it is known to run Gossamer
+  bool foreign = false;    // it is known to run something else
   bool suspected = false;  // PFAIL or FAIL, or it refuses connections
   bool failed = false;     // FAIL
 };
@@ -38,6 +39,14 @@ struct ClusterView {
   bool IsMember(std::string_view id) const {
     const NodeView* const node = Find(id);
     return node != nullptr && node->shard == shard;
+  }
+  // Returns another member that may run Gossamer and passes the test, or null.
+  template <class Test>
+  const NodeView* FindSibling(Test test) const {
+    const auto found = std::ranges::find_if(nodes, [&](const NodeView& node) {
+      return node.shard == shard && node.id != myself && !node.foreign && test(node.id);
+    });
+    return found == nodes.end() ? nullptr : &*found;
   }
   bool is_primary() const { return primary == myself; }
 

@@ -87,6 +87,28 @@ class Failover(Case):
                 primary.start()
             cluster.until_settled(shards)
 
+    def test_a_shard_needs_no_other_primary(self):
+        shard, *others = self.form(3, 1, 1, sync_witnesses=0, cluster_require_full_coverage="no")
+        with self.load([shard]) as workload:
+            for other in others:
+                other.primary.kill()
+            shard.primary.pause()
+            workload.until_write(shard, shard.replicas)
+            for replica in shard.replicas:
+                until(lambda: "cluster_state:ok" in replica("CLUSTER", "INFO"), "the cluster state to be ok")
+            shard.primary.kill()
+            # Neither its whole shard nor the voters can grant the successor a lease.
+            time.sleep(2 * self.timeout_ms / 1000)
+            successor, = [one for one in shard.replicas if sync_info(one)["state"] == "serving"]
+            self.assertEqual(successor("EVAL", "return redis.call('set', KEYS[1], 1)", 1, "b"), "OK")
+
+    def test_no_replica_migrates_to_a_shard_without_one(self):
+        rich, poor, _ = self.form(3, 2, 1)
+        poor.replicas[0].kill()
+        # A primary is offered a replica after 5 s without one.
+        time.sleep(8)
+        self.assertEqual(sync_info(rich.primary)["in_sync_copies"], "3")
+
     def test_the_death_of_the_witness_stops_nothing(self):
         shard, = self.form(2, spares=1)
         with self.load([shard]):

@@ -17,7 +17,8 @@ namespace {
 bool operator==(const DataFacts& a, const DataFacts& b) {
   return a.repl_offset == b.repl_offset && a.link_up == b.link_up && a.data_fresh == b.data_fresh &&
          a.has_keys == b.has_keys && a.writes_paused == b.writes_paused &&
-         a.has_functions == b.has_functions && a.loaded == b.loaded && a.copying == b.copying;
+         a.has_functions == b.has_functions && a.loaded == b.loaded && a.copying == b.copying &&
+         a.sync_term == b.sync_term;
 }
 
 proto::InputLogHeader HeaderOf(const RecordedNode::Start& start, uint64_t salt, Now now) {
@@ -291,6 +292,7 @@ void RecordedNode::OnData(const DataFacts& facts) {
   out->set_has_functions(facts.has_functions);
   out->set_loaded(static_cast<uint32_t>(facts.loaded));
   out->set_copying(facts.copying);
+  out->set_sync_term(static_cast<uint32_t>(facts.sync_term));
   log_->Write(*input);
 }
 

@@ -46,8 +46,16 @@ std::vector<SlotKeys> KeysOf(const proto::Input& in) {
 
 DataFacts FactsOf(const proto::InputFacts& in) {
   const auto loaded = std::min(in.loaded(), static_cast<uint32_t>(LoadedData::kUnreplicated));
-  return {in.repl_offset(),   in.link_up(),       Instant{in.data_fresh_us()},     in.has_keys(),
-          in.writes_paused(), in.has_functions(), static_cast<LoadedData>(loaded), in.copying()};
+  const auto term = std::min(in.sync_term(), static_cast<uint32_t>(SyncTerm::kFollowed));
+  return {in.repl_offset(),
+          in.link_up(),
+          Instant{in.data_fresh_us()},
+          in.has_keys(),
+          in.writes_paused(),
+          in.has_functions(),
+          static_cast<LoadedData>(loaded),
+          in.copying(),
+          static_cast<SyncTerm>(term)};
 }
 
 // Says whether a host can have had these times after `before`; no sum of such ones overflows.

@@ -118,7 +118,9 @@ class Explainer {
     if (leases.resumption)
       Line("  It has abandoned a manual failover and is checking whether its replica won.");
     if (!leases.needed) return;
-    if (now_ < leases.begin) {
+    if (s_.holds_sync_term()) {
+      Line("  It needs no lease, as it holds a term of synchronous replication.");
+    } else if (now_ < leases.begin) {
       Line("  It is waiting for the previous primary's lease to expire, at most ",
            SpanText(leases.begin - now_), " more.");
     } else if (now_ < leases.end) {

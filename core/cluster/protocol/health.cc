@@ -11,6 +11,14 @@ constexpr int64_t kWritableDelayMs = 2000;
 constexpr int64_t kMinRejoinDelayMs = 500;
 constexpr int64_t kMaxRejoinDelayMs = 5000;
 
+// A replica's link can stay up for a long time after its primary has gone silent.
+bool ReliesOnSyncTerm(const State& s) {
+  const NodeKey primary = s.my_primary();
+  if (!primary.valid()) return s.holds_sync_term();
+  return s.data.sync_term == SyncTerm::kFollowed &&
+         !s.peers.Has(primary, flag::kPfail | flag::kFail);
+}
+
 }  // namespace
 
 void CountVoters(State& s) {
@@ -34,11 +42,14 @@ void UpdateClusterState(Turn& t) {
   h.safe_to_join = true;
 
   const bool covered = s.slots.assigned() == kSlots && !h.failed_owner;
-  const bool leased = HoldsLease(s, t.ms) || t.ms < s.leases.clients_wait_until;
+  const bool has_term = ReliesOnSyncTerm(s);
+  const bool leased = has_term || HoldsLease(s, t.ms) || t.ms < s.leases.clients_wait_until;
   StateReason reason = leased ? StateReason::kNone : StateReason::kNoLease;
   if (s.data_check) reason = StateReason::kDataCheck;
   if (s.options.require_full_coverage && !covered) reason = StateReason::kNotFullCoverage;
-  if (h.reachable < s.quorum() && !s.rules.bugs.Has(Bug::kMinorityServes)) {
+  // A minority cannot mark the other voters FAIL, but their slots are not covered either.
+  const bool needs_majority = !has_term || s.options.require_full_coverage;
+  if (h.reachable < s.quorum() && needs_majority && !s.rules.bugs.Has(Bug::kMinorityServes)) {
     reason = StateReason::kMinority;
     h.minority = t.ms;
   }
@@ -48,7 +59,7 @@ void UpdateClusterState(Turn& t) {
     return;
   }
   const int64_t rejoin_delay = std::clamp(s.timeout_ms(), kMinRejoinDelayMs, kMaxRejoinDelayMs);
-  if (ok && s.i_am_primary() && t.ms - h.minority < rejoin_delay) return;
+  if (ok && s.i_am_primary() && !has_term && t.ms - h.minority < rejoin_delay) return;
   h.ok = ok;
   h.reason = reason;
   t.Event({.type = EventType::kStateChanged, .reason = reason, .value = ok ? 1 : 0});
@@ -56,7 +67,7 @@ void UpdateClusterState(Turn& t) {
 
 void StopAsSilent(Turn& t) {
   Health& h = t.s.health;
-  if (t.s.i_am_replica()) return;
+  if (t.s.i_am_replica() || t.s.holds_sync_term()) return;
   h.minority = t.ms;
   if (!h.ok) return;
   h.ok = false;

@@ -221,8 +221,9 @@ void CountGrants(Turn& t) {
       IsFresh(t, by_shard) ? kLongAgo : CountVoterGrants(t, GrantsForQuorum(t), t.ms);
   ResumeIfSafe(t, by_shard != kLongAgo, by_voters != kLongAgo);
   TakeRequestedEpoch(t);
-  if (HoldsLease(s, t.ms) || t.ms >= leases.clients_wait_until) ReleaseClients(t);
-  if (s.health.ok != HoldsLease(s, t.ms)) t.Todo(todo::kUpdateState);
+  const bool may_serve = HoldsLease(s, t.ms) || s.holds_sync_term();
+  if (may_serve || t.ms >= leases.clients_wait_until) ReleaseClients(t);
+  if (s.health.ok != may_serve) t.Todo(todo::kUpdateState);
 }
 
 void AskForLeases(Turn& t) {

@@ -22,7 +22,8 @@ int64_t LeaseRenewalMs(const State& s);
 bool HoldsLease(const State& s, MonoMs now);
 // When the lease ends; kNever if none is needed, Instant{} before the first one. A host serves no
 // key from then on, whatever the cluster's state says: a process that was stopped may read a
-// command before its cron runs.
+// command before its cron runs. With SyncTerm::kHeld the lease is still kept, since it
+// also confirms this node as a voter for other shards, but the host does not apply it.
 Instant LeaseEnd(const State& s);
 // True for a voter that may have been replaced. Its grants give no lease, but they confirm other
 // voters, so that voters which all lack a lease get one in two rounds.

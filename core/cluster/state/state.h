@@ -54,6 +54,14 @@ struct HostTables {
   std::span<const std::byte> ahead;
 };
 
+// A term of synchronous replication excludes a successor. So its holder serves without a lease and
+// without a majority of the voters.
+enum class SyncTerm : uint8_t {
+  kNone,
+  kHeld,
+  kFollowed,  // this replica is linked to the holder
+};
+
 // What the data side of this member last said. The host refreshes it before any input whose
 // handling may need it.
 struct DataFacts {
@@ -68,6 +76,7 @@ struct DataFacts {
   bool has_functions = false;
   LoadedData loaded = LoadedData::kLatest;
   bool copying = false;  // a primary is receiving the data of ClusterNode::copy_source()
+  SyncTerm sync_term = SyncTerm::kNone;
 };
 
 // A replica's attempt to be elected. SOURCE: core/cluster/PROTOCOL.md 12.
@@ -277,6 +286,7 @@ struct State {
   bool i_am_primary() const { return peers.IsPrimary(myself); }
   bool i_am_replica() const { return peers.IsReplica(myself); }
   bool i_am_voting() const { return peers.IsVoting(myself); }
+  bool holds_sync_term() const { return data.sync_term == SyncTerm::kHeld; }
   bool SameShard(NodeKey a, NodeKey b) const {
     return peers.facts(a).shard_id == peers.facts(b).shard_id;
   }

@@ -289,8 +289,7 @@ class Dispatcher {
     access.asking = session_.asking || command_->Has(CommandFlag::kAsking);
     access.ipv6 = session_.ipv6;
     access.tls = session_.tls;
-    access.lease_over =
-        data_.now.mono >= data_.lease_end && (access.write || !data_.Has(Bug::kReadsIgnoreLease));
+    access.lease_over = data_.lease_over() && (access.write || !data_.Has(Bug::kReadsIgnoreLease));
     if (IsOpen(*data_.routing, slot)) {
       SurveyOpenSlot(data_, session_, *command_, request_.words, &access);
     }

@@ -136,7 +136,7 @@ std::string ScriptCaller::KeyRefusal(const Command& command) {
   // The slot was open to the client that declared its keys.
   access.asking = data_.routing->importing.contains(slot);
   access.present = access.keys;
-  access.lease_over = data_.now.mono >= data_.lease_end;
+  access.lease_over = data_.lease_over();
   if (!Redirection(*data_.routing, slot, access).empty()) {
     return "ERR Script attempted to access a non local key in a cluster node";
   }

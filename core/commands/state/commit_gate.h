@@ -58,11 +58,12 @@ class CommitGate {
   State state = State::kOff;
   uint64_t term = 0;
   int64_t committed = -1;
-  std::string refusal;        // of all commands on keys
-  std::string write_refusal;  // of those that write
-  SlotSet released;           // to another shard, whatever the routing says
-  SlotSet reserved;           // not to be imported: the record has them, or is handing them over
-  bool poll_wanted = false;   // something has come in that may change these fields
+  std::string refusal;          // of all commands on keys
+  std::string write_refusal;    // of those that write
+  SlotSet released;             // to another shard, whatever the routing says
+  SlotSet reserved;             // not to be imported: the record has them, or is handing them over
+  bool replaces_lease = false;  // the cluster's lease does not apply
+  bool poll_wanted = false;     // something has come in that may change these fields
 
   uint64_t next_round = 1;  // it begins after all requests that have run
   uint64_t confirmed_round = 0;

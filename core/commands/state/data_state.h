@@ -238,6 +238,7 @@ struct DataState {
 
   bool Has(Bug bug) const { return options.bugs.Has(bug); }
   bool writes_paused() const { return pauses.writes_until() > now.mono; }
+  bool lease_over() const { return now.mono >= lease_end && !commit.replaces_lease; }
   // Says whether this node has data with which it may take over from its primary.
   bool electable() const { return complete && primary.error.empty(); }
   bool withholds_stale_data() const {

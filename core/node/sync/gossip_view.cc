@@ -24,13 +24,15 @@ sync_replication::ClusterView GossipView(const State& s, const Routing& routing,
     const PeerFacts& facts = s.peers.facts(node);
     const Endpoint endpoint = config.ForReplicas(facts.address.endpoint);
     const bool myself = node == s.myself;
+    const bool capable = myself || s.peers.KnowsLeases(node);
     view.nodes.push_back({.id = s.peers.name(node).str(),
                           .shard = myself ? view.shard : facts.shard_id.str(),
                           .host = std::string(endpoint.ip.view()),
                           .port = endpoint.port,
                           .zone = facts.address.availability_zone,
                           .primary = s.peers.IsPrimary(node),
-                          .capable = myself || s.peers.KnowsLeases(node),
+                          .capable = capable,
+                          .foreign = !capable && s.peers.HasInLink(node),
                           .suspected = !myself && SeemsDown(s, node),
                           .failed = s.peers.Has(node, flag::kFail)});
   }

@@ -91,7 +91,7 @@ void SlotHandover::Release() {
   if (ready == nullptr) return;
   const NodeView* const target = participant_.view().Find(ready->target);
   if (target == nullptr || proposed().phase != Phase::kOn) {
-    return data_.migrations.Fail(ready, "The target is unknown, or sync replication is ending");
+    return data_.migrations.Fail(ready, "The target is unknown, or the mode is being changed");
   }
   const sync_replication::Release release{ready->name, target->shard, ready->target_term,
                                           ready->slots};

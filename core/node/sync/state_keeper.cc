@@ -53,7 +53,7 @@ bool StateKeeper::MayAcknowledge() {
   }
   const CopyProof& stored = store_.state().proof;
   // A proof from before a reboot says nothing about what this kernel has been given.
-  const bool outdated = durability == Durability::kWritten && stored.boot_id != boot_id();
+  const bool outdated = durability != Durability::kNone && stored.boot_id != boot_id();
   const bool holds = store_.PromisesAtMost(durability);
   if (holds && stored.durability == durability && !outdated) return true;
   if (data_.now.mono < next_attempt_) return holds;

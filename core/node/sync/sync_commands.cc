@@ -62,6 +62,7 @@ void SyncHost::OnRequest(Call& call) {
   }
   sync_replication::Answer answer;
   if (request->kind != Kind::kHandover) {
+    if (request->shard == data_.routing->shard_id && viewed_ != data_.routing) RefreshView();
     // A promise counts from the real time, which is later than that of the turn.
     AdvanceTime(env_.clock.Read(), &data_.now);
     answer = participant_.OnRequest(*request, suspected, data_.now.mono);

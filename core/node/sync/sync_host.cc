@@ -85,6 +85,7 @@ Instant SyncHost::Work() {
   constexpr Duration kTick = Millis(10);
   if (!Activate()) {
     contacts_.clear();
+    data_.commit.poll_wanted = false;
     return kNever;
   }
   CommitGate& gate = data_.commit;
@@ -170,6 +171,9 @@ void SyncHost::UpdateGate() {
                                                                          : kMinReplicasError;
   gate.refusal = refusal;
   gate.write_refusal = refusal.empty() && !leader->HasMinReplicas() ? kMinReplicasError : refusal;
+  // Until then a member may lack the record, and would serve if it were elected.
+  gate.replaces_lease = leader->record().phase != sync_replication::Phase::kEnabling &&
+                        stall != Leader::Stall::kNoMajority;
 }
 
 void SyncHost::ChangeGate(CommitGate::State state, uint64_t term) {
@@ -197,12 +201,18 @@ void SyncHost::ChangeGate(CommitGate::State state, uint64_t term) {
   gate.state = state;
   gate.term = term;
   gate.committed = -1;
+  gate.replaces_lease = false;
   gate.confirmed_round = 0;
   gate.lease_end = gate.lease_renewal = {};
   gate.refusal = gate.write_refusal = state == kWaiting ? kNoTermError : "";
   if (term != 0) data_.log.Activate();
   if (term != 0 && data_.log.end() == 0) data_.log.AppendPlain({"PING"});
   if (state == kServing) gate.Reset(data_.log);
+}
+
+SyncTerm SyncHost::term() const {
+  if (data_.commit.replaces_lease) return SyncTerm::kHeld;
+  return followed_term_ && parts_.primary->up() ? SyncTerm::kFollowed : SyncTerm::kNone;
 }
 
 // ---- The link to the primary ----

@@ -68,6 +68,7 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   bool in_sync() const { return participant_.in_sync(); }
   // Says whether the shard's record decides whether this node may take over.
   bool has_record() const { return active_ && has_copy(); }
+  SyncTerm term() const;
 
  private:
   struct Contact {

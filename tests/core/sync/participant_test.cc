@@ -26,6 +26,7 @@ struct TestNode final : Participant::Host {
   Participant participant{options, bugs, this};
   int64_t log_end = 1;
   bool up = true;
+  bool heard = true;  // by gossip, since the others have started
   bool disk_works = true;
   std::optional<bool> takeover;
 };
@@ -53,7 +54,10 @@ class ParticipantTest : public ::testing::Test {
       view.node_timeout = Seconds(1);
       view.owns_slots = primary == id;
       for (const auto& [name, node] : nodes_) {
-        view.nodes.push_back({.id = name, .shard = name == "w" ? "t" : "s", .suspected = !node.up});
+        view.nodes.push_back({.id = name,
+                              .shard = name == "w" ? "t" : "s",
+                              .capable = node.heard,
+                              .suspected = !node.up});
       }
       nodes_[id].participant.SetView(view);
     }
@@ -109,7 +113,8 @@ TEST_F(ParticipantTest, ARecordGrowsToAllCopiesAndSeats) {
 }
 
 TEST_F(ParticipantTest, EnablingWaitsForAMemberThatMayHaveARecord) {
-  nodes_["b"].up = false;
+  nodes_["b"].up = nodes_["b"].heard = false;
+  Elect("a");
   ASSERT_TRUE(a().Enable({}).ok());
   Pass(Seconds(3));
   EXPECT_EQ(a().role(), Role::kOff);
@@ -117,10 +122,41 @@ TEST_F(ParticipantTest, EnablingWaitsForAMemberThatMayHaveARecord) {
   const Record old{
       .shard = "s", .term = 3, .primary = "a", .copies = {{"a", 99}}, .seats = {{"a", 99}}};
   ASSERT_TRUE(b().store().Merge(old));
-  nodes_["b"].up = true;
+  nodes_["b"].up = nodes_["b"].heard = true;
+  Elect("a");
   Pass(Seconds(1));
   EXPECT_EQ(a().role(), Role::kWaiting);
   EXPECT_EQ(*a().record(), old);
+}
+
+TEST_F(ParticipantTest, APrimaryThatWasPromotedBeforeTheRecordReachedItKeepsItsData) {
+  ASSERT_TRUE(a().Enable({}).ok());
+  while (a().record() == nullptr) {
+    nodes_["b"].up = a().status().missing.find("member b") != std::string::npos;
+    Pass(Millis(10));
+  }
+  Pass(Seconds(1));
+  EXPECT_EQ(a().record()->phase, Phase::kEnabling);
+  EXPECT_THAT(a().status().missing, HasSubstr("until the member b has answered"));
+  nodes_["b"].up = true;
+  Elect("b");
+  Pass(Seconds(2));
+  EXPECT_EQ(b().role(), Role::kOff);
+  EXPECT_EQ(a().role(), Role::kOff);
+  EXPECT_EQ(nodes_["a"].takeover, std::nullopt);
+  EXPECT_EQ(a().record()->primary, "b") << "or a would release the replies that it holds";
+  ASSERT_TRUE(b().Enable({}).ok());
+  Pass(Seconds(1));
+  EXPECT_EQ(b().record()->phase, Phase::kOn);
+  EXPECT_TRUE(a().in_sync());
+}
+
+TEST_F(ParticipantTest, TheDirectiveTakesEffectAfterAMigrationThatWasUnderWay) {
+  nodes_["a"].options.enabled = true;
+  a().Step({.busy = true}, now_);
+  EXPECT_EQ(a().record(), nullptr);
+  Pass(Seconds(1));
+  EXPECT_EQ(a().role(), Role::kServing);
 }
 
 TEST_F(ParticipantTest, OneMessageCannotUseUpTheTerms) {

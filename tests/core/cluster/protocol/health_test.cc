@@ -104,6 +104,22 @@ TEST_F(HealthTest, TheReasonFollowsWithoutAnEvent) {
   EXPECT_TRUE(c_.effects().empty());
 }
 
+// ---- Synchronous replication ----
+
+TEST_F(HealthTest, TheHolderOfATermNeedsAMajorityOnlyForFullCoverage) {
+  c_.s().data.sync_term = SyncTerm::kHeld;
+  c_.peers().SetFlags(a_, flag::kPfail);
+  c_.peers().SetFlags(b_, flag::kPfail);
+  Update();
+  EXPECT_EQ(health().reason, StateReason::kMinority);
+  c_.s().options.require_full_coverage = false;
+  Update();
+  EXPECT_TRUE(health().ok) << "and it has no rejoin delay";
+  c_.s().data.sync_term = SyncTerm::kFollowed;
+  Update();
+  EXPECT_FALSE(health().ok) << "that is from before its promotion";
+}
+
 // ---- Coming back from a minority ----
 
 TEST_F(HealthTest, APrimaryRejoinsAfterTheTimeoutWithinBounds) {

@@ -37,6 +37,18 @@ TEST(LeaseTest, EndsWithinTheTimeoutOfTheLastAnswer) {
   EXPECT_EQ(x.c.s().health.reason, StateReason::kNoLease);
 }
 
+TEST(LeaseTest, ATermOfSynchronousReplicationStandsInForIt) {
+  Shards x(Shards::kPrimary);
+  x.Run(Seconds(5), {x.r, x.b, x.d});
+  x.c.s().data.sync_term = SyncTerm::kHeld;
+  x.Run(Seconds(15), {});
+  EXPECT_TRUE(x.ok());
+  EXPECT_FALSE(x.leased()) << "the host needs its end as soon as the term is over";
+  x.c.s().data.sync_term = SyncTerm::kNone;
+  x.Run(Millis(100), {});
+  EXPECT_FALSE(x.ok());
+}
+
 TEST(LeaseTest, CountsFromTheRequestThatTheAnswerNames) {
   Shards x(Shards::kPrimary);
   x.Run(Millis(100), {});

@@ -1,0 +1,54 @@
+// A Creation decides when a primary makes a record for a shard that has none in force. SOURCE:
+// core/sync/README.md, "Creating". Thread safety: none.
+#ifndef GOSSAMER_CORE_SYNC_CREATION_H_
+#define GOSSAMER_CORE_SYNC_CREATION_H_
+
+#include <cstdint>
+#include <set>
+#include <string>
+
+#include "core/sync/record.h"
+#include "core/sync/view.h"
+
+namespace gossamer::sync_replication {
+
+class Creation {
+ public:
+  enum class Due : uint8_t {
+    kNothing,
+    kForNewShard,  // no member can have served without a record
+    kOnRequest,    // all members have said that they have none
+  };
+
+  // `directive` is the value of sync-replication, in all calls.
+  void Start(bool directive) { directive_ = directive; }
+  // The shard has had no record, although this node may own slots.
+  void NoteFirstStart(bool directive) { new_shard_ = directive; }
+
+  // An operator asks for the mode, or no longer does.
+  void Request();
+  void Cancel() { requested_ = false; }
+  void NoteNoRecord(const std::string& member) { without_record_.insert(member); }
+
+  // `record` is the one that this node has of its shard, or null.
+  Due Update(const ClusterView& view, const DataView& data, bool directive, const Record* record);
+
+  // The directive at the last update.
+  bool directive() const { return directive_; }
+  bool requested() const { return requested_; }
+  // The node must not serve without a record, since it may have lost one.
+  bool needs_record() const { return needs_record_; }
+  // Returns a member for whose answer a request waits, or null.
+  const NodeView* UnaskedMember(const ClusterView& view) const;
+
+ private:
+  bool directive_ = false;
+  bool new_shard_ = false;
+  bool requested_ = false;
+  bool needs_record_ = false;
+  std::set<std::string> without_record_;
+};
+
+}  // namespace gossamer::sync_replication
+
+#endif  // GOSSAMER_CORE_SYNC_CREATION_H_
