@@ -359,6 +359,21 @@ std::string World::SyncObstacle(NodeIndex node) const {
   return workload() == nullptr ? "" : workload()->data().SyncObstacle(node.value);
 }
 
+std::vector<NodeIndex> World::SyncQuorum(NodeIndex index) const {
+  if (workload() == nullptr || node(index) == nullptr) return {};
+  std::vector<NodeIndex> nodes;
+  for (const std::string& id : workload()->data().SyncQuorum(index.value)) {
+    const std::optional<NodeName> name = NodeName::Parse(id);
+    const NodeKey key = name ? node(index)->state().peers.Find(*name) : kNoKey;
+    nodes.push_back(key.valid() ? IndexOf(key) : NodeIndex{});
+  }
+  return nodes;
+}
+
+bool World::LacksWrites(NodeIndex node) const {
+  return workload() != nullptr && workload()->data().LacksWrites(node.value);
+}
+
 const Workload* World::workload() const { return impl_->workload.get(); }
 
 }  // namespace gossamer::sim

@@ -71,6 +71,10 @@ class World {
   const Workload* workload() const;
   // Returns why synchronous replication keeps this primary from serving, or nothing.
   std::string SyncObstacle(NodeIndex node) const;
+  // See DataNodes::SyncQuorum. A node that this one does not know is NodeIndex{}.
+  std::vector<NodeIndex> SyncQuorum(NodeIndex node) const;
+  // Says whether the data of a replica keep it from being elected.
+  bool LacksWrites(NodeIndex node) const;
 
  private:
   struct Impl;

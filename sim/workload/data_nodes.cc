@@ -237,6 +237,24 @@ std::string DataNodes::SyncObstacle(uint32_t node) const {
   return process->data().sync_status().missing;
 }
 
+std::vector<std::string> DataNodes::SyncQuorum(uint32_t node) const {
+  const NodeProcess* const process = impl_->machines.process(node);
+  if (process == nullptr || !process->data().data().commit.enabled()) return {};
+  const sync_replication::Status status = process->data().sync_status();
+  if (!status.record) return {};
+  const bool alone = status.confirmed && status.record->copies.size() == 1;
+  std::vector<std::string> ids;
+  for (const auto& holder : alone ? status.record->copies : status.record->seats) {
+    ids.push_back(holder.node);
+  }
+  return ids;
+}
+
+bool DataNodes::LacksWrites(uint32_t node) const {
+  const NodeProcess* const process = impl_->machines.process(node);
+  return process != nullptr && !process->status().complete;
+}
+
 uint32_t DataNodes::VersionOf(uint32_t node, uint32_t key) const {
   return impl_->audit.VersionOf(node, key);
 }

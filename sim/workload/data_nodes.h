@@ -87,6 +87,11 @@ class DataNodes {
   // Returns what a primary lacks if synchronous replication makes it refuse all commands on keys,
   // and nothing otherwise.
   std::string SyncObstacle(uint32_t node) const;
+  // Returns the IDs of the nodes of which this one needs a majority to serve: its shard's
+  // committee, or itself if it has the only copy. Without synchronous replication there are none.
+  std::vector<std::string> SyncQuorum(uint32_t node) const;
+  // Says whether the data of a replica keep it from being elected.
+  bool LacksWrites(uint32_t node) const;
 
   // ---- Clients ----
 

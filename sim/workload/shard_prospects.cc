@@ -87,24 +87,22 @@ std::string ShardProspects::ShardObstacle(const std::string& shard) const {
   return copies > wanted ? "" : "fewer replicas run than a write needs";
 }
 
-// The rules of the ordinary protocol apply in addition to the record.
-std::string ShardProspects::ClusterObstacle() const {
+std::string ShardProspects::ClusterObstacle(const std::string& own) const {
   std::set<std::string> shards;
   std::set<std::string> voting;
-  bool full_coverage = false;
   for (const Running& node : running_) {
     for (const auto& [number, shard] : node.owners) shards.insert(shard);
     if (node.owners.contains(node.routing->myself)) voting.insert(node.routing->shard_id);
-    full_coverage = full_coverage || node.config->cluster.require_full_coverage;
   }
-  if (shards.size() > 2 && voting.size() * 2 <= shards.size()) return "most voters are down";
-  const auto stays_down = [&](const std::string& shard) {
+  const bool down = std::ranges::any_of(shards, [&](const std::string& shard) {
     return !voting.contains(shard) && !ShardObstacle(shard).empty();
-  };
-  // Of two voters, each needs the other. The committee replaces one that is down, if it can.
-  if (shards.size() == 2 && std::ranges::any_of(shards, stays_down)) return "a voter is down";
-  const bool uncovered = full_coverage && std::ranges::any_of(shards, stays_down);
-  return uncovered ? "another shard is down, and full coverage is required" : "";
+  });
+  for (const Running* member : MembersOf(own)) {
+    if (down && member->config->cluster.require_full_coverage) {
+      return "another shard is down, and full coverage is required";
+    }
+  }
+  return "";
 }
 
 std::string ShardProspects::Obstacle(Slot slot) const {
@@ -112,8 +110,9 @@ std::string ShardProspects::Obstacle(Slot slot) const {
   if (shards.empty()) return "no running node knows an owner";
   for (const std::string& shard : shards) {
     if (std::string obstacle = ShardObstacle(shard); !obstacle.empty()) return obstacle;
+    if (std::string obstacle = ClusterObstacle(shard); !obstacle.empty()) return obstacle;
   }
-  return ClusterObstacle();
+  return "";
 }
 
 std::string ShardProspects::Missing(Slot slot) const {

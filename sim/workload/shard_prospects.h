@@ -44,7 +44,7 @@ class ShardProspects {
   // Returns the shards that any node takes for the owner, and both sides of an open handover.
   std::set<std::string> ShardsOf(Slot slot) const;
   std::string ShardObstacle(const std::string& shard) const;
-  std::string ClusterObstacle() const;
+  std::string ClusterObstacle(const std::string& own) const;
 
   const int64_t replicas_for_write_;
   std::vector<Running> running_;

@@ -56,8 +56,8 @@ uint32_t Workload::OwnerOf(Slot slot) {
   for (uint32_t i = 0; i < servers_.size(); ++i) {
     const ClusterNode* node = servers_.node(i);
     if (node == nullptr || servers_.ReadyAt(i) == kNever) continue;
-    if (servers_.NowOf(i).mono >= node->lease_end()) continue;
     const State& s = node->state();
+    if (servers_.NowOf(i).mono >= node->lease_end() && !s.holds_sync_term()) continue;
     if (!s.health.ok || !s.i_am_primary() || s.slots.owner(slot) != s.myself) continue;
     if (IsHeldBack(data_.machines().process(i), slot)) continue;
     const Epoch epoch = s.peers.facts(s.myself).config_epoch;

@@ -107,8 +107,11 @@ void WriteAudit::NoteRun(uint32_t node, uint32_t version, uint32_t before) {
   const Slot slot = KeySlot(KeyText(history_.at(version).key));
   history_.Run(version, before, node, now());
   permitted_.NoteWrite(version, slot);
+  // The stream of a replaced primary does not show that a copy has its successor's earlier writes.
+  const bool replaced = history_.at(version).excused;
   if (spoiled_.test(slot)) history_.Excuse(version);
-  if (p.data.log.active()) marks_[p.data.log.id()].push_back({p.data.log.end(), now()});
+  if (replaced || !p.data.log.active()) return;
+  marks_[p.data.log.id()].push_back({p.data.log.end(), now()});
 }
 
 void WriteAudit::NoteDeletion(uint32_t version) {

@@ -4,7 +4,6 @@
 #include "absl/strings/str_format.h"
 #include "core/cluster/cluster_node.h"
 #include "sim/model/world.h"
-#include "sim/scenario/expect/durable_promise.h"
 
 namespace gossamer::sim {
 namespace {
@@ -32,8 +31,12 @@ class WorldProbe : public ClusterProbe {
     const ClusterNode* core = world_.node(node);
     return core == nullptr ? defaults_ : core->state().options;
   }
-  bool committees_elect() const override {
-    return world_.scenario().shards <= 2 && StartsWithSyncReplication(world_.scenario());
+  std::vector<NodeIndex> sync_quorum(NodeIndex node) const override {
+    return world_.SyncQuorum(node);
+  }
+  bool lacks_writes(NodeIndex node) const override { return world_.LacksWrites(node); }
+  bool holds_sync_term(NodeIndex node) const override {
+    return world_.node(node)->state().holds_sync_term();
   }
   std::string sync_obstacle(NodeIndex node) const override { return world_.SyncObstacle(node); }
   Duration replica_lag() const override { return world_.scenario().replication.lag; }
@@ -67,6 +70,7 @@ class WorldProbe : public ClusterProbe {
   }
   bool has_leases(NodeIndex node) const override { return world_.node(node)->state().rules.leases; }
   Instant lease_end(NodeIndex node) const override {
+    if (holds_sync_term(node)) return kNever;
     const Instant end = world_.node(node)->lease_end();
     return end == kNever ? end : end - world_.monotonic_gain(node);
   }

@@ -79,8 +79,11 @@ class ClusterProbe {
   // These say whether the node's rules have leases, and when it stops serving without a new one.
   virtual bool has_leases(NodeIndex /*node*/) const { return false; }
   virtual Instant lease_end(NodeIndex /*node*/) const { return kNever; }
-  // Says whether the cluster has synchronous replication, and too few shards for the voters.
-  virtual bool committees_elect() const { return false; }
+  // The nodes of which it needs a majority in place of the voters; none in asynchronous shards.
+  virtual std::vector<NodeIndex> sync_quorum(NodeIndex /*node*/) const { return {}; }
+  // Its data are incomplete, or outside the in-sync set.
+  virtual bool lacks_writes(NodeIndex /*node*/) const { return false; }
+  virtual bool holds_sync_term(NodeIndex /*node*/) const { return false; }
   // Returns why synchronous replication keeps this primary from serving, or nothing.
   virtual std::string sync_obstacle(NodeIndex /*node*/) const { return {}; }
   // Says whether the node's rules believe a peer's outdated word that it is a replica.

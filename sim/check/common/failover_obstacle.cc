@@ -39,6 +39,7 @@ class Candidacy {
       : probe_(probe),
         s_(*probe.state(replica)),
         name_(NodeText(replica)),
+        lacks_writes_(probe.lacks_writes(replica)),
         primary_(s_.my_primary()),
         needed_(s_.peers.voters().size / 2 + 1) {
     for (const NodeKey key : s_.peers.order()) {
@@ -59,6 +60,11 @@ class Candidacy {
   Obstacle Automatic() const {
     const bool manual = s_.manual_failover.active() && s_.manual_failover.can_start;
     if (s_.options.replica_no_failover && !manual) {
+      if (lacks_writes_) {
+        return {ObstacleStage::kForbidden,
+                absl::StrCat("its replica ", name_, " has no complete copy of the data"),
+                "have no complete copy of the data"};
+      }
       return {ObstacleStage::kForbidden,
               absl::StrCat("its replica ", name_, " has cluster-replica-no-failover set"),
               "have cluster-replica-no-failover set"};
@@ -250,6 +256,7 @@ class Candidacy {
   const ClusterProbe& probe_;
   const State& s_;
   std::string name_;
+  const bool lacks_writes_;
   NodeKey primary_;
   size_t needed_;
   std::vector<NodeIndex> voters_;  // those that could answer the replica

@@ -20,7 +20,7 @@ std::shared_ptr<const LinkFault> FaultOf(const Incident& incident, size_t nodes)
 }  // namespace
 
 void Reach::Begin(const ClusterProbe* probe, bool voters_only) {
-  all_vote_ = !voters_only && probe->committees_elect();
+  voters_only_ = voters_only;
   probe_ = probe;
   cut_off_.assign(probe->node_count(), false);
   since_.assign(probe->node_count(), Instant{});
@@ -37,12 +37,27 @@ std::vector<uint32_t> Reach::LiveVoters() const {
   for (uint32_t i = 0; i < cut_off_.size(); ++i) {
     const PeerTable* peers = probe_->peers(NodeIndex{i});
     if (peers == nullptr || !probe_->live(NodeIndex{i})) continue;
-    if (peers->IsVoting(peers->myself()) || all_vote_) voters.push_back(i);
+    if (peers->IsVoting(peers->myself())) voters.push_back(i);
   }
   return voters;
 }
 
+bool Reach::ReachesClientPort(uint32_t a, uint32_t b) const {
+  return std::none_of(in_force_.begin(), in_force_.end(), [&](const Cut& cut) {
+    return !cut.fault->bus_only && (cut.fault->Applies(a, b) || cut.fault->Applies(b, a));
+  });
+}
+
 bool Reach::ReachesMost(uint32_t node) const {
+  if (const auto seats = probe_->sync_quorum(NodeIndex{node}); !seats.empty() && !voters_only_) {
+    // As with voters, only those that run count: a partition is not to blame for the others.
+    int64_t lead = 0;
+    for (const NodeIndex seat : seats) {
+      if (seat == NodeIndex{} || !probe_->live(seat)) continue;
+      lead += ReachesClientPort(node, seat.value) ? 1 : -1;
+    }
+    return lead > 0;
+  }
   const auto reached = std::count_if(voters_.begin(), voters_.end(),
                                      [&](uint32_t voter) { return Connected(node, voter); });
   return 2 * static_cast<size_t>(reached) > voters_.size();

@@ -4,7 +4,8 @@
 // voting primaries, itself included; it is cut off otherwise. A cut between two nodes that reach
 // all others cuts nobody off. Reach looks when a partition begins or ends; a link that is cut one
 // way counts as cut. Faults that only slow a node or its links down leave it reachable: whoever
-// declares it dead is wrong. Where committees elect, all live nodes count as voters. It is no
+// declares it dead is wrong. A node of a synchronous shard needs a majority of its committee
+// instead, on the client port. It is no
 // observer by itself: whoever owns one passes the calls on.
 // Thread safety: none.
 #ifndef GOSSAMER_SIM_CHECK_COMMON_REACH_H_
@@ -23,7 +24,7 @@ namespace gossamer::sim {
 
 class Reach {
  public:
-  // `probe` must outlive it. `voters_only`: also where committees elect.
+  // `probe` must outlive it. `voters_only`: also in synchronous shards.
   void Begin(const ClusterProbe* probe, bool voters_only = false);
   // Returns the nodes that the incident cuts off and that were not cut off before, rising. There
   // are none unless it is a partition.
@@ -52,10 +53,11 @@ class Reach {
 
   std::vector<uint32_t> LiveVoters() const;
   bool ReachesMost(uint32_t node) const;
+  bool ReachesClientPort(uint32_t a, uint32_t b) const;
   void LookAtCuts();
 
   const ClusterProbe* probe_ = nullptr;
-  bool all_vote_ = false;
+  bool voters_only_ = false;
   std::vector<bool> cut_off_;   // by node
   std::vector<Instant> since_;  // by node: when it last returned; zero: it was never away
   std::vector<Cut> in_force_;

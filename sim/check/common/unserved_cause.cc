@@ -246,7 +246,7 @@ class SlotDiagnosis {
   // Follows UpdateClusterState, whose Health::reason is out of date during its delays.
   Cause Refusal(NodeIndex node) {
     const State& s = StateOf(node);
-    const bool leased = HoldsLease(s, probe_.now().us / 1000);
+    const bool leased = HoldsLease(s, probe_.now().us / 1000) || s.holds_sync_term();
     const std::string obstacle = probe_.sync_obstacle(node);
     if (s.health.ok && leased && obstacle.empty()) return {};
     const std::string refuses = NodeText(node) + " refuses requests because ";

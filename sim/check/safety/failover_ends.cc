@@ -25,6 +25,12 @@ void FailoverEnds::OnIncidentEnd(Instant at, const Incident& incident) {
   for (Instant& deadline : deadline_) {
     if (deadline != kNever) deadline = std::max(deadline, at + kTimeToEnd);
   }
+  if (!incident.item->is_fault || !SlowsTimers(*incident.item)) return;
+  // The timeout counts on the node's own clock.
+  for (const NodeIndex node : incident.victims) {
+    Instant& deadline = deadline_[node.value];
+    if (deadline != kNever) deadline = deadline + (at - incident.at);
+  }
 }
 
 void FailoverEnds::OnProcess(Instant at, NodeIndex node, ProcessChange change) {

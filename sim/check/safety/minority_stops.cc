@@ -111,7 +111,9 @@ void MinorityStops::OnSecond(Instant at) {
     const bool serves = IsLiveVoter(node) && probe().state_ok(node);
     // Who waits for its disk or for a core serves nobody, and finds out afterwards.
     const bool waits = probe().busy_until(node) > at + Millis(100) || probe().waits_for_core(node);
-    const bool judged = serves && !waits && slow_[i] == 0 && one_way_.empty();
+    const bool exempt =
+        serves && probe().holds_sync_term(node) && !probe().options(node).require_full_coverage;
+    const bool judged = serves && !exempt && !waits && slow_[i] == 0 && one_way_.empty();
     const size_t reached = judged ? ReachedBy(i, voters) : 0;
     if (!judged || reached >= probe().size(node) / 2 + 1) {
       since_[i] = kNever;

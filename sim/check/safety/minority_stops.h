@@ -5,7 +5,8 @@
 // one if some still reach it: what they say of the others puts off the pings to those. A node is in
 // a minority when partitions cut it off both ways, or when too few of the voting primaries that it
 // knows are live. Nodes that are slow, and those that were, are left out for as long: they find
-// everything out late. SOURCE: core/cluster/PROTOCOL.md 8.
+// everything out late. The holder of a term of synchronous replication is judged only if it
+// requires full coverage. SOURCE: core/cluster/PROTOCOL.md 8.
 #ifndef GOSSAMER_SIM_CHECK_SAFETY_MINORITY_STOPS_H_
 #define GOSSAMER_SIM_CHECK_SAFETY_MINORITY_STOPS_H_
 

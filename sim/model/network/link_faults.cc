@@ -54,6 +54,13 @@ bool LinkFaults::Blocked(uint32_t from, uint32_t to) const {
   });
 }
 
+bool LinkFaults::ClientPortBlocked(uint32_t a, uint32_t b) const {
+  return std::any_of(active_.begin(), active_.end(), [a, b](const Entry& e) {
+    return e.fault.kind == LinkFault::Kind::kBlock && !e.fault.bus_only &&
+           (e.fault.Applies(a, b) || e.fault.Applies(b, a));
+  });
+}
+
 // Returns random bits of the packet, or those that its path has in this stretch of time.
 uint64_t LinkFaults::Draw(const Entry& entry, const Packet& packet, Instant at) {
   const LinkFault& fault = entry.fault;

@@ -32,6 +32,7 @@ struct LinkFault {
   // further apart than `reach` are hit.
   uint16_t ring = 0;
   uint16_t reach = 0;
+  bool bus_only = false;                 // kBlock: the client port stays open
   Quantiles latency;                     // kDelay; kSlice: between two pieces
   Duration jitter;                       // kDelay
   uint32_t ppm = 0;                      // share of the packets; kDelay: 0 means all
@@ -74,7 +75,9 @@ class LinkFaults {
   bool Active(uint32_t number) const;
   bool any() const { return !active_.empty(); }
 
+  // These are about the cluster bus, and about the port of clients and replicas.
   bool Blocked(uint32_t from, uint32_t to) const;
+  bool ClientPortBlocked(uint32_t a, uint32_t b) const;  // in either direction
   PathEffect On(const Packet& packet) const;
 
  private:

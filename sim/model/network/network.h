@@ -82,8 +82,10 @@ class Network {
   void LoseHost(uint32_t node);
   void SetHostUp(uint32_t node) { topology_.SetHost(node, true); }
   bool host_up(uint32_t node) const { return topology_.host_up(node); }
-  // Says whether packets get from one to the other and back.
-  bool Reachable(uint32_t a, uint32_t b) const { return topology_.Reachable(a, b); }
+  // Says whether packets get from one to the other's client port and back.
+  bool Reachable(uint32_t a, uint32_t b) const {
+    return host_up(a) && host_up(b) && !topology_.faults().ClientPortBlocked(a, b);
+  }
 
   // ---- Sockets, as a node's process uses them. What is sent leaves at `leave`, which is not
   // before now. ----

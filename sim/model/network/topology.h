@@ -67,7 +67,7 @@ class Topology {
 
   LinkFaults& faults() { return faults_; }
   const LinkFaults& faults() const { return faults_; }
-  // These say whether packets get through in one direction, and in both.
+  // These say whether packets of the cluster bus get through in one direction, and in both.
   bool Passes(uint32_t from, uint32_t to) const {
     return host_up(from) && host_up(to) && !(faults_.any() && faults_.Blocked(from, to));
   }

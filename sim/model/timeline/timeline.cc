@@ -364,6 +364,7 @@ void Timeline::ApplyLinkFault(const TimelineItem& item, Rng* rng, Entry* entry) 
     return;
   }
   fault.kind = LinkKind(item.fault);
+  fault.bus_only = item.mode == "bus";
   fault.from_first = item.direction != Direction::kFrom;
   fault.to_first = item.direction != Direction::kTo;
   fault.latency = Quantiles(item.latency.quantiles);

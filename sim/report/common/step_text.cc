@@ -67,6 +67,7 @@ static_assert(std::size(kActionWords) == static_cast<size_t>(ActionKind::kRebala
 StepWords StepWordsOf(const TimelineItem& item) {
   if (!item.is_fault) return kActionWords[static_cast<size_t>(item.action)];
   if (item.fault == FaultKind::kPartition) {
+    if (item.mode == "bus") return {"a partition of the cluster bus", "cluster bus partition"};
     if (item.direction != Direction::kBoth) {
       return {"a one-way network partition", "one-way network partition"};
     }

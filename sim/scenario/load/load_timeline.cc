@@ -139,7 +139,8 @@ void ReadMode(const MapReader& reader, const KindInfo& kind, TimelineItem* item)
   const std::vector<std::string_view> words = SplitWords(kind.modes);
   if (words.empty()) return;
   // The default of these has one representation, so that equal scenarios compare equal.
-  const bool empty_default = words.back() == "atomic" || words.back() == "monotonic";
+  const bool empty_default =
+      words.back() == "atomic" || words.back() == "monotonic" || words.back() == "bus";
   if (!empty_default) item->mode = words.front();
   std::string word;
   if (!reader.Read("mode", &word)) return;

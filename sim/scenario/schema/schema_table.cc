@@ -408,7 +408,8 @@ constexpr KeyInfo kTimelineKeys[] = {
     {.key = "mode",
      .type = kWord,
      .about = "failover: default, force, takeover; reset: soft, hard; migrate-slots, rebalance and "
-              "remove-node: default, atomic; stall: data, bus; clock-skew: default, monotonic",
+              "remove-node: default, atomic; stall: data, bus; clock-skew: default, monotonic; "
+              "partition: default, bus",
      .words = ModeWords},
     {.key = "to",
      .type = kSection,

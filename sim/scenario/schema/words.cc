@@ -158,7 +158,7 @@ constexpr WordRow kWords[] = {
     {"mode", "monotonic", "the monotonic clock drifts, not the wall clock"},
     {"mode", "atomic", "by CLUSTER MIGRATESLOTS"},
     {"mode", "data", "the thread that runs commands"},
-    {"mode", "bus", "the thread that serves the cluster bus"},
+    {"mode", "bus", "stall: the thread that serves the cluster bus; partition: only the bus port"},
     {"mode", "reply", "the data thread, from between its next command and the reply"},
     {"commands", "strings", "SET, GET, APPEND, INCRBY, MSET and others"},
     {"commands", "lists", "RPUSH, LPOP, LMOVE, LRANGE and others"},

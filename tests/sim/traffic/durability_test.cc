@@ -148,6 +148,74 @@ TEST(SyncProgressTest, AFailoverLosesNothingAndEnds) {
   EXPECT_GT(run.clients.durability->longest_write_gap, Seconds(1));
 }
 
+TEST(SyncProgressTest, APrimaryThatHasRestartedNeedsNoLeaseFromTheVoters) {
+  // Node 3 replaces node 0 and restarts. Only node 1 is left to grant it a lease.
+  const DurabilityRun run = RunWithCheckers(
+      "workload: {keys: 30, rate: 20, reads: 0%, persistence: aof-always, server: "
+      "{sync-replication: \"yes\", cluster-require-full-coverage: \"no\"}}\n"
+      "timeline: [{at: 3s, fault: pause, target: {node: 0}},"
+      "{at: 7s, fault: host-loss, target: {shard: 2}},"
+      "{at: 10s, for: 300ms, fault: kill, target: {node: 3}}]\n",
+      34);
+  EXPECT_THAT(run.found, testing::IsEmpty());
+  for (const WriteStall& stall : run.clients.durability->stalls) EXPECT_GT(stall.slot, 10922);
+}
+
+TEST(KeptWritesTest, AReplacedPrimaryThatTakesOverAgainLacksItsSuccessorsWrites) {
+  // Node 0 goes on writing after node 3 has, but in another branch of the replication stream.
+  DurabilityRun run = RunWithCheckers(
+      "workload: {clients: 6, keys: 1, rate: 100, reads: 0%, refresh_every: 100ms}\n"
+      "timeline: [{at: 2s, action: failover, mode: takeover, target: {node: 3}},"
+      "{at: 2s, for: 800ms, fault: partition, target: {node: 0}},"
+      "{at: 2s, for: 4s, fault: partition, between: [{node: 0}, {node: 3}]},"
+      "{at: 5s, action: failover, mode: takeover, target: {node: 0}}]\n",
+      9);
+  EXPECT_GT(run.clients.lost, 100U);
+  EXPECT_EQ(run.found["kept_writes"], "");
+}
+
+TEST(SyncStatusTest, TwoNodesThatReplicateEachOtherReportNoLink) {
+  // Node 6 does not hear that node 7 has become its replica.
+  DurabilityRun run =
+      RunWithCheckers(std::string(kMixed) +
+                          "timeline: [{at: 2s, action: add-node}, {at: 2s, action: add-node},"
+                          "{at: 6s, for: 1500ms, fault: partition, mode: bus, target: {node: 6}},"
+                          "{at: 6010ms, action: replicate, target: {node: 7}, to: {node: 6}},"
+                          "{at: 6100ms, action: replicate, target: {node: 6}, to: {node: 7}}]\n",
+                      8);
+  EXPECT_EQ(run.found["sync_status"], "");
+}
+
+TEST(SyncCommandTest, ACommandThatChangesNothingLeavesTheNodeIdle) {
+  const Scenario scenario = WithClients(
+      "rate: 10", 5, "{at: 3s, action: command, target: {node: 0}, command: CLUSTER SYNC DISABLE}");
+  RunOptions options;
+  options.max_events = 20'000;
+  EXPECT_EQ(World(scenario, options, {}).Run().end, RunEnd::kDuration);
+}
+
+TEST(BusPartitionTest, ReplicationGoesOnWhileGossipStops) {
+  const auto longest_gap = [](const std::string& mode) {
+    return RunWithCheckers(
+               "workload: {keys: 1, rate: 100, reads: 0%, server: {sync-replication: \"yes\"}}\n"
+               "timeline: [{at: 3s, for: 3s, fault: partition, target: {node: 3}, mode: " +
+               mode + "}]\n")
+        .clients.durability->longest_write_gap;
+  };
+  EXPECT_LT(longest_gap("bus"), Millis(100));
+  EXPECT_GT(longest_gap("default"), Millis(900));
+}
+
+TEST(MonotonicClockTest, AManualFailoverTimesOutByTheClockOfItsNode) {
+  DurabilityRun run = RunWithCheckers(
+      std::string(kPlain) +
+          "timeline: [{at: 2s, for: 1s, fault: partition, between: [{node: 0}, {node: 3}]},"
+          "{at: 2s, action: failover, target: {node: 3}},"
+          "{at: 3s, for: 5s, fault: clock-skew, mode: monotonic, drift: -1s, target: {node: 3}}]\n",
+      14);
+  EXPECT_EQ(run.found["failover_ends"], "");
+}
+
 // Node 0 is cut off and replaced, and its lease has to end in time.
 std::string LeaseViolations(const std::string& drift) {
   return RunWithCheckers(std::string(kMixed) +
