@@ -9,6 +9,8 @@ gossamer_layer(sim_fuzz
     draw_operations.cc
     draw_operations.h
     draw_scenario.cc
+    draw_sync_contest.cc
+    draw_sync_contest.h
     draw_sync_run.cc
     draw_sync_run.h
     draw_timeline.cc

@@ -11,6 +11,7 @@
 #include "sim/fuzz/draw_data_run.h"
 #include "sim/fuzz/draw_liveness.h"
 #include "sim/fuzz/draw_operations.h"
+#include "sim/fuzz/draw_sync_contest.h"
 #include "sim/fuzz/draw_sync_run.h"
 #include "sim/fuzz/draw_timeline.h"
 #include "sim/scenario/expect/durable_promise.h"
@@ -145,6 +146,21 @@ void ExpectAll(bool beyond, Scenario* s) {
   }
 }
 
+Scenario DrawSyncScenario(uint64_t seed, const ClassSet& on, const FuzzWishes& wishes) {
+  std::optional<Scenario> contest;
+  if (Rng(seed, "fuzz-sync-plan").Chance(1, 2)) contest = DrawSyncContest(seed, wishes);
+  Scenario s = contest ? *std::move(contest) : DrawSyncRun(seed, on, wishes);
+  for (TimelineItem& item : s.timeline) item.text = Describe(item);
+  // It has TAKEOVER and empty disks.
+  ExpectAll(/*beyond=*/true, &s);
+  // With so many requests, the wait for progress would be most of the run's cost.
+  if (s.workload->rate == kContestReadRate || !CommitsInTime(s)) {
+    std::erase_if(s.expect, [](const Expectation& e) { return e.name == "sync_progress"; });
+  }
+  SetDuration(&s);
+  return s;
+}
+
 }  // namespace
 
 Duration RecoveryBound(const Scenario& s) {
@@ -174,19 +190,7 @@ void SetDuration(Scenario* s) {
 
 Scenario DrawScenario(uint64_t seed, const FuzzWishes& wishes) {
   const ClassSet on = DrawClasses(seed);
-  if (wishes.sync_only) {
-    Scenario s = DrawSyncRun(seed, on, wishes);
-    for (TimelineItem& item : s.timeline) item.text = Describe(item);
-    // It has TAKEOVER and empty disks.
-    ExpectAll(/*beyond=*/true, &s);
-    // Through such small buffers, writes may reach a replica only after their clients have given
-    // up.
-    if (s.workload->socket_buffer_bytes < WorkloadSpec().socket_buffer_bytes) {
-      std::erase_if(s.expect, [](const Expectation& e) { return e.name == "sync_progress"; });
-    }
-    SetDuration(&s);
-    return s;
-  }
+  if (wishes.sync_only) return DrawSyncScenario(seed, on, wishes);
   Scenario s = DrawCluster(seed, on, wishes);
   const bool for_data =
       s.workload && wishes.min_nodes <= kDataRunNodes && Rng(seed, "fuzz-data-run").Chance(1, 2);

@@ -8,6 +8,7 @@
 
 #include "core/base/rng.h"
 #include "sim/check/liveness/sync_progress.h"
+#include "sim/fuzz/draw_cluster.h"
 #include "sim/fuzz/draw_data_run.h"
 #include "sim/fuzz/shrink.h"
 #include "sim/model/start/start.h"
@@ -71,7 +72,7 @@ class SyncDraw {
     if (s_.replicas_per_shard > 0 && rng_.Chance(1, 4)) w.server["min-sync-replicas"] = "1";
     if (rng_.Chance(1, 3)) w.server["sync-witnesses"] = OneOf<std::string>({"1", "2", "3"});
     if (rng_.Chance(1, 3)) {
-      const bool brief = rng_.Chance(1, 2) && s_.replication.lag < Millis(50);
+      const bool brief = rng_.Chance(1, 2);
       w.server["sync-replica-timeout"] = brief ? "300" : "3000";
     }
     // A shard whose copies do not outlast a restart soon stays down, and then shows nothing more.
@@ -79,11 +80,6 @@ class SyncDraw {
     if (rng_.Chance(2, 3)) s_.config["cluster-require-full-coverage"] = "no";
     if (s_.replicas_per_shard == 0) w.wait_replicas = w.min_replicas_to_write = 0;
     w.rate = 20;
-    // With a slower fsync for each write, clients time out although nothing has failed.
-    const bool syncs_always = w.persistence == kAofAlways ||
-                              std::ranges::count(s_.timeline, "CONFIG SET appendfsync always",
-                                                 &TimelineItem::command) > 0;
-    if (syncs_always) s_.fsync = std::min(s_.fsync, Millis(20));
   }
 
   // Any two clocks stay within 1 % of each other.
@@ -320,6 +316,21 @@ class SyncDraw {
 
 Scenario DrawSyncRun(uint64_t seed, const ClassSet& on, const FuzzWishes& wishes) {
   return SyncDraw(seed, DrawDataRun(seed, on, wishes)).Draw(wishes);
+}
+
+bool CommitsInTime(const Scenario& s) {
+  // A write leaves through the socket buffer behind about so many others.
+  constexpr int64_t kQueuedWrites = 8;
+  const WorkloadSpec& w = *s.workload;
+  const bool syncs_always =
+      w.persistence == WorkloadSpec::Persistence::kAofAlways ||
+      std::ranges::count(s.timeline, "CONFIG SET appendfsync always", &TimelineItem::command) > 0;
+  // The primary and the replica each end an fsync before their own, and the primary one more
+  // before it reads the acknowledgement.
+  const Duration disks = syncs_always ? s.fsync * 5 : Duration{};
+  const int64_t round_trips = 1 + kQueuedWrites * w.value_bytes / w.socket_buffer_bytes;
+  const Duration commit = disks + (s.replication.lag + LongestWay(s) * 2) * round_trips;
+  return commit < std::min(w.policy.timeout, OptionsOf(s.config).node_timeout);
 }
 
 Duration SyncRunTail(const Scenario& scenario) {

@@ -208,12 +208,18 @@ TEST(DrawScenarioTest, DrawsRunsWithSyncReplicationOnRequest) {
   std::set<int64_t> shards;
   size_t stopped_clocks = 0;
   int64_t with_progress = 0;
+  int64_t blocked_buses = 0;
   for (uint64_t seed = 1; seed <= 300; ++seed) {
     const Scenario s = DrawScenario(seed, wishes);
     ExpectLoads(s);
     shards.insert(s.shards);
     EXPECT_TRUE(StartsWithSyncReplication(s));
-    EXPECT_EQ(DurablePromiseOf(s)->ends_at, kNever) << seed;
+    const bool disables =
+        std::ranges::count(s.timeline, "CLUSTER SYNC DISABLE", &TimelineItem::command) > 0;
+    EXPECT_EQ(DurablePromiseOf(s)->ends_at != kNever, disables) << seed;
+    blocked_buses += std::ranges::count_if(s.timeline, [](const TimelineItem& item) {
+      return item.fault == FaultKind::kPartition && item.mode == "bus";
+    });
     for (const char* name : {"no_lost_write", "linearizable"}) {
       EXPECT_EQ(std::ranges::count(s.expect, name, &Expectation::name), 1) << name;
     }
@@ -226,7 +232,8 @@ TEST(DrawScenarioTest, DrawsRunsWithSyncReplicationOnRequest) {
   }
   EXPECT_EQ(shards, std::set<int64_t>({1, 2, 3, 4}));
   EXPECT_GT(stopped_clocks, 0U);
-  EXPECT_GT(with_progress, 200);
+  EXPECT_GT(with_progress, 250);
+  EXPECT_GT(blocked_buses, 80);
 }
 
 TEST(DrawScenarioTest, SomeRunsHaveALivenessTest) {
