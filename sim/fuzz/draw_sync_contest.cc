@@ -34,6 +34,7 @@ enum class Opening : uint8_t {
 };
 
 Target Nodes(std::vector<int64_t> nodes) {
+  std::ranges::sort(nodes);
   Target target;
   target.nodes = std::move(nodes);
   return target;

@@ -319,8 +319,8 @@ Scenario DrawSyncRun(uint64_t seed, const ClassSet& on, const FuzzWishes& wishes
 }
 
 bool CommitsInTime(const Scenario& s) {
-  // A write leaves through the socket buffer behind about so many others.
-  constexpr int64_t kQueuedWrites = 8;
+  // In the replication stream, beside the values of the plain clients.
+  constexpr int64_t kRequestBytes = 200;
   const WorkloadSpec& w = *s.workload;
   const bool syncs_always =
       w.persistence == WorkloadSpec::Persistence::kAofAlways ||
@@ -328,9 +328,12 @@ bool CommitsInTime(const Scenario& s) {
   // The primary and the replica each end an fsync before their own, and the primary one more
   // before it reads the acknowledgement.
   const Duration disks = syncs_always ? s.fsync * 5 : Duration{};
-  const int64_t round_trips = 1 + kQueuedWrites * w.value_bytes / w.socket_buffer_bytes;
-  const Duration commit = disks + (s.replication.lag + LongestWay(s) * 2) * round_trips;
-  return commit < std::min(w.policy.timeout, OptionsOf(s.config).node_timeout);
+  const Duration round_trip = s.replication.lag + LongestWay(s) * 2;
+  const Duration commit = disks + round_trip * (1 + w.value_bytes / w.socket_buffer_bytes);
+  // A round trip carries one socket buffer, and the queue must not grow.
+  const int64_t bytes_per_s = w.rate * w.value_bytes + (w.rate + w.mixed->rate) * kRequestBytes;
+  const bool keeps_up = (round_trip + disks) * bytes_per_s < Seconds(w.socket_buffer_bytes);
+  return keeps_up && commit < std::min(w.policy.timeout, OptionsOf(s.config).node_timeout);
 }
 
 Duration SyncRunTail(const Scenario& scenario) {

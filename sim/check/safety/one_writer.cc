@@ -64,6 +64,9 @@ bool OneWriter::VotersDiffer(const Replacement& pair) const {
 }
 
 bool OneWriter::IsExcused(Instant at, const Replacement& pair) const {
+  // The holder of a term uses no lease. It may run a write that it will never acknowledge.
+  if (probe().holds_sync_term(pair.predecessor) || probe().holds_sync_term(pair.successor))
+    return true;
   const Node& old = nodes_[pair.predecessor.value];
   if (voter_without_leases_ || (old.may_have_forgotten && !KnowsSuccessor(pair))) return true;
   const bool leased = probe().lease_end(pair.predecessor) != kNever;

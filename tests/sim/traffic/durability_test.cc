@@ -30,10 +30,11 @@ struct DurabilityRun {
 };
 
 // `rest` is what follows the cluster in the scenario, which lasts `seconds`.
-DurabilityRun RunWithCheckers(const std::string& rest, int seconds = 7) {
+DurabilityRun RunWithCheckers(const std::string& rest, int seconds = 7,
+                              const char* cluster = kSixNodes) {
   std::vector<Diagnostic> diagnostics;
   const std::optional<Scenario> scenario = LoadScenario(
-      kSixNodes + rest + "duration: " + std::to_string(seconds) + "s\n", "", &diagnostics);
+      cluster + rest + "duration: " + std::to_string(seconds) + "s\n", "", &diagnostics);
   EXPECT_TRUE(scenario.has_value()) << Render(diagnostics);
   const Checkers checkers = MakeCheckers();
   std::vector<Observer*> observers;
@@ -151,14 +152,17 @@ TEST(SyncProgressTest, AFailoverLosesNothingAndEnds) {
 TEST(SyncProgressTest, APrimaryThatHasRestartedNeedsNoLeaseFromTheVoters) {
   // Node 3 replaces node 0 and restarts. Only node 1 is left to grant it a lease.
   const DurabilityRun run = RunWithCheckers(
-      "workload: {keys: 30, rate: 20, reads: 0%, persistence: aof-always, server: "
-      "{sync-replication: \"yes\", cluster-require-full-coverage: \"no\"}}\n"
+      "workload: {keys: 30, rate: 20, reads: 0%, persistence: aof-always, "
+      "server: {sync-replication: \"yes\"}}\n"
       "timeline: [{at: 3s, fault: pause, target: {node: 0}},"
       "{at: 7s, fault: host-loss, target: {shard: 2}},"
       "{at: 10s, for: 300ms, fault: kill, target: {node: 3}}]\n",
-      34);
+      34,
+      "version: 1\nname: x\ncluster: {shards: 3, config: {cluster-node-timeout: 1s, "
+      "cluster-require-full-coverage: false}}\n");
   EXPECT_THAT(run.found, testing::IsEmpty());
-  for (const WriteStall& stall : run.clients.durability->stalls) EXPECT_GT(stall.slot, 10922);
+  EXPECT_THAT(run.clients.durability->stalls,
+              testing::Each(testing::Field(&WriteStall::slot, testing::Gt(10922))));
 }
 
 TEST(KeptWritesTest, AReplacedPrimaryThatTakesOverAgainLacksItsSuccessorsWrites) {
