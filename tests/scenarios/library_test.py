@@ -55,9 +55,6 @@ def main():
     nodes = sizes(sys.argv[1], files)
     problems = [f"{path}: {what}" for path in files for what in problems_of(path, bugs, digests, nodes[path])]
     unit = pathlib.Path("tests/core/cluster/settings/bugs_test.cc").read_text(encoding="utf-8")
-    # This test names the bugs without their enum.
-    protocol = pathlib.Path("tests/core/sync/random_shard_test.cc").read_text(encoding="utf-8")
-    unit += "".join(f" Bug::{name}" for name in re.findall(r"\bkSync\w+", protocol))
     everything = "".join(path.read_text(encoding="utf-8") for path in files)
     for bug, enumerator in zip(bugs, enumerators(), strict=True):
         found = pathlib.Path(f"tests/fuzz/planted/{bug}.yaml").exists()

@@ -1,6 +1,6 @@
 version: 1
 name: fuzz_46
-about: 'linearizable: a command without a reply has taken effect in part; `RENAME {3560}:queue {3560}:done` on node 0 at 8.157 s changed {3560}:queue, but not {3560}:done'
+about: 'no_lost_write: an acknowledged write is lost; the write to key:15 that node 0 ran at 8098 ms and a client had seen at 8142 ms'
 seed: 46
 rules: {base: gossamer, bugs: sync-await-joiner}
 cluster:
@@ -36,4 +36,4 @@ timeline:
   - {at: 20.935s, for: 72ms, fault: kill, target: {node: 2}}
   - {at: 21.46s, for: 970ms, fault: kill, target: {shard: 0}}
 expect:
-  - {invariant: linearizable}
+  - {invariant: no_lost_write}
