@@ -6,7 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/integer_text.h"
 #include "core/base/rng.h"
+#include "core/sync/options.h"
 #include "sim/check/liveness/sync_progress.h"
 #include "sim/fuzz/draw_cluster.h"
 #include "sim/fuzz/draw_data_run.h"
@@ -333,6 +335,12 @@ bool CommitsInTime(const Scenario& s) {
   // A round trip carries one socket buffer, and the queue must not grow.
   const int64_t bytes_per_s = w.rate * w.value_bytes + (w.rate + w.mixed->rate) * kRequestBytes;
   const bool keeps_up = (round_trip + disks) * bytes_per_s < Seconds(w.socket_buffer_bytes);
+  // A replica that is overdue but may not be dropped makes the primary refuse writes.
+  const auto timeout = w.server.find("sync-replica-timeout");
+  const Duration replica_timeout =
+      Millis(timeout == w.server.end() ? sync_replication::Options().replica_timeout_ms
+                                       : ParseInteger(timeout->second).value_or(0));
+  if (w.server.contains("min-sync-replicas") && commit + s.fsync >= replica_timeout) return false;
   return keeps_up && commit < std::min(w.policy.timeout, OptionsOf(s.config).node_timeout);
 }
 

@@ -19,7 +19,7 @@ namespace gossamer::sim {
 Scenario DrawSyncRun(uint64_t seed, const ClassSet& on, const FuzzWishes& wishes);
 
 // Says whether a write is committed before its client or the primary gives up, while nothing
-// fails. Otherwise the mode promises no progress (scenarios/sync/slow_commits.yaml).
+// fails. Otherwise the mode promises no progress (scenarios/sync/slow_*.yaml).
 bool CommitsInTime(const Scenario& scenario);
 
 // Returns how long such a run goes on after its last item, so that sync_progress can judge it.
