@@ -1,5 +1,5 @@
 // A Creation decides when a primary makes a record for a shard that has none in force. SOURCE:
-// core/sync/README.md, "Creating". Thread safety: none.
+// core/sync/README.md, "Changing the record". Thread safety: none.
 #ifndef GOSSAMER_CORE_SYNC_CREATION_H_
 #define GOSSAMER_CORE_SYNC_CREATION_H_
 

@@ -88,10 +88,11 @@ class Failover(Case):
             cluster.until_settled(shards)
 
     def test_a_shard_needs_no_other_primary(self):
-        shard, *others = self.form(3, 1, 1, sync_witnesses=0, cluster_require_full_coverage="no")
+        shard, *others = self.form(3, 3, 3, sync_witnesses=0, cluster_require_full_coverage="no")
         with self.load([shard]) as workload:
             for other in others:
-                other.primary.kill()
+                for member in other.members:
+                    member.kill()
             shard.primary.pause()
             workload.until_write(shard, shard.replicas)
             for replica in shard.replicas:
