@@ -104,7 +104,7 @@ class Failover(Case):
             self.assertEqual(successor("EVAL", "return redis.call('set', KEYS[1], 1)", 1, "b"), "OK")
 
     def test_no_replica_migrates_to_a_shard_without_one(self):
-        rich, poor, _ = self.form(3, 2, 1)
+        rich, poor, _ = self.form(3, 2, 1, cluster_allow_replica_migration="yes")
         poor.replicas[0].kill()
         # A primary is offered a replica after 5 s without one.
         time.sleep(8)
