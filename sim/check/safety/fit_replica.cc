@@ -24,6 +24,8 @@ void FitReplica::OnEvent(Instant at, NodeIndex node, const Event& event) {
            absl::StrCat(NodeText(node), " starts an election despite cluster-replica-no-failover"));
     return;
   }
+  // A copy in the in-sync set lacks nothing at any age, and any other was reported above.
+  if (!probe().sync_quorum(node).empty()) return;
   // Who has synced since the last full second is not in the list yet.
   const Instant synced = probe().in_sync(node) ? at : in_sync_[node.value];
   if (options.replica_validity_factor == 0 || synced == kNever) return;

@@ -165,6 +165,16 @@ TEST(SyncProgressTest, APrimaryThatHasRestartedNeedsNoLeaseFromTheVoters) {
               testing::Each(testing::Field(&WriteStall::slot, testing::Gt(10922))));
 }
 
+TEST(FitReplicaTest, AnInSyncReplicaIsNeverTooOld) {
+  // The primary is killed, and its replica reaches no voter for 40 s.
+  DurabilityRun run = RunWithCheckers(
+      "workload: {keys: 1, rate: 1, server: {sync-replication: \"yes\"}}\n"
+      "timeline: [{at: 3s, fault: kill, target: {node: 0}},"
+      "{at: 3100ms, for: 40s, fault: partition, target: {node: 3}}]\n",
+      50);
+  EXPECT_EQ(run.found["fit_replica"], "");
+}
+
 TEST(KeptWritesTest, AReplacedPrimaryThatTakesOverAgainLacksItsSuccessorsWrites) {
   // Node 0 goes on writing after node 3 has, but in another branch of the replication stream.
   DurabilityRun run = RunWithCheckers(
