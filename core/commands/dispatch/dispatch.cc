@@ -293,8 +293,10 @@ class Dispatcher {
     if (IsOpen(*data_.routing, slot)) {
       SurveyOpenSlot(data_, session_, *command_, request_.words, &access);
     }
+    // A named result would cost every command a move of the string.
+    if (!data_.commit.holds()) return Redirection(*data_.routing, slot, access);
     std::string error = Redirection(*data_.routing, slot, access);
-    if (!data_.commit.holds() || !error.empty() || access.channel) return error;
+    if (!error.empty() || access.channel) return error;
     error = data_.commit.RefusalFor(slot);
     refused_by_gate_ = !error.empty();
     return error;
