@@ -63,6 +63,8 @@ void TakeOver(std::string history, DataState* data) {
   if (std::exchange(data->complete, true)) return data->log.Fork(std::move(history));
   // These data match no offset of the old stream, so neither siblings nor files can continue it.
   ++data->data_sets;
+  // Nor does the RDB file have them: a full sync may have flushed the keys.
+  ++data->stats.changes;
   data->log.Adopt(std::move(history), data->log.end());
 }
 

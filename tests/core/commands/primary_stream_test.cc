@@ -45,7 +45,9 @@ TEST(PrimaryStreamTest, StopsBeforeWhatItCannotApply) {
     // An operator can still promote it. Its siblings then need a full sync.
     const std::string old_id = replica.data.log.id();
     replica.data.replica = false;
+    replica.data.save.changes_saved = replica.data.stats.changes;
     TakeOver(std::string(40, 'b'), &replica.data);
+    EXPECT_GT(replica.data.stats.changes, replica.data.save.changes_saved);
     EXPECT_EQ(replica("GET a"), "\"text\"");
     EXPECT_FALSE(replica.data.log.CanContinue(old_id, std::ssize(good)));
   }
