@@ -58,6 +58,7 @@ HistoryChecks::HistoryChecks(uint32_t tags, bool holds_replies, Machines* machin
       machines_(*machines),
       history_(*history),
       before_(machines->size()),
+      log_ends_(machines->size()),
       unreleased_(machines->size()) {}
 
 void HistoryChecks::Report(HistoryRule rule, const Operation& operation, std::string_view what,
@@ -333,17 +334,20 @@ void HistoryChecks::CheckMemory(uint32_t node, const Command& command) {
 }
 
 void HistoryChecks::CheckBacklog(uint32_t node) {
-  // The log is trimmed in blocks, and after the commands of a turn. Replicas are looked at once a
-  // second.
+  // The log is trimmed in blocks. Replicas are looked at once a second.
   constexpr uint64_t kSlackBytes = uint64_t{1} << 20;
   const DataState& data = tracker_.data(node);
+  // What the commands of this turn have added, such as all that a pause has held up, can only be
+  // trimmed in the next one.
+  const int64_t trimmable_end =
+      std::clamp(std::exchange(log_ends_[node], data.log.end()), data.log.begin(), data.log.end());
   const server::ServerConfig& config = machines_.process(node)->config();
   const uint64_t replica_bytes = data.followers.empty() ? 0 : config.output_limits[1].hard_bytes;
   const bool unlimited = !data.followers.empty() && replica_bytes == 0;
   const bool file_behind = data.aof.on && (!data.aof.error.empty() || data.aof.synced == INT64_MIN);
   if (unlimited || file_behind || !data.migrations.under_way().empty())
     return verdicts_.Excuse(HistoryRule::kBoundedMemory);
-  const auto bytes = static_cast<uint64_t>(data.log.end() - data.log.begin());
+  const auto bytes = static_cast<uint64_t>(trimmable_end - data.log.begin());
   const uint64_t limit = std::max(config.backlog_bytes, replica_bytes);
   if (verdicts_.Judge(HistoryRule::kBoundedMemory, bytes <= limit + kSlackBytes)) return;
   verdicts_.Report(HistoryRule::kBoundedMemory, now(), node,

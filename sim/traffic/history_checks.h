@@ -115,6 +115,7 @@ class HistoryChecks final : public NodeObserver {
   FileChecks files_{tags_, &machines_, &tracker_, &verdicts_};
   Specification specification_;
   std::vector<Before> before_;                       // by node
+  std::vector<int64_t> log_ends_;                    // by node, after its last turn
   std::map<uint32_t, Peer> peers_;                   // by connection
   std::vector<std::vector<Unreleased>> unreleased_;  // by node
   std::map<size_t, Position> waits_;                 // the write that a WAIT is for, by operation

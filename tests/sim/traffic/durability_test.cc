@@ -175,6 +175,17 @@ TEST(FitReplicaTest, AnInSyncReplicaIsNeverTooOld) {
   EXPECT_EQ(run.found["fit_replica"], "");
 }
 
+TEST(BoundedMemoryTest, TheWritesThatAPauseHasHeldUpAreTrimmedInTheNextTurn) {
+  DurabilityRun run = RunWithCheckers(
+      "workload: {clients: 4, keys: 1, rate: 40, reads: 0%, value_size: 60000, timeout: 5s, "
+      "server: {repl-backlog-size: 16kb, client-output-buffer-limit: replica 256kb 128kb 1}, "
+      "mixed: {tags: 1, rate: 1}}\n"
+      "timeline: [{at: 2s, action: command, target: {role: primary}, "
+      "command: CLIENT PAUSE 2000 WRITE}]\n",
+      5);
+  EXPECT_EQ(run.found["bounded_memory"], "");
+}
+
 TEST(KeptWritesTest, AReplacedPrimaryThatTakesOverAgainLacksItsSuccessorsWrites) {
   // Node 0 goes on writing after node 3 has, but in another branch of the replication stream.
   DurabilityRun run = RunWithCheckers(

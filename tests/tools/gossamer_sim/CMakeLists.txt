@@ -45,10 +45,12 @@ gossamer_add_ctest(gossamer_sim_formats_test
   DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools)
 
 # A short campaign with fixed seeds. What it finds is a bug of the core, the simulator or a checker.
-foreach(mode promised beyond)
+foreach(mode promised beyond sync)
   set(wishes --seeds 1..2048 --nodes 3..10)
   if(mode STREQUAL beyond)
     set(wishes --seeds 1..1024 --nodes 3..10 --beyond)
+  elseif(mode STREQUAL sync)
+    set(wishes --seeds 1..128 --sync)
   endif()
   gossamer_add_ctest(fuzz_campaign_${mode}
     COMMAND gossamer-sim fuzz --quiet ${wishes} --jobs 2 --findings "${CMAKE_CURRENT_BINARY_DIR}/findings"
