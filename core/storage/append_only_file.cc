@@ -243,7 +243,12 @@ void AppendOnlyFile::Write() {
   }
   if (!preface_.empty() && !Append(preface_)) return;
   preface_.clear();
+  // If the stream has forked since the error, the commands behind the fork must not pass for those
+  // of the former replication ID.
+  const bool forked = !position_due_ && stated_id_ != data_.log.id_to_follow();
+  const int64_t fork = forked ? data_.log.former_end() - 1 : -1;
   while (position_ != data_.log.end()) {
+    if (position_ == fork) position_due_ = true;
     auto& left_out = data_.aof.left_out;
     auto& added = data_.aof.added;
     if (!added.empty() && added.front().first == position_) {
@@ -254,6 +259,7 @@ void AppendOnlyFile::Write() {
     }
     int64_t end = left_out.empty() ? data_.log.end() : left_out.front().first;
     if (!added.empty()) end = std::min(end, added.front().first);
+    if (position_ < fork) end = std::min(end, fork);
     if (end == position_) {
       position_ = left_out.front().second;
       left_out.pop_front();

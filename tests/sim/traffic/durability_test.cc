@@ -40,7 +40,9 @@ DurabilityRun RunWithCheckers(const std::string& rest, int seconds = 7,
   std::vector<Observer*> observers;
   for (const auto& checker : checkers.all) observers.push_back(checker.get());
   DurabilityRun run;
-  run.clients = *World(scenario.value(), {}, observers).Run().clients;
+  RunOptions options;
+  options.seed = scenario.value().seed;
+  run.clients = *World(*scenario, options, observers).Run().clients;
   for (const auto& checker : checkers.all) {
     for (const Breach& breach : checker->violations()) {
       run.found[std::string(checker->name())] += breach.text + "\n";
@@ -184,6 +186,22 @@ TEST(BoundedMemoryTest, TheWritesThatAPauseHasHeldUpAreTrimmedInTheNextTurn) {
       "command: CLIENT PAUSE 2000 WRITE}]\n",
       5);
   EXPECT_EQ(run.found["bounded_memory"], "");
+}
+
+TEST(RestoredDataTest, AFileThatCatchesUpAcrossAPromotionStatesTheNewReplicationId) {
+  for (int seed = 1; seed <= 8; ++seed) {
+    DurabilityRun run = RunWithCheckers(
+        "seed: " + std::to_string(seed) +
+            "\nworkload: {clients: 1, rate: 20, keys: 1, reads: 30%, persistence: aof-everysec, "
+            "server: {sync-reads: confirmed, sync-replication: yes}, "
+            "mixed: {clients: 2, rate: 60, tags: 1, commands: expiry}}\n"
+            "timeline: [{at: 5s, for: 200ms, fault: disk-full, target: {node: 3}},"
+            "{at: 5s, for: 10s, fault: disk-stall, target: {node: 3}},"
+            "{at: 13s, for: 3s, fault: disk-stall, target: {role: replica}},"
+            "{at: 13s, action: failover, target: {node: 3}, mode: takeover}]\n",
+        18, "version: 1\nname: x\ncluster: {shards: 3, config: {cluster-node-timeout: 2s}}\n");
+    EXPECT_EQ(run.found["restored_data"], "") << seed;
+  }
 }
 
 TEST(KeptWritesTest, AReplacedPrimaryThatTakesOverAgainLacksItsSuccessorsWrites) {
