@@ -36,7 +36,8 @@ class WorldProbe : public ClusterProbe {
   }
   bool lacks_writes(NodeIndex node) const override { return world_.LacksWrites(node); }
   bool holds_sync_term(NodeIndex node) const override {
-    return world_.node(node)->state().holds_sync_term();
+    const ClusterNode* core = world_.node(node);
+    return core != nullptr && core->state().holds_sync_term();
   }
   std::string sync_obstacle(NodeIndex node) const override { return world_.SyncObstacle(node); }
   Duration replica_lag() const override { return world_.scenario().replication.lag; }
