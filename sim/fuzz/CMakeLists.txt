@@ -13,6 +13,7 @@ gossamer_layer(sim_fuzz
     draw_sync_contest.h
     draw_sync_run.cc
     draw_sync_run.h
+    one_of.h
     draw_timeline.cc
     liveness_failures.cc
     liveness_members.cc

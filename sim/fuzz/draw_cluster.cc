@@ -9,6 +9,7 @@
 #include "core/base/rng.h"
 #include "core/cluster/settings/config_options.h"
 #include "core/cluster/settings/rules.h"
+#include "sim/fuzz/one_of.h"
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/types/client_library.h"
 
@@ -40,11 +41,6 @@ const std::vector<OptionRow>& OptionRows() {
       {"cluster-replica-no-failover", {"yes"}, true},
   };
   return kRows;
-}
-
-template <class T>
-const T& OneOf(Rng* rng, const std::vector<T>& values) {
-  return values[rng->Below(values.size())];
 }
 
 class ClusterDraw {

@@ -9,6 +9,7 @@
 #include "core/base/rng.h"
 #include "sim/fuzz/draw_cluster.h"
 #include "sim/fuzz/draw_timeline.h"
+#include "sim/fuzz/one_of.h"
 #include "sim/model/start/start.h"
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/schema/schema_table.h"
@@ -80,28 +81,28 @@ class DataDraw {
   void DrawWorkload() {
     s_.config["cluster-node-timeout"] = rng_.Chance(2, 3) ? "1000" : "2000";
     if (s_.cpu.preset == "redis-7") s_.fsync = std::min(s_.fsync, Millis(20));
-    s_.replication = {.lag = OneOf<Duration>({Millis(1), Millis(1), Millis(200)})};
+    s_.replication = {.lag = OneOf<Duration>(&rng_, {Millis(1), Millis(1), Millis(200)})};
     WorkloadSpec& w = s_.workload.emplace();
     w.policy = FindLibrary(w.library).policy;
     w.clients = 2;
-    w.rate = OneOf<int64_t>({5, 20});
+    w.rate = OneOf<int64_t>(&rng_, {5, 20});
     w.keys = 30;
     w.reads = {300'000};
-    w.value_bytes = OneOf<int64_t>({64, 64, 64, 20'000});
+    w.value_bytes = OneOf<int64_t>(&rng_, {64, 64, 64, 20'000});
     w.persistence = static_cast<WorkloadSpec::Persistence>(rng_.Below(6));
     if (s_.replicas_per_shard > 0 && rng_.Chance(1, 6)) w.wait_replicas = 1;
     if (s_.replicas_per_shard > 0 && rng_.Chance(1, 10)) w.min_replicas_to_write = 1;
     if (rng_.Chance(1, 4))
-      w.socket_buffer_bytes = w.value_bytes > 64 ? 8192 : OneOf<int64_t>({64, 1024});
+      w.socket_buffer_bytes = w.value_bytes > 64 ? 8192 : OneOf<int64_t>(&rng_, {64, 1024});
     for (const DirectiveRow& row : DirectiveRows()) {
-      if (rng_.Chance(1, 5)) w.server[std::string(row.name)] = OneOf(row.values);
+      if (rng_.Chance(1, 5)) w.server[std::string(row.name)] = OneOf(&rng_, row.values);
     }
     // The default is a multiple of these node timeouts.
     if (rng_.Chance(1, 2)) w.server["data-plane-stall-timeout"] = "500";
     MixedSpec& mixed = w.mixed.emplace();
     mixed.clients = rng_.Between(2, 5);
-    mixed.rate = OneOf<int64_t>({20, 60});
-    mixed.tags = OneOf<int64_t>({1, 1, 2, 3, 6});
+    mixed.rate = OneOf<int64_t>(&rng_, {20, 60});
+    mixed.tags = OneOf<int64_t>(&rng_, {1, 1, 2, 3, 6});
     if (rng_.Chance(1, 2)) return;
     for (const std::string_view family : SchemaSection(Section::kMixed).Find("commands")->words()) {
       if (rng_.Chance(1, 2)) mixed.commands.emplace_back(family);
@@ -116,11 +117,11 @@ class DataDraw {
         item.at = begin;
         item.target = BusyNode();
         if (!s_.timeline.empty()) {
-          const TimelineItem near = OneOf(s_.timeline);
+          const TimelineItem near = OneOf(&rng_, s_.timeline);
           item.at = near.at;
           if (near.target.nodes.size() == 1 && rng_.Chance(1, 2)) item.target = near.target;
         }
-        const int64_t range_ms = OneOf<int64_t>({10, 300, 3000});
+        const int64_t range_ms = OneOf<int64_t>(&rng_, {10, 300, 3000});
         item.at = std::max(begin, item.at + Millis(rng_.Between(-range_ms, range_ms)));
         if (on.test(ClassOf(ActionKind::kCommand)) && rng_.Chance(1, 4))
           AddSnapshotBefore(item, begin);
@@ -139,11 +140,6 @@ class DataDraw {
   }
 
  private:
-  template <class T>
-  T OneOf(const std::vector<T>& values) {
-    return values[rng_.Below(values.size())];
-  }
-
   int64_t AnySlot() { return MixedSpec::SlotOfTag(rng_.Between(0, s_.workload->mixed->tags - 1)); }
 
   int64_t ShardOf(int64_t slot) const {
@@ -165,7 +161,7 @@ class DataDraw {
   Duration AnyLength() {
     const int64_t timeout_ms = OptionsOf(s_.config).node_timeout.ms();
     if (rng_.Chance(1, 2)) return Millis(rng_.Between(2 * timeout_ms, 6 * timeout_ms));
-    return Millis(rng_.Between(1, OneOf<int64_t>({300, 2 * timeout_ms})));
+    return Millis(rng_.Between(1, OneOf<int64_t>(&rng_, {300, 2 * timeout_ms})));
   }
 
   // Snapshots of so few keys are too short for a random item to meet one.
@@ -193,7 +189,7 @@ class DataDraw {
 
   void DrawStall(TimelineItem* item) {
     item->fault = FaultKind::kStall;
-    item->mode = OneOf<std::string>({"data", "reply", "bus"});
+    item->mode = OneOf<std::string>(&rng_, {"data", "reply", "bus"});
     item->length = AnyLength();
   }
 
@@ -212,10 +208,10 @@ class DataDraw {
   void DrawCommand(TimelineItem* item) {
     item->is_fault = false;
     item->action = ActionKind::kCommand;
-    const DirectiveRow row = OneOf(DirectiveRows());
-    const std::string value(OneOf(row.values));
+    const DirectiveRow row = OneOf(&rng_, DirectiveRows());
+    const std::string value(OneOf(&rng_, row.values));
     item->command = rng_.Chance(1, 6) ? "CONFIG SET " + std::string(row.name) + " '" + value + "'"
-                                      : std::string(OneOf(OperatorCommands()));
+                                      : std::string(OneOf(&rng_, OperatorCommands()));
     if (!item->command.starts_with("SHUTDOWN")) return;
     TimelineItem restart;
     restart.at = item->at + Millis(rng_.Between(100, 4000));

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/base/rng.h"
+#include "sim/fuzz/one_of.h"
 #include "sim/model/start/start.h"
 #include "sim/scenario/types/client_library.h"
 
@@ -50,7 +51,7 @@ class ContestDraw {
     s_.seed = seed;
     s_.rules = wishes.rules;
     s_.bugs = wishes.bugs;
-    s_.shards = OneOf<int64_t>({2, 2, 3});
+    s_.shards = OneOf<int64_t>(&rng_, {2, 2, 3});
     s_.replicas_per_shard = rng_.Between(1, 2);
     if (opening_ == Opening::kNone && rng_.Chance(1, 4)) s_.shards = 1;
     if (opening_ == Opening::kQuickFailovers) s_.shards = 3;
@@ -84,11 +85,6 @@ class ContestDraw {
   }
 
  private:
-  template <class T>
-  T OneOf(const std::vector<T>& values) {
-    return values[rng_.Below(values.size())];
-  }
-
   // ---- The setting ----
 
   void DrawCluster() {
@@ -98,7 +94,7 @@ class ContestDraw {
     // Then elections begin only where the contest aims at them.
     if (rng_.Chance(3, 4)) s_.config["cluster-replica-no-failover"] = "yes";
     const bool fast = opening_ == Opening::kQuickFailovers || opening_ == Opening::kEarlyReturn;
-    if (!fast) delay_ = Millis(OneOf<int64_t>({10, 30, 30}));
+    if (!fast) delay_ = Millis(OneOf<int64_t>(&rng_, {10, 30, 30}));
     WorkloadSpec& w = s_.workload.emplace();
     w.persistence = WorkloadSpec::Persistence::kAofNo;
     w.server["sync-replication"] = "yes";
@@ -107,7 +103,7 @@ class ContestDraw {
     // Without witnesses, a partition can separate a primary from its committee but not from the
     // other side of a migration.
     const bool own_committee = opening_ == Opening::kInterruptedHandover && rng_.Chance(3, 4);
-    w.server["sync-witnesses"] = own_committee ? "0" : OneOf<std::string>({"1", "3", "5"});
+    w.server["sync-witnesses"] = own_committee ? "0" : OneOf<std::string>(&rng_, {"1", "3", "5"});
   }
 
   // Clients ask random nodes for the slot map, so each member that claims the slots gets some.
@@ -331,15 +327,16 @@ class ContestDraw {
   // ---- Random rounds ----
 
   void DrawRound() {
-    const int64_t member = OneOf(Members());
+    const int64_t member = OneOf(&rng_, Members());
     const bool elects = rng_.Chance(1, 2);
     if (elects) TakeOver(member);
     if (rng_.Chance(1, 8)) RestartWitnesses();
-    if (rng_.Chance(1, 8)) Command("CONFIG SET sync-witnesses " + OneOf<std::string>({"0", "5"}));
+    if (rng_.Chance(1, 8))
+      Command("CONFIG SET sync-witnesses " + OneOf<std::string>(&rng_, {"0", "5"}));
     const Duration length = elects && rng_.Chance(1, 2) ? Trips(0, 7) : Ample();
     switch (rng_.Below(6)) {
       case 0:
-        return Isolate(OneOf(Members()), length);
+        return Isolate(OneOf(&rng_, Members()), length);
       case 1:
         return Separate(MembersApart(), length);
       case 2:

@@ -12,6 +12,7 @@
 #include "sim/check/liveness/sync_progress.h"
 #include "sim/fuzz/draw_cluster.h"
 #include "sim/fuzz/draw_data_run.h"
+#include "sim/fuzz/one_of.h"
 #include "sim/fuzz/shrink.h"
 #include "sim/model/start/start.h"
 #include "sim/scenario/load/loader.h"
@@ -39,18 +40,13 @@ class SyncDraw {
   }
 
  private:
-  template <class T>
-  T OneOf(const std::vector<T>& values) {
-    return values[rng_.Below(values.size())];
-  }
-
   // One run in three keeps the faults and the operators' commands of the data run.
   void Resize(const FuzzWishes& wishes) {
-    const int64_t replicas = OneOf<int64_t>({0, 1, 1, 1, 1, 1, 2, 2, 2});
+    const int64_t replicas = OneOf<int64_t>(&rng_, {0, 1, 1, 1, 1, 1, 2, 2, 2});
     const int64_t each = 1 + replicas;
     const int64_t fewest = (wishes.min_nodes + each - 1) / each;
-    const int64_t shards =
-        std::max(fewest, std::min(OneOf<int64_t>({1, 2, 2, 3, 3, 3, 4}), wishes.max_nodes / each));
+    const int64_t shards = std::max(
+        fewest, std::min(OneOf<int64_t>(&rng_, {1, 2, 2, 3, 3, 3, 4}), wishes.max_nodes / each));
     const bool keeps_items = rng_.Chance(1, 3);
     std::erase_if(s_.timeline, [keeps_items](const TimelineItem& item) {
       return !keeps_items || item.Is(ActionKind::kMigrateSlots) ||
@@ -72,7 +68,7 @@ class SyncDraw {
     w.server["sync-replication"] = "yes";
     if (rng_.Chance(1, 2)) w.server["sync-reads"] = "confirmed";
     if (s_.replicas_per_shard > 0 && rng_.Chance(1, 4)) w.server["min-sync-replicas"] = "1";
-    if (rng_.Chance(1, 3)) w.server["sync-witnesses"] = OneOf<std::string>({"1", "2", "3"});
+    if (rng_.Chance(1, 3)) w.server["sync-witnesses"] = OneOf<std::string>(&rng_, {"1", "2", "3"});
     if (rng_.Chance(1, 3)) {
       const bool brief = rng_.Chance(1, 2);
       w.server["sync-replica-timeout"] = brief ? "300" : "3000";
@@ -110,7 +106,7 @@ class SyncDraw {
     for (int64_t left = rng_.Between(2, 9); left > 0; --left) {
       (this->*kKinds[rng_.Weighted(weights)].first)();
       const int64_t longest_ms =
-          OneOf<int64_t>({5, 300, 1500, 2 * timeout_.ms(), 5 * timeout_.ms()});
+          OneOf<int64_t>(&rng_, {5, 300, 1500, 2 * timeout_.ms(), 5 * timeout_.ms()});
       at_ += Millis(rng_.Between(0, longest_ms));
     }
   }
@@ -147,7 +143,7 @@ class SyncDraw {
     item.fault = kind;
     item.target = std::move(target);
     // Too short for a drop; too short for a failover; long enough for both.
-    const int64_t longest_ms = OneOf<int64_t>({300, 2 * timeout_.ms(), 8 * timeout_.ms()});
+    const int64_t longest_ms = OneOf<int64_t>(&rng_, {300, 2 * timeout_.ms(), 8 * timeout_.ms()});
     item.length = Millis(rng_.Between(longest_ms / 4, longest_ms));
     return item;
   }
@@ -163,7 +159,7 @@ class SyncDraw {
 
   void Crash() {
     using enum FaultKind;
-    const FaultKind kind = OneOf<FaultKind>({kKill, kKill, kHostLoss, kShutdown});
+    const FaultKind kind = OneOf<FaultKind>(&rng_, {kKill, kKill, kHostLoss, kShutdown});
     TimelineItem& item = AddFault(kind, MemberOrWitness());
     if (kind != kShutdown && rng_.Chance(1, 10)) item.length.reset();
   }
@@ -173,13 +169,13 @@ class SyncDraw {
       AddFault(FaultKind::kPause, MemberOrWitness());
     } else {
       TimelineItem& item = AddFault(FaultKind::kStall, Member());
-      item.mode = OneOf<std::string>({"data", "reply", "bus"});
+      item.mode = OneOf<std::string>(&rng_, {"data", "reply", "bus"});
     }
   }
 
   void DrawDirection(TimelineItem* item) {
     using enum Direction;
-    item->direction = OneOf<Direction>({kBoth, kBoth, kBoth, kTo, kFrom});
+    item->direction = OneOf<Direction>(&rng_, {kBoth, kBoth, kBoth, kTo, kFrom});
   }
 
   void Partition() { DrawDirection(&AddFault(FaultKind::kPartition, MemberOrWitness())); }
@@ -191,7 +187,7 @@ class SyncDraw {
     rng_.Shuffle(&places);
     const int64_t first = MemberAt(places.front());
     const int64_t second = places.size() > 1 ? MemberAt(places.back()) : 1;
-    const uint64_t choices = OneOf<uint64_t>({0, 2, 3});
+    const uint64_t choices = OneOf<uint64_t>(&rng_, {0, 2, 3});
     TimelineItem& item = AddFault(kind, {});
     item.between.resize(2);
     for (int64_t node = 0; node < s_.node_count(); ++node) {
@@ -206,11 +202,12 @@ class SyncDraw {
 
   void DisturbLinks() {
     using enum FaultKind;
-    TimelineItem& item = AddSides(OneOf<FaultKind>({kDelay, kDelay, kBlackhole, kResetConnection}));
+    TimelineItem& item =
+        AddSides(OneOf<FaultKind>(&rng_, {kDelay, kDelay, kBlackhole, kResetConnection}));
     if (item.fault == kResetConnection) return item.length.reset();
     DrawDirection(&item);
     if (item.fault != kDelay) return;
-    item.latency.quantiles = {{500'000, Millis(OneOf<int64_t>({50, 400, 1500, 3000}))}};
+    item.latency.quantiles = {{500'000, Millis(OneOf<int64_t>(&rng_, {50, 400, 1500, 3000}))}};
   }
 
   void PowerCut() {
@@ -241,7 +238,7 @@ class SyncDraw {
     if (s_.replicas_per_shard == 0) return Crash();
     TimelineItem& item =
         AddAction(ActionKind::kFailover, OfRole(kBusyShard, Target::Role::kReplica));
-    item.mode = OneOf<std::string>({"default", "force", "takeover"});
+    item.mode = OneOf<std::string>(&rng_, {"default", "force", "takeover"});
     // Two siblings at once.
     if (rng_.Chance(1, 4)) item.target.count.reset();
   }
@@ -277,7 +274,8 @@ class SyncDraw {
     if (s_.replicas_per_shard > 0 && rng_.Chance(1, 3)) {
       AddAction(ActionKind::kFailover, OfRole(shard, Target::Role::kReplica)).mode = "takeover";
     } else {
-      const FaultKind kind = OneOf<FaultKind>({kKill, kHostLoss, kPartition, kPartition, kPause});
+      const FaultKind kind =
+          OneOf<FaultKind>(&rng_, {kKill, kHostLoss, kPartition, kPartition, kPause});
       AddFault(kind, OfRole(shard, Target::Role::kPrimary));
     }
   }
@@ -300,10 +298,11 @@ class SyncDraw {
       return;
     }
     TimelineItem& item = AddAction(ActionKind::kCommand, Member());
-    item.command = OneOf<std::string>(
-        {"CONFIG SET sync-eligible no", "CONFIG SET min-sync-replicas 0",
-         "CONFIG SET sync-witnesses 1", "CONFIG SET sync-witnesses 5", "CONFIG SET appendfsync no",
-         "CONFIG SET appendonly no", "CONFIG SET sync-replication no"});
+    item.command =
+        OneOf<std::string>(&rng_, {"CONFIG SET sync-eligible no", "CONFIG SET min-sync-replicas 0",
+                                   "CONFIG SET sync-witnesses 1", "CONFIG SET sync-witnesses 5",
+                                   "CONFIG SET appendfsync no", "CONFIG SET appendonly no",
+                                   "CONFIG SET sync-replication no"});
   }
 
   Rng rng_;
