@@ -74,13 +74,13 @@ bool IsMajority(const std::vector<Holder>& seats, absl::FunctionRef<bool(const H
   return 2 * std::ranges::count_if(seats, test) > std::ssize(seats);
 }
 
-// Two nodes have the same term only if an operator has begun a generation on each.
 Record Disabled(Record record) {
   record.term = NextGeneration(record.term) - 1;
   record.phase = Phase::kDisabled;
   return record;
 }
 
+// Two nodes have the same term only if an operator has begun a generation on each.
 bool IsNewer(const Record& a, const Record& b) {
   return std::tie(a.term, a.primary, a.version) > std::tie(b.term, b.primary, b.version);
 }

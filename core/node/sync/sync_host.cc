@@ -171,7 +171,7 @@ void SyncHost::UpdateGate() {
                                                                          : kMinReplicasError;
   gate.refusal = refusal;
   gate.write_refusal = refusal.empty() && !leader->HasMinReplicas() ? kMinReplicasError : refusal;
-  // Until then a member may lack the record, and would serve if it were elected.
+  // In the phase kEnabling a member may lack the record, and would serve if it were elected.
   gate.replaces_lease = leader->record().phase != sync_replication::Phase::kEnabling &&
                         stall != Leader::Stall::kNoMajority;
 }
