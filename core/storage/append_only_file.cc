@@ -118,7 +118,7 @@ void AppendOnlyFile::GoOnIn(std::unique_ptr<Storage::File> file, uint64_t bytes)
   data_set_ = data_.data_sets;
   data_.log.Activate();
   data_.log.ForgetDatabase();
-  position_ = data_.log.end();
+  position_ = batch_end_ = data_.log.end();
   data_.aof.left_out.clear();
   data_.aof.added.clear();
   sync_asked_ = position_ - 1;
@@ -149,7 +149,7 @@ void AppendOnlyFile::ContinueFrom(const std::string& path) {
   if (!on_) return;
   if (data_.Has(Bug::kAofKeepsOldData) && file_ != nullptr) {
     data_set_ = data_.data_sets;
-    position_ = data_.log.end();
+    position_ = batch_end_ = data_.log.end();
     return data_.aof.left_out.clear();
   }
   StartAnew();
@@ -237,18 +237,16 @@ void AppendOnlyFile::Write() {
   const bool retries = !data_.aof.error.empty() && file_ != nullptr && !damaged_;
   if (!behind() && !retries) return;
   // After an error the file may end within a command.
-  if (data_.aof.error.empty()) {
-    Stamp();
-    position_due_ = position_due_ || stated_id_ != data_.log.id_to_follow();
-  }
+  if (data_.aof.error.empty()) Stamp();
   if (!preface_.empty() && !Append(preface_)) return;
   preface_.clear();
-  // If the stream has forked since the error, the commands behind the fork must not pass for those
-  // of the former replication ID.
-  const bool forked = !position_due_ && stated_id_ != data_.log.id_to_follow();
-  const int64_t fork = forked ? data_.log.former_end() - 1 : -1;
   while (position_ != data_.log.end()) {
-    if (position_ == fork) position_due_ = true;
+    // A batch that an error has interrupted is finished under its own replication ID. The next one
+    // states the present ID, however often the stream has forked in between.
+    if (position_ >= batch_end_) {
+      batch_end_ = data_.log.end();
+      position_due_ = position_due_ || stated_id_ != data_.log.id_to_follow();
+    }
     auto& left_out = data_.aof.left_out;
     auto& added = data_.aof.added;
     if (!added.empty() && added.front().first == position_) {
@@ -257,9 +255,9 @@ void AppendOnlyFile::Write() {
       position_due_ = true;
       continue;
     }
-    int64_t end = left_out.empty() ? data_.log.end() : left_out.front().first;
+    int64_t end = batch_end_;
+    if (!left_out.empty()) end = std::min(end, left_out.front().first);
     if (!added.empty()) end = std::min(end, added.front().first);
-    if (position_ < fork) end = std::min(end, fork);
     if (end == position_) {
       position_ = left_out.front().second;
       left_out.pop_front();

@@ -122,6 +122,7 @@ class AppendOnlyFile {
   std::shared_ptr<Storage::File> file_;  // the last increment; a sync under way holds it, too
   uint64_t file_bytes_ = 0;              // in it
   int64_t position_ = 0;                 // of the history: what is written
+  int64_t batch_end_ = 0;                // where the commands end that are being written
   int64_t sync_asked_ = 0;               // up to this position
   int64_t stamped_s_ = 0;                // the last time that the file says
   std::string preface_;                  // has to stand before the next command

@@ -210,5 +210,39 @@ INSTANTIATE_TEST_SUITE_P(Policies, AppendOnlyCrashTest,
                          testing::Values(AppendFsync::kAlways, AppendFsync::kEverySecond,
                                          AppendFsync::kNo));
 
+TEST(AppendOnlyFileTest, WritesBehindTwoForksDoNotPassForThoseOfTheFirstReplicationId) {
+  bool full = false;
+  SimulatedStorage storage(1, [&full](auto operation) {
+    return full && operation == SimulatedStorage::Operation::kGrow;
+  });
+  StorageOptions options;
+  options.append_only = true;
+  Process p(options, &storage, /*by_slot=*/true);
+  p.run.data.replica = true;
+  ASSERT_TRUE(p.aof.Begin().ok());
+  const auto replicate = [&p](const std::string& value) {
+    std::string answers;
+    ASSERT_TRUE(p.primary.OnCommands("SET k " + value + "\r\n", &answers).ok());
+    p.aof.Write();
+  };
+  replicate("written");
+  full = true;
+  replicate("under-a");
+  p.run.data.log.Fork(std::string(40, 'b'));
+  replicate("under-b");
+  p.run.data.log.Fork(std::string(40, 'c'));
+  replicate("under-c");
+  full = false;
+  p.aof.Write();
+
+  const std::string path = p.aof.FilesToLoad(true).value().back().path;
+  std::string text(storage.SizeOf(path).value_or(0), '\0');
+  ASSERT_TRUE(storage.Open(path, Storage::Mode::kRead).value()->Read(text).ok());
+  const size_t new_id = text.find(std::string(40, 'c'));
+  EXPECT_LT(text.find("under-a"), new_id) << text;
+  EXPECT_LT(new_id, text.find("under-b")) << text;
+  EXPECT_NE(text.find("under-c"), std::string::npos) << text;
+}
+
 }  // namespace
 }  // namespace gossamer::sim
