@@ -40,7 +40,7 @@ void Store::Adopt(StoredState state) {
 uint64_t Store::NewId() { return std::max<uint64_t>(host_.Random(), 1); }
 
 bool Store::Replace(StoredState next) {
-  if (next.seat == 0) next.seat = NewId();
+  if (next.seat == 0) next.seat = bugs_.Has(Bug::kSyncSeatId) ? 1 : NewId();
   failing_ = !host_.Save(StateText(next));
   if (failing_) {
     // The file may have either proof.

@@ -45,6 +45,7 @@ class ContestDraw {
  public:
   ContestDraw(uint64_t seed, const FuzzWishes& wishes)
       : rng_(seed, "fuzz-sync-contest"),
+        file_rng_(seed, "fuzz-sync-conf"),
         opening_(static_cast<Opening>(
             rng_.Weighted(std::vector<uint32_t>{3, 6, 2, 1, 2, 3, 1, 3, 2, 1}))) {
     s_.name = "fuzz_" + std::to_string(seed);
@@ -160,6 +161,14 @@ class ContestDraw {
     AddFault(FaultKind::kKill, at_, Millis(rng_.Between(1, 100))).target = Nodes(outsiders_);
   }
 
+  // The witnesses forget the record and the terms that they have granted.
+  void DeleteWitnessFiles() {
+    if (outsiders_.empty()) return;
+    TimelineItem& item = AddFault(FaultKind::kKill, at_, Millis(file_rng_.Between(1, 100)));
+    item.target = Nodes(outsiders_);
+    item.pod.with_sync_conf = false;
+  }
+
   // These two advance the time to the end of the partition.
   void Separate(const std::vector<std::vector<int64_t>>& sides, Duration length) {
     TimelineItem& item = AddFault(FaultKind::kPartition, at_, length);
@@ -193,6 +202,7 @@ class ContestDraw {
 
   // Only this member reaches the witnesses.
   void Favour(int64_t member, Duration length) {
+    if (member != kPrimary && file_rng_.Chance(1, 12)) DeleteWitnessFiles();
     std::vector<int64_t> side = outsiders_;
     side.push_back(member);
     std::vector<int64_t> rivals = Members();
@@ -348,6 +358,7 @@ class ContestDraw {
   }
 
   Rng rng_;
+  Rng file_rng_;  // decides when witnesses lose their sync.conf
   const Opening opening_;
   Scenario s_;
   std::vector<int64_t> replicas_;   // of the contested shard, in random order

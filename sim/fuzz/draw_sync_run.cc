@@ -27,6 +27,7 @@ class SyncDraw {
  public:
   SyncDraw(uint64_t seed, Scenario data_run)
       : rng_(seed, "fuzz-sync"),
+        file_rng_(seed, "fuzz-sync-conf"),
         s_(std::move(data_run)),
         timeout_(OptionsOf(s_.config).node_timeout) {}
 
@@ -35,6 +36,7 @@ class SyncDraw {
     DrawDirectives();
     if (rng_.Chance(1, 3)) DrawDrift();
     DrawItems();
+    DeleteSyncConfs();
     std::ranges::stable_sort(s_.timeline, {}, &TimelineItem::at);
     return std::move(s_);
   }
@@ -108,6 +110,16 @@ class SyncDraw {
       const int64_t longest_ms =
           OneOf<int64_t>(&rng_, {5, 300, 1500, 2 * timeout_.ms(), 5 * timeout_.ms()});
       at_ += Millis(rng_.Between(0, longest_ms));
+    }
+  }
+
+  void DeleteSyncConfs() {
+    using enum FaultKind;
+    if (!file_rng_.Chance(1, 3)) return;
+    for (TimelineItem& item : s_.timeline) {
+      const bool stops = item.is_fault && (item.fault == kKill || item.fault == kHostLoss ||
+                                           item.fault == kShutdown);
+      if (stops && item.length && item.with_disk) item.pod.with_sync_conf = file_rng_.Chance(1, 2);
     }
   }
 
@@ -306,6 +318,7 @@ class SyncDraw {
   }
 
   Rng rng_;
+  Rng file_rng_;  // decides which nodes lose their sync.conf
   Scenario s_;
   const Duration timeout_;
   Duration at_;             // of the next item

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
@@ -51,8 +52,9 @@ class Machines {
   void Start(uint32_t node, server::ServerConfig config, bool with_disk);
   // Ends the process, if one runs. `orderly`: its shutdown has got as far as Process::Exit.
   void Stop(uint32_t node, bool orderly);
-  // REQUIRES: no process runs.
+  // REQUIRES: no process runs, for both.
   void LosePower(uint32_t node);
+  void DeleteFile(uint32_t node, const std::string& path) { files_[node]->Remove(path); }
   // Ends all processes and notifies no observer. To be called before an observer is destroyed.
   void StopAll();
   // To be called every second.

@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "core/node/sync/state_keeper.h"
 #include "sim/node/machines.h"
 #include "sim/workload/key_values.h"
 #include "sim/workload/node_config.h"
@@ -76,6 +77,10 @@ void DataNodes::Start(uint32_t node, bool with_disk) {
 void DataNodes::Stop(uint32_t node, bool orderly) { machines().Stop(node, orderly); }
 
 void DataNodes::LosePower(uint32_t node) { machines().LosePower(node); }
+
+void DataNodes::DeleteSyncConf(uint32_t node) {
+  machines().DeleteFile(node, server::SyncConfPath(impl_->ConfigOf(node)));
+}
 
 void DataNodes::Resume(uint32_t node) {
   if (NodeProcess* process = machines().process(node)) process->Wake();

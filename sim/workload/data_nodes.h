@@ -57,6 +57,8 @@ class DataNodes {
   void Stop(uint32_t node, bool orderly);
   // The machine went down, after its process.
   void LosePower(uint32_t node);
+  // REQUIRES: no process runs.
+  void DeleteSyncConf(uint32_t node);
   // The process goes on after it was paused.
   void Resume(uint32_t node);
 

@@ -68,6 +68,7 @@ std::string_view SimulatedKey(const sim::TimelineItem& item) {
   if (item.pod.address != usual.address) return "address";
   if (item.pod.rules) return "rules";
   if (!item.pod.with_data) return "with_data";
+  if (!item.pod.with_sync_conf) return "with_sync_conf";
   if (item.pod.on_sigterm != usual.on_sigterm) return "shutdown_on_sigterm";
   if (item.pod.stop != usual.stop) return "stop";
   const bool rolls = !item.is_fault && item.action == sim::ActionKind::kRollingRestart;

@@ -297,6 +297,7 @@ constexpr std::array<BugInfo, kBugs> kTable = {{
     {"sync-saved-term", "a seat forgets at a restart which term it has granted", kOurs},
     {"sync-seat-after-confirm", "the committee changes again before the last record is confirmed",
      kOurs},
+    {"sync-seat-id", "a node that has lost its sync.conf keeps its seats in committees", kOurs},
     {"sync-term-in-confirm", "a seat that has granted a later term still confirms a record", kOurs},
     {"sync-wait-before-grow", "the winner of a term adds a copy while it still owes a read lease",
      kOurs},

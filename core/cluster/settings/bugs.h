@@ -179,6 +179,7 @@ enum class Bug : uint8_t {
   kSyncReadRound,
   kSyncSavedTerm,
   kSyncSeatAfterConfirm,
+  kSyncSeatId,
   kSyncTermInConfirm,
   kSyncWaitBeforeGrow,
 };

@@ -7,16 +7,16 @@ namespace gossamer::server {
 using sync_replication::CopyProof;
 using sync_replication::Durability;
 
+// Nodes that share a directory differ in their cluster-config-file.
+std::string SyncConfPath(const ServerConfig& config) {
+  const bool usual = config.nodes_conf == "nodes.conf";
+  return StoredPath(config, usual ? "sync.conf" : config.nodes_conf + ".sync");
+}
+
 StateKeeper::StateKeeper(const ServerConfig& config, const DataState& data,
                          AppendOnlyFile* append_only, sync_replication::Store* store,
                          const Environment& env)
     : config_(config), data_(data), append_only_(*append_only), store_(*store), env_(env) {}
-
-// Nodes that share a directory differ in their cluster-config-file.
-std::string StateKeeper::Path() const {
-  const bool usual = config_.nodes_conf == "nodes.conf";
-  return StoredPath(config_, usual ? "sync.conf" : config_.nodes_conf + ".sync");
-}
 
 absl::Status StateKeeper::Load() {
   if (!env_.disk.SizeOf(Path())) return absl::OkStatus();

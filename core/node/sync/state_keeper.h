@@ -16,6 +16,9 @@
 
 namespace gossamer::server {
 
+// Returns where a node with that configuration keeps the file.
+std::string SyncConfPath(const ServerConfig& config);
+
 class StateKeeper {
  public:
   // All of them outlive this.
@@ -36,7 +39,7 @@ class StateKeeper {
   void OnShutdown();
 
  private:
-  std::string Path() const;
+  std::string Path() const { return SyncConfPath(config_); }
 
   const ServerConfig& config_;
   const DataState& data_;

@@ -99,6 +99,7 @@ struct Host : NodeClock {
   bool clean_shutdown = false;
   std::optional<uint32_t> successor;        // is told to take over at the end of this shutdown
   bool saves_no_data = false;               // the next process finds only a nodes.conf
+  bool loses_sync_conf = false;             // the next process does not find it
   bool moved = false;                       // the next process has another address
   bool gives_up_address = false;            // when the process ends
   LoadedData loaded = LoadedData::kLatest;  // by this process, where there is no workload

@@ -176,6 +176,11 @@ void RealData::OnExit(uint32_t node) {
   threads_[node] = {};
 }
 
+void RealData::OnRestart(uint32_t node, bool with_data) {
+  if (std::exchange(hosts_[node].loses_sync_conf, false)) data_.DeleteSyncConf(node);
+  data_.Start(node, with_data);
+}
+
 void RealData::SetPaused(uint32_t node, bool paused) {
   if (paused) return;
   data_.Resume(node);

@@ -63,7 +63,7 @@ class RealData final : public DataPlane, private BusAccess, private NodeObserver
   void OnShutdown(uint32_t node) override { data_.Stop(node, /*orderly=*/true); }
   void OnExit(uint32_t node) override;
   void OnPowerLoss(uint32_t node) override { data_.LosePower(node); }
-  void OnRestart(uint32_t node, bool with_data) override { data_.Start(node, with_data); }
+  void OnRestart(uint32_t node, bool with_data) override;
   void SetPaused(uint32_t node, bool paused) override;
 
  private:

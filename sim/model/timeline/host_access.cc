@@ -196,6 +196,7 @@ std::string HostAccess::StartPod(NodeIndex node, bool with_disk, const PodSpec& 
   Host& host = hosts_->host(node.value);
   if (pod.rules) host.rules = RulesOf(*pod.rules, pod.bugs, bugs_);
   host.saves_no_data = !pod.with_data;
+  host.loses_sync_conf = !pod.with_sync_conf;
   const bool has_files =
       with_disk && HasData(node, pod) && host.remains != nullptr && !host.disk.corrupt();
   const Duration loading =

@@ -154,6 +154,7 @@ void AddPod(const PodSpec& pod, Map* map) {
   map->AddIf(pod.down != usual.down, "down", FormatDuration(pod.down));
   word("address", &PodSpec::address);
   map->AddIf(!pod.with_data, "with_data", "false");
+  map->AddIf(!pod.with_sync_conf, "with_sync_conf", "false");
   if (pod.rules) map->Add("rules", RulesText(*pod.rules, pod.bugs));
 }
 

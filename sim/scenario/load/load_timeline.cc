@@ -172,6 +172,7 @@ void ReadPod(const MapReader& reader, TimelineItem* item) {
   PodSpec& pod = item->pod;
   reader.Read("with_disk", &item->with_disk);
   reader.Read("with_data", &pod.with_data);
+  reader.Read("with_sync_conf", &pod.with_sync_conf);
   ReadEnum(reader, Section::kTimelineItem, "address", &pod.address);
   LoadOwnRules(reader, &pod.rules, &pod.bugs);
   ReadEnum(reader, Section::kTimelineItem, "shutdown_on_sigterm", &pod.on_sigterm);
@@ -184,7 +185,8 @@ void ReadPod(const MapReader& reader, TimelineItem* item) {
             "shutdown_on_sigterm has no effect with stop: kill", "remove one of them");
   }
   if (!item->is_fault || reader.Has("for")) return;
-  for (const std::string_view key : {"with_disk", "with_data", "address", "rules"}) {
+  for (const std::string_view key :
+       {"with_disk", "with_data", "with_sync_conf", "address", "rules"}) {
     if (!reader.Has(key)) continue;
     ErrorAt(reader.sink(), reader.KeyNode(key), "'" + std::string(key) + "' of a fault needs 'for'",
             "for: 30s, after which the node starts again");
@@ -200,6 +202,19 @@ void CheckWithData(const MapReader& reader, const LoadContext& context, const Ti
   } else if (item.pod.with_data && !item.with_disk) {
     ErrorAt(reader.sink(), reader.KeyNode("with_data"), "a node without its disk has no data",
             "remove with_data");
+  }
+}
+
+void CheckWithSyncConf(const MapReader& reader, const LoadContext& context,
+                       const TimelineItem& item) {
+  if (!reader.Has("with_sync_conf")) return;
+  if (!context.scenario->workload) {
+    ErrorAt(reader.sink(), reader.KeyNode("with_sync_conf"),
+            "with_sync_conf needs a workload, since only then do nodes have that file",
+            "workload: {server: {sync-replication: yes}}");
+  } else if (item.pod.with_sync_conf && !item.with_disk) {
+    ErrorAt(reader.sink(), reader.KeyNode("with_sync_conf"),
+            "a node without its disk has no sync.conf", "remove with_sync_conf");
   }
 }
 
@@ -360,6 +375,7 @@ bool LoadItem(const TreeNode& node, LoadContext* context, std::vector<TimelineIt
   reader.Read("factor", &item->factor);
   ReadPod(reader, item);
   CheckWithData(reader, *context, *item);
+  CheckWithSyncConf(reader, *context, *item);
   reader.Read("slots", &item->slots);
   CheckValues(reader, item);
   ReadTo(reader, context, item);

@@ -56,6 +56,7 @@ std::vector<std::string> PodParameters(const PodSpec& pod) {
   if (pod.address == PodSpec::Address::kNew) words.emplace_back("new address");
   if (pod.address == PodSpec::Address::kReused) words.emplace_back("reused address");
   if (!pod.with_data) words.emplace_back("without its data");
+  if (!pod.with_sync_conf) words.emplace_back("without its sync.conf");
   if (pod.rules) words.push_back("rules " + *pod.rules);
   return words;
 }

@@ -16,11 +16,11 @@ constexpr KindInfo kFaults[] = {
      .about = "the process is killed; its host resets its connections and refuses new ones; it "
               "restarts after `for`",
      .required = "target",
-     .optional = "for with_disk with_data address rules"},
+     .optional = "for with_disk with_data with_sync_conf address rules"},
     {.word = "host-loss",
      .about = "the machine disappears: packets get no reply and no reset; it returns after `for`",
      .required = "target",
-     .optional = "for with_disk with_data address rules"},
+     .optional = "for with_disk with_data with_sync_conf address rules"},
     {.word = "pause",
      .about = "the process stops (SIGSTOP); its kernel still answers",
      .required = "target",
@@ -34,7 +34,7 @@ constexpr KindInfo kFaults[] = {
      .about = "a graceful shutdown: state is saved and connections are closed; the process "
               "restarts after `for`",
      .required = "target",
-     .optional = "for with_disk with_data address rules shutdown_on_sigterm"},
+     .optional = "for with_disk with_data with_sync_conf address rules shutdown_on_sigterm"},
     {.word = "partition",
      .about = "all packets are dropped, or only those of the cluster bus",
      .link = true,
@@ -108,7 +108,7 @@ constexpr KindInfo kActions[] = {
     {.word = "restart",
      .about = "the process is started again; a running one is killed first",
      .required = "target",
-     .optional = "with_disk with_data address rules"},
+     .optional = "with_disk with_data with_sync_conf address rules"},
     {.word = "failover",
      .about = "CLUSTER FAILOVER on replicas",
      .required = "target",
@@ -125,8 +125,8 @@ constexpr KindInfo kActions[] = {
     {.word = "rolling-restart",
      .about = "restarts the nodes one at a time, by default with a failover first for each primary",
      .required = "target",
-     .optional =
-         "order failover_first stop shutdown_on_sigterm down with_disk with_data address rules"},
+     .optional = "order failover_first stop shutdown_on_sigterm down with_disk with_data "
+                 "with_sync_conf address rules"},
     {.word = "address-change",
      .about = "the process restarts with its disk under another address",
      .required = "target"},

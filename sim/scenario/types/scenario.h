@@ -136,6 +136,7 @@ struct PodSpec {
   std::vector<Bug> bugs;             // beside these rules
   OnSigterm on_sigterm = OnSigterm::kDefault;
   bool with_data = true;  // false: no persistence, so it returns with its nodes.conf but no keys
+  bool with_sync_conf = true;  // false: that file is deleted while the node is down
   // Only a rolling restart has these.
   Stop stop = Stop::kShutdown;
   Duration down = Seconds(1);

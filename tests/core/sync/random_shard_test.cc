@@ -48,7 +48,7 @@ TEST(RandomShardTest, FindsEachMissingSafeguard) {
        {kSyncAllCopies, kSyncAwaitJoiner, kSyncCaughtUp, kSyncConfirmDrop, kSyncConfirmFirst,
         kSyncCopyId, kSyncFollowTerm, kSyncInSet, kSyncKeepRecord, kSyncLeaseWait, kSyncNewerRecord,
         kSyncOneSeat, kSyncOneVote, kSyncReadRound, kSyncSavedTerm, kSyncSeatAfterConfirm,
-        kSyncTermInConfirm}) {
+        kSyncSeatId, kSyncTermInConfirm}) {
     EXPECT_TRUE(Finds(RunRandomShard, bug, 20'000)) << InfoOf(bug).name;
   }
 }

@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "core/node/sync/state_keeper.h"
 #include "tests/sim/node/node_rig.h"
 
 namespace gossamer::sim {
@@ -46,6 +47,39 @@ TEST(Node, AReplicaWritesItsAppendOnlyFileBeforeItAcknowledges) {
   rig.Run();
   EXPECT_EQ(waited->text, "1");
   EXPECT_GE(waited->at, AtMs(2600));
+}
+
+// With the old boot ID, a file that was cut in this boot would pass for the result of a power cut.
+TEST(Node, TheProofOfASyncedCopyNamesThePresentBoot) {
+  NodeRig rig;
+  rig.scenario.workload->persistence = WorkloadSpec::Persistence::kAofAlways;
+  rig.scenario.workload->server["sync-replication"] = "yes";
+  rig.scenario.timeline = {Lasting(Fault(FaultKind::kHostLoss, Seconds(3), {3}), Millis(200))};
+  rig.scenario.duration = Seconds(10);
+  std::string text;
+  rig.At(Seconds(9), [&] {
+    const auto files = rig.machines().files(3).Copy(/*synced_only=*/true);
+    const std::string path = server::SyncConfPath(rig.machines().process(3)->config());
+    text.resize(files->SizeOf(path).value_or(0));
+    ASSERT_TRUE(files->Open(path, Storage::Mode::kRead).value()->Read(text).ok());
+  });
+  rig.Run();
+  EXPECT_THAT(text, testing::HasSubstr(" durability=synced boot=1\n"));
+}
+
+TEST(Node, APrimaryThatReturnsWithoutItsSyncConfIsReplacedByItsReplica) {
+  for (const bool with_sync_conf : {true, false}) {
+    NodeRig rig;
+    rig.scenario.workload->persistence = WorkloadSpec::Persistence::kAofAlways;
+    rig.scenario.workload->server["sync-replication"] = "yes";
+    rig.scenario.timeline = {Lasting(Fault(FaultKind::kKill, Seconds(4), {0}), Millis(100))};
+    rig.scenario.timeline[0].pod.with_sync_conf = with_sync_conf;
+    rig.scenario.duration = Seconds(15);
+    rig.Send(Seconds(3), 0, {{"SET", kKey, "kept"}});
+    const auto read = rig.Send(Seconds(14), with_sync_conf ? 0 : 3, {{"GET", kKey}});
+    rig.Run();
+    EXPECT_EQ(read->text, "kept") << with_sync_conf << "\n" << rig.log;
+  }
 }
 
 TEST(Node, ABusyDataThreadCostsAFailoverOnlyBeyondTheStallTimeoutOrInValkey) {

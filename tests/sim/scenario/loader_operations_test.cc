@@ -108,6 +108,13 @@ TEST(LoadOperationsTest, EachMistakeGetsOneMessage) {
        "a node without its disk has no data"},
       {"workload: {rate: 1}\n" + item("action: restart, target: {node: 0}, with_data: false"),
        "its persistence decides"},
+      {item("action: restart, target: {node: 0}, with_sync_conf: false"),
+       "with_sync_conf needs a workload"},
+      {"workload: {rate: 1}\n" + item("fault: kill, target: {node: 0}, with_sync_conf: false"),
+       "'with_sync_conf' of a fault needs 'for'"},
+      {"workload: {rate: 1}\n" +
+           item("action: restart, target: {node: 0}, with_sync_conf: true, with_disk: false"),
+       "a node without its disk has no sync.conf"},
       {"network: {dns_delay: 5s}", "dns_delay needs a workload"},
       {"data: {backlog: 1MB}", "data has no 'size_per_shard'"},
       {"data: {size_per_shard: 0B}", "'0B' is out of range, expected 1B to 10TB"},
