@@ -4,12 +4,13 @@
 usage: scripts_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 """
 
+import contextlib
 import os
 import re
 import threading
 
 import case
-from servers import Client, Reply, until
+from servers import Client, Reply, request, until
 
 SCRIPTS = os.path.join(case.HERE, "..", "core", "commands", "valkey_9_1_scripts.txt")
 LIBRARY = """#!lua name=counters
@@ -146,6 +147,22 @@ class ScriptsTest(case.Case):
         server.stop()
         server.start()
         self.assertEqual(server("MGET", "a", "b"), ["before", None])
+
+    def test_no_write_around_a_stopped_script_is_acknowledged_and_lost(self):
+        endless = "while true do end"
+        for script, kept in ((endless, "1"), ("redis.call('SET', 'half', 1) " + endless, None)):
+            server = self.fleet.ours(cluster_enabled="no", busy_reply_threshold=50, appendonly="yes", appendfsync="always")
+            client = self.enterContext(contextlib.closing(Client(server.port)))
+            for command in (("MULTI",), ("SET", "a", 1), ("EVAL", script, 0), ("SUBSCRIBE", "c"), ("PUBLISH", "c", 1)):
+                client(*command)
+            client.send_bytes(request("EXEC") + request("SET", "b", 1))
+            until(lambda server=server: "BUSY" in str(ask(server, "PING")), "the script to be slow")
+            self.assertRaises(OSError, server, "SHUTDOWN", "NOSAVE")
+            if kept is None:
+                self.assertRaises(ConnectionError, client.read)
+            server.stop()
+            server.start()
+            self.assertEqual(server("MGET", "a", "half"), [kept, None])
 
     def test_locks_of_redis_py(self):
         server = self.fleet.ours(cluster_enabled="no")

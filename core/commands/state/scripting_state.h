@@ -20,7 +20,7 @@ struct RunningScript {
   bool killed = false;
   // It has run for so long that other clients are served meanwhile, as far as they can be.
   bool slow = false;
-  // The program ends in the middle of it: what it changed is not to be kept.
+  // The program ends in the middle of it, after a write: what it changed is not to be kept.
   bool abandoned = false;
   Duration began;                  // by CommandHost::ScriptClock
   Duration runs_for;               // as of the last look

@@ -224,8 +224,11 @@ bool HostCommands::WhileScriptRuns(Call& call, uint64_t /*steps*/, RunningScript
     parts_.replica_links->PublishFollowers();
   }
   // Half of what a script changes must not be saved.
-  running->abandoned = env_.process.exiting() && !(running->wrote && shutdown_.saves());
-  return !running->abandoned;
+  if (!env_.process.exiting() || (running->wrote && shutdown_.saves())) return true;
+  running->abandoned = running->wrote;
+  // Its transaction never ends in the log, so no later write can be acknowledged either.
+  if (running->abandoned) parts_.clients->StopReplying();
+  return false;
 }
 
 bool HostCommands::EndPrimaryLink() {

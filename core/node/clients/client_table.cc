@@ -47,7 +47,9 @@ void ClientTable::Flush(std::span<Connection* const> connections) {
   if (data_.Has(Bug::kLeaseCheckedBeforeFsync)) now = data_.now.mono;
   // This comes first, as an fsync can outlast the lease.
   if (append_only_.behind() && !data_.Has(Bug::kReplyBeforeAof)) append_only_.Write();
-  for (Connection* connection : connections) connection->Release(&now);
+  for (Connection* connection : connections) {
+    replies_ ? connection->Release(&now) : connection->Close();
+  }
 }
 
 void ClientTable::TakeRenewal() {

@@ -80,6 +80,8 @@ class ClientTable {
   void PausePublisher() { pauses_publisher_ = true; }
   void ResumePublishers();
   void CloseAll();
+  // From now on Flush closes connections instead. Unlike CloseAll, this is safe within a command.
+  void StopReplying() { replies_ = false; }
   // Has the host flush the connections whose replies pass the CommitGate now, and closes those that
   // have waited for `timeout`: an error would say that the command has not run.
   void WakeCommitted(Duration timeout);
@@ -130,6 +132,7 @@ class ClientTable {
   std::map<uint64_t, Connection*> connections_;  // by id
   WaitingClients waiting_{&data_};
   std::vector<Connection*> at_gate_;
+  bool replies_ = true;
   bool pauses_publisher_ = false;
   std::vector<uint64_t> paused_publishers_;  // by id
   size_t memory_bytes_ = 0;                  // of all clients but replicas
