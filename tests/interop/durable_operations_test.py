@@ -57,6 +57,15 @@ class Operations(fixture.Case):
         self.assertEqual(until_served(successor, "SET", "b", "after"), "OK")
         shard.until_whole()
 
+    def test_a_former_primary_does_not_say_whether_watched_keys_have_changed(self):
+        primary, replica = self.pair()
+        watcher = self.connect(primary)
+        watcher("WATCH", "b")
+        watcher("MULTI")
+        replica("CLUSTER", "FAILOVER")
+        until_sync(primary, state="replica")
+        self.assertRaisesRegex(Reply, "^MOVED ", watcher, "EXEC")
+
     def test_disable_releases_held_writes_and_reaches_a_replica_that_was_down(self):
         primary, replica = self.pair()
         writer = self.hold_write(primary, replica)

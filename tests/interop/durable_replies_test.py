@@ -26,12 +26,13 @@ class HeldReplies(unittest.TestCase):
         fleet = Fleet(case.programs["server"], cls.enterClassContext(tempfile.TemporaryDirectory(dir=case.MEMORY)))
         cls.addClassCleanup(fleet.close)
         start = cluster.starter(fleet, case.programs["server"], None, sync=True)
-        cls.primary, cls.replica, witness = (start(sync_replica_timeout=PATIENCE_MS) for _ in range(3))
+        cls.primary, cls.replica, witness = (start(sync_replica_timeout=PATIENCE_MS, enable_debug_command="yes") for _ in range(3))
         cls.shard, = cluster.form(fleet, [[cls.primary, cls.replica]], [witness])
 
     def setUp(self):
         self.replica.resume()
-        self.primary("CONFIG", "SET", "sync-replica-timeout", PATIENCE_MS, "notify-keyspace-events", "", "sync-reads", "lease")
+        self.primary("CONFIG", "SET", "sync-replica-timeout", PATIENCE_MS, "notify-keyspace-events", "", "sync-reads", "lease",
+                     "min-sync-replicas", 0)
         self.shard.until_whole()
         self.primary("FUNCTION", "FLUSH")
         self.primary("FLUSHALL")
@@ -173,6 +174,46 @@ class HeldReplies(unittest.TestCase):
         self.hold("SET", "a", 1)
         self.hold("EXEC", client=client)
         self.assertEqual(self.release(), ["OK", None])
+
+    def stall(self):
+        """Makes the primary refuse all commands on keys, while a write of key a is not committed."""
+        self.replica.pause()
+        self.hold("SET", "a", 1)
+        self.primary("CONFIG", "SET", "min-sync-replicas", 1, "sync-replica-timeout", 10)
+        until(lambda: cluster.sync_info(self.primary)["missing"], "the primary to stall")
+
+    def test_a_stalled_primary_does_not_say_whether_watched_keys_have_changed(self):
+        watchers = {key: self.connect(self.primary) for key in ("a", "quiet")}
+        for key, client in watchers.items():
+            client("WATCH", key)
+            client("MULTI")
+        self.stall()
+        for client in watchers.values():
+            self.assertRaisesRegex(Reply, "^NOSYNCREPLICAS ", client, "EXEC")
+            self.assertRaisesRegex(Reply, "without MULTI", client, "EXEC")
+
+    def test_a_script_that_has_begun_gets_no_error_that_invites_a_retry(self):
+        self.stall()
+        self.assertRaisesRegex(Reply, "^NOSYNCREPLICAS ", self.primary, "EVAL", "return redis.call('GET', KEYS[1])", 1, "b")
+        self.assertRaisesRegex(Reply, "^ERR .* NOSYNCREPLICAS ", self.primary, "EVAL", "return redis.call('GET', 'b')", 0)
+
+    def test_sort_logs_the_expiry_of_what_its_patterns_name(self):
+        self.primary("DEBUG", "SET-ACTIVE-EXPIRE", 0)
+        self.addCleanup(self.primary, "DEBUG", "SET-ACTIVE-EXPIRE", 1)
+        self.primary("RPUSH", "{s}list", 1)
+        self.primary("HSET", "{s}hash1", "kept", 1, "expires", 1)
+        self.primary("HPEXPIRE", "{s}hash1", 1, "FIELDS", 1, "expires")
+        self.primary("SET", "{s}key1", 1, "PX", 1)
+        time.sleep(0.01)
+        self.replica.pause()
+        self.primary("CLIENT", "PAUSE", PATIENCE_MS, "WRITE")
+        reader = self.block("SORT_RO", "{s}list", "GET", "{s}key*")
+        self.primary("CLIENT", "UNPAUSE")
+        self.expect_held(reader)
+        self.assertEqual(self.release(), [[None]])
+        before = int(info(self.primary)["expired_fields"])
+        self.assertEqual(self.primary("SORT_RO", "{s}list", "GET", "{s}hash*->expires"), [None])
+        self.assertEqual(int(info(self.primary)["expired_fields"]), before + 1)
 
     def test_a_script_cannot_keep_a_write_from_the_replica(self):
         self.replica("READONLY")

@@ -212,7 +212,8 @@ class Dispatcher {
     if (session_.TimedOut(data_.now.mono) && HasFlag(flags_, CommandFlag::kBlocking)) return false;
     // It stores what it has counted in the value.
     if (command_->name == "pfcount") return true;
-    if (command_->has_keys() && ReadsExpired(&data_, session_)) return true;
+    if (command_->has_keys() && ReadsExpired(&data_, session_, *command_, request_.words))
+      return true;
     // A replica whose acknowledgements wait would pass for dead.
     return (data_.pauses.HoldReads(data_.now.mono) && !session_.replica) ||
            session_.imports_slots || HasFlag(flags_, CommandFlag::kWrite) ||
@@ -271,9 +272,18 @@ class Dispatcher {
       return "REDIRECT " + data_.primary.ip + ":" + std::to_string(data_.primary.port);
     }
     if (!data_.routing->in_cluster) return "";
+    return command_->name == "exec" ? ExecRedirection() : RedirectionOf(data_.keys_of_call);
+  }
+
+  std::string ExecRedirection() {
     // Slots may have moved since a transaction was queued, and it runs as a whole or not at all.
-    return command_->name == "exec" ? RedirectionOf(QueuedKeys(data_, session_))
-                                    : RedirectionOf(data_.keys_of_call);
+    std::string error = RedirectionOf(QueuedKeys(data_, session_));
+    if (!data_.commit.enabled() || !session_.transaction.open()) return error;
+    // Whether it is aborted is a read of the watched keys, even if it queues no command on them.
+    for (const WatchedKey& watched : session_.watched) {
+      if (error.empty()) error = RedirectionOf({data_.keys.KeyOf(watched.key)});
+    }
+    return error;
   }
 
   std::string RedirectionOf(const std::vector<Key>& keys) {

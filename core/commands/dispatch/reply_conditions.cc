@@ -21,17 +21,21 @@ bool UsesAllData(const Command& command) {
 
 }  // namespace
 
+// Only a logged deletion keeps a successor whose clock is behind from showing a field again.
+void LogExpiredFields(const Call& call, const Key& key) {
+  const bool expires = call.data.commit.serving() && !call.data.writes_paused() &&
+                       !call.session.from_primary && !call.data.options.import_mode;
+  if (expires) RemoveExpiredFields(&call.data, call.session.database, key);
+}
+
 void NoteAccess(const Call& call) {
   std::optional<uint32_t>& accessed = call.session.accessed_slot;
   const auto note = [&accessed](Slot slot) {
     accessed = accessed.value_or(slot) == slot ? slot : kSlots;
   };
   if (call.command.Has(CommandFlag::kPubsub)) return;
-  // Only a logged deletion keeps a successor whose clock is behind from showing a field again.
-  const bool expires = call.data.commit.serving() && !call.data.writes_paused() &&
-                       !call.session.from_primary && !call.data.options.import_mode;
   for (const Key& key : call.keys) {
-    if (expires) RemoveExpiredFields(&call.data, call.session.database, key);
+    LogExpiredFields(call, key);
     note(key.slot);
   }
   // A primary that is down still answers DBSIZE and SCAN, by which an operator compares copies.
@@ -42,10 +46,19 @@ void NoteAccess(const Call& call) {
   for (const WatchedKey& watched : call.session.watched) note(KeySlot(watched.key));
 }
 
-bool ReadsExpired(DataState* data, const Session& session) {
-  return data->commit.serving() && std::ranges::any_of(data->keys_of_call, [&](const Key& key) {
-           return HidesExpired(data, session.database, key);
-         });
+bool ReadsExpired(DataState* data, const Session& session, const Command& command,
+                  std::span<const std::string_view> arguments) {
+  if (!data->commit.serving()) return false;
+  // The keys that the patterns of BY and GET name are known only once it runs.
+  const auto is_pattern = [](std::string_view one) {
+    return one.find('*') != std::string_view::npos;
+  };
+  if (command.name == "sort_ro" && std::ranges::any_of(arguments.subspan(2), is_pattern)) {
+    return true;
+  }
+  return std::ranges::any_of(data->keys_of_call, [&](const Key& key) {
+    return HidesExpired(data, session.database, key);
+  });
 }
 
 const Command* RunHeld(DataState* data, Session* session, absl::FunctionRef<const Command*()> run) {

@@ -3,6 +3,9 @@
 #ifndef GOSSAMER_CORE_COMMANDS_DISPATCH_REPLY_CONDITIONS_H_
 #define GOSSAMER_CORE_COMMANDS_DISPATCH_REPLY_CONDITIONS_H_
 
+#include <span>
+#include <string_view>
+
 #include "absl/functional/function_ref.h"
 #include "core/commands/dispatch/call.h"
 
@@ -10,8 +13,13 @@ namespace gossamer {
 
 // Notes which data a command is about to use, also within a transaction or a script.
 void NoteAccess(const Call& call);
-// Says whether DataState::keys_of_call have expired data, whose deletion has to be logged first.
-bool ReadsExpired(DataState* data, const Session& session);
+// Deletes the expired fields of a key that the command is about to use, if the gate holds replies.
+// NoteAccess does that for the declared keys.
+void LogExpiredFields(const Call& call, const Key& key);
+// Says whether the command may find expired data, whose deletion has to be logged first. Its keys
+// are DataState::keys_of_call.
+bool ReadsExpired(DataState* data, const Session& session, const Command& command,
+                  std::span<const std::string_view> arguments);
 // Has run() run one whole request, and updates Session::reply_condition.
 const Command* RunHeld(DataState* data, Session* session, absl::FunctionRef<const Command*()> run);
 

@@ -142,7 +142,8 @@ std::string ScriptCaller::KeyRefusal(const Command& command) {
   }
   if (const std::string_view why = access.channel ? "" : data_.commit.RefusalFor(slot);
       !why.empty()) {
-    return std::string(why);
+    // Clients retry after the gate's own error codes, but the script may have written already.
+    return "ERR Script attempted to access a key that is not served now: " + std::string(why);
   }
   const bool any_slot =
       HasFlag(script_.flags, ScriptFlag::kAllowCrossSlotKeys | ScriptFlag::kUndeclared);

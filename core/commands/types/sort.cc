@@ -10,6 +10,7 @@
 #include "core/commands/dispatch/call.h"
 #include "core/commands/dispatch/collections.h"
 #include "core/commands/dispatch/permissions.h"
+#include "core/commands/dispatch/reply_conditions.h"
 #include "core/commands/table/families.h"
 #include "core/commands/util/glob.h"
 #include "core/commands/util/numbers.h"
@@ -133,7 +134,9 @@ std::optional<std::string> LookUp(Call& call, std::string_view pattern, const st
   const size_t arrow = rest.find("->");
   const bool field = arrow != std::string_view::npos && arrow + 2 < rest.size();
   name += field ? rest.substr(0, arrow) : rest;
-  const Entry* entry = FindToRead(call, call.data.keys.KeyOf(name));
+  const Key key = call.data.keys.KeyOf(name);
+  if (field) LogExpiredFields(call, key);
+  const Entry* entry = FindToRead(call, key);
   if (entry == nullptr) return std::nullopt;
   if (!field && entry->type() == ValueType::kString) return std::string(entry->value());
   if (!field || entry->type() != ValueType::kHash) return std::nullopt;
