@@ -335,11 +335,7 @@ void RunCron(Turn& t) {
   // A node says nothing while its claim is not on disk, so it must not judge others by their
   // silence, but they will judge it. The releases do nothing at all while they wait for the disk,
   // and serve nobody.
-  if (s.claim_ticket.value != 0) {
-    const bool too_long = t.ms - s.claim_since + kCronPeriodMs > s.timeout_ms();
-    if (too_long && !s.rules.bugs.Has(Bug::kSilentClaimantServes)) StopAsSilent(t);
-    return;
-  }
+  if (s.claim_ticket.value != 0) return StopIfSilent(t);
   FreeUnansweredLinks(t);
   FreeFullLinks(t);
   FreeSilentLinks(t);

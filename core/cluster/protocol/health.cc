@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/cluster/protocol/cron.h"
 #include "core/cluster/protocol/lease.h"
 
 namespace gossamer {
@@ -17,6 +18,13 @@ bool ReliesOnSyncTerm(const State& s) {
   if (!primary.valid()) return s.holds_sync_term();
   return s.data.sync_term == SyncTerm::kFollowed &&
          !s.peers.Has(primary, flag::kPfail | flag::kFail);
+}
+
+// Says whether the node's claim has waited for the disk for so long that others suspect it.
+bool IsSilent(const Turn& t) {
+  const State& s = t.s;
+  return s.claim_ticket.value != 0 && t.ms - s.claim_since + kCronPeriodMs > s.timeout_ms() &&
+         !s.rules.bugs.Has(Bug::kSilentClaimantServes);
 }
 
 }  // namespace
@@ -49,7 +57,9 @@ void UpdateClusterState(Turn& t) {
   if (s.options.require_full_coverage && !covered) reason = StateReason::kNotFullCoverage;
   // A minority cannot mark the other voters FAIL, but their slots are not covered either.
   const bool needs_majority = !has_term || s.options.require_full_coverage;
-  if (h.reachable < s.quorum() && needs_majority && !s.rules.bugs.Has(Bug::kMinorityServes)) {
+  // Without a term, the rejoin delay keeps a silent node down.
+  const bool isolated = h.reachable < s.quorum() || (s.holds_sync_term() && IsSilent(t));
+  if (isolated && needs_majority && !s.rules.bugs.Has(Bug::kMinorityServes)) {
     reason = StateReason::kMinority;
     h.minority = t.ms;
   }
@@ -65,9 +75,10 @@ void UpdateClusterState(Turn& t) {
   t.Event({.type = EventType::kStateChanged, .reason = reason, .value = ok ? 1 : 0});
 }
 
-void StopAsSilent(Turn& t) {
+void StopIfSilent(Turn& t) {
   Health& h = t.s.health;
-  if (t.s.i_am_replica() || t.s.holds_sync_term()) return;
+  if (!IsSilent(t) || t.s.i_am_replica()) return;
+  if (t.s.holds_sync_term() && !t.s.options.require_full_coverage) return;
   h.minority = t.ms;
   if (!h.ok) return;
   h.ok = false;

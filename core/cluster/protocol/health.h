@@ -9,8 +9,8 @@
 namespace gossamer {
 
 void UpdateClusterState(Turn& t);
-// Ends the service of a primary that has been silent for so long that others may replace it.
-void StopAsSilent(Turn& t);
+// Ends the service of a primary if it has been silent for so long that others may replace it.
+void StopIfSilent(Turn& t);
 // Counts the voting primaries, and the reachable ones among them, into s.health without a verdict.
 // It costs nothing while the peer table has not changed.
 void CountVoters(State& s);
