@@ -99,8 +99,10 @@ absl::Status DataNode::EndLoading() {
   if (loader_->position()) ContinueOffset(*loader_->position(), env_.NewId(), &data_);
   // In a synchronous shard the record says which copy is complete.
   data_check_.OnLoaded(sync_->has_copy() ? std::nullopt : loader_->position());
-  absl::Status proven =
-      sync_->OnLoaded({loader_->append_only(), loader_->truncated(), loader_->position()});
+  absl::Status proven = sync_->OnLoaded({.append_only = loader_->append_only(),
+                                         .truncated = loader_->truncated(),
+                                         .position = loader_->position(),
+                                         .skipped_writes = loader_->skipped_writes()});
   if (!proven.ok()) return proven;
   // What ran in the last process counts no more.
   data_.stats = {};

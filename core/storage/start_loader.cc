@@ -125,6 +125,7 @@ absl::Status StartLoader::End(const StartFile& file) {
     if (!cut.ok()) return Explained(cut, "cannot truncate it");
   }
   if (replay_ && replay_->failures() != 0) {
+    skipped_writes_ = true;
     storage_.Warning(file.path + ": " + std::to_string(replay_->failures()) +
                      " writes failed and were skipped. The first was " + replay_->first_failure());
   }

@@ -70,6 +70,8 @@ class StartLoader {
   bool append_only() const { return !files_.empty() && files_[0].kind != StartFile::Kind::kDump; }
   // The last file ended within a command or a transaction, which was cut off.
   bool truncated() const { return truncated_; }
+  // Some writes of an append-only file have failed.
+  bool skipped_writes() const { return skipped_writes_; }
 
  private:
   absl::Status Open(const StartFile& file);
@@ -87,6 +89,7 @@ class StartLoader {
   uint64_t total_bytes_ = 0;
   uint64_t read_bytes_ = 0;
   bool truncated_ = false;
+  bool skipped_writes_ = false;
   bool keeps_libraries_ = false;
   bool replaces_libraries_ = false;
 

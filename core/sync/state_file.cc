@@ -21,6 +21,7 @@ void ReadCopy(Fields* fields, StoredState* state) {
   CopyProof& proof = state->proof;
   proof.durability = static_cast<Durability>(fields->Choice("durability", kDurabilityNames));
   proof.boot_id = fields->Text("boot");
+  if (fields->Has("aof")) proof.aof_name = fields->Number("aof");
   if (!fields->Has("shutdown")) return;
   const std::optional<StoredPosition> end = ParsePosition(fields->Text("shutdown"));
   if (!end) return fields->Fail("shutdown", "with offset:replication-id:former-id");
@@ -63,12 +64,16 @@ absl::Status ReadStateLine(std::string_view line, StoredState* state, bool* ende
 }  // namespace
 
 bool Proves(const CopyProof& proof, const LoadedFiles& loaded) {
+  if (loaded.skipped_writes) return false;
   if (proof.shutdown && loaded.position) {
     if (HasAllWrites(*loaded.position, *proof.shutdown)) return true;
     // The files are older than the node's last write, whatever else speaks for them.
     if (loaded.position->offset < proof.shutdown->last_write_end) return false;
   }
-  if (!loaded.append_only) return false;
+  // A configuration that was rolled back may name the files of an earlier time.
+  if (!loaded.append_only || (proof.aof_name != 0 && proof.aof_name != loaded.aof_name)) {
+    return false;
+  }
   const bool same_kernel = !proof.boot_id.empty() && proof.boot_id == loaded.boot_id;
   // Only a loss of power is likely to cut a write short, and then it was not synced.
   if (loaded.truncated && same_kernel) return false;
@@ -83,6 +88,7 @@ std::string StateText(const StoredState& state) {
     text += "copy=" + std::to_string(state.copy) + " of=" + state.shard +
             " durability=" + std::string(kDurabilityNames[static_cast<size_t>(proof.durability)]) +
             " boot=" + proof.boot_id;
+    if (proof.aof_name != 0) text += " aof=" + std::to_string(proof.aof_name);
     if (proof.shutdown) {
       text += " shutdown=" + PositionText(proof.shutdown->end) +
               " last-write=" + std::to_string(proof.shutdown->last_write_end);

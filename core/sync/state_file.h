@@ -28,6 +28,7 @@ struct CopyProof {
   Durability durability = Durability::kNone;
   std::string boot_id = {};  // of the kernel that has the written data
   std::optional<ShutdownPosition> shutdown = {};
+  uint64_t aof_name = 0;  // a checksum of the append-only file's path; 0: any
 };
 
 // What a process finds when it starts.
@@ -36,6 +37,8 @@ struct LoadedFiles {
   bool truncated = false;    // which ended within a command
   std::optional<StoredPosition> position = {};
   std::string boot_id = {};
+  uint64_t aof_name = 0;
+  bool skipped_writes = false;  // they failed in the replay
 };
 bool Proves(const CopyProof& proof, const LoadedFiles& loaded);
 

@@ -28,6 +28,7 @@ struct Status {
   bool in_sync = false;    // its copy is in the record's set
   bool confirmed = false;  // known on the primary only, as is the next one
   int64_t commit_offset = 0;
+  int64_t data_offset = 0;   // filled in by the host; 0 without complete data of the shard
   size_t seats_held = 0;     // in the committees of other shards, by their last records here
   std::string missing = {};  // why the shard does not serve, or has no redundancy; may be empty
 };

@@ -355,6 +355,31 @@ class Restarts(Case):
             member.start()
         self.assert_stays_down(primary, replica)
 
+    def test_an_append_only_file_of_an_earlier_configuration_proves_nothing(self):
+        members = self.pair(appendonly="yes", save="3600 1", cluster_replica_no_failover="yes")
+        members[0]("SET", "b", "old")
+        for member in members:
+            member.stop()
+        for member in members:
+            member.start(appenddirname="other")
+        self.shards[0].until_whole()
+        until_served(members[0], "SET", "b", "new")
+        for member in members:
+            member.kill()
+        for member in members:
+            member.start(appenddirname="appendonlydir")
+        self.assert_stays_down(*members)
+
+    def test_an_append_only_file_with_a_write_that_fails_proves_nothing(self):
+        members = self.pair(appendonly="yes", cluster_databases=2)
+        members[0]("SET", "b", 1)
+        members[0]("MOVE", "b", 1)
+        for member in members:
+            member.kill()
+        for member in members:
+            member.start(cluster_databases=1)
+        self.assert_stays_down(*members)
+
     def test_kill_with_an_old_rdb_file(self):
         primary, replica = self.restart_both(lambda member: member.kill(), save="3600 1")
         self.assert_stays_down(primary, replica)

@@ -6,6 +6,7 @@ usage: durable_operations_test.py <gossamer-server> <gossamer-sim> [unittest arg
 
 import functools
 import os
+import pathlib
 import ssl
 import subprocess
 
@@ -14,7 +15,7 @@ from durable import cluster, fixture
 from durable.cluster import sync_info
 from durable.fixture import until_served, until_sync
 from durable.history import OK
-from servers import Client, Reply, owners, until, until_agree
+from servers import Client, Reply, info, owners, until, until_agree
 
 
 class Operations(fixture.Case):
@@ -32,6 +33,65 @@ class Operations(fixture.Case):
                     shard.until_whole()
                     workload.until_write(shard)
         self.assertEqual({operation.error for operation in workload.history.operations if operation.outcome != OK}, set())
+
+    def enable_and_read_replica(self, shard):
+        self.assertEqual(shard.primary("CLUSTER", "SYNC", "ENABLE"), "OK")
+        shard.sync = True
+        shard.until_whole()
+        self.assertEqual(shard.primary("INCR", "n"), 101)
+        replica = shard.members[1]
+        replica("READONLY")
+        return replica("GET", "n")
+
+    def test_a_replica_that_has_evicted_keys_joins_by_a_full_sync(self):
+        shard, = self.form(2, spares=1, sync_replication="no")
+        primary, replica = shard.members
+        primary("SET", "n", 100)
+        until(lambda: replica("DBSIZE") == 1, "the key to be replicated")
+        replica("CONFIG", "SET", "replica-ignore-maxmemory", "no", "maxmemory-policy", "allkeys-random", "maxmemory", 1)
+        until(lambda: replica("DBSIZE") == 0, "the key to be evicted")
+        replica("CONFIG", "SET", "maxmemory", 0)
+        self.assertEqual(self.enable_and_read_replica(shard), "101")
+
+    def test_a_replica_that_a_script_has_left_out_joins_by_a_full_sync(self):
+        shard, = self.form(2, spares=1, sync_replication="no")
+        shard.primary("EVAL", "redis.set_repl(redis.REPL_NONE) redis.call('SET', KEYS[1], 100)", 1, "n")
+        self.assertEqual(self.enable_and_read_replica(shard), "101")
+
+    def test_debug_loads_no_outdated_file(self):
+        members = self.pair(appendonly="yes", enable_debug_command="yes")
+        for member in members:
+            member("SAVE")
+            self.assertEqual(member("DEBUG", "LOADAOF"), "OK")
+            member("CONFIG", "SET", "appendonly", "no")
+        members[0]("SET", "b", 1)
+        for member in members:
+            self.assertRaisesRegex(Reply, "sync-replication", member, "DEBUG", "RELOAD", "NOSAVE")
+            self.assertRaisesRegex(Reply, "sync-replication", member, "DEBUG", "LOADAOF")
+            self.assertEqual(member("DEBUG", "RELOAD"), "OK")
+            self.assertEqual(member("DBSIZE"), 1)
+
+    def test_a_primary_that_reloads_a_damaged_file_is_replaced(self):
+        primary, replica = self.pair(appendonly="yes", enable_debug_command="yes")
+        primary("SET", "b", "kept")
+        path = max(pathlib.Path(primary.directory, "appendonlydir").glob("*.incr.aof"))
+        path.write_bytes(b"?" * path.stat().st_size)
+        primary("DEBUG", "LOADAOF")
+        self.assertEqual(until_served(replica, "GET", "b"), "kept")
+        self.shards[0].until_whole()
+        self.assertEqual(primary("DBSIZE"), 1)
+
+    def test_a_replica_that_was_emptied_for_a_full_sync_shows_no_data_offset(self):
+        primary, replica = self.pair(repl_diskless_load="flush-before-load", enable_debug_command="yes")
+        primary("MSET", *(text for number in range(100) for text in (f"{{b}}{number}", os.urandom(50000).hex())))
+        self.assertGreater(int(sync_info(replica)["data_offset"]), 0)
+        primary("CONFIG", "SET", "rdb-key-save-delay", 200000, "sync-replica-timeout", 100)
+        primary("DEBUG", "CHANGE-REPL-ID")
+        primary("CLIENT", "KILL", "TYPE", "replica")
+        until(lambda: info(replica)["loading"] == "1", "the full sync to begin")
+        primary.kill()
+        until(lambda: info(replica)["loading"] == "0", "the full sync to fail")
+        self.assertEqual(sync_info(replica)["data_offset"], "0")
 
     def hold_write(self, primary, replica):
         """Pauses the replica, and returns a client that waits for the reply to its write of key b."""

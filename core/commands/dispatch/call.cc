@@ -130,8 +130,11 @@ void LogAs(Call& call, std::span<const std::string_view> words) {
   call.logged = true;
   // A replica passes on what it gets from its primary, byte for byte.
   if (call.session.replays() || call.data.replica) return;
+  if (!call.session.tells_replicas) {
+    call.data.unreplicated = true;
+    if (!call.session.tells_file) return;
+  }
   if (call.session.tells_file != call.session.tells_replicas) return LogForOne(call, words);
-  if (!call.session.tells_replicas) return;
   call.data.log.Append(call.session.database.value, words);
   if (call.data.slot_stats.empty() || call.keys.empty()) return;
   call.data.slot_stats[call.keys[0].slot].bytes_out +=

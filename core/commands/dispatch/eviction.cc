@@ -104,6 +104,7 @@ void Evict(DataState* data, const Victim& victim) {
   if (!data->replica && !data->Has(Bug::kEvictionNotReplicated)) {
     data->log.Append(victim.database.value, words);
   }
+  data->unreplicated |= data->replica;
   data->keys.Erase(victim.database, data->keys.KeyOf(name), victim.entry);
   NoteKeyEvent(data, KeyEventKind::kEvicted, "evicted", victim.database, name);
   ++data->stats.evicted;

@@ -272,6 +272,8 @@ struct DataState {
   std::set<std::pair<uint32_t, std::string>> expiring_on_replica;
   // The replica has all data of its primary, as of some moment.
   bool complete = true;
+  // The data have changes that the replication stream lacks, such as a replica's own evictions.
+  bool unreplicated = false;
   // For which the next command of the followed stream is, unless that says otherwise.
   DatabaseId stream_database;
   // Counts how often other data took the place of these, of which the log does not tell.

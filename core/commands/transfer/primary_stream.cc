@@ -61,6 +61,7 @@ absl::Status PrimaryStream::OnDumpEnd() {
   data_.migrations.OnLoaded(loader_->imports());
   host_.Discard(std::move(keys_));
   data_.complete = true;
+  data_.unreplicated = false;
   ++data_.data_sets;
   // The append-only file has none of the new data, whatever offset it had reached before.
   if (data_.aof.on && !data_.Has(Bug::kOldFsyncCounts)) data_.aof.synced = INT64_MIN;

@@ -142,10 +142,14 @@ void HostCommands::Reload(Call& call) {
     return call.reply.Error("ERR DEBUG RELOAD accepts only the options MERGE, NOFLUSH and NOSAVE");
   }
   const bool of_aof = IsWord(call.words[1], "loadaof");
+  if (of_aof) parts_.append_only->Write();
+  const bool outdated = of_aof ? !parts_.append_only->current() : count("nosave") != 0;
+  if (outdated && call.data.commit.enabled()) {
+    return call.reply.Error("ERR With sync-replication only files with all writes can be loaded");
+  }
   std::vector<StartFile> files = {{DumpPath(config_), StartFile::Kind::kDump}};
   std::string error;
   if (of_aof) {
-    parts_.append_only->Write();
     files = parts_.append_only->FilesToLoad(true).value_or(files);
     if (files[0].kind == StartFile::Kind::kDump) error = "There is no append-only file";
   } else if (count("nosave") == 0) {
@@ -169,6 +173,8 @@ void HostCommands::Reload(Call& call) {
   const absl::Status loaded = loader.Finish();
   reloads_for_.reset();
   call.data.loading = was_loading;
+  const bool damaged = !loaded.ok() || loader.truncated() || loader.skipped_writes();
+  if (outdated || damaged) parts_.sync->OnDataReplaced();
   loaded.ok() ? call.reply.Simple("OK") : RefuseReload(call, loaded);
 }
 

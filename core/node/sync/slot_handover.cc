@@ -186,6 +186,19 @@ void SlotHandover::DeleteGivenKeys() {
   data_.stats.changes += DropKeysOfSlots(slots, &data_);
 }
 
+size_t SlotHandover::UnclaimedSlots() const {
+  if (!data_.commit.serving() || participant_.leader() == nullptr) return 0;
+  const SlotSet& given = proposed().given;
+  if (given.empty()) return 0;
+  const Routing& routing = *data_.routing;
+  size_t count = 0;
+  for (uint32_t number = 0; number < kSlots; ++number) {
+    const auto slot = static_cast<Slot>(number);
+    if (routing.owner[slot] == routing.myself && given.test(slot)) ++count;
+  }
+  return count;
+}
+
 // ---- The target ----
 
 Verdict SlotHandover::OnRequest(const Record& source) {

@@ -31,6 +31,8 @@ class SlotHandover {
   sync_replication::Answer::Verdict OnRequest(const sync_replication::Record& source);
   // An operator has added slots to this node, or removed them.
   void OnAssigned(const SlotSet& added, const SlotSet& removed);
+  // Counts the slots that another shard has taken, but that gossip still assigns to this node.
+  size_t UnclaimedSlots() const;
 
  private:
   using Record = sync_replication::Record;

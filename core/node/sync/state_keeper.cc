@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "core/persistence/crc64.h"
+
 namespace gossamer::server {
 
 using sync_replication::CopyProof;
@@ -46,6 +48,10 @@ const std::string& StateKeeper::boot_id() {
   return *boot_id_;
 }
 
+uint64_t StateKeeper::aof_name() const {
+  return Crc64(0, config_.aof_directory + "/" + config_.aof_name);
+}
+
 bool StateKeeper::MayAcknowledge() {
   Durability durability = Durability::kNone;
   if (append_only_.current() && data_.aof.error.empty()) {
@@ -57,7 +63,7 @@ bool StateKeeper::MayAcknowledge() {
   const bool holds = store_.PromisesAtMost(durability);
   if (holds && stored.durability == durability && !outdated) return true;
   if (data_.now.mono < next_attempt_) return holds;
-  if (store_.SetProof({durability, boot_id()})) return true;
+  if (store_.SetProof({durability, boot_id(), {}, aof_name()})) return true;
   next_attempt_ = data_.now.mono + Seconds(1);
   return store_.PromisesAtMost(durability);
 }

@@ -30,6 +30,8 @@ class StateKeeper {
   // As Store::Host::Save.
   bool Save(const std::string& text);
   const std::string& boot_id();
+  // As CopyProof::aof_name.
+  uint64_t aof_name() const;
 
   // Says whether this node may acknowledge all of its log, since the file promises nothing that
   // does not hold for it. It improves the proof where it can. The append-only file should be

@@ -103,6 +103,12 @@ bool SyncHost::RefuseSync(Call& call) const {
 
 sync_replication::Status SyncHost::status() const {
   sync_replication::Status status = participant_.status();
+  if (data_.electable() && !parts_.primary->foreign()) status.data_offset = data_.log.end();
+  if (const size_t slots = handover_.UnclaimedSlots(); slots != 0) {
+    status.missing = "another shard has taken " + std::to_string(slots) +
+                     " slots but has not claimed them" + (status.missing.empty() ? "" : "; ") +
+                     status.missing;
+  }
   const auto refuses = [](const auto& one) { return !one.second.link->problem().empty(); };
   const auto first = std::ranges::find_if(contacts_, refuses);
   if (!status.missing.empty() && first != contacts_.end()) {

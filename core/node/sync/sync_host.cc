@@ -41,6 +41,7 @@ absl::Status SyncHost::Start() {
 
 absl::Status SyncHost::OnLoaded(sync_replication::LoadedFiles loaded) {
   if (has_copy()) loaded.boot_id = keeper_.boot_id();
+  loaded.aof_name = keeper_.aof_name();
   participant_.OnLoaded(loaded, data_.now.mono);
   if (!has_copy()) return absl::OkStatus();
   // The first orders of the member must neither delete keys nor begin a link.
@@ -192,6 +193,7 @@ void SyncHost::ChangeGate(CommitGate::State state, uint64_t term) {
     parts_.replica_links->CloseSyncCopies();
     own_offset_ = -1;
   }
+  if (state != kOff && data_.unreplicated) LeaveStream();
   // A term takes a few round trips, for which clients had better wait than get an error.
   if (state != kWaiting) {
     data_.pauses.End(PauseReason::kTerm);
@@ -208,6 +210,22 @@ void SyncHost::ChangeGate(CommitGate::State state, uint64_t term) {
   if (term != 0) data_.log.Activate();
   if (term != 0 && data_.log.end() == 0) data_.log.AppendPlain({"PING"});
   if (state == kServing) gate.Reset(data_.log);
+}
+
+// In this mode equal offsets have to mean equal data. A new replication ID rules out a partial
+// sync.
+void SyncHost::LeaveStream() {
+  Notice("This node's data differ from its replication stream, so a full sync follows");
+  data_.unreplicated = false;
+  data_.log.Adopt(env_.NewId(), data_.log.end());
+}
+
+void SyncHost::OnDataReplaced() {
+  data_.unreplicated = true;
+  if (!data_.commit.enabled()) return;
+  GiveUpCopy();
+  LeaveStream();
+  Advance();
 }
 
 SyncTerm SyncHost::term() const {

@@ -38,7 +38,7 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
 
   // Reads sync.conf. After an error the node must not start.
   absl::Status Start();
-  // The data are loaded. The boot ID is filled in here.
+  // The data are loaded. The boot ID and the append-only file's name are filled in here.
   absl::Status OnLoaded(sync_replication::LoadedFiles loaded);
   // Says whether the node was a member of a synchronous shard when sync.conf was written.
   bool has_copy() const { return !participant_.store().state().shard.empty(); }
@@ -52,6 +52,8 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   void AfterOrders();
   // The data are about to be discarded.
   void GiveUpCopy() { participant_.GiveUpCopy(); }
+  // The data have changed in a way that the replication stream does not show.
+  void OnDataReplaced();
   // To be called in every turn, once the append-only file is written. Returns when the next one is
   // due.
   Instant Step() { return active_ || config_.sync.enabled || rechecks_ ? Work() : kNever; }
@@ -95,6 +97,7 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   void Advance();
   void UpdateGate();
   void ChangeGate(CommitGate::State state, uint64_t term);
+  void LeaveStream();
   void UpdateClaim();
   void TakeAnswers();
   void SendRequests();

@@ -31,6 +31,7 @@ std::vector<std::pair<std::string, std::string>> SyncInfoFields(
       {"sync_in_sync_nodes", NodeList(record.copies, ",")},
       {"sync_committee_nodes", NodeList(record.seats, ",")},
       {"sync_commit_offset", std::to_string(status.commit_offset)},
+      {"sync_data_offset", std::to_string(status.data_offset)},
       {"sync_missing", status.missing}};
   const std::pair<std::string, uint64_t> numbers[] = {{"term", status.term},
                                                       {"record_confirmed", status.confirmed},

@@ -64,7 +64,7 @@ TEST(Node, TheProofOfASyncedCopyNamesThePresentBoot) {
     ASSERT_TRUE(files->Open(path, Storage::Mode::kRead).value()->Read(text).ok());
   });
   rig.Run();
-  EXPECT_THAT(text, testing::HasSubstr(" durability=synced boot=1\n"));
+  EXPECT_THAT(text, testing::HasSubstr(" durability=synced boot=1 "));
 }
 
 TEST(Node, APrimaryThatReturnsWithoutItsSyncConfIsReplacedByItsReplica) {
