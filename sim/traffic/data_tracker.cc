@@ -217,7 +217,7 @@ void DataTracker::Follow(Process* process, Stream* stream) {
   // A replica leaves expiry to its primary, so its clock excuses nothing.
   const std::optional<std::string> difference = Compare(*p.data_set, stream, offset, {});
   if (!difference || !p.data.complete) return verdicts_.Excuse(HistoryRule::kReplicaData);
-  int64_t& reached = progress_[stream->term][p.node].offset;
+  int64_t& reached = ProgressOf(p.node, stream->term).offset;
   reached = std::max(reached, offset);
   const bool differed = std::exchange(p.differs, !difference->empty());
   if (!verdicts_.Judge(HistoryRule::kReplicaData, !p.differs) && !differed) {
@@ -233,7 +233,7 @@ void DataTracker::CheckStatus(uint32_t node) {
   const AofState& aof = p.data.aof;
   const bool follows = p.stream->process != p.number;
   if (follows && aof.on) {
-    int64_t& synced = progress_[p.stream->term][node].synced;
+    int64_t& synced = ProgressOf(node, p.stream->term).synced;
     synced = std::max(synced, aof.synced);
   }
   const auto check = [&](bool holds, std::string_view what, int64_t offset) {

@@ -94,6 +94,9 @@ class DataTracker {
   };
 
   Instant now() const { return machines_.scheduler().now(); }
+  Progress& ProgressOf(uint32_t node, uint32_t term) {
+    return progress_[term][{node, disks_[node].generation()}];
+  }
   Stream* FindStream(std::string_view id);
   void Extend(Process* process, const std::shared_ptr<const DataSet>& before,
               const std::optional<Step>& step);
@@ -113,7 +116,8 @@ class DataTracker {
   std::vector<std::unique_ptr<Process>> processes_;  // null unless one runs and has loaded
   std::vector<DiskHistory> disks_;
   std::map<std::string, Stream, std::less<>> streams_;
-  std::vector<std::map<uint32_t, Progress>> progress_;  // by term and node
+  // By term, then by node and generation of its disk.
+  std::vector<std::map<std::pair<uint32_t, uint32_t>, Progress>> progress_;
   uint64_t started_ = 0;
   Expiry latest_time_;
 };

@@ -50,7 +50,12 @@ class DiskHistory {
   // `why` names the reply or the status that says so.
   void Promised(Promise promise, size_t step, const std::string& why);
   void LosePower() { of(Promise::kWritten) = of(Promise::kSynced); }
-  void Erase() { floors_ = {}; }
+  void Erase() {
+    floors_ = {};
+    ++generation_;
+  }
+  // Counts the calls of Erase. Each begins a node with a new ID.
+  uint32_t generation() const { return generation_; }
 
   // Returns what is wrong with data from files that have to keep the promise, or an empty text.
   std::string Check(const Values& values, const DataSet& loaded, Promise promise, Expiry now) const;
@@ -63,6 +68,7 @@ class DiskHistory {
 
   Floor& of(Promise promise) { return floors_[static_cast<size_t>(promise)]; }
 
+  uint32_t generation_ = 0;
   std::vector<Step> steps_;
   std::array<Floor, kPromises> floors_;  // by Promise
 };

@@ -50,14 +50,26 @@ const sync_replication::Record* ShardProspects::RecordOf(const std::string& shar
 
 std::set<std::string> ShardProspects::ShardsOf(Slot slot) const {
   std::set<std::string> shards;
+  bool given = false;
+  bool taken = false;
   for (const Running& node : running_) {
     const auto owner = node.owners.find(node.routing->owner[slot]);
     if (owner != node.owners.end()) shards.insert(owner->second);
     const sync_replication::Record* const record = RecordOf(node.routing->shard_id);
     if (record == nullptr) continue;
+    given =
+        given || (record->given.test(slot) && node.routing->owner[slot] == node.routing->myself);
+    taken = taken || record->taken.test(slot);
     if (record->taken.test(slot)) shards.insert(record->shard);
     if (record->release && record->release->slots.test(slot)) {
       shards.insert({record->shard, record->release->target_shard});
+    }
+  }
+  if (!given || taken) return shards;
+  // Gossip has missed a handover, so the target is among the shards whose record is gone.
+  for (const Running& node : running_) {
+    for (const auto& [number, shard] : node.owners) {
+      if (RecordOf(shard) == nullptr) shards.insert(shard);
     }
   }
   return shards;

@@ -143,6 +143,37 @@ TEST(SyncProgressTest, AShardThatCouldServeMustNotStayDown) {
   EXPECT_THAT(run.found["sync_progress"], HasSubstr("a shard that could serve acknowledges no"));
 }
 
+// Shard 1 takes slots from shard 0, and loses its record before gossip has spread that.
+DurabilityRun RunWithLostTarget(const std::string& more_items) {
+  return RunWithCheckers(
+      "seed: 705255\nworkload: {clients: 2, keys: 30, rate: 20, reads: 0%, timeout: 500ms, "
+      "refresh_every: 200ms, server: {sync-replication: yes}}\n"
+      "timeline: [{at: 3s, action: migrate-slots, target: {node: 0}, mode: atomic, to: {node: 1}, "
+      "slots: 0-2730},"
+      "{at: 3s, for: 5s, fault: partition, target: {all: true}, shape: isolate, mode: bus},"
+      "{at: 6s, for: 9ms, fault: kill, target: {shard: 1}, with_sync_conf: false}" +
+          more_items + "]\n",
+      40, "version: 1\nname: x\ncluster: {shards: 3, config: {cluster-node-timeout: 1s}}\n");
+}
+
+TEST(SyncProgressTest, SlotsWhoseTargetHasLostItsRecordStayDownAndTheSourceSaysWhy) {
+  DurabilityRun run = RunWithLostTarget("");
+  EXPECT_EQ(run.found["sync_progress"], "");
+  EXPECT_THAT(run.clients.durability->stalls,
+              testing::Contains(testing::Field(
+                  &WriteStall::missing, HasSubstr("has taken 2731 slots but has not claimed"))));
+}
+
+TEST(SyncProgressTest, AnOperatorCanAssignSlotsWhoseTargetHasLostItsRecord) {
+  const DurabilityRun run = RunWithLostTarget(
+      ",{at: 12s, action: command, target: {role: primary, shard: 1}, command: CLUSTER SYNC "
+      "ENABLE},"
+      "{at: 14s, action: command, target: {all: true}, command: CLUSTER DELSLOTSRANGE 0 2730},"
+      "{at: 14.01s, action: command, target: {role: primary, shard: 1}, "
+      "command: CLUSTER ADDSLOTSRANGE 0 2730}");
+  EXPECT_THAT(run.clients.durability->stalls, testing::IsEmpty());
+}
+
 TEST(SyncProgressTest, AFailoverLosesNothingAndEnds) {
   const DurabilityRun run = RunInSyncMode("{at: 4s, fault: host-loss, target: {node: 0}}");
   EXPECT_THAT(run.found, testing::IsEmpty());
@@ -202,6 +233,36 @@ TEST(RestoredDataTest, AFileThatCatchesUpAcrossAPromotionStatesTheNewReplication
         18, "version: 1\nname: x\ncluster: {shards: 3, config: {cluster-node-timeout: 2s}}\n");
     EXPECT_EQ(run.found["restored_data"], "") << seed;
   }
+}
+
+TEST(ConfirmedWritesTest, AReplicaOnAnEmptyDiskCountsBesideTheOneThatItReplaces) {
+  // The primary cannot notice that its first replica has died.
+  DurabilityRun run = RunWithCheckers(
+      "seed: 704940\ndisk: {fsync: 20ms}\nreplication: {lag: 200ms}\n"
+      "workload: {clients: 2, rate: 20, keys: 30, reads: 30%, persistence: aof-always, "
+      "server: {maxmemory-policy: allkeys-lru, no-appendfsync-on-rewrite: yes, "
+      "rdb-key-save-delay: 20000, sync-reads: confirmed, sync-replication: yes, "
+      "sync-witnesses: 1}, socket_buffer: 1024, mixed: {clients: 2, rate: 60, tags: 6}}\n"
+      "timeline: [{at: 4.017s, for: 6.606s, fault: partition, target: {node: 0}, direction: to},"
+      "{at: 4.24s, for: 4.22s, fault: partition, target: {node: 2}},"
+      "{at: 4.796s, for: 323ms, fault: disk-stall, target: {node: 0}},"
+      "{at: 5.167s, action: rolling-restart, target: {node: 3}, failover_first: false, "
+      "stop: kill, down: 5.273s, with_disk: false}]\n",
+      15,
+      "version: 1\nname: x\ncluster: {shards: 3, config: {cluster-election-delay: 1s, "
+      "cluster-node-timeout: 1s}}\n");
+  EXPECT_EQ(run.found["confirmed_writes"], "");
+}
+
+TEST(MinorityStopsTest, ATermHolderWhoseClaimWaitsForTheDiskStopsWithFullCoverage) {
+  DurabilityRun run = RunWithCheckers(
+      "workload: {clients: 1, rate: 20, keys: 30, server: {sync-replication: yes}}\n"
+      "timeline: [{at: 4s, action: failover, target: {node: 3}},"
+      "{at: 5s, for: 10s, fault: disk-stall, target: {node: 2}},"
+      "{at: 5s, action: command, target: {node: 2}, command: CLUSTER BUMPEPOCH},"
+      "{at: 5.1s, fault: kill, target: {shard: [0, 1]}}]\n",
+      16, "version: 1\nname: x\ncluster: {shards: 3, config: {cluster-node-timeout: 1s}}\n");
+  EXPECT_EQ(run.found["minority_stops"], "");
 }
 
 TEST(KeptWritesTest, AReplacedPrimaryThatTakesOverAgainLacksItsSuccessorsWrites) {
