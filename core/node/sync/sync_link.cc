@@ -18,12 +18,13 @@ void SyncLink::Maintain(const sync_replication::NodeView& node) {
     if (!ready() && now_ - waiting_since_ > (established() ? timeout : Seconds(1))) OnLost("");
     return;
   }
-  if (now_ < next_attempt_ || node.host.empty()) return;
+  if (now_ < next_attempt_) return;
   node_ = node.id;
   host_ = node.host;
   port_ = node.port;
   waiting_since_ = now_;
-  if (!link_->Open(node.host, node.port).ok()) OnLost("");
+  // A node whose address has gone to another one has none. The caller may have others to try.
+  if (node.host.empty() || !link_->Open(node.host, node.port).ok()) OnLost("");
 }
 
 void SyncLink::OnConnected() {

@@ -143,6 +143,20 @@ TEST(SyncProgressTest, AShardThatCouldServeMustNotStayDown) {
   EXPECT_THAT(run.found["sync_progress"], HasSubstr("a shard that could serve acknowledges no"));
 }
 
+TEST(SyncProgressTest, AHandoverEndsAlthoughAFormerPrimaryOfTheTargetHasNoAddress) {
+  const DurabilityRun run = RunWithCheckers(
+      "workload: {clients: 2, keys: 30, rate: 20, reads: 0%, server: {sync-replication: yes}}\n"
+      "timeline: [{at: 4s, for: 200ms, fault: kill, target: {node: 0}, with_disk: false},"
+      "{at: 8s, action: migrate-slots, target: {node: 1}, mode: atomic, to: {node: 3}, "
+      "slots: 5461-8000},"
+      "{at: 10s, action: migrate-slots, target: {node: 1}, mode: atomic, to: {node: 2}, "
+      "slots: 8001-9000}]\n",
+      20, "version: 1\nname: x\ncluster: {shards: 3, config: {cluster-node-timeout: 1s}}\n");
+  EXPECT_THAT(run.found, testing::IsEmpty());
+  // The source pauses its writes while it waits for the target's answer.
+  EXPECT_LT(run.clients.durability->longest_write_gap, Seconds(3));
+}
+
 // Shard 1 takes slots from shard 0, and loses its record before gossip has spread that.
 DurabilityRun RunWithLostTarget(const std::string& more_items) {
   return RunWithCheckers(
