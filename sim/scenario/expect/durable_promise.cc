@@ -24,10 +24,24 @@ bool SendsCommand(const TimelineItem& item, std::string_view beginning) {
   return std::ranges::equal(arguments, wanted, IsWord);
 }
 
-bool EndsDurablePromise(const TimelineItem& item) {
+bool MayOverlap(const Target& a, const Target& b) {
+  return a.nodes.empty() || b.nodes.empty() ||
+         std::ranges::find_first_of(a.nodes, b.nodes) != a.nodes.end();
+}
+
+// Only the directive keeps a node that has lost its record from serving.
+bool UnguardsLostRecord(const Scenario& scenario, const TimelineItem& item) {
+  return SendsCommand(item, "config set sync-replication no") &&
+         std::ranges::any_of(scenario.timeline, [&item](const TimelineItem& loss) {
+           return !loss.pod.with_sync_conf && loss.at <= item.latest() &&
+                  MayOverlap(loss.target, item.target);
+         });
+}
+
+bool EndsDurablePromise(const Scenario& scenario, const TimelineItem& item) {
   // The bus has no checksum, so a flipped bit can assign a slot.
   if (item.is_fault) return item.fault == FaultKind::kCorrupt;
-  return item.Is(ActionKind::kReset) ||
+  return item.Is(ActionKind::kReset) || UnguardsLostRecord(scenario, item) ||
          std::ranges::any_of(kEndingCommands,
                              [&item](std::string_view one) { return SendsCommand(item, one); });
 }
@@ -61,7 +75,9 @@ std::optional<DurablePromise> DurablePromiseOf(const Scenario& scenario) {
   if (!scenario.workload || !(named || StartsWithSyncReplication(scenario))) return std::nullopt;
   DurablePromise promise;
   for (const TimelineItem& item : scenario.timeline) {
-    if (EndsDurablePromise(item)) promise.ends_at = std::min(promise.ends_at, Instant{} + item.at);
+    if (EndsDurablePromise(scenario, item)) {
+      promise.ends_at = std::min(promise.ends_at, Instant{} + item.at);
+    }
     if (SendsCommand(item, "cluster failover accept-loss")) {
       promise.accepted_losses.push_back({Instant{} + item.at, Instant{} + item.latest()});
     }

@@ -209,6 +209,8 @@ TEST(DrawScenarioTest, DrawsRunsWithSyncReplicationOnRequest) {
   size_t stopped_clocks = 0;
   int64_t with_progress = 0;
   int64_t blocked_buses = 0;
+  int64_t lost_files = 0;
+  int64_t unguarded = 0;  // runs that turn the directive off on a node without its sync.conf
   for (uint64_t seed = 1; seed <= 300; ++seed) {
     const Scenario s = DrawScenario(seed, wishes);
     ExpectLoads(s);
@@ -216,7 +218,11 @@ TEST(DrawScenarioTest, DrawsRunsWithSyncReplicationOnRequest) {
     EXPECT_TRUE(StartsWithSyncReplication(s));
     const bool disables =
         std::ranges::count(s.timeline, "CLUSTER SYNC DISABLE", &TimelineItem::command) > 0;
-    EXPECT_EQ(DurablePromiseOf(s)->ends_at != kNever, disables) << seed;
+    const bool ends = DurablePromiseOf(s)->ends_at != kNever;
+    EXPECT_TRUE(ends || !disables) << seed;
+    unguarded += ends && !disables ? 1 : 0;
+    lost_files += std::ranges::count(
+        s.timeline, false, [](const TimelineItem& item) { return item.pod.with_sync_conf; });
     blocked_buses += std::ranges::count_if(s.timeline, [](const TimelineItem& item) {
       return item.fault == FaultKind::kPartition && item.mode == "bus";
     });
@@ -233,6 +239,8 @@ TEST(DrawScenarioTest, DrawsRunsWithSyncReplicationOnRequest) {
   EXPECT_EQ(shards, std::set<int64_t>({1, 2, 3, 4}));
   EXPECT_GT(stopped_clocks, 0U);
   EXPECT_GT(with_progress, 250);
+  EXPECT_GT(lost_files, 15);
+  EXPECT_LE(unguarded, 3);
   EXPECT_GT(blocked_buses, 80);
 }
 
