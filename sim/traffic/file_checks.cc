@@ -177,6 +177,18 @@ std::string FileChecks::TryFiles(uint32_t node, Promise promise) {
   return Inspect(node, promise, data, position.id, position.offset);
 }
 
+namespace {
+
+bool IsSibling(const ClusterNode* member, const std::string& id) {
+  const std::optional<NodeName> name = NodeName::Parse(id);
+  if (member == nullptr || !name) return false;
+  const State& s = member->state();
+  const NodeKey other = s.peers.Find(*name);
+  return other.valid() && s.SameShard(other, s.myself);
+}
+
+}  // namespace
+
 // SCAN and DBSIZE would show such keys, and they would come back to life with their slot.
 void FileChecks::CheckSlots(uint32_t node) {
   const DataState& data = tracker_.data(node);
@@ -193,6 +205,9 @@ void FileChecks::CheckSlots(uint32_t node) {
         (*tracker_.data_set(node))[key] == kAbsent) {
       continue;
     }
+    // The holder of a term takes these back from its sibling, and their keys are acknowledged.
+    const ClusterNode* const member = machines_.servers().node(node);
+    if (data.commit.serving() && IsSibling(member, routing.places[owner].node_id)) continue;
     Judge(node, absl::StrCat("node ", node),
           "has started with a key of another node's slot; it is " + KeyName(key));
     return;

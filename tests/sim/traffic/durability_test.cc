@@ -249,6 +249,30 @@ TEST(RestoredDataTest, AFileThatCatchesUpAcrossAPromotionStatesTheNewReplication
   }
 }
 
+TEST(RestoredDataTest, ATermHolderKeepsTheKeysOfSlotsThatItsSiblingClaims) {
+  // Node 3 is elected by gossip but has left the in-sync set, and lacks the imported slot.
+  DurabilityRun run = RunWithCheckers(
+      "seed: 1013521\ndisk: {fsync: 20ms}\n"
+      "workload: {clients: 2, rate: 20, keys: 30, reads: 30%, persistence: all, "
+      "server: {aof-use-rdb-preamble: no, auto-aof-rewrite-min-size: 4kb, "
+      "data-plane-stall-timeout: 500, maxmemory: 128kb, rdb-key-save-delay: 20000, "
+      "replica-serve-stale-data: no, sync-replica-timeout: 300, sync-replication: yes}, "
+      "mixed: {clients: 2, rate: 20, tags: 6}}\n"
+      "timeline: [{at: 4s, action: migrate-slots, target: {role: primary, shard: 1, one: true}, "
+      "mode: atomic, to: {role: primary, shard: 0, one: true}, slots: 5500},"
+      "{at: 4.080258s, for: 127ms, fault: partition, target: {role: primary, shard: 1, one: true}},"
+      "{at: 4.080258s, for: 5.555s, fault: disk-stall, target: {role: replica}},"
+      "{at: 4.158958s, action: failover, target: {role: replica, shard: 0, one: true}, "
+      "mode: takeover},"
+      "{at: 7.840958s, for: 6.652s, fault: pause, target: {node: 3}},"
+      "{at: 10.131958s, for: 7.832s, fault: shutdown, target: {node: 0}}]\n",
+      20,
+      "version: 1\nname: x\ncluster: {shards: 3, config: {cluster-message-gossip-perc: 1, "
+      "cluster-migration-barrier: 2, cluster-node-timeout: 1s}}\n");
+  EXPECT_EQ(run.found["restored_data"], "");
+  EXPECT_EQ(run.found["no_lost_write"], "");
+}
+
 TEST(ConfirmedWritesTest, AReplicaOnAnEmptyDiskCountsBesideTheOneThatItReplaces) {
   // The primary cannot notice that its first replica has died.
   DurabilityRun run = RunWithCheckers(
