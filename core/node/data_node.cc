@@ -241,9 +241,7 @@ void DataNode::Cron() {
 
 DataStatus DataNode::status() const {
   DataFacts facts;
-  // An offset in another shard's stream, or that of a replica which cannot be elected, must not
-  // rank it before its siblings.
-  const int64_t offset = primary_.foreign() || !data_.electable() ? 0 : data_.log.end();
+  const int64_t offset = sync_->data_offset();
   facts.repl_offset = data_.unchecked_position ? data_.unchecked_position->offset : offset;
   facts.has_keys = data_.keys.size() != 0;
   facts.has_functions = data_.scripting.libraries.function_count() != 0;

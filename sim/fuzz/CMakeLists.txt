@@ -13,13 +13,13 @@ gossamer_layer(sim_fuzz
     draw_sync_contest.h
     draw_sync_run.cc
     draw_sync_run.h
-    one_of.h
     draw_timeline.cc
     liveness_failures.cc
     liveness_members.cc
     liveness_orders.cc
     liveness_slots.cc
     liveness_suspicions.cc
+    one_of.h
     shrink.cc
     symptom.cc
   HEADERS

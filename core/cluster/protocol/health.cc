@@ -57,7 +57,7 @@ void UpdateClusterState(Turn& t) {
   if (s.options.require_full_coverage && !covered) reason = StateReason::kNotFullCoverage;
   // A minority cannot mark the other voters FAIL, but their slots are not covered either.
   const bool needs_majority = !has_term || s.options.require_full_coverage;
-  // Without a term, the rejoin delay keeps a silent node down.
+  // The rejoin delay keeps other silent primaries down, but does not apply to a term holder.
   const bool isolated = h.reachable < s.quorum() || (s.holds_sync_term() && IsSilent(t));
   if (isolated && needs_majority && !s.rules.bugs.Has(Bug::kMinorityServes)) {
     reason = StateReason::kMinority;

@@ -13,8 +13,8 @@ namespace gossamer {
 
 // Notes which data a command is about to use, also within a transaction or a script.
 void NoteAccess(const Call& call);
-// Deletes the expired fields of a key that the command is about to use, if the gate holds replies.
-// NoteAccess does that for the declared keys.
+// Deletes the expired fields of a key that the command is about to use, if this is a synchronous
+// primary that may write. NoteAccess does that for the declared keys.
 void LogExpiredFields(const Call& call, const Key& key);
 // Says whether the command may find expired data, whose deletion has to be logged first. Its keys
 // are DataState::keys_of_call.

@@ -101,9 +101,15 @@ bool SyncHost::RefuseSync(Call& call) const {
 
 // ---- Operators ----
 
+// An offset in another shard's stream, or that of a replica which cannot be elected, must not rank
+// a node before its siblings.
+int64_t SyncHost::data_offset() const {
+  return parts_.primary->foreign() || !data_.electable() ? 0 : data_.log.end();
+}
+
 sync_replication::Status SyncHost::status() const {
   sync_replication::Status status = participant_.status();
-  if (data_.electable() && !parts_.primary->foreign()) status.data_offset = data_.log.end();
+  status.data_offset = data_offset();
   if (const size_t slots = handover_.UnclaimedSlots(); slots != 0) {
     status.missing = "another shard has taken " + std::to_string(slots) +
                      " slots but has not claimed them" + (status.missing.empty() ? "" : "; ") +

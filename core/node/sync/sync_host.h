@@ -67,6 +67,8 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   CommandReply RunCluster(const ClusterCommand& command, const std::vector<SlotKeys>& keys);
 
   sync_replication::Status status() const;
+  // Returns the replication offset by which this node ranks among its siblings, in either mode.
+  int64_t data_offset() const;
   bool in_sync() const { return participant_.in_sync(); }
   // Says whether the shard's record decides whether this node may take over.
   bool has_record() const { return active_ && has_copy(); }
