@@ -313,7 +313,8 @@ void Participant::EndSyncReplication() {
 void Participant::WatchPrimary() {
   constexpr Duration kRankDelay = Millis(300);
   constexpr int kMaxDoublings = 3;
-  const bool able = in_sync() && view_.may_fail_over && !store_.failing() && !view_.primary.empty();
+  // A successor that needs one itself would hand the shard back before later ranks have their turn.
+  const bool able = may_stand() && view_.may_fail_over && !view_.primary.empty();
   const bool few_voters = view_.voters <= 2 || !view_.reaches_quorum;
   if (!able || !few_voters || !view_.Suspects(view_.primary)) {
     election_.reset();
@@ -364,8 +365,8 @@ Answer Participant::OnRequest(const Request& request, bool suspected, Instant no
   if (request.shard != store_.state().shard) return answer;
   answer.copy = store_.state().copy;
   answer.offset = std::max<int64_t>(log_end_, 0);
-  answer.needs_successor = request.shard == view_.shard && role() == Role::kWaiting && !leader_ &&
-                           (!in_sync() || store_.failing() || is_behind());
+  answer.needs_successor =
+      request.shard == view_.shard && role() == Role::kWaiting && !leader_ && !may_stand();
   if (request.kind == kLead && request.term == known->term) {
     if (promise_.term != request.term) {
       promise_.others_until = std::max(promise_.others_until, promise_.until);

@@ -139,6 +139,8 @@ class Participant {
   // These compare a restarted node's log with those of the other copies.
   bool AwaitsOffsets();
   bool is_behind() const;
+  // Says whether this node could win a term if gossip made it the primary.
+  bool may_stand() const { return in_sync() && !store_.failing() && !is_behind(); }
   void CheckLeadership();
   void Stand(const DataView& data);
   void BeginElection(Request::Kind kind, uint64_t term);

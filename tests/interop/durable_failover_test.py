@@ -26,6 +26,12 @@ def until_export_reaches(source, stage):
         assert time.monotonic() < end_s, source("CLUSTER", "GETSLOTMIGRATIONS")
 
 
+def cut_append_only_file(server, before):
+    path = max(pathlib.Path(server.directory, "appendonlydir").glob("*.incr.aof"))
+    whole = path.read_bytes()
+    path.write_bytes(whole[:whole.rindex(before)])
+
+
 class Case(fixture.Case):
     timeout_ms = 1000
 
@@ -426,18 +432,25 @@ class Restarts(Case):
         primary.start()
         self.assert_recovers()
 
-    def restart_with_a_cut_file(self, before):
-        def cut(primary):
-            path = max(pathlib.Path(primary.directory, "appendonlydir").glob("*.incr.aof"))
-            whole = path.read_bytes()
-            path.write_bytes(whole[:whole.rindex(before)])
-        self.restart_primary(cut)
-
     def test_a_primary_whose_append_only_file_ends_within_a_command(self):
-        self.restart_with_a_cut_file(b"new")
+        self.restart_primary(lambda primary: cut_append_only_file(primary, b"new"))
 
     def test_a_primary_whose_append_only_file_lacks_its_last_command(self):
-        self.restart_with_a_cut_file(request("SET", "b", "new"))
+        self.restart_primary(lambda primary: cut_append_only_file(primary, request("SET", "b", "new")))
+
+    def test_the_longest_of_three_append_only_files_takes_over_although_it_ranks_last(self):
+        shard, = self.form(3, appendonly="yes")
+        shard.primary("SET", "b", "old")
+        shard.primary("SET", "b", "new")
+        ranks = sync_info(shard.primary)["in_sync_nodes"]
+        *behind, ahead = sorted(shard.members, key=lambda member: ranks.index(member.id))
+        for member in shard.members:
+            member.kill()
+        for member in behind:
+            cut_append_only_file(member, request("SET", "b", "new"))
+        for member in (ahead, *reversed(behind)):
+            member.start()
+        self.assert_recovers()
 
     def test_a_damaged_sync_conf_stops_the_start_until_it_is_removed(self):
         primary, replica = self.pair(appendonly="yes")

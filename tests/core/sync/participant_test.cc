@@ -6,6 +6,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,7 +32,7 @@ struct TestNode final : Participant::Host {
   std::optional<bool> takeover;
 };
 
-// The members a and b, and the witness w.
+// The members a and b, and w, which is a witness unless a test adds it to the members.
 class ParticipantTest : public ::testing::Test {
  protected:
   ParticipantTest() {
@@ -45,7 +46,7 @@ class ParticipantTest : public ::testing::Test {
   Participant& b() { return nodes_["b"].participant; }
 
   void Elect(const std::string& primary) {
-    for (const char* id : {"a", "b"}) {
+    for (const std::string& id : members_) {
       ClusterView view;
       view.myself = id;
       view.shard = "s";
@@ -55,7 +56,7 @@ class ParticipantTest : public ::testing::Test {
       view.owns_slots = primary == id;
       for (const auto& [name, node] : nodes_) {
         view.nodes.push_back({.id = name,
-                              .shard = name == "w" ? "t" : "s",
+                              .shard = members_.contains(name) ? "s" : "t",
                               .capable = node.heard,
                               .suspected = !node.up});
       }
@@ -65,17 +66,22 @@ class ParticipantTest : public ::testing::Test {
 
   void Pass(Duration time) {
     for (const Instant end = now_ + time; now_ < end; now_ = now_ + Millis(10)) {
-      if (nodes_["a"].up) Turn("a", "b");
-      if (nodes_["b"].up) Turn("b", "a");
+      for (const std::string& id : members_) {
+        if (nodes_[id].up) Turn(id);
+      }
     }
   }
 
-  void Turn(const std::string& id, const std::string& sibling) {
+  void Turn(const std::string& id) {
     Participant& own = nodes_[id].participant;
-    const Participant& other = nodes_[sibling].participant;
     std::vector<ReplicaProgress> replicas;
-    if (nodes_[sibling].up && other.term_to_follow()) replicas.push_back({other.status().copy, 1});
-    const bool streaming = nodes_[sibling].up && own.term_to_follow() && other.leader() != nullptr;
+    bool streaming = false;
+    for (const std::string& sibling : members_) {
+      if (sibling == id || !nodes_[sibling].up) continue;
+      const Participant& other = nodes_[sibling].participant;
+      if (other.term_to_follow()) replicas.push_back({other.status().copy, 1});
+      streaming = streaming || (own.term_to_follow() && other.leader() != nullptr);
+    }
     own.Step({.log_end = nodes_[id].log_end,
               .own_offset = 1,
               .streaming = streaming,
@@ -100,6 +106,7 @@ class ParticipantTest : public ::testing::Test {
 
   uint64_t ids_ = 0;
   Instant now_;
+  std::set<std::string> members_ = {"a", "b"};
   std::map<std::string, TestNode> nodes_;
 };
 
@@ -180,6 +187,26 @@ TEST_F(ParticipantTest, ARestartedPrimaryYieldsToACopyThatIsAhead) {
   Pass(Seconds(3));
   EXPECT_EQ(a().role(), Role::kWaiting);
   EXPECT_EQ(nodes_["b"].takeover, false);
+}
+
+// Two that are behind would otherwise hand the shard back and forth before the third has its turn.
+TEST_F(ParticipantTest, ARestartedReplicaLeavesTheTakeoverToACopyThatIsAhead) {
+  members_.insert("w");
+  Elect("a");
+  Enable();
+  ASSERT_EQ(NodeList(a().record()->copies), "a b w");
+  Elect("b");
+  a().Step({}, now_);
+  Elect("a");
+  nodes_["w"].log_end = 2;
+  Turn("w");
+  for (auto& [id, node] : nodes_) {
+    ASSERT_TRUE(node.participant.store().SetProof({Durability::kSynced}));
+    node.participant.OnLoaded({.append_only = true}, now_);
+  }
+  Pass(Seconds(3));
+  EXPECT_EQ(nodes_["b"].takeover, std::nullopt);
+  EXPECT_EQ(nodes_["w"].takeover, false);
 }
 
 TEST_F(ParticipantTest, ANodeThatIsDownGetsNoSeat) {
