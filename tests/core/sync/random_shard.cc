@@ -10,7 +10,6 @@
 #include <utility>
 #include <vector>
 
-#include "core/base/check.h"
 #include "core/base/rng.h"
 #include "core/sync/participant.h"
 
@@ -76,9 +75,11 @@ struct Node final : Participant::Host {
 
 class RandomShard {
  public:
-  RandomShard(uint64_t seed, const BugSet& bugs) : rng_(seed, "shard"), bugs_(bugs) {
+  // With `switches` the shard begins asynchronously, and an operator turns the mode on and off.
+  RandomShard(uint64_t seed, const BugSet& bugs, bool switches = false)
+      : rng_(seed, "shard"), bugs_(bugs), switches_(switches) {
     members_ = static_cast<size_t>(rng_.Between(2, 4));
-    options_.enabled = true;
+    options_.enabled = !switches;
     options_.replica_timeout_ms = rng_.Chance(1, 2) ? 20 : 100;
     options_.min_replicas = rng_.Chance(1, 6) ? 1 : 0;
     options_.witnesses = rng_.Between(1, 3);
@@ -100,6 +101,7 @@ class RandomShard {
     for (int tick = 0; tick < 400 && run_.violation.empty(); ++tick) {
       faults_ = tick > 30;
       if (faults_ && rng_.Chance(1, fault_odds_)) InjectFault();
+      if (faults_ && switches_ && rng_.Chance(1, 4)) SwitchMode(rng_.Below(members_));
       // What follows a strike has to fit into a read lease.
       Tick(Micros(rng_.Between(100, --quick_ticks_ > 0 ? 1000 : longest_tick_us_)));
     }
@@ -130,6 +132,10 @@ class RandomShard {
   void Fail(const std::string& what) {
     if (run_.violation.empty()) run_.violation = what;
   }
+  bool promised() const { return !switches_ || enabled_in_term_ > disabled_in_term_; }
+  void BreakPromise(const std::string& what) {
+    if (promised()) Fail(what);
+  }
   size_t AnyNode() { return rng_.Below(nodes_.size()); }
   bool Reaches(size_t from, size_t to) const {
     return (cut_[from] >> to & 1) == 0 && now_ >= nodes_[to].paused_until;
@@ -141,7 +147,9 @@ class RandomShard {
     const bool first = node.participant == nullptr;
     node.participant = std::make_unique<Participant>(options_, bugs_, &node);
     Store& store = node.participant->store();
-    if (!node.file.empty()) GOSSAMER_CHECK(store.Load(node.file).ok());
+    const absl::Status loaded = node.file.empty() ? absl::OkStatus() : store.Load(node.file);
+    if (!loaded.ok())
+      Fail("a node cannot read its own file: " + loaded.ToString() + "\n" + node.file);
     // A node whose disk fails at this point does not start.
     node.disk_fails = false;
     node.participant->OnLoaded({.append_only = keeps_data}, now_);
@@ -190,7 +198,8 @@ class RandomShard {
       case 4:
         return Start(i, /*keeps_data=*/true);
       case 5:
-        if (rng_.Chance(1, 4)) nodes_[i].file.clear();
+        // Without the directive, the promise does not cover a member that loses its record.
+        if (rng_.Chance(1, 4) && !(switches_ && i < members_)) nodes_[i].file.clear();
         return Start(i, /*keeps_data=*/false);
       case 6:
         nodes_[i].paused_until = now_ + Millis(rng_.Between(10, 300));
@@ -243,6 +252,36 @@ class RandomShard {
     }
   }
 
+  // ---- Turning the mode on and off ----
+
+  void SwitchMode(size_t i) {
+    Participant& participant = *nodes_[i].participant;
+    if (!rng_.Chance(1, 16)) {
+      participant.Enable({}).IgnoreError();
+    } else if (participant.Disable().ok()) {
+      disabled_in_term_ = std::max(disabled_in_term_, nodes_[i].term);
+    }
+    Step(i);
+  }
+
+  // The promise begins when a record of the phase kOn is confirmed, with what that primary has.
+  void WatchMode(size_t i) {
+    const Participant& participant = *nodes_[i].participant;
+    if (participant.role() == Role::kOff) BreakPromise("a member may serve asynchronously");
+    const Leader* const leader = participant.leader();
+    if (leader == nullptr || !leader->confirmed() || leader->confirmed()->phase != Phase::kOn)
+      return;
+    const bool was_promised = promised();
+    enabled_in_term_ = std::max(enabled_in_term_, leader->record().term);
+    if (was_promised || !promised()) return;
+    ++run_.enablings;
+    seen_ &= nodes_[i].data();
+    leaders_.clear();
+    for (Node& node : nodes_) {
+      for (Reply& reply : node.held) reply.must_show.reset();
+    }
+  }
+
   // ---- Nodes ----
 
   void Tick(Duration time) {
@@ -287,14 +326,16 @@ class RandomShard {
     const uint64_t term = leader == nullptr ? 0 : leader->record().term;
     if (term != node.term) EndTerm(i);
     node.term = term;
+    if (switches_) WatchMode(i);
     if (leader == nullptr) return;
-    if (leaders_.try_emplace(term, i).first->second != i) Fail("two nodes have won one term");
+    if (leaders_.try_emplace(term, i).first->second != i)
+      BreakPromise("two nodes have won one term");
     if (!leader->confirmed() || term < serving_term_) return;
     if (node.participant->role() != Role::kServing) term_began_ = now_;
     if (std::exchange(serving_term_, term) == term) return;
     term_began_ = now_;
     if ((seen_ & ~node.data()).any()) {
-      Fail("a record is confirmed for a primary that lacks a committed write");
+      BreakPromise("a record is confirmed for a primary that lacks a committed write");
     }
   }
 
@@ -303,7 +344,9 @@ class RandomShard {
     Node& primary = nodes_[node.primary];
     const std::optional<uint64_t> term = node.participant->term_to_follow();
     const uint64_t copy = node.participant->store().state().copy;
-    const bool up = term == primary.term && Reaches(i, node.primary) && Reaches(node.primary, i);
+    // A node that has restarted with a record but no copy ID gets one in its first step.
+    const bool up =
+        copy != 0 && term == primary.term && Reaches(i, node.primary) && Reaches(node.primary, i);
     const std::optional<Stream>& old = node.stream;
     if (old && (!up || old->primary != node.primary || old->term != *term || old->copy != copy)) {
       // The primary does not always notice.
@@ -339,8 +382,9 @@ class RandomShard {
     std::erase_if(node.held, [&](const Reply& reply) {
       const bool current = reply.round <= proof.round || now_ < proof.lease_end;
       if (!current || reply.offset > leader.committed()) return false;
-      if ((reply.must_show & ~reply.shows).any())
-        Fail("a reply lacks a write that a client has seen");
+      if ((reply.must_show & ~reply.shows).any()) {
+        BreakPromise("a reply lacks a write that a client has seen");
+      }
       seen_ |= reply.shows;
       ++run_.replies;
       return true;
@@ -395,8 +439,8 @@ class RandomShard {
           i < members_ || std::ranges::count(entry->record.seats, NameOf(i), &Holder::node) != 0;
       if (asked && (newest == nullptr || IsNewer(entry->record, *newest))) newest = &entry->record;
     }
-    return newest != nullptr &&
-           IsMajority(newest->seats,
+    if (!IsInForce(newest)) return switches_;
+    return IsMajority(newest->seats,
                       [&](const Holder& one) { return state(one).seat == one.id; }) &&
            std::ranges::any_of(newest->copies,
                                [&](const Holder& one) { return state(one).copy == one.id; });
@@ -414,8 +458,11 @@ class RandomShard {
     const size_t next_write = writes_;
     for (int tick = 0; tick < 1500 && run_.violation.empty(); ++tick) {
       if (!CanRecover() || writes_ == kMaxWrites) return;
+      for (size_t i = 0; switches_ && i < members_; ++i) {
+        nodes_[i].participant->Enable({}).IgnoreError();
+      }
       Tick(Millis(10));
-      run_.had_to_recover = (seen_ >> next_write).any();
+      run_.had_to_recover = promised() && (seen_ >> next_write).any();
       if (run_.had_to_recover) return;
     }
     std::string what = "the shard has a complete copy and a majority, and commits nothing";
@@ -428,6 +475,10 @@ class RandomShard {
 
   Rng rng_;
   const BugSet& bugs_;
+  const bool switches_;
+  // The highest terms in which the phase kOn was confirmed, and in which DISABLE was accepted.
+  uint64_t enabled_in_term_ = 0;
+  uint64_t disabled_in_term_ = 0;
   Options options_;
   size_t members_ = 0;
   std::vector<uint32_t> fault_weights_ = {4, 3, 2, 2, 3, 1, 1, 3, 1, 6, 1};
@@ -452,6 +503,10 @@ class RandomShard {
 
 RandomRun RunRandomShard(uint64_t seed, const BugSet& bugs) {
   return RandomShard(seed, bugs).Run();
+}
+
+RandomRun RunSwitchingShard(uint64_t seed, const BugSet& bugs) {
+  return RandomShard(seed, bugs, /*switches=*/true).Run();
 }
 
 RandomRun RunTwoFailovers(uint64_t seed, const BugSet& bugs) {

@@ -14,10 +14,13 @@ struct RandomRun {
   std::string violation;  // the first one; empty: none
   int replies = 0;
   int terms = 0;
+  int enablings = 0;            // how often the promise began
   bool had_to_recover = false;  // a complete copy and a majority were left when the faults ended
 };
 
 RandomRun RunRandomShard(uint64_t seed, const BugSet& bugs);
+// The shard begins asynchronously, and any member gets CLUSTER SYNC ENABLE or DISABLE at any time.
+RandomRun RunSwitchingShard(uint64_t seed, const BugSet& bugs);
 // Cuts off the first primary, and elects two others in turn while its read lease runs. The second
 // has to join the in-sync set first. Random faults hardly ever do that in time.
 RandomRun RunTwoFailovers(uint64_t seed, const BugSet& bugs);

@@ -23,10 +23,14 @@ bool Finds(Runner run, Bug bug, uint64_t seeds) {
   return false;
 }
 
-TEST(RandomShardTest, LosesNothingAndRecovers) {
-  // GOSSAMER_SYNC_SEEDS makes it a campaign.
+// GOSSAMER_SYNC_SEEDS makes a test a campaign.
+uint64_t SeedCount() {
   const char* const wanted = std::getenv("GOSSAMER_SYNC_SEEDS");  // NOLINT(concurrency-mt-unsafe)
-  const uint64_t seeds = wanted == nullptr ? 500 : std::stoull(wanted);
+  return wanted == nullptr ? 500 : std::stoull(wanted);
+}
+
+TEST(RandomShardTest, LosesNothingAndRecovers) {
+  const uint64_t seeds = SeedCount();
   uint64_t replies = 0;
   uint64_t terms = 0;
   uint64_t recoveries = 0;
@@ -39,6 +43,20 @@ TEST(RandomShardTest, LosesNothingAndRecovers) {
   }
   EXPECT_GT(replies, 100 * seeds);
   EXPECT_GT(terms, 3 * seeds);
+  EXPECT_GT(recoveries, seeds / 2);
+}
+
+TEST(RandomShardTest, KeepsThePromiseFromEnableToDisable) {
+  const uint64_t seeds = SeedCount();
+  uint64_t enabled_again = 0;
+  uint64_t recoveries = 0;
+  for (uint64_t seed = 0; seed < seeds; ++seed) {
+    const RandomRun run = RunSwitchingShard(seed, {});
+    ASSERT_EQ(run.violation, "") << "seed " << seed;
+    enabled_again += run.enablings > 1 ? 1 : 0;
+    recoveries += run.had_to_recover ? 1 : 0;
+  }
+  EXPECT_GT(enabled_again, seeds / 10);
   EXPECT_GT(recoveries, seeds / 2);
 }
 
