@@ -58,6 +58,18 @@ class Operations(fixture.Case):
         shard.primary("EVAL", "redis.set_repl(redis.REPL_NONE) redis.call('SET', KEYS[1], 100)", 1, "n")
         self.assertEqual(self.enable_and_read_replica(shard), "101")
 
+    def test_a_new_replication_id_forces_the_full_sync_after_a_restart(self):
+        shard, = self.form(2, spares=1, sync_replication="no", save="3600 1", enable_debug_command="yes")
+        primary, replica = shard.members
+        primary("SET", "other", 1)
+        primary("EVAL", "redis.set_repl(redis.REPL_NONE) redis.call('SET', KEYS[1], 100)", 1, "n")
+        primary.stop()
+        primary.start()
+        cluster.until_settled([shard], self.spares)
+        self.assertEqual(replica("DBSIZE"), 1)
+        primary("DEBUG", "CHANGE-REPL-ID")
+        self.assertEqual(self.enable_and_read_replica(shard), "101")
+
     def test_debug_loads_no_outdated_file(self):
         members = self.pair(appendonly="yes", enable_debug_command="yes")
         for member in members:
