@@ -260,6 +260,12 @@ bool Leader::Responds(const Holder& seat) const {
          !IsSilent(seat.node, timeout());
 }
 
+std::vector<Holder> Leader::SeatsDown() const {
+  std::vector<Holder> seats = record_.seats;
+  std::erase_if(seats, [this](const Holder& seat) { return Responds(seat); });
+  return seats;
+}
+
 std::optional<std::vector<Holder>> Leader::NextSeats(const std::vector<std::string>& wanted) const {
   if (open_ && !(confirmed_ && bugs_.Has(Bug::kSyncSeatAfterConfirm))) return std::nullopt;
   const auto present_seat = [this](const std::string& node) {

@@ -48,6 +48,8 @@ class Leader {
   ReadProof read_proof() const;
   Stall stall() const;
   bool HasMinReplicas() const;
+  // Returns the seats of record() whose nodes do not answer, or have lost them.
+  std::vector<Holder> SeatsDown() const;
 
   // REQUIRES: !open(), and `next` is record() with changes; it gets the next version.
   void Propose(Record next);

@@ -503,8 +503,10 @@ absl::Status Participant::AcceptLoss(const DataView& data) {
     return absl::FailedPreconditionError("This shard does not replicate synchronously");
   }
   const bool follows = data.streaming && !view_.Suspects(view_.primary);
+  // A committee that has lost its majority cannot replace its seats, although the primary serves.
   const bool serves = leader_ && leader_->confirmed() && !leader_->record().release &&
-                      leader_->stall() != Leader::Stall::kNoMajority;
+                      leader_->stall() != Leader::Stall::kNoMajority &&
+                      HasMajority(leader_->record().seats, leader_->SeatsDown().size());
   if (follows || serves) {
     return absl::FailedPreconditionError("The shard has a primary, so there is no loss to accept");
   }

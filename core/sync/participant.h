@@ -65,6 +65,7 @@ class Participant {
   // Says whether a node of that shard has to call SetView and Step at all.
   bool IsConcerned(std::string_view shard) const;
 
+  // Call it several times a second even without a change: it has the committee reviewed.
   void SetView(ClusterView view);
   const ClusterView& view() const { return view_; }
   // REQUIRES: OnLoaded and SetView were called.

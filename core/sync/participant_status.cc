@@ -1,6 +1,7 @@
 // The part of Participant that reports its state.
 #include <algorithm>
 #include <string>
+#include <vector>
 
 #include "core/sync/participant.h"
 
@@ -46,6 +47,7 @@ Status Participant::status() const {
   if (leader_) {
     status.confirmed = !leader_->open();
     status.commit_offset = std::max<int64_t>(leader_->committed(), 0);
+    status.seats_up = leader_->record().seats.size() - leader_->SeatsDown().size();
   }
   if (status.role != Role::kOff || creation_.requested()) status.missing = Missing();
   return status;
@@ -92,6 +94,12 @@ std::string Participant::MissingOnLeader() const {
   if (!leader_->confirmed() || stall == Leader::Stall::kNoMajority) {
     return "the record needs a majority of the committee: " + NodeList(own.seats);
   }
+  const std::vector<Holder> down = leader_->SeatsDown();
+  if (!HasMajority(own.seats, down.size())) {
+    return "the committee has no majority, so the record cannot change and there can be no "
+           "failover. Seats that are down or lost: " +
+           NodeList(down);
+  }
   if (owes_lease()) return "the read lease of the previous primary has not ended yet";
   if (stall == Leader::Stall::kMinReplicas || !leader_->HasMinReplicas()) {
     return "fewer replicas are in sync than min-sync-replicas asks for";
@@ -102,7 +110,10 @@ std::string Participant::MissingOnLeader() const {
   }
   if (own.copies.size() == 1) return "no replica is in sync, so there can be no failover";
   if (own.seats.size() < 3) return "failover needs a committee of three nodes";
-  return "";
+  if (HasMajority(own.seats, down.size() + 1)) return "";
+  return "the committee has no majority without this node, so there can be no failover. Seats that "
+         "are down or lost: " +
+         NodeList(down);
 }
 
 }  // namespace gossamer::sync_replication

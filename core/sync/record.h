@@ -29,6 +29,10 @@ bool Contains(const std::vector<Holder>& holders, const Holder& holder);
 std::string NodeList(const std::vector<Holder>& holders, std::string_view separator = " ");
 // Says whether more than half of them pass the test.
 bool IsMajority(const std::vector<Holder>& seats, absl::FunctionRef<bool(const Holder&)> test);
+// Says whether more than half of them are left without so many.
+inline bool HasMajority(const std::vector<Holder>& seats, size_t down) {
+  return 2 * down < seats.size();
+}
 
 enum class Phase : uint8_t { kEnabling, kOn, kDisabling, kDisabled };
 

@@ -26,8 +26,9 @@ struct Status {
   uint64_t seat = 0;                  // this node's IDs; 0: it has none yet
   uint64_t copy = 0;
   bool in_sync = false;    // its copy is in the record's set
-  bool confirmed = false;  // known on the primary only, as is the next one
+  bool confirmed = false;  // known on the primary only, as are the next two
   int64_t commit_offset = 0;
+  size_t seats_up = 0;       // of its committee
   int64_t data_offset = 0;   // filled in by the host; 0 without complete data of the shard
   size_t seats_held = 0;     // in the committees of other shards, by their last records here
   std::string missing = {};  // why the shard does not serve, or has no redundancy; may be empty

@@ -121,6 +121,30 @@ class Failover(Case):
         with self.load([shard]):
             self.spares[0].kill()
             until(lambda: "fail" in str(shard.primary.nodes()[self.spares[0].id]["flags"]), "the witness to be missed")
+        until_sync(shard.primary, committee_seats=3, committee_seats_up=2)
+        self.assertRegex(sync_info(shard.primary)["missing"], f"no majority without this node.*: {self.spares[0].id}$")
+        self.assertRaisesRegex(Reply, "no loss to accept", shard.primary, "CLUSTER", "FAILOVER", "ACCEPT-LOSS")
+        self.spares[0].start()
+        until_sync(shard.primary, committee_seats_up=3, missing="")
+
+    def test_a_primary_that_serves_reports_and_replaces_a_lost_committee(self):
+        shard, = self.form(2, spares=3)
+        primary, replica = shard.members
+        until_sync(primary, committee_seats=5, record_confirmed=1)
+        with self.load([shard]) as workload:
+            for witness in self.spares:
+                witness.kill()
+            for witness in self.spares:
+                cluster.erase_data(witness, "sync.conf")
+                witness.start()
+            until_sync(primary, committee_seats_up=2)
+            self.assertRegex(sync_info(primary)["missing"], "^the committee has no majority, ")
+            workload.until_write(shard)
+            self.assertEqual(primary("CLUSTER", "FAILOVER", "ACCEPT-LOSS"), "OK")
+            until_sync(primary, committee_seats=5, record_confirmed=1, missing="")
+            cluster.until_settled([shard], self.spares)
+            primary.kill()
+            workload.until_write(shard, [replica])
 
     def test_a_pop_is_not_delivered_twice(self):
         primary, replica = self.pair()

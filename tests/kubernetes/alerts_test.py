@@ -41,7 +41,7 @@ def node_down(*pods):
 def sync_metrics(pod, **changes):
     """Those of a healthy primary with synchronous replication, except for `changes`."""
     healthy = {"serving": UP, "waiting": "0x30", "record_confirmed": UP, "in_sync_copies": "2x30", "is_in_sync": UP,
-               "committee_seats": "5x30"}
+               "committee_seats": "5x30", "committee_seats_up": "4x30"}
     return [series(f"redis_cluster_sync_{name}", pod, values) for name, values in (healthy | changes).items()]
 
 
@@ -121,7 +121,7 @@ class Alerts(unittest.TestCase):
     def test_sync_replication_is_silent_during_a_restart(self):
         primary = sync_metrics("db-0-0", in_sync_copies="2x4 1x2 2x22")
         # Only a primary collects confirmations.
-        replica = sync_metrics("db-0-1", serving="0x30", record_confirmed="0x30", is_in_sync="1x4 0x2 1x22")
+        replica = sync_metrics("db-0-1", serving="0x30", record_confirmed="0x30", committee_seats_up="0x30", is_in_sync="1x4 0x2 1x22")
         self.check(servers() + primary + replica, {f"{minute}m": [] for minute in range(12)}, {"What synchronous replication lacks": 0})
 
     def test_problems_of_sync_replication(self):
@@ -130,7 +130,8 @@ class Alerts(unittest.TestCase):
                 ("RecordUnconfirmed", "critical", {"record_confirmed": DOWN}),
                 ("SingleCopy", "critical", {"in_sync_copies": "2x4 1x25"}),
                 ("ReplicaOutOfSync", "warning", {"serving": "0x30", "is_in_sync": DOWN, "in_sync_copies": "2x4 1x25"}),
-                ("CommitteeSmall", "warning", {"committee_seats": "5x4 1x25"})):
+                ("CommitteeSmall", "warning", {"committee_seats": "5x4 1x25", "committee_seats_up": "5x4 1x25"}),
+                ("CommitteeDegraded", "critical", {"committee_seats_up": "5x4 3x25"})):
             with self.subTest(name):
                 alert = {"alertname": f"GossamerSync{name}", "severity": severity, "namespace": "shop", "pod": "db-0-1",
                          "instance": "first"}

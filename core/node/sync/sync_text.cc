@@ -38,6 +38,7 @@ std::vector<std::pair<std::string, std::string>> SyncInfoFields(
                                                       {"in_sync_copies", record.copies.size()},
                                                       {"is_in_sync", status.in_sync},
                                                       {"committee_seats", record.seats.size()},
+                                                      {"committee_seats_up", status.seats_up},
                                                       {"held_clients", held_clients}};
   // redis_exporter passes on an unknown field only if it is a number whose name begins like this.
   for (const std::string prefix : {"sync_", "cluster_sync_"}) {

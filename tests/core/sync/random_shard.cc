@@ -446,6 +446,31 @@ class RandomShard {
                                [&](const Holder& one) { return state(one).copy == one.id; });
   }
 
+  bool IsWhole() const {
+    const Participant& primary = *nodes_[nodes_[0].primary].participant;
+    const Status status = primary.status();
+    if (status.role != Role::kServing || !status.confirmed) return false;
+    // Too few nodes may be wanted for a committee of three.
+    const bool small = members_ + static_cast<size_t>(options_.witnesses) < 3;
+    return status.record->copies.size() == members_ && (small || status.missing.empty());
+  }
+
+  // As the manual says: the other members are stopped meanwhile.
+  bool AcceptLoss(size_t chosen) {
+    for (size_t i = 0; i < members_; ++i) {
+      if (i == chosen) continue;
+      Start(i, /*keeps_data=*/true);
+      nodes_[i].paused_until = now_ + Millis(300);
+    }
+    Node& node = nodes_[chosen];
+    if (!node.participant->AcceptLoss({}).ok()) return false;
+    ++run_.accepted_losses;
+    seen_ &= node.data();
+    EndTerm(chosen);
+    Elect(chosen, UINT32_MAX);
+    return true;
+  }
+
   void Recover() {
     faults_ = false;
     Partition(0);
@@ -456,16 +481,26 @@ class RandomShard {
     Elect(rng_.Below(members_), UINT32_MAX);
     write_odds_ = 4;
     const size_t next_write = writes_;
-    for (int tick = 0; tick < 1500 && run_.violation.empty(); ++tick) {
-      if (!CanRecover() || writes_ == kMaxWrites) return;
-      for (size_t i = 0; switches_ && i < members_; ++i) {
-        nodes_[i].participant->Enable({}).IgnoreError();
+    int last_command = 0;
+    // A witness without a seat that was silent is tried again after a minute.
+    for (int tick = 1; tick <= 8000 && run_.violation.empty(); ++tick) {
+      const bool commits = promised() && (seen_ >> next_write).any();
+      if (!commits && tick > last_command + 1500) break;
+      if (writes_ == kMaxWrites) return;
+      if (tick % 500 == 0 && !CanRecover() && AcceptLoss(rng_.Below(members_))) last_command = tick;
+      for (size_t i = 0; tick % 10 == 0 && i < members_; ++i) {
+        ShowView(i);
+        if (switches_) nodes_[i].participant->Enable({}).IgnoreError();
       }
       Tick(Millis(10));
-      run_.had_to_recover = promised() && (seen_ >> next_write).any();
-      if (run_.had_to_recover) return;
+      if (!commits) continue;
+      // The writes have to last until the shard is whole, and a round trip takes several ticks.
+      write_odds_ = 256;
+      options_.replica_timeout_ms = 200;
+      run_.recovered = IsWhole() && CanRecover();
+      if (run_.recovered) return;
     }
-    std::string what = "the shard has a complete copy and a majority, and commits nothing";
+    std::string what = "the shard does not recover";
     for (const Node& node : nodes_) {
       what += "\nfollows " + NameOf(node.primary) + "; " + node.participant->status().missing +
               "\n" + node.file;

@@ -14,8 +14,9 @@ struct RandomRun {
   std::string violation;  // the first one; empty: none
   int replies = 0;
   int terms = 0;
-  int enablings = 0;            // how often the promise began
-  bool had_to_recover = false;  // a complete copy and a majority were left when the faults ended
+  int enablings = 0;        // how often the promise began
+  int accepted_losses = 0;  // because the faults left no complete copy, or no majority
+  bool recovered = false;   // after the faults it committed again, and all members were in sync
 };
 
 RandomRun RunRandomShard(uint64_t seed, const BugSet& bugs);

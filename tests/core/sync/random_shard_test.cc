@@ -17,7 +17,7 @@ bool Finds(Runner run, Bug bug, uint64_t seeds) {
   bugs.Add(bug);
   for (uint64_t seed = 0; seed < seeds; ++seed) {
     const std::string violation = run(seed, bugs).violation;
-    if (violation.empty() || violation.starts_with("the shard has a complete copy")) continue;
+    if (violation.empty() || violation.starts_with("the shard does not recover")) continue;
     return run(seed, {}).violation.empty();
   }
   return false;
@@ -33,17 +33,20 @@ TEST(RandomShardTest, LosesNothingAndRecovers) {
   const uint64_t seeds = SeedCount();
   uint64_t replies = 0;
   uint64_t terms = 0;
+  uint64_t accepted_losses = 0;
   uint64_t recoveries = 0;
   for (uint64_t seed = 0; seed < seeds; ++seed) {
     const RandomRun run = RunRandomShard(seed, {});
     ASSERT_EQ(run.violation, "") << "seed " << seed;
     replies += static_cast<uint64_t>(run.replies);
     terms += static_cast<uint64_t>(run.terms);
-    recoveries += run.had_to_recover ? 1 : 0;
+    accepted_losses += static_cast<uint64_t>(run.accepted_losses);
+    recoveries += run.recovered ? 1 : 0;
   }
   EXPECT_GT(replies, 100 * seeds);
   EXPECT_GT(terms, 3 * seeds);
-  EXPECT_GT(recoveries, seeds / 2);
+  EXPECT_GT(recoveries, seeds * 9 / 10);
+  EXPECT_GT(accepted_losses, seeds / 100);
 }
 
 TEST(RandomShardTest, KeepsThePromiseFromEnableToDisable) {
@@ -54,7 +57,7 @@ TEST(RandomShardTest, KeepsThePromiseFromEnableToDisable) {
     const RandomRun run = RunSwitchingShard(seed, {});
     ASSERT_EQ(run.violation, "") << "seed " << seed;
     enabled_again += run.enablings > 1 ? 1 : 0;
-    recoveries += run.had_to_recover ? 1 : 0;
+    recoveries += run.recovered ? 1 : 0;
   }
   EXPECT_GT(enabled_again, seeds / 10);
   EXPECT_GT(recoveries, seeds / 2);

@@ -60,6 +60,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The committee of {{ $labels.pod }} has {{ $value }} seats; its shard stops if one of them fails'
+      - alert: GossamerSyncCommitteeDegraded
+        expr: >-
+          2 * (redis_cluster_sync_committee_seats_up{PODS} - 1) <= (redis_cluster_sync_committee_seats{PODS} >= 3)
+          and redis_cluster_sync_serving{PODS} == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Too many seats of the committee of {{ $labels.pod }} are down or lost for a failover; sync_missing names them'
       - alert: GossamerMemoryFull
         expr: redis_memory_used_bytes{PODS} / (redis_memory_max_bytes{PODS} > 0) > 0.9
         for: 10m
