@@ -89,6 +89,11 @@ bool Leader::IsSilent(const std::string& node, Duration time) const {
   return peer != nullptr && peer->waiting_since != kNever && now_ - peer->waiting_since > time;
 }
 
+bool Leader::IsDoubtful(const std::string& node) const {
+  const Peer* const peer = FindPeer(node);
+  return peer != nullptr && peer->doubtful;
+}
+
 void Leader::OnAsked(const std::string& node) {
   Peer& peer = peers_[node];
   peer.waiting_since = std::min(peer.waiting_since, now_);
@@ -109,7 +114,8 @@ void Leader::OnAnswer(const std::string& node, const Answer& answer, Instant sen
   peer.seat = answer.seat;
   peer.copy = answer.copy;
   peer.eligible = answer.eligible;
-  peer.unreachable = false;
+  peer.no_failover = answer.no_failover;
+  peer.unreachable = peer.doubtful = false;
   peer.has_record = (in_term || bugs_.Has(Bug::kSyncTermInConfirm)) && !answer.newer_record &&
                     answer.record_term == record_.term && answer.record_version == record_.version;
   peer.waiting_since = kNever;
@@ -118,11 +124,18 @@ void Leader::OnAnswer(const std::string& node, const Answer& answer, Instant sen
   CountConfirmations();
 }
 
-void Leader::ForgetSilent(const std::vector<std::string>& contacts, Duration time) {
+void Leader::ForgetSilent(const ClusterView& view, const std::vector<std::string>& contacts,
+                          Duration time) {
+  const auto is_contact = [&](const std::string& node) {
+    return std::ranges::count(contacts, node) != 0;
+  };
+  for (auto& [node, peer] : peers_) {
+    if (IsSilent(node, time) && !is_contact(node)) peer = {.doubtful = true};
+  }
   std::erase_if(peers_, [&](const auto& entry) {
-    const Instant since = entry.second.waiting_since;
-    return std::ranges::count(contacts, entry.first) == 0 &&
-           (since == kNever || now_ - since > time);
+    const auto& [node, peer] = entry;
+    const bool answered = peer.waiting_since == kNever && !peer.doubtful;
+    return !is_contact(node) && (answered || view.Find(node) == nullptr);
   });
 }
 
@@ -197,6 +210,8 @@ void Leader::Commit(int64_t own_offset) {
 // ---- The in-sync set ----
 
 bool Leader::IsOverdue(const Track& track) const {
+  // A forgotten node may go on acknowledging writes, but gets no read round.
+  if (!track.member) return true;
   if (now_ - track.mark_at > timeout() || IsSilent(track.copy.node, timeout())) return true;
   const Peer* const peer = FindPeer(track.copy.node);
   if (peer == nullptr) return false;
@@ -207,7 +222,7 @@ bool Leader::IsOverdue(const Track& track) const {
 
 bool Leader::IsUnwanted(const Track& track) const {
   const Peer* const peer = FindPeer(track.copy.node);
-  return IsOverdue(track) || !track.member || (peer != nullptr && !peer->eligible);
+  return IsOverdue(track) || (peer != nullptr && !peer->eligible);
 }
 
 bool Leader::MayDrop(size_t copies) const {
@@ -219,6 +234,13 @@ bool Leader::HasMinReplicas() const {
     return confirmed_ && Contains(confirmed_->copies, copy);
   };
   return std::ranges::count_if(record_.copies, in_both) > options_.min_replicas;
+}
+
+bool Leader::HasSuccessor() const {
+  return std::ranges::any_of(record_.copies, [this](const Holder& copy) {
+    const Peer* const peer = FindPeer(copy.node);
+    return copy != self_.copy && (peer == nullptr || !peer->no_failover);
+  });
 }
 
 Leader::Stall Leader::stall() const {

@@ -48,6 +48,8 @@ class Leader {
   ReadProof read_proof() const;
   Stall stall() const;
   bool HasMinReplicas() const;
+  // Says whether another copy in record() would take over by itself.
+  bool HasSuccessor() const;
   // Returns the seats of record() whose nodes do not answer, or have lost them.
   std::vector<Holder> SeatsDown() const;
 
@@ -62,6 +64,8 @@ class Leader {
   bool OwesRound(const std::string& node, uint64_t round) const;
   // Says whether the node has left a request unanswered for so long.
   bool IsSilent(const std::string& node, Duration time) const;
+  // Says whether the node was silent, is due for another attempt, and has not answered since.
+  bool IsDoubtful(const std::string& node) const;
   void OnAsked(const std::string& node);
   void OnUnreachable(const std::string& node);
   // The request was sent at `sent_at`, after `round` began.
@@ -72,8 +76,9 @@ class Leader {
   // Each returns what the next record should have, or nothing if that is what this one has.
   std::optional<std::vector<Holder>> NextCopies() const;
   std::optional<std::vector<Holder>> NextSeats(const std::vector<std::string>& wanted) const;
-  // Forgets the nodes that have been silent for long, so that they are tried again.
-  void ForgetSilent(const std::vector<std::string>& contacts, Duration time);
+  // Forgets the nodes that are no contacts. A silent one becomes doubtful after `time`.
+  void ForgetSilent(const ClusterView& view, const std::vector<std::string>& contacts,
+                    Duration time);
 
  private:
   // What a node has answered last.
@@ -81,10 +86,12 @@ class Leader {
     uint64_t seat = 0;
     uint64_t copy = 0;
     bool eligible = true;
+    bool no_failover = false;
+    bool doubtful = false;
     bool has_record = false;
     bool unreachable = false;
     Instant waiting_since = kNever;  // for an answer
-    ReadProof proof;                 // of its copy
+    ReadProof proof = {};            // of its copy
   };
   // A replica's copy that is awaited or connected.
   struct Track {

@@ -63,6 +63,7 @@ std::string AnswerText(const Answer& answer) {
       " verdict=" + std::string(kVerdictNames[static_cast<size_t>(answer.verdict)]) +
       " eligible=" + (answer.eligible ? "1" : "0") +
       " needs-successor=" + (answer.needs_successor ? "1" : "0");
+  if (answer.no_failover) text += " no-failover=1";
   if (answer.newer_record) text += " " + RecordText(*answer.newer_record);
   return text;
 }
@@ -79,6 +80,7 @@ absl::StatusOr<Answer> ParseAnswer(std::string_view text) {
   answer.verdict = static_cast<Answer::Verdict>(fields.Choice("verdict", kVerdictNames));
   answer.eligible = fields.Number("eligible", 1) != 0;
   answer.needs_successor = fields.Number("needs-successor", 1) != 0;
+  answer.no_failover = fields.Has("no-failover") && fields.Number("no-failover", 1) != 0;
   if (absl::Status read = ReadLastRecord(&fields, &answer.newer_record); !read.ok()) return read;
   return answer;
 }

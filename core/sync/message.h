@@ -53,6 +53,7 @@ struct Answer {
   Verdict verdict = Verdict::kNone;
   bool eligible = false;         // sync-eligible
   bool needs_successor = false;  // the sender is the shard's primary, and can win no term
+  bool no_failover = false;      // the sender is a member that would not take over by itself
   std::optional<Record> newer_record = {};
 };
 

@@ -68,10 +68,7 @@ void Participant::Step(const DataView& data, Instant now) {
   // Expiry may add to a log that has not been compared yet.
   if (!offsets_ || log_end_ < 0) log_end_ = data.log_end;
   if (data.streaming) offsets_.reset();
-  if (store_.failing() && now >= next_repair_) {
-    next_repair_ = now + kSaveRetry;
-    store_.SaveAgain();
-  }
+  RepairStore();
   CheckCreation(data);
   const std::string_view shard = has_record() ? std::string_view(view_.shard) : "";
   if (store_.state().shard != shard) store_.NewCopy(std::string(shard));
@@ -87,6 +84,12 @@ void Participant::Step(const DataView& data, Instant now) {
   UpdateContacts(data);
 }
 
+void Participant::RepairStore() {
+  if (!store_.failing() || now_ < next_repair_) return;
+  next_repair_ = now_ + kSaveRetry;
+  store_.SaveAgain();
+}
+
 void Participant::CheckCreation(const DataView& data) {
   if (creation_.directive() != options_.enabled) {
     if (!options_.enabled && has_record()) {
@@ -98,9 +101,10 @@ void Participant::CheckCreation(const DataView& data) {
   }
   const Creation::Due due = creation_.Update(view_, data, options_.enabled, record());
   if (due == Creation::Due::kNothing || now_ < next_save_) return;
-  const absl::Status created = due == Creation::Due::kOnRequest
-                                   ? CreateRecord(Phase::kEnabling, creation_.needs_record())
-                                   : CreateRecord(Phase::kOn, /*supersedes=*/false);
+  const absl::Status created =
+      due == Creation::Due::kOnRequest
+          ? CreateRecord(LastRecord(), Phase::kEnabling, creation_.needs_record())
+          : CreateRecord(LastRecord(), Phase::kOn, /*supersedes=*/false);
   if (!created.ok()) next_save_ = now_ + kSaveRetry;
 }
 
@@ -124,13 +128,19 @@ bool Participant::Learn(const Record& other) {
   return true;
 }
 
-absl::Status Participant::CreateRecord(Phase phase, bool supersedes) {
+Record Participant::LastRecord() const {
+  Record last = record() == nullptr ? Record{.shard = view_.shard} : *record();
+  if (last.phase != Phase::kDisabled) return last;
+  // Slots may have moved in any way while the mode was off.
+  last.given = last.taken = {};
+  last.release.reset();
+  return last;
+}
+
+absl::Status Participant::CreateRecord(Record first, Phase phase, bool supersedes) {
   if (store_.state().shard != view_.shard) store_.NewCopy(view_.shard);
   // Without a saved proof, a crash would leave a record whose only copy is gone.
   host_.ProveCopy();
-  Record first = record() == nullptr ? Record{.shard = view_.shard} : *record();
-  // Slots may have moved in any way while the mode was off.
-  if (first.phase == Phase::kDisabled) first.given = first.taken = {};
   first.term = entry() != nullptr ? NextGeneration(entry()->term)
                : supersedes       ? NextGeneration(0)
                                   : 0;
@@ -139,7 +149,6 @@ absl::Status Participant::CreateRecord(Phase phase, bool supersedes) {
   first.primary = view_.myself;
   first.copies = {copy()};
   first.seats = {seat()};
-  first.release.reset();
   if (first.term >= kMaxTerm / 2) return absl::FailedPreconditionError("No term is left");
   if (seat().id == 0 || !store_.Merge(first)) {
     return absl::FailedPreconditionError("The record cannot be saved; see the log");
@@ -257,11 +266,23 @@ void Participant::Lead(const DataView& data) {
     next.copies = *std::move(copies);
     Propose(std::move(next));
   }
-  if (!reviews_) return;
-  wanted_seats_ = ChooseCommittee(
-      view_, leader_->record().seats, options_.witnesses,
-      [this](const std::string& node) { return leader_->IsSilent(node, view_.node_timeout); });
-  if (std::optional<std::vector<Holder>> seats = leader_->NextSeats(wanted_seats_)) {
+  if (reviews_) ReviewCommittee();
+}
+
+void Participant::ReviewCommittee() {
+  const auto choose = [this](bool with_doubtful) {
+    return ChooseCommittee(view_, leader_->record().seats, options_.witnesses,
+                           [&](const std::string& node) {
+                             return leader_->IsSilent(node, view_.node_timeout) ||
+                                    (!with_doubtful && leader_->IsDoubtful(node));
+                           });
+  };
+  // A node that was silent counts only when it has answered again. Otherwise each attempt to reach
+  // it would grow the committee to an even size for a while.
+  const std::vector<std::string> wanted = choose(/*with_doubtful=*/false);
+  candidates_ = choose(/*with_doubtful=*/true);
+  candidates_.insert(candidates_.end(), wanted.begin(), wanted.end());
+  if (std::optional<std::vector<Holder>> seats = leader_->NextSeats(wanted)) {
     Record next = leader_->record();
     next.seats = *std::move(seats);
     Propose(std::move(next));
@@ -344,7 +365,11 @@ void Participant::WatchPrimary() {
 Answer Participant::OnRequest(const Request& request, bool suspected, Instant now) {
   using enum Request::Kind;
   now_ = std::max(now_, now);
-  const bool merged = !request.record || Learn(*request.record);
+  const bool witness = request.shard != store_.state().shard;
+  // A node that is only a witness takes no steps.
+  if (witness) RepairStore();
+  // One that cannot save would grant no term, so the primary has to find another witness in time.
+  const bool merged = (!request.record || Learn(*request.record)) && !(witness && store_.failing());
   const bool granted =
       (request.kind == kSuspect && suspected && merged) ||
       (request.kind == kTrial && merged && store_.IsCurrent(*request.record)) ||
@@ -362,9 +387,10 @@ Answer Participant::OnRequest(const Request& request, bool suspected, Instant no
   if (newer && !(request.record && bugs_.Has(Bug::kSyncNewerRecord))) {
     answer.newer_record = known->record;
   }
-  if (request.shard != store_.state().shard) return answer;
+  if (witness) return answer;
   answer.copy = store_.state().copy;
   answer.offset = std::max<int64_t>(log_end_, 0);
+  answer.no_failover = !view_.may_fail_over || store_.failing();
   answer.needs_successor =
       request.shard == view_.shard && role() == Role::kWaiting && !leader_ && !may_stand();
   if (request.kind == kLead && request.term == known->term) {
@@ -393,13 +419,13 @@ void Participant::UpdateContacts(const DataView& data) {
     if (node.id == view_.myself) continue;
     const bool involved = (node.shard == view_.shard && node.capable) || node.id == view_.primary ||
                           std::ranges::count(seats, node.id, &Holder::node) != 0;
-    const bool wanted = leader_ && std::ranges::count(wanted_seats_, node.id) != 0;
+    const bool wanted = leader_ && std::ranges::count(candidates_, node.id) != 0;
     const bool informs = spreads_end && !know_disabled_.contains(node.id);
     if (wanted || (involved && (asks || informs))) contacts_.push_back(node.id);
   }
   std::erase_if(schedules_,
                 [this](const auto& one) { return std::ranges::count(contacts_, one.first) == 0; });
-  if (leader_) leader_->ForgetSilent(contacts_, kRetrySilent);
+  if (leader_) leader_->ForgetSilent(view_, contacts_, view_.node_timeout + kRetrySilent);
 }
 
 std::optional<Participant::Question> Participant::Ask(const std::string& node, Instant now) {
@@ -431,7 +457,7 @@ void Participant::OnAnswer(const std::string& node, const Question& question,
                          : calm_        ? Seconds(5)
                          : has_record() ? kRetry
                                         : Seconds(1);
-  schedules_[node] = {question.serial, question.sent_at + pause};
+  schedules_[node] = {question.serial, question.sent_at + pause, answer.seat};
   if (answer.newer_record && answer.newer_record->shard == view_.shard) {
     Learn(*answer.newer_record);
     reviews_ = true;
@@ -449,7 +475,11 @@ void Participant::OnAnswer(const std::string& node, const Question& question,
   if (node == view_.primary) primary_needs_successor_ = answer.needs_successor;
   if (election_) {
     election_->OnAnswer(node, request, answer);
-    const bool refused = request.kind == Request::Kind::kVote && election_->Awaits(node);
+    // A rival has that seat's vote. A seat that is lost or cannot save says nothing about rivals,
+    // and must not end the wait for slower ones.
+    const bool refused = request.kind == Request::Kind::kVote && election_->Awaits(node) &&
+                         answer.term >= request.term &&
+                         Contains(record()->seats, {node, answer.seat});
     if (refused) election_->EndBy(now_ + kRetry + Jitter(kRetry));
   }
   if (!leader_ || !leads || request.term != leader_->record().term) return;
@@ -498,19 +528,33 @@ absl::Status Participant::Disable() {
   return absl::UnavailableError("The last change of the record is not confirmed yet");
 }
 
+bool Participant::HearsMajority() const {
+  return has_record() && IsMajority(record()->seats, [this](const Holder& one) {
+           const auto found = schedules_.find(one.node);
+           return one == seat() || (found != schedules_.end() && found->second.seat == one.id &&
+                                    now_ < found->second.next_at + Seconds(1));
+         });
+}
+
 absl::Status Participant::AcceptLoss(const DataView& data) {
   if (role() == Role::kOff) {
     return absl::FailedPreconditionError("This shard does not replicate synchronously");
   }
   const bool follows = data.streaming && !view_.Suspects(view_.primary);
   // A committee that has lost its majority cannot replace its seats, although the primary serves.
-  const bool serves = leader_ && leader_->confirmed() && !leader_->record().release &&
+  const bool serves = leader_ && leader_->confirmed() &&
                       leader_->stall() != Leader::Stall::kNoMajority &&
                       HasMajority(leader_->record().seats, leader_->SeatsDown().size());
-  if (follows || serves) {
+  if (follows || (serves && !record()->release)) {
     return absl::FailedPreconditionError("The shard has a primary, so there is no loss to accept");
   }
-  absl::Status created = CreateRecord(Phase::kOn, /*supersedes=*/true);
+  // Two shards that both have a slot in `taken` would claim it from each other forever. So an
+  // outdated record must not keep any, and the target of a release is asked as usual, unless its
+  // silence is the reason for the command.
+  Record last = LastRecord();
+  if (!HearsMajority()) last.taken = {};
+  if (serves) last.taken -= std::exchange(last.release, std::nullopt)->slots;
+  absl::Status created = CreateRecord(std::move(last), Phase::kOn, /*supersedes=*/true);
   CheckLeadership();
   next_election_ = {};
   if (created.ok() && !view_.is_primary()) host_.TakeOver(/*without_voters=*/true);

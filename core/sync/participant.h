@@ -91,6 +91,7 @@ class Participant {
 
   absl::Status Enable(const DataView& data);
   absl::Status Disable();
+  // Ends a release only if that is all that this primary lacks.
   absl::Status AcceptLoss(const DataView& data);
   // Proposes a changed record. Returns false unless this node serves and its record is confirmed.
   bool Amend(absl::FunctionRef<void(Record*)> change);
@@ -111,6 +112,7 @@ class Participant {
   struct Schedule {
     uint64_t serial = 0;  // of the last answered request
     Instant next_at;
+    uint64_t seat = 0;  // in the last answer
   };
   // The read lease that this node's copy has promised.
   struct Promise {
@@ -129,10 +131,15 @@ class Participant {
   // Has all contacts asked again, as there is something new to say.
   void Announce() { ++serial_; }
 
+  void RepairStore();
   void CheckCreation(const DataView& data);
+  // Returns what a new generation knows of migrated slots.
+  Record LastRecord() const;
+  // Says whether a majority of the committee answers, so that no confirmed record is newer.
+  bool HearsMajority() const;
   // Begins a generation in which this node is the only copy and has the only seat. `supersedes`:
   // there may be a record that this node has lost.
-  absl::Status CreateRecord(Phase phase, bool supersedes);
+  absl::Status CreateRecord(Record first, Phase phase, bool supersedes);
   // Returns a member that may not have the record of the phase kEnabling, or null.
   const NodeView* UninformedMember() const;
   // Stores a record that another node has sent. Returns false if it cannot.
@@ -147,6 +154,7 @@ class Participant {
   void BeginElection(Request::Kind kind, uint64_t term);
   void BeginTerm(const DataView& data);
   void Lead(const DataView& data);
+  void ReviewCommittee();
   void Propose(Record next);
   void SaveProposal();
   void EndSyncReplication();
@@ -174,8 +182,8 @@ class Participant {
   std::optional<Election> election_;
   Instant next_election_;
   std::optional<Leader> leader_;
-  Instant next_save_;  // of a proposal
-  std::vector<std::string> wanted_seats_;
+  Instant next_save_;                    // of a proposal
+  std::vector<std::string> candidates_;  // for seats
   bool reviews_ = true;  // the committee and the contacts, as their inputs have changed
   uint64_t round_ = 0;
 

@@ -81,8 +81,10 @@ std::string Participant::Missing() const {
   }
   if (view_.is_primary() && is_behind()) return "an in-sync replica is ahead, and has to take over";
   if (!view_.is_primary() && !election_) {
-    if (!primary_needs_successor_ || view_.may_fail_over) return "";
-    return "the primary has no complete copy, and this replica has cluster-replica-no-failover; "
+    if (view_.may_fail_over || (!primary_needs_successor_ && !view_.Suspects(view_.primary)))
+      return "";
+    return "the primary is down or has no complete copy, and this replica has "
+           "cluster-replica-no-failover; "
            "CLUSTER FAILOVER FORCE makes it take over";
   }
   return "a new term needs a majority of the committee: " + NodeList(record()->seats);
@@ -109,6 +111,10 @@ std::string Participant::MissingOnLeader() const {
            std::to_string(own.release->slots.count()) + " slots";
   }
   if (own.copies.size() == 1) return "no replica is in sync, so there can be no failover";
+  if (!leader_->HasSuccessor()) {
+    return "no in-sync replica would take over: each has cluster-replica-no-failover, or cannot "
+           "save its sync state file";
+  }
   if (own.seats.size() < 3) return "failover needs a committee of three nodes";
   if (HasMajority(own.seats, down.size() + 1)) return "";
   return "the committee has no majority without this node, so there can be no failover. Seats that "

@@ -125,6 +125,12 @@ void WriteAudit::BeforeCommand(uint32_t node, const Session& session) {
   if (session.name != kOperatorName) return;
   before_operator_.resize(history_.keys());
   for (uint32_t key = 0; key < history_.keys(); ++key) before_operator_[key] = VersionOf(node, key);
+  released_before_operator_ = ReleasedSlots(node);
+}
+
+SlotSet WriteAudit::ReleasedSlots(uint32_t node) const {
+  const auto record = machines_.process(node)->data().sync_status().record;
+  return record && record->release ? record->release->slots : SlotSet();
 }
 
 void WriteAudit::AfterCommand(uint32_t node, const Session& session, const Request& /*request*/,
@@ -134,6 +140,10 @@ void WriteAudit::AfterCommand(uint32_t node, const Session& session, const Reque
     if (VersionOf(node, key) != before_operator_[key]) NoteDeletion(before_operator_[key]);
   }
   before_operator_.clear();
+  // ACCEPT-LOSS has ended a handover, and the cluster goes on with the source's copy.
+  SlotSet taken_back = std::exchange(released_before_operator_, {});
+  taken_back -= ReleasedSlots(node);
+  if (!taken_back.empty()) permitted_.ExcuseMissing(taken_back, {node}, {kLongAgo});
 }
 
 Instant WriteAudit::CompleteUntil(uint32_t node) const {

@@ -81,6 +81,8 @@ class WriteAudit final : public NodeObserver {
   void NoteRun(uint32_t node, uint32_t version, uint32_t before);
   // The key was evicted or removed by an operator, with that version and all before it.
   void NoteDeletion(uint32_t version);
+  // Returns the slots that the node's shard is handing over with synchronous replication.
+  SlotSet ReleasedSlots(uint32_t node) const;
   void NoteImports(uint32_t node);
   // Returns the instant before which the node claims to have every write of its shard.
   Instant CompleteUntil(uint32_t node) const;
@@ -100,6 +102,7 @@ class WriteAudit final : public NodeObserver {
   std::vector<Files> files_;
   std::map<std::string, std::vector<Mark>, std::less<>> marks_;  // by replication ID
   std::vector<uint32_t> before_operator_;  // by key: its version when that command began
+  SlotSet released_before_operator_;
   SlotSet moving_;
   SlotSet spoiled_;  // among them
   std::vector<DataLoss> losses_;

@@ -127,6 +127,13 @@ class Failover(Case):
         self.spares[0].start()
         until_sync(shard.primary, committee_seats_up=3, missing="")
 
+    def test_a_witness_that_has_forgotten_the_dead_primary_agrees_to_the_takeover(self):
+        primary, replica = self.pair(appendonly="yes")
+        primary("SET", "b", "new")
+        self.spares[0]("CLUSTER", "FORGET", primary.id)
+        primary.kill()
+        self.assertEqual(until_served(replica, "GET", "b"), "new")
+
     def test_a_primary_that_serves_reports_and_replaces_a_lost_committee(self):
         shard, = self.form(2, spares=3)
         primary, replica = shard.members

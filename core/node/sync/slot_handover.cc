@@ -186,6 +186,15 @@ void SlotHandover::DeleteGivenKeys() {
   data_.stats.changes += DropKeysOfSlots(slots, &data_);
 }
 
+absl::Status SlotHandover::AcceptLoss(const sync_replication::DataView& data) {
+  const Record* const before = participant_.record();
+  const SlotSet released =
+      before != nullptr && before->release ? before->release->slots : SlotSet();
+  absl::Status accepted = participant_.AcceptLoss(data);
+  if (accepted.ok() && !participant_.record()->release) taken_back_ = released;
+  return accepted;
+}
+
 size_t SlotHandover::UnclaimedSlots() const {
   if (!data_.commit.serving() || participant_.leader() == nullptr) return 0;
   const SlotSet& given = proposed().given;
@@ -232,6 +241,7 @@ bool SlotHandover::ClaimTakenSlots() {
   const Routing& routing = *data_.routing;
   SlotSet slots = confirmed().taken;
   slots &= proposed().taken;
+  slots |= taken_back_;
   // A sibling that was elected during an import has all slots but the new ones, so gossip demotes
   // neither node. The holder of the term decides.
   std::vector<bool> sibling;
@@ -242,6 +252,7 @@ bool SlotHandover::ClaimTakenSlots() {
   for (uint32_t number = 0; number < kSlots; ++number) {
     const auto slot = static_cast<Slot>(number);
     const uint16_t owner = routing.owner[slot];
+    if (owner == routing.myself) taken_back_.reset(slot);
     if (owner == routing.myself || owner == Routing::kNobody) continue;
     const bool ours = (sibling[owner] || slots.test(slot)) && !data_.commit.released.test(slot);
     if (ours && !removed_.test(slot)) by_owner[owner].set(slot);

@@ -10,6 +10,7 @@
 #include <string>
 #include <tuple>
 
+#include "absl/status/status.h"
 #include "core/commands/state/data_state.h"
 #include "core/node/sync/sync_link.h"
 #include "core/sync/participant.h"
@@ -31,6 +32,8 @@ class SlotHandover {
   sync_replication::Answer::Verdict OnRequest(const sync_replication::Record& source);
   // An operator has added slots to this node, or removed them.
   void OnAssigned(const SlotSet& added, const SlotSet& removed);
+  // Runs Participant::AcceptLoss, and claims the slots of a release that it ends.
+  absl::Status AcceptLoss(const sync_replication::DataView& data);
   // Counts the slots that another shard has taken, but that gossip still assigns to this node.
   size_t UnclaimedSlots() const;
 
@@ -66,6 +69,8 @@ class SlotHandover {
   bool deletes_ = false;
   std::shared_ptr<const Routing> claimed_in_;  // the routing in which nothing is left to claim
   Instant next_claim_;
+  // They are claimed only once, so that a target that has taken them after all keeps them.
+  SlotSet taken_back_;
   SlotSet added_;
   SlotSet removed_;
   bool assigned_ = false;

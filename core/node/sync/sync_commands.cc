@@ -57,7 +57,9 @@ void SyncHost::OnRequest(Call& call) {
     env_.member->Inspect([&](const ClusterNode& member) {
       const std::optional<NodeName> name = NodeName::Parse(request->suspect);
       const NodeKey node = name ? member.state().peers.Find(*name) : kNoKey;
-      suspected = node.valid() && node != member.state().myself && SeemsDown(member.state(), node);
+      // An operator may have had this node forget a dead primary.
+      suspected =
+          !node.valid() || (node != member.state().myself && SeemsDown(member.state(), node));
     });
   }
   sync_replication::Answer answer;
@@ -170,7 +172,7 @@ CommandReply SyncHost::RunOperatorCommand(const ClusterCommand& command) {
     return CommandReply::Error("A slot is importing or migrating; finish that migration first");
   }
   if (enables) return ReplyOf(participant_.Enable(ViewOfData()));
-  return ReplyOf(disables ? participant_.Disable() : participant_.AcceptLoss(ViewOfData()));
+  return ReplyOf(disables ? participant_.Disable() : handover_.AcceptLoss(ViewOfData()));
 }
 
 CommandReply SyncHost::AssignSlots(const ClusterCommand& command,

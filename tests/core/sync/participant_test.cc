@@ -27,9 +27,19 @@ struct TestNode final : Participant::Host {
   Participant participant{options, bugs, this};
   int64_t log_end = 1;
   bool up = true;
-  bool heard = true;  // by gossip, since the others have started
+  bool heard = true;    // by gossip, since the others have started
+  bool known = true;    // the others have not forgotten it
+  bool answers = true;  // on its client port
+  bool may_fail_over = true;
   bool disk_works = true;
+  Duration delay;  // of its answers
   std::optional<bool> takeover;
+};
+
+struct Exchange {
+  Participant::Question question;
+  Answer answer;
+  Instant arrival;
 };
 
 // The members a and b, and w, which is a witness unless a test adds it to the members.
@@ -54,7 +64,9 @@ class ParticipantTest : public ::testing::Test {
       view.voters = 3;
       view.node_timeout = Seconds(1);
       view.owns_slots = primary == id;
+      view.may_fail_over = nodes_[id].may_fail_over;
       for (const auto& [name, node] : nodes_) {
+        if (!node.known && name != id) continue;
         view.nodes.push_back({.id = name,
                               .shard = members_.contains(name) ? "s" : "t",
                               .capable = node.heard,
@@ -72,6 +84,11 @@ class ParticipantTest : public ::testing::Test {
     }
   }
 
+  // With fresh views, as a host gives them.
+  void PassWithPrimary(const std::string& primary, Duration time) {
+    for (const Instant end = now_ + time; now_ < end; Pass(Millis(100))) Elect(primary);
+  }
+
   void Turn(const std::string& id) {
     Participant& own = nodes_[id].participant;
     std::vector<ReplicaProgress> replicas;
@@ -87,15 +104,32 @@ class ParticipantTest : public ::testing::Test {
               .streaming = streaming,
               .replicas = replicas},
              now_);
-    for (const std::string& contact : std::vector(own.contacts())) {
-      TestNode& peer = nodes_[contact];
-      if (!peer.up) {
-        own.OnUnreachable(contact);
-      } else if (const auto question = own.Ask(contact, now_)) {
-        own.OnAnswer(contact, *question,
-                     peer.participant.OnRequest(question->request, false, now_));
-      }
+    for (const std::string& contact : std::vector(own.contacts())) Talk(id, contact);
+  }
+
+  void Talk(const std::string& id, const std::string& contact) {
+    Participant& own = nodes_[id].participant;
+    TestNode& peer = nodes_[contact];
+    if (!peer.up || !peer.answers) return own.OnUnreachable(contact);
+    std::optional<Exchange>& exchange = exchanges_[id + contact];
+    if (const auto question = exchange ? std::nullopt : own.Ask(contact, now_)) {
+      exchange = {*question, peer.participant.OnRequest(question->request, false, now_),
+                  now_ + peer.delay};
     }
+    if (!exchange || now_ < exchange->arrival) return;
+    own.OnAnswer(contact, exchange->question, exchange->answer);
+    exchange.reset();
+  }
+
+  // The shard has taken the slots 1 and 2, and releases 2 to another one.
+  void ReleaseATakenSlot() {
+    ASSERT_TRUE(a().Amend([](Record* next) {
+      next->taken.set(1);
+      next->taken.set(2);
+      next->release = {"migration", "t", 1, {}};
+      next->release->slots.set(2);
+    }));
+    Pass(Seconds(1));
   }
 
   void Enable() {
@@ -108,6 +142,7 @@ class ParticipantTest : public ::testing::Test {
   Instant now_;
   std::set<std::string> members_ = {"a", "b"};
   std::map<std::string, TestNode> nodes_;
+  std::map<std::string, std::optional<Exchange>> exchanges_;  // by sender and receiver
 };
 
 TEST_F(ParticipantTest, ARecordGrowsToAllCopiesAndSeats) {
@@ -207,6 +242,87 @@ TEST_F(ParticipantTest, ARestartedReplicaLeavesTheTakeoverToACopyThatIsAhead) {
   Pass(Seconds(3));
   EXPECT_EQ(nodes_["b"].takeover, std::nullopt);
   EXPECT_EQ(nodes_["w"].takeover, false);
+}
+
+TEST_F(ParticipantTest, ALostSeatDoesNotEndTheWaitForASlowVote) {
+  Enable();
+  ASSERT_TRUE(a().store().Load("format=1 seat=999\nrecords=0\n").ok());
+  nodes_["w"].delay = Millis(400);
+  PassWithPrimary("b", Seconds(3));
+  EXPECT_EQ(b().role(), Role::kServing);
+  EXPECT_EQ(b().status().term, 2U);
+}
+
+TEST_F(ParticipantTest, ANodeThatOnlyGossipsIsTriedAgainWithoutChangingTheRecord) {
+  nodes_["w"].answers = false;
+  ASSERT_TRUE(a().Enable({}).ok());
+  PassWithPrimary("a", Seconds(5));
+  const Record settled = *a().record();
+  EXPECT_EQ(NodeList(settled.seats), "a");
+  PassWithPrimary("a", Seconds(150));
+  EXPECT_EQ(a().record()->version, settled.version);
+  nodes_["w"].answers = true;
+  PassWithPrimary("a", Seconds(63));
+  EXPECT_EQ(a().status().seats_up, 3U);
+}
+
+TEST_F(ParticipantTest, AWitnessThatCannotSaveCountsAsDownUntilItCan) {
+  Enable();
+  nodes_["w"].disk_works = false;
+  EXPECT_FALSE(nodes_["w"].participant.store().SetProof({}));
+  Pass(Seconds(2));
+  EXPECT_THAT(a().status().missing, HasSubstr("no failover. Seats that are down or lost: w"));
+  nodes_["w"].disk_works = true;
+  Pass(Seconds(2));
+  EXPECT_EQ(a().status().missing, "");
+}
+
+TEST_F(ParticipantTest, AShardReportsThatNoReplicaWouldTakeOver) {
+  Enable();
+  nodes_["b"].may_fail_over = false;
+  PassWithPrimary("a", Seconds(1));
+  EXPECT_THAT(a().status().missing, HasSubstr("no in-sync replica would take over"));
+  EXPECT_EQ(b().status().missing, "");
+  nodes_["a"].up = false;
+  PassWithPrimary("a", Seconds(1));
+  EXPECT_THAT(b().status().missing, HasSubstr("CLUSTER FAILOVER FORCE"));
+}
+
+TEST_F(ParticipantTest, AForgottenReplicaThatCannotBeDroppedStopsTheShardVisibly) {
+  nodes_["a"].options.min_replicas = 1;
+  Enable();
+  nodes_["b"].known = false;
+  PassWithPrimary("a", Seconds(2));
+  EXPECT_EQ(a().leader()->stall(), Leader::Stall::kMinReplicas);
+}
+
+TEST_F(ParticipantTest, AcceptLossOnAPrimaryThatServesEndsItsRelease) {
+  Enable();
+  ReleaseATakenSlot();
+  ASSERT_TRUE(a().AcceptLoss({}).ok());
+  EXPECT_EQ(a().record()->release, std::nullopt);
+  EXPECT_TRUE(a().record()->taken.test(1));
+  EXPECT_FALSE(a().record()->taken.test(2)) << "the target may have it in its own record";
+}
+
+TEST_F(ParticipantTest, AcceptLossOfTheDataLeavesAReleaseToItsTarget) {
+  Enable();
+  ReleaseATakenSlot();
+  a().GiveUpCopy();
+  b().GiveUpCopy();
+  Pass(Seconds(1));
+  ASSERT_TRUE(a().AcceptLoss({}).ok());
+  EXPECT_NE(a().record()->release, std::nullopt);
+  EXPECT_EQ(a().record()->taken.count(), 2U);
+}
+
+TEST_F(ParticipantTest, ARecordThatMayBeOutdatedClaimsNoSlotsAfterAcceptLoss) {
+  Enable();
+  ReleaseATakenSlot();
+  nodes_["a"].up = nodes_["w"].up = false;
+  PassWithPrimary("a", Seconds(7));
+  ASSERT_TRUE(b().AcceptLoss({}).ok());
+  EXPECT_TRUE(b().record()->taken.empty());
 }
 
 TEST_F(ParticipantTest, ANodeThatIsDownGetsNoSeat) {

@@ -76,6 +76,16 @@ TEST(SyncTextTest, AMessageIsAboutTheShardOfItsRecord) {
   EXPECT_FALSE(ParseRequest(RequestText(vote)).ok());
 }
 
+TEST(SyncTextTest, AnAnswerKeepsItsOptionalFields) {
+  const Record record = ParseState(kFile)->entries.at("s2").record;
+  for (const bool no_failover : {false, true}) {
+    const auto answer =
+        ParseAnswer(AnswerText({.no_failover = no_failover, .newer_record = record}));
+    EXPECT_EQ(answer->no_failover, no_failover);
+    EXPECT_EQ(answer->newer_record, record);
+  }
+}
+
 TEST(SyncTextTest, FilesProveACopyOnlyIfNothingCanBeMissing) {
   const std::string id(40, '1');
   const LoadedFiles same_boot{.append_only = true, .boot_id = "x"};

@@ -358,6 +358,29 @@ TEST(SyncCommandTest, ACommandThatChangesNothingLeavesTheNodeIdle) {
   EXPECT_EQ(World(scenario, options, {}).Run().end, RunEnd::kDuration);
 }
 
+// The target takes and claims the slot of the only key while the source is paused, and then dies.
+TEST(DurabilityTest, AcceptLossTakesBackSlotsThatALostTargetHasClaimed) {
+  const DurabilityRun run = RunWithCheckers(
+      R"(
+workload:
+  {clients: 10, rate: 100, keys: 1, reads: 30%, persistence: none,
+   server: {sync-replication: "yes", sync-witnesses: 0, sync-replica-timeout: 3000}}
+timeline:
+  - {at: 5s, for: 800ms, fault: disk-stall, target: {node: [4, 5]}}
+  - {at: 5010ms, action: migrate-slots, mode: atomic, target: {node: 0}, to: {node: 1}, slots: 2592}
+  - {at: 5600ms, for: 1s, fault: pause, target: {node: 0}}
+  - {at: 6300ms, fault: kill, target: {node: [1, 4, 5]}}
+  - {at: 12s, action: command, command: CLUSTER FAILOVER ACCEPT-LOSS, target: {node: 0}}
+)",
+      25,
+      "version: 1\nname: lost\n"
+      "cluster: {shards: 2, replicas_per_shard: 2, config: {cluster-node-timeout: 2s, "
+      "cluster-require-full-coverage: \"no\"}}\n");
+  EXPECT_THAT(run.found, testing::IsEmpty());
+  EXPECT_GT(run.clients.lost, 0U) << "the target has not served";
+  EXPECT_LT(run.clients.durability->longest_write_gap, Seconds(7));
+}
+
 TEST(BusPartitionTest, ReplicationGoesOnWhileGossipStops) {
   const auto longest_gap = [](const std::string& mode) {
     return RunWithCheckers(
