@@ -8,6 +8,7 @@ gossamer_layer(sync
     message.cc message.h
     options.h
     participant.cc participant.h
+    participant_commands.cc
     participant_status.cc
     record.cc record.h
     state_file.cc state_file.h
