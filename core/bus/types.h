@@ -83,6 +83,7 @@ inline constexpr uint8_t kElected = 0x01;      // primary: it won its config epo
 inline constexpr uint8_t kUnconfirmed = 0x02;  // voter: it cannot rule out that it was replaced
 inline constexpr uint8_t kEmpty = 0x04;        // replica: it has neither keys nor functions
 inline constexpr uint8_t kUnsynced = 0x08;     // replica: it has none of its primary's data
+inline constexpr uint8_t kHoldsTerm = 0x10;    // primary: it serves with synchronous replication
 }  // namespace status_bit
 
 // The 46 bytes of an IP text field, exactly as on the wire: NUL padded, possibly without NUL in

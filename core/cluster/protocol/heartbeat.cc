@@ -38,6 +38,7 @@ uint8_t StatusBits(const Turn& t) {
   const State& s = t.s;
   if (s.i_am_replica()) return ReplicaDataStatus(s.data);
   return (s.won_my_epoch() ? status_bit::kElected : 0) |
+         (s.holds_sync_term() ? status_bit::kHoldsTerm : 0) |
          (IsUnconfirmedVoter(s, t.ms) ? status_bit::kUnconfirmed : 0);
 }
 

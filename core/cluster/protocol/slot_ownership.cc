@@ -72,8 +72,15 @@ void FollowOpenSlot(Turn& t, Slot slot, NodeKey new_owner) {
   }
 }
 
+// Two members that take over without votes can choose the same epoch. If one of them dies before
+// they have resolved the collision, only the term of synchronous replication can decide.
+bool YieldsToTerm(const State& s, NodeKey owner, NodeKey holder, Epoch epoch) {
+  return s.peers.facts(owner).config_epoch == epoch && s.SameShard(owner, holder) &&
+         s.peers.Has(owner, flag::kPfail | flag::kFail);
+}
+
 void CollectGains(Turn& t, NodeKey sender, Epoch epoch, const SlotSet& claimed, NodeKey current,
-                  ClaimResult* result) {
+                  bool holds_term, ClaimResult* result) {
   State& s = t.s;
   const SlotSet& owned = s.peers.facts(sender).slots->set();
   SlotSet kept = claimed;
@@ -84,7 +91,8 @@ void CollectGains(Turn& t, NodeKey sender, Epoch epoch, const SlotSet& claimed, 
   result->gained = others;
   result->gained &= s.slots.not_claiming();
   s.slots.ForEachOwner(others, [&](SlotRange range, NodeKey owner) {
-    const bool newer = !owner.valid() || s.peers.facts(owner).config_epoch < epoch;
+    const bool newer = !owner.valid() || s.peers.facts(owner).config_epoch < epoch ||
+                       (holds_term && YieldsToTerm(s, owner, sender, epoch));
     if (newer || s.rules.bugs.Has(Bug::kOldClaimsWin)) result->gained.SetRange(range);
   });
   KeepImportedSlots(s, sender, epoch, &result->gained);
@@ -294,13 +302,13 @@ void CloseOpenSlots(Turn& t) {
   t.s.slots.importing().clear();
 }
 
-void UpdateSlots(Turn& t, NodeKey sender, Epoch epoch, const SlotSetRef& claimed) {
+void UpdateSlots(Turn& t, NodeKey sender, Epoch epoch, const SlotSetRef& claimed, bool holds_term) {
   State& s = t.s;
   if (sender == s.myself) return;
   const NodeKey current = s.i_am_primary() ? s.myself : s.my_primary();
   ClaimResult result;
   CollectLosses(t, sender, epoch, claimed->set(), &result);
-  CollectGains(t, sender, epoch, claimed->set(), current, &result);
+  CollectGains(t, sender, epoch, claimed->set(), current, holds_term, &result);
   const uint32_t gained = result.gained.count();
   if (gained > 0) {
     AssignSlots(t, result.gained, sender);
@@ -327,7 +335,8 @@ void ApplyClaimedSlots(Turn& t, NodeKey sender, const Header& header, bool was_r
   // for anybody who claims it.
   if (same && s.rules.claims_renew) s.slots.RenewClaims(header.slots->set());
   if (same && !was_replica) return NoteEmptyClaim(s, sender, header.config_epoch);
-  UpdateSlots(t, sender, header.config_epoch, header.slots);
+  UpdateSlots(t, sender, header.config_epoch, header.slots,
+              header.HasStatus(status_bit::kHoldsTerm));
   if (header.slots == s.peers.facts(sender).slots) return;
   // The sender claims a slot that somebody owns with a newer epoch: tell it about the first such
   // owner.

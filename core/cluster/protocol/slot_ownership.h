@@ -17,7 +17,9 @@ void CloseOpenSlots(Turn& t);
 
 // Moves slots because `sender` claims `claimed` with the config epoch `epoch`. SOURCE:
 // core/cluster/PROTOCOL.md 11.1.
-void UpdateSlots(Turn& t, NodeKey sender, Epoch epoch, const SlotSetRef& claimed);
+// `holds_term`: the sender's own header has status_bit::kHoldsTerm.
+void UpdateSlots(Turn& t, NodeKey sender, Epoch epoch, const SlotSetRef& claimed,
+                 bool holds_term = false);
 // Handles the slots in a heartbeat's header: calls UpdateSlots if the claim is news, and sends an
 // UPDATE back if the sender is behind.
 void ApplyClaimedSlots(Turn& t, NodeKey sender, const Header& header, bool was_replica);

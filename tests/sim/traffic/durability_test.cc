@@ -381,6 +381,24 @@ timeline:
   EXPECT_LT(run.clients.durability->longest_write_gap, Seconds(7));
 }
 
+// The other shard hears the claim of node 3 first, and the two claimants never hear each other.
+TEST(DurabilityTest, ATermDecidesBetweenEqualEpochsWhenOneClaimantIsLost) {
+  const DurabilityRun run = RunWithCheckers(
+      R"(
+workload:
+  {clients: 4, keys: 30, rate: 100, persistence: aof-always, server: {sync-replication: "yes"}}
+timeline:
+  - {at: 4990ms, for: 6s, fault: partition, mode: bus, target: {node: 2}}
+  - {at: 5s, action: failover, mode: takeover, target: {node: [2, 3]}}
+  - {at: 5100ms, fault: host-loss, target: {node: [0, 3]}}
+)",
+      45,
+      "version: 1\nname: tie\n"
+      "cluster: {shards: 2, replicas_per_shard: 2, config: {cluster-node-timeout: 2s}}\n");
+  EXPECT_THAT(run.found, testing::IsEmpty());
+  EXPECT_LT(run.clients.durability->longest_write_gap, Seconds(15));
+}
+
 TEST(BusPartitionTest, ReplicationGoesOnWhileGossipStops) {
   const auto longest_gap = [](const std::string& mode) {
     return RunWithCheckers(
