@@ -252,8 +252,11 @@ bool SlotHandover::ClaimTakenSlots() {
   for (uint32_t number = 0; number < kSlots; ++number) {
     const auto slot = static_cast<Slot>(number);
     const uint16_t owner = routing.owner[slot];
-    if (owner == routing.myself) taken_back_.reset(slot);
-    if (owner == routing.myself || owner == Routing::kNobody) continue;
+    if (owner == routing.myself || owner == Routing::kNobody) {
+      // An operator may give an unowned slot to any shard.
+      taken_back_.reset(slot);
+      continue;
+    }
     const bool ours = (sibling[owner] || slots.test(slot)) && !data_.commit.released.test(slot);
     if (ours && !removed_.test(slot)) by_owner[owner].set(slot);
   }

@@ -381,6 +381,29 @@ timeline:
   EXPECT_LT(run.clients.durability->longest_write_gap, Seconds(7));
 }
 
+TEST(DurabilityTest, TheSlotsOfAForgottenTargetStayWhereTheOperatorAssignsThem) {
+  const DurabilityRun run = RunWithCheckers(
+      R"(
+workload:
+  {clients: 10, rate: 100, keys: 1, reads: 30%, persistence: none,
+   server: {sync-replication: "yes", sync-witnesses: 0, sync-replica-timeout: 3000}}
+timeline:
+  - {at: 5s, for: 800ms, fault: disk-stall, target: {node: [5, 6]}}
+  - {at: 5010ms, action: migrate-slots, mode: atomic, target: {node: 0}, to: {node: 1}, slots: 2592}
+  - {at: 5600ms, for: 1s, fault: pause, target: {node: 0}}
+  - {at: 6300ms, fault: kill, target: {node: [1, 5, 6]}}
+  - {at: 11s, action: forget, target: {node: [0, 2]}, to: {node: 1}}
+  - {at: 12s, action: command, command: CLUSTER FAILOVER ACCEPT-LOSS, target: {node: 0}}
+  - {at: 14s, action: command, command: CLUSTER ADDSLOTS 2592, target: {node: 2}}
+)",
+      25,
+      "version: 1\nname: forgotten\n"
+      "cluster: {shards: 3, replicas_per_shard: 2, config: {cluster-node-timeout: 2s, "
+      "cluster-require-full-coverage: \"no\"}}\n");
+  EXPECT_LT(run.clients.last_lost, Instant{} + Seconds(7));
+  EXPECT_LT(run.clients.durability->longest_write_gap, Seconds(9));
+}
+
 // The other shard hears the claim of node 3 first, and the two claimants never hear each other.
 TEST(DurabilityTest, ATermDecidesBetweenEqualEpochsWhenOneClaimantIsLost) {
   const DurabilityRun run = RunWithCheckers(
