@@ -47,7 +47,7 @@ void Participant::SetView(ClusterView view) {
     election_.reset();
     next_election_ = {};
     primary_needs_successor_ = false;
-    takeover_at_ = kNever;
+    takeover_at_ = suspected_since_ = kNever;
     takeovers_ = 0;
     Announce();
   }
@@ -330,14 +330,19 @@ void Participant::EndSyncReplication() {
 // ---- Following ----
 
 // Gossip elects a successor when a primary fails. It does not when the primary is up but has no
-// complete copy, or when too few voters are left.
+// complete copy, when too few voters are left, or when they have forgotten the primary.
 void Participant::WatchPrimary() {
   constexpr Duration kRankDelay = Millis(300);
   constexpr int kMaxDoublings = 3;
   // A successor that needs one itself would hand the shard back before later ranks have their turn.
   const bool able = may_stand() && view_.may_fail_over && !view_.primary.empty();
-  const bool few_voters = view_.voters <= 2 || !view_.reaches_quorum;
-  if (!able || !few_voters || !view_.Suspects(view_.primary)) {
+  const bool suspects = view_.Suspects(view_.primary);
+  suspected_since_ = suspects ? std::min(suspected_since_, now_) : kNever;
+  // Long enough for two elections.
+  const Duration patience = std::max(view_.node_timeout, Seconds(1)) * 5;
+  const bool without_voters = view_.voters <= 2 || !view_.reaches_quorum ||
+                              (suspects && now_ - suspected_since_ > patience);
+  if (!able || !without_voters || !suspects) {
     election_.reset();
   } else if (!election_) {
     BeginElection(Request::Kind::kSuspect, entry()->term);
@@ -357,7 +362,7 @@ void Participant::WatchPrimary() {
   takeover_at_ = now_ + Seconds(int64_t{1} << std::min(takeovers_++, kMaxDoublings));
   host_.Notice(primary_needs_successor_ ? "Taking over from a primary that can win no term"
                                         : "Taking over: the committee finds the primary down");
-  host_.TakeOver(few_voters);
+  host_.TakeOver(without_voters);
 }
 
 // ---- Messages ----

@@ -191,6 +191,7 @@ class Participant {
   bool streaming_ = false;
   bool calm_ = false;  // it follows a primary that is not suspected
   bool primary_needs_successor_ = false;
+  Instant suspected_since_ = kNever;
   Instant takeover_at_ = kNever;
   int takeovers_ = 0;  // in a row
 

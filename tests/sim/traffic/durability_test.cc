@@ -404,6 +404,22 @@ timeline:
   EXPECT_LT(run.clients.durability->longest_write_gap, Seconds(9));
 }
 
+TEST(DurabilityTest, TheCommitteeReplacesAPrimaryThatTheVotersHaveForgotten) {
+  const DurabilityRun run = RunWithCheckers(
+      R"(
+workload: {clients: 4, keys: 30, rate: 100, server: {sync-replication: "yes"}}
+timeline:
+  - {at: 5s, fault: host-loss, target: {node: 0}}
+  - {at: 5100ms, action: forget, target: {node: [1, 2]}, to: {node: 0}}
+)",
+      30,
+      "version: 1\nname: forgotten\n"
+      "cluster: {shards: 3, replicas_per_shard: 1, config: {cluster-node-timeout: 1s}}\n");
+  EXPECT_THAT(run.found, testing::IsEmpty());
+  EXPECT_GT(run.clients.durability->longest_write_gap, Seconds(5)) << "the voters have elected one";
+  EXPECT_LT(run.clients.durability->longest_write_gap, Seconds(8));
+}
+
 // The other shard hears the claim of node 3 first, and the two claimants never hear each other.
 TEST(DurabilityTest, ATermDecidesBetweenEqualEpochsWhenOneClaimantIsLost) {
   const DurabilityRun run = RunWithCheckers(
