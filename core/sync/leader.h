@@ -76,7 +76,8 @@ class Leader {
   // Each returns what the next record should have, or nothing if that is what this one has.
   std::optional<std::vector<Holder>> NextCopies() const;
   std::optional<std::vector<Holder>> NextSeats(const std::vector<std::string>& wanted) const;
-  // Forgets the nodes that are no contacts. A silent one becomes doubtful after `time`.
+  // Forgets the nodes that are not among the contacts, except silent ones that are still in the
+  // view: those become doubtful after `time`.
   void ForgetSilent(const ClusterView& view, const std::vector<std::string>& contacts,
                     Duration time);
 

@@ -334,11 +334,11 @@ void Participant::EndSyncReplication() {
 void Participant::WatchPrimary() {
   constexpr Duration kRankDelay = Millis(300);
   constexpr int kMaxDoublings = 3;
-  // A successor that needs one itself would hand the shard back before later ranks have their turn.
+  // A replica that can win no term would hand the shard back before later ranks have their turn.
   const bool able = may_stand() && view_.may_fail_over && !view_.primary.empty();
   const bool suspects = view_.Suspects(view_.primary);
   suspected_since_ = suspects ? std::min(suspected_since_, now_) : kNever;
-  // Long enough for two elections.
+  // The voters get time for two elections before the committee decides without them.
   const Duration patience = std::max(view_.node_timeout, Seconds(1)) * 5;
   const bool without_voters = view_.voters <= 2 || !view_.reaches_quorum ||
                               (suspects && now_ - suspected_since_ > patience);
@@ -371,9 +371,9 @@ Answer Participant::OnRequest(const Request& request, bool suspected, Instant no
   using enum Request::Kind;
   now_ = std::max(now_, now);
   const bool witness = request.shard != store_.state().shard;
-  // A node that is only a witness takes no steps.
+  // The host never calls Step on a node that is only a witness, so its save is retried here.
   if (witness) RepairStore();
-  // One that cannot save would grant no term, so the primary has to find another witness in time.
+  // A witness that cannot save would grant no term, so the primary has to replace it in time.
   const bool merged = (!request.record || Learn(*request.record)) && !(witness && store_.failing());
   const bool granted =
       (request.kind == kSuspect && suspected && merged) ||

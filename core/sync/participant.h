@@ -91,7 +91,7 @@ class Participant {
 
   absl::Status Enable(const DataView& data);
   absl::Status Disable();
-  // Ends a release only if that is all that this primary lacks.
+  // Ends a pending release of slots only if this primary serves and its committee has a majority.
   absl::Status AcceptLoss(const DataView& data);
   // Proposes a changed record. Returns false unless this node serves and its record is confirmed.
   bool Amend(absl::FunctionRef<void(Record*)> change);
@@ -133,7 +133,7 @@ class Participant {
 
   void RepairStore();
   void CheckCreation(const DataView& data);
-  // Returns what a new generation knows of migrated slots.
+  // Returns the record from which a new generation inherits the migrated slots.
   Record LastRecord() const;
   // Says whether a majority of the committee answers, so that no confirmed record is newer.
   bool HearsMajority() const;

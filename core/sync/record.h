@@ -29,7 +29,7 @@ bool Contains(const std::vector<Holder>& holders, const Holder& holder);
 std::string NodeList(const std::vector<Holder>& holders, std::string_view separator = " ");
 // Says whether more than half of them pass the test.
 bool IsMajority(const std::vector<Holder>& seats, absl::FunctionRef<bool(const Holder&)> test);
-// Says whether more than half of them are left without so many.
+// Says whether more than half of the seats are left when `down` of them do not answer.
 inline bool HasMajority(const std::vector<Holder>& seats, size_t down) {
   return 2 * down < seats.size();
 }

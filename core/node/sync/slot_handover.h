@@ -69,7 +69,8 @@ class SlotHandover {
   bool deletes_ = false;
   std::shared_ptr<const Routing> claimed_in_;  // the routing in which nothing is left to claim
   Instant next_claim_;
-  // They are claimed only once, so that a target that has taken them after all keeps them.
+  // The slots of a release that ACCEPT-LOSS has ended. This node claims them only once, so that a
+  // target that accepted them and returns can keep them.
   SlotSet taken_back_;
   SlotSet added_;
   SlotSet removed_;
