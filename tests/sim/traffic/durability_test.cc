@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/substitute.h"
 #include "sim/check/checkers.h"
 #include "tests/sim/traffic/traffic_fixture.h"
 
@@ -358,48 +359,38 @@ TEST(SyncCommandTest, ACommandThatChangesNothingLeavesTheNodeIdle) {
   EXPECT_EQ(World(scenario, options, {}).Run().end, RunEnd::kDuration);
 }
 
-// The target takes and claims the slot of the only key while the source is paused, and then dies.
-TEST(DurabilityTest, AcceptLossTakesBackSlotsThatALostTargetHasClaimed) {
-  const DurabilityRun run = RunWithCheckers(
-      R"(
+// Node 1 takes and claims the slot of the only key while its source, node 0, is paused. Then it
+// dies with its `replicas`, and the source gets ACCEPT-LOSS.
+DurabilityRun RunWithAcceptedLoss(int shards, const char* replicas, const char* more_items = "") {
+  constexpr char kRest[] = R"(
 workload:
   {clients: 10, rate: 100, keys: 1, reads: 30%, persistence: none,
    server: {sync-replication: "yes", sync-witnesses: 0, sync-replica-timeout: 3000}}
 timeline:
-  - {at: 5s, for: 800ms, fault: disk-stall, target: {node: [4, 5]}}
+  - {at: 5s, for: 800ms, fault: disk-stall, target: {node: [$0]}}
   - {at: 5010ms, action: migrate-slots, mode: atomic, target: {node: 0}, to: {node: 1}, slots: 2592}
   - {at: 5600ms, for: 1s, fault: pause, target: {node: 0}}
-  - {at: 6300ms, fault: kill, target: {node: [1, 4, 5]}}
-  - {at: 12s, action: command, command: CLUSTER FAILOVER ACCEPT-LOSS, target: {node: 0}}
-)",
-      25,
-      "version: 1\nname: lost\n"
-      "cluster: {shards: 2, replicas_per_shard: 2, config: {cluster-node-timeout: 2s, "
-      "cluster-require-full-coverage: \"no\"}}\n");
+  - {at: 6300ms, fault: kill, target: {node: [1, $0]}}
+  - {at: 12s, action: command, command: CLUSTER FAILOVER ACCEPT-LOSS, target: {node: 0}}$1
+)";
+  const std::string cluster = absl::Substitute(
+      "version: 1\nname: lost\ncluster: {shards: $0, replicas_per_shard: 2, config: "
+      "{cluster-node-timeout: 2s, cluster-require-full-coverage: \"no\"}}\n",
+      shards);
+  return RunWithCheckers(absl::Substitute(kRest, replicas, more_items), 25, cluster.c_str());
+}
+
+TEST(DurabilityTest, AcceptLossTakesBackSlotsThatALostTargetHasClaimed) {
+  const DurabilityRun run = RunWithAcceptedLoss(2, "4, 5");
   EXPECT_THAT(run.found, testing::IsEmpty());
   EXPECT_GT(run.clients.lost, 0U) << "the target has not served";
   EXPECT_LT(run.clients.durability->longest_write_gap, Seconds(7));
 }
 
 TEST(DurabilityTest, TheSlotsOfAForgottenTargetStayWhereTheOperatorAssignsThem) {
-  const DurabilityRun run = RunWithCheckers(
-      R"(
-workload:
-  {clients: 10, rate: 100, keys: 1, reads: 30%, persistence: none,
-   server: {sync-replication: "yes", sync-witnesses: 0, sync-replica-timeout: 3000}}
-timeline:
-  - {at: 5s, for: 800ms, fault: disk-stall, target: {node: [5, 6]}}
-  - {at: 5010ms, action: migrate-slots, mode: atomic, target: {node: 0}, to: {node: 1}, slots: 2592}
-  - {at: 5600ms, for: 1s, fault: pause, target: {node: 0}}
-  - {at: 6300ms, fault: kill, target: {node: [1, 5, 6]}}
+  const DurabilityRun run = RunWithAcceptedLoss(3, "5, 6", R"(
   - {at: 11s, action: forget, target: {node: [0, 2]}, to: {node: 1}}
-  - {at: 12s, action: command, command: CLUSTER FAILOVER ACCEPT-LOSS, target: {node: 0}}
-  - {at: 14s, action: command, command: CLUSTER ADDSLOTS 2592, target: {node: 2}}
-)",
-      25,
-      "version: 1\nname: forgotten\n"
-      "cluster: {shards: 3, replicas_per_shard: 2, config: {cluster-node-timeout: 2s, "
-      "cluster-require-full-coverage: \"no\"}}\n");
+  - {at: 14s, action: command, command: CLUSTER ADDSLOTS 2592, target: {node: 2}})");
   EXPECT_LT(run.clients.last_lost, Instant{} + Seconds(7));
   EXPECT_LT(run.clients.durability->longest_write_gap, Seconds(9));
 }
