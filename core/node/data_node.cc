@@ -314,6 +314,8 @@ void DataNode::Obey(const order::DropSlots& drop) {
 void DataNode::Obey(const order::FlushData& /*flush*/) {
   sync_->GiveUpCopy();
   commands_.BeforeFlush();
+  // The RDB file has the keys until a save succeeds.
+  data_.stats.changes += data_.keys.size();
   DropAll(env_.NewId(), &data_);
   saver_.AfterFlush();
 }

@@ -23,7 +23,7 @@ void DropForeignKeys(const SlotSet& slots, DataState* data) {
   slots.ForEach([&](Slot slot) {
     if (!IsOfMyShard(*data->routing, slot)) foreign.set(slot);
   });
-  DropKeysOfSlots(foreign, data);
+  data->stats.changes += DropKeysOfSlots(foreign, data);
 }
 
 // An ImportStep does what is due for one import.

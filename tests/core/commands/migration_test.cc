@@ -122,8 +122,10 @@ TEST_F(HalfMigrated, FilesTellOfItAndWhoeverLoadsThemCleansUp) {
     ASSERT_TRUE(target.CopyTo(&heir, as_commands).ok());
     EXPECT_EQ(heir.data.keys.size(), 2u);
     EXPECT_EQ(heir("DBSIZE"), "0");
+    const uint64_t changes = heir.data.stats.changes;
     StepImports(&heir.data, &heir);
     EXPECT_EQ(heir.data.keys.size(), 0u);
+    EXPECT_EQ(heir.data.stats.changes - changes, 2u) << "the RDB file still has the keys";
   }
 }
 

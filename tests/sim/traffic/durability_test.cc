@@ -250,6 +250,19 @@ TEST(RestoredDataTest, AFileThatCatchesUpAcrossAPromotionStatesTheNewReplication
   }
 }
 
+TEST(RestoredDataTest, TheKeysThatAResetDeletesCountAsUnsavedChanges) {
+  DurabilityRun run = RunWithCheckers(R"(
+workload:
+  {clients: 1, rate: 1, keys: 1, persistence: aof-always,
+   mixed: {clients: 1, rate: 20, tags: 3, commands: strings}}
+timeline:
+  - {at: 3s, for: 1s, fault: partition, target: {node: 5}}
+  - {at: 3.1s, action: command, target: {node: 5}, command: SAVE}
+  - {at: 3.2s, action: reset, target: {node: 5}}
+)");
+  EXPECT_EQ(run.found["restored_data"], "");
+}
+
 TEST(RestoredDataTest, ATermHolderKeepsTheKeysOfSlotsThatItsSiblingClaims) {
   // Node 3 is elected by gossip but has left the in-sync set, and lacks the imported slot.
   DurabilityRun run = RunWithCheckers(
