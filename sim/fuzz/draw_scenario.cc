@@ -154,7 +154,12 @@ Scenario DrawSyncScenario(uint64_t seed, const ClassSet& on, const FuzzWishes& w
   // It has TAKEOVER and empty disks.
   ExpectAll(/*beyond=*/true, &s);
   // With so many requests, the wait for progress would be most of the run's cost.
-  if (s.workload->rate == kContestReadRate || !CommitsInTime(s)) {
+  const bool costly = s.workload->rate == kContestReadRate;
+  // A node that was forgotten or reset still runs, but no longer counts for its slots or its shard.
+  const bool removes = std::ranges::any_of(s.timeline, [](const TimelineItem& item) {
+    return item.Is(ActionKind::kForget) || item.Is(ActionKind::kReset);
+  });
+  if (costly || removes || !CommitsInTime(s)) {
     std::erase_if(s.expect, [](const Expectation& e) { return e.name == "sync_progress"; });
   }
   SetDuration(&s);

@@ -28,6 +28,7 @@ class SyncDraw {
   SyncDraw(uint64_t seed, Scenario data_run)
       : rng_(seed, "fuzz-sync"),
         file_rng_(seed, "fuzz-sync-conf"),
+        address_rng_(seed, "fuzz-sync-address"),
         s_(std::move(data_run)),
         timeout_(OptionsOf(s_.config).node_timeout) {}
 
@@ -37,6 +38,7 @@ class SyncDraw {
     if (rng_.Chance(1, 3)) DrawDrift();
     DrawItems();
     DeleteSyncConfs();
+    ChangeAddress();
     std::ranges::stable_sort(s_.timeline, {}, &TimelineItem::at);
     return std::move(s_);
   }
@@ -113,14 +115,27 @@ class SyncDraw {
     }
   }
 
-  void DeleteSyncConfs() {
+  static bool RestartsWithDisk(const TimelineItem& item) {
     using enum FaultKind;
+    const bool stops = item.fault == kKill || item.fault == kHostLoss || item.fault == kShutdown;
+    return item.is_fault && stops && item.length && item.with_disk;
+  }
+
+  void DeleteSyncConfs() {
     if (!file_rng_.Chance(1, 3)) return;
     for (TimelineItem& item : s_.timeline) {
-      const bool stops = item.is_fault && (item.fault == kKill || item.fault == kHostLoss ||
-                                           item.fault == kShutdown);
-      if (stops && item.length && item.with_disk) item.pod.with_sync_conf = file_rng_.Chance(1, 2);
+      if (RestartsWithDisk(item)) item.pod.with_sync_conf = file_rng_.Chance(1, 2);
     }
+  }
+
+  // Only one node, since nodes that all move at once cannot find each other.
+  void ChangeAddress() {
+    std::vector<TimelineItem*> restarts;
+    for (TimelineItem& item : s_.timeline) {
+      if (RestartsWithDisk(item) && item.target.nodes.size() == 1) restarts.push_back(&item);
+    }
+    if (restarts.empty() || !address_rng_.Chance(1, 2)) return;
+    restarts[address_rng_.Below(restarts.size())]->pod.address = PodSpec::Address::kNew;
   }
 
   static Target Node(int64_t node) {
@@ -319,6 +334,7 @@ class SyncDraw {
 
   Rng rng_;
   Rng file_rng_;  // decides which nodes lose their sync.conf
+  Rng address_rng_;
   Scenario s_;
   const Duration timeout_;
   Duration at_;             // of the next item

@@ -244,6 +244,32 @@ TEST(DrawScenarioTest, DrawsRunsWithSyncReplicationOnRequest) {
   EXPECT_GT(blocked_buses, 80);
 }
 
+TEST(DrawScenarioTest, SyncRunsGiveAtMostOneNodeANewAddress) {
+  FuzzWishes wishes = Wishes(false);
+  wishes.sync_only = true;
+  int64_t runs = 0;
+  for (uint64_t seed = 1; seed <= 300; ++seed) {
+    const int64_t moved =
+        std::ranges::count(DrawScenario(seed, wishes).timeline, PodSpec::Address::kNew,
+                           [](const TimelineItem& item) { return item.pod.address; });
+    EXPECT_LE(moved, 1) << seed;
+    runs += moved;
+  }
+  EXPECT_GT(runs, 15);
+}
+
+TEST(DrawScenarioTest, SyncRunsThatForgetOrResetANodeAreCheckedOnlyForSafety) {
+  FuzzWishes wishes = Wishes(true);
+  wishes.sync_only = true;
+  const auto expected = [&wishes](uint64_t seed, const char* name) {
+    return std::ranges::count(DrawScenario(seed, wishes).expect, name, &Expectation::name);
+  };
+  for (const uint64_t seed : {1900238U, 1901038U}) {
+    EXPECT_EQ(expected(seed, "sync_progress"), 0) << seed;
+    EXPECT_EQ(expected(seed, "no_lost_write"), 1) << seed;
+  }
+}
+
 TEST(DrawScenarioTest, SomeRunsHaveALivenessTest) {
   uint64_t tests = 0;
   for (uint64_t seed = 1; seed <= 500; ++seed) {

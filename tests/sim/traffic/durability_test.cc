@@ -189,6 +189,18 @@ TEST(SyncProgressTest, AnOperatorCanAssignSlotsWhoseTargetHasLostItsRecord) {
   EXPECT_THAT(run.clients.durability->stalls, testing::IsEmpty());
 }
 
+TEST(DurabilityTest, APrimaryWhoseRequiredReplicaWasForgottenRefusesWritesAndSaysWhy) {
+  DurabilityRun run = RunWithCheckers(
+      "workload: {clients: 1, keys: 30, rate: 20, "
+      "server: {sync-replication: yes, min-sync-replicas: 1}}\n"
+      "timeline: [{at: 3s, action: forget, target: {all: true}, to: {node: 3}}]\n",
+      12);
+  EXPECT_EQ(run.found["no_lost_write"], "");
+  EXPECT_THAT(run.clients.durability->stalls,
+              testing::Contains(
+                  testing::Field(&WriteStall::missing, HasSubstr("fewer replicas are in sync"))));
+}
+
 TEST(SyncProgressTest, AFailoverLosesNothingAndEnds) {
   const DurabilityRun run = RunInSyncMode("{at: 4s, fault: host-loss, target: {node: 0}}");
   EXPECT_THAT(run.found, testing::IsEmpty());
