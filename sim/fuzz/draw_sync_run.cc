@@ -128,7 +128,7 @@ class SyncDraw {
     }
   }
 
-  // Only one node, since nodes that all move at once cannot find each other.
+  // At most one node gets a new address, since nodes that all move at once cannot find each other.
   void ChangeAddress() {
     std::vector<TimelineItem*> restarts;
     for (TimelineItem& item : s_.timeline) {
