@@ -36,11 +36,11 @@ gossamer_require(nlohmann_json::nlohmann_json nlohmann-json3-dev)
 
 # Its target has no namespace in 0.7; give it one, so that a missing link is an error of ours and not of the linker.
 find_package(yaml-cpp CONFIG QUIET)
-gossamer_require(yaml-cpp libyaml-cpp-dev)
-if(NOT TARGET yaml-cpp::yaml-cpp)
+if(TARGET yaml-cpp AND NOT TARGET yaml-cpp::yaml-cpp)
   add_library(yaml-cpp::yaml-cpp INTERFACE IMPORTED)
   target_link_libraries(yaml-cpp::yaml-cpp INTERFACE yaml-cpp)
 endif()
+gossamer_require(yaml-cpp::yaml-cpp libyaml-cpp-dev)
 
 # Lua 5.1, compiled as C++, so that its errors destroy what is on the stack. It is linked statically: no program needs more at
 # run time.

@@ -84,6 +84,9 @@ else()
     -Wthread-safety)
 endif()
 
+# Our own code does not see the declarations that core/compat and sim/compat keep for users of earlier releases.
+target_compile_definitions(gossamer_flags INTERFACE GOSSAMER_NO_COMPAT)
+
 if(GOSSAMER_WERROR)
   target_compile_options(gossamer_flags INTERFACE -Werror)
 endif()
