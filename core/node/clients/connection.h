@@ -84,8 +84,9 @@ class Connection {
   void CheckLimits();
   // Brings the session's count of sent bytes up to date.
   void CountSent() { session_.net_out = socket_.sent_bytes(); }
-  // Bytes that the client has not taken. Only for the thread that serves the connection.
-  size_t waiting() const { return out_.size() + held_.size() + outgoing_.size(); }
+  // Bytes that the client has not taken. Those in outgoing() count as of the last OnWritten,
+  // because another thread may be writing them without the data lock.
+  size_t waiting() const { return out_.size() + held_.size() + blocked_bytes_; }
 
  private:
   friend class ClientTable;

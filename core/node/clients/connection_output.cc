@@ -18,9 +18,7 @@ void Connection::Append(std::string_view bytes) {
   if (closed_) return;
   // One script can publish without end. Flush closes the connection, as the caller may be
   // going through the subscribers.
-  if (out_.size() + held_.size() + blocked_bytes_ > MostPushedBytes()) {
-    session_.over_reply_limit = true;
-  }
+  if (waiting() > MostPushedBytes()) session_.over_reply_limit = true;
   // Keyspace notifications reveal writes, which are logged after the event.
   const bool may_be_event = data_.options.key_events != 0 && session_.subscription_count() != 0;
   if (data_.commit.serving() && may_be_event && data_.commit.refusal.empty()) {
