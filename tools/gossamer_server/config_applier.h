@@ -25,13 +25,14 @@ class ConfigApplier {
 
   // These do what Process::PrepareConfig and CommitConfig describe. `replica` is the node's role.
   std::optional<ConfigRefusal> Prepare(const ServerConfig& next,
-                                       const std::set<std::string>& changed, bool replica);
-  void Commit(bool replica);
+                                       const std::set<std::string>& changed,
+                                       bool replica) GOSSAMER_WITH_DATA_LOCK;
+  void Commit(bool replica) GOSSAMER_WITH_DATA_LOCK;
   // Follows the role, and certificates whose files have changed. To be called every second.
-  void Refresh(Instant now, bool replica);
+  void Refresh(Instant now, bool replica) GOSSAMER_WITH_DATA_LOCK;
 
  private:
-  void ReloadTls(Instant now);
+  void ReloadTls(Instant now) GOSSAMER_WITH_DATA_LOCK;
 
   HostConfig& config_;
   ClientPort& clients_;

@@ -2,7 +2,6 @@
 
 #include <csignal>
 #include <cstdlib>
-#include <mutex>
 #include <utility>
 #include <variant>
 
@@ -24,6 +23,7 @@ DataHost::DataHost(HostConfig* config, BusHost* bus, asio::io_context* io, LogFi
 DataHost::~DataHost() { Join(); }
 
 absl::Status DataHost::Start(std::function<void(absl::Status)> loaded) {
+  const DataLockGuard held(&lock_);
   loaded_ = std::move(loaded);
   if (absl::Status made = loop_.status(); !made.ok()) return made;
   if (absl::Status started = node_.Start(); !started.ok()) return started;
@@ -34,7 +34,6 @@ absl::Status DataHost::Start(std::function<void(absl::Status)> loaded) {
 }
 
 void DataHost::WarnOfOpenAccess() {
-  const std::lock_guard<DataLock> held(lock_);
   if (!clients_.IsOpenToOtherMachines()) return;
   log_.Warning(
       "WARNING: this server accepts connections from other machines and has no password. Anyone "
@@ -43,11 +42,11 @@ void DataHost::WarnOfOpenAccess() {
 }
 
 void DataHost::Open() {
-  loop_.Post([this] { node_.Open(); });
+  loop_.Post([this]() GOSSAMER_WITH_DATA_LOCK { node_.Open(); });
 }
 
 void DataHost::AskToEnd(int signal, std::function<void()> refused) {
-  loop_.Post([this, signal, refused = std::move(refused)] {
+  loop_.Post([this, signal, refused = std::move(refused)]() GOSSAMER_WITH_DATA_LOCK {
     node_.RequestShutdown(signal == SIGINT ? config_.on_sigint : config_.on_sigterm,
                           [this, refused] { OnBus(io_, refused); });
   });
@@ -63,7 +62,7 @@ void DataHost::Apply(ClusterUpdate update) {
     const auto* lease = std::get_if<order::ServeUntil>(&order);
     if (lease != nullptr && lease->lease_end != kNever) member_.RenewLease(lease->lease_end);
   }
-  loop_.Post([this, update = std::move(update)] { node_.Apply(update); });
+  loop_.Post([this, update = std::move(update)]() GOSSAMER_WITH_DATA_LOCK { node_.Apply(update); });
 }
 
 // ---- Turns ----
@@ -71,7 +70,7 @@ void DataHost::Apply(ClusterUpdate update) {
 void DataHost::Loop() {
   loop_.Run([this] { BeginTurn(); }, [this] { return EndTurn(); });
   clients_.StopThreads();
-  const std::lock_guard<DataLock> held(lock_);
+  const DataLockGuard held(&lock_);
   // The sockets close before the last save, which can take long.
   node_.Disconnect();
   clients_.CloseAll();
@@ -84,7 +83,7 @@ void DataHost::BeginTurn() {
   const Now now = SampleClocks();
   busy_since_us_.store(now.mono.us, std::memory_order_relaxed);
   clients_.own().BeginTurn(now);
-  const std::lock_guard<DataLock> held(lock_);
+  const DataLockGuard held(&lock_);
   if (!lock_.lent()) node_.AdvanceTo(now);
   ClientTable& table = node_.clients();
   ++table.stats().turns;
@@ -103,7 +102,7 @@ Instant DataHost::EndTurn() {
 Instant DataHost::Poll() {
   // While a slow script runs on another thread, this one checks so often whether it is over.
   constexpr Duration kWhileLent = Millis(10);
-  const std::lock_guard<DataLock> held(lock_);
+  const DataLockGuard held(&lock_);
   if (lock_.lent()) return MonotonicNow() + kWhileLent;
   const Instant now = node_.data().now.mono;
   if (now >= next_second_) {

@@ -56,7 +56,10 @@ class DataHost final : public DataSide, private Process {
   // Asks the thread to end. It may need the bus until stopped() is true.
   void RequestStop() { loop_.Stop(); }
   // DEBUG RESTART has ended the server. REQUIRES: it has stopped.
-  bool restarts() { return node_.restarts(); }
+  bool restarts() {
+    const DataLockGuard held(&lock_);
+    return node_.restarts();
+  }
   bool stopped() const { return stopped_; }
   void Join();
 
@@ -75,20 +78,21 @@ class DataHost final : public DataSide, private Process {
   void Exit() override { io_->stop(); }
   bool exiting() const override { return loop_.stopped(); }
   void Crash(CrashKind kind) override;
-  void ServeOthers(ClientSocket* busy) override;
+  void ServeOthers(ClientSocket* busy) override GOSSAMER_WITH_DATA_LOCK;
   void RunExclusively(absl::FunctionRef<void()> run) override;
   std::optional<ConfigRefusal> PrepareConfig(const ServerConfig& next,
-                                             const std::set<std::string>& changed) override {
+                                             const std::set<std::string>& changed) override
+      GOSSAMER_WITH_DATA_LOCK {
     return applier_.Prepare(next, changed, node_.data().replica);
   }
-  void CommitConfig() override { applier_.Commit(node_.data().replica); }
+  void CommitConfig() override GOSSAMER_WITH_DATA_LOCK { applier_.Commit(node_.data().replica); }
 
-  void WarnOfOpenAccess();
-  void Loop();
-  void BeginTurn();
+  void WarnOfOpenAccess() GOSSAMER_WITH_DATA_LOCK;
+  void Loop() GOSSAMER_WITHOUT_DATA_LOCK;
+  void BeginTurn() GOSSAMER_WITHOUT_DATA_LOCK;
   // Each returns when the next turn is due.
-  Instant EndTurn();
-  Instant Poll();
+  Instant EndTurn() GOSSAMER_WITHOUT_DATA_LOCK;
+  Instant Poll() GOSSAMER_WITHOUT_DATA_LOCK;
 
   HostConfig& config_;
   LogFile& log_;
@@ -102,7 +106,7 @@ class DataHost final : public DataSide, private Process {
   BusPort member_;
   InboundMessages inbound_{&loop_};
   BackgroundThread freeing_;
-  DataNode node_;
+  DataNode node_ ABSL_GUARDED_BY(kDataLock);
   ClientPort clients_{config_, &node_, &lock_, &loop_, &log_};
   ConfigApplier applier_{&config_, &clients_, &log_, io_};
   std::function<void(absl::Status)> loaded_;

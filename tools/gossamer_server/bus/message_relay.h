@@ -51,8 +51,8 @@ class InboundMessages {
 
   // To be called on the bus's thread.
   void Add(ChannelMessage message);
-  // Delivers a batch, and returns whether more wait. To be called with the DataLock.
-  bool DeliverSome(DataNode* node);
+  // Delivers a batch, and returns whether more wait.
+  bool DeliverSome(DataNode* node) GOSSAMER_WITH_DATA_LOCK;
 
  private:
   static constexpr size_t kMaxBytes = size_t{64} << 20;

@@ -151,26 +151,25 @@ bool ClientConnection::ServeBytes(std::string_view bytes, size_t received) {
 
 bool ClientConnection::Write() {
   if (closed_) return false;
-  ReplyBuffer& outgoing = connection_.outgoing();
-  while (!outgoing.empty()) {
-    const ssize_t put = transport_.Write(outgoing);
+  while (!outgoing().empty()) {
+    const ssize_t put = transport_.Write(outgoing());
     if (put < 0 && errno == EINTR) continue;
     if (put < 0) {
       broken_ = errno != EAGAIN;
       return true;
     }
     const auto bytes = static_cast<size_t>(put);
-    outgoing.Consume(bytes);
+    outgoing().Consume(bytes);
     sent_bytes_.store(sent_bytes() + bytes, std::memory_order_relaxed);
     worker_->sent_bytes_ += bytes;
     ++worker_->sends_;
   }
-  return connection_.reports_writes();
+  return reports_writes();
 }
 
 void ClientConnection::AfterWrite() {
   if (broken_) return connection_.Close();
-  blocked_ = !connection_.outgoing().empty();
+  blocked_ = !outgoing().empty();
   connection_.OnWritten();
   Update();
 }

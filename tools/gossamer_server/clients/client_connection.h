@@ -15,6 +15,7 @@
 #include "core/node/environment/links.h"
 #include "tools/gossamer_server/clients/client_worker.h"
 #include "tools/gossamer_server/net/transport.h"
+#include "tools/gossamer_server/os/data_lock.h"
 #include "tools/gossamer_server/os/event_loop.h"
 
 namespace gossamer::server {
@@ -28,47 +29,52 @@ class ClientConnection final : public Watched, public ClientSocket {
   // ---- On the worker's thread, without the lock ----
 
   bool locks_itself() const override { return true; }
-  void OnReady(Readiness ready) override;
+  void OnReady(Readiness ready) override GOSSAMER_WITHOUT_DATA_LOCK;
   // Runs requests that are there already.
-  void Serve() { ServeBytes(input_.bytes(), 0); }
+  void Serve() GOSSAMER_WITHOUT_DATA_LOCK { ServeBytes(input_.bytes(), 0); }
   // Writes what Flush has released. Returns whether AfterWrite has to follow.
   bool Write();
 
   // ---- On any thread, with the lock ----
 
-  void Wake() override { worker_->Notify(this); }
-  void Close() override;
+  void Wake() override GOSSAMER_WITH_DATA_LOCK { worker_->Notify(this); }
+  void Close() override GOSSAMER_WITH_DATA_LOCK;
   bool PeerClosed() const override;
   uint64_t sent_bytes() const override { return sent_bytes_.load(std::memory_order_relaxed); }
 
   // ---- On the worker's thread, with the lock ----
 
-  void AfterWrite();
+  void AfterWrite() GOSSAMER_WITH_DATA_LOCK;
   // While its own slow script runs and others are served, nothing of it is touched.
-  void Suspend() { suspended_ = true; }
-  void Resume();
+  void Suspend() GOSSAMER_WITH_DATA_LOCK { suspended_ = true; }
+  void Resume() GOSSAMER_WITH_DATA_LOCK;
   // Acts on Wake.
-  void OnNotified();
+  void OnNotified() GOSSAMER_WITH_DATA_LOCK;
 
  private:
   friend class ClientWorker;
 
-  void Handshake();
-  void Read(bool ended);
+  void Handshake() GOSSAMER_WITHOUT_DATA_LOCK;
+  void Read(bool ended) GOSSAMER_WITHOUT_DATA_LOCK;
   // Returns false if the connection has another worker from now on.
-  bool ServeBytes(std::string_view bytes, size_t received);
-  void QueueOutput();
+  bool ServeBytes(std::string_view bytes, size_t received) GOSSAMER_WITHOUT_DATA_LOCK;
+  void QueueOutput() GOSSAMER_WITH_DATA_LOCK;
   // Asks the worker for a turn and the loop for events, as the Connection wants them now.
-  void Update();
-  void MoveTo(ClientWorker* worker);
+  void Update() GOSSAMER_WITH_DATA_LOCK;
+  void MoveTo(ClientWorker* worker) GOSSAMER_WITH_DATA_LOCK;
+  // The parts of the Connection that the worker's thread may use without the lock.
+  ReplyBuffer& outgoing() ABSL_NO_THREAD_SAFETY_ANALYSIS { return connection_.outgoing(); }
+  bool reports_writes() const ABSL_NO_THREAD_SAFETY_ANALYSIS {
+    return connection_.reports_writes();
+  }
 
   ClientPort& port_;
   ClientWorker* worker_;
   const int descriptor_;
   std::atomic<bool> closed_{false};      // is set with the lock
   std::atomic<uint64_t> sent_bytes_{0};  // in all, by the worker
-  Connection connection_;
-  bool notified_ = false;  // among the worker's notified_; with the lock
+  Connection connection_ ABSL_GUARDED_BY(kDataLock);
+  bool notified_ ABSL_GUARDED_BY(kDataLock) = false;  // among the worker's notified_
 
   // For the worker's thread alone.
   Transport transport_;

@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <thread>
@@ -36,7 +35,7 @@ class ClientPort::Listener final : public Watched {
   }
   int descriptor() const { return descriptor_; }
   bool tls() const { return tls_; }
-  void OnReady(Readiness /*ready*/) override {
+  void OnReady(Readiness /*ready*/) override GOSSAMER_WITH_DATA_LOCK {
     if (descriptor_ >= 0) port_->Accept(this);
   }
   bool serves_clients() const override { return true; }
@@ -48,7 +47,7 @@ class ClientPort::Listener final : public Watched {
 };
 
 struct ClientPort::Thread {
-  Thread() : loop(nullptr) {}
+  explicit Thread(DataLock* lock) : loop(lock) {}
 
   EventLoop loop;
   std::thread thread;
@@ -65,7 +64,7 @@ ClientPort::~ClientPort() { StopThreads(); }
 
 absl::Status ClientPort::AddThreads(int64_t count) {
   while (std::ssize(workers_) < count && !threads_end_) {
-    auto thread = std::make_unique<Thread>();
+    auto thread = std::make_unique<Thread>(&lock_);
     if (absl::Status made = thread->loop.status(); !made.ok()) return made;
     workers_.push_back(std::make_unique<ClientWorker>(this, &thread->loop));
     thread->thread = StartThread([&loop = thread->loop, worker = workers_.back().get()] {
@@ -121,7 +120,7 @@ void ClientPort::StopListening(bool tls) {
   }
   std::erase(listeners_, nullptr);
   // This may be another thread than the loop's, which may have news for them in its hands.
-  loop_->Post([this] {
+  loop_->Post([this]() GOSSAMER_WITH_DATA_LOCK {
     for (auto& listener : std::exchange(closed_listeners_, {})) loop_->Retire(std::move(listener));
   });
 }
@@ -133,7 +132,7 @@ absl::Status ClientPort::Move(const ServerConfig& next) {
       kinds.push_back(tls);
     }
   }
-  const auto listen_as = [&](const ServerConfig& config) {
+  const auto listen_as = [&](const ServerConfig& config) GOSSAMER_WITH_DATA_LOCK {
     // The old sockets go first, as the new ones may want their ports.
     for (const bool tls : kinds) StopListening(tls);
     absl::Status listening;
@@ -151,7 +150,7 @@ absl::Status ClientPort::Move(const ServerConfig& next) {
 void ClientPort::StopThreads() {
   {
     // A client of another thread may still ask for more of them.
-    const std::lock_guard<DataLock> held(lock_);
+    const DataLockGuard held(&lock_);
     threads_end_ = true;
   }
   for (const auto& thread : threads_) thread->loop.Stop();
@@ -206,7 +205,7 @@ void ClientPort::ResumeAccepting() {
 bool ClientPort::IsOpenToOtherMachines() const {
   if (config_.protected_mode || !node_.data().users.open()) return false;
   const bool needs_certificate = config_.tls.auth_clients == ClientCertificates::kRequired;
-  return std::ranges::any_of(listeners_, [&](const auto& listener) {
+  return std::ranges::any_of(listeners_, [&](const auto& listener) GOSSAMER_WITH_DATA_LOCK {
     return listener.get() != local_ && !(listener->tls() && needs_certificate) &&
            IsReachableFromOutside(listener->descriptor());
   });

@@ -1,6 +1,5 @@
 // The ClientPort listens for clients and assigns their connections to the threads that the
-// directive io-threads asks for, the data thread among them. Thread safety: the data lock is held,
-// except where a function says otherwise.
+// directive io-threads asks for, the data thread among them. Thread safety: as annotated.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_CLIENTS_CLIENT_PORT_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_CLIENTS_CLIENT_PORT_H_
 
@@ -29,30 +28,29 @@ class ClientPort {
   ClientPort(const ClientPort&) = delete;
   ClientPort& operator=(const ClientPort&) = delete;
 
-  // Starts the other threads and opens the port. To be called without the lock, before any loop
-  // runs.
-  absl::Status Start();
+  // Starts the other threads and opens the port. To be called before the data thread's loop runs.
+  absl::Status Start() GOSSAMER_WITH_DATA_LOCK;
   // Starts threads until so many serve clients. New clients are dealt out to as many as the
   // configuration says; the others stay where they are.
-  absl::Status AddThreads(int64_t count);
+  absl::Status AddThreads(int64_t count) GOSSAMER_WITH_DATA_LOCK;
   // Listens where `next` says instead of where the configuration does; connections stay. After an
   // error it listens where it did.
-  absl::Status Move(const ServerConfig& next);
-  // Ends the other threads. To be called without the lock.
-  void StopThreads();
+  absl::Status Move(const ServerConfig& next) GOSSAMER_WITH_DATA_LOCK;
+  // Ends the other threads.
+  void StopThreads() GOSSAMER_WITHOUT_DATA_LOCK;
   // The worker of the data's thread, which that thread gives its turns.
   ClientWorker& own() { return *own_; }
 
   // Accepts connections again after the process had run out of descriptors. To be called every
   // second.
-  void ResumeAccepting();
+  void ResumeAccepting() GOSSAMER_WITH_DATA_LOCK;
   // Says whether other machines can connect and run commands without any credentials.
-  bool IsOpenToOtherMachines() const;
+  bool IsOpenToOtherMachines() const GOSSAMER_WITH_DATA_LOCK;
   // Serves all clients but one for a moment, whose slow script runs on this thread.
-  void ServeOthers(ClientConnection* busy);
+  void ServeOthers(ClientConnection* busy) GOSSAMER_WITH_DATA_LOCK;
   // Closes the listeners and the sockets. REQUIRES: the node is disconnected, and all loops have
   // stopped.
-  void CloseAll();
+  void CloseAll() GOSSAMER_WITH_DATA_LOCK;
 
  private:
   friend class ClientConnection;
@@ -61,28 +59,31 @@ class ClientPort {
   class Listener;
   struct Thread;
 
-  absl::Status Listen(const ServerConfig& config, bool tls);
-  void StopListening(bool tls);
-  void Accept(Listener* listener);
-  absl::Status ListenLocally();
-  void Take(int descriptor, bool tls);
+  absl::Status Listen(const ServerConfig& config, bool tls) GOSSAMER_WITH_DATA_LOCK;
+  void StopListening(bool tls) GOSSAMER_WITH_DATA_LOCK;
+  void Accept(Listener* listener) GOSSAMER_WITH_DATA_LOCK;
+  absl::Status ListenLocally() GOSSAMER_WITH_DATA_LOCK;
+  void Take(int descriptor, bool tls) GOSSAMER_WITH_DATA_LOCK;
 
-  const HostConfig& config_;
-  DataNode& node_;
+  const HostConfig& config_ ABSL_GUARDED_BY(kDataLock);
+  DataNode& node_ ABSL_GUARDED_BY(kDataLock);
   DataLock& lock_;
   EventLoop* loop_;
   Log& log_;
   std::vector<std::unique_ptr<Thread>> threads_;  // but the data's own
-  std::vector<std::unique_ptr<ClientWorker>> workers_;
+  std::vector<std::unique_ptr<ClientWorker>> workers_ ABSL_GUARDED_BY(kDataLock);
   ClientWorker* own_;  // the first of them, for those who do not hold the lock
-  bool threads_end_ = false;
-  ClientWorker* running_;  // who holds the lock
-  std::vector<std::unique_ptr<Listener>> listeners_;
-  Listener* local_ = nullptr;                                // among them, that of the Unix socket
-  std::vector<std::unique_ptr<Listener>> closed_listeners_;  // until the loop retires them
-  bool accepting_ = true;
-  std::unordered_map<ClientConnection*, std::unique_ptr<ClientConnection>> connections_;
-  size_t accepted_ = 0;
+  bool threads_end_ ABSL_GUARDED_BY(kDataLock) = false;
+  ClientWorker* running_ ABSL_GUARDED_BY(kDataLock);  // who holds the lock
+  std::vector<std::unique_ptr<Listener>> listeners_ ABSL_GUARDED_BY(kDataLock);
+  // Among them, that of the Unix socket.
+  Listener* local_ ABSL_GUARDED_BY(kDataLock) = nullptr;
+  // Kept until the loop retires them.
+  std::vector<std::unique_ptr<Listener>> closed_listeners_ ABSL_GUARDED_BY(kDataLock);
+  bool accepting_ ABSL_GUARDED_BY(kDataLock) = true;
+  std::unordered_map<ClientConnection*, std::unique_ptr<ClientConnection>> connections_
+      ABSL_GUARDED_BY(kDataLock);
+  size_t accepted_ ABSL_GUARDED_BY(kDataLock) = 0;
 };
 
 }  // namespace gossamer::server

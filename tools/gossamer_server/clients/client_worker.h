@@ -15,6 +15,7 @@
 
 #include "core/base/time.h"
 #include "core/node/clients/connection.h"
+#include "tools/gossamer_server/os/data_lock.h"
 #include "tools/gossamer_server/os/event_loop.h"
 
 namespace gossamer::server {
@@ -38,19 +39,19 @@ class ClientWorker {
   void BeginTurn(const Now& now);
   // Serves the clients that can run again, and sends the replies. Returns whether there is more to
   // do at once.
-  bool EndTurn();
+  bool EndTurn() GOSSAMER_WITHOUT_DATA_LOCK;
 
   // A turn within a turn, while a command of this one runs. REQUIRES: the lock is lent.
-  void TurnWithin();
+  void TurnWithin() GOSSAMER_WITHOUT_DATA_LOCK;
 
   // ---- On any thread, with the lock ----
 
   // Has the worker look at what the connection was left with.
-  void Notify(ClientConnection* connection);
+  void Notify(ClientConnection* connection) GOSSAMER_WITH_DATA_LOCK;
   // Ends a connection that the port has forgotten, at the end of a turn.
-  void Retire(std::unique_ptr<ClientConnection> connection);
+  void Retire(std::unique_ptr<ClientConnection> connection) GOSSAMER_WITH_DATA_LOCK;
   // Ends at once those that were given to Retire. REQUIRES: the loop runs no more.
-  void EndRetired();
+  void EndRetired() GOSSAMER_WITH_DATA_LOCK;
 
   // ---- On any thread ----
 
@@ -61,10 +62,10 @@ class ClientWorker {
   friend class ClientConnection;
   friend class ClientTurn;
 
-  void TakeNotifications();
-  void SendReplies();
+  void TakeNotifications() GOSSAMER_WITHOUT_DATA_LOCK;
+  void SendReplies() GOSSAMER_WITHOUT_DATA_LOCK;
   // Takes the connection from all lists.
-  void Drop(ClientConnection* connection);
+  void Drop(ClientConnection* connection) GOSSAMER_WITH_DATA_LOCK;
 
   ClientPort& port_;
   EventLoop& loop_;
@@ -82,16 +83,15 @@ class ClientWorker {
   Connection::Scratch scratch_;
   std::vector<Connection*> flushed_;
 
-  // With the lock.
-  std::vector<ClientConnection*> notified_;
-  std::vector<std::unique_ptr<ClientConnection>> retired_;
+  std::vector<ClientConnection*> notified_ ABSL_GUARDED_BY(kDataLock);
+  std::vector<std::unique_ptr<ClientConnection>> retired_ ABSL_GUARDED_BY(kDataLock);
 };
 
 // A ClientTurn holds the DataLock for a worker. The data get the time of its turn.
-class ClientTurn {
+class ABSL_SCOPED_LOCKABLE ClientTurn {
  public:
-  explicit ClientTurn(ClientWorker* worker);
-  ~ClientTurn();
+  explicit ClientTurn(ClientWorker* worker) ABSL_EXCLUSIVE_LOCK_FUNCTION(kDataLock);
+  ~ClientTurn() ABSL_UNLOCK_FUNCTION();
   ClientTurn(const ClientTurn&) = delete;
   ClientTurn& operator=(const ClientTurn&) = delete;
 

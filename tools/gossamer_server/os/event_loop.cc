@@ -24,22 +24,6 @@ epoll_event EventOf(Watched* watched, bool readable, bool writable) {
   return event;
 }
 
-// Holds a lock, if there is one.
-class MaybeLock {
- public:
-  explicit MaybeLock(DataLock* lock) : lock_(lock) {
-    if (lock_ != nullptr) lock_->lock();
-  }
-  ~MaybeLock() {
-    if (lock_ != nullptr) lock_->unlock();
-  }
-  MaybeLock(const MaybeLock&) = delete;
-  MaybeLock& operator=(const MaybeLock&) = delete;
-
- private:
-  DataLock* lock_;
-};
-
 int MillisUntil(Instant due) {
   if (due == kNever) return -1;
   const int64_t us = (due - SampleClocks().mono).us;
@@ -108,8 +92,8 @@ void EventLoop::RunPosted() {
   };
   std::vector<std::function<void()>> tasks = take();
   if (tasks.empty()) return;
-  const MaybeLock held(lock_);
-  posted_waits_ = lock_ != nullptr && lock_->lent();
+  const DataLockGuard held(lock_);
+  posted_waits_ = lock_->lent();
   if (posted_waits_) {
     // They stay before those that came meanwhile.
     const std::lock_guard<std::mutex> lock(mutex_);
@@ -122,8 +106,8 @@ void EventLoop::RunPosted() {
 
 void EventLoop::Tell(const News& news) {
   if (news.watched->locks_itself()) return news.watched->OnReady(news.ready);
-  const MaybeLock held(lock_);
-  const bool waits = lock_ != nullptr && lock_->lent() && !news.watched->serves_clients();
+  const DataLockGuard held(lock_);
+  const bool waits = lock_->lent() && !news.watched->serves_clients();
   waits ? postponed_.push_back(news) : news.watched->OnReady(news.ready);
 }
 

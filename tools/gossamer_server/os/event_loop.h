@@ -2,9 +2,9 @@
 // threads ask of it.
 //
 // It tells of news once: who leaves bytes unread calls Change to be told again. It tells everybody
-// that the other side has ended, also those who do not want to read. With a lock, posted
-// tasks run under it, and so do objects that do not lock themselves. Thread safety: Post, Wake and
-// Stop may be called from any thread; Watch, Change and Forget with the lock, if there is one, or
+// that the other side has ended, also those who do not want to read. Posted tasks run with the
+// data lock, and so do objects that do not lock themselves. Thread safety: Post, Wake and
+// Stop may be called from any thread; Watch, Change and Forget with the lock, or
 // on the thread that runs the loop; everything else there.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_OS_EVENT_LOOP_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_OS_EVENT_LOOP_H_
@@ -43,7 +43,7 @@ class Watched {
 
 class EventLoop {
  public:
-  // The lock outlives the loop; it may be null.
+  // The lock outlives the loop.
   explicit EventLoop(DataLock* lock);
   ~EventLoop();
   EventLoop(const EventLoop&) = delete;
@@ -68,9 +68,11 @@ class EventLoop {
 
   // Runs turns until Stop. Each begins with `begin`, once it is known that there is work, and ends
   // with `end`, which returns when the next turn is due at the latest.
-  void Run(const std::function<void()>& begin, const std::function<Instant()>& end);
+  void Run(const std::function<void()>& begin,
+           const std::function<Instant()>& end) GOSSAMER_WITHOUT_DATA_LOCK;
   // Runs a turn within a turn, for what is ready. REQUIRES: the lock is lent.
-  void RunWithin(const std::function<void()>& begin, const std::function<void()>& end);
+  void RunWithin(const std::function<void()>& begin,
+                 const std::function<void()>& end) GOSSAMER_WITHOUT_DATA_LOCK;
   bool stopped() const { return stopped_; }
 
  private:
