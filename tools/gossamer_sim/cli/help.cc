@@ -222,6 +222,8 @@ class HelpFormatter : public CLI::FormatterBase {
       const std::string name =
           option->get_name(true) + (option->get_expected_max() > 2 ? "..." : "");
       out += option->get_required() ? " " + name : " [" + name + "]";
+      if (option->get_expected_max() != 2) continue;
+      out += option->get_expected_min() == 2 ? " " + name : " [" + name + "]";
     }
     return out + "\n";
   }

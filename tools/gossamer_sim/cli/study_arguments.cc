@@ -17,7 +17,7 @@ void AddCompare(CLI::App* app, Raw* raw, Arguments* out) {
   StudyArguments* study = &out->study;
   CLI::App* compare = app->add_subcommand("compare", "Compare two settings over the same seeds");
   compare
-      ->add_option("A B", out->files,
+      ->add_option("FILE", out->files,
                    "Two scenario files; one with two settings; cells of a sweep's results; or two "
                    "files of results (.jsonl), by equal cells")
       ->required()
