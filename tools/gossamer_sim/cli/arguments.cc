@@ -236,6 +236,10 @@ void CheckRun(const Raw& raw, Arguments* out) {
   if (out->reports.verbose && (out->reports.json || out->reports.digest_only)) {
     throw UsageError("--verbose cannot be combined with --json or --digest-only");
   }
+  if (out->reports.brief &&
+      (out->reports.verbose || out->reports.json || out->reports.digest_only)) {
+    throw UsageError("--brief cannot be combined with --verbose, --json or --digest-only");
+  }
   if (out->cells.size() > 1 && out->command != Command::kSweep) {
     throw UsageError("--cell: more than one; name all axes in one, such as a=1,b=2");
   }
@@ -249,6 +253,7 @@ void CheckDigests(const Raw& raw, Arguments* out) {
   if (!raw.max_nodes.empty()) {
     out->digests.max_nodes = static_cast<int64_t>(Number("--max-nodes", raw.max_nodes));
   }
+  if (!raw.min_seed.empty()) out->digests.min_seed = Number("--min-seed", raw.min_seed);
   if (!raw.max_seed.empty()) out->digests.max_seed = Number("--max-seed", raw.max_seed);
 }
 

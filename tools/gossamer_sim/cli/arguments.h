@@ -89,6 +89,7 @@ struct ReportArguments {
   std::string html;
   bool github_annotations = false;
   bool verbose = false;
+  bool brief = false;
 };
 
 // The results of an earlier series: paths, empty: none.
@@ -118,6 +119,7 @@ struct DigestsArguments {
   bool update = false;
   int64_t min_nodes = 0;
   int64_t max_nodes = INT64_MAX;
+  uint64_t min_seed = 1;
   uint64_t max_seed = UINT64_MAX;
 };
 

@@ -121,6 +121,8 @@ void AddRun(CLI::App* app, Raw* raw, Arguments* out) {
   run->add_flag("-v,--verbose", out->reports.verbose,
                 "Print all tables, not just the summary; the default when output is not a terminal")
       ->group("Reports");
+  run->add_flag("--brief", out->reports.brief, "Print only the summary; the default in a terminal")
+      ->group("Reports");
   AddTraces(run, raw, out);
   run->add_option("--record", out->trace.record, "Write a recording for replay and diff")
       ->group("Traces of one run");
@@ -165,6 +167,7 @@ void AddOthers(CLI::App* app, Raw* raw, Arguments* out) {
   digests->add_option("--min-nodes", raw->min_nodes,
                       "Only scenarios with at least this many nodes");
   digests->add_option("--max-nodes", raw->max_nodes, "Only scenarios with at most this many nodes");
+  digests->add_option("--min-seed", raw->min_seed, "Only seeds from this one on");
   digests->add_option("--max-seed", raw->max_seed, "Only seeds up to this one");
 }
 

@@ -31,6 +31,7 @@ struct Raw {
   std::string max_events = "0";
   std::string min_nodes;
   std::string max_nodes;
+  std::string min_seed;
   std::string max_seed;
   std::string progress = "auto";
   std::string color = "auto";

@@ -28,6 +28,7 @@ const char* OnlySimulated(const Arguments& a) {
       {"--html", !a.reports.html.empty()},
       {"--prometheus", !a.reports.prometheus.empty()},
       {"--verbose", a.reports.verbose},
+      {"--brief", a.reports.brief},
       {"--digest-only", a.reports.digest_only},
       {"--fail-fast", a.fail_fast},
       {"--save-baseline", !a.baseline.save.empty()},

@@ -158,7 +158,7 @@ std::vector<RunRequest> MakeRequests(const Arguments& arguments, const Work& wor
   for (size_t i = 0; i < work.files.size(); ++i) {
     const ScenarioFile& file = work.files[i];
     const uint64_t last = std::min(SeedsOf(*file.scenario), arguments.digests.max_seed);
-    for (uint64_t seed = 1; seed <= last; ++seed) {
+    for (uint64_t seed = std::max<uint64_t>(arguments.digests.min_seed, 1); seed <= last; ++seed) {
       names->push_back(work.names[i]);
       RunRequest& request = requests.emplace_back();
       request.scenario = &*file.scenario;
@@ -203,7 +203,7 @@ ExitCode DigestsCommand(const Arguments& arguments) {
   if (!arguments.digests.update) {
     return Worse(CheckGone(known, directory), Compare(known, found, path.string()));
   }
-  // Lines that --min-nodes, --max-nodes or --max-seed left out stay as they were. Only those of
+  // Lines that the limits on nodes and seeds have left out stay as they were. Only those of
   // missing files are removed.
   for (auto it = known.begin(); it != known.end();) {
     it = fs::exists(directory / it->first.first) ? std::next(it) : known.erase(it);

@@ -90,8 +90,9 @@ void PrintResults(const Arguments& arguments, std::FILE* out,
     return;
   }
   const sim::Paint paint(WantsColor(arguments.color, fileno(out)));
-  // Scripts read the full text, so only a terminal gets the short one.
-  const bool brief = !arguments.reports.verbose && isatty(fileno(out)) != 0;
+  // Scripts read the full text, so by default only a terminal gets the short one.
+  const bool brief =
+      arguments.reports.brief || (!arguments.reports.verbose && isatty(fileno(out)) != 0);
   for (const sim::SeedsReport& file : files) {
     if (brief && &file != &files.front()) std::fputs("\n", out);
     const std::string text = brief                     ? sim::TerminalReport(file, paint)
