@@ -3,6 +3,8 @@ if(NOT GOSSAMER_TESTS)
   return()
 endif()
 
+include(suites.cmake)
+
 # Mirrors the sources: tests/core/base tests core/base. A directory joins as soon as it has a CMakeLists.txt.
 gossamer_subdirectories(
   support

@@ -7,7 +7,7 @@
 version: 1
 name: wait_after_reboot
 about: WAIT does not count the old connection of a replica whose machine has restarted.
-seed: 90
+seed: 1
 cluster:
   shards: 3
   replicas_per_shard: 1

@@ -74,6 +74,12 @@ gossamer_interop_slow(real_times real_times)
 gossamer_interop_slow(sixty sixty)
 gossamer_interop_slow(soak soak)
 
+# One case of durable_failover. Its node timeout is short, so nothing runs beside it.
+gossamer_add_ctest(interop_sync_failover LABELS interop
+  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/durable_failover_test.py"
+    $<TARGET_FILE:gossamer-server> $<TARGET_FILE:gossamer-sim> Failover.test_three_shards)
+set_tests_properties(interop_sync_failover PROPERTIES RUN_SERIAL TRUE)
+
 gossamer_add_ctest(durable_checker COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/durable_checker_test.py" LABELS interop)
 set(durable_faults "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/durable_faults_test.py" $<TARGET_FILE:gossamer-server>)
 gossamer_add_ctest(interop_durable_faults_async LABELS interop

@@ -36,7 +36,10 @@ class Case(unittest.TestCase):
         self.fleet.close()
         if failed:
             print(self.fleet.logs())
+        reports = self.fleet.sanitizer_reports()
         self._directory.cleanup()
+        if reports:
+            self.fail(reports)
 
     def run_program(self, *words, expected=0, **options):
         """What it prints. Its exit code must be `expected`."""
@@ -59,9 +62,12 @@ def skip(why):
     sys.exit(SKIPPED)
 
 
+def valkey():
+    return servers.find_valkey(programs["server"])
+
+
 def main():
     programs["server"] = os.path.abspath(sys.argv.pop(1))
     programs["simulator"] = os.path.abspath(sys.argv.pop(1))
-    need("redis-server", "redis-server")
     need("redis-cli", "redis-tools")
     unittest.main(verbosity=2)

@@ -5,9 +5,7 @@ usage: durable_failover_test.py <gossamer-server> <gossamer-sim> [unittest argum
 """
 
 import pathlib
-import shutil
 import time
-import unittest
 
 import case
 from durable import cluster, fixture
@@ -283,9 +281,8 @@ class Mixed(Case):
     def test_redis(self):
         self.survive("redis-server")
 
-    @unittest.skipUnless(shutil.which("valkey-server"), "no valkey-server")
     def test_valkey(self):
-        self.survive("valkey-server")
+        self.survive(case.valkey())
 
 
 class NoCompleteCopy(Case):

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Atomic slot migration: under load, with replicas, and with failures half way.
 
-Where the path has a valkey-server of release 9, all of it runs with that as the source, and as the target, too.
+All of it also runs with Valkey as the source, and as the target.
 
 usage: migration_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 """
@@ -10,17 +10,13 @@ import collections
 import concurrent.futures
 import contextlib
 import random
-import shutil
-import subprocess
 import threading
-import unittest
 
 import case
 from servers import PATIENCE_MS, Client, Reply, owners, until, until_agree
 
 # The slot of {b}, which is the first primary's.
 SLOT = 3300
-HAS_VALKEY = bool(shutil.which("valkey-server")) and b" v=9." in subprocess.check_output(["valkey-server", "--version"])
 
 
 def latest(server, operation=None):
@@ -90,7 +86,7 @@ class MigrationTest(case.Case):
     def node(self, part):
         options = {"enable_debug_command": "yes", "cluster_databases": 2, "cluster_manual_failover_timeout": PATIENCE_MS,
                    "cluster_allow_replica_migration": "no", "cluster_ping_interval": 100}
-        return self.fleet.redis(program="valkey-server", **options) if part in self.valkeys else self.fleet.ours(**options)
+        return self.fleet.redis(program=case.valkey(), **options) if part in self.valkeys else self.fleet.ours(**options)
 
     def form(self, *parts):
         self.all = [self.node(part) for part in ("source", "target", *parts)]
@@ -192,12 +188,10 @@ class MigrationTest(case.Case):
         until_keys(0, *self.all[1:])
 
 
-@unittest.skipUnless(HAS_VALKEY, "no valkey-server of release 9")
 class FromValkeyTest(MigrationTest):
     valkeys = ("source", "target's replica")
 
 
-@unittest.skipUnless(HAS_VALKEY, "no valkey-server of release 9")
 class ToValkeyTest(MigrationTest):
     valkeys = ("target", "source's replica")
 

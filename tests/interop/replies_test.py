@@ -12,11 +12,7 @@ GOSSAMER_VALKEY          a valkey-server of release 9.1; by default conda-forge'
 """
 
 import os
-import pathlib
 import re
-import shutil
-import subprocess
-import sys
 
 import case
 from differential import episodes, known, values
@@ -41,30 +37,15 @@ OPTIONS = {
 ALWAYS_FAIL = {"function|kill", "script|kill", "latency|graph"}
 
 
-def find_valkey(directory):
-    if "GOSSAMER_VALKEY" in os.environ:
-        return os.environ["GOSSAMER_VALKEY"]
-    program = directory / "bin/valkey-server"
-    if not program.exists():
-        if not shutil.which("micromamba"):
-            case.skip("needs GOSSAMER_VALKEY, or micromamba to fetch Valkey")
-        made = subprocess.run(["micromamba", "create", "-y", "-q", "-p", directory, "-c", "conda-forge",
-                               "valkey-server=9.1"], text=True, stdout=subprocess.PIPE,
-                              stderr=subprocess.STDOUT, check=False)
-        if made.returncode != 0:
-            case.skip(f"micromamba cannot fetch Valkey: {made.stdout[-500:]}")
-    return str(program)
-
-
 class Replies(case.Case):
     place = case.MEMORY
 
     def setUp(self):
         super().setUp()
         ours = self.fleet.ours(**OPTIONS)
-        valkey = self.fleet.redis(program=VALKEY, **OPTIONS)
+        valkey = self.fleet.redis(program=case.valkey(), **OPTIONS)
         version = re.search(r"valkey_version:9\.1\.(\d+)", valkey("INFO", "server"))
-        self.assertTrue(version, f"{VALKEY} is not Valkey 9.1")
+        self.assertTrue(version, f"{case.valkey()} is not Valkey 9.1")
         self.pair = Pair(ours.port, valkey.port, (9, 1, int(version[1])))
         self.addCleanup(self.pair.close)
         self.grammar = episodes.make_grammar(self.pair.theirs)
@@ -105,5 +86,4 @@ class Replies(case.Case):
 
 
 if __name__ == "__main__":
-    VALKEY = find_valkey(pathlib.Path(sys.argv[1]).resolve().parent.parent / "valkey")
     case.main()

@@ -5,14 +5,18 @@ node timeout that no such delay reaches. A test of failure detection shortens it
 """
 
 import contextlib
+import fcntl
 import math
 import os
+import pathlib
 import re
 import select
+import shutil
 import signal
 import socket
 import subprocess
 import time
+import unittest
 
 # Ends a test whose cluster never gets there; nothing is measured with it.
 PATIENCE = 60
@@ -119,6 +123,27 @@ def free_ports(count):
     raise AssertionError("no free ports left")
 
 
+def find_valkey(our_server):
+    """The path of a valkey-server 9.1: GOSSAMER_VALKEY, one on the PATH, or conda-forge's, which is kept in the build directory."""
+    if "GOSSAMER_VALKEY" in os.environ:
+        return os.environ["GOSSAMER_VALKEY"]
+    installed = shutil.which("valkey-server")
+    if installed and b" v=9.1." in subprocess.check_output([installed, "--version"]):
+        return installed
+    if not shutil.which("micromamba"):
+        raise unittest.SkipTest("needs Valkey 9.1: set GOSSAMER_VALKEY, or install micromamba to fetch it")
+    directory = pathlib.Path(our_server).parents[1] / "valkey"
+    program = directory / "bin/valkey-server"
+    with open(f"{directory}.lock", "w", encoding="ascii") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not program.exists():
+            made = subprocess.run(["micromamba", "create", "-y", "-q", "-p", directory, "-c", "conda-forge", "valkey-server=9.1"],
+                                  text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+            if made.returncode != 0:
+                raise unittest.SkipTest(f"micromamba cannot fetch Valkey: {made.stdout[-500:]}")
+    return str(program)
+
+
 class Server:
     """One process. `program` is a path; `redis` tells whose it is; `host` its place, None for this machine's loopback."""
 
@@ -127,6 +152,8 @@ class Server:
         self.host = host
         self.redis = redis
         self._environment = {**os.environ, **(environment or {})}
+        for name in ("ASAN_OPTIONS", "TSAN_OPTIONS", "UBSAN_OPTIONS"):
+            self._environment[name] = f"{self._environment.get(name, '')} log_path='{directory}.sanitizer'"
         self._tls = tls  # of its client; with it the port is one of TLS
         self.directory = directory
         os.makedirs(directory, exist_ok=True)
@@ -472,6 +499,7 @@ class Fleet:
         return self._add(self._program, timeout_ms, False, **{**defaults, **options})
 
     def redis(self, timeout_ms=None, program="redis-server", **options):
+        assert shutil.which(program), f"{program} is not installed; `tools/dev test --full` installs redis-server"
         defaults = {"repl_diskless_sync_delay": 0, **(self._TOLERANT if timeout_ms is None else {})}
         return self._add(program, timeout_ms, True, **{**defaults, **options})
 
@@ -508,6 +536,10 @@ class Fleet:
                 server.resume()
                 server.kill()
             server.client.close()
+
+    def sanitizer_reports(self):
+        """What sanitizers have reported. A test would not notice otherwise, as it kills its servers and discards their stderr."""
+        return "".join(path.read_text(errors="replace") for path in pathlib.Path(self._directory).glob("*.sanitizer.*"))
 
     def logs(self):
         return "\n".join(f"==== {s.directory} port {s.port} {'redis' if s.redis else 'ours'}\n{s.log()[-4000:]}"

@@ -12,7 +12,7 @@ import unittest
 
 from load import Load
 from pods import PATIENCE, Client, Pods, Reply, free_ports, until
-from servers import detecting, is_loading  # pods.py has put its directory on the path
+from servers import detecting, find_valkey, is_loading  # pods.py has put its directory on the path
 from stateful_sets import StatefulSets
 
 SERVER = ""
@@ -375,12 +375,10 @@ class Moves(Case):
 
     def test_upgrade_from_valkey_and_back(self):
         """Each server goes on with the files of the other one."""
-        if "VALKEY" not in os.environ:
-            self.skipTest("needs VALKEY=.../valkey-server")
-        self.pods.program = PEER
+        self.pods.program = valkey = os.environ.get("VALKEY") or find_valkey(SERVER)
         load, sets = self.start_under_load()
         self.upgrade(sets, SERVER)
-        self.upgrade(sets, PEER)
+        self.upgrade(sets, valkey)
         self.assertEqual(load.finish(), [])
         self.assertEqual(self.pods.elections_won(), 6)
 

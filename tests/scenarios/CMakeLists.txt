@@ -1,8 +1,8 @@
-# Every shipped scenario is a test; its head says when it is slow or needs more time. A second, slow one
+# Every shipped scenario is a test; its head says when it is slow or needs more time. A second test
 # shows that it finds the bug that its head names.
 if(TARGET gossamer-sim)
   gossamer_scenarios(gossamer-sim "${PROJECT_SOURCE_DIR}/scenarios"
-    BUG_DRIVER "${CMAKE_CURRENT_SOURCE_DIR}/planted_bug.py")
+    DRIVER "${CMAKE_CURRENT_SOURCE_DIR}/verdict_and_digest.py" BUG_DRIVER "${CMAKE_CURRENT_SOURCE_DIR}/planted_bug.py")
   gossamer_add_ctest(scenario_library_test
     COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/library_test.py" $<TARGET_FILE:gossamer-sim>
     DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS scenario)

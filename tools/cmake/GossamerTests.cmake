@@ -14,18 +14,33 @@ function(gossamer_depend_on_command target program)
   endif()
 endfunction()
 
-# One ctest entry: labels, timeout (longer under instrumentation), a command that runs from the given directory.
-# Unit, determinism, scenario and lint tests that are neither slow nor large also get the label quick. Unit tests and fuzz
-# targets of the code that gossamer-server runs get the label server. The target tests_<label>
-# builds the targets that the commands of the tests with that label name.
+# Sets <variable> to the test's labels and those that follow from them; BUILD.md explains each. The lists of tests are in
+# tests/suites.cmake.
+function(gossamer_labels_of variable name)
+  set(labels ${ARGN})
+  if(";${labels};" MATCHES ";(unit|determinism|scenario|lint);" AND NOT ";${labels};" MATCHES ";(slow|large);")
+    list(APPEND labels quick)
+  endif()
+  file(RELATIVE_PATH directory "${PROJECT_SOURCE_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}")
+  if("unit" IN_LIST labels AND directory MATCHES "^tests/(core|tools/gossamer_server)(/|$)")
+    list(APPEND labels server)
+  endif()
+  if("quick" IN_LIST labels AND (directory MATCHES "^tests/core(/|$)" OR name MATCHES "^(scenario|bug)/"))
+    list(APPEND labels basic)
+  endif()
+  foreach(suite IN LISTS GOSSAMER_SUITES)
+    if(name IN_LIST GOSSAMER_SUITE_${suite})
+      list(APPEND labels ${suite})
+    endif()
+  endforeach()
+  set(${variable} ${labels} PARENT_SCOPE)
+endfunction()
+
+# One ctest entry: labels, timeout (longer under instrumentation), a command that runs from the given directory. The target
+# tests_<label> builds the targets that the commands of the tests with that label name.
 function(gossamer_add_ctest name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "TIMEOUT;DIRECTORY" "LABELS;COMMAND")
-  if(";${arg_LABELS};" MATCHES ";(unit|determinism|scenario|lint);" AND NOT ";${arg_LABELS};" MATCHES ";(slow|large);")
-    list(APPEND arg_LABELS quick)
-  endif()
-  if("unit" IN_LIST arg_LABELS AND CMAKE_CURRENT_SOURCE_DIR MATCHES "/tests/(core|tools/gossamer_server)(/[a-z_/]+)?$")
-    list(APPEND arg_LABELS server)
-  endif()
+  gossamer_labels_of(arg_LABELS ${name} ${arg_LABELS})
   foreach(label IN LISTS arg_LABELS)
     if(NOT TARGET tests_${label})
       add_custom_target(tests_${label})
@@ -135,23 +150,14 @@ function(gossamer_fuzz name)
   gossamer_add_ctest(fuzz_${name} COMMAND fuzz_${name} ${arguments} ${corpus} LABELS ${labels} TIMEOUT ${arg_TIMEOUT})
 endfunction()
 
-# gossamer_expect_digest(<test> <file> <run>): the test's report must end with the verdict pass and the digest that the file
-# has for the run, "<scenario> <seed>".
-function(gossamer_expect_digest test file run)
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${file}")
-  file(STRINGS "${file}" line REGEX "^${run} ")
-  string(REPLACE "${run} " "" digest "${line}")
-  set_tests_properties("${test}" PROPERTIES PASS_REGULAR_EXPRESSION "Digest: ${digest}\n.*Verdict: pass\n")
-endfunction()
-
-# gossamer_scenarios(<program> <directory>... [BUG_DRIVER <script>]): one ctest entry `scenario/<path>` per YAML file,
-# label scenario. Comments in a file say more: `# ctest-labels: slow`, `# ctest-timeout: 300` (seconds; 60 without it).
+# gossamer_scenarios(<program> <directory>... [DRIVER <script>] [BUG_DRIVER <script>]): one ctest entry `scenario/<path>` per YAML
+# file, label scenario. Comments in a file say more: `# ctest-labels: slow`, `# ctest-timeout: 300` (seconds; 60 without it).
 # `# ctest-cell: a=1,b=2`: the cell of a file with a matrix that runs; without it all its cells are checked.
-# `# ctest-labels: large`: a large cluster that is not slow. It runs on two threads with seed 1, and must pass with the digest
-# that digests.txt in the directory has for it.
-# With a driver also an entry `bug/<path>`, label slow, which hands it the program and the file.
+# `# ctest-labels: large`: a large cluster that is not slow, and runs on two threads.
+# For a file without a matrix, DRIVER runs in the program's place, and BUG_DRIVER as the entry `bug/<path>`. Both get the command
+# line of the run as their arguments.
 function(gossamer_scenarios program)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "BUG_DRIVER" "")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "DRIVER;BUG_DRIVER" "")
   foreach(directory IN LISTS arg_UNPARSED_ARGUMENTS)
     file(GLOB_RECURSE files CONFIGURE_DEPENDS "${directory}/*.yaml")
     foreach(file IN LISTS files)
@@ -171,27 +177,26 @@ function(gossamer_scenarios program)
       # A study has many scenarios: one cell of it runs, or all are checked.
       file(STRINGS "${file}" study REGEX "^matrix:")
       # Tests run side by side, so each keeps to one core.
-      set(command run --threads 1)
-      set(cell "")
-      if(head MATCHES "# ctest-cell: ([^; ]+)")
-        set(cell --cell "${CMAKE_MATCH_1}")
-      elseif(study)
-        set(command check)
-      elseif("large" IN_LIST labels)
-        set(command run --threads 2 --seed 1)
-      endif()
-      gossamer_add_ctest("scenario/${name}"
-        COMMAND ${program} ${command} "${path}" ${cell}
-        DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS ${labels} TIMEOUT ${timeout})
+      set(threads 1)
       if("large" IN_LIST labels)
-        gossamer_expect_digest("scenario/${name}" "${directory}/digests.txt" "${name}.yaml 1")
-        set_tests_properties("scenario/${name}" PROPERTIES PROCESSORS 2)
+        set(threads 2)
       endif()
+      set(run $<TARGET_FILE:${program}> run --threads ${threads} "${path}")
+      set(command ${run})
+      if(head MATCHES "# ctest-cell: ([^; ]+)")
+        list(APPEND command --cell "${CMAKE_MATCH_1}")
+      elseif(study)
+        set(command ${program} check "${path}")
+      elseif(arg_DRIVER)
+        list(PREPEND command "${Python3_EXECUTABLE}" "${arg_DRIVER}")
+      endif()
+      gossamer_add_ctest("scenario/${name}" COMMAND ${command} DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS ${labels} TIMEOUT ${timeout})
+      set_tests_properties("scenario/${name}" PROPERTIES PROCESSORS ${threads})
       if(arg_BUG_DRIVER AND NOT study)
+        list(TRANSFORM labels REPLACE "^large$" slow)
         math(EXPR timeout "2 * ${timeout}")
-        gossamer_add_ctest("bug/${name}"
-          COMMAND "${Python3_EXECUTABLE}" "${arg_BUG_DRIVER}" $<TARGET_FILE:${program}> "${path}"
-          DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS slow TIMEOUT ${timeout})
+        gossamer_add_ctest("bug/${name}" COMMAND "${Python3_EXECUTABLE}" "${arg_BUG_DRIVER}" ${run}
+          DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS ${labels} TIMEOUT ${timeout})
       endif()
     endforeach()
   endforeach()

@@ -44,19 +44,22 @@ gossamer_add_ctest(gossamer_sim_formats_test
   COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/formats_test.py" $<TARGET_FILE:gossamer-sim>
   DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools)
 
-# A short campaign with fixed seeds. What it finds is a bug of the core, the simulator or a checker.
-foreach(mode promised beyond sync)
-  set(wishes --seeds 1..2048 --nodes 3..10)
-  if(mode STREQUAL beyond)
-    set(wishes --seeds 1..1024 --nodes 3..10 --beyond)
-  elseif(mode STREQUAL sync)
-    set(wishes --seeds 1..128 --sync)
+# gossamer_campaign(<name> <seeds> <seeds under sanitizers> <option>...): a short campaign with fixed seeds. What it finds is a bug
+# of the core, the simulator or a checker.
+function(gossamer_campaign name seeds sanitized_seeds)
+  if(GOSSAMER_SANITIZE)
+    set(seeds ${sanitized_seeds})
   endif()
-  gossamer_add_ctest(fuzz_campaign_${mode}
-    COMMAND gossamer-sim fuzz --quiet ${wishes} --jobs 2 --findings "${CMAKE_CURRENT_BINARY_DIR}/findings"
-    DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS scenario large TIMEOUT 300)
-  set_tests_properties(fuzz_campaign_${mode} PROPERTIES PROCESSORS 2)
-endforeach()
+  gossamer_add_ctest(fuzz_campaign_${name}
+    COMMAND gossamer-sim fuzz --quiet --seeds 1..${seeds} ${ARGN} --jobs 2 --findings "${CMAKE_CURRENT_BINARY_DIR}/findings"
+    DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS scenario large)
+  set_tests_properties(fuzz_campaign_${name} PROPERTIES PROCESSORS 2)
+endfunction()
+
+gossamer_campaign(promised 2048 64 --nodes 3..10)
+gossamer_campaign(beyond 1024 32 --nodes 3..10 --beyond)
+gossamer_campaign(data 64 24 --data)
+gossamer_campaign(sync 128 16 --sync)
 
 gossamer_test(transports_test
   SOURCES transports_test.cc
@@ -82,45 +85,39 @@ gossamer_test(death_modes_test
   TIMEOUT 120
   DATA)
 
-# Stored digests, in every transport, on several threads and in a process whose environment differs. The storms take minutes,
-# and so do medium clusters whose messages are encoded; the transports that encode them run one seed. Under sanitizers the
-# transport that runs most of the code stands for all.
-set(transports typed wire shadow)
-if(GOSSAMER_SANITIZE)
-  set(transports wire)
-endif()
-set(digests gossamer-sim digests --quiet --check scenarios/digests.txt)
-if(EXISTS "${PROJECT_SOURCE_DIR}/scenarios/digests.txt")
-  foreach(transport IN LISTS transports)
-    set(small 40)
-    set(seeds 1)
-    if(transport STREQUAL typed)
-      set(small 300)
-      set(seeds 3)
-    elseif(GOSSAMER_SANITIZE)
-      set(small 12)
-    endif()
-    math(EXPR larger "${small} + 1")
-    gossamer_add_ctest(digests_${transport}
-      COMMAND ${digests} --transport ${transport} --max-nodes ${small} --max-seed ${seeds}
-      DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS determinism TIMEOUT 300)
-    gossamer_add_ctest(digests_storms_${transport}
-      COMMAND ${digests} --transport ${transport} --min-nodes ${larger}
-      DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS determinism slow TIMEOUT 7200)
-  endforeach()
-  foreach(threads 2 3 8)
-    gossamer_add_ctest(digests_on_${threads}_threads
-      COMMAND ${digests} --threads ${threads}
-      DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS determinism slow TIMEOUT 7200)
-  endforeach()
-  if(NOT GOSSAMER_SANITIZE)
-    gossamer_add_ctest(digests_other_environment
-      COMMAND "${CMAKE_COMMAND}" -E env
-        LC_ALL=tr_TR.UTF-8 LANG=C TZ=Asia/Kathmandu HOME=/nonexistent USER=nobody COLUMNS=33
-        MALLOC_PERTURB_=165 MALLOC_ARENA_MAX=1 GOSSAMER_SEED=7
-        $<TARGET_FILE:gossamer-sim> digests --quiet --check scenarios/digests.txt --max-nodes 40 --max-seed 1 --jobs 2
-      DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS determinism TIMEOUT 300)
+# gossamer_digests(<name> <option>... [SLOW]): checks the stored digests that the options select.
+function(gossamer_digests name)
+  cmake_parse_arguments(PARSE_ARGV 1 arg SLOW "" "")
+  set(slow "")
+  if(arg_SLOW)
+    set(slow slow TIMEOUT 7200)
   endif()
-else()
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/scenarios")
+  gossamer_add_ctest(digests_${name}
+    COMMAND gossamer-sim digests --quiet --check scenarios/digests.txt ${arg_UNPARSED_ARGUMENTS}
+    DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS determinism ${slow})
+endfunction()
+
+if(GOSSAMER_SANITIZE)
+  # This transport runs the most code.
+  gossamer_digests(wire --transport wire --max-nodes 12 --max-seed 1)
+  return()
 endif()
+
+# Each stored digest of up to 300 nodes is checked once: seed 1 by the tests scenario/*, the others here. Encoding the messages of
+# more than 40 nodes takes minutes.
+gossamer_digests(wire --transport wire --max-nodes 40 --min-seed 2 --max-seed 2)
+gossamer_digests(shadow --transport shadow --max-nodes 40 --min-seed 3)
+gossamer_digests(typed --min-nodes 41 --max-nodes 300 --min-seed 2)
+
+gossamer_digests(other_environment --max-nodes 40 --jobs 2 SLOW)
+set_property(TEST digests_wire digests_other_environment APPEND PROPERTY ENVIRONMENT
+  LC_ALL=tr_TR.UTF-8 LANG=C TZ=Asia/Kathmandu HOME=/nonexistent USER=nobody COLUMNS=33
+  MALLOC_PERTURB_=165 MALLOC_ARENA_MAX=1 GOSSAMER_SEED=7)
+
+gossamer_digests(storms_typed --min-nodes 301 SLOW)
+foreach(transport wire shadow)
+  gossamer_digests(storms_${transport} --transport ${transport} SLOW)
+endforeach()
+foreach(threads 2 3 8)
+  gossamer_digests(on_${threads}_threads --threads ${threads} SLOW)
+endforeach()

@@ -57,6 +57,10 @@ class TerminalTest(unittest.TestCase):
         self.assertEqual(without_wall_time(on_terminal("run", QUICKSTART, "--verbose")), without_wall_time(full))
         self.assertEqual(piped("run", QUICKSTART, "--verbose", "--json").returncode, 2)
 
+    def test_brief_gives_a_pipe_the_summary(self):
+        self.assertEqual(piped("run", QUICKSTART, "--brief").stdout, on_terminal("run", QUICKSTART))
+        self.assertEqual(piped("run", QUICKSTART, "--brief", "--verbose").returncode, 2)
+
     def test_a_page_overwrites_no_results_and_is_opened_before_the_runs(self):
         with tempfile.TemporaryDirectory() as name:
             directory = pathlib.Path(name)

@@ -1,0 +1,49 @@
+# Tests that get a label by their name. BUILD.md says which command runs which label.
+set(GOSSAMER_SUITES basic asan tsan long)
+
+# Besides tests/core and the small scenarios. These need neither root nor any package but redis-tools.
+set(GOSSAMER_SUITE_basic
+  docs_server
+  docs_simulator
+  gossamer_sim_terminal_test
+  interop_durable_replies
+  interop_process
+  interop_sync_failover
+  released_simulator
+  scenario_library_test)
+
+# Short tests of both programs.
+set(GOSSAMER_SUITE_asan
+  digests_wire
+  fuzz_campaign_data
+  fuzz_campaign_sync
+  interop_acl
+  interop_data
+  interop_durable_replies
+  interop_ports
+  interop_scripts
+  interop_streams
+  interop_sync_failover
+  interop_threads
+  interop_tls
+  interop_waiting)
+
+# These start only gossamer-server.
+set(GOSSAMER_SUITE_tsan
+  interop_durable_replies
+  interop_threads
+  interop_waiting)
+
+# Slow tests that take too long for the rotation in CI.
+set(GOSSAMER_SUITE_long
+  arm64
+  digests_on_2_threads
+  digests_on_3_threads
+  digests_on_8_threads
+  digests_storms_shadow
+  digests_storms_typed
+  digests_storms_wire
+  kubernetes_helm
+  package_bare_debian
+  package_fetch_content
+  package_git_clone)
