@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Checks that every C++ file of ours is formatted as .clang-format says; --fix formats them.
+# Checks that every C++ file of ours is formatted as .clang-format says; --fix formats them. With another version than 14,
+# --fix formats only files with uncommitted changes.
 #
 #   tools/lint/format.sh [--fix | --self-test] [file]...
 set -euo pipefail
@@ -19,7 +20,7 @@ find_tool() {
 
 tool=$(find_tool)
 if [[ -z $tool ]]; then
-  echo "format: clang-format is not installed: skipped (apt-get install -y clang-format-14)"
+  echo "format: clang-format is not installed: skipped (apt-get install -y clang-format)"
   exit 77
 fi
 
@@ -55,7 +56,14 @@ case ${1:-} in
 esac
 
 files=("$@")
-if [[ ${#files[@]} -eq 0 ]]; then
+if [[ ${#files[@]} -eq 0 && $("$tool" --version) != *' version 14.'* ]]; then
+  if [[ $mode == check ]]; then
+    echo "skipped: the tree is formatted with clang-format 14, and other versions break some lines differently"
+    exit 77
+  fi
+  cd "$root"
+  mapfile -t files < <(git diff --name-only --diff-filter=d HEAD -- '*.h' '*.cc' && git ls-files -o --exclude-standard '*.h' '*.cc')
+elif [[ ${#files[@]} -eq 0 ]]; then
   cd "$root"
   mapfile -t files < <(find core sim tools tests -name build -prune -o \( -name '*.h' -o -name '*.cc' \) -print | sort)
 fi

@@ -6,7 +6,8 @@
     tools/lint/tidy.py --build build/tidy --all
 
 A header counts through one source that includes it. Moved files, comments and includes are no changes: nothing new can be
-found in them. When the minutes are over it stops, names the files that it did not reach, and judges by the others.
+found in them. When the minutes are over it stops, names the files that it did not reach, and fails. Findings
+in lines that are older than this check are not reported.
 
 Most of the time goes into the headers that all sources include. So sources that are compiled alike are checked together, as
 one file that includes them; those whose local names collide go into the next one. What clang-tidy looks for in the main file
@@ -32,6 +33,8 @@ from typing import NamedTuple
 import common
 
 EMPTY_TREE = "4b825dc642cb6eb9a060e54bf8d69288fbee4904"
+# The commit that added clang-tidy to CI.
+FIRST_CHECKED = "8a46dc69"
 INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"', re.MULTILINE)
 # Lines of clang-tidy that count what it suppressed.
 NOISE = re.compile(r"^\d+ warnings?( and \d+ errors?)? generated|^Suppressed |^Use -header-filter")
@@ -70,6 +73,33 @@ def changed_files(root: str, commits: int) -> list[str]:
     log = git(root, "log", "--first-parent", "-m", f"-{commits}", "--format=", "--name-only", "--", *trees).splitlines()
     order = dict.fromkeys([*new, *here, *(log if commits else []), *sorted(changed)])
     return [path for path in order if path in changed or path in new]
+
+
+def added_lines(diff: str) -> dict[str, list[range]]:
+    """The lines that a diff without context adds to each file."""
+    found: dict[str, list[range]] = {}
+    lines: list[range] = []
+    for path, first, count in re.findall(r"^\+\+\+ b/(.*)|^@@ \S+ \+(\d+)(?:,(\d+))? @@", diff, re.MULTILINE):
+        if path:
+            lines = found.setdefault(path, [])
+        elif count != "0":
+            lines.append(range(int(first), int(first) + int(count or 1)))
+    return found
+
+
+def new_lines(root: str) -> dict[str, list[range]]:
+    """The lines of C++ that were written after FIRST_CHECKED; all lines, in a clone that lacks this commit."""
+    base = git(root, "rev-list", "--ignore-missing", "--no-walk", FIRST_CHECKED, "--").strip() or EMPTY_TREE
+    found = added_lines(git(root, "diff", "--no-color", "--no-ext-diff", "--dst-prefix=b/", "-M", "-l0", "-U0", base, "--", "*.h", "*.cc"))
+    untracked = git(root, "ls-files", "--others", "--exclude-standard", "--", "*.h", "*.cc").splitlines()
+    return found | {path: [range(1, 1_000_000)] for path in untracked}
+
+
+def line_filter(lines: dict[str, list[range]]) -> str:
+    """The option that limits clang-tidy's findings to these lines."""
+    files = [{"name": f"/{path}", "lines": [[part[0], part[-1]] for part in parts]} for path, parts in lines.items() if parts]
+    # An empty list would accept every file.
+    return "--line-filter=" + json.dumps(files or [{"name": "/no file"}], separators=(",", ":"))
 
 
 def reached(includes: dict[str, list[str]], path: str) -> set[str]:
@@ -132,7 +162,7 @@ def colliding(errors: str, directory: str, paths: list[str]) -> list[str]:
 class Checker:
     """Checks sources together, several files at a time, until all are done or the time is over."""
 
-    def __init__(self, tool: str, commands: dict[str, Command], paths: list[str], minutes: float) -> None:
+    def __init__(self, tool: list[str], commands: dict[str, Command], paths: list[str], minutes: float) -> None:
         self.tool = tool
         self.commands = commands
         self.waiting = list(paths)
@@ -172,7 +202,7 @@ class Checker:
                 self.waiting[:0] = others
         config = os.path.join(common.default_root(), ".clang-tidy")
         trees = "|".join(common.TREES)
-        done = self.run([self.tool, "--quiet", f"--config-file={config}", "--checks=-bugprone-suspicious-include",
+        done = self.run([*self.tool, "--quiet", f"--config-file={config}", "--checks=-bugprone-suspicious-include",
                          f"--header-filter=.*/({trees})/.*", name, "--", *command.flags], command.directory)
         text = "\n".join(line for line in (done.stdout + done.stderr).splitlines() if not NOISE.match(line))
         with self.lock:
@@ -189,7 +219,7 @@ class Checker:
                         self.missed += paths
 
 
-def run(tool: str, commands: dict[str, Command], paths: list[str], jobs: int, minutes: float) -> int:
+def run(tool: list[str], commands: dict[str, Command], paths: list[str], jobs: int, minutes: float) -> int:
     checker = Checker(tool, commands, paths, minutes)
     with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
         for worker in [pool.submit(checker.work) for _ in range(jobs)]:
@@ -198,7 +228,7 @@ def run(tool: str, commands: dict[str, Command], paths: list[str], jobs: int, mi
     if missed:
         print(f"tidy: {minutes:g} minutes are over; not reached:", *missed, sep="\n  ")
     print(f"tidy: {len(paths) - len(missed)} of {len(paths)} sources, {'findings above' if checker.failed else 'no finding'}")
-    return 1 if checker.failed else 0
+    return 1 if checker.failed or missed else 0
 
 
 def compiled(root: str, build: str) -> dict[str, Command]:
@@ -227,7 +257,7 @@ def self_test() -> int:
     def outcome(tool: str, minutes: float) -> tuple[int, bool]:
         commands = {"a.cc": Command("/", "true", ()), "b.cc": Command("/", "true", ("-O2",))}
         with contextlib.redirect_stdout(io.StringIO()) as said:
-            return run(tool, commands, ["a.cc", "b.cc"], 2, minutes), "not reached:\n  a.cc\n  b.cc" in said.getvalue()
+            return run([tool], commands, ["a.cc", "b.cc"], 2, minutes), "not reached:\n  a.cc\n  b.cc" in said.getvalue()
 
     def changed_beside_other_bytes() -> list[str]:
         with tempfile.TemporaryDirectory() as root:
@@ -242,6 +272,7 @@ def self_test() -> int:
 
     flags = command_of("/b", "/usr/bin/env A=g++ ccache /usr/bin/clang++ -I/x -O2 -MD -MT a.o -MF a.d -o a.o -c ../a.cc")
     errors = "../p/b.cc:3:5: error: redefinition of 'F'\n/p/a.cc:3:5: note: previous definition is here\n"
+    hunks = "+++ b/a.h\n@@ -3 +3 @@\n@@ -5 +4,0 @@\n@@ -8,0 +8,2 @@\n+++ b/b.h\n@@ -5 +4,0 @@\n"
 
     cases = [
         ("a changed line", diff("-int a;", "+int b;") == {"core/b.cc"}),
@@ -262,7 +293,8 @@ def self_test() -> int:
         ("nobody knows who", colliding("", "/b", ["/p/a.cc", "/p/b.cc", "/p/c.cc"]) == ["/p/c.cc"]),
         ("a finding", outcome("false", 1) == (1, False)),
         ("none", outcome("true", 1) == (0, False)),
-        ("no time left", outcome("false", 0) == (0, True)),
+        ("no time left", outcome("true", 0) == (1, True)),
+        ("only added lines are reported", line_filter(added_lines(hunks)) == '--line-filter=[{"name":"/a.h","lines":[[3,3],[8,9]]}]'),
     ]
     return common.self_test("tidy", cases)
 
@@ -275,7 +307,7 @@ def main() -> int:
     parser.add_argument("--tool", default="clang-tidy")
     parser.add_argument("--all", action="store_true", help="every source")
     parser.add_argument("--commits", type=int, default=0, help="how many to go back (default: %(default)s)")
-    parser.add_argument("--minutes", type=float, default=float("inf"), help="when to stop (default: at the end)")
+    parser.add_argument("--minutes", type=float, default=float("inf"), help="fail if it takes longer (default: no limit)")
     parser.add_argument("--jobs", type=int, default=os.cpu_count() or 1)
     parser.add_argument("--list", action="store_true", help="only name the sources")
     arguments = parser.parse_args()
@@ -291,7 +323,11 @@ def main() -> int:
         return 0
     os.chdir(arguments.root)
     absolute = {os.path.abspath(path): command for path, command in commands.items()}
-    return run(arguments.tool, absolute, [os.path.abspath(path) for path in sources], arguments.jobs, arguments.minutes)
+    # The filter can be longer than the kernel's limit for one argument.
+    with tempfile.NamedTemporaryFile("w", encoding="utf-8") as options:
+        print(shlex.quote(line_filter(new_lines("."))), file=options, flush=True)
+        tool = [arguments.tool, f"@{options.name}"]
+        return run(tool, absolute, [os.path.abspath(path) for path in sources], arguments.jobs, arguments.minutes)
 
 
 if __name__ == "__main__":
