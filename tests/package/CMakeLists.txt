@@ -13,6 +13,8 @@ endfunction()
 
 gossamer_package_test(install Install)
 gossamer_package_test(deb DebianPackages)
+gossamer_package_test(archive Archive)
+set_tests_properties(package_archive PROPERTIES RUN_SERIAL ON)  # it runs the build
 gossamer_package_test(subproject Subproject)
 string(TOUPPER "${CMAKE_BUILD_TYPE}" type)
 string(REGEX MATCH "-O[1-3gs]" optimized "${CMAKE_CXX_FLAGS_${type}}")
@@ -23,4 +25,6 @@ gossamer_add_ctest(package_hardening
 # These compile the last commit from scratch.
 gossamer_package_test(git_clone GitClone slow)
 gossamer_package_test(fetch_content FetchContent slow)
-set_tests_properties(package_git_clone package_fetch_content PROPERTIES RUN_SERIAL ON)
+gossamer_add_ctest(package_bare_debian
+  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/bare_debian_test.py" "${PROJECT_BINARY_DIR}" LABELS tools slow TIMEOUT 7200)
+set_tests_properties(package_git_clone package_fetch_content package_bare_debian PROPERTIES RUN_SERIAL ON)

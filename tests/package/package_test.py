@@ -111,11 +111,13 @@ class DebianPackages(Case):
         self.assertEqual(packages.keys(), {"gossamer", "gossamer-server", "libgossamer-dev"})
         # Fails if a dependency does not exist.
         self.run_program("apt-get", "install", "--simulate", "--no-install-recommends", "--allow-downgrades", *packages.values())
+        self.run_program("lintian", "--fail-on", "error", *packages.values())
         for name, file in packages.items():
             self.run_program("dpkg-deb", "--extract", file, self.work / name)
 
         fields = self.run_program("dpkg-deb", "--field", packages["gossamer"], "Version", "Depends")
         self.assertRegex(fields, r"Version: \d+\.\d+\.\d+.*\nDepends: .*libc6")
+        self.run_program("gunzip", "gossamer/usr/share/man/man1/gossamer-sim.1.gz")
         self.assert_simulator_works(self.work / "gossamer/usr", quickstart_digest(SOURCE))
 
         depends = self.run_program("dpkg-deb", "--field", packages["gossamer-server"], "Depends")
@@ -130,6 +132,23 @@ class DebianPackages(Case):
                                                  "--nosuch", "1", expected=2))
 
         self.assert_files(self.work / "libgossamer-dev/usr", ["include/gossamer/sim/model/world.h"])
+
+
+class Archive(Case):
+    def test_archive(self):
+        self.run_program("cmake", "--build", build, "--target", "archive")
+        folder = self.work / "any folder"
+        folder.mkdir()
+        self.run_program("tar", "xf", max(build.glob("gossamer-*.tar.gz"), key=os.path.getmtime), "--strip-components=1", "-C", folder)
+        simulator, server = folder / "bin/gossamer-sim", folder / "bin/gossamer-server"
+        for program in (simulator, server):
+            needed = set(re.findall(r"\(NEEDED\).*\[(lib.*)\]", self.run_program("readelf", "--dynamic", program)))
+            self.assertEqual(needed - {"libm.so.6"}, {"libc.so.6", "libcrypto.so.3", "libssl.so.3"})
+        self.assertIn(f"Digest: {quickstart_digest(SOURCE)}\n", self.run_program(simulator, "run", folder / "scenarios/quickstart.yaml"))
+        # Scripts depend on C++ exceptions, and so on the statically linked runtime.
+        self.run_program(sys.executable, SOURCE / "tests/interop/scripts_test.py", server, simulator)
+        self.run_program(sys.executable, SOURCE / "tools/lint/pages.py", "--root", folder)
+        self.assert_files(folder, ("LICENSE", "third_party/licenses/libabsl-dev", "tools/gossamer_server/package/server.conf"))
 
 
 class Subproject(Case):

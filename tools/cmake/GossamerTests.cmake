@@ -2,6 +2,11 @@
 
 include_guard(GLOBAL)
 
+# A keyword without a value means the default under either behavior.
+if(POLICY CMP0174)
+  cmake_policy(SET CMP0174 NEW)
+endif()
+
 # gossamer_depend_on_command(<target> <argument>...): on the program, if it is a target, and on every $<TARGET_FILE:>.
 function(gossamer_depend_on_command target program)
   string(REGEX MATCHALL "TARGET_FILE:[^>]+" needed "${ARGN}")
