@@ -2,22 +2,24 @@
 # The part of tools/dev that installs packages.
 # shellcheck disable=SC2034  # variables are shared with tools/dev
 
-# What each kind of work needs, as Debian 12 names it.
+# What each kind of work needs, by the names that Debian 12 and 13 share.
 packages_libraries=(libabsl-dev libprotobuf-dev libcli11-dev nlohmann-json3-dev libyaml-cpp-dev liblua5.1-0-dev libasio-dev libssl-dev
   libjemalloc-dev)
 packages_build=(
   g++ cmake ninja-build ccache mold python3 protobuf-compiler "${packages_libraries[@]}" libgtest-dev libgmock-dev libbenchmark-dev)
 packages_servers=(redis-server redis-tools openssl)
-packages_test=(clang-format-14 shellcheck flake8 mypy python3-jsonschema python3-yaml python3-prometheus-client python3-junitparser
+packages_basic=(redis-tools)
+packages_test=(clang-format shellcheck flake8 mypy python3-jsonschema python3-yaml python3-prometheus-client python3-junitparser
   python3-markdown-it mandoc zsh fish tshark dpkg-dev file chromium "${packages_servers[@]}" python3-redis iproute2
-  curl git parallel rsync eslint node-css-tree)
+  curl git parallel rsync eslint node-css-tree lintian)
 # npm comes with Node wherever that was installed otherwise; Debian's would fight with it.
 command -v npm >/dev/null || packages_test+=(nodejs npm)
+packages_slow=(debootstrap)
 packages_picture=(chromium fonts-inter)
 packages_package=(dpkg-dev file)
 packages_arm64=(g++-aarch64-linux-gnu qemu-user mmdebstrap umoci)
-packages_clang=(clang libclang-rt-14-dev)
-packages_lint=(clang-tidy-14)
+packages_clang=(clang libclang-rt-dev)
+packages_lint=(clang-tidy git)
 packages_coverage=(gcovr)
 packages_simulators=(libns3-dev libsimgrid-dev)
 
@@ -46,7 +48,7 @@ remedy() {
     *'Failed to fetch'* | *'Temporary failure resolving'* | *'Could not resolve'* | *'Unable to fetch'*)
       echo "${sudo}apt-get update    # once it reaches the servers that /etc/apt names" ;;
     *'Unable to locate package'* | *'no installation candidate'*)
-      echo "${sudo}apt-get update    # the names are those of Debian 12: elsewhere install what corresponds" ;;
+      echo "${sudo}apt-get update    # the names are those of Debian: elsewhere install what corresponds" ;;
     *) echo "${sudo}apt-get install $*" ;;
   esac
 }
@@ -94,13 +96,16 @@ Then run the same command again. GOSSAMER_INSTALL=no goes on with what is instal
 
 # The libraries for tools/cmake/arm64.cmake. They are only unpacked, so nothing of them runs.
 make_sysroot() {
-  local sysroot=build/arm64-sysroot
+  local sysroot=build/arm64-sysroot release
+  # They must match this machine's protoc and cross compiler.
+  release=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
   [[ ! -d $sysroot/usr/include/jemalloc ]] || return 0
   say "unpack Debian's libraries for arm64 into $sysroot"
   rm -rf "$sysroot.new"
   mkdir -p "$sysroot.new"
   mmdebstrap --quiet --variant=extract --skip=output/dev,check/qemu --architectures=arm64 \
-    --include="${packages_libraries[*]} libgtest-dev libgmock-dev" bookworm - | tar -x -C "$sysroot.new"
+    --include="${packages_libraries[*]} libgtest-dev libgmock-dev" "$release" - | tar -x -C "$sysroot.new" ||
+    fail "cannot unpack the libraries for arm64"
   rm -rf "$sysroot"
   mv "$sysroot.new" "$sysroot"
 }
@@ -120,5 +125,5 @@ packages_for() {
 
 command_install_deps() {
   install "${packages_build[@]}" "${packages_test[@]}" "${packages_clang[@]}" "${packages_lint[@]}" \
-    "${packages_coverage[@]}" "${packages_arm64[@]}" "${packages_simulators[@]}" "${packages_picture[@]}"
+    "${packages_coverage[@]}" "${packages_arm64[@]}" "${packages_simulators[@]}" "${packages_picture[@]}" "${packages_slow[@]}"
 }

@@ -32,8 +32,8 @@ FAILURES = {
         "E: Unable to locate package g++",
         r"apt-get update +# once it reaches the servers"),
     "an unknown package": (
-        "E: Unable to locate package clang-format-14",
-        r"apt-get update +# the names are those of Debian 12"),
+        "E: Unable to locate package clang-format",
+        r"apt-get update +# the names are those of Debian"),
     "a full disk": (
         "E: You don't have enough free space in /var/cache/apt/archives/.",
         r"apt-get clean +# or free space"),
