@@ -47,6 +47,9 @@ gossamer_require(yaml-cpp::yaml-cpp libyaml-cpp-dev)
 include("${CMAKE_CURRENT_LIST_DIR}/GossamerLua.cmake")
 gossamer_require(Lua::lua liblua5.1-0-dev)
 
+find_package(OpenSSL 3 QUIET)
+gossamer_require(OpenSSL::SSL libssl-dev)
+
 find_package(Threads REQUIRED)
 
 if(GOSSAMER_TESTS)

@@ -8,9 +8,6 @@ target_include_directories(gossamer_asio SYSTEM INTERFACE "${GOSSAMER_ASIO_INCLU
 target_compile_definitions(gossamer_asio INTERFACE ASIO_STANDALONE ASIO_NO_DEPRECATED)
 target_link_libraries(gossamer_asio INTERFACE Threads::Threads)
 
-find_package(OpenSSL 3 QUIET)
-gossamer_require(OpenSSL::SSL libssl-dev)
-
 add_library(gossamer_server_tool STATIC
   bus/bus_calls.h
   bus/bus_host.cc bus/bus_host.h

@@ -46,9 +46,6 @@ target_link_libraries(gossamer_sim_arguments
 gossamer_reuse_pch(gossamer_sim_arguments)
 gossamer_cold(gossamer_sim_arguments)
 
-find_package(OpenSSL 3 QUIET)
-gossamer_require(OpenSSL::SSL libssl-dev)
-
 gossamer_program(gossamer-sim
   SOURCES
     cli/command_files.cc
