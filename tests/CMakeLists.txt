@@ -5,6 +5,10 @@ endif()
 
 include(suites.cmake)
 
+# As a compiler option, the path would keep clones from sharing any test in the compiler cache.
+file(CONFIGURE OUTPUT "${PROJECT_BINARY_DIR}/gen/for_tests/tests/source_dir.h"
+  CONTENT "#pragma once\n#define GOSSAMER_SOURCE_DIR \"@PROJECT_SOURCE_DIR@\"\n" @ONLY)
+
 # Mirrors the sources: tests/core/base tests core/base. A directory joins as soon as it has a CMakeLists.txt.
 gossamer_subdirectories(
   support

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "core/cluster/cluster_node.h"
+#include "tests/source_dir.h"
 
 namespace gossamer {
 namespace {

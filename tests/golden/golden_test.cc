@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "core/bus/codec.h"
+#include "tests/source_dir.h"
 
 namespace gossamer {
 namespace {

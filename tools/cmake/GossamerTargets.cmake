@@ -65,11 +65,13 @@ function(gossamer_layer name)
 endfunction()
 
 # gossamer_cold(<target>): code that runs once per command or per run, not per event or request. Where the build optimizes
-# fully it gets -O1, which compiles in about 70 % of the time.
+# fully it gets -O1, which compiles in about 70 % of the time. Under sanitizers it gets -O0.
 function(gossamer_cold target)
   string(TOUPPER "${CMAKE_BUILD_TYPE}" type)
   if(CMAKE_CXX_FLAGS_${type} MATCHES "-O[23]")
     target_compile_options(${target} PRIVATE -O1)
+  elseif(GOSSAMER_SANITIZE AND NOT GOSSAMER_FUZZ)
+    target_compile_options(${target} PRIVATE -O0)
   endif()
 endfunction()
 
@@ -192,5 +194,5 @@ function(gossamer_test_flags target)
     set(level -O0)
   endif()
   target_compile_options(${target} PRIVATE ${level})
-  target_compile_definitions(${target} PRIVATE "GOSSAMER_SOURCE_DIR=\"${PROJECT_SOURCE_DIR}\"")
+  target_include_directories(${target} PRIVATE "${PROJECT_BINARY_DIR}/gen/for_tests")
 endfunction()

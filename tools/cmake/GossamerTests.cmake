@@ -72,7 +72,7 @@ endfunction()
 
 # gossamer_test(<name> SOURCES ... [DEPS ...] [LABELS ...] [TIMEOUT s] [ARGS ...] [DATA] [NO_MAIN])
 # One GoogleTest program and one ctest entry of the same name, which prints failing cases only. LABELS defaults to unit.
-# DATA: it reads files of the repository and runs from its root (GOSSAMER_SOURCE_DIR is defined in every test).
+# DATA: it reads files of the repository and runs from its root ("tests/source_dir.h" defines GOSSAMER_SOURCE_DIR).
 function(gossamer_test name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "DATA;NO_MAIN" "TIMEOUT" "SOURCES;DEPS;LABELS;ARGS")
   gossamer_check_arguments(gossamer_test "${name}" ${arg_UNPARSED_ARGUMENTS})

@@ -20,12 +20,18 @@ if(NOT CMAKE_CXX_COMPILER_ID MATCHES "^(GNU|Clang|AppleClang)$")
   message(FATAL_ERROR "Gossamer needs g++ 12 or newer, or clang++ 14 or newer; found ${CMAKE_CXX_COMPILER_ID}")
 endif()
 
+# ccache makes the paths below its base directory relative, so that clones in different directories share its results.
+set(ccache_base "")
+if(PROJECT_IS_TOP_LEVEL AND CMAKE_GENERATOR STREQUAL "Ninja" AND NOT GOSSAMER_COVERAGE)
+  set(ccache_base "CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}" CCACHE_NOHASHDIR=1)
+endif()
+
 if(GOSSAMER_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   find_program(GOSSAMER_CCACHE_PROGRAM ccache)
   if(GOSSAMER_CCACHE_PROGRAM)
     # Precompiled headers defeat ccache unless it is told that their timestamps and macros may be trusted.
     set(CMAKE_CXX_COMPILER_LAUNCHER
-      "${CMAKE_COMMAND}" -E env
+      "${CMAKE_COMMAND}" -E env ${ccache_base}
       "CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime"
       "${GOSSAMER_CCACHE_PROGRAM}")
   endif()
@@ -64,6 +70,10 @@ target_compile_options(gossamer_flags INTERFACE
 if(NOT GOSSAMER_COVERAGE)
   # No build path in any binary, message or __FILE__ (gcovr, though, wants the sources where they are).
   target_compile_options(gossamer_flags INTERFACE "-ffile-prefix-map=${PROJECT_SOURCE_DIR}/=")
+endif()
+if(ccache_base)
+  file(RELATIVE_PATH sources "${PROJECT_BINARY_DIR}" "${PROJECT_SOURCE_DIR}/")
+  target_compile_options(gossamer_flags INTERFACE "-ffile-prefix-map=${sources}=")
 endif()
 
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "tests/core/cluster/twin_cluster.h"
+#include "tests/source_dir.h"
 
 namespace gossamer {
 namespace {

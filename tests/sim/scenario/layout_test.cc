@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/scenario/layout/node_names.h"
+#include "tests/source_dir.h"
 
 namespace gossamer::sim {
 namespace {

@@ -10,6 +10,7 @@
 
 #include "core/cluster/text/nodes_conf.h"
 #include "sim/scenario/layout/layout.h"
+#include "tests/source_dir.h"
 
 namespace gossamer::sim {
 namespace {

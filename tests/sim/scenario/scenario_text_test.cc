@@ -12,6 +12,7 @@
 #include "core/cluster/text/nodes_conf.h"
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/load/study.h"
+#include "tests/source_dir.h"
 
 namespace gossamer::sim {
 namespace {

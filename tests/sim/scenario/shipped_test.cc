@@ -16,6 +16,7 @@
 #include "sim/scenario/load/loader.h"
 #include "sim/scenario/load/study.h"
 #include "sim/scenario/schema/schema_table.h"
+#include "tests/source_dir.h"
 
 namespace gossamer::sim {
 namespace {

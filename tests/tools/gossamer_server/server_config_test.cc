@@ -8,6 +8,7 @@
 #include "core/config/cpu_list.h"
 #include "core/config/directives.h"
 #include "gtest/gtest.h"
+#include "tests/source_dir.h"
 #include "tools/gossamer_server/os/local_files.h"
 
 namespace gossamer::server {

@@ -15,6 +15,7 @@
 #include "core/base/strings.h"
 #include "tests/core/cluster/cluster_fixture.h"
 #include "tests/core/cluster/resp_text.h"
+#include "tests/source_dir.h"
 
 namespace gossamer {
 namespace {

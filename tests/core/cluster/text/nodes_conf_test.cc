@@ -14,6 +14,7 @@
 #include "core/cluster/text/node_line.h"
 #include "core/cluster/text/nodes_lines.h"
 #include "tests/core/cluster/resp_text.h"
+#include "tests/source_dir.h"
 
 namespace gossamer {
 namespace {
