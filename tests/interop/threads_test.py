@@ -66,6 +66,15 @@ class ThreadsTest(case.Case):
         at_once(CLIENTS, count)
         self.assertEqual(server("GET", "shared"), str(CLIENTS * rounds * ahead))
 
+    def test_clients_that_announce_a_replica_stay_on_their_threads(self):
+        """The data thread polls their output from REPLCONF on, while their own threads write it. ThreadSanitizer checks this."""
+        clients = self.clients(self.alone())
+
+        def count(number):
+            clients[number]("REPLCONF", "listening-port", 7000 + number)
+            self.assertEqual([clients[number]("INCR", number) for _ in range(500)], list(range(1, 501)))
+        at_once(len(clients), count)
+
     def test_what_one_client_does_to_another(self):
         server = self.alone()
         clients = self.clients(server)

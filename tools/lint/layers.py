@@ -188,7 +188,8 @@ def check_text(root: str | None, path: str, text: str, findings: common.Findings
             findings.add(path, line, "layer", problem)
         if name.endswith(".cc"):
             findings.add(path, line, "include-source", "a source file is not included")
-        if root and not name.endswith(".pb.h") and not os.path.exists(os.path.join(root, name)):
+        generated = name.endswith(".pb.h") or name == "tests/source_dir.h"
+        if root and not generated and not os.path.exists(os.path.join(root, name)):
             findings.add(path, line, "include-path", f'"{name}": no such file from the root of the repository')
         edges.setdefault(module_of(path), {}).setdefault(module_of(name), f"{path}:{line}")
 

@@ -72,8 +72,9 @@ class Commands(Case):
     def assert_picture(self, name):
         self.assertIn("<circle", (self.root / "build" / name).read_text())
 
-    def test_demo_answers_for_six_nodes_and_then_starts_the_storm(self):
-        self.assertRegex(self.dev("demo --stop-at 100ms", INCONCLUSIVE), r"(?s) 6 nodes .*Verdict: pass\n.* 1,998 nodes ")
+    def test_demo_audits_answers_for_six_nodes_and_then_starts_the_storm(self):
+        self.assertRegex(self.dev("demo --stop-at 100ms", INCONCLUSIVE), r"(?s)Lose zone .* 6 nodes, .*Verdict: pass\n.* 1,998 nodes ")
+        self.assertIn("Lose zone", (self.root / "build/audit.html").read_text())
 
     def test_study(self):
         self.dev("study --cell size=n100,loss=kill,knob=default --seeds 1..2")
