@@ -35,7 +35,6 @@ constexpr std::string_view kAccepts = "Up to 64 connections are accepted between
 constexpr std::string_view kNoRdma = "There is no RDMA transport.";
 constexpr std::string_view kForValkeyTests = "It is for debugging Valkey itself.";
 constexpr std::string_view kNoModules = "Modules cannot be loaded.";
-constexpr std::string_view kGossip = "The rule set determines how much gossip is sent.";
 constexpr std::string_view kRemoved = "Valkey no longer has it either.";
 
 constexpr std::array<std::string_view, 2> kSaveBehaviors = {"sync", "best-effort"};
@@ -60,8 +59,6 @@ constexpr Directive kInactiveDirectives[] = {
     Missing(Unchecked("bio-cpulist").Fixed(), "", "server-cpulist applies to all threads."),
     Meaningless(Choice("cluster-config-save-behavior", kSaveBehaviors), "sync",
                 "nodes.conf is saved in the background, and a failed save is retried."),
-    Missing(Integer("cluster-message-gossip-perc", 1, 100).Hidden(), "10", kGossip),
-    Missing(Integer("cluster-ping-interval", 0, INT64_MAX).Hidden(), "0", kGossip),
     Meaningless(Flag("crash-memcheck-enabled"), "yes", "A crash report includes no memory test."),
     Meaningless(Unchecked("debug-context").Hidden(), "", kForValkeyTests),
     Missing(Flag("dual-channel-replication-enabled"), "no", "A full sync uses one connection."),

@@ -256,6 +256,14 @@ std::string GetTitleTemplate(const ServerConfig& config) {
 
 using C = ServerConfig;
 
+// Valkey accepts longer intervals than the cluster core, whose limit is 24 days.
+absl::Status SetPingInterval(const Words& words, ServerConfig* config) {
+  const auto ms = ReadInteger(words[0], 0, INT64_MAX);
+  if (ms.ok()) config->cluster.ping_interval = Millis(std::min<int64_t>(*ms, INT32_MAX));
+  return ms.status();
+}
+
+// A row takes precedence over the cluster option of the same name, so it must set that option.
 constexpr Directive kServerDirectives[] = {
     Choice<&C::acl_all_channels>("acl-pubsub-default", kChannelDefaults),
     AnyText<&C::acl_file>("aclfile").Fixed(),
@@ -268,6 +276,13 @@ constexpr Directive kServerDirectives[] = {
     Memory<&C::query_limit_bytes>("client-query-buffer-limit", 1 << 20),
     AnyText<&C::nodes_conf>("cluster-config-file").Fixed(),
     Flag<&C::cluster_enabled>("cluster-enabled").Fixed(),
+    Integer<&C::cluster, &ClusterOptions::gossip_percent>("cluster-message-gossip-perc", 1, 100)
+        .Hidden()
+        .Lenient(),
+    Custom("cluster-ping-interval", "0 or more", SetPingInterval,
+           [](const C& c) { return std::to_string(c.cluster.ping_interval.ms()); })
+        .Hidden()
+        .Lenient(),
     Integer<&C::bus_port>("cluster-port", 0, UINT16_MAX).Fixed(),
     Flag<&C::logs_crashes>("crash-log-enabled").Lenient(),
     Flag<&C::daemonize>("daemonize").Fixed().Lenient(),

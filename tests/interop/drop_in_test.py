@@ -5,6 +5,7 @@ usage: drop_in_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 """
 
 import contextlib
+import itertools
 import os
 import pathlib
 import signal
@@ -13,7 +14,7 @@ import subprocess
 import time
 
 import case
-from servers import PATIENCE, Client, Reply, free_ports, info, memory_kb, request, until
+from servers import PATIENCE, Client, Reply, free_ports, info, memory_kb, request, until, until_agree
 
 
 class DropIn(case.Case):
@@ -147,6 +148,42 @@ class Process(DropIn):
             time.sleep(0.1)
         self.assertEqual(info(server)["connected_clients"], "3")
         self.assertRaises(ConnectionError, idle, "PING")
+
+
+class Gossip(DropIn):
+    """Each test compares configured nodes with one that has the default, so it does not depend on the machine's speed."""
+
+    def cluster(self, size, name, value, **options):
+        """Returns three nodes that got the directive from a file, an argument and CONFIG SET, and one node without it."""
+        def start(**more):
+            # An explicit timeout leaves out the fleet's own ping interval.
+            return self.fleet.ours(timeout_ms=3600000, **options, **more)
+        file = self.home / "server.conf"
+        file.write_text(f"{name} {value}\n")
+        nodes = [start(config_file=file), start(**{name: value}), *(start() for _ in range(size - 2))]
+        nodes[2]("CONFIG", "SET", name, value)
+        for one, other in itertools.combinations(nodes, 2):
+            one("CLUSTER", "MEET", other.address, other.port)
+        until_agree(nodes, "the nodes to meet")
+        for node in nodes:
+            node("CONFIG", "RESETSTAT")
+        return nodes[:3], nodes[3]
+
+    def test_ping_interval(self):
+        def pings(node):
+            return int(node.info().get("cluster_stats_messages_ping_sent", 0))
+        configured, default = self.cluster(4, "cluster-ping-interval", 1)
+        until(lambda: min(map(pings, configured)) > 3 * pings(default) + 20, "more frequent pings")
+
+    def test_gossip_percentage(self):
+        def message_bytes(node):
+            until(lambda: int(node.info()["cluster_stats_messages_sent"]) >= 50, "enough messages for an average")
+            stats = node.info()
+            return int(stats["cluster_stats_bytes_sent"]) / int(stats["cluster_stats_messages_sent"])
+        # With seven nodes, a message has up to five gossip entries instead of three.
+        entry_bytes = 104
+        configured, default = self.cluster(7, "cluster-message-gossip-perc", 100, cluster_ping_interval=1)
+        until(lambda: min(map(message_bytes, configured)) > message_bytes(default) + entry_bytes, "larger messages")
 
 
 class Replicas(DropIn):

@@ -96,6 +96,16 @@ TEST(ServerConfig, EveryDirectiveTakesItsDefaultAndSaysWhyItIsNotObeyed) {
   }
 }
 
+TEST(ServerConfig, NoDirectiveShadowsAClusterOption) {
+  for (const OptionInfo& option : OptionInfos()) {
+    if (!option.used() || FindDirective(option.name) == nullptr) continue;
+    ServerConfig config;
+    const std::string value = std::to_string(option.max);
+    EXPECT_EQ(SetDirective(std::string(option.name), value, &config), absl::OkStatus());
+    EXPECT_EQ(OptionText(option.name, config.cluster), value) << option.name;
+  }
+}
+
 TEST(ServerConfig, WhatIsNotObeyedIsNamedOnce) {
   ServerConfig config;
   ASSERT_EQ(ApplyConfigText("activedefrag YES\nactiverehashing yes\nhz banana\n", "x", LocalFiles(),
