@@ -6,6 +6,7 @@
 
 #include <cstdlib>
 #include <fstream>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -42,6 +43,24 @@ TEST_F(CliTest, HelpOfEveryCommand) {
     for (const std::string_view line : SplitWords(result.out, "\n")) EXPECT_LE(line.size(), 100u);
   }
   EXPECT_THAT(Run("run --help").out, HasSubstr("--transport typed|wire|shadow"));
+}
+
+// FILE is the default name of a value. The manual page has the options of all commands.
+TEST_F(CliTest, OnlyFilesAreCalledFile) {
+  const std::vector<std::string_view> files = SplitWords(
+      "baseline cacert cert check csv events from-inputs html json junit key kubernetes markdown "
+      "out pcap perfetto points prometheus record samples save-baseline");
+  std::string page = Run("man").out;
+  std::erase(page, '\\');
+  std::set<std::string_view> found;
+  for (const std::string_view line : SplitWords(page, "\n")) {
+    const size_t end = line.find("fR fIFILE");
+    const size_t dashes = line.rfind("--", end);
+    if (end == line.npos || dashes == line.npos) continue;
+    found.insert(line.substr(dashes + 2, end - dashes - 2));
+  }
+  EXPECT_THAT(found, ::testing::UnorderedElementsAreArray(files));
+  EXPECT_THAT(Run("audit --help").out, HasSubstr("--pass PASSWORD"));
 }
 
 TEST_F(CliTest, ColoursAreAskedForOrOnATerminal) {
