@@ -68,6 +68,7 @@ class ReplayTest(case.Case):
             done = replay(log)
             self.assertEqual(done.returncode, 4, done.stdout)
             self.assertRegex(done.stdout, r"different from input \d+ on \(")
+            self.assertIn("another version", done.stdout)
             # A log that is cut between two records looks whole.
             with open(log, "wb") as cut:
                 cut.write(b"".join(records[:len(records) // 2])[:-1])

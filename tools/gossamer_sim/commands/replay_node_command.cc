@@ -24,6 +24,10 @@ void PrintDifference(const ReplayedNode& node) {
     std::printf("  %s\n", effect.c_str());
   }
   if (node.difference_effects.empty()) std::puts("  nothing");
+  // The log does not name the version that wrote it.
+  std::puts(
+      "note: if another version of the server wrote this log, its rules may differ;\n"
+      "      replay it with the gossamer-sim of that version");
 }
 
 }  // namespace
