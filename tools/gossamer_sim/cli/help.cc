@@ -157,6 +157,7 @@ constexpr std::pair<std::string_view, std::string_view> kValueNames[] = {
     {"--series", "AXIS"},
     {"--min-nodes", "N"},
     {"--max-nodes", "N"},
+    {"--min-seed", "N"},
     {"--max-seed", "N"},
     {"--depth", "1|2"},
     {"--library", "LIBRARY"},
