@@ -89,7 +89,7 @@ class Quick(Incident):
         self.assertEqual(self.scenario(f"{self.primary.directory}/inputs.1")["timeline"][0]["action"], "failover")
 
     def test_log_of_a_release(self):
-        scenario = self.scenario(os.path.join(case.HERE, "../released/358e2e1/inputs"))
+        scenario = self.scenario(os.path.join(case.HERE, "../released/358e2e1/stored/inputs"))
         self.assertIn("myself", scenario["cluster"]["start"]["cluster_nodes"])
 
     def test_errors(self):

@@ -38,8 +38,12 @@ class Chart(unittest.TestCase):
         jsonschema.Draft7Validator.check_schema(self.schema)
         jsonschema.validate(self.values, self.schema)
 
-    def test_values_of_a_release_follow_the_schema(self):
-        jsonschema.validate(yaml.safe_load(read(ROOT, "tests/released/402731e/stored/values.yaml")), self.schema)
+    def test_values_of_every_release_follow_the_schema(self):
+        paths = sorted(glob.glob(os.path.join(ROOT, "tests/released/*/stored/values.yaml")))
+        self.assertTrue(paths)
+        for path in paths:
+            with self.subTest(path):
+                jsonschema.validate(yaml.safe_load(read(path)), self.schema)
 
     def test_schema_refuses(self):
         for change in ({"shards": 2}, {"shard": 3}, {"memory": "2 GB"}, {"persistence": {"mode": "disk"}},

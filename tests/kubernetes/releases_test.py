@@ -7,6 +7,7 @@ No pod runs: the test decides how a job ends. helm_test.py has the servers.
 """
 
 import contextlib
+import glob
 import os
 import re
 import subprocess
@@ -85,6 +86,10 @@ class Rendered(unittest.TestCase):
         self.assertEqual(rendered(*(f"--set=syncReplication.{value}" for value in values.split())), (
             ["sync-replication yes", "min-sync-replicas 1", "sync-replica-timeout 2000000", "sync-witnesses 3", "sync-reads confirmed"],
             "yes"))
+
+    def test_values_of_every_release_render(self):
+        for path in glob.glob(os.path.join(ROOT, "tests/released/*/stored/values.yaml")):
+            self.assertTrue(render("StatefulSet", "--values", path), path)
 
     def test_sync_replication_refuses_values_that_cannot_work(self):
         for values, reason in (("replicas=0", "needs replicas"), ("syncReplication.minReplicas=2", "needs replicas"),

@@ -1,4 +1,4 @@
-"""gossamer-server opens the files of the release 402731e, and still has its commands, directives and INFO fields.
+"""gossamer-server opens the files of every release, and still has its commands, directives and INFO fields.
 
 Called like the tests in tests/interop, with that directory in PYTHONPATH.
 """
@@ -7,12 +7,14 @@ import contextlib
 import hashlib
 import json
 import pathlib
+import re
 import shutil
+import tempfile
 
 import case
 import servers
+from releases import for_each
 
-RELEASE = pathlib.Path(__file__).resolve().parent / "402731e"
 BACKUP = pathlib.Path(case.HERE, "../../tools/gossamer_server/backup.py")
 
 
@@ -42,43 +44,121 @@ def contents(server, databases):
     return found
 
 
+def sync_info(server):
+    return dict(line.split(":", 1) for line in server("INFO", "sync").splitlines() if ":" in line)
+
+
+def is_in_sync(server):
+    info = sync_info(server)
+    return info.get("sync_in_sync_copies") == "2" and info["sync_state"] != "waiting" and not info["sync_missing"]
+
+
+def identity(server):
+    return {"id": server.id, "record": sync_info(server).get("sync_record_id"), "keys": server("DBSIZE")}
+
+
+def ask_owner(nodes, *command):
+    """The reply of the node that serves the command's key, as soon as one does."""
+    replies, errors = [], {}
+
+    def serves(node):
+        try:
+            replies.append(node(*command))
+        except servers.Reply as error:
+            errors[node.port] = error
+        return bool(replies)
+    servers.until(lambda: any(map(serves, nodes)), lambda: f"a node to serve {command}: {errors}")
+    return replies[0]
+
+
 class Released(case.Case):
     maxDiff = None
+    place = case.MEMORY
 
-    def open_files(self, name, databases, **options):
-        """Starts a server in a copy of data/<name>, and compares what it serves with data/<name>.json."""
-        directory = shutil.copytree(RELEASE / "data" / name, f"{self.directory}/{name}")
-        server = self.fleet.ours(dir=directory, aclfile=f"{directory}/users.acl", save="", **options)
-        if options["cluster_enabled"] == "yes":
-            servers.until_ok([server])
-        self.assertEqual(contents(server, databases), json.loads((RELEASE / "data" / f"{name}.json").read_text()))
+    def copy(self, data):
+        return pathlib.Path(shutil.copytree(data, tempfile.mkdtemp(dir=self.directory), dirs_exist_ok=True))
+
+    def single_node_cluster(self):
+        server = self.fleet.ours()
+        self.fleet.form([server])
         return server
 
-    def test_rdb_file(self):
-        self.open_files("dump", 2, cluster_enabled="no")
+    def open_files(self, data, databases, **options):
+        """Starts a server in a copy of the directory `data`, and compares what it serves with the JSON file beside it."""
+        directory = self.copy(data)
+        server = self.fleet.ours(dir=directory, aclfile=directory / "users.acl", save="", **options)
+        if options["cluster_enabled"] == "yes":
+            servers.until_ok([server])
+        self.assertEqual(contents(server, databases), json.loads(data.with_suffix(".json").read_text()))
+        return server
 
-    def test_append_only_files(self):
-        self.open_files("aof", 2, cluster_enabled="no", appendonly="yes")
+    def restart_sync_cluster(self, data, appendfsync):
+        """The stored boot IDs are zeros, so the nodes start as after a reboot."""
+        expected = json.loads(data.with_suffix(".json").read_text())
+        ports = servers.free_ports(len(expected["ports"]))
+        addresses = {str(old): f":{new}@{new + 10000}" for old, new in zip(expected["ports"], ports)}
+        nodes = []
+        for i, port in enumerate(ports):
+            table = self.copy(data / str(i)) / "nodes.conf"
+            table.write_text(re.sub(r":(\d+)@\d+", lambda old: addresses[old[1]], table.read_text()))
+            nodes.append(self.fleet.ours(port=port, dir=table.parent, save="", appendonly="yes", appendfsync=appendfsync,
+                                         sync_replication="yes", sync_replica_timeout=servers.PATIENCE_MS))
+        servers.until(lambda: all(map(is_in_sync, nodes)), lambda: f"all copies to be in sync: {list(map(sync_info, nodes))}")
+        servers.until_ok(nodes)
+        for i in range(100):
+            self.assertEqual(ask_owner(nodes, "LRANGE", f"key:{i}", 0, -1), [str(i)])
+        servers.until(lambda: list(map(identity, nodes)) == expected["nodes"],
+                      lambda: f"{expected['nodes']} instead of {list(map(identity, nodes))}")
+        for i in range(10):
+            self.assertEqual(ask_owner(nodes, "SET", f"new:{i}", i), "OK")
+        self.assertEqual(set(expected["info"]).difference(*map(sync_info, nodes)), set())
 
-    def test_cluster_node(self):
-        server = self.open_files("cluster", 1, cluster_enabled="yes")
-        self.assertEqual(server.id, "ab077d350a2d20b59d82664e5961ffe350aee4f3")
-        self.assertEqual(server("CLUSTER", "MYSHARDID"), "7bfb5a2d76b5da7777711381c127e90cc3fca87e")
+    @for_each("data/dump")
+    def test_rdb_file(self, data):
+        self.open_files(data, 2, cluster_enabled="no")
+
+    @for_each("data/aof")
+    def test_append_only_files(self, data):
+        self.open_files(data, 2, cluster_enabled="no", appendonly="yes")
+
+    @for_each("data/cluster")
+    def test_cluster_node(self, data):
+        server = self.open_files(data, 1, cluster_enabled="yes")
+        self.assertRegex((data / "nodes.conf").read_text(), rf"^{server.id} \S+shard-id={server('CLUSTER', 'MYSHARDID')} ")
         self.assertEqual(server.nodes()[server.id]["slots"], "0-16383")
 
-    def test_backup(self):
-        server = self.fleet.ours()
-        self.fleet.form([server])
-        self.run_program(BACKUP, "restore", RELEASE / "stored/backups", f"127.0.0.1:{server.port}", "--server", case.programs["server"])
+    @for_each("data/sync-stopped")
+    def test_stopped_sync_cluster(self, data):
+        self.restart_sync_cluster(data, "everysec")
+
+    @for_each("data/sync-killed")
+    def test_killed_sync_cluster(self, data):
+        self.restart_sync_cluster(data, "always")
+
+    @for_each("stored/backups")
+    def test_backup(self, backups):
+        server = self.single_node_cluster()
+        self.run_program(BACKUP, "restore", backups, f"127.0.0.1:{server.port}", "--server", case.programs["server"])
         self.assertEqual({key: server("GET", key) for key in server("KEYS", "*")}, {f"key:{i}": str(i) for i in range(60)})
 
-    def test_commands_directives_and_info_fields(self):
-        server = self.fleet.ours()
-        self.fleet.form([server])
-        offered = {"commands": server("COMMAND", "LIST"), "directives": server("CONFIG", "GET", "*")[::2],
-                   "info": [line.split(":")[0] for line in server("INFO").splitlines()]}
+    @for_each("commands.txt")
+    def test_commands_directives_and_info_fields(self, file):
+        server = self.single_node_cluster()
+        offered = {"commands": server("COMMAND", "LIST"), "directives": server("CONFIG", "GET", "*")[::2], "info": servers.info(server)}
         for kind, names in offered.items():
-            self.assertEqual(set((RELEASE / f"{kind}.txt").read_text().split()) - set(names), set(), kind)
+            self.assertEqual(set(file.with_stem(kind).read_text().split()) - set(names), set(), kind)
+
+    @for_each("obeyed.txt")
+    def test_obeyed_directives_stay_obeyed(self, file):
+        table = self.run_program(case.programs["server"], "--list-directives")
+        obeyed = set()
+        for names, mutable in re.findall(r"^\| (.+?) \|.*\| (yes|no) \| obeyed \|$", table, re.M):
+            for name in re.findall(r"[\w-]+", names):
+                # An immutable directive may become mutable.
+                obeyed.add(f"{name} immutable")
+                if mutable == "yes":
+                    obeyed.add(f"{name} mutable")
+        self.assertEqual(set(file.read_text().splitlines()) - obeyed, set())
 
 
 if __name__ == "__main__":

@@ -8,13 +8,23 @@ import json
 import pathlib
 import re
 import shutil
+import statistics
 import subprocess
 import sys
 import tempfile
 import unittest
 
-HERE = pathlib.Path(__file__).resolve().parent
-RELEASES = [HERE / "358e2e1", HERE / "402731e"]
+from releases import for_each
+
+# For each file in keys/, the commands that together print its keys.
+JSON_COMMANDS = {
+    "audit": ["audit nodes.txt --server-version valkey-9.1 --node-timeout 5s --zones a=10.1.*,b=10.2.*,c=10.3.* --library ioredis "
+              "--data-size 1GB --write-rate 1MB/s --tolerate-pause 2s --seed-count 1 --jobs 1 --json"],
+    "check": ["check pods.yaml --format json"],
+    "compare": ["compare study.sweep.jsonl --cell-a timeout=short --cell-b timeout=long --json out.json"],
+    "run": [f"run {name}.yaml --json" for name in ("pods", "size", "scaling", "sync")],
+    "seeds": ["run clients.yaml --seeds 1..2 --jobs 1 --json"],
+}
 program = ""
 
 
@@ -26,65 +36,107 @@ def output_of(*arguments):
 def key_paths(value, path=""):
     """The dotted paths of all keys in a JSON value."""
     if isinstance(value, list):
-        return set().union(*(key_paths(each, path) for each in value))
+        return {path}.union(*(key_paths(each, path) for each in value))
     if isinstance(value, dict):
         return {path}.union(*(key_paths(each, f"{path}.{key}") for key, each in value.items()))
     return {path}
 
 
-class Names(unittest.TestCase):
-    def test_flags(self):
-        for release in RELEASES:
-            flags = [line.split() for line in (release / "flags.txt").read_text().splitlines()]
-            missing = [f"{command} {flag}" for command, flag in flags if flag not in re.split(r"[\s,|=]+", output_of(command, "--help"))]
-            self.assertEqual(missing, [], release.name)
+def rows_of(file):
+    return [json.loads(line) for line in file.read_text().splitlines()]
 
-    def test_lists(self):
-        for release in RELEASES:
-            files = sorted((release / "words").iterdir())
-            self.assertGreater(len(files), 10)
-            for file in files:
-                listed, names = output_of("list", file.stem), file.read_text().splitlines()
-                missing = [name for name in names if not re.search(rf"(?<![\w-]){re.escape(name)}(?![\w-])", listed)]
-                self.assertEqual(missing, [], file)
+
+class Names(unittest.TestCase):
+    @for_each("flags.txt")
+    def test_flags(self, file):
+        flags = [line.split() for line in file.read_text().splitlines()]
+        missing = [f"{command} {flag}" for command, flag in flags if flag not in re.split(r"[\s,|=]+", output_of(command, "--help"))]
+        self.assertEqual(missing, [])
+
+    @for_each("words/*.txt")
+    def test_lists(self, file):
+        listed, names = output_of("list", file.stem), file.read_text().splitlines()
+        missing = [name for name in names if not re.search(rf"(?<![\w-]){re.escape(name)}(?![\w-])", listed)]
+        self.assertEqual(missing, [])
 
 
 class StoredFiles(unittest.TestCase):
-    def setUp(self):
-        directory = tempfile.TemporaryDirectory()
-        self.addCleanup(directory.cleanup)
-        self.directory = pathlib.Path(shutil.copytree(HERE / "402731e/stored", directory.name, dirs_exist_ok=True))
+    def sim(self, file, command, codes=(0,), stdin=""):
+        """Runs a command in a copy of stored/ of the release that has `file`. Returns out.json if it writes that, or else its output."""
+        with tempfile.TemporaryDirectory() as directory:
+            shutil.copytree(file.parents[1] / "stored", directory, dirs_exist_ok=True)
+            done = subprocess.run([program, *command.split()], cwd=directory, input=stdin, capture_output=True, text=True, check=False)
+            self.assertIn(done.returncode, codes, f"{command}\n{done.stdout}{done.stderr}")
+            written = pathlib.Path(directory, "out.json")
+            return written.read_text() if written.exists() else done.stdout
 
-    def sim(self, *arguments, codes=(0,)):
-        done = subprocess.run([program, *arguments], cwd=self.directory, capture_output=True, text=True, check=False)
-        self.assertIn(done.returncode, codes, done.stdout + done.stderr)
-        return done.stdout
+    def assert_shows_median(self, out, prefix, rows):
+        """The number after `prefix` is the stored runs' median of `covered`, to the digits shown."""
+        shown = re.search(prefix + r"(\d+\.(\d+))", out)
+        self.assertIsNotNone(shown, out)
+        median = statistics.median(row["figures"]["covered_us"] for row in rows) / 1e6
+        self.assertAlmostEqual(float(shown[1]), median, delta=10 ** -len(shown[2]), msg=out)
 
-    def test_scenario_runs_and_its_report_keeps_its_keys(self):
-        report = json.loads(self.sim("run", "clients.yaml", "--json"))
-        released = json.loads((self.directory / "report.json").read_text())
-        self.assertEqual(key_paths(released) - key_paths(report), set())
+    @for_each("stored/quickstart.yaml")
+    def test_quickstart(self, file):
+        self.sim(file, "run quickstart.yaml")
 
-    def test_recording(self):
+    @for_each("stored/report.json")
+    def test_scenario_runs_and_its_report_keeps_its_keys(self, file):
+        report = json.loads(self.sim(file, "run clients.yaml --json"))
+        self.assertEqual(key_paths(json.loads(file.read_text())) - key_paths(report), set())
+
+    @for_each("keys/*.txt")
+    def test_json_output_keeps_its_keys(self, file):
+        codes = (1,) if file.stem == "audit" else (0,)
+        reports = [json.loads(self.sim(file, command, codes)) for command in JSON_COMMANDS[file.stem]]
+        self.assertEqual(set(file.read_text().splitlines()) - key_paths(reports), set())
+
+    @for_each("stored/finding-*.yaml")
+    def test_finding(self, file):
+        # A change of the model may hide a planted bug from one seed, so the fuzzer's findings only have to run.
+        self.sim(file, f"run {file.name}", codes=(1,) if file.stem == "finding-audit" else (0, 1))
+
+    @for_each("stored/*.rec")
+    def test_recording(self, file):
         # The run may differ once the rules have changed, and the output must then say that this is the reason.
-        self.assertRegex(self.sim("replay", "run.rec", codes=(0, 4)), "the same: 10456 records|recorded by another build: rules")
+        out = self.sim(file, f"replay {file.name}", codes=(0, 4))
+        self.assertRegex(out, r"the same: [1-9]\d+ records|recorded by another build: rules")
 
-    def test_baseline(self):
-        out = self.sim("run", "clients.yaml", "--seeds", "1..8", "--baseline", "base.jsonl", "--max-worse", "covered=50%")
-        self.assertRegex(out, r"was 5\.18")
+    @for_each("stored/base.jsonl")
+    def test_baseline(self, file):
+        out = self.sim(file, "run clients.yaml --seeds 1..8 --baseline base.jsonl --max-worse covered=50%")
+        self.assert_shows_median(out, r"covered: .*was ", rows_of(file))
         self.assertRegex(out, r"8\s+pairs")
 
-    def test_sweep_results(self):
-        out = self.sim("sweep", "study.yaml", "--out", "study.sweep.jsonl", "--report")
-        self.assertRegex(out, r"\nshort +6 +0 +5\.18")
-        self.assertRegex(out, r"\nlong +6 +0 +10\.1")
+    @for_each("stored/study.sweep.jsonl")
+    def test_sweep_results(self, file):
+        out = self.sim(file, "sweep study.yaml --out study.sweep.jsonl --report --figure covered")
+        for cell in ("short", "long"):
+            self.assert_shows_median(out, rf"\n{cell} +6 +0 +", [row for row in rows_of(file) if row["cell"]["timeout"] == cell])
+        self.sim(file, "compare study.sweep.jsonl --cell-a timeout=short --cell-b timeout=long")
+        self.sim(file, "plot study.sweep.jsonl --x bytes_per_s_node --y covered --out plot.svg")
 
-    def test_fuzz_results(self):
-        self.assertIn("64 runs of 17788 virtual seconds", self.sim("merge", "fuzz.jsonl", "--out", "merged.jsonl"))
+    @for_each("stored/fuzz*.jsonl")
+    def test_fuzz_results(self, file):
+        # The campaigns with a suffix found planted bugs.
+        out = self.sim(file, f"merge {file.name} --out merged.jsonl", codes=(0,) if file.stem == "fuzz" else (1,))
+        runs, virtual_us = (sum(row[key] for row in rows_of(file)) for key in ("runs", "virtual_us"))
+        self.assertIn(f"{runs} runs of {virtual_us // 1000000} virtual seconds", out)
 
-    def test_input_log(self):
-        self.assertIn("daf873833af529abf73a748784fb36770a0bff31", self.sim("replay-node", "inputs", codes=(0, 1, 4)))
-        self.assertIn("fault: kill", self.sim("new", "--from-inputs", "inputs"))
+    @for_each("stored/inputs")
+    def test_input_log(self, file):
+        out = self.sim(file, "replay-node inputs", codes=(0, 4))
+        self.assertRegex(out, r"the same: \d+ inputs|note: if another version")
+        scenario = self.sim(file, "new --from-inputs inputs")
+        self.assertRegex(scenario, rf"{out[:40]} \S+ myself")
+        self.assertIn("fault: kill", scenario)
+
+    @for_each("stored/server-nodes.conf")
+    def test_nodes_conf_of_the_server(self, file):
+        scenario = "{version: 1, name: own, cluster: {start: {nodes_conf: server-nodes.conf}}, duration: 30s}"
+        # One of its primaries is marked as failed.
+        self.assertIn("3 nodes (3 shards of 1)", self.sim(file, "run -", codes=(1,), stdin=scenario))
 
 
 if __name__ == "__main__":
