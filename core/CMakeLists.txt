@@ -13,4 +13,5 @@ gossamer_subdirectories(
   commands
   storage
   config
-  node)
+  node
+  compat)

@@ -14,7 +14,8 @@ gossamer_subdirectories(
   report
   export
   record
-  fuzz)
+  fuzz
+  compat)
 
 gossamer_umbrella(sim
   sim_engine

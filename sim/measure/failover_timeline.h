@@ -199,6 +199,10 @@ class FailoverTimeline : public Observer {
   // text. Valid after OnEnd.
   const std::string& unserved_cause() const { return unserved_cause_; }
 
+  // The API of 0.1.0, defined in sim/compat/failover_timeline.h.
+  inline const std::vector<CountChange>& uncovered_history() const;
+  inline uint32_t uncovered() const;
+
  private:
   using Bits = std::vector<uint64_t>;
 
@@ -279,11 +283,16 @@ class FailoverTimeline : public Observer {
   std::vector<PrimaryExit> primary_exits_;
   std::string unserved_cause_;
   Instant ended_at_;
+  mutable std::vector<CountChange> uncovered_history_;  // computed on demand
 };
 
 // Says whether a fault makes its victims stop answering.
 bool TakesNodesAway(FaultKind kind);
 
 }  // namespace gossamer::sim
+
+#ifndef GOSSAMER_NO_COMPAT
+#include "sim/compat/failover_timeline.h"
+#endif
 
 #endif  // GOSSAMER_SIM_MEASURE_FAILOVER_TIMELINE_H_

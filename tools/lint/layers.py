@@ -40,6 +40,7 @@ CORE: dict[str, tuple[str, ...]] = {
         "base", "slots", "bus", "cluster", "resp", "scripting", "keyspace", "replication", "persistence", "commands", "storage",
         "config", "sync",
     ),
+    "compat": ("base", "cluster"),
 }
 SIM: dict[str, tuple[str, ...]] = {
     "engine": (),
@@ -56,6 +57,7 @@ SIM: dict[str, tuple[str, ...]] = {
     "export": ("scenario", "model", "check", "report"),
     "record": ("engine", "model"),
     "fuzz": ("scenario", "model", "check", "measure"),
+    "compat": ("engine", "scenario", "model", "measure", "report"),
 }
 FOLDERS = {"core": CORE, "sim": SIM}
 
@@ -89,6 +91,11 @@ LISTED_ELSEWHERE = ("tools/cmake/fuzz_replay_main.cc",)
 
 # Programs written against earlier releases. They include headers at the paths of tools/cmake/moved_headers.txt.
 RELEASED = "tests/released/"
+
+# Adapters for such programs. Our own code may not include them, except that a header may do so behind this guard, which hides
+# them from our own targets.
+COMPAT = ("core/compat/", "sim/compat/")
+COMPAT_GUARD = "#ifndef GOSSAMER_NO_COMPAT\n"
 
 # Folder -> folder that it includes -> the first place, as path:line.
 Edges = dict[str, dict[str, str]]
@@ -182,6 +189,11 @@ def check_text(root: str | None, path: str, text: str, findings: common.Findings
         quoted, name = match.group(1) == '"', match.group(2)
         if name.split("/")[0] not in common.TREES or not quoted:
             check_foreign(path, line, quoted, name, findings)
+            continue
+        if name.startswith(COMPAT) and not path.startswith((*COMPAT, RELEASED)):
+            same_tree = path.split("/")[0] == name.split("/")[0]
+            if not (same_tree and path.endswith(".h") and text.endswith(COMPAT_GUARD, 0, match.start())):
+                findings.add(path, line, "compat", f"{name} is for programs of earlier releases; use the current API")
             continue
         problem = may_include(path, name)
         if problem:
@@ -347,6 +359,10 @@ def folder_cases() -> list[tuple[str, bool]]:
 
 def self_test() -> int:
     bad = [
+        ("tools/gossamer_sim/a.cc", '#include "sim/compat/b.h"\n', "compat"),
+        ("core/base/a.h", '#include "core/compat/b.h"\n', "compat"),
+        ("core/base/a.cc", COMPAT_GUARD + '#include "core/compat/b.h"\n', "compat"),
+        ("core/base/a.h", COMPAT_GUARD + '#include "sim/compat/b.h"\n', "compat"),
         ("core/base/a.h", '#include "core/slots/b.h"\n', "layer"),
         ("core/bus/a.h", '#include "core/cluster/b.h"\n', "layer"),
         ("core/cluster/state/a.h", '#include "core/cluster/protocol/b.h"\n', "layer"),
@@ -371,6 +387,8 @@ def self_test() -> int:
         ("core/base/a.cc", '#include "nlohmann/json.hpp"\n', "foreign"),
     ]
     good = [
+        ("core/base/a.h", COMPAT_GUARD + '#include "core/compat/b.h"\n'),
+        ("tests/released/a.cc", '#include "sim/compat/b.h"\n'),
         ("core/cluster/a.cc", '#include "core/bus/b.h"\n#include <vector>\n#include "absl/status/status.h"\n'),
         ("core/cluster/a.cc", '#include "core/cluster/state/b.h"\n#include "core/cluster/command/b.h"\n'),
         ("core/commands/a.cc", '#include "core/cluster/state/b.h"\n'),

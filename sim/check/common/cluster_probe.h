@@ -51,7 +51,10 @@ class ClusterProbe {
   virtual NodeIndex IndexOf(NodeKey key) const = 0;
   virtual Duration node_timeout() const = 0;
   // Returns the options that the node itself has now; the defaults while its process does not run.
-  virtual const ClusterOptions& options(NodeIndex node) const = 0;
+  virtual const ClusterOptions& options(NodeIndex /*node*/) const {
+    default_options_.node_timeout = node_timeout();
+    return default_options_;
+  }
   // Returns the age of the data of a replica in sync.
   virtual Duration replica_lag() const { return {}; }
   // Returns what the node would write into nodes.conf, or nothing while its process does not run.
@@ -89,11 +92,14 @@ class ClusterProbe {
   // Says whether the node's rules believe a peer's outdated word that it is a replica.
   virtual bool believes_old_roles(NodeIndex /*node*/) const { return false; }
   // Says whether the node takes part in a manual failover, on either side.
-  virtual bool failing_over(NodeIndex node) const = 0;
+  virtual bool failing_over(NodeIndex /*node*/) const { return false; }
   // Says whether the node is a replica that follows its primary's stream.
-  virtual bool in_sync(NodeIndex node) const = 0;
+  virtual bool in_sync(NodeIndex node) const { return live(node) && !epochs(node).is_primary; }
   // Returns who serves `slot` in its view, or kNoKey.
   virtual NodeKey slot_owner(NodeIndex node, Slot slot) const = 0;
+
+ private:
+  mutable ClusterOptions default_options_;  // for probes that do not override options()
 };
 
 // Returns a probe of `world`, which must outlive it.

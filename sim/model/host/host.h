@@ -106,6 +106,7 @@ struct Host : NodeClock {
   // What a lane has left of a turn, and what the turn has cost before that.
   std::vector<Effect> effects_left;
   TurnCost cost_so_far;
+  uint64_t crons = 0;  // run by all processes of this host
 };
 
 // Says whether the server has atomic slot migration and `shutdown-on-sigterm failover`.

@@ -210,6 +210,7 @@ void NodeLoop::Apply(uint32_t node, Now at, HostInput* input) {
   switch (input->kind) {
     case HostInput::Kind::kTick:
       h.tick_waiting = false;
+      ++h.crons;
       bulk_->BeforeCron(node);
       h.node->Tick(at, &effects_);
       bulk_->AfterCron(node);

@@ -31,6 +31,9 @@ class Timeline {
   void Schedule();
   void Handle(const TimedEvent& event);
 
+  // Returns the current state of the nodes, for selecting targets.
+  const SelectView& view() const { return access_.view(); }
+
  private:
   struct Entry {
     Incident incident;

@@ -1,0 +1,14 @@
+# Adapters for the API of earlier releases (tests/released/API.md). They are header-only, so old programs need no new library.
+gossamer_layer(sim_compat
+  HEADERS
+    calendar.h
+    disk.h
+    event_text.h
+    failover_timeline.h
+    loader.h
+    refusals.h
+    reports.h
+    start.h
+    svg.h
+    windows.h
+  DEPS gossamer::sim_report)
