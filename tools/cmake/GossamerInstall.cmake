@@ -64,7 +64,7 @@ get_property(generated GLOBAL PROPERTY GOSSAMER_GENERATED)
 foreach(layer IN LISTS layers)
   install(TARGETS gossamer_${layer} EXPORT gossamer
     ARCHIVE COMPONENT development
-    FILE_SET HEADERS DESTINATION "${headers}" COMPONENT development)
+    INCLUDES DESTINATION "${headers}")
 endforeach()
 foreach(target IN LISTS generated)
   string(REGEX REPLACE "^gossamer_" "" name "${target}")
@@ -72,6 +72,14 @@ foreach(target IN LISTS generated)
   install(TARGETS ${target} EXPORT gossamer ARCHIVE COMPONENT development)
 endforeach()
 
+set(header_list "${CMAKE_CURRENT_LIST_DIR}/installed_headers.txt")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${header_list}")
+file(STRINGS "${header_list}" installed_headers REGEX "^[^#]")
+list(TRANSFORM installed_headers REPLACE " internal$" "")
+foreach(header IN LISTS installed_headers)
+  cmake_path(GET header PARENT_PATH directory)
+  install(FILES "${PROJECT_SOURCE_DIR}/${header}" DESTINATION "${headers}/${directory}" COMPONENT development)
+endforeach()
 install(DIRECTORY "${GOSSAMER_MOVED_HEADERS}/" DESTINATION "${headers}" COMPONENT development)
 
 set_target_properties(gossamer_sim PROPERTIES EXPORT_NAME sim)

@@ -36,8 +36,8 @@ endfunction()
 
 # gossamer_layer(<name> [SOURCES ...] [HEADERS ...] [DEPS ...] [PRIVATE_DEPS ...])
 # Static library gossamer_<name>, alias gossamer::<name>. Includes are written from the root of the repository. DEPS are
-# what the headers need, PRIVATE_DEPS what only the sources need. Without SOURCES it is header-only. HEADERS are installed;
-# a header that is not meant for users is listed under SOURCES.
+# what the headers need, PRIVATE_DEPS what only the sources need. Without SOURCES it is header-only. lint_headers compiles
+# each of HEADERS alone; installed_headers.txt decides which headers are installed.
 function(gossamer_layer name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;HEADERS;DEPS;PRIVATE_DEPS")
   gossamer_check_arguments(gossamer_layer "${name}" ${arg_UNPARSED_ARGUMENTS})
@@ -57,9 +57,12 @@ function(gossamer_layer name)
   add_library(gossamer::${name} ALIAS ${target})
   set_target_properties(${target} PROPERTIES EXPORT_NAME ${name})
   target_compile_features(${target} ${scope} cxx_std_20)
-  if(arg_HEADERS)
-    target_sources(${target} ${scope}
-      FILE_SET HEADERS BASE_DIRS "${PROJECT_SOURCE_DIR}" FILES ${arg_HEADERS})
+  target_include_directories(${target} ${scope} "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>")
+  if(arg_HEADERS AND GOSSAMER_TESTS)
+    # A separate target, because CMake insists on installing the header sets of an exported one.
+    add_library(${target}_headers INTERFACE)
+    target_link_libraries(${target}_headers INTERFACE ${target})
+    target_sources(${target}_headers INTERFACE FILE_SET HEADERS BASE_DIRS "${PROJECT_SOURCE_DIR}" FILES ${arg_HEADERS})
   endif()
   set_property(GLOBAL APPEND PROPERTY GOSSAMER_LAYERS ${name})
 endfunction()
