@@ -86,8 +86,8 @@ FOREIGN_ALONE = {"core/scripting": "lua5.1/"}
 # Part of the C++ library for our purposes.
 STANDARD_WITH_EXTENSION = ("immintrin.h", "xmmintrin.h", "emmintrin.h", "nmmintrin.h", "arm_neon.h")
 
-# Named by a CMake module rather than by a CMakeLists.txt.
-LISTED_ELSEWHERE = ("tools/cmake/fuzz_replay_main.cc",)
+# Named by a CMake module or a script rather than by a CMakeLists.txt.
+LISTED_ELSEWHERE = ("tools/cmake/fuzz_replay_main.cc", "tests/released/api_uses.h")
 
 # Programs written against earlier releases. They include headers at the paths of tools/cmake/moved_headers.txt.
 RELEASED = "tests/released/"
