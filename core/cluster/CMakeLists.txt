@@ -15,3 +15,6 @@ gossamer_layer(cluster
     cluster_node.h
     snapshot.h
   DEPS gossamer::cluster_command gossamer::cluster_protocol gossamer::cluster_start)
+
+# g++ 14 warns falsely where snapshot.cc fills a std::optional.
+target_compile_options(gossamer_cluster PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)

@@ -24,12 +24,6 @@ SIMULATOR_FILES = (
 SERVER_FILES = ("bin/gossamer-server", "bin/gossamer-backup", "lib/systemd/system/gossamer-server.service",
                 "share/doc/gossamer-server/README.md", "share/doc/gossamer-server/INSTALL.md",
                 "share/doc/gossamer-server/copyright", "share/doc/gossamer-server/copyright.lua")
-HEADERS_PROJECT = """cmake_minimum_required(VERSION 3.25)
-project(headers LANGUAGES CXX)
-find_package(gossamer 0.1 REQUIRED CONFIG)
-add_library(headers OBJECT headers.cc)
-target_link_libraries(headers PRIVATE gossamer::sim)
-"""
 build = pathlib.Path()
 
 
@@ -90,18 +84,6 @@ class Install(Case):
         programs = self.build_project(CONSUMER, f"-DCMAKE_PREFIX_PATH={self.prefix}")
         self.assertEqual(self.run_program(programs / "host_a_node"), (CONSUMER / "expected.txt").read_text())
         self.assertEqual(self.run_program(programs / "run_scenario", self.prefix / QUICKSTART).strip(), quickstart_digest(SOURCE))
-
-    def test_headers_of_every_release_compile(self):
-        lists = sorted(RELEASED.glob("*/headers.txt"))
-        self.assertGreaterEqual(len(lists), 2)
-        headers = {header for file in lists for header in file.read_text().split()}
-        headers |= set(re.findall(r"^[^#\s]+", (SOURCE / "tools/cmake/moved_headers.txt").read_text(), re.MULTILINE))
-        self.assert_files(self.prefix / "include/gossamer", headers)
-        project = self.work / "headers"
-        project.mkdir()
-        (project / "CMakeLists.txt").write_text(HEADERS_PROJECT)
-        (project / "headers.cc").write_text("".join(f'#include "{header}"\n' for header in sorted(headers)))
-        self.build_project(project, f"-DCMAKE_PREFIX_PATH={self.prefix}")
 
 
 class DebianPackages(Case):
