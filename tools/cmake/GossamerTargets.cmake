@@ -73,14 +73,12 @@ function(gossamer_cold target)
   string(TOUPPER "${CMAKE_BUILD_TYPE}" type)
   if(CMAKE_CXX_FLAGS_${type} MATCHES "-O[23]")
     target_compile_options(${target} PRIVATE -O1)
-    # Where g++ has this option, -O2 implies it, and the precompiled header is rejected without it.
-    include(CheckCXXCompilerFlag)
-    check_cxx_compiler_flag(-munroll-only-small-loops GOSSAMER_HAS_SMALL_LOOPS_OPTION)
-    if(GOSSAMER_HAS_SMALL_LOOPS_OPTION)
-      target_compile_options(${target} PRIVATE -munroll-only-small-loops)
-    endif()
   elseif(GOSSAMER_SANITIZE AND NOT GOSSAMER_FUZZ)
     target_compile_options(${target} PRIVATE -O0)
+  endif()
+  # clang++ and g++ 14 reject a header that was precompiled at another level.
+  if(GOSSAMER_PCH AND NOT target STREQUAL "gossamer_cold_pch")
+    set_target_properties(${target} PROPERTIES PRECOMPILE_HEADERS_REUSE_FROM gossamer_cold_pch)
   endif()
 endfunction()
 
@@ -182,6 +180,8 @@ function(gossamer_precompiled_headers)
     <utility> <variant> <vector>)
   set(abseil <absl/container/flat_hash_map.h> <absl/strings/str_cat.h> <absl/strings/str_format.h>)
   gossamer_pch(gossamer_common_pch HEADERS ${common} ${abseil} DEPS absl::flat_hash_map absl::str_format)
+  gossamer_pch(gossamer_cold_pch HEADERS ${common} ${abseil} DEPS absl::flat_hash_map absl::str_format)
+  gossamer_cold(gossamer_cold_pch)
   if(GOSSAMER_TESTS)
     gossamer_pch(gossamer_gtest_pch TEST
       HEADERS ${common} ${abseil} <gmock/gmock.h> <gtest/gtest.h>

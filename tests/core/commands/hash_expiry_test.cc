@@ -3,7 +3,6 @@
 #include <iterator>
 #include <string>
 
-#include "absl/strings/escaping.h"
 #include "core/commands/dispatch/eviction.h"
 #include "core/commands/transfer/aof_replay.h"
 #include "core/commands/util/data_digest.h"
@@ -13,6 +12,15 @@
 
 namespace gossamer {
 namespace {
+
+// Abseil's versions have no common function for this that is not deprecated.
+std::string FromHex(const std::string& hex) {
+  std::string bytes;
+  for (size_t i = 0; i < hex.size(); i += 2) {
+    bytes += static_cast<char>(std::stoi(hex.substr(i, 2), nullptr, 16));
+  }
+  return bytes;
+}
 
 TEST(HashExpiry, RepliesForEachFieldAndLogsThoseThatChanged) {
   CommandRig rig;
@@ -82,8 +90,7 @@ TEST(HashExpiry, SnapshotsKeepTheTimes) {
 
 TEST(HashExpiry, ThePayloadIsThatOfValkey) {
   // Captured from Valkey 9.1.2: HSETEX h PXAT 9999999999999 FIELDS 1 f v, DUMP h.
-  const std::string captured =
-      absl::HexStringToBytes("160101660176ff9f724e180900005000c3fab5ccc106ab8b");
+  const std::string captured = FromHex("160101660176ff9f724e180900005000c3fab5ccc106ab8b");
   CommandRig rig;
   ASSERT_EQ(rig.Run({"RESTORE", "h", "0", captured}), "OK");
   EXPECT_EQ(rig("HPEXPIRETIME h FIELDS 1 f"), "[9999999999999]");
@@ -97,7 +104,7 @@ TEST(HashExpiry, APayloadWithoutFieldsOrWithTwoValuesIsRefused) {
   rig("HSET h f v");
   // Valkey 9.1.2 dumps the first for the copy of a hash whose fields are all over.
   for (const char* hex : {"0400", "1600", "04010161016204000101630164"}) {
-    std::string payload = absl::HexStringToBytes(hex);
+    std::string payload = FromHex(hex);
     AppendPayloadFooter(0, &payload);
     EXPECT_EQ(rig.Run({"RESTORE", "h", "0", payload, "REPLACE"}), "ERR Bad data format") << hex;
   }
