@@ -15,7 +15,7 @@ import common
 import sizes
 
 NAMESPACE = re.compile(r"namespace\s*(?:\[\[.*?\]\]\s*)?([\w:]*)\s*$")
-TYPE = re.compile(r"\b(?:class|struct|union|enum(?:\s+class|\s+struct)?)\s+(?:\[\[.*?\]\]\s*|alignas\(.*?\)\s*)*([\w:]+)")
+TYPE = re.compile(r"\b(?:class|struct|union|enum(?:\s+class|\s+struct)?)\s+(?:\[\[.*?\]\]\s*|alignas\(.*?\)\s*|ABSL_\w+\s+)*([\w:]+)")
 FUNCTION = re.compile(r"([~\w:]+|operator\s*[^\s(]+)\s*\((.*)\)[^()]*$", re.DOTALL)
 
 
@@ -102,6 +102,7 @@ def self_test() -> int:
         ("a declaration", not found(function, "Instant At(int64_t ms);")),
         ("a function of the source alone", not found(function, function, "tests/b.cc")),
         ("another namespace", not found(function, "namespace c { inline Instant At(int64_t ms) { return {ms}; } }")),
+        ("an attribute macro is no name", not found("class ABSL_LOCKABLE A { int a; };", "class ABSL_LOCKABLE B { int b; };")),
         ("two types", found("struct Scale { int a; };", "class Scale final : public Base {\n int b;\n};")),
         ("types of sources", found("struct Scale { int a; };", "struct Scale { int b; };", "tests/b.cc")),
         ("hidden types", not found("struct Scale { int a; };", "namespace {\nstruct Scale { int b; };\n}", "tests/b.cc")),
