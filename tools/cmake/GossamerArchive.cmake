@@ -24,6 +24,19 @@ install(DIRECTORY tools/schema tools/wireshark tools/many_machines tools/kuberne
 install(DIRECTORY core sim tests third_party tools DESTINATION . ${into_archive}
   FILES_MATCHING REGEX "\\.(md|png|svg)$|/LICENSE$|/package/(server\\.conf|.*\\.service)$" PATTERN node_modules EXCLUDE)
 
+# The other files to which the pages link. The test package_archive reports any that are missing.
+foreach(path
+    sim/report/audit sim/scenario/types/client_library.cc tests/fidelity/releases tests/interop/differential/known.py
+    tests/interop/differential/rules.py tests/interop/durable/checker.py tests/interop/valkey_suite.txt
+    tests/released/358e2e1/consumer tests/released/api_exceptions.txt tools/cmake/installed_headers.txt)
+  cmake_path(GET path PARENT_PATH directory)
+  if(IS_DIRECTORY "${PROJECT_SOURCE_DIR}/${path}")
+    install(DIRECTORY ${path} DESTINATION ${directory} ${into_archive})
+  else()
+    install(FILES ${path} DESTINATION ${directory} ${into_archive})
+  endif()
+endforeach()
+
 # The licenses of the other libraries that the programs contain, where the system has them at Debian's paths.
 foreach(package libabsl-dev libasio-dev libcli11-dev libprotobuf-dev libyaml-cpp-dev nlohmann-json3-dev)
   file(REAL_PATH "/usr/share/doc/${package}/copyright" copyright)
