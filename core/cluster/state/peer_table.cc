@@ -30,7 +30,8 @@ PeerTable::PeerTable(NameTable* names, PeerFactsTable* facts, bool trust_needs_n
 PeerTable::~PeerTable() {
   for (NodeKey key{0}; key.value < hot_.size(); ++key.value) {
     if (!Contains(key)) continue;
-    ReleaseFacts(key);
+    // A row has no facts if Add ran out of memory.
+    if (cold_[key.value].facts != kNoFacts) ReleaseFacts(key);
     names_->Release(key);
   }
 }
