@@ -58,8 +58,8 @@ endfunction()
 
 gossamer_campaign(promised 2048 64 --nodes 3..10)
 gossamer_campaign(beyond 1024 32 --nodes 3..10 --beyond)
-gossamer_campaign(data 64 24 --data)
-gossamer_campaign(sync 128 16 --sync)
+gossamer_campaign(data 64 8 --data)
+gossamer_campaign(sync 128 4 --sync)
 
 gossamer_test(transports_test
   SOURCES transports_test.cc
