@@ -7,13 +7,13 @@ foreach(program gossamer-sim gossamer-server)
   add_executable(${program}-portable EXCLUDE_FROM_ALL $<TARGET_OBJECTS:${program}>)
   get_target_property(libraries ${program} LINK_LIBRARIES)
   target_link_libraries(${program}-portable PRIVATE ${libraries})
-  target_link_options(${program}-portable PRIVATE -static-libstdc++ -static-libgcc LINKER:--as-needed)
+  target_link_options(${program}-portable PRIVATE -static-libstdc++ -static-libgcc LINKER:--as-needed,--strip-all)
   set_target_properties(${program}-portable PROPERTIES
-    OUTPUT_NAME ${program}
     RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/portable"
     LINKER_LANGUAGE CXX
     CXX_LINKER_LAUNCHER "${CMAKE_CURRENT_LIST_DIR}/link_statically.sh")
-  install(TARGETS ${program}-portable RUNTIME DESTINATION bin ${into_archive})
+  # With OUTPUT_NAME instead of RENAME, Ninja would build this file when asked for the program's own target.
+  install(PROGRAMS $<TARGET_FILE:${program}-portable> RENAME ${program} DESTINATION bin ${into_archive})
 endforeach()
 install(PROGRAMS tools/gossamer_server/backup.py RENAME gossamer-backup DESTINATION bin ${into_archive})
 
@@ -47,7 +47,7 @@ install(FILES /usr/share/common-licenses/Apache-2.0 DESTINATION third_party/lice
 set(name "gossamer-${PROJECT_VERSION}-linux-${CMAKE_SYSTEM_PROCESSOR}")
 add_custom_target(archive
   COMMAND "${CMAKE_COMMAND}" -E rm -rf "portable/${name}"
-  COMMAND "${CMAKE_COMMAND}" --install . --component archive --strip --prefix "portable/${name}" > portable/install.log
+  COMMAND "${CMAKE_COMMAND}" --install . --component archive --prefix "portable/${name}" > portable/install.log
   COMMAND find "portable/${name}" -type d -empty -delete
   COMMAND tar --create --gzip --owner=0 --group=0 --sort=name --file "${name}.tar.gz" --directory portable "${name}"
   COMMENT "Writing ${PROJECT_BINARY_DIR}/${name}.tar.gz" VERBATIM)
