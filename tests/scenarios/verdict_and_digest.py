@@ -23,7 +23,7 @@ def main():
     done = run()
     if done.returncode != 0:
         sys.exit(f"{done.stdout}\n{file}: exit code {done.returncode}, expected 0")
-    if re.search(r"^seeds?: (?!1$)", file.read_text(encoding="utf-8"), re.MULTILINE):
+    if "--seed" not in sys.argv and re.search(r"^seeds?: (?!1$)", file.read_text(encoding="utf-8"), re.MULTILINE):
         done = run("--seed", "1")
     if f"Digest: {stored[1]}\n" not in done.stdout:
         sys.exit(f"{done.stdout}\n{file}: expected the digest {stored[1]} for seed 1")

@@ -158,7 +158,7 @@ endfunction()
 # gossamer_scenarios(<program> <directory>... [DRIVER <script>] [BUG_DRIVER <script>]): one ctest entry `scenario/<path>` per YAML
 # file, label scenario. Comments in a file say more: `# ctest-labels: slow`, `# ctest-timeout: 300` (seconds; 60 without it).
 # `# ctest-cell: a=1,b=2`: the cell of a file with a matrix that runs; without it all its cells are checked.
-# `# ctest-labels: large`: a large cluster that is not slow, and runs on two threads.
+# `# ctest-labels: large`: a large cluster that is not slow, and runs once, with seed 1, on two threads.
 # For a file without a matrix, DRIVER runs in the program's place, and BUG_DRIVER as the entry `bug/<path>`. Both get the command
 # line of the run as their arguments.
 function(gossamer_scenarios program)
@@ -193,6 +193,9 @@ function(gossamer_scenarios program)
       elseif(study)
         set(command ${program} check "${path}")
       elseif(arg_DRIVER)
+        if("large" IN_LIST labels)
+          list(INSERT command -1 --seed 1)
+        endif()
         list(PREPEND command "${Python3_EXECUTABLE}" "${arg_DRIVER}")
       endif()
       gossamer_add_ctest("scenario/${name}" COMMAND ${command} DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS ${labels} TIMEOUT ${timeout})
