@@ -4,6 +4,7 @@ gossamer_layer(cluster_protocol
     data_check.cc
     early_warning.cc
     election.cc
+    election_voter.cc
     epoch_request.cc
     epochs.cc
     extensions.cc
