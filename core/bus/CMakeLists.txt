@@ -3,6 +3,7 @@ gossamer_layer(bus
     content_hash.cc
     decode.cc
     encode.cc
+    fences.cc
     frame_reader.cc
     message.cc
     message_pool.cc
@@ -10,6 +11,7 @@ gossamer_layer(bus
     types.cc
   HEADERS
     codec.h
+    fences.h
     layout.h
     message.h
     message_pool.h

@@ -62,6 +62,9 @@ void AddHeader(const Header& header, const NameTable& names, ProductSum* sum) {
   sum->Add(names.name_hash(header.sender), replicaof);
   sum->Add(bits, ports);
   if (header.lease_ms != 0) sum->Add(header.lease_ms, 0);
+  if (header.fences_digest != 0 || !header.fences.empty()) {
+    sum->Add(header.fences_digest, header.fences.digest());
+  }
   sum->Add(header.current_epoch.value, header.config_epoch.value);
   sum->Add(static_cast<uint64_t>(header.repl_offset), header.slots->hash());
   const char* ip = header.ip.bytes.data();

@@ -216,6 +216,8 @@ class Filler {
     if (!header.Signals(signal_bit::kLeases)) return;
     header.lease_ms = LoadBig32(bytes + layout::kLeaseMs);
     header.status = bytes[layout::kStatus];
+    if (!header.HasStatus(status_bit::kFences)) return;
+    header.fences_digest = LoadBig64(bytes + layout::kFencesDigest);
   }
 
   void ReadHeartbeat(Extensions* extensions, Heartbeat* heartbeat) {
@@ -336,6 +338,29 @@ FrameError CheckBody(MessageType type, ByteSpan frame, ByteSpan body, Extensions
   return FrameError::kNone;
 }
 
+// Removes the fences from the end of a frame with a normal header.
+FrameError TakeFences(ByteSpan* frame, Fences* fences) {
+  const uint8_t* header = frame->data();
+  if ((header[layout::kMflags + signal_byte::kBits] & signal_bit::kLeases) == 0 ||
+      (header[layout::kStatus] & status_bit::kFences) == 0) {
+    return FrameError::kNone;
+  }
+  const size_t count = LoadBig16(header + layout::kFenceCount);
+  if (count * layout::fence::kBytes > frame->size() - kHeaderBytes) return FrameError::kTruncated;
+  *frame = frame->first(frame->size() - count * layout::fence::kBytes);
+  const uint8_t* at = header + frame->size();
+  std::vector<Fence> list(count);
+  for (Fence& fence : list) {
+    fence = {.shard = LoadBig64(at + layout::fence::kShard),
+             .candidate = LoadBig64(at + layout::fence::kCandidate),
+             .epoch = {LoadBig64(at + layout::fence::kEpoch)},
+             .withdrawn = at[layout::fence::kWithdrawn] != 0};
+    at += layout::fence::kBytes;
+  }
+  *fences = Fences(std::move(list));
+  return fences->all().size() == count ? FrameError::kNone : FrameError::kWrongLength;
+}
+
 }  // namespace
 
 FrameError Decode(ByteSpan frame, MessagePool* pool, MessageRef* message) {
@@ -344,6 +369,9 @@ FrameError Decode(ByteSpan frame, MessagePool* pool, MessageRef* message) {
   if (error != FrameError::kNone) return error;
   const auto type = static_cast<MessageType>(PeekType(frame));
   const bool light = (LoadBig16(frame.data() + layout::kType) & layout::kLightBit) != 0;
+  Fences fences;
+  if (!light) error = TakeFences(&frame, &fences);
+  if (error != FrameError::kNone) return error;
   const ByteSpan body = frame.subspan(light ? kLightHeaderBytes : kHeaderBytes);
   Extensions extensions;
   error = CheckBody(type, frame, body, &extensions);
@@ -353,6 +381,7 @@ FrameError Decode(ByteSpan frame, MessagePool* pool, MessageRef* message) {
     pool->Discard(made);
     return FrameError::kTooManyNames;
   }
+  made->header.fences = std::move(fences);
   *message = pool->Seal(made);
   return FrameError::kNone;
 }

@@ -119,6 +119,19 @@ void EncodeHeader(const Header& header, const NameTable& names, uint8_t* out) {
   std::memcpy(out + layout::kMflags, header.mflags.data(), header.mflags.size());
   StoreBig32(out + layout::kLeaseMs, header.lease_ms);
   out[layout::kStatus] = header.status;
+  StoreBig64(out + layout::kFencesDigest, header.fences_digest);
+  StoreBig16(out + layout::kFenceCount, static_cast<uint16_t>(header.fences.all().size()));
+}
+
+void EncodeFences(const Fences& fences, uint8_t* frame_end) {
+  uint8_t* at = frame_end - fences.all().size() * layout::fence::kBytes;
+  for (const Fence& fence : fences.all()) {
+    StoreBig64(at + layout::fence::kShard, fence.shard);
+    StoreBig64(at + layout::fence::kCandidate, fence.candidate);
+    StoreBig64(at + layout::fence::kEpoch, fence.epoch.value);
+    at[layout::fence::kWithdrawn] = fence.withdrawn ? 1 : 0;
+    at += layout::fence::kBytes;
+  }
 }
 
 struct EncodeBody {
@@ -173,6 +186,7 @@ void Encode(const Message& message, const NameTable& names, std::string* out) {
   if (!message.light) EncodeHeader(message.header, names, bytes);
   uint8_t* body = bytes + (message.light ? kLightHeaderBytes : kHeaderBytes);
   std::visit(EncodeBody{names, bytes, body}, message.body);
+  EncodeFences(message.header.fences, bytes + message.encoded_length);
 }
 
 }  // namespace gossamer

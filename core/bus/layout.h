@@ -37,8 +37,10 @@ inline constexpr size_t kIp = 2168;
 inline constexpr size_t kExtensionCount = 2214;
 inline constexpr size_t kReserved = 2216;
 // Valkey takes new fields from the ends of the reserved bytes, so these are in the middle.
+inline constexpr size_t kFenceCount = 2226;
 inline constexpr size_t kLeaseMs = 2228;
 inline constexpr size_t kStatus = 2232;
+inline constexpr size_t kFencesDigest = 2233;
 inline constexpr size_t kPport = 2246;
 inline constexpr size_t kCport = 2248;
 inline constexpr size_t kFlags = 2250;
@@ -95,6 +97,15 @@ inline constexpr size_t kPortPayload = 8;
 
 constexpr size_t Padded(size_t size) { return (size + kAlignment - 1) & ~(kAlignment - 1); }
 }  // namespace extension
+
+// One of the fences that end a frame.
+namespace fence {
+inline constexpr size_t kShard = 0;
+inline constexpr size_t kCandidate = 8;
+inline constexpr size_t kEpoch = 16;
+inline constexpr size_t kWithdrawn = 24;
+inline constexpr size_t kBytes = 25;
+}  // namespace fence
 
 // Offsets below are from the start of the body.
 namespace publish {

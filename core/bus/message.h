@@ -18,6 +18,7 @@
 #include "core/base/ids.h"
 #include "core/base/ref.h"
 #include "core/base/uninitialized_vector.h"
+#include "core/bus/fences.h"
 #include "core/bus/types.h"
 #include "core/slots/slot_set.h"
 
@@ -41,6 +42,9 @@ struct Header {
   // Both are zero without signal_bit::kLeases, and from release 402731e.
   uint32_t lease_ms = 0;
   uint8_t status = 0;
+  // Both are empty without status_bit::kFences. On the wire, the fences follow the body.
+  uint64_t fences_digest = 0;  // of all that the sender has
+  Fences fences = {};
 
   bool Signals(uint8_t bit) const { return (mflags[signal_byte::kBits] & bit) != 0; }
   bool HasStatus(uint8_t bit) const { return (status & bit) != 0; }

@@ -164,6 +164,7 @@ void MessagePool::Discard(Message* message) {
 void MessagePool::Free(Message* message) {
   message_bytes_ -= BytesOf(*message);
   message->header.slots = nullptr;
+  message->header.fences = {};
   if (auto* heartbeat = std::get_if<Heartbeat>(&message->body)) {
     ClearHeartbeat(heartbeat);
     free_heartbeats_.push_back(message);
@@ -182,8 +183,9 @@ size_t MessagePool::memory_bytes() const {
 }
 
 uint32_t EncodedLength(const Message& message) {
-  const uint64_t length =
-      (message.light ? kLightHeaderBytes : kHeaderBytes) + std::visit(BodyLength{}, message.body);
+  const uint64_t length = (message.light ? kLightHeaderBytes : kHeaderBytes) +
+                          std::visit(BodyLength{}, message.body) +
+                          layout::fence::kBytes * message.header.fences.all().size();
   GOSSAMER_CHECK(length <= UINT32_MAX);
   return static_cast<uint32_t>(length);
 }

@@ -84,6 +84,9 @@ inline constexpr uint8_t kUnconfirmed = 0x02;  // voter: it cannot rule out that
 inline constexpr uint8_t kEmpty = 0x04;        // replica: it has neither keys nor functions
 inline constexpr uint8_t kUnsynced = 0x08;     // replica: it has none of its primary's data
 inline constexpr uint8_t kHoldsTerm = 0x10;    // primary: it serves with synchronous replication
+inline constexpr uint8_t kFences = 0x20;     // any node: it supports fences and the following bits
+inline constexpr uint8_t kCandidate = 0x40;  // it is collecting binding votes
+inline constexpr uint8_t kBlocked = 0x80;    // candidate, in a PING: the receiver is to withdraw
 }  // namespace status_bit
 
 // The 46 bytes of an IP text field, exactly as on the wire: NUL padded, possibly without NUL in

@@ -9,6 +9,7 @@
 #include "core/cluster/protocol/election.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/failure_detector.h"
+#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/health.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/lease.h"
@@ -16,6 +17,7 @@
 #include "core/cluster/protocol/manual_failover.h"
 #include "core/cluster/protocol/membership.h"
 #include "core/cluster/protocol/publish.h"
+#include "core/cluster/protocol/reelection.h"
 #include "core/cluster/protocol/slot_ownership.h"
 #include "core/cluster/start/start.h"
 #include "core/cluster/text/node_view.h"
@@ -131,6 +133,7 @@ void HandleNormal(Turn& t, LinkId link, const LinkPeer& peer, const MessageRef& 
     if (!s.peers.Has(known, flag::kHandshake)) {
       if (!LearnEpochs(t, known, header)) return;
       s.peers.SetReplOffset(known, header.repl_offset);
+      LearnFences(t, known, header);
       NotePausedOffset(t, known, header);
     }
   }
@@ -295,7 +298,7 @@ void ClusterNode::EndBatch(Now now, Effects* out) {
   };
   const auto failover = [&] {
     if (!s.i_am_replica()) {
-      take(todo::kManualFailover | todo::kElection);
+      if (take(todo::kManualFailover | todo::kElection)) ReelectionStep(t);
       return;
     }
     if (take(todo::kManualFailover)) {

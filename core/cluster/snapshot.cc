@@ -13,7 +13,7 @@
 namespace gossamer {
 namespace {
 
-constexpr uint32_t kFormat = 8;
+constexpr uint32_t kFormat = 9;
 // Logs of released servers have this format: without claims, and with a ring of rows or whole
 // lines.
 constexpr uint32_t kOldestFormat = 2;
@@ -56,6 +56,7 @@ void DescribeManualFailover(Archive& a, Self& m) {
   DescribeTime(a, m.end);
   a(m.replica, m.primary_offset, m.can_start);
   if (a.format() >= 7) a(m.forced, m.epoch);
+  if (a.format() >= 9) a(m.deferred);
 }
 
 template <class Archive, class Self>
@@ -159,12 +160,21 @@ void DescribeLeaseGuards(Archive& a, Self& leases) {
   DescribeTime(a, leases.epoch_changed);
 }
 
+template <class Archive, class Self>
+void DescribeFencing(Archive& a, Self& leases) {
+  std::vector<Fence> fences(leases.fences.all().begin(), leases.fences.all().end());
+  a(fences, leases.applied_fences, leases.peers_without_fences, leases.standstill_reported,
+    leases.wait_ms, leases.primary_may_wait);
+  Limit(a, leases.wait_ms, int64_t{0}, int64_t{UINT32_MAX});
+  DescribeTime(a, leases.blocked_since);
+  if constexpr (Archive::kReads) leases.fences = Fences(std::move(fences));
+}
+
 // In format 6 every grant has the node's own length, and a lease can have an end before it begins.
 void UpgradeLeases(State* s) {
   Leases& leases = s->leases;
   for (auto& [shard, grant] : leases.grants) grant.until = grant.at + LeaseMs(*s);
   for (auto& [key, grantor] : leases.grantors) grantor.confirmed = grantor.granted;
-  leases.confirmed_end = leases.end;
   if (leases.begin > s->next_cron) leases.end = kLongAgo;
 }
 
@@ -201,6 +211,9 @@ void DescribeState(Archive& a, Self& s) {
   if (a.format() < 7) return;
   DescribeLeaseGuards(a, s.leases);
   a(s.data_check);
+  if (a.format() < 9) return;
+  DescribeFencing(a, s.leases);
+  a(s.absent_replicas);
 }
 
 // Fills the map of slots from the nodes' sets. False when two nodes have the same slot.
@@ -225,6 +238,7 @@ bool LeasesNameKnownNodes(const State& s) {
           std::ranges::all_of(s.survey.value.heirs, known)) &&
          (!leases.succession || KnownOrNone(s, leases.succession->predecessor)) &&
          (!leases.epoch_request || KnownOrNone(s, leases.epoch_request->collision)) &&
+         std::ranges::all_of(leases.peers_without_fences, known) &&
          std::ranges::all_of(leases.grantors, [&](const auto& g) { return known({g.first}); }) &&
          std::ranges::all_of(leases.grants,
                              [&](const auto& g) { return KnownOrNone(s, g.second.holder); });
@@ -303,6 +317,14 @@ void DescribeFields(Archive& a, Self& succession) {
   DescribeTime(a, succession.own_grant_end);
   for (const MonoMs end : succession.grant_ends) Limit(a, end, -kFarthestMs, kFarthestMs - 1);
   if (a.format() >= 7) a(succession.after_restart);
+  if (a.format() >= 9) a(succession.binding, succession.rivals);
+  if constexpr (Archive::kReads)
+    a.Require(succession.voters.size() == succession.grant_ends.size());
+}
+
+template <class Archive, MaybeConst<Fence> Self>
+void DescribeFields(Archive& a, Self& fence) {
+  a(fence.shard, fence.candidate, fence.epoch, fence.withdrawn);
 }
 
 template <class Archive, MaybeConst<Resumption> Self>

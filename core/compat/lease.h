@@ -14,7 +14,6 @@ inline void BeginLease(Turn& t, MonoMs asked) {
   Leases& leases = t.s.leases;
   if (!t.s.rules.leases || leases.end == kLongAgo) return;
   leases.end = asked == kLongAgo ? kLongAgo : leases.end - (t.ms - asked);
-  leases.confirmed_end = leases.end;
 }
 
 }  // namespace gossamer

@@ -280,6 +280,9 @@ void PerfettoWriter::Mark(Instant at, NodeIndex node, const Event& event) {
     case EventType::kNewerReplica:
     case EventType::kDataCheckPassed:
     case EventType::kDataCheckFailed:
+    case EventType::kReelectionStarted:
+    case EventType::kReelected:
+    case EventType::kStandstill:
       return Put(at, node, "other", std::string(EventTypeName(event.type)), {});
     default:
       return NoteEpoch(at, node, event);

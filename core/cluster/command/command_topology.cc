@@ -7,6 +7,7 @@
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/manual_failover.h"
 #include "core/cluster/protocol/membership.h"
+#include "core/cluster/protocol/reelection.h"
 #include "core/cluster/protocol/roles.h"
 #include "core/cluster/protocol/slot_ownership.h"
 #include "core/cluster/text/ip_literal.h"
@@ -122,6 +123,10 @@ CommandReply FailoverCommand(CommandCall& call) {
     if (!takeover && !call.Is(i, "force")) return CommandReply::Error("syntax error");
     if (takeover) mode = ManualFailoverMode::kTakeover;
     if (mode == ManualFailoverMode::kDefault) mode = ManualFailoverMode::kForce;
+  }
+  if (mode == ManualFailoverMode::kTakeover && MayOverrideFence(s)) {
+    OverrideFence(call.t);
+    return CommandReply::Ok();
   }
   if (s.i_am_primary()) {
     return CommandReply::Error("You should send CLUSTER FAILOVER to a replica");

@@ -1,13 +1,17 @@
 #include "core/cluster/command/explanation.h"
 
 #include <algorithm>
+#include <optional>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/cluster/protocol/cron.h"
 #include "core/cluster/protocol/failure_detector.h"
+#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/lease.h"
+#include "core/cluster/protocol/reelection.h"
+#include "core/cluster/protocol/succession.h"
 
 namespace gossamer {
 namespace {
@@ -34,6 +38,7 @@ class Explainer {
     Line("This node is ", name_(s_.myself), ", ", Role(s_.myself), ".");
     ClusterState();
     if (s_.i_am_primary()) Lease();
+    FencedVoters();
     if (s_.data_check) DataCheckStage();
     if (s_.i_am_replica()) Line("  ", Failover());
     std::vector<NodeKey> missed;
@@ -130,6 +135,31 @@ class Explainer {
     }
   }
 
+  void FencedVoters() {
+    std::vector<NodeKey> others;
+    for (const NodeKey node : peers_.order()) {
+      if (node != s_.myself && peers_.IsVoting(node) && IsFenced(s_, node)) others.push_back(node);
+    }
+    if (!others.empty()) {
+      Line("  Fenced by an undecided election, so their votes and grants do not count: ",
+           Names(others), ". Run CLUSTER EXPLAIN there.");
+    }
+    if (!s_.i_am_voting()) return;
+    if (const std::optional<Fence> fence = FenceAgainst(s_, s_.myself)) {
+      const NodeKey candidate = CandidateOf(s_, *fence);
+      Line("  It is fenced: ", candidate.valid() ? name_(candidate) : "an unknown node",
+           " may have won epoch ", fence->epoch.value, ". It needs that node's answer, or ",
+           "re-election by ", VotesForReelection(s_), " other primaries.");
+    } else if (IsProvisionalVoter(s_)) {
+      Line("  Its votes were not binding, so the previous primary may still be serving. It needs ",
+           "answers from its whole shard or from ", s_.quorum(), " other primaries.");
+    } else {
+      return;
+    }
+    Line("  If no other member of its shard is serving, CLUSTER FAILOVER TAKEOVER on this node ",
+         "ends the wait.");
+  }
+
   void DataCheckStage() {
     const DataCheck& check = *s_.data_check;
     if (!check.chosen.valid()) {
@@ -147,6 +177,8 @@ class Explainer {
     const NodeKey primary = s_.my_primary();
     if (!primary.valid()) return "No failover: it does not know its primary.";
     if (s_.manual_failover.active()) {
+      if (s_.manual_failover.deferred)
+        return "A manual failover is waiting until enough primaries respond for it to finish.";
       if (!s_.manual_failover.can_start)
         return "A manual failover is waiting for the primary's last writes.";
     } else if (!peers_.Has(primary, flag::kFail)) {

@@ -1,5 +1,6 @@
 gossamer_layer(cluster_protocol
   SOURCES
+    candidacy.cc
     cron.cc
     data_check.cc
     early_warning.cc
@@ -9,6 +10,7 @@ gossamer_layer(cluster_protocol
     epochs.cc
     extensions.cc
     failure_detector.cc
+    fencing.cc
     gossip.cc
     grants.cc
     health.cc
@@ -20,12 +22,14 @@ gossamer_layer(cluster_protocol
     membership.cc
     parallel_elections.cc
     publish.cc
+    reelection.cc
     replica_migration.cc
     roles.cc
     slot_ownership.cc
     succession.cc
     survey.cc
   HEADERS
+    candidacy.h
     cron.h
     data_check.h
     early_warning.h
@@ -34,6 +38,7 @@ gossamer_layer(cluster_protocol
     epochs.h
     extensions.h
     failure_detector.h
+    fencing.h
     gossip.h
     grants.h
     health.h
@@ -45,6 +50,7 @@ gossamer_layer(cluster_protocol
     membership.h
     parallel_elections.h
     publish.h
+    reelection.h
     replica_migration.h
     roles.h
     slot_ownership.h

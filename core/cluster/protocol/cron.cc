@@ -7,6 +7,7 @@
 #include "core/cluster/protocol/early_warning.h"
 #include "core/cluster/protocol/election.h"
 #include "core/cluster/protocol/failure_detector.h"
+#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/grants.h"
 #include "core/cluster/protocol/health.h"
 #include "core/cluster/protocol/heartbeat.h"
@@ -14,6 +15,7 @@
 #include "core/cluster/protocol/links.h"
 #include "core/cluster/protocol/manual_failover.h"
 #include "core/cluster/protocol/membership.h"
+#include "core/cluster/protocol/reelection.h"
 #include "core/cluster/protocol/replica_migration.h"
 #include "core/cluster/protocol/slot_ownership.h"
 #include "core/cluster/protocol/survey.h"
@@ -341,13 +343,17 @@ void RunCron(Turn& t) {
   FreeSilentLinks(t);
   FollowEmptyClaimant(t);
   KeepLease(t);
-  if (s.cron_iteration % kDropGrantsEvery == 0) DropOldGrants(t);
+  if (s.cron_iteration % kDropGrantsEvery == 0) {
+    DropOldGrants(t);
+    DropObsoleteFences(t);
+  }
   CheckNodes(t);
   PollVoters(t);
   RemindHeirs(t);
   RetryFails(t);
   CheckManualFailoverTimeout(t);
   DataCheckStep(t);
+  ReelectionStep(t);
   if (s.i_am_replica()) {
     WatchPrimary(t);
     ManualFailoverStep(t);

@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "core/cluster/protocol/candidacy.h"
+#include "core/cluster/protocol/health.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/links.h"
 #include "core/cluster/protocol/manual_failover.h"
@@ -135,20 +137,47 @@ void ChooseReplica(Turn& t, CheckedReplica replica) {
     if (t.ms >= s.data_check->deadline) SkipChosen(s);
     return;
   }
+  if (replica.sends_status && !HandoverCanFinish(t)) return BeginCopy(t);
   EnterStage(t, CheckStage::kElecting, kTakeOverMs);
   t.Event({.type = EventType::kNewerReplica, .subject = replica.node});
   if (!replica.sends_status) ReportMyselfFailed(t, replica.node);
   Probe(t, replica.node, signal_bit::kBrief);
 }
 
+bool IsAbsent(const State& s, NodeKey replica) {
+  return std::ranges::count(s.absent_replicas, s.peers.name(replica)) != 0;
+}
+
+// The list is saved, because the next process cannot tell for how long a replica had been down.
+void TrackAbsentReplicas(Turn& t) {
+  State& s = t.s;
+  std::vector<NodeName> absent;
+  if (ChecksData(s) && s.i_am_voting() && !s.rules.bugs.Has(Bug::kAbsentReplicaAwaited)) {
+    s.peers.ForEachReplica(s.myself, [&](NodeKey node) {
+      if (!s.peers.Has(node, flag::kPfail | flag::kFail)) return;
+      const MonoMs heard = std::max(s.peers.data_received_ms(node), s.restarted);
+      const bool still = heard == s.restarted && IsAbsent(s, node);
+      if (still || t.ms - heard + kWritableDelayMs > s.options.data_check_timeout.ms()) {
+        absent.push_back(s.peers.name(node));
+      }
+    });
+  }
+  if (absent == s.absent_replicas) return;
+  s.absent_replicas = std::move(absent);
+  t.Todo(todo::kSaveFsync);
+}
+
 void AskReplicas(Turn& t) {
   State& s = t.s;
   const DataCheck& check = *s.data_check;
   const CheckedReplica* newest = NewestReplica(s);
+  bool unanswered = false;
   bool waits = false;
   for (const CheckedReplica& replica : check.replicas) {
     if (HasReported(s, replica)) continue;
     Probe(t, replica.node, signal_bit::kBrief);
+    unanswered = true;
+    if (IsAbsent(s, replica.node) && s.health.safe_to_join) continue;
     // A replica that is down may be loading its data. It is worth the wait only if no other is.
     const bool down =
         s.peers.Refuses(replica.node) || s.peers.Has(replica.node, flag::kPfail | flag::kFail);
@@ -162,7 +191,7 @@ void AskReplicas(Turn& t) {
   }
   // This node would not serve sooner, and a predecessor that runs reports its role by then.
   if (!s.health.safe_to_join && HasOtherPrimary(s)) return;
-  if (waits || check.skipped) {
+  if (unanswered || check.skipped) {
     t.Event({.type = EventType::kDataCheckFailed, .value = check.skipped ? 1 : 0});
   } else {
     t.Event({.type = EventType::kDataCheckPassed});
@@ -203,6 +232,7 @@ void PrepareDataCheck(Turn& t) {
 
 void DataCheckStep(Turn& t) {
   State& s = t.s;
+  TrackAbsentReplicas(t);
   if (!s.data_check) return;
   DataCheck& check = *s.data_check;
   const bool latest = s.data.loaded == LoadedData::kLatest;

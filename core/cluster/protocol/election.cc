@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "core/cluster/protocol/candidacy.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/grants.h"
 #include "core/cluster/protocol/health.h"
@@ -23,6 +24,8 @@ constexpr int64_t kFixedRankDelayMs = 1000;
 constexpr int64_t kZeroOffsetDelayMs = 500;
 constexpr int64_t kMinAuthTimeoutMs = 2000;
 constexpr int64_t kReasonRepeatMs = 1000;
+// A vote that takes longer was probably lost or refused. It needs two fsyncs and a round trip.
+constexpr int64_t kLostVoteMs = 2000;
 constexpr int64_t kMaxRetryDoublings = 10;
 
 int64_t AuthTimeoutMs(const State& s) { return std::max(2 * s.timeout_ms(), kMinAuthTimeoutMs); }
@@ -172,44 +175,13 @@ MessageRef MakeRequest(Turn& t) {
 void RequestVotes(Turn& t) {
   State& s = t.s;
   if (s.current_epoch.value == UINT64_MAX) return;
-  s.current_epoch = NextElectionEpoch(t);
-  s.leases.epoch_changed = t.ms;
-  t.Event({.type = EventType::kCurrentEpochChanged, .epoch = s.current_epoch});
-  Election& e = s.election;
-  e.epoch = s.current_epoch;
-  e.request = Election::Request{.at = t.ms, .retries = e.request ? e.request->retries : 0};
-  if (s.rules.votes_by_voter) {
-    e.votes = 0;
-    e.voters.clear();
-  }
-  s.leases.succession.reset();
-  if (s.rules.leases && !s.manual_failover.forced) {
-    s.leases.succession.emplace().predecessor = s.my_primary();
-  }
+  BeginVoting(t, NextElectionEpoch(t));
   t.Event({.type = EventType::kElectionStarted,
            .subject = s.my_primary(),
-           .epoch = e.epoch,
+           .epoch = s.election.epoch,
            .value = s.manual_failover.active() ? 1 : 0});
   t.Todo(todo::kUpdateState);
   Broadcast(t, MakeRequest(t), BatchTicket(t));
-}
-
-// Ends an election that nobody won in time. A candidate that had rivals tries again at once, others
-// after another timeout.
-void Expire(Turn& t) {
-  Election& e = t.s.election;
-  if (e.request && e.reason != CantFailover::kExpired) {
-    t.Event({.type = EventType::kElectionExpired,
-             .subject = t.s.my_primary(),
-             .epoch = e.epoch,
-             .value = e.votes});
-  }
-  Cant(t, CantFailover::kExpired);
-  if (e.request && e.request->retries > 0) Schedule(t);
-}
-
-uint32_t VotesToWin(const State& s) {
-  return s.rules.bugs.Has(Bug::kWinnerWithoutQuorum) ? s.quorum() - 1 : s.quorum();
 }
 
 // True when a quorum would vote for a shard twice within 2 T. Before 8.1, which brought the flag,
@@ -221,11 +193,100 @@ bool QuorumVotesAgain(const State& s) {
          }) >= s.quorum();
 }
 
+bool RetriesWithoutRival(const State& s) {
+  return s.rules.contested_election_retries && !s.rules.bugs.Has(Bug::kLostVoteWaits) &&
+         QuorumVotesAgain(s);
+}
+
+// A new epoch discards the votes so far, so without a rival it waits until a quorum answers.
+// REQUIRES: votes were requested.
+void AwaitVotes(Turn& t) {
+  State& s = t.s;
+  Election::Request& request = *s.election.request;
+  const MonoMs due = request.at + (kLostVoteMs << std::min(request.retries, kMaxRetryDoublings));
+  if (request.retry_at != kLongAgo) {
+    if (t.ms >= request.retry_at) return RequestVotes(t);
+  } else if (t.ms >= due && RetriesWithoutRival(s) && CountResponsiveVoters(t, due) >= s.quorum()) {
+    ++request.retries;
+    return RequestVotes(t);
+  }
+  Cant(t, CantFailover::kWaitingVotes);
+}
+
+// Ends an election that was not won in time. DEVIATION: the releases always wait for another
+// timeout before the next one.
+void Expire(Turn& t) {
+  Election& e = t.s.election;
+  if (e.request && e.reason != CantFailover::kExpired) {
+    t.Event({.type = EventType::kElectionExpired,
+             .subject = t.s.my_primary(),
+             .epoch = e.epoch,
+             .value = e.votes});
+  }
+  Cant(t, CantFailover::kExpired);
+  if (e.request && (e.request->retries > 0 || RetriesWithoutRival(t.s))) Schedule(t);
+}
+
+uint32_t VotesToWin(const State& s) {
+  return s.rules.bugs.Has(Bug::kWinnerWithoutQuorum) ? s.quorum() - 1 : s.quorum();
+}
+
 // Gives other votes that may be under way as long again as this one took.
 void DelayRetry(Turn& t) {
   std::optional<Election::Request>& request = t.s.election.request;
   if (!request || request->retry_at == kLongAgo) return;
   request->retry_at = std::max(request->retry_at, t.ms + (t.ms - request->at));
+}
+
+// Binding votes are not kept for later, as they fence the primary.
+void StandDown(Turn& t, CantFailover reason) {
+  if (IsCandidate(t.s)) t.s.election.plan.reset();
+  Cant(t, reason);
+}
+
+void AdvanceElection(Turn& t) {
+  State& s = t.s;
+  Election& e = s.election;
+  // A process that was stopped may find votes from before its primary resumed.
+  if (s.rules.leases) CheckManualFailoverTimeout(t);
+  if (!MayRun(t)) {
+    if (e.request) e.request->retry_at = kLongAgo;
+    return StandDown(t, CantFailover::kNone);
+  }
+  const bool manual = ManualReady(s);
+  if (!manual && LeaveReplacedPrimary(t)) return;
+  const CantFailover unfitness = manual ? CantFailover::kNone : Unfitness(t);
+  if (unfitness != CantFailover::kNone) return StandDown(t, unfitness);
+  const int64_t timeout = AuthTimeoutMs(s);
+  if (!e.plan || t.ms - e.plan->at > 2 * timeout) {
+    Schedule(t);
+    if (t.ms < e.plan->at) return;
+    if (!s.rules.election_continues_after_scheduling) {
+      // An election that is due at once goes on with the next batch, not with the next cron.
+      t.Todo(todo::kElection);
+      return;
+    }
+  } else if (!e.request && !s.manual_failover.active()) {
+    Reschedule(t, &*e.plan);
+  }
+  if (t.ms < e.plan->at) {
+    Cant(t, CantFailover::kWaitingDelay);
+    return;
+  }
+  if (t.ms - e.plan->at > timeout) {
+    Expire(t);
+    return;
+  }
+  if (!e.request) {
+    RequestVotes(t);
+    return;
+  }
+  if (!HasVotes(t, VotesToWin(s))) return AwaitVotes(t);
+  t.Event({.type = EventType::kElectionWon,
+           .subject = s.my_primary(),
+           .epoch = e.epoch,
+           .value = e.votes});
+  PromoteMyself(t, e.epoch);
 }
 
 }  // namespace
@@ -304,58 +365,8 @@ void NoteReportedClaim(Turn& t, NodeKey claimant, Epoch epoch) {
 }
 
 void ElectionStep(Turn& t) {
-  State& s = t.s;
-  Election& e = s.election;
-  // A process that was stopped may find votes from before its primary resumed.
-  if (s.rules.leases) CheckManualFailoverTimeout(t);
-  if (!MayRun(t)) {
-    if (e.request) e.request->retry_at = kLongAgo;
-    Cant(t, CantFailover::kNone);
-    return;
-  }
-  const bool manual = ManualReady(s);
-  if (!manual && LeaveReplacedPrimary(t)) return;
-  const CantFailover unfitness = manual ? CantFailover::kNone : Unfitness(t);
-  if (unfitness != CantFailover::kNone) return Cant(t, unfitness);
-  const int64_t timeout = AuthTimeoutMs(s);
-  if (!e.plan || t.ms - e.plan->at > 2 * timeout) {
-    Schedule(t);
-    if (t.ms < e.plan->at) return;
-    if (!s.rules.election_continues_after_scheduling) {
-      // An election that is due at once goes on with the next batch, not with the next cron.
-      t.Todo(todo::kElection);
-      return;
-    }
-  } else if (!e.request && !s.manual_failover.active()) {
-    Reschedule(t, &*e.plan);
-  }
-  if (t.ms < e.plan->at) {
-    Cant(t, CantFailover::kWaitingDelay);
-    return;
-  }
-  if (t.ms - e.plan->at > timeout) {
-    Expire(t);
-    return;
-  }
-  if (!e.request) {
-    RequestVotes(t);
-    return;
-  }
-  if (e.votes < VotesToWin(s)) {
-    const MonoMs retry_at = e.request->retry_at;
-    const bool retry = retry_at != kLongAgo && t.ms >= retry_at;
-    if (retry) {
-      RequestVotes(t);
-    } else {
-      Cant(t, CantFailover::kWaitingVotes);
-    }
-    return;
-  }
-  t.Event({.type = EventType::kElectionWon,
-           .subject = s.my_primary(),
-           .epoch = e.epoch,
-           .value = e.votes});
-  PromoteMyself(t, e.epoch);
+  AdvanceElection(t);
+  AnnounceWithdrawal(t);
 }
 
 void RepeatRequest(Turn& t, NodeKey voter) {

@@ -5,6 +5,7 @@
 #include "core/cluster/protocol/election.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/failure_detector.h"
+#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/grants.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/links.h"
@@ -14,13 +15,21 @@
 namespace gossamer {
 namespace {
 
+bool IsReelection(const State& s, const Header& request) {
+  return s.rules.leases && s.rules.binding_votes && !request.replicaof.valid() &&
+         request.HasStatus(status_bit::kCandidate);
+}
+
 MessageRef MakeVote(Turn& t, NodeKey candidate, const Header& request) {
   Message* vote = t.s.tables->pool.Make(MessageType::kAuthAck);
   FillHeader(t, &vote->header);
   vote->header.current_epoch = request.current_epoch;
-  if (t.s.rules.leases && request.Signals(signal_bit::kAutomatic | signal_bit::kPlanned)) {
+  if (IsReelection(t.s, request)) {
+    VoteAgainst(t, candidate, request, &vote->header);
+  } else if (t.s.rules.leases && request.Signals(signal_bit::kAutomatic | signal_bit::kPlanned)) {
     VoteAgainst(t, t.s.peers.facts(candidate).replicaof, request, &vote->header);
   }
+  AttachFences(t.s, request, &vote->header);
   return t.s.tables->pool.Seal(vote);
 }
 
@@ -48,8 +57,12 @@ Ticket VoteTicket(Turn& t) {
   return {};
 }
 
-// Null for a replica whose primary has failed, or that forces the vote.
+// Null for a replica whose primary has failed or that forces the vote, and for a re-election.
 std::optional<VoteRefusal> NotEntitled(const State& s, NodeKey candidate, const Header& header) {
+  if (IsReelection(s, header)) {
+    if (!s.peers.IsVoting(candidate)) return VoteRefusal::kStaleSlots;
+    return std::nullopt;
+  }
   const NodeKey primary = s.peers.facts(candidate).replicaof;
   if (s.peers.IsPrimary(candidate) || !primary.valid()) return VoteRefusal::kNotReplica;
   const bool force = (header.mflags[0] & mflag::kForceAck) != 0;
@@ -81,7 +94,8 @@ std::optional<VoteRefusal> Objection(Turn& t, NodeKey candidate, const Header& h
   }
   if (const auto reason = NotEntitled(s, candidate, header)) return reason;
   const NodeKey primary = s.peers.facts(candidate).replicaof;
-  if (s.rules.revote_lock && t.ms - s.peers.moment(primary, Moment::kVoted) < 2 * s.timeout_ms()) {
+  if (s.rules.revote_lock && primary.valid() &&
+      t.ms - s.peers.moment(primary, Moment::kVoted) < 2 * s.timeout_ms()) {
     return VoteRefusal::kRevoteLock;
   }
   return std::nullopt;
@@ -107,9 +121,10 @@ void HandleVoteRequest(Turn& t, NodeKey candidate, const Header& header) {
     if (s.rules.heirs_learn_slots && newer != s.myself) Probe(t, newer, signal_bit::kBrief);
     return;
   }
-  if (s.rules.revote_lock)
-    s.peers.SetMoment(s.peers.facts(candidate).replicaof, Moment::kVoted, t.ms);
-  TellOfMissedSlots(t, candidate, header);
+  if (const NodeKey primary = s.peers.facts(candidate).replicaof; primary.valid()) {
+    if (s.rules.revote_lock) s.peers.SetMoment(primary, Moment::kVoted, t.ms);
+    TellOfMissedSlots(t, candidate, header);
+  }
   LogVote(s, candidate, header.current_epoch);
   const Ticket ticket = VoteTicket(t);
   if (!SendVote(t, candidate, MakeVote(t, candidate, header), ticket)) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/cluster/protocol/epochs.h"
+#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/lease.h"
 
 namespace gossamer {
@@ -42,6 +43,7 @@ bool HasOnlyImports(const State& s, const EpochRequest& request) {
 
 bool MayTakeEpoch(Turn& t) {
   const State& s = t.s;
+  if (s.i_am_voting() && IsFenced(s, s.myself)) return false;
   // With two voters or fewer no node is elected without this node's vote.
   if (!s.rules.leases || !s.i_am_voting() || s.peers.voters().size <= 2) return true;
   if (s.rules.bugs.Has(Bug::kEpochsInMinority)) return true;

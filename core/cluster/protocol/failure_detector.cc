@@ -49,6 +49,18 @@ void DropReportsOfFormerVoters(Turn& t, NodeKey node) {
   for (const NodeKey reporter : without_vote) s.reports.Remove(node, reporter);
 }
 
+// DEVIATION: the releases assume so for every primary with slots.
+bool MayGetSuccessor(const State& s, NodeKey primary) {
+  if (!s.peers.IsVoting(primary)) return false;
+  if (!s.rules.leases || s.rules.bugs.Has(Bug::kFailWithoutSuccessor)) return true;
+  bool electable = false;
+  s.peers.ForEachReplica(primary, [&](NodeKey replica) {
+    electable |= !s.peers.Has(replica, flag::kPfail | flag::kFail | flag::kNoFailover) &&
+                 !s.peers.Refuses(replica);
+  });
+  return electable;
+}
+
 }  // namespace
 
 int64_t TimeoutOfMs(const State& s, NodeKey node) {
@@ -201,9 +213,8 @@ void ClearOnPong(Turn& t, NodeKey node) {
   if (!s.peers.Has(node, flag::kFail) || s.rules.bugs.Has(Bug::kFailNeverCleared)) return;
   // A primary that still owns slots was not replaced. It is taken back once nobody can be about to
   // replace it.
-  const bool keeps_slots = s.peers.IsVoting(node);
   const int64_t failed_for = t.ms - s.peers.moment(node, Moment::kFail);
-  if (keeps_slots && failed_for <= kFailUndoTimeouts * s.timeout_ms()) return;
+  if (MayGetSuccessor(s, node) && failed_for <= kFailUndoTimeouts * s.timeout_ms()) return;
   s.peers.ClearFlags(node, flag::kFail);
   if (node == s.my_primary()) ClearMyPrimaryFail(s);
   t.Event({.type = EventType::kFailCleared, .subject = node});

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "core/cluster/protocol/failure_detector.h"
+#include "core/cluster/protocol/fencing.h"
+#include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/slot_ownership.h"
 #include "core/cluster/protocol/succession.h"
@@ -54,13 +56,31 @@ bool StandsInTheWay(const Turn& t, const Grant& grant, const Header& ping) {
   return !both.empty();
 }
 
+bool MayGrantAsVoter(Turn& t, NodeKey primary, const Header& ping) {
+  if (!IsFenced(t.s, primary)) return !IsProvisionalVoter(t.s);
+  // The primary may know that the candidate has withdrawn.
+  if (ping.fences_digest != t.s.leases.fences.digest()) Probe(t, primary, signal_bit::kBrief);
+  return false;
+}
+
+// For how long a member of the shard that won an earlier election may still count on this node.
+int64_t GrantToRivalLeftMs(const Turn& t, NodeKey candidate, int64_t length_ms) {
+  const State& s = t.s;
+  MonoMs end = std::max(s.restarted, s.leases.granted_unasked) + length_ms;
+  const auto grant = s.leases.grants.find(s.peers.facts(candidate).shard_id);
+  if (grant != s.leases.grants.end() && grant->second.holder != candidate) {
+    end = std::max(end, EndOf(s, grant->second));
+  }
+  return std::clamp<int64_t>(end - t.ms, 0, UINT32_MAX);
+}
+
 }  // namespace
 
 bool GrantLease(Turn& t, NodeKey primary, const Header& ping) {
   State& s = t.s;
   if (!primary.valid() || s.peers.Has(primary, flag::kHandshake)) return false;
   if (VotedAgainst(t, primary) || IsReplaced(s, primary, ping)) return false;
-  if (IsProvisionalVoter(s) && !s.SameShard(primary, s.myself)) return false;
+  if (!s.SameShard(primary, s.myself) && !MayGrantAsVoter(t, primary, ping)) return false;
   // Only a peer that keeps changing its shard id gets here.
   if (s.leases.grants.size() > 2 * s.peers.size()) return false;
   Grant& grant = s.leases.grants[s.peers.facts(primary).shard_id];
@@ -111,8 +131,18 @@ int64_t PrimaryLeaseMs(const State& s) {
 }
 
 void VoteAgainst(Turn& t, NodeKey primary, const Header& request, Header* vote) {
-  t.s.peers.SetMoment(primary, Moment::kVoted, t.ms);
-  const int64_t left_ms = GrantLeftMs(t, primary, LeaseMsOf(t.s, request));
+  State& s = t.s;
+  const NodeKey candidate = request.sender;
+  const int64_t length_ms = LeaseMsOf(s, request);
+  int64_t left_ms = primary == candidate ? 0 : GrantLeftMs(t, primary, length_ms);
+  if (candidate.valid() && FenceAgainst(s, primary, candidate)) {
+    left_ms = std::max(left_ms, GrantToRivalLeftMs(t, candidate, length_ms));
+  }
+  const bool binding = request.HasStatus(status_bit::kCandidate);
+  if (binding) AddFence(s, candidate, request.current_epoch);
+  if (primary != candidate && !(binding && VotesBind(s))) {
+    s.peers.SetMoment(primary, Moment::kVoted, t.ms);
+  }
   // A candidate of release 402731e takes the number for a part of its own lease.
   const int64_t whole_ms = std::max(left_ms, LeaseMs(t.s));
   vote->lease_ms = static_cast<uint32_t>(whole_ms);
@@ -129,7 +159,7 @@ bool VotedAgainst(const Turn& t, NodeKey primary) {
   if (t.ms - s.peers.moment(primary, Moment::kVoted) < LeaseMs(s)) return true;
   // Of a vote before a restart nodes.conf tells no more than this.
   return t.ms - s.restarted < LeaseMs(s) && s.peers.Has(primary, flag::kPfail | flag::kFail) &&
-         s.last_vote_epoch > s.peers.facts(primary).config_epoch;
+         s.last_vote_epoch > s.peers.facts(primary).config_epoch && !VotesBind(s);
 }
 
 MonoMs GrantEndOfVote(const Turn& t, const Header& vote) {

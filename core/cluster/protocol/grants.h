@@ -1,7 +1,7 @@
 // Grants: when a node gives a primary a lease, and how it keeps its word.
 //
 // It gives leases to one member of a shard at a time, and none to a primary that it knows to be
-// replaced or has just voted to replace. It votes whatever it has granted, and the vote says how
+// replaced or fenced. It votes whatever it has granted, and the vote says how
 // long that still lasts. SOURCE: core/cluster/LEASES.md.
 #ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_GRANTS_H_
 #define GOSSAMER_CORE_CLUSTER_PROTOCOL_GRANTS_H_
@@ -24,11 +24,11 @@ int64_t GrantLeftMs(const Turn& t, NodeKey primary, int64_t length_ms);
 // How long the leases of this node's primary, or of its predecessor, last.
 int64_t PrimaryLeaseMs(const State& s);
 
-// Notes a vote to replace `primary`, and writes GrantLeftMs into it.
+// Notes a vote to replace or re-elect `primary`, and writes into it how long the winner must wait.
 void VoteAgainst(Turn& t, NodeKey primary, const Header& request, Header* vote);
 // Lets a node that has become a replica have leases again, should it be elected.
 void ForgetVoteAgainst(State& s, NodeKey node);
-// True for one lease after such a vote, which is the time that its winner has to become known.
+// True for one lease after a vote that does not bind. Its winner has this time to become known.
 bool VotedAgainst(const Turn& t, NodeKey primary);
 // When the grant of which a vote tells has ended for certain.
 MonoMs GrantEndOfVote(const Turn& t, const Header& vote);

@@ -8,7 +8,6 @@
 namespace gossamer {
 namespace {
 
-constexpr int64_t kWritableDelayMs = 2000;
 constexpr int64_t kMinRejoinDelayMs = 500;
 constexpr int64_t kMaxRejoinDelayMs = 5000;
 

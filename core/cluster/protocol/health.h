@@ -8,6 +8,9 @@
 
 namespace gossamer {
 
+// A primary neither serves nor votes for this long after its start.
+inline constexpr int64_t kWritableDelayMs = 2000;
+
 void UpdateClusterState(Turn& t);
 // Ends the service of a primary if it has been silent for so long that others may replace it.
 void StopIfSilent(Turn& t);

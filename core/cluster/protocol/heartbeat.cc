@@ -2,11 +2,13 @@
 
 #include <variant>
 
+#include "core/cluster/protocol/candidacy.h"
 #include "core/cluster/protocol/data_check.h"
 #include "core/cluster/protocol/early_warning.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/extensions.h"
 #include "core/cluster/protocol/failure_detector.h"
+#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/gossip.h"
 #include "core/cluster/protocol/grants.h"
 #include "core/cluster/protocol/identity.h"
@@ -36,15 +38,20 @@ uint16_t Capabilities(const State& s) {
 
 uint8_t StatusBits(const Turn& t) {
   const State& s = t.s;
-  if (s.i_am_replica()) return ReplicaDataStatus(s.data);
-  return (s.won_my_epoch() ? status_bit::kElected : 0) |
+  const uint8_t fences = s.rules.binding_votes ? status_bit::kFences : 0;
+  if (s.i_am_replica()) {
+    return fences | ReplicaDataStatus(s.data) | (IsCandidate(s) ? status_bit::kCandidate : 0);
+  }
+  return fences | (s.won_my_epoch() ? status_bit::kElected : 0) |
          (s.holds_sync_term() ? status_bit::kHoldsTerm : 0) |
-         (IsUnconfirmedVoter(s, t.ms) ? status_bit::kUnconfirmed : 0);
+         (fences != 0 && IsUnconfirmedVoter(s, t.ms) ? status_bit::kUnconfirmed : 0);
 }
 
 struct Signals {
   uint8_t bits = 0;
   uint8_t number = 0;
+  uint8_t status = 0;
+  const Header* fences_for = nullptr;  // the ping of a voter, whose answer carries the fences
 };
 
 // `receiver` is kNoKey on a link that is nobody's yet. A release whose only extension is the host
@@ -56,6 +63,8 @@ MessageRef MakeHeartbeat(Turn& t, MessageType type, NodeKey receiver, bool with_
   FillHeader(t, &message->header);
   message->header.mflags[signal_byte::kBits] |= signals.bits;
   message->header.mflags[signal_byte::kNumber] = signals.number;
+  message->header.status |= signals.status;
+  if (signals.fences_for != nullptr) AttachFences(s, *signals.fences_for, &message->header);
   if (!s.rules.extension_shard) with_extensions = !s.options.announce_hostname.empty();
   if (s.rules.extension_shard || with_extensions) message->header.mflags[0] |= mflag::kExtData;
   auto& heartbeat = std::get<Heartbeat>(message->body);
@@ -67,7 +76,11 @@ MessageRef MakeHeartbeat(Turn& t, MessageType type, NodeKey receiver, bool with_
 Signals AnswerTo(Turn& t, NodeKey sender, const Header& ping) {
   if (!t.s.rules.leases || !ping.Signals(signal_bit::kLeases)) return {};
   HandleFailoverSignals(t, sender, ping);
+  if (sender.valid() && ping.HasStatus(status_bit::kBlocked)) HandleWithdrawalRequest(t, sender);
   Signals answer{.number = ping.signal_number()};
+  // A node that has just been replaced may still be a voter in the sender's table.
+  const bool as_voter = t.s.i_am_voting() || (answer.number != 0 && sender != t.s.my_primary());
+  if (as_voter && sender.valid() && !ping.replicaof.valid()) answer.fences_for = &ping;
   if (ping.Signals(signal_bit::kBrief)) answer.bits |= signal_bit::kBrief;
   if (answer.number != 0 && GrantLease(t, sender, ping)) answer.bits |= signal_bit::kGranted;
   return answer;
@@ -83,6 +96,13 @@ void SendPong(Turn& t, LinkId link, Signals signals) {
 }
 
 // ---- Handling ----
+
+void NotePrimaryLease(State& s, const Header& header) {
+  s.leases.primary_lease_ms = header.lease_ms;
+  if (!header.replicaof.valid() && !header.HasStatus(status_bit::kUnconfirmed)) {
+    s.leases.primary_may_wait = false;
+  }
+}
 
 void CopyNoFailover(Turn& t, NodeKey sender, const Header& header) {
   State& s = t.s;
@@ -118,6 +138,7 @@ void FillHeader(const Turn& t, Header* header) {
   if (!s.rules.leases) return;
   header->lease_ms = static_cast<uint32_t>(LeaseMs(s));
   header->status = StatusBits(t);
+  if (s.rules.binding_votes) header->fences_digest = s.leases.fences.digest();
 }
 
 MessageRef MakeBare(Turn& t, MessageType type, uint8_t mflags0) {
@@ -147,8 +168,9 @@ void SendPing(Turn& t, NodeKey peer, MessageType type, uint8_t signals) {
   State& s = t.s;
   if (s.leases.resumption) signals |= signal_bit::kResuming;
   if (AsksToTakeOver(s, peer)) signals |= signal_bit::kTakeOver;
+  const uint8_t status = AsksToWithdraw(s, peer) ? status_bit::kBlocked : 0;
   const MessageRef message = MakeHeartbeat(t, type, peer, PeerTakesExtensions(s, peer),
-                                           {signals, OpenLeaseRequest(s, peer)});
+                                           {signals, OpenLeaseRequest(s, peer), status});
   SendTo(t, peer, message);
   if (type == MessageType::kPing) s.peers.SetPingSent(peer, t.ms);
   if (type == MessageType::kMeet) s.peers.SetMoment(peer, Moment::kMeetSent, t.ms);
@@ -209,7 +231,7 @@ void HandleHeartbeat(Turn& t, LinkId link, const LinkPeer& peer, NodeKey sender,
   bool was_replica = false;
   if (!ApplyClaimedRole(t, sender, header, fresh, &was_replica)) return;
   ApplyClaimedSlots(t, sender, header, was_replica);
-  if (s.rules.leases && sender == s.my_primary()) s.leases.primary_lease_ms = header.lease_ms;
+  if (s.rules.leases && sender == s.my_primary()) NotePrimaryLease(s, header);
   if (s.data_check) NoteReplicaStatus(s, sender, header);
   ResolveCollision(t, sender, header);
   ApplyGossip(t, sender, heartbeat);

@@ -2,11 +2,12 @@
 
 #include <algorithm>
 #include <functional>
-#include <span>
+#include <utility>
 #include <vector>
 
 #include "core/cluster/protocol/cron.h"
 #include "core/cluster/protocol/epoch_request.h"
+#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/grants.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/manual_failover.h"
@@ -34,7 +35,7 @@ bool NeedsLease(Turn& t) {
 // The time from which the grants of all other members of the shard count.
 MonoMs GrantedByShard(Turn& t) {
   Leases& leases = t.s.leases;
-  if (leases.succession && !leases.succession->predecessor.valid()) return kLongAgo;
+  if (IsProvisionalVoter(t.s) && !leases.succession->predecessor.valid()) return kLongAgo;
   MonoMs oldest = t.ms;
   for (const NodeKey member : CurrentSurvey(t).heirs) {
     oldest = std::min(oldest, leases.grantors[member.value].granted);
@@ -42,56 +43,47 @@ MonoMs GrantedByShard(Turn& t) {
   return oldest;
 }
 
-// True while a node that has just restarted may have a successor of which it knows nothing. With
-// two voters or fewer no node is elected without its own vote.
-bool MayHaveBeenReplaced(Turn& t) {
+// A provisional successor counts itself for one lease after this node has refused a connection.
+// With two voters or fewer no node is elected without this node's vote.
+bool MayHaveProvisionalSuccessor(Turn& t) {
   const State& s = t.s;
-  if (t.ms - s.restarted >= LeaseMs(s)) return false;
-  const bool unseen = s.peers.voters().size > 2 && !s.rules.bugs.Has(Bug::kOldRefusalTrusted);
-  return std::ranges::any_of(CurrentSurvey(t).heirs, [&](NodeKey node) {
-    return (unseen || s.peers.IsPrimary(node)) && !s.peers.Refuses(node);
-  });
+  if (t.ms - s.restarted >= LeaseMs(s) || s.peers.voters().size <= 2) return false;
+  if (VotesBind(s) || HasVoterWithoutLeases(s) || s.rules.bugs.Has(Bug::kOldRefusalTrusted)) {
+    return false;
+  }
+  return !std::ranges::all_of(CurrentSurvey(t).heirs,
+                              [&s](NodeKey node) { return s.peers.Refuses(node); });
 }
 
-// The times from which the grants of `needed` voters count: all grants, and confirmed ones.
-struct VoterGrants {
-  MonoMs granted = kLongAgo;
-  MonoMs confirmed = kLongAgo;
-};
+// One grant can carry the fence that voids an earlier one.
+void DropGrantsOfFencedVoters(State& s) {
+  Leases& leases = s.leases;
+  if (std::exchange(leases.applied_fences, leases.fences.digest()) == leases.fences.digest())
+    return;
+  for (auto& [key, grantor] : leases.grantors) {
+    if (grantor.confirmed != kLongAgo && s.peers.IsVoting({key}) && IsFenced(s, {key})) {
+      grantor.confirmed = kLongAgo;
+    }
+  }
+}
 
-MonoMs NthLatest(std::span<MonoMs> times, size_t n) {
-  const auto nth = times.begin() + static_cast<std::ptrdiff_t>(n - 1);
+// The time from which the grants of `needed` voters count.
+MonoMs GrantedByVoters(Turn& t, size_t needed) {
+  if (needed == 0) return t.ms;
+  DropGrantsOfFencedVoters(t.s);
+  std::vector<MonoMs>& times = t.s.tables->times;
+  times.clear();
+  for (const auto& [key, grantor] : t.s.leases.grantors) {
+    if (t.s.peers.IsVoting({key})) times.push_back(grantor.confirmed);
+  }
+  if (times.size() < needed) return kLongAgo;
+  const auto nth = times.begin() + static_cast<std::ptrdiff_t>(needed - 1);
   std::nth_element(times.begin(), nth, times.end(), std::greater<>());
   return *nth;
 }
 
-VoterGrants GrantedByVoters(Turn& t, size_t needed) {
-  if (needed == 0) return {t.ms, t.ms};
-  const size_t room = t.s.leases.grantors.size();
-  t.s.tables->times.resize(2 * room);
-  const std::span<MonoMs> granted = std::span(t.s.tables->times).first(room);
-  const std::span<MonoMs> confirmed = std::span(t.s.tables->times).last(room);
-  size_t voters = 0;
-  bool all_confirmed = true;
-  for (const auto& [key, grantor] : t.s.leases.grantors) {
-    if (!t.s.peers.IsVoting({key})) continue;
-    granted[voters] = grantor.granted;
-    confirmed[voters++] = grantor.confirmed;
-    all_confirmed = all_confirmed && grantor.granted == grantor.confirmed;
-  }
-  if (voters < needed) return {};
-  const MonoMs by_all = NthLatest(granted.first(voters), needed);
-  return {by_all, all_confirmed ? by_all : NthLatest(confirmed.first(voters), needed)};
-}
-
-// Extends the lease by the grants of voters, and returns the time from which that counts.
-MonoMs CountVoterGrants(Turn& t, size_t needed, MonoMs latest) {
-  Leases& leases = t.s.leases;
-  const VoterGrants grants = GrantedByVoters(t, needed);
-  ExtendTo(t.s, std::min(latest, grants.granted), &leases.confirmed_end);
-  const MonoMs granted = std::min(latest, grants.confirmed);
-  if (t.ms >= leases.begin) ExtendTo(t.s, granted, &leases.end);
-  return granted;
+void ExtendLease(Turn& t, MonoMs granted) {
+  if (t.ms >= t.s.leases.begin) ExtendTo(t.s, granted, &t.s.leases.end);
 }
 
 bool IsFresh(const Turn& t, MonoMs granted) { return t.ms - granted < LeaseMs(t.s) / 2; }
@@ -157,10 +149,12 @@ bool AwaitsGrants(const Turn& t) {
   return leases.end - t.ms <= kCronPeriodMs || leases.resumption || leases.epoch_request;
 }
 
-void NoteAnswer(Turn& t, const Header& header, Grantor* grantor) {
+void NoteAnswer(Turn& t, NodeKey peer, const Header& header, Grantor* grantor) {
   // A node of a release promises nothing, but it suspects no node for T that it has just heard.
   const bool granted = !header.Signals(signal_bit::kLeases) || header.Signals(signal_bit::kGranted);
-  const bool confirmed = !header.HasStatus(status_bit::kUnconfirmed);
+  const bool confirmed = header.HasStatus(status_bit::kFences)
+                             ? !t.s.peers.IsVoting(peer) || !IsFenced(t.s, peer)
+                             : !header.HasStatus(status_bit::kUnconfirmed);
   grantor->open = false;
   if (confirmed && grantor->answered == kLongAgo) grantor->answered = t.ms;
   if (granted) grantor->granted = grantor->asked;
@@ -196,7 +190,7 @@ Instant LeaseEnd(const State& s) {
 bool HoldsLease(const State& s, MonoMs now) { return LeaseEnd(s) == kNever || now < s.leases.end; }
 
 bool IsUnconfirmedVoter(const State& s, MonoMs now) {
-  const bool doubtful = now >= s.leases.confirmed_end || IsProvisionalVoter(s);
+  const bool doubtful = now >= s.leases.end || IsProvisionalVoter(s);
   return s.leases.needed && doubtful && s.i_am_voting();
 }
 
@@ -204,7 +198,9 @@ bool IsUnconfirmedVoter(const State& s, MonoMs now) {
 // second quorum with other voters.
 size_t GrantsForQuorum(Turn& t) {
   const State& s = t.s;
-  const bool contested = s.leases.succession || MayHaveBeenReplaced(t) || VotedAgainst(t, s.myself);
+  if (IsFenced(s, s.myself)) return s.peers.voters().size;
+  const bool contested =
+      IsProvisionalVoter(s) || MayHaveProvisionalSuccessor(t) || VotedAgainst(t, s.myself);
   return s.peers.voters().size / 2 + (contested ? 1 : 0);
 }
 
@@ -215,10 +211,8 @@ void CountGrants(Turn& t) {
   EndSuccessionIfSafe(t);
   leases.needed = NeedsLease(t);
   const MonoMs by_shard = GrantedByShard(t);
-  ExtendTo(s, by_shard, &leases.confirmed_end);
-  if (t.ms >= leases.begin) ExtendTo(s, by_shard, &leases.end);
-  const MonoMs by_voters =
-      IsFresh(t, by_shard) ? kLongAgo : CountVoterGrants(t, GrantsForQuorum(t), t.ms);
+  const MonoMs by_voters = IsFresh(t, by_shard) ? kLongAgo : GrantedByVoters(t, GrantsForQuorum(t));
+  ExtendLease(t, std::max(by_shard, by_voters));
   ResumeIfSafe(t, by_shard != kLongAgo, by_voters != kLongAgo);
   TakeRequestedEpoch(t);
   const bool may_serve = HoldsLease(s, t.ms) || s.holds_sync_term();
@@ -256,7 +250,7 @@ void HandleLeaseAnswer(Turn& t, NodeKey peer, const Header& header) {
     return;
   }
   Grantor& grantor = s.leases.grantors[peer.value];
-  NoteAnswer(t, header, &grantor);
+  NoteAnswer(t, peer, header, &grantor);
   if (grantor.granted == grantor.asked) ++s.leases.grants_received;
   if (!AwaitsGrants(t)) return;
   // Counting looks at all voters, so it waits until the grants can be enough.
@@ -269,7 +263,8 @@ void HandleLeaseAnswer(Turn& t, NodeKey peer, const Header& header) {
 }
 
 void CountMyselfFrom(Turn& t, MonoMs since) {
-  CountVoterGrants(t, t.s.peers.voters().size / 2, since);
+  if (IsFenced(t.s, t.s.myself)) return;
+  ExtendLease(t, std::min(since, GrantedByVoters(t, t.s.peers.voters().size / 2)));
 }
 
 void AskAnew(Turn& t) {
@@ -286,7 +281,6 @@ void NoteLeaseLength(Turn& t) {
   MonoMs latest = kLongAgo;
   ExtendTo(t.s, t.ms, &latest);
   leases.end = std::min(leases.end, latest);
-  leases.confirmed_end = std::min(leases.confirmed_end, latest);
   AskAnew(t);
 }
 
@@ -296,11 +290,12 @@ void BeginLease(Turn& t) {
   Leases& leases = s.leases;
   for (auto& [key, grantor] : leases.grantors) grantor.answered = kLongAgo;
   AskAnew(t);
+  AddFence(s, s.myself, s.peers.facts(s.myself).config_epoch);
   leases.needed = NeedsLease(t);
-  leases.begin = leases.end = leases.confirmed_end = kLongAgo;
+  leases.wait_ms = 0;
+  leases.begin = leases.end = kLongAgo;
   if (leases.succession) return BeginSuccession(t);
   ExtendTo(s, t.ms, &leases.end);
-  leases.confirmed_end = leases.end;
   leases.granted_unasked = t.ms;
 }
 
@@ -308,7 +303,8 @@ void DropLease(Turn& t) {
   Leases& leases = t.s.leases;
   ReleaseClients(t);
   leases.needed = false;
-  leases.begin = leases.end = leases.confirmed_end = kLongAgo;
+  leases.begin = leases.end = kLongAgo;
+  leases.blocked_since = kLongAgo;
   leases.succession.reset();
   leases.epoch_request.reset();
 }
@@ -317,6 +313,7 @@ void ForgetLeasesOf(State& s, NodeKey node) {
   Leases& leases = s.leases;
   const auto forget = [node](NodeKey* key) { *key = *key == node ? kNoKey : *key; };
   leases.grantors.erase(node.value);
+  std::erase(leases.peers_without_fences, node);
   const bool erases = s.rules.bugs.Has(Bug::kForgetErasesGrants);
   if (erases && leases.succession && leases.succession->predecessor == node) {
     leases.succession.reset();

@@ -25,10 +25,9 @@ bool HoldsLease(const State& s, MonoMs now);
 // command before its cron runs. With SyncTerm::kHeld the lease is still kept, since it
 // also confirms this node as a voter for other shards, but the host does not apply it.
 Instant LeaseEnd(const State& s);
-// True for a voter that may have been replaced. Its grants give no lease, but they confirm other
-// voters, so that voters which all lack a lease get one in two rounds.
+// True for a voter whose grants a node without fences must not count, as it may have been replaced.
 bool IsUnconfirmedVoter(const State& s, MonoMs now);
-// How many other voters make a quorum with this node.
+// How many other voters make a quorum with this node; more than there are if it is fenced.
 size_t GrantsForQuorum(Turn& t);
 
 // Extends the lease by what was granted, and does what has waited for that.

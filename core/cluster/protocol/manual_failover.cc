@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/cluster/protocol/candidacy.h"
 #include "core/cluster/protocol/cron.h"
 #include "core/cluster/protocol/election.h"
 #include "core/cluster/protocol/epoch_request.h"
@@ -23,6 +24,13 @@ void BecomeReady(Turn& t) {
            .value = s.manual_failover.primary_offset});
   if (s.rules.manual_failover_restarts) RestartElection(t);
   t.Todo(todo::kElection);
+}
+
+// DEVIATION: the releases pause the primary's clients even if no quorum is left.
+void RequestPause(Turn& t) {
+  t.s.manual_failover.deferred = !HandoverCanFinish(t);
+  if (t.s.manual_failover.deferred || !t.s.my_primary().valid()) return;
+  SendTo(t, t.s.my_primary(), MakeBare(t, MessageType::kMfStart, 0));
 }
 
 // The pause ends by itself if the cron does not run, so it has to outlast the lease.
@@ -62,7 +70,7 @@ void StartManualFailover(Turn& t, ManualFailoverMode mode) {
     BecomeReady(t);
     return;
   }
-  SendTo(t, primary, MakeBare(t, MessageType::kMfStart, 0));
+  RequestPause(t);
 }
 
 void HandleMfStart(Turn& t, NodeKey sender) {
@@ -139,6 +147,7 @@ void HandleFailoverSignals(Turn& t, NodeKey sender, const Header& ping) {
 
 void ManualFailoverStep(Turn& t) {
   const ManualFailover& mf = t.s.manual_failover;
+  if (mf.deferred) RequestPause(t);
   if (!mf.active() || mf.can_start || mf.primary_offset < 0) return;
   if (mf.primary_offset == 0 && t.s.rules.bugs.Has(Bug::kPausedOffsetUnknown)) return;
   if (t.s.data.repl_offset == mf.primary_offset) {

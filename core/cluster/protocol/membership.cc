@@ -200,6 +200,7 @@ void Reset(Turn& t, bool hard) {
     if (!(node == s.myself)) RemoveNode(t, node);
   }
   DropLease(t);
+  s.leases.fences = {};
   s.blacklist.clear();
   s.extensions = nullptr;
   s.election = Election{};

@@ -9,6 +9,7 @@
 #include "core/cluster/protocol/epoch_request.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/failure_detector.h"
+#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/links.h"
 #include "core/cluster/protocol/parallel_elections.h"
@@ -102,6 +103,14 @@ void CollectGains(Turn& t, NodeKey sender, Epoch epoch, const SlotSet& claimed, 
   });
   if (s.slots.migrating().empty() && s.slots.importing().empty()) return;
   result->gained.ForEach([&](Slot slot) { FollowOpenSlot(t, slot, sender); });
+}
+
+// This covers promotions without binding votes, and elections in which this node did not vote.
+void FenceReplacedOwner(State& s, NodeKey successor, Epoch epoch, const SlotSet& gained) {
+  if (!s.rules.leases || !s.i_am_voting()) return;
+  s.slots.ForEachOwner(gained, [&](SlotRange, NodeKey owner) {
+    if (owner.valid() && s.SameShard(owner, successor)) AddFence(s, successor, epoch);
+  });
 }
 
 // Collects slots that the sender no longer claims. Their owner stays until somebody else claims
@@ -311,6 +320,7 @@ void UpdateSlots(Turn& t, NodeKey sender, Epoch epoch, const SlotSetRef& claimed
   CollectGains(t, sender, epoch, claimed->set(), current, holds_term, &result);
   const uint32_t gained = result.gained.count();
   if (gained > 0) {
+    FenceReplacedOwner(s, sender, epoch, result.gained);
     AssignSlots(t, result.gained, sender);
     t.Event({.type = EventType::kSlotsChanged, .subject = sender, .epoch = epoch, .value = gained});
     t.Todo(todo::kSaveFsync | todo::kUpdateState);

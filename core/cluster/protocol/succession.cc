@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/cluster/protocol/candidacy.h"
+#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/grants.h"
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/survey.h"
@@ -49,26 +51,66 @@ bool MayCountMyself(Turn& t) {
   // With one, only the predecessor knows whether it has resumed.
   if (voters < 2)
     return succession.after_restart || !predecessor.valid() || FollowsMe(s, predecessor);
+  // Nothing is guaranteed then, so waiting would gain nothing.
+  if (HasVoterWithoutLeases(s)) return true;
   const bool trusts_refusal = s.rules.bugs.Has(Bug::kOldRefusalTrusted);
   if (trusts_refusal && predecessor.valid() && s.peers.Refuses(predecessor)) return true;
   return (FollowsMe(s, predecessor) && SiblingsFollow(t)) || QuorumLeftPredecessor(t);
 }
 
-// The predecessor grants leases to other shards for as long as it has one itself.
 void SetBegin(Turn& t, MonoMs begin) {
   Leases& leases = t.s.leases;
+  if (leases.wait_ms > 0 && begin <= t.ms) t.Todo(todo::kSaveFsync);
   leases.begin = begin;
-  if (leases.granted_unasked >= t.ms) leases.granted_unasked = std::max(t.ms, begin);
+  leases.wait_ms = std::clamp<int64_t>(begin - t.ms, 0, UINT32_MAX);
+  // A predecessor that is not fenced grants leases for as long as it has one itself.
+  if (!leases.succession->binding && leases.granted_unasked >= t.ms) {
+    leases.granted_unasked = std::max(t.ms, begin);
+  }
 }
 
 // The predecessor has no lease once this node's own grant and those of a quorum have ended.
 void WaitForPredecessor(Turn& t) {
   const State& s = t.s;
   const Succession& succession = *s.leases.succession;
-  const size_t votes = std::min<size_t>(s.quorum(), succession.grant_ends.size());
-  if (votes == 0 || IsHasty(s)) return;
-  SetBegin(t, std::max(succession.own_grant_end, succession.grant_ends[votes - 1]));
+  std::vector<MonoMs> ends;
+  for (size_t i = 0; i < succession.voters.size(); ++i) {
+    if (VoteCounts(s, succession.voters[i])) ends.push_back(succession.grant_ends[i]);
+  }
+  // A vote that was valid at the victory may have become void since.
+  const bool complete = ends.size() >= s.quorum();
+  if (!complete) ends = succession.grant_ends;
+  if (ends.empty() || IsHasty(s)) return;
+  std::ranges::sort(ends);
+  SetBegin(t, std::max(succession.own_grant_end, complete ? ends[s.quorum() - 1] : ends.back()));
   if (t.ms >= s.leases.begin) t.Todo(todo::kCountGrants);
+}
+
+// True if the wait is also for an earlier primary, or for a sibling that may have won.
+bool ThirdMemberMayServe(const State& s) {
+  return s.leases.primary_may_wait ||
+         FenceAgainst(s, s.leases.succession->predecessor, s.myself).has_value();
+}
+
+std::vector<NodeKey> OtherPrimariesOfMyShard(const State& s) {
+  std::vector<NodeKey> primaries;
+  for (const NodeKey node : s.peers.order()) {
+    if (node == s.myself || !s.peers.IsPrimary(node)) continue;
+    if (s.SameShard(node, s.myself)) primaries.push_back(node);
+  }
+  return primaries;
+}
+
+void Reopen(Turn& t, int64_t wait_ms, bool provisional) {
+  State& s = t.s;
+  if (!s.leases.needed || IsHasty(s) || s.rules.bugs.Has(Bug::kSuccessorForgetsWait)) return;
+  Succession& succession = s.leases.succession.emplace();
+  succession.after_restart = true;
+  succession.binding = !provisional || s.rules.bugs.Has(Bug::kRestartConfirmsSuccessor);
+  const std::vector<NodeKey> primaries = OtherPrimariesOfMyShard(s);
+  if (primaries.size() == 1) succession.predecessor = primaries[0];
+  s.leases.granted_unasked = t.ms;
+  SetBegin(t, t.ms + wait_ms);
 }
 
 bool WaitsFor(const State& s, NodeKey node) {
@@ -82,9 +124,8 @@ void NoteGrantEnd(Turn& t, NodeKey voter, const Header& vote) {
   if (!succession || succession->after_restart || vote.current_epoch != t.s.election.epoch) return;
   if (std::ranges::find(succession->voters, voter) != succession->voters.end()) return;
   succession->voters.push_back(voter);
-  const MonoMs end = GrantEndOfVote(t, vote);
-  succession->grant_ends.insert(std::ranges::upper_bound(succession->grant_ends, end), end);
-  if (t.s.i_am_primary() && t.ms < t.s.leases.begin) WaitForPredecessor(t);
+  succession->grant_ends.push_back(GrantEndOfVote(t, vote));
+  if (t.s.i_am_primary() && !t.s.election.request && t.ms < t.s.leases.begin) WaitForPredecessor(t);
 }
 
 void BeginSuccession(Turn& t) {
@@ -95,11 +136,15 @@ void BeginSuccession(Turn& t) {
   const bool known = predecessor.valid();
   leases.succession->own_grant_end =
       t.ms + (known ? GrantLeftMs(t, predecessor, length_ms) : length_ms);
-  // A primary that was killed has granted nothing for T. Any other may have until now.
-  if (!known || !s.peers.Refuses(predecessor)) leases.granted_unasked = t.ms;
+  if (leases.primary_may_wait) {
+    const MonoMs following_since = std::max(s.restarted, leases.granted_unasked);
+    leases.succession->own_grant_end =
+        std::max(leases.succession->own_grant_end, following_since + length_ms);
+  }
+  leases.granted_unasked = t.ms;
   WaitForPredecessor(t);
   const bool trusts_votes = s.rules.bugs.Has(Bug::kFirstLeaseFromVotes) && t.ms >= leases.begin;
-  if (IsHasty(s) || trusts_votes) leases.end = leases.confirmed_end = t.ms + LeaseMs(s);
+  if (IsHasty(s) || trusts_votes) leases.end = t.ms + LeaseMs(s);
   const bool awaited = s.manual_failover.active() || (s.health.ok && t.ms >= leases.begin);
   if (!awaited || HoldsLease(s, t.ms)) return;
   // The lease is a round trip away, so clients wait for it instead of getting errors.
@@ -108,36 +153,44 @@ void BeginSuccession(Turn& t) {
   t.out->Add(PauseWrites{t.now.mono + Millis(wait_ms)});
 }
 
-void RestoreSuccession(Turn& t) {
-  State& s = t.s;
-  if (!s.leases.needed || IsHasty(s) || s.rules.bugs.Has(Bug::kSuccessorForgetsWait)) return;
-  std::vector<NodeKey> primaries;
-  for (const NodeKey node : s.peers.order()) {
-    if (node == s.myself || !s.peers.IsPrimary(node)) continue;
-    if (s.SameShard(node, s.myself)) primaries.push_back(node);
-  }
-  if (primaries.empty()) return;
-  Succession& succession = s.leases.succession.emplace();
-  succession.after_restart = true;
-  if (primaries.size() == 1) succession.predecessor = primaries[0];
-  s.leases.granted_unasked = t.ms;
-  SetBegin(t, t.ms + LeaseMs(s));
+void BeginSuccessionAgain(Turn& t) {
+  t.s.leases.granted_unasked = t.ms;
+  WaitForPredecessor(t);
 }
 
-// After a restart of the whole cluster such voters would wait for each other.
+void RestoreSuccession(Turn& t, const SavedLeases& saved) {
+  if (saved.wait_ms > 0 || saved.provisional) return Reopen(t, saved.wait_ms, saved.provisional);
+  // Valkey and earlier releases save neither a wait nor a fence.
+  if (!HasOwnFence(t.s) || t.s.rules.bugs.Has(Bug::kRestartReopensSuccession)) RestoreSuccession(t);
+}
+
+void RestoreSuccession(Turn& t) {
+  State& s = t.s;
+  if (!s.leases.needed || OtherPrimariesOfMyShard(s).empty()) return;
+  AddFence(s, s.myself, s.peers.facts(s.myself).config_epoch);
+  Reopen(t, LeaseMs(s), /*provisional=*/s.rules.bugs.Has(Bug::kRestartReopensSuccession));
+}
+
 bool IsProvisionalVoter(const State& s) {
-  return s.i_am_primary() && s.leases.succession && !s.leases.succession->after_restart;
+  return s.i_am_primary() && s.leases.succession && !s.leases.succession->binding;
 }
 
 void EndSuccessionIfSafe(Turn& t) {
   Leases& leases = t.s.leases;
-  if (leases.succession && t.ms >= leases.begin && MayCountMyself(t)) leases.succession.reset();
+  if (!leases.succession) return;
+  const bool saved_as_open = leases.wait_ms > 0 || IsProvisionalVoter(t.s);
+  leases.wait_ms = std::clamp<int64_t>(leases.begin - t.ms, 0, UINT32_MAX);
+  // A re-election collects its votes in the succession.
+  if (leases.wait_ms > 0 || t.s.election.request) return;
+  if (IsProvisionalVoter(t.s) && !MayCountMyself(t)) return;
+  leases.succession.reset();
+  if (saved_as_open) t.Todo(todo::kSaveFsync);
 }
 
 void NoteDemotion(Turn& t, NodeKey node) {
   State& s = t.s;
   ForgetVoteAgainst(s, node);
-  if (!WaitsFor(s, node)) return;
+  if (!WaitsFor(s, node) || ThirdMemberMayServe(s)) return;
   SetBegin(t, kLongAgo);
   // Grants to the predecessor stand in the way no longer.
   for (auto& [key, grantor] : s.leases.grantors) {
@@ -152,9 +205,9 @@ void NoteDemotion(Turn& t, NodeKey node) {
 // from its start, so a lease from the beginning of that connect ends first.
 void NoteRefusal(Turn& t, NodeKey peer) {
   State& s = t.s;
-  if (!WaitsFor(s, peer)) return;
+  if (!WaitsFor(s, peer) || ThirdMemberMayServe(s)) return;
   if (s.leases.succession->after_restart) SetBegin(t, kLongAgo);
-  if (t.ms < s.leases.begin || VotedAgainst(t, s.myself) || !SiblingsFollow(t)) return;
+  if (!IsProvisionalVoter(s) || VotedAgainst(t, s.myself) || !SiblingsFollow(t)) return;
   CountMyselfFrom(t, s.peers.out_link_ms(peer));
 }
 

@@ -1,8 +1,8 @@
 // Succession: how long a new primary waits for the lease of the one before it.
 //
-// Its own grant and the votes tell when that lease ends. Until a quorum or its whole shard knows of
-// the victory it does not count itself toward a quorum, as the predecessor, or a sibling that was
-// elected too, may do the same. SOURCE: core/cluster/LEASES.md.
+// Its own grant and the votes say when that lease ends. After binding votes it is a voter at once.
+// After others it is provisional until a quorum or its whole shard knows of the victory. SOURCE:
+// core/cluster/LEASES.md.
 #ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_SUCCESSION_H_
 #define GOSSAMER_CORE_CLUSTER_PROTOCOL_SUCCESSION_H_
 
@@ -15,13 +15,17 @@ namespace gossamer {
 void NoteGrantEnd(Turn& t, NodeKey voter, const Header& vote);
 // Starts the wait of a node that was just elected. REQUIRES: State::leases has a succession.
 void BeginSuccession(Turn& t);
-// Starts the wait of a restarted primary whose nodes.conf has another primary in its shard: the
-// last process may have been waiting for that one.
+// The same for a re-elected primary, which waits for any member that won in the meantime.
+void BeginSuccessionAgain(Turn& t);
+// Resumes the succession that was open when nodes.conf was saved.
+void RestoreSuccession(Turn& t, const SavedLeases& saved);
+// The same for a file that does not say. If it has another primary in this node's shard, the last
+// process may have been waiting for that one.
 void RestoreSuccession(Turn& t);
-// True for a successor of which a quorum may not know yet. Its predecessor could still count as the
-// shard's voter elsewhere, so it must not complete a quorum for another shard.
+// True for a successor whose predecessor could still count as the shard's voter elsewhere. It does
+// not count itself, and grants nothing to other shards.
 bool IsProvisionalVoter(const State& s);
-// Ends the succession when no other member of the shard can count itself any more.
+// Ends the succession when the wait is over and the node is no longer provisional.
 void EndSuccessionIfSafe(Turn& t);
 
 // Handles a primary that says that it is a replica now, and so has stopped serving.

@@ -10,6 +10,7 @@ namespace {
 
 constexpr std::string_view kOurs = "only planted";
 constexpr std::string_view kReleased = "like a fault of release 402731e";
+constexpr std::string_view kRelease030 = "like a fault of release 0.3.0";
 
 // In the order of Bug.
 constexpr std::array<BugInfo, kBugs> kTable = {{
@@ -301,6 +302,22 @@ constexpr std::array<BugInfo, kBugs> kTable = {{
     {"sync-term-in-confirm", "a seat that has granted a later term still confirms a record", kOurs},
     {"sync-wait-before-grow", "the winner of a term adds a copy while it still owes a read lease",
      kOurs},
+    {"votes-expire",
+     "a vote binds only for one node timeout, so two successors can wait for each other",
+     kRelease030},
+    {"restart-reopens-succession",
+     "a restarted primary waits again for a predecessor that it replaced long ago", kRelease030},
+    {"restart-confirms-successor",
+     "votes expire, and a restart makes a provisional successor a full voter", kRelease030},
+    {"absent-replica-awaited",
+     "the data check waits for a replica that was lost long before the restart", kRelease030},
+    {"fail-without-successor",
+     "a primary that is back stays FAIL although no replica can replace it", kRelease030},
+    {"lost-vote-waits", "an election without rivals is repeated only after four node timeouts",
+     kRelease030},
+    {"fences-not-saved", "a voter that restarts is no longer bound by its votes", kOurs},
+    {"fences-not-sent", "votes and grants do not carry the sender's fences", kOurs},
+    {"no-reelection", "a primary stays fenced after its candidate is lost", kOurs},
 }};
 
 // A Switch is a rule that a bug turns into another one.
@@ -337,6 +354,7 @@ constexpr Switch kSwitches[] = {
     {Bug::kFailOutlivesPromotion, &Rules::promotion_clears_fail, false},
     {Bug::kSplitVoteWaits, &Rules::contested_election_retries, false},
     {Bug::kAcksNotChecked, &Rules::votes_by_voter, false},
+    {Bug::kVotesExpire, &Rules::binding_votes, false},
     {Bug::kElectionsQueue, &Rules::epochs_apart, false},
     {Bug::kNoAlarm, &Rules::replicas_raise_alarm, false},
     {Bug::kNoPoll, &Rules::suspicions_polled, false},
@@ -358,6 +376,9 @@ constexpr Switch kSwitches[] = {
     {Bug::kReplicaKeepsFail, &Rules::suspicions_told, false},
     {Bug::kMinorityServes, &Rules::leases, false},
     {Bug::kSilentClaimantServes, &Rules::leases, false},
+    {Bug::kOldRefusalTrusted, &Rules::binding_votes, false},
+    {Bug::kFirstLeaseFromVotes, &Rules::binding_votes, false},
+    {Bug::kRestartConfirmsSuccessor, &Rules::binding_votes, false},
 };
 
 }  // namespace

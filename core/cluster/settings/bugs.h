@@ -182,6 +182,16 @@ enum class Bug : uint8_t {
   kSyncSeatId,
   kSyncTermInConfirm,
   kSyncWaitBeforeGrow,
+  // These concern fences, and recovery in a damaged cluster.
+  kVotesExpire,
+  kRestartReopensSuccession,
+  kRestartConfirmsSuccessor,
+  kAbsentReplicaAwaited,
+  kFailWithoutSuccessor,
+  kLostVoteWaits,
+  kFencesNotSaved,
+  kFencesNotSent,
+  kNoReelection,
   // Aliases: the names in 0.1.0. New bugs go above.
   kR2285 = kFailuresRarelyGossiped,
   kR7395 = kReplicaKeepsFail,
@@ -205,7 +215,7 @@ enum class Bug : uint8_t {
   kV2989 = kSoftResetKeepsShard,
   kV4533 = kPrimaryFailOutlivesFailure,
 };
-inline constexpr size_t kBugs = static_cast<size_t>(Bug::kSyncWaitBeforeGrow) + 1;
+inline constexpr size_t kBugs = static_cast<size_t>(Bug::kNoReelection) + 1;
 
 struct BugInfo {
   std::string_view name;

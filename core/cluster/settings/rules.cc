@@ -156,6 +156,7 @@ Rules Gossamer() {
   r.heirs_have_data = true;
   r.heirs_learn_slots = true;
   r.leases = true;
+  r.binding_votes = true;
   r.refusals_start_timeout = true;
   r.replicas_raise_alarm = true;
   r.suspicions_told = true;

@@ -149,6 +149,9 @@ struct Rules {
   // Mistakes without a switch of their own: those that the release had, and those that were planted
   // (bugs.h).
   BugSet bugs;
+
+  // A vote fences the old primary until the election is decided. SOURCE: core/cluster/LEASES.md.
+  bool binding_votes = false;
 };
 
 std::optional<Rules> FindRules(std::string_view name);

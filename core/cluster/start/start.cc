@@ -116,7 +116,10 @@ void StartFrom(Turn& t, const NodesConf& conf) {
   RestartVoteLog(s);
   s.restarted = t.ms;
   s.leases.needed = s.rules.leases && s.i_am_voting();
-  RestoreSuccession(t);
+  if (s.rules.leases) s.leases.fences = conf.leases.fences;
+  s.leases.primary_may_wait = s.i_am_replica();
+  RestoreSuccession(t, conf.leases);
+  s.absent_replicas = conf.absent_replicas;
   PrepareDataCheck(t);
   AnnounceOptions(t);
   if (s.i_am_replica() && s.my_primary().valid()) t.out->Add(Replicate{s.my_primary(), false});

@@ -26,6 +26,7 @@ gossamer_layer(cluster_state
     memo.h
     peer_facts.h
     peer_table.h
+    saved_leases.h
     slot_map.h
     snapshot_fields.h
     state.h

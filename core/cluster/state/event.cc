@@ -54,6 +54,9 @@ constexpr std::array<std::string_view, kEventTypes> kEventNames = {
     "newer-replica",
     "data-check-passed",
     "data-check-failed",
+    "reelection-started",
+    "reelected",
+    "standstill",
 };
 static_assert(!kEventNames.back().empty());
 

@@ -66,8 +66,11 @@ enum class EventType : uint8_t {
   kNewerReplica,      // subject: replica; value: 1 its data are copied, 0 it is asked to take over
   kDataCheckPassed,   // subject: the replica whose data were copied, or kNoKey
   kDataCheckFailed,   // value: 1 a replica has newer data, 0 a replica has not answered
+  kReelectionStarted,  // subject: the candidate that fences me, or kNoKey; epoch
+  kReelected,          // epoch; value: votes, including my own
+  kStandstill,         // subject: the member that may be serving my slots, or kNoKey
 };
-inline constexpr size_t kEventTypes = static_cast<size_t>(EventType::kDataCheckFailed) + 1;
+inline constexpr size_t kEventTypes = static_cast<size_t>(EventType::kStandstill) + 1;
 
 // The event's name in reports and files, such as "pfail-set".
 std::string_view EventTypeName(EventType type);

@@ -1,7 +1,7 @@
 // Leases: for how long this node may serve as a primary, and what it has granted to others.
 //
-// core/cluster/protocol/lease.h has the rules. Nothing here outlives the process. Thread safety:
-// values.
+// core/cluster/protocol/lease.h has the rules. Only SavedLeases outlive the process. Thread
+// safety: values.
 #ifndef GOSSAMER_CORE_CLUSTER_STATE_LEASES_H_
 #define GOSSAMER_CORE_CLUSTER_STATE_LEASES_H_
 
@@ -13,6 +13,7 @@
 #include "absl/container/btree_map.h"
 #include "core/base/ids.h"
 #include "core/cluster/state/peer_table.h"
+#include "core/cluster/state/saved_leases.h"
 #include "core/slots/slot_set.h"
 
 namespace gossamer {
@@ -25,7 +26,7 @@ struct Grantor {
   MonoMs answered = kLongAgo;  // first since this node was promoted, of which it knows therefore
   MonoMs asked = kLongAgo;
   MonoMs granted = kLongAgo;    // when the last request was made that it has granted
-  MonoMs confirmed = kLongAgo;  // the same without grants that had status_bit::kUnconfirmed
+  MonoMs confirmed = kLongAgo;  // the same for grants that count toward a quorum
   // This node's current epoch at `asked`, and at `confirmed`.
   Epoch asked_epoch = {};
   Epoch confirmed_epoch = {};
@@ -45,8 +46,10 @@ struct Succession {
   NodeKey predecessor;  // kNoKey: it was forgotten, or a restart found several
   MonoMs own_grant_end = kLongAgo;
   std::vector<NodeKey> voters;
-  std::vector<MonoMs> grant_ends;  // of those voters, rising
-  bool after_restart = false;      // it is inferred from nodes.conf, without any votes
+  std::vector<MonoMs> grant_ends;    // of those voters
+  bool after_restart = false;        // it comes from nodes.conf, without any votes
+  bool binding = false;              // the votes leave fences
+  std::vector<NodeKey> rivals = {};  // candidates whose fences alone prevent the victory
 };
 
 // A primary has given up a planned failover, and has yet to learn that its replica has not won.
@@ -71,16 +74,15 @@ struct Leases {
   MonoMs end = kLongAgo;  // it stays kLongAgo until `begin`
   // By key. A cron may walk all of them, so they lie side by side; an insertion moves them.
   absl::btree_map<uint16_t, Grantor> grantors;
-  // It stands from the request for votes until the lease has begun and a quorum owes the
-  // predecessor nothing any more, or the shard knows of the victory.
+  // It stands from the request for votes until the wait is over and the node is no longer
+  // provisional.
   std::optional<Succession> succession;
   std::map<ShardId, Grant> grants;
   // Until when others may have got leases that bind this node, though it was not asked: when it
   // took the place of a voter that may have lived, or began to follow a primary.
   MonoMs granted_unasked = kLongAgo;
-  // Like `end`, but grants of unconfirmed voters count. After it this node is such a voter.
-  MonoMs confirmed_end = kLongAgo;
-  uint32_t grants_received = 0;  // since `grantors` were last cleared
+  MonoMs confirmed_end = kLongAgo;  // unused; kept for the API of 0.3.0
+  uint32_t grants_received = 0;     // since `grantors` were last cleared
   // After a planned failover, clients wait for the first lease until then instead of failing.
   MonoMs clients_wait_until = kLongAgo;
   std::optional<Resumption> resumption;
@@ -90,6 +92,14 @@ struct Leases {
   // shard and has not been asked for one since.
   int64_t primary_lease_ms = 0;
   bool new_to_primary = false;
+  Fences fences = {};
+  uint64_t applied_fences = 0;  // the digest for which the grants of fenced voters were dropped
+  std::vector<NodeKey> peers_without_fences = {};  // but with leases; sorted
+  MonoMs blocked_since = kLongAgo;  // since when this primary has been fenced or provisional
+  bool standstill_reported = false;
+  int64_t wait_ms = 0;  // what was left until `begin` at the last check, for nodes.conf
+  // Of a replica: its primary has not been seen with a lease, so an earlier one may still serve.
+  bool primary_may_wait = false;
 };
 
 }  // namespace gossamer

@@ -25,6 +25,16 @@ int64_t ReportValidityMs(const ClusterOptions& options, const Rules& rules) {
   return (long_lived ? kTimeoutsOfBug : kTimeouts) * options.node_timeout.ms();
 }
 
+SavedLeases LeasesToSave(const State& s) {
+  const Leases& leases = s.leases;
+  SavedLeases saved;
+  if (!s.rules.bugs.Has(Bug::kFencesNotSaved)) saved.fences = leases.fences;
+  if (!s.i_am_primary() || !leases.succession) return saved;
+  saved.wait_ms = leases.wait_ms;
+  saved.provisional = !leases.succession->binding;
+  return saved;
+}
+
 State::State(const ClusterOptions& opts, const Rules& node_rules, HostTables* host_tables,
              uint64_t seed, uint64_t label_index, MonoMs now)
     : options(opts),

@@ -126,8 +126,9 @@ struct ManualFailover {
   NodeKey replica;              // primary side: who asked
   int64_t primary_offset = -1;  // replica side: the frozen offset; -1 unknown
   bool can_start = false;
-  bool forced = false;  // replica side: FORCE, which waits for no lease
-  Epoch epoch = {};     // primary side: the current one when it paused
+  bool forced = false;    // replica side: FORCE, which waits for no lease
+  Epoch epoch = {};       // primary side: the current one when it paused
+  bool deferred = false;  // replica side: MFSTART waits until enough voters respond
 
   bool active() const { return end != kLongAgo; }
 };
@@ -279,8 +280,10 @@ struct State {
   Leases leases;
   VoteLog vote_log;
   std::optional<DataCheck> data_check;
-  // It is last, so that what each message needs lies side by side before it.
+  // It comes late, so that what each message needs lies side by side before it.
   SlotMap slots;
+  // Replicas of this node that have been down for longer than a data check would wait.
+  std::vector<NodeName> absent_replicas;
 
   NodeKey my_primary() const { return peers.facts(myself).replicaof; }
   bool i_am_primary() const { return peers.IsPrimary(myself); }
@@ -301,6 +304,8 @@ struct State {
 
 // How long a failure report counts. SOURCE: core/cluster/PROTOCOL.md 7.2.
 int64_t ReportValidityMs(const ClusterOptions& options, const Rules& rules);
+
+SavedLeases LeasesToSave(const State& s);
 
 // One input that is being handled: the state, the time, and the effects so far.
 struct Turn {

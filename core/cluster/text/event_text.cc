@@ -99,6 +99,15 @@ std::string FailoverText(const NamedEvent& w) {
       return StrCat("Manual failover: caught up at offset ", w.event.value);
     case EventType::kManualFailoverTimedOut:
       return "Manual failover timed out";
+    case EventType::kReelectionStarted:
+      return StrCat("Requesting re-election in epoch ", w.event.epoch.value, ": the candidate ",
+                    w.subject, " has received votes and has not reported the result");
+    case EventType::kReelected:
+      return StrCat("Re-elected in epoch ", w.event.epoch.value, " with ", w.event.value, " votes");
+    case EventType::kStandstill:
+      return StrCat("Standstill: ", w.event.subject.valid() ? w.subject : "another node",
+                    " may be serving this node's slots, and too few primaries are reachable to "
+                    "rule that out. If it is down, send CLUSTER FAILOVER TAKEOVER to this node");
     case EventType::kReplicaMigrated:
       return StrCat("Migrating to the orphaned primary ", w.subject, WithOther(w, " from "));
     default:
@@ -245,6 +254,7 @@ EventLevel LevelOf(EventType type) {
     case EventType::kSlotsLost:
     case EventType::kNewerReplica:
     case EventType::kDataCheckFailed:
+    case EventType::kStandstill:
       return EventLevel::kWarning;
     default:
       return EventLevel::kNotice;

@@ -113,6 +113,8 @@ NodesConf ConfOf(const Turn& t) {
   }
   conf.current_epoch = t.s.current_epoch;
   conf.last_vote_epoch = t.s.last_vote_epoch;
+  conf.leases = LeasesToSave(t.s);
+  conf.absent_replicas = t.s.absent_replicas;
   return conf;
 }
 

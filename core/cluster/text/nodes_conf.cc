@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/cluster/text/node_line.h"
+#include "core/cluster/text/nodes_conf_vars.h"
 
 namespace gossamer {
 namespace {
@@ -155,10 +156,7 @@ std::string WriteNodesConf(const NodesConf& conf, const NodesConfFormat& format)
     AppendNodeLine(node, format, &out);
     out.push_back('\n');
   }
-  out.append("vars currentEpoch ");
-  out.append(std::to_string(conf.current_epoch.value));
-  out.append(" lastVoteEpoch ");
-  out.append(std::to_string(conf.last_vote_epoch.value));
+  AppendVars(conf, &out);
   out.push_back('\n');
   return out;
 }

@@ -17,6 +17,7 @@
 #include "absl/status/statusor.h"
 #include "core/base/ids.h"
 #include "core/cluster/state/peer_facts.h"
+#include "core/cluster/state/saved_leases.h"
 #include "core/slots/slot_set.h"
 
 namespace gossamer {
@@ -45,6 +46,8 @@ struct NodesConf {
   std::vector<NodesConfNode> nodes;
   Epoch current_epoch;
   Epoch last_vote_epoch;
+  SavedLeases leases = {};
+  std::vector<NodeName> absent_replicas = {};  // the data check does not wait for these
 
   // The index of the node that is flagged myself, or nodes.size().
   size_t myself() const;

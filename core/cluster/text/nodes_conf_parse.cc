@@ -2,6 +2,7 @@
 #include <array>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,6 +14,7 @@
 #include "core/bus/name_table.h"
 #include "core/cluster/text/node_line.h"
 #include "core/cluster/text/nodes_conf.h"
+#include "core/cluster/text/nodes_conf_vars.h"
 #include "core/cluster/text/nodes_lines.h"
 
 // DEVIATION: Valkey reads nonsense in numbers as 0, leaves a slot that comes twice with its first
@@ -126,15 +128,8 @@ class Parser {
                   "pairs of name and value");
     }
     vars_seen_ = true;
-    for (size_t i = 1; i < words.size(); i += 2) {
-      Epoch* epoch = nullptr;
-      if (words[i] == "currentEpoch") epoch = &conf_.current_epoch;
-      if (words[i] == "lastVoteEpoch") epoch = &conf_.last_vote_epoch;
-      // A newer release may keep more, which is not for this one to refuse.
-      if (epoch == nullptr) continue;
-      if (!ParseU64(words[i + 1], &epoch->value)) {
-        return FailWord("bad " + words[i], words[i + 1], "an unsigned 64-bit integer");
-      }
+    if (const std::optional<BadVar> bad = ReadVars(std::span(words).subspan(1), &conf_)) {
+      return FailWord("bad " + bad->name, bad->value, bad->expected);
     }
     return absl::OkStatus();
   }

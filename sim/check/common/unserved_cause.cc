@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/state/state.h"
 #include "sim/check/common/failover_obstacle.h"
@@ -338,6 +339,10 @@ class SlotDiagnosis {
     const State& s = StateOf(node);
     if (probe_.now().us / 1000 < s.leases.begin) {
       return "it waits for the lease of the previous primary to expire";
+    }
+    if (IsFenced(s, s.myself)) {
+      return "it is fenced, as a replica has received votes and may have replaced it; it needs "
+             "that replica's answer, a re-election or CLUSTER FAILOVER TAKEOVER";
     }
     ConditionList missing;
     for (const NodeKey key : s.peers.order()) {

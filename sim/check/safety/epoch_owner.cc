@@ -11,7 +11,7 @@ void EpochOwner::OnEvent(Instant at, NodeIndex node, const Event& event) {
   if (event.type == EventType::kVoteGranted) {
     granted_[epoch].push_back({node, probe().IndexOf(event.subject)});
   }
-  if (event.type != EventType::kElectionWon) return;
+  if (event.type != EventType::kElectionWon && event.type != EventType::kReelected) return;
   const auto [found, added] = owner_.try_emplace(epoch, Win{node, at});
   const Win& first = found->second;
   if (added || first.node == node) return;

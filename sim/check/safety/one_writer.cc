@@ -64,6 +64,7 @@ bool OneWriter::VotersDiffer(const Replacement& pair) const {
 }
 
 bool OneWriter::IsExcused(Instant at, const Replacement& pair) const {
+  if (pair.overridden) return true;
   // The holder of a term uses no lease. It may run a write that it will never acknowledge.
   if (probe().holds_sync_term(pair.predecessor) || probe().holds_sync_term(pair.successor))
     return true;
@@ -131,12 +132,33 @@ void OneWriter::NotePromotion(NodeIndex node, NodeIndex predecessor) {
   }
   for (const NodeIndex old : replaced) {
     const bool runs = probe().peers(old) != nullptr;
-    const bool later =
-        old != predecessor && runs && probe().epochs(old).config > probe().epochs(node).config;
+    const Epoch won =
+        old != predecessor && runs ? probe().epochs(old).config : nodes_[old.value].reelected;
+    const bool later = won > probe().epochs(node).config;
     Replacement pair = later ? Replacement{node, old} : Replacement{old, node};
     pair.voters_differed = VotersDiffer(pair);
     pair.counted = old == predecessor;
     replacements_.push_back(pair);
+  }
+}
+
+// It replaces in turn each successor that is still a primary.
+void OneWriter::NoteReelection(NodeIndex node) {
+  std::erase_if(replacements_, [node](const Replacement& pair) {
+    return pair.predecessor == node && pair.successor_left;
+  });
+  for (Replacement& pair : replacements_) {
+    if (pair.predecessor != node) continue;
+    const bool runs = probe().peers(pair.successor) != nullptr;
+    if (runs && probe().epochs(pair.successor).config > probe().epochs(node).config) continue;
+    std::swap(pair.predecessor, pair.successor);
+    pair.served = {};
+  }
+}
+
+void OneWriter::ExcusePairsOf(NodeIndex node) {
+  for (Replacement& pair : replacements_) {
+    pair.overridden |= pair.predecessor == node || pair.successor == node;
   }
 }
 
@@ -146,7 +168,12 @@ void OneWriter::OnEvent(Instant at, NodeIndex node, const Event& event) {
     case EventType::kManualFailoverStarted:
       n.forced = event.value != static_cast<int64_t>(ManualFailoverMode::kDefault);
       n.by_force = n.by_force || event.value == static_cast<int64_t>(ManualFailoverMode::kTakeover);
+      if (n.forced && probe().IndexOf(event.subject) == node) ExcusePairsOf(node);
       return;
+    case EventType::kReelected:
+      n.reelected = event.epoch;
+      NoteReelection(node);
+      break;
     case EventType::kElectionStarted:
       n.by_force = n.forced && event.value != 0;
       return;

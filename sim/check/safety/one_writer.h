@@ -1,11 +1,11 @@
 // one_writer: the primary that a successor replaced accepts no writes once the successor serves.
 //
 // A node may accept writes if a client that reached it would get no error, so the rule holds for
-// every client, and a stopped process counts. It holds until the old primary has become a replica,
-// whatever becomes of the successor. It follows from leases, and a failover is excused where those
-// do not promise it: FORCE and TAKEOVER; a node without leases is one of the two, or has been a
-// voter; the old primary has forgotten its successor; or slots that move have changed which shards
-// vote. SOURCE: core/cluster/LEASES.md.
+// every client, and a stopped process counts. It holds until the old primary has become a replica
+// or has been re-elected, whatever becomes of the successor. It follows from leases, and a failover
+// is excused where those do not promise it: FORCE and TAKEOVER; a node without leases is one of the
+// two, or has been a voter; the old primary has forgotten its successor; or slots that move have
+// changed which shards vote. SOURCE: core/cluster/LEASES.md.
 #ifndef GOSSAMER_SIM_CHECK_SAFETY_ONE_WRITER_H_
 #define GOSSAMER_SIM_CHECK_SAFETY_ONE_WRITER_H_
 
@@ -39,7 +39,8 @@ class OneWriter : public Checker {
     bool successor_left = false;   // it has become a replica
     bool counted = false;          // in judged_; a pair of siblings is not
     bool settled = false;
-    SlotSet served = {};  // by the successor, and still claimed by the predecessor
+    SlotSet served = {};      // by the successor, and still claimed by the predecessor
+    bool overridden = false;  // one of the two has received TAKEOVER as a primary
   };
 
   struct Node {
@@ -49,11 +50,14 @@ class OneWriter : public Checker {
     bool may_have_forgotten = false;  // it has removed a node, or has restarted
     uint32_t voters = 0;              // how many it knew last
     Instant old_voters_until;         // it may hold a lease from another number of voters
+    Epoch reelected;                  // the epoch of its last re-election
   };
 
   void Begin() override;
   void NoteVoters(Instant at, NodeIndex node);
   void NotePromotion(NodeIndex node, NodeIndex predecessor);
+  void NoteReelection(NodeIndex node);
+  void ExcusePairsOf(NodeIndex node);
   bool KnowsSuccessor(const Replacement& pair) const;
   bool VotersDiffer(const Replacement& pair) const;
   bool IsExcused(Instant at, const Replacement& pair) const;

@@ -10,7 +10,7 @@ void QuorumWin::OnEvent(Instant at, NodeIndex node, const Event& event) {
   if (event.type == EventType::kVoteGranted) {
     grants_[event.epoch.value].push_back({node, probe().IndexOf(event.subject)});
     if (grants_.size() > kEpochsKept) grants_.erase(grants_.begin());
-  } else if (event.type == EventType::kElectionWon) {
+  } else if (event.type == EventType::kElectionWon || event.type == EventType::kReelected) {
     CheckWinner(at, node, event);
   }
 }

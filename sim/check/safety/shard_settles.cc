@@ -12,7 +12,7 @@ constexpr int64_t kMaxWins = 10;
 }  // namespace
 
 void ShardSettles::OnEvent(Instant at, NodeIndex node, const Event& event) {
-  if (event.type != EventType::kElectionWon) return;
+  if (event.type != EventType::kElectionWon && event.type != EventType::kReelected) return;
   const Duration timeout = probe().options(node).node_timeout;
   std::erase_if(wins_, [&](const Win& win) { return at - win.at > timeout; });
   const int64_t shard = probe().shard(node);

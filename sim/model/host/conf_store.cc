@@ -15,6 +15,7 @@ SavedSelf SavedOf(const ClusterNode& node) {
   const PeerFacts& me = s.peers.facts(s.myself);
   SavedSelf saved{{s.current_epoch, s.last_vote_epoch, me.config_epoch}, {}, me.shard_id, me.slots};
   if (me.replicaof.valid()) saved.replicaof = s.peers.name(me.replicaof);
+  saved.leases = LeasesToSave(s);
   return saved;
 }
 
@@ -57,6 +58,7 @@ void PutBackRole(const SavedSelf& saved, NodesConf* conf) {
 
 void PutBack(const SavedSelf& saved, NodesConf* conf) {
   if (saved.slots) PutBackRole(saved, conf);
+  conf->leases = saved.leases;
   conf->current_epoch = saved.epochs.current_epoch;
   conf->last_vote_epoch = saved.epochs.last_vote_epoch;
   NodesConfNode& me = conf->nodes[conf->myself()];

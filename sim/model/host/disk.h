@@ -14,6 +14,7 @@
 
 #include "core/base/ids.h"
 #include "core/base/time.h"
+#include "core/cluster/state/saved_leases.h"
 #include "core/slots/slot_set.h"
 #include "sim/model/common/observer.h"
 
@@ -25,6 +26,7 @@ struct SavedSelf {
   std::optional<NodeName> replicaof;  // none: a primary
   ShardId shard_id;
   SlotSetRef slots;  // null: never saved
+  SavedLeases leases = {};
 };
 
 class Disk {

@@ -77,6 +77,9 @@ constexpr std::array<Meaning, kEventTypes> kMeanings = {{
     {"the replica", "", "", "1: its data are copied; absent: it is asked to take over"},
     {"the replica whose data were copied", "", "", ""},
     {"", "", "", "1: a replica has newer data; absent: a replica has not answered"},
+    {"the candidate that fences the node", "", "the election's", ""},
+    {"", "", "the election's", "votes, including its own"},
+    {"the member that may be serving", "", "", ""},
 }};
 
 template <class Enum>

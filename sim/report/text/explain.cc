@@ -305,6 +305,10 @@ void Explainer::ByIt(Instant at, const Event& event) {
       return Say(at, absl::StrCat("it finds that ", Name(event.subject), " has newer data"));
     case EventType::kDataCheckFailed:
       return Say(at, "it serves data that may be older than a replica's");
+    case EventType::kReelected:
+      return Say(at, absl::StrCat("it is re-elected in epoch ", event.epoch.value));
+    case EventType::kStandstill:
+      return Say(at, "it cannot rule out that another member of its shard is serving");
     default:
       return MembershipByIt(at, event);
   }

@@ -70,6 +70,9 @@ constexpr std::string_view kEventAbouts[] = {
      "data"),
     "a restarted primary has confirmed that it has the latest data",
     "a restarted primary abandons the check and serves the data that it has",
+    "a fenced primary requests votes, as the candidate that fences it does not respond",
+    "a fenced primary has won a new epoch and is a voter again",
+    "a primary cannot rule out that another member of its shard is serving, and needs an operator",
 };
 static_assert(std::size(kEventAbouts) == kEventTypes);
 

@@ -1,0 +1,70 @@
+// Fences: the binding votes that a node knows of, as it stores and sends them.
+//
+// SOURCE: core/cluster/LEASES.md, core/bus/WIRE.md 6. Thread safety: values. Copies share an
+// immutable list, and may be used by different threads.
+#ifndef GOSSAMER_CORE_BUS_FENCES_H_
+#define GOSSAMER_CORE_BUS_FENCES_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "core/base/hash.h"
+#include "core/base/ids.h"
+
+namespace gossamer {
+
+// Fences name shards and nodes by fingerprint, because one vote may carry hundreds of them.
+template <class Tag>
+uint64_t Fingerprint(const Id40<Tag>& id) {
+  return HashText(id.view());
+}
+
+// `candidate` may have won `epoch`, and so replaced each member of `shard` without a higher one.
+struct Fence {
+  uint64_t shard = 0;
+  uint64_t candidate = 0;
+  Epoch epoch = {};
+  bool withdrawn = false;  // the candidate has given up that epoch
+
+  friend bool operator==(const Fence&, const Fence&) = default;
+};
+
+// A set with one fence per shard and candidate, sorted by these. Of two such fences it keeps the
+// one with the higher epoch, or else the withdrawn one, so the order of merges does not matter.
+class Fences {
+ public:
+  // One for each node of the largest cluster. Further fences are dropped.
+  static constexpr size_t kMaxSize = 16384;
+
+  Fences() = default;
+  explicit Fences(std::vector<Fence> fences);
+
+  // Each returns whether the set has changed.
+  bool Add(const Fence& fence);
+  bool Merge(const Fences& other);
+
+  std::span<const Fence> all() const { return list_ ? list_->fences : std::span<const Fence>(); }
+  std::span<const Fence> OfShard(uint64_t shard) const;
+  bool empty() const { return !list_; }
+  // A hash of the content; 0 for the empty set.
+  uint64_t digest() const { return list_ ? list_->digest : 0; }
+
+  friend bool operator==(const Fences& a, const Fences& b);
+
+ private:
+  struct List {
+    std::vector<Fence> fences;
+    uint64_t digest = 0;
+  };
+
+  bool MergeSorted(std::span<const Fence> others);
+
+  std::shared_ptr<const List> list_;  // null if empty
+};
+
+}  // namespace gossamer
+
+#endif  // GOSSAMER_CORE_BUS_FENCES_H_

@@ -1,0 +1,41 @@
+// Candidacy: asking for votes, counting them and withdrawing.
+//
+// The candidate is a replica (election.h) or a fenced primary (reelection.h). Its votes fence the
+// rest of its shard, so it asks only when it can win, and announces when it gives up. SOURCE:
+// core/cluster/LEASES.md.
+#ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_CANDIDACY_H_
+#define GOSSAMER_CORE_CLUSTER_PROTOCOL_CANDIDACY_H_
+
+#include <cstdint>
+
+#include "core/cluster/state/state.h"
+
+namespace gossamer {
+
+// False for a peer that has no link, or whose answer is overdue. This shows long before PFAIL.
+bool IsResponsive(const Turn& t, NodeKey node);
+// Counts the responsive voters, other than this node, that were heard at `since` or later. Pings
+// those that were not.
+uint32_t CountResponsiveVoters(Turn& t, MonoMs since = kLongAgo);
+// True if enough nodes respond for a planned failover in this node's shard to end with a lease.
+bool HandoverCanFinish(Turn& t);
+
+// Starts a round of voting in `epoch`, which becomes the current one. The caller sends the request.
+void BeginVoting(Turn& t, Epoch epoch);
+// True while this replica may still win with binding votes.
+bool IsCandidate(const State& s);
+// False if a binding vote of `voter` must be discarded.
+bool VoteCounts(const State& s, NodeKey voter);
+// True if `needed` votes count. If only the fences of live candidates prevent that, asks those
+// candidates to withdraw.
+bool HasVotes(Turn& t, uint32_t needed);
+// True while a ping to `peer` is to carry that request.
+bool AsksToWithdraw(const State& s, NodeKey peer);
+// Withdraws and plans a new election, unless this node is blocked too and has priority.
+void HandleWithdrawalRequest(Turn& t, NodeKey sender);
+// Notifies all nodes if this replica's candidacy has ended since the last call.
+void AnnounceWithdrawal(Turn& t);
+
+}  // namespace gossamer
+
+#endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_CANDIDACY_H_

@@ -1,0 +1,185 @@
+#include "core/cluster/protocol/fencing.h"
+
+#include <algorithm>
+#include <map>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "core/cluster/protocol/lease.h"
+
+namespace gossamer {
+namespace {
+
+// A member that has missed an election is suspected or up to date after so many leases.
+constexpr int64_t kLeasesToSettle = 3;
+
+std::span<const Fence> FencesOfShard(const State& s, NodeKey member) {
+  if (s.leases.fences.empty()) return {};
+  return s.leases.fences.OfShard(Fingerprint(s.peers.facts(member).shard_id));
+}
+
+// Two primaries of one shard can each end up with slots of their own.
+bool OwnsOtherSlots(const State& s, NodeKey primary, const Fence& fence) {
+  const NodeKey candidate = CandidateOf(s, fence);
+  return candidate.valid() && s.peers.IsVoting(candidate) && s.peers.IsVoting(primary);
+}
+
+bool UsesFences(const State& s) {
+  return s.rules.leases && s.rules.binding_votes && s.peers.voters().size > 1 &&
+         !HasVoterWithoutLeases(s);
+}
+
+// A node of an earlier release would never seek re-election.
+bool CanBeFenced(const State& s, NodeKey primary) {
+  return UsesFences(s) && std::ranges::count(s.leases.peers_without_fences, primary) == 0;
+}
+
+void NoteSupport(State& s, NodeKey sender, const Header& header) {
+  std::vector<NodeKey>& peers = s.leases.peers_without_fences;
+  const auto at = std::ranges::lower_bound(peers, sender.value, {}, &NodeKey::value);
+  const bool listed = at != peers.end() && *at == sender;
+  const bool lacks = header.Signals(signal_bit::kLeases) && !header.HasStatus(status_bit::kFences);
+  if (lacks && !listed) peers.insert(at, sender);
+  if (!lacks && listed) peers.erase(at);
+}
+
+// A header from before the election has a lower current epoch.
+bool NoteWithdrawal(State& s, NodeKey sender, const Header& header) {
+  if (!header.replicaof.valid() || header.HasStatus(status_bit::kCandidate)) return false;
+  for (const Fence& fence : FencesOfShard(s, sender)) {
+    if (fence.withdrawn || fence.epoch > header.current_epoch) continue;
+    if (fence.candidate != Fingerprint(s.peers.name(sender))) continue;
+    s.leases.fences.Add({fence.shard, fence.candidate, fence.epoch, /*withdrawn=*/true});
+    // The sender may have won and been replaced since. Its predecessor must stay fenced.
+    if (s.peers.Contains(header.replicaof) && s.SameShard(header.replicaof, sender)) {
+      AddFence(s, header.replicaof, header.config_epoch);
+    }
+    return true;
+  }
+  return false;
+}
+
+// No election could overcome the fence of a damaged message with a huge epoch.
+bool ArePlausible(const State& s, const Fences& fences) {
+  return std::ranges::all_of(fences.all(), [&s](const Fence& fence) {
+    return fence.epoch <= s.current_epoch || s.rules.max_epoch_lead == 0 ||
+           fence.epoch.value - s.current_epoch.value <= s.rules.max_epoch_lead;
+  });
+}
+
+// What the peer table says about a shard that has fences.
+struct ShardStatus {
+  bool settled = true;  // no member can be a replaced primary that is unaware of it
+  Epoch owners_fence;   // it makes lower ones redundant
+};
+
+void NoteMember(const State& s, NodeKey node, std::span<const Fence> fences, ShardStatus* shard) {
+  const NodeKey primary = s.peers.IsReplica(node) ? s.peers.facts(node).replicaof : node;
+  shard->settled = shard->settled && primary.valid() && s.peers.IsVoting(primary) &&
+                   !s.peers.Has(node, flag::kPfail | flag::kFail);
+  if (!s.peers.IsVoting(node)) return;
+  for (const Fence& fence : fences) {
+    if (fence.withdrawn) continue;
+    const Epoch owners = s.peers.facts(node).config_epoch;
+    if (fence.candidate == Fingerprint(s.peers.name(node)) && fence.epoch <= owners) {
+      shard->owners_fence = fence.epoch;
+    } else if (fence.epoch >= owners) {
+      shard->settled = false;
+    }
+  }
+}
+
+void PruneFences(Turn& t) {
+  State& s = t.s;
+  const MonoMs quiet_since = std::max(s.leases.epoch_changed, s.restarted);
+  if (s.leases.fences.empty() || t.ms - quiet_since < kLeasesToSettle * LeaseMs(s)) return;
+  std::map<uint64_t, ShardStatus> shards;
+  for (const NodeKey node : s.peers.order()) {
+    const std::span<const Fence> fences = FencesOfShard(s, node);
+    if (!fences.empty()) NoteMember(s, node, fences, &shards[fences.front().shard]);
+  }
+  std::vector<Fence> kept;
+  for (const Fence& fence : s.leases.fences.all()) {
+    const ShardStatus& shard = shards[fence.shard];
+    if (!shard.settled && fence.epoch >= shard.owners_fence) kept.push_back(fence);
+  }
+  s.leases.fences = Fences(std::move(kept));
+}
+
+}  // namespace
+
+bool HasVoterWithoutLeases(const State& s) {
+  return std::ranges::any_of(s.peers.order(), [&s](NodeKey node) {
+    return s.peers.IsVoting(node) && !s.peers.KnowsLeases(node) && node != s.myself &&
+           s.peers.data_received_ms(node) != kLongAgo;
+  });
+}
+
+// A fenced primary must be able to win a re-election, which takes other voters that support it.
+bool VotesBind(const State& s) {
+  const auto votes = [&s](NodeKey node) { return s.peers.IsVoting(node); };
+  return UsesFences(s) && std::ranges::none_of(s.leases.peers_without_fences, votes);
+}
+
+// An equal epoch is fenced, as a partitioned primary may have taken the election's epoch.
+std::optional<Fence> FenceAgainst(const State& s, NodeKey primary, NodeKey except) {
+  std::optional<Fence> highest;
+  for (const Fence& fence : FencesOfShard(s, primary)) {
+    if (fence.withdrawn || fence.epoch < s.peers.facts(primary).config_epoch) continue;
+    if (fence.candidate == Fingerprint(s.peers.name(primary))) continue;
+    if (except.valid() && fence.candidate == Fingerprint(s.peers.name(except))) continue;
+    if (highest && highest->epoch >= fence.epoch) continue;
+    if (!OwnsOtherSlots(s, primary, fence)) highest = fence;
+  }
+  return highest && CanBeFenced(s, primary) ? highest : std::nullopt;
+}
+
+NodeKey CandidateOf(const State& s, const Fence& fence) {
+  const auto found = std::ranges::find_if(s.peers.order(), [&](NodeKey node) {
+    return Fingerprint(s.peers.name(node)) == fence.candidate;
+  });
+  return found == s.peers.order().end() ? kNoKey : *found;
+}
+
+bool HasOwnFence(const State& s) {
+  return std::ranges::any_of(FencesOfShard(s, s.myself), [&s](const Fence& fence) {
+    return !fence.withdrawn && fence.candidate == Fingerprint(s.peers.name(s.myself));
+  });
+}
+
+void AddFence(State& s, NodeKey candidate, Epoch epoch) {
+  if (!s.rules.leases) return;
+  s.leases.fences.Add({.shard = Fingerprint(s.peers.facts(candidate).shard_id),
+                       .candidate = Fingerprint(s.peers.name(candidate)),
+                       .epoch = epoch});
+}
+
+void AttachFences(const State& s, const Header& request, Header* answer) {
+  if (!request.HasStatus(status_bit::kFences) || !answer->HasStatus(status_bit::kFences)) return;
+  if (s.rules.bugs.Has(Bug::kFencesNotSent)) return;
+  if (request.fences_digest != s.leases.fences.digest()) answer->fences = s.leases.fences;
+}
+
+void LearnFences(Turn& t, NodeKey sender, const Header& header) {
+  State& s = t.s;
+  if (!s.rules.leases) return;
+  NoteSupport(s, sender, header);
+  Fences& fences = s.leases.fences;
+  const uint64_t before = fences.digest();
+  if (!header.fences.empty() && ArePlausible(s, header.fences) && fences.Merge(header.fences)) {
+    // Otherwise two voters could keep giving each other what they have just deleted.
+    PruneFences(t);
+  }
+  // After a restart, the candidate may no longer be there to repeat it.
+  if (NoteWithdrawal(s, sender, header)) t.Todo(todo::kSave);
+  if (fences.digest() != before && s.election.request) t.Todo(todo::kElection);
+}
+
+void DropObsoleteFences(Turn& t) {
+  const uint64_t before = t.s.leases.fences.digest();
+  PruneFences(t);
+  if (t.s.leases.fences.digest() != before) t.Todo(todo::kSave);
+}
+
+}  // namespace gossamer

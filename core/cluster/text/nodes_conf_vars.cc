@@ -1,0 +1,87 @@
+#include "core/cluster/text/nodes_conf_vars.h"
+
+#include <charconv>
+#include <string_view>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+
+namespace gossamer {
+namespace {
+
+template <class Number>
+bool ReadNumber(const std::string& text, Number* number, int base = 10) {
+  const char* end = text.data() + text.size();
+  const std::from_chars_result result = std::from_chars(text.data(), end, *number, base);
+  return result.ec == std::errc() && result.ptr == end;
+}
+
+bool ReadFence(const std::string& text, Fence* fence) {
+  const std::vector<std::string> parts = absl::StrSplit(text, absl::MaxSplits(':', 3));
+  fence->withdrawn = parts.size() == 4 && parts[3] == "withdrawn";
+  return (parts.size() == 3 || fence->withdrawn) && ReadNumber(parts[0], &fence->shard, 16) &&
+         ReadNumber(parts[1], &fence->candidate, 16) && ReadNumber(parts[2], &fence->epoch.value);
+}
+
+// One variable holds them all, because Valkey logs a line for each that it does not know.
+bool ReadFences(const std::string& text, Fences* fences) {
+  std::vector<Fence> list;
+  for (const auto part : absl::StrSplit(text, ',')) {
+    if (!ReadFence(std::string(part), &list.emplace_back())) return false;
+  }
+  *fences = Fences(std::move(list));
+  return true;
+}
+
+// Returns what was expected, or nothing if the value is valid.
+std::string_view ReadVar(const std::string& name, const std::string& value, NodesConf* conf) {
+  if (name == "currentEpoch" || name == "lastVoteEpoch") {
+    Epoch& epoch = name == "currentEpoch" ? conf->current_epoch : conf->last_vote_epoch;
+    if (!ReadNumber(value, &epoch.value)) return "an unsigned 64-bit integer";
+  } else if (name == "fences") {
+    if (!ReadFences(value, &conf->leases.fences)) return "<hex>:<hex>:<epoch>[:withdrawn],...";
+  } else if (name == "leaseWaitMs") {
+    uint32_t wait_ms = 0;
+    if (!ReadNumber(value, &wait_ms)) return "an unsigned 32-bit integer";
+    conf->leases.wait_ms = wait_ms;
+  } else if (name == "provisional") {
+    if (value != "0" && value != "1") return "0 or 1";
+    conf->leases.provisional = value == "1";
+  } else if (name == "absentReplica") {
+    const std::optional<NodeName> replica = NodeName::Parse(value);
+    if (!replica) return "a node ID";
+    conf->absent_replicas.push_back(*replica);
+  }
+  return "";
+}
+
+}  // namespace
+
+void AppendVars(const NodesConf& conf, std::string* out) {
+  absl::StrAppend(out, "vars currentEpoch ", conf.current_epoch.value, " lastVoteEpoch ",
+                  conf.last_vote_epoch.value);
+  const char* separator = " fences ";
+  for (const Fence& fence : conf.leases.fences.all()) {
+    absl::StrAppend(out, std::exchange(separator, ","), absl::Hex(fence.shard), ":",
+                    absl::Hex(fence.candidate), ":", fence.epoch.value,
+                    fence.withdrawn ? ":withdrawn" : "");
+  }
+  if (conf.leases.wait_ms > 0) absl::StrAppend(out, " leaseWaitMs ", conf.leases.wait_ms);
+  if (conf.leases.provisional) out->append(" provisional 1");
+  for (const NodeName& replica : conf.absent_replicas) {
+    absl::StrAppend(out, " absentReplica ", replica.str());
+  }
+}
+
+std::optional<BadVar> ReadVars(std::span<const std::string> fields, NodesConf* conf) {
+  for (size_t i = 0; i + 1 < fields.size(); i += 2) {
+    const std::string_view expected = ReadVar(fields[i], fields[i + 1], conf);
+    if (!expected.empty()) return BadVar{fields[i], fields[i + 1], std::string(expected)};
+  }
+  return std::nullopt;
+}
+
+}  // namespace gossamer
