@@ -80,6 +80,8 @@ class ClusterNode {
   NodeKey copy_source() const;
   void OnConfig(Now now, const ClusterOptions& options, Effects* out);
   void OnPersisted(Now now, Ticket ticket, PersistResult result, Effects* out);
+  // Says whether the messages that waited for a save with this result are sent, or else dropped.
+  bool Releases(PersistResult result) const;
   CommandReply OnCommand(Now now, const ClusterCommand& command, const std::vector<SlotKeys>& keys,
                          Effects* out);
   // Sends a PUBLISH or PUBLISHSHARD of a local client to the nodes of the cluster or of the shard.

@@ -213,7 +213,8 @@ void DescribeState(Archive& a, Self& s) {
   a(s.data_check);
   if (a.format() < 9) return;
   DescribeFencing(a, s.leases);
-  a(s.absent_replicas);
+  a(s.absent_replicas, s.saves);
+  DescribeTime(a, s.ring_since);
 }
 
 // Fills the map of slots from the nodes' sets. False when two nodes have the same slot.
@@ -355,6 +356,21 @@ void DescribeFields(Archive& a, Self& check) {
   a(check.stage, check.replicas, check.requests, check.chosen, check.skipped);
   Limit(a, check.stage, DataCheck::Stage::kNotStarted, DataCheck::Stage::kCopying);
   DescribeTime(a, check.deadline);
+}
+
+template <class Archive, MaybeConst<UnsavedClaim> Self>
+void DescribeFields(Archive& a, Self& claim) {
+  a(claim.kind, claim.slots, claim.former_owner, claim.ticket, claim.overdue);
+  Limit(a, claim.kind, UnsavedClaim::Kind::kAssigned, UnsavedClaim::Kind::kWithdrawnImport);
+  DescribeTime(a, claim.since);
+}
+
+template <class Archive, MaybeConst<Saves> Self>
+void DescribeFields(Archive& a, Self& saves) {
+  a(saves.claims, saves.claims_version);
+  DescribeTime(a, saves.pending_since);
+  DescribeTime(a, saves.failing_since);
+  DescribeTime(a, saves.handover_asked);
 }
 
 template <class Archive, MaybeConst<RowRun> Self>

@@ -283,6 +283,9 @@ void PerfettoWriter::Mark(Instant at, NodeIndex node, const Event& event) {
     case EventType::kReelectionStarted:
     case EventType::kReelected:
     case EventType::kStandstill:
+    case EventType::kClaimWithdrawn:
+    case EventType::kHandoverAsked:
+    case EventType::kRingBroken:
       return Put(at, node, "other", std::string(EventTypeName(event.type)), {});
     default:
       return NoteEpoch(at, node, event);

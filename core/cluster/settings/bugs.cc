@@ -318,6 +318,16 @@ constexpr std::array<BugInfo, kBugs> kTable = {{
     {"fences-not-saved", "a voter that restarts is no longer bound by its votes", kOurs},
     {"fences-not-sent", "votes and grants do not carry the sender's fences", kOurs},
     {"no-reelection", "a primary stays fenced after its candidate is lost", kOurs},
+    {"unsaved-claim-serves", "a node serves slots before its claim to them is on disk", kOurs},
+    {"late-claim-stands",
+     "a claim that was saved late takes slots from a node that has gone on serving them", kOurs},
+    {"best-effort-ignored",
+     "messages wait for a full disk in spite of cluster-config-save-behavior best-effort", kOurs},
+    {"full-disk-stays-primary",
+     "a primary that cannot save its votes does not hand over to a replica", kOurs},
+    {"replica-ring-stays", "nodes that replicate each other in a ring all stay replicas", kOurs},
+    {"shutdown-stops-voting", "a primary that shuts down with failover exits before it is replaced",
+     kOurs},
 }};
 
 // A Switch is a rule that a bug turns into another one.
@@ -361,6 +371,9 @@ constexpr Switch kSwitches[] = {
     {Bug::kPingsInWaves, &Rules::pings_paced, false},
     {Bug::kRefusalIgnored, &Rules::refusals_start_timeout, false},
     {Bug::kSuspicionsUntold, &Rules::suspicions_told, false},
+    {Bug::kFullDiskStaysPrimary, &Rules::failing_disk_hands_over, false},
+    {Bug::kReplicaRingStays, &Rules::rings_heal, false},
+    {Bug::kShutdownStopsVoting, &Rules::shutdown_keeps_voting, false},
     // These rules would make up for the bug, so that it could not be seen.
     {Bug::kFailedPrimariesUnranked, &Rules::epochs_apart, false},
     {Bug::kLostEpochWaits, &Rules::epochs_apart, false},

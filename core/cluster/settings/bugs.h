@@ -192,6 +192,13 @@ enum class Bug : uint8_t {
   kFencesNotSaved,
   kFencesNotSent,
   kNoReelection,
+  // These concern disks, roles and shutdowns.
+  kUnsavedClaimServes,
+  kLateClaimStands,
+  kBestEffortIgnored,
+  kFullDiskStaysPrimary,
+  kReplicaRingStays,
+  kShutdownStopsVoting,
   // Aliases: the names in 0.1.0. New bugs go above.
   kR2285 = kFailuresRarelyGossiped,
   kR7395 = kReplicaKeepsFail,
@@ -215,7 +222,7 @@ enum class Bug : uint8_t {
   kV2989 = kSoftResetKeepsShard,
   kV4533 = kPrimaryFailOutlivesFailure,
 };
-inline constexpr size_t kBugs = static_cast<size_t>(Bug::kNoReelection) + 1;
+inline constexpr size_t kBugs = static_cast<size_t>(Bug::kShutdownStopsVoting) + 1;
 
 struct BugInfo {
   std::string_view name;

@@ -57,6 +57,9 @@ struct ClusterOptions {
   // cluster-data-check-timeout: how long a restarted primary waits to learn whether a replica has
   // newer data; 0 = it does not check. DEVIATION: no release has it.
   Duration data_check_timeout = Seconds(15);
+
+  // cluster-config-save-behavior best-effort: what waits for a save goes on when that fails.
+  bool best_effort_saves = false;
 };
 
 }  // namespace gossamer

@@ -164,6 +164,10 @@ Rules Gossamer() {
   r.pings_paced = true;
   r.epochs_apart = true;
   r.data_check = true;
+  r.claims_need_disk = true;
+  r.failing_disk_hands_over = true;
+  r.rings_heal = true;
+  r.shutdown_keeps_voting = true;
   r.max_epoch_lead = uint64_t{1} << 32;
   return r;
 }

@@ -150,8 +150,11 @@ struct Rules {
   // (bugs.h).
   BugSet bugs;
 
-  // A vote fences the old primary until the election is decided. SOURCE: core/cluster/LEASES.md.
-  bool binding_votes = false;
+  bool binding_votes = false;            // a vote fences the primary until the result is known
+  bool claims_need_disk = false;         // slots are served only once the claim to them is saved
+  bool failing_disk_hands_over = false;  // a primary that cannot save has a replica take over
+  bool rings_heal = false;               // one member of a ring of replicas becomes a primary
+  bool shutdown_keeps_voting = false;    // a shutdown with failover waits for the successor
 };
 
 std::optional<Rules> FindRules(std::string_view name);

@@ -27,6 +27,7 @@ gossamer_layer(cluster_state
     peer_facts.h
     peer_table.h
     saved_leases.h
+    saves.h
     slot_map.h
     snapshot_fields.h
     state.h

@@ -57,6 +57,9 @@ constexpr std::array<std::string_view, kEventTypes> kEventNames = {
     "reelection-started",
     "reelected",
     "standstill",
+    "claim-withdrawn",
+    "handover-asked",
+    "ring-broken",
 };
 static_assert(!kEventNames.back().empty());
 

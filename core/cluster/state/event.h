@@ -69,8 +69,11 @@ enum class EventType : uint8_t {
   kReelectionStarted,  // subject: the candidate that fences me, or kNoKey; epoch
   kReelected,          // epoch; value: votes, including my own
   kStandstill,         // subject: the member that may be serving my slots, or kNoKey
+  kClaimWithdrawn,     // subject: the owner of the slots or kNoKey; value: number of slots
+  kHandoverAsked,      // subject: replica
+  kRingBroken,         // subject: former primary
 };
-inline constexpr size_t kEventTypes = static_cast<size_t>(EventType::kStandstill) + 1;
+inline constexpr size_t kEventTypes = static_cast<size_t>(EventType::kRingBroken) + 1;
 
 // The event's name in reports and files, such as "pfail-set".
 std::string_view EventTypeName(EventType type);

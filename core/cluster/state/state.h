@@ -33,6 +33,7 @@
 #include "core/cluster/state/memo.h"
 #include "core/cluster/state/peer_facts.h"
 #include "core/cluster/state/peer_table.h"
+#include "core/cluster/state/saves.h"
 #include "core/cluster/state/slot_map.h"
 
 namespace gossamer {
@@ -280,10 +281,12 @@ struct State {
   Leases leases;
   VoteLog vote_log;
   std::optional<DataCheck> data_check;
-  // It comes late, so that what each message needs lies side by side before it.
+  // It is large, so what each message needs lies side by side before it.
   SlotMap slots;
   // Replicas of this node that have been down for longer than a data check would wait.
   std::vector<NodeName> absent_replicas;
+  Saves saves;
+  MonoMs ring_since = kLongAgo;  // when this replica found itself in a ring of replicas
 
   NodeKey my_primary() const { return peers.facts(myself).replicaof; }
   bool i_am_primary() const { return peers.IsPrimary(myself); }

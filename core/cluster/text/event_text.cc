@@ -49,6 +49,13 @@ std::string HealthText(const NamedEvent& w) {
       return StateText(w.event);
     case EventType::kPersistFailed:
       return "Cannot save nodes.conf";
+    case EventType::kClaimWithdrawn:
+      return StrCat("Claim to ", w.event.value,
+                    " slots withdrawn: nodes.conf was not saved in time");
+    case EventType::kHandoverAsked:
+      return StrCat("Asking replica ", w.subject, " to take over: nodes.conf cannot be saved");
+    case EventType::kRingBroken:
+      return StrCat("Now a primary: this node and ", w.subject, " were in a ring of replicas");
     case EventType::kSlotsLost:
       return StrCat(w.event.value, " slots that contain keys are now owned by other nodes");
     default:
@@ -255,6 +262,9 @@ EventLevel LevelOf(EventType type) {
     case EventType::kNewerReplica:
     case EventType::kDataCheckFailed:
     case EventType::kStandstill:
+    case EventType::kClaimWithdrawn:
+    case EventType::kHandoverAsked:
+    case EventType::kRingBroken:
       return EventLevel::kWarning;
     default:
       return EventLevel::kNotice;

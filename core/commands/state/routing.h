@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -44,6 +45,10 @@ struct Routing {
   std::vector<Place> tls_places;  // the same for clients with TLS, if this node takes any
   std::map<Slot, uint16_t> migrating;
   std::map<Slot, uint16_t> importing;
+  // Slots of this node whose claim is not on disk yet. Commands for them wait, or are refused once
+  // the save is overdue.
+  std::optional<SlotSet> unsaved = {};
+  bool save_overdue = false;
 };
 
 Routing RoutingOf(const State& s);

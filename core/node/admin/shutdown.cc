@@ -97,21 +97,25 @@ void Shutdown::Finish(DataState* data) {
   end_();
 }
 
-void Shutdown::HandOver(DataState* data) {
+bool Shutdown::HandOver(DataState* data) {
   // All replicas read the order, and older ones do not know it.
   constexpr uint32_t kFirstToObey = 0x90000;
   const std::vector<ConnectedReplica>& all = data->followers;
   if (std::any_of(all.begin(), all.end(),
                   [](const ConnectedReplica& one) { return one.version < kFirstToObey; })) {
-    return log_.Warning("Skipping failover on shutdown: a replica is older than Valkey 9");
+    log_.Warning("Skipping failover on shutdown: a replica is older than Valkey 9");
+    return false;
   }
   const auto heir = std::find_if(all.begin(), all.end(), [this](const ConnectedReplica& one) {
     return one.online && one.acknowledged >= last_write_ && !one.node_id.empty();
   });
-  if (heir == all.end())
-    return log_.Warning("Skipping failover on shutdown: no replica has received all writes");
+  if (heir == all.end()) {
+    log_.Warning("Skipping failover on shutdown: no replica has received all writes");
+    return false;
+  }
   log_.Notice("Replica " + heir->node_id + " was asked to take over");
   OrderReplicas({"CLUSTER", "FAILOVER", "FORCE", "REPLICAID", heir->node_id}, data);
+  return true;
 }
 
 void Shutdown::GiveUp(std::string_view why, DataState* data) {

@@ -1,9 +1,10 @@
 // A Shutdown ends the server in order, for SHUTDOWN and for signals.
 //
 // Writes pause until the replicas have all of them, for shutdown-timeout at most. Then the data are
-// saved, and a replica is told to take over if that was asked for. Where a step fails, the server
-// goes on. SOURCE: Valkey 9.1, server.c prepareForShutdown() and finishShutdown(). Thread safety:
-// the DataLock is held.
+// saved, and a replica is told to take over if that was asked for. The server then keeps voting
+// until it is replaced, within the same timeout. Where a step fails, it goes on. SOURCE:
+// Valkey 9.1, server.c prepareForShutdown() and finishShutdown(). Thread safety: the DataLock is
+// held.
 #ifndef GOSSAMER_CORE_NODE_ADMIN_SHUTDOWN_H_
 #define GOSSAMER_CORE_NODE_ADMIN_SHUTDOWN_H_
 
@@ -38,17 +39,22 @@ class Shutdown {
   void Step(DataState* data);
 
   // Until when it waits for replicas; kNever if it does not.
-  Instant deadline() const { return stage_ == Stage::kWaits ? deadline_ : kNever; }
+  Instant deadline() const {
+    return stage_ == Stage::kWaits || stage_ == Stage::kHandsOver ? deadline_ : kNever;
+  }
   // Says whether the data are saved before the server ends.
   bool saves() const { return mode_.save || (!mode_.no_save && !config_.save_points.empty()); }
   // Saves them, if so and unless that is done. Returns false if it failed.
   bool Save(const DataState& data);
 
  private:
-  enum class Stage : uint8_t { kNone, kWaits, kEnds };
+  enum class Stage : uint8_t { kNone, kWaits, kHandsOver, kEnds };
 
   void Finish(DataState* data);
-  void HandOver(DataState* data);
+  // Returns whether a replica was told to take over.
+  bool HandOver(DataState* data);
+  void AwaitSuccessor(const DataState& data);
+  void End();
   void GiveUp(std::string_view why, DataState* data);
 
   const ServerConfig& config_;

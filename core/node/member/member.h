@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string_view>
 
 #include "core/base/time.h"
 #include "core/cluster/cluster_node.h"
@@ -38,6 +39,8 @@ class Member {
   // Does nothing for effects on links and nodes.conf, and for Deliver: they are the host's.
   void Take(const ClusterNode& node, const Effect& effect);
   ClusterUpdate EndTurn(const ClusterNode& node, Now now);
+  // Logs how a save of nodes.conf has ended; `error` is empty for a success.
+  void NoteSave(std::string_view error, Instant now);
 
   // The answer to MFSTART names the offset at which writes have stopped, so they have to stop
   // first. The host keeps such a message and calls BeginPause. For each MemberPort::ConfirmPause it
@@ -62,6 +65,9 @@ class Member {
   bool barred_ = false;
   bool stays_in_shard_ = false;
   bool silent_ = false;
+  uint64_t failed_saves_ = 0;  // since the last success
+  Instant next_save_warning_;
+  bool save_warned_ = false;
 
   // Writes are paused for the later of these two.
   Instant failover_pause_end_;  // that the ClusterNode has asked for
@@ -74,6 +80,7 @@ class Member {
   Instant lease_end_ = kNever;
   std::optional<order::DataCheck> data_check_;
   uint64_t routed_version_ = 0;
+  uint64_t routed_claims_ = 0;
   bool routed_ok_ = false;
   bool reroutes_ = true;
 };

@@ -34,6 +34,8 @@ class PendingSaves {
   std::optional<Persist> Begin() {
     if (running_ || !wanted_) return std::nullopt;
     running_ = wanted_->ticket;
+    // Its success also stands for the tickets of a save that has failed.
+    wanted_->fsync = wanted_->fsync || failed_;
     return std::exchange(wanted_, std::nullopt);
   }
   // Ends the save that runs and returns its ticket. What waited for it goes to release(Send), or
@@ -42,6 +44,7 @@ class PendingSaves {
   Ticket End(bool ok, Release release) {
     const Ticket ticket = *std::exchange(running_, std::nullopt);
     if (ok) persisted_ = ticket;
+    failed_ = !ok;
     ReleaseHeld(&held_, ticket, ok, release);
     return ticket;
   }
@@ -58,6 +61,7 @@ class PendingSaves {
   std::optional<Persist> wanted_;
   std::optional<Ticket> running_;
   Ticket persisted_;
+  bool failed_ = false;
   std::vector<Send> held_;
 };
 

@@ -91,7 +91,8 @@ class Hosts : public NetworkSink {
   void Shutdown(uint32_t node) { processes_.Shutdown(node); }
   // The same, but replicas get the rest of the stream first. With `failover` one of them is told to
   // take over when the process ends. If it `saves` modelled data, the process only stands still,
-  // and the caller ends it with FinishSaving. REQUIRES: the node is live.
+  // and the caller ends it with FinishSaving. A process that waits for its successor stays live,
+  // and the caller ends it with Exit. REQUIRES: the node is live.
   void BeginShutdown(uint32_t node, bool failover, bool saves);
   void FinishSaving(uint32_t node);
   void Exit(uint32_t node) { processes_.Exit(node); }

@@ -74,10 +74,11 @@ class HostAccess : public ClusterAccess {
 
   // A phase of a shutdown or a start. While a process loads, its member does not exist yet.
   struct Work {
-    enum Kind : uint8_t { kNone, kSignalled, kSaving, kLoading };
+    enum Kind : uint8_t { kNone, kSignalled, kSaving, kLoading, kHandingOver };
     Kind kind = kNone;
-    uint32_t number = 0;  // tells the event of this work from those of earlier ones
-    Duration saving;      // follows kSignalled
+    uint32_t number = 0;    // tells the event of this work from those of earlier ones
+    Duration saving;        // follows kSignalled
+    Instant deadline = {};  // of kHandingOver
   };
 
   bool loads(uint32_t node) const { return work_[node].kind == Work::kLoading; }
@@ -86,6 +87,8 @@ class HostAccess : public ClusterAccess {
     return pod.with_data && !hosts_->replication().emptied(node.value);
   }
   void BeginShutdown(NodeIndex node, bool failover, Duration saving);
+  // Ends a process that has ordered a failover, once it is replaced or at the deadline.
+  void AwaitSuccessor(NodeIndex node, Instant deadline);
   void BeginWork(NodeIndex node, Work::Kind what, Duration length);
   std::string Boot(NodeIndex node, bool with_disk);
   // A node that is to return elsewhere loses its address when its process has ended.

@@ -80,6 +80,9 @@ constexpr std::array<Meaning, kEventTypes> kMeanings = {{
     {"the candidate that fences the node", "", "the election's", ""},
     {"", "", "the election's", "votes, including its own"},
     {"the member that may be serving", "", "", ""},
+    {"the owner of the slots", "", "", "slots"},
+    {"the replica", "", "", ""},
+    {"the former primary", "", "", ""},
 }};
 
 template <class Enum>

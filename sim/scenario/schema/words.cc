@@ -73,6 +73,9 @@ constexpr std::string_view kEventAbouts[] = {
     "a fenced primary requests votes, as the candidate that fences it does not respond",
     "a fenced primary has won a new epoch and is a voter again",
     "a primary cannot rule out that another member of its shard is serving, and needs an operator",
+    "a node gives slots back because it could not save its claim to them in time",
+    "a primary that cannot save nodes.conf asks a replica to take over",
+    "a member of a ring of replicas becomes a primary",
 };
 static_assert(std::size(kEventAbouts) == kEventTypes);
 
