@@ -42,6 +42,12 @@ inline std::string Describe(const Step& step) {
   return text;
 }
 
+template <typename State>
+std::string_view BytesOf(const State& state) {
+  static_assert(std::has_unique_object_representations_v<State>);
+  return {reinterpret_cast<const char*>(&state), sizeof state};
+}
+
 // The states that were visited, as 64-bit hashes: a collision can hide a state, but cannot invent a
 // violation. Not thread-safe.
 class VisitedSet {
@@ -49,26 +55,35 @@ class VisitedSet {
   // Returns whether the state is new.
   template <typename State>
   bool Insert(const State& state) {
-    static_assert(std::has_unique_object_representations_v<State>);
     if (size_ * 4 > table_.size() * 3) Grow();
-    const std::string_view bytes(reinterpret_cast<const char*>(&state), sizeof state);
-    // The lowest bit tells a hash from an empty entry.
-    const bool is_new = Put(table_, std::hash<std::string_view>()(bytes) | 1);
+    const bool is_new = Put(table_, HashOf(BytesOf(state)));
     if (is_new) ++size_;
     return is_new;
+  }
+
+  template <typename State>
+  bool Contains(const State& state) const {
+    return table_[Find(table_, HashOf(BytesOf(state)))] != 0;
   }
 
   size_t size() const { return size_; }
 
  private:
-  static bool Put(std::vector<uint64_t>& table, uint64_t hash) {
+  // The lowest bit tells a hash from an empty entry.
+  static uint64_t HashOf(std::string_view bytes) {
+    return std::hash<std::string_view>()(bytes) | 1;
+  }
+
+  // The entry that holds `hash`, or the empty one where it belongs.
+  static size_t Find(const std::vector<uint64_t>& table, uint64_t hash) {
     const size_t mask = table.size() - 1;
     size_t at = (hash >> 1) & mask;
-    for (; table[at] != 0; at = (at + 1) & mask) {
-      if (table[at] == hash) return false;
-    }
-    table[at] = hash;
-    return true;
+    while (table[at] != 0 && table[at] != hash) at = (at + 1) & mask;
+    return at;
+  }
+
+  static bool Put(std::vector<uint64_t>& table, uint64_t hash) {
+    return std::exchange(table[Find(table, hash)], hash) == 0;
   }
 
   void Grow() {

@@ -13,7 +13,11 @@
 #include <vector>
 
 #include "tests/models/explorer.h"
+#include "tests/models/lease_bounds.h"
+#include "tests/models/lease_model.h"
+#include "tests/models/lease_state.h"
 #include "tests/models/migration_model.h"
+#include "tests/models/provisional_model.h"
 #include "tests/models/shard_model.h"
 
 namespace gossamer::models {
@@ -25,6 +29,8 @@ constexpr std::string_view kWithout = "without=";
 int Usage() {
   std::cerr << "usage: model_check shard [BOUND=NUMBER]... [without=SAFEGUARD]\n"
                "       model_check migration [without=SAFEGUARD]\n"
+               "       model_check lease [BOUND=NUMBER]... [without=SAFEGUARD]...\n"
+               "       model_check lease rules=0.3 cause=1|2|3\n"
                "tests/models/README.md lists the bounds and the safeguards.\n";
   return 2;
 }
@@ -46,6 +52,20 @@ int Report(const Outcome& outcome, const std::set<std::string>& reached) {
   return 0;
 }
 
+bool ParseNumber(std::string_view argument, const std::map<std::string_view, int*>& numbers,
+                 const std::map<std::string_view, bool*>& switches) {
+  const size_t equals = argument.find('=');
+  if (equals == std::string_view::npos) return false;
+  const std::string_view name = argument.substr(0, equals);
+  const char* end = argument.data() + argument.size();
+  int value = 0;
+  const auto parsed = std::from_chars(argument.data() + equals + 1, end, value);
+  if (parsed.ec != std::errc() || parsed.ptr != end) return false;
+  if (numbers.contains(name)) *numbers.at(name) = value;
+  if (switches.contains(name)) *switches.at(name) = value != 0;
+  return numbers.contains(name) || switches.contains(name);
+}
+
 bool ParseBound(std::string_view argument, ShardBounds& bounds) {
   const std::map<std::string_view, int*> numbers = {
       {"members", &bounds.members}, {"witnesses", &bounds.witnesses}, {"spares", &bounds.spares},
@@ -57,16 +77,20 @@ bool ParseBound(std::string_view argument, ShardBounds& bounds) {
                                                       {"fixed-wait", &bounds.fixed_wait},
                                                       {"store-on-grant", &bounds.store_on_grant},
                                                       {"disable", &bounds.disable}};
-  const size_t equals = argument.find('=');
-  if (equals == std::string_view::npos) return false;
-  const std::string_view name = argument.substr(0, equals);
-  const char* end = argument.data() + argument.size();
-  int value = 0;
-  const auto parsed = std::from_chars(argument.data() + equals + 1, end, value);
-  if (parsed.ec != std::errc() || parsed.ptr != end) return false;
-  if (numbers.contains(name)) *numbers.at(name) = value;
-  if (switches.contains(name)) *switches.at(name) = value != 0;
-  return numbers.contains(name) || switches.contains(name);
+  return ParseNumber(argument, numbers, switches);
+}
+
+bool ParseBound(std::string_view argument, LeaseBounds& bounds) {
+  return ParseNumber(argument,
+                     {{"shards", &bounds.shards},
+                      {"elections", &bounds.elections},
+                      {"restarts", &bounds.restarts}},
+                     {{"ties", &bounds.ties},
+                      {"gossip", &bounds.gossip},
+                      {"joins", &bounds.joins},
+                      {"leaves", &bounds.leaves},
+                      {"deletes", &bounds.deletes},
+                      {"progress", &bounds.progress}});
 }
 
 int CheckShard(std::span<const std::string_view> arguments) {
@@ -110,9 +134,50 @@ int CheckMigration(std::span<const std::string_view> arguments) {
   return Report(outcome, reached);
 }
 
+int CheckProvisional(std::span<const std::string_view> arguments) {
+  int cause = 0;
+  for (const std::string_view argument : arguments) {
+    if (!ParseNumber(argument, {{"cause", &cause}}, {})) return Usage();
+  }
+  if (cause < 1 || cause > 3) return Usage();
+  const ProvisionalModel model(static_cast<ProvisionalFlaw>(cause));
+  return Report(Explore(model, kMaxStates, [](const auto&...) {}), {});
+}
+
+int ExploreLeases(const LeaseBounds& bounds) {
+  std::set<int> serving;
+  const auto observe = [&](const LeaseState& state, const LeaseState& next, const Step&) {
+    for (int node = 0; node < kMaxCandidates; ++node) {
+      if (Serves(next.nodes[node]) && !Serves(state.nodes[node])) serving.insert(node);
+    }
+  };
+  const Outcome outcome = Explore(LeaseModel(bounds), kMaxStates, observe);
+  std::set<std::string> reached;
+  for (const int node : serving) reached.insert(std::to_string(node) + " serves");
+  return Report(outcome, reached);
+}
+
+int CheckLease(std::span<const std::string_view> arguments) {
+  if (!arguments.empty() && arguments[0] == "rules=0.3") {
+    return CheckProvisional(arguments.subspan(1));
+  }
+  LeaseBounds bounds;
+  for (const std::string_view argument : arguments) {
+    if (argument.starts_with(kWithout)) {
+      const auto safeguard = LeaseSafeguardNamed(argument.substr(kWithout.size()));
+      if (!safeguard) return Usage();
+      bounds.Remove(*safeguard);
+    } else if (!ParseBound(argument, bounds)) {
+      return Usage();
+    }
+  }
+  return bounds.Valid() ? ExploreLeases(bounds) : Usage();
+}
+
 int Check(std::span<const std::string_view> arguments) {
   if (arguments.empty()) return Usage();
   if (arguments[0] == "shard") return CheckShard(arguments.subspan(1));
+  if (arguments[0] == "lease") return CheckLease(arguments.subspan(1));
   if (arguments[0] == "migration") return CheckMigration(arguments.subspan(1));
   return Usage();
 }

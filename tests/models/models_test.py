@@ -12,6 +12,7 @@ THREE = "members=3 witnesses=0"
 VARIANTS = "fixed-wait=1 store-on-grant=1"
 STALE_READ = "read misses a write"
 LATE_READ = "read beside an asynchronous primary"
+TWO_WRITERS = "two writers"
 # Model and bounds, the violation, and the safeguards whose removal leads to it.
 REMOVALS = [
     ("shard restarts=0 terms=2 records=4", STALE_READ,
@@ -28,7 +29,20 @@ REMOVALS = [
     ("shard restarts=0 terms=2 records=3 disable=1 lease=1", LATE_READ, "wait-before-disable"),
     ("migration", "two owners", "commit-release no-timeout"),
     ("migration", "keys lost", "commit-answer keep-keys"),
+    ("lease shards=211 restarts=1", TWO_WRITERS,
+     "save-fence fenced-self member-refuses other-voters wait-votes wait-own-grant report-restart report-own-vote save-wait give-up"),
+    ("lease shards=221", TWO_WRITERS, "vote-carries answer-carries discount-votes discount-grants report-promotion"),
+    ("lease shards=221 restarts=1", TWO_WRITERS, "save-promotion"),
+    ("lease shards=221 elections=3", TWO_WRITERS, "floor-for-all"),
+    ("lease shards=311", TWO_WRITERS, "any-member inherit-wait floor"),
+    ("lease shards=311 restarts=1", TWO_WRITERS, "sibling-fence"),
+    ("lease shards=2", TWO_WRITERS, "some-vote"),
+    ("lease shards=2111 leaves=1", TWO_WRITERS, "current-voters"),
+    ("lease shards=221 deletes=1", TWO_WRITERS, "delete-late keep-open-fence"),
+    ("lease shards=211 deletes=1 restarts=1", TWO_WRITERS, "delete-saved"),
+    ("lease shards=221 progress=1", "no progress", "withdraw re-election fresh-fences takeover"),
 ]
+REDUNDANT = "without=refuse-fenced without=one-grant without=learn-fence without=stale-claim"
 
 
 class Case(unittest.TestCase):
@@ -52,8 +66,8 @@ class SmallBounds(Case):
                     self.assertIn(f"violation: {violation},", self.check(f"{arguments} without={safeguard}", 1))
 
     def test_the_same_bounds_are_safe_with_all_safeguards(self):
-        # These two take seconds, and FullBounds includes them.
-        large = {"wait-before-grow", "seat-after-confirm"}
+        # These take seconds, and FullBounds includes them.
+        large = {"wait-before-grow", "seat-after-confirm", "floor-for-all", "sibling-fence"}
         for arguments in sorted({arguments for arguments, _, safeguards in REMOVALS if safeguards not in large}):
             self.assert_safe(arguments)
 
@@ -73,9 +87,22 @@ class SmallBounds(Case):
     def test_a_migration_ends_either_way(self):
         self.assert_safe("migration", "the slot moves", "the slot stays")
 
+    def test_the_leases_of_release_0_3_have_three_flaws(self):
+        for cause, violation in enumerate(("successors wait for each other", "reopened succession", TWO_WRITERS), 1):
+            self.assertIn(f"violation: {violation},", self.check(f"lease rules=0.3 cause={cause}", 1))
+
+    def test_a_failover_with_two_shards_needs_the_old_primarys_vote(self):
+        self.assert_safe("lease shards=21", "1 serves")
+        self.assertNotIn("1 serves", self.check("lease shards=21 without=own-fence", 0))
+
+    def test_leases_do_not_cover_a_change_between_two_and_three_voters(self):
+        for change in ("joins", "leaves"):
+            self.assertIn(f"violation: {TWO_WRITERS},", self.check(f"lease shards=211 {change}=1", 1))
+
     def test_bad_arguments(self):
         for arguments in ("", "shard members=4", "shard records=8", "shard terms=x", "shard size=1", "shard without=keep-keys",
-                          "migration without=in-set", "migration terms=2"):
+                          "migration without=in-set", "migration terms=2", "lease shards=12", "lease shards=333", "lease shards=-2",
+                          "lease shards=22 joins=1", "lease elections=7", "lease without=in-set", "lease rules=0.3"):
             self.assertEqual(self.check(arguments, 2), "")
 
 
@@ -90,6 +117,22 @@ class FullBounds(Case):
         for bounds in ("wipes=1", f"lease=1 {VARIANTS}", f"{THREE} records=4 outside=1 restarts=0 lease=1 {VARIANTS}",
                        "moves=1 terms=2 store-on-grant=1"):
             self.assert_safe(f"shard disable=1 {bounds}", "0 disables", "1 disables")
+
+    def test_leases_allow_one_writer(self):
+        for bounds in ("221 elections=3", "221 gossip=1", "221 deletes=1 restarts=1", "311 elections=3", "311 restarts=1", "311 deletes=1",
+                       "211 elections=4 restarts=1", "222 ties=1", "321", "22111", "2211 joins=1", "2211 leaves=1",
+                       "22 elections=3", "3 elections=3 restarts=1"):
+            self.assert_safe(f"lease shards={bounds}", "0 serves", "1 serves")
+
+    def test_a_majority_gets_its_leases(self):
+        for bounds in ("221 elections=3", "221 gossip=1 restarts=1", "221 deletes=1 restarts=1", "311 elections=3", "222", "331", "22111",
+                       "2211 joins=1", "2211 leaves=1", "22 gossip=1 restarts=1", "3 gossip=1 restarts=1"):
+            self.assert_safe(f"lease progress=1 shards={bounds}")
+
+    def test_redundant_lease_rules(self):
+        for bounds in ("311", "221 restarts=1", "221 progress=1 gossip=1", "311 progress=1 gossip=1"):
+            self.assert_safe(f"lease ties=1 shards={bounds} {REDUNDANT}")
+        self.assert_safe("lease ties=1 shards=311 without=vote-once")
 
 
 if __name__ == "__main__":
