@@ -1,15 +1,15 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # Six nodes with slow disks. Primary 2 is killed, and its replica 5 wins with the vote of primary 0,
-# which is partitioned before it learns the result. Primary 2 restarts on that side, so the two
-# consider themselves a quorum. On the other side, replica 3 is elected to replace primary 0.
+# which is partitioned before it learns the result. Primary 2 restarts on that side, where the
+# two would be a quorum. On the other side, replica 3 is elected to replace primary 0.
 #
-# T = 5s. Only one other voter knows of node 5, so node 5 grants node 3 no lease, and node 3 does
-# not serve at the same time as primary 0.
+# T = 5s. The vote of primary 0 has fenced primary 2, so neither gets a lease, and only the two
+# successors serve.
 #
 # Fails with: first-lease-from-votes
 version: 1
 name: provisional_voter
-about: A successor that no quorum knows of grants no lease to another shard.
+about: A voter that missed the result of an election forms no quorum with the old primary.
 seed: 2225
 cluster:
   shards: 3

@@ -3,7 +3,7 @@
 # its lease until it is partitioned too and elected. The successor then restarts, and no longer
 # knows what it has granted.
 #
-# T = 15s. Its nodes.conf has another primary in its shard, so it waits for a whole lease.
+# T = 15s. Its nodes.conf says how long it still had to wait.
 #
 # Fails with: successor-forgets-wait
 version: 1

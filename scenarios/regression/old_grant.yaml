@@ -2,7 +2,7 @@
 # Six nodes in two zones. A vote takes 2s, which is longer than the voter withholds leases from the
 # old primary. The old primary therefore gets a lease just before the voter learns the result.
 #
-# T = 2s. The successor does not count itself toward a quorum until that lease is over.
+# T = 2s. The successor does not serve until that lease is over.
 #
 # Fails with: quorum-of-the-living
 version: 1

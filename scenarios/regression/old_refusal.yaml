@@ -2,8 +2,8 @@
 # Six nodes. A primary is shut down and comes back. Votes against it take up to 2s, as does learning
 # that it refuses connections. Meanwhile a voter gives it a lease.
 #
-# T = 2s. A refusal lets the successor count itself for one lease from the start of that connect,
-# and a primary that has restarted does not count itself for as long.
+# T = 2s. The votes report such grants and fence the primary, so the successor need not rely on
+# the refusal.
 #
 # Fails with: old-refusal-trusted
 version: 1

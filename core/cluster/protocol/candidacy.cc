@@ -49,7 +49,7 @@ uint32_t CountResponsiveVoters(Turn& t, MonoMs since) {
 
 bool HandoverCanFinish(Turn& t) {
   const State& s = t.s;
-  if (!s.rules.leases || HasVoterWithoutLeases(s)) return true;
+  if (!s.rules.leases || !s.rules.binding_votes || HasVoterWithoutLeases(s)) return true;
   uint32_t own_votes = 0;
   uint32_t other_votes = 0;
   bool whole_shard = true;

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/cluster/protocol/candidacy.h"
+#include "core/cluster/protocol/failure_detector.h"
 #include "core/cluster/protocol/health.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/links.h"
@@ -167,6 +168,26 @@ void TrackAbsentReplicas(Turn& t) {
   t.Todo(todo::kSaveFsync);
 }
 
+bool IsConfirmedByReplica(const State& s) {
+  return s.data.loaded == LoadedData::kAtOffset &&
+         std::ranges::any_of(s.data_check->replicas, [&s](const CheckedReplica& one) {
+           return one.heard && WasRequested(s, one, false) &&
+                  (one.status & status_bit::kUnsynced) == 0 &&
+                  s.peers.repl_offset(one.node) == s.data.repl_offset;
+         });
+}
+
+// A replica that is down may be about to return. A failover to another replica would not wait for
+// it, so the check does not either if that one has at least this node's data.
+bool IsWorthWaitingFor(Turn& t, NodeKey replica) {
+  const State& s = t.s;
+  if (IsAbsent(s, replica)) return !s.health.safe_to_join;
+  const bool failing = s.peers.Has(replica, flag::kPfail | flag::kFail) ||
+                       (!IsResponsive(t, replica) && LiveReports(t, replica) > 0);
+  if (NewestReplica(s) != nullptr) return !failing && !s.peers.Refuses(replica);
+  return !(failing && s.health.safe_to_join && IsConfirmedByReplica(s));
+}
+
 void AskReplicas(Turn& t) {
   State& s = t.s;
   const DataCheck& check = *s.data_check;
@@ -177,11 +198,7 @@ void AskReplicas(Turn& t) {
     if (HasReported(s, replica)) continue;
     Probe(t, replica.node, signal_bit::kBrief);
     unanswered = true;
-    if (IsAbsent(s, replica.node) && s.health.safe_to_join) continue;
-    // A replica that is down may be loading its data. It is worth the wait only if no other is.
-    const bool down =
-        s.peers.Refuses(replica.node) || s.peers.Has(replica.node, flag::kPfail | flag::kFail);
-    waits = waits || newest == nullptr || !down;
+    waits = waits || IsWorthWaitingFor(t, replica.node);
   }
   if (waits && t.ms < check.deadline) return;
   if (newest != nullptr) {

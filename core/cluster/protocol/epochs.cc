@@ -4,6 +4,7 @@
 
 #include "core/cluster/protocol/election.h"
 #include "core/cluster/protocol/epoch_request.h"
+#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/roles.h"
 
 namespace gossamer {
@@ -63,6 +64,7 @@ void SetConfigEpoch(Turn& t, NodeKey node, Epoch epoch) {
   if (node == t.s.myself) SaveClaim(t);
   t.s.peers.EditFacts(node, [epoch](PeerFacts* facts) { facts->config_epoch = epoch; });
   t.s.peers.NoteClaim(node);
+  DropEarlierSupport(t.s, node);
   t.Event({.type = EventType::kConfigEpochChanged, .subject = node, .epoch = epoch});
 }
 

@@ -13,6 +13,8 @@ namespace {
 
 // A member that has missed an election is suspected or up to date after so many leases.
 constexpr int64_t kLeasesToSettle = 3;
+// Such a fence exempts no member, and is never withdrawn.
+constexpr uint64_t kNoCandidate = 0;
 
 std::span<const Fence> FencesOfShard(const State& s, NodeKey member) {
   if (s.leases.fences.empty()) return {};
@@ -35,6 +37,12 @@ bool CanBeFenced(const State& s, NodeKey primary) {
   return UsesFences(s) && std::ranges::count(s.leases.peers_without_fences, primary) == 0;
 }
 
+// A victory also leaves a fence without a candidate, when the predecessor is demoted.
+bool ComesFrom(const State& s, NodeKey node, const Fence& fence) {
+  if (fence.candidate != kNoCandidate) return fence.candidate == Fingerprint(s.peers.name(node));
+  return s.peers.IsPrimary(node) && fence.epoch < s.peers.facts(node).config_epoch;
+}
+
 void NoteSupport(State& s, NodeKey sender, const Header& header) {
   std::vector<NodeKey>& peers = s.leases.peers_without_fences;
   const auto at = std::ranges::lower_bound(peers, sender.value, {}, &NodeKey::value);
@@ -50,11 +58,13 @@ bool NoteWithdrawal(State& s, NodeKey sender, const Header& header) {
   for (const Fence& fence : FencesOfShard(s, sender)) {
     if (fence.withdrawn || fence.epoch > header.current_epoch) continue;
     if (fence.candidate != Fingerprint(s.peers.name(sender))) continue;
-    s.leases.fences.Add({fence.shard, fence.candidate, fence.epoch, /*withdrawn=*/true});
-    // The sender may have won and been replaced since. Its predecessor must stay fenced.
-    if (s.peers.Contains(header.replicaof) && s.SameShard(header.replicaof, sender)) {
-      AddFence(s, header.replicaof, header.config_epoch);
+    std::vector<Fence> update = {{fence.shard, fence.candidate, fence.epoch, /*withdrawn=*/true}};
+    // The sender may have won and been replaced since, so its predecessor must stay fenced.
+    if (header.config_epoch > fence.epoch && s.peers.Contains(header.replicaof) &&
+        s.SameShard(header.replicaof, sender)) {
+      update.push_back({fence.shard, kNoCandidate, fence.epoch});
     }
+    s.leases.fences.Merge(Fences(std::move(update)));
     return true;
   }
   return false;
@@ -128,7 +138,7 @@ std::optional<Fence> FenceAgainst(const State& s, NodeKey primary, NodeKey excep
   for (const Fence& fence : FencesOfShard(s, primary)) {
     if (fence.withdrawn || fence.epoch < s.peers.facts(primary).config_epoch) continue;
     if (fence.candidate == Fingerprint(s.peers.name(primary))) continue;
-    if (except.valid() && fence.candidate == Fingerprint(s.peers.name(except))) continue;
+    if (except.valid() && ComesFrom(s, except, fence)) continue;
     if (highest && highest->epoch >= fence.epoch) continue;
     if (!OwnsOtherSlots(s, primary, fence)) highest = fence;
   }
@@ -174,6 +184,13 @@ void LearnFences(Turn& t, NodeKey sender, const Header& header) {
   // After a restart, the candidate may no longer be there to repeat it.
   if (NoteWithdrawal(s, sender, header)) t.Todo(todo::kSave);
   if (fences.digest() != before && s.election.request) t.Todo(todo::kElection);
+}
+
+void DropEarlierSupport(State& s, NodeKey voter) {
+  const auto grantor = s.leases.grantors.find(voter.value);
+  if (grantor != s.leases.grantors.end()) grantor->second.confirmed = kLongAgo;
+  if (!s.leases.succession || !s.leases.succession->binding) return;
+  s.election.votes -= static_cast<uint32_t>(std::erase(s.election.voters, voter));
 }
 
 void DropObsoleteFences(Turn& t) {

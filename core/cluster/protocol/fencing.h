@@ -33,6 +33,9 @@ void AddFence(State& s, NodeKey candidate, Epoch epoch);
 void AttachFences(const State& s, const Header& request, Header* answer);
 // Takes in the fences of any header, and withdraws that of a sender that is no longer a candidate.
 void LearnFences(Turn& t, NodeKey sender, const Header& header);
+// Discards the vote and the grant of a voter with a new config epoch. It may have been fenced when
+// it gave them, and that no longer shows.
+void DropEarlierSupport(State& s, NodeKey voter);
 // Deletes the fences of shards whose members all follow their primary.
 void DropObsoleteFences(Turn& t);
 

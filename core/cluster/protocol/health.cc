@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/cluster/protocol/cron.h"
+#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/lease.h"
 
 namespace gossamer {
@@ -24,6 +25,13 @@ bool IsSilent(const Turn& t) {
   const State& s = t.s;
   return s.claim_ticket.value != 0 && t.ms - s.claim_since + kCronPeriodMs > s.timeout_ms() &&
          !s.rules.bugs.Has(Bug::kSilentClaimantServes);
+}
+
+// The delay lets a primary hear of a successor. DEVIATION: a new lease shows that there is none.
+int64_t RejoinDelayMs(const State& s) {
+  const bool renewed = s.leases.needed && s.leases.end - LeaseMs(s) > s.health.minority;
+  if (renewed && !HasVoterWithoutLeases(s)) return kMinRejoinDelayMs;
+  return std::clamp(s.timeout_ms(), kMinRejoinDelayMs, kMaxRejoinDelayMs);
 }
 
 }  // namespace
@@ -67,8 +75,7 @@ void UpdateClusterState(Turn& t) {
     h.reason = reason;
     return;
   }
-  const int64_t rejoin_delay = std::clamp(s.timeout_ms(), kMinRejoinDelayMs, kMaxRejoinDelayMs);
-  if (ok && s.i_am_primary() && !has_term && t.ms - h.minority < rejoin_delay) return;
+  if (ok && s.i_am_primary() && !has_term && t.ms - h.minority < RejoinDelayMs(s)) return;
   h.ok = ok;
   h.reason = reason;
   t.Event({.type = EventType::kStateChanged, .reason = reason, .value = ok ? 1 : 0});

@@ -44,7 +44,7 @@ uint8_t StatusBits(const Turn& t) {
   }
   return fences | (s.won_my_epoch() ? status_bit::kElected : 0) |
          (s.holds_sync_term() ? status_bit::kHoldsTerm : 0) |
-         (fences != 0 && IsUnconfirmedVoter(s, t.ms) ? status_bit::kUnconfirmed : 0);
+         (IsUnconfirmedVoter(s, t.ms) ? status_bit::kUnconfirmed : 0);
 }
 
 struct Signals {

@@ -152,11 +152,13 @@ bool AwaitsGrants(const Turn& t) {
 void NoteAnswer(Turn& t, NodeKey peer, const Header& header, Grantor* grantor) {
   // A node of a release promises nothing, but it suspects no node for T that it has just heard.
   const bool granted = !header.Signals(signal_bit::kLeases) || header.Signals(signal_bit::kGranted);
+  const bool has_lease = !header.HasStatus(status_bit::kUnconfirmed);
+  // Without fences, only the voter's own lease shows that it has not been replaced.
   const bool confirmed = header.HasStatus(status_bit::kFences)
                              ? !t.s.peers.IsVoting(peer) || !IsFenced(t.s, peer)
-                             : !header.HasStatus(status_bit::kUnconfirmed);
+                             : has_lease;
   grantor->open = false;
-  if (confirmed && grantor->answered == kLongAgo) grantor->answered = t.ms;
+  if (has_lease && grantor->answered == kLongAgo) grantor->answered = t.ms;
   if (granted) grantor->granted = grantor->asked;
   if (granted && confirmed) {
     grantor->confirmed = grantor->asked;
@@ -190,7 +192,7 @@ Instant LeaseEnd(const State& s) {
 bool HoldsLease(const State& s, MonoMs now) { return LeaseEnd(s) == kNever || now < s.leases.end; }
 
 bool IsUnconfirmedVoter(const State& s, MonoMs now) {
-  const bool doubtful = now >= s.leases.end || IsProvisionalVoter(s);
+  const bool doubtful = (s.rules.binding_votes && now >= s.leases.end) || IsProvisionalVoter(s);
   return s.leases.needed && doubtful && s.i_am_voting();
 }
 

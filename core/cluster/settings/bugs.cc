@@ -391,6 +391,7 @@ constexpr Switch kSwitches[] = {
     {Bug::kSilentClaimantServes, &Rules::leases, false},
     {Bug::kOldRefusalTrusted, &Rules::binding_votes, false},
     {Bug::kFirstLeaseFromVotes, &Rules::binding_votes, false},
+    {Bug::kRestartReopensSuccession, &Rules::binding_votes, false},
     {Bug::kRestartConfirmsSuccessor, &Rules::binding_votes, false},
 };
 

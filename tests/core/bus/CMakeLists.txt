@@ -4,6 +4,7 @@ gossamer_test(bus_test
     codec_layout_test.cc
     codec_refuse_test.cc
     content_hash_test.cc
+    fences_test.cc
     frame_reader_test.cc
     message_pool_test.cc
     message_test.cc

@@ -36,6 +36,7 @@ gossamer_test(faster_failover_test
     protocol/data_check_test.cc
     protocol/early_warning_test.cc
     protocol/epoch_request_test.cc
+    protocol/fencing_test.cc
     protocol/lease_fixture.h
     protocol/lease_test.cc
     protocol/parallel_elections_test.cc

@@ -58,7 +58,8 @@ Rules RulesNamed(std::string_view name) {
   return *rules;
 }
 
-Cluster::Cluster(const ClusterSetup& setup) : options_(setup.options), now_(setup.start) {
+Cluster::Cluster(const ClusterSetup& setup)
+    : options_(setup.options), peers_use_fences_(setup.peers_use_fences), now_(setup.start) {
   node_ = std::make_unique<ClusterNode>(setup.options, setup.rules, &tables_, ConfOfMyself(setup),
                                         setup.seed, /*label_index=*/0, now_, &effects_);
   keys_[setup.my_label] = tables_.pool.names().Intern(NameOf(setup.my_label));
@@ -283,6 +284,7 @@ MessageRef Cluster::Make(NodeKey from, MessageType type, const Edit& edit) {
     header.repl_offset = peers().repl_offset(from);
     header.slots = f.replicaof.valid() ? facts(f.replicaof).slots : f.slots;
     if (peers().KnowsLeases(from)) header.mflags[signal_byte::kBits] = signal_bit::kLeases;
+    if (peers().KnowsLeases(from) && peers_use_fences_) header.status = status_bit::kFences;
     if (IsHeartbeat(type)) FillHeartbeat(from, message);
   } else {
     header.flags = flag::kPrimary | flag::kMyself;

@@ -42,6 +42,7 @@ struct ClusterSetup {
   std::string my_label = "m";
   uint64_t seed = 1;
   Now start = {Instant{1000 * 1000000ll}, WallTime{1700000000 * 1000000ll}};
+  bool peers_use_fences = false;  // otherwise peers with leases are those of release 0.3.0
 };
 
 // The default setup with the rules of that name.
@@ -152,6 +153,7 @@ class Cluster {
 
   HostTables tables_;
   ClusterOptions options_;
+  bool peers_use_fences_ = false;
   Now now_;
   Effects effects_;
   std::map<std::string, NodeKey, std::less<>> keys_;

@@ -1,4 +1,5 @@
 // Leases when a primary is replaced: the successor, and the primary of a manual failover.
+// The peers here have no fences, as in a rolling upgrade; fencing_test.cc has those that do.
 #include "core/cluster/protocol/succession.h"
 
 #include <gtest/gtest.h>
@@ -118,7 +119,7 @@ TEST(SuccessorTest, ItsVotesAnswerForWhatItsPredecessorMayHaveGranted) {
 }
 
 // The member starts from a nodes.conf in which r is another primary of its shard.
-void RestartBesidePrimary(Shards* x) {
+void RestartBesidePrimary(Shards* x, const SavedLeases& saved = {}) {
   x->c.Deliver(x->r, MessageType::kPing, [](Message* m) {
     m->header.replicaof = kNoKey;
     m->header.config_epoch = {};
@@ -126,13 +127,14 @@ void RestartBesidePrimary(Shards* x) {
   x->c.s().restarted = x->c.ms();
   x->c.s().leases.needed = true;
   Turn t = x->c.turn();
-  RestoreSuccession(t);
+  RestoreSuccession(t, saved);
 }
 
-TEST(SuccessorTest, AfterARestartItDoesNotCountItselfUntilAQuorumKnowsOfIt) {
+TEST(SuccessorTest, StaysProvisionalAfterARestart) {
   Shards x(Shards::kPrimary);
-  RestartBesidePrimary(&x);
+  RestartBesidePrimary(&x, {.fences = {}, .provisional = true});
   x.Run(Seconds(20), {x.b});
+  EXPECT_FALSE(x.Grants(x.b));
   EXPECT_FALSE(x.ok()) << "r and d could make a quorum, too";
 }
 
