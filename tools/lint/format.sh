@@ -5,7 +5,7 @@
 #   tools/lint/format.sh [--fix | --self-test] [file]...
 set -euo pipefail
 
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+root=$(CDPATH='' cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 
 # The pinned version first: another one formats a few constructs differently.
 find_tool() {

@@ -4,7 +4,7 @@
 #   tools/lint/page.sh [--self-test]
 set -euo pipefail
 
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+root=$(CDPATH='' cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 # Debian's modules are there; a Node from elsewhere does not know that.
 export NODE_PATH=/usr/share/nodejs
 if ! command -v eslint >/dev/null || [[ ! -d $NODE_PATH/css-tree ]]; then

@@ -4,7 +4,7 @@
 #   tools/lint/python.sh [--self-test]
 set -euo pipefail
 
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+root=$(CDPATH='' cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 for tool in flake8 mypy; do
   if ! command -v "$tool" >/dev/null; then
     echo "python: $tool is not installed: skipped (apt-get install -y flake8 mypy)"

@@ -4,7 +4,7 @@
 #   tools/lint/shell.sh [--self-test]
 set -euo pipefail
 
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+root=$(CDPATH='' cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 if ! command -v shellcheck >/dev/null; then
   echo "shell: shellcheck is not installed: skipped (apt-get install -y shellcheck)"
   exit 77

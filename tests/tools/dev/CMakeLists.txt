@@ -7,4 +7,5 @@ if(GOSSAMER_BENCH AND CMAKE_GENERATOR STREQUAL "Ninja")
     COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/commands_test.py" "${PROJECT_BINARY_DIR}" LABELS tools)
 endif()
 
+gossamer_add_ctest(dev_arguments_test COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/arguments_test.py" LABELS tools)
 gossamer_add_ctest(dev_summary_test COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/summary_test.py" LABELS tools)
