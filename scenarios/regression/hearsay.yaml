@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Ten primaries without replicas. One is paused for 9s, is marked FAIL, and resumes. After 2 T, each
+# Ten primaries without replicas. One is paused for 9s, is marked FAIL, and resumes. Each
 # node clears the FAIL on the first reply that it receives itself. The first nodes to do so gossip
 # the new pong time. A node that adopted that time would keep postponing its own ping, and keep
 # reporting the cluster as down.
 #
-# T = 5s. FAIL comes within 1.7 T = 8.5s and ends 2 T later at the earliest, at 78.5s. The next ping
+# T = 5s. FAIL comes within 1.7 T = 8.5s and may end 2 T later under any rules, at 78.5s. The next ping
 # is due within T/2 = 2.5s, plus 0.5s for cron ticks: 81.5s.
 #
 # Fails with: V-2512

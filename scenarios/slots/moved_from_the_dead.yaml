@@ -6,7 +6,7 @@
 #
 # T = 5s, D = 167ms. The others agree on FAIL within 1.7 T = 8.5s. If the node that broadcasts it is
 # partitioned from the replica, the replica must collect the reports by gossip, which takes another
-# T. The second election comes 4 T after the first: 1.7 T + T + 4 T + 0.5s = 34s.
+# T. The second election comes within 4 T of the first: 1.7 T + T + 4 T + 0.5s = 34s.
 #
 # Fails with: V-2178
 version: 1

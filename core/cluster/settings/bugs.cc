@@ -392,6 +392,8 @@ constexpr Switch kSwitches[] = {
     {Bug::kOldRefusalTrusted, &Rules::binding_votes, false},
     {Bug::kFirstLeaseFromVotes, &Rules::binding_votes, false},
     {Bug::kRestartReopensSuccession, &Rules::binding_votes, false},
+    {Bug::kSecondFailoverStuck, &Rules::binding_votes, false},
+    {Bug::kEpochsMayCollide, &Rules::binding_votes, false},
     {Bug::kRestartConfirmsSuccessor, &Rules::binding_votes, false},
 };
 
@@ -429,6 +431,13 @@ void Plant(Bug bug, Rules* rules) {
     case Bug::kEpochsUnbounded:
       rules->max_epoch_lead = 0;
       return;
+    // A quick retry, or a FAIL that ends early, would hide these.
+    case Bug::kRefusedCandidateUntold:
+    case Bug::kSecondFailoverStuck:
+    case Bug::kVoteNeedsLink:
+      return rules->bugs.Add(Bug::kLostVoteWaits);
+    case Bug::kGossipRefreshesSuspects:
+      return rules->bugs.Add(Bug::kFailWithoutSuccessor);
     default:
       return;  // a switch, or the rule itself asks
   }

@@ -187,6 +187,12 @@ ExitCode DigestsCommand(const Arguments& arguments) {
   int64_t total_us = 0;
   std::vector<std::string> names;
   const std::vector<RunRequest> requests = MakeRequests(arguments, work, &names, &total_us);
+  if (requests.empty() && !known.empty() && !arguments.digests.update) {
+    std::fprintf(
+        stderr,
+        "gossamer-sim: nothing to check: no scenario is within the limits on nodes and seeds\n");
+    return Worse(CheckGone(known, directory), ExitCode::kUsage);
+  }
   Progress progress(arguments.progress, arguments.quiet, requests.size(), total_us);
   const std::vector<RunOutcome> outcomes =
       RunAll(requests, static_cast<size_t>(arguments.jobs), &progress);
