@@ -43,12 +43,12 @@ TEST(FencesTest, FollowTheBodyOfAFrame) {
     Encode(*sent, pool.names(), &frame);
     EXPECT_EQ(frame.size(), kHeaderBytes + 50);
     MessageRef received;
-    ASSERT_EQ(Decode(AsBytes(frame), &pool, &received), FrameError::kNone);
+    ASSERT_EQ(Decode(BytesOf(frame), &pool, &received), FrameError::kNone);
     EXPECT_TRUE(SameContent(*sent, *received));
     frame[layout::kFenceCount + 1] = 3;
-    EXPECT_EQ(Decode(AsBytes(frame), &pool, &received), FrameError::kTruncated);
+    EXPECT_EQ(Decode(BytesOf(frame), &pool, &received), FrameError::kTruncated);
     frame[layout::kFenceCount + 1] = 1;
-    EXPECT_EQ(Decode(AsBytes(frame), &pool, &received), FrameError::kWrongLength);
+    EXPECT_EQ(Decode(BytesOf(frame), &pool, &received), FrameError::kWrongLength);
   }
 }
 

@@ -506,6 +506,8 @@ TEST_F(CliTest, DigestsAreHeld) {
     const Result same = Run("digests --check " + digests + " --transport " + transport);
     EXPECT_EQ(same.code, 0) << transport << ": " << same.out;
   }
+  EXPECT_THAT(Run("digests --min-seed 2 --check " + digests).out, HasSubstr("2 of 2 digests"));
+  EXPECT_EQ(Run("digests --min-seed 4 --check " + digests).code, 2);
   text.back() = ' ';
   text[text.size() - 2] = text[text.size() - 2] == '0' ? '1' : '0';
   std::ofstream(digests) << text << "\n";
