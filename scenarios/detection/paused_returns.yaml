@@ -3,8 +3,8 @@
 # hypervisor, and then resumes. It is marked FAIL, but it cannot be replaced, so every node clears
 # the flag.
 #
-# T = 5s. FAIL on a primary that still owns its slots is cleared no sooner than 2 T after it was
-# set. FAIL comes within 1.7 T = 8.5s, so it can be cleared from 78.5s, and the node resumes at 85s.
+# T = 5s. Valkey clears FAIL on a primary with slots no sooner than 2 T after it was set. FAIL comes
+# within 1.7 T = 8.5s, so all rules can clear it from 78.5s, and the node resumes at 85s.
 # Its kernel has queued the pings, and the replies clear FAIL within two cron ticks, or 200ms.
 #
 # Fails with: fail-never-cleared

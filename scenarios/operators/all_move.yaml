@@ -1,16 +1,16 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # Fifteen nodes in five shards, with latencies of up to 200ms. All primaries restart with new
-# addresses at once, and are suspected and replaced during other elections. The old primaries of two
-# shards vote in one election and their successors in another of the same epoch, so that epoch has
-# two winners although no node voted twice. The collision rule separates them quickly. Until the
-# claims arrive, a node may see two siblings as each other's replicas.
+# addresses at once, and are suspected and replaced during other elections. Without fences, the old
+# primaries of two shards can vote in one election and their successors in another of the same
+# epoch, which then has two winners although no node voted twice. The collision rule separates them.
+# Until the claims arrive, a node may see two siblings as each other's replicas.
 #
 # T = 1s.
 #
 # Fails with: epochs-may-collide
 version: 1
 name: all_move
-about: All primaries change their address at once, and an epoch briefly has two winners.
+about: All primaries change their address at once, and their elections overlap.
 seed: 43
 cluster:
   shards: 5

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A gossamer-server that was replaced during a command does not reply to it.
+"""A gossamer-server that was replaced during a command does not reply to it, and one whose candidate is lost recovers.
 
 These are the cases that depend on the host's disk and clock. The others are in tests/sim/node/lease_test.cc.
 
@@ -45,6 +45,35 @@ class Shard(case.Case):
         self.addCleanup(client.close)
         client("PING")
         return client
+
+
+class LostCandidateTest(Shard):
+    def lose_candidate(self, *voters):
+        """The replica gets votes but never sees them, and is killed together with `voters`."""
+        auth_ack = 6
+        self.replica("DEBUG", "DROP-CLUSTER-PACKET-FILTER", auth_ack)
+        self.replica("CONFIG", "SET", "cluster-manual-failover-timeout", 600_000)
+        self.replica("CLUSTER", "FAILOVER")
+        until(lambda: "It is fenced" in self.primary("CLUSTER", "EXPLAIN"), "the primary's vote")
+        for server in (self.replica, *voters):
+            server.kill()
+
+    def assert_serves(self):
+        until(lambda: "It is fenced" not in (text := self.primary("CLUSTER", "EXPLAIN")) and "Its lease lasts" in text, "a new lease")
+        until_ok([self.primary])
+        self.assertEqual(self.primary("GET", KEY), "before")
+
+    def test_the_primary_is_reelected(self):
+        self.lose_candidate()
+        self.assert_serves()
+
+    def test_takeover_ends_a_standstill(self):
+        self.primary("CONFIG", "SET", "cluster-require-full-coverage", "no")
+        self.lose_candidate(self.others[0])
+        until(lambda: "Standstill" in self.primary.log(), "the warning")
+        self.assertRaisesRegex(servers.Reply, "^CLUSTERDOWN", self.primary, "GET", KEY)
+        self.primary("CLUSTER", "FAILOVER", "TAKEOVER")
+        self.assert_serves()
 
 
 class LeaseTest(Shard):

@@ -199,7 +199,7 @@ class Explainer {
     return absl::StrCat(
         "It requested votes ", SpanText(now_ - e.request->at), " ago, in epoch ", e.epoch.value,
         ", and has ", e.votes, " of ", s_.quorum(),
-        e.reason == CantFailover::kExpired ? ". It will retry after four node timeouts." : ".");
+        e.reason == CantFailover::kExpired ? ". It will retry within four node timeouts." : ".");
   }
 
   void Silence(NodeKey node) {

@@ -7,6 +7,7 @@
 #include "core/cluster/protocol/cron.h"
 #include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/heartbeat.h"
+#include "core/cluster/protocol/lease.h"
 
 namespace gossamer {
 namespace {
@@ -35,12 +36,13 @@ bool IsResponsive(const Turn& t, NodeKey node) {
 
 uint32_t CountResponsiveVoters(Turn& t, MonoMs since) {
   const State& s = t.s;
+  since = std::max(since, t.ms - LeaseMs(s) / 2);
   uint32_t count = 0;
   for (const NodeKey node : s.peers.order()) {
     if (node == s.myself || !s.peers.IsVoting(node)) continue;
     if (s.peers.data_received_ms(node) < since) {
       Probe(t, node, signal_bit::kBrief);
-    } else if (IsResponsive(t, node)) {
+    } else if (!s.peers.Refuses(node)) {
       ++count;
     }
   }

@@ -14,9 +14,8 @@ namespace gossamer {
 
 // False for a peer that has no link, or whose answer is overdue. This shows long before PFAIL.
 bool IsResponsive(const Turn& t, NodeKey node);
-// Counts the responsive voters, other than this node, that were heard at `since` or later. Pings
-// those that were not.
-uint32_t CountResponsiveVoters(Turn& t, MonoMs since = kLongAgo);
+// Counts the other voters that were heard recently, and not before `since`. Pings the rest.
+uint32_t CountResponsiveVoters(Turn& t, MonoMs since);
 // True if enough nodes respond for a planned failover in this node's shard to end with a lease.
 bool HandoverCanFinish(Turn& t);
 

@@ -34,7 +34,7 @@ bool UsesFences(const State& s) {
 
 // A node of an earlier release would never seek re-election.
 bool CanBeFenced(const State& s, NodeKey primary) {
-  return UsesFences(s) && std::ranges::count(s.leases.peers_without_fences, primary) == 0;
+  return UsesFences(s) && SupportsFences(s, primary);
 }
 
 // A victory also leaves a fence without a candidate, when the predecessor is demoted.
@@ -118,6 +118,10 @@ void PruneFences(Turn& t) {
 }
 
 }  // namespace
+
+bool SupportsFences(const State& s, NodeKey node) {
+  return s.rules.binding_votes && std::ranges::count(s.leases.peers_without_fences, node) == 0;
+}
 
 bool HasVoterWithoutLeases(const State& s) {
   return std::ranges::any_of(s.peers.order(), [&s](NodeKey node) {

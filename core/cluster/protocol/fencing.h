@@ -12,6 +12,8 @@
 
 namespace gossamer {
 
+// False for a node that is known to run a release with leases but without fences.
+bool SupportsFences(const State& s, NodeKey node);
 // True if a voter is known to run without leases, so that nothing is guaranteed.
 bool HasVoterWithoutLeases(const State& s);
 // True if the votes of an election that starts now leave fences.

@@ -140,7 +140,7 @@ void VoteAgainst(Turn& t, NodeKey primary, const Header& request, Header* vote) 
   }
   const bool binding = request.HasStatus(status_bit::kCandidate);
   if (binding) AddFence(s, candidate, request.current_epoch);
-  if (primary != candidate && !(binding && VotesBind(s))) {
+  if (!binding || !SupportsFences(s, primary)) {
     s.peers.SetMoment(primary, Moment::kVoted, t.ms);
   }
   // A candidate of release 402731e takes the number for a part of its own lease.

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/state/state.h"
 #include "sim/check/common/node_conditions.h"
 
@@ -211,6 +212,8 @@ class Candidacy {
     }
     const bool forced = manual || (s_.election.plan && s_.election.plan->best_ranked);
     if (!forced && !Marks(voter, flag::kFail)) return "the primary is not marked FAIL there";
+    if (FenceAgainst(voter, voter.myself, s_.myself))
+      return "an undecided election fences the voter";
     if (KnowsNewerOwner(voter)) return "its slots have an owner with a newer config epoch there";
     if ((voter.todo & todo::kRetrySave) != 0) return "nodes.conf cannot be saved there";
     return nullptr;

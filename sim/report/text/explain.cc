@@ -92,7 +92,7 @@ uint32_t Explainer::Quorum(NodeIndex node) const {
 }
 
 std::string Explainer::Asks(NodeIndex who) {
-  return ++asked_[who.value] == 1 ? "asks for votes" : "has a rival and asks for votes again";
+  return ++asked_[who.value] == 1 ? "asks for votes" : "asks for votes again";
 }
 
 std::string Explainer::View() const {
@@ -368,8 +368,8 @@ void Explainer::ElectionByIt(Instant at, const Event& event) {
     case EventType::kElectionExpired:
       return Say(at, absl::StrCat("its election expires with ", event.value, " votes of ",
                                   Quorum(node_), " that are needed, epoch ", event.epoch.value,
-                                  asked_[node_.value] > 1
-                                      ? "; it had rivals, so the next one is due soon"
+                                  world_->node(node_)->state().rules.contested_election_retries
+                                      ? "; the next one is due soon"
                                       : "; the next one waits until 4 T after this one was due"));
     case EventType::kElectionRestarted:
       return Say(at, "it starts over: " + Name(event.other) + " claims its epoch or a newer one");

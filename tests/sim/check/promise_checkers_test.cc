@@ -113,6 +113,19 @@ TEST(OneWriterTest, NoticesAReplacedPrimaryThatServesAgain) {
   EXPECT_THAT(bench.first(), HasSubstr("node 0 serves 5461 slots again without an election"));
 }
 
+TEST(OneWriterTest, AReelectedPrimaryMayServeOnlyAfterItsSuccessorHasStopped) {
+  for (const int64_t successor_until_s : {25, 40}) {
+    Bench<OneWriter> bench;
+    ReplaceNodeZero(&bench, 20);
+    bench.cluster->at(3).lease_end = AtSecond(successor_until_s);
+    bench.cluster->at(0).lease_end = AtSecond(50);
+    bench.cluster->peers(0).EditFacts(bench.cluster->key(0),
+                                      [](PeerFacts* facts) { facts->config_epoch = {102}; });
+    bench.Event(30, 0, EventType::kReelected, 0, 102);
+    EXPECT_EQ(bench.first().empty(), successor_until_s == 25) << bench.first();
+  }
+}
+
 TEST(OneWriterTest, ExcusesALeaseOfOtherVotersUntilItCanHaveRunOut) {
   for (const int64_t changed_s : {1, 10}) {
     Bench<OneWriter> bench;

@@ -82,14 +82,11 @@ TEST(ExplainTest, TellsWhyACandidateAsksAgain) {
     victim.OnEvent(world.now(), NodeIndex{3}, event);
   }
   const std::string text = candidate.Text();
-  for (const char* step :
-       {"it asks for votes, epoch 4", "it has a rival and asks for votes again, epoch 5",
-        "epoch 5; it had rivals, so the", "it asks for votes, epoch 6",
-        "epoch 6; the next one waits"}) {
+  for (const char* step : {"it asks for votes, epoch 4", "it asks for votes again, epoch 5",
+                           "epoch 5; the next one is due", "it asks for votes, epoch 6"}) {
     EXPECT_THAT(text, HasSubstr(step));
   }
-  EXPECT_THAT(victim.Text(),
-              HasSubstr("node 3 has a rival and asks for votes again to replace it, epoch 5"));
+  EXPECT_THAT(victim.Text(), HasSubstr("node 3 asks for votes again to replace it, epoch 5"));
 }
 
 TEST(ExplainTest, StopsAtTheGivenMoment) {
