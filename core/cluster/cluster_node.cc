@@ -18,6 +18,7 @@
 #include "core/cluster/protocol/membership.h"
 #include "core/cluster/protocol/publish.h"
 #include "core/cluster/protocol/reelection.h"
+#include "core/cluster/protocol/saves.h"
 #include "core/cluster/protocol/slot_ownership.h"
 #include "core/cluster/start/start.h"
 #include "core/cluster/text/node_view.h"
@@ -109,7 +110,7 @@ void Dispatch(Turn& t, NodeKey sender, const MessageRef& message) {
     case MessageType::kUpdate:
       return HandleUpdate(t, sender, std::get<SlotUpdate>(message->body));
     case MessageType::kMfStart:
-      return HandleMfStart(t, sender);
+      return sender == t.s.my_primary() ? HandleHandoverRequest(t) : HandleMfStart(t, sender);
     default:
       return;  // an unknown type is counted and ignored
   }
@@ -266,13 +267,12 @@ void ClusterNode::OnConfig(Now now, const ClusterOptions& options, Effects* out)
 }
 
 void ClusterNode::OnPersisted(Now now, Ticket ticket, PersistResult result, Effects* out) {
-  if (result == PersistResult::kDone) {
-    if (ticket >= state_.claim_ticket) state_.claim_ticket = {};
-    return;
-  }
   Turn t(state_, now, out);
-  t.Event({.type = EventType::kPersistFailed, .value = static_cast<int64_t>(ticket.value)});
-  t.Todo(todo::kRetrySave | (state_.claim_ticket.value != 0 ? todo::kFreeInLinks : 0));
+  HandleSaveEnd(t, ticket, result == PersistResult::kDone);
+}
+
+bool ClusterNode::Releases(PersistResult result) const {
+  return result == PersistResult::kDone || IgnoresFailedSaves(state_);
 }
 
 CommandReply ClusterNode::OnCommand(Now now, const ClusterCommand& command,
@@ -320,7 +320,7 @@ void ClusterNode::EndBatch(Now now, Effects* out) {
     if (ticket.value == 0) ticket = {++s.tickets};
     s.vote_ticket = {};
     if (fsync) claim = ticket;
-    t.out->Add(Persist{ticket, fsync});
+    RequestSave(t, {ticket, fsync});
   }
   if (take(todo::kBroadcastPong)) BroadcastPong(t, /*local_replicas_only=*/false, claim);
   // Requests follow the broadcast, so that a successor asks nodes that know of its victory.

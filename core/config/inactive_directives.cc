@@ -37,7 +37,6 @@ constexpr std::string_view kForValkeyTests = "It is for debugging Valkey itself.
 constexpr std::string_view kNoModules = "Modules cannot be loaded.";
 constexpr std::string_view kRemoved = "Valkey no longer has it either.";
 
-constexpr std::array<std::string_view, 2> kSaveBehaviors = {"sync", "best-effort"};
 constexpr std::array<std::string_view, 3> kModuleAccess = {"no", "local", "yes"};
 constexpr std::array<std::string_view, 3> kErrorBehaviors = {"ignore", "panic",
                                                              "panic-on-replicas"};
@@ -57,8 +56,6 @@ constexpr Directive kInactiveDirectives[] = {
     Meaningless(Unchecked("aof-rewrite-cpulist").Fixed(), "", kNoFork),
     Meaningless(Unchecked("bgsave-cpulist").Fixed(), "", kNoFork),
     Missing(Unchecked("bio-cpulist").Fixed(), "", "server-cpulist applies to all threads."),
-    Meaningless(Choice("cluster-config-save-behavior", kSaveBehaviors), "sync",
-                "nodes.conf is saved in the background, and a failed save is retried."),
     Meaningless(Flag("crash-memcheck-enabled"), "yes", "A crash report includes no memory test."),
     Meaningless(Unchecked("debug-context").Hidden(), "", kForValkeyTests),
     Missing(Flag("dual-channel-replication-enabled"), "no", "A full sync uses one connection."),

@@ -34,6 +34,24 @@ DataState NewDataState(const ServerConfig& config, const Environment& env) {
                    config.renamed_commands, std::move(replication_id), env.process.Random());
 }
 
+// An import ends when it claims its slots, so that the replicas hear of that before the source
+// does. Its result has to be corrected if the claim is withdrawn.
+void FailWithdrawnImports(const Routing& next, DataState* data) {
+  if (!data->routing->unsaved || !next.save_overdue) return;
+  SlotSet withdrawn = *data->routing->unsaved;
+  data->routing->unsaved->ForEach([&](Slot slot) {
+    if (next.owner[slot] == next.myself) withdrawn.reset(slot);
+  });
+  for (const SlotMigrations::Ref& one : data->migrations.all()) {
+    if (one->exports || one->state != MigrationState::kSuccess) continue;
+    const uint32_t before = withdrawn.count();
+    withdrawn -= one->slots;
+    if (withdrawn.count() == before) continue;
+    one->message = "The claim was withdrawn because nodes.conf was not saved in time";
+    data->migrations.Enter(one.get(), MigrationState::kFailed);
+  }
+}
+
 }  // namespace
 
 DataNode::DataNode(ServerConfig* config, const Environment& env)
@@ -277,6 +295,7 @@ void DataNode::Obey(const order::Route& route) {
   if (route.routing->primary && OwnsSlots(*data_.routing) && !OwnsSlots(*route.routing)) {
     env_.log.Notice("This primary no longer owns any slots");
   }
+  FailWithdrawnImports(*route.routing, &data_);
   Reroute(route.routing, &data_, &commands_);
   if (config_.tls.replication) data_.primary.port = route.routing->primary_tls_port;
 }

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # Six nodes with clients and slow disks. A plain CLUSTER FAILOVER is followed by FORCE. The replica
-# wins and serves at once, but its disk is full, so no other node hears of it.
+# wins and serves, but its bus is cut off while it saves the claim, so no other node hears of it.
 #
 # T = 3s. After 5s, the old primary abandons the first failover and resumes in a new epoch. FORCE
 # does not wait for a lease, so the writes that the replica has acknowledged in the meantime are
@@ -21,7 +21,7 @@ duration: 60s
 timeline:
   - {at: 21.6s, action: failover, target: {node: 5}}
   - {at: 21.8s, action: failover, target: {node: 5}, mode: force}
-  - {at: 22.1s, for: 14s, fault: disk-full, target: {node: 5}}
+  - {at: 22.3s, for: 14s, fault: partition, mode: bus, target: {node: 5}}
 expect:
   - {metric: client-lost-writes, min: 1}
   - {metric: failovers-excused, min: 1}

@@ -28,6 +28,7 @@ server::ServerConfig NodeConfig(const WorkloadSpec& spec, const ClusterOptions& 
   config.data.min_replicas = spec.min_replicas_to_write;
   config.data.min_replicas_max_lag_s = spec.min_replicas_max_lag_s();
   SetPersistence(spec.persistence, &config);
+  config.rules = rules.name;
   config.foreign_data_are_stale = rules.heirs_have_data;
   config.replicates_setslot = rules.setslot_on_replicas;
   config.data.bugs = rules.bugs;

@@ -6,6 +6,7 @@
 #include "core/cluster/protocol/epoch_request.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/roles.h"
+#include "core/cluster/protocol/saves.h"
 #include "core/cluster/protocol/slot_ownership.h"
 
 namespace gossamer {
@@ -279,7 +280,7 @@ CommandReply TakeSlotsCommand(CommandCall& call) {
     return CommandReply::Error(std::string(kEpochRequested));
   }
   if (!TakeNextEpoch(call.t)) return CommandReply::Error("No epoch is left");
-  GiveSlots(call.t, slots, s.myself);
+  ImportSlots(call.t, slots, source);
   call.t.Todo(todo::kBroadcastPong);
   return CommandReply::Ok();
 }

@@ -37,6 +37,7 @@ class Explainer {
   std::string Everything() {
     Line("This node is ", name_(s_.myself), ", ", Role(s_.myself), ".");
     ClusterState();
+    Disk();
     if (s_.i_am_primary()) Lease();
     FencedVoters();
     if (s_.data_check) DataCheckStage();
@@ -99,6 +100,18 @@ class Explainer {
     const bool late = peers_.PingPending(node) && now_ - peers_.ping_sent_ms(node) > kCronPeriodMs;
     return late || peers_.Refuses(node) || peers_.Has(node, flag::kPfail | flag::kFail) ||
            reports_.Count(node, now_) > 0;
+  }
+
+  void Disk() {
+    constexpr int64_t kSlowSaveMs = 1000;
+    const Saves& saves = s_.saves;
+    const bool fails = saves.failing_since != kLongAgo;
+    if (!fails && (saves.pending_since == kLongAgo || now_ - saves.pending_since < kSlowSaveMs))
+      return;
+    Line("  Saving nodes.conf has ", fails ? "failed" : "stalled", " for ",
+         SpanText(now_ - (fails ? saves.failing_since : saves.pending_since)),
+         fails && s_.options.best_effort_saves ? ", so a restart would lose its votes and claims."
+                                               : ", so it cannot vote, be elected or gain slots.");
   }
 
   void ClusterState() {

@@ -24,7 +24,9 @@ gossamer_layer(cluster_protocol
     publish.cc
     reelection.cc
     replica_migration.cc
+    replica_ring.cc
     roles.cc
+    saves.cc
     slot_ownership.cc
     succession.cc
     survey.cc
@@ -52,7 +54,9 @@ gossamer_layer(cluster_protocol
     publish.h
     reelection.h
     replica_migration.h
+    replica_ring.h
     roles.h
+    saves.h
     slot_ownership.h
     succession.h
     survey.h

@@ -17,6 +17,8 @@
 #include "core/cluster/protocol/membership.h"
 #include "core/cluster/protocol/reelection.h"
 #include "core/cluster/protocol/replica_migration.h"
+#include "core/cluster/protocol/replica_ring.h"
+#include "core/cluster/protocol/saves.h"
 #include "core/cluster/protocol/slot_ownership.h"
 #include "core/cluster/protocol/survey.h"
 #include "core/cluster/state/bulk_connects.h"
@@ -334,6 +336,7 @@ void RunCron(Turn& t) {
   ++s.cron_iteration;
   s.peers.KeepTime(t.ms);
   RetrySave(t);
+  WatchSaves(t);
   // A node says nothing while its claim is not on disk, so it must not judge others by their
   // silence, but they will judge it. The releases do nothing at all while they wait for the disk,
   // and serve nobody.
@@ -354,6 +357,7 @@ void RunCron(Turn& t) {
   CheckManualFailoverTimeout(t);
   DataCheckStep(t);
   ReelectionStep(t);
+  BreakReplicaRing(t);
   if (s.i_am_replica()) {
     WatchPrimary(t);
     ManualFailoverStep(t);

@@ -6,6 +6,7 @@
 #include "core/cluster/protocol/grants.h"
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/manual_failover.h"
+#include "core/cluster/protocol/replica_ring.h"
 #include "core/cluster/protocol/slot_ownership.h"
 #include "core/cluster/protocol/succession.h"
 
@@ -56,6 +57,7 @@ bool IsStaleDemotion(const State& s, NodeKey sender, NodeKey primary, Epoch epoc
   const bool sender_newer = s.peers.NodeEpoch(sender) > epoch;
   if (!s.rules.drop_stale_demotion) return sender_newer;
   const bool believed = fresh && s.rules.answers_are_fresh;
+  if (believed && MayCloseRing(s, sender, primary)) return false;
   return s.peers.NodeEpoch(primary) > epoch ||
          (s.rules.stale_if_sender_newer && sender_newer && !believed);
 }
@@ -75,7 +77,7 @@ bool ApplyDemotion(Turn& t, NodeKey sender, NodeKey primary, Epoch epoch, bool f
     const bool back = s.rules.swaps_add_up && s.peers.slot_count(primary) == 0 &&
                       s.peers.NodeEpoch(primary) < epoch;
     // DEVIATION: nobody else decides this node's role; the releases would make it a primary here.
-    const bool news = !(primary == s.myself) && !stale &&
+    const bool news = !(primary == s.myself) && !stale && !MayCloseRing(s, sender, primary) &&
                       (s.peers.IsReplica(primary) || back || !s.rules.drop_stale_demotion);
     if (news) SwapRoles(t, sender, primary, epoch);
   } else {

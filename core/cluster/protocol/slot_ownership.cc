@@ -14,6 +14,7 @@
 #include "core/cluster/protocol/links.h"
 #include "core/cluster/protocol/parallel_elections.h"
 #include "core/cluster/protocol/roles.h"
+#include "core/cluster/protocol/saves.h"
 
 namespace gossamer {
 namespace {
@@ -276,6 +277,7 @@ void FollowEmptyClaimant(Turn& t) {
 
 void AssignSlots(Turn& t, const SlotSet& slots, NodeKey owner) {
   State& s = t.s;
+  if (owner == s.myself) NoteGainedSlots(t, slots);
   TakeFromOwners(t, slots, owner);
   s.slots.Assign(slots, owner);
   SlotSet all = s.peers.facts(owner).slots->set();

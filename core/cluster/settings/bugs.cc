@@ -395,6 +395,11 @@ constexpr Switch kSwitches[] = {
     {Bug::kSecondFailoverStuck, &Rules::binding_votes, false},
     {Bug::kEpochsMayCollide, &Rules::binding_votes, false},
     {Bug::kRestartConfirmsSuccessor, &Rules::binding_votes, false},
+    {Bug::kSlotCommandsUnsynced, &Rules::claims_need_disk, false},
+    {Bug::kClaimsBeforeDisk, &Rules::claims_need_disk, false},
+    {Bug::kAnswersDropped, &Rules::claims_need_disk, false},
+    {Bug::kEmptyClaimBelieved, &Rules::rings_heal, false},
+    {Bug::kOldClaimsWin, &Rules::rings_heal, false},
 };
 
 }  // namespace

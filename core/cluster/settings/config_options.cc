@@ -94,9 +94,8 @@ constexpr OptionInfo kOptions[] = {
      .fallback = "nodes.conf"},
     {.name = "cluster-config-save-behavior",
      .type = kWord,
-     .field = {},
-     .words = "sync best-effort",
-     .fallback = "sync"},
+     .field = &O::best_effort_saves,
+     .words = "sync best-effort"},
     {.name = "cluster-data-check-timeout",
      .type = kMillis,
      .field = &O::data_check_timeout,
@@ -359,6 +358,7 @@ std::string OptionText(std::string_view name, const ClusterOptions& options) {
           if constexpr (std::is_same_v<Value, std::string>) {
             return value;
           } else if constexpr (std::is_same_v<Value, bool>) {
+            if (info->type == kWord) return std::string(SplitWords(info->words)[value ? 1 : 0]);
             return value ? "yes" : "no";
           } else if constexpr (std::is_same_v<Value, Duration>) {
             return std::to_string(info->type == kSeconds ? value.us / 1'000'000 : value.ms());

@@ -128,6 +128,7 @@ class Dispatcher {
       const bool lease_is_due = data_.lease_end == Instant{} && data_.routing->ok;
       const bool may_wait = (lease_is_due || refused_by_gate_) && !session_.in_exec;
       if (may_wait && WaitsForWrites(&data_, &session_)) return;
+      if (slot_unsaved_ && WaitsForClaim()) return;
       if (command_->name == "exec") DiscardTransaction();
       return Refuse(error);
     }
@@ -140,6 +141,7 @@ class Dispatcher {
     }
     const bool paused = data_.writes_paused() && !session_.in_exec;
     if (paused && HeedsPause() && WaitsForWrites(&data_, &session_)) return;
+    if (data_.routing->unsaved && MayUseAnySlot() && WaitsForClaim()) return;
     Execute();
   }
 
@@ -150,6 +152,20 @@ class Dispatcher {
   }
 
  private:
+  bool MayUseAnySlot() const {
+    return data_.keys_of_call.empty() &&
+           (HasFlag(flags_, CommandFlag::kWrite) || RunsScript(*command_));
+  }
+
+  // A healthy disk saves a claim in a moment, so clients wait for that instead of getting an error.
+  bool WaitsForClaim() {
+    if (!data_.routing->ok || data_.routing->save_overdue) return false;
+    if (session_.in_exec || session_.in_script() || session_.from_primary) return false;
+    session_.wait = Session::Wait::kWrites;
+    session_.awaits_claim = true;
+    return true;
+  }
+
   void NoteQueuedSelect() {
     const std::optional<int64_t> number = ParseInteger(request_.words[1]);
     if (!number || *number < 0 || *number >= data_.keys.databases()) return;
@@ -303,6 +319,7 @@ class Dispatcher {
     if (IsOpen(*data_.routing, slot)) {
       SurveyOpenSlot(data_, session_, *command_, request_.words, &access);
     }
+    slot_unsaved_ = data_.routing->unsaved && data_.routing->unsaved->test(slot);
     // A named result would cost every command a move of the string.
     if (!data_.commit.holds()) return Redirection(*data_.routing, slot, access);
     std::string error = Redirection(*data_.routing, slot, access);
@@ -439,6 +456,7 @@ class Dispatcher {
   const Command* command_ = nullptr;
   CommandFlag flags_ = CommandFlag::kNoFlags;  // for these words
   bool ran_ = false;
+  bool slot_unsaved_ = false;
   bool refused_by_gate_ = false;
 };
 

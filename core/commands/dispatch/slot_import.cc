@@ -14,6 +14,8 @@
 namespace gossamer {
 namespace {
 
+constexpr std::string_view kCannotSaveClaim = "The target cannot save nodes.conf";
+
 SlotMigration* ImportOf(const DataState& data, const Session& session) {
   return data.migrations.Find([&](const SlotMigration& one) { return one.session == &session; });
 }
@@ -92,6 +94,7 @@ class ImportStep {
         OwnerOfAll(*data_.routing, import_.slots) != import_.source) {
       return "Slots are no longer owned by source node";
     }
+    if (data_.routing->save_overdue) return kCannotSaveClaim;
     if (data_.now.mono >= import_.deadline) return "The slots were not granted in time";
     const Duration silence = data_.now.mono - import_.session->last_command;
     return silence > migrations_.options().silence ? kMigrationSilent : "";
@@ -167,6 +170,8 @@ std::string ImportRefusal(DataState* data, const Session& session, const Command
   if (!writes || data->keys_of_call.empty() || !std::ranges::all_of(data->keys_of_call, imported)) {
     return "ERR expected a write to the slots that are imported";
   }
+  // The keys of a withdrawn claim have yet to be deleted, and these would go with them.
+  if (data->routing->save_overdue) return "MISCONF " + std::string(kCannotSaveClaim);
   // The source would delete keys that no file has here.
   if (!data->aof.error.empty()) return "MISCONF " + data->aof.error;
   const bool full = data->options.max_memory != 0 && !MakeRoom(data);

@@ -30,6 +30,16 @@ Routing::Place PlaceOfNode(const State& s, NodeKey node, bool tls) {
           s.peers.name(node).str()};
 }
 
+void AddUnsavedClaims(const State& s, Routing* routing) {
+  if (s.saves.claims.empty() || !s.i_am_primary()) return;
+  SlotSet& slots = routing->unsaved.emplace();
+  for (const UnsavedClaim& claim : s.saves.claims) {
+    if (!s.rules.bugs.Has(Bug::kUnsavedClaimServes)) slots |= claim.slots;
+    routing->save_overdue = routing->save_overdue || claim.overdue;
+  }
+  slots &= s.peers.facts(s.myself).slots->set();
+}
+
 }  // namespace
 
 Routing RoutingOf(const State& s) {
@@ -66,6 +76,7 @@ Routing RoutingOf(const State& s) {
   });
   for (const auto& [slot, node] : s.slots.migrating()) routing.migrating[slot] = number_of(node);
   for (const auto& [slot, node] : s.slots.importing()) routing.importing[slot] = number_of(node);
+  AddUnsavedClaims(s, &routing);
   return routing;
 }
 
@@ -126,6 +137,9 @@ std::string Redirection(const Routing& routing, Slot slot, const KeyAccess& acce
     return std::to_string(slot) + " " + (access.ipv6 ? where.ipv6 : where.ipv4);
   };
   if (access.channel) return IsOfMyShard(routing, slot) ? "" : "MOVED " + place(owner);
+  if (routing.unsaved && routing.unsaved->test(slot)) {
+    return "CLUSTERDOWN The claim to this hash slot has not been saved";
+  }
   if (access.migrates && routing.primary && IsOpen(routing, slot)) return "";
   const bool partly = access.present != 0 && access.present != access.keys;
   constexpr char kTryAgain[] = "TRYAGAIN Multiple keys request during rehashing of slot";

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/strings.h"
+#include "core/cluster/settings/rules.h"
 #include "core/commands/dispatch/data_orders.h"
 
 namespace gossamer::server {
@@ -16,6 +17,16 @@ bool LacksFirstRewrite(const ShutdownMode& mode, const DataState& data) {
   return data.aof.on && data.aof.synced == INT64_MIN && !data.replica && !mode.force;
 }
 
+// A claim that is saved but not sent would surface at the next start, however late that is.
+bool AwaitsClaim(const DataState& data) {
+  return data.routing->unsaved && !data.routing->save_overdue;
+}
+
+bool KeepsVoting(const ServerConfig& config, const DataState& data) {
+  const std::optional<Rules> rules = FindRules(config.rules);
+  return rules && rules->shutdown_keeps_voting && !data.Has(Bug::kShutdownStopsVoting);
+}
+
 }  // namespace
 
 Shutdown::Shutdown(const ServerConfig& config, Log* log, std::function<bool(const DataState&)> save,
@@ -26,6 +37,8 @@ void Shutdown::Run(Call& call) {
   // The command runs again only when writes do, so the server has not ended.
   if (clients_.erase(call.session.id) != 0) return call.reply.Error(kShutdownFailed);
   if (call.words.size() == 2 && IsWord(call.words[1], "abort")) {
+    if (stage_ == Stage::kHandsOver)
+      return call.reply.Error("ERR A replica is already taking over.");
     if (stage_ != Stage::kWaits) return call.reply.Error("ERR No shutdown in progress.");
     GiveUp("Shutdown aborted", &call.data);
     return call.reply.Simple("OK");
@@ -47,6 +60,10 @@ void Shutdown::Ask(Call& call, const ShutdownMode& mode) {
 
 void Shutdown::Begin(const ShutdownMode& mode, DataState* data, std::function<void()> refused) {
   if (stage_ == Stage::kEnds) return;
+  if (stage_ == Stage::kHandsOver) {
+    if (mode.now) End();
+    return;
+  }
   if (refused) refused_ = std::move(refused);
   mode_ = mode;
   deadline_ = data->now.mono + Seconds(mode.now ? 0 : config_.shutdown_timeout_s);
@@ -60,21 +77,25 @@ void Shutdown::Begin(const ShutdownMode& mode, DataState* data, std::function<vo
   }
   // Beside a slow script no replica is fed.
   const bool alone = data->followers.empty() || data->replica;
-  if ((alone && !LacksFirstRewrite(mode, *data)) || data->scripting.running != nullptr) {
+  const bool awaits_disk = LacksFirstRewrite(mode, *data) || AwaitsClaim(*data);
+  if ((alone && !awaits_disk) || data->scripting.running != nullptr) {
     return Finish(data);
   }
+  if (alone && AwaitsClaim(*data)) return log_.Notice("Shutdown is waiting for nodes.conf");
   log_.Notice(alone ? "Shutdown is waiting for the append-only file"
                     : "Shutdown is waiting for replicas to catch up");
 }
 
 void Shutdown::Step(DataState* data) {
+  if (stage_ == Stage::kHandsOver) return AwaitSuccessor(*data);
   if (stage_ != Stage::kWaits) return;
   // The keys of a lost slot go in spite of the pause.
   const bool news = asked_until_ != data->log.end() && !data->replica;
   if (news) last_write_ = data->log.end();
   const int64_t online = CountAcknowledged(*data, INT64_MIN);
   const int64_t in_step = CountAcknowledged(*data, last_write_);
-  if ((in_step != online || LacksFirstRewrite(mode_, *data)) && data->now.mono < deadline_) {
+  const bool awaits_disk = LacksFirstRewrite(mode_, *data) || AwaitsClaim(*data);
+  if ((in_step != online || awaits_disk) && data->now.mono < deadline_) {
     if (news) OrderReplicas({"REPLCONF", "GETACK", "*"}, data);
     asked_until_ = data->log.end();
     return;
@@ -92,7 +113,25 @@ void Shutdown::Finish(DataState* data) {
     return GiveUp("Shutdown refused: the initial append-only file has not been written yet", data);
   }
   if (!Save(*data) && !mode_.force) return GiveUp("Error trying to save the DB, can't exit.", data);
-  if (mode_.failover && OwnsSlots(*data->routing)) HandOver(data);
+  const bool ordered = mode_.failover && OwnsSlots(*data->routing) && HandOver(data);
+  const bool may_wait = !mode_.now && data->scripting.running == nullptr;
+  if (!ordered || !may_wait || !KeepsVoting(config_, *data)) return End();
+  stage_ = Stage::kHandsOver;
+  deadline_ = kNever;
+}
+
+// Primaries that shut down together may be the majority that their replicas need.
+void Shutdown::AwaitSuccessor(const DataState& data) {
+  // The time counts from the turn after the save, which may have been long.
+  if (deadline_ == kNever) deadline_ = data.now.mono + Seconds(config_.shutdown_timeout_s);
+  if (OwnsSlots(*data.routing)) {
+    if (data.now.mono < deadline_) return;
+    log_.Warning("No replica has taken over within shutdown-timeout");
+  }
+  End();
+}
+
+void Shutdown::End() {
   stage_ = Stage::kEnds;
   end_();
 }

@@ -130,6 +130,7 @@ void WaitingClients::ServeKey(DatabaseId database, const std::string& key) {
 bool WaitingClients::IsOver(const Waiter& waiter, bool rerouted) const {
   const Session& s = waiter.client->session();
   if (!waiter.keys.empty() && s.wait_until <= data_.now.mono) return true;
+  if (s.awaits_claim) return rerouted || !data_.routing->unsaved;
   if (s.wait == Session::Wait::kWrites) return !data_.writes_paused();
   if (s.wait_until <= data_.now.mono) return true;
   if (s.wait != Session::Wait::kElements) return HasCopies(data_, s);

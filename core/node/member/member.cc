@@ -35,7 +35,8 @@ ClusterOptions Member::Options() const {
 
 void Member::Take(const ClusterNode& node, const Effect& effect) {
   if (const auto* emit = std::get_if<Emit>(&effect)) {
-    LogEvent(node, emit->event, &log_);
+    // NoteSave logs these, with their cause.
+    if (emit->event.type != EventType::kPersistFailed) LogEvent(node, emit->event, &log_);
   } else if (const auto* replicate = std::get_if<Replicate>(&effect)) {
     update_.push_back(replicate->primary.valid() ? ClusterOrder(order::Follow{replicate->full_sync})
                                                  : ClusterOrder(order::StopFollowing{}));
@@ -59,6 +60,7 @@ ClusterUpdate Member::EndTurn(const ClusterNode& node, Now now) {
   if (const Instant end = node.lease_end(); std::exchange(lease_end_, end) != end) {
     update_.emplace_back(order::ServeUntil{end});
   }
+  reroutes_ |= std::exchange(routed_claims_, s.saves.claims_version) != s.saves.claims_version;
   if (reroutes_ || s.peers.version() != routed_version_ || s.health.ok != routed_ok_) {
     reroutes_ = false;
     routed_version_ = s.peers.version();
@@ -68,6 +70,22 @@ ClusterUpdate Member::EndTurn(const ClusterNode& node, Now now) {
   const order::DataCheck check{s.data_check.has_value(), node.copy_source()};
   if (std::exchange(data_check_, check) != check) update_.emplace_back(check);
   return std::exchange(update_, {});
+}
+
+void Member::NoteSave(std::string_view error, Instant now) {
+  constexpr Duration kWarningInterval = Seconds(30);
+  if (error.empty()) {
+    const uint64_t failed = std::exchange(failed_saves_, 0);
+    if (!std::exchange(save_warned_, false)) return;
+    return log_.Notice("Cluster configuration saved; failed attempts: " + std::to_string(failed));
+  }
+  ++failed_saves_;
+  if (now < next_save_warning_) return;
+  next_save_warning_ = now + kWarningInterval;
+  save_warned_ = true;
+  log_.Warning("Cluster configuration not saved: " + std::string(error) +
+               (config_.cluster.best_effort_saves ? "; a restart would lose votes and claims"
+                                                  : "; messages that depend on it are held back"));
 }
 
 void Member::BeginPause(Now now) {

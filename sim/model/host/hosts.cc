@@ -9,6 +9,15 @@
 #include "sim/model/host/real_data.h"
 
 namespace gossamer::sim {
+namespace {
+
+constexpr uint32_t kBySaving = UINT32_MAX;
+
+bool AwaitsSuccessor(const Host& host) {
+  return host.successor && host.rules.shutdown_keeps_voting;
+}
+
+}  // namespace
 
 Hosts::Hosts(const RunContext& run, size_t nodes, CpuModel* cpu, ReplicationModel* replication)
     : run_(run),
@@ -188,18 +197,24 @@ void Hosts::BeginShutdown(uint32_t node, bool failover, bool saves) {
     return Shutdown(node);
   }
   const std::vector<uint32_t> replicas = modelled_.replication().InSyncWith(node);
-  constexpr uint32_t kBySaving = UINT32_MAX;
-  saves ? Pause(node, kBySaving) : Shutdown(node);
-  for (const uint32_t replica : replicas) modelled_.replication().CatchUp(replica, now());
   // All replicas read the order, so that none may be too old for it.
   const auto obeys = [this](uint32_t replica) { return IsValkey9OrLater(hosts_[replica].rules); };
   const bool hands_over = failover && !replicas.empty() && std::ranges::all_of(replicas, obeys);
   hosts_[node].successor = hands_over ? std::optional(replicas.front()) : std::nullopt;
+  const bool stays = AwaitsSuccessor(hosts_[node]);
+  constexpr Duration kBeyondExit = Seconds(86400);
+  if (stays) modelled_.replication().PauseWrites(node, now(), now() + kBeyondExit);
+  if (saves) {
+    Pause(node, kBySaving);
+  } else if (!stays) {
+    Shutdown(node);
+  }
+  for (const uint32_t replica : replicas) modelled_.replication().CatchUp(replica, now());
   if (!saves) HandOver(node);
 }
 
 void Hosts::FinishSaving(uint32_t node) {
-  Exit(node);
+  AwaitsSuccessor(hosts_[node]) ? Resume(node, kBySaving) : Exit(node);
   HandOver(node);
 }
 

@@ -239,7 +239,7 @@ void NodeLoop::Apply(uint32_t node, Now at, HostInput* input) {
     case HostInput::Kind::kPersisted: {
       const auto result = static_cast<PersistResult>(input->code);
       h.node->OnPersisted(at, Ticket{input->number}, result, &effects_);
-      conf_->ReleaseHeld(node, result == PersistResult::kDone, Ticket{input->number});
+      conf_->ReleaseHeld(node, h.node->Releases(result), Ticket{input->number});
       return;
     }
   }

@@ -11,6 +11,9 @@
 namespace gossamer::sim {
 namespace {
 
+constexpr Duration kShutdownTimeout = Seconds(10);  // the default of shutdown-timeout
+constexpr Duration kSuccessorPoll = Millis(5);
+
 Duration TimeToCron(const Host& host, Instant now) {
   if (host.due == kNever) return {};
   Instant at = std::max(now, host.due - host.mono_offset);
@@ -163,7 +166,7 @@ std::string HostAccess::StopPod(NodeIndex node, const PodSpec& pod) {
     return {};
   }
   PrepareToLeave(node, pod);
-  if (!Answers(node)) return {};
+  if (!Answers(node) || work_[node.value].kind == Work::kHandingOver) return {};
   const Rules& rules = HostOf(node).rules;
   const bool asked = pod.on_sigterm == PodSpec::OnSigterm::kFailover && IsServing(node);
   const bool failover = asked && IsValkey9OrLater(rules);
@@ -183,7 +186,17 @@ std::string HostAccess::StopPod(NodeIndex node, const PodSpec& pod) {
 void HostAccess::BeginShutdown(NodeIndex node, bool failover, Duration saving) {
   if (!failover && saving.us == 0) return hosts_->Shutdown(node.value);
   hosts_->BeginShutdown(node.value, failover, /*saves=*/saving.us > 0);
-  if (saving.us > 0) BeginWork(node, Work::kSaving, saving);
+  if (saving.us > 0) return BeginWork(node, Work::kSaving, saving);
+  // A data node waits by itself.
+  if (!has_keys()) AwaitSuccessor(node, now() + kShutdownTimeout);
+}
+
+void HostAccess::AwaitSuccessor(NodeIndex node, Instant deadline) {
+  if (!hosts_->running(node.value)) return;
+  const bool over = !StateOf(node).i_am_voting() || now() >= deadline;
+  if (over && Answers(node)) return hosts_->Exit(node.value);
+  BeginWork(node, Work::kHandingOver, kSuccessorPoll);
+  work_[node.value].deadline = deadline;
 }
 
 std::string HostAccess::StartPod(NodeIndex node, bool with_disk, const PodSpec& pod) {
@@ -222,7 +235,11 @@ void HostAccess::FinishWork(const TimedEvent& event) {
   const NodeIndex node{event.index};
   if (done == Work::kSignalled && Answers(node))
     BeginShutdown(node, /*failover=*/true, work.saving);
-  if (done == Work::kSaving) hosts_->FinishSaving(node.value);
+  if (done == Work::kSaving) {
+    hosts_->FinishSaving(node.value);
+    AwaitSuccessor(node, now() + kShutdownTimeout);
+  }
+  if (done == Work::kHandingOver) AwaitSuccessor(node, work.deadline);
   if (done == Work::kLoading) Boot(node, /*with_disk=*/true);
 }
 

@@ -67,7 +67,9 @@ gossamer_test(cluster_rules_test
     protocol/membership_test.cc
     protocol/publish_test.cc
     protocol/replica_migration_test.cc
+    protocol/replica_ring_test.cc
     protocol/roles_test.cc
+    protocol/saves_test.cc
     protocol/slot_ownership_test.cc
     protocol/start_test.cc
     protocol/vote_test.cc

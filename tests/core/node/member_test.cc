@@ -51,6 +51,13 @@ class MemberTest : public testing::Test {
   Member member_{config_, &log_};
 };
 
+TEST_F(MemberTest, WarnsOfFailingSavesTwiceAMinute) {
+  for (int i = 0; i < 600; ++i) member_.NoteSave("disk full", now_.mono + Millis(100 * i));
+  for (int i = 0; i < 2; ++i) member_.NoteSave("", now_.mono + Seconds(60));
+  EXPECT_THAT(log_.lines, ElementsAre(HasSubstr("disk full"), HasSubstr("disk full"),
+                                      HasSubstr("failed attempts: 600")));
+}
+
 TEST_F(MemberTest, ANodeThatPretendsToHaveDataIsFreshAndNotEmpty) {
   EXPECT_EQ(member_.FactsFor({}, now_).repl_offset, 0);
   config_.failover_without_data = true;

@@ -113,8 +113,6 @@ TEST_F(ConfigRoundTripTest, EveryValueOfEveryDirective) {
   config = Start();
   EXPECT_TRUE(Set("sync-replication", "yes", &config));
   seen["sync-replication"].insert(ValuesOf(Restart(config)).at("sync-replication"));
-  // The server keeps no value for it.
-  seen.erase("cluster-config-save-behavior");
   for (const auto& [name, values] : seen) {
     EXPECT_TRUE(!IsSettable(name) || values.size() > 1) << "no candidate value changes " << name;
   }

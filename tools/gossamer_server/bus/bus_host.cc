@@ -219,17 +219,14 @@ void BusHost::SaveNow() {
 
 void BusHost::OnSaved(const std::string& error) {
   if (stopped_) return;
-  const bool ok = error.empty();
-  if (!ok) {
-    ++saves_failed_;
-    log_.Warning("Cluster configuration not saved: " + error +
-                 (saves_.holds_messages() ? "; messages that depend on it are held back" : ""));
-  }
+  const PersistResult result = error.empty() ? PersistResult::kDone : PersistResult::kFailed;
+  if (!error.empty()) ++saves_failed_;
   Turn([&](Now now) {
+    member_.NoteSave(error, now.mono);
     // What waited leaves before anything that the node says now.
-    const Ticket ticket =
-        saves_.End(ok, [this](const Send& send) { SendNow(send.link, *send.message); });
-    node_->OnPersisted(now, ticket, ok ? PersistResult::kDone : PersistResult::kFailed, &effects_);
+    const Ticket ticket = saves_.End(
+        node().Releases(result), [this](const Send& send) { SendNow(send.link, *send.message); });
+    node_->OnPersisted(now, ticket, result, &effects_);
   });
   StartSave();
 }

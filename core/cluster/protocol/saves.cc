@@ -1,0 +1,210 @@
+#include "core/cluster/protocol/saves.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "core/cluster/protocol/epochs.h"
+#include "core/cluster/protocol/heartbeat.h"
+#include "core/cluster/protocol/links.h"
+#include "core/cluster/protocol/manual_failover.h"
+#include "core/cluster/protocol/roles.h"
+#include "core/cluster/protocol/slot_ownership.h"
+
+namespace gossamer {
+namespace {
+
+using ClaimKind = UnsavedClaim::Kind;
+
+// The source of a migration pauses for two of these timeouts, and the target may use one before it
+// claims. That leaves half of one for the disk and half for the network.
+int64_t ClaimTimeoutMs(const State& s) { return s.options.manual_failover_timeout.ms() / 2; }
+
+// A term of synchronous replication is on disk elsewhere, and excludes every other writer.
+bool TracksClaims(const State& s) { return s.rules.claims_need_disk && !s.holds_sync_term(); }
+
+void AddUnsavedClaim(Turn& t, ClaimKind kind, const SlotSet& slots, NodeKey former_owner) {
+  Saves& saves = t.s.saves;
+  ++saves.claims_version;
+  // An operator may assign thousands of slots, one by one, while the disk is stalled.
+  constexpr size_t kClaimsApart = 64;
+  if (saves.claims.size() >= kClaimsApart && kind == ClaimKind::kAssigned &&
+      saves.claims.back().kind == kind) {
+    saves.claims.back().slots |= slots;
+    saves.claims.back().ticket = BatchTicket(t);
+    return;
+  }
+  saves.claims.push_back({kind, slots, former_owner, BatchTicket(t), t.ms});
+}
+
+// A dead predecessor accepts no writes that a late claim could undo, and the shard needs this node.
+bool PredecessorLives(const State& s, const UnsavedClaim& claim) {
+  const NodeKey node = claim.former_owner;
+  return s.peers.Contains(node) && node != s.myself && s.peers.IsPrimary(node) &&
+         s.SameShard(node, s.myself) && s.peers.HasInLink(node) &&
+         s.peers.data_received_ms(node) > claim.since;
+}
+
+bool MustWithdraw(const State& s, const UnsavedClaim& claim) {
+  if (!claim.overdue || s.rules.bugs.Has(Bug::kLateClaimStands)) return false;
+  return claim.kind == ClaimKind::kImport ||
+         (claim.kind == ClaimKind::kPromotion && s.i_am_primary() && PredecessorLives(s, claim));
+}
+
+// The messages that tell of a claim wait for the disk, and are dropped with their links.
+void DropHeldMessages(Turn& t) {
+  std::vector<LinkId> links;
+  t.s.links.ForEach([&links](LinkId link, NodeKey) { links.push_back(link); });
+  for (const LinkId link : links) FreeLink(t, link);
+}
+
+void WithdrawClaim(Turn& t, UnsavedClaim* claim) {
+  State& s = t.s;
+  const NodeKey former = claim->former_owner;
+  const bool can_own = s.peers.Contains(former) && former != s.myself && s.peers.IsPrimary(former);
+  SlotSet mine = claim->slots;
+  mine &= s.peers.facts(s.myself).slots->set();
+  t.Event({.type = EventType::kClaimWithdrawn,
+           .subject = can_own ? former : kNoKey,
+           .value = claim->slots.count()});
+  can_own ? GiveSlots(t, mine, former) : UnassignSlots(t, mine);
+  if (claim->kind == ClaimKind::kPromotion) {
+    BecomeReplicaOf(t, former, /*close_slots=*/false, /*full_sync=*/false);
+    claim->kind = ClaimKind::kAssigned;
+    claim->slots = {};
+  } else {
+    claim->kind = ClaimKind::kWithdrawnImport;
+  }
+  DropHeldMessages(t);
+  // The claim may still reach the disk, so the node stays silent until it has been overwritten.
+  SaveClaim(t);
+  claim->ticket = BatchTicket(t);
+  ++s.saves.claims_version;
+}
+
+void DropImportedKeys(Turn& t, SlotSet slots) {
+  State& s = t.s;
+  slots -= s.peers.facts(s.myself).slots->set();
+  for (const auto& [slot, source] : s.slots.importing()) slots.reset(slot);
+  if (!s.i_am_primary() || slots.empty()) return;
+  t.out->Add(DropSlots{s.tables->pool.slot_sets().Intern(slots)});
+}
+
+void SettleClaims(Turn& t, Ticket saved) {
+  Saves& saves = t.s.saves;
+  const auto is_saved = [saved](const UnsavedClaim& claim) { return claim.ticket <= saved; };
+  for (const UnsavedClaim& claim : saves.claims) {
+    if (is_saved(claim) && claim.kind == ClaimKind::kWithdrawnImport)
+      DropImportedKeys(t, claim.slots);
+  }
+  saves.claims_version += std::erase_if(saves.claims, is_saved);
+}
+
+void CheckClaims(Turn& t, Ticket failed) {
+  State& s = t.s;
+  if (!TracksClaims(s)) s.saves.claims_version += std::exchange(s.saves.claims, {}).size();
+  for (UnsavedClaim& claim : s.saves.claims) {
+    const bool overdue = claim.ticket <= failed || t.ms - claim.since > ClaimTimeoutMs(s);
+    if (overdue && !std::exchange(claim.overdue, true)) ++s.saves.claims_version;
+    if (MustWithdraw(s, claim)) WithdrawClaim(t, &claim);
+  }
+}
+
+bool CannotSave(const State& s) {
+  return s.saves.failing_since != kLongAgo && !IgnoresFailedSaves(s);
+}
+
+// An attempt that fails pauses writes in vain, so the time until the next one doubles.
+bool HandoverIsDue(const Turn& t) {
+  const Saves& saves = t.s.saves;
+  if (saves.handover_asked == kLongAgo) return t.ms - saves.failing_since >= t.s.timeout_ms() / 2;
+  return t.ms - saves.handover_asked >=
+         saves.handover_asked - saves.failing_since + t.s.options.manual_failover_timeout.ms();
+}
+
+// A primary that cannot save cannot vote, so the cluster tolerates one failure less. DEVIATION:
+// Valkey exits, and is replaced after the node timeout.
+void AskForHandover(Turn& t) {
+  State& s = t.s;
+  if (!s.rules.failing_disk_hands_over || !CannotSave(s) || !HandoverIsDue(t)) return;
+  if (!s.i_am_voting() || s.data_check || s.manual_failover.active()) return;
+  // A silent node is replaced anyway, and the replica has to win without this node's vote.
+  if (s.claim_ticket.value != 0 || s.peers.voters().reachable <= s.quorum()) return;
+  std::vector<NodeKey> replicas;
+  s.peers.ForEachReplica(s.myself, [&](NodeKey replica) {
+    const bool unfit = s.peers.Has(replica, flag::kPfail | flag::kFail | flag::kNoFailover);
+    if (!unfit && s.peers.HasOutLink(replica) && s.peers.KnowsLeases(replica)) {
+      replicas.push_back(replica);
+    }
+  });
+  if (replicas.empty()) return;
+  // Any of them may have a full disk too, so it must not always be the same one.
+  std::ranges::sort(replicas, {}, [&s](NodeKey replica) { return s.peers.name(replica); });
+  const NodeKey chosen = replicas[s.election_rng.Below(replicas.size())];
+  s.saves.handover_asked = t.ms;
+  t.Event({.type = EventType::kHandoverAsked, .subject = chosen});
+  SendTo(t, chosen, MakeBare(t, MessageType::kMfStart, 0));
+}
+
+}  // namespace
+
+void NoteGainedSlots(Turn& t, const SlotSet& slots) {
+  State& s = t.s;
+  // The slots with which a node starts come from its disk.
+  if (!TracksClaims(s) || s.next_cron == kLongAgo) return;
+  SlotSet gained = slots;
+  gained -= s.peers.facts(s.myself).slots->set();
+  if (gained.empty()) return;
+  NodeKey former;
+  s.slots.ForEachOwner(gained, [&former](SlotRange, NodeKey owner) { former = owner; });
+  const bool promoted = former.valid() && s.SameShard(former, s.myself) &&
+                        s.peers.slot_count(s.myself) == 0 && s.claim_ticket == BatchTicket(t);
+  AddUnsavedClaim(t, promoted ? ClaimKind::kPromotion : ClaimKind::kAssigned, gained, former);
+}
+
+void ImportSlots(Turn& t, const SlotSet& slots, NodeKey source) {
+  GiveSlots(t, slots, t.s.myself);
+  if (TracksClaims(t.s)) AddUnsavedClaim(t, ClaimKind::kImport, slots, source);
+}
+
+bool IgnoresFailedSaves(const State& s) {
+  return s.options.best_effort_saves && !s.rules.bugs.Has(Bug::kBestEffortIgnored);
+}
+
+void RequestSave(Turn& t, const Persist& persist) {
+  if (t.s.saves.pending_since == kLongAgo) t.s.saves.pending_since = t.ms;
+  t.out->Add(persist);
+}
+
+void HandleSaveEnd(Turn& t, Ticket ticket, bool ok) {
+  State& s = t.s;
+  Saves& saves = s.saves;
+  saves.pending_since = ticket.value < s.tickets ? t.ms : kLongAgo;
+  if (ok) {
+    saves.failing_since = saves.handover_asked = kLongAgo;
+  } else {
+    if (saves.failing_since == kLongAgo) saves.failing_since = t.ms;
+    t.Event({.type = EventType::kPersistFailed, .value = static_cast<int64_t>(ticket.value)});
+    t.Todo(todo::kRetrySave);
+  }
+  if (CannotSave(s)) {
+    if (s.claim_ticket.value != 0) t.Todo(todo::kFreeInLinks);
+    return CheckClaims(t, ticket);
+  }
+  if (ticket >= s.claim_ticket) s.claim_ticket = {};
+  SettleClaims(t, ticket);
+}
+
+void WatchSaves(Turn& t) {
+  CheckClaims(t, /*failed=*/{});
+  AskForHandover(t);
+}
+
+void HandleHandoverRequest(Turn& t) {
+  const State& s = t.s;
+  if (!s.rules.failing_disk_hands_over || s.options.replica_no_failover) return;
+  if (CannotSave(s) || s.manual_failover.active() || !s.data.link_up) return;
+  StartManualFailover(t, ManualFailoverMode::kDefault);
+}
+
+}  // namespace gossamer

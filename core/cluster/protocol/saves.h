@@ -1,0 +1,29 @@
+// Saves: a claim to slots counts only once it is on disk, and what a node does whose disk fails.
+//
+// SOURCE: core/cluster/PROTOCOL.md 3.2.
+#ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_SAVES_H_
+#define GOSSAMER_CORE_CLUSTER_PROTOCOL_SAVES_H_
+
+#include "core/cluster/state/state.h"
+
+namespace gossamer {
+
+// Keeps `slots` from being served until the save of this batch is done. To be called before they
+// are assigned to this node.
+void NoteGainedSlots(Turn& t, const SlotSet& slots);
+// Assigns the slots of an atomic migration to this node, and back to `source` unless that is saved
+// in time. REQUIRES: a new config epoch holds this node's messages back.
+void ImportSlots(Turn& t, const SlotSet& slots, NodeKey source);
+
+// True when what waits for a save goes on even if that fails.
+bool IgnoresFailedSaves(const State& s);
+void RequestSave(Turn& t, const Persist& persist);
+void HandleSaveEnd(Turn& t, Ticket ticket, bool ok);
+// Withdraws overdue claims, and has a primary that cannot save ask a replica to take over.
+void WatchSaves(Turn& t);
+// Handles that request, which is an MFSTART from this node's primary.
+void HandleHandoverRequest(Turn& t);
+
+}  // namespace gossamer
+
+#endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_SAVES_H_

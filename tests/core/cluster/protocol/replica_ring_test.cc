@@ -1,0 +1,35 @@
+#include "core/cluster/protocol/replica_ring.h"
+
+#include <gtest/gtest.h>
+
+#include <string_view>
+
+#include "tests/core/cluster/cluster_fixture.h"
+
+namespace gossamer {
+namespace {
+
+// The member m follows x, which follows `third`, which follows m.
+bool BreaksRing(std::string_view third, bool third_answers) {
+  Cluster c;
+  const NodeKey last = c.AddReplica(third, c.me());
+  const NodeKey x = c.AddReplica("x", last);
+  c.MakeMeReplicaOf(x);
+  for (const NodeKey node : {x, last}) c.peers().SetKnowsLeases(node, true);
+  for (int i = 0; i < 20 && c.s().i_am_replica(); ++i) {
+    c.Deliver(x, MessageType::kPong);
+    if (third_answers) c.Deliver(last, MessageType::kPong);
+    c.Run(Millis(100));
+  }
+  return c.s().i_am_primary();
+}
+
+TEST(ReplicaRingTest, OnlyTheLowestNameBecomesAPrimary) {
+  EXPECT_TRUE(BreaksRing("y", true));
+  EXPECT_FALSE(BreaksRing("a", true));
+}
+
+TEST(ReplicaRingTest, ASilentMemberMayBeAPrimaryByNow) { EXPECT_FALSE(BreaksRing("y", false)); }
+
+}  // namespace
+}  // namespace gossamer

@@ -1,0 +1,148 @@
+#include "core/cluster/protocol/saves.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "tests/core/cluster/protocol/lease_fixture.h"
+
+namespace gossamer {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+void FailSaves(Cluster& c) {
+  c.EndBatch();
+  c.node().OnPersisted(c.now(), {c.s().tickets}, PersistResult::kFailed, &c.effects());
+  c.EndBatch();
+}
+
+// Runs crons while no save ends.
+void RunStalled(Cluster& c, Duration length) {
+  for (int64_t ms = 0; ms < length.ms(); ms += 100) {
+    c.Advance(Millis(100));
+    c.Tick();
+    c.EndBatch();
+  }
+}
+
+// The member has taken slot 0 from `source`.
+struct AtomicImport {
+  explicit AtomicImport(const ClusterSetup& setup = {}) : c(setup) {
+    c.GiveSlots(c.me(), {{8192, 16383}});
+    c.SettleHealth();
+    EXPECT_TRUE(c.Command({"SYNCSLOTS", "TAKE", NameOf("a").str(), "0", "0"}).ok());
+    c.EndBatch();
+  }
+  Cluster c;
+  NodeKey source = c.AddPrimary("a", {{0, 8191}}, 1);
+};
+
+TEST(SavesTest, ALateImportIsWithdrawnWithItsMessages) {
+  AtomicImport x;
+  RunStalled(x.c, Millis(2500));
+  EXPECT_EQ(x.c.s().slots.owner(0), x.c.me());
+  RunStalled(x.c, Millis(100));
+  EXPECT_EQ(x.c.s().slots.owner(0), x.source);
+  ASSERT_FALSE(x.c.All<Send>().empty());
+  for (const Send& send : x.c.All<Send>()) EXPECT_FALSE(x.c.s().links.Contains(send.link));
+}
+
+TEST(SavesTest, ImportedKeysStayWhileTheDiskMayHoldTheClaim) {
+  AtomicImport x;
+  const Ticket claim = x.c.s().claim_ticket;
+  RunStalled(x.c, Seconds(3));
+  x.c.node().OnPersisted(x.c.now(), claim, PersistResult::kDone, &x.c.effects());
+  EXPECT_TRUE(x.c.All<DropSlots>().empty());
+  x.c.FinishSaves();
+  EXPECT_EQ(x.c.All<DropSlots>().size(), 1u);
+  EXPECT_TRUE(x.c.s().saves.claims.empty());
+}
+
+TEST(SavesTest, AFailedSaveCountsOnlyWithBestEffort) {
+  for (const bool best_effort : {false, true}) {
+    ClusterSetup setup;
+    setup.options.best_effort_saves = best_effort;
+    AtomicImport x(setup);
+    FailSaves(x.c);
+    EXPECT_EQ(x.c.s().slots.owner(0) == x.c.me(), best_effort);
+    EXPECT_EQ(x.c.s().saves.claims.empty(), best_effort);
+    EXPECT_EQ(x.c.node().Releases(PersistResult::kFailed), best_effort);
+  }
+}
+
+TEST(SavesTest, AnImportThatIsTakenBackWaitsForTheDiskWithoutLimit) {
+  Cluster c;
+  const NodeKey source = c.AddPrimary("a", {{0, 16383}}, 1);
+  c.s().slots.importing()[0] = source;
+  c.Deliver(source, MessageType::kPing, [&c](Message* m) {
+    m->header.slots = c.tables().pool.slot_sets().Intern(SlotsOf({{1, 16383}}));
+  });
+  RunStalled(c, Seconds(10));
+  ASSERT_EQ(c.s().saves.claims.size(), 1u);
+  EXPECT_EQ(c.s().saves.claims[0].slots, SlotsOf({{0, 0}}));
+  c.FinishSaves();
+  EXPECT_TRUE(c.s().saves.claims.empty());
+  EXPECT_EQ(c.s().slots.owner(0), c.me());
+}
+
+TEST(SavesTest, ALatePromotionIsWithdrawnOnceThePredecessorIsHeard) {
+  for (const std::string mode : {"FORCE", "TAKEOVER"}) {
+    Shards x(Shards::kReplica);
+    ASSERT_TRUE(x.c.Command({"FAILOVER", mode}).ok());
+    if (mode == "FORCE") {
+      x.c.Run(Millis(100));
+      for (const NodeKey voter : {x.b, x.d}) x.Signal(voter, MessageType::kAuthAck, 0);
+    }
+    RunStalled(x.c, Seconds(4));
+    ASSERT_TRUE(x.c.s().i_am_voting()) << mode;
+    x.c.Deliver(x.a, MessageType::kPing);
+    RunStalled(x.c, Millis(100));
+    EXPECT_EQ(x.c.s().my_primary(), x.a) << mode;
+    EXPECT_EQ(x.c.s().slots.owner(0), x.a) << mode;
+  }
+}
+
+TEST(SavesTest, ATermHolderKeepsItsClaim) {
+  AtomicImport x;
+  x.c.node().OnData({.sync_term = SyncTerm::kHeld});
+  FailSaves(x.c);
+  EXPECT_EQ(x.c.s().slots.owner(0), x.c.me());
+  EXPECT_TRUE(x.c.s().saves.claims.empty());
+}
+
+TEST(SavesTest, ExplainNamesAStalledAndAFailingSave) {
+  AtomicImport x;
+  EXPECT_THAT(x.c.Command({"EXPLAIN"}).text, Not(HasSubstr("nodes.conf")));
+  RunStalled(x.c, Seconds(2));
+  EXPECT_THAT(x.c.Command({"EXPLAIN"}).text, HasSubstr("nodes.conf has stalled for 2.0 s"));
+  FailSaves(x.c);
+  RunStalled(x.c, Seconds(1));
+  EXPECT_THAT(x.c.Command({"EXPLAIN"}).text, HasSubstr("nodes.conf has failed for 1.0 s"));
+  x.c.FinishSaves();
+  EXPECT_THAT(x.c.Command({"EXPLAIN"}).text, Not(HasSubstr("nodes.conf")));
+}
+
+TEST(SavesTest, NoHandoverIsAskedForThatNeedsThePrimarysVote) {
+  for (const bool voter_lost : {false, true}) {
+    Shards x(Shards::kPrimary);
+    if (voter_lost) x.HearOfFail(x.b);
+    FailSaves(x.c);
+    RunStalled(x.c, Seconds(12));
+    EXPECT_EQ(x.c.Sends(MessageType::kMfStart).size(), voter_lost ? 0u : 1u);
+  }
+}
+
+TEST(SavesTest, AReplicaThatCannotSaveIgnoresTheRequest) {
+  for (const bool full : {false, true}) {
+    Shards x(Shards::kReplica);
+    if (full) FailSaves(x.c);
+    x.c.Deliver(x.a, MessageType::kMfStart);
+    EXPECT_EQ(x.c.s().manual_failover.active(), !full);
+  }
+}
+
+}  // namespace
+}  // namespace gossamer
