@@ -3,11 +3,11 @@
 #include <string>
 
 #include "core/cluster/command/command_table.h"
+#include "core/cluster/protocol/elections/manual_failover.h"
+#include "core/cluster/protocol/elections/reelection.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/lease.h"
-#include "core/cluster/protocol/manual_failover.h"
 #include "core/cluster/protocol/membership.h"
-#include "core/cluster/protocol/reelection.h"
 #include "core/cluster/protocol/roles.h"
 #include "core/cluster/protocol/slot_ownership.h"
 #include "core/cluster/text/ip_literal.h"

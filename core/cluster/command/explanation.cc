@@ -7,10 +7,10 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/cluster/protocol/cron.h"
+#include "core/cluster/protocol/elections/fencing.h"
+#include "core/cluster/protocol/elections/reelection.h"
 #include "core/cluster/protocol/failure_detector.h"
-#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/lease.h"
-#include "core/cluster/protocol/reelection.h"
 #include "core/cluster/protocol/succession.h"
 
 namespace gossamer {

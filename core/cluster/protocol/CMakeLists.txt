@@ -1,16 +1,19 @@
 gossamer_layer(cluster_protocol
   SOURCES
-    candidacy.cc
     cron.cc
     data_check.cc
     early_warning.cc
-    election.cc
-    election_voter.cc
+    elections/candidacy.cc
+    elections/election.cc
+    elections/election_voter.cc
+    elections/fencing.cc
+    elections/manual_failover.cc
+    elections/parallel_elections.cc
+    elections/reelection.cc
     epoch_request.cc
     epochs.cc
     extensions.cc
     failure_detector.cc
-    fencing.cc
     gossip.cc
     grants.cc
     health.cc
@@ -18,11 +21,8 @@ gossamer_layer(cluster_protocol
     identity.cc
     lease.cc
     links.cc
-    manual_failover.cc
     membership.cc
-    parallel_elections.cc
     publish.cc
-    reelection.cc
     replica_migration.cc
     replica_ring.cc
     roles.cc
@@ -31,16 +31,19 @@ gossamer_layer(cluster_protocol
     succession.cc
     survey.cc
   HEADERS
-    candidacy.h
     cron.h
     data_check.h
     early_warning.h
-    election.h
+    elections/candidacy.h
+    elections/election.h
+    elections/fencing.h
+    elections/manual_failover.h
+    elections/parallel_elections.h
+    elections/reelection.h
     epoch_request.h
     epochs.h
     extensions.h
     failure_detector.h
-    fencing.h
     gossip.h
     grants.h
     health.h
@@ -48,11 +51,8 @@ gossamer_layer(cluster_protocol
     identity.h
     lease.h
     links.h
-    manual_failover.h
     membership.h
-    parallel_elections.h
     publish.h
-    reelection.h
     replica_migration.h
     replica_ring.h
     roles.h

@@ -5,12 +5,12 @@
 #include <utility>
 #include <vector>
 
-#include "core/cluster/protocol/candidacy.h"
+#include "core/cluster/protocol/elections/candidacy.h"
+#include "core/cluster/protocol/elections/manual_failover.h"
 #include "core/cluster/protocol/failure_detector.h"
 #include "core/cluster/protocol/health.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/links.h"
-#include "core/cluster/protocol/manual_failover.h"
 
 namespace gossamer {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/cluster/protocol/elections/fencing.h"
 #include "core/cluster/protocol/epochs.h"
-#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/lease.h"
 
 namespace gossamer {

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "core/cluster/protocol/election.h"
+#include "core/cluster/protocol/elections/election.h"
+#include "core/cluster/protocol/elections/fencing.h"
 #include "core/cluster/protocol/epoch_request.h"
-#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/roles.h"
 
 namespace gossamer {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "core/cluster/protocol/elections/fencing.h"
 #include "core/cluster/protocol/failure_detector.h"
-#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/slot_ownership.h"

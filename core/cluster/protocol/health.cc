@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/cluster/protocol/cron.h"
-#include "core/cluster/protocol/fencing.h"
+#include "core/cluster/protocol/elections/fencing.h"
 #include "core/cluster/protocol/lease.h"
 
 namespace gossamer {

@@ -2,19 +2,19 @@
 
 #include <variant>
 
-#include "core/cluster/protocol/candidacy.h"
 #include "core/cluster/protocol/data_check.h"
 #include "core/cluster/protocol/early_warning.h"
+#include "core/cluster/protocol/elections/candidacy.h"
+#include "core/cluster/protocol/elections/fencing.h"
+#include "core/cluster/protocol/elections/manual_failover.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/extensions.h"
 #include "core/cluster/protocol/failure_detector.h"
-#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/gossip.h"
 #include "core/cluster/protocol/grants.h"
 #include "core/cluster/protocol/identity.h"
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/links.h"
-#include "core/cluster/protocol/manual_failover.h"
 #include "core/cluster/protocol/roles.h"
 #include "core/cluster/protocol/slot_ownership.h"
 

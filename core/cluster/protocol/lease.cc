@@ -6,11 +6,11 @@
 #include <vector>
 
 #include "core/cluster/protocol/cron.h"
+#include "core/cluster/protocol/elections/fencing.h"
+#include "core/cluster/protocol/elections/manual_failover.h"
 #include "core/cluster/protocol/epoch_request.h"
-#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/grants.h"
 #include "core/cluster/protocol/heartbeat.h"
-#include "core/cluster/protocol/manual_failover.h"
 #include "core/cluster/protocol/succession.h"
 #include "core/cluster/protocol/survey.h"
 

@@ -4,9 +4,9 @@
 #include <vector>
 
 #include "core/cluster/protocol/data_check.h"
+#include "core/cluster/protocol/elections/manual_failover.h"
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/links.h"
-#include "core/cluster/protocol/manual_failover.h"
 #include "core/cluster/protocol/roles.h"
 #include "core/cluster/protocol/slot_ownership.h"
 

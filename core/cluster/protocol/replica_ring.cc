@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/cluster/protocol/elections/manual_failover.h"
 #include "core/cluster/protocol/heartbeat.h"
-#include "core/cluster/protocol/manual_failover.h"
 #include "core/cluster/protocol/roles.h"
 #include "core/cluster/protocol/slot_ownership.h"
 

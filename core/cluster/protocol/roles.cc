@@ -1,11 +1,11 @@
 #include "core/cluster/protocol/roles.h"
 
 #include "core/base/check.h"
-#include "core/cluster/protocol/election.h"
+#include "core/cluster/protocol/elections/election.h"
+#include "core/cluster/protocol/elections/manual_failover.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/grants.h"
 #include "core/cluster/protocol/lease.h"
-#include "core/cluster/protocol/manual_failover.h"
 #include "core/cluster/protocol/replica_ring.h"
 #include "core/cluster/protocol/slot_ownership.h"
 #include "core/cluster/protocol/succession.h"

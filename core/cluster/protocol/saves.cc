@@ -4,10 +4,10 @@
 #include <utility>
 #include <vector>
 
+#include "core/cluster/protocol/elections/manual_failover.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/links.h"
-#include "core/cluster/protocol/manual_failover.h"
 #include "core/cluster/protocol/roles.h"
 #include "core/cluster/protocol/slot_ownership.h"
 

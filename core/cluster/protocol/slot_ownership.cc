@@ -5,14 +5,14 @@
 #include <utility>
 #include <vector>
 
-#include "core/cluster/protocol/election.h"
+#include "core/cluster/protocol/elections/election.h"
+#include "core/cluster/protocol/elections/fencing.h"
+#include "core/cluster/protocol/elections/parallel_elections.h"
 #include "core/cluster/protocol/epoch_request.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/failure_detector.h"
-#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/links.h"
-#include "core/cluster/protocol/parallel_elections.h"
 #include "core/cluster/protocol/roles.h"
 #include "core/cluster/protocol/saves.h"
 

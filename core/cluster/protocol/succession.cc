@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "core/cluster/protocol/candidacy.h"
-#include "core/cluster/protocol/fencing.h"
+#include "core/cluster/protocol/elections/candidacy.h"
+#include "core/cluster/protocol/elections/fencing.h"
 #include "core/cluster/protocol/grants.h"
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/survey.h"

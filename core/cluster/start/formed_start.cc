@@ -4,9 +4,9 @@
 
 #include "core/base/check.h"
 #include "core/cluster/protocol/cron.h"
+#include "core/cluster/protocol/elections/parallel_elections.h"
 #include "core/cluster/protocol/health.h"
 #include "core/cluster/protocol/lease.h"
-#include "core/cluster/protocol/parallel_elections.h"
 #include "core/cluster/protocol/survey.h"
 
 namespace gossamer {

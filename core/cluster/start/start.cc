@@ -4,8 +4,8 @@
 
 #include "core/base/check.h"
 #include "core/cluster/protocol/data_check.h"
+#include "core/cluster/protocol/elections/parallel_elections.h"
 #include "core/cluster/protocol/membership.h"
-#include "core/cluster/protocol/parallel_elections.h"
 #include "core/cluster/protocol/slot_ownership.h"
 #include "core/cluster/protocol/succession.h"
 

@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "core/cluster/protocol/fencing.h"
+#include "core/cluster/protocol/elections/fencing.h"
 #include "core/cluster/state/state.h"
 #include "sim/check/common/node_conditions.h"
 

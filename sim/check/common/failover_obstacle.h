@@ -1,8 +1,9 @@
 // These functions say what keeps a replica from replacing its primary at this moment.
 //
-// They read the nodes' own states and apply the conditions of core/cluster/protocol/election.cc.
-// An answer is one lower-case clause without a final period, and is never empty. A call takes time
-// linear in the number of nodes for each live replica. Thread safety: none, as for the probe.
+// They read the nodes' own states and apply the conditions of
+// core/cluster/protocol/elections/election.cc. An answer is one lower-case clause without a final
+// period, and is never empty. A call takes time linear in the number of nodes for each live
+// replica. Thread safety: none, as for the probe.
 #ifndef GOSSAMER_SIM_CHECK_COMMON_FAILOVER_OBSTACLE_H_
 #define GOSSAMER_SIM_CHECK_COMMON_FAILOVER_OBSTACLE_H_
 

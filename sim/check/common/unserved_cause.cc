@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "core/cluster/protocol/fencing.h"
+#include "core/cluster/protocol/elections/fencing.h"
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/state/state.h"
 #include "sim/check/common/failover_obstacle.h"

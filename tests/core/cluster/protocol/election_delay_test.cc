@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/cluster/protocol/election.h"
+#include "core/cluster/protocol/elections/election.h"
 #include "tests/core/cluster/cluster_fixture.h"
 #include "tests/core/cluster/protocol/election_fixture.h"
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/cluster/protocol/election.h"
+#include "core/cluster/protocol/elections/election.h"
 #include "core/cluster/state/consistency.h"
 #include "tests/core/cluster/cluster_fixture.h"
 

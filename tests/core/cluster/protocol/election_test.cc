@@ -1,6 +1,6 @@
 // Elections: whether there is one, its steps, what ends it, and promotion. SOURCE:
 // core/cluster/PROTOCOL.md 12.
-#include "core/cluster/protocol/election.h"
+#include "core/cluster/protocol/elections/election.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Binding votes: the voter, the candidate and the fenced primary.
-#include "core/cluster/protocol/fencing.h"
+#include "core/cluster/protocol/elections/fencing.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // Manual failover, on the replica that wants it and on the primary that helps. SOURCE:
 // core/cluster/PROTOCOL.md 13.
-#include "core/cluster/protocol/manual_failover.h"
+#include "core/cluster/protocol/elections/manual_failover.h"
 
 #include <gtest/gtest.h>
 
@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/cluster/protocol/election.h"
+#include "core/cluster/protocol/elections/election.h"
 #include "core/cluster/protocol/membership.h"
 #include "tests/core/cluster/cluster_fixture.h"
 #include "tests/core/cluster/protocol/election_fixture.h"

@@ -1,5 +1,5 @@
 // Parallel elections: epochs apart, and late votes.
-#include "core/cluster/protocol/parallel_elections.h"
+#include "core/cluster/protocol/elections/parallel_elections.h"
 
 #include <gtest/gtest.h>
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "core/cluster/protocol/election.h"
+#include "core/cluster/protocol/elections/election.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/snapshot.h"
 #include "core/cluster/state/consistency.h"

@@ -1,4 +1,4 @@
-#include "core/cluster/protocol/fencing.h"
+#include "core/cluster/protocol/elections/fencing.h"
 
 #include <algorithm>
 #include <map>

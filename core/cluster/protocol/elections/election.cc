@@ -1,17 +1,17 @@
-#include "core/cluster/protocol/election.h"
+#include "core/cluster/protocol/elections/election.h"
 
 #include <algorithm>
 #include <optional>
 
-#include "core/cluster/protocol/candidacy.h"
+#include "core/cluster/protocol/elections/candidacy.h"
+#include "core/cluster/protocol/elections/manual_failover.h"
+#include "core/cluster/protocol/elections/parallel_elections.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/grants.h"
 #include "core/cluster/protocol/health.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/links.h"
-#include "core/cluster/protocol/manual_failover.h"
-#include "core/cluster/protocol/parallel_elections.h"
 #include "core/cluster/protocol/roles.h"
 #include "core/cluster/protocol/slot_ownership.h"
 #include "core/cluster/protocol/succession.h"

@@ -2,14 +2,14 @@
 #include <optional>
 
 #include "core/cluster/protocol/data_check.h"
-#include "core/cluster/protocol/election.h"
+#include "core/cluster/protocol/elections/election.h"
+#include "core/cluster/protocol/elections/fencing.h"
+#include "core/cluster/protocol/elections/parallel_elections.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/failure_detector.h"
-#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/grants.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/links.h"
-#include "core/cluster/protocol/parallel_elections.h"
 #include "core/cluster/protocol/slot_ownership.h"
 
 namespace gossamer {

@@ -3,8 +3,8 @@
 // It needs a quorum without its own vote, because the candidate may have won and be using the
 // shard's vote elsewhere. If too few voters are left, only an operator can decide. SOURCE:
 // core/cluster/LEASES.md.
-#ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_REELECTION_H_
-#define GOSSAMER_CORE_CLUSTER_PROTOCOL_REELECTION_H_
+#ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTIONS_REELECTION_H_
+#define GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTIONS_REELECTION_H_
 
 #include <cstdint>
 
@@ -24,4 +24,4 @@ void OverrideFence(Turn& t);
 
 }  // namespace gossamer
 
-#endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_REELECTION_H_
+#endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTIONS_REELECTION_H_

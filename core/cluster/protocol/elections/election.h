@@ -2,8 +2,8 @@
 //
 // Requests and votes leave only after the epoch that they use is on disk. SOURCE:
 // core/cluster/PROTOCOL.md 12.
-#ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTION_H_
-#define GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTION_H_
+#ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTIONS_ELECTION_H_
+#define GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTIONS_ELECTION_H_
 
 #include <cstdint>
 
@@ -40,4 +40,4 @@ int64_t FailedPrimaryRank(Turn& t);
 
 }  // namespace gossamer
 
-#endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTION_H_
+#endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTIONS_ELECTION_H_

@@ -3,8 +3,8 @@
 // A vote leaves a durable fence, and votes and grants carry all fences of their sender. Every
 // quorum that includes a replaced primary therefore reveals it, and a shard's vote never counts on
 // two sides of a partition. SOURCE: core/cluster/LEASES.md.
-#ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_FENCING_H_
-#define GOSSAMER_CORE_CLUSTER_PROTOCOL_FENCING_H_
+#ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTIONS_FENCING_H_
+#define GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTIONS_FENCING_H_
 
 #include <optional>
 
@@ -43,4 +43,4 @@ void DropObsoleteFences(Turn& t);
 
 }  // namespace gossamer
 
-#endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_FENCING_H_
+#endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTIONS_FENCING_H_

@@ -2,8 +2,8 @@
 //
 // The primary helps by default; FORCE does without it, TAKEOVER without anybody's vote. SOURCE:
 // core/cluster/PROTOCOL.md 13.
-#ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_MANUAL_FAILOVER_H_
-#define GOSSAMER_CORE_CLUSTER_PROTOCOL_MANUAL_FAILOVER_H_
+#ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTIONS_MANUAL_FAILOVER_H_
+#define GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTIONS_MANUAL_FAILOVER_H_
 
 #include "core/cluster/state/state.h"
 
@@ -31,4 +31,4 @@ void NotePausedOffset(Turn& t, NodeKey sender, const Header& header);
 
 }  // namespace gossamer
 
-#endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_MANUAL_FAILOVER_H_
+#endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTIONS_MANUAL_FAILOVER_H_

@@ -3,8 +3,8 @@
 // Each takes an epoch that no other takes, and voters give their one vote of an epoch also when a
 // later epoch has overtaken the request. DEVIATION: the releases vote in the newest epoch only, so
 // their elections queue. SOURCE: core/cluster/FAILOVER.md, "Faster failover".
-#ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_PARALLEL_ELECTIONS_H_
-#define GOSSAMER_CORE_CLUSTER_PROTOCOL_PARALLEL_ELECTIONS_H_
+#ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTIONS_PARALLEL_ELECTIONS_H_
+#define GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTIONS_PARALLEL_ELECTIONS_H_
 
 #include "core/cluster/state/state.h"
 
@@ -24,4 +24,4 @@ void RestartVoteLog(State& s);
 
 }  // namespace gossamer
 
-#endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_PARALLEL_ELECTIONS_H_
+#endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTIONS_PARALLEL_ELECTIONS_H_

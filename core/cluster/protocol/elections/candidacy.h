@@ -3,8 +3,8 @@
 // The candidate is a replica (election.h) or a fenced primary (reelection.h). Its votes fence the
 // rest of its shard, so it asks only when it can win, and announces when it gives up. SOURCE:
 // core/cluster/LEASES.md.
-#ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_CANDIDACY_H_
-#define GOSSAMER_CORE_CLUSTER_PROTOCOL_CANDIDACY_H_
+#ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTIONS_CANDIDACY_H_
+#define GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTIONS_CANDIDACY_H_
 
 #include <cstdint>
 
@@ -37,4 +37,4 @@ void AnnounceWithdrawal(Turn& t);
 
 }  // namespace gossamer
 
-#endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_CANDIDACY_H_
+#endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTIONS_CANDIDACY_H_

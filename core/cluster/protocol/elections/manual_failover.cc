@@ -1,10 +1,10 @@
-#include "core/cluster/protocol/manual_failover.h"
+#include "core/cluster/protocol/elections/manual_failover.h"
 
 #include <algorithm>
 
-#include "core/cluster/protocol/candidacy.h"
 #include "core/cluster/protocol/cron.h"
-#include "core/cluster/protocol/election.h"
+#include "core/cluster/protocol/elections/candidacy.h"
+#include "core/cluster/protocol/elections/election.h"
 #include "core/cluster/protocol/epoch_request.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/heartbeat.h"

@@ -1,4 +1,4 @@
-#include "core/cluster/protocol/parallel_elections.h"
+#include "core/cluster/protocol/elections/parallel_elections.h"
 
 #include <algorithm>
 

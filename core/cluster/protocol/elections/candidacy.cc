@@ -1,11 +1,11 @@
-#include "core/cluster/protocol/candidacy.h"
+#include "core/cluster/protocol/elections/candidacy.h"
 
 #include <algorithm>
 #include <optional>
 #include <vector>
 
 #include "core/cluster/protocol/cron.h"
-#include "core/cluster/protocol/fencing.h"
+#include "core/cluster/protocol/elections/fencing.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/lease.h"
 

@@ -1,16 +1,16 @@
-#include "core/cluster/protocol/reelection.h"
+#include "core/cluster/protocol/elections/reelection.h"
 
 #include <algorithm>
 #include <optional>
 
-#include "core/cluster/protocol/candidacy.h"
+#include "core/cluster/protocol/elections/candidacy.h"
+#include "core/cluster/protocol/elections/fencing.h"
+#include "core/cluster/protocol/elections/manual_failover.h"
+#include "core/cluster/protocol/elections/parallel_elections.h"
 #include "core/cluster/protocol/epochs.h"
-#include "core/cluster/protocol/fencing.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/links.h"
-#include "core/cluster/protocol/manual_failover.h"
-#include "core/cluster/protocol/parallel_elections.h"
 #include "core/cluster/protocol/succession.h"
 
 namespace gossamer {
