@@ -1,7 +1,7 @@
 // Fences: the binding votes that a node knows of, as it stores and sends them.
 //
-// SOURCE: core/cluster/LEASES.md, core/bus/WIRE.md 6. Thread safety: values. Copies share an
-// immutable list, and may be used by different threads.
+// SOURCE: core/bus/WIRE.md 6. Thread safety: values. Copies share an immutable list, and may be
+// used by different threads.
 #ifndef GOSSAMER_CORE_BUS_FENCES_H_
 #define GOSSAMER_CORE_BUS_FENCES_H_
 

@@ -493,7 +493,16 @@ TEST_F(FailureDetectorTest, WhoHasNoVoteIsTakenBackAtOnce) {
   EXPECT_EQ(c_.Events(EventType::kFailCleared).size(), 2u);
 }
 
+TEST_F(FailureDetectorTest, AVotingPrimaryAtOnceIfNoReplicaCanReplaceIt) {
+  c_.peers().SetFlags(c_.AddReplica("z", a_), flag::kNoFailover);
+  Turn t = c_.turn();
+  MarkFail(t, a_, b_, 0);
+  c_.Deliver(a_, MessageType::kPong);
+  EXPECT_FALSE(Fail(a_));
+}
+
 TEST_F(FailureDetectorTest, AVotingPrimaryOnlyAfterMoreThanTwoTimeouts) {
+  c_.AddReplica("z", a_);
   Turn t = c_.turn();
   MarkFail(t, a_, b_, 0);
   c_.Advance(kNodeTimeout * 2);
