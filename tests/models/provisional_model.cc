@@ -16,8 +16,8 @@ constexpr int kLoneVoter = 4;  // It has no replica, so it needs no lease.
 constexpr int kQuorum = 2;
 constexpr int kSets = 1 << kNodes;
 
-int Bit(int node) { return 1 << node; }
-bool In(int set, int node) { return (set & Bit(node)) != 0; }
+int NodeBit(int node) { return 1 << node; }
+bool In(int set, int node) { return (set & NodeBit(node)) != 0; }
 int SizeOf(int set) { return std::popcount(static_cast<unsigned>(set)); }
 int SiblingOf(int node) { return node ^ 1; }
 bool BeginsAsReplica(int node) { return node % 2 == 1; }
@@ -31,7 +31,8 @@ bool ArePrimariesOfDistinctShards(const State& s, int set) {
 }
 
 void HearPrimary(ProvisionalNode& me, int primary) {
-  if (BeginsAsReplica(primary)) me.owners = (me.owners | Bit(primary)) & ~Bit(SiblingOf(primary));
+  if (BeginsAsReplica(primary))
+    me.owners = (me.owners | NodeBit(primary)) & ~NodeBit(SiblingOf(primary));
 }
 
 State Elected(State s, int node, int voters) {
@@ -40,7 +41,7 @@ State Elected(State s, int node, int voters) {
   for (int voter = 0; voter < kNodes; ++voter) {
     if (!In(voters, voter)) continue;
     auto& timers = s.nodes[voter].timers;
-    timers.voted_against |= Bit(old);
+    timers.voted_against |= NodeBit(old);
     if (voter == old || timers.restarted || In(timers.granted_to, old)) me.timers.waits = true;
     HearPrimary(me, voter);
   }
@@ -54,7 +55,7 @@ bool Grant(ProvisionalNode& voter, int primary) {
   if (voter.succession == Succession::kOpen || !In(voter.owners, primary)) return false;
   if (In(voter.timers.voted_against, primary)) return false;
   if (In(voter.timers.granted_to, SiblingOf(primary))) return false;
-  voter.timers.granted_to |= Bit(primary);
+  voter.timers.granted_to |= NodeBit(primary);
   return true;
 }
 
@@ -88,8 +89,8 @@ State Asked(State s, int node, int voters) {
   for (int voter = 0; voter < kNodes; ++voter) {
     if (!In(voters, voter)) continue;
     HearPrimary(s.nodes[node], voter);
-    if (Grant(s.nodes[voter], node)) grants |= Bit(voter);
-    if (IsConfirmed(s, voter)) confirmed |= Bit(voter);
+    if (Grant(s.nodes[voter], node)) grants |= NodeBit(voter);
+    if (IsConfirmed(s, voter)) confirmed |= NodeBit(voter);
   }
   CountGrants(s.nodes[node], node, grants & s.nodes[node].owners, confirmed);
   return s;
@@ -120,7 +121,7 @@ State AskedUntilStable(State s, int connected) {
   do {
     before = s;
     for (int node = 0; node < kLoneVoter; ++node) {
-      if (In(connected, node)) s = Asked(s, node, connected & ~Bit(node));
+      if (In(connected, node)) s = Asked(s, node, connected & ~NodeBit(node));
     }
   } while (BytesOf(before) != BytesOf(s));
   return s;

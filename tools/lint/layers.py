@@ -75,6 +75,9 @@ SUBFOLDERS: dict[str, tuple[str, ...]] = {
     "tools/gossamer_sim": ("run", "cli", "input output fuzz replay", "commands"),
 }
 
+# Subfolders that are one layer with their parent. The rules of the protocol call each other in both directions.
+PARTS_OF_PARENT = ("core/cluster/protocol/elections",)
+
 # A folder of core/, sim/ or tools/ with more C++ files than this needs subfolders.
 MAX_FOLDER_FILES = 48
 
@@ -105,7 +108,8 @@ INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*([<"])([^>"]+)[>"]', re.MULTIL
 
 def module_of(path: str) -> str:
     """The folder of a file: core/bus/codec.h -> core/bus."""
-    return os.path.dirname(path)
+    folder = os.path.dirname(path)
+    return os.path.dirname(folder) if folder in PARTS_OF_PARENT else folder
 
 
 def is_within(folder: str, other: str) -> bool:
@@ -300,7 +304,7 @@ def check_folders(root: str, findings: common.Findings) -> None:
 
 def overfull_folders(paths: Iterable[str]) -> dict[str, int]:
     """The folders that have too many of these files, with their number."""
-    counts = collections.Counter(module_of(path) for path in paths if not path.startswith("tests/"))
+    counts = collections.Counter(os.path.dirname(path) for path in paths if not path.startswith("tests/"))
     return {folder: count for folder, count in counts.items() if count > MAX_FOLDER_FILES}
 
 
