@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/cluster/protocol/cron.h"
+#include "core/cluster/protocol/elections/candidacy.h"
 #include "core/cluster/protocol/elections/fencing.h"
 #include "core/cluster/protocol/elections/reelection.h"
 #include "core/cluster/protocol/failure_detector.h"
@@ -151,6 +152,7 @@ class Explainer {
   void FencedVoters() {
     std::vector<NodeKey> others;
     for (const NodeKey node : peers_.order()) {
+      if (peers_.Has(node, flag::kPfail | flag::kFail)) continue;
       if (node != s_.myself && peers_.IsVoting(node) && IsFenced(s_, node)) others.push_back(node);
     }
     if (!others.empty()) {
@@ -190,7 +192,8 @@ class Explainer {
     const NodeKey primary = s_.my_primary();
     if (!primary.valid()) return "No failover: it does not know its primary.";
     if (s_.manual_failover.active()) {
-      if (s_.manual_failover.deferred)
+      const bool caught_up = s_.manual_failover.primary_offset == s_.data.repl_offset;
+      if (!s_.manual_failover.can_start && (s_.manual_failover.deferred || caught_up))
         return "A manual failover is waiting until enough primaries respond for it to finish.";
       if (!s_.manual_failover.can_start)
         return "A manual failover is waiting for the primary's last writes.";
@@ -209,9 +212,11 @@ class Explainer {
                           "; it is ranked behind ", e.plan->rank, " replicas of its shard and ",
                           e.plan->failed_primary_rank, " other shards.");
     }
+    const auto void_votes =
+        std::ranges::count_if(e.voters, [this](NodeKey voter) { return !VoteCounts(s_, voter); });
     return absl::StrCat(
         "It requested votes ", SpanText(now_ - e.request->at), " ago, in epoch ", e.epoch.value,
-        ", and has ", e.votes, " of ", s_.quorum(),
+        ", and has ", e.votes - void_votes, " of ", s_.quorum(),
         e.reason == CantFailover::kExpired ? ". It will retry within four node timeouts." : ".");
   }
 

@@ -295,6 +295,7 @@ void BeginLease(Turn& t) {
   AddFence(s, s.myself, s.peers.facts(s.myself).config_epoch);
   leases.needed = NeedsLease(t);
   leases.wait_ms = 0;
+  leases.blocked_since = kLongAgo;
   leases.begin = leases.end = kLongAgo;
   if (leases.succession) return BeginSuccession(t);
   ExtendTo(s, t.ms, &leases.end);

@@ -113,7 +113,7 @@ std::string FailoverText(const NamedEvent& w) {
       return StrCat("Re-elected in epoch ", w.event.epoch.value, " with ", w.event.value, " votes");
     case EventType::kStandstill:
       return StrCat("Standstill: ", w.event.subject.valid() ? w.subject : "another node",
-                    " may be serving this node's slots, and too few primaries are reachable to "
+                    " may be serving this node's slots, and too few primaries can vote to "
                     "rule that out. If it is down, send CLUSTER FAILOVER TAKEOVER to this node");
     case EventType::kReplicaMigrated:
       return StrCat("Migrating to the orphaned primary ", w.subject, WithOther(w, " from "));

@@ -16,6 +16,10 @@ void FitReplica::OnEvent(Instant at, NodeIndex node, const Event& event) {
     const NodeIndex primary = probe().IndexOf(event.subject);
     if (primary != NodeIndex{} && probe().live(primary)) in_sync_[node.value] = at;
   }
+  // A majority has accepted its data. Only a fence can delay the promotion, which does not age it.
+  const bool majority =
+      event.type == EventType::kVoteReceived && event.value > probe().size(node) / 2;
+  if (majority) in_sync_[node.value] = at;
   const bool by_itself = event.type == EventType::kElectionStarted && event.value == 0;
   if (!by_itself) return;
   const ClusterOptions& options = probe().options(node);

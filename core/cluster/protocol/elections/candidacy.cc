@@ -26,6 +26,13 @@ NodeKey LiveRival(const Turn& t, NodeKey voter) {
   return rival.valid() && s.peers.IsReplica(rival) && IsResponsive(t, rival) ? rival : kNoKey;
 }
 
+bool RespondsSince(Turn& t, NodeKey node, MonoMs since) {
+  if (since == kLongAgo) return IsResponsive(t, node);
+  if (t.s.peers.data_received_ms(node) >= since) return !t.s.peers.Refuses(node);
+  Probe(t, node, signal_bit::kBrief);
+  return false;
+}
+
 }  // namespace
 
 bool IsResponsive(const Turn& t, NodeKey node) {
@@ -39,25 +46,21 @@ uint32_t CountResponsiveVoters(Turn& t, MonoMs since) {
   since = std::max(since, t.ms - LeaseMs(s) / 2);
   uint32_t count = 0;
   for (const NodeKey node : s.peers.order()) {
-    if (node == s.myself || !s.peers.IsVoting(node)) continue;
-    if (s.peers.data_received_ms(node) < since) {
-      Probe(t, node, signal_bit::kBrief);
-    } else if (!s.peers.Refuses(node)) {
-      ++count;
-    }
+    if (node != s.myself && s.peers.IsVoting(node) && RespondsSince(t, node, since)) ++count;
   }
   return count;
 }
 
-bool HandoverCanFinish(Turn& t) {
+bool HandoverCanFinish(Turn& t, MonoMs since) {
   const State& s = t.s;
   if (!s.rules.leases || !s.rules.binding_votes || HasVoterWithoutLeases(s)) return true;
   uint32_t own_votes = 0;
   uint32_t other_votes = 0;
   bool whole_shard = true;
   for (const NodeKey node : s.peers.order()) {
-    const bool responds = node == s.myself || IsResponsive(t, node);
     const bool member = s.SameShard(node, s.myself);
+    if (!member && !s.peers.IsVoting(node)) continue;
+    const bool responds = node == s.myself || RespondsSince(t, node, since);
     if (responds && s.peers.IsVoting(node)) ++(member ? own_votes : other_votes);
     if (member && !responds && !s.peers.Refuses(node)) whole_shard = false;
   }

@@ -57,6 +57,8 @@ bool DataTooOld(const Turn& t) {
   if (s.rules.bugs.Has(Bug::kDataAgeIgnored)) return false;
   if (s.options.replica_validity_factor == 0) return false;
   int64_t age_ms = (t.now.mono - s.data.data_fresh).us / 1000000 * 1000;
+  // Without fences it would have won by now, so a standstill must not disqualify it.
+  if (s.data.data_fresh.us > kLongAgo / 2) age_ms = std::min(age_ms, t.ms - s.leases.blocked_since);
   if (age_ms > s.timeout_ms()) age_ms -= s.timeout_ms();
   return age_ms > s.options.repl_ping_replica_period.ms() +
                       s.timeout_ms() * s.options.replica_validity_factor;
@@ -241,6 +243,7 @@ void DelayRetry(Turn& t) {
 // Binding votes are not kept for later, as they fence the primary.
 void StandDown(Turn& t, CantFailover reason) {
   if (IsCandidate(t.s)) t.s.election.plan.reset();
+  if (t.s.i_am_replica()) t.s.leases.blocked_since = kLongAgo;
   Cant(t, reason);
 }
 
@@ -281,7 +284,10 @@ void AdvanceElection(Turn& t) {
     RequestVotes(t);
     return;
   }
-  if (!HasVotes(t, VotesToWin(s))) return AwaitVotes(t);
+  if (!HasVotes(t, VotesToWin(s))) {
+    if (e.votes >= s.quorum() && !manual) s.leases.blocked_since = e.request->at;
+    return AwaitVotes(t);
+  }
   t.Event({.type = EventType::kElectionWon,
            .subject = s.my_primary(),
            .epoch = e.epoch,

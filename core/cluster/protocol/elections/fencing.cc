@@ -54,9 +54,13 @@ void NoteSupport(State& s, NodeKey sender, const Header& header) {
 
 // A header from before the election has a lower current epoch.
 bool NoteWithdrawal(State& s, NodeKey sender, const Header& header) {
-  if (!header.replicaof.valid() || header.HasStatus(status_bit::kCandidate)) return false;
+  const bool primary = !header.replicaof.valid();
+  if (header.HasStatus(status_bit::kCandidate) || (primary && header.slots->count() > 0))
+    return false;
   for (const Fence& fence : FencesOfShard(s, sender)) {
     if (fence.withdrawn || fence.epoch > header.current_epoch) continue;
+    // CLUSTER RESET leaves a primary without slots, whose epoch shows whether it had won.
+    if (primary && header.config_epoch >= fence.epoch) continue;
     if (fence.candidate != Fingerprint(s.peers.name(sender))) continue;
     std::vector<Fence> update = {{fence.shard, fence.candidate, fence.epoch, /*withdrawn=*/true}};
     // The sender may have won and been replaced since, so its predecessor must stay fenced.

@@ -26,11 +26,19 @@ void BecomeReady(Turn& t) {
   t.Todo(todo::kElection);
 }
 
+// Votes for a failover that cannot finish would fence the primary for nothing.
+bool ConfirmHandover(Turn& t) {
+  const MonoMs started = t.s.manual_failover.end - t.s.options.manual_failover_timeout.ms();
+  return HandoverCanFinish(t, started);
+}
+
 // DEVIATION: the releases pause the primary's clients even if no quorum is left.
 void RequestPause(Turn& t) {
   t.s.manual_failover.deferred = !HandoverCanFinish(t);
   if (t.s.manual_failover.deferred || !t.s.my_primary().valid()) return;
   SendTo(t, t.s.my_primary(), MakeBare(t, MessageType::kMfStart, 0));
+  // The voters answer while the primary pauses.
+  ConfirmHandover(t);
 }
 
 // The pause ends by itself if the cron does not run, so it has to outlast the lease.
@@ -132,11 +140,12 @@ void HandleFailoverSignals(Turn& t, NodeKey sender, const Header& ping) {
   if (!sender.valid() || sender != s.my_primary() || mf.forced) return;
   if (ping.Signals(signal_bit::kTakeOver)) {
     if (mf.can_start || s.options.replica_no_failover) return;
-    mf = {.end = t.ms + s.options.manual_failover_timeout.ms(),
-          .replica = kNoKey,
-          .primary_offset = s.data.repl_offset};
-    t.Event({.type = EventType::kManualFailoverStarted, .subject = sender});
-    return BecomeReady(t);
+    if (!mf.active() || mf.primary_offset < 0) {
+      mf = {.end = t.ms + s.options.manual_failover_timeout.ms(), .replica = kNoKey};
+      t.Event({.type = EventType::kManualFailoverStarted, .subject = sender});
+    }
+    mf.primary_offset = s.data.repl_offset;
+    return ManualFailoverStep(t);
   }
   if (!ping.Signals(signal_bit::kResuming) || !mf.active()) return;
   // The failover stays open, as the primary may pause again for a new MFSTART.
@@ -150,7 +159,7 @@ void ManualFailoverStep(Turn& t) {
   if (mf.deferred) RequestPause(t);
   if (!mf.active() || mf.can_start || mf.primary_offset < 0) return;
   if (mf.primary_offset == 0 && t.s.rules.bugs.Has(Bug::kPausedOffsetUnknown)) return;
-  if (t.s.data.repl_offset == mf.primary_offset) {
+  if (t.s.data.repl_offset == mf.primary_offset && ConfirmHandover(t)) {
     BecomeReady(t);
   } else {
     t.Todo(todo::kManualFailover);  // looked at again in every batch

@@ -87,6 +87,19 @@ TEST(FencingTest, AWinnerThatWasReplacedDoesNotReleaseItsPredecessor) {
   EXPECT_FALSE(x.Grants(x.a));
 }
 
+TEST(FencingTest, ACandidateThatIsResetWithdrawsUnlessItHadWon) {
+  for (const uint64_t epoch : {0, 4}) {
+    Bound x(Shards::kVoter);
+    x.VoteFor(x.r, 4);
+    x.c.Deliver(x.r, MessageType::kPong, [&](Message* m) {
+      m->header.replicaof = kNoKey;
+      m->header.slots = x.c.tables().pool.slot_sets().empty();
+      m->header.config_epoch = {epoch};
+    });
+    EXPECT_EQ(x.Grants(x.a), epoch == 0);
+  }
+}
+
 TEST(FencingTest, AFenceIsDeletedOnlyWhenTheWholeShardFollows) {
   Bound x(Shards::kVoter);
   x.Promote(x.r, 4);
@@ -180,6 +193,16 @@ TEST(CandidacyTest, APlannedFailoverPausesNoClientWhileNoQuorumResponds) {
   x.Signal(x.b, MessageType::kPong, 0);
   x.Run(Seconds(1), {x.a, x.b});
   EXPECT_EQ(x.c.Sends(MessageType::kMfStart).size(), 1u);
+}
+
+TEST(CandidacyTest, AHandoverRequestsNoVotesBeforeAQuorumHasAnswered) {
+  Bound x(Shards::kReplica);
+  x.c.Advance(Millis(100));
+  x.Signal(x.a, MessageType::kPing, signal_bit::kTakeOver);
+  x.Run(Seconds(1), {x.a});
+  EXPECT_FALSE(x.c.HasEvent(EventType::kElectionStarted));
+  x.Signal(x.b, MessageType::kPong, 0);
+  EXPECT_TRUE(x.c.HasEvent(EventType::kElectionStarted));
 }
 
 TEST(CandidacyTest, TheWaitIsSavedUntilItEnds) {
