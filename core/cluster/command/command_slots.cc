@@ -285,6 +285,19 @@ CommandReply TakeSlotsCommand(CommandCall& call) {
   return CommandReply::Ok();
 }
 
+CommandReply SyncSlotsCommand(CommandCall& call) {
+  if (!call.Is(1, "inquire") && !call.Is(1, "outbid")) return TakeSlotsCommand(call);
+  const NodeKey target = FindLastingNode(call.t.s, call.word(2));
+  if (!target.valid()) return UnknownNode(call.word(2));
+  if (!ShouldOutbid(call.t, target)) return CommandReply::Error("The claim cannot be outbid");
+  if (call.Is(1, "inquire")) {
+    InquireAboutClaim(call.t, target);
+  } else if (!OutbidClaim(call.t, target)) {
+    return CommandReply::Error(std::string(kEpochRequested));
+  }
+  return CommandReply::Ok();
+}
+
 CommandReply CountKeysInSlotCommand(CommandCall& call) {
   int64_t slot = 0;
   if (!ParseInteger(call.word(1), &slot)) {

@@ -74,7 +74,7 @@ constexpr CommandEntry kTable[] = {
     {"slot-stats", -4, NoDataPlane, "", ""},
     {"sync", 3, NoDataPlane, "SYNC (ENABLE|DISABLE)",
      "Turn synchronous replication on or off for the shard of this primary."},
-    {"syncslots", -3, TakeSlotsCommand, "", ""},
+    {"syncslots", -3, SyncSlotsCommand, "", ""},
 };
 
 }  // namespace

@@ -88,9 +88,11 @@ CommandReply KeySlotCommand(CommandCall& call);
 CommandReply CountFailureReportsCommand(CommandCall& call);
 CommandReply ExplainCommand(CommandCall& call);
 CommandReply SaveConfigCommand(CommandCall& call);
-// SYNCSLOTS TAKE <source> <first> <last> ...: claims slots whose keys have all arrived. Only the
-// data side says it; a client's SYNCSLOTS ends there.
+// SYNCSLOTS TAKE <source> <first> <last> ...: claims slots whose keys have all arrived.
 CommandReply TakeSlotsCommand(CommandCall& call);
+// Runs that, or SYNCSLOTS (INQUIRE|OUTBID) <target>, the two steps by which a source voids a claim
+// that has not arrived. Only the data side sends these; a client's SYNCSLOTS ends there.
+CommandReply SyncSlotsCommand(CommandCall& call);
 // Refuses commands that need keys, which the core does not have.
 CommandReply NoDataPlane(CommandCall& call);
 

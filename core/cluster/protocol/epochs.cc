@@ -40,11 +40,17 @@ bool EndsCollision(const State& s, NodeKey sender, const Header& header) {
 
 }  // namespace
 
-bool TakeNextEpoch(Turn& t) {
+bool SkipEpoch(Turn& t) {
   if (t.s.current_epoch.value == UINT64_MAX) return false;
   SetCurrentEpoch(t, {t.s.current_epoch.value + 1});
+  t.Todo(todo::kSaveFsync);
+  return true;
+}
+
+bool TakeNextEpoch(Turn& t) {
+  if (!SkipEpoch(t)) return false;
   SetConfigEpoch(t, t.s.myself, t.s.current_epoch);
-  t.Todo(todo::kSaveFsync | (t.s.rules.bump_broadcasts ? todo::kBroadcastPong : 0));
+  if (t.s.rules.bump_broadcasts) t.Todo(todo::kBroadcastPong);
   return true;
 }
 

@@ -19,6 +19,8 @@ void SetConfigEpoch(Turn& t, NodeKey node, Epoch epoch);
 Epoch MaxEpoch(const State& s);
 // Takes currentEpoch + 1 as this node's config epoch. False when no epoch is left.
 bool TakeNextEpoch(Turn& t);
+// Advances currentEpoch without taking it. False when no epoch is left.
+bool SkipEpoch(Turn& t);
 bool HasHighestEpoch(const State& s);
 // Raises this node's config epoch above all others without asking anybody. False when it is the
 // highest already.

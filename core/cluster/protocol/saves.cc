@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "core/cluster/protocol/elections/manual_failover.h"
+#include "core/cluster/protocol/epoch_request.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/links.h"
@@ -146,6 +147,18 @@ void AskForHandover(Turn& t) {
   SendTo(t, chosen, MakeBare(t, MessageType::kMfStart, 0));
 }
 
+// A target that withdraws its claim closes its links and stays silent. A partition ends a link too,
+// but only by keepalive after a long silence, or when it heals, and then the claim follows.
+bool HasWithdrawn(const Turn& t, NodeKey target) {
+  constexpr int64_t kKeepaliveMs = 30000;
+  const State& s = t.s;
+  if (!s.peers.KnowsLeases(target) || s.peers.HasInLink(target)) return false;
+  const MonoMs closed = s.peers.in_link_freed_ms(target);
+  const int64_t silence_ms = closed - s.peers.data_received_ms(target);
+  return silence_ms >= 0 && silence_ms < std::min(s.timeout_ms() * 3 / 2, kKeepaliveMs) &&
+         t.ms - closed >= ClaimTimeoutMs(s);
+}
+
 }  // namespace
 
 void NoteGainedSlots(Turn& t, const SlotSet& slots) {
@@ -165,6 +178,39 @@ void NoteGainedSlots(Turn& t, const SlotSet& slots) {
 void ImportSlots(Turn& t, const SlotSet& slots, NodeKey source) {
   GiveSlots(t, slots, t.s.myself);
   if (TracksClaims(t.s)) AddUnsavedClaim(t, ClaimKind::kImport, slots, source);
+}
+
+// A target that is merely unreachable may be serving the slots, and would lose those writes.
+bool ShouldOutbid(const Turn& t, NodeKey target) {
+  const State& s = t.s;
+  if (s.rules.bugs.Has(Bug::kLateClaimStands)) return false;
+  // An epoch that cannot be saved would silence this node, and become a late claim itself.
+  const MonoMs pending = s.saves.pending_since;
+  if (CannotSave(s) || (pending != kLongAgo && t.ms - pending > ClaimTimeoutMs(s))) return false;
+  return s.i_am_voting() && (s.peers.Refuses(target) || HasWithdrawn(t, target));
+}
+
+void InquireAboutClaim(Turn& t, NodeKey target) {
+  // The claim may have the next epoch. Skipping it also makes MayTakeEpoch wait for new answers.
+  SkipEpoch(t);
+  RequestEpoch(t);
+  for (const NodeKey node : t.s.peers.order()) {
+    if (t.s.SameShard(node, target)) Probe(t, node, 0);
+  }
+}
+
+bool OutbidClaim(Turn& t, NodeKey target) {
+  const State& s = t.s;
+  if (!MayTakeEpoch(t)) {
+    RequestEpoch(t);
+    return false;
+  }
+  // A replica may be the only node that has the claim, and writes that the target made under it.
+  const auto owes_answer = [&](NodeKey node) {
+    return node != target && s.SameShard(node, target) && !s.peers.Refuses(node) &&
+           (s.peers.PingPending(node) || !s.peers.HasInLink(node));
+  };
+  return std::ranges::none_of(s.peers.order(), owes_answer) && TakeNextEpoch(t);
 }
 
 bool IgnoresFailedSaves(const State& s) {

@@ -15,6 +15,14 @@ void NoteGainedSlots(Turn& t, const SlotSet& slots);
 // in time. REQUIRES: a new config epoch holds this node's messages back.
 void ImportSlots(Turn& t, const SlotSet& slots, NodeKey source);
 
+// The source of an atomic migration has waited in vain for the claim of `target`, which may be in
+// its nodes.conf all the same. True when the source should take a higher epoch than that claim's.
+bool ShouldOutbid(const Turn& t, NodeKey target);
+// Pings the voters and the target's shard. A node that has heard the claim responds with an UPDATE.
+void InquireAboutClaim(Turn& t, NodeKey target);
+// Takes that epoch. False while answers are missing. REQUIRES: InquireAboutClaim came first.
+bool OutbidClaim(Turn& t, NodeKey target);
+
 // True when what waits for a save goes on even if that fails.
 bool IgnoresFailedSaves(const State& s);
 void RequestSave(Turn& t, const Persist& persist);

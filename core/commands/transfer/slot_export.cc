@@ -10,11 +10,13 @@
 
 namespace gossamer {
 
-SlotExport::SlotExport(SlotMigrations::Ref migration, DataState* data, CommandHost* host)
+SlotExport::SlotExport(SlotMigrations::Ref migration, DataState* data, CommandHost* host,
+                       bool outbids)
     : migration_(std::move(migration)),
       data_(*data),
       host_(*host),
       options_(data->migrations.options()),
+      outbids_(outbids),
       heard_(data->now.mono) {}
 
 void SlotExport::Fail(std::string_view why) {
@@ -154,12 +156,35 @@ void SlotExport::CheckTime() {
   // The claim may have come in time, and wait behind the long command that let the time pass.
   if (std::exchange(requested_, false)) {
     migration_->deadline = data_.now.mono + Seconds(1);
+    if (outbids_ && RunSyncSlots("INQUIRE").ok()) inquired_ = data_.now.mono;
     return;
   }
-  migration_->message =
-      "Unpaused before migration completed: writes will be lost if the target's claim still "
-      "arrives";
+  GiveUp();
+}
+
+// The epoch is taken during the pause or never, as the target may be back and serving later.
+void SlotExport::GiveUp() {
+  // A new epoch would also beat the claim that this node has granted to another target.
+  const auto granted_elsewhere = [this](const SlotMigration& other) {
+    return other.state == MigrationState::kGranted && other.target != migration_->target;
+  };
+  bool outbid = false;
+  if (inquired_ && data_.migrations.Find(granted_elsewhere) == nullptr) {
+    const CommandReply reply = RunSyncSlots("OUTBID");
+    if (migration_->over()) return;
+    if (reply.text.ends_with(kEpochRequested) && data_.now.mono - *inquired_ < Seconds(2)) return;
+    outbid = reply.ok();
+  }
+  migration_->message = "Unpaused before migration completed: ";
+  migration_->message += outbid ? "the source keeps the slots with a new config epoch"
+                                : "writes will be lost if the target's claim still arrives";
   Enter(migration_->cancelled ? MigrationState::kCancelled : MigrationState::kFailed);
+}
+
+CommandReply SlotExport::RunSyncSlots(const char* step) {
+  ClusterCommand command;
+  command.words = {"SYNCSLOTS", step, migration_->target};
+  return host_.RunCluster(command, {});
 }
 
 bool SlotExport::copies() const {

@@ -31,8 +31,9 @@ namespace gossamer {
 
 class SlotExport {
  public:
-  // Both pointers outlive the export.
-  SlotExport(SlotMigrations::Ref migration, DataState* data, CommandHost* host);
+  // Both pointers outlive the export. `outbids`: it tries to void a claim that does not arrive.
+  SlotExport(SlotMigrations::Ref migration, DataState* data, CommandHost* host,
+             bool outbids = false);
 
   void OnConnected();
   // Takes bytes of the target, which are not trusted.
@@ -66,6 +67,8 @@ class SlotExport {
   void AwaitHandover();
   void CheckOwner();
   void CheckTime();
+  void GiveUp();
+  CommandReply RunSyncSlots(const char* step);
   void Copy(size_t keys);
   void Pause(MigrationState state);
   bool MayGrant() const;
@@ -74,6 +77,7 @@ class SlotExport {
   DataState& data_;
   CommandHost& host_;
   const MigrationOptions& options_;
+  const bool outbids_;
   std::optional<SlotCopier> copier_;
   std::string out_;
   size_t sent_ = 0;       // of these
@@ -82,7 +86,8 @@ class SlotExport {
   CommandStream messages_;
   size_t message_bytes_ = 0;  // since the last whole one
   Instant heard_;
-  bool requested_ = false;  // the target has asked for the slots
+  std::optional<Instant> inquired_;  // when other nodes were asked about the missing claim
+  bool requested_ = false;           // the target has asked for the slots
   bool lost_ = false;
 };
 

@@ -6,18 +6,29 @@
 #include <vector>
 
 #include "core/base/strings.h"
+#include "core/cluster/cluster_node.h"
 #include "core/commands/dispatch/slot_import.h"
 #include "core/commands/transfer/slot_export.h"
 #include "core/node/persistence/dump_pace.h"
 
 namespace gossamer::server {
+namespace {
+
+bool OutbidsClaims(const Environment& env) {
+  bool outbids = false;
+  env.member->Inspect(
+      [&](const ClusterNode& node) { outbids = node.state().rules.claims_need_disk; });
+  return outbids;
+}
+
+}  // namespace
 
 // A Link carries the bytes of one export.
 class MigrationHost::Link final : private OutboundLink::Owner {
  public:
   Link(const SlotMigrations::Ref& migration, MigrationHost* owner)
       : owner_(*owner),
-        export_(migration, &owner->data_, owner->host_),
+        export_(migration, &owner->data_, owner->host_, OutbidsClaims(owner->env_)),
         link_(owner->env_.dialer.NewLink(this)) {}
 
   const SlotExport& slot_export() const { return export_; }
