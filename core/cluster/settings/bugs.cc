@@ -397,7 +397,6 @@ constexpr Switch kSwitches[] = {
     {Bug::kRestartConfirmsSuccessor, &Rules::binding_votes, false},
     {Bug::kSlotCommandsUnsynced, &Rules::claims_need_disk, false},
     {Bug::kClaimsBeforeDisk, &Rules::claims_need_disk, false},
-    {Bug::kAnswersDropped, &Rules::claims_need_disk, false},
     {Bug::kEmptyClaimBelieved, &Rules::rings_heal, false},
     {Bug::kOldClaimsWin, &Rules::rings_heal, false},
 };
