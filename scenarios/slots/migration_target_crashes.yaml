@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # Node 1 is killed when its claim to the slots of an atomic migration is in nodes.conf but has not
-# been sent. Node 0 waits 11 s for the claim and then serves the slots again. Node 1 announces the
+# been sent. Node 0 finds that it is gone, and serves the slots again. Node 1 announces the
 # claim when it restarts, so node 0 needs a higher epoch by then.
 #
 # Fails with: late-claim-stands

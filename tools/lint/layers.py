@@ -279,7 +279,7 @@ def folder_problem(folder: str, has_sources: bool, build_text: str) -> str | Non
     tree, _, name = folder.partition("/")
     parent = parent_of(folder)
     known = name in FOLDERS[tree] if parent is None else tier_of(folder, parent) is not None
-    if has_sources and not known:
+    if has_sources and not known and folder not in PARTS_OF_PARENT:
         return "this folder is not in the table of folders (tools/lint/layers.py)"
     base = re.escape(os.path.basename(folder))
     if re.search(rf"(?<![\w./-]){base}(?![\w.-])", re.sub(r"#[^\n]*", "", build_text)) is None:

@@ -95,7 +95,7 @@ struct Leases {
   Fences fences = {};
   uint64_t applied_fences = 0;  // the digest for which the grants of fenced voters were dropped
   std::vector<NodeKey> peers_without_fences = {};  // but with leases; sorted
-  MonoMs blocked_since = kLongAgo;  // since when this primary has been fenced or provisional
+  MonoMs blocked_since = kLongAgo;  // as a primary, or by a fence in its last election
   bool standstill_reported = false;
   int64_t wait_ms = 0;  // what was left until `begin` at the last check, for nodes.conf
   // Of a replica: its primary has not been seen with a lease, so an earlier one may still serve.

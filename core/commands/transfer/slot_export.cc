@@ -151,33 +151,36 @@ void SlotExport::CheckOwner() {
 
 void SlotExport::CheckTime() {
   if (data_.now.mono - heard_ > options_.silence) Fail(kMigrationSilent);
-  if (data_.now.mono < migration_->deadline) return;
+  if (state() == MigrationState::kGranted && outbids_) TryToOutbid();
+  if (migration_->over() || data_.now.mono < migration_->deadline) return;
   if (state() != MigrationState::kGranted) return Fail("Timed out before streaming completed");
   // The claim may have come in time, and wait behind the long command that let the time pass.
   if (std::exchange(requested_, false)) {
     migration_->deadline = data_.now.mono + Seconds(1);
-    if (outbids_ && RunSyncSlots("INQUIRE").ok()) inquired_ = data_.now.mono;
     return;
   }
-  GiveUp();
+  GiveUp("writes will be lost if the target's claim still arrives");
 }
 
-// The epoch is taken during the pause or never, as the target may be back and serving later.
-void SlotExport::GiveUp() {
+// The epoch is taken during the pause or never, as the target may be back and serving later. It is
+// taken early, because a target that restarts without its data would claim the slots empty.
+void SlotExport::TryToOutbid() {
+  constexpr Duration kAttemptPeriod = Millis(250);
+  if (data_.now.mono < std::max(attempted_, heard_) + kAttemptPeriod) return;
+  attempted_ = data_.now.mono;
   // A new epoch would also beat the claim that this node has granted to another target.
   const auto granted_elsewhere = [this](const SlotMigration& other) {
     return other.state == MigrationState::kGranted && other.target != migration_->target;
   };
-  bool outbid = false;
-  if (inquired_ && data_.migrations.Find(granted_elsewhere) == nullptr) {
-    const CommandReply reply = RunSyncSlots("OUTBID");
-    if (migration_->over()) return;
-    if (reply.text.ends_with(kEpochRequested) && data_.now.mono - *inquired_ < Seconds(2)) return;
-    outbid = reply.ok();
-  }
-  migration_->message = "Unpaused before migration completed: ";
-  migration_->message += outbid ? "the source keeps the slots with a new config epoch"
-                                : "writes will be lost if the target's claim still arrives";
+  if (data_.migrations.Find(granted_elsewhere) != nullptr) return;
+  const CommandReply reply = RunSyncSlots(inquired_ ? "OUTBID" : "INQUIRE");
+  if (migration_->over()) return;
+  if (inquired_ && reply.ok()) return GiveUp("the source keeps the slots with a new config epoch");
+  inquired_ = reply.ok() || reply.text.ends_with(kEpochRequested);
+}
+
+void SlotExport::GiveUp(std::string_view outcome) {
+  migration_->message = "Unpaused before migration completed: " + std::string(outcome);
   Enter(migration_->cancelled ? MigrationState::kCancelled : MigrationState::kFailed);
 }
 

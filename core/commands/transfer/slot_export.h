@@ -67,7 +67,8 @@ class SlotExport {
   void AwaitHandover();
   void CheckOwner();
   void CheckTime();
-  void GiveUp();
+  void TryToOutbid();
+  void GiveUp(std::string_view outcome);
   CommandReply RunSyncSlots(const char* step);
   void Copy(size_t keys);
   void Pause(MigrationState state);
@@ -86,8 +87,9 @@ class SlotExport {
   CommandStream messages_;
   size_t message_bytes_ = 0;  // since the last whole one
   Instant heard_;
-  std::optional<Instant> inquired_;  // when other nodes were asked about the missing claim
-  bool requested_ = false;           // the target has asked for the slots
+  Instant attempted_;       // to outbid
+  bool inquired_ = false;   // other nodes were asked about the missing claim
+  bool requested_ = false;  // the target has asked for the slots
   bool lost_ = false;
 };
 

@@ -244,7 +244,7 @@ TEST(PcapWriterTest, TheFilterHidesNodesTypesAndTimes) {
   const std::vector<Frame> frames = FramesOf(Capture(Killed(), votes).file);
   ASSERT_FALSE(frames.empty());
   for (const Frame& frame : frames) {
-    EXPECT_EQ(frame.payload.size(), kHeaderBytes + FENCE);
+    EXPECT_EQ(frame.payload.size(), kHeaderBytes + 25) << "a vote with one fence";
     EXPECT_EQ(frame.sequence, 1u) << "what is hidden takes no sequence numbers";
     EXPECT_GE(frame.ns, 5'000'000'000);
     EXPECT_LE(frame.ns, 9'000'000'000);
