@@ -14,7 +14,7 @@
 version: 1
 name: everybody_alone
 about: All nodes are isolated and stop serving. Healing the partition briefly marks live nodes FAIL.
-seed: 1
+seed: 2
 cluster:
   shards: 6
   replicas_per_shard: 1

@@ -9,7 +9,7 @@
 version: 1
 name: overtaken_replica
 about: A node pings a replica that appears to replicate another replica.
-seed: 21
+seed: 101
 cluster:
   shards: 7
   replicas_per_shard: 3

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/cluster/protocol/cron.h"
-#include "core/cluster/protocol/elections/fencing.h"
 #include "core/cluster/protocol/lease.h"
 
 namespace gossamer {
@@ -25,13 +24,6 @@ bool IsSilent(const Turn& t) {
   const State& s = t.s;
   return s.claim_ticket.value != 0 && t.ms - s.claim_since + kCronPeriodMs > s.timeout_ms() &&
          !s.rules.bugs.Has(Bug::kSilentClaimantServes);
-}
-
-// The delay lets a primary hear of a successor. DEVIATION: a new lease shows that there is none.
-int64_t RejoinDelayMs(const State& s) {
-  const bool renewed = s.leases.needed && s.leases.end - LeaseMs(s) > s.health.minority;
-  if (renewed && !HasVoterWithoutLeases(s)) return kMinRejoinDelayMs;
-  return std::clamp(s.timeout_ms(), kMinRejoinDelayMs, kMaxRejoinDelayMs);
 }
 
 }  // namespace
@@ -75,7 +67,8 @@ void UpdateClusterState(Turn& t) {
     h.reason = reason;
     return;
   }
-  if (ok && s.i_am_primary() && !has_term && t.ms - h.minority < RejoinDelayMs(s)) return;
+  const int64_t rejoin_delay = std::clamp(s.timeout_ms(), kMinRejoinDelayMs, kMaxRejoinDelayMs);
+  if (ok && s.i_am_primary() && !has_term && t.ms - h.minority < rejoin_delay) return;
   h.ok = ok;
   h.reason = reason;
   t.Event({.type = EventType::kStateChanged, .reason = reason, .value = ok ? 1 : 0});
