@@ -52,7 +52,7 @@ class LostCandidateTest(Shard):
         """The replica gets votes but never sees them, and is killed together with `voters`."""
         auth_ack = 6
         self.replica("DEBUG", "DROP-CLUSTER-PACKET-FILTER", auth_ack)
-        self.replica("CONFIG", "SET", "cluster-manual-failover-timeout", 600_000)
+        self.primary("CONFIG", "SET", "cluster-manual-failover-timeout", 5000)
         self.replica("CLUSTER", "FAILOVER")
         until(lambda: "It is fenced" in self.primary("CLUSTER", "EXPLAIN"), "the primary's vote")
         for server in (self.replica, *voters):

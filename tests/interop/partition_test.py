@@ -51,10 +51,8 @@ class PartitionTest(case.Case):
     def check_one_owner_each(self, six):
         until_agree(six, "agreement after the heal")
         until_ok(six)
-        first = owners(six[0])
-        self.assertEqual(len(first), 16384)
-        for server in six[1:]:
-            self.assertEqual(owners(server), first)
+        # A message from before the heal can arrive late, and makes Redis unassign slots for a moment.
+        until(lambda: len(first := owners(six[0])) == 16384 and all(owners(s) == first for s in six[1:]), "one owner of every slot")
 
     def test_our_primary_alone_stops_and_steps_down(self):
         six = self.cluster()

@@ -17,6 +17,7 @@ local PREFIX = 8 -- enough to know the length
 local LIGHT_HEADER = 16
 local HEADER = 2256
 local GOSSIP = 104
+local FENCE = 25
 local NAME = 40
 local IP = 46
 local SLOT_BYTES = 2048
@@ -85,7 +86,17 @@ named("bool", "status.elected", "Config epoch was won by election", 8, nil, 0x01
 named("bool", "status.unconfirmed", "Voter may have been replaced", 8, nil, 0x02)
 named("bool", "status.empty", "Replica is empty", 8, nil, 0x04)
 named("bool", "status.unsynced", "Replica has no data of its primary", 8, nil, 0x08)
+named("bool", "status.fences", "Supports fences", 8, nil, 0x20)
+named("bool", "status.candidate", "Collects binding votes", 8, nil, 0x40)
+named("bool", "status.blocked", "Receiver is to withdraw", 8, nil, 0x80)
 named("uint8", "signals.number", "Request for a lease, or what is left of one")
+
+named("uint64", "fences_digest", "Digest of the sender's fences", base.HEX)
+named("none", "fence", "Fence")
+named("uint64", "fence.shard", "Hash of the shard ID", base.HEX)
+named("uint64", "fence.candidate", "Hash of the candidate's ID", base.HEX)
+named("uint64", "fence.epoch", "Epoch")
+named("bool", "fence.withdrawn", "Withdrawn")
 
 named("none", "gossip", "Gossip")
 named("string", "gossip.node", "Node")
@@ -402,9 +413,25 @@ local function header(tvb, tree)
   signals:add(f["signals.number"], tvb(2254, 1))
   tree:add(f.lease_ms, tvb(2228, 4))
   local status = tree:add(f.status, tvb(2232, 1))
-  for _, name in ipairs({ "elected", "unconfirmed", "empty", "unsynced" }) do
+  for _, name in ipairs({ "elected", "unconfirmed", "empty", "unsynced", "fences", "candidate", "blocked" }) do
     status:add(f["status." .. name], tvb(2232, 1))
   end
+end
+
+-- Fences follow the body, which ends at `at`. Returns how long the message should be.
+local function fences(tvb, tree, at)
+  if not has(tvb(2255, 1):uint(), 0x01) or not has(tvb(2232, 1):uint(), 0x20) then return at end
+  tree:add(f.fences_digest, tvb(2233, 8))
+  local total = at + FENCE * tvb(2226, 2):uint()
+  if total > tvb:len() then return total end
+  for first = at, total - 1, FENCE do
+    local item = tree:add(f.fence, tvb(first, FENCE))
+    item:add(f["fence.shard"], tvb(first, 8))
+    item:add(f["fence.candidate"], tvb(first + 8, 8))
+    item:add(f["fence.epoch"], tvb(first + 16, 8))
+    item:add(f["fence.withdrawn"], tvb(first + 24, 1))
+  end
+  return total
 end
 
 local shown = 0 -- messages of the frame at hand
@@ -455,6 +482,7 @@ local function message(tvb, pinfo, tree)
     from = string.format(" from %s epoch=%s", short_name(tvb(40, NAME)), tostring(tvb(16, 8):uint64()))
   end
   local used, text = (BODIES[kind] or unknown)(tvb, pinfo, item, at)
+  if used and not light then used = fences(tvb, item, used) end
   if used ~= tvb:len() then length:add_proto_expert_info(bad_length) end
   tell(pinfo, name .. (light and " (light)" or "") .. from .. (text and " " .. text or ""))
   return tvb:len()
