@@ -17,7 +17,7 @@
 version: 1
 name: old_alarm
 about: Replicas exchange their offsets again when their primary fails a second time.
-seed: 46
+seed: 34
 cluster:
   shards: 3
   replicas_per_shard: 2
