@@ -367,7 +367,7 @@ void DescribeFields(Archive& a, Self& claim) {
 
 template <class Archive, MaybeConst<Saves> Self>
 void DescribeFields(Archive& a, Self& saves) {
-  a(saves.claims, saves.claims_version, saves.announced_epoch);
+  a(saves.claims, saves.claims_version);
   DescribeTime(a, saves.pending_since);
   DescribeTime(a, saves.failing_since);
   DescribeTime(a, saves.handover_asked);

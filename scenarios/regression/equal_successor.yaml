@@ -14,8 +14,7 @@ seed: 1
 cluster:
   shards: 4
   replicas_per_shard: 1
-  # With the default of 5s the stalled save would be overdue, and its epoch withdrawn.
-  config: {cluster-node-timeout: 1s, cluster-manual-failover-timeout: 60s}
+  config: {cluster-node-timeout: 1s}
 network: {latency: [200us, 40ms]}
 disk: {fsync: 200ms}
 duration: 107s

@@ -14,8 +14,7 @@ seed: 6405531
 cluster:
   shards: 3
   replicas_per_shard: 1
-  # With the default of 5s the stalled save would be overdue, and its epoch withdrawn.
-  config: {cluster-node-timeout: 1s, cluster-manual-failover-timeout: 60s}
+  config: {cluster-node-timeout: 1s}
 workload: {clients: 10, rate: 50, keys: 100, reads: 30%}
 duration: 104s
 timeline:

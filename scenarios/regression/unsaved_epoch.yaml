@@ -2,10 +2,10 @@
 # Six nodes with clients. Primary 1 receives a slot and takes epoch 4, but its disk stalls before it
 # can announce this. Its replica runs Valkey, is elected with the same epoch and serves for 11s.
 #
-# A primary whose epoch is not saved in time follows its successor. Otherwise it would win the
-# collision when its disk recovers, and undo the successor's writes.
+# The disk recovers while the two are partitioned. The old primary yields when they meet. If the
+# node IDs decided the collision, it would win and undo the successor's writes.
 #
-# Fails with: late-claim-stands
+# Fails with: V-969
 version: 1
 name: unsaved_epoch
 about: A primary that could not save its epoch follows a Valkey successor.
@@ -21,8 +21,8 @@ duration: 104s
 timeline:
   - {at: 20s, for: 13s, fault: disk-stall, target: {node: 1}}
   - {at: 20s, action: migrate-slots, target: {node: 2}, to: {node: 1}, slots: 10923}
+  - {at: 21s, for: 17s, fault: partition, between: [{node: 1}, {node: 4}]}
 expect:
   - {event: promoted, min: 1, max: 1}
-  - {event: claim-withdrawn, min: 1, max: 1}
   - {state: ok, by: end}
   - {invariant: all}

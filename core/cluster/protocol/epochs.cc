@@ -62,10 +62,7 @@ Ticket BatchTicket(Turn& t) {
 
 void SaveClaim(Turn& t) {
   if (t.s.rules.bugs.Has(Bug::kClaimsBeforeDisk)) return;
-  if (t.s.claim_ticket.value == 0) {
-    t.s.claim_since = t.ms;
-    t.s.saves.announced_epoch = t.s.peers.NodeEpoch(t.s.myself);
-  }
+  if (t.s.claim_ticket.value == 0) t.s.claim_since = t.ms;
   t.s.claim_ticket = BatchTicket(t);
 }
 

@@ -16,7 +16,6 @@
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/links.h"
 #include "core/cluster/protocol/roles.h"
-#include "core/cluster/protocol/saves.h"
 #include "core/cluster/protocol/slot_ownership.h"
 
 namespace gossamer {
@@ -234,7 +233,7 @@ void HandleHeartbeat(Turn& t, LinkId link, const LinkPeer& peer, NodeKey sender,
   ApplyClaimedSlots(t, sender, header, was_replica);
   if (s.rules.leases && sender == s.my_primary()) NotePrimaryLease(s, header);
   if (s.data_check) NoteReplicaStatus(s, sender, header);
-  if (!YieldsUnsavedEpoch(t, sender, header)) ResolveCollision(t, sender, header);
+  ResolveCollision(t, sender, header);
   ApplyGossip(t, sender, heartbeat);
   if (header.Signals(signal_bit::kAlarm)) HandleAlarm(t, sender);
   ApplyExtensions(t, sender, heartbeat);

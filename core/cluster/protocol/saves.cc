@@ -235,23 +235,6 @@ void ImportSlots(Turn& t, const SlotSet& slots, NodeKey source) {
   if (TracksClaims(t.s)) AddUnsavedClaim(t, ClaimKind::kImport, slots, source);
 }
 
-bool YieldsUnsavedEpoch(Turn& t, NodeKey sender, const Header& header) {
-  State& s = t.s;
-  if (s.claim_ticket.value == 0 || !TracksClaims(s) || !s.i_am_voting()) return false;
-  if (header.replicaof.valid() || header.config_epoch <= s.saves.announced_epoch) return false;
-  const SlotSet& mine = s.peers.facts(s.myself).slots->set();
-  SlotSet contested = mine;
-  contested &= header.slots->set();
-  if (contested.empty() || !s.SameShard(sender, s.myself)) return false;
-  const bool noted = std::ranges::any_of(s.saves.claims, [sender](const UnsavedClaim& claim) {
-    return claim.kind == ClaimKind::kPromotion && claim.former_owner == sender;
-  });
-  if (noted) return true;
-  s.saves.claims.push_back({ClaimKind::kPromotion, mine, sender, s.claim_ticket, s.claim_since});
-  ++s.saves.claims_version;
-  return true;
-}
-
 // A target that is merely unreachable may be serving the slots, and would lose those writes.
 bool ShouldOutbid(const Turn& t, NodeKey target) {
   const State& s = t.s;

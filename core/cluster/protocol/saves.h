@@ -22,11 +22,6 @@ void HoldSlotsUntilSaved(Turn& t);
 // in time. REQUIRES: a new config epoch holds this node's messages back.
 void ImportSlots(Turn& t, const SlotSet& slots, NodeKey source);
 
-// True if `sender` has replaced this primary, which keeps its slots only by an epoch that it has
-// not saved and so has not announced. It gives them up when that save is overdue, as the epoch
-// would otherwise undo all writes of the successor once the disk recovers.
-bool YieldsUnsavedEpoch(Turn& t, NodeKey sender, const Header& header);
-
 // The source of an atomic migration has waited in vain for the claim of `target`, which may be in
 // its nodes.conf all the same. True when the source should take a higher epoch than that claim's.
 bool ShouldOutbid(const Turn& t, NodeKey target);

@@ -81,8 +81,23 @@ bool YieldsToTerm(const State& s, NodeKey owner, NodeKey holder, Epoch epoch) {
          s.peers.Has(owner, flag::kPfail | flag::kFail);
 }
 
+// A replica can be elected in the epoch that its primary has taken but not yet announced. The tie
+// has to go to the replica, which has the newer writes. One that supports leases takes the next
+// epoch itself; Valkey and Redis would leave it to the node IDs.
+bool SucceedsMeInMyEpoch(const State& s, NodeKey sender, Epoch epoch) {
+  return s.rules.leases && !s.rules.bugs.Has(Bug::kReplacedWinsCollision) &&
+         !s.peers.KnowsLeases(sender) && s.i_am_primary() && !s.won_my_epoch() &&
+         s.SameShard(sender, s.myself) && s.peers.facts(s.myself).config_epoch == epoch;
+}
+
+// What lets a claim win against an owner with the same epoch.
+struct TieBreakers {
+  bool holds_term = false;
+  bool succeeds_me = false;
+};
+
 void CollectGains(Turn& t, NodeKey sender, Epoch epoch, const SlotSet& claimed, NodeKey current,
-                  bool holds_term, ClaimResult* result) {
+                  TieBreakers ties, ClaimResult* result) {
   State& s = t.s;
   const SlotSet& owned = s.peers.facts(sender).slots->set();
   SlotSet kept = claimed;
@@ -94,7 +109,8 @@ void CollectGains(Turn& t, NodeKey sender, Epoch epoch, const SlotSet& claimed, 
   result->gained &= s.slots.not_claiming();
   s.slots.ForEachOwner(others, [&](SlotRange range, NodeKey owner) {
     const bool newer = !owner.valid() || s.peers.facts(owner).config_epoch < epoch ||
-                       (holds_term && YieldsToTerm(s, owner, sender, epoch));
+                       (ties.holds_term && YieldsToTerm(s, owner, sender, epoch)) ||
+                       (ties.succeeds_me && owner == s.myself);
     if (newer || s.rules.bugs.Has(Bug::kOldClaimsWin)) result->gained.SetRange(range);
   });
   KeepImportedSlots(s, sender, epoch, &result->gained);
@@ -233,6 +249,27 @@ void LearnMissedSlots(Turn& t, const SlotUpdate& update) {
   t.Todo(todo::kSaveFsync | (elected ? todo::kBroadcastPong : 0));
 }
 
+void ApplyClaim(Turn& t, NodeKey sender, Epoch epoch, const SlotSetRef& claimed, TieBreakers ties) {
+  State& s = t.s;
+  if (sender == s.myself) return;
+  const NodeKey current = s.i_am_primary() ? s.myself : s.my_primary();
+  ClaimResult result;
+  CollectLosses(t, sender, epoch, claimed->set(), &result);
+  CollectGains(t, sender, epoch, claimed->set(), current, ties, &result);
+  const uint32_t gained = result.gained.count();
+  if (gained > 0) {
+    FenceReplacedOwner(s, sender, epoch, result.gained);
+    AssignSlots(t, result.gained, sender);
+    t.Event({.type = EventType::kSlotsChanged, .subject = sender, .epoch = epoch, .value = gained});
+    t.Todo(todo::kSaveFsync | todo::kUpdateState);
+  }
+  if (!result.taken_back.empty()) {
+    GiveSlots(t, result.taken_back, s.myself);
+    ClaimImportedSlots(t, result.taken_back, sender);
+  }
+  FollowNewOwner(t, sender, epoch, claimed, current, result);
+}
+
 }  // namespace
 
 void FollowOwnerOfMyShard(Turn& t, NodeKey owner) {
@@ -314,24 +351,7 @@ void CloseOpenSlots(Turn& t) {
 }
 
 void UpdateSlots(Turn& t, NodeKey sender, Epoch epoch, const SlotSetRef& claimed, bool holds_term) {
-  State& s = t.s;
-  if (sender == s.myself) return;
-  const NodeKey current = s.i_am_primary() ? s.myself : s.my_primary();
-  ClaimResult result;
-  CollectLosses(t, sender, epoch, claimed->set(), &result);
-  CollectGains(t, sender, epoch, claimed->set(), current, holds_term, &result);
-  const uint32_t gained = result.gained.count();
-  if (gained > 0) {
-    FenceReplacedOwner(s, sender, epoch, result.gained);
-    AssignSlots(t, result.gained, sender);
-    t.Event({.type = EventType::kSlotsChanged, .subject = sender, .epoch = epoch, .value = gained});
-    t.Todo(todo::kSaveFsync | todo::kUpdateState);
-  }
-  if (!result.taken_back.empty()) {
-    GiveSlots(t, result.taken_back, s.myself);
-    ClaimImportedSlots(t, result.taken_back, sender);
-  }
-  FollowNewOwner(t, sender, epoch, claimed, current, result);
+  ApplyClaim(t, sender, epoch, claimed, {.holds_term = holds_term});
 }
 
 void ApplyClaimedSlots(Turn& t, NodeKey sender, const Header& header, bool was_replica) {
@@ -347,8 +367,9 @@ void ApplyClaimedSlots(Turn& t, NodeKey sender, const Header& header, bool was_r
   // for anybody who claims it.
   if (same && s.rules.claims_renew) s.slots.RenewClaims(header.slots->set());
   if (same && !was_replica) return NoteEmptyClaim(s, sender, header.config_epoch);
-  UpdateSlots(t, sender, header.config_epoch, header.slots,
-              header.HasStatus(status_bit::kHoldsTerm));
+  ApplyClaim(t, sender, header.config_epoch, header.slots,
+             {.holds_term = header.HasStatus(status_bit::kHoldsTerm),
+              .succeeds_me = was_replica && SucceedsMeInMyEpoch(s, sender, header.config_epoch)});
   if (header.slots == s.peers.facts(sender).slots) return;
   // The sender claims a slot that somebody owns with a newer epoch: tell it about the first such
   // owner.

@@ -17,7 +17,7 @@ namespace gossamer {
 struct UnsavedClaim {
   enum class Kind : uint8_t {
     kAssigned,         // no other node serves them, so the claim may take any time
-    kPromotion,        // or an unsaved epoch against `former_owner`, which has succeeded this node
+    kPromotion,        // in place of `former_owner`, which may come back
     kImport,           // of an atomic migration
     kWithdrawnImport,  // the keys stay while the disk may hold the claim
     kOpened,           // marked as importing or migrating
@@ -40,8 +40,6 @@ struct Saves {
   MonoMs handover_asked = kLongAgo;
   // When this node last reported itself as failed for such a handover.
   MonoMs failure_reported = kLongAgo;
-  // While a claim holds this node's messages back: the epoch of its shard before that claim.
-  Epoch announced_epoch;
 
   // True if the running save has taken longer than `limit_ms`.
   bool IsStalled(MonoMs now, int64_t limit_ms) const {

@@ -139,21 +139,21 @@ TEST(SavesTest, ALatePromotionIsWithdrawnOnceThePredecessorIsHeard) {
   }
 }
 
-// The shard's saved epoch is 1, and the unsaved one is 4.
-TEST(SavesTest, AnUnsavedEpochYieldsToASuccessorButNotToAStalePrimary) {
-  for (const uint64_t epoch : {1, 2, 4}) {
-    Shards x(Shards::kPrimary);
-    x.c.peers().SetKnowsLeases(x.r, false);
-    ASSERT_EQ(x.c.Command({"BUMPEPOCH"}).text, "BUMPED 4");
-    RunStalled(x.c, Seconds(3));
-    x.c.Deliver(x.r, MessageType::kPing, [&](Message* m) {
-      m->header.replicaof = kNoKey;
-      m->header.config_epoch = {epoch};
-    });
-    RunStalled(x.c, Millis(100));
-    x.c.FinishSaves();
-    EXPECT_EQ(x.c.s().slots.owner(0), epoch == 1 ? x.a : x.r) << epoch;
-    EXPECT_EQ(x.c.s().i_am_replica(), epoch != 1) << epoch;
+TEST(SavesTest, AnUnannouncedEpochYieldsToAValkeySuccessorWithTheSameEpoch) {
+  for (const bool saved : {false, true}) {
+    for (const uint64_t epoch : {1, 4}) {
+      Shards x(Shards::kPrimary);
+      x.c.peers().SetKnowsLeases(x.r, false);
+      ASSERT_EQ(x.c.Command({"BUMPEPOCH"}).text, "BUMPED 4");
+      RunStalled(x.c, Seconds(3));
+      if (saved) x.c.FinishSaves();
+      x.c.Deliver(x.r, MessageType::kPing, [&](Message* m) {
+        m->header.replicaof = kNoKey;
+        m->header.config_epoch = {epoch};
+      });
+      EXPECT_EQ(x.c.s().slots.owner(0), epoch == 1 ? x.a : x.r) << epoch << saved;
+      EXPECT_EQ(x.c.s().i_am_replica(), epoch != 1) << epoch << saved;
+    }
   }
 }
 
