@@ -1,29 +1,25 @@
 #include "core/keyspace/packed_integers.h"
 
+#include <bit>
 #include <utility>
 
 namespace gossamer {
 namespace {
 
-template <class Integer>
-int64_t LoadInteger(const char* at) {
-  Integer number = 0;
-  std::memcpy(&number, at, sizeof(number));
-  return number;
-}
-
 uint32_t WidthBytesOf(int64_t number) {
-  if (std::in_range<int16_t>(number)) return sizeof(int16_t);
-  return std::in_range<int32_t>(number) ? sizeof(int32_t) : sizeof(int64_t);
+  const auto magnitude = static_cast<uint64_t>(number < 0 ? ~number : number);
+  // One more bit is the sign.
+  return static_cast<uint32_t>(std::bit_width(magnitude)) / 8 + 1;
 }
 
 }  // namespace
 
+// Reads the 8 bytes that end with the number, which the header makes possible for the first one.
 int64_t PackedIntegers::at(size_t index) const {
-  const char* const at = data_ + OffsetOf(index);
-  const size_t width_bytes = header().width_bytes;
-  if (width_bytes == sizeof(int16_t)) return LoadInteger<int16_t>(at);
-  return width_bytes == sizeof(int32_t) ? LoadInteger<int32_t>(at) : LoadInteger<int64_t>(at);
+  static_assert(sizeof(Header) >= sizeof(int64_t));
+  int64_t bytes = 0;
+  std::memcpy(&bytes, data_ + OffsetOf(index + 1) - sizeof(bytes), sizeof(bytes));
+  return bytes >> (8 * (sizeof(bytes) - header().width_bytes));
 }
 
 // The lowest bytes of a number come first, as in PackedTexts.

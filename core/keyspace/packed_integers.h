@@ -2,7 +2,7 @@
 //
 //   0 (4 bytes) · count and width (4 bytes) · integers
 //
-// Each takes 2, 4 or 8 bytes: as many as the widest has needed so far. A block of PackedTexts never
+// Each takes 1 to 8 bytes: as many as the widest has needed so far. A block of PackedTexts never
 // begins with four zeros, so an owner can keep either kind behind one pointer
 // (PackedTexts::integers). Whoever owns the integers frees them. Thread safety: none.
 #ifndef GOSSAMER_CORE_KEYSPACE_PACKED_INTEGERS_H_

@@ -239,6 +239,22 @@ TEST(IntegerSet, IsAnArrayUpToItsLimit) {
   EXPECT_EQ(set.size(), 2001U);
 }
 
+TEST(IntegerSet, UsesNoMoreBytesThanItsWidestMemberNeeds) {
+  for (int64_t width = 1; width <= 8; ++width) {
+    CollectionHome home;
+    MemberTable set(&home);
+    const size_t empty_bytes = set.memory_bytes();
+    const int64_t highest = INT64_MAX >> (64 - 8 * width);
+    for (int64_t i = 0; i < 8; ++i) {
+      set.Put(std::to_string(highest - i), "");
+      set.Put(std::to_string(-highest - 1 + i), "");
+    }
+    EXPECT_EQ(set.memory_bytes() - empty_bytes, 8 + 16 * width);
+    EXPECT_EQ(set.at(0).name.view(), std::to_string(-highest - 1));
+    EXPECT_EQ(set.at(15).name.view(), std::to_string(highest));
+  }
+}
+
 TEST(IntegerSet, BehavesLikeASetOfStrings) {
   const std::vector<std::string> rare = {"32767",
                                          "32768",
