@@ -236,6 +236,13 @@ class ManyClientsTest(Overload):
         server("FLUSHALL")
         self.assertEqual(info(server)["mem_tracking_table"], "0")
 
+    def test_monitors_share_a_long_line(self):
+        server, clients = self.crowd(20, "MONITOR")
+        server("SET", "k", "v" * 1_000_000)
+        for client in clients:
+            self.assertTrue(client.read().endswith("v" * 1_000_000 + '"'))
+        self.assertEqual(info(server)["evicted_clients"], "0")
+
     def test_monitors_come_and_go(self):
         server, (closed, reset, staying) = self.crowd(3, "MONITOR")
         closed.close()

@@ -149,7 +149,12 @@ void ClientTable::ShowMonitors(std::string_view line) {
     Connection* const connection = Find(id);
     return connection == nullptr || !connection->session().monitor;
   });
-  for (const uint64_t id : monitors_) Find(id)->Append(line);
+  const bool large = line.size() >= Slab::kLeastShared;
+  const auto shared = large ? std::make_shared<const std::string>(line) : nullptr;
+  for (const uint64_t id : monitors_) {
+    Connection* const monitor = Find(id);
+    large && !monitor->session().runs ? monitor->Append("", shared) : monitor->Append(line);
+  }
   data_.monitored = !monitors_.empty();
 }
 
