@@ -36,8 +36,11 @@ Request Prepare(const DataState& data, const Session& session,
   const Command* command = data.commands.Find(words[0]);
   // The stream has changes under their usual names, whatever clients have to call them.
   if (command == nullptr && session.replays()) {
-    const Command* const row =
+    const Command* row =
         data.commands.FindRow(IsRedisStreamDeletion(words[0]) ? "xdel" : Lower(words[0]));
+    if (IsRedisSlotTrim(words[0]) && data.keys.shape().by_slot) {
+      row = data.commands.FindSubcommand(*data.commands.FindRow("cluster"), "flushslot");
+    }
     if (row != nullptr && IsPropagated(*row)) command = row;
   }
   return PrepareAs(command, data, session, words);

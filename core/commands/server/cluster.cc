@@ -12,6 +12,7 @@
 #include "core/commands/dispatch/dispatch.h"
 #include "core/commands/table/families.h"
 #include "core/commands/util/numbers.h"
+#include "core/commands/util/redis_commands.h"
 
 namespace gossamer {
 namespace {
@@ -189,10 +190,37 @@ void Cluster(Call& call) {
 
 // CLUSTER FLUSHSLOT slot [ASYNC|SYNC]. Replicas of older releases do not know it, so they are told
 // of each key.
+void FlushSlots(Call& call, const SlotSet& slots) {
+  call.data.migrations.OnFlush(slots);
+  const uint64_t keys = DropKeysOfSlots(slots, &call.data);
+  call.logged = true;
+  Changed(call, keys);
+  call.reply.Simple("OK");
+}
+
+// TRIMSLOTS RANGES count first last [first last ...], with which Redis 8.4 ends a slot migration.
+void ReplaySlotTrim(Call& call) {
+  const auto bounds = call.words.subspan(3);
+  const bool counted = IsWord(call.words[1], "ranges") && bounds.size() % 2 == 0 &&
+                       ParseInteger(call.words[2]) == std::ssize(bounds) / 2;
+  if (!counted) return call.reply.Error(kSyntaxError);
+  SlotSet slots;
+  for (size_t i = 0; i < bounds.size(); i += 2) {
+    const int64_t first = ParseInteger(bounds[i]).value_or(-1);
+    const int64_t last = ParseInteger(bounds[i + 1]).value_or(-1);
+    if (first < 0 || first > last || last >= kSlots) {
+      return call.reply.Error("ERR Invalid or out of range slot");
+    }
+    slots.SetRange({static_cast<Slot>(first), static_cast<Slot>(last)});
+  }
+  FlushSlots(call, slots);
+}
+
 void FlushSlot(Call& call) {
   if (!InCluster(call)) return;
   // No other code checks the arity of CLUSTER's subcommands.
   if (!call.command.Fits(call.words.size())) return WrongArity(call.command, &call.reply);
+  if (call.session.replays() && IsRedisSlotTrim(call.words[0])) return ReplaySlotTrim(call);
   const std::optional<int64_t> slot = ParseInteger(call.words[2]);
   if (!slot || *slot < 0 || *slot >= kSlots) {
     return call.reply.Error("ERR Invalid or out of range slot");
@@ -201,14 +229,9 @@ void FlushSlot(Call& call) {
       call.words.size() == 3 ||
       (call.words.size() == 4 && (IsWord(call.words[3], "async") || IsWord(call.words[3], "sync")));
   if (!known) return call.reply.Error(kSyntaxError);
-  const uint64_t keys = KeysOfSlot(call.data, static_cast<Slot>(*slot));
   SlotSet flushed;
   flushed.set(static_cast<Slot>(*slot));
-  call.data.migrations.OnFlush(flushed);
-  DropSlot(static_cast<Slot>(*slot), &call.data);
-  call.logged = true;
-  Changed(call, keys);
-  call.reply.Simple("OK");
+  FlushSlots(call, flushed);
 }
 
 void Asking(Call& call) {

@@ -17,6 +17,9 @@ inline bool IsRedisStreamDeletion(std::string_view name) {
   return IsWord(name, "xdelex") || IsWord(name, "xackdel");
 }
 
+// This is replayed as a form of CLUSTER FLUSHSLOT.
+inline bool IsRedisSlotTrim(std::string_view name) { return IsWord(name, "trimslots"); }
+
 // Ends a Session::replay_failure if the write has failed because this build lacks one of its
 // options or value types, and not because of the data.
 inline constexpr std::string_view kUnsupportedWrite = "; this build does not support that write";
@@ -26,9 +29,12 @@ inline std::string KeyNote(std::string_view key) {
   constexpr size_t kMaxBytes = 128;
   return " (key " + QuoteWord(key.substr(0, kMaxBytes)) + ")";
 }
-// The same for an unknown command. Those of Redis and its modules begin with their key.
+// The same for an unknown command. Those of Redis and its modules begin with their key, except
+// for two that delete slots.
 inline std::string FirstKeyNote(std::span<const std::string_view> words) {
-  return words.size() < 2 ? "" : KeyNote(words[1]);
+  const bool has_key =
+      words.size() > 1 && !IsRedisSlotTrim(words[0]) && !IsWord(words[0], "sflush");
+  return has_key ? KeyNote(words[1]) : "";
 }
 
 }  // namespace gossamer

@@ -67,6 +67,21 @@ TEST(Redis8, ItsWritesAreReplayedButNotOfferedToClients) {
   EXPECT_EQ(rig("HPEXPIRETIME h FIELDS 2 a b"), "[4000000000000, 4000000000005]");
 }
 
+TEST(Redis8, TheEndOfASlotMigrationIsReplayed) {
+  CommandRig rig({.by_slot = true, .databases = 1, .seed = 3});
+  auto routing = std::make_shared<Routing>(*rig.data.routing);
+  // The slots are 866, 5061 and 12182.
+  rig("MSET hello 1 bar 2 foo 3");
+  routing->in_cluster = true;
+  rig.data.routing = routing;
+  EXPECT_THAT(rig("TRIMSLOTS RANGES 1 0 16383"), testing::StartsWith("ERR unknown command"));
+  std::string out;
+  ASSERT_EQ(PrimaryStream(&rig.data, &rig, "")
+                .OnCommands("TRIMSLOTS RANGES 2 0 866 12182 12182\r\n", &out),
+            absl::OkStatus());
+  EXPECT_EQ(rig("KEYS *"), R"(["bar"])");
+}
+
 TEST(Redis8, WritesWithoutACounterpartAreRefusedByName) {
   for (const std::string& write : {WireCommand({"XADD", "jobs", "IDMP", "p", "q", "1-0", "f", "v"}),
                                    WireCommand({"XNACK", "jobs", "g", "FAIL", "IDS", "1", "1"}),
