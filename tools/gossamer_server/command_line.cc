@@ -111,7 +111,7 @@ absl::StatusOr<HostConfig> ReadConfig(std::string_view program, std::vector<std:
   if (read.ok()) read = CheckForStart(config, LocalFiles());
   if (read.ok()) read = LoadTls(&config);
   if (!read.ok()) return read;
-  ResolveSourceAddress(&config);
+  config.source = ResolveSource(config.source_address).get();
   return config;
 }
 

@@ -1,5 +1,6 @@
 #include "tools/gossamer_server/config_applier.h"
 
+#include <chrono>
 #include <utility>
 
 #include "tools/gossamer_server/bus/bus_calls.h"
@@ -9,13 +10,25 @@
 #include "tools/gossamer_server/os/resources.h"
 
 namespace gossamer::server {
+namespace {
+
+bool IsReady(const std::future<SourceAddresses>& lookup) {
+  return lookup.valid() && lookup.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
+}
+
+}  // namespace
 
 std::optional<ConfigRefusal> ConfigApplier::Prepare(const ServerConfig& next,
                                                     const std::set<std::string>& changed,
                                                     bool replica) {
   prepared_ = config_;
   static_cast<ServerConfig&>(prepared_) = next;
-  if (changed.contains("bind-source-addr")) ResolveSourceAddress(&prepared_);
+  prepared_source_ = {};
+  if (changed.contains("bind-source-addr")) {
+    prepared_source_ = ResolveSource(next.source_address);
+    // Most names resolve at once, and then already apply to the next command.
+    prepared_source_.wait_for(std::chrono::milliseconds(20));
+  }
   if (changed.contains("oom-score-adj") || changed.contains("oom-score-adj-values")) {
     // Only a try shows what the kernel allows, and another directive may yet be refused.
     const absl::Status allowed = oom_score_.Set(next, replica);
@@ -54,6 +67,8 @@ std::optional<ConfigRefusal> ConfigApplier::Prepare(const ServerConfig& next,
 
 void ConfigApplier::Commit(bool replica) {
   config_ = std::exchange(prepared_, {});
+  if (prepared_source_.valid()) source_ = std::move(prepared_source_);
+  if (IsReady(source_)) config_.source = source_.get();
   log_.SetLevel(config_.log_level);
   log_.SetFormat(config_.log_format, config_.log_stamp);
   oom_score_.Set(config_, replica).IgnoreError();
@@ -64,6 +79,7 @@ void ConfigApplier::Commit(bool replica) {
 
 void ConfigApplier::Refresh(Instant now, bool replica) {
   ReloadTls(now);
+  if (IsReady(source_)) OnBus(bus_io_, [&] { config_.source = source_.get(); });
   oom_score_.Follow(config_, replica, &log_);
 }
 

@@ -4,6 +4,7 @@
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_CONFIG_APPLIER_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_CONFIG_APPLIER_H_
 
+#include <future>
 #include <optional>
 #include <set>
 #include <string>
@@ -28,7 +29,7 @@ class ConfigApplier {
                                        const std::set<std::string>& changed,
                                        bool replica) GOSSAMER_WITH_DATA_LOCK;
   void Commit(bool replica) GOSSAMER_WITH_DATA_LOCK;
-  // Follows the role, and certificates whose files have changed. To be called every second.
+  // Follows the role, changed certificate files and a slow lookup. To be called every second.
   void Refresh(Instant now, bool replica) GOSSAMER_WITH_DATA_LOCK;
 
  private:
@@ -39,6 +40,9 @@ class ConfigApplier {
   LogFile& log_;
   asio::io_context* bus_io_;
   HostConfig prepared_;
+  // The lookups of bind-source-addr for prepared_ and for config_, until they are applied.
+  std::future<SourceAddresses> prepared_source_;
+  std::future<SourceAddresses> source_;
   OomScore oom_score_;
   Instant tls_checked_;
 };

@@ -1,6 +1,7 @@
 #include "tools/gossamer_server/net/host_config.h"
 
 #include "tools/gossamer_server/net/host_names.h"
+#include "tools/gossamer_server/os/crash_report.h"
 
 namespace gossamer::server {
 
@@ -10,13 +11,20 @@ absl::Status LoadTls(HostConfig* config) {
   return context.status();
 }
 
-void ResolveSourceAddress(HostConfig* config) {
-  config->source_ipv4 = config->source_ipv6 = "";
-  if (config->source_address.empty()) return;
-  for (const asio::ip::address& address : ResolveNow(config->source_address)) {
-    std::string& first = address.is_v6() ? config->source_ipv6 : config->source_ipv4;
-    if (first.empty()) first = address.to_string();
-  }
+std::future<SourceAddresses> ResolveSource(const std::string& host) {
+  const auto lookup = std::make_shared<std::packaged_task<SourceAddresses()>>([host] {
+    SourceAddresses source;
+    for (const asio::ip::address& address : ResolveNow(host)) {
+      std::string& first = address.is_v6() ? source.ipv6 : source.ipv4;
+      if (first.empty()) first = address.to_string();
+    }
+    return source;
+  });
+  std::future<SourceAddresses> result = lookup->get_future();
+  std::error_code is_name;
+  asio::ip::make_address(host, is_name);
+  is_name && !host.empty() ? StartThread([lookup] { (*lookup)(); }).detach() : (*lookup)();
+  return result;
 }
 
 }  // namespace gossamer::server

@@ -3,6 +3,7 @@
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_NET_HOST_CONFIG_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_NET_HOST_CONFIG_H_
 
+#include <future>
 #include <memory>
 #include <string>
 
@@ -12,10 +13,15 @@
 
 namespace gossamer::server {
 
+// An empty one leaves the choice to the kernel.
+struct SourceAddresses {
+  std::string ipv4;
+  std::string ipv6;
+};
+
 struct HostConfig : ServerConfig {
   std::shared_ptr<const TlsContext> tls_context = {};  // null without TLS
-  std::string source_ipv4 = {};                        // what source_address was resolved to
-  std::string source_ipv6 = {};
+  SourceAddresses source = {};                         // what source_address was resolved to
 
   // Each returns what such connections use, or null if that is no TLS.
   const TlsContext* cluster_tls() const {
@@ -28,9 +34,9 @@ struct HostConfig : ServerConfig {
 
 // Loads config->tls_context again. After an error it is unchanged.
 absl::Status LoadTls(HostConfig* config);
-// Resolves source_address. This is not done for each connection, as the bus must never wait for a
-// name server.
-void ResolveSourceAddress(HostConfig* config);
+// Resolves a value of bind-source-addr, a host name on a thread of its own. This is not done for
+// each connection, as the bus must never wait for a name server.
+std::future<SourceAddresses> ResolveSource(const std::string& host);
 
 }  // namespace gossamer::server
 

@@ -106,7 +106,7 @@ int OpenSocket(int family, bool multipath) {
 }
 
 void BindSource(int descriptor, const tcp::endpoint& to, const HostConfig& config) {
-  const std::string& source = to.address().is_v6() ? config.source_ipv6 : config.source_ipv4;
+  const std::string& source = to.address().is_v6() ? config.source.ipv6 : config.source.ipv4;
   if (source.empty()) return;
   std::error_code ignored;
   const tcp::endpoint from(asio::ip::make_address(source, ignored), 0);
