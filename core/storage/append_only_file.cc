@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/commands/transfer/aof_replay.h"
 #include "core/persistence/crc64.h"
 
 namespace gossamer {
@@ -217,6 +218,14 @@ bool AppendOnlyFile::AppendPosition() {
   return true;
 }
 
+bool AppendOnlyFile::AppendUncommitted() {
+  if (!uncommitted_due_) return true;
+  const int64_t bytes = batch_end_ - std::min(data_.commit.kept_from, batch_end_);
+  uncommitted_due_ = std::cmp_greater(bytes, kAofTailBytes) &&
+                     !Append(std::string(kUncommittedAnnotation) + std::to_string(bytes) + "\r\n");
+  return !uncommitted_due_;
+}
+
 void AppendOnlyFile::Fail(const std::string& what, const absl::Status& why) {
   const std::string cause(why.message());
   if (std::exchange(data_.aof.error, cause) != cause) storage_.Warning(what + ": " + cause);
@@ -247,6 +256,7 @@ void AppendOnlyFile::Write() {
     // states the present ID, however often the stream has forked in between.
     if (position_ >= batch_end_) {
       batch_end_ = data_.log.end();
+      uncommitted_due_ = true;
       position_due_ = position_due_ || stated_id_ != data_.log.id_to_follow();
     }
     auto& left_out = data_.aof.left_out;
@@ -268,7 +278,7 @@ void AppendOnlyFile::Write() {
     }
     const std::string_view piece =
         data_.log.From(position_).substr(0, static_cast<size_t>(end - position_));
-    if (!AppendPosition() || !Append(piece)) return;
+    if (!AppendPosition() || !AppendUncommitted() || !Append(piece)) return;
     position_ += static_cast<int64_t>(piece.size());
   }
   // Without it the file would seem to lack what it has left out at its end.

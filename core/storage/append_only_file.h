@@ -99,6 +99,8 @@ class AppendOnlyFile {
   void Stamp();
   // In a cluster, writes position_ where it does not follow from the bytes since the last one.
   bool AppendPosition();
+  // Before a batch, notes how much is uncommitted if that is more than a replay would keep.
+  bool AppendUncommitted();
   absl::Status SyncNow();
   void SyncInBackground();
   void OnSynced(int64_t position, const absl::Status& synced);
@@ -130,6 +132,7 @@ class AppendOnlyFile {
   std::string preface_;                  // has to stand before the next command
   std::string stated_id_;                // the replication ID that the increment gave last
   bool position_due_ = false;
+  bool uncommitted_due_ = false;
   bool syncing_ = false;  // in the background
   // The disk may lack what was written. Writes are refused until a rewrite has ended.
   bool damaged_ = false;

@@ -29,6 +29,15 @@ uint64_t DropForeignSlotsIf(absl::FunctionRef<bool(Slot)> chosen, DataState* dat
   return dropped;
 }
 
+// Continues the stream that `tail` ends, in the database that it has selected last.
+void RestoreBacklog(const std::string& id, int64_t end, std::string_view tail, DatabaseId database,
+                    DataState* data) {
+  data->stream_database = database;
+  data->log.Adopt(id, end - std::ssize(tail));
+  data->log.Activate();
+  data->log.Append(tail);
+}
+
 void NoteDepartedSlots(const Routing& old, DataState* data) {
   const Routing& now = *data->routing;
   if (!old.in_cluster || (old.primary && now.primary)) return;
@@ -76,12 +85,9 @@ void GoOnFromDump(const DumpLoader& dump, std::string history, DataState* data) 
   data->save.loaded_keys = dump.keys();
   data->save.expired_keys = dump.expired_keys();
   if (dump.position().id.size() != history.size()) return;
-  data->stream_database = dump.stream_database();
   std::string_view backlog = dump.backlog();
   if (std::ssize(backlog) > dump.position().offset) backlog = {};
-  data->log.Adopt(dump.position().id, dump.position().offset - std::ssize(backlog));
-  data->log.Activate();
-  data->log.Append(backlog);
+  RestoreBacklog(dump.position().id, dump.position().offset, backlog, dump.stream_database(), data);
   if (dump.former_id().size() == history.size()) data->log.Fork(dump.former_id());
   data->log.Fork(std::move(history));
 }
@@ -100,10 +106,7 @@ void ContinueStream(const StoredPosition& position, std::string_view tail, Datab
     return ContinueOffset(position, std::move(id), data);
   }
   if (data->Has(Bug::kRestartWithoutBacklog)) tail = {};
-  data->stream_database = database;
-  data->log.Adopt(position.id, position.offset - std::ssize(tail));
-  data->log.Activate();
-  data->log.Append(tail);
+  RestoreBacklog(position.id, position.offset, tail, database, data);
   data->log.Fork(std::move(id));
 }
 
@@ -198,6 +201,13 @@ void OrderReplicas(std::initializer_list<std::string_view> words, DataState* dat
   const int64_t begin = data->log.end();
   data->log.AppendPlain(words);
   data->aof.LeaveOut(data->log.end(), static_cast<size_t>(data->log.end() - begin));
+}
+
+void ChangeReplicationId(std::string id, DataState* data) {
+  data->log.Adopt(std::move(id), data->log.end());
+  // The append-only file states an ID only when the stream advances, and a restart before that
+  // would bring the old one back.
+  if (data->aof.on && data->routing->in_cluster && !data->replica) OrderReplicas({"PING"}, data);
 }
 
 void Reroute(std::shared_ptr<const Routing> routing, DataState* data, CommandHost* host) {

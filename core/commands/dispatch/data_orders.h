@@ -64,6 +64,8 @@ void DropAll(std::string history, DataState* data);
 
 // Appends a command to the history that is for replicas, and not for the append-only file.
 void OrderReplicas(std::initializer_list<std::string_view> words, DataState* data);
+// Gives the data a replication ID that no other node can continue, also after a restart.
+void ChangeReplicationId(std::string id, DataState* data);
 
 // Takes a new routing. What belongs to slots that have left the shard ends: subscriptions to their
 // channels, and their statistics.

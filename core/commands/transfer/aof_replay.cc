@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "core/base/integer_text.h"
 #include "core/base/strings.h"
 #include "core/commands/dispatch/dispatch.h"
 #include "core/commands/util/redis_commands.h"
@@ -56,21 +57,25 @@ absl::Status AofReplay::Feed(std::string_view bytes) {
 }
 
 void AofReplay::CountInStream(std::string_view word, std::string_view bytes) {
-  // More than the socket buffers by which an in-sync replica can lag.
-  constexpr size_t kTailBytes = size_t{8} << 20;
   if (word.starts_with(kPositionAnnotation)) {
     const int64_t counted = stream_position_ ? stream_position_->offset : -1;
     stream_position_ = ParsePosition(word.substr(kPositionAnnotation.size()), stream_position_);
     if (!stream_position_ || stream_position_->offset != counted) tail_.clear();
+  } else if (stream_position_ && word.starts_with(kUncommittedAnnotation)) {
+    uncommitted_bytes_ = ParseInteger(word.substr(kUncommittedAnnotation.size())).value_or(0);
+    uncommitted_at_ = stream_position_->offset;
   } else if (stream_position_ && !word.starts_with('#')) {
+    const bool uncommitted = uncommitted_bytes_ > static_cast<int64_t>(kAofTailBytes) &&
+                             stream_position_->offset - uncommitted_at_ < uncommitted_bytes_;
+    const size_t kept_bytes = uncommitted ? static_cast<size_t>(uncommitted_bytes_) : kAofTailBytes;
     stream_position_->offset += static_cast<int64_t>(skipped_);
-    if (tail_.size() > 2 * kTailBytes) tail_.erase(0, tail_.size() - kTailBytes);
-    if (skipped_ != bytes.size() || bytes.size() > kTailBytes) tail_.clear();
-    if (bytes.size() <= kTailBytes) tail_ += bytes;
+    if (tail_.size() / 2 > kept_bytes) tail_.erase(0, tail_.size() - kept_bytes);
+    if (skipped_ != bytes.size() || bytes.size() > kept_bytes) tail_.clear();
+    if (bytes.size() <= kept_bytes) tail_ += bytes;
   }
   // A SELECT at the end may be the file's own, whose annotation was never written.
-  const bool complete =
-      !session_.transaction.open() && !IsWord(word, "select") && !word.starts_with("#TS");
+  const bool complete = !session_.transaction.open() && !IsWord(word, "select") &&
+                        !word.starts_with("#TS") && !word.starts_with(kUncommittedAnnotation);
   if (stream_position_ && complete) whole_offset_ = stream_position_->offset;
 }
 

@@ -20,6 +20,13 @@
 
 namespace gossamer {
 
+// A replay keeps at least so much of the end of the replication stream, which is more than the
+// socket buffers by which an in-sync replica can lag.
+inline constexpr size_t kAofTailBytes = size_t{8} << 20;
+// Followed by a number of bytes: so many are uncommitted after the commands that come next, and a
+// replay that ends there has to keep them.
+inline constexpr std::string_view kUncommittedAnnotation = "#UNCOMMITTED:";
+
 // Says whether a command of the history is an order to a replica of that moment, which nobody may
 // obey later. REQUIRES: there is a word.
 bool IsForReplicasAlone(std::span<const std::string_view> words);
@@ -35,8 +42,8 @@ class AofReplay {
   uint64_t commands() const { return commands_; }
   // Where whole_bytes() is in the replication stream, if the file has an annotation that says so.
   std::optional<StoredPosition> stream_position() const;
-  // The last bytes of the stream before that position, as far as the file has them without a gap;
-  // some megabytes at most.
+  // The last bytes of the stream before that position, as far as the file has them without a gap:
+  // kAofTailBytes, or all that were uncommitted.
   std::string_view stream_tail() const;
   // The database that the commands have selected last.
   DatabaseId database() const { return session_.database; }
@@ -59,6 +66,8 @@ class AofReplay {
   std::optional<StoredPosition> stream_position_;  // behind the last command
   std::optional<int64_t> whole_offset_;            // of the stream, at whole_bytes_
   std::string tail_;                               // of the stream, up to stream_position_
+  int64_t uncommitted_bytes_ = 0;                  // as last annotated
+  int64_t uncommitted_at_ = 0;                     // the offset of that annotation
   uint64_t commands_ = 0;
   uint64_t failures_ = 0;
   std::string first_failure_;

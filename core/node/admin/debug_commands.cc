@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "core/base/strings.h"
+#include "core/commands/dispatch/data_orders.h"
 #include "core/commands/state/access_clock.h"
 #include "core/commands/util/data_digest.h"
 #include "core/commands/util/numbers.h"
@@ -221,7 +222,7 @@ void RunDebugCommand(Call& call, const Environment& env) {
   } else if (what == "pause-cron") {
     call.data.cron_paused = call.words[2] != "0";
   } else if (what == "change-repl-id") {
-    call.data.log.Adopt(env.NewId(), call.data.log.end());
+    ChangeReplicationId(env.NewId(), &call.data);
   } else if (what == "log") {
     env.log.Warning("DEBUG LOG: " + std::string(call.words[2]));
   } else if (what == "set-active-expire") {

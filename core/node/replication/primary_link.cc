@@ -100,9 +100,12 @@ void PrimaryLink::Reconnect() {
   if (link_->open()) Disconnect("closed by CLIENT KILL");
 }
 
-void PrimaryLink::ReconnectIfSilent(Duration time) {
-  const bool busy = loading() || data_.loading_sync || !held_.empty();
-  if (!link_->open() || busy || data_.now.mono - heard_ <= time) return;
+void PrimaryLink::ReconnectIfSilent(Duration time, bool after_partition) {
+  const Duration silence = data_.now.mono - heard_;
+  const bool busy = data_.loading_sync || !held_.empty() || reading_stopped_;
+  if (!link_->open() || busy || silence <= time) return;
+  // TCP may wait as long again before it retransmits, which has to outweigh the lost transfer.
+  if (loading() && !(after_partition && silence > heard_ - opened_)) return;
   Disconnect("the link is silent, although the primary can be reached");
   next_try_ = data_.now.mono;
 }
@@ -158,7 +161,7 @@ void PrimaryLink::Connect() {
   if (const absl::Status opened = link_->Open(primary.host, primary.port); !opened.ok()) {
     return Disconnect(std::string(opened.message()));
   }
-  heard_ = data_.now.mono;
+  opened_ = heard_ = data_.now.mono;
   data_.primary.state = "connecting";
   stream_ = std::make_unique<PrimaryStream>(&data_, host_, primary.node_id);
   stream_->session().address = AddressText(primary.host, primary.port);

@@ -65,8 +65,9 @@ class PrimaryLink final : private OutboundLink::Owner {
   bool refused() const { return refused_; }
   // Ends the connection, if there is one, and begins another.
   void Reconnect();
-  // The same if nothing has come for so long, unless that would cost a snapshot.
-  void ReconnectIfSilent(Duration time);
+  // The same if nothing has come for so long. A snapshot is given up only after a partition, since
+  // its sender may also be slow.
+  void ReconnectIfSilent(Duration time, bool after_partition);
   // Ends the link; the data stay, and a load goes on.
   void Stop();
 
@@ -159,6 +160,7 @@ class PrimaryLink final : private OutboundLink::Owner {
   size_t held_bytes_ = 0;
   Instant next_try_;
   Instant next_ack_;
+  Instant opened_;
   Instant heard_;
   Instant down_since_;
 };

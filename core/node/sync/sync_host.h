@@ -184,6 +184,7 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   std::string last_status_;
   std::string logged_status_;
   int64_t uncommitted_from_ = 0;  // or earlier; it outlasts a term
+  Instant last_heartbeat_;
   ExpiryMark expiry_mark_;
 };
 

@@ -68,7 +68,9 @@ void SyncHost::OnHeartbeat(const sync_replication::Request& request) {
   if (request.version == sync_replication::Version::kV1) uncommitted_from_ = INT64_MAX;
   // After a partition a new connection is up sooner than TCP retransmits on the old one. A primary
   // that prepares a full sync sends an empty line every second.
-  if (request.unheard != 0) parts_.primary->ReconnectIfSilent(Seconds(2));
+  constexpr Duration kSilence = Seconds(2);
+  const Duration gap = data_.now.mono - std::exchange(last_heartbeat_, data_.now.mono);
+  if (request.unheard != 0) parts_.primary->ReconnectIfSilent(kSilence, gap > kSilence);
 }
 
 sync_replication::Answer SyncHost::AnswerTo(const sync_replication::Request& request) {

@@ -57,6 +57,18 @@ TEST(AofReplay, KeepsTheEndOfTheStreamSinceItsLastGap) {
   EXPECT_EQ(replay.stream_tail(), set);
 }
 
+TEST(AofReplay, KeepsALongTailOnlyWhileItIsUncommitted) {
+  const std::string big = Encoded({"SET", "a", std::string(kAofTailBytes, 'v')});
+  const std::string set = Encoded({"SET", "a", "1"});
+  CommandRig rig;
+  AofReplay replay(&rig.data, &rig);
+  const std::string annotation = "#UNCOMMITTED:" + std::to_string(set.size() + big.size()) + "\r\n";
+  ASSERT_TRUE(replay.Feed("#REPL:0::\r\n" + set + annotation + big).ok());
+  EXPECT_TRUE(replay.stream_tail() == set + big);
+  ASSERT_TRUE(replay.Feed(set + big + set).ok());
+  EXPECT_EQ(replay.stream_tail().size(), set.size());
+}
+
 TEST(AofReplay, ASelectAtTheEndIsNotCounted) {
   const std::string set = Encoded({"SET", "a", "1"});
   CommandRig rig;
