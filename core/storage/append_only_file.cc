@@ -226,6 +226,12 @@ bool AppendOnlyFile::AppendUncommitted() {
   return !uncommitted_due_;
 }
 
+bool AppendOnlyFile::NoteLeftOut(int64_t end) {
+  const bool get_ack = data_.keys.shape().by_slot && end - position_ == std::ssize(kGetAck) &&
+                       data_.log.Copy(position_, kGetAck.size()) == kGetAck;
+  return !get_ack || (AppendPosition() && Append(std::string(kGetAckAnnotation) + "\r\n"));
+}
+
 void AppendOnlyFile::Fail(const std::string& what, const absl::Status& why) {
   const std::string cause(why.message());
   if (std::exchange(data_.aof.error, cause) != cause) storage_.Warning(what + ": " + cause);
@@ -271,6 +277,7 @@ void AppendOnlyFile::Write() {
     if (!left_out.empty()) end = std::min(end, left_out.front().first);
     if (!added.empty()) end = std::min(end, added.front().first);
     if (end == position_) {
+      if (!NoteLeftOut(left_out.front().second)) return;
       position_ = left_out.front().second;
       left_out.pop_front();
       position_due_ = true;

@@ -101,6 +101,8 @@ class AppendOnlyFile {
   bool AppendPosition();
   // Before a batch, notes how much is uncommitted if that is more than a replay would keep.
   bool AppendUncommitted();
+  // Lets a replay restore the stream from position_ to `end`, where that is safe to send again.
+  bool NoteLeftOut(int64_t end);
   absl::Status SyncNow();
   void SyncInBackground();
   void OnSynced(int64_t position, const absl::Status& synced);

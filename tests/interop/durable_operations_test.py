@@ -69,6 +69,32 @@ class Operations(fixture.Case):
         primary("DEBUG", "CHANGE-REPL-ID")
         self.assertEqual(self.enable_and_read_replica(shard), "101")
 
+    def test_a_new_replication_id_outlasts_a_restart_without_writes(self):
+        shard, = self.form(2, spares=1, appendonly="yes", enable_debug_command="yes", repl_ping_replica_period=3600)
+        primary, replica = shard.members
+        primary("SET", "n", 1)
+        replica.stop()
+        primary("DEBUG", "CHANGE-REPL-ID")
+        primary.stop()
+        primary.start()
+        replica.start()
+        shard.until_whole()
+        self.assertEqual(info(primary)["sync_full"], "1")
+
+    def test_a_long_uncommitted_write_is_restored_from_the_append_only_file(self):
+        shard, = self.form(2, spares=1, appendonly="yes", min_sync_replicas=1, shutdown_timeout=1)
+        primary, replica = shard.members
+        primary("SET", "n", 1)
+        replica.pause()
+        self.connect(primary).send("SET", "big", "v" * 15_000_000)
+        until(lambda: int(info(primary)["master_repl_offset"]) > 15_000_000, "the write to be logged")
+        primary.stop()
+        replica.kill()
+        primary.start()
+        replica.start()
+        shard.until_whole()
+        self.assertEqual([info(server)["sync_full"] for server in shard.members], ["0", "0"])
+
     def test_debug_loads_no_outdated_file(self):
         members = self.pair(appendonly="yes", enable_debug_command="yes")
         for member in members:

@@ -34,6 +34,7 @@ class HostNamesTest(case.Case):
         primary("SET", "key", 1)
         for port in range(1, 100):
             replica("REPLICAOF", "silent.test", port)
+        replica("CONFIG", "SET", "bind-source-addr", "silent.test")
         replica("REPLICAOF", NAME, primary.port)
         until(lambda: replica("GET", "key") == "1", "the replica to have the key")
         replica.stop()

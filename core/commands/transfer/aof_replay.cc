@@ -64,6 +64,9 @@ void AofReplay::CountInStream(std::string_view word, std::string_view bytes) {
   } else if (stream_position_ && word.starts_with(kUncommittedAnnotation)) {
     uncommitted_bytes_ = ParseInteger(word.substr(kUncommittedAnnotation.size())).value_or(0);
     uncommitted_at_ = stream_position_->offset;
+  } else if (stream_position_ && word == kGetAckAnnotation) {
+    stream_position_->offset += std::ssize(kGetAck);
+    tail_ += kGetAck;
   } else if (stream_position_ && !word.starts_with('#')) {
     const bool uncommitted = uncommitted_bytes_ > static_cast<int64_t>(kAofTailBytes) &&
                              stream_position_->offset - uncommitted_at_ < uncommitted_bytes_;

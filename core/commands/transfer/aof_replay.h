@@ -26,6 +26,9 @@ inline constexpr size_t kAofTailBytes = size_t{8} << 20;
 // Followed by a number of bytes: so many are uncommitted after the commands that come next, and a
 // replay that ends there has to keep them.
 inline constexpr std::string_view kUncommittedAnnotation = "#UNCOMMITTED:";
+// Stands for this command of the stream, which WAIT and SHUTDOWN send and which no file contains.
+inline constexpr std::string_view kGetAckAnnotation = "#GETACK";
+inline constexpr std::string_view kGetAck = "*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n";
 
 // Says whether a command of the history is an order to a replica of that moment, which nobody may
 // obey later. REQUIRES: there is a word.

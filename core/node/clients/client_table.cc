@@ -149,7 +149,7 @@ void ClientTable::ShowMonitors(std::string_view line) {
     Connection* const connection = Find(id);
     return connection == nullptr || !connection->session().monitor;
   });
-  const bool large = line.size() >= Slab::kLeastShared;
+  const bool large = monitors_.size() > 1 && line.size() >= 4 * SharedBlocks::kReferenceBytes;
   const auto shared = large ? std::make_shared<const std::string>(line) : nullptr;
   for (const uint64_t id : monitors_) {
     Connection* const monitor = Find(id);

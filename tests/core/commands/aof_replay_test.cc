@@ -57,6 +57,14 @@ TEST(AofReplay, KeepsTheEndOfTheStreamSinceItsLastGap) {
   EXPECT_EQ(replay.stream_tail(), set);
 }
 
+TEST(AofReplay, RestoresTheGetAckThatTheFileLeavesOut) {
+  const std::string set = Encoded({"SET", "a", "1"});
+  CommandRig rig;
+  AofReplay replay(&rig.data, &rig);
+  ASSERT_TRUE(replay.Feed("#REPL:0::\r\n" + set + "#GETACK\r\n#REPL:64\r\n").ok());
+  EXPECT_EQ(replay.stream_tail(), set + Encoded({"REPLCONF", "GETACK", "*"}));
+}
+
 TEST(AofReplay, KeepsALongTailOnlyWhileItIsUncommitted) {
   const std::string big = Encoded({"SET", "a", std::string(kAofTailBytes, 'v')});
   const std::string set = Encoded({"SET", "a", "1"});
