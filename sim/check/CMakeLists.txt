@@ -26,11 +26,17 @@ gossamer_layer(sim_check
     safety/vote_once.cc
     liveness/convergence.cc
     liveness/one_primary.cc
+    liveness/progress.cc
+    liveness/promptness.cc
     liveness/sync_progress.cc
+    liveness/viability.cc
     quality/false_fail.cc
     checkers.cc
     # Internal headers, which are not installed.
+    liveness/progress.h
+    liveness/promptness.h
     liveness/sync_progress.h
+    liveness/viability.h
     safety/no_lost_write.h
     common/failover_obstacle.h
     common/node_conditions.h

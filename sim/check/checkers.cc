@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "sim/check/liveness/one_primary.h"
+#include "sim/check/liveness/progress.h"
+#include "sim/check/liveness/promptness.h"
 #include "sim/check/liveness/sync_progress.h"
 #include "sim/check/safety/bounded_tables.h"
 #include "sim/check/safety/client_history.h"
@@ -60,6 +62,8 @@ Checkers MakeCheckers() {
   made.convergence = convergence.get();
   made.false_fail = false_fail.get();
   made.all.push_back(std::move(convergence));
+  made.all.push_back(std::make_unique<ServiceProgress>());
+  made.all.push_back(std::make_unique<Promptness>());
   made.all.push_back(std::move(false_fail));
   return made;
 }

@@ -3,32 +3,24 @@ gossamer_layer(sim_fuzz
     classes.cc
     coverage.cc
     draw_cluster.cc
-    draw_data_run.cc
-    draw_data_run.h
-    draw_incident.cc
-    draw_incident.h
-    draw_liveness.cc
-    draw_operations.cc
-    draw_operations.h
     draw_scenario.cc
     draw_sync_contest.cc
     draw_sync_contest.h
-    draw_sync_run.cc
-    draw_sync_run.h
     draw_timeline.cc
-    liveness_failures.cc
-    liveness_members.cc
-    liveness_orders.cc
-    liveness_slots.cc
-    liveness_suspicions.cc
+    draw_workload.cc
+    draw_workload.h
     one_of.h
+    operations.cc
+    operations.h
+    profile.h
     shrink.cc
     symptom.cc
+    timeline_builder.cc
+    timeline_builder.h
   HEADERS
     classes.h
     coverage.h
     draw_cluster.h
-    draw_liveness.h
     draw_scenario.h
     draw_timeline.h
     shrink.h

@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/schema/schema_table.h"
 
 namespace gossamer::sim {
@@ -9,8 +10,14 @@ namespace {
 
 // These stand in the order of Feature.
 constexpr std::array<std::string_view, kFeatures> kFeatureNames = {
-    "options", "zones",      "mixed-rules", "costs",         "latency", "steady-loss", "slow-disk",
-    "writes",  "cold-start", "meet-start",  "mixed-clients", "hosts",   "pods",        "data-size"};
+    "options",   "zones",     "mixed-rules",    "costs",      "latency",         "steady-loss",
+    "slow-disk", "writes",    "cold-start",     "meet-start", "mixed-clients",   "hosts",
+    "pods",      "data-size", "lasting-damage", "triggers",   "sync-replication"};
+
+bool IsLasting(const TimelineItem& item) {
+  return item.is_fault && !item.length && item.fault != FaultKind::kResetConnection &&
+         item.fault != FaultKind::kClockSkew;
+}
 
 }  // namespace
 
@@ -25,12 +32,15 @@ ClassSet ClassesOf(const Scenario& s) {
   for (const TimelineItem& item : s.timeline) {
     set.set(item.is_fault ? ClassOf(item.fault) : ClassOf(item.action));
     if (item.pod != PodSpec()) set.set(ClassOf(Feature::kPods));
+    if (!item.when.empty()) set.set(ClassOf(Feature::kTriggers));
+    if (IsLasting(item)) set.set(ClassOf(Feature::kLastingDamage));
   }
   bool mixed = false;
   bool options = s.config.size() > 1;
   for (const NodeOverride& over : s.overrides) {
     mixed = mixed || over.rules.has_value();
     options = options || !over.config.empty();
+    if (over.link_down_for) set.set(ClassOf(Feature::kLastingDamage));
   }
   const Scenario usual;
   const bool steady = s.latency.quantiles.size() == 1 &&
@@ -48,6 +58,7 @@ ClassSet ClassesOf(const Scenario& s) {
   set.set(ClassOf(Feature::kMixedClients), s.workload && s.workload->mixed);
   set.set(ClassOf(Feature::kHosts), !s.hosts.empty());
   set.set(ClassOf(Feature::kDataSize), s.data.has_value());
+  set.set(ClassOf(Feature::kSyncReplication), StartsWithSyncReplication(s));
   return set;
 }
 

@@ -31,11 +31,14 @@ enum class Feature : uint8_t {
   kHosts,
   kPods,
   kDataSize,
+  kLastingDamage,
+  kTriggers,
+  kSyncReplication,
 };
 
 inline constexpr size_t kFaultKinds = static_cast<size_t>(FaultKind::kStall) + 1;
 inline constexpr size_t kActionKinds = static_cast<size_t>(ActionKind::kRebalance) + 1;
-inline constexpr size_t kFeatures = static_cast<size_t>(Feature::kDataSize) + 1;
+inline constexpr size_t kFeatures = static_cast<size_t>(Feature::kSyncReplication) + 1;
 inline constexpr size_t kClasses = kFaultKinds + kActionKinds + kFeatures;
 
 using ClassSet = std::bitset<kClasses>;

@@ -1,6 +1,10 @@
 #include "sim/fuzz/coverage.h"
 
+#include <utility>
+
 #include "core/base/hash.h"
+#include "core/base/strings.h"
+#include "core/cluster/protocol/elections/fencing.h"
 #include "sim/model/world.h"
 
 namespace gossamer::sim {
@@ -29,6 +33,28 @@ uint32_t EpochsOf(const State& s) {
   return (voted ? 1 : 0) + (newest ? 2 : 0);
 }
 
+uint32_t LeaseOf(const State& s) {
+  if (s.leases.resumption) return 1;
+  if (s.i_am_voting() && IsFenced(s, s.myself)) return 2;
+  if (!s.leases.succession || !s.i_am_primary()) return 0;
+  return s.leases.succession->after_restart ? 3 : 4;
+}
+
+uint32_t DiskOf(const State& s) {
+  if (s.data_check) return 3 + static_cast<uint32_t>(s.data_check->stage);
+  return s.claim_ticket.value != 0 ? 1 : s.saves.failing_since != kLongAgo ? 2 : 0;
+}
+
+// Leaves out the words that have a digit, such as IDs, addresses and offsets.
+uint32_t KindOfLine(std::string_view line) {
+  uint64_t kind = 0;
+  for (const std::string_view word : SplitWords(line)) {
+    if (word.find_first_of("0123456789") != std::string_view::npos) continue;
+    for (const char c : word) kind = kind * 31 + static_cast<uint8_t>(c);
+  }
+  return static_cast<uint32_t>(Mix64(kind));
+}
+
 }  // namespace
 
 uint32_t ProtocolState(const State& s) {
@@ -36,12 +62,23 @@ uint32_t ProtocolState(const State& s) {
   state = state * 6 + ElectionOf(s);
   state = state * 3 + LinksOf(s);
   state = state * 4 + EpochsOf(s);
+  state = state * 5 + LeaseOf(s);
+  state = state * 7 + DiskOf(s);
+  state = state * 2 + (s.holds_sync_term() ? 1 : 0);
   return state * 2 + (s.health.ok ? 1 : 0);
 }
 
 void Coverage::OnStart(const World& world) {
   world_ = &world;
   last_.assign(world.node_count(), 0);
+  last_line_.assign(world.node_count(), 0);
+}
+
+void Coverage::OnServerLog(Instant /*at*/, NodeIndex node, bool /*warning*/,
+                           std::string_view line) {
+  const uint32_t kind = KindOfLine(line);
+  const uint64_t before = std::exchange(last_line_[node.value], kind);
+  points_.set(Mix64((before << 32) | kind) % kCoveragePoints);
 }
 
 void Coverage::OnEvent(Instant /*at*/, NodeIndex node, const Event& event) {

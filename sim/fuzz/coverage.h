@@ -1,15 +1,17 @@
 // Coverage counts the states and transitions of the protocol that a run reaches.
 //
-// What a node is doing is put into a few words: its role, its election, its links, its epochs and
-// whether it thinks the cluster is well. A point is such a state, or a change from one to another
-// with the event that told of it. A schedule that reaches a point for the first time is worth
-// keeping, as its relatives reach the neighbourhood. Thread safety: none; each run has one.
+// A node's state is summarized as its role, election, links, epochs, health, lease, succession,
+// data check and saves. A point is a change from one such state to another, with the event that
+// reported it. With a workload, each pair of consecutive kinds of lines in a node's log is a point
+// too, which covers replication, persistence and synchronous replication. A schedule that reaches a
+// point for the first time is worth varying. Thread safety: none; each run has one.
 #ifndef GOSSAMER_SIM_FUZZ_COVERAGE_H_
 #define GOSSAMER_SIM_FUZZ_COVERAGE_H_
 
 #include <bitset>
 #include <cstddef>
 #include <cstdint>
+#include <string_view>
 #include <vector>
 
 #include "core/cluster/cluster_node.h"
@@ -25,16 +27,19 @@ class Coverage : public Observer {
  public:
   void OnStart(const World& world) override;
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
+  bool WatchesServerLog() const override { return true; }
+  void OnServerLog(Instant at, NodeIndex node, bool warning, std::string_view line) override;
 
   const CoverageSet& points() const { return points_; }
 
  private:
   const World* world_ = nullptr;
-  std::vector<uint32_t> last_;  // by node: its state when it last told of an event
+  std::vector<uint32_t> last_;       // by node: its state when it last told of an event
+  std::vector<uint32_t> last_line_;  // by node: the kind of its last log line
   CoverageSet points_;
 };
 
-// Returns the node's state in 10 bits. Equal states of different nodes are equal.
+// Returns the node's state in 24 bits. Equal states of different nodes are equal.
 uint32_t ProtocolState(const State& state);
 
 }  // namespace gossamer::sim

@@ -9,15 +9,15 @@
 #include "core/base/rng.h"
 #include "core/cluster/settings/config_options.h"
 #include "core/cluster/settings/rules.h"
+#include "sim/fuzz/draw_workload.h"
 #include "sim/fuzz/one_of.h"
+#include "sim/fuzz/profile.h"
 #include "sim/scenario/load/loader.h"
-#include "sim/scenario/types/client_library.h"
 
 namespace gossamer::sim {
 namespace {
 
-// An option may take any of these values, in Valkey's notation. What holds replicas back from
-// failovers stands apart, as a cluster may then stay down rightly.
+// An option may take any of these values, in Valkey's notation.
 struct OptionRow {
   std::string_view name;
   std::vector<std::string_view> values;
@@ -28,7 +28,6 @@ const std::vector<OptionRow>& OptionRows() {
   static const std::vector<OptionRow> kRows = {
       {"cluster-migration-barrier", {"0", "2"}},
       {"cluster-allow-replica-migration", {"no"}},
-      {"cluster-require-full-coverage", {"no"}},
       {"cluster-election-delay", {"50", "1000"}},
       {"cluster-message-gossip-perc", {"1", "5", "30", "100"}},
       {"cluster-ping-interval", {"500", "1000"}},
@@ -36,9 +35,9 @@ const std::vector<OptionRow>& OptionRows() {
       {"cluster-blacklist-ttl", {"5", "20"}},
       {"cluster-link-sendbuf-limit", {"65536", "1048576"}},
       {"cluster-allow-reads-when-down", {"yes"}},
-      {"cluster-replica-validity-factor", {"0", "0", "1", "3"}, true},
+      {"cluster-replica-validity-factor", {"1", "3"}},
       {"cluster-dead-node-timeout", {"200", "1000"}, true},
-      {"cluster-replica-no-failover", {"yes"}, true},
+      {"cluster-replica-no-failover", {"yes"}},
   };
   return kRows;
 }
@@ -46,7 +45,7 @@ const std::vector<OptionRow>& OptionRows() {
 class ClusterDraw {
  public:
   ClusterDraw(uint64_t seed, const ClassSet& on, const FuzzWishes& wishes)
-      : rng_(seed, "fuzz-cluster"), on_(on), wishes_(wishes) {
+      : rng_(seed, "fuzz-cluster"), on_(on), wishes_(wishes), profile_(DrawProfile(seed, wishes)) {
     s_.seed = seed;
     s_.name = "fuzz_" + std::to_string(seed);
     s_.rules = wishes.rules;
@@ -56,8 +55,11 @@ class ClusterDraw {
   Scenario Draw() {
     DrawSize();
     DrawOptions();
-    DrawStart();
-    DrawRules();
+    // These take long, or hide the data plane behind the known faults of a release.
+    if (profile_ == Profile::kProtocol) {
+      DrawStart();
+      DrawRules();
+    }
     // With much gossip no ping of a release is due, and it may not even hear who has the slots.
     if (AgreesLate(s_)) s_.config.erase("cluster-message-gossip-perc");
     DrawCosts();
@@ -67,40 +69,65 @@ class ClusterDraw {
     if (s_.cpu.preset == "redis-7" && OptionsOf(s_.config).node_timeout < Seconds(2)) {
       s_.fsync = std::min(s_.fsync, Millis(20));
     }
-    if (Has(Feature::kWrites)) {
-      s_.replication.write_bytes_per_s = OneOf<uint64_t>(&rng_, {1'000'000, 100'000});
-      s_.replication.lag = OneOf<Duration>(&rng_, {Millis(1), Millis(500)});
-      DrawClients();
-    }
+    DrawData();
+    DrawHosts();
     return std::move(s_);
   }
 
  private:
   bool Has(Feature feature) const { return on_.test(ClassOf(feature)); }
 
-  // In a quarter of the clusters with writes clients make them, on real keys. The stream is their
-  // own, so that all else is drawn as without them.
-  void DrawClients() {
-    Rng rng(s_.seed, "fuzz-clients");
-    if (!rng.Chance(1, 4)) return;
-    s_.replication.write_bytes_per_s = 0;
-    WorkloadSpec& clients = s_.workload.emplace();
-    clients.policy = FindLibrary(clients.library).policy;
-    clients.rate = OneOf<int64_t>(&rng, {5, 10, 10, 50});
-    clients.keys = 100;
-    clients.reads = {300'000};
-    clients.persistence = static_cast<WorkloadSpec::Persistence>(rng.Below(3));
+  // Most clusters have no keys, only the lengths of replication streams.
+  void DrawData() {
+    const bool writes = Has(Feature::kWrites);
+    if (writes) {
+      s_.replication.write_bytes_per_s = OneOf<uint64_t>(&rng_, {1'000'000, 100'000});
+      s_.replication.lag = OneOf<Duration>(&rng_, {Millis(1), Millis(500)});
+    }
+    if (profile_ != Profile::kProtocol || (writes && rng_.Chance(1, 8))) {
+      return DrawWorkload(profile_, &s_);
+    }
+    if (!Has(Feature::kDataSize) || !rng_.Chance(1, 3)) return;
+    DataSpec& data = s_.data.emplace();
+    data.shard_bytes = OneOf<uint64_t>(&rng_, {1'000'000, 50'000'000, 200'000'000});
+    data.migrate_bytes_per_s = 50'000'000;
+    data.backlog_bytes = OneOf<uint64_t>(&rng_, {16'384, data.backlog_bytes});
+    if (rng_.Chance(1, 3)) data.hard_limit_bytes = 100'000;
+  }
+
+  void DrawHosts() {
+    if (Has(Feature::kHosts) && s_.node_count() >= 3 && rng_.Chance(1, 3)) {
+      const int64_t hosts = rng_.Between(3, 5);
+      for (int64_t i = 0; i < hosts; ++i) s_.hosts.push_back({"host-" + std::to_string(i), {}});
+    }
+    if (!Has(Feature::kPods)) return;
+    s_.refuses_vanished = rng_.Chance(1, 2);
+    const bool plain_clients = s_.workload && profile_ == Profile::kProtocol;
+    if (!plain_clients || s_.node_count() > kDataRunNodes || !rng_.Chance(1, 2)) return;
+    s_.dns_delay = Seconds(OneOf<int64_t>(&rng_, {1, 30}));
+    s_.config["cluster-preferred-endpoint-type"] = "hostname";
+    for (int64_t node = 0; node < s_.node_count(); ++node) {
+      NodeOverride& over = s_.overrides.emplace_back();
+      over.target.nodes = {node};
+      over.config["cluster-announce-hostname"] = "pod-" + std::to_string(node);
+    }
   }
 
   // Most clusters are small, where runs are quick and every node matters.
   void DrawSize() {
-    s_.replicas_per_shard = OneOf<int64_t>(&rng_, {0, 1, 1, 1, 1, 2, 2, 3});
-    while (3 * (1 + s_.replicas_per_shard) > wishes_.max_nodes) --s_.replicas_per_shard;
+    const bool sync = profile_ == Profile::kSync;
+    const int64_t max_nodes = profile_ == Profile::kData
+                                  ? std::clamp(kDataRunNodes, wishes_.min_nodes, wishes_.max_nodes)
+                                  : wishes_.max_nodes;
+    s_.replicas_per_shard = OneOf<int64_t>(&rng_, {0, 1, 1, 1, 1, 2, 2, sync ? 2 : 3});
+    // Without synchronous replication, fewer than three shards have no automatic failover.
+    const int64_t fewest = (sync ? rng_.Chance(1, 2) : rng_.Chance(1, 16)) ? rng_.Between(1, 2) : 3;
+    while (fewest * (1 + s_.replicas_per_shard) > max_nodes) --s_.replicas_per_shard;
     const int64_t each = 1 + s_.replicas_per_shard;
-    const int64_t least = std::max<int64_t>(3, (wishes_.min_nodes + each - 1) / each);
-    const int64_t most = std::max(least, wishes_.max_nodes / each);
-    const int64_t usual = std::min(most, std::max<int64_t>(least, 6));
-    s_.shards = rng_.Between(least, rng_.Chance(1, 16) ? most : usual);
+    const int64_t least = std::max(fewest, (wishes_.min_nodes + each - 1) / each);
+    const int64_t most = fewest < 3 ? least : std::max(least, max_nodes / each);
+    const int64_t usual = std::clamp(OneOf<int64_t>(&rng_, {3, sync ? 4 : 6}), least, most);
+    s_.shards = rng_.Between(least, !sync && rng_.Chance(1, 16) ? most : usual);
     if (Has(Feature::kZones)) {
       s_.zones = {"a", "b", "c"};
       s_.zones.resize(static_cast<size_t>(rng_.Between(2, 3)));
@@ -108,9 +135,13 @@ class ClusterDraw {
   }
 
   void DrawOptions() {
-    const int64_t timeout_s =
-        IsLarge(s_) ? rng_.Between(10, 15) : OneOf<int64_t>(&rng_, {1, 1, 2, 2, 3, 5, 5, 10, 15});
+    int64_t timeout_s = OneOf<int64_t>(&rng_, {1, 1, 2, 2, 3, 5, 5, 10, 15});
+    if (profile_ != Profile::kProtocol) timeout_s = OneOf<int64_t>(&rng_, {1, 1, 2});
+    if (IsLarge(s_)) timeout_s = rng_.Between(10, 15);
     s_.config["cluster-node-timeout"] = std::to_string(timeout_s * 1000);
+    // With these a damaged cluster still has something to prove.
+    if (rng_.Chance(1, 2)) s_.config["cluster-require-full-coverage"] = "no";
+    if (rng_.Chance(1, 3)) s_.config["cluster-replica-validity-factor"] = "0";
     if (!Has(Feature::kOptions)) return;
     for (const OptionRow& row : OptionRows()) {
       if (!rng_.Chance(1, 6) || (row.beyond && !wishes_.beyond)) continue;
@@ -169,6 +200,7 @@ class ClusterDraw {
   Rng rng_;
   const ClassSet& on_;
   const FuzzWishes& wishes_;
+  const Profile profile_;
   Scenario s_;
 };
 
@@ -190,17 +222,6 @@ bool FollowsRelease(const Scenario& scenario) {
 Duration ElectionQueue(const Scenario& scenario, int64_t lost) {
   if (!FollowsRelease(scenario)) return {};
   return OptionsOf(scenario.config).node_timeout * 4 * std::max<int64_t>(lost - 2, 0);
-}
-
-Duration LongestWay(const Scenario& scenario) {
-  Duration longest;
-  for (const auto& [ppm, latency] : scenario.latency.quantiles)
-    longest = std::max(longest, latency);
-  if (!scenario.between_zones) return longest;
-  for (const auto& [ppm, latency] : scenario.between_zones->quantiles) {
-    longest = std::max(longest, latency);
-  }
-  return longest;
 }
 
 Duration MigrationTime(const Scenario& scenario, size_t slots) {

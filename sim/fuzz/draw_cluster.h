@@ -8,6 +8,7 @@
 
 #include "sim/fuzz/classes.h"
 #include "sim/fuzz/draw_scenario.h"
+#include "sim/scenario/expect/run_length.h"
 #include "sim/scenario/types/scenario.h"
 
 namespace gossamer::sim {
@@ -32,9 +33,6 @@ inline bool AgreesLate(const Scenario& scenario) {
 // Returns what `lost` primaries may take to be replaced beyond two lost elections. Of the replicas
 // of a release that ask at once only one may win, and the others ask again together 4 T later.
 Duration ElectionQueue(const Scenario& scenario, int64_t lost);
-
-// Returns what a message takes at most on a network that loses none.
-Duration LongestWay(const Scenario& scenario);
 
 // Returns how long it takes to move so many slots key by key. Without a workload it takes no time.
 Duration MigrationTime(const Scenario& scenario, size_t slots);

@@ -1,18 +1,10 @@
-// DrawScenario() invents a cluster and a timeline of faults and actions.
+// DrawScenario() generates a cluster, a timeline of faults and actions, and what must hold.
 //
-// By default it stays within what the protocol promises to survive, so that whatever breaks is a
-// bug:
-//
-// - Disks keep what they were given, and links deliver what was sent, however late.
-// - All faults of links, disks and speed end. Nodes that went down come back with their disks; but
-//   for one node in some shards, fewer than half of them, which is lost for good while its shard is
-//   whole and nothing else hits that shard.
-// - Operators ask for nothing that gives data or slots away without a vote.
-//
-// After the last fault comes RecoveryBound(), and then the cluster must serve every slot and agree.
-// With `beyond` everything that the language has may happen, and only the rules of safety must
-// hold. One run in sixteen is a short one for the data plane, of which only safety is
-// expected too. Thread safety: pure functions of their arguments.
+// By default it stays within what the protocol promises to be safe under: disks keep what they were
+// given, links deliver what was sent, and operators give no data or slots away without a vote. With
+// `beyond`, everything in the language may happen. Losses may be permanent either way, and the
+// checkers decide from the world what can be demanded. SOURCE: tools/manual/simulator/fuzzing.md.
+// Thread safety: pure functions of their arguments.
 #ifndef GOSSAMER_SIM_FUZZ_DRAW_SCENARIO_H_
 #define GOSSAMER_SIM_FUZZ_DRAW_SCENARIO_H_
 
@@ -32,14 +24,16 @@ struct FuzzWishes {
   bool beyond = false;
   int64_t min_nodes = 3;
   int64_t max_nodes = 50;
-  bool data_only = false;  // every run is a data run (tools/manual/simulator/fuzzing.md)
-  bool sync_only = false;  // every run has synchronous replication (draw_sync_run.h)
-  // Rules for a second opinion. With them, every run is an incident (draw_incident.h).
+  bool data_only = false;  // every run has mixed clients
+  bool sync_only = false;  // every run has synchronous replication
+  // Rules for a second opinion. With them, every run has lasting damage and expects full service.
   std::string against = {};
 };
 
-// From this seed on, scenarios also have hosts, pods, a data size or scaling (draw_operations.h).
-// The seeds below it never have, so that stored campaigns and findings keep their meaning.
+// Changes when seeds get other scenarios. Campaigns store it.
+inline constexpr int kGeneratorVersion = 2;
+
+// In version 1, only seeds from this one on had hosts, pods, a data size or scaling.
 inline constexpr uint64_t kFirstOperationsSeed = 1'000'000'000;
 
 // REQUIRES: 3 <= min_nodes <= max_nodes.
@@ -54,8 +48,8 @@ Scenario VaryScenario(const Scenario& parent, uint64_t seed, const FuzzWishes& w
 // which `convergence` judges.
 Duration RecoveryBound(const Scenario& scenario);
 
-// Ends the scenario a RecoveryBound after its last fault, or sooner if it has mixed clients. What
-// is expected by the end stays so.
+// Ends the scenario as soon after its last item as its expectations can be judged. What is expected
+// by the end stays so.
 void SetDuration(Scenario* scenario);
 
 }  // namespace gossamer::sim

@@ -7,6 +7,7 @@
 
 #include "core/base/rng.h"
 #include "sim/fuzz/one_of.h"
+#include "sim/fuzz/timeline_builder.h"
 #include "sim/model/start/start.h"
 #include "sim/scenario/types/client_library.h"
 
@@ -33,13 +34,6 @@ enum class Opening : uint8_t {
   kOffAndOn,
   kAcceptedLoss,
 };
-
-Target Nodes(std::vector<int64_t> nodes) {
-  std::ranges::sort(nodes);
-  Target target;
-  target.nodes = std::move(nodes);
-  return target;
-}
 
 class ContestDraw {
  public:
@@ -128,7 +122,7 @@ class ContestDraw {
     if (opening_ != Opening::kQuickFailovers && rng_.Chance(5, 6)) {
       item.shape = PartitionShape::kIsolate;
     } else {
-      item.target = Nodes({kPrimary});
+      item.target = NodeList({kPrimary});
     }
   }
 
@@ -147,7 +141,7 @@ class ContestDraw {
     item.at = at_;
     item.is_fault = false;
     item.action = kind;
-    item.target = Nodes({node});
+    item.target = NodeList({node});
     return item;
   }
 
@@ -158,25 +152,25 @@ class ContestDraw {
 
   void RestartWitnesses() {
     if (outsiders_.empty()) return;
-    AddFault(FaultKind::kKill, at_, Millis(rng_.Between(1, 100))).target = Nodes(outsiders_);
+    AddFault(FaultKind::kKill, at_, Millis(rng_.Between(1, 100))).target = NodeList(outsiders_);
   }
 
   // The witnesses forget the record and the terms that they have granted.
   void DeleteWitnessFiles() {
     if (outsiders_.empty()) return;
     TimelineItem& item = AddFault(FaultKind::kKill, at_, Millis(file_rng_.Between(1, 100)));
-    item.target = Nodes(outsiders_);
+    item.target = NodeList(outsiders_);
     item.pod.with_sync_conf = false;
   }
 
   // These two advance the time to the end of the partition.
   void Separate(const std::vector<std::vector<int64_t>>& sides, Duration length) {
     TimelineItem& item = AddFault(FaultKind::kPartition, at_, length);
-    for (const std::vector<int64_t>& side : sides) item.between.push_back(Nodes(side));
+    for (const std::vector<int64_t>& side : sides) item.between.push_back(NodeList(side));
     at_ += length;
   }
   void Isolate(int64_t node, Duration length) {
-    AddFault(FaultKind::kPartition, at_, length).target = Nodes({node});
+    AddFault(FaultKind::kPartition, at_, length).target = NodeList({node});
     at_ += length;
   }
 
@@ -282,7 +276,7 @@ class ContestDraw {
     const SlotRange owned = SlotsOfShard(from, s_.shards);
     TimelineItem& item = AddAction(ActionKind::kMigrateSlots, from);
     item.mode = "atomic";
-    item.to = Nodes({1 - from});
+    item.to = NodeList({1 - from});
     for (int64_t slot = owned.first; slot <= (owned.first + owned.last) / 2; ++slot) {
       item.slots.push_back(slot);
     }
@@ -328,7 +322,7 @@ class ContestDraw {
     std::vector<int64_t> others = Members();
     std::erase(others, survivor);
     const Duration down = kNodeTimeout * 2 + Ample();
-    AddFault(FaultKind::kHostLoss, at_, down).target = Nodes(others);
+    AddFault(FaultKind::kHostLoss, at_, down).target = NodeList(others);
     at_ += kNodeTimeout * 2;
     AddAction(ActionKind::kCommand, survivor).command = "CLUSTER FAILOVER ACCEPT-LOSS";
     at_ += down - kNodeTimeout * 2;

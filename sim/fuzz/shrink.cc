@@ -9,7 +9,6 @@
 #include <string_view>
 #include <utility>
 
-#include "sim/fuzz/draw_liveness.h"
 #include "sim/fuzz/draw_scenario.h"
 #include "sim/fuzz/draw_timeline.h"
 #include "sim/model/start/start.h"
@@ -18,6 +17,7 @@
 #include "sim/scenario/schema/describe.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/added_nodes.h"
+#include "sim/scenario/types/triggers.h"
 
 namespace gossamer::sim {
 namespace {
@@ -103,6 +103,8 @@ bool HoldsAtAnySize(const Scenario& s) {
 }
 
 bool NeedsWorkload(const TimelineItem& item) {
+  const ActivityInfo* const activity = FindActivity(item.when);
+  if (activity != nullptr && !activity->log_prefix.empty()) return true;
   return item.is_fault
              ? item.fault == FaultKind::kStall || item.mode == "monotonic"
              : item.Is(ActionKind::kCommand) || (item.mode == "atomic" && !IsScaling(item));
@@ -337,6 +339,7 @@ class Shrinker {
     for (size_t i = 0; i < s_.timeline.size(); ++i) {
       AddItemChange(i, [](TimelineItem* item) { return std::exchange(item->burst, {}).us != 0; });
       AddItemChange(i, [](TimelineItem* item) { return std::exchange(item->jitter, {}).us != 0; });
+      AddItemChange(i, [](TimelineItem* item) { return std::exchange(item->delay, {}).us != 0; });
       AddItemChange(i, [](TimelineItem* item) {
         return std::exchange(item->direction, Direction::kBoth) != Direction::kBoth;
       });
@@ -443,6 +446,12 @@ class Shrinker {
 };
 
 }  // namespace
+
+bool HasLivenessTest(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.expect, [](const Expectation& e) {
+    return e.kind == ExpectKind::kEvent || e.kind == ExpectKind::kMetric || e.within.has_value();
+  });
+}
 
 std::optional<Scenario> WithSize(const Scenario& scenario, int64_t shards, int64_t replicas) {
   const Resizer resizer(scenario, shards, replicas);

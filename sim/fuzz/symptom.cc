@@ -3,17 +3,20 @@
 #include <algorithm>
 #include <cctype>
 
+#include "sim/scenario/expect/expectations.h"
+
 namespace gossamer::sim {
 namespace {
 
 bool IsSafety(const Violation& violation) {
-  return violation.invariant != "convergence" && violation.invariant != "sync_progress";
+  return violation.invariant != "convergence" && !violation.invariant.ends_with("progress") &&
+         violation.invariant != "promptness";
 }
 
 bool Expects(const Scenario& scenario, const std::string& invariant) {
   return std::any_of(scenario.expect.begin(), scenario.expect.end(), [&](const Expectation& e) {
     return e.kind == ExpectKind::kInvariant &&
-           (e.name == invariant || (e.name == "all" && invariant != "false_fail"));
+           (e.name == invariant || (e.name == "all" && IsInAll(invariant)));
   });
 }
 

@@ -60,6 +60,8 @@ gossamer_layer(sim_model
     timeline/slot_mover.cc
     timeline/slot_plan.cc
     timeline/timeline.cc
+    timeline/trigger_watch.cc
+    timeline/trigger_watch.h
     checksum.cc
     world.cc
   HEADERS

@@ -150,6 +150,7 @@ World::Impl::Impl(const Scenario& the_scenario, const RunOptions& the_options,
   conf.reset();
   if (scenario.workload) BeginWorkload();
   timeline.Schedule();
+  if (Observer* watch = timeline.trigger_watch()) observers.push_back(watch);
   if (scenario.start == StartKind::kMeet) operator_.Begin();
   queue.Add(Instant{} + Seconds(1), kWorldActor, kWorldActor, {.kind = kind::kSecond});
   const Duration length = std::min(scenario.duration, options.stop_at.value_or(scenario.duration));

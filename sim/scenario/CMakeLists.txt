@@ -84,6 +84,7 @@ gossamer_layer(sim_scenario
     generate/node_values.h
     generate/reference.cc
     generate/scenario_text.cc
+    types/triggers.h
   HEADERS
     types/added_nodes.h
     types/client_library.h

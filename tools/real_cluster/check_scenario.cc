@@ -65,6 +65,7 @@ void CheckConfig(const std::map<std::string, std::string>& config, sim::SourcePl
 // Returns the first key of the item that only simulated nodes obey, or nothing.
 std::string_view SimulatedKey(const sim::TimelineItem& item) {
   const sim::PodSpec usual;
+  if (!item.when.empty()) return "when";
   if (item.pod.address != usual.address) return "address";
   if (item.pod.rules) return "rules";
   if (!item.pod.with_data) return "with_data";

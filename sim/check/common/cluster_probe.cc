@@ -56,6 +56,7 @@ class WorldProbe : public ClusterProbe {
     return core->Serialize({at, WallTime{Seconds(1'000'000'000).us + at.us}});
   }
   int64_t shard(NodeIndex node) const override { return world_.info(node).shard; }
+  const Scenario* scenario() const override { return &world_.scenario(); }
   Instant now() const override { return world_.now(); }
   const NodeInfo* info(NodeIndex node) const override { return &world_.info(node); }
   const State* state(NodeIndex node) const override {

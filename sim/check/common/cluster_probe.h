@@ -97,6 +97,8 @@ class ClusterProbe {
   virtual bool in_sync(NodeIndex node) const { return live(node) && !epochs(node).is_primary; }
   // Returns who serves `slot` in its view, or kNoKey.
   virtual NodeKey slot_owner(NodeIndex node, Slot slot) const = 0;
+  // Returns null for a probe that has only tables.
+  virtual const Scenario* scenario() const { return nullptr; }
 
  private:
   mutable ClusterOptions default_options_;  // for probes that do not override options()

@@ -125,6 +125,8 @@ class Observer {
   // Is called at each full virtual second, after the events of that instant.
   virtual void OnSecond(Instant) {}
   virtual void OnEnd(Instant) {}
+  // Reports that a node begins to save nodes.conf.
+  virtual void OnSave(Instant, NodeIndex) {}
 };
 
 }  // namespace gossamer::sim

@@ -10,13 +10,14 @@ namespace gossamer::sim {
 
 LaneAssignment AssignLanes(const Scenario& scenario, const RunOptions& options,
                            const std::vector<NodeInfo>& nodes) {
-  const auto damages = [](const TimelineItem& item) {
-    return item.is_fault && item.fault == FaultKind::kCorrupt;
+  // A trigger would put an item into a window that lanes have already run.
+  const auto needs_one_thread = [](const TimelineItem& item) {
+    return (item.is_fault && item.fault == FaultKind::kCorrupt) || !item.when.empty();
   };
   if (options.crew == nullptr || scenario.workload ||
       CpuModel::SharesCores(options.cpu.value_or(scenario.cpu)) ||
-      std::ranges::any_of(scenario.timeline, damages) || options.transport != Transport::kTyped ||
-      options.tap != nullptr || options.max_events != 0) {
+      std::ranges::any_of(scenario.timeline, needs_one_thread) ||
+      options.transport != Transport::kTyped || options.tap != nullptr || options.max_events != 0) {
     return {};
   }
   // Neighbours stay together, as their rows in the model's tables share cache lines.

@@ -7,6 +7,7 @@
 
 #include "sim/model/common/kinds.h"
 #include "sim/model/timeline/moments.h"
+#include "sim/model/timeline/trigger_watch.h"
 #include "sim/scenario/types/added_nodes.h"
 
 namespace gossamer::sim {
@@ -79,8 +80,26 @@ Timeline::Timeline(const Scenario& scenario, const RunContext& run, Hosts* hosts
 void Timeline::Schedule() {
   const std::vector<Instant> moments = DrawMoments(scenario_.timeline, run_.seed);
   for (uint32_t i = 0; i < moments.size(); ++i) {
-    run_.queue->Add(moments[i], kWorldActor, kWorldActor, {.index = i, .kind = kind::kTimeline});
+    const TimelineItem& item = scenario_.timeline[i];
+    // An item whose trigger never comes is reported at the end of its range.
+    const Instant at = item.when.empty() ? moments[i] : Instant{} + item.latest();
+    run_.queue->Add(at, kWorldActor, kWorldActor, {.index = i, .kind = kind::kTimeline});
+    if (item.when.empty() || trigger_watch_ != nullptr) continue;
+    trigger_watch_ = std::make_unique<TriggerWatch>(scenario_.timeline,
+                                                    std::bind_front(&Timeline::Trigger, this));
   }
+}
+
+bool Timeline::Trigger(uint32_t number, NodeIndex node, Instant due) {
+  auto item = std::make_unique<TimelineItem>(scenario_.timeline[number]);
+  if (item->target.triggered) {
+    if (std::ranges::count(Matches(item->target, view(), Selectable::kAny), node) == 0)
+      return false;
+    item->target.nodes = {node.value};
+  }
+  entries_[number].triggered = std::move(item);
+  run_.queue->Add(due, kWorldActor, kWorldActor, {.index = number, .kind = kind::kTimeline});
+  return true;
 }
 
 void Timeline::Handle(const TimedEvent& event) {
@@ -99,14 +118,17 @@ void Timeline::Handle(const TimedEvent& event) {
 }
 
 void Timeline::Inject(uint32_t number) {
-  const TimelineItem& item = scenario_.timeline[number];
-  Rng rng(run_.seed, "timeline", number);
   Entry& entry = entries_[number];
+  if (entry.incident.item != nullptr) return;
+  const TimelineItem& item = entry.triggered ? *entry.triggered : scenario_.timeline[number];
+  Rng rng(run_.seed, "timeline", number);
   entry.incident.number = number;
   entry.incident.at = now();
   entry.incident.item = &item;
   hosts_->NoteDisturbed();
-  if (item.is_fault) {
+  if (!item.when.empty() && !entry.triggered) {
+    entry.incident.refusals.push_back("the trigger: there was no " + item.when + " event");
+  } else if (item.is_fault) {
     ApplyFault(item, &rng, &entry);
   } else {
     ApplyAction(item, &rng, &entry.incident);

@@ -29,6 +29,9 @@ class Timeline {
 
   // Puts every item into the queue.
   void Schedule();
+  // Returns what has to observe the run for the items that have a trigger, or null. REQUIRES:
+  // Schedule was called.
+  Observer* trigger_watch() const { return trigger_watch_.get(); }
   void Handle(const TimedEvent& event);
 
   // Returns the current state of the nodes, for selecting targets.
@@ -41,9 +44,11 @@ class Timeline {
     uint32_t blackhole = 0;
     bool over = false;
     std::unique_ptr<Scaling> scaling;
+    std::unique_ptr<TimelineItem> triggered;  // the item, with the node of its trigger filled in
   };
 
   Instant now() const { return run_.queue->now(); }
+  bool Trigger(uint32_t number, NodeIndex node, Instant due);
   void Inject(uint32_t number);
   void Undo(uint32_t number);
   void NoteLostShards(Incident* incident) const;
@@ -72,6 +77,7 @@ class Timeline {
   HostAccess access_;
   std::vector<Entry> entries_;  // by item; those to come have no incident's item yet
   std::vector<std::pair<uint32_t, RestartSequence>> rolling_;  // with their items
+  std::unique_ptr<Observer> trigger_watch_;
 };
 
 }  // namespace gossamer::sim

@@ -10,7 +10,7 @@ namespace gossamer::sim {
 namespace {
 
 // These are counted, and judged by expectations of their own.
-constexpr std::string_view kNotInAll[] = {"false_fail"};
+constexpr std::string_view kNotInAll[] = {"progress", "promptness", "false_fail"};
 
 struct Judgement {
   Verdict verdict = Verdict::kInconclusive;
@@ -189,9 +189,7 @@ Judgement JudgeInvariant(const Expectation& e, const RunFacts& facts) {
   const Violation* first = nullptr;
   size_t count = 0;
   for (const Violation& violation : facts.violations) {
-    const bool left_out = std::find(std::begin(kNotInAll), std::end(kNotInAll),
-                                    violation.invariant) != std::end(kNotInAll);
-    if (e.name == "all" ? left_out : violation.invariant != e.name) continue;
+    if (e.name == "all" ? !IsInAll(violation.invariant) : violation.invariant != e.name) continue;
     if (first == nullptr || violation.at < first->at) first = &violation;
     ++count;
   }
@@ -373,9 +371,11 @@ std::string FormatMetric(std::string_view name, int64_t value) {
   return std::to_string(value);
 }
 
+bool IsInAll(std::string_view invariant) { return std::ranges::count(kNotInAll, invariant) == 0; }
+
 const std::vector<NameInfo>& InvariantNames() {
   static const std::vector<NameInfo> kNames = {
-      {"all", "every invariant below except false_fail"},
+      {"all", "every invariant below except progress, promptness and false_fail"},
       {"vote_once", "a voter grants one vote per epoch, across restarts"},
       {"quorum_win", "an election is won with votes of a quorum in its own epoch"},
       {"epoch_owner", "an epoch won by election belongs to one node"},
@@ -421,6 +421,8 @@ const std::vector<NameInfo>& InvariantNames() {
       {"convergence",
        "after faults have ended and the cluster has settled, live nodes agree on slots, roles and "
        "epochs"},
+      {"progress", "a connected majority of sound primaries serves, whatever other faults persist"},
+      {"promptness", "a calm cluster handles a single failure or planned failover in time"},
       {"false_fail", "no live, reachable node is marked FAIL"},
   };
   return kNames;

@@ -142,6 +142,8 @@ std::string FormatMetric(std::string_view name, int64_t value);
 // Returns "all", then each checker's name. "all" leaves out what the protocol does not promise:
 // false_fail.
 const std::vector<NameInfo>& InvariantNames();
+// Says whether `invariant: all` includes this one.
+bool IsInAll(std::string_view invariant);
 
 }  // namespace gossamer::sim
 

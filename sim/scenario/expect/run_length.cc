@@ -31,6 +31,15 @@ bool DemandsRecovery(const Scenario& scenario) {
   });
 }
 
+Duration LongestWay(const Scenario& scenario) {
+  Duration longest;
+  for (const LatencySpec& spec :
+       {scenario.latency, scenario.between_zones.value_or(LatencySpec())}) {
+    for (const auto& [ppm, latency] : spec.quantiles) longest = std::max(longest, latency);
+  }
+  return longest;
+}
+
 Duration AnswerTime(const Scenario& scenario) {
   return LongestNodeTimeout(scenario) * 2 + Seconds(1);
 }

@@ -17,6 +17,9 @@ namespace gossamer::sim {
 // Says whether the scenario expects service to come back: a state `covered`, `ok` or `served`.
 bool DemandsRecovery(const Scenario& scenario);
 
+// Returns what a message takes at most on a network that loses none.
+Duration LongestWay(const Scenario& scenario);
+
 // Returns how long detection and failover may take with these options of all nodes.
 Duration AnswerTime(const Scenario& scenario);
 

@@ -66,6 +66,7 @@ std::string TargetText(const Target& target) {
   map.AddIf(!target.zones.empty(), "zone", Names(target.zones));
   map.AddIf(!target.hosts.empty(), "host", Names(target.hosts));
   map.AddIf(!target.nodes.empty(), "node", Numbers(target.nodes));
+  map.AddIf(target.triggered, "triggered", "true");
   if (target.killed) map.Add("killed", *target.killed ? "true" : "false");
   if (target.percent) map.Add("percent", FormatShare(*target.percent));
   const bool one = target.count == 1;
@@ -164,6 +165,8 @@ std::string ItemText(const TimelineItem& item) {
   map.Add("at", item.spread.us == 0
                     ? FormatDuration(item.at)
                     : "[" + FormatDuration(item.at) + ", " + FormatDuration(item.latest()) + "]");
+  map.AddIf(!item.when.empty(), "when", item.when);
+  map.AddIf(item.delay.us > 0, "delay", FormatDuration(item.delay));
   if (item.length) map.Add("for", FormatDuration(*item.length));
   const KindInfo& kind = item.is_fault ? FaultKinds()[static_cast<size_t>(item.fault)]
                                        : ActionKinds()[static_cast<size_t>(item.action)];

@@ -29,6 +29,7 @@ struct LoadContext {
   // Targets may name what the items above them in the file add.
   int64_t added_nodes = 0;
   int64_t added_shards = 0;
+  bool has_trigger = false;  // while the target of an item with `when` is read
 };
 
 // Reads the options of a `config:` map and translates them into Valkey's notation. With `running`,

@@ -210,6 +210,12 @@ bool LoadTarget(const TreeNode& node, LoadContext* context, Target* target) {
   if (reader.Has("keep_one_per_shard")) {
     good &= reader.Read("keep_one_per_shard", &target->keep_one_per_shard);
   }
+  good &= ReadFlag(reader, "triggered", &target->triggered);
+  if (target->triggered && !context->has_trigger) {
+    ErrorAt(context->sink, reader.KeyNode("triggered"),
+            "'triggered' belongs in the target of an item with 'when'", "when: vote-granted");
+    return false;
+  }
   good &= ReadNodes(reader, *context->scenario, target);
   good &= ReadAmount(reader, target);
   good = good && ApplyOf(reader, target);

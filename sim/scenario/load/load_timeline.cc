@@ -6,6 +6,7 @@
 #include "core/base/words.h"
 #include "sim/scenario/load/load_parts.h"
 #include "sim/scenario/schema/describe.h"
+#include "sim/scenario/types/triggers.h"
 #include "sim/scenario/types/units.h"
 
 namespace gossamer::sim {
@@ -41,7 +42,7 @@ const KindInfo* ReadKind(const MapReader& reader, TimelineItem* item) {
 
 // Reports keys that this kind does not take, and those that it needs and lacks.
 void CheckKeys(const MapReader& reader, const KindInfo& kind) {
-  reader.RefuseForeignKeys(kind, {"at", "every", "times", "fault", "action"});
+  reader.RefuseForeignKeys(kind, {"at", "when", "delay", "every", "times", "fault", "action"});
   const SectionInfo& section = SchemaSection(Section::kTimelineItem);
   for (const std::string_view key : SplitWords(kind.required)) {
     if (reader.Has(key)) continue;
@@ -62,12 +63,15 @@ bool IsEveryNode(const Target& target) {
   const bool part = target.count || (target.percent && target.percent->value < 1'000'000);
   return target.role == Target::Role::kAny && target.shards.empty() && target.zones.empty() &&
          target.hosts.empty() && target.nodes.empty() && !target.killed && !part &&
-         !target.keep_one_per_shard;
+         !target.triggered && !target.keep_one_per_shard;
 }
 
 void ReadTarget(const MapReader& reader, LoadContext* context, bool link, TimelineItem* item) {
   const TreeNode* value = reader.Value("target");
-  if (value == nullptr || !LoadTarget(*value, context, &item->target)) return;
+  context->has_trigger = reader.Has("when");
+  const bool loaded = value != nullptr && LoadTarget(*value, context, &item->target);
+  context->has_trigger = false;
+  if (!loaded) return;
   if (!link || reader.Has("shape") || !IsEveryNode(item->target)) return;
   ErrorAt(context->sink, *value, "all nodes are on one side, so no link is affected",
           "name some nodes against all others, sides as between: [{...}, {...}], or a shape");
@@ -313,6 +317,26 @@ bool ReadAt(const MapReader& reader, TimelineItem* item) {
   return true;
 }
 
+void ReadTrigger(const MapReader& reader, const LoadContext& context, TimelineItem* item) {
+  if (reader.Read("delay", &item->delay) && !reader.Has("when")) {
+    ErrorAt(reader.sink(), reader.KeyNode("delay"), "'delay' needs 'when'",
+            "when: vote-granted; to delay messages, write latency: 400ms");
+  }
+  if (!reader.Read("when", &item->when)) return;
+  const ActivityInfo* const activity = FindActivity(item->when);
+  if (item->spread.us == 0) {
+    ErrorAt(reader.sink(), reader.KeyNode("when"), "'when' needs a range of times to wait in",
+            "at: [20s, 60s]");
+  } else if (item->Is(ActionKind::kAddNode)) {
+    ErrorAt(reader.sink(), reader.KeyNode("when"), "add-node cannot wait for an event",
+            "remove when, since later items may name the new nodes");
+  } else if (activity != nullptr && !activity->log_prefix.empty() && !context.scenario->workload) {
+    ErrorAt(reader.sink(), *reader.Value("when"),
+            "'" + item->when + "' needs a workload: without one the nodes run no data plane",
+            "add workload: {rate: 100}");
+  }
+}
+
 // Reads `every` and `times`: how often the item happens, and how far apart. Returns false, and
 // reports it, if one is missing or the last time may come after the end.
 bool ReadRepeat(const MapReader& reader, const LoadContext& context, Duration latest,
@@ -389,7 +413,10 @@ bool LoadItem(const TreeNode& node, LoadContext* context, std::vector<TimelineIt
   if (const TreeNode* config = reader.Value("config")) {
     LoadConfig(*config, true, context->sink, &item->config);
   }
-  if (has_time) CheckTimes(reader, *context, *item);
+  if (has_time) {
+    ReadTrigger(reader, *context, item);
+    CheckTimes(reader, *context, *item);
+  }
   Duration every;
   int64_t times = 1;
   const bool good = ReadRepeat(reader, *context, item->latest(), &every, &times);

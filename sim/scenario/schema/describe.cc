@@ -141,8 +141,9 @@ std::string Describe(const LatencySpec& latency) {
 std::string Describe(const Target& target) {
   const bool one_node = !target.percent && !target.count && target.nodes.size() == 1;
   std::string out = Amount(target);
+  if (target.triggered) out += "the triggering ";
   if (target.killed) out += *target.killed ? "killed " : "running ";
-  out += Noun(target, one_node || (target.count && *target.count == 1));
+  out += Noun(target, one_node || target.triggered || (target.count && *target.count == 1));
   if (!target.nodes.empty()) out += " " + Listed(target.nodes);
   if (!target.shards.empty()) {
     out += target.shards.size() == 1 ? " of shard " : " of shards ";
@@ -172,6 +173,8 @@ std::string Describe(const TimelineItem& item) {
   }
   out += Parameters(item);
   if (item.length) out += " for " + FormatDuration(*item.length);
+  if (item.delay.us > 0) return out + ", " + FormatDuration(item.delay) + " after " + item.when;
+  if (!item.when.empty()) out += ", on " + item.when;
   return out;
 }
 

@@ -10,6 +10,7 @@
 #include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/schema/schema_data.h"
 #include "sim/scenario/schema/schema_workload.h"
+#include "sim/scenario/types/triggers.h"
 
 namespace gossamer::sim {
 namespace {
@@ -54,6 +55,12 @@ Words EventWords() {
   Words words;
   for (size_t i = 0; i < kEventTypes; ++i)
     words.push_back(EventTypeName(static_cast<EventType>(i)));
+  return words;
+}
+
+Words TriggerWords() {
+  Words words = EventWords();
+  for (const ActivityInfo& activity : kActivities) words.push_back(activity.word);
   return words;
 }
 
@@ -307,6 +314,15 @@ constexpr KeyInfo kTimelineKeys[] = {
      .about = "virtual time since the start, or [from, to] for a random time in that range",
      .required = true,
      .max = 30 * kDay},
+    {.key = "when",
+     .type = kWord,
+     .about = "waits for the first such event on any node, within the range of `at`",
+     .words = TriggerWords},
+    {.key = "delay",
+     .type = kDuration,
+     .about = "time between that event and the item",
+     .default_text = "0s",
+     .max = 3600 * kSecond},
     {.key = "for",
      .type = kDuration,
      .about = "duration of the fault; a node that was down restarts afterwards",
@@ -469,6 +485,9 @@ constexpr KeyInfo kTargetKeys[] = {
     {.key = "killed",
      .type = kBoolean,
      .about = "true: only nodes that are down; false: only others"},
+    {.key = "triggered",
+     .type = kBoolean,
+     .about = "the node on which the event of `when` happened"},
     {.key = "percent", .type = kShare, .about = "a random share of the matching nodes, rounded up"},
     {.key = "count",
      .type = kInteger,
@@ -544,41 +563,6 @@ constexpr SectionInfo kSectionTable[] = {
 static_assert(std::size(kSectionTable) == kSectionCount);
 
 }  // namespace
-
-std::string_view ValueTypeText(ValueType type) {
-  constexpr std::string_view kTexts[] = {
-      "text",
-      "a word",
-      "a metric, such as fail.p99",
-      "a whole number",
-      "a whole number",
-      "true or false",
-      "a duration with its unit, such as 15s",
-      "a duration with its unit, such as -2s",
-      "a duration with its unit, such as 90s, or end",
-      "a duration with its unit, such as 60s, or a range such as [60s, 75s]",
-      "a share, such as 5% or 0.05",
-      "a rate, such as 100Mbit or 10MB/s",
-      "a number, such as 2 or 1.5",
-      "a duration, [min, max], or a map {p50: 300us, p99: 2ms}",
-      "a whole number, a range such as 0-9, or a list of these",
-      "an index, a range such as 0-9, a name, or a list of these",
-      "a name or a list of names",
-      "a duration, a share or a whole number",
-      "a map of cluster-* options",
-      "a map",
-      "a list",
-      "a word or a map",
-      "a range such as 1..30, or one seed",
-      "a map of lists or of maps",
-      "a list of maps from axis to label",
-      "a list of names, or a map {a: 10.1.0.0/16, b: [10.2.0.7, 10.2.0.8]}",
-      "a map of directives",
-      "a number, a list of names, or a map {worker-1: [10.0.0.1:6379, 10.0.0.2:6379]}",
-      "a size with its unit, such as 4GB or 256MiB"};
-  static_assert(std::size(kTexts) == static_cast<size_t>(kSize) + 1);
-  return kTexts[static_cast<size_t>(type)];
-}
 
 const KeyInfo* SectionInfo::Find(std::string_view key) const {
   const auto found =

@@ -15,6 +15,7 @@
 #include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/client_library.h"
+#include "sim/scenario/types/triggers.h"
 #include "sim/scenario/types/units.h"
 
 namespace gossamer::sim {
@@ -222,6 +223,41 @@ constexpr std::pair<std::string_view, std::string_view> kOptionRemarks[] = {
 
 }  // namespace
 
+std::string_view ValueTypeText(ValueType type) {
+  constexpr std::string_view kTexts[] = {
+      "text",
+      "a word",
+      "a metric, such as fail.p99",
+      "a whole number",
+      "a whole number",
+      "true or false",
+      "a duration with its unit, such as 15s",
+      "a duration with its unit, such as -2s",
+      "a duration with its unit, such as 90s, or end",
+      "a duration with its unit, such as 60s, or a range such as [60s, 75s]",
+      "a share, such as 5% or 0.05",
+      "a rate, such as 100Mbit or 10MB/s",
+      "a number, such as 2 or 1.5",
+      "a duration, [min, max], or a map {p50: 300us, p99: 2ms}",
+      "a whole number, a range such as 0-9, or a list of these",
+      "an index, a range such as 0-9, a name, or a list of these",
+      "a name or a list of names",
+      "a duration, a share or a whole number",
+      "a map of cluster-* options",
+      "a map",
+      "a list",
+      "a word or a map",
+      "a range such as 1..30, or one seed",
+      "a map of lists or of maps",
+      "a list of maps from axis to label",
+      "a list of names, or a map {a: 10.1.0.0/16, b: [10.2.0.7, 10.2.0.8]}",
+      "a map of directives",
+      "a number, a list of names, or a map {worker-1: [10.0.0.1:6379, 10.0.0.2:6379]}",
+      "a size with its unit, such as 4GB or 256MiB"};
+  static_assert(std::size(kTexts) == static_cast<size_t>(ValueType::kSize) + 1);
+  return kTexts[static_cast<size_t>(type)];
+}
+
 std::string_view WordAbout(std::string_view key, std::string_view word) {
   const auto kind_word = [](const KindInfo& kind) { return kind.word; };
   const auto name = [](const NameInfo& info) { return info.name; };
@@ -229,7 +265,8 @@ std::string_view WordAbout(std::string_view key, std::string_view word) {
   if (key == "action") return AboutIn(ActionKinds(), word, kind_word);
   if (key == "state") return AboutIn(StateNames(), word, name);
   if (key == "invariant") return AboutIn(InvariantNames(), word, name);
-  if (key == "event") return EventAbout(word);
+  if (key == "when" && FindActivity(word) != nullptr) return FindActivity(word)->about;
+  if (key == "event" || key == "when") return EventAbout(word);
   if (key == "library") return FindLibrary(word).about;
   if (key == "bugs") {
     const std::optional<Bug> bug = FindBug(word);

@@ -65,6 +65,7 @@ struct Target {
   std::optional<int64_t> count;
   bool keep_one_per_shard = false;  // never all live nodes of a shard
   SourcePlace place;
+  bool triggered = false;  // only the node on which the item's trigger happened
 
   friend bool operator==(const Target&, const Target&) = default;
 };
@@ -183,6 +184,10 @@ struct TimelineItem {
   int64_t replicas = 0;             // add-node: of the new shard
   SourcePlace place;
   std::string text;  // one line for reports: "kill 10% of nodes"
+  // A trigger (triggers.h). The item then happens `delay` after the first one in [at, latest()),
+  // but not after latest(). Without one it hits no node.
+  std::string when = {};
+  Duration delay = {};
 
   Duration latest() const { return at + spread; }
   bool Is(ActionKind kind) const { return !is_fault && action == kind; }

@@ -4,6 +4,7 @@ gossamer_test(sim_check_test
     checkers_test.cc
     convergence_test.cc
     fake_cluster.h
+    liveness_test.cc
     promise_checkers_test.cc
     sabotage_test.cc
     unserved_cause_test.cc

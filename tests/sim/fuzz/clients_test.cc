@@ -36,6 +36,7 @@ TEST(ClientsFuzzTest, WritesThatOthersHadAreKept) {
     wishes.max_nodes = 12;
     Scenario scenario = DrawScenario(seed, wishes);
     scenario.replication.write_bytes_per_s = 0;
+    scenario.data.reset();
     WorkloadSpec& clients = scenario.workload.emplace();
     clients.rate = 100;
     clients.keys = 200;

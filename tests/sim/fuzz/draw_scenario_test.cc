@@ -12,9 +12,9 @@
 
 #include "core/base/quoted_words.h"
 #include "sim/fuzz/classes.h"
-#include "sim/fuzz/draw_liveness.h"
-#include "sim/fuzz/draw_operations.h"
+#include "sim/fuzz/draw_cluster.h"
 #include "sim/fuzz/draw_timeline.h"
+#include "sim/fuzz/profile.h"
 #include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/generate/scenario_text.h"
 #include "sim/scenario/load/loader.h"
@@ -37,9 +37,8 @@ void ExpectLoads(const Scenario& scenario) {
   EXPECT_TRUE(*loaded == scenario) << text << ScenarioText(*loaded);
 }
 
-bool ExpectsAState(const Scenario& scenario) {
-  return std::ranges::any_of(scenario.expect,
-                             [](const Expectation& e) { return e.kind == ExpectKind::kState; });
+bool Expects(const Scenario& scenario, const char* name) {
+  return std::ranges::count(scenario.expect, name, &Expectation::name) == 1;
 }
 
 // Returns the commands of the timeline as if every node accepted them.
@@ -65,32 +64,25 @@ TEST(DrawScenarioTest, MakesFilesOfTheLanguage) {
   }
 }
 
-TEST(DrawScenarioTest, EveryIncidentHasLastingDamageAndLoads) {
-  int damaged_first = 0;
+TEST(DrawScenarioTest, AboutHalfOfTheRunsHaveLastingDamageAndAllComparisonsDo) {
+  int damaged = 0;
   int lost_zones = 0;
   for (uint64_t seed = 1; seed <= 400; ++seed) {
     FuzzWishes wishes = Wishes(/*beyond=*/seed % 4 == 0);
-    wishes.against = "valkey-9.1";
     const Scenario s = DrawScenario(seed, wishes);
-    ExpectLoads(s);
-    ExpectLoads(VaryScenario(s, seed + 1000, wishes));
-    const auto lasts = [](const TimelineItem& item) {
-      return IsForGood(item) ||
-             (item.is_fault && item.fault == FaultKind::kDiskFull && !item.length);
-    };
-    const bool unsynced = std::ranges::any_of(
-        s.overrides, [](const NodeOverride& over) { return over.link_down_for.has_value(); });
-    EXPECT_TRUE(unsynced || std::ranges::any_of(s.timeline, lasts)) << ScenarioText(s);
-    if (unsynced || s.timeline.front().at == SettledAt(s)) ++damaged_first;
-    if (std::ranges::any_of(s.timeline, [](const TimelineItem& item) {
-          return IsForGood(item) && !item.target.zones.empty();
-        })) {
-      ++lost_zones;
-    }
+    damaged += ClassesOf(s).test(ClassOf(Feature::kLastingDamage)) ? 1 : 0;
+    lost_zones += std::ranges::count_if(s.timeline, [](const TimelineItem& item) {
+      return IsForGood(item) && !item.target.zones.empty();
+    });
+    wishes.against = "valkey-9.1";
+    const Scenario compared = DrawScenario(seed, wishes);
+    ExpectLoads(compared);
+    ExpectLoads(VaryScenario(compared, seed + 1000, wishes));
+    EXPECT_TRUE(ClassesOf(compared).test(ClassOf(Feature::kLastingDamage))) << seed;
   }
-  EXPECT_GT(damaged_first, 120);
-  EXPECT_LT(damaged_first, 280);
-  EXPECT_GT(lost_zones, 120);
+  EXPECT_GT(damaged, 180);
+  EXPECT_LT(damaged, 280);
+  EXPECT_GT(lost_zones, 50);
 }
 
 TEST(DrawScenarioTest, ASeedHasOneScenario) {
@@ -114,7 +106,10 @@ TEST(DrawScenarioTest, AsksNoAgreementOfLargeClustersOfARelease) {
     FuzzWishes wishes;
     wishes.rules = rules;
     wishes.min_nodes = wishes.max_nodes = nodes;
-    return ScenarioText(DrawScenario(1, wishes)).find("converge") != std::string::npos;
+    bool any = false;
+    for (uint64_t seed = 1; seed <= 20; ++seed)
+      any |= Expects(DrawScenario(seed, wishes), "convergence");
+    return any;
   };
   EXPECT_TRUE(asks("valkey-9.1", 48));
   EXPECT_FALSE(asks("valkey-9.1", 200));
@@ -135,41 +130,6 @@ TEST(DrawScenarioTest, GivesReleasesAnElectionForEachLostPrimary) {
   EXPECT_EQ(bound("valkey-8.0", 6), Seconds(480));
 }
 
-TEST(DrawScenarioTest, LetsReplicasOfAReleaseWaitForTheirTurn) {
-  FuzzWishes wishes;
-  wishes.rules = "valkey-8.0";
-  wishes.min_nodes = 40;
-  int queues = 0;
-  int safety_only = 0;
-  for (uint64_t seed = 1; seed <= 300; ++seed) {
-    const Scenario s = DrawScenario(seed, wishes);
-    if (s.timeline.empty() || !IsForGood(s.timeline.back())) continue;
-    if (s.timeline.back().target.count.value_or(0) <= 2) continue;
-    if (!ExpectsAState(s)) {
-      ++safety_only;
-      continue;
-    }
-    ++queues;
-    EXPECT_EQ(s.config.at("cluster-replica-validity-factor"), "0") << seed;
-  }
-  EXPECT_GT(queues, 0);
-  EXPECT_GT(safety_only, 0) << "some runs let the data get too old, and are judged for safety";
-}
-
-TEST(DrawScenarioTest, ReassignsReplicasOnLossyNetworksForSafety) {
-  int lossy = 0;
-  for (uint64_t seed = 1; seed <= 2000; ++seed) {
-    const Scenario s = DrawScenario(seed, Wishes(false));
-    const bool reassigns = std::ranges::any_of(s.timeline, [](const TimelineItem& item) {
-      return !item.is_fault && item.action == ActionKind::kReplicate;
-    });
-    if (!HasLivenessTest(s) || !reassigns || s.loss.value == 0 || ExpectsAState(s)) continue;
-    ++lossy;
-    EXPECT_EQ(s.expect.front().kind, ExpectKind::kInvariant) << seed;
-  }
-  EXPECT_GT(lossy, 0);
-}
-
 TEST(DrawScenarioTest, AMigrationTakesTimeOnlyWithAWorkload) {
   Scenario s;
   s.replication.lag = Millis(500);
@@ -179,9 +139,12 @@ TEST(DrawScenarioTest, AMigrationTakesTimeOnlyWithAWorkload) {
 }
 
 // A class that is hardly ever drawn would hide bugs that need it.
-// The share is 2 % here for 1 % in a campaign, half of whose runs vary other ones.
 TEST(DrawScenarioTest, DrawsEveryClassOften) {
   constexpr uint64_t kSeeds = 2000;
+  const std::set<size_t> only_beyond = {
+      ClassOf(FaultKind::kCorrupt), ClassOf(FaultKind::kDiskCorrupt),
+      ClassOf(ActionKind::kMeet),   ClassOf(ActionKind::kForget),
+      ClassOf(ActionKind::kReset),  ClassOf(ActionKind::kReplicate)};
   for (const bool beyond : {false, true}) {
     std::array<uint64_t, kClasses> seen{};
     for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
@@ -189,10 +152,7 @@ TEST(DrawScenarioTest, DrawsEveryClassOften) {
       for (size_t i = 0; i < kClasses; ++i) seen[i] += classes.test(i) ? 1 : 0;
     }
     for (size_t i = 0; i < kClasses; ++i) {
-      if (IsOperationsClass(i)) {
-        EXPECT_EQ(seen[i], 0) << ClassName(i) << " would change the scenario of a known seed";
-      } else if (!beyond &&
-                 (i == ClassOf(FaultKind::kCorrupt) || i == ClassOf(FaultKind::kDiskCorrupt))) {
+      if (!beyond && only_beyond.contains(i)) {
         EXPECT_EQ(seen[i], 0) << ClassName(i);
       } else {
         EXPECT_GE(seen[i], kSeeds / 50) << ClassName(i) << (beyond ? " beyond the promise" : "");
@@ -201,35 +161,30 @@ TEST(DrawScenarioTest, DrawsEveryClassOften) {
   }
 }
 
-TEST(DrawScenarioTest, DrawsEveryOperationOftenAndAsAValidFile) {
-  constexpr uint64_t kSeeds = 100;
-  for (const bool beyond : {false, true}) {
-    std::array<uint64_t, kClasses> seen{};
-    for (uint64_t seed = kFirstOperationsSeed; seed < kFirstOperationsSeed + kSeeds; ++seed) {
-      const Scenario scenario = DrawScenario(seed, Wishes(beyond));
-      ExpectLoads(scenario);
-      const ClassSet classes = ClassesOf(scenario);
-      for (size_t i = 0; i < kClasses; ++i) seen[i] += classes.test(i) ? 1 : 0;
+TEST(DrawScenarioTest, EveryRunExpectsTheSafetyInvariants) {
+  for (uint64_t seed = 1; seed <= 300; ++seed) {
+    const Scenario s = DrawScenario(seed, Wishes(seed % 2 == 0));
+    for (const char* name : {"one_writer", "kept_writes", "quorum_fail", "replication_tree"}) {
+      EXPECT_TRUE(Expects(s, name)) << name << " " << seed;
     }
-    for (size_t i = 0; i < kClasses; ++i) {
-      if (!IsOperationsClass(i)) continue;
-      EXPECT_GE(seen[i], kSeeds / 10) << ClassName(i) << (beyond ? " beyond the promise" : "");
-    }
+    EXPECT_TRUE(ProfileOf(s) != Profile::kProtocol || Expects(s, "progress")) << seed;
   }
 }
 
-TEST(DrawScenarioTest, KeepsThePromise) {
-  for (uint64_t seed = 1; seed <= 500; ++seed) {
-    const Scenario s = DrawScenario(seed, Wishes(false));
-    if (HasLivenessTest(s) || ClassesOf(s).test(ClassOf(Feature::kMixedClients))) continue;
-    size_t lost = 0;
-    for (const TimelineItem& item : s.timeline) {
-      EXPECT_TRUE(item.with_disk);
-      if (IsForGood(item)) lost += item.target.nodes.size();
-      EXPECT_LE((item.latest() + item.length.value_or(Duration{}) + RecoveryBound(s)).us,
-                s.duration.us);
+TEST(DrawScenarioTest, EveryProfileIsVaried) {
+  for (const Profile profile : {Profile::kProtocol, Profile::kData, Profile::kSync}) {
+    FuzzWishes wishes;
+    wishes.data_only = profile == Profile::kData;
+    wishes.sync_only = profile == Profile::kSync;
+    int changed = 0;
+    for (uint64_t seed = 1; seed <= 200; ++seed) {
+      const Scenario parent = DrawScenario(seed, wishes);
+      const Scenario child = VaryScenario(parent, seed + 1000, wishes);
+      ExpectLoads(child);
+      EXPECT_EQ(child.config, parent.config);
+      changed += child.timeline != parent.timeline ? 1 : 0;
     }
-    EXPECT_LE(2 * lost, static_cast<size_t>(s.shards)) << "a majority of the shards stays whole";
+    EXPECT_GT(changed, 170);
   }
 }
 
@@ -303,29 +258,17 @@ TEST(DrawScenarioTest, SyncRunsGiveAtMostOneNodeANewAddress) {
 TEST(DrawScenarioTest, SyncRunsThatForgetOrResetANodeAreCheckedOnlyForSafety) {
   FuzzWishes wishes = Wishes(true);
   wishes.sync_only = true;
-  const auto expected = [&wishes](uint64_t seed, const char* name) {
-    return std::ranges::count(DrawScenario(seed, wishes).expect, name, &Expectation::name);
-  };
-  for (const uint64_t seed : {1900238U, 1901038U}) {
-    EXPECT_EQ(expected(seed, "sync_progress"), 0) << seed;
-    EXPECT_EQ(expected(seed, "no_lost_write"), 1) << seed;
+  int removals = 0;
+  for (uint64_t seed = 1; seed <= 300; ++seed) {
+    const Scenario s = DrawScenario(seed, wishes);
+    const ClassSet classes = ClassesOf(s);
+    if (!classes.test(ClassOf(ActionKind::kForget)) && !classes.test(ClassOf(ActionKind::kReset)))
+      continue;
+    ++removals;
+    EXPECT_FALSE(Expects(s, "sync_progress")) << seed;
+    EXPECT_TRUE(Expects(s, "no_lost_write")) << seed;
   }
-}
-
-TEST(DrawScenarioTest, SomeRunsHaveALivenessTest) {
-  uint64_t tests = 0;
-  for (uint64_t seed = 1; seed <= 500; ++seed) {
-    const Scenario s = DrawScenario(seed, Wishes(false));
-    if (!HasLivenessTest(s)) continue;
-    ++tests;
-    for (const TimelineItem& item : s.timeline) EXPECT_LE(item.at + RecoveryBound(s), s.duration);
-    EXPECT_FALSE(HasLivenessTest(DrawScenario(seed, Wishes(true))))
-        << "beyond the promise there are none";
-    const Scenario varied = VaryScenario(s, seed + 1000, Wishes(false));
-    EXPECT_TRUE(varied == DrawScenario(seed + 1000, Wishes(false)));
-  }
-  EXPECT_GT(tests, 100u);
-  EXPECT_LT(tests, 400u);
+  EXPECT_GT(removals, 5);
 }
 
 }  // namespace

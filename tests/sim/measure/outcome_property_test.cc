@@ -31,7 +31,7 @@ struct ProbedRun {
   bool default_expectations = false;
 };
 
-// The fuzzer undoes its faults and then waits. Some of its scenarios are changed so that faults
+// The fuzzer waits after its last fault. Some of its scenarios are changed so that more faults
 // stay or the run ends early, most get the default expectations, and half of them get clients.
 Scenario DrawJudgedScenario(uint64_t seed, bool* default_expectations) {
   Rng rng(seed, "outcome-property");
@@ -45,7 +45,7 @@ Scenario DrawJudgedScenario(uint64_t seed, bool* default_expectations) {
     item.text = Describe(item);
     last = std::max(last, item.latest());
   }
-  if (!s.workload && rng.Chance(1, 3)) s.workload.emplace();
+  if (!s.workload && !s.data && rng.Chance(1, 3)) s.workload.emplace();
   if (s.workload) s.workload->rate = std::min<int64_t>(s.workload->rate, 20);
   *default_expectations = rng.Chance(3, 4);
   if (!*default_expectations) return s;

@@ -27,6 +27,7 @@ gossamer_test(sim_world_test
     world_clients_test.cc
     world_data_test.cc
     world_test.cc
+    triggers_test.cc
     world_faults_test.cc
     world_fixture.h
   DEPS gossamer::sim_model gossamer::sim_fuzz

@@ -122,10 +122,9 @@ TEST(BulkRefusalsTest, AreNotUsedWhereTurnsTakeTime) {
 TEST(BulkRefusalsTest, ChangeNothingInGeneratedScenarios) {
   constexpr const char* kRules[] = {"valkey-8.0", "valkey-8.1", "valkey-9.0", "valkey-9.1"};
   int in_bulk = 0;
-  for (uint64_t i = 1; i <= 120; ++i) {
-    const uint64_t seed = i % 3 == 0 ? kFirstOperationsSeed + i : i;
+  for (uint64_t seed = 1; seed <= 120; ++seed) {
     const Scenario scenario =
-        DrawScenario(seed, {.rules = kRules[i % 4], .bugs = {}, .min_nodes = 4, .max_nodes = 10});
+        DrawScenario(seed, {.rules = kRules[seed % 4], .bugs = {}, .min_nodes = 4, .max_nodes = 10});
     if (!scenario.workload) in_bulk += ExpectSameInBulk(scenario, seed) > 0 ? 1 : 0;
   }
   EXPECT_GT(in_bulk, 10);

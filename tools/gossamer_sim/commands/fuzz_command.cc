@@ -124,6 +124,7 @@ class Fuzz {
                   std::string(file.status().message()) + "; --out names another file");
     }
     std::map<std::string, uint64_t> builds = {{BuildId(), 0}};
+    std::optional<int> other_generator;
     for (size_t i = 0; i < file->lines.size(); ++i) {
       FuzzLine& line = file->lines[i];
       if (const std::string other = Difference(line.plan, plan_); !other.empty()) {
@@ -132,10 +133,15 @@ class Fuzz {
                                           "; --out names another file");
       }
       builds[line.build] += line.block.runs;
+      if (line.generator != sim::kGeneratorVersion) other_generator = line.generator;
       Keep(line.number, std::move(line.block));
     }
     if (const std::string text_of = BuildsText(builds); !text_of.empty() && !arguments_.quiet) {
       Fail(ExitCode::kPass, path + " has " + text_of + ", this is " + BuildId());
+    }
+    if (other_generator && !arguments_.quiet) {
+      Fail(ExitCode::kPass, path + " has blocks of generator " + std::to_string(*other_generator) +
+                                "; they count, but their seeds now give other scenarios");
     }
     if (writer_.Open(path, file->whole_bytes)) return ExitCode::kPass;
     return Fail(ExitCode::kEnvironment, "cannot write " + path);

@@ -96,9 +96,10 @@ bool FuzzCampaign::Run(uint64_t first_seed, uint64_t count, size_t jobs) {
 }
 
 sim::Scenario FuzzCampaign::Invent(uint64_t seed) const {
-  if (corpus_.empty() || seed % 2 == 0) return sim::DrawScenario(seed, wishes_);
+  const auto& parents = corpus_[static_cast<size_t>(sim::DrawProfile(seed, wishes_))];
+  if (parents.empty() || seed % 2 == 0) return sim::DrawScenario(seed, wishes_);
   Rng rng(seed, "fuzz-parent");
-  return sim::VaryScenario(corpus_[rng.Below(corpus_.size())], seed, wishes_);
+  return sim::VaryScenario(parents[rng.Below(parents.size())], seed, wishes_);
 }
 
 void FuzzCampaign::Take(const sim::Scenario& scenario, const sim::CoverageSet& points,
@@ -111,7 +112,7 @@ void FuzzCampaign::Take(const sim::Scenario& scenario, const sim::CoverageSet& p
   one.points = points;
   if ((points & ~found_.points).any()) {
     one.kept = 1;
-    corpus_.push_back(scenario);
+    corpus_[static_cast<size_t>(sim::ProfileOf(scenario))].push_back(scenario);
   }
   const std::optional<sim::Symptom> symptom = sim::SymptomOf(report);
   const std::string& against = wishes_.against;

@@ -7,6 +7,7 @@
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SIM_FUZZ_FUZZ_CAMPAIGN_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SIM_FUZZ_FUZZ_CAMPAIGN_H_
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -15,6 +16,7 @@
 
 #include "sim/fuzz/coverage.h"
 #include "sim/fuzz/draw_scenario.h"
+#include "sim/fuzz/profile.h"
 #include "sim/scenario/types/scenario.h"
 #include "tools/gossamer_sim/fuzz/fuzz_block.h"
 #include "tools/gossamer_sim/run/exit_code.h"
@@ -52,7 +54,8 @@ class FuzzCampaign {
   FuzzBlock found_;
   std::string error_;
   ExitCode error_code_ = ExitCode::kPass;
-  std::vector<sim::Scenario> corpus_;  // schedules that reached something new
+  // Schedules that reached something new. Each profile keeps its share of the runs.
+  std::array<std::vector<sim::Scenario>, sim::kProfiles> corpus_;
 };
 
 }  // namespace gossamer::tool

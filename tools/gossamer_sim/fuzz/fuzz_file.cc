@@ -16,6 +16,8 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 constexpr std::string_view kBegin = "{\"schema_version\":1,\"campaign\":";
+// Its lines do not name it.
+constexpr int kFirstGenerator = 1;
 constexpr size_t kPointDigits = 4;
 // No campaign has more blocks, but for one without end.
 constexpr uint64_t kMostBlocks = 1'000'000;
@@ -145,6 +147,8 @@ std::optional<FuzzLine> ReadFuzzLine(std::string_view text) {
                     plan != json.end() && plan->is_object() && ReadPlan(*plan, &line.plan) &&
                     ReadField(json, "build", &line.build) &&
                     ReadField(json, "block", &line.number) && ReadBlock(json, &line.block);
+  line.generator = kFirstGenerator;
+  ReadField(json, "generator", &line.generator);
   if (!good || line.number >= line.plan.blocks()) return std::nullopt;
   if (const auto shard = json.find("shard"); shard != json.end()) {
     line.shard = Shard{};
@@ -162,6 +166,7 @@ std::string WriteFuzzLine(const FuzzLine& line) {
   Json json = {{"schema_version", kFuzzSchemaVersion},
                {"campaign", PlanJson(line.plan)},
                {"build", line.build}};
+  if (line.generator != kFirstGenerator) json["generator"] = line.generator;
   if (line.shard) json["shard"] = {{"number", line.shard->number}, {"of", line.shard->of}};
   json.update({{"block", line.number},
                {"runs", line.block.runs},

@@ -1,8 +1,8 @@
 // The file of a fuzz campaign has a line of JSON per block, in the order in which they ended.
 //
-// Each line stands for itself: it says which campaign, build and shard it is of. Of two lines of
-// one block the one with more runs counts, as a block that was interrupted is run anew. Files are
-// untrusted; nothing is thrown. Thread safety: pure functions.
+// Each line stands for itself: it says which campaign, build, generator and shard it is of. Of two
+// lines of one block the one with more runs counts, as a block that was interrupted is run anew.
+// Files are untrusted; nothing is thrown. Thread safety: pure functions.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SIM_FUZZ_FUZZ_FILE_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SIM_FUZZ_FUZZ_FILE_H_
 
@@ -26,6 +26,7 @@ struct FuzzLine {
   std::optional<Shard> shard;
   uint64_t number = 0;  // of the block
   FuzzBlock block;
+  int generator = sim::kGeneratorVersion;
 };
 
 struct FuzzFile {

@@ -1,0 +1,84 @@
+#include "sim/check/liveness/progress.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "sim/check/common/node_conditions.h"
+#include "sim/scenario/types/added_nodes.h"
+
+namespace gossamer::sim {
+
+void ServiceProgress::Begin() {
+  active_ = ExpectsByName(probe(), name());
+  if (active_) world_.Begin(&probe());
+}
+
+void ServiceProgress::OnEvent(Instant at, NodeIndex node, const Event& event) {
+  if (active_) world_.OnEvent(at, node, event);
+}
+
+void ServiceProgress::OnIncident(Instant at, const Incident& incident) {
+  if (!active_) return;
+  const TimelineItem& item = *incident.item;
+  const bool moves = item.Is(ActionKind::kMigrateSlots) || IsScaling(item);
+  const bool unsettled = world_.degraded() || at - world_.changed_at() < world_.timeout() * 4;
+  if (at < slots_move_until_ || (moves && unsettled) || item.Is(ActionKind::kReset) ||
+      IsScaling(item)) {
+    slots_may_be_unowned_ = true;
+  }
+  if (moves) slots_move_until_ = at + world_.timeout() * 2 + Seconds(1);
+  world_.OnIncident(at, incident);
+}
+
+void ServiceProgress::OnIncidentEnd(Instant at, const Incident& incident) {
+  if (active_) world_.OnIncidentEnd(at, incident);
+}
+
+void ServiceProgress::OnProcess(Instant at, NodeIndex node, ProcessChange change) {
+  if (active_) world_.OnProcess(at, node, change);
+}
+
+void ServiceProgress::OnSecond(Instant at) {
+  if (!active_) return;
+  world_.OnSecond(at);
+  const Duration bound =
+      ProgressBound(world_.timeout(), world_.all_have_leases() ? 0 : probe().scenario()->shards);
+  if (at - world_.changed_at() < bound || judged_change_ == world_.changed_at()) return;
+  judged_change_ = world_.changed_at();
+  Judge(at);
+}
+
+void ServiceProgress::Judge(Instant at) {
+  const Assessment world = world_.Assess();
+  const auto is_synchronous = [this](NodeIndex node) { return !probe().sync_quorum(node).empty(); };
+  if (std::ranges::any_of(world.group, is_synchronous) || !world.has_majority) return;
+  if (world.slots_unowned && !slots_may_be_unowned_) {
+    return ReportOutage(at, {}, "slots have no owner", "no node claims them", world);
+  }
+  if (!world.replacements.empty()) {
+    const auto [owner, replica] = world.replacements.front();
+    return ReportOutage(at, replica, "a lost primary is not replaced",
+                        absl::StrCat(NodeText(replica), " has the data of ", NodeText(owner)),
+                        world);
+  }
+  for (const NodeIndex node : world.complete ? world.group : world.owners) {
+    const StateReason reason = probe().state_reason(node);
+    if (probe().state_ok(node) || (reason == StateReason::kNotFullCoverage && !world.complete)) {
+      continue;
+    }
+    return ReportOutage(
+        at, node,
+        absl::StrCat("a sound node does not serve: ", std::string(StateReasonName(reason))),
+        NodeText(node), world);
+  }
+}
+
+void ServiceProgress::ReportOutage(Instant at, NodeIndex node, std::string_view kind,
+                                   const std::string& detail, const Assessment& world) {
+  Report(at, node,
+         absl::StrCat(std::string(kind), "; ", detail, "; ", NodeListText(world.owners),
+                      " are a connected majority of the primaries, and nothing has changed since ",
+                      TimeText(world_.changed_at())));
+}
+
+}  // namespace gossamer::sim

@@ -1,0 +1,256 @@
+#include "sim/check/liveness/promptness.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "sim/check/common/disturbance.h"
+#include "sim/scenario/expect/run_length.h"
+
+namespace gossamer::sim {
+namespace {
+
+// A replica migrates when a primary has had none for so long.
+constexpr Duration kMigrationDelay = Seconds(5);
+
+bool StopsProcess(const TimelineItem& item) {
+  return item.is_fault && (item.fault == FaultKind::kKill || item.fault == FaultKind::kHostLoss ||
+                           item.fault == FaultKind::kPause);
+}
+
+NodeIndex PrimaryOf(const ClusterProbe& probe, NodeIndex node) {
+  const PeerTable* const peers = probe.peers(node);
+  return peers == nullptr ? NodeIndex{} : probe.IndexOf(peers->facts(peers->myself()).replicaof);
+}
+
+Duration ElectionDelay(const ClusterOptions& options) {
+  if (options.election_delay.us != 0) return options.election_delay;
+  return std::min(options.node_timeout / 30, Millis(500));
+}
+
+}  // namespace
+
+void Promptness::Begin() {
+  active_ = ExpectsByName(probe(), name());
+  if (!active_) return;
+  const Scenario& scenario = *probe().scenario();
+  exchanges_ = LongestWay(scenario) * 20 + scenario.fsync * 10;
+  // TCP waits longer after each loss, and an overloaded processor has no bound at all.
+  active_ = scenario.loss.value == 0 && scenario.cpu.scale_percent <= 100;
+  world_.Begin(&probe());
+  settled_at_ = Instant{} + Seconds(5);
+}
+
+bool Promptness::IsHealthy() const {
+  if (world_.degraded() || !world_.all_have_leases() || exchanges_ > world_.timeout() / 2) {
+    return false;
+  }
+  size_t live = 0;
+  for (NodeIndex node{0}; node.value < probe().node_count(); ++node.value) {
+    if (!probe().live(node)) continue;
+    ++live;
+    if (!probe().state_ok(node) || !probe().sync_quorum(node).empty() ||
+        probe().options(node).node_timeout != world_.timeout()) {
+      return false;
+    }
+  }
+  const Assessment world = world_.Assess();
+  return world.complete && world.has_majority && world.group.size() == live;
+}
+
+// ---- Changes of the world ----
+
+void Promptness::Interrupt(Instant at, Duration settling) {
+  CheckDeadlines(at);
+  stop_.reset();
+  orders_.clear();
+  calm_until_ = std::min(calm_until_, at);
+  settled_at_ = std::max(settled_at_, at + settling);
+}
+
+void Promptness::OnIncident(Instant at, const Incident& incident) {
+  if (!active_) return;
+  const TimelineItem& item = *incident.item;
+  const bool was_calm = at <= calm_until_;
+  world_.OnIncident(at, incident);
+  if (item.Is(ActionKind::kFailover) && item.mode != "takeover") {
+    NoteOrder(at, incident);
+  } else {
+    // A link fault has its effect when it ends.
+    Interrupt(at, incident.sides.empty() ? world_.timeout() * 3 + Seconds(2) : Duration{});
+  }
+  calm_until_ = Instant{kLongAgo};
+  if (was_calm && StopsProcess(item)) BeginStop(at, incident);
+}
+
+void Promptness::OnIncidentEnd(Instant at, const Incident& incident) {
+  if (!active_) return;
+  world_.OnIncidentEnd(at, incident);
+  // TCP's backoff is at most as long as the fault was, or ends with the link.
+  const Duration longest = world_.timeout() * 3;
+  const bool brief = incident.cut != nullptr;
+  Interrupt(at, (brief ? std::min((at - incident.at) * 2, longest) : longest) + Seconds(1));
+  calm_until_ = Instant{kLongAgo};
+}
+
+void Promptness::OnProgress(Instant at, const Incident& /*incident*/) {
+  if (!active_) return;
+  world_.OnProgress(at);
+  Interrupt(at, world_.timeout() * 3 + Seconds(2));
+}
+
+void Promptness::OnProcess(Instant at, NodeIndex node, ProcessChange change) {
+  if (!active_) return;
+  world_.OnProcess(at, node, change);
+  Interrupt(at, world_.timeout() * 3 + Seconds(2));
+}
+
+void Promptness::OnSecond(Instant at) {
+  if (!active_) return;
+  world_.OnSecond(at);
+  CheckDeadlines(at);
+  const Duration timeout = world_.timeout();
+  const bool quiet =
+      at - world_.changed_at() > timeout * 4 + Seconds(2) && at - views_changed_at_ > timeout * 3;
+  if (!quiet) {
+    calm_until_ = Instant{kLongAgo};
+  } else if (calm_until_ != kNever && IsHealthy()) {
+    calm_until_ = kNever;
+  }
+}
+
+// ---- Planned failovers ----
+
+void Promptness::NoteOrder(Instant at, const Incident& incident) {
+  CheckDeadlines(at);
+  stop_.reset();
+  const bool healthy = at >= settled_at_ && incident.refusals.empty() && IsHealthy();
+  for (const NodeIndex replica : incident.victims) {
+    const NodeIndex primary = PrimaryOf(probe(), replica);
+    if (primary == NodeIndex{}) continue;
+    const Duration limit = probe().options(replica).manual_failover_timeout;
+    const Instant busy_until = std::exchange(busy_until_[primary], at + limit * 2);
+    orders_.erase(primary);
+    if (healthy && at > busy_until && limit > (exchanges_ + Seconds(1)) * 2 &&
+        world_.IsInSync(replica, at)) {
+      orders_[primary] = replica;
+    }
+  }
+}
+
+void Promptness::OnEvent(Instant at, NodeIndex node, const Event& event) {
+  if (!active_) return;
+  world_.OnEvent(at, node, event);
+  if (ChangesViews(event.type)) {
+    views_changed_at_ = at;
+    calm_until_ = std::min(calm_until_, at);
+  }
+  const bool timed_out = event.type == EventType::kManualFailoverTimedOut;
+  if (timed_out || event.type == EventType::kPromoted || event.type == EventType::kBecameReplica) {
+    const auto is_ordered = [node](const auto& order) { return order.second == node; };
+    if (std::erase_if(orders_, is_ordered) != 0 && timed_out) {
+      Report(at, node, "a planned failover timed out in a healthy cluster; " + NodeText(node));
+    }
+  }
+  CheckDeadlines(at);
+  if (stop_) JudgeAfterStop(at, node, event);
+}
+
+// ---- Stopped nodes ----
+
+size_t Promptness::LiveReplicasOf(NodeIndex primary) const {
+  size_t count = 0;
+  for (NodeIndex node{0}; node.value < probe().node_count(); ++node.value) {
+    if (probe().live(node) && PrimaryOf(probe(), node) == primary) ++count;
+  }
+  return count;
+}
+
+void Promptness::BeginStop(Instant at, const Incident& incident) {
+  const Assessment world = world_.Assess();
+  if (!world.has_majority || !incident.refusals.empty()) return;
+  const ClusterOptions& options = probe().options(world.owners.front());
+  if (options.dead_node_timeout.us != 0) return;
+  const Duration timeout = world_.timeout();
+  stop_ = Stop{at, incident.victims};
+  for (const NodeIndex victim : incident.victims) {
+    stop_->detections[victim] = {at + timeout * 2 + Seconds(1) + exchanges_, world.group.size()};
+  }
+  // T begins with a refused connection, or when the renewal of a lease is overdue.
+  const bool refuses = incident.item->fault == FaultKind::kKill;
+  const Duration noticed = refuses ? Duration{} : std::min(timeout / 2, Seconds(2)) + Millis(700);
+  const Instant detected = at + noticed + timeout + Millis(300) + exchanges_;
+  const bool uncontested = std::ranges::all_of(
+      world.replacements, [this](const auto& one) { return LiveReplicasOf(one.owner) == 1; });
+  const bool simple =
+      uncontested &&
+      std::cmp_equal(world.group.size() + incident.victims.size(), probe().node_count()) &&
+      incident.victims.size() == world.replacements.size();
+  const Duration rounds = ElectionDelay(options) * 2 * (std::ssize(incident.primaries) + 5);
+  for (const auto& [owner, replica] : world.replacements) {
+    stop_->detections[owner].at = detected;
+    stop_->promotions[owner] = {detected + (simple ? Millis(100) : rounds + Seconds(1)), 1};
+  }
+  const bool ranks_are_apart = exchanges_ + Millis(100) < ElectionDelay(options);
+  const bool one_each = (simple && refuses) || (ranks_are_apart && incident.victims.size() == 1);
+  if (one_each && incident.primaries.size() == world.replacements.size()) {
+    stop_->elections_left = world.replacements.size();
+  }
+}
+
+void Promptness::JudgeAfterStop(Instant at, NodeIndex node, const Event& event) {
+  const NodeIndex subject = probe().IndexOf(event.subject);
+  const auto count = [subject](std::map<NodeIndex, Deadline>* deadlines) {
+    const auto found = deadlines->find(subject);
+    if (found != deadlines->end() && --found->second.missing == 0) deadlines->erase(found);
+  };
+  switch (event.type) {
+    case EventType::kFailSet:
+      if (subject != NodeIndex{} && probe().live(subject)) {
+        return ReportStop(at, node, "marks the running " + NodeText(subject) + " FAIL");
+      }
+      if (stop_->detections.contains(subject) && at - stop_->at < world_.timeout() * 2 / 5) {
+        return ReportStop(at, node, "marks " + NodeText(subject) + " FAIL too early");
+      }
+      return count(&stop_->detections);
+    case EventType::kPromoted:
+      return count(&stop_->promotions);
+    case EventType::kElectionStarted:
+      if (!stop_->elections_left || (*stop_->elections_left)-- != 0) return;
+      return ReportStop(at, node, "starts a needless election");
+    case EventType::kReplicaMigrated:
+      return JudgeMigration(at, node, event);
+    default:
+      return;
+  }
+}
+
+void Promptness::JudgeMigration(Instant at, NodeIndex node, const Event& event) {
+  const NodeIndex left = probe().IndexOf(event.other);
+  if (at - stop_->at < world_.timeout() / 2 + kMigrationDelay) {
+    ReportStop(at, node, "migrates to another primary too early");
+  } else if (LiveReplicasOf(probe().IndexOf(event.subject)) > 1) {
+    ReportStop(at, node, "migrates to a primary that has a replica");
+  } else if (std::cmp_less(LiveReplicasOf(left), probe().options(node).migration_barrier)) {
+    ReportStop(at, node, "migrates in spite of cluster-migration-barrier");
+  }
+}
+
+void Promptness::CheckDeadlines(Instant now) {
+  if (!stop_) return;
+  for (const auto& [victim, deadline] : stop_->detections) {
+    if (now > deadline.at) return ReportStop(deadline.at, victim, "is not marked FAIL in time");
+  }
+  for (const auto& [victim, deadline] : stop_->promotions) {
+    if (now > deadline.at) return ReportStop(deadline.at, victim, "is not replaced in time");
+  }
+}
+
+void Promptness::ReportStop(Instant at, NodeIndex node, const std::string& text) {
+  Report(at, node,
+         absl::StrCat(NodeText(node), " ", text, "; the cluster was calm until ",
+                      TimeText(stop_->at)));
+  stop_.reset();
+}
+
+}  // namespace gossamer::sim

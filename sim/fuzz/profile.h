@@ -1,0 +1,44 @@
+// A Profile is a column of weights for the one generator: which settings and operations a run
+// favors. Thread safety: pure functions.
+#ifndef GOSSAMER_SIM_FUZZ_PROFILE_H_
+#define GOSSAMER_SIM_FUZZ_PROFILE_H_
+
+#include <cstddef>
+#include <cstdint>
+
+#include "core/base/rng.h"
+#include "sim/fuzz/draw_scenario.h"
+#include "sim/scenario/expect/durable_promise.h"
+#include "sim/scenario/types/scenario.h"
+
+namespace gossamer::sim {
+
+enum class Profile : uint8_t {
+  kProtocol,  // any size and node timeout; mostly without keys
+  kData,      // small, with mixed clients and extreme directives
+  kSync,      // the same with synchronous replication
+};
+inline constexpr size_t kProfiles = 3;
+
+// Runs with mixed clients have at most so many nodes, unless the wishes ask for more.
+inline constexpr int64_t kDataRunNodes = 9;
+
+// A run with keys costs as much as twenty without, so each profile gets a similar share of the
+// time.
+inline Profile DrawProfile(uint64_t seed, const FuzzWishes& wishes) {
+  if (wishes.sync_only) return Profile::kSync;
+  if (wishes.data_only) return Profile::kData;
+  if (!wishes.against.empty() || wishes.min_nodes > kDataRunNodes) return Profile::kProtocol;
+  const uint64_t draw = Rng(seed, "fuzz-profile").Below(32);
+  if (draw == 0 && wishes.rules == "gossamer") return Profile::kSync;
+  return draw < 3 ? Profile::kData : Profile::kProtocol;
+}
+
+inline Profile ProfileOf(const Scenario& scenario) {
+  if (StartsWithSyncReplication(scenario)) return Profile::kSync;
+  return scenario.workload && scenario.workload->mixed ? Profile::kData : Profile::kProtocol;
+}
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_FUZZ_PROFILE_H_

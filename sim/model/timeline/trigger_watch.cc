@@ -1,0 +1,46 @@
+#include "sim/model/timeline/trigger_watch.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/scenario/types/triggers.h"
+
+namespace gossamer::sim {
+
+TriggerWatch::TriggerWatch(const std::vector<TimelineItem>& timeline, Fire fire)
+    : timeline_(timeline), fire_(std::move(fire)) {
+  for (uint32_t i = 0; i < timeline.size(); ++i) {
+    if (!timeline[i].when.empty()) waiting_.push_back(i);
+  }
+}
+
+void TriggerWatch::OnEvent(Instant at, NodeIndex node, const Event& event) {
+  OnTrigger(at, node, EventTypeName(event.type));
+}
+
+void TriggerWatch::OnSave(Instant at, NodeIndex node) { OnTrigger(at, node, kSaveActivity); }
+
+void TriggerWatch::OnServerLog(Instant at, NodeIndex node, bool /*warning*/,
+                               std::string_view line) {
+  for (const ActivityInfo& activity : kActivities) {
+    if (!activity.log_prefix.empty() && line.starts_with(activity.log_prefix)) {
+      OnTrigger(at, node, activity.word);
+    }
+  }
+}
+
+bool TriggerWatch::WatchesLinks() const {
+  return std::ranges::count(timeline_, EventTypeName(EventType::kLinkDown), &TimelineItem::when) !=
+         0;
+}
+
+void TriggerWatch::OnTrigger(Instant at, NodeIndex node, std::string_view word) {
+  std::erase_if(waiting_, [&](uint32_t number) {
+    const TimelineItem& item = timeline_[number];
+    const Instant latest = Instant{} + item.latest();
+    if (item.when != word || at < Instant{} + item.at || at >= latest) return false;
+    return fire_(number, node, std::min(at + std::max(item.delay, Micros(1)), latest));
+  });
+}
+
+}  // namespace gossamer::sim
