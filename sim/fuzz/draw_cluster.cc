@@ -84,7 +84,9 @@ class ClusterDraw {
       s_.replication.write_bytes_per_s = OneOf<uint64_t>(&rng_, {1'000'000, 100'000});
       s_.replication.lag = OneOf<Duration>(&rng_, {Millis(1), Millis(500)});
     }
-    if (profile_ != Profile::kProtocol || (writes && rng_.Chance(1, 8))) {
+    // Runs are long where the node timeout is, and clients make each second costly.
+    const bool brief = OptionsOf(s_.config).node_timeout <= Seconds(5);
+    if (profile_ != Profile::kProtocol || (writes && rng_.Chance(1, brief ? 8 : 32))) {
       return DrawWorkload(profile_, &s_);
     }
     if (!Has(Feature::kDataSize) || !rng_.Chance(1, 3)) return;

@@ -6,6 +6,7 @@
 
 #include "sim/check/common/disturbance.h"
 #include "sim/check/common/node_conditions.h"
+#include "sim/model/common/node_info.h"
 #include "sim/model/network/link_faults.h"
 
 namespace gossamer::sim {
@@ -16,6 +17,11 @@ constexpr Duration kLeastTimeInSync = Seconds(2);
 
 bool Includes(const std::vector<NodeIndex>& nodes, NodeIndex node) {
   return std::ranges::find(nodes, node) != nodes.end();
+}
+
+bool KnowsAddress(const ClusterProbe& probe, NodeIndex observer, NodeIndex peer) {
+  const PeerFacts& facts = probe.peers(observer)->facts(probe.peers(peer)->myself());
+  return facts.address.endpoint.ip.view() == probe.info(peer)->ip;
 }
 
 bool Degrades(const Incident& incident) {
@@ -166,7 +172,7 @@ bool Viability::CanTalk(NodeIndex a, NodeIndex b) const {
   const PeerTable& mine = *probe_->peers(a);
   const PeerTable& theirs = *probe_->peers(b);
   return IsLinked(a, b) && KnowsPeer(mine, theirs.myself()) && KnowsPeer(theirs, mine.myself()) &&
-         !(HasOldAddress(*probe_, a, b) && HasOldAddress(*probe_, b, a));
+         (KnowsAddress(*probe_, a, b) || KnowsAddress(*probe_, b, a));
 }
 
 // A greedy search, which may miss a group but never finds a false one.
