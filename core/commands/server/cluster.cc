@@ -163,6 +163,30 @@ bool MovesOwnSlot(const Call& call) {
          routing.owner[static_cast<Slot>(slot)] == routing.myself;
 }
 
+// The reply to SETSLOT NODE has the operator take the slot from its source. A target that restarts
+// claims it again only if it has saved that it was importing it. Returns true when the command
+// waits for that, or has failed.
+bool LacksSavedImport(Call& call) {
+  const Routing& routing = *call.data.routing;
+  if (!routing.unsaved || call.session.from_primary || call.session.resumed ||
+      call.words.size() < 5 || !IsWord(call.words[1], "setslot") ||
+      !IsWord(call.words[3], "node")) {
+    return false;
+  }
+  const int64_t number = ParseInteger(call.words[2]).value_or(-1);
+  if (number < 0 || number >= kSlots) return false;
+  const auto slot = static_cast<Slot>(number);
+  if (!routing.importing.contains(slot) || !routing.unsaved->test(slot)) return false;
+  if (routing.save_overdue) {
+    call.reply.Error("MISCONF The import of this hash slot has not been saved to nodes.conf");
+    return true;
+  }
+  if (call.session.in_exec) return false;
+  call.session.wait = Session::Wait::kWrites;
+  call.session.awaits_claim = true;
+  return true;
+}
+
 void Cluster(Call& call) {
   if (!InCluster(call)) return;
   if (!MayMoveSlots(call.data) && MovesOwnSlot(call)) return call.reply.Error(kDataUnchecked);
@@ -174,7 +198,7 @@ void Cluster(Call& call) {
     return call.reply.Error(moving[0]->exports ? "ERR Slot export in progress."
                                                : "ERR Slot import in progress.");
   }
-  if (LacksReplicas(call)) return;
+  if (LacksSavedImport(call) || LacksReplicas(call)) return;
   // What a client changed it sees at once.
   if (call.command.Has(CommandFlag::kAdmin)) data.cluster_views.clear();
   const std::string name = ViewName(call);
