@@ -3,7 +3,6 @@ gossamer_layer(sim_compat
   HEADERS
     calendar.h
     disk.h
-    draw_liveness.h
     event_text.h
     failover_timeline.h
     loader.h
@@ -12,4 +11,4 @@ gossamer_layer(sim_compat
     start.h
     svg.h
     windows.h
-  DEPS gossamer::sim_fuzz gossamer::sim_report)
+  DEPS gossamer::sim_report)

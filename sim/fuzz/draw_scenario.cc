@@ -6,10 +6,12 @@
 #include <utility>
 
 #include "core/base/rng.h"
+#include "sim/check/common/disturbance.h"
 #include "sim/check/liveness/progress.h"
 #include "sim/check/liveness/sync_progress.h"
 #include "sim/fuzz/classes.h"
 #include "sim/fuzz/draw_cluster.h"
+#include "sim/fuzz/draw_liveness.h"
 #include "sim/fuzz/draw_sync_contest.h"
 #include "sim/fuzz/draw_timeline.h"
 #include "sim/fuzz/draw_workload.h"
@@ -40,6 +42,11 @@ ClassSet DrawClasses(uint64_t seed, const FuzzWishes& wishes) {
   for (size_t i = 0; i < kClasses; ++i) {
     on.set(i, rng.Chance(i < kFaultKinds + kActionKinds ? operations_in_four : 2, 4));
   }
+  // Most incidents include some of these.
+  for (const size_t common : {ClassOf(FaultKind::kKill), ClassOf(FaultKind::kHostLoss),
+                              ClassOf(FaultKind::kPartition), ClassOf(ActionKind::kFailover)}) {
+    if (rng.Chance(1, 3)) on.set(common);
+  }
   if (!wishes.against.empty()) on.set(ClassOf(Feature::kLastingDamage));
   return on;
 }
@@ -64,11 +71,18 @@ Duration LongestTimeout(const Scenario& s) {
   return timeout;
 }
 
-// Only a node itself announces its address and its slots, so news of these can be lost for good if
-// anything else happens meanwhile.
+// News of an address or a member can be lost for good if anything else happens meanwhile.
 bool SpreadsNews(const TimelineItem& item) {
-  return item.Is(ActionKind::kAddressChange) || item.Is(ActionKind::kMigrateSlots) ||
-         IsScaling(item) || item.pod.address != PodSpec::Address::kSame;
+  return item.Is(ActionKind::kAddressChange) || IsScaling(item) ||
+         item.pod.address != PodSpec::Address::kSame;
+}
+
+// Says whether the item may leave nodes with different ideas of who is a member.
+bool ChangesMembership(const TimelineItem& item) {
+  using enum ActionKind;
+  const bool damages = item.is_fault && item.fault == FaultKind::kCorrupt;
+  return damages || !item.with_disk || item.Is(kMeet) || item.Is(kForget) || item.Is(kReset) ||
+         item.Is(kReplicate) || item.mode == "takeover";
 }
 
 // Says whether all running nodes have to end with the same view.
@@ -83,7 +97,11 @@ bool PromisesAgreement(const Scenario& s) {
   };
   const bool all_return = std::ranges::none_of(s.timeline, IsForGood);
   return !AgreesLate(s) && std::ranges::all_of(s.timeline, [&](const TimelineItem& item) {
+    // An introduction that gets lost is the operator's to repeat.
+    if (ChangesMembership(item) || (s.start == StartKind::kMeet && item.at < SettledAt(s)))
+      return false;
     if (item.Is(ActionKind::kAddressChange) && item.target.nodes.size() != 1) return false;
+    if (item.Is(ActionKind::kMigrateSlots)) return all_return;
     if (SpreadsNews(item)) return all_return && is_alone(item);
     // A node that is lost among other faults may leave some nodes unaware of its last claim.
     return !IsForGood(item) || item.at <= s.timeline.front().at || is_alone(item);
@@ -155,9 +173,30 @@ Duration TailOf(const Scenario& s) {
   Duration tail = RecoveryBound(s);
   // A failover and a full sync.
   if (ProfileOf(s) != Profile::kProtocol) tail = OptionsOf(s.config).node_timeout * 3 + Seconds(3);
-  if (!Expects(s, "progress")) return tail;
+  if (!Expects(s, "progress") || Expects(s, "converged") || Expects(s, "ok")) return tail;
   const Duration progress = ProgressBound(timeout, FollowsRelease(s) ? s.shards : 0) + margin;
-  return Expects(s, "convergence") ? std::max(tail, progress) : progress;
+  return Expects(s, "convergence") ? std::max(QuietPeriod(timeout) + margin, progress) : progress;
+}
+
+// The limits of a liveness test assume three shards without data, whose replicas may take over.
+std::optional<Scenario> DrawLivenessTest(uint64_t seed, ClassSet on, const FuzzWishes& wishes) {
+  on.reset(ClassOf(Feature::kDataSize)).reset(ClassOf(Feature::kHosts));
+  Scenario s = DrawCluster(seed, on.reset(ClassOf(Feature::kPods)), wishes);
+  if (s.shards < 3) return std::nullopt;
+  s.config.erase("cluster-replica-no-failover");
+  s.config.erase("cluster-replica-validity-factor");
+  s = WithExpectations(std::move(s), wishes);
+  for (const std::string_view name : {"converged", "ok"}) {
+    if (name == "converged" && AgreesLate(s)) continue;
+    s.expect.emplace_back(Expected(ExpectKind::kState, name)).by = s.duration;
+  }
+  LivenessDraw(seed, wishes, &s).Draw(std::max(SettledAt(s), Seconds(20)));
+  for (TimelineItem& item : s.timeline) {
+    if (MigrationTime(s, item.slots.size()) > Seconds(300)) item.mode = "atomic";
+    item.text = Describe(item);
+  }
+  SetDuration(&s);
+  return s;
 }
 
 }  // namespace
@@ -190,12 +229,21 @@ Scenario DrawScenario(uint64_t seed, const FuzzWishes& wishes) {
     }
   }
   const ClassSet on = DrawClasses(seed, wishes);
+  const bool may_be_scripted =
+      DrawProfile(seed, wishes) == Profile::kProtocol && !wishes.beyond && wishes.against.empty();
+  if (may_be_scripted && Rng(seed, "fuzz-plan").Chance(1, 3)) {
+    if (std::optional<Scenario> test = DrawLivenessTest(seed, on, wishes)) return *std::move(test);
+  }
   Scenario s = DrawCluster(seed, on, wishes);
   TimelineDraw(seed, on, wishes.beyond, &s).Fill();
   return WithExpectations(std::move(s), wishes);
 }
 
 Scenario VaryScenario(const Scenario& parent, uint64_t seed, const FuzzWishes& wishes) {
+  // Variations have only the general expectations, and would leave few runs to the tests' own.
+  if (HasLivenessTest(parent) && wishes.against.empty() && Rng(seed, "fuzz-plan").Chance(1, 2)) {
+    return DrawScenario(seed, wishes);
+  }
   Scenario s = parent;
   s.seed = seed;
   s.name = "fuzz_" + std::to_string(seed);

@@ -51,6 +51,13 @@ void CutPower(Builder* b) {
   DrawReturn(b, &b->AddFault(b->Chance(3, 4) ? kHostLoss : kKill, std::move(target)));
 }
 
+void KillReplicas(Builder* b) {
+  Target target;
+  target.role = Role::kReplica;
+  target.shards = {b->Shard()};
+  b->AddFault(kKill, std::move(target)).length = b->timeout() * 2 + Seconds(8) + b->Length();
+}
+
 void Restart(Builder* b) { DrawReturn(b, &b->AddAction(kRestart, b->Nodes())); }
 void ChangeAddress(Builder* b) { b->AddAction(kAddressChange, b->Nodes()); }
 
@@ -222,7 +229,7 @@ std::vector<int64_t> DrawSlots(Builder* b) {
   }
   const auto [first, last] = SlotsOfShard(b->Shard(), s.shards);
   // Each slot is moved by itself, so that a whole shard takes as long as ten other runs.
-  const int64_t count = b->Chance(1, 24) ? kSlots : b->Pick<int64_t>({1, 1, 10, 100});
+  const int64_t count = b->Chance(1, 12) ? kSlots : b->Pick<int64_t>({1, 1, 10, 100});
   std::vector<int64_t> slots;
   for (int64_t slot = first; slot <= last && slot < first + count; ++slot) slots.push_back(slot);
   return slots;
@@ -233,12 +240,13 @@ void Migrate(Builder* b) {
   const std::vector<int64_t> slots = DrawSlots(b);
   int64_t& owner = b->ShardOfSlot(slots.front());
   // An operator's map may be out of date.
-  const int64_t from = b->Chance(1, 16) ? b->Shard() : owner;
+  const int64_t from = b->Chance(1, 8) ? b->Shard() : owner;
   const int64_t to = (from + b->rng().Between(1, s.shards - 1)) % s.shards;
   if (from == owner) owner = to;
   TimelineItem& item = b->AddAction(kMigrateSlots, b->OneOfRole(Role::kPrimary, from));
   item.to = b->OneOfRole(Role::kPrimary, to);
   item.slots = slots;
+  b->Focus(b->Chance(2, 3) ? to : from);
   // Key by key, a whole shard with a lagging replica would take hours.
   const bool long_one = MigrationTime(s, slots.size()) > Seconds(60);
   if (IsSync(*b) || long_one || ((s.workload || s.data) && b->Chance(1, 2))) item.mode = "atomic";
@@ -339,6 +347,7 @@ constexpr Operation kOperations[] = {
     {ClassOf(kShutdown), {4, 2, 3}, 0, Stop<kShutdown>},
     {ClassOf(kPause), {6, 3, 3}, 0, Stop<kPause>},
     {ClassOf(kHostLoss), {1, 1, 2}, 0, CutPower},
+    {ClassOf(kKill), {3, 1, 1}, needs::kReplicas, KillReplicas},
     {ClassOf(kRestart), {5, 2, 1}, 0, Restart},
     {ClassOf(kAddressChange), {2, 1, 0}, 0, ChangeAddress},
     {ClassOf(kKill), {3, 2, 2}, needs::kBeyondOrSync, ReplaceDisk},
@@ -350,7 +359,7 @@ constexpr Operation kOperations[] = {
     {ClassOf(kDiskCorrupt), {2, 1, 1}, needs::kBeyond, DisturbDisk<kDiskCorrupt>},
     {ClassOf(kClockSkew), {3, 2, 1}, 0, SkewClock},
     {ClassOf(kClockSkew), {0, 0, 3}, needs::kConfirmedReads | needs::kTwoNodes, StopClock},
-    {ClassOf(kPartition), {14, 8, 16}, needs::kTwoNodes, CutLinks<kPartition>},
+    {ClassOf(kPartition), {18, 8, 16}, needs::kTwoNodes, CutLinks<kPartition>},
     {ClassOf(kBlackhole), {4, 2, 1}, needs::kTwoNodes, CutLinks<kBlackhole>},
     {ClassOf(kResetConnection), {3, 2, 1}, needs::kTwoNodes, CutLinks<kResetConnection>},
     {ClassOf(kDelay), {4, 2, 3}, needs::kTwoNodes, DisturbPackets<kDelay>},
@@ -369,7 +378,7 @@ constexpr Operation kOperations[] = {
     {ClassOf(kReset), {3, 1, 1}, needs::kBeyond, Reset},
     {ClassOf(kReplicate), {4, 2, 1}, needs::kBeyond, Replicate},
     {ClassOf(kConfigSet), {3, 1, 1}, 0, Configure},
-    {ClassOf(kMigrateSlots), {5, 10, 5}, needs::kTwoShards | needs::kOwnRules, Migrate},
+    {ClassOf(kMigrateSlots), {9, 10, 5}, needs::kTwoShards | needs::kOwnRules, Migrate},
     {ClassOf(kAddNode), {1, 1, 1}, needs::kOwnRules, AddNode},
     {ClassOf(kRebalance), {1, 0, 0}, needs::kOwnRules, ScaleOut},
     {ClassOf(kRemoveNode), {1, 0, 0}, needs::kTwoShards | needs::kOwnRules, RemoveNodes},

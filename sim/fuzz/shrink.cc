@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "sim/fuzz/draw_liveness.h"
 #include "sim/fuzz/draw_scenario.h"
 #include "sim/fuzz/draw_timeline.h"
 #include "sim/model/start/start.h"
@@ -446,12 +447,6 @@ class Shrinker {
 };
 
 }  // namespace
-
-bool HasLivenessTest(const Scenario& scenario) {
-  return std::ranges::any_of(scenario.expect, [](const Expectation& e) {
-    return e.kind == ExpectKind::kEvent || e.kind == ExpectKind::kMetric || e.within.has_value();
-  });
-}
 
 std::optional<Scenario> WithSize(const Scenario& scenario, int64_t shards, int64_t replicas) {
   const Resizer resizer(scenario, shards, replicas);

@@ -37,10 +37,6 @@ std::optional<Scenario> WithSize(const Scenario& scenario, int64_t shards, int64
 // Leaves of the expectations the one that the symptom broke.
 void ExpectOnly(const Symptom& symptom, Scenario* scenario);
 
-// Says whether the scenario expects a number of events, a measure or a deadline. These depend on
-// its exact timeline.
-bool HasLivenessTest(const Scenario& scenario);
-
 }  // namespace gossamer::sim
 
 #endif  // GOSSAMER_SIM_FUZZ_SHRINK_H_

@@ -202,6 +202,14 @@ std::vector<Target> TimelineBuilder::Sides() {
     std::iter_swap(nodes.end() - 1, std::ranges::find(nodes, primary_first ? replica : shard));
   }
   const int64_t size = std::ssize(nodes);
+  if (Chance(1, 4)) return {NodeList({nodes.front()}), NodeList({nodes.back()})};
+  if (s_.shards > 2 && Chance(1, 4)) {
+    // One node loses sight of some of the first voters.
+    const Target node = Node();
+    std::erase_if(nodes, [&](int64_t one) { return one >= s_.shards || one == node.nodes[0]; });
+    nodes.resize(static_cast<size_t>(rng_.Between(1, s_.shards - 1)));
+    return {node, NodeList(nodes)};
+  }
   const int64_t first = rng_.Between(1, size / 2);
   const int64_t second = Chance(2, 3) ? size - first : rng_.Between(1, size - first);
   return {NodeList({nodes.begin(), nodes.begin() + first}),

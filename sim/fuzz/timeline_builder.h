@@ -57,6 +57,8 @@ class TimelineBuilder {
   // ---- Whom ----
 
   int64_t Shard();
+  // Aims the next items at this shard.
+  void Focus(int64_t shard) { focus_ = shard; }
   Target Node();
   // One node that has the role when the item happens.
   Target OneOfRole(Target::Role role, int64_t shard);

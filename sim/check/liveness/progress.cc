@@ -20,13 +20,16 @@ void ServiceProgress::OnEvent(Instant at, NodeIndex node, const Event& event) {
 void ServiceProgress::OnIncident(Instant at, const Incident& incident) {
   if (!active_) return;
   const TimelineItem& item = *incident.item;
-  const bool moves = item.Is(ActionKind::kMigrateSlots) || IsScaling(item);
-  const bool unsettled = world_.degraded() || at - world_.changed_at() < world_.timeout() * 4;
-  if (at < slots_move_until_ || (moves && unsettled) || item.Is(ActionKind::kReset) ||
-      IsScaling(item)) {
-    slots_may_be_unowned_ = true;
-  }
-  if (moves) slots_move_until_ = at + world_.timeout() * 2 + Seconds(1);
+  const bool moves = item.Is(ActionKind::kMigrateSlots);
+  // Without a workload, the steps of a migration do not wait for the disk as the server's replies
+  // do.
+  const bool hasty = moves && !probe().scenario()->workload;
+  if (hasty) move_saved_at_ = at + probe().scenario()->fsync * 4;
+  const bool gives_up_slots =
+      item.Is(ActionKind::kReset) || item.Is(ActionKind::kReplicate) || IsScaling(item) ||
+      (item.is_fault && item.fault == FaultKind::kCorrupt) ||
+      (moves && !world_.all_have_leases()) || (hasty ? world_.degraded() : at < move_saved_at_);
+  slots_may_be_unowned_ = slots_may_be_unowned_ || (gives_up_slots && !incident.victims.empty());
   world_.OnIncident(at, incident);
 }
 
@@ -60,6 +63,10 @@ void ServiceProgress::Judge(Instant at) {
     return ReportOutage(at, replica, "a lost primary is not replaced",
                         absl::StrCat(NodeText(replica), " has the data of ", NodeText(owner)),
                         world);
+  }
+  if (!world.deposed.empty()) {
+    const NodeIndex node = world.deposed.front();
+    return ReportOutage(at, node, "a replaced primary does not step down", NodeText(node), world);
   }
   for (const NodeIndex node : world.complete ? world.group : world.owners) {
     const StateReason reason = probe().state_reason(node);

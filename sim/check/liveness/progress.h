@@ -1,5 +1,6 @@
 // progress: a connected majority of sound primaries serves, and replaces every lost primary that
-// has a usable replica, whatever other faults persist.
+// has a usable replica, whatever other faults persist. A replaced primary that it reaches steps
+// down.
 //
 // It is judged whenever nothing has changed for ProgressBound; viability.h has the premises. Shards
 // with synchronous replication are left to sync_progress. It runs only where it is expected by
@@ -48,8 +49,8 @@ class ServiceProgress : public Checker {
   bool active_ = false;
   Viability world_;
   Instant judged_change_ = kNever;
-  Instant slots_move_until_;
-  // An operator has removed an owner, or a fault has met a migration.
+  Instant move_saved_at_;
+  // An operator has removed an owner, a message was damaged, or a new owner could forget its slots.
   bool slots_may_be_unowned_ = false;
 };
 

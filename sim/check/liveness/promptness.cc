@@ -23,6 +23,13 @@ NodeIndex PrimaryOf(const ClusterProbe& probe, NodeIndex node) {
   return peers == nullptr ? NodeIndex{} : probe.IndexOf(peers->facts(peers->myself()).replicaof);
 }
 
+size_t LiveNodes(const ClusterProbe& probe) {
+  size_t count = 0;
+  for (NodeIndex node{0}; node.value < probe.node_count(); ++node.value)
+    count += probe.live(node) ? 1 : 0;
+  return count;
+}
+
 Duration ElectionDelay(const ClusterOptions& options) {
   if (options.election_delay.us != 0) return options.election_delay;
   return std::min(options.node_timeout / 30, Millis(500));
@@ -45,17 +52,15 @@ bool Promptness::IsHealthy() const {
   if (world_.degraded() || !world_.all_have_leases() || exchanges_ > world_.timeout() / 2) {
     return false;
   }
-  size_t live = 0;
   for (NodeIndex node{0}; node.value < probe().node_count(); ++node.value) {
     if (!probe().live(node)) continue;
-    ++live;
     if (!probe().state_ok(node) || !probe().sync_quorum(node).empty() ||
         probe().options(node).node_timeout != world_.timeout()) {
       return false;
     }
   }
   const Assessment world = world_.Assess();
-  return world.complete && world.has_majority && world.group.size() == live;
+  return world.complete && world.has_majority && world.group.size() == LiveNodes(probe());
 }
 
 // ---- Changes of the world ----
@@ -116,6 +121,7 @@ void Promptness::OnSecond(Instant at) {
     calm_until_ = Instant{kLongAgo};
   } else if (calm_until_ != kNever && IsHealthy()) {
     calm_until_ = kNever;
+    calm_nodes_ = LiveNodes(probe());
   }
 }
 
@@ -168,7 +174,8 @@ size_t Promptness::LiveReplicasOf(NodeIndex primary) const {
 
 void Promptness::BeginStop(Instant at, const Incident& incident) {
   const Assessment world = world_.Assess();
-  if (!world.has_majority || !incident.refusals.empty()) return;
+  const bool all_ran = world.group.size() + incident.victims.size() == calm_nodes_;
+  if (!world.has_majority || !all_ran) return;
   const ClusterOptions& options = probe().options(world.owners.front());
   if (options.dead_node_timeout.us != 0) return;
   const Duration timeout = world_.timeout();
@@ -182,10 +189,8 @@ void Promptness::BeginStop(Instant at, const Incident& incident) {
   const Instant detected = at + noticed + timeout + Millis(300) + exchanges_;
   const bool uncontested = std::ranges::all_of(
       world.replacements, [this](const auto& one) { return LiveReplicasOf(one.owner) == 1; });
-  const bool simple =
-      uncontested &&
-      std::cmp_equal(world.group.size() + incident.victims.size(), probe().node_count()) &&
-      incident.victims.size() == world.replacements.size();
+  const bool simple = uncontested && calm_nodes_ == probe().node_count() &&
+                      incident.victims.size() == world.replacements.size();
   const Duration rounds = ElectionDelay(options) * 2 * (std::ssize(incident.primaries) + 5);
   for (const auto& [owner, replica] : world.replacements) {
     stop_->detections[owner].at = detected;
@@ -216,6 +221,8 @@ void Promptness::JudgeAfterStop(Instant at, NodeIndex node, const Event& event) 
     case EventType::kPromoted:
       return count(&stop_->promotions);
     case EventType::kElectionStarted:
+      // An operator's command is reported only after its effects.
+      if (event.value != 0) return;
       if (!stop_->elections_left || (*stop_->elections_left)-- != 0) return;
       return ReportStop(at, node, "starts a needless election");
     case EventType::kReplicaMigrated:

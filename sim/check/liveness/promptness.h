@@ -74,6 +74,7 @@ class Promptness : public Checker {
   Duration exchanges_;  // the time for the messages and saves of a failover
   Instant views_changed_at_;
   Instant calm_until_{kLongAgo};
+  size_t calm_nodes_ = 0;  // that ran then
   Instant settled_at_;
   std::optional<Stop> stop_;
   std::map<NodeIndex, NodeIndex> orders_;    // the replicas that have to take over, by primary

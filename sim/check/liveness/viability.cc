@@ -256,6 +256,19 @@ Assessment Viability::Assess() const {
     if (replica == result.group.end()) continue;
     result.replacements.push_back({claims_.at(owner).node, *replica});
   }
+  for (const auto& [key, claim] : claims_) {
+    const NodeIndex node = claim.node;
+    if (!result.complete || !Runs(key) || !IsSound(node) || Includes(result.owners, node)) continue;
+    const auto knows = [&](NodeIndex owner) {
+      return KnowsPeer(*probe_->peers(node), probe_->peers(owner)->myself());
+    };
+    const auto reached =
+        std::ranges::count_if(result.owners, [&](NodeIndex owner) { return CanTalk(node, owner); });
+    if (reached + 1 >= std::ssize(result.owners) && reached > 0 &&
+        std::ranges::all_of(result.owners, knows)) {
+      result.deposed.push_back(node);
+    }
+  }
   return result;
 }
 

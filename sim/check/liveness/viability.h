@@ -32,6 +32,8 @@ struct Assessment {
   std::vector<NodeIndex> group;
   std::vector<NodeIndex> owners;  // those in the group
   std::vector<Replacement> replacements;
+  // Sound nodes that reach the group's owners, or all but one, and claim only others' slots.
+  std::vector<NodeIndex> deposed;
   bool has_majority = false;  // of all owners
   bool complete = false;      // the group owns every slot
   bool slots_unowned = false;

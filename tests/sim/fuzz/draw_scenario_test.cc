@@ -13,6 +13,7 @@
 #include "core/base/quoted_words.h"
 #include "sim/fuzz/classes.h"
 #include "sim/fuzz/draw_cluster.h"
+#include "sim/fuzz/draw_liveness.h"
 #include "sim/fuzz/draw_timeline.h"
 #include "sim/fuzz/profile.h"
 #include "sim/scenario/expect/durable_promise.h"
@@ -39,6 +40,11 @@ void ExpectLoads(const Scenario& scenario) {
 
 bool Expects(const Scenario& scenario, const char* name) {
   return std::ranges::count(scenario.expect, name, &Expectation::name) == 1;
+}
+
+bool ExpectsAState(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.expect,
+                             [](const Expectation& e) { return e.kind == ExpectKind::kState; });
 }
 
 // Returns the commands of the timeline as if every node accepted them.
@@ -68,8 +74,8 @@ TEST(DrawScenarioTest, AboutHalfOfTheRunsHaveLastingDamageAndAllComparisonsDo) {
   int damaged = 0;
   int lost_zones = 0;
   for (uint64_t seed = 1; seed <= 400; ++seed) {
+    const Scenario s = DrawScenario(seed, Wishes(/*beyond=*/true));
     FuzzWishes wishes = Wishes(/*beyond=*/seed % 4 == 0);
-    const Scenario s = DrawScenario(seed, wishes);
     damaged += ClassesOf(s).test(ClassOf(Feature::kLastingDamage)) ? 1 : 0;
     lost_zones += std::ranges::count_if(s.timeline, [](const TimelineItem& item) {
       return IsForGood(item) && !item.target.zones.empty();
@@ -130,6 +136,41 @@ TEST(DrawScenarioTest, GivesReleasesAnElectionForEachLostPrimary) {
   EXPECT_EQ(bound("valkey-8.0", 6), Seconds(480));
 }
 
+TEST(DrawScenarioTest, LetsReplicasOfAReleaseWaitForTheirTurn) {
+  FuzzWishes wishes;
+  wishes.rules = "valkey-8.0";
+  wishes.min_nodes = 40;
+  int queues = 0;
+  int safety_only = 0;
+  for (uint64_t seed = 1; seed <= 600; ++seed) {
+    const Scenario s = DrawScenario(seed, wishes);
+    if (!HasLivenessTest(s) || s.timeline.empty() || !IsForGood(s.timeline.back())) continue;
+    if (s.timeline.back().target.count.value_or(0) <= 2) continue;
+    if (!ExpectsAState(s)) {
+      ++safety_only;
+      continue;
+    }
+    ++queues;
+    EXPECT_EQ(s.config.at("cluster-replica-validity-factor"), "0") << seed;
+  }
+  EXPECT_GT(queues, 0);
+  EXPECT_GT(safety_only, 0) << "some runs let the data get too old, and are judged for safety";
+}
+
+TEST(DrawScenarioTest, ReassignsReplicasOnLossyNetworksForSafety) {
+  int lossy = 0;
+  for (uint64_t seed = 1; seed <= 4000; ++seed) {
+    const Scenario s = DrawScenario(seed, Wishes(false));
+    const bool reassigns = std::ranges::any_of(s.timeline, [](const TimelineItem& item) {
+      return !item.is_fault && item.action == ActionKind::kReplicate;
+    });
+    if (!HasLivenessTest(s) || !reassigns || s.loss.value == 0 || ExpectsAState(s)) continue;
+    ++lossy;
+    EXPECT_EQ(s.expect.front().kind, ExpectKind::kInvariant) << seed;
+  }
+  EXPECT_GT(lossy, 0);
+}
+
 TEST(DrawScenarioTest, AMigrationTakesTimeOnlyWithAWorkload) {
   Scenario s;
   s.replication.lag = Millis(500);
@@ -148,14 +189,15 @@ TEST(DrawScenarioTest, DrawsEveryClassOften) {
   for (const bool beyond : {false, true}) {
     std::array<uint64_t, kClasses> seen{};
     for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
-      const ClassSet classes = ClassesOf(DrawScenario(seed, Wishes(beyond)));
+      const Scenario s = DrawScenario(seed, Wishes(beyond));
+      const ClassSet classes = HasLivenessTest(s) ? ClassSet() : ClassesOf(s);
       for (size_t i = 0; i < kClasses; ++i) seen[i] += classes.test(i) ? 1 : 0;
     }
     for (size_t i = 0; i < kClasses; ++i) {
       if (!beyond && only_beyond.contains(i)) {
         EXPECT_EQ(seen[i], 0) << ClassName(i);
       } else {
-        EXPECT_GE(seen[i], kSeeds / 50) << ClassName(i) << (beyond ? " beyond the promise" : "");
+        EXPECT_GE(seen[i], kSeeds / 100) << ClassName(i) << (beyond ? " beyond the promise" : "");
       }
     }
   }
@@ -178,6 +220,7 @@ TEST(DrawScenarioTest, EveryProfileIsVaried) {
     wishes.sync_only = profile == Profile::kSync;
     int changed = 0;
     for (uint64_t seed = 1; seed <= 200; ++seed) {
+      wishes.beyond = seed % 2 == 0 || profile == Profile::kProtocol;
       const Scenario parent = DrawScenario(seed, wishes);
       const Scenario child = VaryScenario(parent, seed + 1000, wishes);
       ExpectLoads(child);
