@@ -140,8 +140,6 @@ void Index::Erase(const Entry* entry, uint64_t hash) {
 }
 
 void Index::Clear() {
-  // Most of the 16384 indexes of a small keyspace have never had an entry.
-  if (!many_ && root_.items() == nullptr) return;
   for (uint32_t i = 0; i < blocks(); ++i) std::free(BlockAt(i)->items());
   if (many_) std::free(directory());
   root_ = Block();

@@ -39,7 +39,10 @@ class Index {
   static constexpr uint32_t kSplitAt = 800;
 
   Index() = default;
-  ~Index() { Clear(); }
+  // Most indexes of a small keyspace have never had an entry, and are not worth a call.
+  ~Index() {
+    if (root_.items() != nullptr) Clear();
+  }
   Index(Index&& other) noexcept { Swap(&other); }
   Index& operator=(Index&& other) noexcept {
     Swap(&other);

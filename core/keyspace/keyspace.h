@@ -275,6 +275,14 @@ class Keyspace {
   uint64_t expiring_in_slot(DatabaseId database, Slot slot) const {
     return expiring(database) == 0 ? 0 : at(database).expiring[slot].size();
   }
+  // Return the first slot from `from` on that has keys, or keys with an expiry; slots() if there is
+  // none.
+  uint32_t NextUsedSlot(DatabaseId database, uint32_t from) const {
+    return at(database).slots.NextUsedSlot(from);
+  }
+  uint32_t NextExpiringSlot(DatabaseId database, uint32_t from) const {
+    return expiring(database) == 0 ? slots_ : at(database).expiring.NextUsedSlot(from);
+  }
   // Returns the memory that keys take, with an estimate for their place in the index. It follows
   // from the keys alone. Keys that are gone count only while they wait for FreeSome.
   uint64_t memory_bytes() const { return entry_bytes() + indexed_ * kIndexBytes; }
@@ -383,9 +391,9 @@ KeyPosition Keyspace::Scan(DatabaseId database, KeyPosition position, size_t lea
     position.hash =
         passed ? 0 : db.slots[position.slot].Scan(position.hash, least - visited, count);
     if (position.hash == 0) {
-      do {
-        if (++position.slot == slots_) return {};
-      } while (db.slots[position.slot].size() == 0);
+      const uint32_t next = db.slots.NextUsedSlot(position.slot + 1U);
+      if (next == slots_) return {};
+      position.slot = static_cast<Slot>(next);
     }
     if (visited >= least) return position;
   }

@@ -99,6 +99,7 @@ void Keyspace::Clear(DatabaseId database, Freeing freeing) {
     garbage_.push_back({.id_at_cut = {}, .index = {}, .field_schedule = std::move(schedule)});
   }
   for (uint32_t slot = 0; db.slots.size() != 0; ++slot) {
+    slot = db.slots.NextUsedSlot(slot);
     ClearIndex(&db, static_cast<Slot>(slot), freeing);
   }
 }

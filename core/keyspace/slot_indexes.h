@@ -1,6 +1,7 @@
 // SlotIndexes are a set of entries with an Index for each slot. They count the entries of groups of
-// slots, so that a random entry is found quickly however the entries are distributed. Thread
-// safety: none.
+// slots, so that a random entry is found quickly however the entries are distributed. A group gets
+// its indexes with its first entry, so a keyspace with few keys is cheap to create and to destroy.
+// Thread safety: none.
 #ifndef GOSSAMER_CORE_KEYSPACE_SLOT_INDEXES_H_
 #define GOSSAMER_CORE_KEYSPACE_SLOT_INDEXES_H_
 
@@ -18,32 +19,40 @@ namespace gossamer {
 class SlotIndexes {
  public:
   explicit SlotIndexes(uint32_t slots = 0)
-      : indexes_(slots), group_sizes_((slots + kGroupSlots - 1) / kGroupSlots) {}
+      : groups_((slots + kGroupSlots - 1) / kGroupSlots), slots_(slots) {}
 
-  uint32_t slots() const { return static_cast<uint32_t>(indexes_.size()); }
+  uint32_t slots() const { return slots_; }
   uint64_t size() const { return size_; }
-  const Index& operator[](Slot slot) const { return indexes_[slot]; }
+  const Index& operator[](Slot slot) const {
+    const std::vector<Index>& indexes = groups_[slot / kGroupSlots].indexes;
+    return indexes.empty() ? empty_ : indexes[slot % kGroupSlots];
+  }
+  // Returns the first slot from `from` on that has an entry, or slots() if there is none.
+  uint32_t NextUsedSlot(uint32_t from) const;
 
   // These do what the functions of Index do. `hash` is the KeyedHash of the key with `seed`.
   void Insert(Slot slot, Entry* entry, uint64_t hash, uint64_t seed) {
-    indexes_[slot].Insert(entry, hash, seed, KeyedHash);
-    ++group_sizes_[slot / kGroupSlots];
+    Group& group = groups_[slot / kGroupSlots];
+    if (group.indexes.empty()) Allocate(&group);
+    at(slot).Insert(entry, hash, seed, KeyedHash);
+    ++group.size;
     ++size_;
   }
   void Replace(Slot slot, const Entry* old, Entry* now, uint64_t hash) {
-    indexes_[slot].Replace(old, now, hash);
+    at(slot).Replace(old, now, hash);
   }
   void Erase(Slot slot, const Entry* entry, uint64_t hash) {
-    indexes_[slot].Erase(entry, hash);
+    at(slot).Erase(entry, hash);
     Uncount(slot, 1);
   }
   void Defragment(Slot slot, uint64_t position, Relocator* relocator) {
-    indexes_[slot].Defragment(position, relocator);
+    if ((*this)[slot].size() != 0) at(slot).Defragment(position, relocator);
   }
   // Removes the entries of a slot, and returns them.
   Index Take(Slot slot) {
-    Uncount(slot, indexes_[slot].size());
-    return std::exchange(indexes_[slot], {});
+    if (groups_[slot / kGroupSlots].indexes.empty()) return {};
+    Uncount(slot, at(slot).size());
+    return std::exchange(at(slot), {});
   }
 
   // Returns a uniformly random entry outside of the `excluded` slots, or null if there is none.
@@ -52,14 +61,23 @@ class SlotIndexes {
  private:
   static constexpr uint32_t kGroupSlots = 128;
 
+  struct Group {
+    std::vector<Index> indexes;  // empty until one of the slots has had an entry
+    uint64_t size = 0;
+  };
+
+  void Allocate(Group* group) const;
+  // REQUIRES: the slot's group has its indexes.
+  Index& at(Slot slot) { return groups_[slot / kGroupSlots].indexes[slot % kGroupSlots]; }
   void Uncount(Slot slot, uint64_t entries) {
-    group_sizes_[slot / kGroupSlots] -= entries;
+    groups_[slot / kGroupSlots].size -= entries;
     size_ -= entries;
   }
 
-  std::vector<Index> indexes_;
-  std::vector<uint64_t> group_sizes_;
+  std::vector<Group> groups_;
   uint64_t size_ = 0;
+  uint32_t slots_;
+  Index empty_;  // stands for the slots of groups without indexes
 };
 
 }  // namespace gossamer

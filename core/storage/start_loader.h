@@ -16,6 +16,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "core/base/uninitialized_vector.h"
 #include "core/commands/dispatch/dump_loader.h"
 #include "core/commands/state/data_state.h"
 #include "core/commands/transfer/aof_replay.h"
@@ -107,7 +108,7 @@ class StartLoader {
   std::optional<StoredPosition> position_ = StoredPosition{};
   std::string stream_tail_;
   DatabaseId stream_database_;
-  std::vector<char> buffer_;
+  UninitializedVector<char> buffer_;
 };
 
 }  // namespace gossamer

@@ -272,6 +272,12 @@ size_t ExpireSome(DataState* data, ExpiryWalk* walk, size_t most) {
     if (data->keys.expiring(walk->database) == 0) {
       passed += data->keys.slots() - 1 - walk->slot;
       walk->slot = static_cast<Slot>(data->keys.slots() - 1);
+    } else if (const uint32_t next = data->keys.NextExpiringSlot(walk->database, walk->slot);
+               next > walk->slot) {
+      // So is a run of slots without expiries, but for the last one, which the loop passes.
+      const uint32_t skipped = std::min(next - 1 - walk->slot, slots - passed);
+      passed += skipped;
+      walk->slot = static_cast<Slot>(walk->slot + skipped);
     }
     std::vector<std::string> due;
     if (data->keys.expiring_in_slot(walk->database, walk->slot) != 0 &&

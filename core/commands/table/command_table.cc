@@ -37,9 +37,13 @@ std::string SubcommandName(const Command& container, std::string_view name) {
   return std::string(container.name) + "|" + Lower(name);
 }
 
-}  // namespace
+const Command* RowNamed(const std::vector<Command>& rows, std::string_view name) {
+  const auto found = std::ranges::lower_bound(rows, name, {}, &Command::name);
+  return found != rows.end() && found->name == name ? &*found : nullptr;
+}
 
-CommandTable::CommandTable(const Renames& renamed) {
+std::vector<Command> MakeRows() {
+  std::vector<Command> rows;
   for (const auto& family :
        {BitmapCommands(),      SortCommands(),        BlockingCommands(),    ClientCommands(),
         ClusterCommands(),     HashCommands(),        ListCommands(),        SetCommands(),
@@ -50,45 +54,73 @@ CommandTable::CommandTable(const Renames& renamed) {
         GeoCommands(),         HyperLogLogCommands(), TrackingCommands(),    SlotStatsCommands(),
         FunctionCommands(),    AclCommands(),         StreamGroupCommands(), StreamInfoCommands(),
         StreamReadCommands(),  HashExpiryCommands(),  MigrationCommands()}) {
-    rows_.insert(rows_.end(), family.begin(), family.end());
+    rows.insert(rows.end(), family.begin(), family.end());
   }
-  std::sort(rows_.begin(), rows_.end(),
+  std::sort(rows.begin(), rows.end(),
             [](const Command& a, const Command& b) { return a.name < b.name; });
-  places_.resize(std::bit_ceil(4 * rows_.size()));
-  new_names_.reserve(renamed.size());
-  for (Command& row : rows_) {
-    if (IsSubcommand(row)) continue;
+  for (Command& row : rows) {
     // Every container has HELP.
-    row.container = FindSubcommand(row, "help") != nullptr;
-    const auto given = renamed.find(row.name);
-    if (given == renamed.end()) {
-      Add(row.name, &row);
-    } else if (!given->second.empty()) {
-      Add(new_names_.emplace_back(given->second), &row);
+    row.container = !IsSubcommand(row) && RowNamed(rows, SubcommandName(row, "help")) != nullptr;
+  }
+  return rows;
+}
+
+// It is never destroyed, as other threads may still run commands while the process exits.
+const std::vector<Command>& AllRows() {
+  static const auto* const kRows = new std::vector<Command>(MakeRows());
+  return *kRows;
+}
+
+}  // namespace
+
+// A hash table of the names by which clients call commands.
+class CommandTable::Names {
+ public:
+  explicit Names(const Renames& renamed) : places_(std::bit_ceil(4 * AllRows().size())) {
+    new_names_.reserve(renamed.size());
+    for (const Command& row : AllRows()) {
+      if (IsSubcommand(row)) continue;
+      const auto given = renamed.find(row.name);
+      if (given == renamed.end()) {
+        Add(row.name, &row);
+      } else if (!given->second.empty()) {
+        Add(new_names_.emplace_back(given->second), &row);
+      }
     }
   }
-}
 
-void CommandTable::Add(std::string_view name, const Command* command) {
-  size_t at = HashOf(name) & (places_.size() - 1);
-  while (places_[at].command != nullptr) at = (at + 1) & (places_.size() - 1);
-  places_[at] = {name, command};
-}
-
-const Command* CommandTable::Find(std::string_view name) const {
-  for (size_t at = HashOf(name) & (places_.size() - 1); places_[at].command != nullptr;
-       at = (at + 1) & (places_.size() - 1)) {
-    if (Equal(name, places_[at].name)) return places_[at].command;
+  const Command* Find(std::string_view name) const {
+    for (size_t at = HashOf(name) & (places_.size() - 1); places_[at].command != nullptr;
+         at = (at + 1) & (places_.size() - 1)) {
+      if (Equal(name, places_[at].name)) return places_[at].command;
+    }
+    return nullptr;
   }
-  return nullptr;
+
+ private:
+  struct Place {
+    std::string_view name;
+    const Command* command = nullptr;
+  };
+
+  void Add(std::string_view name, const Command* command) {
+    size_t at = HashOf(name) & (places_.size() - 1);
+    while (places_[at].command != nullptr) at = (at + 1) & (places_.size() - 1);
+    places_[at] = {name, command};
+  }
+
+  std::vector<std::string> new_names_;
+  std::vector<Place> places_;  // by hash, with free places between them
+};
+
+CommandTable::CommandTable(const Renames& renamed) : rows_(&AllRows()) {
+  static const auto kUsualNames = std::make_shared<const Names>(Renames());
+  names_ = renamed.empty() ? kUsualNames : std::make_shared<const Names>(renamed);
 }
 
-const Command* CommandTable::FindRow(std::string_view name) const {
-  const auto found =
-      std::lower_bound(rows_.begin(), rows_.end(), name,
-                       [](const Command& row, std::string_view text) { return row.name < text; });
-  return found != rows_.end() && found->name == name ? &*found : nullptr;
-}
+const Command* CommandTable::Find(std::string_view name) const { return names_->Find(name); }
+
+const Command* CommandTable::FindRow(std::string_view name) const { return RowNamed(*rows_, name); }
 
 const Command* CommandTable::FindSubcommand(const Command& container, std::string_view name) const {
   return FindRow(SubcommandName(container, name));
@@ -103,7 +135,7 @@ const Command* CommandTable::FindCalled(std::span<const std::string_view> words)
 std::vector<const Command*> CommandTable::SubcommandsOf(const Command& container) const {
   const std::string prefix = SubcommandName(container, "");
   std::vector<const Command*> found;
-  for (const Command& row : rows_) {
+  for (const Command& row : *rows_) {
     if (row.name.starts_with(prefix)) found.push_back(&row);
   }
   return found;

@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -38,23 +39,18 @@ class CommandTable {
   std::vector<const Command*> SubcommandsOf(const Command& container) const;
 
   // All rows by name, subcommands among them.
-  const std::vector<Command>& rows() const { return rows_; }
+  const std::vector<Command>& rows() const { return *rows_; }
   // Returns the position of a row of this table.
   size_t NumberOf(const Command& command) const {
-    return static_cast<size_t>(&command - rows_.data());
+    return static_cast<size_t>(&command - rows_->data());
   }
 
  private:
-  struct Place {
-    std::string_view name;
-    const Command* command = nullptr;
-  };
+  class Names;
 
-  void Add(std::string_view name, const Command* command);
-
-  std::vector<Command> rows_;
-  std::vector<std::string> new_names_;
-  std::vector<Place> places_;  // by hash, with free places between them
+  // All tables share one constant set of rows, and those without renamed commands share the names.
+  const std::vector<Command>* rows_;
+  std::shared_ptr<const Names> names_;
 };
 
 inline bool IsSubcommand(const Command& command) {

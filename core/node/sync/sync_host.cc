@@ -423,10 +423,13 @@ void SyncHost::TakeAnswers() {
 
 void SyncHost::SendRequests() {
   const std::vector<std::string>& wanted = participant_.contacts();
-  std::erase_if(contacts_,
-                [&](const auto& one) { return !std::ranges::binary_search(wanted, one.first); });
-  for (const std::string& node : wanted) {
-    Contact& contact = contacts_[node];
+  // This runs in every turn, and the contacts rarely change.
+  if (!std::ranges::equal(contacts_, wanted, {}, &decltype(contacts_)::value_type::first)) {
+    std::erase_if(contacts_,
+                  [&](const auto& one) { return !std::ranges::binary_search(wanted, one.first); });
+    for (const std::string& node : wanted) contacts_.try_emplace(node);
+  }
+  for (auto& [node, contact] : contacts_) {
     if (!contact.link) contact.link = std::make_unique<SyncLink>(config_, &data_.now.mono, env_);
     const sync_replication::NodeView* const address = participant_.view().Find(node);
     if (address != nullptr) contact.link->Maintain(*address);
