@@ -349,6 +349,7 @@ void DataNode::Obey(const order::Route& route) {
   ReopenWithdrawnImports(*route.routing, &data_);
   Reroute(route.routing, &data_, &commands_);
   if (const uint64_t keys = DropDepartedSlots(&data_); keys != 0) {
+    data_.Mark(RarePath::kDepartedKeysDropped);
     env_.log.Notice("Deleted " + std::to_string(keys) + " keys of slots that have left this shard");
   }
   if (config_.tls.replication) data_.primary.port = route.routing->primary_tls_port;
@@ -361,6 +362,7 @@ void DataNode::Obey(const order::Follow& follow) {
 
 void DataNode::Obey(const order::Promote& /*promote*/) {
   primary_.Stop();
+  if (data_.loading_sync) data_.Mark(RarePath::kPromotedWhileLoading);
   // The election may have begun before the load did.
   primary_.FinishLoading();
   // The ID from the files has to stay the former one, since other nodes know only that.

@@ -194,6 +194,7 @@ bool AppendOnlyFile::Append(std::string_view bytes) {
     facts_.bytes += bytes.size();
     return true;
   }
+  data_.Mark(RarePath::kAofWriteFailed);
   Fail("cannot write the append-only file", written);
   // The next try must not stand behind a part of this one.
   if (!file_->Truncate(file_bytes_).ok()) GiveUpFiles();
@@ -242,6 +243,7 @@ void AppendOnlyFile::Fail(const std::string& what, const absl::Status& why) {
 }
 
 void AppendOnlyFile::GiveUpFiles() {
+  data_.Mark(RarePath::kAofAbandoned);
   damaged_ = true;
   StartAnew();
   rewrite_not_before_ = data_.now.mono + Seconds(1);
@@ -458,6 +460,7 @@ void AppendOnlyFile::OnRewritten(absl::Status status) {
     RemoveObsolete();
     return storage_.Notice("Background AOF rewrite finished successfully");
   }
+  data_.Mark(RarePath::kAofRewriteFailed);
   storage_.Warning("Background AOF rewrite failed: " + std::string(status.message()));
   facts_.scheduled = true;
   rewrite_not_before_ = data_.now.mono + DelayAfter(++facts_.failures);
@@ -465,6 +468,7 @@ void AppendOnlyFile::OnRewritten(absl::Status status) {
 
 void AppendOnlyFile::BeforeFlush() {
   if (rewrite_ == nullptr || !rewrite_->needs_keys()) return;
+  data_.Mark(RarePath::kAofRewriteRestartedByFlush);
   rewrite_ = nullptr;
   facts_.scheduled = true;
 }

@@ -118,6 +118,7 @@ absl::Status StartLoader::End(const StartFile& file) {
       return absl::DataLossError(text +
                                  "; set aof-load-truncated yes to truncate it at that point");
     }
+    data_.Mark(RarePath::kAofTruncatedOnLoad);
     truncated_ = true;
     storage_.Warning(file.path + ": " + text + ". Truncating it at that point");
     const auto opened = storage_.Open(file.path, Storage::Mode::kAppend);

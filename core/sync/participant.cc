@@ -31,6 +31,7 @@ void Participant::OnLoaded(const LoadedFiles& loaded, Instant now) {
       restart_->shutdown_offset = shutdown->end.offset;
     return;
   }
+  host_.Mark(RarePath::kSyncCopyUnproven);
   host_.Notice("The files do not prove that this node has all writes that it acknowledged");
   GiveUpCopy();
 }
@@ -135,6 +136,7 @@ bool Participant::Learn(const Record& other) {
   const bool is_new = record() == nullptr || IsNewer(other, *record());
   // A primary saves each record before it sends it.
   if (restart_ && is_new && other.primary == view_.myself && Contains(other.copies, copy())) {
+    host_.Mark(RarePath::kSyncFilesOlderThanRecord);
     host_.Notice("This node's files are older than a record that it wrote, as after a restore");
     GiveUpCopy();
   }
@@ -145,6 +147,7 @@ bool Participant::Learn(const Record& other) {
   Record cancelled = Disabled(other);
   cancelled.primary = view_.myself;
   if (!store_.Merge(cancelled)) return false;
+  host_.Mark(RarePath::kSyncEnableInterrupted);
   host_.Notice("A failover has interrupted CLUSTER SYNC ENABLE; send it again, to this primary");
   reviews_ = true;
   Announce();
@@ -193,6 +196,7 @@ void Participant::CheckLeadership() {
   const bool holds = !superseded && view_.is_primary() && entry()->term == own.term &&
                      leader_->self().copy == copy();
   if (holds) return;
+  if (superseded && view_.is_primary()) host_.Mark(RarePath::kSyncLeaderSuperseded);
   host_.Notice("Term " + std::to_string(own.term) + " of this primary has ended");
   leader_.reset();
   // Gossip needs time to report a successor, and a rival needs time to win.
@@ -243,6 +247,7 @@ void Participant::BeginTerm(const DataView& data) {
   first.version = 0;
   first.primary = view_.myself;
   if (!Contains(first.copies, copy())) {
+    host_.Mark(RarePath::kSyncSponsoredTerm);
     host_.Notice("This node has more data than the in-sync copies, which have restarted");
     std::erase_if(first.copies, [this](const Holder& old) { return old.node == view_.myself; });
     first.copies.push_back(copy());
@@ -314,6 +319,7 @@ void Participant::Propose(Record next) {
 void Participant::SaveProposal() {
   if (!IsNewer(leader_->record(), *record()) || now_ < next_save_) return;
   if (!store_.Merge(leader_->record())) {
+    host_.Mark(RarePath::kSyncProposalUnsaved);
     next_save_ = now_ + kSaveRetry;
     return;
   }
@@ -336,6 +342,7 @@ void Participant::EndSyncReplication() {
     next_save_ = now_ + kSaveRetry;
     return;
   }
+  host_.Mark(RarePath::kSyncDisabled);
   host_.Notice("Synchronous replication is disabled for this shard");
   leader_.reset();
   store_.NewCopy("");
@@ -487,6 +494,7 @@ void Participant::OnAnswer(const std::string& node, const Question& question,
   }
   if (!leader_ || !leads || request.term != leader_->record().term) return;
   if (answer.term > request.term && !bugs_.Has(Bug::kSyncTermInConfirm)) {
+    host_.Mark(RarePath::kSyncSeatHasHigherTerm);
     // A candidate has raised that seat's term. Only a yet higher one brings the seat back.
     store_.Grant(answer.term, *record());
   }

@@ -17,6 +17,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
+#include "core/base/rare_path.h"
 #include "core/base/time.h"
 #include "core/sync/creation.h"
 #include "core/sync/election.h"
@@ -36,6 +37,7 @@ class Participant {
   class Host : public Store::Host {
    public:
     virtual void Notice(const std::string& text) = 0;
+    virtual void Mark(RarePath /*path*/) {}
     // Saves the best proof that holds for the copy.
     virtual void ProveCopy() {}
     // Has gossip make this replica the primary: by the voters, or `without_voters`.

@@ -93,6 +93,7 @@ absl::Status Participant::AcceptLoss(const DataView& data) {
   absl::Status created = CreateRecord(std::move(last), Phase::kOn, /*supersedes=*/true);
   CheckLeadership();
   next_election_ = {};
+  if (created.ok()) host_.Mark(RarePath::kSyncLossAccepted);
   if (created.ok() && !view_.is_primary()) host_.TakeOver(/*without_voters=*/true);
   return created;
 }

@@ -50,6 +50,8 @@ void Participant::LearnFromAnswer(const Holder& sender, const Record& other) {
   if (!IsDoubtful(other) || Contains(other.copies, sender) ||
       !IsMajority(record()->seats, may_grant)) {
     Learn(other);
+  } else {
+    host_.Mark(RarePath::kSyncDoubtfulRecordIgnored);
   }
 }
 
@@ -133,6 +135,7 @@ bool Participant::AwaitsOffsets() {
   if (!restart_) return false;
   restart_->compared_from = std::min(restart_->compared_from, now_);
   if (const NodeView* const ahead = MemberAhead()) {
+    host_.Mark(RarePath::kSyncRestartedBehind);
     restart_->ahead = ahead->id;
     restart_->compared_from = now_;
   }
@@ -188,6 +191,7 @@ void Participant::TakeTail(const std::string& node, const Request& request, cons
   const std::string commands = tail_.OnAnswer(node, request, answer);
   if (tail_.Wants(node)) Announce();
   if (commands.empty()) return;
+  host_.Mark(RarePath::kSyncLogTailTaken);
   host_.Notice("Taking " + std::to_string(commands.size()) +
                " bytes of unacknowledged writes from " + node + ", which is ahead");
   host_.ExtendLog(request.tail_stream, static_cast<int64_t>(answer.tail_end - commands.size()),
@@ -388,6 +392,7 @@ void Participant::WatchPrimary() {
   if (takeover_at_ == kNever) takeover_at_ = at_once ? now_ : now_ + kReconnectTime;
   if (now_ < takeover_at_ + kRankDelay * TakeoverRank()) return;
   takeover_at_ = now_ + Seconds(int64_t{1} << std::min(takeovers_++, kMaxDoublings));
+  host_.Mark(down ? RarePath::kSyncTakeoverByCommittee : RarePath::kSyncTakeoverFromLivePrimary);
   host_.Notice(down ? "Taking over: the committee finds the primary down"
                     : "Taking over from a primary that cannot serve");
   host_.TakeOver(without_voters);

@@ -20,6 +20,7 @@
 #include "sim/model/start/operator.h"
 #include "sim/model/start/start.h"
 #include "sim/model/timeline/timeline.h"
+#include "sim/node/machines.h"
 #include "sim/scenario/types/added_nodes.h"
 #include "sim/traffic/mixed_traffic.h"
 #include "sim/workload/workload.h"
@@ -393,6 +394,17 @@ std::vector<NodeIndex> World::SyncQuorum(NodeIndex index) const {
 
 bool World::LacksWrites(NodeIndex node) const {
   return workload() != nullptr && workload()->data().LacksWrites(node.value);
+}
+
+std::bitset<kRarePaths> World::rare_paths() const {
+  std::bitset<kRarePaths> paths;
+  if (impl_->workload != nullptr) paths = impl_->workload->data().machines().rare_paths();
+  for (uint32_t i = 0; i < impl_->hosts.size(); ++i) {
+    const Host& host = impl_->hosts.host(i);
+    paths |= host.rare_paths;
+    if (host.node != nullptr) paths |= host.node->state().rare_paths.bits();
+  }
+  return paths;
 }
 
 const Workload* World::workload() const { return impl_->workload.get(); }

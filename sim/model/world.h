@@ -9,6 +9,7 @@
 #define GOSSAMER_SIM_MODEL_WORLD_H_
 
 #include <array>
+#include <bitset>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -18,6 +19,7 @@
 
 #include "core/base/hash.h"
 #include "core/base/ids.h"
+#include "core/base/rare_path.h"
 #include "core/base/time.h"
 #include "core/cluster/cluster_node.h"
 #include "sim/engine/delay_histogram.h"
@@ -75,6 +77,9 @@ class World {
   std::vector<NodeIndex> SyncQuorum(NodeIndex node) const;
   // Says whether the data of a replica keep it from being elected.
   bool LacksWrites(NodeIndex node) const;
+  // Returns the rare paths that any process of the run has taken, indexed by RarePath. It looks at
+  // all nodes, so an observer may call it in OnSecond and OnEnd, but not in OnEvent.
+  std::bitset<kRarePaths> rare_paths() const;
 
  private:
   struct Impl;

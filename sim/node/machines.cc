@@ -46,8 +46,17 @@ void Machines::Stop(uint32_t node, bool orderly) {
   if (processes_[node] == nullptr) return;
   if (orderly) processes_[node]->Stop();
   for (NodeObserver* observer : context_.observers) observer->OnStop(node, orderly);
+  ended_rare_paths_ |= processes_[node]->data().data().rare_paths.bits();
   processes_[node] = nullptr;
   files_[node]->EndProcess();
+}
+
+std::bitset<kRarePaths> Machines::rare_paths() const {
+  std::bitset<kRarePaths> paths = ended_rare_paths_;
+  for (const std::unique_ptr<NodeProcess>& process : processes_) {
+    if (process != nullptr) paths |= process->data().data().rare_paths.bits();
+  }
+  return paths;
 }
 
 void Machines::LosePower(uint32_t node) {

@@ -3,6 +3,7 @@
 #ifndef GOSSAMER_SIM_NODE_MACHINES_H_
 #define GOSSAMER_SIM_NODE_MACHINES_H_
 
+#include <bitset>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -47,6 +48,8 @@ class Machines {
   // Returns null while no process runs.
   NodeProcess* process(uint32_t node) const { return processes_[node].get(); }
   const SimulatedStorage& files(uint32_t node) const { return *files_[node]; }
+  // Returns the rare paths that any process has taken so far.
+  std::bitset<kRarePaths> rare_paths() const;
 
   // Starts a process, with the files of the last one or on an empty disk. REQUIRES: none runs.
   void Start(uint32_t node, server::ServerConfig config, bool with_disk);
@@ -74,6 +77,7 @@ class Machines {
   ProcessContext context_;
   std::vector<std::unique_ptr<SimulatedStorage>> files_;
   std::vector<std::unique_ptr<NodeProcess>> processes_;
+  std::bitset<kRarePaths> ended_rare_paths_;  // of the processes that have ended
 };
 
 }  // namespace gossamer::sim

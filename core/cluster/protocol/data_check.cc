@@ -100,16 +100,19 @@ bool IsChosenNewest(const State& s) {
 }
 
 void ChooseAgain(Turn& t) {
+  t.Mark(RarePath::kDataCheckChoosesAgain);
   t.s.data_check->chosen = kNoKey;
   EnterStage(t, CheckStage::kAsking, t.s.options.data_check_timeout.ms());
 }
 
 void BeginCopy(Turn& t) {
+  t.Mark(RarePath::kDataCheckCopiesReplica);
   EnterStage(t, CheckStage::kCopying, t.s.options.data_check_timeout.ms());
   t.Event({.type = EventType::kNewerReplica, .subject = t.s.data_check->chosen, .value = 1});
 }
 
 void SkipChosen(State& s) {
+  s.rare_paths.Mark(RarePath::kDataCheckSkipsReplica);
   s.data_check->skipped = true;
   DropFromDataCheck(s, s.data_check->chosen);
 }
@@ -124,6 +127,7 @@ void ChooseReplica(Turn& t, CheckedReplica replica) {
     return;
   }
   if (replica.sends_status && !HandoverCanFinish(t, replica.node)) return BeginCopy(t);
+  t.Mark(RarePath::kDataCheckElectsReplica);
   EnterStage(t, CheckStage::kElecting, kTakeOverMs);
   t.Event({.type = EventType::kNewerReplica, .subject = replica.node});
   if (!replica.sends_status) ReportMyselfFailed(t, replica.node);
@@ -206,6 +210,7 @@ void AwaitElection(Turn& t) {
   const DataCheck& check = *s.data_check;
   const bool newest = IsChosenNewest(s);
   if (newest && t.ms < check.deadline) return Probe(t, check.chosen, signal_bit::kBrief);
+  t.Mark(RarePath::kDataCheckElectionFailed);
   // The replica must not win later, when this node has taken new writes.
   s.leases.end = kLongAgo;
   BeginResumption(t, s.peers.facts(s.myself).config_epoch, /*paused=*/false);

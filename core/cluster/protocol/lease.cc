@@ -63,6 +63,7 @@ void DropGrantsOfFencedVoters(State& s) {
     return;
   for (auto& [key, grantor] : leases.grantors) {
     if (grantor.confirmed != kLongAgo && s.peers.IsVoting({key}) && IsFenced(s, {key})) {
+      s.rare_paths.Mark(RarePath::kFencedGrantDropped);
       grantor.confirmed = kLongAgo;
     }
   }

@@ -55,6 +55,7 @@ void BreakReplicaRing(Turn& t) {
     Probe(t, node, 0);
   }
   if (!confirmed || LeaveReplacedPrimary(t)) return;
+  t.Mark(RarePath::kReplicaRingBroken);
   t.Event({.type = EventType::kRingBroken, .subject = s.my_primary()});
   SetNodePrimary(t, s.myself);
   ClearMyPrimaryFail(s);

@@ -70,6 +70,7 @@ bool ApplyDemotion(Turn& t, NodeKey sender, NodeKey primary, Epoch epoch, bool f
   if (primary.valid() && s.SameShard(primary, sender) && !drops_slots) {
     const bool stale = IsStaleDemotion(s, sender, primary, epoch, fresh);
     if (stale && s.rules.drop_stale_demotion) {
+      t.Mark(RarePath::kStaleDemotionIgnored);
       t.Event({.type = EventType::kStaleIgnored, .subject = sender, .epoch = epoch});
       return false;
     }
@@ -135,6 +136,7 @@ void RepairLostPromotion(Turn& t, const Header& header) {
   }
   if (behind) return BroadcastFail(t, s.myself);
   if (unheard) return;
+  t.Mark(RarePath::kLostPromotionResumed);
   s.leases.succession.reset();
   PromoteMyself(t, header.config_epoch);
   // A replica may have been elected meanwhile, so the first lease has to be granted.
@@ -163,6 +165,7 @@ void LeaveSubReplica(Turn& t) {
     top = s.peers.facts(top).replicaof;
   }
   if (top == s.my_primary() || top == s.myself || s.peers.facts(top).replicaof.valid()) return;
+  t.Mark(RarePath::kSubReplicaMoved);
   const bool same_shard = s.SameShard(top, s.myself);
   BecomeReplicaOf(t, top, /*close_slots=*/true, /*full_sync=*/!same_shard);
   t.Todo(todo::kSaveFsync | todo::kUpdateState | todo::kBroadcastPong);
@@ -251,6 +254,7 @@ bool ApplyClaimedRole(Turn& t, NodeKey sender, const Header& header, bool fresh,
   }
   if (fresh && SenderLostPromotion(s, sender, primary, header)) {
     if (sender == s.my_primary() && primary == s.myself) NoteLostPromotion(t);
+    if (sender == s.my_primary()) t.Mark(RarePath::kLostPromotionSeenByReplica);
     fresh = false;
   }
   if (!*was_replica && !ApplyDemotion(t, sender, primary, header.config_epoch, fresh)) return false;

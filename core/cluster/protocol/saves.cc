@@ -75,10 +75,12 @@ void WithdrawClaim(Turn& t, UnsavedClaim* claim) {
            .value = claim->slots.count()});
   can_own ? GiveSlots(t, mine, former) : UnassignSlots(t, mine);
   if (claim->kind == ClaimKind::kPromotion) {
+    t.Mark(RarePath::kUnsavedPromotionWithdrawn);
     BecomeReplicaOf(t, former, /*close_slots=*/false, /*full_sync=*/false);
     claim->kind = ClaimKind::kAssigned;
     claim->slots = {};
   } else {
+    t.Mark(RarePath::kUnsavedImportWithdrawn);
     claim->kind = ClaimKind::kWithdrawnImport;
   }
   DropHeldMessages(t);
@@ -159,6 +161,7 @@ void AskForHandover(Turn& t) {
   // Any of them may have a full disk too, so it must not always be the same one.
   std::ranges::sort(replicas, {}, [&s](NodeKey replica) { return s.peers.name(replica); });
   const NodeKey chosen = replicas[s.election_rng.Below(replicas.size())];
+  t.Mark(RarePath::kHandoverForFailingDisk);
   s.saves.handover_asked = t.ms;
   t.Event({.type = EventType::kHandoverAsked, .subject = chosen});
   if (!ObeysHandoverRequest(s, chosen)) return HandleMfStart(t, chosen);

@@ -79,6 +79,7 @@ void WaitForPredecessor(Turn& t) {
   }
   // A vote that was valid at the victory may have become void since.
   const bool complete = ends.size() >= s.quorum();
+  if (!complete && ends.size() < succession.voters.size()) t.Mark(RarePath::kSuccessionVoteVoided);
   if (!complete) ends = succession.grant_ends;
   if (ends.empty() || IsHasty(s)) return;
   std::ranges::sort(ends);
@@ -104,6 +105,7 @@ std::vector<NodeKey> OtherPrimariesOfMyShard(const State& s) {
 void Reopen(Turn& t, int64_t wait_ms, bool provisional) {
   State& s = t.s;
   if (!s.leases.needed || IsHasty(s) || s.rules.bugs.Has(Bug::kSuccessorForgetsWait)) return;
+  t.Mark(RarePath::kSuccessionReopened);
   Succession& succession = s.leases.succession.emplace();
   succession.after_restart = true;
   succession.binding = !provisional || s.rules.bugs.Has(Bug::kRestartConfirmsSuccessor);
@@ -191,6 +193,7 @@ void NoteDemotion(Turn& t, NodeKey node) {
   State& s = t.s;
   ForgetVoteAgainst(s, node);
   if (!WaitsFor(s, node) || ThirdMemberMayServe(s)) return;
+  if (t.ms < s.leases.begin) t.Mark(RarePath::kSuccessionEndedByDemotion);
   SetBegin(t, kLongAgo);
   // Grants to the predecessor stand in the way no longer.
   for (auto& [key, grantor] : s.leases.grantors) {
@@ -208,6 +211,7 @@ void NoteRefusal(Turn& t, NodeKey peer) {
   if (!WaitsFor(s, peer) || ThirdMemberMayServe(s)) return;
   if (s.leases.succession->after_restart) SetBegin(t, kLongAgo);
   if (!IsProvisionalVoter(s) || VotedAgainst(t, s.myself) || !SiblingsFollow(t)) return;
+  t.Mark(RarePath::kProvisionalVoterCountsItself);
   CountMyselfFrom(t, s.peers.out_link_ms(peer));
 }
 

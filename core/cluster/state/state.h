@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "core/base/ids.h"
+#include "core/base/rare_path.h"
 #include "core/base/rng.h"
 #include "core/base/time.h"
 #include "core/bus/message.h"
@@ -290,6 +291,7 @@ struct State {
   std::vector<NodeName> absent_replicas;
   Saves saves;
   MonoMs ring_since = kLongAgo;  // when this replica found itself in a ring of replicas
+  RarePathMarks rare_paths;
 
   NodeKey my_primary() const { return peers.facts(myself).replicaof; }
   bool i_am_primary() const { return peers.IsPrimary(myself); }
@@ -325,6 +327,7 @@ struct Turn {
 
   void Todo(uint32_t bits) { s.todo |= bits; }
   void Event(const gossamer::Event& event) { out->Event(event); }
+  void Mark(RarePath path) { s.rare_paths.Mark(path); }
   // The wall time of a monotonic one in Unix milliseconds, 0 for kLongAgo. Only this function and
   // its inverse cross between the two clocks.
   int64_t WallMs(MonoMs at) const { return at == kLongAgo ? 0 : at + (now.wall.ms() - ms); }

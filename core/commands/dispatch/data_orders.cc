@@ -124,6 +124,7 @@ void TakeOver(std::string history, DataState* data) {
   data->primary.error.clear();
   if (data->complete && data->Has(Bug::kPromotionKeepsId)) return data->log.ForgetDatabase();
   if (std::exchange(data->complete, true)) return data->log.Fork(std::move(history));
+  data->Mark(RarePath::kPromotedWithIncompleteData);
   // These data match no offset of the old stream, so neither siblings nor files can continue it.
   ++data->data_sets;
   // Nor does the RDB file have them: a full sync may have flushed the keys.

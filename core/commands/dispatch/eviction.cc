@@ -108,6 +108,7 @@ void Evict(DataState* data, const Victim& victim) {
   data->unreplicated |= data->replica;
   data->keys.Erase(victim.database, data->keys.KeyOf(name), victim.entry);
   NoteKeyEvent(data, KeyEventKind::kEvicted, "evicted", victim.database, name);
+  if (data->snapshot_under_way) data->Mark(RarePath::kEvictionDuringSnapshot);
   ++data->stats.evicted;
 }
 

@@ -84,6 +84,7 @@ class ImportStep {
   // A replica removes no keys. Its new primary ends the import, or sends a snapshot without it.
   void LeaveToPrimary() {
     if (import_.state == MigrationState::kOnPrimary) return;
+    data_.Mark(RarePath::kImportEndedByDemotion);
     Disconnect();
     import_.source = import_.target = import_.message = "";
     migrations_.Enter(&import_, MigrationState::kOnPrimary);
@@ -171,6 +172,7 @@ void ReopenWithdrawnImports(const Routing& next, DataState* data) {
     import.slots &= withdrawn;
     if (import.slots.empty()) continue;
     withdrawn -= import.slots;
+    data->Mark(RarePath::kWithdrawnImportReopened);
     data->log.Append(WithdrawalCommand(import));
     data->migrations.Track(import);
     SlotMigration& reopened = *data->migrations.all().front();

@@ -19,6 +19,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/rare_path.h"
 #include "core/base/rng.h"
 #include "core/base/time.h"
 #include "core/cluster/settings/bugs.h"
@@ -249,6 +250,7 @@ struct DataState {
   }
 
   bool Has(Bug bug) const { return options.bugs.Has(bug); }
+  void Mark(RarePath path) { rare_paths.Mark(path); }
   bool writes_paused() const { return pauses.writes_until() > now.mono; }
   bool lease_over() const { return now.mono >= lease_end && !commit.replaces_lease; }
   // Says whether this node has data with which it may take over from its primary.
@@ -334,6 +336,7 @@ struct DataState {
   // The log and the files are those of a full sync whose keys are still being loaded. `keys` is
   // empty meanwhile, and must be neither served nor saved.
   bool loading_sync = false;
+  RarePathMarks rare_paths;
 };
 
 // Counts the replicas that have the stream up to `offset`.

@@ -164,6 +164,7 @@ void SlotExport::CheckTime() {
     migration_->deadline = data_.now.mono + Seconds(1);
     return;
   }
+  data_.Mark(RarePath::kExportTimedOutAfterGrant);
   GiveUp("writes will be lost if the target's claim still arrives");
 }
 
@@ -180,7 +181,10 @@ void SlotExport::TryToOutbid() {
   if (data_.migrations.Find(granted_elsewhere) != nullptr) return;
   const CommandReply reply = RunSyncSlots(inquired_ ? "OUTBID" : "INQUIRE");
   if (migration_->over()) return;
-  if (inquired_ && reply.ok()) return GiveUp("the source keeps the slots with a new config epoch");
+  if (inquired_ && reply.ok()) {
+    data_.Mark(RarePath::kExportOutbidsClaim);
+    return GiveUp("the source keeps the slots with a new config epoch");
+  }
   inquired_ = reply.ok() || reply.text.ends_with(kEpochRequested);
 }
 

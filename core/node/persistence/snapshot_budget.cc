@@ -30,6 +30,7 @@ Instant SnapshotBudget::Update(uint64_t held_bytes) {
         std::to_string(raised_bytes_ / kMebibyte) + " MiB");
   }
   updated_at_ = now;
+  if (over) data_.Mark(RarePath::kSnapshotPausesWrites);
   if (over != was_over) {
     over ? data_.pauses.Set(PauseReason::kSnapshot, kNever)
          : data_.pauses.End(PauseReason::kSnapshot);

@@ -104,6 +104,7 @@ bool DataCheckHost::RefuseSync(Call& call, bool saves) {
   }
   if (restarted_at_) own_ids_.insert(data_.log.id());
   if (!has_position || !HasLostWrites(call.words[1], request.offset)) return false;
+  data_.Mark(RarePath::kDataCheckRefusesNewerReplica);
   log_.Warning("Replica " + call.session.address +
                " has writes that this primary lost when it restarted" +
                (saves ? "; it must save its dataset before the full sync"

@@ -117,6 +117,7 @@ void PrimaryLink::OnLost(const std::string& why) {
   const bool applies = !held_.empty() && claim_ == "" && !data_.pauses.ByClient(data_.now.mono);
   // Load calls this again.
   if (applies && data_.loading_sync) return;
+  if (applies) data_.Mark(RarePath::kHeldStreamAppliedAfterLinkLoss);
   while (applies && !held_.empty()) TakeHeld();
   if (session_) Disconnect(why);
 }

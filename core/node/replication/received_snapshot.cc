@@ -52,6 +52,7 @@ absl::Status ReceivedSnapshot::OnDump(std::string_view bytes) {
 }
 
 absl::Status ReceivedSnapshot::OnDiskError(std::string_view error) {
+  data_.Mark(RarePath::kFullSyncNotStored);
   disk_error_ = "cannot store the RDB snapshot of the full sync: " + std::string(error);
   env_.log.Warning(
       "The RDB snapshot of the full sync could not be saved to disk: " + std::string(error) +

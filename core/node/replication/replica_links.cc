@@ -128,6 +128,7 @@ void ReplicaLinks::OnSync(Call& call, bool linked) {
     Connection* const old = other.stage == Stage::kAnnounced ? nullptr : clients_.Find(id);
     if (old == nullptr || data_.Has(Bug::kWaitCountsTwice)) continue;
     log_.Notice("Replica " + old->session().address + " closed: the same node has reconnected");
+    data_.Mark(RarePath::kStaleReplicaLinkClosed);
     old->Close();
   }
   call.session.replica = true;
@@ -138,6 +139,7 @@ void ReplicaLinks::OnSync(Call& call, bool linked) {
   if (data_.Has(Bug::kPsyncBeyondFork) && id == data_.log.former_id()) id = data_.log.id();
   const auto continues = [&](std::string_view one) { return data_.log.CanContinue(one, known); };
   if (feed.wants_history && (continues(id) || std::ranges::any_of(feed.other_ids, continues))) {
+    if (!continues(id)) data_.Mark(RarePath::kPartialSyncByOtherId);
     ++data_.stats.partial_syncs;
     feed.position = feed.acknowledged = known;
     feed.stage = Stage::kStream;
@@ -282,6 +284,7 @@ void ReplicaLinks::BeginSpill() {
     return log_.Warning("Writes wait for a slow full sync, because " + path +
                         " cannot be created: " + std::string(opened.message()));
   }
+  data_.Mark(RarePath::kFullSyncSpilledToDisk);
   dump_->spill = *std::move(spill);
   log_.Notice("The rest of the snapshot for replicas is buffered on disk to save memory");
 }
@@ -340,6 +343,7 @@ void ReplicaLinks::SendFile(const std::string& error) {
 
 void ReplicaLinks::Cancel() {
   if (dump_ == nullptr) return;
+  data_.Mark(RarePath::kFullSyncCancelled);
   const std::unique_ptr<Dump> dump = std::move(dump_);
   if (dump->snapshot != nullptr) data_.snapshot_under_way = false;
   for (const uint64_t id : dump->readers) {
@@ -420,6 +424,7 @@ std::string_view ReplicaLinks::Complaint(Feed* feed, Connection* connection) {
   const OutputLimit& limit = config_.output_limits[1];
   if (!over(limit.soft_bytes)) feed->within_limit_at = now;
   if (over(limit.hard_bytes) || now - feed->within_limit_at > Seconds(limit.soft_s)) {
+    data_.Mark(RarePath::kReplicaOverOutputLimit);
     ++clients_.stats().output_limit_closed;
     return "overcoming of output buffer limits";
   }

@@ -107,6 +107,7 @@ void SlotHandover::AskTarget() {
   const sync_replication::Release& release = *proposed().release;
   const SlotMigration* const own = data_.migrations.Find(
       [&](const SlotMigration& one) { return one.name == release.migration; });
+  if (own == nullptr) data_.Mark(RarePath::kSyncHandoverInherited);
   if (data_.Has(Bug::kSyncNoTimeout) && (own == nullptr || own->deadline == kNever)) {
     return EndRelease(/*granted=*/false);
   }
@@ -151,6 +152,7 @@ void SlotHandover::EndRelease(bool granted) {
     next->taken -= slots;
   });
   if (!amended) return;
+  if (!granted) data_.Mark(RarePath::kSyncHandoverRefused);
   env_.log.Notice("The target shard has " + std::string(granted ? "taken " : "refused ") +
                   std::to_string(slots.count()) + " slots");
 }

@@ -111,6 +111,7 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   bool Save(const std::string& text) override;
   uint64_t Random() override { return env_.process.Random(); }
   void Notice(const std::string& text) override { env_.log.Notice("Sync replication: " + text); }
+  void Mark(RarePath path) override { data_.Mark(path); }
   void ProveCopy() override { keeper_.MayAcknowledge(); }
   void TakeOver(bool without_voters) override;
   void ExtendLog(uint64_t stream, int64_t offset, std::string_view commands) override;

@@ -4,6 +4,7 @@
 #ifndef GOSSAMER_SIM_MODEL_HOST_HOST_H_
 #define GOSSAMER_SIM_MODEL_HOST_HOST_H_
 
+#include <bitset>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -109,6 +110,7 @@ struct Host : NodeClock {
   uint64_t crons = 0;                                    // run by all processes of this host
   std::optional<Duration> link_down_for = std::nullopt;  // see NodeOverride
   int64_t start_offset = 0;  // its replication offset when a formed cluster or a layout starts
+  std::bitset<kRarePaths> rare_paths = {};  // of its cluster members that have ended
 };
 
 // Says whether the server has atomic slot migration and `shutdown-on-sigterm failover`.

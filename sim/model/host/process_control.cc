@@ -43,6 +43,7 @@ void ProcessControl::Die(uint32_t node, bool with_host) {
   data_->Settle();
   h.died = h.ClocksAt(now());
   h.died_with_host = with_host;
+  h.rare_paths |= h.node->state().rare_paths.bits();
   h.remains = std::move(h.node);
   registry_->SetLive(node, false);
   h.paused = false;

@@ -209,6 +209,7 @@ void AwaitVotes(Turn& t) {
   if (request.retry_at != kLongAgo) {
     if (t.ms >= request.retry_at) return RequestVotes(t);
   } else if (t.ms >= due && RetriesWithoutRival(s) && CountResponsiveVoters(t, due) >= s.quorum()) {
+    t.Mark(RarePath::kElectionRetried);
     ++request.retries;
     return RequestVotes(t);
   }
@@ -220,6 +221,7 @@ void AwaitVotes(Turn& t) {
 void Expire(Turn& t) {
   Election& e = t.s.election;
   if (e.request && e.reason != CantFailover::kExpired) {
+    t.Mark(RarePath::kElectionExpired);
     t.Event({.type = EventType::kElectionExpired,
              .subject = t.s.my_primary(),
              .epoch = e.epoch,
@@ -285,7 +287,10 @@ void AdvanceElection(Turn& t) {
     return;
   }
   if (!HasVotes(t, VotesToWin(s))) {
-    if (e.votes >= s.quorum() && !manual) s.leases.blocked_since = e.request->at;
+    if (e.votes >= s.quorum() && !manual) {
+      t.Mark(RarePath::kElectionBlockedByFences);
+      s.leases.blocked_since = e.request->at;
+    }
     return AwaitVotes(t);
   }
   t.Event({.type = EventType::kElectionWon,
@@ -362,6 +367,7 @@ void NoteNewerClaim(Turn& t, NodeKey claimant, Epoch epoch) {
   const bool may_still_win = epoch != e.epoch && e.reason != CantFailover::kExpired &&
                              !s.SameShard(claimant, s.myself) && ElectsInParallel(s);
   if (may_still_win) return PlanRetry(t);
+  t.Mark(RarePath::kElectionRestarted);
   t.Event({.type = EventType::kElectionRestarted, .other = claimant});
   RestartElection(t);
 }

@@ -39,6 +39,7 @@ bool SendVote(Turn& t, NodeKey candidate, const MessageRef& vote, Ticket ticket)
   State& s = t.s;
   if (SendTo(t, candidate, vote, ticket)) return true;
   if (!s.rules.votes_find_links || !s.peers.HasInLink(candidate)) return false;
+  t.Mark(RarePath::kVoteOnInboundLink);
   SendOn(t, s.peers.in_link(candidate), vote, ticket);
   return true;
 }
@@ -78,6 +79,7 @@ void LearnMissedFail(Turn& t, NodeKey candidate, const Header& request) {
   if (!t.s.rules.suspicions_told || !request.Signals(signal_bit::kAutomatic) || !primary.valid())
     return;
   if (primary == request.replicaof && t.s.peers.Has(primary, flag::kPfail) && !WasStopped(t)) {
+    t.Mark(RarePath::kFailLearnedFromVoteRequest);
     MarkFail(t, primary, candidate, 0);
   }
 }
@@ -115,6 +117,7 @@ void HandleVoteRequest(Turn& t, NodeKey candidate, const Header& header) {
   }
   const NodeKey newer = NewerOwner(s, header.slots->set(), header.config_epoch);
   if (newer.valid()) {
+    t.Mark(RarePath::kVoteRefusedForStaleSlots);
     Refuse(t, candidate, header, VoteRefusal::kStaleSlots);
     if (s.rules.update_refused_candidate) SendUpdate(t, candidate, newer);
     // It may be this node that is behind: it is not notified when an owner gives a slot away.

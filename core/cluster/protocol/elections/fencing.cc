@@ -68,6 +68,7 @@ bool NoteWithdrawal(State& s, NodeKey sender, const Header& header) {
         s.SameShard(header.replicaof, sender)) {
       update.push_back({fence.shard, kNoCandidate, fence.epoch});
     }
+    s.rare_paths.Mark(RarePath::kFenceWithdrawn);
     s.leases.fences.Merge(Fences(std::move(update)));
     return true;
   }

@@ -52,6 +52,7 @@ void RequestReelection(Turn& t, NodeKey candidate) {
 void WinReelection(Turn& t) {
   State& s = t.s;
   const Epoch epoch = s.election.epoch;
+  t.Mark(RarePath::kPrimaryReelected);
   t.Event({.type = EventType::kReelected, .epoch = epoch, .value = s.election.votes + 1});
   SetConfigEpoch(t, s.myself, epoch);
   AddFence(s, s.myself, epoch);
@@ -85,6 +86,7 @@ void ReportStandstill(Turn& t, const std::optional<Fence>& fence) {
   // Those two delay the first round of a re-election, which usually succeeds.
   const std::optional<Election::Request>& round = t.s.election.request;
   if (round && round->retries == 1 && t.ms < round->retry_at) return;
+  t.Mark(RarePath::kStandstillReported);
   leases.standstill_reported = true;
   t.Event({.type = EventType::kStandstill,
            .subject = fence ? CandidateOf(t.s, *fence) : leases.succession->predecessor});
@@ -121,6 +123,7 @@ void OverrideFence(Turn& t) {
   t.Event({.type = EventType::kManualFailoverStarted,
            .subject = s.myself,
            .value = static_cast<int64_t>(ManualFailoverMode::kTakeover)});
+  t.Mark(RarePath::kFenceOverridden);
   ResetManualFailover(t);
   CatchUpWithFence(s);
   TakeNextEpoch(t);
