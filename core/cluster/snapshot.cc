@@ -229,44 +229,12 @@ bool AssignSlots(State* s) {
   return !twice;
 }
 
-bool KnownOrNone(const State& s, NodeKey node) { return !node.valid() || s.peers.Contains(node); }
-
-bool LeasesNameKnownNodes(const State& s) {
-  const auto known = [&s](NodeKey node) { return s.peers.Contains(node); };
-  const Leases& leases = s.leases;
-  if (s.survey.version > s.peers.version()) return false;
-  return (s.survey.version < s.peers.version() ||
-          std::ranges::all_of(s.survey.value.heirs, known)) &&
-         (!leases.succession || KnownOrNone(s, leases.succession->predecessor)) &&
-         (!leases.epoch_request || KnownOrNone(s, leases.epoch_request->collision)) &&
-         std::ranges::all_of(leases.peers_without_fences, known) &&
-         std::ranges::all_of(leases.grantors, [&](const auto& g) { return known({g.first}); }) &&
-         std::ranges::all_of(leases.grants,
-                             [&](const auto& g) { return KnownOrNone(s, g.second.holder); });
-}
-
-bool DataCheckNamesKnownNodes(const State& s) {
-  if (!s.data_check) return true;
-  const DataCheck& check = *s.data_check;
-  const auto known = [&s](const DataCheck::Replica& one) { return s.peers.Contains(one.node); };
-  return KnownOrNone(s, check.chosen) && std::ranges::all_of(check.replicas, known);
-}
-
 // Checks what the rules rely on beyond CheckConsistency.
 bool IsPossible(const State& s) {
-  if (!(s.peers.myself() == s.myself) || !LeasesNameKnownNodes(s)) return false;
-  if (!KnownOrNone(s, s.manual_failover.replica) || !DataCheckNamesKnownNodes(s)) return false;
-  if (s.pfail_count > NameTable::kMaxNames) return false;
-  const MigrationPlan& plan = s.migration.value;
-  if (s.migration.version == s.peers.version() &&
-      !(KnownOrNone(s, plan.target) && KnownOrNone(s, plan.candidate))) {
-    return false;
-  }
-  for (const auto& [name, until] : s.blacklist) {
-    if (until <= -kFarthestMs || until >= kFarthestMs) return false;
-  }
-  return std::all_of(s.election.voters.begin(), s.election.voters.end(),
-                     [&s](NodeKey voter) { return KnownOrNone(s, voter); });
+  if (!(s.peers.myself() == s.myself) || s.pfail_count > NameTable::kMaxNames) return false;
+  return std::ranges::all_of(s.blacklist, [](const auto& entry) {
+    return entry.second > -kFarthestMs && entry.second < kFarthestMs;
+  });
 }
 
 bool ReadState(FieldReader* in, State* s) {

@@ -420,4 +420,21 @@ void DataNode::Deliver(std::span<const ChannelMessage> messages, bool after_gap)
   }
 }
 
+// ---- Invariants ----
+
+std::string DataNode::CheckInvariants() const {
+  if (data_.loading) return "";
+  if (data_.snapshot_under_way != data_.keys.has_barrier()) {
+    return "the keyspace and the node disagree about whether a snapshot is under way";
+  }
+  if (data_.loading_sync && data_.keys.size() != 0) return "a node that loads a full sync has keys";
+  if (data_.scripting.running == nullptr && data_.log.has_unfinished_writes()) {
+    return "a transaction is unfinished at the end of a turn";
+  }
+  std::string broken = data_.log.CheckInvariants();
+  if (broken.empty()) broken = append_only_.CheckInvariants();
+  if (broken.empty()) broken = replica_links_.CheckInvariants();
+  return broken.empty() ? sync_->CheckInvariants() : broken;
+}
+
 }  // namespace gossamer::server

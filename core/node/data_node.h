@@ -13,6 +13,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <utility>
 
@@ -93,6 +94,9 @@ class DataNode {
   void NoteFirstStart();
   // DEBUG RESTART has caused the exit.
   bool restarts() { return commands_.shutdown().restarts(); }
+  // Returns a description of a broken invariant of any part, or an empty string. The invariants
+  // hold at the end of a turn. It changes nothing, and is too costly for every turn of a server.
+  std::string CheckInvariants() const;
 
  private:
   // Loads a little of the files. Returns when it wants to go on; nothing once all is loaded.

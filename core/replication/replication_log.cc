@@ -5,6 +5,8 @@
 #include <charconv>
 #include <utility>
 
+#include "core/base/check.h"
+
 namespace gossamer {
 namespace {
 
@@ -74,6 +76,7 @@ void ReplicationLog::Append(uint32_t database, std::span<const std::string_view>
 }
 
 void ReplicationLog::OpenTransaction() {
+  GOSSAMER_CHECK(transactions_ != 0);
   if (!active_ || std::exchange(transaction_open_, true)) return;
   const std::array<std::string_view, 1> multi = {"MULTI"};
   AppendWords(multi);
@@ -96,6 +99,7 @@ void ReplicationLog::AppendFirst() {
 }
 
 void ReplicationLog::EndTransaction() {
+  GOSSAMER_CHECK(transactions_ != 0);
   if (--transactions_ == 0) CloseTransaction();
 }
 
@@ -146,6 +150,7 @@ std::vector<std::string> ReplicationLog::OtherIds() const {
 
 std::string_view ReplicationLog::From(int64_t offset) const {
   if (offset == end_) return {};
+  GOSSAMER_CHECK(offset >= begin() && offset < end_);
   // Bytes of the first block that were dropped are counted, too, as blocks are dropped whole.
   const auto at = static_cast<size_t>(offset - begin());
   return std::string_view(blocks_[at / kBlockBytes]).substr(at % kBlockBytes);
@@ -205,6 +210,21 @@ void ReplicationLog::Adopt(std::string id, int64_t end) {
   end_ = end;
   blocks_.clear();
   kept_ = 0;
+}
+
+std::string ReplicationLog::CheckInvariants() const {
+  const size_t bytes =
+      blocks_.empty() ? 0 : (blocks_.size() - 1) * kBlockBytes + blocks_.back().size();
+  if (bytes != kept_) return "the replication log miscounts the bytes of its blocks";
+  if (!active_ && kept_ != 0) return "an inactive replication log keeps bytes";
+  if (begin() < 0) return "the replication log begins at a negative offset";
+  if (former_id_.empty() != (former_end_ == -1)) {
+    return "the replication log has only one of a former ID and its end";
+  }
+  if (transactions_ == 0 && has_unfinished_writes()) {
+    return "the replication log has an unfinished transaction that nothing will end";
+  }
+  return "";
 }
 
 }  // namespace gossamer

@@ -93,6 +93,9 @@ class ReplicationLog {
   // Takes note that two histories are the same up to that offset, if this log continues either one.
   void Equate(const std::string& one, const std::string& other, int64_t offset);
 
+  // Returns a description of a broken invariant, or an empty string.
+  std::string CheckInvariants() const;
+
  private:
   // The log is the same as that history up to that offset.
   struct Ancestor {

@@ -1,5 +1,6 @@
 #include "core/replication/stored_position.h"
 
+#include "core/base/check.h"
 #include "core/base/ids.h"
 #include "core/base/integer_text.h"
 
@@ -44,6 +45,7 @@ std::optional<StoredPosition> ParsePosition(std::string_view text,
 }
 
 std::string IdAfterReplay(std::string_view id, std::string_view random_id) {
+  GOSSAMER_CHECK(id.size() == kNameLength && random_id.size() == kNameLength);
   return std::string(random_id.substr(0, kReplacedDigits)).append(id.substr(kReplacedDigits));
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/commands/transfer/aof_replay.h"
 #include "core/persistence/crc64.h"
 
@@ -188,6 +189,7 @@ absl::Status AppendOnlyFile::BeginFilesWith(const std::string& base_path) {
 }
 
 bool AppendOnlyFile::Append(std::string_view bytes) {
+  GOSSAMER_CHECK(file_ != nullptr);
   const absl::Status written = file_->Append(bytes);
   if (written.ok()) {
     file_bytes_ += bytes.size();
@@ -305,6 +307,7 @@ bool AppendOnlyFile::SyncIfAlways() {
 }
 
 absl::Status AppendOnlyFile::SyncNow() {
+  GOSSAMER_CHECK(file_ != nullptr);
   sync_asked_ = position_;
   absl::Status synced = file_->Sync();
   OnSynced(position_, synced);
@@ -407,6 +410,7 @@ absl::Status AppendOnlyFile::BeginIncrement() {
 }
 
 absl::Status AppendOnlyFile::BeginRewrite() {
+  GOSSAMER_CHECK(rewrite_ == nullptr && !data_.snapshot_under_way);
   Write();
   absl::Status begun = files_.Read();
   if (begun.ok()) begun = files_.MakeDirectory();
@@ -495,6 +499,29 @@ AofFacts AppendOnlyFile::Facts() const {
   facts.rewriting = rewrite_ != nullptr;
   if (facts.rewriting) facts.current_seconds = (data_.now.mono - rewrite_began_).us / 1'000'000;
   return facts;
+}
+
+std::string AppendOnlyFile::CheckInvariants() const {
+  const AofState& aof = data_.aof;
+  if (aof.on != on_) return "commands are wrong about whether the append-only file is on";
+  if (!on_) return file_ == nullptr ? "" : "the append-only file is open although it is off";
+  if (!anew_ && file_ == nullptr) return "the append-only file is on but not open";
+  if (anew_ && !facts_.scheduled && rewrite_ == nullptr) {
+    return "the append-only file is outdated, and no rewrite is scheduled";
+  }
+  if (damaged_ && (!anew_ || aof.error.empty()))
+    return "a damaged append-only file is still trusted";
+  // The next Write notices that the data were replaced.
+  if (file_ == nullptr || data_set_ != data_.data_sets) return "";
+  if (!data_.log.active() || position_ < data_.log.begin() || position_ > data_.log.end()) {
+    return "the position of the append-only file is outside the replication log";
+  }
+  if (aof.synced > position_) return "more of the append-only file is synced than written";
+  if ((!aof.left_out.empty() && aof.left_out.front().first < position_) ||
+      (!aof.added.empty() && aof.added.front().first < position_)) {
+    return "the append-only file has passed a command that it had to add or to leave out";
+  }
+  return "";
 }
 
 }  // namespace gossamer

@@ -87,6 +87,9 @@ class AppendOnlyFile {
   // Reads the files of commands, which have no checksum of their own, and returns their CRC-64.
   absl::StatusOr<uint64_t> Checksum() const;
 
+  // Returns a description of a broken invariant, or an empty string.
+  std::string CheckInvariants() const;
+
  private:
   Snapshot::Options BaseOptions() const;
   // Writes a base of the data, which are none, and names it in *manifest.

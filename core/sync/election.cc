@@ -3,10 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
+
 namespace gossamer::sync_replication {
 
 Election::Election(Request question, const Holder& own_seat, Instant deadline)
-    : question_(std::move(question)), granted_{own_seat}, deadline_(deadline) {}
+    : question_(std::move(question)), granted_{own_seat}, deadline_(deadline) {
+  GOSSAMER_CHECK(question_.record);
+}
 
 bool Election::Awaits(const std::string& node) const {
   return std::ranges::any_of(record().seats, [&](const Holder& seat) {

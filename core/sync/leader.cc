@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
+
 namespace gossamer::sync_replication {
 
 Leader::Leader(Record first, Self self, const Options& options, const BugSet& bugs, Instant now)
@@ -13,12 +15,15 @@ Leader::Leader(Record first, Self self, const Options& options, const BugSet& bu
       log_end_(self_.log_end),
       record_(std::move(first)),
       proposed_at_(now) {
+  GOSSAMER_CHECK(Contains(record_.copies, self_.copy));
   Await();
 }
 
 // ---- Records ----
 
 void Leader::Propose(Record next) {
+  GOSSAMER_CHECK(!open_ || bugs_.Has(Bug::kSyncSeatAfterConfirm));
+  GOSSAMER_CHECK(next.term == record_.term && next.shard == record_.shard);
   next.version = record_.version + 1;
   record_ = std::move(next);
   open_ = true;
@@ -381,6 +386,48 @@ std::optional<std::vector<Holder>> Leader::NextSeats(const std::vector<std::stri
   }
   if (next == record_.seats) return std::nullopt;
   return next;
+}
+
+// ---- Invariants ----
+
+std::string Leader::CheckRecords() const {
+  if (!Contains(record_.copies, self_.copy)) return "the leader is not in its own in-sync set";
+  if (!open_) {
+    return saved_ && confirmed_ == record_ ? "" : "a closed proposal is not the confirmed record";
+  }
+  if (!confirmed_) return "";
+  if (confirmed_->term != record_.term || confirmed_->version + 1 != record_.version) {
+    return "the proposal does not directly follow the confirmed record";
+  }
+  const auto count_missing = [](const Record& from, const Record& in) {
+    return std::ranges::count_if(from.seats,
+                                 [&in](const Holder& seat) { return !Contains(in.seats, seat); });
+  };
+  // Otherwise the majorities of the two committees need not intersect.
+  const auto changes = count_missing(record_, *confirmed_) + count_missing(*confirmed_, record_);
+  return changes > 1 ? "the proposal changes more than one seat" : "";
+}
+
+std::string Leader::CheckInvariants() const {
+  if (std::string broken = CheckRecords(); !broken.empty()) return broken;
+  const auto is_awaited = [this](const Holder& copy) {
+    return copy == self_.copy || std::ranges::any_of(tracks_, [&copy](const Track& track) {
+             return track.awaited && track.copy.id == copy.id;
+           });
+  };
+  if (!std::ranges::all_of(record_.copies, is_awaited) ||
+      (confirmed_ && !std::ranges::all_of(confirmed_->copies, is_awaited))) {
+    return "the leader does not wait for an in-sync copy";
+  }
+  for (const Track& track : tracks_) {
+    if (track.awaited && track.joining) return "an in-sync copy is joining the in-sync set";
+    if (track.acknowledged > log_end_) return "a copy has acknowledged more than the log has";
+  }
+  if (committed_ > log_end_) return "the commit offset is beyond the end of the log";
+  if (committed_write_ > std::max<int64_t>(committed_, 0)) {
+    return "the last committed write is beyond the commit offset";
+  }
+  return "";
 }
 
 }  // namespace gossamer::sync_replication

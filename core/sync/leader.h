@@ -90,6 +90,9 @@ class Leader {
   void ForgetSilent(const ClusterView& view, const std::vector<std::string>& contacts,
                     Duration time);
 
+  // Returns a description of a broken invariant, or an empty string.
+  std::string CheckInvariants() const;
+
  private:
   // What a node has answered last.
   struct Peer {
@@ -135,6 +138,7 @@ class Leader {
   bool MajorityAnsweredProbe() const;
   bool MayDrop(size_t copies) const;
   bool Responds(const Holder& seat) const;
+  std::string CheckRecords() const;
 
   const Options& options_;
   const BugSet& bugs_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/sync/committee.h"
 
 namespace gossamer::sync_replication {
@@ -152,6 +153,11 @@ bool Participant::Learn(const Record& other) {
   reviews_ = true;
   Announce();
   return true;
+}
+
+const Record& Participant::NewestRecord() const {
+  GOSSAMER_CHECK(record() != nullptr);
+  return peers_.Newest(*record());
 }
 
 Record Participant::LastRecord() const {
@@ -354,6 +360,7 @@ void Participant::EndSyncReplication() {
 
 Answer Participant::OnRequest(const Request& request, bool suspected, Instant now) {
   using enum Request::Kind;
+  GOSSAMER_CHECK(request.kind != kHandover);
   now_ = std::max(now_, now);
   const bool witness = request.shard != store_.state().shard;
   // The host never calls Step on a node that is only a witness, so its save is retried here.

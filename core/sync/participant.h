@@ -128,6 +128,9 @@ class Participant {
   // Returns the end of a write that all in-sync copies are known to have in this term, or 0.
   int64_t committed() const;
   Status status() const;
+  // Returns a description of a broken invariant, or an empty string. It includes the store and the
+  // leader, and holds after Step.
+  std::string CheckInvariants() const;
 
  private:
   struct Schedule {
@@ -177,7 +180,7 @@ class Participant {
   // Stores a record from an answer, unless this node might yet win a term without it.
   void LearnFromAnswer(const Holder& sender, const Record& other);
   // Returns the newest record that this node has stored or heard of. REQUIRES: it has one.
-  const Record& NewestRecord() const { return peers_.Newest(*record()); }
+  const Record& NewestRecord() const;
   // Says whether such a record drops this copy, and may have been confirmed.
   bool disputed() const;
   // Returns the in-sync copy with whose vote this node, which is outside the set, may win a term.

@@ -255,4 +255,18 @@ std::string Participant::MissingOnLeader() const {
          Named(down);
 }
 
+std::string Participant::CheckInvariants() const {
+  if (std::string broken = store_.CheckInvariants(); !broken.empty()) return broken;
+  if (!std::ranges::is_sorted(contacts_)) return "the contacts are not sorted";
+  if (!leader_) return "";
+  if (election_) return "a leader is holding an election";
+  if (!has_record() || IsNewer(*record(), leader_->record())) return "the leader is superseded";
+  if (entry()->term != leader_->record().term) return "the leader has granted another term";
+  if (!leader_->open() && *record() != leader_->record()) {
+    return "the confirmed record is not the stored one";
+  }
+  if (leader_->self().copy != copy()) return "the leader has given up its copy";
+  return leader_->CheckInvariants();
+}
+
 }  // namespace gossamer::sync_replication

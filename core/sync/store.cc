@@ -130,4 +130,20 @@ bool Store::PromisesAtMost(Durability durability) const {
   return !copy_unsaved_ && !state_.proof.shutdown && state_.proof.durability <= durability;
 }
 
+std::string Store::CheckInvariants() const {
+  if (state_.shard.empty() != (state_.copy == 0))
+    return "the store has only one of a shard and a copy ID";
+  if (!state_.entries.empty() && state_.seat == 0) return "the store has records but no seat ID";
+  for (const auto& [shard, entry] : state_.entries) {
+    const Record& record = entry.record;
+    if (record.shard != shard) return "a record is stored under another shard";
+    if (entry.term < record.term) return "a stored term is older than its record";
+    if (record.copies.empty() || record.seats.empty()) return "a record has no copies or no seats";
+    SlotSet both = record.given;
+    both &= record.taken;
+    if (!both.empty()) return "a record has both given and taken a slot";
+  }
+  return "";
+}
+
 }  // namespace gossamer::sync_replication

@@ -72,6 +72,9 @@ class Store {
   // before the node acknowledges anything.
   bool PromisesAtMost(Durability durability) const;
 
+  // Returns a description of a broken invariant, or an empty string.
+  std::string CheckInvariants() const;
+
  private:
   uint64_t NewId();
   void Adopt(StoredState state);

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/check.h"
 #include "core/cluster/protocol/elections/candidacy.h"
 #include "core/cluster/protocol/elections/manual_failover.h"
 #include "core/cluster/protocol/failure_detector.h"
@@ -280,6 +281,7 @@ uint8_t ReplicaDataStatus(const DataFacts& data) {
 }
 
 void NoteReplicaStatus(State& s, NodeKey sender, const Header& header) {
+  GOSSAMER_CHECK(s.data_check);
   std::vector<CheckedReplica>& replicas = s.data_check->replicas;
   const auto found = std::ranges::find(replicas, sender, &CheckedReplica::node);
   if (found == replicas.end()) return;

@@ -18,7 +18,7 @@ MessageRef MakeBare(Turn& t, MessageType type, uint8_t mflags0);
 // alone, or of none, and has the bits `signals`.
 MessageRef MakeNotice(Turn& t, NodeKey about, uint8_t signals);
 
-// Sends a PING or MEET on the peer's outbound link. REQUIRES: it has one.
+// Sends a PING or MEET on the peer's outbound link. Without one the message is dropped.
 void SendPing(Turn& t, NodeKey peer, MessageType type, uint8_t signals = 0);
 // Sends a PING if there is a link and the last one was answered.
 void Probe(Turn& t, NodeKey peer, uint8_t signals);

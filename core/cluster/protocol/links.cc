@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
+
 namespace gossamer {
 namespace {
 
@@ -27,6 +29,7 @@ void CountSent(State& s, const Message& message) {
 }  // namespace
 
 void OpenLink(Turn& t, NodeKey peer) {
+  GOSSAMER_CHECK(t.s.peers.Contains(peer) && !t.s.peers.HasOutLink(peer));
   const LinkId link = t.s.links.AllocateOutbound(peer);
   t.s.peers.SetOutLink(peer, link, t.ms);
   t.out->Add(Open{link, peer, PeerFactsRef(&t.s.peers.shared_facts(peer))});

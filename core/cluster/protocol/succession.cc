@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/base/check.h"
 #include "core/cluster/protocol/elections/candidacy.h"
 #include "core/cluster/protocol/elections/fencing.h"
 #include "core/cluster/protocol/grants.h"
@@ -131,6 +132,7 @@ void NoteGrantEnd(Turn& t, NodeKey voter, const Header& vote) {
 }
 
 void BeginSuccession(Turn& t) {
+  GOSSAMER_CHECK(t.s.leases.succession);
   State& s = t.s;
   Leases& leases = s.leases;
   const NodeKey predecessor = leases.succession->predecessor;

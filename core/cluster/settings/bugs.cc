@@ -333,6 +333,11 @@ constexpr std::array<BugInfo, kBugs> kTable = {{
     {"sync-witness-blocks", "a witness's clients wait while it saves another shard's record",
      kOurs},
     {"restart-without-backlog", "the backlog is not refilled from the append-only file", kOurs},
+    {"snapshot-causes-eviction",
+     "the memory of a snapshot counts toward maxmemory, so a full cache is emptied during BGSAVE",
+     kOurs},
+    {"departed-keys-stay", "a promoted replica keeps the keys of slots that have left its shard",
+     kOurs},
 }};
 
 // A Switch is a rule that a bug turns into another one.

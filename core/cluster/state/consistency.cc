@@ -1,6 +1,8 @@
 #include "core/cluster/state/consistency.h"
 
 #include <algorithm>
+#include <bit>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,23 +16,86 @@ std::string NameIn(const State& s, NodeKey node) {
   return name;
 }
 
+bool KnownOrNone(const State& s, NodeKey node) { return !node.valid() || s.peers.Contains(node); }
+
+bool LeasesNameKnownNodes(const State& s) {
+  const auto known = [&s](NodeKey node) { return s.peers.Contains(node); };
+  const Leases& leases = s.leases;
+  if (s.survey.version > s.peers.version()) return false;
+  return (s.survey.version < s.peers.version() ||
+          std::ranges::all_of(s.survey.value.heirs, known)) &&
+         (!leases.succession || KnownOrNone(s, leases.succession->predecessor)) &&
+         (!leases.epoch_request || KnownOrNone(s, leases.epoch_request->collision)) &&
+         std::ranges::all_of(leases.peers_without_fences, known) &&
+         std::ranges::all_of(leases.grantors, [&](const auto& g) { return known({g.first}); }) &&
+         std::ranges::all_of(leases.grants,
+                             [&](const auto& g) { return KnownOrNone(s, g.second.holder); });
+}
+
+bool DataCheckNamesKnownNodes(const State& s) {
+  if (!s.data_check) return true;
+  const DataCheck& check = *s.data_check;
+  const auto known = [&s](const DataCheck::Replica& one) { return s.peers.Contains(one.node); };
+  return KnownOrNone(s, check.chosen) && std::ranges::all_of(check.replicas, known);
+}
+
+std::string CheckReferences(const State& s) {
+  if (!LeasesNameKnownNodes(s)) return "the leases refer to an unknown node";
+  if (!DataCheckNamesKnownNodes(s)) return "the data check refers to an unknown node";
+  if (!KnownOrNone(s, s.manual_failover.replica)) return "an unknown replica is failing over";
+  const MigrationPlan& plan = s.migration.value;
+  if (s.migration.version == s.peers.version() &&
+      !(KnownOrNone(s, plan.target) && KnownOrNone(s, plan.candidate))) {
+    return "the replica migration refers to an unknown node";
+  }
+  const auto known = [&s](NodeKey voter) { return KnownOrNone(s, voter); };
+  return std::ranges::all_of(s.election.voters, known) ? "" : "an unknown node has voted";
+}
+
+std::string CheckLeases(const State& s) {
+  const std::optional<Succession>& succession = s.leases.succession;
+  if (succession && succession->voters.size() != succession->grant_ends.size()) {
+    return "the succession does not have one grant for each vote";
+  }
+  if (s.i_am_primary()) return "";
+  if (s.data_check) return "a replica has a data check";
+  return s.leases.needed ? "a replica needs a lease" : "";
+}
+
+// Returns the first slot of the range whose membership in `set` is `member`, or kSlots.
+uint32_t FindInRange(const SlotSet& set, SlotRange range, bool member) {
+  for (uint32_t slot = range.first; slot <= range.last; slot = (slot | 63) + 1) {
+    const uint64_t word = set.word(slot / 64);
+    const uint64_t rest = (member ? word : ~word) >> (slot % 64);
+    if (rest == 0) continue;
+    const uint32_t found = slot + static_cast<uint32_t>(std::countr_zero(rest));
+    return found <= range.last ? found : kSlots;
+  }
+  return kSlots;
+}
+
+std::string CheckOwner(const State& s, SlotRange range, NodeKey owner) {
+  if (!owner.valid()) {
+    const bool listed = FindInRange(s.slots.not_claiming(), range, /*member=*/true) != kSlots;
+    return listed ? "a slot without owner is not claimed" : "";
+  }
+  if (!s.peers.Contains(owner)) return "a slot is owned by an unknown node";
+  const uint32_t slot = FindInRange(s.peers.facts(owner).slots->set(), range, /*member=*/false);
+  if (slot == kSlots) return "";
+  return "slot " + std::to_string(slot) + ": its owner " + NameIn(s, owner) + " has it not";
+}
+
 std::string CheckSlots(const State& s) {
   uint32_t assigned = 0;
   std::vector<uint32_t> owned(s.peers.row_count());
-  for (uint32_t i = 0; i < kSlots; ++i) {
-    const auto slot = static_cast<Slot>(i);
-    const NodeKey owner = s.slots.owner(slot);
-    if (!owner.valid()) {
-      if (s.slots.not_claiming().test(slot)) return "a slot without owner is not claimed";
-      continue;
-    }
-    ++assigned;
-    if (!s.peers.Contains(owner)) return "a slot is owned by an unknown node";
-    if (!s.peers.facts(owner).slots->set().test(slot)) {
-      return "slot " + std::to_string(slot) + ": its owner " + NameIn(s, owner) + " has it not";
-    }
-    ++owned[owner.value];
-  }
+  std::string wrong;
+  s.slots.ForEachOwner(SlotSet::All(), [&](SlotRange range, NodeKey owner) {
+    if (wrong.empty()) wrong = CheckOwner(s, range, owner);
+    if (!wrong.empty() || !owner.valid()) return;
+    assigned += range.size();
+    owned[owner.value] += range.size();
+  });
+  if (!wrong.empty()) return wrong;
   if (assigned != s.slots.assigned()) return "the number of assigned slots is wrong";
   for (const NodeKey node : s.peers.order()) {
     if (s.peers.slot_count(node) != owned[node.value]) {
@@ -113,7 +178,8 @@ std::string CheckLinks(const State& s) {
 std::string CheckConsistency(const State& s) {
   s.peers.CheckInvariants();
   s.reports.CheckInvariants();
-  for (const auto check : {CheckSlots, CheckRoles, CheckEpochs, CheckLinks}) {
+  for (const auto check :
+       {CheckSlots, CheckRoles, CheckEpochs, CheckLinks, CheckReferences, CheckLeases}) {
     std::string wrong = check(s);
     if (!wrong.empty()) return wrong;
   }

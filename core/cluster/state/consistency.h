@@ -1,6 +1,6 @@
 // Consistency: what must hold in a member's state after any input, whatever its peers sent.
 //
-// Tests check it, and so does who takes a state from elsewhere.
+// Tests and the simulator check it, and so does the reader of snapshots.
 #ifndef GOSSAMER_CORE_CLUSTER_STATE_CONSISTENCY_H_
 #define GOSSAMER_CORE_CLUSTER_STATE_CONSISTENCY_H_
 
@@ -19,6 +19,8 @@ namespace gossamer {
 // - The node has exactly one role. As a primary it follows nobody, as a replica it owns nothing.
 // - Its config epoch and its vote's epoch are not above the current one.
 // - The links of nodes and the nodes of links agree.
+// - Leases, the data check, the election and the manual failover refer to known nodes.
+// - Only a primary needs a lease or checks its data.
 std::string CheckConsistency(const State& s);
 
 }  // namespace gossamer

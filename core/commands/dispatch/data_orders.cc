@@ -183,6 +183,7 @@ uint64_t DropForeignSlots(DataState* data) {
 }
 
 uint64_t DropDepartedSlots(DataState* data) {
+  if (data->Has(Bug::kDepartedKeysStay)) return 0;
   if (data->replica || data->departed_slots.empty()) return 0;
   const SlotSet departed = std::exchange(data->departed_slots, {});
   // Without slots this node has succeeded nobody, and its keys may still be needed.

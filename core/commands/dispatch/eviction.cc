@@ -22,7 +22,10 @@ struct Victim {
   Entry* entry = nullptr;
 };
 
-uint64_t UsedBytes(const DataState& data) { return data.keys.memory_bytes() + kEmptyServerBytes; }
+uint64_t UsedBytes(const DataState& data) {
+  const uint64_t bytes = data.keys.memory_bytes() + kEmptyServerBytes;
+  return data.Has(Bug::kSnapshotCausesEviction) ? bytes + data.keys.snapshot_bytes() : bytes;
+}
 
 // The key with the least worth goes first. Time does not raise it; only use does.
 int64_t WorthOf(const DataState& data, const Entry& entry) {

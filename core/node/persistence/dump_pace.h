@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "core/base/check.h"
 #include "core/base/time.h"
 #include "core/commands/state/data_state.h"
 #include "core/node/environment/clock.h"
@@ -21,6 +22,7 @@ inline constexpr size_t kSnapshotChunkBytes = size_t{256} << 10;
 
 // To be called when a snapshot has been created.
 inline void NoteSnapshotBegun(DataState* data) {
+  GOSSAMER_CHECK(!data->snapshot_under_way);
   data->snapshot_under_way = true;
   data->save.total_keys = data->keys.size();
   data->save.processed_keys = 0;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/base/strings.h"
 
 namespace gossamer::server {
@@ -85,6 +86,7 @@ absl::Status ReceivedSnapshot::BeginLoading() {
 }
 
 Instant ReceivedSnapshot::Load(bool all) {
+  GOSSAMER_CHECK(loader_ != nullptr);
   if (all) loader_->Finish();
   const Instant due = all ? data_.now.mono : loader_->Step();
   if (data_.loading_sync) return due;

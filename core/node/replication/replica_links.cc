@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "core/base/check.h"
 #include "core/base/strings.h"
 #include "core/commands/dispatch/data_orders.h"
 #include "core/commands/state/access_clock.h"
@@ -197,6 +198,7 @@ std::optional<bool> ReplicaLinks::IsDumpDue() const {
 }
 
 void ReplicaLinks::BeginDump(bool by_file) {
+  GOSSAMER_CHECK(dump_ == nullptr);
   dump_ = std::make_unique<Dump>();
   dump_->began = data_.now.mono;
   dump_->mark = env_.NewId();
@@ -541,6 +543,27 @@ void ReplicaLinks::EverySecond() {
   if (data_.followers.empty() || data_.replica || paused || data_.now.mono < due) return;
   last_ping_ = data_.now.mono;
   data_.log.AppendPlain({"PING"});
+}
+
+std::string ReplicaLinks::CheckInvariants() const {
+  if (dump_ != nullptr && dump_->snapshot != nullptr && !data_.snapshot_under_way) {
+    return "a snapshot for replicas does not exclude other snapshots";
+  }
+  const ReplicationLog& log = data_.log;
+  for (const auto& [id, feed] : feeds_) {
+    // The next Step forgets closed connections.
+    if (clients_.Find(id) == nullptr) continue;
+    const bool reads = dump_ != nullptr && std::ranges::count(dump_->readers, id) != 0;
+    const bool needs =
+        feed.stage == Stage::kDump || (feed.stage == Stage::kFile && feed.file == nullptr);
+    if (needs && !reads) return "a replica waits for a snapshot that nobody makes";
+    if (reads && !needs) return "a snapshot is made for a replica that does not wait for it";
+    const bool follows = feed.stage > Stage::kWaits && !feed.dump_only && feed.history == log.id();
+    if (follows && (feed.position < log.begin() || feed.position > log.end())) {
+      return "the position of a replica is outside the replication log";
+    }
+  }
+  return "";
 }
 
 }  // namespace gossamer::server

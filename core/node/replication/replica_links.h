@@ -59,6 +59,9 @@ class ReplicaLinks {
   // Closes all replica links, as their replication stream has ended.
   void CloseAll();
 
+  // Returns a description of a broken invariant, or an empty string.
+  std::string CheckInvariants() const;
+
  private:
   enum class Stage : uint8_t {
     kAnnounced,    // told of itself, and has not asked for data

@@ -3,6 +3,8 @@
 #include <span>
 #include <utility>
 
+#include "core/base/check.h"
+
 namespace gossamer::server {
 
 SyncLoader::SyncLoader(std::unique_ptr<Storage::File> file, uint64_t file_bytes,
@@ -21,6 +23,7 @@ SyncLoader::SyncLoader(std::unique_ptr<Storage::File> file, uint64_t file_bytes,
 }
 
 Instant SyncLoader::Step() {
+  GOSSAMER_CHECK(data_.loading_sync);
   const Instant end = env_.clock.Read().mono + Millis(2);
   do {
     const Instant paid =

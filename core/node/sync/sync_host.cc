@@ -442,4 +442,15 @@ void SyncHost::SendRequests() {
   }
 }
 
+std::string SyncHost::CheckInvariants() const {
+  if (std::string broken = participant_.CheckInvariants(); !broken.empty()) return broken;
+  const CommitGate& gate = data_.commit;
+  if (!gate.serving()) return "";
+  const Leader* const leader = participant_.leader();
+  if (leader == nullptr || leader->record().term != gate.term)
+    return "the node serves without a term";
+  if (!leader->confirmed()) return "the node serves before a record of its term is confirmed";
+  return gate.committed > leader->committed() ? "replies pass beyond the commit offset" : "";
+}
+
 }  // namespace gossamer::server

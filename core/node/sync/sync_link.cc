@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
 #include "core/base/quoted_words.h"
 #include "core/commands/state/slot_migrations.h"
 
@@ -37,6 +38,7 @@ void SyncLink::OnConnected() {
 }
 
 void SyncLink::Send(sync_replication::Request request) {
+  GOSSAMER_CHECK(!asking_);
   if (version_) {
     request.version = *version_;
   } else {
@@ -87,6 +89,7 @@ void SyncLink::OnLine(std::string_view line) {
   // Release 0.3.0 knows only version 1.
   if (asking_ && !version_ && line.starts_with("-ERR Invalid sync request")) {
     version_ = sync_replication::Version::kV1;
+    asking_ = false;
     return Send(*first_request_);
   }
   if (!line.starts_with('+')) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "core/base/check.h"
 #include "core/cluster/protocol/elections/candidacy.h"
 #include "core/cluster/protocol/elections/manual_failover.h"
 #include "core/cluster/protocol/elections/parallel_elections.h"
@@ -161,6 +162,7 @@ void Reschedule(Turn& t, Election::Plan* plan) {
 
 // REQUIRES: an election is planned.
 MessageRef MakeRequest(Turn& t) {
+  GOSSAMER_CHECK(t.s.election.plan);
   const bool force = t.s.manual_failover.active() || t.s.election.plan->best_ranked;
   Message* request = t.s.tables->pool.Make(MessageType::kAuthRequest);
   FillHeader(t, &request->header);
@@ -203,6 +205,7 @@ bool RetriesWithoutRival(const State& s) {
 // A new epoch discards the votes so far, so without a rival it waits until a quorum answers.
 // REQUIRES: votes were requested.
 void AwaitVotes(Turn& t) {
+  GOSSAMER_CHECK(t.s.election.request);
   State& s = t.s;
   Election::Request& request = *s.election.request;
   const MonoMs due = request.at + (kLostVoteMs << std::min(request.retries, kMaxRetryDoublings));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/check.h"
 #include "core/cluster/protocol/failure_detector.h"
 
 namespace gossamer {
@@ -31,6 +32,7 @@ bool ElectsInParallel(const State& s) {
 // failed.
 Epoch NextElectionEpoch(const Turn& t) {
   const State& s = t.s;
+  GOSSAMER_CHECK(s.current_epoch.value != UINT64_MAX);
   const uint64_t next = s.current_epoch.value + 1;
   const uint64_t shards = s.peers.voters().size;
   if (!ElectsInParallel(s) || next > UINT64_MAX - shards) return {next};
