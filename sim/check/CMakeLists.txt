@@ -16,6 +16,7 @@ gossamer_layer(sim_check
     safety/forgotten_stay.cc
     safety/lost_writes.cc
     safety/minority_stops.cc
+    safety/node_state.cc safety/node_state.h
     safety/one_owner.cc
     safety/one_writer.cc
     safety/quorum_fail.cc

@@ -18,6 +18,7 @@
 #include "sim/check/safety/lost_writes.h"
 #include "sim/check/safety/minority_stops.h"
 #include "sim/check/safety/no_lost_write.h"
+#include "sim/check/safety/node_state.h"
 #include "sim/check/safety/one_owner.h"
 #include "sim/check/safety/one_writer.h"
 #include "sim/check/safety/quorum_fail.h"
@@ -56,6 +57,9 @@ Checkers MakeCheckers() {
   made.all.push_back(std::make_unique<SyncProgress>());
   made.all.push_back(std::make_unique<ForgottenStay>());
   made.all.push_back(std::make_unique<ShardSettles>());
+  made.all.push_back(std::make_unique<InternalState>());
+  made.all.push_back(std::make_unique<NeededEviction>());
+  made.all.push_back(std::make_unique<OwnedKeys>());
   made.all.push_back(std::make_unique<OnePrimary>());
   auto convergence = std::make_unique<Convergence>();
   auto false_fail = std::make_unique<FalseFail>();

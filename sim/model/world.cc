@@ -407,6 +407,11 @@ std::bitset<kRarePaths> World::rare_paths() const {
   return paths;
 }
 
+const DataVerdict* World::data_verdict(DataRule rule) const {
+  if (impl_->workload == nullptr) return nullptr;
+  return &impl_->workload->data().machines().checks().verdict(rule);
+}
+
 const Workload* World::workload() const { return impl_->workload.get(); }
 
 }  // namespace gossamer::sim

@@ -26,6 +26,7 @@
 #include "sim/model/common/node_info.h"
 #include "sim/model/common/observer.h"
 #include "sim/model/common/run_options.h"
+#include "sim/node/data_verdict.h"
 #include "sim/scenario/types/scenario.h"
 
 namespace gossamer::sim {
@@ -80,6 +81,8 @@ class World {
   // Returns the rare paths that any process of the run has taken, indexed by RarePath. It looks at
   // all nodes, so an observer may call it in OnSecond and OnEnd, but not in OnEvent.
   std::bitset<kRarePaths> rare_paths() const;
+  // Returns what the checks of the data nodes have found so far, or null without a workload.
+  const DataVerdict* data_verdict(DataRule rule) const;
 
  private:
   struct Impl;

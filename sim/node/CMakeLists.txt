@@ -2,6 +2,7 @@ gossamer_layer(sim_node
   SOURCES
     bus_access.h
     byte_streams.cc byte_streams.h
+    data_checks.cc data_checks.h
     data_thread.h
     machines.cc machines.h
     node_bus_port.cc node_bus_port.h
@@ -14,5 +15,5 @@ gossamer_layer(sim_node
     scheduler.cc scheduler.h
     simulated_storage.cc
     thread_clock.h
-  HEADERS clock_drift.h servers.h simulated_storage.h
+  HEADERS clock_drift.h data_verdict.h servers.h simulated_storage.h
   DEPS gossamer::sim_engine gossamer::node)

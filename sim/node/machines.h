@@ -14,6 +14,7 @@
 #include "core/base/rng.h"
 #include "sim/engine/event_queue.h"
 #include "sim/node/byte_streams.h"
+#include "sim/node/data_checks.h"
 #include "sim/node/node_process.h"
 #include "sim/node/scheduler.h"
 #include "sim/node/servers.h"
@@ -48,6 +49,7 @@ class Machines {
   // Returns null while no process runs.
   NodeProcess* process(uint32_t node) const { return processes_[node].get(); }
   const SimulatedStorage& files(uint32_t node) const { return *files_[node]; }
+  const DataChecks& checks() const { return checks_; }
   // Returns the rare paths that any process has taken so far.
   std::bitset<kRarePaths> rare_paths() const;
 
@@ -75,6 +77,7 @@ class Machines {
   Scheduler scheduler_;
   ByteStreams streams_;
   ProcessContext context_;
+  DataChecks checks_;
   std::vector<std::unique_ptr<SimulatedStorage>> files_;
   std::vector<std::unique_ptr<NodeProcess>> processes_;
   std::bitset<kRarePaths> ended_rare_paths_;  // of the processes that have ended

@@ -97,6 +97,9 @@ class WorldProbe : public ClusterProbe {
   NodeKey slot_owner(NodeIndex node, Slot slot) const override {
     return world_.node(node)->state().slots.owner(slot);
   }
+  const DataVerdict* data_verdict(DataRule rule) const override {
+    return world_.data_verdict(rule);
+  }
 
  private:
   const World& world_;

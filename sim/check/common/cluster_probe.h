@@ -27,6 +27,8 @@ struct State;
 namespace gossamer::sim {
 
 struct NodeInfo;
+struct DataVerdict;
+enum class DataRule : uint8_t;
 
 // OwnEpochs are a node's own opinion about epochs and its role.
 struct OwnEpochs {
@@ -99,6 +101,8 @@ class ClusterProbe {
   virtual NodeKey slot_owner(NodeIndex node, Slot slot) const = 0;
   // Returns null for a probe that has only tables.
   virtual const Scenario* scenario() const { return nullptr; }
+  // See World::data_verdict.
+  virtual const DataVerdict* data_verdict(DataRule /*rule*/) const { return nullptr; }
 
  private:
   mutable ClusterOptions default_options_;  // for probes that do not override options()

@@ -1,0 +1,186 @@
+#include "sim/node/data_checks.h"
+
+#include <bitset>
+#include <string_view>
+#include <utility>
+
+#include "absl/functional/function_ref.h"
+#include "core/commands/dispatch/eviction.h"
+
+namespace gossamer::sim {
+namespace {
+
+// A broken invariant usually lasts, so most turns can go unchecked.
+constexpr uint32_t kTurnsPerInvariantCheck = 16;
+// An eviction pays for measuring so many keys.
+constexpr uint64_t kKeysPerEviction = 256;
+constexpr Duration kSlotCheckPeriod = Millis(500);
+// The orders of the cluster member that delete foreign keys take much less.
+constexpr Duration kForeignKeysGrace = Seconds(2);
+
+// Measures a key by itself, since the totals of the keyspace are what is being checked.
+uint64_t MeasureKey(const Entry& entry) {
+  constexpr uint64_t kIndexBytes = 20;
+  const uint64_t bytes = Slab::RoomFor(entry.bytes()) + kIndexBytes;
+  return entry.type() == ValueType::kString ? bytes : bytes + CollectionOf(entry)->memory_bytes();
+}
+
+uint64_t MeasureKeys(const Keyspace& keys) {
+  constexpr uint64_t kFieldScheduleBytes = 256;
+  uint64_t bytes = 0;
+  for (uint32_t i = 0; i < keys.databases(); ++i) {
+    keys.Scan({i}, {}, SIZE_MAX, [&bytes](const Entry* entry) { bytes += MeasureKey(*entry); });
+    bytes += keys.field_schedule({i}).size() * kFieldScheduleBytes;
+  }
+  return bytes;
+}
+
+void ForEachUsedSlot(const Keyspace& keys, absl::FunctionRef<void(Slot)> visit) {
+  for (uint32_t i = 0; i < keys.databases(); ++i) {
+    for (uint32_t slot = keys.NextUsedSlot({i}, 0); slot != keys.slots();
+         slot = keys.NextUsedSlot({i}, slot + 1)) {
+      visit(static_cast<Slot>(slot));
+    }
+  }
+}
+
+bool ServesAsPrimary(const DataState& data) {
+  if (data.replica || data.loading || data.loading_sync || data.unchecked_position) return false;
+  if (data.writes_paused() || (data.commit.enabled() && !data.commit.serving())) return false;
+  return data.routing->ok && OwnsSlots(*data.routing);
+}
+
+bool IsForeign(const DataState& data, Slot slot) {
+  // An atomic migration hides the keys that it imports.
+  if (data.keys.hidden(slot)) return false;
+  // In a synchronous shard the record decides, whatever gossip says.
+  const CommitGate& gate = data.commit;
+  if (gate.enabled()) return gate.released.test(slot) && !gate.reserved.test(slot);
+  const uint16_t owner = data.routing->owner[slot];
+  return owner != Routing::kNobody && owner != data.routing->myself;
+}
+
+}  // namespace
+
+class DataChecks::ProcessChecks final : public Keyspace::Observer {
+ public:
+  ProcessChecks(uint32_t node, const server::DataNode* process, DataChecks* checks)
+      : node_(node), process_(*process), data_(process->data()), checks_(*checks) {}
+
+  void AfterUpdate() {
+    if (std::exchange(routing_, data_.routing) == data_.routing) return;
+    NoteSlots();
+    turns_until_check_ = 1;
+  }
+
+  void AfterTurn() {
+    JudgeEviction();
+    if (--turns_until_check_ == 0) {
+      turns_until_check_ = kTurnsPerInvariantCheck;
+      Judge(DataRule::kInternalState, process_.CheckInvariants());
+    }
+    if (now() < next_slot_check_) return;
+    next_slot_check_ = now() + kSlotCheckPeriod;
+    JudgeSlots();
+  }
+
+  // The keyspace does not tell why a key goes. The count of evictions shows it before the next
+  // change, so each change is remembered until then.
+  void BeforeChange(DatabaseId /*database*/, const Entry& entry) override {
+    JudgeEviction();
+    limit_bytes_ = data_.options.max_memory;
+    if (limit_bytes_ != 0) changed_bytes_ = MeasureKey(entry);
+  }
+  void OnChange(DatabaseId /*database*/, std::string_view /*key*/) override {}
+  void OnChangeOfAll() override { JudgeEviction(); }
+
+ private:
+  Instant now() const { return checks_.scheduler_.now(); }
+
+  // `problem` is empty if the rule holds.
+  void Judge(DataRule rule, const std::string& problem) {
+    const auto index = static_cast<size_t>(rule);
+    DataVerdict& verdict = checks_.verdicts_[index];
+    ++verdict.judged;
+    if (problem.empty() || reported_.test(index)) return;
+    reported_.set(index);
+    verdict.violations.push_back({now(), node_, problem});
+  }
+
+  void JudgeEviction() {
+    // CONFIG RESETSTAT lowers the count.
+    if (std::exchange(evictions_, data_.stats.evicted) >= data_.stats.evicted) return;
+    measuring_credit_ += kKeysPerEviction;
+    if (measuring_credit_ < data_.keys.size()) return;
+    measuring_credit_ = 0;
+    const uint64_t bytes = MeasureKeys(data_.keys) + changed_bytes_ + kEmptyServerBytes;
+    const bool needed = bytes >= limit_bytes_ / 4 * 3;
+    Judge(DataRule::kNeededEviction, needed ? ""
+                                            : "a key was evicted although the data took only " +
+                                                  std::to_string(bytes) + " of " +
+                                                  std::to_string(limit_bytes_) + " bytes");
+  }
+
+  // As in Valkey, a shard keeps the keys of an abandoned key-by-key import, and those of a slot
+  // that had no owner, since they may be the only copies. That ends when the shard serves the slot.
+  void NoteSlots() {
+    const Routing& routing = *data_.routing;
+    if (!routing.in_cluster || routing.shard_id.empty()) return;
+    SlotSet& exempt = checks_.exempt_slots_[routing.shard_id];
+    ForEachUsedSlot(data_.keys, [&](Slot slot) {
+      if (routing.owner[slot] == Routing::kNobody) exempt.set(slot);
+      if (routing.owner[slot] == routing.myself && routing.ok) exempt.reset(slot);
+    });
+    for (const auto& [slot, source] : routing.importing) exempt.set(slot);
+  }
+
+  void JudgeSlots() {
+    std::map<Slot, Instant> earlier = std::exchange(foreign_since_, {});
+    if (!ServesAsPrimary(data_)) return;
+    const SlotSet& exempt = checks_.exempt_slots_[data_.routing->shard_id];
+    std::string problem;
+    ForEachUsedSlot(data_.keys, [&](Slot slot) {
+      if (!IsForeign(data_, slot) || exempt.test(slot)) return;
+      const Instant since = foreign_since_[slot] = earlier.try_emplace(slot, now()).first->second;
+      if (now() - since < kForeignKeysGrace || !problem.empty()) return;
+      problem = "a serving primary keeps keys of slot " + std::to_string(slot) +
+                ", which belongs to another node";
+    });
+    Judge(DataRule::kOwnedKeys, problem);
+  }
+
+  const uint32_t node_;
+  const server::DataNode& process_;
+  const DataState& data_;
+  DataChecks& checks_;
+  std::bitset<kDataRules> reported_;
+  uint32_t turns_until_check_ = 1;
+
+  uint64_t evictions_ = 0;
+  uint64_t measuring_credit_ = 0;  // in keys
+  // Of the last change: the size of the key, and maxmemory.
+  uint64_t changed_bytes_ = 0;
+  uint64_t limit_bytes_ = 0;
+
+  std::shared_ptr<const Routing> routing_;  // that NoteSlots has seen
+  Instant next_slot_check_;
+  std::map<Slot, Instant> foreign_since_;
+};
+
+DataChecks::DataChecks(size_t nodes, const Scheduler* scheduler)
+    : scheduler_(*scheduler), processes_(nodes) {}
+
+DataChecks::~DataChecks() = default;
+
+void DataChecks::OnLoaded(uint32_t node, server::DataNode* data) {
+  processes_[node] = std::make_unique<ProcessChecks>(node, data, this);
+  data->Observe(processes_[node].get());
+}
+
+void DataChecks::AfterUpdate(uint32_t node, const server::ClusterUpdate& /*update*/) {
+  processes_[node]->AfterUpdate();
+}
+
+void DataChecks::AfterCommands(uint32_t node) { processes_[node]->AfterTurn(); }
+
+}  // namespace gossamer::sim

@@ -1,0 +1,46 @@
+// DataChecks judge the rules of DataRule from the memory of the running data nodes. They need no
+// client history, and change nothing. SOURCE: sim/README.md, "Checkers of node state". Thread
+// safety: none.
+#ifndef GOSSAMER_SIM_NODE_DATA_CHECKS_H_
+#define GOSSAMER_SIM_NODE_DATA_CHECKS_H_
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "core/slots/slot_set.h"
+#include "sim/node/data_verdict.h"
+#include "sim/node/node_observer.h"
+#include "sim/node/scheduler.h"
+
+namespace gossamer::sim {
+
+class DataChecks final : public NodeObserver {
+ public:
+  // The scheduler outlives the checks, which outlive all processes that they have observed.
+  DataChecks(size_t nodes, const Scheduler* scheduler);
+  ~DataChecks() override;
+
+  const DataVerdict& verdict(DataRule rule) const { return verdicts_[static_cast<size_t>(rule)]; }
+
+  void OnLoaded(uint32_t node, server::DataNode* data) override;
+  void AfterUpdate(uint32_t node, const server::ClusterUpdate& update) override;
+  void AfterCommands(uint32_t node) override;
+
+ private:
+  class ProcessChecks;
+
+  const Scheduler& scheduler_;
+  std::array<DataVerdict, kDataRules> verdicts_;
+  // By shard ID, the slots whose keys only an operator removes; see ProcessChecks::NoteSlots.
+  std::map<std::string, SlotSet> exempt_slots_;
+  std::vector<std::unique_ptr<ProcessChecks>> processes_;  // the latest one of each node
+};
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_NODE_DATA_CHECKS_H_
