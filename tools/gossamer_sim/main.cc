@@ -6,10 +6,10 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
-#include <cstring>
 #include <exception>
 #include <new>
 #include <optional>
+#include <string_view>
 
 #include "tools/gossamer_sim/cli/arguments.h"
 #include "tools/gossamer_sim/cli/command_files.h"
@@ -23,11 +23,17 @@ namespace {
 // Handles SIGABRT, which a failed CHECK raises after it has said what failed and where. The exit
 // code says that the fault is the simulator's.
 void OnAbort(int /*signal*/) {
-  constexpr char kText[] =
-      "gossamer-sim: internal error; please report it with the command line above\n";
+  const auto say = [](std::string_view text) {
+    const ssize_t written = write(STDERR_FILENO, text.data(), text.size());
+    (void)written;
+  };
   ReportFiles::KeepAfterAbort();
-  const ssize_t written = write(STDERR_FILENO, kText, std::strlen(kText));
-  (void)written;
+  say("gossamer-sim: internal error");
+  if (const std::string_view run = CurrentRun(); !run.empty()) {
+    say(" in ");
+    say(run);
+  }
+  say("; please report it with the command line above\n");
   _exit(static_cast<int>(ExitCode::kInternal));
 }
 

@@ -26,6 +26,24 @@ using Clock = std::chrono::steady_clock;
 
 volatile std::sig_atomic_t interrupted = 0;
 
+thread_local std::string_view current_run;
+
+// Sets what CurrentRun returns on this thread, for as long as it lives.
+class RunLabel {
+ public:
+  explicit RunLabel(const RunRequest& request)
+      : text_("scenario " + request.scenario->name + " with seed " +
+              std::to_string(request.options.seed)) {
+    current_run = text_;
+  }
+  ~RunLabel() { current_run = {}; }
+  RunLabel(const RunLabel&) = delete;
+  RunLabel& operator=(const RunLabel&) = delete;
+
+ private:
+  const std::string text_;
+};
+
 void OnSignal(int /*signal*/) { interrupted = 1; }
 
 // Returns the highest resident set of the process so far, or 0 where /proc does not tell.
@@ -179,6 +197,7 @@ class Pool {
   }
 
   RunOutcome RunOne(size_t index, const RunRequest& request) {
+    const RunLabel label(request);
     const auto start = Clock::now();
     sim::RunRecorder recorder;
     ProgressObserver progress(progress_);
@@ -280,6 +299,8 @@ void CatchInterrupts() {
   sigaction(SIGINT, &action, nullptr);
   sigaction(SIGTERM, &action, nullptr);
 }
+
+std::string_view CurrentRun() { return current_run; }
 
 bool Interrupted() { return interrupted != 0; }
 

@@ -11,6 +11,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/measure/run_report.h"
@@ -50,6 +51,9 @@ struct RunOutcome {
 // Makes the signals set Interrupted(). It is called once, before any thread exists.
 void CatchInterrupts();
 bool Interrupted();
+// Names the scenario and the seed that the calling thread is running; empty if there are none. A
+// signal handler may call it.
+std::string_view CurrentRun();
 
 // A RunSeries has too many runs to be kept: each request is made when its turn comes, each outcome
 // is handed over at once. One thread at a time calls it.
