@@ -75,12 +75,14 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
 
   void AfterTurn() {
     JudgeEviction();
+    NoteImports();
     if (--turns_until_check_ == 0) {
       turns_until_check_ = kTurnsPerInvariantCheck;
       Judge(DataRule::kInternalState, process_.CheckInvariants());
     }
     if (now() < next_slot_check_) return;
     next_slot_check_ = now() + kSlotCheckPeriod;
+    NoteSlots();
     JudgeSlots();
   }
 
@@ -126,21 +128,38 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
   void NoteSlots() {
     const Routing& routing = *data_.routing;
     if (!routing.in_cluster || routing.shard_id.empty()) return;
-    SlotSet& exempt = checks_.exempt_slots_[routing.shard_id];
+    SlotSet& exempt = checks_.shards_[routing.shard_id].exempt;
     ForEachUsedSlot(data_.keys, [&](Slot slot) {
+      if (IsOfMyShard(routing, slot)) seen_in_shard_.set(slot);
       if (routing.owner[slot] == Routing::kNobody) exempt.set(slot);
       if (routing.owner[slot] == routing.myself && routing.ok) exempt.reset(slot);
     });
     for (const auto& [slot, source] : routing.importing) exempt.set(slot);
   }
 
+  void NoteImports() {
+    const SlotMigrations& migrations = data_.migrations;
+    if (std::exchange(migrations_, migrations.under_way().size()) == migrations.under_way().size())
+      return;
+    for (const SlotMigrations::Ref& one : migrations.under_way()) {
+      if (!one->exports) seen_in_shard_ -= one->slots;
+    }
+    for (const SlotMigrations::Ref& one : migrations.all()) {
+      if (one->exports || one->state != MigrationState::kSuccess) continue;
+      checks_.shards_[data_.routing->shard_id].imported |= one->slots;
+    }
+  }
+
   void JudgeSlots() {
     std::map<Slot, Instant> earlier = std::exchange(foreign_since_, {});
     if (!ServesAsPrimary(data_)) return;
-    const SlotSet& exempt = checks_.exempt_slots_[data_.routing->shard_id];
+    const ShardSlots& shard = checks_.shards_[data_.routing->shard_id];
     std::string problem;
     ForEachUsedSlot(data_.keys, [&](Slot slot) {
-      if (!IsForeign(data_, slot) || exempt.test(slot)) return;
+      if (!IsForeign(data_, slot) || shard.exempt.test(slot)) return;
+      // A known limitation: the successor of an atomic migration's target keeps the imported keys
+      // if the claim has not reached it. It cannot tell whether the source has deleted its copies.
+      if (shard.imported.test(slot) && !seen_in_shard_.test(slot)) return;
       const Instant since = foreign_since_[slot] = earlier.try_emplace(slot, now()).first->second;
       if (now() - since < kForeignKeysGrace || !problem.empty()) return;
       problem = "a serving primary keeps keys of slot " + std::to_string(slot) +
@@ -163,6 +182,8 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
   uint64_t limit_bytes_ = 0;
 
   std::shared_ptr<const Routing> routing_;  // that NoteSlots has seen
+  size_t migrations_ = 0;                   // under way, in the last turn
+  SlotSet seen_in_shard_;  // slots with keys that its shard has owned, in this node's view
   Instant next_slot_check_;
   std::map<Slot, Instant> foreign_since_;
 };

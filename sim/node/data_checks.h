@@ -33,11 +33,14 @@ class DataChecks final : public NodeObserver {
 
  private:
   class ProcessChecks;
+  struct ShardSlots {
+    SlotSet exempt;    // only an operator removes their keys; see ProcessChecks::NoteSlots
+    SlotSet imported;  // by an atomic migration that a member has reported as successful
+  };
 
   const Scheduler& scheduler_;
   std::array<DataVerdict, kDataRules> verdicts_;
-  // By shard ID, the slots whose keys only an operator removes; see ProcessChecks::NoteSlots.
-  std::map<std::string, SlotSet> exempt_slots_;
+  std::map<std::string, ShardSlots> shards_;               // by shard ID
   std::vector<std::unique_ptr<ProcessChecks>> processes_;  // the latest one of each node
 };
 

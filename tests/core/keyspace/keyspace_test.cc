@@ -187,5 +187,31 @@ TEST(Keyspace, ChosenKeysDoNotCollide) {
   EXPECT_EQ(hashes.size(), 200U);
 }
 
+TEST(KeyspaceTest, FindsTheNextSlotWithKeys) {
+  Keyspace keys({.by_slot = true});
+  EXPECT_EQ(keys.NextUsedSlot(kFirst, 0), kSlots);
+  EXPECT_EQ(keys.NextExpiringSlot(kFirst, 0), kSlots);
+  const auto put = [&keys](Slot slot, Expiry expiry) {
+    Key key = keys.KeyOf("k");
+    key.slot = slot;
+    keys.Put(kFirst, key, nullptr, "v", expiry);
+  };
+  put(127, {});
+  put(128, Expiry{1000});
+  put(kSlots - 1, {});
+  EXPECT_EQ(keys.NextUsedSlot(kFirst, 0), 127U);
+  EXPECT_EQ(keys.NextUsedSlot(kFirst, 128), 128U);
+  EXPECT_EQ(keys.NextUsedSlot(kFirst, 129), kSlots - 1);
+  EXPECT_EQ(keys.NextUsedSlot(kFirst, kSlots), kSlots);
+  EXPECT_EQ(keys.NextExpiringSlot(kFirst, 0), 128U);
+  EXPECT_EQ(keys.NextExpiringSlot(kFirst, 129), kSlots);
+  // The first of these has no expiries, and the second has never had a key.
+  keys.ClearSlot(kSlots - 1);
+  keys.ClearSlot(5000);
+  EXPECT_EQ(keys.NextUsedSlot(kFirst, 129), kSlots);
+  EXPECT_EQ(keys.size_of_slot(kFirst, 5000), 0U);
+  EXPECT_EQ(keys.size(), 2U);
+}
+
 }  // namespace
 }  // namespace gossamer

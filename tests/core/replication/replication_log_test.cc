@@ -67,5 +67,21 @@ TEST(ReplicationLogTest, EquatesNoMoreThanItShares) {
   EXPECT_FALSE(log.CanContinue("u", 0));
 }
 
+TEST(ReplicationLogTest, DescribesABrokenInvariant) {
+  ReplicationLog log = TwiceForked();
+  log.Append(std::string(200'000, 'x'));
+  log.Trim(0, log.end());
+  EXPECT_EQ(log.CheckInvariants(), "");
+  log.Adopt("e", -1);
+  EXPECT_EQ(log.CheckInvariants(), "the replication log begins at a negative offset");
+}
+
+TEST(ReplicationLogDeathTest, ChecksItsPreconditions) {
+  ReplicationLog log = TwiceForked();
+  EXPECT_DEATH(log.From(log.end() + 1), "CHECK failed");
+  EXPECT_DEATH(log.OpenTransaction(), "CHECK failed");
+  EXPECT_DEATH(log.EndTransaction(), "CHECK failed");
+}
+
 }  // namespace
 }  // namespace gossamer

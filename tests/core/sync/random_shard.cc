@@ -343,6 +343,10 @@ class RandomShard {
                             .stream = node.stream_term,
                             .last_write_end = node.end()},
                            now_);
+    // Checking every step would make the test several times slower.
+    if (++steps_ % 16 == 0 && run_.broken_invariant.empty()) {
+      run_.broken_invariant = node.participant->CheckInvariants();
+    }
     const Leader* const leader = node.participant->leader();
     const uint64_t term = leader == nullptr ? 0 : leader->record().term;
     if (term != node.term) EndTerm(i);
@@ -561,6 +565,7 @@ class RandomShard {
   uint64_t serving_term_ = 0;           // the highest with a confirmed record
   Instant term_began_;
   RandomRun run_;
+  uint64_t steps_ = 0;
 };
 
 }  // namespace

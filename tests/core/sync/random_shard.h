@@ -11,7 +11,8 @@
 namespace gossamer::sync_replication {
 
 struct RandomRun {
-  std::string violation;  // the first one; empty: none
+  std::string violation;         // the first one; empty: none
+  std::string broken_invariant;  // the first result of Participant::CheckInvariants
   int replies = 0;
   int terms = 0;
   int enablings = 0;        // how often the promise began

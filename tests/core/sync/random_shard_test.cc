@@ -39,6 +39,7 @@ TEST(RandomShardTest, LosesNothingAndRecovers) {
   for (uint64_t seed = 0; seed < seeds; ++seed) {
     const RandomRun run = RunRandomShard(seed, {});
     ASSERT_EQ(run.violation, "") << "seed " << seed;
+    ASSERT_EQ(run.broken_invariant, "") << "seed " << seed;
     replies += static_cast<uint64_t>(run.replies);
     terms += static_cast<uint64_t>(run.terms);
     sponsored_terms += static_cast<uint64_t>(run.sponsored_terms);
@@ -59,6 +60,7 @@ TEST(RandomShardTest, KeepsThePromiseFromEnableToDisable) {
   for (uint64_t seed = 0; seed < seeds; ++seed) {
     const RandomRun run = RunSwitchingShard(seed, {});
     ASSERT_EQ(run.violation, "") << "seed " << seed;
+    ASSERT_EQ(run.broken_invariant, "") << "seed " << seed;
     enabled_again += run.enablings > 1 ? 1 : 0;
     recoveries += run.recovered ? 1 : 0;
   }

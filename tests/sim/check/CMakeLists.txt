@@ -6,6 +6,7 @@ gossamer_test(sim_check_test
     fake_cluster.h
     liveness_test.cc
     promise_checkers_test.cc
+    rare_paths_test.cc
     sabotage_test.cc
     unserved_cause_test.cc
   DEPS gossamer::sim_check gossamer::sim_scenario

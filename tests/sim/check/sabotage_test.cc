@@ -351,6 +351,16 @@ class FailOfTheLiving : public Passing {
   }
 };
 
+class VoteInTheFuture : public Passing {
+ public:
+  using Passing::Passing;
+  void OnEnd(Instant at) override {
+    State& state = Break(7);
+    state.last_vote_epoch = {state.current_epoch.value + 1};
+    Passing::OnEnd(at);
+  }
+};
+
 template <class Saboteur>
 std::unique_ptr<Observer> Make(Checker* checker) {
   return std::make_unique<Saboteur>(checker);
@@ -372,7 +382,7 @@ constexpr Sabotage kSabotages[] = {
     {"kept_writes", Make<ForgottenWrite>},    {"forgotten_stay", Make<BriefOblivion>},
     {"shard_settles", Make<ManyWins>},        {"one_primary", Make<SharedShard>},
     {"convergence", Make<LateDisagreement>},  {"false_fail", Make<FailOfTheLiving>},
-    {"one_writer", Make<EarlySuccessor>},
+    {"one_writer", Make<EarlySuccessor>},     {"internal_state", Make<VoteInTheFuture>},
 };
 
 TEST(SabotageTest, ARunAsItIsBreaksNoRule) {
@@ -393,8 +403,8 @@ TEST(SabotageTest, EveryCheckerFindsItsRuleBroken) {
   const Scenario scenario = SmallScenario();
   Checkers named = MakeCheckers();
   // The checkers of client histories and the two of synchronous replication are tested in
-  // tests/sim/traffic.
-  ASSERT_EQ(std::size(kSabotages) + kHistoryRules + 2, named.all.size());
+  // tests/sim/traffic. Scenarios with planted bugs test needed_eviction and owned_keys.
+  ASSERT_EQ(std::size(kSabotages) + kHistoryRules + 4, named.all.size());
   for (const Sabotage& sabotage : kSabotages) {
     SCOPED_TRACE(sabotage.checker);
     Checkers checkers = MakeCheckers();
