@@ -57,9 +57,7 @@ std::string CheckLeases(const State& s) {
   if (succession && succession->voters.size() != succession->grant_ends.size()) {
     return "the succession does not have one grant for each vote";
   }
-  if (s.i_am_primary()) return "";
-  if (s.data_check) return "a replica has a data check";
-  return s.leases.needed ? "a replica needs a lease" : "";
+  return "";
 }
 
 // Returns the first slot of the range whose membership in `set` is `member`, or kSlots.

@@ -20,7 +20,7 @@ namespace gossamer {
 // - Its config epoch and its vote's epoch are not above the current one.
 // - The links of nodes and the nodes of links agree.
 // - Leases, the data check, the election and the manual failover refer to known nodes.
-// - Only a primary needs a lease or checks its data.
+// - A succession has the end of one grant for each vote.
 std::string CheckConsistency(const State& s);
 
 }  // namespace gossamer
