@@ -73,7 +73,13 @@ void ReplicaMigrationStep(Turn& t) {
   State& s = t.s;
   if (!s.i_am_replica() || !MayChangeShard(s)) return;
   const uint64_t version = s.peers.version();
-  const OrphanCounts& counts = s.orphans.At(version, [&s] { return CountOrphans(s); });
+  const OrphanCounts& counts = s.orphans.At(version, [&t] {
+    const OrphanCounts found = CountOrphans(t.s);
+    // DEVIATION: the releases keep the time of a past orphan, and skip the delay when it is one
+    // again.
+    if (t.s.rules.leases && found.orphaned_primaries == 0 && found.max_replicas >= 2) FindOrphan(t);
+    return found;
+  });
   if (counts.orphaned_primaries == 0 || counts.max_replicas < 2) return;
   if (counts.this_replicas != counts.max_replicas) return;
   if (!s.health.ok || !s.my_primary().valid()) return;
