@@ -157,8 +157,8 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
     std::string problem;
     ForEachUsedSlot(data_.keys, [&](Slot slot) {
       if (!IsForeign(data_, slot) || shard.exempt.test(slot)) return;
-      // A known limitation: the successor of an atomic migration's target keeps the imported keys
-      // if the claim has not reached it. It cannot tell whether the source has deleted its copies.
+      // The successor of an atomic migration's target keeps the imported keys until it hears the
+      // source claim their slot, which a partition can delay without limit.
       if (shard.imported.test(slot) && !seen_in_shard_.test(slot)) return;
       const Instant since = foreign_since_[slot] = earlier.try_emplace(slot, now()).first->second;
       if (now() - since < kForeignKeysGrace || !problem.empty()) return;

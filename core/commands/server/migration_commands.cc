@@ -272,8 +272,11 @@ void FollowImport(Call& call) {
   });
   if (import == nullptr) return;
   import->message = fields.message;
-  migrations.Enter(
-      import, IsWord(fields.state, "success") ? MigrationState::kSuccess : MigrationState::kFailed);
+  if (!IsWord(fields.state, "success")) return migrations.Enter(import, MigrationState::kFailed);
+  call.data.unclaimed_imports |= import->slots;
+  // The source waits twice the handover time for the claim.
+  call.data.unclaimed_imports_due = call.data.now.mono + migrations.options().handover * 3;
+  migrations.Enter(import, MigrationState::kSuccess);
 }
 
 void SyncSlots(Call& call) {

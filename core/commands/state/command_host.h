@@ -17,6 +17,7 @@
 #include "core/cluster/command/command.h"
 #include "core/keyspace/keyspace.h"
 #include "core/scripting/script_host.h"
+#include "core/slots/slot_set.h"
 
 namespace gossamer {
 
@@ -30,6 +31,8 @@ struct Session;
 struct KnownNode {
   Endpoint address;  // `port` is the one that replicas use
   uint64_t config_epoch = 0;
+  SlotSet claimed = {};  // in its last heartbeat
+  int64_t heard_ms = 0;  // when a message last came from it, by the monotonic clock
 };
 
 class CommandHost {

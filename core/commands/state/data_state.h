@@ -333,6 +333,9 @@ struct DataState {
   std::vector<Key> keys_of_call;
   // On a replica: slots that it has seen leave its shard. Its primary's deletions may be missing.
   SlotSet departed_slots;
+  // Slots that this node's primary has imported, until its claim to them is seen or refuted.
+  SlotSet unclaimed_imports;
+  Instant unclaimed_imports_due;  // to be checked
   // The log and the files are those of a full sync whose keys are still being loaded. `keys` is
   // empty meanwhile, and must be neither served nor saved.
   bool loading_sync = false;

@@ -46,7 +46,9 @@ std::optional<KnownNode> HostCommands::FindNode(std::string_view id) {
     const NodeKey node = name ? peers.Find(*name) : kNoKey;
     if (!node.valid()) return;
     const PeerFacts& facts = peers.facts(node);
-    known = KnownNode{config_.ForReplicas(facts.address.endpoint), facts.config_epoch.value};
+    known = KnownNode{config_.ForReplicas(facts.address.endpoint), facts.config_epoch.value,
+                      facts.slots->set(), peers.data_received_ms(node)};
+    known->claimed -= member.state().slots.not_claiming();
   });
   return known;
 }
