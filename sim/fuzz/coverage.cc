@@ -81,6 +81,13 @@ void Coverage::OnServerLog(Instant /*at*/, NodeIndex node, bool /*warning*/,
   points_.set(Mix64((before << 32) | kind) % kCoveragePoints);
 }
 
+void Coverage::OnEnd(Instant /*at*/) {
+  rare_paths_ = world_->rare_paths();
+  for (size_t path = 0; path < kRarePaths; ++path) {
+    if (rare_paths_.test(path)) points_.set(Mix64(~uint64_t{path}) % kCoveragePoints);
+  }
+}
+
 void Coverage::OnEvent(Instant /*at*/, NodeIndex node, const Event& event) {
   const ClusterNode* core = world_->node(node);
   if (core == nullptr) return;

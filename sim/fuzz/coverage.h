@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/rare_path.h"
 #include "core/cluster/cluster_node.h"
 #include "sim/model/common/observer.h"
 
@@ -22,6 +23,7 @@ namespace gossamer::sim {
 // Points are numbered by a hash, so that some share a number.
 inline constexpr size_t kCoveragePoints = 1 << 16;
 using CoverageSet = std::bitset<kCoveragePoints>;
+using RarePathSet = std::bitset<kRarePaths>;
 
 class Coverage : public Observer {
  public:
@@ -30,13 +32,18 @@ class Coverage : public Observer {
   bool WatchesServerLog() const override { return true; }
   void OnServerLog(Instant at, NodeIndex node, bool warning, std::string_view line) override;
 
+  void OnEnd(Instant at) override;
+
   const CoverageSet& points() const { return points_; }
+  // Valid after OnEnd. Each of them is a point too.
+  const RarePathSet& rare_paths() const { return rare_paths_; }
 
  private:
   const World* world_ = nullptr;
   std::vector<uint32_t> last_;       // by node: its state when it last told of an event
   std::vector<uint32_t> last_line_;  // by node: the kind of its last log line
   CoverageSet points_;
+  RarePathSet rare_paths_;
 };
 
 // Returns the node's state in 24 bits. Equal states of different nodes are equal.

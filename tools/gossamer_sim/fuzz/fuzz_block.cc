@@ -22,6 +22,7 @@ void FuzzBlock::Add(const FuzzBlock& next) {
   virtual_us += next.virtual_us;
   for (size_t i = 0; i < sim::kClasses; ++i) class_runs[i] += next.class_runs[i];
   points |= next.points;
+  rare_paths |= next.rare_paths;
   kept += next.kept;
   both_failed += next.both_failed;
 }

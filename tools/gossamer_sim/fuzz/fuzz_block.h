@@ -40,7 +40,8 @@ struct FuzzBlock {
   sim::CoverageSet points;                           // that were reached
   uint64_t kept = 0;                                 // schedules that reached something new
   std::map<std::string, Finding> findings;           // by Symptom::Kind
-  uint64_t both_failed = 0;  // runs whose symptom the rules of --against did not avoid either
+  uint64_t both_failed = 0;     // runs whose symptom the rules of --against did not avoid either
+  sim::RarePathSet rare_paths;  // that were reached; none in the blocks of generator 1
 
   // Adds the block that follows.
   void Add(const FuzzBlock& next);

@@ -89,7 +89,7 @@ bool FuzzCampaign::Run(uint64_t first_seed, uint64_t count, size_t jobs) {
       error_ = "seed " + std::to_string(run->scenario.seed) + ": " + run->error;
     }
     if (run->report == nullptr || run->code == ExitCode::kInterrupted) continue;
-    Take(run->scenario, run->coverage.points(), *run->report, jobs);
+    Take(run->scenario, run->coverage, *run->report, jobs);
     if (fail_fast_ && !found_.findings.empty()) break;
   }
   return error_.empty() && !Interrupted();
@@ -102,15 +102,16 @@ sim::Scenario FuzzCampaign::Invent(uint64_t seed) const {
   return sim::VaryScenario(parents[rng.Below(parents.size())], seed, wishes_);
 }
 
-void FuzzCampaign::Take(const sim::Scenario& scenario, const sim::CoverageSet& points,
+void FuzzCampaign::Take(const sim::Scenario& scenario, const sim::Coverage& coverage,
                         const sim::RunReport& report, size_t jobs) {
   const sim::ClassSet classes = sim::ClassesOf(scenario);
   FuzzBlock one;
   for (size_t i = 0; i < sim::kClasses; ++i) one.class_runs[i] = classes.test(i) ? 1 : 0;
   one.runs = 1;
   one.virtual_us = report.virtual_us();
-  one.points = points;
-  if ((points & ~found_.points).any()) {
+  one.points = coverage.points();
+  one.rare_paths = coverage.rare_paths();
+  if ((one.points & ~found_.points).any()) {
     one.kept = 1;
     corpus_[static_cast<size_t>(sim::ProfileOf(scenario))].push_back(scenario);
   }

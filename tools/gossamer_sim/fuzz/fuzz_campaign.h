@@ -46,7 +46,7 @@ class FuzzCampaign {
   class Generation;
 
   sim::Scenario Invent(uint64_t seed) const;
-  void Take(const sim::Scenario& scenario, const sim::CoverageSet& points,
+  void Take(const sim::Scenario& scenario, const sim::Coverage& coverage,
             const sim::RunReport& report, size_t jobs);
 
   sim::FuzzWishes wishes_;

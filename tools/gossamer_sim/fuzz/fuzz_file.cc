@@ -92,6 +92,24 @@ Json ClassesJson(const FuzzBlock& block) {
   return json;
 }
 
+Json RarePathsJson(const FuzzBlock& block) {
+  Json json = Json::array();
+  for (size_t i = 0; i < kRarePaths; ++i) {
+    if (block.rare_paths.test(i)) json.push_back(RarePathName(static_cast<RarePath>(i)));
+  }
+  return json;
+}
+
+// Another build may have other paths.
+void ReadRarePaths(const Json& json, FuzzBlock* block) {
+  const auto names = json.find("rare_paths");
+  if (names == json.end() || !names->is_array()) return;
+  for (size_t i = 0; i < kRarePaths; ++i) {
+    const Json name = RarePathName(static_cast<RarePath>(i));
+    block->rare_paths.set(i, std::find(names->begin(), names->end(), name) != names->end());
+  }
+}
+
 Json FindingsJson(const FuzzBlock& block) {
   Json json = Json::array();
   for (const auto& [kind, finding] : block.findings) {
@@ -131,6 +149,7 @@ bool ReadBlock(const Json& json, FuzzBlock* block) {
     ReadField(*classes, std::string(sim::ClassName(i)).c_str(), &block->class_runs[i]);
   }
   ReadField(json, "both_failed", &block->both_failed);
+  ReadRarePaths(json, block);
   return ReadField(json, "runs", &block->runs) &&
          ReadField(json, "virtual_us", &block->virtual_us) &&
          ReadField(json, "kept", &block->kept) && ReadField(json, "points", &points) &&
@@ -176,6 +195,7 @@ std::string WriteFuzzLine(const FuzzLine& line) {
                {"findings", FindingsJson(line.block)},
                {"points", PointsText(line.block.points)}});
   if (!line.plan.wishes.against.empty()) json["both_failed"] = line.block.both_failed;
+  if (line.block.rare_paths.any()) json["rare_paths"] = RarePathsJson(line.block);
   return json.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 

@@ -25,6 +25,20 @@ void PrintShares(const FuzzBlock& found) {
   }
 }
 
+void PrintUnreachedPaths(const FuzzBlock& found) {
+  if (found.rare_paths.none()) return;
+  std::printf("\n%zu of %zu rare paths were reached%s", found.rare_paths.count(), kRarePaths,
+              found.rare_paths.all() ? "." : ". No run reached these:");
+  size_t listed = 0;
+  for (size_t i = 0; i < kRarePaths; ++i) {
+    if (found.rare_paths.test(i)) continue;
+    std::printf("%s  %-*s", listed % 2 == 0 ? "\n" : "", listed % 2 == 0 ? 44 : 0,
+                std::string(RarePathName(static_cast<RarePath>(i))).c_str());
+    ++listed;
+  }
+  std::printf("\n");
+}
+
 }  // namespace
 
 std::string WriteFinding(const std::string& directory, const Finding& finding) {
@@ -50,7 +64,10 @@ ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std
   std::printf("%s of %.0f virtual seconds; %zu points reached, %s kept\n",
               sim::Plural(found.runs, "run").c_str(), static_cast<double>(found.virtual_us) / 1e6,
               found.points.count(), sim::Plural(found.kept, "schedule").c_str());
-  if (!brief) PrintShares(found);
+  if (!brief) {
+    PrintShares(found);
+    PrintUnreachedPaths(found);
+  }
   std::vector<const Finding*> findings;
   for (const auto& [kind, finding] : found.findings) findings.push_back(&finding);
   std::stable_sort(findings.begin(), findings.end(),
