@@ -5,8 +5,8 @@ gossamer_subdirectories(
   text
   scenario
   node
-  workload
-  traffic
+  clients
+  check/history
   model
   check
   measure
@@ -22,8 +22,8 @@ gossamer_umbrella(sim
   sim_text
   sim_scenario
   sim_node
-  sim_workload
-  sim_traffic
+  sim_clients
+  sim_history
   sim_model
   sim_check
   sim_measure
@@ -32,3 +32,7 @@ gossamer_umbrella(sim
   sim_export
   sim_record
   sim_fuzz)
+
+# Names of libraries in earlier releases.
+gossamer_umbrella(sim_workload sim_model)
+gossamer_umbrella(sim_traffic sim_model)

@@ -28,8 +28,8 @@ gossamer_subdirectories(
   sim
   sim/engine
   sim/node
-  sim/workload
-  sim/traffic
+  sim/clients
+  sim/history
   sim/model
   sim/audit
   sim/check

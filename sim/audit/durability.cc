@@ -7,7 +7,7 @@
 
 #include "core/slots/key_slot.h"
 #include "sim/audit/layout_edits.h"
-#include "sim/workload/data_nodes.h"
+#include "sim/clients/data_nodes.h"
 
 namespace gossamer::sim::audit {
 namespace {

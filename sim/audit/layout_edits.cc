@@ -7,9 +7,9 @@
 
 #include "core/bus/types.h"
 #include "core/slots/key_slot.h"
+#include "sim/clients/data_nodes.h"
 #include "sim/model/start/start.h"
 #include "sim/scenario/layout/layout.h"
-#include "sim/workload/data_nodes.h"
 
 namespace gossamer::sim::audit {
 

@@ -63,6 +63,9 @@ gossamer_layer(sim_model
     timeline/trigger_watch.cc
     timeline/trigger_watch.h
     checksum.cc
+    mixed_traffic.cc
+    mixed_traffic.h
+    workload.cc
     world.cc
   HEADERS
     common/kinds.h
@@ -128,9 +131,10 @@ gossamer_layer(sim_model
     timeline/slot_plan.h
     timeline/timeline.h
     checksum.h
+    workload.h
     world.h
   DEPS
-    gossamer::sim_engine gossamer::sim_scenario gossamer::sim_workload gossamer::sim_traffic gossamer::cluster gossamer::bus gossamer::slots gossamer::base
+    gossamer::sim_engine gossamer::sim_scenario gossamer::sim_clients gossamer::sim_history gossamer::cluster gossamer::bus gossamer::slots gossamer::base
     absl::flat_hash_map absl::function_ref absl::inlined_vector absl::status absl::statusor)
 
 # The code that runs for every event is compiled as one unit, so that calls between its classes can be inlined.

@@ -15,15 +15,15 @@
 #include "sim/model/host/replication.h"
 #include "sim/model/lanes/fetch_ahead.h"
 #include "sim/model/lanes/windows.h"
+#include "sim/model/mixed_traffic.h"
 #include "sim/model/network/network.h"
 #include "sim/model/network/transport.h"
 #include "sim/model/start/operator.h"
 #include "sim/model/start/start.h"
 #include "sim/model/timeline/timeline.h"
+#include "sim/model/workload.h"
 #include "sim/node/machines.h"
 #include "sim/scenario/types/added_nodes.h"
-#include "sim/traffic/mixed_traffic.h"
-#include "sim/workload/workload.h"
 
 namespace gossamer::sim {
 namespace {

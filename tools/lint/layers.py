@@ -47,13 +47,13 @@ SIM: dict[str, tuple[str, ...]] = {
     "text": (),
     "scenario": ("text",),
     "node": ("engine",),
-    "workload": ("engine", "scenario", "node"),
-    "traffic": ("engine", "scenario", "node", "workload"),
-    "model": ("engine", "scenario", "node", "workload", "traffic"),
+    "clients": ("engine", "scenario", "node"),
+    "check/history": ("engine", "scenario", "node", "clients"),
+    "model": ("engine", "scenario", "node", "clients", "check/history"),
     "check": ("engine", "scenario", "model"),
-    "measure": ("engine", "text", "scenario", "workload", "model", "check"),
-    "audit": ("text", "scenario", "workload", "model", "measure"),
-    "report": ("text", "scenario", "workload", "model", "measure", "audit"),
+    "measure": ("engine", "text", "scenario", "clients", "model", "check"),
+    "audit": ("text", "scenario", "clients", "model", "measure"),
+    "report": ("text", "scenario", "clients", "model", "measure", "audit"),
     "export": ("scenario", "model", "check", "report"),
     "record": ("engine", "model"),
     "fuzz": ("scenario", "model", "check", "measure"),
@@ -70,7 +70,7 @@ SUBFOLDERS: dict[str, tuple[str, ...]] = {
     "sim/scenario": ("types", "expect", "schema", "layout", "load", "generate", "saved"),
     "sim/audit": ("common", "observe", "health"),
     "sim/model": ("common", "network cpu", "host", "lanes start", "timeline"),
-    "sim/check": ("common", "safety liveness quality"),
+    "sim/check": ("history", "common", "safety liveness quality"),
     "sim/report": ("common", "json", "text", "formats html", "audit"),
     "tools/gossamer_server": ("os", "net", "disk", "bus clients"),
     "tools/gossamer_sim": ("run", "cli", "input output fuzz replay", "commands"),
@@ -162,7 +162,9 @@ def may_include(source: str, target: str) -> str | None:
         return None
     if tree == "core" and other == "sim":
         return "core/ stands below sim/ and may not include it"
-    module = (parent_of(module_of(source)) or module_of(source)).partition("/")[2]
+    module = module_of(source).partition("/")[2]
+    if module not in FOLDERS[tree]:
+        module = (parent_of(module_of(source)) or module_of(source)).partition("/")[2]
     wanted = module_of(target).partition("/")[2]
     if module not in FOLDERS[tree]:
         return f"{tree}/{module} is not in the table of folders (tools/lint/layers.py)"

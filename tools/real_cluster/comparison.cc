@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "sim/clients/client_result.h"
 #include "sim/measure/phases.h"
-#include "sim/workload/client_result.h"
 
 namespace gossamer::real {
 namespace {

@@ -9,9 +9,9 @@
 
 #include "core/base/integer_text.h"
 #include "core/slots/slot_set.h"
-#include "sim/workload/data_nodes.h"
-#include "sim/workload/key_values.h"
-#include "sim/workload/request_pool.h"
+#include "sim/clients/data_nodes.h"
+#include "sim/clients/key_values.h"
+#include "sim/clients/request_pool.h"
 #include "tools/real_cluster/clocks.h"
 
 namespace gossamer::real {

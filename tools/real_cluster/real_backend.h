@@ -17,8 +17,8 @@
 #include <vector>
 
 #include "core/base/time.h"
+#include "sim/clients/client_backend.h"
 #include "sim/scenario/types/scenario.h"
-#include "sim/workload/client_backend.h"
 #include "tools/real_cluster/pipeline.h"
 
 namespace gossamer::real {

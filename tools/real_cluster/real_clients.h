@@ -12,11 +12,11 @@
 #include <vector>
 
 #include "core/base/time.h"
+#include "sim/clients/client_result.h"
+#include "sim/clients/clients.h"
+#include "sim/clients/write_history.h"
 #include "sim/engine/event_queue.h"
 #include "sim/scenario/types/scenario.h"
-#include "sim/workload/client_result.h"
-#include "sim/workload/clients.h"
-#include "sim/workload/write_history.h"
 #include "tools/real_cluster/real_backend.h"
 
 namespace gossamer::real {

@@ -49,7 +49,7 @@ inline constexpr uint8_t kEnd = 37;
 inline constexpr uint8_t kDataFile = 38;  // index: a node that has saved or loaded, data: a number
 inline constexpr uint8_t kScaling = 39;   // index: the item whose next step is due
 
-// What is above belongs to the workload: sim/workload/data_request.h.
+// What is above belongs to the workload: sim/clients/data_request.h.
 inline constexpr uint8_t kLastOfWorld = 47;
 
 }  // namespace gossamer::sim::kind

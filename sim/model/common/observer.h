@@ -17,8 +17,8 @@
 #include "core/base/time.h"
 #include "core/bus/message.h"
 #include "core/cluster/state/event.h"
+#include "sim/clients/client_result.h"
 #include "sim/scenario/types/scenario.h"
-#include "sim/workload/client_result.h"
 
 namespace gossamer::sim {
 

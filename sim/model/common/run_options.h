@@ -15,10 +15,10 @@
 #include "core/base/time.h"
 #include "core/bus/types.h"
 #include "core/cluster/settings/bugs.h"
+#include "sim/clients/client_result.h"
 #include "sim/engine/trace.h"
 #include "sim/model/common/observer.h"
 #include "sim/scenario/types/scenario.h"
-#include "sim/workload/client_result.h"
 
 namespace gossamer::sim {
 

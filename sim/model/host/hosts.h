@@ -24,6 +24,7 @@
 #include <vector>
 
 #include "core/cluster/cluster_node.h"
+#include "sim/clients/data_nodes.h"
 #include "sim/engine/delay_histogram.h"
 #include "sim/engine/event_queue.h"
 #include "sim/model/cpu/cpu.h"
@@ -38,7 +39,6 @@
 #include "sim/model/host/process_control.h"
 #include "sim/model/host/replication.h"
 #include "sim/model/network/network.h"
-#include "sim/workload/data_nodes.h"
 
 namespace gossamer::sim {
 

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/clients/data_nodes.h"
 #include "sim/model/host/data_plane.h"
 #include "sim/model/host/host.h"
 #include "sim/model/host/node_loop.h"
@@ -19,7 +20,6 @@
 #include "sim/model/network/network.h"
 #include "sim/node/bus_access.h"
 #include "sim/node/machines.h"
-#include "sim/workload/data_nodes.h"
 
 namespace gossamer::sim {
 

@@ -403,8 +403,9 @@ TEST(SabotageTest, EveryCheckerFindsItsRuleBroken) {
   const Scenario scenario = SmallScenario();
   Checkers named = MakeCheckers();
   // The checkers of client histories and the two of synchronous replication are tested in
-  // tests/sim/traffic. Scenarios with planted bugs test needed_eviction and owned_keys.
-  ASSERT_EQ(std::size(kSabotages) + kHistoryRules + 4, named.all.size());
+  // tests/sim/history, and progress and promptness in liveness_test.cc. Scenarios with planted bugs
+  // test needed_eviction and owned_keys.
+  ASSERT_EQ(std::size(kSabotages) + kHistoryRules + 6, named.all.size());
   for (const Sabotage& sabotage : kSabotages) {
     SCOPED_TRACE(sabotage.checker);
     Checkers checkers = MakeCheckers();

@@ -9,8 +9,8 @@
 
 #include "core/commands/state/routing.h"
 #include "core/slots/key_slot.h"
+#include "sim/model/workload.h"
 #include "sim/scenario/expect/run_length.h"
-#include "sim/workload/workload.h"
 
 namespace gossamer::sim {
 namespace {

@@ -11,10 +11,10 @@
 #include <utility>
 #include <vector>
 
+#include "sim/model/workload.h"
 #include "sim/model/world.h"
 #include "sim/node/machines.h"
 #include "sim/node/resp_client.h"
-#include "sim/workload/workload.h"
 #include "tests/sim/model/world_fixture.h"
 
 namespace gossamer::sim {

@@ -1,0 +1,166 @@
+#include "sim/check/history/shard_prospects.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "sim/clients/node_config.h"
+
+namespace gossamer::sim {
+
+ShardProspects::ShardProspects(const Machines& machines, const RecordHistory& history,
+                               int64_t replicas_for_write)
+    : history_(history), replicas_for_write_(replicas_for_write) {
+  for (uint32_t i = 0; i < machines.size(); ++i) {
+    NodeProcess* const process = machines.process(i);
+    const ClusterNode* const member = machines.servers().node(i);
+    if (process == nullptr || member == nullptr) continue;
+    // It is paused for good.
+    if (machines.servers().ReadyAt(i) == kNever) continue;
+    const Routing& routing = *process->data().data().routing;
+    if (routing.myself == Routing::kNobody) continue;
+    Running node{i, &routing, &process->config(), process->data().sync_status(), {}};
+    const State& s = member->state();
+    for (const NodeKey peer : s.peers.order()) {
+      const auto place =
+          std::ranges::find(routing.places, s.peers.name(peer).str(), &Routing::Place::node_id);
+      if (place == routing.places.end() || s.peers.slot_count(peer) == 0) continue;
+      node.owners[static_cast<uint16_t>(place - routing.places.begin())] =
+          peer == s.myself ? routing.shard_id : s.peers.facts(peer).shard_id.str();
+    }
+    running_.push_back(std::move(node));
+  }
+}
+
+std::vector<const ShardProspects::Running*> ShardProspects::MembersOf(
+    const std::string& shard) const {
+  std::vector<const Running*> members;
+  for (const Running& node : running_) {
+    if (node.routing->shard_id == shard) members.push_back(&node);
+  }
+  return members;
+}
+
+const sync_replication::Record* ShardProspects::RecordOf(const std::string& shard) const {
+  const sync_replication::Record* newest = nullptr;
+  for (const Running* member : MembersOf(shard)) {
+    const auto& own = member->status.record;
+    if (own && (newest == nullptr || IsNewer(*own, *newest))) newest = &*own;
+  }
+  return newest;
+}
+
+std::set<std::string> ShardProspects::ShardsOf(Slot slot) const {
+  std::set<std::string> shards;
+  bool given = false;
+  bool taken = false;
+  for (const Running& node : running_) {
+    const auto owner = node.owners.find(node.routing->owner[slot]);
+    if (owner != node.owners.end()) shards.insert(owner->second);
+    const sync_replication::Record* const record = RecordOf(node.routing->shard_id);
+    if (record == nullptr) continue;
+    given =
+        given || (record->given.test(slot) && node.routing->owner[slot] == node.routing->myself);
+    taken = taken || record->taken.test(slot);
+    if (record->taken.test(slot)) shards.insert(record->shard);
+    if (record->release && record->release->slots.test(slot)) {
+      shards.insert({record->shard, record->release->target_shard});
+    }
+  }
+  if (!given || taken) return shards;
+  // Gossip has missed a handover, so the target is among the shards whose record is gone.
+  for (const Running& node : running_) {
+    for (const auto& [number, shard] : node.owners) {
+      if (RecordOf(shard) == nullptr) shards.insert(shard);
+    }
+  }
+  return shards;
+}
+
+std::string ShardProspects::ShardObstacle(const std::string& shard) const {
+  const sync_replication::Record* const record = RecordOf(shard);
+  if (record == nullptr) return "no running member has a record";
+  if (record->phase == sync_replication::Phase::kDisabled) return "the mode is off";
+  std::string obstacle = RecordObstacle(*record, [](const Running&) { return true; });
+  // A record that was never confirmed is no excuse.
+  const sync_replication::Record* const confirmed = history_.LastConfirmed(shard);
+  if (obstacle.empty() || confirmed == nullptr) return obstacle;
+  const bool superseded = IsNewer(*record, *confirmed);
+  const auto accepts = [&](const Running& node) {
+    const std::string id = MyNodeId(*node.routing);
+    return !(superseded && id == record->primary) &&
+           !history_.HasLaterRecord(shard, id, node.routing->shard_id == shard);
+  };
+  return RecordObstacle(*confirmed, accepts).empty() ? "" : obstacle;
+}
+
+std::string ShardProspects::RecordObstacle(const sync_replication::Record& record,
+                                           absl::FunctionRef<bool(const Running&)> accepts) const {
+  bool complete = false;
+  int64_t copies = 0;  // that are in the in-sync set, or may join it
+  int64_t wanted = replicas_for_write_;
+  for (const Running* member : MembersOf(record.shard)) {
+    // It can neither follow a primary nor ask the committee for a term.
+    if (member->config->primary_auth == kWrongPrimaryAuth) continue;
+    const bool in_set = std::ranges::any_of(record.copies, [&](const auto& copy) {
+      return copy.node == MyNodeId(*member->routing) &&
+             (copy.id == member->status.copy || history_.HoldsCopy(member->index, copy.id));
+    });
+    const bool may_lead = member->routing->primary || !member->config->cluster.replica_no_failover;
+    complete = complete || (in_set && may_lead && accepts(*member));
+    copies += in_set || member->config->sync.eligible ? 1 : 0;
+    wanted = std::max<int64_t>(wanted, member->config->sync.min_replicas);
+  }
+  if (!complete) return "no complete copy runs that may take over";
+  const auto runs = [&](const sync_replication::Holder& seat) {
+    return std::ranges::any_of(running_, [&](const Running& node) {
+      const auto held = node.status.seats.find(record.shard);
+      return MyNodeId(*node.routing) == seat.node && held != node.status.seats.end() &&
+             held->second == seat.id && accepts(node);
+    });
+  };
+  if (!IsMajority(record.seats, runs)) return "no majority of the committee runs";
+  return copies > wanted ? "" : "fewer replicas run than a write needs";
+}
+
+std::string ShardProspects::ClusterObstacle(const std::string& own) const {
+  std::set<std::string> shards;
+  std::set<std::string> voting;
+  for (const Running& node : running_) {
+    for (const auto& [number, shard] : node.owners) shards.insert(shard);
+    if (node.owners.contains(node.routing->myself)) voting.insert(node.routing->shard_id);
+  }
+  const bool down = std::ranges::any_of(shards, [&](const std::string& shard) {
+    return !voting.contains(shard) && !ShardObstacle(shard).empty();
+  });
+  for (const Running* member : MembersOf(own)) {
+    if (down && member->config->cluster.require_full_coverage) {
+      return "another shard is down, and full coverage is required";
+    }
+  }
+  return "";
+}
+
+std::string ShardProspects::Obstacle(Slot slot) const {
+  const std::set<std::string> shards = ShardsOf(slot);
+  if (shards.empty()) return "no running node knows an owner";
+  for (const std::string& shard : shards) {
+    if (std::string obstacle = ShardObstacle(shard); !obstacle.empty()) return obstacle;
+    if (std::string obstacle = ClusterObstacle(shard); !obstacle.empty()) return obstacle;
+  }
+  return "";
+}
+
+std::string ShardProspects::Missing(Slot slot) const {
+  std::string text;
+  for (const std::string& shard : ShardsOf(slot)) {
+    for (const Running* member : MembersOf(shard)) {
+      if (member->status.missing.empty()) continue;
+      absl::StrAppend(&text, text.empty() ? "" : "; ", "node ", member->index, " says \"",
+                      member->status.missing, "\"");
+    }
+  }
+  return text;
+}
+
+}  // namespace gossamer::sim

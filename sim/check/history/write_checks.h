@@ -1,0 +1,27 @@
+// JudgeDurability() checks `no_lost_write` and the strict form of `linearizable` on the requests of
+// the plain clients.
+//
+// The versions of a key are a tree (write_history.h). Once a client has seen a version, in the
+// reply to its write or to a read, every later request has to find that version or one below it.
+// SOURCE: sim/README.md, "Checkers of synchronous replication". Thread safety: a pure function.
+#ifndef GOSSAMER_SIM_CHECK_HISTORY_WRITE_CHECKS_H_
+#define GOSSAMER_SIM_CHECK_HISTORY_WRITE_CHECKS_H_
+
+#include <cstdint>
+#include <vector>
+
+#include "core/base/time.h"
+#include "sim/clients/client_result.h"
+#include "sim/clients/write_history.h"
+#include "sim/scenario/expect/durable_promise.h"
+
+namespace gossamer::sim {
+
+// `owners` has, by key, the node that serves it at `end`, or kNoServer. REQUIRES: the history has
+// kept its requests, and its survivors are marked.
+DurabilityResult JudgeDurability(const WriteHistory& history, const std::vector<uint32_t>& owners,
+                                 const DurablePromise& promise, Instant end);
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_CHECK_HISTORY_WRITE_CHECKS_H_

@@ -1,0 +1,20 @@
+#include "sim/clients/client_result.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace gossamer::sim {
+
+void HistoryVerdict::Report(Instant at, uint32_t node, std::string text) {
+  const auto later = std::ranges::upper_bound(violations, at, {}, &Violation::at);
+  violations.insert(later, {at, node, std::move(text)});
+  if (violations.size() > ClientResult::kNamed) violations.pop_back();
+}
+
+void HistoryVerdict::Add(const HistoryVerdict& other) {
+  judged += other.judged;
+  excused += other.excused;
+  for (const Violation& one : other.violations) Report(one.at, one.node, one.text);
+}
+
+}  // namespace gossamer::sim

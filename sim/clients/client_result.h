@@ -1,0 +1,193 @@
+// A ClientResult is what the clients of an application saw in one run. Thread safety: values.
+#ifndef GOSSAMER_SIM_CLIENTS_CLIENT_RESULT_H_
+#define GOSSAMER_SIM_CLIENTS_CLIENT_RESULT_H_
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/time.h"
+#include "core/slots/slot_set.h"
+#include "sim/clients/request_series.h"
+#include "sim/engine/delay_histogram.h"
+
+namespace gossamer::sim {
+
+// Why the application got an error.
+enum class ClientError : uint8_t {
+  kConnection,     // refused or closed
+  kTimeout,        // no answer in time
+  kClusterDown,    // CLUSTERDOWN, or nobody serves the slot
+  kRedirections,   // too many MOVED and ASK
+  kNoReplicas,     // NOREPLICAS
+  kNotReplicated,  // WAIT counted too few replicas
+  kOther,
+};
+inline constexpr size_t kClientErrors = static_cast<size_t>(ClientError::kOther) + 1;
+inline constexpr std::array<std::string_view, kClientErrors> kClientErrorNames = {
+    "connection",  "timeout",        "cluster-down", "redirections",
+    "no-replicas", "not-replicated", "other"};
+
+// Errors that follow each other within a second.
+struct ErrorTime {
+  Instant from;  // the first failed request began
+  Instant to;    // the last one failed
+  uint64_t errors = 0;
+};
+
+// A period in which requests hung, from when the first was sent until the last one ended.
+struct HangTime {
+  Instant from;
+  Instant to;
+};
+
+struct LostWrite {
+  std::string key;
+  uint32_t node = 0;  // that had it
+  Instant acknowledged_at;
+};
+
+// A lost write that replication or a disk had promised to keep.
+struct BrokenPromise {
+  uint32_t node = 0;
+  std::string text;
+};
+
+// The state of one client at the end of the run.
+struct ClientAtEnd {
+  // A route is the destination that the client's slot map names first for a request, or the lack of
+  // one, separately for reads and writes. A route is failing if, of its finished requests, the one
+  // that began last ended in an error. This is the latest time at which such a request began, over
+  // the failing routes that the client would still use, or kNever if there is none.
+  Instant failing_at = kNever;
+  // When its oldest hanging request began, or kNever.
+  Instant hanging_since = kNever;
+};
+
+// The invariants that are checked on the history of the mixed clients (sim/check/history).
+enum class HistoryRule : uint8_t {
+  kLinearizable,
+  kExclusiveWrites,
+  kConfirmedWrites,
+  kReplicaData,
+  kRestoredData,
+  kSyncStatus,
+  kCompleteScan,
+  kBoundedMemory,
+};
+inline constexpr size_t kHistoryRules = static_cast<size_t>(HistoryRule::kBoundedMemory) + 1;
+inline constexpr std::array<std::string_view, kHistoryRules> kHistoryRuleNames = {
+    "linearizable",  "exclusive_writes", "confirmed_writes", "replica_data",
+    "restored_data", "sync_status",      "complete_scan",    "bounded_memory"};
+
+struct HistoryVerdict {
+  struct Violation {
+    Instant at;
+    uint32_t node = 0;
+    std::string text;
+  };
+
+  // These two keep the earliest violations, by time.
+  void Report(Instant at, uint32_t node, std::string text);
+  void Add(const HistoryVerdict& other);
+
+  uint64_t judged = 0;                // cases to which the rule was applied
+  uint64_t excused = 0;               // cases for which nothing is promised
+  std::vector<Violation> violations;  // the first ClientResult::kNamed
+};
+
+// What the mixed clients did, and what the checks of their history have found.
+struct MixedResult {
+  uint64_t commands = 0;
+  uint64_t refused = 0;  // with a redirection or another error, without having run
+  uint64_t unanswered = 0;
+  std::array<HistoryVerdict, kHistoryRules> verdicts;
+  HistoryVerdict no_lost_write;  // empty unless ClientResult::durability is set
+
+  const HistoryVerdict& of(HistoryRule rule) const { return verdicts[static_cast<size_t>(rule)]; }
+};
+
+// Writes to a slot, or to all slots of its owner, that keep failing at the end of the run.
+struct WriteStall {
+  // So many have failed or hang, at least, and none has succeeded since.
+  static constexpr size_t kFailures = 3;
+
+  uint32_t node = 0;  // that owns the slot, or kNoServer
+  Slot slot = 0;
+  Instant since;         // the first of them began
+  Instant repeated_at;   // the last kFailures began then or later
+  std::string obstacle;  // why the shard cannot serve; empty if it could
+  std::string missing;   // what its nodes say that they wait for
+};
+
+// The verdicts on the guarantees of synchronous replication, for plain and mixed clients together.
+struct DurabilityResult {
+  HistoryVerdict no_lost_write;  // its cases are acknowledged writes
+  HistoryVerdict linearizable;   // in its strict form
+  std::vector<WriteStall> stalls;
+  // The cost, as the plain clients see it.
+  DelayHistogram write_latency;
+  // The longest time in which a shard acknowledged no write, from its first one to the end.
+  Duration longest_write_gap;
+};
+
+struct ClientResult {
+  // So many lost writes are named.
+  static constexpr size_t kNamed = 20;
+  // A request hangs when it has had no answer and no error for longer than this.
+  static constexpr Duration kHangsAfter = Seconds(1);
+
+  uint64_t requests = 0;  // that came to an end
+  uint64_t writes = 0;    // of those
+  uint64_t retried = 0;   // succeeded after an error
+  uint64_t redirected = 0;
+  uint64_t waiting = 0;  // have no answer and no error at the end
+  Duration longest_wait;
+  std::array<uint64_t, kClientErrors> errors{};
+  std::vector<ErrorTime> error_times;
+  DelayHistogram latency;  // of requests that succeeded
+  uint64_t stale_reads = 0;
+  Duration stalest;  // how long before such a read the write that it misses was acknowledged
+
+  uint64_t acknowledged = 0;  // writes
+  // Of those, the ones that the primary which serves their key lacks. If no primary serves it: the
+  // ones that are neither in the memory of a running node nor on the disk of a stopped one.
+  uint64_t lost = 0;
+  Instant first_lost;  // when they were acknowledged
+  Instant last_lost;
+  std::vector<LostWrite> lost_writes;  // the first kNamed
+  // Acknowledged writes that still exist, but whose keys are not served at the end.
+  uint64_t out_of_reach = 0;
+  std::vector<BrokenPromise> broken_promises;  // the first kNamed; there should be none
+
+  uint64_t hanging = 0;             // those of `waiting` that began more than kHangsAfter ago
+  std::vector<ClientAtEnd> at_end;  // one per client
+
+  std::optional<MixedResult> mixed;  // if the workload has such clients
+
+  RequestSeries series;
+  std::vector<HangTime> hang_times;  // of requests that ended; sorted and disjoint
+
+  // With sync-replication, or if the scenario expects no_lost_write by name.
+  std::optional<DurabilityResult> durability;
+
+  uint64_t failed() const {
+    uint64_t all = 0;
+    for (const uint64_t one : errors) all += one;
+    return all;
+  }
+  // Returns how long clients saw errors, in all.
+  Duration error_time() const {
+    Duration all;
+    for (const ErrorTime& one : error_times) all = all + (one.to - one.from);
+    return all;
+  }
+};
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_CLIENTS_CLIENT_RESULT_H_

@@ -1,0 +1,175 @@
+// Clients are the processes of an application, each with a client library and its map of the
+// cluster.
+//
+// The application asks at a steady rate, whatever becomes of earlier requests. A request goes to
+// the node that the client's map names; answers, lost connections and silence lead to redirections,
+// further tries and a fresh map as the ClientPolicy says, and in the end to an answer or an error
+// that the application sees. Clients know addresses, not nodes, and learn new ones only from maps
+// and redirections. Thread safety: none.
+#ifndef GOSSAMER_SIM_CLIENTS_CLIENTS_H_
+#define GOSSAMER_SIM_CLIENTS_CLIENTS_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <set>
+#include <vector>
+
+#include "core/base/rng.h"
+#include "core/slots/slot_set.h"
+#include "sim/clients/client_backend.h"
+#include "sim/clients/client_map.h"
+#include "sim/clients/client_network.h"
+#include "sim/clients/client_result.h"
+#include "sim/clients/data_nodes.h"
+#include "sim/clients/data_request.h"
+#include "sim/clients/map_refresher.h"
+#include "sim/clients/routing_table.h"
+#include "sim/clients/write_history.h"
+#include "sim/engine/event_queue.h"
+#include "sim/node/servers.h"
+#include "sim/scenario/types/scenario.h"
+
+namespace gossamer::sim {
+
+class Clients {
+ public:
+  // `beside`: the nodes on whose machines clients run; empty: they have machines of their own. All
+  // pointers outlive it.
+  Clients(const WorkloadSpec& spec, uint64_t seed, std::vector<uint32_t> beside,
+          const Servers* servers, EventQueue* queue, DataNodes* data, WriteHistory* history);
+  // The same for any cluster.
+  Clients(const WorkloadSpec& spec, uint64_t seed, std::vector<uint32_t> beside,
+          std::shared_ptr<ClientBackend> backend, EventQueue* queue, WriteHistory* history);
+
+  // An answer of a node arrives.
+  void OnAnswered(uint32_t node, const DataRequest& request, const DataReply& reply);
+  // Carries out an event of the clients' kinds.
+  void Handle(const TimedEvent& event);
+  // Returns what clients saw, but for what became of their writes. It may be called once.
+  ClientResult Finish();
+  // Reads that missed a write, by that write; some of those were lost.
+  struct StaleRead {
+    uint32_t missed = 0;
+    Duration age;
+  };
+  const std::vector<StaleRead>& stale_reads() const { return stale_reads_; }
+
+ private:
+  // A request that waits for something. The ticket is void once `current` is no longer its own.
+  struct Ticket {
+    uint32_t row = 0;
+    uint32_t current = 0;
+    uint32_t failures = 0;  // of the offline queue, when the request joined it
+  };
+  // The requests that wait until the client has reconnected to an address.
+  struct OfflineQueue {
+    uint32_t number = 0;
+    uint32_t failures = 0;  // of reconnects
+    Instant dials_until = kNever;
+    std::deque<Ticket> tickets;
+  };
+  struct Client {
+    explicit Client(const WorkloadSpec* spec) : routes(spec) {}
+
+    RoutingTable routes;
+    int64_t moved_since = 0;  // the last map
+    std::set<uint32_t> used;  // addresses that may have requests, for OnRemovedNode
+    // By address: when the kernel gives up, or gave up, the connection that does not answer.
+    std::map<uint32_t, Instant> disconnected_at;
+    std::map<uint32_t, OfflineQueue> offline;  // by address
+    std::vector<Ticket> awaiting_map;
+  };
+  // What the application asked for. Rows are used again; `number` tells whose turn it is.
+  struct Request {
+    uint32_t number = 0;  // 0: the row is free
+    uint32_t client = 0;
+    uint32_t key = 0;
+    uint32_t expected = 0;  // of a read: the newest acknowledged write when it began
+    uint32_t current = 0;   // the try that counts
+    uint32_t redirections = 0;
+    uint32_t errors = 0;
+    uint32_t first_address = kNoServer;
+    uint32_t address = kNoServer;  // of the latest try
+    ClientError error = ClientError::kOther;
+    bool write = false;
+    bool pending = false;         // it waits for `address`, and not for a retry
+    bool refresh_is_due = false;  // between the retry delay and the retry
+    Instant began;
+  };
+  // A try on its way. Its row is free when the answer has arrived, or none can.
+  struct Try {
+    uint32_t request = 0;
+    uint32_t number = 0;  // of the request
+    uint32_t client = 0;
+    uint32_t address = 0;
+    uint32_t node = kNoServer;  // that it has reached
+    Instant dials_until = kNever;
+    DataRequest sent;
+    DataReply reply;
+  };
+
+  void Add(Instant at, uint8_t kind, uint32_t index, uint64_t data = 0);
+  // Says whether `current` is still the try that counts for the request in that row.
+  bool Counts(uint32_t row, uint64_t current) const;
+
+  void Arrive(uint64_t number);
+  void Connect();
+  void Succeed(uint32_t row, const Try& by);
+  void Fail(uint32_t row, ClientError why);
+  void End(uint32_t row, bool failed);
+  // Enters a write that has failed or hangs into the history.
+  void NoteFailedWrite(const Request& request);
+  void NoteEndOfHang(Instant began);
+
+  uint32_t Choose(const Request& request);
+  uint32_t ChooseForRetry(const Request& request);
+  void Send(uint32_t row, uint32_t address, bool asking = false);
+  void RequestArrives(const TimedEvent& event);
+  void AnswerArrives(uint32_t index);
+  // Moves the event to a later retransmission, but not past `latest`.
+  void SendAgain(const TimedEvent& event, Instant latest = kNever);
+  void FreeTry(uint32_t index);
+
+  void Follow(uint32_t row, const DataReply& reply);
+  void OnClusterDown(uint32_t row, bool refresh);
+  void OnConnectionError(uint32_t row);
+  void TryAgain(uint32_t row, ClientError why, Duration delay, bool refresh);
+  void Retry(uint32_t row);
+
+  // Returns whether a refresh is under way.
+  bool WantMap(uint32_t client, const MapRefresher::Trigger& trigger);
+  bool WantMapAfterError(const Request& request);
+  void MapArrives(uint32_t client, std::shared_ptr<const ClientMap> map);
+
+  // These are in client_connections.cc.
+  void OnSilence(const TimedEvent& event, bool vacant);
+  void Enqueue(uint32_t row);
+  void ScheduleReconnect(uint32_t client, uint32_t address, Duration after);
+  void Reconnect(const TimedEvent& event);
+  void OnReconnectFailed(uint32_t client, uint32_t address);
+  void CloseRemoved(uint32_t client);
+
+  const WorkloadSpec& spec_;
+  const std::shared_ptr<ClientBackend> backend_;
+  EventQueue& queue_;
+  WriteHistory& history_;
+  Rng rng_;
+  ClientNetwork network_;
+  MapRefresher refresher_;
+  std::vector<Client> clients_;
+  std::vector<Request> requests_;
+  std::vector<uint32_t> free_requests_;
+  std::vector<Try> tries_;
+  std::vector<uint32_t> free_tries_;
+  uint32_t numbers_ = 0;
+  bool formed_ = false;  // the cluster was ok once
+  std::vector<StaleRead> stale_reads_;
+  ClientResult result_;
+};
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_CLIENTS_CLIENTS_H_

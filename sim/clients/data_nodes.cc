@@ -1,0 +1,298 @@
+#include "sim/clients/data_nodes.h"
+
+#include <deque>
+#include <utility>
+#include <variant>
+
+#include "core/node/sync/state_keeper.h"
+#include "sim/clients/key_values.h"
+#include "sim/clients/node_config.h"
+#include "sim/clients/operator_client.h"
+#include "sim/clients/record_history.h"
+#include "sim/clients/request_pool.h"
+#include "sim/clients/resharder.h"
+#include "sim/clients/write_audit.h"
+#include "sim/node/machines.h"
+
+namespace gossamer::sim {
+
+struct DataNodes::Impl {
+  struct CachedMap {
+    std::shared_ptr<const ClientMap> map;
+    uint64_t version = 0;  // of the member's table of peers
+  };
+
+  Impl(const WorkloadSpec& workload, const Machines::Options& options, const Servers* cluster,
+       EventQueue* queue, WriteHistory* history, const Answered* answered)
+      : spec(workload),
+        servers(*cluster),
+        machines(options, cluster, queue),
+        audit(&machines, history),
+        requests(workload, &machines, [answered](auto... answer) { (*answered)(answer...); }),
+        maps(cluster->size()) {
+    machines.Observe(&audit);
+    machines.Observe(&records);
+    machines.streams().set_buffer_bytes(static_cast<size_t>(spec.socket_buffer_bytes));
+  }
+  ~Impl() { machines.StopAll(); }
+
+  server::ServerConfig ConfigOf(uint32_t node) const {
+    if (const BusAccess* bus = machines.bus()) {
+      server::ServerConfig config = NodeConfig(spec, bus->options(node), bus->rules(node));
+      if (bus->has_wrong_primaryauth(node)) config.primary_auth = kWrongPrimaryAuth;
+      return config;
+    }
+    const ClusterNode* member = servers.node(node);
+    return member == nullptr ? NodeConfig(spec, {}, {})
+                             : NodeConfig(spec, member->state().options, member->state().rules);
+  }
+
+  const WorkloadSpec& spec;
+  const Servers& servers;
+  Machines machines;
+  WriteAudit audit;
+  RecordHistory records;
+  RequestPool requests;
+  std::deque<Resharder> resharders;
+  std::deque<OperatorClient> operators;
+  std::vector<CachedMap> maps;  // by node
+};
+
+std::string KeyText(uint32_t key) { return std::string(kKeyPrefix) + std::to_string(key); }
+
+DataNodes::DataNodes(const WorkloadSpec& spec, Duration lag, uint64_t seed, const Servers* servers,
+                     EventQueue* queue, WriteHistory* history) {
+  const Machines::Options options{seed, workload_kind::kDataTask, lag,
+                                  spec.persistence == WorkloadSpec::Persistence::kAll};
+  impl_ = std::make_unique<Impl>(spec, options, servers, queue, history, &answered_);
+}
+
+DataNodes::~DataNodes() = default;
+
+Machines& DataNodes::machines() { return impl_->machines; }
+WriteAudit& DataNodes::audit() { return impl_->audit; }
+const RecordHistory& DataNodes::records() const { return impl_->records; }
+
+// ---- Processes ----
+
+void DataNodes::Start(uint32_t node, bool with_disk) {
+  impl_->maps[node] = {};
+  machines().Start(node, impl_->ConfigOf(node), with_disk);
+}
+
+void DataNodes::Stop(uint32_t node, bool orderly) { machines().Stop(node, orderly); }
+
+void DataNodes::LosePower(uint32_t node) { machines().LosePower(node); }
+
+void DataNodes::DeleteSyncConf(uint32_t node) {
+  machines().DeleteFile(node, server::SyncConfPath(impl_->ConfigOf(node)));
+}
+
+void DataNodes::Resume(uint32_t node) {
+  if (NodeProcess* process = machines().process(node)) process->Wake();
+}
+
+void DataNodes::Handle(const TimedEvent& event) { machines().scheduler().Handle(event); }
+
+void DataNodes::Second() {
+  machines().WriteBack();
+  // Without a bus thread that reports its turns, changes of the members are looked for.
+  for (uint32_t i = 0; machines().bus() == nullptr && i < machines().size(); ++i) EndTurn(i);
+}
+
+// ---- The cluster member ----
+
+void DataNodes::Execute(uint32_t node, const Effect& effect) {
+  audit().OnEffect(node, effect);
+  NodeProcess& process = *machines().process(node);
+  process.member().Take(*impl_->servers.node(node), effect);
+  const auto* deliver = std::get_if<Deliver>(&effect);
+  if (deliver == nullptr) return;
+  if (const auto* body = std::get_if<Publish>(&deliver->message->body)) {
+    const bool sharded = deliver->message->type == MessageType::kPublishShard;
+    process.Deliver({sharded, body->channel, body->message});
+  }
+}
+
+void DataNodes::EndTurn(uint32_t node) {
+  NodeProcess* const process = machines().process(node);
+  if (process != nullptr && impl_->servers.node(node) != nullptr) process->EndMemberTurn();
+}
+
+void DataNodes::Describe(uint32_t node, DataFacts* facts) const {
+  if (const NodeProcess* process = impl_->machines.process(node)) *facts = process->status().facts;
+}
+
+void DataNodes::Replicate(uint32_t node, bool follows) {
+  if (machines().process(node) == nullptr) return;
+  gossamer::Replicate effect;
+  if (follows) effect.primary = impl_->servers.node(node)->state().my_primary();
+  Execute(node, effect);
+  EndTurn(node);
+}
+
+void DataNodes::Promote(uint32_t node) {
+  Execute(node, gossamer::Promote{});
+  EndTurn(node);
+}
+
+void DataNodes::PauseWrites(uint32_t node, Instant until) {
+  const Instant now = impl_->servers.NowOf(node).mono;
+  Execute(node, gossamer::PauseWrites{now + (until - machines().scheduler().now())});
+  EndTurn(node);
+}
+
+void DataNodes::DropSlots(uint32_t node, const SlotSet& slots) {
+  machines().process(node)->Post({server::order::DropSlots{std::make_shared<SlotSet>(slots)}});
+}
+
+void DataNodes::Flush(uint32_t node) {
+  Execute(node, FlushData{});
+  EndTurn(node);
+}
+
+// ---- Replication ----
+
+bool DataNodes::CanContinue(uint32_t replica, uint32_t primary) const {
+  const NodeProcess* const to = impl_->machines.process(replica);
+  const NodeProcess* const from = impl_->machines.process(primary);
+  if (to == nullptr || from == nullptr) return true;
+  const ReplicationLog& mine = to->data().data().log;
+  const auto continues = [&](const std::string& id) {
+    return from->data().data().log.CanContinue(id, mine.end());
+  };
+  return continues(mine.id_to_follow()) || std::ranges::any_of(mine.OtherIds(), continues);
+}
+
+void DataNodes::Synchronise(uint32_t replica, uint32_t primary) {
+  NodeProcess* const process = machines().process(replica);
+  if (process == nullptr) return;
+  EndTurn(replica);
+  audit().NoteReplica(replica, primary);
+  process->Post({server::order::Follow{}});
+}
+
+void DataNodes::BeginInSync(uint32_t replica, uint32_t primary) {
+  NodeProcess* const source = machines().process(primary);
+  if (source == nullptr) return Synchronise(replica, primary);
+  const int64_t delay_s = std::exchange(source->config().sync_delay_s, 0);
+  machines().scheduler().Instantly([&] {
+    EndTurn(primary);
+    Synchronise(replica, primary);
+  });
+  source->config().sync_delay_s = delay_s;
+}
+
+// ---- Clients ----
+
+void DataNodes::Send(uint32_t client, uint32_t machine, uint32_t node, const DataRequest& request) {
+  impl_->requests.Send(client, machine, node, request);
+}
+
+void DataNodes::Take(uint32_t node, const DataRequest& request) {
+  if (machines().bus() == nullptr) machines().scheduler().Instantly([&] { EndTurn(node); });
+  Send(UINT32_MAX, node, node, request);
+}
+
+void DataNodes::SendCommand(uint32_t node, const std::vector<std::string>& arguments,
+                            OnError on_error) {
+  impl_->operators.emplace_back(node, &machines(), std::move(on_error)).Send(arguments);
+}
+
+std::shared_ptr<const ClientMap> DataNodes::Map(uint32_t node) {
+  const NodeProcess* const process = machines().process(node);
+  if (process == nullptr || !process->responsive()) return nullptr;
+  const ClusterNode& member = *impl_->servers.node(node);
+  Impl::CachedMap& cached = impl_->maps[node];
+  if (cached.map == nullptr || cached.version != member.state().peers.version()) {
+    cached = {std::make_shared<const ClientMap>(MapOf(member, impl_->servers)),
+              member.state().peers.version()};
+  }
+  return cached.map;
+}
+
+// ---- Slots on the move ----
+
+void DataNodes::Reshard(const std::vector<int64_t>& slots, uint32_t from, uint32_t to,
+                        OnError on_error, bool keys_only) {
+  Resharder::Job job{slots, {}, {}, keys_only, std::move(on_error)};
+  for (auto [node, end] : {std::pair(to, &job.to), std::pair(from, &job.from)}) {
+    if (impl_->servers.ReadyAt(node) == kNever)
+      return job.on_error(node, "the node does not answer");
+    const State& s = impl_->servers.node(node)->state();
+    auto [ip, port] = impl_->servers.ContactOf(node);
+    *end = {node, s.peers.name(s.myself).str(), std::move(ip), port};
+  }
+  impl_->resharders.emplace_back(std::move(job), &machines(), &audit());
+}
+
+void DataNodes::MigrateSlots(const std::vector<int64_t>& slots, uint32_t from, uint32_t to,
+                             OnError on_error) {
+  Reshard(slots, from, to, std::move(on_error), /*keys_only=*/false);
+}
+
+void DataNodes::MigrateAtomically(const std::vector<int64_t>& slots, uint32_t from,
+                                  const std::string& to_id, OnError on_error) {
+  impl_->operators.emplace_back(from, &machines(), std::move(on_error)).MigrateSlots(slots, to_id);
+}
+
+void DataNodes::MoveKeys(const std::vector<int64_t>& slots, uint32_t from, uint32_t to) {
+  Reshard(
+      slots, from, to, [](uint32_t /*node*/, const std::string& /*error*/) {}, /*keys_only=*/true);
+}
+
+// ---- What is left ----
+
+void DataNodes::GiveUpDataOf(uint32_t primary) { audit().GiveUpDataOf(primary); }
+
+std::string DataNodes::SyncObstacle(uint32_t node) const {
+  const NodeProcess* const process = impl_->machines.process(node);
+  if (process == nullptr || process->data().data().commit.refusal.empty()) return "";
+  return process->data().sync_status().missing;
+}
+
+std::vector<std::string> DataNodes::SyncQuorum(uint32_t node) const {
+  const NodeProcess* const process = impl_->machines.process(node);
+  if (process == nullptr || !process->data().data().commit.enabled()) return {};
+  const sync_replication::Status status = process->data().sync_status();
+  if (!status.record) return {};
+  const bool alone = status.confirmed && status.record->copies.size() == 1;
+  std::vector<std::string> ids;
+  for (const auto& holder : alone ? status.record->copies : status.record->seats) {
+    ids.push_back(holder.node);
+  }
+  return ids;
+}
+
+bool DataNodes::LacksWrites(uint32_t node) const {
+  const NodeProcess* const process = impl_->machines.process(node);
+  return process != nullptr && !process->status().complete;
+}
+
+uint32_t DataNodes::VersionOf(uint32_t node, uint32_t key) const {
+  return impl_->audit.VersionOf(node, key);
+}
+
+std::vector<uint32_t> DataNodes::AllVersions(uint32_t node) {
+  std::vector<uint32_t> versions;
+  const auto read = [this, &versions](const Keyspace& keys) {
+    uint64_t seen = 0;
+    for (Slot slot = 0; seen < keys.size({}); ++slot) {
+      keys.ScanSlot({}, slot, 0, SIZE_MAX, [&](const Entry* entry) {
+        ++seen;
+        if (KeyIn(entry->key())) versions.push_back(audit().VersionOf(*entry));
+      });
+    }
+  };
+  const NodeProcess* const process = machines().process(node);
+  process != nullptr ? read(process->HeldKeys())
+                     : machines().ReadFiles(node, impl_->ConfigOf(node),
+                                            [&read](const DataState& data) { read(data.keys); });
+  return versions;
+}
+
+const std::vector<DataLoss>& DataNodes::losses() const { return impl_->audit.losses(); }
+
+uint32_t DataNodes::GroupOf(uint32_t node) const { return impl_->audit.GroupOf(node); }
+
+}  // namespace gossamer::sim

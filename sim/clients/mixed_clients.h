@@ -1,0 +1,86 @@
+// MixedClients send the pipelines of a CommandMix over RESP, and enter each command and its reply
+// into the History.
+//
+// A client has one pipeline in flight. It follows MOVED and ASK, reads the slot map again after an
+// error, and closes a connection that does not answer in time. Now and then it tries a former owner
+// of the slot. It never repeats a command that may have run. Clients reach every machine. Thread
+// safety: none.
+#ifndef GOSSAMER_SIM_CLIENTS_MIXED_CLIENTS_H_
+#define GOSSAMER_SIM_CLIENTS_MIXED_CLIENTS_H_
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "core/base/rng.h"
+#include "sim/clients/command_mix.h"
+#include "sim/clients/data_nodes.h"
+#include "sim/clients/history.h"
+#include "sim/node/machines.h"
+#include "sim/node/resp_client.h"
+
+namespace gossamer::sim::traffic {
+
+class MixedClients {
+ public:
+  struct Listener {
+    std::function<void(const Operation&)> on_reply;
+    // A node has sent bytes that are no reply to a command.
+    std::function<void(uint32_t node, const std::string& error)> on_protocol_error;
+  };
+
+  // Begins at once. The pointers outlive it, and it lives until the run ends. REQUIRES: spec.mixed
+  // is set.
+  MixedClients(const WorkloadSpec& spec, uint64_t seed, DataNodes* nodes, History* history,
+               Listener listener);
+  MixedClients(const MixedClients&) = delete;
+  MixedClients& operator=(const MixedClients&) = delete;
+
+ private:
+  struct Connection {
+    uint32_t number = 0;  // in the history
+    uint32_t address = 0;
+    std::unique_ptr<RespClient> resp;
+  };
+  struct Client {
+    std::shared_ptr<const ClientMap> map;
+    std::map<uint32_t, uint32_t> moved;  // by tag: the address from a MOVED
+    std::map<std::pair<uint32_t, bool>, Connection> connections;  // by address and READONLY
+    Pipeline pipeline;
+    uint32_t address = 0;                               // to which it went
+    std::vector<std::pair<uint32_t, Arguments>> asked;  // commands that got ASK, with its address
+    size_t unanswered = 0;
+    Instant deadline;
+    bool failed = false;
+  };
+
+  void Begin(Client* client);
+  // Returns kNoServer if the client knows of none.
+  uint32_t AddressFor(Client* client);
+  Connection* Connect(Client* client, uint32_t address);
+  void Send(Client* client, Connection* connection, Arguments arguments);
+  void SendScan(Client* client, Connection* connection, const std::string& cursor);
+  void OnReply(Client* client, Connection* connection, Operation* operation);
+  void OnTimeout(Client* client);
+  // Goes on when all commands have been answered, or given up.
+  void Continue(Client* client);
+
+  DataNodes& nodes_;
+  Machines& machines_;
+  Scheduler& scheduler_;
+  History& history_;
+  const Listener listener_;
+  Rng rng_;
+  CommandMix mix_;
+  const Duration mean_pause_;
+  const int64_t scan_count_;
+  std::vector<Client> clients_;
+  std::map<uint32_t, std::vector<uint32_t>> owners_;  // by tag: all that a client has known
+};
+
+}  // namespace gossamer::sim::traffic
+
+#endif  // GOSSAMER_SIM_CLIENTS_MIXED_CLIENTS_H_

@@ -1,0 +1,60 @@
+// A RecordHistory watches the messages of synchronous replication, so that the progress checker
+// need not believe the records and copy IDs that the nodes have at the end of a run.
+//
+// A record reaches a node that wrote it, that is in its set, or that got it from a copy in its
+// set. Only that forces a node to store it. Thread safety: none.
+#ifndef GOSSAMER_SIM_CLIENTS_RECORD_HISTORY_H_
+#define GOSSAMER_SIM_CLIENTS_RECORD_HISTORY_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "core/sync/record.h"
+#include "sim/node/node_observer.h"
+
+namespace gossamer::sim {
+
+class RecordHistory final : public NodeObserver {
+ public:
+  // Returns the last record that has reached a majority of its committee, or null.
+  const sync_replication::Record* LastConfirmed(const std::string& shard) const;
+  // Says whether a record after that one has reached the node, which may be a `member`.
+  bool HasLaterRecord(const std::string& shard, const std::string& node_id, bool member) const;
+  // Says whether the node's process still has the data set with which it answered as that copy.
+  bool HoldsCopy(uint32_t node, uint64_t copy) const;
+
+  void OnLoaded(uint32_t node, server::DataNode* data) override {
+    processes_[node] = {&data->data()};
+  }
+  void OnStop(uint32_t node, bool /*orderly*/) override { processes_.erase(node); }
+  void AfterCommand(uint32_t node, const Session& session, const Request& request,
+                    const Command* command, std::string_view reply) override;
+
+ private:
+  struct Reach {
+    std::set<std::string> nodes;
+    bool members = false;  // an answer does not show which of them has asked
+  };
+  struct Shard {
+    std::optional<sync_replication::Record> confirmed;
+    std::map<std::pair<uint64_t, uint64_t>, Reach> later;  // by term and version
+  };
+  struct Process {
+    const DataState* data = nullptr;
+    std::map<uint64_t, uint64_t> data_sets = {};  // by copy ID
+  };
+
+  void Note(const sync_replication::Record& record, const Reach& more);
+
+  std::map<std::string, Shard> shards_;
+  std::map<uint32_t, Process> processes_;
+};
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_CLIENTS_RECORD_HISTORY_H_

@@ -1,0 +1,94 @@
+#include "sim/clients/request_pool.h"
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+
+#include "sim/clients/data_nodes.h"
+#include "sim/clients/key_values.h"
+
+namespace gossamer::sim {
+
+DataReply DataReplyOf(const resp::Reply* reply,
+                      absl::FunctionRef<uint32_t(std::string_view)> address_of) {
+  if (reply == nullptr) return {.answer = Answer::kClosed};
+  if (reply->kind != resp::Reply::Kind::kError) {
+    return {.version = VersionIn(reply->text), .replicas = reply->integer};
+  }
+  const std::string_view line = reply->text;
+  const auto begins = [line](std::string_view word) { return line.starts_with(word); };
+  if (begins("MOVED ") || begins("ASK ")) {
+    const uint32_t address = address_of(line.substr(line.rfind(' ') + 1));
+    return {.answer = begins("MOVED ") ? Answer::kMoved : Answer::kAsk, .node = address};
+  }
+  if (begins("TRYAGAIN")) return {.answer = Answer::kTryAgain};
+  if (begins("CLUSTERDOWN")) return {.answer = Answer::kClusterDown};
+  if (begins("LOADING") || begins("MASTERDOWN")) return {.answer = Answer::kLoading};
+  if (begins("NOREPLICAS") || begins("NOSYNCREPLICAS")) return {.answer = Answer::kNoReplicas};
+  return {.answer = Answer::kError};
+}
+
+RespClient* RequestPool::ConnectionFor(uint32_t client, uint32_t machine, uint32_t node,
+                                       bool readonly) {
+  Connections& all = connections_[{client, node, readonly}];
+  std::erase_if(all, [](const auto& one) { return one->closed(); });
+  const auto least = std::ranges::min_element(all, {}, &RespClient::unanswered);
+  if (least != all.end() && ((*least)->unanswered() == 0 || all.size() == kMaxConnections)) {
+    return least->get();
+  }
+  SocketPtr socket = machines_.streams().ConnectAtOnce(machine, node);
+  if (socket == nullptr) return nullptr;
+  all.push_back(std::make_unique<RespClient>(std::move(socket), &machines_.scheduler()));
+  if (readonly) all.back()->Send({"READONLY"}, nullptr);
+  return all.back().get();
+}
+
+void RequestPool::Send(uint32_t client, uint32_t machine, uint32_t node,
+                       const DataRequest& request) {
+  RespClient* const connection = node == kNoServer || machines_.process(node) == nullptr
+                                     ? nullptr
+                                     : ConnectionFor(client, machine, node, request.readonly);
+  if (connection == nullptr) return answered_(node, request, {.answer = Answer::kRefused});
+  if (free_rows_.empty()) {
+    free_rows_.push_back(static_cast<uint32_t>(pending_.size()));
+    pending_.emplace_back();
+  }
+  const uint32_t row = free_rows_.back();
+  free_rows_.pop_back();
+  pending_[row] = {node, request, connection};
+  if (request.asking) connection->Send({"ASKING"}, nullptr);
+  const auto on_reply = [this, row](const resp::Reply* reply) { OnReply(row, reply); };
+  const std::string key = KeyText(request.key);
+  if (!request.write) return connection->Send({"GET", key}, on_reply);
+  connection->Send({"SET", key, ValueText(request.version, spec_.value_bytes)}, on_reply);
+}
+
+void RequestPool::OnReply(uint32_t row, const resp::Reply* reply) {
+  const DataReply first = ReplyOf(reply);
+  const Pending& pending = pending_[row];
+  if (!pending.request.write || first.answer != Answer::kOk || spec_.wait_replicas == 0) {
+    return Finish(row, first);
+  }
+  // A timeout of 0 would never end.
+  const int64_t timeout_ms = std::max<int64_t>(spec_.wait_timeout.ms(), 1);
+  pending.connection->Send(
+      {"WAIT", std::to_string(spec_.wait_replicas), std::to_string(timeout_ms)},
+      [this, row](const resp::Reply* count) { Finish(row, ReplyOf(count)); });
+}
+
+DataReply RequestPool::ReplyOf(const resp::Reply* reply) const {
+  return DataReplyOf(reply,
+                     [this](std::string_view text) { return machines_.servers().AddressOf(text); });
+}
+
+void RequestPool::Finish(uint32_t row, const DataReply& reply) {
+  // In a task of its own, as the caller may send again, which destroys closed connections.
+  machines_.scheduler().At(machines_.scheduler().now(), [this, row] {
+    const Pending pending = pending_[row];
+    free_rows_.push_back(row);
+    answered_(pending.node, pending.request, pending.reply);
+  });
+  pending_[row].reply = reply;
+}
+
+}  // namespace gossamer::sim

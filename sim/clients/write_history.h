@@ -1,0 +1,87 @@
+// The WriteHistory knows every write of a run, and what it was written over.
+//
+// Each try of a write has a version of its own, which is the value that it gives its key, so a
+// version enters the data at one place only. What a version was written over is known there; so the
+// versions of a key are a tree, and those above the value that is left at the end are all that
+// survived. Thread safety: none.
+#ifndef GOSSAMER_SIM_CLIENTS_WRITE_HISTORY_H_
+#define GOSSAMER_SIM_CLIENTS_WRITE_HISTORY_H_
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <vector>
+
+#include "core/base/time.h"
+#include "core/slots/slot_set.h"
+
+namespace gossamer::sim {
+
+class WriteHistory {
+ public:
+  struct Write {
+    uint32_t key = 0;
+    uint32_t before = 0;  // the version that it was written over; 0: none
+    uint32_t depth = 0;   // how many there are above it, with itself; 0: it was never run
+    uint32_t node = 0;    // that ran it
+    Instant run_at = {};
+    Instant acknowledged_at = kNever;
+    Slot slot = 0;
+    bool excused = false;         // it may be lost with asynchronous replication
+    Instant deleted_at = kNever;  // by an eviction or an operator
+  };
+  // A request that went to a primary.
+  struct Request {
+    uint32_t key = 0;
+    uint32_t version = 0;  // that it wrote or found, if it succeeded
+    uint32_t node = 0;     // of its last try, or kNoServer
+    bool write = false;
+    bool succeeded = false;
+    Instant began;
+    Instant ended;
+  };
+
+  explicit WriteHistory(size_t keys) : newest_(keys) {}
+
+  size_t keys() const { return newest_.size(); }
+  // Returns the version of a new try. Versions count from 1.
+  uint32_t Add(uint32_t key);
+  // Notes that a node ran it over the value that was there.
+  void Run(uint32_t version, uint32_t before, uint32_t node, Instant at);
+  void SetSlot(uint32_t version, Slot slot) { writes_[version].slot = slot; }
+  void Excuse(uint32_t version) { writes_[version].excused = true; }
+  void NoteDeleted(uint32_t version, Instant at) {
+    writes_[version].deleted_at = std::min(writes_[version].deleted_at, at);
+  }
+  // Notes that the client has the answer.
+  void Acknowledge(uint32_t version, Instant at);
+  // Returns the newest version of the key that was acknowledged, or 0.
+  uint32_t newest(uint32_t key) const { return newest_[key]; }
+  // Says whether who reads `found` misses `expected`.
+  bool IsOlder(uint32_t found, uint32_t expected) const {
+    return writes_[found].depth < writes_[expected].depth;
+  }
+  const Write& at(uint32_t version) const { return writes_[version]; }
+  size_t size() const { return writes_.size(); }
+
+  // Marks the version and all that it stands on as left.
+  void Survive(uint32_t version);
+  bool survived(uint32_t version) const { return survived_[version]; }
+
+  // Requests are only kept on demand, as a run may have millions.
+  void KeepRequests() { keeps_requests_ = true; }
+  bool keeps_requests() const { return keeps_requests_; }
+  void Note(const Request& request) { requests_.push_back(request); }
+  const std::vector<Request>& requests() const { return requests_; }
+
+ private:
+  std::vector<Write> writes_ = {Write{}};  // by version
+  std::vector<bool> survived_ = {true};
+  std::vector<uint32_t> newest_;  // by key
+  bool keeps_requests_ = false;
+  std::vector<Request> requests_;
+};
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_CLIENTS_WRITE_HISTORY_H_

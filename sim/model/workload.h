@@ -1,0 +1,56 @@
+// A Workload is an application that uses the simulated cluster: its clients, the keys on the nodes,
+// and what became of every write. Thread safety: none.
+#ifndef GOSSAMER_SIM_MODEL_WORKLOAD_H_
+#define GOSSAMER_SIM_MODEL_WORKLOAD_H_
+
+#include <cstdint>
+#include <vector>
+
+#include "core/base/time.h"
+#include "sim/clients/client_result.h"
+#include "sim/clients/clients.h"
+#include "sim/clients/data_nodes.h"
+#include "sim/clients/write_history.h"
+#include "sim/engine/event_queue.h"
+#include "sim/engine/trace.h"
+#include "sim/node/servers.h"
+#include "sim/scenario/types/scenario.h"
+
+namespace gossamer::sim {
+
+class Workload {
+ public:
+  // All outlive it. `beside`: see Clients.
+  Workload(const WorkloadSpec& spec, Duration lag, uint64_t seed, std::vector<uint32_t> beside,
+           const Servers* servers, EventQueue* queue, Trace* trace);
+
+  DataNodes& data() { return data_; }
+  const DataNodes& data() const { return data_; }
+  const WriteHistory& history() const { return history_; }
+  // Has Finish judge the guarantees of synchronous replication, if the scenario promises or expects
+  // them. To be called before the first event. `scenario` outlives it.
+  void CheckDurability(const Scenario& scenario);
+  void Handle(const TimedEvent& event);
+  // Returns what clients saw, and which of their writes are left now.
+  ClientResult Finish();
+
+ private:
+  // Returns the node that serves the slot by its own view, or kNoServer.
+  uint32_t OwnerOf(Slot slot);
+  // Returns the version that a client would read from the slot's owner, or 0.
+  uint32_t ServedVersion(uint32_t owner, Slot slot, uint32_t key);
+  // Marks the writes that still exist. Returns, by key, the node that serves it, or kNoServer.
+  std::vector<uint32_t> MarkSurvivors();
+  void FindLosses(const std::vector<uint32_t>& owners, ClientResult* result);
+  std::vector<WriteStall> FindStalls();
+
+  const Servers& servers_;
+  const Scenario* durable_ = nullptr;  // see CheckDurability
+  WriteHistory history_;
+  DataNodes data_;
+  Clients clients_;
+};
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_MODEL_WORKLOAD_H_

@@ -1,5 +1,0 @@
-gossamer_test(sim_traffic_test
-  SOURCES durability_test.cc durable_order_test.cc
-    history_checks_test.cc key_order_test.cc operators_test.cc traffic_fixture.h
-  DEPS gossamer::sim_check gossamer::sim_model gossamer::sim_traffic
-  LABELS unit)
