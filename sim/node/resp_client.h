@@ -4,15 +4,13 @@
 #define GOSSAMER_SIM_NODE_RESP_CLIENT_H_
 
 #include <cstddef>
-#include <deque>
-#include <functional>
 #include <initializer_list>
 #include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 
-#include "core/resp/reply_parser.h"
+#include "core/resp/client_session.h"
 #include "sim/node/byte_streams.h"
 #include "sim/node/scheduler.h"
 
@@ -20,9 +18,8 @@ namespace gossamer::sim {
 
 class RespClient final : private Socket::Owner {
  public:
-  // Gets null if the connection ends first; the command may have taken effect then. It may send
-  // further commands and close the client, but must not destroy it.
-  using OnReply = std::function<void(const resp::Reply*)>;
+  // It may send further commands and close the client, but must not destroy it.
+  using OnReply = resp::ClientSession::OnReply;
 
   // The scheduler outlives the client. `socket` may still be connecting. REQUIRES: it is not null.
   RespClient(SocketPtr socket, const Scheduler* scheduler);
@@ -38,9 +35,9 @@ class RespClient final : private Socket::Owner {
   void Close();
 
   bool closed() const { return socket_ == nullptr; }
-  size_t unanswered() const { return waiting_.size(); }
+  size_t unanswered() const { return session_.unanswered(); }
   // Says what the server has sent that is no reply to a command; empty: nothing.
-  const std::string& protocol_error() const { return protocol_error_; }
+  const std::string& protocol_error() const { return session_.error(); }
 
  private:
   void OnSocketEvent() override;
@@ -49,10 +46,7 @@ class RespClient final : private Socket::Owner {
 
   SocketPtr socket_;
   const Scheduler& scheduler_;
-  std::string out_;
-  resp::ReplyParser parser_;
-  std::deque<OnReply> waiting_;
-  std::string protocol_error_;
+  resp::ClientSession session_;
 };
 
 }  // namespace gossamer::sim

@@ -24,33 +24,21 @@ Pipeline::~Pipeline() {
 }
 
 void Pipeline::Send(const std::vector<std::string>& arguments, OnReply on_reply) {
-  out_ += EncodeCommand(arguments);
-  waiting_.push_back(std::move(on_reply));
+  session_.Send(arguments, std::move(on_reply));
   Write();
 }
 
 pollfd Pipeline::wanted() const {
-  const int events = out_.empty() ? POLLIN : POLLIN | POLLOUT;
+  const int events = session_.output().empty() ? POLLIN : POLLIN | POLLOUT;
   return {.fd = socket_, .events = static_cast<int16_t>(events), .revents = 0};
 }
 
 // The next Read finds an error of the connection.
 void Pipeline::Write() {
-  if (out_.empty()) return;
-  const ssize_t sent = send(socket_, out_.data(), out_.size(), MSG_NOSIGNAL);
-  if (sent > 0) out_.erase(0, static_cast<size_t>(sent));
-}
-
-bool Pipeline::TakeReplies() {
-  resp::Reply reply;
-  for (;;) {
-    const resp::ReplyParser::Result result = parser_.Next(&reply);
-    if (result == resp::ReplyParser::Result::kNeedMore) return true;
-    if (result == resp::ReplyParser::Result::kError || waiting_.empty()) return false;
-    const OnReply on_reply = std::move(waiting_.front());
-    waiting_.pop_front();
-    if (on_reply) on_reply(&reply);
-  }
+  const std::string_view output = session_.output();
+  if (output.empty()) return;
+  const ssize_t sent = send(socket_, output.data(), output.size(), MSG_NOSIGNAL);
+  if (sent > 0) session_.ConsumeOutput(static_cast<size_t>(sent));
 }
 
 void Pipeline::Read() {
@@ -61,13 +49,13 @@ void Pipeline::Read() {
     const ssize_t got = recv(socket_, bytes.data(), bytes.size(), 0);
     if (got < 0 && (errno == EAGAIN || errno == EINTR)) return;
     if (got <= 0) break;
-    parser_.Feed({bytes.data(), static_cast<size_t>(got)});
-    if (!TakeReplies()) break;
+    session_.Feed({bytes.data(), static_cast<size_t>(got)});
+    while (session_.DispatchReply()) {
+    }
+    if (!session_.error().empty()) break;
   }
   close(std::exchange(socket_, -1));
-  for (const OnReply& on_reply : std::exchange(waiting_, {})) {
-    if (on_reply) on_reply(nullptr);
-  }
+  session_.FailUnanswered();
 }
 
 }  // namespace gossamer::real

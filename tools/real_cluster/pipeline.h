@@ -7,20 +7,17 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <deque>
-#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
 
-#include "core/resp/reply_parser.h"
+#include "core/resp/client_session.h"
 
 namespace gossamer::real {
 
 class Pipeline {
  public:
-  // Gets null if the connection ends first. It may send further commands.
-  using OnReply = std::function<void(const resp::Reply*)>;
+  using OnReply = resp::ClientSession::OnReply;
 
   // Returns null if the connection to that port of 127.0.0.1 is refused at once.
   static std::unique_ptr<Pipeline> Open(uint16_t port);
@@ -36,18 +33,14 @@ class Pipeline {
   void Read();
 
   bool closed() const { return socket_ < 0; }
-  size_t unanswered() const { return waiting_.size(); }
+  size_t unanswered() const { return session_.unanswered(); }
 
  private:
   explicit Pipeline(int socket) : socket_(socket) {}
   void Write();
-  // Returns false if the server has sent something that is no reply to a command.
-  bool TakeReplies();
 
   int socket_;
-  std::string out_;
-  resp::ReplyParser parser_;
-  std::deque<OnReply> waiting_;
+  resp::ClientSession session_;
 };
 
 }  // namespace gossamer::real

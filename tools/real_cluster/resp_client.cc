@@ -15,14 +15,6 @@
 
 namespace gossamer::real {
 
-std::string EncodeCommand(const std::vector<std::string>& words) {
-  std::string out = "*" + std::to_string(words.size()) + "\r\n";
-  for (const std::string& word : words) {
-    out += "$" + std::to_string(word.size()) + "\r\n" + word + "\r\n";
-  }
-  return out;
-}
-
 absl::StatusOr<int> BeginConnect(uint16_t port) {
   const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
   if (fd < 0) return absl::ErrnoToStatus(errno, "socket");
@@ -49,7 +41,7 @@ absl::Status ConnectStatus(int socket) {
 void RespClient::Close() {
   if (socket_ >= 0) close(socket_);
   socket_ = -1;
-  parser_ = ReplyParser();
+  session_ = {};
 }
 
 absl::Status RespClient::WaitFor(int16_t events, Instant deadline) const {
@@ -72,11 +64,12 @@ absl::Status RespClient::Connect(Instant deadline) {
   return ConnectStatus(socket_);
 }
 
-absl::Status RespClient::Send(const std::string& bytes, Instant deadline) {
-  for (size_t at = 0; at < bytes.size();) {
-    const ssize_t sent = send(socket_, bytes.data() + at, bytes.size() - at, MSG_NOSIGNAL);
+absl::Status RespClient::Flush(Instant deadline) {
+  while (!session_.output().empty()) {
+    const std::string_view output = session_.output();
+    const ssize_t sent = send(socket_, output.data(), output.size(), MSG_NOSIGNAL);
     if (sent > 0) {
-      at += static_cast<size_t>(sent);
+      session_.ConsumeOutput(static_cast<size_t>(sent));
       continue;
     }
     if (errno == EINTR) continue;
@@ -86,21 +79,15 @@ absl::Status RespClient::Send(const std::string& bytes, Instant deadline) {
   return absl::OkStatus();
 }
 
-absl::StatusOr<Reply> RespClient::Receive(Instant deadline) {
-  Reply reply;
-  for (;;) {
-    switch (parser_.Next(&reply)) {
-      case ReplyParser::Result::kReply:
-        return reply;
-      case ReplyParser::Result::kError:
-        return absl::InvalidArgumentError("bad reply: " + parser_.error());
-      case ReplyParser::Result::kNeedMore:
-        break;
+absl::Status RespClient::Receive(Instant deadline) {
+  while (!session_.DispatchReply()) {
+    if (!session_.error().empty()) {
+      return absl::InvalidArgumentError("bad reply: " + session_.error());
     }
     std::array<char, 16384> bytes;
     const ssize_t got = recv(socket_, bytes.data(), bytes.size(), 0);
     if (got > 0) {
-      parser_.Feed({bytes.data(), static_cast<size_t>(got)});
+      session_.Feed({bytes.data(), static_cast<size_t>(got)});
     } else if (got == 0) {
       return absl::UnavailableError("the connection was closed");
     } else if (errno == EAGAIN) {
@@ -109,15 +96,19 @@ absl::StatusOr<Reply> RespClient::Receive(Instant deadline) {
       return absl::ErrnoToStatus(errno, "recv");
     }
   }
+  return absl::OkStatus();
 }
 
 absl::StatusOr<Reply> RespClient::Ask(const std::vector<std::string>& words, Duration timeout) {
   const Instant deadline = MonotonicNow() + timeout;
-  absl::Status sent = Connect(deadline);
-  if (sent.ok()) sent = Send(EncodeCommand(words), deadline);
-  auto reply = sent.ok() ? Receive(deadline) : absl::StatusOr<Reply>(std::move(sent));
-  if (!reply.ok()) Close();
-  return reply;
+  Reply reply;
+  session_.Send(words, [&reply](const Reply* received) { reply = *received; });
+  absl::Status status = Connect(deadline);
+  if (status.ok()) status = Flush(deadline);
+  if (status.ok()) status = Receive(deadline);
+  if (status.ok()) return reply;
+  Close();
+  return status;
 }
 
 }  // namespace gossamer::real

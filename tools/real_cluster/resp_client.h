@@ -13,15 +13,11 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "core/base/time.h"
-#include "core/resp/reply_parser.h"
+#include "core/resp/client_session.h"
 
 namespace gossamer::real {
 
 using resp::Reply;
-using resp::ReplyParser;
-
-// Returns a command in RESP.
-std::string EncodeCommand(const std::vector<std::string>& words);
 
 // Returns a socket that does not block, and is connecting to that port of the loopback interface.
 absl::StatusOr<int> BeginConnect(uint16_t port);
@@ -42,13 +38,13 @@ class RespClient {
 
  private:
   absl::Status Connect(Instant deadline);
-  absl::Status Send(const std::string& bytes, Instant deadline);
-  absl::StatusOr<Reply> Receive(Instant deadline);
+  absl::Status Flush(Instant deadline);
+  absl::Status Receive(Instant deadline);
   absl::Status WaitFor(int16_t events, Instant deadline) const;
 
   uint16_t port_;
   int socket_ = -1;
-  ReplyParser parser_;
+  resp::ClientSession session_;
 };
 
 }  // namespace gossamer::real

@@ -73,17 +73,6 @@ ResolvedHost ResolveBefore(const NodeEndpoint& endpoint,
   return {nullptr, "the host name does not resolve in time"};
 }
 
-std::string EncodeCommands(const std::vector<RespCommand>& commands) {
-  std::string out;
-  for (const RespCommand& command : commands) {
-    out += "*" + std::to_string(command.size()) + "\r\n";
-    for (const std::string& word : command) {
-      out += "$" + std::to_string(word.size()) + "\r\n" + word + "\r\n";
-    }
-  }
-  return out;
-}
-
 }  // namespace
 
 std::string TlsContext::Load(const ConnectionArguments& arguments) {
@@ -218,15 +207,15 @@ bool NodeConnection::Open(const NodeEndpoint& endpoint, const TlsContext& tls) {
   return Connect(endpoint) && (tls.get() == nullptr || Handshake(endpoint.tls_name, tls));
 }
 
-bool NodeConnection::Send(const std::string& bytes) {
-  for (size_t sent = 0; sent < bytes.size();) {
-    const size_t size = std::min<size_t>(bytes.size() - sent, 1 << 14);
+bool NodeConnection::Flush() {
+  while (!session_.output().empty()) {
+    const std::string_view bytes = session_.output().substr(0, 1 << 14);
     ERR_clear_error();
     const int result = ssl_ != nullptr
-                           ? SSL_write(ssl_, bytes.data() + sent, static_cast<int>(size))
-                           : static_cast<int>(write(socket_, bytes.data() + sent, size));
+                           ? SSL_write(ssl_, bytes.data(), static_cast<int>(bytes.size()))
+                           : static_cast<int>(write(socket_, bytes.data(), bytes.size()));
     if (result > 0) {
-      sent += static_cast<size_t>(result);
+      session_.ConsumeOutput(static_cast<size_t>(result));
     } else if (!AwaitRetry(result, POLLOUT)) {
       return false;
     }
@@ -244,7 +233,7 @@ bool NodeConnection::Receive() {
     if (result > 0) {
       const std::string_view bytes(buffer, static_cast<size_t>(result));
       if (first_bytes_.empty()) first_bytes_ = bytes.substr(0, kBytesShown);
-      parser_.Feed(bytes);
+      session_.Feed(bytes);
       return true;
     }
     if (!AwaitRetry(result, POLLIN)) return false;
@@ -268,19 +257,20 @@ bool NodeConnection::Call(const std::vector<RespCommand>& commands,
                           std::vector<resp::Reply>* replies) {
   deadline_ = Clock::now() + timeout_;
   replies->clear();
-  bool good = Send(EncodeCommands(commands));
-  while (good && replies->size() < commands.size()) {
-    resp::Reply reply;
-    const resp::ReplyParser::Result result = parser_.Next(&reply);
-    if (result == resp::ReplyParser::Result::kReply) {
-      replies->push_back(std::move(reply));
+  for (const RespCommand& command : commands) {
+    session_.Send(command, [replies](const resp::Reply* reply) { replies->push_back(*reply); });
+  }
+  bool good = Flush();
+  while (good && session_.unanswered() > 0) {
+    if (session_.DispatchReply()) {
       has_replied_ = true;
-    } else if (result == resp::ReplyParser::Result::kError) {
-      good = SetError("its reply is not valid RESP: " + parser_.error());
-    } else {
+    } else if (session_.error().empty()) {
       good = Receive();
+    } else {
+      good = SetError("its reply is not valid RESP: " + session_.error());
     }
   }
+  session_.DropUnanswered();
   if (good || has_replied_) return good;
   if (!first_bytes_.empty()) {
     failure_ =

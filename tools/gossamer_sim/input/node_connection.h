@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "core/resp/reply_parser.h"
+#include "core/resp/client_session.h"
 #include "sim/scenario/generate/node_report.h"
 #include "tools/gossamer_sim/cli/cluster_arguments.h"
 
@@ -66,7 +66,7 @@ class NodeConnection {
 
   bool Connect(const NodeEndpoint& endpoint);
   bool Handshake(const std::string& name, const TlsContext& tls);
-  bool Send(const std::string& bytes);
+  bool Flush();
   bool Receive();
   // Waits until the socket is ready to repeat a read, write or handshake that returned `result`.
   // `events` are those that a socket without TLS waits for.
@@ -80,7 +80,7 @@ class NodeConnection {
   Clock::time_point deadline_;
   int socket_ = -1;
   ssl_st* ssl_ = nullptr;
-  resp::ReplyParser parser_;
+  resp::ClientSession session_;
   std::string first_bytes_;
   bool has_replied_ = false;
   std::string error_;
