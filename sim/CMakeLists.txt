@@ -6,7 +6,6 @@ gossamer_subdirectories(
   scenario
   node
   clients
-  check/history
   model
   check
   measure
@@ -34,5 +33,5 @@ gossamer_umbrella(sim
   sim_fuzz)
 
 # Names of libraries in earlier releases.
-gossamer_umbrella(sim_workload sim_model)
-gossamer_umbrella(sim_traffic sim_model)
+gossamer_layer(sim_workload DEPS gossamer::sim_model)
+gossamer_layer(sim_traffic DEPS gossamer::sim_model)

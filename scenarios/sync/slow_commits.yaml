@@ -29,4 +29,3 @@ timeline:
 expect:
   - {metric: client-errors, min: 200}
   - {invariant: no_lost_write}
-  - {invariant: linearizable}

@@ -1,5 +1,8 @@
+add_subdirectory(history)
+
 gossamer_layer(sim_check
   SOURCES
+    common/checker.cc
     common/cluster_probe.cc
     common/disturbance.cc
     common/failover_obstacle.cc

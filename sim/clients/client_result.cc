@@ -11,9 +11,15 @@ void HistoryVerdict::Report(Instant at, uint32_t node, std::string text) {
   if (violations.size() > ClientResult::kNamed) violations.pop_back();
 }
 
+void HistoryVerdict::Count(std::string_view exemption) {
+  ++(exemption.empty() ? judged : excused);
+  if (!exemption.empty()) ++exemptions[std::string(exemption)];
+}
+
 void HistoryVerdict::Add(const HistoryVerdict& other) {
   judged += other.judged;
   excused += other.excused;
+  for (const auto& [reason, count] : other.exemptions) exemptions[reason] += count;
   for (const Violation& one : other.violations) Report(one.at, one.node, one.text);
 }
 

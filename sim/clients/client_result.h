@@ -5,6 +5,8 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -84,6 +86,9 @@ inline constexpr std::array<std::string_view, kHistoryRules> kHistoryRuleNames =
     "linearizable",  "exclusive_writes", "confirmed_writes", "replica_data",
     "restored_data", "sync_status",      "complete_scan",    "bounded_memory"};
 
+// The numbers of cases that are exempt from an invariant, by reason.
+using Exemptions = std::map<std::string, uint64_t, std::less<>>;
+
 struct HistoryVerdict {
   struct Violation {
     Instant at;
@@ -94,10 +99,13 @@ struct HistoryVerdict {
   // These two keep the earliest violations, by time.
   void Report(Instant at, uint32_t node, std::string text);
   void Add(const HistoryVerdict& other);
+  // Counts a case as exempt for that reason, or as judged if it is empty.
+  void Count(std::string_view exemption);
 
   uint64_t judged = 0;                // cases to which the rule was applied
   uint64_t excused = 0;               // cases for which nothing is promised
   std::vector<Violation> violations;  // the first ClientResult::kNamed
+  Exemptions exemptions = {};         // they add up to `excused`
 };
 
 // What the mixed clients did, and what the checks of their history have found.
@@ -174,6 +182,8 @@ struct ClientResult {
 
   // With sync-replication, or if the scenario expects no_lost_write by name.
   std::optional<DurabilityResult> durability;
+  // Its cases are acknowledged writes. Its violations are in `broken_promises`.
+  HistoryVerdict kept_writes = {};
 
   uint64_t failed() const {
     uint64_t all = 0;

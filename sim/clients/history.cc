@@ -6,7 +6,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "core/base/utf8.h"
 #include "sim/clients/values.h"
 
 namespace gossamer::sim::traffic {
@@ -41,10 +40,6 @@ std::optional<uint32_t> History::ConnectionNamed(std::string_view name) const {
 
 Operation* History::Next(uint32_t connection) const {
   return not_run_[connection].empty() ? nullptr : not_run_[connection].front();
-}
-
-void Verdicts::Report(HistoryRule rule, Instant at, uint32_t node, std::string_view text) {
-  of(rule).Report(at, node, EscapeBytes(text));
 }
 
 resp::Reply ParseReply(std::string_view bytes) {

@@ -1,9 +1,8 @@
 // The History holds every command that a mixed client has sent, with its reply and with where and
-// when it ran. Verdicts collects what the checks make of it. Thread safety: none.
+// when it ran. Thread safety: none.
 #ifndef GOSSAMER_SIM_CLIENTS_HISTORY_H_
 #define GOSSAMER_SIM_CLIENTS_HISTORY_H_
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -14,7 +13,6 @@
 
 #include "core/base/time.h"
 #include "core/resp/reply_parser.h"
-#include "sim/clients/client_result.h"
 
 namespace gossamer::sim::traffic {
 
@@ -63,24 +61,6 @@ class History {
  private:
   std::deque<Operation> operations_;
   std::deque<std::deque<Operation*>> not_run_;  // by connection
-};
-
-class Verdicts {
- public:
-  // Counts a case, and returns `holds`.
-  bool Judge(HistoryRule rule, bool holds) {
-    ++of(rule).judged;
-    return holds;
-  }
-  void Excuse(HistoryRule rule) { ++of(rule).excused; }
-  // `text` may quote binary values; they are escaped.
-  void Report(HistoryRule rule, Instant at, uint32_t node, std::string_view text);
-  const std::array<HistoryVerdict, kHistoryRules>& all() const { return all_; }
-
- private:
-  HistoryVerdict& of(HistoryRule rule) { return all_[static_cast<size_t>(rule)]; }
-
-  std::array<HistoryVerdict, kHistoryRules> all_;
 };
 
 // Returns the first reply in `bytes`; a null reply if there is none.

@@ -16,7 +16,7 @@ PermittedLosses::PermittedLosses(size_t nodes, WriteHistory* history, VersionOf 
       moved_at_(kSlots, Instant{kLongAgo}) {}
 
 void PermittedLosses::ExcuseMissing(const SlotSet& slots, const std::vector<uint32_t>& copies,
-                                    Instant from) {
+                                    Instant from, const char* reason) {
   std::vector<bool> present(history_.size());
   present[0] = true;
   for (uint32_t version = 1; version < history_.size(); ++version) {
@@ -29,14 +29,14 @@ void PermittedLosses::ExcuseMissing(const SlotSet& slots, const std::vector<uint
         present[v] = true;
       }
     }
-    if (!present[version]) history_.Excuse(version);
+    if (!present[version]) history_.Excuse(version, reason);
   }
 }
 
 void PermittedLosses::NoteWrite(uint32_t version, Slot slot) {
   const uint32_t node = history_.at(version).node;
   history_.SetSlot(version, slot);
-  if (replaced_[node].test(slot)) return history_.Excuse(version);
+  if (replaced_[node].test(slot)) return history_.Excuse(version, "run by a replaced primary");
   holders_[slot] = node;
 }
 
@@ -64,7 +64,8 @@ void PermittedLosses::NoteDemotion(uint32_t node, uint32_t primary, bool forgot)
   if (claim.slots.empty()) return;
   const bool known = primary < replaced_.size();
   const bool outbid = known && StillOwned(primary, claim.slots).empty();
-  if (forgot || (outbid && claim.forced)) ExcuseMissing(claim.slots, {}, claim.since);
+  if (forgot || (outbid && claim.forced))
+    ExcuseMissing(claim.slots, {}, claim.since, "promotion undone");
   if (known) replaced_[primary] -= claim.slots;
 }
 

@@ -28,7 +28,8 @@ class PermittedLosses {
 
   // Excuses the writes to `slots` that none of the nodes `copies` has. Those that their shard got
   // before `from` are not excused, as the copies claim to have them.
-  void ExcuseMissing(const SlotSet& slots, const std::vector<uint32_t>& copies, Instant from);
+  void ExcuseMissing(const SlotSet& slots, const std::vector<uint32_t>& copies, Instant from,
+                     const char* reason = WriteHistory::kMissingFromCopy);
 
   // REQUIRES: the history has the write as run.
   void NoteWrite(uint32_t version, Slot slot);

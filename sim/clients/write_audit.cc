@@ -11,6 +11,11 @@
 #include "sim/clients/operator_client.h"
 
 namespace gossamer::sim {
+namespace {
+
+constexpr char kInterruptedMove[] = "slot migration interrupted";
+
+}  // namespace
 
 // What the audit knows of one process. It sees each change of a key before the new value is in
 // place, so it looks that up at the next change, or when the commands of the turn have run.
@@ -109,14 +114,14 @@ void WriteAudit::NoteRun(uint32_t node, uint32_t version, uint32_t before) {
   permitted_.NoteWrite(version, slot);
   // The stream of a replaced primary does not show that a copy has its successor's earlier writes.
   const bool replaced = history_.at(version).excused;
-  if (spoiled_.test(slot)) history_.Excuse(version);
+  if (spoiled_.test(slot)) history_.Excuse(version, kInterruptedMove);
   if (replaced || !p.data.log.active()) return;
   marks_[p.data.log.id()].push_back({p.data.log.end(), now()});
 }
 
 void WriteAudit::NoteDeletion(uint32_t version) {
   for (; version != 0 && version < history_.size(); version = history_.at(version).before) {
-    history_.Excuse(version);
+    history_.Excuse(version, WriteHistory::kDeleted);
     history_.NoteDeleted(version, now());
   }
 }
@@ -133,12 +138,9 @@ SlotSet WriteAudit::ReleasedSlots(uint32_t node) const {
   return record && record->release ? record->release->slots : SlotSet();
 }
 
-void WriteAudit::AfterCommand(uint32_t node, const Session& session, const Request& request,
-                              const Command* command, std::string_view reply) {
+void WriteAudit::AfterCommand(uint32_t node, const Session& session, const Request& /*request*/,
+                              const Command* /*command*/, std::string_view /*reply*/) {
   if (session.name != kOperatorName) return;
-  if (command != nullptr && !reply.starts_with('-')) {
-    accepted_commands_.push_back({now(), node, {request.words.begin(), request.words.end()}});
-  }
   for (uint32_t key = 0; key < before_operator_.size(); ++key) {
     if (VersionOf(node, key) != before_operator_[key]) NoteDeletion(before_operator_[key]);
   }
@@ -334,7 +336,7 @@ void WriteAudit::ExcuseDropped(uint32_t node, const SlotSet& slots) {
 void WriteAudit::SpoilMoves() {
   if (moving_.empty()) return;
   spoiled_ |= moving_;
-  permitted_.ExcuseMissing(moving_, {}, {kLongAgo});
+  permitted_.ExcuseMissing(moving_, {}, {kLongAgo}, kInterruptedMove);
 }
 
 void WriteAudit::NoteImports(uint32_t node) {

@@ -21,7 +21,6 @@
 #include "sim/clients/write_history.h"
 #include "sim/node/machines.h"
 #include "sim/node/node_observer.h"
-#include "sim/scenario/expect/durable_promise.h"
 
 namespace gossamer::sim {
 
@@ -48,7 +47,6 @@ class WriteAudit final : public NodeObserver {
   uint32_t VersionOf(uint32_t node, uint32_t key) const;
   uint32_t VersionOf(const Entry& entry) const;
   const std::vector<DataLoss>& losses() const { return losses_; }
-  const std::vector<AcceptedCommand>& accepted_commands() const { return accepted_commands_; }
   uint32_t GroupOf(uint32_t node) const;
   // Nodes that could not start from their own files, with the error.
   const std::vector<std::pair<uint32_t, std::string>>& unreadable() const { return unreadable_; }
@@ -107,7 +105,6 @@ class WriteAudit final : public NodeObserver {
   SlotSet released_before_operator_;
   SlotSet moving_;
   SlotSet spoiled_;  // among them
-  std::vector<AcceptedCommand> accepted_commands_;
   std::vector<DataLoss> losses_;
   std::vector<uint32_t> groups_;
   std::vector<std::pair<uint32_t, std::string>> unreadable_;

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 #include "core/base/time.h"
@@ -19,6 +20,9 @@ namespace gossamer::sim {
 
 class WriteHistory {
  public:
+  static constexpr char kMissingFromCopy[] = "missing from the surviving copy";
+  static constexpr char kDeleted[] = "deleted by an eviction or an operator";
+
   struct Write {
     uint32_t key = 0;
     uint32_t before = 0;  // the version that it was written over; 0: none
@@ -29,6 +33,7 @@ class WriteHistory {
     Slot slot = 0;
     bool excused = false;         // it may be lost with asynchronous replication
     Instant deleted_at = kNever;  // by an eviction or an operator
+    const char* exemption = "";   // why it is excused
   };
   // A request that went to a primary.
   struct Request {
@@ -49,7 +54,10 @@ class WriteHistory {
   // Notes that a node ran it over the value that was there.
   void Run(uint32_t version, uint32_t before, uint32_t node, Instant at);
   void SetSlot(uint32_t version, Slot slot) { writes_[version].slot = slot; }
-  void Excuse(uint32_t version) { writes_[version].excused = true; }
+  // `reason` is a literal. The first one stays.
+  void Excuse(uint32_t version, const char* reason = kMissingFromCopy) {
+    if (!std::exchange(writes_[version].excused, true)) writes_[version].exemption = reason;
+  }
   void NoteDeleted(uint32_t version, Instant at) {
     writes_[version].deleted_at = std::min(writes_[version].deleted_at, at);
   }

@@ -67,6 +67,18 @@ void AllowForScaling(const std::vector<TimelineStep>& steps, RunFacts* facts) {
   }
 }
 
+std::vector<InvariantCases> CasesOf(const Checkers& checkers) {
+  std::vector<InvariantCases> all;
+  for (const auto& checker : checkers.all) {
+    const CaseCounts& cases = checker->cases();
+    // Only the checkers of safety are required to count their cases.
+    const bool uncounted = cases.judged == checker->violation_count() && cases.exemptions.empty();
+    if (uncounted && checker->kind() != Checker::Kind::kSafety) continue;
+    all.push_back({std::string(checker->name()), cases, checker->violation_count()});
+  }
+  return all;
+}
+
 // An expectation fails at an early end only if the rest of the run could not have changed that.
 void ReopenEarlyFailures(const Scenario& whole, RunFacts facts,
                          std::vector<ExpectationResult>* results) {
@@ -276,6 +288,12 @@ RunFacts RunRecorder::Facts(const RunReport& report) const {
           {std::string(checker->name()), SinceStart(breach.at), breach.text});
     }
   }
+  for (const InvariantCases& invariant : report.invariants) {
+    if (invariant.verdict() != Verdict::kInconclusive) continue;
+    const std::string exempt = ExemptionsText(invariant.cases.exemptions);
+    facts.unjudged[invariant.name] =
+        "no case was judged" + (exempt.empty() ? "" : "; exempt: " + exempt);
+  }
   return facts;
 }
 
@@ -319,6 +337,7 @@ RunReport RunRecorder::Finish(const Scenario& scenario, const RunOptions& option
   report.load = load_.history();
   report.views = views_.history();
   report.history = history_.history();
+  report.invariants = CasesOf(checkers_);
   const RunFacts facts = Facts(report);
   report.expectations = Evaluate(report.scenario, facts);
   if (settled) ReopenEarlyFailures(scenario, facts, &report.expectations);

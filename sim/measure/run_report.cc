@@ -112,6 +112,11 @@ std::vector<std::string> OpenEnds(const RunReport& report) {
 
 }  // namespace
 
+Verdict InvariantCases::verdict() const {
+  if (violations > 0) return Verdict::kFail;
+  return cases.judged > 0 ? Verdict::kPass : Verdict::kInconclusive;
+}
+
 RunCheck CheckRun(bool complete, const RunReport& report) {
   RunCheck check;
   std::vector<std::string> open;
@@ -241,6 +246,14 @@ std::string CpuText(const CpuSpec& cpu) {
 std::string RulesText(const RunReport& report) {
   std::string text = report.rules;
   for (const Bug bug : report.bugs) absl::StrAppend(&text, "+", ToAbsl(InfoOf(bug).name));
+  return text;
+}
+
+std::string ExemptionsText(const Exemptions& exemptions) {
+  std::string text;
+  for (const auto& [reason, count] : exemptions) {
+    absl::StrAppend(&text, text.empty() ? "" : ", ", CountText(count), " (", reason, ")");
+  }
   return text;
 }
 

@@ -29,6 +29,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/common/checker.h"
 #include "sim/measure/cluster_history.h"
 #include "sim/measure/failover_timeline.h"
 #include "sim/measure/load_sampler.h"
@@ -60,6 +61,16 @@ struct TimelineStep {
   std::vector<NodeIndex> nodes;
   std::vector<std::string> refusals;  // what could not be done: "node 3: ERR ..."
   std::optional<Progress> progress = std::nullopt;
+};
+
+// What a checker has looked at in a run.
+struct InvariantCases {
+  // An invariant that judged nothing is inconclusive.
+  Verdict verdict() const;
+
+  std::string name;
+  CaseCounts cases;
+  uint64_t violations = 0;
 };
 
 struct RunReport {
@@ -116,6 +127,7 @@ struct RunReport {
   std::vector<Instant> disturbances;
 
   ClusterHistory history;
+  std::vector<InvariantCases> invariants = {};  // in the order of `list invariants`
 
   uint64_t virtual_us() const { return static_cast<uint64_t>(result.ended_at.us); }
 };
@@ -151,6 +163,8 @@ std::string CpuText(const CpuSpec& cpu);
 // Returns "valkey-8.0", with what was planted: "valkey-8.0+R-7395+V-762".
 std::string RulesText(const RunReport& report);
 
+// Returns "3 (CLUSTER RESET), 1 (corrupted message)".
+std::string ExemptionsText(const Exemptions& exemptions);
 // Returns "10 of 20 voting primaries are left, 11 are needed", for a FAIL or a vote. It is empty
 // while there is a quorum.
 std::string QuorumText(const IncidentTimes& incident);

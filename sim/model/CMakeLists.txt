@@ -63,8 +63,8 @@ gossamer_layer(sim_model
     timeline/trigger_watch.cc
     timeline/trigger_watch.h
     checksum.cc
-    mixed_traffic.cc
-    mixed_traffic.h
+    hazard_recorder.cc
+    hazard_recorder.h
     workload.cc
     world.cc
   HEADERS

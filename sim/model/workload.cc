@@ -6,9 +6,11 @@
 
 #include "core/base/hash.h"
 #include "core/slots/key_slot.h"
+#include "sim/check/history/history_checks.h"
 #include "sim/check/history/shard_prospects.h"
 #include "sim/check/history/write_checks.h"
 #include "sim/check/history/write_stalls.h"
+#include "sim/clients/mixed_clients.h"
 #include "sim/clients/write_audit.h"
 #include "sim/scenario/expect/durable_promise.h"
 
@@ -45,10 +47,35 @@ Workload::Workload(const WorkloadSpec& spec, Duration lag, uint64_t seed,
   });
 }
 
+Workload::~Workload() = default;
+
 void Workload::CheckDurability(const Scenario& scenario) {
-  if (!DurablePromiseOf(scenario, {})) return;
+  if (!PromisesDurability(scenario)) return;
   durable_ = &scenario;
   history_.KeepRequests();
+}
+
+void Workload::AddMixedClients(const Scenario& scenario, uint64_t seed, Trace* trace) {
+  const WorkloadSpec& spec = *scenario.workload;
+  if (!spec.mixed) return;
+  mixed_history_ = std::make_unique<traffic::History>();
+  mixed_checks_ = std::make_unique<traffic::HistoryChecks>(static_cast<uint32_t>(spec.mixed->tags),
+                                                           UsesSyncReplication(scenario),
+                                                           &data_.machines(), mixed_history_.get());
+  data_.machines().Observe(mixed_checks_.get());
+  traffic::MixedClients::Listener listener;
+  listener.on_reply = [this, trace](const traffic::Operation& operation) {
+    if (trace->enabled()) {
+      trace->Record(TraceTag::kAnswer, data_.machines().scheduler().now(), operation.node,
+                    HashText(traffic::ReplyText(*operation.reply)));
+    }
+    mixed_checks_->OnReply(operation);
+  };
+  listener.on_protocol_error = [this](uint32_t node, const std::string& error) {
+    mixed_checks_->OnProtocolError(node, error);
+  };
+  mixed_clients_ = std::make_unique<traffic::MixedClients>(spec, seed, &data_, mixed_history_.get(),
+                                                           std::move(listener));
 }
 
 void Workload::Handle(const TimedEvent& event) {
@@ -109,35 +136,6 @@ std::vector<uint32_t> Workload::MarkSurvivors() {
   return by_key;
 }
 
-void Workload::FindLosses(const std::vector<uint32_t>& owners, ClientResult* result) {
-  for (uint32_t version = 1; version < history_.size(); ++version) {
-    const WriteHistory::Write& write = history_.at(version);
-    if (write.acknowledged_at == kNever) continue;
-    ++result->acknowledged;
-    if (history_.survived(version)) {
-      if (owners[write.key] == kNoServer) ++result->out_of_reach;
-      continue;
-    }
-    if (result->lost++ == 0) result->first_lost = result->last_lost = write.acknowledged_at;
-    result->first_lost = std::min(result->first_lost, write.acknowledged_at);
-    result->last_lost = std::max(result->last_lost, write.acknowledged_at);
-    const LostWrite lost = {KeyText(write.key), write.node, write.acknowledged_at};
-    if (result->lost_writes.size() < ClientResult::kNamed) result->lost_writes.push_back(lost);
-    // Only a cluster that continues with a copy has promised anything about it.
-    const bool promised = owners[write.key] != kNoServer && !write.excused;
-    if (!promised || result->broken_promises.size() == ClientResult::kNamed) continue;
-    result->broken_promises.push_back({write.node, "the write to " + lost.key + " at " +
-                                                       std::to_string(write.run_at.us / 1000) +
-                                                       " ms is lost, although a copy existed"});
-  }
-  // A read that misses a lost write tells of the loss, not of a replica that is behind.
-  for (const Clients::StaleRead& read : clients_.stale_reads()) {
-    if (!history_.survived(read.missed)) continue;
-    ++result->stale_reads;
-    result->stalest = std::max(result->stalest, read.age);
-  }
-}
-
 std::vector<WriteStall> Workload::FindStalls() {
   std::vector<KeyHolder> holders;
   for (uint32_t key = 0; key < history_.keys(); ++key) {
@@ -155,18 +153,26 @@ std::vector<WriteStall> Workload::FindStalls() {
   return stalls;
 }
 
-ClientResult Workload::Finish() {
+ClientResult Workload::Finish() { return Finish(HazardLog()); }
+
+ClientResult Workload::Finish(const HazardLog& hazards) {
+  const LossPolicy policy(&hazards, /*strict=*/durable_ != nullptr);
   ClientResult result = clients_.Finish();
-  const std::vector<uint32_t> owners = MarkSurvivors();
-  FindLosses(owners, &result);
-  if (durable_ != nullptr) {
-    result.durability = JudgeDurability(
-        history_, owners, *DurablePromiseOf(*durable_, data_.audit().accepted_commands()),
-        data_.machines().scheduler().now());
-    if (UsesSyncReplication(*durable_)) result.durability->stalls = FindStalls();
+  JudgeWrites(history_, MarkSurvivors(), policy, data_.machines().scheduler().now(), &result);
+  // A read that misses a lost write tells of the loss, not of a replica that is behind.
+  for (const Clients::StaleRead& read : clients_.stale_reads()) {
+    if (!history_.survived(read.missed)) continue;
+    ++result.stale_reads;
+    result.stalest = std::max(result.stalest, read.age);
   }
+  if (policy.strict() && UsesSyncReplication(*durable_)) result.durability->stalls = FindStalls();
   for (const auto& [node, error] : data_.audit().unreadable()) {
     result.broken_promises.push_back({node, "cannot start from its own files: " + error});
+  }
+  if (mixed_checks_ != nullptr) result.mixed = mixed_checks_->Finish(policy);
+  if (result.mixed && result.durability) {
+    result.durability->no_lost_write.Add(result.mixed->no_lost_write);
+    result.durability->linearizable.Add(result.mixed->of(HistoryRule::kLinearizable));
   }
   return result;
 }

@@ -4,6 +4,7 @@
 #define GOSSAMER_SIM_MODEL_WORKLOAD_H_
 
 #include <cstdint>
+#include <memory>
 #include <vector>
 
 #include "core/base/time.h"
@@ -18,11 +19,20 @@
 
 namespace gossamer::sim {
 
+class HazardLog;
+
+namespace traffic {
+class History;
+class HistoryChecks;
+class MixedClients;
+}  // namespace traffic
+
 class Workload {
  public:
   // All outlive it. `beside`: see Clients.
   Workload(const WorkloadSpec& spec, Duration lag, uint64_t seed, std::vector<uint32_t> beside,
            const Servers* servers, EventQueue* queue, Trace* trace);
+  ~Workload();
 
   DataNodes& data() { return data_; }
   const DataNodes& data() const { return data_; }
@@ -30,9 +40,14 @@ class Workload {
   // Has Finish judge the guarantees of synchronous replication, if the scenario promises or expects
   // them. To be called before the first event. `scenario` outlives it.
   void CheckDurability(const Scenario& scenario);
+  // Adds the clients of `workload.mixed`, if the scenario has them, and the checks of their
+  // history. To be called before the first node starts. The arguments outlive it.
+  void AddMixedClients(const Scenario& scenario, uint64_t seed, Trace* trace);
   void Handle(const TimedEvent& event);
   // Returns what clients saw, and which of their writes are left now.
   ClientResult Finish();
+  // The same with the exemptions that follow from `hazards`.
+  ClientResult Finish(const HazardLog& hazards);
 
  private:
   // Returns the node that serves the slot by its own view, or kNoServer.
@@ -41,14 +56,18 @@ class Workload {
   uint32_t ServedVersion(uint32_t owner, Slot slot, uint32_t key);
   // Marks the writes that still exist. Returns, by key, the node that serves it, or kNoServer.
   std::vector<uint32_t> MarkSurvivors();
-  void FindLosses(const std::vector<uint32_t>& owners, ClientResult* result);
   std::vector<WriteStall> FindStalls();
 
   const Servers& servers_;
   const Scenario* durable_ = nullptr;  // see CheckDurability
   WriteHistory history_;
+  // The mixed parts are null without such clients. The checks observe the nodes, so they outlive
+  // them.
+  std::unique_ptr<traffic::History> mixed_history_;
+  std::unique_ptr<traffic::HistoryChecks> mixed_checks_;
   DataNodes data_;
   Clients clients_;
+  std::unique_ptr<traffic::MixedClients> mixed_clients_;
 };
 
 }  // namespace gossamer::sim

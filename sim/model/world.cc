@@ -10,12 +10,12 @@
 #include "sim/model/checksum.h"
 #include "sim/model/common/kinds.h"
 #include "sim/model/cpu/cpu.h"
+#include "sim/model/hazard_recorder.h"
 #include "sim/model/host/data_servers.h"
 #include "sim/model/host/hosts.h"
 #include "sim/model/host/replication.h"
 #include "sim/model/lanes/fetch_ahead.h"
 #include "sim/model/lanes/windows.h"
-#include "sim/model/mixed_traffic.h"
 #include "sim/model/network/network.h"
 #include "sim/model/network/transport.h"
 #include "sim/model/start/operator.h"
@@ -85,6 +85,7 @@ struct World::Impl {
 
   const Scenario& scenario;
   RunOptions options;
+  HazardRecorder hazards;
   std::vector<Observer*> observers;
   std::optional<NodesConf> conf;
   std::vector<NodeInfo> nodes;
@@ -103,8 +104,6 @@ struct World::Impl {
   StateChecksum checksum;
   std::vector<uint64_t> sums;            // scratch of AddChecksum, by node
   std::unique_ptr<DataServers> servers;  // null without a workload, as is `workload`
-  // It observes the nodes of the workload, so it outlives that. Null without mixed clients.
-  std::unique_ptr<MixedTraffic> traffic;
   std::unique_ptr<Workload> workload;
   std::unique_ptr<Windows> windows;  // null on one thread
   uint64_t rounds = 0;
@@ -147,6 +146,8 @@ World::Impl::Impl(const Scenario& the_scenario, const RunOptions& the_options,
   if (MayEmptyShards(scenario)) replication.AssumeKeys();
   StartHosts(scenario, options.seed, conf, &network, &replication, &hosts, &nodes);
   observers.swap(waiting);
+  // Checkers read its log, so it hears of everything first.
+  observers.insert(observers.begin(), &hazards);
   tables.pool.names().Settle();
   conf.reset();
   if (scenario.workload) BeginWorkload();
@@ -162,7 +163,6 @@ World::Impl::Impl(const Scenario& the_scenario, const RunOptions& the_options,
 }
 
 World::Impl::~Impl() {
-  if (traffic != nullptr) traffic->Disconnect();
   // Messages in flight hold references into the pool.
   TimedEvent event;
   while (queue.Pop(&event)) {
@@ -191,9 +191,7 @@ void World::Impl::BeginWorkload() {
   workload = std::make_unique<Workload>(spec, scenario.replication.lag, options.seed,
                                         std::move(beside), servers.get(), &queue, &trace);
   workload->CheckDurability(scenario);
-  if (spec.mixed) {
-    traffic = std::make_unique<MixedTraffic>(scenario, options.seed, &workload->data(), &trace);
-  }
+  workload->AddMixedClients(scenario, options.seed, &trace);
   hosts.Connect(&workload->data());
 }
 
@@ -338,9 +336,7 @@ RunResult World::Run() {
     w.result.final_nodes.push_back(FinalStateOf(i, &w.hosts));
   }
   if (w.workload) {
-    ClientResult clients = w.workload->Finish();
-    if (w.traffic) w.traffic->Finish(&clients);
-    w.result.clients = std::make_shared<const ClientResult>(std::move(clients));
+    w.result.clients = std::make_shared<const ClientResult>(w.workload->Finish(hazards()));
     for (Observer* o : w.observers) o->OnClients(w.queue.now(), *w.result.clients);
   }
   for (Observer* o : w.observers) o->OnEnd(w.queue.now());
@@ -411,6 +407,13 @@ const DataVerdict* World::data_verdict(DataRule rule) const {
   if (impl_->workload == nullptr) return nullptr;
   return &impl_->workload->data().machines().checks().verdict(rule);
 }
+
+bool World::HasOtherRules(NodeIndex node) const {
+  const std::string_view rules = impl_->hosts.host(node.value).rules.name;
+  return rules != "gossamer" && rules != options().rules.value_or(scenario().rules);
+}
+
+const HazardLog& World::hazards() const { return impl_->hazards.log(); }
 
 const Workload* World::workload() const { return impl_->workload.get(); }
 

@@ -31,6 +31,7 @@
 
 namespace gossamer::sim {
 
+class HazardLog;
 class Workload;
 
 class World {
@@ -83,6 +84,10 @@ class World {
   std::bitset<kRarePaths> rare_paths() const;
   // Returns what the checks of the data nodes have found so far, or null without a workload.
   const DataVerdict* data_verdict(DataRule rule) const;
+  // Says whether the node follows a release of Valkey or Redis that is not the run's `rules`.
+  bool HasOtherRules(NodeIndex node) const;
+  // Returns the events so far that suspend guarantees. The header is not installed.
+  const HazardLog& hazards() const;
 
  private:
   struct Impl;

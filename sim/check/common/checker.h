@@ -3,6 +3,9 @@
 // Each checker has a file of its own, whose header states the rule and what it follows from. A
 // checker changes nothing and keeps what it needs from the events. It never aborts: what it finds
 // is a violation with time, node and text.
+//
+// It also counts each case that it meets, as judged or as exempt. SOURCE: sim/README.md,
+// "Exemptions". Thread safety: none.
 #ifndef GOSSAMER_SIM_CHECK_COMMON_CHECKER_H_
 #define GOSSAMER_SIM_CHECK_COMMON_CHECKER_H_
 
@@ -26,6 +29,14 @@ struct Breach {
   std::string text;
 };
 
+// How often an invariant was checked, and how often it did not apply.
+struct CaseCounts {
+  uint64_t exempt() const;
+
+  uint64_t judged = 0;  // with or without a violation
+  Exemptions exemptions;
+};
+
 class Checker : public Observer {
  public:
   // A rule of safety is never broken, whatever fails. One of liveness is true after all faults are
@@ -44,6 +55,7 @@ class Checker : public Observer {
   // These return the first kKept breaches, by time, and the number of all of them.
   const std::vector<Breach>& violations() const { return violations_; }
   uint64_t violation_count() const { return count_; }
+  const CaseCounts& cases() const { return cases_; }
 
   // Takes the cluster to watch. OnStart does it; tests call it with a probe of their own.
   void Attach(std::shared_ptr<const ClusterProbe> probe) {
@@ -57,14 +69,28 @@ class Checker : public Observer {
   // Is the first call after Attach.
   virtual void Begin() {}
   const ClusterProbe& probe() const { return *probe_; }
-  void Report(Instant at, NodeIndex node, std::string text) {
-    if (++count_ <= kKept) violations_.push_back({at, node, std::move(text)});
-  }
+
+  // Each of these four counts one case. The first two judge it: the rule holds, or is violated.
+  void Pass() { ++cases_.judged; }
+  void Report(Instant at, NodeIndex node, std::string text);
+  // `reason` is a short phrase that is the same for all such cases: "corrupted message".
+  void Exempt(std::string_view reason) { ++cases_.exemptions[std::string(reason)]; }
+  // Calls Exempt, or Report if `exemption` is empty.
+  void ReportUnless(std::string_view exemption, Instant at, NodeIndex node, std::string text);
+
+  // Takes back a Pass, so that a case that is watched over time can be counted again.
+  void RetractPass() { --cases_.judged; }
+
+  // Takes the cases and violations of a check on a client history.
+  void Adopt(const HistoryVerdict& verdict);
+  // Returns an exemption if the node is not under test in a mixed cluster, or else an empty string.
+  std::string_view OtherRules(NodeIndex node) const;
 
  private:
   std::shared_ptr<const ClusterProbe> probe_;
   std::vector<Breach> violations_;
   uint64_t count_ = 0;
+  CaseCounts cases_;
 };
 
 }  // namespace gossamer::sim

@@ -3,6 +3,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "core/cluster/cluster_node.h"
+#include "sim/check/history/hazard_log.h"
 #include "sim/model/host/data_size.h"
 #include "sim/model/world.h"
 
@@ -100,6 +101,10 @@ class WorldProbe : public ClusterProbe {
   const DataVerdict* data_verdict(DataRule rule) const override {
     return world_.data_verdict(rule);
   }
+  bool has_other_rules(NodeIndex node) const override {
+    return node != NodeIndex{} && world_.HasOtherRules(node);
+  }
+  const HazardLog& hazards() const override { return world_.hazards(); }
 
  private:
   const World& world_;
@@ -107,6 +112,11 @@ class WorldProbe : public ClusterProbe {
 };
 
 }  // namespace
+
+const HazardLog& ClusterProbe::hazards() const {
+  static const HazardLog kNone;
+  return kNone;
+}
 
 std::unique_ptr<ClusterProbe> ProbeOf(const World& world) {
   return std::make_unique<WorldProbe>(world);

@@ -26,6 +26,7 @@ struct State;
 
 namespace gossamer::sim {
 
+class HazardLog;
 struct NodeInfo;
 struct DataVerdict;
 enum class DataRule : uint8_t;
@@ -103,6 +104,10 @@ class ClusterProbe {
   virtual const Scenario* scenario() const { return nullptr; }
   // See World::data_verdict.
   virtual const DataVerdict* data_verdict(DataRule /*rule*/) const { return nullptr; }
+
+  // These two also apply while no process runs. See World::HasOtherRules and World::hazards.
+  virtual bool has_other_rules(NodeIndex /*node*/) const { return false; }
+  virtual const HazardLog& hazards() const;
 
  private:
   mutable ClusterOptions default_options_;  // for probes that do not override options()

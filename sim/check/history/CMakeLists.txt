@@ -3,13 +3,15 @@ gossamer_layer(sim_history
   SOURCES
     data_tracker.cc data_tracker.h
     disk_history.cc disk_history.h
-    durable_order.cc durable_order.h
     file_checks.cc file_checks.h
+    hazard_log.cc hazard_log.h
     history_checks.cc history_checks.h
     key_order.cc key_order.h
+    loss_policy.h
     serverless_host.h
     shard_prospects.cc shard_prospects.h
     specification.cc specification.h
+    verdicts.h
     write_checks.cc write_checks.h
     write_stalls.cc write_stalls.h
   DEPS gossamer::sim_clients gossamer::sim_node gossamer::sim_scenario gossamer::commands

@@ -17,6 +17,7 @@
 
 #include "sim/check/history/data_tracker.h"
 #include "sim/check/history/disk_history.h"
+#include "sim/check/history/verdicts.h"
 #include "sim/clients/history.h"
 #include "sim/node/machines.h"
 

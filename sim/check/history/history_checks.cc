@@ -262,7 +262,8 @@ void HistoryChecks::Specify(Operation* operation, std::vector<Arguments> command
                       tracker_.latest_time(), IsOpen(*data.routing, SlotOfTag(TagOf(key))),
                       data.routing->allow_reads_when_down});
   }
-  if (IsUnspecified(node, keys, reply)) return verdicts_.Excuse(HistoryRule::kLinearizable);
+  if (IsUnspecified(node, keys, reply))
+    return verdicts_.Exempt(HistoryRule::kLinearizable, "reply depends on the node's state");
   // The node chooses the member, which has to be one.
   const resp::Reply popped = operation->name() == "SPOP" ? ParseReply(reply) : resp::Reply{};
   if (popped.kind == Kind::kBulk) commands = {{"SREM", operation->arguments[1], popped.text}};
@@ -349,7 +350,7 @@ void HistoryChecks::CheckBacklog(uint32_t node) {
   const bool unlimited = feeds && replica_bytes == 0;
   const bool file_behind = data.aof.on && (!data.aof.error.empty() || data.aof.synced == INT64_MIN);
   if (unlimited || file_behind || !data.migrations.under_way().empty())
-    return verdicts_.Excuse(HistoryRule::kBoundedMemory);
+    return verdicts_.Exempt(HistoryRule::kBoundedMemory, "stream has no limit");
   const auto bytes = static_cast<uint64_t>(trimmable_end - data.log.begin());
   const uint64_t limit = std::max(config.backlog_bytes, replica_bytes);
   if (verdicts_.Judge(HistoryRule::kBoundedMemory, bytes <= limit + kSlackBytes)) return;
@@ -405,7 +406,7 @@ void HistoryChecks::JudgeWait(const Operation& operation, const Position& write)
   const int64_t counted = on_disk ? reply.items[1].integer : reply.integer;
   if (counted == 0) return;
   // A node that has been a replica in between may have lost the write with its old data.
-  if (!same_term) return verdicts_.Excuse(HistoryRule::kConfirmedWrites);
+  if (!same_term) return verdicts_.Exempt(HistoryRule::kConfirmedWrites, "primary stepped down");
   tracker_.Confirm(write, &operation);
   const int64_t copies = tracker_.CountCopies(write, on_disk);
   if (verdicts_.Judge(HistoryRule::kConfirmedWrites, copies >= counted)) return;
@@ -426,7 +427,8 @@ void HistoryChecks::JudgeScan(const Operation& operation) {
            "returned " + cursor);
   }
   if (cursor != "0") return;
-  if (scan.replaced) return verdicts_.Excuse(HistoryRule::kCompleteScan);
+  if (scan.replaced)
+    return verdicts_.Exempt(HistoryRule::kCompleteScan, "full sync during the scan");
   for (const uint32_t key : scan.stayed) {
     if (verdicts_.Judge(HistoryRule::kCompleteScan, scan.returned.contains(key))) continue;
     Report(HistoryRule::kCompleteScan, operation, "a scan has missed a key",
@@ -450,14 +452,9 @@ std::vector<FinalValue> HistoryChecks::FinalValues() {
   return all;
 }
 
-MixedResult HistoryChecks::Finish(Instant leases_until,
-                                  const std::optional<DurablePromise>& promise) {
-  order_.Judge(tags_, tracker_.values(), leases_until, &verdicts_, promise.has_value());
+MixedResult HistoryChecks::Finish(const LossPolicy& policy) {
   MixedResult result;
-  if (promise) {
-    result.no_lost_write =
-        JudgeDurableOrder(tags_, order_, FinalValues(), tracker_.values(), *promise, &verdicts_);
-  }
+  result.no_lost_write = order_.Judge(tags_, tracker_.values(), FinalValues(), policy, &verdicts_);
   result.verdicts = verdicts_.all();
   for (const Operation& operation : history_.operations()) {
     ++result.commands;

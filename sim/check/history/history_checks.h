@@ -19,14 +19,13 @@
 #include <vector>
 
 #include "sim/check/history/data_tracker.h"
-#include "sim/check/history/durable_order.h"
 #include "sim/check/history/file_checks.h"
 #include "sim/check/history/key_order.h"
+#include "sim/check/history/loss_policy.h"
 #include "sim/check/history/specification.h"
 #include "sim/clients/history.h"
 #include "sim/node/machines.h"
 #include "sim/node/node_observer.h"
-#include "sim/scenario/expect/durable_promise.h"
 
 namespace gossamer::sim::traffic {
 
@@ -39,9 +38,8 @@ class HistoryChecks final : public NodeObserver {
   // To be called when a client has got the operation's reply.
   void OnReply(const Operation& operation);
   void OnProtocolError(uint32_t node, const std::string& error);
-  // To be called once, at the end. Leases promise nothing from `leases_until` on. With a
-  // `promise`, failovers and restarts excuse nothing.
-  MixedResult Finish(Instant leases_until, const std::optional<DurablePromise>& promise);
+  // To be called once, at the end.
+  MixedResult Finish(const LossPolicy& policy);
 
   void OnNewDisk(uint32_t node) override { tracker_.disk(node).Erase(); }
   void OnLoaded(uint32_t node, server::DataNode* data) override;

@@ -1,6 +1,10 @@
-// KeyOrder checks that the commands which primaries have answered form one sequence for each key:
-// each finds the value that the one before it left (`linearizable`), and no primary answers for a
-// slot after its successor has (`exclusive_writes`).
+// KeyOrder checks that the commands of the mixed clients form one sequence for each key: each
+// answered command finds the value that the one before it left (`linearizable`), and no primary
+// answers for a slot after its successor has (`exclusive_writes`).
+//
+// Under a strict LossPolicy the sequence also spans failovers, restarts and migrations, and keeps
+// every acknowledged write (`no_lost_write`). A command without a reply may then take effect only
+// if it ran on a possible value, and does so on all of its keys or on none.
 //
 // A term is the time for which one process is a primary; terms count from 1. Everything is added in
 // the order in which it happened, and judged at the end, when it is known which commands were
@@ -9,9 +13,12 @@
 #define GOSSAMER_SIM_CHECK_HISTORY_KEY_ORDER_H_
 
 #include <cstdint>
+#include <span>
 #include <variant>
 #include <vector>
 
+#include "sim/check/history/loss_policy.h"
+#include "sim/check/history/verdicts.h"
 #include "sim/clients/history.h"
 #include "sim/clients/values.h"
 
@@ -49,16 +56,25 @@ struct BrokenMigration {
   uint32_t tag = 0;
 };
 
+// What a primary that owns a key's slot has at the end of the run.
+struct FinalValue {
+  uint32_t key = 0;
+  uint32_t node = 0;
+  uint32_t term = 0;
+  ValueId value = kAbsent;
+  Expiry now;  // as in Access
+  Instant at;
+};
+
 class KeyOrder {
  public:
   using Fact = std::variant<Access, Overwrite, NewTerm, Handover, BrokenMigration>;
 
   void Add(const Fact& fact) { facts_.push_back(fact); }
-  const std::vector<Fact>& facts() const { return facts_; }
-  // Leases promise nothing from `leases_until` on. `leases_only`: the caller judges the values
-  // (durable_order.h).
-  void Judge(uint32_t tags, const Values& values, Instant leases_until, Verdicts* verdicts,
-             bool leases_only = false) const;
+  // Adds the verdicts of `linearizable` and `exclusive_writes` to *verdicts, and returns that of
+  // `no_lost_write`. Only a strict policy uses `at_end`.
+  HistoryVerdict Judge(uint32_t tags, const Values& values, std::span<const FinalValue> at_end,
+                       const LossPolicy& policy, Verdicts* verdicts) const;
 
  private:
   std::vector<Fact> facts_;

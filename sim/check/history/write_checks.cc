@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <utility>
 
@@ -12,11 +13,13 @@
 namespace gossamer::sim {
 namespace {
 
+constexpr std::string_view kNotServed = "shard down at the end";
+
 class DurabilityJudge {
  public:
-  DurabilityJudge(const WriteHistory& history, const DurablePromise& promise)
+  DurabilityJudge(const WriteHistory& history, const LossPolicy& policy)
       : history_(history),
-        promise_(promise),
+        policy_(policy),
         newest_(history.keys()),
         seen_at_(history.size(), kNever),
         missed_at_(history.size(), kNever) {}
@@ -57,9 +60,10 @@ class DurabilityJudge {
     const bool missing = served ? !history_.survived(version) : missed_at_[version] != kNever;
     const Instant at = std::min(missed_at_[version], end);
     // A shard that has lost all copies stays down.
-    const bool excused = missing ? IsExcused(version, at) : !history_.survived(version);
-    ++(excused ? verdict.excused : verdict.judged);
-    if (excused || !missing) return;
+    std::string_view exemption = history_.survived(version) ? "" : kNotServed;
+    if (missing) exemption = ExemptionOf(version, at);
+    verdict.Count(exemption);
+    if (!exemption.empty() || !missing) return;
     const char* const what =
         acknowledged ? "an acknowledged write is lost; " : "a read has seen a write that is lost; ";
     verdict.Report(at, write.node, what + WriteText(version));
@@ -83,9 +87,10 @@ class DurabilityJudge {
     return version == earlier;
   }
 
-  bool IsExcused(uint32_t version, Instant missed_at) const {
-    return history_.at(version).deleted_at <= missed_at ||
-           promise_.Excuses(seen_at_[version], missed_at);
+  std::string_view ExemptionOf(uint32_t version, Instant missed_at) const {
+    const WriteHistory::Write& write = history_.at(version);
+    if (write.deleted_at <= missed_at) return WriteHistory::kDeleted;
+    return policy_.MayLose(write.slot, seen_at_[version], missed_at);
   }
 
   void NoteSeen(const WriteHistory::Request& request) {
@@ -121,24 +126,22 @@ class DurabilityJudge {
   void JudgeRead(const WriteHistory::Request& read) {
     HistoryVerdict& verdict = result_.linearizable;
     const uint32_t found = read.version < history_.size() ? read.version : 0;
-    bool excused = false;
+    std::string_view exemption;
     for (const uint32_t version : newest_[read.key]) {
       if (Includes(found, version)) continue;
-      if (IsExcused(version, read.ended)) {
-        excused = true;
-        continue;
-      }
+      exemption = ExemptionOf(version, read.ended);
+      if (!exemption.empty()) continue;
       ++verdict.judged;
       return verdict.Report(
           read.ended, read.node,
           absl::StrCat("a read is stale; it began at ", MillisAt(read.began), " ms, and node ",
                        read.node, " answered without ", WriteText(version)));
     }
-    ++(excused ? verdict.excused : verdict.judged);
+    verdict.Count(exemption);
   }
 
   const WriteHistory& history_;
-  const DurablePromise& promise_;
+  const LossPolicy& policy_;
   // By key: the versions that clients have seen, without those that are above another one.
   std::vector<std::vector<uint32_t>> newest_;
   std::vector<Instant> seen_at_;          // by version
@@ -163,18 +166,51 @@ void MeasureWrites(const WriteHistory& history, const std::vector<uint32_t>& own
   for (const auto& [owner, at] : last) note_gap(end - at);
 }
 
+// Returns why `kept_writes` allows the loss of the write, or nothing.
+std::string_view WhyNotKept(const WriteHistory::Write& write, uint32_t owner,
+                            const LossPolicy& policy) {
+  if (write.excused) return write.exemption;
+  // Only a cluster that continues with a copy has promised anything about it.
+  return owner == kNoServer ? kNotServed : policy.MayLoseReplicated(write.slot, write.run_at);
+}
+
+void FindLosses(const WriteHistory& history, const std::vector<uint32_t>& owners,
+                const LossPolicy& policy, ClientResult* result) {
+  for (uint32_t version = 1; version < history.size(); ++version) {
+    const WriteHistory::Write& write = history.at(version);
+    if (write.acknowledged_at == kNever) continue;
+    ++result->acknowledged;
+    if (history.survived(version)) {
+      ++result->kept_writes.judged;
+      if (owners[write.key] == kNoServer) ++result->out_of_reach;
+      continue;
+    }
+    if (result->lost++ == 0) result->first_lost = result->last_lost = write.acknowledged_at;
+    result->first_lost = std::min(result->first_lost, write.acknowledged_at);
+    result->last_lost = std::max(result->last_lost, write.acknowledged_at);
+    const LostWrite lost = {KeyText(write.key), write.node, write.acknowledged_at};
+    if (result->lost_writes.size() < ClientResult::kNamed) result->lost_writes.push_back(lost);
+    const std::string_view exemption = WhyNotKept(write, owners[write.key], policy);
+    result->kept_writes.Count(exemption);
+    if (!exemption.empty() || result->broken_promises.size() == ClientResult::kNamed) continue;
+    result->broken_promises.push_back(
+        {write.node, absl::StrCat("the write to ", lost.key, " at ", write.run_at.us / 1000,
+                                  " ms is lost, although a copy existed")});
+  }
+}
+
 }  // namespace
 
-DurabilityResult JudgeDurability(const WriteHistory& history, const std::vector<uint32_t>& owners,
-                                 const DurablePromise& promise, Instant end) {
-  DurabilityJudge judge(history, promise);
+void JudgeWrites(const WriteHistory& history, const std::vector<uint32_t>& owners,
+                 const LossPolicy& policy, Instant end, ClientResult* result) {
+  FindLosses(history, owners, policy, result);
+  if (!policy.strict()) return;
+  DurabilityJudge judge(history, policy);
   judge.Replay();
   for (uint32_t version = 1; version < history.size(); ++version) {
     judge.JudgeWrite(version, owners[history.at(version).key], end);
   }
-  DurabilityResult result = judge.TakeResult();
-  MeasureWrites(history, owners, end, &result);
-  return result;
+  MeasureWrites(history, owners, end, &result->durability.emplace(judge.TakeResult()));
 }
 
 }  // namespace gossamer::sim

@@ -1,5 +1,5 @@
-// JudgeDurability() checks `no_lost_write` and the strict form of `linearizable` on the requests of
-// the plain clients.
+// JudgeWrites() counts the lost writes of the plain clients and checks `kept_writes`. Under a
+// strict LossPolicy it also checks `no_lost_write` and the strict form of `linearizable`.
 //
 // The versions of a key are a tree (write_history.h). Once a client has seen a version, in the
 // reply to its write or to a read, every later request has to find that version or one below it.
@@ -11,16 +11,16 @@
 #include <vector>
 
 #include "core/base/time.h"
+#include "sim/check/history/loss_policy.h"
 #include "sim/clients/client_result.h"
 #include "sim/clients/write_history.h"
-#include "sim/scenario/expect/durable_promise.h"
 
 namespace gossamer::sim {
 
-// `owners` has, by key, the node that serves it at `end`, or kNoServer. REQUIRES: the history has
-// kept its requests, and its survivors are marked.
-DurabilityResult JudgeDurability(const WriteHistory& history, const std::vector<uint32_t>& owners,
-                                 const DurablePromise& promise, Instant end);
+// `owners` has, by key, the node that serves it at `end`, or kNoServer. REQUIRES: the survivors of
+// the history are marked, and under a strict policy it has kept its requests.
+void JudgeWrites(const WriteHistory& history, const std::vector<uint32_t>& owners,
+                 const LossPolicy& policy, Instant end, ClientResult* result);
 
 }  // namespace gossamer::sim
 

@@ -22,11 +22,7 @@ void ClientHistory::OnClients(Instant /*at*/, const ClientResult& clients) {
   // The strict form includes the verdict on the mixed clients.
   const bool strict = clients.durability && rule_ == HistoryRule::kLinearizable;
   if (!strict && !clients.mixed) return;
-  const HistoryVerdict& verdict =
-      strict ? clients.durability->linearizable : clients.mixed->of(rule_);
-  for (const HistoryVerdict::Violation& violation : verdict.violations) {
-    Report(violation.at, NodeIndex{violation.node}, violation.text);
-  }
+  Adopt(strict ? clients.durability->linearizable : clients.mixed->of(rule_));
 }
 
 }  // namespace gossamer::sim

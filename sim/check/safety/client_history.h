@@ -1,6 +1,6 @@
-// ClientHistory reports the violations of one of the invariants that sim/traffic checks on the
-// history of the mixed clients. Only the strict form of `linearizable` also covers the plain ones.
-// SOURCE: sim/README.md, "Checkers of client histories".
+// ClientHistory reports the violations of one of the invariants that sim/check/history checks on
+// the history of the mixed clients. Only the strict form of `linearizable` also covers the plain
+// ones. SOURCE: sim/README.md, "Checkers of client histories".
 #ifndef GOSSAMER_SIM_CHECK_SAFETY_CLIENT_HISTORY_H_
 #define GOSSAMER_SIM_CHECK_SAFETY_CLIENT_HISTORY_H_
 

@@ -17,6 +17,8 @@ void DurableVote::OnVoteSent(Instant at, NodeIndex from, NodeIndex to, const Mes
         at, from,
         absl::StrCat(NodeText(from), " asked ", NodeText(to), " for a vote in epoch ", epoch.value,
                      " while its disk held currentEpoch ", durable.current_epoch.value));
+  } else {
+    Pass();
   }
 }
 

@@ -14,8 +14,9 @@ void EpochOwner::OnEvent(Instant at, NodeIndex node, const Event& event) {
   if (event.type != EventType::kElectionWon && event.type != EventType::kReelected) return;
   const auto [found, added] = owner_.try_emplace(epoch, Win{node, at});
   const Win& first = found->second;
-  if (added || first.node == node) return;
-  if (VotersOf(epoch, node, first.node) > probe().size(node)) return;
+  if (added || first.node == node) return Pass();
+  if (VotersOf(epoch, node, first.node) > probe().size(node))
+    return Exempt("a voter was replaced between the elections");
   Report(at, node,
          absl::StrCat(NodeText(node), " won epoch ", epoch, ", which ", NodeText(first.node),
                       " had won at ", TimeText(first.at)));

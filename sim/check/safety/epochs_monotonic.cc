@@ -4,6 +4,7 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "sim/check/history/hazard_log.h"
 
 namespace gossamer::sim {
 namespace {
@@ -18,21 +19,30 @@ void EpochsMonotonic::Begin() {
   durable_.assign(probe().node_count(), {});
 }
 
+// Valkey and Redis accept any epoch, and their later messages confirm it to all other nodes.
+void EpochsMonotonic::NoteEpoch(NodeIndex node, Epoch epoch) {
+  if (probe().hazards().corrupt_messages() == 0 || !probe().has_other_rules(node)) return;
+  unchecked_ = std::max(unchecked_, epoch);
+}
+
 void EpochsMonotonic::Look(Instant at, NodeIndex node) {
   const PeerTable* peers = probe().peers(node);
   if (peers == nullptr) return;
   const OwnEpochs own = probe().epochs(node);
+  NoteEpoch(node, own.current);
   Floor& floor = floor_[node.value];
   const auto hold = [&](const char* what, Epoch value, Epoch* least) {
     if (value < *least) {
       Report(at, node,
              absl::StrCat(NodeText(node), "'s ", what, " fell from ", least->value, " to ",
                           value.value));
-    }
-    if (least->value > 0 && value.value > least->value && value.value - least->value > kLeap) {
-      Report(at, node,
-             absl::StrCat(NodeText(node), "'s ", what, " jumped from ", least->value, " to ",
-                          value.value));
+    } else if (least->value > 0 && value.value - least->value > kLeap) {
+      const bool spread = value <= unchecked_ || value.value - unchecked_.value <= kLeap;
+      ReportUnless(spread ? "node with other rules accepted a corrupted epoch" : "", at, node,
+                   absl::StrCat(NodeText(node), "'s ", what, " jumped from ", least->value, " to ",
+                                value.value));
+    } else {
+      Pass();
     }
     *least = value;
   };
@@ -50,6 +60,7 @@ void EpochsMonotonic::OnEvent(Instant at, NodeIndex node, const Event& event) {
     case EventType::kElectionStarted:
     case EventType::kPromoted:
     case EventType::kBecameReplica:
+      NoteEpoch(node, event.epoch);
       return Look(at, node);
     default:
       return;

@@ -41,8 +41,11 @@ class EpochsMonotonic : public Checker {
     bool operator==(const Floor&) const = default;
   };
   void Begin() override;
+  void NoteEpoch(NodeIndex node, Epoch epoch);
   void Look(Instant at, NodeIndex node);
 
+  // The highest epoch that a node with other rules has accepted since a corrupted message.
+  Epoch unchecked_;
   std::vector<Floor> floor_;    // by node
   std::vector<Floor> durable_;  // by node: what its disk is known to hold
 };

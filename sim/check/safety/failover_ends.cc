@@ -46,7 +46,10 @@ void FailoverEnds::OnSecond(Instant at) {
     const NodeIndex node{i};
     if (at <= deadline_[i] || !probe().live(node)) continue;
     deadline_[i] = kNever;
-    if (!probe().failing_over(node)) continue;
+    if (!probe().failing_over(node)) {
+      Pass();
+      continue;
+    }
     Report(at, node,
            absl::StrCat(NodeText(node), " is still in a manual failover, ", kTimeToEnd.ms() / 1000,
                         " s after the end of its timeout"));

@@ -36,14 +36,14 @@ void FitReplica::OnEvent(Instant at, NodeIndex node, const Event& event) {
     return;
   }
   // A copy in the in-sync set lacks nothing at any age, and any other was reported above.
-  if (!probe().sync_quorum(node).empty()) return;
+  if (!probe().sync_quorum(node).empty()) return Pass();
   // Who has synced since the last full second is not in the list yet.
   Instant synced = probe().in_sync(node) ? at : in_sync_[node.value];
   if (synced == kNever) synced = ReportedSync(probe(), node);
-  if (options.replica_validity_factor == 0 || synced == kNever) return;
+  if (options.replica_validity_factor == 0 || synced == kNever) return Pass();
   const Duration limit = options.node_timeout * (options.replica_validity_factor + 1) +
                          options.repl_ping_replica_period + kAgeMargin;
-  if (at - synced <= limit) return;
+  if (at - synced <= limit) return Pass();
   if (synced.us < kLongAgo / 2) {
     Report(at, node, NodeText(node) + " starts an election although it has never synced");
     return;

@@ -3,8 +3,20 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "sim/check/history/hazard_log.h"
 
 namespace gossamer::sim {
+
+std::string_view ForgottenStay::ExemptionOf(Instant at, const Removal& removal,
+                                            NodeKey introducer) const {
+  // With Valkey's rules, a forgotten node introduces itself again.
+  for (const NodeIndex node :
+       {removal.node, probe().IndexOf(removal.gone), probe().IndexOf(introducer)}) {
+    if (probe().has_other_rules(node)) return OtherRules(node);
+  }
+  // Gossip spreads the blacklist, so a flipped bit at any node can shorten an entry.
+  return probe().hazards().ForNode({Hazard::kCorruptMessage}, HazardLog::kAnyNode, removal.at, at);
+}
 
 void ForgottenStay::OnEvent(Instant at, NodeIndex node, const Event& event) {
   if (event.type == EventType::kNodeRemoved) {
@@ -21,9 +33,10 @@ void ForgottenStay::OnEvent(Instant at, NodeIndex node, const Event& event) {
   if (event.type != EventType::kNodeAdded || !event.other.valid()) return;
   for (Removal& r : removals_) {
     if (r.node != node || !(r.gone == event.subject) || at >= r.until) continue;
-    Report(at, node,
-           absl::StrCat(NodeText(node), " knows ", NodeText(probe().IndexOf(event.subject)),
-                        " again, which it was told to forget at ", TimeText(r.at)));
+    RetractPass();
+    ReportUnless(ExemptionOf(at, r, event.other), at, node,
+                 absl::StrCat(NodeText(node), " knows ", NodeText(probe().IndexOf(event.subject)),
+                              " again, which it was told to forget at ", TimeText(r.at)));
     r.until = {};
   }
 }
@@ -39,6 +52,7 @@ void ForgottenStay::OnIncident(Instant at, const Incident& incident) {
   for (Removal& r : removals_) {
     // Nodes tell each other in whole seconds how long it lasts.
     if (r.at != at || !told(r)) continue;
+    Pass();
     r.until = at + probe().options(r.node).blacklist_ttl - Seconds(1);
   }
 }

@@ -31,6 +31,8 @@ class ForgottenStay : public Checker {
     Instant until;  // the start of the run unless it was an operator who said so
   };
 
+  std::string_view ExemptionOf(Instant at, const Removal& removal, NodeKey introducer) const;
+
   std::vector<Removal> removals_;
 };
 

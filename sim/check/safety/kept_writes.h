@@ -23,6 +23,7 @@ class KeptWrites : public Checker {
     for (const BrokenPromise& broken : clients.broken_promises) {
       Report(at, NodeIndex{broken.node}, broken.text);
     }
+    Adopt(clients.kept_writes);
   }
 };
 

@@ -24,11 +24,11 @@ void LostWritesBound::OnProcess(Instant at, NodeIndex node, ProcessChange change
 
 void LostWritesBound::OnWritesLost(Instant at, const LostWrites& lost) {
   const Followed& followed = followed_[lost.successor.value];
-  if (followed.primary != lost.from) return;
+  if (followed.primary != lost.from) return Exempt("successor never seen in sync");
   const Instant last_write = std::min(at, down_[lost.from.value]);
   const Duration apart = std::max(last_write - followed.at, Duration{});
   const Duration most = probe().replica_lag() + apart + kLagMargin;
-  if (lost.writes <= most) return;
+  if (lost.writes <= most) return Pass();
   Report(at, lost.successor,
          absl::StrCat(NodeText(lost.successor), " serves without ", lost.writes.ms(),
                       " ms of writes to ", NodeText(lost.from), ", and was at most ", most.ms(),

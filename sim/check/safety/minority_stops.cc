@@ -103,19 +103,27 @@ bool MinorityStops::HearsOfLost(uint32_t node) const {
   });
 }
 
+std::string_view MinorityStops::ExemptionOf(Instant at, NodeIndex node) const {
+  if (probe().holds_sync_term(node) && !probe().options(node).require_full_coverage) {
+    return "synchronous shard without full coverage";
+  }
+  // Who waits for its disk or for a core serves nobody, and finds out afterwards.
+  const bool waits = probe().busy_until(node) > at + Millis(100) || probe().waits_for_core(node);
+  if (waits || slow_[node.value] > 0) return "slow node";
+  return one_way_.empty() ? "" : "one-way partition";
+}
+
 void MinorityStops::OnSecond(Instant at) {
   size_t voters = 0;
   for (uint32_t i = 0; i < since_.size(); ++i) voters += IsLiveVoter(NodeIndex{i}) ? 1 : 0;
   for (uint32_t i = 0; i < since_.size(); ++i) {
     const NodeIndex node{i};
     const bool serves = IsLiveVoter(node) && probe().state_ok(node);
-    // Who waits for its disk or for a core serves nobody, and finds out afterwards.
-    const bool waits = probe().busy_until(node) > at + Millis(100) || probe().waits_for_core(node);
-    const bool exempt =
-        serves && probe().holds_sync_term(node) && !probe().options(node).require_full_coverage;
-    const bool judged = serves && !exempt && !waits && slow_[i] == 0 && one_way_.empty();
-    const size_t reached = judged ? ReachedBy(i, voters) : 0;
-    if (!judged || reached >= probe().size(node) / 2 + 1) {
+    const size_t reached = serves ? ReachedBy(i, voters) : 0;
+    const bool minority = serves && reached < probe().size(node) / 2 + 1;
+    const std::string_view exemption = minority ? ExemptionOf(at, node) : "";
+    if (!exemption.empty()) Exempt(exemption);
+    if (!minority || !exemption.empty()) {
       since_[i] = kNever;
       continue;
     }
@@ -127,15 +135,15 @@ void MinorityStops::OnSecond(Instant at) {
     const int64_t timeouts = reached > 1 ? 3 : 2;
     const Instant due = since_[i] + probe().options(node).node_timeout * timeouts + Seconds(1);
     deadline_[i] = std::max(deadline_[i], due);
-    if (at <= deadline_[i]) continue;
-    if (HearsOfLost(i)) {
-      since_[i] = kNever;
+    if (at <= deadline_[i]) {
+      Pass();
       continue;
     }
-    Report(at, node,
-           absl::StrCat(NodeText(node), " has served for ", (at - since_[i]).ms() / 1000,
-                        " s without reaching a majority of ", probe().size(node),
-                        " voting primaries"));
+    ReportUnless(HearsOfLost(i) ? "gossip vouches for an unreachable voter" : OtherRules(node), at,
+                 node,
+                 absl::StrCat(NodeText(node), " has served for ", (at - since_[i]).ms() / 1000,
+                              " s without reaching a majority of ", probe().size(node),
+                              " voting primaries"));
     since_[i] = kNever;
   }
 }

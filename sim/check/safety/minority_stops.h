@@ -37,6 +37,8 @@ class MinorityStops : public Checker {
   size_t ReachedBy(uint32_t node, size_t live_voters) const;
   // Says whether a peer that the node reaches reaches a voting primary that the node does not.
   bool HearsOfLost(uint32_t node) const;
+  // Returns why the node need not notice that it is in a minority, or nothing.
+  std::string_view ExemptionOf(Instant at, NodeIndex node) const;
   void CutsChange(Instant at);
 
   Reach reach_;

@@ -1,6 +1,6 @@
 // no_lost_write: with synchronous replication, no acknowledged write is lost.
 //
-// It reports what sim/workload finds for the plain clients and sim/traffic for the mixed ones.
+// It reports what sim/check/history finds for the plain and the mixed clients.
 // SOURCE: sim/README.md, "Checkers of synchronous replication".
 #ifndef GOSSAMER_SIM_CHECK_SAFETY_NO_LOST_WRITE_H_
 #define GOSSAMER_SIM_CHECK_SAFETY_NO_LOST_WRITE_H_
@@ -19,10 +19,7 @@ class NoLostWrite : public Checker {
     return "with sync-replication, or if expected by name, no acknowledged write is lost";
   }
   void OnClients(Instant /*at*/, const ClientResult& clients) override {
-    if (!clients.durability) return;
-    for (const HistoryVerdict::Violation& one : clients.durability->no_lost_write.violations) {
-      Report(one.at, NodeIndex{one.node}, one.text);
-    }
+    if (clients.durability) Adopt(clients.durability->no_lost_write);
   }
 };
 

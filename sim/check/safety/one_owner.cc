@@ -83,13 +83,14 @@ void OneOwner::OnSecond(Instant at) {
     now.since = at;
     if (!now.slots.empty()) conflicts_.push_back(now);
   }
+  if (conflicts_.empty()) Pass();
   for (Conflict& c : conflicts_) {
     const Duration timeout =
         std::max(probe().options(c.first).node_timeout, probe().options(c.second).node_timeout);
-    if (!apart_.empty() || at - c.since <= timeout + Seconds(1)) continue;
-    Report(at, c.first,
-           absl::StrCat(NodeText(c.first), " and ", NodeText(c.second), " both serve slot ",
-                        c.slots.Ranges().front().first, " since ", TimeText(c.since)));
+    if (at - c.since <= timeout + Seconds(1)) continue;
+    ReportUnless(apart_.empty() ? "" : "fault of links, disks or speed", at, c.first,
+                 absl::StrCat(NodeText(c.first), " and ", NodeText(c.second), " both serve slot ",
+                              c.slots.Ranges().front().first, " since ", TimeText(c.since)));
     c.since = at;
   }
 }

@@ -6,9 +6,13 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/cluster/state/state.h"
+#include "sim/check/history/hazard_log.h"
 
 namespace gossamer::sim {
 namespace {
+
+constexpr std::string_view kForcedPromotion = "FORCE or TAKEOVER";
+constexpr std::string_view kWithoutLeases = "node without leases";
 
 // Returns the shards that have a voter in `peers`, sorted.
 std::vector<ShardId> VotingShards(const PeerTable& peers) {
@@ -43,7 +47,6 @@ void OneWriter::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
 void OneWriter::NoteVoters(Instant at, NodeIndex node) {
   const PeerTable& peers = *probe().peers(node);
   Node& n = nodes_[node.value];
-  voter_without_leases_ |= !n.has_leases && peers.IsVoting(peers.myself());
   if (std::exchange(n.voters, peers.voters().size) == n.voters) return;
   n.old_voters_until = at + std::max(probe().options(node).node_timeout, Seconds(1));
 }
@@ -63,17 +66,24 @@ bool OneWriter::VotersDiffer(const Replacement& pair) const {
   return old != nullptr && successor != nullptr && VotingShards(*old) != VotingShards(*successor);
 }
 
-bool OneWriter::IsExcused(Instant at, const Replacement& pair) const {
-  if (pair.overridden) return true;
+std::string_view OneWriter::ExemptionOf(Instant at, const Replacement& pair) const {
+  using enum Hazard;
+  if (pair.overridden) return kForcedPromotion;
   // The holder of a term uses no lease. It may run a write that it will never acknowledge.
   if (probe().holds_sync_term(pair.predecessor) || probe().holds_sync_term(pair.successor))
-    return true;
+    return "synchronous shard";
   const Node& old = nodes_[pair.predecessor.value];
-  if (voter_without_leases_ || (old.may_have_forgotten && !KnowsSuccessor(pair))) return true;
+  if (!old.has_leases) return kWithoutLeases;
+  if (old.may_have_forgotten && !KnowsSuccessor(pair)) return "successor forgotten";
   const bool leased = probe().lease_end(pair.predecessor) != kNever;
   const bool voters_changed =
       at < old.old_voters_until || at < nodes_[pair.successor.value].old_voters_until;
-  return leased && (voters_changed || pair.voters_differed || VotersDiffer(pair));
+  if (leased && (voters_changed || pair.voters_differed || VotersDiffer(pair))) {
+    return ReasonOf(kVotersChanged);
+  }
+  // Each of these can give both nodes a quorum, wherever it happens.
+  return probe().hazards().ForNode({kVoterWithoutLeases, kTakeover, kCorruptMessage},
+                                   HazardLog::kAnyNode, at);
 }
 
 SlotSet OneWriter::Served(Instant at, NodeIndex node) const {
@@ -94,10 +104,9 @@ bool OneWriter::Judge(Instant at, Replacement* pair) {
   SlotSet again = Served(then, pair->predecessor);
   again &= pair->served;
   if (again.empty()) return false;
-  if (IsExcused(at, *pair)) {
-    const uint64_t counted = pair->counted ? 1 : 0;
-    judged_ -= counted;
-    excused_ += counted;
+  if (pair->counted) RetractPass();
+  if (const std::string_view exemption = ExemptionOf(at, *pair); !exemption.empty()) {
+    if (pair->counted) Exempt(exemption);
     return true;
   }
   const std::string predecessor = NodeText(pair->predecessor);
@@ -117,13 +126,16 @@ bool OneWriter::Judge(Instant at, Replacement* pair) {
   return true;
 }
 
-void OneWriter::NotePromotion(NodeIndex node, NodeIndex predecessor) {
+void OneWriter::NotePromotion(Instant at, NodeIndex node, NodeIndex predecessor) {
   const Node& n = nodes_[node.value];
-  if (predecessor == NodeIndex{} || n.by_force || !n.has_leases || voter_without_leases_) {
-    ++excused_;
-    return;
-  }
-  ++judged_;
+  if (!n.has_leases) return Exempt(kWithoutLeases);
+  if (n.by_force) return Exempt(kForcedPromotion);
+  if (predecessor == NodeIndex{}) return Exempt("no known predecessor");
+  // The votes of such a voter do not bind it, even if it is upgraded later.
+  const std::string_view unbound =
+      probe().hazards().ForNode({Hazard::kVoterWithoutLeases}, HazardLog::kAnyNode, at);
+  if (!unbound.empty()) return Exempt(unbound);
+  Pass();
   std::vector<NodeIndex> replaced = {predecessor};
   // Of two siblings that were both elected, the later epoch replaces the other one.
   for (const Replacement& pair : replacements_) {
@@ -183,7 +195,7 @@ void OneWriter::OnEvent(Instant at, NodeIndex node, const Event& event) {
     case EventType::kSlotsChanged:
       return NoteVoters(at, node);
     case EventType::kPromoted:
-      NotePromotion(node, probe().IndexOf(event.subject));
+      NotePromotion(at, node, probe().IndexOf(event.subject));
       break;
     case EventType::kBecameReplica:
       for (Replacement& pair : replacements_) pair.successor_left |= pair.successor == node;

@@ -4,8 +4,8 @@
 // every client, and a stopped process counts. It holds until the old primary has become a replica
 // or has been re-elected, whatever becomes of the successor. It follows from leases, and a failover
 // is excused where those do not promise it: FORCE and TAKEOVER; a node without leases is one of the
-// two, or has been a voter; the old primary has forgotten its successor; or slots that move have
-// changed which shards vote. SOURCE: core/cluster/LEASES.md.
+// two, or has recently been a voter; the old primary has forgotten its successor; slots that move
+// have changed which shards vote; or a message was corrupted. SOURCE: core/cluster/LEASES.md.
 #ifndef GOSSAMER_SIM_CHECK_SAFETY_ONE_WRITER_H_
 #define GOSSAMER_SIM_CHECK_SAFETY_ONE_WRITER_H_
 
@@ -28,8 +28,8 @@ class OneWriter : public Checker {
   void OnSecond(Instant at) override;
 
   // Every promotion counts in one of the two.
-  uint64_t judged() const { return judged_; }
-  uint64_t excused() const { return excused_; }
+  uint64_t judged() const { return cases().judged; }
+  uint64_t excused() const { return cases().exempt(); }
 
  private:
   struct Replacement {
@@ -37,7 +37,7 @@ class OneWriter : public Checker {
     NodeIndex successor;
     bool voters_differed = false;  // at the election
     bool successor_left = false;   // it has become a replica
-    bool counted = false;          // in judged_; a pair of siblings is not
+    bool counted = false;          // as a case; a pair of siblings is not
     bool settled = false;
     SlotSet served = {};      // by the successor, and still claimed by the predecessor
     bool overridden = false;  // one of the two has received TAKEOVER as a primary
@@ -55,23 +55,21 @@ class OneWriter : public Checker {
 
   void Begin() override;
   void NoteVoters(Instant at, NodeIndex node);
-  void NotePromotion(NodeIndex node, NodeIndex predecessor);
+  void NotePromotion(Instant at, NodeIndex node, NodeIndex predecessor);
   void NoteReelection(NodeIndex node);
   void ExcusePairsOf(NodeIndex node);
   bool KnowsSuccessor(const Replacement& pair) const;
   bool VotersDiffer(const Replacement& pair) const;
-  bool IsExcused(Instant at, const Replacement& pair) const;
+  // Returns why leases do not keep the two apart, or nothing.
+  std::string_view ExemptionOf(Instant at, const Replacement& pair) const;
   SlotSet Served(Instant at, NodeIndex node) const;
   // Returns true when the pair has broken the rule or is excused, and needs no further look.
   bool Judge(Instant at, Replacement* pair);
   // Judges the pairs that `about` is in, or all without it.
   void JudgeAll(Instant at, NodeIndex about);
 
-  bool voter_without_leases_ = false;
   std::vector<Node> nodes_;
   std::vector<Replacement> replacements_;
-  uint64_t judged_ = 0;
-  uint64_t excused_ = 0;
 };
 
 }  // namespace gossamer::sim

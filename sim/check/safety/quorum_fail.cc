@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "sim/check/history/hazard_log.h"
 
 namespace gossamer::sim {
 namespace {
@@ -45,6 +46,36 @@ bool QuorumFail::HadVote(Instant at, NodeIndex node) const {
   return voted_[node.value] != kNever && at - voted_[node.value] <= validity();
 }
 
+bool QuorumFail::HasReported(Instant at, NodeIndex voter, Instant suspected_until) const {
+  const bool recent = suspected_until == kNever ||
+                      (suspected_until != kNobody && at - suspected_until <= validity());
+  return recent && HadVote(at, voter);
+}
+
+std::string_view QuorumFail::ExemptionOf(Instant at, NodeIndex node, NodeKey subject,
+                                         size_t missing) const {
+  using enum Hazard;
+  if (probe().has_other_rules(node)) return OtherRules(node);
+  const HazardLog& hazards = probe().hazards();
+  const std::string_view corrupt = hazards.ForNode({kCorruptMessage}, node.value, at);
+  if (!corrupt.empty()) return corrupt;
+  const PeerTable& peers = *probe().peers(node);
+  for (const NodeKey key : peers.order()) {
+    const NodeIndex voter = probe().IndexOf(key);
+    if (!peers.IsVoting(key) || voter == NodeIndex{}) continue;
+    const Instant suspected_until = words_.at(subject.value)[voter.value];
+    if (HasReported(at, voter, suspected_until)) continue;
+    // Valkey passes on the suspicions of nodes that it has only heard of.
+    std::string_view reason = OtherRules(voter);
+    // A primary that has dropped its slots stays a voter for the others until it is replaced.
+    if (reason.empty() && suspected_until != kNobody && !HadVote(at, voter)) {
+      reason = hazards.ForNode({kReset, kManualSlots, kCorruptMessage}, voter.value, {}, at);
+    }
+    if (!reason.empty() && --missing == 0) return reason;
+  }
+  return {};
+}
+
 void QuorumFail::OnEvent(Instant at, NodeIndex node, const Event& event) {
   if (event.type == EventType::kPfailCleared || event.type == EventType::kFailCleared) {
     return Trust(at, node, event.subject);
@@ -64,16 +95,15 @@ void QuorumFail::OnEvent(Instant at, NodeIndex node, const Event& event) {
   const std::vector<Instant>& until = words_[event.subject.value];
   size_t words = 0;
   for (uint32_t i = 0; i < until.size(); ++i) {
-    const bool counts = until[i] == kNever || (until[i] != kNobody && at - until[i] <= validity());
-    if (counts && HadVote(at, NodeIndex{i})) ++words;
+    if (HasReported(at, NodeIndex{i}, until[i])) ++words;
   }
   // The node may have learned of another voter in the same turn.
   const uint32_t size = std::min(probe().size(node), size_[node.value]);
   const uint32_t quorum = size / 2 + 1;
-  if (words >= quorum) return;
-  Report(at, node,
-         absl::StrCat(NodeText(node), " declared ", NodeText(subject), " FAIL when ", words, " of ",
-                      size, " primaries had suspected it, not ", quorum));
+  if (words >= quorum) return Pass();
+  ReportUnless(ExemptionOf(at, node, event.subject, quorum - words), at, node,
+               absl::StrCat(NodeText(node), " declared ", NodeText(subject), " FAIL when ", words,
+                            " of ", size, " primaries had suspected it, not ", quorum));
 }
 
 void QuorumFail::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {

@@ -27,15 +27,19 @@ void QuorumWin::CheckWinner(Instant at, NodeIndex winner, const Event& event) {
   const uint32_t size = probe().size(winner);
   const uint32_t quorum = size / 2 + 1;
   if (voters.size() < quorum) {
-    Report(at, winner,
-           absl::StrCat(NodeText(winner), " won epoch ", event.epoch.value, " with the votes of ",
-                        voters.size(), " distinct voters (it counted ", event.value, "), needed ",
-                        quorum, " of ", size));
+    // Valkey counts a duplicated vote twice, and also votes of another epoch.
+    const bool miscounted = event.value >= static_cast<int64_t>(quorum);
+    ReportUnless(miscounted ? OtherRules(winner) : "", at, winner,
+                 absl::StrCat(NodeText(winner), " won epoch ", event.epoch.value,
+                              " with the votes of ", voters.size(), " distinct voters (it counted ",
+                              event.value, "), needed ", quorum, " of ", size));
   } else if (event.value < static_cast<int64_t>(quorum)) {
     Report(
         at, winner,
         absl::StrCat(NodeText(winner), " won epoch ", event.epoch.value, " when it had received ",
                      event.value, " votes, needed ", quorum, " of ", size));
+  } else {
+    Pass();
   }
 }
 

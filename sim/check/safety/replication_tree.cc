@@ -4,6 +4,7 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "sim/check/history/hazard_log.h"
 
 namespace gossamer::sim {
 namespace {
@@ -78,6 +79,7 @@ void ReplicationTree::Look(Instant at, NodeIndex node) {
     // One breach per table and look: every member of a circle would tell of it.
     return Judge(at, node, chain);
   }
+  Pass();
   circle_since = kNever;
   told_[node.value] = false;
 }
@@ -102,6 +104,28 @@ bool ReplicationTree::AwaitsCorrection(NodeIndex node, const std::vector<NodeKey
          });
 }
 
+// Valkey's replicas of nodes that were reset or lost their disk can follow each other.
+std::string_view ReplicationTree::ExemptionOf(Instant at, NodeIndex node,
+                                              const std::vector<NodeKey>& chain) const {
+  using enum Hazard;
+  std::vector<NodeIndex> involved = {node};
+  for (const NodeKey key : chain) involved.push_back(probe().IndexOf(key));
+  std::string_view other_rules;
+  bool reassigned = false;
+  for (const NodeIndex one : involved) {
+    // No node has the name any more, so one was reset or lost its disk.
+    reassigned |= one == NodeIndex{};
+    if (one == NodeIndex{}) continue;
+    const HazardLog& hazards = probe().hazards();
+    const std::string_view corrupt = hazards.ForNode({kCorruptMessage}, one.value, at);
+    if (!corrupt.empty()) return corrupt;
+    reassigned |=
+        !hazards.ForNode({kReset, kBlankDisk, kMembership, kTakeover}, one.value, at).empty();
+    if (other_rules.empty()) other_rules = OtherRules(one);
+  }
+  return reassigned ? other_rules : "";
+}
+
 void ReplicationTree::Judge(Instant at, NodeIndex node, const std::vector<NodeKey>& chain) {
   const bool circle = std::find(chain.begin(), chain.end() - 1, chain.back()) != chain.end() - 1;
   Instant& circle_since = circle_since_[node.value];
@@ -113,9 +137,9 @@ void ReplicationTree::Judge(Instant at, NodeIndex node, const std::vector<NodeKe
   for (const NodeKey key : chain) {
     absl::StrAppend(&text, text.empty() ? "" : " -> ", NodeText(probe().IndexOf(key)));
   }
-  Report(at, node,
-         absl::StrCat("in the view of ", NodeText(node), " replication ",
-                      circle ? "forms a cycle: " : "chains too far: ", text));
+  ReportUnless(ExemptionOf(at, node, chain), at, node,
+               absl::StrCat("in the view of ", NodeText(node), " replication ",
+                            circle ? "forms a cycle: " : "chains too far: ", text));
 }
 
 }  // namespace gossamer::sim

@@ -51,6 +51,7 @@ class ReplicationTree : public Checker {
   static std::vector<NodeKey> ChainOf(const PeerTable& peers, NodeKey replica);
   // Says whether `node` may have an outdated word of a member that cannot take it back now.
   bool AwaitsCorrection(NodeIndex node, const std::vector<NodeKey>& circle) const;
+  std::string_view ExemptionOf(Instant at, NodeIndex node, const std::vector<NodeKey>& chain) const;
   void Judge(Instant at, NodeIndex node, const std::vector<NodeKey>& chain);
 
   uint64_t seconds_ = 0;

@@ -26,7 +26,7 @@ void SavedState::Look(Instant at, NodeIndex node) {
   if (read.ok()) {
     // A reader raises the current epoch to those of the claims.
     conf->current_epoch = std::max(conf->current_epoch, read->current_epoch);
-    if (*read == *conf) return;
+    if (*read == *conf) return Pass();
   }
   Report(at, node,
          absl::StrCat(NodeText(node), "'s nodes.conf ",

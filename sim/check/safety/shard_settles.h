@@ -7,6 +7,7 @@
 #ifndef GOSSAMER_SIM_CHECK_SAFETY_SHARD_SETTLES_H_
 #define GOSSAMER_SIM_CHECK_SAFETY_SHARD_SETTLES_H_
 
+#include <map>
 #include <string_view>
 #include <vector>
 
@@ -30,6 +31,8 @@ class ShardSettles : public Checker {
   };
 
   std::vector<Win> wins_;
+  // By shard: when a node with other rules last won or voted in one of its elections.
+  std::map<int64_t, Instant> other_rules_at_;
 };
 
 }  // namespace gossamer::sim

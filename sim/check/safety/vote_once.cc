@@ -21,6 +21,8 @@ void VoteOnce::OnVoteSent(Instant at, NodeIndex from, NodeIndex to, const Messag
     Report(at, from,
            absl::StrCat(NodeText(from), " voted for ", NodeText(to), " in epoch ", epoch.value,
                         " after it had voted in epoch ", newest.value));
+  } else {
+    Pass();
   }
   if (votes.size() > kVotesKept) votes.erase(votes.begin());
 }

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -127,6 +128,11 @@ class Observer {
   virtual void OnEnd(Instant) {}
   // Reports that a node begins to save nodes.conf.
   virtual void OnSave(Instant, NodeIndex) {}
+  // Tells that a node has run an operator's command without an error, such as {"CLUSTER", "RESET"}.
+  // The steps of a slot migration are left out.
+  virtual void OnCommand(Instant, NodeIndex, std::span<const std::string> /*arguments*/) {}
+  // Tells that `node` receives a message that a fault has changed and that can still be decoded.
+  virtual void OnCorruptMessage(Instant, NodeIndex /*node*/, NodeIndex /*from*/, const Message&) {}
 };
 
 }  // namespace gossamer::sim

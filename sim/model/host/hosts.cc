@@ -99,6 +99,12 @@ void Hosts::OnMessage(uint32_t node, LinkId link, uint32_t from, MessageRef mess
   loop_.TakeOrWait(node, std::move(input));
 }
 
+void Hosts::OnCorrupted(uint32_t node, uint32_t from, const Message& message) {
+  for (Observer* o : *run_.observers) {
+    o->OnCorruptMessage(now(), NodeIndex{node}, NodeIndex{from}, message);
+  }
+}
+
 void Hosts::OnBadFrame(uint32_t node, LinkId link, FrameError error) {
   run_.trace->Record(TraceTag::kBadFrame, now(), TracedLink(node, link),
                      static_cast<uint64_t>(error));
@@ -187,8 +193,13 @@ CommandReply Hosts::Command(uint32_t node, std::vector<std::string> words) {
     data_->ForwardToReplicas(node, command, [this](uint32_t target, const ClusterCommand& sent) {
       return loop_.RunCommand(target, sent);
     });
+    return loop_.RunCommand(node, command);
   }
-  return loop_.RunCommand(node, command);
+  CommandReply reply = loop_.RunCommand(node, command);
+  if (!reply.ok()) return reply;
+  command.words.insert(command.words.begin(), "CLUSTER");
+  for (Observer* o : *run_.observers) o->OnCommand(now(), NodeIndex{node}, command.words);
+  return reply;
 }
 
 void Hosts::BeginShutdown(uint32_t node, bool failover, bool saves) {

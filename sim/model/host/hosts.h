@@ -154,6 +154,7 @@ class Hosts : public NetworkSink {
   // ---- NetworkSink ----
 
   void OnMessage(uint32_t node, LinkId link, uint32_t from, MessageRef message) override;
+  void OnCorrupted(uint32_t node, uint32_t from, const Message& message) override;
   void OnBadFrame(uint32_t node, LinkId link, FrameError error) override;
   void OnLinkUp(uint32_t node, LinkId link, uint32_t peer) override;
   void OnLinkDown(uint32_t node, LinkId link, LinkError error) override;

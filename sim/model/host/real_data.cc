@@ -4,6 +4,8 @@
 #include <utility>
 #include <variant>
 
+#include "sim/clients/operator_client.h"
+
 namespace gossamer::sim {
 namespace {
 
@@ -149,6 +151,13 @@ void RealData::ConfirmPause(uint32_t node) {
 
 void RealData::Exit(uint32_t node, bool orderly) {
   orderly ? processes_.Exit(node) : processes_.Kill(node);
+}
+
+void RealData::AfterCommand(uint32_t node, const Session& session, const Request& request,
+                            const gossamer::Command* command, std::string_view reply) {
+  if (session.name != kOperatorName || command == nullptr || reply.starts_with('-')) return;
+  const std::vector<std::string> arguments(request.words.begin(), request.words.end());
+  for (Observer* o : *run_.observers) o->OnCommand(run_.queue->now(), NodeIndex{node}, arguments);
 }
 
 bool RealData::ShowsLog(server::LogLevel level) const {

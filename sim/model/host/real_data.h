@@ -91,6 +91,8 @@ class RealData final : public DataPlane, private BusAccess, private NodeObserver
   void ConfirmPause(uint32_t node) override;
   void Exit(uint32_t node, bool orderly) override;
 
+  void AfterCommand(uint32_t node, const Session& session, const Request& request,
+                    const gossamer::Command* command, std::string_view reply) override;
   bool ShowsLog(server::LogLevel level) const override;
   void OnLog(uint32_t node, server::LogLevel level, std::string_view line) override;
 

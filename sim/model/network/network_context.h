@@ -37,6 +37,8 @@ class NetworkSink {
   virtual void OnQueue(uint32_t node, LinkId link, uint64_t bytes) = 0;
   // Says whether there is room in the queue of connections to accept.
   virtual bool CanAccept(uint32_t node) = 0;
+  // Precedes OnMessage if a fault has changed the message.
+  virtual void OnCorrupted(uint32_t /*node*/, uint32_t /*from*/, const Message& /*message*/) {}
 };
 
 struct NetworkOptions {

@@ -218,6 +218,7 @@ void StreamTransfer::MessageArrives(const TimedEvent& event) {
   }
   TransportModel::Arrival arrival = transport_->Receive(event.data);
   if (arrival.message) {
+    if (arrival.corrupted) sink_->OnCorrupted(node, from, *arrival.message);
     sink_->OnMessage(node, link, from, std::move(arrival.message));
   } else {
     sink_->OnBadFrame(node, link, arrival.error);

@@ -94,7 +94,8 @@ TransportModel::Arrival TransportModel::Receive(Packet packet) {
   }
   const auto slot = static_cast<uint32_t>(packet & ~kBytesBit);
   Arrival arrival = DecodeBytes(packets_[slot].bytes, Mix64(seed_ + ++received_));
-  if (!packets_[slot].corrupted) Compare(*packets_[slot].original, arrival);
+  arrival.corrupted = packets_[slot].corrupted;
+  if (!arrival.corrupted) Compare(*packets_[slot].original, arrival);
   packets_[slot].original = nullptr;
   free_.push_back(slot);
   return arrival;

@@ -36,6 +36,7 @@ class TransportModel {
   struct Arrival {
     MessageRef message;
     FrameError error = FrameError::kNone;
+    bool corrupted = false;
   };
   Arrival Receive(Packet packet);
   void Drop(Packet packet);

@@ -253,6 +253,17 @@ Json ViolationsJson(const RunReport& report) {
   return violations;
 }
 
+Json InvariantJson(const InvariantCases& invariant) {
+  Json exemptions = Json::array();
+  for (const auto& [reason, count] : invariant.cases.exemptions) {
+    exemptions.push_back({{"reason", reason}, {"count", count}});
+  }
+  return {{"invariant", invariant.name},
+          {"verdict", VerdictName(invariant.verdict())},
+          {"judged", invariant.cases.judged},
+          {"exemptions", std::move(exemptions)}};
+}
+
 Json MemoryJson(const MemoryByKind& m) {
   return {{"peer_tables", m.peer_tables},
           {"failure_reports", m.failure_reports},
@@ -278,8 +289,6 @@ Json JsonReport(const RunReport& report) {
   for (const IncidentTimes& incident : report.incidents) {
     incidents.push_back(IncidentJson(incident, report.names));
   }
-  Json steps = Json::array();
-  for (const TimelineStep& step : report.steps) steps.push_back(StepJson(step));
   return {{"schema_version", kReportSchemaVersion},
           {"scenario", report.scenario.name},
           {"seed", report.seed},
@@ -298,10 +307,11 @@ Json JsonReport(const RunReport& report) {
           {"expectations", ExpectationsJson(report)},
           {"violations", ViolationsJson(report)},
           {"violation_count", report.violation_count},
+          {"invariants", ArrayOf(report.invariants, InvariantJson)},
           {"bugs", BugsJson(report)},
           {"reasons", report.reasons},
           {"warnings", report.warnings},
-          {"timeline", std::move(steps)},
+          {"timeline", ArrayOf(report.steps, StepJson)},
           {"end", RunEndName(report.result.end)},
           {"version", report.environment.version},
           {"file", report.scenario.file},

@@ -241,6 +241,16 @@ constexpr Field kHistoryCheck[] = {
     {"excused", kCount, "cases for which nothing is promised"},
 };
 
+constexpr Field kInvariant[] = {
+    {"invariant", kText, "its name"},
+    {"judged", kCount, "cases that were checked; with none its verdict is inconclusive"},
+};
+
+constexpr Field kExemption[] = {
+    {"reason", kText, "why the invariant did not apply"},
+    {"count", kCount, "cases with this reason"},
+};
+
 constexpr Field kErrorTime[] = {
     {"from_us", kTime, "the first failed request began"},
     {"until_us", kTime, "the last one failed"},
@@ -436,6 +446,8 @@ Json RunSchema() {
   const Json violation = Object({}, {{"invariant", FormSchema(kText)},
                                      {"at_us", FormSchema(kTime)},
                                      {"text", FormSchema(kText)}});
+  const Json invariant = Object(
+      kInvariant, {{"verdict", Reference("verdict")}, {"exemptions", ListOf(Object(kExemption))}});
   const Json traffic = Object({}, {{"messages", FormSchema(kCount)},
                                    {"bytes", FormSchema(kCount)},
                                    {"entries", FormSchema(kCount)}});
@@ -456,6 +468,7 @@ Json RunSchema() {
            {"incidents", About("faults that took nodes away", ListOf(Reference("incident")))},
            {"expectations", About("each entry of `expect`, or the defaults", ListOf(expectation))},
            {"violations", About("of invariants, the first ones", ListOf(violation))},
+           {"invariants", About("what each checker has judged", ListOf(invariant))},
            {"bugs", Texts("planted in the nodes")},
            {"node_names", Texts("by index: id and address; empty without a layout")},
            {"reasons", Texts("why the verdict is no pass")},

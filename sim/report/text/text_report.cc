@@ -329,6 +329,27 @@ std::string VerdictText(const RunReport& report, const Paint& paint) {
   return out;
 }
 
+std::string InvariantsText(const RunReport& report, const Paint& paint) {
+  std::vector<std::string> judged;
+  std::vector<std::string> unjudged;
+  std::string exempt;
+  for (const InvariantCases& invariant : report.invariants) {
+    const CaseCounts& cases = invariant.cases;
+    if (cases.judged == 0) {
+      unjudged.push_back(invariant.name);
+    } else {
+      judged.push_back(absl::StrCat(invariant.name, " ", CountText(cases.judged)));
+    }
+    if (cases.exemptions.empty()) continue;
+    exempt += Wrap(
+        absl::StrCat("exempt from ", invariant.name, ": ", ExemptionsText(cases.exemptions)), 2);
+  }
+  if (report.invariants.empty()) return {};
+  return paint(Tone::kTitle, "Invariants") + "\n" +
+         (judged.empty() ? "" : WrapItems("judged:", judged, ",", 2)) + exempt +
+         (unjudged.empty() ? "" : WrapItems("no case judged:", unjudged, ",", 2));
+}
+
 std::string ViolationsText(const RunReport& report, const Paint& paint) {
   if (report.violation_count == 0) return {};
   std::string out =
@@ -451,8 +472,8 @@ std::string TextReport(const RunReport& report, const Paint& paint) {
   return out + StepsText(report, paint) + TotalsText(report, paint) + "\n" +
          TrafficTable(report, paint) + "\n" + ProcessorParagraph(report, paint) +
          MemoryLine(report) + RunLine(report) + "Digest: " + DigestText(report.result.digest) +
-         "\n\n" + ViolationsText(report, paint) + ExpectationsText(report, paint) +
-         VerdictText(report, paint);
+         "\n\n" + InvariantsText(report, paint) + ViolationsText(report, paint) +
+         ExpectationsText(report, paint) + VerdictText(report, paint);
 }
 
 }  // namespace gossamer::sim

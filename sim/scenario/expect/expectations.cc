@@ -199,6 +199,8 @@ Judgement JudgeInvariant(const Expectation& e, const RunFacts& facts) {
                                 FormatDuration(first->at) + ": " + first->text};
   }
   if (!facts.complete) return {Verdict::kInconclusive, "no violation; " + EndedEarly(facts)};
+  const auto unjudged = facts.unjudged.find(e.name);
+  if (unjudged != facts.unjudged.end()) return {Verdict::kInconclusive, unjudged->second};
   return {Verdict::kPass, "no violation"};
 }
 

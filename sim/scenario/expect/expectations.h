@@ -90,6 +90,8 @@ struct RunFacts {
   // These come from all checkers that ran.
   std::vector<Violation> violations;
   std::map<std::string, MetricNote> metric_notes;
+  // The invariants that judged no case, each with a text that says so.
+  std::map<std::string, std::string> unjudged = {};
 };
 
 enum class Verdict : uint8_t { kPass, kFail, kInconclusive };

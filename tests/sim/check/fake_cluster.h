@@ -17,6 +17,7 @@
 #include "core/cluster/state/peer_facts.h"
 #include "core/cluster/state/peer_table.h"
 #include "sim/check/common/cluster_probe.h"
+#include "sim/check/history/hazard_log.h"
 #include "sim/model/common/observer.h"
 
 namespace gossamer::sim {
@@ -38,6 +39,7 @@ class FakeCluster : public ClusterProbe {
     bool failing_over = false;
     bool in_sync = false;
     Instant lease_end = kNever;
+    bool other_rules = false;
   };
 
   FakeCluster(uint32_t shards, uint32_t replicas_per_shard)
@@ -63,6 +65,7 @@ class FakeCluster : public ClusterProbe {
   PeerTable& peers(uint32_t node) { return *nodes_[node].peers; }
   NodeKey key(uint32_t node) const { return nodes_[node].key; }
   MessagePool& pool() { return pool_; }
+  void AddHazard(const HazardLog::Entry& entry) { hazards_.Add(entry); }
 
   SlotSetRef SlotsOfShard(uint32_t shard) {
     SlotSet slots;
@@ -128,6 +131,10 @@ class FakeCluster : public ClusterProbe {
   bool believes_old_roles(NodeIndex node) const override {
     return nodes_[node.value].believes_old_roles;
   }
+  bool has_other_rules(NodeIndex node) const override {
+    return node != NodeIndex{} && nodes_[node.value].other_rules;
+  }
+  const HazardLog& hazards() const override { return hazards_; }
   bool failing_over(NodeIndex node) const override { return nodes_[node.value].failing_over; }
   bool in_sync(NodeIndex node) const override { return nodes_[node.value].in_sync; }
   StateReason state_reason(NodeIndex) const override { return StateReason::kNotFullCoverage; }
@@ -152,6 +159,7 @@ class FakeCluster : public ClusterProbe {
   }
 
   uint32_t shards_;
+  HazardLog hazards_;
   MessagePool pool_;
   PeerFactsTable facts_;
   std::vector<Node> nodes_;

@@ -14,6 +14,7 @@
 #include "sim/check/safety/lost_writes.h"
 #include "sim/check/safety/one_writer.h"
 #include "sim/check/safety/quorum_fail.h"
+#include "sim/check/safety/quorum_win.h"
 #include "sim/check/safety/shard_settles.h"
 #include "tests/sim/check/checker_bench.h"
 
@@ -77,6 +78,30 @@ TEST(QuorumFailTest, TakesTheWordOfWhoVotedForAMoment) {
   bench.Event(22, 2, EventType::kPfailSet, 0);
   bench.Event(22, 2, EventType::kFailSet, 0);
   EXPECT_EQ(bench.first(), "");
+}
+
+TEST(QuorumFailTest, ExemptsOnlyTheReceiverOfARecentCorruptedMessage) {
+  for (const uint32_t receiver : {1u, 2u}) {
+    for (const int64_t until : {21, 22}) {
+      Bench<QuorumFail> bench;
+      bench.cluster->AddHazard({Hazard::kCorruptMessage, receiver, AtSecond(10), AtSecond(until)});
+      bench.Event(22, 2, EventType::kFailSet, 0);
+      const bool exempt = receiver == 2 && until == 22;
+      EXPECT_EQ(bench.checker.cases().exempt(), exempt ? 1u : 0u);
+      EXPECT_EQ(bench.checker.violation_count(), exempt ? 0u : 1u);
+    }
+  }
+}
+
+TEST(QuorumWinTest, ANodeWithOtherRulesMayMiscountVotesButNeedsAQuorumOfThem) {
+  Bench<QuorumWin> bench;
+  bench.cluster->at(3).other_rules = true;
+  bench.Event(20, 1, EventType::kVoteGranted, 3, 101);
+  bench.Event(20, 3, EventType::kElectionWon, 0, 101, 2);
+  EXPECT_EQ(bench.checker.cases().exemptions, (Exemptions{{"node with other rules", 1}}));
+  EXPECT_EQ(bench.first(), "");
+  bench.Event(20, 3, EventType::kElectionWon, 0, 101, 1);
+  EXPECT_EQ(bench.checker.violation_count(), 1u);
 }
 
 // Node 3 replaces node 0 at second 20. The lease of node 0 lasts until `lease_end_s`.
@@ -224,6 +249,16 @@ TEST(ShardSettlesTest, RefusesTheEleventhElectionWithinT) {
   EXPECT_EQ(bench.first(), "");
   bench.Event(27, 4, EventType::kElectionWon, 3);
   EXPECT_EQ(bench.first(), "shard 0 has had 11 elections won within 15000 ms");
+}
+
+TEST(ShardSettlesTest, ExemptsOnlyElectionsInWhichANodeWithOtherRulesTookPart) {
+  for (const uint32_t candidate : {3u, 5u}) {
+    Bench<ShardSettles> bench;
+    bench.cluster->at(2).other_rules = true;
+    bench.Event(20, 2, EventType::kVoteGranted, candidate);
+    for (int64_t i = 0; i < 11; ++i) bench.Event(20, 3, EventType::kElectionWon, 0);
+    EXPECT_EQ(bench.checker.violation_count(), candidate == 3 ? 0u : 1u);
+  }
 }
 
 TEST(OnePrimaryTest, RefusesTwoThatStay) {

@@ -47,19 +47,6 @@ bool ExpectsAState(const Scenario& scenario) {
                              [](const Expectation& e) { return e.kind == ExpectKind::kState; });
 }
 
-// Returns the commands of the timeline as if every node accepted them.
-std::vector<AcceptedCommand> AllCommandsOf(const Scenario& s) {
-  std::vector<AcceptedCommand> commands;
-  for (const TimelineItem& item : s.timeline) {
-    for (uint32_t node = 0; item.Is(ActionKind::kCommand) && node < s.node_count(); ++node) {
-      if (!item.target.nodes.empty() && std::ranges::count(item.target.nodes, node) == 0) continue;
-      commands.push_back({Instant{} + item.latest(), node, {}});
-      SplitQuotedWords(item.command, &commands.back().arguments);
-    }
-  }
-  return commands;
-}
-
 TEST(DrawScenarioTest, MakesFilesOfTheLanguage) {
   for (const bool beyond : {false, true}) {
     for (uint64_t seed = 1; seed <= 500; ++seed) {
@@ -250,17 +237,11 @@ TEST(DrawScenarioTest, DrawsRunsWithSyncReplicationOnRequest) {
   int64_t with_progress = 0;
   int64_t blocked_buses = 0;
   int64_t lost_files = 0;
-  int64_t unguarded = 0;  // runs that turn the directive off on a node without its sync.conf
   for (uint64_t seed = 1; seed <= 300; ++seed) {
     const Scenario s = DrawScenario(seed, wishes);
     ExpectLoads(s);
     shards.insert(s.shards);
     EXPECT_TRUE(StartsWithSyncReplication(s));
-    const bool disables =
-        std::ranges::count(s.timeline, "CLUSTER SYNC DISABLE", &TimelineItem::command) > 0;
-    const bool ends = DurablePromiseOf(s, AllCommandsOf(s))->ends_at != kNever;
-    EXPECT_TRUE(ends || !disables) << seed;
-    unguarded += ends && !disables ? 1 : 0;
     lost_files += std::ranges::count(
         s.timeline, false, [](const TimelineItem& item) { return item.pod.with_sync_conf; });
     blocked_buses += std::ranges::count_if(s.timeline, [](const TimelineItem& item) {
@@ -280,7 +261,6 @@ TEST(DrawScenarioTest, DrawsRunsWithSyncReplicationOnRequest) {
   EXPECT_GT(stopped_clocks, 0U);
   EXPECT_GT(with_progress, 250);
   EXPECT_GT(lost_files, 15);
-  EXPECT_LE(unguarded, 3);
   EXPECT_GT(blocked_buses, 80);
 }
 

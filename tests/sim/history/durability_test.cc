@@ -118,16 +118,21 @@ TEST(DurabilityTest, AShardThatStaysDownHasLostNothing) {
   EXPECT_GT(run.clients.durability->no_lost_write.excused, 0U);
 }
 
-TEST(DurabilityTest, AResetExcusesOnlyLaterLosses) {
-  const auto lost_with_reset_at = [](const std::string& at) {
-    return RunWithCheckers(std::string(kPlain) + kByName +
-                           "replication: {lag: 200ms}\ntimeline: [{at: 2s, fault: kill, target: "
-                           "{node: 0}}, {action: reset, target: {node: 5}, at: " +
-                           at + "}]\n")
+TEST(DurabilityTest, AResetExcusesOnlyLaterLossesOfItsShard) {
+  const auto lost_with_reset = [](const std::string& target, const std::string& at) {
+    return RunWithCheckers(
+               std::string(kPlain) + kByName +
+                   "replication: {lag: 200ms}\ntimeline: [{at: 2s, fault: kill, target: "
+                   "{node: 0}}, {action: reset, target: " +
+                   target + ", at: " + at + "}]\n",
+               7,
+               "version: 1\nname: x\ncluster: {shards: 3, replicas_per_shard: 2, config: "
+               "{cluster-node-timeout: 1s}}\n")
         .found["no_lost_write"];
   };
-  EXPECT_EQ(lost_with_reset_at("2s"), "");
-  EXPECT_THAT(lost_with_reset_at("6900ms"), Not(""));
+  EXPECT_EQ(lost_with_reset("{node: 4}", "2s"), "");
+  EXPECT_THAT(lost_with_reset("{node: 8}", "2s"), Not(""));
+  EXPECT_THAT(lost_with_reset("{role: replica, shard: 0}", "6900ms"), Not(""));
 }
 
 // The checker `sync_progress` judges from 20 s after the last fault on.

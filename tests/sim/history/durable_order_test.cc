@@ -1,11 +1,12 @@
-#include "sim/check/history/durable_order.h"
-
+// KeyOrder under a strict LossPolicy.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <deque>
 #include <string>
 #include <vector>
+
+#include "sim/check/history/key_order.h"
 
 namespace gossamer::sim::traffic {
 namespace {
@@ -45,7 +46,7 @@ class DurableOrderTest : public testing::Test {
 
   void Judge(const std::vector<FinalValue>& at_end = {}) {
     Verdicts verdicts;
-    lost_ = JudgeDurableOrder(1, order_, at_end, values_, promise_, &verdicts);
+    lost_ = order_.Judge(1, values_, at_end, LossPolicy(&hazards_, /*strict=*/true), &verdicts);
     linearizable_ = verdicts.all()[static_cast<size_t>(HistoryRule::kLinearizable)];
   }
 
@@ -55,7 +56,7 @@ class DurableOrderTest : public testing::Test {
     EXPECT_EQ(linearizable_.violations.size(), not_linearizable);
   }
 
-  DurablePromise promise_;
+  HazardLog hazards_;
   HistoryVerdict lost_;
   HistoryVerdict linearizable_;
 
@@ -139,11 +140,24 @@ TEST_F(DurableOrderTest, TheLastWriteMustBeThereAtTheEnd) {
 }
 
 TEST_F(DurableOrderTest, AcceptLossExcusesOnlyEarlierWrites) {
-  promise_.accepted_losses = {Instant{} + Millis(1500)};
+  const Instant at = Instant{} + Millis(1500);
+  hazards_.Add({Hazard::kAcceptedLoss, 0, at, at, SlotSet::All()});
   Command(1, {{"", "a"}});
   Command(2, {{"", "b"}});
   ExpectViolations(0, 0);
   Command(3, {{"", "c"}});
+  ExpectViolations(1, 1);
+}
+
+TEST_F(DurableOrderTest, AHazardExemptsOnlyItsSlotsAndItsPeriod) {
+  SlotSet others = SlotSet::All();
+  others.reset(SlotOfTag(0));
+  hazards_.Add({Hazard::kReset, 1, Instant{}, kNever, others});
+  hazards_.Add({Hazard::kReset, 0, Instant{}, Instant{} + Millis(2500), SlotSet::All()});
+  for (uint32_t term = 1; term <= 3; ++term) Command(term, {{"", std::to_string(term)}});
+  ExpectViolations(0, 0);
+  EXPECT_EQ(lost_.exemptions.at("CLUSTER RESET"), 2U);
+  Command(4, {{"", "4"}});
   ExpectViolations(1, 1);
 }
 

@@ -11,6 +11,7 @@
 #include "core/commands/dispatch/call.h"
 #include "core/slots/key_slot.h"
 #include "sim/check/checkers.h"
+#include "sim/check/history/verdicts.h"
 #include "sim/clients/history.h"
 #include "sim/clients/values.h"
 #include "tests/sim/history/traffic_fixture.h"

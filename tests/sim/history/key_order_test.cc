@@ -31,14 +31,15 @@ class KeyOrderTest : public testing::Test {
         Access{&operation, 0, term, ValueOf(before), ValueOf(after), {}, false, stale_reads_});
   }
 
-  HistoryVerdict Judged(HistoryRule rule, Instant leases_until = kNever) {
+  HistoryVerdict Judged(HistoryRule rule) {
     Verdicts verdicts;
-    order_.Judge(1, values_, leases_until, &verdicts);
+    order_.Judge(1, values_, {}, LossPolicy(&hazards_, /*strict=*/false), &verdicts);
     return verdicts.all()[static_cast<size_t>(rule)];
   }
   size_t Violations() { return Judged(HistoryRule::kLinearizable).violations.size(); }
 
   KeyOrder order_;
+  HazardLog hazards_;
   Duration reply_delay_;
   bool stale_reads_ = false;
 
@@ -102,7 +103,8 @@ TEST_F(KeyOrderTest, AReplacedPrimaryMustNotAcknowledgeWhereLeasesPromiseIt) {
       verdict.violations[0].text,
       testing::HasSubstr(
           "then `SET {3560}:text c` on node 2 at 3.000 s, then `SET {3560}:text e` on node 1"));
-  EXPECT_TRUE(Judged(HistoryRule::kExclusiveWrites, Instant{}).violations.empty());
+  hazards_.Add({Hazard::kTakeover, 0, Instant{}, kNever, SlotSet::All()});
+  EXPECT_TRUE(Judged(HistoryRule::kExclusiveWrites).violations.empty());
 }
 
 TEST_F(KeyOrderTest, AReplacedPrimaryMustNotAnswerAReadUnlessThatIsAllowed) {

@@ -1,0 +1,57 @@
+// The HazardRecorder observes a run and fills its HazardLog. SOURCE: sim/README.md, "Exemptions".
+// Thread safety: that of an Observer. Errors: none.
+#ifndef GOSSAMER_SIM_MODEL_HAZARD_RECORDER_H_
+#define GOSSAMER_SIM_MODEL_HAZARD_RECORDER_H_
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "core/base/time.h"
+#include "core/slots/slot_set.h"
+#include "sim/check/history/hazard_log.h"
+#include "sim/model/common/observer.h"
+
+namespace gossamer::sim {
+
+class HazardRecorder final : public Observer {
+ public:
+  const HazardLog& log() const { return log_; }
+
+  void OnStart(const World& world) override;
+  bool WatchesLinks() const override { return false; }
+  void OnEvent(Instant at, NodeIndex node, const Event& event) override;
+  void OnIncident(Instant at, const Incident& incident) override;
+  void OnIncidentEnd(Instant at, const Incident& incident) override;
+  void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
+  void OnCommand(Instant at, NodeIndex node, std::span<const std::string> arguments) override;
+  void OnCorruptMessage(Instant at, NodeIndex node, NodeIndex from,
+                        const Message& message) override;
+  void OnSecond(Instant at) override;
+
+ private:
+  // Returns when the cluster must have recovered from a hazard at `at`.
+  Instant SettledAt(Instant at) const;
+  // Returns the slots that the node's shard has or had.
+  SlotSet SlotsOf(NodeIndex node) const;
+  void Add(Hazard kind, Instant at, NodeIndex node, const SlotSet& slots);
+  // Adds a hazard that affects only the data that the node's shard had by `at`.
+  void AddDataLoss(Hazard kind, Instant at, NodeIndex node);
+  void NoteForget(Instant at, NodeIndex node, const std::string& id);
+  void NoteSlots(NodeIndex node);
+  void NoteVoter(Instant at, NodeIndex node);
+  void ExtendSyncDisabled(Instant at, HazardLog::Entry* entry) const;
+
+  const World* world_ = nullptr;
+  HazardLog log_;
+  // By node. Only client histories are judged by slot, so both are empty without a workload.
+  std::vector<SlotSet> slots_;
+  std::vector<uint32_t> voters_;       // how many a voter knew a second ago; 0 for other nodes
+  std::vector<uint32_t> link_faults_;  // the numbers of those in force
+  Duration longest_timeout_;
+};
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_MODEL_HAZARD_RECORDER_H_
