@@ -67,13 +67,15 @@ void AllowForScaling(const std::vector<TimelineStep>& steps, RunFacts* facts) {
   }
 }
 
-std::vector<InvariantCases> CasesOf(const Checkers& checkers) {
+std::vector<InvariantCases> CasesOf(const Checkers& checkers, const Scenario& scenario) {
   std::vector<InvariantCases> all;
   for (const auto& checker : checkers.all) {
     const CaseCounts& cases = checker->cases();
-    // Only the checkers of safety are required to count their cases.
-    const bool uncounted = cases.judged == checker->violation_count() && cases.exemptions.empty();
-    if (uncounted && checker->kind() != Checker::Kind::kSafety) continue;
+    // Most runs are too short for the liveness checkers, and nobody misses them there.
+    const bool named = std::ranges::count(scenario.expect, checker->name(), &Expectation::name) > 0;
+    const bool idle = cases.judged == 0 && cases.exemptions.empty() && !named;
+    if (checker->kind() == Checker::Kind::kQuality) continue;
+    if (checker->kind() == Checker::Kind::kLiveness && idle) continue;
     all.push_back({std::string(checker->name()), cases, checker->violation_count()});
   }
   return all;
@@ -337,7 +339,7 @@ RunReport RunRecorder::Finish(const Scenario& scenario, const RunOptions& option
   report.load = load_.history();
   report.views = views_.history();
   report.history = history_.history();
-  report.invariants = CasesOf(checkers_);
+  report.invariants = CasesOf(checkers_, scenario);
   const RunFacts facts = Facts(report);
   report.expectations = Evaluate(report.scenario, facts);
   if (settled) ReopenEarlyFailures(scenario, facts, &report.expectations);

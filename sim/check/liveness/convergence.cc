@@ -105,9 +105,9 @@ void Convergence::OnSecond(Instant at) {
 void Convergence::OnEnd(Instant at) {
   Evaluate(at);
   settled_at_end_ = apart_.empty() && at - disturbed_ >= quiet_period();
-  if (settled_at_end_ && !history_.back().agree) {
-    Report(at, NodeIndex{}, absl::StrCat("views differ: ", history_.back().difference));
-  }
+  if (!settled_at_end_) return;
+  if (history_.back().agree) return Pass();
+  Report(at, NodeIndex{}, absl::StrCat("views differ: ", history_.back().difference));
 }
 
 void Convergence::Evaluate(Instant at) {

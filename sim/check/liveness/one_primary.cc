@@ -36,6 +36,7 @@ void OnePrimary::OnEnd(Instant at) {
     const PeerFacts& own = peers->facts(peers->myself());
     const bool has_slots = own.slots->count() > 0;
     const auto [first, added] = primaries.emplace(own.shard_id, Primary{node, has_slots});
+    if (added) Pass();
     if (added || (first->second.has_slots && has_slots)) continue;
     Report(at, node,
            absl::StrCat(NodeText(first->second.node), " and ", NodeText(node),

@@ -54,7 +54,8 @@ void ServiceProgress::OnSecond(Instant at) {
 void ServiceProgress::Judge(Instant at) {
   const Assessment world = world_.Assess();
   const auto is_synchronous = [this](NodeIndex node) { return !probe().sync_quorum(node).empty(); };
-  if (std::ranges::any_of(world.group, is_synchronous) || !world.has_majority) return;
+  if (std::ranges::any_of(world.group, is_synchronous)) return Exempt("synchronous replication");
+  if (!world.has_majority) return Exempt("no sound majority of the primaries");
   if (world.slots_unowned && !slots_may_be_unowned_) {
     return ReportOutage(at, {}, "slots have no owner", "no node claims them", world);
   }
@@ -78,6 +79,7 @@ void ServiceProgress::Judge(Instant at) {
         absl::StrCat("a sound node does not serve: ", std::string(StateReasonName(reason))),
         NodeText(node), world);
   }
+  Pass();
 }
 
 void ServiceProgress::ReportOutage(Instant at, NodeIndex node, std::string_view kind,

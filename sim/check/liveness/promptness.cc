@@ -154,8 +154,11 @@ void Promptness::OnEvent(Instant at, NodeIndex node, const Event& event) {
   const bool timed_out = event.type == EventType::kManualFailoverTimedOut;
   if (timed_out || event.type == EventType::kPromoted || event.type == EventType::kBecameReplica) {
     const auto is_ordered = [node](const auto& order) { return order.second == node; };
-    if (std::erase_if(orders_, is_ordered) != 0 && timed_out) {
+    const bool ordered = std::erase_if(orders_, is_ordered) != 0;
+    if (ordered && timed_out) {
       Report(at, node, "a planned failover timed out in a healthy cluster; " + NodeText(node));
+    } else if (ordered) {
+      Pass();
     }
   }
   CheckDeadlines(at);
@@ -205,9 +208,11 @@ void Promptness::BeginStop(Instant at, const Incident& incident) {
 
 void Promptness::JudgeAfterStop(Instant at, NodeIndex node, const Event& event) {
   const NodeIndex subject = probe().IndexOf(event.subject);
-  const auto count = [subject](std::map<NodeIndex, Deadline>* deadlines) {
+  const auto count = [this, subject](std::map<NodeIndex, Deadline>* deadlines) {
     const auto found = deadlines->find(subject);
-    if (found != deadlines->end() && --found->second.missing == 0) deadlines->erase(found);
+    if (found == deadlines->end() || --found->second.missing != 0) return;
+    deadlines->erase(found);
+    Pass();
   };
   switch (event.type) {
     case EventType::kFailSet:

@@ -17,8 +17,13 @@ void SyncProgress::OnIncidentEnd(Instant at, const Incident& incident) {
 void SyncProgress::OnClients(Instant at, const ClientResult& clients) {
   if (!clients.durability || !apart_.empty()) return;
   const Instant deadline = disturbed_ + SyncProgressBound(probe().node_timeout());
+  if (at >= deadline && clients.durability->stalls.empty()) Pass();
   for (const WriteStall& stall : clients.durability->stalls) {
-    if (stall.repeated_at < deadline || !stall.obstacle.empty()) continue;
+    if (stall.repeated_at < deadline) continue;
+    if (!stall.obstacle.empty()) {
+      Exempt(stall.obstacle);
+      continue;
+    }
     const NodeIndex node = stall.node < probe().node_count() ? NodeIndex{stall.node} : NodeIndex{};
     Report(
         at, node,

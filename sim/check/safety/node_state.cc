@@ -10,7 +10,11 @@ namespace gossamer::sim {
 
 void DataRuleChecker::OnSecond(Instant /*at*/) { ReportNewViolations(); }
 
-void DataRuleChecker::OnEnd(Instant /*at*/) { ReportNewViolations(); }
+void DataRuleChecker::OnEnd(Instant /*at*/) {
+  ReportNewViolations();
+  const DataVerdict* const verdict = probe().data_verdict(rule_);
+  for (uint64_t i = reported_; verdict != nullptr && i < verdict->judged; ++i) Pass();
+}
 
 void DataRuleChecker::ReportNewViolations() {
   const DataVerdict* const verdict = probe().data_verdict(rule_);
@@ -70,7 +74,8 @@ void InternalState::CheckMember(Instant at, uint32_t node) {
   if (state == nullptr || statuses_[node] == Status::kReported) return;
   const std::string broken = CheckConsistency(*state);
   statuses_[node] = broken.empty() ? Status::kUnchanged : Status::kReported;
-  if (!broken.empty()) Report(at, index, absl::StrCat(NodeText(index), ": ", broken));
+  if (broken.empty()) return Pass();
+  Report(at, index, absl::StrCat(NodeText(index), ": ", broken));
 }
 
 }  // namespace gossamer::sim
