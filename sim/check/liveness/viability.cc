@@ -77,6 +77,8 @@ void Viability::OnSecond(Instant at) {
     if (probe_->peers(node) == nullptr) continue;
     timeout_ = std::max(timeout_, probe_->options(node).node_timeout);
     all_have_leases_ = all_have_leases_ && probe_->has_leases(node);
+    // A command such as MIGRATE can block a process for a minute.
+    if (probe_->busy_until(node) > at + Seconds(1)) changed_at_ = at;
     NoteClaim(node);
     NoteCopy(at, node);
   }

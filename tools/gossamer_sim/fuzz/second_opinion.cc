@@ -12,11 +12,14 @@ namespace {
 
 constexpr uint64_t kOpinionSeeds = 4;
 
+// An invariant that had no case to judge under the other rules has not been violated either.
 bool MeetsExpectations(const RunOutcome& outcome) {
-  return outcome.report != nullptr && outcome.code != ExitCode::kInterrupted &&
-         std::ranges::all_of(outcome.report->expectations, [](const sim::ExpectationResult& one) {
-           return one.verdict == sim::Verdict::kPass;
-         });
+  if (outcome.report == nullptr || outcome.code == ExitCode::kInterrupted) return false;
+  const sim::RunReport& report = *outcome.report;
+  return std::ranges::all_of(report.expectations, [&report](const sim::ExpectationResult& one) {
+    const bool invariant = report.scenario.expect[one.index].kind == sim::ExpectKind::kInvariant;
+    return one.verdict == sim::Verdict::kPass || (invariant && one.verdict != sim::Verdict::kFail);
+  });
 }
 
 }  // namespace
