@@ -129,7 +129,9 @@ absl::Status ReplicaSession::OnLine(const std::string& line, std::string* out) {
   switch (stage_) {
     case Stage::kPing: {
       // A primary whose disk fails needs its replicas most.
-      const bool alive = line[0] == '+' || line.starts_with("-NOAUTH") ||
+      // A replica that is copied has no link to its primary, which is this node.
+      const bool stale = options_.capability == kCopiesReplica && line.starts_with("-MASTERDOWN");
+      const bool alive = stale || line[0] == '+' || line.starts_with("-NOAUTH") ||
                          line.starts_with("-NOPERM") || line.starts_with("-MISCONF") ||
                          line.starts_with("-ERR operation not permitted");
       if (!alive) return absl::InvalidArgumentError("the primary replied to PING with " + line);

@@ -356,7 +356,7 @@ class Dispatcher {
       return "UNBLOCKED force unblock from blocking operation, instance state changed (master -> "
              "replica?)";
     }
-    if (data_.withholds_stale_data() && NeedsFreshData()) {
+    if (data_.withholds_stale_data() && NeedsFreshData() && command_->name != "psync") {
       return "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
     }
     if (data_.loading_sync && NeedsLoadedData() && !IsForMember(*command_)) return kLoadingError;
