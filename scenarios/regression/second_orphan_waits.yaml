@@ -9,7 +9,7 @@ about: A replica waits before it migrates to a primary that has been orphaned be
 cluster: {shards: 3, replicas_per_shard: 2, config: {cluster-node-timeout: 2s}}
 duration: 120s
 timeline:
-  - {at: 10s, for: 4s, fault: kill, target: {shard: 0, role: replica}}
+  - {at: 15s, for: 4s, fault: kill, target: {shard: 0, role: replica}}
   - {at: 50s, fault: kill, target: {shard: 0, role: replica}}
 expect:
   - {event: replica-migrated, min: 1, max: 1}

@@ -55,7 +55,10 @@ matrix:
       cluster: {config: {cluster-node-timeout: 5s}}
       timeline: [{at: [10s, 12.5s], fault: host-loss, target: {role: primary, percent: 33%}}]
   rules:
-    valkey: {rules: valkey-9.1}
+    # Without leases, one_writer has nothing to judge.
+    valkey:
+      rules: valkey-9.1
+      expect: [{state: covered, by: end}, {event: fail-set, about: live, never: true}]
     gossamer: {rules: gossamer}
 # With T = 5 s, 2000 Valkey nodes need two minutes to form heartbeat waves, so a fault at 10 s is too early.
 exclude:

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/check/common/node_conditions.h"
+#include "sim/scenario/expect/run_length.h"
 #include "sim/scenario/types/added_nodes.h"
 
 namespace gossamer::sim {
@@ -23,13 +24,14 @@ void ServiceProgress::OnIncident(Instant at, const Incident& incident) {
   const bool moves = item.Is(ActionKind::kMigrateSlots);
   // Without a workload, the steps of a migration do not wait for the disk as the server's replies
   // do.
-  const bool hasty = moves && !probe().scenario()->workload;
-  if (hasty) move_saved_at_ = at + probe().scenario()->fsync * 4;
+  const Scenario& scenario = *probe().scenario();
+  const bool hasty = moves && !scenario.workload;
   const bool gives_up_slots =
       item.Is(ActionKind::kReset) || item.Is(ActionKind::kReplicate) || IsScaling(item) ||
       (item.is_fault && item.fault == FaultKind::kCorrupt) ||
-      (moves && !world_.all_have_leases()) || (hasty ? world_.degraded() : at < move_saved_at_);
+      (moves && !world_.all_have_leases()) || (hasty && world_.degraded()) || at < move_ends_at_;
   slots_may_be_unowned_ = slots_may_be_unowned_ || (gives_up_slots && !incident.victims.empty());
+  if (hasty) move_ends_at_ = at + (scenario.fsync + LongestWay(scenario)) * 4;
   world_.OnIncident(at, incident);
 }
 
