@@ -21,6 +21,7 @@ constexpr std::string_view kRarePathNames[] = {
     "lost-promotion-seen-by-replica",
     "unsaved-promotion-withdrawn",
     "unsaved-import-withdrawn",
+    "unsaved-epoch-withdrawn",
     "handover-for-failing-disk",
     "fenced-grant-dropped",
     "fence-withdrawn",

@@ -31,6 +31,7 @@ enum class RarePath : uint8_t {
   kLostPromotionSeenByReplica,
   kUnsavedPromotionWithdrawn,
   kUnsavedImportWithdrawn,
+  kUnsavedEpochWithdrawn,
   kHandoverForFailingDisk,
   // Leases and succession.
   kFencedGrantDropped,

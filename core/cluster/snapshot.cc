@@ -306,6 +306,7 @@ void DescribeFields(Archive& a, Self& request) {
   DescribeTime(a, request.since);
   DescribeTime(a, request.not_before);
   a(request.epoch, request.bump, request.collision, request.imports);
+  if (a.format() >= 9) a(request.withdrawn);
   for (const auto& [slot, source] : request.imports) Limit(a, slot, Slot{0}, Slot{kSlots - 1});
 }
 
@@ -328,14 +329,14 @@ void DescribeFields(Archive& a, Self& check) {
 
 template <class Archive, MaybeConst<UnsavedClaim> Self>
 void DescribeFields(Archive& a, Self& claim) {
-  a(claim.kind, claim.slots, claim.former_owner, claim.ticket, claim.overdue);
-  Limit(a, claim.kind, UnsavedClaim::Kind::kAssigned, UnsavedClaim::Kind::kOpened);
+  a(claim.kind, claim.slots, claim.former_owner, claim.ticket, claim.overdue, claim.previous_epoch);
+  Limit(a, claim.kind, UnsavedClaim::Kind::kAssigned, UnsavedClaim::Kind::kEpoch);
   DescribeTime(a, claim.since);
 }
 
 template <class Archive, MaybeConst<Saves> Self>
 void DescribeFields(Archive& a, Self& saves) {
-  a(saves.claims, saves.claims_version);
+  a(saves.claims, saves.claims_version, saves.epochs_withdrawn);
   DescribeTime(a, saves.pending_since);
   DescribeTime(a, saves.failing_since);
   DescribeTime(a, saves.handover_asked);

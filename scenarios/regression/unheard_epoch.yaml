@@ -18,7 +18,7 @@ cluster:
 workload: {clients: 10, rate: 50, keys: 100, reads: 30%}
 duration: 104s
 timeline:
-  - {at: 20s, for: 13s, fault: disk-stall, target: {node: 1}}
+  - {at: [20s, 21s], when: config-epoch-changed, for: 13s, fault: disk-stall, target: {node: 1, triggered: true}}
   - {at: 20s, action: migrate-slots, target: {node: 2}, to: {node: 1}, slots: 10923}
 expect:
   - {event: promoted, min: 1, max: 1}

@@ -13,13 +13,14 @@ seed: 6405531
 cluster:
   shards: 3
   replicas_per_shard: 1
-  config: {cluster-node-timeout: 1s}
+  # With the default of 5s the stalled save would be overdue, and its epoch withdrawn.
+  config: {cluster-node-timeout: 1s, cluster-manual-failover-timeout: 60s}
   nodes:
     - {target: {node: 4}, rules: valkey-9.1}
 workload: {clients: 10, rate: 50, keys: 100, reads: 30%}
 duration: 104s
 timeline:
-  - {at: 20s, for: 13s, fault: disk-stall, target: {node: 1}}
+  - {at: [20s, 21s], when: config-epoch-changed, for: 13s, fault: disk-stall, target: {node: 1, triggered: true}}
   - {at: 20s, action: migrate-slots, target: {node: 2}, to: {node: 1}, slots: 10923}
   - {at: 21s, for: 17s, fault: partition, between: [{node: 1}, {node: 4}]}
 expect:

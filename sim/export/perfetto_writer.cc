@@ -286,6 +286,7 @@ void PerfettoWriter::Mark(Instant at, NodeIndex node, const Event& event) {
     case EventType::kClaimWithdrawn:
     case EventType::kHandoverAsked:
     case EventType::kRingBroken:
+    case EventType::kEpochWithdrawn:
       return Put(at, node, "other", std::string(EventTypeName(event.type)), {});
     default:
       return NoteEpoch(at, node, event);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/cluster/protocol/cron.h"
+#include "core/cluster/protocol/elections/candidacy.h"
 #include "core/cluster/protocol/elections/fencing.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/lease.h"
@@ -39,11 +41,25 @@ bool HasOnlyImports(const State& s, const EpochRequest& request) {
   return owned > 0 && std::cmp_equal(owned, s.peers.slot_count(s.myself));
 }
 
+// A voter that knows of a successor sends an UPDATE right after its answer. Grants are not needed,
+// as the voters may not know of any slot of this node yet.
+bool MayReplaceWithdrawnEpoch(Turn& t, EpochRequest* request) {
+  const State& s = t.s;
+  if (s.claim_ticket.value != 0 || IsFenced(s, s.myself) ||
+      CountResponsiveVoters(t, request->since) < s.peers.voters().size / 2) {
+    request->not_before = kLongAgo;
+    return false;
+  }
+  if (request->not_before != kLongAgo) return true;
+  request->not_before = t.ms + 2 * kCronPeriodMs;
+  return false;
+}
+
 }  // namespace
 
 bool MayTakeEpoch(Turn& t) {
   const State& s = t.s;
-  if (s.i_am_voting() && IsFenced(s, s.myself)) return false;
+  if ((s.i_am_voting() && IsFenced(s, s.myself)) || HasWithdrawnEpoch(s)) return false;
   // With two voters or fewer no node is elected without this node's vote.
   if (!s.rules.leases || !s.i_am_voting() || s.peers.voters().size <= 2) return true;
   if (s.rules.bugs.Has(Bug::kEpochsInMinority)) return true;
@@ -77,10 +93,23 @@ void ClaimImportedSlots(Turn& t, const SlotSet& slots, NodeKey source) {
   slots.ForEach([&](Slot slot) { request.imports[slot] = source; });
 }
 
+void WithdrawEpoch(Turn& t, Epoch previous) {
+  EpochRequest& request = RequestEpoch(t);
+  request.bump = true;
+  request.withdrawn = t.s.peers.facts(t.s.myself).config_epoch;
+  request.not_before = kLongAgo;
+  SetConfigEpoch(t, t.s.myself, previous);
+}
+
+bool HasWithdrawnEpoch(const State& s) {
+  return s.leases.epoch_request && s.leases.epoch_request->withdrawn.value != 0;
+}
+
 void KeepImportedSlots(const State& s, NodeKey sender, Epoch epoch, SlotSet* slots) {
   const std::optional<EpochRequest>& request = s.leases.epoch_request;
   // An election in the majority may have used an epoch that this node has seen in a minority.
   if (!request || slots->empty() || s.SameShard(sender, s.myself)) return;
+  if (epoch < request->withdrawn) *slots -= s.peers.facts(s.myself).slots->set();
   // A node that has been replaced may not have heard that the source gave the slot to another one.
   const bool replaced = HasOnlyImports(s, *request);
   for (const auto& [slot, source] : request->imports) {
@@ -96,6 +125,13 @@ void TakeRequestedEpoch(Turn& t) {
   State& s = t.s;
   std::optional<EpochRequest>& waiting = s.leases.epoch_request;
   if (!waiting || t.ms < waiting->not_before) return;
+  if (HasWithdrawnEpoch(s)) {
+    if (!MayReplaceWithdrawnEpoch(t, &*waiting)) return;
+    waiting.reset();
+    BumpConfigEpoch(t);
+    // A re-election may have made the bump unnecessary, but unsaved slots wait for a save.
+    return SaveClaim(t);
+  }
   const bool late = t.ms - waiting->since > LeaseMs(s) / 2;
   // A collision and an atomic migration ask again if they still need an epoch.
   if (late && !waiting->bump) return waiting.reset();

@@ -18,6 +18,11 @@ EpochRequest& RequestEpoch(Turn& t);
 // Makes this node's config epoch the highest, now or after a request, as it has imported `slots`
 // from `source`.
 void ClaimImportedSlots(Turn& t, const SlotSet& slots, NodeKey source);
+// Returns to the config epoch `previous`, and requests a new one. REQUIRES: no message with a
+// higher config epoch of this node has been sent, or will be.
+void WithdrawEpoch(Turn& t, Epoch previous);
+// True from WithdrawEpoch until the next epoch is taken.
+bool HasWithdrawnEpoch(const State& s);
 // Removes from *slots those for which the requested epoch will beat this claim of `sender`.
 void KeepImportedSlots(const State& s, NodeKey sender, Epoch epoch, SlotSet* slots);
 // Does what was requested, if a quorum has answered.

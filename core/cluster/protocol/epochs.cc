@@ -6,6 +6,7 @@
 #include "core/cluster/protocol/elections/fencing.h"
 #include "core/cluster/protocol/epoch_request.h"
 #include "core/cluster/protocol/roles.h"
+#include "core/cluster/protocol/saves.h"
 
 namespace gossamer {
 namespace {
@@ -67,7 +68,10 @@ void SaveClaim(Turn& t) {
 }
 
 void SetConfigEpoch(Turn& t, NodeKey node, Epoch epoch) {
-  if (node == t.s.myself) SaveClaim(t);
+  if (node == t.s.myself) {
+    SaveClaim(t);
+    NoteNewEpoch(t, epoch);
+  }
   t.s.peers.EditFacts(node, [epoch](PeerFacts* facts) { facts->config_epoch = epoch; });
   t.s.peers.NoteClaim(node);
   DropEarlierSupport(t.s, node);

@@ -90,6 +90,20 @@ void WithdrawClaim(Turn& t, UnsavedClaim* claim) {
   ++s.saves.claims_version;
 }
 
+// The patience doubles, so that a disk that is always slow still gets an epoch saved.
+void WithdrawEpochIfLate(Turn& t, const UnsavedClaim& claim) {
+  constexpr uint8_t kMaxDoublings = 16;
+  State& s = t.s;
+  if (!s.i_am_voting() || s.peers.facts(s.myself).config_epoch <= claim.previous_epoch) return;
+  const bool stalled = t.ms - claim.since > ClaimTimeoutMs(s) << s.saves.epochs_withdrawn;
+  if ((!stalled && !CannotSave(s)) || s.rules.bugs.Has(Bug::kLateClaimStands)) return;
+  if (s.saves.epochs_withdrawn < kMaxDoublings) ++s.saves.epochs_withdrawn;
+  t.Mark(RarePath::kUnsavedEpochWithdrawn);
+  t.Event({.type = EventType::kEpochWithdrawn, .epoch = claim.previous_epoch});
+  DropHeldMessages(t);
+  WithdrawEpoch(t, claim.previous_epoch);
+}
+
 void DropImportedKeys(Turn& t, SlotSet slots) {
   State& s = t.s;
   slots -= s.peers.facts(s.myself).slots->set();
@@ -100,7 +114,12 @@ void DropImportedKeys(Turn& t, SlotSet slots) {
 
 void SettleClaims(Turn& t, Ticket saved) {
   Saves& saves = t.s.saves;
-  const auto is_saved = [saved](const UnsavedClaim& claim) { return claim.ticket <= saved; };
+  if (t.s.claim_ticket.value == 0 && !HasWithdrawnEpoch(t.s)) saves.epochs_withdrawn = 0;
+  // Slots that have waited for a withdrawn epoch wait for the next one.
+  const auto is_saved = [&saves, saved](const UnsavedClaim& claim) {
+    return claim.ticket <= saved &&
+           (claim.kind != ClaimKind::kAssigned || saves.epochs_withdrawn == 0);
+  };
   for (const UnsavedClaim& claim : saves.claims) {
     if (is_saved(claim) && claim.kind == ClaimKind::kWithdrawnImport)
       DropImportedKeys(t, claim.slots);
@@ -115,6 +134,7 @@ void CheckClaims(Turn& t, Ticket failed) {
     const bool overdue = claim.ticket <= failed || t.ms - claim.since > ClaimTimeoutMs(s);
     if (overdue && !std::exchange(claim.overdue, true)) ++s.saves.claims_version;
     if (MustWithdraw(s, claim)) WithdrawClaim(t, &claim);
+    if (claim.kind == ClaimKind::kEpoch && claim.overdue) WithdrawEpochIfLate(t, claim);
   }
 }
 
@@ -227,6 +247,22 @@ void NoteClosedSlot(Turn& t, Slot slot) {
   }
 }
 
+void NoteNewEpoch(Turn& t, Epoch epoch) {
+  const State& s = t.s;
+  const Epoch previous = s.peers.facts(s.myself).config_epoch;
+  // With two voters or fewer no node is elected without this node's vote.
+  if (!TracksClaims(s) || !s.leases.needed || s.peers.voters().size <= 2 || epoch <= previous) {
+    return;
+  }
+  bool fenced = VotesBind(s);
+  s.peers.ForEachReplica(s.myself, [&](NodeKey replica) {
+    fenced = fenced && s.peers.KnowsLeases(replica) && SupportsFences(s, replica);
+  });
+  if (fenced) return;
+  AddUnsavedClaim(t, ClaimKind::kEpoch, {}, kNoKey);
+  t.s.saves.claims.back().previous_epoch = previous;
+}
+
 void HoldSlotsUntilSaved(Turn& t) {
   const State& s = t.s;
   if (!TracksClaims(s)) return;
@@ -300,7 +336,10 @@ void HandleSaveEnd(Turn& t, Ticket ticket, bool ok) {
     if (s.claim_ticket.value != 0) t.Todo(todo::kFreeInLinks);
     return CheckClaims(t, ticket);
   }
-  if (ticket >= s.claim_ticket) s.claim_ticket = {};
+  if (ticket >= s.claim_ticket) {
+    if (s.claim_ticket.value != 0 && HasWithdrawnEpoch(s)) s.leases.epoch_request->since = t.ms;
+    s.claim_ticket = {};
+  }
   SettleClaims(t, ticket);
 }
 

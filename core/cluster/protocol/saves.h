@@ -22,6 +22,11 @@ void HoldSlotsUntilSaved(Turn& t);
 // in time. REQUIRES: a new config epoch holds this node's messages back.
 void ImportSlots(Turn& t, const SlotSet& slots, NodeKey source);
 
+// This node is about to take `epoch`. Where no fence protects a successor, it withdraws the epoch
+// if the save is overdue, and requests another one afterwards. Announced that late, the epoch would
+// undo the writes of a replica that has been elected with a lower one.
+void NoteNewEpoch(Turn& t, Epoch epoch);
+
 // The source of an atomic migration has waited in vain for the claim of `target`, which may be in
 // its nodes.conf all the same. True when the source should take a higher epoch than that claim's.
 bool ShouldOutbid(const Turn& t, NodeKey target);

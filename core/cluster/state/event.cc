@@ -60,6 +60,7 @@ constexpr std::array<std::string_view, kEventTypes> kEventNames = {
     "claim-withdrawn",
     "handover-asked",
     "ring-broken",
+    "epoch-withdrawn",
 };
 static_assert(!kEventNames.back().empty());
 

@@ -72,8 +72,9 @@ enum class EventType : uint8_t {
   kClaimWithdrawn,     // subject: the owner of the slots or kNoKey; value: number of slots
   kHandoverAsked,      // subject: replica
   kRingBroken,         // subject: former primary
+  kEpochWithdrawn,     // epoch: the config epoch that the node returns to
 };
-inline constexpr size_t kEventTypes = static_cast<size_t>(EventType::kRingBroken) + 1;
+inline constexpr size_t kEventTypes = static_cast<size_t>(EventType::kEpochWithdrawn) + 1;
 
 // The event's name in reports and files, such as "pfail-set".
 std::string_view EventTypeName(EventType type);

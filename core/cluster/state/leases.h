@@ -66,6 +66,7 @@ struct EpochRequest {
   bool bump = false;                     // its config epoch is to become the highest
   NodeKey collision = {};                // a primary that has the same config epoch
   std::map<Slot, NodeKey> imports = {};  // slots that it claims meanwhile, with their former owners
+  Epoch withdrawn = {};                  // the epoch that it took but could not save in time, or 0
 };
 
 struct Leases {

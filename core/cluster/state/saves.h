@@ -13,7 +13,7 @@
 
 namespace gossamer {
 
-// Slots that this node has gained in memory only.
+// Slots or an epoch that this node has gained in memory only.
 struct UnsavedClaim {
   enum class Kind : uint8_t {
     kAssigned,         // no other node serves them, so the claim may take any time
@@ -21,6 +21,7 @@ struct UnsavedClaim {
     kImport,           // of an atomic migration
     kWithdrawnImport,  // the keys stay while the disk may hold the claim
     kOpened,           // marked as importing or migrating
+    kEpoch,            // no slots, but a higher config epoch than `previous_epoch`
   };
 
   Kind kind = Kind::kAssigned;
@@ -29,6 +30,7 @@ struct UnsavedClaim {
   Ticket ticket;
   MonoMs since = kLongAgo;
   bool overdue = false;  // the save has failed or takes too long
+  Epoch previous_epoch = {};
 };
 
 struct Saves {
@@ -40,6 +42,8 @@ struct Saves {
   MonoMs handover_asked = kLongAgo;
   // When this node last reported itself as failed for such a handover.
   MonoMs failure_reported = kLongAgo;
+  // How often a config epoch has been withdrawn since one was last saved.
+  uint8_t epochs_withdrawn = 0;
 
   // True if the running save has taken longer than `limit_ms`.
   bool IsStalled(MonoMs now, int64_t limit_ms) const {

@@ -52,6 +52,9 @@ std::string HealthText(const NamedEvent& w) {
     case EventType::kClaimWithdrawn:
       return StrCat("Claim to ", w.event.value,
                     " slots withdrawn: nodes.conf was not saved in time");
+    case EventType::kEpochWithdrawn:
+      return StrCat("Back to config epoch ", w.event.epoch.value,
+                    ": the new one was not saved to nodes.conf in time");
     case EventType::kHandoverAsked:
       return StrCat("Asking replica ", w.subject, " to take over: nodes.conf cannot be saved");
     case EventType::kRingBroken:
@@ -265,6 +268,7 @@ EventLevel LevelOf(EventType type) {
     case EventType::kClaimWithdrawn:
     case EventType::kHandoverAsked:
     case EventType::kRingBroken:
+    case EventType::kEpochWithdrawn:
       return EventLevel::kWarning;
     default:
       return EventLevel::kNotice;

@@ -51,6 +51,20 @@ void EpochsMonotonic::Look(Instant at, NodeIndex node) {
   if (peers->IsVoting(peers->myself())) hold("configEpoch", own.config, &floor.config);
 }
 
+// A node may take back a config epoch only if no other node has received it.
+void EpochsMonotonic::OnWithdrawal(Instant at, NodeIndex node, Epoch previous) {
+  const NodeKey key = probe().peers(node)->myself();
+  for (uint32_t i = 0; i < floor_.size(); ++i) {
+    const PeerTable* other = i == node.value ? nullptr : probe().peers(NodeIndex{i});
+    if (other != nullptr && other->Contains(key) && other->facts(key).config_epoch > previous) {
+      Report(
+          at, node,
+          absl::StrCat(NodeText(node), " withdrew a configEpoch that node ", i, " has received"));
+    }
+  }
+  floor_[node.value].config = std::min(floor_[node.value].config, previous);
+}
+
 void EpochsMonotonic::OnEvent(Instant at, NodeIndex node, const Event& event) {
   switch (event.type) {
     case EventType::kCurrentEpochChanged:
@@ -62,6 +76,8 @@ void EpochsMonotonic::OnEvent(Instant at, NodeIndex node, const Event& event) {
     case EventType::kBecameReplica:
       NoteEpoch(node, event.epoch);
       return Look(at, node);
+    case EventType::kEpochWithdrawn:
+      return OnWithdrawal(at, node, event.epoch);
     default:
       return;
   }

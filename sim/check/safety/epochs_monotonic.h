@@ -43,6 +43,7 @@ class EpochsMonotonic : public Checker {
   void Begin() override;
   void NoteEpoch(NodeIndex node, Epoch epoch);
   void Look(Instant at, NodeIndex node);
+  void OnWithdrawal(Instant at, NodeIndex node, Epoch previous);
 
   // The highest epoch that a node with other rules has accepted since a corrupted message.
   Epoch unchecked_;

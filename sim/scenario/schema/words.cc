@@ -77,6 +77,7 @@ constexpr std::string_view kEventAbouts[] = {
     "a node gives slots back because it could not save its claim to them in time",
     "a primary that cannot save nodes.conf asks a replica to take over",
     "a member of a ring of replicas becomes a primary",
+    "a primary returns to its previous config epoch because it could not save the new one in time",
 };
 static_assert(std::size(kEventAbouts) == kEventTypes);
 

@@ -139,13 +139,52 @@ TEST(SavesTest, ALatePromotionIsWithdrawnOnceThePredecessorIsHeard) {
   }
 }
 
+// The primary has a Valkey replica, and has taken epoch 4 instead of 1.
+struct UnsavedEpoch : Shards {
+  UnsavedEpoch() : Shards(kPrimary) {
+    c.peers().SetKnowsLeases(r, false);
+    EXPECT_EQ(c.Command({"BUMPEPOCH"}).text, "BUMPED 4");
+  }
+  uint64_t epoch() { return c.s().peers.facts(c.me()).config_epoch.value; }
+};
+
+TEST(SavesTest, AnOverdueEpochIsWithdrawnSoThatASuccessorWithALowerOneWins) {
+  UnsavedEpoch x;
+  RunStalled(x.c, Millis(2500));
+  EXPECT_EQ(x.epoch(), 4);
+  RunStalled(x.c, Millis(100));
+  EXPECT_EQ(x.epoch(), 1);
+  x.c.FinishSaves();
+  x.c.Deliver(x.r, MessageType::kPing, [](Message* m) {
+    m->header.replicaof = kNoKey;
+    m->header.config_epoch = {2};
+  });
+  EXPECT_EQ(x.c.s().my_primary(), x.r);
+}
+
+TEST(SavesTest, AWithdrawnEpochIsReplacedOnlyAfterAQuorumHasAnswered) {
+  UnsavedEpoch x;
+  FailSaves(x.c);
+  EXPECT_EQ(x.epoch(), 1);
+  RunStalled(x.c, Millis(200));
+  x.c.FinishSaves();
+  RunStalled(x.c, Seconds(1));
+  EXPECT_EQ(x.epoch(), 1);
+  x.c.Deliver(x.b, MessageType::kPong);
+  RunStalled(x.c, Millis(400));
+  EXPECT_EQ(x.epoch(), 5);
+  // The second attempt has twice the time.
+  RunStalled(x.c, Seconds(4));
+  EXPECT_EQ(x.epoch(), 5);
+}
+
 TEST(SavesTest, AnUnannouncedEpochYieldsToAValkeySuccessorWithTheSameEpoch) {
   for (const bool saved : {false, true}) {
     for (const uint64_t epoch : {1, 4}) {
       Shards x(Shards::kPrimary);
       x.c.peers().SetKnowsLeases(x.r, false);
       ASSERT_EQ(x.c.Command({"BUMPEPOCH"}).text, "BUMPED 4");
-      RunStalled(x.c, Seconds(3));
+      RunStalled(x.c, Seconds(2));
       if (saved) x.c.FinishSaves();
       x.c.Deliver(x.r, MessageType::kPing, [&](Message* m) {
         m->header.replicaof = kNoKey;
