@@ -45,6 +45,8 @@ gossamer_layer(commands
     dispatch/request_lookup.cc
     dispatch/script_runs.cc
     dispatch/slot_import.cc
+    dispatch/unclaimed_imports.cc
+    dispatch/unclaimed_imports.h
     transfer/aof_replay.cc
     transfer/primary_stream.cc
     transfer/slot_copier.cc

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "absl/functional/function_ref.h"
+#include "core/commands/dispatch/unclaimed_imports.h"
 #include "core/slots/key_slot.h"
 
 namespace gossamer {
@@ -218,6 +219,7 @@ void Reroute(std::shared_ptr<const Routing> routing, DataState* data, CommandHos
   data->replica = !now.primary;
   data->primary.ip = now.primary_ip;
   data->primary.port = now.primary_port;
+  RerouteUnclaimedImports(data);
   if (now.owner == old->owner && now.my_primary == old->my_primary) return;
   NoteDepartedSlots(*old, data);
   for (size_t slot = 0; slot < data->slot_stats.size(); ++slot) {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <deque>
-#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -12,6 +11,7 @@
 #include "core/commands/dispatch/call.h"
 #include "core/commands/dispatch/data_orders.h"
 #include "core/commands/dispatch/eviction.h"
+#include "core/commands/dispatch/unclaimed_imports.h"
 
 namespace gossamer {
 namespace {
@@ -39,32 +39,6 @@ std::string WithdrawalCommand(const PendingImport& import) {
                                     "withdrawn", "NAME",      import.name, "SLOTSRANGE"};
   AppendSlotRanges(import.slots, &words);
   return WireCommand(words);
-}
-
-// The target of a migration may fail before anybody has its claim. Its successor deletes the keys
-// only when it hears the owner still claim their slots, since they might be the only copies.
-void DropUnclaimedImports(DataState* data, CommandHost* host) {
-  constexpr Duration kPeriod = Seconds(1);
-  const Instant now = data->now.mono;
-  if (now < data->unclaimed_imports_due || data->pauses.HoldHistory(now)) return;
-  data->unclaimed_imports_due = now + kPeriod;
-  const Routing& routing = *data->routing;
-  std::map<uint16_t, SlotSet> by_owner;
-  SlotSet(data->unclaimed_imports).ForEach([&](Slot slot) {
-    if (IsOfMyShard(routing, slot) || routing.importing.contains(slot) || data->keys.hidden(slot)) {
-      data->unclaimed_imports.reset(slot);
-    } else if (routing.owner[slot] != Routing::kNobody) {
-      by_owner[routing.owner[slot]].set(slot);
-    }
-  });
-  if (data->replica || data->commit.enabled() || !OwnsSlots(routing)) return;
-  for (auto& [owner, slots] : by_owner) {
-    const std::optional<KnownNode> known = host->FindNode(routing.places[owner].node_id);
-    if (!known || now.us / 1000 - known->heard_ms > 2 * kPeriod.ms()) continue;
-    slots &= known->claimed;
-    data->unclaimed_imports -= slots;
-    DropForeignKeys(slots, data);
-  }
 }
 
 // An ImportStep does what is due for one import.
@@ -294,7 +268,7 @@ void StepImports(DataState* data, CommandHost* host) {
   for (const SlotMigrations::Ref& one : std::vector(data->migrations.under_way())) {
     if (!one->exports) ImportStep(one.get(), data, host).Run();
   }
-  DropUnclaimedImports(data, host);
+  DropRefutedImports(data, host);
 }
 
 }  // namespace gossamer

@@ -177,11 +177,10 @@ bool LacksSavedImport(Call& call) {
   if (number < 0 || number >= kSlots) return false;
   const auto slot = static_cast<Slot>(number);
   if (!routing.importing.contains(slot) || !routing.unsaved->test(slot)) return false;
-  if (routing.save_overdue) {
+  if (routing.save_overdue || call.session.in_exec) {
     call.reply.Error("MISCONF The import of this hash slot has not been saved to nodes.conf");
     return true;
   }
-  if (call.session.in_exec) return false;
   call.session.wait = Session::Wait::kWrites;
   call.session.awaits_claim = true;
   return true;

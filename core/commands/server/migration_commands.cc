@@ -14,6 +14,7 @@
 #include "core/commands/dispatch/call.h"
 #include "core/commands/dispatch/data_orders.h"
 #include "core/commands/dispatch/slot_import.h"
+#include "core/commands/dispatch/unclaimed_imports.h"
 #include "core/commands/table/families.h"
 
 namespace gossamer {
@@ -273,9 +274,7 @@ void FollowImport(Call& call) {
   if (import == nullptr) return;
   import->message = fields.message;
   if (!IsWord(fields.state, "success")) return migrations.Enter(import, MigrationState::kFailed);
-  call.data.unclaimed_imports |= import->slots;
-  // The source waits twice the handover time for the claim.
-  call.data.unclaimed_imports_due = call.data.now.mono + migrations.options().handover * 3;
+  NoteUnclaimedImport(import->slots, &call.data, &call.host);
   migrations.Enter(import, MigrationState::kSuccess);
 }
 

@@ -29,11 +29,25 @@ bool MayLog(const Call& call) {
   });
 }
 
+// SETSLOT NODE needs its import on disk, and cannot wait for that once the transaction runs.
+bool WaitsForSavedSlots(Call& call) {
+  const Routing& routing = *call.data.routing;
+  if (!routing.unsaved || routing.save_overdue || call.session.from_primary) return false;
+  const auto sets_slot = [](const Transaction::Words& words) {
+    return words.size() > 1 && IsWord(words[0], "cluster") && IsWord(words[1], "setslot");
+  };
+  if (std::ranges::none_of(call.session.transaction.queued(), sets_slot)) return false;
+  call.session.wait = Session::Wait::kWrites;
+  call.session.awaits_claim = true;
+  return true;
+}
+
 void Exec(Call& call) {
   Transaction& transaction = call.session.transaction;
   if (!transaction.open()) return call.reply.Error("ERR EXEC without MULTI");
   const bool paused = call.data.writes_paused() && !transaction.failed();
   if (paused && MayLog(call) && WaitsForWrites(&call.data, &call.session)) return;
+  if (WaitsForSavedSlots(call)) return;
   // Looking up an expired key removes it, which is a change.
   for (const WatchedKey& one : call.session.watched) {
     Peek(call, one.database, call.data.keys.KeyOf(one.key));

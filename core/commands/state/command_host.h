@@ -31,8 +31,9 @@ struct Session;
 struct KnownNode {
   Endpoint address;  // `port` is the one that replicas use
   uint64_t config_epoch = 0;
-  SlotSet claimed = {};  // in its last heartbeat
-  int64_t heard_ms = 0;  // when a message last came from it, by the monotonic clock
+  SlotSet claimed = {};               // in its last heartbeat
+  int64_t heard_ms = 0;               // when a message last came from it, by the monotonic clock
+  std::optional<uint32_t> link = {};  // identifies its current connection to this node
 };
 
 class CommandHost {

@@ -334,8 +334,13 @@ struct DataState {
   // On a replica: slots that it has seen leave its shard. Its primary's deletions may be missing.
   SlotSet departed_slots;
   // Slots that this node's primary has imported, until its claim to them is seen or refuted.
-  SlotSet unclaimed_imports;
-  Instant unclaimed_imports_due;  // to be checked
+  struct UnclaimedImport {
+    SlotSet slots;
+    std::string source;
+    std::optional<uint32_t> source_link;  // KnownNode::link when the import ended
+    Instant next_check;
+  };
+  std::vector<UnclaimedImport> unclaimed_imports;
   // The log and the files are those of a full sync whose keys are still being loaded. `keys` is
   // empty meanwhile, and must be neither served nor saved.
   bool loading_sync = false;

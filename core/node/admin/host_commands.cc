@@ -49,6 +49,7 @@ std::optional<KnownNode> HostCommands::FindNode(std::string_view id) {
     known = KnownNode{config_.ForReplicas(facts.address.endpoint), facts.config_epoch.value,
                       facts.slots->set(), peers.data_received_ms(node)};
     known->claimed -= member.state().slots.not_claiming();
+    if (peers.HasInLink(node)) known->link = peers.in_link(node).value;
   });
   return known;
 }

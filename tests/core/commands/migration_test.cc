@@ -3,6 +3,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/commands/dispatch/data_orders.h"
 #include "core/commands/dispatch/eviction.h"
 #include "core/commands/dispatch/slot_import.h"
 #include "core/commands/transfer/aof_replay.h"
@@ -89,31 +90,56 @@ TEST(Migration, AReplicaTracksAWithdrawnImportAgain) {
   EXPECT_EQ(replica.state(), "failed");
 }
 
-TEST(Migration, ASuccessorDeletesImportedKeysOnceItHearsTheSourceClaimTheirSlot) {
-  constexpr Slot kSlotOfA = 15495;
-  MigrationNode node(1);
-  auto routing = std::make_shared<Routing>(*node.data.routing);
-  routing->owner[0] = routing->myself;
-  node.data.routing = routing;
-  node.data.replica = node.session.from_primary = true;
-  const std::string name = " NAME " + MigrationNode::Id(2);
-  node("CLUSTER SYNCSLOTS ESTABLISH SOURCE " + MigrationNode::Id(0) + name +
-       " SLOTSRANGE 15495 15495");
-  node("SET {a}1 x");
-  node("CLUSTER SYNCSLOTS FINISH STATE success" + name);
-  node.data.replica = node.session.from_primary = false;
-  const auto keys_after = [&node](Duration time, bool heard, bool claimed) {
+// A promoted replica with one key of an import whose claim never came.
+struct UnclaimedImport {
+  static constexpr Slot kSlotOfA = 15495;
+
+  UnclaimedImport() {
+    routing->owner[0] = routing->myself;
+    node.data.routing = routing;
+    node.known.link = 1;
+    node.data.replica = node.session.from_primary = true;
+    const std::string name = " NAME " + MigrationNode::Id(2);
+    node("CLUSTER SYNCSLOTS ESTABLISH SOURCE " + MigrationNode::Id(0) + name +
+         " SLOTSRANGE 15495 15495");
+    node("SET {a}1 x");
+    node("CLUSTER SYNCSLOTS FINISH STATE success" + name);
+    node.data.replica = node.session.from_primary = false;
+  }
+
+  std::string KeysAfter(Duration time, bool heard, bool claimed) {
     node.Advance(time);
     if (heard) node.known.heard_ms = node.data.now.mono.us / 1000;
     node.known.claimed = {};
     if (claimed) node.known.claimed.set(kSlotOfA);
     StepImports(&node.data, &node);
     return node("DBSIZE");
-  };
-  EXPECT_EQ(keys_after(Seconds(5), true, true), "1") << "the source may still get the claim";
-  EXPECT_EQ(keys_after(Seconds(20), false, true), "1");
-  EXPECT_EQ(keys_after(Seconds(1), true, false), "1");
-  EXPECT_EQ(keys_after(Seconds(1), true, true), "0");
+  }
+
+  MigrationNode node{1};
+  std::shared_ptr<Routing> routing = std::make_shared<Routing>(*node.data.routing);
+};
+
+TEST(Migration, ASuccessorDeletesImportedKeysOnceItHearsTheSourceClaimTheirSlot) {
+  UnclaimedImport x;
+  EXPECT_EQ(x.KeysAfter(Seconds(5), true, true), "1") << "the source may still get the claim";
+  EXPECT_EQ(x.KeysAfter(Seconds(20), false, true), "1");
+  EXPECT_EQ(x.KeysAfter(Seconds(1), true, false), "1");
+  EXPECT_EQ(x.KeysAfter(Seconds(1), true, true), "0");
+}
+
+TEST(Migration, ASuccessorKeepsImportedKeysIfTheSourceMayHaveRestarted) {
+  UnclaimedImport x;
+  x.node.known.link = 2;
+  EXPECT_EQ(x.KeysAfter(Seconds(60), true, true), "1");
+}
+
+TEST(Migration, AKeyByKeyImportFirstDeletesTheKeysOfAnUnclaimedImport) {
+  UnclaimedImport x;
+  auto importing = std::make_shared<Routing>(*x.routing);
+  importing->importing[UnclaimedImport::kSlotOfA] = 0;
+  Reroute(importing, &x.node.data, &x.node);
+  EXPECT_EQ(x.node("DBSIZE"), "0");
 }
 
 // A second ESTABLISH would abort a Valkey replica.

@@ -102,8 +102,17 @@ TEST_P(ClaimTest, TakeoverFromADeadPrimary) {
   ExpectServedOnlyAfterTheSave(3);
 }
 
-TEST_P(ClaimTest, SetSlot) {
+TEST_P(ClaimTest, SetSlotBeforeTheImportIsSaved) {
   BreakDisk(1);
+  Migrate(/*atomic=*/false);
+  ExpectNode0KeepsTheSlotFrom(1);
+}
+
+TEST_P(ClaimTest, SetSlotAfterTheImportIsSaved) {
+  BreakDisk(1);
+  TimelineItem& fault = rig_.scenario.timeline.back();
+  fault.when = "config-epoch-changed";
+  fault.spread = Seconds(2);
   Migrate(/*atomic=*/false);
   ExpectServedOnlyAfterTheSave(1);
 }
