@@ -141,6 +141,7 @@ struct DurabilityResult {
   DelayHistogram write_latency;
   // The longest time in which a shard acknowledged no write, from its first one to the end.
   Duration longest_write_gap;
+  Instant last_acknowledged;  // write
 };
 
 struct ClientResult {

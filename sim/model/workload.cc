@@ -165,7 +165,10 @@ ClientResult Workload::Finish(const HazardLog& hazards) {
     ++result.stale_reads;
     result.stalest = std::max(result.stalest, read.age);
   }
-  if (policy.strict() && UsesSyncReplication(*durable_)) result.durability->stalls = FindStalls();
+  if (policy.strict() && UsesSyncReplication(*durable_)) {
+    result.durability->stalls = FindStalls();
+    result.durability->last_acknowledged = LastAcknowledgedWrite(history_);
+  }
   for (const auto& [node, error] : data_.audit().unreadable()) {
     result.broken_promises.push_back({node, "cannot start from its own files: " + error});
   }

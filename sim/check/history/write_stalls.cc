@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <utility>
 
 #include "core/slots/key_slot.h"
 #include "sim/clients/data_nodes.h"
@@ -26,15 +27,19 @@ struct WriteStreak {
   std::vector<Instant> failed;  // when they began
 };
 
-void NoteStall(WriteStreak* streak, uint32_t node, std::map<uint32_t, WriteStall>* stalls) {
+// By node. Unserved slots stay apart, so that a lost shard is no excuse for another one.
+using Stalls = std::map<std::pair<uint32_t, Slot>, WriteStall>;
+
+void NoteStall(WriteStreak* streak, uint32_t node, Stalls* stalls) {
   std::erase_if(streak->failed, [streak](Instant began) { return began < streak->succeeded_at; });
   if (streak->failed.size() < WriteStall::kFailures) return;
   std::ranges::sort(streak->failed, std::greater());
   const Instant repeated_at = streak->failed[WriteStall::kFailures - 1];
-  WriteStall& stall = (*stalls)[node];
+  const Slot slot = KeySlot(KeyText(streak->key));
+  WriteStall& stall = (*stalls)[{node, node == kNoServer ? slot : Slot{0}}];
   if (repeated_at <= stall.repeated_at) return;
   stall.node = node;
-  stall.slot = KeySlot(KeyText(streak->key));
+  stall.slot = slot;
   stall.since = streak->failed.back();
   stall.repeated_at = repeated_at;
 }
@@ -53,12 +58,20 @@ std::vector<WriteStall> FindWriteStalls(const WriteHistory& history,
     by_node[holder.node].Add(request);
     by_key[request.key].Add(request);
   }
-  std::map<uint32_t, WriteStall> stalls;
+  Stalls stalls;
   for (auto& [node, streak] : by_node) NoteStall(&streak, node, &stalls);
   for (auto& [key, streak] : by_key) NoteStall(&streak, holders[key].node, &stalls);
   std::vector<WriteStall> all;
   for (const auto& [node, stall] : stalls) all.push_back(stall);
   return all;
+}
+
+Instant LastAcknowledgedWrite(const WriteHistory& history) {
+  Instant last;
+  for (const WriteHistory::Request& request : history.requests()) {
+    if (request.write && request.succeeded) last = std::max(last, request.ended);
+  }
+  return last;
 }
 
 }  // namespace gossamer::sim

@@ -17,10 +17,13 @@ struct KeyHolder {
   bool serves = false;
 };
 
-// `holders` is by key. Returns one stall at most for each node, without `obstacle` and `missing`.
-// REQUIRES: the history has kept its requests.
+// `holders` is by key. Returns one stall at most for each node and for each slot that no node
+// serves, without `obstacle` and `missing`. REQUIRES: the history has kept its requests.
 std::vector<WriteStall> FindWriteStalls(const WriteHistory& history,
                                         const std::vector<KeyHolder>& holders);
+
+// Returns when the last successful write ended. REQUIRES: the same.
+Instant LastAcknowledgedWrite(const WriteHistory& history);
 
 }  // namespace gossamer::sim
 

@@ -1,5 +1,8 @@
 #include "sim/check/liveness/sync_progress.h"
 
+#include <set>
+#include <string>
+
 #include "absl/strings/str_cat.h"
 
 namespace gossamer::sim {
@@ -17,11 +20,13 @@ void SyncProgress::OnIncidentEnd(Instant at, const Incident& incident) {
 void SyncProgress::OnClients(Instant at, const ClientResult& clients) {
   if (!clients.durability || !apart_.empty()) return;
   const Instant deadline = disturbed_ + SyncProgressBound(probe().node_timeout());
-  if (at >= deadline && clients.durability->stalls.empty()) Pass();
+  const bool some_shard_serves = clients.durability->last_acknowledged >= deadline;
+  if (some_shard_serves || (at >= deadline && clients.durability->stalls.empty())) Pass();
+  std::set<std::string> obstacles;
   for (const WriteStall& stall : clients.durability->stalls) {
     if (stall.repeated_at < deadline) continue;
     if (!stall.obstacle.empty()) {
-      Exempt(stall.obstacle);
+      if (obstacles.insert(stall.obstacle).second) Exempt(stall.obstacle);
       continue;
     }
     const NodeIndex node = stall.node < probe().node_count() ? NodeIndex{stall.node} : NodeIndex{};
