@@ -105,7 +105,7 @@ void TimelineBuilder::MaybeTrigger(TimelineItem* item) {
       "vote-granted",  "promoted",    "became-replica",   "config-epoch-changed",
       "slots-changed", kSaveActivity, "election-won",     "state-changed"};
   if (profile_ != Profile::kProtocol && Chance(1, 2)) {
-    words = {"snapshot", "aof-rewrite", "full-sync", "full-sync", "in-sync", "data-check-started"};
+    words = {"snapshot", "aof-rewrite", "full-sync", "transfer", "in-sync", "data-check-started"};
     if (profile_ == Profile::kSync) words = {"full-sync", "in-sync", "term-won", "copy-dropped"};
   }
   item->when = Pick(words);

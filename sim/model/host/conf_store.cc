@@ -75,7 +75,10 @@ void ConfStore::Save(uint32_t node, const Persist& persist) {
   Host& h = hosts_[node];
   run_.trace->Record(TraceTag::kPersist, now(), node,
                      persist.ticket.value * 2 + (persist.fsync ? 1 : 0));
-  for (Observer* o : *run_.observers) o->OnSave(now(), NodeIndex{node});
+  // A lane has no observers. Runs with triggers, which watch saves, do not use lanes.
+  if (run_.observers != nullptr) {
+    for (Observer* o : *run_.observers) o->OnSave(now(), NodeIndex{node});
+  }
   const auto write = h.disk.Ask(persist.ticket, persist.fsync, SavedOf(*h.node));
   if (write.has_value()) Write(node, *write, now());
 }

@@ -23,7 +23,7 @@ void TriggerWatch::OnSave(Instant at, NodeIndex node) { OnTrigger(at, node, kSav
 void TriggerWatch::OnServerLog(Instant at, NodeIndex node, bool /*warning*/,
                                std::string_view line) {
   for (const ActivityInfo& activity : kActivities) {
-    if (!activity.log_prefix.empty() && line.starts_with(activity.log_prefix)) {
+    if (!activity.log_text.empty() && line.find(activity.log_text) != std::string_view::npos) {
       OnTrigger(at, node, activity.word);
     }
   }

@@ -10,8 +10,8 @@ namespace gossamer::sim {
 struct ActivityInfo {
   std::string_view word;
   std::string_view about;
-  // How the line begins with which the server logs it. Such an activity needs a workload.
-  std::string_view log_prefix = {};
+  // A part of the line with which the server logs it. Such an activity needs a workload.
+  std::string_view log_text = {};
 };
 
 inline constexpr std::string_view kSaveActivity = "save";
@@ -21,7 +21,8 @@ inline constexpr ActivityInfo kActivities[] = {
     {"snapshot", "a node begins a background save", "Background saving started"},
     {"aof-rewrite", "a node begins to rewrite its append-only file",
      "Background append only file rewriting started"},
-    {"full-sync", "a replica begins to receive a snapshot", "PRIMARY <-> REPLICA sync: receiving"},
+    {"full-sync", "a primary is asked for a full sync", "asks for a full synchronization"},
+    {"transfer", "a replica has received a part of a snapshot", "REPLICA sync: receiving"},
     {"in-sync", "a replica has finished a partial or full sync",
      "PRIMARY <-> REPLICA sync: in sync"},
     {"term-won", "a node has won a term of synchronous replication", "Sync replication: Won term"},

@@ -16,16 +16,16 @@ namespace {
 
 using ::testing::HasSubstr;
 
-// Returns the first violation in a cluster of three shards, or nothing. T is 5 s.
+// Returns the first violation in a cluster of three shards, or nothing.
 template <class Rule>
 std::string FirstViolation(int replicas, const std::vector<std::string>& items,
-                           const std::string& bug = "") {
+                           const std::string& bug = "", const std::string& timeout = "5s") {
   Rule rule;
   std::string text = "version: 1\nname: x\nduration: 200s\nrules: {base: gossamer, bugs: [" + bug +
                      "]}\ncluster:\n  shards: 3\n  zones: [a, b, c]\n  replicas_per_shard: " +
-                     std::to_string(replicas) +
-                     "\n  config: {cluster-node-timeout: 5s, cluster-require-full-coverage: false}"
-                     "\nexpect: [{invariant: " +
+                     std::to_string(replicas) + "\n  config: {cluster-node-timeout: " + timeout +
+                     ", cluster-require-full-coverage: false}"
+                     "\nnetwork: {latency: 60ms}\nexpect: [{invariant: " +
                      std::string(rule.name()) + "}]\ntimeline:\n";
   for (const std::string& item : items) text += "  - {" + item + "}\n";
   std::vector<Diagnostic> diagnostics;
@@ -40,14 +40,16 @@ TEST(ProgressTest, AMajorityHasToServeWhileAZoneStaysLost) {
                                           "at: 31s, action: failover, target: {node: 4}"};
   EXPECT_EQ(FirstViolation<ServiceProgress>(2, items), "");
   EXPECT_THAT(FirstViolation<ServiceProgress>(2, items, "votes-expire"),
-              HasSubstr("a lost primary is not replaced"));
+              HasSubstr("a sound node does not serve: no-lease"));
 }
 
 TEST(ProgressTest, APartitionThatNeverHealsIsNoExcuseForTheMajority) {
-  const std::vector<std::string> items = {"at: 10s, for: 8s, fault: pause, target: {node: 1}",
-                                          "at: 40s, fault: partition, target: {node: 0}"};
+  const std::vector<std::string> items = {
+      "at: 30s, action: failover, target: {node: 3}",
+      "at: [30s, 32s], when: vote-granted, fault: partition, target: {node: 3}"};
   EXPECT_EQ(FirstViolation<ServiceProgress>(1, items), "");
-  EXPECT_NE(FirstViolation<ServiceProgress>(1, items, "no-demotion, fail-never-cleared"), "");
+  EXPECT_THAT(FirstViolation<ServiceProgress>(1, items, "no-reelection"),
+              HasSubstr("does not serve"));
 }
 
 TEST(ProgressTest, NothingIsDemandedWithoutAMajorityOrWithoutData) {
@@ -59,22 +61,23 @@ TEST(ProgressTest, NothingIsDemandedWithoutAMajorityOrWithoutData) {
 }
 
 TEST(PromptnessTest, ASlowDetectionIsReported) {
-  const std::vector<std::string> items = {"at: 30s, fault: host-loss, target: {node: 0}"};
+  const std::vector<std::string> items = {"at: 30s, fault: kill, target: {node: 0}"};
   EXPECT_EQ(FirstViolation<Promptness>(1, items), "");
-  EXPECT_THAT(FirstViolation<Promptness>(1, items, "no-alarm, no-due-pings, suspicions-untold"),
+  EXPECT_THAT(FirstViolation<Promptness>(1, items, "refusal-ignored"),
               HasSubstr("node 0 is not marked FAIL in time"));
 }
 
 TEST(PromptnessTest, APlannedFailoverHasToSucceed) {
   const std::vector<std::string> items = {"at: 30s, action: failover, target: {node: 3}",
-                                          "at: 36s, action: failover, target: {node: 0}"};
-  EXPECT_EQ(FirstViolation<Promptness>(1, items), "");
-  EXPECT_THAT(FirstViolation<Promptness>(1, items, "V-1305"), HasSubstr("timed out"));
+                                          "at: 36s, action: failover, target: {node: 0}",
+                                          "at: 48s, action: failover, target: {node: 3}"};
+  EXPECT_EQ(FirstViolation<Promptness>(1, items, "", "15s"), "");
+  EXPECT_THAT(FirstViolation<Promptness>(1, items, "V-1305", "15s"), HasSubstr("timed out"));
 }
 
 TEST(PromptnessTest, OnlyOneReplicaMigratesAndOnlyAfterTheDelay) {
   const std::vector<std::string> items = {
-      "at: 30s, fault: kill, target: {shard: 0, role: replica}"};
+      "at: 40s, fault: kill, target: {shard: 0, role: replica}"};
   EXPECT_EQ(FirstViolation<Promptness>(2, items), "");
   EXPECT_THAT(FirstViolation<Promptness>(2, items, "migration-herd"), HasSubstr("migrates"));
   EXPECT_THAT(FirstViolation<Promptness>(2, items, "migration-at-once"), HasSubstr("too early"));

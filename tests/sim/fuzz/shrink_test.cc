@@ -89,6 +89,9 @@ timeline:
 
 TEST(ShrinkTest, OnlyTheBrokenExpectationIsLeft) {
   Scenario scenario = DrawScenario(3, {});
+  Expectation& state = scenario.expect.emplace_back();
+  state.kind = ExpectKind::kState;
+  state.name = "ok";
   ExpectOnly({"ok", "not ok"}, &scenario);
   ASSERT_EQ(scenario.expect.size(), 1u);
   EXPECT_EQ(scenario.expect.front().kind, ExpectKind::kState);

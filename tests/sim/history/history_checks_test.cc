@@ -24,6 +24,28 @@ using ::testing::HasSubstr;
 
 using Sabotage = std::function<void(DataState*)>;
 
+// All nodes and the checkers' model share the rows of the command table, so a replacement has to
+// find out which node runs it, and be undone after the run.
+class ReplacedCommand {
+ public:
+  static void Install(DataState* data, std::string_view name, void (*run)(Call&)) {
+    row_ = const_cast<Command*>(data->commands.FindRow(name));
+    data_ = data;
+    replacement_ = run;
+    original_ = std::exchange(
+        row_->run, [](Call& call) { (&call.data == data_ ? replacement_ : original_)(call); });
+  }
+  static void Undo() {
+    if (row_ != nullptr) std::exchange(row_, nullptr)->run = original_;
+  }
+
+ private:
+  static inline Command* row_ = nullptr;
+  static inline const DataState* data_ = nullptr;
+  static inline void (*replacement_)(Call&) = nullptr;
+  static inline void (*original_)(Call&) = nullptr;
+};
+
 // Changes one node at 1 s.
 class Saboteur : public Observer {
  public:
@@ -48,6 +70,7 @@ std::string Found(std::string_view invariant, const Scenario& scenario, uint32_t
   for (const auto& checker : checkers.all) {
     if (checker->name() != invariant) continue;
     World(scenario, {}, {&saboteur, checker.get()}).Run();
+    ReplacedCommand::Undo();
     for (const Breach& breach : checker->violations()) found += breach.text + "\n";
   }
   return found;
@@ -59,12 +82,8 @@ Scenario Using(const std::string& families, const std::string& more = "",
                      timeline.empty() ? 3 : 5, timeline);
 }
 
-Command& RowOf(DataState* data, std::string_view name) {
-  return const_cast<Command&>(*data->commands.FindRow(name));
-}
-
 Sabotage Replace(std::string_view name, void (*run)(Call&)) {
-  return [name, run](DataState* data) { RowOf(data, name).run = run; };
+  return [name, run](DataState* data) { ReplacedCommand::Install(data, name, run); };
 }
 
 void Overwrite(DataState* data) {

@@ -27,6 +27,9 @@ class ProbeClient {
       by_address_[info.ip + ":" + std::to_string(info.port)] = i;
       const ClusterNode& node = *world.node(NodeIndex{i});
       nodes_[i] = {RoutingOf(node.state()), world.now() >= node.lease_end(), blocked};
+      // A redirection may name the node's hostname instead.
+      const Routing& routing = nodes_[i].routing;
+      by_address_.emplace(routing.places[routing.myself].ipv4, i);
     }
   }
 

@@ -10,6 +10,7 @@
 
 #include "sim/fuzz/draw_scenario.h"
 #include "sim/model/network/network_tap.h"
+#include "sim/scenario/generate/scenario_text.h"
 #include "tests/sim/model/world_fixture.h"
 
 namespace gossamer::sim {
@@ -123,8 +124,9 @@ TEST(BulkRefusalsTest, ChangeNothingInGeneratedScenarios) {
   constexpr const char* kRules[] = {"valkey-8.0", "valkey-8.1", "valkey-9.0", "valkey-9.1"};
   int in_bulk = 0;
   for (uint64_t seed = 1; seed <= 120; ++seed) {
-    const Scenario scenario =
-        DrawScenario(seed, {.rules = kRules[seed % 4], .bugs = {}, .min_nodes = 4, .max_nodes = 10});
+    const Scenario scenario = DrawScenario(
+        seed, {.rules = kRules[seed % 4], .bugs = {}, .min_nodes = 4, .max_nodes = 10});
+    SCOPED_TRACE(ScenarioText(scenario));
     if (!scenario.workload) in_bulk += ExpectSameInBulk(scenario, seed) > 0 ? 1 : 0;
   }
   EXPECT_GT(in_bulk, 10);

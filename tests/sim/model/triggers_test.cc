@@ -73,7 +73,8 @@ TEST(TriggersTest, AnEventOutsideTheRangeDoesNotCount) {
 // This fails if the server's wording of a log line changes.
 TEST(TriggersTest, EveryActivityHappens) {
   std::string text = R"(workload:
-  {clients: 1, rate: 10, keys: 10, persistence: aof-no, server: {sync-replication: "yes"}}
+  {clients: 1, rate: 10, keys: 10, persistence: aof-no,
+   server: {sync-replication: "yes", key-load-delay: 30000, rdb-key-save-delay: 20000}}
 timeline:
   - {at: 4s, action: command, target: {node: 1}, command: BGSAVE}
   - {at: 5s, action: command, target: {node: 1}, command: BGREWRITEAOF}
