@@ -104,8 +104,11 @@ void BulkRefusals::DeliverAll() {
 
 void BulkRefusals::DeliverDue(uint32_t node, Instant until) {
   Host& h = hosts_[node];
-  if (h.paused) return;
   PendingRefusals& pending = h.refusals;
+  const int64_t last_step = (until - pending.origin).us / Refusals::kStep.us;
+  // The packets arrive even if the process is paused.
+  if (watched()) ShowArrivals(node, last_step);
+  if (h.paused) return;
   BulkLinks& links = h.node->mutable_state().peers.bulk_links();
   PassSteps(until, &pending, &h.timers);
   const bool notifies = watched();
@@ -113,7 +116,6 @@ void BulkRefusals::DeliverDue(uint32_t node, Instant until) {
     pending.entries.clear();
     return links.CloseAll();
   }
-  const int64_t last_step = (until - pending.origin).us / Refusals::kStep.us;
   std::erase_if(pending.entries, [&](PendingRefusals::Entry entry) {
     if (entry.step > last_step) return false;
     if (notifies) Notify(node, entry);
@@ -122,8 +124,15 @@ void BulkRefusals::DeliverDue(uint32_t node, Instant until) {
   });
 }
 
+void BulkRefusals::ShowArrivals(uint32_t node, int64_t last_step) {
+  for (PendingRefusals::Entry& entry : hosts_[node].refusals.entries) {
+    if (entry.step > last_step || entry.shown) continue;
+    entry.shown = true;
+    network_->ShowBulkRefusal(node, entry.index);
+  }
+}
+
 void BulkRefusals::Notify(uint32_t node, PendingRefusals::Entry entry) {
-  network_->ShowBulkRefusal(node, entry.index);
   // A link that the node has closed does not go down.
   if (!hosts_[node].node->state().peers.bulk_links().open(entry.peer)) return;
   const Event event{.type = EventType::kLinkDown, .subject = entry.peer};

@@ -60,6 +60,7 @@ class BulkRefusals {
  private:
   bool watched() const { return network_->has_tap() || !link_watchers_->empty(); }
   void DeliverDue(uint32_t node, Instant until);
+  void ShowArrivals(uint32_t node, int64_t last_step);
   void Notify(uint32_t node, PendingRefusals::Entry entry);
   void ScheduleDeliveries(uint32_t node);
 

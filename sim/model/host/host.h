@@ -56,6 +56,7 @@ struct PendingRefusals {
     NodeKey peer;
     uint16_t index = 0;  // of the peer's host
     uint16_t step = 0;   // it is noticed this many Refusals::kStep after `origin`
+    bool shown = false;  // to the tap
   };
 
   Instant next = kNever;  // when the first of them is noticed

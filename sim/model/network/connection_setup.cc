@@ -20,6 +20,9 @@ constexpr Duration kFirstSynTimeout = Seconds(1);
 // A tap tells connects apart by their links, so those in bulk get slots that no node uses.
 Refusal BulkRefusalBy(uint32_t peer) { return {LinkId::Make(false, (1u << 16) | peer, 0), peer}; }
 
+// Identifies a connection, as rows are reused and the link IDs of two nodes can be equal.
+uint64_t OpenerOf(const Connection& row) { return uint64_t{row.node[0]} << 32 | row.link[0]; }
+
 }  // namespace
 
 ConnectionSetup::ConnectionSetup(const NetworkContext& context, PacketScheduler* packets,
@@ -161,7 +164,7 @@ void ConnectionSetup::RetrySyn(uint32_t index, int end, uint32_t tries, Instant 
   const Connection& row = table_[index];
   const uint32_t doublings = std::max(tries, kLinearSynTries) - kLinearSynTries;
   queue_->Add(from + kFirstSynTimeout * (int64_t{1} << doublings), row.node[0], row.node[end],
-              {.data = row.link[0],
+              {.data = OpenerOf(row),
                .index = index,
                .kind = kind::kSynRetry,
                .extra = static_cast<uint16_t>(tries + 1)});
@@ -170,7 +173,7 @@ void ConnectionSetup::RetrySyn(uint32_t index, int end, uint32_t tries, Instant 
 void ConnectionSetup::SynRetryDue(const TimedEvent& event) {
   const Connection& row = table_[event.index];
   if (!row.Has(conn::kConnecting) || !row.Has(conn::kOpenerHolds)) return;
-  if (uint64_t{row.link[0]} != event.data) return;
+  if (OpenerOf(row) != event.data) return;
   if (event.extra > kSynTries) {
     sockets_.LinkDown(event.index, 0, LinkError::kTimedOut);
   } else {

@@ -19,14 +19,16 @@ using ::testing::HasSubstr;
 // Returns the first violation in a cluster of three shards, or nothing.
 template <class Rule>
 std::string FirstViolation(int replicas, const std::vector<std::string>& items,
-                           const std::string& bug = "", const std::string& timeout = "5s") {
+                           const std::string& bug = "", const std::string& timeout = "5s",
+                           const std::string& latency = "300us") {
   Rule rule;
   std::string text = "version: 1\nname: x\nduration: 200s\nrules: {base: gossamer, bugs: [" + bug +
                      "]}\ncluster:\n  shards: 3\n  zones: [a, b, c]\n  replicas_per_shard: " +
                      std::to_string(replicas) + "\n  config: {cluster-node-timeout: " + timeout +
                      ", cluster-require-full-coverage: false}"
-                     "\nnetwork: {latency: 60ms}\nexpect: [{invariant: " +
-                     std::string(rule.name()) + "}]\ntimeline:\n";
+                     "\nnetwork: {latency: " +
+                     latency + "}\nexpect: [{invariant: " + std::string(rule.name()) +
+                     "}]\ntimeline:\n";
   for (const std::string& item : items) text += "  - {" + item + "}\n";
   std::vector<Diagnostic> diagnostics;
   const std::optional<Scenario> scenario = LoadScenario(text, "", &diagnostics);
@@ -78,8 +80,9 @@ TEST(PromptnessTest, APlannedFailoverHasToSucceed) {
 TEST(PromptnessTest, OnlyOneReplicaMigratesAndOnlyAfterTheDelay) {
   const std::vector<std::string> items = {
       "at: 40s, fault: kill, target: {shard: 0, role: replica}"};
-  EXPECT_EQ(FirstViolation<Promptness>(2, items), "");
-  EXPECT_THAT(FirstViolation<Promptness>(2, items, "migration-herd"), HasSubstr("migrates"));
+  EXPECT_EQ(FirstViolation<Promptness>(2, items, "", "5s", "60ms"), "");
+  EXPECT_THAT(FirstViolation<Promptness>(2, items, "migration-herd", "5s", "60ms"),
+              HasSubstr("migrates"));
   EXPECT_THAT(FirstViolation<Promptness>(2, items, "migration-at-once"), HasSubstr("too early"));
 }
 

@@ -49,7 +49,7 @@ expect: [{invariant: all}, {invariant: saved_state}, {invariant: vote_once}, {in
   EXPECT_EQ(report.expectations[2].verdict, Verdict::kInconclusive);
   EXPECT_EQ(report.expectations[3].reason, "no case was judged; exempt: 1 (FORCE or TAKEOVER)");
   EXPECT_THAT(
-      TextReport(report, {}),
+      TextReport(report, Paint(false)),
       HasSubstr("exempt from one_writer: 1 (FORCE or TAKEOVER)\n  no case judged: vote_once,"));
   EXPECT_THAT(JsonReport(report)["invariants"].dump(),
               HasSubstr(R"({"invariant":"one_writer","verdict":"inconclusive","judged":0,)"

@@ -105,7 +105,9 @@ TEST_P(ClaimTest, TakeoverFromADeadPrimary) {
 TEST_P(ClaimTest, SetSlotBeforeTheImportIsSaved) {
   BreakDisk(1);
   Migrate(/*atomic=*/false);
-  ExpectNode0KeepsTheSlotFrom(1);
+  const auto redirected = rig_.Send(Seconds(35), 2, {{"GET", "b"}});
+  rig_.Run();
+  EXPECT_EQ(redirected->text, "MOVED 3300 10.0.0.1:6379");
 }
 
 TEST_P(ClaimTest, SetSlotAfterTheImportIsSaved) {
