@@ -26,9 +26,11 @@ void ServiceProgress::OnIncident(Instant at, const Incident& incident) {
   // do.
   const Scenario& scenario = *probe().scenario();
   const bool hasty = moves && !scenario.workload;
+  // The operator who creates a cluster does not assign the slots of a node that has failed.
+  const bool forming = scenario.start == StartKind::kMeet && world_.Assess().slots_unowned;
   const bool gives_up_slots =
-      item.Is(ActionKind::kReset) || item.Is(ActionKind::kReplicate) || IsScaling(item) ||
-      (item.is_fault && item.fault == FaultKind::kCorrupt) ||
+      forming || item.Is(ActionKind::kReset) || item.Is(ActionKind::kReplicate) ||
+      IsScaling(item) || (item.is_fault && item.fault == FaultKind::kCorrupt) ||
       (moves && !world_.all_have_leases()) || (hasty && world_.degraded()) || at < move_ends_at_;
   slots_may_be_unowned_ = slots_may_be_unowned_ || (gives_up_slots && !incident.victims.empty());
   if (hasty) move_ends_at_ = at + (scenario.fsync + LongestWay(scenario)) * 4;
