@@ -87,10 +87,13 @@ void DrawSyncDirectives(Rng* rng, Scenario* s) {
   if (rng->Chance(1, 2)) w.server["sync-reads"] = "confirmed";
   if (s->replicas_per_shard > 0 && rng->Chance(1, 4)) w.server["min-sync-replicas"] = "1";
   if (rng->Chance(1, 3)) w.server["sync-witnesses"] = OneOf<std::string>(rng, {"1", "2", "3"});
-  if (rng->Chance(1, 3))
-    w.server["sync-replica-timeout"] = OneOf<std::string>(rng, {"300", "3000"});
+  // The default is as long as the shortest node timeout, so a failover would precede most drops.
+  if (rng->Chance(2, 3)) {
+    w.server["sync-replica-timeout"] = OneOf<std::string>(rng, {"300", "300", "300", "3000"});
+  }
   // A shard whose copies do not outlast a restart soon stays down, and then shows nothing more.
   if (rng->Chance(1, 3)) w.persistence = WorkloadSpec::Persistence::kAofAlways;
+  if (rng->Chance(1, 4)) w.persistence = WorkloadSpec::Persistence::kNone;
   w.rate = 20;
 }
 

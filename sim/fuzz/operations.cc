@@ -45,6 +45,18 @@ void Stop(Builder* b) {
   if (kKind != kPause) DrawReturn(b, &item);
 }
 
+// A supervisor restarts a node that looks unhealthy, and that often ends the first fault too.
+void RestartUnhealthy(Builder* b) {
+  const TimelineItem* const fault = b->FaultInForce();
+  Target target = fault == nullptr ? b->Node() : fault->target;
+  const bool ends = fault != nullptr && fault->length && fault->when.empty();
+  const Duration at = ends ? EndOf(*fault, b->scenario()) - b->FewTrips() : b->now();
+  TimelineItem& item = b->AddFault(b->Pick<FaultKind>({kKill, kHostLoss}), std::move(target));
+  if (b->Chance(1, 2)) item.at = std::max(item.at, at);
+  item.length = std::min(*item.length, b->Length());
+  DrawReturn(b, &item);
+}
+
 void CutPower(Builder* b) {
   Target target;
   if (b->Chance(1, 2)) target.shards = {b->Shard()};
@@ -241,7 +253,8 @@ void Migrate(Builder* b) {
   int64_t& owner = b->ShardOfSlot(slots.front());
   // An operator's map may be out of date.
   const int64_t from = b->Chance(1, 8) ? b->Shard() : owner;
-  const int64_t to = (from + b->rng().Between(1, s.shards - 1)) % s.shards;
+  int64_t to = b->DamagedShard();
+  if (to == from) to = (from + b->rng().Between(1, s.shards - 1)) % s.shards;
   if (from == owner) owner = to;
   TimelineItem& item = b->AddAction(kMigrateSlots, b->OneOfRole(Role::kPrimary, from));
   item.to = b->OneOfRole(Role::kPrimary, to);
@@ -346,6 +359,7 @@ constexpr Operation kOperations[] = {
     {ClassOf(kHostLoss), {5, 5, 3}, 0, Stop<kHostLoss>},
     {ClassOf(kShutdown), {4, 2, 3}, 0, Stop<kShutdown>},
     {ClassOf(kPause), {6, 3, 3}, 0, Stop<kPause>},
+    {ClassOf(kKill), {8, 8, 12}, 0, RestartUnhealthy},
     {ClassOf(kHostLoss), {1, 1, 2}, 0, CutPower},
     {ClassOf(kKill), {3, 1, 1}, needs::kReplicas, KillReplicas},
     {ClassOf(kRestart), {5, 2, 1}, 0, Restart},
