@@ -12,6 +12,7 @@ gossamer_layer(sim_check
     safety/bounded_tables.cc
     safety/client_history.cc
     safety/durable_vote.cc
+    safety/durable_claim.cc safety/durable_claim.h
     safety/epoch_owner.cc
     safety/epochs_monotonic.cc
     safety/failover_ends.cc

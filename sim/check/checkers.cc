@@ -8,6 +8,7 @@
 #include "sim/check/liveness/sync_progress.h"
 #include "sim/check/safety/bounded_tables.h"
 #include "sim/check/safety/client_history.h"
+#include "sim/check/safety/durable_claim.h"
 #include "sim/check/safety/durable_vote.h"
 #include "sim/check/safety/epoch_owner.h"
 #include "sim/check/safety/epochs_monotonic.h"
@@ -60,6 +61,7 @@ Checkers MakeCheckers() {
   made.all.push_back(std::make_unique<InternalState>());
   made.all.push_back(std::make_unique<NeededEviction>());
   made.all.push_back(std::make_unique<OwnedKeys>());
+  made.all.push_back(std::make_unique<DurableClaim>());
   made.all.push_back(std::make_unique<OnePrimary>());
   auto convergence = std::make_unique<Convergence>();
   auto false_fail = std::make_unique<FalseFail>();

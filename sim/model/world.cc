@@ -408,6 +408,11 @@ const DataVerdict* World::data_verdict(DataRule rule) const {
   return &impl_->workload->data().machines().checks().verdict(rule);
 }
 
+const SlotSet* World::saved_slots(NodeIndex node) const {
+  const SlotSetRef& slots = impl_->hosts.host(node.value).disk.written().slots;
+  return slots ? &slots->set() : nullptr;
+}
+
 bool World::HasOtherRules(NodeIndex node) const {
   const std::string_view rules = impl_->hosts.host(node.value).rules.name;
   return rules != "gossamer" && rules != options().rules.value_or(scenario().rules);

@@ -88,6 +88,8 @@ class World {
   bool HasOtherRules(NodeIndex node) const;
   // Returns the events so far that suspend guarantees. The header is not installed.
   const HazardLog& hazards() const;
+  // Returns the node's own slots in its nodes.conf, or null if that was never saved.
+  const SlotSet* saved_slots(NodeIndex node) const;
 
  private:
   struct Impl;

@@ -56,6 +56,7 @@ class WorldProbe : public ClusterProbe {
     // What is asked is whether the text reads back, which any wall clock after 1970 shows.
     return core->Serialize({at, WallTime{Seconds(1'000'000'000).us + at.us}});
   }
+  const SlotSet* saved_slots(NodeIndex node) const override { return world_.saved_slots(node); }
   int64_t shard(NodeIndex node) const override { return world_.info(node).shard; }
   const Scenario* scenario() const override { return &world_.scenario(); }
   Instant now() const override { return world_.now(); }

@@ -108,6 +108,8 @@ class ClusterProbe {
   // These two also apply while no process runs. See World::HasOtherRules and World::hazards.
   virtual bool has_other_rules(NodeIndex /*node*/) const { return false; }
   virtual const HazardLog& hazards() const;
+  // Returns the node's own slots in its nodes.conf, or null if that was never saved.
+  virtual const SlotSet* saved_slots(NodeIndex /*node*/) const { return nullptr; }
 
  private:
   mutable ClusterOptions default_options_;  // for probes that do not override options()

@@ -2,11 +2,25 @@
 
 #include <algorithm>
 #include <optional>
+#include <string>
 
 #include "absl/strings/str_cat.h"
 #include "core/cluster/text/nodes_conf.h"
 
 namespace gossamer::sim {
+namespace {
+
+// Returns the first line of `conf` that `read` has otherwise.
+std::string FirstDifference(const NodesConf& conf, const NodesConf& read) {
+  const auto [written, parsed] = std::ranges::mismatch(conf.nodes, read.nodes);
+  if (written == conf.nodes.end()) return "the variables";
+  NodesConf one;
+  one.nodes = {*written};
+  const std::string text = WriteNodesConf(one, {});
+  return text.substr(0, text.find('\n'));
+}
+
+}  // namespace
 
 void SavedState::OnEvent(Instant at, NodeIndex node, const Event& event) {
   if (event.type == EventType::kPromoted || event.type == EventType::kBecameReplica) {
@@ -30,7 +44,8 @@ void SavedState::Look(Instant at, NodeIndex node) {
   }
   Report(at, node,
          absl::StrCat(NodeText(node), "'s nodes.conf ",
-                      read.ok() ? "reads back as another state" : read.status().message()));
+                      read.ok() ? "reads back as another state; " + FirstDifference(*conf, *read)
+                                : std::string(read.status().message())));
 }
 
 }  // namespace gossamer::sim

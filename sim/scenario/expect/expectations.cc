@@ -422,6 +422,8 @@ const std::vector<NameInfo>& InvariantNames() {
       {"needed_eviction", "no key is evicted while the data are well below maxmemory"},
       {"owned_keys",
        "a serving primary keeps no keys of other nodes' slots, unless it imports them"},
+      {"durable_claim",
+       "a primary accepts writes only for slots that its nodes.conf assigns to it"},
       {"one_primary",
        "after faults have ended and the cluster has settled, no shard has two primaries"},
       {"convergence",

@@ -404,8 +404,8 @@ TEST(SabotageTest, EveryCheckerFindsItsRuleBroken) {
   Checkers named = MakeCheckers();
   // The checkers of client histories and the two of synchronous replication are tested in
   // tests/sim/history, and progress and promptness in liveness_test.cc. Scenarios with planted bugs
-  // test needed_eviction and owned_keys.
-  ASSERT_EQ(std::size(kSabotages) + kHistoryRules + 6, named.all.size());
+  // test needed_eviction, owned_keys and durable_claim.
+  ASSERT_EQ(std::size(kSabotages) + kHistoryRules + 7, named.all.size());
   for (const Sabotage& sabotage : kSabotages) {
     SCOPED_TRACE(sabotage.checker);
     Checkers checkers = MakeCheckers();
