@@ -538,9 +538,12 @@ class Receiver {
     const auto at =
         std::lower_bound(heartbeat_.endpoints.begin(), heartbeat_.endpoints.end(), index,
                          [](const GossipEndpoint& e, uint32_t wanted) { return e.index < wanted; });
-    if (at != heartbeat_.endpoints.end() && at->index == index) return at->endpoint;
-    const Endpoint* canonical = s_.tables->pool.names().canonical_endpoint(node);
-    return canonical == nullptr ? Endpoint{} : *canonical;
+    const bool spelled_out = at != heartbeat_.endpoints.end() && at->index == index;
+    const Endpoint* const found =
+        spelled_out ? &at->endpoint : s_.tables->pool.names().canonical_endpoint(node);
+    if (found == nullptr) return {};
+    // The sender's bytes after the NUL must not make equal addresses differ.
+    return {IpText::From(found->ip.view()), found->port, found->pport, found->cport};
   }
 
   void RepairAddress(NodeKey node, const GossipEntry& entry, uint32_t index) {

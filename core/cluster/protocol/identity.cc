@@ -10,7 +10,7 @@ namespace {
 
 Endpoint ClaimedEndpoint(const Header& header, const LinkPeer& peer) {
   Endpoint endpoint;
-  endpoint.ip = header.ip.empty() ? peer.remote_ip : header.ip;
+  endpoint.ip = header.ip.empty() ? peer.remote_ip : IpText::From(header.ip.view());
   endpoint.port = header.port;
   endpoint.pport = header.pport;
   endpoint.cport = header.cport;

@@ -21,7 +21,8 @@ void Refuse(Turn& t, NodeKey introducer) {
 // The address that a header gives. Without an announced ip it is that of the socket, which this
 // node opened to `called`.
 Endpoint AnsweredEndpoint(const Header& header, const Endpoint& called) {
-  return {header.ip.empty() ? called.ip : header.ip, header.port, header.pport, header.cport};
+  const IpText ip = header.ip.empty() ? called.ip : IpText::From(header.ip.view());
+  return {ip, header.port, header.pport, header.cport};
 }
 
 // Gives this node a new name and a row of its own, as if nothing had been before.
