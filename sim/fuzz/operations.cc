@@ -45,15 +45,14 @@ void Stop(Builder* b) {
   if (kKind != kPause) DrawReturn(b, &item);
 }
 
-// A supervisor restarts a node that looks unhealthy, and that often ends the first fault too.
+// A node fails its health check, and a supervisor restarts it, which ends the first fault too.
 void RestartUnhealthy(Builder* b) {
-  const TimelineItem* const fault = b->FaultInForce();
-  Target target = fault == nullptr ? b->Node() : fault->target;
-  const bool ends = fault != nullptr && fault->length && fault->when.empty();
-  const Duration at = ends ? EndOf(*fault, b->scenario()) - b->FewTrips() : b->now();
-  TimelineItem& item = b->AddFault(b->Pick<FaultKind>({kKill, kHostLoss}), std::move(target));
-  if (b->Chance(1, 2)) item.at = std::max(item.at, at);
-  item.length = std::min(*item.length, b->Length());
+  const Target node = b->Node();
+  const auto kind = b->Pick<FaultKind>({kPartition, kPartition, kDiskStall, kDiskFull});
+  const Duration end = EndOf(b->AddFault(kind, node), b->scenario());
+  TimelineItem& item = b->AddFault(b->Pick<FaultKind>({kKill, kHostLoss}), node);
+  item.at = std::max(item.at, end - b->FewTrips());
+  item.length = Millis(item.length->ms() / 8 + 1);
   DrawReturn(b, &item);
 }
 
@@ -359,7 +358,7 @@ constexpr Operation kOperations[] = {
     {ClassOf(kHostLoss), {5, 5, 3}, 0, Stop<kHostLoss>},
     {ClassOf(kShutdown), {4, 2, 3}, 0, Stop<kShutdown>},
     {ClassOf(kPause), {6, 3, 3}, 0, Stop<kPause>},
-    {ClassOf(kKill), {8, 8, 12}, 0, RestartUnhealthy},
+    {ClassOf(kKill), {6, 8, 12}, needs::kTwoNodes, RestartUnhealthy},
     {ClassOf(kHostLoss), {1, 1, 2}, 0, CutPower},
     {ClassOf(kKill), {3, 1, 1}, needs::kReplicas, KillReplicas},
     {ClassOf(kRestart), {5, 2, 1}, 0, Restart},

@@ -137,25 +137,18 @@ Target TimelineBuilder::Node() {
   return NodeList({last_node_});
 }
 
-const TimelineItem* TimelineBuilder::FaultInForce() {
-  std::vector<const TimelineItem*> faults;
+int64_t TimelineBuilder::DamagedShard() {
+  std::vector<int64_t> shards;
   for (const TimelineItem& item : s_.timeline) {
-    const bool one_node = item.target.nodes.size() == 1 || item.target.count == 1;
-    const bool lasts = !item.length || EndOf(item, s_) > now_;
+    const bool in_force = item.at <= now_ && (!item.length || EndOf(item, s_) > now_);
     // Clocks drift in the whole run.
-    if (item.is_fault && item.mode != "monotonic" && one_node && item.at <= now_ && lasts) {
-      faults.push_back(&item);
+    if (!item.is_fault || !in_force || item.mode == "monotonic") continue;
+    shards.insert(shards.end(), item.target.shards.begin(), item.target.shards.end());
+    for (const int64_t node : item.target.nodes) {
+      shards.push_back(node < s_.shards ? node : (node - s_.shards) / s_.replicas_per_shard);
     }
   }
-  return faults.empty() ? nullptr : Pick(faults);
-}
-
-int64_t TimelineBuilder::DamagedShard() {
-  const TimelineItem* const fault = FaultInForce();
-  if (fault != nullptr && !fault->target.shards.empty()) return fault->target.shards.front();
-  if (fault == nullptr || fault->target.nodes.empty()) return rng_.Between(0, s_.shards - 1);
-  const int64_t node = fault->target.nodes.front();
-  return node < s_.shards ? node : (node - s_.shards) / s_.replicas_per_shard;
+  return shards.empty() ? rng_.Between(0, s_.shards - 1) : Pick(shards);
 }
 
 Target TimelineBuilder::OneOfRole(Target::Role role, int64_t shard) {

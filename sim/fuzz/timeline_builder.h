@@ -60,10 +60,7 @@ class TimelineBuilder {
   // Aims the next items at this shard.
   void Focus(int64_t shard) { focus_ = shard; }
   Target Node();
-  // Returns a random one of the faults that are in force on a single node, or null. The pointer is
-  // valid until the next item is added.
-  const TimelineItem* FaultInForce();
-  // The shard of such a fault, or else any.
+  // A shard in which a node has a fault now, or else any.
   int64_t DamagedShard();
   // One node that has the role when the item happens.
   Target OneOfRole(Target::Role role, int64_t shard);
