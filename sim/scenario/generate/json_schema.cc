@@ -293,10 +293,10 @@ void AddTimelineRules(Json* schema) {
   (*schema)["oneOf"] = OneOfKeys({"fault", "action"});
   Json& rules = (*schema)["allOf"] = Json::array();
   for (const KindInfo& kind : FaultKinds()) {
-    rules.push_back(KindRule("fault", kind, {"at", "every", "times", "fault"}));
+    rules.push_back(KindRule("fault", kind, {"at", "when", "delay", "every", "times", "fault"}));
   }
   for (const KindInfo& kind : ActionKinds()) {
-    rules.push_back(KindRule("action", kind, {"at", "every", "times", "action"}));
+    rules.push_back(KindRule("action", kind, {"at", "when", "delay", "every", "times", "action"}));
   }
 }
 

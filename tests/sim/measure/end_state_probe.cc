@@ -26,7 +26,8 @@ class ProbeClient {
       const bool blocked = world.busy_until(NodeIndex{i}) > world.now() + Seconds(1);
       by_address_[info.ip + ":" + std::to_string(info.port)] = i;
       const ClusterNode& node = *world.node(NodeIndex{i});
-      nodes_[i] = {RoutingOf(node.state()), world.now() >= node.lease_end(), blocked};
+      const bool lease_over = world.now() >= node.lease_end() && !node.state().holds_sync_term();
+      nodes_[i] = {RoutingOf(node.state()), lease_over, blocked};
       // A redirection may name the node's hostname instead.
       const Routing& routing = nodes_[i].routing;
       by_address_.emplace(routing.places[routing.myself].ipv4, i);

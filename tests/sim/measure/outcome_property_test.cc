@@ -49,7 +49,7 @@ Scenario DrawJudgedScenario(uint64_t seed, bool* default_expectations) {
   if (s.workload) s.workload->rate = std::min<int64_t>(s.workload->rate, 20);
   *default_expectations = rng.Chance(3, 4);
   if (!*default_expectations) return s;
-  if (rng.Chance(1, 4)) s.duration = last + Millis(1 + static_cast<int64_t>(rng.Below(20'000)));
+  if (rng.Chance(1, 3)) s.duration = last + Millis(1 + static_cast<int64_t>(rng.Below(20'000)));
   std::vector<Diagnostic> diagnostics;
   const std::string defaults = "version: 1\nname: x\nduration: " + std::to_string(s.duration.us) +
                                "us\n" + (s.workload ? "workload: {rate: 1}\n" : "");
