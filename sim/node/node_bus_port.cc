@@ -2,29 +2,36 @@
 
 #include <utility>
 
+#include "core/base/check.h"
+
 namespace gossamer::sim {
+
+void NodeBusPort::Wait() {
+  GOSSAMER_CHECK(loaded_);
+  waited_ = true;
+}
 
 CommandReply NodeBusPort::Command(const ClusterCommand& command,
                                   const std::vector<SlotKeys>& keys) {
   if (bus_ == nullptr) return CommandReply::Error("ERR this simulated node has no cluster bus");
-  waited_ = true;
+  Wait();
   return bus_->Command(node_, command, keys);
 }
 
 void NodeBusPort::Inspect(absl::FunctionRef<void(const ClusterNode&)> read) {
-  waited_ = true;
+  Wait();
   read(*servers_.node(node_));
 }
 
 bool NodeBusPort::AcceptsReplica(const SyncRequest& request) {
-  waited_ = true;
+  Wait();
   if (servers_.node(node_)->accepts_replicas()) return true;
   if (bus_ != nullptr) bus_->OnSyncRequest(node_, request);
   return false;
 }
 
 void NodeBusPort::Configure() {
-  waited_ = true;
+  Wait();
   if (bus_ != nullptr) bus_->Configure(node_, config_.cluster);
 }
 

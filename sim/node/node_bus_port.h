@@ -48,6 +48,8 @@ class NodeBusPort final : public server::MemberPort {
   void Publish(server::ChannelMessage message) override;
   bool backlogged() const override { return false; }
 
+  // The data are loaded. A real server starts its member only then, so no call may wait before.
+  void NoteLoaded() { loaded_ = true; }
   const server::DataStatus& status() const { return status_; }
   void RenewLease(Instant end) { lease_end_ = end; }
   // Returns whether a call that waits for the bus thread was made since this was asked last.
@@ -56,6 +58,8 @@ class NodeBusPort final : public server::MemberPort {
   void Later(std::function<void(BusAccess&)> call);
 
  private:
+  void Wait();
+
   const uint32_t node_;
   const server::ServerConfig& config_;
   const Servers& servers_;
@@ -64,6 +68,7 @@ class NodeBusPort final : public server::MemberPort {
   DataThread& thread_;
   server::DataStatus status_;
   Instant lease_end_;
+  bool loaded_ = false;
   bool waited_ = false;
   const std::shared_ptr<BusAccess*> alive_ = std::make_shared<BusAccess*>(bus_);
 };

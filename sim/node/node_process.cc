@@ -62,6 +62,7 @@ void NodeProcess::Start() {
     if (!loaded_) clock_.WaitUntil(clock_.ToVirtual(due));
   }
   config_.key_load_delay_us = delay_us;
+  port_.NoteLoaded();
   const absl::Status loaded = loaded_.value_or(absl::AbortedError("the process has halted"));
   for (NodeObserver* observer : context_.observers) {
     loaded.ok() ? observer->OnLoaded(node_, &data_)

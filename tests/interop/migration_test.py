@@ -13,7 +13,7 @@ import random
 import threading
 
 import case
-from servers import PATIENCE_MS, Client, Reply, owners, until, until_agree
+from servers import PATIENCE_MS, Client, Reply, owners, until, until_agree, until_ok
 
 # The slot of {b}, which is the first primary's.
 SLOT = 3300
@@ -118,6 +118,19 @@ class MigrationTest(case.Case):
         for replica, primary in zip(replicas, self.all):
             until(lambda: replica("DEBUG", "DIGEST") == primary("DEBUG", "DIGEST"), "the replica to have the same data")
             self.assertEqual(replica("DBSIZE"), primary("DBSIZE"))
+
+    def test_a_target_restarts_from_an_append_only_file_that_has_the_import(self):
+        self.form()
+        self.target.stop()
+        self.target.start(appendonly="yes")
+        until_agree(self.all, "the target to be back")
+        until_ok(self.all)
+        self.source("SET", "{b}1", 1)
+        self.begin(self.source, self.target)
+        until_state(self.source, "success")
+        self.target.stop()
+        self.target.start()
+        until_keys(1, self.target)
 
     def test_slots_cross_each_other_under_load(self):
         if self.valkeys:

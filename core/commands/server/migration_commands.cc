@@ -274,7 +274,8 @@ void FollowImport(Call& call) {
   if (import == nullptr) return;
   import->message = fields.message;
   if (!IsWord(fields.state, "success")) return migrations.Enter(import, MigrationState::kFailed);
-  NoteUnclaimedImport(import->slots, &call.data, &call.host);
+  // The slots of an import in a file may have moved many times since.
+  if (!call.data.loading) NoteUnclaimedImport(import->slots, &call.data, &call.host);
   migrations.Enter(import, MigrationState::kSuccess);
 }
 
