@@ -132,6 +132,7 @@ class NodeProcess final : private DataThread,
   // Scripts take no time here, so none is ever slow.
   void ServeOthers(server::ClientSocket* /*busy*/) override {}
   void RunExclusively(absl::FunctionRef<void()> run) override { run(); }
+  void AfterUpdates(std::function<void()> run) override { PostAt(ThreadDelay(), std::move(run)); }
   std::optional<server::ConfigRefusal> PrepareConfig(const server::ServerConfig& next,
                                                      const std::set<std::string>& changed) override;
   void CommitConfig() override {}

@@ -179,6 +179,14 @@ class SlotsTest(case.Case):
                 self.assertEqual(ask("ZSCORE", f"sorted{i}", "a"), str(i))
                 self.assertEqual(set(ask("SMEMBERS", f"set{i}")), {str(i), "5"})
 
+    def test_a_pipeline_is_routed_by_the_setslot_before_it(self):
+        source, _, ours = self.mixed()
+        servers.until_ok([ours])
+        pipeline = [("CLUSTER", "SETSLOT", 3300, "IMPORTING", source.id), ("ASKING",), ("SET", "b", 1),
+                    ("CLUSTER", "SETSLOT", 3300, "NODE", ours.id), ("GET", "b")]
+        ours.client.send_bytes(b"".join(servers.request(*words) for words in pipeline))
+        self.assertEqual([ours.client.read() for _ in pipeline], ["OK"] * 4 + ["1"])
+
     def test_what_setslot_refuses(self):
         voters = self.mixed()
         theirs, ours = voters[0], voters[2]

@@ -85,6 +85,7 @@ class DataHost final : public DataSide, private Process {
   void Crash(CrashKind kind) override;
   void ServeOthers(ClientSocket* busy) override GOSSAMER_WITH_DATA_LOCK;
   void RunExclusively(absl::FunctionRef<void()> run) override;
+  void AfterUpdates(std::function<void()> run) override { loop_.Post(std::move(run)); }
   std::optional<ConfigRefusal> PrepareConfig(const ServerConfig& next,
                                              const std::set<std::string>& changed) override
       GOSSAMER_WITH_DATA_LOCK {

@@ -32,6 +32,12 @@ bool EndsClusterTransaction(const Request& request, const Session& session) {
          std::all_of(queued.begin(), queued.end(), is_short);
 }
 
+// The member reports the routing that results from such a command in a later turn.
+bool MayChangeRouting(const Command* command) {
+  return command != nullptr && command->Has(CommandFlag::kAdmin) &&
+         command->name.starts_with("cluster|");
+}
+
 }  // namespace
 
 Connection::Connection(ClientTable* table, ClientSocket* socket, const PeerInfo& peer)
@@ -124,7 +130,7 @@ bool Connection::wants_input() const {
 
 bool Connection::MayRead() const {
   return !closed_ && !session_.closing && session_.wait == Session::Wait::kNothing &&
-         !publishes_too_fast_;
+         !publishes_too_fast_ && !awaits_routing_;
 }
 
 bool Connection::MayRun() const {
@@ -258,12 +264,12 @@ void Connection::RunOne(const Request& request, size_t bytes) {
   if (data_.now.mono >= data_.lease_end) table_.TakeRenewal();
   const bool replica = session_.replica;
   const size_t reply_at = out_.size();
-  const auto run = [&] { return Run(request, &data_, table_.host_, &session_, &out_.text()); };
+  const Command* command = nullptr;
+  const auto run = [&] { command = Run(request, &data_, table_.host_, &session_, &out_.text()); };
   session_.most_reply_bytes = MostReplyBytes();
+  const bool exclusive = EndsClusterTransaction(request, session_);
   const uint64_t ticks = table_.meter_.Run(request, bytes, &session_, out_.text(), [&] {
-    if (!EndsClusterTransaction(request, session_)) return run();
-    const Command* command = nullptr;
-    table_.env_.process.RunExclusively([&] { command = run(); });
+    exclusive ? table_.env_.process.RunExclusively(run) : run();
     return command;
   });
   // Otherwise an expiry in the rest of the pipeline would count from before a slow command.
@@ -275,6 +281,7 @@ void Connection::RunOne(const Request& request, size_t bytes) {
     publishes_too_fast_ = true;
     table_.paused_publishers_.push_back(session_.id);
   }
+  if (exclusive || MayChangeRouting(command)) AwaitRouting();
   if (replica && out_.size() != reply_at) {
     // It would take the reply for a part of the stream.
     table_.log_.Warning("Disconnecting a replica that sent the command '" +
@@ -287,6 +294,18 @@ void Connection::RunOne(const Request& request, size_t bytes) {
   }
   table_.waiting_.ServeReady();
   if (CountNewOutput()) table_.EvictClients();
+}
+
+// Otherwise the rest of a pipeline would be routed as before the command.
+void Connection::AwaitRouting() {
+  if (session_.wait != Session::Wait::kNothing || session_.transaction.open()) return;
+  awaits_routing_ = true;
+  table_.env_.process.AfterUpdates([table = &table_, id = session_.id] {
+    Connection* const connection = table->Find(id);
+    if (connection == nullptr) return;
+    connection->awaits_routing_ = false;
+    connection->Resume();
+  });
 }
 
 void Connection::Park(const Request& request) {

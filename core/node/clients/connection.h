@@ -105,6 +105,7 @@ class Connection {
   // Closes the connection behind an error reply. `bytes` begin with what is no request.
   void RefuseBytes(std::string_view bytes);
   void RunOne(const Request& request, size_t bytes);
+  void AwaitRouting();
   // Keeps a copy of a command that waits for elements.
   void Park(const Request& request);
   // Frees the copy, and the session's list of its keys.
@@ -185,6 +186,7 @@ class Connection {
   size_t retained_bytes_ = 0;        // of outgoing_, that are sent but stay allocated with the rest
   bool paused_ = false;              // its requests wait until its replies are sent
   bool publishes_too_fast_ = false;
+  bool awaits_routing_ = false;
   Instant active_at_;       // when bytes last arrived, or the client took a part of a long reply
   int64_t over_since_ = 0;  // seconds above the soft limit
   uint64_t ticket_ = 0;     // among the waiting clients; 0: it is none

@@ -4,6 +4,7 @@
 #define GOSSAMER_CORE_NODE_ENVIRONMENT_PROCESS_H_
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -98,6 +99,9 @@ class Process {
   virtual void ServeOthers(ClientSocket* busy) = 0;
   // Calls `run` while the member's thread does nothing else. `run` may use the MemberPort.
   virtual void RunExclusively(absl::FunctionRef<void()> run) = 0;
+  // Calls `run` in a later turn, once DataNode::Apply has had every update that the member has made
+  // so far.
+  virtual void AfterUpdates(std::function<void()> run) = 0;
 
   // Applies what can fail of a new configuration: listeners, threads, certificates. `changed` names
   // the directives that were given.
