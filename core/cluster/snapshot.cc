@@ -41,7 +41,9 @@ void DescribeElection(Archive& a, Self& e) {
   a(requested, e.epoch, e.votes, e.voters, request.retries, plan.rank, plan.failed_primary_rank,
     plan.best_ranked, e.reason);
   DescribeTime(a, e.reason_logged);
+  if (a.format() >= 9) a(plan.earlier_retries);
   Limit(a, request.retries, int64_t{0}, kMaxRetries);
+  Limit(a, plan.earlier_retries, int64_t{0}, kMaxRetries);
   Limit(a, plan.rank, int64_t{0}, kMaxSnapshotNodes);
   Limit(a, plan.failed_primary_rank, int64_t{0}, kMaxSnapshotNodes);
   Limit(a, e.reason, CantFailover::kNone, CantFailover::kNewToPrimary);

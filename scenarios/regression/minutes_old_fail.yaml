@@ -11,7 +11,7 @@
 version: 1
 name: minutes_old_fail
 about: A FAIL that a kernel delivers long after it was sent is not accepted.
-seed: 10
+seed: 25
 cluster:
   shards: 3
   replicas_per_shard: 1

@@ -101,6 +101,13 @@ void WithdrawEpoch(Turn& t, Epoch previous) {
   SetConfigEpoch(t, t.s.myself, previous);
 }
 
+void RestoreEpochRequest(Turn& t, Epoch pending) {
+  if (pending.value == 0 || !t.s.rules.leases || !t.s.i_am_primary()) return;
+  EpochRequest& request = RequestEpoch(t);
+  request.bump = true;
+  request.withdrawn = pending;
+}
+
 bool HasWithdrawnEpoch(const State& s) {
   return s.leases.epoch_request && s.leases.epoch_request->withdrawn.value != 0;
 }
@@ -109,7 +116,14 @@ void KeepImportedSlots(const State& s, NodeKey sender, Epoch epoch, SlotSet* slo
   const std::optional<EpochRequest>& request = s.leases.epoch_request;
   // An election in the majority may have used an epoch that this node has seen in a minority.
   if (!request || slots->empty() || s.SameShard(sender, s.myself)) return;
-  if (epoch < request->withdrawn) *slots -= s.peers.facts(s.myself).slots->set();
+  if (epoch < request->withdrawn) {
+    SlotSet kept = s.peers.facts(s.myself).slots->set();
+    // The target has the keys, and cannot know of the epoch that it would have to beat.
+    for (const auto& [slot, target] : s.slots.migrating()) {
+      if (s.SameShard(sender, target)) kept.reset(slot);
+    }
+    *slots -= kept;
+  }
   // A node that has been replaced may not have heard that the source gave the slot to another one.
   const bool replaced = HasOnlyImports(s, *request);
   for (const auto& [slot, source] : request->imports) {
@@ -143,6 +157,7 @@ void TakeRequestedEpoch(Turn& t) {
   }
   const EpochRequest request = *std::exchange(waiting, std::nullopt);
   if (request.bump) BumpConfigEpoch(t);
+  if (!request.imports.empty()) t.Todo(todo::kSaveFsync);
   if (request.collision.valid()) EndCollision(t, request.collision);
 }
 

@@ -21,6 +21,8 @@ void ClaimImportedSlots(Turn& t, const SlotSet& slots, NodeKey source);
 // Returns to the config epoch `previous`, and requests a new one. REQUIRES: no message with a
 // higher config epoch of this node has been sent, or will be.
 void WithdrawEpoch(Turn& t, Epoch previous);
+// Resumes the request of the previous process, as if `pending` had been withdrawn.
+void RestoreEpochRequest(Turn& t, Epoch pending);
 // True from WithdrawEpoch until the next epoch is taken.
 bool HasWithdrawnEpoch(const State& s);
 // Removes from *slots those for which the requested epoch will beat this claim of `sender`.

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/cluster/protocol/elections/election.h"
 #include "core/cluster/protocol/elections/fencing.h"
 #include "core/cluster/protocol/elections/manual_failover.h"
 #include "core/cluster/protocol/epoch_request.h"
@@ -324,6 +325,7 @@ void RequestSave(Turn& t, const Persist& persist) {
 void HandleSaveEnd(Turn& t, Ticket ticket, bool ok) {
   State& s = t.s;
   Saves& saves = s.saves;
+  if (ok) NoteRequestReleased(t);
   saves.pending_since = ticket.value < s.tickets ? t.ms : kLongAgo;
   if (ok) {
     saves.failing_since = saves.handover_asked = kLongAgo;

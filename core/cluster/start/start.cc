@@ -5,6 +5,7 @@
 #include "core/base/check.h"
 #include "core/cluster/protocol/data_check.h"
 #include "core/cluster/protocol/elections/parallel_elections.h"
+#include "core/cluster/protocol/epoch_request.h"
 #include "core/cluster/protocol/membership.h"
 #include "core/cluster/protocol/slot_ownership.h"
 #include "core/cluster/protocol/succession.h"
@@ -119,6 +120,7 @@ void StartFrom(Turn& t, const NodesConf& conf) {
   if (s.rules.leases) s.leases.fences = conf.leases.fences;
   s.leases.primary_may_wait = s.i_am_replica();
   RestoreSuccession(t, conf.leases);
+  RestoreEpochRequest(t, conf.leases.pending_epoch);
   s.absent_replicas = conf.absent_replicas;
   PrepareDataCheck(t);
   AnnounceOptions(t);

@@ -13,6 +13,8 @@ struct SavedLeases {
   // Of a successor: how long it still had to wait, and whether it was provisional.
   int64_t wait_ms = 0;
   bool provisional = false;
+  // Of a primary that waits for a new config epoch: its slots beat the claims below this one.
+  Epoch pending_epoch = {};
 
   friend bool operator==(const SavedLeases&, const SavedLeases&) = default;
 };

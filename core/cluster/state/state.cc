@@ -29,6 +29,12 @@ SavedLeases LeasesToSave(const State& s) {
   const Leases& leases = s.leases;
   SavedLeases saved;
   if (!s.rules.bugs.Has(Bug::kFencesNotSaved)) saved.fences = leases.fences;
+  if (const auto& request = leases.epoch_request) {
+    saved.pending_epoch = request->withdrawn;
+    if (!request->imports.empty() && request->epoch >= request->withdrawn) {
+      saved.pending_epoch = {std::max(request->epoch.value, request->epoch.value + 1)};
+    }
+  }
   if (!s.i_am_primary() || !leases.succession) return saved;
   saved.wait_ms = leases.wait_ms;
   saved.provisional = !leases.succession->binding;

@@ -92,6 +92,7 @@ struct Election {
     int64_t rank = 0;
     int64_t failed_primary_rank = 0;
     bool best_ranked = false;
+    int64_t earlier_retries = 0;  // of the expired elections that directly precede this one
   };
   struct Request {
     MonoMs at = 0;

@@ -50,6 +50,8 @@ std::string_view ReadVar(const std::string& name, const std::string& value, Node
   } else if (name == "provisional") {
     if (value != "0" && value != "1") return "0 or 1";
     conf->leases.provisional = value == "1";
+  } else if (name == "pendingEpoch") {
+    if (!ReadNumber(value, &conf->leases.pending_epoch.value)) return "an unsigned 64-bit integer";
   } else if (name == "absentReplica") {
     const std::optional<NodeName> replica = NodeName::Parse(value);
     if (!replica) return "a node ID";
@@ -71,6 +73,9 @@ void AppendVars(const NodesConf& conf, std::string* out) {
   }
   if (conf.leases.wait_ms > 0) absl::StrAppend(out, " leaseWaitMs ", conf.leases.wait_ms);
   if (conf.leases.provisional) out->append(" provisional 1");
+  if (conf.leases.pending_epoch.value != 0) {
+    absl::StrAppend(out, " pendingEpoch ", conf.leases.pending_epoch.value);
+  }
   for (const NodeName& replica : conf.absent_replicas) {
     absl::StrAppend(out, " absentReplica ", replica.str());
   }

@@ -115,10 +115,10 @@ int64_t FailedPrimaryDelayMs(const State& s) {
   return 0;
 }
 
-void Schedule(Turn& t) {
+void Schedule(Turn& t, int64_t earlier_retries = 0) {
   State& s = t.s;
   s.election.Drop();
-  Election::Plan plan{.at = t.ms};
+  Election::Plan plan{.at = t.ms, .earlier_retries = earlier_retries};
   // A replica that an operator chose does not wait, even if its primary died before it was
   // ready.
   if (!s.manual_failover.active()) {
@@ -202,13 +202,29 @@ bool RetriesWithoutRival(const State& s) {
          QuorumVotesAgain(s);
 }
 
+// True if the request for votes may be waiting for a slow save of this node's nodes.conf.
+bool RequestIsHeld(const Turn& t) {
+  const State& s = t.s;
+  return s.i_am_replica() && s.election.request && s.election.votes == 0 &&
+         s.saves.pending_since <= s.election.request->at &&
+         s.saves.IsStalled(t.ms, kLostVoteMs / 2);
+}
+
+// They carry over to the next election, or votes from slow disks would always be too late.
+// REQUIRES: votes were requested.
+int64_t RetryDoublings(const Election& e) {
+  GOSSAMER_CHECK(e.plan && e.request);
+  return std::min(e.plan->earlier_retries + e.request->retries, kMaxRetryDoublings);
+}
+
 // A new epoch discards the votes so far, so without a rival it waits until a quorum answers.
 // REQUIRES: votes were requested.
 void AwaitVotes(Turn& t) {
   GOSSAMER_CHECK(t.s.election.request);
   State& s = t.s;
+  if (RequestIsHeld(t)) return Cant(t, CantFailover::kWaitingVotes);
   Election::Request& request = *s.election.request;
-  const MonoMs due = request.at + (kLostVoteMs << std::min(request.retries, kMaxRetryDoublings));
+  const MonoMs due = request.at + (kLostVoteMs << RetryDoublings(s.election));
   if (request.retry_at != kLongAgo) {
     if (t.ms >= request.retry_at) return RequestVotes(t);
   } else if (t.ms >= due && RetriesWithoutRival(s) && CountResponsiveVoters(t, due) >= s.quorum()) {
@@ -231,7 +247,8 @@ void Expire(Turn& t) {
              .value = e.votes});
   }
   Cant(t, CantFailover::kExpired);
-  if (e.request && (e.request->retries > 0 || RetriesWithoutRival(t.s))) Schedule(t);
+  if (!e.request || (e.request->retries == 0 && !RetriesWithoutRival(t.s))) return;
+  Schedule(t, RetryDoublings(e));
 }
 
 uint32_t VotesToWin(const State& s) {
@@ -310,6 +327,13 @@ int64_t ElectionDelayBaseMs(const State& s) {
   if (!s.rules.election_base_from_timeout) return kFixedDelayBaseMs;
   // DEVIATION: at least 1 ms; the releases divide by zero below a timeout of 30 ms.
   return std::clamp<int64_t>(s.timeout_ms() / 30, 1, kFixedDelayBaseMs);
+}
+
+void NoteRequestReleased(Turn& t) {
+  if (!RequestIsHeld(t)) return;
+  Election::Request& request = *t.s.election.request;
+  if (request.retry_at != kLongAgo) request.retry_at += t.ms - request.at;
+  request.at = t.ms;
 }
 
 int64_t ReplicaRank(const State& s) {

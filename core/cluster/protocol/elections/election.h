@@ -37,6 +37,10 @@ void NoteLostPromotion(Turn& t);
 // that is above its own, and tells everybody.
 void PromoteMyself(Turn& t, Epoch epoch);
 
+// A save has succeeded. If it has delayed the request for votes, the wait for them begins now.
+// REQUIRES: Saves::pending_since is still that of this save.
+void NoteRequestReleased(Turn& t);
+
 // The unit D of election delays in milliseconds. SOURCE: core/cluster/PROTOCOL.md 12.2.
 int64_t ElectionDelayBaseMs(const State& s);
 int64_t ReplicaRank(const State& s);

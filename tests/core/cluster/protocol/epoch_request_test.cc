@@ -1,8 +1,11 @@
 // A primary takes a new config epoch only while a quorum hears it.
+#include "core/cluster/protocol/epoch_request.h"
+
 #include <gtest/gtest.h>
 
 #include <string>
 
+#include "core/cluster/text/nodes_conf.h"
 #include "tests/core/cluster/protocol/lease_fixture.h"
 
 namespace gossamer {
@@ -37,6 +40,21 @@ TEST(EpochRequestTest, TheSourceDoesNotTakeTheSlotBackMeanwhile) {
   ImportSlot(&x);
   x.c.Deliver(x.b, MessageType::kPing, [&](Message* m) { m->header.slots = before; });
   EXPECT_EQ(x.c.s().slots.owner(6000), x.a);
+}
+
+TEST(EpochRequestTest, TheSourceDoesNotTakeTheSlotBackAfterARestart) {
+  Shards x(Shards::kPrimary);
+  const SlotSetRef before = x.c.facts(x.b).slots;
+  ImportSlot(&x);
+  const NodesConf conf = ParseNodesConf(x.c.node().SerializeState(x.c.now())).value();
+  x.c.s().leases.epoch_request.reset();
+  Turn t = x.c.turn();
+  RestoreEpochRequest(t, conf.leases.pending_epoch);
+  x.c.Deliver(x.b, MessageType::kPing, [&](Message* m) { m->header.slots = before; });
+  EXPECT_EQ(x.c.s().slots.owner(6000), x.a);
+  x.c.FinishSaves();
+  x.Run(Seconds(1), {x.b});
+  EXPECT_EQ(x.c.facts(x.a).config_epoch, Epoch{5});
 }
 
 TEST(EpochRequestTest, ASuccessorOfEitherSideTakesTheSlotEvenInAnEpochThatItHasSeen) {

@@ -629,6 +629,13 @@ TEST_F(IntroductionTest, AKnownNodeIntroducesOthersWithTheirFlagWord) {
   c_.peers().CheckInvariants();
 }
 
+TEST_F(IntroductionTest, BytesBehindTheEndOfAnAddressAreIgnored) {
+  const Endpoint clean = endpoint_;
+  endpoint_.ip.bytes[20] = 'x';
+  Introduce(c_.Key("x"), flag::kPrimary);
+  EXPECT_EQ(c_.facts(c_.Key("x")).address.endpoint, clean);
+}
+
 TEST_F(IntroductionTest, AForgedMyselfIsNotTaken) {
   Introduce(c_.Key("x"), flag::kPrimary | flag::kMyself);
   EXPECT_FALSE(c_.peers().Has(c_.Key("x"), flag::kMyself));

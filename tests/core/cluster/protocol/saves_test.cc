@@ -180,6 +180,31 @@ TEST(SavesTest, AWithdrawnEpochIsReplacedOnlyAfterAQuorumHasAnswered) {
   EXPECT_EQ(x.epoch(), 5);
 }
 
+TEST(SavesTest, AWithdrawnEpochKeepsSlotsUnlessTheyAreMigratingToTheClaimant) {
+  UnsavedEpoch x;
+  ASSERT_TRUE(x.c.Command({"SETSLOT", "1", "MIGRATING", NameOf("b").str()}).ok());
+  FailSaves(x.c);
+  SlotSet claim = x.c.facts(x.b).slots->set();
+  claim.SetRange({0, 1});
+  x.c.Deliver(x.b, MessageType::kPing, [&](Message* m) {
+    m->header.slots = x.c.s().tables->pool.slot_sets().Intern(claim);
+  });
+  EXPECT_EQ(x.c.s().slots.owner(0), x.a);
+  EXPECT_EQ(x.c.s().slots.owner(1), x.b);
+}
+
+TEST(SavesTest, NodesConfHasAWithdrawnEpochUntilItIsReplaced) {
+  UnsavedEpoch x;
+  FailSaves(x.c);
+  EXPECT_THAT(x.c.node().SerializeState(x.c.now()), HasSubstr(" pendingEpoch 4"));
+  RunStalled(x.c, Millis(200));
+  x.c.FinishSaves();
+  RunStalled(x.c, Seconds(1));
+  x.c.Deliver(x.b, MessageType::kPong);
+  RunStalled(x.c, Millis(400));
+  EXPECT_THAT(x.c.node().SerializeState(x.c.now()), Not(HasSubstr("pendingEpoch")));
+}
+
 TEST(SavesTest, AnUnannouncedEpochYieldsToAValkeySuccessorWithTheSameEpoch) {
   for (const bool saved : {false, true}) {
     for (const uint64_t epoch : {1, 4}) {
