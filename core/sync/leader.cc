@@ -142,8 +142,9 @@ void Leader::ForgetSilent(const ClusterView& view, const std::vector<std::string
   }
   std::erase_if(peers_, [&](const auto& entry) {
     const auto& [node, peer] = entry;
-    const bool answered = peer.waiting_since == kNever && !peer.doubtful;
-    return !is_contact(node) && (answered || view.Find(node) == nullptr);
+    // A request that was abandoned early says nothing about the node.
+    const bool blameless = !IsSilent(node, view.node_timeout) && !peer.doubtful;
+    return !is_contact(node) && (blameless || view.Find(node) == nullptr);
   });
 }
 

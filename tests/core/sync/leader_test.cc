@@ -47,6 +47,16 @@ TEST_F(LeaderTest, DetectsACopyThatIsNotAwaited) {
   EXPECT_EQ(leader_.CheckInvariants(), "the leader does not wait for an in-sync copy");
 }
 
+TEST_F(LeaderTest, AnAbandonedRequestDoesNotMakeANodeSilent) {
+  ClusterView view;
+  view.node_timeout = Seconds(3);
+  view.nodes.emplace_back().id = "b";
+  leader_.OnAsked("b");
+  leader_.ForgetSilent(view, /*contacts=*/{}, Seconds(60));
+  leader_.Advance(view, {}, /*may_grow=*/false, Instant{} + Seconds(10));
+  EXPECT_FALSE(leader_.IsSilent("b", view.node_timeout));
+}
+
 TEST_F(LeaderDeathTest, RefusesASecondOpenProposal) {
   Record next = leader_.record();
   next.seats.push_back({"b", 2});
