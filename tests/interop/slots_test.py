@@ -183,9 +183,9 @@ class SlotsTest(case.Case):
         source, _, ours = self.mixed()
         servers.until_ok([ours])
         pipeline = [("CLUSTER", "SETSLOT", 3300, "IMPORTING", source.id), ("ASKING",), ("SET", "b", 1),
-                    ("CLUSTER", "SETSLOT", 3300, "NODE", ours.id), ("GET", "b")]
+                    ("MULTI",), ("CLUSTER", "SETSLOT", 3300, "NODE", ours.id), ("EXEC",), ("GET", "b")]
         ours.client.send_bytes(b"".join(servers.request(*words) for words in pipeline))
-        self.assertEqual([ours.client.read() for _ in pipeline], ["OK"] * 4 + ["1"])
+        self.assertEqual([ours.client.read() for _ in pipeline], ["OK"] * 4 + ["QUEUED", ["OK"], "1"])
 
     def test_what_setslot_refuses(self):
         voters = self.mixed()

@@ -14,6 +14,18 @@
 #include "core/node/sync/sync_text.h"
 
 namespace gossamer::server {
+namespace {
+
+bool MayChangeRouting(const ClusterCommand& command) {
+  constexpr std::string_view kNames[] = {"addslots", "addslotsrange", "delslots", "delslotsrange",
+                                         "failover", "flushslots",    "forget",   "replicate",
+                                         "reset",    "setslot"};
+  return !command.words.empty() && std::ranges::any_of(kNames, [&command](std::string_view name) {
+    return IsWord(command.words[0], name);
+  });
+}
+
+}  // namespace
 
 HostCommands::HostCommands(ServerConfig* config, const Environment& env)
     : config_(*config),
@@ -31,6 +43,7 @@ CommandReply HostCommands::RunCluster(const ClusterCommand& command,
                                       const std::vector<SlotKeys>& keys) {
   // It answers by what it knows of the keys.
   parts_.publish();
+  if (MayChangeRouting(command)) parts_.clients->NoteRoutingChange();
   return parts_.sync->RunCluster(command, keys);
 }
 

@@ -82,6 +82,8 @@ class ClientTable {
   // Stops the client whose request is running from sending more, until ResumePublishers.
   void PausePublisher() { pauses_publisher_ = true; }
   void ResumePublishers();
+  // Has the client whose request is running wait for the member's next routing before its next one.
+  void NoteRoutingChange() { routing_changes_ = true; }
   void CloseAll();
   // From now on Flush closes connections instead. Unlike CloseAll, this is safe within a command.
   void StopReplying() { replies_ = false; }
@@ -143,6 +145,7 @@ class ClientTable {
   std::vector<Connection*> at_gate_;
   bool replies_ = true;
   bool pauses_publisher_ = false;
+  bool routing_changes_ = false;
   std::vector<uint64_t> paused_publishers_;  // by id
   size_t own_bytes_ = 0;                     // of all clients but replicas, without shared_
   SharedBlocks shared_;

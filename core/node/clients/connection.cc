@@ -32,12 +32,6 @@ bool EndsClusterTransaction(const Request& request, const Session& session) {
          std::all_of(queued.begin(), queued.end(), is_short);
 }
 
-// The member reports the routing that results from such a command in a later turn.
-bool MayChangeRouting(const Command* command) {
-  return command != nullptr && command->Has(CommandFlag::kAdmin) &&
-         command->name.starts_with("cluster|");
-}
-
 }  // namespace
 
 Connection::Connection(ClientTable* table, ClientSocket* socket, const PeerInfo& peer)
@@ -264,12 +258,13 @@ void Connection::RunOne(const Request& request, size_t bytes) {
   if (data_.now.mono >= data_.lease_end) table_.TakeRenewal();
   const bool replica = session_.replica;
   const size_t reply_at = out_.size();
-  const Command* command = nullptr;
-  const auto run = [&] { command = Run(request, &data_, table_.host_, &session_, &out_.text()); };
+  const auto run = [&] { return Run(request, &data_, table_.host_, &session_, &out_.text()); };
   session_.most_reply_bytes = MostReplyBytes();
-  const bool exclusive = EndsClusterTransaction(request, session_);
+  table_.routing_changes_ = false;
   const uint64_t ticks = table_.meter_.Run(request, bytes, &session_, out_.text(), [&] {
-    exclusive ? table_.env_.process.RunExclusively(run) : run();
+    if (!EndsClusterTransaction(request, session_)) return run();
+    const Command* command = nullptr;
+    table_.env_.process.RunExclusively([&] { command = run(); });
     return command;
   });
   // Otherwise an expiry in the rest of the pipeline would count from before a slow command.
@@ -281,7 +276,7 @@ void Connection::RunOne(const Request& request, size_t bytes) {
     publishes_too_fast_ = true;
     table_.paused_publishers_.push_back(session_.id);
   }
-  if (exclusive || MayChangeRouting(command)) AwaitRouting();
+  if (table_.routing_changes_) AwaitRouting();
   if (replica && out_.size() != reply_at) {
     // It would take the reply for a part of the stream.
     table_.log_.Warning("Disconnecting a replica that sent the command '" +
@@ -298,7 +293,7 @@ void Connection::RunOne(const Request& request, size_t bytes) {
 
 // Otherwise the rest of a pipeline would be routed as before the command.
 void Connection::AwaitRouting() {
-  if (session_.wait != Session::Wait::kNothing || session_.transaction.open()) return;
+  if (session_.wait != Session::Wait::kNothing) return;
   awaits_routing_ = true;
   table_.env_.process.AfterUpdates([table = &table_, id = session_.id] {
     Connection* const connection = table->Find(id);
