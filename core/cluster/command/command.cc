@@ -115,7 +115,8 @@ CommandReply ExplainCommand(CommandCall& call) {
 // own.
 CommandReply SaveConfigCommand(CommandCall& call) {
   call.t.Todo(todo::kSaveFsync);
-  return CommandReply::Ok();
+  if (call.t.s.saves.failing_since == kLongAgo) return CommandReply::Ok();
+  return CommandReply::Error("error saving the cluster node config: see the log");
 }
 
 CommandReply NoDataPlane(CommandCall& call) {

@@ -24,11 +24,9 @@ bool IsPort(int64_t value) { return value > 0 && value <= kMaxPort; }
 void ReplicateNoOne(Turn& t) {
   State& s = t.s;
   SetNodePrimary(t, s.myself);
-  const ShardId shard = s.RandomShardId();
-  s.peers.EditFacts(s.myself, [&shard](PeerFacts* facts) { facts->shard_id = shard; });
+  StartOwnShard(t);
   s.peers.ClearFlags(s.myself, flag::kMigrateTo);
   ClearMyPrimaryFail(s);
-  s.extensions = nullptr;
   CloseOpenSlots(t);
   ResetManualFailover(t);
   s.election.Drop();

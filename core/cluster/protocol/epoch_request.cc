@@ -8,6 +8,7 @@
 #include "core/cluster/protocol/elections/fencing.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/lease.h"
+#include "core/cluster/protocol/roles.h"
 
 namespace gossamer {
 namespace {
@@ -39,6 +40,16 @@ bool HasOnlyImports(const State& s, const EpochRequest& request) {
     return s.slots.owner(import.first) == s.myself;
   });
   return owned > 0 && std::cmp_equal(owned, s.peers.slot_count(s.myself));
+}
+
+// A primary that has been replaced but keeps its imports would be its shard's second primary.
+void LeaveSuccessorsShard(Turn& t) {
+  State& s = t.s;
+  const bool replaced = std::ranges::any_of(s.peers.order(), [&s](NodeKey node) {
+    return s.peers.IsVoting(node) && s.SameShard(node, s.myself) &&
+           s.peers.facts(node).config_epoch > s.peers.facts(s.myself).config_epoch;
+  });
+  if (replaced) StartOwnShard(t);
 }
 
 // A voter that knows of a successor sends an UPDATE right after its answer. Grants are not needed,
@@ -101,11 +112,15 @@ void WithdrawEpoch(Turn& t, Epoch previous) {
   SetConfigEpoch(t, t.s.myself, previous);
 }
 
-void RestoreEpochRequest(Turn& t, Epoch pending) {
-  if (pending.value == 0 || !t.s.rules.leases || !t.s.i_am_primary()) return;
+void RestoreEpochRequest(Turn& t, const SavedLeases& saved) {
+  const bool pending = saved.withdrawn_epoch.value != 0 || !saved.imports.empty();
+  if (!pending || !t.s.rules.leases || !t.s.i_am_primary()) return;
   EpochRequest& request = RequestEpoch(t);
   request.bump = true;
-  request.withdrawn = pending;
+  request.withdrawn = saved.withdrawn_epoch;
+  // Like a node that was cut off, it first has to hear of any successor.
+  if (!HasWithdrawnEpoch(t.s)) request.since = t.ms - LeaseMs(t.s);
+  for (const auto& [slot, source] : saved.imports) request.imports[slot] = t.s.peers.Find(source);
 }
 
 bool HasWithdrawnEpoch(const State& s) {
@@ -135,6 +150,30 @@ void KeepImportedSlots(const State& s, NodeKey sender, Epoch epoch, SlotSet* slo
   }
 }
 
+void ReopenImports(State& s, NodeKey sender, SlotSet* lost) {
+  if (!s.leases.epoch_request || lost->count() == s.peers.slot_count(s.myself)) return;
+  std::erase_if(s.leases.epoch_request->imports, [&](const auto& import) {
+    const auto& [slot, source] = import;
+    if (!lost->test(slot) || !source.valid() || !s.SameShard(sender, source)) return false;
+    s.slots.importing()[slot] = sender;
+    lost->reset(slot);
+    return true;
+  });
+}
+
+SlotSetRef AdvertisedSlots(const State& s) {
+  const SlotSetRef& mine = s.peers.facts(s.myself).slots;
+  const std::optional<EpochRequest>& request = s.leases.epoch_request;
+  if (!request || request->imports.empty()) return mine;
+  SlotSet slots = mine->set();
+  for (const auto& [slot, source] : request->imports) {
+    if (s.peers.Contains(source) && s.peers.NodeEpoch(source) > s.peers.NodeEpoch(s.myself)) {
+      slots.reset(slot);
+    }
+  }
+  return s.tables->pool.slot_sets().Intern(slots);
+}
+
 void TakeRequestedEpoch(Turn& t) {
   State& s = t.s;
   std::optional<EpochRequest>& waiting = s.leases.epoch_request;
@@ -156,6 +195,7 @@ void TakeRequestedEpoch(Turn& t) {
     return;
   }
   const EpochRequest request = *std::exchange(waiting, std::nullopt);
+  if (!request.imports.empty()) LeaveSuccessorsShard(t);
   if (request.bump) BumpConfigEpoch(t);
   if (!request.imports.empty()) t.Todo(todo::kSaveFsync);
   if (request.collision.valid()) EndCollision(t, request.collision);

@@ -7,6 +7,7 @@
 #include "core/cluster/protocol/elections/candidacy.h"
 #include "core/cluster/protocol/elections/fencing.h"
 #include "core/cluster/protocol/elections/manual_failover.h"
+#include "core/cluster/protocol/epoch_request.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/extensions.h"
 #include "core/cluster/protocol/failure_detector.h"
@@ -134,7 +135,7 @@ void FillHeader(const Turn& t, Header* header) {
   header->current_epoch = s.current_epoch;
   header->config_epoch = owners.config_epoch;
   header->repl_offset = s.data.repl_offset;
-  header->slots = owners.slots;
+  header->slots = owner == s.myself ? AdvertisedSlots(s) : owners.slots;
   if (!s.rules.leases) return;
   header->lease_ms = static_cast<uint32_t>(LeaseMs(s));
   header->status = StatusBits(t);

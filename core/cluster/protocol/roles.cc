@@ -175,6 +175,12 @@ bool MayChangeShard(const State& s) {
   return s.options.allow_replica_migration || s.rules.bugs.Has(Bug::kEmptiedReplicaMoves);
 }
 
+void StartOwnShard(Turn& t) {
+  const ShardId shard = t.s.RandomShardId();
+  t.s.peers.EditFacts(t.s.myself, [&shard](PeerFacts* facts) { facts->shard_id = shard; });
+  t.s.extensions = nullptr;
+}
+
 void ClearMyPrimaryFail(State& s) {
   if (s.rules.clear_my_primary_fail) s.peers.ClearFlags(s.myself, flag::kMyPrimaryFail);
 }

@@ -12,6 +12,8 @@ namespace gossamer {
 void SetNodePrimary(Turn& t, NodeKey node);
 // True when this node may follow a primary of another shard without an operator's word.
 bool MayChangeShard(const State& s);
+// Gives this node a new shard ID.
+void StartOwnShard(Turn& t);
 // Makes this node a replica of `primary`; slots that it still owns are given up. `close_slots`
 // closes its open slots, `full_sync` says that its data are of no use. REQUIRES: known, not myself.
 void BecomeReplicaOf(Turn& t, NodeKey primary, bool close_slots, bool full_sync);

@@ -258,6 +258,7 @@ void ApplyClaim(Turn& t, NodeKey sender, Epoch epoch, const SlotSetRef& claimed,
   CollectGains(t, sender, epoch, claimed->set(), current, ties, &result);
   const uint32_t gained = result.gained.count();
   if (gained > 0) {
+    ReopenImports(s, sender, &result.dirty);
     FenceReplacedOwner(s, sender, epoch, result.gained);
     AssignSlots(t, result.gained, sender);
     t.Event({.type = EventType::kSlotsChanged, .subject = sender, .epoch = epoch, .value = gained});

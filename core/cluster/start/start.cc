@@ -120,7 +120,7 @@ void StartFrom(Turn& t, const NodesConf& conf) {
   if (s.rules.leases) s.leases.fences = conf.leases.fences;
   s.leases.primary_may_wait = s.i_am_replica();
   RestoreSuccession(t, conf.leases);
-  RestoreEpochRequest(t, conf.leases.pending_epoch);
+  RestoreEpochRequest(t, conf.leases);
   s.absent_replicas = conf.absent_replicas;
   PrepareDataCheck(t);
   AnnounceOptions(t);

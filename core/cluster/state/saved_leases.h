@@ -3,8 +3,11 @@
 #define GOSSAMER_CORE_CLUSTER_STATE_SAVED_LEASES_H_
 
 #include <cstdint>
+#include <map>
 
+#include "core/base/ids.h"
 #include "core/bus/fences.h"
+#include "core/slots/slot_set.h"
 
 namespace gossamer {
 
@@ -13,8 +16,9 @@ struct SavedLeases {
   // Of a successor: how long it still had to wait, and whether it was provisional.
   int64_t wait_ms = 0;
   bool provisional = false;
-  // Of a primary that waits for a new config epoch: its slots beat the claims below this one.
-  Epoch pending_epoch = {};
+  // Of a primary that waits for a new config epoch: see EpochRequest.
+  Epoch withdrawn_epoch = {};
+  std::map<Slot, NodeName> imports = {};
 
   friend bool operator==(const SavedLeases&, const SavedLeases&) = default;
 };

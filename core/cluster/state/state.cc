@@ -30,9 +30,9 @@ SavedLeases LeasesToSave(const State& s) {
   SavedLeases saved;
   if (!s.rules.bugs.Has(Bug::kFencesNotSaved)) saved.fences = leases.fences;
   if (const auto& request = leases.epoch_request) {
-    saved.pending_epoch = request->withdrawn;
-    if (!request->imports.empty() && request->epoch >= request->withdrawn) {
-      saved.pending_epoch = {std::max(request->epoch.value, request->epoch.value + 1)};
+    saved.withdrawn_epoch = request->withdrawn;
+    for (const auto& [slot, source] : request->imports) {
+      if (s.peers.Contains(source)) saved.imports.emplace(slot, s.peers.name(source));
     }
   }
   if (!s.i_am_primary() || !leases.succession) return saved;

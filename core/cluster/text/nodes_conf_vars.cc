@@ -1,6 +1,7 @@
 #include "core/cluster/text/nodes_conf_vars.h"
 
 #include <charconv>
+#include <map>
 #include <string_view>
 #include <system_error>
 #include <utility>
@@ -36,6 +37,18 @@ bool ReadFences(const std::string& text, Fences* fences) {
   return true;
 }
 
+bool ReadImports(const std::string& text, std::map<Slot, NodeName>* imports) {
+  for (const auto part : absl::StrSplit(text, ',')) {
+    const std::pair<std::string, std::string> fields =
+        absl::StrSplit(part, absl::MaxSplits(':', 1));
+    const std::optional<NodeName> source = NodeName::Parse(fields.second);
+    Slot slot = 0;
+    if (!ReadNumber(fields.first, &slot) || slot >= kSlots || !source) return false;
+    imports->insert_or_assign(slot, *source);
+  }
+  return true;
+}
+
 // Returns what was expected, or nothing if the value is valid.
 std::string_view ReadVar(const std::string& name, const std::string& value, NodesConf* conf) {
   if (name == "currentEpoch" || name == "lastVoteEpoch") {
@@ -50,8 +63,11 @@ std::string_view ReadVar(const std::string& name, const std::string& value, Node
   } else if (name == "provisional") {
     if (value != "0" && value != "1") return "0 or 1";
     conf->leases.provisional = value == "1";
-  } else if (name == "pendingEpoch") {
-    if (!ReadNumber(value, &conf->leases.pending_epoch.value)) return "an unsigned 64-bit integer";
+  } else if (name == "withdrawnEpoch") {
+    Epoch& epoch = conf->leases.withdrawn_epoch;
+    if (!ReadNumber(value, &epoch.value)) return "an unsigned 64-bit integer";
+  } else if (name == "pendingImports") {
+    if (!ReadImports(value, &conf->leases.imports)) return "<slot>:<node ID>,...";
   } else if (name == "absentReplica") {
     const std::optional<NodeName> replica = NodeName::Parse(value);
     if (!replica) return "a node ID";
@@ -73,8 +89,12 @@ void AppendVars(const NodesConf& conf, std::string* out) {
   }
   if (conf.leases.wait_ms > 0) absl::StrAppend(out, " leaseWaitMs ", conf.leases.wait_ms);
   if (conf.leases.provisional) out->append(" provisional 1");
-  if (conf.leases.pending_epoch.value != 0) {
-    absl::StrAppend(out, " pendingEpoch ", conf.leases.pending_epoch.value);
+  if (conf.leases.withdrawn_epoch.value != 0) {
+    absl::StrAppend(out, " withdrawnEpoch ", conf.leases.withdrawn_epoch.value);
+  }
+  separator = " pendingImports ";
+  for (const auto& [slot, source] : conf.leases.imports) {
+    absl::StrAppend(out, std::exchange(separator, ","), slot, ":", source.str());
   }
   for (const NodeName& replica : conf.absent_replicas) {
     absl::StrAppend(out, " absentReplica ", replica.str());

@@ -21,6 +21,18 @@ CommandReply ReplyOf(const absl::Status& status) {
   return {CommandReply::Kind::kError, code + std::string(status.message()), 0, {}};
 }
 
+// A term would make one of the two a replica of the other, which deletes its keys.
+bool SharesShardWithPrimary(MemberPort* member) {
+  bool shares = false;
+  member->Inspect([&shares](const ClusterNode& node) {
+    const State& s = node.state();
+    shares = std::ranges::count_if(s.peers.order(), [&s](NodeKey other) {
+               return s.peers.IsVoting(other) && s.SameShard(other, s.myself);
+             }) > 1;
+  });
+  return shares;
+}
+
 }  // namespace
 
 // An offset in another shard's stream, or that of a replica which cannot be elected, must not rank
@@ -105,6 +117,10 @@ CommandReply SyncHost::RunOperatorCommand(const ClusterCommand& command) {
   if (enables && changes &&
       (!data_.routing->migrating.empty() || !data_.routing->importing.empty())) {
     return CommandReply::Error("A slot is importing or migrating; finish that migration first");
+  }
+  if (enables && changes && SharesShardWithPrimary(env_.member)) {
+    return CommandReply::Error(
+        "Another primary with slots has this node's shard ID; move the slots to one of them first");
   }
   if (enables) return ReplyOf(participant_.Enable(ViewOfData()));
   return ReplyOf(disables ? participant_.Disable() : handover_.AcceptLoss(ViewOfData()));

@@ -49,11 +49,20 @@ TEST(EpochRequestTest, TheSourceDoesNotTakeTheSlotBackAfterARestart) {
   const NodesConf conf = ParseNodesConf(x.c.node().SerializeState(x.c.now())).value();
   x.c.s().leases.epoch_request.reset();
   Turn t = x.c.turn();
-  RestoreEpochRequest(t, conf.leases.pending_epoch);
+  RestoreEpochRequest(t, conf.leases);
   x.c.Deliver(x.b, MessageType::kPing, [&](Message* m) { m->header.slots = before; });
   EXPECT_EQ(x.c.s().slots.owner(6000), x.a);
+  // It has no such privilege for its other slots.
+  SlotSet claim = x.c.facts(x.d).slots->set();
+  claim.set(0);
+  x.c.Deliver(x.d, MessageType::kPing, [&](Message* m) {
+    m->header.slots = x.c.s().tables->pool.slot_sets().Intern(claim);
+  });
+  EXPECT_EQ(x.c.s().slots.owner(0), x.d);
   x.c.FinishSaves();
-  x.Run(Seconds(1), {x.b});
+  x.Run(Millis(500), {x.b});
+  EXPECT_EQ(x.c.facts(x.a).config_epoch, Epoch{1}) << "an UPDATE may still come";
+  x.Run(Seconds(15), {x.b});
   EXPECT_EQ(x.c.facts(x.a).config_epoch, Epoch{5});
 }
 
@@ -68,6 +77,8 @@ TEST(EpochRequestTest, ASuccessorOfEitherSideTakesTheSlotEvenInAnEpochThatItHasS
       m->header.slots = x.c.tables().pool.slot_sets().Intern(SlotsOf({{6000, 6000}}));
     });
     EXPECT_EQ(x.c.s().slots.owner(6000), successor) << own;
+    EXPECT_EQ(x.c.s().slots.importing().contains(6000), !own);
+    EXPECT_EQ(x.c.All<DropSlots>().empty(), !own);
   }
 }
 
@@ -78,6 +89,27 @@ TEST(EpochRequestTest, ANodeThatIsLeftWithItsImportsNeedsNoQuorum) {
   x.c.GiveSlots(x.d, {{0, 5460}});
   x.Run(Seconds(30), {x.r});
   EXPECT_EQ(x.c.facts(x.a).config_epoch, Epoch{5});
+}
+
+TEST(EpochRequestTest, AReplacedNodeThatKeepsItsImportsStartsAShardOfItsOwn) {
+  Shards x(Shards::kPrimary);
+  ImportSlot(&x);
+  x.c.Deliver(x.r, MessageType::kPing, [&](Message* m) {
+    m->header.replicaof = kNoKey;
+    m->header.config_epoch = {4};
+    m->header.slots = x.c.tables().pool.slot_sets().Intern(SlotsOf({{0, 5460}}));
+  });
+  x.Run(Seconds(30), {x.b});
+  EXPECT_EQ(x.c.s().slots.owner(6000), x.a);
+  EXPECT_FALSE(x.c.s().SameShard(x.a, x.r));
+}
+
+TEST(EpochRequestTest, AnImportIsAdvertisedOnlyWithAnEpochThatBeatsItsSource) {
+  Shards x(Shards::kPrimary);
+  ImportSlot(&x);
+  EXPECT_FALSE(x.Last(x.d, MessageType::kPong).slots->set().test(6000));
+  x.Run(Millis(300), {x.b});
+  EXPECT_TRUE(AdvertisedSlots(x.c.s())->set().test(6000));
 }
 
 TEST(EpochRequestTest, ACollisionInAMinorityWaitsToo) {

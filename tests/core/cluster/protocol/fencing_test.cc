@@ -323,11 +323,16 @@ TEST(SavedLeasesTest, NodesConfKeepsThemAndRejectsDamage) {
   Bound x(Shards::kPrimary);
   const std::string plain = x.c.node().SerializeState(x.c.now());
   NodesConf conf = x.Saved();
-  conf.leases = {Fences({{1, 2, {3}, true}, {UINT64_MAX, 5, {6}, false}}), 700, true, {9}};
+  conf.leases = {Fences({{1, 2, {3}, true}, {UINT64_MAX, 5, {6}, false}}),
+                 700,
+                 true,
+                 {9},
+                 {{1, NameOf("b")}, {16383, NameOf("d")}}};
   conf.absent_replicas = {NameOf("r")};
   EXPECT_EQ(ParseNodesConf(WriteNodesConf(conf, {})).value(), conf);
   for (const char* bad : {"fences 1:2", "fences 1:2:3:x", "fences 1:g:3", "fences 1:2:3,",
-                          "leaseWaitMs -1", "provisional 2", "pendingEpoch x", "absentReplica r"}) {
+                          "leaseWaitMs -1", "provisional 2", "withdrawnEpoch x", "pendingImports 1",
+                          "pendingImports 1:b", "absentReplica r"}) {
     EXPECT_FALSE(ParseNodesConf(plain + "vars " + bad + "\n").ok()) << bad;
   }
 }

@@ -196,13 +196,20 @@ TEST(SavesTest, AWithdrawnEpochKeepsSlotsUnlessTheyAreMigratingToTheClaimant) {
 TEST(SavesTest, NodesConfHasAWithdrawnEpochUntilItIsReplaced) {
   UnsavedEpoch x;
   FailSaves(x.c);
-  EXPECT_THAT(x.c.node().SerializeState(x.c.now()), HasSubstr(" pendingEpoch 4"));
+  EXPECT_THAT(x.c.node().SerializeState(x.c.now()), HasSubstr(" withdrawnEpoch 4"));
   RunStalled(x.c, Millis(200));
   x.c.FinishSaves();
   RunStalled(x.c, Seconds(1));
   x.c.Deliver(x.b, MessageType::kPong);
   RunStalled(x.c, Millis(400));
-  EXPECT_THAT(x.c.node().SerializeState(x.c.now()), Not(HasSubstr("pendingEpoch")));
+  EXPECT_THAT(x.c.node().SerializeState(x.c.now()), Not(HasSubstr("withdrawnEpoch")));
+}
+
+TEST(SavesTest, SaveConfigReportsThatSavesFail) {
+  Shards x(Shards::kPrimary);
+  EXPECT_TRUE(x.c.Command({"SAVECONFIG"}).ok());
+  FailSaves(x.c);
+  EXPECT_FALSE(x.c.Command({"SAVECONFIG"}).ok());
 }
 
 TEST(SavesTest, AnUnannouncedEpochYieldsToAValkeySuccessorWithTheSameEpoch) {
