@@ -121,7 +121,11 @@ std::vector<uint32_t> Workload::MarkSurvivors() {
   for (uint32_t key = 0; key < history_.keys(); ++key) {
     if (history_.newest(key) == 0 && durable_ == nullptr) continue;
     const Slot slot = KeySlot(KeyText(key));
-    if (owners[slot] == UINT32_MAX) owners[slot] = OwnerOf(slot);
+    if (owners[slot] == UINT32_MAX) {
+      const uint32_t owner = OwnerOf(slot);
+      const bool refuses = owner != kNoServer && !data_.SyncObstacle(owner).empty();
+      owners[slot] = refuses ? kNoServer : owner;
+    }
     by_key[key] = owners[slot];
     served[key] = owners[slot] != kNoServer;
     if (served[key]) history_.Survive(ServedVersion(owners[slot], slot, key));

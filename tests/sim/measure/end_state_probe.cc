@@ -27,7 +27,8 @@ class ProbeClient {
       by_address_[info.ip + ":" + std::to_string(info.port)] = i;
       const ClusterNode& node = *world.node(NodeIndex{i});
       const bool lease_over = world.now() >= node.lease_end() && !node.state().holds_sync_term();
-      nodes_[i] = {RoutingOf(node.state()), lease_over, blocked};
+      const bool refuses = world.workload() && !world.workload()->data().SyncObstacle(i).empty();
+      nodes_[i] = {RoutingOf(node.state()), lease_over, blocked, refuses};
       // A redirection may name the node's hostname instead.
       const Routing& routing = nodes_[i].routing;
       by_address_.emplace(routing.places[routing.myself].ipv4, i);
@@ -67,6 +68,7 @@ class ProbeClient {
     Routing routing;
     bool lease_over = false;
     bool blocked = false;
+    bool refuses = false;  // commands for its own slots, because of synchronous replication
   };
 
   std::optional<uint32_t> Ask(uint32_t index, Slot slot) const {
@@ -75,7 +77,7 @@ class ProbeClient {
       if (node.blocked) break;
       const std::string error = Redirection(
           node.routing, slot, {.write = true, .present = 1, .lease_over = node.lease_over});
-      if (error.empty()) return index;
+      if (error.empty()) return node.refuses ? std::nullopt : std::optional(index);
       const auto next = by_address_.find(error.substr(error.rfind(' ') + 1));
       if (!error.starts_with("MOVED ") || next == by_address_.end()) break;
       index = next->second;

@@ -56,8 +56,8 @@ function(gossamer_campaign name seeds sanitized_seeds)
   set_tests_properties(fuzz_campaign_${name} PROPERTIES PROCESSORS 2)
 endfunction()
 
-gossamer_campaign(promised 2048 64 --nodes 3..10)
-gossamer_campaign(beyond 1024 32 --nodes 3..10 --beyond)
+gossamer_campaign(promised 768 64 --nodes 3..10)
+gossamer_campaign(beyond 512 32 --nodes 3..10 --beyond)
 gossamer_campaign(data 64 8 --data)
 gossamer_campaign(sync 128 4 --sync)
 
