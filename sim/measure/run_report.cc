@@ -161,12 +161,22 @@ void DecideVerdict(bool complete, RunReport* report) {
   const RunCheck check = CheckRun(complete, *report);
   bool failed = check.verdict == Verdict::kFail;
   bool undecided = check.verdict == Verdict::kInconclusive;
+  const bool any_passed =
+      std::ranges::count(report->expectations, Verdict::kPass, &ExpectationResult::verdict) > 0;
+  std::vector<std::string> unjudged;
   for (const ExpectationResult& result : report->expectations) {
     if (result.verdict == Verdict::kPass) continue;
+    // An invariant may be named as a guard against something that does not happen in every run.
+    const Expectation& expected = report->scenario.expect[result.index];
+    if (complete && any_passed && expected.kind == ExpectKind::kInvariant &&
+        result.verdict == Verdict::kInconclusive) {
+      unjudged.push_back(DescribeResult(expected, result.reason));
+      continue;
+    }
     (result.verdict == Verdict::kFail ? failed : undecided) = true;
     // What the early end left open needs no line each.
     if (!complete && result.verdict == Verdict::kInconclusive) continue;
-    report->reasons.push_back(DescribeResult(report->scenario.expect[result.index], result.reason));
+    report->reasons.push_back(DescribeResult(expected, result.reason));
   }
   report->reasons.insert(report->reasons.end(), check.reasons.begin(), check.reasons.end());
   report->verdict = failed ? Verdict::kFail : undecided ? Verdict::kInconclusive : Verdict::kPass;
@@ -178,6 +188,7 @@ void DecideVerdict(bool complete, RunReport* report) {
                     [&](const std::string& r) { return r.find(problem) != std::string::npos; });
     if (!problem.empty() && !reported) report->warnings.push_back(problem);
   }
+  report->warnings.insert(report->warnings.end(), unjudged.begin(), unjudged.end());
 }
 
 void SortByNumber(std::vector<IncidentTimes>* incidents) {

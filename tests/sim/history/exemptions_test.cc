@@ -56,6 +56,16 @@ expect: [{invariant: all}, {invariant: saved_state}, {invariant: vote_once}, {in
                         R"("exemptions":[{"reason":"FORCE or TAKEOVER","count":1}]})"));
 }
 
+TEST(ExemptionsTest, AnInvariantWithoutACaseIsAWarningIfAnotherExpectationPassed) {
+  const std::string quiet = "cluster: {shards: 3}\nduration: 5s\n";
+  EXPECT_EQ(ReportOfText(quiet + "expect: [{invariant: one_writer}]").verdict,
+            Verdict::kInconclusive);
+  const RunReport report =
+      ReportOfText(quiet + "expect: [{invariant: one_writer}, {state: ok, by: end}]");
+  EXPECT_EQ(report.verdict, Verdict::kPass);
+  EXPECT_THAT(report.warnings, ::testing::ElementsAre("invariant one_writer: no case was judged"));
+}
+
 TEST(ExemptionsTest, OneWriterJudgesFailoversAfterTheLastValkeyVoterIsUpgraded) {
   const RunReport report = ReportOfText(R"(
 cluster:
