@@ -10,29 +10,36 @@ void DurableClaim::OnEvent(Instant at, NodeIndex node, const Event& event) {
   if (peers == nullptr) return;
   const bool gains = event.type == EventType::kPromoted ||
                      (event.type == EventType::kSlotsChanged && event.subject == peers->myself());
-  const bool may_serve = event.type == EventType::kStateChanged && unsaved_.contains(node);
-  if ((gains || may_serve) && Check(at, node)) unsaved_.insert(node);
+  const auto last = refused_.find(node);
+  const bool waits = last != refused_.end();
+  if (!gains && !(waits && event.type == EventType::kStateChanged)) return;
+  // A node may gain thousands of slots at one instant, each by a command of its own.
+  const bool repeats = gains && waits && last->second.at == at;
+  Check(at, node, repeats ? SlotSet(last->second.slots) : SlotSet());
 }
 
 void DurableClaim::OnSecond(Instant at) {
-  std::erase_if(unsaved_, [&](NodeIndex node) { return !Check(at, node); });
+  for (auto next = refused_.begin(); next != refused_.end();) Check(at, next++->first, {});
 }
 
-bool DurableClaim::Check(Instant at, NodeIndex node) {
+void DurableClaim::Check(Instant at, NodeIndex node, const SlotSet& skipped) {
+  refused_.erase(node);
   const State* const s = probe().state(node);
   const SlotSet* const saved = probe().saved_slots(node);
-  if (s == nullptr || saved == nullptr || !s->rules.claims_need_disk) return false;
+  if (s == nullptr || saved == nullptr || !s->rules.claims_need_disk) return;
   SlotSet unsaved = s->peers.facts(s->myself).slots->set();
   unsaved -= *saved;
-  if (unsaved.empty()) return false;
+  if (unsaved.empty()) return;
+  SlotSet checked = unsaved;
+  checked -= skipped;
   const Routing routing = RoutingOf(*s);
   const KeyAccess write = {
       .write = true, .present = 1, .lease_over = at >= probe().lease_end(node)};
   size_t served = 0;
-  unsaved.ForEach([&](Slot slot) { served += Redirection(routing, slot, write).empty() ? 1 : 0; });
+  checked.ForEach([&](Slot slot) { served += Redirection(routing, slot, write).empty() ? 1 : 0; });
   if (served == 0) {
-    Pass();
-    return true;
+    refused_[node] = {at, unsaved};
+    return Pass();
   }
   const char* const exemption = s->options.best_effort_saves ? "best-effort saves"
                                 : s->holds_sync_term()       ? "term of synchronous replication"
@@ -40,7 +47,6 @@ bool DurableClaim::Check(Instant at, NodeIndex node) {
   ReportUnless(exemption, at, node,
                absl::StrCat(NodeText(node), " accepts writes for slots that are not in its ",
                             "nodes.conf; slots: ", served));
-  return false;
 }
 
 }  // namespace gossamer::sim

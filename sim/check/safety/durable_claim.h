@@ -5,7 +5,7 @@
 #ifndef GOSSAMER_SIM_CHECK_SAFETY_DURABLE_CLAIM_H_
 #define GOSSAMER_SIM_CHECK_SAFETY_DURABLE_CLAIM_H_
 
-#include <set>
+#include <map>
 #include <string_view>
 
 #include "sim/check/common/checker.h"
@@ -22,10 +22,16 @@ class DurableClaim : public Checker {
   void OnSecond(Instant at) override;
 
  private:
-  // Returns true if the node has to be checked again, as it still has unsaved slots.
-  bool Check(Instant at, NodeIndex node);
+  // The unsaved slots that a node was last seen to refuse.
+  struct Refused {
+    Instant at;
+    SlotSet slots;
+  };
 
-  std::set<NodeIndex> unsaved_;
+  // Checks the node's unsaved slots other than `skipped`, and updates its entry.
+  void Check(Instant at, NodeIndex node, const SlotSet& skipped);
+
+  std::map<NodeIndex, Refused> refused_;
 };
 
 }  // namespace gossamer::sim
