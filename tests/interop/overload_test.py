@@ -317,6 +317,11 @@ class PublishTest(Overload):
         # A million queued messages would take more than that.
         self.assertLess(memory_kb(sender, "VmHWM"), 70_000)
 
+    def test_idle_links_keep_no_buffer(self):
+        sender, _ = self.pair()
+        sender("PUBLISH", "news", "x" * 30_000)
+        until(lambda: int(info(sender)["mem_cluster_links"]) < 1000, "the links to release their buffers")
+
     def test_a_node_that_has_stopped_reading_does_not_stop_publishers(self):
         sender, receiver = self.pair()
         receiver.pause()

@@ -161,17 +161,17 @@ bool BusHost::IsSilent() {
 
 void BusHost::TakeBytes(BusLink& link, ByteSpan bytes) {
   Turn([&](Now now) {
-    while (!bytes.empty() && !link.closed()) {
+    // The last call returns no frame, and releases the one before it.
+    while (!link.closed()) {
       ByteSpan frame;
       const FrameError error = link.reader().Read(&bytes, &frame);
       if (error != FrameError::kNone) {
         node_->OnBadBytes(now, link.id(), error, &effects_);
-      } else if (frame.empty()) {
-        break;
-      } else {
+      } else if (!frame.empty()) {
         TakeFrame(link, frame, now);
       }
       Execute();
+      if (frame.empty()) break;
     }
   });
   links_.NoteInput(link);

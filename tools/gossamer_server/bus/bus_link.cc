@@ -187,9 +187,9 @@ void BusLink::Flush() {
     out_at_ += static_cast<size_t>(put);
   }
   if (queued() == 0) {
-    out_.clear();
+    // A large cluster has thousands of links, so an idle one keeps no buffer.
+    std::string().swap(out_);
     out_at_ = 0;
-    if (out_.capacity() > kReadBytes) out_.shrink_to_fit();
   } else {
     progress_at_ = MonotonicNow();
     if (out_at_ > out_.size() / 2) {
