@@ -33,6 +33,18 @@ class Operations(fixture.Case):
                     workload.until_write(shard)
         self.assertEqual({operation.error for operation in workload.history.operations if operation.outcome != OK}, set())
 
+    def test_enable_is_refused_while_two_primaries_have_one_shard_id(self):
+        first, second = (shard.primary for shard in self.form(1, 1, spares=1, sync_replication="no"))
+        kept, replaced = (server("CLUSTER", "MYSHARDID") for server in (first, second))
+        for server in self.fleet.servers:
+            server.stop()
+        for server in self.fleet.servers:
+            conf = pathlib.Path(server.directory, "nodes.conf")
+            conf.write_text(conf.read_text().replace(replaced, kept))
+            server.start()
+        self.assertRaisesRegex(Reply, "Another primary with slots", first, "CLUSTER", "SYNC", "ENABLE")
+        self.assertEqual(sync_info(first)["enabled"], "0")
+
     def enable_and_read_replica(self, shard):
         self.assertEqual(shard.primary("CLUSTER", "SYNC", "ENABLE"), "OK")
         shard.sync = True
