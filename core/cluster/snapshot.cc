@@ -166,7 +166,7 @@ template <class Archive, class Self>
 void DescribeFencing(Archive& a, Self& leases) {
   std::vector<Fence> fences(leases.fences.all().begin(), leases.fences.all().end());
   a(fences, leases.applied_fences, leases.peers_without_fences, leases.standstill_reported,
-    leases.wait_ms, leases.primary_may_wait);
+    leases.wait_ms, leases.primary_may_wait, leases.recent_imports);
   Limit(a, leases.wait_ms, int64_t{0}, int64_t{UINT32_MAX});
   DescribeTime(a, leases.blocked_since);
   if constexpr (Archive::kReads) leases.fences = Fences(std::move(fences));
@@ -310,6 +310,12 @@ void DescribeFields(Archive& a, Self& request) {
   a(request.epoch, request.bump, request.collision, request.imports);
   if (a.format() >= 9) a(request.withdrawn);
   for (const auto& [slot, source] : request.imports) Limit(a, slot, Slot{0}, Slot{kSlots - 1});
+}
+
+template <class Archive, MaybeConst<RecentImport> Self>
+void DescribeFields(Archive& a, Self& import) {
+  a(import.source, import.slots);
+  DescribeTime(a, import.at);
 }
 
 template <class Archive, MaybeConst<SyncRequest> Self>

@@ -140,10 +140,16 @@ bool ReplicationLog::CanContinue(std::string_view id, int64_t offset) const {
 }
 
 std::vector<std::string> ReplicationLog::OtherIds() const {
+  std::vector<std::string> ids = IdsUpTo(end_);
+  ids.insert(ids.begin(), id_);
+  std::erase(ids, id_to_follow());
+  return ids;
+}
+
+std::vector<std::string> ReplicationLog::IdsUpTo(int64_t offset) const {
   std::vector<std::string> ids;
-  if (id_ != id_to_follow()) ids.push_back(id_);
   for (const Ancestor& one : ancestors_) {
-    if (one.end >= end_ && one.id != id_ && one.id != id_to_follow()) ids.push_back(one.id);
+    if (one.end >= offset && one.id != id_) ids.push_back(one.id);
   }
   return ids;
 }

@@ -73,6 +73,8 @@ class ReplicationLog {
   const std::string& id_to_follow() const { return former_end_ == end_ + 1 ? former_id_ : id_; }
   // Returns the other histories that lead to the same end. A primary may know only one of them.
   std::vector<std::string> OtherIds() const;
+  // Returns the earlier replication IDs whose streams are the same as this log up to `offset`.
+  std::vector<std::string> IdsUpTo(int64_t offset) const;
 
   // Whether a reader that knows `offset` bytes of the history `id` can go on from there.
   bool CanContinue(std::string_view id, int64_t offset) const;

@@ -26,13 +26,19 @@ class LogTail {
   void AddHints(Request* request) const;
   // Returns the commands that follow the candidate's log, once all of that copy's have arrived.
   std::string OnAnswer(const std::string& node, const Request& request, const Answer& answer);
+  uint64_t stream() const { return stream_; }
+  // Returns the replication ID of those commands if it is not the candidate's, or else "".
+  const std::string& later_id() const { return later_id_; }
   void Skip(const std::string& node) { exhausted_.insert(node); }
 
   // Returns for how long nothing has arrived, counted from the first call at the earliest.
   Duration Silence(Instant now);
 
  private:
+  uint64_t RequestedStream() const;
+
   uint64_t stream_ = 0;
+  std::string later_id_;
   uint64_t log_end_ = 0;
   std::string bytes_;  // from `log_end_` on; they may end within a command
   std::set<std::string> exhausted_;

@@ -58,6 +58,7 @@ std::string HintsText(const Answer& answer) {
   for (const auto& [name, flag] : kFlagHints) {
     if (answer.*flag) text.append(" +").append(name).append("=1");
   }
+  if (!answer.later_id.empty()) text += " +later-id=" + answer.later_id;
   if (!answer.tail.empty()) text += " +tail=" + absl::WebSafeBase64Escape(answer.tail);
   return text;
 }
@@ -65,6 +66,10 @@ std::string HintsText(const Answer& answer) {
 void ReadHints(Fields* fields, Answer* answer) {
   while (const std::optional<std::string_view> key = fields->HintKey()) {
     if (ReadNumberHint(*key, kNumberHints, fields, answer)) continue;
+    if (*key == "+later-id") {
+      answer->later_id = fields->Name(*key);
+      continue;
+    }
     const std::string_view value = fields->Text(*key);
     if (*key == "+tail" && !absl::WebSafeBase64Unescape(ToAbsl(value), &answer->tail))
       fields->Fail(*key, "Base64");

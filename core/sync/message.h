@@ -93,6 +93,8 @@ struct Answer {
   std::string tail = {};    // the first bytes of that
   bool disk_error = false;  // as in DataView
   uint64_t unix_ms = 0;     // its wall clock
+  // Instead of a tail: the replication ID of its log, which continues the requested stream.
+  std::string later_id = {};
 };
 
 // The texts are single lines. InvalidArgument names the field that is wrong.

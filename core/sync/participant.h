@@ -42,9 +42,10 @@ class Participant {
     virtual void ProveCopy() {}
     // Has gossip make this replica the primary: by the voters, or `without_voters`.
     virtual void TakeOver(bool without_voters) = 0;
-    // Runs commands that follow that offset of that stream, if the log still ends there.
-    virtual void ExtendLog(uint64_t /*stream*/, int64_t /*offset*/, std::string_view /*commands*/) {
-    }
+    // Runs commands that follow that offset of that stream, if the log still ends there. The log
+    // continues under `later_id` unless that is empty.
+    virtual void ExtendLog(uint64_t /*stream*/, int64_t /*offset*/, std::string_view /*commands*/,
+                           const std::string& /*later_id*/) {}
 
    protected:
     ~Host() = default;

@@ -194,8 +194,8 @@ void Participant::TakeTail(const std::string& node, const Request& request, cons
   host_.Mark(RarePath::kSyncLogTailTaken);
   host_.Notice("Taking " + std::to_string(commands.size()) +
                " bytes of unacknowledged writes from " + node + ", which is ahead");
-  host_.ExtendLog(request.tail_stream, static_cast<int64_t>(answer.tail_end - commands.size()),
-                  commands);
+  host_.ExtendLog(tail_.stream(), static_cast<int64_t>(answer.tail_end - commands.size()), commands,
+                  std::string(tail_.later_id()));
 }
 
 bool Participant::AwaitsTail() {

@@ -6,6 +6,7 @@
 #include "core/cluster/command/command_table.h"
 #include "core/cluster/protocol/epoch_request.h"
 #include "core/cluster/protocol/epochs.h"
+#include "core/cluster/protocol/recent_imports.h"
 #include "core/cluster/protocol/roles.h"
 #include "core/cluster/protocol/saves.h"
 #include "core/cluster/protocol/slot_ownership.h"
@@ -180,6 +181,9 @@ CommandReply CheckOptions(const CommandCall& call, size_t at) {
 }
 
 void OpenSlot(Turn& t, const SetSlot& set, std::map<Slot, NodeKey>* open) {
+  SlotSet one;
+  one.set(set.slot);
+  ForgetImports(t.s, one);
   if (open->insert_or_assign(set.slot, set.node).second) NoteOpenedSlot(t, set.slot);
 }
 
@@ -295,9 +299,14 @@ CommandReply TakeSlotsCommand(CommandCall& call) {
 }
 
 CommandReply SyncSlotsCommand(CommandCall& call) {
-  if (!call.Is(1, "inquire") && !call.Is(1, "outbid")) return TakeSlotsCommand(call);
+  const bool grants = call.Is(1, "grant");
+  if (!grants && !call.Is(1, "inquire") && !call.Is(1, "outbid")) return TakeSlotsCommand(call);
   const NodeKey target = FindLastingNode(call.t.s, call.word(2));
   if (!target.valid()) return UnknownNode(call.word(2));
+  if (grants) {
+    ForgetImportsFrom(call.t.s, target);
+    return CommandReply::Ok();
+  }
   if (!ShouldOutbid(call.t, target)) return CommandReply::Error("The claim cannot be outbid");
   if (call.Is(1, "inquire")) {
     InquireAboutClaim(call.t, target);

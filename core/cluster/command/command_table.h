@@ -91,7 +91,8 @@ CommandReply SaveConfigCommand(CommandCall& call);
 // SYNCSLOTS TAKE <source> <first> <last> ...: claims slots whose keys have all arrived.
 CommandReply TakeSlotsCommand(CommandCall& call);
 // Runs that, or SYNCSLOTS (INQUIRE|OUTBID) <target>, the two steps by which a source voids a claim
-// that has not arrived. Only the data side sends these; a client's SYNCSLOTS ends there.
+// that has not arrived, or SYNCSLOTS GRANT <target>, by which it expects one. Only the data side
+// sends these; a client's SYNCSLOTS ends there.
 CommandReply SyncSlotsCommand(CommandCall& call);
 // Refuses commands that need keys, which the core does not have.
 CommandReply NoDataPlane(CommandCall& call);

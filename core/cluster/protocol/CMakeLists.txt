@@ -23,6 +23,7 @@ gossamer_layer(cluster_protocol
     links.cc
     membership.cc
     publish.cc
+    recent_imports.cc
     replica_migration.cc
     replica_ring.cc
     roles.cc
@@ -53,6 +54,7 @@ gossamer_layer(cluster_protocol
     links.h
     membership.h
     publish.h
+    recent_imports.h
     replica_migration.h
     replica_ring.h
     roles.h

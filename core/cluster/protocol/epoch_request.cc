@@ -8,6 +8,7 @@
 #include "core/cluster/protocol/elections/fencing.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/lease.h"
+#include "core/cluster/protocol/recent_imports.h"
 #include "core/cluster/protocol/roles.h"
 
 namespace gossamer {
@@ -42,27 +43,32 @@ bool HasOnlyImports(const State& s, const EpochRequest& request) {
   return owned > 0 && std::cmp_equal(owned, s.peers.slot_count(s.myself));
 }
 
-// A primary that has been replaced but keeps its imports would be its shard's second primary.
-void LeaveSuccessorsShard(Turn& t) {
-  State& s = t.s;
-  const bool replaced = std::ranges::any_of(s.peers.order(), [&s](NodeKey node) {
-    return s.peers.IsVoting(node) && s.SameShard(node, s.myself) &&
-           s.peers.facts(node).config_epoch > s.peers.facts(s.myself).config_epoch;
-  });
-  if (replaced) StartOwnShard(t);
-}
-
 // A voter that knows of a successor sends an UPDATE right after its answer. Grants are not needed,
 // as the voters may not know of any slot of this node yet.
 bool MayReplaceWithdrawnEpoch(Turn& t, EpochRequest* request) {
   const State& s = t.s;
-  if (s.claim_ticket.value != 0 || IsFenced(s, s.myself) ||
+  const bool fenced = IsFenced(s, s.myself) && !HasOnlyImports(s, *request);
+  if (s.claim_ticket.value != 0 || fenced ||
       CountResponsiveVoters(t, request->since) < s.peers.voters().size / 2) {
     request->not_before = kLongAgo;
     return false;
   }
   if (request->not_before != kLongAgo) return true;
-  request->not_before = t.ms + 2 * kCronPeriodMs;
+  // The successor of a source is only heard of by its own heartbeat.
+  request->not_before = t.ms + (request->imports.empty() ? 2 * kCronPeriodMs : LeaseMs(s) / 2);
+  return false;
+}
+
+bool IsLate(const Turn& t, const EpochRequest& request) {
+  return t.ms - request.since > LeaseMs(t.s) / 2;
+}
+
+bool MayTakeRequestedEpoch(Turn& t, EpochRequest* request) {
+  const bool late = IsLate(t, *request);
+  if (!MayTakeEpoch(t) && !(late && HasOnlyImports(t.s, *request))) return false;
+  if (!late || request->not_before != kLongAgo || request->imports.empty()) return true;
+  // This node was cut off, and a source may have a successor by now, whose claim must come first.
+  request->not_before = t.ms + LeaseMs(t.s) / 2;
   return false;
 }
 
@@ -88,6 +94,7 @@ EpochRequest& RequestEpoch(Turn& t) {
 
 void ClaimImportedSlots(Turn& t, const SlotSet& slots, NodeKey source) {
   State& s = t.s;
+  NoteImport(t, slots, source);
   const bool waits = s.leases.epoch_request && s.leases.epoch_request->bump;
   // Voters grant nothing to a primary whose only slots are still another node's in their tables.
   const bool first_slots = s.peers.slot_count(s.myself) == slots.count();
@@ -109,8 +116,13 @@ void WithdrawEpoch(Turn& t, Epoch previous) {
   request.bump = true;
   request.withdrawn = t.s.peers.facts(t.s.myself).config_epoch;
   request.not_before = kLongAgo;
-  SetConfigEpoch(t, t.s.myself, previous);
+  for (const RecentImport& import : t.s.leases.recent_imports) {
+    import.slots.ForEach([&](Slot slot) {
+      if (t.s.slots.owner(slot) == t.s.myself) request.imports[slot] = import.source;
+  });
 }
+SetConfigEpoch(t, t.s.myself, previous);
+}  // namespace gossamer
 
 void RestoreEpochRequest(Turn& t, const SavedLeases& saved) {
   const bool pending = saved.withdrawn_epoch.value != 0 || !saved.imports.empty();
@@ -120,7 +132,12 @@ void RestoreEpochRequest(Turn& t, const SavedLeases& saved) {
   request.withdrawn = saved.withdrawn_epoch;
   // Like a node that was cut off, it first has to hear of any successor.
   if (!HasWithdrawnEpoch(t.s)) request.since = t.ms - LeaseMs(t.s);
-  for (const auto& [slot, source] : saved.imports) request.imports[slot] = t.s.peers.Find(source);
+  for (const auto& [slot, name] : saved.imports) {
+    SlotSet one;
+    one.set(slot);
+    request.imports[slot] = t.s.peers.Find(name);
+    NoteImport(t, one, request.imports[slot]);
+  }
 }
 
 bool HasWithdrawnEpoch(const State& s) {
@@ -137,6 +154,7 @@ void KeepImportedSlots(const State& s, NodeKey sender, Epoch epoch, SlotSet* slo
     for (const auto& [slot, target] : s.slots.migrating()) {
       if (s.SameShard(sender, target)) kept.reset(slot);
     }
+    for (const auto& [slot, source] : request->imports) kept.reset(slot);
     *slots -= kept;
   }
   // A node that has been replaced may not have heard that the source gave the slot to another one.
@@ -148,17 +166,6 @@ void KeepImportedSlots(const State& s, NodeKey sender, Epoch epoch, SlotSet* slo
         source == sender || (epoch <= request->epoch && !replaces_source && !replaced);
     if (beaten && s.slots.owner(slot) == s.myself) slots->reset(slot);
   }
-}
-
-void ReopenImports(State& s, NodeKey sender, SlotSet* lost) {
-  if (!s.leases.epoch_request || lost->count() == s.peers.slot_count(s.myself)) return;
-  std::erase_if(s.leases.epoch_request->imports, [&](const auto& import) {
-    const auto& [slot, source] = import;
-    if (!lost->test(slot) || !source.valid() || !s.SameShard(sender, source)) return false;
-    s.slots.importing()[slot] = sender;
-    lost->reset(slot);
-    return true;
-  });
 }
 
 SlotSetRef AdvertisedSlots(const State& s) {
@@ -178,25 +185,15 @@ void TakeRequestedEpoch(Turn& t) {
   State& s = t.s;
   std::optional<EpochRequest>& waiting = s.leases.epoch_request;
   if (!waiting || t.ms < waiting->not_before) return;
-  if (HasWithdrawnEpoch(s)) {
-    if (!MayReplaceWithdrawnEpoch(t, &*waiting)) return;
-    waiting.reset();
-    BumpConfigEpoch(t);
-    // A re-election may have made the bump unnecessary, but unsaved slots wait for a save.
-    return SaveClaim(t);
-  }
-  const bool late = t.ms - waiting->since > LeaseMs(s) / 2;
   // A collision and an atomic migration ask again if they still need an epoch.
-  if (late && !waiting->bump) return waiting.reset();
-  if (!MayTakeEpoch(t) && !(late && HasOnlyImports(s, *waiting))) return;
-  // This node was cut off, and a source may have a successor by now, whose claim must come first.
-  if (late && waiting->not_before == kLongAgo && !waiting->imports.empty()) {
-    waiting->not_before = t.ms + LeaseMs(s) / 2;
-    return;
-  }
+  if (!waiting->bump && IsLate(t, *waiting)) return waiting.reset();
+  const bool withdrawn = HasWithdrawnEpoch(s);
+  if (!(withdrawn ? MayReplaceWithdrawnEpoch : MayTakeRequestedEpoch)(t, &*waiting)) return;
   const EpochRequest request = *std::exchange(waiting, std::nullopt);
   if (!request.imports.empty()) LeaveSuccessorsShard(t);
   if (request.bump) BumpConfigEpoch(t);
+  // A re-election may have made the bump unnecessary, but unsaved slots wait for a save.
+  if (withdrawn) SaveClaim(t);
   if (!request.imports.empty()) t.Todo(todo::kSaveFsync);
   if (request.collision.valid()) EndCollision(t, request.collision);
 }

@@ -27,9 +27,6 @@ void RestoreEpochRequest(Turn& t, const SavedLeases& saved);
 bool HasWithdrawnEpoch(const State& s);
 // Removes from *slots those for which the requested epoch will beat this claim of `sender`.
 void KeepImportedSlots(const State& s, NodeKey sender, Epoch epoch, SlotSet* slots);
-// `sender` is about to take the slots *lost. If it is the successor of an import's source, that
-// slot is marked as importing again and removed from *lost, since its keys are the only copies.
-void ReopenImports(State& s, NodeKey sender, SlotSet* lost);
 // This primary's slots without the imports that its epoch cannot win yet. Valkey answers a stale
 // claim with one UPDATE, which has to be the one about this node's successor if there is any.
 SlotSetRef AdvertisedSlots(const State& s);

@@ -324,6 +324,7 @@ void ForgetLeasesOf(State& s, NodeKey node) {
   const auto forget = [node](NodeKey* key) { *key = *key == node ? kNoKey : *key; };
   leases.grantors.erase(node.value);
   std::erase(leases.peers_without_fences, node);
+  std::erase_if(leases.recent_imports, [node](const auto& one) { return one.source == node; });
   const bool erases = s.rules.bugs.Has(Bug::kForgetErasesGrants);
   if (erases && leases.succession && leases.succession->predecessor == node) {
     leases.succession.reset();

@@ -208,10 +208,7 @@ void Reset(Turn& t, bool hard) {
   s.peers.ClearFlags(s.myself, flag::kMigrateTo);
   ClearMyPrimaryFail(s);
   const bool leaves = was_replica ? s.rules.soft_reset_new_shard : s.rules.any_reset_new_shard;
-  if (hard || leaves) {
-    const ShardId shard = s.RandomShardId();
-    s.peers.EditFacts(s.myself, [&shard](PeerFacts* facts) { facts->shard_id = shard; });
-  }
+  if (hard || leaves) StartOwnShard(t);
   if (hard) {
     s.current_epoch = {};
     s.last_vote_epoch = {};

@@ -1,5 +1,7 @@
 #include "core/cluster/protocol/roles.h"
 
+#include <algorithm>
+
 #include "core/base/check.h"
 #include "core/cluster/protocol/elections/election.h"
 #include "core/cluster/protocol/elections/manual_failover.h"
@@ -179,6 +181,15 @@ void StartOwnShard(Turn& t) {
   const ShardId shard = t.s.RandomShardId();
   t.s.peers.EditFacts(t.s.myself, [&shard](PeerFacts* facts) { facts->shard_id = shard; });
   t.s.extensions = nullptr;
+}
+
+void LeaveSuccessorsShard(Turn& t) {
+  State& s = t.s;
+  const bool replaced = std::ranges::any_of(s.peers.order(), [&s](NodeKey node) {
+    return s.peers.IsVoting(node) && s.SameShard(node, s.myself) &&
+           s.peers.facts(node).config_epoch > s.peers.facts(s.myself).config_epoch;
+  });
+  if (replaced) StartOwnShard(t);
 }
 
 void ClearMyPrimaryFail(State& s) {

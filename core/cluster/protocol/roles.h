@@ -14,6 +14,8 @@ void SetNodePrimary(Turn& t, NodeKey node);
 bool MayChangeShard(const State& s);
 // Gives this node a new shard ID.
 void StartOwnShard(Turn& t);
+// The same if this primary has been replaced. With its imports it would be a second primary.
+void LeaveSuccessorsShard(Turn& t);
 // Makes this node a replica of `primary`; slots that it still owns are given up. `close_slots`
 // closes its open slots, `full_sync` says that its data are of no use. REQUIRES: known, not myself.
 void BecomeReplicaOf(Turn& t, NodeKey primary, bool close_slots, bool full_sync);

@@ -36,10 +36,15 @@ void AddUnsavedClaim(Turn& t, ClaimKind kind, const SlotSet& slots, NodeKey form
   // An operator may assign thousands of slots, one by one, while the disk is stalled.
   constexpr size_t kClaimsApart = 64;
   const bool may_merge = kind == ClaimKind::kAssigned || kind == ClaimKind::kOpened;
-  if (saves.claims.size() >= kClaimsApart && may_merge && saves.claims.back().kind == kind) {
-    saves.claims.back().slots |= slots;
-    saves.claims.back().ticket = BatchTicket(t);
-    return;
+  if (saves.claims.size() >= kClaimsApart && may_merge) {
+    // Migrations alternate between the two kinds, so the last claim may be of the other one.
+    const auto last =
+        std::ranges::find(saves.claims.rbegin(), saves.claims.rend(), kind, &UnsavedClaim::kind);
+    if (last != saves.claims.rend()) {
+      last->slots |= slots;
+      last->ticket = BatchTicket(t);
+      return;
+    }
   }
   saves.claims.push_back({kind, slots, former_owner, BatchTicket(t), t.ms});
 }
@@ -91,7 +96,8 @@ void WithdrawClaim(Turn& t, UnsavedClaim* claim) {
   ++s.saves.claims_version;
 }
 
-// The patience doubles, so that a disk that is always slow still gets an epoch saved.
+// Withdraws an epoch whose save has failed or stalls. The time allowed for the save doubles with
+// each attempt, so that a disk that is always slow still gets an epoch saved.
 void WithdrawEpochIfLate(Turn& t, const UnsavedClaim& claim) {
   constexpr uint8_t kMaxDoublings = 16;
   State& s = t.s;
@@ -139,8 +145,9 @@ void CheckClaims(Turn& t, Ticket failed) {
   }
 }
 
-// Valkey, Redis and release 0.3.0 ignore an MFSTART from their primary.
-bool ObeysHandoverRequest(const State& s, NodeKey replica) {
+// False for Valkey, Redis and release 0.3.0. They set no fence in an election, and ignore an
+// MFSTART from their primary.
+bool HasCurrentRules(const State& s, NodeKey replica) {
   return s.peers.KnowsLeases(replica) && SupportsFences(s, replica);
 }
 
@@ -175,7 +182,7 @@ void AskForHandover(Turn& t) {
   s.peers.ForEachReplica(s.myself, [&](NodeKey replica) {
     const bool unfit = s.peers.Has(replica, flag::kPfail | flag::kFail | flag::kNoFailover);
     // A replica that gets a request checks its own link before any client is paused.
-    const bool may_be_synced = ObeysHandoverRequest(s, replica) || s.peers.repl_offset(replica) > 0;
+    const bool may_be_synced = HasCurrentRules(s, replica) || s.peers.repl_offset(replica) > 0;
     if (!unfit && may_be_synced && s.peers.HasOutLink(replica)) replicas.push_back(replica);
   });
   if (replicas.empty()) return;
@@ -185,7 +192,7 @@ void AskForHandover(Turn& t) {
   t.Mark(RarePath::kHandoverForFailingDisk);
   s.saves.handover_asked = t.ms;
   t.Event({.type = EventType::kHandoverAsked, .subject = chosen});
-  if (!ObeysHandoverRequest(s, chosen)) return HandleMfStart(t, chosen);
+  if (!HasCurrentRules(s, chosen)) return HandleMfStart(t, chosen);
   SendTo(t, chosen, MakeBare(t, MessageType::kMfStart, 0));
 }
 
@@ -195,7 +202,7 @@ void HandOverByFailure(Turn& t) {
   State& s = t.s;
   const NodeKey replica = s.manual_failover.replica;
   const MonoMs asked = s.saves.handover_asked;
-  if (!replica.valid() || ObeysHandoverRequest(s, replica)) return;
+  if (!replica.valid() || HasCurrentRules(s, replica)) return;
   if (t.ms - asked >= ClaimTimeoutMs(s) || s.saves.failure_reported >= asked) return;
   if (s.peers.repl_offset(replica) != s.data.repl_offset) {
     return Probe(t, replica, signal_bit::kBrief);
@@ -256,9 +263,8 @@ void NoteNewEpoch(Turn& t, Epoch epoch) {
     return;
   }
   bool fenced = VotesBind(s);
-  s.peers.ForEachReplica(s.myself, [&](NodeKey replica) {
-    fenced = fenced && s.peers.KnowsLeases(replica) && SupportsFences(s, replica);
-  });
+  s.peers.ForEachReplica(s.myself,
+                         [&](NodeKey replica) { fenced = fenced && HasCurrentRules(s, replica); });
   if (fenced) return;
   AddUnsavedClaim(t, ClaimKind::kEpoch, {}, kNoKey);
   t.s.saves.claims.back().previous_epoch = previous;

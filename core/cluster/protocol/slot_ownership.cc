@@ -13,6 +13,7 @@
 #include "core/cluster/protocol/failure_detector.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/links.h"
+#include "core/cluster/protocol/recent_imports.h"
 #include "core/cluster/protocol/roles.h"
 #include "core/cluster/protocol/saves.h"
 
@@ -258,7 +259,11 @@ void ApplyClaim(Turn& t, NodeKey sender, Epoch epoch, const SlotSetRef& claimed,
   CollectGains(t, sender, epoch, claimed->set(), current, ties, &result);
   const uint32_t gained = result.gained.count();
   if (gained > 0) {
-    ReopenImports(s, sender, &result.dirty);
+    if (ReopenImports(s, sender, &result.dirty)) {
+      // As a replica of any node, this one would lose the keys.
+      result.moved_from_current = 0;
+      LeaveSuccessorsShard(t);
+    }
     FenceReplacedOwner(s, sender, epoch, result.gained);
     AssignSlots(t, result.gained, sender);
     t.Event({.type = EventType::kSlotsChanged, .subject = sender, .epoch = epoch, .value = gained});
@@ -363,6 +368,7 @@ void ApplyClaimedSlots(Turn& t, NodeKey sender, const Header& header, bool was_r
     }
     return;
   }
+  ExpireImports(t, sender, header.slots->set());
   const bool same = header.slots == s.peers.facts(sender).slots;
   // The sender may claim again what it gave up. DEVIATION: in the releases such a slot stays free
   // for anybody who claims it.

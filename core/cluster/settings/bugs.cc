@@ -338,6 +338,10 @@ constexpr std::array<BugInfo, kBugs> kTable = {{
      kOurs},
     {"departed-keys-stay", "a promoted replica keeps the keys of slots that have left its shard",
      kOurs},
+    {"finished-import-dropped",
+     "the target of a finished migration deletes the keys if its source takes a new epoch", kOurs},
+    {"sync-tail-of-own-stream",
+     "a candidate takes no writes from a copy that has followed a later primary", kOurs},
 }};
 
 // A Switch is a rule that a bug turns into another one.

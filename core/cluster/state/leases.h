@@ -69,6 +69,13 @@ struct EpochRequest {
   Epoch withdrawn = {};                  // the epoch that it took but could not save in time, or 0
 };
 
+// Slots that this node has imported key by key, and that their source may still claim.
+struct RecentImport {
+  NodeKey source;
+  SlotSet slots;
+  MonoMs at = kLongAgo;  // when the last one was added
+};
+
 struct Leases {
   bool needed = false;  // this node has slots, and another node could serve them
   MonoMs begin = kLongAgo;
@@ -101,6 +108,7 @@ struct Leases {
   int64_t wait_ms = 0;  // what was left until `begin` at the last check, for nodes.conf
   // Of a replica: its primary has not been seen with a lease, so an earlier one may still serve.
   bool primary_may_wait = false;
+  std::vector<RecentImport> recent_imports = {};  // one per source
 };
 
 }  // namespace gossamer

@@ -122,6 +122,7 @@ void SlotExport::Step(size_t keys) {
     Say("SNAPSHOT-EOF");
     Enter(MigrationState::kReplicating);
   } else if (state() == MigrationState::kWaitingToPause && caught_up && !options_.prevents_pause) {
+    RunSyncSlots("GRANT");
     Say("PAUSED");
     Pause(MigrationState::kPaused);
   } else if (state() == MigrationState::kPaused && requested_ && MayGrant()) {

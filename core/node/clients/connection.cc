@@ -291,7 +291,8 @@ void Connection::RunOne(const Request& request, size_t bytes) {
   if (CountNewOutput()) table_.EvictClients();
 }
 
-// Otherwise the rest of a pipeline would be routed as before the command.
+// Pauses this client until the routing table shows the effect of its CLUSTER command. Otherwise the
+// rest of its pipeline would be routed as before the command.
 void Connection::AwaitRouting() {
   if (session_.wait != Session::Wait::kNothing) return;
   awaits_routing_ = true;

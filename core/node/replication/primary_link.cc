@@ -52,9 +52,9 @@ void PrimaryLink::CopyFromReplica() {
   Follow(/*full_sync=*/true);
 }
 
-void PrimaryLink::ApplyTail(std::string_view commands) {
+void PrimaryLink::ApplyTail(std::string_view id, std::string_view commands) {
   PrimaryStream stream(&data_, host_, "");
-  stream.OnContinue(std::string(data_.log.id_to_follow()));
+  stream.OnContinue(std::string(id));
   // On a primary the commands would be logged a second time.
   const bool was_replica = std::exchange(data_.replica, true);
   std::string acknowledgements;

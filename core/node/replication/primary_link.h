@@ -53,9 +53,10 @@ class PrimaryLink final : private OutboundLink::Owner {
   void Follow(bool full_sync);
   // The same for a restarted primary and the replica that the member names. Lasts until Stop.
   void CopyFromReplica();
-  // Runs more of the stream that this node followed until its promotion. REQUIRES: it has logged
-  // nothing since. If a command fails, the data are no longer complete.
-  void ApplyTail(std::string_view commands);
+  // Runs more of the stream that this node followed until its promotion, which continues under the
+  // replication ID `id`. REQUIRES: the node has logged nothing since. If a command fails, the data
+  // are no longer complete.
+  void ApplyTail(std::string_view id, std::string_view commands);
   // The next one to be followed is a replica of this node, and is asked to take over.
   void AskToTakeOver() {
     hand_over_ = true;

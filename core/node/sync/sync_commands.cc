@@ -21,7 +21,8 @@ CommandReply ReplyOf(const absl::Status& status) {
   return {CommandReply::Kind::kError, code + std::string(status.message()), 0, {}};
 }
 
-// A term would make one of the two a replica of the other, which deletes its keys.
+// True if two primaries with slots have this node's shard ID. A term would make one a replica of
+// the other, which deletes its keys.
 bool SharesShardWithPrimary(MemberPort* member) {
   bool shares = false;
   member->Inspect([&shares](const ClusterNode& node) {

@@ -259,10 +259,11 @@ void SyncHost::TakeOver(bool without_voters) {
   env_.member->Command(command, {});
 }
 
-void SyncHost::ExtendLog(uint64_t stream, int64_t offset, std::string_view commands) {
+void SyncHost::ExtendLog(uint64_t stream, int64_t offset, std::string_view commands,
+                         const std::string& later_id) {
   const bool frozen = data_.scripting.running != nullptr || data_.pauses.ByClient(data_.now.mono);
   if (frozen || data_.replica || stream != StreamHash() || offset != data_.log.end()) return;
-  parts_.primary->ApplyTail(commands);
+  parts_.primary->ApplyTail(later_id.empty() ? data_.log.id_to_follow() : later_id, commands);
   // Data that have become incomplete need a new copy ID before they pass for a primary's.
   BeforeOrders();
   gossamer::TakeOver(env_.NewId(), &data_);

@@ -116,7 +116,8 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   void Mark(RarePath path) override { data_.Mark(path); }
   void ProveCopy() override { keeper_.MayAcknowledge(); }
   void TakeOver(bool without_voters) override;
-  void ExtendLog(uint64_t stream, int64_t offset, std::string_view commands) override;
+  void ExtendLog(uint64_t stream, int64_t offset, std::string_view commands,
+                 const std::string& later_id) override;
 
   const std::optional<std::string>& claim() const override { return claim_; }
   bool MayAcknowledge() override;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_split.h"
+#include "core/base/hash.h"
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
 #include "core/node/clients/connection.h"
@@ -101,10 +102,19 @@ sync_replication::Answer SyncHost::AnswerTo(const sync_replication::Request& req
 void SyncHost::AddTail(const sync_replication::Request& request,
                        sync_replication::Answer* answer) const {
   const ReplicationLog& log = data_.log;
-  if (request.tail_stream == 0 || answer->copy == 0 || request.tail_stream != StreamHash() ||
+  if (request.tail_stream == 0 || answer->copy == 0 || StreamHash() == 0 ||
       std::cmp_less(request.tail_from, log.begin()) ||
       std::cmp_greater(request.tail_from, log.end()))
     return;
+  if (request.tail_stream != StreamHash()) {
+    const auto from = static_cast<int64_t>(request.tail_from);
+    const auto requested = [&](const std::string& id) {
+      return HashText(id) == request.tail_stream;
+    };
+    const bool continues = from < log.end() && std::ranges::any_of(log.IdsUpTo(from), requested);
+    if (continues && !data_.Has(Bug::kSyncTailOfOwnStream)) answer->later_id = log.id_to_follow();
+    return;
+  }
   answer->tail_end = static_cast<uint64_t>(log.end());
   answer->tail = log.Copy(static_cast<int64_t>(request.tail_from), sync_replication::kMaxTailBytes);
 }

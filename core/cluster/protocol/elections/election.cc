@@ -210,8 +210,8 @@ bool RequestIsHeld(const Turn& t) {
          s.saves.IsStalled(t.ms, kLostVoteMs / 2);
 }
 
-// They carry over to the next election, or votes from slow disks would always be too late.
-// REQUIRES: votes were requested.
+// Returns how often the retry delay has doubled. Doublings carry over to the next election, or
+// votes from slow disks would always be too late. REQUIRES: votes were requested.
 int64_t RetryDoublings(const Election& e) {
   GOSSAMER_CHECK(e.plan && e.request);
   return std::min(e.plan->earlier_retries + e.request->retries, kMaxRetryDoublings);

@@ -82,6 +82,68 @@ TEST(EpochRequestTest, ASuccessorOfEitherSideTakesTheSlotEvenInAnEpochThatItHasS
   }
 }
 
+// Delivers a heartbeat of the primary `node` with that epoch and those slots.
+void Claim(Shards* x, NodeKey node, uint64_t epoch, const SlotSet& slots) {
+  x->c.Deliver(node, MessageType::kPing, [&](Message* m) {
+    m->header.replicaof = kNoKey;
+    m->header.current_epoch = m->header.config_epoch = {epoch};
+    m->header.slots = x->c.tables().pool.slot_sets().Intern(slots);
+  });
+}
+
+TEST(EpochRequestTest, ATargetWithoutOtherSlotsKeepsItsKeysWhenTheSourceIsReplaced) {
+  Shards x(Shards::kPrimary);
+  const NodeKey successor = x.c.AddReplica("s", x.b);
+  ImportSlot(&x);
+  x.c.GiveSlots(x.d, {{0, 5460}});
+  Claim(&x, successor, 4, SlotsOf({{6000, 6000}}));
+  EXPECT_TRUE(x.c.s().i_am_primary());
+  EXPECT_TRUE(x.c.s().slots.importing().contains(6000));
+  EXPECT_TRUE(x.c.All<DropSlots>().empty());
+}
+
+// The import has its epoch 5, but the source has not heard of that.
+struct FinishedImport : Shards {
+  FinishedImport() : Shards(kPrimary), before(c.facts(b).slots->set()) {
+    ImportSlot(this);
+    Run(Millis(300), {b});
+    c.FinishSaves();
+  }
+  SlotSet before;
+};
+
+TEST(RecentImportsTest, ASlotThatReturnsToItsSourceIsImportingUntilTheSourceLetsGo) {
+  FinishedImport x;
+  Claim(&x, x.b, 6, x.before);
+  EXPECT_EQ(x.c.s().slots.owner(6000), x.b);
+  EXPECT_TRUE(x.c.s().slots.importing().contains(6000));
+  EXPECT_TRUE(x.c.All<DropSlots>().empty());
+  x.before.reset(6000);
+  Claim(&x, x.b, 6, x.before);
+  EXPECT_EQ(x.c.s().slots.owner(6000), x.a);
+}
+
+TEST(RecentImportsTest, ASlotThatIsMigratedBackIsDropped) {
+  for (const bool atomic : {false, true}) {
+    FinishedImport x;
+    const std::string source = NameOf("b").str();
+    ASSERT_TRUE(atomic ? x.c.Command({"SYNCSLOTS", "GRANT", source}).ok()
+                       : x.c.Command({"SETSLOT", "6000", "MIGRATING", source}).ok());
+    Claim(&x, x.b, 6, x.before);
+    EXPECT_TRUE(x.c.s().slots.importing().empty()) << atomic;
+    EXPECT_EQ(x.c.All<DropSlots>().size(), 1u) << atomic;
+  }
+}
+
+TEST(RecentImportsTest, AnImportIsForgottenOnlyOnceItsSourceHasBeenHeard) {
+  for (const bool heard : {false, true}) {
+    FinishedImport x;
+    heard ? x.Run(Seconds(20), {x.b, x.d}) : x.Run(Seconds(20), {x.d});
+    Claim(&x, x.b, 6, x.before);
+    EXPECT_EQ(x.c.s().slots.importing().contains(6000), !heard);
+  }
+}
+
 // No voter grants anything to a primary whose only slots are imports without an epoch.
 TEST(EpochRequestTest, ANodeThatIsLeftWithItsImportsNeedsNoQuorum) {
   Shards x(Shards::kPrimary);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/cluster/protocol/elections/manual_failover.h"
+#include "core/cluster/protocol/epoch_request.h"
 #include "tests/core/cluster/protocol/lease_fixture.h"
 
 namespace gossamer {
@@ -191,6 +192,37 @@ TEST(SavesTest, AWithdrawnEpochKeepsSlotsUnlessTheyAreMigratingToTheClaimant) {
   });
   EXPECT_EQ(x.c.s().slots.owner(0), x.a);
   EXPECT_EQ(x.c.s().slots.owner(1), x.b);
+}
+
+TEST(SavesTest, AWithdrawnEpochHidesItsImportsAndKeepsThemFromASuccessor) {
+  UnsavedEpoch x;
+  ASSERT_TRUE(x.c.Command({"SETSLOT", "6000", "IMPORTING", NameOf("b").str()}).ok());
+  ASSERT_TRUE(x.c.Command({"SETSLOT", "6000", "NODE", NameOf("m").str()}).ok());
+  FailSaves(x.c);
+  ASSERT_EQ(x.epoch(), 1);
+  EXPECT_FALSE(AdvertisedSlots(x.c.s())->set().test(6000));
+  RunStalled(x.c, Millis(200));
+  x.c.FinishSaves();
+  x.c.Deliver(x.r, MessageType::kPing, [&](Message* m) {
+    m->header.replicaof = kNoKey;
+    m->header.config_epoch = {2};
+    m->header.slots = x.c.tables().pool.slot_sets().Intern(SlotsOf({{0, 5460}}));
+  });
+  x.Run(Seconds(20), {x.b, x.d});
+  EXPECT_EQ(x.c.s().slots.owner(0), x.r);
+  EXPECT_EQ(x.c.s().slots.owner(6000), x.a);
+  EXPECT_GT(x.epoch(), 4);
+  EXPECT_FALSE(x.c.s().SameShard(x.a, x.r));
+}
+
+TEST(SavesTest, ManyMigrationsDuringOneSaveShareTheirClaims) {
+  Shards x(Shards::kPrimary);
+  for (int slot = 6000; slot < 7000; ++slot) {
+    const std::string text = std::to_string(slot);
+    ASSERT_TRUE(x.c.Command({"SETSLOT", text, "IMPORTING", NameOf("b").str()}).ok());
+    ASSERT_TRUE(x.c.Command({"SETSLOT", text, "NODE", NameOf("m").str()}).ok());
+  }
+  EXPECT_LT(x.c.s().saves.claims.size(), 100u);
 }
 
 TEST(SavesTest, NodesConfHasAWithdrawnEpochUntilItIsReplaced) {
