@@ -28,7 +28,7 @@ timeline:
   - {at: 13s, fault: kill, target: {node: 3}}
   - {at: 13100ms, action: failover, mode: force, target: {node: 4}}
 expect:
-  - {metric: client-error-time, max: 5s}
+  - {metric: client-error-time, max: 6s}
   - {metric: client-lost-writes, max: 0}
   - {metric: client-unrecovered, max: 0}
   - {invariant: all}

@@ -205,11 +205,30 @@ void AssignToNode(CommandCall& call, const SetSlot& set) {
     if (s.rules.migration_broadcasts) t.Todo(todo::kSaveFsync | todo::kBroadcastPong);
   }
   const bool ours_now = set.node == s.myself || set.node == s.my_primary();
-  if (ours_now && s.slots.importing().erase(set.slot) > 0 && set.node == s.myself) {
-    // Only a claim with a new epoch makes the others take the slot from its old owner.
-    if (!s.rules.bugs.Has(Bug::kImportWithoutEpoch)) ClaimImportedSlots(t, one, owner);
-    t.Todo(todo::kBroadcastPong);
+  if (!ours_now) {
+    // The operator confirms that a reopened import has gone back. Its mark would later take the
+    // slot.
+    if (IsRecentImport(s, set.slot) && KeysIn(call, set.slot) == 0) {
+      s.slots.importing().erase(set.slot);
+    }
+    return;
   }
+  if (s.slots.importing().erase(set.slot) == 0) return;
+  if (set.node != s.myself) return NoteImport(t, one, owner);
+  // Only a claim with a new epoch makes the others take the slot from its old owner.
+  if (!s.rules.bugs.Has(Bug::kImportWithoutEpoch)) ClaimImportedSlots(t, one, owner);
+  t.Todo(todo::kBroadcastPong);
+}
+
+// The source of an atomic migration is about to pause. The target will choose an epoch above those
+// that it knows, so this node must not be about to announce another one.
+CommandReply PrepareGrant(State& s, NodeKey target) {
+  const bool awaits_epoch = s.leases.epoch_request && s.leases.epoch_request->bump;
+  if (awaits_epoch || s.claim_ticket.value != 0) {
+    return CommandReply::Error(std::string(kEpochRequested));
+  }
+  ForgetImportsFrom(s, target);
+  return CommandReply::Ok();
 }
 
 }  // namespace
@@ -303,10 +322,7 @@ CommandReply SyncSlotsCommand(CommandCall& call) {
   if (!grants && !call.Is(1, "inquire") && !call.Is(1, "outbid")) return TakeSlotsCommand(call);
   const NodeKey target = FindLastingNode(call.t.s, call.word(2));
   if (!target.valid()) return UnknownNode(call.word(2));
-  if (grants) {
-    ForgetImportsFrom(call.t.s, target);
-    return CommandReply::Ok();
-  }
+  if (grants) return PrepareGrant(call.t.s, target);
   if (!ShouldOutbid(call.t, target)) return CommandReply::Error("The claim cannot be outbid");
   if (call.Is(1, "inquire")) {
     InquireAboutClaim(call.t, target);

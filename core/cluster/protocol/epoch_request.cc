@@ -100,7 +100,7 @@ void ClaimImportedSlots(Turn& t, const SlotSet& slots, NodeKey source) {
   const bool first_slots = s.peers.slot_count(s.myself) == slots.count();
   if (!waits && (first_slots || HasHighestEpoch(s) || MayTakeEpoch(t))) {
     BumpConfigEpoch(t);
-    return;
+    return ProbeImportSources(t);
   }
   EpochRequest& request = RequestEpoch(t);
   if (!waits) {
@@ -194,7 +194,10 @@ void TakeRequestedEpoch(Turn& t) {
   if (request.bump) BumpConfigEpoch(t);
   // A re-election may have made the bump unnecessary, but unsaved slots wait for a save.
   if (withdrawn) SaveClaim(t);
-  if (!request.imports.empty()) t.Todo(todo::kSaveFsync);
+  if (!request.imports.empty()) {
+    t.Todo(todo::kSaveFsync);
+    ProbeImportSources(t);
+  }
   if (request.collision.valid()) EndCollision(t, request.collision);
 }
 

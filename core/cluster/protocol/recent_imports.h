@@ -12,18 +12,21 @@
 
 namespace gossamer {
 
-// Records that this node has imported `slots` from `source`, which may be kNoKey.
+// Records that this node's shard has imported `slots` from `source`, which may be kNoKey.
 void NoteImport(Turn& t, const SlotSet& slots, NodeKey source);
+bool IsRecentImport(const State& s, Slot slot);
+// Pings the sources, whose answers end the imports. To be called once this node has its epoch.
+void ProbeImportSources(Turn& t);
 // This node is about to hand `slots` over, so a claim to them is no longer a mistake.
 void ForgetImports(State& s, const SlotSet& slots);
 // The same for all imports from the shard of `node`.
 void ForgetImportsFrom(State& s, NodeKey node);
-// Forgets the imports from the shard of the primary `sender` that are not among its `claimed`
-// slots, once they are a node timeout old and this node's epoch is settled.
+// The primary `sender` claims only `claimed`. Forgets the other imports from its shard, unless this
+// node's epoch is not settled or an earlier message of the sender could still take them back.
 void ExpireImports(Turn& t, NodeKey sender, const SlotSet& claimed);
-// `sender` is about to take the slots *lost. Marks those that were imported from its shard as
-// importing again and removes them from *lost. Returns whether there were any.
-bool ReopenImports(State& s, NodeKey sender, SlotSet* lost);
+// `sender` is about to take the slots `gained`. Marks those that this node's shard has imported
+// from the sender's as importing again, and returns them.
+SlotSet ReopenImports(State& s, NodeKey sender, const SlotSet& gained);
 
 }  // namespace gossamer
 

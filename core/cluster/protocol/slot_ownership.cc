@@ -259,10 +259,11 @@ void ApplyClaim(Turn& t, NodeKey sender, Epoch epoch, const SlotSetRef& claimed,
   CollectGains(t, sender, epoch, claimed->set(), current, ties, &result);
   const uint32_t gained = result.gained.count();
   if (gained > 0) {
-    if (ReopenImports(s, sender, &result.dirty)) {
-      // As a replica of any node, this one would lose the keys.
+    if (const SlotSet reopened = ReopenImports(s, sender, result.gained); !reopened.empty()) {
+      result.dirty -= reopened;
+      // By following another node, this one would lose the keys.
       result.moved_from_current = 0;
-      LeaveSuccessorsShard(t);
+      if (s.i_am_primary()) LeaveSuccessorsShard(t);
     }
     FenceReplacedOwner(s, sender, epoch, result.gained);
     AssignSlots(t, result.gained, sender);

@@ -121,8 +121,8 @@ void SlotExport::Step(size_t keys) {
   if (state() == MigrationState::kCopying && copier_->whole()) {
     Say("SNAPSHOT-EOF");
     Enter(MigrationState::kReplicating);
-  } else if (state() == MigrationState::kWaitingToPause && caught_up && !options_.prevents_pause) {
-    RunSyncSlots("GRANT");
+  } else if (state() == MigrationState::kWaitingToPause && caught_up && !options_.prevents_pause &&
+             !RunSyncSlots("GRANT").text.ends_with(kEpochRequested)) {
     Say("PAUSED");
     Pause(MigrationState::kPaused);
   } else if (state() == MigrationState::kPaused && requested_ && MayGrant()) {

@@ -106,7 +106,7 @@ TEST(EpochRequestTest, ATargetWithoutOtherSlotsKeepsItsKeysWhenTheSourceIsReplac
 struct FinishedImport : Shards {
   FinishedImport() : Shards(kPrimary), before(c.facts(b).slots->set()) {
     ImportSlot(this);
-    Run(Millis(300), {b});
+    Run(Millis(300), {d});
     c.FinishSaves();
   }
   SlotSet before;
@@ -135,10 +135,52 @@ TEST(RecentImportsTest, ASlotThatIsMigratedBackIsDropped) {
   }
 }
 
+TEST(RecentImportsTest, AnEarlierMessageOfASourceWithAHigherEpochStillReopensTheImport) {
+  FinishedImport x;
+  Claim(&x, x.b, 6, x.c.facts(x.b).slots->set());
+  Claim(&x, x.b, 6, x.before);
+  EXPECT_TRUE(x.c.s().slots.importing().contains(6000));
+}
+
+TEST(RecentImportsTest, AssigningAReopenedSlotWithoutKeysToAnotherNodeClosesIt) {
+  FinishedImport x;
+  Claim(&x, x.b, 6, x.before);
+  ASSERT_TRUE(x.c.s().slots.importing().contains(6000));
+  ASSERT_TRUE(x.c.Command({"SETSLOT", "6000", "NODE", NameOf("b").str()}).ok());
+  EXPECT_TRUE(x.c.s().slots.importing().empty());
+}
+
+TEST(RecentImportsTest, AReplicaReopensAnImportThatItsPrimaryHasNotAnnounced) {
+  for (const bool announced : {false, true}) {
+    Shards x(Shards::kReplica);
+    x.Run(Seconds(1), {x.a, x.b, x.d});
+    const SlotSet before = x.c.facts(x.b).slots->set();
+    for (const auto& [action, node] : {std::pair{"IMPORTING", x.b}, std::pair{"NODE", x.a}}) {
+      ClusterCommand command;
+      command.words = {"SETSLOT", "6000", action, x.c.peers().name(node).str()};
+      command.from_primary = true;
+      Effects effects;
+      ASSERT_TRUE(x.c.node().OnCommand(x.c.now(), command, {}, &effects).ok());
+    }
+    if (announced) Claim(&x, x.a, 5, x.c.facts(x.a).slots->set());
+    Claim(&x, x.b, 6, before);
+    EXPECT_EQ(x.c.s().slots.importing().contains(6000), !announced);
+  }
+}
+
+TEST(EpochRequestTest, AnAtomicMigrationIsGrantedOnlyOnceTheSourcesEpochIsAnnounced) {
+  Shards x(Shards::kPrimary);
+  ImportSlot(&x);
+  EXPECT_FALSE(x.c.Command({"SYNCSLOTS", "GRANT", NameOf("b").str()}).ok());
+  x.Run(Millis(300), {x.d});
+  x.c.FinishSaves();
+  EXPECT_TRUE(x.c.Command({"SYNCSLOTS", "GRANT", NameOf("b").str()}).ok());
+}
+
 TEST(RecentImportsTest, AnImportIsForgottenOnlyOnceItsSourceHasBeenHeard) {
   for (const bool heard : {false, true}) {
     FinishedImport x;
-    heard ? x.Run(Seconds(20), {x.b, x.d}) : x.Run(Seconds(20), {x.d});
+    heard ? x.Run(Millis(200), {x.b, x.d}) : x.Run(Seconds(20), {x.d});
     Claim(&x, x.b, 6, x.before);
     EXPECT_EQ(x.c.s().slots.importing().contains(6000), !heard);
   }
