@@ -1,4 +1,4 @@
-// Recent imports: the target of a key-by-key migration keeps the keys until the source has let go.
+// Recent imports: the target of a key-by-key migration keeps the keys while the source claims them.
 //
 // The source claims a slot until it learns that the migration has ended. If it or its successor
 // takes a new epoch meanwhile, the slot returns to it, although the target has the only copies of

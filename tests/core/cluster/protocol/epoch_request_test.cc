@@ -112,7 +112,7 @@ struct FinishedImport : Shards {
   SlotSet before;
 };
 
-TEST(RecentImportsTest, ASlotThatReturnsToItsSourceIsImportingUntilTheSourceLetsGo) {
+TEST(RecentImportsTest, ASlotThatReturnsToItsSourceIsImportingWhileTheSourceClaimsIt) {
   FinishedImport x;
   Claim(&x, x.b, 6, x.before);
   EXPECT_EQ(x.c.s().slots.owner(6000), x.b);
