@@ -99,7 +99,7 @@ endfunction()
 
 if(GOSSAMER_SANITIZE)
   # This transport runs the most code.
-  gossamer_digests(wire --transport wire --max-nodes 12 --max-seed 1)
+  gossamer_digests(wire --transport wire --max-nodes 12 --max-seed 1 --jobs 2)
   return()
 endif()
 
