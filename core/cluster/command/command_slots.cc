@@ -206,8 +206,8 @@ void AssignToNode(CommandCall& call, const SetSlot& set) {
   }
   const bool ours_now = set.node == s.myself || set.node == s.my_primary();
   if (!ours_now) {
-    // The operator confirms that a reopened import has gone back. Its mark would later take the
-    // slot.
+    // A reopened import without keys is over. If the slot stayed marked as importing, this node
+    // would take it whenever its owner stopped claiming it.
     if (IsRecentImport(s, set.slot) && KeysIn(call, set.slot) == 0) {
       s.slots.importing().erase(set.slot);
     }

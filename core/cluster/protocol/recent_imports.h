@@ -14,10 +14,12 @@ namespace gossamer {
 
 // Records that this node's shard has imported `slots` from `source`, which may be kNoKey.
 void NoteImport(Turn& t, const SlotSet& slots, NodeKey source);
+// True until the import of `slot` is forgotten, even if it has been reopened.
 bool IsRecentImport(const State& s, Slot slot);
-// Pings the sources, whose answers end the imports. To be called once this node has its epoch.
+// Pings the sources, so that ExpireImports sees their claims within a round trip. To be called once
+// this node has its epoch.
 void ProbeImportSources(Turn& t);
-// This node is about to hand `slots` over, so a claim to them is no longer a mistake.
+// Forgets the imports of `slots`, which this node is about to hand over.
 void ForgetImports(State& s, const SlotSet& slots);
 // The same for all imports from the shard of `node`.
 void ForgetImportsFrom(State& s, NodeKey node);
