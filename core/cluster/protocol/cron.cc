@@ -102,6 +102,11 @@ void RepairOneSided(Turn& t, NodeKey node) {
   if (!s.rules.meet_repair || s.peers.HasInLink(node) || !s.peers.HasOutLink(node)) return;
   if (s.peers.Has(node, kAbnormal)) return;
   if ((s.peers.marks(node) & mark::kForgotMe) != 0) return;
+  // DEVIATION: the releases also send it to a peer that is down. A node of another cluster that
+  // gets its address then receives the MEET, and the two clusters merge.
+  const bool answers =
+      s.peers.data_received_ms(node) > s.peers.out_link_ms(node) && !s.peers.PingPending(node);
+  if (s.rules.forgotten_keep_away && !answers) return;
   const int64_t patience = HandshakeTimeoutMs(s);
   if (t.ms - s.peers.in_link_freed_ms(node) <= patience) return;
   if (t.ms - s.peers.moment(node, Moment::kMeetSent) <= patience) return;
