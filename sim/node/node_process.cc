@@ -143,7 +143,12 @@ void NodeProcess::OnTimer(Instant at) {
   const Instant now = scheduler_.now();
   if (!woken_ && step_ == Step::kServe && now < poll_due_) return SetTimer(poll_due_);
   const Instant ready = ReadyAt();
-  ready > now ? SetTimer(ready) : Run(now);
+  // An event loop serves its clients between two iterations, even if each of them blocks.
+  const bool member_blocks = ready != kNever && ready > now + Millis(1) && clock_.time() <= now;
+  const bool overdue = member_blocks && std::exchange(yielded_, true);
+  if (ready > now && !overdue) return SetTimer(ready);
+  yielded_ = false;
+  Run(now);
 }
 
 void NodeProcess::Hurry(Instant deadline) {

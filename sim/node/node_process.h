@@ -186,6 +186,7 @@ class NodeProcess final : private DataThread,
   bool opened_ = false;
   bool running_ = false;  // within Run
   bool woken_ = false;    // since the turn began
+  bool yielded_ = false;  // to a long turn of a member that shares its thread
   bool stalled_ = false;
   bool stalls_before_reply_ = false;
   bool bus_stalled_ = false;
