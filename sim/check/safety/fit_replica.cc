@@ -70,6 +70,11 @@ void FitReplica::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
   }
 }
 
+// In a loop of full syncs the link is up only for a moment.
+void FitReplica::OnSyncEnd(Instant at, const SyncEnd& end) {
+  if (end.kind != SyncEnd::Kind::kAborted) in_sync_[end.replica.value] = at;
+}
+
 void FitReplica::OnSecond(Instant at) {
   for (uint32_t i = 0; i < in_sync_.size(); ++i) {
     const NodeIndex node{i};

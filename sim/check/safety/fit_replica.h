@@ -23,6 +23,7 @@ class FitReplica : public Checker {
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnProcess(Instant at, NodeIndex node, ProcessChange change) override;
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
+  void OnSyncEnd(Instant at, const SyncEnd& end) override;
   void OnSecond(Instant at) override;
 
  private:
