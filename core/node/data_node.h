@@ -89,6 +89,7 @@ class DataNode {
   void Observe(Keyspace::Observer* observer) { data_.keys.Observe(observer, true); }
   DataStatus status() const;
   sync_replication::Status sync_status() const;
+  const SyncHost& sync() const { return *sync_; }
   // For a host that begins with a formed cluster: this node has no earlier life, so with
   // sync-replication it creates its shard's record although it owns slots.
   void NoteFirstStart();

@@ -258,6 +258,9 @@ std::string Participant::MissingOnLeader() const {
 std::string Participant::CheckInvariants() const {
   if (std::string broken = store_.CheckInvariants(); !broken.empty()) return broken;
   if (!std::ranges::is_sorted(contacts_)) return "the contacts are not sorted";
+  if (const std::optional<uint64_t> term = term_to_follow(); term && *term < entry()->term) {
+    return "a replica follows a primary of an earlier term";
+  }
   if (!leader_) return "";
   if (election_) return "a leader is holding an election";
   if (!has_record() || IsNewer(*record(), leader_->record())) return "the leader is superseded";

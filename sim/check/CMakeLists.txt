@@ -18,8 +18,10 @@ gossamer_layer(sim_check
     safety/failover_ends.cc
     safety/fit_replica.cc
     safety/forgotten_stay.cc
+    safety/fresh_views.cc safety/fresh_views.h
     safety/lost_writes.cc
     safety/minority_stops.cc
+    safety/needed_changes.cc safety/needed_changes.h
     safety/node_state.cc safety/node_state.h
     safety/one_owner.cc
     safety/one_writer.cc

@@ -15,9 +15,11 @@
 #include "sim/check/safety/failover_ends.h"
 #include "sim/check/safety/fit_replica.h"
 #include "sim/check/safety/forgotten_stay.h"
+#include "sim/check/safety/fresh_views.h"
 #include "sim/check/safety/kept_writes.h"
 #include "sim/check/safety/lost_writes.h"
 #include "sim/check/safety/minority_stops.h"
+#include "sim/check/safety/needed_changes.h"
 #include "sim/check/safety/no_lost_write.h"
 #include "sim/check/safety/node_state.h"
 #include "sim/check/safety/one_owner.h"
@@ -61,7 +63,10 @@ Checkers MakeCheckers() {
   made.all.push_back(std::make_unique<InternalState>());
   made.all.push_back(std::make_unique<NeededEviction>());
   made.all.push_back(std::make_unique<OwnedKeys>());
+  made.all.push_back(std::make_unique<SyncRules>());
   made.all.push_back(std::make_unique<DurableClaim>());
+  made.all.push_back(std::make_unique<FreshViews>());
+  made.all.push_back(std::make_unique<NeededChanges>());
   made.all.push_back(std::make_unique<OnePrimary>());
   auto convergence = std::make_unique<Convergence>();
   auto false_fail = std::make_unique<FalseFail>();

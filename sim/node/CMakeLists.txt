@@ -14,6 +14,7 @@ gossamer_layer(sim_node
     resp_client.cc resp_client.h
     scheduler.cc scheduler.h
     simulated_storage.cc
+    sync_checks.cc sync_checks.h
     thread_clock.h
   HEADERS clock_drift.h data_verdict.h servers.h simulated_storage.h
   DEPS gossamer::sim_engine gossamer::node)

@@ -1,11 +1,14 @@
 #include "sim/node/data_checks.h"
 
 #include <bitset>
+#include <optional>
 #include <string_view>
 #include <utility>
 
 #include "absl/functional/function_ref.h"
+#include "core/base/strings.h"
 #include "core/commands/dispatch/eviction.h"
+#include "core/node/sync/sync_host.h"
 
 namespace gossamer::sim {
 namespace {
@@ -76,6 +79,7 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
   void AfterTurn() {
     JudgeEviction();
     NoteImports();
+    JudgeSync();
     if (--turns_until_check_ == 0) {
       turns_until_check_ = kTurnsPerInvariantCheck;
       Judge(DataRule::kInternalState, process_.CheckInvariants());
@@ -84,6 +88,14 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
     next_slot_check_ = now() + kSlotCheckPeriod;
     NoteSlots();
     JudgeSlots();
+  }
+
+  void JudgeSync() {
+    const std::optional<std::string> verdict = checks_.sync_.Judge(node_, process_);
+    if (verdict) Judge(DataRule::kSyncRules, *verdict);
+    // A proposal lasts only a few turns, and its faults with it.
+    const sync_replication::Leader* const leader = process_.sync().participant().leader();
+    if (leader != nullptr && leader->open()) turns_until_check_ = 1;
   }
 
   // The keyspace does not tell why a key goes. The count of evictions shows it before the next
@@ -189,17 +201,26 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
 };
 
 DataChecks::DataChecks(size_t nodes, const Scheduler* scheduler)
-    : scheduler_(*scheduler), processes_(nodes) {}
+    : scheduler_(*scheduler), sync_(nodes), processes_(nodes) {}
 
 DataChecks::~DataChecks() = default;
 
 void DataChecks::OnLoaded(uint32_t node, server::DataNode* data) {
   processes_[node] = std::make_unique<ProcessChecks>(node, data, this);
+  sync_.OnLoaded(node);
   data->Observe(processes_[node].get());
 }
 
 void DataChecks::AfterUpdate(uint32_t node, const server::ClusterUpdate& /*update*/) {
   processes_[node]->AfterUpdate();
+}
+
+// A seat may store a record and leave its term within one turn.
+void DataChecks::AfterCommand(uint32_t node, const Session& /*session*/, const Request& request,
+                              const Command* /*command*/, std::string_view /*reply*/) {
+  if (request.words.size() == 4 && IsWord(request.words[0], "replconf")) {
+    processes_[node]->JudgeSync();
+  }
 }
 
 void DataChecks::AfterCommands(uint32_t node) { processes_[node]->AfterTurn(); }

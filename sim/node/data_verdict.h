@@ -12,8 +12,8 @@
 
 namespace gossamer::sim {
 
-enum class DataRule : uint8_t { kInternalState, kNeededEviction, kOwnedKeys };
-inline constexpr size_t kDataRules = static_cast<size_t>(DataRule::kOwnedKeys) + 1;
+enum class DataRule : uint8_t { kInternalState, kNeededEviction, kOwnedKeys, kSyncRules };
+inline constexpr size_t kDataRules = static_cast<size_t>(DataRule::kSyncRules) + 1;
 
 struct DataVerdict {
   struct Violation {

@@ -78,6 +78,8 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   // Says whether the shard's record decides whether this node may take over.
   bool has_record() const { return active_ && has_copy(); }
   SyncTerm term() const;
+  const sync_replication::Participant& participant() const { return participant_; }
+  const StateWriter& writer() const { return writer_; }
   // Returns a description of a broken invariant, or an empty string.
   std::string CheckInvariants() const;
 

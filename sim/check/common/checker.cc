@@ -12,6 +12,13 @@ uint64_t CaseCounts::exempt() const {
   return all;
 }
 
+bool Checker::ExpectedByName() const {
+  const Scenario* const scenario = probe().scenario();
+  return scenario != nullptr && std::ranges::any_of(scenario->expect, [this](const Expectation& e) {
+           return e.kind == ExpectKind::kInvariant && e.name == name();
+         });
+}
+
 void Checker::Report(Instant at, NodeIndex node, std::string text) {
   ++cases_.judged;
   if (++count_ <= kKept) violations_.push_back({at, node, std::move(text)});

@@ -70,6 +70,9 @@ class Checker : public Observer {
   virtual void Begin() {}
   const ClusterProbe& probe() const { return *probe_; }
 
+  // Says whether the scenario has an expectation that names this invariant itself.
+  bool ExpectedByName() const;
+
   // Each of these four counts one case. The first two judge it: the rule holds, or is violated.
   void Pass() { ++cases_.judged; }
   void Report(Instant at, NodeIndex node, std::string text);

@@ -10,7 +10,7 @@
 namespace gossamer::sim {
 
 void ServiceProgress::Begin() {
-  active_ = ExpectsByName(probe(), name());
+  active_ = ExpectedByName();
   if (active_) world_.Begin(&probe());
 }
 

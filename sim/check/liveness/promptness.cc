@@ -38,7 +38,7 @@ Duration ElectionDelay(const ClusterOptions& options) {
 }  // namespace
 
 void Promptness::Begin() {
-  active_ = ExpectsByName(probe(), name());
+  active_ = ExpectedByName();
   if (!active_) return;
   const Scenario& scenario = *probe().scenario();
   exchanges_ = LongestWay(scenario) * 20 + scenario.fsync * 10;
@@ -115,14 +115,32 @@ void Promptness::OnSecond(Instant at) {
   world_.OnSecond(at);
   CheckDeadlines(at);
   const Duration timeout = world_.timeout();
-  const bool quiet =
-      at - world_.changed_at() > timeout * 4 + Seconds(2) && at - views_changed_at_ > timeout * 3;
-  if (!quiet) {
+  const bool unchanged = at - world_.changed_at() > timeout * 4 + Seconds(2);
+  if (unchanged && std::exchange(judged_change_, world_.changed_at()) != world_.changed_at()) {
+    JudgeSuspicions(at);
+  }
+  if (!unchanged || at - views_changed_at_ <= timeout * 3) {
     calm_until_ = Instant{kLongAgo};
   } else if (calm_until_ != kNever && IsHealthy()) {
     calm_until_ = kNever;
     calm_nodes_ = LiveNodes(probe());
   }
+}
+
+// Reports last for 2 T, and a FAIL that they cause for another 2 T.
+void Promptness::JudgeSuspicions(Instant at) {
+  if (world_.degraded() || exchanges_ > world_.timeout() / 2) return;
+  const std::vector<NodeIndex> group = world_.Assess().group;
+  for (const NodeIndex node : group) {
+    for (const NodeIndex peer : group) {
+      const NodeKey key = probe().peers(peer)->myself();
+      if (!probe().peers(node)->Has(key, flag::kPfail | flag::kFail)) continue;
+      return Report(at, node,
+                    absl::StrCat(NodeText(node), " still suspects ", NodeText(peer),
+                                 "; all faults ended by ", TimeText(world_.changed_at())));
+    }
+  }
+  Pass();
 }
 
 // ---- Planned failovers ----
@@ -150,6 +168,10 @@ void Promptness::OnEvent(Instant at, NodeIndex node, const Event& event) {
   if (ChangesViews(event.type)) {
     views_changed_at_ = at;
     calm_until_ = std::min(calm_until_, at);
+  }
+  if (event.type == EventType::kVoteRefused && world_.all_have_leases() &&
+      static_cast<VoteRefusal>(event.value) == VoteRefusal::kNoLink) {
+    Report(at, node, NodeText(node) + " grants a vote and does not send it");
   }
   const bool timed_out = event.type == EventType::kManualFailoverTimedOut;
   if (timed_out || event.type == EventType::kPromoted || event.type == EventType::kBecameReplica) {

@@ -7,7 +7,13 @@
 // - Stopped nodes, and no others, are marked FAIL by all nodes: after about T, and not much sooner.
 // - Each stopped primary with a usable replica is replaced by one election.
 // - A replica migrates only after the delay, alone, and without crossing the migration barrier.
-// - A CLUSTER FAILOVER succeeds. This needs no calm, only that earlier faults have worn off.
+//
+// Two more need only that earlier faults have worn off:
+//
+// - A CLUSTER FAILOVER succeeds.
+// - No node suspects a running node that it can reach.
+//
+// At all times, a vote that is granted is also sent.
 //
 // It judges clusters in which all nodes use leases, and runs only where it is expected by name.
 // SOURCE: core/cluster/PROTOCOL.md 7 and 12.
@@ -62,6 +68,7 @@ class Promptness : public Checker {
   // Ends all judgments under way. Failovers are judged again after `settling`.
   void Interrupt(Instant at, Duration settling);
   void BeginStop(Instant at, const Incident& incident);
+  void JudgeSuspicions(Instant at);
   void NoteOrder(Instant at, const Incident& incident);
   void JudgeAfterStop(Instant at, NodeIndex node, const Event& event);
   void JudgeMigration(Instant at, NodeIndex node, const Event& event);
@@ -73,6 +80,7 @@ class Promptness : public Checker {
   Viability world_;
   Duration exchanges_;  // the time for the messages and saves of a failover
   Instant views_changed_at_;
+  Instant judged_change_ = kNever;  // by JudgeSuspicions
   Instant calm_until_{kLongAgo};
   size_t calm_nodes_ = 0;  // that ran then
   Instant settled_at_;

@@ -32,14 +32,6 @@ bool Degrades(const Incident& incident) {
 
 }  // namespace
 
-bool ExpectsByName(const ClusterProbe& probe, std::string_view invariant) {
-  const Scenario* const scenario = probe.scenario();
-  return scenario != nullptr &&
-         std::ranges::any_of(scenario->expect, [invariant](const Expectation& e) {
-           return e.kind == ExpectKind::kInvariant && e.name == invariant;
-         });
-}
-
 // ---- Observing ----
 
 void Viability::Begin(const ClusterProbe* probe) {
@@ -49,6 +41,8 @@ void Viability::Begin(const ClusterProbe* probe) {
 
 void Viability::OnEvent(Instant at, NodeIndex node, const Event& event) {
   if (ChangesViews(event.type)) NoteClaim(node);
+  // The effect of a FORGET ends when gossip brings the node back.
+  if (event.type == EventType::kNodeAdded && event.other.valid()) changed_at_ = at;
   const PeerTable* const peers = probe_->peers(node);
   if (event.type == EventType::kVoteGranted && peers != nullptr && peers->Contains(event.subject)) {
     votes_[probe_->IndexOf(event.subject)] = {peers->facts(event.subject).shard_id, event.epoch,
@@ -116,8 +110,10 @@ void Viability::NoteCopy(Instant at, NodeIndex node) {
   const auto known = copies_.find(node);
   if (known != copies_.end() && known->second.primary != primary) copies_.erase(known);
   const NodeIndex source = probe_->IndexOf(primary);
-  if (source == NodeIndex{} || !IsSound(source) || !IsSound(node) || !IsLinked(node, source))
+  if (source == NodeIndex{} || !IsSound(source) || !IsSound(node) ||
+      !IsLinked(node, source, /*reconnects=*/false)) {
     return;
+  }
   if (probe_->in_sync(node)) {
     copies_.try_emplace(node, Copy{primary, at, at}).first->second.last = at;
   } else {
@@ -160,9 +156,10 @@ bool Viability::IsSound(NodeIndex node) const {
          });
 }
 
-bool Viability::IsLinked(NodeIndex a, NodeIndex b) const {
-  return std::ranges::all_of(faults_, [a, b](const Incident* fault) {
+bool Viability::IsLinked(NodeIndex a, NodeIndex b, bool reconnects) const {
+  return std::ranges::all_of(faults_, [=](const Incident* fault) {
     if (fault->sides.empty()) return true;
+    if (reconnects && fault->item->fault == FaultKind::kBlackhole) return true;
     const uint16_t side = fault->sides[a.value];
     const uint16_t other = fault->sides[b.value];
     return side == other || side == 0 || other == 0;
@@ -173,7 +170,8 @@ bool Viability::IsLinked(NodeIndex a, NodeIndex b) const {
 bool Viability::CanTalk(NodeIndex a, NodeIndex b) const {
   const PeerTable& mine = *probe_->peers(a);
   const PeerTable& theirs = *probe_->peers(b);
-  return IsLinked(a, b) && KnowsPeer(mine, theirs.myself()) && KnowsPeer(theirs, mine.myself()) &&
+  return IsLinked(a, b, /*reconnects=*/all_have_leases_) && KnowsPeer(mine, theirs.myself()) &&
+         KnowsPeer(theirs, mine.myself()) &&
          (KnowsAddress(*probe_, a, b) || KnowsAddress(*probe_, b, a));
 }
 

@@ -39,9 +39,6 @@ struct Assessment {
   bool slots_unowned = false;
 };
 
-// Says whether the scenario has an expectation that names the invariant itself.
-bool ExpectsByName(const ClusterProbe& probe, std::string_view invariant);
-
 class Viability {
  public:
   // `probe` must outlive it.
@@ -92,7 +89,8 @@ class Viability {
   std::vector<NodeKey> Owners(SlotSet* owned) const;
   bool Runs(NodeKey owner) const;
   bool IsSound(NodeIndex node) const;
-  bool IsLinked(NodeIndex a, NodeIndex b) const;
+  // `reconnects`: silent connections are soon replaced, so that a blackhole does not count.
+  bool IsLinked(NodeIndex a, NodeIndex b, bool reconnects) const;
   bool CanTalk(NodeIndex a, NodeIndex b) const;
   std::vector<NodeIndex> LargestGroup(const std::vector<NodeKey>& owners) const;
   bool IsLost(NodeKey owner, const std::vector<NodeIndex>& group) const;

@@ -29,6 +29,8 @@ NeededEviction::NeededEviction() : DataRuleChecker(DataRule::kNeededEviction) {}
 
 OwnedKeys::OwnedKeys() : DataRuleChecker(DataRule::kOwnedKeys) {}
 
+SyncRules::SyncRules() : DataRuleChecker(DataRule::kSyncRules) {}
+
 InternalState::InternalState() : DataRuleChecker(DataRule::kInternalState) {}
 
 void InternalState::Begin() { statuses_.assign(probe().node_count(), Status::kUnchanged); }

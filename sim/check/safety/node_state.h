@@ -72,6 +72,16 @@ class OwnedKeys : public DataRuleChecker {
   }
 };
 
+class SyncRules : public DataRuleChecker {
+ public:
+  SyncRules();
+
+  std::string_view name() const override { return "sync_rules"; }
+  std::string_view rule() const override {
+    return "the terms, records and read leases of synchronous replication follow its safety rules";
+  }
+};
+
 }  // namespace gossamer::sim
 
 #endif  // GOSSAMER_SIM_CHECK_SAFETY_NODE_STATE_H_

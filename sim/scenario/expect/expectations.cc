@@ -10,7 +10,8 @@ namespace gossamer::sim {
 namespace {
 
 // These are counted, and judged by expectations of their own.
-constexpr std::string_view kNotInAll[] = {"progress", "promptness", "false_fail"};
+constexpr std::string_view kNotInAll[] = {"fresh_views", "needed_changes", "progress", "promptness",
+                                          "false_fail"};
 
 struct Judgement {
   Verdict verdict = Verdict::kInconclusive;
@@ -377,7 +378,9 @@ bool IsInAll(std::string_view invariant) { return std::ranges::count(kNotInAll, 
 
 const std::vector<NameInfo>& InvariantNames() {
   static const std::vector<NameInfo> kNames = {
-      {"all", "every invariant below except progress, promptness and false_fail"},
+      {"all",
+       "every invariant below except fresh_views, needed_changes, progress, promptness and "
+       "false_fail"},
       {"vote_once", "a voter grants one vote per epoch, across restarts"},
       {"quorum_win", "an election is won with votes of a quorum in its own epoch"},
       {"epoch_owner", "an epoch won by election belongs to one node"},
@@ -422,8 +425,13 @@ const std::vector<NameInfo>& InvariantNames() {
       {"needed_eviction", "no key is evicted while the data are well below maxmemory"},
       {"owned_keys",
        "a serving primary keeps no keys of other nodes' slots, unless it imports them"},
+      {"sync_rules",
+       "the terms, records and read leases of synchronous replication follow its safety rules"},
       {"durable_claim",
        "a primary accepts writes only for slots that its nodes.conf assigns to it"},
+      {"fresh_views", "late messages do not undo what a node has learned about a failover"},
+      {"needed_changes",
+       "slots, shards and members change only after an operator's command or as configured"},
       {"one_primary",
        "after faults have ended and the cluster has settled, no shard has two primaries"},
       {"convergence",

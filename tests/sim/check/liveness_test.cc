@@ -1,4 +1,4 @@
-// `progress` and `promptness` on real runs, with and without a planted bug.
+// The invariants that run only by name, on real runs, with and without a planted bug.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -8,6 +8,8 @@
 
 #include "sim/check/liveness/progress.h"
 #include "sim/check/liveness/promptness.h"
+#include "sim/check/safety/fresh_views.h"
+#include "sim/check/safety/needed_changes.h"
 #include "sim/model/world.h"
 #include "sim/scenario/load/loader.h"
 
@@ -84,6 +86,71 @@ TEST(PromptnessTest, OnlyOneReplicaMigratesAndOnlyAfterTheDelay) {
   EXPECT_THAT(FirstViolation<Promptness>(2, items, "migration-herd", "5s", "60ms"),
               HasSubstr("migrates"));
   EXPECT_THAT(FirstViolation<Promptness>(2, items, "migration-at-once"), HasSubstr("too early"));
+}
+
+TEST(PromptnessTest, NoSuspicionOutlastsTheFaults) {
+  const std::vector<std::string> items = {"at: 30s, for: 20s, fault: pause, target: {node: 3}"};
+  EXPECT_EQ(FirstViolation<Promptness>(1, items), "");
+  EXPECT_THAT(FirstViolation<Promptness>(1, items, "fail-never-cleared"),
+              HasSubstr("still suspects node 3"));
+}
+
+TEST(FreshViewsTest, AFailoverThatIsHeardFromTheOldPrimaryMovesSlotsAndReplicas) {
+  const std::vector<std::string> items = {
+      "at: 29s, for: 4s, fault: partition, between: [{node: 3}, {node: [2, 4]}]",
+      "at: 30s, action: failover, target: {node: 3}"};
+  EXPECT_EQ(FirstViolation<FreshViews>(2, items), "");
+  EXPECT_THAT(FirstViolation<FreshViews>(2, items, "V-2301"),
+              HasSubstr("sees node 0 as a replica with slots"));
+  EXPECT_THAT(FirstViolation<FreshViews>(2, items, "R-15472"),
+              HasSubstr("node 4 keeps following node 0"));
+}
+
+TEST(FreshViewsTest, AnOvertakenHeartbeatDoesNotDemoteTheWinner) {
+  const std::vector<std::string> items = {
+      "at: 20s, fault: kill, target: {node: 0}",
+      "at: 21s, for: 3s, fault: partition, between: [{node: 3}, {node: 4}]"};
+  EXPECT_EQ(FirstViolation<FreshViews>(2, items, "", "2s"), "");
+  EXPECT_THAT(FirstViolation<FreshViews>(2, items, "V-2811", "2s"),
+              HasSubstr("for a replica again"));
+}
+
+TEST(NeededChangesTest, OnlyAMigrationFromItsOwnerMovesASlot) {
+  const std::vector<std::string> items = {
+      "at: 20s, action: migrate-slots, target: {node: 0}, to: {node: 1}, slots: 16000",
+      "at: 30s, action: migrate-slots, target: {node: 2}, to: {node: 0}, slots: 12000"};
+  EXPECT_EQ(FirstViolation<NeededChanges>(0, items), "");
+  EXPECT_THAT(FirstViolation<NeededChanges>(0, items, "import-steals"),
+              HasSubstr("node 2 loses slots to node 1 without a migration"));
+}
+
+TEST(NeededChangesTest, AnEmptiedPrimaryObeysItsConfiguration) {
+  const std::vector<std::string> items = {
+      "at: 10s, action: config-set, target: {all: true}, config: "
+      "{cluster-allow-replica-migration: false}",
+      "at: 20s, action: migrate-slots, target: {node: 0}, to: {node: 1}, slots: 0-5460"};
+  EXPECT_EQ(FirstViolation<NeededChanges>(1, items), "");
+  EXPECT_THAT(FirstViolation<NeededChanges>(1, items, "R-3083"),
+              HasSubstr("node 0 changes its shard"));
+}
+
+TEST(NeededChangesTest, StrangersAndForgottenNodesStayOut) {
+  const std::vector<std::string> blank = {
+      "at: 30s, for: 2s, fault: host-loss, target: {node: 5}, with_disk: false"};
+  EXPECT_EQ(FirstViolation<NeededChanges>(1, blank), "");
+  EXPECT_THAT(FirstViolation<NeededChanges>(1, blank, "R-7287"), HasSubstr("admits node 5"));
+  const std::vector<std::string> forget = {
+      "at: 30s, action: forget, target: {nodes: 0-4}, to: {node: 5}"};
+  EXPECT_EQ(FirstViolation<NeededChanges>(1, forget), "");
+  EXPECT_THAT(FirstViolation<NeededChanges>(1, forget, "V-2788"), HasSubstr("admits node 5"));
+}
+
+TEST(NeededChangesTest, AReplicaThatMigratedToADeadPrimaryIsNotElected) {
+  const std::vector<std::string> items = {"at: 30s, fault: kill, target: {role: replica, shard: 2}",
+                                          "at: 38s, fault: host-loss, target: {node: 2}"};
+  EXPECT_EQ(FirstViolation<NeededChanges>(2, items), "");
+  EXPECT_THAT(FirstViolation<NeededChanges>(2, items, "foreign-data-elected"),
+              HasSubstr("elected without the data"));
 }
 
 }  // namespace

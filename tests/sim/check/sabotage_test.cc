@@ -403,9 +403,9 @@ TEST(SabotageTest, EveryCheckerFindsItsRuleBroken) {
   const Scenario scenario = SmallScenario();
   Checkers named = MakeCheckers();
   // The checkers of client histories and the two of synchronous replication are tested in
-  // tests/sim/history, and progress and promptness in liveness_test.cc. Scenarios with planted bugs
-  // test needed_eviction, owned_keys and durable_claim.
-  ASSERT_EQ(std::size(kSabotages) + kHistoryRules + 7, named.all.size());
+  // tests/sim/history, and those that run only by name in liveness_test.cc. Scenarios with planted
+  // bugs test needed_eviction, owned_keys, sync_rules and durable_claim.
+  ASSERT_EQ(std::size(kSabotages) + kHistoryRules + 10, named.all.size());
   for (const Sabotage& sabotage : kSabotages) {
     SCOPED_TRACE(sabotage.checker);
     Checkers checkers = MakeCheckers();

@@ -1,0 +1,170 @@
+#include "sim/check/safety/needed_changes.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "core/base/strings.h"
+#include "sim/check/history/hazard_log.h"
+#include "sim/scenario/types/added_nodes.h"
+
+namespace gossamer::sim {
+
+void NeededChanges::Begin() {
+  active_ = ExpectedByName();
+  introduced_ = active_ && probe().scenario()->start == StartKind::kMeet;
+  OnSecond({});
+}
+
+void NeededChanges::NoteOwn(NodeIndex node) {
+  const PeerTable* const peers = probe().peers(node);
+  if (peers == nullptr) return;
+  const PeerFacts& facts = peers->facts(peers->myself());
+  own_[node] = {facts.shard_id, facts.slots->set()};
+  ever_owned_[node] |= facts.slots->set();
+}
+
+// ---- Causes ----
+
+void NeededChanges::OnIncident(Instant at, const Incident& incident) {
+  if (!active_) return;
+  const TimelineItem& item = *incident.item;
+  apart_.OnIncident(incident);
+  if (item.Is(ActionKind::kMigrateSlots)) NoteMigration(incident);
+  if (IsScaling(item)) migrated_ = SlotSet::All();
+  introduced_ = introduced_ || IsScaling(item) || item.Is(ActionKind::kRollingRestart);
+  // A node that misses the news of its FORGET goes on introducing itself.
+  const bool calm = apart_.empty() && at - disturbed_at_ > probe().node_timeout() * 4;
+  disturbed_at_ = at;
+  forgotten_.clear();
+  const bool by_all = incident.victims.size() + 1 >= probe().node_count();
+  if (!item.Is(ActionKind::kForget) || !calm || !by_all) return;
+  for (const auto& [node, own] : own_) {
+    const auto knows = [&, gone = node](const auto& other) {
+      return other.first != gone &&
+             probe().peers(other.first)->Contains(probe().peers(gone)->myself());
+    };
+    const bool all_run = own_.size() == probe().node_count();
+    if (all_run && std::ranges::none_of(own_, knows)) forgotten_.insert(node);
+  }
+}
+
+// The operator's map of the slots may be out of date.
+void NeededChanges::NoteMigration(const Incident& incident) {
+  for (const NodeIndex source : incident.victims) {
+    // A replica may be promoted while the migration runs.
+    const bool is_primary = std::ranges::count(incident.primaries, source) != 0;
+    for (const int64_t number : incident.item->slots) {
+      const auto slot = static_cast<Slot>(number);
+      if (!is_primary || ever_owned_[source].test(slot)) migrated_.set(slot);
+    }
+  }
+}
+
+void NeededChanges::OnCommand(Instant /*at*/, NodeIndex node,
+                              std::span<const std::string> arguments) {
+  if (!active_ || arguments.size() < 2) return;
+  NoteOwn(node);
+  introduced_ = introduced_ || IsWord(arguments[1], "meet");
+}
+
+void NeededChanges::OnProcess(Instant at, NodeIndex node, ProcessChange /*change*/) {
+  if (!active_) return;
+  disturbed_at_ = at;
+  forgotten_.clear();
+  own_.erase(node);
+  std::erase_if(without_data_, [node](const auto& pair) { return pair.second == node; });
+}
+
+void NeededChanges::OnRestart(Instant /*at*/, NodeIndex node, bool with_disk) {
+  if (!active_) return;
+  NoteOwn(node);
+  if (!with_disk) strangers_.insert(node);
+}
+
+// ---- Changes ----
+
+void NeededChanges::OnEvent(Instant at, NodeIndex node, const Event& event) {
+  if (!active_ || !ChangesViews(event.type) || probe().peers(node) == nullptr) return;
+  const NodeIndex subject = probe().IndexOf(event.subject);
+  if (event.type == EventType::kNodeAdded || event.type == EventType::kHandshakeDone) {
+    JudgeMember(at, node, subject);
+  }
+  if (event.type == EventType::kReplicaMigrated && subject != NodeIndex{} &&
+      !probe().live(subject)) {
+    without_data_[node] = subject;
+  }
+  if (event.type == EventType::kPromoted) {
+    const auto found = without_data_.find(node);
+    const bool empty = found != without_data_.end() && found->second == subject;
+    if (probe()
+            .hazards()
+            .ForNode({Hazard::kForcedFailover, Hazard::kTakeover}, node.value, at)
+            .empty()) {
+      Judge(at, node, empty ? "is elected without the data of its shard" : "");
+    }
+  }
+  if (const auto known = own_.find(node); known != own_.end()) {
+    const PeerTable& peers = *probe().peers(node);
+    const Own& before = known->second;
+    // CLUSTER REPLICATE does not apply to a node with slots.
+    const bool by_itself = event.type == EventType::kReplicaMigrated || !before.slots.empty();
+    // A replaced primary that keeps some slots begins a shard of its own.
+    if (by_itself && peers.IsReplica(peers.myself()) &&
+        before.shard != peers.facts(peers.myself()).shard_id) {
+      const bool allowed = probe().options(node).allow_replica_migration;
+      Judge(at, node, allowed ? "" : "changes its shard despite cluster-allow-replica-migration");
+    }
+    NoteLosses(at, node, before);
+  }
+  NoteOwn(node);
+}
+
+void NeededChanges::NoteLosses(Instant at, NodeIndex node, const Own& before) {
+  const PeerTable& peers = *probe().peers(node);
+  SlotSet lost = before.slots;
+  lost -= peers.facts(peers.myself()).slots->set();
+  if (lost.empty()) return;
+  for (const auto& [other, own] : own_) {
+    SlotSet taken = lost;
+    taken &= own.slots;
+    if (own.shard == before.shard || taken.empty()) continue;
+    suspects_.push_back({at, node,
+                         absl::StrCat("loses slots to ", NodeText(other), " without a migration"),
+                         taken});
+  }
+}
+
+void NeededChanges::JudgeMember(Instant at, NodeIndex node, NodeIndex member) {
+  const bool uninvited =
+      !introduced_ && (strangers_.contains(member) || forgotten_.contains(member));
+  Judge(at, node, uninvited ? absl::StrCat("admits ", NodeText(member), " without a MEET") : "");
+}
+
+void NeededChanges::OnSecond(Instant at) {
+  if (!active_) return;
+  using enum Hazard;
+  for (Suspect& suspect : std::exchange(suspects_, {})) {
+    if (!suspect.slots.empty() && (suspect.slots -= migrated_).empty()) {
+      Pass();
+      continue;
+    }
+    std::string_view exemption = OtherRules(suspect.node);
+    if (exemption.empty()) {
+      exemption = probe().hazards().ForNode({kCorruptMessage, kReset, kManualSlots},
+                                            HazardLog::kAnyNode, {}, at);
+    }
+    ReportUnless(exemption, suspect.at, suspect.node,
+                 absl::StrCat(NodeText(suspect.node), " ", suspect.text));
+  }
+  for (NodeIndex node{0}; node.value < probe().node_count(); ++node.value) {
+    if (!own_.contains(node)) NoteOwn(node);
+  }
+}
+
+void NeededChanges::Judge(Instant at, NodeIndex node, std::string problem) {
+  if (problem.empty()) return Pass();
+  suspects_.push_back({at, node, std::move(problem)});
+}
+
+}  // namespace gossamer::sim

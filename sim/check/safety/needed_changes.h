@@ -1,0 +1,81 @@
+// needed_changes: slots, shards and members change only for a cause that the world has given.
+//
+// - A slot leaves its shard only if an operator has migrated it from there.
+// - A node changes its shard by itself only with cluster-allow-replica-migration.
+// - A replica that migrated to a stopped primary is not elected before that primary has run again.
+// - A node with a new ID, or one that a healthy cluster has forgotten, joins only after a MEET.
+//
+// Valkey and Redis break some of these, so it runs only where it is expected by name.
+// SOURCE: core/cluster/PROTOCOL.md 5 and 10.
+#ifndef GOSSAMER_SIM_CHECK_SAFETY_NEEDED_CHANGES_H_
+#define GOSSAMER_SIM_CHECK_SAFETY_NEEDED_CHANGES_H_
+
+#include <map>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/time.h"
+#include "core/slots/slot_set.h"
+#include "sim/check/common/checker.h"
+#include "sim/check/common/disturbance.h"
+
+namespace gossamer::sim {
+
+class NeededChanges : public Checker {
+ public:
+  std::string_view name() const override { return "needed_changes"; }
+  std::string_view rule() const override {
+    return "slots, shards and members change only after an operator's command or as configured";
+  }
+  void OnEvent(Instant at, NodeIndex node, const Event& event) override;
+  void OnIncident(Instant at, const Incident& incident) override;
+  void OnIncidentEnd(Instant /*at*/, const Incident& incident) override {
+    apart_.OnIncidentEnd(incident);
+  }
+  void OnProcess(Instant at, NodeIndex node, ProcessChange change) override;
+  void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
+  void OnCommand(Instant at, NodeIndex node, std::span<const std::string> arguments) override;
+  void OnSecond(Instant at) override;
+
+ private:
+  // What a running node said about itself at its last event.
+  struct Own {
+    ShardId shard;
+    SlotSet slots;
+  };
+
+  // A change that needs an operator's command, which is reported only after its effects.
+  struct Suspect {
+    Instant at;
+    NodeIndex node;
+    std::string text;
+    SlotSet slots = {};  // that have gone to another shard
+  };
+
+  void Begin() override;
+  void NoteOwn(NodeIndex node);
+  void NoteMigration(const Incident& incident);
+  void NoteLosses(Instant at, NodeIndex node, const Own& before);
+  void JudgeMember(Instant at, NodeIndex node, NodeIndex member);
+  // `problem` is empty if the rule holds.
+  void Judge(Instant at, NodeIndex node, std::string problem);
+
+  bool active_ = false;
+  FaultsApart apart_;
+  Instant disturbed_at_;
+  std::map<NodeIndex, Own> own_;
+  SlotSet migrated_;
+  std::map<NodeIndex, SlotSet> ever_owned_;
+  std::vector<Suspect> suspects_;                // of this second
+  bool introduced_ = false;                      // a MEET reaches whichever node has the address
+  std::map<NodeIndex, NodeIndex> without_data_;  // replicas, and their stopped primaries
+  std::set<NodeIndex> strangers_;
+  std::set<NodeIndex> forgotten_;  // since the last fault
+};
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_CHECK_SAFETY_NEEDED_CHANGES_H_
