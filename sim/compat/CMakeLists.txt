@@ -3,6 +3,7 @@ gossamer_layer(sim_compat
   HEADERS
     calendar.h
     disk.h
+    draw_liveness.h
     event_text.h
     failover_timeline.h
     loader.h
@@ -11,4 +12,4 @@ gossamer_layer(sim_compat
     start.h
     svg.h
     windows.h
-  DEPS gossamer::sim_report)
+  DEPS gossamer::sim_fuzz gossamer::sim_report)

@@ -3,18 +3,10 @@ gossamer_layer(sim_fuzz
     classes.cc
     coverage.cc
     draw_cluster.cc
-    draw_liveness.cc
     draw_scenario.cc
-    draw_sync_contest.cc
-    draw_sync_contest.h
     draw_timeline.cc
     draw_workload.cc
     draw_workload.h
-    liveness_failures.cc
-    liveness_members.cc
-    liveness_orders.cc
-    liveness_slots.cc
-    liveness_suspicions.cc
     one_of.h
     operations.cc
     operations.h
@@ -27,7 +19,6 @@ gossamer_layer(sim_fuzz
     classes.h
     coverage.h
     draw_cluster.h
-    draw_liveness.h
     draw_scenario.h
     draw_timeline.h
     shrink.h

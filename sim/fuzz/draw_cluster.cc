@@ -145,8 +145,9 @@ class ClusterDraw {
     if (rng_.Chance(1, 2)) s_.config["cluster-require-full-coverage"] = "no";
     if (rng_.Chance(1, 3)) s_.config["cluster-replica-validity-factor"] = "0";
     if (!Has(Feature::kOptions)) return;
+    const uint64_t one_in = OneOf<uint64_t>(&rng_, {2, 6, 6});
     for (const OptionRow& row : OptionRows()) {
-      if (!rng_.Chance(1, 6) || (row.beyond && !wishes_.beyond)) continue;
+      if (!rng_.Chance(1, one_in) || (row.beyond && !wishes_.beyond)) continue;
       s_.config[std::string(row.name)] = OneOf(&rng_, row.values);
     }
     if (IsLarge(s_)) s_.config.erase("cluster-ping-interval");
@@ -188,6 +189,11 @@ class ClusterDraw {
       s_.latency = OneOf<LatencySpec>(&rng_, {{{{500'000, Micros(300)}, {990'000, Millis(2)}}},
                                               {{{500'000, Millis(5)}}},
                                               {{{0, Micros(200)}, {1'000'000, Millis(40)}}}});
+      // Later messages overtake earlier ones all the time.
+      if (profile_ == Profile::kProtocol && rng_.Chance(1, 4)) {
+        const Duration most = std::min(OptionsOf(s_.config).node_timeout / 8, Millis(300));
+        s_.latency.quantiles = {{0, Micros(100)}, {1'000'000, most}};
+      }
       if (!s_.zones.empty()) {
         s_.between_zones.emplace().quantiles = {
             {500'000, rng_.Chance(1, 2) ? Millis(1) : Millis(30)}};

@@ -1,7 +1,6 @@
 #include "sim/fuzz/draw_scenario.h"
 
 #include <algorithm>
-#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -11,8 +10,6 @@
 #include "sim/check/liveness/sync_progress.h"
 #include "sim/fuzz/classes.h"
 #include "sim/fuzz/draw_cluster.h"
-#include "sim/fuzz/draw_liveness.h"
-#include "sim/fuzz/draw_sync_contest.h"
 #include "sim/fuzz/draw_timeline.h"
 #include "sim/fuzz/draw_workload.h"
 #include "sim/fuzz/one_of.h"
@@ -109,13 +106,11 @@ bool PromisesAgreement(const Scenario& s) {
 }
 
 bool PromisesSyncProgress(const Scenario& s) {
-  // With so many requests, the wait for progress would be most of the run's cost.
-  const bool costly = s.workload->rate == kContestReadRate;
   // A node that was forgotten or reset still runs, but no longer counts for its slots or its shard.
   const bool removes = std::ranges::any_of(s.timeline, [](const TimelineItem& item) {
     return item.Is(ActionKind::kForget) || item.Is(ActionKind::kReset);
   });
-  return !costly && !removes && CommitsInTime(s);
+  return !removes && CommitsInTime(s);
 }
 
 // The safety checkers state their own preconditions. Those that judge the end of a run need a long
@@ -127,6 +122,7 @@ bool IsExpected(std::string_view invariant, const Scenario& s, bool beyond) {
   if (invariant == "no_lost_write") return profile == Profile::kSync;
   if (invariant == "sync_progress") return profile == Profile::kSync && PromisesSyncProgress(s);
   if (invariant == "promptness") return profile == Profile::kProtocol && !FollowsRelease(s);
+  if (invariant == "fresh_views" || invariant == "needed_changes") return !FollowsRelease(s);
   if (invariant == "progress") {
     // It triples the cost of a data run.
     return profile == Profile::kProtocol ||
@@ -173,30 +169,9 @@ Duration TailOf(const Scenario& s) {
   Duration tail = RecoveryBound(s);
   // A failover and a full sync.
   if (ProfileOf(s) != Profile::kProtocol) tail = OptionsOf(s.config).node_timeout * 3 + Seconds(3);
-  if (!Expects(s, "progress") || Expects(s, "converged") || Expects(s, "ok")) return tail;
+  if (!Expects(s, "progress")) return tail;
   const Duration progress = ProgressBound(timeout, FollowsRelease(s) ? s.shards : 0) + margin;
   return Expects(s, "convergence") ? std::max(QuietPeriod(timeout) + margin, progress) : progress;
-}
-
-// The limits of a liveness test assume three shards without data, whose replicas may take over.
-std::optional<Scenario> DrawLivenessTest(uint64_t seed, ClassSet on, const FuzzWishes& wishes) {
-  on.reset(ClassOf(Feature::kDataSize)).reset(ClassOf(Feature::kHosts));
-  Scenario s = DrawCluster(seed, on.reset(ClassOf(Feature::kPods)), wishes);
-  if (s.shards < 3) return std::nullopt;
-  s.config.erase("cluster-replica-no-failover");
-  s.config.erase("cluster-replica-validity-factor");
-  s = WithExpectations(std::move(s), wishes);
-  for (const std::string_view name : {"converged", "ok"}) {
-    if (name == "converged" && AgreesLate(s)) continue;
-    s.expect.emplace_back(Expected(ExpectKind::kState, name)).by = s.duration;
-  }
-  LivenessDraw(seed, wishes, &s).Draw(std::max(SettledAt(s), Seconds(20)));
-  for (TimelineItem& item : s.timeline) {
-    if (MigrationTime(s, item.slots.size()) > Seconds(300)) item.mode = "atomic";
-    item.text = Describe(item);
-  }
-  SetDuration(&s);
-  return s;
 }
 
 }  // namespace
@@ -222,28 +197,13 @@ void SetDuration(Scenario* s) {
 }
 
 Scenario DrawScenario(uint64_t seed, const FuzzWishes& wishes) {
-  if (DrawProfile(seed, wishes) == Profile::kSync && Rng(seed, "fuzz-sync-plan").Chance(1, 2)) {
-    if (std::optional<Scenario> contest = DrawSyncContest(seed, wishes)) {
-      for (TimelineItem& item : contest->timeline) item.text = Describe(item);
-      return WithExpectations(*std::move(contest), wishes);
-    }
-  }
   const ClassSet on = DrawClasses(seed, wishes);
-  const bool may_be_scripted =
-      DrawProfile(seed, wishes) == Profile::kProtocol && !wishes.beyond && wishes.against.empty();
-  if (may_be_scripted && Rng(seed, "fuzz-plan").Chance(1, 3)) {
-    if (std::optional<Scenario> test = DrawLivenessTest(seed, on, wishes)) return *std::move(test);
-  }
   Scenario s = DrawCluster(seed, on, wishes);
   TimelineDraw(seed, on, wishes.beyond, &s).Fill();
   return WithExpectations(std::move(s), wishes);
 }
 
 Scenario VaryScenario(const Scenario& parent, uint64_t seed, const FuzzWishes& wishes) {
-  // Variations have only the general expectations, and would leave few runs to the tests' own.
-  if (HasLivenessTest(parent) && wishes.against.empty() && Rng(seed, "fuzz-plan").Chance(1, 2)) {
-    return DrawScenario(seed, wishes);
-  }
   Scenario s = parent;
   s.seed = seed;
   s.name = "fuzz_" + std::to_string(seed);

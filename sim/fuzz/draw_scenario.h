@@ -28,10 +28,11 @@ struct FuzzWishes {
   bool sync_only = false;  // every run has synchronous replication
   // Rules for a second opinion. With them, every run has lasting damage and expects full service.
   std::string against = {};
+  bool protocol_only = false;  // no run has mixed clients
 };
 
 // Changes when seeds get other scenarios. Campaigns store it.
-inline constexpr int kGeneratorVersion = 2;
+inline constexpr int kGeneratorVersion = 3;
 
 // In version 1, only seeds from this one on had hosts, pods, a data size or scaling.
 inline constexpr uint64_t kFirstOperationsSeed = 1'000'000'000;

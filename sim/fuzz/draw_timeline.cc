@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "sim/fuzz/operations.h"
@@ -13,25 +14,53 @@
 namespace gossamer::sim {
 namespace {
 
-// Adds a random one of the operations that are enabled and possible, or of all possible ones if
-// there is none.
-void AddOperation(std::span<const Operation> table, const ClassSet& on, TimelineBuilder* b) {
+// Returns a random one of the operations that are enabled and possible, or null if there is none.
+const Operation* FindOperation(std::span<const Operation> table, const ClassSet& on,
+                               TimelineBuilder* b) {
   const uint32_t met = PreconditionsMet(b);
   std::vector<uint32_t> weights;
   for (const Operation& row : table) {
     const bool possible = on.test(row.kind) && (row.preconditions & ~met) == 0;
     weights.push_back(possible ? row.weights[static_cast<size_t>(b->profile())] : 0);
   }
-  if (std::ranges::max(weights) == 0) return AddOperation(table, ClassSet().set(), b);
-  table[b->rng().Weighted(weights)].add(b);
+  return std::ranges::max(weights) == 0 ? nullptr : &table[b->rng().Weighted(weights)];
 }
 
-void AddEvent(const ClassSet& on, TimelineBuilder* b) {
+void AddDamage(TimelineBuilder* b) { FindOperation(Damages(), ClassSet().set(), b)->add(b); }
+
+// Adds an operation of one of `kinds`, and prefers those that are enabled.
+void AddEvent(const ClassSet& kinds, const ClassSet& on, TimelineBuilder* b) {
+  const Operation* operation = FindOperation(Operations(), kinds & on, b);
+  if (operation == nullptr) operation = FindOperation(Operations(), kinds, b);
   std::vector<TimelineItem>& items = b->scenario().timeline;
   const size_t before = items.size();
-  AddOperation(Operations(), on, b);
+  operation->add(b);
   const bool triggers = on.test(ClassOf(Feature::kTriggers));
   if (triggers && items.size() == before + 1) b->MaybeTrigger(&items.back());
+  // Operators repeat commands, and faults recur.
+  if (!b->Chance(1, 8)) return;
+  b->Advance();
+  operation->add(b);
+}
+
+void AddEvent(const ClassSet& on, TimelineBuilder* b) { AddEvent(ClassSet().set(), on, b); }
+
+// In quick succession, one node's links or disk degrade, an operator acts, and a process stops.
+void AddIncident(const ClassSet& on, TimelineBuilder* b) {
+  using enum FaultKind;
+  ClassSet stops;
+  for (const FaultKind kind : {kKill, kHostLoss, kShutdown, kPause}) stops.set(ClassOf(kind));
+  const ClassSet actions = ClassSet().set() << kFaultKinds;
+  const ClassSet degradations = ~(stops | actions);
+  const std::pair<ClassSet, uint64_t> phases[] = {
+      {degradations, 7}, {degradations, 1}, {actions, 5}, {actions, 1}, {stops, 6}};
+  b->ChooseVictim();
+  for (const auto& [kinds, chance_in_eight] : phases) {
+    if (!b->Chance(chance_in_eight, 8)) continue;
+    AddEvent(kinds, on, b);
+    b->AdvanceBriefly();
+  }
+  b->ForgetVictim();
 }
 
 // Any two monotonic clocks stay within 1 % of each other.
@@ -93,7 +122,7 @@ void ChangeOneItem(const ClassSet& on, TimelineBuilder* b) {
     default:
       b->MoveTo(std::max(item.at, SettledAt(b->scenario())));
       b->MoveTo(b->now() + (b->Chance(1, 3) ? b->FewTrips() : b->Length() / 2));
-      b->Chance(1, 8) ? AddOperation(Damages(), on, b) : AddEvent(on, b);
+      b->Chance(1, 8) ? AddDamage(b) : AddEvent(on, b);
   }
 }
 
@@ -119,25 +148,31 @@ void TimelineDraw::Fill() {
   const bool has_keys = b.profile() != Profile::kProtocol;
   if (b.profile() == Profile::kSync && b.Chance(1, 3)) AddClockDrift(&b);
   // Some runs do not wait until the cluster is ready.
-  const bool early = b.Chance(1, 16);
+  const bool early = b.Chance(1, s_.start == StartKind::kFormed ? 16 : 3);
   b.MoveTo(early ? b.Length() : SettledAt(s_) + Micros(b.rng().Between(0, b.timeout().us)));
   int64_t damages = on_.test(ClassOf(Feature::kLastingDamage)) ? b.Pick<int64_t>({1, 1, 2}) : 0;
   if (damages > 0 && b.Chance(1, 2)) {
     --damages;
-    AddOperation(Damages(), on_, &b);
+    AddDamage(&b);
     // Time for a failover, and for the end of the FAIL flags that it leaves.
     b.MoveTo(b.now() + b.timeout() * (has_keys ? 3 : 7) + Seconds(has_keys ? 0 : 4));
   }
-  const int64_t most = b.leisurely() ? 4 : has_keys ? 12 : b.Pick<int64_t>({3, 6, 14});
-  for (int64_t left = b.rng().Between(has_keys ? 3 : 1, most) + damages; left > 0; --left) {
+  const bool incidents = b.Chance(1, 3);
+  int64_t most = b.leisurely() ? 4 : has_keys ? 12 : b.Pick<int64_t>({3, 6, 14});
+  if (incidents) most = b.Pick<int64_t>({1, 2, 4});
+  const int64_t least = has_keys && !incidents ? 3 : 1;
+  for (int64_t left = b.rng().Between(least, most) + damages; left > 0; --left) {
     if (b.rng().Between(1, left) <= damages) {
       --damages;
-      AddOperation(Damages(), on_, &b);
+      AddDamage(&b);
+    } else if (incidents) {
+      AddIncident(on_, &b);
     } else {
       AddEvent(on_, &b);
     }
     if (left > 1) b.Advance();
   }
+  if (s_.timeline.empty()) AddEvent(on_, &b);
   if (b.Chance(1, 3)) FreezeSomeFaults(&b);
   Finish(&s_);
 }

@@ -95,6 +95,11 @@ void DrawSyncDirectives(Rng* rng, Scenario* s) {
   if (rng->Chance(1, 3)) w.persistence = WorkloadSpec::Persistence::kAofAlways;
   if (rng->Chance(1, 4)) w.persistence = WorkloadSpec::Persistence::kNone;
   w.rate = 20;
+  if (rng->Chance(1, 2)) return;
+  // Such clients soon reach every member that claims the slots.
+  w.clients = 6;
+  w.policy.timeout = Millis(500);
+  w.policy.refresh_every = Millis(500);
 }
 
 }  // namespace

@@ -164,6 +164,14 @@ void CutLinks(Builder* b) {
   if (kKind == kPartition && b->scenario().workload && b->Chance(1, 8)) item.mode = "bus";
 }
 
+// Gossip then settles nothing, while clients and replication go on.
+void BlockBus(Builder* b) {
+  TimelineItem& item = b->AddFault(kPartition, {});
+  item.mode = "bus";
+  item.shape = PartitionShape::kIsolate;
+  item.length = b->timeout() * 4 + b->Length();
+}
+
 template <FaultKind kKind>
 void DisturbPackets(Builder* b) {
   TimelineItem& item = AddLinkFault(b, kKind);
@@ -171,7 +179,10 @@ void DisturbPackets(Builder* b) {
   // The releases believe what a kernel delivers after minutes, when the run is almost over.
   if (kKind == kLoss && !b->beyond() && FollowsRelease(b->scenario())) item.probability = {50'000};
   if (kKind == kDelay || kKind == kReorder) {
-    item.latency.quantiles = {{500'000, Millis(b->Pick<int64_t>({5, 50, 400, 1000, 2000}))}};
+    const Duration latency = Millis(b->Pick<int64_t>({5, 50, 400, 1000, 2000}));
+    item.latency.quantiles = {{500'000, latency}};
+    // Messages on the two connections between two nodes then overtake each other.
+    if (b->Chance(1, 2)) item.latency.quantiles = {{0, Millis(1)}, {1'000'000, latency}};
   }
   if (b->Chance(1, 5)) item.burst = Millis(300);
 }
@@ -192,14 +203,38 @@ void LimitBandwidth(Builder* b) {
 
 // ---- Operators ----
 
+std::string FailoverMode(Builder* b) {
+  if (IsSync(*b)) return b->Pick<std::string>({"default", "force", "takeover", "takeover"});
+  return b->Pick<std::string>({"default", "force", b->beyond() ? "takeover" : "default"});
+}
+
 void Failover(Builder* b) {
-  const bool may_take_over = b->beyond() || IsSync(*b);
   TimelineItem& item = b->AddAction(kFailover, b->OneOfRole(Role::kReplica, b->Shard()));
-  item.mode = b->Pick<std::string>({"default", "force", may_take_over ? "takeover" : "default"});
+  item.mode = FailoverMode(b);
   if (!b->Chance(1, 5)) return;
   // Two at once, in one shard or in any.
   item.target.count = 2;
   if (b->Chance(1, 2)) item.target.shards.clear();
+}
+
+// Partitions follow each other without a gap. Each separates the members of one shard, or leaves
+// only one of them with the other nodes, and may begin with a failover.
+void ShiftPartitions(Builder* b) {
+  const std::vector<int64_t> members = b->Members(b->Shard());
+  for (int64_t rounds = b->rng().Between(1, 4); rounds > 0; --rounds) {
+    const int64_t member = b->Pick(members);
+    const bool elects = b->Chance(1, 2);
+    if (elects) b->AddAction(kFailover, NodeList({member})).mode = FailoverMode(b);
+    std::vector<int64_t> rivals = members;
+    std::erase(rivals, member);
+    TimelineItem& cut = b->AddFault(kPartition, NodeList(rivals));
+    if (b->Chance(1, 3)) {
+      cut.target = {};
+      for (const int64_t one : members) cut.between.push_back(NodeList({one}));
+    }
+    if (elects && b->Chance(1, 2)) cut.length = b->FewTrips();
+    if (rounds > 1) b->MoveTo(b->now() + *cut.length);
+  }
 }
 
 void Meet(Builder* b) { b->AddAction(kMeet, b->Node()).to = b->Node(); }
@@ -238,7 +273,8 @@ std::vector<int64_t> DrawSlots(Builder* b) {
   if (b->profile() != Profile::kProtocol) {
     return {MixedSpec::SlotOfTag(b->rng().Between(0, s.workload->mixed->tags - 1))};
   }
-  const auto [first, last] = SlotsOfShard(b->Shard(), s.shards);
+  const int64_t shard = b->Chance(1, 2) ? b->Shard() : b->rng().Between(0, s.shards - 1);
+  const auto [first, last] = SlotsOfShard(shard, s.shards);
   // Each slot is moved by itself, so that a whole shard takes as long as ten other runs.
   const int64_t count = b->Chance(1, 12) ? kSlots : b->Pick<int64_t>({1, 1, 10, 100});
   std::vector<int64_t> slots;
@@ -373,6 +409,8 @@ constexpr Operation kOperations[] = {
     {ClassOf(kClockSkew), {3, 2, 1}, 0, SkewClock},
     {ClassOf(kClockSkew), {0, 0, 3}, needs::kConfirmedReads | needs::kTwoNodes, StopClock},
     {ClassOf(kPartition), {18, 8, 16}, needs::kTwoNodes, CutLinks<kPartition>},
+    {ClassOf(kPartition), {3, 2, 16}, needs::kReplicas, ShiftPartitions},
+    {ClassOf(kPartition), {0, 1, 6}, needs::kTwoNodes, BlockBus},
     {ClassOf(kBlackhole), {4, 2, 1}, needs::kTwoNodes, CutLinks<kBlackhole>},
     {ClassOf(kResetConnection), {3, 2, 1}, needs::kTwoNodes, CutLinks<kResetConnection>},
     {ClassOf(kDelay), {4, 2, 3}, needs::kTwoNodes, DisturbPackets<kDelay>},

@@ -28,7 +28,9 @@ inline constexpr int64_t kDataRunNodes = 9;
 inline Profile DrawProfile(uint64_t seed, const FuzzWishes& wishes) {
   if (wishes.sync_only) return Profile::kSync;
   if (wishes.data_only) return Profile::kData;
-  if (!wishes.against.empty() || wishes.min_nodes > kDataRunNodes) return Profile::kProtocol;
+  if (wishes.protocol_only || !wishes.against.empty() || wishes.min_nodes > kDataRunNodes) {
+    return Profile::kProtocol;
+  }
   const uint64_t draw = Rng(seed, "fuzz-profile").Below(16);
   if (draw == 0 && wishes.rules == "gossamer") return Profile::kSync;
   return draw < 3 ? Profile::kData : Profile::kProtocol;

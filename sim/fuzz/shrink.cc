@@ -9,7 +9,6 @@
 #include <string_view>
 #include <utility>
 
-#include "sim/fuzz/draw_liveness.h"
 #include "sim/fuzz/draw_scenario.h"
 #include "sim/fuzz/draw_timeline.h"
 #include "sim/model/start/start.h"
@@ -458,6 +457,12 @@ std::optional<Scenario> WithSize(const Scenario& scenario, int64_t shards, int64
   if (out.timeline.empty() && !scenario.timeline.empty()) return std::nullopt;
   for (TimelineItem& item : out.timeline) item.text = Describe(item);
   return out;
+}
+
+bool HasLivenessTest(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.expect, [](const Expectation& e) {
+    return e.kind == ExpectKind::kEvent || e.kind == ExpectKind::kMetric || e.within.has_value();
+  });
 }
 
 std::vector<Scenario> SmallerScenarios(const Scenario& scenario, bool controlled) {

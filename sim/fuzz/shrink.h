@@ -15,6 +15,9 @@
 
 namespace gossamer::sim {
 
+// Says whether the scenario expects a count or a time limit, which holds only for its own timeline.
+bool HasLivenessTest(const Scenario& scenario);
+
 // Returns each relative that is one step smaller or simpler: the boldest steps come first.
 // A liveness test may fail rightly once its timeline is another, so that stays as it is, unless the
 // caller holds each relative against its control.

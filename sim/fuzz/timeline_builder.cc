@@ -84,6 +84,10 @@ void TimelineBuilder::Advance() {
   }
 }
 
+void TimelineBuilder::AdvanceBriefly() {
+  MoveTo(now_ + (Chance(1, 3) ? FewTrips() : UpTo(timeout_ / Pick<int64_t>({1, 3}))));
+}
+
 Duration TimelineBuilder::FewTrips() {
   return WholeMillis(UpTo((LongestWay(s_) + s_.fsync + s_.replication.lag) * 6));
 }
@@ -100,10 +104,14 @@ Duration TimelineBuilder::Length() {
 
 void TimelineBuilder::MaybeTrigger(TimelineItem* item) {
   if (leisurely() || IsScaling(*item) || !Chance(1, 3)) return;
-  std::vector<std::string_view> words = {
-      "pfail-set",     "fail-set",    "election-started", "vote-granted",
-      "vote-granted",  "promoted",    "became-replica",   "config-epoch-changed",
-      "slots-changed", kSaveActivity, "election-won",     "state-changed"};
+  std::vector<std::string_view> words = {"pfail-set",        "fail-set",
+                                         "election-started", "vote-granted",
+                                         "vote-granted",     "promoted",
+                                         "became-replica",   "config-epoch-changed",
+                                         "slots-changed",    kSaveActivity,
+                                         "election-won",     "state-changed",
+                                         "replica-migrated", "manual-failover-started",
+                                         "fail-cleared"};
   if (profile_ != Profile::kProtocol && Chance(1, 2)) {
     words = {"snapshot", "aof-rewrite", "full-sync", "transfer", "in-sync", "data-check-started"};
     if (profile_ == Profile::kSync) words = {"full-sync", "in-sync", "term-won", "copy-dropped"};
@@ -125,11 +133,25 @@ int64_t TimelineBuilder::MemberOf(int64_t shard, int64_t place) const {
   return place == 0 ? shard : s_.shards + shard * s_.replicas_per_shard + place - 1;
 }
 
+std::vector<int64_t> TimelineBuilder::Members(int64_t shard) const {
+  std::vector<int64_t> members;
+  for (int64_t i = 0; i <= s_.replicas_per_shard; ++i) members.push_back(MemberOf(shard, i));
+  return members;
+}
+
+int64_t TimelineBuilder::ShardOf(int64_t node) const {
+  return node < s_.shards ? node : (node - s_.shards) / s_.replicas_per_shard;
+}
+
+void TimelineBuilder::ChooseVictim() { victim_ = Node().nodes.front(); }
+
 int64_t TimelineBuilder::Shard() {
+  if (HitsVictim()) return ShardOf(victim_);
   return focus_ >= 0 && Chance(2, 3) ? focus_ : rng_.Between(0, s_.shards - 1);
 }
 
 Target TimelineBuilder::Node() {
+  if (HitsVictim()) return NodeList({victim_});
   if (last_node_ < 0 || Chance(3, 4)) {
     const int64_t shard = Shard();
     last_node_ = MemberOf(shard, Chance(1, 5) ? 0 : rng_.Between(0, s_.replicas_per_shard));
@@ -138,15 +160,14 @@ Target TimelineBuilder::Node() {
 }
 
 int64_t TimelineBuilder::DamagedShard() {
+  if (HitsVictim()) return ShardOf(victim_);
   std::vector<int64_t> shards;
   for (const TimelineItem& item : s_.timeline) {
     const bool in_force = item.at <= now_ && (!item.length || EndOf(item, s_) > now_);
     // Clocks drift in the whole run.
     if (!item.is_fault || !in_force || item.mode == "monotonic") continue;
     shards.insert(shards.end(), item.target.shards.begin(), item.target.shards.end());
-    for (const int64_t node : item.target.nodes) {
-      shards.push_back(node < s_.shards ? node : (node - s_.shards) / s_.replicas_per_shard);
-    }
+    for (const int64_t node : item.target.nodes) shards.push_back(ShardOf(node));
   }
   return shards.empty() ? rng_.Between(0, s_.shards - 1) : Pick(shards);
 }
@@ -160,6 +181,7 @@ Target TimelineBuilder::OneOfRole(Target::Role role, int64_t shard) {
 }
 
 Target TimelineBuilder::Nodes() {
+  if (HitsVictim()) return NodeList({victim_});
   using Role = Target::Role;
   Target target;
   switch (rng_.Weighted(std::vector<uint32_t>{50, 18, 6, 8, 6, 4, 4, 4})) {
@@ -207,6 +229,12 @@ std::vector<Target> TimelineBuilder::Sides() {
   std::vector<int64_t> nodes(static_cast<size_t>(s_.node_count()));
   std::iota(nodes.begin(), nodes.end(), 0);
   rng_.Shuffle(&nodes);
+  if (HitsVictim()) {
+    if (s_.replicas_per_shard > 0 && Chance(1, 2)) nodes = Members(ShardOf(victim_));
+    std::erase(nodes, victim_);
+    nodes.resize(static_cast<size_t>(Chance(1, 2) ? 1 : rng_.Between(1, std::ssize(nodes))));
+    return {NodeList({victim_}), NodeList(nodes)};
+  }
   if (s_.replicas_per_shard > 0 && Chance(2, 3)) {
     // A primary and its replica are on different sides.
     const int64_t shard = Shard();

@@ -43,6 +43,8 @@ class TimelineBuilder {
   void MoveTo(Duration at);
   // Moves on to the time of the next item.
   void Advance();
+  // Moves on by less than a node timeout.
+  void AdvanceBriefly();
   // Says whether every item waits until the cluster has recovered from the one before.
   bool leisurely() const { return gaps_.size() == 1 && gaps_.front() == Gap::kRecovery; }
   // Returns the time of a few messages and saves.
@@ -59,7 +61,11 @@ class TimelineBuilder {
   int64_t Shard();
   // Aims the next items at this shard.
   void Focus(int64_t shard) { focus_ = shard; }
+  // Between these two, most items hit one node or its shard.
+  void ChooseVictim();
+  void ForgetVictim() { victim_ = -1; }
   Target Node();
+  std::vector<int64_t> Members(int64_t shard) const;
   // A shard in which a node has a fault now, or else any.
   int64_t DamagedShard();
   // One node that has the role when the item happens.
@@ -80,6 +86,8 @@ class TimelineBuilder {
   enum class Gap : uint8_t { kTrips, kBrief, kDetection, kFailover, kAtLastEnd, kRecovery };
 
   int64_t MemberOf(int64_t shard, int64_t place) const;
+  int64_t ShardOf(int64_t node) const;
+  bool HitsVictim() { return victim_ >= 0 && Chance(3, 4); }
   Duration UpTo(Duration most) { return Micros(rng_.Between(0, most.us)); }
 
   Rng rng_;
@@ -90,6 +98,7 @@ class TimelineBuilder {
   std::vector<Gap> gaps_;
   int64_t focus_ = -1;  // a shard, or -1
   int64_t last_node_ = -1;
+  int64_t victim_ = -1;
   Duration now_;
   std::map<int64_t, int64_t> slot_shards_;
 };

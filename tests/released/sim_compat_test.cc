@@ -11,6 +11,7 @@
 
 #include "sim/check/cluster_probe.h"
 #include "sim/engine/calendar.h"
+#include "sim/fuzz/draw_duty.h"
 #include "sim/model/disk.h"
 #include "sim/model/kinds.h"
 #include "sim/model/refusals.h"
@@ -194,6 +195,17 @@ TEST(SimCompat, LoadTreeReadsAScenario) {
   LoadTree(ReadTree(kFailover, &sink).value(), "failover.yaml", {}, &sink, &scenario);
   EXPECT_FALSE(sink.has_errors());
   EXPECT_EQ(scenario.duration, Seconds(20));
+}
+
+TEST(SimCompat, DutyDrawAddsALossOfPrimariesWithALimit) {
+  Scenario scenario;
+  scenario.shards = 3;
+  scenario.replicas_per_shard = 1;
+  EXPECT_FALSE(HasDuty(scenario));
+  DutyDraw(1, FuzzWishes(), &scenario).Draw(Seconds(20));
+  ASSERT_EQ(scenario.timeline.size(), 1U);
+  EXPECT_EQ(scenario.timeline[0].at, Seconds(20));
+  EXPECT_TRUE(HasDuty(scenario));
 }
 
 TEST(SimCompat, ListedJoinsWords) { EXPECT_EQ(Listed({"a", "b", "c"}), "a, b, c"); }

@@ -13,7 +13,6 @@
 #include "core/base/quoted_words.h"
 #include "sim/fuzz/classes.h"
 #include "sim/fuzz/draw_cluster.h"
-#include "sim/fuzz/draw_liveness.h"
 #include "sim/fuzz/draw_timeline.h"
 #include "sim/fuzz/profile.h"
 #include "sim/scenario/expect/durable_promise.h"
@@ -40,11 +39,6 @@ void ExpectLoads(const Scenario& scenario) {
 
 bool Expects(const Scenario& scenario, const char* name) {
   return std::ranges::count(scenario.expect, name, &Expectation::name) == 1;
-}
-
-bool ExpectsAState(const Scenario& scenario) {
-  return std::ranges::any_of(scenario.expect,
-                             [](const Expectation& e) { return e.kind == ExpectKind::kState; });
 }
 
 TEST(DrawScenarioTest, MakesFilesOfTheLanguage) {
@@ -123,41 +117,6 @@ TEST(DrawScenarioTest, GivesReleasesAnElectionForEachLostPrimary) {
   EXPECT_EQ(bound("valkey-8.0", 6), Seconds(480));
 }
 
-TEST(DrawScenarioTest, LetsReplicasOfAReleaseWaitForTheirTurn) {
-  FuzzWishes wishes;
-  wishes.rules = "valkey-8.0";
-  wishes.min_nodes = 40;
-  int queues = 0;
-  int safety_only = 0;
-  for (uint64_t seed = 1; seed <= 600; ++seed) {
-    const Scenario s = DrawScenario(seed, wishes);
-    if (!HasLivenessTest(s) || s.timeline.empty() || !IsForGood(s.timeline.back())) continue;
-    if (s.timeline.back().target.count.value_or(0) <= 2) continue;
-    if (!ExpectsAState(s)) {
-      ++safety_only;
-      continue;
-    }
-    ++queues;
-    EXPECT_EQ(s.config.at("cluster-replica-validity-factor"), "0") << seed;
-  }
-  EXPECT_GT(queues, 0);
-  EXPECT_GT(safety_only, 0) << "some runs let the data get too old, and are judged for safety";
-}
-
-TEST(DrawScenarioTest, ReassignsReplicasOnLossyNetworksForSafety) {
-  int lossy = 0;
-  for (uint64_t seed = 1; seed <= 4000; ++seed) {
-    const Scenario s = DrawScenario(seed, Wishes(false));
-    const bool reassigns = std::ranges::any_of(s.timeline, [](const TimelineItem& item) {
-      return !item.is_fault && item.action == ActionKind::kReplicate;
-    });
-    if (!HasLivenessTest(s) || !reassigns || s.loss.value == 0 || ExpectsAState(s)) continue;
-    ++lossy;
-    EXPECT_EQ(s.expect.front().kind, ExpectKind::kInvariant) << seed;
-  }
-  EXPECT_GT(lossy, 0);
-}
-
 TEST(DrawScenarioTest, AMigrationTakesTimeOnlyWithAWorkload) {
   Scenario s;
   s.replication.lag = Millis(500);
@@ -177,7 +136,7 @@ TEST(DrawScenarioTest, DrawsEveryClassOften) {
     std::array<uint64_t, kClasses> seen{};
     for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
       const Scenario s = DrawScenario(seed, Wishes(beyond));
-      const ClassSet classes = HasLivenessTest(s) ? ClassSet() : ClassesOf(s);
+      const ClassSet classes = ClassesOf(s);
       for (size_t i = 0; i < kClasses; ++i) seen[i] += classes.test(i) ? 1 : 0;
     }
     for (size_t i = 0; i < kClasses; ++i) {
@@ -215,6 +174,22 @@ TEST(DrawScenarioTest, EveryProfileIsVaried) {
       changed += child.timeline != parent.timeline ? 1 : 0;
     }
     EXPECT_GT(changed, 170);
+  }
+}
+
+TEST(DrawScenarioTest, DrawsNoMixedClientsOnRequest) {
+  FuzzWishes wishes;
+  wishes.protocol_only = true;
+  for (uint64_t seed = 1; seed <= 100; ++seed) {
+    EXPECT_EQ(ProfileOf(DrawScenario(seed, wishes)), Profile::kProtocol) << seed;
+  }
+}
+
+TEST(DrawScenarioTest, NoRunHasLimitsOfItsOwn) {
+  for (uint64_t seed = 1; seed <= 500; ++seed) {
+    for (const Expectation& e : DrawScenario(seed, Wishes(false)).expect) {
+      EXPECT_EQ(e.kind, ExpectKind::kInvariant) << seed;
+    }
   }
 }
 

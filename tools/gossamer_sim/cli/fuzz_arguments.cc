@@ -90,6 +90,11 @@ void AddFuzz(CLI::App* app, Raw* raw, Arguments* out) {
                  "Only runs with sync-replication, which must lose no acknowledged write")
       ->group("What runs");
   command
+      ->add_flag("--protocol", fuzz->protocol_only,
+                 "Only runs that test the cluster protocol, which are much faster")
+      ->excludes("--data", "--sync")
+      ->group("What runs");
+  command
       ->add_option(
           "--against", fuzz->against,
           "Run incidents in damaged clusters, and keep those that only these rules survive")

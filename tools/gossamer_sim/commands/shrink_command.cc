@@ -15,7 +15,6 @@
 #include <vector>
 
 #include "core/base/strings.h"
-#include "sim/fuzz/draw_liveness.h"
 #include "sim/fuzz/shrink.h"
 #include "sim/fuzz/symptom.h"
 #include "sim/report/text/explain.h"

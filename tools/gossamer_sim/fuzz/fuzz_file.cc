@@ -32,6 +32,7 @@ Json PlanJson(const FuzzPlan& plan) {
                {"block_seeds", plan.block_seeds},    {"first_seed", plan.first_seed}};
   json["data"] = plan.wishes.data_only;
   json["sync"] = plan.wishes.sync_only;
+  if (plan.wishes.protocol_only) json["protocol"] = true;
   if (!plan.wishes.against.empty()) json["against"] = plan.wishes.against;
   if (plan.HasEnd()) json["last_seed"] = plan.last_seed;
   return json;
@@ -50,6 +51,7 @@ bool ReadPlan(const Json& json, FuzzPlan* plan) {
   }
   ReadField(json, "data", &plan->wishes.data_only);
   ReadField(json, "sync", &plan->wishes.sync_only);
+  ReadField(json, "protocol", &plan->wishes.protocol_only);
   ReadField(json, "against", &plan->wishes.against);
   ReadField(json, "last_seed", &plan->last_seed);
   return ReadField(json, "rules", &plan->wishes.rules) &&
@@ -226,9 +228,11 @@ absl::StatusOr<FuzzFile> ReadFuzzText(std::string_view text, const std::string& 
 std::string Difference(const FuzzPlan& plan, const FuzzPlan& expected) {
   const Json ours = PlanJson(plan);
   const Json theirs = PlanJson(expected);
-  for (const char* key : {"rules", "bugs", "beyond", "data", "sync", "against", "fail_fast",
-                          "min_nodes", "max_nodes", "block_seeds", "first_seed", "last_seed"}) {
-    const Json absent = std::string_view(key) == "against" ? "none" : "open";
+  for (const char* key :
+       {"rules", "bugs", "beyond", "data", "sync", "protocol", "against", "fail_fast", "min_nodes",
+        "max_nodes", "block_seeds", "first_seed", "last_seed"}) {
+    Json absent = std::string_view(key) == "against" ? "none" : "open";
+    if (std::string_view(key) == "protocol") absent = false;
     const Json a = ours.value(key, absent);
     const Json b = theirs.value(key, absent);
     if (a != b) return std::string(key) + " " + a.dump() + ", not " + b.dump();
