@@ -69,13 +69,14 @@ bool IsStaleDemotion(const State& s, NodeKey sender, NodeKey primary, Epoch epoc
 bool ApplyDemotion(Turn& t, NodeKey sender, NodeKey primary, Epoch epoch, bool fresh) {
   State& s = t.s;
   const bool drops_slots = s.rules.bugs.Has(Bug::kOwnClaimDropsSlots);
+  const auto ignore = [&] {
+    t.Mark(RarePath::kStaleDemotionIgnored);
+    t.Event({.type = EventType::kStaleIgnored, .subject = sender, .epoch = epoch});
+    return false;
+  };
   if (primary.valid() && s.SameShard(primary, sender) && !drops_slots) {
     const bool stale = IsStaleDemotion(s, sender, primary, epoch, fresh);
-    if (stale && s.rules.drop_stale_demotion) {
-      t.Mark(RarePath::kStaleDemotionIgnored);
-      t.Event({.type = EventType::kStaleIgnored, .subject = sender, .epoch = epoch});
-      return false;
-    }
+    if (stale && s.rules.drop_stale_demotion) return ignore();
     // Who has missed two failovers still has the winner of the second as a primary without slots.
     // DEVIATION: the releases from 8.1 on leave the slots with the sender, which is a replica.
     const bool back = s.rules.swaps_add_up && s.peers.slot_count(primary) == 0 &&
@@ -85,6 +86,9 @@ bool ApplyDemotion(Turn& t, NodeKey sender, NodeKey primary, Epoch epoch, bool f
                       (s.peers.IsReplica(primary) || back || !s.rules.drop_stale_demotion);
     if (news) SwapRoles(t, sender, primary, epoch);
   } else {
+    // The sender's predecessor may have left the shard since. DEVIATION: the releases believe it.
+    const bool outdated = s.peers.slot_count(sender) != 0 && s.peers.NodeEpoch(sender) > epoch;
+    if (outdated && !fresh && s.rules.answers_are_fresh && !drops_slots) return ignore();
     FreeSlotsOf(t, sender);
   }
   const uint16_t kept =
