@@ -280,6 +280,12 @@ void WriteAudit::NoteDemotion(uint32_t node, NodeKey primary) {
   const bool starts_as_replica = std::exchange(p.restarted, false) && !p.updated;
   NoteReplica(node, index);
   p.follows = primary.valid();
+  // A successor without leases serves at once, although its predecessor may yet be re-elected.
+  const ClusterNode* const rival = index == kNoServer ? nullptr : machines_.servers().node(index);
+  if (rival != nullptr && rival->state().rules.leases &&
+      !machines_.servers().node(node)->state().rules.leases) {
+    permitted_.NoteForced(node);
+  }
   permitted_.NoteDemotion(node, index, starts_as_replica);
 }
 

@@ -361,6 +361,24 @@ void ConfigureSync(Builder* b) {
                             "sync-witnesses 5", "sync-replication no"});
 }
 
+void ToggleSync(Builder* b) {
+  const int64_t shard = b->Shard();
+  for (const char* command : {"CLUSTER SYNC DISABLE", "CLUSTER SYNC ENABLE"}) {
+    b->AddAction(kCommand, b->OneOfRole(Role::kPrimary, shard)).command = command;
+    b->AdvanceBriefly();
+  }
+}
+
+// The operator stops the other members first, as the manual asks. They return later.
+void AcceptLoss(Builder* b) {
+  std::vector<int64_t> others = b->Members(b->Shard());
+  const int64_t survivor = b->Pick(others);
+  std::erase(others, survivor);
+  b->AddFault(kHostLoss, NodeList(others)).length = b->timeout() * 2 + b->Length();
+  b->MoveTo(b->now() + b->timeout() * 2);
+  b->AddAction(kCommand, NodeList({survivor})).command = "CLUSTER FAILOVER ACCEPT-LOSS";
+}
+
 // ---- Lasting damage ----
 
 void LoseForGood(Builder* b, Target target) {
@@ -437,6 +455,8 @@ constexpr Operation kOperations[] = {
     {ClassOf(kCommand), {1, 3, 1}, needs::kWorkload, SendShutdown},
     {ClassOf(kCommand), {1, 8, 1}, needs::kWorkload, TakeSnapshot},
     {ClassOf(kCommand), {0, 0, 2}, needs::kWorkload, ConfigureSync},
+    {ClassOf(kCommand), {0, 0, 2}, needs::kWorkload, ToggleSync},
+    {ClassOf(kCommand), {0, 0, 2}, needs::kWorkload | needs::kReplicas, AcceptLoss},
 };
 
 constexpr size_t kDamage = ClassOf(Feature::kLastingDamage);

@@ -53,6 +53,9 @@ TimelineBuilder::TimelineBuilder(uint64_t seed, bool beyond, Scenario* scenario)
     }
     if (!has_keys && Chance(1, 4)) gaps_.push_back(kRecovery);
   }
+  lengths_permille_ = {100, 500, 1000, 1500, 2000, 4000, 4000, 8000};
+  // Faults that end before they are detected leave the roles as they are.
+  if (Chance(1, has_keys ? 3 : 8)) lengths_permille_ = {100, 400, 600, 800};
   if (has_keys) {
     focus_ = ShardOfSlot(MixedSpec::SlotOfTag(rng_.Between(0, s_.workload->mixed->tags - 1)));
   } else if (Chance(1, 2)) {
@@ -98,7 +101,7 @@ Duration TimelineBuilder::EitherWay(Duration time) {
 
 Duration TimelineBuilder::Length() {
   if (Chance(1, 10)) return FewTrips();
-  const int64_t permille = Pick<int64_t>({100, 500, 1000, 1500, 2000, 4000, 4000, 8000});
+  const int64_t permille = Pick(lengths_permille_);
   return WholeMillis(timeout_ * permille / 1000 * rng_.Between(800, 1200) / 1000);
 }
 

@@ -57,6 +57,9 @@ class Judgement {
     if (operation.released_at && needs_lease && !access.open) JudgeServer(access);
     if (policy_.strict()) return JudgeStrictly(access, sight);
     if (!operation.reply) return key.Allow({access.after});
+    if (!needs_lease && !key.answered.empty() && access.term < key.last().term) {
+      return verdicts_.Exempt(HistoryRule::kLinearizable, "cluster-allow-reads-when-down");
+    }
     JudgeValue(sight);
     NoteAnswer(access);
   }

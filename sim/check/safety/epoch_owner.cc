@@ -12,11 +12,12 @@ void EpochOwner::OnEvent(Instant at, NodeIndex node, const Event& event) {
     granted_[epoch].push_back({node, probe().IndexOf(event.subject)});
   }
   if (event.type != EventType::kElectionWon && event.type != EventType::kReelected) return;
-  const auto [found, added] = owner_.try_emplace(epoch, Win{node, at});
+  const auto [found, added] = owner_.try_emplace(epoch, Win{node, at, probe().size(node)});
   const Win& first = found->second;
   if (added || first.node == node) return Pass();
-  if (VotersOf(epoch, node, first.node) > probe().size(node))
-    return Exempt("a voter was replaced between the elections");
+  const size_t voters = VotersOf(epoch, node, first.node);
+  if (voters > probe().size(node)) return Exempt("a voter was replaced between the elections");
+  if (voters > first.voters) return Exempt("a winner knew only some of the voters");
   Report(at, node,
          absl::StrCat(NodeText(node), " won epoch ", epoch, ", which ", NodeText(first.node),
                       " had won at ", TimeText(first.at)));

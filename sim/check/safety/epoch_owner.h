@@ -33,6 +33,7 @@ class EpochOwner : public Checker {
   struct Win {
     NodeIndex node;
     Instant at;
+    size_t voters = 0;  // that the winner knew
   };
   // Counts the distinct nodes that voted for one of the two.
   size_t VotersOf(uint64_t epoch, NodeIndex a, NodeIndex b) const;

@@ -70,8 +70,11 @@ std::string_view OneWriter::ExemptionOf(Instant at, const Replacement& pair) con
   using enum Hazard;
   if (pair.overridden) return kForcedPromotion;
   // The holder of a term uses no lease. It may run a write that it will never acknowledge.
-  if (probe().holds_sync_term(pair.predecessor) || probe().holds_sync_term(pair.successor))
+  // A primary whose committee is out of reach acknowledges nothing, even with a lease.
+  if (probe().holds_sync_term(pair.predecessor) || probe().holds_sync_term(pair.successor) ||
+      !probe().sync_quorum(pair.predecessor).empty()) {
     return "synchronous shard";
+  }
   const Node& old = nodes_[pair.predecessor.value];
   if (!old.has_leases) return kWithoutLeases;
   if (old.may_have_forgotten && !KnowsSuccessor(pair)) return "successor forgotten";
