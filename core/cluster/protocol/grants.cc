@@ -101,6 +101,10 @@ bool GrantLease(Turn& t, NodeKey primary, const Header& ping) {
   if (!primary.valid() || s.peers.Has(primary, flag::kHandshake)) return false;
   if (VotedAgainst(t, primary) || IsReplaced(s, primary, ping)) return false;
   if (!s.SameShard(primary, s.myself) && !MayGrantAsVoter(t, primary, ping)) return false;
+  // Only the voters can tell whether the slots that a predecessor has left are still its own.
+  const bool predecessor = s.i_am_voting() && s.SameShard(primary, s.myself) &&
+                           ping.config_epoch < s.peers.NodeEpoch(s.myself);
+  if (predecessor) return false;
   // Only a peer that keeps changing its shard id gets here.
   if (s.leases.grants.size() > 2 * s.peers.size()) return false;
   Grant& grant = s.leases.grants[s.peers.facts(primary).shard_id];

@@ -112,7 +112,13 @@ void CollectGains(Turn& t, NodeKey sender, Epoch epoch, const SlotSet& claimed, 
     const bool newer = !owner.valid() || s.peers.facts(owner).config_epoch < epoch ||
                        (ties.holds_term && YieldsToTerm(s, owner, sender, epoch)) ||
                        (ties.succeeds_me && owner == s.myself);
-    if (newer || s.rules.bugs.Has(Bug::kOldClaimsWin)) result->gained.SetRange(range);
+    if (newer || s.rules.bugs.Has(Bug::kOldClaimsWin)) return result->gained.SetRange(range);
+    // DEVIATION: the releases let a replaced primary take the slots that its successor has given
+    // away, until their new owner is heard. It would serve them with its old keys.
+    if (!s.rules.leases || !s.SameShard(owner, sender) || s.peers.NodeEpoch(owner) == epoch) return;
+    SlotSet given_away;
+    given_away.SetRange(range);
+    result->gained -= given_away;
   });
   KeepImportedSlots(s, sender, epoch, &result->gained);
   s.slots.ForEachOwner(result->gained, [&](SlotRange range, NodeKey owner) {
