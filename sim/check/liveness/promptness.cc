@@ -124,7 +124,15 @@ void Promptness::OnSecond(Instant at) {
   } else if (calm_until_ != kNever && IsHealthy()) {
     calm_until_ = kNever;
     calm_nodes_ = LiveNodes(probe());
+    calm_saves_.clear();
   }
+}
+
+// A few saves may follow from timers, such as that of a blacklist entry.
+void Promptness::OnSave(Instant at, NodeIndex node) {
+  constexpr int kMostSaves = 10;
+  if (!active_ || calm_until_ != kNever || ++calm_saves_[node] != kMostSaves) return;
+  Report(at, node, NodeText(node) + " keeps saving nodes.conf in a calm cluster");
 }
 
 // Reports last for 2 T, and a FAIL that they cause for another 2 T.

@@ -4,6 +4,7 @@
 // A cluster is calm when it has served every slot for a while, and no fault affects its links or
 // running nodes. Nodes may be down for good. The rules apply until the next event:
 //
+// - Nodes do not keep saving nodes.conf.
 // - Stopped nodes, and no others, are marked FAIL by all nodes: after about T, and not much sooner.
 // - Each stopped primary with a usable replica is replaced by one election.
 // - A replica migrates only after the delay, alone, and without crossing the migration barrier.
@@ -46,6 +47,7 @@ class Promptness : public Checker {
   void OnIncidentEnd(Instant at, const Incident& incident) override;
   void OnProgress(Instant at, const Incident& incident) override;
   void OnProcess(Instant at, NodeIndex node, ProcessChange change) override;
+  void OnSave(Instant at, NodeIndex node) override;
   void OnSecond(Instant at) override;
 
  private:
@@ -83,6 +85,7 @@ class Promptness : public Checker {
   Instant judged_change_ = kNever;  // by JudgeSuspicions
   Instant calm_until_{kLongAgo};
   size_t calm_nodes_ = 0;  // that ran then
+  std::map<NodeIndex, int> calm_saves_;
   Instant settled_at_;
   std::optional<Stop> stop_;
   std::map<NodeIndex, NodeIndex> orders_;    // the replicas that have to take over, by primary

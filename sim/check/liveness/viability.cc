@@ -41,6 +41,7 @@ void Viability::Begin(const ClusterProbe* probe) {
 
 void Viability::OnEvent(Instant at, NodeIndex node, const Event& event) {
   if (ChangesViews(event.type)) NoteClaim(node);
+  if (event.type == EventType::kBecameReplica) copies_.erase(node);
   // The effect of a FORGET ends when gossip brings the node back.
   if (event.type == EventType::kNodeAdded && event.other.valid()) changed_at_ = at;
   const PeerTable* const peers = probe_->peers(node);

@@ -16,11 +16,12 @@ void FreshViews::OnProcess(Instant /*at*/, NodeIndex node, ProcessChange change)
 
 void FreshViews::OnEvent(Instant at, NodeIndex node, const Event& event) {
   if (!active_) return;
-  if (event.type == EventType::kPromoted && probe().peers(node) != nullptr) {
-    promotions_[node] = {event.epoch};
-    ++failovers_[probe().peers(node)->facts(probe().peers(node)->myself()).shard_id];
+  const bool promoted = event.type == EventType::kPromoted;
+  const bool deposed = event.type == EventType::kBecameReplica && promotions_.erase(node) != 0;
+  if (promoted) promotions_[node] = {event.epoch};
+  if (const PeerTable* const own = probe().peers(node); own != nullptr && (promoted || deposed)) {
+    ++failovers_[own->facts(own->myself()).shard_id];
   }
-  if (event.type == EventType::kBecameReplica) promotions_.erase(node);
   if (event.type != EventType::kSlotsChanged && event.type != EventType::kRoleChanged) return;
   const std::string problem = ProblemOf(node, event);
   if (problem.empty()) return Pass();

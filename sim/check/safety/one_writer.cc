@@ -171,6 +171,14 @@ void OneWriter::NoteReelection(NodeIndex node) {
   }
 }
 
+// The quorum that allows a replaced primary a new epoch has its effect only when the two meet.
+void OneWriter::NoteNewEpoch(Instant at, NodeIndex node, NodeKey subject) {
+  for (Replacement& pair : replacements_) {
+    if (pair.predecessor != node || probe().IndexOf(subject) != node) continue;
+    pair.voters_differed |= at < nodes_[node.value].old_voters_until || VotersDiffer(pair);
+  }
+}
+
 void OneWriter::ExcusePairsOf(NodeIndex node) {
   for (Replacement& pair : replacements_) {
     pair.overridden |= pair.predecessor == node || pair.successor == node;
@@ -189,6 +197,8 @@ void OneWriter::OnEvent(Instant at, NodeIndex node, const Event& event) {
       n.reelected = event.epoch;
       NoteReelection(node);
       break;
+    case EventType::kConfigEpochChanged:
+      return NoteNewEpoch(at, node, event.subject);
     case EventType::kElectionStarted:
       n.by_force = n.forced && event.value != 0;
       return;

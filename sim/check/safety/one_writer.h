@@ -57,6 +57,7 @@ class OneWriter : public Checker {
   void NoteVoters(Instant at, NodeIndex node);
   void NotePromotion(Instant at, NodeIndex node, NodeIndex predecessor);
   void NoteReelection(NodeIndex node);
+  void NoteNewEpoch(Instant at, NodeIndex node, NodeKey subject);
   void ExcusePairsOf(NodeIndex node);
   bool KnowsSuccessor(const Replacement& pair) const;
   bool VotersDiffer(const Replacement& pair) const;
