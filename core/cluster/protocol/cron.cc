@@ -111,7 +111,8 @@ void RepairOneSided(Turn& t, NodeKey node) {
   if (t.ms - s.peers.in_link_freed_ms(node) <= patience) return;
   if (t.ms - s.peers.moment(node, Moment::kMeetSent) <= patience) return;
   if (s.rules.meet_repair_needs_multi_meet && !s.peers.Has(node, flag::kLightModule)) return;
-  s.peers.SetFlags(node, flag::kMeet);
+  // With the flag, each new link would begin with a MEET.
+  if (!s.rules.forgotten_keep_away) s.peers.SetFlags(node, flag::kMeet);
   SendPing(t, node, MessageType::kMeet);
 }
 

@@ -160,10 +160,11 @@ void KeepImportedSlots(const State& s, NodeKey sender, Epoch epoch, SlotSet* slo
   // A node that has been replaced may not have heard that the source gave the slot to another one.
   const bool replaced = HasOnlyImports(s, *request);
   for (const auto& [slot, source] : request->imports) {
-    const bool replaces_source =
-        source.valid() && s.SameShard(sender, source) && epoch > s.peers.facts(source).config_epoch;
-    const bool beaten =
-        source == sender || (epoch <= request->epoch && !replaces_source && !replaced);
+    const bool of_source = source.valid() && s.SameShard(sender, source);
+    const bool replaces_source = of_source && epoch > s.peers.facts(source).config_epoch;
+    const bool precedes_source = of_source && epoch < s.peers.facts(source).config_epoch;
+    const bool beaten = source == sender || precedes_source ||
+                        (epoch <= request->epoch && !replaces_source && !replaced);
     if (beaten && s.slots.owner(slot) == s.myself) slots->reset(slot);
   }
 }
