@@ -101,7 +101,10 @@ bool PromisesAgreement(const Scenario& s) {
     if (item.Is(ActionKind::kMigrateSlots)) return all_return;
     if (SpreadsNews(item)) return all_return && is_alone(item);
     // A node that is lost among other faults may leave some nodes unaware of its last claim.
-    return !IsForGood(item) || item.at <= s.timeline.front().at || is_alone(item);
+    // So may one that a later item brings back.
+    const bool is_last = &item == &s.timeline.back();
+    return !IsForGood(item) || item.at <= s.timeline.front().at ||
+           (is_alone(item) && (is_last || std::ranges::count_if(s.timeline, IsForGood) == 1));
   });
 }
 

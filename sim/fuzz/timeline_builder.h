@@ -97,7 +97,7 @@ class TimelineBuilder {
   const Duration timeout_;
   std::vector<Gap> gaps_;
   std::vector<int64_t> lengths_permille_;  // of the node timeout
-  int64_t focus_ = -1;  // a shard, or -1
+  int64_t focus_ = -1;                     // a shard, or -1
   int64_t last_node_ = -1;
   int64_t victim_ = -1;
   Duration now_;

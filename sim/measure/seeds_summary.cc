@@ -37,8 +37,7 @@ std::vector<std::string> SeedsReport::Warnings() const {
   std::vector<std::string> lines = WholeOf(warned.front()).warnings;
   if (runs == 1) return lines;
   for (std::string& line : lines) line = absl::StrCat("seed ", warned.front(), ": ", line);
-  lines.insert(lines.begin(), "service or its clients have not recovered at the end in " +
-                                  SeedCountText(warned, runs) + " that did not fail");
+  lines.insert(lines.begin(), SeedCountText(warned, runs) + " did not fail but had warnings");
   return lines;
 }
 

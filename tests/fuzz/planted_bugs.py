@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """After how many runs the fuzzer finds each planted bug, and how small the finding gets.
 
-Prints a row of a table for each bug. A run counts if it fails with the bug and passes without it.
+Prints a row of a table for each bug. A run counts if it fails with the bug and passes without it. With --together, one campaign has
+all the named bugs, and each finding is replayed with one at a time; that is much faster for rare ones.
 """
 
 import argparse
@@ -15,7 +16,8 @@ import time
 
 # Where a bug cannot show in the usual campaign, that of 3 to 10 nodes with our rules and within the promise.
 OPTIONS = {
-    "--beyond": ["R-12921", "data-age-ignored", "epochs-unbounded", "forget-without-blacklist", "takeover-without-epoch"],
+    "--beyond": ["R-12921", "R-7287", "V-1191", "V-2788", "data-age-ignored", "epochs-unbounded", "forget-without-blacklist",
+                 "takeover-without-epoch"],
     "--data": ["restart-unchecked"],
     "--nodes 20..30": ["R-2285"],
     "--nodes 3..24": ["empty-claim-believed"],
@@ -34,29 +36,36 @@ def run(*command):
     return result.returncode, result.stdout
 
 
-def passes_without_bug(program, finding):
+def control_of(finding):
     control = finding.with_name("control.txt")
     control.write_text(re.sub(r"(?m)^rules: \{base: ([^,]+),.*$", r"rules: \1", finding.read_text(encoding="utf-8")), encoding="utf-8")
+    return control
+
+
+def passes_without_bug(program, finding):
     # 3 is inconclusive: a line of the timeline has hit no node.
-    return run(program, "run", "--quiet", control)[0] in (0, 3)
+    return run(program, "run", "--quiet", control_of(finding))[0] in (0, 3)
 
 
-def find(program, bug, options, seeds, folder):
-    """The number of the first run that shows the bug, and its file; or nothing."""
-    sizes = [] if "--nodes" in options or "--data" in options or "--sync" in options else ["--nodes", "3..10"]
+def find(program, bugs, options, seeds, folder):
+    """Yields each bug that is found, with the number of the first run that shows it and that run's file."""
+    if "--data" not in options and "--sync" not in options:
+        options += " --protocol" + ("" if "--nodes" in options else " --nodes 3..14")
+    left = list(bugs)
     first = 1
-    while first <= seeds:
+    while left and first <= seeds:
         findings = folder / str(first)
-        _, text = run(program, "fuzz", "--bugs", bug, "--fail-fast", "--quiet", "--seeds", f"{first}..{seeds}", "--findings", findings,
-                      *sizes, *options.split())
+        _, text = run(program, "fuzz", "--bugs", ",".join(left), "--fail-fast", "--quiet", "--seeds", f"{first}..{seeds}", "--findings",
+                      findings, *options.split())
         before = re.search(r"the first after (\d+)", text)
         if not before:
             break
         number, finding = first + int(before.group(1)), next(findings.glob("*.yaml"))
-        if passes_without_bug(program, finding):
-            return number, finding
+        for bug in list(left) if passes_without_bug(program, finding) else []:
+            if run(program, "run", "--quiet", "--bugs", bug, control_of(finding))[0] == 1:
+                left.remove(bug)
+                yield bug, number, finding
         first = number + 1
-    return None
 
 
 def shrink(program, finding):
@@ -72,30 +81,35 @@ def main():
     parser.add_argument("program")
     parser.add_argument("bugs", nargs="*")
     parser.add_argument("--seeds", type=int, default=20_000)
-    parser.add_argument("--keep", type=pathlib.Path, help="a directory for the findings, such as tests/fuzz/planted")
     parser.add_argument("--no-shrink", action="store_true", help="only count the runs")
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument("--keep", type=pathlib.Path, help="a directory for the findings, such as tests/fuzz/planted")
+    mode.add_argument("--together", action="store_true", help="plant all bugs that need the same options at once")
     arguments = parser.parse_intermixed_args()
     listed = run(arguments.program, "list", "bugs")[1].splitlines()
     names = [line.split()[0] for line in listed]
     data_bugs = names[names.index(FIRST_DATA_BUG):]
     sync_bugs = names[names.index(FIRST_SYNC_BUG):]
-    shrunk = []
+    campaigns = {}
     for bug in arguments.bugs or names:
         usual = "--sync" if bug in sync_bugs else "--data" if bug in data_bugs else ""
         options = next((words for words, bugs in OPTIONS.items() if bug in bugs), usual)
+        campaigns.setdefault((options, "" if arguments.together else bug), []).append(bug)
+    shrunk = []
+    for (options, _), bugs in campaigns.items():
         with tempfile.TemporaryDirectory() as folder:
-            found = find(arguments.program, bug, options, arguments.seeds, pathlib.Path(folder))
-            if not found:
-                print(f"| {bug} | not in {arguments.seeds:,} | | | |", flush=True)
-                continue
-            number, finding = found
-            if arguments.keep:
-                shutil.copy(finding, arguments.keep / f"{bug}.yaml")
-            if not arguments.no_shrink:
-                shrunk.append(shrink(arguments.program, finding))
-        how = ", ".join(f"`{word}`" for word in (finding.name.rsplit("_", 1)[0], options) if word)
-        size = "" if arguments.no_shrink else f" {shrunk[-1][0]} | {shrunk[-1][1]} |"
-        print(f"| {bug} | {number:,} | {how} |{size}", flush=True)
+            for bug, number, finding in find(arguments.program, bugs, options, arguments.seeds, pathlib.Path(folder)):
+                bugs.remove(bug)
+                if arguments.keep:
+                    shutil.copy(finding, arguments.keep / f"{bug}.yaml")
+                size = ""
+                if not arguments.no_shrink and not arguments.together:
+                    shrunk.append(shrink(arguments.program, finding))
+                    size = f" {shrunk[-1][0]} | {shrunk[-1][1]} |"
+                how = ", ".join(f"`{word}`" for word in (finding.name.rsplit("_", 1)[0], options) if word)
+                print(f"| {bug} | {number:,} | {how} |{size}", flush=True)
+        for bug in bugs:
+            print(f"| {bug} | not in {arguments.seeds:,} | |", flush=True)
     if shrunk:
         nodes, events, seconds = zip(*shrunk)
         print(f"{len(shrunk)} found; shrunk to a median of {statistics.median(nodes):g} nodes and {statistics.median(events):g} events, "

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/check/common/node_conditions.h"
+#include "sim/check/history/hazard_log.h"
 #include "sim/scenario/expect/run_length.h"
 #include "sim/scenario/types/added_nodes.h"
 
@@ -60,7 +61,10 @@ void ServiceProgress::Judge(Instant at) {
   const auto is_synchronous = [this](NodeIndex node) { return !probe().sync_quorum(node).empty(); };
   if (std::ranges::any_of(world.group, is_synchronous)) return Exempt("synchronous replication");
   if (!world.has_majority) return Exempt("no sound majority of the primaries");
-  if (world.slots_unowned && !slots_may_be_unowned_) {
+  using enum Hazard;
+  const std::string_view by_hand =
+      probe().hazards().ForNode({kReset, kManualSlots, kManualEpoch}, HazardLog::kAnyNode, {}, at);
+  if (world.slots_unowned && !slots_may_be_unowned_ && by_hand.empty()) {
     return ReportOutage(at, {}, "slots have no owner", "no node claims them", world);
   }
   if (!world.replacements.empty()) {

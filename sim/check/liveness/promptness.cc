@@ -42,8 +42,12 @@ void Promptness::Begin() {
   if (!active_) return;
   const Scenario& scenario = *probe().scenario();
   exchanges_ = LongestWay(scenario) * 20 + scenario.fsync * 10;
-  // TCP waits longer after each loss, and an overloaded processor has no bound at all.
-  active_ = scenario.loss.value == 0 && scenario.cpu.scale_percent <= 100;
+  // TCP waits longer after each loss, and an overloaded processor or link has no bound at all.
+  constexpr uint64_t kAmpleBytesPerS = 10'000'000;
+  const bool thin =
+      scenario.bandwidth_bytes_per_s != 0 && scenario.bandwidth_bytes_per_s < kAmpleBytesPerS;
+  active_ = scenario.loss.value == 0 && scenario.cpu.scale_percent <= 100 && !thin;
+  if (!active_) Exempt("packet loss, slow processors or little bandwidth");
   world_.Begin(&probe());
   settled_at_ = Instant{} + Seconds(5);
 }
@@ -85,7 +89,10 @@ void Promptness::OnIncident(Instant at, const Incident& incident) {
     Interrupt(at, incident.sides.empty() ? world_.timeout() * 3 + Seconds(2) : Duration{});
   }
   calm_until_ = Instant{kLongAgo};
-  if (was_calm && StopsProcess(item)) BeginStop(at, incident);
+  // A command such as CLIENT PAUSE may delay replication for any time.
+  if (item.Is(ActionKind::kCommand)) settled_at_ = kNever;
+  if (!StopsProcess(item) || incident.victims.empty()) return;
+  was_calm ? BeginStop(at, incident) : Exempt("the cluster was not calm");
 }
 
 void Promptness::OnIncidentEnd(Instant at, const Incident& incident) {
@@ -114,6 +121,7 @@ void Promptness::OnSecond(Instant at) {
   if (!active_) return;
   world_.OnSecond(at);
   CheckDeadlines(at);
+  if (calm_until_ == kNever) JudgeSaves(at);
   const Duration timeout = world_.timeout();
   const bool unchanged = at - world_.changed_at() > timeout * 4 + Seconds(2);
   if (unchanged && std::exchange(judged_change_, world_.changed_at()) != world_.changed_at()) {
@@ -128,16 +136,25 @@ void Promptness::OnSecond(Instant at) {
   }
 }
 
+void Promptness::OnSave(Instant /*at*/, NodeIndex node) {
+  if (active_ && calm_until_ == kNever) ++calm_saves_[node];
+}
+
 // A few saves may follow from timers, such as that of a blacklist entry.
-void Promptness::OnSave(Instant at, NodeIndex node) {
+void Promptness::JudgeSaves(Instant at) {
   constexpr int kMostSaves = 10;
-  if (!active_ || calm_until_ != kNever || ++calm_saves_[node] != kMostSaves) return;
-  Report(at, node, NodeText(node) + " keeps saving nodes.conf in a calm cluster");
+  for (const auto& [node, saves] : calm_saves_) {
+    if (saves < kMostSaves) continue;
+    Report(at, node, NodeText(node) + " keeps saving nodes.conf in a calm cluster");
+    return calm_saves_.clear();
+  }
 }
 
 // Reports last for 2 T, and a FAIL that they cause for another 2 T.
 void Promptness::JudgeSuspicions(Instant at) {
-  if (world_.degraded() || exchanges_ > world_.timeout() / 2) return;
+  if (world_.changed_at() == Instant{} || world_.degraded() || exchanges_ > world_.timeout() / 2) {
+    return;
+  }
   const std::vector<NodeIndex> group = world_.Assess().group;
   for (const NodeIndex node : group) {
     for (const NodeIndex peer : group) {
@@ -157,15 +174,18 @@ void Promptness::NoteOrder(Instant at, const Incident& incident) {
   CheckDeadlines(at);
   stop_.reset();
   const bool healthy = at >= settled_at_ && incident.refusals.empty() && IsHealthy();
+  const Duration lag = probe().scenario()->replication.lag;
   for (const NodeIndex replica : incident.victims) {
     const NodeIndex primary = PrimaryOf(probe(), replica);
     if (primary == NodeIndex{}) continue;
     const Duration limit = probe().options(replica).manual_failover_timeout;
     const Instant busy_until = std::exchange(busy_until_[primary], at + limit * 2);
     orders_.erase(primary);
-    if (healthy && at > busy_until && limit > (exchanges_ + Seconds(1)) * 2 &&
+    if (healthy && at > busy_until && limit > (exchanges_ + lag + Seconds(1)) * 2 &&
         world_.IsInSync(replica, at)) {
       orders_[primary] = replica;
+    } else {
+      Exempt("a planned failover may not have enough time");
     }
   }
 }
@@ -208,7 +228,8 @@ size_t Promptness::LiveReplicasOf(NodeIndex primary) const {
 void Promptness::BeginStop(Instant at, const Incident& incident) {
   const Assessment world = world_.Assess();
   const bool all_ran = world.group.size() + incident.victims.size() == calm_nodes_;
-  if (!world.has_majority || !all_ran) return;
+  if (!world.has_majority || !all_ran)
+    return Exempt("no majority is left, or a node was not running");
   const ClusterOptions& options = probe().options(world.owners.front());
   if (options.dead_node_timeout.us != 0) return;
   const Duration timeout = world_.timeout();
@@ -217,7 +238,9 @@ void Promptness::BeginStop(Instant at, const Incident& incident) {
     stop_->detections[victim] = {at + timeout * 2 + Seconds(1) + exchanges_, world.group.size()};
   }
   // T begins with a refused connection, or when the renewal of a lease is overdue.
-  const bool refuses = incident.item->fault == FaultKind::kKill;
+  const TimelineItem& item = *incident.item;
+  const bool vanishes = item.pod.address != PodSpec::Address::kSame;
+  const bool refuses = item.fault == FaultKind::kKill && !vanishes;
   const Duration noticed = refuses ? Duration{} : std::min(timeout / 2, Seconds(2)) + Millis(700);
   const Instant detected = at + noticed + timeout + Millis(300) + exchanges_;
   const bool uncontested = std::ranges::all_of(

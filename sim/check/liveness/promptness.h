@@ -70,6 +70,7 @@ class Promptness : public Checker {
   // Ends all judgments under way. Failovers are judged again after `settling`.
   void Interrupt(Instant at, Duration settling);
   void BeginStop(Instant at, const Incident& incident);
+  void JudgeSaves(Instant at);
   void JudgeSuspicions(Instant at);
   void NoteOrder(Instant at, const Incident& incident);
   void JudgeAfterStop(Instant at, NodeIndex node, const Event& event);

@@ -44,7 +44,7 @@ void DurableClaim::Check(Instant at, NodeIndex node, const SlotSet& skipped) {
   // Between two terms a synchronous shard refuses all writes, whatever the routing says.
   const bool synchronous = s->holds_sync_term() || !probe().sync_quorum(node).empty();
   const char* const exemption = s->options.best_effort_saves ? "best-effort saves"
-                                : synchronous       ? "term of synchronous replication"
+                                : synchronous                ? "term of synchronous replication"
                                                              : "";
   ReportUnless(exemption, at, node,
                absl::StrCat(NodeText(node), " accepts writes for slots that are not in its ",

@@ -12,7 +12,8 @@ namespace gossamer::sim {
 
 void NeededChanges::Begin() {
   active_ = ExpectedByName();
-  introduced_ = active_ && probe().scenario()->start == StartKind::kMeet;
+  // The operator who creates a cluster needs some time.
+  if (active_ && probe().scenario()->start == StartKind::kMeet) NoteMeet(Instant{} + Seconds(40));
   OnSecond({});
 }
 
@@ -21,7 +22,9 @@ void NeededChanges::NoteOwn(NodeIndex node) {
   if (peers == nullptr) return;
   const PeerFacts& facts = peers->facts(peers->myself());
   own_[node] = {facts.shard_id, facts.slots->set()};
-  ever_owned_[node] |= facts.slots->set();
+  SlotSet gained = facts.slots->set();
+  gained_ |= gained -= ever_owned_[node];
+  ever_owned_[node] |= gained;
 }
 
 // ---- Causes ----
@@ -31,8 +34,10 @@ void NeededChanges::OnIncident(Instant at, const Incident& incident) {
   const TimelineItem& item = *incident.item;
   apart_.OnIncident(incident);
   if (item.Is(ActionKind::kMigrateSlots)) NoteMigration(incident);
-  if (IsScaling(item)) migrated_ = SlotSet::All();
-  introduced_ = introduced_ || IsScaling(item) || item.Is(ActionKind::kRollingRestart);
+  OnProgress(at, incident);
+  if (item.Is(ActionKind::kRollingRestart) && !item.with_disk) {
+    invited_.insert(incident.victims.begin(), incident.victims.end());
+  }
   // A node that misses the news of its FORGET goes on introducing itself.
   const bool calm = apart_.empty() && at - disturbed_at_ > probe().node_timeout() * 4;
   disturbed_at_ = at;
@@ -49,6 +54,19 @@ void NeededChanges::OnIncident(Instant at, const Incident& incident) {
   }
 }
 
+void NeededChanges::OnProgress(Instant at, const Incident& incident) {
+  if (!active_ || !IsScaling(*incident.item)) return;
+  NoteMeet(at);
+  scaling_until_ = meeting_until_;
+}
+
+// A MEET reaches whichever node has the address, until its handshake times out.
+void NeededChanges::NoteMeet(Instant at) {
+  meeting_until_ = std::max(meeting_until_, at + QuietPeriod(probe().node_timeout()) / 2);
+  strangers_.clear();
+  forgotten_.clear();
+}
+
 // The operator's map of the slots may be out of date.
 void NeededChanges::NoteMigration(const Incident& incident) {
   for (const NodeIndex source : incident.victims) {
@@ -61,11 +79,10 @@ void NeededChanges::NoteMigration(const Incident& incident) {
   }
 }
 
-void NeededChanges::OnCommand(Instant /*at*/, NodeIndex node,
-                              std::span<const std::string> arguments) {
+void NeededChanges::OnCommand(Instant at, NodeIndex node, std::span<const std::string> arguments) {
   if (!active_ || arguments.size() < 2) return;
   NoteOwn(node);
-  introduced_ = introduced_ || IsWord(arguments[1], "meet");
+  if (IsWord(arguments[1], "meet")) NoteMeet(at);
 }
 
 void NeededChanges::OnProcess(Instant at, NodeIndex node, ProcessChange /*change*/) {
@@ -76,10 +93,10 @@ void NeededChanges::OnProcess(Instant at, NodeIndex node, ProcessChange /*change
   std::erase_if(without_data_, [node](const auto& pair) { return pair.second == node; });
 }
 
-void NeededChanges::OnRestart(Instant /*at*/, NodeIndex node, bool with_disk) {
+void NeededChanges::OnRestart(Instant at, NodeIndex node, bool with_disk) {
   if (!active_) return;
   NoteOwn(node);
-  if (!with_disk) strangers_.insert(node);
+  if (!with_disk && at > meeting_until_ && !invited_.contains(node)) strangers_.insert(node);
 }
 
 // ---- Changes ----
@@ -136,13 +153,14 @@ void NeededChanges::NoteLosses(Instant at, NodeIndex node, const Own& before) {
 }
 
 void NeededChanges::JudgeMember(Instant at, NodeIndex node, NodeIndex member) {
-  const bool uninvited =
-      !introduced_ && (strangers_.contains(member) || forgotten_.contains(member));
+  const bool uninvited = strangers_.contains(member) || forgotten_.contains(member);
   Judge(at, node, uninvited ? absl::StrCat("admits ", NodeText(member), " without a MEET") : "");
 }
 
 void NeededChanges::OnSecond(Instant at) {
   if (!active_) return;
+  const SlotSet gained = std::exchange(gained_, {});
+  if (at < scaling_until_) migrated_ |= gained;
   using enum Hazard;
   for (Suspect& suspect : std::exchange(suspects_, {})) {
     if (!suspect.slots.empty() && (suspect.slots -= migrated_).empty()) {

@@ -35,6 +35,7 @@ class NeededChanges : public Checker {
   void OnIncidentEnd(Instant /*at*/, const Incident& incident) override {
     apart_.OnIncidentEnd(incident);
   }
+  void OnProgress(Instant at, const Incident& incident) override;
   void OnProcess(Instant at, NodeIndex node, ProcessChange change) override;
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
   void OnCommand(Instant at, NodeIndex node, std::span<const std::string> arguments) override;
@@ -57,6 +58,7 @@ class NeededChanges : public Checker {
 
   void Begin() override;
   void NoteOwn(NodeIndex node);
+  void NoteMeet(Instant at);
   void NoteMigration(const Incident& incident);
   void NoteLosses(Instant at, NodeIndex node, const Own& before);
   void JudgeMember(Instant at, NodeIndex node, NodeIndex member);
@@ -69,8 +71,11 @@ class NeededChanges : public Checker {
   std::map<NodeIndex, Own> own_;
   SlotSet migrated_;
   std::map<NodeIndex, SlotSet> ever_owned_;
-  std::vector<Suspect> suspects_;                // of this second
-  bool introduced_ = false;                      // a MEET reaches whichever node has the address
+  std::vector<Suspect> suspects_;  // of this second
+  SlotSet gained_;                 // in this second, by nodes that never had them
+  Instant meeting_until_;
+  Instant scaling_until_;
+  std::set<NodeIndex> invited_;                  // by a rolling restart that replaces their disks
   std::map<NodeIndex, NodeIndex> without_data_;  // replicas, and their stopped primaries
   std::set<NodeIndex> strangers_;
   std::set<NodeIndex> forgotten_;  // since the last fault

@@ -58,8 +58,8 @@ void NoteRun(const RunReport& run, const SeedsReport& file, std::vector<Finding>
          findings);
   }
   if (!run.warnings.empty()) {
-    Note({false, 0, absl::StrCat(run.scenario.name, ": not recovered at the end"), &file.warned,
-          &run, run.warnings.front()},
+    Note({false, 0, absl::StrCat(run.scenario.name, ": warning"), &file.warned, &run,
+          run.warnings.front()},
          findings);
   }
   for (const Violation& violation : run.violations) {

@@ -95,6 +95,14 @@ TEST(PromptnessTest, NoSuspicionOutlastsTheFaults) {
               HasSubstr("still suspects node 3"));
 }
 
+TEST(PromptnessTest, OperatorsAndVanishedAddressesCauseNoFalseAlarm) {
+  for (const char* item :
+       {"at: 40s, action: migrate-slots, target: {node: 0}, to: {node: 1}, slots: 16000-16019",
+        "at: 40s, for: 20s, fault: kill, target: {node: 0}, address: new"}) {
+    EXPECT_EQ(FirstViolation<Promptness>(1, {item}), "") << item;
+  }
+}
+
 TEST(FreshViewsTest, AFailoverThatIsHeardFromTheOldPrimaryMovesSlotsAndReplicas) {
   const std::vector<std::string> items = {
       "at: 29s, for: 4s, fault: partition, between: [{node: 3}, {node: [2, 4]}]",
@@ -139,6 +147,10 @@ TEST(NeededChangesTest, StrangersAndForgottenNodesStayOut) {
       "at: 30s, for: 2s, fault: host-loss, target: {node: 5}, with_disk: false"};
   EXPECT_EQ(FirstViolation<NeededChanges>(1, blank), "");
   EXPECT_THAT(FirstViolation<NeededChanges>(1, blank, "R-7287"), HasSubstr("admits node 5"));
+  const std::vector<std::string> later = {
+      "at: 10s, action: rebalance", "at: 12s, action: rolling-restart, target: {node: 4}",
+      "at: 90s, for: 2s, fault: host-loss, target: {node: 5}, with_disk: false"};
+  EXPECT_THAT(FirstViolation<NeededChanges>(1, later, "R-7287"), HasSubstr("admits node 5"));
   const std::vector<std::string> forget = {
       "at: 30s, action: forget, target: {nodes: 0-4}, to: {node: 5}"};
   EXPECT_EQ(FirstViolation<NeededChanges>(1, forget), "");

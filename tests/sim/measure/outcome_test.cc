@@ -72,8 +72,7 @@ TEST(Outcome, APassBesideAnOutageHasAWarning) {
   EXPECT_THAT(CsvReport(Runs{run}), HasSubstr(",never,16384,0,\r\n"));
   const Runs runs = {run, RunSmall(kKillShard, kOnlyInvariants, "", 2)};
   EXPECT_THAT(Unwrapped(SeedsText(runs)),
-              HasSubstr("inconclusive) Warning: service or its clients have not recovered at the "
-                        "end in 2 of 2 seeds"));
+              HasSubstr("inconclusive) Warning: 2 of 2 seeds did not fail but had warnings"));
   EXPECT_THAT(RunSmall("{at: 10s, fault: kill, target: {node: 0}}", kOnlyInvariants).warnings,
               IsEmpty());
 }

@@ -79,7 +79,7 @@ void AddFuzz(CLI::App* app, Raw* raw, Arguments* out) {
       ->group("What runs");
   command
       ->add_flag("--beyond", fuzz->beyond,
-                 "Include faults that no cluster can survive, and check only safety")
+                 "Include faults that no cluster can survive, such as blank disks and flipped bits")
       ->group("What runs");
   command
       ->add_flag("--data", fuzz->data_only,
