@@ -43,7 +43,12 @@ Creation::Due Creation::Update(const ClusterView& view, const DataView& data, bo
   const bool may_create = view.is_primary() && !IsInForce(record);
   const bool turned_on = !std::exchange(directive_, directive) && directive;
   // Without slots and data there is nothing that a lost record could have protected.
-  const bool blank = record == nullptr && !view.owns_slots && data.empty;
+  // That does not hold for a primary that has just lost its slots to another member.
+  const auto leads_shard = [&view](const NodeView& node) {
+    return node.shard == view.shard && node.primary && node.id != view.myself;
+  };
+  const bool blank = record == nullptr && !view.owns_slots && data.empty &&
+                     std::ranges::none_of(view.nodes, leads_shard);
   new_shard_ = directive && may_create && (new_shard_ || blank || (turned_on && !view.owns_slots));
   asynchronous_ =
       record == nullptr && (asynchronous_ || (needs_record_ && FindsAsynchronous(view, data)));
