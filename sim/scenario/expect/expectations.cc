@@ -376,71 +376,73 @@ std::string FormatMetric(std::string_view name, int64_t value) {
 
 bool IsInAll(std::string_view invariant) { return std::ranges::count(kNotInAll, invariant) == 0; }
 
+namespace {
+
+constexpr NameInfo kInvariants[] = {
+    {"all",
+     "every invariant below except fresh_views, needed_changes, progress, promptness and "
+     "false_fail"},
+    {"vote_once", "a voter grants one vote per epoch, across restarts"},
+    {"quorum_win", "an election is won with votes of a quorum in its own epoch"},
+    {"epoch_owner", "an epoch won by election belongs to one node"},
+    {"durable_vote", "votes and vote requests are sent only after they are on disk"},
+    {"epochs_monotonic", "epochs never decrease, except by RESET HARD"},
+    {"replication_tree", "in every view, replicas follow primaries, without cycles or long chains"},
+    {"one_owner",
+     "two primaries that can reach each other do not both serve a slot for more than T"},
+    {"one_writer",
+     "with leases, no successor serves while the old primary may still accept writes"},
+    {"minority_stops",
+     "a primary that cannot reach a majority reports the cluster as down within 2 T"},
+    {"saved_state", "a node's nodes.conf reads back as the same state"},
+    {"bounded_tables", "no node table grows far beyond the real number of nodes"},
+    {"quorum_fail", "FAIL is decided by a quorum of primaries that suspected the node"},
+    {"failover_ends", "a manual failover succeeds or ends within its timeout"},
+    {"fit_replica", "no replica starts an election if it is ineligible or its data is too old"},
+    {"lost_writes", "no acknowledged write is lost that the successor had received"},
+    {"kept_writes", "no acknowledged client write is lost if a successor or a disk had it"},
+    {"linearizable",
+     "between failovers and restarts, mixed clients see each key as one copy; strict form: all "
+     "clients, always"},
+    {"exclusive_writes", "with leases, a replaced primary answers no command after its successor"},
+    {"confirmed_writes", "the copies that WAIT and WAITAOF count exist, and survive a promotion"},
+    {"replica_data", "a replica has the data that its primary had at the same offset"},
+    {"restored_data",
+     "a node's files hold data that it once had, at least as recent as it has promised"},
+    {"sync_status", "the replication link status and acknowledged offsets are accurate"},
+    {"complete_scan", "SCAN returns every key that existed throughout"},
+    {"bounded_memory", "the replication backlog and the keys stay within their limits"},
+    {"no_lost_write",
+     "no acknowledged write is lost; in `all` only with sync-replication; either way it makes "
+     "linearizable strict"},
+    {"sync_progress",
+     "with sync-replication, after faults have ended, a shard with a complete copy and a "
+     "majority accepts writes"},
+    {"forgotten_stay", "gossip does not re-add a node that was removed with CLUSTER FORGET"},
+    {"shard_settles", "no shard has more than ten elections won within T"},
+    {"internal_state", "the data structures of each node satisfy their own invariants"},
+    {"needed_eviction", "no key is evicted while the data are well below maxmemory"},
+    {"owned_keys", "a serving primary keeps no keys of other nodes' slots, unless it imports them"},
+    {"sync_rules",
+     "the terms, records and read leases of synchronous replication follow its safety rules"},
+    {"durable_claim", "a primary accepts writes only for slots that its nodes.conf assigns to it"},
+    {"fresh_views", "late messages do not undo what a node has learned about a failover"},
+    {"needed_changes",
+     "slots, shards and members change only after an operator's command or as configured"},
+    {"one_primary",
+     "after faults have ended and the cluster has settled, no shard has two primaries"},
+    {"convergence",
+     "after faults have ended and the cluster has settled, live nodes agree on slots, roles and "
+     "epochs"},
+    {"progress", "a connected majority of sound primaries serves, whatever other faults persist"},
+    {"promptness", "a calm cluster handles a single failure or planned failover in time"},
+    {"false_fail", "no live, reachable node is marked FAIL"},
+};
+
+}  // namespace
+
 const std::vector<NameInfo>& InvariantNames() {
-  static const std::vector<NameInfo> kNames = {
-      {"all",
-       "every invariant below except fresh_views, needed_changes, progress, promptness and "
-       "false_fail"},
-      {"vote_once", "a voter grants one vote per epoch, across restarts"},
-      {"quorum_win", "an election is won with votes of a quorum in its own epoch"},
-      {"epoch_owner", "an epoch won by election belongs to one node"},
-      {"durable_vote", "votes and vote requests are sent only after they are on disk"},
-      {"epochs_monotonic", "epochs never decrease, except by RESET HARD"},
-      {"replication_tree",
-       "in every view, replicas follow primaries, without cycles or long chains"},
-      {"one_owner",
-       "two primaries that can reach each other do not both serve a slot for more than T"},
-      {"one_writer",
-       "with leases, no successor serves while the old primary may still accept writes"},
-      {"minority_stops",
-       "a primary that cannot reach a majority reports the cluster as down within 2 T"},
-      {"saved_state", "a node's nodes.conf reads back as the same state"},
-      {"bounded_tables", "no node table grows far beyond the real number of nodes"},
-      {"quorum_fail", "FAIL is decided by a quorum of primaries that suspected the node"},
-      {"failover_ends", "a manual failover succeeds or ends within its timeout"},
-      {"fit_replica", "no replica starts an election if it is ineligible or its data is too old"},
-      {"lost_writes", "no acknowledged write is lost that the successor had received"},
-      {"kept_writes", "no acknowledged client write is lost if a successor or a disk had it"},
-      {"linearizable",
-       "between failovers and restarts, mixed clients see each key as one copy; strict form: all "
-       "clients, always"},
-      {"exclusive_writes",
-       "with leases, a replaced primary answers no command after its successor"},
-      {"confirmed_writes", "the copies that WAIT and WAITAOF count exist, and survive a promotion"},
-      {"replica_data", "a replica has the data that its primary had at the same offset"},
-      {"restored_data",
-       "a node's files hold data that it once had, at least as recent as it has promised"},
-      {"sync_status", "the replication link status and acknowledged offsets are accurate"},
-      {"complete_scan", "SCAN returns every key that existed throughout"},
-      {"bounded_memory", "the replication backlog and the keys stay within their limits"},
-      {"no_lost_write",
-       "no acknowledged write is lost; in `all` only with sync-replication; either way it makes "
-       "linearizable strict"},
-      {"sync_progress",
-       "with sync-replication, after faults have ended, a shard with a complete copy and a "
-       "majority accepts writes"},
-      {"forgotten_stay", "gossip does not re-add a node that was removed with CLUSTER FORGET"},
-      {"shard_settles", "no shard has more than ten elections won within T"},
-      {"internal_state", "the data structures of each node satisfy their own invariants"},
-      {"needed_eviction", "no key is evicted while the data are well below maxmemory"},
-      {"owned_keys",
-       "a serving primary keeps no keys of other nodes' slots, unless it imports them"},
-      {"sync_rules",
-       "the terms, records and read leases of synchronous replication follow its safety rules"},
-      {"durable_claim",
-       "a primary accepts writes only for slots that its nodes.conf assigns to it"},
-      {"fresh_views", "late messages do not undo what a node has learned about a failover"},
-      {"needed_changes",
-       "slots, shards and members change only after an operator's command or as configured"},
-      {"one_primary",
-       "after faults have ended and the cluster has settled, no shard has two primaries"},
-      {"convergence",
-       "after faults have ended and the cluster has settled, live nodes agree on slots, roles and "
-       "epochs"},
-      {"progress", "a connected majority of sound primaries serves, whatever other faults persist"},
-      {"promptness", "a calm cluster handles a single failure or planned failover in time"},
-      {"false_fail", "no live, reachable node is marked FAIL"},
-  };
+  static const std::vector<NameInfo> kNames(std::begin(kInvariants), std::end(kInvariants));
   return kNames;
 }
 

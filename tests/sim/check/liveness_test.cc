@@ -116,10 +116,10 @@ TEST(FreshViewsTest, AFailoverThatIsHeardFromTheOldPrimaryMovesSlotsAndReplicas)
 
 TEST(FreshViewsTest, AnOvertakenHeartbeatDoesNotDemoteTheWinner) {
   const std::vector<std::string> items = {
-      "at: 20s, fault: kill, target: {node: 0}",
-      "at: 21s, for: 3s, fault: partition, between: [{node: 3}, {node: 4}]"};
+      "at: 25s, for: 4s, fault: delay, target: {node: 3}, direction: to, latency: [1ms, 700ms]",
+      "at: 26100ms, action: failover, target: {node: 3}, mode: force"};
   EXPECT_EQ(FirstViolation<FreshViews>(2, items, "", "2s"), "");
-  EXPECT_THAT(FirstViolation<FreshViews>(2, items, "V-2811", "2s"),
+  EXPECT_THAT(FirstViolation<FreshViews>(2, items, "V-1777", "2s"),
               HasSubstr("for a replica again"));
 }
 
@@ -159,7 +159,7 @@ TEST(NeededChangesTest, StrangersAndForgottenNodesStayOut) {
 
 TEST(NeededChangesTest, AReplicaThatMigratedToADeadPrimaryIsNotElected) {
   const std::vector<std::string> items = {"at: 30s, fault: kill, target: {role: replica, shard: 2}",
-                                          "at: 38s, fault: host-loss, target: {node: 2}"};
+                                          "at: 38s, fault: kill, target: {node: 2}"};
   EXPECT_EQ(FirstViolation<NeededChanges>(2, items), "");
   EXPECT_THAT(FirstViolation<NeededChanges>(2, items, "foreign-data-elected"),
               HasSubstr("elected without the data"));

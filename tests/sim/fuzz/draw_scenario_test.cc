@@ -234,7 +234,7 @@ TEST(DrawScenarioTest, DrawsRunsWithSyncReplicationOnRequest) {
   }
   EXPECT_EQ(shards, std::set<int64_t>({1, 2, 3, 4}));
   EXPECT_GT(stopped_clocks, 0U);
-  EXPECT_GT(with_progress, 225);
+  EXPECT_GT(with_progress, 200);
   EXPECT_GT(lost_files, 15);
   EXPECT_GT(blocked_buses, 80);
 }

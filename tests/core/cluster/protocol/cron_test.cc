@@ -480,23 +480,35 @@ class MeetRepairTest : public testing::Test {
   void Wait(Duration d) {
     c_.Advance(d);
     c_.peers().SetPong(a_, c_.ms());
+    c_.peers().SetDataReceived(a_, c_.ms());
   }
 
   Cluster c_;
   NodeKey a_;
 };
 
+class ValkeyMeetRepairTest : public MeetRepairTest {
+ protected:
+  ValkeyMeetRepairTest() : MeetRepairTest("valkey-9.1") {}
+};
+
+TEST_F(MeetRepairTest, APeerThatHasNotAnsweredOnThisLinkMayBeAStranger) {
+  c_.Advance(kT + Millis(1));
+  c_.peers().SetPong(a_, c_.ms());
+  EXPECT_FALSE(Meets());
+}
+
 TEST_F(MeetRepairTest, APeerWithoutInboundLinkForLongIsMetAgain) {
   Wait(kT);
   EXPECT_FALSE(Meets());
   Wait(Millis(1));
   EXPECT_TRUE(Meets());
-  EXPECT_TRUE(c_.peers().Has(a_, flag::kMeet));
+  EXPECT_FALSE(c_.peers().Has(a_, flag::kMeet)) << "the next link may lead to a stranger";
   EXPECT_EQ(c_.peers().moment(a_, Moment::kMeetSent), c_.ms());
   EXPECT_FALSE(c_.peers().PingPending(a_));
 }
 
-TEST_F(MeetRepairTest, OncePerPatienceAndOnlyAfterAnAnswer) {
+TEST_F(ValkeyMeetRepairTest, OncePerPatienceAndOnlyAfterAnAnswer) {
   Wait(kT + Millis(1));
   ASSERT_TRUE(Meets());
   Wait(kT + Millis(1));
