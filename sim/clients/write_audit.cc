@@ -307,7 +307,10 @@ void WriteAudit::BeforeUpdate(uint32_t node, const server::ClusterUpdate& update
     const auto* follow = std::get_if<server::order::Follow>(&order);
     p.foreign = p.foreign || (follow != nullptr && follow->full_sync);
     if (!std::holds_alternative<server::order::Promote>(order)) continue;
-    const bool all = std::exchange(p.gives_up_data, false) && p.foreign;
+    // A primary that is still checking its data feeds no replica, but obeys CLUSTER FAILOVER.
+    const Process* const old = p.primary == kNoServer ? nullptr : processes_[p.primary].get();
+    const bool unchecked = old != nullptr && old->restarted;
+    const bool all = (std::exchange(p.gives_up_data, false) || unchecked) && p.foreign;
     Excuse(p.primary, node, p.inherited, {node}, all ? Instant{kLongAgo} : CompleteUntil(node));
     // Its member may have stepped down again by now.
     p.follows = machines_.servers().node(node)->state().i_am_replica();

@@ -128,7 +128,8 @@ class ClusterDraw {
     const int64_t each = 1 + s_.replicas_per_shard;
     const int64_t least = std::max(fewest, (wishes_.min_nodes + each - 1) / each);
     const int64_t most = fewest < 3 ? least : std::max(least, max_nodes / each);
-    const int64_t usual = std::clamp(OneOf<int64_t>(&rng_, {3, sync ? 4 : 6}), least, most);
+    const int64_t larger = sync ? 4 : each == 1 ? 12 : 6;
+    const int64_t usual = std::clamp(OneOf<int64_t>(&rng_, {3, larger}), least, most);
     s_.shards = rng_.Between(least, !sync && rng_.Chance(1, 16) ? most : usual);
     if (Has(Feature::kZones)) {
       s_.zones = {"a", "b", "c"};

@@ -331,7 +331,7 @@ void RemoveNodes(Builder* b) {
 
 void SendCommand(Builder* b) {
   b->AddAction(kCommand, b->Node()).command =
-      b->Chance(1, 5) ? DrawConfigSet(&b->rng())
+      b->Chance(1, 2) ? DrawConfigSet(&b->rng())
                       : b->Pick<std::string>(
                             {"SAVE", "BGSAVE CANCEL", "FLUSHALL", "FLUSHDB ASYNC", "SCRIPT FLUSH",
                              "CLIENT PAUSE 300 WRITE", "CLIENT PAUSE 1200 ALL", "CLIENT UNPAUSE",

@@ -34,7 +34,7 @@ std::optional<std::string> SyncChecks::Judge(uint32_t node, const server::DataNo
     return verdict;
   }
   if (!process.proposed || OrderOf(*process.proposed) != OrderOf(leader->record())) {
-    judge(JudgeProposal(leader->record(), &process));
+    judge(JudgeProposal(leader->record(), data.data().commit.serving(), &process));
   }
   const std::optional<Record>& confirmed = leader->confirmed();
   if (confirmed && std::exchange(process.confirmed, OrderOf(*confirmed)) != OrderOf(*confirmed)) {
@@ -71,12 +71,16 @@ std::string SyncChecks::JudgeSeats(const server::SyncHost& sync, Node* node) {
   return problem;
 }
 
-// Rules 10 and 11.
-std::string SyncChecks::JudgeProposal(const Record& record, Process* process) {
+// Rules 3, 10 and 11.
+std::string SyncChecks::JudgeProposal(const Record& record, bool serves, Process* process) {
   const std::optional<Record> before = std::exchange(process->proposed, record);
   Shard& shard = shards_[record.shard];
   if (shard.overruled) return "";
-  if (before && before->term == record.term) return JudgeHandover(*before, record);
+  if (before && before->term == record.term) {
+    const bool grows = record.copies.size() > before->copies.size();
+    return grows && !serves ? "a primary adds a copy before it serves"
+                            : JudgeHandover(*before, record);
+  }
   if (!shard.won_terms.insert(record.term).second) return "a term has been won twice";
   const bool outdated = !before && shard.confirmed.first < record.term &&
                         process->base.value_or(shard.confirmed) < shard.confirmed;

@@ -66,7 +66,7 @@ class SyncChecks {
   };
 
   std::string JudgeSeats(const server::SyncHost& sync, Node* node);
-  std::string JudgeProposal(const Record& record, Process* process);
+  std::string JudgeProposal(const Record& record, bool serves, Process* process);
   std::string JudgeHandover(const Record& before, const Record& record);
   std::string JudgeConfirmation(const Record& record, uint64_t own_seat);
   std::string JudgeReplies(const Record& record, const DataState& data);

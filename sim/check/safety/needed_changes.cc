@@ -113,7 +113,9 @@ void NeededChanges::OnEvent(Instant at, NodeIndex node, const Event& event) {
   }
   if (event.type == EventType::kPromoted) {
     const auto found = without_data_.find(node);
-    const bool empty = found != without_data_.end() && found->second == subject;
+    // With a factor of 0, the operator has allowed a replica of any age.
+    const bool empty = found != without_data_.end() && found->second == subject &&
+                       probe().options(node).replica_validity_factor != 0;
     if (probe()
             .hazards()
             .ForNode({Hazard::kForcedFailover, Hazard::kTakeover}, node.value, at)
