@@ -58,8 +58,10 @@ std::string FreshViews::ProblemOf(NodeIndex node, const Event& event) {
   if (!is_replica) return "";
   const NodeKey top = peers->facts(event.subject).replicaof;
   const bool one_failover = failovers_[peers->facts(event.subject).shard_id] == 1;
+  // Single slots that were migrated just before may follow with the primary's next heartbeat.
+  const bool top_is_empty = top.valid() && peers->slot_count(top) == 0;
   if (one_failover && (HasSlotsOf(*peers, event.subject, subject) ||
-                       HasSlotsOf(*peers, event.subject, probe().IndexOf(top)))) {
+                       (top_is_empty && HasSlotsOf(*peers, event.subject, probe().IndexOf(top))))) {
     return absl::StrCat("sees ", NodeText(subject), " as a replica with slots");
   }
   const bool left_behind = peers->facts(peers->myself()).replicaof == event.subject &&
