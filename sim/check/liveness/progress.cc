@@ -51,7 +51,8 @@ void ServiceProgress::OnSecond(Instant at) {
   world_.OnSecond(at);
   const Duration bound =
       ProgressBound(world_.timeout(), world_.all_have_leases() ? 0 : probe().scenario()->shards);
-  if (at - world_.changed_at() < bound || judged_change_ == world_.changed_at()) return;
+  due_at_ = world_.changed_at() + bound;
+  if (at < due_at_ || judged_change_ == world_.changed_at()) return;
   judged_change_ = world_.changed_at();
   Judge(at);
 }
@@ -81,6 +82,11 @@ void ServiceProgress::Judge(Instant at) {
     const StateReason reason = probe().state_reason(node);
     if (probe().state_ok(node) || (reason == StateReason::kNotFullCoverage && !world.complete)) {
       continue;
+    }
+    // On a lossy network a retransmission can outlast a lease, so the next seconds decide.
+    if (probe().scenario()->loss.value != 0 && at - due_at_ < Seconds(2)) {
+      judged_change_ = kNever;
+      return;
     }
     return ReportOutage(
         at, node,

@@ -49,6 +49,7 @@ class ServiceProgress : public Checker {
   bool active_ = false;
   Viability world_;
   Instant judged_change_ = kNever;
+  Instant due_at_;
   Instant move_ends_at_;
   // An operator has removed an owner, a message was damaged, or a new owner could forget its slots.
   bool slots_may_be_unowned_ = false;
