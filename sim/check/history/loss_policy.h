@@ -29,7 +29,8 @@ class LossPolicy {
 
   // For `kept_writes`: a write that ran at `run_at` is lost, although the surviving copy had it.
   std::string_view MayLoseReplicated(Slot slot, Instant run_at) const {
-    return hazards_.ForSlot({Hazard::kPrimaryForgotten, Hazard::kOtherRules}, slot, run_at, kNever);
+    using enum Hazard;
+    return hazards_.ForSlot({kPrimaryForgotten, kOtherRules, kAcceptedLoss}, slot, run_at, kNever);
   }
 
   // For `exclusive_writes`. SOURCE: core/cluster/LEASES.md, "What leases do not guarantee".

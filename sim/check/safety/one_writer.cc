@@ -131,6 +131,9 @@ bool OneWriter::Judge(Instant at, Replacement* pair) {
 
 void OneWriter::NotePromotion(Instant at, NodeIndex node, NodeIndex predecessor) {
   const Node& n = nodes_[node.value];
+  // It may have restarted as a replica, which is no event.
+  std::erase_if(replacements_,
+                [node](const Replacement& pair) { return pair.predecessor == node; });
   if (!n.has_leases) return Exempt(kWithoutLeases);
   if (n.by_force) return Exempt(kForcedPromotion);
   if (predecessor == NodeIndex{}) return Exempt("no known predecessor");
