@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Each finding in tests/fuzz/planted fails with the bug after which it is named, and passes without it.
+"""Each finding in tests/fuzz/planted fails with the bug after which it is named, and passes without it. Those in tests/fuzz/fixed were
+bugs or false alarms, and pass.
 
 usage: planted_findings_test.py PROGRAM. `planted_bugs.py --keep` writes the files.
 """
@@ -23,6 +24,10 @@ def main():
                 problems.append(f"{finding.name} does not fail with its bug")
             if not passes_without_bug(program, copy):
                 problems.append(f"{finding.name} fails without its bug")
+    for finding in sorted(pathlib.Path(__file__).with_name("fixed").glob("*.yaml")):
+        # 3 is inconclusive: the invariant has exempted its only case.
+        if run(program, "run", "--quiet", finding)[0] not in (0, 3):
+            problems.append(f"{finding.name} fails again")
     print("\n".join(problems) or f"{len(findings)} findings")
     return 1 if problems else 0
 
