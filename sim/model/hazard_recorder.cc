@@ -150,6 +150,11 @@ void HazardRecorder::OnCommand(Instant at, NodeIndex node, std::span<const std::
       is("cluster delslotsrange")) {
     return Add(Hazard::kManualSlots, at, node, NamedSlots(arguments));
   }
+  // A node that has lost its record begins a new one with the data that it has.
+  if (is("cluster sync enable") && StartsWithSyncReplication(world_->scenario()) &&
+      world_->SyncQuorum(node).empty()) {
+    return AddDataLoss(Hazard::kAcceptedLoss, at, node);
+  }
   // The directive matters only to a node that has lost its record.
   const bool unguarded = is("config set sync-replication no") && world_->SyncQuorum(node).empty();
   if ((unguarded || is("cluster sync disable")) && UsesSyncReplication(world_->scenario())) {
