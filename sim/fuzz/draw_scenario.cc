@@ -101,7 +101,7 @@ bool PromisesAgreement(const Scenario& s) {
     if (item.Is(ActionKind::kMigrateSlots)) return all_return;
     if (SpreadsNews(item)) return all_return && is_alone(item);
     // A node that is lost among other faults may leave some nodes unaware of its last claim.
-    // So may one that a later item brings back.
+    // A lost node that a later item restarts cannot learn the claims of nodes lost meanwhile.
     const bool is_last = &item == &s.timeline.back();
     return !IsForGood(item) || item.at <= s.timeline.front().at ||
            (is_alone(item) && (is_last || std::ranges::count_if(s.timeline, IsForGood) == 1));

@@ -86,7 +86,8 @@ bool ApplyDemotion(Turn& t, NodeKey sender, NodeKey primary, Epoch epoch, bool f
                       (s.peers.IsReplica(primary) || back || !s.rules.drop_stale_demotion);
     if (news) SwapRoles(t, sender, primary, epoch);
   } else {
-    // The sender's predecessor may have left the shard since. DEVIATION: the releases believe it.
+    // A message from before the sender's election names its predecessor, which may have left the
+    // shard since. DEVIATION: the releases accept such a message.
     const bool outdated = s.peers.slot_count(sender) != 0 && s.peers.NodeEpoch(sender) > epoch;
     if (outdated && !fresh && s.rules.answers_are_fresh && !drops_slots) return ignore();
     FreeSlotsOf(t, sender);

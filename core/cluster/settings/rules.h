@@ -58,7 +58,7 @@ struct Rules {
   bool meet_binds_link = true;   // a stranger's MEET binds its link, and its gossip is believed
   bool meet_repair = true;       // MEET again to peers without inbound link
   bool meet_repair_needs_multi_meet = true;
-  bool forgotten_keep_away = false;  // but not to peers that say that they forgot this node
+  bool forgotten_keep_away = false;  // but only to peers that answer and have not forgotten it
   bool link_extensions = true;       // the link remembers the extension capability
   bool advertise_extensions = true;  // EXTENSIONS_SUPPORTED in one's own flags
   bool light_publish = true;         // flag 0x0800: light PUBLISH

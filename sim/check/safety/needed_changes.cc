@@ -12,7 +12,7 @@ namespace gossamer::sim {
 
 void NeededChanges::Begin() {
   active_ = ExpectedByName();
-  // The operator who creates a cluster needs some time.
+  // Creating the cluster takes MEETs, during at most its first 40 s.
   if (active_ && probe().scenario()->start == StartKind::kMeet) NoteMeet(Instant{} + Seconds(40));
   OnSecond({});
 }
@@ -23,7 +23,8 @@ void NeededChanges::NoteOwn(NodeIndex node) {
   const PeerFacts& facts = peers->facts(peers->myself());
   own_[node] = {facts.shard_id, facts.slots->set()};
   SlotSet gained = facts.slots->set();
-  gained_ |= gained -= ever_owned_[node];
+  gained -= ever_owned_[node];
+  gained_ |= gained;
   ever_owned_[node] |= gained;
 }
 
@@ -43,14 +44,14 @@ void NeededChanges::OnIncident(Instant at, const Incident& incident) {
   disturbed_at_ = at;
   forgotten_.clear();
   const bool by_all = incident.victims.size() + 1 >= probe().node_count();
-  if (!item.Is(ActionKind::kForget) || !calm || !by_all) return;
+  const bool all_run = own_.size() == probe().node_count();
+  if (!item.Is(ActionKind::kForget) || !calm || !by_all || !all_run) return;
   for (const auto& [node, own] : own_) {
     const auto knows = [&, gone = node](const auto& other) {
       return other.first != gone &&
              probe().peers(other.first)->Contains(probe().peers(gone)->myself());
     };
-    const bool all_run = own_.size() == probe().node_count();
-    if (all_run && std::ranges::none_of(own_, knows)) forgotten_.insert(node);
+    if (std::ranges::none_of(own_, knows)) forgotten_.insert(node);
   }
 }
 
@@ -116,12 +117,10 @@ void NeededChanges::OnEvent(Instant at, NodeIndex node, const Event& event) {
     // With a factor of 0, the operator has allowed a replica of any age.
     const bool empty = found != without_data_.end() && found->second == subject &&
                        probe().options(node).replica_validity_factor != 0;
-    if (probe()
-            .hazards()
-            .ForNode({Hazard::kForcedFailover, Hazard::kTakeover}, node.value, at)
-            .empty()) {
-      Judge(at, node, empty ? "is elected without the data of its shard" : "");
-    }
+    using enum Hazard;
+    const bool forced =
+        !probe().hazards().ForNode({kForcedFailover, kTakeover}, node.value, at).empty();
+    if (!forced) Judge(at, node, empty ? "is elected without the data of its shard" : "");
   }
   if (const auto known = own_.find(node); known != own_.end()) {
     const PeerTable& peers = *probe().peers(node);

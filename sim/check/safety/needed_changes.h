@@ -1,4 +1,4 @@
-// needed_changes: slots, shards and members change only for a cause that the world has given.
+// needed_changes: slots, shards and members change only on command or as configured.
 //
 // - A slot leaves its shard only if an operator has migrated it from there.
 // - A node changes its shard by itself only with cluster-allow-replica-migration.
@@ -77,7 +77,7 @@ class NeededChanges : public Checker {
   Instant scaling_until_;
   std::set<NodeIndex> invited_;                  // by a rolling restart that replaces their disks
   std::map<NodeIndex, NodeIndex> without_data_;  // replicas, and their stopped primaries
-  std::set<NodeIndex> strangers_;
+  std::set<NodeIndex> strangers_;  // restarted with a blank disk, and not sent a MEET since
   std::set<NodeIndex> forgotten_;  // since the last fault
 };
 
