@@ -7,7 +7,7 @@
 
 #include "core/slots/key_slot.h"
 #include "sim/audit/layout_edits.h"
-#include "sim/clients/data_nodes.h"
+#include "sim/clients/key_values.h"
 
 namespace gossamer::sim::audit {
 namespace {

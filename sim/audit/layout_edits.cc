@@ -7,7 +7,7 @@
 
 #include "core/bus/types.h"
 #include "core/slots/key_slot.h"
-#include "sim/clients/data_nodes.h"
+#include "sim/clients/key_values.h"
 #include "sim/model/start/start.h"
 #include "sim/scenario/layout/layout.h"
 

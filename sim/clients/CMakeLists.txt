@@ -1,15 +1,14 @@
 gossamer_layer(sim_clients
   SOURCES
     client_connections.cc
+    client_history.h
     client_map.cc
     client_result.cc
     clients.cc
     command_mix.cc
     command_mix.h
-    data_nodes.cc
     history.cc
     history.h
-    key_values.h
     map_refresher.cc
     mixed_clients.cc
     mixed_clients.h
@@ -17,9 +16,6 @@ gossamer_layer(sim_clients
     node_config.h
     operator_client.cc
     operator_client.h
-    permitted_losses.cc
-    record_history.cc
-    record_history.h
     request_pool.cc
     request_series.cc
     request_pool.h
@@ -27,11 +23,8 @@ gossamer_layer(sim_clients
     resharder.h
     retry_policy.cc
     routing_table.cc
-    simulated_backend.h
     values.cc
     values.h
-    write_audit.cc
-    write_audit.h
     write_history.cc
   HEADERS
     client_backend.h
@@ -40,12 +33,14 @@ gossamer_layer(sim_clients
     client_result.h
     request_series.h
     clients.h
-    data_nodes.h
     data_request.h
+    key_values.h
     map_refresher.h
-    permitted_losses.h
     retry_policy.h
     routing_table.h
     write_history.h
   DEPS gossamer::sim_node gossamer::sim_engine gossamer::sim_scenario gossamer::storage gossamer::commands gossamer::cluster gossamer::base
   PRIVATE_DEPS absl::strings absl::str_format)
+
+# Programs of earlier releases link this library for DataNodes.
+target_link_libraries(gossamer_sim_clients INTERFACE $<INSTALL_INTERFACE:gossamer::sim_model>)

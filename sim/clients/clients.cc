@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "core/slots/key_slot.h"
+#include "sim/clients/key_values.h"
 #include "sim/clients/retry_policy.h"
-#include "sim/clients/simulated_backend.h"
 
 namespace gossamer::sim {
 namespace {
@@ -30,11 +30,6 @@ uint32_t TakeRow(std::vector<Row>* rows, std::vector<uint32_t>* free) {
 }
 
 }  // namespace
-
-Clients::Clients(const WorkloadSpec& spec, uint64_t seed, std::vector<uint32_t> beside,
-                 const Servers* servers, EventQueue* queue, DataNodes* data, WriteHistory* history)
-    : Clients(spec, seed, std::move(beside), std::make_shared<SimulatedBackend>(servers, data),
-              queue, history) {}
 
 Clients::Clients(const WorkloadSpec& spec, uint64_t seed, std::vector<uint32_t> beside,
                  std::shared_ptr<ClientBackend> backend, EventQueue* queue, WriteHistory* history)

@@ -23,7 +23,6 @@
 #include "sim/clients/client_map.h"
 #include "sim/clients/client_network.h"
 #include "sim/clients/client_result.h"
-#include "sim/clients/data_nodes.h"
 #include "sim/clients/data_request.h"
 #include "sim/clients/map_refresher.h"
 #include "sim/clients/routing_table.h"
@@ -34,15 +33,17 @@
 
 namespace gossamer::sim {
 
+class DataNodes;
+
 class Clients {
  public:
   // `beside`: the nodes on whose machines clients run; empty: they have machines of their own. All
   // pointers outlive it.
   Clients(const WorkloadSpec& spec, uint64_t seed, std::vector<uint32_t> beside,
-          const Servers* servers, EventQueue* queue, DataNodes* data, WriteHistory* history);
-  // The same for any cluster.
-  Clients(const WorkloadSpec& spec, uint64_t seed, std::vector<uint32_t> beside,
           std::shared_ptr<ClientBackend> backend, EventQueue* queue, WriteHistory* history);
+  // For programs of earlier releases; see sim/compat/clients.h.
+  Clients(const WorkloadSpec& spec, uint64_t seed, std::vector<uint32_t> beside,
+          const Servers* servers, EventQueue* queue, DataNodes* data, WriteHistory* history);
 
   // An answer of a node arrives.
   void OnAnswered(uint32_t node, const DataRequest& request, const DataReply& reply);
@@ -171,5 +172,9 @@ class Clients {
 };
 
 }  // namespace gossamer::sim
+
+#ifndef GOSSAMER_NO_COMPAT
+#include "sim/compat/clients.h"
+#endif
 
 #endif  // GOSSAMER_SIM_CLIENTS_CLIENTS_H_

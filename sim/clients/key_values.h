@@ -15,6 +15,9 @@ namespace gossamer::sim {
 
 inline constexpr std::string_view kKeyPrefix = "key:";
 
+// Returns "key:17".
+inline std::string KeyText(uint32_t key) { return std::string(kKeyPrefix) + std::to_string(key); }
+
 // Returns the number with which `text` begins, or 0.
 inline uint32_t VersionIn(std::string_view text) {
   uint32_t version = 0;

@@ -17,10 +17,10 @@ constexpr int64_t kScanCalls = 8;
 
 }  // namespace
 
-MixedClients::MixedClients(const WorkloadSpec& spec, uint64_t seed, DataNodes* nodes,
-                           History* history, Listener listener)
-    : nodes_(*nodes),
-      machines_(nodes->machines()),
+MixedClients::MixedClients(const WorkloadSpec& spec, uint64_t seed, Machines* machines,
+                           ClientBackend* backend, History* history, Listener listener)
+    : backend_(*backend),
+      machines_(*machines),
       scheduler_(machines_.scheduler()),
       history_(*history),
       listener_(std::move(listener)),
@@ -34,7 +34,7 @@ MixedClients::MixedClients(const WorkloadSpec& spec, uint64_t seed, DataNodes* n
 
 uint32_t MixedClients::AddressFor(Client* client) {
   if (std::exchange(client->failed, false) || client->map == nullptr) {
-    if (auto map = nodes_.Map(static_cast<uint32_t>(rng_.Below(machines_.size())))) {
+    if (auto map = backend_.Map(static_cast<uint32_t>(rng_.Below(machines_.size())))) {
       client->map = std::move(map);
       client->moved.clear();
     }

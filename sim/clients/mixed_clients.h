@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "core/base/rng.h"
+#include "sim/clients/client_backend.h"
 #include "sim/clients/command_mix.h"
-#include "sim/clients/data_nodes.h"
 #include "sim/clients/history.h"
 #include "sim/node/machines.h"
 #include "sim/node/resp_client.h"
@@ -34,8 +34,8 @@ class MixedClients {
 
   // Begins at once. The pointers outlive it, and it lives until the run ends. REQUIRES: spec.mixed
   // is set.
-  MixedClients(const WorkloadSpec& spec, uint64_t seed, DataNodes* nodes, History* history,
-               Listener listener);
+  MixedClients(const WorkloadSpec& spec, uint64_t seed, Machines* machines, ClientBackend* backend,
+               History* history, Listener listener);
   MixedClients(const MixedClients&) = delete;
   MixedClients& operator=(const MixedClients&) = delete;
 
@@ -68,7 +68,7 @@ class MixedClients {
   // Goes on when all commands have been answered, or given up.
   void Continue(Client* client);
 
-  DataNodes& nodes_;
+  ClientBackend& backend_;
   Machines& machines_;
   Scheduler& scheduler_;
   History& history_;

@@ -4,7 +4,6 @@
 #include <string>
 #include <string_view>
 
-#include "sim/clients/data_nodes.h"
 #include "sim/clients/key_values.h"
 
 namespace gossamer::sim {

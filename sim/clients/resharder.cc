@@ -15,8 +15,7 @@ constexpr Duration kPatience = Seconds(5);
 
 }  // namespace
 
-Resharder::Resharder(Job job, Machines* machines, WriteAudit* audit)
-    : job_(std::move(job)), machines_(*machines), audit_(*audit) {
+Resharder::Resharder(Job job, Machines* machines) : job_(std::move(job)), machines_(*machines) {
   for (const Side side : {Side::kSource, Side::kTarget}) {
     const Node& node = NodeOf(side);
     const uint32_t address =
@@ -60,7 +59,7 @@ void Resharder::BeginSlot() {
     return target_->Close();
   }
   SetSlot(Side::kTarget, "IMPORTING", job_.from, [this] {
-    audit_.BeginMove(slot());
+    job_.on_begin(slot());
     SetSlot(Side::kSource, "MIGRATING", job_.to, [this] { MoveSomeKeys(); });
   });
 }
@@ -82,7 +81,7 @@ void Resharder::MoveSomeKeys() {
 }
 
 void Resharder::EndSlot(bool moved) {
-  audit_.EndMove(slot(), job_.from.index, job_.to.index, moved);
+  job_.on_end(slot(), moved);
   ++at_;
   BeginSlot();
 }
@@ -90,7 +89,7 @@ void Resharder::EndSlot(bool moved) {
 void Resharder::GiveUp(Side side, const std::string& why) {
   ++calls_;
   job_.on_error(NodeOf(side).index, why);
-  audit_.EndMove(slot(), job_.from.index, job_.to.index, /*moved=*/false);
+  job_.on_end(slot(), /*moved=*/false);
   at_ = job_.slots.size();
   BeginSlot();
 }

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/clients/write_audit.h"
+#include "core/slots/slot_set.h"
 #include "sim/node/machines.h"
 #include "sim/node/resp_client.h"
 
@@ -33,10 +33,13 @@ class Resharder {
     Node to;
     bool keys_only = false;  // no SETSLOT is sent
     std::function<void(uint32_t node, const std::string& error)> on_error;
+    // The keys of a slot may be at both ends from the first call to the second.
+    std::function<void(Slot slot)> on_begin = {};
+    std::function<void(Slot slot, bool moved)> on_end = {};
   };
 
-  // Begins at once. The pointers outlive it, and it lives until the run ends.
-  Resharder(Job job, Machines* machines, WriteAudit* audit);
+  // Begins at once. `machines` outlive it, and it lives until the run ends.
+  Resharder(Job job, Machines* machines);
   Resharder(const Resharder&) = delete;
   Resharder& operator=(const Resharder&) = delete;
 
@@ -56,7 +59,6 @@ class Resharder {
 
   const Job job_;
   Machines& machines_;
-  WriteAudit& audit_;
   std::unique_ptr<RespClient> source_;
   std::unique_ptr<RespClient> target_;
   size_t at_ = 0;          // in job_.slots

@@ -2,6 +2,7 @@
 gossamer_layer(sim_compat
   HEADERS
     calendar.h
+    clients.h
     disk.h
     draw_liveness.h
     event_text.h

@@ -27,6 +27,7 @@ gossamer_layer(sim_model
     cpu/report_walk.cc
     host/bulk_refusals.cc
     host/conf_store.cc
+    host/data_nodes.cc
     host/data_servers.cc
     host/data_size.cc
     host/disk.cc
@@ -96,6 +97,7 @@ gossamer_layer(sim_model
     cpu/report_walk.h
     host/bulk_refusals.h
     host/conf_store.h
+    host/data_nodes.h
     host/data_plane.h
     host/data_servers.h
     host/data_size.h
@@ -112,6 +114,7 @@ gossamer_layer(sim_model
     host/primary_stream.h
     host/process_control.h
     host/replication.h
+    host/simulated_backend.h
     host/turn_costs.h
     lanes/fetch_ahead.h
     lanes/lane.h
@@ -141,7 +144,7 @@ gossamer_layer(sim_model
 get_target_property(per_event gossamer_sim_model SOURCES)
 set(rest ${per_event})
 list(FILTER per_event INCLUDE REGEX "^(network|cpu|host|lanes)/")
-list(FILTER per_event EXCLUDE REGEX "real_data")
+list(FILTER per_event EXCLUDE REGEX "real_data|data_nodes")
 list(REMOVE_ITEM rest ${per_event})
 set_source_files_properties(${per_event} PROPERTIES UNITY_GROUP per_event)
 set_source_files_properties(${rest} PROPERTIES UNITY_GROUP rest)

@@ -10,20 +10,20 @@
 #include "core/base/time.h"
 #include "sim/clients/client_result.h"
 #include "sim/clients/clients.h"
-#include "sim/clients/data_nodes.h"
 #include "sim/clients/write_history.h"
 #include "sim/engine/event_queue.h"
 #include "sim/engine/trace.h"
+#include "sim/model/host/data_nodes.h"
 #include "sim/node/servers.h"
 #include "sim/scenario/types/scenario.h"
 
 namespace gossamer::sim {
 
+struct ClientHistory;
 class HazardLog;
+class HistoryJudge;
 
 namespace traffic {
-class History;
-class HistoryChecks;
 class MixedClients;
 }  // namespace traffic
 
@@ -36,7 +36,7 @@ class Workload {
 
   DataNodes& data() { return data_; }
   const DataNodes& data() const { return data_; }
-  const WriteHistory& history() const { return history_; }
+  const WriteHistory& history() const;
   // Has Finish judge the guarantees of synchronous replication, if the scenario promises or expects
   // them. To be called before the first event. `scenario` outlives it.
   void CheckDurability(const Scenario& scenario);
@@ -50,24 +50,12 @@ class Workload {
   ClientResult Finish(const HazardLog& hazards);
 
  private:
-  // Returns the node that serves the slot by its own view, or kNoServer.
-  uint32_t OwnerOf(Slot slot);
-  // Returns the version that a client would read from the slot's owner, or 0.
-  uint32_t ServedVersion(uint32_t owner, Slot slot, uint32_t key);
-  // Marks the writes that still exist. Returns, by key, the node that serves it, or kNoServer.
-  std::vector<uint32_t> MarkSurvivors();
-  std::vector<WriteStall> FindStalls();
-
-  const Servers& servers_;
-  const Scenario* durable_ = nullptr;  // see CheckDurability
-  WriteHistory history_;
-  // The mixed parts are null without such clients. The checks observe the nodes, so they outlive
-  // them.
-  std::unique_ptr<traffic::History> mixed_history_;
-  std::unique_ptr<traffic::HistoryChecks> mixed_checks_;
+  std::unique_ptr<ClientHistory> history_;
+  std::unique_ptr<HistoryJudge> judge_;  // observes the nodes, so it has to outlive them
   DataNodes data_;
+  std::shared_ptr<ClientBackend> backend_;
   Clients clients_;
-  std::unique_ptr<traffic::MixedClients> mixed_clients_;
+  std::unique_ptr<traffic::MixedClients> mixed_clients_;  // null without such clients
 };
 
 }  // namespace gossamer::sim

@@ -11,6 +11,7 @@ gossamer_layer(sim_node
     node_disk.cc node_disk.h
     node_observer.h
     node_process.cc node_process.h
+    record_history.cc record_history.h
     resp_client.cc resp_client.h
     scheduler.cc scheduler.h
     simulated_storage.cc

@@ -207,6 +207,7 @@ DataChecks::~DataChecks() = default;
 
 void DataChecks::OnLoaded(uint32_t node, server::DataNode* data) {
   processes_[node] = std::make_unique<ProcessChecks>(node, data, this);
+  records_.OnLoaded(node, &data->data());
   sync_.OnLoaded(node);
   data->Observe(processes_[node].get());
 }
@@ -217,10 +218,10 @@ void DataChecks::AfterUpdate(uint32_t node, const server::ClusterUpdate& /*updat
 
 // A seat may store a record and leave its term within one turn.
 void DataChecks::AfterCommand(uint32_t node, const Session& /*session*/, const Request& request,
-                              const Command* /*command*/, std::string_view /*reply*/) {
-  if (request.words.size() == 4 && IsWord(request.words[0], "replconf")) {
-    processes_[node]->JudgeSync();
-  }
+                              const Command* /*command*/, std::string_view reply) {
+  if (request.words.size() != 4 || !IsWord(request.words[0], "replconf")) return;
+  records_.OnRequest(node, std::string(request.words[2]), request.words[3], reply);
+  processes_[node]->JudgeSync();
 }
 
 void DataChecks::AfterCommands(uint32_t node) { processes_[node]->AfterTurn(); }

@@ -16,6 +16,7 @@
 #include "core/slots/slot_set.h"
 #include "sim/node/data_verdict.h"
 #include "sim/node/node_observer.h"
+#include "sim/node/record_history.h"
 #include "sim/node/scheduler.h"
 #include "sim/node/sync_checks.h"
 
@@ -29,12 +30,15 @@ class DataChecks final : public NodeObserver {
 
   const DataVerdict& verdict(DataRule rule) const { return verdicts_[static_cast<size_t>(rule)]; }
 
+  const RecordHistory& records() const { return records_; }
+
   void OnNewDisk(uint32_t node) override { sync_.OnNewDisk(node); }
   void OnLoaded(uint32_t node, server::DataNode* data) override;
   void AfterUpdate(uint32_t node, const server::ClusterUpdate& update) override;
   void AfterCommand(uint32_t node, const Session& session, const Request& request,
                     const Command* command, std::string_view reply) override;
   void AfterCommands(uint32_t node) override;
+  void OnStop(uint32_t node, bool /*orderly*/) override { records_.OnStop(node); }
 
  private:
   class ProcessChecks;
@@ -45,6 +49,7 @@ class DataChecks final : public NodeObserver {
 
   const Scheduler& scheduler_;
   std::array<DataVerdict, kDataRules> verdicts_;
+  RecordHistory records_;
   SyncChecks sync_;
   std::map<std::string, ShardSlots> shards_;               // by shard ID
   std::vector<std::unique_ptr<ProcessChecks>> processes_;  // the latest one of each node

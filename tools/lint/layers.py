@@ -57,7 +57,7 @@ SIM: dict[str, tuple[str, ...]] = {
     "export": ("scenario", "model", "check", "report"),
     "record": ("engine", "model"),
     "fuzz": ("scenario", "model", "check", "measure"),
-    "compat": ("engine", "scenario", "model", "measure", "report", "fuzz"),
+    "compat": ("engine", "scenario", "clients", "model", "measure", "report", "fuzz"),
 }
 FOLDERS = {"core": CORE, "sim": SIM}
 

@@ -9,7 +9,6 @@
 
 #include "core/base/integer_text.h"
 #include "core/slots/slot_set.h"
-#include "sim/clients/data_nodes.h"
 #include "sim/clients/key_values.h"
 #include "sim/clients/request_pool.h"
 #include "tools/real_cluster/clocks.h"

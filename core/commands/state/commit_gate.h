@@ -41,6 +41,8 @@ class CommitGate {
   bool enabled() const { return state != State::kOff; }
   bool holds() const { return state >= State::kWaiting; }
   bool serving() const { return state == State::kServing; }
+  // Says whether the node lacks a term or has released the slot, whichever owner gossip names.
+  bool Withholds(Slot slot) const { return enabled() && (!serving() || released.test(slot)); }
 
   // Returns the error for a command on keys of that slot, or nothing.
   std::string_view RefusalFor(Slot slot) const;

@@ -445,9 +445,7 @@ std::vector<FinalValue> HistoryChecks::FinalValues() {
     for (uint32_t key = 0; term != 0 && key < tags_ * kKeysPerTag; ++key) {
       const Slot slot = SlotOfTag(TagOf(key));
       if (routing.owner[slot] != routing.myself || IsOpen(routing, slot)) continue;
-      // Gossip may not have learned of a handover, and only a term shows whether there was one.
-      const CommitGate& gate = tracker_.data(node).commit;
-      if (gate.enabled() && (!gate.serving() || gate.released.test(slot))) continue;
+      if (tracker_.data(node).commit.Withholds(slot)) continue;
       all.push_back(
           {key, node, term, (*tracker_.data_set(node))[key], tracker_.latest_time(), now()});
     }

@@ -16,8 +16,8 @@
 #include "core/config/server_config.h"
 #include "core/slots/slot_set.h"
 #include "core/sync/status.h"
-#include "sim/clients/record_history.h"
 #include "sim/node/machines.h"
+#include "sim/node/record_history.h"
 
 namespace gossamer::sim {
 

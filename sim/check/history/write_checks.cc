@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "sim/clients/data_nodes.h"
+#include "sim/clients/key_values.h"
 
 namespace gossamer::sim {
 namespace {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "core/slots/key_slot.h"
-#include "sim/clients/data_nodes.h"
+#include "sim/clients/key_values.h"
 
 namespace gossamer::sim {
 namespace {

@@ -2,7 +2,7 @@
 //
 // A client may lose a write that the surviving copies lacked at the moment at which the cluster
 // went on with them, and one that a replaced primary ran. Everything else has to be there at the
-// end, whatever full and partial syncs came between. SOURCE: sim/clients/permitted_losses.h
+// end, whatever full and partial syncs came between. SOURCE: sim/check/history/permitted_losses.h
 #ifndef GOSSAMER_SIM_CHECK_SAFETY_KEPT_WRITES_H_
 #define GOSSAMER_SIM_CHECK_SAFETY_KEPT_WRITES_H_
 

@@ -24,12 +24,12 @@
 #include <vector>
 
 #include "core/cluster/cluster_node.h"
-#include "sim/clients/data_nodes.h"
 #include "sim/engine/delay_histogram.h"
 #include "sim/engine/event_queue.h"
 #include "sim/model/cpu/cpu.h"
 #include "sim/model/host/bulk_refusals.h"
 #include "sim/model/host/conf_store.h"
+#include "sim/model/host/data_nodes.h"
 #include "sim/model/host/data_plane.h"
 #include "sim/model/host/effect_executor.h"
 #include "sim/model/host/host.h"

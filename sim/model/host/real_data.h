@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/clients/data_nodes.h"
+#include "sim/model/host/data_nodes.h"
 #include "sim/model/host/data_plane.h"
 #include "sim/model/host/host.h"
 #include "sim/model/host/node_loop.h"

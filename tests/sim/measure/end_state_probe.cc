@@ -9,6 +9,7 @@
 
 #include "core/commands/state/routing.h"
 #include "core/slots/key_slot.h"
+#include "sim/clients/key_values.h"
 #include "sim/model/workload.h"
 #include "sim/scenario/expect/run_length.h"
 

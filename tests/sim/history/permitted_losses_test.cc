@@ -1,4 +1,4 @@
-#include "sim/clients/permitted_losses.h"
+#include "sim/check/history/permitted_losses.h"
 
 #include <gtest/gtest.h>
 

@@ -1,17 +1,16 @@
-#include "sim/clients/data_nodes.h"
+#include "sim/model/host/data_nodes.h"
 
 #include <deque>
 #include <utility>
 #include <variant>
 
 #include "core/node/sync/state_keeper.h"
+#include "sim/check/history/write_audit.h"
 #include "sim/clients/key_values.h"
 #include "sim/clients/node_config.h"
 #include "sim/clients/operator_client.h"
-#include "sim/clients/record_history.h"
 #include "sim/clients/request_pool.h"
 #include "sim/clients/resharder.h"
-#include "sim/clients/write_audit.h"
 #include "sim/node/machines.h"
 
 namespace gossamer::sim {
@@ -31,7 +30,6 @@ struct DataNodes::Impl {
         requests(workload, &machines, [answered](auto... answer) { (*answered)(answer...); }),
         maps(cluster->size()) {
     machines.Observe(&audit);
-    machines.Observe(&records);
     machines.streams().set_buffer_bytes(static_cast<size_t>(spec.socket_buffer_bytes));
   }
   ~Impl() { machines.StopAll(); }
@@ -51,14 +49,11 @@ struct DataNodes::Impl {
   const Servers& servers;
   Machines machines;
   WriteAudit audit;
-  RecordHistory records;
   RequestPool requests;
   std::deque<Resharder> resharders;
   std::deque<OperatorClient> operators;
   std::vector<CachedMap> maps;  // by node
 };
-
-std::string KeyText(uint32_t key) { return std::string(kKeyPrefix) + std::to_string(key); }
 
 DataNodes::DataNodes(const WorkloadSpec& spec, Duration lag, uint64_t seed, const Servers* servers,
                      EventQueue* queue, WriteHistory* history) {
@@ -71,7 +66,6 @@ DataNodes::~DataNodes() = default;
 
 Machines& DataNodes::machines() { return impl_->machines; }
 WriteAudit& DataNodes::audit() { return impl_->audit; }
-const RecordHistory& DataNodes::records() const { return impl_->records; }
 
 // ---- Processes ----
 
@@ -223,7 +217,9 @@ void DataNodes::Reshard(const std::vector<int64_t>& slots, uint32_t from, uint32
     auto [ip, port] = impl_->servers.ContactOf(node);
     *end = {node, s.peers.name(s.myself).str(), std::move(ip), port};
   }
-  impl_->resharders.emplace_back(std::move(job), &machines(), &audit());
+  job.on_begin = [this](Slot slot) { audit().BeginMove(slot); };
+  job.on_end = [=, this](Slot slot, bool moved) { audit().EndMove(slot, from, to, moved); };
+  impl_->resharders.emplace_back(std::move(job), &machines());
 }
 
 void DataNodes::MigrateSlots(const std::vector<int64_t>& slots, uint32_t from, uint32_t to,

@@ -3,8 +3,8 @@
 // A write is excused at the moment at which the cluster goes on with a copy of its slot that lacks
 // it, or when a primary runs it after its replacement. Every other acknowledged write has to be
 // there at the end. SOURCE: sim/README.md, "Checkers". Thread safety: none.
-#ifndef GOSSAMER_SIM_CLIENTS_PERMITTED_LOSSES_H_
-#define GOSSAMER_SIM_CLIENTS_PERMITTED_LOSSES_H_
+#ifndef GOSSAMER_SIM_CHECK_HISTORY_PERMITTED_LOSSES_H_
+#define GOSSAMER_SIM_CHECK_HISTORY_PERMITTED_LOSSES_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -15,8 +15,16 @@
 #include "core/base/time.h"
 #include "core/slots/slot_set.h"
 #include "sim/clients/write_history.h"
+#include "sim/node/servers.h"
 
 namespace gossamer::sim {
+
+// Everything at and after `from` that a node had may be gone, but for what others have.
+struct DataLoss {
+  uint32_t node = kNoServer;  // kNoServer: any node of the group
+  uint32_t group = 0;         // nodes that ever had data of each other
+  Instant from;
+};
 
 class PermittedLosses {
  public:
@@ -66,4 +74,4 @@ class PermittedLosses {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_CLIENTS_PERMITTED_LOSSES_H_
+#endif  // GOSSAMER_SIM_CHECK_HISTORY_PERMITTED_LOSSES_H_

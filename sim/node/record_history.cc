@@ -1,21 +1,17 @@
-#include "sim/clients/record_history.h"
+#include "sim/node/record_history.h"
 
 #include <algorithm>
 
-#include "core/base/strings.h"
-#include "core/commands/dispatch/dispatch.h"
 #include "core/sync/message.h"
 
 namespace gossamer::sim {
 
-void RecordHistory::AfterCommand(uint32_t node, const Session& /*session*/, const Request& request,
-                                 const Command* /*command*/, std::string_view reply) {
+void RecordHistory::OnRequest(uint32_t node, const std::string& node_id, std::string_view request,
+                              std::string_view reply) {
   using Kind = sync_replication::Request::Kind;
-  const auto& arguments = request.words;
-  if (arguments.size() != 4 || !IsWord(arguments[0], "replconf") || reply.starts_with('-')) return;
-  const auto asked = sync_replication::ParseRequest(arguments[3]);
+  if (reply.starts_with('-')) return;
+  const auto asked = sync_replication::ParseRequest(request);
   if (!asked.ok() || asked->kind == Kind::kHandover) return;
-  const std::string node_id(arguments[2]);
   // Any member sends queries; only a primary or a candidate sends the other requests.
   if (asked->record) Note(*asked->record, asked->kind == Kind::kQuery ? Reach{} : Reach{{node_id}});
   // A witness may answer later.

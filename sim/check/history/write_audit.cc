@@ -1,4 +1,4 @@
-#include "sim/clients/write_audit.h"
+#include "sim/check/history/write_audit.h"
 
 #include <algorithm>
 #include <functional>

@@ -1,9 +1,7 @@
-#include "sim/clients/permitted_losses.h"
+#include "sim/check/history/permitted_losses.h"
 
 #include <algorithm>
 #include <utility>
-
-#include "sim/node/servers.h"
 
 namespace gossamer::sim {
 

@@ -1,12 +1,12 @@
 // SimulatedBackend connects Clients to the simulated nodes. Thread safety: none.
-#ifndef GOSSAMER_SIM_CLIENTS_SIMULATED_BACKEND_H_
-#define GOSSAMER_SIM_CLIENTS_SIMULATED_BACKEND_H_
+#ifndef GOSSAMER_SIM_MODEL_HOST_SIMULATED_BACKEND_H_
+#define GOSSAMER_SIM_MODEL_HOST_SIMULATED_BACKEND_H_
 
 #include <cstdint>
 #include <memory>
 
 #include "sim/clients/client_backend.h"
-#include "sim/clients/data_nodes.h"
+#include "sim/model/host/data_nodes.h"
 #include "sim/node/servers.h"
 
 namespace gossamer::sim {
@@ -56,4 +56,4 @@ class SimulatedBackend final : public ClientBackend {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_CLIENTS_SIMULATED_BACKEND_H_
+#endif  // GOSSAMER_SIM_MODEL_HOST_SIMULATED_BACKEND_H_

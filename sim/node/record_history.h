@@ -3,8 +3,8 @@
 //
 // A record reaches a node that wrote it, that is in its set, or that got it from a copy in its
 // set. Only that forces a node to store it. Thread safety: none.
-#ifndef GOSSAMER_SIM_CLIENTS_RECORD_HISTORY_H_
-#define GOSSAMER_SIM_CLIENTS_RECORD_HISTORY_H_
+#ifndef GOSSAMER_SIM_NODE_RECORD_HISTORY_H_
+#define GOSSAMER_SIM_NODE_RECORD_HISTORY_H_
 
 #include <cstdint>
 #include <map>
@@ -14,12 +14,12 @@
 #include <string_view>
 #include <utility>
 
+#include "core/node/data_node.h"
 #include "core/sync/record.h"
-#include "sim/node/node_observer.h"
 
 namespace gossamer::sim {
 
-class RecordHistory final : public NodeObserver {
+class RecordHistory {
  public:
   // Returns the last record that has reached a majority of its committee, or null.
   const sync_replication::Record* LastConfirmed(const std::string& shard) const;
@@ -28,12 +28,12 @@ class RecordHistory final : public NodeObserver {
   // Says whether the node's process still has the data set with which it answered as that copy.
   bool HoldsCopy(uint32_t node, uint64_t copy) const;
 
-  void OnLoaded(uint32_t node, server::DataNode* data) override {
-    processes_[node] = {&data->data()};
-  }
-  void OnStop(uint32_t node, bool /*orderly*/) override { processes_.erase(node); }
-  void AfterCommand(uint32_t node, const Session& session, const Request& request,
-                    const Command* command, std::string_view reply) override;
+  // `data` is valid until OnStop.
+  void OnLoaded(uint32_t node, const DataState* data) { processes_[node] = {data}; }
+  void OnStop(uint32_t node) { processes_.erase(node); }
+  // The node has run `REPLCONF SYNC <node_id> <request>`.
+  void OnRequest(uint32_t node, const std::string& node_id, std::string_view request,
+                 std::string_view reply);
 
  private:
   struct Reach {
@@ -57,4 +57,4 @@ class RecordHistory final : public NodeObserver {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_CLIENTS_RECORD_HISTORY_H_
+#endif  // GOSSAMER_SIM_NODE_RECORD_HISTORY_H_

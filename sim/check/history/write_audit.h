@@ -4,8 +4,8 @@
 // A copy of the data vouches for every write up to its replication offset, and a disk for what the
 // fsync policy promises. Only later writes are excused when the cluster goes on with that copy. It
 // decides nothing for the nodes. SOURCE: sim/README.md, "Checkers". Thread safety: none.
-#ifndef GOSSAMER_SIM_CLIENTS_WRITE_AUDIT_H_
-#define GOSSAMER_SIM_CLIENTS_WRITE_AUDIT_H_
+#ifndef GOSSAMER_SIM_CHECK_HISTORY_WRITE_AUDIT_H_
+#define GOSSAMER_SIM_CHECK_HISTORY_WRITE_AUDIT_H_
 
 #include <cstdint>
 #include <map>
@@ -16,8 +16,7 @@
 #include <vector>
 
 #include "core/cluster/cluster_node.h"
-#include "sim/clients/data_nodes.h"
-#include "sim/clients/permitted_losses.h"
+#include "sim/check/history/permitted_losses.h"
 #include "sim/clients/write_history.h"
 #include "sim/node/machines.h"
 #include "sim/node/node_observer.h"
@@ -112,4 +111,4 @@ class WriteAudit final : public NodeObserver {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_CLIENTS_WRITE_AUDIT_H_
+#endif  // GOSSAMER_SIM_CHECK_HISTORY_WRITE_AUDIT_H_

@@ -4,8 +4,8 @@
 // Each is the DataNode that ships in gossamer-server (core/node/README.md), on a simulated machine
 // (sim/node). This class starts them with the workload's configuration, passes requests and orders
 // on, and has their writes audited. It makes no decision of a server. Thread safety: none.
-#ifndef GOSSAMER_SIM_CLIENTS_DATA_NODES_H_
-#define GOSSAMER_SIM_CLIENTS_DATA_NODES_H_
+#ifndef GOSSAMER_SIM_MODEL_HOST_DATA_NODES_H_
+#define GOSSAMER_SIM_MODEL_HOST_DATA_NODES_H_
 
 #include <cstdint>
 #include <functional>
@@ -15,8 +15,10 @@
 #include <vector>
 
 #include "core/cluster/cluster_node.h"
+#include "sim/check/history/permitted_losses.h"
 #include "sim/clients/client_map.h"
 #include "sim/clients/data_request.h"
+#include "sim/clients/key_values.h"
 #include "sim/clients/write_history.h"
 #include "sim/engine/event_queue.h"
 #include "sim/node/servers.h"
@@ -25,18 +27,7 @@
 namespace gossamer::sim {
 
 class Machines;
-class RecordHistory;
 class WriteAudit;
-
-// Returns "key:17".
-std::string KeyText(uint32_t key);
-
-// Everything at and after `from` that a node had may be gone, but for what others have.
-struct DataLoss {
-  uint32_t node = kNoServer;  // kNoServer: any node of the group
-  uint32_t group = 0;         // nodes that ever had data of each other
-  Instant from;
-};
 
 class DataNodes {
  public:
@@ -138,7 +129,6 @@ class DataNodes {
   // For the simulator itself; their headers are not installed.
   Machines& machines();
   WriteAudit& audit();
-  const RecordHistory& records() const;
 
  private:
   struct Impl;
@@ -152,4 +142,4 @@ class DataNodes {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_CLIENTS_DATA_NODES_H_
+#endif  // GOSSAMER_SIM_MODEL_HOST_DATA_NODES_H_
