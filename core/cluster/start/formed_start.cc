@@ -58,6 +58,9 @@ void FillLeases(MonoMs now, Rng* rng, State* s) {
   s->peers.ForEachReplica(s->myself, [&](NodeKey replica) {
     s->leases.grantors[replica.value] = {
         .asked = now - age_ms, .granted = now - age_ms, .confirmed = now - age_ms};
+    // The first cron extends this lease to its full length, but a node may be paused before that.
+    s->leases.needed = s->i_am_voting();
+    s->leases.end = now - age_ms + LeaseMs(*s) - LeaseMs(*s) / 50;
   });
   const NodeKey primary = s->my_primary();
   if (!primary.valid() || !s->peers.KnowsLeases(primary)) return;
