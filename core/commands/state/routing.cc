@@ -83,9 +83,11 @@ Routing RoutingOf(const State& s) {
 }
 
 bool OwnsSlots(const Routing& routing) {
-  const std::vector<uint16_t>& owner = routing.owner;
-  return routing.myself != Routing::kNobody &&
-         std::find(owner.begin(), owner.end(), routing.myself) != owner.end();
+  // Without an early exit the compiler vectorizes the loop, which is then much faster than a
+  // search.
+  uint16_t found = 0;
+  for (const uint16_t owner : routing.owner) found |= owner == routing.myself ? 1 : 0;
+  return routing.myself != Routing::kNobody && found != 0;
 }
 
 std::string_view OwnerOfAll(const Routing& routing, const SlotSet& slots) {
