@@ -28,7 +28,7 @@ void ServiceProgress::OnIncident(Instant at, const Incident& incident) {
   const Scenario& scenario = *probe().scenario();
   const bool hasty = moves && !scenario.workload;
   // The operator who creates a cluster does not assign the slots of a node that has failed.
-  const bool forming = scenario.start == StartKind::kMeet && world_.Assess().slots_unowned;
+  const bool forming = scenario.start == StartKind::kMeet && !world_.Assess().unowned.empty();
   const bool gives_up_slots =
       forming || item.Is(ActionKind::kReset) || item.Is(ActionKind::kReplicate) ||
       IsScaling(item) || (item.is_fault && item.fault == FaultKind::kCorrupt) ||
@@ -57,17 +57,31 @@ void ServiceProgress::OnSecond(Instant at) {
   Judge(at);
 }
 
+// A node that is away may give up its slots only when it returns, so a cause counts until all nodes
+// have been together.
+bool ServiceProgress::HasLostSlots(Instant at, const Assessment& world) {
+  using enum Hazard;
+  const std::string_view by_hand = probe().hazards().ForNode({kReset, kManualSlots, kManualEpoch},
+                                                             HazardLog::kAnyNode, together_at_, at);
+  if (slots_may_be_unowned_ || !by_hand.empty()) given_up_ |= world.unowned;
+  if (!world_.degraded() && world.group.size() == probe().node_count()) {
+    together_at_ = at;
+    slots_may_be_unowned_ = false;
+    given_up_ &= world.unowned;
+  }
+  SlotSet lost = world.unowned;
+  lost -= given_up_;
+  return !lost.empty();
+}
+
 void ServiceProgress::Judge(Instant at) {
   const Assessment world = world_.Assess();
+  const bool slots_lost = HasLostSlots(at, world);
   const auto is_synchronous = [this](NodeIndex node) { return !probe().sync_quorum(node).empty(); };
   if (std::ranges::any_of(world.group, is_synchronous)) return Exempt("synchronous replication");
   if (!world.has_majority) return Exempt("no sound majority of the primaries");
-  using enum Hazard;
-  const std::string_view by_hand =
-      probe().hazards().ForNode({kReset, kManualSlots, kManualEpoch}, HazardLog::kAnyNode, {}, at);
-  if (world.slots_unowned && !slots_may_be_unowned_ && by_hand.empty()) {
-    return ReportOutage(at, {}, "slots have no owner", "no node claims them", world);
-  }
+  if (slots_lost) return ReportOutage(at, {}, "slots have no owner", "no node claims them", world);
+  if (!world.unowned.empty()) Exempt("slots were left without an owner");
   if (!world.replacements.empty()) {
     const auto [owner, replica] = world.replacements.front();
     return ReportOutage(at, replica, "a lost primary is not replaced",

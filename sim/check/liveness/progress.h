@@ -42,6 +42,8 @@ class ServiceProgress : public Checker {
 
  private:
   void Begin() override;
+  // Says whether slots have no owner although nothing explains that.
+  bool HasLostSlots(Instant at, const Assessment& world);
   void Judge(Instant at);
   void ReportOutage(Instant at, NodeIndex node, std::string_view kind, const std::string& detail,
                     const Assessment& world);
@@ -53,6 +55,8 @@ class ServiceProgress : public Checker {
   Instant move_ends_at_;
   // An operator has removed an owner, a message was damaged, or a new owner could forget its slots.
   bool slots_may_be_unowned_ = false;
+  Instant together_at_;  // when all nodes last ran and reached each other
+  SlotSet given_up_;
 };
 
 }  // namespace gossamer::sim

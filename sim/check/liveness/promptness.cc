@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/base/integer_text.h"
 #include "sim/check/common/disturbance.h"
+#include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/expect/run_length.h"
 
 namespace gossamer::sim {
@@ -89,8 +91,6 @@ void Promptness::OnIncident(Instant at, const Incident& incident) {
     Interrupt(at, incident.sides.empty() ? world_.timeout() * 3 + Seconds(2) : Duration{});
   }
   calm_until_ = Instant{kLongAgo};
-  // A command such as CLIENT PAUSE may delay replication for any time.
-  if (item.Is(ActionKind::kCommand)) settled_at_ = kNever;
   if (!StopsProcess(item) || incident.victims.empty()) return;
   was_calm ? BeginStop(at, incident) : Exempt("the cluster was not calm");
 }
@@ -105,6 +105,19 @@ void Promptness::OnIncidentEnd(Instant at, const Incident& incident) {
   calm_until_ = Instant{kLongAgo};
 }
 
+void Promptness::OnCommand(Instant at, NodeIndex node, std::span<const std::string> arguments) {
+  if (!active_) return;
+  Instant& until = hindered_until_[node];
+  if (IsCommand(arguments, "client pause") && arguments.size() > 2) {
+    const int64_t ms = std::min<int64_t>(ParseInteger(arguments[2]).value_or(0), INT32_MAX);
+    until = std::max(until, at + Millis(ms) + world_.timeout() * 3);
+  }
+  // These may change how the process replicates for as long as it runs.
+  for (const char* lasting : {"config set", "acl", "debug"}) {
+    if (IsCommand(arguments, lasting)) until = kNever;
+  }
+}
+
 void Promptness::OnProgress(Instant at, const Incident& /*incident*/) {
   if (!active_) return;
   world_.OnProgress(at);
@@ -114,6 +127,7 @@ void Promptness::OnProgress(Instant at, const Incident& /*incident*/) {
 void Promptness::OnProcess(Instant at, NodeIndex node, ProcessChange change) {
   if (!active_) return;
   world_.OnProcess(at, node, change);
+  if (change == ProcessChange::kStarted) hindered_until_.erase(node);
   Interrupt(at, world_.timeout() * 3 + Seconds(2));
 }
 
@@ -181,8 +195,10 @@ void Promptness::NoteOrder(Instant at, const Incident& incident) {
     const Duration limit = probe().options(replica).manual_failover_timeout;
     const Instant busy_until = std::exchange(busy_until_[primary], at + limit * 2);
     orders_.erase(primary);
-    if (healthy && at > busy_until && limit > (exchanges_ + lag + Seconds(1)) * 2 &&
-        world_.IsInSync(replica, at)) {
+    if (at < std::max(hindered_until_[primary], hindered_until_[replica])) {
+      Exempt("a command may delay replication");
+    } else if (healthy && at > busy_until && limit > (exchanges_ + lag + Seconds(1)) * 2 &&
+               world_.IsInSync(replica, at)) {
       orders_[primary] = replica;
     } else {
       Exempt("a planned failover may not have enough time");

@@ -24,6 +24,7 @@
 #include <cstddef>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,6 +46,7 @@ class Promptness : public Checker {
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnIncident(Instant at, const Incident& incident) override;
   void OnIncidentEnd(Instant at, const Incident& incident) override;
+  void OnCommand(Instant at, NodeIndex node, std::span<const std::string> arguments) override;
   void OnProgress(Instant at, const Incident& incident) override;
   void OnProcess(Instant at, NodeIndex node, ProcessChange change) override;
   void OnSave(Instant at, NodeIndex node) override;
@@ -89,8 +91,9 @@ class Promptness : public Checker {
   std::map<NodeIndex, int> calm_saves_;
   Instant settled_at_;
   std::optional<Stop> stop_;
-  std::map<NodeIndex, NodeIndex> orders_;    // the replicas that have to take over, by primary
-  std::map<NodeIndex, Instant> busy_until_;  // with an earlier failover, by primary
+  std::map<NodeIndex, NodeIndex> orders_;        // the replicas that have to take over, by primary
+  std::map<NodeIndex, Instant> busy_until_;      // with an earlier failover, by primary
+  std::map<NodeIndex, Instant> hindered_until_;  // by an operator's command
 };
 
 }  // namespace gossamer::sim

@@ -248,8 +248,9 @@ Assessment Viability::Assess() const {
     if (!IsContested(owner, result.group)) ++votes;
   }
   result.has_majority = 2 * votes > std::max(owners.size(), most_owners_);
-  result.slots_unowned = owned.count() != kSlots;
-  result.complete = result.owners.size() == owners.size() && !result.slots_unowned;
+  result.unowned = SlotSet::All();
+  result.unowned -= owned;
+  result.complete = result.owners.size() == owners.size() && result.unowned.empty();
   for (const NodeKey owner : owners) {
     if (!result.has_majority || !IsLost(owner, result.group)) continue;
     const auto replica = std::ranges::find_if(

@@ -36,7 +36,7 @@ struct Assessment {
   std::vector<NodeIndex> deposed;
   bool has_majority = false;  // of all owners
   bool complete = false;      // the group owns every slot
-  bool slots_unowned = false;
+  SlotSet unowned;
 };
 
 class Viability {

@@ -158,21 +158,35 @@ void NeededChanges::JudgeMember(Instant at, NodeIndex node, NodeIndex member) {
   Judge(at, node, uninvited ? absl::StrCat("admits ", NodeText(member), " without a MEET") : "");
 }
 
+// A wrong claim stays in some node's table until the slot changes hands, however late that is.
+std::string_view NeededChanges::HazardOf(const Suspect& suspect, Instant at) const {
+  using enum Hazard;
+  const HazardLog& hazards = probe().hazards();
+  const HazardLog::Kinds kinds = {kCorruptMessage, kReset, kManualSlots};
+  std::string_view reason = hazards.ForNode(kinds, HazardLog::kAnyNode, suspect.at, at);
+  if (reason.empty()) reason = hazards.ForNode(kinds, suspect.node.value, {}, at);
+  suspect.slots.ForEach([&](Slot slot) {
+    if (reason.empty()) reason = hazards.ForSlot(kinds, slot, {}, at);
+  });
+  for (const auto& [node, slots] : ever_owned_) {
+    SlotSet common = slots;
+    common &= suspect.slots;
+    if (reason.empty() && !common.empty()) reason = hazards.ForNode(kinds, node.value, {}, at);
+  }
+  return reason;
+}
+
 void NeededChanges::OnSecond(Instant at) {
   if (!active_) return;
   const SlotSet gained = std::exchange(gained_, {});
   if (at < scaling_until_) migrated_ |= gained;
-  using enum Hazard;
   for (Suspect& suspect : std::exchange(suspects_, {})) {
     if (!suspect.slots.empty() && (suspect.slots -= migrated_).empty()) {
       Pass();
       continue;
     }
     std::string_view exemption = OtherRules(suspect.node);
-    if (exemption.empty()) {
-      exemption = probe().hazards().ForNode({kCorruptMessage, kReset, kManualSlots},
-                                            HazardLog::kAnyNode, {}, at);
-    }
+    if (exemption.empty()) exemption = HazardOf(suspect, at);
     ReportUnless(exemption, suspect.at, suspect.node,
                  absl::StrCat(NodeText(suspect.node), " ", suspect.text));
   }

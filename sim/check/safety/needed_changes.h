@@ -62,6 +62,8 @@ class NeededChanges : public Checker {
   void NoteMigration(const Incident& incident);
   void NoteLosses(Instant at, NodeIndex node, const Own& before);
   void JudgeMember(Instant at, NodeIndex node, NodeIndex member);
+  // Returns the reason of a hazard that explains the change, or an empty string.
+  std::string_view HazardOf(const Suspect& suspect, Instant at) const;
   // `problem` is empty if the rule holds.
   void Judge(Instant at, NodeIndex node, std::string problem);
 

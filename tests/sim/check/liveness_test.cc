@@ -132,6 +132,15 @@ TEST(NeededChangesTest, OnlyAMigrationFromItsOwnerMovesASlot) {
               HasSubstr("node 2 loses slots to node 1 without a migration"));
 }
 
+TEST(NeededChangesTest, AResetExemptsOnlyItsOwnShard) {
+  const std::vector<std::string> items = {
+      "at: 5s, action: reset, target: {node: 3}",
+      "at: 50s, action: migrate-slots, target: {node: 0}, to: {node: 1}, slots: 16000",
+      "at: 60s, action: migrate-slots, target: {node: 2}, to: {node: 0}, slots: 12000"};
+  EXPECT_EQ(FirstViolation<NeededChanges>(1, items), "");
+  EXPECT_THAT(FirstViolation<NeededChanges>(1, items, "import-steals"), HasSubstr("loses slots"));
+}
+
 TEST(NeededChangesTest, AnEmptiedPrimaryObeysItsConfiguration) {
   const std::vector<std::string> items = {
       "at: 10s, action: config-set, target: {all: true}, config: "
