@@ -126,10 +126,11 @@ struct WriteStall {
 
   uint32_t node = 0;  // that owns the slot, or kNoServer
   Slot slot = 0;
-  Instant since;         // the first of them began
-  Instant repeated_at;   // the last kFailures began then or later
-  std::string obstacle;  // why the shard cannot serve; empty if it could
-  std::string missing;   // what its nodes say that they wait for
+  Instant since;                     // the first of them began
+  Instant repeated_at;               // the last kFailures began then or later
+  std::string obstacle;              // why the shard cannot serve; empty if it could
+  std::string missing;               // what its nodes say that they wait for
+  std::vector<uint32_t> nodes = {};  // on which its writes depend
 };
 
 // The verdicts on the guarantees of synchronous replication, for plain and mixed clients together.

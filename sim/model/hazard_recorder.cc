@@ -8,7 +8,9 @@
 
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
+#include "sim/model/workload.h"
 #include "sim/model/world.h"
+#include "sim/node/data_checks.h"
 #include "sim/scenario/expect/durable_promise.h"
 
 namespace gossamer::sim {
@@ -191,6 +193,13 @@ void HazardRecorder::ExtendSyncDisabled(Instant at, HazardLog::Entry* entry) con
   if (!has_owner) entry->until = std::max(entry->until, SettledAt(at));
 }
 
+// A primary that returns before its committee has learned of the command wins a term again.
+void HazardRecorder::ExtendAcceptedLoss(HazardLog::Entry* entry) const {
+  const SyncChecks& sync = world_->workload()->data().checks().sync();
+  const std::optional<Instant> served_at = sync.OverruledPrimaryServedAt(entry->node);
+  if (served_at > entry->from) entry->until = std::max(entry->until, SettledAt(*served_at));
+}
+
 void HazardRecorder::OnSecond(Instant at) {
   for (uint32_t i = 0; i < world_->node_count(); ++i) {
     const NodeIndex node{i};
@@ -205,6 +214,7 @@ void HazardRecorder::OnSecond(Instant at) {
     Add(Hazard::kVotersChanged, at, NodeIndex{HazardLog::kAnyNode}, SlotSet::All());
   }
   for (HazardLog::Entry& entry : log_.entries()) {
+    if (entry.kind == Hazard::kAcceptedLoss) ExtendAcceptedLoss(&entry);
     if (entry.until < at || entry.until == entry.from) continue;
     // Nodes cannot settle a conflict while their links are faulty.
     if (!link_faults_.empty()) entry.until = std::max(entry.until, SettledAt(at));

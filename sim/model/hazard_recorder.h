@@ -41,6 +41,7 @@ class HazardRecorder final : public Observer {
   void NoteForget(Instant at, NodeIndex node, const std::string& id);
   void NoteSlots(NodeIndex node);
   void NoteVoter(Instant at, NodeIndex node);
+  void ExtendAcceptedLoss(HazardLog::Entry* entry) const;
   void ExtendSyncDisabled(Instant at, HazardLog::Entry* entry) const;
 
   const World* world_ = nullptr;

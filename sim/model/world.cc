@@ -405,7 +405,7 @@ std::bitset<kRarePaths> World::rare_paths() const {
 
 const DataVerdict* World::data_verdict(DataRule rule) const {
   if (impl_->workload == nullptr) return nullptr;
-  return &impl_->workload->data().machines().checks().verdict(rule);
+  return &impl_->workload->data().checks().verdict(rule);
 }
 
 const SlotSet* World::saved_slots(NodeIndex node) const {

@@ -93,6 +93,7 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
   void JudgeSync() {
     const std::optional<std::string> verdict = checks_.sync_.Judge(node_, process_);
     if (verdict) Judge(DataRule::kSyncRules, *verdict);
+    checks_.verdicts_[static_cast<size_t>(DataRule::kSyncRules)].overruled = checks_.sync_.exempt();
     // A proposal lasts only a few turns, and its faults with it.
     const sync_replication::Leader* const leader = process_.sync().participant().leader();
     if (leader != nullptr && leader->open()) turns_until_check_ = 1;
@@ -201,7 +202,7 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
 };
 
 DataChecks::DataChecks(size_t nodes, const Scheduler* scheduler)
-    : scheduler_(*scheduler), sync_(nodes), processes_(nodes) {}
+    : scheduler_(*scheduler), sync_(nodes, &records_, scheduler), processes_(nodes) {}
 
 DataChecks::~DataChecks() = default;
 

@@ -30,6 +30,7 @@ class DataChecks final : public NodeObserver {
 
   const DataVerdict& verdict(DataRule rule) const { return verdicts_[static_cast<size_t>(rule)]; }
 
+  const SyncChecks& sync() const { return sync_; }
   const RecordHistory& records() const { return records_; }
 
   void OnNewDisk(uint32_t node) override { sync_.OnNewDisk(node); }

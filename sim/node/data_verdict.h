@@ -24,6 +24,7 @@ struct DataVerdict {
 
   uint64_t judged = 0;                // how often the rule was checked
   std::vector<Violation> violations;  // by time; at most one for each process
+  uint64_t overruled = 0;  // among `judged`: the rule was broken because of an operator's command
 };
 
 }  // namespace gossamer::sim

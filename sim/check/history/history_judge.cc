@@ -36,6 +36,7 @@ std::vector<WriteStall> HistoryJudge::FindStalls(const FinalData& data) const {
                                  std::max(spec.wait_replicas, spec.min_replicas_to_write));
   for (WriteStall& stall : stalls) {
     stall.obstacle = prospects.Obstacle(stall.slot);
+    stall.nodes = prospects.NodesOf(stall.slot);
     stall.missing = prospects.Missing(stall.slot);
   }
   return stalls;

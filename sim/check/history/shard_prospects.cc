@@ -7,10 +7,20 @@
 #include "sim/clients/node_config.h"
 
 namespace gossamer::sim {
+namespace {
+
+constexpr char kNoFullCoverage[] = "another shard is down, and full coverage is required";
+
+// Otherwise the node can neither follow a primary nor ask the committee for a term.
+bool CanAuthenticate(const server::ServerConfig& config) {
+  return config.primary_auth != kWrongPrimaryAuth;
+}
+
+}  // namespace
 
 ShardProspects::ShardProspects(const Machines& machines, const RecordHistory& history,
                                int64_t replicas_for_write)
-    : history_(history), replicas_for_write_(replicas_for_write) {
+    : servers_(machines.servers()), history_(history), replicas_for_write_(replicas_for_write) {
   for (uint32_t i = 0; i < machines.size(); ++i) {
     NodeProcess* const process = machines.process(i);
     const ClusterNode* const member = machines.servers().node(i);
@@ -20,6 +30,7 @@ ShardProspects::ShardProspects(const Machines& machines, const RecordHistory& hi
     const Routing& routing = *process->data().data().routing;
     if (routing.myself == Routing::kNobody) continue;
     Running node{i, &routing, &process->config(), process->data().sync_status(), {}};
+    node.log_end = process->data().data().log.end();
     const State& s = member->state();
     for (const NodeKey peer : s.peers.order()) {
       const auto place =
@@ -30,6 +41,22 @@ ShardProspects::ShardProspects(const Machines& machines, const RecordHistory& hi
     }
     running_.push_back(std::move(node));
   }
+  for (const Running& from : running_) {
+    for (const Running& node : running_) impaired_ = impaired_ || !CanUse(from, node);
+  }
+}
+
+bool ShardProspects::CanUse(const Running& from, const Running& node) const {
+  return !servers_.disk_full(node.index) &&
+         (from.index == node.index || servers_.Reachable(from.index, node.index));
+}
+
+std::set<std::string> ShardProspects::AllShards() const {
+  std::set<std::string> shards;
+  for (const Running& node : running_) {
+    for (const auto& [number, shard] : node.owners) shards.insert(shard);
+  }
+  return shards;
 }
 
 std::vector<const ShardProspects::Running*> ShardProspects::MembersOf(
@@ -94,49 +121,84 @@ std::string ShardProspects::ShardObstacle(const std::string& shard) const {
   return RecordObstacle(*confirmed, accepts).empty() ? "" : obstacle;
 }
 
+bool ShardProspects::MayLead(const Running& node) const {
+  if (!node.routing->primary) return !node.config->cluster.replica_no_failover;
+  // A restarted primary whose files lack writes of a replica waits until that takes over.
+  return std::ranges::none_of(MembersOf(node.routing->shard_id), [&](const Running* other) {
+    return other->config->cluster.replica_no_failover && other->log_end > node.log_end;
+  });
+}
+
+bool ShardProspects::HoldsCopy(const Running& node, const sync_replication::Record& record) const {
+  return std::ranges::any_of(record.copies, [&](const auto& copy) {
+    return copy.node == MyNodeId(*node.routing) &&
+           (copy.id == node.status.copy || history_.HoldsCopy(node.index, copy.id));
+  });
+}
+
 std::string ShardProspects::RecordObstacle(const sync_replication::Record& record,
-                                           absl::FunctionRef<bool(const Running&)> accepts) const {
-  bool complete = false;
-  int64_t copies = 0;  // that are in the in-sync set, or may join it
-  int64_t wanted = replicas_for_write_;
+                                           Test accepts) const {
+  std::string obstacle = "no complete copy runs that may take over";
   for (const Running* member : MembersOf(record.shard)) {
-    // It can neither follow a primary nor ask the committee for a term.
-    if (member->config->primary_auth == kWrongPrimaryAuth) continue;
-    const bool in_set = std::ranges::any_of(record.copies, [&](const auto& copy) {
-      return copy.node == MyNodeId(*member->routing) &&
-             (copy.id == member->status.copy || history_.HoldsCopy(member->index, copy.id));
-    });
-    const bool may_lead = member->routing->primary || !member->config->cluster.replica_no_failover;
-    complete = complete || (in_set && may_lead && accepts(*member));
-    copies += in_set || member->config->sync.eligible ? 1 : 0;
-    wanted = std::max<int64_t>(wanted, member->config->sync.min_replicas);
+    if (!MayLead(*member) || !CanAuthenticate(*member->config) || !CanUse(*member, *member) ||
+        !HoldsCopy(*member, record) || !accepts(*member)) {
+      continue;
+    }
+    obstacle = PrimaryObstacle(*member, record, accepts);
+    if (obstacle.empty()) break;
   }
-  if (!complete) return "no complete copy runs that may take over";
-  const auto runs = [&](const sync_replication::Holder& seat) {
+  return obstacle;
+}
+
+std::string ShardProspects::PrimaryObstacle(const Running& primary,
+                                            const sync_replication::Record& record,
+                                            Test accepts) const {
+  const auto answers = [&](const sync_replication::Holder& seat) {
     return std::ranges::any_of(running_, [&](const Running& node) {
       const auto held = node.status.seats.find(record.shard);
       return MyNodeId(*node.routing) == seat.node && held != node.status.seats.end() &&
-             held->second == seat.id && accepts(node);
+             held->second == seat.id && accepts(node) && CanUse(primary, node);
     });
   };
-  if (!IsMajority(record.seats, runs)) return "no majority of the committee runs";
-  return copies > wanted ? "" : "fewer replicas run than a write needs";
+  if (!IsMajority(record.seats, answers)) return "no majority of the committee runs";
+  int64_t copies = 0;  // that are in the in-sync set, or may join it
+  int64_t wanted = replicas_for_write_;
+  for (const Running* member : MembersOf(record.shard)) {
+    if (!CanAuthenticate(*member->config)) continue;
+    wanted = std::max<int64_t>(wanted, member->config->sync.min_replicas);
+    if (CanUse(primary, *member) && (member->config->sync.eligible || HoldsCopy(*member, record)))
+      ++copies;
+  }
+  if (copies <= wanted) return "fewer replicas run than a write needs";
+  const bool needs_coverage = impaired_ && primary.config->cluster.require_full_coverage;
+  return needs_coverage && !SeesFullCoverage(primary) ? kNoFullCoverage : "";
+}
+
+bool ShardProspects::SeesFullCoverage(const Running& node) const {
+  std::set<std::string> missing = AllShards();
+  missing.erase(node.routing->shard_id);
+  for (const Running& other : running_) {
+    if (!CanUse(node, other)) continue;
+    const auto differs = [&](const Running& third) {
+      return CanUse(node, third) != CanUse(other, third);
+    };
+    if (std::ranges::any_of(running_, differs)) return false;
+    if (other.owners.contains(other.routing->myself)) missing.erase(other.routing->shard_id);
+  }
+  return missing.empty();
 }
 
 std::string ShardProspects::ClusterObstacle(const std::string& own) const {
-  std::set<std::string> shards;
+  const std::set<std::string> shards = AllShards();
   std::set<std::string> voting;
   for (const Running& node : running_) {
-    for (const auto& [number, shard] : node.owners) shards.insert(shard);
     if (node.owners.contains(node.routing->myself)) voting.insert(node.routing->shard_id);
   }
   const bool down = std::ranges::any_of(shards, [&](const std::string& shard) {
     return !voting.contains(shard) && !ShardObstacle(shard).empty();
   });
   for (const Running* member : MembersOf(own)) {
-    if (down && member->config->cluster.require_full_coverage) {
-      return "another shard is down, and full coverage is required";
-    }
+    if (down && member->config->cluster.require_full_coverage) return kNoFullCoverage;
   }
   return "";
 }
@@ -144,11 +206,30 @@ std::string ShardProspects::ClusterObstacle(const std::string& own) const {
 std::string ShardProspects::Obstacle(Slot slot) const {
   const std::set<std::string> shards = ShardsOf(slot);
   if (shards.empty()) return "no running node knows an owner";
+  if (impaired_ && shards.size() > 1) return "a fault may hold up a handover";
   for (const std::string& shard : shards) {
     if (std::string obstacle = ShardObstacle(shard); !obstacle.empty()) return obstacle;
     if (std::string obstacle = ClusterObstacle(shard); !obstacle.empty()) return obstacle;
   }
   return "";
+}
+
+std::vector<uint32_t> ShardProspects::NodesOf(Slot slot) const {
+  std::set<std::string> ids;
+  bool all = false;
+  for (const std::string& shard : ShardsOf(slot)) {
+    for (const Running* member : MembersOf(shard)) {
+      all = all || member->config->cluster.require_full_coverage;
+      ids.insert(MyNodeId(*member->routing));
+      if (!member->status.record) continue;
+      for (const auto& seat : member->status.record->seats) ids.insert(seat.node);
+    }
+  }
+  std::vector<uint32_t> nodes;
+  for (const Running& node : running_) {
+    if (all || ids.contains(MyNodeId(*node.routing))) nodes.push_back(node.index);
+  }
+  return nodes;
 }
 
 std::string ShardProspects::Missing(Slot slot) const {

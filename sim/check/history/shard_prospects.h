@@ -1,5 +1,6 @@
 // ShardProspects says, from the running nodes and their messages, whether synchronous replication
-// promises that a slot accepts writes. It is the premise of the checker `sync_progress`.
+// promises that a slot accepts writes, with the partitions and full disks that are left. It is the
+// premise of the checker `sync_progress`.
 //
 // SOURCE: sim/README.md, "Checkers of synchronous replication". Thread safety: none.
 #ifndef GOSSAMER_SIM_CHECK_HISTORY_SHARD_PROSPECTS_H_
@@ -29,6 +30,8 @@ class ShardProspects {
 
   // Returns why the slot need not accept writes, or nothing if it has to.
   std::string Obstacle(Slot slot) const;
+  // Returns the running nodes on whose speed the slot's writes depend.
+  std::vector<uint32_t> NodesOf(Slot slot) const;
   // Returns what the members of its shard show as `sync_missing`.
   std::string Missing(Slot slot) const;
 
@@ -39,7 +42,10 @@ class ShardProspects {
     const server::ServerConfig* config = nullptr;
     sync_replication::Status status;
     std::map<uint16_t, std::string> owners;  // their shards, by their number in `routing`
+    int64_t log_end = 0;
   };
+
+  using Test = absl::FunctionRef<bool(const Running&)>;
 
   std::vector<const Running*> MembersOf(const std::string& shard) const;
   // Returns the newest one that a running member has, or null.
@@ -47,14 +53,24 @@ class ShardProspects {
   // Returns the shards that any node takes for the owner, and both sides of an open handover.
   std::set<std::string> ShardsOf(Slot slot) const;
   std::string ShardObstacle(const std::string& shard) const;
-  // Returns why the shard cannot serve under that record, with the nodes that pass the test.
-  std::string RecordObstacle(const sync_replication::Record& record,
-                             absl::FunctionRef<bool(const Running&)> accepts) const;
+  // These return why the shard cannot serve under that record, with the nodes that pass the test.
+  std::string RecordObstacle(const sync_replication::Record& record, Test accepts) const;
+  std::string PrimaryObstacle(const Running& primary, const sync_replication::Record& record,
+                              Test accepts) const;
+  bool MayLead(const Running& node) const;
+  bool HoldsCopy(const Running& node, const sync_replication::Record& record) const;
+  // Says whether `from` can have `node` store something.
+  bool CanUse(const Running& from, const Running& node) const;
+  // Says whether the nodes that it can use all reach each other and own all other shards' slots.
+  bool SeesFullCoverage(const Running& node) const;
+  std::set<std::string> AllShards() const;
   std::string ClusterObstacle(const std::string& own) const;
 
+  const Servers& servers_;
   const RecordHistory& history_;
   const int64_t replicas_for_write_;
   std::vector<Running> running_;
+  bool impaired_ = false;  // some running node cannot use another
 };
 
 }  // namespace gossamer::sim

@@ -1,40 +1,68 @@
 #include "sim/check/liveness/sync_progress.h"
 
+#include <algorithm>
 #include <set>
-#include <string>
 
 #include "absl/strings/str_cat.h"
+#include "sim/check/common/disturbance.h"
 
 namespace gossamer::sim {
+namespace {
+
+// ShardProspects allows for the other faults.
+bool Slows(const Incident& incident) {
+  FaultsApart apart;
+  apart.OnIncident(incident);
+  const TimelineItem& item = *incident.item;
+  const bool cuts = item.fault == FaultKind::kPartition && item.mode != "bus";
+  return !apart.empty() && !cuts && item.fault != FaultKind::kDiskFull;
+}
+
+bool Affects(const Incident& fault, const std::vector<uint32_t>& nodes) {
+  std::set<uint16_t> sides;
+  for (const uint32_t node : nodes) {
+    if (std::ranges::count(fault.victims, NodeIndex{node}) != 0) return true;
+    if (!fault.sides.empty() && fault.sides[node] != 0) sides.insert(fault.sides[node]);
+  }
+  return sides.size() > 1;
+}
+
+}  // namespace
 
 void SyncProgress::OnIncident(Instant at, const Incident& incident) {
   disturbed_ = at;
-  apart_.OnIncident(incident);
+  if (Slows(incident)) slowing_.push_back(&incident);
 }
 
 void SyncProgress::OnIncidentEnd(Instant at, const Incident& incident) {
   disturbed_ = at;
-  apart_.OnIncidentEnd(incident);
+  std::erase(slowing_, &incident);
+}
+
+std::string SyncProgress::ExemptionOf(const WriteStall& stall) const {
+  if (!stall.obstacle.empty()) return stall.obstacle;
+  const auto affects = [&stall](const Incident* fault) { return Affects(*fault, stall.nodes); };
+  return std::ranges::any_of(slowing_, affects) ? "a fault slows down the shard's nodes" : "";
 }
 
 void SyncProgress::OnClients(Instant at, const ClientResult& clients) {
-  if (!clients.durability || !apart_.empty()) return;
+  if (!clients.durability) return;
   const Instant deadline = disturbed_ + SyncProgressBound(probe().node_timeout());
   const bool some_shard_serves = clients.durability->last_acknowledged >= deadline;
   if (some_shard_serves || (at >= deadline && clients.durability->stalls.empty())) Pass();
   std::set<std::string> obstacles;
   for (const WriteStall& stall : clients.durability->stalls) {
     if (stall.repeated_at < deadline) continue;
-    if (!stall.obstacle.empty()) {
-      if (obstacles.insert(stall.obstacle).second) Exempt(stall.obstacle);
+    if (const std::string exemption = ExemptionOf(stall); !exemption.empty()) {
+      if (obstacles.insert(exemption).second) Exempt(exemption);
       continue;
     }
     const NodeIndex node = stall.node < probe().node_count() ? NodeIndex{stall.node} : NodeIndex{};
-    Report(
-        at, node,
-        absl::StrCat("a shard that could serve acknowledges no writes; slot ", stall.slot, " of ",
-                     NodeText(node), " since ", TimeText(stall.since), ", and the faults ended at ",
-                     TimeText(disturbed_), stall.missing.empty() ? "" : ": ", stall.missing));
+    Report(at, node,
+           absl::StrCat("a shard that could serve acknowledges no writes; slot ", stall.slot,
+                        " of ", NodeText(node), " since ", TimeText(stall.since),
+                        ", and nothing has changed since ", TimeText(disturbed_),
+                        stall.missing.empty() ? "" : ": ", stall.missing));
   }
 }
 

@@ -1,16 +1,17 @@
-// sync_progress: once the faults are over, a shard that has a complete copy and a majority of its
-// committee acknowledges writes again.
+// sync_progress: a shard in which a complete copy reaches a majority of the committee acknowledges
+// writes, whatever partitions, full disks and lost nodes persist.
 //
 // A shard that stays down loses nothing and is linearizable, so the safety checkers pass it.
 // SOURCE: sim/README.md, "Checkers of synchronous replication".
 #ifndef GOSSAMER_SIM_CHECK_LIVENESS_SYNC_PROGRESS_H_
 #define GOSSAMER_SIM_CHECK_LIVENESS_SYNC_PROGRESS_H_
 
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/time.h"
 #include "sim/check/common/checker.h"
-#include "sim/check/common/disturbance.h"
 
 namespace gossamer::sim {
 
@@ -22,7 +23,7 @@ class SyncProgress : public Checker {
  public:
   std::string_view name() const override { return "sync_progress"; }
   std::string_view rule() const override {
-    return "after faults have ended, a shard with a complete copy and a majority accepts writes";
+    return "a shard whose complete copy reaches a majority of its committee accepts writes";
   }
   Kind kind() const override { return Kind::kLiveness; }
   void OnIncident(Instant at, const Incident& incident) override;
@@ -33,8 +34,11 @@ class SyncProgress : public Checker {
   void OnClients(Instant at, const ClientResult& clients) override;
 
  private:
+  // Returns why the shard need not accept writes, or an empty string.
+  std::string ExemptionOf(const WriteStall& stall) const;
+
   Instant disturbed_;
-  FaultsApart apart_;
+  std::vector<const Incident*> slowing_;  // the faults in force that may delay any reply
 };
 
 }  // namespace gossamer::sim

@@ -13,7 +13,9 @@ void DataRuleChecker::OnSecond(Instant /*at*/) { ReportNewViolations(); }
 void DataRuleChecker::OnEnd(Instant /*at*/) {
   ReportNewViolations();
   const DataVerdict* const verdict = probe().data_verdict(rule_);
-  for (uint64_t i = reported_; verdict != nullptr && i < verdict->judged; ++i) Pass();
+  if (verdict == nullptr) return;
+  for (uint64_t i = 0; i < verdict->overruled; ++i) Exempt("ACCEPT-LOSS, SYNC ENABLE or DISABLE");
+  for (uint64_t i = reported_ + verdict->overruled; i < verdict->judged; ++i) Pass();
 }
 
 void DataRuleChecker::ReportNewViolations() {

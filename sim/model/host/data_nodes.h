@@ -26,6 +26,7 @@
 
 namespace gossamer::sim {
 
+class DataChecks;
 class Machines;
 class WriteAudit;
 
@@ -128,6 +129,7 @@ class DataNodes {
 
   // For the simulator itself; their headers are not installed.
   Machines& machines();
+  const DataChecks& checks() const;
   WriteAudit& audit();
 
  private:

@@ -416,8 +416,8 @@ constexpr NameInfo kInvariants[] = {
      "no acknowledged write is lost; in `all` only with sync-replication; either way it makes "
      "linearizable strict"},
     {"sync_progress",
-     "with sync-replication, after faults have ended, a shard with a complete copy and a "
-     "majority accepts writes"},
+     "with sync-replication, a shard whose complete copy reaches a majority of its committee "
+     "accepts writes"},
     {"forgotten_stay", "gossip does not re-add a node that was removed with CLUSTER FORGET"},
     {"shard_settles", "no shard has more than ten elections won within T"},
     {"internal_state", "the data structures of each node satisfy their own invariants"},

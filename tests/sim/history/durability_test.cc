@@ -163,6 +163,25 @@ TEST(SyncProgressTest, AShardThatCouldServeMustNotStayDown) {
   EXPECT_THAT(run.found["sync_progress"], HasSubstr("a shard that could serve acknowledges no"));
 }
 
+TEST(SyncProgressTest, LastingDamageBesideAViableShardIsNoExcuse) {
+  for (const char* damage : {"partition", "disk-full"}) {
+    const std::string lasting = absl::Substitute("{at: 4s, fault: $0, target: {node: 3}}", damage);
+    EXPECT_THAT(RunInSyncMode(lasting).found, testing::IsEmpty()) << damage;
+    DurabilityRun paused = RunInSyncMode(
+        lasting +
+        ", {at: 5s, action: command, target: {node: 0}, command: CLIENT PAUSE 60000 WRITE}");
+    EXPECT_THAT(paused.found["sync_progress"], HasSubstr("a shard that could serve")) << damage;
+  }
+}
+
+TEST(SyncProgressTest, AShardWhoseCopiesReachNoMajorityMayStayDown) {
+  const DurabilityRun run =
+      RunInSyncMode("{at: 4s, fault: partition, target: {node: [0, 3]}, shape: isolate}");
+  EXPECT_THAT(run.found, testing::IsEmpty());
+  EXPECT_THAT(run.clients.durability->stalls,
+              testing::Contains(testing::Field(&WriteStall::obstacle, HasSubstr("no majority"))));
+}
+
 TEST(SyncProgressTest, AHandoverEndsAlthoughAFormerPrimaryOfTheTargetHasNoAddress) {
   const DurabilityRun run = RunWithCheckers(
       "workload: {clients: 2, keys: 30, rate: 20, reads: 0%, server: {sync-replication: yes}}\n"
