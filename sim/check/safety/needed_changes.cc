@@ -23,9 +23,10 @@ void NeededChanges::NoteOwn(NodeIndex node) {
   const PeerFacts& facts = peers->facts(peers->myself());
   own_[node] = {facts.shard_id, facts.slots->set()};
   SlotSet gained = facts.slots->set();
-  gained -= ever_owned_[node];
-  gained_ |= gained;
   ever_owned_[node] |= gained;
+  gained -= ever_in_shard_[facts.shard_id];
+  gained_ |= gained;
+  ever_in_shard_[facts.shard_id] |= gained;
 }
 
 // ---- Causes ----

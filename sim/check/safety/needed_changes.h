@@ -73,8 +73,9 @@ class NeededChanges : public Checker {
   std::map<NodeIndex, Own> own_;
   SlotSet migrated_;
   std::map<NodeIndex, SlotSet> ever_owned_;
+  std::map<ShardId, SlotSet> ever_in_shard_;
   std::vector<Suspect> suspects_;  // of this second
-  SlotSet gained_;                 // in this second, by nodes that never had them
+  SlotSet gained_;                 // in this second, by shards that never had them
   Instant meeting_until_;
   Instant scaling_until_;
   std::set<NodeIndex> invited_;                  // by a rolling restart that replaces their disks

@@ -52,6 +52,11 @@ bool QuorumFail::HasReported(Instant at, NodeIndex voter, Instant suspected_unti
   return recent && HadVote(at, voter);
 }
 
+bool QuorumFail::HasMigratedAll(NodeIndex node) const {
+  return voted_[node.value] != kNever && probe().peers(node) != nullptr &&
+         probe().epochs(node).is_primary;
+}
+
 std::string_view QuorumFail::ExemptionOf(Instant at, NodeIndex node, NodeKey subject,
                                          size_t missing) const {
   using enum Hazard;
@@ -70,6 +75,7 @@ std::string_view QuorumFail::ExemptionOf(Instant at, NodeIndex node, NodeKey sub
     // A primary that has dropped its slots stays a voter for the others until it is replaced.
     if (reason.empty() && suspected_until != kNobody && !HadVote(at, voter)) {
       reason = hazards.ForNode({kReset, kManualSlots, kCorruptMessage}, voter.value, {}, at);
+      if (reason.empty() && HasMigratedAll(voter)) reason = "voter has migrated its last slot";
     }
     if (!reason.empty() && --missing == 0) return reason;
   }

@@ -41,6 +41,8 @@ class QuorumFail : public Checker {
   Duration validity() const { return longest_timeout_ * 3 + Seconds(2); }
   void NoteVote(Instant at, NodeIndex node, bool counts_later);
   bool HadVote(Instant at, NodeIndex node) const;
+  // REQUIRES: it has no vote.
+  bool HasMigratedAll(NodeIndex node) const;
   bool HasReported(Instant at, NodeIndex voter, Instant suspected_until) const;
   // Returns why `node` may have counted `missing` more reports than the checker, or nothing.
   std::string_view ExemptionOf(Instant at, NodeIndex node, NodeKey subject, size_t missing) const;
