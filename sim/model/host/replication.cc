@@ -196,10 +196,20 @@ void ReplicationModel::Promote(uint32_t node, Instant now) {
   if (!rows_[replaced].running) Lose(replaced, node, /*replaced=*/true, now);
 }
 
+// The node is about to hold another shard's data, which say nothing about what it had inherited.
+void ReplicationModel::SettleWithPredecessors(uint32_t node, Instant now) {
+  for (uint32_t i = 0; i < rows_.size(); ++i) {
+    if (rows_[i].source != kNone || rows_[i].successor != node) continue;
+    Lose(i, node, /*replaced=*/true, now);
+    rows_[i].successor = kNone;
+  }
+}
+
 Instant ReplicationModel::Follow(uint32_t node, uint32_t source, bool full_sync, Instant now) {
   Row& row = rows_[node];
   if (row.source == kNone) {
     if (source < kUnknown && row.led) Lose(node, source, /*replaced=*/false, now);
+    if (full_sync) SettleWithPredecessors(node, now);
     row.held = Length(row, now);
     row.fresh = {kLongAgo};
   } else if (row.link == Link::kUp) {

@@ -186,6 +186,7 @@ class ReplicationModel {
   uint32_t NewRoot();
   std::optional<int64_t> Common(const Row& a, const Row& b, Instant now) const;
   int64_t BytesBeforeRun(const Row& row) const;
+  void SettleWithPredecessors(uint32_t node, Instant now);
   void Lose(uint32_t from, uint32_t to, bool replaced, Instant now);
   void Discard(uint32_t node, Instant now);
   void AddLoss(uint32_t from, uint32_t to, int64_t bytes);
