@@ -61,6 +61,18 @@ size_t Socket::Write(std::string_view bytes, Instant leave) {
   return taken;
 }
 
+void Socket::WriteAll(std::string_view bytes) {
+  if (bytes.empty()) return;
+  peer_->bytes_.append(bytes);
+  streams_->Send(peer_, bytes.size(), /*fin=*/false, streams_->scheduler_.now());
+}
+
+void Socket::EndOutput() { streams_->Send(peer_, 0, /*fin=*/true, streams_->scheduler_.now()); }
+
+void Socket::Abort() { state_ = State::kFailed; }
+
+bool Socket::reaches_peer() const { return streams_->Carries(*stream_); }
+
 std::optional<Instant> Socket::ReceiveEarly(Instant deadline) {
   return streams_->Carries(*stream_) ? streams_->Receive(this, deadline) : std::nullopt;
 }
@@ -103,15 +115,17 @@ void ByteStreams::FreeIfDone(Stream* stream) {
 }
 
 SocketPtr ByteStreams::ConnectAtOnce(uint32_t machine, uint32_t node) {
-  if (!acceptors_[node]) return nullptr;
+  if (!acceptors_[node][0]) return nullptr;
   Stream* const stream = NewStream(machine, node);
   SocketPtr socket(&stream->ends[0]);
-  acceptors_[node](SocketPtr(&stream->ends[1]));
+  acceptors_[node][0](SocketPtr(&stream->ends[1]));
   return socket;
 }
 
-SocketPtr ByteStreams::Connect(uint32_t machine, uint32_t address) {
+SocketPtr ByteStreams::Connect(uint32_t machine, uint32_t address, Ports ports) {
   Stream* const stream = NewStream(machine, kNoServer);
+  stream->ends[0].port_ = ports.own;
+  stream->ends[1].port_ = ports.peer;
   stream->ends[0].state_ = Socket::State::kConnecting;
   stream->ends[1].closed_ = true;
   SendSyn(stream, address, scheduler_.now(), 0);
@@ -132,10 +146,11 @@ void ByteStreams::SendSyn(Stream* stream, uint32_t address, Instant began, int t
       // The attempt was given up or reset.
     } else if (node != kNoServer && Passes(opener.machine_, node)) {
       const Instant reply = ArrivalOf(opener, 0, scheduler_.now());
-      acceptor.closed_ = !acceptors_[node];
+      const Acceptor& accept = acceptors_[node][acceptor.port_];
+      acceptor.closed_ = !accept;
       acceptor.closed_ ? SetTimer<&ByteStreams::Fail>(reply, &opener)
                        : SetTimer<&ByteStreams::Establish>(reply, &opener);
-      if (!acceptor.closed_) acceptors_[node](SocketPtr(&acceptor));
+      if (!acceptor.closed_) accept(SocketPtr(&acceptor));
     } else if (node == kNoServer && servers_.refuses_vacant()) {
       const Duration round_trip = servers_.Latency(kNoServer, 0, 0) * 2;
       SetTimer<&ByteStreams::Fail>(scheduler_.now() + round_trip, &opener);

@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -36,6 +37,12 @@ inline constexpr Duration kTcpConnectLimit = Seconds(131);
 class ByteStreams;
 struct Stream;
 
+// Only guests (tools/guest) have more than one port; simulated nodes use 0.
+struct Ports {
+  uint16_t own = 0;
+  uint16_t peer = 0;
+};
+
 // A Socket is one end of a connection.
 class Socket {
  public:
@@ -52,6 +59,7 @@ class Socket {
   void set_owner(Owner* owner) { owner_ = owner; }
   State state() const { return state_; }
   uint32_t peer_machine() const { return peer_->machine_; }
+  uint16_t peer_port() const { return peer_->port_; }
   // Returns the bytes that have arrived. They stay valid until the next call on either end.
   std::string_view input() const {
     return std::string_view(bytes_).substr(read_, arrived_ - read_);
@@ -63,6 +71,17 @@ class Socket {
   // Returns how many bytes were taken. After fewer than all the owner is notified when there is
   // room. They leave at `leave`, unless the process dies before. REQUIRES: it is open.
   size_t Write(std::string_view bytes, Instant leave);
+  // Takes all bytes, also beyond the buffer. REQUIRES for these two: it is open.
+  void WriteAll(std::string_view bytes);
+  // The peer sees the end of the stream, and can still write.
+  void EndOutput();
+  // Fails the connection. The peer gets a reset when it next sends something.
+  void Abort();
+  // Returns when the last byte that was written arrives, unless the path is blocked.
+  Instant output_arrives_at() const { return peer_->last_arrival_; }
+  bool has_unacknowledged_output() const { return !peer_->segments_.empty(); }
+  // Says whether a packet would get to the peer's machine and back.
+  bool reaches_peer() const;
   // For a thread that blocks on this socket: receives now what would arrive by `deadline`, and
   // returns when the last of it does. Returns nothing if nothing would.
   std::optional<Instant> ReceiveEarly(Instant deadline);
@@ -90,6 +109,7 @@ class Socket {
   Socket* peer_ = nullptr;
   Owner* owner_ = nullptr;
   uint32_t machine_ = kNoServer;
+  uint16_t port_ = 0;
   State state_ = State::kOpen;
   bool closed_ = false;
   bool ended_ = false;
@@ -135,10 +155,12 @@ class ByteStreams {
   // How many bytes a connection holds in each direction.
   void set_buffer_bytes(size_t bytes) { buffer_bytes_ = bytes; }
   // Without an acceptor, connections to the node are refused.
-  void Listen(uint32_t node, Acceptor acceptor) { acceptors_[node] = std::move(acceptor); }
+  void Listen(uint32_t node, Acceptor acceptor, uint16_t port = 0) {
+    acceptors_[node][port] = std::move(acceptor);
+  }
 
   // Connects to whichever node has the address (Servers::AddressOf) when a SYN arrives.
-  SocketPtr Connect(uint32_t machine, uint32_t address);
+  SocketPtr Connect(uint32_t machine, uint32_t address, Ports ports = {});
   // Returns a connection whose handshake has taken no time, or null if the node does not listen.
   SocketPtr ConnectAtOnce(uint32_t machine, uint32_t node);
   bool Passes(uint32_t a, uint32_t b) const;
@@ -179,7 +201,7 @@ class ByteStreams {
   Scheduler& scheduler_;
   Rng rng_;
   size_t buffer_bytes_ = kDefaultBufferBytes;
-  std::vector<Acceptor> acceptors_;  // by node
+  std::vector<std::map<uint16_t, Acceptor>> acceptors_;  // by node and port
   std::deque<Stream> streams_;
   std::vector<Stream*> free_;
 };
