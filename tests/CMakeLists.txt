@@ -45,6 +45,7 @@ gossamer_subdirectories(
   tools/gossamer_sim
   tools/gossamer_server
   tools/fidelity
+  tools/guest
   tools/input_log
   tools/many_machines
   tools/sweep

@@ -3,6 +3,7 @@
 gossamer_subdirectories(
   # Libraries
   fidelity
+  guest
   input_log
   real_cluster
   sweep

@@ -73,6 +73,7 @@ SUBFOLDERS: dict[str, tuple[str, ...]] = {
     "sim/check": ("history", "common", "safety liveness quality"),
     "sim/report": ("common", "json", "text", "formats html", "audit"),
     "tools/gossamer_server": ("os", "net", "disk", "bus clients"),
+    "tools/guest": ("shim", "host", "kernel", "calls"),
     "tools/gossamer_sim": ("run", "cli", "input output fuzz replay", "commands"),
 }
 

@@ -1,0 +1,185 @@
+#include "tools/guest/machine.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <csignal>
+#include <set>
+#include <string>
+
+#include "tests/tools/guest/test_world.h"
+
+namespace gossamer::guest {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::HasSubstr;
+using ::testing::Optional;
+using ::testing::StartsWith;
+
+TestWorld::Node RunGuest(const std::string& mode, uint64_t seed = 1) {
+  TestWorld world(1, seed, std::chrono::milliseconds(200));
+  world.Start(0, TEST_GUEST, {mode});
+  world.RunFor(Seconds(4000));
+  return world.nodes[0];
+}
+
+Failure FailureOf(const std::string& mode) {
+  return RunGuest(mode).failure.value_or(Failure{Failure::Kind::kHost, "none"});
+}
+
+TEST(MachineTest, ClocksAreVirtual) {
+  const TestWorld::Node node = RunGuest("clocks");
+  EXPECT_EQ(node.log, "wall 1800000000\nslept 3600000\ncounted 3600000\nwaited 3600010\n");
+  EXPECT_THAT(node.wait_status, Optional(0));
+}
+
+TEST(MachineTest, RandomNumbersAndAddressesDependOnlyOnTheSeed) {
+  EXPECT_THAT(RunGuest("entropy").log, AllOf(StartsWith("1 "), RunGuest("entropy").log));
+  EXPECT_NE(RunGuest("entropy").log, RunGuest("entropy", 2).log);
+}
+
+TEST(MachineTest, ThreadsWaitForEachOther) { EXPECT_EQ(RunGuest("threads").log, "abc 2000\n"); }
+
+TEST(MachineTest, AChildProcessWritesToAPipeAndIsReaped) {
+  EXPECT_EQ(RunGuest("fork").log, "read 1048576\nexit 7\nwait ECHILD\n");
+}
+
+TEST(MachineTest, SignalsInterruptAndKill) {
+  TestWorld world(1);
+  world.Start(0, TEST_GUEST, {"signals"});
+  world.RunFor(Millis(3500));
+  world.machines[0].Signal(SIGTERM);
+  world.RunFor(Millis(1));
+  EXPECT_EQ(world.nodes[0].log, "handled\nleft 6\n");
+  EXPECT_THAT(world.nodes[0].wait_status, Optional(SIGPIPE));
+}
+
+TEST(MachineTest, APausedProgramDoesNotRun) {
+  TestWorld world(1);
+  world.Start(0, TEST_GUEST, {"sleep"});
+  world.RunFor(Millis(500));
+  world.machines[0].SetPaused(true);
+  world.RunFor(Seconds(10));
+  EXPECT_EQ(world.nodes[0].log, "");
+  world.machines[0].SetPaused(false);
+  world.RunFor(Millis(1));
+  EXPECT_EQ(world.nodes[0].log, "awake 0\nawake 0\n");
+}
+
+TEST(MachineTest, NoGuestSurvivesAKilledSimulator) {
+  ASSERT_EQ(prctl(PR_SET_CHILD_SUBREAPER, 1), 0);
+  if (fork() == 0) {
+    TestWorld world(1);
+    world.Start(0, TEST_GUEST, {"sleep"});
+    world.RunFor(Seconds(2));
+    raise(SIGKILL);
+  }
+  int killed = 0;
+  for (int status = 0; wait(&status) > 0;) killed += status == SIGKILL ? 1 : 0;
+  EXPECT_EQ(killed, 3);
+}
+
+TEST(MachineTest, ACrashEndsTheProgramWithABacktrace) {
+  const TestWorld::Node node = RunGuest("crash");
+  EXPECT_THAT(node.wait_status, Optional(SIGSEGV));
+  EXPECT_THAT(node.log, HasSubstr("WriteTo"));
+  EXPECT_THAT(RunGuest("abort").wait_status, Optional(SIGABRT));
+}
+
+TEST(MachineTest, AHangIsReportedWithABacktrace) {
+  const Failure spin = FailureOf("spin");
+  EXPECT_EQ(spin.kind, Failure::Kind::kHang);
+  EXPECT_THAT(spin.text, AllOf(HasSubstr("without a system call"), HasSubstr("LoopForever")));
+  const Failure calls = FailureOf("call-forever");
+  EXPECT_EQ(calls.kind, Failure::Kind::kHang);
+  EXPECT_THAT(calls.text, AllOf(HasSubstr("never blocks"), HasSubstr("getuid")));
+}
+
+TEST(MachineTest, WhatIsNotSimulatedIsNamedAndIsNoFaultOfTheGuest) {
+  for (const auto& [mode, text] :
+       {std::pair("unknown-call", "system call 425 is not simulated"),
+        std::pair("unknown-option", "setsockopt with option 3 of level 6 is not simulated"),
+        std::pair("spin-for-thread", "preemption is not simulated")}) {
+    const Failure failure = FailureOf(mode);
+    EXPECT_EQ(failure.kind, Failure::Kind::kUnsupported) << mode;
+    EXPECT_THAT(failure.text, HasSubstr(text));
+  }
+}
+
+TEST(MachineTest, APowerLossKeepsWhatWasSyncedAndAKillEverything) {
+  for (const bool power_loss : {false, true}) {
+    TestWorld world(1);
+    world.Start(0, TEST_GUEST, {"files"});
+    world.RunFor(Seconds(1));
+    EXPECT_EQ(world.nodes[0].log,
+              "write 4\nsynced 5\nhost ENOENT\nbad address EFAULT\nfolder\nsynced\n");
+    power_loss ? world.machines[0].LosePower() : world.machines[0].Kill();
+    const std::string& bytes = world.machines[0].disk().Find("/data/synced")->bytes();
+    EXPECT_THAT(bytes, StartsWith("kept"));
+    EXPECT_EQ(bytes.size() < 1004, power_loss);
+  }
+}
+
+TEST(MachineTest, AFullDiskRefusesWrites) {
+  TestWorld world(1);
+  world.disks_full = true;
+  world.Start(0, TEST_GUEST, {"files"});
+  world.RunFor(Millis(1));
+  EXPECT_EQ(world.nodes[0].log, "write ENOSPC\n");
+}
+
+// Node 0 accepts a connection of node 1.
+void StartPair(const std::string& mode, TestWorld* world) {
+  world->Start(0, TEST_GUEST, {"receive"});
+  world->Start(1, TEST_GUEST, {mode});
+  world->RunFor(Seconds(5));
+}
+
+TEST(MachineTest, AHalfClosedConnectionCarriesTheAnswer) {
+  TestWorld world(2);
+  StartPair("send", &world);
+  EXPECT_THAT(world.nodes[0].log, StartsWith("from 10.0.0.2\n"));
+  EXPECT_EQ(world.nodes[1].log, "write 10000000\nreceived 10000000\n");
+}
+
+TEST(MachineTest, NaglesAlgorithmWaitsForTheDelayedAcknowledgement) {
+  for (const auto& [mode, last] :
+       {std::pair("send-twice", "last 46\n"), std::pair("send-twice-no-delay", "last 4\n")}) {
+    TestWorld world(2);
+    StartPair(mode, &world);
+    EXPECT_THAT(world.nodes[0].log, HasSubstr(last));
+  }
+}
+
+TEST(MachineTest, KeepaliveEndsAConnectionOnlyDuringAPartition) {
+  TestWorld world(2);
+  StartPair("await-input", &world);
+  world.RunFor(Seconds(100));
+  world.isolated = {0};
+  world.RunFor(Seconds(100));
+  EXPECT_EQ(world.nodes[1].log, "read ETIMEDOUT\nseconds 116\n");
+}
+
+TEST(MachineTest, PeersSeeAKillAsAnEndAndAPowerLossAsAReset) {
+  for (const bool power_loss : {false, true}) {
+    TestWorld world(2);
+    StartPair("await-input", &world);
+    power_loss ? world.machines[0].LosePower() : world.machines[0].Kill();
+    world.RunFor(Seconds(100));
+    EXPECT_THAT(world.nodes[1].log, StartsWith(power_loss ? "read ECONNRESET\n" : "read 0\n"));
+  }
+}
+
+TEST(MachineTest, NoConnectionLeavesTheSimulatedNetwork) {
+  TestWorld world(2);
+  world.Start(1, TEST_GUEST, {"connect-in-vain"});
+  world.RunFor(Seconds(200));
+  EXPECT_EQ(world.nodes[1].log, "closed port ECONNREFUSED\nno machine ETIMEDOUT\nseconds 131\n");
+}
+
+}  // namespace
+}  // namespace gossamer::guest

@@ -1,0 +1,42 @@
+# Unmodified programs on the simulator's clock, network and disks; see README.md.
+if(NOT CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64)$")
+  return()
+endif()
+
+# The shim runs inside other programs before their libraries are ready, so it gets no sanitizer and no C++ runtime.
+add_library(gossamer_shim MODULE shim/channel.h shim/shim.cc)
+target_include_directories(gossamer_shim PRIVATE "${PROJECT_SOURCE_DIR}")
+target_compile_features(gossamer_shim PRIVATE cxx_std_20)
+target_compile_options(gossamer_shim PRIVATE -O2 -Wall -Wextra -fno-exceptions -fno-sanitize=all -fvisibility=hidden
+  "-ffile-prefix-map=${PROJECT_SOURCE_DIR}/=")
+target_link_options(gossamer_shim PRIVATE -fno-sanitize=all -fuse-ld=bfd "LINKER:-z,initfirst,-z,now,--as-needed")
+set_target_properties(gossamer_shim PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
+set(shim "${CMAKE_CURRENT_BINARY_DIR}/libgossamer_shim.so")
+
+add_library(gossamer_guest STATIC
+  calls/call.cc calls/call.h
+  calls/descriptor_calls.cc
+  calls/file_calls.cc
+  calls/process_calls.cc
+  calls/socket_calls.cc
+  calls/system_info_calls.cc
+  host/executable.cc host/executable.h
+  host/host_process.cc host/host_process.h
+  host/launch.cc host/launch.h
+  kernel/devices.cc kernel/devices.h
+  kernel/disk_file.h
+  kernel/environment.h
+  kernel/event_poll.cc kernel/event_poll.h
+  kernel/file.h
+  kernel/file_system.cc kernel/file_system.h
+  kernel/kernel.cc kernel/kernel.h
+  kernel/tcp_socket.cc kernel/tcp_socket.h
+  machine.cc machine.h)
+target_include_directories(gossamer_guest PUBLIC "${PROJECT_SOURCE_DIR}")
+target_link_libraries(gossamer_guest PUBLIC gossamer::sim_node absl::statusor PRIVATE gossamer_flags absl::cleanup absl::strings)
+gossamer_reuse_pch(gossamer_guest)
+gossamer_cold(gossamer_guest)
+
+add_dependencies(gossamer_guest gossamer_shim)
+set_source_files_properties(host/launch.cc PROPERTIES
+  COMPILE_DEFINITIONS "GOSSAMER_SHIM_PATH=\"${shim}\"" OBJECT_DEPENDS "${shim}" SKIP_UNITY_BUILD_INCLUSION ON)

@@ -1,0 +1,87 @@
+#include "tools/guest/calls/call.h"
+
+#include <algorithm>
+#include <climits>
+#include <map>
+
+#include "absl/strings/str_cat.h"
+#include "core/base/hash.h"
+
+namespace gossamer::guest {
+
+std::string Call::LoadBytes(uint64_t address, size_t bytes) {
+  std::string loaded(bytes, '\0');
+  if (process.host->Read(address, loaded)) return loaded;
+  faulted_ = true;
+  return "";
+}
+
+// It reads by pages, since the one after the text may not be mapped.
+std::string Call::LoadText(uint64_t address) {
+  constexpr size_t kPageBytes = 4096;
+  std::string text;
+  while (!faulted_ && text.find('\0') == std::string::npos && text.size() < PATH_MAX) {
+    const uint64_t next = address + text.size();
+    text += LoadBytes(next, kPageBytes - next % kPageBytes);
+  }
+  return text.substr(0, text.find('\0'));
+}
+
+void Call::StoreBytes(uint64_t address, std::string_view bytes) {
+  if (!process.host->Write(address, bytes)) faulted_ = true;
+}
+
+void Call::Record(std::string_view bytes) { hash_ = HashText(bytes, hash_); }
+
+// Timers fire late, as in Linux, which also lets time pass in a loop that polls. The delay depends
+// only on the instant, so that one thread's waits do not shift another's.
+Result Call::Block(std::optional<Duration> timeout, int64_t expired) {
+  if (!thread.signals.empty()) return -EINTR;
+  const uint64_t draw =
+      CombineHash(kernel.seed + kernel.node, static_cast<uint64_t>(kernel.now().us));
+  const Duration slack = Micros(50 + static_cast<int64_t>(draw % 100));
+  const Instant deadline = timeout ? kernel.now() + std::max(*timeout, Duration{}) + slack : kNever;
+  return BlockUntil(deadline) ? Result(expired) : std::nullopt;
+}
+
+Result Call::BlockUntil(Instant deadline) {
+  if (!thread.wait) thread.wait = {.deadline = deadline, .ticket = ++kernel.tickets};
+  deadline = thread.wait->deadline;
+  if (kernel.now() >= deadline) return 0;
+  if (deadline != kNever && (thread.alarm <= kernel.now() || deadline < thread.alarm)) {
+    thread.alarm = deadline;
+    kernel.environment.scheduler().At(deadline, kernel.wake);
+  }
+  return std::nullopt;
+}
+
+Result Call::Unsupported(const std::string& what) {
+  const std::string name(FindSystemCall(thread.channel->number)->name);
+  return Fail({Failure::Kind::kUnsupported, absl::StrCat(name, " ", what, " is not simulated")});
+}
+
+Result Call::Fail(Failure failure) {
+  failure_ = std::move(failure);
+  return std::nullopt;
+}
+
+Duration DurationOf(const timespec& time) {
+  constexpr int64_t kLongestS = int64_t{1} << 32;
+  return Seconds(std::clamp(time.tv_sec, -kLongestS, kLongestS)) +
+         Micros((time.tv_nsec + 999) / 1000);
+}
+
+const SystemCall* FindSystemCall(int64_t number) {
+  static const auto* const kByNumber = [] {
+    auto* const all = new std::map<int64_t, const SystemCall*>;
+    for (const auto table :
+         {DescriptorCalls(), FileCalls(), ProcessCalls(), SocketCalls(), SystemInfoCalls()}) {
+      for (const SystemCall& call : table) all->emplace(call.number, &call);
+    }
+    return all;
+  }();
+  const auto found = kByNumber->find(number);
+  return found == kByNumber->end() ? nullptr : found->second;
+}
+
+}  // namespace gossamer::guest

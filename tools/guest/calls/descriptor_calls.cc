@@ -1,0 +1,243 @@
+// The system calls that take any descriptor, and those for pipes, event counters and epoll.
+#include <poll.h>
+#include <sys/eventfd.h>
+#include <sys/ioctl.h>
+#include <sys/syscall.h>
+#include <sys/uio.h>
+
+#include <algorithm>
+#include <climits>
+#include <csignal>
+#include <cstring>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "tools/guest/calls/call.h"
+#include "tools/guest/kernel/devices.h"
+#include "tools/guest/kernel/event_poll.h"
+
+namespace gossamer::guest {
+namespace {
+
+// So much is copied at a time.
+constexpr size_t kChunkBytes = size_t{1} << 20;
+
+// Returns the next chunk of the parts, after the first `skipped` bytes.
+std::string LoadChunk(Call& call, std::span<const iovec> parts, size_t skipped) {
+  std::string chunk;
+  for (const iovec& part : parts) {
+    const size_t from = std::min(skipped, part.iov_len);
+    skipped -= from;
+    chunk += call.LoadBytes(reinterpret_cast<uint64_t>(part.iov_base) + from,
+                            std::min(part.iov_len - from, kChunkBytes - chunk.size()));
+  }
+  return chunk;
+}
+
+Result Read(Call& call) {
+  const FilePtr file = call.FileAt(0);
+  return file == nullptr ? -EBADF : ReadInto(call, file.get(), call.Word(1), call.Word(2), {});
+}
+
+Result Write(Call& call) {
+  const FilePtr file = call.FileAt(0);
+  const iovec part = {reinterpret_cast<void*>(call.Word(1)), call.Word(2)};
+  return file == nullptr ? -EBADF : WriteFrom(call, file.get(), {&part, 1}, {});
+}
+
+Result WriteParts(Call& call) {
+  const FilePtr file = call.FileAt(0);
+  if (file == nullptr) return -EBADF;
+  const auto parts = LoadParts(call, call.Word(1), static_cast<uint64_t>(call.Int(2)));
+  return parts ? WriteFrom(call, file.get(), *parts, {}) : -EINVAL;
+}
+
+Result Close(Call& call) {
+  if (call.FileAt(0) == nullptr) return -EBADF;
+  call.process.files[static_cast<size_t>(call.Int(0))] = nullptr;
+  return 0;
+}
+
+Result Duplicate(Call& call) {
+  const FilePtr file = call.FileAt(0);
+  return file == nullptr ? -EBADF : call.process.Open(file);
+}
+
+Result DuplicateTo(Call& call) {
+  const FilePtr file = call.FileAt(0);
+  if (file == nullptr || call.Int(1) < 0) return -EBADF;
+  if (call.FileAt(1) != nullptr) call.process.files[static_cast<size_t>(call.Int(1))] = nullptr;
+  return call.process.Open(file, call.Int(1));
+}
+
+// No guest can exec, so FD_CLOEXEC has no effect.
+Result ControlFile(Call& call) {
+  constexpr int kSettable = O_NONBLOCK | O_APPEND;
+  const FilePtr file = call.FileAt(0);
+  if (file == nullptr) return -EBADF;
+  switch (call.Int(1)) {
+    case F_DUPFD:
+    case F_DUPFD_CLOEXEC:
+      return call.Int(2) < 0 ? -EINVAL : call.process.Open(file, call.Int(2));
+    case F_GETFD:
+    case F_SETFD:
+      return 0;
+    case F_GETFL:
+      return file->flags;
+    case F_SETFL:
+      file->flags = (file->flags & ~kSettable) | (call.Int(2) & kSettable);
+      return 0;
+    default:
+      return call.Unsupported(absl::StrCat("with command ", call.Int(1)));
+  }
+}
+
+Result ControlDevice(Call& call) {
+  constexpr uint32_t kTcGets2 = 0x802c542a;
+  const FilePtr file = call.FileAt(0);
+  if (file == nullptr) return -EBADF;
+  const auto request = static_cast<uint32_t>(call.Int(1));
+  if (request == TCGETS || request == kTcGets2 || request == TIOCGWINSZ) return -ENOTTY;
+  if (request != FIONBIO) return call.Unsupported(absl::StrCat("0x", absl::Hex(request)));
+  file->flags = (file->flags & ~O_NONBLOCK) | (call.Load<int>(call.Word(2)) != 0 ? O_NONBLOCK : 0);
+  return 0;
+}
+
+Result MakePipe(Call& call, int flags) {
+  if ((flags & ~(O_NONBLOCK | O_CLOEXEC)) != 0) return call.Unsupported("in packet mode");
+  const auto [reader, writer] = NewPipe(call.kernel.wake);
+  reader->flags |= flags & O_NONBLOCK;
+  writer->flags |= flags & O_NONBLOCK;
+  const int fds[] = {call.process.Open(reader), call.process.Open(writer)};
+  if (fds[1] < 0) {
+    if (fds[0] >= 0) call.process.files[static_cast<size_t>(fds[0])] = nullptr;
+    return fds[1];
+  }
+  call.Store(call.Word(0), fds);
+  return 0;
+}
+
+Result MakeEventCounter(Call& call) {
+  if ((call.Int(1) & EFD_SEMAPHORE) != 0) return call.Unsupported("with EFD_SEMAPHORE");
+  const FilePtr counter = NewEventCounter(static_cast<uint32_t>(call.Int(0)), call.kernel.wake);
+  counter->flags |= call.Int(1) & EFD_NONBLOCK;
+  return call.process.Open(counter);
+}
+
+// ---- Waiting ----
+
+std::optional<Duration> TimeoutOf(int ms) {
+  return ms < 0 ? std::nullopt : std::optional(Millis(ms));
+}
+
+Result MakeEventPoll(Call& call) {
+  return call.process.Open(std::make_shared<EventPoll>(call.kernel.wake));
+}
+
+Result ControlEventPoll(Call& call) {
+  const auto poll = call.FileAt<EventPoll>(0);
+  const FilePtr file = call.FileAt(2);
+  if (call.FileAt(0) == nullptr || file == nullptr) return -EBADF;
+  if (poll == nullptr) return -EINVAL;
+  const bool removes = call.Int(1) == EPOLL_CTL_DEL;
+  return poll->Control(call.Int(1), file.get(),
+                       removes ? epoll_event{} : call.Load<epoll_event>(call.Word(3)));
+}
+
+Result AwaitEvents(Call& call) {
+  const auto poll = call.FileAt<EventPoll>(0);
+  if (poll == nullptr || call.Int(2) <= 0) return call.FileAt(0) == nullptr ? -EBADF : -EINVAL;
+  const std::vector<epoll_event> events = poll->TakeEvents(static_cast<size_t>(call.Int(2)));
+  if (events.empty()) return call.Block(TimeoutOf(call.Int(3)));
+  call.Store<epoll_event>(call.Word(1), events);
+  return std::ssize(events);
+}
+
+Result AwaitEventsWithMask(Call& call) {
+  return call.Word(4) == 0 ? AwaitEvents(call) : call.Unsupported("with a signal mask");
+}
+
+Result Poll(Call& call) {
+  if (call.Word(1) > call.process.open_files.rlim_cur) return -EINVAL;
+  std::vector<pollfd> entries(call.Word(1));
+  int64_t count = 0;
+  for (size_t i = 0; i < entries.size(); ++i) {
+    pollfd& entry = entries[i] = call.Load<pollfd>(call.Word(0) + i * sizeof(pollfd));
+    const FilePtr file = call.process.FileOf(entry.fd);
+    // The bits of poll are those of epoll.
+    const auto ready = static_cast<int>(file == nullptr ? POLLNVAL : file->Ready());
+    const int wanted = entry.fd < 0 ? 0 : entry.events | POLLERR | POLLHUP | POLLNVAL;
+    entry.revents = static_cast<int16_t>(ready & wanted);
+    if (entry.revents != 0) ++count;
+  }
+  const Result result = count != 0 ? count : call.Block(TimeoutOf(call.Int(2)));
+  if (result >= 0) call.Store<pollfd>(call.Word(0), entries);
+  return result;
+}
+
+constexpr SystemCall kDescriptorCalls[] = {
+    {SYS_read, "read", Read},
+    {SYS_write, "write", Write},
+    {SYS_writev, "writev", WriteParts},
+    {SYS_close, "close", Close},
+    {SYS_dup, "dup", Duplicate},
+    {SYS_dup2, "dup2", DuplicateTo},
+    {SYS_dup3, "dup3", DuplicateTo},
+    {SYS_fcntl, "fcntl", ControlFile},
+    {SYS_ioctl, "ioctl", ControlDevice},
+    {SYS_pipe, "pipe", [](Call& call) { return MakePipe(call, 0); }},
+    {SYS_pipe2, "pipe2", [](Call& call) { return MakePipe(call, call.Int(1)); }},
+    {SYS_eventfd2, "eventfd2", MakeEventCounter},
+    {SYS_epoll_create, "epoll_create", MakeEventPoll},
+    {SYS_epoll_create1, "epoll_create1", MakeEventPoll},
+    {SYS_epoll_ctl, "epoll_ctl", ControlEventPoll},
+    {SYS_epoll_wait, "epoll_wait", AwaitEvents},
+    {SYS_epoll_pwait, "epoll_pwait", AwaitEventsWithMask},
+    {SYS_poll, "poll", Poll},
+};
+
+}  // namespace
+
+std::span<const SystemCall> DescriptorCalls() { return kDescriptorCalls; }
+
+Result ReadInto(Call& call, File* file, uint64_t address, size_t bytes, Transfer how) {
+  std::string read;
+  const int64_t result =
+      file->Read(file->type() == S_IFREG ? bytes : std::min(bytes, kChunkBytes), &read);
+  if (result == -EAGAIN && file->blocks() && !how.dont_wait)
+    return call.Block(file->read_timeout, -EAGAIN);
+  call.StoreBytes(address, read);
+  return result;
+}
+
+// A write that blocks returns only when it has written everything.
+Result WriteFrom(Call& call, File* file, std::span<const iovec> parts, Transfer how) {
+  size_t written = call.thread.wait ? call.thread.wait->bytes : 0;
+  Result result = 0;
+  for (std::string chunk; !(chunk = LoadChunk(call, parts, written)).empty() && !call.faulted();) {
+    result = file->Write(chunk);
+    if (result <= 0) break;
+    call.Record(std::string_view(chunk).substr(0, static_cast<size_t>(*result)));
+    written += static_cast<size_t>(*result);
+  }
+  if (result == -EAGAIN && file->blocks() && !how.dont_wait) {
+    result = call.Block(file->write_timeout, -EAGAIN);
+    if (!result) {
+      call.thread.wait->bytes = written;
+      return result;
+    }
+  }
+  if (written != 0) return static_cast<int64_t>(written);
+  if (result == -EPIPE && how.signals) call.thread.signals.push_back(SIGPIPE);
+  return result;
+}
+
+std::optional<std::vector<iovec>> LoadParts(Call& call, uint64_t address, uint64_t count) {
+  if (count > IOV_MAX) return std::nullopt;
+  const std::string bytes = call.LoadBytes(address, count * sizeof(iovec));
+  std::vector<iovec> parts(bytes.size() / sizeof(iovec));
+  std::ranges::copy(bytes, reinterpret_cast<char*>(parts.data()));
+  return parts;
+}
+
+}  // namespace gossamer::guest

@@ -1,0 +1,318 @@
+// The system calls for files on a guest's disk. Of the host's files a guest sees only shared
+// libraries and their index, which it cannot change.
+#include <dirent.h>
+#include <elf.h>
+#include <sys/file.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <vector>
+
+#include "tools/guest/calls/call.h"
+#include "tools/guest/kernel/devices.h"
+#include "tools/guest/kernel/disk_file.h"
+
+namespace gossamer::guest {
+namespace {
+
+constexpr char kLibraryIndex[] = "/etc/ld.so.cache";
+
+// Returns an absolute path, or an empty one that names no file.
+std::string Resolve(Call& call, int directory_fd, uint64_t address) {
+  const std::string name = call.LoadText(address);
+  const auto directory = std::dynamic_pointer_cast<DiskFile>(call.process.FileOf(directory_fd));
+  std::filesystem::path base = call.process.directory;
+  if (directory_fd != AT_FDCWD) base = directory == nullptr ? "" : directory->path();
+  std::string path = (base / name).lexically_normal();
+  if (path.size() > 1 && path.back() == '/') path.pop_back();
+  if (name.empty() || !path.starts_with('/')) return "";
+  call.Record(path);
+  return path;
+}
+
+// The path in argument `i`, relative to the working directory, or to the directory before it.
+std::string PathIn(Call& call, size_t i) { return Resolve(call, AT_FDCWD, call.Word(i)); }
+std::string PathAt(Call& call, size_t i) { return Resolve(call, call.Int(i - 1), call.Word(i)); }
+
+InodePtr FindLibrary(Kernel* kernel, const std::string& path) {
+  // The loader takes files with the same inode number for the same library.
+  constexpr uint64_t kFirstInode = uint64_t{1} << 48;
+  if (kernel->libraries.contains(path)) return kernel->libraries.at(path);
+  std::error_code error;
+  if (path.starts_with("/proc/") || path.starts_with("/sys/") ||
+      !std::filesystem::is_regular_file(path, error)) {
+    return nullptr;
+  }
+  std::ifstream file(path, std::ios::binary);
+  std::string bytes(SELFMAG, '\0');
+  if (!file.read(bytes.data(), SELFMAG) || (bytes != ELFMAG && path != kLibraryIndex))
+    return nullptr;
+  bytes.append(std::istreambuf_iterator<char>(file), {});
+  auto inode = std::make_shared<Inode>(kFirstInode + kernel->libraries.size(), false);
+  inode->Write(0, bytes);
+  return kernel->libraries[path] = std::move(inode);
+}
+
+InodePtr Find(Call& call, const std::string& path) {
+  InodePtr inode = call.kernel.disk.Find(path);
+  return inode != nullptr ? inode : FindLibrary(&call.kernel, path);
+}
+
+// ---- Names ----
+
+Result Open(Call& call, const std::string& path, int flags) {
+  Kernel& kernel = call.kernel;
+  if (path == "/dev/null") return call.process.Open(NewNullDevice());
+  if (path == "/dev/urandom" || path == "/dev/random")
+    return call.process.Open(NewRandomDevice(&kernel.entropy));
+  if ((flags & (O_DSYNC | O_DIRECT | O_PATH)) != 0 || (flags & O_TMPFILE) == O_TMPFILE)
+    return call.Unsupported("with O_SYNC, O_DIRECT, O_PATH or O_TMPFILE");
+  const bool writes = (flags & O_ACCMODE) != O_RDONLY;
+  InodePtr inode = writes ? kernel.disk.Find(path) : Find(call, path);
+  if (inode != nullptr && (flags & O_CREAT) != 0 && (flags & O_EXCL) != 0) return -EEXIST;
+  if (inode == nullptr) {
+    if ((flags & O_CREAT) == 0) return -ENOENT;
+    if (const int error = kernel.disk.Create(path, /*is_directory=*/false)) return error;
+    inode = kernel.disk.Find(path);
+  }
+  if (inode->is_directory() && writes) return -EISDIR;
+  if (!inode->is_directory() && (flags & O_DIRECTORY) != 0) return -ENOTDIR;
+  if (writes && (flags & O_TRUNC) != 0) inode->Resize(0);
+  auto file = std::make_shared<DiskFile>(path, inode, [&kernel] { return kernel.disk_full(); });
+  file->flags = flags & (O_ACCMODE | O_APPEND | O_NONBLOCK);
+  return call.process.Open(std::move(file));
+}
+
+Result Rename(Call& call, const std::string& from, const std::string& to) {
+  const InodePtr inode = call.kernel.disk.Find(from);
+  if (inode != nullptr && inode->is_directory()) return call.Unsupported("of a directory");
+  return call.kernel.disk.Rename(from, to);
+}
+
+Result MakeDirectory(Call& call, const std::string& path) {
+  if (call.kernel.disk_full() && call.kernel.disk.Find(path) == nullptr) return -ENOSPC;
+  return call.kernel.disk.Create(path, /*is_directory=*/true);
+}
+
+// A guest may do anything with its files, so permissions are not stored.
+Result Exists(Call& call, const std::string& path) {
+  return Find(call, path) == nullptr ? -ENOENT : 0;
+}
+
+Result ReadLink(Call& call, const std::string& path) {
+  return Find(call, path) == nullptr ? -ENOENT : -EINVAL;
+}
+
+Result ChangeDirectory(Call& call) {
+  const std::string path = PathIn(call, 0);
+  const InodePtr inode = call.kernel.disk.Find(path);
+  if (inode == nullptr || !inode->is_directory()) return inode == nullptr ? -ENOENT : -ENOTDIR;
+  call.process.directory = path;
+  return 0;
+}
+
+Result GetDirectory(Call& call) {
+  const std::string text = call.process.directory + '\0';
+  if (text.size() > call.Word(1)) return -ERANGE;
+  call.StoreBytes(call.Word(0), text);
+  return std::ssize(text);
+}
+
+Result ListDirectory(Call& call) {
+  const auto directory = call.FileAt<DiskFile>(0);
+  if (directory == nullptr || directory->type() != S_IFDIR) return -ENOTDIR;
+  std::vector<std::string> names = call.kernel.disk.List(directory->path());
+  names.insert(names.begin(), {".", ".."});
+  std::string entries;
+  for (; directory->offset < names.size(); ++directory->offset) {
+    const std::string& name = names[directory->offset];
+    dirent64 entry = {.d_ino = 1, .d_off = 0, .d_reclen = 0, .d_type = DT_UNKNOWN, .d_name = {}};
+    const size_t length = name.copy(entry.d_name, sizeof entry.d_name - 1);
+    entry.d_off = static_cast<off64_t>(directory->offset + 1);
+    entry.d_reclen = static_cast<uint16_t>((offsetof(dirent64, d_name) + length + 8) / 8 * 8);
+    if (entries.size() + entry.d_reclen > static_cast<uint32_t>(call.Int(2))) break;
+    entries.append(reinterpret_cast<const char*>(&entry), entry.d_reclen);
+  }
+  call.StoreBytes(call.Word(1), entries);
+  return entries.empty() && directory->offset < names.size() ? -EINVAL : std::ssize(entries);
+}
+
+// ---- Status ----
+
+// All times are 0.
+Result StoreStatus(Call& call, mode_t type, const Inode* inode, uint64_t address) {
+  constexpr blksize_t kBlockBytes = 4096;
+  struct stat status = {};
+  status.st_mode = type | (type == S_IFDIR ? 0755 : 0644);
+  status.st_nlink = 1;
+  status.st_blksize = kBlockBytes;
+  if (inode != nullptr) {
+    status.st_ino = inode->number();
+    status.st_size = std::ssize(inode->bytes());
+    status.st_blocks = (status.st_size + 511) / 512;
+  }
+  call.Store(address, status);
+  return 0;
+}
+
+Result StatusOfPath(Call& call, const std::string& path, uint64_t address) {
+  const InodePtr inode = Find(call, path);
+  if (inode == nullptr) return -ENOENT;
+  return StoreStatus(call, inode->is_directory() ? S_IFDIR : S_IFREG, inode.get(), address);
+}
+
+Result StatusOfFile(Call& call, uint64_t address) {
+  const FilePtr file = call.FileAt(0);
+  if (file == nullptr) return -EBADF;
+  const auto on_disk = call.FileAt<DiskFile>(0);
+  return StoreStatus(call, file->type(), on_disk == nullptr ? nullptr : &on_disk->inode(), address);
+}
+
+Result StatusAt(Call& call) {
+  const bool of_file = (call.Int(3) & AT_EMPTY_PATH) != 0 && call.LoadText(call.Word(1)).empty();
+  return of_file ? StatusOfFile(call, call.Word(2))
+                 : StatusOfPath(call, PathAt(call, 1), call.Word(2));
+}
+
+// ---- Contents ----
+
+// Runs `kRun` if the first argument is a file on the disk.
+template <Result (*kRun)(Call&, const std::shared_ptr<DiskFile>&), int kOtherwise>
+Result OnDiskFile(Call& call) {
+  const auto file = call.FileAt<DiskFile>(0);
+  if (file != nullptr) return kRun(call, file);
+  return call.FileAt(0) == nullptr ? -EBADF : -kOtherwise;
+}
+
+Result Seek(Call& call, const std::shared_ptr<DiskFile>& file) {
+  const int whence = call.Int(2);
+  if (whence < SEEK_SET || whence > SEEK_END) return call.Unsupported("to data or to a hole");
+  const size_t bases[] = {0, file->offset, file->inode().bytes().size()};
+  const auto offset = static_cast<int64_t>(bases[whence] + call.Word(1));
+  if (offset < 0) return -EINVAL;
+  file->offset = static_cast<size_t>(offset);
+  return offset;
+}
+
+Result ReadAt(Call& call, const std::shared_ptr<DiskFile>& file) {
+  if (call.Long(3) < 0) return -EINVAL;
+  std::string bytes;
+  const int64_t result = file->ReadAt(call.Word(3), call.Word(2), &bytes);
+  call.StoreBytes(call.Word(1), bytes);
+  return result;
+}
+
+Result WriteAt(Call& call, const std::shared_ptr<DiskFile>& file) {
+  if (call.Long(3) < 0 || call.Word(2) > DiskFile::kLargestBytes) return -EINVAL;
+  const std::string bytes = call.LoadBytes(call.Word(1), call.Word(2));
+  call.Record(bytes);
+  return file->WriteAt(call.Word(3), bytes);
+}
+
+Result Resize(Call& call, Inode* inode) {
+  if (inode == nullptr) return -ENOENT;
+  if (inode->is_directory()) return -EISDIR;
+  if (call.Word(1) > DiskFile::kLargestBytes) return call.Long(1) < 0 ? -EINVAL : -EFBIG;
+  inode->Resize(call.Word(1));
+  return 0;
+}
+
+Result ResizeFile(Call& call, const std::shared_ptr<DiskFile>& file) {
+  return file->writable() ? Resize(call, &file->inode()) : -EINVAL;
+}
+
+// What another thread appends meanwhile is not synced.
+Result Sync(Call& call, const std::shared_ptr<DiskFile>& file) {
+  const bool begins = !call.thread.wait;
+  const Result result =
+      call.BlockUntil(call.kernel.environment.servers().SyncedAt(call.kernel.node));
+  if (begins) call.thread.wait->bytes = file->inode().bytes().size();
+  if (!result) return result;
+  file->inode().Sync(call.thread.wait->bytes);
+  call.kernel.disk.SyncNames();
+  return 0;
+}
+
+Result Lock(Call& call, const std::shared_ptr<DiskFile>& file) {
+  if ((call.Int(1) & LOCK_SH) != 0) return call.Unsupported("with LOCK_SH");
+  std::weak_ptr<const void>& holder = file->inode().lock_holder;
+  if ((call.Int(1) & LOCK_UN) != 0) {
+    if (holder.lock() == file) holder.reset();
+    return 0;
+  }
+  if (holder.expired()) holder = file;
+  if (holder.lock() == file) return 0;
+  return (call.Int(1) & LOCK_NB) != 0 ? -EWOULDBLOCK : call.Unsupported("that has to wait");
+}
+
+// The shim has mapped anonymous memory at the first argument.
+Result Map(Call& call) {
+  const auto file = call.FileAt<DiskFile>(4);
+  if (file == nullptr) return call.FileAt(4) == nullptr ? -EBADF : -ENODEV;
+  if ((call.Int(3) & MAP_SHARED) != 0) return call.Unsupported("of a file with MAP_SHARED");
+  std::string bytes;
+  if (file->ReadAt(call.Word(5), call.Word(1), &bytes) < 0) return -EACCES;
+  call.StoreBytes(call.Word(0), bytes);
+  return 0;
+}
+
+constexpr SystemCall kFileCalls[] = {
+    {SYS_open, "open", [](Call& c) { return Open(c, PathIn(c, 0), c.Int(1)); }},
+    {SYS_openat, "openat", [](Call& c) { return Open(c, PathAt(c, 1), c.Int(2)); }},
+    {SYS_rename, "rename",
+     [](Call& c) {
+       const std::string from = PathIn(c, 0);
+       return Rename(c, from, PathIn(c, 1));
+     }},
+    {SYS_link, "link",
+     [](Call& c) -> Result {
+       const std::string from = PathIn(c, 0);
+       return c.kernel.disk.Link(from, PathIn(c, 1));
+     }},
+    {SYS_unlink, "unlink",
+     [](Call& c) -> Result { return c.kernel.disk.Remove(PathIn(c, 0), false); }},
+    {SYS_rmdir, "rmdir",
+     [](Call& c) -> Result { return c.kernel.disk.Remove(PathIn(c, 0), true); }},
+    {SYS_unlinkat, "unlinkat",
+     [](Call& c) -> Result {
+       return c.kernel.disk.Remove(PathAt(c, 1), (c.Int(2) & AT_REMOVEDIR) != 0);
+     }},
+    {SYS_mkdir, "mkdir", [](Call& c) { return MakeDirectory(c, PathIn(c, 0)); }},
+    {SYS_access, "access", [](Call& c) { return Exists(c, PathIn(c, 0)); }},
+    {SYS_chmod, "chmod", [](Call& c) { return Exists(c, PathIn(c, 0)); }},
+    {SYS_fchmod, "fchmod", Always<0>},
+    {SYS_readlink, "readlink", [](Call& c) { return ReadLink(c, PathIn(c, 0)); }},
+    {SYS_readlinkat, "readlinkat", [](Call& c) { return ReadLink(c, PathAt(c, 1)); }},
+    {SYS_chdir, "chdir", ChangeDirectory},
+    {SYS_getcwd, "getcwd", GetDirectory},
+    {SYS_getdents64, "getdents64", ListDirectory},
+    {SYS_stat, "stat", [](Call& c) { return StatusOfPath(c, PathIn(c, 0), c.Word(1)); }},
+    {SYS_lstat, "lstat", [](Call& c) { return StatusOfPath(c, PathIn(c, 0), c.Word(1)); }},
+    {SYS_fstat, "fstat", [](Call& c) { return StatusOfFile(c, c.Word(1)); }},
+    {SYS_newfstatat, "newfstatat", StatusAt},
+    {SYS_lseek, "lseek", OnDiskFile<Seek, ESPIPE>},
+    {SYS_pread64, "pread64", OnDiskFile<ReadAt, ESPIPE>},
+    {SYS_pwrite64, "pwrite64", OnDiskFile<WriteAt, ESPIPE>},
+    {SYS_truncate, "truncate",
+     [](Call& c) { return Resize(c, c.kernel.disk.Find(PathIn(c, 0)).get()); }},
+    {SYS_ftruncate, "ftruncate", OnDiskFile<ResizeFile, EINVAL>},
+    {SYS_fsync, "fsync", OnDiskFile<Sync, EINVAL>},
+    {SYS_fdatasync, "fdatasync", OnDiskFile<Sync, EINVAL>},
+    {SYS_flock, "flock", OnDiskFile<Lock, EINVAL>},
+    {SYS_mmap, "mmap", Map},
+    // These two promise nothing about durability.
+    {SYS_sync_file_range, "sync_file_range", Always<0>},
+    {SYS_fadvise64, "fadvise64", Always<0>},
+};
+
+}  // namespace
+
+std::span<const SystemCall> FileCalls() { return kFileCalls; }
+
+}  // namespace gossamer::guest

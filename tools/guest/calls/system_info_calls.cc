@@ -1,0 +1,121 @@
+// The system calls that describe the machine. Every machine has one core and 16 GiB, its code takes
+// no time, and its processes belong to one ordinary user.
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/syscall.h>
+#include <sys/sysinfo.h>
+#include <sys/utsname.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "tools/guest/calls/call.h"
+#include "tools/guest/kernel/devices.h"
+
+namespace gossamer::guest {
+namespace {
+
+constexpr int kUser = 1000;
+
+Result GetRandom(Call& call) {
+  constexpr size_t kMostBytes = size_t{1} << 20;
+  const std::string bytes = RandomBytes(std::min(call.Word(1), kMostBytes), &call.kernel.entropy);
+  call.StoreBytes(call.Word(0), bytes);
+  return std::ssize(bytes);
+}
+
+Result GetName(Call& call) {
+  call.Store(call.Word(0), utsname{"Linux", "guest", "6.5.0", "#1", "x86_64", ""});
+  return 0;
+}
+
+Result GetMemory(Call& call) {
+  struct sysinfo info = {};
+  info.totalram = info.freeram = uint64_t{16} << 30;
+  info.mem_unit = 1;
+  call.Store(call.Word(0), info);
+  return 0;
+}
+
+Result GetUsage(Call& call) {
+  call.Store(call.Word(1), rusage{});
+  return 0;
+}
+
+Result GetAffinity(Call& call) {
+  if (call.Word(1) < sizeof(uint64_t)) return -EINVAL;
+  call.Store(call.Word(2), uint64_t{1});
+  return sizeof(uint64_t);
+}
+
+Result GetCore(Call& call) {
+  for (const uint64_t address : {call.Word(0), call.Word(1)}) {
+    if (address != 0) call.Store(address, uint32_t{0});
+  }
+  return 0;
+}
+
+Result ChangeLimit(Call& call) {
+  const int resource = call.Int(1);
+  rlimit old = {RLIM_INFINITY, RLIM_INFINITY};
+  if (resource == RLIMIT_NOFILE) old = call.process.open_files;
+  if (resource == RLIMIT_STACK) old = {8 << 20, 8 << 20};
+  if (resource == RLIMIT_CORE) old = {0, 0};
+  if (call.Word(2) != 0) {
+    const auto wanted = call.Load<rlimit>(call.Word(2));
+    if (wanted.rlim_cur > wanted.rlim_max) return -EINVAL;
+    if (wanted.rlim_max > old.rlim_max) return -EPERM;
+    if (resource == RLIMIT_NOFILE) {
+      call.process.open_files = wanted;
+    } else if (wanted.rlim_cur != old.rlim_cur) {
+      return call.Unsupported(absl::StrCat("to change limit ", resource));
+    }
+  }
+  if (call.Word(3) != 0) call.Store(call.Word(3), old);
+  return 0;
+}
+
+Result ControlProcess(Call& call) {
+  switch (call.Int(0)) {
+    // Names and huge pages change nothing that a guest can see.
+    case PR_SET_NAME:
+    case PR_SET_VMA:
+    case PR_SET_THP_DISABLE:
+      return 0;
+    // This is how a kernel without capabilities answers.
+    case PR_CAPBSET_READ:
+      return -EINVAL;
+    default:
+      return call.Unsupported(absl::StrCat("with option ", call.Int(0)));
+  }
+}
+
+Result SetFileMask(Call& call) {
+  return std::exchange(call.process.umask, static_cast<mode_t>(call.Int(0) & 0777));
+}
+
+constexpr SystemCall kSystemInfoCalls[] = {
+    {SYS_getrandom, "getrandom", GetRandom},
+    {SYS_uname, "uname", GetName},
+    {SYS_sysinfo, "sysinfo", GetMemory},
+    {SYS_getrusage, "getrusage", GetUsage},
+    {SYS_sched_getaffinity, "sched_getaffinity", GetAffinity},
+    {SYS_getcpu, "getcpu", GetCore},
+    {SYS_prlimit64, "prlimit64", ChangeLimit},
+    {SYS_prctl, "prctl", ControlProcess},
+    {SYS_umask, "umask", SetFileMask},
+    {SYS_getuid, "getuid", Always<kUser>},
+    {SYS_geteuid, "geteuid", Always<kUser>},
+    {SYS_getgid, "getgid", Always<kUser>},
+    {SYS_getegid, "getegid", Always<kUser>},
+    // One thread runs at a time, until it blocks, so these have no effect.
+    {SYS_sched_setaffinity, "sched_setaffinity", Always<0>},
+    {SYS_setpriority, "setpriority", Always<0>},
+};
+
+}  // namespace
+
+std::span<const SystemCall> SystemInfoCalls() { return kSystemInfoCalls; }
+
+}  // namespace gossamer::guest

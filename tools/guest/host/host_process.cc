@@ -1,0 +1,167 @@
+#include "tools/guest/host/host_process.h"
+
+#include <linux/futex.h>
+#include <sched.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+#include <sys/uio.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+#include <ctime>
+#include <new>
+#include <utility>
+
+#include "absl/cleanup/cleanup.h"
+#include "absl/strings/str_cat.h"
+#include "tools/guest/host/launch.h"
+
+namespace gossamer::guest {
+namespace {
+
+constexpr size_t kChannelsBytes = sizeof(Channel) * kChannels;
+// The dynamic loader takes much less.
+constexpr std::chrono::seconds kLoadCpuLimit{10};
+
+std::chrono::nanoseconds CpuTimeOf(pid_t pid) {
+  clockid_t clock = 0;
+  timespec used = {};
+  if (clock_getcpuclockid(pid, &clock) == 0) clock_gettime(clock, &used);
+  return std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec);
+}
+
+}  // namespace
+
+// The channels of a launched process and its descendants.
+class HostProcess::SharedChannels {
+ public:
+  explicit SharedChannels(void* memory) : all_(static_cast<Channel*>(memory)) {
+    for (size_t i = kChannels; i-- > 0;) free_.push_back(all_ + i);
+  }
+  ~SharedChannels() { munmap(all_, kChannelsBytes); }
+
+  Channel* Take() {
+    if (free_.empty()) return nullptr;
+    auto* const channel = new (free_.back()) Channel{};
+    free_.pop_back();
+    return channel;
+  }
+  void Return(Channel* channel) { free_.push_back(channel); }
+  int32_t NumberOf(const Channel* channel) const { return static_cast<int32_t>(channel - all_); }
+
+ private:
+  Channel* const all_;
+  std::vector<Channel*> free_;
+};
+
+HostProcess::HostProcess(std::shared_ptr<SharedChannels> shared, Channel* first)
+    : shared_(std::move(shared)), channels_{first} {}
+
+HostProcess::~HostProcess() {
+  if (!wait_status_ && pid() != 0) {
+    kill(pid(), SIGKILL);
+    while (waitpid(pid(), nullptr, 0) < 0 && errno == EINTR) {
+    }
+  }
+  for (Channel* channel : channels_) shared_->Return(channel);
+}
+
+absl::StatusOr<std::unique_ptr<HostProcess>> HostProcess::Launch(
+    const Executable& executable, std::span<const std::string> arguments, uint64_t seed) {
+  const int fd = memfd_create("gossamer-channels", MFD_CLOEXEC);
+  const absl::Cleanup close_fd = [fd] { close(fd); };
+  void* const memory =
+      fd < 0 || ftruncate(fd, kChannelsBytes) != 0
+          ? MAP_FAILED
+          : mmap(nullptr, kChannelsBytes, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+  if (memory == MAP_FAILED) {
+    return absl::UnavailableError(absl::StrCat("no shared memory: ", std::strerror(errno)));
+  }
+  auto shared = std::make_shared<SharedChannels>(memory);
+  Channel* const channel = shared->Take();
+  channel->simulator_pid = getpid();
+  const absl::StatusOr<pid_t> pid = LaunchWithShim(executable, arguments, fd, seed);
+  if (!pid.ok()) return pid.status();
+  std::unique_ptr<HostProcess> process(new HostProcess(std::move(shared), channel));
+  process->pid_ = *pid;
+  if (process->Await(channel, kLoadCpuLimit) != Stop::kCall) {
+    return absl::FailedPreconditionError(absl::StrCat(
+        executable.path, " ended before its first instruction; check its libraries with ldd"));
+  }
+  char byte = 0;
+  if (!process->Read(0, {&byte, 1}) && errno != EFAULT) {
+    return absl::UnavailableError(
+        absl::StrCat("process_vm_readv is not permitted here: ", std::strerror(errno)));
+  }
+  return process;
+}
+
+std::unique_ptr<HostProcess> HostProcess::ExpectChild(Channel* channel) const {
+  return std::unique_ptr<HostProcess>(new HostProcess(shared_, channel));
+}
+
+Channel* HostProcess::NewChannel(Channel* parent) {
+  Channel* const channel = shared_->Take();
+  if (channel == nullptr) return nullptr;
+  parent->child_channel = shared_->NumberOf(channel);
+  if ((parent->arguments[0] & CLONE_THREAD) != 0) channels_.push_back(channel);
+  return channel;
+}
+
+void HostProcess::Resume(Channel* channel) {
+  channel->turn = Channel::kGuestRuns;
+  syscall(SYS_futex, &channel->turn, FUTEX_WAKE, 1);
+}
+
+bool HostProcess::HasEnded() {
+  int status = 0;
+  if (!wait_status_ && waitpid(pid(), &status, WNOHANG) > 0) wait_status_ = status & ~WCOREFLAG;
+  return wait_status_.has_value();
+}
+
+HostProcess::Stop HostProcess::Await(Channel* channel, std::chrono::milliseconds cpu_limit) {
+  constexpr timespec kPatience = {.tv_sec = 0, .tv_nsec = 20'000'000};
+  std::optional<std::chrono::nanoseconds> began;
+  while (channel->turn != Channel::kSimulatorRuns) {
+    const bool late =
+        syscall(SYS_futex, &channel->turn, FUTEX_WAIT, Channel::kGuestRuns, &kPatience) != 0 &&
+        errno == ETIMEDOUT;
+    if (!late) continue;
+    if (HasEnded()) return Stop::kEnded;
+    const std::chrono::nanoseconds used = CpuTimeOf(pid());
+    if (!began) began = used;
+    if (used - *began > cpu_limit) return Stop::kSpins;
+  }
+  return Stop::kCall;
+}
+
+// The host's kernel clears the thread's ID, for which pthread_join waits, just before it is gone.
+void HostProcess::EndThread(Channel* channel) {
+  channel->signal = 0;
+  Resume(channel);
+  while (syscall(SYS_tgkill, pid(), channel->host_tid, 0) == 0) sched_yield();
+  std::erase(channels_, channel);
+  shared_->Return(channel);
+}
+
+void HostProcess::RequestBacktrace(const Channel& channel) const {
+  syscall(SYS_tgkill, pid(), channel.host_tid, kBacktraceSignal);
+}
+
+bool HostProcess::Read(uint64_t address, std::span<char> to) const {
+  const iovec local = {to.data(), to.size()};
+  const iovec remote = {reinterpret_cast<void*>(address), to.size()};
+  return to.empty() || process_vm_readv(pid(), &local, 1, &remote, 1, 0) == std::ssize(to);
+}
+
+bool HostProcess::Write(uint64_t address, std::string_view bytes) const {
+  const iovec local = {const_cast<char*>(bytes.data()), bytes.size()};
+  const iovec remote = {reinterpret_cast<void*>(address), bytes.size()};
+  return bytes.empty() || process_vm_writev(pid(), &local, 1, &remote, 1, 0) == std::ssize(bytes);
+}
+
+}  // namespace gossamer::guest

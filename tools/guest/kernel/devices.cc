@@ -1,0 +1,155 @@
+#include "tools/guest/kernel/devices.h"
+
+#include <algorithm>
+#include <climits>
+#include <cstring>
+#include <memory>
+
+namespace gossamer::guest {
+namespace {
+
+class NullDevice : public File {
+ public:
+  int64_t Read(size_t /*bytes*/, std::string* /*to*/) override { return 0; }
+  int64_t Write(std::string_view bytes) override { return std::ssize(bytes); }
+  mode_t type() const override { return S_IFCHR; }
+};
+
+class RandomDevice final : public NullDevice {
+ public:
+  explicit RandomDevice(Rng* rng) : rng_(rng) {}
+
+  int64_t Read(size_t bytes, std::string* to) override {
+    return std::ssize(*to = RandomBytes(bytes, rng_));
+  }
+
+ private:
+  Rng* const rng_;
+};
+
+class Log final : public File {
+ public:
+  explicit Log(std::function<void(std::string_view)> on_line) : on_line_(std::move(on_line)) {}
+  ~Log() override {
+    if (!line_.empty()) on_line_(line_);
+  }
+
+  int64_t Write(std::string_view bytes) override {
+    for (const char byte : bytes) {
+      if (byte != '\n') line_ += byte;
+      if (byte == '\n' || line_.size() == kLongestLineBytes) on_line_(std::exchange(line_, {}));
+    }
+    return std::ssize(bytes);
+  }
+
+ private:
+  static constexpr size_t kLongestLineBytes = size_t{1} << 16;
+
+  const std::function<void(std::string_view)> on_line_;
+  std::string line_;
+};
+
+class EventCounter final : public File {
+ public:
+  EventCounter(uint64_t value, Wake wake) : File(std::move(wake)), value_(value) {}
+
+  uint32_t Ready() const override { return EPOLLOUT | (value_ != 0 ? uint32_t{EPOLLIN} : 0); }
+
+  int64_t Read(size_t bytes, std::string* to) override {
+    if (bytes < sizeof value_) return -EINVAL;
+    if (value_ == 0) return -EAGAIN;
+    to->assign(reinterpret_cast<const char*>(&value_), sizeof value_);
+    value_ = 0;
+    return sizeof value_;
+  }
+
+  int64_t Write(std::string_view bytes) override {
+    uint64_t added = 0;
+    if (bytes.size() < sizeof added) return -EINVAL;
+    std::memcpy(&added, bytes.data(), sizeof added);
+    value_ += added;
+    Changed();
+    return sizeof added;
+  }
+
+ private:
+  uint64_t value_;
+};
+
+class PipeEnd final : public File {
+ public:
+  PipeEnd(int access, Wake wake) : File(std::move(wake)) { flags = access; }
+  ~PipeEnd() override {
+    if (other_ == nullptr) return;
+    other_->other_ = nullptr;
+    other_->Changed();
+  }
+
+  void Connect(PipeEnd* other) { other_ = other; }
+
+  uint32_t Ready() const override {
+    if (reads()) {
+      return (buffer_.empty() ? 0 : uint32_t{EPOLLIN}) | (other_ ? 0 : uint32_t{EPOLLHUP});
+    }
+    if (other_ == nullptr) return EPOLLOUT | EPOLLERR;
+    return other_->room() >= PIPE_BUF ? uint32_t{EPOLLOUT} : 0;
+  }
+
+  int64_t Read(size_t bytes, std::string* to) override {
+    if (!reads()) return -EBADF;
+    if (buffer_.empty()) return other_ == nullptr ? 0 : -EAGAIN;
+    *to = buffer_.substr(0, bytes);
+    buffer_.erase(0, bytes);
+    if (other_ != nullptr) other_->Changed();
+    return std::ssize(*to);
+  }
+
+  // Up to PIPE_BUF bytes are written whole or not at all.
+  int64_t Write(std::string_view bytes) override {
+    if (reads()) return -EBADF;
+    if (other_ == nullptr) return -EPIPE;
+    if (other_->room() < std::min<size_t>(bytes.size(), PIPE_BUF)) return -EAGAIN;
+    bytes = bytes.substr(0, other_->room());
+    other_->buffer_ += bytes;
+    other_->Changed();
+    return std::ssize(bytes);
+  }
+
+ private:
+  static constexpr size_t kCapacityBytes = size_t{1} << 16;
+
+  bool reads() const { return (flags & O_ACCMODE) == O_RDONLY; }
+  size_t room() const { return kCapacityBytes - buffer_.size(); }
+
+  PipeEnd* other_ = nullptr;
+  std::string buffer_;  // of the reading end
+};
+
+}  // namespace
+
+FilePtr NewNullDevice() { return std::make_shared<NullDevice>(); }
+FilePtr NewRandomDevice(Rng* rng) { return std::make_shared<RandomDevice>(rng); }
+
+std::string RandomBytes(size_t bytes, Rng* rng) {
+  std::string random(bytes, '\0');
+  for (char& byte : random) byte = static_cast<char>(rng->Next64());
+  return random;
+}
+
+FilePtr NewLog(std::function<void(std::string_view line)> on_line) {
+  return std::make_shared<Log>(std::move(on_line));
+}
+
+FilePtr NewEventCounter(uint64_t value, File::Wake wake) {
+  return std::make_shared<EventCounter>(value, std::move(wake));
+}
+
+std::pair<FilePtr, FilePtr> NewPipe(const File::Wake& wake) {
+  const auto reader = std::make_shared<PipeEnd>(O_RDONLY, wake);
+  const auto writer = std::make_shared<PipeEnd>(O_WRONLY, wake);
+  reader->Connect(writer.get());
+  writer->Connect(reader.get());
+  return {reader, writer};
+}
+
+}  // namespace gossamer::guest

@@ -1,0 +1,70 @@
+// A DiskFile is an open regular file or directory. Thread safety: none.
+#ifndef GOSSAMER_TOOLS_GUEST_KERNEL_DISK_FILE_H_
+#define GOSSAMER_TOOLS_GUEST_KERNEL_DISK_FILE_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "tools/guest/kernel/file.h"
+#include "tools/guest/kernel/file_system.h"
+
+namespace gossamer::guest {
+
+class DiskFile final : public File {
+ public:
+  // A larger file would be a mistake of the guest, and take the simulator's memory.
+  static constexpr size_t kLargestBytes = size_t{4} << 30;
+
+  DiskFile(std::string path, InodePtr inode, std::function<bool()> disk_full)
+      : path_(std::move(path)), inode_(std::move(inode)), disk_full_(std::move(disk_full)) {}
+
+  const std::string& path() const { return path_; }  // with which it was opened
+  Inode& inode() const { return *inode_; }
+  bool writable() const { return (flags & O_ACCMODE) != O_RDONLY; }
+  mode_t type() const override { return inode_->is_directory() ? S_IFDIR : S_IFREG; }
+
+  int64_t ReadAt(size_t at, size_t bytes, std::string* to) const {
+    if ((flags & O_ACCMODE) == O_WRONLY) return -EBADF;
+    if (inode_->is_directory()) return -EISDIR;
+    if (at < inode_->bytes().size()) *to = inode_->bytes().substr(at, bytes);
+    return std::ssize(*to);
+  }
+
+  int64_t WriteAt(size_t at, std::string_view bytes) {
+    if (!writable()) return -EBADF;
+    if (at + bytes.size() > kLargestBytes) return -EFBIG;
+    if (at + bytes.size() > inode_->bytes().size() && disk_full_()) return -ENOSPC;
+    inode_->Write(at, bytes);
+    return std::ssize(bytes);
+  }
+
+  int64_t Read(size_t bytes, std::string* to) override {
+    return Advance(ReadAt(offset, bytes, to));
+  }
+
+  int64_t Write(std::string_view bytes) override {
+    if ((flags & O_APPEND) != 0) offset = inode_->bytes().size();
+    return Advance(WriteAt(offset, bytes));
+  }
+
+  size_t offset = 0;  // of a directory: the number of entries that were read
+
+ private:
+  int64_t Advance(int64_t result) {
+    if (result > 0) offset += static_cast<size_t>(result);
+    return result;
+  }
+
+  const std::string path_;
+  const InodePtr inode_;
+  const std::function<bool()> disk_full_;
+};
+
+}  // namespace gossamer::guest
+
+#endif  // GOSSAMER_TOOLS_GUEST_KERNEL_DISK_FILE_H_

@@ -1,0 +1,69 @@
+#include "tools/guest/kernel/event_poll.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace gossamer::guest {
+
+EventPoll::~EventPoll() {
+  for (const auto& [file, interest] : interests_) file->Unwatch(this);
+}
+
+int64_t EventPoll::Control(int operation, File* file, const epoll_event& event) {
+  if (file == this) return -EINVAL;
+  if (file->type() == S_IFREG || file->type() == S_IFDIR || file->type() == S_IFCHR) return -EPERM;
+  const bool known = interests_.contains(file);
+  if (known == (operation == EPOLL_CTL_ADD)) return known ? -EEXIST : -ENOENT;
+  if (operation == EPOLL_CTL_DEL) {
+    file->Unwatch(this);
+    OnClosed(file);
+    return 0;
+  }
+  if (!known) file->Watch(this);
+  Interest& interest = interests_[file];
+  interest.event = event;
+  interest.armed = true;
+  OnChanged(file);
+  return 0;
+}
+
+uint32_t EventPoll::EventsOf(File* file) const {
+  const Interest& interest = interests_.at(file);
+  return interest.armed ? file->Ready() & (interest.event.events | EPOLLERR | EPOLLHUP) : 0;
+}
+
+uint32_t EventPoll::Ready() const {
+  const auto is_ready = [this](File* file) { return EventsOf(file) != 0; };
+  return std::ranges::any_of(queue_, is_ready) ? uint32_t{EPOLLIN} : 0;
+}
+
+std::vector<epoll_event> EventPoll::TakeEvents(size_t most) {
+  std::vector<epoll_event> events;
+  std::vector<File*> level_triggered;
+  auto next = queue_.begin();
+  for (; next != queue_.end() && events.size() < most; ++next) {
+    Interest& interest = interests_.at(*next);
+    const uint32_t ready = EventsOf(*next);
+    interest.queued = ready != 0 && (interest.event.events & (EPOLLET | EPOLLONESHOT)) == 0;
+    if (interest.queued) level_triggered.push_back(*next);
+    if (ready == 0) continue;
+    interest.armed = (interest.event.events & EPOLLONESHOT) == 0;
+    events.push_back({ready, interest.event.data});
+  }
+  queue_.erase(queue_.begin(), next);
+  queue_.insert(queue_.end(), level_triggered.begin(), level_triggered.end());
+  return events;
+}
+
+void EventPoll::OnChanged(File* file) {
+  if (EventsOf(file) == 0 || std::exchange(interests_.at(file).queued, true)) return;
+  queue_.push_back(file);
+  Changed();
+}
+
+void EventPoll::OnClosed(File* file) {
+  interests_.erase(file);
+  std::erase(queue_, file);
+}
+
+}  // namespace gossamer::guest

@@ -1,0 +1,148 @@
+#include "tools/guest/kernel/file_system.h"
+
+#include <algorithm>
+#include <cerrno>
+#include <utility>
+
+#include "core/base/check.h"
+
+namespace gossamer::guest {
+
+// ---- Inodes ----
+
+void Inode::BeforeChangeAt(size_t offset) {
+  if (offset < synced_bytes_ && !on_disk_) on_disk_ = bytes_.substr(0, synced_bytes_);
+}
+
+void Inode::Write(size_t offset, std::string_view bytes) {
+  BeforeChangeAt(offset);
+  bytes_.resize(std::max(bytes_.size(), offset));
+  bytes_.replace(offset, bytes.size(), bytes);
+}
+
+void Inode::Resize(size_t size) {
+  BeforeChangeAt(size);
+  bytes_.resize(size);
+}
+
+void Inode::Sync(size_t size) {
+  if (std::exchange(on_disk_, std::nullopt)) synced_bytes_ = 0;
+  synced_bytes_ = std::min(std::max(synced_bytes_, size), bytes_.size());
+}
+
+void Inode::LosePower(Rng* rng) {
+  if (on_disk_) {
+    bytes_ = *on_disk_;
+  } else {
+    bytes_.resize(synced_bytes_ + rng->Below(bytes_.size() - synced_bytes_ + 1));
+  }
+  Sync(bytes_.size());
+}
+
+// ---- Names ----
+
+FileSystem::FileSystem() {
+  for (const char* path : {"/", "/tmp", kHome}) {
+    names_[path] = std::make_shared<Inode>(++inodes_, /*is_directory=*/true);
+  }
+}
+
+InodePtr FileSystem::Find(const std::string& path) const {
+  const auto found = names_.find(path);
+  return found == names_.end() ? nullptr : found->second;
+}
+
+std::vector<std::string> FileSystem::List(const std::string& directory) const {
+  const std::string prefix = directory == "/" ? directory : directory + "/";
+  std::vector<std::string> list;
+  for (auto at = names_.upper_bound(prefix); at != names_.end() && at->first.starts_with(prefix);
+       ++at) {
+    if (at->first.find('/', prefix.size()) != std::string::npos) continue;
+    list.push_back(at->first.substr(prefix.size()));
+  }
+  return list;
+}
+
+int FileSystem::CheckParent(const std::string& path) const {
+  const InodePtr parent = Find(path.substr(0, std::max<size_t>(path.rfind('/'), 1)));
+  if (parent == nullptr) return -ENOENT;
+  return parent->is_directory() ? 0 : -ENOTDIR;
+}
+
+void FileSystem::Apply(const Names& changes) {
+  for (const auto& [path, inode] : changes) {
+    names_.erase(path);
+    if (inode != nullptr) names_[path] = inode;
+  }
+}
+
+void FileSystem::Change(const Names& changes) {
+  Names& undo = unsynced_.emplace_back();
+  for (const auto& [path, inode] : changes) undo[path] = Find(path);
+  Apply(changes);
+}
+
+int FileSystem::Add(const std::string& path, InodePtr inode) {
+  if (names_.contains(path)) return -EEXIST;
+  if (const int error = CheckParent(path)) return error;
+  Change({{path, std::move(inode)}});
+  return 0;
+}
+
+int FileSystem::Create(const std::string& path, bool is_directory) {
+  return Add(path, std::make_shared<Inode>(++inodes_, is_directory));
+}
+
+int FileSystem::Link(const std::string& from, const std::string& to) {
+  const InodePtr inode = Find(from);
+  if (inode == nullptr) return -ENOENT;
+  return inode->is_directory() ? -EPERM : Add(to, inode);
+}
+
+int FileSystem::Rename(const std::string& from, const std::string& to) {
+  const InodePtr inode = Find(from);
+  const InodePtr replaced = Find(to);
+  if (inode == nullptr) return -ENOENT;
+  GOSSAMER_CHECK(!inode->is_directory());
+  if (const int error = CheckParent(to)) return error;
+  if (replaced != nullptr && replaced->is_directory()) return -EISDIR;
+  // SOURCE: ext4(5), auto_da_alloc.
+  if (replaced != nullptr) inode->Sync(inode->bytes().size());
+  if (replaced != inode) Change({{from, nullptr}, {to, inode}});
+  return 0;
+}
+
+int FileSystem::Remove(const std::string& path, bool is_directory) {
+  const InodePtr inode = Find(path);
+  if (inode == nullptr) return -ENOENT;
+  if (inode->is_directory() != is_directory) return is_directory ? -ENOTDIR : -EISDIR;
+  if (is_directory && !List(path).empty()) return -ENOTEMPTY;
+  Change({{path, nullptr}});
+  return 0;
+}
+
+void FileSystem::Install(const std::string& path, std::string_view bytes) {
+  GOSSAMER_CHECK(CheckParent(path) == 0);
+  const InodePtr& inode = names_[path] = std::make_shared<Inode>(++inodes_, false);
+  inode->Write(0, bytes);
+  inode->Sync(bytes.size());
+  SyncNames();
+}
+
+// ---- The disk ----
+
+void FileSystem::WriteBack() {
+  SyncNames();
+  for (const auto& [path, inode] : names_) inode->Sync(inode->bytes().size());
+}
+
+void FileSystem::LosePower(Rng* rng) {
+  for (const size_t kept = rng->Below(unsynced_.size() + 1); unsynced_.size() > kept;) {
+    Apply(unsynced_.back());
+    unsynced_.pop_back();
+  }
+  SyncNames();
+  for (const auto& [path, inode] : names_) inode->LosePower(rng);
+}
+
+}  // namespace gossamer::guest

@@ -1,0 +1,95 @@
+// A FileSystem has the files of one machine in memory, through the lives of its processes.
+//
+// It loses what ext4 may lose in its default mode. A file's bytes are durable once that file is
+// synced or has replaced another, and names once any file is synced. A power loss keeps a random
+// prefix of the later changes of names, and of the bytes that were appended to each file. Paths are
+// absolute and normalized.
+//
+// Thread safety: none. Errors: a negative errno.
+#ifndef GOSSAMER_TOOLS_GUEST_KERNEL_FILE_SYSTEM_H_
+#define GOSSAMER_TOOLS_GUEST_KERNEL_FILE_SYSTEM_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/rng.h"
+
+namespace gossamer::guest {
+
+class Inode {
+ public:
+  Inode(uint64_t number, bool is_directory) : number_(number), is_directory_(is_directory) {}
+
+  uint64_t number() const { return number_; }
+  bool is_directory() const { return is_directory_; }
+  const std::string& bytes() const { return bytes_; }
+
+  void Write(size_t offset, std::string_view bytes);
+  void Resize(size_t size);
+  // The first `size` bytes are on the disk.
+  void Sync(size_t size);
+  void LosePower(Rng* rng);
+
+  std::weak_ptr<const void> lock_holder;  // of flock
+
+ private:
+  void BeforeChangeAt(size_t offset);
+
+  const uint64_t number_;
+  const bool is_directory_;
+  std::string bytes_;
+  size_t synced_bytes_ = 0;
+  std::optional<std::string> on_disk_;  // only if it is no prefix of bytes_
+};
+
+using InodePtr = std::shared_ptr<Inode>;
+
+class FileSystem {
+ public:
+  // The working directory of a guest.
+  static constexpr char kHome[] = "/data";
+
+  FileSystem();
+
+  // Returns null if there is no such file.
+  InodePtr Find(const std::string& path) const;
+  // Returns the names in a directory, sorted, without "." and "..".
+  std::vector<std::string> List(const std::string& directory) const;
+
+  int Create(const std::string& path, bool is_directory);
+  int Link(const std::string& from, const std::string& to);
+  // REQUIRES: `from` is no directory.
+  int Rename(const std::string& from, const std::string& to);
+  int Remove(const std::string& path, bool is_directory);
+  // Creates or replaces a file, durably. REQUIRES: its directory exists.
+  void Install(const std::string& path, std::string_view bytes);
+
+  void SyncNames() { unsynced_.clear(); }
+  // Syncs everything, as a kernel does now and then.
+  void WriteBack();
+  // REQUIRES: no process runs.
+  void LosePower(Rng* rng);
+
+ private:
+  using Names = std::map<std::string, InodePtr>;
+
+  int CheckParent(const std::string& path) const;
+  int Add(const std::string& path, InodePtr inode);
+  // Sets or, with null, removes names in one step.
+  void Change(const Names& changes);
+  void Apply(const Names& changes);
+
+  Names names_;
+  std::vector<Names> unsynced_;  // what undoes each change since the last sync
+  uint64_t inodes_ = 0;
+};
+
+}  // namespace gossamer::guest
+
+#endif  // GOSSAMER_TOOLS_GUEST_KERNEL_FILE_SYSTEM_H_

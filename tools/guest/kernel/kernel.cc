@@ -1,0 +1,93 @@
+#include "tools/guest/kernel/kernel.h"
+
+#include <algorithm>
+#include <csignal>
+#include <utility>
+
+namespace gossamer::guest {
+
+FilePtr Process::FileOf(int fd) const {
+  return fd < 0 || fd >= std::ssize(files) ? nullptr : files[static_cast<size_t>(fd)];
+}
+
+int Process::Open(FilePtr file, int lowest) {
+  auto fd = static_cast<size_t>(lowest);
+  while (fd < files.size() && files[fd] != nullptr) ++fd;
+  if (fd >= open_files.rlim_cur) return -EMFILE;
+  files.resize(std::max(files.size(), fd + 1));
+  files[fd] = std::move(file);
+  return static_cast<int>(fd);
+}
+
+Kernel::Kernel(uint32_t the_node, uint64_t the_seed, Environment* the_environment,
+               const File::Wake& the_wake)
+    : node(the_node),
+      seed(the_seed),
+      environment(*the_environment),
+      wake(the_wake),
+      entropy(seed, "guest-entropy", node),
+      tcp{node, &environment, wake} {}
+
+Process& Kernel::AddProcess(Process process) {
+  Process& added = processes.emplace_back(std::move(process));
+  added.pid = ++last_pid_;
+  AddThread(&added, added.host->first_channel(), 0);
+  return added;
+}
+
+void Kernel::AddThread(Process* process, Channel* channel, uint64_t exit_futex) {
+  threads.push_back({process, channel, exit_futex});
+  wake();
+}
+
+void Kernel::End(Process* process, int wait_status) {
+  if (process->host == nullptr) return;
+  for (Thread& thread : threads) {
+    if (thread.process == process) thread.channel = nullptr;
+  }
+  process->host = nullptr;
+  process->wait_status = wait_status;
+  for (FilePtr& file : process->files) file = nullptr;
+  const auto parent = std::ranges::find(processes, process->parent, &Process::pid);
+  if (parent != processes.end()) Signal(&*parent, SIGCHLD);
+  wake();
+}
+
+void Kernel::EndAll() {
+  for (Process& process : processes) End(&process, SIGKILL);
+  threads.clear();
+  processes.clear();
+}
+
+void Kernel::Signal(Process* process, int signal) {
+  if (signal == SIGKILL) return End(process, signal);
+  Thread* chosen = nullptr;
+  for (Thread& thread : threads) {
+    if (thread.process != process || thread.ended()) continue;
+    const bool blocked = (thread.channel->blocked_signals >> (signal - 1) & 1) != 0;
+    if (chosen == nullptr || !blocked) chosen = &thread;
+    if (!blocked) break;
+  }
+  if (chosen == nullptr) return;
+  chosen->signals.push_back(signal);
+  wake();
+}
+
+int Kernel::WakeFutex(const Process& process, uint64_t address, int most) {
+  std::map<uint64_t, Thread*> waiting;
+  for (Thread& thread : threads) {
+    if (thread.process == &process && thread.wait && thread.wait->futex == address) {
+      waiting[thread.wait->ticket] = &thread;
+    }
+  }
+  int woken = 0;
+  for (const auto& [ticket, thread] : waiting) {
+    if (woken >= most) break;
+    thread->wait->futex = 0;
+    ++woken;
+    wake();
+  }
+  return woken;
+}
+
+}  // namespace gossamer::guest

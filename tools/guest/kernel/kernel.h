@@ -1,0 +1,100 @@
+// The Kernel is the state of one machine: its processes and threads, its disk and its sockets.
+// System calls (tools/guest/calls) change it, and the Machine runs them. Thread safety: none.
+#ifndef GOSSAMER_TOOLS_GUEST_KERNEL_KERNEL_H_
+#define GOSSAMER_TOOLS_GUEST_KERNEL_KERNEL_H_
+
+#include <sys/resource.h>
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <list>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/base/rng.h"
+#include "core/base/time.h"
+#include "tools/guest/host/host_process.h"
+#include "tools/guest/kernel/environment.h"
+#include "tools/guest/kernel/file.h"
+#include "tools/guest/kernel/file_system.h"
+#include "tools/guest/kernel/tcp_socket.h"
+
+namespace gossamer::guest {
+
+struct Process {
+  // Returns null for a descriptor that is not open.
+  FilePtr FileOf(int fd) const;
+  // Returns the lowest free descriptor from `lowest` on, or -EMFILE.
+  int Open(FilePtr file, int lowest = 0);
+
+  int pid = 0;
+  int parent = 0;                     // 0 for the machine's program, and once it has been reaped
+  std::unique_ptr<HostProcess> host;  // null once it has ended
+  int wait_status = 0;                // from then on
+  std::string directory = FileSystem::kHome;
+  std::vector<FilePtr> files = {};  // by descriptor
+  rlimit open_files = {1024, 1 << 20};
+  mode_t umask = 022;
+};
+
+struct Thread {
+  // What a call keeps between its attempts, from the moment it first blocks.
+  struct Wait {
+    Instant deadline = kNever;
+    size_t bytes = 0;    // that it has written, or is syncing
+    uint64_t futex = 0;  // the address, until it is woken
+    uint64_t ticket = 0;
+  };
+
+  bool ended() const { return channel == nullptr; }
+
+  Process* process = nullptr;
+  Channel* channel = nullptr;
+  uint64_t exit_futex = 0;  // is woken when the thread has ended
+  std::optional<Wait> wait = {};
+  std::deque<int> signals = {};
+  Instant alarm = kNever;  // when the scheduler wakes the machine for this thread
+};
+
+class Kernel {
+ public:
+  // `environment` outlives it. `wake` has the machine run its threads, later in the same instant.
+  Kernel(uint32_t node, uint64_t seed, Environment* environment, const File::Wake& wake);
+  ~Kernel() { EndAll(); }
+
+  Instant now() const { return environment.scheduler().now(); }
+  bool disk_full() const { return environment.servers().disk_full(node); }
+
+  // Adds a process with its first thread.
+  Process& AddProcess(Process process);
+  void AddThread(Process* process, Channel* channel, uint64_t exit_futex);
+  void End(Process* process, int wait_status);
+  void EndAll();
+  // Sends it to the first thread that does not block it.
+  void Signal(Process* process, int signal);
+  // Returns how many of the waiting threads it has woken, the longest waiting first.
+  int WakeFutex(const Process& process, uint64_t address, int most);
+
+  const uint32_t node;
+  const uint64_t seed;
+  Environment& environment;
+  const File::Wake wake;
+  Rng entropy;
+  FileSystem disk;
+  TcpStack tcp;
+  std::map<std::string, InodePtr> libraries;  // of the host, by path
+  std::list<Process> processes;               // the first one is the machine's program
+  std::list<Thread> threads;
+  uint64_t tickets = 0;
+
+ private:
+  int last_pid_ = 99;
+};
+
+}  // namespace gossamer::guest
+
+#endif  // GOSSAMER_TOOLS_GUEST_KERNEL_KERNEL_H_

@@ -1,0 +1,257 @@
+#include "tools/guest/kernel/tcp_socket.h"
+
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace gossamer::guest {
+namespace {
+
+// SOURCE: Linux 6.5, ip_local_port_range, TCP_DELACK_MIN, and Ethernet with timestamps.
+constexpr uint16_t kFirstEphemeralPort = 32768;
+constexpr uint16_t kEphemeralPorts = 28232;
+constexpr Duration kAckDelay = Millis(40);
+constexpr size_t kSegmentBytes = 1448;
+
+sockaddr_in SocketAddress(uint32_t ip, uint16_t port) {
+  return {.sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {htonl(ip)}, .sin_zero = {}};
+}
+
+bool IsLoopback(uint32_t ip) { return ip >> 24 == IN_LOOPBACKNET; }
+
+uint16_t NextEphemeralPort(TcpStack* stack) {
+  stack->ephemeral_ports = static_cast<uint16_t>((stack->ephemeral_ports + 1) % kEphemeralPorts);
+  return static_cast<uint16_t>(kFirstEphemeralPort + stack->ephemeral_ports);
+}
+
+}  // namespace
+
+TcpSocket::~TcpSocket() {
+  if (connected()) socket_->WriteAll(unsent_);
+  if (state_ != State::kListening) return;
+  stack_.listening.erase(port_);
+  stack_.environment->streams().Listen(stack_.node, nullptr, port_);
+}
+
+void TcpSocket::At(Instant at, void (TcpSocket::*run)()) {
+  stack_.environment->scheduler().At(at, [weak = weak_from_this(), run] {
+    if (const auto self = weak.lock(); self != nullptr && self->connected()) (self.get()->*run)();
+  });
+}
+
+// ---- Connecting ----
+
+int64_t TcpSocket::Bind(const sockaddr_in& address) {
+  const uint32_t ip = ntohl(address.sin_addr.s_addr);
+  const uint16_t port = ntohs(address.sin_port);
+  if (port_ != 0) return -EINVAL;
+  if (ip != INADDR_ANY && !IsLoopback(ip) && ip != stack_.environment->IpOf(stack_.node))
+    return -EADDRNOTAVAIL;
+  if (stack_.listening.contains(port)) return -EADDRINUSE;
+  port_ = port != 0 ? port : NextEphemeralPort(&stack_);
+  only_loopback_ = IsLoopback(ip);
+  return 0;
+}
+
+int64_t TcpSocket::Listen() {
+  if (state_ != State::kNew) return state_ == State::kListening ? 0 : -EINVAL;
+  if (port_ == 0) port_ = NextEphemeralPort(&stack_);
+  if (!stack_.listening.insert(port_).second) return -EADDRINUSE;
+  state_ = State::kListening;
+  const auto accept = [this](sim::SocketPtr socket) {
+    if (only_loopback_ && socket->peer_machine() != stack_.node) return;
+    const auto accepted = backlog_.emplace_back(std::make_shared<TcpSocket>(&stack_));
+    accepted->port_ = port_;
+    accepted->peer_ =
+        SocketAddress(stack_.environment->IpOf(socket->peer_machine()), socket->peer_port());
+    accepted->state_ = State::kOpen;
+    accepted->Adopt(std::move(socket));
+    accepted->SetOptions(options_);
+    Changed();
+  };
+  stack_.environment->streams().Listen(stack_.node, accept, port_);
+  return 0;
+}
+
+int64_t TcpSocket::Accept(std::shared_ptr<TcpSocket>* accepted) {
+  if (state_ != State::kListening) return -EINVAL;
+  if (backlog_.empty()) return -EAGAIN;
+  *accepted = std::move(backlog_.front());
+  backlog_.pop_front();
+  return 0;
+}
+
+int64_t TcpSocket::Connect(const sockaddr_in& address) {
+  if (state_ == State::kConnecting) return -EALREADY;
+  if (state_ == State::kFailed) return error_ != 0 ? -TakeError() : -ECONNABORTED;
+  if (state_ != State::kNew) return -EISCONN;
+  Environment& environment = *stack_.environment;
+  const uint32_t ip = ntohl(address.sin_addr.s_addr);
+  const uint32_t to = environment.AddressOfIp(IsLoopback(ip) ? environment.IpOf(stack_.node) : ip);
+  if (port_ == 0) port_ = NextEphemeralPort(&stack_);
+  peer_ = address;
+  state_ = State::kConnecting;
+  connect_began_ = now();
+  Adopt(environment.streams().Connect(stack_.node, to, {port_, ntohs(address.sin_port)}));
+  return -EINPROGRESS;
+}
+
+void TcpSocket::Adopt(sim::SocketPtr socket) {
+  socket_ = std::move(socket);
+  socket_->set_owner(this);
+  heard_at_ = now();
+}
+
+sockaddr_in TcpSocket::own_address() const {
+  return SocketAddress(socket_ == nullptr ? INADDR_ANY : stack_.environment->IpOf(stack_.node),
+                       port_);
+}
+
+void TcpSocket::OnSocketEvent() {
+  if (state_ == State::kFailed) return;
+  if (socket_->state() == sim::Socket::State::kFailed) {
+    if (!connecting()) return Fail(ECONNRESET);
+    return Fail(now() - connect_began_ < sim::kTcpConnectLimit ? ECONNREFUSED : ETIMEDOUT);
+  }
+  if (connecting()) {
+    state_ = State::kOpen;
+    heard_at_ = now();
+    SetOptions(options_);
+  }
+  if (std::exchange(unread_bytes_, socket_->input().size()) < socket_->input().size()) {
+    heard_at_ = now();
+    // Data carry an acknowledgement.
+    if (now() > partial_arrives_at_) partial_acknowledged_at_ = now();
+  }
+  Flush();
+  Changed();
+}
+
+void TcpSocket::Fail(int error) {
+  state_ = State::kFailed;
+  error_ = error;
+  Changed();
+}
+
+int TcpSocket::TakeError() { return std::exchange(error_, 0); }
+
+// ---- Data ----
+
+uint32_t TcpSocket::Ready() const {
+  switch (state_) {
+    case State::kNew:
+      return EPOLLOUT | EPOLLHUP;
+    case State::kListening:
+      return backlog_.empty() ? 0 : uint32_t{EPOLLIN};
+    case State::kConnecting:
+      return 0;
+    case State::kFailed:
+      return EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLHUP | (error_ != 0 ? uint32_t{EPOLLERR} : 0);
+    case State::kOpen:
+      break;
+  }
+  const bool ended = input_ended_ || socket_->ended();
+  uint32_t ready = ended ? EPOLLIN | EPOLLRDHUP : 0;
+  if (ended && output_ended_) ready |= EPOLLHUP;
+  if (!socket_->input().empty()) ready |= EPOLLIN;
+  if (unsent_.size() < options_.most_unsent_bytes) ready |= EPOLLOUT;
+  return ready;
+}
+
+int64_t TcpSocket::Peek(size_t bytes, std::string* to) {
+  if (socket_ == nullptr) return -ENOTCONN;
+  if (!socket_->input().empty()) return std::ssize(*to = socket_->input().substr(0, bytes));
+  if (state_ == State::kFailed) return -TakeError();
+  return input_ended_ || socket_->ended() ? 0 : -EAGAIN;
+}
+
+int64_t TcpSocket::Read(size_t bytes, std::string* to) {
+  const int64_t result = Peek(bytes, to);
+  if (result <= 0) return result;
+  socket_->Consume(to->size());
+  unread_bytes_ = socket_->input().size();
+  return result;
+}
+
+int64_t TcpSocket::Write(std::string_view bytes) {
+  if (error_ != 0) return -TakeError();
+  if (connecting()) return -EAGAIN;
+  if (!connected() || output_ended_) return -EPIPE;
+  size_t taken = 0;
+  while (taken < bytes.size() && unsent_.size() < options_.most_unsent_bytes) {
+    const std::string_view part = bytes.substr(taken, options_.most_unsent_bytes);
+    unsent_ += part;
+    taken += part.size();
+    Flush();
+  }
+  return taken == 0 && !bytes.empty() ? -EAGAIN : static_cast<int64_t>(taken);
+}
+
+// Nagle's algorithm holds a partial segment while an earlier one is unacknowledged.
+void TcpSocket::Flush() {
+  const bool holds = !options_.no_delay && now() < partial_acknowledged_at_;
+  const size_t wanted = unsent_.size() - (holds ? unsent_.size() % kSegmentBytes : 0);
+  const size_t sent = socket_->Write(std::string_view(unsent_).substr(0, wanted), now());
+  unsent_.erase(0, sent);
+  if (!holds && sent == wanted && sent % kSegmentBytes != 0) {
+    partial_arrives_at_ = socket_->output_arrives_at();
+    partial_acknowledged_at_ = partial_arrives_at_ + kAckDelay + (partial_arrives_at_ - now());
+  }
+  if (holds && !unsent_.empty() && !std::exchange(ack_timer_set_, true)) {
+    At(partial_acknowledged_at_, &TcpSocket::OnAckDue);
+  }
+}
+
+void TcpSocket::OnAckDue() {
+  ack_timer_set_ = false;
+  Flush();
+}
+
+int64_t TcpSocket::Shutdown(int how) {
+  if (!connected()) return -ENOTCONN;
+  if (how != SHUT_WR) input_ended_ = true;
+  if (how != SHUT_RD && !std::exchange(output_ended_, true)) {
+    socket_->WriteAll(std::exchange(unsent_, {}));
+    socket_->EndOutput();
+  }
+  Changed();
+  return 0;
+}
+
+// ---- Keepalive ----
+
+void TcpSocket::SetOptions(const Options& options) {
+  options_ = options;
+  if (!connected()) return;
+  Flush();
+  if (options_.keepalive) ArmKeepalive(heard_at_ + Seconds(options_.keepalive_idle_s));
+}
+
+void TcpSocket::ArmKeepalive(Instant at) {
+  if (at >= keepalive_due_at_) return;
+  keepalive_due_at_ = std::max(at, now());
+  At(keepalive_due_at_, &TcpSocket::OnKeepaliveDue);
+}
+
+void TcpSocket::OnKeepaliveDue() {
+  if (now() != keepalive_due_at_) return;
+  keepalive_due_at_ = kNever;
+  if (!options_.keepalive) return;
+  const Duration idle = Seconds(options_.keepalive_idle_s);
+  const bool due = now() >= heard_at_ + idle;
+  if (due && unanswered_probes_ >= options_.keepalive_probes) {
+    socket_->Abort();
+    return Fail(ETIMEDOUT);
+  }
+  // While data are unacknowledged, their retransmissions decide.
+  if (due && (socket_->has_unacknowledged_output() || socket_->reaches_peer())) heard_at_ = now();
+  if (now() < heard_at_ + idle) {
+    unanswered_probes_ = 0;
+    return ArmKeepalive(heard_at_ + idle);
+  }
+  ++unanswered_probes_;
+  ArmKeepalive(now() + Seconds(options_.keepalive_interval_s));
+}
+
+}  // namespace gossamer::guest

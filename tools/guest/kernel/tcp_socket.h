@@ -1,0 +1,113 @@
+// A TcpSocket is an IPv4 socket of a guest, on ByteStreams. It adds what ByteStreams leaves to the
+// kernel: addresses, the queue of a listener, Nagle's algorithm and keepalive. Thread safety: none.
+#ifndef GOSSAMER_TOOLS_GUEST_KERNEL_TCP_SOCKET_H_
+#define GOSSAMER_TOOLS_GUEST_KERNEL_TCP_SOCKET_H_
+
+#include <netinet/in.h>
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "core/base/time.h"
+#include "sim/node/byte_streams.h"
+#include "tools/guest/kernel/environment.h"
+#include "tools/guest/kernel/file.h"
+
+namespace gossamer::guest {
+
+// What the sockets of one machine share. It outlives them.
+struct TcpStack {
+  uint32_t node = 0;
+  Environment* environment = nullptr;
+  File::Wake wake;
+  std::set<uint16_t> listening = {};
+  uint16_t ephemeral_ports = 0;  // used so far
+};
+
+class TcpSocket final : public File,
+                        public std::enable_shared_from_this<TcpSocket>,
+                        private sim::Socket::Owner {
+ public:
+  // SOURCE for the defaults: tcp(7).
+  struct Options {
+    bool no_delay = false;
+    bool keepalive = false;
+    int keepalive_idle_s = 7200;
+    int keepalive_interval_s = 75;
+    int keepalive_probes = 9;
+    // Beside the buffer of ByteStreams. It also hides that ByteStreams cuts some writes short.
+    size_t most_unsent_bytes = size_t{1} << 16;
+  };
+
+  explicit TcpSocket(TcpStack* stack) : File(stack->wake), stack_(*stack) {}
+  ~TcpSocket() override;
+
+  // Each does what the system call of its name does when it does not block.
+  int64_t Bind(const sockaddr_in& address);
+  int64_t Listen();
+  int64_t Connect(const sockaddr_in& address);
+  int64_t Accept(std::shared_ptr<TcpSocket>* accepted);
+  int64_t Shutdown(int how);
+  int64_t Peek(size_t bytes, std::string* to);
+  int64_t Read(size_t bytes, std::string* to) override;
+  int64_t Write(std::string_view bytes) override;
+  uint32_t Ready() const override;
+  mode_t type() const override { return S_IFSOCK; }
+
+  // Returns the pending error, once, or 0.
+  int TakeError();
+  bool connecting() const { return state() == State::kConnecting; }
+  bool connected() const { return state() == State::kOpen; }
+  sockaddr_in own_address() const;
+  sockaddr_in peer_address() const { return peer_; }
+  const Options& options() const { return options_; }
+  void SetOptions(const Options& options);
+
+ private:
+  enum class State : uint8_t { kNew, kListening, kConnecting, kOpen, kFailed };
+
+  State state() const { return state_; }
+  Instant now() const { return stack_.environment->scheduler().now(); }
+  // Calls the function then, unless the socket is closed before.
+  void At(Instant at, void (TcpSocket::*run)());
+  void Adopt(sim::SocketPtr socket);
+  void OnSocketEvent() override;
+  void Fail(int error);
+  void Flush();
+  void OnAckDue();
+  void ArmKeepalive(Instant at);
+  void OnKeepaliveDue();
+
+  TcpStack& stack_;
+  State state_ = State::kNew;
+  Options options_;
+  uint16_t port_ = 0;
+  bool only_loopback_ = false;
+  sockaddr_in peer_ = {};
+  std::deque<std::shared_ptr<TcpSocket>> backlog_;
+  sim::SocketPtr socket_;
+  int error_ = 0;
+  bool input_ended_ = false;  // by Shutdown
+  bool output_ended_ = false;
+  Instant connect_began_;
+
+  std::string unsent_;  // held by Nagle's algorithm, or for lack of room
+  // A partial segment arrives at the first, and is acknowledged by the second at the latest.
+  Instant partial_arrives_at_;
+  Instant partial_acknowledged_at_;
+  bool ack_timer_set_ = false;
+  size_t unread_bytes_ = 0;  // at the last look
+
+  Instant heard_at_;
+  Instant keepalive_due_at_ = kNever;
+  int unanswered_probes_ = 0;
+};
+
+}  // namespace gossamer::guest
+
+#endif  // GOSSAMER_TOOLS_GUEST_KERNEL_TCP_SOCKET_H_

@@ -1,0 +1,161 @@
+#include "tools/guest/machine.h"
+
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "core/base/check.h"
+#include "core/base/hash.h"
+#include "tools/guest/calls/call.h"
+#include "tools/guest/kernel/devices.h"
+
+namespace gossamer::guest {
+
+Machine::Machine(const Options& options, Environment* environment)
+    : options_(options),
+      rng_(options.seed, "guest-machine", options.node),
+      kernel_(options.node, options.seed, environment, [this] { Wake(); }) {}
+
+// ---- The owner's side ----
+
+absl::Status Machine::Start(const Executable& executable, std::span<const std::string> arguments) {
+  GOSSAMER_CHECK(!running());
+  auto host = HostProcess::Launch(executable, arguments, rng_.Next64());
+  if (!host.ok()) return host.status();
+  paused_ = false;
+  Process& process = kernel_.AddProcess({.host = *std::move(host)});
+  const FilePtr log = NewLog([this](std::string_view line) {
+    if (takes_backtrace_) return absl::StrAppend(&failure_->text, "\n", std::string(line));
+    kernel_.environment.OnLog(options_.node, line);
+  });
+  process.files = {NewNullDevice(), log, log};
+  return absl::OkStatus();
+}
+
+void Machine::Signal(int signal) {
+  GOSSAMER_CHECK(running());
+  kernel_.Signal(&kernel_.processes.front(), signal);
+}
+
+void Machine::Kill() { kernel_.EndAll(); }
+
+void Machine::LosePower() {
+  Kill();
+  kernel_.environment.streams().LoseMachine(options_.node);
+  kernel_.disk.LosePower(&rng_);
+}
+
+void Machine::SetPaused(bool paused) {
+  paused_ = paused;
+  Wake();
+}
+
+// ---- Threads ----
+
+void Machine::Wake() {
+  if (std::exchange(wake_pending_, true)) return;
+  kernel_.environment.scheduler().At(kernel_.now(), [this] {
+    wake_pending_ = false;
+    if (running()) RunThreads();
+  });
+}
+
+void Machine::RunThreads() {
+  const Process& program = kernel_.processes.front();
+  for (Thread& thread : kernel_.threads) {
+    if (paused_ || failure_ || program.host == nullptr) break;
+    if (!Run(&thread, options_.call_limit)) {
+      ReportHang(&thread, "makes system calls but never blocks", /*in_call=*/true);
+    }
+  }
+  if (failure_) {
+    Kill();
+    return kernel_.environment.OnFailure(options_.node, *std::exchange(failure_, std::nullopt));
+  }
+  if (program.host == nullptr) {
+    // As in a container, its child processes end with it.
+    const int wait_status = program.wait_status;
+    Kill();
+    return kernel_.environment.OnExit(options_.node, wait_status);
+  }
+  kernel_.threads.remove_if([](const Thread& thread) { return thread.ended(); });
+  kernel_.processes.remove_if([](const Process& one) { return !one.host && one.parent == 0; });
+}
+
+bool Machine::Run(Thread* thread, int64_t most_calls) {
+  for (int64_t calls = 0; calls < most_calls; ++calls) {
+    if (thread->ended() || (failure_ && !takes_backtrace_) || !Attempt(thread)) return true;
+    HostProcess::Resume(thread->channel);
+    Await(thread);
+  }
+  return thread->ended() || failure_.has_value();
+}
+
+bool Machine::Attempt(Thread* thread) {
+  Channel& channel = *thread->channel;
+  const SystemCall* const known = FindSystemCall(channel.number);
+  Call call(&kernel_, thread);
+  Result result =
+      known != nullptr
+          ? known->run(call)
+          : call.Fail({Failure::Kind::kUnsupported,
+                       absl::StrCat("system call ", channel.number, " is not simulated")});
+  if (call.failure() && !failure_) failure_ = call.failure();
+  if (call.faulted()) result = -EFAULT;
+  if (!result || thread->ended() || call.failure()) return false;
+
+  const uint64_t hash = CombineHash(
+      CombineHash(call.hash(), static_cast<uint64_t>(*result)),
+      CombineHash(static_cast<uint64_t>(channel.number), static_cast<uint64_t>(kernel_.now().us)));
+  // Where a hang is interrupted depends on real time.
+  if (!takes_backtrace_) kernel_.environment.OnCall(options_.node, {known->name, *result, hash});
+  const Now now = kernel_.environment.servers().NowOf(options_.node);
+  channel.result = *result;
+  channel.monotonic_ns = now.mono.us * 1000;
+  channel.wall_ns = now.wall.us * 1000;
+  channel.pid = thread->process->pid;
+  channel.signal = thread->signals.empty() ? 0 : thread->signals.front();
+  if (channel.signal != 0) thread->signals.pop_front();
+  thread->wait.reset();
+  return true;
+}
+
+void Machine::Await(Thread* thread) {
+  HostProcess& host = *thread->process->host;
+  switch (host.Await(thread->channel, options_.cpu_limit)) {
+    case HostProcess::Stop::kCall:
+      return;
+    case HostProcess::Stop::kEnded:
+      return kernel_.End(thread->process, host.wait_status());
+    case HostProcess::Stop::kSpins:
+      if (takes_backtrace_) return kernel_.End(thread->process, 0);
+      return ReportHang(thread, "loops without a system call", /*in_call=*/false);
+  }
+}
+
+// No thread is preempted, so a loop that waits for another thread is no fault of the guest.
+void Machine::ReportHang(Thread* thread, std::string_view how, bool in_call) {
+  constexpr int64_t kBacktraceCalls = 1000;
+  const bool others_wait = std::ranges::all_of(kernel_.threads, [&](const Thread& other) {
+    if (&other == thread || other.ended() || other.process != thread->process) return true;
+    const bool woken = other.channel->number == SYS_futex && other.wait && other.wait->futex == 0;
+    return other.wait && !woken;
+  });
+  failure_ = {
+      others_wait ? Failure::Kind::kHang : Failure::Kind::kUnsupported,
+      absl::StrCat("a thread ", std::string(how),
+                   others_wait ? "" : " while another could run; preemption is not simulated")};
+  takes_backtrace_ = true;
+  if (in_call) {
+    thread->signals.push_front(kBacktraceSignal);
+  } else {
+    thread->process->host->RequestBacktrace(*thread->channel);
+    Await(thread);
+  }
+  Run(thread, kBacktraceCalls);
+  takes_backtrace_ = false;
+}
+
+}  // namespace gossamer::guest

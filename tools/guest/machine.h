@@ -1,0 +1,76 @@
+// A Machine runs an unmodified Linux program as a guest: on the virtual clock, network and disk of
+// its Environment, one thread at a time. The same seed and events give the same run. README.md says
+// how, and what is not simulated.
+//
+// Thread safety: all calls, and the scheduler's tasks, have to come from one thread. Errors: Start
+// returns them; later ones go to Environment::OnFailure.
+#ifndef GOSSAMER_TOOLS_GUEST_MACHINE_H_
+#define GOSSAMER_TOOLS_GUEST_MACHINE_H_
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "absl/status/status.h"
+#include "core/base/rng.h"
+#include "tools/guest/host/executable.h"
+#include "tools/guest/kernel/environment.h"
+#include "tools/guest/kernel/file_system.h"
+#include "tools/guest/kernel/kernel.h"
+
+namespace gossamer::guest {
+
+class Machine {
+ public:
+  struct Options {
+    uint32_t node = 0;
+    uint64_t seed = 0;
+    // A thread hangs if it uses so much real CPU time without a system call, or makes so many
+    // without blocking.
+    std::chrono::milliseconds cpu_limit{3000};
+    int64_t call_limit = 1'000'000;
+  };
+
+  // `environment` outlives it, and its scheduler runs no task after the machine is gone.
+  Machine(const Options& options, Environment* environment);
+
+  FileSystem& disk() { return kernel_.disk; }
+  bool running() const { return !kernel_.processes.empty(); }
+
+  // The program begins in FileSystem::kHome, later in this instant. REQUIRES: none runs.
+  absl::Status Start(const Executable& executable, std::span<const std::string> arguments);
+  // REQUIRES: it runs, and the signal does not stop a process.
+  void Signal(int signal);
+  // Ends the program and its child processes, without a call of OnExit. Peers see their connections
+  // close.
+  void Kill();
+  // The same, but peers see nothing, and the disk loses what was not synced.
+  void LosePower();
+  // While the program is paused, its sockets go on receiving and its timers expire.
+  void SetPaused(bool paused);
+
+ private:
+  void Wake();
+  void RunThreads();
+  // Runs the thread until it blocks or ends, or has made so many calls. Returns false in that case.
+  bool Run(Thread* thread, int64_t most_calls);
+  // Returns whether the thread's call has a result, which the channel then has.
+  bool Attempt(Thread* thread);
+  void Await(Thread* thread);
+  void ReportHang(Thread* thread, std::string_view how, bool in_call);
+
+  const Options options_;
+  Rng rng_;
+  bool paused_ = false;
+  bool wake_pending_ = false;
+  std::optional<Failure> failure_;
+  bool takes_backtrace_ = false;
+  Kernel kernel_;  // comes last, since its files use the rest when they close
+};
+
+}  // namespace gossamer::guest
+
+#endif  // GOSSAMER_TOOLS_GUEST_MACHINE_H_

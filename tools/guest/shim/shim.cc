@@ -1,0 +1,410 @@
+// The shim is preloaded into every guest. Its seccomp filter traps all system calls except those
+// for anonymous memory, and the trap handler passes them to the simulator. It keeps only what the
+// simulator cannot do from outside: signals, new threads, and clocks, which must be fast.
+//
+// It runs before the constructors of the C library, so only a backtrace calls into that.
+#include <execinfo.h>
+#include <linux/audit.h>
+#include <linux/filter.h>
+#include <linux/futex.h>
+#include <linux/seccomp.h>
+#include <sched.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <sys/time.h>
+
+#include <cerrno>
+#include <csignal>
+#include <cstddef>
+#include <cstdint>
+#include <ctime>
+#include <iterator>
+
+#include "tools/guest/shim/channel.h"
+
+#pragma GCC visibility push(hidden)
+extern "C" {
+// Makes a real system call. Its instruction, which ends at AfterHostCall, passes the filter.
+int64_t HostCall(int64_t number, int64_t = 0, int64_t = 0, int64_t = 0, int64_t = 0, int64_t = 0,
+                 int64_t = 0);
+void AfterHostCall();
+// A new thread returns from HostCall to here, and from here into the C library's clone().
+void ThreadEntry();
+void ReturnFromSignal();
+void Attach(int64_t channel);
+}
+#pragma GCC visibility pop
+
+// Debuggers and unwinders recognize a signal frame by the name and the bytes of __restore_rt.
+asm(R"(
+  .text
+HostCall:
+  .cfi_startproc
+  mov %rdi, %rax
+  mov %rsi, %rdi
+  mov %rdx, %rsi
+  mov %rcx, %rdx
+  mov %r8, %r10
+  mov %r9, %r8
+  mov 8(%rsp), %r9
+  syscall
+AfterHostCall:
+  ret
+  .cfi_endproc
+ThreadEntry:
+  mov (%rsp), %rdi
+  call Attach
+  pop %rdi
+  xor %eax, %eax
+  ret
+  nop
+ReturnFromSignal:
+__restore_rt:
+  movq $15, %rax
+  syscall
+)");
+
+namespace gossamer::guest {
+namespace {
+
+constexpr int64_t kNanosPerSecond = 1'000'000'000;
+// Code takes no virtual time, so a loop that waits for the clock has to sleep at some point.
+constexpr int kClockReadsPerInstant = 5000;
+constexpr uint64_t kRestorerFlag = 0x04000000;  // SA_RESTORER
+
+constexpr uint64_t BitOf(int signal) { return uint64_t{1} << (signal - 1); }
+// A guest can neither block nor handle these.
+constexpr uint64_t kOwnSignals = BitOf(SIGSYS) | BitOf(SIGSEGV) | BitOf(kBacktraceSignal);
+
+using Handler = void (*)(int, siginfo_t*, void*);
+
+// The kernel's struct sigaction. The handlers 0 and 1 are SIG_DFL and SIG_IGN.
+struct Action {
+  uintptr_t handler;
+  uint64_t flags;
+  void (*restorer)();
+  uint64_t mask;
+};
+
+struct Request {
+  int64_t number;
+  int64_t arguments[6] = {};
+};
+
+Channel* channels;
+int32_t simulator_pid;
+Action guest_segv_action;
+[[gnu::tls_model("initial-exec")]] thread_local Channel* own;
+[[gnu::tls_model("initial-exec")]] thread_local int clock_reads;
+
+template <class T>
+int64_t AddressOf(T* pointer) {
+  return reinterpret_cast<int64_t>(pointer);
+}
+
+template <class T>
+T* PointerTo(int64_t address) {
+  return reinterpret_cast<T*>(address);
+}
+
+// ---- The simulator ----
+
+void AwaitTurn(Channel* channel, uint32_t turn) {
+  for (uint32_t seen; (seen = channel->turn) != turn;) {
+    HostCall(SYS_futex, AddressOf(&channel->turn), FUTEX_WAIT, seen);
+  }
+}
+
+// pthread_cancel checks the sender.
+void Raise(int signal) {
+  siginfo_t info = {};
+  info.si_code = SI_TKILL;
+  info.si_pid = own->pid;
+  HostCall(SYS_rt_tgsigqueueinfo, own->host_pid, own->host_tid, signal, AddressOf(&info));
+}
+
+// Says whether Linux would repeat a call that the signal has interrupted. SOURCE: signal(7).
+bool Restarts(const Request& request, int signal) {
+  Action action = {};
+  HostCall(SYS_rt_sigaction, signal, 0, AddressOf(&action), sizeof action.mask);
+  if (action.handler <= 1) return true;
+  const int64_t number = request.number;
+  const bool sleeps = number == SYS_poll || number == SYS_epoll_wait || number == SYS_epoll_pwait ||
+                      number == SYS_select || number == SYS_pselect6 || number == SYS_nanosleep ||
+                      number == SYS_clock_nanosleep || number == SYS_pause;
+  return (action.flags & SA_RESTART) != 0 && !sleeps;
+}
+
+int64_t Ask(const Request& request) {
+  for (;;) {
+    const int64_t before_ns = own->monotonic_ns;
+    own->number = request.number;
+    for (size_t i = 0; i < std::size(own->arguments); ++i) own->arguments[i] = request.arguments[i];
+    own->turn = Channel::kSimulatorRuns;
+    HostCall(SYS_futex, AddressOf(&own->turn), FUTEX_WAKE, INT32_MAX);
+    AwaitTurn(own, Channel::kGuestRuns);
+    if (own->monotonic_ns != before_ns) clock_reads = 0;
+    const int64_t result = own->result;
+    const int signal = own->signal;
+    if (signal == 0) return result;
+    const bool again = result == -EINTR && Restarts(request, signal);
+    Raise(signal);
+    if (!again) return result;
+  }
+}
+
+// ---- Clocks ----
+
+int64_t ReadClockNs(clockid_t clock) {
+  if (++clock_reads > kClockReadsPerInstant) Ask({kClockLoop});
+  if (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE) return own->wall_ns;
+  const bool cpu_time =
+      clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
+  return cpu_time ? 0 : own->monotonic_ns;
+}
+
+int GetTime(clockid_t clock, timespec* to) {
+  const int64_t ns = ReadClockNs(clock);
+  *to = {ns / kNanosPerSecond, ns % kNanosPerSecond};
+  return 0;
+}
+
+int GetTimeOfDay(timeval* to, struct timezone* zone) {
+  const int64_t ns = ReadClockNs(CLOCK_REALTIME);
+  if (to != nullptr) *to = {ns / kNanosPerSecond, ns % kNanosPerSecond / 1000};
+  if (zone != nullptr) *zone = {};
+  return 0;
+}
+
+time_t GetSeconds(time_t* to) {
+  const time_t seconds = ReadClockNs(CLOCK_REALTIME) / kNanosPerSecond;
+  if (to != nullptr) *to = seconds;
+  return seconds;
+}
+
+// ---- Signals ----
+
+void Handle(int signal, Handler handler) {
+  const Action action = {reinterpret_cast<uintptr_t>(handler),
+                         SA_SIGINFO | SA_NODEFER | kRestorerFlag, ReturnFromSignal, 0};
+  HostCall(SYS_rt_sigaction, signal, AddressOf(&action), 0, sizeof action.mask);
+}
+
+int64_t SetAction(int signal, const Action* wanted, Action* old) {
+  Action action = wanted == nullptr ? Action{} : *wanted;
+  action.mask &= ~kOwnSignals;
+  if (signal < 1 || signal > kBacktraceSignal || (BitOf(signal) & kOwnSignals) == 0) {
+    return HostCall(SYS_rt_sigaction, signal, wanted == nullptr ? 0 : AddressOf(&action),
+                    AddressOf(old), sizeof action.mask);
+  }
+  if (old != nullptr) *old = signal == SIGSEGV ? guest_segv_action : Action{};
+  if (wanted != nullptr && signal == SIGSEGV) guest_segv_action = action;
+  return 0;
+}
+
+// The mask takes effect when the trap handler returns.
+int64_t SetMask(int how, const uint64_t* wanted, uint64_t* old, ucontext_t* context) {
+  auto& mask = context->uc_sigmask.__val[0];
+  const uint64_t before = mask;
+  if (wanted != nullptr) {
+    if (how != SIG_BLOCK && how != SIG_UNBLOCK && how != SIG_SETMASK) return -EINVAL;
+    mask = how == SIG_BLOCK ? before | *wanted : how == SIG_UNBLOCK ? before & ~*wanted : *wanted;
+    mask &= ~kOwnSignals;
+    own->blocked_signals = mask;
+  }
+  if (old != nullptr) *old = before;
+  return 0;
+}
+
+void WriteBacktrace() {
+  constexpr int kStandardError = 2;
+  void* frames[32];
+  backtrace_symbols_fd(frames, backtrace(frames, std::size(frames)), kStandardError);
+}
+
+void OnBacktraceSignal(int /*signal*/, siginfo_t* /*info*/, void* /*context*/) {
+  WriteBacktrace();
+  Ask({SYS_exit_group});
+}
+
+void OnSegv(int signal, siginfo_t* info, void* context) {
+  greg_t* const registers = static_cast<ucontext_t*>(context)->uc_mcontext.gregs;
+  const auto* const code = PointerTo<const uint8_t>(registers[REG_RIP]);
+  if (info->si_code == SI_KERNEL && code[0] == 0x0f && code[1] == 0x31) {
+    // RDTSC counts nanoseconds.
+    const int64_t ns = ReadClockNs(CLOCK_MONOTONIC);
+    registers[REG_RAX] = ns & UINT32_MAX;
+    registers[REG_RDX] = ns >> 32;
+    registers[REG_RIP] += 2;
+    return;
+  }
+  if (const uintptr_t handler = guest_segv_action.handler; handler > 1) {
+    if ((guest_segv_action.flags & SA_RESETHAND) != 0) guest_segv_action = {};
+    return reinterpret_cast<Handler>(handler)(signal, info, context);
+  }
+  Handle(SIGSEGV, nullptr);
+  if (info->si_code > 0) WriteBacktrace();
+  Raise(SIGSEGV);
+}
+
+// ---- System calls ----
+
+// The simulator never runs the new thread before it has said hello, so the order is fixed.
+int64_t Clone(const Request& request, int64_t return_address) {
+  const auto [flags, stack, parent_tid, child_tid, tls, unused] = request.arguments;
+  const int64_t pid = Ask(request);
+  if (pid < 0) return pid;
+  const int32_t child = own->child_channel;
+  channels[child].blocked_signals = own->blocked_signals;
+  const bool thread = (flags & CLONE_THREAD) != 0;
+  int64_t* const frame = thread ? PointerTo<int64_t>(stack) - 3 : nullptr;
+  if (thread) {
+    frame[0] = AddressOf(&ThreadEntry);
+    frame[1] = child;
+    frame[2] = return_address;
+  }
+  // Every process is the simulator's child, so that it can be reaped and dies with the simulator.
+  const int64_t id = HostCall(SYS_clone, thread ? flags : flags | CLONE_PARENT, AddressOf(frame),
+                              parent_tid, child_tid, tls);
+  if (id == 0) {
+    Attach(child);
+    return 0;
+  }
+  if (id < 0) return Ask({kCloneFailed, {-id}});
+  AwaitTurn(&channels[child], Channel::kSimulatorRuns);
+  return thread ? id : pid;
+}
+
+// All files are the simulator's, which copies this one into anonymous memory.
+int64_t MapFile(Request request) {
+  const auto [address, bytes, protection, flags, fd, offset] = request.arguments;
+  const int64_t mapped = HostCall(SYS_mmap, address, bytes, PROT_READ | PROT_WRITE,
+                                  (flags & MAP_FIXED) | MAP_PRIVATE | MAP_ANONYMOUS, -1);
+  if (mapped < 0) return mapped;
+  request.arguments[0] = mapped;
+  if (const int64_t error = Ask(request); error < 0) {
+    HostCall(SYS_munmap, mapped, bytes);
+    return error;
+  }
+  HostCall(SYS_mprotect, mapped, bytes, protection);
+  return mapped;
+}
+
+int64_t Execute(const Request& request, ucontext_t* context) {
+  const int64_t* const a = request.arguments;
+  const auto first = static_cast<int>(a[0]);
+  switch (request.number) {
+    case SYS_clock_gettime:
+      return GetTime(first, PointerTo<timespec>(a[1]));
+    case SYS_gettimeofday:
+      return GetTimeOfDay(PointerTo<timeval>(a[0]), PointerTo<struct timezone>(a[1]));
+    case SYS_time:
+      return GetSeconds(PointerTo<time_t>(a[0]));
+    case SYS_getpid:
+      return own->pid;
+    case SYS_rt_sigaction:
+      return SetAction(first, PointerTo<Action>(a[1]), PointerTo<Action>(a[2]));
+    case SYS_rt_sigprocmask:
+      return SetMask(first, PointerTo<uint64_t>(a[1]), PointerTo<uint64_t>(a[2]), context);
+    case SYS_clone:
+      return Clone(request, context->uc_mcontext.gregs[REG_RIP]);
+    case SYS_mmap:
+      return MapFile(request);
+    case SYS_exit:
+      Ask(request);
+      return HostCall(SYS_exit, first);
+    default:
+      return Ask(request);
+  }
+}
+
+void OnTrap(int /*signal*/, siginfo_t* info, void* pointer) {
+  auto* const context = static_cast<ucontext_t*>(pointer);
+  greg_t* const r = context->uc_mcontext.gregs;
+  r[REG_RAX] = Execute(
+      {info->si_syscall, {r[REG_RDI], r[REG_RSI], r[REG_RDX], r[REG_R10], r[REG_R8], r[REG_R9]}},
+      context);
+}
+
+bool InstallFilter() {
+  constexpr int kAllowed[] = {SYS_rt_sigreturn, SYS_munmap,  SYS_mremap,
+                              SYS_mprotect,     SYS_madvise, SYS_brk,
+                              SYS_sigaltstack,  SYS_gettid,  SYS_set_robust_list};
+  constexpr uint32_t kPointer = offsetof(seccomp_data, instruction_pointer);
+  const auto host_call = static_cast<uint64_t>(AddressOf(&AfterHostCall));
+  sock_filter filter[16 + 2 * std::size(kAllowed)];
+  uint16_t size = 0;
+  const auto load = [&](uint32_t offset) {
+    filter[size++] = {BPF_LD | BPF_W | BPF_ABS, 0, 0, offset};
+  };
+  const auto skip_unless = [&](uint16_t test, uint64_t value, uint8_t instructions) {
+    filter[size++] = {static_cast<uint16_t>(BPF_JMP | test), 0, instructions,
+                      static_cast<uint32_t>(value)};
+  };
+  const auto end_with = [&](uint32_t action) { filter[size++] = {BPF_RET, 0, 0, action}; };
+  load(kPointer + 4);
+  skip_unless(BPF_JEQ, host_call >> 32, 3);
+  load(kPointer);
+  skip_unless(BPF_JEQ, host_call, 1);
+  end_with(SECCOMP_RET_ALLOW);
+  load(offsetof(seccomp_data, nr));
+  for (const int number : kAllowed) {
+    skip_unless(BPF_JEQ, static_cast<uint64_t>(number), 1);
+    end_with(SECCOMP_RET_ALLOW);
+  }
+  skip_unless(BPF_JEQ, SYS_mmap, 3);
+  load(offsetof(seccomp_data, args[3]));
+  skip_unless(BPF_JSET, MAP_ANONYMOUS, 1);
+  end_with(SECCOMP_RET_ALLOW);
+  end_with(SECCOMP_RET_TRAP);
+  const sock_fprog program = {size, filter};
+  return HostCall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, 0, AddressOf(&program)) == 0;
+}
+
+[[gnu::constructor]] void Start() {
+  channels = PointerTo<Channel>(HostCall(SYS_mmap, 0, sizeof(Channel) * kChannels,
+                                         PROT_READ | PROT_WRITE, MAP_SHARED, kChannelsFd));
+  simulator_pid = channels[0].simulator_pid;
+  HostCall(SYS_close, kChannelsFd);
+  HostCall(SYS_close, kShimFd);
+  Handle(SIGSYS, OnTrap);
+  Handle(SIGSEGV, OnSegv);
+  Handle(kBacktraceSignal, OnBacktraceSignal);
+  if (HostCall(SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV) != 0 || !InstallFilter()) {
+    HostCall(SYS_exit_group, 1);
+  }
+  Attach(0);
+}
+
+}  // namespace
+
+extern "C" void Attach(int64_t channel) {
+  own = &channels[channel];
+  own->host_pid = static_cast<int32_t>(HostCall(SYS_getpid));
+  own->host_tid = static_cast<int32_t>(HostCall(SYS_gettid));
+  HostCall(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL);
+  if (HostCall(SYS_getppid) != simulator_pid) HostCall(SYS_exit_group, 1);
+  Ask({kHello});
+}
+
+// These replace functions of the C library. The first three only save a trap.
+#pragma GCC visibility push(default)
+int ClockGettime(clockid_t clock, timespec* to) asm("clock_gettime");
+int Gettimeofday(timeval* to, struct timezone* zone) asm("gettimeofday");
+time_t Time(time_t* to) asm("time");
+// std::random_device would use RDSEED, which cannot be trapped.
+uint32_t RandomDevice() asm("_ZNSt13random_device9_M_getvalEv");
+#pragma GCC visibility pop
+
+int ClockGettime(clockid_t clock, timespec* to) { return GetTime(clock, to); }
+int Gettimeofday(timeval* to, struct timezone* zone) { return GetTimeOfDay(to, zone); }
+time_t Time(time_t* to) { return GetSeconds(to); }
+
+uint32_t RandomDevice() {
+  uint32_t value = 0;
+  Ask({SYS_getrandom, {AddressOf(&value), sizeof value}});
+  return value;
+}
+
+}  // namespace gossamer::guest
