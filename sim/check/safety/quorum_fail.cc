@@ -88,6 +88,12 @@ void QuorumFail::OnEvent(Instant at, NodeIndex node, const Event& event) {
   }
   if (event.type == EventType::kIdMismatch) mismatch_ = {node, event.subject, at};
   NoteVote(at, node, event.type == EventType::kPromoted);
+  // Gossip about an unknown node brings its FAIL flag along, as a FAIL message would.
+  const PeerTable* const peers = probe().peers(node);
+  if (event.type == EventType::kNodeAdded && peers != nullptr && peers->Contains(event.subject) &&
+      peers->Has(event.subject, flag::kFail)) {
+    Suspect(node, event.subject);
+  }
   if (event.type != EventType::kPfailSet && event.type != EventType::kFailSet) return;
   Suspect(node, event.subject);
   if (event.type != EventType::kFailSet || event.other.valid()) return;
