@@ -95,6 +95,8 @@ bool Machine::Run(Thread* thread, int64_t most_calls) {
 
 bool Machine::Attempt(Thread* thread) {
   Channel& channel = *thread->channel;
+  // A signal handler can block between a clone call and the creation of its thread.
+  if (channel.turn != Channel::kSimulatorRuns) return false;
   const SystemCall* const known = FindSystemCall(channel.number);
   Call call(&kernel_, thread);
   Result result =
@@ -116,8 +118,10 @@ bool Machine::Attempt(Thread* thread) {
   channel.monotonic_ns = now.mono.us * 1000;
   channel.wall_ns = now.wall.us * 1000;
   channel.pid = thread->process->pid;
-  channel.signal = thread->signals.empty() ? 0 : thread->signals.front();
-  if (channel.signal != 0) thread->signals.pop_front();
+  const auto signal =
+      std::ranges::find_if(thread->signals, [&](int one) { return !thread->Blocks(one); });
+  channel.signal = signal == thread->signals.end() ? 0 : *signal;
+  if (channel.signal != 0) thread->signals.erase(signal);
   thread->wait.reset();
   return true;
 }
@@ -126,6 +130,7 @@ void Machine::Await(Thread* thread) {
   HostProcess& host = *thread->process->host;
   switch (host.Await(thread->channel, options_.cpu_limit)) {
     case HostProcess::Stop::kCall:
+      thread->process->ignored_signals = thread->channel->ignored_signals;
       return;
     case HostProcess::Stop::kEnded:
       return kernel_.End(thread->process, host.wait_status());

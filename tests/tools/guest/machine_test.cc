@@ -54,7 +54,7 @@ TEST(MachineTest, SignalsInterruptAndKill) {
   world.RunFor(Millis(3500));
   world.machines[0].Signal(SIGTERM);
   world.RunFor(Millis(1));
-  EXPECT_EQ(world.nodes[0].log, "handled\nleft 6\n");
+  EXPECT_EQ(world.nodes[0].log, "polled 1000\nhandled\nhandled\nleft 7\n");
   EXPECT_THAT(world.nodes[0].wait_status, Optional(SIGPIPE));
 }
 

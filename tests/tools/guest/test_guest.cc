@@ -2,6 +2,7 @@
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <netinet/tcp.h>
+#include <poll.h>
 #include <sys/epoll.h>
 #include <sys/random.h>
 #include <sys/socket.h>
@@ -134,8 +135,15 @@ void Fork() {
 
 void Signals() {
   std::signal(SIGTERM, [](int) { Write(STDOUT_FILENO, "handled\n"); });
-  // A signal that is ignored interrupts nothing.
-  if (fork() == 0) _exit(0);
+  // Neither an ignored signal nor a blocked one interrupts a call.
+  sigset_t blocked;
+  sigemptyset(&blocked);
+  sigaddset(&blocked, SIGTERM);
+  sigprocmask(SIG_BLOCK, &blocked, nullptr);
+  if (fork() == 0) _exit(usleep(500'000) + kill(getppid(), SIGTERM));
+  poll(nullptr, 0, 1000);
+  Print("polled", NowMs());
+  sigprocmask(SIG_UNBLOCK, &blocked, nullptr);
   Print("left", sleep(10));
   int ends[2];
   if (pipe(ends) == 0 && close(ends[0]) == 0) Write(ends[1], "x");

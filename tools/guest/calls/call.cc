@@ -36,7 +36,8 @@ void Call::Record(std::string_view bytes) { hash_ = HashText(bytes, hash_); }
 // Timers fire late, as in Linux, which also lets time pass in a loop that polls. The delay depends
 // only on the instant, so that one thread's waits do not shift another's.
 Result Call::Block(std::optional<Duration> timeout, int64_t expired) {
-  if (!thread.signals.empty()) return -EINTR;
+  if (!std::ranges::all_of(thread.signals, [this](int signal) { return thread.Blocks(signal); }))
+    return -EINTR;
   const uint64_t draw =
       CombineHash(kernel.seed + kernel.node, static_cast<uint64_t>(kernel.now().us));
   const Duration slack = Micros(50 + static_cast<int64_t>(draw % 100));

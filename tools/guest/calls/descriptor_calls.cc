@@ -228,7 +228,7 @@ Result WriteFrom(Call& call, File* file, std::span<const iovec> parts, Transfer 
     }
   }
   if (written != 0) return static_cast<int64_t>(written);
-  if (result == -EPIPE && how.signals) call.thread.signals.push_back(SIGPIPE);
+  if (result == -EPIPE && how.signals) call.kernel.Signal(&call.thread, SIGPIPE);
   return result;
 }
 

@@ -97,7 +97,7 @@ Result Clone(Call& call) {
   }
   return call.kernel
       .AddProcess({0, parent.pid, parent.host->ExpectChild(channel), 0, parent.directory,
-                   parent.files, parent.open_files, parent.umask})
+                   parent.files, parent.open_files, parent.umask, parent.ignored_signals})
       .pid;
 }
 
@@ -159,8 +159,7 @@ Result SignalThread(Call& call) {
   if (Stops(signal)) return call.Unsupported("with a stop signal");
   for (Thread& thread : call.kernel.threads) {
     if (thread.ended() || thread.channel->host_tid != call.Int(1)) continue;
-    if (signal != 0) thread.signals.push_back(signal);
-    call.kernel.wake();
+    if (signal != 0) call.kernel.Signal(&thread, signal);
     return 0;
   }
   return -ESRCH;
@@ -169,6 +168,7 @@ Result SignalThread(Call& call) {
 constexpr SystemCall kProcessCalls[] = {
     {kHello, "start", Always<0>},
     {kClockLoop, "clock loop", [](Call& c) { return c.BlockUntil(c.kernel.now() + Millis(1)); }},
+    {kSignalsUnblocked, "rt_sigprocmask", Always<0>},
     {kCloneFailed, "clone", OnCloneFailed},
     {SYS_nanosleep, "nanosleep", SleepFor},
     {SYS_clock_nanosleep, "clock_nanosleep", SleepByClock},

@@ -64,12 +64,15 @@ void Kernel::Signal(Process* process, int signal) {
   Thread* chosen = nullptr;
   for (Thread& thread : threads) {
     if (thread.process != process || thread.ended()) continue;
-    const bool blocked = (thread.channel->blocked_signals >> (signal - 1) & 1) != 0;
-    if (chosen == nullptr || !blocked) chosen = &thread;
-    if (!blocked) break;
+    if (!thread.Blocks(signal)) return Signal(&thread, signal);
+    if (chosen == nullptr) chosen = &thread;
   }
-  if (chosen == nullptr) return;
-  chosen->signals.push_back(signal);
+  if (chosen != nullptr) Signal(chosen, signal);
+}
+
+void Kernel::Signal(Thread* thread, int signal) const {
+  if ((thread->process->ignored_signals & BitOf(signal)) != 0) return;
+  thread->signals.push_back(signal);
   wake();
 }
 

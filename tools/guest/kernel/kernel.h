@@ -39,6 +39,7 @@ struct Process {
   std::vector<FilePtr> files = {};  // by descriptor
   rlimit open_files = {1024, 1 << 20};
   mode_t umask = 022;
+  uint64_t ignored_signals = 0;
 };
 
 struct Thread {
@@ -51,6 +52,7 @@ struct Thread {
   };
 
   bool ended() const { return channel == nullptr; }
+  bool Blocks(int signal) const { return (channel->blocked_signals & BitOf(signal)) != 0; }
 
   Process* process = nullptr;
   Channel* channel = nullptr;
@@ -76,6 +78,7 @@ class Kernel {
   void EndAll();
   // Sends it to the first thread that does not block it.
   void Signal(Process* process, int signal);
+  void Signal(Thread* thread, int signal) const;
   // Returns how many of the waiting threads it has woken, the longest waiting first.
   int WakeFutex(const Process& process, uint64_t address, int most);
 

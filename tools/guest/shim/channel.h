@@ -21,6 +21,9 @@ inline constexpr int kBacktraceSignal = 64;
 inline constexpr int64_t kHello = 1000;        // the first one of each thread
 inline constexpr int64_t kClockLoop = 1001;    // the thread reads the clock until it changes
 inline constexpr int64_t kCloneFailed = 1002;  // the host has no room for a thread; errno
+inline constexpr int64_t kSignalsUnblocked = 1003;
+
+constexpr uint64_t BitOf(int signal) { return uint64_t{1} << (signal - 1); }
 
 struct alignas(64) Channel {
   enum Turn : uint32_t { kGuestRuns, kSimulatorRuns };
@@ -32,7 +35,8 @@ struct alignas(64) Channel {
   int32_t host_tid;
   int64_t number;
   int64_t arguments[6];
-  uint64_t blocked_signals;  // bit 0 is signal 1
+  uint64_t blocked_signals;  // by the thread; see BitOf
+  uint64_t ignored_signals;  // by its process
 
   // The reply.
   int64_t result;  // a negative errno for an error

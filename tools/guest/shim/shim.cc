@@ -73,9 +73,10 @@ constexpr int64_t kNanosPerSecond = 1'000'000'000;
 constexpr int kClockReadsPerInstant = 5000;
 constexpr uint64_t kRestorerFlag = 0x04000000;  // SA_RESTORER
 
-constexpr uint64_t BitOf(int signal) { return uint64_t{1} << (signal - 1); }
 // A guest can neither block nor handle these.
 constexpr uint64_t kOwnSignals = BitOf(SIGSYS) | BitOf(SIGSEGV) | BitOf(kBacktraceSignal);
+constexpr uint64_t kIgnoredByDefault =
+    BitOf(SIGCHLD) | BitOf(SIGCONT) | BitOf(SIGURG) | BitOf(SIGWINCH);
 
 using Handler = void (*)(int, siginfo_t*, void*);
 
@@ -95,6 +96,7 @@ struct Request {
 Channel* channels;
 int32_t simulator_pid;
 Action guest_segv_action;
+uint64_t ignored_signals = kIgnoredByDefault;
 [[gnu::tls_model("initial-exec")]] thread_local Channel* own;
 [[gnu::tls_model("initial-exec")]] thread_local int clock_reads;
 
@@ -128,7 +130,6 @@ void Raise(int signal) {
 bool Restarts(const Request& request, int signal) {
   Action action = {};
   HostCall(SYS_rt_sigaction, signal, 0, AddressOf(&action), sizeof action.mask);
-  if (action.handler <= 1) return true;
   const int64_t number = request.number;
   const bool sleeps = number == SYS_poll || number == SYS_epoll_wait || number == SYS_epoll_pwait ||
                       number == SYS_select || number == SYS_pselect6 || number == SYS_nanosleep ||
@@ -140,6 +141,7 @@ int64_t Ask(const Request& request) {
   for (;;) {
     const int64_t before_ns = own->monotonic_ns;
     own->number = request.number;
+    own->ignored_signals = ignored_signals;
     for (size_t i = 0; i < std::size(own->arguments); ++i) own->arguments[i] = request.arguments[i];
     own->turn = Channel::kSimulatorRuns;
     HostCall(SYS_futex, AddressOf(&own->turn), FUTEX_WAKE, INT32_MAX);
@@ -194,9 +196,17 @@ void Handle(int signal, Handler handler) {
 int64_t SetAction(int signal, const Action* wanted, Action* old) {
   Action action = wanted == nullptr ? Action{} : *wanted;
   action.mask &= ~kOwnSignals;
-  if (signal < 1 || signal > kBacktraceSignal || (BitOf(signal) & kOwnSignals) == 0) {
-    return HostCall(SYS_rt_sigaction, signal, wanted == nullptr ? 0 : AddressOf(&action),
-                    AddressOf(old), sizeof action.mask);
+  if (signal < 1 || signal > kBacktraceSignal) return -EINVAL;
+  const uint64_t bit = BitOf(signal);
+  if ((bit & kOwnSignals) == 0) {
+    const int64_t result =
+        HostCall(SYS_rt_sigaction, signal, wanted == nullptr ? 0 : AddressOf(&action),
+                 AddressOf(old), sizeof action.mask);
+    if (result != 0 || wanted == nullptr) return result;
+    const bool ignores =
+        action.handler == 1 || (action.handler == 0 && (bit & kIgnoredByDefault) != 0);
+    ignored_signals = ignores ? ignored_signals | bit : ignored_signals & ~bit;
+    return 0;
   }
   if (old != nullptr) *old = signal == SIGSEGV ? guest_segv_action : Action{};
   if (wanted != nullptr && signal == SIGSEGV) guest_segv_action = action;
@@ -214,7 +224,8 @@ int64_t SetMask(int how, const uint64_t* wanted, uint64_t* old, ucontext_t* cont
     own->blocked_signals = mask;
   }
   if (old != nullptr) *old = before;
-  return 0;
+  // The simulator holds a signal back while it is blocked.
+  return (before & ~mask) == 0 ? 0 : Ask({kSignalsUnblocked});
 }
 
 void WriteBacktrace() {
