@@ -9,7 +9,7 @@
 version: 1
 name: first_lease
 about: A replaced primary that is immediately promoted again waits for its successor's first lease.
-seed: 46
+seed: 8
 cluster:
   shards: 3
   replicas_per_shard: 1

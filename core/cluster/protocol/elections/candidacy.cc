@@ -114,9 +114,7 @@ void BeginVoting(Turn& t, Epoch epoch) {
   // A replica inherits all that it needs from the votes, and may have missed withdrawals.
   if (s.i_am_replica()) s.leases.fences = {};
   s.leases.succession.reset();
-  // The votes for FORCE bind too. Otherwise the old primary would go on granting leases to other
-  // shards beside its successor.
-  if (!s.rules.leases || (s.manual_failover.forced && !VotesBind(s))) return;
+  if (!s.rules.leases || s.manual_failover.forced) return;
   Succession& succession = s.leases.succession.emplace();
   succession.predecessor = s.my_primary();
   succession.binding = VotesBind(s);

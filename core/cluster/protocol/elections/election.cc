@@ -167,7 +167,7 @@ MessageRef MakeRequest(Turn& t) {
   Message* request = t.s.tables->pool.Make(MessageType::kAuthRequest);
   FillHeader(t, &request->header);
   if (force) request->header.mflags[0] |= mflag::kForceAck;
-  if (t.s.leases.succession && !t.s.manual_failover.forced) {
+  if (t.s.leases.succession) {
     request->header.mflags[signal_byte::kBits] |=
         ManualReady(t.s) ? signal_bit::kPlanned : signal_bit::kAutomatic;
     request->header.lease_ms = static_cast<uint32_t>(PrimaryLeaseMs(t.s));
@@ -473,8 +473,6 @@ void PromoteMyself(Turn& t, Epoch epoch) {
              .value = slots->count()});
   }
   ClearMyPrimaryFail(s);
-  // FORCE does not wait for the old lease.
-  if (s.manual_failover.forced) s.leases.succession.reset();
   BeginLease(t);
   t.Event({.type = EventType::kPromoted,
            .subject = old,

@@ -26,8 +26,7 @@ MessageRef MakeVote(Turn& t, NodeKey candidate, const Header& request) {
   vote->header.current_epoch = request.current_epoch;
   if (IsReelection(t.s, request)) {
     VoteAgainst(t, candidate, request, &vote->header);
-  } else if (t.s.rules.leases && (request.Signals(signal_bit::kAutomatic | signal_bit::kPlanned) ||
-                                  request.HasStatus(status_bit::kCandidate))) {
+  } else if (t.s.rules.leases && request.Signals(signal_bit::kAutomatic | signal_bit::kPlanned)) {
     VoteAgainst(t, t.s.peers.facts(candidate).replicaof, request, &vote->header);
   }
   AttachFences(t.s, request, &vote->header);
