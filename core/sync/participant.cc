@@ -52,7 +52,7 @@ void Participant::SetView(ClusterView view) {
     next_election_ = {};
     tail_ = {};
     peers_.Forget(view.primary);
-    takeover_at_ = suspected_since_ = kNever;
+    takeover_at_ = first_takeover_at_ = suspected_since_ = kNever;
     takeovers_ = 0;
     Announce();
   }

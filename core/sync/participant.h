@@ -282,8 +282,9 @@ class Participant {
   bool calm_ = false;  // it follows a primary that is not suspected
   Instant calm_until_;
   Instant suspected_since_ = kNever;
-  Instant takeover_at_ = kNever;  // for the first rank
-  int takeovers_ = 0;             // in a row
+  Instant takeover_at_ = kNever;        // for the first rank
+  Instant first_takeover_at_ = kNever;  // of the attempts that have failed so far
+  int takeovers_ = 0;                   // in a row
 
   std::vector<std::string> contacts_;
   std::map<std::string, Schedule> schedules_;

@@ -386,7 +386,7 @@ void Participant::WatchPrimary() {
   const bool at_once = down || PrimaryNeedsSuccessor();
   const bool cut = PrimaryIsCutOff() || PrimaryIsSilent();
   if (!able || (!at_once && !(cut && HearsMajority() && !cut_off()))) {
-    takeover_at_ = kNever;
+    takeover_at_ = first_takeover_at_ = kNever;
     return;
   }
   if (takeover_at_ == kNever) takeover_at_ = at_once ? now_ : now_ + kReconnectTime;
@@ -395,7 +395,9 @@ void Participant::WatchPrimary() {
   host_.Mark(down ? RarePath::kSyncTakeoverByCommittee : RarePath::kSyncTakeoverFromLivePrimary);
   host_.Notice(down ? "Taking over: the committee finds the primary down"
                     : "Taking over from a primary that cannot serve");
-  host_.TakeOver(without_voters);
+  // Voters that answer may still be unable to vote, such as on full disks.
+  first_takeover_at_ = std::min(first_takeover_at_, now_);
+  host_.TakeOver(without_voters || now_ - first_takeover_at_ > patience);
 }
 
 }  // namespace gossamer::sync_replication
