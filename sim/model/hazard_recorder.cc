@@ -83,7 +83,28 @@ void HazardRecorder::NoteVoter(Instant at, NodeIndex node) {
   Add(Hazard::kVoterWithoutLeases, at, NodeIndex{HazardLog::kAnyNode}, SlotSet::All());
 }
 
+// Its last grants count for one more lease.
+void HazardRecorder::NoteOldVoter(Instant at) {
+  log_.Add({Hazard::kOldVoter, HazardLog::kAnyNode, at, at + longest_timeout_ + Seconds(2),
+            SlotSet::All()});
+}
+
+// Without a link fault the old primary steps down within a round trip, or OnSecond sees it.
+void HazardRecorder::NoteForcedFailover(Instant at, NodeIndex node, const Event& event) {
+  if (event.type == EventType::kManualFailoverStarted) {
+    forcing_.erase(node);
+    if (event.value == static_cast<int64_t>(ManualFailoverMode::kForce)) forcing_.insert(node);
+  } else if (event.type == EventType::kManualFailoverTimedOut) {
+    forcing_.erase(node);
+  } else if (event.type == EventType::kPromoted && forcing_.erase(node) != 0) {
+    if (event.subject.valid()) old_voters_.insert(world_->IndexOf(event.subject));
+  } else if (event.type == EventType::kBecameReplica && old_voters_.erase(node) != 0) {
+    if (!link_faults_.empty()) NoteOldVoter(at);
+  }
+}
+
 void HazardRecorder::OnEvent(Instant at, NodeIndex node, const Event& event) {
+  NoteForcedFailover(at, node, event);
   const bool promoted = event.type == EventType::kPromoted;
   const bool follows = event.type == EventType::kBecameReplica;
   if (!promoted && !follows && event.type != EventType::kSlotsChanged) return;
@@ -208,6 +229,7 @@ void HazardRecorder::OnSecond(Instant at) {
     longest_timeout_ = std::max(longest_timeout_, s.options.node_timeout);
     NoteSlots(node);
     NoteVoter(at, node);
+    if (old_voters_.contains(node) && s.i_am_voting() && world_->live(node)) NoteOldVoter(at);
     if (voters_.empty()) continue;
     const uint32_t before = std::exchange(voters_[i], s.i_am_voting() ? s.peers.voters().size : 0);
     if (before == 0 || voters_[i] == 0 || before == voters_[i]) continue;

@@ -4,6 +4,7 @@
 #define GOSSAMER_SIM_MODEL_HAZARD_RECORDER_H_
 
 #include <cstdint>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -41,6 +42,8 @@ class HazardRecorder final : public Observer {
   void NoteForget(Instant at, NodeIndex node, const std::string& id);
   void NoteSlots(NodeIndex node);
   void NoteVoter(Instant at, NodeIndex node);
+  void NoteForcedFailover(Instant at, NodeIndex node, const Event& event);
+  void NoteOldVoter(Instant at);
   void ExtendAcceptedLoss(HazardLog::Entry* entry) const;
   void ExtendSyncDisabled(Instant at, HazardLog::Entry* entry) const;
 
@@ -50,6 +53,8 @@ class HazardRecorder final : public Observer {
   std::vector<SlotSet> slots_;
   std::vector<uint32_t> voters_;       // how many a voter knew a second ago; 0 for other nodes
   std::vector<uint32_t> link_faults_;  // the numbers of those in force
+  std::set<NodeIndex> forcing_;        // replicas whose last manual failover is by FORCE
+  std::set<NodeIndex> old_voters_;  // the primaries that they have replaced, until those step down
   Duration longest_timeout_;
 };
 

@@ -23,8 +23,9 @@ constexpr std::string_view kHazardReasons[] = {
     "synchronous replication turned off",
     "CLUSTER FAILOVER ACCEPT-LOSS",
     "node with other rules",
+    "primary replaced by FORCE still votes",
 };
-static_assert(std::size(kHazardReasons) == static_cast<size_t>(Hazard::kOtherRules) + 1);
+static_assert(std::size(kHazardReasons) == static_cast<size_t>(Hazard::kOldVoter) + 1);
 
 bool Overlaps(const HazardLog::Entry& entry, HazardLog::Kinds kinds, Instant from, Instant to) {
   return entry.from <= to && from <= entry.until && std::ranges::count(kinds, entry.kind) > 0;

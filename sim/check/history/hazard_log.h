@@ -31,6 +31,7 @@ enum class Hazard : uint8_t {
   kSyncDisabled,        // an operator has turned synchronous replication off
   kAcceptedLoss,        // CLUSTER FAILOVER ACCEPT-LOSS
   kOtherRules,          // a shard continues with the data of a node that has other rules
+  kOldVoter,            // a primary that FORCE has replaced still takes itself for a voter
 };
 
 // Returns the reason that reports show for an exemption.

@@ -37,8 +37,8 @@ class LossPolicy {
   std::string_view MayHaveTwoWriters(Slot slot, Instant at) const {
     using enum Hazard;
     return hazards_.ForSlot(
-        {kVoterWithoutLeases, kForcedFailover, kTakeover, kVotersChanged, kCorruptMessage,
-         kBlankDisk, kReset, kMembership, kManualSlots, kManualEpoch},
+        {kVoterWithoutLeases, kForcedFailover, kTakeover, kOldVoter, kVotersChanged,
+         kCorruptMessage, kBlankDisk, kReset, kMembership, kManualSlots, kManualEpoch},
         slot, at, at);
   }
 

@@ -51,6 +51,9 @@ class WriteAudit::Process final : public Keyspace::Observer {
   bool updated = false;  // by its member
   Instant loaded_until{kLongAgo};
   bool check_failed = false;
+  // The slots that a successor had taken when it went on after a restart, and what it had of them.
+  SlotSet taken;
+  Instant taken_complete_until;
   uint32_t primary = kNoServer;
   bool follows = false;
   bool foreign = false;  // its data are of another shard, until its link is up
@@ -237,6 +240,9 @@ void WriteAudit::ExcuseRestart(uint32_t node) {
   SlotSet slots = permitted_.HeldBy(node);
   slots |= s.peers.facts(s.myself).slots->set();
   Excuse(node, node, permitted_.StillOwned(node, slots), copies, CompleteUntil(node));
+  p.taken = slots;
+  p.taken -= permitted_.StillOwned(node, slots);
+  p.taken_complete_until = CompleteUntil(node);
   p.restarted = false;
 }
 
@@ -256,6 +262,10 @@ void WriteAudit::OnEffect(uint32_t node, const Effect& effect) {
 void WriteAudit::NoteEvent(uint32_t node, const gossamer::Event& event) {
   Process& p = *processes_[node];
   if (event.type == EventType::kDataCheckFailed) p.check_failed = true;
+  // The successor was lost before the voters learned of it.
+  if (event.type == EventType::kReelected && !p.taken.empty()) {
+    Excuse(node, node, std::exchange(p.taken, {}), {node}, p.taken_complete_until);
+  }
   if (event.type == EventType::kManualFailoverTimedOut) p.forced = p.gives_up_data = false;
   if (event.type != EventType::kManualFailoverStarted) return;
   p.forced = event.value != static_cast<int64_t>(ManualFailoverMode::kDefault);
@@ -280,6 +290,7 @@ void WriteAudit::NoteDemotion(uint32_t node, NodeKey primary) {
   const bool starts_as_replica = std::exchange(p.restarted, false) && !p.updated;
   NoteReplica(node, index);
   p.follows = primary.valid();
+  p.taken = {};
   // A successor without leases serves at once, although its predecessor may yet be re-elected.
   const ClusterNode* const rival = index == kNoServer ? nullptr : machines_.servers().node(index);
   if (rival != nullptr && rival->state().rules.leases &&

@@ -113,7 +113,7 @@ void Promptness::OnCommand(Instant at, NodeIndex node, std::span<const std::stri
     until = std::max(until, at + Millis(ms) + world_.timeout() * 3);
   }
   // These may change how the process replicates for as long as it runs.
-  for (const char* lasting : {"config set", "acl", "debug"}) {
+  for (const char* lasting : {"config set", "acl setuser", "acl deluser", "acl load", "debug"}) {
     if (IsCommand(arguments, lasting)) until = kNever;
   }
 }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/cluster/state/state.h"
 
 namespace gossamer::sim {
 namespace {
@@ -22,7 +23,7 @@ void OneOwner::Disturb(Instant at) {
 
 void OneOwner::OnEvent(Instant /*at*/, NodeIndex /*node*/, const Event& event) {
   changed_ = changed_ || ChangesViews(event.type) || event.type == EventType::kPfailCleared ||
-             event.type == EventType::kFailCleared;
+             event.type == EventType::kFailCleared || event.type == EventType::kStateChanged;
 }
 
 void OneOwner::OnIncident(Instant at, const Incident& incident) {
@@ -47,6 +48,8 @@ std::vector<OneOwner::Conflict> OneOwner::Conflicts() const {
     if (peers == nullptr || !peers->IsVoting(peers->myself())) continue;
     // A node that is blocked for longer than T hears nobody and serves nobody.
     if (probe().busy_until(node) > probe().now() + probe().options(node).node_timeout) continue;
+    // A node that checks its data serves nothing, and keeps an import until it can take an epoch.
+    if (const State* state = probe().state(node); state != nullptr && state->data_check) continue;
     const SlotSet& own = peers->facts(peers->myself()).slots->set();
     SlotSet both = own;
     both &= claimed;

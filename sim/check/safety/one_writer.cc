@@ -85,7 +85,7 @@ std::string_view OneWriter::ExemptionOf(Instant at, const Replacement& pair) con
     return ReasonOf(kVotersChanged);
   }
   // Each of these can give both nodes a quorum, wherever it happens.
-  return probe().hazards().ForNode({kVoterWithoutLeases, kTakeover, kCorruptMessage},
+  return probe().hazards().ForNode({kVoterWithoutLeases, kTakeover, kOldVoter, kCorruptMessage},
                                    HazardLog::kAnyNode, at);
 }
 
