@@ -71,6 +71,8 @@ SlotSet ReopenImports(State& s, NodeKey sender, const SlotSet& gained) {
   SlotSet reopened;
   if (s.leases.recent_imports.empty()) return reopened;
   for (const RecentImport& import : s.leases.recent_imports) {
+    // A source that gave its last slot has joined this shard, whose failovers do not replace it.
+    if (s.SameShard(import.source, s.myself) && s.peers.IsReplica(import.source)) continue;
     if (s.SameShard(import.source, sender)) reopened |= import.slots;
   }
   reopened &= gained;
