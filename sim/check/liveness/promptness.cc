@@ -307,12 +307,19 @@ void Promptness::JudgeAfterStop(Instant at, NodeIndex node, const Event& event) 
 }
 
 void Promptness::JudgeMigration(Instant at, NodeIndex node, const Event& event) {
-  const NodeIndex left = probe().IndexOf(event.other);
+  // The node counts a stopped sibling until it suspects it.
+  const PeerTable& peers = *probe().peers(node);
+  size_t staying = LiveReplicasOf(probe().IndexOf(event.other));
+  peers.ForEachReplica(event.other, [&](NodeKey key) {
+    const NodeIndex sibling = probe().IndexOf(key);
+    const bool stopped = sibling != NodeIndex{} && !probe().live(sibling);
+    if (stopped && !peers.Has(key, flag::kPfail | flag::kFail)) ++staying;
+  });
   if (at - stop_->at < world_.timeout() / 2 + kMigrationDelay) {
     ReportStop(at, node, "migrates to another primary too early");
   } else if (LiveReplicasOf(probe().IndexOf(event.subject)) > 1) {
     ReportStop(at, node, "migrates to a primary that has a replica");
-  } else if (std::cmp_less(LiveReplicasOf(left), probe().options(node).migration_barrier)) {
+  } else if (std::cmp_less(staying, probe().options(node).migration_barrier)) {
     ReportStop(at, node, "migrates in spite of cluster-migration-barrier");
   }
 }
