@@ -321,10 +321,13 @@ void WriteAudit::BeforeUpdate(uint32_t node, const server::ClusterUpdate& update
     // A primary that is still checking its data feeds no replica, but obeys CLUSTER FAILOVER.
     const Process* const old = p.primary == kNoServer ? nullptr : processes_[p.primary].get();
     const bool unchecked = old != nullptr && old->restarted;
-    const bool all = (std::exchange(p.gives_up_data, false) || unchecked) && p.foreign;
+    const State& state = machines_.servers().node(node)->state();
+    // With a factor of 0, the operator has allowed a replica that never synced.
+    const bool any_age = state.options.replica_validity_factor == 0;
+    const bool all = (std::exchange(p.gives_up_data, false) || unchecked || any_age) && p.foreign;
     Excuse(p.primary, node, p.inherited, {node}, all ? Instant{kLongAgo} : CompleteUntil(node));
     // Its member may have stepped down again by now.
-    p.follows = machines_.servers().node(node)->state().i_am_replica();
+    p.follows = state.i_am_replica();
   }
 }
 
