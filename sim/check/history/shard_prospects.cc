@@ -108,9 +108,12 @@ std::string ShardProspects::ShardObstacle(const std::string& shard) const {
   const sync_replication::Record* const record = RecordOf(shard);
   if (record == nullptr) return "no running member has a record";
   if (record->phase == sync_replication::Phase::kDisabled) return "the mode is off";
-  std::string obstacle = RecordObstacle(*record, [](const Running&) { return true; });
-  // A record that was never confirmed is no excuse.
   const sync_replication::Record* const confirmed = history_.LastConfirmed(shard);
+  // The running members may all have missed the last record.
+  const bool missed = confirmed != nullptr && IsNewer(*confirmed, *record);
+  std::string obstacle =
+      RecordObstacle(missed ? *confirmed : *record, [](const Running&) { return true; });
+  // A record that was never confirmed is no excuse.
   if (obstacle.empty() || confirmed == nullptr) return obstacle;
   const bool superseded = IsNewer(*record, *confirmed);
   const auto accepts = [&](const Running& node) {
