@@ -1,7 +1,6 @@
 gossamer_layer(sim_clients
   SOURCES
     client_connections.cc
-    client_history.h
     client_map.cc
     client_result.cc
     clients.cc
@@ -25,6 +24,7 @@ gossamer_layer(sim_clients
     routing_table.cc
     values.cc
     values.h
+    workload_history.h
     write_history.cc
   HEADERS
     client_backend.h

@@ -5,8 +5,8 @@
 
 #include "core/base/hash.h"
 #include "sim/check/history/history_judge.h"
-#include "sim/clients/client_history.h"
 #include "sim/clients/mixed_clients.h"
+#include "sim/clients/workload_history.h"
 #include "sim/model/host/simulated_backend.h"
 
 namespace gossamer::sim {
@@ -14,7 +14,7 @@ namespace gossamer::sim {
 Workload::Workload(const WorkloadSpec& spec, Duration lag, uint64_t seed,
                    std::vector<uint32_t> beside, const Servers* servers, EventQueue* queue,
                    Trace* trace)
-    : history_(std::make_unique<ClientHistory>(static_cast<size_t>(spec.keys))),
+    : history_(std::make_unique<WorkloadHistory>(static_cast<size_t>(spec.keys))),
       data_(spec, lag, seed, servers, queue, &history_->writes),
       backend_(std::make_shared<SimulatedBackend>(servers, &data_)),
       clients_(spec, seed, std::move(beside), backend_, queue, &history_->writes) {

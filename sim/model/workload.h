@@ -19,7 +19,7 @@
 
 namespace gossamer::sim {
 
-struct ClientHistory;
+struct WorkloadHistory;
 class HazardLog;
 class HistoryJudge;
 
@@ -50,7 +50,7 @@ class Workload {
   ClientResult Finish(const HazardLog& hazards);
 
  private:
-  std::unique_ptr<ClientHistory> history_;
+  std::unique_ptr<WorkloadHistory> history_;
   std::unique_ptr<HistoryJudge> judge_;  // observes the nodes, so it has to outlive them
   DataNodes data_;
   std::shared_ptr<ClientBackend> backend_;

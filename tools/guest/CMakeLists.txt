@@ -4,16 +4,16 @@ if(NOT CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64)$")
 endif()
 
 # The shim runs inside other programs before their libraries are ready, so it gets no sanitizer and no C++ runtime.
-add_library(gossamer_shim MODULE shim/channel.h shim/shim.cc)
+add_library(gossamer_shim MODULE EXCLUDE_FROM_ALL shim/channel.h shim/shim.cc)
 target_include_directories(gossamer_shim PRIVATE "${PROJECT_SOURCE_DIR}")
 target_compile_features(gossamer_shim PRIVATE cxx_std_20)
 target_compile_options(gossamer_shim PRIVATE -O2 -Wall -Wextra -fno-exceptions -fno-sanitize=all -fvisibility=hidden
   "-ffile-prefix-map=${PROJECT_SOURCE_DIR}/=")
-target_link_options(gossamer_shim PRIVATE -fno-sanitize=all -fuse-ld=bfd "LINKER:-z,initfirst,-z,now,--as-needed")
+target_link_options(gossamer_shim PRIVATE -fno-sanitize=all "LINKER:-z,initfirst,-z,now,--as-needed")
 set_target_properties(gossamer_shim PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
 set(shim "${CMAKE_CURRENT_BINARY_DIR}/libgossamer_shim.so")
 
-add_library(gossamer_guest STATIC
+add_library(gossamer_guest STATIC EXCLUDE_FROM_ALL
   calls/call.cc calls/call.h
   calls/descriptor_calls.cc
   calls/file_calls.cc

@@ -1,4 +1,4 @@
-// The HistoryJudge is the one place that judges a ClientHistory: lost writes, stale reads, wrong
+// The HistoryJudge is the one place that judges a WorkloadHistory: lost writes, stale reads, wrong
 // replies and shards that accept no writes. One LossPolicy gives all of its checks their
 // exemptions.
 //
@@ -16,9 +16,9 @@
 #include "sim/check/history/hazard_log.h"
 #include "sim/check/history/history_checks.h"
 #include "sim/check/history/write_audit.h"
-#include "sim/clients/client_history.h"
 #include "sim/clients/client_result.h"
 #include "sim/clients/clients.h"
+#include "sim/clients/workload_history.h"
 #include "sim/node/machines.h"
 #include "sim/scenario/types/scenario.h"
 
@@ -27,7 +27,7 @@ namespace gossamer::sim {
 class HistoryJudge {
  public:
   // The pointers outlive all calls, and the judge outlives the nodes' processes.
-  HistoryJudge(Machines* machines, const WriteAudit* audit, ClientHistory* history)
+  HistoryJudge(Machines* machines, const WriteAudit* audit, WorkloadHistory* history)
       : machines_(*machines), audit_(*audit), history_(*history) {}
 
   // These two are to be called before the first node starts. `scenario` outlives the judge.
@@ -51,7 +51,7 @@ class HistoryJudge {
 
   Machines& machines_;
   const WriteAudit& audit_;
-  ClientHistory& history_;
+  WorkloadHistory& history_;
   const Scenario* durable_ = nullptr;  // see CheckDurability
   std::optional<traffic::HistoryChecks> mixed_;
 };

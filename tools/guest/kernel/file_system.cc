@@ -106,7 +106,7 @@ int FileSystem::Rename(const std::string& from, const std::string& to) {
   GOSSAMER_CHECK(!inode->is_directory());
   if (const int error = CheckParent(to)) return error;
   if (replaced != nullptr && replaced->is_directory()) return -EISDIR;
-  // SOURCE: ext4(5), auto_da_alloc.
+  // SOURCE: https://man7.org/linux/man-pages/man5/ext4.5.html (auto_da_alloc)
   if (replaced != nullptr) inode->Sync(inode->bytes().size());
   if (replaced != inode) Change({{from, nullptr}, {to, inode}});
   return 0;

@@ -8,7 +8,7 @@
 namespace gossamer::guest {
 namespace {
 
-// SOURCE: Linux 6.5, ip_local_port_range, TCP_DELACK_MIN, and Ethernet with timestamps.
+// Linux's ip_local_port_range and TCP_DELACK_MIN, and a segment on Ethernet with timestamps.
 constexpr uint16_t kFirstEphemeralPort = 32768;
 constexpr uint16_t kEphemeralPorts = 28232;
 constexpr Duration kAckDelay = Millis(40);

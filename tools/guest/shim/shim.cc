@@ -126,7 +126,8 @@ void Raise(int signal) {
   HostCall(SYS_rt_tgsigqueueinfo, own->host_pid, own->host_tid, signal, AddressOf(&info));
 }
 
-// Says whether Linux would repeat a call that the signal has interrupted. SOURCE: signal(7).
+// Says whether Linux would repeat a call that the signal has interrupted.
+// SOURCE: https://man7.org/linux/man-pages/man7/signal.7.html
 bool Restarts(const Request& request, int signal) {
   Action action = {};
   HostCall(SYS_rt_sigaction, signal, 0, AddressOf(&action), sizeof action.mask);

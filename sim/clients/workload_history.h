@@ -1,7 +1,7 @@
-// The ClientHistory is everything that the clients of a run have sent and received. The clients
+// The WorkloadHistory is everything that the clients of a run have sent and received. The clients
 // write it, and HistoryJudge (sim/check/history) judges it. Thread safety: none.
-#ifndef GOSSAMER_SIM_CLIENTS_CLIENT_HISTORY_H_
-#define GOSSAMER_SIM_CLIENTS_CLIENT_HISTORY_H_
+#ifndef GOSSAMER_SIM_CLIENTS_WORKLOAD_HISTORY_H_
+#define GOSSAMER_SIM_CLIENTS_WORKLOAD_HISTORY_H_
 
 #include <cstddef>
 
@@ -10,8 +10,8 @@
 
 namespace gossamer::sim {
 
-struct ClientHistory {
-  explicit ClientHistory(size_t plain_keys) : writes(plain_keys) {}
+struct WorkloadHistory {
+  explicit WorkloadHistory(size_t plain_keys) : writes(plain_keys) {}
 
   // Plain clients send millions of GETs and SETs, so these are stored as version numbers.
   WriteHistory writes;
@@ -21,4 +21,4 @@ struct ClientHistory {
 
 }  // namespace gossamer::sim
 
-#endif  // GOSSAMER_SIM_CLIENTS_CLIENT_HISTORY_H_
+#endif  // GOSSAMER_SIM_CLIENTS_WORKLOAD_HISTORY_H_
