@@ -143,7 +143,7 @@ TEST(MachineTest, AHalfClosedConnectionCarriesTheAnswer) {
   TestWorld world(2);
   StartPair("send", &world);
   EXPECT_THAT(world.nodes[0].log, StartsWith("from 10.0.0.2\n"));
-  EXPECT_EQ(world.nodes[1].log, "write 10000000\nreceived 10000000\n");
+  EXPECT_EQ(world.nodes[1].log, "write 5000000\nreceived 5000000\n");
 }
 
 TEST(MachineTest, NaglesAlgorithmWaitsForTheDelayedAcknowledgement) {

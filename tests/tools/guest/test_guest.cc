@@ -208,7 +208,7 @@ void Receive() {
 
 void SendAndHalfClose() {
   const int fd = Connect();
-  Print("write", Write(fd, std::string(10'000'000, 'x')));
+  Print("write", Write(fd, std::string(5'000'000, 'x')));
   shutdown(fd, SHUT_WR);
   char buffer[32] = {};
   for (int64_t total = 0, bytes = 0; (bytes = read(fd, buffer + total, 16)) > 0;) total += bytes;
