@@ -226,10 +226,19 @@ bool Participant::preparing() const {
 
 bool Participant::NeedsSuccessor() const {
   if (!leader_) return role() == Role::kWaiting && (!may_stand() || YieldsToReplicas());
-  // The successor has to be able to drop this node, unless only its snapshots fail.
-  return disk_error_since_ != kNever &&
-         now_ - disk_error_since_ > Millis(options_.replica_timeout_ms) &&
-         std::ssize(record()->copies) - 1 > (disk_fails() ? options_.min_replicas : 0);
+  const int64_t others = std::ssize(record()->copies) - 1;
+  if (disk_error_since_ == kNever || others == 0 ||
+      now_ - disk_error_since_ <= Millis(options_.replica_timeout_ms))
+    return false;
+  // The successor has to be able to drop this node, unless only its snapshots fail. It can first
+  // add the members that this node cannot, since that takes a save.
+  const auto may_join = [this](const NodeView& node) {
+    const Answer* const answer = peers_.AnswerOf(node.id);
+    return node.shard == view_.shard && answer != nullptr && answer->copy != 0 &&
+           answer->eligible && !answer->disk_error;
+  };
+  return !disk_fails() ||
+         std::max(others, std::ranges::count_if(view_.nodes, may_join)) > options_.min_replicas;
 }
 
 void Participant::DescribeMember(Answer* answer) const {
