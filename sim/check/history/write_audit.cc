@@ -244,6 +244,15 @@ void WriteAudit::ExcuseRestart(uint32_t node) {
   p.taken -= permitted_.StillOwned(node, slots);
   p.taken_complete_until = CompleteUntil(node);
   p.restarted = false;
+  ExcuseRetaken(node);
+}
+
+// A restarted primary serves again if its successor was lost before the voters learned of it.
+void WriteAudit::ExcuseRetaken(uint32_t node) {
+  Process& p = *processes_[node];
+  const State& s = machines_.servers().node(node)->state();
+  if (p.taken.empty() || !s.health.ok || !s.i_am_primary()) return;
+  Excuse(node, node, std::exchange(p.taken, {}), {node}, p.taken_complete_until);
 }
 
 // ---- Roles ----
@@ -262,10 +271,7 @@ void WriteAudit::OnEffect(uint32_t node, const Effect& effect) {
 void WriteAudit::NoteEvent(uint32_t node, const gossamer::Event& event) {
   Process& p = *processes_[node];
   if (event.type == EventType::kDataCheckFailed) p.check_failed = true;
-  // The successor was lost before the voters learned of it.
-  if (event.type == EventType::kReelected && !p.taken.empty()) {
-    Excuse(node, node, std::exchange(p.taken, {}), {node}, p.taken_complete_until);
-  }
+  if (event.type == EventType::kStateChanged) ExcuseRetaken(node);
   if (event.type == EventType::kManualFailoverTimedOut) p.forced = p.gives_up_data = false;
   if (event.type != EventType::kManualFailoverStarted) return;
   p.forced = event.value != static_cast<int64_t>(ManualFailoverMode::kDefault);

@@ -89,6 +89,7 @@ class WriteAudit final : public NodeObserver {
   void NotePromotion(uint32_t node);
   void NoteDemotion(uint32_t node, NodeKey primary);
   void ExcuseRestart(uint32_t node);
+  void ExcuseRetaken(uint32_t node);
   void ExcuseDropped(uint32_t node, const SlotSet& slots);
   void SpoilMoves();
   void Excuse(uint32_t from, uint32_t node, const SlotSet& slots,
