@@ -43,9 +43,10 @@ void SocketStates::ReapIfDone(uint32_t index) {
 void SocketStates::Reap(uint32_t index) {
   Connection& row = table_[index];
   row.Clear(conn::kReaping);
-  // Its last packet may have been answered in the meantime.
+  // Meanwhile its last packet may have been answered, or the acceptor may have taken it and closed
+  // it behind a partition.
   if (std::max(packets_.MarkOf(row, 0), packets_.MarkOf(row, 1)) >= queue_->now() ||
-      row.Has(conn::kOpenerHolds | conn::kAcceptorHolds)) {
+      row.Has(conn::kOpenerHolds | conn::kAcceptorHolds | conn::kBacklog0 | conn::kBacklog1)) {
     ReapIfDone(index);
     return;
   }

@@ -335,5 +335,31 @@ TEST(NetworkFaults, ManyConnectionsInTurnNeedOneRow) {
   EXPECT_LE(net.network->connections().row_count(), 2u);
 }
 
+TEST(NetworkFaults, AConnectionIsNotFreedWhileItsAcceptorRetransmits) {
+  NetworkFixture f;
+  // The opener closes before the acceptor has the connection, and its FIN takes a second.
+  f.Open(0, NetworkFixture::Out(0), 1);
+  f.RunFor(Micros(700));
+  LinkFault delay = NetworkFixture::Block({0}, true, true);
+  delay.kind = LinkFault::Kind::kDelay;
+  delay.latency = Quantiles({{0, Seconds(1)}});
+  const uint32_t slow = f.network->AddFault(delay);
+  f.network->Close(0, NetworkFixture::Out(0), f.queue.now());
+  f.network->RemoveFault(slow);
+  f.RunFor(Millis(1));
+  const uint32_t cut = f.network->AddFault(NetworkFixture::Block({0}, true, true));
+  f.network->Close(1, f.Of("up").back().link, f.queue.now());
+  f.RunFor(Seconds(2));
+  f.network->RemoveFault(cut);
+
+  const LinkId in = f.Connect(0, NetworkFixture::Out(0, 2), 1);
+  const uint32_t again = f.network->AddFault(NetworkFixture::Block({0}, true, true));
+  f.Send(1, in, 7);
+  f.network->RemoveFault(again);
+  f.RunFor(Seconds(1));
+  ASSERT_EQ(f.Of("message").size(), 1U);
+  EXPECT_EQ(f.Of("message")[0].number, 7U);
+}
+
 }  // namespace
 }  // namespace gossamer::sim
