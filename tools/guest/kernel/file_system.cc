@@ -131,11 +131,6 @@ void FileSystem::Install(const std::string& path, std::string_view bytes) {
 
 // ---- The disk ----
 
-void FileSystem::WriteBack() {
-  SyncNames();
-  for (const auto& [path, inode] : names_) inode->Sync(inode->bytes().size());
-}
-
 void FileSystem::LosePower(Rng* rng) {
   for (const size_t kept = rng->Below(unsynced_.size() + 1); unsynced_.size() > kept;) {
     Apply(unsynced_.back());

@@ -71,8 +71,6 @@ class FileSystem {
   void Install(const std::string& path, std::string_view bytes);
 
   void SyncNames() { unsynced_.clear(); }
-  // Syncs everything, as a kernel does now and then.
-  void WriteBack();
   // REQUIRES: no process runs.
   void LosePower(Rng* rng);
 
