@@ -83,7 +83,7 @@ void HazardRecorder::NoteVoter(Instant at, NodeIndex node) {
   Add(Hazard::kVoterWithoutLeases, at, NodeIndex{HazardLog::kAnyNode}, SlotSet::All());
 }
 
-// Its last grants count for one more lease.
+// The grants of a primary that FORCE has replaced stay valid for one more lease.
 void HazardRecorder::NoteOldVoter(Instant at) {
   log_.Add({Hazard::kOldVoter, HazardLog::kAnyNode, at, at + longest_timeout_ + Seconds(2),
             SlotSet::All()});
@@ -214,7 +214,7 @@ void HazardRecorder::ExtendSyncDisabled(Instant at, HazardLog::Entry* entry) con
   if (!has_owner) entry->until = std::max(entry->until, SettledAt(at));
 }
 
-// A primary that returns before its committee has learned of the command wins a term again.
+// A primary that returns before its committee has learned of ACCEPT-LOSS wins a term again.
 void HazardRecorder::ExtendAcceptedLoss(HazardLog::Entry* entry) const {
   const SyncChecks& sync = world_->workload()->data().checks().sync();
   const std::optional<Instant> served_at = sync.OverruledPrimaryServedAt(entry->node);

@@ -56,11 +56,15 @@ bool SlowsTimers(const TimelineItem& item) {
 
 Duration QuietPeriod(Duration node_timeout) { return std::max(node_timeout * 6, Seconds(60)); }
 
-void FaultsApart::OnIncident(const Incident& incident) {
+bool Degrades(const Incident& incident) {
   // A fault that hits nobody does not end either.
   const TimelineItem& item = *incident.item;
-  const bool apart = item.is_fault && (KeepsApart(item.fault) || SlowsTimers(item));
-  if (apart && !incident.victims.empty()) numbers_.push_back(incident.number);
+  return item.is_fault && (KeepsApart(item.fault) || SlowsTimers(item)) &&
+         !incident.victims.empty();
+}
+
+void FaultsApart::OnIncident(const Incident& incident) {
+  if (Degrades(incident)) numbers_.push_back(incident.number);
 }
 
 }  // namespace gossamer::sim

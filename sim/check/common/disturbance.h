@@ -15,6 +15,8 @@ namespace gossamer::sim {
 bool ChangesViews(EventType type);
 // Says whether the item makes a monotonic clock so slow that timeouts come late.
 bool SlowsTimers(const TimelineItem& item);
+// Says whether the incident is a fault that keeps live nodes from agreeing while it lasts.
+bool Degrades(const Incident& incident);
 // Returns how long after the last fault, action or restart a cluster has settled.
 Duration QuietPeriod(Duration node_timeout);
 

@@ -51,7 +51,8 @@ class WriteAudit::Process final : public Keyspace::Observer {
   bool updated = false;  // by its member
   Instant loaded_until{kLongAgo};
   bool check_failed = false;
-  // The slots that a successor had taken when it went on after a restart, and what it had of them.
+  // The slots that a successor owned when this process ended its data check, and the instant before
+  // which the process has all of their writes.
   SlotSet taken;
   Instant taken_complete_until;
   uint32_t primary = kNoServer;

@@ -9,13 +9,11 @@
 namespace gossamer::sim {
 namespace {
 
-// ShardProspects allows for the other faults.
+// Partitions and full disks do not count, since ShardProspects allows for them.
 bool Slows(const Incident& incident) {
-  FaultsApart apart;
-  apart.OnIncident(incident);
   const TimelineItem& item = *incident.item;
   const bool cuts = item.fault == FaultKind::kPartition && item.mode != "bus";
-  return !apart.empty() && !cuts && item.fault != FaultKind::kDiskFull;
+  return Degrades(incident) && !cuts && item.fault != FaultKind::kDiskFull;
 }
 
 bool Affects(const Incident& fault, const std::vector<uint32_t>& nodes) {

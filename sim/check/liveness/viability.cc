@@ -24,12 +24,6 @@ bool KnowsAddress(const ClusterProbe& probe, NodeIndex observer, NodeIndex peer)
   return facts.address.endpoint.ip.view() == probe.info(peer)->ip;
 }
 
-bool Degrades(const Incident& incident) {
-  FaultsApart apart;
-  apart.OnIncident(incident);
-  return !apart.empty();
-}
-
 }  // namespace
 
 // ---- Observing ----
