@@ -6,6 +6,7 @@ gossamer_subdirectories(
   guest
   input_log
   real_cluster
+  guest_cluster
   sweep
   # Programs
   gossamer_sim

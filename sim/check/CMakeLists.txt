@@ -45,6 +45,7 @@ gossamer_layer(sim_check
     liveness/sync_progress.h
     liveness/viability.h
     safety/no_lost_write.h
+    safety/program_failures.h
     common/failover_obstacle.h
     common/node_conditions.h
     common/unserved_cause.h

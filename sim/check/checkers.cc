@@ -24,6 +24,7 @@
 #include "sim/check/safety/node_state.h"
 #include "sim/check/safety/one_owner.h"
 #include "sim/check/safety/one_writer.h"
+#include "sim/check/safety/program_failures.h"
 #include "sim/check/safety/quorum_fail.h"
 #include "sim/check/safety/quorum_win.h"
 #include "sim/check/safety/replication_tree.h"
@@ -76,6 +77,8 @@ Checkers MakeCheckers() {
   made.all.push_back(std::make_unique<ServiceProgress>());
   made.all.push_back(std::make_unique<Promptness>());
   made.all.push_back(std::move(false_fail));
+  for (const bool hangs : {false, true})
+    made.all.push_back(std::make_unique<ProgramFailures>(hangs));
   return made;
 }
 

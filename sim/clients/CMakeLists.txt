@@ -15,6 +15,8 @@ gossamer_layer(sim_clients
     node_config.h
     operator_client.cc
     operator_client.h
+    operators.cc
+    operators.h
     request_pool.cc
     request_series.cc
     request_pool.h

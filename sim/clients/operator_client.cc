@@ -20,9 +20,9 @@ std::string FieldOf(const resp::Reply& map, std::string_view name) {
 
 }  // namespace
 
-OperatorClient::OperatorClient(uint32_t node, Machines* machines, OnError on_error)
-    : node_(node), scheduler_(machines->scheduler()), on_error_(std::move(on_error)) {
-  SocketPtr socket = machines->streams().ConnectAtOnce(kNoServer, node);
+OperatorClient::OperatorClient(uint32_t node, ByteStreams* streams, OnError on_error)
+    : node_(node), scheduler_(streams->scheduler()), on_error_(std::move(on_error)) {
+  SocketPtr socket = streams->ConnectAtOnce(kNoServer, node);
   if (socket == nullptr) return;
   client_ = std::make_unique<RespClient>(std::move(socket), &scheduler_);
   client_->Send({"CLIENT", "SETNAME", kOperatorName}, nullptr);
@@ -41,8 +41,12 @@ void OperatorClient::Call(const std::vector<std::string>& arguments, Then then) 
   });
 }
 
-void OperatorClient::Send(const std::vector<std::string>& arguments) {
-  Call(arguments, [this](const resp::Reply& /*reply*/) { client_->Close(); });
+void OperatorClient::Send(const std::vector<std::string>& arguments,
+                          const std::function<void()>& on_success) {
+  Call(arguments, [this, on_success](const resp::Reply& /*reply*/) {
+    on_success();
+    client_->Close();
+  });
 }
 
 void OperatorClient::MigrateSlots(const std::vector<int64_t>& slots, const std::string& target_id) {

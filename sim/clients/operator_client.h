@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/node/machines.h"
+#include "sim/node/byte_streams.h"
 #include "sim/node/resp_client.h"
 
 namespace gossamer::sim {
@@ -23,13 +23,13 @@ class OperatorClient {
   // Gets error replies, the reason of a failed migration, and the loss of the connection.
   using OnError = std::function<void(uint32_t node, const std::string& error)>;
 
-  // `machines` outlive it, and it lives until the run ends.
-  OperatorClient(uint32_t node, Machines* machines, OnError on_error);
+  // `streams` outlive it, and it lives until the run ends.
+  OperatorClient(uint32_t node, ByteStreams* streams, OnError on_error);
   OperatorClient(const OperatorClient&) = delete;
   OperatorClient& operator=(const OperatorClient&) = delete;
 
   // One of these two may be called, once. REQUIRES: there is an argument; `slots` are rising.
-  void Send(const std::vector<std::string>& arguments);
+  void Send(const std::vector<std::string>& arguments, const std::function<void()>& on_success);
   void MigrateSlots(const std::vector<int64_t>& slots, const std::string& target_id);
 
  private:

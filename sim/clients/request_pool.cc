@@ -35,18 +35,17 @@ RespClient* RequestPool::ConnectionFor(uint32_t client, uint32_t machine, uint32
   if (least != all.end() && ((*least)->unanswered() == 0 || all.size() == kMaxConnections)) {
     return least->get();
   }
-  SocketPtr socket = machines_.streams().ConnectAtOnce(machine, node);
+  SocketPtr socket = streams_.ConnectAtOnce(machine, node);
   if (socket == nullptr) return nullptr;
-  all.push_back(std::make_unique<RespClient>(std::move(socket), &machines_.scheduler()));
+  all.push_back(std::make_unique<RespClient>(std::move(socket), &streams_.scheduler()));
   if (readonly) all.back()->Send({"READONLY"}, nullptr);
   return all.back().get();
 }
 
 void RequestPool::Send(uint32_t client, uint32_t machine, uint32_t node,
                        const DataRequest& request) {
-  RespClient* const connection = node == kNoServer || machines_.process(node) == nullptr
-                                     ? nullptr
-                                     : ConnectionFor(client, machine, node, request.readonly);
+  RespClient* const connection =
+      node == kNoServer ? nullptr : ConnectionFor(client, machine, node, request.readonly);
   if (connection == nullptr) return answered_(node, request, {.answer = Answer::kRefused});
   if (free_rows_.empty()) {
     free_rows_.push_back(static_cast<uint32_t>(pending_.size()));
@@ -58,16 +57,18 @@ void RequestPool::Send(uint32_t client, uint32_t machine, uint32_t node,
   if (request.asking) connection->Send({"ASKING"}, nullptr);
   const auto on_reply = [this, row](const resp::Reply* reply) { OnReply(row, reply); };
   const std::string key = KeyText(request.key);
+  if (!request.write && appended_) return connection->Send({"LINDEX", key, "-1"}, on_reply);
   if (!request.write) return connection->Send({"GET", key}, on_reply);
-  connection->Send({"SET", key, ValueText(request.version, spec_.value_bytes)}, on_reply);
+  connection->Send(
+      {appended_ ? "RPUSH" : "SET", key, ValueText(request.version, spec_.value_bytes)}, on_reply);
 }
 
 void RequestPool::OnReply(uint32_t row, const resp::Reply* reply) {
   const DataReply first = ReplyOf(reply);
   const Pending& pending = pending_[row];
-  if (!pending.request.write || first.answer != Answer::kOk || spec_.wait_replicas == 0) {
-    return Finish(row, first);
-  }
+  if (!pending.request.write || first.answer != Answer::kOk) return Finish(row, first);
+  if (appended_) appended_(pending.request, reply->integer);
+  if (spec_.wait_replicas == 0) return Finish(row, first);
   // A timeout of 0 would never end.
   const int64_t timeout_ms = std::max<int64_t>(spec_.wait_timeout.ms(), 1);
   pending.connection->Send(
@@ -77,12 +78,12 @@ void RequestPool::OnReply(uint32_t row, const resp::Reply* reply) {
 
 DataReply RequestPool::ReplyOf(const resp::Reply* reply) const {
   return DataReplyOf(reply,
-                     [this](std::string_view text) { return machines_.servers().AddressOf(text); });
+                     [this](std::string_view text) { return streams_.servers().AddressOf(text); });
 }
 
 void RequestPool::Finish(uint32_t row, const DataReply& reply) {
   // In a task of its own, as the caller may send again, which destroys closed connections.
-  machines_.scheduler().At(machines_.scheduler().now(), [this, row] {
+  streams_.scheduler().At(streams_.scheduler().now(), [this, row] {
     const Pending pending = pending_[row];
     free_rows_.push_back(row);
     answered_(pending.node, pending.request, pending.reply);

@@ -17,7 +17,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "sim/clients/data_request.h"
-#include "sim/node/machines.h"
+#include "sim/node/byte_streams.h"
 #include "sim/node/resp_client.h"
 #include "sim/scenario/types/scenario.h"
 
@@ -35,8 +35,13 @@ class RequestPool {
   static constexpr size_t kMaxConnections = 32;
 
   // Both outlive it. `answered` is called when an answer reaches its client.
-  RequestPool(const WorkloadSpec& spec, Machines* machines, Answered answered)
-      : spec_(spec), machines_(*machines), answered_(std::move(answered)) {}
+  RequestPool(const WorkloadSpec& spec, ByteStreams* streams, Answered answered)
+      : spec_(spec), streams_(*streams), answered_(std::move(answered)) {}
+
+  // Makes each key a list of all its versions, for nodes whose writes cannot be watched. `appended`
+  // gets the list's length after each write.
+  using Appended = std::function<void(const DataRequest&, int64_t length)>;
+  void UseLists(Appended appended) { appended_ = std::move(appended); }
 
   // The client runs on `machine`. A node without a process refuses at once.
   void Send(uint32_t client, uint32_t machine, uint32_t node, const DataRequest& request);
@@ -56,8 +61,9 @@ class RequestPool {
   void Finish(uint32_t row, const DataReply& reply);
 
   const WorkloadSpec& spec_;
-  Machines& machines_;
+  ByteStreams& streams_;
   const Answered answered_;
+  Appended appended_;
   // By client, node, and whether READONLY was sent.
   std::map<std::tuple<uint32_t, uint32_t, bool>, Connections> connections_;
   std::vector<Pending> pending_;

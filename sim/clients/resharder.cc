@@ -15,13 +15,13 @@ constexpr Duration kPatience = Seconds(5);
 
 }  // namespace
 
-Resharder::Resharder(Job job, Machines* machines) : job_(std::move(job)), machines_(*machines) {
+Resharder::Resharder(Job job, ByteStreams* streams) : job_(std::move(job)), streams_(*streams) {
   for (const Side side : {Side::kSource, Side::kTarget}) {
     const Node& node = NodeOf(side);
     const uint32_t address =
-        machines_.servers().AddressOf(node.ip + ":" + std::to_string(node.port));
-    (side == Side::kSource ? source_ : target_) = std::make_unique<RespClient>(
-        machines_.streams().Connect(kNoServer, address), &machines_.scheduler());
+        streams_.servers().AddressOf(node.ip + ":" + std::to_string(node.port));
+    (side == Side::kSource ? source_ : target_) =
+        std::make_unique<RespClient>(streams_.Connect(kNoServer, address), &streams_.scheduler());
   }
   BeginSlot();
 }
@@ -39,7 +39,7 @@ void Resharder::Call(Side side, std::vector<std::string> arguments, Then then) {
     job_.on_error(NodeOf(side).index, reply->text);
     EndSlot(/*moved=*/false);
   });
-  Scheduler& scheduler = machines_.scheduler();
+  Scheduler& scheduler = streams_.scheduler();
   scheduler.At(scheduler.now() + kPatience, [this, side, calls = calls_] {
     if (calls == calls_) GiveUp(side, "does not answer");
   });

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "core/slots/slot_set.h"
-#include "sim/node/machines.h"
+#include "sim/node/byte_streams.h"
 #include "sim/node/resp_client.h"
 
 namespace gossamer::sim {
@@ -38,8 +38,8 @@ class Resharder {
     std::function<void(Slot slot, bool moved)> on_end = {};
   };
 
-  // Begins at once. `machines` outlive it, and it lives until the run ends.
-  Resharder(Job job, Machines* machines);
+  // Begins at once. `streams` outlive it, and it lives until the run ends.
+  Resharder(Job job, ByteStreams* streams);
   Resharder(const Resharder&) = delete;
   Resharder& operator=(const Resharder&) = delete;
 
@@ -58,7 +58,7 @@ class Resharder {
   Slot slot() const { return static_cast<Slot>(job_.slots[at_]); }
 
   const Job job_;
-  Machines& machines_;
+  ByteStreams& streams_;
   std::unique_ptr<RespClient> source_;
   std::unique_ptr<RespClient> target_;
   size_t at_ = 0;          // in job_.slots

@@ -53,6 +53,8 @@ class WriteHistory {
   uint32_t Add(uint32_t key);
   // Notes that a node ran it over the value that was there.
   void Run(uint32_t version, uint32_t before, uint32_t node, Instant at);
+  // For a write whose predecessor is not known yet.
+  void SetDepth(uint32_t version, uint32_t depth) { writes_[version].depth = depth; }
   void SetSlot(uint32_t version, Slot slot) { writes_[version].slot = slot; }
   // `reason` is a literal. The first one stays.
   void Excuse(uint32_t version, const char* reason = kMissingFromCopy) {
@@ -81,6 +83,7 @@ class WriteHistory {
   bool keeps_requests() const { return keeps_requests_; }
   void Note(const Request& request) { requests_.push_back(request); }
   const std::vector<Request>& requests() const { return requests_; }
+  std::vector<Request>& requests() { return requests_; }
 
  private:
   std::vector<Write> writes_ = {Write{}};  // by version

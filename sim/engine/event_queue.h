@@ -46,6 +46,8 @@ class alignas(kCacheLineBytes) EventQueue {
 
   // Returns the time of the last event popped.
   Instant now() const { return now_; }
+  // For what happens before the first event of a run or after its last one.
+  void SetClock(Instant at) { now_ = at; }
   // Counts the events popped so far.
   uint64_t popped() const { return popped_; }
 

@@ -25,6 +25,7 @@ enum class TraceTag : uint8_t {
   kState,
   kCommand,
   kAnswer,
+  kSystemCall,  // of a guest; `who` has the node in its upper half, and the call's number
 };
 
 struct TraceRecord {

@@ -1,5 +1,6 @@
 #include "sim/export/node_log.h"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -80,13 +81,18 @@ NodeLog::NodeLog(OutputFilter filter, Append append)
 // ---- Lines ----
 
 void NodeLog::Say(Instant at, NodeIndex node, char level, std::string_view text) {
-  if (!filter_.Shows(at) || !filter_.Shows(node)) return;
+  // A real program starts before time zero.
+  if (!filter_.Shows(std::max(at, Instant{})) || !filter_.Shows(node)) return;
   Node& n = nodes_[node.value];
   n.role = RoleOf(world_->node(node), n.role);
   const uint64_t process = node.value + 1 + uint64_t{n.starts - 1} * nodes_.size();
   absl::StrAppend(&n.text, process, ":", absl::string_view(&n.role, 1), " ", TimeOf(at), " ",
                   absl::string_view(&level, 1), " ", ToAbsl(text), "\n");
   if (n.text.size() >= kMaxText) HandOver(node);
+}
+
+bool NodeLog::shows_programs() const {
+  return world_->options().programs != nullptr && WatchesServerLog();
 }
 
 void NodeLog::HandOver(NodeIndex node) {
@@ -125,6 +131,7 @@ void NodeLog::OnStart(const World& world) {
     const NodeIndex node{i};
     if (!filter_.Shows(node)) continue;
     append_(node, "");
+    if (shows_programs()) continue;
     if (world.node(node) == nullptr || !filter_.Shows(ExtraEvent::kRestart)) continue;
     Say(world.now(), node, '*', "runs already: " + Introduction(node));
   }
@@ -156,6 +163,7 @@ void NodeLog::OnRestart(Instant at, NodeIndex node, bool with_disk) {
 }
 
 void NodeLog::OnEvent(Instant at, NodeIndex node, const Event& event) {
+  if (shows_programs()) return;
   if (!filter_.Shows(event.type) || !filter_.Shows(node) || !filter_.Shows(at)) return;
   Say(at, node, MarkOf(LevelOf(event.type)),
       EventText(event, [this](NodeKey key) { return Name(key); }));

@@ -45,6 +45,8 @@ class NodeLog : public Observer {
 
   void Say(Instant at, NodeIndex node, char level, std::string_view text);
   void HandOver(NodeIndex node);
+  // Says whether the lines of real programs take the place of events.
+  bool shows_programs() const;
   // Returns the node's id, and which one it is: "0a1b2c... (node 3)".
   std::string Name(NodeKey key) const;
   std::string Introduction(NodeIndex node) const;

@@ -120,7 +120,7 @@ bool PromisesSyncProgress(const Scenario& s) {
 // one, and are chosen here.
 bool IsExpected(std::string_view invariant, const Scenario& s, bool beyond) {
   const Profile profile = ProfileOf(s);
-  if (invariant == "all" || invariant == "false_fail") return false;
+  if (invariant == "all" || invariant == "false_fail" || NeedsPrograms(invariant)) return false;
   if (s.rules != "gossamer" && std::ranges::count(kBrokenByReleases, invariant) > 0) return false;
   if (invariant == "no_lost_write") return profile == Profile::kSync;
   if (invariant == "sync_progress") return profile == Profile::kSync && PromisesSyncProgress(s);

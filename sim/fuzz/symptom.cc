@@ -39,7 +39,8 @@ std::string Symptom::Kind() const {
 std::optional<Symptom> SymptomOf(const RunReport& report) {
   const Violation* first = nullptr;
   for (const Violation& violation : report.violations) {
-    if (!Expects(report.scenario, violation.invariant)) continue;
+    if (!NeedsPrograms(violation.invariant) && !Expects(report.scenario, violation.invariant))
+      continue;
     if (first == nullptr || (IsSafety(violation) && !IsSafety(*first)) ||
         (IsSafety(violation) == IsSafety(*first) && violation.at < first->at)) {
       first = &violation;

@@ -10,6 +10,7 @@
 #include "core/cluster/cluster_node.h"
 #include "sim/measure/phase_facts.h"
 #include "sim/measure/settled.h"
+#include "sim/model/common/guest_programs.h"
 #include "sim/model/start/broken_links.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/units.h"
@@ -76,6 +77,7 @@ std::vector<InvariantCases> CasesOf(const Checkers& checkers, const Scenario& sc
     const bool idle = cases.judged == 0 && cases.exemptions.empty() && !named;
     if (checker->kind() == Checker::Kind::kQuality) continue;
     if (checker->kind() == Checker::Kind::kLiveness && idle) continue;
+    if (NeedsPrograms(checker->name()) && idle) continue;
     all.push_back({std::string(checker->name()), cases, checker->violation_count()});
   }
   return all;
@@ -295,6 +297,9 @@ RunFacts RunRecorder::Facts(const RunReport& report) const {
     const std::string exempt = ExemptionsText(invariant.cases.exemptions);
     facts.unjudged[invariant.name] =
         "no case was judged" + (exempt.empty() ? "" : "; exempt: " + exempt);
+    if (report.programs != nullptr && !JudgesPrograms(invariant.name)) {
+      facts.unjudged[invariant.name] = "it cannot be judged on a binary";
+    }
   }
   return facts;
 }
@@ -311,6 +316,8 @@ RunReport ReportHead(const Scenario& scenario, const RunOptions& options) {
   }
   report.cpu = options.cpu.value_or(scenario.cpu);
   report.transport = options.transport;
+  report.programs = options.programs;
+  if (options.programs != nullptr) report.rules = options.programs->NearestRules();
   return report;
 }
 

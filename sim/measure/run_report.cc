@@ -9,6 +9,7 @@
 #include "core/base/strings.h"
 #include "sim/measure/outcome.h"
 #include "sim/measure/outcome_text.h"
+#include "sim/model/common/guest_programs.h"
 #include "sim/scenario/expect/run_length.h"
 #include "sim/scenario/schema/describe.h"
 #include "sim/text/text_format.h"
@@ -123,6 +124,10 @@ RunCheck CheckRun(bool complete, const RunReport& report) {
   if (complete) open = OpenEnds(report);
   if (const uint64_t mismatches = report.result.codec_mismatches; mismatches > 0) {
     check.reasons.push_back(absl::StrCat("the codec changed ", mismatches, " messages"));
+  }
+  for (const Violation& violation : report.violations) {
+    if (!NeedsPrograms(violation.invariant)) continue;
+    check.reasons.push_back(absl::StrCat("at ", violation.at.us, "us, ", violation.text));
   }
   if (complete && DemandsRecovery(report.scenario)) {
     const Outcome outcome = OutcomeOf(report);
@@ -254,7 +259,12 @@ std::string CpuText(const CpuSpec& cpu) {
   return text;
 }
 
+std::string NodesText(const RunReport& report) {
+  return (report.programs != nullptr ? "binary " : "rules ") + RulesText(report);
+}
+
 std::string RulesText(const RunReport& report) {
+  if (report.programs != nullptr) return report.programs->Text();
   std::string text = report.rules;
   for (const Bug bug : report.bugs) absl::StrAppend(&text, "+", ToAbsl(InfoOf(bug).name));
   return text;

@@ -3,7 +3,7 @@
 //
 // The verdict is the first of these that applies:
 //
-// - fail: an expectation failed, or the codec changed a message.
+// - fail: an expectation failed, the codec changed a message, or a real program crashed or hung.
 // - fail: the run came to its end, its expectations demand that the cluster recovers (a state
 //   `covered`, `ok` or `served`; the defaults do), a phase of an incident did not happen although a
 //   victim stayed away, and the end of the run confirms that: the Outcome has service down, or some
@@ -127,7 +127,8 @@ struct RunReport {
   std::vector<Instant> disturbances;
 
   ClusterHistory history;
-  std::vector<InvariantCases> invariants = {};  // in the order of `list invariants`
+  std::vector<InvariantCases> invariants = {};              // in the order of `list invariants`
+  std::shared_ptr<const GuestPrograms> programs = nullptr;  // see RunOptions
 
   uint64_t virtual_us() const { return static_cast<uint64_t>(result.ended_at.us); }
 };
@@ -161,7 +162,10 @@ std::string_view TransportName(Transport transport);
 std::string_view RunEndName(RunEnd end);
 std::string CpuText(const CpuSpec& cpu);
 // Returns "valkey-8.0", with what was planted: "valkey-8.0+R-7395+V-762".
+// Of real programs it returns the versions and hashes.
 std::string RulesText(const RunReport& report);
+// Returns the same after "rules" or "binary".
+std::string NodesText(const RunReport& report);
 
 // Returns "3 (CLUSTER RESET), 1 (corrupted message)".
 std::string ExemptionsText(const Exemptions& exemptions);

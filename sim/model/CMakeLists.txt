@@ -34,6 +34,8 @@ gossamer_layer(sim_model
     host/effect_executor.cc
     host/full_sync.cc
     host/hosts.cc
+    host/guests.h
+    common/guest_programs.h
     host/loop_timers.cc
     host/modelled_data.cc
     host/node_loop.cc

@@ -45,7 +45,7 @@ SlotSet NamedSlots(std::span<const std::string> arguments) {
 
 void HazardRecorder::OnStart(const World& world) {
   world_ = &world;
-  if (world.workload() != nullptr) {
+  if (world.scenario().workload) {
     slots_.resize(world.node_count());
     voters_.resize(world.node_count());
   }
@@ -216,6 +216,11 @@ void HazardRecorder::ExtendSyncDisabled(Instant at, HazardLog::Entry* entry) con
 
 // A primary that returns before its committee has learned of ACCEPT-LOSS wins a term again.
 void HazardRecorder::ExtendAcceptedLoss(HazardLog::Entry* entry) const {
+  if (world_->workload() == nullptr) {
+    // That cannot be observed on a real program.
+    entry->until = SettledAt(world_->now());
+    return;
+  }
   const SyncChecks& sync = world_->workload()->data().checks().sync();
   const std::optional<Instant> served_at = sync.OverruledPrimaryServedAt(entry->node);
   if (served_at > entry->from) entry->until = std::max(entry->until, SettledAt(*served_at));

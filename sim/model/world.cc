@@ -1,6 +1,7 @@
 #include "sim/model/world.h"
 
 #include <algorithm>
+#include <functional>
 #include <set>
 #include <utility>
 
@@ -8,10 +9,12 @@
 #include "sim/engine/event_queue.h"
 #include "sim/engine/trace.h"
 #include "sim/model/checksum.h"
+#include "sim/model/common/guest_programs.h"
 #include "sim/model/common/kinds.h"
 #include "sim/model/cpu/cpu.h"
 #include "sim/model/hazard_recorder.h"
 #include "sim/model/host/data_servers.h"
+#include "sim/model/host/guests.h"
 #include "sim/model/host/hosts.h"
 #include "sim/model/host/replication.h"
 #include "sim/model/lanes/fetch_ahead.h"
@@ -59,7 +62,7 @@ FinalNodeState FinalStateOf(uint32_t node, Hosts* hosts) {
   if (primary != kNobody) state.primary = NodeIndex{primary};
   // The member's own copy of these facts is as old as its last turn.
   DataFacts facts;
-  facts.link_up = hosts->replication().linked(node);
+  facts.link_up = hosts->guests() != nullptr ? s.data.link_up : hosts->replication().linked(node);
   if (const DataNodes* data = hosts->data_nodes()) data->Describe(node, &facts);
   state.link_up = facts.link_up;
   return state;
@@ -74,7 +77,9 @@ struct World::Impl {
 
   void Handle(const TimedEvent& event);
   void MakeLanes();
+  std::vector<uint32_t> NodesBesideClients() const;
   void BeginWorkload();
+  void StartGuests();
   void Second();
   void AddChecksum();
   void MeasureMemory();
@@ -103,8 +108,9 @@ struct World::Impl {
   Operator operator_;
   StateChecksum checksum;
   std::vector<uint64_t> sums;            // scratch of AddChecksum, by node
-  std::unique_ptr<DataServers> servers;  // null without a workload, as is `workload`
+  std::unique_ptr<DataServers> servers;  // null unless one of the next two is set
   std::unique_ptr<Workload> workload;
+  std::unique_ptr<Guests> guests;
   std::unique_ptr<Windows> windows;  // null on one thread
   uint64_t rounds = 0;
   bool ended = false;
@@ -143,14 +149,19 @@ World::Impl::Impl(const Scenario& the_scenario, const RunOptions& the_options,
   // that start from a file emit events at once.
   std::vector<Observer*> waiting;
   waiting.swap(observers);
-  if (MayEmptyShards(scenario)) replication.AssumeKeys();
-  StartHosts(scenario, options.seed, conf, &network, &replication, &hosts, &nodes);
+  if (options.programs != nullptr) {
+    std::erase_if(waiting, std::mem_fn(&Observer::NeedsModel));
+    StartGuests();
+  } else {
+    if (MayEmptyShards(scenario)) replication.AssumeKeys();
+    StartHosts(scenario, options.seed, conf, &network, &replication, &hosts, &nodes);
+  }
   observers.swap(waiting);
   // Checkers read its log, so it hears of everything first.
   observers.insert(observers.begin(), &hazards);
   tables.pool.names().Settle();
   conf.reset();
-  if (scenario.workload) BeginWorkload();
+  if (scenario.workload && guests == nullptr) BeginWorkload();
   timeline.Schedule();
   if (Observer* watch = timeline.trigger_watch()) observers.push_back(watch);
   if (scenario.start == StartKind::kMeet) operator_.Begin();
@@ -178,18 +189,35 @@ void World::Impl::MakeLanes() {
   windows = std::make_unique<Windows>(Context(), &hosts, &network, options.crew);
 }
 
-void World::Impl::BeginWorkload() {
-  const WorkloadSpec& spec = *scenario.workload;
+std::vector<uint32_t> World::Impl::NodesBesideClients() const {
   std::vector<uint32_t> beside;
-  if (spec.beside) {
-    for (const NodeIndex node : NodesAtStart(*spec.beside, options.seed, "beside", 0, nodes)) {
-      beside.push_back(node.value);
-    }
+  if (!scenario.workload || !scenario.workload->beside) return beside;
+  for (const NodeIndex node :
+       NodesAtStart(*scenario.workload->beside, options.seed, "beside", 0, nodes)) {
+    beside.push_back(node.value);
+  }
+  return beside;
+}
+
+void World::Impl::StartGuests() {
+  for (const NodeInfo& info : nodes) {
+    const uint32_t i = info.index.value;
+    if (info.present) network.SetAddress(i, IpText::From(info.ip), hosts.host(i).options.cport);
   }
   servers =
       std::make_unique<DataServers>(scenario, &nodes, &hosts, &network, &cpu, &replication, &queue);
+  guests =
+      options.programs->NewGuests({&scenario, Context(), &hosts, servers.get(), &nodes, &result});
+  hosts.ConnectGuests(guests.get());
+  guests->WarmUp();
+}
+
+void World::Impl::BeginWorkload() {
+  const WorkloadSpec& spec = *scenario.workload;
+  servers =
+      std::make_unique<DataServers>(scenario, &nodes, &hosts, &network, &cpu, &replication, &queue);
   workload = std::make_unique<Workload>(spec, scenario.replication.lag, options.seed,
-                                        std::move(beside), servers.get(), &queue, &trace);
+                                        NodesBesideClients(), servers.get(), &queue, &trace);
   workload->CheckDurability(scenario);
   workload->AddMixedClients(scenario, options.seed, &trace);
   hosts.Connect(&workload->data());
@@ -224,7 +252,8 @@ RunContext World::Impl::Context() {
 void World::Impl::Handle(const TimedEvent& event) {
   if (kind::IsOfNetwork(event.kind)) return network.Handle(event);
   if (event.kind <= kind::kLastOfHosts) return hosts.Handle(event);
-  if (event.kind > kind::kLastOfWorld) return workload->Handle(event);
+  if (event.kind > kind::kLastOfWorld)
+    return guests != nullptr ? guests->Handle(event) : workload->Handle(event);
   hosts.DeliverRefusals();
   switch (event.kind) {
     case kind::kSecond:
@@ -255,7 +284,7 @@ void World::Impl::Second() {
 }
 
 void World::Impl::AddChecksum() {
-  if (!trace.enabled()) return;
+  if (!trace.enabled() || guests != nullptr) return;
   ++rounds;
   const auto add_up = [this](uint32_t i) {
     if (hosts.running(i)) sums[i] = checksum.Of(i, *hosts.host(i).node, rounds);
@@ -304,7 +333,9 @@ World::~World() = default;
 
 RunResult World::Run() {
   Impl& w = *impl_;
+  if (!w.result.error.ok()) return w.result;
   for (Observer* o : w.observers) o->OnStart(*this);
+  if (w.guests) w.guests->Begin(w.NodesBesideClients());
   w.hosts.FindLinkWatchers();
   const bool large = w.nodes.size() >= kNodesBeyondCache;
   TimedEvent event;
@@ -328,7 +359,8 @@ RunResult World::Run() {
   if (w.windows) w.windows->Report();
   w.result.work = w.windows ? w.windows->Work(w.popped()) : SharedWork{.alone = w.popped()};
   w.result.traffic.events = w.result.work.in_lanes + w.result.work.alone;
-  w.result.traffic.connects = w.network.connects();
+  w.result.traffic.connects += w.network.connects();
+  if (w.guests) w.guests->Finish(hazards());
   w.result.traffic.shadow_checked = w.transport.checked();
   w.result.codec_mismatches = w.transport.mismatches();
   w.result.emptied_shards = EmptiedShards(w.hosts, w.nodes);
@@ -337,6 +369,8 @@ RunResult World::Run() {
   }
   if (w.workload) {
     w.result.clients = std::make_shared<const ClientResult>(w.workload->Finish(hazards()));
+  }
+  if (w.result.clients) {
     for (Observer* o : w.observers) o->OnClients(w.queue.now(), *w.result.clients);
   }
   for (Observer* o : w.observers) o->OnEnd(w.queue.now());
@@ -354,7 +388,7 @@ const ClusterNode* World::node(NodeIndex node) const {
 const TrafficTotals& World::traffic() const { return impl_->result.traffic; }
 Instant World::busy_until(NodeIndex node) const {
   const Instant busy = impl_->cpu.busy_until(node.value);
-  if (impl_->workload == nullptr || !impl_->hosts.running(node.value)) return busy;
+  if (impl_->servers == nullptr || !impl_->hosts.running(node.value)) return busy;
   // A command that blocks, such as MIGRATE, silences the bus. A stall is a fault of its own.
   const Instant silent = impl_->hosts.data_plane().SilentUntil(node.value);
   return silent == kNever || silent <= now() ? busy : std::max(busy, silent);
@@ -374,13 +408,17 @@ const HostTables& World::tables() const { return impl_->tables; }
 const Scenario& World::scenario() const { return impl_->scenario; }
 const RunOptions& World::options() const { return impl_->options; }
 std::string World::SyncObstacle(NodeIndex node) const {
+  if (impl_->guests) return impl_->guests->SyncStatusOf(node.value).obstacle;
   return workload() == nullptr ? "" : workload()->data().SyncObstacle(node.value);
 }
 
 std::vector<NodeIndex> World::SyncQuorum(NodeIndex index) const {
-  if (workload() == nullptr || node(index) == nullptr) return {};
+  if (impl_->servers == nullptr || node(index) == nullptr) return {};
+  const std::vector<std::string> ids = impl_->guests
+                                           ? impl_->guests->SyncStatusOf(index.value).quorum
+                                           : workload()->data().SyncQuorum(index.value);
   std::vector<NodeIndex> nodes;
-  for (const std::string& id : workload()->data().SyncQuorum(index.value)) {
+  for (const std::string& id : ids) {
     const std::optional<NodeName> name = NodeName::Parse(id);
     const NodeKey key = name ? node(index)->state().peers.Find(*name) : kNoKey;
     nodes.push_back(key.valid() ? IndexOf(key) : NodeIndex{});
@@ -389,6 +427,7 @@ std::vector<NodeIndex> World::SyncQuorum(NodeIndex index) const {
 }
 
 bool World::LacksWrites(NodeIndex node) const {
+  if (impl_->guests) return impl_->guests->SyncStatusOf(node.value).lacks_writes;
   return workload() != nullptr && workload()->data().LacksWrites(node.value);
 }
 
@@ -414,6 +453,7 @@ const SlotSet* World::saved_slots(NodeIndex node) const {
 }
 
 bool World::HasOtherRules(NodeIndex node) const {
+  if (impl_->guests) return false;
   const std::string_view rules = impl_->hosts.host(node.value).rules.name;
   return rules != "gossamer" && rules != options().rules.value_or(scenario().rules);
 }

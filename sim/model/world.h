@@ -71,7 +71,8 @@ class World {
   const QueueDelay& queue_delay() const;
   const Scenario& scenario() const;
   const RunOptions& options() const;
-  // Returns the clients and the keys of the nodes, or null if the scenario has no workload.
+  // Returns the clients and the keys of the nodes, or null without a workload and with real
+  // programs.
   const Workload* workload() const;
   // Returns why synchronous replication keeps this primary from serving, or nothing.
   std::string SyncObstacle(NodeIndex node) const;

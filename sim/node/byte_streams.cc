@@ -71,6 +71,8 @@ void Socket::EndOutput() { streams_->Send(peer_, 0, /*fin=*/true, streams_->sche
 
 void Socket::Abort() { state_ = State::kFailed; }
 
+bool Socket::on_bus() const { return stream_->on_bus; }
+
 bool Socket::reaches_peer() const { return streams_->Carries(*stream_); }
 
 std::optional<Instant> Socket::ReceiveEarly(Instant deadline) {
@@ -91,7 +93,8 @@ ByteStreams::ByteStreams(uint64_t seed, const Servers* servers, Scheduler* sched
     : servers_(*servers),
       scheduler_(*scheduler),
       rng_(seed, "streams"),
-      acceptors_(servers->size()) {}
+      acceptors_(servers->size()),
+      ports_(servers->size()) {}
 
 Stream* ByteStreams::NewStream(uint32_t machine, uint32_t node) {
   if (free_.empty()) free_.push_back(&streams_.emplace_back());
@@ -115,10 +118,10 @@ void ByteStreams::FreeIfDone(Stream* stream) {
 }
 
 SocketPtr ByteStreams::ConnectAtOnce(uint32_t machine, uint32_t node) {
-  if (!acceptors_[node][0]) return nullptr;
+  if (!AcceptorOf(node, 0)) return nullptr;
   Stream* const stream = NewStream(machine, node);
   SocketPtr socket(&stream->ends[0]);
-  acceptors_[node][0](SocketPtr(&stream->ends[1]));
+  AcceptorOf(node, 0)(SocketPtr(&stream->ends[1]));
   return socket;
 }
 
@@ -142,11 +145,12 @@ void ByteStreams::SendSyn(Stream* stream, uint32_t address, Instant began, int t
   scheduler_.At(holder() == kNoServer ? leave : ArrivalOf(stream->ends[1], 0, leave), [=, this] {
     auto& [opener, acceptor] = stream->ends;
     const uint32_t node = acceptor.machine_ = holder();
+    stream->on_bus = node != kNoServer && acceptor.port_ != 0 && acceptor.port_ == ports_[node].bus;
     if (opener.closed_ || opener.state_ != Socket::State::kConnecting) {
       // The attempt was given up or reset.
-    } else if (node != kNoServer && Passes(opener.machine_, node)) {
+    } else if (node != kNoServer && Carries(*stream)) {
       const Instant reply = ArrivalOf(opener, 0, scheduler_.now());
-      const Acceptor& accept = acceptors_[node][acceptor.port_];
+      const Acceptor& accept = AcceptorOf(node, acceptor.port_);
       acceptor.closed_ = !accept;
       acceptor.closed_ ? SetTimer<&ByteStreams::Fail>(reply, &opener)
                        : SetTimer<&ByteStreams::Establish>(reply, &opener);
@@ -194,7 +198,13 @@ bool ByteStreams::Passes(uint32_t a, uint32_t b) const {
 }
 
 bool ByteStreams::Carries(const Stream& stream) const {
-  return stream.blackholes.empty() && Passes(stream.ends[0].machine_, stream.ends[1].machine_);
+  return CarriesTo(stream.ends[1]) && (!stream.on_bus || CarriesTo(stream.ends[0]));
+}
+
+bool ByteStreams::CarriesTo(const Socket& to) const {
+  const uint32_t from = to.peer_->machine_;
+  if (!to.stream_->blackholes.empty()) return false;
+  return to.on_bus() ? servers_.BusPasses(from, to.machine_) : Passes(from, to.machine_);
 }
 
 Instant ByteStreams::ArrivalOf(const Socket& to, size_t bytes, Instant leave) {
@@ -219,7 +229,7 @@ void ByteStreams::OnSegmentDue(Socket* to) {
   const Instant now = scheduler_.now();
   to->timer_set_ = false;
   if (to->segments_.empty() || to->segments_.front().arrival > now) return Arm(to);
-  if (Carries(*to->stream_)) {
+  if (CarriesTo(*to)) {
     to->stalled_since_ = kNever;
     Receive(to, now);
     Arm(to);

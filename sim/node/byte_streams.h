@@ -60,6 +60,7 @@ class Socket {
   State state() const { return state_; }
   uint32_t peer_machine() const { return peer_->machine_; }
   uint16_t peer_port() const { return peer_->port_; }
+  bool on_bus() const;
   // Returns the bytes that have arrived. They stay valid until the next call on either end.
   std::string_view input() const {
     return std::string_view(bytes_).substr(read_, arrived_ - read_);
@@ -119,7 +120,7 @@ class Socket {
   size_t read_ = 0;
   size_t arrived_ = 0;
   std::deque<Segment> segments_;
-  Instant last_arrival_;
+  Instant last_arrival_{kLongAgo};
   Instant stalled_since_ = kNever;  // of the first segment
   bool timer_set_ = false;          // for the first segment
 };
@@ -135,6 +136,7 @@ struct Stream {
   Socket ends[2];
   uint32_t timers = 0;
   bool in_use = false;
+  bool on_bus = false;  // it leads to the bus port of a guest
   std::vector<uint32_t> blackholes;
 };
 
@@ -152,6 +154,12 @@ class ByteStreams {
   ByteStreams(const ByteStreams&) = delete;
   ByteStreams& operator=(const ByteStreams&) = delete;
 
+  const Servers& servers() const { return servers_; }
+  Scheduler& scheduler() const { return scheduler_; }
+
+  // For a guest: connections to port 0 go to its client port, and faults of the cluster bus apply
+  // to those to its bus port.
+  void SetPorts(uint32_t node, uint16_t client, uint16_t bus) { ports_[node] = {client, bus}; }
   // How many bytes a connection holds in each direction.
   void set_buffer_bytes(size_t bytes) { buffer_bytes_ = bytes; }
   // Without an acceptor, connections to the node are refused.
@@ -179,6 +187,14 @@ class ByteStreams {
   friend class Socket;
   friend struct SocketCloser;
 
+  struct NodePorts {
+    uint16_t client = 0;
+    uint16_t bus = 0;
+  };
+
+  const Acceptor& AcceptorOf(uint32_t node, uint16_t port) {
+    return acceptors_[node][port != 0 ? port : ports_[node].client];
+  }
   Stream* NewStream(uint32_t machine, uint32_t node);
   // Calls (this->*run)(socket) at that instant, and keeps the stream until then.
   template <void (ByteStreams::*run)(Socket*)>
@@ -188,6 +204,7 @@ class ByteStreams {
   Instant ArrivalOf(const Socket& to, size_t bytes, Instant leave);
   void Send(Socket* to, size_t bytes, bool fin, Instant leave);
   bool Carries(const Stream& stream) const;
+  bool CarriesTo(const Socket& to) const;
   void Arm(Socket* to);
   void OnSegmentDue(Socket* to);
   // Takes the segments that arrive by then. Returns the arrival of the last one.
@@ -202,6 +219,7 @@ class ByteStreams {
   Rng rng_;
   size_t buffer_bytes_ = kDefaultBufferBytes;
   std::vector<std::map<uint16_t, Acceptor>> acceptors_;  // by node and port
+  std::vector<NodePorts> ports_;
   std::deque<Stream> streams_;
   std::vector<Stream*> free_;
 };

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
@@ -31,12 +32,19 @@ class Scheduler {
   void Instantly(absl::FunctionRef<void()> begin);
   bool instant() const { return instant_; }
 
+  // Calls `begin` at `length` before time zero, and runs the tasks that are due until then.
+  // REQUIRES: no event was popped.
+  void RunBeforeStart(Duration length, absl::FunctionRef<void()> begin);
+  // Runs tasks until `done` or for `limit`, discards all other events, and sets the clock back.
+  void RunAfterEnd(Duration limit, absl::FunctionRef<bool()> done);
+
  private:
   EventQueue& queue_;
   const uint8_t kind_;
   std::vector<Task> tasks_;
   std::vector<uint32_t> free_;
   std::deque<Task> immediate_;
+  std::multimap<Instant, Task> before_start_;
   bool instant_ = false;
 };
 

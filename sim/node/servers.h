@@ -69,6 +69,8 @@ class Servers {
   virtual uint32_t HolderOf(uint32_t address) const { return address; }
   // Says whether a connect to an address that no node has is refused. Otherwise nothing answers.
   virtual bool refuses_vacant() const { return false; }
+  // Says whether packets of the cluster bus get through in that direction.
+  virtual bool BusPasses(uint32_t from, uint32_t to) const { return Reachable(from, to); }
 };
 
 }  // namespace gossamer::sim

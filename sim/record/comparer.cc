@@ -31,6 +31,8 @@ const char* TagText(TraceTag tag) {
       return "the checksum of the state of";
     case TraceTag::kCommand:
       return "a command for";
+    case TraceTag::kSystemCall:
+      return "a system call of";
     case TraceTag::kAnswer:
       return "an answer to a client of";
   }

@@ -16,6 +16,8 @@ add_library(gossamer_sim_tool STATIC
   run/contention.h
   run/progress.cc
   run/progress.h
+  run/repeat_check.cc
+  run/repeat_check.h
   run/run_pool.cc
   run/run_pool.h
   run/scenario_file.cc
@@ -32,6 +34,8 @@ gossamer_reuse_pch(gossamer_sim_tool)
 add_library(gossamer_sim_arguments STATIC
   cli/arguments.cc cli/arguments.h
   cli/audit_arguments.cc cli/audit_arguments.h
+  cli/binary_arguments.cc
+  cli/binary_arguments.h
   cli/cluster_arguments.cc cli/cluster_arguments.h
   cli/command_line.cc cli/command_line.h
   cli/completion.cc cli/completion.h
@@ -42,7 +46,7 @@ add_library(gossamer_sim_arguments STATIC
   cli/real_arguments.cc cli/real_arguments.h
   cli/study_arguments.cc cli/study_arguments.h)
 target_link_libraries(gossamer_sim_arguments
-  PUBLIC gossamer_sim_tool gossamer_sweep gossamer_real_cluster PRIVATE gossamer_flags CLI11::CLI11)
+  PUBLIC gossamer_sim_tool gossamer_sweep gossamer_real_cluster gossamer_guest_cluster PRIVATE gossamer_flags CLI11::CLI11)
 gossamer_reuse_pch(gossamer_sim_arguments)
 gossamer_cold(gossamer_sim_arguments)
 

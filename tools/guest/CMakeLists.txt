@@ -20,6 +20,7 @@ add_library(gossamer_guest STATIC EXCLUDE_FROM_ALL
   calls/process_calls.cc
   calls/socket_calls.cc
   calls/system_info_calls.cc
+  host/core_binding.cc host/core_binding.h
   host/executable.cc host/executable.h
   host/host_process.cc host/host_process.h
   host/launch.cc host/launch.h
@@ -28,10 +29,12 @@ add_library(gossamer_guest STATIC EXCLUDE_FROM_ALL
   kernel/environment.h
   kernel/event_poll.cc kernel/event_poll.h
   kernel/file.h
+  kernel/file_copies.h
   kernel/file_system.cc kernel/file_system.h
   kernel/kernel.cc kernel/kernel.h
   kernel/tcp_socket.cc kernel/tcp_socket.h
-  machine.cc machine.h)
+  machine.cc machine.h
+  probe.cc probe.h)
 target_include_directories(gossamer_guest PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(gossamer_guest PUBLIC gossamer::sim_node absl::statusor PRIVATE gossamer_flags absl::cleanup absl::strings)
 gossamer_reuse_pch(gossamer_guest)

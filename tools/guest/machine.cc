@@ -1,6 +1,7 @@
 #include "tools/guest/machine.h"
 
 #include <sys/syscall.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <utility>
@@ -24,14 +25,25 @@ absl::Status Machine::Start(const Executable& executable, std::span<const std::s
   GOSSAMER_CHECK(!running());
   auto host = HostProcess::Launch(executable, arguments, rng_.Next64());
   if (!host.ok()) return host.status();
-  paused_ = false;
+  paused_ = hangs_ = false;
   Process& process = kernel_.AddProcess({.host = *std::move(host)});
-  const FilePtr log = NewLog([this](std::string_view line) {
+  const FilePtr log = NewOutput();
+  process.files = {NewNullDevice(), log, log};
+  return absl::OkStatus();
+}
+
+bool Machine::StartCopyOf(const Machine& original) {
+  GOSSAMER_CHECK(!running());
+  if (!kernel_.AddCopyOf(original.kernel_)) return false;
+  kernel_.processes.front().files[STDERR_FILENO] = NewOutput();
+  return true;
+}
+
+FilePtr Machine::NewOutput() {
+  return NewLog([this](std::string_view line) {
     if (takes_backtrace_) return absl::StrAppend(&failure_->text, "\n", std::string(line));
     kernel_.environment.OnLog(options_.node, line);
   });
-  process.files = {NewNullDevice(), log, log};
-  return absl::OkStatus();
 }
 
 void Machine::Signal(int signal) {
@@ -52,6 +64,22 @@ void Machine::SetPaused(bool paused) {
   Wake();
 }
 
+std::optional<Instant> Machine::SleepsUntil() const {
+  std::optional<Instant> until;
+  for (const Thread& thread : kernel_.threads) {
+    if (thread.ended() || !thread.wait || thread.process != &kernel_.processes.front()) continue;
+    const int64_t call = thread.channel->number;
+    if (call != SYS_epoll_wait && call != SYS_epoll_pwait) continue;
+    until = std::min(until.value_or(kNever), thread.wait->deadline);
+  }
+  return until;
+}
+
+Instant Machine::BlockedUntil() const {
+  const Thread& first = kernel_.threads.front();
+  return first.wait ? first.wait->deadline : kernel_.now();
+}
+
 // ---- Threads ----
 
 void Machine::Wake() {
@@ -65,13 +93,14 @@ void Machine::Wake() {
 void Machine::RunThreads() {
   const Process& program = kernel_.processes.front();
   for (Thread& thread : kernel_.threads) {
-    if (paused_ || failure_ || program.host == nullptr) break;
+    if (paused_ || hangs_ || failure_ || program.host == nullptr) break;
     if (!Run(&thread, options_.call_limit)) {
       ReportHang(&thread, "makes system calls but never blocks", /*in_call=*/true);
     }
   }
   if (failure_) {
-    Kill();
+    hangs_ = failure_->kind == Failure::Kind::kHang && program.host != nullptr;
+    if (!hangs_) Kill();
     return kernel_.environment.OnFailure(options_.node, *std::exchange(failure_, std::nullopt));
   }
   if (program.host == nullptr) {
@@ -82,6 +111,8 @@ void Machine::RunThreads() {
   }
   kernel_.threads.remove_if([](const Thread& thread) { return thread.ended(); });
   kernel_.processes.remove_if([](const Process& one) { return !one.host && one.parent == 0; });
+  if (!wake_pending_ && !hangs_ && std::exchange(has_run_, false))
+    kernel_.environment.OnBlocked(options_.node);
 }
 
 bool Machine::Run(Thread* thread, int64_t most_calls) {
@@ -112,10 +143,11 @@ bool Machine::Attempt(Thread* thread) {
       CombineHash(call.hash(), static_cast<uint64_t>(*result)),
       CombineHash(static_cast<uint64_t>(channel.number), static_cast<uint64_t>(kernel_.now().us)));
   // Where a hang is interrupted depends on real time.
-  if (!takes_backtrace_) kernel_.environment.OnCall(options_.node, {known->name, *result, hash});
-  const Now now = kernel_.environment.servers().NowOf(options_.node);
+  if (!takes_backtrace_) kernel_.environment.OnCall(options_.node, {channel.number, hash});
+  has_run_ = true;
+  const Now now = last_clocks_ = kernel_.environment.servers().NowOf(options_.node);
   channel.result = *result;
-  channel.monotonic_ns = now.mono.us * 1000;
+  channel.monotonic_ns = (now.mono + Kernel::kUptime).us * 1000;
   channel.wall_ns = now.wall.us * 1000;
   channel.pid = thread->process->pid;
   const auto signal =

@@ -39,9 +39,23 @@ class Machine {
 
   FileSystem& disk() { return kernel_.disk; }
   bool running() const { return !kernel_.processes.empty(); }
+  const Options& options() const { return options_; }
+  // Returns the clocks that the program has read last.
+  Now last_clocks() const { return last_clocks_; }
+  // REQUIRES for these three: it runs.
+  pid_t host_pid() const { return kernel_.processes.front().host->pid(); }
+  // Returns when the first timer of its event loops expires, or nothing if none waits for events.
+  std::optional<Instant> SleepsUntil() const;
+  // Returns when the call of its first thread returns at the latest.
+  Instant BlockedUntil() const;
 
   // The program begins in FileSystem::kHome, later in this instant. REQUIRES: none runs.
   absl::Status Start(const Executable& executable, std::span<const std::string> arguments);
+  // Continues a copy of the program that `original` runs; see FileCopies. Returns false if the host
+  // has no room for it. REQUIRES: none runs here.
+  bool StartCopyOf(const Machine& original);
+  // Lets the program run at once, until it blocks. REQUIRES: it runs.
+  void RunThreads();
   // REQUIRES: it runs, and the signal does not stop a process.
   void Signal(int signal);
   // Ends the program and its child processes, without a call of OnExit. Peers see their connections
@@ -53,8 +67,8 @@ class Machine {
   void SetPaused(bool paused);
 
  private:
+  FilePtr NewOutput();
   void Wake();
-  void RunThreads();
   // Runs the thread until it blocks or ends, or has made so many calls. Returns false in that case.
   bool Run(Thread* thread, int64_t most_calls);
   // Returns whether the thread's call has a result, which the channel then has.
@@ -66,6 +80,9 @@ class Machine {
   Rng rng_;
   bool paused_ = false;
   bool wake_pending_ = false;
+  bool hangs_ = false;
+  bool has_run_ = false;  // since the last OnBlocked
+  Now last_clocks_;
   std::optional<Failure> failure_;
   bool takes_backtrace_ = false;
   Kernel kernel_;  // comes last, since its files use the rest when they close

@@ -141,21 +141,28 @@ std::optional<Kind> ReadOther(std::string_view text) {
 
 }  // namespace
 
-std::optional<LogEvent> ParseLogLine(std::string_view line) {
-  if (line.size() > kMaxLogLine) return std::nullopt;
+std::optional<LogLine> SplitLogLine(std::string_view line) {
   // A line has a process, role, time, level and text: "4242:M 28 Nov 2026 08:25:31.123 * text".
   const size_t colon = line.find(':');
   if (colon == std::string_view::npos || colon == 0 || colon + 3 > line.size()) return std::nullopt;
   if (line.substr(0, colon).find_first_not_of("0123456789") != std::string_view::npos) {
     return std::nullopt;
   }
-  LogEvent event;
+  WallTime at;
   Cursor cursor(line.substr(colon + 2));
   cursor.Skip(" ");
-  if (!ReadStamp(&cursor, &event.at)) return std::nullopt;
+  if (!ReadStamp(&cursor, &at)) return std::nullopt;
   std::string_view text = cursor.rest();
   if (text.size() < 2 || text[1] != ' ') return std::nullopt;
-  text.remove_prefix(2);
+  return LogLine{at, text[0], text.substr(2)};
+}
+
+std::optional<LogEvent> ParseLogLine(std::string_view line) {
+  const std::optional<LogLine> split = SplitLogLine(line);
+  if (!split || line.size() > kMaxLogLine) return std::nullopt;
+  const std::string_view text = split->text;
+  LogEvent event;
+  event.at = split->at;
   std::optional<LogEventKind> kind = ReadFailure(text, &event.subject);
   if (!kind) {
     event.subject = NodeName();

@@ -42,6 +42,14 @@ struct LogEvent {
 // Longer lines say nothing of interest.
 inline constexpr size_t kMaxLogLine = 1024;
 
+struct LogLine {
+  WallTime at;
+  char level = '*';
+  std::string_view text;
+};
+
+// Returns nothing for a line without the usual prefix.
+std::optional<LogLine> SplitLogLine(std::string_view line);
 // Returns nothing for a line about other things.
 std::optional<LogEvent> ParseLogLine(std::string_view line);
 

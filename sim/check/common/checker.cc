@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/check/history/hazard_log.h"
+#include "sim/scenario/expect/expectations.h"
 
 namespace gossamer::sim {
 
@@ -11,6 +12,8 @@ uint64_t CaseCounts::exempt() const {
   for (const auto& [reason, count] : exemptions) all += count;
   return all;
 }
+
+bool Checker::NeedsModel() const { return !JudgesPrograms(name()); }
 
 bool Checker::ExpectedByName() const {
   const Scenario* const scenario = probe().scenario();

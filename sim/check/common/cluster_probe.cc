@@ -105,6 +105,7 @@ class WorldProbe : public ClusterProbe {
   bool has_other_rules(NodeIndex node) const override {
     return node != NodeIndex{} && world_.HasOtherRules(node);
   }
+  bool runs_programs() const override { return world_.options().programs != nullptr; }
   const HazardLog& hazards() const override { return world_.hazards(); }
 
  private:

@@ -110,6 +110,7 @@ class ClusterProbe {
   virtual const HazardLog& hazards() const;
   // Returns the node's own slots in its nodes.conf, or null if that was never saved.
   virtual const SlotSet* saved_slots(NodeIndex /*node*/) const { return nullptr; }
+  virtual bool runs_programs() const { return false; }
 
  private:
   mutable ClusterOptions default_options_;  // for probes that do not override options()

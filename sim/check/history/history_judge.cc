@@ -49,12 +49,7 @@ void HistoryJudge::Finish(const HazardLog& hazards, std::span<const Clients::Sta
   WriteHistory& writes = history_.writes;
   JudgeWrites(writes, data.MarkSurvivors(all_versions, &writes), policy,
               machines_.scheduler().now(), result);
-  // A read that misses a lost write shows the loss, not a replica that is behind.
-  for (const Clients::StaleRead& read : stale_reads) {
-    if (!writes.survived(read.missed)) continue;
-    ++result->stale_reads;
-    result->stalest = std::max(result->stalest, read.age);
-  }
+  CountStaleReads(writes, stale_reads, result);
   if (policy.strict() && UsesSyncReplication(*durable_)) {
     result->durability->stalls = FindStalls(data);
     result->durability->last_acknowledged = LastAcknowledgedWrite(writes);

@@ -13,8 +13,6 @@
 namespace gossamer::sim {
 namespace {
 
-constexpr std::string_view kNotServed = "shard down at the end";
-
 class DurabilityJudge {
  public:
   DurabilityJudge(const WriteHistory& history, const LossPolicy& policy)
@@ -200,6 +198,15 @@ void FindLosses(const WriteHistory& history, const std::vector<uint32_t>& owners
 }
 
 }  // namespace
+
+void CountStaleReads(const WriteHistory& history, std::span<const Clients::StaleRead> reads,
+                     ClientResult* result) {
+  for (const Clients::StaleRead& read : reads) {
+    if (!history.survived(read.missed)) continue;
+    ++result->stale_reads;
+    result->stalest = std::max(result->stalest, read.age);
+  }
+}
 
 void JudgeWrites(const WriteHistory& history, const std::vector<uint32_t>& owners,
                  const LossPolicy& policy, Instant end, ClientResult* result) {

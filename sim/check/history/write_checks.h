@@ -8,14 +8,23 @@
 #define GOSSAMER_SIM_CHECK_HISTORY_WRITE_CHECKS_H_
 
 #include <cstdint>
+#include <span>
+#include <string_view>
 #include <vector>
 
 #include "core/base/time.h"
 #include "sim/check/history/loss_policy.h"
 #include "sim/clients/client_result.h"
+#include "sim/clients/clients.h"
 #include "sim/clients/write_history.h"
 
 namespace gossamer::sim {
+
+inline constexpr std::string_view kNotServed = "shard down at the end";  // an exemption
+
+// Leaves out reads that miss a lost write: they show the loss, not a replica that is behind.
+void CountStaleReads(const WriteHistory& history, std::span<const Clients::StaleRead> reads,
+                     ClientResult* result);
 
 // `owners` has, by key, the node that serves it at `end`, or kNoServer. REQUIRES: the survivors of
 // the history are marked, and under a strict policy it has kept its requests.

@@ -13,6 +13,10 @@ void DurableVote::OnVoteSent(Instant at, NodeIndex from, NodeIndex to, const Mes
         absl::StrCat(NodeText(from), " sent its vote in epoch ", epoch.value, " to ", NodeText(to),
                      " while its disk held lastVoteEpoch ", durable.last_vote_epoch.value));
   } else if (message.type == MessageType::kAuthRequest && durable.current_epoch < epoch) {
+    // Valkey 9 saves the epoch one iteration of its event loop later. Only the votes have to be
+    // durable for an epoch to have one winner.
+    if (probe().runs_programs() && !message.header.Signals(signal_bit::kLeases))
+      return Exempt("vote request of Valkey or Redis");
     Report(
         at, from,
         absl::StrCat(NodeText(from), " asked ", NodeText(to), " for a vote in epoch ", epoch.value,

@@ -90,6 +90,16 @@ struct SyncEnd {
   Duration took;
 };
 
+// A crash or a hang of a real program.
+struct ProgramFailure {
+  Instant at;
+  NodeIndex node;
+  bool hangs = false;
+  std::string text;  // follows the name of the node
+  std::vector<std::string> backtrace = {};
+  std::string exemption = {};  // the fault after which a program may refuse to go on
+};
+
 class Observer {
  public:
   virtual ~Observer() = default;
@@ -133,6 +143,9 @@ class Observer {
   virtual void OnCommand(Instant, NodeIndex, std::span<const std::string> /*arguments*/) {}
   // Tells that `node` receives a message that a fault has changed and that can still be decoded.
   virtual void OnCorruptMessage(Instant, NodeIndex /*node*/, NodeIndex /*from*/, const Message&) {}
+  // If it does, it is left out of runs with real programs.
+  virtual bool NeedsModel() const { return false; }
+  virtual void OnProgramFailure(const ProgramFailure&) {}
 };
 
 }  // namespace gossamer::sim

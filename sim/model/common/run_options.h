@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "core/base/hash.h"
 #include "core/base/time.h"
 #include "core/bus/types.h"
@@ -24,6 +25,7 @@ namespace gossamer::sim {
 
 class ThreadPool;
 using Crew = ThreadPool;  // the name in 0.2.0
+class GuestPrograms;
 class NetworkTap;
 
 enum class Transport : uint8_t { kTyped, kWire, kShadow };
@@ -47,6 +49,9 @@ struct RunOptions {
   // Shares the work, and must outlive the world. With a crew, an observer that hears of a node's
   // event or vote may look only at that node's shard: others may be up to a millisecond ahead.
   ThreadPool* crew = nullptr;
+  // The nodes run these in place of the model. Then `transport`, `bugs`, `cpu` and `tap` must keep
+  // their defaults.
+  std::shared_ptr<const GuestPrograms> programs = nullptr;
 };
 
 // RunEnd says why a run ended. A program that interrupts a run because the cluster has settled
@@ -105,6 +110,10 @@ struct RunResult {
   // (PodSpec::with_data).
   std::vector<int64_t> emptied_shards;
   std::vector<FinalNodeState> final_nodes = {};  // by node index
+  // The rest concerns RunOptions::programs.
+  std::vector<ProgramFailure> program_failures = {};
+  // Why the run could not go on. It is kUnavailable if the real machine is the cause.
+  absl::Status error = {};
 };
 
 }  // namespace gossamer::sim

@@ -1,6 +1,6 @@
 #include "sim/model/host/data_nodes.h"
 
-#include <deque>
+#include <functional>
 #include <utility>
 #include <variant>
 
@@ -8,9 +8,8 @@
 #include "sim/check/history/write_audit.h"
 #include "sim/clients/key_values.h"
 #include "sim/clients/node_config.h"
-#include "sim/clients/operator_client.h"
+#include "sim/clients/operators.h"
 #include "sim/clients/request_pool.h"
-#include "sim/clients/resharder.h"
 #include "sim/node/machines.h"
 
 namespace gossamer::sim {
@@ -27,7 +26,11 @@ struct DataNodes::Impl {
         servers(*cluster),
         machines(options, cluster, queue),
         audit(&machines, history),
-        requests(workload, &machines, [answered](auto... answer) { (*answered)(answer...); }),
+        requests(workload, &machines.streams(),
+                 [answered](auto... answer) { (*answered)(answer...); }),
+        operators(&machines.streams(),
+                  {.on_move_begin = std::bind_front(&WriteAudit::BeginMove, &audit),
+                   .on_move_end = std::bind_front(&WriteAudit::EndMove, &audit)}),
         maps(cluster->size()) {
     machines.Observe(&audit);
     machines.streams().set_buffer_bytes(static_cast<size_t>(spec.socket_buffer_bytes));
@@ -50,8 +53,7 @@ struct DataNodes::Impl {
   Machines machines;
   WriteAudit audit;
   RequestPool requests;
-  std::deque<Resharder> resharders;
-  std::deque<OperatorClient> operators;
+  Operators operators;
   std::vector<CachedMap> maps;  // by node
 };
 
@@ -66,6 +68,8 @@ DataNodes::~DataNodes() = default;
 
 Machines& DataNodes::machines() { return impl_->machines; }
 const DataChecks& DataNodes::checks() const { return impl_->machines.checks(); }
+Operators& DataNodes::operators() { return impl_->operators; }
+
 WriteAudit& DataNodes::audit() { return impl_->audit; }
 
 // ---- Processes ----
@@ -191,7 +195,7 @@ void DataNodes::Take(uint32_t node, const DataRequest& request) {
 
 void DataNodes::SendCommand(uint32_t node, const std::vector<std::string>& arguments,
                             OnError on_error) {
-  impl_->operators.emplace_back(node, &machines(), std::move(on_error)).Send(arguments);
+  operators().SendCommand(node, arguments, std::move(on_error));
 }
 
 std::shared_ptr<const ClientMap> DataNodes::Map(uint32_t node) {
@@ -208,33 +212,18 @@ std::shared_ptr<const ClientMap> DataNodes::Map(uint32_t node) {
 
 // ---- Slots on the move ----
 
-void DataNodes::Reshard(const std::vector<int64_t>& slots, uint32_t from, uint32_t to,
-                        OnError on_error, bool keys_only) {
-  Resharder::Job job{slots, {}, {}, keys_only, std::move(on_error)};
-  for (auto [node, end] : {std::pair(to, &job.to), std::pair(from, &job.from)}) {
-    if (impl_->servers.ReadyAt(node) == kNever)
-      return job.on_error(node, "the node does not answer");
-    const State& s = impl_->servers.node(node)->state();
-    auto [ip, port] = impl_->servers.ContactOf(node);
-    *end = {node, s.peers.name(s.myself).str(), std::move(ip), port};
-  }
-  job.on_begin = [this](Slot slot) { audit().BeginMove(slot); };
-  job.on_end = [=, this](Slot slot, bool moved) { audit().EndMove(slot, from, to, moved); };
-  impl_->resharders.emplace_back(std::move(job), &machines());
-}
-
 void DataNodes::MigrateSlots(const std::vector<int64_t>& slots, uint32_t from, uint32_t to,
                              OnError on_error) {
-  Reshard(slots, from, to, std::move(on_error), /*keys_only=*/false);
+  operators().MigrateSlots(slots, from, to, std::move(on_error), /*keys_only=*/false);
 }
 
 void DataNodes::MigrateAtomically(const std::vector<int64_t>& slots, uint32_t from,
                                   const std::string& to_id, OnError on_error) {
-  impl_->operators.emplace_back(from, &machines(), std::move(on_error)).MigrateSlots(slots, to_id);
+  operators().MigrateAtomically(slots, from, to_id, std::move(on_error));
 }
 
 void DataNodes::MoveKeys(const std::vector<int64_t>& slots, uint32_t from, uint32_t to) {
-  Reshard(
+  operators().MigrateSlots(
       slots, from, to, [](uint32_t /*node*/, const std::string& /*error*/) {}, /*keys_only=*/true);
 }
 

@@ -28,6 +28,7 @@ namespace gossamer::sim {
 
 class DataChecks;
 class Machines;
+class Operators;
 class WriteAudit;
 
 class DataNodes {
@@ -131,12 +132,10 @@ class DataNodes {
   Machines& machines();
   const DataChecks& checks() const;
   WriteAudit& audit();
+  Operators& operators();
 
  private:
   struct Impl;
-
-  void Reshard(const std::vector<int64_t>& slots, uint32_t from, uint32_t to, OnError on_error,
-               bool keys_only);
 
   Answered answered_;
   std::unique_ptr<Impl> impl_;

@@ -12,6 +12,7 @@
 #include "absl/functional/function_ref.h"
 #include "core/cluster/cluster_node.h"
 #include "sim/model/host/host.h"
+#include "sim/node/servers.h"
 
 namespace gossamer::sim {
 
@@ -72,6 +73,13 @@ class DataPlane {
 
  protected:
   explicit DataPlane(bool has_threads) : has_threads_(has_threads) {}
+
+  // Leaves out connections with clients outside the cluster, which no link fault hits.
+  static Between AmongNodes(const Between& between) {
+    return [&between](uint32_t a, uint32_t b) {
+      return a != kNoServer && b != kNoServer && a != b && between(a, b);
+    };
+  }
 
  private:
   const bool has_threads_;

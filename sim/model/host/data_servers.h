@@ -52,6 +52,9 @@ class DataServers final : public Servers {
   uint32_t AddressOf(std::string_view host_and_port) const override;
   uint32_t HolderOf(uint32_t address) const override;
   bool refuses_vacant() const override { return refuses_vacant_; }
+  bool BusPasses(uint32_t from, uint32_t to) const override {
+    return network_.topology().Passes(from, to);
+  }
 
  private:
   struct Address {

@@ -14,6 +14,7 @@
 
 #include "core/base/ids.h"
 #include "core/base/time.h"
+#include "core/cluster/state/peer_table.h"
 #include "core/cluster/state/saved_leases.h"
 #include "core/slots/slot_set.h"
 #include "sim/model/common/observer.h"
@@ -96,7 +97,7 @@ class Disk {
   Write Begin(Ticket ticket, bool fsync, const SavedSelf& now);
 
   Duration fsync_;
-  Instant stalled_until_{};
+  Instant stalled_until_{kLongAgo};
   bool full_ = false;
   bool corrupt_ = false;
   bool writing_ = false;

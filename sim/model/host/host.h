@@ -112,6 +112,8 @@ struct Host : NodeClock {
   std::optional<Duration> link_down_for = std::nullopt;  // see NodeOverride
   int64_t start_offset = 0;  // its replication offset when a formed cluster or a layout starts
   std::bitset<kRarePaths> rare_paths = {};  // of its cluster members that have ended
+  bool is_guest = false;                    // `node` only mirrors a real program (guests.h)
+  std::string named_rules = {};             // by an override or a restart; they select the program
 };
 
 // Says whether the server has atomic slot migration and `shutdown-on-sigterm failover`.

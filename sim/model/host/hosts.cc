@@ -6,6 +6,7 @@
 
 #include "core/base/check.h"
 #include "sim/model/common/kinds.h"
+#include "sim/model/host/guests.h"
 #include "sim/model/host/real_data.h"
 
 namespace gossamer::sim {
@@ -49,6 +50,17 @@ void Hosts::Connect(DataNodes* data) {
   loop_.Connect(data_);
   processes_.Connect(data_);
   real_->Begin(&modelled_.replication());
+}
+
+void Hosts::ConnectGuests(Guests* guests) {
+  data_ = guests_ = guests;
+  processes_.Connect(data_);
+  for (Host& h : hosts_) h.is_guest = true;
+}
+
+Operators* Hosts::operators() {
+  if (guests_ != nullptr) return &guests_->operators();
+  return real_ == nullptr ? nullptr : &real_->nodes().operators();
 }
 
 DataNodes* Hosts::data_nodes() { return real_ == nullptr ? nullptr : &real_->nodes(); }
@@ -187,6 +199,10 @@ void Hosts::Handle(const TimedEvent& event) {
 
 CommandReply Hosts::Command(uint32_t node, std::vector<std::string> words) {
   if (!live(node)) return {CommandReply::Kind::kError, "ERR the node does not answer", 0, {}};
+  if (guests_ != nullptr) {
+    std::string error = guests_->Command(node, std::move(words));
+    return error.empty() ? CommandReply::Ok() : CommandReply::Error(error);
+  }
   ClusterCommand command;
   command.words = std::move(words);
   if (command.words[0] == "SETSLOT") {
@@ -203,6 +219,7 @@ CommandReply Hosts::Command(uint32_t node, std::vector<std::string> words) {
 }
 
 void Hosts::BeginShutdown(uint32_t node, bool failover, bool saves) {
+  if (guests_ != nullptr) return failover ? guests_->ShutDownWithFailover(node) : Shutdown(node);
   if (real_ != nullptr) {
     real_->nodes().machines().process(node)->config().on_sigterm.failover |= failover;
     return Shutdown(node);
@@ -239,7 +256,7 @@ void Hosts::HandOver(uint32_t node) {
 
 void Hosts::Configure(uint32_t node, const ClusterOptions& options) {
   hosts_[node].options = options;
-  if (running(node)) loop_.Configure(node, options);
+  if (running(node) && guests_ == nullptr) loop_.Configure(node, options);
 }
 
 }  // namespace gossamer::sim

@@ -8,7 +8,7 @@
 //   BulkRefusals    delivers the refusals of dead peers without events
 //   EffectExecutor  routes each effect of a turn
 //   ConfStore       saves nodes.conf, and holds the messages that wait for a save
-//   DataPlane       replication and keys: ModelledData, or RealData with a workload
+//   DataPlane       replication and keys: ModelledData, RealData with a workload, or Guests
 //
 // Each calls only those below it. Thread safety: none, but see "Lanes". Errors: none; what a dead,
 // paused or busy node cannot do yet waits or is lost.
@@ -42,6 +42,8 @@
 
 namespace gossamer::sim {
 
+class Guests;
+class Operators;
 class RealData;
 
 class Hosts : public NetworkSink {
@@ -57,6 +59,8 @@ class Hosts : public NetworkSink {
   // Runs these data nodes in place of ReplicationModel, which gives them their first links. To be
   // called when the hosts have started, before anything else runs.
   void Connect(DataNodes* data);
+  // Has the hosts run real programs. To be called before any has started.
+  void ConnectGuests(Guests* guests);
 
   // To be called when the observers have begun to watch.
   void FindLinkWatchers();
@@ -81,6 +85,10 @@ class Hosts : public NetworkSink {
   }
   // The caller has set the node's state: takes over its deadline, and its epochs as durable.
   void Adopt(uint32_t node) { processes_.Adopt(node); }
+  // The mirror of a guest may have another name now.
+  void UpdateName(uint32_t node) {
+    shared_->registry.SetName(node, hosts_[node].node->state().myself);
+  }
   void Kill(uint32_t node) { processes_.Kill(node); }
   void LoseHost(uint32_t node) { processes_.LoseHost(node); }
   // Stops the process until every fault that paused it is over; `by` tells them apart.
@@ -117,6 +125,10 @@ class Hosts : public NetworkSink {
 
   // Returns null without a workload.
   DataNodes* data_nodes();
+  // Returns null unless the hosts run real programs.
+  Guests* guests() { return guests_; }
+  // Returns null unless the nodes have client ports, as data nodes and guests do.
+  Operators* operators();
   // See DataNodes::MoveKeys.
   void MoveKeys(const std::vector<int64_t>& slots, uint32_t from, uint32_t to) {
     if (DataNodes* data = data_nodes()) data->MoveKeys(slots, from, to);
@@ -184,6 +196,7 @@ class Hosts : public NetworkSink {
   HostLane* lane_ = nullptr;  // of a view
   ModelledData modelled_;
   std::unique_ptr<RealData> real_;
+  Guests* guests_ = nullptr;
   DataPlane* data_ = &modelled_;
   const Network* network_ = nullptr;
   std::span<Host> hosts_ = shared_->registry.hosts();

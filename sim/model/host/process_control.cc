@@ -92,7 +92,7 @@ void ProcessControl::Resume(uint32_t node, uint32_t by) {
   registry_->SetLive(node, true);
   data_->SetPaused(node, false);
   NoteProcess(node, ProcessChange::kResumed);
-  loop_->Resume(node);
+  if (!h.is_guest) loop_->Resume(node);
 }
 
 void ProcessControl::Shutdown(uint32_t node) {
@@ -110,6 +110,10 @@ void ProcessControl::Exit(uint32_t node) {
 bool ProcessControl::Restart(uint32_t node, bool with_disk) {
   Host& h = hosts_[node];
   GOSSAMER_CHECK(h.node == nullptr);
+  if (h.is_guest) {
+    data_->OnRestart(node, with_disk);
+    return true;
+  }
   if (with_disk && h.disk.corrupt()) return false;
   const std::optional<NodesConf> conf = conf_->Reopen(node, with_disk);
   data_->OnRestart(node, conf.has_value());

@@ -12,13 +12,6 @@ namespace {
 // HostInput::code of a message for which writes are paused.
 constexpr uint8_t kPauseConfirmed = 1;
 
-// Leaves out connections with clients outside the cluster, which no link fault hits.
-DataPlane::Between AmongNodes(const DataPlane::Between& between) {
-  return [&between](uint32_t a, uint32_t b) {
-    return a != kNoServer && b != kNoServer && a != b && between(a, b);
-  };
-}
-
 }  // namespace
 
 RealData::RealData(const RunContext& run, const Parts& parts)

@@ -11,10 +11,11 @@
 
 namespace gossamer::sim {
 
-class SimulatedBackend final : public ClientBackend {
+// The part that depends only on the machines and their addresses.
+class ServersBackend : public ClientBackend {
  public:
-  // Both outlive it.
-  SimulatedBackend(const Servers* servers, DataNodes* data) : servers_(*servers), data_(*data) {}
+  // `servers` outlive it.
+  explicit ServersBackend(const Servers* servers) : servers_(*servers) {}
 
   uint32_t HolderOf(uint32_t address) const override { return servers_.HolderOf(address); }
 
@@ -38,10 +39,20 @@ class SimulatedBackend final : public ClientBackend {
     for (uint32_t i = 0; i < servers_.size(); ++i) {
       const ClusterNode* node = servers_.node(i);
       if (node == nullptr || !node->state().health.ok) continue;
-      if (std::shared_ptr<const ClientMap> map = data_.Map(i)) return map;
+      if (std::shared_ptr<const ClientMap> map = Map(i)) return map;
     }
     return nullptr;
   }
+
+ protected:
+  const Servers& servers_;
+};
+
+class SimulatedBackend final : public ServersBackend {
+ public:
+  // Both outlive it.
+  SimulatedBackend(const Servers* servers, DataNodes* data)
+      : ServersBackend(servers), data_(*data) {}
 
   std::shared_ptr<const ClientMap> Map(uint32_t node) override { return data_.Map(node); }
 
@@ -50,7 +61,6 @@ class SimulatedBackend final : public ClientBackend {
   }
 
  private:
-  const Servers& servers_;
   DataNodes& data_;
 };
 

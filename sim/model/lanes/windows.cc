@@ -14,7 +14,7 @@ LaneAssignment AssignLanes(const Scenario& scenario, const RunOptions& options,
   const auto needs_one_thread = [](const TimelineItem& item) {
     return (item.is_fault && item.fault == FaultKind::kCorrupt) || !item.when.empty();
   };
-  if (options.crew == nullptr || scenario.workload ||
+  if (options.crew == nullptr || scenario.workload || options.programs != nullptr ||
       CpuModel::SharesCores(options.cpu.value_or(scenario.cpu)) ||
       std::ranges::any_of(scenario.timeline, needs_one_thread) ||
       options.transport != Transport::kTyped || options.tap != nullptr || options.max_events != 0) {

@@ -287,6 +287,7 @@ void ConfigureHosts(const Scenario& scenario, const RunOptions& options,
       Host& host = hosts->host(node.value);
       apply(o.config, &host.options);
       if (o.rules.has_value()) host.rules = RulesOf(*o.rules, o.bugs, options.bugs);
+      host.named_rules = o.rules.value_or(host.named_rules);
     }
   }
   ConfigureLinks(scenario, options.seed, nodes, hosts);

@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "core/cluster/settings/config_options.h"
+#include "sim/clients/operators.h"
 #include "sim/model/common/kinds.h"
+#include "sim/model/host/guests.h"
 #include "sim/model/start/start.h"
 #include "sim/model/timeline/node_actions.h"
 
@@ -82,30 +84,30 @@ std::string HostAccess::Replicate(NodeIndex node, NodeIndex primary) {
 
 bool HostAccess::MigrateSlots(const std::vector<int64_t>& slots, NodeIndex from, NodeIndex to,
                               std::vector<std::string>* refusals) {
-  DataNodes* const data = hosts_->data_nodes();
-  if (data == nullptr) return false;
-  data->MigrateSlots(slots, from.value, to.value,
-                     [refusals](uint32_t node, const std::string& why) {
-                       NoteRefusal(NodeIndex{node}, why, refusals);
-                     });
+  Operators* const operators = hosts_->operators();
+  if (operators == nullptr) return false;
+  operators->MigrateSlots(slots, from.value, to.value,
+                          [refusals](uint32_t node, const std::string& why) {
+                            NoteRefusal(NodeIndex{node}, why, refusals);
+                          });
   return true;
 }
 
 void HostAccess::MigrateAtomically(const std::vector<int64_t>& slots, NodeIndex from, NodeIndex to,
                                    std::vector<std::string>* refusals) {
-  DataNodes* const data = hosts_->data_nodes();
-  if (data == nullptr) return ClusterAccess::MigrateAtomically(slots, from, to, refusals);
-  data->MigrateAtomically(slots, from.value, ContactOf(to).id,
-                          [refusals](uint32_t node, const std::string& why) {
-                            NoteRefusal(NodeIndex{node}, why, refusals);
-                          });
+  Operators* const operators = hosts_->operators();
+  if (operators == nullptr) return ClusterAccess::MigrateAtomically(slots, from, to, refusals);
+  operators->MigrateAtomically(slots, from.value, ContactOf(to).id,
+                               [refusals](uint32_t node, const std::string& why) {
+                                 NoteRefusal(NodeIndex{node}, why, refusals);
+                               });
 }
 
 void HostAccess::SendCommand(NodeIndex node, const std::vector<std::string>& arguments,
                              std::vector<std::string>* refusals) {
-  DataNodes* const data = hosts_->data_nodes();
-  if (data == nullptr) return ClusterAccess::SendCommand(node, arguments, refusals);
-  data->SendCommand(node.value, arguments, [refusals](uint32_t index, const std::string& why) {
+  Operators* const operators = hosts_->operators();
+  if (operators == nullptr) return ClusterAccess::SendCommand(node, arguments, refusals);
+  operators->SendCommand(node.value, arguments, [refusals](uint32_t index, const std::string& why) {
     NoteRefusal(NodeIndex{index}, why, refusals);
   });
 }
@@ -120,6 +122,7 @@ std::vector<std::string> HostAccess::Configure(NodeIndex node,
     if (!ApplyOption(name, text, &changed, &error)) refusals.push_back(std::move(error));
   }
   hosts_->Configure(node.value, changed);
+  if (Guests* guests = hosts_->guests()) guests->Configure(node.value, options);
   return refusals;
 }
 
@@ -216,6 +219,7 @@ std::string HostAccess::StartPod(NodeIndex node, bool with_disk, const PodSpec& 
   }
   Host& host = hosts_->host(node.value);
   if (pod.rules) host.rules = RulesOf(*pod.rules, pod.bugs, bugs_);
+  host.named_rules = pod.rules.value_or(host.named_rules);
   host.saves_no_data = !pod.with_data;
   host.loses_sync_conf = !pod.with_sync_conf;
   const bool has_files =

@@ -63,7 +63,7 @@ class HostAccess : public ClusterAccess {
   const Host& HostOf(NodeIndex node) const { return hosts_->host(node.value); }
   bool Reachable(NodeIndex a, NodeIndex b) const { return network_->Reachable(a.value, b.value); }
   // Says whether the nodes store keys, as they do with a workload.
-  bool has_keys() const { return hosts_->data_nodes() != nullptr; }
+  bool has_keys() const { return hosts_->operators() != nullptr; }
   const DataSize& data_size() const { return hosts_->replication().data_size(); }
 
   // A process that a fault ended is its to start again, unless somebody else did so meanwhile.

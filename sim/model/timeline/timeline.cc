@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/model/common/kinds.h"
+#include "sim/model/host/guests.h"
 #include "sim/model/timeline/moments.h"
 #include "sim/model/timeline/trigger_watch.h"
 #include "sim/scenario/types/added_nodes.h"
@@ -103,6 +104,15 @@ bool Timeline::Trigger(uint32_t number, NodeIndex node, Instant due) {
 }
 
 void Timeline::Handle(const TimedEvent& event) {
+  Guests* const guests = hosts_->guests();
+  if (guests == nullptr || event.kind == kind::kDataFile) return Dispatch(event);
+  const uint32_t item = event.kind == kind::kRolling ? rolling_[event.index].first : event.index;
+  guests->ReportRefusalsTo(&entries_[item].incident.refusals);
+  Dispatch(event);
+  guests->ReportRefusalsTo(nullptr);
+}
+
+void Timeline::Dispatch(const TimedEvent& event) {
   switch (event.kind) {
     case kind::kTimeline:
       return Inject(event.index);

@@ -49,6 +49,7 @@ class Timeline {
 
   Instant now() const { return run_.queue->now(); }
   bool Trigger(uint32_t number, NodeIndex node, Instant due);
+  void Dispatch(const TimedEvent& event);
   void Inject(uint32_t number);
   void Undo(uint32_t number);
   void NoteLostShards(Incident* incident) const;

@@ -23,7 +23,10 @@ void TriggerWatch::OnSave(Instant at, NodeIndex node) { OnTrigger(at, node, kSav
 void TriggerWatch::OnServerLog(Instant at, NodeIndex node, bool /*warning*/,
                                std::string_view line) {
   for (const ActivityInfo& activity : kActivities) {
-    if (!activity.log_text.empty() && line.find(activity.log_text) != std::string_view::npos) {
+    const auto has = [line](std::string_view text) {
+      return !text.empty() && line.find(text) != std::string_view::npos;
+    };
+    if (has(activity.log_text) || has(activity.valkey_log_text)) {
       OnTrigger(at, node, activity.word);
     }
   }

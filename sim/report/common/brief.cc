@@ -396,7 +396,7 @@ std::vector<std::string> SetupOf(const SeedsReport& seeds) {
   std::string size = Plural(static_cast<uint64_t>(scenario.node_count()), "node") + ", " +
                      Plural(static_cast<uint64_t>(scenario.shards), "shard");
   if (scenario.zones.size() > 1) size += ", " + Plural(scenario.zones.size(), "zone");
-  std::vector<std::string> setup = {size, "rules " + RulesText(run),
+  std::vector<std::string> setup = {size, NodesText(run),
                                     "node timeout " + RoundedLength(run.node_timeout)};
   if (scenario.workload && scenario.workload->library != "none") {
     setup.push_back(scenario.workload->library);

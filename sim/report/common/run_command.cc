@@ -3,6 +3,7 @@
 #include "core/base/words.h"
 #include "core/cluster/settings/bugs.h"
 #include "sim/measure/run_report.h"
+#include "sim/model/common/guest_programs.h"
 #include "sim/text/escape.h"
 
 namespace gossamer::sim {
@@ -16,6 +17,7 @@ std::string RunCommand(std::string_view word, std::string_view file, std::string
   command += " " + ShellWord(file);
   add("--seed", std::to_string(options.seed));
   if (!cell.empty()) add("--cell", cell);
+  if (options.programs) add("--binary", options.programs->Argument());
   if (options.rules) add("--rules", *options.rules);
   if (!options.bugs.empty()) {
     add("--bugs", JoinedOf(

@@ -253,6 +253,18 @@ Json ViolationsJson(const RunReport& report) {
   return violations;
 }
 
+Json BinaryJson(const RunReport& report) {
+  Json failures = Json::array();
+  for (const ProgramFailure& failure : report.result.program_failures) {
+    failures.push_back({{"node", failure.node.value},
+                        {"at_us", failure.at.us},
+                        {"text", failure.text},
+                        {"exemption", failure.exemption},
+                        {"backtrace", failure.backtrace}});
+  }
+  return {{"programs", RulesText(report)}, {"failures", std::move(failures)}};
+}
+
 Json InvariantJson(const InvariantCases& invariant) {
   Json exemptions = Json::array();
   for (const auto& [reason, count] : invariant.cases.exemptions) {
@@ -289,58 +301,60 @@ Json JsonReport(const RunReport& report) {
   for (const IncidentTimes& incident : report.incidents) {
     incidents.push_back(IncidentJson(incident, report.names));
   }
-  return {{"schema_version", kReportSchemaVersion},
-          {"scenario", report.scenario.name},
-          {"seed", report.seed},
-          {"rules", report.rules},
-          {"cpu", CpuText(report.cpu)},
-          {"transport", TransportName(report.transport)},
-          {"build", report.environment.build},
-          {"digest", DigestText(report.result.digest)},
-          {"verdict", VerdictName(report.verdict)},
-          {"virtual_us", report.virtual_us()},
-          {"wall_us", report.environment.wall_us},
-          {"peak_rss_bytes", report.environment.peak_rss_bytes},
-          {"messages", traffic.messages},
-          {"entries", traffic.entries},
-          {"incidents", std::move(incidents)},
-          {"expectations", ExpectationsJson(report)},
-          {"violations", ViolationsJson(report)},
-          {"violation_count", report.violation_count},
-          {"invariants", ArrayOf(report.invariants, InvariantJson)},
-          {"bugs", BugsJson(report)},
-          {"reasons", report.reasons},
-          {"warnings", report.warnings},
-          {"timeline", ArrayOf(report.steps, StepJson)},
-          {"end", RunEndName(report.result.end)},
-          {"version", report.environment.version},
-          {"file", report.scenario.file},
-          {"scenario_hash", report.environment.scenario_hash},
-          {"nodes", report.scenario.node_count()},
-          {"node_names", report.names.all()},
-          {"live_nodes", report.live_nodes},
-          {"node_timeout_us", report.node_timeout.us},
-          {"bytes", traffic.bytes},
-          {"traffic", std::move(traffic.by_type)},
-          {"events", report.result.traffic.events},
-          {"connects", report.result.traffic.connects},
-          {"shadow_checked", report.result.traffic.shadow_checked},
-          {"codec_mismatches", report.result.codec_mismatches},
-          {"elections", ElectionsJson(report.elections)},
-          {"failovers_judged", report.failovers_judged},
-          {"failovers_excused", report.failovers_excused},
-          {"false_fails", report.false_fails},
-          {"false_pfails", report.false_pfails},
-          {"unavailable_slot_us", report.unavailability.survivors},
-          {"lost_slot_us", report.unavailability.lost},
-          {"impact", ImpactJson(OutcomeOf(report))},
-          {"clients", ClientsJson(report)},
-          {"outages", ArrayOf(report.outages, OutageJson)},
-          {"refusals", ArrayOf(report.refusals, RefusedTimeJson)},
-          {"rolling_restarts", ArrayOf(report.rolling_restarts, RollingJson)},
-          {"syncs", SyncsJson(report.syncs)},
-          {"memory", MemoryJson(report.result.memory)},
-          {"processors", ProcessorJson(report)}};
+  Json json = {{"schema_version", kReportSchemaVersion},
+               {"scenario", report.scenario.name},
+               {"seed", report.seed},
+               {"rules", report.rules},
+               {"cpu", CpuText(report.cpu)},
+               {"transport", TransportName(report.transport)},
+               {"build", report.environment.build},
+               {"digest", DigestText(report.result.digest)},
+               {"verdict", VerdictName(report.verdict)},
+               {"virtual_us", report.virtual_us()},
+               {"wall_us", report.environment.wall_us},
+               {"peak_rss_bytes", report.environment.peak_rss_bytes},
+               {"messages", traffic.messages},
+               {"entries", traffic.entries},
+               {"incidents", std::move(incidents)},
+               {"expectations", ExpectationsJson(report)},
+               {"violations", ViolationsJson(report)},
+               {"violation_count", report.violation_count},
+               {"invariants", ArrayOf(report.invariants, InvariantJson)},
+               {"bugs", BugsJson(report)},
+               {"reasons", report.reasons},
+               {"warnings", report.warnings},
+               {"timeline", ArrayOf(report.steps, StepJson)},
+               {"end", RunEndName(report.result.end)},
+               {"version", report.environment.version},
+               {"file", report.scenario.file},
+               {"scenario_hash", report.environment.scenario_hash},
+               {"nodes", report.scenario.node_count()},
+               {"node_names", report.names.all()},
+               {"live_nodes", report.live_nodes},
+               {"node_timeout_us", report.node_timeout.us},
+               {"bytes", traffic.bytes},
+               {"traffic", std::move(traffic.by_type)},
+               {"events", report.result.traffic.events},
+               {"connects", report.result.traffic.connects},
+               {"shadow_checked", report.result.traffic.shadow_checked},
+               {"codec_mismatches", report.result.codec_mismatches},
+               {"elections", ElectionsJson(report.elections)},
+               {"failovers_judged", report.failovers_judged},
+               {"failovers_excused", report.failovers_excused},
+               {"false_fails", report.false_fails},
+               {"false_pfails", report.false_pfails},
+               {"unavailable_slot_us", report.unavailability.survivors},
+               {"lost_slot_us", report.unavailability.lost},
+               {"impact", ImpactJson(OutcomeOf(report))},
+               {"clients", ClientsJson(report)},
+               {"outages", ArrayOf(report.outages, OutageJson)},
+               {"refusals", ArrayOf(report.refusals, RefusedTimeJson)},
+               {"rolling_restarts", ArrayOf(report.rolling_restarts, RollingJson)},
+               {"syncs", SyncsJson(report.syncs)},
+               {"memory", MemoryJson(report.result.memory)},
+               {"processors", ProcessorJson(report)}};
+  if (report.programs != nullptr) json["binary"] = BinaryJson(report);
+  return json;
 }
 
 }  // namespace gossamer::sim

@@ -438,6 +438,17 @@ Json Common() {
           {"warnings", Texts("what is still wrong at the end of a run that did not fail")}};
 }
 
+Json BinarySchema() {
+  constexpr Field kFailure[] = {{"node", kCount, "its index"},
+                                {"at_us", kTime, "virtual time"},
+                                {"text", kText, "what happened"},
+                                {"exemption", kText, "why it is no violation, or empty"}};
+  const Json failure = Object(kFailure, {{"backtrace", Texts("innermost frame first")}});
+  return Object({},
+                {{"programs", About("versions and hashes", FormSchema(kText))},
+                 {"failures", About("crashes, exits with an error, and hangs", ListOf(failure))}});
+}
+
 Json RunSchema() {
   Json fields = Common();
   const Json expectation = Object({}, {{"expect", FormSchema(kText)},
@@ -479,7 +490,9 @@ Json RunSchema() {
            {"elections", ElectionsSchema()},
            {"memory", About("peak bytes by kind", Object(kMemory))},
            {"processors", About("null when nothing took time", ProcessorSchema())}});
-  return Object(kRun, fields);
+  Json schema = Object(kRun, fields);
+  schema["properties"]["binary"] = About("only with --binary", BinarySchema());
+  return schema;
 }
 
 Json SeedsSchema() {

@@ -85,8 +85,8 @@ std::string ClosingLines(const SeedsReport& seeds, const Paint& paint) {
   if (seeds.FirstNotPassed() == nullptr) return out;
   const RunReport& shown = ShownRun(seeds);
   const RunReport& failed = shown.verdict == Verdict::kPass ? *seeds.FirstNotPassed() : shown;
-  return absl::StrCat(out, paint(Tone::kTitle, "To reproduce:"), "\n  ", ReproduceCommand(failed),
-                      "\n");
+  return absl::StrCat(out, BacktraceText(failed), paint(Tone::kTitle, "To reproduce:"), "\n  ",
+                      ReproduceCommand(failed), "\n");
 }
 
 }  // namespace

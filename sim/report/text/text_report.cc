@@ -332,10 +332,13 @@ std::string VerdictText(const RunReport& report, const Paint& paint) {
 std::string InvariantsText(const RunReport& report, const Paint& paint) {
   std::vector<std::string> judged;
   std::vector<std::string> unjudged;
+  std::vector<std::string> need_model;
   std::string exempt;
   for (const InvariantCases& invariant : report.invariants) {
     const CaseCounts& cases = invariant.cases;
-    if (cases.judged == 0) {
+    if (report.programs != nullptr && !JudgesPrograms(invariant.name)) {
+      need_model.push_back(invariant.name);
+    } else if (cases.judged == 0) {
       unjudged.push_back(invariant.name);
     } else {
       judged.push_back(absl::StrCat(invariant.name, " ", CountText(cases.judged)));
@@ -347,7 +350,8 @@ std::string InvariantsText(const RunReport& report, const Paint& paint) {
   if (report.invariants.empty()) return {};
   return paint(Tone::kTitle, "Invariants") + "\n" +
          (judged.empty() ? "" : WrapItems("judged:", judged, ",", 2)) + exempt +
-         (unjudged.empty() ? "" : WrapItems("no case judged:", unjudged, ",", 2));
+         (unjudged.empty() ? "" : WrapItems("no case judged:", unjudged, ",", 2)) +
+         (need_model.empty() ? "" : WrapItems("cannot judge a binary:", need_model, ",", 2));
 }
 
 std::string ViolationsText(const RunReport& report, const Paint& paint) {
@@ -359,14 +363,16 @@ std::string ViolationsText(const RunReport& report, const Paint& paint) {
         absl::StrCat(SecondsText(violation.at), " s  ", violation.invariant, ": ", violation.text),
         2);
   }
-  return out;
+  return out + BacktraceText(report);
 }
 
 // Returns what the command line of the run set, but for how it was carried out and where it ended.
 RunOptions OptionsOf(const RunReport& report) {
   RunOptions options;
   options.seed = report.seed;
-  if (report.rules != report.scenario.rules) options.rules = report.rules;
+  options.programs = report.programs;
+  if (report.programs == nullptr && report.rules != report.scenario.rules)
+    options.rules = report.rules;
   // The scenario's own bugs come first.
   const size_t own = std::min(report.scenario.bugs.size(), report.bugs.size());
   options.bugs.assign(report.bugs.begin() + static_cast<ptrdiff_t>(own), report.bugs.end());
@@ -437,8 +443,19 @@ std::string ExpectationsText(const RunReport& report, const Paint& paint) {
 
 }  // namespace
 
+std::string BacktraceText(const RunReport& report) {
+  for (const ProgramFailure& failure : report.result.program_failures) {
+    if (failure.backtrace.empty() || !failure.exemption.empty()) continue;
+    std::string out =
+        absl::StrCat("Backtrace of node ", failure.node.value, " at ", failure.at.us, "us:\n");
+    for (const std::string& frame : failure.backtrace) absl::StrAppend(&out, "  ", frame, "\n");
+    return out;
+  }
+  return {};
+}
+
 std::string RulesNote(const RunReport& report) {
-  if (report.rules != "gossamer") return {};
+  if (report.rules != "gossamer" || report.programs != nullptr) return {};
   return "Rules gossamer are those of gossamer-server, which fixes known bugs of Valkey and Redis. "
          "To simulate one of those, name its version, such as --rules valkey-9.1 (see gossamer-sim "
          "list rules).";
@@ -450,8 +467,8 @@ std::string ScenarioText(const RunReport& report, std::string_view impact, const
   if (!s.about.empty()) out += Wrap(s.about, 2);
   out += Wrap(absl::StrCat(CountText(static_cast<uint64_t>(s.node_count())), " nodes (",
                            Plural(static_cast<uint64_t>(s.shards), "shard"), ToAbsl(ShardSize(s)),
-                           "), node timeout ", SecondsText(report.node_timeout), " s, rules ",
-                           RulesText(report), ", cpu ", CpuText(report.cpu), ", transport ",
+                           "), node timeout ", SecondsText(report.node_timeout), " s, ",
+                           NodesText(report), ", cpu ", CpuText(report.cpu), ", transport ",
                            ToAbsl(TransportName(report.transport))),
               2);
   const std::string rules = RulesNote(report);

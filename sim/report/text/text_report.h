@@ -27,6 +27,8 @@ std::string ExplainCommand(const RunReport& report, NodeIndex node);
 // Says what a reader who runs a release must know: "Rules gossamer are those of gossamer-server
 // ...". There is no text for the rules of releases.
 std::string RulesNote(const RunReport& report);
+// Returns the backtrace of the first crash or hang of a real program, or nothing.
+std::string BacktraceText(const RunReport& report);
 
 // These parts serve the summary over several seeds, too. `impact` is that of ImpactText.
 std::string ScenarioText(const RunReport& report, std::string_view impact, const Paint& paint);

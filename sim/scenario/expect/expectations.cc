@@ -374,6 +374,31 @@ std::string FormatMetric(std::string_view name, int64_t value) {
   return std::to_string(value);
 }
 
+bool NeedsPrograms(std::string_view invariant) {
+  return invariant == "no_crash" || invariant == "no_hang";
+}
+
+bool JudgesPrograms(std::string_view invariant) {
+  constexpr std::string_view kFromOutside[] = {"all",
+                                               "vote_once",
+                                               "quorum_win",
+                                               "epoch_owner",
+                                               "durable_vote",
+                                               "epochs_monotonic",
+                                               "replication_tree",
+                                               "one_owner",
+                                               "minority_stops",
+                                               "bounded_tables",
+                                               "linearizable",
+                                               "no_lost_write",
+                                               "shard_settles",
+                                               "one_primary",
+                                               "convergence",
+                                               "progress",
+                                               "false_fail"};
+  return NeedsPrograms(invariant) || std::ranges::count(kFromOutside, invariant) > 0;
+}
+
 bool IsInAll(std::string_view invariant) { return std::ranges::count(kNotInAll, invariant) == 0; }
 
 namespace {
@@ -437,6 +462,8 @@ constexpr NameInfo kInvariants[] = {
     {"progress", "a connected majority of sound primaries serves, whatever other faults persist"},
     {"promptness", "a calm cluster handles a single failure or planned failover in time"},
     {"false_fail", "no live, reachable node is marked FAIL"},
+    {"no_crash", "with --binary, no program crashes, fails an assertion or exits with an error"},
+    {"no_hang", "with --binary, no program loops forever"},
 };
 
 }  // namespace

@@ -146,6 +146,10 @@ std::string FormatMetric(std::string_view name, int64_t value);
 const std::vector<NameInfo>& InvariantNames();
 // Says whether `invariant: all` includes this one.
 bool IsInAll(std::string_view invariant);
+// These say whether the invariant concerns only real programs, and whether it can be judged on
+// them.
+bool NeedsPrograms(std::string_view invariant);
+bool JudgesPrograms(std::string_view invariant);
 
 }  // namespace gossamer::sim
 

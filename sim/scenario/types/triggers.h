@@ -12,6 +12,7 @@ struct ActivityInfo {
   std::string_view about;
   // A part of the line with which the server logs it. Such an activity needs a workload.
   std::string_view log_text = {};
+  std::string_view valkey_log_text = log_text;  // the same for real Valkey and Redis
 };
 
 inline constexpr std::string_view kSaveActivity = "save";
@@ -21,10 +22,11 @@ inline constexpr ActivityInfo kActivities[] = {
     {"snapshot", "a node begins a background save", "Background saving started"},
     {"aof-rewrite", "a node begins to rewrite its append-only file",
      "Background append only file rewriting started"},
-    {"full-sync", "a primary is asked for a full sync", "asks for a full synchronization"},
+    {"full-sync", "a primary is asked for a full sync", "asks for a full synchronization",
+     "BGSAVE for SYNC"},
     {"transfer", "a replica has received a part of a snapshot", "REPLICA sync: receiving"},
     {"in-sync", "a replica has finished a partial or full sync",
-     "PRIMARY <-> REPLICA sync: in sync"},
+     "PRIMARY <-> REPLICA sync: in sync", "REPLICA sync: Finished with success"},
     {"term-won", "a node has won a term of synchronous replication", "Sync replication: Won term"},
     {"copy-dropped", "a primary begins to drop a copy from its in-sync set",
      "Sync replication: Dropping"},

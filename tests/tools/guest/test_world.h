@@ -64,7 +64,7 @@ class TestWorld final : public Environment, private sim::Servers {
  private:
   const Servers& servers() const override { return *this; }
   uint32_t IpOf(uint32_t node) const override { return kFirstIp + node; }
-  uint32_t AddressOfIp(uint32_t ip) const override {
+  uint32_t Resolve(uint32_t ip, uint16_t /*port*/) const override {
     return ip - kFirstIp < size() ? ip - kFirstIp : sim::kNoServer;
   }
   void OnCall(uint32_t node, const CallRecord& call) override {
@@ -81,7 +81,7 @@ class TestWorld final : public Environment, private sim::Servers {
   bool host_up(uint32_t /*node*/) const override { return true; }
   Instant ReadyAt(uint32_t /*node*/) const override { return queue_.now(); }
   Now NowOf(uint32_t /*node*/) const override {
-    return {queue_.now() + Seconds(1000), {queue_.now().us + Seconds(kWallS).us}};
+    return {queue_.now(), {queue_.now().us + Seconds(kWallS).us}};
   }
   bool disk_full(uint32_t /*node*/) const override { return disks_full; }
   Instant SyncedAt(uint32_t /*node*/) const override { return queue_.now() + Millis(5); }

@@ -419,6 +419,7 @@ sim::RunOptions OptionsFor(const Arguments& arguments, const sim::Scenario& scen
     options.cpu = scenario.cpu;
     options.cpu->preset = *arguments.simulation.cpu;
   }
+  options.programs = arguments.binary.loaded[0];
   options.stop_at = arguments.simulation.stop_at;
   options.max_events = arguments.simulation.max_events;
   return options;
@@ -451,6 +452,7 @@ std::optional<Arguments> ReadArguments(int argc, const char* const* argv, ExitCo
   CLI::App app("Simulates Valkey clusters: the real bus and failover rules on a virtual clock",
                "gossamer-sim");
   AddCommands(&app, &raw, &out);
+  AddBinaryOptions(&app, &out.binary);
   SetHelp(&app, HelpInColor(argc, argv));
   *exit_code = ExitCode::kUsage;
   std::string help = "gossamer-sim";
@@ -462,6 +464,7 @@ std::optional<Arguments> ReadArguments(int argc, const char* const* argv, ExitCo
     out.typed = TypedText(argc, argv);
     if (out.command == Command::kPrint) out.text = GeneratedText(app, raw);
     Check(raw, &out);
+    ReadBinaries(&out);
     return out;
   } catch (const CLI::Success& success) {
     app.exit(success);

@@ -14,6 +14,7 @@
 #include "core/cluster/settings/bugs.h"
 #include "sim/model/world.h"
 #include "tools/gossamer_sim/cli/audit_arguments.h"
+#include "tools/gossamer_sim/cli/binary_arguments.h"
 #include "tools/gossamer_sim/cli/fuzz_arguments.h"
 #include "tools/gossamer_sim/cli/new_arguments.h"
 #include "tools/gossamer_sim/cli/real_arguments.h"
@@ -146,6 +147,7 @@ struct Arguments {
   std::string cell() const { return cells.empty() ? "" : cells.front(); }
   std::optional<Shard> shard;  // sweep, fuzz: the part that this machine runs
   SimulationArguments simulation;
+  BinaryArguments binary;
   TraceArguments trace;
   ReportArguments reports;
 

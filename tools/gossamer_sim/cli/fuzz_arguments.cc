@@ -71,7 +71,9 @@ void AddFuzz(CLI::App* app, Raw* raw, Arguments* out) {
       ->group("What runs");
   command->add_option("--jobs", raw->jobs, "Number of parallel runs; default: all cores")
       ->group("What runs");
-  command->add_option("--nodes", fuzz->nodes_text, "Sizes of clusters; default: 3..50")
+  command
+      ->add_option("--nodes", fuzz->nodes_text,
+                   "Sizes of clusters; default: 3..50, or 3..12 with --binary")
       ->group("What runs");
   command->add_option("--rules", raw->rules, "The rule set to test; default: gossamer")
       ->group("What runs");
@@ -112,6 +114,8 @@ void AddFuzz(CLI::App* app, Raw* raw, Arguments* out) {
 
 void CheckFuzz(Arguments* arguments) {
   FuzzArguments* fuzz = &arguments->fuzz;
+  if (fuzz->nodes_text.empty())
+    fuzz->nodes_text = arguments->binary.texts.empty() ? "3..50" : "3..12";
   ReadNodes(fuzz);
   ReadAgainst(fuzz);
   const std::string rules = arguments->simulation.rules.value_or("gossamer");

@@ -19,7 +19,7 @@ struct Raw;
 
 struct FuzzArguments {
   std::string budget_text;
-  std::string nodes_text = "3..50";
+  std::string nodes_text;
   std::optional<Duration> budget;  // wall time; without it and --seeds a minute
   int64_t min_nodes = 3;
   int64_t max_nodes = 50;

@@ -146,6 +146,8 @@ constexpr std::pair<std::string_view, std::string_view> kValueNames[] = {
     {"--simulated-seeds", "N"},
     {"--real-dir", "DIRECTORY"},
     {"--real", "PROGRAM,..."},
+    {"--binary", "PROGRAM,..."},
+    {"--gdb", "NODE@TIME"},
     {"--rows", "TEXT"},
     {"--config", "NAME=VALUE"},
     {"--cell-a", "AXIS=LABEL,..."},

@@ -104,7 +104,8 @@ void CheckCompare(const Arguments& arguments) {
   const StudyArguments& study = arguments.study;
   for (const std::string& word : study.rules) ReadRuleSet("--rules", word);
   for (const std::string& word : study.cpus) OneOf("--cpu", word, CpuWords());
-  const bool settings = !study.rules.empty() || !study.cpus.empty() || !study.configs.empty();
+  const bool settings = !study.rules.empty() || !study.cpus.empty() || !study.configs.empty() ||
+                        !arguments.binary.texts.empty();
   const bool cells = !study.cell_a.empty() || !study.cell_b.empty();
   if (!cells && !settings && arguments.files.size() == 1) {
     throw UsageError(

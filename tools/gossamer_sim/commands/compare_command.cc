@@ -196,6 +196,7 @@ struct Side {
   std::string hash;
   std::optional<std::string> rules;
   std::optional<std::string> cpu;
+  std::shared_ptr<const sim::GuestPrograms> programs;
 };
 
 // Adds options to the `config` of the scenario. The reader of scenario files reads them, so that it
@@ -239,6 +240,13 @@ std::string MakeSide(const Arguments& arguments, const std::vector<ScenarioFile>
     side->rules = sim::ParseRules(typed).value().rules;  // CheckCompare has read it
     side->name += ", rules " + *side->rules + (typed == *side->rules ? "" : " for " + typed);
   }
+  side->programs = arguments.binary.loaded[index];
+  if (side->programs != nullptr) {
+    side->name += ", binary " + side->programs->Text();
+  } else if (const auto& other = arguments.binary.loaded[1 - index]) {
+    side->rules = other->NearestRules();
+    side->name += ", rules " + *side->rules;
+  }
   if (!study.cpus.empty()) {
     side->cpu = study.cpus[index];
     side->name += ", cpu " + *side->cpu;
@@ -261,6 +269,7 @@ std::vector<RunRequest> RequestsOf(const Arguments& arguments, const Side (&side
       request.options.seed = seed;
       request.options.digest = false;
       request.options.rules = side.rules;
+      request.options.programs = side.programs;
       if (side.cpu) {
         request.options.cpu = side.scenario.cpu;
         request.options.cpu->preset = *side.cpu;
@@ -304,6 +313,9 @@ ExitCode CompareRuns(const Arguments& arguments, ReportFiles* page) {
   for (const size_t i : {0, 1}) {
     const std::string error = MakeSide(arguments, files, i, &sides[i]);
     if (!error.empty()) return Fail(ExitCode::kUsage, error);
+    if (!CheckPrograms(sides[i].programs.get(), files[i % files.size()], sides[i].scenario,
+                       WantsColor(arguments.color, STDERR_FILENO)))
+      return ExitCode::kUsage;
   }
   std::vector<SweepFigure> figures;
   const std::string error = ReadFigures(arguments, FigureKeys(), &figures);

@@ -77,6 +77,9 @@ ExitCode ExplainCommand(const Arguments& arguments) {
       arguments.files, WantsColor(arguments.color, STDERR_FILENO), &files, arguments.cell());
   if (read != ExitCode::kPass) return read;
   const sim::Scenario& scenario = *files.front().scenario;
+  if (!CheckPrograms(arguments.binary.programs(), files.front(), scenario,
+                     WantsColor(arguments.color, STDERR_FILENO)))
+    return ExitCode::kUsage;
   RunRequest request;
   request.scenario = &scenario;
   request.options =

@@ -80,6 +80,11 @@ FuzzPlan PlanOf(const Arguments& arguments) {
   plan.wishes.against = arguments.fuzz.against;
   plan.wishes.min_nodes = arguments.fuzz.min_nodes;
   plan.wishes.max_nodes = arguments.fuzz.max_nodes;
+  if (const sim::GuestPrograms* programs = arguments.binary.programs()) {
+    plan.wishes.rules = programs->NearestRules();
+    plan.programs = programs->Text();
+    plan.binary = programs->Argument();
+  }
   plan.fail_fast = arguments.fail_fast;
   plan.first_seed = arguments.simulation.first_seed;
   plan.last_seed = arguments.simulation.last_seed;
@@ -191,14 +196,14 @@ class Fuzz {
   // Runs a block until it ends or time is up. Only whole generations go to the file, as an
   // interruption leaves gaps in the last one.
   ExitCode RunBlock(uint64_t number, const FuzzBlock& before) {
-    FuzzCampaign campaign(plan_.wishes, plan_.fail_fast);
+    FuzzCampaign campaign(plan_.wishes, plan_.fail_fast, arguments_.binary.loaded[0]);
     FuzzLine line = {plan_, BuildId(), {}, number, {}};
     if (arguments_.shard) line.shard = arguments_.shard->Among(plan_.blocks());
     bool whole = true;
     while (whole && InTime() && !plan_.IsDone(number, campaign.found())) {
       const uint64_t done = campaign.found().runs;
       whole = campaign.Run(plan_.FirstSeedOf(number) + done,
-                           std::min(plan_.SeedsOf(number) - done, FuzzCampaign::kGeneration),
+                           std::min(plan_.SeedsOf(number) - done, campaign.generation()),
                            static_cast<size_t>(arguments_.jobs));
       if (whole) line.block = campaign.found();
       new_runs_ += campaign.found().runs - done;

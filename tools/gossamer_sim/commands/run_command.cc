@@ -202,6 +202,12 @@ ExitCode RunCommand(const Arguments& arguments) {
     return read;
   }
   for (const ScenarioFile& file : files) {
+    if (!CheckPrograms(arguments.binary.programs(), file, *file.scenario,
+                       WantsColor(arguments.color, STDERR_FILENO)))
+      return ExitCode::kUsage;
+    if (arguments.binary.gdb_at >= arguments.simulation.stop_at.value_or(file.scenario->duration)) {
+      return Fail(ExitCode::kUsage, "--gdb: the run has ended by then");
+    }
     if (arguments.simulation.end_when_settled && file.scenario->workload) {
       std::fprintf(stderr,
                    "%s: error: --end-when-settled does not work with a workload, because clients "

@@ -62,13 +62,16 @@ RunRequest SeedRuns::RequestOf(size_t index) {
   request.options = OptionsFor(arguments_, *file.scenario, SeedOf(index));
   request.scenario_hash = file.hash;
   if (arguments_.simulation.end_when_settled) request.early_end = EarlyEnd::kWhenSettled;
+  request.checks_repeatability = !arguments_.binary.gdb_at;
   request.threads = arguments_.threads.value_or(size() == 1 ? 0 : 1);
   return request;
 }
 
 void SeedRuns::OnDone(size_t index, RunOutcome outcome) {
   const bool failed = !outcome.report || outcome.code == ExitCode::kFinding;
-  if (arguments_.fail_fast && failed && index < end_) end_ = index + 1;
+  // What a binary cannot do in one run, it cannot do in the others.
+  const bool stops = (arguments_.fail_fast && failed) || outcome.code == ExitCode::kUsage;
+  if (stops && index < end_) end_ = index + 1;
   waiting_.emplace(index, std::move(outcome));
   while (!waiting_.empty() && waiting_.begin()->first == next_ && next_ < end_) {
     RunOutcome next = std::move(waiting_.begin()->second);

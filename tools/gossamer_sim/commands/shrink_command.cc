@@ -33,10 +33,12 @@ namespace {
 // A smaller cluster draws other names and times, so that a symptom may need another seed.
 constexpr uint64_t kSeedsTried = 4;
 
-RunOutcome RunWithOwnSeed(const sim::Scenario& scenario, std::vector<sim::Observer*> extras = {}) {
+RunOutcome RunWithOwnSeed(const Arguments& arguments, const sim::Scenario& scenario,
+                          std::vector<sim::Observer*> extras = {}) {
   RunRequest request;
   request.scenario = &scenario;
   request.options.seed = scenario.seed;
+  request.options.programs = arguments.binary.loaded[0];
   request.extras = std::move(extras);
   return std::move(RunAll({request}, 1, nullptr).front());
 }
@@ -77,8 +79,8 @@ class Search {
     const std::string& against = arguments_.fuzz.against;
     if (!against.empty()) return OtherRulesPass(scenario, symptom_, against, arguments_.jobs);
     const std::optional<sim::Scenario> control = sim::ControlOf(scenario);
-    if (!control) return false;
-    const RunOutcome outcome = RunWithOwnSeed(*control);
+    if (!control || arguments_.binary.programs() != nullptr) return false;
+    const RunOutcome outcome = RunWithOwnSeed(arguments_, *control);
     return outcome.report != nullptr && !sim::SymptomOf(*outcome.report);
   }
 
@@ -104,6 +106,8 @@ class Search {
         RunRequest request;
         request.scenario = &candidates[i];
         request.options.seed = candidates[i].seed + more;
+        request.options.programs = arguments_.binary.loaded[0];
+        request.checks_repeatability = false;
         requests.push_back(std::move(request));
       }
     }
@@ -156,11 +160,12 @@ std::optional<sim::NodeIndex> NodeIn(const std::string& text) {
 }
 
 // Returns what happened to the node that the symptom names.
-std::string Causes(const sim::Scenario& scenario, const sim::Symptom& symptom) {
+std::string Causes(const Arguments& arguments, const sim::Scenario& scenario,
+                   const sim::Symptom& symptom) {
   const std::optional<sim::NodeIndex> node = NodeIn(symptom.text);
   if (!node || node->value >= static_cast<uint64_t>(scenario.node_count())) return "";
   sim::Explainer explainer(*node, std::nullopt);
-  RunWithOwnSeed(scenario, {&explainer});
+  RunWithOwnSeed(arguments, scenario, {&explainer});
   return "What happened to node " + std::to_string(node->value) + ":\n" + explainer.Text();
 }
 
@@ -197,8 +202,12 @@ ExitCode ShrinkCommand(const Arguments& arguments) {
   if (arguments.simulation.rules) scenario.rules = *arguments.simulation.rules;
   scenario.bugs.insert(scenario.bugs.end(), arguments.simulation.bugs.begin(),
                        arguments.simulation.bugs.end());
-  const RunOutcome first = RunWithOwnSeed(scenario);
-  if (first.report == nullptr) return first.code;
+  const sim::GuestPrograms* const programs = arguments.binary.programs();
+  if (!CheckPrograms(programs, files.front(), scenario, WantsColor(arguments.color, STDERR_FILENO)))
+    return ExitCode::kUsage;
+  const RunOutcome first = RunWithOwnSeed(arguments, scenario);
+  if (first.report == nullptr)
+    return first.error.empty() ? first.code : Fail(first.code, first.error);
   const std::optional<sim::Symptom> symptom = sim::SymptomOf(*first.report);
   if (!symptom) {
     std::fprintf(stderr, "gossamer-sim: seed %llu breaks no rule and fails no expectation\n",
@@ -219,19 +228,21 @@ ExitCode ShrinkCommand(const Arguments& arguments) {
           : arguments.fuzz.shrunk;
   std::ofstream out(path, std::ios::trunc);
   const std::string text = sim::ScenarioText(best);
-  const std::string causes = Causes(best, search.symptom()) + Remarks(search, against);
-  out << Commented(causes) << text;
+  const std::string causes = Causes(arguments, best, search.symptom()) + Remarks(search, against);
+  out << ProgramsComment(programs) << Commented(causes) << text;
   if (!out.flush()) {
     std::fprintf(stderr, "gossamer-sim: cannot write %s\n", path.c_str());
     return ExitCode::kEnvironment;
   }
-  std::printf("%s\n%s\nFrom %s and %s to %s and %s, in %s.\n  gossamer-sim run %s\n", text.c_str(),
-              causes.c_str(),
-              sim::Plural(static_cast<uint64_t>(scenario.node_count()), "node").c_str(),
-              sim::Plural(scenario.timeline.size(), "event").c_str(),
-              sim::Plural(static_cast<uint64_t>(best.node_count()), "node").c_str(),
-              sim::Plural(best.timeline.size(), "event").c_str(),
-              sim::Plural(search.runs(), "run").c_str(), sim::ShellWord(path).c_str());
+  std::printf(
+      "%s\n%s\nFrom %s and %s to %s and %s, in %s.\n  gossamer-sim run %s\n", text.c_str(),
+      causes.c_str(), sim::Plural(static_cast<uint64_t>(scenario.node_count()), "node").c_str(),
+      sim::Plural(scenario.timeline.size(), "event").c_str(),
+      sim::Plural(static_cast<uint64_t>(best.node_count()), "node").c_str(),
+      sim::Plural(best.timeline.size(), "event").c_str(), sim::Plural(search.runs(), "run").c_str(),
+      (sim::ShellWord(path) +
+       (programs != nullptr ? " --binary " + sim::ShellWord(programs->Argument()) : ""))
+          .c_str());
   return Interrupted() ? ExitCode::kInterrupted : ExitCode::kFinding;
 }
 

@@ -118,9 +118,16 @@ class Sweep : public RunListener {
         const auto conf = sim::ReadStartConf(cell.scenario);
         if (!conf.ok()) return Fail(ExitCode::kUsage, std::string(conf.status().message()));
       }
+      const sim::GuestPrograms* const programs = arguments_.binary.programs();
+      if (programs != nullptr && chosen_[hashes_.size()] &&
+          !CheckPrograms(programs, {path, *text, "", {}, {}}, cell.scenario,
+                         WantsColor(arguments_.color, STDERR_FILENO))) {
+        return ExitCode::kUsage;
+      }
+      const auto rules = programs != nullptr ? programs->Text() : arguments_.simulation.rules;
       const bool early = arguments_.sweep.end_when_covered;
       const uint64_t hash = early ? HashText("end when covered", cell.hash) : cell.hash;
-      hashes_.push_back(SweepHash(hash, arguments_.simulation.rules, arguments_.simulation.cpu));
+      hashes_.push_back(SweepHash(hash, rules, arguments_.simulation.cpu));
     }
     const auto& shard = arguments_.shard;
     path_ = arguments_.sweep.file;

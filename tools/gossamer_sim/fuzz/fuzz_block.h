@@ -54,6 +54,9 @@ struct FuzzPlan {
   uint64_t first_seed = 1;
   uint64_t last_seed = UINT64_MAX;     // this: until time is up
   uint64_t block_seeds = kBlockSeeds;  // of a block but the last
+  // Of real programs, their versions and hashes, and the argument of --binary.
+  std::string programs;
+  std::string binary;
 
   bool HasEnd() const { return last_seed != UINT64_MAX; }
   uint64_t blocks() const { return (last_seed - first_seed) / block_seeds + 1; }

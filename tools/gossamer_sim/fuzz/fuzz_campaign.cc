@@ -13,6 +13,7 @@
 #include "sim/scenario/generate/scenario_text.h"
 #include "tools/gossamer_sim/fuzz/second_opinion.h"
 #include "tools/gossamer_sim/run/run_pool.h"
+#include "tools/gossamer_sim/run/scenario_file.h"
 
 namespace gossamer::tool {
 namespace {
@@ -30,6 +31,7 @@ std::string FileOf(const sim::Symptom& symptom, const sim::Scenario& found) {
 class FuzzCampaign::Generation : public RunSeries {
  public:
   struct Run {
+    sim::Scenario drawn;
     sim::Scenario scenario;
     sim::Coverage coverage;
     std::unique_ptr<sim::RunReport> report;
@@ -46,8 +48,10 @@ class FuzzCampaign::Generation : public RunSeries {
   RunRequest RequestOf(size_t index) override {
     runs_[index] = std::make_unique<Run>();
     Run& run = *runs_[index];
-    run.scenario = campaign_.Invent(first_seed_ + index);
+    run.scenario = run.drawn = campaign_.Invent(first_seed_ + index);
+    if (campaign_.programs_ != nullptr) campaign_.programs_->RemoveUnsupported(&run.scenario);
     RunRequest request;
+    request.options.programs = campaign_.programs_;
     request.scenario = &run.scenario;
     request.options.seed = run.scenario.seed;
     request.extras = {&run.coverage};
@@ -89,7 +93,7 @@ bool FuzzCampaign::Run(uint64_t first_seed, uint64_t count, size_t jobs) {
       error_ = "seed " + std::to_string(run->scenario.seed) + ": " + run->error;
     }
     if (run->report == nullptr || run->code == ExitCode::kInterrupted) continue;
-    Take(run->scenario, run->coverage, *run->report, jobs);
+    Take(run->drawn, run->coverage, *run->report, jobs);
     if (fail_fast_ && !found_.findings.empty()) break;
   }
   return error_.empty() && !Interrupted();
@@ -102,8 +106,9 @@ sim::Scenario FuzzCampaign::Invent(uint64_t seed) const {
   return sim::VaryScenario(parents[rng.Below(parents.size())], seed, wishes_);
 }
 
-void FuzzCampaign::Take(const sim::Scenario& scenario, const sim::Coverage& coverage,
+void FuzzCampaign::Take(const sim::Scenario& drawn, const sim::Coverage& coverage,
                         const sim::RunReport& report, size_t jobs) {
+  const sim::Scenario& scenario = report.scenario;
   const sim::ClassSet classes = sim::ClassesOf(scenario);
   FuzzBlock one;
   for (size_t i = 0; i < sim::kClasses; ++i) one.class_runs[i] = classes.test(i) ? 1 : 0;
@@ -113,7 +118,7 @@ void FuzzCampaign::Take(const sim::Scenario& scenario, const sim::Coverage& cove
   one.rare_paths = coverage.rare_paths();
   if ((one.points & ~found_.points).any()) {
     one.kept = 1;
-    corpus_[static_cast<size_t>(sim::ProfileOf(scenario))].push_back(scenario);
+    corpus_[static_cast<size_t>(sim::ProfileOf(drawn))].push_back(drawn);
   }
   const std::optional<sim::Symptom> symptom = sim::SymptomOf(report);
   const std::string& against = wishes_.against;
@@ -121,8 +126,12 @@ void FuzzCampaign::Take(const sim::Scenario& scenario, const sim::Coverage& cove
     if (Interrupted()) return;
     one.both_failed = 1;
   } else if (symptom) {
-    one.findings[symptom->Kind()] = {
-        *symptom, 1, 0, scenario.seed, scenario.timeline.size(), FileOf(*symptom, scenario)};
+    one.findings[symptom->Kind()] = {*symptom,
+                                     1,
+                                     0,
+                                     scenario.seed,
+                                     scenario.timeline.size(),
+                                     ProgramsComment(programs_.get()) + FileOf(*symptom, scenario)};
   }
   found_.Add(one);
 }

@@ -10,6 +10,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -25,15 +26,18 @@ namespace gossamer::tool {
 
 class FuzzCampaign {
  public:
-  static constexpr uint64_t kGeneration = 256;
-
   // With `fail_fast` a generation ends with the first of its seeds that shows something.
-  FuzzCampaign(sim::FuzzWishes wishes, bool fail_fast)
-      : wishes_(std::move(wishes)), fail_fast_(fail_fast) {}
+  // Without `programs` it runs the model.
+  FuzzCampaign(sim::FuzzWishes wishes, bool fail_fast,
+               std::shared_ptr<const sim::GuestPrograms> programs)
+      : wishes_(std::move(wishes)), fail_fast_(fail_fast), programs_(std::move(programs)) {}
+
+  // Returns the number of seeds in a generation. A run of real programs takes about a second.
+  uint64_t generation() const { return programs_ == nullptr ? 256 : 32; }
 
   // Runs the seeds of a generation. Returns false when it was interrupted or a run could not be
   // carried out, which error() tells; what ended before counts nevertheless.
-  // REQUIRES: 0 < count <= kGeneration, jobs > 0.
+  // REQUIRES: 0 < count <= generation(), jobs > 0.
   bool Run(uint64_t first_seed, uint64_t count, size_t jobs);
 
   // Returns what the runs so far found.
@@ -46,11 +50,13 @@ class FuzzCampaign {
   class Generation;
 
   sim::Scenario Invent(uint64_t seed) const;
-  void Take(const sim::Scenario& scenario, const sim::Coverage& coverage,
-            const sim::RunReport& report, size_t jobs);
+  // `drawn` still has what the programs do not support.
+  void Take(const sim::Scenario& drawn, const sim::Coverage& coverage, const sim::RunReport& report,
+            size_t jobs);
 
   sim::FuzzWishes wishes_;
   bool fail_fast_;
+  std::shared_ptr<const sim::GuestPrograms> programs_;
   FuzzBlock found_;
   std::string error_;
   ExitCode error_code_ = ExitCode::kPass;

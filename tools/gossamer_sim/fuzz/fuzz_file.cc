@@ -34,6 +34,7 @@ Json PlanJson(const FuzzPlan& plan) {
   json["sync"] = plan.wishes.sync_only;
   if (plan.wishes.protocol_only) json["protocol"] = true;
   if (!plan.wishes.against.empty()) json["against"] = plan.wishes.against;
+  if (!plan.programs.empty()) json.update({{"programs", plan.programs}, {"binary", plan.binary}});
   if (plan.HasEnd()) json["last_seed"] = plan.last_seed;
   return json;
 }
@@ -53,6 +54,8 @@ bool ReadPlan(const Json& json, FuzzPlan* plan) {
   ReadField(json, "sync", &plan->wishes.sync_only);
   ReadField(json, "protocol", &plan->wishes.protocol_only);
   ReadField(json, "against", &plan->wishes.against);
+  ReadField(json, "programs", &plan->programs);
+  ReadField(json, "binary", &plan->binary);
   ReadField(json, "last_seed", &plan->last_seed);
   return ReadField(json, "rules", &plan->wishes.rules) &&
          ReadField(json, "beyond", &plan->wishes.beyond) &&
@@ -229,9 +232,9 @@ std::string Difference(const FuzzPlan& plan, const FuzzPlan& expected) {
   const Json ours = PlanJson(plan);
   const Json theirs = PlanJson(expected);
   for (const char* key :
-       {"rules", "bugs", "beyond", "data", "sync", "protocol", "against", "fail_fast", "min_nodes",
-        "max_nodes", "block_seeds", "first_seed", "last_seed"}) {
-    Json absent = std::string_view(key) == "against" ? "none" : "open";
+       {"programs", "rules", "bugs", "beyond", "data", "sync", "protocol", "against", "fail_fast",
+        "min_nodes", "max_nodes", "block_seeds", "first_seed", "last_seed"}) {
+    Json absent = std::string_view(key) == "last_seed" ? "open" : "none";
     if (std::string_view(key) == "protocol") absent = false;
     const Json a = ours.value(key, absent);
     const Json b = theirs.value(key, absent);

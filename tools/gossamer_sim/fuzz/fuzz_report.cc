@@ -56,7 +56,8 @@ std::string WriteFinding(const std::string& directory, const Finding& finding) {
 std::string ShrinkCommandFor(const FuzzPlan& plan, const std::string& path) {
   const std::string& against = plan.wishes.against;
   return "gossamer-sim shrink " + sim::ShellWord(path) +
-         (against.empty() ? "" : " --against " + sim::ShellWord(against));
+         (against.empty() ? "" : " --against " + sim::ShellWord(against)) +
+         (plan.binary.empty() ? "" : " --binary " + sim::ShellWord(plan.binary));
 }
 
 ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std::string& directory,
@@ -66,7 +67,7 @@ ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std
               found.points.count(), sim::Plural(found.kept, "schedule").c_str());
   if (!brief) {
     PrintShares(found);
-    PrintUnreachedPaths(found);
+    if (plan.programs.empty()) PrintUnreachedPaths(found);
   }
   std::vector<const Finding*> findings;
   for (const auto& [kind, finding] : found.findings) findings.push_back(&finding);

@@ -17,6 +17,7 @@
 #include "sim/measure/run_recorder.h"
 #include "sim/measure/settled.h"
 #include "tools/gossamer_sim/run/build_info.h"
+#include "tools/gossamer_sim/run/repeat_check.h"
 #include "tools/gossamer_sim/run/thread_crew.h"
 
 namespace gossamer::tool {
@@ -159,7 +160,8 @@ class Pool {
       try {
         const std::optional<RunRequest> request = Next(index);
         if (!request) continue;
-        outcome = RunOne(index, *request);
+        outcome =
+            request->options.programs ? RunPrograms(index, *request) : RunOne(index, *request);
       } catch (const std::bad_alloc&) {
         outcome.code = ExitCode::kEnvironment;
         outcome.error = "out of memory; fewer --jobs need less";
@@ -196,6 +198,23 @@ class Pool {
     }
   }
 
+  RunOutcome RunPrograms(size_t index, RunRequest request) {
+    constexpr uint64_t kRepeatedEvery = 50;
+    RepeatCheck check;
+    request.options.digest = true;
+    request.options.sink = &check;
+    RunOutcome outcome = RunOne(index, request);
+    const bool chosen =
+        outcome.code == ExitCode::kFinding || request.options.seed % kRepeatedEvery == 0;
+    const bool ended = outcome.report != nullptr && outcome.code != ExitCode::kInterrupted;
+    if (!chosen || !ended || !request.checks_repeatability) return outcome;
+    const std::string difference =
+        check.Repeat(*request.scenario, request.options, outcome.report->result.ended_at);
+    if (difference.empty()) return outcome;
+    return {nullptr, ExitCode::kNonDeterminism,
+            "the binary did not run the same way twice: " + difference};
+  }
+
   RunOutcome RunOne(size_t index, const RunRequest& request) {
     const RunLabel label(request);
     const auto start = Clock::now();
@@ -217,6 +236,11 @@ class Pool {
       Enter({index, &world});
       result = world.Run();
       Leave(&world);
+    }
+    if (!result.error.ok()) {
+      const ExitCode code =
+          absl::IsUnavailable(result.error) ? ExitCode::kEnvironment : ExitCode::kUsage;
+      return {nullptr, code, std::string(result.error.message())};
     }
     std::optional<sim::Scenario> shortened;
     if (early_end.ended() && request.early_end == EarlyEnd::kWhenSettled) {

@@ -40,6 +40,8 @@ struct RunRequest {
   // Threads within the run; 0: as many as pay. Extras may look at any node, so with them there is
   // one.
   size_t threads = 1;
+  // With real programs, every finding and one seed in 50 are run twice. A difference is an error.
+  bool checks_repeatability = true;
 };
 
 struct RunOutcome {

@@ -12,6 +12,8 @@
 namespace gossamer::tool {
 namespace {
 
+constexpr std::string_view kProgramsComment = "# Found with --binary: ";
+
 std::optional<std::string> ReadAll(const std::string& path) {
   return ReadWholeFile(path, kMaxScenarioBytes);
 }
@@ -62,6 +64,29 @@ std::optional<ScenarioFile> ReadScenarioFile(const std::string& path, const std:
   file.hash = absl::StrFormat("%016x", HashText(file.text));
   file.scenario = ParseScenario(file.text, path, &file.diagnostics, cell);
   return file;
+}
+
+std::string ProgramsComment(const sim::GuestPrograms* programs) {
+  return programs == nullptr ? "" : std::string(kProgramsComment) + programs->Text() + "\n";
+}
+
+bool CheckPrograms(const sim::GuestPrograms* programs, const ScenarioFile& file,
+                   sim::Scenario scenario, bool color) {
+  sim::DiagnosticSink sink(file.text, file.path);
+  const std::string used = programs == nullptr ? "the model" : programs->Text();
+  if (file.text.starts_with(kProgramsComment) && file.text.find(used) != kProgramsComment.size()) {
+    sink.Add(sim::Severity::kWarning, {1, 1}, 1, "this run uses " + used + " instead",
+             "a seed gives the same run only with the same binary; try many with --seeds");
+  }
+  if (programs != nullptr) {
+    for (const auto& part : programs->RemoveUnsupported(&scenario)) {
+      sink.Add(sim::Severity::kError, part.place, 1, part.message, part.help);
+    }
+  }
+  std::vector<sim::Diagnostic> diagnostics;
+  sink.Finish(&diagnostics);
+  std::fputs(sim::Render(diagnostics, color).c_str(), stderr);
+  return !sim::HasErrors(diagnostics);
 }
 
 ExitCode ReadScenarioFiles(const std::vector<std::string>& paths, bool color,

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/model/common/guest_programs.h"
 #include "sim/scenario/load/study.h"
 #include "sim/scenario/types/diagnostics.h"
 #include "sim/scenario/types/scenario.h"
@@ -41,6 +42,13 @@ std::optional<sim::Study> ParseStudy(const std::string& text, const std::string&
 // Reads `path` ("-": standard input). Returns nothing, with a line on stderr, when it cannot be
 // read.
 std::optional<ScenarioFile> ReadScenarioFile(const std::string& path, const std::string& cell = "");
+
+// Returns the comment with which a finding records its programs, or nothing if they are null.
+std::string ProgramsComment(const sim::GuestPrograms* programs);
+// Prints what the programs cannot run of the scenario, and returns false if there is anything. It
+// warns if the file has recorded other ones. Null stands for the model.
+bool CheckPrograms(const sim::GuestPrograms* programs, const ScenarioFile& file,
+                   sim::Scenario scenario, bool color);
 
 // Reads all files and prints their diagnostics to stderr. Returns kPass when every one is a
 // scenario; *out then holds all of them.

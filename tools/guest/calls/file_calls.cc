@@ -1,5 +1,5 @@
 // The system calls for files on a guest's disk. Of the host's files a guest sees only shared
-// libraries and their index, which it cannot change.
+// libraries, their index and a part of /proc/self, which it cannot change.
 #include <dirent.h>
 #include <elf.h>
 #include <sys/file.h>
@@ -14,6 +14,9 @@
 #include <iterator>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
+#include "core/base/strings.h"
+#include "core/base/words.h"
 #include "tools/guest/calls/call.h"
 #include "tools/guest/kernel/devices.h"
 #include "tools/guest/kernel/disk_file.h"
@@ -59,7 +62,28 @@ InodePtr FindLibrary(Kernel* kernel, const std::string& path) {
   return kernel->libraries[path] = std::move(inode);
 }
 
+// Sanitizers read their options and the layout of their memory there.
+InodePtr FindProcFile(const Process& process, const std::string& name) {
+  if (name != "maps" && name != "environ" && name != "cmdline") return nullptr;
+  std::ifstream file(absl::StrCat("/proc/", process.host->pid(), "/", name), std::ios::binary);
+  auto inode = std::make_shared<Inode>(/*number=*/0, /*is_directory=*/false);
+  for (std::string line; std::getline(file, line);) {
+    if (name == "maps") {
+      // The numbers of devices and inodes differ between runs.
+      std::vector<std::string_view> fields = SplitWords(line);
+      fields.at(3) = "00:00";
+      fields.at(4) = "0";
+      line = Joined(fields, " ") + " \n";
+    }
+    inode->Write(inode->bytes().size(), line);
+  }
+  return inode;
+}
+
 InodePtr Find(Call& call, const std::string& path) {
+  constexpr std::string_view kOwnProcess = "/proc/self/";
+  if (path.starts_with(kOwnProcess))
+    return FindProcFile(call.process, path.substr(kOwnProcess.size()));
   InodePtr inode = call.kernel.disk.Find(path);
   return inode != nullptr ? inode : FindLibrary(&call.kernel, path);
 }
@@ -84,7 +108,7 @@ Result Open(Call& call, const std::string& path, int flags) {
   if (inode->is_directory() && writes) return -EISDIR;
   if (!inode->is_directory() && (flags & O_DIRECTORY) != 0) return -ENOTDIR;
   if (writes && (flags & O_TRUNC) != 0) inode->Resize(0);
-  auto file = std::make_shared<DiskFile>(path, inode, [&kernel] { return kernel.disk_full(); });
+  auto file = std::make_shared<DiskFile>(path, inode, &kernel);
   file->flags = flags & (O_ACCMODE | O_APPEND | O_NONBLOCK);
   return call.process.Open(std::move(file));
 }

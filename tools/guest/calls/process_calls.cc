@@ -20,7 +20,7 @@ namespace {
 // Returns how long it is until a clock shows that time.
 Duration TimeUntil(Call& call, bool wall_clock, const timespec& time) {
   const Now now = call.kernel.environment.servers().NowOf(call.kernel.node);
-  return DurationOf(time) - Micros(wall_clock ? now.wall.us : now.mono.us);
+  return DurationOf(time) - Micros(wall_clock ? now.wall.us : (now.mono + Kernel::kUptime).us);
 }
 
 Result Sleep(Call& call, Duration length, uint64_t remaining_address) {

@@ -56,14 +56,13 @@ Result GetCore(Call& call) {
   return 0;
 }
 
-Result ChangeLimit(Call& call) {
-  const int resource = call.Int(1);
+Result ChangeLimit(Call& call, int resource, uint64_t new_address, uint64_t old_address) {
   rlimit old = {RLIM_INFINITY, RLIM_INFINITY};
   if (resource == RLIMIT_NOFILE) old = call.process.open_files;
   if (resource == RLIMIT_STACK) old = {8 << 20, 8 << 20};
   if (resource == RLIMIT_CORE) old = {0, 0};
-  if (call.Word(2) != 0) {
-    const auto wanted = call.Load<rlimit>(call.Word(2));
+  if (new_address != 0) {
+    const auto wanted = call.Load<rlimit>(new_address);
     if (wanted.rlim_cur > wanted.rlim_max) return -EINVAL;
     if (wanted.rlim_max > old.rlim_max) return -EPERM;
     if (resource == RLIMIT_NOFILE) {
@@ -72,7 +71,7 @@ Result ChangeLimit(Call& call) {
       return call.Unsupported(absl::StrCat("to change limit ", resource));
     }
   }
-  if (call.Word(3) != 0) call.Store(call.Word(3), old);
+  if (old_address != 0) call.Store(old_address, old);
   return 0;
 }
 
@@ -102,7 +101,9 @@ constexpr SystemCall kSystemInfoCalls[] = {
     {SYS_getrusage, "getrusage", GetUsage},
     {SYS_sched_getaffinity, "sched_getaffinity", GetAffinity},
     {SYS_getcpu, "getcpu", GetCore},
-    {SYS_prlimit64, "prlimit64", ChangeLimit},
+    {SYS_prlimit64, "prlimit64",
+     [](Call& c) { return ChangeLimit(c, c.Int(1), c.Word(2), c.Word(3)); }},
+    {SYS_getrlimit, "getrlimit", [](Call& c) { return ChangeLimit(c, c.Int(0), 0, c.Word(1)); }},
     {SYS_prctl, "prctl", ControlProcess},
     {SYS_umask, "umask", SetFileMask},
     {SYS_getuid, "getuid", Always<kUser>},

@@ -50,6 +50,7 @@ class HostProcess::SharedChannels {
     free_.pop_back();
     return channel;
   }
+  size_t free() const { return free_.size(); }
   void Return(Channel* channel) { free_.push_back(channel); }
   int32_t NumberOf(const Channel* channel) const { return static_cast<int32_t>(channel - all_); }
 
@@ -102,6 +103,28 @@ absl::StatusOr<std::unique_ptr<HostProcess>> HostProcess::Launch(
 
 std::unique_ptr<HostProcess> HostProcess::ExpectChild(Channel* channel) const {
   return std::unique_ptr<HostProcess>(new HostProcess(shared_, channel));
+}
+
+std::unique_ptr<HostProcess> HostProcess::Copy() {
+  if (shared_->free() < channels_.size()) return nullptr;
+  std::unique_ptr<HostProcess> copy = ExpectChild(shared_->Take());
+  while (copy->channels_.size() < channels_.size()) copy->channels_.push_back(shared_->Take());
+  for (size_t i = 0; i < channels_.size(); ++i) {
+    Channel* const channel = copy->channels_[i];
+    std::memcpy(static_cast<void*>(channel), channels_[i], sizeof(Channel));
+    channel->turn = Channel::kGuestRuns;
+    channel->host_pid = 0;
+    if (i > 0) copy->channels_[i - 1]->next_copy_channel = shared_->NumberOf(channel);
+  }
+  Channel* const own = first_channel();
+  own->copy_channel = shared_->NumberOf(copy->first_channel());
+  Resume(own);
+  if (Await(own, kLoadCpuLimit) != Stop::kCall || own->result < 0) return nullptr;
+  copy->pid_ = static_cast<pid_t>(own->result);
+  for (Channel* channel : copy->channels_) {
+    if (copy->Await(channel, kLoadCpuLimit) != Stop::kCall) return nullptr;
+  }
+  return copy;
 }
 
 Channel* HostProcess::NewChannel(Channel* parent) {

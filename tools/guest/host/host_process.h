@@ -37,8 +37,14 @@ class HostProcess {
                                                              uint64_t seed);
   // Returns the process that a fork will create, with a channel from NewChannel.
   std::unique_ptr<HostProcess> ExpectChild(Channel* channel) const;
+  // Forks a copy with all threads, which repeat their requests, or returns null if the host has no
+  // room for it. Its channels() are in the same order. REQUIRES: all threads wait for a reply.
+  std::unique_ptr<HostProcess> Copy();
   ~HostProcess();
 
+  // Is 0 for a child that has not been forked yet.
+  pid_t pid() const { return pid_ != 0 ? pid_ : first_channel()->host_pid; }
+  const std::vector<Channel*>& channels() const { return channels_; }
   Channel* first_channel() const { return channels_.front(); }
   // Returns the channel of a new thread, or null if there are too many. `parent` gets its number.
   Channel* NewChannel(Channel* parent);
@@ -59,13 +65,12 @@ class HostProcess {
   class SharedChannels;
 
   HostProcess(std::shared_ptr<SharedChannels> shared, Channel* first);
-  // Is 0 for a child that has not been forked yet.
-  pid_t pid() const { return pid_ != 0 ? pid_ : first_channel()->host_pid; }
+
   bool HasEnded();
 
   std::shared_ptr<SharedChannels> shared_;
   std::vector<Channel*> channels_;
-  pid_t pid_ = 0;  // of a launched process
+  pid_t pid_ = 0;  // of a launched process or a copy
   std::optional<int> wait_status_;
 };
 

@@ -37,6 +37,10 @@ extern "C" [[gnu::visibility("hidden")]] const char gossamer_shim_begin[], gossa
 namespace gossamer::guest {
 namespace {
 
+// The leak checker needs ptrace, and the symbolizer another process.
+constexpr char kAsanOptions[] =
+    "ASAN_OPTIONS=verify_asan_link_order=0:detect_leaks=0:symbolize=0:abort_on_error=1";
+
 // The child's exit code is the index of the step that failed.
 constexpr const char* kSteps[] = {
     "prepare its descriptors",  "set its limits",    "turn off address randomization (personality)",
@@ -67,6 +71,8 @@ bool SetLimits() {
   sigset_t none;
   sigemptyset(&none);
   for (int signal = 1; signal < NSIG; ++signal) std::signal(signal, SIG_DFL);
+  // With Yama, a debugger that the simulator starts could not attach otherwise.
+  prctl(PR_SET_PTRACER, getppid());
   // The terminal's Ctrl-C is for the simulator alone.
   return setpgid(0, 0) == 0 && sigprocmask(SIG_SETMASK, &none, nullptr) == 0 &&
          setrlimit(RLIMIT_CORE, &kNoCore) == 0 && setrlimit(RLIMIT_STACK, &kStack) == 0 &&
@@ -119,7 +125,8 @@ absl::StatusOr<pid_t> LaunchWithShim(const Executable& executable,
   // Restartable sequences would show the guest on which core it runs.
   std::vector<std::string> variables = executable.environment;
   variables.insert(variables.end(), {absl::StrCat("LD_PRELOAD=/proc/self/fd/", kShimFd), "TZ=UTC0",
-                                     "GLIBC_TUNABLES=glibc.pthread.rseq=0"});
+                                     "GLIBC_TUNABLES=glibc.pthread.rseq=0", kAsanOptions,
+                                     "UBSAN_OPTIONS=halt_on_error=1:abort_on_error=1:symbolize=0"});
   const std::vector<char*> argv = PointersTo(&all_arguments);
   const std::vector<char*> envp = PointersTo(&variables);
 

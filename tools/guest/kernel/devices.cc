@@ -5,6 +5,8 @@
 #include <cstring>
 #include <memory>
 
+#include "tools/guest/kernel/file_copies.h"
+
 namespace gossamer::guest {
 namespace {
 
@@ -71,6 +73,7 @@ class EventCounter final : public File {
     Changed();
     return sizeof added;
   }
+  FilePtr Copy(FileCopies* copies) const override { return NewEventCounter(value_, copies->wake); }
 
  private:
   uint64_t value_;
@@ -113,6 +116,16 @@ class PipeEnd final : public File {
     other_->buffer_ += bytes;
     other_->Changed();
     return std::ssize(bytes);
+  }
+
+  FilePtr Copy(FileCopies* copies) const override {
+    auto copy = std::make_shared<PipeEnd>(flags, copies->wake);
+    copy->buffer_ = buffer_;
+    if (copies->Has(other_)) {
+      copy->Connect(static_cast<PipeEnd*>(copies->Of(*other_).get()));
+      copy->other_->Connect(copy.get());
+    }
+    return copy;
   }
 
  private:

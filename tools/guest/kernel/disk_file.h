@@ -4,7 +4,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -12,6 +11,7 @@
 
 #include "tools/guest/kernel/file.h"
 #include "tools/guest/kernel/file_system.h"
+#include "tools/guest/kernel/kernel.h"
 
 namespace gossamer::guest {
 
@@ -20,8 +20,8 @@ class DiskFile final : public File {
   // A larger file would be a mistake of the guest, and take the simulator's memory.
   static constexpr size_t kLargestBytes = size_t{4} << 30;
 
-  DiskFile(std::string path, InodePtr inode, std::function<bool()> disk_full)
-      : path_(std::move(path)), inode_(std::move(inode)), disk_full_(std::move(disk_full)) {}
+  DiskFile(std::string path, InodePtr inode, Kernel* kernel)
+      : path_(std::move(path)), inode_(std::move(inode)), kernel_(*kernel) {}
 
   const std::string& path() const { return path_; }  // with which it was opened
   Inode& inode() const { return *inode_; }
@@ -38,7 +38,8 @@ class DiskFile final : public File {
   int64_t WriteAt(size_t at, std::string_view bytes) {
     if (!writable()) return -EBADF;
     if (at + bytes.size() > kLargestBytes) return -EFBIG;
-    if (at + bytes.size() > inode_->bytes().size() && disk_full_()) return -ENOSPC;
+    kernel_.environment.OnFileWrite(kernel_.node, path_, bytes);
+    if (at + bytes.size() > inode_->bytes().size() && kernel_.disk_full()) return -ENOSPC;
     inode_->Write(at, bytes);
     return std::ssize(bytes);
   }
@@ -62,7 +63,7 @@ class DiskFile final : public File {
 
   const std::string path_;
   const InodePtr inode_;
-  const std::function<bool()> disk_full_;
+  Kernel& kernel_;
 };
 
 }  // namespace gossamer::guest

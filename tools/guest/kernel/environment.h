@@ -4,6 +4,7 @@
 #define GOSSAMER_TOOLS_GUEST_KERNEL_ENVIRONMENT_H_
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -14,7 +15,7 @@
 
 namespace gossamer::guest {
 
-// Why a machine has stopped for good.
+// Why a program has stopped for good. One that hangs keeps its connections until it is killed.
 struct Failure {
   enum class Kind : uint8_t {
     kHang,         // a fault of the guest; `text` ends with a backtrace
@@ -28,9 +29,16 @@ struct Failure {
 
 // A system call that has returned. Two runs are the same if their records are.
 struct CallRecord {
-  std::string_view name;
-  int64_t result = 0;
+  int64_t number = 0;
   uint64_t hash = 0;  // of the time, the result, and the bytes that the guest has written
+};
+
+// Sees the bytes that a guest writes to one connection and reads from it.
+class StreamTap {
+ public:
+  virtual ~StreamTap() = default;
+  virtual void OnWritten(std::string_view bytes) = 0;
+  virtual void OnRead(std::string_view bytes) = 0;
 };
 
 class Environment {
@@ -44,15 +52,25 @@ class Environment {
   // IPv4 addresses are in host byte order. The first also takes kNoServer, the clients' machine.
   // The second returns what ByteStreams::Connect takes.
   virtual uint32_t IpOf(uint32_t node) const = 0;
-  virtual uint32_t AddressOfIp(uint32_t ip) const = 0;
+  virtual uint32_t Resolve(uint32_t ip, uint16_t port) const = 0;
 
   // These must not call into the node's Machine.
   virtual void OnCall(uint32_t /*node*/, const CallRecord& /*call*/) {}
+  // A connection is established. Returns null if its bytes are of no interest.
+  virtual std::unique_ptr<StreamTap> NewTap(uint32_t /*node*/, const sim::Socket& /*socket*/) {
+    return nullptr;
+  }
+  // The guest tries to write to a file.
+  virtual void OnFileWrite(uint32_t /*node*/, const std::string& /*path*/,
+                           std::string_view /*bytes*/) {}
   // A line of standard output or standard error.
   virtual void OnLog(uint32_t node, std::string_view line) = 0;
   // The program has ended by itself or by Machine::Signal. `wait_status` is as from waitpid.
   virtual void OnExit(uint32_t node, int wait_status) = 0;
   virtual void OnFailure(uint32_t node, const Failure& failure) = 0;
+
+  // Threads have run, and now all are blocked. It may probe the machine.
+  virtual void OnBlocked(uint32_t /*node*/) {}
 };
 
 }  // namespace gossamer::guest

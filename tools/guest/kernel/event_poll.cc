@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "tools/guest/kernel/file_copies.h"
+
 namespace gossamer::guest {
 
 EventPoll::~EventPoll() {
@@ -53,6 +55,17 @@ std::vector<epoll_event> EventPoll::TakeEvents(size_t most) {
   queue_.erase(queue_.begin(), next);
   queue_.insert(queue_.end(), level_triggered.begin(), level_triggered.end());
   return events;
+}
+
+FilePtr EventPoll::Copy(FileCopies* copies) const {
+  auto copy = std::make_shared<EventPoll>(copies->wake);
+  for (const auto& [file, interest] : interests_) {
+    File* const watched = copies->Of(*file).get();
+    watched->Watch(copy.get());
+    copy->interests_[watched] = interest;
+  }
+  for (const File* file : queue_) copy->queue_.push_back(copies->Of(*file).get());
+  return copy;
 }
 
 void EventPoll::OnChanged(File* file) {

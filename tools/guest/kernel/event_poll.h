@@ -23,6 +23,7 @@ class EventPoll final : public File, private File::Watcher {
   int64_t Control(int operation, File* file, const epoll_event& event);
   std::vector<epoll_event> TakeEvents(size_t most);
   uint32_t Ready() const override;
+  FilePtr Copy(FileCopies* copies) const override;
 
  private:
   struct Interest {

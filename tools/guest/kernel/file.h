@@ -25,6 +25,8 @@
 
 namespace gossamer::guest {
 
+class FileCopies;
+
 class File {
  public:
   class Watcher {
@@ -51,6 +53,8 @@ class File {
   virtual int64_t Read(size_t /*bytes*/, std::string* /*to*/) { return -EINVAL; }
   virtual int64_t Write(std::string_view /*bytes*/) { return -EINVAL; }
   virtual mode_t type() const { return S_IFIFO; }
+  // Returns this file for a copy of its process, or null if it leads out of the process.
+  virtual std::shared_ptr<File> Copy(FileCopies* /*copies*/) const { return nullptr; }
 
   bool blocks() const { return (flags & O_NONBLOCK) == 0; }
   void Watch(Watcher* watcher) { watchers_.push_back(watcher); }

@@ -131,6 +131,25 @@ void FileSystem::Install(const std::string& path, std::string_view bytes) {
 
 // ---- The disk ----
 
+std::string FileSystem::DurableBytes(const std::string& path) const {
+  const auto undo =
+      std::ranges::find_if(unsynced_, [&](const Names& one) { return one.contains(path); });
+  const InodePtr inode = undo == unsynced_.end() ? Find(path) : undo->at(path);
+  return inode == nullptr ? "" : inode->durable_bytes();
+}
+
+void FileSystem::SyncAll() {
+  SyncNames();
+  for (const auto& [path, inode] : names_) inode->Sync(inode->bytes().size());
+}
+
+void FileSystem::ClearHome(const std::set<std::string>& kept) {
+  std::erase_if(names_, [&](const auto& entry) {
+    return entry.first.starts_with(std::string(kHome) + "/") && !kept.contains(entry.first);
+  });
+  SyncNames();
+}
+
 void FileSystem::LosePower(Rng* rng) {
   for (const size_t kept = rng->Below(unsynced_.size() + 1); unsynced_.size() > kept;) {
     Apply(unsynced_.back());

@@ -14,6 +14,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,6 +30,7 @@ class Inode {
   uint64_t number() const { return number_; }
   bool is_directory() const { return is_directory_; }
   const std::string& bytes() const { return bytes_; }
+  std::string durable_bytes() const { return on_disk_.value_or(bytes_.substr(0, synced_bytes_)); }
 
   void Write(size_t offset, std::string_view bytes);
   void Resize(size_t size);
@@ -59,6 +61,8 @@ class FileSystem {
 
   // Returns null if there is no such file.
   InodePtr Find(const std::string& path) const;
+  // Returns what is left of the file after the worst power loss.
+  std::string DurableBytes(const std::string& path) const;
   // Returns the names in a directory, sorted, without "." and "..".
   std::vector<std::string> List(const std::string& directory) const;
 
@@ -71,6 +75,9 @@ class FileSystem {
   void Install(const std::string& path, std::string_view bytes);
 
   void SyncNames() { unsynced_.clear(); }
+  void SyncAll();
+  // Removes everything in kHome, except the files with these paths.
+  void ClearHome(const std::set<std::string>& kept);
   // REQUIRES: no process runs.
   void LosePower(Rng* rng);
 

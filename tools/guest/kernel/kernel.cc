@@ -1,8 +1,12 @@
 #include "tools/guest/kernel/kernel.h"
 
+#include <sys/syscall.h>
+
 #include <algorithm>
 #include <csignal>
 #include <utility>
+
+#include "tools/guest/kernel/file_copies.h"
 
 namespace gossamer::guest {
 
@@ -38,6 +42,29 @@ Process& Kernel::AddProcess(Process process) {
 void Kernel::AddThread(Process* process, Channel* channel, uint64_t exit_futex) {
   threads.push_back({process, channel, exit_futex});
   wake();
+}
+
+bool Kernel::AddCopyOf(const Kernel& original) {
+  const Process& from = original.processes.front();
+  std::unique_ptr<HostProcess> host = from.host->Copy();
+  if (host == nullptr) return false;
+  Process& copy = processes.emplace_back(
+      Process{.pid = from.pid, .host = std::move(host), .open_files = from.open_files});
+  FileCopies copies(wake, &tcp);
+  for (const FilePtr& file : from.files) copy.files.push_back(file ? copies.Of(*file) : nullptr);
+  auto channel = copy.host->channels().begin();
+  for (const Thread& thread : original.threads) {
+    if (thread.process != &from || thread.ended()) continue;
+    // Its file is not part of the copy, and neither success nor an error would be true.
+    const bool syncs =
+        thread.channel->number == SYS_fsync || thread.channel->number == SYS_fdatasync;
+    if (syncs) (*channel)->number = SYS_pause;
+    threads.push_back({&copy, *channel++, thread.exit_futex, thread.wait});
+    if (thread.wait)
+      threads.back().wait->deadline = thread.channel->number == SYS_sched_yield ? now() : kNever;
+  }
+  tickets = original.tickets;
+  return true;
 }
 
 void Kernel::End(Process* process, int wait_status) {

@@ -64,6 +64,9 @@ struct Thread {
 
 class Kernel {
  public:
+  // Is added to the monotonic clock, which is negative before time zero.
+  static constexpr Duration kUptime = Seconds(1000);
+
   // `environment` outlives it. `wake` has the machine run its threads, later in the same instant.
   Kernel(uint32_t node, uint64_t seed, Environment* environment, const File::Wake& wake);
   ~Kernel() { EndAll(); }
@@ -74,6 +77,9 @@ class Kernel {
   // Adds a process with its first thread.
   Process& AddProcess(Process process);
   void AddThread(Process* process, Channel* channel, uint64_t exit_futex);
+  // Adds a copy of another kernel's program, whose timers never expire. Returns false if the host
+  // has no room for it.
+  bool AddCopyOf(const Kernel& original);
   void End(Process* process, int wait_status);
   void EndAll();
   // Sends it to the first thread that does not block it.

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "tools/guest/kernel/file_copies.h"
+
 namespace gossamer::guest {
 namespace {
 
@@ -65,9 +67,9 @@ int64_t TcpSocket::Listen() {
     accepted->port_ = port_;
     accepted->peer_ =
         SocketAddress(stack_.environment->IpOf(socket->peer_machine()), socket->peer_port());
-    accepted->state_ = State::kOpen;
+    accepted->options_ = options_;
     accepted->Adopt(std::move(socket));
-    accepted->SetOptions(options_);
+    accepted->Open();
     Changed();
   };
   stack_.environment->streams().Listen(stack_.node, accept, port_);
@@ -88,7 +90,8 @@ int64_t TcpSocket::Connect(const sockaddr_in& address) {
   if (state_ != State::kNew) return -EISCONN;
   Environment& environment = *stack_.environment;
   const uint32_t ip = ntohl(address.sin_addr.s_addr);
-  const uint32_t to = environment.AddressOfIp(IsLoopback(ip) ? environment.IpOf(stack_.node) : ip);
+  const uint32_t to = environment.Resolve(IsLoopback(ip) ? environment.IpOf(stack_.node) : ip,
+                                          ntohs(address.sin_port));
   if (port_ == 0) port_ = NextEphemeralPort(&stack_);
   peer_ = address;
   state_ = State::kConnecting;
@@ -100,7 +103,21 @@ int64_t TcpSocket::Connect(const sockaddr_in& address) {
 void TcpSocket::Adopt(sim::SocketPtr socket) {
   socket_ = std::move(socket);
   socket_->set_owner(this);
-  heard_at_ = now();
+}
+
+void TcpSocket::Open() {
+  state_ = State::kOpen;
+  heard_at_ = partial_arrives_at_ = partial_acknowledged_at_ = now();
+  tap_ = stack_.environment->NewTap(stack_.node, *socket_);
+  SetOptions(options_);
+}
+
+FilePtr TcpSocket::Copy(FileCopies* copies) const {
+  if (state_ != State::kListening) return nullptr;
+  auto copy = std::make_shared<TcpSocket>(copies->tcp);
+  copy->port_ = port_;
+  copy->Listen();
+  return copy;
 }
 
 sockaddr_in TcpSocket::own_address() const {
@@ -114,11 +131,7 @@ void TcpSocket::OnSocketEvent() {
     if (!connecting()) return Fail(ECONNRESET);
     return Fail(now() - connect_began_ < sim::kTcpConnectLimit ? ECONNREFUSED : ETIMEDOUT);
   }
-  if (connecting()) {
-    state_ = State::kOpen;
-    heard_at_ = now();
-    SetOptions(options_);
-  }
+  if (connecting()) Open();
   if (std::exchange(unread_bytes_, socket_->input().size()) < socket_->input().size()) {
     heard_at_ = now();
     // Data carry an acknowledgement.
@@ -169,6 +182,7 @@ int64_t TcpSocket::Peek(size_t bytes, std::string* to) {
 int64_t TcpSocket::Read(size_t bytes, std::string* to) {
   const int64_t result = Peek(bytes, to);
   if (result <= 0) return result;
+  if (tap_ != nullptr) tap_->OnRead(*to);
   socket_->Consume(to->size());
   unread_bytes_ = socket_->input().size();
   return result;
@@ -181,6 +195,7 @@ int64_t TcpSocket::Write(std::string_view bytes) {
   size_t taken = 0;
   while (taken < bytes.size() && unsent_.size() < options_.most_unsent_bytes) {
     const std::string_view part = bytes.substr(taken, options_.most_unsent_bytes);
+    if (tap_ != nullptr) tap_->OnWritten(part);
     unsent_ += part;
     taken += part.size();
     Flush();

@@ -58,6 +58,7 @@ class TcpSocket final : public File,
   int64_t Write(std::string_view bytes) override;
   uint32_t Ready() const override;
   mode_t type() const override { return S_IFSOCK; }
+  FilePtr Copy(FileCopies* copies) const override;
 
   // Returns the pending error, once, or 0.
   int TakeError();
@@ -76,6 +77,7 @@ class TcpSocket final : public File,
   // Calls the function then, unless the socket is closed before.
   void At(Instant at, void (TcpSocket::*run)());
   void Adopt(sim::SocketPtr socket);
+  void Open();
   void OnSocketEvent() override;
   void Fail(int error);
   void Flush();
@@ -91,6 +93,7 @@ class TcpSocket final : public File,
   sockaddr_in peer_ = {};
   std::deque<std::shared_ptr<TcpSocket>> backlog_;
   sim::SocketPtr socket_;
+  std::unique_ptr<StreamTap> tap_;  // may be null
   int error_ = 0;
   bool input_ended_ = false;  // by Shutdown
   bool output_ended_ = false;

@@ -14,7 +14,7 @@ inline constexpr int kChannelsFd = 3;
 inline constexpr int kShimFd = 4;
 // For all threads of a guest and of its child processes. The first thread has the first one.
 inline constexpr size_t kChannels = 512;
-// Makes a thread write its backtrace to standard error and end its process.
+// Makes a thread write its backtrace to standard error and block forever.
 inline constexpr int kBacktraceSignal = 64;
 
 // Requests that are no system calls.
@@ -46,6 +46,15 @@ struct alignas(64) Channel {
   int32_t signal;         // to be raised before the call returns, unless 0
   int32_t child_channel;  // of clone
   int32_t simulator_pid;
+
+  // Unless 0, the reply is an order: to fork a copy of the process, and to repeat the request with
+  // the copy's host PID in `result`. This is the channel of the thread in the copy.
+  int32_t copy_channel;
+  int32_t next_copy_channel;  // of another thread of the copy, or 0
+  // Where the thread waits, for __builtin_longjmp, with its stack pointer and thread pointer.
+  void* context[5];
+  int64_t stack;
+  void* tls;
 };
 
 }  // namespace gossamer::guest

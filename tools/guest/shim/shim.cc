@@ -3,6 +3,7 @@
 // simulator cannot do from outside: signals, new threads, and clocks, which must be fast.
 //
 // It runs before the constructors of the C library, so only a backtrace calls into that.
+#include <asm/prctl.h>
 #include <execinfo.h>
 #include <linux/audit.h>
 #include <linux/filter.h>
@@ -19,7 +20,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <ctime>
+#include <initializer_list>
 #include <iterator>
+#include <utility>
 
 #include "tools/guest/shim/channel.h"
 
@@ -33,6 +36,9 @@ void AfterHostCall();
 void ThreadEntry();
 void ReturnFromSignal();
 void Attach(int64_t channel);
+// A thread of a copy returns from HostCall to here.
+void CopyEntry();
+void ContinueCopy(int64_t channel);
 }
 #pragma GCC visibility pop
 
@@ -52,6 +58,10 @@ HostCall:
 AfterHostCall:
   ret
   .cfi_endproc
+CopyEntry:
+  mov (%rsp), %rdi
+  call ContinueCopy
+
 ThreadEntry:
   mov (%rsp), %rdi
   call Attach
@@ -73,8 +83,11 @@ constexpr int64_t kNanosPerSecond = 1'000'000'000;
 constexpr int kClockReadsPerInstant = 5000;
 constexpr uint64_t kRestorerFlag = 0x04000000;  // SA_RESTORER
 
-// A guest can neither block nor handle these.
-constexpr uint64_t kOwnSignals = BitOf(SIGSYS) | BitOf(SIGSEGV) | BitOf(kBacktraceSignal);
+// The shim writes a backtrace for these, and then calls the guest's handler.
+constexpr uint64_t kCrashSignals =
+    BitOf(SIGILL) | BitOf(SIGABRT) | BitOf(SIGBUS) | BitOf(SIGFPE) | BitOf(SIGSEGV);
+// A guest cannot block these.
+constexpr uint64_t kOwnSignals = BitOf(SIGSYS) | BitOf(kBacktraceSignal) | kCrashSignals;
 constexpr uint64_t kIgnoredByDefault =
     BitOf(SIGCHLD) | BitOf(SIGCONT) | BitOf(SIGURG) | BitOf(SIGWINCH);
 
@@ -95,7 +108,7 @@ struct Request {
 
 Channel* channels;
 int32_t simulator_pid;
-Action guest_segv_action;
+Action guest_crash_actions[SIGSEGV + 1];  // by signal
 uint64_t ignored_signals = kIgnoredByDefault;
 [[gnu::tls_model("initial-exec")]] thread_local Channel* own;
 [[gnu::tls_model("initial-exec")]] thread_local int clock_reads;
@@ -115,6 +128,50 @@ T* PointerTo(int64_t address) {
 void AwaitTurn(Channel* channel, uint32_t turn) {
   for (uint32_t seen; (seen = channel->turn) != turn;) {
     HostCall(SYS_futex, AddressOf(&channel->turn), FUTEX_WAIT, seen);
+  }
+}
+
+void Bind(int64_t channel) {
+  own = &channels[channel];
+  own->host_pid = static_cast<int32_t>(HostCall(SYS_getpid));
+  own->host_tid = static_cast<int32_t>(HostCall(SYS_gettid));
+  HostCall(SYS_arch_prctl, ARCH_GET_FS, AddressOf(&own->tls));
+  HostCall(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL);
+  if (HostCall(SYS_getppid) != simulator_pid) HostCall(SYS_exit_group, 1);
+}
+
+// A fork keeps only the calling thread. All others wait in AwaitReply, so the copy can start them
+// again there, on their own stacks.
+void ForkCopy() {
+  constexpr int64_t kThreadFlags = CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND |
+                                   CLONE_THREAD | CLONE_SYSVSEM | CLONE_SETTLS;
+  constexpr int64_t kRedZoneBytes = 128;
+  const int32_t first = own->copy_channel;
+  own->copy_channel = 0;
+  if (const int64_t pid = HostCall(SYS_clone, CLONE_PARENT | SIGCHLD); pid != 0) {
+    own->result = pid;
+    return;
+  }
+  Bind(first);
+  for (int32_t i = own->next_copy_channel; i != 0; i = channels[i].next_copy_channel) {
+    auto* const frame = PointerTo<int64_t>((channels[i].stack - kRedZoneBytes) & -16) - 3;
+    frame[0] = AddressOf(&CopyEntry);
+    frame[1] = i;
+    if (HostCall(SYS_clone, kThreadFlags, AddressOf(frame), 0, 0, AddressOf(channels[i].tls)) < 0) {
+      HostCall(SYS_exit_group, 1);
+    }
+  }
+}
+
+[[gnu::noinline]] void AwaitReply() {
+  asm("mov %%rsp, %0" : "=m"(own->stack));
+  __builtin_setjmp(own->context);
+  for (;;) {
+    own->turn = Channel::kSimulatorRuns;
+    HostCall(SYS_futex, AddressOf(&own->turn), FUTEX_WAKE, INT32_MAX);
+    AwaitTurn(own, Channel::kGuestRuns);
+    if (own->copy_channel == 0) return;
+    ForkCopy();
   }
 }
 
@@ -144,9 +201,7 @@ int64_t Ask(const Request& request) {
     own->number = request.number;
     own->ignored_signals = ignored_signals;
     for (size_t i = 0; i < std::size(own->arguments); ++i) own->arguments[i] = request.arguments[i];
-    own->turn = Channel::kSimulatorRuns;
-    HostCall(SYS_futex, AddressOf(&own->turn), FUTEX_WAKE, INT32_MAX);
-    AwaitTurn(own, Channel::kGuestRuns);
+    AwaitReply();
     if (own->monotonic_ns != before_ns) clock_reads = 0;
     const int64_t result = own->result;
     const int signal = own->signal;
@@ -209,8 +264,9 @@ int64_t SetAction(int signal, const Action* wanted, Action* old) {
     ignored_signals = ignores ? ignored_signals | bit : ignored_signals & ~bit;
     return 0;
   }
-  if (old != nullptr) *old = signal == SIGSEGV ? guest_segv_action : Action{};
-  if (wanted != nullptr && signal == SIGSEGV) guest_segv_action = action;
+  const bool crash = (bit & kCrashSignals) != 0;
+  if (old != nullptr) *old = crash ? guest_crash_actions[signal] : Action{};
+  if (wanted != nullptr && crash) guest_crash_actions[signal] = action;
   return 0;
 }
 
@@ -237,7 +293,18 @@ void WriteBacktrace() {
 
 void OnBacktraceSignal(int /*signal*/, siginfo_t* /*info*/, void* /*context*/) {
   WriteBacktrace();
-  Ask({SYS_exit_group});
+  for (;;) Ask({SYS_pause});
+}
+
+void OnCrash(int signal, siginfo_t* info, void* context) {
+  const Action action = guest_crash_actions[signal];
+  if ((action.flags & SA_RESETHAND) != 0) guest_crash_actions[signal] = {};
+  // The stack may be too damaged to unwind, and a guest's handler ends with another signal.
+  static bool has_crashed = false;
+  if (!std::exchange(has_crashed, true)) WriteBacktrace();
+  if (action.handler > 1) return reinterpret_cast<Handler>(action.handler)(signal, info, context);
+  Handle(signal, nullptr);
+  Raise(signal);
 }
 
 void OnSegv(int signal, siginfo_t* info, void* context) {
@@ -251,13 +318,7 @@ void OnSegv(int signal, siginfo_t* info, void* context) {
     registers[REG_RIP] += 2;
     return;
   }
-  if (const uintptr_t handler = guest_segv_action.handler; handler > 1) {
-    if ((guest_segv_action.flags & SA_RESETHAND) != 0) guest_segv_action = {};
-    return reinterpret_cast<Handler>(handler)(signal, info, context);
-  }
-  Handle(SIGSEGV, nullptr);
-  if (info->si_code > 0) WriteBacktrace();
-  Raise(SIGSEGV);
+  OnCrash(signal, info, context);
 }
 
 // ---- System calls ----
@@ -303,6 +364,13 @@ int64_t MapFile(Request request) {
   return mapped;
 }
 
+bool IsPath(int64_t address, const char* path) {
+  for (const char* text = PointerTo<char>(address); text != nullptr && *text == *path; ++text) {
+    if (*path++ == '\0') return true;
+  }
+  return false;
+}
+
 int64_t Execute(const Request& request, ucontext_t* context) {
   const int64_t* const a = request.arguments;
   const auto first = static_cast<int>(a[0]);
@@ -323,6 +391,9 @@ int64_t Execute(const Request& request, ucontext_t* context) {
       return Clone(request, context->uc_mcontext.gregs[REG_RIP]);
     case SYS_mmap:
       return MapFile(request);
+    case SYS_openat:
+      // Valkey looks for its RSS in every cron. This saves a round trip to the simulator.
+      return IsPath(a[1], "/proc/self/stat") ? -ENOENT : Ask(request);
     case SYS_exit:
       Ask(request);
       return HostCall(SYS_exit, first);
@@ -382,6 +453,7 @@ bool InstallFilter() {
   HostCall(SYS_close, kShimFd);
   Handle(SIGSYS, OnTrap);
   Handle(SIGSEGV, OnSegv);
+  for (const int signal : {SIGILL, SIGABRT, SIGBUS, SIGFPE}) Handle(signal, OnCrash);
   Handle(kBacktraceSignal, OnBacktraceSignal);
   if (HostCall(SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV) != 0 || !InstallFilter()) {
     HostCall(SYS_exit_group, 1);
@@ -392,12 +464,13 @@ bool InstallFilter() {
 }  // namespace
 
 extern "C" void Attach(int64_t channel) {
-  own = &channels[channel];
-  own->host_pid = static_cast<int32_t>(HostCall(SYS_getpid));
-  own->host_tid = static_cast<int32_t>(HostCall(SYS_gettid));
-  HostCall(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL);
-  if (HostCall(SYS_getppid) != simulator_pid) HostCall(SYS_exit_group, 1);
+  Bind(channel);
   Ask({kHello});
+}
+
+extern "C" void ContinueCopy(int64_t channel) {
+  Bind(channel);
+  __builtin_longjmp(own->context, 1);
 }
 
 // These replace functions of the C library. The first three only save a trap.

@@ -1,0 +1,32 @@
+#include "sim/clients/operators.h"
+
+namespace gossamer::sim {
+
+void Operators::SendCommand(uint32_t node, const std::vector<std::string>& arguments,
+                            OnError on_error) {
+  clients_.emplace_back(node, &streams_, std::move(on_error)).Send(arguments, [=, this] {
+    listener_.on_command(node, arguments);
+  });
+}
+
+void Operators::MigrateSlots(const std::vector<int64_t>& slots, uint32_t from, uint32_t to,
+                             OnError on_error, bool keys_only) {
+  const Servers& servers = streams_.servers();
+  Resharder::Job job{slots, {}, {}, keys_only, std::move(on_error)};
+  for (auto [node, end] : {std::pair(to, &job.to), std::pair(from, &job.from)}) {
+    if (servers.ReadyAt(node) == kNever) return job.on_error(node, "the node does not answer");
+    const State& s = servers.node(node)->state();
+    auto [ip, port] = servers.ContactOf(node);
+    *end = {node, s.peers.name(s.myself).str(), std::move(ip), port};
+  }
+  job.on_begin = listener_.on_move_begin;
+  job.on_end = [=, this](Slot slot, bool moved) { listener_.on_move_end(slot, from, to, moved); };
+  resharders_.emplace_back(std::move(job), &streams_);
+}
+
+void Operators::MigrateAtomically(const std::vector<int64_t>& slots, uint32_t from,
+                                  const std::string& to_id, OnError on_error) {
+  clients_.emplace_back(from, &streams_, std::move(on_error)).MigrateSlots(slots, to_id);
+}
+
+}  // namespace gossamer::sim

@@ -1,0 +1,53 @@
+// Operators are the tools that a scenario's operators run against the client ports of the nodes.
+// Each call begins a job, whose errors go to `on_error` as they come. Thread safety: none.
+#ifndef GOSSAMER_SIM_CLIENTS_OPERATORS_H_
+#define GOSSAMER_SIM_CLIENTS_OPERATORS_H_
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/clients/operator_client.h"
+#include "sim/clients/resharder.h"
+
+namespace gossamer::sim {
+
+class Operators {
+ public:
+  using OnError = OperatorClient::OnError;
+
+  struct Listener {
+    // A node has run a command of SendCommand without an error.
+    std::function<void(uint32_t node, const std::vector<std::string>&)> on_command = [](auto&&...) {
+    };
+    // See Resharder::Job.
+    std::function<void(Slot)> on_move_begin = [](auto...) {};
+    std::function<void(Slot, uint32_t from, uint32_t to, bool moved)> on_move_end = [](auto...) {};
+  };
+
+  // `streams` outlive it, and it lives until the run ends.
+  Operators(ByteStreams* streams, Listener listener)
+      : streams_(*streams), listener_(std::move(listener)) {}
+
+  // REQUIRES: there is an argument.
+  void SendCommand(uint32_t node, const std::vector<std::string>& arguments, OnError on_error);
+  // Moves slots key by key. With `keys_only` the caller has opened them.
+  void MigrateSlots(const std::vector<int64_t>& slots, uint32_t from, uint32_t to, OnError on_error,
+                    bool keys_only = false);
+  // Moves them with CLUSTER MIGRATESLOTS. REQUIRES: they are rising.
+  void MigrateAtomically(const std::vector<int64_t>& slots, uint32_t from, const std::string& to_id,
+                         OnError on_error);
+
+ private:
+  ByteStreams& streams_;
+  const Listener listener_;
+  std::deque<Resharder> resharders_;
+  std::deque<OperatorClient> clients_;
+};
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_CLIENTS_OPERATORS_H_

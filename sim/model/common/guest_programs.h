@@ -1,0 +1,46 @@
+// GuestPrograms are real server programs that the nodes of a run execute in place of the model.
+// tools/guest_cluster implements this. Thread safety: constant, so runs share them.
+#ifndef GOSSAMER_SIM_MODEL_COMMON_GUEST_PROGRAMS_H_
+#define GOSSAMER_SIM_MODEL_COMMON_GUEST_PROGRAMS_H_
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/scenario/types/scenario.h"
+
+namespace gossamer::sim {
+
+class Guests;
+struct GuestWorld;
+
+class GuestPrograms {
+ public:
+  // A part of a scenario that these programs cannot run.
+  struct Unsupported {
+    SourcePlace place;
+    std::string message;
+    std::string help;
+  };
+
+  virtual ~GuestPrograms() = default;
+
+  // Returns the argument of --binary that selects them.
+  virtual std::string Argument() const = 0;
+  // Returns "valkey-server 9.1.2 (sha256 0123456789ab)", or a list of such texts.
+  virtual std::string Text() const = 0;
+  // Returns the rule set that comes nearest to the first program.
+  virtual std::string NearestRules() const = 0;
+  virtual std::string_view NameOfCall(uint32_t number) const = 0;
+
+  // Returns what it has removed or reset.
+  virtual std::vector<Unsupported> RemoveUnsupported(Scenario* scenario) const = 0;
+  // Returns the nodes of one run. REQUIRES: its scenario has nothing unsupported.
+  virtual std::unique_ptr<Guests> NewGuests(const GuestWorld& world) const = 0;
+};
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_MODEL_COMMON_GUEST_PROGRAMS_H_

@@ -1,0 +1,89 @@
+#include "tools/gossamer_sim/cli/binary_arguments.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include "core/base/words.h"
+#include "sim/scenario/types/units.h"
+#include "tools/gossamer_sim/cli/command_line.h"
+#include "tools/guest_cluster/programs.h"
+
+namespace gossamer::tool {
+namespace {
+
+std::optional<guest::Breakpoint> ReadBreakpoint(const Arguments& arguments) {
+  const std::string& text = arguments.binary.gdb;
+  if (text.empty()) return std::nullopt;
+  if (arguments.simulation.seed_range || arguments.files.size() > 1)
+    throw UsageError("--gdb takes one scenario and one seed");
+  const size_t at = text.find('@');
+  const auto node = sim::ParseUnsigned(text.substr(0, at));
+  const auto time = sim::ParseDuration(text.substr(at + 1));
+  if (at == std::string::npos || !node.ok() || !time.ok() || node.value() > UINT16_MAX) {
+    throw UsageError("--gdb: expected NODE@TIME, such as 2@8.2s, not " + Quoted(text));
+  }
+  return guest::Breakpoint{static_cast<uint32_t>(node.value()), Instant{} + time.value()};
+}
+
+void RefuseModelOptions(const Arguments& a) {
+  const std::pair<const char*, bool> options[] = {
+      {"--rules", a.simulation.rules.has_value() || !a.study.rules.empty()},
+      {"--bugs", !a.simulation.bugs.empty()},
+      {"--cpu", a.simulation.cpu.has_value() || !a.study.cpus.empty()},
+      {"--transport", a.simulation.transport != sim::Transport::kTyped},
+      {"--threads", a.threads.value_or(1) != 1},
+      {"--record", !a.trace.record.empty()},
+      {"--pcap", !a.trace.pcap.empty()},
+      {"--real", !a.real.programs.empty()},
+      {"--against", !a.fuzz.against.empty()}};
+  for (const auto& [name, given] : options) {
+    if (given) throw UsageError(std::string(name) + " cannot be combined with --binary");
+  }
+}
+
+}  // namespace
+
+void AddBinaryOptions(CLI::App* app, BinaryArguments* out) {
+  for (const std::string_view command : {"run", "explain", "sweep", "fuzz", "shrink"}) {
+    CLI::Option* const option =
+        app->get_subcommand(std::string(command))
+            ->add_option("--binary", out->texts,
+                         "Simulate this real server program instead of the model; A,B: in turn by "
+                         "shard; A+B: primaries run A, replicas B; A,RULES=B: B where the scenario "
+                         "names those rules");
+    option->expected(1)->allow_extra_args(false);
+    if (command != "explain") option->group("What runs");
+  }
+  app->get_subcommand("run")
+      ->add_option("--gdb", out->gdb,
+                   "With --binary: attach gdb to a node at a virtual time, such as 2@8.2s")
+      ->needs("--binary")
+      ->group("What runs");
+  app->get_subcommand("compare")
+      ->add_option("--binary", out->texts,
+                   "The server programs of A and of B; 'model' is the model of the other one")
+      ->expected(2)
+      ->group("What differs");
+}
+
+void ReadBinaries(Arguments* arguments) {
+  BinaryArguments& binary = arguments->binary;
+  if (binary.texts.empty()) return;
+  RefuseModelOptions(*arguments);
+  const std::optional<guest::Breakpoint> breakpoint = ReadBreakpoint(*arguments);
+  if (breakpoint) binary.gdb_at = breakpoint->at - Instant{};
+  for (size_t i = 0; i < binary.texts.size(); ++i) {
+    if (binary.texts[i] == "model" && binary.texts.front() != binary.texts.back()) continue;
+    auto programs = guest::LoadPrograms(binary.texts[i], breakpoint);
+    if (!programs.ok()) throw UsageError("--binary: " + std::string(programs.status().message()));
+    binary.loaded.at(i) = *std::move(programs);
+  }
+  if (arguments->fuzz.sync_only && binary.programs()->NearestRules() != "gossamer") {
+    throw UsageError("--sync needs gossamer-server, not " + binary.programs()->Text());
+  }
+}
+
+}  // namespace gossamer::tool

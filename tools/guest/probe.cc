@@ -1,0 +1,81 @@
+#include "tools/guest/probe.h"
+
+#include <netinet/in.h>
+
+#include <cstddef>
+
+#include "sim/engine/event_queue.h"
+#include "sim/node/resp_client.h"
+
+namespace gossamer::guest {
+namespace {
+
+// A world with one machine, whose clocks are stopped.
+class StoppedWorld final : public Environment, private sim::Servers {
+ public:
+  StoppedWorld(Now clocks, ProbeResult* result) : clocks_(clocks), result_(*result) {}
+
+  sim::Scheduler& scheduler() override { return scheduler_; }
+  sim::ByteStreams& streams() override { return streams_; }
+
+  // A thread that yields or polls waits for less than any timeout does.
+  void RunBriefWaits(absl::FunctionRef<bool()> done) { scheduler_.RunAfterEnd(Millis(1), done); }
+
+ private:
+  const Servers& servers() const override { return *this; }
+  uint32_t IpOf(uint32_t /*node*/) const override { return INADDR_LOOPBACK; }
+  uint32_t Resolve(uint32_t /*ip*/, uint16_t /*port*/) const override { return sim::kNoServer; }
+  void OnLog(uint32_t /*node*/, std::string_view /*line*/) override {}
+  void OnExit(uint32_t /*node*/, int /*wait_status*/) override {}
+  void OnFailure(uint32_t /*node*/, const Failure& failure) override { result_.failure = failure; }
+
+  size_t size() const override { return 1; }
+  const ClusterNode* node(uint32_t /*node*/) const override { return nullptr; }
+  bool host_up(uint32_t /*node*/) const override { return true; }
+  Instant ReadyAt(uint32_t /*node*/) const override { return {}; }
+  Now NowOf(uint32_t /*node*/) const override { return clocks_; }
+  bool disk_full(uint32_t /*node*/) const override { return false; }
+  Instant SyncedAt(uint32_t /*node*/) const override { return kNever; }
+  uint32_t IndexOf(NodeKey /*key*/) const override { return sim::kNoServer; }
+  uint32_t NodeAt(std::string_view /*address*/) const override { return sim::kNoServer; }
+  uint32_t SourceOf(uint32_t /*node*/) const override { return sim::kNoServer; }
+  bool Reachable(uint32_t /*a*/, uint32_t /*b*/) const override { return true; }
+  Duration Latency(uint32_t /*from*/, uint32_t /*to*/, uint32_t /*bits*/) const override {
+    return {};
+  }
+
+  const Now clocks_;
+  ProbeResult& result_;
+  sim::EventQueue queue_{1};
+  sim::Scheduler scheduler_{&queue_, /*kind=*/1};
+  sim::ByteStreams streams_{/*seed=*/1, this, &scheduler_};
+};
+
+}  // namespace
+
+ProbeResult Probe(const Machine& machine, uint16_t port,
+                  const std::vector<std::vector<std::string_view>>& commands) {
+  ProbeResult result;
+  StoppedWorld world(machine.last_clocks(), &result);
+  Machine::Options options = machine.options();
+  options.node = 0;
+  Machine copy(options, &world);
+  std::optional<sim::RespClient> client;
+  world.scheduler().Instantly([&] {
+    if (!copy.StartCopyOf(machine)) {
+      result.failure = {Failure::Kind::kHost, "cannot create a process"};
+      return;
+    }
+    client.emplace(world.streams().Connect(sim::kNoServer, 0, {.own = 1, .peer = port}),
+                   &world.scheduler());
+    for (const std::vector<std::string_view>& command : commands) {
+      client->Send(command, [&result](const resp::Reply* reply) {
+        if (reply != nullptr) result.replies.push_back(*reply);
+      });
+    }
+  });
+  world.RunBriefWaits([&] { return !client || client->unanswered() == 0; });
+  return result;
+}
+
+}  // namespace gossamer::guest

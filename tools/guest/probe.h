@@ -1,0 +1,30 @@
+// Probe() sends commands to a server without changing its run. It forks a copy of the process, with
+// a stopped clock, no files and one connection, and kills the copy when that has replied.
+//
+// Thread safety: that of the Machine.
+#ifndef GOSSAMER_TOOLS_GUEST_PROBE_H_
+#define GOSSAMER_TOOLS_GUEST_PROBE_H_
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "core/resp/reply_parser.h"
+#include "tools/guest/machine.h"
+
+namespace gossamer::guest {
+
+struct ProbeResult {
+  // Fewer than the commands if the server would not reply at once.
+  std::vector<resp::Reply> replies;
+  std::optional<Failure> failure;  // of the copy
+};
+
+// REQUIRES: the machine runs, and the call does not come from one of its system calls.
+ProbeResult Probe(const Machine& machine, uint16_t port,
+                  const std::vector<std::vector<std::string_view>>& commands);
+
+}  // namespace gossamer::guest
+
+#endif  // GOSSAMER_TOOLS_GUEST_PROBE_H_

@@ -1,0 +1,22 @@
+# Scenarios on unmodified server programs: gossamer-sim run --binary.
+add_library(gossamer_guest_cluster STATIC programs.h)
+if(TARGET gossamer_guest)
+  target_sources(gossamer_guest_cluster PRIVATE
+    binary.cc binary.h
+    crash_log.cc crash_log.h
+    debugger.cc debugger.h
+    guest_clients.cc guest_clients.h
+    guest_cluster.cc guest_cluster.h
+    log_events.cc log_events.h
+    mirror.cc mirror.h
+    node_watch.cc node_watch.h
+    start_files.cc start_files.h
+    unsupported.cc unsupported.h
+    programs.cc)
+  target_link_libraries(gossamer_guest_cluster PUBLIC gossamer_guest gossamer_real_cluster PRIVATE OpenSSL::Crypto)
+else()
+  target_sources(gossamer_guest_cluster PRIVATE no_programs.cc)
+endif()
+target_link_libraries(gossamer_guest_cluster PUBLIC gossamer::sim PRIVATE gossamer_flags absl::strings)
+gossamer_reuse_pch(gossamer_guest_cluster)
+gossamer_cold(gossamer_guest_cluster)

@@ -1,0 +1,110 @@
+#include "tools/guest_cluster/binary.h"
+
+#include <openssl/sha.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+#include <utility>
+
+#include "absl/strings/escaping.h"
+#include "core/base/strings.h"
+#include "core/base/words.h"
+#include "sim/scenario/types/releases.h"
+
+namespace gossamer::guest {
+namespace {
+
+std::string Sha256(const std::string& bytes) {
+  std::string hash(SHA256_DIGEST_LENGTH, '\0');
+  SHA256(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(),
+         reinterpret_cast<unsigned char*>(hash.data()));
+  return absl::BytesToHexString(hash);
+}
+
+absl::StatusOr<Binary> LoadBinary(const real::Program& program) {
+  if (!program.ours() && program.major < 7) {
+    return absl::InvalidArgumentError(program.Text() + " is too old; expected 7.0 or later");
+  }
+  const absl::StatusOr<Executable> executable = FindExecutable(program.path);
+  if (!executable.ok()) return executable.status();
+  const bool is_loader =
+      std::filesystem::path(executable->path).filename().string().starts_with("ld-");
+  const std::string file = is_loader ? executable->arguments.back() : executable->path;
+  std::ostringstream bytes;
+  if (!(bytes << std::ifstream(file, std::ios::binary).rdbuf())) {
+    return absl::InvalidArgumentError("cannot read " + file);
+  }
+  return Binary{program, *executable, file, bytes.str(), Sha256(bytes.str())};
+}
+
+}  // namespace
+
+bool Binary::Knows(std::string_view constant) const {
+  return program.ours() || bytes.find(std::string(constant) + '\0') != std::string::npos;
+}
+
+std::string Binary::NearestRules() const {
+  return std::string(program.ours() ? "gossamer" : program.NearestRules());
+}
+
+std::string Binary::Text() const {
+  return program.Text() + " (sha256 " + sha256.substr(0, 12) + ")";
+}
+
+absl::StatusOr<BinarySet> BinarySet::Load(const std::string& argument) {
+  BinarySet set;
+  for (const std::string_view entry : SplitWords(argument, ",")) {
+    if (absl::Status status = set.AddEntry(entry); !status.ok()) return status;
+  }
+  if (!set.by_shard_.empty()) return set;
+  return absl::InvalidArgumentError(
+      "no program for the start; expected PROGRAM or PROGRAM,RULES=PROGRAM");
+}
+
+absl::Status BinarySet::AddEntry(std::string_view entry) {
+  const size_t equals = entry.find('=');
+  const bool has_rules = equals < entry.find('/');
+  const auto programs = real::FindPrograms(has_rules ? entry.substr(equals + 1) : entry);
+  if (!programs.ok()) return programs.status();
+  for (const real::Program& program : real::WithReplicas(*programs)) {
+    if (Find(program.path) != nullptr) continue;
+    absl::StatusOr<Binary> binary = LoadBinary(program);
+    if (!binary.ok()) return binary.status();
+    all_.push_back(*std::move(binary));
+  }
+  if (!has_rules) {
+    by_shard_.push_back(programs->front());
+    return absl::OkStatus();
+  }
+  const auto rules = sim::ParseRules(entry.substr(0, equals));
+  if (!rules.ok()) return absl::InvalidArgumentError(rules.error().message);
+  const bool is_new = paths_by_rules_.emplace(rules.value().rules, programs->front().path).second;
+  if (is_new && programs->front().replicas == nullptr) return absl::OkStatus();
+  return absl::InvalidArgumentError("two programs for the rules " + rules.value().rules +
+                                    "; expected one");
+}
+
+const Binary* BinarySet::Find(const std::string& path) const {
+  const auto found =
+      std::ranges::find_if(all_, [&](const Binary& one) { return one.program.path == path; });
+  return found == all_.end() ? nullptr : &*found;
+}
+
+const Binary* BinarySet::ForRules(const std::string& rules) const {
+  if (paths_by_rules_.contains(rules)) return Find(paths_by_rules_.at(rules));
+  const auto found = std::ranges::find(all_, rules, &Binary::NearestRules);
+  return found == all_.end() ? nullptr : &*found;
+}
+
+const Binary& BinarySet::ForNode(const sim::NodeInfo& node) const {
+  return *Find(real::ProgramOfNode(by_shard_, node.shard, node.starts_as_primary).path);
+}
+
+bool BinarySet::AllKnow(std::string_view constant) const {
+  return std::ranges::all_of(all_, [&](const Binary& one) { return one.Knows(constant); });
+}
+
+}  // namespace gossamer::guest

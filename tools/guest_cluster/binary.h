@@ -1,0 +1,54 @@
+// A Binary is a server program that can run as a guest, and a BinarySet says which node runs which.
+// Thread safety: values.
+#ifndef GOSSAMER_TOOLS_GUEST_CLUSTER_BINARY_H_
+#define GOSSAMER_TOOLS_GUEST_CLUSTER_BINARY_H_
+
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "sim/model/common/node_info.h"
+#include "tools/guest/host/executable.h"
+#include "tools/real_cluster/program.h"
+
+namespace gossamer::guest {
+
+struct Binary {
+  // Says whether the program contains this string constant, as it does for its directives.
+  bool Knows(std::string_view constant) const;
+  std::string NearestRules() const;
+  std::string Text() const;
+
+  real::Program program;
+  Executable executable;
+  std::string file;  // of the server itself, behind a script and a loader
+  std::string bytes;
+  std::string sha256;
+};
+
+class BinarySet {
+ public:
+  // `argument` is a list as real::FindPrograms takes it, which may also have entries RULES=PROGRAM.
+  static absl::StatusOr<BinarySet> Load(const std::string& argument);
+
+  const std::vector<Binary>& all() const { return all_; }
+  // Returns the binary for nodes to which the scenario gives these rules, or null.
+  const Binary* ForRules(const std::string& rules) const;
+  // Returns the binary for other nodes.
+  const Binary& ForNode(const sim::NodeInfo& node) const;
+  bool AllKnow(std::string_view constant) const;
+
+ private:
+  absl::Status AddEntry(std::string_view entry);
+  const Binary* Find(const std::string& path) const;
+
+  std::vector<real::Program> by_shard_;
+  std::map<std::string, std::string> paths_by_rules_;
+  std::vector<Binary> all_;
+};
+
+}  // namespace gossamer::guest
+
+#endif  // GOSSAMER_TOOLS_GUEST_CLUSTER_BINARY_H_

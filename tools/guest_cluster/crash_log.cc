@@ -1,0 +1,73 @@
+#include "tools/guest_cluster/crash_log.h"
+
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstring>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "tools/real_cluster/log_line.h"
+
+namespace gossamer::guest {
+namespace {
+
+// Assertions and panics of Valkey and Redis, of the C library and of gossamer-server, and
+// sanitizers.
+constexpr std::string_view kCauses[] = {"' is not true", "Guru Meditation: ", "Assertion `",
+                                        "CHECK failed",  "Sanitizer: ",       "runtime error: "};
+
+// Reports are valid UTF-8 without control characters, whatever a program writes.
+std::string Printable(std::string_view line) {
+  constexpr size_t kLongestBytes = 300;
+  std::string text(line.substr(0, kLongestBytes));
+  std::ranges::replace_if(
+      text, [](char c) { return c < ' ' || c > '~'; }, '?');
+  return text;
+}
+
+}  // namespace
+
+std::optional<std::string> FrameIn(std::string_view line) {
+  const size_t address = line.rfind("[0x");
+  if (address == std::string_view::npos || !line.ends_with(']')) return std::nullopt;
+  // The shim is loaded from there.
+  if (address == 0 || line.starts_with("/proc/self/fd/")) return "";
+  line = line.substr(0, address);
+  line.remove_prefix(line.rfind('/') + 1);
+  // A server appends its address to its name.
+  const size_t symbol = std::min(line.rfind('('), line.size());
+  return Printable(line.substr(0, std::min(line.find(' '), symbol))) +
+         Printable(line.substr(symbol));
+}
+
+void CrashLog::OnLine(std::string_view line) {
+  if (const std::optional<std::string> frame = FrameIn(line)) {
+    if (!backtrace_ended_ && !frame->empty()) backtrace_.push_back(*frame);
+    return;
+  }
+  backtrace_ended_ = !backtrace_.empty();
+  if (const auto split = real::SplitLogLine(line)) line = split->text;
+  if (line.empty()) return;
+  const auto has = [line](std::string_view part) {
+    return line.find(part) != std::string_view::npos;
+  };
+  if (cause_.empty() && std::ranges::any_of(kCauses, has)) {
+    const std::string_view cause = line.substr(0, line.find(" on address"));
+    cause_ =
+        Printable(cause.substr(std::min(cause.find_first_not_of("=> 0123456789"), cause.size())));
+  }
+  rejects_configuration_ = rejects_configuration_ || has("FATAL CONFIG FILE ERROR");
+  last_lines_[0] = std::exchange(last_lines_[1], Printable(line));
+}
+
+std::string CrashLog::Text(int wait_status) const {
+  if (!cause_.empty()) return "has crashed: " + cause_;
+  if (WIFSIGNALED(wait_status))
+    return absl::StrCat("has crashed: ", strsignal(WTERMSIG(wait_status)));
+  return absl::StrCat("has exited with code ", WEXITSTATUS(wait_status), ": ", last_lines_[1],
+                      last_lines_[0].empty() ? "" : "; before that: ", last_lines_[0]);
+}
+
+}  // namespace gossamer::guest

@@ -1,0 +1,38 @@
+// A CrashLog picks the cause of a crash and its backtrace out of what one process writes. Thread
+// safety: none.
+#ifndef GOSSAMER_TOOLS_GUEST_CLUSTER_CRASH_LOG_H_
+#define GOSSAMER_TOOLS_GUEST_CLUSTER_CRASH_LOG_H_
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace gossamer::guest {
+
+// Returns "valkey-server(clusterCron+0x1a)" for a line of a backtrace, an empty text for a frame of
+// the shim, and nothing for other lines.
+std::optional<std::string> FrameIn(std::string_view line);
+
+class CrashLog {
+ public:
+  void OnLine(std::string_view line);
+
+  // From here on, the output can contain values of the real machine.
+  bool has_crashed() const { return !cause_.empty() || !backtrace_.empty(); }
+  bool rejects_configuration() const { return rejects_configuration_; }
+  const std::vector<std::string>& backtrace() const { return backtrace_; }
+  // Returns "has crashed: ..." or "has exited with code 1: ...".
+  std::string Text(int wait_status) const;
+
+ private:
+  std::string cause_;
+  std::vector<std::string> backtrace_;
+  bool backtrace_ended_ = false;
+  bool rejects_configuration_ = false;
+  std::string last_lines_[2];
+};
+
+}  // namespace gossamer::guest
+
+#endif  // GOSSAMER_TOOLS_GUEST_CLUSTER_CRASH_LOG_H_

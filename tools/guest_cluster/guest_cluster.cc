@@ -1,0 +1,360 @@
+#include "tools/guest_cluster/guest_cluster.h"
+
+#include <arpa/inet.h>
+
+#include <algorithm>
+#include <csignal>
+#include <cstddef>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "core/base/strings.h"
+#include "sim/model/common/kinds.h"
+#include "sim/model/host/hosts.h"
+#include "sim/model/timeline/node_actions.h"
+#include "sim/scenario/expect/run_length.h"
+#include "tools/real_cluster/log_line.h"
+
+namespace gossamer::guest {
+namespace {
+
+constexpr char kConfigPath[] = "/data/server.conf";
+constexpr char kSyncConfPath[] = "/data/sync.conf";
+constexpr char kClientIp[] = "192.0.2.1";
+// The number of a pause that no fault ends.
+constexpr uint32_t kPausedByHang = UINT32_MAX - 1;
+// Linux's vm.dirty_expire_centisecs.
+constexpr Duration kWriteBackInterval = Seconds(30);
+
+}  // namespace
+
+GuestCluster::GuestCluster(const sim::GuestWorld& world, const BinarySet& binaries,
+                           std::optional<Breakpoint> breakpoint)
+    : world_(world),
+      binaries_(binaries),
+      breakpoint_(breakpoint),
+      scheduler_(world.run.queue, sim::workload_kind::kDataTask),
+      streams_(world.run.seed, world.servers, &scheduler_),
+      operators_(&streams_, {.on_command = std::bind_front(&GuestCluster::NoteCommand, this)}),
+      directives_(DirectivesOfNodes(world)) {
+  if (const auto& workload = world.scenario->workload)
+    streams_.set_buffer_bytes(static_cast<size_t>(workload->socket_buffer_bytes));
+  for (uint32_t i = 0; i < world.nodes->size(); ++i) {
+    nodes_.emplace_back(Machine::Options{i, world.run.seed}, static_cast<Environment*>(this));
+    streams_.SetPorts(i, (*world.nodes)[i].port, host(i).options.cport);
+  }
+}
+
+GuestCluster::~GuestCluster() {
+  finished_ = true;
+  for (Node& node : nodes_) node.machine.Kill();
+}
+
+sim::Host& GuestCluster::host(uint32_t node) const { return world_.hosts->host(node); }
+
+// ---- The run ----
+
+// A formed cluster needs time for repl-diskless-sync-delay, a full sync and the first replication
+// ping. The random parts spread the phases of crons and pings.
+void GuestCluster::WarmUp() {
+  const sim::Scenario& scenario = *world_.scenario;
+  const bool formed =
+      scenario.start != sim::StartKind::kCold && scenario.start != sim::StartKind::kMeet;
+  const Duration timeout = host(0).options.node_timeout;
+  const Duration spread = formed ? std::min(timeout / 4, Seconds(1)) : Millis(100);
+  Rng rng(world_.run.seed, "warm-up");
+  Duration length = spread + Millis(1);
+  if (formed) {
+    length += Seconds(11) + std::min((LongestWay(scenario) + scenario.fsync) * 20, Seconds(600));
+    length += Micros(rng.Between(0, std::min(timeout / 2, Seconds(8)).us));
+  }
+  scheduler_.RunBeforeStart(length, [&] {
+    for (const sim::NodeInfo& info : *world_.nodes) {
+      if (!info.present) continue;
+      scheduler_.At(now() + Micros(rng.Between(0, spread.us)), [this, &info] { FirstStart(info); });
+    }
+  });
+  for (uint32_t i = 0; i < nodes_.size(); ++i) {
+    if (!nodes_[i].machine.running()) continue;
+    if (formed) nodes_[i].machine.disk().SyncAll();
+    OnBlocked(i);
+    (*world_.nodes)[i].name = world_.run.tables->pool.names().name(host(i).key);
+  }
+}
+
+void GuestCluster::FirstStart(const sim::NodeInfo& info) {
+  const uint32_t node = info.index.value;
+  bool failed = false;
+  if (std::optional<NodesConf> conf = FirstNodesConf(world_, info)) {
+    uint16_t& flags = conf->nodes[conf->myself()].flags;
+    failed = (flags & flag::kFail) != 0;
+    flags &= static_cast<uint16_t>(~(flag::kFail | flag::kPfail));
+    nodes_[node].machine.disk().Install(kNodesConfPath,
+                                        WriteNodesConf(*conf, BinaryOf(node).program.Format()));
+  }
+  OnRestart(node, /*with_disk=*/true);
+  if (failed) world_.hosts->Kill(node);
+}
+
+void GuestCluster::Begin(std::vector<uint32_t> clients_beside) {
+  begun_ = true;
+  for (auto& news : std::exchange(early_news_, {})) Notify(std::move(news));
+  if (world_.scenario->workload) clients_.emplace(world_, &streams_, std::move(clients_beside));
+  scheduler_.At(now() + kWriteBackInterval, [this] { WriteBack(); });
+  if (breakpoint_) scheduler_.At(breakpoint_->at, [this] { AttachDebugger(); });
+}
+
+void GuestCluster::Handle(const sim::TimedEvent& event) {
+  event.kind == sim::workload_kind::kDataTask ? scheduler_.Handle(event) : clients_->Handle(event);
+}
+
+void GuestCluster::Finish(const sim::HazardLog& hazards) {
+  for (uint32_t i = 0; i < nodes_.size(); ++i) {
+    if (!world_.hosts->live(i) || !nodes_[i].machine.running()) continue;
+    nodes_[i].watch->Invalidate();
+    OnBlocked(i);
+  }
+  finished_ = true;
+  for (Node& node : nodes_) {
+    if (node.watch) node.watch->Stop();
+  }
+  if (clients_)
+    world_.result->clients = std::make_shared<sim::ClientResult>(clients_->Finish(hazards));
+}
+
+void GuestCluster::WriteBack() {
+  for (uint32_t i = 0; i < nodes_.size(); ++i) {
+    const bool stalls = servers().SyncedAt(i) > now() + world_.scenario->fsync;
+    if (!stalls) nodes_[i].machine.disk().SyncAll();
+  }
+  scheduler_.At(now() + kWriteBackInterval, [this] { WriteBack(); });
+}
+
+void GuestCluster::AttachDebugger() {
+  const uint32_t node = breakpoint_->node;
+  absl::Status status = absl::InvalidArgumentError("--gdb: it is not running");
+  if (node < nodes_.size() && nodes_[node].machine.running()) {
+    status = debugger_.Attach(nodes_[node].machine.host_pid(), *nodes_[node].binary);
+  }
+  if (!status.ok()) EndRun(node, status);
+}
+
+void GuestCluster::Notify(std::function<void(sim::Observer*)> notify) {
+  if (!begun_) return early_news_.push_back(std::move(notify));
+  if (!finished_) std::ranges::for_each(*world_.run.observers, notify);
+}
+
+// ---- Processes ----
+
+const Binary& GuestCluster::BinaryOf(uint32_t node) const {
+  const std::string& rules = host(node).named_rules;
+  return rules.empty() ? binaries_.ForNode((*world_.nodes)[node]) : *binaries_.ForRules(rules);
+}
+
+void GuestCluster::OnRestart(uint32_t node, bool with_disk) {
+  Node& n = nodes_[node];
+  sim::Host& h = host(node);
+  FileSystem& disk = n.machine.disk();
+  n.binary = &BinaryOf(node);
+  n.found_corrupt_file = with_disk && h.disk.corrupt();
+  if (!with_disk) disk.ClearHome({});
+  if (!with_disk) h.remains = nullptr;
+  if (std::exchange(h.saves_no_data, false)) disk.ClearHome({kNodesConfPath, kSyncConfPath});
+  if (std::exchange(h.loses_sync_conf, false)) disk.Remove(kSyncConfPath, /*is_directory=*/false);
+  if (n.found_corrupt_file) disk.Install(kNodesConfPath, "damaged\n");
+  disk.Install(kConfigPath, ConfigText(*n.binary, (*world_.nodes)[node], directives_[node]));
+  n.crash = {};
+  n.console.reset();
+  n.watch.emplace(node, world_, *n.binary, &n.machine);
+  const std::string arguments[] = {kConfigPath};
+  const absl::Status status = n.machine.Start(n.binary->executable, arguments);
+  // A new node chooses its ID now.
+  status.ok() ? n.machine.RunThreads() : EndRun(node, status);
+  n.watch->Boot();
+}
+
+bool GuestCluster::BeginShutdown(uint32_t node) {
+  if (nodes_[node].machine.running()) nodes_[node].machine.Signal(SIGTERM);
+  return false;
+}
+
+Instant GuestCluster::SilentUntil(uint32_t node) {
+  const Machine& machine = nodes_[node].machine;
+  return !machine.running() || machine.SleepsUntil() ? now() : machine.BlockedUntil();
+}
+
+sim::Guests::SyncStatus GuestCluster::SyncStatusOf(uint32_t node) const {
+  return world_.hosts->running(node) ? nodes_[node].watch->sync_status() : SyncStatus();
+}
+
+void GuestCluster::WhileRunning(uint32_t node, Instant at, sim::Scheduler::Task task) {
+  scheduler_.At(at, [this, node, process = host(node).incarnation, task = std::move(task)] {
+    if (!finished_ && host(node).incarnation == process) task();
+  });
+}
+
+// ---- Operators ----
+
+void GuestCluster::Send(uint32_t node, const std::vector<std::string>& arguments,
+                        std::vector<std::string>* refusals, const std::function<void()>& on_reply) {
+  std::optional<sim::RespClient>& console = nodes_[node].console;
+  if (!console || console->closed()) {
+    sim::SocketPtr socket = streams_.ConnectAtOnce(node, node);
+    if (socket == nullptr) {
+      return WhileRunning(node, now() + Millis(1),
+                          [=, this] { Send(node, arguments, refusals, on_reply); });
+    }
+    console.emplace(std::move(socket), &scheduler_);
+  }
+  const std::vector<std::string_view> views(arguments.begin(), arguments.end());
+  console->Send(views, [=, this](const resp::Reply* reply) {
+    if (finished_) return;
+    if (reply != nullptr && reply->kind != resp::Reply::Kind::kError) {
+      NoteCommand(node, arguments);
+    } else if (refusals != nullptr) {
+      sim::NoteRefusal({node}, reply != nullptr ? reply->text : "has closed the connection",
+                       refusals);
+    }
+    if (on_reply) on_reply();
+  });
+}
+
+void GuestCluster::NoteCommand(uint32_t node, const std::vector<std::string>& arguments) {
+  Notify([&](sim::Observer* o) { o->OnCommand(now(), {node}, arguments); });
+}
+
+std::string GuestCluster::Command(uint32_t node, std::vector<std::string> arguments) {
+  // Operators repeat this command until the node has met its primary.
+  if (arguments[0] == "REPLICATE" &&
+      !host(node).node->state().peers.Find(*NodeName::Parse(arguments[1])).valid()) {
+    nodes_[node].watch->Invalidate();
+    return "ERR Unknown node " + arguments[1];
+  }
+  arguments.insert(arguments.begin(), "CLUSTER");
+  Send(node, arguments, refusals_);
+  return {};
+}
+
+void GuestCluster::Configure(uint32_t node, const Directives& directives) {
+  for (const auto& [name, value] : directives) {
+    directives_[node][name] = value;
+    if (world_.hosts->running(node)) Send(node, {"CONFIG", "SET", name, value}, refusals_);
+  }
+}
+
+void GuestCluster::ShutDownWithFailover(uint32_t node) {
+  Send(node, {"CONFIG", "SET", "shutdown-on-sigterm", "failover"}, refusals_,
+       [this, node] { BeginShutdown(node); });
+}
+
+// ---- The machines ----
+
+uint32_t GuestCluster::IpOf(uint32_t node) const {
+  return ntohl(inet_addr(node == sim::kNoServer ? kClientIp : (*world_.nodes)[node].ip.c_str()));
+}
+
+// Addresses are numbered by their client port. The nodes of a layout may share an IP address.
+uint32_t GuestCluster::Resolve(uint32_t ip, uint16_t port) const {
+  const std::string text =
+      absl::StrCat(ip >> 24, ".", ip >> 16 & 255, ".", ip >> 8 & 255, ".", ip & 255);
+  uint16_t client_port = port;
+  for (const sim::NodeInfo& info : *world_.nodes) {
+    if (host(info.index.value).options.cport != port) continue;
+    client_port = info.port;
+    if (info.ip == text) break;
+  }
+  return servers().AddressOf(absl::StrCat(text, ":", client_port));
+}
+
+void GuestCluster::OnCall(uint32_t node, const CallRecord& call) {
+  if (finished_ || nodes_[node].crash.has_crashed()) return;
+  const uint64_t who = uint64_t{node} << 32 | static_cast<uint64_t>(call.number);
+  world_.run.trace->Record(sim::TraceTag::kSystemCall, now(), who, call.hash);
+}
+
+std::unique_ptr<StreamTap> GuestCluster::NewTap(uint32_t node, const sim::Socket& socket) {
+  if (!socket.on_bus()) return nullptr;
+  if (begun_ && socket.peer_port() == host(socket.peer_machine()).options.cport)
+    ++world_.run.traffic->connects;
+  return nodes_[node].watch->NewBusTap(socket.peer_machine());
+}
+
+void GuestCluster::OnFileWrite(uint32_t node, const std::string& path, std::string_view bytes) {
+  if (path.find("nodes.conf") == std::string::npos) return;
+  nodes_[node].watch->OnSave(bytes);
+  if (!host(node).disk.full()) host(node).disk.Format({});
+  if (begun_) Notify([&](sim::Observer* o) { o->OnSave(now(), {node}); });
+}
+
+void GuestCluster::OnLog(uint32_t node, std::string_view line) {
+  nodes_[node].crash.OnLine(line);
+  nodes_[node].watch->OnLog(line);
+  const real::LogLine split = real::SplitLogLine(line).value_or(real::LogLine{{}, '#', line});
+  Notify([at = now(), node, warning = split.level == '#', text = std::string(split.text)](
+             sim::Observer* o) { o->OnServerLog(at, {node}, warning, text); });
+}
+
+void GuestCluster::OnBlocked(uint32_t node) {
+  if (finished_) return;
+  if (const auto failure = nodes_[node].watch->Update())
+    Report(node, *failure, " if a client sends CLUSTER NODES");
+}
+
+// ---- Failures ----
+
+void GuestCluster::OnExit(uint32_t node, int wait_status) {
+  WhileRunning(node, now(), [this, node] { world_.hosts->Kill(node); });
+  if (wait_status == 0) return;
+  const Node& n = nodes_[node];
+  const std::string text = n.crash.Text(wait_status);
+  if (n.crash.rejects_configuration() || (!begun_ && !n.crash.has_crashed())) {
+    return EndRun(node, absl::InvalidArgumentError(n.binary->program.Text() + " " + text));
+  }
+  const bool lacks_room = host(node).disk.full() && !n.crash.has_crashed();
+  Report({now(),
+          {node},
+          /*hangs=*/false,
+          text,
+          n.crash.backtrace(),
+          n.found_corrupt_file ? "damaged nodes.conf"
+          : lacks_room         ? "exit on a full disk"
+                               : ""});
+}
+
+void GuestCluster::OnFailure(uint32_t node, const Failure& failure) {
+  // A crash report may use calls that the program otherwise does not.
+  if (nodes_[node].crash.has_crashed()) return OnExit(node, SIGABRT);
+  WhileRunning(node, now(), [this, node] { world_.hosts->Pause(node, kPausedByHang); });
+  Report(node, failure, "");
+}
+
+void GuestCluster::Report(uint32_t node, const Failure& failure, std::string_view when) {
+  const std::string what = failure.text.substr(0, failure.text.find('\n'));
+  if (failure.kind == Failure::Kind::kHost) return EndRun(node, absl::UnavailableError(what));
+  if (failure.kind == Failure::Kind::kUnsupported)
+    return EndRun(node, absl::UnimplementedError(what));
+  CrashLog log;
+  for (const std::string_view line : SplitWords(failure.text, "\n")) log.OnLine(line);
+  Report({now(),
+          {node},
+          /*hangs=*/true,
+          absl::StrCat("hangs", std::string(when), ": ", what),
+          log.backtrace()});
+}
+
+void GuestCluster::Report(const sim::ProgramFailure& failure) {
+  if (finished_) return;
+  world_.result->program_failures.push_back(failure);
+  Notify([failure](sim::Observer* o) { o->OnProgramFailure(failure); });
+}
+
+void GuestCluster::EndRun(uint32_t node, const absl::Status& error) {
+  const std::string when = begun_ ? absl::StrCat(" at ", now().us, "us") : " at its start";
+  world_.result->error.Update(
+      {error.code(), absl::StrCat("node ", node, when, ": ", error.message())});
+  world_.run.queue->Add(
+      std::max(now(), Instant{}), sim::kWorldActor, sim::kWorldActor,
+      {.data = static_cast<uint64_t>(sim::RunEnd::kInterrupted), .kind = sim::kind::kEnd});
+}
+
+}  // namespace gossamer::guest

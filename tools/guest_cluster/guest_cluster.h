@@ -1,0 +1,124 @@
+// A GuestCluster runs the nodes of one simulation as guests. It connects the hosts of the World
+// with the Machines, in both directions. Thread safety: that of a Machine.
+#ifndef GOSSAMER_TOOLS_GUEST_CLUSTER_GUEST_CLUSTER_H_
+#define GOSSAMER_TOOLS_GUEST_CLUSTER_GUEST_CLUSTER_H_
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/clients/operators.h"
+#include "sim/model/host/guests.h"
+#include "tools/guest/host/core_binding.h"
+#include "tools/guest/machine.h"
+#include "tools/guest_cluster/crash_log.h"
+#include "tools/guest_cluster/debugger.h"
+#include "tools/guest_cluster/guest_clients.h"
+#include "tools/guest_cluster/node_watch.h"
+#include "tools/guest_cluster/programs.h"
+#include "tools/guest_cluster/start_files.h"
+
+namespace gossamer::guest {
+
+class GuestCluster final : public sim::Guests, private Environment {
+ public:
+  // `binaries` outlive it.
+  GuestCluster(const sim::GuestWorld& world, const BinarySet& binaries,
+               std::optional<Breakpoint> breakpoint);
+  ~GuestCluster() override;
+
+  void WarmUp() override;
+  void Begin(std::vector<uint32_t> clients_beside) override;
+  void Handle(const sim::TimedEvent& event) override;
+  void Finish(const sim::HazardLog& hazards) override;
+
+  void ReportRefusalsTo(std::vector<std::string>* refusals) override { refusals_ = refusals; }
+  std::string Command(uint32_t node, std::vector<std::string> arguments) override;
+  void Configure(uint32_t node, const Directives& directives) override;
+  void ShutDownWithFailover(uint32_t node) override;
+  sim::Operators& operators() override { return operators_; }
+  SyncStatus SyncStatusOf(uint32_t node) const override;
+
+  Instant SilentUntil(uint32_t node) override;
+  void ResetConnections(const Between& between) override { streams_.Reset(AmongNodes(between)); }
+  void Blackhole(uint32_t number, const Between& between) override {
+    streams_.Blackhole(number, AmongNodes(between));
+  }
+  void EndBlackhole(uint32_t number) override { streams_.EndBlackhole(number); }
+  bool BeginShutdown(uint32_t node) override;
+  void OnExit(uint32_t node) override { nodes_[node].machine.Kill(); }
+  void OnPowerLoss(uint32_t node) override { nodes_[node].machine.LosePower(); }
+  void OnRestart(uint32_t node, bool with_disk) override;
+  void SetPaused(uint32_t node, bool paused) override { nodes_[node].machine.SetPaused(paused); }
+
+ private:
+  struct Node {
+    Node(const Machine::Options& options, Environment* environment)
+        : machine(options, environment) {}
+
+    // These belong to its latest process.
+    const Binary* binary = nullptr;
+    std::optional<NodeWatch> watch;
+    CrashLog crash;
+    bool found_corrupt_file = false;
+    std::optional<sim::RespClient> console;  // the operator's connection
+
+    Machine machine;
+  };
+
+  sim::Scheduler& scheduler() override { return scheduler_; }
+  sim::ByteStreams& streams() override { return streams_; }
+  const sim::Servers& servers() const override { return *world_.servers; }
+  uint32_t IpOf(uint32_t node) const override;
+  uint32_t Resolve(uint32_t ip, uint16_t port) const override;
+  void OnCall(uint32_t node, const CallRecord& call) override;
+  std::unique_ptr<StreamTap> NewTap(uint32_t node, const sim::Socket& socket) override;
+  void OnFileWrite(uint32_t node, const std::string& path, std::string_view bytes) override;
+  void OnLog(uint32_t node, std::string_view line) override;
+  void OnExit(uint32_t node, int wait_status) override;
+  void OnFailure(uint32_t node, const Failure& failure) override;
+  void OnBlocked(uint32_t node) override;
+
+  Instant now() const { return scheduler_.now(); }
+  sim::Host& host(uint32_t node) const;
+  const Binary& BinaryOf(uint32_t node) const;
+  void FirstStart(const sim::NodeInfo& info);
+  void WriteBack();
+  void AttachDebugger();
+  // Runs the task then, unless the node's process has ended.
+  void WhileRunning(uint32_t node, Instant at, sim::Scheduler::Task task);
+  // Sends an operator's command from the node's own machine, as soon as the process listens.
+  void Send(uint32_t node, const std::vector<std::string>& arguments,
+            std::vector<std::string>* refusals, const std::function<void()>& on_reply = nullptr);
+  void NoteCommand(uint32_t node, const std::vector<std::string>& arguments);
+  // Observers get what has happened in the warm-up when they begin to watch.
+  void Notify(std::function<void(sim::Observer*)> notify);
+  void Report(uint32_t node, const Failure& failure, std::string_view when);
+  void Report(const sim::ProgramFailure& failure);
+  void EndRun(uint32_t node, const absl::Status& error);
+
+  const sim::GuestWorld world_;
+  const BinarySet& binaries_;
+  const std::optional<Breakpoint> breakpoint_;
+  CoreBinding core_;
+  Debugger debugger_;
+  sim::Scheduler scheduler_;
+  sim::ByteStreams streams_;
+  sim::Operators operators_;
+  std::vector<Directives> directives_;  // by node
+  std::vector<std::string>* refusals_ = nullptr;
+  std::vector<std::function<void(sim::Observer*)>> early_news_;
+  bool begun_ = false;
+  bool finished_ = false;
+  std::optional<GuestClients> clients_;
+  std::deque<Node> nodes_;
+};
+
+}  // namespace gossamer::guest
+
+#endif  // GOSSAMER_TOOLS_GUEST_CLUSTER_GUEST_CLUSTER_H_

@@ -1,0 +1,353 @@
+#include "tools/guest_cluster/node_watch.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "core/base/bytes.h"
+#include "core/base/strings.h"
+#include "core/bus/codec.h"
+#include "core/bus/layout.h"
+#include "sim/model/host/hosts.h"
+#include "tools/guest/probe.h"
+#include "tools/guest_cluster/mirror.h"
+
+namespace gossamer::guest {
+namespace {
+
+// A primary reports the cluster as down for so long after its start.
+constexpr Duration kStartDelay = Seconds(2);
+constexpr Duration kProbeInterval = Seconds(10);
+constexpr Duration kLeastProbeInterval = Seconds(1);
+// Timeouts of epoll_wait are whole milliseconds, and expire a little late.
+constexpr Duration kTimerSlack = Micros(200);
+constexpr Duration kTimerPrecision = Millis(1) + kTimerSlack;
+
+std::string InfoField(const std::string& info, const std::string& name) {
+  const size_t at = info.find("\n" + name + ":");
+  if (at == std::string::npos) return {};
+  const size_t value = at + name.size() + 2;
+  return info.substr(value, info.find('\r', value) - value);
+}
+
+}  // namespace
+
+// ---- The cluster bus ----
+
+class NodeWatch::BusTap final : public StreamTap {
+ public:
+  BusTap(NodeWatch* watch, uint32_t peer) : watch_(*watch), peer_(peer) {}
+
+  void OnWritten(std::string_view bytes) override {
+    ByteSpan frame;
+    for (ByteSpan rest = BytesOf(bytes); Next(&written_, &rest, &frame);) {
+      if (const MessageRef message = DecodeIfNeeded(frame)) watch_.OnSent(peer_, *message);
+    }
+  }
+
+  void OnRead(std::string_view bytes) override {
+    ByteSpan frame;
+    for (ByteSpan rest = BytesOf(bytes); Next(&read_, &rest, &frame);) {
+      watch_.heard_ms_[peer_] = watch_.wall_ms();
+      if (watch_.now() >= Instant{}) Count(frame);
+      if (const MessageRef message = DecodeIfNeeded(frame)) watch_.OnReceived(*message);
+    }
+  }
+
+ private:
+  bool Next(FrameReader* reader, ByteSpan* rest, ByteSpan* frame) const {
+    return !watch_.stopped_ && !rest->empty() && reader->Read(rest, frame) == FrameError::kNone &&
+           !frame->empty();
+  }
+
+  MessageRef DecodeIfNeeded(ByteSpan frame) const {
+    const auto type = static_cast<MessageType>(PeekType(frame));
+    MessageRef message;
+    if (type == MessageType::kAuthRequest || type == MessageType::kAuthAck ||
+        type == MessageType::kFail) {
+      Decode(frame, &watch_.world_.run.tables->pool, &message);
+    }
+    return message;
+  }
+
+  void Count(ByteSpan frame) const {
+    sim::TrafficTotals& traffic = *watch_.world_.run.traffic;
+    const size_t type = std::min<size_t>(PeekType(frame), kMessageTypes);
+    ++traffic.messages[type];
+    traffic.bytes[type] += frame.size();
+    if (type > static_cast<size_t>(MessageType::kMeet)) return;
+    traffic.entries[type] += frame[layout::kCount] * 256U + frame[layout::kCount + 1];
+  }
+
+  NodeWatch& watch_;
+  const uint32_t peer_;
+  FrameReader written_;
+  FrameReader read_;
+};
+
+std::unique_ptr<StreamTap> NodeWatch::NewBusTap(uint32_t peer) {
+  return std::make_unique<BusTap>(this, peer);
+}
+
+void NodeWatch::OnSent(uint32_t peer, const Message& message) {
+  if (message.type == MessageType::kFail) return;
+  const Epoch epoch = message.header.current_epoch;
+  if (message.type == MessageType::kAuthAck) {
+    Emit(
+        {.type = EventType::kVoteGranted, .subject = world_.hosts->host(peer).key, .epoch = epoch});
+  }
+  sim::DurableEpochs durable;
+  if (const auto file = ParseView(machine_.disk().DurableBytes(kNodesConfPath))) {
+    const NodesConfNode& own = file->nodes[file->myself()];
+    durable = {file->current_epoch, file->last_vote_epoch,
+               own.replicaof ? Epoch{} : own.config_epoch};
+  }
+  for (sim::Observer* o : *world_.run.observers)
+    o->OnVoteSent(now(), {node_}, {peer}, message, durable);
+}
+
+void NodeWatch::OnReceived(const Message& message) {
+  const Header& header = message.header;
+  if (const auto* fail = std::get_if<Fail>(&message.body))
+    fail_senders_.emplace(fail->node.value, header.sender);
+  Election& election = state().election;
+  if (message.type != MessageType::kAuthAck || header.current_epoch < election.epoch) return;
+  Emit({.type = EventType::kVoteReceived,
+        .subject = header.sender,
+        .epoch = header.current_epoch,
+        .value = ++election.votes});
+}
+
+// ---- The log and nodes.conf ----
+
+NodeWatch::NodeWatch(uint32_t node, const sim::GuestWorld& world, const Binary& binary,
+                     Machine* machine)
+    : node_(node),
+      world_(world),
+      binary_(binary),
+      machine_(*machine),
+      heard_ms_(world.nodes->size()) {
+  if (const InodePtr file = machine->disk().Find(kNodesConfPath)) OnSave(file->bytes());
+}
+
+sim::Host& NodeWatch::host() const { return world_.hosts->host(node_); }
+
+void NodeWatch::OnLog(std::string_view line) {
+  // gossamer-server saves on another thread, so only a probe shows its changes when they happen.
+  const Duration pause = binary_.program.ours() ? Duration{} : kLeastProbeInterval;
+  probe_due_at_ = std::min(probe_due_at_, probed_at_ + pause);
+  const std::optional<LoggedEvent> logged = EventInLog(line);
+  if (!logged) return;
+  changed_ = true;
+  if (logged->event.type == EventType::kStateChanged) {
+    ok_ = logged->event.value == 1;
+    logged_reason_ = logged->event.reason;
+  } else if (logged->event.type != EventType::kPfailSet) {
+    logged_.push_back(*logged);
+    // Valkey may save its promotion only in the next iteration of its event loop.
+    if (logged->event.type == EventType::kElectionWon) awaits_view_ = true;
+  } else if (view_) {
+    const auto peer = std::ranges::find(view_->nodes, logged->node, &NodesConfNode::name);
+    if (peer != view_->nodes.end()) peer->flags |= flag::kPfail;
+  }
+}
+
+void NodeWatch::OnSave(std::string_view text) {
+  std::optional<NodesConf> file = ParseView(text);
+  if (!file) return;
+  last_vote_epoch_ = file->last_vote_epoch;
+  for (const NodesConfNode& node : file->nodes) {
+    if (node.shard_id) saved_shards_[node.name] = *node.shard_id;
+  }
+  binary_.program.ours() && view_ ? Invalidate() : SetView(*std::move(file));
+}
+
+void NodeWatch::SetView(NodesConf view) {
+  view_ = std::move(view);
+  viewed_ms_ = wall_ms();
+  awaits_view_ = false;
+  changed_ = true;
+}
+
+// ---- Probes ----
+
+std::optional<Failure> NodeWatch::Update() {
+  if (host().node == nullptr) return std::nullopt;
+  state().options = host().options;
+  if ((awaits_view_ || (now() >= timer_due_at_ && MaySuspectPeer())) && answers_probes_)
+    Invalidate();
+  std::optional<Failure> failure;
+  if (const std::optional<Instant> wakes = machine_.SleepsUntil()) {
+    timer_due_at_ = *wakes - kTimerPrecision;
+    // With a timer due, the copy would get ahead of the process.
+    const bool can_probe = *wakes > now() + kTimerSlack && !probes_hang_;
+    if (can_probe && now() >= std::max(probe_due_at_, Instant{})) failure = ProbeView();
+  }
+  if (!awaits_view_ && std::exchange(changed_, false)) Publish();
+  return failure;
+}
+
+// Valkey and Redis do not save a PFAIL flag, and do not always log it.
+bool NodeWatch::MaySuspectPeer() const {
+  if (!view_ || binary_.program.ours()) return false;
+  const int64_t silent_since_ms = wall_ms() - state().timeout_ms();
+  return std::ranges::any_of(view_->nodes, [&](const NodesConfNode& line) {
+    if ((line.flags & (flag::kMyself | flag::kPfail | flag::kFail | flag::kNoAddr)) != 0)
+      return false;
+    if ((line.ping_sent_ms != 0 ? line.ping_sent_ms : viewed_ms_) >= silent_since_ms) return false;
+    const uint32_t peer = world_.hosts->IndexOf(state().peers.Find(line.name));
+    return peer >= heard_ms_.size() || heard_ms_[peer] < silent_since_ms;
+  });
+}
+
+std::optional<Failure> NodeWatch::ProbeView() {
+  const std::vector<std::vector<std::string_view>> commands = {
+      {"CLUSTER", "NODES"}, {"CLUSTER", "INFO"}, {"INFO", "replication", "sync"}};
+  const ProbeResult probe = Probe(machine_, (*world_.nodes)[node_].port, commands);
+  probed_at_ = now();
+  probe_due_at_ = now() + Millis(100);
+  answers_probes_ = false;
+  probes_hang_ = probe.failure.has_value();
+  if (probe.replies.size() < commands.size()) return probe.failure;
+  const std::string info = "\n" + probe.replies[1].text + probe.replies[2].text;
+  std::optional<NodesConf> view = ParseView(absl::StrCat(
+      probe.replies[0].text, "vars currentEpoch ", InfoField(info, "cluster_current_epoch"),
+      " lastVoteEpoch ", last_vote_epoch_.value));
+  if (!view) return std::nullopt;
+  for (NodesConfNode& node : view->nodes) {
+    if (saved_shards_.contains(node.name)) node.shard_id = saved_shards_.at(node.name);
+  }
+  SetView(*std::move(view));
+  ReadStatus(info);
+  answers_probes_ = true;
+  probe_due_at_ = now() + (sync_.quorum.empty() ? kProbeInterval : kLeastProbeInterval);
+  return std::nullopt;
+}
+
+void NodeWatch::ReadStatus(const std::string& info) {
+  ok_ = InfoField(info, "cluster_state") == "ok";
+  DataFacts& data = state().data;
+  data.link_up = InfoField(info, "master_link_status") == "up";
+  if (data.link_up) data.data_fresh = now();
+  data.sync_term = InfoField(info, "sync_state") == "serving" ? SyncTerm::kHeld : SyncTerm::kNone;
+  const bool alone = InfoField(info, "sync_record_confirmed") == "1" &&
+                     InfoField(info, "sync_in_sync_copies") == "1";
+  const std::string quorum = InfoField(info, alone ? "sync_in_sync_nodes" : "sync_committee_nodes");
+  const std::vector<std::string_view> ids = SplitWords(quorum, ",");
+  sync_ = {InfoField(info, "cluster_sync_missing"),
+           {ids.begin(), ids.end()},
+           InfoField(info, "sync_is_in_sync") == "0"};
+}
+
+// ---- The mirror ----
+
+void NodeWatch::Boot() {
+  host().rules = *FindRules(binary_.NearestRules());
+  // A lease cannot be seen from outside, only the cluster state that follows from it.
+  host().rules.leases = false;
+  std::optional<NodesConf> conf = view_;
+  // A process that cannot read its file is about to exit, and has not become another node.
+  if (!conf && host().remains != nullptr) conf = host().remains->Serialize(host().died);
+  world_.hosts->Boot(node_, conf, /*quiet=*/true);
+  world_.hosts->UpdateName(node_);
+  state().data_check.reset();
+  state().todo = 0;
+  std::vector<Event> unreported;
+  if (view_) Mirror(*view_, now().us / 1000, &state(), &unreported);
+}
+
+void NodeWatch::Publish() {
+  State& s = state();
+  std::vector<Event> events;
+  for (LoggedEvent& logged : std::exchange(logged_, {})) {
+    if (Follow(logged.node ? s.peers.Find(*logged.node) : kNoKey, &logged.event))
+      events.push_back(logged.event);
+  }
+  if (view_) Mirror(*view_, now().us / 1000, &s, &events);
+  world_.hosts->UpdateName(node_);
+  for (Event& event : events) {
+    if (event.type == EventType::kFailSet) {
+      event.other = fail_senders_[event.subject.value];
+      event.value = event.other.valid() ? 0 : s.quorum();
+    } else if (event.type == EventType::kFailCleared) {
+      fail_senders_.erase(event.subject.value);
+    } else if (event.type == EventType::kPromoted || event.type == EventType::kBecameReplica) {
+      s.election.Drop();
+      s.manual_failover = {};
+      s.data.link_up = s.data.link_up && probed_at_ == now();
+    }
+  }
+  UpdateHealth(&events);
+  for (const Event& event : events) Emit(event);
+}
+
+bool NodeWatch::Follow(NodeKey named, Event* event) {
+  State& s = state();
+  event->subject = s.my_primary();
+  switch (event->type) {
+    case EventType::kFailSet:
+      // Its own suspicion can complete the quorum at once. The view has the FAIL.
+      fail_senders_[named.value] = kNoKey;
+      *event = {.type = EventType::kPfailSet, .subject = named, .value = s.timeout_ms()};
+      return named.valid() && !s.peers.Has(named, flag::kPfail);
+    case EventType::kElectionStarted:
+      s.election = {};
+      s.election.request.emplace();
+      s.election.epoch = event->epoch;
+      event->value = s.manual_failover.active() ? 1 : 0;
+      return true;
+    case EventType::kElectionWon:
+    case EventType::kElectionExpired:
+      event->epoch = s.election.epoch;
+      event->value = s.election.votes;
+      return std::exchange(s.election.reason, CantFailover::kExpired) != CantFailover::kExpired;
+    case EventType::kCantFailover:
+      return std::exchange(s.election.reason, CantFailover::kDataAge) != CantFailover::kDataAge;
+    case EventType::kManualFailoverStarted:
+      s.manual_failover = {.end = (now() + s.options.manual_failover_timeout).us / 1000,
+                           .replica = kNoKey,
+                           .can_start = event->value != 0};
+      if (s.i_am_primary()) *event = {event->type, s.myself, named};
+      return true;
+    case EventType::kManualFailoverReady:
+      s.manual_failover.can_start = true;
+      return true;
+    case EventType::kManualFailoverTimedOut:
+      s.manual_failover = {};
+      return true;
+    case EventType::kDataCheckStarted:
+      s.data_check.emplace();
+      return false;
+    default:
+      if (named.valid()) event->subject = named;
+      return true;
+  }
+}
+
+void NodeWatch::UpdateHealth(std::vector<Event>* events) {
+  State& s = state();
+  Health& health = s.health;
+  if (ok_ || s.i_am_replica()) s.data_check.reset();
+  health.safe_to_join = ok_ || health.safe_to_join || now() > started_at_ + kStartDelay;
+  if (ok_) {
+    health.reason = StateReason::kNone;
+  } else if (health.reachable < s.quorum()) {
+    health.reason = StateReason::kMinority;
+  } else if (s.options.require_full_coverage &&
+             (health.failed_owner || s.slots.assigned() < kSlots)) {
+    health.reason = StateReason::kNotFullCoverage;
+  } else if (logged_reason_ != StateReason::kNone) {
+    health.reason = logged_reason_;
+  }
+  if (health.reason == StateReason::kMinority) health.minority = now().us / 1000;
+  if (std::exchange(health.ok, ok_) == ok_) return;
+  events->push_back(
+      {.type = EventType::kStateChanged, .reason = health.reason, .value = ok_ ? 1 : 0});
+}
+
+void NodeWatch::Emit(const Event& event) const {
+  for (sim::Observer* o : *world_.run.observers) o->OnEvent(now(), {node_}, event);
+}
+
+}  // namespace gossamer::guest

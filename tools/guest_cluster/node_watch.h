@@ -1,0 +1,130 @@
+// A NodeWatch follows one server process from outside, keeps the mirror on its host up to date, and
+// notifies the observers. It reads the process's nodes.conf, log and bus messages as they are
+// written, and probes it for the rest. README.md says which source gives what.
+//
+// Thread safety: none.
+#ifndef GOSSAMER_TOOLS_GUEST_CLUSTER_NODE_WATCH_H_
+#define GOSSAMER_TOOLS_GUEST_CLUSTER_NODE_WATCH_H_
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/cluster/text/nodes_conf.h"
+#include "sim/model/host/guests.h"
+#include "tools/guest/machine.h"
+#include "tools/guest_cluster/binary.h"
+#include "tools/guest_cluster/log_events.h"
+
+namespace gossamer::guest {
+
+inline constexpr char kNodesConfPath[] = "/data/nodes.conf";
+
+// Scenarios can expect these, and wait for them.
+inline constexpr EventType kObservedEvents[] = {EventType::kPfailSet,
+                                                EventType::kPfailCleared,
+                                                EventType::kFailSet,
+                                                EventType::kFailCleared,
+                                                EventType::kStateChanged,
+                                                EventType::kElectionScheduled,
+                                                EventType::kElectionStarted,
+                                                EventType::kElectionExpired,
+                                                EventType::kElectionRestarted,
+                                                EventType::kElectionWon,
+                                                EventType::kVoteGranted,
+                                                EventType::kVoteRefused,
+                                                EventType::kVoteReceived,
+                                                EventType::kPromoted,
+                                                EventType::kBecameReplica,
+                                                EventType::kRoleChanged,
+                                                EventType::kSlotsChanged,
+                                                EventType::kConfigEpochChanged,
+                                                EventType::kCurrentEpochChanged,
+                                                EventType::kNodeAdded,
+                                                EventType::kNodeRemoved,
+                                                EventType::kAddressChanged,
+                                                EventType::kManualFailoverStarted,
+                                                EventType::kManualFailoverReady,
+                                                EventType::kManualFailoverTimedOut,
+                                                EventType::kReplicaMigrated};
+
+class NodeWatch {
+ public:
+  // To be made before the process runs. The references outlive it, and it outlives the process.
+  NodeWatch(uint32_t node, const sim::GuestWorld& world, const Binary& binary, Machine* machine);
+
+  // Gives the host its mirror. To be called when the process has run for the first time.
+  void Boot();
+
+  void OnLog(std::string_view line);
+  void OnSave(std::string_view text);
+  std::unique_ptr<StreamTap> NewBusTap(uint32_t peer);
+  // To be called when the process has blocked. Returns the failure of a probe.
+  std::optional<Failure> Update();
+  // Has Update probe as soon as it can.
+  void Invalidate() { probe_due_at_ = now(); }
+  // The run is over, so bus messages no longer count.
+  void Stop() { stopped_ = true; }
+
+  const sim::Guests::SyncStatus& sync_status() const { return sync_; }
+
+ private:
+  class BusTap;
+
+  Instant now() const { return world_.run.queue->now(); }
+  sim::Host& host() const;
+  State& state() const { return host().node->mutable_state(); }
+  int64_t wall_ms() const { return world_.servers->NowOf(node_).wall.ms(); }
+
+  void OnSent(uint32_t peer, const Message& message);
+  void OnReceived(const Message& message);
+
+  void SetView(NodesConf view);
+  bool MaySuspectPeer() const;
+  std::optional<Failure> ProbeView();
+  void ReadStatus(const std::string& info);
+
+  void Publish();
+  // Updates the mirror for the event, and completes it. Returns false if it is no news.
+  bool Follow(NodeKey named, Event* event);
+  void UpdateHealth(std::vector<Event>* events);
+  void Emit(const Event& event) const;
+
+  const uint32_t node_;
+  const sim::GuestWorld& world_;
+  const Binary& binary_;
+  Machine& machine_;
+  const Instant started_at_ = now();
+
+  // What has been observed. Publish passes it on if it has `changed_`.
+  std::optional<NodesConf> view_;
+  bool ok_ = false;
+  StateReason logged_reason_ = StateReason::kNone;
+  std::vector<LoggedEvent> logged_;
+  bool changed_ = false;
+  bool awaits_view_ = false;  // the log is ahead of it
+  sim::Guests::SyncStatus sync_;
+  // CLUSTER NODES lacks these two.
+  std::map<NodeName, ShardId> saved_shards_;
+  Epoch last_vote_epoch_;
+  std::map<uint16_t, NodeKey> fail_senders_;  // by failed node
+
+  // In the node's wall time, by which Valkey measures timeouts.
+  int64_t viewed_ms_ = 0;
+  std::vector<int64_t> heard_ms_;  // by peer
+
+  Instant probed_at_{kLongAgo};
+  Instant probe_due_at_;
+  Instant timer_due_at_;  // of its event loop
+  bool answers_probes_ = true;
+  bool probes_hang_ = false;
+  bool stopped_ = false;
+};
+
+}  // namespace gossamer::guest
+
+#endif  // GOSSAMER_TOOLS_GUEST_CLUSTER_NODE_WATCH_H_

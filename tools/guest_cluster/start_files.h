@@ -1,0 +1,27 @@
+// The files with which the nodes of a scenario start. Thread safety: pure functions.
+#ifndef GOSSAMER_TOOLS_GUEST_CLUSTER_START_FILES_H_
+#define GOSSAMER_TOOLS_GUEST_CLUSTER_START_FILES_H_
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/cluster/text/nodes_conf.h"
+#include "sim/model/host/guests.h"
+#include "tools/guest_cluster/binary.h"
+
+namespace gossamer::guest {
+
+using Directives = std::map<std::string, std::string>;
+
+// Returns the directives that the scenario sets, by node.
+std::vector<Directives> DirectivesOfNodes(const sim::GuestWorld& world);
+// Returns a configuration file with them, and with what every guest needs.
+std::string ConfigText(const Binary& binary, const sim::NodeInfo& node, Directives directives);
+// Returns nothing if the node starts without a nodes.conf.
+std::optional<NodesConf> FirstNodesConf(const sim::GuestWorld& world, const sim::NodeInfo& node);
+
+}  // namespace gossamer::guest
+
+#endif  // GOSSAMER_TOOLS_GUEST_CLUSTER_START_FILES_H_

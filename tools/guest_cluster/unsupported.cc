@@ -1,0 +1,196 @@
+#include "tools/guest_cluster/unsupported.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "core/base/strings.h"
+#include "core/base/words.h"
+#include "core/cluster/text/nodes_conf.h"
+#include "sim/scenario/expect/durable_promise.h"
+#include "sim/scenario/layout/layout.h"
+#include "sim/scenario/schema/describe.h"
+#include "sim/scenario/schema/schema_table.h"
+#include "sim/scenario/types/triggers.h"
+#include "tools/guest_cluster/node_watch.h"
+
+namespace gossamer::guest {
+namespace {
+
+constexpr int64_t kMostGuests = 300;
+constexpr char kNoCpuTime[] = "the code of a binary takes no virtual time";
+constexpr char kUseWorkload[] = "a binary needs real keys; use a workload";
+
+constexpr std::string_view kFixedOptions[] = {
+    "cluster-announce-bus-port", "cluster-announce-ip", "cluster-announce-port",
+    "cluster-announce-tls-port", "cluster-config-file", "cluster-enabled"};
+constexpr std::string_view kModelMetrics[] = {"emptied-shards", "failovers-excused",
+                                              "failovers-judged", "lost-bytes", "lost-writes"};
+
+class Remover {
+ public:
+  Remover(const BinarySet& binaries, sim::Scenario* scenario)
+      : binaries_(binaries), s_(*scenario), durable_(sim::PromisesDurability(*scenario)) {}
+
+  std::vector<sim::GuestPrograms::Unsupported> Run() {
+    CheckCluster();
+    if (s_.layout != nullptr) CheckLayout();
+    if (s_.workload) CheckWorkload(&*s_.workload);
+    for (sim::NodeOverride& entry : s_.overrides) CheckOverride(&entry);
+    std::erase_if(s_.timeline, [this](sim::TimelineItem& item) { return !Keeps(&item); });
+    std::erase_if(s_.expect, [this](const sim::Expectation& e) { return !Keeps(e); });
+    return std::move(found_);
+  }
+
+ private:
+  // Returns `condition`.
+  bool RefuseIf(bool condition, const std::string& what, const std::string& help) {
+    if (condition) found_.push_back({place_, what + " is not supported with --binary", help});
+    return condition;
+  }
+  template <class T>
+  void Reset(T* field, const std::string& what, const std::string& help, const T& usual = {}) {
+    if (RefuseIf(*field != usual, what, help)) *field = usual;
+  }
+
+  void CheckCluster() {
+    RefuseIf(s_.node_count() > kMostGuests,
+             absl::StrCat("a cluster of ", s_.node_count(), " nodes"),
+             absl::StrCat("the limit is ", kMostGuests));
+    Reset(&s_.bugs, "a planted bug", "change the program's source instead");
+    Reset(&s_.cpu, "'cpu'", kNoCpuTime);
+    Reset(&s_.data, "'data'", kUseWorkload);
+    Reset(&s_.replication.write_bytes_per_s, "'write_rate'", kUseWorkload);
+    Reset(&s_.replication, "a replication lag", "use the fault 'delay'");
+    Reset(&s_.bandwidth_bytes_per_s, "a bandwidth per node", "use the fault 'bandwidth'");
+    CheckDirectives(&s_.config);
+  }
+
+  void CheckLayout() {
+    for (const NodesConfNode& node : s_.layout->nodes) {
+      if (!sim::Runs(node)) continue;
+      const Endpoint& at = node.address.endpoint;
+      const bool is_ipv4 = at.ip.view().find_first_not_of("0123456789.") == std::string_view::npos;
+      const bool awaits_failover =
+          (node.flags & flag::kFail) != 0 && !node.slots.empty() &&
+          std::ranges::count(s_.layout->nodes, node.name, &NodesConfNode::replicaof) > 0;
+      if (RefuseIf(!is_ipv4 || at.port == 0, "the address " + Quoted(at.ip.view()),
+                   "expected IPv4 and a port without TLS") ||
+          RefuseIf(awaits_failover, "a layout in the middle of a failover",
+                   "remove the flag 'fail', and kill that primary in the timeline")) {
+        return;
+      }
+    }
+  }
+
+  void CheckWorkload(sim::WorkloadSpec* workload) {
+    using Persistence = sim::WorkloadSpec::Persistence;
+    Reset(&workload->mixed, "'mixed'",
+          "the checkers of these clients read the memory of the model");
+    if (RefuseIf(workload->persistence == Persistence::kAll, "persistence 'all'",
+                 "use aof-always")) {
+      workload->persistence = Persistence::kAofAlways;
+    }
+    CheckDirectives(&workload->server);
+    if (RefuseDeletionIf(workload->server.contains("maxmemory-policy")))
+      workload->server.erase("maxmemory-policy");
+  }
+
+  bool RefuseDeletionIf(bool deletes) {
+    return RefuseIf(durable_ && deletes, "deleting or evicting keys under no_lost_write",
+                    "clients cannot distinguish that from a loss");
+  }
+
+  void CheckDirectives(std::map<std::string, std::string>* directives,
+                       const Binary* only = nullptr) {
+    std::erase_if(*directives, [&](const auto& directive) {
+      const auto& [name, value] = directive;
+      const std::string what = Quoted(name + " " + value);
+      for (const Binary& binary : binaries_.all()) {
+        if (only != nullptr && only != &binary) continue;
+        const bool known =
+            binary.Knows(name) && (name != "repl-diskless-load" || binary.Knows(value));
+        if (RefuseIf(!known, what, binary.program.Text() + " does not have this setting"))
+          return true;
+      }
+      return RefuseIf(std::ranges::count(kFixedOptions, name) > 0, what,
+                      "the simulator assigns addresses and files");
+    });
+  }
+
+  void CheckRules(std::optional<std::string>* rules, std::vector<Bug>* bugs) {
+    Reset(bugs, "a planted bug", "change the program's source instead");
+    if (!*rules || binaries_.ForRules(**rules) != nullptr) return;
+    found_.push_back({place_, "--binary has no program for the rules " + **rules,
+                      "add one: --binary PROGRAM," + **rules + "=PROGRAM"});
+    rules->reset();
+  }
+
+  void CheckOverride(sim::NodeOverride* entry) {
+    place_ = entry->target.place;
+    CheckRules(&entry->rules, &entry->bugs);
+    CheckDirectives(&entry->config, entry->rules ? binaries_.ForRules(*entry->rules) : nullptr);
+    if (entry->link_down_for == sim::kEndless) return;
+    Reset(&entry->link_down_for, "a replication link that broke before the start",
+          "break it in the timeline");
+  }
+
+  bool Keeps(sim::TimelineItem* item) {
+    using enum sim::FaultKind;
+    place_ = item->place;
+    const std::string what = Quoted(sim::WordOf(*item));
+    const auto is = [item](sim::FaultKind kind) { return item->is_fault && item->fault == kind; };
+    const std::string command = Lower(item->command);
+    const bool deletes = command.starts_with("flush") || command.starts_with("del ") ||
+                         command.find("maxmemory-policy") != std::string::npos;
+    const bool waits_for_event = !item->when.empty() && sim::FindActivity(item->when) == nullptr;
+    const size_t before = found_.size();
+    RefuseIf(is(kSlow) || is(kStall), what, absl::StrCat(kNoCpuTime, "; use 'pause'"));
+    RefuseIf(is(kDuplicate) || is(kCorrupt), what,
+             "a binary uses TCP, which delivers each byte once and unchanged");
+    RefuseIf(item->mode == "monotonic", "a skew of the monotonic clock",
+             "the wall clock can be skewed");
+    RefuseIf(!item->pod.with_data && !s_.workload, "'with_data'", kUseWorkload);
+    RefuseDeletionIf(deletes);
+    if (waits_for_event) RefuseUnobserved(item->when);
+    CheckDirectives(&item->config);
+    const bool keeps = found_.size() == before;
+    CheckRules(&item->pod.rules, &item->pod.bugs);
+    if (found_.size() != before) item->text = sim::Describe(*item);
+    return keeps;
+  }
+
+  bool Keeps(const sim::Expectation& e) {
+    place_ = e.place;
+    if (e.kind == sim::ExpectKind::kEvent) return !RefuseUnobserved(e.name);
+    return !RefuseIf(std::ranges::count(kModelMetrics, e.name) > 0, "the metric " + Quoted(e.name),
+                     "only the model measures it");
+  }
+
+  bool RefuseUnobserved(const std::string& event) {
+    return RefuseIf(std::ranges::count(kObservedEvents, event, EventTypeName) == 0,
+                    "the event " + Quoted(event),
+                    "these can be observed: " + JoinedOf(kObservedEvents, EventTypeName));
+  }
+
+  const BinarySet& binaries_;
+  sim::Scenario& s_;
+  const bool durable_;
+  sim::SourcePlace place_;
+  std::vector<sim::GuestPrograms::Unsupported> found_;
+};
+
+}  // namespace
+
+std::vector<sim::GuestPrograms::Unsupported> RemoveUnsupported(const BinarySet& binaries,
+                                                               sim::Scenario* scenario) {
+  return Remover(binaries, scenario).Run();
+}
+
+}  // namespace gossamer::guest
