@@ -34,7 +34,7 @@ std::optional<std::string> FrameIn(std::string_view line) {
   if (address == std::string_view::npos || !line.ends_with(']')) return std::nullopt;
   // The shim is loaded from there.
   if (address == 0 || line.starts_with("/proc/self/fd/")) return "";
-  line = line.substr(0, address);
+  line = line.substr(0, line.find_last_not_of(' ', address - 1) + 1);
   line.remove_prefix(line.rfind('/') + 1);
   // A server appends its address to its name.
   const size_t symbol = std::min(line.rfind('('), line.size());

@@ -26,6 +26,9 @@ constexpr uint32_t kPausedByHang = UINT32_MAX - 1;
 // Linux's vm.dirty_expire_centisecs.
 constexpr Duration kWriteBackInterval = Seconds(30);
 
+// Servers write it under a temporary name.
+bool IsNodesConf(const std::string& path) { return path.find("nodes.conf") != std::string::npos; }
+
 }  // namespace
 
 GuestCluster::GuestCluster(const sim::GuestWorld& world, const BinarySet& binaries,
@@ -266,6 +269,12 @@ uint32_t GuestCluster::Resolve(uint32_t ip, uint16_t port) const {
   return servers().AddressOf(absl::StrCat(text, ":", client_port));
 }
 
+bool GuestCluster::IsOnIdealDisk(const std::string& path) const {
+  const auto& workload = world_.scenario->workload;
+  return workload && workload->persistence == sim::WorkloadSpec::Persistence::kAll &&
+         path != FileSystem::kHome && !IsNodesConf(path);
+}
+
 void GuestCluster::OnCall(uint32_t node, const CallRecord& call) {
   if (finished_ || nodes_[node].crash.has_crashed()) return;
   const uint64_t who = uint64_t{node} << 32 | static_cast<uint64_t>(call.number);
@@ -280,7 +289,7 @@ std::unique_ptr<StreamTap> GuestCluster::NewTap(uint32_t node, const sim::Socket
 }
 
 void GuestCluster::OnFileWrite(uint32_t node, const std::string& path, std::string_view bytes) {
-  if (path.find("nodes.conf") == std::string::npos) return;
+  if (!IsNodesConf(path)) return;
   nodes_[node].watch->OnSave(bytes);
   if (!host(node).disk.full()) host(node).disk.Format({});
   if (begun_) Notify([&](sim::Observer* o) { o->OnSave(now(), {node}); });
@@ -310,7 +319,9 @@ void GuestCluster::OnExit(uint32_t node, int wait_status) {
   if (n.crash.rejects_configuration() || (!begun_ && !n.crash.has_crashed())) {
     return EndRun(node, absl::InvalidArgumentError(n.binary->program.Text() + " " + text));
   }
-  const bool lacks_room = host(node).disk.full() && !n.crash.has_crashed();
+  // See replica-ignore-disk-write-errors.
+  const bool lacks_room = (host(node).disk.full() && !n.crash.has_crashed()) ||
+                          text.find("unable to write command to disk") != std::string::npos;
   Report({now(),
           {node},
           /*hangs=*/false,

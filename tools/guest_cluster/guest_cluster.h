@@ -76,6 +76,7 @@ class GuestCluster final : public sim::Guests, private Environment {
   const sim::Servers& servers() const override { return *world_.servers; }
   uint32_t IpOf(uint32_t node) const override;
   uint32_t Resolve(uint32_t ip, uint16_t port) const override;
+  bool IsOnIdealDisk(const std::string& path) const override;
   void OnCall(uint32_t node, const CallRecord& call) override;
   std::unique_ptr<StreamTap> NewTap(uint32_t node, const sim::Socket& socket) override;
   void OnFileWrite(uint32_t node, const std::string& path, std::string_view bytes) override;

@@ -78,6 +78,7 @@ class Mirroring {
   void ReportFlags(NodeKey key, uint16_t before, uint16_t after) {
     const auto gains = [&](uint16_t bit) { return (~before & after & bit) != 0; };
     const auto loses = [&](uint16_t bit) { return (before & ~after & bit) != 0; };
+    if (gains(flag::kNoAddr)) events_.push_back({EventType::kIdMismatch, key});
     if (loses(flag::kFail)) events_.push_back({EventType::kFailCleared, key});
     if (gains(flag::kPfail))
       events_.push_back({.type = EventType::kPfailSet, .subject = key, .value = s_.timeout_ms()});

@@ -6,19 +6,21 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/bytes.h"
+#include "core/base/hash.h"
 #include "core/base/strings.h"
 #include "core/bus/codec.h"
 #include "core/bus/layout.h"
 #include "sim/model/host/hosts.h"
 #include "tools/guest/probe.h"
 #include "tools/guest_cluster/mirror.h"
+#include "tools/real_cluster/log_line.h"
 
 namespace gossamer::guest {
 namespace {
 
 // A primary reports the cluster as down for so long after its start.
 constexpr Duration kStartDelay = Seconds(2);
-constexpr Duration kProbeInterval = Seconds(10);
+constexpr Duration kProbeInterval = Seconds(15);
 constexpr Duration kLeastProbeInterval = Seconds(1);
 // Timeouts of epoll_wait are whole milliseconds, and expire a little late.
 constexpr Duration kTimerSlack = Micros(200);
@@ -135,8 +137,12 @@ sim::Host& NodeWatch::host() const { return world_.hosts->host(node_); }
 
 void NodeWatch::OnLog(std::string_view line) {
   // gossamer-server saves on another thread, so only a probe shows its changes when they happen.
-  const Duration pause = binary_.program.ours() ? Duration{} : kLeastProbeInterval;
-  probe_due_at_ = std::min(probe_due_at_, probed_at_ + pause);
+  if (binary_.program.ours()) Invalidate();
+  // A replica without a primary repeats the same lines every second.
+  const std::optional<real::LogLine> split = real::SplitLogLine(line);
+  if (split && seen_lines_.insert(HashText(split->text)).second) {
+    probe_due_at_ = std::min(probe_due_at_, probed_at_ + kLeastProbeInterval);
+  }
   const std::optional<LoggedEvent> logged = EventInLog(line);
   if (!logged) return;
   changed_ = true;
@@ -228,7 +234,8 @@ std::optional<Failure> NodeWatch::ProbeView() {
 void NodeWatch::ReadStatus(const std::string& info) {
   ok_ = InfoField(info, "cluster_state") == "ok";
   DataFacts& data = state().data;
-  data.link_up = InfoField(info, "master_link_status") == "up";
+  const bool link_up = InfoField(info, "master_link_status") == "up";
+  if (std::exchange(data.link_up, link_up) != link_up) seen_lines_.clear();
   if (data.link_up) data.data_fresh = now();
   data.sync_term = InfoField(info, "sync_state") == "serving" ? SyncTerm::kHeld : SyncTerm::kNone;
   const bool alone = InfoField(info, "sync_record_confirmed") == "1" &&
@@ -273,6 +280,7 @@ void NodeWatch::Publish() {
     } else if (event.type == EventType::kFailCleared) {
       fail_senders_.erase(event.subject.value);
     } else if (event.type == EventType::kPromoted || event.type == EventType::kBecameReplica) {
+      seen_lines_.clear();
       s.election.Drop();
       s.manual_failover = {};
       s.data.link_up = s.data.link_up && probed_at_ == now();

@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -46,6 +47,7 @@ inline constexpr EventType kObservedEvents[] = {EventType::kPfailSet,
                                                 EventType::kCurrentEpochChanged,
                                                 EventType::kNodeAdded,
                                                 EventType::kNodeRemoved,
+                                                EventType::kIdMismatch,
                                                 EventType::kAddressChanged,
                                                 EventType::kManualFailoverStarted,
                                                 EventType::kManualFailoverReady,
@@ -117,6 +119,7 @@ class NodeWatch {
   int64_t viewed_ms_ = 0;
   std::vector<int64_t> heard_ms_;  // by peer
 
+  std::set<uint64_t> seen_lines_;  // hashes, since its role or its replication link changed
   Instant probed_at_{kLongAgo};
   Instant probe_due_at_;
   Instant timer_due_at_;  // of its event loop

@@ -90,13 +90,9 @@ class Remover {
   }
 
   void CheckWorkload(sim::WorkloadSpec* workload) {
-    using Persistence = sim::WorkloadSpec::Persistence;
     Reset(&workload->mixed, "'mixed'",
           "the checkers of these clients read the memory of the model");
-    if (RefuseIf(workload->persistence == Persistence::kAll, "persistence 'all'",
-                 "use aof-always")) {
-      workload->persistence = Persistence::kAofAlways;
-    }
+
     CheckDirectives(&workload->server);
     if (RefuseDeletionIf(workload->server.contains("maxmemory-policy")))
       workload->server.erase("maxmemory-policy");

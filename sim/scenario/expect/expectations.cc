@@ -389,6 +389,7 @@ bool JudgesPrograms(std::string_view invariant) {
                                                "one_owner",
                                                "minority_stops",
                                                "bounded_tables",
+                                               "quorum_fail",
                                                "linearizable",
                                                "no_lost_write",
                                                "shard_settles",

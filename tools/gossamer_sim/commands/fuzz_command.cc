@@ -82,6 +82,7 @@ FuzzPlan PlanOf(const Arguments& arguments) {
   plan.wishes.max_nodes = arguments.fuzz.max_nodes;
   if (const sim::GuestPrograms* programs = arguments.binary.programs()) {
     plan.wishes.rules = programs->NearestRules();
+    plan.wishes.short_timeouts = true;
     plan.programs = programs->Text();
     plan.binary = programs->Argument();
   }

@@ -52,6 +52,9 @@ class FuzzCampaign::Generation : public RunSeries {
     if (campaign_.programs_ != nullptr) campaign_.programs_->RemoveUnsupported(&run.scenario);
     RunRequest request;
     request.options.programs = campaign_.programs_;
+    // Most of a run is the time that a cluster is given to recover.
+    if (campaign_.programs_ != nullptr && !run.scenario.workload)
+      request.early_end = EarlyEnd::kWhenSettled;
     request.scenario = &run.scenario;
     request.options.seed = run.scenario.seed;
     request.extras = {&run.coverage};

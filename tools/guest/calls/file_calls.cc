@@ -120,7 +120,7 @@ Result Rename(Call& call, const std::string& from, const std::string& to) {
 }
 
 Result MakeDirectory(Call& call, const std::string& path) {
-  if (call.kernel.disk_full() && call.kernel.disk.Find(path) == nullptr) return -ENOSPC;
+  if (call.kernel.LacksRoomFor(path) && call.kernel.disk.Find(path) == nullptr) return -ENOSPC;
   return call.kernel.disk.Create(path, /*is_directory=*/true);
 }
 
@@ -254,8 +254,7 @@ Result ResizeFile(Call& call, const std::shared_ptr<DiskFile>& file) {
 // What another thread appends meanwhile is not synced.
 Result Sync(Call& call, const std::shared_ptr<DiskFile>& file) {
   const bool begins = !call.thread.wait;
-  const Result result =
-      call.BlockUntil(call.kernel.environment.servers().SyncedAt(call.kernel.node));
+  const Result result = call.BlockUntil(call.kernel.SyncedAt(file->path()));
   if (begins) call.thread.wait->bytes = file->inode().bytes().size();
   if (!result) return result;
   file->inode().Sync(call.thread.wait->bytes);

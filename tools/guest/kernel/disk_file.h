@@ -39,7 +39,7 @@ class DiskFile final : public File {
     if (!writable()) return -EBADF;
     if (at + bytes.size() > kLargestBytes) return -EFBIG;
     kernel_.environment.OnFileWrite(kernel_.node, path_, bytes);
-    if (at + bytes.size() > inode_->bytes().size() && kernel_.disk_full()) return -ENOSPC;
+    if (at + bytes.size() > inode_->bytes().size() && kernel_.LacksRoomFor(path_)) return -ENOSPC;
     inode_->Write(at, bytes);
     return std::ssize(bytes);
   }

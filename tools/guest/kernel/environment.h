@@ -53,6 +53,8 @@ class Environment {
   // The second returns what ByteStreams::Connect takes.
   virtual uint32_t IpOf(uint32_t node) const = 0;
   virtual uint32_t Resolve(uint32_t ip, uint16_t port) const = 0;
+  // Such a file can always grow, and is synced in no time.
+  virtual bool IsOnIdealDisk(const std::string& /*path*/) const { return false; }
 
   // These must not call into the node's Machine.
   virtual void OnCall(uint32_t /*node*/, const CallRecord& /*call*/) {}

@@ -72,7 +72,12 @@ class Kernel {
   ~Kernel() { EndAll(); }
 
   Instant now() const { return environment.scheduler().now(); }
-  bool disk_full() const { return environment.servers().disk_full(node); }
+  bool LacksRoomFor(const std::string& path) const {
+    return environment.servers().disk_full(node) && !environment.IsOnIdealDisk(path);
+  }
+  Instant SyncedAt(const std::string& path) const {
+    return environment.IsOnIdealDisk(path) ? now() : environment.servers().SyncedAt(node);
+  }
 
   // Adds a process with its first thread.
   Process& AddProcess(Process process);
