@@ -75,6 +75,12 @@ if(TARGET gossamer_real_cluster)
     DEPS gossamer::base gossamer_real_cluster)
 endif()
 
+if(TARGET gossamer_guest)
+  gossamer_fuzz(guest_output
+    SOURCES guest_output_fuzz.cc
+    DEPS gossamer_guest_cluster)
+endif()
+
 gossamer_fuzz(snapshot
   SOURCES snapshot_fuzz.cc "${cluster_tests}/twin_cluster.cc"
   DEPS gossamer::cluster gossamer_input_log)

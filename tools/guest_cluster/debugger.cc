@@ -15,6 +15,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/quoted_words.h"
+#include "tools/guest/host/launch.h"
+#include "tools/guest/shim/channel.h"
 
 namespace gossamer::guest {
 namespace {
@@ -56,7 +58,15 @@ absl::Status Debugger::Attach(pid_t process, const Binary& binary) {
   std::vector<char*> argv(arguments.size() + 1);
   std::ranges::transform(arguments, argv.begin(), [](std::string& one) { return one.data(); });
   std::fflush(stdout);
-  if (const int error = posix_spawnp(&gdb_, argv[0], nullptr, nullptr, argv.data(), environ)) {
+  // The shim's path is in /proc/self/fd, where gdb would find a pipe of its own.
+  const int shim_fd = OpenShim();
+  posix_spawn_file_actions_t actions;
+  posix_spawn_file_actions_init(&actions);
+  posix_spawn_file_actions_adddup2(&actions, shim_fd, kShimFd);
+  const int error = posix_spawnp(&gdb_, argv[0], &actions, nullptr, argv.data(), environ);
+  posix_spawn_file_actions_destroy(&actions);
+  close(shim_fd);
+  if (error != 0) {
     return absl::UnavailableError(absl::StrCat("cannot start gdb: ", std::strerror(error)));
   }
   // Ctrl-C is for gdb now.

@@ -8,11 +8,25 @@ set_target_properties(test_guest PROPERTIES ENABLE_EXPORTS ON)
 gossamer_test_flags(test_guest)
 
 gossamer_test(guest_test
-  SOURCES executable_test.cc file_system_test.cc machine_test.cc test_world.h
-  DEPS gossamer_guest)
+  SOURCES executable_test.cc file_system_test.cc machine_test.cc observation_test.cc test_world.h
+  DEPS gossamer_guest_cluster)
 target_compile_definitions(guest_test PRIVATE "TEST_GUEST=\"$<TARGET_FILE:test_guest>\"")
 add_dependencies(guest_test test_guest)
 
 gossamer_test(guest_servers_test SOURCES servers_test.cc test_world.h DEPS gossamer_guest LABELS interop)
 target_compile_definitions(guest_servers_test PRIVATE "GOSSAMER_SERVER=\"$<TARGET_FILE:gossamer-server>\"")
 add_dependencies(guest_servers_test gossamer-server)
+
+add_executable(faulty_server faulty_server.cc)
+target_compile_features(faulty_server PRIVATE cxx_std_20)
+target_compile_options(faulty_server PRIVATE -O0 -U_FORTIFY_SOURCE -fsanitize=address)
+target_link_options(faulty_server PRIVATE -fsanitize=address)
+set_target_properties(faulty_server PROPERTIES ENABLE_EXPORTS ON)
+
+foreach(part Runs Failures Commands)
+  string(TOLOWER ${part} name)
+  gossamer_add_ctest(binary_${name}_test
+    COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/binary_test.py" $<TARGET_FILE:gossamer-sim> $<TARGET_FILE:gossamer-server>
+      $<TARGET_FILE:faulty_server> ${part}
+    DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools)
+endforeach()

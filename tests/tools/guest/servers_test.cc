@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/node/resp_client.h"
 #include "tests/tools/guest/test_world.h"
+#include "tools/guest/probe.h"
 
 namespace gossamer::guest {
 namespace {
@@ -111,6 +112,23 @@ TEST_P(ServersTest, AClusterSurvivesAKillAndAPowerLossTheSameWayTwice) {
   const uint64_t digest = RunFailover(GetParam(), 1);
   EXPECT_EQ(RunFailover(GetParam(), 1), digest);
   EXPECT_NE(RunFailover(GetParam(), 2), digest);
+}
+
+TEST_P(ServersTest, AProbeGetsRepliesAndChangesNothing) {
+  Cluster probed(GetParam(), 1);
+  Cluster untouched(GetParam(), 1);
+  for (Cluster* cluster : {&probed, &untouched}) EXPECT_EQ(cluster->Ask(0, {"INCR", "b"}), "1");
+  for (int i = 0; i < 20; ++i) {
+    const ProbeResult probe =
+        Probe(probed.world.machines[0], 6379,
+              {{"GET", "b"}, {"CLUSTER", "INFO"}, {"CLIENT", "PAUSE", "9999"}});
+    ASSERT_EQ(probe.replies.size(), 3U);
+    EXPECT_EQ(probe.replies[0].text, "1");
+    EXPECT_THAT(probe.replies[1].text, HasSubstr("cluster_known_nodes:6"));
+    for (Cluster* cluster : {&probed, &untouched}) cluster->world.RunFor(Millis(70));
+  }
+  for (Cluster* cluster : {&probed, &untouched}) EXPECT_EQ(cluster->Ask(0, {"INCR", "b"}), "2");
+  EXPECT_EQ(probed.world.digest, untouched.world.digest);
 }
 
 INSTANTIATE_TEST_SUITE_P(Programs, ServersTest, testing::ValuesIn(Programs()));

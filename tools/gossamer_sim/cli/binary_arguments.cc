@@ -37,8 +37,7 @@ void RefuseModelOptions(const Arguments& a) {
       {"--threads", a.threads.value_or(1) != 1},
       {"--record", !a.trace.record.empty()},
       {"--pcap", !a.trace.pcap.empty()},
-      {"--real", !a.real.programs.empty()},
-      {"--against", !a.fuzz.against.empty()}};
+      {"--real", !a.real.programs.empty()}};
   for (const auto& [name, given] : options) {
     if (given) throw UsageError(std::string(name) + " cannot be combined with --binary");
   }
@@ -74,7 +73,10 @@ void ReadBinaries(Arguments* arguments) {
   if (binary.texts.empty()) return;
   RefuseModelOptions(*arguments);
   const std::optional<guest::Breakpoint> breakpoint = ReadBreakpoint(*arguments);
-  if (breakpoint) binary.gdb_at = breakpoint->at - Instant{};
+  if (breakpoint) {
+    binary.gdb_at = breakpoint->at - Instant{};
+    arguments->progress = ProgressMode::kNone;
+  }
   for (size_t i = 0; i < binary.texts.size(); ++i) {
     if (binary.texts[i] == "model" && binary.texts.front() != binary.texts.back()) continue;
     auto programs = guest::LoadPrograms(binary.texts[i], breakpoint);

@@ -119,7 +119,8 @@ void CheckFuzz(Arguments* arguments) {
   ReadNodes(fuzz);
   ReadAgainst(fuzz);
   const std::string rules = arguments->simulation.rules.value_or("gossamer");
-  if (fuzz->against == rules && arguments->simulation.bugs.empty()) {
+  if (fuzz->against == rules && arguments->simulation.bugs.empty() &&
+      arguments->binary.texts.empty()) {
     throw UsageError("--against: " + rules +
                      " is also the rule set under test, expected another one");
   }

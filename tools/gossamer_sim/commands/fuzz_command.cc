@@ -48,7 +48,7 @@ class FuzzProgress {
     shown_ = seconds;
     FuzzBlock all = before;
     all.Add(now);
-    std::fprintf(stderr, "%s%s, %.0f a second, %zu points reached, %s%s", line_ ? "\r\x1b[K" : "",
+    std::fprintf(stderr, "%s%s, %.1f a second, %zu points reached, %s%s", line_ ? "\r\x1b[K" : "",
                  sim::Plural(all.runs, "run").c_str(), static_cast<double>(new_runs) / seconds,
                  all.points.count(), sim::Plural(all.findings.size(), "finding").c_str(),
                  line_ ? "" : "\n");

@@ -41,10 +41,12 @@ namespace {
 constexpr char kAsanOptions[] =
     "ASAN_OPTIONS=verify_asan_link_order=0:detect_leaks=0:symbolize=0:abort_on_error=1";
 
+constexpr char kPersonalityStep[] =
+    "turn off address randomization (personality); in Docker, use --security-opt "
+    "seccomp=unconfined";
 // The child's exit code is the index of the step that failed.
-constexpr const char* kSteps[] = {
-    "prepare its descriptors",  "set its limits",    "turn off address randomization (personality)",
-    "install a seccomp filter", "trace it (ptrace)", "execute it"};
+constexpr const char* kSteps[] = {"prepare its descriptors",  "set its limits",    kPersonalityStep,
+                                  "install a seccomp filter", "trace it (ptrace)", "execute it"};
 
 std::vector<char*> PointersTo(std::vector<std::string>* texts) {
   std::vector<char*> pointers;
@@ -117,6 +119,15 @@ absl::Status Refused(const Executable& executable, const char* step) {
 
 }  // namespace
 
+int OpenShim() {
+  const int fd = memfd_create("gossamer-shim", MFD_CLOEXEC);
+  const ssize_t bytes = reinterpret_cast<intptr_t>(gossamer_shim_end) -
+                        reinterpret_cast<intptr_t>(gossamer_shim_begin);
+  if (write(fd, gossamer_shim_begin, static_cast<size_t>(bytes)) == bytes) return fd;
+  close(fd);
+  return -1;
+}
+
 absl::StatusOr<pid_t> LaunchWithShim(const Executable& executable,
                                      std::span<const std::string> arguments, int channels_fd,
                                      uint64_t seed) {
@@ -130,13 +141,9 @@ absl::StatusOr<pid_t> LaunchWithShim(const Executable& executable,
   const std::vector<char*> argv = PointersTo(&all_arguments);
   const std::vector<char*> envp = PointersTo(&variables);
 
-  const int shim_fd = memfd_create("gossamer-shim", MFD_CLOEXEC);
+  const int shim_fd = OpenShim();
+  if (shim_fd < 0) return Refused(executable, "create a file in memory");
   const absl::Cleanup close_shim = [shim_fd] { close(shim_fd); };
-  const ssize_t shim_bytes = reinterpret_cast<intptr_t>(gossamer_shim_end) -
-                             reinterpret_cast<intptr_t>(gossamer_shim_begin);
-  if (write(shim_fd, gossamer_shim_begin, static_cast<size_t>(shim_bytes)) != shim_bytes) {
-    return Refused(executable, "create a file in memory");
-  }
   const pid_t pid = fork();
   if (pid == 0) {
     if (!PrepareDescriptors(channels_fd, shim_fd)) _exit(0);

@@ -15,6 +15,9 @@
 
 namespace gossamer::guest {
 
+// Returns a new file in memory with the shim, which the caller has to close, or -1.
+int OpenShim();
+
 // Returns the process, which the caller has to reap. The error names the step that the host
 // refused.
 absl::StatusOr<pid_t> LaunchWithShim(const Executable& executable,

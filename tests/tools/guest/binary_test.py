@@ -1,0 +1,174 @@
+#!/usr/bin/env python3
+"""--binary, with Debian's redis-server, gossamer-server and a faulty server.
+
+usage: binary_test.py <gossamer-sim> <gossamer-server> <faulty_server> [Runs|Failures|Commands], from the root of the repository.
+"""
+
+import hashlib
+import json
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+
+import jsonschema
+
+REDIS = "/usr/bin/redis-server"
+KILL = {"at": "1s", "fault": "kill", "target": {"node": 0}}
+SIM = SERVER = FAULTY = ""
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        directory = tempfile.TemporaryDirectory()
+        self.addCleanup(directory.cleanup)
+        self.work = pathlib.Path(directory.name)
+
+    def scenario(self, *timeline, cluster=(), **more):
+        cluster = {"shards": 3, "replicas_per_shard": 1, "config": {"cluster-node-timeout": "1s"}, **dict(cluster)}
+        text = json.dumps({"version": 1, "name": "s", "cluster": cluster, "duration": "12s", "timeline": timeline, **more})
+        (self.work / "s.json").write_text(text)
+
+    def sim(self, *arguments, code=0, text=""):
+        done = subprocess.run([SIM, *map(str, arguments)], cwd=self.work, input=text, capture_output=True, text=True, timeout=300)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done
+
+    def report(self, binary, *arguments, code=0):
+        return json.loads(self.sim("run", "s.json", "--json", "--binary", binary, *arguments, code=code).stdout)
+
+    def log(self, node):
+        return (self.work / f"logs/node-{node}.log").read_text()
+
+
+def judged(report, name):
+    return next(one["judged"] for one in report["invariants"] if one["invariant"] == name)
+
+
+class Runs(Case):
+    def test_a_failover_is_reported_as_the_servers_log_it_and_observers_change_nothing(self):
+        self.scenario(KILL)
+        for binary in (REDIS, SERVER):
+            report = self.report(binary, "--node-log", "logs", "--html", "a.html", "--events", "events", "--perfetto", "trace")
+            jsonschema.validate(report, json.loads(pathlib.Path("tools/schema/report.schema.json").read_text()))
+            self.assertIn(hashlib.sha256(pathlib.Path(binary).read_bytes()).hexdigest()[:12], report["binary"]["programs"])
+            self.assertEqual(report["digest"], self.report(binary)["digest"])
+            self.assertEqual([judged(report, name) for name in ("vote_once", "quorum_win", "one_writer")], [2, 1, 0])
+            events = [json.loads(line) for line in (self.work / "events").read_text().splitlines()]
+            won = re.search(r"00:00:(\d\d)\.(\d\d\d) . .*lection won", self.log(3))
+            self.assertEqual([e["t_us"] // 1000 for e in events if e.get("event") == "promoted"], [int(won[1] + won[2])])
+            # Redis logs no suspicion, so probes have found these.
+            self.assertGreaterEqual({e["node"] for e in events if e.get("event") == "pfail-set"}, {1, 2})
+
+    def test_a_power_loss_takes_only_what_was_not_synced(self):
+        for persistence, code in (("aof-always", 0), ("aof-no", 1)):
+            self.scenario({"at": "3s", "for": "1s", "fault": "host-loss", "target": {"all": True}}, cluster={"replicas_per_shard": 0},
+                          workload={"rate": 100, "keys": 20, "persistence": persistence}, expect=[{"invariant": "no_lost_write"}])
+            report = self.report(REDIS, code=code)
+            self.assertEqual(bool(report["clients"]["lost_writes"]), code == 1)
+            self.assertGreater(judged(report, "no_lost_write"), 100)
+
+    def test_a_partition_loses_writes_unless_replication_is_synchronous(self):
+        for binary, server, code in ((REDIS, {}, 1), (SERVER, {"sync-replication": "yes"}, 0)):
+            self.scenario({"at": "1s", "for": "5s", "fault": "partition", "target": {"node": 0}}, duration="16s",
+                          workload={"rate": 100, "keys": 20, "server": server},
+                          expect=[{"invariant": "no_lost_write"}, {"invariant": "all"}])
+            report = self.report(binary, code=code)
+            self.assertEqual(bool(report["clients"]["lost_writes"]), code == 1)
+            self.assertGreater(judged(report, "no_lost_write"), 100)
+
+    def test_an_upgrade_with_a_lost_node_keeps_the_keys(self):
+        self.scenario({"at": "0s", "fault": "host-loss", "target": {"node": 5}},
+                      {"at": "2s", "action": "rolling-restart", "target": {"shard": 0}, "rules": "gossamer", "order": "replicas-first",
+                       "wait_for_sync": True},
+                      duration="25s", workload={"rate": 50}, expect=[{"invariant": "no_lost_write"}, {"state": "served", "by": "end"}])
+        self.assertIn("no program for the rules gossamer", self.sim("run", "s.json", "--binary", REDIS, code=2).stderr)
+        self.report(f"{REDIS},gossamer={SERVER}", "--node-log", "logs")
+        self.assertEqual([node for node in range(6) if "cluster bus on port" in self.log(node)], [0, 3])
+
+    def test_operators_form_and_change_a_cluster_and_see_its_errors(self):
+        self.scenario({"at": "8s", "action": "migrate-slots", "target": {"node": 0}, "to": {"node": 1}, "slots": "0-9"},
+                      {"at": "9s", "action": "failover", "target": {"node": 0}},
+                      {"at": "9s", "action": "add-node", "to_shard": 2}, cluster={"start": "meet"}, duration="20s")
+        report = self.report(REDIS)
+        self.assertEqual([step["refusals"] for step in report["timeline"]],
+                         [[], ["node 0: ERR You should send CLUSTER FAILOVER to a replica"], []])
+        self.assertEqual(report["live_nodes"], 7)
+
+
+class Failures(Case):
+    def faulty(self, fault):
+        self.scenario(cluster={"shards": 1, "replicas_per_shard": 0, "start": "cold", "config": {}}, expect=[{"invariant": "all"}])
+        script = self.work / "faulty"
+        script.write_text(f'#!/bin/sh\nFAULT={fault} exec "{FAULTY}" "$@"\n')
+        script.chmod(0o755)
+        return script
+
+    def test_a_hang_and_a_sanitizer_report_are_findings_with_a_backtrace(self):
+        for fault, text in (("hang", "loops without a system call"), ("overflow", "AddressSanitizer: stack-buffer-overflow")):
+            (failure,) = self.report(self.faulty(fault), code=1)["binary"]["failures"]
+            self.assertIn(text, failure["text"])
+            self.assertIn("Misbehave", " ".join(failure["backtrace"]))
+
+    def test_an_unknown_call_ends_all_seeds_with_one_message(self):
+        done = self.sim("run", "s.json", "--binary", self.faulty("unknown-call"), "--seeds", "1..5", code=2)
+        self.assertEqual(done.stderr.count("system call 425 is not simulated"), 1)
+
+    def test_one_seed_in_50_is_repeated_and_a_difference_is_named(self):
+        done = self.sim("run", "s.json", "--binary", self.faulty("differ"), "--seeds", "49..51", code=4)
+        self.assertEqual(done.stderr.count("the first differing call is write on node 0"), 1)
+
+    def test_an_exit_on_a_full_disk_is_no_crash(self):
+        self.scenario({"at": "0s", "fault": "disk-full", "target": {"node": 4}}, KILL)
+        report = self.report(REDIS)
+        self.assertEqual([(one["node"], one["exemption"]) for one in report["binary"]["failures"]], [(4, "exit on a full disk")])
+        self.assertEqual(report["live_nodes"], 4)
+
+    def test_what_a_binary_cannot_run_is_refused(self):
+        self.scenario({"at": "1s", "fault": "slow", "factor": 2, "target": {"node": 0}},
+                      cluster={"config": {"cluster-dead-node-timeout": "1s"}})
+        errors = self.sim("run", "s.json", "--binary", REDIS, code=2).stderr
+        self.assertIn("'slow' is not supported with --binary", errors)
+        self.assertIn("does not have this setting", errors)
+        self.assertIn("--pcap cannot be", self.sim("run", "s.json", "--binary", REDIS, "--pcap", "a", code=2).stderr)
+        self.scenario(KILL, expect=[{"invariant": "one_writer"}])
+        self.assertIn("cannot be judged on a binary", self.report(REDIS, code=3)["reasons"][0])
+
+
+class Commands(Case):
+    def test_a_failed_assertion_is_shrunk_and_replayed(self):
+        self.scenario({"at": "1s", "for": "1s", "fault": "pause", "target": {"node": 0}},
+                      {"at": "1s", "action": "command", "target": {"node": 0}, "command": "DEBUG ASSERT"}, duration="3s",
+                      cluster={"shards": 1, "replicas_per_shard": 0}, workload={"rate": 1, "clients": 1, "keys": 1})
+        self.assertIn("to 1 node and 1 event", self.sim("shrink", "s.json", "--binary", REDIS, "--jobs", 1, code=1).stdout)
+        replay = self.sim("run", "s_small.yaml", "--binary", REDIS, code=1)
+        self.assertRegex(replay.stdout, r"(?s)Backtrace of node 0 at 1000\d\d\dus.*debugCommand")
+        self.assertNotIn("instead", replay.stderr)
+        self.assertIn("this run uses the model instead", self.sim("run", "s_small.yaml", code=3).stderr)
+
+    def test_a_short_campaign_runs_and_is_not_resumed_with_another_binary(self):
+        command = ("fuzz", "--seeds", "1..8", "--nodes", "3..6", "--jobs", 1, "--out", "f.jsonl", "--binary")
+        self.assertIn("8 runs", self.sim(*command, REDIS).stdout)
+        self.assertIn("another campaign", self.sim(*command, SERVER, code=2).stderr)
+
+    def test_sweep_and_compare_run_the_binary(self):
+        self.scenario(KILL)
+        self.sim("sweep", "s.json", "--binary", REDIS)
+        self.assertIn(self.report(REDIS)["digest"], (self.work / "s.sweep.jsonl").read_text())
+        self.sim("sweep", "s.json", code=2)
+        compared = self.sim("compare", "s.json", "--binary", "model", REDIS, "--seeds", "1..2").stdout
+        self.assertRegex(compared, r"(?s)rules redis-.*binary redis-server")
+
+    def test_gdb_stops_at_a_breakpoint_and_changes_nothing(self):
+        self.scenario(KILL)
+        session = self.sim("run", "s.json", "--binary", REDIS, "--gdb", "3@1s", text="break clusterCron\ncontinue\nbacktrace\ndetach\n")
+        self.assertRegex(session.stdout, r"#1 .*serverCron")
+        self.assertIn(self.report(REDIS)["digest"], session.stdout)
+
+
+if __name__ == "__main__":
+    SIM, SERVER, FAULTY = sys.argv[1:4]
+    del sys.argv[1:4]
+    unittest.main()

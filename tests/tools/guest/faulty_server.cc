@@ -1,0 +1,27 @@
+// A server that misbehaves after one second, in the way that the variable FAULT names.
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <cstdio>
+#include <cstdlib>
+#include <string_view>
+
+extern "C" void Misbehave(std::string_view fault) {
+  for (volatile bool loops = fault == "hang"; loops;) {
+  }
+  if (fault == "unknown-call") syscall(SYS_io_uring_setup, 0, nullptr);
+  // Thread IDs are those of the real machine.
+  if (fault == "differ") dprintf(STDOUT_FILENO, "%d\n", gettid());
+  volatile char bytes[8] = {};
+  if (fault == "overflow") bytes[fault.size()] = bytes[0];
+}
+
+int main(int argc, char** argv) {
+  if (argc > 1 && std::string_view(argv[1]) == "--version") {
+    std::puts("Valkey server v=9.1.0");
+    return 0;
+  }
+  sleep(1);
+  if (const char* fault = std::getenv("FAULT")) Misbehave(fault);
+  pause();
+}
