@@ -139,7 +139,8 @@ class ClusterDraw {
 
   void DrawOptions() {
     int64_t timeout_s = OneOf<int64_t>(&rng_, {1, 1, 2, 2, 3, 5, 5, 10, 15});
-    if (profile_ != Profile::kProtocol || wishes_.short_timeouts)
+    // The virtual seconds of these runs are costly.
+    if (profile_ != Profile::kProtocol || wishes_.for_programs)
       timeout_s = OneOf<int64_t>(&rng_, {1, 1, 2});
     if (IsLarge(s_)) timeout_s = rng_.Between(10, 15);
     s_.config["cluster-node-timeout"] = std::to_string(timeout_s * 1000);

@@ -24,7 +24,7 @@ namespace gossamer::sim {
 namespace {
 
 // Valkey and Redis are known to break these, which would hide the rest of a campaign for their
-// rules (tools/manual/evidence/bugs.md).
+// rules (tools/manual/evidence/bugs.md). Nothing is known about a real program.
 constexpr std::string_view kBrokenByReleases[] = {"kept_writes",   "quorum_fail",    "quorum_win",
                                                   "shard_settles", "forgotten_stay", "one_primary"};
 
@@ -118,10 +118,11 @@ bool PromisesSyncProgress(const Scenario& s) {
 
 // The safety checkers state their own preconditions. Those that judge the end of a run need a long
 // one, and are chosen here.
-bool IsExpected(std::string_view invariant, const Scenario& s, bool beyond) {
+bool IsExpected(std::string_view invariant, const Scenario& s, const FuzzWishes& wishes) {
   const Profile profile = ProfileOf(s);
   if (invariant == "all" || invariant == "false_fail" || NeedsPrograms(invariant)) return false;
-  if (s.rules != "gossamer" && std::ranges::count(kBrokenByReleases, invariant) > 0) return false;
+  const bool models_release = s.rules != "gossamer" && !wishes.for_programs;
+  if (models_release && std::ranges::count(kBrokenByReleases, invariant) > 0) return false;
   if (invariant == "no_lost_write") return profile == Profile::kSync;
   if (invariant == "sync_progress") return profile == Profile::kSync && PromisesSyncProgress(s);
   if (invariant == "promptness") return profile == Profile::kProtocol && !FollowsRelease(s);
@@ -133,7 +134,7 @@ bool IsExpected(std::string_view invariant, const Scenario& s, bool beyond) {
   }
   if (invariant == "one_primary" && FollowsRelease(s)) return false;
   if (invariant == "convergence" || invariant == "one_primary") {
-    return profile == Profile::kProtocol && !beyond && PromisesAgreement(s);
+    return profile == Profile::kProtocol && !wishes.beyond && PromisesAgreement(s);
   }
   return true;
 }
@@ -156,7 +157,7 @@ void ExpectForComparison(bool beyond, Scenario* s) {
 Scenario WithExpectations(Scenario s, const FuzzWishes& wishes) {
   s.expect.clear();
   for (const NameInfo& info : InvariantNames()) {
-    if (!IsExpected(info.name, s, wishes.beyond)) continue;
+    if (!IsExpected(info.name, s, wishes)) continue;
     s.expect.push_back(Expected(ExpectKind::kInvariant, info.name));
   }
   if (!wishes.against.empty()) ExpectForComparison(wishes.beyond, &s);

@@ -28,8 +28,8 @@ struct FuzzWishes {
   bool sync_only = false;  // every run has synchronous replication
   // Rules for a second opinion. With them, every run has lasting damage and expects full service.
   std::string against = {};
-  bool protocol_only = false;   // no run has mixed clients
-  bool short_timeouts = false;  // for real programs, whose every virtual second is costly
+  bool protocol_only = false;  // no run has mixed clients
+  bool for_programs = false;   // the runs are for real programs, which follow `rules`
 };
 
 // Changes when seeds get other scenarios. Campaigns store it.

@@ -11,6 +11,7 @@
 
 #include "sim/fuzz/draw_scenario.h"
 #include "sim/fuzz/draw_timeline.h"
+#include "sim/fuzz/timeline_builder.h"
 #include "sim/model/start/start.h"
 #include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/load/loader.h"
@@ -489,6 +490,17 @@ Scenario UnderRules(const Scenario& scenario, const std::string& rules) {
   other.rules = rules;
   other.bugs.clear();
   return other;
+}
+
+void EndSoonAfter(Instant end, Scenario* scenario) {
+  // Other seeds may need a little longer.
+  constexpr int64_t kMarginSeconds = 2;
+  Duration last = end - Instant{};
+  for (const TimelineItem& item : scenario->timeline) last = std::max(last, EndOf(item, *scenario));
+  for (const Expectation& e : scenario->expect) {
+    if (e.kind != ExpectKind::kInvariant) return;
+  }
+  scenario->duration = std::min(scenario->duration, Seconds(last.us / 1'000'000 + kMarginSeconds));
 }
 
 void ExpectOnly(const Symptom& symptom, Scenario* scenario) {

@@ -40,6 +40,9 @@ std::optional<Scenario> WithSize(const Scenario& scenario, int64_t shards, int64
 // Leaves of the expectations the one that the symptom broke.
 void ExpectOnly(const Symptom& symptom, Scenario* scenario);
 
+// Shortens a scenario whose run has ended early, at `end`. The timeline is kept whole.
+void EndSoonAfter(Instant end, Scenario* scenario);
+
 }  // namespace gossamer::sim
 
 #endif  // GOSSAMER_SIM_FUZZ_SHRINK_H_

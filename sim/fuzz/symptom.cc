@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "sim/measure/run_recorder.h"
 #include "sim/scenario/expect/expectations.h"
 
 namespace gossamer::sim {
@@ -13,11 +14,12 @@ bool IsSafety(const Violation& violation) {
          violation.invariant != "promptness";
 }
 
-bool Expects(const Scenario& scenario, const std::string& invariant) {
-  return std::any_of(scenario.expect.begin(), scenario.expect.end(), [&](const Expectation& e) {
-    return e.kind == ExpectKind::kInvariant &&
-           (e.name == invariant || (e.name == "all" && IsInAll(invariant)));
-  });
+bool CountsAsSymptom(const Scenario& scenario, std::string_view invariant) {
+  return NeedsPrograms(invariant) ||
+         std::ranges::any_of(scenario.expect, [&](const Expectation& e) {
+           return e.kind == ExpectKind::kInvariant &&
+                  (e.name == invariant || (e.name == "all" && IsInAll(invariant)));
+         });
 }
 
 }  // namespace
@@ -36,11 +38,17 @@ std::string Symptom::Kind() const {
   return out;
 }
 
+bool HasSafetySymptom(const Scenario& scenario, const RunRecorder& recorder) {
+  return std::ranges::any_of(recorder.checkers().all, [&](const auto& checker) {
+    return checker->kind() == Checker::Kind::kSafety && checker->violation_count() > 0 &&
+           CountsAsSymptom(scenario, checker->name());
+  });
+}
+
 std::optional<Symptom> SymptomOf(const RunReport& report) {
   const Violation* first = nullptr;
   for (const Violation& violation : report.violations) {
-    if (!NeedsPrograms(violation.invariant) && !Expects(report.scenario, violation.invariant))
-      continue;
+    if (!CountsAsSymptom(report.scenario, violation.invariant)) continue;
     if (first == nullptr || (IsSafety(violation) && !IsSafety(*first)) ||
         (IsSafety(violation) == IsSafety(*first) && violation.at < first->at)) {
       first = &violation;

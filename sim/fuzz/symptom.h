@@ -12,6 +12,8 @@
 
 namespace gossamer::sim {
 
+class RunRecorder;
+
 struct Symptom {
   std::string rule;  // an invariant, an expected state, or "codec"
   std::string text;  // as reported: "node 3 has no owner of slots 0-99, node 1 has node 4"
@@ -20,6 +22,9 @@ struct Symptom {
   // run.
   std::string Kind() const;
 };
+
+// Says whether a run in progress already has its symptom.
+bool HasSafetySymptom(const Scenario& scenario, const RunRecorder& recorder);
 
 // Returns nothing for a run without fault.
 std::optional<Symptom> SymptomOf(const RunReport& report);

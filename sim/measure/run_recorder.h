@@ -53,6 +53,7 @@ class RunRecorder {
                    const RunEnvironment& environment) const;
 
   const FailoverTimeline& timeline() const { return timeline_; }
+  const Checkers& checkers() const { return checkers_; }
 
  private:
   class Frame;  // what no other observer keeps: the first incident, who lives at the end

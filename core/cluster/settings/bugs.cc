@@ -193,7 +193,7 @@ constexpr std::array<BugInfo, kBugs> kTable = {{
     {"vote-twice", "a voter votes for every candidate of an epoch", kOurs},
     {"winner-without-quorum", "one vote less than a quorum wins an election", kOurs},
     {"zero-delay-stops", "a node timeout below 30 ms crashes the replica that would take over",
-     "Valkey 9.0 and 9.1"},
+     "Valkey 9.0; not 9.1.2"},
     {"first-lease-from-votes",
      "votes alone give a successor its first lease, although the voters may be replaced",
      kReleased},

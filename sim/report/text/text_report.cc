@@ -271,6 +271,8 @@ std::string TrafficTable(const RunReport& report, const Paint& paint) {
 }
 
 std::string MemoryLine(const RunReport& report) {
+  // Real programs have processes of their own, which are not measured.
+  if (report.programs != nullptr) return "";
   const MemoryByKind& m = report.result.memory;
   const std::pair<const char*, uint64_t> kinds[] = {{"peer tables", m.peer_tables},
                                                     {"failure reports", m.failure_reports},

@@ -82,7 +82,7 @@ FuzzPlan PlanOf(const Arguments& arguments) {
   plan.wishes.max_nodes = arguments.fuzz.max_nodes;
   if (const sim::GuestPrograms* programs = arguments.binary.programs()) {
     plan.wishes.rules = programs->NearestRules();
-    plan.wishes.short_timeouts = true;
+    plan.wishes.for_programs = true;
     plan.programs = programs->Text();
     plan.binary = programs->Argument();
   }
@@ -203,9 +203,15 @@ class Fuzz {
     bool whole = true;
     while (whole && InTime() && !plan_.IsDone(number, campaign.found())) {
       const uint64_t done = campaign.found().runs;
+      const auto on_run = [&](uint64_t runs) {
+        FuzzBlock now = campaign.found();
+        now.runs += runs;
+        progress_.Show(before, now, new_runs_ + runs);
+        return InTime();
+      };
       whole = campaign.Run(plan_.FirstSeedOf(number) + done,
                            std::min(plan_.SeedsOf(number) - done, campaign.generation()),
-                           static_cast<size_t>(arguments_.jobs));
+                           static_cast<size_t>(arguments_.jobs), on_run);
       if (whole) line.block = campaign.found();
       new_runs_ += campaign.found().runs - done;
       if (!plan_.fail_fast) HandOver(campaign.found());

@@ -43,6 +43,22 @@ RunOutcome RunWithOwnSeed(const Arguments& arguments, const sim::Scenario& scena
   return std::move(RunAll({request}, 1, nullptr).front());
 }
 
+// Starts no run after the first that has the symptom.
+class UntilSymptom : public RunListener {
+ public:
+  explicit UntilSymptom(const sim::Symptom& symptom) : kind_(symptom.Kind()) {}
+  bool Wanted(size_t index) override { return index < first_; }
+  void OnDone(size_t index, RunOutcome* outcome) override {
+    if (outcome->report == nullptr) return;
+    const std::optional<sim::Symptom> symptom = sim::SymptomOf(*outcome->report);
+    if (symptom && symptom->Kind() == kind_) first_ = std::min(first_, index);
+  }
+
+ private:
+  const std::string kind_;
+  size_t first_ = SIZE_MAX;
+};
+
 class Search {
  public:
   Search(const Arguments& arguments, sim::Scenario scenario, sim::Symptom symptom)
@@ -103,23 +119,23 @@ class Search {
     std::vector<RunRequest> requests;
     for (size_t i = begin; i < end; ++i) {
       for (uint64_t more = 0; more < kSeedsTried; ++more) {
-        RunRequest request;
-        request.scenario = &candidates[i];
-        request.options.seed = candidates[i].seed + more;
-        request.options.programs = arguments_.binary.loaded[0];
+        RunRequest request = SearchRequest(candidates[i], arguments_.binary.loaded[0]);
+        request.options.seed += more;
         request.checks_repeatability = false;
         requests.push_back(std::move(request));
       }
     }
-    const std::vector<RunOutcome> outcomes =
-        RunAll(requests, static_cast<size_t>(arguments_.jobs), nullptr);
-    runs_ += outcomes.size();
+    UntilSymptom until(symptom_);
+    const std::vector<RunOutcome> outcomes = RunAll(requests, static_cast<size_t>(arguments_.jobs),
+                                                    nullptr, controlled_ ? nullptr : &until);
     for (size_t i = 0; i < outcomes.size(); ++i) {
       if (outcomes[i].report == nullptr) continue;
+      ++runs_;
       std::optional<sim::Symptom> symptom = sim::SymptomOf(*outcomes[i].report);
       if (!symptom || symptom->Kind() != symptom_.Kind()) continue;
       sim::Scenario smaller = *requests[i].scenario;
       smaller.seed = requests[i].options.seed;
+      sim::EndSoonAfter(outcomes[i].report->result.ended_at, &smaller);
       if (controlled_ && !ControlPasses(smaller)) continue;
       // Fewer nodes or items change the whole list, and make every further run cheaper.
       const bool bold = smaller.node_count() < best_.node_count() ||

@@ -19,10 +19,12 @@ namespace gossamer::tool {
 namespace {
 
 // Returns the scenario as a file that fails as long as the symptom is there.
-std::string FileOf(const sim::Symptom& symptom, const sim::Scenario& found) {
-  sim::Scenario scenario = found;
+std::string FileOf(const sim::Symptom& symptom, const sim::RunReport& report, Duration duration) {
+  sim::Scenario scenario = report.scenario;
+  scenario.duration = duration;
   scenario.about = symptom.rule + ": " + symptom.text;
   sim::ExpectOnly(symptom, &scenario);
+  sim::EndSoonAfter(report.result.ended_at, &scenario);
   return sim::ScenarioText(scenario);
 }
 
@@ -39,8 +41,8 @@ class FuzzCampaign::Generation : public RunSeries {
     std::string error;  // of a run that failed
   };
 
-  Generation(const FuzzCampaign& campaign, uint64_t first_seed, uint64_t count)
-      : campaign_(campaign), first_seed_(first_seed), runs_(count) {}
+  Generation(const FuzzCampaign& campaign, uint64_t first_seed, uint64_t count, const OnRun& on_run)
+      : campaign_(campaign), on_run_(on_run), first_seed_(first_seed), runs_(count) {}
 
   size_t size() const override { return runs_.size(); }
   bool Wanted(size_t index) override { return index < end_; }
@@ -50,13 +52,7 @@ class FuzzCampaign::Generation : public RunSeries {
     Run& run = *runs_[index];
     run.scenario = run.drawn = campaign_.Invent(first_seed_ + index);
     if (campaign_.programs_ != nullptr) campaign_.programs_->RemoveUnsupported(&run.scenario);
-    RunRequest request;
-    request.options.programs = campaign_.programs_;
-    // Most of a run is the time that a cluster is given to recover.
-    if (campaign_.programs_ != nullptr && !run.scenario.workload)
-      request.early_end = EarlyEnd::kWhenSettled;
-    request.scenario = &run.scenario;
-    request.options.seed = run.scenario.seed;
+    RunRequest request = SearchRequest(run.scenario, campaign_.programs_);
     request.extras = {&run.coverage};
     return request;
   }
@@ -67,7 +63,8 @@ class FuzzCampaign::Generation : public RunSeries {
     const sim::RunReport* report = runs_[index]->report.get();
     // A symptom that needs a second opinion may not be a finding.
     const bool ends = campaign_.fail_fast_ && campaign_.wishes_.against.empty();
-    if (ends && report != nullptr && sim::SymptomOf(*report)) {
+    const bool goes_on = campaign_.programs_ == nullptr || on_run_(++done_);
+    if (!goes_on || (ends && report != nullptr && sim::SymptomOf(*report))) {
       end_ = std::min(end_, index + 1);
     }
   }
@@ -78,13 +75,15 @@ class FuzzCampaign::Generation : public RunSeries {
 
  private:
   const FuzzCampaign& campaign_;
+  const OnRun& on_run_;
   uint64_t first_seed_;
   std::vector<std::unique_ptr<Run>> runs_;
+  uint64_t done_ = 0;
   size_t end_ = SIZE_MAX;  // what comes later is of no use any more
 };
 
-bool FuzzCampaign::Run(uint64_t first_seed, uint64_t count, size_t jobs) {
-  Generation generation(*this, first_seed, count);
+bool FuzzCampaign::Run(uint64_t first_seed, uint64_t count, size_t jobs, const OnRun& on_run) {
+  Generation generation(*this, first_seed, count, on_run);
   if (!RunAll(&generation, jobs, nullptr)) {
     error_code_ = ExitCode::kEnvironment;
     error_ = "out of memory; fewer --jobs need less";
@@ -129,12 +128,13 @@ void FuzzCampaign::Take(const sim::Scenario& drawn, const sim::Coverage& coverag
     if (Interrupted()) return;
     one.both_failed = 1;
   } else if (symptom) {
-    one.findings[symptom->Kind()] = {*symptom,
-                                     1,
-                                     0,
-                                     scenario.seed,
-                                     scenario.timeline.size(),
-                                     ProgramsComment(programs_.get()) + FileOf(*symptom, scenario)};
+    one.findings[symptom->Kind()] = {
+        *symptom,
+        1,
+        0,
+        scenario.seed,
+        scenario.timeline.size(),
+        ProgramsComment(programs_.get()) + FileOf(*symptom, report, drawn.duration)};
   }
   found_.Add(one);
 }

@@ -10,6 +10,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -32,13 +33,17 @@ class FuzzCampaign {
                std::shared_ptr<const sim::GuestPrograms> programs)
       : wishes_(std::move(wishes)), fail_fast_(fail_fast), programs_(std::move(programs)) {}
 
-  // Returns the number of seeds in a generation. A run of real programs takes about a second.
+  // Returns the number of seeds in a generation. A run of real programs takes seconds.
   uint64_t generation() const { return programs_ == nullptr ? 256 : 32; }
+
+  // Is called after each run of real programs, with the number of runs in the generation so far.
+  // Returns false to cut the generation short.
+  using OnRun = std::function<bool(uint64_t runs)>;
 
   // Runs the seeds of a generation. Returns false when it was interrupted or a run could not be
   // carried out, which error() tells; what ended before counts nevertheless.
   // REQUIRES: 0 < count <= generation(), jobs > 0.
-  bool Run(uint64_t first_seed, uint64_t count, size_t jobs);
+  bool Run(uint64_t first_seed, uint64_t count, size_t jobs, const OnRun& on_run);
 
   // Returns what the runs so far found.
   const FuzzBlock& found() const { return found_; }

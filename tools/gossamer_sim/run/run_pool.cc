@@ -14,6 +14,7 @@
 #include <thread>
 #include <utility>
 
+#include "sim/fuzz/symptom.h"
 #include "sim/measure/run_recorder.h"
 #include "sim/measure/settled.h"
 #include "tools/gossamer_sim/run/build_info.h"
@@ -96,6 +97,8 @@ class EndWatch : public sim::Observer {
         return sim::HasSettled(scenario, recorder_->timeline(), at);
       case EarlyEnd::kWhenSettled:
         return recorder_->Settled(scenario, at);
+      case EarlyEnd::kWhenDecided:
+        return recorder_->Settled(scenario, at) || sim::HasSafetySymptom(scenario, *recorder_);
       case EarlyEnd::kNever:
         break;
     }
@@ -243,7 +246,8 @@ class Pool {
       return {nullptr, code, std::string(result.error.message())};
     }
     std::optional<sim::Scenario> shortened;
-    if (early_end.ended() && request.early_end == EarlyEnd::kWhenSettled) {
+    if (early_end.ended() && (request.early_end == EarlyEnd::kWhenSettled ||
+                              request.early_end == EarlyEnd::kWhenDecided)) {
       result.end = sim::RunEnd::kSettled;
     } else if (early_end.ended()) {
       shortened.emplace(*request.scenario).duration = result.ended_at - Instant{};
@@ -343,6 +347,17 @@ ExitCode CodeOf(sim::Verdict verdict) {
       break;
   }
   return ExitCode::kInconclusive;
+}
+
+RunRequest SearchRequest(const sim::Scenario& scenario,
+                         std::shared_ptr<const sim::GuestPrograms> programs) {
+  RunRequest request;
+  request.scenario = &scenario;
+  request.options.seed = scenario.seed;
+  // Clients judge their writes only at the end.
+  if (programs != nullptr && !scenario.workload) request.early_end = EarlyEnd::kWhenDecided;
+  request.options.programs = std::move(programs);
+  return request;
 }
 
 bool RunAll(RunSeries* series, size_t jobs, Progress* progress) {

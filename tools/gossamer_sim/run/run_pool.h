@@ -29,6 +29,7 @@ enum class EarlyEnd : uint8_t {
   kWhenCovered,    // sim::IsCovered
   kWhenRecovered,  // sim::HasSettled
   kWhenSettled,    // sim::RunRecorder::Settled; the report says that the run ended early
+  kWhenDecided,    // the same, or sim::HasSafetySymptom
 };
 
 struct RunRequest {
@@ -56,6 +57,11 @@ bool Interrupted();
 // Names the scenario and the seed that the calling thread is running; empty if there are none. A
 // signal handler may call it.
 std::string_view CurrentRun();
+
+// Returns the request for a run that only has to show whether the scenario has a symptom. Real
+// programs are too costly to run on when that is known.
+RunRequest SearchRequest(const sim::Scenario& scenario,
+                         std::shared_ptr<const sim::GuestPrograms> programs);
 
 // A RunSeries has too many runs to be kept: each request is made when its turn comes, each outcome
 // is handed over at once. One thread at a time calls it.
