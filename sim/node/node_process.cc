@@ -123,6 +123,10 @@ Instant NodeProcess::ReadyAt() const {
 
 bool NodeProcess::responsive() const { return ReadyAt() <= scheduler_.now() + Seconds(1); }
 
+std::string NodeProcess::SyncObstacle() const {
+  return data_.data().commit.refusal.empty() ? "" : data_.sync_status().missing;
+}
+
 void NodeProcess::Wake() {
   woken_ = true;
   if (running_) return;

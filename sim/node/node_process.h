@@ -82,6 +82,8 @@ class NodeProcess final : private DataThread,
   Instant ToVirtual(Instant mono) const { return clock_.ToVirtual(mono); }
   // Says that a request of now would be answered before long.
   bool responsive() const;
+  // Returns why synchronous replication keeps the node from serving any key, or an empty string.
+  std::string SyncObstacle() const;
   const server::DataNode& data() const { return data_; }
   // Returns the keys that the node's offset stands for. While it loads a full sync, they are those
   // of its RDB file.

@@ -15,11 +15,6 @@ bool IsBlocked(NodeProcess* process, Instant now) {
   return until != kNever && until > now + Seconds(1);
 }
 
-bool RefusesAllKeys(const NodeProcess& process) {
-  return !process.data().data().commit.refusal.empty() &&
-         !process.data().sync_status().missing.empty();
-}
-
 }  // namespace
 
 uint32_t FinalData::OwnerOf(Slot slot) const {
@@ -66,7 +61,7 @@ std::vector<uint32_t> FinalData::MarkSurvivors(AllVersions all_versions,
     const Slot slot = KeySlot(KeyText(key));
     if (owners[slot] == UINT32_MAX) {
       const uint32_t owner = OwnerOf(slot);
-      const bool refuses = owner != kNoServer && RefusesAllKeys(*machines_.process(owner));
+      const bool refuses = owner != kNoServer && !machines_.process(owner)->SyncObstacle().empty();
       owners[slot] = refuses ? kNoServer : owner;
     }
     by_key[key] = owners[slot];

@@ -233,8 +233,7 @@ void DataNodes::GiveUpDataOf(uint32_t primary) { audit().GiveUpDataOf(primary); 
 
 std::string DataNodes::SyncObstacle(uint32_t node) const {
   const NodeProcess* const process = impl_->machines.process(node);
-  if (process == nullptr || process->data().data().commit.refusal.empty()) return "";
-  return process->data().sync_status().missing;
+  return process == nullptr ? "" : process->SyncObstacle();
 }
 
 std::vector<std::string> DataNodes::SyncQuorum(uint32_t node) const {
