@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "core/cluster/cluster_node.h"
 #include "sim/check/liveness/progress.h"
 #include "sim/check/liveness/promptness.h"
 #include "sim/check/safety/fresh_views.h"
@@ -16,7 +17,9 @@
 namespace gossamer::sim {
 namespace {
 
+using ::testing::Contains;
 using ::testing::HasSubstr;
+using ::testing::Key;
 
 // Returns the first violation in a cluster of three shards, or nothing.
 template <class Rule>
@@ -37,6 +40,72 @@ std::string FirstViolation(int replicas, const std::vector<std::string>& items,
   if (!scenario) return Render(diagnostics);
   World(*scenario, {}, {&rule}).Run();
   return rule.violations().empty() ? "" : rule.violations().front().text;
+}
+
+// Runs three shards of two with real data nodes, which commands need.
+void RunWithCommands(Checker* rule, const std::vector<std::string>& items,
+                     std::vector<Observer*> observers = {}) {
+  std::string text =
+      "version: 1\nname: x\nduration: 200s\nworkload: {clients: 1, rate: 1, keys: 3}\n"
+      "cluster: {config: {cluster-node-timeout: 2s, cluster-require-full-coverage: false}}\n"
+      "expect: [{invariant: " +
+      std::string(rule->name()) + "}]\ntimeline:\n";
+  for (const std::string& item : items) text += "  - {" + item + "}\n";
+  std::vector<Diagnostic> diagnostics;
+  const std::optional<Scenario> scenario = LoadScenario(text, "", &diagnostics);
+  ASSERT_TRUE(scenario) << Render(diagnostics);
+  observers.push_back(rule);
+  World(*scenario, {}, observers).Run();
+}
+
+// Makes node 0 drop a slot at 100 s without any command, as a bug would.
+class SlotDropper : public Observer {
+ public:
+  explicit SlotDropper(Slot slot) : slot_(slot) {}
+  void OnStart(const World& world) override { world_ = &world; }
+  void OnSecond(Instant at) override {
+    if (at != Instant{} + Seconds(100)) return;
+    State& s = const_cast<ClusterNode*>(world_->node(NodeIndex{0}))->mutable_state();
+    SlotSet kept = s.peers.facts(s.myself).slots->set();
+    kept.reset(slot_);
+    s.slots.Unassign(slot_);
+    s.peers.EditFacts(s.myself,
+                      [&](PeerFacts* own) { own->slots = pool_.slot_sets().Intern(kept); });
+  }
+
+ private:
+  const Slot slot_;
+  const World* world_ = nullptr;
+  MessagePool pool_;
+};
+
+constexpr char kDeleteSlot[] =
+    "at: 10s, action: command, target: {node: 0}, command: CLUSTER DELSLOTS 7";
+// Progress is judged once after each change.
+constexpr char kLateChange[] = "at: 110s, for: 1s, fault: pause, target: {node: 5}";
+
+TEST(ProgressTest, ASlotThatAnOperatorDeletedStaysExempt) {
+  ServiceProgress rule;
+  RunWithCommands(&rule, {kDeleteSlot, kLateChange});
+  EXPECT_EQ(rule.violation_count(), 0u);
+  EXPECT_EQ(rule.cases().exemptions, (Exemptions{{"slots were left without an owner", 2}}));
+}
+
+TEST(ProgressTest, ADeletedSlotDoesNotExemptTheLaterLossOfAnother) {
+  SlotDropper dropper(8);
+  ServiceProgress rule;
+  RunWithCommands(&rule, {kDeleteSlot, kLateChange}, {&dropper});
+  ASSERT_EQ(rule.violation_count(), 1u);
+  EXPECT_THAT(rule.violations().front().text, HasSubstr("slots have no owner"));
+}
+
+TEST(ProgressTest, TheExemptionLastsWhileANodeIsAway) {
+  SlotDropper dropper(8);
+  ServiceProgress rule;
+  RunWithCommands(&rule, {kDeleteSlot, "at: 11s, fault: kill, target: {node: 4}", kLateChange},
+                  {&dropper});
+  EXPECT_EQ(rule.violation_count(), 0u);
+  EXPECT_THAT(rule.cases().exemptions, Contains(Key("slots were left without an owner")));
 }
 
 TEST(ProgressTest, AMajorityHasToServeWhileAZoneStaysLost) {
@@ -77,6 +146,36 @@ TEST(PromptnessTest, APlannedFailoverHasToSucceed) {
                                           "at: 48s, action: failover, target: {node: 3}"};
   EXPECT_EQ(FirstViolation<Promptness>(1, items, "", "15s"), "");
   EXPECT_THAT(FirstViolation<Promptness>(1, items, "V-1305", "15s"), HasSubstr("timed out"));
+}
+
+// Says whether a command at 10 s exempts a planned failover from node 0 to node 3 at 60 s.
+bool ExemptsFailover(int node, const std::string& command, const std::string& then = "") {
+  std::vector<std::string> items = {"at: 10s, action: command, target: {node: " +
+                                    std::to_string(node) + "}, command: " + command};
+  if (!then.empty()) items.push_back(then);
+  items.emplace_back("at: 60s, action: failover, target: {node: 3}");
+  Promptness rule;
+  RunWithCommands(&rule, items);
+  EXPECT_EQ(rule.violation_count(), 0u) << command;
+  const bool exempt = rule.cases().exemptions.contains("a command may delay replication");
+  EXPECT_EQ(rule.cases().exempt(), exempt ? 1u : 0u) << command;
+  return exempt;
+}
+
+TEST(PromptnessTest, AClientPauseExemptsOnlyItsNodeWhileItLasts) {
+  EXPECT_TRUE(ExemptsFailover(0, "CLIENT PAUSE 70000 WRITE"));
+  EXPECT_TRUE(ExemptsFailover(3, "CLIENT PAUSE 70000 WRITE"));
+  EXPECT_FALSE(ExemptsFailover(1, "CLIENT PAUSE 70000 WRITE"));
+  EXPECT_FALSE(ExemptsFailover(3, "CLIENT PAUSE 1000 WRITE"));
+}
+
+TEST(PromptnessTest, AnAcceptedConfigSetExemptsItsNodeUntilItRestarts) {
+  const std::string command = "CONFIG SET repl-timeout 50";
+  EXPECT_TRUE(ExemptsFailover(3, command));
+  EXPECT_FALSE(ExemptsFailover(4, command));
+  EXPECT_FALSE(ExemptsFailover(3, command, "at: 20s, action: restart, target: {node: 3}"));
+  EXPECT_FALSE(ExemptsFailover(3, "CONFIG SET repl-timeout never"));
+  EXPECT_FALSE(ExemptsFailover(3, "BGSAVE"));
 }
 
 TEST(PromptnessTest, OnlyOneReplicaMigratesAndOnlyAfterTheDelay) {
