@@ -6,6 +6,8 @@
 #include <set>
 #include <utility>
 
+#include "sim/check/common/node_conditions.h"
+
 namespace gossamer::sim {
 namespace {
 
@@ -33,6 +35,7 @@ void SlotService::Begin(Instant at, const ClusterProbe* probe, const Reach* reac
   starting_.assign(nodes, 1);
   blocked_.assign(nodes, 0);
   held_back_.assign(nodes, 0);
+  despite_fail_.assign(nodes, 0);
   OnNodes(at);
   const bool has_slots = !owned_.empty();
   if (has_slots) formed_at_ = at;
@@ -64,6 +67,7 @@ void SlotService::OnNodes(Instant at) {
   }
   if (changed.empty()) return;
   for (const NodeIndex node : changed) {
+    LookAtTerm(node);
     LookAtOwn(node);
     LookAtAll(node);
   }
@@ -130,10 +134,17 @@ void SlotService::OnEvent(Instant at, NodeIndex node, const Event& event) {
 // ---- What nodes hold ----
 
 bool SlotService::HoldsServing(const PeerTable& peers, NodeKey owner) const {
-  if (!peers.IsPrimary(owner) || peers.Has(owner, flag::kFail)) return false;
+  if (!peers.IsPrimary(owner)) return false;
   // A node that came back under another name does not serve as its former self.
   const NodeIndex node = probe_->IndexOf(owner);
-  return node.value < up_.size() && Up(node) && key_[node.value] == owner;
+  if (node.value >= up_.size() || !Up(node) || key_[node.value] != owner) return false;
+  return !peers.Has(owner, flag::kFail) || despite_fail_[node.value] != 0;
+}
+
+void SlotService::LookAtTerm(NodeIndex node) {
+  const uint8_t serves = ServesDespiteFail(*probe_, node) ? 1 : 0;
+  if (std::exchange(despite_fail_[node.value], serves) == serves) return;
+  for (uint32_t i = 0; i < up_.size(); ++i) LookAt(NodeIndex{i}, key_[node.value]);
 }
 
 void SlotService::LookAt(NodeIndex observer, NodeKey owner) {
@@ -188,6 +199,7 @@ SlotService::Answer SlotService::AnswerOf(NodeIndex node) {
 }
 
 void SlotService::LookAtAnswer(NodeIndex node) {
+  LookAtTerm(node);
   const Answer answer = AnswerOf(node);
   if (answer != answer_[node.value]) SetClaims(node, claims_[node.value], answer);
 }

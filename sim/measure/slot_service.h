@@ -1,7 +1,8 @@
 // SlotService records which slots a client would find served at each moment.
 //
 // A slot is covered while a live primary owns it in its own view, and half of the live nodes see a
-// live primary without FAIL as its owner.
+// live primary without FAIL as its owner. FAIL does not count against a synchronous primary that
+// still serves.
 //
 // It has a server while that primary also has no reason of its own to refuse requests: it reaches a
 // majority, holds its lease, and is past the delay and the data check after a restart. Its event
@@ -87,6 +88,7 @@ class SlotService {
   void LookAt(NodeIndex observer, NodeKey owner);
   void LookAtAll(NodeIndex observer);
   void LookAtOwn(NodeIndex node);
+  void LookAtTerm(NodeIndex node);
   Answer AnswerOf(NodeIndex node);
   void LookAtAnswer(NodeIndex node);
   void SetClaims(NodeIndex node, const SlotSet& slots, Answer answer);
@@ -118,6 +120,8 @@ class SlotService {
   std::vector<uint8_t> starting_;   // by node: its first process has not been ok yet
   std::vector<uint8_t> blocked_;    // by node: its event loop
   std::vector<uint8_t> held_back_;  // by node: by synchronous replication, at the last second
+
+  std::vector<uint8_t> despite_fail_;  // by node: see ServesDespiteFail
   SlotCounts seen_by_;
   SlotCounts owned_by_;
   SlotCounts claimed_by_;       // nodes whose answer is not kNoServer

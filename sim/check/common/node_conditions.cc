@@ -162,4 +162,9 @@ std::string ToldToForgetText(const ClusterProbe& probe, const PeerTable& witness
                        : "all nodes outside its shard were told to forget";
 }
 
+bool ServesDespiteFail(const ClusterProbe& probe, NodeIndex node) {
+  return probe.holds_sync_term(node) && !probe.options(node).require_full_coverage &&
+         probe.sync_obstacle(node).empty();
+}
+
 }  // namespace gossamer::sim

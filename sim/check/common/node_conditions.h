@@ -69,6 +69,10 @@ bool WasToldToForget(const ClusterProbe& probe, NodeIndex observer, const PeerTa
 // forget", or nothing if no live node was. The caller appends the name of the forgotten node.
 std::string ToldToForgetText(const ClusterProbe& probe, const PeerTable& witness, NodeKey key);
 
+// Says whether clients are served by `node` even if the others mark it FAIL. A synchronous primary
+// needs only its term, and without full coverage the others still redirect clients to it.
+bool ServesDespiteFail(const ClusterProbe& probe, NodeIndex node);
+
 }  // namespace gossamer::sim
 
 #endif  // GOSSAMER_SIM_CHECK_COMMON_NODE_CONDITIONS_H_

@@ -187,7 +187,7 @@ class SlotDiagnosis {
     }
     const State& s = StateOf(node);
     Cause refusal = Refusal(node);
-    const bool failed = MostMark(s.myself, flag::kFail);
+    const bool failed = MostMark(s.myself, flag::kFail) && !ServesDespiteFail(probe_, node);
     if (failed && !refusal.text.empty() && !refusal.uncovered) return not_replaced(refusal.text);
     if (failed) return not_replaced(name + " is running but most nodes have marked it FAIL");
     if (!refusal.text.empty()) return refusal;
@@ -200,13 +200,15 @@ class SlotDiagnosis {
   // Clients ask any node for the owner, also one that is alone after a reset.
   std::string Unannounced(NodeIndex owner, Slot slot) const {
     const NodeKey key = StateOf(owner).myself;
+    const bool despite_fail = ServesDespiteFail(probe_, owner);
     size_t asked = 0;
     size_t informed = 0;
     for (const NodeIndex node : live_) {
       if (reach_.cut_off(node)) continue;
       const State& s = StateOf(node);
       ++asked;
-      if (s.slots.owner(slot) == key && !s.peers.Has(key, flag::kFail)) ++informed;
+      if (s.slots.owner(slot) == key && (despite_fail || !s.peers.Has(key, flag::kFail)))
+        ++informed;
     }
     if (2 * informed >= asked) return {};
     return absl::StrCat(NodeText(owner), " would answer, but only ", informed, " of ", asked,

@@ -59,6 +59,25 @@ TEST(Outcome, OnePrimaryThatRefusesIsAnOutage) {
               Contains(HasSubstr("33.3 % of the slots are refused at the end (shard 0)")));
 }
 
+TEST(Outcome, ASynchronousPrimaryServesWhileItIsMarkedFail) {
+  const auto run = [](const std::string& full_coverage, const std::string& synchronous) {
+    return OutcomeOf(RunText(
+        "duration: 40s\ntimeline: [{at: 10s, fault: partition, mode: bus, target: {node: 0}}]\n"
+        "cluster: {replicas_per_shard: 0, config: {cluster-node-timeout: 2s, "
+        "cluster-require-full-coverage: " +
+        full_coverage +
+        "}}\nworkload: {clients: 2, rate: 20, keys: 30, server: {sync-replication: " + synchronous +
+        "}}\n"));
+  };
+  const Outcome serving = run("false", "yes");
+  EXPECT_EQ(serving.clients->errors, 0u);
+  EXPECT_EQ(serving.service(), Recovery::kUnaffected);
+  for (const Outcome& down : {run("true", "yes"), run("false", "no")}) {
+    EXPECT_GT(down.clients->errors, 0u);
+    EXPECT_EQ(down.service(), Recovery::kNever);
+  }
+}
+
 TEST(Outcome, APassBesideAnOutageHasAWarning) {
   const RunReport run = RunSmall(kKillShard, kOnlyInvariants);
   EXPECT_EQ(run.verdict, Verdict::kPass);
