@@ -1,6 +1,7 @@
 #include "sim/model/host/conf_store.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -10,12 +11,25 @@
 namespace gossamer::sim {
 namespace {
 
+std::vector<SavedOpenSlot> OpenSlotsToSave(const State& s, const std::map<Slot, NodeKey>& marks) {
+  std::vector<SavedOpenSlot> saved;
+  for (const auto& [slot, peer] : marks) {
+    if (!s.peers.Contains(peer)) continue;
+    const PeerFacts& facts = s.peers.facts(peer);
+    saved.push_back({slot, s.peers.name(peer), facts.shard_id, facts.config_epoch,
+                     s.slots.owner(slot) == peer});
+  }
+  return saved;
+}
+
 SavedSelf SavedOf(const ClusterNode& node) {
   const State& s = node.state();
   const PeerFacts& me = s.peers.facts(s.myself);
   SavedSelf saved{{s.current_epoch, s.last_vote_epoch, me.config_epoch}, {}, me.shard_id, me.slots};
   if (me.replicaof.valid()) saved.replicaof = s.peers.name(me.replicaof);
   saved.leases = LeasesToSave(s);
+  saved.migrating = OpenSlotsToSave(s, s.slots.migrating());
+  saved.importing = OpenSlotsToSave(s, s.slots.importing());
   return saved;
 }
 
@@ -60,8 +74,50 @@ void PutBackRole(const SavedSelf& saved, NodesConf* conf) {
   me.flags |= follows ? flag::kReplica : flag::kPrimary;
 }
 
+// Returns the line of the node that the mark names, or of its successor. Null if it is forgotten.
+NodesConfNode* PeerLineOf(const SavedOpenSlot& open, NodesConf* conf) {
+  const auto peer = std::ranges::find(conf->nodes, open.peer, &NodesConfNode::name);
+  if (peer == conf->nodes.end()) return nullptr;
+  const auto successor = std::ranges::find_if(conf->nodes, [&](const NodesConfNode& node) {
+    return node.name == peer->replicaof && node.shard_id == open.peer_shard &&
+           (node.flags & flag::kMyself) == 0;
+  });
+  return successor == conf->nodes.end() ? &*peer : &*successor;
+}
+
+// A primary's marks are on the same line as its slots. A file that lacks an imported slot therefore
+// has the mark and the old owner, from which the node completes the import after a restart.
+void PutBackOpenSlots(const SavedSelf& saved, NodesConf* conf) {
+  NodesConfNode& me = conf->nodes[conf->myself()];
+  me.migrating.clear();
+  me.importing.clear();
+  for (const SavedOpenSlot& open : saved.migrating) {
+    const NodesConfNode* const target = PeerLineOf(open, conf);
+    if (target != nullptr) me.migrating.emplace_back(open.slot, target->name);
+  }
+  if (saved.importing.empty()) return;
+  SlotSet owned;
+  for (const NodesConfNode& node : conf->nodes) owned |= SetOf(node.slots);
+  for (const SavedOpenSlot& open : saved.importing) {
+    NodesConfNode* const source = PeerLineOf(open, conf);
+    if (source == nullptr) continue;
+    me.importing.emplace_back(open.slot, source->name);
+    if (!open.peer_owns || owned.test(open.slot)) continue;
+    SlotSet slots = SetOf(source->slots);
+    slots.set(open.slot);
+    source->slots = slots.Ranges();
+    if (!source->replicaof) continue;
+    // It became a replica only when it had given away its last slot.
+    source->replicaof.reset();
+    source->flags = static_cast<uint16_t>((source->flags & ~flag::kReplica) | flag::kPrimary);
+    source->shard_id = open.peer_shard;
+    source->config_epoch = open.peer_epoch;
+  }
+}
+
 void PutBack(const SavedSelf& saved, NodesConf* conf) {
   if (saved.slots) PutBackRole(saved, conf);
+  if (saved.slots && !saved.replicaof) PutBackOpenSlots(saved, conf);
   conf->leases = saved.leases;
   conf->current_epoch = saved.epochs.current_epoch;
   conf->last_vote_epoch = saved.epochs.last_vote_epoch;

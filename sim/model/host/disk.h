@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 #include "core/base/ids.h"
 #include "core/base/time.h"
@@ -21,6 +22,15 @@
 
 namespace gossamer::sim {
 
+// A slot that is marked as migrating or importing, and the node that the mark names.
+struct SavedOpenSlot {
+  Slot slot = 0;
+  NodeName peer;
+  ShardId peer_shard;
+  Epoch peer_epoch;
+  bool peer_owns = false;
+};
+
 // SavedSelf is a node's own line of its file, and its epochs.
 struct SavedSelf {
   DurableEpochs epochs;
@@ -28,6 +38,8 @@ struct SavedSelf {
   ShardId shard_id;
   SlotSetRef slots;  // null: never saved
   SavedLeases leases = {};
+  std::vector<SavedOpenSlot> migrating = {};
+  std::vector<SavedOpenSlot> importing = {};
 };
 
 class Disk {
