@@ -168,6 +168,25 @@ void CollectLosses(Turn& t, NodeKey sender, Epoch epoch, const SlotSet& claimed,
   }
 }
 
+// A source that has given its last slot to this node follows it, and so sends no claim that lacks
+// the slot. Its header shows the handover, which this node may have lost in a restart. DEVIATION:
+// in the releases the slot stays without an owner.
+void FinishImportsFromReplica(Turn& t, NodeKey sender, const Header& header) {
+  State& s = t.s;
+  if (header.replicaof != s.myself || s.slots.importing().empty()) return;
+  if (!s.rules.leases || !s.i_am_primary()) return;
+  SlotSet given;
+  for (const auto& [slot, source] : s.slots.importing()) {
+    const bool unowned = !s.slots.owner(slot).valid();
+    if (source == sender && unowned && header.slots->set().test(slot)) given.set(slot);
+  }
+  if (given.empty()) return;
+  given.ForEach([&s](Slot slot) { s.slots.importing().erase(slot); });
+  GiveSlots(t, given, s.myself);
+  ClaimImportedSlots(t, given, sender);
+  t.Todo(todo::kSaveFsync | todo::kBroadcastPong);
+}
+
 // Says whether a node without slots that claims `epoch` was elected in this node's shard, which has
 // no slots either.
 bool LeadsMyEmptyShard(const State& s, NodeKey node, Epoch epoch) {
@@ -373,7 +392,7 @@ void ApplyClaimedSlots(Turn& t, NodeKey sender, const Header& header, bool was_r
     if (s.rules.bugs.Has(Bug::kReplicaMovesSlots) && s.peers.Contains(header.replicaof)) {
       UpdateSlots(t, header.replicaof, header.config_epoch, header.slots);
     }
-    return;
+    return FinishImportsFromReplica(t, sender, header);
   }
   ExpireImports(t, sender, header.slots->set());
   const bool same = header.slots == s.peers.facts(sender).slots;
