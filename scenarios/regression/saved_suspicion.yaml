@@ -10,7 +10,6 @@ version: 1
 name: saved_suspicion
 about: A suspicion loaded from nodes.conf does not complete a quorum.
 seed: 197
-cpu: gossamer
 cluster:
   shards: 5
   replicas_per_shard: 1

@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # Six nodes in three shards with a node timeout of 20ms. The unit of election delays is a 30th of
-# that, which is less than a millisecond. Valkey 9.0 and 9.1 round it to 0 and divide by it: the
-# replica's process dies when it is to take over. It counts as 1ms here.
+# that, which is less than a millisecond. Valkey 9.0 rounds it to 0 and divides by it: the
+# replica's process dies when it is to take over. Valkey 9.1.2 guards the division. It counts as
+# 1ms here.
 #
 # T = 20ms. The cron runs each 100ms, which decides more than T: a suspicion takes three of them,
 # reports, election and claim three more, and the last look one: 0.7s.

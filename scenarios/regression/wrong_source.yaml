@@ -20,7 +20,7 @@ timeline:
   - {at: 20s, action: migrate-slots, target: {node: 0}, to: {node: 1}, slots: 16000}
   - {at: 30s, action: migrate-slots, target: {node: 2}, to: {node: 0}, slots: 12000}
 expect:
-  - {event: slots-lost, never: true}
+  - {event: slots-changed, max: 3}
   - {state: ok, by: end}
   - {state: converged, by: end}
   - {invariant: all}

@@ -276,7 +276,7 @@ void NodeWatch::Publish() {
   for (Event& event : events) {
     if (event.type == EventType::kFailSet) {
       event.other = fail_senders_[event.subject.value];
-      event.value = event.other.valid() ? 0 : s.quorum();
+
     } else if (event.type == EventType::kFailCleared) {
       fail_senders_.erase(event.subject.value);
     } else if (event.type == EventType::kPromoted || event.type == EventType::kBecameReplica) {

@@ -178,6 +178,11 @@ void Explainer::Failed(Instant at, NodeIndex who, const Event& event) {
             "more are told");
     return;
   }
+  if (event.value == 0) {
+    // It has no reports, or is a binary, whose reports cannot be seen.
+    return SayMore(at, "fail", absl::StrCat(Who(who), " marks it FAIL"),
+                   "more do so by themselves");
+  }
   const uint32_t quorum = Quorum(who);
   SayMore(at, "fail",
           absl::StrCat(Who(who),
@@ -280,10 +285,13 @@ void Explainer::ByIt(Instant at, const Event& event) {
                                     Name(event.subject), " is FAIL"),
                        "more FAILs that it is told of");
       }
-      return SayMore(at, "it-fail",
-                     absl::StrCat("it marks ", Name(event.subject), " FAIL with ",
-                                  Plural(static_cast<uint64_t>(event.value), "report")),
-                     "more FAILs that it finds");
+      return SayMore(
+          at, "it-fail",
+          absl::StrCat("it marks ", Name(event.subject), " FAIL",
+                       event.value == 0
+                           ? ""
+                           : " with " + Plural(static_cast<uint64_t>(event.value), "report")),
+          "more FAILs that it finds");
     case EventType::kStateChanged:
       return Say(at, event.value != 0 ? std::string("its cluster_state is ok")
                                       : absl::StrCat("its cluster_state is fail: ",
