@@ -41,6 +41,8 @@ class DumpTest(case.Case):
         server.kill()
         server.launch(key_load_delay=10**9)
         self.assertRaisesRegex(Reply, "^LOADING", server, "PING")
+        for name in ("HELP", "INFO", "MYID", "MYSHARDID", "NODES", "SHARDS", "SLOTS"):
+            self.assertRaisesRegex(Reply, "^LOADING", server, "CLUSTER", name)
         self.assertIn("\nloading:1\r\n", server("INFO", "persistence"))
         server("CONFIG", "SET", "key-load-delay", 0)
         server.until_loaded()
