@@ -301,6 +301,10 @@ RunFacts RunRecorder::Facts(const RunReport& report) const {
       facts.unjudged[invariant.name] = "it cannot be judged on a binary";
     }
   }
+  if (report.programs != nullptr && result.clients && result.clients->out_of_reach > 0) {
+    facts.unjudged["client-lost-writes"] = facts.unjudged["no_lost_write"] =
+        "some writes cannot be checked, because their keys are not served at the end";
+  }
   return facts;
 }
 

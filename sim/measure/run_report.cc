@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "core/base/strings.h"
 #include "sim/measure/outcome.h"
 #include "sim/measure/outcome_text.h"
@@ -111,6 +112,28 @@ std::vector<std::string> OpenEnds(const RunReport& report) {
   return open;
 }
 
+// Real programs fail in ways that no expectation asks about.
+void AddProgramWarnings(RunReport* report) {
+  for (const ProgramFailure& exit : report->result.program_failures) {
+    if (exit.exemption.empty()) continue;
+    report->warnings.push_back(absl::StrCat("node ", exit.node.value, " ", exit.text));
+  }
+  for (const auto& step : report->steps) {
+    if (!step.refusals.empty())
+      report->warnings.push_back(absl::StrCat(step.text, " was refused: ", step.refusals.front()));
+  }
+  const std::vector<FinalNodeState>& nodes = report->result.final_nodes;
+  std::vector<size_t> unsynced;
+  for (size_t i = 0; i < nodes.size(); ++i) {
+    const NodeIndex primary = nodes[i].primary;
+    if (primary != NodeIndex{} && nodes[primary.value].running && !nodes[i].link_up)
+      unsynced.push_back(i);
+  }
+  if (unsynced.empty()) return;
+  report->warnings.push_back("these replicas have no link to their running primary at the end: " +
+                             absl::StrJoin(unsynced, ", "));
+}
+
 }  // namespace
 
 Verdict InvariantCases::verdict() const {
@@ -185,6 +208,7 @@ void DecideVerdict(bool complete, RunReport* report) {
   }
   report->reasons.insert(report->reasons.end(), check.reasons.begin(), check.reasons.end());
   report->verdict = failed ? Verdict::kFail : undecided ? Verdict::kInconclusive : Verdict::kPass;
+  if (report->programs != nullptr) AddProgramWarnings(report);
   if (failed) return;
   const Outcome outcome = OutcomeOf(*report);
   for (const std::string& problem : {ServiceProblem(outcome), ClientProblem(outcome)}) {

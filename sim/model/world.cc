@@ -206,8 +206,8 @@ void World::Impl::StartGuests() {
   }
   servers =
       std::make_unique<DataServers>(scenario, &nodes, &hosts, &network, &cpu, &replication, &queue);
-  guests =
-      options.programs->NewGuests({&scenario, Context(), &hosts, servers.get(), &nodes, &result});
+  guests = options.programs->NewGuests(
+      {&scenario, Context(), &hosts, servers.get(), &nodes, &result, &replication});
   hosts.ConnectGuests(guests.get());
   guests->WarmUp();
 }

@@ -35,7 +35,8 @@ absl::Status Machine::Start(const Executable& executable, std::span<const std::s
 bool Machine::StartCopyOf(const Machine& original) {
   GOSSAMER_CHECK(!running());
   if (!kernel_.AddCopyOf(original.kernel_)) return false;
-  kernel_.processes.front().files[STDERR_FILENO] = NewOutput();
+  std::vector<FilePtr>& files = kernel_.processes.front().files;
+  files[STDOUT_FILENO] = files[STDERR_FILENO] = NewOutput();
   return true;
 }
 
@@ -166,6 +167,11 @@ void Machine::Await(Thread* thread) {
       return;
     case HostProcess::Stop::kEnded:
       return kernel_.End(thread->process, host.wait_status());
+    case HostProcess::Stop::kWatchesClock:
+      failure_ = {Failure::Kind::kUnsupported,
+                  "a thread computes and watches the clock, as in a busy script; code takes no "
+                  "virtual time"};
+      return kernel_.End(thread->process, 0);
     case HostProcess::Stop::kSpins:
       if (takes_backtrace_) return kernel_.End(thread->process, 0);
       return ReportHang(thread, "loops without a system call", /*in_call=*/false);

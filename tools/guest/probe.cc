@@ -1,8 +1,11 @@
 #include "tools/guest/probe.h"
 
 #include <netinet/in.h>
+#include <sys/wait.h>
 
 #include <cstddef>
+#include <cstring>
+#include <string>
 
 #include "sim/engine/event_queue.h"
 #include "sim/node/resp_client.h"
@@ -25,8 +28,14 @@ class StoppedWorld final : public Environment, private sim::Servers {
   const Servers& servers() const override { return *this; }
   uint32_t IpOf(uint32_t /*node*/) const override { return INADDR_LOOPBACK; }
   uint32_t Resolve(uint32_t /*ip*/, uint16_t /*port*/) const override { return sim::kNoServer; }
-  void OnLog(uint32_t /*node*/, std::string_view /*line*/) override {}
-  void OnExit(uint32_t /*node*/, int /*wait_status*/) override {}
+  void OnLog(uint32_t /*node*/, std::string_view line) override {
+    output_.append("\n").append(line);
+  }
+  void OnExit(uint32_t /*node*/, int wait_status) override {
+    // An exit may be due to the missing files.
+    if (WIFSIGNALED(wait_status))
+      result_.failure = {Failure::Kind::kCrash, strsignal(WTERMSIG(wait_status)) + output_};
+  }
   void OnFailure(uint32_t /*node*/, const Failure& failure) override { result_.failure = failure; }
 
   size_t size() const override { return 1; }
@@ -46,6 +55,7 @@ class StoppedWorld final : public Environment, private sim::Servers {
 
   const Now clocks_;
   ProbeResult& result_;
+  std::string output_;
   sim::EventQueue queue_{1};
   sim::Scheduler scheduler_{&queue_, /*kind=*/1};
   sim::ByteStreams streams_{/*seed=*/1, this, &scheduler_};

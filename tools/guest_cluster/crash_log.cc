@@ -30,6 +30,8 @@ std::string Printable(std::string_view line) {
 }  // namespace
 
 std::optional<std::string> FrameIn(std::string_view line) {
+  constexpr std::string_view kGossamerFrame = "    @ ";
+  if (line.starts_with(kGossamerFrame)) return Printable(line.substr(kGossamerFrame.size()));
   const size_t address = line.rfind("[0x");
   if (address == std::string_view::npos || !line.ends_with(']')) return std::nullopt;
   // The shim is loaded from there.
@@ -43,6 +45,10 @@ std::optional<std::string> FrameIn(std::string_view line) {
 }
 
 void CrashLog::OnLine(std::string_view line) {
+  // Unlike the shim's backtrace, the one that follows has the names of all functions.
+  if (line.starts_with("=== GOSSAMER BUG REPORT START")) {
+    backtrace_.clear();
+  }
   if (const std::optional<std::string> frame = FrameIn(line)) {
     if (!backtrace_ended_ && !frame->empty()) backtrace_.push_back(*frame);
     return;

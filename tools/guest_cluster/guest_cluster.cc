@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
+#include "core/base/words.h"
 #include "sim/model/common/kinds.h"
 #include "sim/model/host/hosts.h"
 #include "sim/model/timeline/node_actions.h"
@@ -69,6 +70,10 @@ void GuestCluster::WarmUp() {
   Duration length = spread + Millis(1);
   if (formed) {
     length += Seconds(11) + std::min((LongestWay(scenario) + scenario.fsync) * 20, Seconds(600));
+    // gossamer-server waits for such a replica before it serves.
+    if (std::ranges::any_of(directives_, NeverSyncs) &&
+        std::ranges::any_of(binaries_.all(), [](const Binary& one) { return one.program.ours(); }))
+      length += std::min(host(0).options.data_check_timeout, Seconds(300));
     length += Micros(rng.Between(0, std::min(timeout / 2, Seconds(8)).us));
   }
   scheduler_.RunBeforeStart(length, [&] {
@@ -88,15 +93,31 @@ void GuestCluster::WarmUp() {
 void GuestCluster::FirstStart(const sim::NodeInfo& info) {
   const uint32_t node = info.index.value;
   bool failed = false;
+  bool has_slots = false;
   if (std::optional<NodesConf> conf = FirstNodesConf(world_, info)) {
     uint16_t& flags = conf->nodes[conf->myself()].flags;
     failed = (flags & flag::kFail) != 0;
+    has_slots = !conf->nodes[conf->myself()].slots.empty();
     flags &= static_cast<uint16_t>(~(flag::kFail | flag::kPfail));
     nodes_[node].machine.disk().Install(kNodesConfPath,
                                         WriteNodesConf(*conf, BinaryOf(node).program.Format()));
   }
   OnRestart(node, /*with_disk=*/true);
-  if (failed) world_.hosts->Kill(node);
+  if (NeverSyncs(directives_[node])) world_.replication->NoteEmptied(node);
+  if (failed) return world_.hosts->Kill(node);
+  // With a prepared nodes.conf and no other files, the shard looks as if it had lost its record.
+  const auto sync = directives_[node].find("sync-replication");
+  if (has_slots && sync != directives_[node].end() && Lower(sync->second) == "yes")
+    EnableSync(node);
+}
+
+void GuestCluster::EnableSync(uint32_t node) {
+  const auto refusals = std::make_shared<std::vector<std::string>>();
+  Send(node, {"CLUSTER", "SYNC", "ENABLE"}, refusals.get(), [this, node, refusals] {
+    // It is refused until the node has checked its data.
+    if (!refusals->empty())
+      WhileRunning(node, now() + Millis(100), [this, node] { EnableSync(node); });
+  });
 }
 
 void GuestCluster::Begin(std::vector<uint32_t> clients_beside) {
@@ -167,6 +188,7 @@ void GuestCluster::OnRestart(uint32_t node, bool with_disk) {
   if (n.found_corrupt_file) disk.Install(kNodesConfPath, "damaged\n");
   disk.Install(kConfigPath, ConfigText(*n.binary, (*world_.nodes)[node], directives_[node]));
   n.crash = {};
+  n.started_on_full_disk = h.disk.full();
   n.console.reset();
   n.watch.emplace(node, world_, *n.binary, &n.machine);
   const std::string arguments[] = {kConfigPath};
@@ -183,6 +205,8 @@ bool GuestCluster::BeginShutdown(uint32_t node) {
 
 Instant GuestCluster::SilentUntil(uint32_t node) {
   const Machine& machine = nodes_[node].machine;
+  // How long the loading takes is not known.
+  if (machine.running() && nodes_[node].watch->starting()) return now() + Seconds(3600);
   return !machine.running() || machine.SleepsUntil() ? now() : machine.BlockedUntil();
 }
 
@@ -223,7 +247,7 @@ void GuestCluster::Send(uint32_t node, const std::vector<std::string>& arguments
 }
 
 void GuestCluster::NoteCommand(uint32_t node, const std::vector<std::string>& arguments) {
-  Notify([&](sim::Observer* o) { o->OnCommand(now(), {node}, arguments); });
+  if (begun_) Notify([&](sim::Observer* o) { o->OnCommand(now(), {node}, arguments); });
 }
 
 std::string GuestCluster::Command(uint32_t node, std::vector<std::string> arguments) {
@@ -306,7 +330,18 @@ void GuestCluster::OnLog(uint32_t node, std::string_view line) {
 void GuestCluster::OnBlocked(uint32_t node) {
   if (finished_) return;
   if (const auto failure = nodes_[node].watch->Update())
-    Report(node, *failure, " if a client sends CLUSTER NODES");
+    Report(node, *failure, " if a client sends CLUSTER NODES, CLUSTER INFO and INFO");
+  TrackEmptied(node);
+}
+
+void GuestCluster::TrackEmptied(uint32_t node) {
+  if (host(node).node == nullptr || !host(node).node->state().data.link_up) return;
+  sim::ReplicationModel& model = *world_.replication;
+  const uint32_t source = servers().SourceOf(node);
+  if (source == sim::kNoServer || model.emptied(source) == model.emptied(node)) return;
+  // Just after a change of primary, the link that is up is still the one to the previous primary.
+  if (nodes_[source].watch->replication_id() == nodes_[node].watch->replication_id())
+    model.NoteCopied(node, source);
 }
 
 // ---- Failures ----
@@ -319,8 +354,9 @@ void GuestCluster::OnExit(uint32_t node, int wait_status) {
   if (n.crash.rejects_configuration() || (!begun_ && !n.crash.has_crashed())) {
     return EndRun(node, absl::InvalidArgumentError(n.binary->program.Text() + " " + text));
   }
+  const bool disk_full = host(node).disk.full() || (n.started_on_full_disk && n.watch->starting());
   // See replica-ignore-disk-write-errors.
-  const bool lacks_room = (host(node).disk.full() && !n.crash.has_crashed()) ||
+  const bool lacks_room = (disk_full && !n.crash.has_crashed()) ||
                           text.find("unable to write command to disk") != std::string::npos;
   Report({now(),
           {node},
@@ -346,10 +382,11 @@ void GuestCluster::Report(uint32_t node, const Failure& failure, std::string_vie
     return EndRun(node, absl::UnimplementedError(what));
   CrashLog log;
   for (const std::string_view line : SplitWords(failure.text, "\n")) log.OnLine(line);
+  const bool hangs = failure.kind == Failure::Kind::kHang;
   Report({now(),
           {node},
-          /*hangs=*/true,
-          absl::StrCat("hangs", std::string(when), ": ", what),
+          hangs,
+          absl::StrCat(hangs ? "hangs" : "crashes", std::string(when), ": ", what),
           log.backtrace()});
 }
 

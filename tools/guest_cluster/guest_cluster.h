@@ -65,6 +65,7 @@ class GuestCluster final : public sim::Guests, private Environment {
     const Binary* binary = nullptr;
     std::optional<NodeWatch> watch;
     CrashLog crash;
+    bool started_on_full_disk = false;
     bool found_corrupt_file = false;
     std::optional<sim::RespClient> console;  // the operator's connection
 
@@ -89,6 +90,9 @@ class GuestCluster final : public sim::Guests, private Environment {
   sim::Host& host(uint32_t node) const;
   const Binary& BinaryOf(uint32_t node) const;
   void FirstStart(const sim::NodeInfo& info);
+  void EnableSync(uint32_t node);
+  // Follows which nodes have copied a replica that never synced.
+  void TrackEmptied(uint32_t node);
   void WriteBack();
   void AttachDebugger();
   // Runs the task then, unless the node's process has ended.

@@ -138,6 +138,7 @@ sim::Host& NodeWatch::host() const { return world_.hosts->host(node_); }
 void NodeWatch::OnLog(std::string_view line) {
   // gossamer-server saves on another thread, so only a probe shows its changes when they happen.
   if (binary_.program.ours()) Invalidate();
+  if (line.find("Ready to accept connections") != std::string_view::npos) starting_ = false;
   // A replica without a primary repeats the same lines every second.
   const std::optional<real::LogLine> split = real::SplitLogLine(line);
   if (split && seen_lines_.insert(HashText(split->text)).second) {
@@ -181,6 +182,8 @@ void NodeWatch::SetView(NodesConf view) {
 std::optional<Failure> NodeWatch::Update() {
   if (host().node == nullptr) return std::nullopt;
   state().options = host().options;
+  // After a step back of the clock, later pings have earlier times.
+  viewed_ms_ = std::min(viewed_ms_, wall_ms());
   if ((awaits_view_ || (now() >= timer_due_at_ && MaySuspectPeer())) && answers_probes_)
     Invalidate();
   std::optional<Failure> failure;
@@ -201,7 +204,8 @@ bool NodeWatch::MaySuspectPeer() const {
   return std::ranges::any_of(view_->nodes, [&](const NodesConfNode& line) {
     if ((line.flags & (flag::kMyself | flag::kPfail | flag::kFail | flag::kNoAddr)) != 0)
       return false;
-    if ((line.ping_sent_ms != 0 ? line.ping_sent_ms : viewed_ms_) >= silent_since_ms) return false;
+    const bool has_old_ping = line.ping_sent_ms != 0 && line.ping_sent_ms < silent_since_ms;
+    if (!has_old_ping && viewed_ms_ >= silent_since_ms) return false;
     const uint32_t peer = world_.hosts->IndexOf(state().peers.Find(line.name));
     return peer >= heard_ms_.size() || heard_ms_[peer] < silent_since_ms;
   });
@@ -227,12 +231,14 @@ std::optional<Failure> NodeWatch::ProbeView() {
   SetView(*std::move(view));
   ReadStatus(info);
   answers_probes_ = true;
+  starting_ = false;
   probe_due_at_ = now() + (sync_.quorum.empty() ? kProbeInterval : kLeastProbeInterval);
   return std::nullopt;
 }
 
 void NodeWatch::ReadStatus(const std::string& info) {
   ok_ = InfoField(info, "cluster_state") == "ok";
+  replication_id_ = InfoField(info, "master_replid");
   DataFacts& data = state().data;
   const bool link_up = InfoField(info, "master_link_status") == "up";
   if (std::exchange(data.link_up, link_up) != link_up) seen_lines_.clear();

@@ -73,6 +73,9 @@ class NodeWatch {
   void Stop() { stopped_ = true; }
 
   const sim::Guests::SyncStatus& sync_status() const { return sync_; }
+  // Says whether the process is still starting, or loading its data.
+  bool starting() const { return starting_; }
+  const std::string& replication_id() const { return replication_id_; }
 
  private:
   class BusTap;
@@ -110,6 +113,7 @@ class NodeWatch {
   bool changed_ = false;
   bool awaits_view_ = false;  // the log is ahead of it
   sim::Guests::SyncStatus sync_;
+  std::string replication_id_;
   // CLUSTER NODES lacks these two.
   std::map<NodeName, ShardId> saved_shards_;
   Epoch last_vote_epoch_;
@@ -125,6 +129,7 @@ class NodeWatch {
   Instant timer_due_at_;  // of its event loop
   bool answers_probes_ = true;
   bool probes_hang_ = false;
+  bool starting_ = true;
   bool stopped_ = false;
 };
 

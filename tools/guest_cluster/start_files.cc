@@ -12,6 +12,16 @@
 
 namespace gossamer::guest {
 
+namespace {
+
+constexpr char kWrongPassword[] = "never-synced";
+
+}  // namespace
+
+bool NeverSyncs(const Directives& directives) {
+  return directives.contains("masterauth") && directives.at("masterauth") == kWrongPassword;
+}
+
 std::vector<Directives> DirectivesOfNodes(const sim::GuestWorld& world) {
   const sim::Scenario& scenario = *world.scenario;
   Directives common = scenario.config;
@@ -21,7 +31,7 @@ std::vector<Directives> DirectivesOfNodes(const sim::GuestWorld& world) {
     const sim::NodeOverride& entry = scenario.overrides[k];
     for (const sim::NodeIndex node : OverriddenNodes(scenario, k, world.run.seed, *world.nodes)) {
       for (const auto& [name, value] : entry.config) all[node.value][name] = value;
-      if (entry.link_down_for) all[node.value]["masterauth"] = "wrong";
+      if (entry.link_down_for) all[node.value]["masterauth"] = kWrongPassword;
     }
   }
   return all;

@@ -17,6 +17,8 @@ using Directives = std::map<std::string, std::string>;
 
 // Returns the directives that the scenario sets, by node.
 std::vector<Directives> DirectivesOfNodes(const sim::GuestWorld& world);
+// Says whether they are those of a replica with `never_synced`.
+bool NeverSyncs(const Directives& directives);
 // Returns a configuration file with them, and with what every guest needs.
 std::string ConfigText(const Binary& binary, const sim::NodeInfo& node, Directives directives);
 // Returns nothing if the node starts without a nodes.conf.

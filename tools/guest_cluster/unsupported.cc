@@ -30,8 +30,8 @@ constexpr char kUseWorkload[] = "a binary needs real keys; use a workload";
 constexpr std::string_view kFixedOptions[] = {
     "cluster-announce-bus-port", "cluster-announce-ip", "cluster-announce-port",
     "cluster-announce-tls-port", "cluster-config-file", "cluster-enabled"};
-constexpr std::string_view kModelMetrics[] = {"emptied-shards", "failovers-excused",
-                                              "failovers-judged", "lost-bytes", "lost-writes"};
+constexpr std::string_view kModelMetrics[] = {"failovers-excused", "failovers-judged", "lost-bytes",
+                                              "lost-writes"};
 
 class Remover {
  public:
@@ -55,8 +55,8 @@ class Remover {
     return condition;
   }
   template <class T>
-  void Reset(T* field, const std::string& what, const std::string& help, const T& usual = {}) {
-    if (RefuseIf(*field != usual, what, help)) *field = usual;
+  void Reset(T* field, const std::string& what, const std::string& help) {
+    if (RefuseIf(*field != T(), what, help)) *field = T();
   }
 
   void CheckCluster() {
@@ -165,6 +165,11 @@ class Remover {
   bool Keeps(const sim::Expectation& e) {
     place_ = e.place;
     if (e.kind == sim::ExpectKind::kEvent) return !RefuseUnobserved(e.name);
+    if (e.name == "emptied-shards") {
+      const bool keeps_disks = std::ranges::all_of(s_.timeline, &sim::TimelineItem::with_disk);
+      return !RefuseIf(!keeps_disks && !s_.workload, "'emptied-shards' with a blank disk",
+                       kUseWorkload);
+    }
     return !RefuseIf(std::ranges::count(kModelMetrics, e.name) > 0, "the metric " + Quoted(e.name),
                      "only the model measures it");
   }

@@ -22,6 +22,7 @@ namespace gossamer::sim {
 
 class HazardLog;
 class Hosts;
+class ReplicationModel;
 class Operators;
 
 // All of it outlives the guests.
@@ -32,6 +33,7 @@ struct GuestWorld {
   const Servers* servers = nullptr;
   std::vector<NodeInfo>* nodes = nullptr;
   RunResult* result = nullptr;
+  ReplicationModel* replication = nullptr;  // only records which nodes are emptied
 };
 
 class Guests : public DataPlane {

@@ -125,9 +125,8 @@ std::vector<ClientLine> ClientLines(const RunReport& report) {
          absl::StrCat(CountText(c.hanging), ", for up to ", SecondsText(c.longest_wait), " s")});
   }
   if (c.out_of_reach > 0) {
-    lines.push_back(
-        {"out of reach", Plural(c.out_of_reach, "acknowledged write") +
-                             " that a node or a disk has, to keys that are not served at the end"});
+    lines.push_back({"out of reach", Plural(c.out_of_reach, "acknowledged write") +
+                                         " to keys that are not served at the end"});
   }
   if (c.stale_reads > 0) {
     lines.push_back({"stale reads", absl::StrCat(CountText(c.stale_reads),

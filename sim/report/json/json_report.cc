@@ -297,10 +297,8 @@ Json BugsJson(const RunReport& report) {
 
 Json JsonReport(const RunReport& report) {
   TrafficJson traffic = MakeTraffic(report.result.traffic);
-  Json incidents = Json::array();
-  for (const IncidentTimes& incident : report.incidents) {
-    incidents.push_back(IncidentJson(incident, report.names));
-  }
+  Json incidents = ArrayOf(
+      report.incidents, [&](const IncidentTimes& one) { return IncidentJson(one, report.names); });
   Json json = {{"schema_version", kReportSchemaVersion},
                {"scenario", report.scenario.name},
                {"seed", report.seed},

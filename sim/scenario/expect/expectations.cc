@@ -179,6 +179,9 @@ Judgement JudgeMetric(const Expectation& e, const RunFacts& facts) {
   Judgement judgement = {
       holds ? Verdict::kPass : Verdict::kFail,
       e.name + " is " + FormatMetric(e.name, value) + (holds ? AsExpected(e) : demand)};
+  if (const auto unjudged = facts.unjudged.find(e.name);
+      holds && e.max && unjudged != facts.unjudged.end())
+    return {Verdict::kInconclusive, e.name + ": " + unjudged->second};
   const auto note = facts.metric_notes.find(e.name);
   if (holds || note == facts.metric_notes.end()) return judgement;
   if (note->second.undecided) judgement.verdict = Verdict::kInconclusive;

@@ -112,7 +112,8 @@ void LoadOption(const TreeNode& key, const TreeNode& value, bool running, Diagno
   }
   if (!info->used()) {
     sink->Add(Severity::kWarning, key.place, key.length,
-              "option " + Quoted(key.text) + " has no effect on a simulated cluster");
+              "option " + Quoted(key.text) +
+                  " has no effect on a simulated cluster, except with --binary");
   }
   (*config)[key.text] = std::move(text);
 }

@@ -79,6 +79,27 @@ class Runs(Case):
             self.assertEqual(bool(report["clients"]["lost_writes"]), code == 1)
             self.assertGreater(judged(report, "no_lost_write"), 100)
 
+    def test_writes_that_cannot_be_read_are_not_taken_for_kept(self):
+        self.scenario(KILL, cluster={"replicas_per_shard": 0}, duration="5s", workload={"rate": 50},
+                      expect=[{"metric": "client-lost-writes", "max": 0}])
+        self.assertIn("cannot be checked", self.report(REDIS, code=3)["reasons"][0])
+
+    def test_the_promotion_of_a_replica_that_never_synced_empties_its_shard(self):
+        self.scenario({"at": "1s", "action": "failover", "mode": "takeover", "target": {"node": [3, 4]}},
+                      cluster={"nodes": [{"target": {"node": 3}, "never_synced": True}]})
+        self.assertEqual(self.report(REDIS, code=1)["impact"]["emptied_shards"], [0])
+
+    def test_a_primary_that_loads_its_data_is_neither_live_nor_a_second_owner(self):
+        self.scenario({**KILL, "for": "100ms"}, cluster={"nodes": [{"target": {"node": 4}, "never_synced": True}]},
+                      workload={"rate": 100, "keys": 60, "reads": "0%", "persistence": "aof-always", "server": {"key-load-delay": 200000}})
+        report = self.report(REDIS)
+        self.assertEqual(report["elections"]["won"], 1)
+        self.assertRegex(report["warnings"][0], "no link to their running primary at the end: (0, )?4$")
+
+    def test_suspicions_are_seen_after_the_clock_has_stepped_back(self):
+        self.scenario({"at": "1s", "fault": "clock-skew", "offset": "-5s", "target": {"node": [1, 2]}}, {**KILL, "at": "2s"})
+        self.assertGreater(judged(self.report(REDIS), "quorum_fail"), 0)
+
     def test_an_upgrade_with_a_lost_node_keeps_the_keys(self):
         self.scenario({"at": "0s", "fault": "host-loss", "target": {"node": 5}},
                       {"at": "2s", "action": "rolling-restart", "target": {"shard": 0}, "rules": "gossamer", "order": "replicas-first",
@@ -96,6 +117,7 @@ class Runs(Case):
         self.assertEqual([step["refusals"] for step in report["timeline"]],
                          [[], ["node 0: ERR You should send CLUSTER FAILOVER to a replica"], []])
         self.assertEqual(report["live_nodes"], 7)
+        self.assertIn("was refused: node 0: ERR You should", report["warnings"][0])
 
 
 class Failures(Case):
@@ -125,6 +147,15 @@ class Failures(Case):
         report = self.report(REDIS)
         self.assertEqual([(one["node"], one["exemption"]) for one in report["binary"]["failures"]], [(4, "exit on a full disk")])
         self.assertEqual(report["live_nodes"], 4)
+        self.assertIn("node 4 has exited", report["warnings"][0])
+
+    def test_a_crash_of_gossamer_server_has_a_backtrace_and_a_busy_script_is_refused(self):
+        for binary, command, code, text in ((SERVER, "DEBUG SEGFAULT", 1, "(?s)Backtrace of node 0.*gossamer::"),
+                                            (REDIS, "EVAL 'while true do end' 0", 2, "as in a busy script")):
+            self.scenario({"at": "1s", "action": "command", "target": {"node": 0}, "command": command}, duration="2s",
+                          cluster={"shards": 1, "replicas_per_shard": 0}, workload={"rate": 1})
+            done = self.sim("run", "s.json", "--binary", binary, code=code)
+            self.assertRegex(done.stdout + done.stderr, text)
 
     def test_what_a_binary_cannot_run_is_refused(self):
         self.scenario({"at": "1s", "fault": "slow", "factor": 2, "target": {"node": 0}},

@@ -92,7 +92,8 @@ bool FuzzCampaign::Run(uint64_t first_seed, uint64_t count, size_t jobs, const O
     if (run == nullptr) continue;
     if (error_.empty() && !run->error.empty()) {
       error_code_ = run->code;
-      error_ = "seed " + std::to_string(run->scenario.seed) + ": " + run->error;
+      error_ = "seed " + std::to_string(run->scenario.seed) + ": " + run->error +
+               "\nThe campaign has stopped at this scenario:\n" + sim::ScenarioText(run->scenario);
     }
     if (run->report == nullptr || run->code == ExitCode::kInterrupted) continue;
     Take(run->drawn, run->coverage, *run->report, jobs);

@@ -73,7 +73,7 @@ InodePtr FindProcFile(const Process& process, const std::string& name) {
       std::vector<std::string_view> fields = SplitWords(line);
       fields.at(3) = "00:00";
       fields.at(4) = "0";
-      line = Joined(fields, " ") + " \n";
+      line = Joined(fields, " ") + (fields.size() > 5 ? "\n" : " \n");
     }
     inode->Write(inode->bytes().size(), line);
   }
@@ -83,7 +83,7 @@ InodePtr FindProcFile(const Process& process, const std::string& name) {
 InodePtr Find(Call& call, const std::string& path) {
   constexpr std::string_view kOwnProcess = "/proc/self/";
   if (path.starts_with(kOwnProcess))
-    return FindProcFile(call.process, path.substr(kOwnProcess.size()));
+    return FindProcFile(call.process, std::filesystem::path(path).filename());
   InodePtr inode = call.kernel.disk.Find(path);
   return inode != nullptr ? inode : FindLibrary(&call.kernel, path);
 }

@@ -54,6 +54,23 @@ Result SetTimer(Call& call) {
   return 0;
 }
 
+Result SetAlarm(Call& call) {
+  Kernel& kernel = call.kernel;
+  const auto seconds = static_cast<uint32_t>(call.Word(0));
+  const Instant due = seconds == 0 ? kNever : kernel.now() + Seconds(seconds);
+  const Instant before = std::exchange(call.process.alarm, due);
+  if (due != kNever) {
+    kernel.environment.scheduler().At(due, [&kernel] {
+      for (Process& process : kernel.processes) {
+        if (process.host == nullptr || process.alarm > kernel.now()) continue;
+        process.alarm = kNever;
+        kernel.Signal(&process, SIGALRM);
+      }
+    });
+  }
+  return before == kNever ? 0 : std::max<int64_t>(1, ((before - kernel.now()).ms() + 500) / 1000);
+}
+
 // ---- Threads ----
 
 Result AwaitFutex(Call& call, bool absolute) {
@@ -177,6 +194,7 @@ constexpr SystemCall kProcessCalls[] = {
     {SYS_sched_yield, "sched_yield",
      [](Call& c) { return c.BlockUntil(c.kernel.now() + Micros(1)); }},
     {SYS_setitimer, "setitimer", SetTimer},
+    {SYS_alarm, "alarm", SetAlarm},
     {SYS_futex, "futex", Futex},
     {SYS_clone, "clone", Clone},
     {SYS_exit, "exit", ExitThread},

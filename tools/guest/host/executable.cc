@@ -53,6 +53,10 @@ absl::Status CheckElf(const std::string& path) {
   return Refuse(path, "statically linked; expected a dynamically linked program");
 }
 
+// LaunchWithShim sets these.
+constexpr std::string_view kFixedVariables[] = {"LD_PRELOAD", "GLIBC_TUNABLES", "ASAN_OPTIONS",
+                                                "UBSAN_OPTIONS"};
+
 std::vector<std::string> ReadList(const std::string& path) {
   std::ifstream file(path, std::ios::binary);
   std::vector<std::string> items;
@@ -114,6 +118,11 @@ absl::StatusOr<Executable> FindExecutable(const std::string& path) {
   std::optional<Executable> found = Executable{absolute, {absolute}, {}};
   if (IsScript(path)) found = FollowScript(absolute);
   if (!found) return Refuse(path, "the script starts no program; expected `exec PROGRAM \"$@\"`");
+  for (const std::string& variable : found->environment) {
+    const std::string name = variable.substr(0, variable.find('='));
+    if (std::ranges::count(kFixedVariables, name) > 0)
+      return Refuse(path, "the script sets " + name + ", which the simulator needs for itself");
+  }
   if (absl::Status status = CheckElf(found->path); !status.ok()) return status;
   return *std::move(found);
 }

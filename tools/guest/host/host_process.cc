@@ -148,7 +148,9 @@ bool HostProcess::HasEnded() {
 
 HostProcess::Stop HostProcess::Await(Channel* channel, std::chrono::milliseconds cpu_limit) {
   constexpr timespec kPatience = {.tv_sec = 0, .tv_nsec = 20'000'000};
+  constexpr uint32_t kFewClockReads = 100;
   std::optional<std::chrono::nanoseconds> began;
+  uint32_t first_reads = 0;
   while (channel->turn != Channel::kSimulatorRuns) {
     const bool late =
         syscall(SYS_futex, &channel->turn, FUTEX_WAIT, Channel::kGuestRuns, &kPatience) != 0 &&
@@ -156,7 +158,12 @@ HostProcess::Stop HostProcess::Await(Channel* channel, std::chrono::milliseconds
     if (!late) continue;
     if (HasEnded()) return Stop::kEnded;
     const std::chrono::nanoseconds used = CpuTimeOf(pid());
-    if (!began) began = used;
+    if (!began) {
+      began = used;
+      first_reads = channel->clock_reads;
+    }
+    if (used - *began > cpu_limit / 6 && channel->clock_reads > first_reads + kFewClockReads)
+      return Stop::kWatchesClock;
     if (used - *began > cpu_limit) return Stop::kSpins;
   }
   return Stop::kCall;

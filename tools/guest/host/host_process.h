@@ -26,9 +26,10 @@ namespace gossamer::guest {
 class HostProcess {
  public:
   enum class Stop : uint8_t {
-    kCall,   // the channel has the next request
-    kEnded,  // see wait_status()
-    kSpins,  // the thread still runs, and has used up its CPU time
+    kCall,          // the channel has the next request
+    kEnded,         // see wait_status()
+    kSpins,         // the thread still runs, and has used up its CPU time
+    kWatchesClock,  // it has computed for long, and keeps reading the clock
   };
 
   // Starts the program, up to its hello on first_channel(). `seed` decides AT_RANDOM.

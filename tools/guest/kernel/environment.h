@@ -21,6 +21,7 @@ struct Failure {
     kHang,         // a fault of the guest; `text` ends with a backtrace
     kUnsupported,  // the guest has asked for something that is not simulated
     kHost,         // the real machine lacks resources
+    kCrash,        // of the copy in a probe
   };
 
   Kind kind = Kind::kUnsupported;

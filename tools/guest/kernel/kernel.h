@@ -40,6 +40,7 @@ struct Process {
   rlimit open_files = {1024, 1 << 20};
   mode_t umask = 022;
   uint64_t ignored_signals = 0;
+  Instant alarm = kNever;  // of SIGALRM
 };
 
 struct Thread {

@@ -42,6 +42,7 @@ struct alignas(64) Channel {
   int64_t result;  // a negative errno for an error
   int64_t monotonic_ns;
   int64_t wall_ns;
+  std::atomic<uint32_t> clock_reads;  // since its time last changed
   int32_t pid;
   int32_t signal;         // to be raised before the call returns, unless 0
   int32_t child_channel;  // of clone

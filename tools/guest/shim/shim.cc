@@ -80,7 +80,7 @@ namespace {
 
 constexpr int64_t kNanosPerSecond = 1'000'000'000;
 // Code takes no virtual time, so a loop that waits for the clock has to sleep at some point.
-constexpr int kClockReadsPerInstant = 5000;
+constexpr uint32_t kClockReadsPerInstant = 5000;
 constexpr uint64_t kRestorerFlag = 0x04000000;  // SA_RESTORER
 
 // The shim writes a backtrace for these, and then calls the guest's handler.
@@ -111,7 +111,6 @@ int32_t simulator_pid;
 Action guest_crash_actions[SIGSEGV + 1];  // by signal
 uint64_t ignored_signals = kIgnoredByDefault;
 [[gnu::tls_model("initial-exec")]] thread_local Channel* own;
-[[gnu::tls_model("initial-exec")]] thread_local int clock_reads;
 
 template <class T>
 int64_t AddressOf(T* pointer) {
@@ -202,7 +201,7 @@ int64_t Ask(const Request& request) {
     own->ignored_signals = ignored_signals;
     for (size_t i = 0; i < std::size(own->arguments); ++i) own->arguments[i] = request.arguments[i];
     AwaitReply();
-    if (own->monotonic_ns != before_ns) clock_reads = 0;
+    if (own->monotonic_ns != before_ns) own->clock_reads = 0;
     const int64_t result = own->result;
     const int signal = own->signal;
     if (signal == 0) return result;
@@ -215,7 +214,7 @@ int64_t Ask(const Request& request) {
 // ---- Clocks ----
 
 int64_t ReadClockNs(clockid_t clock) {
-  if (++clock_reads > kClockReadsPerInstant) Ask({kClockLoop});
+  if (++own->clock_reads > kClockReadsPerInstant) Ask({kClockLoop});
   if (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE) return own->wall_ns;
   const bool cpu_time =
       clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
