@@ -16,6 +16,8 @@ cluster:
 duration: 500s
 timeline:
   - {at: 169s, for: 26s, fault: partition, between: [{node: 0}, {node: 1}]}
+  # Valkey saves a suspicion only along with another change.
+  - {at: 190.5s, action: config-set, target: {node: 1}, config: {cluster-announce-hostname: one}}
   - {at: 191s, for: 50.6s, fault: kill, target: {zone: b}}
   - {at: 197s, action: failover, target: {node: 5}}
   - {at: 221s, for: 50s, fault: partition, between: [{zone: a}, {zone: [b, c]}]}

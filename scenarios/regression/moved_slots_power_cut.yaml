@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
-# Six nodes in three shards. An operator moves ten slots to another shard, one after the other. Ten
+# Six nodes in three shards. An operator moves ten slots to another shard, one after the other. Three
 # seconds later the machines of that shard lose their power for a while.
 #
 # With the first slot, the new owner takes a new epoch, which is saved with fsync. That epoch is
@@ -18,7 +18,7 @@ cluster:
   config: {cluster-node-timeout: 3s}
 duration: 130s
 timeline:
-  - {at: 28s, action: migrate-slots, target: {shard: 0, role: primary}, to: {shard: 2, role: primary}, slots: 0-9}
+  - {at: 35s, action: migrate-slots, target: {shard: 0, role: primary}, to: {shard: 2, role: primary}, slots: 0-9}
   - {at: 38s, for: 20s, fault: host-loss, target: {shard: 2}}
 expect:
   - {state: ok, by: end}

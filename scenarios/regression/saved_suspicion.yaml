@@ -17,6 +17,8 @@ cluster:
 duration: 150s
 timeline:
   - {at: 20s, for: 57s, fault: partition, between: [{node: 2}, {node: 3}]}
+  # Valkey saves a suspicion only along with another change.
+  - {at: 30s, action: config-set, target: {node: 3}, config: {cluster-announce-hostname: three}}
   - {at: 31s, for: 35.04s, fault: kill, target: {node: 3}}
   - {at: 55s, for: 11s, fault: partition, between: [{node: 2}, {node: [0, 4]}]}
 expect:

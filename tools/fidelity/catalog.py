@@ -70,6 +70,7 @@ def main() -> None:
     parser.add_argument("page", type=pathlib.Path)
     parser.add_argument("binary")
     parser.add_argument("--seeds", type=int, default=20, help="the most seeds to try on the binary")
+    parser.add_argument("--only", nargs="+", metavar="SCENARIO", help="keep the other rows")
     parser.add_argument("--simulator", default="build/release/bin/gossamer-sim")
     options = parser.parse_args()
     page = options.page.read_text(encoding="utf-8")
@@ -78,12 +79,12 @@ def main() -> None:
         parser.error("expected at least one seed, and a page with '<!-- binaries: begin' and '<!-- binaries: end'")
     columns = read_columns(table[2])
     scenarios = dict(re.findall(r"^\| \[(\w+)\]\((\S+\.yaml)\)", page, re.MULTILINE))
-    for name, path in scenarios.items():
-        if result := measure(options, options.page.parent / path):
+    for name in options.only or scenarios:
+        if result := measure(options, options.page.parent / scenarios[name]):
             heading, cell = result
             print(f"{name}: {cell}", flush=True)
             columns.setdefault(heading, {})[name] = cell
-    options.page.write_text(page[:table.start(2)] + table_text(list(scenarios), columns) + page[table.end(2):], encoding="utf-8")
+        options.page.write_text(page[:table.start(2)] + table_text(list(scenarios), columns) + page[table.end(2):], encoding="utf-8")
 
 
 if __name__ == "__main__":
