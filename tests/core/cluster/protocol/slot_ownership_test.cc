@@ -491,6 +491,21 @@ TEST_F(SlotOwnershipTest, ImportThatItsSourceGaveUpIsFinished) {
   EXPECT_EQ(c.facts(c.me()).config_epoch.value, 5u) << "the greatest already";
 }
 
+TEST_F(SlotOwnershipTest, ASourceThatFollowsMeFinishesOnlyTheImportsThatItAssignsToMe) {
+  c.s().slots.importing()[100] = b;
+  c.s().slots.importing()[101] = b;
+  c.Deliver(b, MessageType::kPing, [&](Message* m) {
+    m->header.replicaof = c.me();
+    m->header.config_epoch = {5};
+    m->header.slots = Slots({{100, 100}, {102, 102}, {8192, 16383}});
+  });
+  EXPECT_EQ(Owner(100), c.me());
+  EXPECT_FALSE(c.s().slots.importing().contains(100));
+  EXPECT_EQ(Owner(101), kNoKey) << "a successor of the source may have it";
+  EXPECT_EQ(Owner(102), kNoKey) << "it was not being imported";
+  EXPECT_TRUE(Todo(todo::kSaveFsync | todo::kBroadcastPong));
+}
+
 TEST_F(SlotOwnershipTest, FinishingAnImportRaisesMyEpoch) {
   c.SetEpochs(b, 7);
   c.s().slots.importing()[100] = b;
