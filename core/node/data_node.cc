@@ -323,7 +323,8 @@ DataStatus DataNode::status() const {
   facts.sync_term = sync_->term();
   // A copy in the in-sync set lacks nothing, however long ago it heard from its primary.
   if (sync_->qualified()) facts.data_fresh = data_.now.mono;
-  return {facts, electable && sync_->qualified(), /*stays_in_shard=*/true};
+  const bool stands = electable && sync_->qualified() && !sync_->DefersToPrimary();
+  return {facts, stands, /*stays_in_shard=*/true};
 }
 
 sync_replication::Status DataNode::sync_status() const { return sync_->status(); }

@@ -120,6 +120,9 @@ class Participant {
   bool qualified() const {
     return (in_sync() ? !disputed() : Sponsor() != nullptr) && !LacksCommitted();
   }
+  // Says whether electing this replica would stop the shard: it reaches too few seats to win a
+  // term, and its primary serves.
+  bool DefersToPrimary() const;
   // Returns the term in which this replica may take its primary's stream, if there is one.
   std::optional<uint64_t> term_to_follow() const;
   // Says whether this replica has all that its primary had at some time in that term.
@@ -210,7 +213,7 @@ class Participant {
   int64_t TakeoverRank() const;
   bool PrimaryNeedsSuccessor() const;
   bool PrimaryIsCutOff() const;
-  // Says whether gossip finds the primary alive, but this replica cannot talk to it.
+  // Says whether this replica cannot talk to a primary that gossip is not about to replace.
   bool PrimaryIsUnreachable() const;
   // Says whether a majority of the committee, too, has long heard of no primary that can commit.
   bool PrimaryIsSilent() const;

@@ -27,6 +27,9 @@ bool Supersedes(LogEnd member, bool by_itself, const std::string& holder, LogEnd
   return by_itself && member.stream == held.stream;
 }
 
+// The voters get time for two elections before the committee decides without them.
+Duration VotersTime(const ClusterView& view) { return std::max(view.node_timeout, Seconds(1)) * 5; }
+
 }  // namespace
 
 // ---- Records that may be unconfirmed ----
@@ -320,8 +323,15 @@ bool Participant::PrimaryIsCutOff() const {
 
 bool Participant::PrimaryIsUnreachable() const {
   const PeerStates::Peer* const primary = peers_.Find(view_.primary);
-  return primary != nullptr && !primary->answer && !primary->loading && !primary->busy &&
-         !view_.Suspects(view_.primary);
+  if (primary == nullptr || primary->answer || primary->loading || primary->busy) return false;
+  // In a partial partition, the voters and the committee may never share this node's suspicion.
+  return !view_.Suspects(view_.primary) ||
+         (suspected_since_ != kNever && now_ - suspected_since_ > VotersTime(view_));
+}
+
+bool Participant::DefersToPrimary() const {
+  const Answer* const primary = peers_.AnswerOf(view_.primary);
+  return primary != nullptr && primary->serving && cut_off();
 }
 
 uint64_t Participant::UnledMs(const Request& request, uint64_t term) {
@@ -339,7 +349,9 @@ bool Participant::PrimaryIsSilent() const {
   // Without enough replicas of its own, this node would stall too, and be replaced in turn.
   const auto may_follow = [this](const NodeView& node) {
     const Answer* const answer = peers_.AnswerOf(node.id);
-    return answer != nullptr && answer->copy != 0 && answer->eligible;
+    // A dropped member with an append-only file is preparing until it has a primary to follow.
+    return answer != nullptr && answer->copy != 0 &&
+           (answer->eligible || (answer->preparing && !answer->aof_fails && !answer->disk_error));
   };
   if (std::ranges::count_if(view_.nodes, may_follow) < options_.min_replicas) return false;
   const auto led = led_at_.find(view_.shard);
@@ -382,8 +394,7 @@ void Participant::WatchPrimary() {
                     !view_.primary.empty() && !data_.leaving;
   const bool suspects = view_.Suspects(view_.primary);
   suspected_since_ = suspects ? std::min(suspected_since_, now_) : kNever;
-  // The voters get time for two elections before the committee decides without them.
-  const Duration patience = std::max(view_.node_timeout, Seconds(1)) * 5;
+  const Duration patience = VotersTime(view_);
   const bool without_voters = view_.voters <= 2 || !view_.reaches_quorum ||
                               (suspects && now_ - suspected_since_ > patience);
   if (!able || !without_voters || !suspects) {

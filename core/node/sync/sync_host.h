@@ -75,6 +75,7 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   // Returns the replication offset by which this node ranks among its siblings, in either mode.
   int64_t data_offset() const;
   bool qualified() const { return participant_.qualified(); }
+  bool DefersToPrimary() const { return participant_.DefersToPrimary(); }
   // Says whether the shard's record decides whether this node may take over.
   bool has_record() const { return active_ && has_copy(); }
   SyncTerm term() const;
