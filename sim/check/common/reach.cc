@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/check/common/node_conditions.h"
+
 namespace gossamer::sim {
 namespace {
 
@@ -56,7 +58,17 @@ bool Reach::ReachesMost(uint32_t node) const {
       if (seat == NodeIndex{} || !probe_->live(seat)) continue;
       lead += ReachesClientPort(node, seat.value) ? 1 : -1;
     }
-    return lead > 0;
+    if (lead > 0) return true;
+    // A primary needs its committee only to drop a replica.
+    bool commits = ServesDespiteFail(*probe_, NodeIndex{node});
+    if (!commits) return false;
+    const PeerTable& peers = *probe_->peers(NodeIndex{node});
+    peers.ForEachReplica(peers.myself(), [&](NodeKey key) {
+      const NodeIndex replica = probe_->IndexOf(key);
+      commits = commits && replica != NodeIndex{} && probe_->live(replica) &&
+                ReachesClientPort(node, replica.value);
+    });
+    return commits;
   }
   const auto reached = std::count_if(voters_.begin(), voters_.end(),
                                      [&](uint32_t voter) { return Connected(node, voter); });

@@ -78,6 +78,19 @@ TEST(Outcome, ASynchronousPrimaryServesWhileItIsMarkedFail) {
   }
 }
 
+TEST(Outcome, ASynchronousPrimaryServesWithoutItsWitnesses) {
+  const auto cut_off = [](const std::string& target) {
+    return OutcomeOf(
+        RunSmall("{at: 10s, fault: partition, target: " + target + "}",
+                 "workload: {clients: 2, rate: 20, keys: 30, server: {sync-replication: yes}}\n",
+                 ", cluster-require-full-coverage: false"));
+  };
+  const Outcome with_replica = cut_off("{shard: 0}");
+  EXPECT_EQ(with_replica.clients->errors, 0u);
+  EXPECT_EQ(with_replica.service(), Recovery::kUnaffected);
+  EXPECT_EQ(cut_off("{node: 0}").service(), Recovery::kRecovered);
+}
+
 TEST(Outcome, APassBesideAnOutageHasAWarning) {
   const RunReport run = RunSmall(kKillShard, kOnlyInvariants);
   EXPECT_EQ(run.verdict, Verdict::kPass);
