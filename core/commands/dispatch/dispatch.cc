@@ -237,12 +237,29 @@ class Dispatcher {
     return AnyFlags([](CommandFlag flags) { return !HasFlag(flags, CommandFlag::kStale); });
   }
 
+  // After the grant, the target of a migration may acknowledge writes before its claim arrives
+  // here. With synchronous replication the gate covers that. DEVIATION: Valkey pauses only writes.
+  bool UsesGrantedSlot() const {
+    if (data_.migrations.under_way().empty() || data_.commit.enabled()) return false;
+    if (session_.in_script() || HasFlag(flags_, CommandFlag::kPubsub)) return false;
+    if (data_.Has(Bug::kPauseMissesScripts) && MayWrite(data_, *command_, request_.words)) {
+      return false;
+    }
+    const std::vector<Key> keys =
+        command_->name == "exec" ? QueuedKeys(data_, session_) : data_.keys_of_call;
+    const auto grants = [&keys](const SlotMigration& one) {
+      return one.state == MigrationState::kGranted && one.slots.test(keys[0].slot);
+    };
+    return !keys.empty() && data_.migrations.Find(grants) != nullptr;
+  }
+
   // Says whether the command has to wait while writes are paused.
   bool HeedsPause() const {
     // A wait whose time is over takes nothing.
     if (session_.TimedOut(data_.now.mono) && HasFlag(flags_, CommandFlag::kBlocking)) return false;
     // It stores what it has counted in the value.
     if (command_->name == "pfcount") return true;
+    if (UsesGrantedSlot()) return true;
     if (command_->has_keys() && ReadHeedsPause(&data_, session_, *command_, request_.words))
       return true;
     // A replica whose acknowledgements wait would pass for dead.

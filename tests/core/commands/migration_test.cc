@@ -287,6 +287,21 @@ TEST_F(HalfMigrated, NothingButTheClaimEndsThePauseBehindAGrant) {
   EXPECT_FALSE(source.data.writes_paused());
 }
 
+TEST_F(HalfMigrated, ReadsOfItsSlotsWaitFromTheGrantOn) {
+  const auto waits = [this](const std::string& line) {
+    source(line);
+    return std::exchange(source.session.wait, {}) == Session::Wait::kWrites;
+  };
+  EXPECT_FALSE(waits("GET {a}1"));
+  Settle();
+  ASSERT_EQ(source.state(), "failover-granted");
+  EXPECT_TRUE(waits("GET {a}1"));
+  EXPECT_FALSE(waits("GET b"));
+  EXPECT_FALSE(waits("MULTI"));
+  EXPECT_FALSE(waits("GET {a}1"));
+  EXPECT_TRUE(waits("EXEC"));
+}
+
 TEST_F(HalfMigrated, TheTargetWaitsForItsReplicasAndForTheEpochOfTheSource) {
   target.data.followers.emplace_back().online = true;
   source.known.config_epoch = 7;
