@@ -237,36 +237,19 @@ class Dispatcher {
     return AnyFlags([](CommandFlag flags) { return !HasFlag(flags, CommandFlag::kStale); });
   }
 
-  // After the grant, the target of a migration may acknowledge writes before its claim arrives
-  // here. With synchronous replication the gate covers that. DEVIATION: Valkey pauses only writes.
-  bool UsesGrantedSlot() const {
-    if (data_.migrations.under_way().empty() || data_.commit.enabled()) return false;
-    if (session_.in_script() || HasFlag(flags_, CommandFlag::kPubsub)) return false;
-    if (data_.Has(Bug::kPauseMissesScripts) && MayWrite(data_, *command_, request_.words)) {
-      return false;
-    }
-    const std::vector<Key> keys =
-        command_->name == "exec" ? QueuedKeys(data_, session_) : data_.keys_of_call;
-    const auto grants = [&keys](const SlotMigration& one) {
-      return one.state == MigrationState::kGranted && one.slots.test(keys[0].slot);
-    };
-    return !keys.empty() && data_.migrations.Find(grants) != nullptr;
-  }
-
   // Says whether the command has to wait while writes are paused.
   bool HeedsPause() const {
     // A wait whose time is over takes nothing.
     if (session_.TimedOut(data_.now.mono) && HasFlag(flags_, CommandFlag::kBlocking)) return false;
     // It stores what it has counted in the value.
     if (command_->name == "pfcount") return true;
-    if (UsesGrantedSlot()) return true;
     if (command_->has_keys() && ReadHeedsPause(&data_, session_, *command_, request_.words))
       return true;
     // A replica whose acknowledgements wait would pass for dead.
-    return (data_.pauses.HoldReads(data_.now.mono) && !session_.replica) ||
-           session_.imports_slots || HasFlag(flags_, CommandFlag::kWrite) ||
-           MayLog(data_, *command_) ||
-           (MayWrite(data_, *command_, request_.words) && !data_.Has(Bug::kPauseMissesScripts));
+    if (data_.pauses.HoldReads(data_.now.mono) && !session_.replica) return true;
+    if (HasFlag(flags_, CommandFlag::kWrite) || MayLog(data_, *command_)) return true;
+    if (MayWrite(data_, *command_, request_.words)) return !data_.Has(Bug::kPauseMissesScripts);
+    return session_.imports_slots || UsesGrantedSlot(data_, session_, *command_);
   }
 
   // Checks the shape of the request, and who may send it. Without an error and a command the

@@ -52,6 +52,17 @@ std::vector<Key> QueuedKeys(const DataState& data, const Session& session) {
   return keys;
 }
 
+bool UsesGrantedSlot(const DataState& data, const Session& session, const Command& command) {
+  if (data.migrations.under_way().empty() || data.commit.enabled()) return false;
+  if (session.in_script() || command.Has(CommandFlag::kPubsub)) return false;
+  const std::vector<Key> keys =
+      command.name == "exec" ? QueuedKeys(data, session) : data.keys_of_call;
+  const auto grants = [&keys](const SlotMigration& one) {
+    return one.state == MigrationState::kGranted && one.slots.test(keys[0].slot);
+  };
+  return !keys.empty() && data.migrations.Find(grants) != nullptr;
+}
+
 void SurveyOpenSlot(const DataState& data, const Session& session, const Command& command,
                     RequestWords words, KeyAccess* access) {
   access->migrates = command.name == "migrate";

@@ -16,6 +16,11 @@ namespace gossamer {
 // Returns the keys of all commands that the session has queued.
 std::vector<Key> QueuedKeys(const DataState& data, const Session& session);
 
+// Says whether the request's keys are in a slot that this node has granted to the target of a
+// migration, which may acknowledge writes before its claim arrives here. With synchronous
+// replication the commit gate covers that. DEVIATION: Valkey answers reads of such a slot.
+bool UsesGrantedSlot(const DataState& data, const Session& session, const Command& command);
+
 // Notes in *access what matters while the request's slot is on the move: which keys are here, each
 // in the database where it would be looked for. Those of a command that is only queued count at
 // EXEC.
