@@ -158,7 +158,7 @@ void CollectLosses(Turn& t, NodeKey sender, Epoch epoch, const SlotSet& claimed,
       ++at;
       continue;
     }
-    // DEVIATION: the releases do not ask whether the sender ever had the slot.
+    // DEVIATION: Valkey does not ask whether the sender ever had the slot.
     const NodeKey owner = s.slots.owner(at->first);
     const bool spared =
         s.rules.imports_spare_owners && !(owner == sender) && !s.slots.unclaimed(at->first);

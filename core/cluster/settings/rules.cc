@@ -65,6 +65,7 @@ Rules Redis7() {
   r.extension_shard = false;
   r.empty_shards_fail_over = false;
   r.setslot_on_replicas = false;
+  r.imports_spare_owners = true;
   r.ranks_may_improve = false;
   for (const Bug bug : {Bug::kLonePrimaryMarksNobody, Bug::kOwnClaimDropsSlots, Bug::kMeetSentOnce,
                         Bug::kEmptyPrimariesCount, Bug::kEqualOffsetsShareRank}) {

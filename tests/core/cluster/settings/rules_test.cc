@@ -57,7 +57,7 @@ const std::vector<std::vector<Switch>> kBrought = {
      &Rules::suspicions_are_own,
      &Rules::heirs_have_data,
      &Rules::heirs_learn_slots,
-     &Rules::imports_spare_owners,
+
      &Rules::fail_needs_voters}};
 
 TEST(RulesTest, NamesAreThoseOfTheBases) {
@@ -90,6 +90,7 @@ TEST(RulesTest, WhatOnlySomeReleasesHad) {
     const Rules rules = RulesNamed(name);
     EXPECT_EQ(rules.revote_lock, name.starts_with("redis") || name == "valkey-8.0") << name;
     EXPECT_EQ(rules.reports_need_voter, name == "valkey-8.1") << name;
+    EXPECT_EQ(rules.imports_spare_owners, !name.starts_with("valkey")) << name;
     // Its mistakes that later releases mended without a switch of ours.
     EXPECT_EQ(rules.bugs.Has(Bug::kEqualOffsetsShareRank), name.starts_with("redis")) << name;
     EXPECT_FALSE(rules.bugs.Has(Bug::kVoteTwice)) << name;
