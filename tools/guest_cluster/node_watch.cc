@@ -307,7 +307,7 @@ bool NodeWatch::Follow(NodeKey named, Event* event) {
       return named.valid() && !s.peers.Has(named, flag::kPfail);
     case EventType::kElectionStarted:
       s.election = {};
-      s.election.request.emplace();
+      s.election.request = Election::Request();
       s.election.epoch = event->epoch;
       event->value = s.manual_failover.active() ? 1 : 0;
       return true;
