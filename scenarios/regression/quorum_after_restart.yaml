@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # Six nodes. Primary 0 restarts while it is partitioned from primary 2, which all other nodes reach.
 #
-# Valkey and Redis count the voters only when the restart delay of 2s is over, and until then take
+# Valkey 8.1 and 9.1 count the voters only when the restart delay of 2s is over, and until then take
 # the quorum to be 1. With T = 1s, node 0 alone declares the healthy primary FAIL. No rule set
 # imitates this, so it shows only with --binary.
 #
