@@ -199,7 +199,8 @@ class Explainer {
     } else if (!peers_.Has(primary, flag::kFail)) {
       return "No failover: its primary is not FAIL.";
     } else if (s_.options.replica_no_failover) {
-      return "No failover: cluster-replica-no-failover is set, or it has no complete data.";
+      return "No failover: cluster-replica-no-failover is set, or it has no complete data or "
+             "cannot reach its sync committee.";
     }
     if (e.reason == CantFailover::kDataAge)
       return "No failover: its data is too old for cluster-replica-validity-factor. "
@@ -207,6 +208,8 @@ class Explainer {
              "votes and no other member of its shard is serving, CLUSTER FAILOVER TAKEOVER does.";
     if (e.reason == CantFailover::kNewToPrimary)
       return "No failover: its primary has never asked it for a lease, and may not know it.";
+    if (!e.plan && e.reason == CantFailover::kWaitingVotes)
+      return "No failover: it reaches too few primaries to win an election.";
     if (!e.plan) return "No election is scheduled yet.";
     if (!e.request) {
       return absl::StrCat("It will request votes in ", SpanText(e.plan->at - now_),

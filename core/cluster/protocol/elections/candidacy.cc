@@ -75,6 +75,17 @@ uint32_t CountResponsiveVoters(Turn& t, MonoMs since) {
   return count;
 }
 
+bool IsCutOffFromQuorum(const Turn& t) {
+  const State& s = t.s;
+  if (s.peers.voters().reachable >= s.quorum()) return false;
+  // A voter keeps its FAIL flag for a while after it has returned.
+  const auto may_vote = [&](NodeKey node) {
+    return s.peers.IsVoting(node) && (!s.peers.Has(node, flag::kPfail | flag::kFail) ||
+                                      t.ms - s.peers.data_received_ms(node) <= LeaseMs(s));
+  };
+  return std::ranges::count_if(s.peers.order(), may_vote) < s.quorum() && VotesBind(s);
+}
+
 bool HandoverCanFinish(Turn& t, NodeKey successor, MonoMs since) {
   const State& s = t.s;
   if (!ChecksHandovers(s)) return true;

@@ -16,6 +16,9 @@ namespace gossamer {
 bool IsResponsive(const Turn& t, NodeKey node);
 // Counts the other voters that were heard recently, and not before `since`. Pings the rest.
 uint32_t CountResponsiveVoters(Turn& t, MonoMs since);
+// True if votes would bind, and too many voters have been silent for T to form a quorum. Such an
+// election cannot be won, but a voter that reaches both sides would keep the primary fenced.
+bool IsCutOffFromQuorum(const Turn& t);
 // True if enough nodes respond for a planned failover to `successor`, a member of this node's
 // shard, to end with a lease. Those last heard before `since` do not count, and are pinged.
 bool HandoverCanFinish(Turn& t, NodeKey successor, MonoMs since = kLongAgo);

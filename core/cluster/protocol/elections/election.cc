@@ -282,6 +282,10 @@ void AdvanceElection(Turn& t) {
   if (!manual && LeaveReplacedPrimary(t)) return;
   const CantFailover unfitness = manual ? CantFailover::kNone : Unfitness(t);
   if (unfitness != CantFailover::kNone) return StandDown(t, unfitness);
+  if (!manual && IsCutOffFromQuorum(t)) {
+    e.plan.reset();
+    return Cant(t, CantFailover::kWaitingVotes);
+  }
   const int64_t timeout = AuthTimeoutMs(s);
   if (!e.plan || t.ms - e.plan->at > 2 * timeout) {
     Schedule(t);

@@ -1,5 +1,4 @@
-# Behind a bridge, replicas on the minority side keep standing for election. Primaries of the bare
-# majority have no lease until 58 s, and its last failover ends after the limit of progress.
+# Behind a bridge, replicas on the minority side must not keep the primaries of a bare majority fenced.
 version: 1
 name: elections_across_a_bridge
 about: 'progress: a sound node does not serve: no-lease; node 30; node 2, node 3, node 5 and 13 more are a connected majority of the primaries, and nothing has changed since 22.753 s'
