@@ -54,6 +54,7 @@ void Participant::SetView(ClusterView view) {
     peers_.Forget(view.primary);
     takeover_at_ = first_takeover_at_ = suspected_since_ = kNever;
     takeovers_ = 0;
+    replaced_ = view.shard == view_.shard && (replaced_ || view_.is_primary());
     Announce();
   }
   if (view.shard != view_.shard) {
@@ -91,6 +92,7 @@ void Participant::Step(const DataView& data, Instant now) {
   const bool outdated = election_ && (!has_record() || now >= election_->deadline() ||
                                       IsNewer(*record(), *election_->question().record));
   if (outdated) election_.reset();
+  replaced_ = replaced_ && has_record() && !view_.is_primary() && !HearsMajority();
   if (has_record() && !view_.is_primary()) WatchPrimary();
   if (has_record() && view_.is_primary() && !leader_) Stand(data);
   if (leader_) Lead(data);

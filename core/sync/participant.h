@@ -121,7 +121,7 @@ class Participant {
     return (in_sync() ? !disputed() : Sponsor() != nullptr) && !LacksCommitted();
   }
   // Says whether electing this replica would stop the shard: it reaches too few seats to win a
-  // term, and its primary serves.
+  // term, and its primary serves or has already taken the shard from it.
   bool DefersToPrimary() const;
   // Returns the term in which this replica may take its primary's stream, if there is one.
   std::optional<uint64_t> term_to_follow() const;
@@ -282,7 +282,8 @@ class Participant {
 
   // Of a replica.
   bool streaming_ = false;
-  bool calm_ = false;  // it follows a primary that is not suspected
+  bool calm_ = false;      // it follows a primary that is not suspected
+  bool replaced_ = false;  // it was the primary, and has heard no majority of the seats since
   Instant calm_until_;
   Instant suspected_since_ = kNever;
   Instant takeover_at_ = kNever;        // for the first rank

@@ -331,7 +331,7 @@ bool Participant::PrimaryIsUnreachable() const {
 
 bool Participant::DefersToPrimary() const {
   const Answer* const primary = peers_.AnswerOf(view_.primary);
-  return primary != nullptr && primary->serving && cut_off();
+  return replaced_ || (primary != nullptr && primary->serving && cut_off());
 }
 
 uint64_t Participant::UnledMs(const Request& request, uint64_t term) {
@@ -409,7 +409,8 @@ void Participant::WatchPrimary() {
     takeover_at_ = first_takeover_at_ = kNever;
     return;
   }
-  if (takeover_at_ == kNever) takeover_at_ = at_once ? now_ : now_ + kReconnectTime;
+  if (first_takeover_at_ == kNever)
+    takeover_at_ = std::min(takeover_at_, at_once ? now_ : now_ + kReconnectTime);
   if (now_ < takeover_at_ + kRankDelay * TakeoverRank()) return;
   takeover_at_ = now_ + Seconds(int64_t{1} << std::min(takeovers_++, kMaxDoublings));
   host_.Mark(down ? RarePath::kSyncTakeoverByCommittee : RarePath::kSyncTakeoverFromLivePrimary);

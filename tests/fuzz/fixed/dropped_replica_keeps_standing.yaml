@@ -1,5 +1,5 @@
-# Node 2 reaches the voters, but neither its shard nor a seat that knows of its drop. It keeps winning
-# elections, and node 7 keeps taking the shard back.
+# Node 2 reaches the voters, but neither its shard nor a seat that knows of its drop. It must not keep
+# taking the shard from node 7.
 version: 1
 name: dropped_replica_keeps_standing
 seed: 2
