@@ -81,7 +81,7 @@ class Defaults(DropIn):
         self.assertIn("expected valkey or gossamer", self.refusal("--defaults", "memcached"))
 
     def test_the_manual_has_the_table_of_directives(self):
-        page = pathlib.Path(case.HERE, "../../tools/gossamer_server/DIRECTIVES.md").read_text()
+        page = pathlib.Path(case.HERE, "../../tools/manual/reference/directives.md").read_text()
         self.assertTrue(self.run_program(case.programs["server"], "--list-directives") in page, "run tools/dev generate")
 
 
@@ -146,7 +146,7 @@ class Process(DropIn):
     def test_every_info_field_of_valkey_is_there_or_listed_as_missing(self):
         ours = info(self.fleet.ours(cluster_enabled="no"))
         theirs = info(self.fleet.redis(program=case.valkey(), cluster_enabled="no"))
-        page = (pathlib.Path(case.HERE).parents[1] / "tools/gossamer_server/DIFFERENCES.md").read_text()
+        page = (pathlib.Path(case.HERE).parents[1] / "tools/manual/server/differences.md").read_text()
         listed = page.split("## Missing INFO fields")[1].split("##")[0].split("`")[1::2]
         missing = [name for name in theirs.keys() - ours.keys() if not name.startswith("errorstat_")]
         self.assertEqual([name for name in missing if not any(fnmatch.fnmatch(name, pattern) for pattern in listed)], [])

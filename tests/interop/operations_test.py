@@ -288,7 +288,7 @@ class Process(Operations):
 
     def test_every_command_of_valkey_answers_or_stands_in_the_manual(self):
         root = pathlib.Path(case.HERE).parents[1]
-        manual = (root / "tools/gossamer_server/DIFFERENCES.md").read_text(encoding="utf-8")
+        manual = (root / "tools/manual/server/differences.md").read_text(encoding="utf-8")
         table = manual.partition("| Command | Reason |")[2].partition("\n\n")[0]
         commands = json.loads((root / "tests/core/commands/valkey_9_1_command.json").read_text(encoding="utf-8"))
         # Without these words they would end the server, or never come to their work.

@@ -62,7 +62,7 @@ gossamer_reuse_pch(gossamer_server_tool)
 gossamer_program(gossamer-server SOURCES main.cc DEPS gossamer_server_tool)
 target_compile_definitions(gossamer-server PRIVATE "GOSSAMER_VERSION=\"${PROJECT_VERSION}\"")
 
-# A sanitizer brings its own heap. tests/bench/README.md compares the allocators.
+# A sanitizer brings its own heap. tools/manual/evidence/benchmarks.md compares the allocators.
 if(NOT GOSSAMER_SANITIZE AND NOT GOSSAMER_FUZZ)
   find_library(GOSSAMER_JEMALLOC_LIBRARY libjemalloc_pic.a)
   if(GOSSAMER_JEMALLOC_LIBRARY)

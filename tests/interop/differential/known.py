@@ -18,7 +18,7 @@ def _is_sloppy_count(words):
 
 
 def _differs(name, words):
-    """Each of these is listed in tools/gossamer_server/DIFFERENCES.md."""
+    """Each of these is listed in tools/manual/server/differences.md."""
     if name in ("lset", "lindex"):
         # Valkey truncates the index to 32 bits.
         return len(words) > 2 and abs(integer(words[2]) or 0) >= 2**31

@@ -1,7 +1,7 @@
 """When two replies agree although they are not identical.
 
 Replies must have the same RESP types, values and error texts. Each rule here names one thing that
-is unspecified, random, read from a clock, or listed in tools/gossamer_server/DIFFERENCES.md, and
+is unspecified, random, read from a clock, or listed in tools/manual/server/differences.md, and
 compares everything else.
 """
 
