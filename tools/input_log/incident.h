@@ -3,7 +3,7 @@
 // It finds causes, such as a process that ended. What the protocol makes of them is left to a
 // simulation. One node does not see everything: a silence of less than the node timeout goes
 // unnoticed, and the beginning of a longer one is known to half of that. The bytes of the log are
-// not trusted. SOURCE: tools/gossamer_server/INCIDENTS.md. Thread safety: a pure function.
+// not trusted. SOURCE: tools/manual/server/monitoring.md. Thread safety: a pure function.
 #ifndef GOSSAMER_TOOLS_INPUT_LOG_INCIDENT_H_
 #define GOSSAMER_TOOLS_INPUT_LOG_INCIDENT_H_
 

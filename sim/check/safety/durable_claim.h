@@ -1,7 +1,7 @@
 // durable_claim: a primary accepts writes only for slots that its nodes.conf assigns to it.
 //
 // Otherwise a restart or a withdrawal of the claim loses those writes. Valkey and Redis are not
-// judged, as they serve no clients while they save. SOURCE: tools/gossamer_server/SAFETY.md.
+// judged, as they serve no clients while they save. SOURCE: tools/manual/server/data_safety.md.
 #ifndef GOSSAMER_SIM_CHECK_SAFETY_DURABLE_CLAIM_H_
 #define GOSSAMER_SIM_CHECK_SAFETY_DURABLE_CLAIM_H_
 

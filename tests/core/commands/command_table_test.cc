@@ -95,7 +95,7 @@ TEST(CommandTable, HasTheShapeOfValkeysCommands) {
 }
 
 TEST(CommandTable, WhatIsNotServedStandsInTheManual) {
-  std::ifstream file("tools/gossamer_server/DIFFERENCES.md");
+  std::ifstream file("tools/manual/server/differences.md");
   const std::string manual = Lower(std::string(std::istreambuf_iterator<char>(file), {}));
   CommandRig rig;
   for (const auto& row : rig.data.commands.rows()) {

@@ -1,6 +1,6 @@
 // TellIncident() puts what a recorded node saw into the words of the scenario language.
 //
-// SOURCE: tools/gossamer_server/INCIDENTS.md. Thread safety: a pure function.
+// SOURCE: tools/manual/server/monitoring.md. Thread safety: a pure function.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SIM_REPLAY_INCIDENT_SCENARIO_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SIM_REPLAY_INCIDENT_SCENARIO_H_
 
