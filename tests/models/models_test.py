@@ -77,6 +77,9 @@ class SmallBounds(Case):
     def test_the_manual_lists_the_safeguards_that_are_removed(self):
         manual = pathlib.Path(__file__).with_name("README.md").read_text(encoding="utf-8")
         listed = re.findall(r"^\| `([a-z-]+)` \|", manual.partition("## Safeguards")[2], re.MULTILINE)
+        protocol = (pathlib.Path(__file__).resolve().parents[2] / "core/sync/README.md").read_text(encoding="utf-8")
+        # The shard model does not have this safeguard, which protects only progress.
+        listed += [name for name in re.findall(r"\(`([a-z-]+)`\)", protocol) if name != "unconfirmed-drop"]
         self.assertCountEqual(listed, " ".join(safeguards for _, _, safeguards in REMOVALS).split())
 
     def test_a_shard_goes_on_without_any_one_node(self):

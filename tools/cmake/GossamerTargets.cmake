@@ -1,4 +1,4 @@
-# The functions that add libraries and programs. BUILD.md shows each by example.
+# The functions that add libraries and programs.
 
 include_guard(GLOBAL)
 

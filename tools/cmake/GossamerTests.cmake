@@ -1,4 +1,4 @@
-# The functions that add tests, benchmarks and fuzz targets. BUILD.md shows each by example.
+# The functions that add tests, benchmarks and fuzz targets.
 
 include_guard(GLOBAL)
 
