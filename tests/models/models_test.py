@@ -78,7 +78,7 @@ class SmallBounds(Case):
         manual = pathlib.Path(__file__).with_name("README.md").read_text(encoding="utf-8")
         listed = re.findall(r"^\| `([a-z-]+)` \|", manual.partition("## Safeguards")[2], re.MULTILINE)
         protocol = (pathlib.Path(__file__).resolve().parents[2] / "core/sync/README.md").read_text(encoding="utf-8")
-        # The shard model does not have this safeguard, which protects only progress.
+        # The shard model does not have this safeguard.
         listed += [name for name in re.findall(r"\(`([a-z-]+)`\)", protocol) if name != "unconfirmed-drop"]
         self.assertCountEqual(listed, " ".join(safeguards for _, _, safeguards in REMOVALS).split())
 
