@@ -1,16 +1,19 @@
 #!/usr/bin/env python3
 """Runs the commands of the README and the manual, and compares the output that they quote.
 
-usage: pages_test.py <gossamer-sim> <gossamer-server> [Simulator|Server]
+usage: pages_test.py <gossamer-sim> <gossamer-server> [Simulator|Studies|Server]
 
 Code blocks marked `sh` run in order, in a directory that looks like a built checkout. A command must exit with 0 unless its comment says
 "exit code N". A quotation must appear in the output of the block before it. A YAML block is saved if the text before it says "as `NAME`:".
+Studies runs the blocks marked `sh slow`, and recomputes the tables that summarize sweeps.
 """
 
+import json
 import os
 import pathlib
 import re
 import signal
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -21,13 +24,21 @@ sys.path.insert(0, str(SOURCE / "tests/interop"))
 
 from servers import free_ports, until  # noqa: E402
 
-PART = re.compile(r"^```(?P<kind>\w*)\n(?P<code>.*?)^```$|(?P<quote>(?:^> [^\n]*\n)+)", re.MULTILINE | re.DOTALL)
+PART = re.compile(r"^```(?P<kind>[\w ]*)\n(?P<code>.*?)^```$|(?P<quote>(?:^> [^\n]*\n)+)", re.MULTILINE | re.DOTALL)
 COMMAND = re.compile(r"^[^\n]*<<'(\w+)'\n.*?^\1$|^(?:[^\n]*\\\n)*[^\n]+", re.MULTILINE | re.DOTALL)
 programs = []
 
 
+def table(page: str, heading: str) -> list[list[str]]:
+    """Returns the cells of the first table after a heading of the manual, without its header."""
+    section = (SOURCE / "tools/manual" / page).read_text(encoding="utf-8").split(f"# {heading}\n")[1]
+    rows = section.split("---|\n")[1].split("\n\n")[0].splitlines()
+    return [[cell.strip() for cell in row.replace("`", "").split("|")[1:-1]] for row in rows]
+
+
 class Block:
-    def __init__(self, code):
+    def __init__(self, kind, code):
+        self.kind = kind
         self.commands = [match[0] for match in COMMAND.finditer(code)]
         self.quotes = []
         self.needs_servers = "tools/dev cluster" in code
@@ -51,8 +62,8 @@ class Case(unittest.TestCase):
             name = re.search(r"as `([\w.]+)`:\s*$", text[: part.start()])
             if part["kind"] == "yaml" and name:
                 (self.work / name[1]).write_text(part["code"], encoding="utf-8")
-            elif part["kind"] == "sh":
-                blocks.append(Block(part["code"]))
+            elif part["kind"] in ("sh", "sh slow"):
+                blocks.append(Block(part["kind"], part["code"]))
             elif part["quote"]:
                 blocks[-1].quotes.append(re.sub(r"^> ", "", part["quote"], flags=re.MULTILINE))
         return blocks
@@ -72,6 +83,13 @@ class Case(unittest.TestCase):
             for quote in block.quotes:
                 self.assertIn(" ".join(quote.split()), output)
 
+    def check_manual(self, kind: str, expected_pages: set[str]) -> None:
+        pages = [page for page in sorted(SOURCE.glob("tools/manual/**/*.md")) if f"```{kind}\n" in page.read_text(encoding="utf-8")]
+        self.assertLessEqual(expected_pages, {page.stem for page in pages})
+        for page in pages:
+            with self.subTest(page=page.name):
+                self.check([block for block in self.blocks(page) if block.kind == kind], self.shell)
+
 
 class Simulator(Case):
     def test_readme(self):
@@ -79,11 +97,7 @@ class Simulator(Case):
         self.assertIn("<html", (self.work / "report.html").read_text(encoding="utf-8"))
 
     def test_manual(self):
-        pages = [page for page in sorted(SOURCE.glob("tools/manual/**/*.md")) if "```sh\n" in page.read_text(encoding="utf-8")]
-        self.assertLessEqual({"tutorial", "fuzzing", "lost_writes"}, {page.stem for page in pages})
-        for page in pages:
-            with self.subTest(page=page.name):
-                self.check(self.blocks(page), self.shell)
+        self.check_manual("sh", {"audit", "tutorial", "fuzzing", "lost_writes"})
 
     def test_readme_is_short(self):
         self.assertLessEqual(len((SOURCE / "README.md").read_text(encoding="utf-8").split()), 800)
@@ -93,6 +107,56 @@ class Simulator(Case):
         for program in programs:
             self.assertEqual(self.shell(f"{program.name} --version").split()[:2], [program.name, version])
         self.assertIn(f"\nappVersion: {version}\n", (SOURCE / "tools/kubernetes/chart/Chart.yaml").read_text(encoding="utf-8"))
+
+
+class Studies(Case):
+    PAGE = "evidence/failover.md"
+    # The divisor and the decimal places with which the page shows each figure.
+    FORMATS = {"covered_us": (1e6, 1), "restart_per_node_us": (1e6, 2), "rest_bytes_per_s_node": (1e3, 0), "rest_cpu_percent_node": (1, 2)}
+
+    def sweep(self, study: str, options: str) -> None:
+        self.shell(f"gossamer-sim sweep scenarios/study/{study}.yaml --end-when-covered {options}")
+        self.runs = [json.loads(line) for line in (self.work / f"{study}.sweep.jsonl").read_text(encoding="utf-8").splitlines()]
+
+    def median(self, figure: str, **cell: str) -> str:
+        divisor, places = self.FORMATS[figure]
+        median = statistics.median(run["figures"][figure] for run in self.runs if cell.items() <= run["cell"].items())
+        return f"{median / divisor:.{places}f}"
+
+    def pair(self, figure: str, **cell: str) -> str:
+        return " / ".join(self.median(figure, rules=rules, **cell) for rules in ("valkey", "gossamer"))
+
+    def test_manual(self) -> None:
+        self.check_manual("sh slow", {"failover"})
+
+    def test_failover_times_of_100_nodes(self) -> None:
+        self.sweep("faster_failover", "--cell nodes=100")
+        for timeout, share, killed, _, _, lost, _, _ in table(self.PAGE, "Faster than Valkey"):
+            for fault, quoted in (("kill", killed), ("host", lost)):
+                loss = f"t{timeout.split()[0]}_{fault}_{share.split()[0]}"
+                self.assertEqual(quoted, self.pair("covered_us", nodes="100", loss=loss), loss)
+
+    def test_costs_by_cluster_size(self) -> None:
+        for nodes, *quoted in table(self.PAGE, "Costs by cluster size"):
+            self.sweep("scale", f"--cell nodes={nodes} --seeds 1..{5 if int(nodes) <= 250 else 1}")
+            figures = ("rest_cpu_percent_node", "rest_bytes_per_s_node", "covered_us")
+            self.assertEqual(quoted, [self.pair(figure, nodes=nodes) for figure in figures], nodes)
+        self.assertIn(f"takes {self.median('restart_per_node_us')} s per node", (SOURCE / "tools/manual" / self.PAGE).read_text("utf-8"))
+
+    def test_settings(self) -> None:
+        self.sweep("gossip_knobs", "--rules valkey-9.1 --cell size=n100,loss=kill --seeds 1..8")
+        for _, knobs, *quoted in table(self.PAGE, "Which setting makes failover faster?"):
+            for knob in knobs.split(", "):
+                self.assertEqual(quoted, [self.median(figure, knob=knob) for figure in ("covered_us", "rest_bytes_per_s_node")], knob)
+
+    def test_idle_cpu_usage(self) -> None:
+        for server, nodes, _, quoted in table("simulator/model.md", "Where the costs come from"):
+            scenario = {"version": 1, "name": "idle", "rules": server, "duration": "20s",
+                        "cpu": {"preset": server, "cores_per_machine": 2, "nodes_per_machine": int(nodes)},
+                        "cluster": {"shards": int(nodes) // 2, "config": {"cluster-node-timeout": "1s"}}}
+            (self.work / "idle.json").write_text(json.dumps(scenario), encoding="utf-8")
+            report = json.loads(self.shell("gossamer-sim run idle.json --json --quiet"))
+            self.assertEqual(quoted, f"{report['processors']['utilisation']['mean_ppm'] / 1e4:.2f} %", f"{server}, {nodes} nodes")
 
 
 class Server(Case):
