@@ -33,7 +33,10 @@ void OnAbort(int /*signal*/) {
     say(" in ");
     say(run);
   }
-  say("; please report it with the command line above\n");
+  const std::string_view scenario = CurrentScenarioText();
+  say(scenario.empty() ? "; please report it with the command line above\n"
+                       : "; please report it with this scenario, which reproduces it:\n");
+  say(scenario);
   _exit(static_cast<int>(ExitCode::kInternal));
 }
 

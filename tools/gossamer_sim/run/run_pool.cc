@@ -17,6 +17,7 @@
 #include "sim/fuzz/symptom.h"
 #include "sim/measure/run_recorder.h"
 #include "sim/measure/settled.h"
+#include "sim/scenario/generate/scenario_text.h"
 #include "tools/gossamer_sim/run/build_info.h"
 #include "tools/gossamer_sim/run/repeat_check.h"
 #include "tools/gossamer_sim/run/thread_crew.h"
@@ -29,21 +30,25 @@ using Clock = std::chrono::steady_clock;
 volatile std::sig_atomic_t interrupted = 0;
 
 thread_local std::string_view current_run;
+thread_local std::string_view current_scenario_text;
 
-// Sets what CurrentRun returns on this thread, for as long as it lives.
+// Sets what CurrentRun and CurrentScenarioText return on this thread, for as long as it lives.
 class RunLabel {
  public:
   explicit RunLabel(const RunRequest& request)
       : text_("scenario " + request.scenario->name + " with seed " +
-              std::to_string(request.options.seed)) {
+              std::to_string(request.options.seed)),
+        scenario_text_(request.generated ? sim::ScenarioText(*request.scenario) : "") {
     current_run = text_;
+    current_scenario_text = scenario_text_;
   }
-  ~RunLabel() { current_run = {}; }
+  ~RunLabel() { current_run = current_scenario_text = {}; }
   RunLabel(const RunLabel&) = delete;
   RunLabel& operator=(const RunLabel&) = delete;
 
  private:
   const std::string text_;
+  const std::string scenario_text_;
 };
 
 void OnSignal(int /*signal*/) { interrupted = 1; }
@@ -330,6 +335,8 @@ void CatchInterrupts() {
 
 std::string_view CurrentRun() { return current_run; }
 
+std::string_view CurrentScenarioText() { return current_scenario_text; }
+
 bool Interrupted() { return interrupted != 0; }
 
 ExitCode CodeOf(const sim::RunReport& report) {
@@ -354,6 +361,7 @@ RunRequest SearchRequest(const sim::Scenario& scenario,
   RunRequest request;
   request.scenario = &scenario;
   request.options.seed = scenario.seed;
+  request.generated = true;
   // Clients judge their writes only at the end.
   if (programs != nullptr && !scenario.workload) request.early_end = EarlyEnd::kWhenDecided;
   request.options.programs = std::move(programs);

@@ -43,6 +43,7 @@ struct RunRequest {
   size_t threads = 1;
   // With real programs, every finding and one seed in 50 are run twice. A difference is an error.
   bool checks_repeatability = true;
+  bool generated = false;  // no file has the scenario
 };
 
 struct RunOutcome {
@@ -57,6 +58,8 @@ bool Interrupted();
 // Names the scenario and the seed that the calling thread is running; empty if there are none. A
 // signal handler may call it.
 std::string_view CurrentRun();
+// Returns the text of that scenario if it is generated, or nothing. A signal handler may call it.
+std::string_view CurrentScenarioText();
 
 // Returns the request for a run that only has to show whether the scenario has a symptom. Real
 // programs are too costly to run on when that is known.
