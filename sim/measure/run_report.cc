@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
+#include <string>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -11,6 +13,7 @@
 #include "sim/measure/outcome.h"
 #include "sim/measure/outcome_text.h"
 #include "sim/model/common/guest_programs.h"
+#include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/expect/run_length.h"
 #include "sim/scenario/schema/describe.h"
 #include "sim/text/text_format.h"
@@ -112,6 +115,22 @@ std::vector<std::string> OpenEnds(const RunReport& report) {
   return open;
 }
 
+// Every modeled node runs Gossamer's data plane, whatever its rules are.
+void AddModelWarnings(RunReport* report) {
+  const Scenario& scenario = report->scenario;
+  if (!UsesSyncReplication(scenario)) return;
+  std::set<std::string> rules = {report->rules};
+  for (const NodeOverride& over : scenario.overrides) rules.insert(over.rules.value_or("gossamer"));
+  for (const TimelineItem& item : scenario.timeline)
+    rules.insert(item.pod.rules.value_or("gossamer"));
+  rules.erase("gossamer");
+  for (const std::string& name : rules) {
+    report->warnings.push_back(name +
+                               " has no sync-replication, but its simulated nodes use Gossamer's, "
+                               "so this result does not apply to real ones");
+  }
+}
+
 // Real programs fail in ways that no expectation asks about.
 void AddProgramWarnings(RunReport* report) {
   for (const ProgramFailure& exit : report->result.program_failures) {
@@ -208,7 +227,11 @@ void DecideVerdict(bool complete, RunReport* report) {
   }
   report->reasons.insert(report->reasons.end(), check.reasons.begin(), check.reasons.end());
   report->verdict = failed ? Verdict::kFail : undecided ? Verdict::kInconclusive : Verdict::kPass;
-  if (report->programs != nullptr) AddProgramWarnings(report);
+  if (report->programs != nullptr) {
+    AddProgramWarnings(report);
+  } else {
+    AddModelWarnings(report);
+  }
   if (failed) return;
   const Outcome outcome = OutcomeOf(*report);
   for (const std::string& problem : {ServiceProblem(outcome), ClientProblem(outcome)}) {

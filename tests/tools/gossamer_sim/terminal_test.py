@@ -4,10 +4,12 @@
 usage: terminal_test.py <gossamer-sim>, from the root of the repository.
 """
 
+import ctypes
 import os
 import pathlib
 import pty
 import re
+import signal
 import subprocess
 import sys
 import tempfile
@@ -60,6 +62,30 @@ class TerminalTest(unittest.TestCase):
     def test_brief_gives_a_pipe_the_summary(self):
         self.assertEqual(piped("run", QUICKSTART, "--brief").stdout, on_terminal("run", QUICKSTART))
         self.assertEqual(piped("run", QUICKSTART, "--brief", "--verbose").returncode, 2)
+
+    def test_a_failed_assertion_in_a_campaign_prints_the_scenario(self):
+        def busy_worker(pid):
+            for task in pathlib.Path(f"/proc/{pid}/task").iterdir():
+                user_ticks = int((task / "stat").read_text().split()[13])
+                if task.name != str(pid) and user_ticks >= 20:
+                    return int(task.name)
+
+        # One run of this size takes many seconds.
+        command = [GOSSAMER_SIM, "fuzz", "--quiet", "--protocol", "--nodes", "1000", "--seeds", "1..1", "--jobs", "1"]
+        with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as campaign:
+            while not (worker := busy_worker(campaign.pid)):
+                self.assertIsNone(campaign.poll())
+            ctypes.CDLL(None).tgkill(campaign.pid, worker, signal.SIGABRT)
+            message, _, scenario = campaign.stderr.read().partition("\n")
+        self.assertIn("please report it with this scenario", message)
+        checked = subprocess.run([GOSSAMER_SIM, "check", "-"], input=scenario, capture_output=True, text=True)
+        self.assertEqual(checked.returncode, 0, checked.stderr)
+        self.assertIn("1000 nodes", checked.stdout)
+
+    def test_sync_replication_under_valkey_rules_gets_a_warning(self):
+        run = ("run", "tests/fuzz/fixed/sync_primary_cut_off_from_voters.yaml", "--brief")
+        self.assertIn("valkey-9.1 has no sync-replication", piped(*run, "--rules", "valkey-9.1").stdout)
+        self.assertNotIn("has no sync-replication", piped(*run).stdout)
 
     def test_a_page_overwrites_no_results_and_is_opened_before_the_runs(self):
         with tempfile.TemporaryDirectory() as name:
