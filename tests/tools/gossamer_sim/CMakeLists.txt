@@ -99,7 +99,9 @@ endfunction()
 
 if(GOSSAMER_SANITIZE)
   # This transport runs the most code.
-  gossamer_digests(wire --transport wire --max-nodes 12 --max-seed 1 --jobs 2)
+  gossamer_digests(wire --transport wire --min-nodes 7 --max-nodes 12 --max-seed 1 --jobs 2)
+  # These take too long for the short suite in CI.
+  gossamer_digests(wire_smallest --transport wire --max-nodes 6 --max-seed 1 --jobs 2)
   return()
 endif()
 
