@@ -28,7 +28,7 @@ void EventCounter::OnStart(const World& world) {
 
 void EventCounter::Attach(std::shared_ptr<const ClusterProbe> probe) {
   probe_ = std::move(probe);
-  reach_.Begin(probe_.get());
+  reach_.BeginForFailureDetection(probe_.get());
   timeout_ = probe_->node_timeout();
   victim_of_.assign(probe_->node_count(), 0);
 }

@@ -32,6 +32,15 @@ struct Obstacle {
   std::string_view shared = {};
 };
 
+// True for a member of a synchronous shard that reaches at most half of its committee.
+bool LacksCommittee(const ClusterProbe& probe, const Reach& reach, NodeIndex member) {
+  const std::vector<NodeIndex> seats = probe.sync_quorum(member);
+  const auto reached = [&](NodeIndex seat) {
+    return seat.valid() && probe.live(seat) && reach.Connected(member.value, seat.value);
+  };
+  return !seats.empty() && 2 * std::ranges::count_if(seats, reached) <= std::ssize(seats);
+}
+
 // A Candidacy looks at one live replica and at the voters that it would have to ask.
 class Candidacy {
  public:
@@ -41,6 +50,7 @@ class Candidacy {
         s_(*probe.state(replica)),
         name_(NodeText(replica)),
         lacks_writes_(probe.lacks_writes(replica)),
+        lacks_committee_(LacksCommittee(probe, reach, replica)),
         primary_(s_.my_primary()),
         needed_(s_.peers.voters().size / 2 + 1) {
     for (const NodeKey key : s_.peers.order()) {
@@ -61,6 +71,11 @@ class Candidacy {
   Obstacle Automatic() const {
     const bool manual = s_.manual_failover.active() && s_.manual_failover.can_start;
     if (s_.options.replica_no_failover && !manual) {
+      if (lacks_writes_ && lacks_committee_) {
+        return {ObstacleStage::kForbidden,
+                absl::StrCat("its replica ", name_, " cannot reach a majority of its committee"),
+                "cannot reach a majority of their committee"};
+      }
       if (lacks_writes_) {
         return {ObstacleStage::kForbidden,
                 absl::StrCat("its replica ", name_, " has no complete copy of the data"),
@@ -260,6 +275,7 @@ class Candidacy {
   const State& s_;
   std::string name_;
   const bool lacks_writes_;
+  const bool lacks_committee_;
   NodeKey primary_;
   size_t needed_;
   std::vector<NodeIndex> voters_;  // those that could answer the replica

@@ -28,6 +28,11 @@ void Reach::Begin(const ClusterProbe* probe, bool voters_only) {
   since_.assign(probe->node_count(), Instant{});
 }
 
+void Reach::BeginForFailureDetection(const ClusterProbe* probe) {
+  Begin(probe);
+  needs_voters_ = true;
+}
+
 bool Reach::Connected(uint32_t a, uint32_t b) const {
   return std::none_of(in_force_.begin(), in_force_.end(), [&](const Cut& cut) {
     return cut.fault->Applies(a, b) || cut.fault->Applies(b, a);
@@ -52,6 +57,7 @@ bool Reach::ReachesClientPort(uint32_t a, uint32_t b) const {
 
 bool Reach::ReachesMost(uint32_t node) const {
   if (const auto seats = probe_->sync_quorum(NodeIndex{node}); !seats.empty() && !voters_only_) {
+    if (needs_voters_ && !ReachesVoters(node)) return false;
     // As with voters, only those that run count: a partition is not to blame for the others.
     int64_t lead = 0;
     for (const NodeIndex seat : seats) {
@@ -70,6 +76,10 @@ bool Reach::ReachesMost(uint32_t node) const {
     });
     return commits;
   }
+  return ReachesVoters(node);
+}
+
+bool Reach::ReachesVoters(uint32_t node) const {
   const auto reached = std::count_if(voters_.begin(), voters_.end(),
                                      [&](uint32_t voter) { return Connected(node, voter); });
   return 2 * static_cast<size_t>(reached) > voters_.size();

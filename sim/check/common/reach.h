@@ -26,6 +26,9 @@ class Reach {
  public:
   // `probe` must outlive it. `voters_only`: also in synchronous shards.
   void Begin(const ClusterProbe* probe, bool voters_only = false);
+  // The same, but a member of a synchronous shard must reach both its committee and the voters.
+  // Losing either is a valid reason for a FAIL.
+  void BeginForFailureDetection(const ClusterProbe* probe);
   // Returns the nodes that the incident cuts off and that were not cut off before, rising. There
   // are none unless it is a partition.
   std::vector<NodeIndex> OnIncident(Instant at, const Incident& incident);
@@ -53,11 +56,13 @@ class Reach {
 
   std::vector<uint32_t> LiveVoters() const;
   bool ReachesMost(uint32_t node) const;
+  bool ReachesVoters(uint32_t node) const;
   bool ReachesClientPort(uint32_t a, uint32_t b) const;
   void LookAtCuts();
 
   const ClusterProbe* probe_ = nullptr;
   bool voters_only_ = false;
+  bool needs_voters_ = false;
   std::vector<bool> cut_off_;   // by node
   std::vector<Instant> since_;  // by node: when it last returned; zero: it was never away
   std::vector<Cut> in_force_;

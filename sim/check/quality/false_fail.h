@@ -35,7 +35,7 @@ class FalseFail : public Checker {
 
  private:
   void Begin() override {
-    reach_.Begin(&probe());
+    reach_.BeginForFailureDetection(&probe());
     timeout_ = probe().node_timeout();
   }
 
