@@ -13,7 +13,7 @@
 version: 1
 name: primaries_alone
 about: All primaries are isolated. After the partition heals, each shard settles on one primary.
-seed: 10
+seed: 3
 cluster:
   shards: 7
   replicas_per_shard: 2
