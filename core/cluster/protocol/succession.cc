@@ -163,6 +163,10 @@ void BeginSuccessionAgain(Turn& t) {
 }
 
 void RestoreSuccession(Turn& t, const SavedLeases& saved) {
+  // A successor must still win an epoch collision with its predecessor.
+  const Epoch epoch = t.s.peers.facts(t.s.myself).config_epoch;
+  if (t.s.i_am_voting() && HasOwnFence(t.s, epoch) && !IsFenced(t.s, t.s.myself))
+    t.s.election.epoch = epoch;
   if (saved.wait_ms > 0 || saved.provisional) return Reopen(t, saved.wait_ms, saved.provisional);
   // Valkey and earlier releases save neither a wait nor a fence.
   if (!HasOwnFence(t.s) || t.s.rules.bugs.Has(Bug::kRestartReopensSuccession)) RestoreSuccession(t);

@@ -161,9 +161,10 @@ NodeKey CandidateOf(const State& s, const Fence& fence) {
   return found == s.peers.order().end() ? kNoKey : *found;
 }
 
-bool HasOwnFence(const State& s) {
-  return std::ranges::any_of(FencesOfShard(s, s.myself), [&s](const Fence& fence) {
-    return !fence.withdrawn && fence.candidate == Fingerprint(s.peers.name(s.myself));
+bool HasOwnFence(const State& s, Epoch since) {
+  return std::ranges::any_of(FencesOfShard(s, s.myself), [&](const Fence& fence) {
+    return !fence.withdrawn && fence.epoch >= since &&
+           fence.candidate == Fingerprint(s.peers.name(s.myself));
   });
 }
 

@@ -26,8 +26,8 @@ inline bool IsFenced(const State& s, NodeKey primary) {
 }
 // Returns kNoKey if the candidate is not in the table. Takes linear time.
 NodeKey CandidateOf(const State& s, const Fence& fence);
-// True from this node's promotion until its whole shard follows it.
-bool HasOwnFence(const State& s);
+// True from this node's promotion, in epoch `since` or later, until its whole shard follows it.
+bool HasOwnFence(const State& s, Epoch since = {});
 
 // Records that `candidate` may own its shard in `epoch`. The caller saves nodes.conf.
 void AddFence(State& s, NodeKey candidate, Epoch epoch);
