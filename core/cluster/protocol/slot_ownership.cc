@@ -116,6 +116,8 @@ void CollectGains(Turn& t, NodeKey sender, Epoch epoch, const SlotSet& claimed, 
     // DEVIATION: the releases let a replaced primary take the slots that its successor has given
     // away, until their new owner is heard. It would serve them with its old keys.
     if (!s.rules.leases || !s.SameShard(owner, sender) || s.peers.NodeEpoch(owner) == epoch) return;
+    // The holder of the term is the successor, even if its predecessor has a higher epoch by now.
+    if (ties.holds_term) return;
     SlotSet given_away;
     given_away.SetRange(range);
     result->gained -= given_away;
