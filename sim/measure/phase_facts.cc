@@ -68,6 +68,9 @@ void AddLoadMetrics(const LoadHistory& history, Instant ended_at, RunFacts* fact
   metrics["utilisation"] = static_cast<int64_t>(load->whole.mean_ppm);
   metrics["utilisation-max"] = static_cast<int64_t>(load->whole.max_ppm);
   metrics["utilisation-peak"] = static_cast<int64_t>(load->busiest_us);
+  metrics["queue-delay-mean"] = static_cast<int64_t>(load->delay.mean_us());
+  metrics["queue-delay-p99"] = static_cast<int64_t>(load->delay.QuantileUs(99));
+  metrics["queue-delay-max"] = static_cast<int64_t>(load->delay.max_us());
   AddDelays("queue-delay", load->delay, facts);
 }
 

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
 #include "core/cluster/cluster_node.h"
+#include "sim/measure/measured_values.h"
 #include "sim/measure/phase_facts.h"
 #include "sim/measure/settled.h"
 #include "sim/model/common/guest_programs.h"
@@ -32,25 +33,6 @@ void NameNodes(RunReport* report) {
   report->unserved_cause = names.Named(report->unserved_cause);
   for (ExpectationResult& result : report->expectations) result.reason = names.Named(result.reason);
   for (Violation& violation : report->violations) violation.text = names.Named(violation.text);
-}
-
-void AddSyncMetrics(const SyncTotals& syncs, RunFacts* facts) {
-  facts->metrics["partial-syncs"] = static_cast<int64_t>(syncs.partial);
-  facts->metrics["full-syncs"] = static_cast<int64_t>(syncs.full);
-  facts->metrics["aborted-syncs"] = static_cast<int64_t>(syncs.aborted);
-  facts->metrics["unsynced-replicas"] = static_cast<int64_t>(syncs.unsynced);
-}
-
-void AddScalingMetrics(const std::vector<TimelineStep>& steps, RunFacts* facts) {
-  int64_t moved = 0;
-  int64_t failed = 0;
-  for (const TimelineStep& step : steps) {
-    if (!step.progress) continue;
-    moved += step.progress->moved_slots;
-    if (step.progress->gave_up || !step.progress->took) ++failed;
-  }
-  facts->metrics["moved-slots"] = moved;
-  facts->metrics["failed-operations"] = failed;
 }
 
 // Views keep differing while slots move or nodes join. If they began to differ during such an
@@ -207,52 +189,6 @@ void RunRecorder::AddStates(RunFacts* facts) const {
   }
 }
 
-void RunRecorder::AddMetrics(const RunResult& result, RunFacts* facts) const {
-  const std::vector<IncidentTimes>& incidents = timeline_.incidents();
-  AddSampledMetrics(incidents, facts);
-  auto& metrics = facts->metrics;
-  const ElectionTotals& elections = timeline_.elections();
-  metrics["elections"] = static_cast<int64_t>(elections.started);
-  metrics["elections-won"] = static_cast<int64_t>(elections.won);
-  metrics["elections-expired"] = static_cast<int64_t>(elections.expired);
-  metrics["elections-restarted"] = static_cast<int64_t>(elections.restarted);
-  metrics["failovers-judged"] = static_cast<int64_t>(checkers_.one_writer->judged());
-  metrics["failovers-excused"] = static_cast<int64_t>(checkers_.one_writer->excused());
-  metrics["false-pfails"] = static_cast<int64_t>(counter_.counts(EventType::kPfailSet).live);
-  metrics["false-fails"] = static_cast<int64_t>(counter_.counts(EventType::kFailSet).live);
-  int64_t victims = 0;
-  int64_t primaries = 0;
-  for (const IncidentTimes& incident : incidents) {
-    victims += static_cast<int64_t>(incident.victims.size());
-    primaries += static_cast<int64_t>(incident.primaries());
-  }
-  metrics["victims"] = victims;
-  metrics["primary-victims"] = primaries;
-  metrics["needless-failovers"] = static_cast<int64_t>(needless_.failovers().size());
-  int64_t lost_bytes = 0;
-  Duration lost_writes;
-  for (const LostWrites& lost : frame_->lost_writes) {
-    lost_bytes += lost.bytes;
-    lost_writes = std::max(lost_writes, lost.writes);
-  }
-  metrics["lost-bytes"] = lost_bytes;
-  metrics["lost-writes"] = lost_writes.us;
-  if (!incidents.empty()) {
-    metrics["live-voters"] = incidents.back().voters_left;
-    metrics["quorum"] = incidents.back().quorum();
-  }
-  if (result.clients != nullptr) AddClientMetrics(*result.clients, facts);
-  uint64_t messages = 0;
-  uint64_t bytes = 0;
-  for (size_t i = 0; i < result.traffic.messages.size(); ++i) {
-    messages += result.traffic.messages[i];
-    bytes += result.traffic.bytes[i];
-  }
-  AddLoadMetrics(load_.history(), result.ended_at, facts);
-  metrics["messages"] = static_cast<int64_t>(messages);
-  metrics["bytes"] = static_cast<int64_t>(bytes);
-}
-
 void RunRecorder::AddService(RunReport* report) const {
   const SlotService& service = timeline_.service();
   report->outages = service.outages();
@@ -276,11 +212,10 @@ RunFacts RunRecorder::Facts(const RunReport& report) const {
   if (frame_->first_incident) facts.first_incident = SinceStart(*frame_->first_incident);
   for (const Instant at : frame_->disturbances) facts.steps.push_back(SinceStart(at));
   AddStates(&facts);
-  AddMetrics(result, &facts);
-  if (report.syncs) AddSyncMetrics(*report.syncs, &facts);
-  AddScalingMetrics(report.steps, &facts);
   AllowForScaling(report.steps, &facts);
-  AddOutcomeFacts(OutcomeOf(report), &facts);
+  AddRunValues(report, OutcomeOf(report), &facts);
+  // An expectation on this metric must agree with one on the event fail-set.
+  facts.metrics["false-fails"] = static_cast<int64_t>(counter_.counts(EventType::kFailSet).live);
   for (size_t i = 0; i < kEventTypes; ++i) {
     const EventCounts& counts = counter_.counts()[i];
     if (counts.any == 0) continue;

@@ -61,7 +61,6 @@ class RunRecorder {
   void AddService(RunReport* report) const;
   RunFacts Facts(const RunReport& report) const;
   void AddStates(RunFacts* facts) const;
-  void AddMetrics(const RunResult& result, RunFacts* facts) const;
 
   Checkers checkers_;
   FailoverTimeline timeline_;

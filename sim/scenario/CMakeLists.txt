@@ -15,6 +15,8 @@ gossamer_layer(sim_scenario
     expect/durable_promise.h
     expect/expectations.cc
     expect/run_length.cc
+    expect/run_values.cc
+    expect/run_values.h
     schema/describe.cc
     schema/kind_table.cc
     schema/schema_table.cc

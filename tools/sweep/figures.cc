@@ -19,13 +19,13 @@ bool Has(std::string_view text, std::string_view part) {
   return text.find(part) != std::string_view::npos;
 }
 
+}  // namespace
+
 FigureUnit UnitOf(std::string_view name) {
   if (EndsWith(name, "_us")) return FigureUnit::kMicros;
   if (Has(name, "percent")) return FigureUnit::kPercent;
   return Has(name, "_per_s") ? FigureUnit::kRate : FigureUnit::kCount;
 }
-
-}  // namespace
 
 std::string_view WithoutUnit(std::string_view name) {
   return EndsWith(name, "_us") ? name.substr(0, name.size() - 3) : name;

@@ -22,6 +22,8 @@ namespace gossamer::tool {
 inline constexpr int64_t kMillionths = 1'000'000;
 
 enum class FigureUnit : uint8_t { kMicros, kCount, kRate, kPercent };
+// Infers the unit from the name, since files of other releases may have unknown figures.
+FigureUnit UnitOf(std::string_view name);
 
 // Returns how many decimals are printed: votes take milliseconds.
 int DecimalsOfSeconds(double seconds);

@@ -5,45 +5,24 @@
 #include <string_view>
 
 #include "absl/strings/str_format.h"
+#include "sim/report/common/brief.h"
 #include "sim/report/common/rounded_text.h"
 #include "sim/report/common/step_text.h"
 #include "sim/report/html/markup.h"
+#include "sim/scenario/expect/run_values.h"
 #include "sim/text/text_format.h"
 #include "tools/sweep/outcome_tally.h"
 #include "tools/sweep/run_figures.h"
 
 namespace gossamer::tool {
-namespace {
-
-struct HarmFigure {
-  std::string_view key;
-  std::string_view noun;
-  int64_t least = 1;  // smaller values are no harm
-};
-
-constexpr HarmFigure kHarmFigures[] = {
-    {"emptied_shards", "emptied shards"},
-    {"never_recovers", "service never recovers"},
-    {"clients_never_recover", "clients never recover"},
-    {"client_lost_writes", "lost writes"},
-    {"lost_bytes", "lost bytes"},
-    {"slots_out_us", "outage"},
-    // Every failover makes nodes refuse requests for a moment.
-    {"refused_us", "cluster-wide outage", kMillionths},
-    {"client_errors", "client errors"},
-    {"client_error_time_us", "period of client errors"},
-    {"needless_failovers", "needless failovers"},
-};
-
-}  // namespace
 
 std::vector<SweepFigure> HarmFigures(std::span<const FigureValues* const> runs) {
   std::vector<SweepFigure> figures;
-  for (const HarmFigure& harm : kHarmFigures) {
-    const SweepFigure figure = *ResolveFigure(harm.key, FigureKeys());
-    const bool occurs = std::ranges::any_of(runs, [&](const FigureValues* run) {
-      return figure.ValueIn(*run).value_or(0) >= harm.least;
-    });
+  for (const sim::RunValue& harm : sim::RunValuesIn(&sim::ValueUses::harm)) {
+    const SweepFigure figure = *ResolveFigure(harm.Key(), FigureKeys());
+    const int64_t least = harm.name == "refused" ? sim::kNotableRefusal.us : 1;
+    const bool occurs = std::ranges::any_of(
+        runs, [&](const FigureValues* run) { return figure.ValueIn(*run).value_or(0) >= least; });
     if (occurs) figures.push_back(figure);
   }
   return figures;
@@ -54,8 +33,8 @@ bool IsRecoveryFlag(const SweepFigure& figure) {
 }
 
 std::string FigureNoun(const SweepFigure& figure) {
-  for (const HarmFigure& harm : kHarmFigures) {
-    if (WithoutUnit(harm.key) == figure.text) return std::string(harm.noun);
+  for (const FigureInfo& info : FigureInfos()) {
+    if (WithoutUnit(info.key) == figure.text && !info.label.empty()) return std::string(info.label);
   }
   return figure.unit == FigureUnit::kMicros ? "time \u201c" + figure.Title() + "\u201d"
                                             : figure.Title();

@@ -20,7 +20,8 @@ struct FigureInfo {
   std::string key;  // "covered_us", "false_fails"
   FigureUnit unit = FigureUnit::kMicros;
   std::string about;
-  bool optional = false;  // files of earlier releases lack it
+  bool optional = false;        // files of earlier releases lack it
+  std::string_view label = {};  // empty: derived from the key
 };
 // Returns them in the order in which they are shown and in which lines have them.
 const std::vector<FigureInfo>& FigureInfos();

@@ -1,6 +1,5 @@
 #include "sim/report/formats/csv_report.h"
 
-#include <numeric>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -8,95 +7,14 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
-#include "sim/measure/outcome.h"
+#include "sim/measure/measured_values.h"
 #include "sim/measure/phases.h"
-#include "sim/measure/processor_load.h"
+#include "sim/scenario/expect/run_values.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/text/escape.h"
 
 namespace gossamer::sim {
 namespace {
-
-constexpr std::string_view kRunColumns[] = {"file",
-                                            "scenario",
-                                            "seed",
-                                            "rules",
-                                            "cpu",
-                                            "transport",
-                                            "nodes",
-                                            "digest",
-                                            "verdict",
-                                            "virtual_us",
-                                            "live_nodes",
-                                            "elections",
-                                            "messages",
-                                            "bytes",
-                                            "entries",
-                                            "violations",
-                                            "false_fails",
-                                            "false_pfails",
-                                            "unavailable_slot_us"};
-constexpr std::string_view kLoadColumns[] = {"utilisation_mean_ppm", "utilisation_max_ppm",
-                                             "busiest_second_us",    "queue_delay_mean_us",
-                                             "queue_delay_p99_us",   "queue_delay_max_us"};
-constexpr std::string_view kOutcomeColumns[] = {"service", "unserved_slots", "needless_failovers",
-                                                "clients"};
-constexpr std::string_view kIncidentColumns[] = {
-    "incident", "fault", "injected_us", "victims", "primaries", "lost_shards", "observers"};
-
-std::string Line(const std::vector<std::string>& fields) {
-  std::string line;
-  for (size_t i = 0; i < fields.size(); ++i) {
-    absl::StrAppend(&line, i == 0 ? "" : ",", CsvField(fields[i]));
-  }
-  return line + "\r\n";
-}
-
-// Adds empty fields when nothing took time.
-void AddLoad(const RunReport& run, std::vector<std::string>* fields) {
-  const std::optional<ProcessorLoad> load = LoadOf(run.load, run.result.ended_at);
-  if (!load) return fields->resize(fields->size() + std::size(kLoadColumns));
-  for (const uint64_t value :
-       {load->whole.mean_ppm, load->whole.max_ppm, load->busiest_us, load->delay.mean_us(),
-        load->delay.QuantileUs(99), load->delay.max_us()}) {
-    fields->push_back(absl::StrCat(value));
-  }
-}
-
-void AddOutcome(const Outcome& outcome, std::vector<std::string>* fields) {
-  fields->emplace_back(RecoveryName(outcome.service()));
-  fields->push_back(absl::StrCat(outcome.slots_unserved));
-  fields->push_back(absl::StrCat(outcome.needless_failovers()));
-  fields->emplace_back(outcome.clients ? RecoveryName(outcome.clients->recovery()) : "");
-}
-
-template <class Counts>
-std::string Sum(const Counts& counts) {
-  return absl::StrCat(std::accumulate(counts.begin(), counts.end(), uint64_t{0}));
-}
-
-std::vector<std::string> RunFields(const RunReport& run) {
-  const TrafficTotals& traffic = run.result.traffic;
-  return {run.scenario.file,
-          run.scenario.name,
-          absl::StrCat(run.seed),
-          RulesText(run),
-          CpuText(run.cpu),
-          std::string(TransportName(run.transport)),
-          absl::StrCat(run.scenario.node_count()),
-          DigestText(run.result.digest),
-          std::string(VerdictName(run.verdict)),
-          absl::StrCat(run.virtual_us()),
-          absl::StrCat(run.live_nodes),
-          absl::StrCat(run.elections.started),
-          Sum(traffic.messages),
-          Sum(traffic.bytes),
-          Sum(traffic.entries),
-          absl::StrCat(run.violation_count),
-          absl::StrCat(run.false_fails),
-          absl::StrCat(run.false_pfails),
-          absl::StrCat(run.unavailability.survivors)};
-}
 
 // Returns "1 4", or "1 a3a5545f 10.0.0.7:6379; 4 ..." where nodes have names.
 std::string VictimsText(const IncidentTimes& incident, const NodeNames& names) {
@@ -112,53 +30,81 @@ std::string VictimsText(const IncidentTimes& incident, const NodeNames& names) {
   return text;
 }
 
-void AddIncident(const IncidentTimes& incident, const NodeNames& names,
-                 std::vector<std::string>* fields) {
-  fields->insert(fields->end(),
-                 {absl::StrCat(incident.number), std::string(FaultName(incident.fault)),
-                  absl::StrCat(incident.at.us), absl::StrCat(incident.victims.size()),
-                  absl::StrCat(incident.primaries()), absl::StrCat(incident.lost_shards.size()),
-                  absl::StrCat(incident.observers)});
+struct CsvCell {
+  std::string column;
+  std::string value;
+};
+
+void AddIncident(const IncidentTimes* present, const NodeNames& names, std::vector<CsvCell>* row) {
+  const IncidentTimes none;
+  const IncidentTimes& incident = present != nullptr ? *present : none;
+  const auto add = [&](const std::string& column, const absl::AlphaNum& value) {
+    row->push_back({column, present != nullptr ? absl::StrCat(value) : ""});
+  };
+  add("incident", incident.number);
+  add("fault", ToAbsl(FaultName(incident.fault)));
+  add("injected_us", incident.at.us);
+  add("victims", incident.victims.size());
+  add("primaries", incident.primaries());
+  add("lost_shards", incident.lost_shards.size());
+  add("observers", incident.observers);
   for (const Phase& phase : Phases()) {
     if (phase.of_incident == nullptr) continue;
     const std::optional<Duration> value = phase.of_incident(incident);
-    fields->push_back(value ? absl::StrCat(value->us) : std::string());
+    add(std::string(phase.key) + "_us", value ? absl::StrCat(value->us) : "");
   }
-  fields->push_back(VictimsText(incident, names));
+  add("victim_nodes", VictimsText(incident, names));
 }
 
-std::vector<std::string> Head() {
-  std::vector<std::string> head(std::begin(kRunColumns), std::end(kRunColumns));
-  head.insert(head.end(), std::begin(kIncidentColumns), std::end(kIncidentColumns));
-  for (const Phase& phase : Phases()) {
-    if (phase.of_incident != nullptr) head.push_back(absl::StrCat(ToAbsl(phase.key), "_us"));
-  }
-  head.emplace_back("victim_nodes");
-  head.insert(head.end(), std::begin(kLoadColumns), std::end(kLoadColumns));
-  head.insert(head.end(), std::begin(kOutcomeColumns), std::end(kOutcomeColumns));
-  return head;
+// Returns the column names or the values of one row. `incident` may be null.
+std::string CsvLine(std::string CsvCell::*part, const RunReport& run,
+                    const MeasuredValues& measured, const IncidentTimes* incident) {
+  std::vector<CsvCell> row = {{"file", run.scenario.file},
+                              {"scenario", run.scenario.name},
+                              {"seed", absl::StrCat(run.seed)},
+                              {"rules", RulesText(run)},
+                              {"cpu", CpuText(run.cpu)},
+                              {"transport", std::string(TransportName(run.transport))},
+                              {"nodes", absl::StrCat(run.scenario.node_count())},
+                              {"digest", DigestText(run.result.digest)},
+                              {"verdict", std::string(VerdictName(run.verdict))},
+                              {"virtual_us", absl::StrCat(run.virtual_us())}};
+  const std::vector<RunValue> values = RunValuesIn(&ValueUses::csv);
+  size_t next = 0;
+  const auto add_values_up_to = [&](size_t position) {
+    for (; next < position; ++next) {
+      const std::optional<int64_t> value = measured.Get(values[next].name);
+      row.push_back({values[next].Key(), value ? absl::StrCat(*value) : ""});
+    }
+  };
+  // Released columns keep their places, so other columns stand between those of the table.
+  const Outcome& outcome = measured.outcome();
+  add_values_up_to(9);
+  AddIncident(incident, run.names, &row);
+  add_values_up_to(15);
+  row.push_back({"service", std::string(RecoveryName(outcome.service()))});
+  add_values_up_to(17);
+  row.push_back(
+      {"clients", std::string(outcome.clients ? RecoveryName(outcome.clients->recovery()) : "")});
+  add_values_up_to(values.size());
+  std::string line;
+  for (const CsvCell& cell : row) line += "," + CsvField(cell.*part);
+  return line.substr(1) + "\r\n";
 }
 
 }  // namespace
 
-CsvWriter::CsvWriter(TextSink out) : out_(std::move(out)) { out_(Line(Head())); }
+CsvWriter::CsvWriter(TextSink out) : out_(std::move(out)) {
+  const RunReport blank;
+  out_(CsvLine(&CsvCell::column, blank, MeasuredValues(blank), nullptr));
+}
 
 void CsvWriter::Add(const RunReport& run) {
-  const std::vector<std::string> common = RunFields(run);
-  const Outcome outcome = OutcomeOf(run);
+  const MeasuredValues measured(run);
   for (const IncidentTimes& incident : run.incidents) {
-    std::vector<std::string> fields = common;
-    AddIncident(incident, run.names, &fields);
-    AddLoad(run, &fields);
-    AddOutcome(outcome, &fields);
-    out_(Line(fields));
+    out_(CsvLine(&CsvCell::value, run, measured, &incident));
   }
-  if (!run.incidents.empty()) return;
-  std::vector<std::string> fields = common;
-  fields.resize(Head().size() - std::size(kLoadColumns) - std::size(kOutcomeColumns));
-  AddLoad(run, &fields);
-  AddOutcome(outcome, &fields);
-  out_(Line(fields));
+  if (run.incidents.empty()) out_(CsvLine(&CsvCell::value, run, measured, nullptr));
 }
 
 }  // namespace gossamer::sim

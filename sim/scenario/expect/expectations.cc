@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/scenario/expect/run_length.h"
+#include "sim/scenario/expect/run_values.h"
 #include "sim/scenario/types/units.h"
 
 namespace gossamer::sim {
@@ -267,72 +268,15 @@ const std::vector<NameInfo>& StateNames() {
   return kNames;
 }
 
-namespace {
-
-constexpr MetricInfo kMetricTable[] = {
-    {"pfail", true, "time from the incident until the first node suspects the victim"},
-    {"fail", true, "time from the incident until the first node marks the victim FAIL"},
-    {"fail-known", true, "time from the incident until every live node has marked the victim FAIL"},
-    {"election", true,
-     "time from the incident until the first election for the victim's shard starts"},
-    {"votes", true, "time from the start of the winning election until it is won"},
-    {"won", true, "time from the incident until an election for the victim's shard is won"},
-    {"owner-known", true,
-     "time from the incident until every live node knows the new owner of the victim's slots"},
-    {"outage", true, "time from the incident until the victim's slots are served again"},
-    {"queue-delay", true, "time that an input waits for the node's event loop; needs a cpu preset"},
-    {"utilisation", false,
-     "CPU utilisation of the average node's event loop over the run; needs a cpu preset"},
-    {"utilisation-max", false, "CPU utilisation of the busiest node"},
-    {"utilisation-peak", false, "highest CPU utilisation of any node in one second"},
-    {"elections", false, "elections started"},
-    {"elections-won", false, "elections won"},
-    {"elections-expired", false, "elections that timed out"},
-    {"elections-restarted", false, "elections abandoned because of a newer epoch"},
-    {"needless-failovers", false,
-     "failovers that replaced a primary which was only paused or slow"},
-    {"failovers-judged", false, "promotions that the invariant one_writer checked"},
-    {"failovers-excused", false,
-     "promotions that one_writer skipped because leases give no guarantee for them"},
-    {"false-pfails", false, "PFAIL set on a live, reachable node"},
-    {"false-fails", false, "FAIL set on a live, reachable node"},
-    {"victims", false, "nodes that incidents took down"},
-    {"primary-victims", false, "victims that were primaries with slots"},
-    {"lost-shards", false, "shards whose slots have no live owner at the end"},
-    {"emptied-shards", false,
-     "shards that are served at the end, but lost all data to a replica that never synced or, "
-     "without a workload, in a restart"},
-    {"lost-writes", false,
-     "duration of the acknowledged writes that a successor lacks, in the worst shard; needs a "
-     "write_rate"},
-    {"lost-bytes", false, "bytes of acknowledged writes lost, in all shards"},
-    {"partial-syncs", false, "partial synchronizations of replicas; needs `data`"},
-    {"full-syncs", false, "full synchronizations that completed; needs `data`"},
-    {"aborted-syncs", false,
-     "full synchronizations and slow links that exceeded the output buffer limit; needs `data`"},
-    {"unsynced-replicas", false,
-     "live replicas without a replication link at the end; needs `data`"},
-    {"moved-slots", false,
-     "slots that rebalance and remove-node moved, and with `data` also migrate-slots"},
-    {"failed-operations", false,
-     "such operations and add-node that gave up, or had not finished at the end"},
-    {"live-voters", false, "live primaries with slots after the last incident"},
-    {"quorum", false, "voting primaries that a FAIL or an election needed after the last incident"},
-    {"client-latency", true, "latency of successful client requests; needs a workload"},
-    {"client-errors", false, "client requests that failed"},
-    {"client-error-time", false, "total time during which clients saw errors"},
-    {"client-waiting", false, "requests that hang at the end: no answer and no error for over 1 s"},
-    {"client-unrecovered", false, "clients whose requests still hang or fail at the end"},
-    {"client-lost-writes", false, "acknowledged writes that no longer exist"},
-    {"client-stale-reads", false, "reads that missed an acknowledged write"},
-    {"messages", false, "messages delivered"},
-    {"bytes", false, "bytes of these messages"},
-};
-
-}  // namespace
-
 const std::vector<MetricInfo>& Metrics() {
-  static const std::vector<MetricInfo> kMetrics(std::begin(kMetricTable), std::end(kMetricTable));
+  static const std::vector<MetricInfo> kMetrics = [] {
+    std::vector<MetricInfo> metrics;
+    for (const RunValue& value : RunValues()) {
+      if (!value.uses.metric) continue;
+      metrics.push_back({value.name, value.unit == ValueUnit::kSampledMicros, value.about});
+    }
+    return metrics;
+  }();
   return kMetrics;
 }
 
@@ -359,9 +303,9 @@ std::vector<std::string> MetricNames() {
 std::optional<MetricUnit> MetricUnitOf(std::string_view name) {
   const std::vector<std::string> names = MetricNames();
   if (std::find(names.begin(), names.end(), name) == names.end()) return std::nullopt;
-  if (name.starts_with("utilisation")) return MetricUnit::kShare;
-  const bool time = name == "lost-writes" || name == "client-error-time" ||
-                    (name.find('.') != std::string_view::npos && !name.ends_with(".count"));
+  const ValueUnit unit = RunValueNamed(name.substr(0, name.find('.'))).unit;
+  if (unit == ValueUnit::kPpm) return MetricUnit::kShare;
+  const bool time = unit != ValueUnit::kCount && !name.ends_with(".count");
   return time ? MetricUnit::kMicroseconds : MetricUnit::kCount;
 }
 
