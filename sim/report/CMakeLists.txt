@@ -59,8 +59,9 @@ gossamer_layer(sim_report
     common/story.h
     json/event_schema.cc
     json/event_writer.cc
+    json/json_fields.cc
+    json/json_fields.h
     json/json_report.cc
-    json/report_schema.cc
     json/schema_fields.cc
     text/explain.cc
     text/seeds_report.cc
@@ -120,6 +121,7 @@ gossamer_layer(sim_report
     gossamer::sim_model
     gossamer::sim_scenario
     gossamer::sim_text
+    absl::function_ref
     nlohmann_json::nlohmann_json
   PRIVATE_DEPS absl::strings absl::str_format)
 gossamer_cold(gossamer_sim_report)

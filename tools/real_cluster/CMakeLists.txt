@@ -6,7 +6,6 @@ add_library(gossamer_real_cluster STATIC
   cluster.cc cluster.h
   comparison.cc comparison.h
   comparison_json.cc
-  comparison_schema.cc comparison_schema.h
   comparison_text.cc
   journal.h
   log_file.cc log_file.h

@@ -82,6 +82,8 @@ std::string ComparisonText(const ComparisonHead& head, std::span<const RealResul
                            std::span<const sim::RunReport> simulated);
 nlohmann::ordered_json ComparisonJson(const ComparisonHead& head, std::span<const RealResult> real,
                                       std::span<const sim::RunReport> simulated);
+// Returns the JSON Schema of ComparisonJson(). It allows keys that later releases add.
+nlohmann::ordered_json ComparisonSchema();
 
 }  // namespace gossamer::real
 

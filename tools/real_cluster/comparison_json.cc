@@ -1,132 +1,133 @@
-#include <array>
-#include <utility>
+#include <optional>
+#include <string>
+#include <vector>
 
-#include "nlohmann/json.hpp"
-#include "sim/measure/phases.h"
 #include "sim/measure/statistics.h"
+#include "sim/report/json/json_fields.h"
 #include "tools/real_cluster/comparison.h"
 
 namespace gossamer::real {
 namespace {
 
 using Json = nlohmann::ordered_json;
+using sim::JsonFields;
 
-constexpr std::array<std::pair<const char*, uint32_t>, 5> kPercentiles = {
-    {{"min_us", 0}, {"p5_us", 5}, {"p50_us", 50}, {"p95_us", 95}, {"max_us", 100}}};
-
-Json PhaseJson(const ComparedPhase& phase) {
-  Json real = Json::array();
-  Json rank = Json::array();
+void PhaseFields(const ComparedPhase& phase, JsonFields& out) {
+  Json ranks = Json::array();
   for (const std::optional<Duration>& value : phase.real) {
-    real.push_back(value ? Json(value->us) : Json(nullptr));
     const bool both = value && !phase.simulated.empty();
-    rank.push_back(both ? Json(RankAmong(phase.simulated, *value) / 10.0) : Json(nullptr));
+    ranks.push_back(both ? Json(RankAmong(phase.simulated, *value) / 10.0) : Json(nullptr));
   }
-  Json simulated = {{"runs", phase.simulated.size()},
-                    {"missing", phase.simulated_runs - phase.simulated.size()}};
-  for (const auto& [name, percent] : kPercentiles) {
-    simulated[name] =
-        phase.simulated.empty() ? Json(nullptr) : Json(sim::Quantile(phase.simulated, percent).us);
-  }
-  return {{"phase", phase.key},
-          {"real_us", std::move(real)},
-          {"simulated", std::move(simulated)},
-          {"real_rank_percent", std::move(rank)}};
+  out.Define("phase");
+  PhaseField(phase.key, out);
+  out.Add("real_us", phase.real, "time from the fault in each real run; null if it did not occur");
+  out.Object("simulated", "distribution over the simulated runs", [&](JsonFields& seeds) {
+    seeds.Add("runs", phase.simulated.size(), "seeds in which the phase occurred");
+    seeds.Add("missing", phase.simulated_runs - phase.simulated.size(),
+              "seeds in which the phase did not occur");
+    QuantileFields(phase.simulated, {0, 5, 50, 95, 100}, seeds);
+  });
+  out.Add("real_rank_percent", ranks,
+          "percentile of each real run among the simulated runs; ties count half",
+          sim::ListOf({{"type", {"number", "null"}}, {"minimum", 0}, {"maximum", 100}}));
 }
 
-Json IncidentJson(const ComparedIncident& incident) {
-  Json phases = Json::array();
-  for (const ComparedPhase& phase : incident.phases) phases.push_back(PhaseJson(phase));
-  Json at = Json::array();
-  for (const auto& instant : incident.at) at.push_back(instant ? Json(instant->us) : Json(nullptr));
-  Json victims = Json::array();
-  for (const auto& nodes : incident.victims) {
-    Json& row = victims.emplace_back(Json::array());
-    for (const sim::NodeIndex node : nodes) row.push_back(node.value);
-  }
-  return {{"incident", incident.position},
-          {"text", incident.text},
-          {"at_us", std::move(at)},
-          {"victims", std::move(victims)},
-          {"phases", std::move(phases)}};
+void IncidentFields(const ComparedIncident& incident, JsonFields& out) {
+  out.Define("incident");
+  out.Add("incident", incident.position, "position among the faults that took nodes down, from 0");
+  out.Add("text", incident.text, "description of the fault and its target");
+  out.Add("at_us", incident.at, "time of the fault in each real run; null if it was not injected");
+  out.Add("victims", incident.victims, "indexes of the affected nodes in each real run");
+  out.List("phases", incident.phases, "phases of the failover", PhaseFields);
 }
 
-Json ClientsJson(const std::vector<ComparedFigure>& figures) {
-  Json all = Json::array();
-  for (const ComparedFigure& figure : figures) {
-    const auto at = [&figure](uint32_t per_mille) {
-      return figure.simulated.empty() ? Json(nullptr)
-                                      : Json(sim::QuantileOf(figure.simulated, per_mille));
-    };
-    all.push_back({{"figure", figure.key},
-                   {"real", figure.real},
-                   {"simulated", {{"p5", at(50)}, {"p50", at(500)}, {"p95", at(950)}}}});
-  }
-  return all;
+void ClientFields(const ComparedFigure& figure, JsonFields& out) {
+  out.Add("figure", figure.key, "name of the figure", sim::Words(ClientFigureKeys()));
+  out.Add("real", figure.real, "value in each real run",
+          sim::ListOf(FormSchema(sim::Form::kCount)));
+  out.Object("simulated", "distribution over the simulated runs", [&](JsonFields& seeds) {
+    for (const uint32_t percent : {5U, 50U, 95U}) {
+      std::optional<int64_t> value;
+      if (!figure.simulated.empty()) value = sim::QuantileOf(figure.simulated, percent * 10);
+      seeds.Add("p" + std::to_string(percent), value,
+                "by nearest rank; null without simulated runs");
+    }
+  });
 }
 
-Json StepsJson(const sim::RunReport& report) {
-  Json steps = Json::array();
-  for (const sim::TimelineStep& step : report.steps) {
-    Json nodes = Json::array();
-    for (const sim::NodeIndex node : step.nodes) nodes.push_back(node.value);
-    steps.push_back({{"at_us", step.at.us},
-                     {"what", step.word},
-                     {"text", step.text},
-                     {"nodes", std::move(nodes)},
-                     {"refusals", step.refusals}});
-  }
-  return steps;
+struct ExpectationRow {
+  std::string_view text;
+  std::string_view verdict;
+  std::string_view reason;
+};
+
+void ExpectationFields(const ExpectationRow& row, JsonFields& out) {
+  out.Add("text", row.text, "the expectation");
+  out.Add("verdict", row.verdict, "whether it was met",
+          sim::Words({"pass", "fail", "inconclusive", "not judged"}));
+  out.Add("reason", row.reason, "what was measured; empty if it was not judged");
 }
 
-Json RunJson(const RealResult& run) {
+void RunFields(const RealResult& run, JsonFields& out) {
   const auto& expect = run.report.scenario.expect;
-  Json expectations = Json::array();
+  std::vector<ExpectationRow> rows;
+  rows.reserve(expect.size());
   for (const sim::ExpectationResult& result : run.report.expectations) {
-    expectations.push_back({{"text", expect[result.index].text},
-                            {"verdict", sim::VerdictName(result.verdict)},
-                            {"reason", result.reason}});
+    rows.push_back({expect[result.index].text, sim::VerdictName(result.verdict), result.reason});
   }
-  for (const size_t index : run.not_judged) {
-    expectations.push_back(
-        {{"text", expect[index].text}, {"verdict", "not judged"}, {"reason", ""}});
-  }
-  return {{"seed", run.report.seed},
-          {"verdict", sim::VerdictName(run.report.verdict)},
-          {"reasons", run.report.reasons},
-          {"steps", StepsJson(run.report)},
-          {"expectations", std::move(expectations)},
-          {"notes", run.notes}};
+  for (const size_t index : run.not_judged) rows.push_back({expect[index].text, "not judged", ""});
+  out.Define("run");
+  out.Add("seed", run.report.seed, "seed for the selection of targets");
+  out.Add("verdict", run.report.verdict, "result of the run");
+  out.Add("reasons", run.report.reasons, "why the run did not pass");
+  out.List("steps", run.report.steps, "faults and actions as executed", sim::StepFields);
+  out.List("expectations", rows, "results of `expect`", ExpectationFields);
+  out.Add("notes", run.notes, "differences from the simulated run");
+}
+
+void ComparisonFields(const ComparisonHead& head, std::span<const RealResult> real,
+                      std::span<const sim::RunReport> simulated, JsonFields& out) {
+  out.Add("comparison_version", kComparisonVersion, "format version",
+          {{"const", kComparisonVersion}});
+  out.Add("scenario", real.front().report.scenario.name, "name of the scenario");
+  out.Add("node_timeout_us", real.front().report.node_timeout, "cluster-node-timeout");
+  out.Object("real", "the runs on real processes", [&](JsonFields& side) {
+    side.Add("programs", head.programs, "server programs, assigned to the shards round-robin");
+    side.Add("settle_us", head.settle, "idle time before the timeline; null if not requested");
+    side.List("runs", real, "result of each run", RunFields);
+  });
+  out.Object("simulated", "the simulated runs", [&](JsonFields& side) {
+    std::vector<uint64_t> seeds;
+    if (!simulated.empty()) seeds = {simulated.front().seed, simulated.back().seed};
+    side.Add("rules", head.rules, "release whose rules the nodes followed");
+    side.Add("cpu", head.cpu, "CPU cost model");
+    side.Add("seeds", seeds, "first and last seed; empty if interrupted before the simulation",
+             {{"type", "array"}, {"items", FormSchema(sim::Form::kCount)}, {"maxItems", 2}});
+    side.Add("text", head.simulated, "assumptions of the simulation");
+  });
+  out.List("incidents", Compare(real, simulated), "faults that took nodes down", IncidentFields);
+  out.List("clients", CompareClients(real, simulated), "empty without a workload", ClientFields);
+  out.Add("passed_over", head.passed_over, "parts of the scenario that real runs ignore");
+  out.Add("verdict", VerdictOf(real), "worst verdict of the real runs");
 }
 
 }  // namespace
 
-nlohmann::ordered_json ComparisonJson(const ComparisonHead& head, std::span<const RealResult> real,
-                                      std::span<const sim::RunReport> simulated) {
-  Json runs = Json::array();
-  for (const RealResult& run : real) runs.push_back(RunJson(run));
-  Json seeds = Json::array();
-  if (!simulated.empty()) seeds = {simulated.front().seed, simulated.back().seed};
-  Json incidents = Json::array();
-  for (const ComparedIncident& incident : Compare(real, simulated)) {
-    incidents.push_back(IncidentJson(incident));
-  }
-  return {{"comparison_version", kComparisonVersion},
-          {"scenario", real.front().report.scenario.name},
-          {"node_timeout_us", real.front().report.node_timeout.us},
-          {"real",
-           {{"programs", head.programs},
-            {"settle_us", head.settle ? Json(head.settle->us) : Json(nullptr)},
-            {"runs", std::move(runs)}}},
-          {"simulated",
-           {{"rules", head.rules},
-            {"cpu", head.cpu},
-            {"seeds", std::move(seeds)},
-            {"text", head.simulated}}},
-          {"incidents", std::move(incidents)},
-          {"clients", ClientsJson(CompareClients(real, simulated))},
-          {"passed_over", head.passed_over},
-          {"verdict", sim::VerdictName(VerdictOf(real))}};
+Json ComparisonJson(const ComparisonHead& head, std::span<const RealResult> real,
+                    std::span<const sim::RunReport> simulated) {
+  return JsonFields::Value([&](JsonFields& out) { ComparisonFields(head, real, simulated, out); });
+}
+
+Json ComparisonSchema() {
+  const std::vector<RealResult> blank(1);
+  Json definitions;
+  const Json schema = JsonFields::Schema(
+      [&](JsonFields& out) { ComparisonFields({}, blank, {}, out); }, &definitions);
+  return sim::SchemaDocument(
+      "Gossamer comparison",
+      "Output of gossamer-sim run --real --json: real and simulated runs of a scenario. Keys that "
+      "end in _us are microseconds. A real run starts when its cluster is ready.",
+      schema, definitions);
 }
 
 }  // namespace gossamer::real

@@ -3,6 +3,7 @@
 #include "absl/strings/str_format.h"
 #include "core/base/hash.h"
 #include "sim/measure/outcome.h"
+#include "sim/report/json/json_fields.h"
 #include "tools/sweep/json_field.h"
 #include "tools/sweep/run_figures.h"
 
@@ -33,15 +34,14 @@ bool ReadFigures(const Json& json, FigureValues* out) {
   return true;
 }
 
-Json MarkJson(const ShardMark& mark) {
-  Json json = {{"number", mark.shard.number}, {"of", mark.shard.of}, {"plan", mark.plan}};
-  if (mark.until.empty()) {
-    json["runs"] = mark.runs;
-  } else {
-    json["until"] = mark.until;
-    json["min_seeds"] = mark.min_seeds;
-  }
-  return json;
+void MarkFields(const ShardMark& mark, sim::JsonFields& out) {
+  out.Add("number", mark.shard.number, "number of this shard, from 1");
+  out.Add("of", mark.shard.of, "total number of shards");
+  out.Add("plan", mark.plan, "hash of the set of runs in the whole sweep");
+  if (out.Optional(mark.until.empty())) out.Add("runs", mark.runs, "runs in the whole sweep");
+  if (!out.Optional(!mark.until.empty())) return;
+  out.Add("until", mark.until, "stopping rule of each cell (--until)");
+  out.Add("min_seeds", mark.min_seeds, "minimum number of seeds per cell");
 }
 
 // Returns nothing when the JSON is no mark.
@@ -57,21 +57,42 @@ std::optional<ShardMark> ReadMark(const Json& json) {
   return mark;
 }
 
-Json Count() { return {{"type", "integer"}, {"minimum", 0}}; }
-
-Json FiguresSchema() {
-  Json properties = Json::object();
-  Json required = Json::array();
+void FigureFields(const FigureValues& figures, sim::JsonFields& out) {
   for (const FigureInfo& info : FigureInfos()) {
     const bool whole = info.unit == FigureUnit::kMicros || info.unit == FigureUnit::kCount;
-    properties[info.key] = {{"description", info.about},
-                            {"type", {whole ? "integer" : "number", "null"}}};
-    if (!info.optional) required.push_back(info.key);
+    if (info.optional) out.Optional(true);
+    out.Add(info.key, NumberJson(info, figures), info.about,
+            {{"type", {whole ? "integer" : "number", "null"}}});
   }
-  return {{"description", "null: does not apply, or did not happen"},
-          {"type", "object"},
-          {"required", std::move(required)},
-          {"properties", std::move(properties)}};
+}
+
+void LineFields(const SweepLine& line, sim::JsonFields& out) {
+  Json cell = Json::object();
+  for (const auto& [axis, label] : line.cell) cell[axis] = label;
+  out.Add("schema_version", kSweepSchemaVersion, "format version",
+          {{"const", kSweepSchemaVersion}});
+  out.Add("sweep", line.sweep, "name of the scenario");
+  out.Add("cell", cell, "label on each axis; empty without a matrix",
+          {{"type", "object"}, {"additionalProperties", FormSchema(sim::Form::kText)}});
+  out.Add("cell_index", line.cell_index, "position of the cell in the matrix, from 0");
+  out.Add("seed", line.seed, "seed of all random choices");
+  out.Add("hash", line.hash, "hash of the run's inputs, except the seed");
+  out.Add("build", line.build, "build ID of the simulator");
+  out.Add("digest", line.digest, "digest of the run");
+  out.Add("verdict", line.verdict, "result of the run",
+          {{"enum", {"pass", "fail", "inconclusive"}}});
+  out.Add("nodes", line.nodes, "nodes in the cluster", FormSchema(sim::Form::kCount));
+  out.Add("virtual_us", line.virtual_us, "simulated time");
+  out.Add("wall_us", line.wall_us, "wall-clock time");
+  out.Object("figures", line.figures, "null if a figure does not apply or did not occur",
+             FigureFields);
+  if (out.Optional(!line.unserved_shards.empty())) {
+    out.Add("unserved_shards", line.unserved_shards, "shards that are not served at the end",
+            sim::ListOf(FormSchema(sim::Form::kCount)));
+  }
+  if (!out.Optional(line.mark.has_value())) return;
+  out.Object("shard", line.mark.value_or(ShardMark()), "added by sweep --shard, removed by merge",
+             MarkFields);
 }
 
 }  // namespace
@@ -111,27 +132,7 @@ SweepLine LineOf(const sim::Study& study, size_t index, const std::string& hash,
 }
 
 std::string WriteLine(const SweepLine& line) {
-  Json cell = Json::object();
-  for (const auto& [axis, label] : line.cell) cell[axis] = label;
-  Json figures = Json::object();
-  for (const FigureInfo& info : FigureInfos()) {
-    figures[info.key] = NumberJson(info, line.figures);
-  }
-  Json json = {{"schema_version", kSweepSchemaVersion},
-               {"sweep", line.sweep},
-               {"cell", std::move(cell)},
-               {"cell_index", line.cell_index},
-               {"seed", line.seed},
-               {"hash", line.hash},
-               {"build", line.build},
-               {"digest", line.digest},
-               {"verdict", line.verdict},
-               {"nodes", line.nodes},
-               {"virtual_us", line.virtual_us},
-               {"wall_us", line.wall_us},
-               {"figures", std::move(figures)}};
-  if (!line.unserved_shards.empty()) json["unserved_shards"] = line.unserved_shards;
-  if (line.mark) json["shard"] = MarkJson(*line.mark);
+  const Json json = sim::JsonFields::Value([&](sim::JsonFields& out) { LineFields(line, out); });
   return json.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
@@ -168,45 +169,11 @@ std::optional<SweepLine> ReadLine(std::string_view text) {
 }
 
 Json SweepSchema() {
-  const auto text = [](const char* about) {
-    return Json{{"description", about}, {"type", "string"}};
-  };
-  Json properties = {{"schema_version", {{"const", kSweepSchemaVersion}}},
-                     {"sweep", text("the scenario's name")},
-                     {"cell",
-                      {{"description", "by axis the label; empty without a matrix"},
-                       {"type", "object"},
-                       {"additionalProperties", {{"type", "string"}}}}},
-                     {"cell_index", Count()},
-                     {"seed", Count()},
-                     {"hash", text("of all that the run depends on but for the seed")},
-                     {"build", text("of the program")},
-                     {"digest", text("of the run")},
-                     {"verdict", {{"enum", {"pass", "fail", "inconclusive"}}}},
-                     {"nodes", Count()},
-                     {"virtual_us", Count()},
-                     {"wall_us", Count()},
-                     {"figures", FiguresSchema()}};
-  Json required = Json::array();
-  for (const auto& [key, value] : properties.items()) required.push_back(key);
-  properties["unserved_shards"] = {{"description", "shards that are not served at the end, if any"},
-                                   {"type", "array"},
-                                   {"items", Count()}};
-  properties["shard"] = {{"description", "of sweep --shard; merge takes it away"},
-                         {"type", "object"},
-                         {"required", {"number", "of", "plan"}},
-                         {"properties",
-                          {{"number", Count()},
-                           {"of", Count()},
-                           {"plan", text("of which runs the whole sweep has")},
-                           {"runs", Count()},
-                           {"until", text("what ends a cell")},
-                           {"min_seeds", Count()}}}};
-  return {{"$schema", "http://json-schema.org/draft-07/schema#"},
-          {"title", "A line of gossamer-sim sweep"},
-          {"type", "object"},
-          {"required", std::move(required)},
-          {"properties", std::move(properties)}};
+  Json definitions;
+  const Json schema =
+      sim::JsonFields::Schema([](sim::JsonFields& out) { LineFields({}, out); }, &definitions);
+  return sim::SchemaDocument("A line of gossamer-sim sweep", "The result of one run.", schema,
+                             definitions);
 }
 
 }  // namespace gossamer::tool

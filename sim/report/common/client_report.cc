@@ -58,17 +58,6 @@ std::string JudgedText(const HistoryVerdict& verdict, std::string_view what) {
                       " excused");
 }
 
-nlohmann::ordered_json DurabilityJson(const std::optional<DurabilityResult>& durability) {
-  auto checks = nlohmann::ordered_json::array();
-  if (!durability) return checks;
-  for (const auto& [name, verdict] : {std::pair("no_lost_write", &durability->no_lost_write),
-                                      std::pair("linearizable", &durability->linearizable)}) {
-    checks.push_back(
-        {{"invariant", name}, {"judged", verdict->judged}, {"excused", verdict->excused}});
-  }
-  return checks;
-}
-
 void AddMixedLines(const MixedResult& mixed, std::vector<ClientLine>* lines) {
   lines->push_back({"mixed commands", absl::StrCat(CountText(mixed.commands), ", ",
                                                    CountText(mixed.refused), " of them refused, ",
@@ -82,20 +71,6 @@ void AddMixedLines(const MixedResult& mixed, std::vector<ClientLine>* lines) {
       absl::StrAppend(&cases, " (", CountText(verdict.excused), " more excused)");
   }
   lines->push_back({"cases judged", std::move(cases)});
-}
-
-nlohmann::ordered_json MixedJson(const std::optional<MixedResult>& mixed) {
-  if (!mixed) return nullptr;
-  auto checks = nlohmann::ordered_json::array();
-  for (size_t i = 0; i < kHistoryRules; ++i) {
-    checks.push_back({{"invariant", std::string(kHistoryRuleNames[i])},
-                      {"judged", mixed->verdicts[i].judged},
-                      {"excused", mixed->verdicts[i].excused}});
-  }
-  return {{"commands", mixed->commands},
-          {"refused", mixed->refused},
-          {"unanswered", mixed->unanswered},
-          {"checks", std::move(checks)}};
 }
 
 }  // namespace
@@ -155,45 +130,6 @@ std::string ClientSection(const RunReport& report, const Paint& paint) {
                        : Wrap(text, 2);
   }
   return out.empty() ? out : out + "\n";
-}
-
-nlohmann::ordered_json ClientsJson(const RunReport& report) {
-  using Json = nlohmann::ordered_json;
-  if (report.result.clients == nullptr) return nullptr;
-  const ClientResult& c = *report.result.clients;
-  Json errors = Json::object();
-  for (size_t i = 0; i < kClientErrors; ++i)
-    errors[std::string(kClientErrorNames[i])] = c.errors[i];
-  Json times = Json::array();
-  for (const ErrorTime& one : c.error_times) {
-    times.push_back({{"from_us", one.from.us}, {"until_us", one.to.us}, {"errors", one.errors}});
-  }
-  Json lost = Json::array();
-  for (const LostWrite& one : c.lost_writes) {
-    lost.push_back(
-        {{"key", one.key}, {"node", one.node}, {"acknowledged_us", one.acknowledged_at.us}});
-  }
-  return {{"requests", c.requests},
-          {"writes", c.writes},
-          {"retried", c.retried},
-          {"redirected", c.redirected},
-          {"waiting", c.waiting},
-          {"hanging", c.hanging},
-          {"longest_wait_us", c.longest_wait.us},
-          {"errors", std::move(errors)},
-          {"error_time_us", c.error_time().us},
-          {"error_times", std::move(times)},
-          {"latency_p50_us", c.latency.QuantileUs(50)},
-          {"latency_p99_us", c.latency.QuantileUs(99)},
-          {"latency_max_us", c.latency.max_us()},
-          {"acknowledged", c.acknowledged},
-          {"lost", c.lost},
-          {"lost_writes", std::move(lost)},
-          {"out_of_reach", c.out_of_reach},
-          {"stale_reads", c.stale_reads},
-          {"stalest_us", c.stalest.us},
-          {"mixed", MixedJson(c.mixed)},
-          {"durability", DurabilityJson(c.durability)}};
 }
 
 }  // namespace gossamer::sim

@@ -4,14 +4,11 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "nlohmann/json.hpp"
 #include "sim/measure/processor_load.h"
 #include "sim/text/text_format.h"
 
 namespace gossamer::sim {
 namespace {
-
-using Json = nlohmann::ordered_json;
 
 std::string UtilisationText(const Utilisation& u) {
   return absl::StrCat("min ", PpmText(u.min_ppm), ", mean ", PpmText(u.mean_ppm), ", max ",
@@ -28,17 +25,6 @@ std::string DelayText(const DelayHistogram& delay) {
 std::string BusiestText(const ProcessorLoad& load) {
   return absl::StrCat("busiest second ", PpmText(load.busiest_us), " (node ", load.busiest_node,
                       ", from ", load.busiest_second, " s on)");
-}
-
-Json UtilisationJson(const Utilisation& u) {
-  return {{"min_ppm", u.min_ppm}, {"mean_ppm", u.mean_ppm}, {"max_ppm", u.max_ppm}};
-}
-
-Json DelayJson(const DelayHistogram& delay) {
-  return {{"inputs", delay.count()},
-          {"mean_us", delay.mean_us()},
-          {"p99_us", delay.QuantileUs(99)},
-          {"max_us", delay.max_us()}};
 }
 
 }  // namespace
@@ -67,28 +53,6 @@ std::string ProcessorLine(const RunReport& report) {
   return absl::StrCat("Processors (", CpuText(report.cpu),
                       "): a node's loop: ", UtilisationText(load->whole), "; ", BusiestText(*load),
                       "; waiting for it: ", DelayText(load->delay));
-}
-
-Json ProcessorJson(const RunReport& report) {
-  const std::optional<ProcessorLoad> load = LoadOf(report.load, report.result.ended_at);
-  if (!load) return nullptr;
-  const CpuSpec& cpu = report.cpu;
-  return {{"preset", cpu.preset},
-          {"scale_percent", cpu.scale_percent},
-          {"memory_scale_percent", cpu.memory_scale_percent},
-          {"background_ppm", cpu.background.value},
-          {"cores_per_machine", cpu.cores_per_machine},
-          {"nodes_per_machine", cpu.nodes_per_machine},
-          {"shared_cache", cpu.shared_cache},
-          {"utilisation", UtilisationJson(load->whole)},
-          {"utilisation_before", load->before ? UtilisationJson(*load->before) : Json(nullptr)},
-          {"busiest_second",
-           {{"node", load->busiest_node},
-            {"second", load->busiest_second},
-            {"busy_us", load->busiest_us}}},
-          {"queue_delay", DelayJson(load->delay)},
-          {"queue_delay_before", DelayJson(report.load.delay.before)},
-          {"queue_delay_after", DelayJson(report.load.delay.after)}};
 }
 
 }  // namespace gossamer::sim

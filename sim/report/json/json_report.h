@@ -13,12 +13,15 @@
 
 #include "nlohmann/json_fwd.hpp"
 #include "sim/measure/run_report.h"
+#include "sim/measure/seeds_summary.h"
 
 namespace gossamer::sim {
 
 inline constexpr int kReportSchemaVersion = 1;
 
 nlohmann::ordered_json JsonReport(const RunReport& report);
+// Returns all but the reports of the single runs, which follow as the last key, "runs".
+nlohmann::ordered_json SeedsJson(const SeedsReport& report);
 // Returns the names of what was planted.
 nlohmann::ordered_json BugsJson(const RunReport& report);
 

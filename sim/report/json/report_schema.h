@@ -1,7 +1,7 @@
 // ReportSchema() is the JSON Schema (draft 07) of what `run --json` prints: the report of a run,
 // the summary of several seeds, or a list of these.
 //
-// Every key of json_report.cc and seeds_report.cc stands in it with its meaning. Keys are only
+// It is generated from the field lists in json_report.cc. Keys are only
 // added while schema_version stays, so the schema allows more than it names. Thread safety: a pure
 // function.
 #ifndef GOSSAMER_SIM_REPORT_JSON_REPORT_SCHEMA_H_

@@ -134,27 +134,6 @@ std::string ComparisonsText(const SeedsReport& summary, const Paint& paint) {
   return out + "\n";
 }
 
-Json ComparisonsJson(const SeedsReport& summary) {
-  Json figures = Json::array();
-  for (const SeedsComparison& comparison : summary.comparisons) {
-    figures.push_back({{"figure", comparison.name},
-                       {"verdict", VerdictName(comparison.verdict)},
-                       {"text", comparison.text}});
-  }
-  return {{"file", summary.baseline}, {"figures", std::move(figures)}};
-}
-
-// Counts the seeds by how they end.
-Json RecoveryJson(const SeedsReport& summary, Recovery (*of)(const Outcome&)) {
-  Json counts = Json::object();
-  for (const Recovery recovery : kRecoveries) {
-    counts[std::string(RecoveryName(recovery))] =
-        std::count_if(summary.impacts.begin(), summary.impacts.end(),
-                      [&](const SeedImpact& seed) { return of(seed.impact) == recovery; });
-  }
-  return counts;
-}
-
 // Says the verdict, the seeds that did not pass, and how to repeat the first of them.
 std::string SeedsVerdict(const SeedsReport& summary, const Paint& paint) {
   std::string out = absl::StrCat(paint(Tone::kTitle, "Verdict:"), " ",
@@ -221,48 +200,6 @@ std::string SeedsText(const SeedsReport& summary, const Paint& paint) {
                   " virtual s in ", SecondsText(Micros(static_cast<int64_t>(summary.wall_us))),
                   " s of computing\nDigest of digests: ", DigestText(summary.digest), "\n");
   return out + SeedsVerdict(summary, paint);
-}
-
-Json SeedsJson(const SeedsReport& summary) {
-  const RunReport& first = summary.first();
-  Json phases = Json::array();
-  for (const SeedPhase& phase : summary.phases) {
-    Json row = {{"incident", phase.incident},
-                {"phase", phase.key},
-                {"runs", phase.values.size()},
-                {"missing", phase.missing}};
-    for (const auto& [name, percent] : kStatistics) {
-      const std::string key = std::string(name) + "_us";
-      row[key] = phase.values.empty() ? Json(nullptr) : Json(Quantile(phase.values, percent).us);
-    }
-    row["min_seed"] = phase.values.empty() ? Json(nullptr) : Json(phase.min_seed);
-    row["max_seed"] = phase.values.empty() ? Json(nullptr) : Json(phase.max_seed);
-    phases.push_back(std::move(row));
-  }
-  Json out = {{"schema_version", kReportSchemaVersion},
-              {"scenario", first.scenario.name},
-              {"seeds", {first.seed, summary.last_seed}},
-              {"rules", first.rules},
-              {"bugs", BugsJson(first)},
-              {"cpu", CpuText(first.cpu)},
-              {"transport", TransportName(first.transport)},
-              {"build", first.environment.build},
-              {"digest", DigestText(summary.digest)},
-              {"verdict", VerdictName(summary.verdict)},
-              {"impact", ImpactText(summary.impacts)},
-              {"warnings", summary.Warnings()},
-              {"service", RecoveryJson(summary, [](const Outcome& o) { return o.service(); })},
-              {"clients",
-               summary.impacts.front().impact.clients
-                   ? RecoveryJson(summary, [](const Outcome& o) { return o.clients->recovery(); })
-                   : Json()},
-              {"failed_seeds", summary.failed},
-              {"inconclusive_seeds", summary.inconclusive},
-              {"wall_us", summary.wall_us},
-              {"peak_rss_bytes", summary.peak_rss_bytes},
-              {"phases", std::move(phases)}};
-  if (!summary.comparisons.empty()) out["baseline"] = ComparisonsJson(summary);
-  return out;
 }
 
 // ---- SeedsJsonWriter ----

@@ -14,6 +14,7 @@
 #include "nlohmann/json_fwd.hpp"
 #include "sim/measure/seeds_summary.h"
 #include "sim/report/common/run_writer.h"
+#include "sim/report/json/json_report.h"
 #include "sim/text/paint.h"
 
 namespace gossamer::sim {
@@ -28,10 +29,7 @@ std::vector<LackingPhases> LackingOf(const SeedsReport& report, size_t incident)
 
 std::string SeedsText(const SeedsReport& report, const Paint& paint = Paint());
 
-// Returns all but the reports of the single runs, which follow as the last key, "runs".
-nlohmann::ordered_json SeedsJson(const SeedsReport& report);
-
-// A SeedsJsonWriter writes the same with the runs: one object, or an array of one per file.
+// A SeedsJsonWriter writes SeedsJson() with the runs: one object, or an array of one per file.
 class SeedsJsonWriter : public RunWriter {
  public:
   SeedsJsonWriter(bool array, TextSink out, std::unique_ptr<TextSpool> runs);

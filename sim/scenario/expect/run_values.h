@@ -27,7 +27,7 @@ enum class ValueUnit : uint8_t {
 // omits the value. Stored formats keep their order, so a new value takes the next free number.
 struct ValueUses {
   bool metric = true;  // `expect` accepts it
-  int json = 0;        // at the top level of the report
+  int json = 0;        // at the top level of the report; every run must have the value
   int csv = 0;
   int sweep = 0;
   int harm = 0;  // `compare` and `sweep` show it whenever it occurs; 1 is the most serious
