@@ -31,7 +31,6 @@ gossamer_layer(sim_report
     audit/advice_text.h
     audit/audit_html.cc
     audit/audit_json.cc
-    audit/audit_markdown.cc
     audit/audit_report.h
     audit/audit_style.h
     audit/audit_text.cc
@@ -46,6 +45,8 @@ gossamer_layer(sim_report
     common/brief.cc
     common/brief.h
     common/client_report.cc
+    common/document.cc
+    common/document.h
     common/impact_text.cc
     common/output_filter.cc
     common/processor_text.cc
@@ -64,6 +65,8 @@ gossamer_layer(sim_report
     json/json_report.cc
     json/schema_fields.cc
     text/explain.cc
+    text/sections.cc
+    text/sections.h
     text/seeds_report.cc
     text/terminal_report.cc
     text/terminal_report.h

@@ -190,17 +190,18 @@ std::string SideProblems(const Comparison& comparison) {
 
 std::string StatisticsTable(const Comparison& comparison) {
   if (comparison.figures.empty()) return {};
-  html::Table table(
-      {"figure", "pairs", "median A", "median B", "B \u2212 A", "95 % interval", "p (Holm)"});
+  sim::Document::Rows table = {
+      {"figure", "pairs", "median A", "median B", "B \u2212 A", "95 % interval", "p (Holm)"}};
   for (const FigureComparison& one : comparison.figures) {
     const auto text = [&](double value) {
       return one.pairs == 0 ? "-" : RoundedFigure(one.figure, value);
     };
-    table.Add({one.figure.text, sim::CountText(one.pairs), text(one.median_a), text(one.median_b),
-               text(one.difference), text(one.interval.low) + " to " + text(one.interval.high),
-               PValueText(one.adjusted_p)});
+    table.push_back({one.figure.text, sim::CountText(one.pairs), text(one.median_a),
+                     text(one.median_b), text(one.difference),
+                     text(one.interval.low) + " to " + text(one.interval.high),
+                     PValueText(one.adjusted_p)});
   }
-  return table.Markup();
+  return html::Table(table);
 }
 
 Comparison HarmComparison(const Comparison& comparison, std::span<const RunPair> pairs) {

@@ -137,22 +137,22 @@ std::string CellProblems(const SweepPageInput& input) {
 }
 
 std::string MediansTable(const SweepPageInput& input, std::span<const SweepFigure> figures) {
-  std::vector<std::string> head = {"cell", "runs"};
+  sim::Document::Row head = {"cell", "runs"};
   for (const SweepFigure& figure : figures) head.push_back(figure.text);
-  html::Table table(head);
+  sim::Document::Rows table = {head};
   for (const SweepRow& row : input.rows) {
-    std::vector<std::string> cells = {CellName(input, row), sim::CountText(row.lines.size())};
+    sim::Document::Row cells = {CellName(input, row), sim::CountText(row.lines.size())};
     for (const SweepFigure& figure : figures) {
       const FigureSummary summary = Summarize(figure, row.lines);
       std::string text = summary.count == 0 ? "-" : RoundedFigure(figure, summary.median);
       if (summary.count > 0 && summary.count < row.lines.size()) {
         absl::StrAppend(&text, " in ", sim::Plural(summary.count, "run"));
       }
-      cells.push_back(std::move(text));
+      cells.emplace_back(std::move(text));
     }
-    table.Add(cells);
+    table.push_back(cells);
   }
-  return table.Markup();
+  return html::Table(table);
 }
 
 }  // namespace

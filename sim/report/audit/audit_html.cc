@@ -93,7 +93,7 @@ std::string FindingsCard(const Audit& audit) {
 }
 
 std::string DetailsFold(const Audit& audit) {
-  html::Table table({"", "Cases", "Today", "After the advice"}, "words");
+  Document::Rows table = {{"", "Cases", "Today", "After the advice"}};
   size_t rank = 0;
   for (const Finding& finding : audit.findings) {
     const auto all = [&](const Harm& harm) {
@@ -101,10 +101,11 @@ std::string DetailsFold(const Audit& audit) {
       details.insert(details.begin(), HarmText(harm));
       return absl::StrJoin(details, "; ");
     };
-    table.Add({absl::StrCat(++rank), TitleOf(audit, finding, kNamesInFold), all(finding.today),
-               finding.after ? all(*finding.after) : ""});
+    table.push_back({absl::StrCat(++rank), TitleOf(audit, finding, kNamesInFold),
+                     all(finding.today), finding.after ? all(*finding.after) : ""});
   }
-  return html::Folded("Details", "every case by address, refusals and lost writes", table.Markup());
+  return html::Folded("Details", "every case by address, refusals and lost writes",
+                      html::Table(table, Document::kAllText));
 }
 
 // ---- The map of shards ----
@@ -206,9 +207,8 @@ std::string AdviceCard(const Audit& audit) {
 std::string DurabilityCard(const Audit& audit) {
   if (!audit.replication) return "";
   const DurabilityTable content = DurabilityTableOf(audit);
-  html::Table table(content.rows.front(), "words");
-  for (size_t i = 1; i < content.rows.size(); ++i) table.Add(content.rows[i]);
-  return html::Card(content.title, "", table.Markup() + Small(content.note));
+  return html::Card(content.title, "",
+                    html::Table(content.rows, Document::kAllText) + Small(content.note));
 }
 
 std::string ListCard(const char* title, const std::vector<std::string>& sentences) {

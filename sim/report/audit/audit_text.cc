@@ -160,20 +160,61 @@ std::string AdviceText(const Audit& audit, bool verbose, const Paint& paint) {
   return out;
 }
 
-std::string DurabilityText(const Audit& audit, const Paint& paint) {
-  if (!audit.replication) return "";
-  const DurabilityTable content = DurabilityTableOf(audit);
-  TextTable table(content.rows.front());
-  for (size_t i = 1; i < content.rows.size(); ++i) table.Add(content.rows[i]);
-  return "\n" + paint(Tone::kTitle, content.title) + "\n" + table.Render(2) +
-         paint(Tone::kNote, Lines(content.note, 2));
+// ---- Sections of both formats ----
+
+void WriteList(const std::string& title, const std::vector<std::string>& items, Document* out) {
+  if (!items.empty()) out->Heading(title);
+  out->List(items);
 }
 
-std::string Section(std::string_view title, const std::vector<std::string>& sentences,
-                    const Paint& paint) {
-  std::string out;
-  for (const std::string& sentence : sentences) out += Lines(sentence, 2, 2);
-  return out.empty() ? out : "\n" + paint(Tone::kTitle, title) + "\n" + out;
+void WriteTimeout(const Audit& audit, Document* out) {
+  if (audit.timeout_search) WriteList("Node timeout", {TimeoutText(audit)}, out);
+}
+
+void WriteClosing(const Audit& audit, const Summary& summary, Document* out) {
+  WriteList("What no command can fix", AdditionsOf(audit), out);
+  if (audit.replication) {
+    const DurabilityTable table = DurabilityTableOf(audit);
+    out->Heading(table.title);
+    out->Table(table.rows);
+    out->Paragraph(table.note);
+  }
+  WriteList("Notes", summary.notes, out);
+}
+
+// ---- Markdown, which has room for every finding and command ----
+
+void WriteFindings(const Audit& audit, Document* out) {
+  constexpr size_t kNamesInCell = 12;
+  const auto cell = [&](const Harm& harm, Risk risk) {
+    Phrase phrase(HarmText(harm), risk == Risk::kNone ? "" : HarmText(harm));
+    for (const std::string& detail : DetailsOf(audit, harm)) phrase.text += "; " + detail;
+    return phrase;
+  };
+  Document::Rows table = {{"", "If you", "Slots down"}};
+  if (audit.has_advice()) table = {{"", "If you", "Slots down today", "After the advice", ""}};
+  for (const Finding& finding : audit.findings) {
+    const std::string reason = ReasonOf(audit, finding);
+    table.push_back({absl::StrCat(table.size()),
+                     TitleOf(audit, finding, kNamesInCell) + (reason.empty() ? "" : ". " + reason),
+                     cell(finding.today, finding.risk)});
+    if (!finding.after) continue;
+    table.back().push_back(cell(*finding.after, finding.risk_after));
+    table.back().emplace_back(std::string(ChangeName(finding.change)));
+  }
+  out->Table(table, Document::kAllText);
+}
+
+void WriteAdvice(const Audit& audit, Document* out) {
+  size_t number = 0;
+  for (const Advice& item : AdviceOf(audit)) {
+    if (number == 0) out->Heading("Advice, in this order");
+    const std::string title = absl::StrCat(++number, ". ", item.title, ".");
+    out->Paragraph({title + " " + item.note, title});
+    out->Commands(item.commands);
+    out->Paragraph(item.condition);
+    out->Commands(item.conditional_commands);
+  }
 }
 
 }  // namespace
@@ -192,10 +233,33 @@ std::string AuditText(const Audit& audit, bool verbose, const Paint& paint) {
          paint.First(summary.tone, status, Lines(status + " " + VerdictAfterStatus(summary), 0, 2));
   out += Lines(summary.lead, 2) + ProblemsText(audit, verbose, paint) +
          FindingsText(audit, verbose, paint);
-  if (audit.timeout_search) out += Section("Node timeout", {TimeoutText(audit)}, paint);
-  out += AdviceText(audit, verbose, paint);
-  return out + Section("What no command can fix", AdditionsOf(audit), paint) +
-         DurabilityText(audit, paint) + Section("Notes", summary.notes, paint);
+  Document timeout(paint);
+  WriteTimeout(audit, &timeout);
+  Document closing(paint);
+  WriteClosing(audit, summary, &closing);
+  const auto spaced = [](const Document& part) {
+    return part.str().empty() ? "" : "\n" + part.str();
+  };
+  return out + spaced(timeout) + AdviceText(audit, verbose, paint) + spaced(closing);
+}
+
+std::string AuditMarkdown(const Audit& audit) {
+  const Summary summary = SummaryOf(audit);
+  Document out(Document::Format::kMarkdown);
+  out.Heading(summary.status + ": " + VerdictAfterStatus(summary), 2);
+  out.Paragraph(summary.lead);
+  out.Paragraph("Audit of " + audit.facts.source + ": " + absl::StrJoin(summary.setup, "; "));
+  std::vector<std::string> problems;
+  problems.reserve(audit.facts.problems.size());
+  for (const Problem& problem : audit.facts.problems) {
+    problems.push_back(std::string(RiskName(problem.risk)) + ": " + ProblemText(problem));
+  }
+  WriteList("Wrong now", problems, &out);
+  WriteFindings(audit, &out);
+  WriteTimeout(audit, &out);
+  WriteAdvice(audit, &out);
+  WriteClosing(audit, summary, &out);
+  return out.str();
 }
 
 }  // namespace gossamer::sim::audit

@@ -6,16 +6,16 @@
 #define GOSSAMER_SIM_REPORT_AUDIT_DURABILITY_TEXT_H_
 
 #include <string>
-#include <vector>
 
 #include "sim/audit/audit.h"
+#include "sim/report/common/document.h"
 
 namespace gossamer::sim::audit {
 
 struct DurabilityTable {
   std::string title;
-  std::vector<std::vector<std::string>> rows;  // of three cells; the first is the head
-  std::string note;                            // what was simulated
+  Document::Rows rows;
+  std::string note;  // what was simulated
 };
 
 // REQUIRES: audit.replication.

@@ -28,23 +28,11 @@ std::string List(std::span<const std::string> items, std::string_view css) {
   return out.empty() ? out : Element("ul", css, out) + "\n";
 }
 
-Table::Table(const std::vector<std::string>& head, std::string_view css)
-    : out_(absl::StrCat("<div class=\"wide\"><table class=\"", ToAbsl(css), "\">\n<thead><tr>")) {
-  for (const std::string& cell : head) {
-    absl::StrAppend(&out_, "<th scope=\"col\">", XmlEscape(cell), "</th>");
-  }
-  out_ += "</tr></thead>\n<tbody>\n";
+std::string Table(const Document::Rows& rows, size_t text_columns) {
+  Document out(Document::Format::kHtml);
+  out.Table(rows, text_columns);
+  return out.str();
 }
-
-void Table::Add(const std::vector<std::string>& row) {
-  out_ += "<tr>";
-  for (const std::string& cell : row) {
-    out_ += Element("td", cell == "fail" ? "harm" : "", XmlEscape(cell));
-  }
-  out_ += "</tr>\n";
-}
-
-std::string Table::Markup() const { return out_ + "</tbody></table></div>\n"; }
 
 std::string Masthead(std::string_view name, std::span<const std::string> setup) {
   return Element("header", "",

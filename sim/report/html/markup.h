@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/report/common/brief.h"
+#include "sim/report/common/document.h"
 #include "sim/text/paint.h"
 
 namespace gossamer::sim::html {
@@ -22,16 +23,8 @@ std::string Command(std::string_view command);
 // Returns nothing without items.
 std::string List(std::span<const std::string> items, std::string_view css = "");
 
-class Table {
- public:
-  // `css` is "words" for columns of text; without it they are numbers.
-  explicit Table(const std::vector<std::string>& head, std::string_view css = "");
-  void Add(const std::vector<std::string>& row);
-  std::string Markup() const;
-
- private:
-  std::string out_;
-};
+// See Document::Table().
+std::string Table(const Document::Rows& rows, size_t text_columns = 1);
 
 // The line above a verdict: what was simulated.
 std::string Masthead(std::string_view name, std::span<const std::string> setup);

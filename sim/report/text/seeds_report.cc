@@ -1,19 +1,15 @@
 #include "sim/report/text/seeds_report.h"
 
-#include <algorithm>
-#include <array>
-#include <optional>
-#include <tuple>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
 #include "nlohmann/json.hpp"
-#include "sim/measure/phases.h"
 #include "sim/report/common/impact_text.h"
 #include "sim/report/common/processor_text.h"
 #include "sim/report/common/stage_text.h"
 #include "sim/report/json/json_report.h"
+#include "sim/report/text/sections.h"
 #include "sim/report/text/text_report.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/text/text_format.h"
@@ -22,83 +18,6 @@ namespace gossamer::sim {
 namespace {
 
 using Json = nlohmann::ordered_json;
-
-constexpr std::array<std::pair<const char*, uint32_t>, 5> kStatistics = {
-    {{"min", 0}, {"p50", 50}, {"p90", 90}, {"p99", 99}, {"max", 100}}};
-
-std::string PhaseTable(const SeedsReport& summary, size_t index) {
-  TextTable table({"from the injection, seconds", absl::StrCat("of ", summary.runs), "min", "p50",
-                   "p90", "p99", "max", "min at", "max at"});
-  for (const SeedPhase& phase : summary.phases) {
-    if (phase.incident != index) continue;
-    std::vector<std::string> row = {std::string(phase.label), absl::StrCat(phase.values.size())};
-    for (const auto& [name, percent] : kStatistics) {
-      row.push_back(phase.values.empty() ? "-" : SecondsText(Quantile(phase.values, percent)));
-    }
-    if (!phase.values.empty()) {
-      row.push_back(absl::StrCat(phase.min_seed));
-      row.push_back(absl::StrCat(phase.max_seed));
-    }
-    table.Add(std::move(row));
-  }
-  return table.Render(2);
-}
-
-// Returns "60.000 s", or "31.204 to 45.870 s" where the seeds drew the moment.
-std::string InjectedText(const SeedIncident& incident) {
-  const std::string from = SecondsText(incident.first_at - Instant{});
-  if (incident.first_at == incident.last_at) return from + " s";
-  return absl::StrCat(from, " to ", SecondsText(incident.last_at - Instant{}), " s");
-}
-
-std::string IncidentTable(const SeedsReport& summary, size_t index, const Paint& paint) {
-  const SeedIncident& incident = summary.incidents[index];
-  return absl::StrCat(paint(Tone::kTitle, absl::StrCat("Incident ", incident.number)), " at ",
-                      InjectedText(incident), ": ", ToAbsl(Clip(incident.text, 65)), "\n",
-                      PhaseTable(summary, index));
-}
-
-// Returns a victim of the incident that was not taken care of, or any.
-NodeIndex WorstVictim(const IncidentTimes& incident) {
-  const auto rank = [](const VictimTimes& v) {
-    const bool stayed = !v.returned;
-    return std::tuple(v.first_fail.has_value() + (v.covered || !v.was_primary) + !stayed,
-                      !v.was_primary);
-  };
-  return std::min_element(
-             incident.victims.begin(), incident.victims.end(),
-             [&](const VictimTimes& a, const VictimTimes& b) { return rank(a) < rank(b); })
-      ->node;
-}
-
-// Names phases that seeds lack, and the command that looks at the first of them: "2 of 20 seeds
-// without cluster ok on 100 %: 3, 17".
-std::string LackingText(const SeedsReport& summary, size_t index, const Paint& paint) {
-  const std::vector<LackingPhases> all = LackingOf(summary, index);
-  if (all.empty()) return {};
-  std::string out;
-  for (const LackingPhases& phases : all) {
-    const std::vector<uint64_t>& seeds = phases.first->lacking;
-    std::string text = absl::StrCat(seeds.size(), " of ", Plural(summary.runs, "seed"),
-                                    " without \"", ToAbsl(phases.first->label), "\"");
-    if (phases.more > 0) absl::StrAppend(&text, " and ", Plural(phases.more, "later phase"));
-    absl::StrAppend(&text, ": ", RangesText(seeds));
-    out += paint.First(Tone::kDoubt, "without", Wrap(text, 2));
-  }
-  const RunReport& run = summary.WholeOf(all.front().first->lacking.front());
-  return absl::StrCat(out, "  To look at one:\n    ",
-                      ExplainCommand(run, WorstVictim(run.incidents[index])), "\n");
-}
-
-// Returns "No quorum in 5 of 5 seeds: 10 of 20 voting primaries are left, 11 are needed", or
-// nothing.
-std::string QuorumLine(const SeedsReport& summary, size_t index, const Paint& paint) {
-  const SeedIncident& incident = summary.incidents[index];
-  if (incident.without_quorum == 0) return {};
-  const std::string text = absl::StrCat("No quorum in ", incident.without_quorum, " of ",
-                                        Plural(summary.runs, "seed"), ": ", incident.quorum);
-  return paint.First(Tone::kDoubt, "No quorum", Wrap(text, 2));
-}
 
 // Says how many runs met each expectation, and whatever else the verdict asks for.
 std::string ExpectationTable(const SeedsReport& summary, const Paint& paint) {
@@ -188,8 +107,10 @@ std::string SeedsText(const SeedsReport& summary, const Paint& paint) {
   absl::StrAppend(&out, "  ", Plural(summary.runs, "seed"), ", ", first.seed, " to ",
                   summary.last_seed, "; min at, max at: the seed that has it\n\n");
   for (size_t i = 0; i < summary.incidents.size(); ++i) {
-    out += IncidentTable(summary, i, paint) + StageBoxes(summary, i, paint) +
-           QuorumLine(summary, i, paint) + LackingText(summary, i, paint) + "\n";
+    Document incident(paint);
+    WriteSeedPhases(summary, i, &incident);
+    WriteMissingPhases(summary, i, &incident);
+    out += incident.str() + StageBoxes(summary, i, paint) + "\n";
   }
   const std::string processors = ProcessorLine(first);
   if (!processors.empty()) {

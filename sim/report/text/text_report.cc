@@ -1,7 +1,6 @@
 #include "sim/report/text/text_report.h"
 
 #include <algorithm>
-#include <array>
 #include <cstdint>
 #include <set>
 #include <utility>
@@ -11,12 +10,12 @@
 #include "absl/strings/str_format.h"
 #include "core/base/strings.h"
 #include "sim/measure/impact.h"
-#include "sim/measure/phases.h"
 #include "sim/report/common/client_report.h"
 #include "sim/report/common/impact_text.h"
 #include "sim/report/common/processor_text.h"
 #include "sim/report/common/run_command.h"
 #include "sim/report/common/stage_text.h"
+#include "sim/report/text/sections.h"
 #include "sim/scenario/schema/describe.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/text/escape.h"
@@ -27,78 +26,6 @@ namespace {
 
 // When there are more victims than this, only the extremes are shown one by one.
 constexpr size_t kVictimsShown = 12;
-constexpr size_t kIncidentsShown = 20;
-
-// Has one row per phase; where no phase has two samples, one column tells it all.
-std::string DurationTable(const RunReport& report, const Paint& paint) {
-  std::vector<std::pair<const Phase*, PhaseSamples>> rows;
-  size_t most = 0;
-  for (const Phase& phase : Phases()) {
-    PhaseSamples samples = SamplesOf(phase, report.incidents);
-    if (samples.expected == 0) continue;
-    most = std::max(most, samples.expected);
-    rows.emplace_back(&phase, std::move(samples));
-  }
-  std::vector<std::string> head = {
-      "from the injection, seconds", "samples", "min", "p50", "p90", "p99", "max"};
-  if (most == 1) head = {"from the injection", "seconds"};
-  TextTable table(std::move(head));
-  for (const auto& [phase, samples] : rows) {
-    std::vector<std::string> row = {std::string(phase->label)};
-    if (most > 1) {
-      row.push_back(CountText(samples.values.size()));
-      if (samples.values.size() < samples.expected) {
-        absl::StrAppend(&row.back(), " of ", CountText(samples.expected));
-      }
-    }
-    for (const uint32_t percent : {0, 50, 90, 99, 100}) {
-      row.push_back(samples.values.empty() ? "-" : SecondsText(Quantile(samples.values, percent)));
-      if (most == 1) break;
-    }
-    table.Add(std::move(row));
-  }
-  return absl::StrCat(paint(Tone::kTitle, "Detection and failover"), "\n", table.Render(2));
-}
-
-// Returns "3 primaries, 5 replicas".
-std::string VictimsText(const IncidentTimes& incident) {
-  const size_t primaries = incident.primaries();
-  const size_t replicas = incident.victims.size() - primaries;
-  std::string text;
-  if (primaries > 0) text = Plural(primaries, "primary");
-  if (replicas > 0) absl::StrAppend(&text, text.empty() ? "" : ", ", Plural(replicas, "replica"));
-  return text;
-}
-
-std::string IncidentTable(const RunReport& report, const Paint& paint) {
-  TextTable table(
-      {"incident", "victims", "at", "lost", "PFAIL", "FAIL", "all FAIL", "covered", "cluster ok"});
-  table.Left(1);
-  for (const IncidentTimes& incident : report.incidents) {
-    if (table.rows() == kIncidentsShown) break;
-    const auto since = [&](std::optional<Instant> at) {
-      return at ? SecondsText(*at - incident.at) : std::string("-");
-    };
-    table.Add({absl::StrCat(incident.number, " ", ToAbsl(FaultName(incident.fault))),
-               VictimsText(incident), SecondsText(incident.at - Instant{}),
-               absl::StrCat(incident.lost_shards.size()), since(incident.FirstPfail()),
-               since(incident.FirstFail()), since(incident.AllFail(2)),
-               since(incident.SlotsCovered()), since(incident.ClusterOk())});
-  }
-  std::string out = absl::StrCat(paint(Tone::kTitle, "Incidents"), "\n", table.Render(2));
-  for (const IncidentTimes& incident : report.incidents) {
-    const size_t lost = incident.lost_shards.size();
-    if (lost == 0) continue;
-    const std::string text =
-        absl::StrCat("incident ", incident.number, " took every node of ", Plural(lost, "shard"),
-                     ": their slots are not served until a node of theirs is back");
-    out += paint.First(Tone::kBad, "every node", Wrap(text, 2));
-  }
-  if (report.incidents.size() > kIncidentsShown) {
-    absl::StrAppend(&out, "  and ", report.incidents.size() - kIncidentsShown, " more\n");
-  }
-  return out;
-}
 
 // Puts the slowest first: what never happened, then by cover (primaries) or by FAIL.
 bool Slower(const VictimTimes& a, const VictimTimes& b) {
@@ -181,93 +108,6 @@ std::string StepsText(const RunReport& report, const Paint& paint) {
   if (out.empty()) return out;
   if (shown > kIncidentsShown) absl::StrAppend(&out, "  and ", shown - kIncidentsShown, " more\n");
   return paint(Tone::kTitle, "Other steps") + "\n" + out + "\n";
-}
-
-std::string RefusalsText(const ElectionTotals& elections) {
-  std::string text;
-  for (size_t i = 0; i < elections.votes_refused.size(); ++i) {
-    if (elections.votes_refused[i] == 0) continue;
-    absl::StrAppend(&text, text.empty() ? " (" : ", ", CountText(elections.votes_refused[i]), " ",
-                    ToAbsl(VoteRefusalName(static_cast<VoteRefusal>(i))));
-  }
-  return text.empty() ? text : text + ")";
-}
-
-// Says how long a won election waited for its votes.
-std::string VotesText(const ElectionTotals& elections) {
-  const std::optional<int64_t> median_us = elections.VotesUs(500);
-  if (!median_us) return "";
-  return absl::StrCat(" in ", ThousandthsText(static_cast<uint64_t>(*median_us)),
-                      " (median; at most ",
-                      ThousandthsText(static_cast<uint64_t>(*elections.VotesUs(1000))), ")");
-}
-
-std::string TotalsText(const RunReport& report, const Paint& paint) {
-  const ElectionTotals& e = report.elections;
-  uint64_t refused = 0;
-  for (const uint64_t count : e.votes_refused) refused += count;
-  std::string out =
-      Wrap(absl::StrCat("Elections: ", CountText(e.started), " started, ", CountText(e.won), " won",
-                        VotesText(e), ", ", CountText(e.lost()), " lost, ", CountText(e.retried),
-                        " retried; votes: ", CountText(e.votes_granted), " granted, ",
-                        CountText(refused), " refused", RefusalsText(e)),
-           0);
-  if (report.failovers_judged + report.failovers_excused > 0) {
-    absl::StrAppend(&out, "Failovers judged by one_writer: ", CountText(report.failovers_judged),
-                    ", excused: ", CountText(report.failovers_excused), "\n");
-  }
-  absl::StrAppend(&out,
-                  "Slots without a server: ", CountText(report.unavailability.survivors / 1000000),
-                  " slot-seconds");
-  if (report.unavailability.lost > 0) {
-    absl::StrAppend(&out, ", and ", CountText(report.unavailability.lost / 1000000),
-                    " of shards lost as a whole");
-  }
-  absl::StrAppend(&out, "\n");
-  for (const RollingRestart& restart : report.rolling_restarts) {
-    out += Wrap(absl::StrCat("Rolling restart: ", RollingText(restart)), 0);
-  }
-  if (report.syncs) out += Wrap("Replication: " + SyncText(*report.syncs), 0);
-  absl::StrAppend(&out, "False FAILs: ", CountText(report.false_fails),
-                  ", false PFAILs: ", CountText(report.false_pfails), "\n");
-  for (const IncidentTimes& incident : report.incidents) {
-    if (incident.observers > 0) continue;
-    absl::StrAppend(&out, "Incident ", incident.number,
-                    " hit every live node: no node is left to observe its phases and its costs\n");
-  }
-  for (const IncidentTimes& incident : report.incidents) {
-    const std::string quorum = QuorumText(incident);
-    if (quorum.empty()) continue;
-    const std::string text =
-        absl::StrCat("No quorum after incident ", incident.number, ": ", quorum,
-                     ", so no node can be marked FAIL and no vote won");
-    out += paint.First(Tone::kDoubt, "No quorum", Wrap(text, 0));
-  }
-  return out;
-}
-
-std::string TrafficTable(const RunReport& report, const Paint& paint) {
-  const TrafficTotals& traffic = report.result.traffic;
-  const uint64_t seconds = std::max<uint64_t>(report.virtual_us() / 1000000, 1);
-  const uint64_t nodes = static_cast<uint64_t>(report.scenario.node_count());
-  TextTable table({"Traffic", "messages", "bytes", "gossip entries", "messages/s per node"});
-  std::array<uint64_t, 3> total{};
-  const auto row = [&](std::string name, uint64_t messages, uint64_t bytes, uint64_t entries) {
-    const uint64_t tenths = messages * 10 / seconds / std::max<uint64_t>(nodes, 1);
-    table.Add({std::move(name), CountText(messages), BytesText(bytes), CountText(entries),
-               absl::StrFormat("%d.%d", tenths / 10, tenths % 10)});
-  };
-  for (size_t i = 0; i <= kMessageTypes; ++i) {
-    total[0] += traffic.messages[i];
-    total[1] += traffic.bytes[i];
-    total[2] += traffic.entries[i];
-    if (traffic.messages[i] == 0) continue;
-    const MessageType type = static_cast<MessageType>(i);
-    row(i == kMessageTypes ? "unknown" : std::string(MessageTypeName(type)), traffic.messages[i],
-        traffic.bytes[i], traffic.entries[i]);
-  }
-  row("all", total[0], total[1], total[2]);
-  return paint.First(Tone::kTitle, "Traffic", table.Render(0));
 }
 
 std::string MemoryLine(const RunReport& report) {
@@ -480,19 +320,26 @@ std::string ScenarioText(const RunReport& report, std::string_view impact, const
 std::string TextReport(const RunReport& report, const Paint& paint) {
   std::string out = ScenarioText(report, ImpactText(OutcomeOf(report)), paint) + "\n";
   if (!report.incidents.empty()) {
-    out += StageBars(report.incidents, paint) + "\n" + DurationTable(report, paint) + "\n" +
-           IncidentTable(report, paint) + "\n";
+    Document tables(paint);
+    WritePhases(report, &tables);
+    WriteIncidents(report, &tables);
+    out += StageBars(report.incidents, paint) + "\n" + tables.str() + "\n";
     const size_t shown = std::min<size_t>(report.incidents.size(), 3);
     for (size_t i = 0; i < shown; ++i) {
       out += VictimTable(report.incidents[i], report.names, paint) + "\n";
     }
   }
   out += ClientSection(report, paint);
-  return out + StepsText(report, paint) + TotalsText(report, paint) + "\n" +
-         TrafficTable(report, paint) + "\n" + ProcessorParagraph(report, paint) +
-         MemoryLine(report) + RunLine(report) + "Digest: " + DigestText(report.result.digest) +
-         "\n\n" + InvariantsText(report, paint) + ViolationsText(report, paint) +
-         ExpectationsText(report, paint) + VerdictText(report, paint);
+  Document totals(paint);
+  WriteTotals(report, &totals);
+  Document traffic(paint);
+  WriteTraffic(report, &traffic);
+  return out + StepsText(report, paint) + totals.str() + "\n" +
+         paint.First(Tone::kTitle, "Traffic", traffic.str()) + "\n" +
+         ProcessorParagraph(report, paint) + MemoryLine(report) + RunLine(report) +
+         "Digest: " + DigestText(report.result.digest) + "\n\n" + InvariantsText(report, paint) +
+         ViolationsText(report, paint) + ExpectationsText(report, paint) +
+         VerdictText(report, paint);
 }
 
 }  // namespace gossamer::sim

@@ -64,7 +64,7 @@ TEST(SeedsSummaryTest, ASeriesIsWorseThanItsBaseline) {
   EXPECT_EQ(report.verdict, Verdict::kFail);
   EXPECT_THAT(SeedsText(report), HasSubstr("Against base.jsonl\n  fail covered: median 3 s"));
   const std::vector<SeedsReport> files = {report};
-  EXPECT_THAT(MarkdownReport(files), HasSubstr("| covered | fail | median 3 s, was 2 s |"));
+  EXPECT_THAT(MarkdownReport(files), HasSubstr("| covered | **fail** | median 3 s, was 2 s |"));
   EXPECT_THAT(HtmlReport(files), HasSubstr("median 3 s, was 2 s"));
   EXPECT_THAT(GithubAnnotations(files),
               HasSubstr("title=quickstart%3A covered against base.jsonl::median 3 s, was 2 s\n"));

@@ -41,7 +41,7 @@ TEST_F(SeriesCliTest, ALaterRunThatIsWorseFails) {
   for (const std::string& text : {slower.out, slower.err, ReadFile(path("j.xml"))}) {
     EXPECT_THAT(text, HasSubstr("8 pairs of runs with equal seeds, 1-8"));
   }
-  EXPECT_THAT(ReadFile(path("m.md")), HasSubstr("| covered | fail | median "));
+  EXPECT_THAT(ReadFile(path("m.md")), HasSubstr("| covered | **fail** | median "));
   EXPECT_EQ(Run("run --quiet --json --seeds 1..8 --baseline " + path("base.jsonl") +
                 " --max-worse covered=10% --max-worse bytes_per_s_node=500% " + Kill("4s"))
                 .code,
