@@ -7,6 +7,7 @@
 #include "core/base/check.h"
 #include "core/base/strings.h"
 #include "tools/sweep/compare.h"
+#include "tools/sweep/compare_page.h"
 #include "tools/sweep/plot.h"
 #include "tools/sweep/plot_svg.h"
 #include "tools/sweep/results.h"
@@ -34,7 +35,7 @@ void Read(std::string_view text) {
   const auto figure = ResolveFigure(results->figures.front(), results->figures);
   const auto pairs = PairCells({*results, {}}, {*results, {}}, &unpaired);
   GOSSAMER_CHECK(unpaired == 0);
-  if (figure.ok()) GOSSAMER_CHECK(!CompareText(Compare(pairs, {*figure})).empty());
+  if (figure.ok()) GOSSAMER_CHECK(!CompareText(Compare(pairs, {*figure}), pairs, {}).empty());
 }
 
 }  // namespace

@@ -2,11 +2,9 @@
 
 #include <algorithm>
 #include <cmath>
-#include <cstdio>
 #include <map>
 #include <set>
 
-#include "absl/strings/str_cat.h"
 #include "core/base/rng.h"
 #include "nlohmann/json.hpp"
 #include "sim/text/text_format.h"
@@ -53,17 +51,6 @@ FigureComparison CompareFigure(std::span<const RunPair> pairs, const SweepFigure
   out.interval = sim::BootstrapMedian(differences, kDraws, &rng);
   out.test = sim::WilcoxonSignedRank(differences);
   return out;
-}
-
-std::string PText(double p) {
-  if (p < 0.0001) return "<0.0001";
-  char text[32];
-  std::snprintf(text, sizeof(text), "%.4f", p);
-  return text;
-}
-
-std::string Share(size_t part, size_t whole) {
-  return std::to_string((100 * part + whole / 2) / whole) + " %";
 }
 
 std::string WithUnit(const SweepFigure& figure, const std::string& number) {
@@ -122,26 +109,6 @@ void Count(std::string_view verdict, NotPassed* out) {
 
 Json NotPassedJson(const NotPassed& runs) {
   return {{"failed", runs.failed}, {"inconclusive", runs.inconclusive}};
-}
-
-// Returns "; of A 2 runs failed, 1 inconclusive", because the times of such runs are to be taken
-// with care.
-std::string NotPassedText(const char* who, const NotPassed& runs) {
-  if (!runs.any()) return "";
-  std::string out;
-  if (runs.failed > 0) out += sim::Plural(runs.failed, "run") + " failed";
-  if (runs.inconclusive > 0) {
-    out += (out.empty() ? "" : ", ") + std::to_string(runs.inconclusive) + " inconclusive";
-  }
-  return std::string("; of ") + who + " " + out;
-}
-
-std::string OutcomeLines(const std::string& side, const OutcomeTally& tally) {
-  std::string out;
-  for (const std::string& clause : tally.Clauses()) {
-    out += sim::Wrap(absl::StrCat("In ", side, ", ", clause), 2);
-  }
-  return out;
 }
 
 // A PairKey has what both runs of a pair share: the seed, and the label on each axis that is not
@@ -238,46 +205,6 @@ std::string VerdictText(const FigureComparison& one) {
   const double far = less ? -one.interval.low : one.interval.high;
   return "B is " + WithUnit(figure, figure.Number(std::abs(one.difference))) + " " + word + ", " +
          figure.Number(near) + " to " + figure.Number(far) + rest;
-}
-
-std::string CompareText(const Comparison& comparison, const sim::Paint& paint) {
-  std::string out = sim::Wrap("A: " + comparison.name_a, 0, 3) +
-                    sim::Wrap("B: " + comparison.name_b, 0, 3) +
-                    sim::Plural(comparison.pairs, "pair") + " of runs with equal seeds";
-  if (comparison.unpaired > 0) {
-    out += ", " + sim::Plural(comparison.unpaired, "run") + " without a partner";
-  }
-  out += NotPassedText("A", comparison.not_passed_a) + NotPassedText("B", comparison.not_passed_b);
-  out += "\n" + OutcomeLines("A", comparison.outcome_a) + OutcomeLines("B", comparison.outcome_b);
-  sim::TextTable table(
-      {"figure", "pairs", "median A", "median B", "B - A", "95 % interval", "B less", "p (Holm)"});
-  bool identical = true;
-  for (const FigureComparison& one : comparison.figures) {
-    const SweepFigure& figure = one.figure;
-    // The names of times do not say their unit here; the names of other figures do.
-    const std::string unit = figure.unit == FigureUnit::kMicros ? ", s" : "";
-    identical = identical && one.equal == one.pairs && one.only_a + one.only_b == 0;
-    std::vector<std::string> row = {figure.text + unit, std::to_string(one.pairs)};
-    if (one.pairs > 0) {
-      for (std::string& cell :
-           std::vector<std::string>{figure.Number(one.median_a), figure.Number(one.median_b),
-                                    figure.SignedNumber(one.difference),
-                                    figure.SignedNumber(one.interval.low) + " .. " +
-                                        figure.SignedNumber(one.interval.high),
-                                    Share(one.smaller, one.pairs), PText(one.adjusted_p)}) {
-        row.push_back(std::move(cell));
-      }
-    }
-    table.Add(std::move(row));
-  }
-  out += "\n" + table.Render(2) + "\n" + paint(sim::Tone::kTitle, "Verdicts") + "\n";
-  if (comparison.figures.empty()) return out + "  none of the figures happened in any run\n";
-  if (identical) return out + "  every pair is identical in every figure\n";
-  for (const FigureComparison& one : comparison.figures) {
-    out += paint.First(one.shown() ? sim::Tone::kGood : sim::Tone::kNote, one.figure.text,
-                       sim::Wrap(one.figure.text + ": " + VerdictText(one), 2));
-  }
-  return out;
 }
 
 Json CompareJson(const Comparison& comparison) {

@@ -17,7 +17,6 @@
 
 #include "nlohmann/json_fwd.hpp"
 #include "sim/measure/statistics.h"
-#include "sim/text/paint.h"
 #include "tools/sweep/figures.h"
 #include "tools/sweep/outcome_tally.h"
 #include "tools/sweep/results.h"
@@ -96,8 +95,6 @@ std::vector<RunPair> PairCells(const CellsOf& a, const CellsOf& b, size_t* unpai
 // Returns "B is 0.410 s faster, 0.320 to 0.550".
 std::string VerdictText(const FigureComparison& figure);
 
-// Returns tables and verdicts, in lines of at most 100 columns.
-std::string CompareText(const Comparison& comparison, const sim::Paint& paint = sim::Paint());
 nlohmann::ordered_json CompareJson(const Comparison& comparison);
 
 }  // namespace gossamer::tool

@@ -6,6 +6,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 #include "sim/report/common/step_text.h"
 #include "sim/report/html/markup.h"
 #include "sim/text/escape.h"
@@ -171,7 +173,7 @@ std::string SideCards(const Comparison& comparison, std::span<const RunPair> pai
   return out.empty() ? out : html::Element("div", "plots", out);
 }
 
-std::string SideProblems(const Comparison& comparison) {
+std::vector<std::string> SideProblems(const Comparison& comparison) {
   std::vector<std::string> lines;
   for (const size_t side : {0, 1}) {
     const std::string in = absl::StrCat("In ", kSideLetters[side], ", ");
@@ -185,23 +187,48 @@ std::string SideProblems(const Comparison& comparison) {
                                  sim::Plural(runs.failed, "run"), " and are inconclusive in ",
                                  runs.inconclusive, "."));
   }
-  return lines.empty() ? "" : html::Card("What went wrong", "", html::List(lines), "failures");
+  return lines;
 }
 
-std::string StatisticsTable(const Comparison& comparison) {
-  if (comparison.figures.empty()) return {};
-  sim::Document::Rows table = {
-      {"figure", "pairs", "median A", "median B", "B \u2212 A", "95 % interval", "p (Holm)"}};
-  for (const FigureComparison& one : comparison.figures) {
-    const auto text = [&](double value) {
-      return one.pairs == 0 ? "-" : RoundedFigure(one.figure, value);
-    };
-    table.push_back({one.figure.text, sim::CountText(one.pairs), text(one.median_a),
-                     text(one.median_b), text(one.difference),
-                     text(one.interval.low) + " to " + text(one.interval.high),
-                     PValueText(one.adjusted_p)});
+std::vector<std::string> PairCounts(const Comparison& comparison) {
+  std::vector<std::string> setup = {sim::Plural(comparison.pairs, "pair") +
+                                    " of runs with equal seeds"};
+  if (comparison.unpaired > 0) {
+    setup.push_back(sim::Plural(comparison.unpaired, "run") + " without a partner");
   }
-  return html::Table(table);
+  return setup;
+}
+
+sim::Document::Rows StatisticsTable(const Comparison& comparison) {
+  sim::Document::Rows table = {
+      {"median", "pairs", "A", "B", "B - A", "95 % interval", "B less", "p (Holm)"}};
+  for (const FigureComparison& one : comparison.figures) {
+    const SweepFigure& figure = one.figure;
+    table.push_back({FigureHeading(figure), std::to_string(one.pairs)});
+    if (one.pairs == 0) continue;
+    table.back().insert(
+        table.back().end(),
+        {figure.Number(one.median_a), figure.Number(one.median_b),
+         figure.SignedNumber(one.difference),
+         figure.SignedNumber(one.interval.low) + ".." + figure.SignedNumber(one.interval.high),
+         absl::StrCat((100 * one.smaller + one.pairs / 2) / one.pairs, " %"),
+         one.adjusted_p < 0.0001 ? "<0.0001" : absl::StrFormat("%.4f", one.adjusted_p)});
+  }
+  return table;
+}
+
+void WriteVerdicts(const std::vector<FigureComparison>& figures, sim::Document* out) {
+  out->Heading("Verdicts");
+  if (figures.empty()) return out->Paragraph("none of the figures happened in any run");
+  const bool identical = std::ranges::all_of(figures, [](const FigureComparison& one) {
+    return one.equal == one.pairs && one.only_a + one.only_b == 0;
+  });
+  if (identical) return out->Paragraph("every pair is identical in every figure");
+  for (const FigureComparison& one : figures) {
+    const std::string label = FigureLabel(one.figure);
+    out->Paragraph({label + ": " + VerdictText(one), label,
+                    one.shown() ? sim::Tone::kGood : sim::Tone::kNote});
+  }
 }
 
 Comparison HarmComparison(const Comparison& comparison, std::span<const RunPair> pairs) {
@@ -240,11 +267,7 @@ std::string ComparePage(const Comparison& comparison, std::span<const RunPair> p
   constexpr size_t kMaxTiles = 4;
   const Comparison judged = options.chosen_figures ? comparison : HarmComparison(comparison, pairs);
   const Judgement judgement = Judge(judged, pairs);
-  std::vector<std::string> setup = {sim::Plural(pairs.size(), "pair") +
-                                    " of runs with equal seeds"};
-  if (comparison.unpaired > 0) {
-    setup.push_back(sim::Plural(comparison.unpaired, "run") + " without a partner");
-  }
+  const std::vector<std::string> problems = SideProblems(comparison);
   std::vector<sim::Tile> tiles;
   for (const FigureComparison& one : judged.figures) {
     if (tiles.size() < kMaxTiles) tiles.push_back(SidesTile(one, pairs));
@@ -252,19 +275,48 @@ std::string ComparePage(const Comparison& comparison, std::span<const RunPair> p
   const std::string sides =
       html::Element("li", "a", "<b>A</b> " + sim::XmlEscape(comparison.name_a)) +
       html::Element("li", "b", "<b>B</b> " + sim::XmlEscape(comparison.name_b));
-  std::string details =
-      html::Folded("Statistics", "signed-rank tests of the figures above", StatisticsTable(judged));
+  std::string details = html::Folded("Statistics", "signed-rank tests of the figures above",
+                                     html::Table(StatisticsTable(judged)));
   if (!options.chosen_figures) {
-    details += html::Folded("Protocol", "detection, failover and bus traffic",
-                            StatisticsTable(comparison) + SideCards(comparison, pairs));
+    details +=
+        html::Folded("Protocol", "detection, failover and bus traffic",
+                     html::Table(StatisticsTable(comparison)) + SideCards(comparison, pairs));
   }
   return html::Page(
       "comparison", options.version, html::Scripts::kNone,
-      absl::StrCat(html::Masthead("comparison", setup),
+      absl::StrCat(html::Masthead("comparison", PairCounts(comparison)),
                    html::VerdictHeading(judgement.status, judgement.tone, judgement.sentence),
                    html::Element("ul", "sides", sides), html::Tiles(tiles),
                    ServedCard(judged, pairs, options), SideCards(judged, pairs),
-                   SideProblems(comparison), html::Element("section", "card details", details)));
+                   problems.empty()
+                       ? ""
+                       : html::Card("What went wrong", "", html::List(problems), "failures"),
+                   html::Element("section", "card details", details)));
+}
+
+std::string CompareText(const Comparison& comparison, std::span<const RunPair> pairs,
+                        const ComparePageOptions& options, const sim::Paint& paint) {
+  Comparison judged = options.chosen_figures ? comparison : HarmComparison(comparison, pairs);
+  const Judgement judgement = Judge(judged, pairs);
+  sim::Document out(paint);
+  out.Paragraph("A: " + comparison.name_a);
+  out.Paragraph("B: " + comparison.name_b);
+  out.Paragraph(absl::StrJoin(PairCounts(comparison), ", "));
+  out.Heading(judgement.status);
+  out.Paragraph(absl::StrReplaceAll(judgement.sentence, {{"\u00a0", " "}}));
+  out.List(SideProblems(comparison));
+  if (!judged.figures.empty()) out.Heading("Statistics");
+  out.Table(StatisticsTable(judged));
+  Comparison protocol = comparison;
+  for (const FigureComparison& one : judged.figures) {
+    std::erase_if(protocol.figures,
+                  [&](const auto& other) { return other.figure.text == one.figure.text; });
+  }
+  if (!protocol.figures.empty()) out.Heading("Protocol");
+  out.Table(StatisticsTable(protocol));
+  judged.figures.insert(judged.figures.end(), protocol.figures.begin(), protocol.figures.end());
+  WriteVerdicts(judged.figures, &out);
+  return out.str();
 }
 
 }  // namespace gossamer::tool

@@ -39,6 +39,9 @@ struct ComparePageOptions {
 // REQUIRES: `comparison` is that of `pairs`.
 std::string ComparePage(const Comparison& comparison, std::span<const RunPair> pairs,
                         const ComparePageOptions& options);
+// Returns the judgement and the tables of the page for a terminal.
+std::string CompareText(const Comparison& comparison, std::span<const RunPair> pairs,
+                        const ComparePageOptions& options, const sim::Paint& paint = sim::Paint());
 
 }  // namespace gossamer::tool
 

@@ -66,6 +66,7 @@ std::string TitleOf(std::string_view name) {
   for (const auto& [what, with] : {std::pair<std::string_view, std::string_view>{"_", " "},
                                    {"pfail", "PFAIL"},
                                    {" fail", " FAIL"},
+                                   {"FAILover", "failover"},
                                    {" per s node", " per node"},
                                    {"cpu percent node", "CPU of a node"}}) {
     Replace(&out, what, with);

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
 #include "sim/report/common/brief.h"
 #include "sim/report/common/rounded_text.h"
 #include "sim/report/common/step_text.h"
@@ -32,12 +33,24 @@ bool IsRecoveryFlag(const SweepFigure& figure) {
   return figure.text == "never_recovers" || figure.text == "clients_never_recover";
 }
 
-std::string FigureNoun(const SweepFigure& figure) {
+std::string FigureLabel(const SweepFigure& figure) {
   for (const FigureInfo& info : FigureInfos()) {
     if (WithoutUnit(info.key) == figure.text && !info.label.empty()) return std::string(info.label);
   }
-  return figure.unit == FigureUnit::kMicros ? "time \u201c" + figure.Title() + "\u201d"
-                                            : figure.Title();
+  // Terminal tables are laid out by bytes.
+  return absl::StrReplaceAll(figure.Title(), {{"\u2212", "-"}});
+}
+
+std::string FigureHeading(const SweepFigure& figure) {
+  const std::string unit =
+      absl::StrReplaceAll(figure.UnitText(), {{"bytes", "B"}, {"messages", "1"}});
+  return FigureLabel(figure) + (unit.empty() ? "" : ", " + unit);
+}
+
+std::string FigureNoun(const SweepFigure& figure) {
+  const std::string label = FigureLabel(figure);
+  const bool derived = label == figure.Title() || !figure.subtracted.empty();
+  return derived && figure.unit == FigureUnit::kMicros ? "time \u201c" + label + "\u201d" : label;
 }
 
 std::string RoundedFigure(const SweepFigure& figure, double millionths) {

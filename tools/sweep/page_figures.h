@@ -1,5 +1,5 @@
-// These functions choose, name and plot figures for the pages of `sweep` and `compare`. Thread
-// safety: pure functions.
+// These functions choose, name and plot figures for the tables and pages of `sweep` and `compare`.
+// Thread safety: pure functions.
 #ifndef GOSSAMER_TOOLS_SWEEP_PAGE_FIGURES_H_
 #define GOSSAMER_TOOLS_SWEEP_PAGE_FIGURES_H_
 
@@ -20,7 +20,11 @@ std::vector<SweepFigure> HarmFigures(std::span<const FigureValues* const> runs);
 // Says whether the figure is 1 for a run that does not recover, and otherwise 0.
 bool IsRecoveryFlag(const SweepFigure& figure);
 
-// Returns "outage" or "client errors", for use within a sentence.
+// Returns "outage" or "client errors".
+std::string FigureLabel(const SweepFigure& figure);
+// Returns the label with its unit: "outage, s".
+std::string FigureHeading(const SweepFigure& figure);
+// Returns the label for use within a sentence.
 std::string FigureNoun(const SweepFigure& figure);
 
 // Returns a value with two significant digits and its unit.

@@ -1,6 +1,7 @@
 #include "tools/sweep/run_figures.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "sim/measure/measured_values.h"
 #include "sim/measure/phases.h"
@@ -18,6 +19,20 @@ std::string KeyOf(const sim::Phase& phase) {
   return phase.key == "slots_covered" ? "covered_us" : std::string(phase.key) + "_us";
 }
 
+// Names the phases that `compare` and `sweep` show by default.
+std::string_view LabelOf(const sim::Phase& phase) {
+  constexpr std::pair<std::string_view, std::string_view> kLabels[] = {
+      {"first_pfail", "time to first PFAIL"},
+      {"all_fail", "time until all see FAIL"},
+      {"slots_covered", "time to slot coverage"},
+      {"cluster_ok", "time to cluster ok"},
+      {"pfail_to_covered", "PFAIL-to-coverage time"}};
+  for (const auto& [key, label] : kLabels) {
+    if (key == phase.key) return label;
+  }
+  return {};
+}
+
 std::optional<Duration> WorstOf(const sim::Phase& phase, const sim::RunReport& report) {
   std::optional<Duration> worst;
   for (const sim::IncidentTimes& incident : report.incidents) {
@@ -32,8 +47,9 @@ std::vector<FigureInfo> MakeInfos() {
   std::vector<FigureInfo> out;
   for (const sim::Phase& phase : sim::Phases()) {
     if (phase.of_incident == nullptr) continue;
-    out.push_back(
-        {KeyOf(phase), FigureUnit::kMicros, std::string(phase.label) + ", in the worst incident"});
+    out.push_back({KeyOf(phase), FigureUnit::kMicros,
+                   std::string(phase.label) + ", in the worst incident", /*optional=*/false,
+                   LabelOf(phase)});
   }
   for (const sim::RunValue& value : sim::RunValuesIn(&sim::ValueUses::sweep)) {
     out.push_back({value.Key(), UnitOf(value.Key()), std::string(value.about),

@@ -138,7 +138,7 @@ std::string CellProblems(const SweepPageInput& input) {
 
 std::string MediansTable(const SweepPageInput& input, std::span<const SweepFigure> figures) {
   sim::Document::Row head = {"cell", "runs"};
-  for (const SweepFigure& figure : figures) head.push_back(figure.text);
+  for (const SweepFigure& figure : figures) head.emplace_back(FigureLabel(figure));
   sim::Document::Rows table = {head};
   for (const SweepRow& row : input.rows) {
     sim::Document::Row cells = {CellName(input, row), sim::CountText(row.lines.size())};
@@ -158,22 +158,9 @@ std::string MediansTable(const SweepPageInput& input, std::span<const SweepFigur
 }  // namespace
 
 std::string SweepPage(const SweepPageInput& input) {
-  std::vector<SweepFigure> shown = input.figures;
-  std::vector<SweepFigure> folded;
-  if (shown.empty()) {
-    std::vector<const FigureValues*> runs;
-    for (const SweepRow& row : input.rows) {
-      for (const SweepLine* line : row.lines) runs.push_back(&line->figures);
-    }
-    shown = HarmFigures(runs);
-    std::erase_if(shown, IsRecoveryFlag);
-    folded = DefaultFigures(input.rows);
-    std::erase_if(folded, [&](const SweepFigure& figure) {
-      return std::ranges::find(shown, figure.text, &SweepFigure::text) != shown.end();
-    });
-  }
-  std::vector<SweepFigure> all = shown;
-  all.insert(all.end(), folded.begin(), folded.end());
+  const auto [all, leading] = FiguresToShow(input.rows, input.figures);
+  const auto shown = std::span(all).first(leading);
+  const auto folded = std::span(all).subspan(leading);
   const Ranking ranking = RankingOf(input);
   const bool stuck = ranking.unrecovered_runs > 0;
   const char* const status = stuck               ? "Not all recover"

@@ -4,48 +4,18 @@
 #include <span>
 #include <string_view>
 
-#include "absl/strings/str_format.h"
 #include "sim/text/text_format.h"
 #include "tools/sweep/outcome_tally.h"
+#include "tools/sweep/page_figures.h"
 #include "tools/sweep/run_figures.h"
 
 namespace gossamer::tool {
 namespace {
 
-std::string Rounded(double value, int decimals) { return absl::StrFormat("%.*f", decimals, value); }
-
 size_t FailedOf(const SweepRow& row) {
   return static_cast<size_t>(
       std::count_if(row.lines.begin(), row.lines.end(),
                     [](const SweepLine* line) { return line->verdict != "pass"; }));
-}
-
-std::string_view UnitText(FigureUnit unit) {
-  switch (unit) {
-    case FigureUnit::kMicros:
-      return " s";
-    case FigureUnit::kPercent:
-      return " %";
-    case FigureUnit::kCount:
-    case FigureUnit::kRate:
-      break;
-  }
-  return "";
-}
-
-std::string ValueText(double millionths, FigureUnit unit) {
-  const double value = millionths / kMillionthsPerUnit;
-  switch (unit) {
-    case FigureUnit::kMicros:
-      return Rounded(value, DecimalsOfSeconds(value));
-    case FigureUnit::kPercent:
-      return Rounded(value, 3);
-    case FigureUnit::kRate:
-      return Rounded(value, value < 1000 ? 1 : 0);
-    case FigureUnit::kCount:
-      break;
-  }
-  return Rounded(value, value == static_cast<double>(static_cast<int64_t>(value)) ? 0 : 1);
 }
 
 void AddFigure(const SweepFigure& figure, const SweepRow& row, std::vector<std::string>* cells) {
@@ -57,7 +27,7 @@ void AddFigure(const SweepFigure& figure, const SweepRow& row, std::vector<std::
     cells->insert(cells->end(), {never > 0 ? "never" : "-", "-", "-", "-"});
     return;
   }
-  const auto text = [&](double value) { return ValueText(value, figure.unit); };
+  const auto text = [&](double value) { return figure.Number(value); };
   std::string median = text(summary.median);
   if (summary.count < row.lines.size()) {
     median += " (" + std::to_string(summary.count) +
@@ -73,7 +43,7 @@ std::string Part(const std::vector<sim::StudyAxis>& axes, const std::vector<Swee
   for (const sim::StudyAxis& axis : axes) head.push_back(axis.name);
   head.insert(head.end(), {"n", "not passed"});
   for (const SweepFigure& figure : figures) {
-    head.push_back(figure.text + std::string(UnitText(figure.unit)));
+    head.push_back(FigureHeading(figure));
     head.insert(head.end(), {"95 %", "p5", "p95"});
   }
   sim::TextTable table(head);
@@ -100,25 +70,27 @@ size_t WidthOf(std::string_view text) {
 
 }  // namespace
 
-std::vector<SweepFigure> DefaultFigures(const std::vector<SweepRow>& rows) {
-  bool workload = false;
-  bool needless = false;
+ShownFigures FiguresToShow(const std::vector<SweepRow>& rows,
+                           const std::vector<SweepFigure>& chosen) {
+  if (!chosen.empty()) return {chosen, chosen.size()};
+  std::vector<const FigureValues*> runs;
   for (const SweepRow& row : rows) {
-    for (const SweepLine* line : row.lines) {
-      workload = workload || line->figures.contains("client_errors");
-      needless = needless || HasAny(line->figures, "needless_failovers");
-    }
+    for (const SweepLine* line : row.lines) runs.push_back(&line->figures);
   }
+  ShownFigures shown = {HarmFigures(runs)};
+  std::erase_if(shown.all, IsRecoveryFlag);
+  shown.leading = shown.all.size();
   std::vector<std::string_view> names = {"all_fail", "covered", "pfail_to_covered", "false_fails",
                                          "rest_bytes_per_s_node"};
-  if (needless) names.emplace_back("needless_failovers");
-  if (workload) {
+  if (std::ranges::any_of(runs, [](const auto* run) { return run->contains("client_errors"); })) {
     names.insert(names.end(),
                  {"client_errors", "client_error_time", "client_waiting", "client_lost_writes"});
   }
-  std::vector<SweepFigure> figures;
-  for (const std::string_view name : names) figures.push_back(*ResolveFigure(name, FigureKeys()));
-  return figures;
+  for (const std::string_view name : names) {
+    if (std::ranges::count(shown.all, name, &SweepFigure::text) > 0) continue;
+    shown.all.push_back(*ResolveFigure(name, FigureKeys()));
+  }
+  return shown;
 }
 
 std::string SweepHeadline(const std::vector<sim::StudyAxis>& axes,

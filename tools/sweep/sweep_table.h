@@ -17,9 +17,13 @@ struct SweepRow {
   std::vector<const SweepLine*> lines;
 };
 
-// Returns the figures of a table that names none. Those of clients are among them if a run has a
-// workload, and needless failovers if a run has any.
-std::vector<SweepFigure> DefaultFigures(const std::vector<SweepRow>& rows);
+struct ShownFigures {
+  std::vector<SweepFigure> all;
+  size_t leading = 0;  // the page folds the others away
+};
+// Returns `chosen`, or by default the harms that occur, followed by figures of the protocol.
+ShownFigures FiguresToShow(const std::vector<SweepRow>& rows,
+                           const std::vector<SweepFigure>& chosen);
 
 // Returns a line for each cell and each kind of harm in it (see OutcomeTally), or an empty text.
 std::string SweepHeadline(const std::vector<sim::StudyAxis>& axes,

@@ -78,13 +78,14 @@ TEST_F(StudyCliTest, SweepAndCompareShowWhatNeverRecoversAndNeedlessFailovers) {
     EXPECT_THAT(result.out, HasSubstr("what=pause: needless failovers replace primaries"));
     EXPECT_THAT(result.out, ::testing::Not(HasSubstr("what=kill: service")));
     EXPECT_THAT(result.out, ContainsRegex("\nshard +2 +2 +never "));
-    for (const char* figure : {"needless_failovers", "client_errors", "client_waiting"}) {
+    for (const char* figure : {"outage, s", "needless failovers  ", "client errors",
+                               "hanging requests", "time until all see FAIL"}) {
       EXPECT_THAT(result.out, HasSubstr(figure));
     }
   }
   const Result compared = Run("compare " + results + " --cell-a what=pause --cell-b what=shard");
   EXPECT_THAT(compared.out, HasSubstr("In B, service never recovers in 2 of 2 seeds (shard 2)"));
-  EXPECT_THAT(compared.out, HasSubstr("\n  needless_failovers"));
+  EXPECT_THAT(compared.out, HasSubstr("\n  needless failovers"));
   const Result times =
       Run("compare " + results + " --cell-a what=kill --cell-b what=shard --figure slots_out");
   EXPECT_THAT(times.out, HasSubstr("no pair has it in both runs"));
@@ -109,6 +110,21 @@ TEST_F(StudyCliTest, AShorterTimeoutIsFaster) {
   const auto read = nlohmann::json::parse(ReadFile(json));
   EXPECT_EQ(read["pairs"], 8);
   EXPECT_EQ(read["figures"][0]["b_smaller"], 8);
+}
+
+TEST_F(StudyCliTest, TerminalAndPageShareJudgementAndLabels) {
+  const fs::path page = directory_ / "page.html";
+  const Result result =
+      Run("compare " + Kill() +
+          " --config cluster-node-timeout=15s cluster-node-timeout=5s --seeds 1..8 -q --html " +
+          page.string());
+  for (const std::string& text : {result.out, ReadFile(page)}) {
+    for (const char* part :
+         {"is better: the outage is", "outage, s", "time until all see FAIL, s"}) {
+      EXPECT_THAT(text, ::testing::HasSubstr(part));
+    }
+    EXPECT_THAT(text, ::testing::Not(::testing::HasSubstr("all_fail")));
+  }
 }
 
 TEST_F(StudyCliTest, AFewFiguresAreComparedUnlessAllAreAskedFor) {
@@ -275,7 +291,8 @@ TEST_F(StudyCliTest, ARunThatFailsIsSaidWhenCompared) {
                                     "expect:\n  - {event: pfail-set, never: true}\n");
   const Result result = Run("compare " + file + " --cpu none redis-7 --seeds 1..2 --quiet");
   EXPECT_EQ(result.code, 1) << result.err;
-  EXPECT_NE(result.out.find("; of A 2 runs failed"), std::string::npos) << result.out;
+  EXPECT_NE(result.out.find("In A, the scenario's checks fail in 2 runs"), std::string::npos)
+      << result.out;
 }
 
 TEST_F(StudyCliTest, OptionsHaveANearestName) {

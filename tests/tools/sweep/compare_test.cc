@@ -86,13 +86,16 @@ TEST(CompareTest, ManyFiguresNeedMorePairs) {
 
 TEST(CompareTest, WhatHappenedNowhereIsNotIdentical) {
   const Comparison result = Compare(Pairs(0, 0, 9), {Figure("election")});
-  EXPECT_NE(CompareText(result).find("none of the figures happened"), std::string::npos);
+  EXPECT_NE(CompareText(result, {}, {.chosen_figures = true}).find("none of the figures happened"),
+            std::string::npos);
 }
 
 TEST(CompareTest, TheSameTwiceIsIdenticalInEveryPair) {
   const Comparison result = Compare(Pairs(0, 0, 9), {Figure("promoted"), Figure("election")});
   ASSERT_EQ(result.figures.size(), 1u);  // elections happened nowhere
-  EXPECT_NE(CompareText(result).find("every pair is identical in every figure"), std::string::npos);
+  EXPECT_NE(CompareText(result, {}, {.chosen_figures = true})
+                .find("every pair is identical in every figure"),
+            std::string::npos);
 }
 
 TEST(CompareTest, WhatHappenedInOneRunOnlyIsCountedAndSaid) {
@@ -128,9 +131,10 @@ TEST(CompareTest, RunsThatDidNotPassAreCounted) {
   const Comparison comparison = Compare(pairs, {*figure});
   EXPECT_EQ(comparison.not_passed_a.inconclusive, 1u);
   EXPECT_EQ(comparison.not_passed_b.failed, 2u);
-  EXPECT_NE(CompareText(comparison).find("; of A 1 inconclusive; of B 2 runs failed"),
+  EXPECT_NE(CompareText(comparison, {}, {.chosen_figures = true})
+                .find("inconclusive in 1.\n  In B, the scenario's checks fail in 2 runs"),
             std::string::npos)
-      << CompareText(comparison);
+      << CompareText(comparison, {}, {.chosen_figures = true});
 }
 
 TEST(PairCellsTest, SeedsAndOtherAxesMustBeEqual) {

@@ -75,9 +75,8 @@ Comparison CompareWithHarms(const Arguments& arguments, const std::vector<RunPai
   return Compare(pairs, figures);
 }
 
-ExitCode Print(const Arguments& arguments, const Comparison& comparison) {
-  const sim::Paint paint(WantsColor(arguments.color, STDOUT_FILENO));
-  std::fputs(CompareText(comparison, paint).c_str(), stdout);
+// Writes --json, and returns the exit code of the comparison.
+ExitCode FinishComparison(const Arguments& arguments, const Comparison& comparison) {
   const std::string& path = arguments.study.json;
   ExitCode code = ExitCode::kPass;
   for (const NotPassed& runs : {comparison.not_passed_a, comparison.not_passed_b}) {
@@ -98,10 +97,12 @@ ExitCode Print(const Arguments& arguments, const Comparison& comparison) {
 ExitCode ReportComparison(const Arguments& arguments, const Comparison& comparison,
                           const std::vector<RunPair>& pairs, ComparePageOptions options,
                           ReportFiles* page) {
-  const ExitCode code = Print(arguments, comparison);
-  if (!page->has_page()) return code;
   const std::vector<std::string>& figures = arguments.study.figures;
   options.chosen_figures = !figures.empty() && figures != std::vector<std::string>{"all"};
+  const sim::Paint paint(WantsColor(arguments.color, STDOUT_FILENO));
+  std::fputs(CompareText(comparison, pairs, options, paint).c_str(), stdout);
+  const ExitCode code = FinishComparison(arguments, comparison);
+  if (!page->has_page()) return code;
   options.version = Version() + " (" + BuildId() + ")";
   const bool written = page->WritePage(ComparePage(comparison, pairs, options));
   return written ? code : Worse(code, ExitCode::kEnvironment);

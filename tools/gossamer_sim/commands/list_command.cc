@@ -115,7 +115,8 @@ Rows MetricRows() {
 Rows FigureRows() {
   Rows rows;
   for (const FigureInfo& info : FigureInfos()) {
-    rows.emplace_back(WithoutUnit(info.key), info.about);
+    const std::string shown = info.label.empty() ? "" : "; shown as " + Quoted(info.label);
+    rows.emplace_back(WithoutUnit(info.key), info.about + shown);
   }
   return rows;
 }

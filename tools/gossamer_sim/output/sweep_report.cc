@@ -24,8 +24,7 @@ ExitCode PrintSweepTable(const SweepReport& report) {
       if (line->verdict == "inconclusive") code = Worse(code, ExitCode::kInconclusive);
     }
   }
-  const std::vector<SweepFigure> figures =
-      report.figures.empty() ? DefaultFigures(rows) : report.figures;
+  const std::vector<SweepFigure> figures = FiguresToShow(rows, report.figures).all;
   std::printf("%s: %s of %s, in %s\n%s\n%s", report.name.c_str(), sim::Plural(runs, "run").c_str(),
               sim::Plural(rows.size(), "cell").c_str(), report.path.c_str(),
               SweepHeadline(report.axes, rows).c_str(),
