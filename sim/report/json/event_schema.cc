@@ -31,56 +31,57 @@ struct Meaning {
 constexpr std::array<Meaning, kEventTypes> kMeanings = {{
     {"the suspect", "", "", "milliseconds without an answer"},
     {"the suspect", "", "", ""},
-    {"the failed node", "who said so; absent: a quorum of reports", "", "reports counted"},
+    {"the failed node", "sender of the FAIL message; absent if a quorum of reports decided", "",
+     "reports counted"},
     {"the node", "", "", ""},
     {"", "", "the reason, by number", "1: ok; absent: fail"},
     {"the failed primary", "", "", "delay in milliseconds"},
     {"the failed primary", "", "", "milliseconds added after a change of rank"},
-    {"the failed primary", "", "the election's", "1: a manual failover"},
-    {"the failed primary", "", "the election's", "votes received"},
+    {"the failed primary", "", "epoch of the election", "1: a manual failover"},
+    {"the failed primary", "", "epoch of the election", "votes received"},
     {"", "the node with the newer claim", "", ""},
-    {"the failed primary", "", "the election's", "votes received"},
+    {"the failed primary", "", "epoch of the election", "votes received"},
     {"the primary", "", "", "the reason, by number"},
-    {"the candidate", "", "the election's", ""},
-    {"the candidate", "", "of the request", "the reason, by number"},
-    {"the voter", "", "of the voter's header", "votes so far"},
+    {"the candidate", "", "epoch of the election", ""},
+    {"the candidate", "", "epoch of the vote request", "the reason, by number"},
+    {"the voter", "", "current epoch of the voter", "votes so far"},
     {"the old primary", "", "the new config epoch", ""},
     {"the new primary", "the old primary", "", ""},
     {"the peer", "its primary; absent: it is a primary", "", ""},
     {"the new owner", "", "its config epoch", "slots gained"},
-    {"the peer, or the node itself", "", "the new one", ""},
-    {"", "", "the new one", ""},
-    {"the peer with the same config epoch", "", "the node's new one", ""},
-    {"the sender", "", "the claim, too far ahead", ""},
+    {"the peer, or the node itself", "", "the new epoch", ""},
+    {"", "", "the new epoch", ""},
+    {"the peer with the same config epoch", "", "the node's new config epoch", ""},
+    {"the sender", "", "the rejected epoch", ""},
     {"the sender of an outdated claim", "", "its config epoch", ""},
-    {"the new peer", "who introduced it", "", ""},
+    {"the new peer", "the node that introduced the peer", "", ""},
     {"the peer", "", "", ""},
-    {"the peer, known by gossip only", "who introduced it", "", ""},
-    {"the temporary name", "", "", ""},
-    {"the peer", "the temporary name, gone now", "", ""},
-    {"the temporary name", "", "", ""},
-    {"for whom the link was", "who answered", "", ""},
+    {"the peer, known by gossip only", "the node that introduced the peer", "", ""},
+    {"the temporary node ID", "", "", ""},
+    {"the peer", "the peer's former temporary node ID", "", ""},
+    {"the temporary node ID", "", "", ""},
+    {"the expected peer", "the node that answered", "", ""},
     {"the peer", "", "", ""},
     {"the peer", "", "", "1: inbound; absent: outbound"},
     {"the peer", "", "", ""},
     {"the peer", "", "", ""},
-    {"the primary", "the replica that asks for it; absent at the replica itself", "",
+    {"the primary", "the replica that requested the failover; absent at the replica itself", "",
      "at the replica: 1 force, 2 takeover; absent: default"},
     {"the primary", "", "", "replication offset reached"},
     {"", "", "", ""},
-    {"the primary without replicas", "the primary left", "", ""},
-    {"the peer", "", "", "what was wrong, by number"},
+    {"the primary without replicas", "the previous primary", "", ""},
+    {"the peer", "", "", "the decoding error, by number"},
     {"the sender", "", "", "message type, by number; absent: ping"},
-    {"", "", "", "number of the write"},
-    {"", "", "", "slots with keys"},
-    {"", "", "", "replicas"},
+    {"", "", "", "sequence number of the failed save"},
+    {"", "", "", "number of lost slots that hold keys"},
+    {"", "", "", "number of replicas"},
     {"the replica", "", "", "1: its data are copied; absent: it is asked to take over"},
     {"the replica whose data were copied", "", "", ""},
     {"", "", "", "1: a replica has newer data; absent: a replica has not answered"},
-    {"the candidate that fences the node", "", "the election's", ""},
-    {"", "", "the election's", "votes, including its own"},
+    {"the candidate that fences the node", "", "epoch of the election", ""},
+    {"", "", "epoch of the election", "votes, including its own"},
     {"the member that may be serving", "", "", ""},
-    {"the owner of the slots", "", "", "slots"},
+    {"the owner of the slots", "", "", "number of slots"},
     {"the replica", "", "", ""},
     {"the former primary", "", "", ""},
 }};
@@ -161,7 +162,7 @@ Json CoreLine(EventType type) {
   const auto about = [&](std::string_view plain) {
     return std::string(plain) + (plain.find("by number") != plain.npos ? NumberedText(type) : "");
   };
-  Json properties = {{"node", Node("where it happened")}};
+  Json properties = {{"node", Node("the node on which the event occurred")}};
   if (!meaning.subject.empty()) properties["subject"] = Name(meaning.subject);
   if (!meaning.other.empty()) properties["other"] = Name(meaning.other);
   if (!meaning.epoch.empty()) properties["epoch"] = Count(about(meaning.epoch));
@@ -170,7 +171,7 @@ Json CoreLine(EventType type) {
   }
   int from = 0;
   if (const auto reasons = ReasonWords(type, &from); !reasons.empty()) {
-    properties["reason"] = {{"description", "why"}, {"enum", reasons}};
+    properties["reason"] = {{"description", "the reason, by name"}, {"enum", reasons}};
   }
   return Line(name, WordAbout("event", name), properties, {"node"});
 }
@@ -189,9 +190,9 @@ Json ExtraLine(ExtraEvent event) {
     case ExtraEvent::kVoteRequested:
     case ExtraEvent::kVoteSent: {
       const bool request = event == ExtraEvent::kVoteRequested;
-      return Line(name, request ? "a request for a vote leaves" : "a vote leaves",
-                  {{"node", Node("its sender")},
-                   {"subject", Node("for whom it is")},
+      return Line(name, request ? "a vote request is sent" : "a vote is sent",
+                  {{"node", Node("the sender")},
+                   {"subject", Node("the recipient")},
                    {"epoch", Count("current epoch of the sender")}},
                   {"node", "subject", "epoch"});
     }
@@ -200,24 +201,24 @@ Json ExtraLine(ExtraEvent event) {
                   {{"number", number},
                    {"what", {{"description", "the fault or action"}, {"enum", KindNames()}}},
                    {"victims",
-                    {{"description", "the nodes that it hit"},
+                    {{"description", "the affected nodes"},
                      {"type", "array"},
                      {"items", {{"$ref", "#/definitions/node"}}}}},
                    {"victim_names",
-                    {{"description", "theirs; absent without a layout"},
+                    {{"description", "names of the affected nodes; absent without a layout"},
                      {"type", "array"},
                      {"items", OperatorsName()}}}},
                   {"number", "what", "victims"});
     case ExtraEvent::kIncidentEnd:
       return Line(
-          name, "a fault with a length is over",
+          name, "a temporary fault ends",
           {{"number", number}, {"what", {{"description", "the fault"}, {"enum", KindNames()}}}},
           {"number", "what"});
     case ExtraEvent::kRestart:
       return Line(
           name, "a process started again",
-          {{"node", Node("of it")},
-           {"with_disk", {{"description", "with what its disk held"}, {"type", "boolean"}}}},
+          {{"node", Node("the restarted node")},
+           {"with_disk", {{"description", "whether the node kept its disk"}, {"type", "boolean"}}}},
           {"node", "with_disk"});
     case ExtraEvent::kEnd:
       break;
@@ -257,8 +258,7 @@ Json EventSchema() {
         {"operators_name",
          {{"description", "a node's id and address; absent without a layout"}, {"type", "string"}}},
         {"name",
-         {{"description",
-           "index of a node; of a name that no node has, its first eight characters"},
+         {{"description", "index of a node, or the first eight characters of an unknown node ID"},
           {"type", {"integer", "string"}}}}}}};
 }
 

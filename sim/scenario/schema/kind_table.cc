@@ -92,7 +92,7 @@ constexpr KindInfo kFaults[] = {
      .required = "target"},
     {.word = "clock-skew",
      .about = "the wall clock jumps by `offset`, or drifts by `drift` per second; with `mode: "
-              "monotonic` the monotonic clock drifts instead, and stands still at `drift: -1s`",
+              "monotonic` the monotonic clock drifts instead, and stops at `drift: -1s`",
      .required = "target",
      .optional = "offset drift mode for",
      .modes = "default monotonic"},
@@ -161,7 +161,7 @@ constexpr KindInfo kExpects[] = {
      .optional = "by within after about",
      .modes = "any survivors"},
     {.word = "event",
-     .about = "the event happens: never, between min and max times, or without these at least once",
+     .about = "the event happens never, or between min and max times; by default at least once",
      .optional = "never min max about",
      .modes = "any live victims"},
     {.word = "metric", .about = "the quantity is within its bounds", .optional = "min max"},

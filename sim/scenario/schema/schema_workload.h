@@ -58,7 +58,7 @@ inline constexpr KeyInfo kMixedKeys[] = {
      .max = MixedSpec::kMaxTags},
     {.key = "commands",
      .type = ValueType::kNames,
-     .about = "the command families that they use; all by default",
+     .about = "command families that the mixed clients use; all by default",
      .words = CommandFamilyWords},
 };
 
@@ -239,7 +239,7 @@ inline constexpr KeyInfo kWorkloadKeys[] = {
      .max = 1'073'741'824},
     {.key = "mixed",
      .type = ValueType::kSection,
-     .about = "further clients that use all data types, on keys of their own",
+     .about = "additional clients that use all data types, on separate keys",
      .child = Section::kMixed},
 };
 

@@ -64,7 +64,8 @@ void AddAudit(CLI::App* app, Raw* raw, Arguments* out) {
   };
   given("--persistence", typed.persistence,
         "Append-only files, RDB snapshots or neither; default: as read, or rdb");
-  given("--min-replicas-to-write", typed.min_replicas, "That directive; default: as read, or 0");
+  given("--min-replicas-to-write", typed.min_replicas,
+        "The nodes' min-replicas-to-write; default: as read, or 0");
   given("--service", typed.service,
         "A managed service: elasticache, memorydb, azure, memorystore or none; default: as "
         "recognized");
@@ -84,13 +85,13 @@ void AddAudit(CLI::App* app, Raw* raw, Arguments* out) {
   simulated("--jobs", raw->jobs, "Number of parallel runs; default: all cores");
   command
       ->add_flag("--no-simulation", typed.no_simulation,
-                 "Report only present health and what the placement shows")
+                 "Check only the current health and the placement")
       ->group("What is simulated");
   command
       ->add_option("--fail-on", typed.fail_on,
-                   "Exit with 1 for findings from this risk on: critical, warning or never")
+                   "Lowest risk level that causes exit code 1: critical, warning or never")
       ->group("Exit code");
-  command->add_option("--max-outage", typed.max_outage, "A longer outage is critical")
+  command->add_option("--max-outage", typed.max_outage, "Treat longer outages as critical")
       ->group("Exit code");
   command->add_flag("-v,--verbose", out->reports.verbose, "Print every finding, case and step")
       ->group("Output");

@@ -49,10 +49,11 @@ void AddBinaryOptions(CLI::App* app, BinaryArguments* out) {
   for (const std::string_view command : {"run", "explain", "sweep", "fuzz", "shrink"}) {
     CLI::Option* const option =
         app->get_subcommand(std::string(command))
-            ->add_option("--binary", out->texts,
-                         "Simulate this real server program instead of the model; A,B: in turn by "
-                         "shard; A+B: primaries run A, replicas B; A,RULES=B: B where the scenario "
-                         "names those rules");
+            ->add_option(
+                "--binary", out->texts,
+                "Simulate this real server program instead of the model; A,B: alternating by "
+                "shard; A+B: primaries run A, replicas B; A,RULES=B: B where the scenario "
+                "names those rules");
     option->expected(1)->allow_extra_args(false);
     if (command != "explain") option->group("What runs");
   }
@@ -63,7 +64,7 @@ void AddBinaryOptions(CLI::App* app, BinaryArguments* out) {
       ->group("What runs");
   app->get_subcommand("compare")
       ->add_option("--binary", out->texts,
-                   "The server programs of A and of B; 'model' is the model of the other one")
+                   "The server programs of A and of B; 'model' simulates the other side's version")
       ->expected(2)
       ->group("What differs");
 }

@@ -238,7 +238,8 @@ void AddClusterOptions(CLI::App* command, ClusterArguments* out) {
   add("--kubernetes", out->kubernetes_files,
       "Take hosts and zones from a file with kubectl get pods,nodes -o json or -o wide");
   add("--node-timeout", typed.node_timeout, "cluster-node-timeout; default: as read, or 15s");
-  add("--config", typed.config, "Another option: cluster-require-full-coverage=no; repeatable");
+  add("--config", typed.config,
+      "Set a cluster option: cluster-require-full-coverage=no; repeatable");
   add("--rules", typed.rules, "The rule set of your server (list rules)");
   add("--server-version", typed.server_version,
       "What your cluster runs, such as valkey-8.1 or redis-7.0.15; default: as read")

@@ -73,11 +73,12 @@ void AddTraces(CLI::App* run, Raw* raw, Arguments* out) {
   run->add_option("--only-nodes", out->trace.only_nodes,
                   "Limit these traces to some nodes: 0-9,17, or names from the scenario")
       ->group("Traces of one run");
-  run->add_option("--only-types", raw->only_types,
-                  "Limit them to some events (list events) or message types, such as auth-req")
+  run->add_option(
+         "--only-types", raw->only_types,
+         "Limit the traces to some events (list events) or message types, such as auth-req")
       ->group("Traces of one run");
   run->add_option("--window", raw->window,
-                  "Limit them to a range of virtual time: A..B, A.. or ..B")
+                  "Limit the traces to a range of virtual time: A..B, A.. or ..B")
       ->group("Traces of one run");
 }
 
@@ -127,7 +128,7 @@ void AddRun(CLI::App* app, Raw* raw, Arguments* out) {
   run->add_option("--record", out->trace.record, "Write a recording for replay and diff")
       ->group("Traces of one run");
   run->add_flag("--record-full", out->trace.record_full,
-                "Include every record in it, which makes the file larger")
+                "Store every record in the recording, which makes the file larger")
       ->group("Traces of one run");
   AddReportFiles(run, raw, out);
   AddBaseline(run, out);
@@ -142,10 +143,10 @@ void AddOthers(CLI::App* app, Raw* raw, Arguments* out) {
   check->add_option("--format", raw->format, "Compiler-style text, JSON, or GitHub annotations")
       ->group("Output");
 
-  CLI::App* list = app->add_subcommand("list", "List what scenarios and options may name");
+  CLI::App* list = app->add_subcommand("list", "List the names that scenarios and options accept");
   list->add_option("WHAT", raw->word, Joined(ListWords()))->required();
 
-  CLI::App* schema = app->add_subcommand("schema", "Print a JSON Schema, for editors and readers");
+  CLI::App* schema = app->add_subcommand("schema", "Print the JSON Schema of a file format");
   schema->add_option("WHAT", raw->word, Joined(SchemaWords()))->required();
 
   CLI::App* completion = app->add_subcommand("completion", "Print a shell's completion script");
@@ -160,7 +161,7 @@ void AddOthers(CLI::App* app, Raw* raw, Arguments* out) {
       ->required();
   digests->add_flag(
       "--update", out->digests.update,
-      "Rewrite it: seeds 1 to 3 of each scenario in its tree, seed 1 above 1000 nodes");
+      "Rewrite the file: seeds 1 to 3 of each scenario in its tree, seed 1 above 1000 nodes");
   digests->add_option("--transport", raw->transport, "typed, wire or shadow");
   digests->add_option("--jobs", raw->jobs, "Number of parallel runs");
   digests->add_option("--threads", raw->threads, "Threads per run; default: 1");
@@ -190,11 +191,12 @@ void AddFidelity(CLI::App* app, Raw* raw, Arguments* out) {
 }
 
 void AddComparisons(CLI::App* app, Raw* raw, Arguments* out) {
-  CLI::App* replay = app->add_subcommand("replay", "Run a recording again, and compare");
+  CLI::App* replay =
+      app->add_subcommand("replay", "Replay a recording and check that the run is identical");
   replay->add_option("FILE", out->files, "A file from run --record")->required()->expected(1);
 
   CLI::App* node = app->add_subcommand(
-      "replay-node", "Run a server's node again from its log of inputs, and compare what it does");
+      "replay-node", "Replay a server's input log and check that the node behaves the same");
   node->add_option("FILE", out->files, "A file from gossamer-server --gossamer-record-inputs")
       ->required()
       ->expected(1);
@@ -204,9 +206,9 @@ void AddComparisons(CLI::App* app, Raw* raw, Arguments* out) {
       app->add_subcommand("diff", "Show where two runs diverge, and what followed in each");
   diff->add_option("FILE", out->files, "Two recordings or scenario files")->required()->expected(2);
   AddCell(diff, out, "For scenario files with a matrix: victims=100,knob=ping_2s");
-  diff->add_option("--seed", raw->seed, "For scenario files; default: the scenario's own");
-  diff->add_option("--rules", raw->rules, "For scenario files");
-  diff->add_option("--bugs", raw->bugs, "For scenario files");
+  diff->add_option("--seed", raw->seed, "Seed for scenario files; default: the scenario's own");
+  diff->add_option("--rules", raw->rules, "Rule set for scenario files");
+  diff->add_option("--bugs", raw->bugs, "Bugs to inject, for scenario files");
 }
 
 void AddExplain(CLI::App* app, Raw* raw, Arguments* out) {
@@ -226,10 +228,10 @@ void AddExplain(CLI::App* app, Raw* raw, Arguments* out) {
 
 void AddSweep(CLI::App* app, Raw* raw, Arguments* out) {
   CLI::App* sweep = app->add_subcommand("sweep", "Run every cell of a study over many seeds");
-  sweep->add_option("FILE", out->files, "A scenario file, with a matrix or without")
+  sweep->add_option("FILE", out->files, "A scenario file, with or without a matrix")
       ->required()
       ->expected(1);
-  sweep->add_option("--seeds", raw->seeds, "From A to B; default: the file's own")
+  sweep->add_option("--seeds", raw->seeds, "Seed range; default: the file's own")
       ->group("What runs");
   AddCell(sweep, out, "Only cells with these labels: victims=100; repeat it to add cells");
   sweep->add_option("--jobs", raw->jobs, "Number of parallel runs; default: all cores")

@@ -61,7 +61,7 @@ void AddFuzz(CLI::App* app, Raw* raw, Arguments* out) {
       "fuzz", "Run random clusters and faults, and keep those that break an invariant");
   command->add_option("--budget", fuzz->budget_text, "Wall time, such as 10m; default: 1m")
       ->group("What runs");
-  command->add_option("--seeds", raw->seeds, "From A to B; default: from 1 until time is up")
+  command->add_option("--seeds", raw->seeds, "Seed range; default: from 1 until time is up")
       ->group("What runs");
   command->add_option("--shard", raw->shard, "Run part I of N, to use many machines (see merge)")
       ->group("What runs");

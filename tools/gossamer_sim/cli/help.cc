@@ -253,7 +253,7 @@ class HelpFormatter : public CLI::FormatterBase {
     for (const CLI::App* command : app.get_subcommands({})) {
       out += Row(command->get_name(), command->get_description());
     }
-    return out + "  gossamer-sim COMMAND --help says more about one.\n";
+    return out + "  gossamer-sim COMMAND --help describes a command.\n";
   }
 
   std::string Options(const CLI::App& app) const {
@@ -353,12 +353,12 @@ const std::vector<ExitCodeInfo>& ExitCodes() {
   static const std::vector<ExitCodeInfo> kCodes = {
       {"0", "Pass."},
       {"1", "A finding: an expectation failed or an invariant was broken."},
-      {"2", "Wrong command line, or a scenario with errors."},
+      {"2", "Invalid command line or scenario."},
       {"3", "Inconclusive: the run ended before everything was decided."},
-      {"4", "Not deterministic: the same scenario and seed gave another digest."},
-      {"5", "The environment: a file cannot be read or written, memory ran out."},
-      {"70", "A bug of the simulator."},
-      {"130", "Interrupted; what is known was printed."}};
+      {"4", "Not deterministic: the same scenario and seed gave a different digest."},
+      {"5", "Environment error: a file cannot be read or written, or memory ran out."},
+      {"70", "Internal error in the simulator."},
+      {"130", "Interrupted; partial results were printed."}};
   return kCodes;
 }
 

@@ -30,9 +30,10 @@ void AddNew(CLI::App* app, Arguments* out) {
       app->add_subcommand("new", "Write a first scenario, for your own cluster or one of any size");
   AddClusterOptions(command, &wanted->cluster);
   command
-      ->add_option("--lose", wanted->lose,
-                   "What dies: zone=a, host=NAME or IP, node=10.0.0.7:6379, shard=3, 10% or a "
-                   "number of nodes; default: one primary")
+      ->add_option(
+          "--lose", wanted->lose,
+          "The nodes to lose: zone=a, host=NAME or IP, node=10.0.0.7:6379, shard=3, 10% or a "
+          "number of nodes; default: one primary")
       ->group("What happens");
   command
       ->add_option("--shards", wanted->shards_text,
@@ -41,9 +42,8 @@ void AddNew(CLI::App* app, Arguments* out) {
   command->add_option("--replicas", wanted->replicas_text, "Replicas per shard; default: 1")
       ->group("The cluster");
   command
-      ->add_option(
-          "--from-inputs", wanted->inputs,
-          "The cluster and its faults as a server saw them: its --gossamer-record-inputs file")
+      ->add_option("--from-inputs", wanted->inputs,
+                   "Take the cluster and its faults from a server's --gossamer-record-inputs file")
       ->excludes("CLUSTER", "--uri", "--lose", "--node-timeout", "--config", "--shards",
                  "--replicas")
       ->group("What happens");

@@ -58,10 +58,11 @@ std::string CheckUnused(const RealArguments& real) {
 }  // namespace
 
 void AddRealOptions(CLI::App* run, RealArguments* out) {
-  run->add_option("--real", out->programs,
-                  "Run the timeline against real processes too, and compare: redis-server, "
-                  "valkey-server, gossamer-server or paths; A,B: in turn by shard; A+B: primaries "
-                  "run A, replicas B")
+  run->add_option(
+         "--real", out->programs,
+         "Run the timeline against real processes too, and compare: redis-server, "
+         "valkey-server, gossamer-server or paths; A,B: alternating by shard; A+B: primaries "
+         "run A, replicas B")
       ->group("Real servers");
   run->add_option("--settle", out->settle_text,
                   "With --real: time from readiness to the first fault; default: the scenario's")

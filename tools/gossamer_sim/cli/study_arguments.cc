@@ -18,8 +18,7 @@ void AddCompare(CLI::App* app, Raw* raw, Arguments* out) {
   CLI::App* compare = app->add_subcommand("compare", "Compare two settings over the same seeds");
   compare
       ->add_option("FILE", out->files,
-                   "Two scenario files; one with two settings; cells of a sweep's results; or two "
-                   "files of results (.jsonl), by equal cells")
+                   "One or two scenario files, or one or two sweep results (.jsonl)")
       ->required()
       ->expected(1, 2);
   const std::pair<const char*, std::pair<std::vector<std::string>*, const char*>> pairs[] = {
@@ -42,7 +41,7 @@ void AddCompare(CLI::App* app, Raw* raw, Arguments* out) {
       ->expected(1)
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)
       ->group("What differs");
-  compare->add_option("--seeds", raw->seeds, "From A to B; default: 1..20")->group("What runs");
+  compare->add_option("--seeds", raw->seeds, "Seed range; default: 1..20")->group("What runs");
   compare->add_option("--jobs", raw->jobs, "Number of parallel runs")->group("What runs");
   compare
       ->add_option("--figure,--figures", study->figures,
@@ -63,11 +62,11 @@ void AddPlot(CLI::App* app, Arguments* out) {
   CLI::App* plot = app->add_subcommand("plot", "Draw the results of a sweep as an SVG picture");
   plot->add_option("RESULTS", out->files, "A results file from sweep")->required()->expected(1);
   plot->add_option("--out", study->out, "The picture")->required();
-  plot->add_option("--x", study->x, "A figure; with --as lines an axis with numbers as labels")
+  plot->add_option("--x", study->x, "A figure or, with --as lines, a numeric axis of the matrix")
       ->required();
   plot->add_option("--y", study->y, "A figure, or a difference of two: covered-first_fail")
       ->required();
-  plot->add_option("--as", study->as, "A mark per cell, or lines over an axis");
+  plot->add_option("--as", study->as, "Plot type: a point per cell, or lines over an axis");
   plot->add_option("--panel", study->panel, "A panel for each label of this axis");
   plot->add_option("--series", study->series,
                    "A mark or line for each label of this axis; default: for each cell");

@@ -9,7 +9,6 @@
 #include "core/base/words.h"
 #include "core/cluster/settings/bugs.h"
 #include "core/cluster/settings/config_options.h"
-#include "sim/check/checkers.h"
 #include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/generate/reference.h"
 #include "sim/scenario/schema/schema_table.h"
@@ -90,8 +89,9 @@ Rows BugRows() {
 
 Rows InvariantRows() {
   Rows rows;
-  const sim::Checkers checkers = sim::MakeCheckers();
-  for (const auto& checker : checkers.all) rows.emplace_back(checker->name(), checker->rule());
+  for (const auto& [name, about] : sim::InvariantNames()) {
+    if (name != "all") rows.emplace_back(name, about);
+  }
   return rows;
 }
 
