@@ -17,7 +17,7 @@ namespace gossamer::sim {
 
 class SlotCounts {
  public:
-  // One who counted for the slots `before` of that word counts for those of `after` from now on.
+  // Decrements the counters of the slots in `before`, and increments those in `after`.
   void Move(size_t word, uint64_t before, uint64_t after) {
     size_t digit = 0;
     for (uint64_t carry = before ^ after; carry != 0; ++digit) {

@@ -1,4 +1,4 @@
-// ReadField() takes a value out of JSON of unknown origin. Thread safety: a pure function.
+// ReadField() reads a typed value from untrusted JSON. Thread safety: a pure function.
 #ifndef GOSSAMER_TOOLS_SWEEP_JSON_FIELD_H_
 #define GOSSAMER_TOOLS_SWEEP_JSON_FIELD_H_
 

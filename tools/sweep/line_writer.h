@@ -1,5 +1,5 @@
-// A LineWriter appends lines to a file of results, each handed to the system when it was added, so
-// that an interruption tears the last one at most. Thread safety: none.
+// A LineWriter appends lines to a file of results, and flushes each one, so that an interruption
+// truncates at most the last line. Thread safety: none.
 #ifndef GOSSAMER_TOOLS_SWEEP_LINE_WRITER_H_
 #define GOSSAMER_TOOLS_SWEEP_LINE_WRITER_H_
 
@@ -16,8 +16,8 @@ class LineWriter {
   LineWriter(const LineWriter&) = delete;
   LineWriter& operator=(const LineWriter&) = delete;
 
-  // Locks the file before it is read: as long as this lives, no other writer has it. Returns false
-  // when it cannot be made, or another one has it.
+  // Locks the file for the lifetime of this object; call it before reading. Returns false if the
+  // file cannot be created or is already locked.
   bool Lock(const std::string& path);
   // Keeps the first bytes of the file. Returns false when it cannot be written.
   bool Open(const std::string& path, uint64_t keep_bytes);

@@ -1,5 +1,5 @@
-// A Shard is one of several equal parts of a long series of runs, so that as many machines can
-// share the work. What is dealt out is numbered from 0. Thread safety: values, a pure function.
+// A Shard is one machine's share of a series of runs. Work items are numbered from 0 and assigned
+// round-robin. Thread safety: values, a pure function.
 #ifndef GOSSAMER_TOOLS_SWEEP_SHARD_H_
 #define GOSSAMER_TOOLS_SWEEP_SHARD_H_
 
@@ -23,7 +23,7 @@ struct Shard {
   bool Has(uint64_t index) const { return index % of == number - 1; }
   // Returns how many of the first `count` it has.
   uint64_t CountOf(uint64_t count) const { return count / of + (count % of >= number ? 1 : 0); }
-  // Returns the same shard of those alone that have something when `count` are dealt out.
+  // Returns this shard with the number of shards limited to `count`, so that none is empty.
   Shard Among(uint64_t count) const { return {number, std::min(of, count)}; }
 
   friend bool operator==(const Shard&, const Shard&) = default;

@@ -1,4 +1,4 @@
-// These functions tell what the clients of a workload saw. Thread safety: pure functions.
+// Formats the results of a workload's clients. Thread safety: pure functions.
 #ifndef GOSSAMER_SIM_REPORT_COMMON_CLIENT_REPORT_H_
 #define GOSSAMER_SIM_REPORT_COMMON_CLIENT_REPORT_H_
 

@@ -1,4 +1,4 @@
-// These functions say for every format of a report how busy the nodes' event loops were; see
+// Formats the CPU load of the nodes' event loops; see
 // processor_load.h.
 //
 // Thread safety: pure functions.
@@ -13,11 +13,11 @@
 
 namespace gossamer::sim {
 
-// Returns the text report's lines, or nothing when there is nothing to tell.
+// Returns the text report's lines, or nothing without a CPU cost model.
 std::string ProcessorText(const RunReport& report);
 // Returns "mean 0.4 %, ...", the same in one line, for formats that have no room.
 std::string ProcessorLine(const RunReport& report);
-// Returns null when there is nothing to tell.
+// Returns null without a CPU cost model.
 nlohmann::ordered_json ProcessorJson(const RunReport& report);
 
 // Returns "12.34 %" of parts per million.

@@ -1,4 +1,4 @@
-// RunCommand returns the command line that makes a run again, for copying into a shell.
+// RunCommand() returns the shell command that reproduces a run.
 #ifndef GOSSAMER_SIM_REPORT_COMMON_RUN_COMMAND_H_
 #define GOSSAMER_SIM_REPORT_COMMON_RUN_COMMAND_H_
 

@@ -62,7 +62,7 @@ TEST(ClusterHistory, FollowsAFailoverAndTheReturnOfTheOldPrimary) {
   EXPECT_THAT(StatesOf(run, 1), ElementsAre());
 }
 
-TEST(ClusterHistory, WhatANodeThatIsCutOffThinksOfOthersDoesNotCount) {
+TEST(ClusterHistory, IgnoresFlagsSetByAPartitionedNode) {
   const RunReport run = RunSix("{at: 10s, fault: partition, target: {node: 4}}");
   EXPECT_THAT(StatesOf(run, 4),
               ElementsAre("replica cut", "replica cut pfail", "replica cut fail"));
@@ -70,7 +70,7 @@ TEST(ClusterHistory, WhatANodeThatIsCutOffThinksOfOthersDoesNotCount) {
   EXPECT_THAT(run.history.steps.at(0).sides, ElementsAre(2, 2, 2, 2, 1, 2));
 }
 
-TEST(ClusterHistory, NorDoesItCountWhenThatNodeIsBack) {
+TEST(ClusterHistory, IgnoresStaleFlagsAfterThePartitionHeals) {
   const RunReport run = RunSix("{at: 10s, for: 10s, fault: partition, target: {node: 4}}");
   EXPECT_EQ(StatesOf(run, 4).back(), "replica");
   EXPECT_EQ(run.history.changes.size(), StatesOf(run, 4).size());
@@ -83,7 +83,7 @@ TEST(ClusterHistory, ANodeThatReturnsWithANewIdLosesItsFlag) {
   EXPECT_EQ(StatesOf(run, 4).back(), "primary");
 }
 
-TEST(RequestSeries, LongRunsKeepTheirSumsInFewSteps) {
+TEST(RequestSeries, DownsamplingPreservesTotals) {
   RequestSeries series;
   for (int64_t second = 0; second < 10'000; ++second) ++series.At(Instant{} + Seconds(second)).ok;
   ++series.At(Instant{} + Seconds(40)).hanging_change;
@@ -97,7 +97,7 @@ TEST(RequestSeries, LongRunsKeepTheirSumsInFewSteps) {
   EXPECT_THAT(hanging, ElementsAre(0, 1, 1, 0));
 }
 
-TEST(RoundedText, HasTwoDigitsAndHidesNoHarm) {
+TEST(RoundedText, KeepsTwoDigitsAndNeverRoundsToZero) {
   EXPECT_EQ(RoundedCount(7), "7");
   EXPECT_EQ(RoundedCount(9951), "10,000");
   EXPECT_EQ(RoundedLength(Micros(400)), "<1 ms");
@@ -225,7 +225,7 @@ TEST(ShardFigures, TheAxisCoversTheWholeOutageOfALostShard) {
   EXPECT_THAT(ShardFigures("s", run), testing::ContainsRegex(">20( s)?</text>"));
 }
 
-TEST(ReplayData, NamesCannotEndItsElement) {
+TEST(ReplayData, NamesCannotCloseTheScriptElement) {
   RunReport run = RunSix("{at: 10s, fault: kill, target: {node: 0}}");
   run.history.nodes[0].zone = "</script><img>";
   const std::string page = HtmlReport(Runs{run});

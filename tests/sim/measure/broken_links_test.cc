@@ -80,7 +80,7 @@ TEST(BrokenLinksTest, AnEmptySuccessorLosesTheWritesOfTheRun) {
   EXPECT_NEAR(static_cast<double>(run.report.lost_writes.at(0).writes.ms()), 10'000, 200);
 }
 
-TEST(BrokenLinksTest, WhatASuccessorLostInARestartIsNoReplicationLag) {
+TEST(BrokenLinksTest, DataLostInARestartDoesNotCountAsReplicationLag) {
   const FinishedRun run(
       kDataPlanes[1] + "data: {size_per_shard: 1GB}\n" +
       BrokenLink("config: {cluster-replica-validity-factor: 0}",
@@ -116,7 +116,7 @@ TEST(BrokenLinksTest, ALayoutCanStartWithABrokenLink) {
   }
 }
 
-TEST(BrokenLinksTest, TheCheckerKnowsAnAgeFromBeforeTheRun) {
+TEST(BrokenLinksTest, CheckerCountsLinkDowntimeFromBeforeTheRun) {
   for (const char* age : {"link_down_for: 5m", "never_synced: true"}) {
     const FinishedRun run(
         BrokenLink(age, kPrimaryIsAway, "{base: valkey-9.1, bugs: data-age-ignored}"));

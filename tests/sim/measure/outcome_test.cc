@@ -91,7 +91,7 @@ TEST(Outcome, ASynchronousPrimaryServesWithoutItsWitnesses) {
   EXPECT_EQ(cut_off("{node: 0}").service(), Recovery::kRecovered);
 }
 
-TEST(Outcome, APassBesideAnOutageHasAWarning) {
+TEST(Outcome, PassingRunWarnsOfAnOngoingOutage) {
   const RunReport run = RunSmall(kKillShard, kOnlyInvariants);
   EXPECT_EQ(run.verdict, Verdict::kPass);
   const std::string warning = "Warning: service never recovers: 33.3 % of the slots";
@@ -109,7 +109,7 @@ TEST(Outcome, APassBesideAnOutageHasAWarning) {
               IsEmpty());
 }
 
-TEST(Outcome, NeverIsInNoMedianAndNoTile) {
+TEST(Outcome, UnrecoveredRunsAreExcludedFromDurations) {
   // Shard 0 fails over, so the phases of the incident have times.
   const std::string text =
       "cluster: {shards: 7, config: {cluster-node-timeout: 2s}}\nduration: 40s\n"
@@ -265,7 +265,7 @@ TEST(Outcome, RequestsThatHangFailTheRunAndAreInTheSummary) {
   }
 }
 
-TEST(Outcome, ErrorsUpToTheEndAreNoDuration) {
+TEST(Outcome, OngoingErrorsHaveNoDuration) {
   const RunReport run = RunSmall("{at: 10s, fault: kill, target: {node: 0}}",
                                  "workload: {" + std::string(kNoRefresh) + "}\n");
   EXPECT_EQ(OutcomeOf(run).clients->unrecovered, 10u);
@@ -273,7 +273,7 @@ TEST(Outcome, ErrorsUpToTheEndAreNoDuration) {
   EXPECT_THAT(Headline(run), HasSubstr("Clients get errors up to the end"));
 }
 
-TEST(Outcome, ClientsThatRarelyAskHaveRecovered) {
+TEST(Outcome, LowRateClientsCountAsRecovered) {
   const RunReport run =
       RunSmall("{at: 10s, for: 5s, fault: kill, target: {role: replica}}",
                "workload: {clients: 500, rate: 50, reads: 0%, min_replicas_to_write: 1}\n");

@@ -85,7 +85,7 @@ TEST(ScalingTest, ARebalanceTakesTheTimeOfItsData) {
   EXPECT_THAT(ProgressOf(by_key, 1), HasSubstr("moved 4,096 slots in 70.9")) << "10 ms per slot";
 }
 
-TEST(ScalingTest, ADeathLeavesOneSlotOpenOrNothingChanged) {
+TEST(ScalingTest, CrashDuringMigrationLeavesAtMostOneSlotOpen) {
   const std::string death = "  - {at: 16s, fault: kill, target: {node: 6}}\n";
   const FinishedRun atomic(kScaled + kScaledData + ScaleOut("atomic") + death);
   EXPECT_THAT(ProgressOf(atomic, 1), HasSubstr("gave up after 1."));

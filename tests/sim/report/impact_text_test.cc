@@ -110,7 +110,7 @@ TEST(ImpactTest, RollingRestartsSayHowLongTheyTakeAndWritesPause) {
             "Writes do not pause. Every slot is served all the time.");
 }
 
-TEST(ImpactTest, OverSeedsTheMedianAndTheWorst) {
+TEST(ImpactTest, ReportsMedianAndWorstSeed) {
   std::vector<SeedImpact> seeds;
   for (uint64_t seed = 1; seed <= 4; ++seed) {
     seeds.push_back({seed, TwoOfThirty()});

@@ -5,7 +5,7 @@
 namespace gossamer::sim {
 namespace {
 
-TEST(RunCommandTest, SaysNoMoreThanItMust) {
+TEST(RunCommandTest, OmitsDefaultOptions) {
   RunOptions options;
   options.seed = 7;
   EXPECT_EQ(RunCommand("run", "storm.yaml", "", options), "gossamer-sim run storm.yaml --seed 7");

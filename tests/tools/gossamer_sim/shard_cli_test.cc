@@ -55,7 +55,7 @@ TEST_F(ShardCliTest, ShardsOfASweepGiveTheReportOfOneMachine) {
   }
 }
 
-TEST_F(ShardCliTest, WhatIsMissingOrDoubleIsSaid) {
+TEST_F(ShardCliTest, ReportsMissingAndDuplicateResults) {
   RunShards("sweep " + Study(), 3);
   const std::string first = path("shard1.jsonl");
   const std::string out = " --out " + path("all.jsonl");
@@ -141,7 +141,7 @@ TEST_F(ShardCliTest, OtherCampaignsAreRefused) {
               HasSubstr("nothing is left for this shard"));
 }
 
-TEST_F(ShardCliTest, AShardIsOneOfN) {
+TEST_F(ShardCliTest, ValidatesTheShardArgument) {
   for (const auto& [shard, error] : {std::pair{"0/4", "no shard '0/4', expected 1/4 to 4/4"},
                                      std::pair{"5/4", "no shard '5/4', expected 1/4 to 4/4"},
                                      std::pair{"x", "'x' is not a shard, expected I/N"},

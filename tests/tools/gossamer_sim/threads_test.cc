@@ -74,7 +74,7 @@ TEST(ThreadsTest, ChangeNothingInTheScenarios) {
   EXPECT_GT(shared, 80u);
 }
 
-TEST(ThreadsTest, ChangeNothingInInventedScenarios) {
+TEST(ThreadsTest, ChangeNothingInGeneratedScenarios) {
   constexpr uint64_t kSeeds = 90;
   size_t shared = 0;
   for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
@@ -112,7 +112,7 @@ timeline:
   }
 }
 
-TEST(ThreadCrewTest, WorksAloneLongerEachTimeThatCoresAreScarce) {
+TEST(ThreadCrewTest, BacksOffLongerUnderRepeatedContention) {
   using std::chrono::milliseconds;
   Contention contention;
   contention.EndPeriod(milliseconds(60), milliseconds(20));

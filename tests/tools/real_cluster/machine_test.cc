@@ -9,7 +9,7 @@
 namespace gossamer::real {
 namespace {
 
-TEST(MachineTest, CoresShareACacheThatSeveralAreNamedFor) {
+TEST(MachineTest, DetectsACacheSharedBySeveralCores) {
   const auto caches =
       std::filesystem::temp_directory_path() / ("gossamer_caches_" + std::to_string(::getpid()));
   EXPECT_FALSE(CoresShareCache(caches.string())) << "none is described";

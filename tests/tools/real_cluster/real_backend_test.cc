@@ -37,7 +37,7 @@ TEST(RealBackendTest, ReadsOwnersAndReplicasFromClusterSlots) {
   EXPECT_THAT(map.replicas.at(7000), ElementsAre(7003));
 }
 
-TEST(RealBackendTest, RefusesWhatIsNoSlotMap) {
+TEST(RealBackendTest, RejectsAMalformedSlotMap) {
   EXPECT_FALSE(MapFrom("-LOADING\r\n").has_value());
   EXPECT_FALSE(MapFrom("*1\r\n*2\r\n:0\r\n:9\r\n").has_value());
   EXPECT_FALSE(MapFrom("*1\r\n*3\r\n:0\r\n:16384\r\n" + NodeAtPort(7000)).has_value());

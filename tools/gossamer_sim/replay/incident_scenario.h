@@ -1,4 +1,4 @@
-// TellIncident() puts what a recorded node saw into the words of the scenario language.
+// TellIncident() converts a node's input log into a scenario.
 //
 // SOURCE: tools/manual/server/monitoring.md. Thread safety: a pure function.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SIM_REPLAY_INCIDENT_SCENARIO_H_

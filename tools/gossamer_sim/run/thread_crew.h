@@ -1,4 +1,4 @@
-// A ThreadCrew is a crew of real threads: the caller's and size() - 1 more.
+// A ThreadCrew runs tasks on the calling thread and size() - 1 worker threads.
 //
 // A run hands out thousands of small tasks a second, so its threads spin between them. Each task
 // has a thread of its own, whose cache holds its memory, but the caller takes those that have not
