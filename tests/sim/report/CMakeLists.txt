@@ -1,5 +1,6 @@
 gossamer_test(sim_report_test
   SOURCES
+    document_test.cc
     example_report.h
     explain_reasons_test.cc
     explain_test.cc
