@@ -1,6 +1,6 @@
 #include "sim/report/json/event_schema.h"
 
-#include <array>
+#include <iterator>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -28,7 +28,7 @@ struct Meaning {
 };
 
 // These stand in the order of EventType. What says "by number" is spelt out (NumberedText).
-constexpr std::array<Meaning, kEventTypes> kMeanings = {{
+constexpr Meaning kMeanings[] = {
     {"the suspect", "", "", "milliseconds without an answer"},
     {"the suspect", "", "", ""},
     {"the failed node", "sender of the FAIL message; absent if a quorum of reports decided", "",
@@ -84,7 +84,9 @@ constexpr std::array<Meaning, kEventTypes> kMeanings = {{
     {"the owner of the slots", "", "", "number of slots"},
     {"the replica", "", "", ""},
     {"the former primary", "", "", ""},
-}};
+    {"", "", "the config epoch that the node returns to", ""},
+};
+static_assert(std::size(kMeanings) == kEventTypes);
 
 template <class Enum>
 std::vector<std::string_view> WordsOf(std::string_view (*name)(Enum), int from, Enum last) {

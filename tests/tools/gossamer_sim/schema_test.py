@@ -218,7 +218,7 @@ def check_events(program, validator):
         named = os.path.join(directory, "named.yaml")
         with open(named, "w", encoding="utf-8") as file:
             file.write(NAMED.format(os.path.abspath("tests/golden/data/nodes_conf/valkey/steady-19400.conf")))
-        for scenario in ("scenarios/quickstart.yaml", eventful, named):
+        for scenario in ("scenarios/quickstart.yaml", "scenarios/regression/withdrawn_epoch.yaml", eventful, named):
             lines = [json.loads(line) for line in output(program, "run", "--quiet", "--events", "-", scenario).splitlines()]
             if not lines or lines[-1]["event"] != "end":
                 failures.append(f"{scenario}: no events, or no end")
