@@ -5,8 +5,6 @@ gossamer_layer(sim_measure
     failover_timeline.cc
     incident_times.cc
     load_sampler.cc
-    measured_values.cc
-    measured_values.h  # internal, and not installed
     missed_failovers.cc
     missed_failovers.h  # internal, and not installed
     needless_failovers.cc

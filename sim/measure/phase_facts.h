@@ -1,8 +1,9 @@
-// These functions tell expectations what they ask of failovers: the sampled metrics and the
-// histories of states. They serve simulated and real clusters alike. Thread safety: pure functions.
+// Computes the values of sim/scenario/expect/run_values.h, and the state histories that
+// expectations need, for simulated and real runs. Thread safety: values and pure functions.
 #ifndef GOSSAMER_SIM_MEASURE_PHASE_FACTS_H_
 #define GOSSAMER_SIM_MEASURE_PHASE_FACTS_H_
 
+#include <cstdint>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -36,6 +37,23 @@ StateHistory HistoryOf(const std::vector<FailoverTimeline::CountChange>& changes
 // Adds the state `served` and the metrics of lost shards and of clients that have not recovered.
 // REQUIRES: facts->ended_at is set.
 void AddOutcomeFacts(const Outcome& outcome, RunFacts* facts);
+
+// Adds every value that applies to the run to facts->metrics, and calls AddOutcomeFacts().
+void AddRunValues(const RunReport& run, const Outcome& outcome, RunFacts* facts);
+
+// The numbers that describe a run, by name: "needless-failovers", "fail.p99".
+class MeasuredValues {
+ public:
+  explicit MeasuredValues(const RunReport& run);
+
+  // Returns nothing if the value does not apply to the run.
+  std::optional<int64_t> Get(std::string_view name) const;
+  const Outcome& outcome() const { return outcome_; }
+
+ private:
+  Outcome outcome_;
+  RunFacts facts_;
+};
 
 }  // namespace gossamer::sim
 

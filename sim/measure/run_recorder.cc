@@ -8,7 +8,6 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
 #include "core/cluster/cluster_node.h"
-#include "sim/measure/measured_values.h"
 #include "sim/measure/phase_facts.h"
 #include "sim/measure/settled.h"
 #include "sim/model/common/guest_programs.h"

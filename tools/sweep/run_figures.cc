@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/measure/measured_values.h"
+#include "sim/measure/phase_facts.h"
 #include "sim/measure/phases.h"
 #include "sim/scenario/expect/run_values.h"
 

@@ -7,7 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
-#include "sim/measure/measured_values.h"
+#include "sim/measure/phase_facts.h"
 #include "sim/measure/phases.h"
 #include "sim/scenario/expect/run_values.h"
 #include "sim/scenario/schema/schema_table.h"

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/measure/measured_values.h"
+#include "sim/measure/phase_facts.h"
 #include "sim/measure/phases.h"
 #include "sim/measure/processor_load.h"
 #include "sim/report/common/client_report.h"

@@ -1,7 +1,7 @@
 // The table of the numbers that describe a whole run. Expectations, the JSON report, CSV, sweeps,
 // their schemas and `list` all take names, units and descriptions from it.
 //
-// To add a value, add a row to run_values.cc and set it in sim/measure/measured_values.cc. The rows
+// To add a value, add a row to run_values.cc and set it in sim/measure/phase_facts.cc. The rows
 // have no getters because the scenario loader needs them and cannot depend on the simulator.
 // Thread safety: constants.
 #ifndef GOSSAMER_SIM_SCENARIO_EXPECT_RUN_VALUES_H_

@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "sim/measure/measured_values.h"
+#include "sim/measure/phase_facts.h"
 #include "tests/sim/measure/run_text.h"
 
 namespace gossamer::sim {
