@@ -118,6 +118,7 @@ size_t WireBytes(std::span<const std::string_view> words);
 // ---- Errors that many commands share ----
 
 inline constexpr std::string_view kSyntaxError = "ERR syntax error";
+inline constexpr char kLoadingError[] = "LOADING Valkey is loading the dataset in memory";
 inline constexpr std::string_view kNotInteger = "ERR value is not an integer or out of range";
 inline constexpr std::string_view kWrongType =
     "WRONGTYPE Operation against a key holding the wrong kind of value";

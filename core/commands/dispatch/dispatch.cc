@@ -80,8 +80,6 @@ bool DropsReply(Session* session) {
   return mode != ReplyMode::kOn;
 }
 
-constexpr char kLoadingError[] = "LOADING Valkey is loading the dataset in memory";
-
 // Says whether the command needs only the cluster member, which runs while a full sync is loaded.
 bool IsForMember(const Command& command) {
   const std::string_view name = command.name;

@@ -189,8 +189,7 @@ bool LacksSavedImport(Call& call) {
 void Cluster(Call& call) {
   if (!InCluster(call)) return;
   // The cluster member starts when the data is loaded.
-  if (call.data.loading && !call.session.from_primary)
-    return call.reply.Error("LOADING Valkey is loading the dataset in memory");
+  if (call.data.loading && !call.session.from_primary) return call.reply.Error(kLoadingError);
   if (!MayMoveSlots(call.data) && MovesOwnSlot(call)) return call.reply.Error(kDataUnchecked);
   DataState& data = call.data;
   const std::vector<SlotMigrations::Ref>& moving = data.migrations.under_way();

@@ -145,7 +145,7 @@ bool HostCommands::ReadSettings(Call& call, ServerConfig* next, std::set<std::st
     } else if (IsProtected(name) && !Admits(config_.protected_access, call.session.local)) {
       applied = absl::PermissionDeniedError("can't set protected config");
     } else if (IsProtected(name) && call.data.loading) {
-      return Reject(call, "LOADING Valkey is loading the dataset in memory");
+      return Reject(call, kLoadingError);
     } else if (!seen->insert(std::string(CanonicalName(name))).second) {
       applied = absl::InvalidArgumentError("duplicate parameter");
     } else {
