@@ -41,9 +41,7 @@ void EventCounter::OnEvent(Instant at, NodeIndex node, const Event& event) {
   if (victim_of_[subject.value] > 0) {
     Count(&counts.victims, &counts.first_victims, at, node, subject);
   }
-  // A binary that loads its data is running, unlike a modeled node.
-  if (reach_.SoundFor(subject, at, timeout_) &&
-      !(probe_->runs_programs() && probe_->busy_until(subject) > at + timeout_)) {
+  if (reach_.SoundFor(subject, at, timeout_)) {
     Count(&counts.live, &counts.first_live, at, node, subject);
   }
 }

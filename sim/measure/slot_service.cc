@@ -43,8 +43,43 @@ void SlotService::Begin(Instant at, const ClusterProbe* probe, const Reach* reac
 }
 
 void SlotService::SetNow(Instant at) {
+  if (!waiting_.empty()) EndWaits(at);
+  DateChanges(at);
+}
+
+void SlotService::DateChanges(Instant at) {
   if (changed_ && at > changed_at_) Record();
-  now_ = at;
+  now_ = std::max(at, changed_at_);
+}
+
+void SlotService::BeginWaits(Instant at) {
+  std::set<std::pair<Instant, NodeIndex>> begun;
+  for (NodeIndex node{0}; node.value < up_.size(); ++node.value) {
+    const BlockedInterval wait = probe_->last_blocked(node);
+    if (wait.until > at && !waiting_.contains(node)) begun.emplace(wait.from, node);
+  }
+  for (const auto& [from, node] : begun) {
+    SetNow(from);
+    waiting_[node] = answer_[node.value];
+    SetClaims(node, claims_[node.value], Answer::kNoServer);
+  }
+}
+
+void SlotService::EndWaits(Instant at) {
+  std::set<std::pair<Instant, NodeIndex>> ended;
+  for (const auto& [node, answer] : waiting_) {
+    const Instant until = probe_->last_blocked(node).until;
+    // A process that has just died has no interval any more.
+    if (until <= at) ended.emplace(until.us == kLongAgo ? at : until, node);
+  }
+  for (const auto& [until, node] : ended) {
+    DateChanges(until);
+    blocked_[node.value] = 0;
+    const Answer before = waiting_.extract(node).mapped();
+    SetClaims(node, claims_[node.value], before);
+  }
+  DateChanges(at);
+  for (const auto& [until, node] : ended) LookAtAnswer(node);
 }
 
 void SlotService::OnNodes(Instant at) {
@@ -84,6 +119,7 @@ void SlotService::OnNode(Instant at, NodeIndex node) {
 }
 
 void SlotService::OnSecond(Instant at) {
+  BeginWaits(at);
   OnNodes(at);
   for (uint32_t i = 0; i < stale_.size(); ++i) {
     if (stale_[i] != 0) LookAtAll(NodeIndex{i});
@@ -187,7 +223,8 @@ void SlotService::SetSeen(NodeIndex observer, const SlotSet& slots) {
 }
 
 SlotService::Answer SlotService::AnswerOf(NodeIndex node) {
-  if (!Up(node) || probe_->peers(node) == nullptr || blocked_[node.value] != 0)
+  if (!Up(node) || probe_->peers(node) == nullptr || blocked_[node.value] != 0 ||
+      waiting_.contains(node))
     return Answer::kNoServer;
   if (probe_->state_ok(node)) {
     starting_[node.value] = 0;

@@ -6,8 +6,9 @@
 //
 // It has a server while that primary also has no reason of its own to refuse requests: it reaches a
 // majority, holds its lease, and is past the delay and the data check after a restart. Its event
-// loop is not blocked for more than a second either, which is checked at each full second. The
-// same goes for a primary that synchronous replication keeps from serving.
+// loop is not busy for more than a second either, which is checked at each full second. The same
+// goes for a primary that synchronous replication keeps from serving. A BlockedInterval counts in
+// full, or from the last change of any slot's service before the full second that detects it.
 //
 // It does not matter which node that is: a new primary, one that came back, or another shard's.
 // Live nodes run, are not paused, and reach most live voting primaries (sim/check/common/reach.h).
@@ -84,6 +85,10 @@ class SlotService {
 
   bool Up(NodeIndex node) const { return up_[node.value] != 0; }
   void SetNow(Instant at);
+  // Dates the following changes `at`, or like the last change if that is later.
+  void DateChanges(Instant at);
+  void BeginWaits(Instant at);
+  void EndWaits(Instant at);
   // Looks at what `observer` holds of `owner`, of everybody, and of itself.
   void LookAt(NodeIndex observer, NodeKey owner);
   void LookAtAll(NodeIndex observer);
@@ -121,7 +126,8 @@ class SlotService {
   std::vector<uint8_t> blocked_;    // by node: its event loop
   std::vector<uint8_t> held_back_;  // by node: by synchronous replication, at the last second
 
-  std::vector<uint8_t> despite_fail_;  // by node: see ServesDespiteFail
+  std::vector<uint8_t> despite_fail_;    // by node: see ServesDespiteFail
+  std::map<NodeIndex, Answer> waiting_;  // nodes in a BlockedInterval, and their answer before it
   SlotCounts seen_by_;
   SlotCounts owned_by_;
   SlotCounts claimed_by_;       // nodes whose answer is not kNoServer

@@ -393,6 +393,12 @@ Instant World::busy_until(NodeIndex node) const {
   const Instant silent = impl_->hosts.data_plane().SilentUntil(node.value);
   return silent == kNever || silent <= now() ? busy : std::max(busy, silent);
 }
+BlockedInterval World::last_blocked(NodeIndex node) const {
+  if (!impl_->hosts.running(node.value)) return {};
+  return std::ranges::max(impl_->hosts.host(node.value).last_blocked,
+                          impl_->hosts.data_plane().LastBlocked(node.value), {},
+                          &BlockedInterval::until);
+}
 bool World::waits_for_core(NodeIndex node) const { return impl_->cpu.waits_for_core(node.value); }
 Duration World::monotonic_gain(NodeIndex node) const {
   return impl_->hosts.host(node.value).MonotonicGainAt(now());

@@ -27,6 +27,7 @@
 #include "sim/model/common/observer.h"
 #include "sim/model/common/run_options.h"
 #include "sim/node/data_verdict.h"
+#include "sim/node/servers.h"
 #include "sim/scenario/types/scenario.h"
 
 namespace gossamer::sim {
@@ -65,6 +66,8 @@ class World {
   uint64_t cpu_nanos(NodeIndex node) const;
   // Returns when the node's event loop goes on; until then it does one thing and serves nobody.
   Instant busy_until(NodeIndex node) const;
+  // Returns the latest such interval of the running process, which may not have ended yet.
+  BlockedInterval last_blocked(NodeIndex node) const;
   bool waits_for_core(NodeIndex node) const;
   // Returns what the node's monotonic clock has gained by drift; negative if it has lost time.
   Duration monotonic_gain(NodeIndex node) const;

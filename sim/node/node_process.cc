@@ -183,6 +183,7 @@ void NodeProcess::Run(Instant limit) {
     }
   }
   running_ = false;
+  last_blocked_.Record(scheduler_.now(), clock_.time());
   if (!over) return SetTimer(ReadyAt());
   turn_began_ = kNever;
   if (exiting_) {

@@ -82,6 +82,7 @@ class NodeProcess final : private DataThread,
   Instant ToVirtual(Instant mono) const { return clock_.ToVirtual(mono); }
   // Says that a request of now would be answered before long.
   bool responsive() const;
+  BlockedInterval last_blocked() const { return last_blocked_; }
   // Returns why synchronous replication keeps the node from serving any key, or an empty string.
   std::string SyncObstacle() const;
   const server::DataNode& data() const { return data_; }
@@ -184,6 +185,7 @@ class NodeProcess final : private DataThread,
   Step step_ = Step::kServe;
   Instant turn_began_ = kNever;
   Instant poll_due_ = kNever;
+  BlockedInterval last_blocked_;
   std::set<Instant> timers_;
   bool opened_ = false;
   bool running_ = false;  // within Run

@@ -19,6 +19,20 @@ namespace gossamer::sim {
 
 inline constexpr uint32_t kNoServer = 0xffff;
 
+// An interval in which a running process serves no client because it waits for its disk, sleeps in
+// a command or loads its data.
+struct BlockedInterval {
+  // Replaces or extends the interval. A wait of less than a second is only latency.
+  void Record(Instant begin, Instant end) {
+    if (end - begin < Seconds(1)) return;
+    if (begin > until) from = begin;
+    until = end;
+  }
+
+  Instant from{kLongAgo};
+  Instant until{kLongAgo};
+};
+
 class Servers {
  public:
   virtual ~Servers() = default;

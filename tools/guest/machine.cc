@@ -13,6 +13,13 @@
 #include "tools/guest/kernel/devices.h"
 
 namespace gossamer::guest {
+namespace {
+
+bool WaitsForEvents(const Thread& thread) {
+  return thread.channel->number == SYS_epoll_wait || thread.channel->number == SYS_epoll_pwait;
+}
+
+}  // namespace
 
 Machine::Machine(const Options& options, Environment* environment)
     : options_(options),
@@ -69,8 +76,7 @@ std::optional<Instant> Machine::SleepsUntil() const {
   std::optional<Instant> until;
   for (const Thread& thread : kernel_.threads) {
     if (thread.ended() || !thread.wait || thread.process != &kernel_.processes.front()) continue;
-    const int64_t call = thread.channel->number;
-    if (call != SYS_epoll_wait && call != SYS_epoll_pwait) continue;
+    if (!WaitsForEvents(thread)) continue;
     until = std::min(until.value_or(kNever), thread.wait->deadline);
   }
   return until;
@@ -79,6 +85,14 @@ std::optional<Instant> Machine::SleepsUntil() const {
 Instant Machine::BlockedUntil() const {
   const Thread& first = kernel_.threads.front();
   return first.wait ? first.wait->deadline : kernel_.now();
+}
+
+std::optional<Instant> Machine::EventLoopBlockedUntil() const {
+  for (const Thread& thread : kernel_.threads) {
+    if (thread.has_event_loop && !thread.ended() && thread.wait && !WaitsForEvents(thread))
+      return thread.wait->deadline;
+  }
+  return std::nullopt;
 }
 
 // ---- Threads ----
@@ -130,6 +144,7 @@ bool Machine::Attempt(Thread* thread) {
   // A signal handler can block between a clone call and the creation of its thread.
   if (channel.turn != Channel::kSimulatorRuns) return false;
   const SystemCall* const known = FindSystemCall(channel.number);
+  thread->has_event_loop |= WaitsForEvents(*thread);
   Call call(&kernel_, thread);
   Result result =
       known != nullptr

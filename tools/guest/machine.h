@@ -42,12 +42,14 @@ class Machine {
   const Options& options() const { return options_; }
   // Returns the clocks that the program has read last.
   Now last_clocks() const { return last_clocks_; }
-  // REQUIRES for these three: it runs.
+  // REQUIRES for these four: it runs.
   pid_t host_pid() const { return kernel_.processes.front().host->pid(); }
   // Returns when the first timer of its event loops expires, or nothing if none waits for events.
   std::optional<Instant> SleepsUntil() const;
   // Returns when the call of its first thread returns at the latest.
   Instant BlockedUntil() const;
+  // If the thread of an event loop waits in another call, returns the deadline of that call.
+  std::optional<Instant> EventLoopBlockedUntil() const;
 
   // The program begins in FileSystem::kHome, later in this instant. REQUIRES: none runs.
   absl::Status Start(const Executable& executable, std::span<const std::string> arguments);

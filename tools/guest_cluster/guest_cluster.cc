@@ -190,6 +190,8 @@ void GuestCluster::OnRestart(uint32_t node, bool with_disk) {
   n.crash = {};
   n.started_on_full_disk = h.disk.full();
   n.console.reset();
+  n.blocked_since.reset();
+  n.last_blocked = {};
   n.watch.emplace(node, world_, *n.binary, &n.machine);
   const std::string arguments[] = {kConfigPath};
   const absl::Status status = n.machine.Start(n.binary->executable, arguments);
@@ -208,6 +210,16 @@ Instant GuestCluster::SilentUntil(uint32_t node) {
   // How long the loading takes is not known.
   if (machine.running() && nodes_[node].watch->starting()) return now() + Seconds(3600);
   return !machine.running() || machine.SleepsUntil() ? now() : machine.BlockedUntil();
+}
+
+sim::BlockedInterval GuestCluster::LastBlocked(uint32_t node) {
+  const Node& n = nodes_[node];
+  sim::BlockedInterval interval = n.last_blocked;
+  if (!n.blocked_since || !n.machine.running()) return interval;
+  const Instant deadline = n.machine.EventLoopBlockedUntil().value_or(kNever);
+  const Instant soonest = now() + Micros(1);
+  interval.Record(*n.blocked_since, deadline == kNever ? soonest : std::max(deadline, soonest));
+  return interval;
 }
 
 sim::Guests::SyncStatus GuestCluster::SyncStatusOf(uint32_t node) const {
@@ -332,6 +344,16 @@ void GuestCluster::OnBlocked(uint32_t node) {
   if (const auto failure = nodes_[node].watch->Update())
     Report(node, *failure, " if a client sends CLUSTER NODES, CLUSTER INFO and INFO");
   TrackEmptied(node);
+  TrackBlocking(node);
+}
+
+void GuestCluster::TrackBlocking(uint32_t node) {
+  Node& n = nodes_[node];
+  if (n.watch->starting() || n.machine.EventLoopBlockedUntil()) {
+    n.blocked_since = n.blocked_since.value_or(now());
+  } else if (const auto since = std::exchange(n.blocked_since, std::nullopt)) {
+    n.last_blocked.Record(*since, now());
+  }
 }
 
 void GuestCluster::TrackEmptied(uint32_t node) {

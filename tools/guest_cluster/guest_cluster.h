@@ -45,6 +45,7 @@ class GuestCluster final : public sim::Guests, private Environment {
   SyncStatus SyncStatusOf(uint32_t node) const override;
 
   Instant SilentUntil(uint32_t node) override;
+  sim::BlockedInterval LastBlocked(uint32_t node) override;
   void ResetConnections(const Between& between) override { streams_.Reset(AmongNodes(between)); }
   void Blackhole(uint32_t number, const Between& between) override {
     streams_.Blackhole(number, AmongNodes(between));
@@ -68,6 +69,8 @@ class GuestCluster final : public sim::Guests, private Environment {
     bool started_on_full_disk = false;
     bool found_corrupt_file = false;
     std::optional<sim::RespClient> console;  // the operator's connection
+    std::optional<Instant> blocked_since;
+    sim::BlockedInterval last_blocked;  // before that
 
     Machine machine;
   };
@@ -93,6 +96,7 @@ class GuestCluster final : public sim::Guests, private Environment {
   void EnableSync(uint32_t node);
   // Follows which nodes have copied a replica that never synced.
   void TrackEmptied(uint32_t node);
+  void TrackBlocking(uint32_t node);
   void WriteBack();
   void AttachDebugger();
   // Runs the task then, unless the node's process has ended.

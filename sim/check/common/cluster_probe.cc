@@ -17,6 +17,7 @@ class WorldProbe : public ClusterProbe {
   size_t node_count() const override { return world_.node_count(); }
   bool live(NodeIndex node) const override { return world_.live(node); }
   Instant busy_until(NodeIndex node) const override { return world_.busy_until(node); }
+  BlockedInterval last_blocked(NodeIndex node) const override { return world_.last_blocked(node); }
   bool waits_for_core(NodeIndex node) const override { return world_.waits_for_core(node); }
   NodeIndex IndexOf(NodeKey key) const override {
     return key.valid() ? world_.IndexOf(key) : NodeIndex{};

@@ -19,6 +19,7 @@
 #include "core/cluster/text/nodes_conf.h"
 #include "core/slots/slot_set.h"
 #include "sim/model/common/observer.h"
+#include "sim/node/servers.h"
 
 namespace gossamer {
 struct State;
@@ -111,6 +112,8 @@ class ClusterProbe {
   // Returns the node's own slots in its nodes.conf, or null if that was never saved.
   virtual const SlotSet* saved_slots(NodeIndex /*node*/) const { return nullptr; }
   virtual bool runs_programs() const { return false; }
+  // See World::last_blocked.
+  virtual BlockedInterval last_blocked(NodeIndex /*node*/) const { return {}; }
 
  private:
   mutable ClusterOptions default_options_;  // for probes that do not override options()

@@ -37,11 +37,12 @@ class Reach {
   // Looks whether nodes that are cut off have a majority again because the voters have changed.
   void LookAtVoters(Instant at);
 
-  // Says whether the node is live and reachable, and was at every moment of the last `length` (or
-  // since the start).
+  // Says whether the node is live, reachable and not blocked, and was at every moment of the last
+  // `length` (or since the start).
   bool SoundFor(NodeIndex node, Instant now, Duration length) const {
     return node.value < since_.size() && probe_->live(node) && !cut_off_[node.value] &&
-           (since_[node.value].us == 0 || now - since_[node.value] >= length);
+           (since_[node.value].us == 0 || now - since_[node.value] >= length) &&
+           now - probe_->last_blocked(node).until >= length;
   }
   bool cut_off(NodeIndex node) const { return cut_off_[node.value]; }
   bool any_cut() const { return !in_force_.empty(); }

@@ -191,7 +191,8 @@ class SlotDiagnosis {
     if (failed && !refusal.text.empty() && !refusal.uncovered) return not_replaced(refusal.text);
     if (failed) return not_replaced(name + " is running but most nodes have marked it FAIL");
     if (!refusal.text.empty()) return refusal;
-    if (probe_.busy_until(node) > probe_.now() + s.options.node_timeout) {
+    if (probe_.busy_until(node) > probe_.now() + s.options.node_timeout ||
+        probe_.last_blocked(node).until > probe_.now()) {
       return not_replaced("the event loop of " + name + " is blocked");
     }
     return {Unannounced(node, slot)};

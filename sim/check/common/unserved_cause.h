@@ -3,7 +3,7 @@
 // It reads the nodes' own states, uses no history and changes nothing. A slot counts as served if
 // its owner, in the view of most nodes that are live and not cut off, claims it, is live and not
 // cut off, would answer a request for it, and at least half of those nodes direct clients to it.
-// An event loop counts as blocked only if it will stay so for longer than the node timeout. The
+// A busy event loop counts as blocked only if it will stay so for longer than the node timeout. The
 // probe must provide ClusterProbe::state. Thread safety: none, as for the probe.
 #ifndef GOSSAMER_SIM_CHECK_COMMON_UNSERVED_CAUSE_H_
 #define GOSSAMER_SIM_CHECK_COMMON_UNSERVED_CAUSE_H_

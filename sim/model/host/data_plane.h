@@ -70,6 +70,8 @@ class DataPlane {
   // A new process is about to start, with or without the files of the previous one.
   virtual void OnRestart(uint32_t node, bool with_data) = 0;
   virtual void SetPaused(uint32_t node, bool paused) = 0;
+  // REQUIRES: the process runs.
+  virtual BlockedInterval LastBlocked(uint32_t /*node*/) { return {}; }
 
  protected:
   explicit DataPlane(bool has_threads) : has_threads_(has_threads) {}

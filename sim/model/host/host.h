@@ -20,6 +20,7 @@
 #include "sim/model/host/disk.h"
 #include "sim/model/host/loop_timers.h"
 #include "sim/model/host/node_clock.h"
+#include "sim/node/servers.h"
 
 namespace gossamer::sim {
 
@@ -114,6 +115,7 @@ struct Host : NodeClock {
   std::bitset<kRarePaths> rare_paths = {};  // of its cluster members that have ended
   bool is_guest = false;                    // `node` only mirrors a real program (guests.h)
   std::string named_rules = {};             // by an override or a restart; they select the program
+  BlockedInterval last_blocked = {};        // by an fsync of nodes.conf
 };
 
 // Says whether the server has atomic slot migration and `shutdown-on-sigterm failover`.

@@ -198,6 +198,7 @@ void NodeLoop::Turn(uint32_t node, HostInput* inputs, size_t count) {
     cpu_->Leave(node);
   } else {
     end = cpu_->Run(node, now(), cost.work + cost.writes, cost.disk);
+    if (cost.disk > 0) h.last_blocked.Record(now(), now() + cpu_->Time(node, 0, cost.disk));
   }
   if (h.rules.cron_drifts) h.timers.Turn(now(), end);
   WakeFirst(node);
@@ -346,6 +347,7 @@ void NodeLoop::Stop(uint32_t node) {
   h.dozing = false;
   h.waking = false;
   h.accepts_waiting = 0;
+  h.last_blocked = {};
   h.due = kNever;
   h.inbox.clear();
   bulk_->Stop(node);

@@ -59,6 +59,11 @@ Instant RealData::SilentUntil(uint32_t node) {
   return threads_[node].stalls > 0 ? kNever : process(node).SilentUntil();
 }
 
+BlockedInterval RealData::LastBlocked(uint32_t node) {
+  const NodeProcess* const running = machines_.process(node);
+  return running == nullptr ? BlockedInterval() : running->last_blocked();
+}
+
 void RealData::BeginTurn(uint32_t node, Now now, Effects* effects) {
   NodeProcess& p = process(node);
   ClusterNode& member = *hosts_[node].node;

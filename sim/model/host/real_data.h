@@ -44,6 +44,7 @@ class RealData final : public DataPlane, private BusAccess, private NodeObserver
   DataNodes& nodes() { return data_; }
 
   Instant SilentUntil(uint32_t node) override;
+  BlockedInterval LastBlocked(uint32_t node) override;
   void BeginTurn(uint32_t node, Now now, Effects* effects) override;
   bool Defers(uint32_t node, Now now, HostInput* input) override;
   void OnCron(uint32_t /*node*/) override {}

@@ -24,7 +24,8 @@ class ProbeClient {
     for (uint32_t i = 0; i < world.node_count(); ++i) {
       if (!world.live(NodeIndex{i})) continue;
       const NodeInfo& info = world.info(NodeIndex{i});
-      const bool blocked = world.busy_until(NodeIndex{i}) > world.now() + Seconds(1);
+      const bool blocked = world.busy_until(NodeIndex{i}) > world.now() + Seconds(1) ||
+                           world.last_blocked(NodeIndex{i}).until > world.now();
       by_address_[info.ip + ":" + std::to_string(info.port)] = i;
       const ClusterNode& node = *world.node(NodeIndex{i});
       const bool lease_over = world.now() >= node.lease_end() && !node.state().holds_sync_term();

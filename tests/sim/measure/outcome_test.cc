@@ -176,6 +176,24 @@ TEST(Outcome, APrimaryWhoseEventLoopIsBlockedDoesNotServe) {
   EXPECT_THAT(Headline(run), HasSubstr("100 % of the slots have no server at the end (shard 0)"));
 }
 
+RunReport RunSleep(const std::string& rules, const std::string& seconds) {
+  return RunSmall(
+      "{at: 10.3s, action: command, target: {node: 0}, command: DEBUG SLEEP " + seconds + "}",
+      "rules: " + rules + "\nworkload: {rate: 5}\nexpect: [{invariant: false_fail}]\n");
+}
+
+TEST(Outcome, TheWholeSleepOfAPrimaryIsAnOutage) {
+  for (const char* rules : {"valkey-9.1", "gossamer"}) {
+    EXPECT_THAT(Headline(RunSleep(rules, "1.5")), HasSubstr("1.5 s")) << rules;
+  }
+}
+
+TEST(Outcome, TheFailOfASleepingPrimaryIsNotFalse) {
+  const RunReport run = RunSleep("valkey-9.1", "6");
+  EXPECT_EQ(run.elections.won, 1u);
+  EXPECT_THAT(run.violations, IsEmpty());
+}
+
 TEST(Outcome, ASuccessorThatBridgesAPartitionEndsTheOutage) {
   // At first nodes 0 and 1 are the only live voters, and each has half of them.
   const RunReport run = RunSmall(

@@ -60,7 +60,8 @@ struct Thread {
   uint64_t exit_futex = 0;  // is woken when the thread has ended
   std::optional<Wait> wait = {};
   std::deque<int> signals = {};
-  Instant alarm = kNever;  // when the scheduler wakes the machine for this thread
+  Instant alarm = kNever;       // when the scheduler wakes the machine for this thread
+  bool has_event_loop = false;  // it has called epoll_wait
 };
 
 class Kernel {
