@@ -52,6 +52,14 @@ bool QuorumFail::HasReported(Instant at, NodeIndex voter, Instant suspected_unti
   return recent && HadVote(at, voter);
 }
 
+bool QuorumFail::HasOnlyExpiredSuspicions(Instant at, NodeIndex node) const {
+  const ClusterOptions& options = probe().options(node);
+  Duration timeout = options.node_timeout;
+  if (options.dead_node_timeout.us > 0) timeout = std::min(timeout, options.dead_node_timeout);
+  // A new suspicion takes a whole timeout, on a clock that may be fast.
+  return returned_.contains(node) && at - returned_.at(node) < timeout / 2;
+}
+
 bool QuorumFail::HasMigratedAll(NodeIndex node) const {
   return voted_[node.value] != kNever && probe().peers(node) != nullptr &&
          probe().epochs(node).is_primary;
@@ -107,6 +115,7 @@ void QuorumFail::OnEvent(Instant at, NodeIndex node, const Event& event) {
   const std::vector<Instant>& until = words_[event.subject.value];
   size_t words = 0;
   for (uint32_t i = 0; i < until.size(); ++i) {
+    if (i == node.value && HasOnlyExpiredSuspicions(at, node)) continue;
     if (HasReported(at, NodeIndex{i}, until[i])) ++words;
   }
   // The node may have learned of another voter in the same turn.
@@ -120,6 +129,7 @@ void QuorumFail::OnEvent(Instant at, NodeIndex node, const Event& event) {
 
 void QuorumFail::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
   for (auto& [subject, until] : words_) until[node.value] = std::min(until[node.value], at);
+  if (voted_[node.value] < at - validity()) returned_[node] = at;
   NoteVote(at, node, false);
   // FAIL and PFAIL stand in nodes.conf.
   const PeerTable* peers = probe().peers(node);

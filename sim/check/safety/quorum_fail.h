@@ -44,6 +44,8 @@ class QuorumFail : public Checker {
   // REQUIRES: it has no vote.
   bool HasMigratedAll(NodeIndex node) const;
   bool HasReported(Instant at, NodeIndex voter, Instant suspected_until) const;
+  // Says whether all suspicions of `node` come from its nodes.conf and are too old to count.
+  bool HasOnlyExpiredSuspicions(Instant at, NodeIndex node) const;
   // Returns why `node` may have counted `missing` more reports than the checker, or nothing.
   std::string_view ExemptionOf(Instant at, NodeIndex node, NodeKey subject, size_t missing) const;
 
@@ -55,6 +57,7 @@ class QuorumFail : public Checker {
   std::vector<bool> votes_;     // by node: it is one, as of its last event
   std::vector<uint32_t> size_;  // by node: how many voters it knew a moment ago
   Duration longest_timeout_;
+  std::map<NodeIndex, Instant> returned_;  // restarts of voters that were down beyond validity()
 };
 
 }  // namespace gossamer::sim

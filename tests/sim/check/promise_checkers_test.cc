@@ -69,6 +69,21 @@ TEST(QuorumFailTest, LetsAReplicaWithALongerTimeoutKeepAWordLonger) {
   EXPECT_EQ(bench.first(), "");
 }
 
+TEST(QuorumFailTest, ASuspicionFromNodesConfExpires) {
+  const auto violations = [](int64_t restart_s, int64_t fail_s) {
+    Bench<QuorumFail> bench;
+    bench.Event(20, 1, EventType::kPfailSet, 0);
+    bench.Event(20, 2, EventType::kPfailSet, 0);
+    bench.checker.OnSecond(AtSecond(20));
+    bench.checker.OnRestart(AtSecond(restart_s), NodeIndex{1}, /*with_disk=*/true);
+    bench.Event(fail_s, 1, EventType::kFailSet, 0);
+    return bench.checker.violation_count();
+  };
+  EXPECT_EQ(violations(30, 30), 0u);
+  EXPECT_EQ(violations(80, 80), 1u);
+  EXPECT_EQ(violations(80, 96), 0u) << "T is 15 s";
+}
+
 TEST(QuorumFailTest, TakesTheWordOfWhoVotedForAMoment) {
   Bench<QuorumFail> bench;
   bench.Event(20, 5, EventType::kPfailSet, 0);
