@@ -22,6 +22,12 @@ bool WordCounts(const State& s, NodeKey node) {
 
 bool MyWordCounts(const State& s) { return WordCounts(s, s.myself); }
 
+// Valkey and Redis first count the voters when the restart delay of a primary is over.
+uint32_t FailQuorum(const State& s) {
+  const bool counted = s.rules.quorum_known_at_start || s.health.safe_to_join || !s.i_am_primary();
+  return counted && !s.rules.bugs.Has(Bug::kFailAlone) ? s.quorum() : 1;
+}
+
 bool TellsOfFail(const State& s) {
   if (s.rules.bugs.Has(Bug::kNoFailBroadcast)) return false;
   return s.i_am_primary() || !s.rules.bugs.Has(Bug::kReplicaKeepsFail);
@@ -149,7 +155,7 @@ void TryFail(Turn& t, NodeKey node) {
   State& s = t.s;
   if (!s.peers.Has(node, flag::kPfail) || s.peers.Has(node, flag::kFail)) return;
   if (WasStopped(t)) return;
-  const uint32_t needed = s.rules.bugs.Has(Bug::kFailAlone) ? 1 : s.quorum();
+  const uint32_t needed = FailQuorum(s);
   const uint32_t mine = MyWordCounts(s) && !SuspectsFromFile(t, node) ? 1 : 0;
   uint32_t reports = LiveReports(t, node);
   if (reports + mine < needed) return;

@@ -39,8 +39,8 @@ void UpdateClusterState(Turn& t) {
   State& s = t.s;
   Health& h = s.health;
   if (h.first_call == kLongAgo) h.first_call = t.ms;
-  // DEVIATION: the releases count only after the delay below, so until then a restarted primary
-  // takes any quorum for 1.
+  // DEVIATION: the releases count only after the delay below, and report a cluster size of 0 or 1
+  // until then. FailQuorum imitates the effect on failure detection.
   CountVoters(s);
   // The delay is for news of a successor, which a term of synchronous replication rules out.
   h.safe_to_join =

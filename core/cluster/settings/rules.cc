@@ -169,6 +169,8 @@ Rules Gossamer() {
   r.failing_disk_hands_over = true;
   r.rings_heal = true;
   r.shutdown_keeps_voting = true;
+  r.quorum_known_at_start = true;
+  r.saves_inline = false;
   r.max_epoch_lead = uint64_t{1} << 32;
   return r;
 }

@@ -155,6 +155,9 @@ struct Rules {
   bool failing_disk_hands_over = false;  // a primary that cannot save has a replica take over
   bool rings_heal = false;               // one member of a ring of replicas becomes a primary
   bool shutdown_keeps_voting = false;    // a shutdown with failover waits for the successor
+  bool quorum_known_at_start = false;    // otherwise a primary's is 1 during its restart delay
+  // The server saves nodes.conf in its event loop, and exits if that fails. Hosts implement this.
+  bool saves_inline = true;
 };
 
 std::optional<Rules> FindRules(std::string_view name);

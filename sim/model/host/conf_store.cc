@@ -22,11 +22,12 @@ std::vector<SavedOpenSlot> OpenSlotsToSave(const State& s, const std::map<Slot, 
   return saved;
 }
 
-SavedSelf SavedOf(const ClusterNode& node) {
-  const State& s = node.state();
+SavedSelf SavedOf(const Host& host, Instant now) {
+  const State& s = host.node->state();
   const PeerFacts& me = s.peers.facts(s.myself);
   SavedSelf saved{{s.current_epoch, s.last_vote_epoch, me.config_epoch}, {}, me.shard_id, me.slots};
   if (me.replicaof.valid()) saved.replicaof = s.peers.name(me.replicaof);
+  saved.at = host.ClocksAt(now).mono;
   saved.leases = LeasesToSave(s);
   saved.migrating = OpenSlotsToSave(s, s.slots.migrating());
   saved.importing = OpenSlotsToSave(s, s.slots.importing());
@@ -125,6 +126,19 @@ void PutBack(const SavedSelf& saved, NodesConf* conf) {
   if (!me.replicaof.has_value()) me.config_epoch = saved.epochs.config_epoch;
 }
 
+// A new suspicion causes no save, so the file has it only if something else was saved afterward.
+void DropUnsavedSuspicions(const State& last, Instant saved_at, NodesConf* conf) {
+  for (NodesConfNode& line : conf->nodes) {
+    if ((line.flags & flag::kPfail) == 0) continue;
+    const NodeKey peer = last.peers.Find(line.name);
+    if (!last.peers.PingPending(peer)) continue;
+    const MonoMs pinged = last.peers.ping_sent_ms(peer);
+    // A ping as old as the process was loaded from the file.
+    if (pinged > last.restarted && pinged + last.timeout_ms() >= saved_at.us / 1000)
+      line.flags &= static_cast<uint16_t>(~flag::kPfail);
+  }
+}
+
 }  // namespace
 
 void ConfStore::Save(uint32_t node, const Persist& persist) {
@@ -135,7 +149,7 @@ void ConfStore::Save(uint32_t node, const Persist& persist) {
   if (run_.observers != nullptr) {
     for (Observer* o : *run_.observers) o->OnSave(now(), NodeIndex{node});
   }
-  const auto write = h.disk.Ask(persist.ticket, persist.fsync, SavedOf(*h.node));
+  const auto write = h.disk.Ask(persist.ticket, persist.fsync, SavedOf(h, now()));
   if (write.has_value()) Write(node, *write, now());
 }
 
@@ -156,7 +170,7 @@ std::optional<HostInput> ConfStore::FinishSave(const TimedEvent& event) {
   }
   const bool ok = !h.disk.full();
   const Ticket ticket = h.disk.current().last;
-  const auto next = h.disk.Finish(ok, SavedOf(*h.node));
+  const auto next = h.disk.Finish(ok, SavedOf(h, now()));
   run_.trace->Record(TraceTag::kPersisted, now(), node, ticket.value * 2 + (ok ? 1 : 0));
   if (next.has_value()) Write(node, *next, now());
   HostInput input;
@@ -168,7 +182,7 @@ std::optional<HostInput> ConfStore::FinishSave(const TimedEvent& event) {
 
 void ConfStore::SaveNow(uint32_t node) {
   Host& h = hosts_[node];
-  h.disk.Format(SavedOf(*h.node));
+  h.disk.Format(SavedOf(h, now()));
 }
 
 void ConfStore::Stall(uint32_t node, Instant until) {
@@ -184,7 +198,11 @@ std::optional<NodesConf> ConfStore::Reopen(uint32_t node, bool with_disk) {
   std::optional<NodesConf> conf;
   if (with_disk && h.remains != nullptr) {
     conf = h.remains->Serialize(h.died);
-    PutBack(h.died_with_host ? h.disk.durable() : h.disk.written(), &*conf);
+    const SavedSelf& saved = h.died_with_host ? h.disk.durable() : h.disk.written();
+    PutBack(saved, &*conf);
+    // Gossamer's rules have to cope with the worst case, in which every suspicion was saved.
+    const State& last = h.remains->state();
+    if (last.rules.saves_inline) DropUnsavedSuspicions(last, saved.at, &*conf);
   }
   h.disk.ResetTickets();
   h.released = {};

@@ -29,6 +29,9 @@ bool DataServers::HasIp(uint32_t node, std::string_view ip) const {
 
 Instant DataServers::ReadyAt(uint32_t node) const {
   if (!hosts_.live(node)) return kNever;
+  const Host& host = hosts_.host(node);
+  if (host.rules.saves_inline && host.last_blocked.until > queue_.now())
+    return cpu_.busy_until(node);
   if (data_have_threads_ || cpu_.Free(node)) return queue_.now();
   // Commands run between the turns of the bus. They take no place in the line for a core, as only
   // those turns leave it.

@@ -40,6 +40,7 @@ struct SavedSelf {
   SavedLeases leases = {};
   std::vector<SavedOpenSlot> migrating = {};
   std::vector<SavedOpenSlot> importing = {};
+  Instant at = {};  // of the save, on the monotonic clock of the node
 };
 
 class Disk {
@@ -91,6 +92,7 @@ class Disk {
 
   // Lets no fsync end before `until`, nor before an earlier call's.
   void StallUntil(Instant until) { stalled_until_ = std::max(stalled_until_, until); }
+  bool stalled(Instant now) const { return stalled_until_ > now; }
   void SetFull(bool full) { full_ = full; }
   bool full() const { return full_; }
   // Makes what is there unreadable, until a write ends well.

@@ -18,6 +18,10 @@ bool AwaitsSuccessor(const Host& host) {
   return host.successor && host.rules.shutdown_keeps_voting;
 }
 
+bool ExitsOnSave(const Host& host) {
+  return host.disk.full() && host.rules.saves_inline && !host.options.best_effort_saves;
+}
+
 }  // namespace
 
 Hosts::Hosts(const RunContext& run, size_t nodes, CpuModel* cpu, ReplicationModel* replication)
@@ -172,7 +176,9 @@ void Hosts::Handle(const TimedEvent& event) {
     case kind::kWake:
       return loop_.WakeDue(node, event.data);
     case kind::kPersisted:
-      if (auto input = conf_.FinishSave(event)) loop_.TakeOrWait(node, *std::move(input));
+      if (auto input = conf_.FinishSave(event)) {
+        ExitsOnSave(hosts_[node]) ? Kill(node) : loop_.TakeOrWait(node, *std::move(input));
+      }
       return;
     case kind::kQueueNote: {
       if (hosts_[node].node == nullptr) return;

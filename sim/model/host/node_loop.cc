@@ -32,6 +32,11 @@ bool InputIsLocal(const Host& host, const HostInput& input) {
   return !input.message || !ClusterNode::ChangesNames(*input.message);
 }
 
+// Such a node pays for its turns even with `cpu: none`, as a slow one does.
+bool MayBlockOnDisk(const Host& host, Instant now) {
+  return host.rules.saves_inline && host.disk.stalled(now);
+}
+
 }  // namespace
 
 NodeLoop::NodeLoop(const RunContext& run, const Parts& parts)
@@ -173,7 +178,7 @@ void NodeLoop::Turn(uint32_t node, HostInput* inputs, size_t count) {
   // Within an instant, events are ordered by their source, and that of a refusal is the node.
   const bool precedes_refusals = inputs->kind == HostInput::Kind::kMessage && inputs->peer < node;
   bulk_->Deliver(node, precedes_refusals ? now() - Micros(1) : now());
-  const bool free = cpu_->Free(node);
+  const bool free = cpu_->Free(node) && !MayBlockOnDisk(hosts_[node], now());
   const Now began = h.ClocksAt(now());
   Now at = began;
   effects_.Clear();
@@ -257,7 +262,7 @@ void NodeLoop::ApplyLinkDown(uint32_t node, Now at, LinkId link, LinkError error
 
 // Writes follow the work, and each begins when the one before has ended.
 void NodeLoop::FinishTurn(uint32_t node, TurnCost cost) {
-  const bool free = cpu_->Free(node);
+  const bool free = cpu_->Free(node) && !MayBlockOnDisk(hosts_[node], now());
   std::vector<Effect>& effects = effects_.list();
   for (size_t i = 0; i < effects.size(); ++i) {
     if (effects.size() > 1) FetchLinksAhead(network_->connections(), node, effects, i);
@@ -381,7 +386,7 @@ bool NodeLoop::IsLocal(const TimedEvent& event) const {
     case kind::kRefusals:
       return true;
     case kind::kPersisted:
-      return h.held.empty();
+      return h.held.empty() && !h.disk.full();
     case kind::kMessage:
       return network_->ArrivalIsLocal(event) &&
              !ClusterNode::ChangesNames(*TransportModel::Peek(event.data));
