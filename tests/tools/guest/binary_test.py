@@ -138,6 +138,11 @@ class Failures(Case):
         done = self.sim("run", "s.json", "--binary", self.faulty("unknown-call"), "--seeds", "1..5", code=2)
         self.assertEqual(done.stderr.count("system call 425 is not simulated"), 1)
 
+    def test_a_campaign_that_stops_on_an_error_does_not_claim_success(self):
+        output = self.sim("fuzz", "--binary", self.faulty("unknown-call"), "--seeds", "1..1", "--nodes", 3, code=2).stdout
+        self.assertIn("The campaign is incomplete", output)
+        self.assertNotIn("Nothing broke", output)
+
     def test_one_seed_in_50_is_repeated_and_a_difference_is_named(self):
         done = self.sim("run", "s.json", "--binary", self.faulty("differ"), "--seeds", "49..51", code=4)
         self.assertEqual(done.stderr.count("the first differing call is write on node 0"), 1)

@@ -106,7 +106,7 @@ class Fuzz {
     ExitCode code = RunBlocks();
     progress_.Clear();
     code = Worse(code, PrintFuzzReport(plan_, SumOf(plan_, blocks_), arguments_.fuzz.findings,
-                                       arguments_.quiet));
+                                       arguments_.quiet, /*complete=*/code == ExitCode::kPass));
     return Interrupted() ? Worse(code, ExitCode::kInterrupted) : code;
   }
 

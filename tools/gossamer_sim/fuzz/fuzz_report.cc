@@ -61,7 +61,7 @@ std::string ShrinkCommandFor(const FuzzPlan& plan, const std::string& path) {
 }
 
 ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std::string& directory,
-                         bool brief) {
+                         bool brief, bool complete) {
   std::printf("%s of %.0f virtual seconds; %zu points reached, %s kept\n",
               sim::Plural(found.runs, "run").c_str(), static_cast<double>(found.virtual_us) / 1e6,
               found.points.count(), sim::Plural(found.kept, "schedule").c_str());
@@ -91,9 +91,10 @@ ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std
     std::printf("\nOf the runs that failed, %llu passed under %s, and %llu failed there too.\n",
                 static_cast<unsigned long long>(differing), against.c_str(),
                 static_cast<unsigned long long>(found.both_failed));
-  } else if (findings.empty()) {
+  } else if (findings.empty() && complete) {
     std::printf("\nNothing broke.\n");
   }
+  if (!complete) std::printf("\nThe campaign is incomplete.\n");
   return code;
 }
 

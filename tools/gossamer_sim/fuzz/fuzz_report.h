@@ -17,9 +17,9 @@ std::string WriteFinding(const std::string& directory, const Finding& finding);
 std::string ShrinkCommandFor(const FuzzPlan& plan, const std::string& path);
 
 // `directory` is for the findings. With `brief` the shares of the classes are left out. Returns
-// kFinding when there is any.
+// kFinding when there is any. `complete` is false after an error or if blocks are missing.
 ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std::string& directory,
-                         bool brief);
+                         bool brief, bool complete);
 
 }  // namespace gossamer::tool
 
