@@ -84,6 +84,10 @@ void ReadBinaries(Arguments* arguments) {
     if (!programs.ok()) throw UsageError("--binary: " + std::string(programs.status().message()));
     binary.loaded.at(i) = *std::move(programs);
   }
+  if (arguments->fuzz.against == kAgainstModel &&
+      binary.programs()->Text().find(',') != std::string::npos) {
+    throw UsageError("--against model takes one program, not " + binary.programs()->Text());
+  }
   if (arguments->fuzz.sync_only && binary.programs()->NearestRules() != "gossamer") {
     throw UsageError("--sync needs gossamer-server, not " + binary.programs()->Text());
   }

@@ -99,7 +99,8 @@ void AddFuzz(CLI::App* app, Raw* raw, Arguments* out) {
   command
       ->add_option(
           "--against", fuzz->against,
-          "Run incidents in damaged clusters, and keep those that only these rules survive")
+          "Run incidents in damaged clusters, and keep those that only these rules survive; "
+          "'model': those in which --binary and its model differ")
       ->excludes("--data", "--sync")
       ->group("What runs");
   command->add_flag("--fail-fast", out->fail_fast, "Stop at the first finding")->group("What runs");
@@ -117,7 +118,11 @@ void CheckFuzz(Arguments* arguments) {
   if (fuzz->nodes_text.empty())
     fuzz->nodes_text = arguments->binary.texts.empty() ? "3..50" : "3..12";
   ReadNodes(fuzz);
-  ReadAgainst(fuzz);
+  if (fuzz->against != kAgainstModel) {
+    ReadAgainst(fuzz);
+  } else if (arguments->binary.texts.empty()) {
+    throw UsageError("--against model needs --binary");
+  }
   const std::string rules = arguments->simulation.rules.value_or("gossamer");
   if (fuzz->against == rules && arguments->simulation.bugs.empty() &&
       arguments->binary.texts.empty()) {

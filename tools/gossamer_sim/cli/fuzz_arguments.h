@@ -15,6 +15,9 @@ class App;
 namespace gossamer::tool {
 
 struct Arguments;
+
+// The value of `fuzz --against` that compares a binary with its model.
+inline constexpr char kAgainstModel[] = "model";
 struct Raw;
 
 struct FuzzArguments {

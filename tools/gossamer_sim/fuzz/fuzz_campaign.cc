@@ -11,6 +11,7 @@
 #include "sim/fuzz/shrink.h"
 #include "sim/fuzz/symptom.h"
 #include "sim/scenario/generate/scenario_text.h"
+#include "tools/gossamer_sim/cli/fuzz_arguments.h"
 #include "tools/gossamer_sim/fuzz/second_opinion.h"
 #include "tools/gossamer_sim/run/run_pool.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
@@ -54,6 +55,8 @@ class FuzzCampaign::Generation : public RunSeries {
     if (campaign_.programs_ != nullptr) campaign_.programs_->RemoveUnsupported(&run.scenario);
     RunRequest request = SearchRequest(run.scenario, campaign_.programs_);
     request.extras = {&run.coverage};
+    // Many of these runs fail, and few of them are findings.
+    request.checks_repeatability = campaign_.wishes_.against != kAgainstModel;
     return request;
   }
   void OnDone(size_t index, RunOutcome outcome) override {
@@ -123,12 +126,20 @@ void FuzzCampaign::Take(const sim::Scenario& drawn, const sim::Coverage& coverag
     one.kept = 1;
     corpus_[static_cast<size_t>(sim::ProfileOf(drawn))].push_back(drawn);
   }
-  const std::optional<sim::Symptom> symptom = sim::SymptomOf(report);
+  std::optional<sim::Symptom> symptom = sim::SymptomOf(report);
   const std::string& against = wishes_.against;
-  if (symptom && !against.empty() && !OtherRulesPass(scenario, *symptom, against, jobs)) {
+  if (against == kAgainstModel) {
+    sim::Scenario supported = drawn;
+    programs_->RemoveUnsupported(&supported);
+    const std::optional<ModelComparison> comparison = CompareWithModel(supported, report);
+    if (!comparison) return;
+    symptom = comparison->difference;
+    one.both_failed = comparison->both_failed ? 1 : 0;
+  } else if (symptom && !against.empty() && !OtherRulesPass(scenario, *symptom, against, jobs)) {
     if (Interrupted()) return;
     one.both_failed = 1;
-  } else if (symptom) {
+  }
+  if (symptom && one.both_failed == 0) {
     one.findings[symptom->Kind()] = {
         *symptom,
         1,

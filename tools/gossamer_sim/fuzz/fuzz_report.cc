@@ -10,6 +10,7 @@
 #include "sim/text/escape.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/cli/command_files.h"
+#include "tools/gossamer_sim/cli/fuzz_arguments.h"
 
 namespace gossamer::tool {
 namespace {
@@ -55,6 +56,10 @@ std::string WriteFinding(const std::string& directory, const Finding& finding) {
 
 std::string ShrinkCommandFor(const FuzzPlan& plan, const std::string& path) {
   const std::string& against = plan.wishes.against;
+  if (against == kAgainstModel) {
+    return "gossamer-sim compare " + sim::ShellWord(path) + " --binary model " +
+           sim::ShellWord(plan.binary);
+  }
   return "gossamer-sim shrink " + sim::ShellWord(path) +
          (against.empty() ? "" : " --against " + sim::ShellWord(against)) +
          (plan.binary.empty() ? "" : " --binary " + sim::ShellWord(plan.binary));
@@ -85,9 +90,14 @@ ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std
     if (!path.empty()) std::printf("  %s\n", ShrinkCommandFor(plan, path).c_str());
   }
   const std::string& against = plan.wishes.against;
-  if (!against.empty()) {
-    uint64_t differing = 0;
-    for (const Finding* finding : findings) differing += finding->runs;
+  uint64_t differing = 0;
+  for (const Finding* finding : findings) differing += finding->runs;
+  if (against == kAgainstModel) {
+    std::printf("\nThe binary and its model differ in %s; %llu passed and %llu failed on both.\n",
+                sim::Plural(differing, "run").c_str(),
+                static_cast<unsigned long long>(found.runs - differing - found.both_failed),
+                static_cast<unsigned long long>(found.both_failed));
+  } else if (!against.empty()) {
     std::printf("\nOf the runs that failed, %llu passed under %s, and %llu failed there too.\n",
                 static_cast<unsigned long long>(differing), against.c_str(),
                 static_cast<unsigned long long>(found.both_failed));

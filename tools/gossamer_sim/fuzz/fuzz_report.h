@@ -13,7 +13,7 @@ namespace gossamer::tool {
 // Returns the path of the file that now has the finding, or an empty one, with a line on stderr.
 std::string WriteFinding(const std::string& directory, const Finding& finding);
 
-// Returns the command line that shrinks the finding at `path`.
+// Returns the command line that shrinks the finding at `path`, or compares a binary with its model.
 std::string ShrinkCommandFor(const FuzzPlan& plan, const std::string& path);
 
 // `directory` is for the findings. With `brief` the shares of the classes are left out. Returns

@@ -5,6 +5,7 @@
 #define GOSSAMER_TOOLS_GOSSAMER_SIM_FUZZ_SECOND_OPINION_H_
 
 #include <cstddef>
+#include <optional>
 #include <string>
 
 #include "sim/fuzz/symptom.h"
@@ -17,6 +18,17 @@ namespace gossamer::tool {
 // REQUIRES: jobs > 0.
 bool OtherRulesPass(const sim::Scenario& scenario, const sim::Symptom& symptom,
                     const std::string& rules, size_t jobs);
+
+// The result of comparing the run of a binary with several seeds of its model.
+struct ModelComparison {
+  // An invariant or expectation on which every seed of the model contradicts the binary.
+  std::optional<sim::Symptom> difference;
+  bool both_failed = false;
+};
+
+// Returns nothing if a run could not be completed.
+std::optional<ModelComparison> CompareWithModel(const sim::Scenario& scenario,
+                                                const sim::RunReport& binary);
 
 }  // namespace gossamer::tool
 
