@@ -131,6 +131,20 @@ void AddModelWarnings(RunReport* report) {
   }
 }
 
+std::string CrashReason(const Violation& violation) {
+  return absl::StrCat("at ", violation.at.us, "us, ", violation.text);
+}
+
+// A crash or a hang fails a run by itself, and also through an expectation that covers it.
+void DropRepeatedCrash(RunReport* report) {
+  const auto first = std::ranges::find_if(report->violations, NeedsPrograms, &Violation::invariant);
+  if (first == report->violations.end()) return;
+  const bool reported = std::ranges::any_of(report->expectations, [&](const auto& result) {
+    return result.reason.ends_with(first->text);
+  });
+  if (reported) std::erase(report->reasons, CrashReason(*first));
+}
+
 // Real programs fail in ways that no expectation asks about.
 void AddProgramWarnings(RunReport* report) {
   for (const ProgramFailure& exit : report->result.program_failures) {
@@ -169,7 +183,7 @@ RunCheck CheckRun(bool complete, const RunReport& report) {
   }
   for (const Violation& violation : report.violations) {
     if (!NeedsPrograms(violation.invariant)) continue;
-    check.reasons.push_back(absl::StrCat("at ", violation.at.us, "us, ", violation.text));
+    check.reasons.push_back(CrashReason(violation));
   }
   if (complete && DemandsRecovery(report.scenario)) {
     const Outcome outcome = OutcomeOf(report);
@@ -226,6 +240,7 @@ void DecideVerdict(bool complete, RunReport* report) {
     report->reasons.push_back(DescribeResult(expected, result.reason));
   }
   report->reasons.insert(report->reasons.end(), check.reasons.begin(), check.reasons.end());
+  DropRepeatedCrash(report);
   report->verdict = failed ? Verdict::kFail : undecided ? Verdict::kInconclusive : Verdict::kPass;
   if (report->programs != nullptr) {
     AddProgramWarnings(report);

@@ -34,6 +34,7 @@ class BinarySet {
   static absl::StatusOr<BinarySet> Load(const std::string& argument);
 
   const std::vector<Binary>& all() const { return all_; }
+  const std::map<std::string, std::string>& paths_by_rules() const { return paths_by_rules_; }
   // Returns the binary for nodes to which the scenario gives these rules, or null.
   const Binary* ForRules(const std::string& rules) const;
   // Returns the binary for other nodes.

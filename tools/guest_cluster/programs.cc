@@ -28,6 +28,13 @@ class Programs final : public sim::GuestPrograms {
   std::vector<Unsupported> RemoveUnsupported(sim::Scenario* scenario) const override {
     return guest::RemoveUnsupported(binaries_, scenario);
   }
+  std::vector<std::string> UnusedRules(const sim::Scenario& scenario) const override {
+    std::vector<std::string> unused;
+    for (const auto& [rules, path] : binaries_.paths_by_rules()) unused.push_back(rules);
+    for (const sim::NodeOverride& entry : scenario.overrides) std::erase(unused, entry.rules);
+    for (const sim::TimelineItem& item : scenario.timeline) std::erase(unused, item.pod.rules);
+    return unused;
+  }
   std::unique_ptr<sim::Guests> NewGuests(const sim::GuestWorld& world) const override {
     return std::make_unique<GuestCluster>(world, binaries_, breakpoint_);
   }

@@ -57,6 +57,14 @@ std::string_view WordAfter(std::string_view text, std::string_view before) {
 
 absl::StatusOr<Program> Find(const std::string& name) {
   const std::string path = Locate(name);
+  if (path.empty() && name.find('/') != std::string::npos) {
+    std::error_code error;
+    const bool directory = std::filesystem::is_directory(name, error);
+    const std::string problem = error       ? error.message()
+                                : directory ? "it is a directory"
+                                            : "it is not executable";
+    return absl::InvalidArgumentError("cannot run " + name + ": " + problem);
+  }
   if (path.empty()) {
     return absl::InvalidArgumentError("no program " + Quoted(name) +
                                       ", neither beside this one nor in PATH");

@@ -162,6 +162,16 @@ class Failures(Case):
             done = self.sim("run", "s.json", "--binary", binary, code=code)
             self.assertRegex(done.stdout + done.stderr, text)
 
+    def test_a_crash_is_listed_once(self):
+        reasons = self.report(self.faulty("overflow"), code=1)["reasons"]
+        self.assertEqual(sum("AddressSanitizer" in reason for reason in reasons), 1, reasons)
+
+    def test_a_wrong_or_unused_program_is_reported(self):
+        self.scenario(cluster={"shards": 1, "replicas_per_shard": 0}, duration="1s")
+        for binary, code, text in (("./", 2, "is a directory"), ("./s.json", 2, "is not executable"), ("./none", 2, "No such file"),
+                                   (f"{REDIS},gossamer={SERVER}", 0, "no node runs the --binary for gossamer")):
+            self.assertIn(text, self.sim("run", "s.json", "--binary", binary, code=code).stderr)
+
     def test_what_a_binary_cannot_run_is_refused(self):
         self.scenario({"at": "1s", "fault": "slow", "factor": 2, "target": {"node": 0}},
                       cluster={"config": {"cluster-dead-node-timeout": "1s"}})

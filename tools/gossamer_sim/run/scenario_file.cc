@@ -79,6 +79,10 @@ bool CheckPrograms(const sim::GuestPrograms* programs, const ScenarioFile& file,
              "a seed gives the same run only with the same binary; try many with --seeds");
   }
   if (programs != nullptr) {
+    for (const std::string& rules : programs->UnusedRules(scenario)) {
+      sink.Add(sim::Severity::kWarning, {1, 1}, 1, "no node runs the --binary for " + rules,
+               "select it with 'rules: " + rules + "' in a node override or a restart");
+    }
     for (const auto& part : programs->RemoveUnsupported(&scenario)) {
       sink.Add(sim::Severity::kError, part.place, 1, part.message, part.help);
     }
