@@ -194,6 +194,40 @@ TEST(Outcome, TheFailOfASleepingPrimaryIsNotFalse) {
   EXPECT_THAT(run.violations, IsEmpty());
 }
 
+// The new epoch of the failover makes node 0 save with fsync.
+RunReport RunWithDiskFault(const std::string& fault, const std::string& rules, const std::string& config = "") {
+  return RunSmall("{at: 9s, for: 10s, target: {node: 0}, fault: " + fault +
+                      "}, {at: 10s, action: failover, target: {node: 4}}",
+                  "rules: " + rules + "\n", config);
+}
+
+TEST(Outcome, ValkeyIsReplacedWhileItWaitsForAStalledDisk) {
+  const RunReport run = RunWithDiskFault("disk-stall", "valkey-9.1");
+  EXPECT_EQ(run.elections.won, 2u);
+  EXPECT_THAT(run.violations, IsEmpty());
+}
+
+TEST(Outcome, ValkeyExitsOnAFullDiskUnlessSavesAreBestEffort) {
+  const auto survives = [](const std::string& rules, const std::string& config) {
+    return RunWithDiskFault("disk-full", rules, config).result.final_nodes[0].running;
+  };
+  EXPECT_FALSE(survives("valkey-9.1", ""));
+  EXPECT_TRUE(survives("valkey-9.1", ", cluster-config-save-behavior: best-effort"));
+  EXPECT_TRUE(survives("gossamer", ""));
+}
+
+TEST(Outcome, ARestartedValkeyPrimaryNeedsNoQuorumForASavedSuspicion) {
+  const auto failovers = [](const std::string& rules, const std::string& save) {
+    return RunText("cluster: {shards: 5, config: {cluster-node-timeout: 3s}}\nduration: 30s\nrules: " + rules +
+                   "\ntimeline: [{at: 5s, fault: partition, between: [{node: [0, 1]}, {node: 2}]}, " + save +
+                   "{at: 15s, for: 100ms, fault: kill, target: {node: 0}}]\n").elections.won;
+  };
+  const std::string save = "{at: 14s, action: config-set, target: {node: 0}, config: {cluster-announce-hostname: a}}, ";
+  EXPECT_EQ(failovers("valkey-9.1", save), 1u);
+  EXPECT_EQ(failovers("valkey-9.1", ""), 0u);
+  EXPECT_EQ(failovers("gossamer", save), 0u);
+}
+
 TEST(Outcome, ASuccessorThatBridgesAPartitionEndsTheOutage) {
   // At first nodes 0 and 1 are the only live voters, and each has half of them.
   const RunReport run = RunSmall(

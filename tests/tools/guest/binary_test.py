@@ -96,6 +96,14 @@ class Runs(Case):
         self.assertEqual(report["elections"]["won"], 1)
         self.assertRegex(report["warnings"][0], "no link to their running primary at the end: (0, )?4$")
 
+    def test_a_sleeping_primary_is_unavailable_and_its_fail_is_not_false(self):
+        for binary, seconds, won in ((REDIS, 1.5, 0), (SERVER, 1.5, 0), (REDIS, 6, 1)):
+            self.scenario({"at": "1.3s", "action": "command", "target": {"node": 0}, "command": f"DEBUG SLEEP {seconds}"},
+                          cluster={"config": {"cluster-node-timeout": "2s"}}, workload={"rate": 5}, expect=[{"invariant": "false_fail"}])
+            self.assertEqual(self.report(binary)["elections"]["won"], won)
+            if not won:
+                self.assertIn("1.5 s", self.sim("run", "s.json", "--binary", binary).stdout)
+
     def test_suspicions_are_seen_after_the_clock_has_stepped_back(self):
         self.scenario({"at": "1s", "fault": "clock-skew", "offset": "-5s", "target": {"node": [1, 2]}}, {**KILL, "at": "2s"})
         self.assertGreater(judged(self.report(REDIS), "quorum_fail"), 0)
