@@ -195,7 +195,8 @@ TEST(Outcome, TheFailOfASleepingPrimaryIsNotFalse) {
 }
 
 // The new epoch of the failover makes node 0 save with fsync.
-RunReport RunWithDiskFault(const std::string& fault, const std::string& rules, const std::string& config = "") {
+RunReport RunWithDiskFault(const std::string& fault, const std::string& rules,
+                           const std::string& config = "") {
   return RunSmall("{at: 9s, for: 10s, target: {node: 0}, fault: " + fault +
                       "}, {at: 10s, action: failover, target: {node: 4}}",
                   "rules: " + rules + "\n", config);
@@ -216,13 +217,25 @@ TEST(Outcome, ValkeyExitsOnAFullDiskUnlessSavesAreBestEffort) {
   EXPECT_TRUE(survives("gossamer", ""));
 }
 
+TEST(Outcome, ValkeyDoesNotStartOnAFullDisk) {
+  const RunReport run = RunSmall(
+      "{at: 9s, fault: disk-full, target: {node: 3}}, "
+      "{at: 10s, for: 100ms, fault: kill, target: {node: 3}}",
+      "rules: valkey-9.1\n");
+  EXPECT_FALSE(run.result.final_nodes[3].running);
+}
+
 TEST(Outcome, ARestartedValkeyPrimaryNeedsNoQuorumForASavedSuspicion) {
   const auto failovers = [](const std::string& rules, const std::string& save) {
-    return RunText("cluster: {shards: 5, config: {cluster-node-timeout: 3s}}\nduration: 30s\nrules: " + rules +
-                   "\ntimeline: [{at: 5s, fault: partition, between: [{node: [0, 1]}, {node: 2}]}, " + save +
-                   "{at: 15s, for: 100ms, fault: kill, target: {node: 0}}]\n").elections.won;
+    return RunText(
+               "cluster: {shards: 5, config: {cluster-node-timeout: 3s}}\nduration: 30s\nrules: " +
+               rules +
+               "\ntimeline: [{at: 5s, fault: partition, between: [{node: [0, 1]}, {node: 2}]}, " +
+               save + "{at: 15s, for: 100ms, fault: kill, target: {node: 0}}]\n")
+        .elections.won;
   };
-  const std::string save = "{at: 14s, action: config-set, target: {node: 0}, config: {cluster-announce-hostname: a}}, ";
+  const std::string save =
+      "{at: 14s, action: config-set, target: {node: 0}, config: {cluster-announce-hostname: a}}, ";
   EXPECT_EQ(failovers("valkey-9.1", save), 1u);
   EXPECT_EQ(failovers("valkey-9.1", ""), 0u);
   EXPECT_EQ(failovers("gossamer", save), 0u);
