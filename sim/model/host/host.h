@@ -123,6 +123,10 @@ inline bool IsValkey9OrLater(const Rules& rules) {
   return rules.name.starts_with("valkey-9") || rules.name == "gossamer";
 }
 
+inline bool ExitsOnSave(const Host& host) {
+  return host.disk.full() && host.rules.saves_inline && !host.options.best_effort_saves;
+}
+
 // What hosts need of the run that they are part of. All of it outlives them.
 struct RunContext {
   EventQueue* queue = nullptr;

@@ -18,10 +18,6 @@ bool AwaitsSuccessor(const Host& host) {
   return host.successor && host.rules.shutdown_keeps_voting;
 }
 
-bool ExitsOnSave(const Host& host) {
-  return host.disk.full() && host.rules.saves_inline && !host.options.best_effort_saves;
-}
-
 }  // namespace
 
 Hosts::Hosts(const RunContext& run, size_t nodes, CpuModel* cpu, ReplicationModel* replication)

@@ -37,6 +37,14 @@ bool MayBlockOnDisk(const Host& host, Instant now) {
   return host.rules.saves_inline && host.disk.stalled(now);
 }
 
+// A server saves before it writes to its links, so it sends nothing in the turn in which it exits.
+void DropSendsIfExiting(const Host& host, std::vector<Effect>* effects) {
+  const auto saves = [](const Effect& effect) { return std::holds_alternative<Persist>(effect); };
+  if (!ExitsOnSave(host) || std::ranges::none_of(*effects, saves)) return;
+  std::erase_if(*effects,
+                [](const Effect& effect) { return std::holds_alternative<Send>(effect); });
+}
+
 }  // namespace
 
 NodeLoop::NodeLoop(const RunContext& run, const Parts& parts)
@@ -196,6 +204,7 @@ void NodeLoop::Turn(uint32_t node, HostInput* inputs, size_t count) {
     at = {began.mono + worked, began.wall + worked};
   }
   h.node->EndBatch(at, &effects_);
+  DropSendsIfExiting(h, &effects_.list());
   if (!free) costs_.AddEffects(h, effects_.list(), now(), &cost);
   if (ticked) h.timers.CronEnds(now() + cpu_->Time(node, cost.work, cost.disk));
   Instant end = now();
@@ -331,6 +340,7 @@ void NodeLoop::FinishAfterTurn(uint32_t node) {
 }
 
 void NodeLoop::Finish(uint32_t node, Effects* effects, Instant leave) {
+  DropSendsIfExiting(hosts_[node], &effects->list());
   for (Effect& effect : effects->list()) executor_->Execute(node, &effect, leave);
   effects->Clear();
   AdoptState(node);

@@ -119,7 +119,7 @@ bool ProcessControl::Restart(uint32_t node, bool with_disk) {
   data_->OnRestart(node, conf.has_value());
   Boot(node, conf, false);
   // Valkey and Redis rewrite the file at their start, which matters only if it fails.
-  if (h.rules.saves_inline && h.disk.full()) conf_->Save(node, Persist());
+  if (ExitsOnSave(h)) conf_->Save(node, Persist());
   h.remains = nullptr;
   return true;
 }

@@ -225,6 +225,13 @@ TEST(Outcome, ValkeyDoesNotStartOnAFullDisk) {
   EXPECT_FALSE(run.result.final_nodes[3].running);
 }
 
+TEST(Outcome, ValkeyDoesNotAnswerAMeetThatItCannotSave) {
+  const RunReport run = RunText(
+      "rules: valkey-9.1\ncluster: {start: meet, replicas_per_shard: 0}\nduration: 40s\n"
+      "timeline: [{at: 50ms, fault: disk-full, target: {node: 1}}]\n");
+  EXPECT_THAT(Headline(run), HasSubstr("never formed"));
+}
+
 TEST(Outcome, ARestartedValkeyPrimaryNeedsNoQuorumForASavedSuspicion) {
   const auto failovers = [](const std::string& rules, const std::string& save) {
     return RunText(
