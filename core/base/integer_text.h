@@ -1,4 +1,4 @@
-// Whole numbers as texts, in the one form that replies and dumps show.
+// Converts integers to and from the canonical decimal form used in replies and RDB files.
 //
 // SOURCE: Valkey 9.1, util.c string2ll(). Thread safety: pure functions.
 #ifndef GOSSAMER_CORE_BASE_INTEGER_TEXT_H_
@@ -12,10 +12,10 @@
 
 namespace gossamer {
 
-// Reads a whole number in the only form that a reply would show it: no '+', no blank, no leading 0.
+// Parses an integer in canonical form: no '+', no whitespace, no leading zeros.
 std::optional<int64_t> ParseInteger(std::string_view text);
 
-// The decimal text of a number, without memory of its own.
+// The decimal text of an integer, without heap allocation.
 class IntegerText {
  public:
   explicit IntegerText(int64_t value);

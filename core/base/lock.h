@@ -1,4 +1,4 @@
-// A Lock is what a host with several threads gives to a table that they share.
+// A mutex interface that a multithreaded host supplies for a shared table.
 #ifndef GOSSAMER_CORE_BASE_LOCK_H_
 #define GOSSAMER_CORE_BASE_LOCK_H_
 

@@ -51,12 +51,12 @@ enum class RarePath : uint8_t {
   kDataCheckSkipsReplica,
   kDataCheckRefusesNewerReplica,  // the replica has writes that the primary has lost
   // Synchronous replication.
-  kSyncCopyUnproven,  // by the files, after a restart
+  kSyncCopyUnproven,  // after a restart, the files do not prove the copy complete
   kSyncFilesOlderThanRecord,
   kSyncEnableInterrupted,
   kSyncDisabled,
   kSyncLeaderSuperseded,   // while gossip still calls it the primary
-  kSyncSeatHasHigherTerm,  // than the leader
+  kSyncSeatHasHigherTerm,  // a seat's term exceeds the leader's
   kSyncProposalUnsaved,
   kSyncSponsoredTerm,    // won by a node outside the in-sync set
   kSyncRestartedBehind,  // another member has more data

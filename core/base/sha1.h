@@ -1,4 +1,4 @@
-// SHA-1, by which scripts are named and data sets compared. It protects nothing.
+// SHA-1, for script names and data set digests. Not used for security.
 //
 // Thread safety: pure functions.
 #ifndef GOSSAMER_CORE_BASE_SHA1_H_
@@ -14,7 +14,7 @@ namespace gossamer {
 using Sha1Digest = std::array<uint8_t, 20>;
 
 Sha1Digest Sha1(std::string_view text);
-// In hexadecimal digits.
+// Returns the digest in hexadecimal.
 std::string TextOf(const Sha1Digest& digest);
 
 }  // namespace gossamer

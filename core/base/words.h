@@ -1,4 +1,4 @@
-// Words and lists of words as messages have them. Thread safety: pure functions.
+// Joins, quotes and suggests words for error messages. Thread safety: pure functions.
 #ifndef GOSSAMER_CORE_BASE_WORDS_H_
 #define GOSSAMER_CORE_BASE_WORDS_H_
 
