@@ -1,7 +1,8 @@
-// Explanation: why a node serves or does not, whom it misses, and what a failover waits for.
+// Explanation: why a node serves or does not, which peers it cannot reach, and what a failover
+// waits for.
 //
-// It is the text of CLUSTER EXPLAIN, for people; its wording may change. DEVIATION: no release has
-// the command. Thread safety: a pure function.
+// It is the text of CLUSTER EXPLAIN, for people; its wording may change. DEVIATION: neither Valkey
+// nor Redis has the command. Thread safety: a pure function.
 #ifndef GOSSAMER_CORE_CLUSTER_COMMAND_EXPLANATION_H_
 #define GOSSAMER_CORE_CLUSTER_COMMAND_EXPLANATION_H_
 

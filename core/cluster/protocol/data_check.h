@@ -3,7 +3,8 @@
 // It learns each replica's offset from the bus, and from its refused PSYNC whether that offset is
 // final and of a stream that the primary's data has left behind. Replicas of every release provide
 // both. The newest replica is asked to take over; if it is not elected, its data is copied. The
-// primary votes all the while. DEVIATION: in the releases the replicas copy whatever the primary
+// primary votes all the while. DEVIATION: in Valkey and Redis the replicas copy whatever the
+// primary
 // has loaded. SOURCE: core/cluster/FAILOVER.md, "A primary that restarts".
 #ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_DATA_CHECK_H_
 #define GOSSAMER_CORE_CLUSTER_PROTOCOL_DATA_CHECK_H_

@@ -13,8 +13,8 @@ namespace gossamer {
 ExtensionsRef CurrentExtensions(Turn& t);
 // True when `peer` has said that it reads extensions.
 bool PeerTakesExtensions(const State& s, NodeKey peer);
-// Takes over what a known node says about itself, and whom it has forgotten. That may be the
-// sender, so it may be unknown afterwards.
+// Applies a known node's extensions: its own attributes and its list of forgotten nodes. That list
+// may include the sender, which is then unknown afterwards.
 void ApplyExtensions(Turn& t, NodeKey sender, const Heartbeat& heartbeat);
 
 }  // namespace gossamer

@@ -1,4 +1,4 @@
-// Grants: when a node gives a primary a lease, and how it keeps its word.
+// Grants: when a node gives a primary a lease, and how it honors that grant.
 //
 // It gives leases to one member of a shard at a time, and none to a primary that it knows to be
 // replaced or fenced. It votes whatever it has granted, and the vote says how
@@ -30,7 +30,7 @@ void VoteAgainst(Turn& t, NodeKey primary, const Header& request, Header* vote);
 void ForgetVoteAgainst(State& s, NodeKey node);
 // True for one lease after a vote that does not bind. Its winner has this time to become known.
 bool VotedAgainst(const Turn& t, NodeKey primary);
-// When the grant of which a vote tells has ended for certain.
+// Returns when the grant reported in a vote has certainly expired.
 MonoMs GrantEndOfVote(const Turn& t, const Header& vote);
 
 }  // namespace gossamer

@@ -34,7 +34,7 @@ size_t GrantsForQuorum(Turn& t);
 void CountGrants(Turn& t);
 // Sends the requests that are due.
 void AskForLeases(Turn& t);
-// Does both. The cron calls it.
+// Runs CountGrants and AskForLeases. The cron calls it.
 void KeepLease(Turn& t);
 // The number that a ping to `peer` carries; 0 if it asks for nothing.
 uint8_t OpenLeaseRequest(const State& s, NodeKey peer);

@@ -3,7 +3,7 @@
 // The source claims a slot until it learns that the migration has ended. If it or its successor
 // takes a new epoch meanwhile, the slot returns to it, although the target has the only copies of
 // the keys. The target then marks the slot as importing again, and so takes it once the source
-// stops claiming it. DEVIATION: the releases delete the keys. SOURCE:
+// stops claiming it. DEVIATION: Valkey and Redis delete the keys. SOURCE:
 // core/cluster/PROTOCOL.md 11.3.
 #ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_RECENT_IMPORTS_H_
 #define GOSSAMER_CORE_CLUSTER_PROTOCOL_RECENT_IMPORTS_H_

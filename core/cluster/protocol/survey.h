@@ -1,4 +1,4 @@
-// Survey: what several rules ask of the whole peer table, found once for each change of it.
+// Survey: aggregates over the peer table that several rules need, recomputed once per change.
 #ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_SURVEY_H_
 #define GOSSAMER_CORE_CLUSTER_PROTOCOL_SURVEY_H_
 

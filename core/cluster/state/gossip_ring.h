@@ -1,4 +1,5 @@
-// GossipRing: the order in which a node's heartbeats tell of all others (Rules::sampling).
+// GossipRing: the order in which a node's heartbeats gossip about the other nodes
+// (Rules::sampling).
 //
 // It is a shuffled ring of runs of rows of the peer table. Each message goes on where the last one
 // stopped, so every node has its share. The ring is made again when nodes come or go. Thread
@@ -62,7 +63,8 @@ class GossipRing {
   const std::vector<RowRun>& runs() const { return runs_; }
   Place place() const { return {at_, row_}; }
   uint64_t membership() const { return membership_; }
-  // Returns false, and changes nothing, when no ring of `peers` is like that.
+  // Restores a saved ring. Returns false, and changes nothing, if it is not a valid ring for
+  // `peers`.
   bool Restore(std::vector<RowRun> runs, Place place, uint64_t membership, const PeerTable& peers);
 
  private:

@@ -23,9 +23,10 @@ struct Grantor {
   // Pings carry the number of the open request, and answers repeat it. It is never 0.
   uint8_t request = 0;
   bool open = false;
-  MonoMs answered = kLongAgo;  // first since this node was promoted, of which it knows therefore
+  // Its first answer since this node's promotion, which shows that it knows of the promotion.
+  MonoMs answered = kLongAgo;
   MonoMs asked = kLongAgo;
-  MonoMs granted = kLongAgo;    // when the last request was made that it has granted
+  MonoMs granted = kLongAgo;    // send time of the last request that it granted
   MonoMs confirmed = kLongAgo;  // the same for grants that count toward a quorum
   // This node's current epoch at `asked`, and at `confirmed`.
   Epoch asked_epoch = {};
@@ -37,7 +38,7 @@ struct Grantor {
 struct Grant {
   NodeKey holder;        // kNoKey after CLUSTER FORGET
   MonoMs at = kLongAgo;  // when the request came that set `until`
-  bool alarmed = false;  // this node has told everybody that no further request came
+  bool alarmed = false;  // this node has alerted all nodes that the requests stopped
   MonoMs until = kLongAgo;
 };
 
@@ -86,8 +87,8 @@ struct Leases {
   // provisional.
   std::optional<Succession> succession;
   std::map<ShardId, Grant> grants;
-  // Until when others may have got leases that bind this node, though it was not asked: when it
-  // took the place of a voter that may have lived, or began to follow a primary.
+  // Until when this node may be bound by leases that it did not grant itself. Set when it replaces
+  // a voter that may still be alive, or starts following a primary.
   MonoMs granted_unasked = kLongAgo;
   MonoMs confirmed_end = kLongAgo;  // unused; kept for the API of 0.3.0
   uint32_t grants_received = 0;     // since `grantors` were last cleared
@@ -102,8 +103,10 @@ struct Leases {
   bool new_to_primary = false;
   Fences fences = {};
   uint64_t applied_fences = 0;  // the digest for which the grants of fenced voters were dropped
-  std::vector<NodeKey> peers_without_fences = {};  // but with leases; sorted
-  MonoMs blocked_since = kLongAgo;  // as a primary, or by a fence in its last election
+  // Peers that support leases but not fences; sorted.
+  std::vector<NodeKey> peers_without_fences = {};
+  // Since when it is blocked as a primary, or by a fence in its last election.
+  MonoMs blocked_since = kLongAgo;
   bool standstill_reported = false;
   int64_t wait_ms = 0;  // what was left until `begin` at the last check, for nodes.conf
   // Of a replica: its primary has not been seen with a lease, so an earlier one may still serve.

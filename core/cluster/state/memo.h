@@ -1,4 +1,4 @@
-// Memo: something that was found out of a table, for as long as the table stays the same.
+// Memo: a value computed from a table and cached until the table changes.
 #ifndef GOSSAMER_CORE_CLUSTER_STATE_MEMO_H_
 #define GOSSAMER_CORE_CLUSTER_STATE_MEMO_H_
 
@@ -8,10 +8,10 @@ namespace gossamer {
 
 template <class T>
 struct Memo {
-  uint64_t version = 0;  // of the table; 0: nothing was found out yet
+  uint64_t version = 0;  // the table's version; 0: nothing is cached yet
   T value;
 
-  // Returns the value for that version of the table, which `find` makes if it is another.
+  // Returns the cached value, first recomputing it with `find` if the table's version differs.
   template <class Find>
   const T& At(uint64_t table_version, Find find) {
     if (version != table_version) {

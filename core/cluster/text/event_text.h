@@ -1,5 +1,4 @@
-// These functions say in words what an event tells, as a line of the node's log: the server's, and
-// those of simulated nodes.
+// These functions format an event as a log line, for the server and for simulated nodes.
 //
 // Log readers know some lines of Valkey's by their beginnings ("Marking node", "Cluster state
 // changed: ok"), so events that Valkey logs too begin alike. Thread safety: pure functions.
@@ -16,7 +15,7 @@
 
 namespace gossamer {
 
-// Returns how a node is called in the line. It is asked for valid keys alone.
+// Returns a node's name for the log line. Called only for valid keys.
 using NameInLog = std::function<std::string(NodeKey)>;
 
 std::string EventText(const Event& event, const NameInLog& name);
@@ -29,7 +28,7 @@ std::string_view ReasonWord(const Event& event);
 // number.
 uint64_t StoredEpoch(const Event& event);
 
-// How important an event is to who reads logs, as Valkey counts it.
+// An event's log level, as in Valkey.
 enum class EventLevel : uint8_t { kVerbose, kNotice, kWarning };
 EventLevel LevelOf(EventType type);
 

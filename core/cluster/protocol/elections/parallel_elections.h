@@ -1,7 +1,8 @@
 // Parallel elections: shards that lose their primaries together do not wait for each other.
 //
 // Each takes an epoch that no other takes, and voters give their one vote of an epoch also when a
-// later epoch has overtaken the request. DEVIATION: the releases vote in the newest epoch only, so
+// later epoch has overtaken the request. DEVIATION: Valkey and Redis vote in the newest epoch only,
+// so
 // their elections queue. SOURCE: core/cluster/FAILOVER.md, "Faster failover".
 #ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTIONS_PARALLEL_ELECTIONS_H_
 #define GOSSAMER_CORE_CLUSTER_PROTOCOL_ELECTIONS_PARALLEL_ELECTIONS_H_
