@@ -1,5 +1,5 @@
-// The AclLog keeps what clients were denied lately, for ACL LOG. Denials that repeat are counted in
-// one entry.
+// The AclLog records recent access denials, for ACL LOG. Denials that repeat are counted in one
+// entry.
 //
 // SOURCE: Valkey 9.1, acl.c addACLLogEntry(). Thread safety: none.
 #ifndef GOSSAMER_CORE_COMMANDS_ACL_ACL_LOG_H_
@@ -19,7 +19,7 @@ enum class DenialReason : uint8_t { kDatabase, kCommand, kKey, kChannel, kAuth, 
 
 struct DenialNames {
   std::string_view in_log;
-  std::string_view in_info;  // behind acl_access_denied_
+  std::string_view in_info;  // the suffix of the INFO field acl_access_denied_*
 };
 // By DenialReason.
 inline constexpr std::array<DenialNames, 6> kDenialNames = {{{"database", "db"},
@@ -36,8 +36,8 @@ class AclLog {
     std::string_view context;  // toplevel, multi or lua
     std::string object;
     std::string user;
-    std::string client;      // the last one's line of CLIENT LIST
-    int64_t updated_ms = 0;  // Unix time, as the next one
+    std::string client;      // the CLIENT LIST line of the most recently denied client
+    int64_t updated_ms = 0;  // Unix time, like created_ms
     // Add sets these.
     int64_t created_ms = 0;
     int64_t id = 0;

@@ -1,8 +1,8 @@
 // An AclSelector is one set of permissions: commands, and the keys, channels and databases that
 // they may use.
 //
-// Rules change it one by one, and Text() gives rules that make the same again. SOURCE: Valkey 9.1,
-// acl.c ACLSetSelector(). Thread safety: values.
+// Rules are applied one at a time; Text() returns rules that recreate the selector. SOURCE: Valkey
+// 9.1, acl.c ACLSetSelector(). Thread safety: values.
 #ifndef GOSSAMER_CORE_COMMANDS_ACL_ACL_SELECTOR_H_
 #define GOSSAMER_CORE_COMMANDS_ACL_ACL_SELECTOR_H_
 
@@ -66,22 +66,22 @@ class AclSelector {
   void SetCommand(const Command& command, bool allowed);
 
   const class CommandTable* table_;
-  // The rules for commands begin with +@all or -@all. Those that a later one outdates are gone.
+  // Command rules start from +@all or -@all. Rules overridden by a later one are dropped.
   bool from_all_commands_ = false;
   std::vector<std::string> command_rules_;
-  std::vector<bool> commands_;  // what they come to, by CommandTable::NumberOf
+  std::vector<bool> commands_;  // the allowed commands, indexed by CommandTable::NumberOf
   std::set<std::pair<std::string_view, std::string>> first_arguments_;  // as in +select|0
   bool all_keys_ = false;
   std::vector<KeyPattern> keys_;
   bool all_channels_;
   std::vector<std::string> channels_;
-  std::optional<std::set<uint32_t>> databases_;  // nothing: all
+  std::optional<std::set<uint32_t>> databases_;  // nullopt allows all
 };
 
 inline constexpr std::string_view kBadAclRule = "Syntax error";
 inline constexpr std::string_view kUnknownAclName = "Unknown command or category name in ACL";
 
-// Says whether the text stays one word in a file of users.
+// Returns whether the text can be written as a single token in an ACL file.
 inline bool IsAclWord(std::string_view text) {
   return text.find_first_of(std::string_view(" \t\n\v\f\r\0", 7)) == std::string_view::npos;
 }

@@ -1,10 +1,10 @@
 // AclUsers are the users of a node: their passwords, and the selectors of which one has to allow a
 // command.
 //
-// There is always a user `default`. A change is made whole or not at all, and holds at once for the
-// sessions of that user. DEVIATION: what could not be read back from a file is refused: an empty
-// name, and in parentheses a rule that holds a quote or ends with `)`. SOURCE: Valkey 9.1, acl.c
-// ACLSetUser(). Thread safety: none.
+// There is always a user `default`. A change is atomic and applies immediately to the sessions of
+// that user. DEVIATION: what could not be read back from a file is refused: an empty name, and in
+// parentheses a rule that holds a quote or ends with `)`. SOURCE: Valkey 9.1, acl.c ACLSetUser().
+// Thread safety: none.
 #ifndef GOSSAMER_CORE_COMMANDS_ACL_ACL_USERS_H_
 #define GOSSAMER_CORE_COMMANDS_ACL_ACL_USERS_H_
 
@@ -30,10 +30,10 @@ struct AclUser {
   bool unrestricted = false;           // a selector allows everything, so nothing need be checked
   bool removed = false;                // it allows nothing, and its sessions have to end
   std::vector<std::string> passwords;  // SHA-256, in hexadecimal digits
-  std::vector<AclSelector> selectors;  // the first stands outside of parentheses
+  std::vector<AclSelector> selectors;  // the first is the root selector
 
   bool Accepts(std::string_view password) const;
-  // As ACL LIST and files have it: `user NAME RULE...`.
+  // Formats the user for ACL LIST and ACL files: `user NAME RULE...`.
   std::string Line() const;
 };
 
@@ -58,21 +58,22 @@ class AclUsers {
   // Returns the user, or null.
   std::shared_ptr<const AclUser> Find(std::string_view name) const;
   const AclUser& default_user() const { return *default_; }
-  // Says whether a client is the default user without saying so.
+  // Returns whether clients are authenticated as the default user without AUTH.
   bool open() const { return default_->enabled && default_->any_password; }
 
   // Whether selectors begin with all channels from now on: acl-pubsub-default.
   void set_all_channels(bool all) { all_channels_ = all; }
-  // Makes it the default user's only one, as requirepass does. Empty: none is needed.
+  // Replaces the default user's passwords, as requirepass does. An empty password means nopass.
   void SetDefaultPassword(std::string_view password);
   // Applies rules to a user, who is made if need be.
   std::optional<AclRuleError> Set(std::string_view name, std::span<const std::string_view> rules);
-  // The same for a line of a file: the user begins with nothing, and may be defined once only.
+  // Like Set, for a line of a file: the user starts without permissions and may be defined only
+  // once.
   std::optional<AclRuleError> Define(std::string_view name,
                                      std::span<const std::string_view> rules);
   // Returns whether there was such a user. REQUIRES: it is not the default user.
   bool Remove(std::string_view name);
-  // Takes the others in the place of these. REQUIRES: they have the same table.
+  // Replaces all users with `others`. REQUIRES: both use the same command table.
   void Replace(const AclUsers& others);
 
   // Defines the users of an ACL file, up to the first error. Returns that, with file:line, or

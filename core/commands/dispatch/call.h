@@ -1,8 +1,7 @@
-// A Call is one command that runs: its words and keys, whose it is, and where its reply goes.
+// A Call is the context of a running command: its arguments, keys, session and reply writer.
 //
-// Functions of commands take it, use the helpers here to reach keys, and say what they changed.
-// They read no clock and know no socket, so that a test calls them as the server does. Thread
-// safety: none.
+// Command handlers use the helpers here to access keys and record changes. They use no clock or
+// socket, so tests call them as the server does. Thread safety: none.
 #ifndef GOSSAMER_CORE_COMMANDS_DISPATCH_CALL_H_
 #define GOSSAMER_CORE_COMMANDS_DISPATCH_CALL_H_
 
@@ -29,11 +28,11 @@ struct Call {
   Session& session;
   const Command& command;
   std::span<const std::string_view> words;  // with the command's name
-  std::span<const Key> keys;                // by their order in the words
+  std::span<const Key> keys;                // in argument order
   ReplyWriter& reply;
 
   uint64_t changes = 0;
-  // The log has what this command did, in other words.
+  // The command has already been propagated in a rewritten form.
   bool logged = false;
 
   int64_t now_ms() const { return data.now.wall.ms(); }
@@ -41,20 +40,21 @@ struct Call {
 
 // ---- Keys ----
 
-// Says whether the entry's time is over.
+// Returns whether the entry has expired.
 bool IsExpired(const DataState& data, const Entry& entry);
-// The same for the client, unless it sees such keys, too.
+// Like IsExpired, but false for a client that can see expired keys.
 bool IsOver(const Call& call, const Entry& entry);
-// Returns the moment by which keys and fields are over for the client; none if it sees them all.
+// Returns the time against which this client's keys and fields expire; none if it can see expired
+// ones.
 Expiry ExpiryClock(const Call& call);
-// Says whether a key that ends at this moment has to go at once. What a primary says is obeyed as
-// it is, and so are the times of keys that are imported.
+// Returns whether a key with this expiry must be deleted immediately. Expiries from a primary or an
+// import are applied unchanged.
 bool EndsNow(const Call& call, Expiry expiry);
 // Returns the key's entry for reading, or null if there is none. Counts hits and misses.
 const Entry* FindToRead(Call& call, const Key& key);
 // The same for a command that writes: nothing is counted.
 Entry* FindToWrite(Call& call, const Key& key);
-// Finds the entry without the trace that a use leaves.
+// Finds the entry without updating its LRU/LFU clock.
 Entry* Peek(Call& call, DatabaseId database, const Key& key);
 // The same in the client's database for a command that reads, so it counts a hit or a miss.
 const Entry* PeekToRead(Call& call, const Key& key);
@@ -72,7 +72,7 @@ void Remove(Call& call, const Key& key, Entry* entry);
 // Removes a key because the command gave it an expiry that is over already.
 void RemoveAsExpired(Call& call, const Key& key, Entry* entry);
 
-// Removes a key whose time is over, and tells the log of a primary.
+// Deletes an expired key and, on a primary, propagates the deletion.
 void RemoveExpired(DataState* data, DatabaseId database, const Key& key, Entry* entry);
 
 // Returns how long the command may make a string.
@@ -80,30 +80,29 @@ uint64_t MostStringBytes(const Call& call);
 
 // ---- Waiting ----
 
-// Reads for how many milliseconds a client or all of them are to wait. Returns nothing after an
-// error reply.
+// Parses a blocking or pause timeout in milliseconds. Returns nothing after an error reply.
 std::optional<int64_t> ReadTimeoutMs(Call& call, std::string_view word);
 
-// Has the client wait for one of the keys. Returns false where it may not, or has waited as long as
-// it wanted.
+// Blocks the client on the keys. Returns false if it may not block or has timed out.
 bool Waits(Call& call, std::span<const Key> keys, ValueType type, Duration timeout);
-// Has the client wait for copies, as `wait_offset` and its neighbours say. 0 ms: for ever.
+// Blocks the client for WAIT or WAITAOF, using Session::wait_offset and the related fields. A
+// timeout of 0 means forever.
 void BeginWait(Call& call, Session::Wait wait, int64_t timeout_ms);
-// Says whether the session's last write is where it waits for it to be.
+// Returns whether the session's WAIT or WAITAOF condition is met.
 bool HasCopies(const DataState& data, const Session& session);
 void ReplyWithCopies(const DataState& data, const Session& session, ReplyWriter* reply);
 
 // ---- What changed ----
 
-// Notes a change. The log gets the command as it came, unless LogAs is called.
+// Records a change. The command is propagated verbatim unless LogAs is called.
 inline void Changed(Call& call, uint64_t changes = 1) { call.changes += changes; }
-// Appends other words to the log, which have the same effect at any time and on any replica.
+// Propagates a rewritten command, which has the same effect at any time and on any replica.
 void LogAs(Call& call, std::span<const std::string_view> words);
 inline void LogAs(Call& call, std::initializer_list<std::string_view> words) {
   LogAs(call, std::span(words.begin(), words.size()));
 }
 
-// The same for a command that only deleted a key.
+// Propagates the command as DEL or UNLINK of `key`.
 inline void LogDeletion(Call& call, std::string_view key) {
   LogAs(call, {call.data.options.replicas_delete_lazily ? "UNLINK" : "DEL", key});
 }
@@ -112,7 +111,7 @@ inline void LogDeletion(Call& call, std::string_view key) {
 void NoteKeyEvent(const Call& call, KeyEventKind kind, std::string_view event,
                   std::string_view key);
 
-// Returns how many bytes the words are as a command or a message.
+// Returns the RESP-encoded size of a command or message.
 size_t WireBytes(std::span<const std::string_view> words);
 
 // ---- Errors that many commands share ----
@@ -128,7 +127,7 @@ inline constexpr std::string_view kNoGoodReplicas = "NOREPLICAS Not enough good 
 inline constexpr std::string_view kOutOfMemory =
     "OOM command not allowed when used memory > 'maxmemory'.";
 
-// Replies with an error and returns false, for functions that say whether the words were in order.
+// Replies with an error and returns false, for use in argument validation.
 inline bool Reject(Call& call, std::string_view error) {
   call.reply.Error(error);
   return false;
@@ -139,7 +138,7 @@ inline bool InCluster(Call& call) {
          Reject(call, "ERR This instance has cluster support disabled");
 }
 void WrongArity(const Command& command, ReplyWriter* reply);
-// Says that Valkey has a command, or an option of one, and this build does not.
+// Replies that this build does not support a Valkey command or one of its options.
 void NotServed(const Command& command, ReplyWriter* reply);
 std::string NotServedText(const Command& command);
 

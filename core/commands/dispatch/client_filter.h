@@ -31,19 +31,19 @@ class ClientFilter {
  public:
   // Reads filters with their values. Returns the error, or nothing.
   std::string Read(std::span<const std::string_view> words, const DataState& data);
-  // The form with an address alone.
+  // Sets the filter for the old form, CLIENT KILL ip:port.
   void TakeAddress(std::string_view address) { texts_["addr"] = address; }
   void SkipMe() { skip_me_ = true; }
 
   bool Takes(const Session& session, const Session& me, Instant now) const;
-  // Says whether it means the connection to this primary, which is no client's.
+  // Returns whether the filter matches the link to this primary, which is not a client connection.
   bool TakesPrimary(const std::string& address) const;
 
  private:
   std::string ReadValue(const std::string& name, std::string_view value, const DataState& data);
   std::string ReadIds(std::span<const std::string_view> words, size_t* at, std::set<uint64_t>* ids);
 
-  // By the name of a filter, `not-` before it or not, the last value that was given.
+  // The last value given for each filter, keyed by its name including any `not-` prefix.
   std::map<std::string, std::string> texts_;
   std::set<uint64_t> ids_;
   std::set<uint64_t> not_ids_;

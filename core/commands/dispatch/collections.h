@@ -37,7 +37,7 @@ inline bool IsListpackSize(const DataOptions& options, size_t members, size_t lo
 // Puts a collection in the place of whatever the key holds. An empty one removes the key.
 void StoreCollection(Call& call, const Key& key, ValueType type, std::unique_ptr<Collection> value);
 
-// The key of a collection while a command runs. The key goes when its last element does.
+// Access to a collection's key during a command. The key is deleted with its last element.
 class CollectionKey {
  public:
   // Counts a hit or a miss if the command only reads.
@@ -46,7 +46,7 @@ class CollectionKey {
   // False when the key has another type: then the reply has the error.
   bool ok() const { return ok_; }
   std::string_view name() const { return key_.text; }
-  // Notes an event that the command's name does not tell.
+  // Queues a keyspace notification that cannot be derived from the command's name.
   void Note(KeyEventKind kind, std::string_view event) const {
     NoteKeyEvent(call_, kind, event, key_.text);
   }
@@ -61,9 +61,9 @@ class CollectionKey {
   Call& call() const { return call_; }
   const Entry* entry() const { return entry_; }
   const Collection* value() const { return entry_ == nullptr ? nullptr : CollectionOf(*entry_); }
-  // Returns the value for a change, which a snapshot under way has to know before.
+  // Returns the value for modification, after notifying any snapshot in progress.
   Collection& Change();
-  // The same without a word to those who watch or track a key that is there.
+  // Like Change, but does not trigger WATCH or client tracking for an existing key.
   Collection& ChangeQuietly();
 
  private:
@@ -74,7 +74,7 @@ class CollectionKey {
   bool ok_ = true;
 };
 
-// The same with the type of the value. value() is null if there is no such key; Change() makes it.
+// A typed CollectionKey. value() is null if the key does not exist; Change() creates it.
 template <class Value>
 class TypedKey : public CollectionKey {
  public:
@@ -95,7 +95,7 @@ struct ListKey : TypedKey<ElementList> {
 };
 
 // Returns what HRANDFIELD and SRANDMEMBER return for a count: distinct fields, or with a negative
-// one as many as asked for. None is over at `now`. REQUIRES: there is such a field.
+// one as many as asked for. Skips fields expired at `now`. REQUIRES: an unexpired field exists.
 std::vector<FieldTable::Place> DrawFields(const FieldTable& table, int64_t count, Rng* rng,
                                           Expiry now = {});
 
@@ -108,7 +108,7 @@ std::optional<int64_t> ReadCount(Call& call, std::string_view word, int64_t leas
 void ReplyDrawn(Call& call, ValueType type, std::string_view option,
                 void (*reply_value)(Call& call, const Field& field));
 
-// What ZADD and GEOADD do with members that are there, or not.
+// The ZADD and GEOADD options for new and existing members.
 struct AddOptions {
   bool only_new = false;      // NX
   bool only_present = false;  // XX
@@ -129,8 +129,8 @@ struct PopOptions {
   bool first = false;
   uint64_t count = 1;
 };
-// Reads `numkeys key ... end [COUNT count]` from word `at` on, where the end is one of these
-// words. Returns nothing after an error reply.
+// Reads `numkeys key ... end [COUNT count]` from argument `at` on, where `end` is `first` or
+// `last`. Returns nothing after an error reply.
 std::optional<PopOptions> ReadPopOptions(Call& call, std::string_view first, std::string_view last,
                                          size_t at = 1);
 // Replies with the name of the first key that has elements and with what pop(&value) takes of it,

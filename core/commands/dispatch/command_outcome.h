@@ -17,7 +17,7 @@ namespace gossamer {
 
 // Counts an error reply, which begins with `-`. `ran` is null if the command was refused.
 void CountFailure(const Command* ran, std::string_view reply, DataState* data, Session* session);
-// Counts a command whose reply stands in `out` behind `before`.
+// Counts a command whose reply starts at offset `before` in `out`.
 inline void CountCommand(const Command* ran, const std::string& out, size_t before, DataState* data,
                          Session* session) {
   ++data->stats.commands;
@@ -39,7 +39,7 @@ inline size_t MostReplyBytes(const DataState& data) {
   const auto bulk_bytes = static_cast<size_t>(data.options.max_bulk_bytes);
   return std::max({kLeastBytes, bulk_bytes, 4 * data.keys.entry_bytes()}) + kFramingBytes;
 }
-// Puts an error in the place of the incomplete reply that stands in *out behind `before`.
+// Replaces the incomplete reply that starts at offset `before` in *out with an error.
 void ReplaceLongReply(const DataState& data, const Session& session, size_t before,
                       std::string* out);
 

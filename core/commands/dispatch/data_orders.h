@@ -1,8 +1,8 @@
-// These functions carry out what the cluster's member, and the start of a process, ask of the keys.
+// Operations on the data set that the cluster layer or process startup requests.
 //
-// The server and the simulated nodes call them, so that both keep and lose the same. `history` is
-// the id of a new one: 40 hexadecimal digits. SOURCE: core/cluster/state/effects.h. Thread safety:
-// that of DataState.
+// The server and the simulated nodes call them, so that both keep and lose the same data. `history`
+// is a new replication ID: 40 hexadecimal digits. SOURCE: core/cluster/state/effects.h.
+// Thread safety: that of DataState.
 #ifndef GOSSAMER_CORE_COMMANDS_DISPATCH_DATA_ORDERS_H_
 #define GOSSAMER_CORE_COMMANDS_DISPATCH_DATA_ORDERS_H_
 
@@ -21,7 +21,7 @@
 
 namespace gossamer {
 
-// The data are to be saved when they are older than this and so many changes came since.
+// One rule of the `save` directive: save after this many seconds and changes.
 struct SavePoint {
   int64_t seconds = 0;
   int64_t changes = 0;
@@ -30,8 +30,9 @@ bool IsSaveDue(std::span<const SavePoint> points, uint64_t changes, Duration age
 
 // Returns the auxiliary fields of an RDB file that give its place in the replication stream.
 std::vector<std::pair<std::string, std::string>> HistoryFacts(const DataState& data);
-// Goes on with the keys of a dump, in another history, as others may know more of the dump's.
-// Whoever knows no more than the dump can follow. Only counts if the dump names no history.
+// Continues from a loaded RDB file under a new replication ID, because other nodes may be further
+// along in the file's stream. Replicas that are not ahead of the file can still resync partially.
+// If the file has no replication ID, it only records the numbers of loaded keys.
 void GoOnFromDump(const DumpLoader& dump, std::string history, DataState* data);
 // In a cluster, lets the offset go on from that of the loaded files where GoOnFromDump has not, so
 // that the offsets of a shard stay comparable. `id` is a new replication ID.
@@ -43,7 +44,7 @@ void ContinueStream(const StoredPosition& position, std::string_view tail, Datab
 // True when a replica has keys, but none of its shard: it has not synchronized since it came.
 bool HasOnlyForeignKeys(const DataState& data);
 
-// Ends that the data are those of a primary.
+// Promotes the data set: it stops following a primary and continues under a new replication ID.
 void TakeOver(std::string history, DataState* data);
 // Counts the keys of a slot in all databases.
 uint64_t KeysOfSlot(const DataState& data, Slot slot);
@@ -59,16 +60,16 @@ uint64_t DropForeignSlots(DataState* data);
 // The same for a replica that has been promoted, but only for the slots that it has seen leave its
 // shard. Other keys may be the only copies of a slot whose arrival it has not heard of yet.
 uint64_t DropDepartedSlots(DataState* data);
-// Removes all keys. The log does not tell of it, so that no history leads to these data.
+// Deletes all keys without propagating that, so no earlier replication ID can be continued.
 void DropAll(std::string history, DataState* data);
 
-// Appends a command to the history that is for replicas, and not for the append-only file.
+// Appends a command to the replication stream but not to the append-only file.
 void OrderReplicas(std::initializer_list<std::string_view> words, DataState* data);
 // Gives the data a replication ID that no other node can continue, also after a restart.
 void ChangeReplicationId(std::string id, DataState* data);
 
-// Takes a new routing. What belongs to slots that have left the shard ends: subscriptions to their
-// channels, and their statistics.
+// Installs a new routing. Drops the shard channel subscriptions and statistics of slots that have
+// left the shard.
 void Reroute(std::shared_ptr<const Routing> routing, DataState* data, CommandHost* host);
 
 // Says whether slots may leave this node. They must not while a restarted primary checks whether a

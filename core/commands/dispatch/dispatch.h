@@ -1,5 +1,4 @@
-// Dispatch runs the requests of clients: what a command is, whether it may run, and where its keys
-// are.
+// Dispatch runs client requests: command lookup, admission checks and key extraction.
 //
 // SOURCE: Valkey 9.1, server.c processCommand(). Thread safety: that of DataState.
 #ifndef GOSSAMER_CORE_COMMANDS_DISPATCH_DISPATCH_H_
@@ -20,7 +19,7 @@ struct Request {
   std::span<const std::string_view> words;
   const Command* command = nullptr;  // null: there is none of that name
   Key key;                           // the first one, if the command has any at a fixed place
-  bool permitted = false;            // it does the work of another command, which its user may run
+  bool permitted = false;  // runs on behalf of another command: not ACL-checked or counted
 };
 
 // Looks up the command and hashes its first key. Several requests can be prepared before the first
@@ -34,16 +33,16 @@ Request PrepareAs(const Command* command, const DataState& data, const Session& 
 // Runs a command of a script that has looked it up and checked it; FindKeysOfCall was called.
 const Command* RunFound(const Request& request, DataState* data, CommandHost* host,
                         Session* session, std::string* out);
-// Finds the keys among the words, for DataState::keys_of_call. Without any where the words cannot
-// hold what the command says.
+// Extracts the keys into DataState::keys_of_call, which is left empty if the arguments do not fit
+// the command's key specification.
 void FindKeysOfCall(DataState* data, const Command& command,
                     std::span<const std::string_view> words);
 
 // Says why the node's state allows no writes, or nothing.
 std::string WhyNoWrites(const DataState& data);
 
-// Says whether this build can do what a stream of commands asks for: a command that changes data
-// must not be passed over.
+// Returns whether this build supports a replicated or replayed command. An unsupported write must
+// not be skipped.
 bool IsServed(const DataState& data, const Request& request);
 
 // Prefetch the first key of requests that are about to run.
@@ -64,9 +63,9 @@ void EndSession(DataState* data, Session* session);
 void Run(std::span<const std::string_view> words, DataState* data, CommandHost* host,
          Session* session, std::string* out);
 
-// Says whether replies with this Session::replies_lease_end may leave at `now`. If not, a successor
-// may have taken over since they were made, and the connection has to be closed without them. To be
-// asked after everything that can delay them, such as an fsync.
+// Returns whether replies with this Session::replies_lease_end may be sent at `now`. If not, a
+// successor may have taken over since they were produced, and the connection must be closed without
+// them. Call it after anything that can delay them, such as an fsync.
 bool LeaseCovers(const DataState& data, Instant replies_lease_end, Instant now);
 
 // Says whether the command changes the data or, outside of a cluster, sends a message: both go to

@@ -1,8 +1,7 @@
-// A DumpLoader puts the keys of a dump into a keyspace.
+// A DumpLoader loads the keys of an RDB file into a keyspace.
 //
-// Keys and fields whose time is over are left out, unless the data are those of a history: then a
-// primary has to tell its replicas that they go, and a replica has to wait for that. Thread safety:
-// none.
+// Expired keys and fields are skipped unless the data belongs to a replication stream: then the
+// primary must propagate their deletion, and a replica must wait for it. Thread safety: none.
 #ifndef GOSSAMER_CORE_COMMANDS_DISPATCH_DUMP_LOADER_H_
 #define GOSSAMER_CORE_COMMANDS_DISPATCH_DUMP_LOADER_H_
 
@@ -50,10 +49,10 @@ class DumpLoader final : public RdbSink {
     return absl::OkStatus();
   }
 
-  // The code of the libraries of functions, which whoever reads the dump has to load.
+  // The source code of the function libraries, which the caller must load.
   const std::vector<std::string>& functions() const { return functions_; }
   const std::vector<PendingImport>& imports() const { return imports_; }
-  // Where the data are in the history of which they come; without an id if the dump does not say.
+  // The file's replication ID and offset. The ID is empty if the file has none.
   const ReplicationPosition& position() const { return position_; }
   // The same with what a cluster node adds to it, if the file has that.
   StoredPosition stored_position() const {
@@ -62,11 +61,11 @@ class DumpLoader final : public RdbSink {
   // These return kFormerIdField and kBacklogField, or nothing.
   const std::string& former_id() const { return former_id_; }
   const std::string& backlog() const { return backlog_; }
-  // For which the next command of that history is, unless it says otherwise.
+  // The database that is selected in the replication stream at that offset.
   DatabaseId stream_database() const { return stream_database_; }
   // See ReadOpenSlots.
   const std::string& open_slots() const { return open_slots_; }
-  // How many keys it has read whose time is not over, and how many others.
+  // The numbers of unexpired and expired keys read.
   uint64_t keys() const { return keys_; }
   uint64_t expired_keys() const { return expired_keys_; }
   // How many keys had no elements, and the names of the first few.

@@ -1,8 +1,8 @@
 // Eviction and active expiry remove keys without a command.
 //
-// Both work in small steps, so that no client waits for them, and tell the log what went. SOURCE:
-// Valkey 9.1, evict.c performEvictions() and expire.c activeExpireCycle(). Thread safety: that of
-// DataState.
+// Both work in small steps, so that no client waits for them, and propagate their deletions.
+// SOURCE: Valkey 9.1, evict.c performEvictions() and expire.c activeExpireCycle().
+// Thread safety: that of DataState.
 #ifndef GOSSAMER_CORE_COMMANDS_DISPATCH_EVICTION_H_
 #define GOSSAMER_CORE_COMMANDS_DISPATCH_EVICTION_H_
 
@@ -15,8 +15,8 @@
 
 namespace gossamer {
 
-// What counts for maxmemory beside the keys. A server without any data takes more, so that nothing
-// fits into less.
+// Fixed overhead counted towards maxmemory. An empty server uses more than this, so nothing fits
+// under a lower limit.
 inline constexpr uint64_t kEmptyServerBytes = 1024;
 
 enum class MemoryState : uint8_t {
@@ -33,7 +33,7 @@ MemoryState EvictSome(DataState* data, bool before_write);
 // Calls EvictSome for a write. Returns false if the write has to be refused.
 inline bool MakeRoom(DataState* data) { return EvictSome(data, true) != MemoryState::kFull; }
 
-// Where active expiry is among all keys.
+// The cursor of active expiry.
 struct ExpiryWalk {
   DatabaseId database;
   DatabaseId of_fields;  // where fields of hashes were removed last
@@ -42,9 +42,9 @@ struct ExpiryWalk {
   std::pair<uint32_t, std::string> on_replica = {};  // in DataState::expiring_on_replica
 };
 
-// Looks at up to `most` keys for those whose time is over, and removes them, and up to as many such
-// fields of hashes. Keys without an expiry cost nothing. Returns how many it removed. A replica
-// looks only at the keys that its own clients wrote.
+// Examines up to `most` keys and deletes the expired ones, and up to as many expired hash fields.
+// Keys without an expiry cost nothing. Returns how many it removed. A replica looks only at the
+// keys that its own clients wrote.
 size_t ExpireSome(DataState* data, ExpiryWalk* walk, size_t most);
 
 // Says whether the key, or a field of it, has expired and is not removed yet.

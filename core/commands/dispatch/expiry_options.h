@@ -20,8 +20,8 @@ struct TimeForm {
   bool relative = false;
 };
 
-// Returns the Unix time in milliseconds that `text` says, or nothing with an error in the reply.
-// Commands differ in whether a time at 0 or before is one: `only_positive`.
+// Parses `text` into Unix milliseconds, or returns nothing after an error reply. With
+// `only_positive`, zero and negative times are errors.
 std::optional<Expiry> ReadExpiry(Call& call, std::string_view text, TimeForm form,
                                  bool only_positive);
 
@@ -37,7 +37,7 @@ struct ExpiryOption {
 // these or one too many.
 bool TakeExpiryOption(std::span<const std::string_view> words, size_t* at, ExpiryOption* option);
 
-// When EXPIRE, HEXPIRE and their kin set an expiry.
+// The condition under which EXPIRE, HEXPIRE and their variants set an expiry.
 struct ExpiryCondition {
   bool absent = false;   // NX
   bool present = false;  // XX

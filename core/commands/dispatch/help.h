@@ -1,5 +1,5 @@
-// HELP of a command with subcommands, from their rows. SOURCE: Valkey 9.1, networking.c
-// addExtendedReplyHelp().
+// Writes a command's HELP reply from the table entries of its subcommands. SOURCE: Valkey 9.1,
+// networking.c addExtendedReplyHelp().
 #ifndef GOSSAMER_CORE_COMMANDS_DISPATCH_HELP_H_
 #define GOSSAMER_CORE_COMMANDS_DISPATCH_HELP_H_
 

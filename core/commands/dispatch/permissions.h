@@ -1,8 +1,8 @@
-// Permissions say who a session is, and whether its user may run a command.
+// Authentication of sessions, and ACL checks of their commands.
 //
-// What a command needs follows from its row, so a new command is covered without a word here unless
-// it names channels or databases. SOURCE: Valkey 9.1, acl.c ACLCheckAllUserCommandPerm(). Thread
-// safety: that of DataState.
+// Required permissions are derived from the command table, so a new command needs no code here
+// unless it names channels or databases. SOURCE: Valkey 9.1, acl.c ACLCheckAllUserCommandPerm().
+// Thread safety: that of DataState.
 #ifndef GOSSAMER_CORE_COMMANDS_DISPATCH_PERMISSIONS_H_
 #define GOSSAMER_CORE_COMMANDS_DISPATCH_PERMISSIONS_H_
 
@@ -16,7 +16,7 @@
 
 namespace gossamer {
 
-// ---- Who it is ----
+// ---- Authentication ----
 
 inline const AclUser& UserOf(const DataState& data, const Session& session) {
   return session.user == nullptr ? data.users.default_user() : *session.user;
@@ -24,22 +24,23 @@ inline const AclUser& UserOf(const DataState& data, const Session& session) {
 inline bool IsAuthenticated(const DataState& data, const Session& session) {
   return session.authenticated || data.users.open();
 }
-// Makes the session that user's, if the password is right. A failure is logged and changes nothing.
+// Authenticates the session as that user if the password matches. A failure is logged and changes
+// nothing.
 bool LogIn(Call& call, std::string_view name, std::string_view password);
-// Makes the session that of the first enabled user whom its certificate names. If it names only
+// Authenticates the session as the first enabled user whom its certificate names. If it names only
 // others, that is logged.
 void LogInByCertificate(std::span<const std::string> names, DataState* data, Session* session);
 // Ends the sessions whose user is gone, or may no longer listen to one of their channels.
 void EndRevokedSessions(Call& call);
 
-// ---- What it may do ----
+// ---- Authorization ----
 
 struct Denial {
   DenialReason reason = DenialReason::kDatabase;
-  size_t at = 0;  // the word that names what is denied; 0: the command
+  size_t at = 0;  // index of the denied argument; 0: the command itself
 };
 
-// Says whether there is anything to check. What a primary or a file says is obeyed.
+// Returns whether ACL checks apply. Commands from a primary or a file are not checked.
 inline bool IsRestricted(const DataState& data, const Session& session) {
   return !UserOf(data, session).unrestricted && !session.replays();
 }
@@ -47,7 +48,7 @@ inline bool IsRestricted(const DataState& data, const Session& session) {
 // command with keys, channels or databases fits the number of words.
 std::optional<Denial> FindDenial(const DataState& data, const AclUser& user, DatabaseId database,
                                  const Command& command, std::span<const std::string_view> words);
-// Returns the denial in a sentence. Only with `object` it names what is denied.
+// Returns the denial message. It names the denied item only if `object` is given.
 std::string DenialText(DenialReason reason, const AclUser& user, const Command& command,
                        std::optional<std::string_view> object);
 // Checks a command that the session is about to run or to queue, be it from a transaction or a

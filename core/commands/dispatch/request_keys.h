@@ -21,9 +21,9 @@ std::vector<Key> QueuedKeys(const DataState& data, const Session& session);
 // replication the commit gate covers that. DEVIATION: Valkey answers reads of such a slot.
 bool UsesGrantedSlot(const DataState& data, const Session& session, const Command& command);
 
-// Notes in *access what matters while the request's slot is on the move: which keys are here, each
-// in the database where it would be looked for. Those of a command that is only queued count at
-// EXEC.
+// Records in *access what routing needs while the request's slot is migrating: which keys are here,
+// each in the database where it would be looked for. Those of a command that is only queued count
+// at EXEC.
 void SurveyOpenSlot(const DataState& data, const Session& session, const Command& command,
                     std::span<const std::string_view> words, KeyAccess* access);
 

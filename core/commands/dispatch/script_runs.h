@@ -17,7 +17,8 @@ namespace gossamer {
 inline bool RunsScript(const Command& command) {
   return command.category == Category::kScripting && command.has_keys();
 }
-// Returns the flags of such a command, which depend on the script; those of others are their own.
+// Returns the effective flags: the script's for a command that runs one, otherwise the command's
+// own.
 CommandFlag FlagsOf(const DataState& data, const Command& command,
                     std::span<const std::string_view> words);
 // Says whether the command may write although its flags do not tell.
@@ -32,9 +33,9 @@ struct ScriptToRun {
   bool function = false;
 };
 
-// Returns how many of the words behind the third are keys, or nothing after an error reply.
+// Parses the numkeys argument. Returns nothing after an error reply.
 std::optional<size_t> ReadKeyCount(Call& call, std::string_view no_number);
-// Runs it with the words as keys and arguments, and replies.
+// Runs the script with the call's keys and arguments, and replies.
 void RunScript(Call& call, const ScriptToRun& script, size_t keys);
 
 // SCRIPT KILL and FUNCTION KILL.

@@ -1,8 +1,8 @@
 // These functions are the target's end of an atomic slot migration; slot_export.h shows the
 // messages.
 //
-// The source is a client whose writes are obeyed like those of a primary, get no reply, and enter
-// this node's history. Any error fails the import, and its keys are removed.
+// The source is a client whose writes are applied like those of a primary, get no reply, and enter
+// this node's replication stream. Any error fails the import, and its keys are removed.
 //
 // DEVIATION: the target asks for the slots only when its replicas have the keys, as the source will
 // delete its own. It claims nothing with a grant so old that the source may take writes again.

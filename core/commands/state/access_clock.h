@@ -1,8 +1,8 @@
 // The access clock of a key: when it was used last, or how often, in 24 bits.
 //
 // Under a policy by frequency the upper 16 bits are the minute of the last use and the lower 8 a
-// counter that grows ever more slowly; else the clock is a second. SOURCE: Valkey 9.1, evict.c
-// LFULogIncr() and estimateObjectIdleTime(). Thread safety: none.
+// counter that grows logarithmically; otherwise the clock is a time in seconds. SOURCE: Valkey 9.1,
+// evict.c LFULogIncr() and estimateObjectIdleTime(). Thread safety: none.
 #ifndef GOSSAMER_CORE_COMMANDS_STATE_ACCESS_CLOCK_H_
 #define GOSSAMER_CORE_COMMANDS_STATE_ACCESS_CLOCK_H_
 
@@ -19,10 +19,10 @@ void NoteUse(DataState* data, Entry* entry);
 void NoteNew(const DataState& data, Entry* entry);
 
 int64_t IdleSeconds(const DataState& data, const Entry& entry);
-// The counter, less what it lost since the last use.
+// Returns the LFU counter, decayed since the last access.
 uint32_t Frequency(const DataState& data, const Entry& entry);
 
-// Sets the clock as RESTORE and dumps say it.
+// These set the clock from a value given by RESTORE or an RDB file.
 void SetIdleSeconds(const DataState& data, int64_t idle_s, Entry* entry);
 void SetFrequency(const DataState& data, uint32_t frequency, Entry* entry);
 

@@ -1,8 +1,8 @@
 // A CommandHost does what commands need of the program around them: the cluster member, the
 // configuration, other connections, files.
 //
-// A server has all of it, a simulated node little; each function answers by call.reply. Thread
-// safety: that of the program; commands call it while they run.
+// The server implements all of it, a simulated node only a part. Functions reply through
+// call.reply. Thread safety: that of the program; commands call it while they run.
 #ifndef GOSSAMER_CORE_COMMANDS_STATE_COMMAND_HOST_H_
 #define GOSSAMER_CORE_COMMANDS_STATE_COMMAND_HOST_H_
 
@@ -58,7 +58,7 @@ class CommandHost {
   // Shows a line to all sessions that monitor, and notes in DataState::monitored if there are any.
   virtual void ShowMonitors(std::string_view line) = 0;
 
-  // Sends a client bytes that answer no request.
+  // Sends a client out-of-band data, such as a Pub/Sub message.
   virtual void Push(Session* session, std::string_view bytes) = 0;
   // The same for `head` followed by a large `body`, which many clients can share.
   virtual void PushShared(Session* session, std::string_view head,
@@ -96,7 +96,7 @@ class CommandHost {
     constexpr uint64_t kMaxSteps = 1'000'000'000;
     return steps < kMaxSteps;
   }
-  // Time that passes while a script runs, since any moment.
+  // A clock with an arbitrary origin that advances while a script runs.
   virtual Duration ScriptClock() { return {}; }
   virtual void WriteLog(ScriptLogLevel /*level*/, std::string_view /*text*/) {}
 

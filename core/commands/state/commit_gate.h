@@ -17,7 +17,7 @@
 
 namespace gossamer {
 
-// What has to be true before some replies may leave.
+// The conditions under which held replies may be sent.
 struct ReplyCondition {
   // Stands for the end of the log at the time when the replies are flushed.
   static constexpr int64_t kLogEnd = INT64_MAX;
@@ -49,7 +49,7 @@ class CommitGate {
   // Says whether that error need not apply to a read of that slot, or with kSlots of all.
   bool SparesRead(uint32_t slot) const;
 
-  // Takes the whole log for uncommitted, as a new primary has to.
+  // Treats the whole log as uncommitted, as a new primary must.
   void Reset(const ReplicationLog& log);
   // To be called before a request runs. What was logged between requests concerns all slots.
   void BeginRequest(const ReplicationLog& log);
@@ -59,15 +59,15 @@ class CommitGate {
   void NoteWrite(uint32_t slot, const ReplicationLog& log, ReplyCondition* condition);
   void NoteExpiration(uint32_t slot, const ReplicationLog& log);
   void NoteRead(uint32_t slot, Instant now, ReplyCondition* condition);
-  // Says whether replies may leave at `now`, and asks for a round if they need one.
+  // Says whether replies may be sent at `now`, and requests a read round if they need one.
   bool Passes(const ReplyCondition& condition, Instant now);
 
   State state = State::kOff;
   uint64_t term = 0;
   int64_t committed = -1;
-  std::string refusal;          // of all commands on keys
-  std::string write_refusal;    // of those that write
-  SlotSet released;             // to another shard, whatever the routing says
+  std::string refusal;          // the error for all commands on keys
+  std::string write_refusal;    // the error for writes
+  SlotSet released;             // slots handed to another shard, regardless of the routing
   SlotSet reserved;             // not to be imported: the record has them, or is handing them over
   bool replaces_lease = false;  // the cluster's lease does not apply
   bool poll_wanted = false;     // something has come in that may change these fields
@@ -78,10 +78,10 @@ class CommitGate {
   Instant lease_end;
   Instant lease_renewal;             // from then on a read asks for a round
   std::vector<uint64_t> successors;  // the IDs of the copies that can take over
-  bool failover_stalled = false;     // a planned one, so reads no longer pause for it
-  bool spares_reads = false;         // nothing commits, but the copies still answer read rounds
-  bool leaving = false;              // set by a shutdown that is under way
-  bool needed = false;               // a replica that left now would stall its shard
+  bool failover_stalled = false;  // a planned failover has stalled, so reads no longer pause for it
+  bool spares_reads = false;      // nothing commits, but the copies still answer read rounds
+  bool leaving = false;           // set by a shutdown that is under way
+  bool needed = false;            // a replica that left now would stall its shard
   // With `spares_reads`: the copies' clocks are so close that reads can wait for `expired`.
   bool spares_expirations = false;
   int64_t expired = -1;  // what has expired before this offset has done so by all copies' clocks

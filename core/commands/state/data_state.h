@@ -44,7 +44,7 @@
 
 namespace gossamer {
 
-// What goes when the data reach maxmemory: keys with an expiry or all, by an order.
+// The maxmemory-policy: whether only keys with an expiry are evicted, and in which order.
 struct EvictionPolicy {
   enum class Order : uint8_t { kNone, kLeastRecent, kLeastFrequent, kRandom, kSoonestExpiry };
   Order order = Order::kNone;
@@ -55,15 +55,15 @@ struct EvictionPolicy {
 // What eviction remembers from one call to the next.
 struct EvictionState {
   struct Candidate {
-    int64_t worth = 0;  // when it was sampled
+    int64_t worth = 0;  // the eviction score at the time of sampling
     DatabaseId database;
     std::string key;
   };
 
-  // The best candidates among the samples so far, the best one last, and what they are best for.
+  // The eviction pool, best candidate last, and the policy under which it was sampled.
   std::vector<Candidate> pool;
   EvictionPolicy policy;
-  DatabaseId last_database;  // that a random victim came from
+  DatabaseId last_database;  // the database of the last randomly evicted key
   // Data above the limit that no recent write has brought, as after maxmemory was lowered, is
   // evicted in the background. This is how far that has come, and for which limit.
   uint64_t level_bytes = 0;
@@ -80,8 +80,8 @@ struct DataOptions {
   int64_t lfu_log_factor = 10;
   int64_t lfu_decay_minutes = 1;
   int64_t max_bulk_bytes = int64_t{512} << 20;
-  // The limit in its place for writes that are replicated or replayed, unless that one is higher.
-  // It only keeps a damaged offset from exhausting the memory.
+  // The string size limit for replicated or replayed writes, unless max_bulk_bytes is higher. It
+  // only keeps a damaged offset from exhausting the memory.
   int64_t max_replayed_bulk_bytes = int64_t{16} << 30;
   int64_t sparse_hll_bytes = 3000;  // a longer HyperLogLog is dense
   int64_t expire_effort = 1;        // 1 to 10
@@ -92,16 +92,16 @@ struct DataOptions {
   bool replica_serves_stale_data = true;
   bool replica_read_only = true;
   bool replicas_delete_lazily = true;  // lazyfree-lazy-server-del; this node always does
-  // Another server fills this one: keys whose time is over go when that one says so.
+  // Another server is importing data into this one, and it alone deletes expired keys.
   bool import_mode = false;
-  int64_t key_save_delay_us = 0;          // that a snapshot takes for each key at least, for tests
-  int64_t most_logged_denials = 128;      // that ACL LOG has
-  bool tries_any_dump = false;            // rdb-version-check relaxed
-  int64_t listed_migrations = 1000;       // that CLUSTER GETSLOTMIGRATIONS has
-  int64_t migration_lag_bytes = 0;        // that may be unsent when a source pauses; -1: any
-  std::string availability_zone;          // HELLO tells it
-  uint32_t key_events = 0;                // KeyEventKind: those that clients hear of
-  int64_t most_tracked_keys = 1'000'000;  // that clients have read; 0: no limit
+  int64_t key_save_delay_us = 0;      // minimum snapshot time per key, for tests
+  int64_t most_logged_denials = 128;  // maximum length of ACL LOG
+  bool tries_any_dump = false;        // rdb-version-check relaxed
+  int64_t listed_migrations = 1000;   // maximum length of CLUSTER GETSLOTMIGRATIONS
+  int64_t migration_lag_bytes = 0;    // most unsent bytes at which a source pauses; -1: no limit
+  std::string availability_zone;      // reported by HELLO
+  uint32_t key_events = 0;            // KeyEventKind bits of notify-keyspace-events
+  int64_t most_tracked_keys = 1'000'000;  // tracking-table-max-keys; 0: no limit
   bool insecure_scripts = false;          // lua-enable-insecure-api
   // Only packed_hash_bytes and packed_integers change how collections are stored. Up to these sizes
   // OBJECT ENCODING gives Valkey's names of packed forms, for tools that judge by them. Elements,
@@ -121,11 +121,11 @@ struct DataOptions {
 };
 
 struct DataStats {
-  // So many kinds of errors are counted apart, as scripts invent them.
+  // Limit on separately counted error codes, because scripts can make up their own.
   static constexpr size_t kMaxKinds = 128;
   static constexpr size_t kMostKinds = kMaxKinds;  // the name in 0.2.0
 
-  // `reply`: behind the `-`.
+  // `reply` excludes the leading `-`.
   void CountError(std::string_view reply, bool invented) {
     ++errors;
     std::string kind(reply.substr(0, reply.find_first_of(" \r")));
@@ -144,8 +144,8 @@ struct DataStats {
   uint64_t expired_fields = 0;
   uint64_t evicted = 0;
   uint64_t changes = 0;        // since the start
-  uint64_t most_memory = 0;    // that the keys took
-  uint64_t command_ticks = 0;  // that the requests of clients took, as the host measures it
+  uint64_t most_memory = 0;    // peak memory of the keyspace
+  uint64_t command_ticks = 0;  // time spent on client requests, in the host's ticks
   uint64_t full_syncs = 0;
   uint64_t partial_syncs = 0;
   uint64_t refused_partial_syncs = 0;
@@ -155,7 +155,7 @@ struct DataStats {
   uint64_t export_bytes = 0;
   uint64_t unexpected_errors = 0;  // of commands that the primary sent
   uint64_t lazily_freed = 0;       // in the unit of Keyspace::unfreed()
-  Duration expiry_time = {};       // that active expiry took
+  Duration expiry_time = {};       // time spent in active expiry
   // How long the data have been above maxmemory: in total, and since they last fitted.
   Duration time_over_limit = {};
   Duration current_time_over_limit = {};
@@ -171,7 +171,7 @@ struct CommandStats {
   LatencyHistogram latency;
 };
 
-// What the commands for the keys of a slot took.
+// Resource usage of the commands on one slot.
 struct SlotStats {
   uint64_t cpu_ns = 0;
   uint64_t bytes_in = 0;
@@ -185,10 +185,10 @@ struct ConnectedReplica {
   bool online = false;
   uint32_t version = 0;      // as REPLCONF VERSION said: 0x90100 is 9.1.0
   int64_t acknowledged = 0;  // bytes of the stream; below 0: nothing since its full sync
-  int64_t synced = -1;       // of them on its disk; below 0: it does not say
+  int64_t synced = -1;       // offset fsynced by the replica; negative if not reported
   Instant acknowledged_at;
-  bool waits_for_dump = false;  // that is not made yet
-  std::string node_id = {};     // in the cluster, if it has told
+  bool waits_for_dump = false;  // its RDB snapshot is not ready yet
+  std::string node_id = {};     // its cluster node ID, if announced
   uint64_t sync_copy = 0;       // its copy ID, if it follows this node in the present term
 };
 
@@ -203,14 +203,14 @@ struct FollowedPrimary {
   std::string error = {};
 };
 
-// What saves of the data came to.
+// Results and progress of RDB saves.
 struct SaveFacts {
   bool last_ok = true;
   bool interrupted = false;   // the last one failed in a way that blocks no writes
-  int64_t last_seconds = -1;  // that the last one in the background took
+  int64_t last_seconds = -1;  // duration of the last background save
   uint64_t count = 0;
-  uint64_t changes_saved = 0;  // of DataStats::changes
-  // Of the snapshot that the server began with: keys whose time was not over, and the others.
+  uint64_t changes_saved = 0;  // the value of DataStats::changes covered by the last save
+  // The numbers of unexpired and expired keys in the snapshot loaded at startup.
   uint64_t loaded_keys = 0;
   uint64_t expired_keys = 0;
   // Of the snapshot under way.
@@ -222,7 +222,7 @@ struct SaveFacts {
 struct AofState {
   bool on = false;
   std::string error;   // why the last write failed; empty: it did not
-  int64_t synced = 0;  // bytes of the stream that are on disk for certain
+  int64_t synced = 0;  // the replication offset known to be fsynced
   // Commands of the stream that are for replicas alone, and that the file has not passed yet:
   // where each begins and ends.
   std::deque<std::pair<int64_t, int64_t>> left_out;
@@ -275,8 +275,8 @@ struct DataState {
   std::map<std::string, ClusterView> cluster_views;  // by command and form of the reply
   ReplicationLog log;
   CommitGate commit;
-  // Of the loaded files, while a restarted primary compares it with its replicas. A file that is
-  // saved meanwhile keeps it.
+  // The replication position of the loaded files, while a restarted primary compares it with its
+  // replicas. A file that is saved meanwhile keeps it.
   std::optional<StoredPosition> unchecked_position;
   std::vector<ConnectedReplica> followers;
   FollowedPrimary primary;
@@ -284,15 +284,15 @@ struct DataState {
   Now now;
   // A replica leaves it to its primary to remove keys.
   bool replica = false;
-  // But for those with an expiry that its own clients wrote: by database and name.
+  // The exception: keys with an expiry that the replica's own clients wrote, by database and name.
   std::set<std::pair<uint32_t, std::string>> expiring_on_replica;
   // The replica has all data of its primary, as of some moment.
   bool complete = true;
   // The data have changes that the replication stream lacks, such as a replica's own evictions.
   bool unreplicated = false;
-  // For which the next command of the followed stream is, unless that says otherwise.
+  // The database currently selected in the primary's replication stream.
   DatabaseId stream_database;
-  // Counts how often other data took the place of these, of which the log does not tell.
+  // How often the data set was replaced without a record in the replication log.
   uint64_t data_sets = 0;
   bool loading = false;
   // FAILOVER has asked a replica to take over, and it is still open which of the two is the
@@ -319,7 +319,7 @@ struct DataState {
   AofState aof;
   // Keys can be in one snapshot at a time only.
   bool snapshot_under_way = false;
-  // A client waits for replicas, so that they should say what they have.
+  // A client is waiting for replicas, so they should be sent REPLCONF GETACK.
   bool acknowledgement_wanted = false;
   // A command has changed what a blocked client waits for, other than by changing a key.
   bool waits_changed = false;
@@ -329,7 +329,7 @@ struct DataState {
 
   std::vector<KeyEvent> key_events;  // not published yet
 
-  // Scratch of the command that runs.
+  // Scratch space for the keys of the running command.
   std::vector<Key> keys_of_call;
   // On a replica: slots that it has seen leave its shard. Its primary's deletions may be missing.
   SlotSet departed_slots;

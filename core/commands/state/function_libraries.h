@@ -1,4 +1,5 @@
-// The FunctionLibraries are what FUNCTION LOAD brought: part of the data, in dumps and on replicas.
+// The libraries loaded by FUNCTION LOAD. They are part of the data set: saved in RDB files and
+// replicated.
 //
 // SOURCE: Valkey 9.1, functions.c. Thread safety: none.
 #ifndef GOSSAMER_CORE_COMMANDS_STATE_FUNCTION_LIBRARIES_H_
@@ -26,20 +27,20 @@ class FunctionLibraries {
   };
   using ByName = std::map<std::string, Library, std::less<>>;
 
-  // Adds a library, with `replace` in the place of one of its name. Returns the name. After an
-  // error all is as it was.
+  // Adds a library and returns its name. `replace` allows overwriting one of the same name. Changes
+  // nothing on error.
   absl::StatusOr<std::string> Load(std::string_view code, bool replace);
   bool Delete(std::string_view name);
   void Clear();
-  // Takes over these libraries: as they are all there is, or beside the others. With `replace` they
-  // may have the names of those. After an error all is as it was.
+  // Loads these libraries. `flush` drops all existing ones; `replace` allows overwriting those of
+  // the same name. Changes nothing on error.
   absl::Status Restore(const std::vector<std::string>& codes, bool flush, bool replace);
 
-  // Returns the function of this name, in any case, or null.
+  // Looks up a function by name, ignoring case. Returns null if there is none.
   const FunctionFacts* Find(std::string_view name) const;
   const ByName& all() const { return libraries_; }
   size_t function_count() const { return functions_.size(); }
-  // The code of each, as dumps have it.
+  // Returns each library's source code, as stored in RDB files.
   std::vector<std::string> Codes() const;
 
   // REQUIRES: there is a function.

@@ -1,5 +1,5 @@
-// Key events tell clients what happens to keys: each is published on a channel that names the key,
-// and on one that names the event. The directive notify-keyspace-events chooses them.
+// Keyspace notifications. Each event is published on a channel that names the key, and on one that
+// names the event. The directive notify-keyspace-events chooses them.
 //
 // A command notes its events, and they are published when it has run. SOURCE: Valkey 9.1, notify.c
 // notifyKeyspaceEvent(). Thread safety: that of DataState.
@@ -20,7 +20,7 @@ namespace gossamer {
 struct DataState;
 class CommandHost;
 
-// A bit each, as a set of them is what the directive says.
+// Bit flags, one for each letter of notify-keyspace-events.
 enum class KeyEventKind : uint32_t {
   kByKey = 1 << 0,    // K: on channels of keys
   kByEvent = 1 << 1,  // E: on channels of events

@@ -1,10 +1,9 @@
-// KeyTracking tells clients that keep copies of values when these are no longer true.
+// KeyTracking sends invalidation messages for client-side caching.
 //
-// A client that has tracking on is told once of each key that it has read and that changes, expires
-// or is evicted; with BCAST of all keys with its prefixes that do. Messages stand behind the reply
-// of the command that made the change. What was read is remembered for a limited number of keys
-// and bytes: beyond it clients are told to forget some that did not change. SOURCE: Valkey 9.1,
-// tracking.c. Thread safety: none.
+// A tracking client is notified once when a key that it has read changes, expires or is evicted;
+// with BCAST, whenever a key with one of its prefixes does. Messages follow the reply of the
+// command that made the change. The tracking table is limited in keys and bytes; above the limit,
+// unchanged keys are invalidated. SOURCE: Valkey 9.1, tracking.c. Thread safety: none.
 #ifndef GOSSAMER_CORE_COMMANDS_STATE_KEY_TRACKING_H_
 #define GOSSAMER_CORE_COMMANDS_STATE_KEY_TRACKING_H_
 
@@ -28,27 +27,26 @@ class KeyTracking final : public Keyspace::Observer {
   // Observes `keys` while anybody tracks them.
   explicit KeyTracking(Keyspace* keys) : keys_(*keys) {}
 
-  // Begins, or goes on with other options. `target`: who gets the messages, or null.
+  // Enables tracking or updates its options. `target` is the REDIRECT client, or null.
   void Enable(const TrackingMode& mode, Session* session, Session* target);
   void Disable(Session* session);
   // Forgets a session that ends, as a client and as a target.
   void End(Session* session);
 
-  // Notes what a command that only reads was given. REQUIRES: the session tracks keys.
+  // Records the keys of a read-only command. REQUIRES: the session tracks keys.
   void Remember(const Session& session, std::span<const Key> keys, size_t most_keys);
-  // Notes that a key has gone by itself, which is news to the client whose command runs, too.
+  // Records that a key has expired. This also notifies the client whose command is running.
   void NoteExpired(std::string_view key);
-  // Forgets keys above the limit, 0 for none; any are as good to let go as those that follow
-  // `behind`.
+  // Evicts tracked keys above the limit (0: no limit). The choice is arbitrary, and starts after
+  // the key `behind`.
   void Limit(size_t most_keys, std::string_view behind = {});
   // Has Limit bound memory_bytes(), too.
   void set_most_bytes(size_t bytes) { most_bytes_ = bytes; }
-  // Says whether Tell has something to tell.
+  // Returns whether invalidations are pending.
   bool HasNews() const {
     return flushed_ || !changed_.empty() || !evicted_.empty() || !changed_by_prefix_.empty();
   }
-  // Tells the clients of all changes since the last time. `running`: whose command made them, or
-  // null.
+  // Sends the pending invalidations. `running` is the session that caused them, or null.
   void Tell(CommandHost* host, const Session* running);
 
   size_t clients() const { return clients_.size(); }
@@ -67,16 +65,16 @@ class KeyTracking final : public Keyspace::Observer {
 
   // Sends a message about these keys, or about all of them, to the client or its target.
   void Send(CommandHost* host, Session* client, const std::vector<std::string_view>* keys);
-  // Tells those who have read the key, and forgets that they did.
+  // Sends an invalidation to the key's readers and stops tracking it.
   void TellReaders(CommandHost* host, const std::string& key, const Session* except);
   void ForgetReaders();
 
   Keyspace& keys_;
-  std::map<uint64_t, Session*> clients_;  // that track keys
-  std::map<uint64_t, Session*> targets_;  // that get the messages of others
-  ByName readers_;                        // by key: who has read it
-  size_t items_ = 0;                      // ids in it
-  ByName prefixes_;                       // who wants to hear of them
+  std::map<uint64_t, Session*> clients_;  // sessions with tracking enabled
+  std::map<uint64_t, Session*> targets_;  // REDIRECT targets
+  ByName readers_;                        // client IDs by tracked key
+  size_t items_ = 0;                      // total number of IDs in readers_
+  ByName prefixes_;                       // client IDs by BCAST prefix
 
   // Since the last Tell.
   std::set<std::string, std::less<>> changed_;

@@ -28,7 +28,7 @@ class LatencyHistogram {
     for (size_t i = 0; i < counts_.size() && UpperNs(i) < ns; ++i) count += counts_[i];
     return count;
   }
-  // Returns the time that so many of a million calls did not exceed. REQUIRES: there are calls.
+  // Returns the latency at a quantile given in parts per million. REQUIRES: there are calls.
   uint64_t QuantileNs(uint64_t ppm) const {
     const uint64_t wanted = std::max<uint64_t>((calls_ * ppm + 999'999) / 1'000'000, 1);
     uint64_t count = 0;

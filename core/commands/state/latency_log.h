@@ -1,4 +1,4 @@
-// The LatencyLog keeps when the server was slow, by kind of event. SOURCE: Valkey 9.1, latency.c
+// The LatencyLog records latency spikes, by kind of event. SOURCE: Valkey 9.1, latency.c
 // latencyAddSample(). Thread safety: none.
 #ifndef GOSSAMER_CORE_COMMANDS_STATE_LATENCY_LOG_H_
 #define GOSSAMER_CORE_COMMANDS_STATE_LATENCY_LOG_H_

@@ -48,7 +48,8 @@ class Pauses {
     return until_[static_cast<size_t>(PauseReason::kSnapshot)] > now;
   }
   bool HoldReads(Instant now) const { return reads_too_ && ByClient(now); }
-  // Says that nothing may enter the history. Slots that leave do not mind others that arrive.
+  // Returns whether appending to the replication stream is paused. The pause of an outgoing slot
+  // migration does not hold up incoming ones.
   bool HoldHistory(Instant now) const {
     return *std::max_element(until_.begin(),
                              until_.begin() + static_cast<size_t>(PauseReason::kMigration)) > now;

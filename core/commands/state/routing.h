@@ -60,7 +60,7 @@ inline const std::string& MyNodeId(const Routing& routing) {
   return routing.places[routing.myself].node_id;
 }
 
-// A dump for replicas tells them in this field which slots are on the move: `7<node,9>node,`.
+// The RDB AUX field that lists importing and migrating slots for replicas: `7<node,9>node,`.
 // SOURCE: Valkey 9.1, cluster_legacy.c clusterEncodeOpenSlotsAuxField().
 inline constexpr std::string_view kOpenSlotsField = "cluster-slot-states";
 struct OpenSlotFact {
@@ -69,18 +69,18 @@ struct OpenSlotFact {
   std::string node_id;
 };
 std::string OpenSlotsText(const Routing& routing);
-// Reads up to the first item that is none.
+// Parses the field up to the first malformed item.
 std::vector<OpenSlotFact> ReadOpenSlots(std::string_view text);
 
 struct KeyAccess {
   bool write = false;
-  bool channel = false;          // of a shard, in place of a key
-  bool migrates = false;         // MIGRATE, which runs at both ends of a slot that is on the move
+  bool channel = false;          // the name is a shard channel, not a key
+  bool migrates = false;         // MIGRATE, which may run on a slot's source or target
   bool readonly_client = false;  // it said READONLY
   bool asking = false;           // it said ASKING
   bool ipv6 = false;
   bool tls = false;
-  // How many of the command's keys this node has, for slots that are on the move.
+  // How many of the command's keys this node has, for slots that are migrating or importing.
   uint32_t keys = 1;
   uint32_t present = 0;
   // MOVE or COPY to another database, whose key of that name may be at the other end.
@@ -97,7 +97,8 @@ inline bool IsOfMyShard(const Routing& routing, Slot slot) {
   const uint16_t owner = routing.owner[slot];
   return owner != Routing::kNobody && (owner == routing.myself || owner == routing.my_primary);
 }
-// Says whether Redirection looks at which keys are there.
+// Returns whether the slot is migrating or importing, so that Redirection depends on which keys
+// exist.
 inline bool IsOpen(const Routing& routing, Slot slot) {
   return (!routing.migrating.empty() && routing.migrating.contains(slot)) ||
          (!routing.importing.empty() && routing.importing.contains(slot));

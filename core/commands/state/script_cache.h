@@ -1,6 +1,6 @@
 // The ScriptCache keeps the scripts that clients run again by their digest.
 //
-// Those that came with EVAL make room for others; those of SCRIPT LOAD stay until SCRIPT FLUSH.
+// Scripts cached by EVAL are evicted in LRU order; those from SCRIPT LOAD stay until SCRIPT FLUSH.
 // SOURCE: Valkey 9.1, eval.c. Thread safety: none.
 #ifndef GOSSAMER_CORE_COMMANDS_STATE_SCRIPT_CACHE_H_
 #define GOSSAMER_CORE_COMMANDS_STATE_SCRIPT_CACHE_H_
@@ -21,9 +21,9 @@ namespace gossamer {
 struct CachedScript {
   std::string body;
   ScriptFlag flags = ScriptFlag::kNone;
-  int reference = 0;  // by which the engine runs it
+  int reference = 0;  // the engine's handle for the script
   bool loaded = false;
-  std::list<std::string>::iterator place;  // among the evaluated ones, unless it is loaded
+  std::list<std::string>::iterator place;  // position in the LRU list, unless `loaded`
 };
 
 class ScriptCache {
@@ -32,20 +32,20 @@ class ScriptCache {
   static constexpr size_t kMaxEvaluated = 500;
   static constexpr size_t kMostEvaluated = kMaxEvaluated;  // the name in 0.2.0
 
-  // Returns the script with this digest, in any case, or null.
+  // Returns the script with this digest, ignoring case, or null.
   const CachedScript* Find(std::string_view digest) const;
-  // The same for a script that runs now: of those of EVAL, the ones that ran last are kept.
+  // Like Find, but marks the script as recently used, which delays its eviction.
   const CachedScript* Use(std::string_view digest);
   // Adds a script. `digest` is that of the body, in lower case.
   absl::StatusOr<const CachedScript*> Add(std::string_view digest, std::string_view body);
-  // Keeps a script that is there until Clear.
+  // Exempts a cached script from eviction until Clear.
   void Keep(std::string_view digest);
   void Clear();
 
   // Scripts are run by this. REQUIRES: one was added since the last Clear.
   ScriptEngine& engine() { return *engine_; }
   size_t size() const { return scripts_.size(); }
-  // What the scripts take beside the engine.
+  // Memory used by the scripts, excluding the engine.
   size_t memory_bytes() const { return bytes_; }
   size_t engine_bytes() const { return engine_ == nullptr ? 0 : engine_->memory_bytes(); }
   uint64_t evicted() const { return evicted_; }

@@ -20,10 +20,10 @@ struct RunningScript {
   bool killed = false;
   // It has run for so long that other clients are served meanwhile, as far as they can be.
   bool slow = false;
-  // The program ends in the middle of it, after a write: what it changed is not to be kept.
+  // The process is shutting down in mid-script after a write, so the changes must not be persisted.
   bool abandoned = false;
   Duration began;                  // by CommandHost::ScriptClock
-  Duration runs_for;               // as of the last look
+  Duration runs_for;               // elapsed time at the last check
   std::vector<std::string> words;  // of the command, once the script is slow
 };
 

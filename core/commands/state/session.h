@@ -1,7 +1,7 @@
-// A Session is what a client's connection remembers, whatever carries its bytes.
+// A Session is the state of a client connection, independent of the transport.
 //
 // A Transaction is what it queues between MULTI and EXEC. Commands run at EXEC, one after the other
-// with nothing of another client between them; one that could not be queued makes EXEC refuse them
+// with no other client's command in between; one that could not be queued makes EXEC refuse them
 // all. SOURCE: Valkey 9.1, multi.c execCommand(). Thread safety: none; it belongs to one
 // connection.
 #ifndef GOSSAMER_CORE_COMMANDS_STATE_SESSION_H_
@@ -74,15 +74,15 @@ class Transaction {
   size_t overhead_bytes_ = 0;
 };
 
-// What a client wants to be told of the keys that it has copies of, as CLIENT TRACKING has it.
+// A client's CLIENT TRACKING options.
 struct TrackingMode {
   bool on = false;
-  bool broadcast = false;  // of all keys with the prefixes, not only of those that it has read
-  bool opt_in = false;     // only what is read behind CLIENT CACHING YES is tracked
-  bool opt_out = false;    // all but what is read behind CLIENT CACHING NO
-  bool caching = false;    // the one or the other was said, for the next command
-  bool no_loop = false;    // its own changes are no news
-  bool broken = false;     // who should get the messages is gone
+  bool broadcast = false;  // BCAST: track all keys with the prefixes, read or not
+  bool opt_in = false;     // OPTIN: track only reads after CLIENT CACHING YES
+  bool opt_out = false;    // OPTOUT: track all reads except after CLIENT CACHING NO
+  bool caching = false;    // CLIENT CACHING applies to the next command
+  bool no_loop = false;    // NOLOOP: no invalidations for its own writes
+  bool broken = false;     // the REDIRECT target has disconnected
   uint64_t redirect = 0;   // another session's id; 0: itself
   std::vector<std::string> prefixes;
 };
@@ -105,8 +105,8 @@ struct WatchedKey {
 enum class SubscriptionKind : uint8_t { kChannel, kPattern, kShard };
 inline constexpr size_t kSubscriptionKinds = 3;
 
-// Returns what it takes, by and large, that a client watches a key or listens to a name: the name
-// stands in a tree of the session and in one of the node.
+// Estimates the memory of one watched key or subscription. The name is stored twice: in the
+// session's tree and in the node's.
 inline size_t NameBytes(std::string_view name) {
   constexpr size_t kTreeNodeBytes = 96;
   return 2 * (kTreeNodeBytes + name.size());
@@ -116,10 +116,10 @@ struct Session {
   // What the connection waits for, before its next request is read.
   enum class Wait : uint8_t {
     kNothing,
-    kWrites,    // to be allowed again; the same command then runs again
-    kReplicas,  // to have `wait_offset`, or for `wait_until`
-    kCopies,    // the same; then the command runs again
-    kElements,  // of `wait_type` in one of `wait_keys`, or for `wait_until`; then it runs again
+    kWrites,    // the end of a write pause; the command then runs again
+    kReplicas,  // replicas to reach `wait_offset`, or the deadline `wait_until`
+    kCopies,    // like kReplicas, but the command then runs again
+    kElements,  // a `wait_type` element in `wait_keys`, or `wait_until`; then runs again
   };
 
   uint64_t id = 0;
@@ -129,43 +129,45 @@ struct Session {
   bool authenticated = false;
   bool readonly = false;
   bool asking = false;
-  bool closing = false;     // after the reply
+  bool closing = false;     // close the connection after the reply
   bool in_exec = false;     // its transaction runs, so nothing may wait
-  int script_protocol = 0;  // in which its script gets replies; 0: none runs
+  int script_protocol = 0;  // RESP version of replies to its script; 0: no script runs
   // Where its script's writes are propagated, as set_repl says.
   bool tells_file = true;
   bool tells_replicas = true;
-  // EXEC has asked whether the node's state allows what it runs. One of its commands may change it.
+  // EXEC has already checked that the node's state allows its commands, one of which may change
+  // that state.
   bool state_checked = false;
   bool no_evict = false;
   bool no_touch = false;
   bool follows_redirects = false;  // a replica outside of a cluster may send it to its primary
-  bool import_source = false;      // it fills this server, and sees keys whose time is over
-  bool replica = false;            // it asked for the data of this node
-  bool monitor = false;            // it is shown what others ask for
-  // It carries the stream of this node's primary, whose commands are obeyed as they are.
+  bool import_source = false;      // it imports data into this server and sees expired keys
+  bool replica = false;            // it has sent SYNC or PSYNC
+  bool monitor = false;            // the client is in MONITOR mode
+  // The session carries the primary's replication stream, whose commands are applied unchecked.
   bool from_primary = false;
-  // It carries slots of another shard, and is obeyed likewise as far as slot_import.h says.
+  // The session carries an incoming slot migration, applied likewise within the limits in
+  // slot_import.h.
   bool imports_slots = false;
   // This node has opened it, to send slots. It runs no commands, and is there to be listed.
   bool exports_slots = false;
   ReplyMode reply = ReplyMode::kOn;
-  ReplyBuffer* buffer = nullptr;  // of its replies, if large values may be shared with that
+  ReplyBuffer* buffer = nullptr;  // the reply buffer, if it may share large values
 
   Wait wait = Wait::kNothing;
   int64_t wait_replicas = 0;
-  std::optional<int64_t> wait_disk;  // for WAITAOF: copies on the disk of this node
+  std::optional<int64_t> wait_disk;  // WAITAOF's numlocal argument
   int64_t wait_offset = 0;
   Instant wait_until;
   ValueType wait_type = ValueType::kList;
   std::vector<std::string> wait_keys;
-  // For streams: behind which id of each key, or for which group.
+  // For blocked stream reads: the ID to read after for each key, or the consumer group.
   std::vector<StreamId> wait_ids;
   std::optional<std::string> wait_group;
   bool resumed = false;        // the command that runs has waited before
   bool wait_fails = false;     // CLIENT UNBLOCK ended the wait with an error
   bool error_counted = false;  // its script passes on the error of a command
-  // The position in the replication log behind the client's last write.
+  // The replication offset after the client's last write.
   int64_t last_write = 0;
   // The end of the lease under which the unsent replies were made, or kNever if they depend on
   // none. The host resets it when it takes them, and asks LeaseCovers before they leave.
@@ -194,21 +196,22 @@ struct Session {
   // The names by kind.
   std::array<std::set<std::string, std::less<>>, kSubscriptionKinds> subscriptions;
 
-  // While a command runs, messages for its own client wait here, to stand behind the reply.
+  // While a command runs, push messages for its own client are queued here so that they follow the
+  // reply.
   bool runs = false;
   std::string messages;
 
   Instant since;
   Instant last_command;
-  std::string_view command;  // the last one, by its row
-  size_t input_bytes = 0;    // that wait to be a request
-  size_t output_bytes = 0;   // that the kernel has not taken
-  size_t parsed_bytes = 0;   // of input_bytes: the words of a request that are whole
-  size_t awaited_bytes = 0;  // room for the rest of the word that is not
+  std::string_view command;  // the last command's name in the command table
+  size_t input_bytes = 0;    // bytes in the query buffer
+  size_t output_bytes = 0;   // reply bytes not yet written to the socket
+  size_t parsed_bytes = 0;   // the part of input_bytes that is complete arguments
+  size_t awaited_bytes = 0;  // space reserved for the rest of an incomplete argument
   size_t name_bytes = 0;     // NameBytes of its watched keys, subscriptions and prefixes
   // The slot whose keys the request under way has used, kSlots for several. Only for SlotStats.
   std::optional<uint32_t> used_slot;
-  size_t uncounted_in_bytes = 0;  // of its commands that are queued or wait
+  size_t uncounted_in_bytes = 0;  // request bytes of its queued or blocked commands
   uint64_t net_in = 0;
   uint64_t net_out = 0;
   uint64_t commands = 0;
@@ -228,14 +231,14 @@ struct Session {
     const std::string host = address.substr(0, address.rfind(':'));
     return host.starts_with('[') ? host.substr(1, host.size() - 2) : host;
   }
-  // What it says was allowed and logged elsewhere.
+  // Returns whether its commands were already authorized and propagated elsewhere.
   bool replays() const { return from_primary && !imports_slots; }
   bool in_script() const { return script_protocol != 0; }
-  // In which the command that runs has to reply. Messages are in the client's own, always.
+  // The RESP version for the running command's reply. Push messages always use the client's own.
   int reply_protocol() const { return in_script() ? script_protocol : protocol; }
-  // Says that the last command did not run, and has to be given again.
+  // Returns whether the last command was blocked and must be dispatched again.
   bool runs_anew() const { return wait != Wait::kNothing && wait != Wait::kReplicas; }
-  // Says that the command that runs has waited for as long as it wanted.
+  // Returns whether the resumed command's blocking timeout has passed.
   bool TimedOut(Instant now) const { return resumed && wait_until <= now; }
   size_t subscription_count() const {
     return subscriptions[0].size() + subscriptions[1].size() + subscriptions[2].size();

@@ -50,7 +50,7 @@ enum class MigrationState : uint8_t {
   kCleaningUp,
   // A replica of the target, or whoever loads its files.
   kOnPrimary,
-  // The ends.
+  // Final states.
   kSuccess,
   kFailed,
   kCancelled,
@@ -69,9 +69,9 @@ struct SlotMigration {
   std::string message;  // why it failed
   WallTime created;
   WallTime updated;
-  WallTime acknowledged;  // by the other side
+  WallTime acknowledged;  // time of the peer's last acknowledgement
   Instant next_ack;
-  std::shared_ptr<const Routing> checked;  // by which the slots were the source's last
+  std::shared_ptr<const Routing> checked;  // the last routing in which the source owned the slots
   // Until when the source pauses, or the target may rely on that; kNever: it does not pause.
   Instant deadline = kNever;
 
@@ -85,7 +85,7 @@ struct SlotMigration {
 
   // Of an import.
   Session* session = nullptr;  // of the source, while it is connected
-  // The source is not answered yet, and will be when the replicas have the history up to here.
+  // The reply to the source is deferred until the replicas reach this offset.
   std::optional<int64_t> answer_at;
   uint64_t source_epoch = 0;
   // With synchronous replication: whether the shard's record has taken the slots.
@@ -95,15 +95,15 @@ struct SlotMigration {
   bool withdrawn = false;
 
   bool over() const { return state >= MigrationState::kSuccess; }
-  // As in `0-99 200-200`.
+  // Formats the slots, as in `0-99 200-200`.
   std::string RangesText() const;
 };
 
 // What migrations take from the configuration of replication and of the cluster.
 struct MigrationOptions {
-  Duration silence = Seconds(60);  // of the other side, after which one fails
-  Duration handover = Seconds(5);  // that the target has to claim the slots
-  uint64_t most_unsent_bytes = 0;  // of changes; 0: no limit
+  Duration silence = Seconds(60);  // a migration fails if the peer is silent for this long
+  Duration handover = Seconds(5);  // time allowed for the target to claim the slots
+  uint64_t most_unsent_bytes = 0;  // limit on buffered changes; 0: no limit
   std::string user;
   std::string password;
   // For tests, which look at a migration half way.
@@ -116,7 +116,7 @@ inline constexpr std::string_view kMigrationOutOfTurn = "Unexpected state machin
 inline constexpr std::string_view kMigrationMixedModes =
     "Only one of the two shards replicates synchronously; see CLUSTER SYNC";
 
-// Returns a command in the form of the wire.
+// Returns the RESP encoding of a command.
 std::string WireCommand(const std::vector<std::string>& words);
 
 class SlotMigrations {
@@ -129,15 +129,16 @@ class SlotMigrations {
 
   void Add(SlotMigration migration);
   void Enter(SlotMigration* migration, MigrationState state);
-  // An import has to be cleaned up afterwards. Does nothing for what has failed or ended before.
+  // Marks the migration as failed, unless it has already failed or ended. An import must be cleaned
+  // up afterwards.
   void Fail(SlotMigration* migration, std::string_view why);
   // Notes an import that the primary has begun, or that a file tells of.
   void Track(const PendingImport& import);
-  // Takes the imports of a dump whose keys have replaced all others.
+  // Adopts the pending imports of an RDB file that has replaced the data set.
   void OnLoaded(const std::vector<PendingImport>& imports);
   // Fails the migrations of slots whose keys are removed at once.
   void OnFlush(const SlotSet& slots);
-  // Forgets the oldest ones that are over, until so many are listed.
+  // Drops the oldest finished migrations until at most `most` are listed.
   void Trim(size_t most);
 
   // The newest first.
@@ -151,7 +152,7 @@ class SlotMigrations {
   }
   std::vector<PendingImport> PendingImports() const;
   MigrationOptions& options() { return options_; }
-  // Returns lines for the log, each once.
+  // Returns and clears the pending log lines.
   std::vector<std::string> TakeNews() { return std::exchange(news_, {}); }
 
  private:

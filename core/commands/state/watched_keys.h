@@ -18,7 +18,7 @@ namespace gossamer {
 
 class WatchedKeys final : public Keyspace::Observer {
  public:
-  // Observes `keys` while anybody watches something. `now` says which of them are over.
+  // Observes `keys` while any key is watched. `now` is used to detect expired keys.
   WatchedKeys(Keyspace* keys, const Now* now) : keys_(*keys), now_(*now) {}
 
   void Watch(std::string_view key, Session* session);
@@ -38,7 +38,8 @@ class WatchedKeys final : public Keyspace::Observer {
   struct Watched {
     uint64_t watchers = 0;
     uint64_t changed_at = 0;
-    // The key came with another database when its time was over already: that it goes is no change.
+    // The key was already expired when its database was swapped in, so its deletion is not a
+    // change.
     bool came_expired = false;
   };
 

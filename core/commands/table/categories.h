@@ -1,4 +1,4 @@
-// The ACL categories of commands, which follow from their rows. Thread safety: pure functions.
+// The ACL categories of commands, derived from the command table. Thread safety: pure functions.
 #ifndef GOSSAMER_CORE_COMMANDS_TABLE_CATEGORIES_H_
 #define GOSSAMER_CORE_COMMANDS_TABLE_CATEGORIES_H_
 

@@ -1,5 +1,4 @@
-// A Command is the one row that describes a command: its name and shape, where its keys stand, what
-// it is for, and the function that runs it.
+// A Command is a row of the command table: name, arity, key positions, purpose and handler.
 //
 // Dispatch, errors, COMMAND and HELP all read the row. Rows stand beside their functions, a file
 // for each family of commands, and command_table.h gathers them. Each row has the shape that
@@ -53,7 +52,7 @@ constexpr bool HasFlag(CommandFlag flags, CommandFlag flag) {
 // The ACL category of a command beside those that follow from its flags.
 enum class Category : uint8_t {
   kNone,
-  kAdministration,  // and dangerous
+  kAdministration,  // implies @dangerous
   kBitmap,
   kConnection,
   kDangerous,
@@ -98,8 +97,8 @@ struct KeySpec {
   enum class Kind : uint8_t {
     kNone,
     kRange,    // from `first` to `last`
-    kCounted,  // their number stands at `first`, and they follow it
-    kUnknown,  // the arguments decide in a way of their own
+    kCounted,  // the key count is at `first`, and the keys follow it
+    kUnknown,  // the positions need command-specific parsing
   };
   Kind kind = Kind::kNone;
   KeyUse use = KeyUse::kRead;
@@ -107,7 +106,7 @@ struct KeySpec {
   int16_t last = 0;  // from `first`; if negative, from the end of the words
   int16_t step = 1;
   int16_t limit = 0;  // 2: only the first half of the range is keys
-  // The range begins behind this word, which is looked for from `first` on.
+  // The range starts after this keyword, which is searched for from `first` on.
   std::string_view keyword = {};
 };
 
@@ -119,17 +118,17 @@ constexpr KeySpec KeyAt(int16_t position, KeyUse use) {
 constexpr KeySpec KeysFrom(int16_t position, KeyUse use, int16_t step = 1, int16_t last = -1) {
   return {KeySpec::Kind::kRange, use, position, last, step, 0, {}};
 }
-// As many keys as the word at `position` says, behind it.
+// A key count at `position`, followed by that many keys.
 constexpr KeySpec KeysCountedAt(int16_t position, KeyUse use, int16_t step = 1) {
   return {KeySpec::Kind::kCounted, use, position, 0, step, 0, {}};
 }
-// Keys behind a word that is looked for from `from` on: one, or with a `limit` all of them.
+// Keys after a keyword that is searched for from `from` on: one, or with a `limit` all of them.
 constexpr KeySpec KeysAfter(std::string_view keyword, int16_t from, KeyUse use, int16_t last = 0,
                             int16_t limit = 0) {
   return {KeySpec::Kind::kRange, use, from, last, 1, limit, keyword};
 }
 constexpr KeySpec UnknownKeys(KeyUse use) { return {KeySpec::Kind::kUnknown, use, 0, 0, 1, 0, {}}; }
-// One key behind the last such word. COMMAND tells of it as of unknown keys.
+// One key after the last occurrence of the keyword. COMMAND reports the specification as unknown.
 constexpr KeySpec UnknownKeyAfter(std::string_view keyword, KeyUse use) {
   return {KeySpec::Kind::kUnknown, use, -2, 0, 1, 0, keyword};
 }
@@ -139,7 +138,7 @@ struct Command {
   static constexpr size_t kMostKeySpecs = kMaxKeySpecs;  // the name in 0.2.0
 
   std::string_view name;  // in lower case; that of a subcommand as "client|kill"
-  int16_t arity = 0;      // words with the name or both names; negative: at least so many
+  int16_t arity = 0;      // argument count, including the names; negative: a minimum
   CommandFlag flags = CommandFlag::kNoFlags;
   Category category = Category::kNone;
   std::string_view since;
@@ -148,9 +147,9 @@ struct Command {
   std::array<KeySpec, kMaxKeySpecs> keys = {};
   // What HELP shows of a subcommand behind its container's name; empty: no line.
   std::string_view usage = {};
-  // How a client may spread it over a cluster, as COMMAND shows it; separated by blanks.
+  // The command tips that COMMAND shows for cluster clients, separated by spaces.
   std::string_view tips = {};
-  // It has subcommands. CommandTable finds out.
+  // The command has subcommands. Set by CommandTable.
   bool container = false;
 
   bool Has(CommandFlag flag) const { return HasFlag(flags, flag); }

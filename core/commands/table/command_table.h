@@ -18,7 +18,7 @@
 
 namespace gossamer {
 
-// By the old name, in lower case, stands the new one; if it is empty, nobody may call the command.
+// Maps a lowercase command name to its rename-command name. An empty new name disables the command.
 using Renames = std::map<std::string, std::string, std::less<>>;
 
 // Headers write `class CommandTable`: the function of the same name in
@@ -27,13 +27,14 @@ class CommandTable {
  public:
   explicit CommandTable(const Renames& renamed);
 
-  // Returns the command that clients call so, in any case, or null.
+  // Looks up a command by its client-visible name, ignoring case. Returns null if there is none.
   const Command* Find(std::string_view name) const;
   // Returns the subcommand, or null.
   const Command* FindSubcommand(const Command& container, std::string_view name) const;
   // Returns the command or the subcommand that the words of a request call, or null.
   const Command* FindCalled(std::span<const std::string_view> words) const;
-  // Returns the row of that name, whatever clients have to call it, or null.
+  // Looks up a command by its original name, ignoring rename-command. Returns null if there is
+  // none.
   const Command* FindRow(std::string_view name) const;
   // Returns the subcommands of a command; there are none if it is no container.
   std::vector<const Command*> SubcommandsOf(const Command& container) const;
@@ -58,14 +59,14 @@ inline bool IsSubcommand(const Command& command) {
 }
 
 struct FoundKey {
-  size_t at = 0;               // among the words
-  KeyUse use = KeyUse::kRead;  // with these words
+  size_t at = 0;               // argument index
+  KeyUse use = KeyUse::kRead;  // how this invocation uses the key
 };
 
-// Finds the positions of the keys in `words`. Returns false when the words cannot hold what the
-// command says. EVAL and its like say how many keys follow; they may have none. Permissions rest on
-// it: it finds the keys that the command will use, also where they look like options. REQUIRES: the
-// command fits the number of words.
+// Finds the positions of the keys in `words`. Returns false when the arguments do not fit the key
+// specification. EVAL and its like say how many keys follow; they may have none. ACL checks depend
+// on this function: it finds the keys that the command will use, also where they look like options.
+// REQUIRES: the command fits the number of words.
 bool FindKeys(const Command& command, std::span<const std::string_view> words,
               std::vector<FoundKey>* positions);
 

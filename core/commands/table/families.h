@@ -1,4 +1,4 @@
-// The rows of all commands, a function for each file that has some.
+// The command table's entries, with one function for each command family.
 #ifndef GOSSAMER_CORE_COMMANDS_TABLE_FAMILIES_H_
 #define GOSSAMER_CORE_COMMANDS_TABLE_FAMILIES_H_
 

@@ -1,8 +1,8 @@
 // An AofReplay runs the commands of one append-only file on the data of a node that starts.
 //
-// Transactions count as a whole. What ends in the middle of a command, or of a transaction, is the
-// trace of an interrupted write: whole_bytes() says up to where the file is good. Comments are
-// passed over. Thread safety: that of DataState.
+// Transactions apply atomically. A file that ends within a command or transaction was truncated by
+// an interrupted write; whole_bytes() is the length of its valid prefix. Comments are skipped.
+// Thread safety: that of DataState.
 #ifndef GOSSAMER_CORE_COMMANDS_TRANSFER_AOF_REPLAY_H_
 #define GOSSAMER_CORE_COMMANDS_TRANSFER_AOF_REPLAY_H_
 
@@ -30,8 +30,8 @@ inline constexpr std::string_view kUncommittedAnnotation = "#UNCOMMITTED:";
 inline constexpr std::string_view kGetAckAnnotation = "#GETACK";
 inline constexpr std::string_view kGetAck = "*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n";
 
-// Says whether a command of the history is an order to a replica of that moment, which nobody may
-// obey later. REQUIRES: there is a word.
+// Returns whether a replicated command is meant only for currently connected replicas, and must not
+// be replayed later. REQUIRES: `words` is not empty.
 bool IsForReplicasAlone(std::span<const std::string_view> words);
 
 class AofReplay {
@@ -63,12 +63,12 @@ class AofReplay {
   Session session_;
   CommandStream stream_;
   std::string reply_;
-  uint64_t position_ = 0;  // behind the last command
+  uint64_t position_ = 0;  // file offset after the last command
   uint64_t skipped_ = 0;   // empty lines since then
   uint64_t whole_bytes_ = 0;
-  std::optional<StoredPosition> stream_position_;  // behind the last command
-  std::optional<int64_t> whole_offset_;            // of the stream, at whole_bytes_
-  std::string tail_;                               // of the stream, up to stream_position_
+  std::optional<StoredPosition> stream_position_;  // after the last command
+  std::optional<int64_t> whole_offset_;            // replication offset at whole_bytes_
+  std::string tail_;                               // the end of the stream, up to stream_position_
   int64_t uncommitted_bytes_ = 0;                  // as last annotated
   int64_t uncommitted_at_ = 0;                     // the offset of that annotation
   uint64_t commands_ = 0;

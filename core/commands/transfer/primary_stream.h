@@ -1,11 +1,11 @@
-// A PrimaryStream gives this node the data of its primary: a dump first, then every command.
+// A PrimaryStream applies a primary's data to this node: an RDB snapshot, then the command stream.
 //
-// The old data are served until the dump is complete, and then exchanged as a whole. Commands run
-// as they come and enter this node's own log byte for byte, so that it can take over the history.
-// What cannot be loaded or applied is an error that ends the link: the offset stays before it, and
-// FollowedPrimary::error bars the node from elections until it is in sync again. SOURCE:
-// Valkey 9.1, replication.c readSyncBulkPayload() and networking.c processInputBuffer(). Thread
-// safety: that of DataState.
+// The old data are served until the snapshot is complete, and then replaced as a whole. Commands
+// run as they come and enter this node's own log byte for byte, so that it can continue the stream
+// after a promotion. What cannot be loaded or applied is an error that ends the link: the offset
+// stays before it, and FollowedPrimary::error bars the node from elections until it is in sync
+// again. SOURCE: Valkey 9.1, replication.c readSyncBulkPayload() and networking.c
+// processInputBuffer(). Thread safety: that of DataState.
 #ifndef GOSSAMER_CORE_COMMANDS_TRANSFER_PRIMARY_STREAM_H_
 #define GOSSAMER_CORE_COMMANDS_TRANSFER_PRIMARY_STREAM_H_
 
@@ -46,22 +46,23 @@ class PrimaryStream final : public ReplicationSink {
   void DiscardSnapshot();
   // The session in which the primary's commands run.
   Session& session() { return session_; }
-  // Opens the slots that were on the move when the dump was made. To be called now and then, as
-  // this node may not know the other end of a move yet.
+  // Restores the importing and migrating slot states from the snapshot. Call it periodically,
+  // because this node may not yet know the other node of a migration.
   void OpenSlots();
   // The primary shuts down and asked this replica to take over. True once per request.
   bool TakeFailoverRequest() { return std::exchange(failover_requested_, false); }
-  // What could not be loaded or applied; once.
+  // Returns and clears the description of what could not be loaded or applied.
   std::string TakeProblem() { return std::exchange(problem_, {}); }
-  // The last command of the primary that failed here without ending the link, with its error; once.
+  // Returns and clears the last replicated command that failed without closing the link, with its
+  // error.
   std::string TakeFailure() { return std::exchange(failure_, {}); }
-  // The dump that arrives is of the history that the data at hand are of.
+  // Returns whether the incoming snapshot has the same replication ID as the current data.
   bool same_history() const { return position_.id == data_.log.id_to_follow(); }
 
  private:
   struct Unlogged {
     std::string bytes;
-    bool for_replicas = false;  // and not for the append-only file
+    bool for_replicas = false;  // propagate to replicas but not to the append-only file
   };
 
   void Log(std::string_view bytes, bool for_replicas);
@@ -71,7 +72,7 @@ class PrimaryStream final : public ReplicationSink {
   absl::Status Diverge(std::string why);
   // Checks that the snapshot is complete, and replaces *libraries with its functions.
   absl::Status EndDump(FunctionLibraries* libraries);
-  // The commands that come from now on follow the position of the data.
+  // Starts the command stream at the data set's current replication position.
   void Begin();
   absl::Status Apply(std::span<const std::string_view> words);
   // Runs a command, or answers one that is meant for the connection.
@@ -81,14 +82,14 @@ class PrimaryStream final : public ReplicationSink {
   CommandHost& host_;
   const std::string node_id_;
   Session session_;
-  // While a dump arrives.
+  // State while a snapshot is being received.
   ReplicationPosition position_;
   std::unique_ptr<Keyspace> keys_;
   std::unique_ptr<DumpLoader> loader_;
   std::shared_ptr<RdbSink> validator_;  // see SkipKeys
   std::unique_ptr<RdbReader> reader_;
 
-  std::vector<OpenSlotFact> open_slots_;  // that are not open here yet
+  std::vector<OpenSlotFact> open_slots_;  // slot states not yet applied here
   CommandStream commands_;
   // The transaction that has not ended. The log has only what has run, so that a new link, a dump,
   // or this node as a primary can go on from its end.

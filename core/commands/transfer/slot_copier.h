@@ -2,10 +2,10 @@
 // step while clients change them.
 //
 // It takes one slot after the other, each as it was when its turn came: a key that is about to
-// change is written first. Changes are read from the replication log. Those of the slot at hand are
-// held until it is whole, as a command may read any key of its slot. Those of earlier slots go at
-// once, and those of later ones are not needed. So it holds the changes of one slot only, looks at
-// no key of other slots, and runs beside dumps and other copiers.
+// change is written first. Changes are read from the replication log. Those of the current slot are
+// held until it is fully copied, as a command may read any key of its slot. Those of earlier slots
+// go at once, and those of later ones are not needed. So it holds the changes of one slot only,
+// looks at no key of other slots, and runs alongside snapshots and other copiers.
 //
 // It is used between commands, on a primary. Thread safety: that of DataState.
 #ifndef GOSSAMER_CORE_COMMANDS_TRANSFER_SLOT_COPIER_H_
@@ -37,8 +37,8 @@ class SlotCopier final : private Keyspace::Observer {
   SlotCopier(const SlotCopier&) = delete;
   SlotCopier& operator=(const SlotCopier&) = delete;
 
-  // Appends to *out what has changed since the last call, and about so many keys more, fewer if
-  // they are large, or a part of a very large one. An error is final.
+  // Appends to *out what has changed since the last call, and about `keys` more keys, fewer if they
+  // are large, or a part of a very large one. An error is final.
   absl::Status Step(size_t keys, std::string* out);
 
   // All keys are written; only changes follow.
@@ -56,26 +56,27 @@ class SlotCopier final : private Keyspace::Observer {
   void OnChange(DatabaseId database, std::string_view key) override { TakeEarly(database, key); }
   void OnChangeOfAll() override {}
 
-  // Says whether the walk through the slot at hand would yet come to the key.
+  // Returns whether the scan of the current slot has yet to reach the key.
   bool IsAhead(DatabaseId database, std::string_view key) const;
-  // Has the walk leave out a key. Returns whether it would have written it.
+  // Makes the scan skip a key. Returns whether the scan would have written it.
   bool TakeEarly(DatabaseId database, std::string_view key);
   void Write(DatabaseId database, const Entry& entry);
   absl::Status ReadLog();
   void OnLogged(std::span<const std::string_view> words, std::string_view bytes);
-  // Goes on in the slot at hand. Returns how many keys it came by.
+  // Continues the scan of the current slot. Returns the number of keys visited.
   size_t Walk(size_t keys);
   void StepLargeValue();
   bool walked() const { return database_.value == data_.keys.databases(); }
   void FinishSlot(std::string* out);
 
   DataState& data_;
-  std::vector<Slot> left_;  // the last one is at hand
+  std::vector<Slot> left_;  // remaining slots; the last is being copied
   SlotSet done_;
   DatabaseId database_;
   uint64_t position_ = 0;
-  std::set<std::pair<uint32_t, std::string>> early_;  // by database and name
-  // The frozen values of the slot at hand that are not written completely.
+  // Keys that the scan skips, by database and name.
+  std::set<std::pair<uint32_t, std::string>> early_;
+  // The frozen values of the current slot that are not written completely.
   std::deque<std::pair<DatabaseId, std::unique_ptr<ValueEncoder>>> large_;
   CommandWriter ready_;
   CommandWriter held_;

@@ -8,7 +8,7 @@
 //                                        <-    REQUEST-FAILOVER
 //   FAILOVER-GRANTED                     ->    claims the slots, on the bus
 //
-// Until the grant any failure leaves the slots where they were. DEVIATION: behind it not even
+// Until the grant any failure leaves the slots where they were. DEVIATION: after the grant not even
 // CANCELSLOTMIGRATIONS ends the pause before its time, as the target may have the slots already.
 // SOURCE: Valkey 9.1, cluster_migrateslots.c proceedWithSlotMigration(). Thread safety: that of
 // DataState.
@@ -49,7 +49,7 @@ class SlotExport {
   void OnSent(size_t bytes);
 
   const SlotMigration& migration() const { return *migration_; }
-  // Step would copy keys.
+  // Returns whether Step would copy keys.
   bool copies() const;
   bool needs_connection() const { return !migration_->over() && !migration_->cancelled && !lost_; }
   // The position from which the log has to be kept.
@@ -85,13 +85,13 @@ class SlotExport {
   const bool outbids_;
   std::optional<SlotCopier> copier_;
   std::string out_;
-  size_t sent_ = 0;       // of these
-  size_t key_bytes_ = 0;  // among the unsent ones, by and large
-  std::string reply_;     // as far as it has come
+  size_t sent_ = 0;       // bytes of out_ already sent
+  size_t key_bytes_ = 0;  // approximate share of keys in the unsent bytes
+  std::string reply_;     // the partial reply received so far
   CommandStream messages_;
-  size_t message_bytes_ = 0;  // since the last whole one
+  size_t message_bytes_ = 0;  // bytes since the last complete message
   Instant heard_;
-  Instant attempted_;       // to outbid
+  Instant attempted_;       // time of the last attempt to outbid the claim
   bool inquired_ = false;   // other nodes were asked about the missing claim
   bool requested_ = false;  // the target has asked for the slots
   bool lost_ = false;

@@ -1,10 +1,10 @@
 // A GroupDelivery is what one command hands to one consumer of a group.
 //
-// Which entries that are depends on the clock, so the log gets the outcome: one transaction of
+// The choice of entries depends on the clock, so the outcome is propagated: one transaction of
 // commands that set owners, times and counts outright.
 //
-// DEVIATION: Valkey tells replicas neither of a consumer that got nothing nor of entries that are
-// read again, so that a failover loses the one and resets the counts of the others.
+// DEVIATION: Valkey propagates neither a new consumer that received nothing nor redeliveries, so a
+// failover loses that consumer and resets the delivery counts.
 //
 // SOURCE: Valkey 9.1, t_stream.c streamPropagateXCLAIM(). Thread safety: that of DataState.
 #ifndef GOSSAMER_CORE_COMMANDS_TYPES_GROUP_DELIVERY_H_
@@ -47,7 +47,7 @@ class GroupDelivery {
   Stream& stream_;
   ConsumerGroup& group_;
   StreamConsumer* consumer_;
-  // What the log has yet to hear of.
+  // Changes that have yet to be propagated.
   bool consumer_is_new_;
   bool moved_ = false;
 };

@@ -1,7 +1,8 @@
-// A HashKey is the key of a hash while a command runs, without the fields whose time is over.
+// A HashKey gives a command access to a hash, hiding its expired fields.
 //
-// Such a field stays, and HLEN counts it, until active expiry or a new value takes it. A replica
-// obeys its primary as if no field were over, so what depends on that is logged by its outcome.
+// An expired field stays, and HLEN counts it, until active expiry removes it or it is overwritten.
+// A replica applies replicated commands as if no field had expired, so commands that depend on
+// expiry are propagated by their effects.
 // SOURCE: Valkey 9.1, t_hash.c hashTypeSet(). Thread safety: none.
 #ifndef GOSSAMER_CORE_COMMANDS_TYPES_HASH_KEY_H_
 #define GOSSAMER_CORE_COMMANDS_TYPES_HASH_KEY_H_
@@ -30,7 +31,7 @@ class HashKey : public CollectionKey {
     return table() == nullptr ? 0 : table()->size() - table()->CountOverAt(now_);
   }
   std::optional<Field> Find(std::string_view field) const;
-  // Says whether a field is there although its time is over.
+  // Returns whether a field has expired but is still stored.
   bool IsOver(std::string_view field) const {
     return expires() && !Find(field) && table()->Contains(field);
   }
@@ -61,8 +62,8 @@ class HashKey : public CollectionKey {
 inline constexpr std::string_view kWrongFieldCount =
     "ERR numfields should be greater than 0 and match the provided number of fields";
 
-// Reads `FIELDS count ...` from words[at] on, with so many words for each field, and returns these.
-// Returns none after an error reply.
+// Parses `FIELDS count ...` from words[at] on and returns the field arguments, `words_each` per
+// field. Returns an empty span after an error reply.
 std::span<const std::string_view> ReadFieldList(Call& call, size_t at, size_t words_each = 1,
                                                 std::string_view wrong_count = kWrongFieldCount);
 

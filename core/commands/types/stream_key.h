@@ -17,7 +17,7 @@
 
 namespace gossamer {
 
-// The key of a stream while a command runs. The key must stay as long.
+// Access to a stream's key during a command. The key must outlive this object.
 class StreamKey : public CollectionKey {
  public:
   StreamKey(Call& call, const Key& key) : CollectionKey(call, key, ValueType::kStream) {}
@@ -33,8 +33,8 @@ class StreamKey : public CollectionKey {
     return value() == nullptr ? nullptr : stream()->groups.Find(name);
   }
 
-  // Return the stream for a change, and make it if there is none. Those who watch or track the key
-  // hear of entries only, so all else changes quietly.
+  // These return the stream for modification, creating it if needed. Only changes to entries
+  // trigger WATCH and client tracking; all others use ChangeQuietly.
   Stream& Change() { return Remember(&CollectionKey::Change()); }
   Stream& ChangeQuietly() { return Remember(&CollectionKey::ChangeQuietly()); }
 
@@ -47,12 +47,12 @@ class StreamKey : public CollectionKey {
   StreamValue* changed_ = nullptr;
 };
 
-// Reads `ms-sequence`, or `ms` alone, which stands for that with `sequence`.
+// Parses `ms-sequence`, or `ms` alone with `sequence` as the default.
 std::optional<StreamId> ParseStreamId(std::string_view word, uint64_t sequence = 0);
 std::optional<StreamId> ReadStreamId(Call& call, std::string_view word, uint64_t sequence = 0);
 std::optional<std::vector<StreamId>> ReadStreamIds(Call& call,
                                                    std::span<const std::string_view> words);
-// An end is an id, `-`, `+`, or an id behind `(` that does not belong to the range.
+// Each bound is an ID, `-`, `+`, or an exclusive ID prefixed with `(`.
 std::optional<StreamRange> ReadStreamRange(Call& call, std::string_view first,
                                            std::string_view last);
 // Reads a whole number, and takes a negative one for 0.
@@ -64,12 +64,12 @@ inline int64_t MsSince(const Call& call, int64_t unix_ms) {
   return std::max<int64_t>(call.now_ms() - unix_ms, 0);
 }
 
-// An entry without texts is shown as one that is gone.
+// An entry without fields is reported as deleted.
 void ReplyEntry(const StreamEntry& entry, ReplyWriter* reply);
 void ReplyEntries(std::span<const StreamEntry> entries, ReplyWriter* reply);
 
-// Return the group, or null with an error in the reply. Subcommands, whose words name the key and
-// the group, have another one.
+// These return the group, or null after an error reply. The second is for subcommands, which take
+// the key and group from their arguments and use a different error.
 const ConsumerGroup* NeedGroup(Call& call, const StreamKey& key, std::string_view name);
 const ConsumerGroup* NeedGroupOfSubcommand(Call& call, const StreamKey& key,
                                            std::string_view no_key_error);

@@ -1,4 +1,4 @@
-// XREAD and XREADGROUP read several streams, and wait until one has news.
+// XREAD and XREADGROUP read several streams, and block until one has new entries.
 //
 // SOURCE: Valkey 9.1, t_stream.c xreadCommand(). Thread safety: that of DataState.
 #ifndef GOSSAMER_CORE_COMMANDS_TYPES_STREAM_READS_H_

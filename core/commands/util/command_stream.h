@@ -1,6 +1,6 @@
 // A CommandStream finds the commands in a stream of them, in whatever pieces it arrives.
 //
-// A large command that comes in many pieces is looked at, and moved, once. Thread safety: none.
+// A large command that comes in many pieces is parsed and copied only once. Thread safety: none.
 #ifndef GOSSAMER_CORE_COMMANDS_UTIL_COMMAND_STREAM_H_
 #define GOSSAMER_CORE_COMMANDS_UTIL_COMMAND_STREAM_H_
 
@@ -17,9 +17,9 @@ namespace gossamer {
 
 class CommandStream {
  public:
-  // Takes the next bytes. `visit(words, bytes)` returns a status and gets every command that is
-  // whole, with the bytes that it takes; bytes between commands come without words. An error of its
-  // own, or of the stream, is final.
+  // Consumes the next bytes. Calls `visit(words, bytes)`, which returns a status, with each
+  // complete command and its raw bytes; bytes between commands come with empty `words`. An error
+  // from `visit` or the parser is final.
   template <class Visit>
   absl::Status Feed(std::string_view bytes, Visit visit) {
     const bool joined = !rest_.empty();
@@ -52,11 +52,12 @@ class CommandStream {
   }
 
  private:
-  // Each command was accepted under the limits of its time and place, which may have been higher.
+  // Each command was already accepted under its origin's limits, which may have been higher than
+  // this node's.
   static constexpr RequestReader::Limits kLimits = {.bulk_bytes = INT64_MAX};
 
   RequestReader requests_;
-  std::string rest_;  // of a command that is not whole
+  std::string rest_;  // the start of an incomplete command
   std::vector<std::string_view> words_;
 };
 

@@ -11,7 +11,7 @@
 
 namespace gossamer {
 
-// Of a value and its expiry, without the key's name.
+// Returns the digest of a value and its expiry, excluding the key name.
 Sha1Digest DigestOfValue(const Entry& entry);
 Sha1Digest DigestOfAll(const Keyspace& keys);
 

@@ -1,8 +1,8 @@
-// Places on earth as scores of a sorted set: cells of a grid, numbered so that near ones are mostly
-// near in number.
+// Geohash encoding of coordinates as sorted set scores. Nearby grid cells mostly have nearby
+// scores.
 //
-// Longitude and latitude are halved 26 times each, and the 52 bits of the halves alternate. A cell
-// of a coarser grid is then a range of scores, and nine cells around a place cover what is near.
+// Longitude and latitude are quantized to 26 bits each and interleaved. A cell of a coarser grid is
+// then a range of scores, and nine cells around a place cover what is near.
 //
 // SOURCE: Valkey 9.1, geohash_helper.c geohashCalculateAreasByShapeWGS84(). Units: degrees and
 // metres. Thread safety: pure functions.
@@ -33,7 +33,7 @@ inline constexpr GeoBounds kGeoLimits = {{-180, -85.05112878}, {180, 85.05112878
 uint64_t GeoScore(GeoPoint point);
 // Returns the middle of the score's cell, which is less than a metre across.
 GeoPoint GeoPointOf(uint64_t score);
-// Returns the eleven characters by which maps call the place.
+// Returns the standard 11-character geohash string.
 std::string GeoHashText(uint64_t score);
 
 // Great-circle distance between two points on a sphere.

@@ -1,10 +1,9 @@
 // GlobMatches() compares a text with a pattern as KEYS, SCAN and CONFIG GET take it.
 //
-// `*` stands for any characters, `?` for one, `[a-c]` and `[^a-c]` for one of a set or another one,
-// and
-// `\` takes the meaning from the next one. It takes at most pattern times text steps, whatever the
-// pattern, as clients choose it. SOURCE: Valkey 9.1, util.c stringmatchlen(). Thread safety: a pure
-// function.
+// `*` stands for any characters, `?` for one, `[a-c]` and `[^a-c]` for one of a set or its
+// complement, and `\` escapes the next character. It takes at most pattern times text steps,
+// whatever the pattern, as clients choose it. SOURCE: Valkey 9.1, util.c stringmatchlen().
+// Thread safety: a pure function.
 #ifndef GOSSAMER_CORE_COMMANDS_UTIL_GLOB_H_
 #define GOSSAMER_CORE_COMMANDS_UTIL_GLOB_H_
 

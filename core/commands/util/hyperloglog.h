@@ -5,8 +5,8 @@
 // last count. The bytes are those of Valkey, so that dumps, replicas and GET agree.
 //
 // SOURCE: Valkey 9.1, hyperloglog.c. P. Flajolet et al., "HyperLogLog", 2007; O. Ertl, "New
-// cardinality estimation algorithms for HyperLogLog sketches", 2017. Errors: bytes of clients may
-// say anything; who finds them damaged says so. Thread safety: pure functions.
+// cardinality estimation algorithms for HyperLogLog sketches", 2017. Errors: clients can supply any
+// bytes, so functions report corruption when they find it. Thread safety: pure functions.
 #ifndef GOSSAMER_CORE_COMMANDS_UTIL_HYPERLOGLOG_H_
 #define GOSSAMER_CORE_COMMANDS_UTIL_HYPERLOGLOG_H_
 
@@ -26,20 +26,20 @@ inline constexpr size_t kDenseHllBytes = kHllHeaderBytes + kRegisters * 6 / 8;
 
 using Registers = std::array<uint8_t, kRegisters>;
 
-// What an element does: register `index` is at least `value` from then on.
+// The effect of adding an element: register `index` is raised to at least `value`.
 struct RegisterFloor {
   uint32_t index = 0;
   uint8_t value = 0;
 };
 RegisterFloor FloorOf(std::string_view element);
 
-// Returns one without elements.
+// Returns an empty HyperLogLog.
 std::string EmptyHll();
 // Says whether the bytes begin as a HyperLogLog does, and have the right size if they are dense.
 bool IsHll(std::string_view bytes);
 bool IsDense(std::string_view bytes);
 
-// These work on dense ones. REQUIRES: IsHll and IsDense.
+// Register access for the dense encoding. REQUIRES: IsHll and IsDense.
 uint8_t DenseRegister(std::string_view bytes, uint32_t index);
 void SetDenseRegister(std::span<char> bytes, RegisterFloor floor);
 
@@ -54,7 +54,7 @@ std::optional<std::string> ToDense(std::string_view bytes);
 bool MergeRegisters(std::string_view bytes, Registers* registers);
 uint64_t EstimateCount(const Registers& registers);
 
-// Where the header has its count, of 8 bytes.
+// Offset of the 8-byte cached cardinality in the header.
 inline constexpr size_t kCountAt = 8;
 // The count in the header, unless elements came since it was written.
 std::optional<uint64_t> CachedCount(std::string_view bytes);

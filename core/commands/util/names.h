@@ -1,4 +1,4 @@
-// What clients and scripts are told of the server, and what clients may call themselves.
+// The server name and version reported to clients and scripts, and validation of client names.
 #ifndef GOSSAMER_CORE_COMMANDS_UTIL_NAMES_H_
 #define GOSSAMER_CORE_COMMANDS_UTIL_NAMES_H_
 
@@ -13,7 +13,7 @@ namespace gossamer {
 // Clients decide by this version which features of the server they use.
 inline constexpr std::string_view kRedisVersion = "7.2.4";
 
-// What scripts are told.
+// The names and versions that scripts see.
 inline constexpr ServerNames kServerNames = {"gossamer", "9.1.0", kRedisVersion};
 // All scripts together, and all functions together, may use so much memory.
 inline constexpr size_t kMaxScriptBytes = size_t{1} << 30;

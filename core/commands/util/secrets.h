@@ -1,5 +1,5 @@
-// WithoutSecrets() returns the words of a request as others may see them: in MONITOR, in the slow
-// log. Passwords are covered. SOURCE: Valkey 9.1, redactClientCommandArgument() and its callers.
+// WithoutSecrets() returns a request's arguments with passwords redacted, for MONITOR and the slow
+// log. SOURCE: Valkey 9.1, redactClientCommandArgument() and its callers.
 #ifndef GOSSAMER_CORE_COMMANDS_UTIL_SECRETS_H_
 #define GOSSAMER_CORE_COMMANDS_UTIL_SECRETS_H_
 
