@@ -15,7 +15,7 @@ struct ShutdownMode {
   bool no_save = false;
   bool now = false;       // without waiting for replicas
   bool force = false;     // even if the data cannot be saved
-  bool safe = false;      // not while it has slots
+  bool safe = false;      // refuse if the node owns slots
   bool failover = false;  // a replica takes over
   bool restart = false;   // the program starts again, for DEBUG RESTART
 };

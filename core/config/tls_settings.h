@@ -9,7 +9,7 @@
 namespace gossamer::server {
 
 enum class ClientCertificates : uint8_t { kNo, kOptional, kRequired };
-// What of a client's certificate names its user.
+// The field of a client certificate that holds the ACL user name.
 enum class CertificateField : uint8_t { kNone, kCommonName, kUri };
 
 // Each has the meaning of Valkey's directive tls-NAME.

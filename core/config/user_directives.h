@@ -14,12 +14,12 @@
 
 namespace gossamer::server {
 
-// Takes the users of the configuration in the place of *users, whose table `table` is. After an
-// error they are as they were.
+// Replaces *users, whose command table is `table`, with the configured users. Changes nothing on
+// error.
 absl::Status LoadUsers(const ServerConfig& config, const FileReader& files,
                        const CommandTable& table, AclUsers* users);
 
-// Notes the words behind `user`, if they define one that the configuration does not have yet.
+// Records the arguments of a `user` directive if they define a user that is not yet configured.
 absl::Status AddUserDirective(const std::vector<std::string>& words, ServerConfig* config);
 // Returns the `user` directives by which the configuration would make these users.
 UserDirectives DirectivesOf(const AclUsers& users, const ServerConfig& config);
