@@ -45,15 +45,15 @@ struct CollectionHome {
   }
 
   Slab slab;
-  uint64_t seed = 0;             // of the hashes of fields
-  size_t packed_hash_bytes = 0;  // a hash may stay packed with such texts, however long they are
+  uint64_t seed = 0;             // seed for hashing fields
+  size_t packed_hash_bytes = 0;  // strings up to this length may stay in a packed hash
   std::vector<Unfreed> unfreed = {};
   // By the address of a collection, or of the entry of a string.
   // lint: allow(pointer-key) nothing depends on the order
   std::multimap<const void*, FrozenValue*> frozen = {};
   // In the slab: keys and values that are gone, but that a snapshot or a migration still needs.
   size_t retained_bytes = 0;
-  // Outside of it: what frozen views have preserved.
+  // Outside the slab: copies preserved by frozen views.
   size_t preserved_bytes = 0;
   size_t packed_integers = kDefaultPackedIntegers;  // the most members of a set of PackedIntegers
 };
@@ -79,12 +79,12 @@ class Collection {
   }
 
   virtual size_t size() const = 0;
-  // Returns one with equal elements of its own.
+  // Returns a deep copy.
   virtual std::unique_ptr<Collection> Copy() const = 0;
-  // Frees about so many elements from *position on, 0 at first, and moves it behind them. Returns
-  // whether some are left; until then nothing else may be asked of the collection.
+  // Frees about `elements` elements from *position (initially 0) and advances it. Returns whether
+  // any remain. Once freeing has begun, no other method may be called.
   virtual bool FreeSome(uint64_t* position, size_t elements) = 0;
-  // Returns what the collection takes.
+  // Returns the collection's memory usage.
   virtual size_t memory_bytes() const = 0;
   // Returns the part of it that the slab counts.
   virtual size_t slab_bytes() const { return memory_bytes(); }

@@ -1,9 +1,9 @@
 // ConsumerGroups are the groups that read a stream. Each entry goes to one consumer of a group, and
 // is pending until that one acknowledges it or another one claims it.
 //
-// A pending entry stands in its group and in its owner. Groups, consumers and pending entries come
-// and go through ConsumerGroups alone, which keeps both in step and counts the memory. Groups and
-// consumers stay where they are until they go. Times are Unix milliseconds. Thread safety: none.
+// A pending entry is listed in both its group and its owner. Only ConsumerGroups adds and removes
+// groups, consumers and pending entries; it keeps both lists consistent and counts the memory.
+// Groups and consumers have stable addresses. Times are Unix milliseconds. Thread safety: none.
 #ifndef GOSSAMER_CORE_KEYSPACE_CONSUMER_GROUPS_H_
 #define GOSSAMER_CORE_KEYSPACE_CONSUMER_GROUPS_H_
 
@@ -25,8 +25,8 @@ class Collection;
 
 struct StreamConsumer {
   std::string_view name;
-  int64_t seen_ms = 0;               // when it asked for entries last
-  std::optional<int64_t> active_ms;  // when it got some
+  int64_t seen_ms = 0;               // time of its last attempt to read
+  std::optional<int64_t> active_ms;  // time of its last successful read
   absl::btree_set<StreamId> pending;
 };
 
@@ -67,7 +67,7 @@ class ConsumerGroups {
   // Return null if the name is taken.
   ConsumerGroup* Add(std::string_view name, const GroupPosition& position);
   StreamConsumer* AddConsumer(ConsumerGroup* group, std::string_view name, int64_t seen_ms);
-  // What is pending goes with them. REQUIRES: they are there.
+  // These also drop the pending entries. REQUIRES: the group or consumer exists.
   void Erase(std::string_view name);
   void EraseConsumer(ConsumerGroup* group, std::string_view name);
 

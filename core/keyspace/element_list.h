@@ -1,7 +1,6 @@
 // An ElementList is the value of a list: blocks of packed texts, one if it is small.
 //
-// A look at a position costs a look at the size of each block and at each text of one. Thread
-// safety: none.
+// Access by index scans the block sizes, then the elements of one block. Thread safety: none.
 #ifndef GOSSAMER_CORE_KEYSPACE_ELEMENT_LIST_H_
 #define GOSSAMER_CORE_KEYSPACE_ELEMENT_LIST_H_
 
@@ -31,11 +30,11 @@ class ElementList final : public Collection {
   void Prefetch() const override {
     many_ == nullptr ? only_.Prefetch() : PrefetchLine(many_.get());
   }
-  // Returns what Valkey would need to pack all elements, by and large.
+  // Estimates the size of the elements as a Valkey listpack.
   size_t packed_bytes() const;
   bool has_several_blocks() const { return many_ != nullptr; }
 
-  // Returns the element until the list changes. REQUIRES: there is one.
+  // Returns the element, valid until the list changes. REQUIRES: it exists.
   HeldText at(size_t place) const;
   // Puts an element in front of that at `place`, or at the end. It must not be a part of the list.
   void Insert(size_t place, std::string_view element);
@@ -74,22 +73,23 @@ class ElementList final : public Collection {
  private:
   friend class FrozenList;
 
-  // More bytes than this has a block only if it is a single text.
+  // A block exceeds this size only if it holds a single element.
   static constexpr size_t kMaxBytes = 2048;
 
-  // The number of texts stands beside them, so that a lookup by index reads little.
+  // The element count is stored outside the packed data, so a lookup by index touches little
+  // memory.
   struct Block {
     PackedTexts texts;
     uint64_t size : 16 = 0;
-    uint64_t id : 48 = 0;  // by which a FrozenList knows the block
+    uint64_t id : 48 = 0;  // identifies the block to a FrozenList
   };
   struct Blocks {
     Block New() { return {{}, 0, next_id++ & ((uint64_t{1} << 48) - 1)}; }
 
     std::deque<Block> list;   // none is empty
-    size_t size = 0;          // of all
-    size_t bytes = 0;         // of all texts
-    size_t memory_bytes = 0;  // of all blocks in the slab
+    size_t size = 0;          // total number of elements
+    size_t bytes = 0;         // total bytes of the elements
+    size_t memory_bytes = 0;  // slab memory of all blocks
     uint64_t next_id = 0;
   };
   // A text in a block, by its number there.
@@ -112,7 +112,7 @@ class ElementList final : public Collection {
   void Edit(Block* block, Change change);
   // Changes texts of a block.
   void Replace(size_t block, size_t at, size_t removed, std::span<const CodedText> texts);
-  // Parts a block in two, one of which may be empty.
+  // Splits a block in two, one of which may be empty.
   void Split(Place place);
   // Joins a block with the next one if both are small.
   void Join(size_t block);

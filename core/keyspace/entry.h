@@ -21,17 +21,17 @@ namespace gossamer {
 
 enum class ValueType : uint8_t { kString, kList, kSet, kSortedSet, kHash, kStream };
 
-// What OBJECT ENCODING wants to know of a string's past: whether it was set as it is, came from
-// INCRBYFLOAT, which leaves no number, or was changed in place.
+// How a string was produced, for OBJECT ENCODING: set directly, by INCRBYFLOAT (never reported as
+// an integer), or edited in place.
 enum class StringForm : uint8_t { kPlain, kText, kEdited };
 
-// When a key ends, in Unix milliseconds. An expiry in the past is one, too.
+// A key's expiration time in Unix milliseconds. It may be in the past.
 struct Expiry {
   static constexpr int64_t kNone = INT64_MIN;
   int64_t unix_ms = kNone;
 
   constexpr bool exists() const { return unix_ms != kNone; }
-  // Nothing is over at a moment that does not exist.
+  // Returns whether this has expired at `now`; always false if `now` is kNone.
   constexpr bool IsOverAt(Expiry now) const { return exists() && unix_ms <= now.unix_ms; }
   constexpr auto operator<=>(const Expiry&) const = default;
 };

@@ -2,10 +2,10 @@
 // and that of a sorted set, whose fields have scores, build on it.
 //
 // A small one is packed: it keeps the order in which fields came, or that of their scores, and is
-// searched one by one. With more than kMaxPacked fields, or a text of more than kMaxPackedBytes
-// (or than its keyspace allows a hash), it has an Index, whose order is that of the hashes, and
-// remains so. So has a hash once a field has an expiry. The table knows no time: it shows fields
-// whose time is over like all others.
+// searched one by one. With more than kMaxPacked fields, or a text of more than kMaxPackedBytes (or
+// than its keyspace allows a hash), it has an Index, whose order is that of the hashes, and remains
+// so. A hash also gets an Index once a field has an expiry. The table has no clock, and returns
+// expired fields like any others.
 //
 // A set is a sorted array while it has only integers, and no more than its keyspace allows. Thread
 // safety: none.
@@ -26,7 +26,7 @@
 
 namespace gossamer {
 
-// A field as a table shows it, until the table changes.
+// A view of a field, valid until the table changes.
 struct Field {
   HeldText name;
   HeldText value;    // of a hash
@@ -44,7 +44,7 @@ class FieldTable : public Collection {
   static constexpr size_t kMaxPackedBytes = 64;
   static constexpr size_t kMostPackedBytes = kMaxPackedBytes;  // the name in 0.2.0
 
-  // Where a field is, until the table changes.
+  // A field's location, valid until the table changes.
   using Place = uint64_t;
 
   using Collection::Collection;
@@ -57,9 +57,8 @@ class FieldTable : public Collection {
   size_t memory_bytes() const override;
   void Prefetch() const override { packed() ? packed_.Prefetch() : PrefetchLine(large_.get()); }
 
-  // Returns how many bytes the longest text has that ever was in it, and how many fields there were
-  // at most. What OBJECT ENCODING says follows from them. An array of integers reports what it has
-  // now.
+  // High-water marks of string length and field count, from which OBJECT ENCODING is derived. An
+  // integer array reports its current values.
   size_t longest() const;
   size_t most() const;
 
@@ -78,17 +77,18 @@ class FieldTable : public Collection {
   void SetExpiry(std::string_view name, Expiry expiry);
   // Returns whether the field was there.
   bool Erase(std::string_view name);
-  // Returns a field drawn evenly. REQUIRES: there is one.
+  // Returns a uniformly random field. REQUIRES: the table is not empty.
   Place Random(Rng* rng) const;
 
   // Says whether this is a hash with a field that has an expiry.
   bool expires() const {
     return large_ != nullptr && !large_->order.empty() && large_->order.at(0).expires();
   }
-  // Returns the field whose time is over first. REQUIRES: expires().
+  // Returns the field that expires first. REQUIRES: expires().
   Field soonest() const { return at(PlaceOf(&large_->order.at(0))); }
   size_t CountOverAt(Expiry now) const;
-  // Under which time the keyspace lists the hash. It is set only while expires(), or to none.
+  // The time at which the keyspace has scheduled this hash for field expiry. Unless expires(), it
+  // may only be cleared.
   Expiry scheduled() const { return large_ == nullptr ? Expiry{} : large_->scheduled; }
   void set_scheduled(Expiry due) { large_->scheduled = due; }
 
@@ -147,14 +147,14 @@ class FieldTable : public Collection {
   static Place PlaceOf(const Entry* field) { return reinterpret_cast<uintptr_t>(field); }
   static Entry* EntryAt(Place place) { return reinterpret_cast<Entry*>(place); }
   size_t texts() const { return content() == Content::kNames ? 1 : 2; }
-  // Returns the place behind so many packed texts, 1 or 2.
+  // Returns the position after skipping `texts` packed strings (1 or 2).
   size_t Behind(size_t place, size_t texts) const {
     const size_t next = packed_.Next(place);
     return texts == 1 ? next : packed_.Next(next);
   }
   // Returns where the name is, or the end.
   size_t FindPacked(const CodedText& name) const { return packed_.Find(name, texts()); }
-  // Notes texts that are there now.
+  // Updates the high-water marks after an insertion.
   void Note(size_t longest);
   // Says whether one more field with such a text may be packed.
   bool Fits(bool is_new, size_t longest) const {

@@ -35,7 +35,7 @@ class Index {
  public:
   using HashFunction = uint64_t (*)(std::string_view key, uint64_t seed);
 
-  // So many entries a block on average start a split.
+  // The average number of entries per block that triggers a split.
   static constexpr uint32_t kSplitAt = 800;
 
   Index() = default;
@@ -68,7 +68,7 @@ class Index {
   // the end; only its first 39 bits can be set. `visit` must not change the index.
   template <class Visit>
   uint64_t Scan(uint64_t position, size_t least, Visit visit) const;
-  // Returns an entry that was drawn evenly among all, or null if there is none.
+  // Returns a uniformly random entry, or null if the index is empty.
   Entry* Random(Rng* rng) const;
 
   // These prefetch what Find will read, in this order. Each reads what the one before has fetched.

@@ -4,10 +4,10 @@
 // and dropped without looking at others. Outside it each database has one index. The keyspace knows
 // no time: it keeps the keys with an expiry in a second index, and the caller decides what is due.
 //
-// A Barrier sees each entry that exists before it is changed or removed for the first time since a
-// cut. This is how a snapshot gets the data of one moment while commands go on. Entries that are
-// cleared in bulk meanwhile are detached: they are no longer found, but keep their memory until the
-// barrier has seen them. Thread safety: none.
+// A Barrier sees each entry that exists before it is changed or removed for the first time since
+// Cut(), the start of a snapshot. This is how a snapshot gets the data of one moment while commands
+// go on. Entries that are cleared in bulk meanwhile are detached: they are no longer found, but
+// keep their memory until the barrier has seen them. Thread safety: none.
 #ifndef GOSSAMER_CORE_KEYSPACE_KEYSPACE_H_
 #define GOSSAMER_CORE_KEYSPACE_KEYSPACE_H_
 
@@ -60,7 +60,7 @@ struct KeyPosition {
 
 class Keyspace {
  public:
-  // The keys of hashes with fields that expire, each behind the soonest of these times.
+  // The keys of hashes with expiring fields, ordered by their earliest field expiry.
   using FieldSchedule = std::set<std::pair<Expiry, std::string>>;
 
   static constexpr size_t kMaxPrefetched = 32;
@@ -87,8 +87,8 @@ class Keyspace {
   struct Shape {
     bool by_slot = true;
     uint32_t databases = 1;
-    uint64_t seed = 0;                                // secret, where clients choose the keys
-    size_t packed_hash_bytes = 0;                     // see PackHashesUpTo
+    uint64_t seed = 0;             // hash seed; must be secret if clients choose the keys
+    size_t packed_hash_bytes = 0;  // see PackHashesUpTo
     size_t packed_integers = kDefaultPackedIntegers;  // see PackIntegersUpTo
   };
   class Barrier {
@@ -102,13 +102,13 @@ class Keyspace {
     ~Barrier() = default;
   };
 
-  // Is told of every change of a key, whatever it is for.
+  // An Observer is notified of every change to a key.
   class Observer {
    public:
-    // Comes first, with the entry as it is, unless the key is new.
+    // Called before a change, with the old entry. Not called for a new key.
     virtual void BeforeChange(DatabaseId /*database*/, const Entry& /*entry*/) {}
     virtual void OnChange(DatabaseId database, std::string_view key) = 0;
-    // All keys, or many of them. It is told before and after: who was there, or is, may have
+    // Called both before and after a bulk change. Any key that exists at either time may have
     // changed.
     virtual void OnChangeOfAll() = 0;
     // The same, for an observer that needs to know which keys.
@@ -156,8 +156,8 @@ class Keyspace {
   std::unique_ptr<SortedTable> NewSorted() const { return New<SortedTable>(); }
   std::unique_ptr<ElementList> NewList() const { return New<ElementList>(); }
   std::unique_ptr<Collection> NewStream(Stream stream) const;
-  // Returns an owner that keeps the bytes of a string as they are, whatever becomes of its key. Any
-  // thread may hold it. REQUIRES: they are Slab::kLeastShared or more.
+  // Returns a reference that keeps a string's bytes unchanged, whatever happens to its key. Any
+  // thread may hold it. REQUIRES: their size is Slab::kLeastShared or more.
   std::shared_ptr<const void> Share(const Entry& string) { return home_->slab.Share(&string); }
   // Returns a view of a large value as it is now (frozen_values.h), or null for a small one.
   std::unique_ptr<FrozenValue> Freeze(const Entry& entry);
@@ -175,13 +175,13 @@ class Keyspace {
   // To be called before a collection is changed in place. Tells the observer, and the barrier too,
   // if that has not seen the entry since the cut.
   void Touch(DatabaseId database, Entry* entry);
-  // The same for a change that clients do not take for one: OnChange is not called.
+  // Like Touch, for a change that WATCH and client tracking ignore: OnChange is not called.
   void TouchQuietly(DatabaseId database, Entry* entry);
   // To be called after a hash was changed in place.
   void Reschedule(DatabaseId database, const Entry& hash);
-  // Gives the entry to the barrier alone.
+  // Passes the entry to the barrier without notifying observers.
   void ShowBarrier(DatabaseId database, Entry* entry);
-  // Begins or ends to tell an observer of changes.
+  // Registers or unregisters an observer.
   void Observe(Observer* observer, bool on);
   // The elements of a large collection are left to FreeSome.
   void Erase(DatabaseId database, const Key& key, Entry* entry);
@@ -208,7 +208,7 @@ class Keyspace {
   Shape shape() const {
     return {slots_ != 1, databases(), seed_, home_->packed_hash_bytes, home_->packed_integers};
   }
-  // Lets hashes stay packed with texts of so many bytes, if that is more than they do anyway.
+  // Lets hashes stay packed with strings of up to `bytes`, if that exceeds the built-in limit.
   void PackHashesUpTo(size_t bytes) { home_->packed_hash_bytes = bytes; }
   // Lets sets of so many integers be sorted arrays. Existing sets follow when they grow.
   void PackIntegersUpTo(size_t members) { home_->packed_integers = members; }
@@ -241,7 +241,7 @@ class Keyspace {
   // The name of Random in 0.2.0.
   Entry* Sample(DatabaseId database, Rng* rng) const { return Random(database, rng); }
 
-  // Hides the keys of these slots, and of no others, from whoever does not name them.
+  // Sets the hidden slots. Their keys can be looked up by name, but are not listed or sampled.
   void Hide(const SlotSet& slots) { hidden_ = slots; }
   bool hidden(Slot slot) const { return hidden_.test(slot); }
   uint64_t shown_size(DatabaseId database) const;
@@ -296,7 +296,7 @@ class Keyspace {
  private:
   friend class DefragPass;
 
-  // What an entry takes in its index, by and large.
+  // Approximate index overhead per entry.
   static constexpr uint64_t kIndexBytes = 10;
 
   struct Database {
@@ -363,7 +363,7 @@ class Keyspace {
   std::unique_ptr<CollectionHome> home_ = std::make_unique<CollectionHome>();
   std::vector<Database> databases_;
   Barrier* barrier_ = nullptr;
-  std::vector<DatabaseId> current_ids_;  // by the number at the cut
+  std::vector<DatabaseId> current_ids_;  // indexed by the database number at the cut
   std::vector<Detached> detached_;       // they wait for the barrier
   std::vector<Detached> garbage_;        // they wait for FreeSome
   size_t measured_slots_ = 0;            // at the front of detached_

@@ -1,9 +1,9 @@
-// PackedTexts are short texts in one block of the slab, one behind the other.
+// PackedTexts are short strings stored contiguously in one slab block, like a listpack.
 //
 //   header (6 bytes) · texts
 //
-// A text begins with a byte that says how long it is. A number in decimal, as ids and counters are,
-// stands in binary:
+// Each string starts with a tag byte that gives its length. Decimal integers, such as IDs and
+// counters, are stored in binary:
 //
 //   0 to 127            so many bytes follow
 //   128 to 143          a number below 16
@@ -13,8 +13,8 @@
 //   254                 the length in 2 bytes, then the text
 //   255                 the length in 8 bytes, then the text
 //
-// A text is found by its place, in bytes from the beginning of the block; a change moves those
-// behind it. Whoever owns the texts frees them. Thread safety: none.
+// A string is addressed by its place, a byte offset in the block; a change shifts the later ones.
+// Whoever owns the texts frees them. Thread safety: none.
 #ifndef GOSSAMER_CORE_KEYSPACE_PACKED_TEXTS_H_
 #define GOSSAMER_CORE_KEYSPACE_PACKED_TEXTS_H_
 
@@ -54,7 +54,7 @@ class HeldText {
 // A CodedText is a text in the form in which it is packed. Equal texts have equal forms.
 class CodedText {
  public:
-  // The text must live as long.
+  // `text` must outlive this object.
   explicit CodedText(std::string_view text);
   explicit CodedText(double score);
 
@@ -112,7 +112,7 @@ class PackedTexts {
   std::string_view coded() const {
     return data_ == nullptr ? std::string_view() : std::string_view(data_ + kHeaderBytes, bytes());
   }
-  // Returns what the block takes.
+  // Returns the block's allocated size.
   size_t memory_bytes() const { return data_ == nullptr ? 0 : Slab::RoomFor(end()); }
 
   // Puts texts in the place of `removed` others, which end at `end`. REQUIRES: at most 4095 are
@@ -126,8 +126,8 @@ class PackedTexts {
   void Append(Slab* slab, const PackedTexts& from, size_t place, size_t end, size_t count);
   void Free(Slab* slab) { Replace(slab, begin(), end(), count(), {}); }
 
-  // What the owner has to remember of the past: both are 0 at first, and again once no text is
-  // left.
+  // High-water marks stored for the owner: the longest string and the largest count. Both are 0
+  // whenever the block is empty.
   size_t longest() const { return data_ == nullptr ? 0 : header().longest; }
   size_t most() const { return data_ == nullptr ? 0 : header().most; }
   // REQUIRES: a text is there, `longest` is below 256 and `most` below 1024.
@@ -156,7 +156,7 @@ class PackedTexts {
   };
   static_assert(sizeof(Header) == sizeof(uint64_t));
 
-  // It reads two bytes more, which the smallest block of the slab has.
+  // Reads two bytes past the header, which is safe even in the slab's smallest block.
   Header header() const {
     Header header;
     std::memcpy(&header, data_, sizeof(header));

@@ -28,7 +28,7 @@ class Slab {
  public:
   static constexpr size_t kMaxSmall = 512;
   static constexpr size_t kMostSmall = kMaxSmall;  // the name in 0.2.0
-  // Less is cheaper to copy than to share.
+  // Smaller allocations are cheaper to copy than to share.
   static constexpr size_t kLeastShared = size_t{16} << 10;
 
   Slab() = default;
@@ -56,7 +56,7 @@ class Slab {
     return bytes >= kLeastShared && shared_.contains(memory);
   }
 
-  // Count memory that belongs to what is allocated here, and is allocated elsewhere.
+  // These account for memory that belongs to slab objects but is allocated elsewhere.
   void Count(size_t bytes) { allocated_bytes_ += bytes; }
   void Uncount(size_t bytes) { allocated_bytes_ -= bytes; }
 

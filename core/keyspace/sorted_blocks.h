@@ -31,12 +31,12 @@ class SortedBlocks {
 
   bool empty() const { return root_.size == 0; }
   void Add(const Entry* member);
-  // REQUIRES: it is there, with the score that it had when it was added.
+  // REQUIRES: the member is present and its score is unchanged since it was added.
   void Remove(const Entry& member);
   // Forgets about so many members. Until empty(), nothing else may be called.
   void ClearSome(size_t members);
 
-  // Counts those for which before(member) is true. REQUIRES: they stand before the others.
+  // Counts the members for which before(member) is true. REQUIRES: they precede all others.
   template <class Before>
   size_t CountWhile(Before before) const {
     size_t count = 0;

@@ -29,11 +29,11 @@ class SortedTable final : public FieldTable {
   void PutScoreAt(std::optional<Place> old, std::string_view member, double score);
   bool EraseMember(std::string_view member);
 
-  // Counts those that stand before a member with this score.
+  // Returns the rank that `member` has, or would have, with this score.
   size_t CountBefore(double score, std::string_view member) const;
-  // Counts those with a lower score, or with `and_equal` with as low a one.
+  // Counts the members with a lower score or, with `and_equal`, a lower or equal one.
   size_t CountBelow(double score, bool and_equal) const;
-  // The same by the bytes of members, which have one score all.
+  // The lexicographic variant, for sets whose members all have the same score.
   size_t CountBelow(std::string_view member, bool and_equal) const;
   // Returns the member at a position. REQUIRES: there is one.
   Field at(size_t position) const;

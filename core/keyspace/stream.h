@@ -1,8 +1,8 @@
 // A Stream is a log of entries with rising ids, and the groups that read it. Unlike other
-// collections it may be empty, and remembers something of the entries that are gone.
+// collections it may be empty, and keeps metadata about deleted entries.
 //
-// It is a plain value, so that a dump is read without a keyspace; a StreamValue makes it the value
-// of a key. SOURCE: Valkey 9.1, t_stream.c streamReplyWithCGLag(). Thread safety: none.
+// It is a plain value, so that an RDB file can be read without a keyspace; a StreamValue makes it
+// the value of a key. SOURCE: Valkey 9.1, t_stream.c streamReplyWithCGLag(). Thread safety: none.
 #ifndef GOSSAMER_CORE_KEYSPACE_STREAM_H_
 #define GOSSAMER_CORE_KEYSPACE_STREAM_H_
 
@@ -21,7 +21,7 @@ namespace gossamer {
 inline int64_t SaturatingIncrement(int64_t count) { return count == INT64_MAX ? count : count + 1; }
 
 struct Stream {
-  // Returns how many entries were ever added up to this id, unless deletions have blurred that.
+  // Returns how many entries were ever added up to this id, unless deletions make that unknown.
   std::optional<int64_t> CountAddedUpTo(StreamId id) const;
   // Returns how many entries a group has yet to read, where that is known.
   std::optional<int64_t> LagOf(const GroupPosition& position) const;
@@ -30,7 +30,7 @@ struct Stream {
 
   StreamEntries entries;
   ConsumerGroups groups;
-  StreamId last_id;         // no entry is above it, and new ones have to be
+  StreamId last_id;         // no entry has a greater ID; new entries must
   StreamId max_deleted_id;  // trimming does not count
   int64_t entries_added = 0;
 };

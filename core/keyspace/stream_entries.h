@@ -28,11 +28,11 @@ namespace gossamer {
 class Collection;
 class Relocator;
 
-// An entry as a stream shows it, until the entries change.
+// A view of a stream entry, valid until the entries change.
 struct StreamEntry {
   StreamId id;
-  std::string_view names;  // those of the block, coded; empty if it has its own
-  std::string_view texts;  // coded: values, each behind its name if it has its own
+  std::string_view names;  // the block's encoded field names; empty if it has its own
+  std::string_view texts;  // encoded values, each after its name if `names` is empty
 
   // Calls visit(text) for names and values in turn.
   template <class Visit>
@@ -80,14 +80,15 @@ class StreamEntries {
 
   // `fields`: names and values in turn. REQUIRES: there are some, and id > last_id().
   void Append(StreamId id, Texts fields, BlockLimits limits);
-  // The same in two steps, for those who have entries in blocks already. A block gets its first
-  // entry at once. Without `has_names` the texts are a value for each name of the block.
+  // Append in two steps, for callers whose entries are already in blocks. A new block must get its
+  // first entry immediately. Without `has_names`, `texts` holds one value for each of the block's
+  // field names.
   void BeginBlock(StreamId id, Texts names);
   void AppendToBlock(StreamId id, Texts texts, bool has_names) { Pack(id, texts, 1, has_names); }
 
   // Returns whether the entry was there.
   bool Erase(StreamId id);
-  // Returns how many entries went.
+  // Returns the number of entries removed.
   size_t Trim(const TrimRule& rule);
   // Offers the blocks of about so many entries from an ID on. Returns where to continue, if any are
   // left.
@@ -102,9 +103,9 @@ class StreamEntries {
     std::string bytes;
     size_t name_bytes = 0;
     size_t size = 0;
-    size_t appended = 0;  // with the entries that were removed since
+    size_t appended = 0;  // entries ever appended, including deleted ones
     StreamId last;
-    uint64_t number = 0;  // in the order in which the blocks were begun
+    uint64_t number = 0;  // creation order of the block
   };
   // By the id of the first entry that each ever had.
   using Blocks = std::map<StreamId, Block>;

@@ -16,7 +16,7 @@ struct StreamId {
 
   static constexpr StreamId Max() { return {UINT64_MAX, UINT64_MAX}; }
 
-  // Return the neighbours, where there are any.
+  // These return the adjacent ID, or nothing at the end of the ID space.
   std::optional<StreamId> Next() const {
     if (*this == Max()) return std::nullopt;
     return StreamId{sequence == UINT64_MAX ? ms + 1 : ms, sequence + 1};
@@ -30,7 +30,7 @@ struct StreamId {
   friend constexpr auto operator<=>(const StreamId&, const StreamId&) = default;
 };
 
-// Both ends belong to it.
+// A range of IDs, inclusive at both ends.
 struct StreamRange {
   StreamId first;
   StreamId last = StreamId::Max();
