@@ -90,7 +90,7 @@ class DataNode {
   DataStatus status() const;
   sync_replication::Status sync_status() const;
   const SyncHost& sync() const { return *sync_; }
-  // For a host that begins with a formed cluster: this node has no earlier life, so with
+  // For a host that begins with a formed cluster: this node has never run before, so with
   // sync-replication it creates its shard's record although it owns slots.
   void NoteFirstStart();
   // DEBUG RESTART has caused the exit.

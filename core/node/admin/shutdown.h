@@ -1,10 +1,10 @@
-// A Shutdown ends the server in order, for SHUTDOWN and for signals.
+// A Shutdown stops the server gracefully, for SHUTDOWN and for signals.
 //
 // Writes pause until the replicas have all of them, for shutdown-timeout at most. Then the data are
 // saved, and a replica is told to take over if that was asked for. The server then keeps voting
-// until it is replaced, within the same timeout. Where a step fails, it goes on. SOURCE:
-// Valkey 9.1, server.c prepareForShutdown() and finishShutdown(). Thread safety: the DataLock is
-// held.
+// until it is replaced, within the same timeout. If a step fails, the server keeps running.
+// SOURCE: Valkey 9.1, server.c prepareForShutdown() and finishShutdown(). Thread safety: the
+// DataLock is held.
 #ifndef GOSSAMER_CORE_NODE_ADMIN_SHUTDOWN_H_
 #define GOSSAMER_CORE_NODE_ADMIN_SHUTDOWN_H_
 
@@ -24,18 +24,18 @@ namespace gossamer::server {
 
 class Shutdown {
  public:
-  // `config` and `log` outlive this. `save` writes the dump file and says whether it could; `end`
-  // has the server end after this turn.
+  // `config` and `log` outlive this. `save` writes the RDB file and returns whether it succeeded;
+  // `end` stops the server after this turn.
   Shutdown(const ServerConfig& config, Log* log, std::function<bool(const DataState&)> save,
            std::function<void()> end);
 
   void Run(Call& call);
-  // Begins it for a client, who gets a reply only if it fails.
+  // Starts a shutdown for a client, which gets a reply only if it fails.
   void Ask(Call& call, const ShutdownMode& mode);
   bool restarts() const { return mode_.restart; }
   // `refused`, which may be null, is called if the server goes on after all.
   void Begin(const ShutdownMode& mode, DataState* data, std::function<void()> refused);
-  // Goes on with what is under way. To be called in every turn, before replicas are fed.
+  // Advances a shutdown in progress. To be called in every turn, before replicas are fed.
   void Step(DataState* data);
 
   // Until when it waits for replicas; kNever if it does not.
@@ -44,7 +44,7 @@ class Shutdown {
   }
   // Says whether the data are saved before the server ends.
   bool saves() const { return mode_.save || (!mode_.no_save && !config_.save_points.empty()); }
-  // Saves them, if so and unless that is done. Returns false if it failed.
+  // Saves the data if saves() is true and they are not already saved. Returns false on failure.
   bool Save(const DataState& data);
 
  private:
@@ -65,9 +65,9 @@ class Shutdown {
   Stage stage_ = Stage::kNone;
   ShutdownMode mode_;
   Instant deadline_;
-  int64_t last_write_ = 0;                 // in the history
-  int64_t asked_until_ = -1;               // behind the last question for acknowledgements
-  std::set<uint64_t> clients_;             // whose SHUTDOWN waits
+  int64_t last_write_ = 0;                 // replication offset of the last write
+  int64_t asked_until_ = -1;               // offset after the last REPLCONF GETACK
+  std::set<uint64_t> clients_;             // IDs of the clients blocked in SHUTDOWN
   std::optional<uint64_t> saved_changes_;  // DataStats::changes, when Save succeeded
 };
 

@@ -1,10 +1,9 @@
 // The ClientTable knows all connections of clients, admits new ones, and releases their replies.
 //
-// It is bounded, whatever clients do: connections by maxclients; what one sends ahead by
-// client-query-buffer-limit; replies by running
-// nothing further while too many of them wait, and by client-output-buffer-limit; all of it by
-// maxmemory-clients. It is fair: a client runs for kTurnTime, then others are served. Thread
-// safety: the data lock is held.
+// It is bounded, whatever clients do: connections by maxclients; pipelined input by
+// client-query-buffer-limit; replies by running nothing further while too many of them wait, and by
+// client-output-buffer-limit; all of it by maxmemory-clients. It is fair: a client runs for
+// kTurnTime, then others are served. Thread safety: the data lock is held.
 #ifndef GOSSAMER_CORE_NODE_CLIENTS_CLIENT_TABLE_H_
 #define GOSSAMER_CORE_NODE_CLIENTS_CLIENT_TABLE_H_
 
@@ -46,8 +45,9 @@ struct PeerInfo {
 
 class ClientTable {
  public:
-  // A client that takes nothing gets no further command run while kPauseBytes wait for it and
-  // all clients take kPauseAllBytes. It is still read: many send a whole pipeline before they read.
+  // A client that does not read its replies gets no further command run while it has kPauseBytes
+  // pending and all clients together use kPauseAllBytes. Its input is still read, because many
+  // clients send a whole pipeline before they read.
   static constexpr size_t kPauseBytes = size_t{256} << 10;
   static constexpr size_t kPauseAllBytes = size_t{32} << 20;
   static constexpr Duration kTurnTime = Millis(1);
@@ -92,7 +92,7 @@ class ClientTable {
   void WakeCommitted(Duration timeout);
   // Closes the connections whose replies depend on a term that has ended.
   void CloseUncommitted();
-  // Lets all replies leave, as synchronous replication is off.
+  // Releases all held replies, because synchronous replication is off.
   void DropConditions();
   size_t held_clients() const { return at_gate_.size(); }
   // Returns the memory of all clients but replicas. What they share counts once.
@@ -112,7 +112,7 @@ class ClientTable {
  private:
   friend class Connection;
 
-  // Learns of a longer lease before the update that brings it.
+  // Picks up a lease renewal before the ClusterUpdate that carries it arrives.
   void TakeRenewal();
   // Ends the largest clients until the others fit into maxmemory-clients.
   void EvictClients();

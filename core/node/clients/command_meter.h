@@ -1,4 +1,5 @@
-// A CommandMeter notes what commands take, for INFO, LATENCY, COMMANDLOG and CLUSTER SLOT-STATS.
+// A CommandMeter records the time and traffic of commands, for INFO, LATENCY, COMMANDLOG and
+// CLUSTER SLOT-STATS.
 // Thread safety: the DataLock is held.
 #ifndef GOSSAMER_CORE_NODE_CLIENTS_COMMAND_METER_H_
 #define GOSSAMER_CORE_NODE_CLIENTS_COMMAND_METER_H_
@@ -35,8 +36,8 @@ class CommandMeter {
   CommandMeter(const ServerConfig& config, const CycleClock& clock, DataState* data)
       : config_(config), clock_(clock), data_(*data) {}
 
-  // Has run() run a request that came in so many bytes. It appends the reply to `out`. Returns
-  // the ticks that it took.
+  // Calls run() to execute a request of `bytes` bytes, whose reply is appended to `out`. Returns
+  // the elapsed ticks.
   uint64_t Run(const Request& request, size_t bytes, Session* session, const std::string& out,
                absl::FunctionRef<const Command*()> run);
   // There is one observer at most. It outlives the last request.

@@ -38,8 +38,8 @@ class Connection {
   // Memory that Serve uses, which the connections of one thread can share.
   using Scratch = std::vector<std::string_view>;
 
-  // Enters the table. REQUIRES: table->Refusal(peer) has returned nothing. It has to be closed
-  // before it is destroyed, unless the node is destroyed, too.
+  // Registers the connection in the table. REQUIRES: table->Refusal(peer) has returned nothing. It
+  // has to be closed before it is destroyed, unless the node is destroyed, too.
   Connection(ClientTable* table, ClientSocket* socket, const PeerInfo& peer);
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
@@ -74,10 +74,10 @@ class Connection {
 
   Session& session() { return session_; }
   ClientSocket* socket() { return &socket_; }
-  // Sends bytes that answer no request, followed by `shared`, which is not copied.
+  // Sends out-of-band data, followed by `shared`, which is not copied.
   void Append(std::string_view bytes, const std::shared_ptr<const std::string>& shared = nullptr);
-  // Ends a wait, with the reply that it has. A command that waits for elements runs again at once,
-  // and may go on waiting.
+  // Unblocks the client and writes its reply. A command blocked on keys runs again immediately, and
+  // may block again.
   void EndWait();
   // Ends the pause that ClientTable::PausePublisher has caused.
   void ResumePublishing();
@@ -97,12 +97,13 @@ class Connection {
   struct Parsed {
     size_t first_word;
     size_t words;
-    size_t end;  // of its bytes
+    size_t end;  // offset just past the request's bytes
   };
 
   // Runs the requests at the front of `bytes`, and returns how many bytes they were.
   size_t RunSome(std::string_view bytes, Scratch* scratch, bool* more);
-  // Closes the connection behind an error reply. `bytes` begin with what is no request.
+  // Replies with a protocol error, then closes the connection. `bytes` starts with the invalid
+  // input.
   void RefuseBytes(std::string_view bytes);
   void RunOne(const Request& request, size_t bytes);
   void AwaitRouting();
@@ -177,7 +178,7 @@ class Connection {
   bool at_gate_ = false;  // it is in the table's list
   ReplyBuffer outgoing_;
   bool reports_writes_ = false;
-  bool counted_output_ = false;  // so the host has to report when it is written
+  bool counted_output_ = false;  // output was counted, so the host must report writing it
   bool closed_ = false;
   bool ended_ = false;
   bool runnable_ = false;
@@ -189,10 +190,10 @@ class Connection {
   bool awaits_routing_ = false;
   Instant active_at_;       // when bytes last arrived, or the client took a part of a long reply
   int64_t over_since_ = 0;  // seconds above the soft limit
-  uint64_t ticket_ = 0;     // among the waiting clients; 0: it is none
+  uint64_t ticket_ = 0;     // its ticket in WaitingClients; 0: not blocked
   // The command that waits for elements. It is a copy, as the input belongs to the host.
   std::vector<std::string> parked_;
-  size_t counted_memory_bytes_ = 0;  // in the table's sum
+  size_t counted_memory_bytes_ = 0;  // this client's share of the table's total
   size_t own_output_bytes_ = 0;      // Session::output_bytes without shared blocks
   SharedBlocks::References references_;
 };

@@ -1,9 +1,9 @@
-// WaitingClients are those whose command waits: for writes to be allowed, for replicas, for
-// elements.
+// WaitingClients tracks blocked clients, which wait for the end of a write pause, for replicas or
+// for elements.
 //
-// Who waits for elements is served right behind the command that brought them, first come first
-// served, so that no other command takes them. That costs time for the clients of that key alone,
-// and clients cost nothing while they wait.
+// Clients blocked on a key are served in FIFO order right after the command that added the
+// elements, so no other command can take them. The cost depends only on that key's clients; blocked
+// clients cost nothing while they wait.
 // SOURCE: Valkey 9.1, blocked.c handleClientsBlockedOnKeys(). Thread safety: the DataLock is held.
 #ifndef GOSSAMER_CORE_NODE_CLIENTS_WAITING_CLIENTS_H_
 #define GOSSAMER_CORE_NODE_CLIENTS_WAITING_CLIENTS_H_
@@ -43,11 +43,12 @@ class WaitingClients final : private Keyspace::Observer {
   void ServeReady() {
     if (!ready_.empty() || all_changed_) ServeReadyKeys();
   }
-  // Also lets those go on whose wait is over for another reason. To be called in each turn.
-  // Returns when the next timeout is due.
+  // Like ServeReady, but also unblocks clients whose wait has ended for another reason. To be
+  // called in each turn. Returns when the next timeout is due.
   Instant EndWaits();
 
-  // Counts the keys that somebody waits for; with `by_groups`, a consumer of a stream.
+  // Counts the keys with blocked clients; with `by_groups`, only those with a blocked stream
+  // consumer.
   size_t CountKeys(bool by_groups) const;
 
  private:
@@ -89,7 +90,7 @@ class WaitingClients final : private Keyspace::Observer {
   std::set<std::pair<Instant, uint64_t>> timeouts_;
   std::set<uint64_t> paused_;
   std::set<uint64_t> awaiting_copies_;
-  // How things stood when EndWaits looked last.
+  // The state at the last call of EndWaits.
   std::vector<int64_t> seen_copies_;
   std::shared_ptr<const Routing> seen_routing_;
   bool seen_replica_ = false;

@@ -43,7 +43,7 @@ class CycleClock {
   Instant began_;
   uint64_t first_;
   uint64_t per_ms_ = 2'000'000;
-  uint64_t scaled_ns_ = uint64_t{1} << (kScaleBits - 1);  // that a tick takes
+  uint64_t scaled_ns_ = uint64_t{1} << (kScaleBits - 1);  // nanoseconds per tick, fixed-point
 };
 
 }  // namespace gossamer::server

@@ -22,7 +22,7 @@ class ClientSocket {
   virtual ~ClientSocket() = default;
 
   // Asks the host to look at the Connection before the turn ends: it may have output, requests that
-  // can run again, or a different wish for input.
+  // can run again, or a change of wants_input().
   virtual void Wake() = 0;
   // The node has forgotten the Connection. The host closes the socket, and destroys both once no
   // call into the node is under way.

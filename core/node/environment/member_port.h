@@ -38,7 +38,7 @@ class MemberPort {
  public:
   virtual ~MemberPort() = default;
 
-  // ---- These wait ----
+  // ---- Blocking calls ----
 
   virtual CommandReply Command(const ClusterCommand& command,
                                const std::vector<SlotKeys>& keys) = 0;
@@ -55,7 +55,7 @@ class MemberPort {
   // subcommand that it does not know.
   virtual std::optional<std::string> Debug(const std::vector<std::string>& words) = 0;
 
-  // ---- These do not ----
+  // ---- Non-blocking calls ----
 
   virtual void PublishStatus(const DataStatus& status) = 0;
   // Answers one order::ConfirmPause.
@@ -63,7 +63,8 @@ class MemberPort {
   // Runs CLUSTER FAILOVER FORCE, which a primary asks of its replica before it shuts down.
   virtual void TakeOver() = 0;
   // Returns the end of the latest lease, which can be ahead of the updates while a long command
-  // runs. It is never kNever: that no lease is needed must not overtake the routing that says why.
+  // runs. It is never kNever: the end of the need for a lease must not arrive before the routing
+  // that justifies it.
   virtual Instant lease_end() const = 0;
   // Sends a message to the subscribers of other nodes. Far above the mark of backlogged() it
   // blocks, as a script or a transaction cannot be paused.

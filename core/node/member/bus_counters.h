@@ -1,7 +1,7 @@
-// BusCounters are what the host adds to the counters of CLUSTER INFO, and takes from them.
+// BusCounters are the host's adjustments to the message counters of CLUSTER INFO.
 //
 // The node counts the messages that it understood, since it began. Operators also want those that
-// were refused, and a new beginning with CONFIG RESETSTAT. Thread safety: none.
+// were refused, and a reset by CONFIG RESETSTAT. Thread safety: none.
 #ifndef GOSSAMER_CORE_NODE_MEMBER_BUS_COUNTERS_H_
 #define GOSSAMER_CORE_NODE_MEMBER_BUS_COUNTERS_H_
 
@@ -17,13 +17,13 @@ class BusCounters {
  public:
   // Counts a frame that the node has not, by the type that it claims.
   void CountReceived(uint16_t type);
-  // Has the counters begin at 0. Here and below `info` is the node's text.
+  // Resets the counters. Here and below, `info` is the node's own CLUSTER INFO text.
   void Reset(std::string_view info);
   // Returns the text that clients get.
   std::string Shown(std::string_view info) const;
 
  private:
-  std::map<std::string, int64_t, std::less<>> added_;  // by the name of the line
+  std::map<std::string, int64_t, std::less<>> added_;  // adjustment by field name
 };
 
 }  // namespace gossamer::server

@@ -70,9 +70,9 @@ class Member {
   bool save_warned_ = false;
 
   // Writes are paused for the later of these two.
-  Instant failover_pause_end_;  // that the ClusterNode has asked for
-  Instant early_pause_end_;     // of BeginPause
-  size_t early_pauses_ = 0;     // that have not ended
+  Instant failover_pause_end_;  // requested by the ClusterNode
+  Instant early_pause_end_;     // set by BeginPause
+  size_t early_pauses_ = 0;     // BeginPause calls without an EndPause yet
   size_t confirmations_due_ = 0;
 
   // What the data node has been sent.

@@ -50,9 +50,9 @@ class ActiveDefrag {
   const Environment& env_;
   std::optional<DefragPass> pass_;
   DefragCounts counts_;
-  Duration total_;  // of the passes that have ended
+  Duration total_;  // total duration of finished passes
   int64_t cpu_percent_ = 0;
-  // Of the latest pass.
+  // State of the latest pass.
   uint64_t fragmented_before_bytes_ = 0;
   Instant began_;
   Instant retry_at_;

@@ -1,6 +1,7 @@
 // A BackgroundDump saves all keys to a file, a little in each turn, while clients change them.
 //
-// The file has its name once all is on disk. Thread safety: the DataLock is held.
+// The file gets its final name only once it is completely on disk. Thread safety: the DataLock is
+// held.
 #ifndef GOSSAMER_CORE_NODE_PERSISTENCE_BACKGROUND_DUMP_H_
 #define GOSSAMER_CORE_NODE_PERSISTENCE_BACKGROUND_DUMP_H_
 

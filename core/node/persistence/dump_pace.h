@@ -30,7 +30,8 @@ inline void NoteSnapshotBegun(DataState* data) {
 
 class DumpPace {
  public:
-  // Returns 0 while nothing is due. Without a delay, or while writes wait, something always is.
+  // Returns how many keys may be encoded now. Never 0 without a delay, or while the snapshot pauses
+  // writes.
   size_t KeysAt(Instant now, const DataState& data) {
     const int64_t delay_us = data.options.key_save_delay_us;
     // A step of so many keys takes some 50 µs.
@@ -60,7 +61,7 @@ class DumpPace {
   }
 
  private:
-  Instant paid_until_;  // the time that the keys so far have taken
+  Instant paid_until_;  // when the delays of the keys encoded so far end
 };
 
 }  // namespace gossamer::server

@@ -1,4 +1,4 @@
-// The DumpSaver saves the keys to the dump file: when asked, by save points, and at the end.
+// The DumpSaver writes the RDB file: on request, at save points and at shutdown.
 //
 // A save in the background takes a little of each turn, and goes on while clients change keys.
 // Thread safety: the DataLock is held.
@@ -20,7 +20,7 @@
 
 namespace gossamer::server {
 
-// Returns the file that SaveNow writes until it is whole.
+// Returns the path of SaveNow's temporary file.
 std::string UnfinishedDumpPath(const ServerConfig& config, int64_t process_id);
 
 class DumpSaver {
@@ -33,24 +33,24 @@ class DumpSaver {
   // Begins to save the data to a new file beside the RDB file, which nothing overwrites or loads.
   // Does nothing while another snapshot is made, and for a while after a failure.
   void SaveSeparately();
-  // True when SaveSeparately has the data of now.
+  // Returns whether the file from SaveSeparately holds the current data.
   bool saved_separately() const { return separate_ == std::pair(data_.data_sets, data_.log.end()); }
-  // When the dump under way began; kNever without one.
+  // When the save in progress began; kNever without one.
   Instant began() const { return running() ? began_ : kNever; }
   bool running() const { return dump_ != nullptr; }
-  // Begins one as soon as no other dump is made.
+  // Starts a save as soon as no other snapshot is in progress.
   void Schedule() { scheduled_ = true; }
-  // Takes a little of the turn. Returns whether there is more to do at once.
+  // Runs one time slice of the save. Returns whether there is more to do at once.
   bool Step();
   // Ends the save under way, unless it has all keys, and reports it as failed.
   void Cancel();
   // Gives up any save that is under way or scheduled. Returns whether there was one.
   bool Abort();
-  // Saves everything before it returns: nothing, or why it failed. It takes `delay` longer.
+  // Saves synchronously, with an added `delay`. Returns the error, or an empty string.
   std::string SaveNow(Duration delay = {});
   // The same for a shutdown. If it fails, the server goes on and accepts writes as before.
   bool SaveAtEnd(Duration delay);
-  // Notes that a full sync has put the data of now into the file at `path`.
+  // Notes that a full sync has put the current data into the file at `path`.
   void NoteReceived(const std::string& path);
   // Keeps a restart from bringing back flushed keys. With save points the emptied data are saved
   // when the turn ends. Without, the file is removed if it came from a full sync.

@@ -53,7 +53,7 @@ class DataCheckHost {
 
  private:
   void StopCopy();
-  // Goes on from the copy, if it has arrived.
+  // Adopts the data copied from a replica, if the copy is complete.
   void AdoptCopy();
   void End();
   // True when a replica at that position has writes that this primary lost in its restart.
@@ -67,8 +67,8 @@ class DataCheckHost {
   LoadedData loaded_ = LoadedData::kLatest;
   bool ended_ = false;
   bool copied_ = false;  // the copy has arrived, and its keys are being loaded
-  NodeKey source_;       // of the copy under way
-  // What was checked, for as long as this node goes on from it as a primary.
+  NodeKey source_;       // the replica being copied
+  // The position that was checked at restart; kept while this node continues from it as a primary.
   std::optional<StoredPosition> restarted_at_;
   std::set<std::string, std::less<>> own_ids_;  // replication IDs that replicas have got since
 };

@@ -26,18 +26,18 @@ class Handover {
   Handover(ServerConfig* config, Log* log, std::function<void(DataState*)> follow);
 
   void Run(Call& call);
-  // Goes on with what is under way. To be called in every turn.
+  // Advances a failover in progress. To be called in every turn.
   void Step(DataState* data, PrimaryLink* primary);
-  // As INFO shows it.
+  // Returns the failover state as INFO shows it.
   std::string_view state() const;
 
  private:
   enum class Stage : uint8_t { kNone, kWaitsForReplica, kAsks };
-  // What the command wants.
+  // The arguments of FAILOVER.
   struct Order {
     std::string ip;  // empty: any replica
     uint16_t port = 0;
-    bool force = false;  // at the end of the time also without the last writes
+    bool force = false;  // at the timeout, fail over even if the replica lacks writes
     bool abort = false;
     int64_t timeout_ms = 0;  // 0: for ever
   };

@@ -1,9 +1,8 @@
-// A PrimaryLink keeps a replica in step with its primary: it connects, and gives what comes to the
-// data.
+// A PrimaryLink keeps a replica in sync with its primary: it connects and applies what it receives.
 //
-// A link that was up is begun again at once, any other every second until told otherwise. After
-// data that this node could not load or apply the pauses grow, as each attempt costs the primary a
-// snapshot. Thread safety: the DataLock is held.
+// An established link that fails is reconnected immediately; failed attempts are retried every
+// second until stopped. After data that this node could not load or apply the pauses grow, as each
+// attempt costs the primary a snapshot. Thread safety: the DataLock is held.
 #ifndef GOSSAMER_CORE_NODE_REPLICATION_PRIMARY_LINK_H_
 #define GOSSAMER_CORE_NODE_REPLICATION_PRIMARY_LINK_H_
 
@@ -57,17 +56,18 @@ class PrimaryLink final : private OutboundLink::Owner {
   // replication ID `id`. REQUIRES: the node has logged nothing since. If a command fails, the data
   // are no longer complete.
   void ApplyTail(std::string_view id, std::string_view commands);
-  // The next one to be followed is a replica of this node, and is asked to take over.
+  // Marks the next node to be followed as a replica of this one, which is asked to take over (PSYNC
+  // FAILOVER).
   void AskToTakeOver() {
     hand_over_ = true;
     refused_ = false;
   }
-  // Says whether it refused.
+  // Returns whether that replica refused to take over.
   bool refused() const { return refused_; }
   // Ends the connection, if there is one, and begins another.
   void Reconnect();
-  // The same if nothing has come for so long. A snapshot is given up only after a partition, since
-  // its sender may also be slow.
+  // Reconnects if nothing was received for `time`. A snapshot is given up only after a partition,
+  // since its sender may also be slow.
   void ReconnectIfSilent(Duration time, bool after_partition);
   // Ends the link; the data stay, and a load goes on.
   void Stop();
@@ -88,12 +88,12 @@ class PrimaryLink final : private OutboundLink::Owner {
   bool peer_loading() const { return peer_loading_; }
   // Returns the link as CLIENT LIST shows it, or null unless it is up.
   Session* session();
-  // What has come of the stream and waits for the end of a pause or a load.
+  // Bytes of the stream that are buffered until a pause or a load ends.
   size_t held_bytes() const { return held_bytes_; }
-  // The data at hand are of another shard.
+  // Returns whether the current data belong to another shard.
   bool foreign() const { return full_sync_; }
   bool loading() const { return session_ && session_->receiving_payload(); }
-  // The same, and the data at hand are older ones of the same history.
+  // Like loading(), but only if the current data have the same replication ID as the snapshot.
   bool reloading() const { return loading() && stream_->same_history(); }
   // Returns when the last byte came from the primary while the link is up, else when it went down;
   // long ago if it was never up.
@@ -117,9 +117,9 @@ class PrimaryLink final : private OutboundLink::Owner {
   bool HasRoom() const;
   // Returns what a cluster node adds to REPLCONF capa; it may be empty.
   std::string_view Capability() const;
-  // Runs bytes of the primary.
+  // Processes bytes received from the primary.
   void Take(std::string_view bytes);
-  // Makes room for the dump that arrives.
+  // Drops the current data to make room for the incoming snapshot.
   void DropData();
   // Says that the commands of the stream have to wait.
   bool holds() const;
@@ -144,7 +144,7 @@ class PrimaryLink final : private OutboundLink::Owner {
   Log& log_;
   const std::unique_ptr<OutboundLink> link_;
   Guard* guard_ = nullptr;
-  std::optional<std::string> claim_ = "";  // of the link, or of the last attempt
+  std::optional<std::string> claim_ = "";  // Guard::claim() of the link or the last attempt
   bool following_ = false;
   bool full_sync_ = false;
   bool copies_ = false;
@@ -157,7 +157,7 @@ class PrimaryLink final : private OutboundLink::Owner {
   std::unique_ptr<PrimaryStream> stream_;
   std::optional<ReplicaSession> session_;
   std::string out_;
-  std::deque<std::string> held_;  // each piece takes a turn
+  std::deque<std::string> held_;  // buffered stream; one piece is applied per turn
   size_t held_bytes_ = 0;
   Instant next_try_;
   Instant next_ack_;

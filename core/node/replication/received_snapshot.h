@@ -81,7 +81,7 @@ class ReceivedSnapshot final : public ReplicationSink {
   PrimaryStream* sink_ = nullptr;
   std::string path_;
   std::unique_ptr<FileWriter> writer_;
-  bool loads_later_ = false;  // the snapshot that arrives
+  bool loads_later_ = false;  // the incoming snapshot is only validated, and loaded later
   std::string disk_error_;
   std::unique_ptr<SyncLoader> loader_;
   std::string early_commands_;

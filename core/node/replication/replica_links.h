@@ -1,9 +1,9 @@
 // ReplicaLinks sends this node's data to its replicas: an RDB snapshot, then the command stream.
 //
-// A replica is a client that sent PSYNC. One dump serves all that wait for one. It goes out while
-// commands go on, which are kept in the replication log meanwhile. SOURCE: Valkey 9.1,
-// replication.c syncCommand(), replconfCommand() and replicationCron(). Thread safety: the
-// DataLock is held; replicas are served on the data's thread.
+// A replica is a client that sent PSYNC. One snapshot serves all waiting replicas. Commands keep
+// running while it is sent, and are kept in the replication log. SOURCE: Valkey 9.1, replication.c
+// syncCommand(), replconfCommand() and replicationCron(). Thread safety: the DataLock is held;
+// replicas are served on the data's thread.
 #ifndef GOSSAMER_CORE_NODE_REPLICATION_REPLICA_LINKS_H_
 #define GOSSAMER_CORE_NODE_REPLICATION_REPLICA_LINKS_H_
 
@@ -43,10 +43,10 @@ class ReplicaLinks {
   // The term has ended: closes the links that were made in it.
   void CloseSyncCopies();
 
-  // Sends what there is. Returns whether there is more to do at once.
+  // Sends pending data to the replicas. Returns whether there is more to do at once.
   bool Step();
   void EverySecond();
-  // The oldest position of the stream that a replica needs still; none: the greatest number.
+  // The oldest replication offset that a replica still needs; INT64_MAX if none.
   int64_t needed() const { return needed_; }
   // Brings DataState::followers up to date.
   void PublishFollowers();
@@ -64,11 +64,11 @@ class ReplicaLinks {
 
  private:
   enum class Stage : uint8_t {
-    kAnnounced,    // told of itself, and has not asked for data
-    kWaits,        // for a snapshot
-    kDump,         // gets one
-    kFile,         // gets one from a file
-    kAcknowledge,  // has it, and says so when it has loaded it
+    kAnnounced,    // has sent REPLCONF but not yet PSYNC or SYNC
+    kWaits,        // waiting for a snapshot
+    kDump,         // receiving a snapshot
+    kFile,         // receiving a snapshot from a file
+    kAcknowledge,  // has the snapshot, and acknowledges once it is loaded
     kStream,
   };
   struct Feed {
@@ -76,17 +76,17 @@ class ReplicaLinks {
     std::string announced_host;
     uint16_t port = 0;
     uint32_t version = 0;
-    bool takes_mark = false;     // a snapshot that ends in a mark, not one whose length is known
+    bool takes_mark = false;     // accepts a snapshot delimited by an EOF mark instead of a length
     bool wants_history = false;  // it said PSYNC, not SYNC
     bool saves_newer_data = false;
     bool copies = false;  // kCopiesReplica
     bool dump_only = false;
     bool without_keys = false;  // rdb-filter-only
     bool with_functions = true;
-    Instant asked_at;     // for a snapshot
-    std::string history;  // its name, as the replica knows it; empty before it was told
+    Instant asked_at;     // when it requested a snapshot
+    std::string history;  // the replication ID sent to the replica; empty before that
     int64_t position = 0;
-    int64_t acknowledged = -1;  // until it has loaded the snapshot
+    int64_t acknowledged = -1;  // -1 until it has loaded the snapshot
     int64_t synced = -1;
     Instant acknowledged_at;
     std::unique_ptr<Storage::File> file;  // of the snapshot, while it is sent
@@ -94,7 +94,7 @@ class ReplicaLinks {
     uint64_t sync_copy = 0;
     Instant within_limit_at;             // when it was last behind by less than the soft limit
     Instant progress_at;                 // when it last showed that it lives
-    uint64_t moved_bytes = 0;            // on its connection, until then
+    uint64_t moved_bytes = 0;            // bytes transferred on its connection as of progress_at
     std::vector<std::string> other_ids;  // see kOtherIdPrefix
   };
   // A snapshot for replicas that asked at about one time.
@@ -115,7 +115,8 @@ class ReplicaLinks {
   bool NeedsFile(const Feed& feed) const {
     return !feed.takes_mark || (!config_.diskless_sync && !file_failed_);
   }
-  // Says whether the replicas that wait for a snapshot have one coming: by a file or not.
+  // If a snapshot is due for waiting replicas, returns whether it goes through a file; otherwise
+  // nothing.
   std::optional<bool> IsDumpDue() const;
   // Replies with a snapshot that has no keys, which takes no time to make.
   void ReplyWithoutKeys(Call& call, Feed* feed);
@@ -131,7 +132,7 @@ class ReplicaLinks {
   // Returns whether more is left of a file or of the log.
   bool Send(Feed* feed, Connection* connection);
   void Give(Connection* replica, std::string_view bytes);
-  // Says why a replica has to go, or nothing.
+  // Returns the reason to disconnect a replica, or an empty string.
   std::string_view Complaint(Feed* feed, Connection* connection);
   // Frees the backlog of a primary that has had no replica for long.
   void ForgetOldHistory();
@@ -145,10 +146,10 @@ class ReplicaLinks {
   Log& log_;
   std::map<uint64_t, Feed> feeds_;  // by the id of the session
   std::unique_ptr<Dump> dump_;
-  bool file_failed_ = false;  // the last one; so the next goes without a file where it can
+  bool file_failed_ = false;  // the last snapshot file failed, so the next is diskless if possible
   int64_t needed_ = INT64_MAX;
   Instant last_ping_;
-  Instant alone_since_;  // without replicas
+  Instant alone_since_;  // since when there has been no replica
 };
 
 }  // namespace gossamer::server

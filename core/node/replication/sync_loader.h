@@ -24,7 +24,7 @@ class SyncLoader {
   SyncLoader(std::unique_ptr<Storage::File> file, uint64_t file_bytes, const ServerConfig& config,
              DataState* data, const Environment& env);
 
-  // Takes a little of the turn, and returns when it wants to go on. REQUIRES: loading_sync is set.
+  // Loads for one time slice, and returns when to call it again. REQUIRES: loading_sync is set.
   Instant Step();
   // Loads the rest before it returns, for a node that becomes a primary.
   void Finish();
@@ -48,7 +48,7 @@ class SyncLoader {
   const Now began_;
   const uint64_t total_bytes_;
   uint64_t read_bytes_ = 0;
-  bool needed_ = false;  // by the caller of Finish
+  bool needed_ = false;  // Finish was called, so the keys are needed now
   std::string buffer_;
   std::unique_ptr<Keyspace> keys_;
   DumpLoader loader_;

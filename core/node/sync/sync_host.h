@@ -88,7 +88,8 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   struct Contact {
     std::unique_ptr<SyncLink> link;
     sync_replication::Participant::Question question;
-    // Of a member: its wall clock is at least so far ahead of this node's monotonic one.
+    // For a member: a lower bound on how far its wall clock is ahead of this node's monotonic
+    // clock.
     std::optional<int64_t> clock_offset_ms;
   };
 
@@ -106,9 +107,9 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
     sync_replication::Version version = {};
   };
 
-  // The wait for those replies.
+  // The state of ConfirmPause's wait for held replies to be sent.
   struct Drain {
-    int confirmations = 0;  // that are owed
+    int confirmations = 0;  // MemberPort::ConfirmPause calls still due
     uint64_t round = 0;
     Instant deadline;
   };
@@ -173,14 +174,14 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   std::vector<HeldAnswer> held_answers_;
   SlotHandover handover_;
   bool active_ = false;
-  bool rechecks_ = false;                  // whether it is active
-  std::shared_ptr<const Routing> viewed_;  // by the participant
+  bool rechecks_ = false;                  // active_ must be reevaluated
+  std::shared_ptr<const Routing> viewed_;  // the routing last shown to the participant
   Instant next_view_;
   Drain drain_;
   Instant unpaused_at_;        // when no planned failover was last under way
   bool complete_ = true;       // DataState::electable(), when it was last looked at
-  bool acknowledges_ = false;  // its own writes, in the last turn
-  int64_t own_offset_ = -1;    // that this node's copy acknowledges while it leads
+  bool acknowledges_ = false;  // this node acknowledged its own writes in the last turn
+  int64_t own_offset_ = -1;    // the offset that this node's copy acknowledges as leader
   std::vector<sync_replication::ReplicaProgress> replicas_;
   std::optional<std::string> claim_ = "";
   std::optional<uint64_t> followed_term_;
@@ -190,7 +191,7 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   Instant next_log_;
   std::string last_status_;
   std::string logged_status_;
-  int64_t uncommitted_from_ = 0;  // or earlier; it outlasts a term
+  int64_t uncommitted_from_ = 0;  // lower bound on the first uncommitted offset; outlasts a term
   Instant last_heartbeat_;
   ExpiryMark expiry_mark_;
 };

@@ -37,7 +37,7 @@ class SyncLink final : private OutboundLink::Owner {
   bool TakeFailure() { return std::exchange(failed_, false); }
   // Says whether the last failure was the reply LOADING.
   bool loading() const { return loading_; }
-  // The same for a script.
+  // Returns whether the last failure was the reply BUSY, caused by a slow script.
   bool busy() const { return busy_; }
   // Why the last request has failed, for an operator; empty if it has not.
   const std::string& problem() const { return problem_; }
@@ -66,11 +66,11 @@ class SyncLink final : private OutboundLink::Owner {
   bool asking_ = false;
   Instant waiting_since_;  // for the connection or the answer
   Instant next_attempt_;
-  Duration pause_;  // before the attempt after that one
+  Duration pause_;  // the reconnect backoff after the next attempt
   bool failed_ = false;
   bool loading_ = false;
   bool busy_ = false;
-  // That the node understands, once it has answered on this connection.
+  // The protocol version that the peer understands, once it has answered on this connection.
   std::optional<sync_replication::Version> version_;
   std::optional<sync_replication::Request> first_request_;  // to be repeated in version 1
   std::string logged_problem_;
