@@ -26,14 +26,14 @@ class CommandWriter {
   // appends whole commands. It selects no database.
   static std::unique_ptr<ValueEncoder> EncoderOf(const Entry& entry,
                                                  std::unique_ptr<FrozenValue> value);
-  // A command that is in the form of the wire already.
+  // Appends a command that is already RESP-encoded.
   void Repeat(DatabaseId database, std::string_view command) {
     Select(database);
     out_ += command;
   }
   // A command that belongs to no database.
   void Plain(const std::vector<std::string>& words);
-  // A line that tells tools when the commands behind it were written, as a Unix time.
+  // Appends a timestamp annotation (Unix time) for the commands that follow.
   void Stamp(int64_t time_s) { out_ += "#TS:" + std::to_string(time_s) + "\r\n"; }
   void Functions(std::string_view code) { Plain({"FUNCTION", "LOAD", std::string(code)}); }
 

@@ -1,4 +1,5 @@
-// The CRC64 that ends dumps: polynomial 0xad93d23594c935a9, reflected, initial 0, no final xor.
+// The CRC64 at the end of RDB files: polynomial 0xad93d23594c935a9, reflected, initial 0, no final
+// xor.
 //
 // Of "123456789" it is e9c6d914c4b8d9ca. SOURCE: Valkey 9.1, crc64.c crc64(). Thread safety: a pure
 // function.
@@ -10,7 +11,7 @@
 
 namespace gossamer {
 
-// Returns the CRC of all bytes so far, of which `crc` is that of those before `bytes`.
+// Extends `crc`, the CRC of the preceding bytes, with `bytes`.
 uint64_t Crc64(uint64_t crc, std::string_view bytes);
 
 }  // namespace gossamer

@@ -1,4 +1,4 @@
-// What FUNCTION DUMP returns: the code of all libraries, as a dump has it, with a version and a
+// What FUNCTION DUMP returns: the code of all libraries, in RDB encoding, with a version and a
 // checksum.
 //
 // SOURCE: Valkey 9.1, functions.c functionDumpCommand(). Thread safety: pure functions.

@@ -1,8 +1,8 @@
-// LZF, the compression of strings in dumps.
+// LZF, the compression of strings in RDB files.
 //
-// A control byte below 32 is followed by one more bytes than it says, as they are. Any other one
-// says where the next bytes stood before: 3 bits of their number, less 2, and 5 bits of the
-// distance, less 1. SOURCE: Valkey 9.1, lzf_d.c lzf_decompress(). Thread safety: pure functions.
+// A control byte n below 32 is followed by n + 1 literal bytes. Any other starts a back reference:
+// 3 bits of the length minus 2, and 5 bits of the distance minus 1. SOURCE: Valkey 9.1, lzf_d.c
+// lzf_decompress(). Thread safety: pure functions.
 #ifndef GOSSAMER_CORE_PERSISTENCE_LZF_H_
 #define GOSSAMER_CORE_PERSISTENCE_LZF_H_
 
@@ -16,8 +16,8 @@ namespace gossamer {
 // false and *out is as before.
 bool LzfCompress(std::string_view text, size_t most, std::string* out);
 
-// Appends the `size` bytes that `packed` stands for. Returns false when it does not stand for so
-// many, and *out is as before.
+// Decompresses `packed` and appends the result. Returns false and leaves *out unchanged unless that
+// is exactly `size` bytes.
 bool LzfExpand(std::string_view packed, size_t size, std::string* out);
 
 }  // namespace gossamer

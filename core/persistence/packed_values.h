@@ -1,5 +1,5 @@
-// Small collections stand in dumps as one string each: a listpack, an intset, or before Redis 7 a
-// ziplist or a zipmap.
+// Small collections are stored in RDB files as one string each: a listpack, an intset, or before
+// Redis 7 a ziplist or a zipmap.
 //
 // Their bytes are never trusted: each read checks what is left. SOURCE: Valkey 9.1, listpack.c
 // lpGetWithSize() and intset.c intsetValidateIntegrity(). Thread safety: values.
@@ -15,8 +15,8 @@
 
 namespace gossamer {
 
-// RdbElements are the elements of a collection in the order of the dump. Texts are views: into the
-// dump, or into what was made of numbers and compressed strings.
+// RdbElements are a collection's elements in RDB file order. They are views into the input, or into
+// buffers for decoded integers and decompressed strings.
 class RdbElements {
  public:
   void Add(std::string_view text) { texts_.push_back(text); }
@@ -30,8 +30,8 @@ class RdbElements {
   std::deque<std::string> rooms_;
 };
 
-// Add the elements of `bytes`, which must live as long as those of a listpack. They return false if
-// it is none.
+// These add the elements encoded in `bytes`, and return false if it is malformed. The elements may
+// point into `bytes`, which must outlive them.
 bool ReadListpack(std::string_view bytes, RdbElements* elements);
 bool ReadZiplist(std::string_view bytes, RdbElements* elements);
 bool ReadZipmap(std::string_view bytes, RdbElements* elements);

@@ -1,5 +1,5 @@
-// A PendingImport is what files say of slots that are on their way to a shard: their keys are not
-// all there, and are nobody's to see.
+// A PendingImport is the persisted record of an unfinished slot import. The slots' keys are
+// incomplete and hidden from clients.
 //
 // SOURCE: Valkey 9.1, cluster_migrateslots.c clusterRDBSaveSlotImports(). Thread safety: values.
 #ifndef GOSSAMER_CORE_PERSISTENCE_PENDING_IMPORT_H_
@@ -13,7 +13,7 @@
 namespace gossamer {
 
 struct PendingImport {
-  std::string name;  // of the migration, as long as that of a node
+  std::string name;  // the migration's name, the same length as a node ID
   SlotSet slots;
 };
 

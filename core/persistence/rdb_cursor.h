@@ -1,5 +1,5 @@
-// An RdbCursor reads the parts of an item of a dump. Once it has run out of bytes or met a fault
-// all it returns is empty. Thread safety: none.
+// An RdbCursor reads the fields of one RDB item. After it runs out of bytes or hits an error, all
+// reads return empty values. Thread safety: none.
 #ifndef GOSSAMER_CORE_PERSISTENCE_RDB_CURSOR_H_
 #define GOSSAMER_CORE_PERSISTENCE_RDB_CURSOR_H_
 
@@ -20,7 +20,7 @@ class RdbCursor {
   // No string of any release is longer.
   static constexpr uint64_t kMaxBytes = uint64_t{1} << 40;
   static constexpr uint64_t kMostBytes = kMaxBytes;  // the name in 0.2.0
-  // A compressed string of an RDB file is at most so much shorter than what it stands for.
+  // The maximum compression ratio of a string in an RDB file.
   static constexpr uint64_t kMaxExpansion = 264;
   static constexpr uint64_t kMostExpansion = kMaxExpansion;  // the name in 0.2.0
 
@@ -31,7 +31,7 @@ class RdbCursor {
   size_t wanted() const { return wanted_; }
   std::string_view fault() const { return fault_; }
   bool ok() const { return whole() && fault_.empty(); }
-  // Notes what is wrong with the bytes that were read. `fault` must live as long.
+  // Records a format error. `fault` must outlive the cursor.
   void Fail(std::string_view fault) {
     if (ok()) fault_ = fault;
   }
@@ -62,7 +62,8 @@ class RdbCursor {
     return value;
   }
 
-  // Reads a length. With `special`, that may be the first byte of a string that is no plain one.
+  // Reads a length. If `special` is given, it receives the first byte of an integer-encoded or
+  // compressed string found instead.
   uint64_t Length(uint8_t* special = nullptr) {
     const uint8_t first = Byte();
     if (first < 0x40) return first;
@@ -83,7 +84,7 @@ class RdbCursor {
     return 0;
   }
 
-  // Reads a string. What is no plain one is made in *room.
+  // Reads a string. Integer-encoded and compressed strings are decoded into *room.
   std::string_view String(std::string* room) {
     uint8_t special = 0;
     const uint64_t length = Length(&special);

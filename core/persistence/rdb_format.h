@@ -10,7 +10,7 @@ namespace gossamer::rdb {
 inline constexpr int kWrittenVersion = 10;
 // Older RDB files end without a checksum.
 inline constexpr int kChecksumVersion = 5;
-// That of Valkey 9, which fields that expire need.
+// The RDB version of Valkey 9, required for hash field expiry.
 inline constexpr int kFieldExpiryVersion = 80;
 // From this version on, Redis and Valkey give different meanings to new types and opcodes.
 inline constexpr int kFirstRedisOnlyVersion = 12;
@@ -60,8 +60,7 @@ enum Type : uint8_t {
   kStreamType3 = 21,       // and with the times when consumers were active
   kExpiringHashType = 22,  // of Valkey alone: each value is followed by its expiry, or by -1
   // Of Redis alone. Both hashes begin with the soonest expiry of their fields.
-  kRedisExpiringHashType =
-      24,  // each field follows its expiry, counted from 1 at the soonest, or 0
+  kRedisExpiringHashType = 24,  // each field follows its expiry: 1 + offset from the soonest, or 0
   kRedisExpiringListpackType = 25,  // each value is followed by its expiry, or by 0
   kRedisStreamType4 = 26,           // ends with the state of idempotent producers
   kRedisStreamType5 = 27,           // and each group with the entries that XNACK has released
@@ -72,7 +71,7 @@ constexpr bool IsStream(uint8_t type) {
          type == kRedisStreamType4 || type == kRedisStreamType5;
 }
 
-// The first byte of a length: two bits of its form, or of a string that is no plain one.
+// First bytes of long lengths and of specially encoded strings. The top two bits give the form.
 inline constexpr uint8_t k32BitLength = 0x80;
 inline constexpr uint8_t k64BitLength = 0x81;
 inline constexpr uint8_t kInt8 = 0xc0;

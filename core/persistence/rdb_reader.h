@@ -1,7 +1,7 @@
 // An RdbReader reads an RDB file in whatever pieces it arrives.
 //
 // It reads the versions of Redis up to 8 and of Valkey 7.2 to 9.1. What it is given is never
-// trusted: lengths are checked before memory follows them, and the checksum at the end is compared.
+// trusted: lengths are checked before memory is allocated, and the checksum at the end is compared.
 // An error is final and names the byte where it was found; absl::StatusCode::kUnimplemented says
 // that the RDB file is in order, but has something that this build cannot hold. SOURCE: Valkey 9.1,
 // rdb.c rdbLoadRio(). Thread safety: none.
@@ -42,7 +42,7 @@ struct RdbString {
 
 class RdbSink {
  public:
-  // Newer versions are read, too, as far as they hold nothing unknown.
+  // Whether to read newer RDB versions too, as long as they contain nothing unknown.
   virtual bool tries_any_version() const { return false; }
   virtual void OnAux(std::string_view name, std::string_view value) = 0;
   // Returns an error if the key cannot be taken.
@@ -65,7 +65,7 @@ class RdbSink {
                                 Stream&& /*stream*/, const RdbKeyFacts& /*facts*/) {
     return absl::UnimplementedError("a stream, which this reader does not accept");
   }
-  // Is told of a collection without elements, which is no key.
+  // Called for an empty collection, which creates no key.
   virtual void OnEmpty(std::string_view /*key*/) {}
   virtual void OnImport(const PendingImport& /*import*/) {}
   // Takes the code of a library of functions.
@@ -80,8 +80,8 @@ class RdbSink {
   ~RdbSink() = default;
 };
 
-// What is wrong with a payload of DUMP: it is damaged or of a newer version, it makes no sense, or
-// it is a value that this build cannot hold.
+// What is wrong with a payload of DUMP: it is damaged or of a newer version, it is malformed, or it
+// is a value that this build cannot hold.
 enum class PayloadError : uint8_t { kNone, kChecksum, kFormat, kType };
 // Removes the version and the checksum at the end of a payload. Returns false if it is damaged or
 // of a newer version.
@@ -100,7 +100,7 @@ class RdbReader {
   absl::Status Feed(std::string_view bytes);
   // The end was read, and the checksum fits.
   bool done() const { return stage_ == Stage::kDone; }
-  // Once done: what stood behind the end in the last bytes that it took.
+  // Once done(): the bytes of the last Feed that followed the end of the RDB data.
   std::string_view rest() const { return rest_; }
   // No item is incomplete.
   bool between_items() const { return rest_.empty() && !collection_ && stream_ == nullptr; }
@@ -112,7 +112,7 @@ class RdbReader {
   size_t ReadItem(std::string_view bytes);
   size_t ReadMagic(std::string_view bytes);
   size_t ReadChecksum(std::string_view bytes);
-  // What is wrong begins `ahead` bytes behind position_.
+  // Records an error at offset position_ + `ahead`.
   void Fail(std::string_view what, size_t ahead = 0);
 
   void ReadOpcode(uint8_t opcode, RdbCursor* at);
@@ -141,9 +141,9 @@ class RdbReader {
   RdbSink& sink_;
   bool more_follows_;
   Stage stage_ = Stage::kMagic;
-  std::string rest_;       // of an item that is not whole
-  size_t wanted_ = 0;      // bytes of it without which it cannot be
-  uint64_t position_ = 0;  // of the item at hand
+  std::string rest_;       // the start of an incomplete item
+  size_t wanted_ = 0;      // minimum size of that item, in bytes
+  uint64_t position_ = 0;  // file offset of the current item
   bool has_checksum_ = true;
   bool redis_only_ = false;  // see rdb::kFirstRedisOnlyVersion
   uint64_t crc_ = 0;

@@ -1,4 +1,4 @@
-// Streams as dumps have them, written and read.
+// Reads and writes streams in the RDB format.
 //
 //   stream     blocks · length, ids and counts · groups
 //   block      id · listpack: live · deleted · names · 0 · entries
@@ -38,11 +38,11 @@ void EncodeRdbStream(FrozenStream* stream,
                      std::function<void(std::string_view block, std::string* out)> append_block,
                      ValueEncoder* encoder);
 
-// Reads a stream in small parts, so that no byte is looked at again when more arrive. What it
-// returns has all properties that commands rely on, whatever the bytes were.
+// Reads a stream in small parts, so that no byte is looked at again when more arrive. The result
+// satisfies all invariants that commands rely on, whatever the input.
 class RdbStreamReader {
  public:
-  // Begins behind the number of blocks.
+  // Starts reading after the block count.
   RdbStreamReader(uint8_t type, std::string_view key, uint64_t blocks)
       : type_(type),
         key_(key),
@@ -73,7 +73,7 @@ class RdbStreamReader {
   uint8_t type_;
   std::string key_;
   Stream stream_;
-  // What is still to come; nothing while the number itself is.
+  // Counts of the items left to read; nullopt until the count itself has been read.
   uint64_t blocks_left_;
   std::optional<uint64_t> groups_left_;
   uint64_t pending_left_ = 0;
@@ -84,7 +84,8 @@ class RdbStreamReader {
   std::string_view unsupported_;
   ConsumerGroup* group_ = nullptr;
   StreamConsumer* consumer_ = nullptr;
-  absl::btree_map<StreamId, PendingEntry> unowned_;  // of the group
+  // The group's pending entries with no consumer yet.
+  absl::btree_map<StreamId, PendingEntry> unowned_;
 };
 
 }  // namespace gossamer

@@ -1,4 +1,4 @@
-// An RdbWriter makes the bytes of a dump: for a file, for a replica, for DUMP.
+// An RdbWriter produces RDB data for files, replicas and the DUMP command.
 //
 // SOURCE: Valkey 9.1, rdb.c rdbSaveRio() and its neighbours. Thread safety: none.
 #ifndef GOSSAMER_CORE_PERSISTENCE_RDB_WRITER_H_
@@ -29,11 +29,11 @@ void AppendLittle(T value, std::string* out) {
   std::memcpy(bytes.data(), &value, sizeof(T));
   out->append(bytes.data(), bytes.size());
 }
-// Appends a length as dumps have it.
+// Appends a length in RDB encoding.
 void AppendRdbLength(uint64_t length, std::string* out);
 // Appends a string: as a number if it is one, else compressed if that is asked for and pays.
 void AppendRdbString(std::string_view text, bool compress, std::string* out);
-// Appends the version and the checksum of what stands behind `from`, as payloads end.
+// Appends a payload's footer: the version, and the checksum of *out from offset `from`.
 void AppendPayloadFooter(size_t from, std::string* out, int version = rdb::kWrittenVersion);
 // Appends what DUMP returns for a key.
 void AppendDumpPayload(const Entry& entry, std::string* out);
@@ -60,14 +60,14 @@ class RdbWriter {
   // compressed. Take returns the rest.
   void DrainInto(Drain drain) { drain_ = std::move(drain); }
 
-  // A dump in which fields of hashes expire, or slots are imported, is one that only Valkey 9
-  // reads.
+  // Writes the RDB header. Hash field expiry and slot imports need `for_valkey_9`, a format that
+  // only Valkey 9 reads.
   void Begin(bool for_valkey_9 = false);
   void Aux(std::string_view name, std::string_view value);
   // The code of a library of functions.
   void Functions(std::string_view code);
   void Import(const PendingImport& import);
-  // Says how many keys of a database may follow, for readers that make room.
+  // Writes a RESIZEDB hint with a database's key counts, so that readers can preallocate.
   void Resize(DatabaseId database, uint64_t keys, uint64_t expiring);
   void Write(DatabaseId database, const Entry& entry, const KeyUsage& usage = {});
   // Writes the key alone. The output of the returned encoder has to follow it directly, and is not

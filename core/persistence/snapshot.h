@@ -1,11 +1,11 @@
-// A Snapshot makes a dump of all keys as they were when it began, or commands that make them, while
-// others go on changing them.
+// A Snapshot writes a point-in-time copy of all keys, as RDB data or as commands, while clients
+// keep changing them.
 //
 // It goes through the keys in small steps. Whoever changes a key that it has not reached yet saves
 // that first (Keyspace::Barrier), so nothing is copied but what changes meanwhile, and no process
 // is forked. A large value is frozen instead (core/keyspace/frozen_values.h), and written in steps
-// of its own. Databases may be cleared or swapped meanwhile, and slots cleared.
-// Keys whose time was over at the beginning are left out unless a replica wants them.
+// of its own. Databases may be cleared or swapped meanwhile, and slots cleared. Keys that had
+// expired at the start are left out unless a replica wants them.
 // Thread safety: that of the keyspace.
 #ifndef GOSSAMER_CORE_PERSISTENCE_SNAPSHOT_H_
 #define GOSSAMER_CORE_PERSISTENCE_SNAPSHOT_H_
@@ -32,14 +32,14 @@ class Snapshot final : public Keyspace::Barrier {
  public:
   struct Options {
     RdbWriter::Options format;
-    // Names and values at the beginning of the dump.
+    // RDB AUX fields.
     std::vector<std::pair<std::string, std::string>> facts;
-    // The keys are written as the commands that make them, not as a dump.
+    // Write the keys as commands instead of RDB data.
     bool as_commands = false;
     // The code of the libraries of functions.
     std::vector<std::string> functions;
     std::vector<PendingImport> imports = {};
-    // The Unix time with which commands begin, if they are to tell it.
+    // If set, command output starts with this Unix timestamp annotation.
     std::optional<int64_t> stamp_s = {};
     // See RdbWriter::DrainInto. With it large values are written at once. It does not apply to
     // commands.
@@ -86,7 +86,7 @@ class Snapshot final : public Keyspace::Barrier {
   const bool freezes_;
   const std::function<KeyUsage(const Entry&)> usage_;
   RdbWriter writer_;
-  std::optional<CommandWriter> commands_;  // in its place
+  std::optional<CommandWriter> commands_;  // replaces the RDB writer with Options::as_commands
   // The output is out_, then the queue, then what the writer holds.
   std::string out_;
   std::deque<Part> queue_;
