@@ -1,9 +1,9 @@
 // The ReplicationLog holds the latest commands that changed the data, as the bytes that replicas
 // get.
 //
-// A history has an id, and a position in it is the number of bytes before. When a replica takes
-// over, it begins a new history and remembers where the old ones ended, so that its former siblings
-// can go on without a full sync. Bytes are kept while a reader needs them, and beyond that as the
+// A stream has a replication ID, and an offset counts the bytes before a position. A promoted
+// replica starts a new ID and remembers where the old ones ended, so that its former siblings can
+// go on without a full sync. Bytes are kept while a reader needs them, and beyond that as the
 // backlog. SOURCE: Valkey 9.1, replication.c feedReplicationBuffer() and shiftReplicationId().
 // Thread safety: none.
 #ifndef GOSSAMER_CORE_REPLICATION_REPLICATION_LOG_H_
@@ -26,7 +26,8 @@ class ReplicationLog {
   explicit ReplicationLog(std::string id) : id_(std::move(id)) {}
 
   const std::string& id() const { return id_; }
-  // The former history, and the first offset that it does not have; empty and -1 without one.
+  // The previous replication ID and the first offset that it does not cover; empty and -1 if there
+  // is none.
   const std::string& former_id() const { return former_id_; }
   int64_t former_end() const { return former_end_; }
   int64_t end() const { return end_; }
@@ -47,59 +48,62 @@ class ReplicationLog {
   void Append(uint32_t database, std::span<const std::string_view> words);
   // Appends a command that belongs to no database and changes no data: PING, REPLCONF.
   void AppendPlain(std::initializer_list<std::string_view> words);
-  // What is appended between them stands between MULTI and EXEC if it is more than one command.
-  // They may be nested.
+  // Commands appended between these calls are wrapped in MULTI and EXEC if there is more than one.
+  // Calls may nest.
   void BeginTransaction() {
     if (transactions_++ == 0) transaction_begin_ = end_;
   }
   void EndTransaction();
-  // Appends MULTI and what waits for it now, so that end() is a place within the transaction.
-  // REQUIRES: one is under way.
+  // Appends MULTI and the deferred first command now, so that end() is a place within the
+  // transaction.
+  // REQUIRES: a transaction is in progress.
   void OpenTransaction();
   // Says whether a transaction is under way that has appended something. No reader can have it.
   bool has_unfinished_writes() const { return transaction_open_ || !first_.empty(); }
   // Takes back what the transaction under way has appended. REQUIRES: nobody has read it. Returns
   // false if there was nothing.
   bool ForgetTransaction();
-  // Appends at once what the transaction under way still owes, so that end() counts all of it.
+  // Appends the current transaction's deferred output now, so that end() includes all of it.
   void CloseTransaction();
   // The database of the last command, or 0 when the next one gets its SELECT.
   uint32_t database() const { return database_ == kNoDatabase ? 0 : database_; }
   // The next command gets its SELECT again, for readers that begin here.
   void ForgetDatabase() { database_ = kNoDatabase; }
 
-  // Returns the history in which this node can follow another one from its end on: the former one
-  // while nothing was appended since.
+  // Returns the replication ID to use for a partial sync from end(): the previous ID if nothing was
+  // appended since it changed.
   const std::string& id_to_follow() const { return former_end_ == end_ + 1 ? former_id_ : id_; }
-  // Returns the other histories that lead to the same end. A primary may know only one of them.
+  // Returns the other replication IDs that lead to the same end. A primary may know only one of
+  // them.
   std::vector<std::string> OtherIds() const;
   // Returns the earlier replication IDs whose streams are the same as this log up to `offset`.
   std::vector<std::string> IdsUpTo(int64_t offset) const;
 
-  // Whether a reader that knows `offset` bytes of the history `id` can go on from there.
+  // Returns whether a partial sync from `offset` under the replication ID `id` is possible.
   bool CanContinue(std::string_view id, int64_t offset) const;
   // Returns some bytes that follow the position, or nothing at the end. REQUIRES: begin() <= offset
   // <= end().
   std::string_view From(int64_t offset) const;
-  // Returns all of them, up to that many.
+  // Returns a copy of the bytes from `offset` on, up to `most_bytes`.
   std::string Copy(int64_t offset, size_t most_bytes) const;
   // Drops what is older than `backlog_bytes` and before `needed`, the position of the slowest
   // reader.
   void Trim(uint64_t backlog_bytes, int64_t needed);
 
-  // Begins a history of its own, with the old one as the former.
+  // Starts a new replication ID; the current one becomes former_id().
   void Fork(std::string id);
-  // Goes on in another history from this position on. What is kept is dropped unless the position
-  // is the present one.
+  // Switches to another replication ID at offset `end`. The backlog is dropped unless that is the
+  // current offset.
   void Adopt(std::string id, int64_t end);
-  // Takes note that two histories are the same up to that offset, if this log continues either one.
+  // Records that two replication IDs have the same stream up to that offset, if this log continues
+  // either one.
   void Equate(const std::string& one, const std::string& other, int64_t offset);
 
   // Returns a description of a broken invariant, or an empty string.
   std::string CheckInvariants() const;
 
  private:
-  // The log is the same as that history up to that offset.
+  // An earlier replication ID whose stream equals this log up to offset `end`.
   struct Ancestor {
     std::string id;
     int64_t end = 0;
@@ -111,22 +115,22 @@ class ReplicationLog {
   void AppendWords(std::span<const std::string_view> words);
   void AppendNow(uint32_t database, std::span<const std::string_view> words);
   void AppendFirst();
-  // Returns up to where the log is the same as that history, or -1.
+  // Returns the offset up to which this log equals the stream of `id`, or -1.
   int64_t SharedWith(std::string_view id) const;
   void Remember(const std::string& id, int64_t end);
 
   std::string id_;
   std::string former_id_;
   int64_t former_end_ = -1;
-  std::vector<Ancestor> ancestors_;  // the latest few, the former history among them
+  std::vector<Ancestor> ancestors_;  // the latest few, including former_id_
   int64_t end_ = 0;
   // The last run of plain commands.
   int64_t plain_begin_ = -1;
   int64_t plain_end_ = -1;
   bool active_ = false;
   uint32_t database_ = kNoDatabase;
-  uint32_t transactions_ = 0;      // that are under way, one within the other
-  int64_t transaction_begin_ = 0;  // the end before the outermost of them
+  uint32_t transactions_ = 0;      // nesting depth
+  int64_t transaction_begin_ = 0;  // end() before the outermost transaction
   bool transaction_open_ = false;  // MULTI was appended
   // The first command of a transaction waits for a second one, or for the end.
   std::vector<std::string> first_;

@@ -16,8 +16,7 @@
 
 namespace gossamer {
 
-// What a position follows: the name of an auxiliary field of RDB files, and an annotation in
-// append-only files.
+// The labels of a stored position: an RDB AUX field name, and an annotation in append-only files.
 inline constexpr std::string_view kPositionField = "gossamer-position";
 inline constexpr std::string_view kPositionAnnotation = "#REPL:";
 // More auxiliary fields: ReplicationLog::id_to_follow where that is not `repl-id`, and the last
