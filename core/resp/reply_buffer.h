@@ -1,5 +1,5 @@
-// A ReplyBuffer holds the bytes that a client has yet to get: text of its own, and between that
-// large values, which are sent from where they are. Thread safety: none.
+// A ReplyBuffer holds a client's unsent output: its own text, interleaved with large values that
+// are sent without copying. Thread safety: none.
 #ifndef GOSSAMER_CORE_RESP_REPLY_BUFFER_H_
 #define GOSSAMER_CORE_RESP_REPLY_BUFFER_H_
 
@@ -45,7 +45,7 @@ class ReplyBuffer {
 
  private:
   struct Shared {
-    size_t text_at;  // before which it stands
+    size_t text_at;  // the offset in text_ where it is inserted
     std::string_view bytes;
     std::shared_ptr<const void> owner;
     size_t whole_bytes;  // including those that are consumed

@@ -1,10 +1,10 @@
 // A RequestReader finds requests in a client's bytes without copying them.
 //
 // A request is an array of bulk strings or a line of text. Its words are views into the caller's
-// bytes. Lengths are checked before anything follows them. While a request is incomplete the reader
+// bytes. Lengths are checked before they are used. While a request is incomplete the reader
 // remembers how far it came, so that a large one that arrives in thousands of pieces is looked at
-// once. An error is final. SOURCE: Valkey 9.1, networking.c
-// parseInlineBuffer() and parseMultibulkBuffer(). Thread safety: none.
+// once. An error is final. SOURCE: Valkey 9.1, networking.c parseInlineBuffer() and
+// parseMultibulkBuffer(). Thread safety: none.
 #ifndef GOSSAMER_CORE_RESP_REQUEST_READER_H_
 #define GOSSAMER_CORE_RESP_REQUEST_READER_H_
 
@@ -32,13 +32,13 @@ class RequestReader {
     kError,     // error() says why
   };
 
-  // Reads the first request in `bytes` and appends its words to *words. Empty requests are passed
-  // over. *used is how many bytes it took: after kNeedMore those of empty requests. The next call
-  // gets the bytes behind them, and after kNeedMore more of them. `authenticated`: false keeps
-  // requests short.
+  // Parses the first request in `bytes` and appends its arguments to *words, skipping empty
+  // requests. *used is the number of bytes consumed; after kNeedMore it covers only empty requests.
+  // The next call must start after those bytes and, after kNeedMore, include more input. If
+  // `authenticated` is false, tighter size limits apply.
   //
-  // The words are views into `bytes`, or into the reader when the request was a line; these end
-  // with the next call.
+  // The arguments are views into `bytes` or, for an inline request, into the reader, where they are
+  // valid until the next call.
   Result Next(std::string_view bytes, bool authenticated, const Limits& limits,
               std::vector<std::string_view>* words, size_t* used);
 
@@ -46,7 +46,7 @@ class RequestReader {
   bool was_inline() const { return was_inline_; }
   // After kNeedMore: with fewer bytes than that the next call would not get further.
   size_t wanted_bytes() const { return wanted_bytes_; }
-  // After kNeedMore: how many bytes of the request stand before the word that is not whole.
+  // After kNeedMore: the number of request bytes before the incomplete argument.
   size_t parsed_bytes() const { return at_ + head_bytes_; }
   // The memory that remembers the words of an incomplete request.
   size_t memory_bytes() const { return pieces_.size() * sizeof(Piece); }
@@ -54,7 +54,7 @@ class RequestReader {
   const std::string& error() const { return error_; }
 
  private:
-  // A word by its place, as the bytes may stand elsewhere when the request goes on.
+  // An argument as an offset and size, because the buffer may move before the request is complete.
   struct Piece {
     size_t at;
     size_t size;
@@ -68,10 +68,10 @@ class RequestReader {
   Result ReadLength(std::string_view bytes, bool authenticated, const Limits& limits,
                     size_t* length);
 
-  size_t at_ = 0;            // of the request under way: where reading goes on
-  int64_t words_left_ = -1;  // of an array under way; -1: none is
+  size_t at_ = 0;            // parse offset in the current request
+  int64_t words_left_ = -1;  // arguments left in the current array; -1: not in one
   size_t wanted_bytes_ = 0;
-  size_t head_bytes_ = 0;  // of the line with the length of the word that is not whole
+  size_t head_bytes_ = 0;  // size of the incomplete argument's length line
   bool was_inline_ = false;
   std::vector<Piece> pieces_;
   std::vector<std::string> line_words_;
