@@ -17,7 +17,7 @@ void PushMessagePack(lua_State* lua);
 void PushStruct(lua_State* lua);
 void PushBit(lua_State* lua);
 
-// For these files: a function by its name, and a new table of some.
+// Helpers for the libraries: a named function, and creation of a table of functions.
 struct LibraryFunction {
   const char* name;
   lua_CFunction function;

@@ -1,5 +1,5 @@
-// A LuaState is an interpreter of Lua 5.1 whose memory is bounded, with what the functions that Lua
-// calls have to know of the script that runs.
+// A LuaState is an interpreter of Lua 5.1 whose memory is bounded, plus the context of the running
+// script for C functions.
 //
 // The library is the one that Debian compiles as C++: an error of Lua unwinds the stack, so that
 // objects on it are destroyed. No error leaves Protect.
@@ -31,8 +31,8 @@ struct JsonOptions {
   bool encode_invalid_numbers = false;
   bool encode_invalid_as_null = false;
   bool decode_invalid_numbers = true;
-  // An array of which less than one in `sparse_ratio` is there, and that is longer than
-  // `sparse_safe`, is an error, or an object.
+  // An array longer than `sparse_safe` with less than 1/`sparse_ratio` of its elements set is an
+  // error or, with `sparse_convert`, is encoded as an object.
   bool sparse_convert = false;
   int sparse_ratio = 2;
   int sparse_safe = 10;
@@ -105,7 +105,7 @@ auto CallHost(const Call& call) noexcept {
 inline void PushText(lua_State* lua, std::string_view text) {
   lua_pushlstring(lua, text.data(), text.size());
 }
-// Returns the text at a place of the stack, as long as it stays there. REQUIRES: it is a string.
+// Returns the string at a stack index, valid while it stays on the stack. REQUIRES: it is a string.
 inline std::string_view TextAt(lua_State* lua, int at) {
   size_t size = 0;
   const char* text = lua_tolstring(lua, at, &size);

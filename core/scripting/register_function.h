@@ -1,4 +1,4 @@
-// redis.register_function, by which a library says what it has. SOURCE: Valkey 9.1,
+// redis.register_function, by which a library declares its functions. SOURCE: Valkey 9.1,
 // lua/function_lua.c.
 #ifndef GOSSAMER_CORE_SCRIPTING_REGISTER_FUNCTION_H_
 #define GOSSAMER_CORE_SCRIPTING_REGISTER_FUNCTION_H_

@@ -12,12 +12,12 @@
 
 namespace gossamer {
 
-// Pushes what a reply, in RESP2 or RESP3, is for a script. Of an error that is a table whose field
-// `err` has the text.
+// Converts a RESP2 or RESP3 reply to a Lua value and pushes it. An error becomes a table with the
+// message in `err`.
 void PushReply(lua_State* lua, std::string_view reply);
 
-// Writes the value on the top for the client, and pops it. `script_protocol`: what redis.setresp
-// said; only with 3 a truth value remains one. Metatables are passed over.
+// Pops the top value and writes it as a reply. `script_protocol` is set by redis.setresp; booleans
+// stay booleans only with 3. Metatables are ignored.
 void WriteValue(lua_State* lua, int script_protocol, ReplyWriter* reply);
 
 // The same, appended to `reply` in RESP `client_protocol`. Returns false, and appends nothing, if

@@ -22,10 +22,10 @@ namespace gossamer {
 
 class LuaState;
 
-// Who the server says it is, as redis.REDIS_VERSION and its neighbours have it.
+// The server identity that scripts see in redis.REDIS_VERSION and related fields.
 struct ServerNames {
   std::string_view name;
-  std::string_view version;        // of the server whose commands it has
+  std::string_view version;        // the Valkey version whose commands are implemented
   std::string_view redis_version;  // the same, for programs that know Redis only
 };
 
@@ -34,7 +34,7 @@ class ScriptEngine {
   enum class Kind : uint8_t { kScripts, kLibraries };
 
   struct Arguments {
-    std::string_view name;  // of what runs, for its errors
+    std::string_view name;  // the script or function name, for error messages
     std::span<const std::string_view> keys;
     std::span<const std::string_view> arguments;
     int client_protocol = 2;
@@ -45,7 +45,7 @@ class ScriptEngine {
   ScriptEngine(Kind kind, const ServerNames& names, size_t most_bytes);
   ~ScriptEngine();
 
-  // Returns the number by which Run knows the script, or what is wrong with it.
+  // Returns the script's handle for Run, or the compile error.
   absl::StatusOr<int> CompileScript(std::string_view body);
   // Runs a library, which registers its functions.
   absl::StatusOr<std::vector<FunctionFacts>> LoadLibrary(std::string_view code);
@@ -59,7 +59,7 @@ class ScriptEngine {
  private:
   std::unique_ptr<LuaState> state_;
   Kind kind_;
-  bool insecure_ = false;  // as the globals are now
+  bool insecure_ = false;  // whether the globals now include the insecure builtins
 };
 
 }  // namespace gossamer

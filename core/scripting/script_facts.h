@@ -1,5 +1,5 @@
-// What a script says of itself before it runs: in its first line, or when a library registers a
-// function.
+// Metadata that a script declares before it runs: in its shebang line, or when a library registers
+// a function.
 //
 // SOURCE: Valkey 9.1, script.h and eval.c evalExtractShebangFlags(). Thread safety: values.
 #ifndef GOSSAMER_CORE_SCRIPTING_SCRIPT_FACTS_H_
@@ -20,7 +20,7 @@ enum class ScriptFlag : uint8_t {
   kAllowStale = 1 << 2,
   kNoCluster = 1 << 3,
   kAllowCrossSlotKeys = 1 << 4,
-  // The script has no first line of this kind: what it does is looked at command by command.
+  // The script has no shebang line, so its commands are checked one by one.
   kUndeclared = 1 << 5,
 };
 constexpr ScriptFlag operator|(ScriptFlag a, ScriptFlag b) {
@@ -49,7 +49,7 @@ struct FunctionFacts {
   std::string name;
   std::optional<std::string> description;
   ScriptFlag flags = ScriptFlag::kNone;
-  int reference = 0;  // by which the engine runs it
+  int reference = 0;  // the engine's handle for the function
 };
 
 // Reads the first line of a script: `#!lua flags=no-writes,allow-stale`. Returns what is wrong with

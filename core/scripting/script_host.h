@@ -14,7 +14,7 @@
 
 namespace gossamer {
 
-// By redis.LOG_DEBUG and its neighbours.
+// The levels redis.LOG_DEBUG to redis.LOG_WARNING.
 enum class ScriptLogLevel : uint8_t { kDebug, kVerbose, kNotice, kWarning };
 
 class ScriptHost {
@@ -27,13 +27,13 @@ class ScriptHost {
   // Says whether the script's user may run the command; nothing if there is no such command.
   virtual std::optional<bool> MayRun(std::span<const std::string_view> words) = 0;
   virtual void Log(ScriptLogLevel level, std::string_view text) = 0;
-  // What the script changes from now on is for the append-only file, for replicas, for both or
-  // none.
+  // Implements redis.set_repl: sets whether later writes are propagated to the append-only file and
+  // to replicas.
   virtual void TellOfChanges(bool file, bool replicas) = 0;
   // Is asked now and then, and returns why the script has to end, or nothing. `steps`: how many
   // instructions it has run.
   virtual std::string_view WhyEnd(uint64_t steps) = 0;
-  // Time that passes while the script runs, since any moment.
+  // A clock with an arbitrary origin that advances while the script runs.
   virtual Duration Elapsed() = 0;
 };
 

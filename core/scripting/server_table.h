@@ -13,7 +13,7 @@ namespace gossamer {
 
 // Pushes the table that a library finds while it is loaded: log, versions, register_function.
 void PushLoadingTable(lua_State* lua, const ServerNames& names, lua_CFunction register_function);
-// Pushes the table of what runs. `script`: with what only scripts without a library have.
+// Pushes the table that running code sees. `script` adds the members that only EVAL scripts have.
 void PushServerTable(lua_State* lua, const ServerNames& names, bool script);
 
 }  // namespace gossamer
