@@ -38,7 +38,7 @@ class AofFiles {
   // Writes another manifest. What the last one named and this one does not is obsolete. After
   // an error either of them is in force, and manifest() says which.
   absl::Status Replace(AofManifest next);
-  // Files that somebody has to remove, which can take long.
+  // Returns the obsolete files. The caller must delete them, which can be slow.
   std::vector<std::string> ObsoletePaths() const;
   // Makes the file at `path`, which stays where it is, the base.
   absl::Status AdoptBase(const std::string& path, const AofFile& base);

@@ -2,11 +2,11 @@
 // the directive appendfsync allows.
 //
 // It reads the replication log: what replicas get is written here, too, before the replies of the
-// turn go out. A rewrite puts a dump in the place of the commands before it. When other data take
-// the place of these (a full sync, FLUSHALL by the cluster), a new set of files begins, and the old
-// one counts until the new one is whole. SOURCE: Valkey 9.1, aof.c. DEVIATION: what is acknowledged
-// is written at once even while the disk is busy, where Valkey may wait for 2 s. Thread safety:
-// that of DataState.
+// turn go out. A rewrite replaces the earlier commands with a snapshot. When the data set is
+// replaced (a full sync, FLUSHALL by the cluster), a new set of files begins, and the old one stays
+// valid until the new one is complete. SOURCE: Valkey 9.1, aof.c. DEVIATION: what is acknowledged
+// is written at once even while the disk is busy, where Valkey may wait for 2 s.
+// Thread safety: that of DataState.
 #ifndef GOSSAMER_CORE_STORAGE_APPEND_ONLY_FILE_H_
 #define GOSSAMER_CORE_STORAGE_APPEND_ONLY_FILE_H_
 
@@ -26,16 +26,16 @@
 
 namespace gossamer {
 
-// What INFO tells.
+// The append-only file's statistics for INFO.
 struct AofFacts {
   bool rewriting = false;
-  bool removing = false;  // the files that a rewrite has made obsolete
+  bool removing = false;  // files made obsolete by a rewrite are being deleted
   bool scheduled = false;
   bool last_ok = true;
-  int64_t last_seconds = -1;     // that the last rewrite took
-  int64_t current_seconds = -1;  // that the one under way has taken
+  int64_t last_seconds = -1;     // duration of the last rewrite
+  int64_t current_seconds = -1;  // elapsed time of the current rewrite
   uint64_t rewrites = 0;
-  uint64_t failures = 0;  // of rewrites, in a row
+  uint64_t failures = 0;  // consecutive failed rewrites
   uint64_t bytes = 0;
   uint64_t bytes_at_rewrite = 0;
   uint64_t delayed_syncs = 0;
@@ -48,9 +48,8 @@ class AppendOnlyFile {
   AppendOnlyFile(const AppendOnlyFile&) = delete;
   AppendOnlyFile& operator=(const AppendOnlyFile&) = delete;
 
-  // Returns what a process that starts has to load: the dump file where there is no append-only
-  // file yet.
-  // Without `wanted` that is the dump file.
+  // Returns the files to load at startup: those of the append-only file, or the RDB file if there
+  // is no append-only file yet or `wanted` is false.
   absl::StatusOr<std::vector<StartFile>> FilesToLoad(bool wanted);
   // Begins to write, if it is on. To be called once the files are loaded.
   absl::Status Begin();
@@ -59,29 +58,29 @@ class AppendOnlyFile {
 
   // Says whether the log has something for Write.
   bool behind() const { return needed() < data_.log.end(); }
-  // Says whether a process that started now would find the data of now.
+  // Returns whether a restart now would recover the current data.
   bool current() const { return on_ && !anew_ && data_set_ == data_.data_sets && !behind(); }
   // Writes what the log has got. To be called before replies go out.
   void Write();
   // Under appendfsync always, also syncs what an earlier process or policy has left unsynced.
-  // Returns whether a loss of power would take nothing now.
+  // Returns whether a power failure now would lose nothing.
   bool SyncIfAlways();
-  // Takes a little of the turn for a rewrite. Returns whether there is more to do at once.
+  // Runs one time slice of a rewrite. Returns whether there is more to do at once.
   bool Step();
   void EverySecond();
   // Begins a rewrite, or has it begin when the save under way has ended. Returns whether it began.
   bool Rewrite(bool at_once);
   // All keys are about to go, so a rewrite has to begin anew.
   void BeforeFlush();
-  // Begins a new set of files whose base is the RDB file at `path`, which has exactly the data of
-  // now, as after a full sync. If that fails or the options rule it out, a rewrite is scheduled.
+  // Begins a new set of files whose base is the RDB file at `path`, which has exactly the current
+  // data, as after a full sync. If that fails or the options rule it out, a rewrite is scheduled.
   void ContinueFrom(const std::string& path);
   // Writes and syncs the rest.
   void End();
-  // The oldest position of the history that is not written; none: the greatest number.
+  // The oldest replication offset not yet written; INT64_MAX if no file is open.
   int64_t needed() const { return file_ == nullptr ? INT64_MAX : position_; }
 
-  // Says whether this process has to do with files in the directory.
+  // Says whether this process uses files in the directory.
   bool has_files() const { return on_ || !files_.empty() || rewrite_ != nullptr; }
   AofFacts Facts() const;
   // Reads the files of commands, which have no checksum of their own, and returns their CRC-64.
@@ -92,13 +91,13 @@ class AppendOnlyFile {
 
  private:
   Snapshot::Options BaseOptions() const;
-  // Writes a base of the data, which are none, and names it in *manifest.
+  // Writes a base file for an empty data set and adds it to *manifest.
   absl::Status WriteEmptyBase(AofManifest* manifest);
   void GoOnIn(std::unique_ptr<Storage::File> file, uint64_t bytes);
   void StartAnew();
   absl::Status BeginFilesWith(const std::string& base_path);
   bool Append(std::string_view bytes);
-  // Has the time written next, if that is asked for and another one than before.
+  // Queues a timestamp annotation if they are enabled and the time has changed.
   void Stamp();
   // In a cluster, writes position_ where it does not follow from the bytes since the last one.
   bool AppendPosition();
@@ -123,18 +122,18 @@ class AppendOnlyFile {
   Storage& storage_;
   AofFiles files_;
   bool on_ = false;
-  bool keeps_obsolete_ = false;  // as the options said last
-  // The files on disk are of other data than these, until a rewrite has ended.
+  bool keeps_obsolete_ = false;  // the option's last seen value
+  // The files on disk hold a different data set until a rewrite finishes.
   bool anew_ = false;
   uint64_t data_set_ = 0;  // DataState::data_sets, of the files that are written
 
   std::shared_ptr<Storage::File> file_;  // the last increment; a sync under way holds it, too
-  uint64_t file_bytes_ = 0;              // in it
-  int64_t position_ = 0;                 // of the history: what is written
+  uint64_t file_bytes_ = 0;              // size of file_
+  int64_t position_ = 0;                 // replication offset written so far
   int64_t batch_end_ = 0;                // where the commands end that are being written
-  int64_t sync_asked_ = 0;               // up to this position
-  int64_t stamped_s_ = 0;                // the last time that the file says
-  std::string preface_;                  // has to stand before the next command
+  int64_t sync_asked_ = 0;               // offset up to which an fsync was requested
+  int64_t stamped_s_ = 0;                // the last timestamp annotation
+  std::string preface_;                  // bytes to write before the next command
   std::string stated_id_;                // the replication ID that the increment gave last
   bool position_due_ = false;
   bool uncommitted_due_ = false;
@@ -143,8 +142,8 @@ class AppendOnlyFile {
   bool damaged_ = false;
 
   std::unique_ptr<Storage::Dump> rewrite_;
-  AofFile new_base_;       // that it makes
-  AofFile new_increment_;  // that follows it
+  AofFile new_base_;       // the base that the rewrite produces
+  AofFile new_increment_;  // the increment that follows new_base_
   Instant rewrite_began_;
   Instant rewrite_not_before_;
   AofFacts facts_;

@@ -1,5 +1,5 @@
 // A StartLoader puts the data of the last process into the empty keyspace: those of the append-only
-// file, or of the dump file.
+// file, or of the RDB file.
 //
 // It reads a piece at a time, so that clients can be told how far it is. Files are untrusted:
 // an error names the file and the place. SOURCE: Valkey 9.1, aof.c loadAppendOnlyFiles(). Thread
@@ -27,13 +27,13 @@
 namespace gossamer {
 
 struct StartFile {
-  // A dump may be missing. The base of an append-only file can be a dump, commands, or a dump with
-  // commands behind it; increments are commands.
+  // The RDB file (kDump) may be missing. The base of an append-only file holds RDB data, commands,
+  // or RDB data followed by commands; increments hold commands.
   enum class Kind : uint8_t { kDump, kBase, kIncrement };
 
   std::string path;
   Kind kind = Kind::kDump;
-  bool last = false;  // of an append-only file; a crash may have cut it
+  bool last = false;  // the last part of an append-only file; a crash may have truncated it
 };
 
 class StartLoader {
@@ -50,7 +50,7 @@ class StartLoader {
     keeps_libraries_ = true;
     replaces_libraries_ = replace;
   }
-  // Says whether the first file begins as a dump that this build reads. It changes no data.
+  // Says whether the first file has an RDB header that this build reads. It changes no data.
   absl::Status CheckDumpVersion();
 
   // Returns whether there is more to read, or what is wrong with a file.
@@ -61,7 +61,7 @@ class StartLoader {
   Now began() const { return began_; }
   uint64_t total_bytes() const { return total_bytes_; }
   uint64_t read_bytes() const { return read_bytes_; }
-  // Once all is loaded: the dump, if it was the dump file and nothing else.
+  // After loading: the RDB file's loader if only that file was loaded, otherwise null.
   const DumpLoader* dump() const {
     return files_.back().kind == StartFile::Kind::kDump && loader_ ? &*loader_ : nullptr;
   }

@@ -1,9 +1,10 @@
-// A Storage is what a host lends to the append-only file: files, a background thread, and its log.
+// A Storage is the host's interface to the append-only file: files, a background thread, and its
+// log.
 //
-// The server's is the file system; the simulator's is memory that fails and loses power. A name
-// that a call has made is durable when it returns. What is appended outlives the process at once,
-// and the machine after a Sync. An error's message is the cause. Thread safety: that of DataState;
-// jobs in the background may call Sync and Remove.
+// The server's is the file system; the simulator's is memory that fails and loses power. A file
+// name created by a call is durable when the call returns. Appended data survives a process crash
+// immediately, and a power failure after Sync. An error's message is the cause. Thread safety: that
+// of DataState; jobs in the background may call Sync and Remove.
 #ifndef GOSSAMER_CORE_STORAGE_STORAGE_H_
 #define GOSSAMER_CORE_STORAGE_STORAGE_H_
 
@@ -25,7 +26,7 @@ namespace gossamer {
 
 class Storage {
  public:
-  // The last two make a file that is not there.
+  // Both append modes create a missing file.
   enum class Mode : uint8_t { kRead, kAppend, kAppendToEmpty };
   using Job = std::function<absl::Status()>;
   // Is called in a later turn, unless the process has ended by then.
@@ -39,18 +40,18 @@ class Storage {
     // After an error the file may have some of the bytes.
     virtual absl::Status Append(std::string_view bytes) = 0;
     virtual absl::Status Truncate(uint64_t bytes) = 0;
-    // After an error the disk may never get what it lacks, whatever later calls say.
+    // After an error, unsynced data may never reach the disk, even if later calls succeed.
     virtual absl::Status Sync() = 0;
   };
 
-  // Saves all keys to a file, which has its name once all is on disk. Nobody is told of the end of
-  // one that is destroyed before.
+  // Saves all keys to a file, which gets its final name once it is completely on disk. If the Dump
+  // is destroyed earlier, its callback is not called.
   class Dump {
    public:
     virtual ~Dump() = default;
-    // Takes a little of the turn. Returns whether there is more to do at once.
+    // Runs one time slice. Returns whether there is more to do at once.
     virtual bool Step() = 0;
-    // Some keys are not saved yet; afterwards only the disk is waited for.
+    // Returns whether keys remain to be encoded. After that it only waits for the disk.
     virtual bool needs_keys() const = 0;
   };
 
@@ -60,7 +61,7 @@ class Storage {
   virtual absl::StatusOr<std::unique_ptr<File>> Open(const std::string& path, Mode mode) = 0;
   // Returns nothing if there is no such file.
   virtual std::optional<uint64_t> SizeOf(const std::string& path) const = 0;
-  // It may be there already.
+  // Succeeds if the directory already exists.
   virtual absl::Status MakeDirectory(const std::string& path) = 0;
   // After an error or a crash the file has the old text or the new one.
   virtual absl::Status WriteAtomically(const std::string& path, std::string_view text) = 0;
@@ -80,7 +81,7 @@ class Storage {
   virtual void Halt() = 0;
 };
 
-// Puts what was tried before the cause of an error.
+// Prefixes an error's message with the operation that failed.
 inline absl::Status Explained(const absl::Status& status, const std::string& what) {
   if (status.ok()) return status;
   return absl::Status(status.code(), what + ": " + std::string(status.message()));

@@ -11,7 +11,7 @@
 
 namespace gossamer {
 
-// When what is written to the append-only file is on disk for certain.
+// The appendfsync policy: when writes to the append-only file become durable.
 enum class AppendFsync : uint8_t { kAlways, kEverySecond, kNo };  // kAlways: before the reply
 
 struct StorageOptions {
@@ -19,27 +19,27 @@ struct StorageOptions {
   std::string dump_file = "dump.rdb";  // in `directory`
   bool compress_dumps = true;
   bool checksum_dumps = true;
-  // The append-only file: a directory in `directory`, and how the names of its files begin.
+  // The append-only file's subdirectory of `directory`, and the prefix of its file names.
   bool append_only = false;
   std::string aof_directory = "appendonlydir";
   std::string aof_name = "appendonly.aof";
   AppendFsync append_fsync = AppendFsync::kEverySecond;
   bool no_sync_on_rewrite = false;
-  bool aof_load_truncated = true;  // a file that a crash cut is loaded up to there
+  bool aof_load_truncated = true;  // load the valid prefix of a truncated file
   bool aof_timestamps = false;
   bool aof_keeps_obsolete = false;  // aof-disable-auto-gc, for whoever copies the files
   // A first set of files has a base even without data, as tools for Valkey's files expect.
   bool aof_always_has_base = false;
   bool aof_begins_with_dump = true;  // aof-use-rdb-preamble; otherwise it is commands only
-  // It is rewritten when it is as large, and has grown by so much since the last time.
+  // An automatic rewrite needs this minimum size, and this growth since the last rewrite.
   uint64_t aof_rewrite_min_bytes = uint64_t{64} << 20;
-  int64_t aof_rewrite_percentage = 100;  // 0: never by itself
+  int64_t aof_rewrite_percentage = 100;  // 0: no automatic rewrite
 };
 
-// Returns the path of a name in the directory. An absolute one stays.
+// Resolves a name against the data directory. An absolute path is returned unchanged.
 std::string StoredPath(const StorageOptions& options, const std::string& name);
 std::string DumpPath(const StorageOptions& options);
-// What a dump of the data says besides the keys, and in which form.
+// Returns the format and metadata for an RDB snapshot of the data.
 Snapshot::Options DumpOptions(const StorageOptions& storage, const DataState& data);
 
 }  // namespace gossamer
