@@ -26,7 +26,7 @@ class Election {
   // Ignores the answer to another question.
   void OnAnswer(const std::string& node, const Request& request, const Answer& answer);
   bool won() const;
-  // Of all answers.
+  // The highest term in any answer.
   uint64_t highest_term() const { return highest_term_; }
 
   Instant deadline() const { return deadline_; }

@@ -103,7 +103,7 @@ class Leader {
     bool doubtful = false;
     bool has_record = false;
     bool unreachable = false;
-    Instant waiting_since = kNever;  // for an answer
+    Instant waiting_since = kNever;  // since when an answer has been outstanding
     ReadProof proof = {};            // of its copy
     bool probed = false;             // it has answered a request since `drop_wanted_at_`
     bool disk_error = false;
@@ -154,7 +154,7 @@ class Leader {
   Instant drop_wanted_at_ = kNever;
   int64_t committed_ = -1;
   int64_t committed_write_ = 0;
-  int64_t awaited_write_ = 0;  // the next value of that
+  int64_t awaited_write_ = 0;  // the next value of committed_write()
   std::map<std::string, Peer> peers_;
   std::vector<Track> tracks_;
 };

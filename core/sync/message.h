@@ -56,7 +56,7 @@ struct Answer {
   enum class Verdict : uint8_t {
     kNone,  // not granted; for a handover: not decided yet
     kGranted,
-    kRefused,  // a handover, for good
+    kRefused,  // a handover is refused permanently
   };
 
   uint64_t seat = 0;
@@ -76,7 +76,7 @@ struct Answer {
   uint64_t data_term = 0;  // as in DataView
   bool serving = false;
   bool cut_off = false;       // it reaches no majority of the committee
-  bool restarted = false;     // it has neither led nor followed since
+  bool restarted = false;     // it has neither led nor followed since its restart
   bool preparing = false;     // it will be eligible once its append-only file has its data
   bool asynchronous = false;  // it knows that the shard has been serving without a record
   uint64_t stream_term = 0;   // as in DataView
@@ -90,7 +90,7 @@ struct Answer {
   bool aof_fails = false;   // as in DataView
   bool changing = false;    // it is a primary whose latest record is not confirmed
   uint64_t tail_end = 0;    // the end of its log, if it has the requested tail
-  std::string tail = {};    // the first bytes of that
+  std::string tail = {};    // the first bytes of the requested tail
   bool disk_error = false;  // as in DataView
   uint64_t unix_ms = 0;     // its wall clock
   // Instead of a tail: the replication ID of its log, which continues the requested stream.

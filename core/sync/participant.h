@@ -61,7 +61,7 @@ class Participant {
   // All of them outlive the participant. The options may change between calls.
   Participant(const Options& options, const BugSet& bugs, Host* host);
 
-  // Load it, if there is a file, before any other call.
+  // If sync.conf exists, load it into the store before any other call.
   Store& store() { return store_; }
   const Store& store() const { return store_; }
   // Keeps the copy ID if the files prove it, and gives it up otherwise.
@@ -86,7 +86,7 @@ class Participant {
   // `suspected`: what gossip says here of Request::suspect. REQUIRES: OnLoaded was called; it is
   // no handover; the view is current if the request is about this node's shard.
   Answer OnRequest(const Request& request, bool suspected, Instant now);
-  // Sorted.
+  // The IDs of the nodes to send requests to, sorted.
   const std::vector<std::string>& contacts() const { return contacts_; }
   // Returns what is due for a contact that has no unanswered request.
   std::optional<Question> Ask(const std::string& node, Instant now);
@@ -265,7 +265,7 @@ class Participant {
   Instant disk_error_since_ = kNever;
   PeerStates peers_;
   Promise promise_;
-  Instant next_repair_;                        // of a store that fails
+  Instant next_repair_;                        // next retry of a failing store
   std::map<std::string, uint64_t> old_terms_;  // by primary, for a planted bug
   std::map<std::string, Instant> led_at_;      // by shard; see Answer::unled_ms
   Instant leaving_since_ = kNever;
@@ -275,20 +275,20 @@ class Participant {
   Instant next_election_;
   LogTail tail_;
   std::optional<Leader> leader_;
-  Instant next_save_;                    // of a proposal
-  std::vector<std::string> candidates_;  // for seats
-  bool reviews_ = true;  // the committee and the contacts, as their inputs have changed
+  Instant next_save_;                    // next attempt to save a proposal
+  std::vector<std::string> candidates_;  // candidates for committee seats
+  bool reviews_ = true;  // the committee and contacts need review, as their inputs changed
   uint64_t round_ = 0;
 
-  // Of a replica.
+  // Replica state.
   bool streaming_ = false;
   bool calm_ = false;      // it follows a primary that is not suspected
   bool replaced_ = false;  // it was the primary, and has heard no majority of the seats since
   Instant calm_until_;
   Instant suspected_since_ = kNever;
-  Instant takeover_at_ = kNever;        // for the first rank
+  Instant takeover_at_ = kNever;        // when the first-ranked replica takes over
   Instant first_takeover_at_ = kNever;  // of the attempts that have failed so far
-  int takeovers_ = 0;                   // in a row
+  int takeovers_ = 0;                   // consecutive takeover attempts
 
   std::vector<std::string> contacts_;
   std::map<std::string, Schedule> schedules_;

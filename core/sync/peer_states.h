@@ -34,7 +34,7 @@ class PeerStates {
     std::optional<Answer> answer = {};  // none: it is unreachable or loading
     Instant asked_at = {};
     bool loading = false;
-    bool busy = false;  // with a script
+    bool busy = false;  // it is running a slow script
   };
   struct RankedNode {
     std::string node;

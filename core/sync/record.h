@@ -40,7 +40,7 @@ enum class Phase : uint8_t { kEnabling, kOn, kDisabling, kDisabled };
 struct Release {
   std::string migration;  // its name
   std::string target_shard;
-  uint64_t target_term = 0;  // in which the target has received the keys
+  uint64_t target_term = 0;  // the term in which the target received the keys
   SlotSet slots;
 
   friend bool operator==(const Release&, const Release&) = default;

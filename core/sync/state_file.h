@@ -16,7 +16,7 @@
 
 namespace gossamer::sync_replication {
 
-// What holds for every offset that a node acknowledges, from the weakest on.
+// The durability of every offset that a node acknowledges, weakest first.
 enum class Durability : uint8_t {
   kNone,
   kWritten,  // to the append-only file
@@ -36,11 +36,11 @@ struct CopyProof {
 // What a process finds when it starts.
 struct LoadedFiles {
   bool append_only = false;  // the data are from an append-only file
-  bool truncated = false;    // which ended within a command
+  bool truncated = false;    // that file ended within a command
   std::optional<StoredPosition> position = {};
   std::string boot_id = {};
   uint64_t aof_name = 0;
-  bool skipped_writes = false;  // they failed in the replay
+  bool skipped_writes = false;  // some writes failed during the replay
   bool exist = false;           // there was a file to load
   bool asynchronous = false;    // the node was serving without a record when it shut down
 };

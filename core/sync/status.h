@@ -37,7 +37,7 @@ struct Status {
   std::string warning = {};  // a weakness of the layout; may be empty
   bool superseded = false;   // a member has data of a later term
   bool down = false;         // filled in by the host: it owns slots, and refuses all requests
-  std::string_view durability = {};            // of its proof
+  std::string_view durability = {};            // the durability in its CopyProof
   std::map<std::string, uint64_t> seats = {};  // this node's IDs, by shard
 };
 

@@ -59,7 +59,7 @@ struct ClusterView {
   std::string primary;          // this node, or the one that it follows; empty if that is unknown
   std::vector<NodeView> nodes;  // all, this one included, sorted by ID
   uint32_t voters = 0;          // primaries with slots
-  bool reaches_quorum = true;   // of them
+  bool reaches_quorum = true;   // this node reaches a quorum of the voters
   Duration node_timeout = Seconds(15);
   bool owns_slots = false;
   bool settled = true;        // since it started, it has had time to hear of a successor
