@@ -24,8 +24,8 @@ struct AssessedState {
 struct AssessedEvent {
   Harm harm;
   Risk risk = Risk::kNone;
-  Scenario scenario;  // that shows the harm
-  size_t shard = 0;   // that it is shown on
+  Scenario scenario;  // the scenario that shows the harm
+  size_t shard = 0;   // the shard on which it is shown
   bool clients_omitted = false;
 };
 

@@ -41,7 +41,7 @@ struct Audit {
   std::optional<TimeoutSearch> timeout_search;
   std::optional<ReplicationComparison> replication;
 
-  uint64_t seeds = 0;  // of the losses that recover
+  uint64_t seeds = 0;  // seeds per recoverable loss
   uint64_t runs = 0;
   Omissions omitted;
 

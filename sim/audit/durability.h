@@ -24,7 +24,7 @@ struct ReplicationComparison {
   static constexpr int64_t kWritesPerS = 100;  // to the shard
 
   size_t primary = 0;          // of the shard, in the Placement
-  int64_t reduced_shards = 0;  // of the excerpt that stands for a large cluster, or 0
+  int64_t reduced_shards = 0;  // shards in the excerpt simulated for a large cluster, or 0
   // By ShardEvent.
   std::array<WriteCosts, kShardEvents> asynchronous;
   std::array<WriteCosts, kShardEvents> synchronous;

@@ -50,7 +50,7 @@ enum class When : bool { kToday, kAfter };
 
 // What an audit has left out.
 struct Omissions {
-  uint64_t cases = 0;  // that were not simulated as the cluster is today
+  uint64_t cases = 0;  // cases not simulated on today's cluster
   uint64_t findings_without_clients = 0;
   bool pairs_sampled = false;
   bool outage_settings = false;  // the cluster cannot lose a voter
@@ -59,7 +59,7 @@ struct Omissions {
 struct EventPlan {
   std::vector<Finding> events;             // only `event` and `group` are set
   std::set<std::string> simulated_losses;  // by LossKey()
-  uint64_t seeds = 0;                      // of the losses that recover
+  uint64_t seeds = 0;                      // seeds per recoverable loss
   Omissions omitted;
 };
 

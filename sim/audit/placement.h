@@ -24,7 +24,7 @@ inline constexpr Level kLevels[] = {Level::kNode, Level::kHost, Level::kZone};
 
 // A failure domain: nodes that can be lost together.
 struct Domain {
-  std::string name;  // of a node: ip:port
+  std::string name;  // ip:port for a single node
   std::vector<size_t> nodes;
 };
 
@@ -89,7 +89,7 @@ std::map<std::string, std::string> ConfigOf(const Scenario& cluster, size_t node
 
 // What can be said about a loss without simulating it.
 struct Prediction {
-  size_t primaries = 0;  // with slots
+  size_t primaries = 0;  // lost primaries that own slots
   size_t replicas = 0;
   uint32_t slots = 0;                      // of these primaries
   std::vector<size_t> lost_shards;         // no copy is left

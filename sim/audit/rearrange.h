@@ -20,7 +20,7 @@ namespace gossamer::sim::audit {
 struct Move {
   size_t node = 0;
   size_t from_shard = 0;
-  size_t to_shard = 0;  // the same for CLUSTER FAILOVER
+  size_t to_shard = 0;  // equals from_shard for CLUSTER FAILOVER
   size_t primary = 0;   // of `to_shard`, before the command
 
   bool is_failover() const { return from_shard == to_shard; }

@@ -74,7 +74,7 @@ class Variant {
   // the data size, write rate and buffer limits of that one. REQUIRES: its primary is a voter.
   Scenario Excerpt(Scenario scenario, size_t shard, size_t shards) const;
 
-  // Nothing happens.
+  // A scenario without faults.
   Scenario Idle() const;
   // The nodes are lost for good. The run is long enough for many elections if `recovers`.
   Scenario Loss(std::span<const size_t> nodes, FaultKind fault, bool recovers) const;
@@ -99,7 +99,7 @@ class Variant {
   TimelineItem Command(ActionKind action, size_t node, Duration at) const;
   // `slots` are those that the shard has in the scenario.
   Scenario WithLoad(Scenario scenario, size_t shard, uint32_t slots) const;
-  // Adds the mode, if the cluster uses it.
+  // Enables synchronous replication if the cluster uses it.
   Scenario WithSync(Scenario scenario) const;
   Scenario With(std::vector<TimelineItem> timeline, Duration after_settling) const;
 

@@ -20,7 +20,8 @@ enum class LinkState : uint8_t { kUnknown, kUp, kSyncing, kDown, kNeverUp };
 
 struct ServerVersion {
   enum class Product : uint8_t { kUnknown, kRedis, kValkey, kGossamer };
-  static constexpr uint64_t kLastSharedFormat = 702;  // of Redis and Valkey
+  // Last RDB-compatible Redis and Valkey version.
+  static constexpr uint64_t kLastSharedFormat = 702;
 
   Product product = Product::kUnknown;
   uint64_t number = 0;  // 702 for 7.2
@@ -42,7 +43,7 @@ struct NodeTraits {
   bool pod_address = false;       // it announces an address that changes with its pod
   LinkState link = LinkState::kUnknown;
   Duration link_down_for;   // with kDown
-  size_t min_replicas = 0;  // that it needs, as a primary, to accept writes
+  size_t min_replicas = 0;  // replicas that it needs, as a primary, to accept writes
   // As a primary, it refuses writes for either reason.
   bool stopped_by_failed_save = false;
   bool out_of_memory = false;

@@ -34,7 +34,7 @@ struct GivenFacts {
 
 struct Options {
   size_t depth = 1;     // 2: pairs of nodes, of hosts and of zones, too
-  std::string library;  // of the clients; empty: none are simulated
+  std::string library;  // the client library; empty: no clients are simulated
   uint64_t seeds = 0;   // 0: up to 10, by the size of the cluster
   std::set<Topic> skipped;
   // How nodes are lost. By default hosts and zones fall silent, and a node's process is killed if

@@ -26,7 +26,7 @@ class Diagnosis {
   bool AnyOwnsSlots(const Nodes& nodes) const;
   // Returns "a, b, c and 5 more", with the names of pods.
   std::string Names(const Nodes& nodes) const;
-  // Returns the commands that introduce the running pods which are no running node.
+  // Returns the CLUSTER MEET commands for running pods that match no running node.
   std::vector<std::string> MeetPodCommands() const;
   bool Found(Impact at_least) const;
   bool Found(std::string_view kind) const;
@@ -54,7 +54,7 @@ SlotSet SlotsOfLine(const NodesConfNode& line);
 // that starts with keys but without nodes.conf claims the slots of those keys.
 Nodes ReturnedPrimaries(const ObservedCluster& cluster);
 
-// True for a primary that is down and whose slots a cut may have taken from its line.
+// True for a primary that is down and whose slots may be missing because its line was truncated.
 bool MayOwnUnlistedSlots(const ObservedCluster& cluster, const ObservedNode& node);
 
 // True if a CLUSTER INFO or an error message in saved output says that slots are not served.

@@ -53,7 +53,7 @@ struct ObservedCluster {
   NodesConf view;                   // the node list as it was read
   std::vector<ObservedNode> nodes;  // without those in a handshake
   std::map<NodeName, size_t> index_of;
-  std::vector<KubernetesPod> other_pods;  // that are no known node
+  std::vector<KubernetesPod> other_pods;  // pods that match no known node
   const ManagedService* service = nullptr;
   ServerFields usual_config;  // the most frequent value of each directive
   // The node list is an excerpt that lacks owners of slots or primaries of replicas. It then shows
