@@ -1,4 +1,5 @@
-// These say what changes the views of a cluster, and what keeps them apart.
+// Classifies the events that change nodes' views of the cluster, and the faults that keep the views
+// from converging.
 #ifndef GOSSAMER_SIM_CHECK_COMMON_DISTURBANCE_H_
 #define GOSSAMER_SIM_CHECK_COMMON_DISTURBANCE_H_
 
@@ -29,7 +30,7 @@ class FaultsApart {
   bool empty() const { return numbers_.empty(); }
 
  private:
-  std::vector<uint32_t> numbers_;  // of incidents
+  std::vector<uint32_t> numbers_;  // numbers of the active incidents
 };
 
 }  // namespace gossamer::sim

@@ -1,4 +1,4 @@
-// These functions find out why one node gets no answer from another, and put nodes into words.
+// These functions find out why one node gets no answer from another, and format nodes for messages.
 //
 // They only read the present state. Texts name nodes as "node 5", which reports replace by names.
 // Thread safety: none, as for the probe.

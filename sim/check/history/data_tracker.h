@@ -81,7 +81,7 @@ class DataTracker {
       Step step;
     };
     const Stream* former = nullptr;
-    uint64_t process = 0;  // that writes it
+    uint64_t process = 0;  // the process that writes the stream
     uint32_t node = 0;
     uint32_t term = 0;
     int64_t end = 0;

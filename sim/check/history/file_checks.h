@@ -50,7 +50,7 @@ class FileChecks {
     uint64_t changes = 0;
     SimulatedStorage::Counts disk;
   };
-  // Of one process.
+  // Per-process state.
   struct Node {
     Mark last;
     uint64_t data_sets = 0;
@@ -62,7 +62,7 @@ class FileChecks {
     uint64_t replacements = 0;
     uint64_t rdb_version = 0;
     bool slots_checked = false;
-    bool failed = false;  // a trial has; one report is enough
+    bool failed = false;  // a trial load has failed; one report is enough
   };
 
   Instant now() const { return machines_.scheduler().now(); }

@@ -104,7 +104,7 @@ class WriteAudit final : public NodeObserver {
   std::vector<uint32_t> before_operator_;  // by key: its version when that command began
   SlotSet released_before_operator_;
   SlotSet moving_;
-  SlotSet spoiled_;  // among them
+  SlotSet spoiled_;  // the moving slots whose migration was disrupted
   std::vector<DataLoss> losses_;
   std::vector<uint32_t> groups_;
   std::vector<std::pair<uint32_t, std::string>> unreadable_;

@@ -11,9 +11,9 @@
 
 namespace gossamer::sim {
 
-// Who has a key at the end.
+// The node that holds a key at the end of the run.
 struct KeyHolder {
-  uint32_t node = 0;  // that owns its slot, or kNoServer
+  uint32_t node = 0;  // the owner of its slot, or kNoServer
   bool serves = false;
 };
 
@@ -22,7 +22,7 @@ struct KeyHolder {
 std::vector<WriteStall> FindWriteStalls(const WriteHistory& history,
                                         const std::vector<KeyHolder>& holders);
 
-// Returns when the last successful write ended. REQUIRES: the same.
+// Returns when the last successful write ended. REQUIRES: the history has kept its requests.
 Instant LastAcknowledgedWrite(const WriteHistory& history);
 
 }  // namespace gossamer::sim

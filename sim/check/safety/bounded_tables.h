@@ -1,8 +1,8 @@
 // bounded_tables: no node's table grows without bound.
 //
 // A node knows the others, those that it is shaking hands with, and for a while those that are gone
-// or have new names. Twice as many as the cluster has, and a few, is more than any of this makes;
-// a table that outgrows it takes in what should be refused, or forgets to let go. SOURCE:
+// or have new names. These never add up to twice the cluster size plus a few, so a larger table
+// accepts nodes that it should refuse, or leaks entries. SOURCE:
 // core/cluster/PROTOCOL.md 6.
 #ifndef GOSSAMER_SIM_CHECK_SAFETY_BOUNDED_TABLES_H_
 #define GOSSAMER_SIM_CHECK_SAFETY_BOUNDED_TABLES_H_

@@ -1,4 +1,4 @@
-// forgotten_stay: whom an operator has a node forget is not brought back by gossip.
+// forgotten_stay: gossip does not bring back a node that was removed with CLUSTER FORGET.
 //
 // CLUSTER FORGET keeps the name out for cluster-blacklist-ttl, so that all nodes can be told. A
 // MEET, a restart and CLUSTER RESET end that earlier. SOURCE: core/cluster/PROTOCOL.md 5.4.
@@ -28,7 +28,7 @@ class ForgottenStay : public Checker {
     NodeIndex node;
     NodeKey gone;
     Instant at;
-    Instant until;  // the start of the run unless it was an operator who said so
+    Instant until;  // end of the blacklisting; the run's start if no operator removed it
   };
 
   std::string_view ExemptionOf(Instant at, const Removal& removal, NodeKey introducer) const;

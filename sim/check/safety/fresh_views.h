@@ -32,7 +32,7 @@ class FreshViews : public Checker {
  private:
   struct Promotion {
     Epoch epoch;
-    std::set<NodeIndex> witnesses = {};  // that have seen its claim
+    std::set<NodeIndex> witnesses = {};  // nodes that have seen its claim
   };
 
   void Begin() override;

@@ -1,7 +1,7 @@
-// quorum_fail: who declares a node FAIL by itself had the word of a quorum.
+// quorum_fail: a node marks a peer FAIL on its own only with failure reports from a quorum.
 //
-// FAIL takes the suspicion of more than half of the voting primaries, each of which counts for 2 T
-// after it was last told. The checker remembers who suspected whom until when, and gives such words
+// FAIL needs failure reports from more than half of the voting primaries, each valid for 2 T after
+// it was last sent. The checker records until when each node suspected each peer, and gives reports
 // another T to arrive. SOURCE: core/cluster/PROTOCOL.md 7.
 #ifndef GOSSAMER_SIM_CHECK_SAFETY_QUORUM_FAIL_H_
 #define GOSSAMER_SIM_CHECK_SAFETY_QUORUM_FAIL_H_
@@ -37,7 +37,7 @@ class QuorumFail : public Checker {
   void Begin() override;
   void Suspect(NodeIndex node, NodeKey subject);
   void Trust(Instant at, NodeIndex node, NodeKey subject);
-  // Returns how long words count, by the longest timeout that was in force.
+  // Returns how long failure reports stay valid, based on the longest timeout that was in force.
   Duration validity() const { return longest_timeout_ * 3 + Seconds(2); }
   void NoteVote(Instant at, NodeIndex node, bool counts_later);
   bool HadVote(Instant at, NodeIndex node) const;

@@ -1,8 +1,8 @@
 // shard_settles: the replicas of a shard do not replace each other again and again.
 //
 // After a failover the shard has a primary that is live, so the next one needs a new reason, which
-// takes a node timeout to find. After a partition of everybody from everybody old suspicions may
-// lead to a few; more than ten within a node timeout are a circle: each winner is taken for failed.
+// takes a node timeout to find. After a total partition, stale suspicions may cause a few; more
+// than ten within a node timeout are a loop in which each winner is considered failed.
 // SOURCE: core/cluster/PROTOCOL.md 12.
 #ifndef GOSSAMER_SIM_CHECK_SAFETY_SHARD_SETTLES_H_
 #define GOSSAMER_SIM_CHECK_SAFETY_SHARD_SETTLES_H_
