@@ -30,8 +30,8 @@ class ClientBackend {
   virtual Contact Probe(uint32_t machine, uint32_t address) = 0;
   // Says whether a node that listens also answers.
   virtual bool Answers(uint32_t node) = 0;
-  // Returns the time of one packet for 32 random bits. For a `node` of kNoServer it is that within
-  // a zone.
+  // Maps 32 random bits to a one-way packet latency. If `node` is kNoServer, it is the intra-zone
+  // latency.
   virtual Duration Latency(uint32_t machine, uint32_t node, uint32_t bits) const = 0;
 
   // Returns the map with which an application starts, or null while there is no cluster to use.

@@ -31,7 +31,7 @@ class ClientNetwork {
     return backend_.Probe(MachineOf(client), address);
   }
 
-  // Draws the time of one packet. For a `node` of kNoServer it is that within a zone.
+  // Draws a one-way packet latency. If `node` is kNoServer, it is the intra-zone latency.
   Duration Latency(uint32_t client, uint32_t node) {
     return backend_.Latency(MachineOf(client), node, static_cast<uint32_t>(rng_.Next64() >> 32));
   }

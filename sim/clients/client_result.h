@@ -49,7 +49,7 @@ struct HangTime {
 
 struct LostWrite {
   std::string key;
-  uint32_t node = 0;  // that had it
+  uint32_t node = 0;  // the node that had the write
   Instant acknowledged_at;
 };
 
@@ -121,16 +121,16 @@ struct MixedResult {
 
 // Writes to a slot, or to all slots of its owner, that keep failing at the end of the run.
 struct WriteStall {
-  // So many have failed or hang, at least, and none has succeeded since.
+  // A stall needs at least this many failed or hanging writes, with no success since.
   static constexpr size_t kFailures = 3;
 
-  uint32_t node = 0;  // that owns the slot, or kNoServer
+  uint32_t node = 0;  // the slot's owner, or kNoServer
   Slot slot = 0;
   Instant since;                     // the first of them began
   Instant repeated_at;               // the last kFailures began then or later
   std::string obstacle;              // why the shard cannot serve; empty if it could
   std::string missing;               // what its nodes say that they wait for
-  std::vector<uint32_t> nodes = {};  // on which its writes depend
+  std::vector<uint32_t> nodes = {};  // the nodes on which its writes depend
 };
 
 // The verdicts on the guarantees of synchronous replication, for plain and mixed clients together.
@@ -142,17 +142,17 @@ struct DurabilityResult {
   DelayHistogram write_latency;
   // The longest time in which a shard acknowledged no write, from its first one to the end.
   Duration longest_write_gap;
-  Instant last_acknowledged;  // write
+  Instant last_acknowledged;  // time of the last acknowledged write
 };
 
 struct ClientResult {
-  // So many lost writes are named.
+  // Limit on individually reported lost writes.
   static constexpr size_t kNamed = 20;
   // A request hangs when it has had no answer and no error for longer than this.
   static constexpr Duration kHangsAfter = Seconds(1);
 
-  uint64_t requests = 0;  // that came to an end
-  uint64_t writes = 0;    // of those
+  uint64_t requests = 0;  // finished requests
+  uint64_t writes = 0;    // finished writes
   uint64_t retried = 0;   // succeeded after an error
   uint64_t redirected = 0;
   uint64_t waiting = 0;  // have no answer and no error at the end
@@ -161,13 +161,13 @@ struct ClientResult {
   std::vector<ErrorTime> error_times;
   DelayHistogram latency;  // of requests that succeeded
   uint64_t stale_reads = 0;
-  Duration stalest;  // how long before such a read the write that it misses was acknowledged
+  Duration stalest;  // the greatest age of an acknowledged write that a stale read missed
 
   uint64_t acknowledged = 0;  // writes
   // Of those, the ones that the primary which serves their key lacks. If no primary serves it: the
   // ones that are neither in the memory of a running node nor on the disk of a stopped one.
   uint64_t lost = 0;
-  Instant first_lost;  // when they were acknowledged
+  Instant first_lost;  // acknowledgement times of the first and last lost write
   Instant last_lost;
   std::vector<LostWrite> lost_writes;  // the first kNamed
   // Acknowledged writes that still exist, but whose keys are not served at the end.

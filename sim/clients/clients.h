@@ -1,11 +1,11 @@
 // Clients are the processes of an application, each with a client library and its map of the
 // cluster.
 //
-// The application asks at a steady rate, whatever becomes of earlier requests. A request goes to
-// the node that the client's map names; answers, lost connections and silence lead to redirections,
-// further tries and a fresh map as the ClientPolicy says, and in the end to an answer or an error
-// that the application sees. Clients know addresses, not nodes, and learn new ones only from maps
-// and redirections. Thread safety: none.
+// The application issues requests at a steady rate, regardless of earlier ones (open loop). A
+// request goes to the node that the client's map names; answers, lost connections and silence lead
+// to redirections, further tries and a fresh map as the ClientPolicy says, and in the end to an
+// answer or an error that the application sees. Clients know addresses, not nodes, and learn new
+// ones only from maps and redirections. Thread safety: none.
 #ifndef GOSSAMER_SIM_CLIENTS_CLIENTS_H_
 #define GOSSAMER_SIM_CLIENTS_CLIENTS_H_
 
@@ -49,9 +49,9 @@ class Clients {
   void OnAnswered(uint32_t node, const DataRequest& request, const DataReply& reply);
   // Carries out an event of the clients' kinds.
   void Handle(const TimedEvent& event);
-  // Returns what clients saw, but for what became of their writes. It may be called once.
+  // Returns the clients' results, except for the analysis of lost writes. May be called only once.
   ClientResult Finish();
-  // Reads that missed a write, by that write; some of those were lost.
+  // A read that missed the write `missed`, which may itself have been lost.
   struct StaleRead {
     uint32_t missed = 0;
     Duration age;
@@ -59,16 +59,16 @@ class Clients {
   const std::vector<StaleRead>& stale_reads() const { return stale_reads_; }
 
  private:
-  // A request that waits for something. The ticket is void once `current` is no longer its own.
+  // A reference to a waiting request. It is stale once `current` differs from the request's.
   struct Ticket {
     uint32_t row = 0;
     uint32_t current = 0;
-    uint32_t failures = 0;  // of the offline queue, when the request joined it
+    uint32_t failures = 0;  // OfflineQueue::failures when the request was queued
   };
   // The requests that wait until the client has reconnected to an address.
   struct OfflineQueue {
     uint32_t number = 0;
-    uint32_t failures = 0;  // of reconnects
+    uint32_t failures = 0;  // failed reconnects
     Instant dials_until = kNever;
     std::deque<Ticket> tickets;
   };
@@ -76,20 +76,20 @@ class Clients {
     explicit Client(const WorkloadSpec* spec) : routes(spec) {}
 
     RoutingTable routes;
-    int64_t moved_since = 0;  // the last map
+    int64_t moved_since = 0;  // MOVED replies since the last map
     std::set<uint32_t> used;  // addresses that may have requests, for OnRemovedNode
     // By address: when the kernel gives up, or gave up, the connection that does not answer.
     std::map<uint32_t, Instant> disconnected_at;
     std::map<uint32_t, OfflineQueue> offline;  // by address
     std::vector<Ticket> awaiting_map;
   };
-  // What the application asked for. Rows are used again; `number` tells whose turn it is.
+  // An application request. Rows are reused; `number` identifies the request that occupies one.
   struct Request {
     uint32_t number = 0;  // 0: the row is free
     uint32_t client = 0;
     uint32_t key = 0;
-    uint32_t expected = 0;  // of a read: the newest acknowledged write when it began
-    uint32_t current = 0;   // the try that counts
+    uint32_t expected = 0;  // for a read: the newest acknowledged write when it began
+    uint32_t current = 0;   // the current attempt
     uint32_t redirections = 0;
     uint32_t errors = 0;
     uint32_t first_address = kNoServer;
@@ -100,20 +100,20 @@ class Clients {
     bool refresh_is_due = false;  // between the retry delay and the retry
     Instant began;
   };
-  // A try on its way. Its row is free when the answer has arrived, or none can.
+  // An attempt in flight. Its row is freed when the reply has arrived or no longer can.
   struct Try {
     uint32_t request = 0;
     uint32_t number = 0;  // of the request
     uint32_t client = 0;
     uint32_t address = 0;
-    uint32_t node = kNoServer;  // that it has reached
+    uint32_t node = kNoServer;  // the node that it reached
     Instant dials_until = kNever;
     DataRequest sent;
     DataReply reply;
   };
 
   void Add(Instant at, uint8_t kind, uint32_t index, uint64_t data = 0);
-  // Says whether `current` is still the try that counts for the request in that row.
+  // Says whether `current` is still the current attempt of the request in that row.
   bool Counts(uint32_t row, uint64_t current) const;
 
   void Arrive(uint64_t number);

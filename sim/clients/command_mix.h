@@ -25,7 +25,7 @@ struct Pipeline {
   Kind kind = Kind::kPlain;
   uint32_t tag = 0;
   std::vector<Arguments> commands;
-  // Are sent when `commands` have been answered.
+  // Follow-up commands, sent once `commands` have been answered.
   std::vector<Arguments> then;
 };
 

@@ -1,5 +1,5 @@
-// A DataRequest is one try of a client to have a request answered by a node, and a DataReply is
-// what came of it. Thread safety: values.
+// A DataRequest is one attempt of a client's request to a node, and a DataReply is its outcome.
+// Thread safety: values.
 #ifndef GOSSAMER_SIM_CLIENTS_DATA_REQUEST_H_
 #define GOSSAMER_SIM_CLIENTS_DATA_REQUEST_H_
 
@@ -12,11 +12,11 @@ namespace gossamer::sim {
 
 // The kinds of this layer's events; sim/model/common/kinds.h has those below.
 namespace workload_kind {
-inline constexpr uint8_t kArrival = 48;   // the application asks for something
-inline constexpr uint8_t kRequest = 49;   // index: a try, which looks for its node
+inline constexpr uint8_t kArrival = 48;   // the application issues a request
+inline constexpr uint8_t kRequest = 49;   // index: an attempt on its way to its node
 inline constexpr uint8_t kAnswer = 50;    // index: a try, whose answer arrives at the client
 inline constexpr uint8_t kTimeout = 51;   // index: a request; data: the number of its try
-inline constexpr uint8_t kRetry = 52;     // the same
+inline constexpr uint8_t kRetry = 52;     // same fields as kTimeout
 inline constexpr uint8_t kGiveUp = 53;    // index: a request; data: its number
 inline constexpr uint8_t kAskMap = 54;    // index: a client, whose request for a map arrives
 inline constexpr uint8_t kMap = 55;       // index: a client, which gets an answer or none
@@ -41,11 +41,11 @@ enum class Answer : uint8_t {
   kNoReplicas,  // NOREPLICAS: too few replicas for a write
   kRefused,     // no process listens
   kClosed,      // the process ended meanwhile
-  kError,       // whatever else it says
+  kError,       // any other error
 };
 
 struct DataRequest {
-  uint32_t number = 0;  // of the try
+  uint32_t number = 0;  // the attempt's number
   uint32_t key = 0;
   uint32_t version = 0;  // what a write writes
   bool write = false;
@@ -57,7 +57,7 @@ struct DataReply {
   Answer answer = Answer::kOk;
   uint32_t node = kNoServer;  // of kMoved and kAsk: an address (Servers::AddressOf)
   uint32_t version = 0;       // what a read found; 0: nothing
-  int64_t replicas = 0;       // that have a write, as WAIT said
+  int64_t replicas = 0;       // the number of replicas that WAIT returned
 };
 
 }  // namespace gossamer::sim

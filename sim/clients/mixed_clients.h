@@ -50,7 +50,7 @@ class MixedClients {
     std::map<uint32_t, uint32_t> moved;  // by tag: the address from a MOVED
     std::map<std::pair<uint32_t, bool>, Connection> connections;  // by address and READONLY
     Pipeline pipeline;
-    uint32_t address = 0;                               // to which it went
+    uint32_t address = 0;                               // where the pipeline was sent
     std::vector<std::pair<uint32_t, Arguments>> asked;  // commands that got ASK, with its address
     size_t unanswered = 0;
     Instant deadline;
@@ -78,7 +78,7 @@ class MixedClients {
   const Duration mean_pause_;
   const int64_t scan_count_;
   std::vector<Client> clients_;
-  std::map<uint32_t, std::vector<uint32_t>> owners_;  // by tag: all that a client has known
+  std::map<uint32_t, std::vector<uint32_t>> owners_;  // by tag: every owner a client has seen
 };
 
 }  // namespace gossamer::sim::traffic

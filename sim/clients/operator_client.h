@@ -15,7 +15,7 @@
 
 namespace gossamer::sim {
 
-// The client name of such connections. What they delete is not lost.
+// The client name of such connections. Keys that they delete do not count as lost writes.
 inline constexpr std::string_view kOperatorName = "operator";
 
 class OperatorClient {

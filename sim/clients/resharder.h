@@ -62,7 +62,7 @@ class Resharder {
   std::unique_ptr<RespClient> source_;
   std::unique_ptr<RespClient> target_;
   size_t at_ = 0;          // in job_.slots
-  uint64_t calls_ = 0;     // that have been answered
+  uint64_t calls_ = 0;     // number of answered calls
   bool assigned_ = false;  // the target owns the current slot
 };
 

@@ -1,9 +1,8 @@
-// The WriteHistory knows every write of a run, and what it was written over.
+// The WriteHistory records every write of a run, and the version that it overwrote.
 //
-// Each try of a write has a version of its own, which is the value that it gives its key, so a
-// version enters the data at one place only. What a version was written over is known there; so the
-// versions of a key are a tree, and those above the value that is left at the end are all that
-// survived. Thread safety: none.
+// Each write attempt stores a unique version as its key's value, so a version is applied at one
+// place only, where its predecessor is known. A key's versions thus form a tree, in which only the
+// final value and its ancestors have survived. Thread safety: none.
 #ifndef GOSSAMER_SIM_CLIENTS_WRITE_HISTORY_H_
 #define GOSSAMER_SIM_CLIENTS_WRITE_HISTORY_H_
 
@@ -26,8 +25,8 @@ class WriteHistory {
   struct Write {
     uint32_t key = 0;
     uint32_t before = 0;  // the version that it was written over; 0: none
-    uint32_t depth = 0;   // how many there are above it, with itself; 0: it was never run
-    uint32_t node = 0;    // that ran it
+    uint32_t depth = 0;   // depth in the version tree, from 1; 0: never executed
+    uint32_t node = 0;    // the node that executed it
     Instant run_at = {};
     Instant acknowledged_at = kNever;
     Slot slot = 0;
@@ -38,7 +37,7 @@ class WriteHistory {
   // A request that went to a primary.
   struct Request {
     uint32_t key = 0;
-    uint32_t version = 0;  // that it wrote or found, if it succeeded
+    uint32_t version = 0;  // the version written or read, if it succeeded
     uint32_t node = 0;     // of its last try, or kNoServer
     bool write = false;
     bool succeeded = false;
@@ -51,12 +50,12 @@ class WriteHistory {
   size_t keys() const { return newest_.size(); }
   // Returns the version of a new try. Versions count from 1.
   uint32_t Add(uint32_t key);
-  // Notes that a node ran it over the value that was there.
+  // Records that `node` executed the write, overwriting the version `before`.
   void Run(uint32_t version, uint32_t before, uint32_t node, Instant at);
   // For a write whose predecessor is not known yet.
   void SetDepth(uint32_t version, uint32_t depth) { writes_[version].depth = depth; }
   void SetSlot(uint32_t version, Slot slot) { writes_[version].slot = slot; }
-  // `reason` is a literal. The first one stays.
+  // Exempts the write from loss checks. `reason` must be a literal; the first one given is kept.
   void Excuse(uint32_t version, const char* reason = kMissingFromCopy) {
     if (!std::exchange(writes_[version].excused, true)) writes_[version].exemption = reason;
   }
@@ -67,14 +66,14 @@ class WriteHistory {
   void Acknowledge(uint32_t version, Instant at);
   // Returns the newest version of the key that was acknowledged, or 0.
   uint32_t newest(uint32_t key) const { return newest_[key]; }
-  // Says whether who reads `found` misses `expected`.
+  // Returns whether a read of `found` is stale with respect to `expected`.
   bool IsOlder(uint32_t found, uint32_t expected) const {
     return writes_[found].depth < writes_[expected].depth;
   }
   const Write& at(uint32_t version) const { return writes_[version]; }
   size_t size() const { return writes_.size(); }
 
-  // Marks the version and all that it stands on as left.
+  // Marks the version and all its ancestors as surviving.
   void Survive(uint32_t version);
   bool survived(uint32_t version) const { return survived_[version]; }
 
