@@ -16,7 +16,7 @@ namespace gossamer::sim {
 
 class Journal final : public TraceSink {
  public:
-  // The events of a journal lie within so long a time.
+  // The maximum time span of a journal's events.
   static constexpr Duration kLongest = Millis(1);
 
   // Forgets all. No event is earlier than `start` from now on.
@@ -24,7 +24,7 @@ class Journal final : public TraceSink {
     start_ = start;
     entries_.clear();
   }
-  // Says of which event the next records are.
+  // Attributes the following records to `event`.
   void Enter(const TimedEvent& event) { place_ = PlaceOf(event, start_); }
   void OnRecord(const TraceRecord& record) override {
     entries_.push_back({place_, record.tag, record.who, record.what});
@@ -56,8 +56,8 @@ class JournalMerge {
 
   // The journal stays as it is until Finish.
   void Add(const Journal& journal);
-  // Adds what precedes `event`, which no journal has: also all that they have of its destination at
-  // that instant.
+  // Adds the records that precede `event`, which is in no journal, including all those for its
+  // destination at the same instant.
   void AddBefore(const TimedEvent& event) { AddUpTo(Journal::PlaceOf(event, start_)); }
   void Finish() { AddUpTo(UINT32_MAX); }
 
