@@ -40,7 +40,7 @@ class Coverage : public Observer {
 
  private:
   const World* world_ = nullptr;
-  std::vector<uint32_t> last_;       // by node: its state when it last told of an event
+  std::vector<uint32_t> last_;       // by node: its state at its last event
   std::vector<uint32_t> last_line_;  // by node: the kind of its last log line
   CoverageSet points_;
   RarePathSet rare_paths_;

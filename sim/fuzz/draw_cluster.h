@@ -16,22 +16,22 @@ namespace gossamer::sim {
 // Features that are not in `on` keep the language's defaults.
 Scenario DrawCluster(uint64_t seed, const ClassSet& on, const FuzzWishes& wishes);
 
-// Says whether some nodes follow the rules of a release, whose faults are known and would hide the
-// rest.
+// Says whether some nodes follow the rules of Valkey or Redis, whose known bugs would mask others.
 bool FollowsRelease(const Scenario& scenario);
 
-// Says whether the cluster is too large for timeouts of a few seconds. Gossip tells whole seconds,
-// so that it would spare no ping then, and each pair of nodes would talk all the time.
+// Says whether the cluster is too large for timeouts of a few seconds. Gossip timestamps are in
+// whole seconds, so they would then save no pings, and every pair of nodes would ping constantly.
 inline bool IsLarge(const Scenario& scenario) { return scenario.node_count() > 100; }
 
-// Says whether nodes may hear news that they have missed only after many minutes. A release pings a
-// node for which gossip vouches by chance alone, and in a large cluster that chance is small.
+// Returns whether nodes may take many minutes to learn of an update that they missed. Valkey and
+// Redis ping a node that gossip reports alive only at random, which is rare in a large cluster.
 inline bool AgreesLate(const Scenario& scenario) {
   return IsLarge(scenario) && FollowsRelease(scenario);
 }
 
-// Returns what `lost` primaries may take to be replaced beyond two lost elections. Of the replicas
-// of a release that ask at once only one may win, and the others ask again together 4 T later.
+// Returns the time that replacing `lost` primaries may take beyond two failed elections. In Valkey
+// and Redis, only one of the replicas that request votes at once may win; the others retry together
+// four node timeouts later.
 Duration ElectionQueue(const Scenario& scenario, int64_t lost);
 
 // Returns how long it takes to move so many slots key by key. Without a workload it takes no time.

@@ -41,17 +41,17 @@ inline constexpr uint64_t kFirstOperationsSeed = 1'000'000'000;
 // REQUIRES: 3 <= min_nodes <= max_nodes.
 Scenario DrawScenario(uint64_t seed, const FuzzWishes& wishes);
 
-// Returns a relative of `parent`, which DrawScenario or this function made with the same wishes:
+// Returns a mutation of `parent`, which DrawScenario or this function made with the same wishes:
 // some items come at other times, are gone or are new.
 Scenario VaryScenario(const Scenario& parent, uint64_t seed, const FuzzWishes& wishes);
 
-// Returns how long after the last fault a cluster must serve and agree: it finds within 2 T who is
-// gone, loses two elections of 4 T at most (or more: ElectionQueue), and then has the quiet after
-// which `convergence` judges.
+// Returns how soon after the last fault a cluster must serve and agree: two node timeouts to detect
+// failures, up to two failed elections of four each (or more: ElectionQueue), then the quiet period
+// that `convergence` needs.
 Duration RecoveryBound(const Scenario& scenario);
 
-// Ends the scenario as soon after its last item as its expectations can be judged. What is expected
-// by the end stays so.
+// Ends the scenario as soon after its last item as its expectations can be judged. Expectations
+// that are due at the end move with it.
 void SetDuration(Scenario* scenario);
 
 }  // namespace gossamer::sim

@@ -29,7 +29,7 @@ class TimelineDraw {
 
   // Draws a timeline.
   void Fill();
-  // Changes the one that is there in one to three places.
+  // Mutates the existing timeline in one to three places.
   void Vary();
 
  private:

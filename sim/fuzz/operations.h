@@ -22,9 +22,9 @@ inline constexpr uint32_t kTwoNodes = 1 << 2;
 inline constexpr uint32_t kWorkload = 1 << 3;
 // It may give data or slots away, or damage bytes.
 inline constexpr uint32_t kBeyond = 1 << 4;
-// It is beyond the promise unless replication is synchronous.
+// Outside the protocol's guarantees unless replication is synchronous.
 inline constexpr uint32_t kBeyondOrSync = 1 << 5;
-// Valkey and Redis are known not to survive it, so with such nodes it is beyond the promise.
+// Valkey and Redis are known not to survive it, so with such nodes it is outside the guarantees.
 inline constexpr uint32_t kOwnRules = 1 << 6;
 inline constexpr uint32_t kConfirmedReads = 1 << 7;
 inline constexpr uint32_t kFormedStart = 1 << 8;

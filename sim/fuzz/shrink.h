@@ -1,7 +1,7 @@
-// SmallerScenarios() returns what a scenario can be made into by leaving something out.
+// SmallerScenarios() returns the candidates for shrinking a scenario, each with something removed.
 //
-// Whoever looks for the cause of a finding runs them in turn, goes on from one that still
-// shows the symptom, and ends when none does. Thread safety: pure functions.
+// The caller runs them in turn, continues from one that still shows the symptom, and stops when
+// none does. Thread safety: pure functions.
 #ifndef GOSSAMER_SIM_FUZZ_SHRINK_H_
 #define GOSSAMER_SIM_FUZZ_SHRINK_H_
 
@@ -18,9 +18,9 @@ namespace gossamer::sim {
 // Says whether the scenario expects a count or a time limit, which holds only for its own timeline.
 bool HasLivenessTest(const Scenario& scenario);
 
-// Returns each relative that is one step smaller or simpler: the boldest steps come first.
-// A liveness test may fail rightly once its timeline is another, so that stays as it is, unless the
-// caller holds each relative against its control.
+// Returns all candidates that are one step smaller or simpler, largest reductions first. A liveness
+// test may legitimately fail with another timeline, so its timeline is kept unless the caller
+// compares each candidate with its control (`controlled`).
 std::vector<Scenario> SmallerScenarios(const Scenario& scenario, bool controlled = false);
 
 // Returns the control of a scenario: the same without its planted bugs or, if it has none, under
@@ -32,12 +32,12 @@ std::optional<Scenario> ControlOf(const Scenario& scenario);
 // rules of their own keep them.
 Scenario UnderRules(const Scenario& scenario, const std::string& rules);
 
-// Returns the scenario with fewer shards or replicas. What happened to a node that is no more
-// happens to another one with its role, or not at all when there is none. Returns nothing when no
-// item is left. REQUIRES: the cluster is no layout.
+// Returns the scenario with fewer shards or replicas. Items for a removed node move to another node
+// with the same role, or are dropped if there is none. Returns nothing when no item is left.
+// REQUIRES: the cluster is not given as a layout.
 std::optional<Scenario> WithSize(const Scenario& scenario, int64_t shards, int64_t replicas);
 
-// Leaves of the expectations the one that the symptom broke.
+// Removes all expectations but the one that the symptom violated.
 void ExpectOnly(const Symptom& symptom, Scenario* scenario);
 
 // Shortens a scenario whose run has ended early, at `end`. The timeline is kept whole.

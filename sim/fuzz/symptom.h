@@ -1,7 +1,7 @@
-// A Symptom says what is wrong with a run, so that runs with one cause can be told together.
+// A Symptom says what is wrong with a run, so that runs with one cause can be grouped.
 //
-// The first broken rule of safety counts before those of liveness, and these before expectations,
-// as what comes later mostly follows from what comes first. Thread safety: pure functions.
+// The first safety violation takes precedence over liveness violations, and those over
+// expectations, because the latter usually follow from the former. Thread safety: pure functions.
 #ifndef GOSSAMER_SIM_FUZZ_SYMPTOM_H_
 #define GOSSAMER_SIM_FUZZ_SYMPTOM_H_
 

@@ -56,7 +56,7 @@ class TimelineBuilder {
   // Has a third of the items wait for an event.
   void MaybeTrigger(TimelineItem* item);
 
-  // ---- Whom ----
+  // ---- Targets ----
 
   int64_t Shard();
   // Aims the next items at this shard.
