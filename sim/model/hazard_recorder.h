@@ -51,8 +51,8 @@ class HazardRecorder final : public Observer {
   HazardLog log_;
   // By node. Only client histories are judged by slot, so both are empty without a workload.
   std::vector<SlotSet> slots_;
-  std::vector<uint32_t> voters_;       // how many a voter knew a second ago; 0 for other nodes
-  std::vector<uint32_t> link_faults_;  // the numbers of those in force
+  std::vector<uint32_t> voters_;       // the voter count each voter saw a second ago; 0 for others
+  std::vector<uint32_t> link_faults_;  // IDs of the active link faults
   std::set<NodeIndex> forcing_;        // replicas whose last manual failover is by FORCE
   std::set<NodeIndex> old_voters_;  // the primaries that they have replaced, until those step down
   Duration longest_timeout_;

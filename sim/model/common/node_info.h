@@ -15,7 +15,7 @@ namespace gossamer::sim {
 struct NodeInfo {
   NodeIndex index;
   NodeName name;      // at the start; RESET HARD gives a node another one
-  int64_t shard = 0;  // of the start
+  int64_t shard = 0;  // its initial shard
   bool starts_as_primary = false;
   std::string zone;
   std::string host;  // empty: the scenario has no hosts

@@ -101,7 +101,7 @@ class DataNodes {
   // Returns what the node answers to CLUSTER SLOTS, or null when it does not answer.
   std::shared_ptr<const ClientMap> Map(uint32_t node);
 
-  // ---- Slots on the move ----
+  // ---- Slot migration ----
 
   // Begins to move the slots key by key, as an operator's tool does. Each error goes to `on_error`.
   void MigrateSlots(const std::vector<int64_t>& slots, uint32_t from, uint32_t to,
@@ -116,7 +116,7 @@ class DataNodes {
   void Handle(const TimedEvent& event);
   void Second();
 
-  // ---- What is left ----
+  // ---- Surviving data ----
 
   // An operator overrules `primary` in favour of a replica that has nothing of its data.
   void GiveUpDataOf(uint32_t primary);

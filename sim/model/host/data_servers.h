@@ -75,7 +75,7 @@ class DataServers final : public Servers {
   const EventQueue& queue_;
   Quantiles latency_;
   Quantiles between_zones_;
-  bool data_have_threads_;  // of their own, beside the cluster bus
+  bool data_have_threads_;  // the data plane has its own thread, apart from the bus
   bool refuses_vacant_;
   Duration dns_delay_;
   // Addresses get their numbers on first use.

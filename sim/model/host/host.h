@@ -57,14 +57,14 @@ struct PendingRefusals {
     NodeKey peer;
     uint16_t index = 0;  // of the peer's host
     uint16_t step = 0;   // it is noticed this many Refusals::kStep after `origin`
-    bool shown = false;  // to the tap
+    bool shown = false;  // already reported to the network tap
   };
 
   Instant next = kNever;  // when the first of them is noticed
   Instant origin;
   std::vector<Entry> entries;
   absl::InlinedVector<uint64_t, 2> steps;  // a bit for each step in which one is noticed
-  uint64_t topology_version = 0;           // in which peers were put in bulk; 0: none are
+  uint64_t topology_version = 0;           // the version when peers were put in bulk; 0: none are
 };
 
 // kReply is the data thread, between a command and its reply.
@@ -85,12 +85,12 @@ struct Host : NodeClock {
   bool tick_waiting = false;
   uint32_t accepts_waiting = 0;
   uint32_t incarnation = 0;
-  uint32_t shard = 0;            // of the start
+  uint32_t shard = 0;            // its initial shard
   HostTables* tables = nullptr;  // of its lane
   std::vector<HostInput> inbox;
   std::vector<HeldSend> held;
-  // The last write for which nothing waits any more. The disk may be further, as long as the node
-  // has not heard of it; what is said meanwhile must not overtake what waits.
+  // The last save whose held messages were released. The disk may be further ahead until the node
+  // learns of that; messages sent meanwhile must not overtake held ones.
   Ticket released;
   Disk disk;
   ClusterOptions options;
@@ -100,19 +100,19 @@ struct Host : NodeClock {
   Now died;
   bool died_with_host = false;
   bool clean_shutdown = false;
-  std::optional<uint32_t> successor;        // is told to take over at the end of this shutdown
+  std::optional<uint32_t> successor;        // the replica told to take over after this shutdown
   bool saves_no_data = false;               // the next process finds only a nodes.conf
   bool loses_sync_conf = false;             // the next process does not find it
   bool moved = false;                       // the next process has another address
   bool gives_up_address = false;            // when the process ends
-  LoadedData loaded = LoadedData::kLatest;  // by this process, where there is no workload
-  // What a lane has left of a turn, and what the turn has cost before that.
+  LoadedData loaded = LoadedData::kLatest;  // what this process loaded, without a workload
+  // The effects that a lane could not execute in a turn, and the turn's cost so far.
   std::vector<Effect> effects_left;
   TurnCost cost_so_far;
   uint64_t crons = 0;                                    // run by all processes of this host
   std::optional<Duration> link_down_for = std::nullopt;  // see NodeOverride
   int64_t start_offset = 0;  // its replication offset when a formed cluster or a layout starts
-  std::bitset<kRarePaths> rare_paths = {};  // of its cluster members that have ended
+  std::bitset<kRarePaths> rare_paths = {};  // paths taken by its earlier processes
   bool is_guest = false;                    // `node` only mirrors a real program (guests.h)
   std::string named_rules = {};             // by an override or a restart; they select the program
   BlockedInterval last_blocked = {};        // by an fsync of nodes.conf

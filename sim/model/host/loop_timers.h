@@ -22,7 +22,7 @@ class LoopTimers {
   void Start(Instant now, bool clients_timer);
   // The loop works from `begin` to `end`, and then sleeps.
   void Turn(Instant begin, Instant end);
-  // Its cron ends at `end`, which is in the turn that Turn is told of next.
+  // Records that the cron ends at `end`, within the turn passed to the next call of Turn.
   void CronEnds(Instant end) { cron_ended_ = end; }
 
   Instant NextCron() const { return cron_ended_ + kPeriod; }

@@ -28,7 +28,7 @@ struct NodeClock {
   }
 
   // Returns the virtual instant at which the monotonic clock shows `mono`, if it keeps its rate;
-  // kNever if it stands still before that.
+  // kNever if it stops before that.
   Instant WhenMonotonicShows(Instant mono, Instant now) const {
     if (mono_drift.us == 0) return mono - (mono_offset + mono_gain);
     return WhenClockHasRun(now, mono - ClocksAt(now).mono, mono_drift);
@@ -51,7 +51,7 @@ struct NodeClock {
 
   Duration mono_offset;     // the monotonic clock minus the virtual clock, without drift
   Duration mono_gain;       // by drift, at `mono_drift_since`
-  Duration mono_drift;      // what the monotonic clock gains per second; -1 s: it stands still
+  Duration mono_drift;      // what the monotonic clock gains per second; -1 s: it is stopped
   Duration mono_drift_sum;  // of all faults in force
   Instant mono_drift_since;
   Duration wall_offset;  // the wall clock minus the virtual clock, at `drift_since`

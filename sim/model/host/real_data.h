@@ -72,7 +72,7 @@ class RealData final : public DataPlane, private BusAccess, private NodeObserver
   // What the bus thread of a process keeps.
   struct BusThread {
     std::deque<HostInput> deferred;  // until the data thread confirms a pause
-    // Of a replica whose primary was gone when the run began: until when their link was up. The
+    // For a replica whose primary was gone when the run began: until when their link was up. The
     // data node cannot know what happened before its start.
     Instant linked_until{kLongAgo};
     int stalls = 0;

@@ -1,4 +1,4 @@
-// FetchAhead() has the processor fetch what the next events will need, while it works on this one.
+// FetchAhead() prefetches the memory that the next events will need while the current one runs.
 //
 // Each message of a large cluster touches the memory of another pair of nodes, and one address
 // leads to the next. So it goes in stages, each of which reads only what the one before has
@@ -14,7 +14,7 @@
 
 namespace gossamer::sim {
 
-// Smaller clusters lie in the cache anyhow.
+// Smaller clusters fit in the CPU cache.
 inline constexpr size_t kNodesBeyondCache = 200;
 
 // `popped` is the event that the queue has just given.

@@ -21,16 +21,17 @@ namespace gossamer::sim {
 
 class alignas(kCacheLineBytes) Lane final : public HostLane {
  public:
-  // `run`, `hosts` and `network` are those of the whole.
+  // `run`, `hosts` and `network` are the run's shared objects, not a lane's views.
   Lane(size_t number, const RunContext& run, const Hosts& hosts, const Network& network);
 
   // Carries out the events from `start` until before `end`, for each shard up to the first that is
   // not local. The others stay in the queue.
   void Run(Instant start, Instant end);
-  // Takes the events that all lanes have made for this one, and its messages that they have read.
-  // REQUIRES: none of them runs.
+  // Collects the events that all lanes have produced for this one, and its own messages that they
+  // have finished reading.
+  // REQUIRES: no lane is running.
   void Collect(std::span<const std::unique_ptr<Lane>> lanes);
-  // Moves what this lane has counted to the whole.
+  // Moves this lane's counters into the run's totals.
   void Report(TrafficTotals* traffic, Hosts* hosts, Network* network);
 
   const Journal& journal() const { return journal_; }

@@ -3,13 +3,14 @@
 // Shards are dealt out to lanes. No packet arrives sooner than the least latency, so within a
 // window of that length the events of different shards cannot touch one another. In each window the
 // lanes first carry out all that is local, at the same time: heartbeats, crons, refused connects,
-// saves. A shard halts at its first event or effect that is not: what makes or ends a connection,
-// fills a backlog, changes a name or a replication, or is told to observers. Then one thread
-// carries out that rest in the total order, and adds the lanes' journals to the trace where they
-// belong. Events of the world, such as faults and full seconds, end a window.
+// saves. A shard halts at its first event or effect that is not: one that opens or closes a
+// connection, fills a backlog, changes a node name or a replication link, or is reported to
+// observers. Then one thread carries out that rest in the total order, and adds the lanes' journals
+// to the trace where they belong. Events of the world, such as faults and full seconds, end a
+// window.
 //
-// INVARIANT: the rest of one shard changes nothing that a local event of another one reads, and
-// reads nothing that such an event changes. Thread safety: none.
+// INVARIANT: the deferred work of one shard changes nothing that a local event of another one
+// reads, and reads nothing that such an event changes. Thread safety: none.
 #ifndef GOSSAMER_SIM_MODEL_LANES_WINDOWS_H_
 #define GOSSAMER_SIM_MODEL_LANES_WINDOWS_H_
 
@@ -44,11 +45,12 @@ class Windows {
   bool Pop(TimedEvent* event);
   // Says whether all events before the last Pop are done, and no later one.
   bool in_step() const { return !open_; }
-  // Brings the counts of the whole up to date. Pop does so before each event of the world's own.
+  // Updates the run's total counters. Pop does so before each global event, such as a fault.
   void Report();
   // Calls visit(node) for all nodes, each on the thread of its lane.
   void ForEachNode(absl::FunctionRef<void(uint32_t)> visit);
-  // Returns how many events there were, if the whole queue has given `popped`, and who had them.
+  // Returns the event counts and their split among threads, given that the main queue has returned
+  // `popped` events.
   SharedWork Work(uint64_t popped) const;
 
  private:
@@ -62,7 +64,7 @@ class Windows {
   Duration length_;
   std::vector<std::unique_ptr<Lane>> lanes_;
   JournalMerge merge_;
-  bool open_ = false;  // the lanes are through a window, and its rest is under way
+  bool open_ = false;  // the lanes have finished a window; its deferred events are running
   Instant end_;
   uint64_t rests_of_turns_ = 0;
   uint64_t busiest_events_ = 0;

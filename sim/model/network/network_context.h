@@ -31,7 +31,7 @@ class NetworkSink {
   virtual void OnBadFrame(uint32_t node, LinkId link, FrameError error) = 0;
   virtual void OnLinkUp(uint32_t node, LinkId link, uint32_t peer) = 0;
   virtual void OnLinkDown(uint32_t node, LinkId link, LinkError error) = 0;
-  // Tells the same as OnLinkDown with kRefused for each of `links`.
+  // Equivalent to OnLinkDown with kRefused for each of `links`.
   virtual void OnRefused(uint32_t node, std::span<const LinkId> links) = 0;
   // Tells that the process has `bytes` queued on `link` beyond what its kernel takes.
   virtual void OnQueue(uint32_t node, LinkId link, uint64_t bytes) = 0;
@@ -49,9 +49,9 @@ struct NetworkOptions {
   Quantiles between_zones;
   uint32_t loss_ppm = 0;
   uint64_t bytes_per_s = 0;       // what one node can send, 0: no limit
-  Duration keepalive;             // after this silence an acceptor finds a dead connection dead
-  bool refuses_vanished = false;  // connects to an address that a node has given up
-  NetworkTap* tap = nullptr;      // is shown what arrives
+  Duration keepalive;             // idle time after which an acceptor detects a dead connection
+  bool refuses_vanished = false;  // refuse connects to an address that a node has given up
+  NetworkTap* tap = nullptr;      // observes arriving packets
 };
 
 // The state that the views of lanes share with the whole network.

@@ -45,7 +45,7 @@ class ClusterAccess {
   // Returns a replica of `primary` that answers, or nothing.
   virtual std::optional<NodeIndex> LiveReplicaOf(NodeIndex primary) = 0;
 
-  // Sends CLUSTER with these words.
+  // Sends CLUSTER with these arguments.
   virtual std::string Command(NodeIndex node, std::vector<std::string> words) = 0;
   virtual std::string Replicate(NodeIndex node, NodeIndex primary) = 0;
   // Begins to move slots with their keys, which takes time, and adds errors to *refusals as they
@@ -67,7 +67,7 @@ class ClusterAccess {
   // Gives the keys of these slots to another node, between the steps of SETSLOT.
   virtual void MoveKeys(const std::vector<int64_t>& /*slots*/, NodeIndex /*from*/,
                         NodeIndex /*to*/) {}
-  // Sets options; those that are down find them when they start. Returns a reason for each refusal.
+  // Sets options; a node that is down gets them when it starts. Returns a reason for each refusal.
   virtual std::vector<std::string> Configure(NodeIndex node,
                                              const std::map<std::string, std::string>& options) = 0;
 

@@ -1,4 +1,4 @@
-// HostAccess is the way of a scenario's operators to the simulated hosts. Thread safety: none.
+// HostAccess gives a scenario's operators access to the simulated hosts. Thread safety: none.
 #ifndef GOSSAMER_SIM_MODEL_TIMELINE_HOST_ACCESS_H_
 #define GOSSAMER_SIM_MODEL_TIMELINE_HOST_ACCESS_H_
 
@@ -18,7 +18,7 @@ class HostAccess : public ClusterAccess {
   // The pointers must outlive it. `bugs` are planted in all rules with which nodes return.
   HostAccess(const RunContext& run, Hosts* hosts, Network* network, std::vector<NodeInfo>* nodes,
              std::vector<Bug> bugs = {});
-  HostAccess(const HostAccess&) = delete;  // view_ looks at it
+  HostAccess(const HostAccess&) = delete;  // view_ points to this object
   HostAccess& operator=(const HostAccess&) = delete;
 
   Instant now() const override { return run_.queue->now(); }
@@ -66,7 +66,7 @@ class HostAccess : public ClusterAccess {
   bool has_keys() const { return hosts_->operators() != nullptr; }
   const DataSize& data_size() const { return hosts_->replication().data_size(); }
 
-  // A process that a fault ended is its to start again, unless somebody else did so meanwhile.
+  // The fault that killed a process restarts it, unless something else has done so meanwhile.
   void SetEndedBy(NodeIndex node, uint32_t fault) { ended_by_[node.value] = fault; }
   bool IsEndedBy(NodeIndex node, uint32_t fault) const { return ended_by_[node.value] == fault; }
 

@@ -2,7 +2,7 @@
 // cluster and on a real one.
 //
 // Draws come from the item's own stream, so that a seed hits the same nodes on both as long as
-// their roles are the same. What cannot be done is put down as a refusal ("node 3: is not running")
+// their roles are the same. What cannot be done is recorded as a refusal ("node 3: is not running")
 // and changes nothing else. Thread safety: none.
 #ifndef GOSSAMER_SIM_MODEL_TIMELINE_NODE_ACTIONS_H_
 #define GOSSAMER_SIM_MODEL_TIMELINE_NODE_ACTIONS_H_
@@ -23,8 +23,8 @@ namespace gossamer::sim {
 
 using RefusalTexts = std::vector<std::string>;
 
-// Puts down why something was not done to a node; an empty reason says that it was. Returns whether
-// it was.
+// Records `why` as a refusal for the node, unless it is empty. Returns true if it is empty, which
+// means success.
 bool NoteRefusal(NodeIndex node, const std::string& why, RefusalTexts* refusals);
 
 // Returns the nodes that a fault hits: its target's, without those that cannot suffer it.
@@ -32,7 +32,7 @@ bool NoteRefusal(NodeIndex node, const std::string& why, RefusalTexts* refusals)
 std::vector<NodeIndex> ChooseVictims(const TimelineItem& item, ClusterAccess* cluster, Rng* rng,
                                      RefusalTexts* refusals);
 
-// An ActionPlan says whom an action is done to, and who is the other node of a pair.
+// The nodes that an action applies to and, for actions on pairs, their counterparts.
 struct ActionPlan {
   std::vector<NodeIndex> nodes;
   std::vector<NodeIndex> others;
@@ -48,9 +48,9 @@ void Act(const TimelineItem& item, const ActionPlan& plan, ClusterAccess* cluste
 void ForgetEverywhere(NodeIndex gone, const std::string& id, ClusterAccess* cluster,
                       RefusalTexts* refusals);
 
-// A RestartSequence is a rolling restart. Of one node after the other it hands the slots to a
-// replica, ends the process, starts it again, and goes on when the node takes the cluster for ok.
-// A node that returns without its disk joins its shard as a replica, and its old ID is forgotten.
+// A RestartSequence is a rolling restart. For each node in turn it fails over to a replica, stops
+// and restarts the process, and continues once the node reports the cluster state as ok. A node
+// that returns without its disk joins its shard as a replica, and its old ID is forgotten.
 class RestartSequence {
  public:
   RestartSequence(std::vector<NodeIndex> nodes, Instant now)

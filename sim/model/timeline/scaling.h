@@ -3,7 +3,7 @@
 //
 // It joins nodes, moves slots one pair of primaries after the other, and removes nodes; an action
 // has one or two of these stages. Thread safety: none. Errors: it gives up at the first one, which
-// it puts down among the incident's refusals.
+// it records among the incident's refusals.
 #ifndef GOSSAMER_SIM_MODEL_TIMELINE_SCALING_H_
 #define GOSSAMER_SIM_MODEL_TIMELINE_SCALING_H_
 

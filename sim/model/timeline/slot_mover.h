@@ -1,9 +1,9 @@
 // A SlotMover carries out one SlotMove over time, key by key or atomically.
 //
 // With a workload the nodes move their keys themselves, and it waits for them. Otherwise it sends
-// the commands that change the owner, after the time that the data take (data_size.h). Thread
-// safety: none. Errors: it stops at the first one, which it puts down as a refusal. Key by key,
-// that leaves a slot open; an atomic migration leaves all as it was.
+// the commands that change the owner, after the time that the data take (data_size.h).
+// Thread safety: none. Errors: it stops at the first one, which it records as a refusal. Key by
+// key, that leaves a slot open; an atomic migration leaves all as it was.
 #ifndef GOSSAMER_SIM_MODEL_TIMELINE_SLOT_MOVER_H_
 #define GOSSAMER_SIM_MODEL_TIMELINE_SLOT_MOVER_H_
 
@@ -35,7 +35,7 @@ class SlotMover {
   bool Begin();
   bool Commit();
   bool SetSlot(NodeIndex node, const char* what, NodeIndex other);
-  // An empty `error` is none.
+  // Records `error` as a refusal unless it is empty. Returns true if it is empty.
   bool Note(NodeIndex node, const std::string& error) {
     return NoteRefusal(node, error, refusals_);
   }
@@ -53,7 +53,7 @@ class SlotMover {
   uint32_t from_process_;  // the incarnations that it began with
   uint32_t to_process_;
   size_t moved_ = 0;
-  bool begun_ = false;  // the current slot, or all that move at once
+  bool begun_ = false;  // the current slot, or the whole batch, has started moving
   Duration left_;       // until its keys have arrived
   Instant advanced_;    // the last progress
 };
