@@ -1,5 +1,5 @@
-// Arithmetic for a clock that gains `drift` in each second, which is -1 s for one that stands
-// still. Thread safety: pure functions.
+// Arithmetic for a clock that gains `drift` in each second, which is -1 s for one that is stopped.
+// Thread safety: pure functions.
 #ifndef GOSSAMER_SIM_NODE_CLOCK_DRIFT_H_
 #define GOSSAMER_SIM_NODE_CLOCK_DRIFT_H_
 
@@ -17,8 +17,8 @@ inline Duration ClockGain(Duration elapsed, Duration drift) {
   return Micros(elapsed.us / 1'000'000 * drift.us + elapsed.us % 1'000'000 * drift.us / 1'000'000);
 }
 
-// Returns when the clock has advanced by `length` since `now`, rounded up; kNever if it stands
-// still. A length of more than 50 days counts as that.
+// Returns when the clock has advanced by `length` since `now`, rounded up; kNever if it is stopped.
+// `length` is capped at about 50 days.
 inline Instant WhenClockHasRun(Instant now, Duration length, Duration drift) {
   constexpr int64_t kLongestUs = int64_t{1} << 42;
   const int64_t us_per_second = 1'000'000 + drift.us;

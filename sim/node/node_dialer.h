@@ -18,7 +18,7 @@ namespace gossamer::sim {
 
 class NodeDialer final : public server::Dialer {
  public:
-  // Lets a node whose thread is busy until before `deadline` do now what it would do then.
+  // Lets a node whose thread becomes free before `deadline` run that work ahead of time.
   using Hurry = std::function<void(uint32_t node, Instant deadline)>;
 
   // The pointers outlive it, and it outlives its links.

@@ -75,7 +75,7 @@ class NodeDisk final : public server::Disk, private server::FileReader {
   server::Log& log_;
   Instant jobs_end_;
   bool in_background_ = false;
-  // Jobs that find it gone belong to a process that has ended.
+  // A liveness token: jobs that find it expired belong to a process that has ended.
   const std::shared_ptr<NodeDisk*> self_ = std::make_shared<NodeDisk*>(this);
 };
 

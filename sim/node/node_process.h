@@ -80,7 +80,7 @@ class NodeProcess final : private DataThread,
   void Hurry(Instant deadline);
   // Returns the virtual time at which the node's monotonic clock shows `mono`.
   Instant ToVirtual(Instant mono) const { return clock_.ToVirtual(mono); }
-  // Says that a request of now would be answered before long.
+  // Returns whether a request sent now would be answered soon.
   bool responsive() const;
   BlockedInterval last_blocked() const { return last_blocked_; }
   // Returns why synchronous replication keeps the node from serving any key, or an empty string.
@@ -190,7 +190,7 @@ class NodeProcess final : private DataThread,
   bool opened_ = false;
   bool running_ = false;  // within Run
   bool woken_ = false;    // since the turn began
-  bool yielded_ = false;  // to a long turn of a member that shares its thread
+  bool yielded_ = false;  // it has yielded to a long turn of a member on the same thread
   bool stalled_ = false;
   bool stalls_before_reply_ = false;
   bool bus_stalled_ = false;
@@ -198,7 +198,7 @@ class NodeProcess final : private DataThread,
   bool exiting_ = false;
   bool halted_ = false;
   bool stopped_ = false;
-  // Timers that find it gone belong to a process that has ended.
+  // A liveness token: timers that find it expired belong to a process that has ended.
   const std::shared_ptr<NodeProcess*> self_ = std::make_shared<NodeProcess*>(this);
 };
 

@@ -1,4 +1,4 @@
-// Servers is what clients, and the keys that they use, ask of the simulated cluster.
+// Servers is the view of the simulated cluster that clients and data nodes use.
 //
 // Nodes are numbers, as in NodeIndex. Clients know only addresses, which are numbered separately.
 // Answers are those of the moment. Thread safety: none.
@@ -42,10 +42,10 @@ class Servers {
   virtual const ClusterNode* node(uint32_t node) const = 0;
   virtual bool host_up(uint32_t node) const = 0;
   // Returns when the process can take what has arrived: now, later while it is busy, or kNever
-  // while it stands still.
+  // while it is paused.
   virtual Instant ReadyAt(uint32_t node) const = 0;
   virtual Now NowOf(uint32_t node) const = 0;
-  // Returns what the monotonic clock gains per second; -1 s while it stands still.
+  // Returns what the monotonic clock gains per second; -1 s while it is stopped.
   virtual Duration MonotonicDrift(uint32_t /*node*/) const { return {}; }
   virtual bool disk_full(uint32_t node) const = 0;
   // Returns when an fsync ends that begins now.
@@ -57,8 +57,8 @@ class Servers {
   virtual uint32_t SourceOf(uint32_t node) const = 0;
   // Says whether packets get from one machine to the other and back.
   virtual bool Reachable(uint32_t a, uint32_t b) const = 0;
-  // Returns the time of a packet between them, one way, for 32 random bits. From kNoServer comes
-  // who stands beside no node.
+  // Maps 32 random bits to the one-way latency between two machines. `from` is kNoServer for a
+  // client outside the nodes' machines.
   virtual Duration Latency(uint32_t from, uint32_t to, uint32_t bits) const = 0;
 
   // Returns when the last byte of a segment arrives that leaves at `leave`, with all link faults

@@ -49,7 +49,7 @@ class SimulatedStorage final : public Storage {
                                   DataState* data, Done done) override;
   void Notice(std::string_view /*text*/) override {}
   void Warning(std::string_view /*text*/) override {}
-  // No call changes a file any more, until EndProcess.
+  // Blocks all file changes until EndProcess.
   void Halt() override { halted_ = true; }
 
   bool halted() const { return halted_; }
@@ -62,7 +62,7 @@ class SimulatedStorage final : public Storage {
   bool has_jobs() const { return !jobs_.empty(); }
   // Runs the oldest job, if there is one.
   void RunJob();
-  // Says whether a loss of power would take nothing.
+  // Returns whether a power failure now would lose nothing.
   bool synced() const;
   // Syncs all files, as a kernel does now and then.
   void WriteBack();

@@ -32,7 +32,7 @@ class ThreadClock final : public server::Clock {
   // Converts from the node's monotonic clock to the virtual one, and back.
   Instant ToVirtual(Instant mono) const { return mono - Offset(); }
   Instant ToMonotonic(Instant at) const { return at + Offset(); }
-  // Returns when a timer for `mono` fires, if the clock keeps its rate; kNever if it stands still.
+  // Returns when a timer for `mono` fires, if the clock keeps its rate; kNever if it is stopped.
   Instant WhenDue(Instant mono) {
     const Duration drift = servers_.MonotonicDrift(node_);
     if (drift.us == 0 || mono == kNever) return ToVirtual(mono);
@@ -63,7 +63,7 @@ class ThreadClock final : public server::Clock {
   const Scheduler& scheduler_;
   Rng& rng_;
   Instant time_;
-  Instant latest_{kLongAgo};  // that Read has returned
+  Instant latest_{kLongAgo};  // the latest time that Read has returned
 };
 
 }  // namespace gossamer::sim
