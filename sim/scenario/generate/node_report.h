@@ -48,7 +48,7 @@ struct NodeReport {
   bool migrates_slots = false;  // CLUSTER GETSLOTMIGRATIONS lists an unfinished migration
   // Whether all nodes that were read would accept its primaryuser and primaryauth.
   std::optional<bool> primary_auth_accepted = std::nullopt;
-  bool denies_replconf = false;  // to that user, which may still send PSYNC
+  bool denies_replconf = false;  // its ACL denies REPLCONF to that user, but may allow PSYNC
 };
 
 // Returns the options of a scenario's `config` that are read from a live cluster.

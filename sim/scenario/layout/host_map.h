@@ -13,7 +13,8 @@
 namespace gossamer::sim {
 
 // Fills *hosts from names and their members, which are written as those of zones. Returns what is
-// wrong, if anything: a member that means nobody, a node on no host or on two, a host in two zones.
+// wrong, if anything: a member that matches no node, a node on no host or on two, a host in two
+// zones.
 std::string AssignHosts(const std::vector<ZoneMembers>& members, const NodesConf& layout,
                         std::vector<HostSpec>* hosts);
 

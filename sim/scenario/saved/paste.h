@@ -65,7 +65,7 @@ std::string_view Trim(std::string_view text, std::string_view characters);
 bool IsNumber(std::string_view word);
 // Returns true for "5" and "5-9".
 bool IsSlotRange(std::string_view word);
-// Returns false for what a cut leaves of a range or an open slot, such as "5461-10".
+// Returns false for a truncated range or migration marker, such as "5461-10".
 bool IsWholeSlotEntry(std::string_view word);
 bool IsEllipsis(std::string_view word);
 bool IsLoopback(std::string_view host);

@@ -1,4 +1,4 @@
-// A ClientLibrary is a client whose users know its defaults.
+// A ClientLibrary is a preset with the default behavior of a well-known client library.
 //
 // Where a library can do more than a ClientPolicy says, the row holds what comes nearest.
 // client_library.cc names the source of each value. Thread safety: constants.
@@ -21,7 +21,7 @@ struct ClientLibrary {
 
 std::span<const ClientLibrary> ClientLibraries();
 std::vector<std::string_view> LibraryWords();
-// Returns the row of a word. REQUIRES: there is one.
+// Returns the library with this name. REQUIRES: it exists.
 const ClientLibrary& FindLibrary(std::string_view word);
 
 }  // namespace gossamer::sim

@@ -18,7 +18,7 @@ struct MomentName {
   std::string_view metric;  // "won"
   std::string_view also;    // a third name; may be empty
 
-  // Takes - and _ for one another.
+  // Returns whether the moment has this name, treating `-` and `_` as equal.
   bool Has(std::string_view name) const;
   // Returns the names that are not the metric's.
   std::vector<std::string_view> others() const;
