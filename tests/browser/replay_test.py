@@ -195,7 +195,7 @@ class Replay:
                 tips += text_of(".tip") + "\n"
         self.assertRegex(tips, rf"Shard {victim['shard']}: .*\n(.*\n)*node {victim['promoted']}\b.*: primary, up, promoted")
 
-    def test_the_tiles_are_the_reports(self):
+    def test_the_tiles_match_the_report(self):
         slots, clients, writes, recovery = PAGE.evaluate(TILES)
         impact, seen = self.impact, self.report["clients"]
         self.assert_rounds(slots["value"], 100 * (impact["unserved_slots"] or impact["slots_out_peak"]) / SLOTS)
