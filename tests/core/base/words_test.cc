@@ -7,13 +7,13 @@
 namespace gossamer {
 namespace {
 
-TEST(QuotedTest, ShowsWhatReadersTyped) {
+TEST(QuotedTest, KeepsPrintableText) {
   EXPECT_EQ(Quoted(""), "''");
   EXPECT_EQ(Quoted("zone 7"), "'zone 7'");
   EXPECT_EQ(Quoted("Z\u00fcrich"), "'Z\u00fcrich'");
 }
 
-TEST(QuotedTest, NothingActsOnTheReadersTerminal) {
+TEST(QuotedTest, EscapesTerminalControlCharacters) {
   EXPECT_EQ(Quoted("a\x1b[2J\n"), "'a\\x1b[2J\\x0a'");
   EXPECT_EQ(Quoted("\xff\xc3"), "'\\xff\\xc3'");
   EXPECT_EQ(Quoted("\u009b"), "'\\xc2\\x9b'") << "a terminal takes it for an escape";
@@ -37,7 +37,7 @@ TEST(Utf8Test, ReadsWhatItWrites) {
   }
 }
 
-TEST(Utf8Test, RefusesWhatIsNone) {
+TEST(Utf8Test, RejectsInvalidSequences) {
   // A lone continuation, overlong forms of '/', a surrogate, and more than U+10FFFF.
   for (const char* text :
        {"\x80", "\xc0\xaf", "\xe0\x80\xaf", "\xed\xa0\x80", "\xf4\x90\x80\x80", "\xff"}) {
