@@ -19,7 +19,7 @@ TEST(EarlyWarningTest, OnlyARefusalStartsTheTimeout) {
   EXPECT_FALSE(x.c.peers().Refuses(x.a));
 }
 
-TEST(EarlyWarningTest, TheDeadNodeTimeoutIsForThoseWhoRefuse) {
+TEST(EarlyWarningTest, DeadNodeTimeoutAppliesOnlyToRefusedConnections) {
   ClusterSetup setup;
   setup.options.dead_node_timeout = Seconds(2);
   Shards x(Shards::kVoter, setup);
@@ -48,7 +48,7 @@ TEST(EarlyWarningTest, NoAlarmAboutAPrimaryWithoutLease) {
   EXPECT_TRUE(x.c.SentTo(x.b, MessageType::kPong).empty());
 }
 
-TEST(EarlyWarningTest, WhoHearsAnAlarmWaitsTheWholeTimeout) {
+TEST(EarlyWarningTest, AnAlarmDoesNotShortenTheNodeTimeout) {
   Shards x(Shards::kVoter);
   x.Signal(x.r, MessageType::kPong, signal_bit::kAlarm);
   x.Run(Seconds(15), {x.r, x.d});
@@ -57,7 +57,7 @@ TEST(EarlyWarningTest, WhoHearsAnAlarmWaitsTheWholeTimeout) {
   EXPECT_TRUE(x.c.peers().Has(x.a, flag::kPfail));
 }
 
-TEST(EarlyWarningTest, ASuspicionAndItsEndAreToldToTheShard) {
+TEST(EarlyWarningTest, TheShardIsNotifiedWhenPfailIsSetAndCleared) {
   Shards x(Shards::kVoter);
   x.c.Silence(x.a, Seconds(16));
   x.Run(Millis(100), {});
@@ -73,7 +73,7 @@ TEST(EarlyWarningTest, ASuspicionAndItsEndAreToldToTheShard) {
   EXPECT_EQ(suspected, (std::vector<bool>{true, false}));
 }
 
-TEST(EarlyWarningTest, AnOldPrimaryIsHurriedOnlyWhenItRefuses) {
+TEST(EarlyWarningTest, APrimaryWithoutLeasesTriggersItOnlyByRefusingConnections) {
   for (const bool refuses : {false, true}) {
     Shards x(Shards::kVoter);
     x.c.peers().SetKnowsLeases(x.a, false);
@@ -104,7 +104,7 @@ TEST(EarlyWarningTest, ASuspicionFromBeforeARestartIsNotPassedOn) {
   EXPECT_TRUE(reported());
 }
 
-TEST(EarlyWarningTest, AFailWaitsWhileAnOldReplicaWouldSplitTheVotes) {
+TEST(EarlyWarningTest, FailIsDelayedIfAReplicaWithoutLeasesWouldSplitVotes) {
   Shards x(Shards::kVoter);
   x.c.peers().SetKnowsLeases(x.r, false);
   x.c.AddReplica("s", x.d);
@@ -118,7 +118,7 @@ TEST(EarlyWarningTest, AFailWaitsWhileAnOldReplicaWouldSplitTheVotes) {
   EXPECT_TRUE(x.c.peers().Has(x.a, flag::kFail));
 }
 
-TEST(PingPaceTest, AFewEachCronAndAllInTheEndUnlessANodeIsOld) {
+TEST(PingPaceTest, PingsAreSpreadOverCronsUnlessANodeLacksLeases) {
   for (const bool all_new : {true, false}) {
     Cluster c;
     c.GiveSlots(c.me(), {{0, 16383}});

@@ -6,7 +6,7 @@
 namespace gossamer {
 namespace {
 
-TEST(LeaseTest, TheShardAloneKeepsItUp) {
+TEST(LeaseTest, GrantsFromTheShardAloneRenewTheLease) {
   Shards x(Shards::kPrimary);
   x.Run(Seconds(1), {x.r, x.b, x.d});
   x.c.ClearEffects();
@@ -37,7 +37,7 @@ TEST(LeaseTest, EndsWithinTheTimeoutOfTheLastAnswer) {
   EXPECT_EQ(x.c.s().health.reason, StateReason::kNoLease);
 }
 
-TEST(LeaseTest, ATermOfSynchronousReplicationStandsInForIt) {
+TEST(LeaseTest, ASyncReplicationTermReplacesTheLease) {
   Shards x(Shards::kPrimary);
   x.Run(Seconds(5), {x.r, x.b, x.d});
   x.c.s().data.sync_term = SyncTerm::kHeld;
@@ -49,7 +49,7 @@ TEST(LeaseTest, ATermOfSynchronousReplicationStandsInForIt) {
   EXPECT_FALSE(x.ok());
 }
 
-TEST(LeaseTest, CountsFromTheRequestThatTheAnswerNames) {
+TEST(LeaseTest, StartsAtTheSendTimeOfTheGrantedRequest) {
   Shards x(Shards::kPrimary);
   x.Run(Millis(100), {});
   const Instant asked = x.c.now().mono;
@@ -62,13 +62,13 @@ TEST(LeaseTest, CountsFromTheRequestThatTheAnswerNames) {
   EXPECT_LT(x.c.node().lease_end(), asked + Seconds(15));
 }
 
-TEST(LeaseTest, APrimaryWithoutHeirsNeedsNone) {
+TEST(LeaseTest, APrimaryWithoutPossibleSuccessorsNeedsNoLease) {
   Shards x(Shards::kVoter);
   x.Run(Seconds(1), {});
   EXPECT_EQ(x.c.node().lease_end(), kNever);
 }
 
-TEST(GrantTest, AVoteTellsWhatIsLeftAndEndsRenewals) {
+TEST(GrantTest, AVoteReportsTheRemainingGrantAndEndsRenewals) {
   Shards x(Shards::kVoter);
   ASSERT_TRUE(x.Grants(x.a));
   x.c.Advance(Seconds(10));
@@ -92,7 +92,7 @@ TEST(GrantTest, ARestartedVoterMayHaveGrantedJustBefore) {
   EXPECT_EQ(x.Last(x.r, MessageType::kAuthAck).signal_number(), 255 * 2 / 3);
 }
 
-TEST(GrantTest, SoMayTheVoterWhosePlaceAnOperatorGaveIt) {
+TEST(GrantTest, AVoteAfterTakeoverCoversTheOldPrimarysPossibleGrant) {
   Shards x(Shards::kReplica);
   const NodeKey candidate = x.c.AddReplica("s", x.b);
   ASSERT_TRUE(x.c.Command({"FAILOVER", "TAKEOVER"}).ok());

@@ -16,7 +16,7 @@ TEST(ParallelElectionsTest, ALoneCandidateTakesTheNextEpoch) {
   EXPECT_EQ(NextElectionEpoch(x.c.turn()).value, 10u);
 }
 
-TEST(ParallelElectionsTest, WithRivalsItTakesThatOfItsShard) {
+TEST(ParallelElectionsTest, ConcurrentCandidatesTakeTheirShardsEpoch) {
   Shards x(Shards::kReplica);
   x.c.Silence(x.b, Seconds(14));
   for (const uint64_t current : {9u, 10u, 11u}) {
@@ -25,7 +25,7 @@ TEST(ParallelElectionsTest, WithRivalsItTakesThatOfItsShard) {
   }
 }
 
-TEST(ParallelElectionsTest, NotWhereOldVotersAreNeeded) {
+TEST(ParallelElectionsTest, DisabledIfTheQuorumNeedsVotersWithoutLeases) {
   Shards x(Shards::kReplica);
   x.c.peers().SetFlags(x.a, flag::kFail);
   EXPECT_TRUE(ElectsInParallel(x.c.s()));
@@ -50,7 +50,7 @@ TEST(ParallelElectionsTest, AWinnerInALargeClusterGossipsToOldNodesOnly) {
   EXPECT_GT(entries_for(old), 0u);
 }
 
-TEST(ParallelElectionsTest, OneLateVoteAnEpochAndNoneBehindASibling) {
+TEST(ParallelElectionsTest, OneLateVotePerEpochAndNoneBelowASiblingsEpoch) {
   Shards x(Shards::kVoter);
   const NodeKey sibling = x.c.AddReplica("s", x.a);
   const NodeKey other = x.c.AddReplica("t", x.d);

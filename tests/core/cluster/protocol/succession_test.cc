@@ -89,7 +89,7 @@ TEST(SuccessorTest, WaitsForTheFirstLeaseOfAPrimaryThatItHasJustBegunToFollow) {
   EXPECT_TRUE(x.ok());
 }
 
-TEST(SuccessorTest, AVoterThatGrantsNothingYetKnowsOfItAllTheSame) {
+TEST(SuccessorTest, AnAnswerWithoutAGrantStillConfirmsThePromotion) {
   Shards x(Shards::kReplica);
   WinWith(&x, 0);
   x.Run(Millis(100), {x.b});
@@ -98,7 +98,7 @@ TEST(SuccessorTest, AVoterThatGrantsNothingYetKnowsOfItAllTheSame) {
   EXPECT_TRUE(x.ok());
 }
 
-TEST(SuccessorTest, DoesNotCountItselfWhileThatVotersOldGrantMayLast) {
+TEST(SuccessorTest, DoesNotCountItselfWhileAVotersOldGrantMayLast) {
   Shards x(Shards::kReplica);
   WinWith(&x, 0);
   x.Run(Seconds(5), {x.b});
@@ -109,7 +109,7 @@ TEST(SuccessorTest, DoesNotCountItselfWhileThatVotersOldGrantMayLast) {
   EXPECT_TRUE(x.ok());
 }
 
-TEST(SuccessorTest, ItsVotesAnswerForWhatItsPredecessorMayHaveGranted) {
+TEST(SuccessorTest, ItsVotesCoverItsPredecessorsPossibleGrants) {
   Shards x(Shards::kReplica);
   const NodeKey candidate = x.c.AddReplica("s", x.b);
   WinWith(&x, 0);

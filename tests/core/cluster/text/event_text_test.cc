@@ -25,7 +25,7 @@ TEST(EventTextTest, EveryTypeHasItsOwnSentence) {
   }
 }
 
-TEST(EventTextTest, WhoToldIsNamedIfSomebodyDid) {
+TEST(EventTextTest, NamesTheIntroducingNodeIfAny) {
   EXPECT_EQ(EventText({.type = EventType::kNodeAdded, .subject = kSubject}, NameOf),
             "Node the-subject added");
   EXPECT_EQ(
@@ -35,7 +35,7 @@ TEST(EventTextTest, WhoToldIsNamedIfSomebodyDid) {
             "Link to (none) closed: no reply for half the node timeout");
 }
 
-TEST(EventTextTest, ReasonsStandInWords) {
+TEST(EventTextTest, ReasonsAreSpelledOut) {
   const Event refused = {.type = EventType::kVoteRefused,
                          .subject = kSubject,
                          .epoch = Epoch{4},
@@ -44,7 +44,7 @@ TEST(EventTextTest, ReasonsStandInWords) {
             "Vote refused to the-subject for epoch 4: the request's epoch is old");
 }
 
-TEST(EventTextTest, OnlyWhatHasAReasonHasAWordForIt) {
+TEST(EventTextTest, ReasonWordIsEmptyForEventsWithoutAReason) {
   EXPECT_EQ(ReasonWord({.type = EventType::kStateChanged, .reason = StateReason::kMinority}),
             "minority");
   EXPECT_EQ(ReasonWord({.type = EventType::kStateChanged, .value = 1}), "");
