@@ -52,7 +52,7 @@ TEST(Acl, OnlyAnEnabledUserWithOneOfItsPasswordsLogsIn) {
   EXPECT_EQ(rig("PING"), "NOAUTH Authentication required.");
 }
 
-TEST(Acl, AChangeIsWholeOrNone) {
+TEST(Acl, RuleChangesAreAtomic) {
   CommandRig rig;
   rig("ACL SETUSER u +get");
   for (const std::string bad :
@@ -62,7 +62,7 @@ TEST(Acl, AChangeIsWholeOrNone) {
   }
 }
 
-TEST(Acl, EveryCommandWithKeysIsHeldToThem) {
+TEST(Acl, KeyPatternsApplyToEveryCommandWithKeys) {
   UserRig rig("+@all &* ~mine");
   int tried = 0;
   for (const Command& row : rig.data.commands.rows()) {
@@ -77,7 +77,7 @@ TEST(Acl, EveryCommandWithKeysIsHeldToThem) {
   EXPECT_GT(tried, 180);
 }
 
-TEST(Acl, ReadingAndWritingAreApart) {
+TEST(Acl, ReadAndWritePermissionsAreSeparate) {
   UserRig rig("+@all %R~r* %W~w*");
   EXPECT_EQ(rig("SET w 1"), "OK");
   EXPECT_EQ(rig("SET w 1 GET"), kKeyDenied);
@@ -116,7 +116,7 @@ TEST(Acl, ChannelsMatchAndPatternsAreLiteral) {
   EXPECT_EQ(rig("PSUBSCRIBE news.*"), R"(["psubscribe", "news.*", 1])");
 }
 
-TEST(Acl, DatabasesCountWhereverTheyAreNamed) {
+TEST(Acl, DatabasePermissionsCoverEveryDatabaseArgument) {
   UserRig rig("+@all ~* db=1");
   EXPECT_EQ(rig("DBSIZE"), kDatabaseDenied);
   for (const char* line : {"MULTI", "SELECT 1", "SET a 1"}) rig(line);
@@ -144,14 +144,14 @@ TEST(Acl, AScriptHasThePermissionsOfItsCaller) {
   EXPECT_EQ(rig(R"x(EVAL "return redis.acl_check_cmd('get', 'mine')" 0)x"), "1");
 }
 
-TEST(Acl, APrimaryIsObeyedWhateverTheDefaultUserMayDo) {
+TEST(Acl, ReplicatedCommandsBypassAcls) {
   CommandRig rig;
   rig("ACL SETUSER default reset");
   rig.session.from_primary = rig.session.authenticated = true;
   EXPECT_EQ(rig("SET a 1"), "OK");
 }
 
-TEST(Acl, TheLogCountsWhatRepeatsAndIsBounded) {
+TEST(Acl, TheLogMergesRepeatedDenialsAndIsBounded) {
   UserRig rig("+get");
   rig.data.options.most_logged_denials = 2;
   for (const char* line : {"GET a", "GET b", "GET c", "GET b"}) rig(line);

@@ -35,7 +35,7 @@ TEST(AofReplay, RunsCommandsInWhateverPiecesTheyCome) {
   }
 }
 
-TEST(AofReplay, SaysUpToWhereTheFileIsGood) {
+TEST(AofReplay, ReportsTheLengthOfTheValidPrefix) {
   const std::string good = Encoded({"SET", "a", "1"});
   const std::string open = Encoded({"MULTI"}) + Encoded({"INCR", "a"});
   CommandRig rig;
@@ -100,7 +100,7 @@ TEST(AofReplay, CountsTheReplicationOffsetFromTheLastAnnotation) {
   EXPECT_EQ(replay.stream_position(), (StoredPosition{500, id}));
 }
 
-TEST(AofReplay, KeepsKeysWhoseTimeIsOverForTheCommandsThatFollow) {
+TEST(AofReplay, KeepsExpiredKeysForLaterCommands) {
   CommandRig rig;
   AofReplay replay(&rig.data, &rig);
   ASSERT_TRUE(

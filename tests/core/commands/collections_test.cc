@@ -18,7 +18,7 @@ TEST(Collections, RandomReadsHaveALimit) {
   EXPECT_EQ(rig("HRANDFIELD h many"), "ERR value is not an integer or out of range");
 }
 
-TEST(Collections, WhatIsStoredOfASetIsSorted) {
+TEST(Collections, SortStoreOrdersASetEvenWithoutSortKeys) {
   CommandRig rig;
   rig("SADD s c a b zz z");
   EXPECT_EQ(rig("SORT s BY none STORE l"), "5");
@@ -28,7 +28,7 @@ TEST(Collections, WhatIsStoredOfASetIsSorted) {
   EXPECT_EQ(rig("LRANGE l 0 -1"), "[\"2\", \"3\", \"1\"]");
 }
 
-TEST(Collections, BitsThatStayAsTheyAreAreNoChange) {
+TEST(Collections, UnchangedBitsAreNotAWrite) {
   CommandRig rig;
   rig("SETBIT a 3 0");
   rig("BITFIELD b SET i5 0 0");
@@ -57,7 +57,7 @@ TEST(Geo, FindsWhatIsNear) {
   EXPECT_EQ(rig("GEOSEARCH s FROMLONLAT 180 85.05112878 BYRADIUS 1 km"), "[\"corner\"]");
 }
 
-TEST(HyperLogLog, CountsAndStaysWhatItIs) {
+TEST(HyperLogLog, CountsMergesAndRejectsCorruptValues) {
   CommandRig rig;
   EXPECT_EQ(rig("PFADD h a b c"), "1");
   EXPECT_EQ(rig("PFADD h a b"), "0");
@@ -94,7 +94,7 @@ TEST(Hashes, FieldsAreReadAndRemoved) {
   EXPECT_EQ(rig("HGETDEL h FIELD 1 a"), "ERR syntax error");
 }
 
-TEST(Collections, WhatWasTakenIsLoggedInOldWords) {
+TEST(Collections, PopsArePropagatedAsOlderCommands) {
   CommandRig rig;
   rig("SADD s 1 2 3");
   rig("ZADD z 1 a 2 b 3 c");
@@ -108,7 +108,7 @@ TEST(Collections, WhatWasTakenIsLoggedInOldWords) {
   EXPECT_EQ(rig.Logged(), "LPOP l 3");
 }
 
-TEST(Collections, AScanCanLeaveOutTheSecondHalf) {
+TEST(Collections, ScanSupportsNoValuesAndNoScores) {
   CommandRig rig;
   rig("HSET h a 1");
   rig("ZADD z 1 a");
@@ -116,7 +116,7 @@ TEST(Collections, AScanCanLeaveOutTheSecondHalf) {
   EXPECT_EQ(rig("ZSCAN z 0 NOSCORES COUNT 5"), R"(["0", ["a"]])");
 }
 
-TEST(Collections, AMemberThatIsThereIsNoChange) {
+TEST(Collections, AddingAnExistingMemberDoesNotTriggerWatch) {
   for (const char* const command : {"SADD to a", "SMOVE from to a"}) {
     CommandRig rig;
     rig("SADD from a b");

@@ -32,8 +32,8 @@ class CommandRig : public CommandHost {
   }
   // What the log got since the last call, a command a line, without SELECT 0.
   std::string Logged();
-  // Gives another node the data by a snapshot, a dump or commands, of which that reads a byte at a
-  // time. `meanwhile` runs when the snapshot has begun. Returns the first error.
+  // Copies the data to another node through a snapshot (RDB or commands), which it reads one byte
+  // at a time. `meanwhile` runs after the snapshot has begun. Returns the first error.
   absl::Status CopyTo(CommandRig* other, bool as_commands, std::string_view meanwhile = "PING");
 
   CommandReply RunCluster(const ClusterCommand& command,

@@ -143,7 +143,7 @@ TEST(CommandTable, AValueThatLooksLikeAKeywordHidesNoKey) {
   EXPECT_EQ(KeysOf("XREADGROUP COUNT 1 GROUP streams c STREAMS a >"), R"(["a"])");
 }
 
-TEST(CommandTable, ARenamedCommandHasOneName) {
+TEST(CommandTable, ARenamedCommandLosesItsOriginalName) {
   CommandRig rig({.by_slot = false}, {{"get", "fetch"}, {"keys", ""}});
   EXPECT_EQ(rig("SET a 1"), "OK");
   EXPECT_EQ(rig("FeTcH a"), "\"1\"");

@@ -37,7 +37,7 @@ TEST(LatencyLog, ShowsEventsAsValkeyDoes) {
   EXPECT_EQ(rig("LATENCY LATEST"), "[]");
 }
 
-TEST(LatencyLog, KeepsTheLastSeconds) {
+TEST(LatencyLog, KeepsOnlyTheLatestSamples) {
   LatencyLog log;
   for (int64_t second = 0; second < 1000; ++second) log.Add("command", second, 1);
   const LatencyLog::Event& event = log.events().at("command");
@@ -80,7 +80,7 @@ TEST(Diagnosis, HistogramsAreThoseOfTheCommandsAskedFor) {
             R"(["config|get", ["calls", 1, "histogram_usec", [66, 1]]])");
 }
 
-TEST(Diagnosis, EachKindOfLoggedCommandsIsItsOwn) {
+TEST(Diagnosis, CommandLogTypesAreIndependent) {
   CommandRig rig;
   rig.data.large_replies.Add({0, 1000, 2'000'000, {}, "a:1", "me"},
                              std::vector<std::string_view>{"x"}, 128);

@@ -54,7 +54,7 @@ TEST(Dispatch, SendsClientsToTheOwner) {
   EXPECT_EQ(rig("SET hello 1"), "CLUSTERDOWN The cluster is down and only accepts read commands");
 }
 
-TEST(Dispatch, OpenSlotsAreServedByWhoHasTheKeys) {
+TEST(Dispatch, MigratingSlotsAreServedByTheNodeWithTheKeys) {
   ClusterRig rig;
   rig("MSET {hello}1 1 {hello}2 2");
   auto routing = Cluster();
@@ -85,7 +85,7 @@ TEST(Dispatch, KeysOfAnOpenSlotAreLookedForInTheirDatabases) {
   EXPECT_EQ(rig("EXEC"), R"([OK, "1"])");
 }
 
-TEST(Dispatch, AReplicaServesReadsToWhoAsksForThem) {
+TEST(Dispatch, AReplicaServesReadsAfterReadonly) {
   ClusterRig rig;
   auto routing = Cluster();
   routing->myself = 2;
@@ -128,7 +128,7 @@ TEST(Dispatch, ATransactionRunsAsOneOrNotAtAll) {
   EXPECT_EQ(rig("EXEC"), "[0]");
 }
 
-TEST(Dispatch, OnlyWhatWasThereChangesWithAllKeys) {
+TEST(Dispatch, FlushAndSwapTriggerWatchOnlyForExistingKeys) {
   CommandRig rig;
   rig("SET a 1");
   for (const char* const change : {"FLUSHALL", "SWAPDB 0 1"}) {
@@ -143,7 +143,7 @@ TEST(Dispatch, OnlyWhatWasThereChangesWithAllKeys) {
   }
 }
 
-TEST(Dispatch, TimesThatNobodyLivesToSeeAreRefused) {
+TEST(Dispatch, OutOfRangeTimeoutsAreRejected) {
   CommandRig rig;
   for (const char* const command : {"WAIT 1 ", "CLIENT PAUSE "}) {
     const std::string text = command;
@@ -168,7 +168,7 @@ TEST(Dispatch, WhatIsPublishedWaitsWhileWritesArePaused) {
   EXPECT_EQ(rig("EXEC"), "[0]");
 }
 
-TEST(Dispatch, ClientsAreChosenByWhatTheyAre) {
+TEST(Dispatch, ClientListFilters) {
   CommandRig rig;
   rig.session.id = 7;
   rig.session.address = "10.0.0.1:5";
@@ -272,7 +272,7 @@ TEST(Dispatch, AReplicaWithoutItsPrimaryServesOldDataOnlyIfToldSo) {
   EXPECT_EQ(rig("GET a"), "nil");
 }
 
-TEST(Dispatch, AReplicaSendsOnWhoAsksForIt) {
+TEST(Dispatch, AReplicaRedirectsClientsWithCapaRedirect) {
   CommandRig rig;
   rig.data.replica = true;
   rig.data.primary = {"10.0.0.2", 6379};
@@ -283,7 +283,7 @@ TEST(Dispatch, AReplicaSendsOnWhoAsksForIt) {
   EXPECT_EQ(rig("PING"), "PONG");
 }
 
-TEST(Dispatch, WhatIsImportedStaysUntilItsSourceRemovesIt) {
+TEST(Dispatch, ImportModeKeepsExpiredKeysForTheSource) {
   CommandRig rig;
   EXPECT_EQ(rig("CLIENT IMPORT-SOURCE ON"), "ERR Server is not in import mode");
   EXPECT_EQ(rig("CLIENT IMPORT-SOURCE OFF"), "OK");
@@ -308,7 +308,7 @@ TEST(Dispatch, WhatIsImportedStaysUntilItsSourceRemovesIt) {
   EXPECT_EQ(rig("DBSIZE"), "1");
 }
 
-TEST(Dispatch, AKeyWhoseTimeWasOverBeforeIsNoChange) {
+TEST(Dispatch, AnAlreadyExpiredKeyDoesNotTriggerWatch) {
   for (const bool stale_here : {false, true}) {
     CommandRig rig;
     rig("SET x 1 PX 1");
@@ -342,7 +342,7 @@ TEST(Dispatch, ATransactionEndsWhenTheStateDoesNotAllowIt) {
   EXPECT_EQ(rig("EXEC"), "ERR EXEC without MULTI");
 }
 
-TEST(Dispatch, MessagesToOneselfStandBehindTheReply) {
+TEST(Dispatch, MessagesToThePublisherFollowItsReply) {
   CommandRig rig;
   rig("HELLO 3");
   rig("SUBSCRIBE a");
@@ -368,7 +368,7 @@ TEST(Dispatch, PausedWritesWait) {
   EXPECT_EQ(rig("EXEC"), "[OK]");
 }
 
-TEST(Dispatch, APasswordComesFirst) {
+TEST(Dispatch, CommandsRequireAuthentication) {
   CommandRig rig;
   rig.data.users.SetDefaultPassword("secret");
   EXPECT_EQ(rig("GET a"), "NOAUTH Authentication required.");
@@ -380,7 +380,7 @@ TEST(Dispatch, APasswordComesFirst) {
   EXPECT_EQ(rig("GET a"), "nil");
 }
 
-TEST(Dispatch, ClientsAreToldWhileDataAreLoaded) {
+TEST(Dispatch, ClientsGetLoadingErrorsDuringALoad) {
   CommandRig rig;
   rig.data.loading = true;
   EXPECT_EQ(rig("GET a"), "LOADING Valkey is loading the dataset in memory");
@@ -388,7 +388,7 @@ TEST(Dispatch, ClientsAreToldWhileDataAreLoaded) {
   EXPECT_EQ(rig("INFO"), "INFO");
 }
 
-TEST(Dispatch, NoWritesWhileDumpsFail) {
+TEST(Dispatch, WritesAreRefusedWhileRdbSavesFail) {
   CommandRig rig;
   rig.data.options.writes_need_dumps = true;
   EXPECT_EQ(rig("SET a 1"), "OK");
@@ -420,7 +420,7 @@ TEST(Dispatch, MonitorsSeeWhatRuns) {
   EXPECT_FALSE(rig.session.monitor);
 }
 
-TEST(Dispatch, TellsWhatIsWrong) {
+TEST(Dispatch, InvalidRequestsGetSpecificErrors) {
   CommandRig rig;
   EXPECT_EQ(rig("GET"), "ERR wrong number of arguments for 'get' command");
   EXPECT_EQ(rig("CLIENT NOSUCH"), "ERR unknown subcommand 'NOSUCH'. Try CLIENT HELP.");
@@ -432,7 +432,7 @@ TEST(Dispatch, TellsWhatIsWrong) {
   EXPECT_TRUE(rig.session.closing);
 }
 
-TEST(Cluster, AMapIsBuiltOnceForAllWhoAsk) {
+TEST(Cluster, TheSlotMapReplyIsCachedAcrossClients) {
   ClusterRig rig;
   for (int i = 0; i < 9; ++i) EXPECT_EQ(rig("CLUSTER SLOTS"), "OK");
   EXPECT_EQ(rig.cluster_commands, 1);
@@ -492,7 +492,7 @@ TEST(Cluster, SortLooksUpKeysOfItsOwnSlot) {
   EXPECT_TRUE(rig("SORT hello BY {bar}*").starts_with("ERR BY option"));
 }
 
-TEST(Cluster, OpenSlotsAreReadUpToTheFirstFault) {
+TEST(Cluster, OpenSlotsAreParsedUpToTheFirstMalformedItem) {
   const std::string id(kNameLength, 'a');
   const std::string text = "7<" + id + ",9>" + id + ",";
   for (size_t cut = 0; cut <= text.size(); ++cut) {
@@ -519,7 +519,7 @@ TEST(Dispatch, AWritableReplicaExpiresItsOwnKeysAndLogsNothing) {
   EXPECT_EQ(rig.Logged(), "");
 }
 
-TEST(Dispatch, WhoFindsAKeyExpiredIsToldInSpiteOfNoLoop) {
+TEST(Dispatch, ExpiryInvalidatesDespiteNoLoop) {
   CommandRig rig;
   for (const char* line : {"HELLO 3", "CLIENT TRACKING ON NOLOOP", "SET a 1 PX 5", "GET a"})
     rig(line);
@@ -615,7 +615,7 @@ TEST(Cluster, SetSlotWaitsForReplicas) {
   EXPECT_FALSE(rig.session.resumed);
 }
 
-TEST(Dispatch, APauseGetsNoWeakerAndKeepsTheHistoryStill) {
+TEST(Dispatch, APauseCannotBeWeakenedAndStopsPropagation) {
   CommandRig rig;
   rig("SET a 1 PX 1");
   rig.Logged();

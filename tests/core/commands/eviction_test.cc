@@ -110,7 +110,7 @@ TEST_F(Eviction, ActiveExpiryPassesOverKeysWithoutAnExpiry) {
   EXPECT_EQ(ExpireSome(&rig.data, &walk, 20), 20U);
 }
 
-TEST_F(Eviction, SnapshotsKeepTheUseOfKeys) {
+TEST_F(Eviction, SnapshotsKeepKeyAccessMetadata) {
   for (const auto order : {EvictionOrder::kLeastRecent, EvictionOrder::kLeastFrequent}) {
     CommandRig copy;
     rig.data.options.eviction = copy.data.options.eviction = {order, false};

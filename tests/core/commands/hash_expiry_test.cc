@@ -41,7 +41,7 @@ TEST(HashExpiry, RepliesForEachFieldAndLogsThoseThatChanged) {
   EXPECT_EQ(rig("EXISTS h"), "0");
 }
 
-TEST(HashExpiry, NoCommandShowsAFieldThatIsOver) {
+TEST(HashExpiry, NoCommandShowsAnExpiredField) {
   CommandRig rig;
   rig("HSETEX h PX 10 FIELDS 4 a 1 b 2 c 3 d 4");
   rig.Advance(Millis(9));

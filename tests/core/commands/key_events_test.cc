@@ -34,7 +34,7 @@ class KeyEventsTest : public ::testing::Test {
   CommandRig rig_;
 };
 
-TEST_F(KeyEventsTest, TellWhatHappensToKeys) {
+TEST_F(KeyEventsTest, ArePublishedForKeyChanges) {
   const std::pair<const char*, const char*> cases[] = {
       {"SET a 1", "set a"},
       {"SET a 1 EX 10", "set a, expire a"},
@@ -63,13 +63,13 @@ TEST_F(KeyEventsTest, TellWhatHappensToKeys) {
   EXPECT_EQ(EventsOf("GEOADD g 1 2 a"), "zadd g");
 }
 
-TEST_F(KeyEventsTest, ACopyIsToldWhereItGoes) {
+TEST_F(KeyEventsTest, CopyNotifiesTheDestinationDatabase) {
   rig_("SET a 1");
   EXPECT_EQ(EventsOf("COPY a b DB 3"), "copy_to b");
   EXPECT_NE(rig_.pushed[2].find("__keyevent@3__:copy_to"), std::string::npos);
 }
 
-TEST_F(KeyEventsTest, KeysAreNewMissedAndOver) {
+TEST_F(KeyEventsTest, NewKeyMissAndExpiredEvents) {
   rig_.data.options.key_events = *ParseKeyEventKinds("Exmn$");
   EXPECT_EQ(EventsOf("SET a 1 PX 5"), "new a, set a");
   rig_.Advance(Seconds(1));

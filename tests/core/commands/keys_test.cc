@@ -22,7 +22,7 @@ TEST(Expiry, ReachesTheLastDatabaseOfACluster) {
   }
 }
 
-TEST(Keys, NamesMoveWithTheirExpiry) {
+TEST(Keys, RenamedKeysKeepTheirExpiry) {
   CommandRig rig;
   rig("SET a 1 EX 50");
   EXPECT_EQ(rig("RENAME a b"), "OK");
@@ -86,7 +86,7 @@ TEST(Keys, ScanMeetsAllKeysWhereverTheyAre) {
   }
 }
 
-TEST(Keys, WhatIsOverGoesByItself) {
+TEST(Keys, ActiveExpiryDeletesExpiredKeys) {
   CommandRig rig;
   for (int i = 0; i < 5000; ++i) {
     rig("SET " + std::to_string(i) + " x" + (i % 2 == 0 ? " EX 5" : ""));
@@ -101,7 +101,7 @@ TEST(Keys, WhatIsOverGoesByItself) {
 }
 
 // A replica hides what is over and leaves it to its primary to remove it.
-TEST(Keys, WhatIsOverGoesAndIsCounted) {
+TEST(Keys, ExpirationsArePropagatedAndCounted) {
   CommandRig rig;
   rig("SET a 1");
   rig("SET b 1");
@@ -126,7 +126,7 @@ TEST(Keys, ARestoredKeyNeedsAPossibleExpiry) {
 }
 
 // The replies of Valkey 9.1.
-TEST(Keys, SortLooksElsewhereForOrderAndReply) {
+TEST(Keys, SortSupportsByAndGetPatterns) {
   CommandRig rig;
   rig("RPUSH list 3 1 2 10");
   EXPECT_EQ(rig("SORT list"), R"(["1", "2", "3", "10"])");
@@ -145,7 +145,7 @@ TEST(Keys, SortLooksElsewhereForOrderAndReply) {
   EXPECT_TRUE(rig("SORT text").starts_with("WRONGTYPE"));
 }
 
-TEST(Keys, SwapsNameTheWrongDatabase) {
+TEST(Keys, SwapDbReportsWhichIndexIsInvalid) {
   CommandRig rig;
   EXPECT_EQ(rig("SWAPDB a b"), "ERR invalid first DB index");
   EXPECT_EQ(rig("SWAPDB 99 b"), "ERR invalid second DB index");
@@ -197,7 +197,7 @@ TEST(Keys, EvictionKeepsToMaxmemory) {
   EXPECT_EQ(rig("DEL k0 k1 k2"), "3");
 }
 
-TEST(Keys, ObjectLooksIntoThem) {
+TEST(Keys, ObjectReportsEncodingAndIdleTime) {
   CommandRig rig;
   rig("MSET i 123 e abc m " + std::string(112, 'x') + " r " + std::string(113, 'x'));
   EXPECT_EQ(rig("OBJECT ENCODING m"), "\"embstr\"");

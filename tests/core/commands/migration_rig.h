@@ -62,7 +62,7 @@ struct MigrationRig {
     commands.Feed(bytes, run).IgnoreError();
   }
 
-  // Each end does what is due, and hears the other.
+  // Steps both ends and delivers their messages to each other.
   void Step(size_t keys) {
     slot_export->Step(keys);
     ToTarget(slot_export->unsent());
@@ -71,14 +71,14 @@ struct MigrationRig {
     slot_export->OnBytes(std::exchange(target.pushed[link.id], {}));
   }
 
-  // Goes as far as it can.
+  // Steps until the migration can make no more progress.
   void Settle() {
     for (int i = 0; i < 8; ++i) Step(100'000);
   }
 
   MigrationNode source{0};
   MigrationNode target{1};
-  Session link;  // of the source, at the target
+  Session link;  // the source's session on the target
   CommandStream commands;
   std::optional<SlotExport> slot_export;
 };

@@ -168,7 +168,7 @@ TEST(Migration, AWithdrawalIsReplicatedAsACommandThatValkeyIgnores) {
   EXPECT_FALSE(IsForReplicasAlone(std::vector<std::string_view>{"CLUSTER", "SYNCSLOTS", "CAPA"}));
 }
 
-TEST(Migration, TakesTheWordsOfValkeyCli) {
+TEST(Migration, AcceptsTheTrailingNulThatValkeyCliSends) {
   MigrationNode node(0);
   EXPECT_EQ(node(R"(CLUSTER MIGRATESLOTS "SLOTSRANGE\x00" 1 2 NODE )" + MigrationNode::Id(1)),
             "OK");
@@ -220,7 +220,7 @@ TEST_F(HalfMigrated, KeysAreNeitherShownNorRemoved) {
   ExpectRolledBack("OOM");
 }
 
-TEST_F(HalfMigrated, FilesTellOfItAndWhoeverLoadsThemCleansUp) {
+TEST_F(HalfMigrated, SnapshotsRecordTheImportAndTheLoaderDeletesItsKeys) {
   for (const bool as_commands : {false, true}) {
     MigrationNode heir(1);
     ASSERT_TRUE(target.CopyTo(&heir, as_commands).ok());
@@ -233,7 +233,7 @@ TEST_F(HalfMigrated, FilesTellOfItAndWhoeverLoadsThemCleansUp) {
   }
 }
 
-TEST_F(HalfMigrated, AnHeirThatOwnsTheSlotsKeepsTheKeys) {
+TEST_F(HalfMigrated, ASuccessorThatOwnsTheSlotsKeepsTheKeys) {
   MigrationNode heir(1);
   ASSERT_TRUE(target.CopyTo(&heir, false).ok());
   heir.SeeOwner(1);
@@ -254,7 +254,7 @@ TEST_F(HalfMigrated, EndsWhenAThirdNodeHasTheSlots) {
   ExpectRolledBack("no longer owned");
 }
 
-TEST_F(HalfMigrated, AnOldGrantIsWorthNothing) {
+TEST_F(HalfMigrated, ALateGrantRollsTheImportBack) {
   Step(1);
   target.Advance(Seconds(5));
   Step(1);
@@ -274,7 +274,7 @@ TEST_F(HalfMigrated, ACommandThatRunsAnotherGetsItsReply) {
   EXPECT_EQ(target.data.keys.size(), keys);
 }
 
-TEST_F(HalfMigrated, NothingButTheClaimEndsThePauseBehindAGrant) {
+TEST_F(HalfMigrated, OnlyTheClaimEndsThePauseAfterAGrant) {
   Settle();
   EXPECT_EQ(source("CLIENT UNPAUSE"), "OK");
   EXPECT_EQ(source("CLUSTER CANCELSLOTMIGRATIONS"), "OK");
@@ -315,7 +315,7 @@ TEST_F(HalfMigrated, TheTargetWaitsForItsReplicasAndForTheEpochOfTheSource) {
   EXPECT_EQ(target.state(), "success");
 }
 
-TEST_F(HalfMigrated, ChangesThatPileUpEndIt) {
+TEST_F(HalfMigrated, FailsWhenTooManyChangesAreBuffered) {
   source.data.migrations.options().most_unsent_bytes = 100;
   source("SET {a}1 " + std::string(100, 'x'));
   Step(1);

@@ -42,7 +42,7 @@ TEST(Scripts, ReplyAsValkey) {
   }
 }
 
-TEST(Scripts, TellReplicasWhatChangedAsOneTransaction) {
+TEST(Scripts, AreReplicatedAsOneTransaction) {
   CommandRig rig;
   rig.Logged();
   EXPECT_EQ(rig(R"x(EVAL "redis.call('SET', KEYS[1], ARGV[1]) redis.call('GET', KEYS[1]) )x"
@@ -74,7 +74,7 @@ TEST(Scripts, LeaveTheClientAsItWas) {
   EXPECT_EQ(rig(R"x(EVAL "return redis.call('BLPOP', 'none', 0)" 0)x"), "nil");
 }
 
-TEST(Scripts, MessagesToTheirClientStandBehindTheReply) {
+TEST(Scripts, MessagesToTheirClientFollowTheReply) {
   CommandRig rig;
   rig("HELLO 3");
   rig("SUBSCRIBE news");
@@ -241,7 +241,7 @@ TEST(Functions, RunByName) {
   EXPECT_EQ(rig("FCALL count 1 k 5"), "ERR Function not found");
 }
 
-TEST(Functions, AreOfOneLibrary) {
+TEST(Functions, ConflictingOrInvalidLibrariesAreRejected) {
   CommandRig rig;
   rig(kLibrary);
   EXPECT_EQ(rig(kLibrary), "ERR Library 'counts' already exists");
@@ -259,7 +259,7 @@ TEST(Functions, AreOfOneLibrary) {
             "ERR Error registering functions: ERR FUNCTION LOAD timeout");
 }
 
-TEST(Functions, MoveInDumps) {
+TEST(Functions, CanBeDumpedAndRestored) {
   CommandRig rig;
   rig(kLibrary);
   std::string dump;

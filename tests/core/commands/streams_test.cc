@@ -39,7 +39,7 @@ TEST(Streams, IdsRiseWhateverTheClockDoes) {
   EXPECT_TRUE(rig("XADD s * f v").starts_with("ERR The stream has exhausted"));
 }
 
-TEST(Streams, TheLogSaysOutcomes) {
+TEST(Streams, CommandsArePropagatedByTheirEffects) {
   CommandRig rig;
   FillStream(rig);
   EXPECT_EQ(rig("XTRIM s MAXLEN ~ 3"), "2");
@@ -68,7 +68,7 @@ TEST(Streams, TheLagIsUnknownWhileADeletedEntryLiesAhead) {
   EXPECT_TRUE(rig("XINFO GROUPS s").ends_with(R"(6, "lag", 0]])"));
 }
 
-TEST(Streams, SnapshotsHaveOneMomentWithPendingEntriesThatAreGone) {
+TEST(Streams, SnapshotsAreConsistentWithDeletedPendingEntries) {
   for (const bool as_commands : {false, true}) {
     for (const char* removal : {"PING", "XDEL s 1 3", "XTRIM s MINID 3", "XTRIM s MAXLEN 0"}) {
       CommandRig rig;
@@ -156,7 +156,7 @@ TEST(Streams, NoMoreConsumersWakeThanThereAreEntries) {
   EXPECT_FALSE(HasStreamNews(rig.data, waiting));
 }
 
-TEST(Streams, AWaitThatEndsInAnErrorLeavesNothingForTheNext) {
+TEST(Streams, AFailedBlockingReadLeavesNoStateBehind) {
   CommandRig rig;
   FillStream(rig);
   EXPECT_EQ(rig("XREAD BLOCK 0 STREAMS t $"), "");

@@ -37,7 +37,7 @@ class Tracking : public testing::Test {
   Session other;
 };
 
-TEST_F(Tracking, TellsOnceOfEachKeyThatWasRead) {
+TEST_F(Tracking, InvalidatesEachReadKeyOnce) {
   rig("CLIENT TRACKING ON");
   rig("MGET a b");
   Other("SET a 1");
@@ -53,7 +53,7 @@ TEST_F(Tracking, TellsOnceOfEachKeyThatWasRead) {
   EXPECT_EQ(News(), "");
 }
 
-TEST_F(Tracking, OwnChangesAreToldBehindTheReply) {
+TEST_F(Tracking, InvalidationsForOwnWritesFollowTheReply) {
   rig("CLIENT TRACKING ON");
   rig("GET a");
   std::string out;
@@ -66,7 +66,7 @@ TEST_F(Tracking, OwnChangesAreToldBehindTheReply) {
   EXPECT_EQ(rig("SET a 2"), "OK");
 }
 
-TEST_F(Tracking, TellsOfExpiryAndOfFlushes) {
+TEST_F(Tracking, InvalidatesOnExpiryAndFlush) {
   Other("SET a 1 PX 100");
   rig("CLIENT TRACKING ON");
   rig("GET a");
