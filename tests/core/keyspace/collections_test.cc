@@ -211,7 +211,7 @@ TEST(ElementList, IsASequence) {
   }
 }
 
-TEST(FieldTable, ASetHasNamesAndASmallOneIsOneBlock) {
+TEST(FieldTable, ASmallSetIsPackedIntoOneBlock) {
   CollectionHome home;
   home.packed_integers = 0;
   MemberTable table(&home);

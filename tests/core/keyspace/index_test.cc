@@ -91,7 +91,7 @@ TEST(Index, ScanMeetsEveryEntryThatStays) {
   }
 }
 
-TEST(Index, AScanOfWhatRestsMeetsEachOnceInSmallSteps) {
+TEST(Index, AScanOfAnUnchangedIndexVisitsEachEntryOnceInSmallSteps) {
   Keys keys;
   for (uint64_t i = 0; i < 30000; ++i) keys.Insert(KeyName(i));
   std::set<std::string> met;
@@ -110,7 +110,7 @@ TEST(Index, AScanOfWhatRestsMeetsEachOnceInSmallSteps) {
   EXPECT_LT(most, 15u);
 }
 
-TEST(Index, DrawsEvenly) {
+TEST(Index, RandomEntriesAreUniform) {
   Keys keys;
   // Some blocks are split and some are not.
   constexpr uint64_t kCount = 2000;

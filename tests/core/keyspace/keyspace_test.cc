@@ -68,7 +68,7 @@ void Change(Rng* rng, Keyspace* keys, Model* model) {
   }
 }
 
-TEST(Keyspace, HoldsWhatItWasTold) {
+TEST(Keyspace, MatchesAModelUnderRandomChanges) {
   for (const bool by_slot : {false, true}) {
     Keyspace keys({by_slot, 2, 11});
     Model model;

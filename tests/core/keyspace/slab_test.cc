@@ -17,7 +17,7 @@ struct Cell {
   char mark;
 };
 
-TEST(Slab, KeepsWhatItHoldsApart) {
+TEST(Slab, AllocationsDoNotOverlap) {
   Slab slab;
   Rng rng(1);
   std::vector<Cell> cells;
@@ -69,7 +69,7 @@ TEST(Slab, WastesLittle) {
   }
 }
 
-TEST(Slab, GivesBackWhatNobodyUses) {
+TEST(Slab, ReleasesUnusedMemory) {
   Slab slab;
   std::vector<void*> cells;
   for (int i = 0; i < 100000; ++i) cells.push_back(slab.Allocate(88));
