@@ -7,7 +7,7 @@
 namespace gossamer {
 namespace {
 
-TEST(CommandWriter, WritesWhatMakesTheKeys) {
+TEST(CommandWriter, WritesCommandsThatRecreateTheKeys) {
   Keyspace keys({false, 2, 1});
   CommandWriter writer;
   writer.Write({0}, *keys.Put({0}, keys.KeyOf("a"), nullptr, "1", Expiry{5}));

@@ -37,7 +37,7 @@ TEST(Lzf, ExpandsToWhatWasCompressed) {
   EXPECT_GT(shorter, 1000u);
 }
 
-TEST(Lzf, RefusesWhatMakesNoSense) {
+TEST(Lzf, RejectsMalformedInput) {
   std::string out;
   EXPECT_FALSE(LzfExpand(std::string("\x05xx", 3), 6, &out));    // fewer literals than it says
   EXPECT_FALSE(LzfExpand(std::string("\x20\x00", 2), 3, &out));  // from before the beginning

@@ -84,7 +84,7 @@ TEST(Rdb, IsReadInPiecesOfAnySize) {
   }
 }
 
-TEST(Rdb, DamageIsFoundAndPlaced) {
+TEST(Rdb, CorruptionIsReportedWithItsOffset) {
   const std::string dump = Sample();
   for (size_t at = 0; at < dump.size(); ++at) {
     std::string damaged = dump;
@@ -113,7 +113,7 @@ TEST(Rdb, ReadsBothFormsOfALengthThatFillsItsBytes) {
   EXPECT_EQ(writer.Finish(), of_redis);
 }
 
-TEST(Rdb, SaysWhatItCannotHold) {
+TEST(Rdb, ReportsUnsupportedContent) {
   Collected found;
   // A value of a module by the name of "h".
   const std::string dump = "REDIS0010" + Hex("07 01 68 01 01 61 01 62");

@@ -72,7 +72,7 @@ void ChangeInBulk(Rng* rng, Keyspace* keys, Model* model) {
   }
 }
 
-TEST(Snapshot, HasTheDataOfItsBeginning) {
+TEST(Snapshot, CapturesTheDataAsOfItsStart) {
   for (const bool by_slot : {false, true}) {
     Keyspace keys({by_slot, kDatabases, 1});
     Model model;
