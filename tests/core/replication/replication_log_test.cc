@@ -20,7 +20,7 @@ ReplicationLog TwiceForked() {
   return log;
 }
 
-TEST(ReplicationLogTest, EachEarlierHistoryContinuesUpToItsOwnFork) {
+TEST(ReplicationLogTest, EachEarlierReplicationIdIsValidUpToItsFork) {
   const ReplicationLog log = TwiceForked();
   EXPECT_TRUE(log.CanContinue("a", 2));
   EXPECT_FALSE(log.CanContinue("a", 3));
@@ -37,7 +37,7 @@ TEST(ReplicationLogTest, OffersOnlyTheIdsOfItsEnd) {
   EXPECT_THAT(log.OtherIds(), IsEmpty());
 }
 
-TEST(ReplicationLogTest, OtherDataEndAllEarlierHistories) {
+TEST(ReplicationLogTest, AdoptingAnUnrelatedIdForgetsEarlierIds) {
   ReplicationLog log = TwiceForked();
   log.Adopt("b", 4);
   EXPECT_TRUE(log.CanContinue("a", 2));
@@ -46,7 +46,7 @@ TEST(ReplicationLogTest, OtherDataEndAllEarlierHistories) {
   EXPECT_FALSE(log.CanContinue("c", 4));
 }
 
-TEST(ReplicationLogTest, AForkBeforeTheEndOfAnEarlierHistoryDivergesFromIt) {
+TEST(ReplicationLogTest, AForkBeforeTheEndOfAnEarlierStreamDivergesFromIt) {
   ReplicationLog log = TwiceForked();
   log.Adopt("c", 3);
   log.Fork("d");
@@ -55,7 +55,7 @@ TEST(ReplicationLogTest, AForkBeforeTheEndOfAnEarlierHistoryDivergesFromIt) {
   EXPECT_FALSE(log.CanContinue("b", 4));
 }
 
-TEST(ReplicationLogTest, EquatesNoMoreThanItShares) {
+TEST(ReplicationLogTest, EquateIsLimitedToTheSharedPrefix) {
   ReplicationLog log = TwiceForked();
   log.Equate("a", "x", 4);
   EXPECT_TRUE(log.CanContinue("x", 2));
