@@ -243,7 +243,7 @@ TEST(ScriptEngine, LeavesNothingToTheNextScript) {
   EXPECT_EQ(run("collectgarbage('stop') return KEYS and 1"), ":1\r\n");
 }
 
-TEST(ScriptEngine, ShowsLibrariesWhole) {
+TEST(ScriptEngine, ReadOnlyLibrariesCanBeIterated) {
   Engine run;
   EXPECT_EQ(run("local n = 0 for name in pairs(bit) do n = n + 1 end return n"), ":12\r\n");
   EXPECT_EQ(run("for name, value in pairs(os) do return name .. type(value) end"),
@@ -276,7 +276,7 @@ TEST(ScriptEngine, DeepValuesDoNotEndTheProcess) {
   EXPECT_TRUE(run("return unpack({}, 1, 2 ^ 30)").starts_with("-ERR"));
 }
 
-TEST(ScriptEngine, HandsWordsAndLogOn) {
+TEST(ScriptEngine, PassesCommandsAndLogLinesToTheHost) {
   Engine run;
   EXPECT_EQ(run("redis.log(redis.LOG_WARNING, 'a', 1) return redis.call('x', 1.5, 'y')"),
             "+x1.5y\r\n");

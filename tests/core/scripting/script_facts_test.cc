@@ -7,7 +7,7 @@
 namespace gossamer {
 namespace {
 
-TEST(ScriptFacts, StandInTheFirstLine) {
+TEST(ScriptFacts, FlagsAreReadFromTheShebangLine) {
   ScriptFlag flags = ScriptFlag::kNone;
   EXPECT_EQ(ReadScriptFlags("return 1", &flags), "");
   EXPECT_EQ(flags, ScriptFlag::kUndeclared);
