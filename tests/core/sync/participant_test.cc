@@ -495,7 +495,7 @@ TEST_F(UnconfirmedDropTest, TheDroppedCopyTakesOver) {
   EXPECT_EQ(b().role(), Role::kServing);
 }
 
-TEST_F(UnconfirmedDropTest, NotIfAMajorityHasStoredTheDrop) {
+TEST_F(UnconfirmedDropTest, NoTakeoverIfAMajorityHasStoredTheDrop) {
   DropAndLoseData({"w"});
   EXPECT_FALSE(b().in_sync());
   PassWithPrimary("b", Seconds(2));
@@ -533,12 +533,12 @@ TEST_F(SponsorTest, AMemberWithMoreDataWinsATerm) {
   EXPECT_EQ(RoleAfterRestart(6, 1), Role::kServing);
 }
 
-TEST_F(SponsorTest, NotWithLessData) {
+TEST_F(SponsorTest, AMemberWithLessDataWinsNoTerm) {
   EXPECT_EQ(RoleAfterRestart(4, 1), Role::kWaiting);
   EXPECT_TRUE(nodes_["b"].takeover.has_value());
 }
 
-TEST_F(SponsorTest, NorWithDataOfAnUnknownStream) {
+TEST_F(SponsorTest, AMemberWithDataOfAnUnknownStreamWinsNoTerm) {
   EXPECT_EQ(RoleAfterRestart(6, 0), Role::kWaiting);
   EXPECT_TRUE(nodes_["b"].takeover.has_value());
 }
