@@ -35,7 +35,7 @@ class AclTest(case.Case):
             for words in (("SET", "it's", 1), ("FLUSHALL",), ("PUBLISH", "other", 1)):
                 self.assertRaisesRegex(Reply, "NOPERM", client, *words)
 
-    def test_a_load_is_whole_or_none_and_ends_what_it_revokes(self):
+    def test_acl_load_is_atomic_and_closes_revoked_sessions(self):
         path = self.file("users.acl", "user gone on >pw\nuser hears on >pw &a &b +@all\n")
         server = self.fleet.ours(cluster_enabled="no", aclfile=path, io_threads=2)
         gone, hears_a, hears_b = (self.log_in(server, name, "pw") for name in ("gone", "hears", "hears"))
@@ -51,7 +51,7 @@ class AclTest(case.Case):
         self.assertEqual(server("PUBLISH", "a", 1), 1)
         self.assertRaisesRegex(Reply, "WRONGPASS", self.log_in, server, "default", "any")
 
-    def test_who_has_not_logged_in_piles_up_no_replies(self):
+    def test_an_unauthenticated_client_cannot_accumulate_replies(self):
         server = self.fleet.ours()
         server("CONFIG", "SET", "requirepass", "pw")
         with socket.create_connection(("127.0.0.1", server.port), 1) as deaf:
@@ -79,7 +79,7 @@ class AclTest(case.Case):
         server("ACL", "SETUSER", "included", "off")
         self.assertRaisesRegex(Reply, "included file", server, "CONFIG", "REWRITE")
 
-    def test_servers_log_in_at_each_other(self):
+    def test_servers_authenticate_to_each_other(self):
         for starts in ((self.fleet.ours, self.fleet.redis), (self.fleet.redis, self.fleet.ours)):
             guarded, other = (start(cluster_enabled="no") for start in starts)
             guarded("ACL", "SETUSER", "replica", "on", ">pw", "+psync", "+replconf", "+ping")

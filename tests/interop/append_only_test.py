@@ -90,7 +90,7 @@ class Kills(case.Case):
     def test_threads_write_before_they_answer(self):
         self.write_until_killed(self.fleet.ours(**{**ALONE, "io_threads": 3}), 8)
 
-    def test_a_cut_file_is_good_up_to_the_cut(self):
+    def test_a_truncated_file_loads_its_valid_prefix(self):
         server = self.fleet.ours(**ALONE)
         for i in range(100):
             server("RPUSH", "list", i)
@@ -105,7 +105,7 @@ class Kills(case.Case):
             self.assertGreater(len(there), 90)
             server("RPUSH", "list", len(there))
 
-    def test_a_cut_can_be_refused(self):
+    def test_aof_load_truncated_no_refuses_a_truncated_file(self):
         server = self.fleet.ours(**ALONE)
         server("SET", "a", 1)
         server.stop()
@@ -202,7 +202,7 @@ class Files(case.Case):
         server.start()
         self.assertEqual(server("DEBUG", "DIGEST"), digest)
 
-    def test_a_dump_file_is_not_forgotten(self):
+    def test_enabling_appendonly_at_startup_loads_the_rdb_file(self):
         server = self.fleet.ours(**{**ALONE, "appendonly": "no"})
         fill(server)
         server("SAVE")
@@ -213,7 +213,7 @@ class Files(case.Case):
             self.assertEqual(server("DEBUG", "DIGEST"), digest)
             server.kill()
 
-    def test_rewrites_begin_by_themselves_and_leave_little(self):
+    def test_automatic_rewrites_shrink_the_file_and_remove_old_ones(self):
         server = self.fleet.ours(**{**ALONE, "auto_aof_rewrite_min_size": "100kb"})
         # In one transaction, so that the rewrite cannot begin before the last write.
         server("MULTI")
@@ -258,7 +258,7 @@ class Replicas(case.Case):
                 replica.start()
                 self.assertEqual(replica("DEBUG", "DIGEST"), digest)
 
-    def test_waitaof_counts_disks(self):
+    def test_waitaof_counts_fsynced_copies(self):
         primary = self.fleet.ours(**ALONE)
         replica = self.fleet.ours(**{**ALONE, "appendfsync": "always"})
         replica("REPLICAOF", "127.0.0.1", primary.port)
@@ -292,7 +292,7 @@ class Replicas(case.Case):
         first("INCR", "a")
         until(lambda: third("DEBUG", "DIGEST") == first("DEBUG", "DIGEST"), "the third to have the same")
 
-    def test_replicas_hear_that_the_history_has_another_name(self):
+    def test_replicas_learn_of_a_new_replication_id(self):
         # A PING in the stream after the promotion would put the old primary ahead of the new one.
         first, second, third = (self.fleet.ours(**{**ALONE, "appendonly": "no", "repl_ping_replica_period": 3600}) for _ in range(3))
         for replica in (second, third):
@@ -319,7 +319,7 @@ class Replicas(case.Case):
         replica("REPLICAOF", "127.0.0.1", primary.port)
         until(lambda: replica("GET", "a") == "1", "a full sync")
 
-    def test_a_dump_can_be_made_to_take_long(self):
+    def test_an_rdb_save_can_be_slowed_down(self):
         server = self.fleet.ours(**{**ALONE, "appendonly": "no", "rdb_key_save_delay": 1000000})
         fill(server)
         server("BGSAVE")

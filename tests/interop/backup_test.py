@@ -65,7 +65,7 @@ class BackupTest(case.Case):
         self.assertIn("on the move", self.snapshot(old[1], "--keep", 1, expected=1))
         self.assertEqual(len(list(self.store.iterdir())), 1)
 
-    def test_only_what_is_whole_is_taken_or_restored(self):
+    def test_incomplete_or_damaged_backups_are_refused(self):
         server, small = self.fleet.ours(cluster_databases=2), self.fleet.ours()
         self.assertIn("expected each of 16384", self.snapshot(server, expected=1))
         self.fleet.form([server])

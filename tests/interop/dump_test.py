@@ -34,7 +34,7 @@ class DumpTest(case.Case):
         until_ok([server])
         self.assertEqual(data_of(server), before)
 
-    def test_clients_are_told_while_the_data_are_loaded(self):
+    def test_clients_get_loading_errors_during_a_load(self):
         server = self.one(save="")
         server("DEBUG", "POPULATE", 10000)
         server("SAVE")
@@ -50,7 +50,7 @@ class DumpTest(case.Case):
         self.assertEqual(server("DBSIZE"), 10000)
         self.assertIn("\nloading:0\r\n", server("INFO", "persistence"))
 
-    def test_a_kill_at_any_moment_leaves_the_last_good_dump(self):
+    def test_a_kill_at_any_moment_leaves_the_last_good_rdb_file(self):
         server = self.one(save="")
         server("DEBUG", "POPULATE", 300000, "first")
         self.assertEqual(server("SAVE"), "OK")
@@ -64,7 +64,7 @@ class DumpTest(case.Case):
         until_ok([server])
         self.assertEqual(server("GET", "first:7"), "value:7")
 
-    def test_a_primary_that_lost_writes_begins_another_history(self):
+    def test_a_primary_that_lost_writes_gets_a_new_replication_id(self):
         first, second = (self.fleet.ours(save="") for _ in range(2))
         self.fleet.form([first], [second])
         self.fleet.attach(second, first, [first, second])
@@ -98,7 +98,7 @@ class DumpTest(case.Case):
         self.fleet.attach(second, first, [first, second])
         self.assertEqual(second("DBSIZE"), 1)
 
-    def test_an_end_during_a_dump_saves_everything(self):
+    def test_a_shutdown_during_a_save_saves_everything(self):
         server = self.one()
         server("DEBUG", "POPULATE", 300000)
         for delay_ms in (0, 5, 20, 60, 120):
@@ -108,7 +108,7 @@ class DumpTest(case.Case):
             server.start()
             self.assertEqual(server("DBSIZE"), 300000)
 
-    def test_a_damaged_dump_is_refused_with_its_place(self):
+    def test_a_corrupt_rdb_file_is_refused_with_the_offset(self):
         server = self.one()
         server("SET", "a", "hello")
         server("SAVE")

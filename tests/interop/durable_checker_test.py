@@ -171,7 +171,7 @@ def random_history(rng):
 
 
 class ExhaustiveSearch(unittest.TestCase):
-    def test_both_agree(self):
+    def test_the_checker_agrees_with_a_search_for_a_serial_order(self):
         rng = random.Random(1)
         verdicts = []
         for _ in range(2000):

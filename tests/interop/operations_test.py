@@ -75,7 +75,7 @@ class Clients(Operations):
             client.send("ECHO", MEGABYTE)
         self.assertTrue(all(client.read() == MEGABYTE for _ in range(80)))
 
-    def test_who_waits_is_served_before_the_next_command(self):
+    def test_a_blocked_client_is_served_before_the_next_command(self):
         server = self.alone(io_threads=2)
         waiter = self.client(server)
         server("RPUSH", "other", "job")
@@ -108,7 +108,7 @@ class Clients(Operations):
             server("CLIENT", "UNPAUSE")
             self.assertEqual(writer.read(), ["OK"])
 
-    def test_who_hangs_up_waits_for_replicas_no_more(self):
+    def test_a_disconnected_client_stops_waiting_for_replicas(self):
         server = self.alone()
         waiter = self.client(server)
         waiter.send("WAIT", 1, 0)
@@ -124,7 +124,7 @@ class Clients(Operations):
         server("CONFIG", "SET", "min-replicas-to-write", 1)
         self.assertRaisesRegex(Reply, "NOREPLICAS", writer, "EXEC")
 
-    def test_the_seconds_above_the_soft_limit_begin_anew_below_it(self):
+    def test_the_soft_limit_timer_resets_below_the_limit(self):
         server = self.alone(client_output_buffer_limit=("normal", "0", "100000", "3600"))
         server("SET", "big", MEGABYTE)
         reader = self.client(server)
@@ -181,7 +181,7 @@ class Replicas(Operations):
         replica("CLUSTER", "REPLICATE", new.id)
         until(lambda: offset() == 0, "the offset to be forgotten")
 
-    def test_the_stream_behind_a_slow_dump_is_bounded(self):
+    def test_the_stream_buffered_during_a_slow_full_sync_is_bounded(self):
         primary = self.alone(rdb_key_save_delay=10**9, shutdown_timeout=1, repl_backlog_size="1mb")
         primary("CONFIG", "SET", "client-output-buffer-limit", "replica 2mb 0 0")
         self.assertIn("FULLRESYNC", self.client(primary)("PSYNC", "?", -1))
@@ -218,7 +218,7 @@ class Shutdown(Operations):
         server.start()
         self.assertEqual(server("FCALL", "seven", 0), 7)
 
-    def test_it_saves_while_a_dump_for_a_replica_is_made(self):
+    def test_it_saves_during_a_full_sync(self):
         server = self.alone(rdb_key_save_delay=10**9, save="3600 1")
         server("SET", "key", 1)
         self.client(server)("PSYNC", "?", -1)
@@ -286,7 +286,7 @@ class Process(Operations):
         with self.assertRaisesRegex(Reply, f"REDIRECT 127.0.0.1:{replica.port}"):
             writer.read()
 
-    def test_every_command_of_valkey_answers_or_stands_in_the_manual(self):
+    def test_every_valkey_command_is_served_or_listed_in_the_manual(self):
         root = pathlib.Path(case.HERE).parents[1]
         manual = (root / "tools/manual/server/differences.md").read_text(encoding="utf-8")
         table = manual.partition("| Command | Reason |")[2].partition("\n\n")[0]
@@ -313,7 +313,7 @@ class Process(Operations):
 
 
 class Figures(Operations):
-    def test_a_wait_counts_as_it_ends(self):
+    def test_a_blocked_command_is_counted_by_its_outcome(self):
         server = self.alone()
         waiter = self.client(server)
         waiter_id = waiter("CLIENT", "ID")
@@ -340,7 +340,7 @@ class Figures(Operations):
         self.assertEqual([info(server, name) for name in ("total_error_replies", "errorstat_ERR", "errorstat_OWN")],
                          ["4", "count=3", "count=1"])
 
-    def test_turns_and_memory_of_an_empty_server(self):
+    def test_event_loop_and_memory_statistics_of_an_empty_server(self):
         server = self.alone(enable_debug_command="yes")
         server("DEBUG", "SLEEP", 0.02)
         for name in ("eventloop_duration_sum", "eventloop_duration_cmd_sum"):
@@ -408,7 +408,7 @@ class Directives(Operations):
             self.assertRaisesRegex(Reply, error, server, "CONFIG", "SET", name, value)
         self.assertEqual(server("CONFIG", "SET", "gossamer-rules", "gossamer"), "OK")
 
-    def test_dumps_go_elsewhere_if_that_is_allowed(self):
+    def test_the_rdb_path_can_be_changed_if_allowed(self):
         server = self.alone(enable_protected_configs="local")
         self.assertRaisesRegex(Reply, "No such directory", server, "CONFIG", "SET", "dir", f"{self.directory}/none")
         server("CONFIG", "SET", "dir", self.directory, "dbfilename", "other.rdb")
@@ -435,7 +435,7 @@ class Directives(Operations):
         server("CONFIG", "SET", "proc-title-template", "shop {listen-addr} {server-mode}")
         self.assertEqual(title.read_text().rstrip("\0"), f"shop 127.0.0.1:{server.port}")
 
-    def test_threads_come_while_it_runs_and_keep_their_clients(self):
+    def test_io_threads_can_be_added_at_runtime_and_keep_their_clients(self):
         server = self.alone(io_threads=1)
         threads = pathlib.Path(f"/proc/{server.process.pid}/task")
         before = len(list(threads.iterdir()))
@@ -488,7 +488,7 @@ class Directives(Operations):
 
 
 class Streams(Operations):
-    def test_a_paused_replica_holds_the_stream_and_a_count_waits(self):
+    def test_a_paused_replica_buffers_the_stream_and_blocks_pfcount(self):
         primary, replica = self.pair()
         replica("CLIENT", "PAUSE", 600000, "WRITE")
         counter = self.client(replica)
@@ -500,7 +500,7 @@ class Streams(Operations):
         replica("CLIENT", "UNPAUSE")
         self.assertEqual([primary("WAIT", 1, 0), replica("GET", "key"), counter.read()], [1, "1", 0])
 
-    def test_a_replica_makes_room_for_a_dump_if_asked(self):
+    def test_a_replica_flushes_before_a_full_sync_if_configured(self):
         primary, replica = self.alone(rdb_key_save_delay=10**9), self.alone(repl_diskless_load="flush-before-load")
         primary("SET", "new", 1)
         replica("MSET", "old", 1, "older", 1)
@@ -523,7 +523,7 @@ class Streams(Operations):
         for server, keys in ((primary, [["1"], [], ["4", "5"]]), (replica, [[], ["2"], ["5"]])):
             self.assertEqual([server("SELECT", database) and sorted(server("KEYS", "*")) for database in range(3)], keys)
 
-    def test_the_commands_alone_go_to_who_asks_for_no_data(self):
+    def test_an_empty_rdb_filter_sends_only_the_command_stream(self):
         server = self.alone()
         server("SET", "before", 1)
         with socket.create_connection(("127.0.0.1", server.port), timeout=PATIENCE) as link, link.makefile("rb") as stream:
@@ -534,7 +534,7 @@ class Streams(Operations):
             commands = wire("SELECT", "0") + wire("set", "after", "1", "pxat", str(1 << 50))
             self.assertEqual(stream.read(len(commands)), commands)
 
-    def test_keys_that_one_read_finds_expired_go_together(self):
+    def test_expirations_found_by_one_read_are_logged_as_one_transaction(self):
         server = self.alone(appendonly="yes", enable_debug_command="yes")
         server("DEBUG", "SET-ACTIVE-EXPIRE", 0)
         server("MSETEX", 2, "a", 1, "b", 1, "PXAT", 1)
@@ -591,7 +591,7 @@ class Files(Operations):
         server("DEBUG", "RELOAD", "NOSAVE")
         self.assertIn('Skipping empty key: "void"', server.log())
 
-    def test_fields_that_are_over_go_as_soon_as_the_files_are_loaded(self):
+    def test_expired_fields_are_deleted_right_after_loading(self):
         server = self.alone(appendonly="yes", enable_debug_command="yes")
         server("DEBUG", "SET-ACTIVE-EXPIRE", 0)
         server("HSETEX", "hash", "PX", 1, "FIELDS", 1, "goes", 1)
@@ -599,7 +599,7 @@ class Files(Operations):
         server.start()
         self.assertEqual(server("HLEN", "hash"), 0)
 
-    def test_a_second_signal_leaves_no_part_of_a_dump(self):
+    def test_a_second_signal_leaves_no_partial_rdb_file(self):
         server = self.alone(save="3600 1", rdb_key_save_delay=10**9)
         server("SET", "key", 1)
         part = pathlib.Path(server.directory, f"temp-{server.process.pid}.rdb")
@@ -616,7 +616,7 @@ class Files(Operations):
         server.start(key_load_delay=500000)
         self.assertGreaterEqual(time.monotonic() - began, 0.5)
 
-    def test_a_base_is_there_from_the_start_and_old_ones_stay_if_asked(self):
+    def test_an_aof_base_exists_from_the_start_and_auto_gc_can_be_disabled(self):
         server = self.alone(appendonly="yes", aof_disable_auto_gc="yes", aof_timestamp_enabled="yes", aof_use_rdb_preamble="no")
         first, second = (pathlib.Path(server.directory, f"appendonlydir/appendonly.aof.{i}.base.aof") for i in (1, 2))
         server("BGREWRITEAOF")
@@ -641,7 +641,7 @@ class Files(Operations):
         server.start()
         self.assertIn("contains an empty line", server.log())
 
-    def test_nodes_conf_is_written_as_it_was_understood(self):
+    def test_a_missing_shard_id_is_written_to_nodes_conf_at_startup(self):
         server = self.fleet.ours()
         server.stop()
         path = pathlib.Path(server.directory, "nodes.conf")
@@ -705,7 +705,7 @@ class Slots(Operations):
         source("CLUSTER", "CANCELSLOTMIGRATIONS")
         until(lambda: source("CLIENT", "LIST", "FLAGS", "E") == "", "its end")
 
-    def test_what_is_announced_is_checked_and_can_be_taken_back(self):
+    def test_announced_addresses_are_validated_and_can_be_reset(self):
         server = self.fleet.ours(cluster_announce_port=1234)
         self.assertRaisesRegex(Reply, "Invalid IPv4", server, "CONFIG", "SET", "cluster-announce-client-ipv4", "banana")
         server("CONFIG", "SET", "cluster-announce-port", 0)

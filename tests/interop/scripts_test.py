@@ -87,7 +87,7 @@ class ScriptsTest(case.Case):
                     self.assertEqual(*replies)
         self.assertEqual(others, 20)
 
-    def test_each_takes_what_the_other_wrote(self):
+    def test_effects_and_libraries_replicate_to_and_from_redis(self):
         """Effects and libraries, by commands and by dumps, in both directions."""
         for primary, replica in (self.both(), reversed(self.both())):
             with self.subTest(primary="redis" if primary.redis else "ours"):

@@ -81,7 +81,7 @@ class StreamsTest(case.Case):
                 replies = [[(name, owner, count) for name, owner, _, count in reply] for reply in replies]
             self.assertEqual(*replies, words)
 
-    def test_replicas_of_the_other_kind_have_the_same(self):
+    def test_streams_replicate_to_and_from_redis(self):
         for kinds in (("ours", "redis"), ("redis", "ours")):
             with self.subTest(primary=kinds[0]):
                 primary = self.start(kinds[0])

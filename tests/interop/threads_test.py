@@ -52,7 +52,7 @@ class ThreadsTest(case.Case):
             self.addCleanup(client.close)
         return clients
 
-    def test_counters_are_exact_however_requests_meet(self):
+    def test_concurrent_increments_are_exact(self):
         server = self.alone()
         rounds, ahead = 100, 50
 
@@ -75,7 +75,7 @@ class ThreadsTest(case.Case):
             self.assertEqual([clients[number]("INCR", number) for _ in range(500)], list(range(1, 501)))
         at_once(len(clients), count)
 
-    def test_what_one_client_does_to_another(self):
+    def test_monitor_and_client_kill_work_across_threads(self):
         server = self.alone()
         clients = self.clients(server)
         names = [client("CLIENT", "ID") for client in clients]

@@ -52,7 +52,7 @@ class TlsTest(case.Case):
     def raw(self, port, context, **options):
         return self.enterContext(context.wrap_socket(socket.create_connection(("127.0.0.1", port), PATIENCE), **options))
 
-    def test_a_port_changes_its_kind(self):
+    def test_a_port_switches_between_plaintext_and_tls(self):
         server = self.fleet.ours(cluster_enabled="no", **{**self.settings(), "tls_replication": "no"})
         server("CONFIG", "SET", "port", 0, "tls-port", server.port)
         client = self.connect(server.port)
@@ -115,7 +115,7 @@ class TlsTest(case.Case):
             self.assertRaisesRegex(Reply, f"MOVED .*:{port}$", client, "GET", "a")
             self.assertEqual(client("CLUSTER", "SLOTS")[0][2][1], port)
 
-    def test_who_is_let_in(self):
+    def test_tls_auth_clients_decides_which_clients_connect(self):
         server = self.start(self.fleet.ours)
         for mode, allowed in (("yes", ["app"]), ("optional", ["app", None]), ("no", ["app", None, "stranger"])):
             server("CONFIG", "SET", "tls-auth-clients", mode)
@@ -134,7 +134,7 @@ class TlsTest(case.Case):
         self.assertTrue(self.raw(server.port, context, session=session).session_reused)
         self.assertRaises(OSError, self.raw, server.port + 10000, context, session=session)
 
-    def test_a_password_holds_for_who_is_still_in_the_handshake(self):
+    def test_a_password_applies_to_clients_still_in_the_handshake(self):
         server = self.start(self.fleet.ours, cluster_enabled="no")
         late = self.raw(server.port, self.context("app"), do_handshake_on_connect=False)
         until(lambda: f":{late.getsockname()[1]} " in server("CLIENT", "LIST"), "the connection to be accepted")
@@ -143,7 +143,7 @@ class TlsTest(case.Case):
         late.sendall(b"PING\r\n")
         self.assertIn(b"NOAUTH", late.recv(100))
 
-    def test_a_replica_follows_no_stranger(self):
+    def test_a_replica_rejects_a_primary_with_an_untrusted_certificate(self):
         port = free_ports(1)[0]
         self.fleet.ours(cluster_enabled="no", tls_port=port, **self.settings("stranger"))
         replica = self.start(self.fleet.ours, cluster_enabled="no")
@@ -203,7 +203,7 @@ class TlsTest(case.Case):
                 pass
             self.assertEqual(server("GET", piece), str(commands))
 
-    def test_large_values_wait_for_a_slow_reader_where_they_are(self):
+    def test_large_replies_to_a_slow_reader_survive_a_flush(self):
         server = self.start(self.fleet.ours, cluster_enabled="no")
         values = {str(size): LARGE[size % 17:][:size] for size in (1, 16375, 16383, 16384, 16385, 32768, 100_000, 5_000_000)}
         for key, value in values.items():

@@ -51,7 +51,7 @@ class WaitingTest(case.Case):
     def blocked(server):
         return int(server("INFO", "clients").split("blocked_clients:")[1].split()[0])
 
-    def test_elements_go_to_who_waits(self):
+    def test_pushed_elements_go_to_blocked_clients(self):
         for server in self.both():
             first, second = (self.waits(server, "BLPOP", "none", "list", 0) for _ in range(2))
             server("RPUSH", "list", "a")
@@ -75,7 +75,7 @@ class WaitingTest(case.Case):
             self.assertEqual(least.joined(), ["scores", "a", "1"])
             self.assertEqual(server("BZMPOP", 1, 1, "scores", "MAX"), ["scores", [["b", "2"]]])
 
-    def test_who_has_hung_up_takes_no_element(self):
+    def test_a_disconnected_client_pops_no_element(self):
         for server in self.both():
             def waiting(*keys, s=server):
                 client = Client(s.port)
@@ -108,7 +108,7 @@ class WaitingTest(case.Case):
             self.assertEqual(server("LPOP", "a"), "x")
             client.close()
 
-    def test_time_ends_a_wait_and_so_does_an_order(self):
+    def test_a_timeout_or_client_unblock_ends_a_blocking_command(self):
         for server in self.both():
             self.assertIsNone(server("BLPOP", "none", 0.05))
             self.assertIsNone(server("BLMOVE", "none", "x", "LEFT", "LEFT", 0.05))
@@ -152,7 +152,7 @@ class WaitingTest(case.Case):
             self.assertEqual(server("EXEC"), [])
             other.close()
 
-    def test_messages_reach_who_listens(self):
+    def test_messages_reach_subscribers(self):
         for server in self.both():
             listener = Client(server.port)
             self.assertEqual(listener("SUBSCRIBE", "news"), ["subscribe", "news", 1])
