@@ -17,7 +17,7 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
-TEST(ConvergenceTest, TakesEqualViews) {
+TEST(ConvergenceTest, AcceptsEqualViews) {
   Bench<Convergence> bench;
   bench.checker.OnSecond(AtSecond(1));
   bench.checker.OnEnd(AtSecond(200));
@@ -101,7 +101,7 @@ TEST(ConvergenceTest, ComparesWhatDeadNodesOwn) {
 
 // A primary that was reset softly claims nothing, and the others keep it as the owner; until
 // somebody else claims the slots.
-TEST(ConvergenceTest, LetsTheLastOwnerKeepWhatNobodyClaims) {
+TEST(ConvergenceTest, AllowsAStaleOwnerForUnclaimedSlots) {
   for (const bool claimed : {false, true}) {
     Bench<Convergence> bench;
     bench.checker.OnSecond(AtSecond(1));
@@ -123,7 +123,7 @@ TEST(ConvergenceTest, LetsTheLastOwnerKeepWhatNobodyClaims) {
 }
 
 // Only a node itself tells of its slots.
-TEST(ConvergenceTest, LetsWhoCameLaterKnowNothingOfTheDeadsSlots) {
+TEST(ConvergenceTest, LateJoinersNeedNotKnowADeadNodesSlots) {
   Bench<Convergence> bench;
   bench.checker.OnSecond(AtSecond(1));
   bench.cluster->at(0).live = bench.cluster->at(0).runs = false;
@@ -154,7 +154,7 @@ TEST(ConvergenceTest, KeepsAHistory) {
   EXPECT_THAT(changes, ElementsAre(std::pair(1, true), std::pair(2, false), std::pair(4, true)));
 }
 
-TEST(ConvergenceTest, LeavesOutWhomNobodyKnowsAnyMore) {
+TEST(ConvergenceTest, IgnoresANodeThatAllOthersHaveForgotten) {
   for (const bool known_once : {true, false}) {
     Bench<Convergence> bench;
     if (known_once) bench.checker.OnSecond(AtSecond(1));
@@ -190,7 +190,7 @@ TEST(ConvergenceTest, WaitsForTheEndOfSlowDisksAndNodes) {
   }
 }
 
-TEST(ConvergenceTest, AsksForHealAndQuiet) {
+TEST(ConvergenceTest, JudgesOnlyAfterHealingAndAQuietPeriod) {
   const TimelineItem partition = Fault(FaultKind::kPartition);
   for (const bool healed : {false, true}) {
     Bench<Convergence> bench;

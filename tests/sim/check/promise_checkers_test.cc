@@ -31,7 +31,7 @@ TimelineItem Action(ActionKind kind) {
   return item;
 }
 
-TEST(QuorumFailTest, TakesTheWordOfTwoOfThree) {
+TEST(QuorumFailTest, AcceptsReportsFromTwoOfThreePrimaries) {
   Bench<QuorumFail> bench;
   bench.Event(20, 1, EventType::kPfailSet, 0);
   bench.Event(21, 2, EventType::kPfailSet, 0);
@@ -39,7 +39,7 @@ TEST(QuorumFailTest, TakesTheWordOfTwoOfThree) {
   EXPECT_EQ(bench.first(), "");
 }
 
-TEST(QuorumFailTest, RefusesOneWordAndThatOfReplicas) {
+TEST(QuorumFailTest, RejectsASingleReportAndIgnoresReplicas) {
   Bench<QuorumFail> bench;
   bench.Event(20, 3, EventType::kPfailSet, 0);
   bench.Event(21, 2, EventType::kPfailSet, 0);
@@ -48,7 +48,7 @@ TEST(QuorumFailTest, RefusesOneWordAndThatOfReplicas) {
             "node 2 declared node 0 FAIL when 1 of 3 primaries had suspected it, not 2");
 }
 
-TEST(QuorumFailTest, LetsAWordCountForAWhile) {
+TEST(QuorumFailTest, AFailureReportIsValidForALimitedTime) {
   for (const int64_t later : {40, 50}) {
     Bench<QuorumFail> bench;
     bench.Event(20, 1, EventType::kPfailSet, 0);
@@ -59,7 +59,7 @@ TEST(QuorumFailTest, LetsAWordCountForAWhile) {
   }
 }
 
-TEST(QuorumFailTest, LetsAReplicaWithALongerTimeoutKeepAWordLonger) {
+TEST(QuorumFailTest, AReplicaWithALongerTimeoutKeepsReportsLonger) {
   Bench<QuorumFail> bench;
   bench.cluster->at(4).options.node_timeout = Seconds(60);
   bench.Event(20, 1, EventType::kPfailSet, 0);
@@ -187,7 +187,7 @@ TEST(FailoverEndsTest, GivesAManualFailoverItsTimeout) {
   EXPECT_THAT(bench.first(), HasSubstr("node 0 is still in a manual failover"));
 }
 
-TEST(FitReplicaTest, RefusesWhoIsHeldBack) {
+TEST(FitReplicaTest, RejectsAnElectionDespiteReplicaNoFailover) {
   Bench<FitReplica> bench;
   bench.Event(20, 3, EventType::kElectionStarted, 0);
   bench.cluster->at(3).options.replica_no_failover = true;
@@ -225,7 +225,7 @@ TEST(FitReplicaTest, AllowsForAMomentInSyncWithANewPrimary) {
   }
 }
 
-TEST(LostWritesTest, AllowsWhatCameSinceTheTwoWereInSync) {
+TEST(LostWritesTest, AllowsLosingWritesSinceTheLastSync) {
   Bench<LostWritesBound> bench;
   bench.cluster->at(3).in_sync = true;
   bench.checker.OnSecond(AtSecond(20));
@@ -237,7 +237,7 @@ TEST(LostWritesTest, AllowsWhatCameSinceTheTwoWereInSync) {
             "node 3 serves without 8000 ms of writes to node 0, and was at most 7000 ms behind it");
 }
 
-TEST(ForgottenStayTest, RefusesWhomGossipBringsBackTooSoon) {
+TEST(ForgottenStayTest, RejectsANodeThatGossipBringsBackTooSoon) {
   const TimelineItem forget = Action(ActionKind::kForget);
   for (const int64_t second : {78, 79}) {
     Bench<ForgottenStay> bench;
@@ -276,7 +276,7 @@ TEST(ShardSettlesTest, ExemptsOnlyElectionsInWhichANodeWithOtherRulesTookPart) {
   }
 }
 
-TEST(OnePrimaryTest, RefusesTwoThatStay) {
+TEST(OnePrimaryTest, RejectsALastingSecondPrimaryWithoutSlots) {
   Bench<OnePrimary> bench;
   for (uint32_t i = 0; i < 3; ++i) {
     bench.cluster->peers(i).EditFacts(bench.cluster->key(i), [&](PeerFacts* facts) {
