@@ -44,7 +44,7 @@ TEST(AppendOnlyWorld, AKillLosesNothing) {
   }
 }
 
-TEST(AppendOnlyWorld, ALossOfPowerTakesWhatWasNotSynced) {
+TEST(AppendOnlyWorld, PowerLossDropsUnsyncedWrites) {
   const TimelineItem outage = Brief(FaultKind::kHostLoss, Millis(45'900), {0, 1, 2});
   EXPECT_EQ(Written(Persistence::kAofAlways, {outage}).lost, 0u);
   EXPECT_GE(Written(Persistence::kAofEverySecond, {outage}).first_lost, Instant{} + Seconds(45));
@@ -54,7 +54,7 @@ TEST(AppendOnlyWorld, ALossOfPowerTakesWhatWasNotSynced) {
 }
 
 // The old primary ends before it has a link to its successor, and later is a primary again.
-TEST(AppendOnlyWorld, ADumpOfAReplicaWithoutLinkLacksWhatItsPrimaryHasRun) {
+TEST(AppendOnlyWorld, ADisconnectedReplicasSnapshotLacksItsPrimarysWrites) {
   Scenario scenario = SixNodes();
   TimelineItem force = Action(ActionKind::kFailover, Seconds(20), {5});
   force.mode = "force";
