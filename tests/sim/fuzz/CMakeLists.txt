@@ -1,7 +1,7 @@
 # Under sanitizers the stored digests stand for the fuzzed runs with clients.
 set(cases "*")
 if(GOSSAMER_SANITIZE)
-  set(cases "-ClientsFuzzTest.WritesThatOthersHadAreKept")
+  set(cases "-ClientsFuzzTest.ReplicatedOrPersistedWritesAreKept")
 endif()
 gossamer_test(sim_fuzz_test
   ARGS "--gtest_filter=${cases}"

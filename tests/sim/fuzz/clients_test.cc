@@ -26,7 +26,7 @@ Seeds SeedsToTry() {
   return seeds;
 }
 
-TEST(ClientsFuzzTest, WritesThatOthersHadAreKept) {
+TEST(ClientsFuzzTest, ReplicatedOrPersistedWritesAreKept) {
   const Seeds seeds = SeedsToTry();
   uint64_t acknowledged = 0;
   uint64_t lost = 0;

@@ -41,7 +41,7 @@ bool Expects(const Scenario& scenario, const char* name) {
   return std::ranges::count(scenario.expect, name, &Expectation::name) == 1;
 }
 
-TEST(DrawScenarioTest, MakesFilesOfTheLanguage) {
+TEST(DrawScenarioTest, GeneratesValidScenarioFiles) {
   for (const bool beyond : {false, true}) {
     for (uint64_t seed = 1; seed <= 500; ++seed) {
       const Scenario scenario = DrawScenario(seed, Wishes(beyond));
@@ -88,7 +88,7 @@ TEST(DrawScenarioTest, KeepsToTheSizesThatAreWanted) {
   }
 }
 
-TEST(DrawScenarioTest, AsksNoAgreementOfLargeClustersOfARelease) {
+TEST(DrawScenarioTest, ExpectsNoConvergenceOfLargeUpstreamClusters) {
   const auto asks = [](const char* rules, int64_t nodes) {
     FuzzWishes wishes;
     wishes.rules = rules;
@@ -102,7 +102,7 @@ TEST(DrawScenarioTest, AsksNoAgreementOfLargeClustersOfARelease) {
   EXPECT_FALSE(asks("valkey-9.1", 200));
 }
 
-TEST(DrawScenarioTest, GivesReleasesAnElectionForEachLostPrimary) {
+TEST(DrawScenarioTest, AllowsUpstreamRulesOneElectionPerLostPrimary) {
   const auto bound = [](const char* rules, int64_t lost) {
     Scenario s;
     s.rules = rules;

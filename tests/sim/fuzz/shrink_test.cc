@@ -38,7 +38,7 @@ TEST(ShrinkTest, ReducesTheCommandsOfADataRun) {
   }
 }
 
-TEST(ShrinkTest, EveryStepIsAFileOfTheLanguage) {
+TEST(ShrinkTest, EveryStepIsAValidScenarioFile) {
   for (uint64_t seed = 1; seed <= 40; ++seed) {
     FuzzWishes wishes;
     wishes.beyond = true;
@@ -65,7 +65,7 @@ TEST(ShrinkTest, EndsWithTheSmallestCluster) {
   EXPECT_EQ(scenario.shards, 3);
 }
 
-TEST(ShrinkTest, WhatHappensToANodeHappensToOneOfItsKind) {
+TEST(ShrinkTest, FaultsMoveToARemainingNodeWithTheSameRole) {
   const Scenario scenario = Load(R"(
 version: 1
 name: x
@@ -135,7 +135,7 @@ expect: [{invariant: all}]
   }
 }
 
-TEST(ShrinkTest, AFaultOfLinksEndsAsAMomentOfOnePair) {
+TEST(ShrinkTest, ALinkFaultShrinksToOnePairAndOneMillisecond) {
   Scenario scenario = Load(R"(
 version: 1
 name: x
@@ -151,7 +151,7 @@ expect: [{invariant: all}]
   EXPECT_EQ(scenario.timeline[0].length, Millis(1));
 }
 
-TEST(ShrinkTest, AControlLacksTheBugsOrElseTheRelease) {
+TEST(ShrinkTest, AControlDropsPlantedBugsOrElseUpstreamRules) {
   const Scenario ours;
   Scenario release = ours;
   release.rules = "valkey-9.1";

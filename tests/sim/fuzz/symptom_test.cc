@@ -18,7 +18,7 @@ RunReport Report() {
   return report;
 }
 
-TEST(SymptomTest, ARuleOfSafetyCountsBeforeWhatFollowsFromIt) {
+TEST(SymptomTest, ASafetyViolationTakesPrecedenceOverItsConsequences) {
   RunReport report = Report();
   EXPECT_FALSE(SymptomOf(report).has_value());
   report.violations = {{"convergence", Seconds(5), "views differ"},
