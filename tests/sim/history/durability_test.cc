@@ -82,7 +82,7 @@ TEST(DurabilityTest, ARefusedCommandExcusesNothing) {
   }
 }
 
-TEST(DurabilityTest, WithoutTheModeTheyAreInForceOnlyByName) {
+TEST(DurabilityTest, IsNotCheckedByDefaultWithoutSyncReplication) {
   const DurabilityRun run = RunWithCheckers(std::string(kPlain) + kLaggingFailover);
   EXPECT_GT(run.clients.lost, 0U);
   EXPECT_FALSE(run.clients.durability.has_value());
@@ -524,12 +524,12 @@ std::string LeaseViolations(const std::string& drift) {
       .found["exclusive_writes"];
 }
 
-TEST(MonotonicClockTest, LeasesSurviveADriftOfOnePercentButNotAClockThatStandsStill) {
+TEST(MonotonicClockTest, LeasesSurviveOnePercentDriftButNotAStoppedClock) {
   EXPECT_EQ(LeaseViolations("-10ms"), "");
   EXPECT_THAT(LeaseViolations("-1s"), HasSubstr("two primaries have answered"));
 }
 
-TEST(MonotonicClockTest, TimersOfBothThreadsRunAgainAfterTheClockStoodStill) {
+TEST(MonotonicClockTest, TimersOfBothThreadsResumeAfterTheClockWasStopped) {
   const DurabilityRun run = RunWithCheckers(
       std::string(kMixed) + kByName +
       "timeline: [{at: 1s, for: 2s, fault: clock-skew, mode: monotonic, drift: -1s, target: "

@@ -79,7 +79,7 @@ TEST(OperatorsTest, FlushesAndEvictionsBreakNoPromise) {
   }
 }
 
-TEST(OperatorsTest, WritesToTheKeysOfClientsAreNoVersions) {
+TEST(OperatorsTest, OperatorWritesToWorkloadKeysAreNotTakenForClientWrites) {
   for (const std::string write : {"'SET', k, '4000000'", "'LPUSH', k, 'x'"}) {
     const Scenario scenario =
         WithClients("rate: 60", 3,
