@@ -27,7 +27,7 @@ TEST(LoopTimers, AnIdleLoopIsHardlyLate) {
 }
 
 // A message after 37.4 ms leaves 62.6, of which 63 are slept.
-TEST(LoopTimers, ATurnInBetweenCostsThePartOfAMillisecond) {
+TEST(LoopTimers, AnInterveningTurnDelaysTheCronByUnderAMillisecond) {
   LoopTimers timers;
   timers.Start(kStart, false);
   Cron(&timers, kStart);

@@ -117,19 +117,19 @@ class NodeActionsTest : public testing::Test {
   RefusalTexts refusals_;
 };
 
-TEST_F(NodeActionsTest, AFaultPassesOverWhoCannotSufferIt) {
+TEST_F(NodeActionsTest, AFaultSkipsNodesThatItCannotAffect) {
   cluster_.down[2] = true;
   EXPECT_THAT(Hit(FaultKind::kKill, Nodes({1, 2})), ElementsAre(1));
   EXPECT_THAT(refusals_, ElementsAre("node 2: is not running"));
 }
 
-TEST_F(NodeActionsTest, AFaultThatHitsNobodySaysSo) {
+TEST_F(NodeActionsTest, AFaultWithoutVictimsIsReported) {
   cluster_.down = {true, true, true, true};
   EXPECT_THAT(Hit(FaultKind::kKill, Target()), IsEmpty());
   EXPECT_THAT(refusals_, ElementsAre("the target: no node matches it"));
 }
 
-TEST_F(NodeActionsTest, ANodeMeetsManyAndFollowsOne) {
+TEST_F(NodeActionsTest, ForgetTakesManyNodesAndReplicateTakesOne) {
   Do(Action(ActionKind::kForget, Nodes({3}), Nodes({0, 1, 3})));
   Do(Action(ActionKind::kReplicate, Nodes({3}), Nodes({0, 1, 3})));
   EXPECT_THAT(cluster_.asked, ElementsAre("3 FORGET id0", "3 FORGET id1", "3 REPLICATE id0"));
@@ -170,7 +170,7 @@ TEST_F(NodeActionsTest, ARollingRestartHandsOverFirstAndWaitsForOk) {
   EXPECT_THAT(refusals_, IsEmpty());
 }
 
-TEST_F(NodeActionsTest, APrimaryThatNobodyRelievesRestartsAllTheSame) {
+TEST_F(NodeActionsTest, APrimaryRestartsEvenIfNoReplicaTakesOver) {
   RestartSequence restart({NodeIndex{0}}, cluster_.time);
   while (const auto wait = restart.Continue(&cluster_, &refusals_))
     cluster_.time = cluster_.time + *wait;

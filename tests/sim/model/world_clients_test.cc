@@ -46,7 +46,7 @@ TEST(WorldClients, AHealthyClusterServesEveryRequest) {
   EXPECT_LE(seen.latency.max_us(), 4000u);
 }
 
-TEST(WorldClients, WithoutClientsNobodyMeasures) {
+TEST(WorldClients, NoClientResultWithoutAWorkload) {
   const Scenario scenario = SixNodes();
   World world(scenario, {}, {});
   EXPECT_EQ(world.Run().clients, nullptr);
@@ -80,7 +80,7 @@ TEST(WorldClients, WhatReplicasDidNotHaveIsLost) {
   EXPECT_EQ(seen.lost_writes[0].node, 0u);
 }
 
-TEST(WorldClients, WaitKeepsWhatItCounted) {
+TEST(WorldClients, WritesConfirmedByWaitSurviveAFailover) {
   Scenario scenario = Used();
   scenario.replication.lag = Millis(50);
   scenario.timeline.push_back(Fault(FaultKind::kKill, Seconds(5), {0}));
@@ -93,7 +93,7 @@ TEST(WorldClients, WaitKeepsWhatItCounted) {
 }
 
 // The dump is written at 301 s, and lacks what was on its way to the replica then.
-TEST(WorldClients, TheDumpOfAReplicaPromisesNoMoreThanItHad) {
+TEST(WorldClients, AReplicasSnapshotPromisesOnlyTheWritesItHad) {
   Scenario scenario = Used();
   scenario.replication.lag = Millis(500);
   scenario.workload->rate = 50;
@@ -121,7 +121,7 @@ TEST(WorldClients, APrimaryThatIsCutOffTakesWritesThatAreLost) {
   EXPECT_GT(bounded.errors[static_cast<size_t>(ClientError::kNoReplicas)], 0u);
 }
 
-TEST(WorldClients, BesideThePrimaryThatIsCutOffNobodyElseIsReached) {
+TEST(WorldClients, ClientsOnAPartitionedPrimarysHostReachNoOtherNode) {
   Scenario scenario = Used();
   scenario.workload->beside.emplace().nodes = {0};
   scenario.timeline.push_back(Lasting(Fault(FaultKind::kPartition, Seconds(5), {0}), Seconds(5)));
@@ -211,7 +211,7 @@ TEST(WorldClients, SlotsMoveWithTheirKeys) {
 
 // In Valkey a primary that is back before it is replaced has what its disk has, and its replica
 // follows.
-TEST(WorldClients, AQuickRestartGoesBackToTheLastDump) {
+TEST(WorldClients, AQuickRestartRevertsToTheLastSnapshot) {
   using Persistence = WorkloadSpec::Persistence;
   for (const Persistence kept : {Persistence::kDumps, Persistence::kNone, Persistence::kAll}) {
     Scenario scenario = Used();
@@ -225,7 +225,7 @@ TEST(WorldClients, AQuickRestartGoesBackToTheLastDump) {
   }
 }
 
-TEST(WorldClients, AnOrderlyEndSavesTheKeys) {
+TEST(WorldClients, ACleanShutdownSavesTheKeys) {
   Scenario scenario = Used();
   scenario.timeline.push_back(Action(ActionKind::kRollingRestart, Seconds(5), {0, 1, 2, 3, 4, 5}));
   scenario.duration = Seconds(80);
