@@ -52,7 +52,7 @@ TEST(ScenarioTextTest, EveryCellOfTheLibraryIsReadBackAsItself) {
   EXPECT_GT(cells, 100u);
 }
 
-TEST(ScenarioTextTest, AClusterOfOnesOwnStandsInTheText) {
+TEST(ScenarioTextTest, ACustomLayoutRoundTrips) {
   const std::string text = R"(
 version: 1
 name: "own: cluster # 1"
