@@ -10,7 +10,7 @@ constexpr int64_t kDistanceUs = 1'700'000'000'000'000;
 int64_t DistanceMs(const Now& now) { return now.wall.ms() - now.mono.us / 1000; }
 
 // Reading two clocks takes a few microseconds, and never the same number of them.
-TEST(AlignedClocksTest, KeepsOneDistanceWhereverItLiesInAMillisecond) {
+TEST(AlignedClocksTest, TheClockOffsetIsStableAtAnySubMillisecondPhase) {
   for (int64_t fraction_us = 0; fraction_us < 1000; ++fraction_us) {
     AlignedClocks clocks;
     const auto read = [&](int64_t us) {

@@ -14,7 +14,7 @@ struct Reading {
 
 // However long the machine has been up, and however soon after the start. The clock's own readings
 // lie between those of the test, so the bounds hold wherever the process is descheduled.
-TEST(CycleClock, KnowsItsPaceAfterAFewMilliseconds) {
+TEST(CycleClock, IsCalibratedAfterAFewMilliseconds) {
   const Reading before_start;
   SystemClock system;
   CycleClock clock(&system);
