@@ -29,7 +29,8 @@ class ConfigApplier {
                                        const std::set<std::string>& changed,
                                        bool replica) GOSSAMER_WITH_DATA_LOCK;
   void Commit(bool replica) GOSSAMER_WITH_DATA_LOCK;
-  // Follows the role, changed certificate files and a slow lookup. To be called every second.
+  // Applies a role change, changed certificate files and the result of a slow address lookup. To be
+  // called every second.
   void Refresh(Instant now, bool replica) GOSSAMER_WITH_DATA_LOCK;
 
  private:

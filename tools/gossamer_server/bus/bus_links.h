@@ -37,7 +37,7 @@ class BusLinks {
   static constexpr size_t kMaxInputBytes = size_t{512} << 20;
   static constexpr size_t kSmallInput = size_t{64} << 10;
 
-  // Only is_identified is called from within a call of the owner.
+  // Only is_identified may be called synchronously from the owner's calls into BusLinks.
   struct Events {
     std::function<void(BusLink&)> up;
     std::function<void(BusLink&, ByteSpan)> bytes;

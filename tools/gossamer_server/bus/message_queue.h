@@ -20,7 +20,7 @@ class MessageQueue {
  public:
   struct Batch {
     std::vector<ChannelMessage> messages;
-    size_t bytes_before = 0;  // in the queue
+    size_t bytes_before = 0;  // the queue's size before the batch was taken
     bool more = false;
   };
 

@@ -1,7 +1,7 @@
 // A ClientConnection is the socket of one client, with the Connection that the node has for it.
 //
 // Its worker's thread reads and writes the socket without the data lock, and calls the node with
-// it. Thread safety: each function says who may call it.
+// it. Thread safety: each function says which thread may call it.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_CLIENTS_CLIENT_CONNECTION_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_CLIENTS_CLIENT_CONNECTION_H_
 
@@ -45,7 +45,7 @@ class ClientConnection final : public Watched, public ClientSocket {
   // ---- On the worker's thread, with the lock ----
 
   void AfterWrite() GOSSAMER_WITH_DATA_LOCK;
-  // While its own slow script runs and others are served, nothing of it is touched.
+  // Suspends the connection while its own slow script runs and other clients are served.
   void Suspend() GOSSAMER_WITH_DATA_LOCK { suspended_ = true; }
   void Resume() GOSSAMER_WITH_DATA_LOCK;
   // Acts on Wake.
@@ -72,7 +72,7 @@ class ClientConnection final : public Watched, public ClientSocket {
   ClientWorker* worker_;
   const int descriptor_;
   std::atomic<bool> closed_{false};      // is set with the lock
-  std::atomic<uint64_t> sent_bytes_{0};  // in all, by the worker
+  std::atomic<uint64_t> sent_bytes_{0};  // total, updated by the worker
   Connection connection_ ABSL_GUARDED_BY(kDataLock);
   bool notified_ ABSL_GUARDED_BY(kDataLock) = false;  // among the worker's notified_
 
@@ -85,7 +85,7 @@ class ClientConnection final : public Watched, public ClientSocket {
   bool runnable_ = false;       // among its runnable_
   bool handshake_due_ = false;  // among its handshakes_
   bool watched_ = false;
-  bool blocked_ = false;  // the kernel took no more
+  bool blocked_ = false;  // the socket's send buffer is full
   bool broken_ = false;   // a write has failed
   bool suspended_ = false;
   bool wants_read_ = true;

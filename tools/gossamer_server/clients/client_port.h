@@ -30,11 +30,11 @@ class ClientPort {
 
   // Starts the other threads and opens the port. To be called before the data thread's loop runs.
   absl::Status Start() GOSSAMER_WITH_DATA_LOCK;
-  // Starts threads until so many serve clients. New clients are dealt out to as many as the
-  // configuration says; the others stay where they are.
+  // Starts threads until `count` serve clients. New clients are distributed over the configured
+  // number; existing clients stay on their threads.
   absl::Status AddThreads(int64_t count) GOSSAMER_WITH_DATA_LOCK;
-  // Listens where `next` says instead of where the configuration does; connections stay. After an
-  // error it listens where it did.
+  // Rebinds the listeners to the addresses in `next`, keeping existing connections. On error it
+  // keeps listening on the old ones.
   absl::Status Move(const ServerConfig& next) GOSSAMER_WITH_DATA_LOCK;
   // Ends the other threads.
   void StopThreads() GOSSAMER_WITHOUT_DATA_LOCK;
@@ -70,13 +70,13 @@ class ClientPort {
   DataLock& lock_;
   EventLoop* loop_;
   Log& log_;
-  std::vector<std::unique_ptr<Thread>> threads_;  // but the data's own
+  std::vector<std::unique_ptr<Thread>> threads_;  // excluding the data thread
   std::vector<std::unique_ptr<ClientWorker>> workers_ ABSL_GUARDED_BY(kDataLock);
-  ClientWorker* own_;  // the first of them, for those who do not hold the lock
+  ClientWorker* own_;  // the first worker; readable without the lock
   bool threads_end_ ABSL_GUARDED_BY(kDataLock) = false;
-  ClientWorker* running_ ABSL_GUARDED_BY(kDataLock);  // who holds the lock
+  ClientWorker* running_ ABSL_GUARDED_BY(kDataLock);  // the worker that holds the lock
   std::vector<std::unique_ptr<Listener>> listeners_ ABSL_GUARDED_BY(kDataLock);
-  // Among them, that of the Unix socket.
+  // The listener of the Unix socket, if any.
   Listener* local_ ABSL_GUARDED_BY(kDataLock) = nullptr;
   // Kept until the loop retires them.
   std::vector<std::unique_ptr<Listener>> closed_listeners_ ABSL_GUARDED_BY(kDataLock);

@@ -1,8 +1,8 @@
 // A ClientWorker reads, runs and answers the requests of its share of the clients, on one thread.
 //
-// Sockets are read and written without the DataLock; requests run with it. What other threads want
-// of a connection, they leave under the lock and notify the worker, which looks when its turn ends.
-// Thread safety: each function says who may call it.
+// Sockets are read and written without the DataLock; requests run with it. Other threads change a
+// connection under the lock and notify its worker, which handles that at the end of its turn.
+// Thread safety: each function says which thread may call it.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_CLIENTS_CLIENT_WORKER_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_CLIENTS_CLIENT_WORKER_H_
 
@@ -25,7 +25,7 @@ class ClientPort;
 
 class ClientWorker {
  public:
-  // Requests that come whole within so many bytes run where they were read.
+  // Complete requests that fit into this many bytes run directly from the read buffer.
   static constexpr size_t kBufferBytes = size_t{256} << 10;
 
   // Whoever runs the loop calls BeginTurn and EndTurn. Port and loop outlive the worker.
@@ -41,16 +41,16 @@ class ClientWorker {
   // do at once.
   bool EndTurn() GOSSAMER_WITHOUT_DATA_LOCK;
 
-  // A turn within a turn, while a command of this one runs. REQUIRES: the lock is lent.
+  // Runs a nested turn while a command is running. REQUIRES: the lock is lent.
   void TurnWithin() GOSSAMER_WITHOUT_DATA_LOCK;
 
   // ---- On any thread, with the lock ----
 
-  // Has the worker look at what the connection was left with.
+  // Asks the worker to handle the connection's pending output or changed state.
   void Notify(ClientConnection* connection) GOSSAMER_WITH_DATA_LOCK;
   // Ends a connection that the port has forgotten, at the end of a turn.
   void Retire(std::unique_ptr<ClientConnection> connection) GOSSAMER_WITH_DATA_LOCK;
-  // Ends at once those that were given to Retire. REQUIRES: the loop runs no more.
+  // Destroys the retired connections now. REQUIRES: the loop has stopped.
   void EndRetired() GOSSAMER_WITH_DATA_LOCK;
 
   // ---- On any thread ----
@@ -75,10 +75,10 @@ class ClientWorker {
 
   // For its thread alone.
   Now now_;
-  std::vector<ClientConnection*> unsent_;     // with replies since the last turn
-  std::deque<ClientConnection*> runnable_;    // with requests that did not get their turn
-  std::deque<ClientConnection*> handshakes_;  // whose TLS handshake can go on
-  uint64_t sent_bytes_ = 0;                   // that nobody has counted yet
+  std::vector<ClientConnection*> unsent_;     // connections with new replies
+  std::deque<ClientConnection*> runnable_;    // connections with requests left to run
+  std::deque<ClientConnection*> handshakes_;  // connections whose TLS handshake can continue
+  uint64_t sent_bytes_ = 0;                   // not yet added to the statistics
   uint64_t sends_ = 0;
   // All clients are read into one buffer, one after the other, and parsed there.
   std::unique_ptr<char[]> buffer_;
@@ -89,7 +89,8 @@ class ClientWorker {
   std::vector<std::unique_ptr<ClientConnection>> retired_ ABSL_GUARDED_BY(kDataLock);
 };
 
-// A ClientTurn holds the DataLock for a worker. The data get the time of its turn.
+// A ClientTurn holds the DataLock for a worker, and advances the node's clock to the time of its
+// turn.
 class ABSL_SCOPED_LOCKABLE ClientTurn {
  public:
   explicit ClientTurn(ClientWorker* worker) ABSL_EXCLUSIVE_LOCK_FUNCTION(kDataLock);

@@ -45,7 +45,7 @@ class DumpWriter final : public FileWriter {
 
   Options options_;
   EventLoop& loop_;
-  // The loop may learn of the end when the writer is gone.
+  // Shared, because the loop may handle the completion after the writer is destroyed.
   std::shared_ptr<std::function<void(const std::string&)>> on_done_;
   std::mutex mutex_;  // guards the following
   std::condition_variable changed_;

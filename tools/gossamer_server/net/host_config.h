@@ -13,7 +13,7 @@
 
 namespace gossamer::server {
 
-// An empty one leaves the choice to the kernel.
+// Source addresses for outbound connections. If one is empty, the kernel chooses.
 struct SourceAddresses {
   std::string ipv4;
   std::string ipv6;
@@ -23,7 +23,7 @@ struct HostConfig : ServerConfig {
   std::shared_ptr<const TlsContext> tls_context = {};  // null without TLS
   SourceAddresses source = {};                         // what source_address was resolved to
 
-  // Each returns what such connections use, or null if that is no TLS.
+  // Each returns the TLS context for that kind of connection, or null if it is plaintext.
   const TlsContext* cluster_tls() const {
     return cluster.tls_cluster ? tls_context.get() : nullptr;
   }

@@ -51,9 +51,9 @@ class OutboundSocket final : public OutboundLink {
   std::unique_ptr<Watcher> watcher_;
   std::string host_;
   uint16_t port_ = 0;
-  // A lookup that ends after Close finds this gone.
+  // Reset by Close, so that a lookup which finishes later is ignored.
   std::shared_ptr<OutboundSocket*> lookup_;
-  IpAddresses addresses_;  // that have not failed yet
+  IpAddresses addresses_;  // addresses that have not failed yet
   int descriptor_ = -1;
   bool connected_ = false;
   bool blocked_ = false;  // the last Write was not taken whole

@@ -1,4 +1,4 @@
-// A TlsContext is what the tls-* directives come to: certificates, keys and ciphers, loaded and
+// A TlsContext holds the result of the tls-* directives: certificates, keys and ciphers, loaded and
 // checked.
 //
 // New settings make a new context; connections keep the one that they began with. A peer is trusted
@@ -39,7 +39,7 @@ class TlsContext {
 
  private:
   TlsSettings settings_;  // with paths that include the server's directory
-  std::string stamp_;     // of the files
+  std::string stamp_;     // fingerprint of the files, for IsOutdated
   std::array<std::shared_ptr<ssl_ctx_st>, 3> roles_;
   TlsFacts facts_;
 };

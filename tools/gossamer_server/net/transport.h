@@ -1,7 +1,6 @@
-// A Transport carries the bytes of one connection over a socket that does not block, as they are or
-// in TLS.
+// A Transport carries one connection's bytes over a non-blocking socket, in plaintext or TLS.
 //
-// Behind the handshake both behave alike: Read and Write return what recv and send would, and no
+// After the handshake both behave alike: Read and Write return what recv and send would, and no
 // byte that could be read is ever held back, so that the socket alone says when there is more. The
 // descriptor is the caller's. Thread safety: none.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_NET_TRANSPORT_H_
@@ -35,7 +34,8 @@ class Transport {
   Transport(const Transport&) = delete;
   Transport& operator=(const Transport&) = delete;
 
-  // Without `tls` bytes go as they are; it need not outlive the call. REQUIRES: it is new or ended.
+  // Starts a connection, in plaintext if `tls` is null. `tls` need not outlive the call.
+  // REQUIRES: the transport is new or ended.
   void Begin(int descriptor, const TlsContext* tls, TlsRole role);
   // Tells the peer that nothing follows. To be called before the descriptor is closed.
   void End();
@@ -46,9 +46,9 @@ class Transport {
 
   // REQUIRES: the handshake is done.
   ssize_t Read(char* to, size_t room);
-  // Says whether the last Read took all that the socket had to tell.
+  // Returns whether the last Read emptied the socket's receive buffer.
   bool drained() const { return drained_; }
-  // What was not taken has to be the beginning of the next call.
+  // After a partial write, the next call must start with the unwritten bytes.
   ssize_t Write(std::string_view bytes);
   // Writes from the front of the buffer. REQUIRES: it is not empty.
   ssize_t Write(const ReplyBuffer& buffer);
@@ -59,11 +59,11 @@ class Transport {
   std::vector<std::string> PeerNames(CertificateField field) const;
 
  private:
-  // Says what a result of OpenSSL means that is no success, and notes a failure.
+  // Maps an unsuccessful OpenSSL result to a Step, and records any failure.
   Step StepOf(int result);
   ssize_t Receive(char* to, size_t room);
   ssize_t WriteRecords(std::span<std::string_view> pieces);
-  // Returns what recv and send return in place of bytes.
+  // Returns the result that recv or send would give when no bytes were transferred.
   ssize_t NoBytes() const;
 
   int descriptor_ = -1;
@@ -71,7 +71,7 @@ class Transport {
   bool handshaking_ = false;
   bool drained_ = true;
   std::string_view received_;  // during Read, what OpenSSL has not taken yet
-  std::string failure_;        // of TLS; it is for good
+  std::string failure_;        // a TLS error, which is permanent
 };
 
 }  // namespace gossamer::server

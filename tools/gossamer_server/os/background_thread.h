@@ -1,5 +1,4 @@
-// A BackgroundThread does what can take seconds, one thing after the other: it waits for the disk
-// and frees memory.
+// A BackgroundThread runs slow jobs in order, such as disk I/O and freeing memory.
 //
 // Thread safety: one owner.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_OS_BACKGROUND_THREAD_H_
@@ -16,7 +15,7 @@ namespace gossamer::server {
 class BackgroundThread {
  public:
   BackgroundThread();
-  // Does what is left first.
+  // Finishes the pending jobs first.
   ~BackgroundThread();
   BackgroundThread(const BackgroundThread&) = delete;
   BackgroundThread& operator=(const BackgroundThread&) = delete;
@@ -35,7 +34,7 @@ class BackgroundThread {
   std::thread thread_;
 };
 
-// Lets the server's other threads go before the one that calls it, where they want one core.
+// Lowers the calling thread's scheduling priority below that of the server's other threads.
 void GoBehindOthers();
 
 }  // namespace gossamer::server

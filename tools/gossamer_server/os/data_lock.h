@@ -1,9 +1,9 @@
 // The DataLock is held by whoever uses the keys, or anything else that the threads of clients
 // share.
 //
-// As a rule it is held for less than a microsecond, so who waits spins before it sleeps. Whoever
-// works in the background calls LetOthersFirst before: a thread that takes the lock again at once
-// would keep sleepers out for as long as it likes. Thread safety: any thread; not recursive.
+// It is usually held for under a microsecond, so a waiter spins before it sleeps. Background work
+// calls LetOthersFirst before locking, because a thread that relocks immediately would starve the
+// sleepers. Thread safety: any thread; not recursive.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_OS_DATA_LOCK_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_OS_DATA_LOCK_H_
 
@@ -52,8 +52,8 @@ class DataLock {
     pthread_mutex_unlock(&mutex_);
   }
 
-  // While a script is slow its thread lends the lock now and then. Clients are served then, as far
-  // as they can be; nobody else may touch the data, which are in the middle of a change.
+  // A slow script's thread periodically lends the lock, so that clients can be served as far as
+  // possible. Nothing else may touch the data, which is in the middle of a change.
   void Lend() ABSL_UNLOCK_FUNCTION(kDataLock) {
     lent_ = true;
     unlock();
@@ -64,7 +64,7 @@ class DataLock {
   }
   bool lent() const GOSSAMER_WITH_DATA_LOCK { return lent_; }
 
-  // Waits until nobody waits for the lock any more, for a while at most.
+  // Waits, for a bounded time, until no other thread is waiting for the lock.
   void LetOthersFirst() const GOSSAMER_WITHOUT_DATA_LOCK {
     if (waiting_.load(std::memory_order_relaxed) == 0) return;
     const Instant end = SampleClocks().mono + Micros(200);

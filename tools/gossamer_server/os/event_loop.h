@@ -1,11 +1,11 @@
-// An EventLoop tells objects on one thread when their sockets are ready, and runs what other
-// threads ask of it.
+// An EventLoop notifies objects on one thread when their sockets are ready, and runs tasks posted
+// by other threads.
 //
-// It tells of news once: who leaves bytes unread calls Change to be told again. It tells everybody
-// that the other side has ended, also those who do not want to read. Posted tasks run with the
-// data lock, and so do objects that do not lock themselves. Thread safety: Post, Wake and
-// Stop may be called from any thread; Watch, Change and Forget with the lock, or
-// on the thread that runs the loop; everything else there.
+// Edge-triggered: after a partial read, call Change() to rearm. A peer's close is reported even to
+// objects that are not watching for input. Posted tasks run with the data lock, and so do objects
+// that do not lock themselves. Thread safety: Post, Wake and Stop may be called from any thread;
+// Watch, Change and Forget with the lock, or on the thread that runs the loop; everything else
+// there.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_OS_EVENT_LOOP_H_
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_OS_EVENT_LOOP_H_
 
@@ -30,14 +30,15 @@ struct Readiness {
       false;  // the other side sends nothing more, so a read of 0 bytes follows the last ones
 };
 
-// Something with a descriptor. It lives until the turn ends in which it was given to Retire.
+// The event handler for a file descriptor. It lives until the end of the turn in which it is passed
+// to Retire.
 class Watched {
  public:
   virtual ~Watched() = default;
   virtual void OnReady(Readiness ready) = 0;
   // Says that OnReady takes the loop's lock itself.
   virtual bool locks_itself() const { return false; }
-  // Says that OnReady is of use while the lock is lent. Others hear of their news afterwards.
+  // Whether OnReady should run while the lock is lent. Other handlers' events are postponed.
   virtual bool serves_clients() const { return false; }
 };
 
@@ -70,7 +71,7 @@ class EventLoop {
   // with `end`, which returns when the next turn is due at the latest.
   void Run(const std::function<void()>& begin,
            const std::function<Instant()>& end) GOSSAMER_WITHOUT_DATA_LOCK;
-  // Runs a turn within a turn, for what is ready. REQUIRES: the lock is lent.
+  // Runs a nested turn for the ready descriptors. REQUIRES: the lock is lent.
   void RunWithin(const std::function<void()>& begin,
                  const std::function<void()>& end) GOSSAMER_WITHOUT_DATA_LOCK;
   bool stopped() const { return stopped_; }
@@ -82,7 +83,7 @@ class EventLoop {
   };
 
   void Tell(const News& news);
-  // Waits for news and tells them. Returns false when the system gives none any more.
+  // Waits for events and dispatches them. Returns false if the wait fails.
   bool TellSome(int timeout_ms, const std::function<void()>& begin);
   // Does what had to wait while the lock was lent.
   void TellPostponed();
@@ -97,9 +98,10 @@ class EventLoop {
   std::mutex mutex_;  // guards posted_
   std::vector<std::function<void()>> posted_;
   std::vector<std::unique_ptr<Watched>> retired_;
-  // Of the turn under way. A turn within it goes on with them, as nobody else would hear of them.
+  // Undispatched events of the current turn. A nested turn continues with them, as they are not
+  // reported again.
   std::deque<News> news_;
-  // While the lock is lent.
+  // Events postponed while the lock is lent.
   std::vector<News> postponed_;
   bool posted_waits_ = false;
 };

@@ -36,7 +36,7 @@ class LogFile final : public Log {
     format_ = format;
     stamp_ = stamp;
   }
-  // Sets what the lines say of the process: 'M' or 'S'.
+  // Sets the role letter in log lines: 'M' or 'S'.
   void SetRole(char role) { role_ = role; }
   bool Shows(LogLevel level) const override { return level >= level_; }
   void Write(LogLevel level, std::string_view text) override;

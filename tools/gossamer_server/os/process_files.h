@@ -1,5 +1,4 @@
-// What the server tells the system about its process: a file with its id, and how soon the kernel
-// is to end it when memory is short.
+// The process's PID file, and its score for the kernel's out-of-memory killer.
 //
 // SOURCE: Valkey 9.1, server.c createPidFile() and setOOMScoreAdj(). Thread safety: none.
 #ifndef GOSSAMER_TOOLS_GOSSAMER_SERVER_OS_PROCESS_FILES_H_
@@ -15,7 +14,7 @@
 
 namespace gossamer::server {
 
-// A PidFile is there for as long as it lives. One that cannot be written costs a warning.
+// The file exists for the object's lifetime. A failure to write it logs a warning.
 class PidFile {
  public:
   PidFile(const ServerConfig& config, Log* log);
@@ -31,7 +30,7 @@ class OomScore {
  public:
   // Sets the score that the directives ask for, or the former one again.
   absl::Status Set(const ServerConfig& config, bool replica);
-  // The same, at the start and when the role has changed. A failure costs a warning.
+  // Calls Set at startup and after a role change. A failure logs a warning.
   void Follow(const ServerConfig& config, bool replica, Log* log);
 
  private:

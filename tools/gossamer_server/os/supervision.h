@@ -32,7 +32,8 @@ class Supervision {
 
   // Says whether `daemonize yes` applies.
   bool detaches() const { return detaches_; }
-  // Forks. The child gets nothing. The parent gets its exit code once the child listens or exits.
+  // Forks. Returns nothing in the child. In the parent, returns the exit code once the child
+  // listens or exits.
   std::optional<int> Detach();
 
   void OnListening();
