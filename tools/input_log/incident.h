@@ -23,7 +23,7 @@ namespace gossamer {
 struct Sighting {
   enum class Kind : uint8_t {
     kEnded,           // both links were closed from its side
-    kStopped,         // silent, but its machine takes connections; or the recorded node stood still
+    kStopped,         // silent, but its host accepts connections; or the recorded node was paused
     kUnreachable,     // silent, and so is its machine
     kLinkCut,         // silent, while others hear it
     kReturned,        // it had failed before the log begins
