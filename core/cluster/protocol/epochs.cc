@@ -7,6 +7,7 @@
 #include "core/cluster/protocol/epoch_request.h"
 #include "core/cluster/protocol/roles.h"
 #include "core/cluster/protocol/saves.h"
+#include "core/cluster/protocol/slot_ownership.h"
 
 namespace gossamer {
 namespace {
@@ -39,6 +40,18 @@ bool EndsCollision(const State& s, NodeKey sender, const Header& header) {
   return s.peers.name(s.myself) < s.peers.name(sender);
 }
 
+// A replaced primary may keep slots that its successor did not know of. A node that saw its next
+// epoch before the successor's claim would take the successor for the replaced one.
+void ForwardSuccessorsClaim(Turn& t) {
+  const State& s = t.s;
+  const NodeKey successor = s.rules.leases && s.i_am_voting() ? MySuccessor(s) : kNoKey;
+  if (!successor.valid()) return;
+  for (const NodeKey node : s.peers.order()) {
+    if (node != s.myself && node != successor && !s.peers.Has(node, flag::kHandshake))
+      SendUpdate(t, node, successor);
+  }
+}
+
 }  // namespace
 
 bool SkipEpoch(Turn& t) {
@@ -49,6 +62,7 @@ bool SkipEpoch(Turn& t) {
 }
 
 bool TakeNextEpoch(Turn& t) {
+  ForwardSuccessorsClaim(t);
   if (!SkipEpoch(t)) return false;
   SetConfigEpoch(t, t.s.myself, t.s.current_epoch);
   if (t.s.rules.bump_broadcasts) t.Todo(todo::kBroadcastPong);

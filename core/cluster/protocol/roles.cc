@@ -188,13 +188,16 @@ void StartOwnShard(Turn& t) {
   t.s.extensions = nullptr;
 }
 
-void LeaveSuccessorsShard(Turn& t) {
-  State& s = t.s;
-  const bool replaced = std::ranges::any_of(s.peers.order(), [&s](NodeKey node) {
+NodeKey MySuccessor(const State& s) {
+  const auto found = std::ranges::find_if(s.peers.order(), [&s](NodeKey node) {
     return s.peers.IsVoting(node) && s.SameShard(node, s.myself) &&
            s.peers.facts(node).config_epoch > s.peers.facts(s.myself).config_epoch;
   });
-  if (replaced) StartOwnShard(t);
+  return found == s.peers.order().end() ? kNoKey : *found;
+}
+
+void LeaveSuccessorsShard(Turn& t) {
+  if (MySuccessor(t.s).valid()) StartOwnShard(t);
 }
 
 void ClearMyPrimaryFail(State& s) {

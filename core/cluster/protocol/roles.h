@@ -12,6 +12,8 @@ namespace gossamer {
 void SetNodePrimary(Turn& t, NodeKey node);
 // True when this node may follow a primary of another shard without an operator's word.
 bool MayChangeShard(const State& s);
+// Returns a member of this primary's shard that has slots and a higher epoch, or kNoKey.
+NodeKey MySuccessor(const State& s);
 // Gives this node a new shard ID.
 void StartOwnShard(Turn& t);
 // The same if this primary has been replaced. With its imports it would be a second primary.

@@ -14,7 +14,6 @@ duration: 59s
 timeline:
   - {at: 4.946s, action: add-node, to_shard: 0}
   - {at: 4.975s, for: 552ms, fault: bandwidth, between: [{node: 0}, {node: 2}], direction: from, rate: 125kB/s}
-  - {at: [5.358s, 8.358s], when: full-sync, for: 95ms, fault: bandwidth, between: [{node: 11}, {node: 9}], direction: from, rate: 125kB/s}
   - {at: [5.588s, 8.588s], when: manual-failover-started, for: 8.78s, fault: partition, target: {all: true}, shape: isolate, mode: bus}
   - {at: 5.723s, action: failover, target: {role: replica, shard: 0, one: true}}
   - {at: [5.792s, 8.792s], when: slots-changed, delay: 117ms, action: migrate-slots, target: {role: primary, shard: 2, one: true}, mode: atomic, to: {role: primary, shard: 0, one: true}, slots: 0}
@@ -31,7 +30,6 @@ timeline:
   - {at: 6.934s, action: failover, target: {node: 9}, mode: takeover}
   - {at: 6.934s, for: 87ms, fault: partition, between: [{node: 2}, {node: 8}, {node: 9}]}
   - {at: 7.021s, for: 107ms, fault: partition, between: [{node: 2}, {node: 8}, {node: 9}]}
-  - {at: 7.128s, action: failover, target: {node: 2}}
   - {at: 7.128s, for: 94ms, fault: partition, target: {node: 8-9}}
 expect:
   - {invariant: sync_progress}

@@ -56,6 +56,18 @@ class EpochsValkey91Test : public EpochsTest {
   EpochsValkey91Test() : EpochsTest("valkey-9.1") {}
 };
 
+TEST_F(EpochsTest, AReplacedPrimaryForwardsItsSuccessorsClaimBeforeItsNextEpoch) {
+  const NodeKey successor = c.AddPrimary("s", {}, 6);
+  c.GiveSlots(successor, {{8193, 16383}});
+  const ShardId shard = c.facts(c.me()).shard_id;
+  c.peers().EditFacts(successor, [&](PeerFacts* facts) { facts->shard_id = shard; });
+  TakeNewEpoch();
+  const auto updates = c.SentTo(b, MessageType::kUpdate);
+  ASSERT_EQ(updates.size(), 1u);
+  EXPECT_EQ(updates[0]->header.config_epoch, Epoch{5});
+  EXPECT_EQ(std::get<SlotUpdate>(updates[0]->body).node, successor);
+}
+
 // A claim that others hear of and a power loss makes me forget leaves its slots to nobody.
 TEST_F(EpochsTest, NothingSaysMyNewEpochBeforeItIsOnDisk) {
   c.Deliver(b, MessageType::kPing);
