@@ -118,8 +118,8 @@ bool ProcessControl::Restart(uint32_t node, bool with_disk) {
   const std::optional<NodesConf> conf = conf_->Reopen(node, with_disk);
   data_->OnRestart(node, conf.has_value());
   Boot(node, conf, false);
-  // Valkey and Redis rewrite the file at their start, which matters only if it fails.
-  if (ExitsOnSave(h)) conf_->Save(node, Persist());
+  // Releases with shard IDs rewrite the file at their start, which matters only if it fails.
+  if (ExitsOnSave(h) && h.rules.extension_shard) conf_->Save(node, Persist());
   h.remains = nullptr;
   return true;
 }
