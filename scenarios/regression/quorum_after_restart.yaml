@@ -2,8 +2,7 @@
 # Six nodes. Primary 0 restarts while it is partitioned from primary 2, which all other nodes reach.
 #
 # Valkey 8.1 and 9.1 count the voters only when the restart delay of 2s is over, and until then take
-# the quorum to be 1. With T = 1s, node 0 alone declares the healthy primary FAIL. No rule set
-# imitates this, so it shows only with --binary.
+# the quorum to be 1. With T = 1s, node 0 alone declares the healthy primary FAIL.
 #
 # Fails with: fail-alone
 version: 1
