@@ -20,9 +20,14 @@ void QuorumFail::Begin() {
   longest_timeout_ = probe().node_timeout();
 }
 
-void QuorumFail::Suspect(NodeIndex node, NodeKey subject) {
+void QuorumFail::Suspect(Instant at, NodeIndex node, NodeKey subject) {
   std::vector<Instant>& words = words_[subject.value];
   if (words.empty()) words.assign(probe().node_count(), kNobody);
+  if (probe().peers(node) == nullptr || probe().epochs(node).is_primary) {
+    begun_as_replica_.erase({subject.value, node});
+  } else if (HadVote(at, node) && !HasReported(at, node, words[node.value])) {
+    begun_as_replica_[{subject.value, node}] = at;
+  }
   words[node.value] = kNever;
 }
 
@@ -58,6 +63,13 @@ bool QuorumFail::HasOnlyExpiredSuspicions(Instant at, NodeIndex node) const {
   if (options.dead_node_timeout.us > 0) timeout = std::min(timeout, options.dead_node_timeout);
   // A new suspicion takes a whole timeout, on a clock that may be fast.
   return returned_.contains(node) && at - returned_.at(node) < timeout / 2;
+}
+
+// Every message with such a report also says that its sender is a replica.
+bool QuorumFail::SuspectedOnlyAsReplica(NodeIndex node, NodeKey subject) const {
+  const auto begun = begun_as_replica_.find({subject.value, node});
+  return begun != begun_as_replica_.end() && !votes_[node.value] &&
+         voted_[node.value] < begun->second;
 }
 
 bool QuorumFail::HasMigratedAll(NodeIndex node) const {
@@ -100,10 +112,10 @@ void QuorumFail::OnEvent(Instant at, NodeIndex node, const Event& event) {
   const PeerTable* const peers = probe().peers(node);
   if (event.type == EventType::kNodeAdded && peers != nullptr && peers->Contains(event.subject) &&
       peers->Has(event.subject, flag::kFail)) {
-    Suspect(node, event.subject);
+    Suspect(at, node, event.subject);
   }
   if (event.type != EventType::kPfailSet && event.type != EventType::kFailSet) return;
-  Suspect(node, event.subject);
+  Suspect(at, node, event.subject);
   if (event.type != EventType::kFailSet || event.other.valid()) return;
   // Whoever finds another node where it was knows enough.
   const bool mismatched =
@@ -116,6 +128,7 @@ void QuorumFail::OnEvent(Instant at, NodeIndex node, const Event& event) {
   size_t words = 0;
   for (uint32_t i = 0; i < until.size(); ++i) {
     if (i == node.value && HasOnlyExpiredSuspicions(at, node)) continue;
+    if (SuspectedOnlyAsReplica(NodeIndex{i}, event.subject)) continue;
     if (HasReported(at, NodeIndex{i}, until[i])) ++words;
   }
   // The node may have learned of another voter in the same turn.
@@ -135,7 +148,7 @@ void QuorumFail::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
   const PeerTable* peers = probe().peers(node);
   if (peers == nullptr) return;
   for (const NodeKey key : peers->order()) {
-    if (peers->Has(key, flag::kPfail | flag::kFail)) Suspect(node, key);
+    if (peers->Has(key, flag::kPfail | flag::kFail)) Suspect(at, node, key);
   }
 }
 

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/base/time.h"
@@ -35,7 +36,7 @@ class QuorumFail : public Checker {
   };
 
   void Begin() override;
-  void Suspect(NodeIndex node, NodeKey subject);
+  void Suspect(Instant at, NodeIndex node, NodeKey subject);
   void Trust(Instant at, NodeIndex node, NodeKey subject);
   // Returns how long failure reports stay valid, based on the longest timeout that was in force.
   Duration validity() const { return longest_timeout_ * 3 + Seconds(2); }
@@ -46,6 +47,7 @@ class QuorumFail : public Checker {
   bool HasReported(Instant at, NodeIndex voter, Instant suspected_until) const;
   // Says whether all suspicions of `node` come from its nodes.conf and are too old to count.
   bool HasOnlyExpiredSuspicions(Instant at, NodeIndex node) const;
+  bool SuspectedOnlyAsReplica(NodeIndex node, NodeKey subject) const;
   // Returns why `node` may have counted `missing` more reports than the checker, or nothing.
   std::string_view ExemptionOf(Instant at, NodeIndex node, NodeKey subject, size_t missing) const;
 
@@ -58,6 +60,8 @@ class QuorumFail : public Checker {
   std::vector<uint32_t> size_;  // by node: how many voters it knew a moment ago
   Duration longest_timeout_;
   std::map<NodeIndex, Instant> returned_;  // restarts of voters that were down beyond validity()
+  // By subject and node: when a former voter began to suspect the subject, as a replica.
+  std::map<std::pair<uint32_t, NodeIndex>, Instant> begun_as_replica_;
 };
 
 }  // namespace gossamer::sim

@@ -84,6 +84,19 @@ TEST(QuorumFailTest, ASuspicionFromNodesConfExpires) {
   EXPECT_EQ(violations(80, 96), 0u) << "T is 15 s";
 }
 
+TEST(QuorumFailTest, AFormerVoterCountsOnlyIfItSuspectedTheNodeAsAVoter) {
+  for (const bool as_voter : {true, false}) {
+    Bench<QuorumFail> bench;
+    bench.checker.OnSecond(AtSecond(20));
+    if (as_voter) bench.Event(20, 1, EventType::kPfailSet, 0);
+    bench.cluster->FailOver(1, 1, 4, 101);
+    bench.cluster->peers(1).ReplaceFlags(bench.cluster->key(1), flag::kMyself | flag::kReplica);
+    bench.Event(25, 1, EventType::kPfailSet, 0);
+    bench.Event(26, 2, EventType::kFailSet, 0);
+    EXPECT_EQ(bench.checker.violation_count(), as_voter ? 0u : 1u);
+  }
+}
+
 TEST(QuorumFailTest, TakesTheWordOfWhoVotedForAMoment) {
   Bench<QuorumFail> bench;
   bench.Event(20, 5, EventType::kPfailSet, 0);
