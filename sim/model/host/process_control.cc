@@ -118,7 +118,7 @@ bool ProcessControl::Restart(uint32_t node, bool with_disk) {
   const std::optional<NodesConf> conf = conf_->Reopen(node, with_disk);
   data_->OnRestart(node, conf.has_value());
   Boot(node, conf, false);
-  // Releases with shard IDs rewrite the file at their start, which matters only if it fails.
+  // Releases with shard IDs write a new file at their start, which matters only if it fails.
   if (ExitsOnSave(h) && h.rules.extension_shard) conf_->Save(node, Persist());
   h.remains = nullptr;
   return true;

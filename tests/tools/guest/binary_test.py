@@ -151,6 +151,11 @@ class Failures(Case):
         self.assertIn("The campaign is incomplete", output)
         self.assertNotIn("Nothing broke", output)
 
+    def test_a_crash_is_a_difference_from_the_model_and_its_finding_loads(self):
+        command = ("fuzz", "--against", "model", "--seeds", "86..86", "--nodes", "3..6", "--binary", self.faulty("overflow"))
+        self.assertIn("only on the binary", self.sim(*command, code=1).stdout)
+        self.sim("check", *self.work.glob("findings/*.yaml"))
+
     def test_one_seed_in_50_is_repeated_and_a_difference_is_named(self):
         done = self.sim("run", "s.json", "--binary", self.faulty("differ"), "--seeds", "49..51", code=4)
         self.assertEqual(done.stderr.count("the first differing call is write on node 0"), 1)
@@ -206,6 +211,12 @@ class Commands(Case):
         command = ("fuzz", "--seeds", "1..8", "--nodes", "3..6", "--jobs", 1, "--out", "f.jsonl", "--binary")
         self.assertIn("8 runs", self.sim(*command, REDIS).stdout)
         self.assertIn("another campaign", self.sim(*command, SERVER, code=2).stderr)
+
+    def test_a_campaign_compares_the_binary_with_its_model(self):
+        command = ("fuzz", "--against", "model", "--seeds", "3..4", "--nodes", "3..4", "--jobs", 1)
+        self.assertIn("differ in 0 runs", self.sim(*command, "--binary", REDIS).stdout)
+        self.assertIn("needs --binary", self.sim(*command, code=2).stderr)
+        self.assertIn("takes one program", self.sim(*command, "--binary", f"{REDIS}+{SERVER}", code=2).stderr)
 
     def test_sweep_and_compare_run_the_binary(self):
         self.scenario(KILL)
