@@ -27,7 +27,6 @@
 #include "sim/model/common/observer.h"
 #include "sim/model/common/run_options.h"
 #include "sim/node/data_verdict.h"
-#include "sim/node/servers.h"
 #include "sim/scenario/types/scenario.h"
 
 namespace gossamer::sim {

@@ -19,7 +19,6 @@
 #include "core/cluster/text/nodes_conf.h"
 #include "core/slots/slot_set.h"
 #include "sim/model/common/observer.h"
-#include "sim/node/servers.h"
 
 namespace gossamer {
 struct State;

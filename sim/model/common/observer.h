@@ -19,6 +19,7 @@
 #include "core/bus/message.h"
 #include "core/cluster/state/event.h"
 #include "sim/clients/client_result.h"
+#include "sim/node/servers.h"  // IWYU pragma: export (BlockedInterval)
 #include "sim/scenario/types/scenario.h"
 
 namespace gossamer::sim {

@@ -20,7 +20,6 @@
 #include "sim/model/host/disk.h"
 #include "sim/model/host/loop_timers.h"
 #include "sim/model/host/node_clock.h"
-#include "sim/node/servers.h"
 
 namespace gossamer::sim {
 
