@@ -156,8 +156,18 @@ void EndCollision(Turn& t, NodeKey other) {
   const State& s = t.s;
   const Epoch mine = s.peers.facts(s.myself).config_epoch;
   if (!s.peers.IsPrimary(other) || s.peers.facts(other).config_epoch != mine) return;
-  if (s.rules.bugs.Has(Bug::kEpochsMayCollide) || !TakeNextEpoch(t)) return;
-  t.Event({.type = EventType::kEpochCollision, .subject = other, .epoch = s.current_epoch});
+  if (s.rules.bugs.Has(Bug::kEpochsMayCollide)) return;
+  if (s.rules.leases && s.won_my_epoch() && s.SameShard(other, s.myself) &&
+      mine < s.current_epoch) {
+    // A third member may have won one of the later epochs. It would win a tie, and must not be
+    // overtaken.
+    SetConfigEpoch(t, s.myself, {mine.value + 1});
+    t.Todo(todo::kSaveFsync | todo::kBroadcastPong);
+  } else if (!TakeNextEpoch(t)) {
+    return;
+  }
+  t.Event(
+      {.type = EventType::kEpochCollision, .subject = other, .epoch = s.peers.NodeEpoch(s.myself)});
 }
 
 }  // namespace gossamer
