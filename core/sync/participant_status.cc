@@ -47,6 +47,7 @@ std::optional<uint64_t> Participant::term_to_follow() const {
 
 Status Participant::status() const {
   Status status{.role = role(), .seat = seat().id, .copy = copy().id, .in_sync = in_sync()};
+  status.compared_offset = log_end_;
   if (const Entry* const own = entry()) {
     status.record = own->record;
     status.term = own->term;

@@ -86,12 +86,12 @@ void FileChecks::Promised(uint32_t node, Promise promise, size_t step, const std
 
 void FileChecks::OnStop(uint32_t node, bool orderly) {
   const DataState& data = tracker_.data(node);
-  // Evictions do not count as changes.
-  const bool saved = data.save.count != 0 && data.save.changes_saved == data.stats.changes &&
-                     data.stats.evicted == 0;
+  // Evictions and expirations do not count as changes, and SHUTDOWN NOSAVE leaves them unsaved.
+  const std::deque<Mark>& changes = nodes_[node].pending[IndexOf(Promise::kSaved)];
+  const bool saved =
+      data.save.count != 0 && data.save.changes_saved == data.stats.changes && !changes.empty();
   if (orderly && saved && data.complete && !machines_.process(node)->config().save_points.empty()) {
-    Promised(node, Promise::kSaved, tracker_.disk(node).last(),
-             "its shutdown at " + InstantText(now()));
+    Promised(node, Promise::kSaved, changes.back().step, "its shutdown at " + InstantText(now()));
   }
   TryRestart(node);
 }

@@ -30,7 +30,7 @@ ShardProspects::ShardProspects(const Machines& machines, const RecordHistory& hi
     const Routing& routing = *process->data().data().routing;
     if (routing.myself == Routing::kNobody) continue;
     Running node{i, &routing, &process->config(), process->data().sync_status(), {}};
-    node.log_end = process->data().data().log.end();
+    node.log_end = node.status.compared_offset;
     const State& s = member->state();
     for (const NodeKey peer : s.peers.order()) {
       const auto place =
