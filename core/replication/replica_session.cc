@@ -51,6 +51,9 @@ std::vector<std::vector<std::string>> ReplconfArguments(const ReplicaSession::Op
   for (const std::string& id : options.other_ids) {
     requests.push_back({"capa", std::string(kOtherIdPrefix) + id});
   }
+  for (const std::string& id : options.left_ids) {
+    requests.push_back({"capa", std::string(kLeftIdPrefix) + id});
+  }
   if (!options.node_id.empty()) requests.push_back({"SET-CLUSTER-NODE-ID", options.node_id});
   // It comes last, as only the last reply is looked at.
   if (!options.sync_copy.empty()) {

@@ -35,6 +35,8 @@ inline constexpr std::string_view kSavesNewerData = "save-newer-data";
 inline constexpr std::string_view kCopiesReplica = "copy-from-replica";
 // Followed by another replication ID under which the offset of PSYNC is the same position.
 inline constexpr std::string_view kOtherIdPrefix = "also-id:";
+// Followed by a replication ID that the replica has left while it followed this primary.
+inline constexpr std::string_view kLeftIdPrefix = "left-id:";
 inline constexpr std::string_view kNewerDataError =
     "NEWERDATA This primary restarted without writes that the replica has";
 
@@ -82,6 +84,7 @@ class ReplicaSession {
     // The value of kSyncCopyOption, which the primary has to accept; empty: none.
     std::string sync_copy = {};
     std::vector<std::string> other_ids = {};  // that name `position` too
+    std::vector<std::string> left_ids = {};   // see kLeftIdPrefix
   };
 
   explicit ReplicaSession(const Options& options);

@@ -53,11 +53,12 @@ bool IsElectable(const State& s, const CheckedReplica& replica) {
   return !s.peers.Has(replica.node, flag::kNoFailover);
 }
 
-// Null if no replica is newer than this node.
+// Null if no replica is newer than this node. One that was reported both ways is ahead of this
+// node's files, but on a stream that another replica has left, so it is the last resort.
 const CheckedReplica* NewestReplica(const State& s) {
   const auto rank = [&s](const CheckedReplica& one) {
-    return std::tuple(s.peers.repl_offset(one.node), one.sends_status, IsElectable(s, one),
-                      s.peers.name(one.node).view());
+    return std::tuple(!WasRequested(s, one, true), s.peers.repl_offset(one.node), one.sends_status,
+                      IsElectable(s, one), s.peers.name(one.node).view());
   };
   const CheckedReplica* newest = nullptr;
   for (const CheckedReplica& replica : s.data_check->replicas) {

@@ -402,7 +402,8 @@ void HostCommands::RunReplication(Call& call) {
     FollowConfigured(&call.data);
   }
   const bool saves = parts_.replica_links->SavesNewerData(call.session.id);
-  if (parts_.data_check->RefuseSync(call, saves) || parts_.sync->RefuseSync(call)) return;
+  const std::vector<std::string> left_ids = parts_.replica_links->LeftIds(call.session.id);
+  if (parts_.data_check->RefuseSync(call, saves, left_ids) || parts_.sync->RefuseSync(call)) return;
   parts_.replica_links->OnSync(call,
                                !call.data.replica || (parts_.primary->up() && call.data.complete));
 }

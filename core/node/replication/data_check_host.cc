@@ -87,13 +87,31 @@ bool DataCheckHost::HasLostWrites(std::string_view id, int64_t offset) const {
   return *restarted_at_ == StoredPosition{} || IsAhead(*restarted_at_, id, offset);
 }
 
-bool DataCheckHost::RefuseSync(Call& call, bool saves) {
+void DataCheckHost::ReportOlderStreams(std::string_view id, int64_t offset,
+                                       const std::vector<std::string>& left_ids) {
+  constexpr size_t kMostEntries = 64;
+  if (id.size() == kNameLength && requested_positions_.size() < kMostEntries)
+    requested_positions_.emplace(id, offset);
+  if (left_ids_.size() < kMostEntries) left_ids_.insert(left_ids.begin(), left_ids.end());
+  for (const auto& position : requested_positions_) {
+    const auto matches = [&](const std::string& left) {
+      StoredPosition later;
+      later.former_id = left;
+      return IsOnOlderStream(later, position.first);
+    };
+    if (std::ranges::any_of(left_ids_, matches))
+      env_.member->AcceptsReplica({.offset = position.second, .older_stream = true});
+  }
+}
+
+bool DataCheckHost::RefuseSync(Call& call, bool saves, const std::vector<std::string>& left_ids) {
   if (env_.member == nullptr || call.session.replica) return false;
   const bool has_position = call.words.size() > 2 && call.words[1] != "?";
   const int64_t next = has_position ? ParseInteger(call.words[2]).value_or(0) : 0;
   SyncRequest request{std::max<int64_t>(next, 1) - 1};
   const std::optional<StoredPosition>& stored = data_.unchecked_position;
   request.older_stream = has_position && stored && IsOnOlderStream(*stored, call.words[1]);
+  if (has_position && stored) ReportOlderStreams(call.words[1], request.offset, left_ids);
   // A node that has lost nodes.conf, too, refuses only those replicas that have data to lose.
   const bool asks = !ended_ || has_position;
   if (asks && !env_.member->AcceptsReplica(request)) {

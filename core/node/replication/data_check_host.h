@@ -13,6 +13,8 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "core/commands/dispatch/call.h"
 #include "core/config/server_config.h"
@@ -42,8 +44,8 @@ class DataCheckHost {
   // To be called in every turn.
   void Step();
   // Replies with an error, and returns true, if PSYNC or SYNC cannot be served now. `saves`: the
-  // replica has announced kSavesNewerData.
-  bool RefuseSync(Call& call, bool saves);
+  // replica has announced kSavesNewerData. `left_ids`: see kLeftIdPrefix.
+  bool RefuseSync(Call& call, bool saves, const std::vector<std::string>& left_ids);
 
   bool ended() const { return ended_; }
   LoadedData loaded() const { return loaded_; }
@@ -56,6 +58,10 @@ class DataCheckHost {
   // Adopts the data copied from a replica, if the copy is complete.
   void AdoptCopy();
   void End();
+  // Reports the replicas whose stream another replica has left. The files may be too old to show
+  // that.
+  void ReportOlderStreams(std::string_view id, int64_t offset,
+                          const std::vector<std::string>& left_ids);
   // True when a replica at that position has writes that this primary lost in its restart.
   bool HasLostWrites(std::string_view id, int64_t offset) const;
 
@@ -71,6 +77,9 @@ class DataCheckHost {
   // The position that was checked at restart; kept while this node continues from it as a primary.
   std::optional<StoredPosition> restarted_at_;
   std::set<std::string, std::less<>> own_ids_;  // replication IDs that replicas have got since
+  // From the PSYNC requests during the check.
+  std::set<std::pair<std::string, int64_t>> requested_positions_;
+  std::set<std::string> left_ids_;
 };
 
 }  // namespace gossamer::server

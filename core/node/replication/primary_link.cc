@@ -14,6 +14,13 @@ namespace {
 constexpr size_t kMaxHeldBytes = size_t{16} << 20;
 constexpr Instant kLongBefore{kLongAgo};
 
+// Returns the earlier replication IDs from whose streams the log has diverged.
+std::vector<std::string> LeftIds(const ReplicationLog& log) {
+  std::vector<std::string> ids = log.IdsUpTo(0);
+  for (const std::string& shared : log.IdsUpTo(log.end())) std::erase(ids, shared);
+  return ids;
+}
+
 }  // namespace
 
 PrimaryLink::PrimaryLink(const ServerConfig& config, DataState* data, CommandHost* host,
@@ -42,6 +49,7 @@ void PrimaryLink::Follow(bool full_sync) {
   // Data of another shard are as good as none: this node must not be elected with them.
   if (full_sync && config_.foreign_data_are_stale) down_since_ = kLongBefore;
   following_ = true;
+  has_synced_ = false;
   pause_after_problem_ = Seconds(1);
   next_try_ = data_.now.mono;
   Tick();
@@ -183,6 +191,7 @@ void PrimaryLink::Connect() {
   if (!full_sync_ && data_.complete && data_.log.active()) {
     options.position = {data_.log.id_to_follow(), data_.log.end()};
     options.other_ids = data_.log.OtherIds();
+    if (config_.cluster_enabled && has_synced_) options.left_ids = LeftIds(data_.log);
   }
   if (config_.cluster_enabled) options.capability = Capability();
   session_.emplace(options);
@@ -245,12 +254,13 @@ Instant PrimaryLink::Load(bool all) {
   if (down_since_ != kLongBefore) down_since_ = heard_;
   if (!up()) return due;
   data_.primary.state = "connected";
-  LogInSync();
+  NoteInSync();
   link_->open() ? Write(session_->Ack()) : OnLost("it broke during the load");
   return due;
 }
 
-void PrimaryLink::LogInSync() {
+void PrimaryLink::NoteInSync() {
+  has_synced_ = true;
   log_.Notice("PRIMARY <-> REPLICA sync: in sync at offset " + std::to_string(data_.log.end()));
 }
 
@@ -326,7 +336,7 @@ void PrimaryLink::Take(std::string_view bytes) {
     log_.Notice("PRIMARY <-> REPLICA sync: receiving the RDB snapshot");
     if (config_.sync_load == SyncLoad::kFlushBeforeLoad && !copies_) DropData();
   }
-  if (!was_up && up()) LogInSync();
+  if (!was_up && up()) NoteInSync();
   if (const std::string failure = stream_->TakeFailure(); !failure.empty()) {
     log_.Warning(
         "A replicated command failed on this replica, so its data may differ from the primary's: " +

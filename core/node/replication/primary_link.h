@@ -128,7 +128,7 @@ class PrimaryLink final : private OutboundLink::Owner {
   void Disconnect(const std::string& why);
   void Hold(std::string_view bytes);
   Instant Load(bool all);
-  void LogInSync();
+  void NoteInSync();
   // Delays the next attempt, longer each time.
   void BackOff();
   void Write(std::string_view bytes);
@@ -145,6 +145,7 @@ class PrimaryLink final : private OutboundLink::Owner {
   const std::unique_ptr<OutboundLink> link_;
   Guard* guard_ = nullptr;
   std::optional<std::string> claim_ = "";  // Guard::claim() of the link or the last attempt
+  bool has_synced_ = false;                // with the primary of the last Follow()
   bool following_ = false;
   bool full_sync_ = false;
   bool copies_ = false;

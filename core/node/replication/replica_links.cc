@@ -32,10 +32,10 @@ uint32_t VersionOf(std::string_view text) {
   return version;
 }
 
-void NoteOtherId(std::string_view capability, std::vector<std::string>* ids) {
+void NoteId(std::string_view prefix, std::string_view capability, std::vector<std::string>* ids) {
   constexpr size_t kMostIds = 32;
-  if (!capability.starts_with(kOtherIdPrefix) || ids->size() == kMostIds) return;
-  capability.remove_prefix(kOtherIdPrefix.size());
+  if (!capability.starts_with(prefix) || ids->size() == kMostIds) return;
+  capability.remove_prefix(prefix.size());
   if (capability.size() == kNameLength) ids->emplace_back(capability);
 }
 
@@ -67,7 +67,8 @@ void ReplicaLinks::OnReplconf(Call& call) {
       feed.takes_mark = feed.takes_mark || IsWord(value, "eof");
       feed.saves_newer_data = feed.saves_newer_data || IsWord(value, kSavesNewerData);
       feed.copies = feed.copies || IsWord(value, kCopiesReplica);
-      NoteOtherId(value, &feed.other_ids);
+      NoteId(kOtherIdPrefix, value, &feed.other_ids);
+      NoteId(kLeftIdPrefix, value, &feed.left_ids);
     } else if (IsWord(option, "rdb-only")) {
       feed.dump_only = number != 0;
     } else if (IsWord(option, "ack")) {

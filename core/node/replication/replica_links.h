@@ -37,6 +37,10 @@ class ReplicaLinks {
   bool SavesNewerData(uint64_t id) const {
     return feeds_.contains(id) && feeds_.at(id).saves_newer_data;
   }
+  // Returns the replication IDs that the client has announced with kLeftIdPrefix.
+  std::vector<std::string> LeftIds(uint64_t id) const {
+    return feeds_.contains(id) ? feeds_.at(id).left_ids : std::vector<std::string>();
+  }
 
   // The client with that id has named its copy, and follows this node in its present term.
   void SetSyncCopy(uint64_t id, uint64_t copy) { feeds_[id].sync_copy = copy; }
@@ -96,6 +100,7 @@ class ReplicaLinks {
     Instant progress_at;                 // when it last showed that it lives
     uint64_t moved_bytes = 0;            // bytes transferred on its connection as of progress_at
     std::vector<std::string> other_ids;  // see kOtherIdPrefix
+    std::vector<std::string> left_ids;   // see kLeftIdPrefix
   };
   // A snapshot for replicas that asked at about one time.
   struct Dump {
