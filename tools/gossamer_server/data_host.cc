@@ -30,6 +30,10 @@ absl::Status DataHost::Start(std::function<void(absl::Status)> loaded) {
   if (absl::Status made = loop_.status(); !made.ok()) return made;
   if (absl::Status started = node_.Start(); !started.ok()) return started;
   if (absl::Status listening = clients_.Start(); !listening.ok()) return listening;
+  // As with Valkey, clients of a server with little data wait instead of getting LOADING.
+  constexpr Duration kQuickStart = Millis(100);
+  clients_.PauseAccepting();
+  next_second_ = MonotonicNow() + kQuickStart;
   WarnOfOpenAccess();
   thread_ = StartThread([this] { Loop(); });
   return absl::OkStatus();
@@ -44,7 +48,10 @@ void DataHost::WarnOfOpenAccess() {
 }
 
 void DataHost::Open() {
-  loop_.Post([this]() GOSSAMER_WITH_DATA_LOCK { node_.Open(); });
+  loop_.Post([this]() GOSSAMER_WITH_DATA_LOCK {
+    node_.Open();
+    next_second_ = {};
+  });
 }
 
 void DataHost::AskToEnd(int signal, std::function<void()> refused) {

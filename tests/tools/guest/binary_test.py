@@ -48,6 +48,10 @@ def judged(report, name):
 
 
 class Runs(Case):
+    def test_a_new_gossamer_server_answers_its_first_command(self):
+        self.scenario({"at": "3s", "action": "add-node", "to_shard": 0}, duration="15s")
+        self.assertEqual(self.report(SERVER)["warnings"], [])
+
     def test_a_failover_is_reported_as_the_servers_log_it_and_observers_change_nothing(self):
         self.scenario(KILL)
         for binary in (REDIS, SERVER):

@@ -164,9 +164,7 @@ void ClientPort::Accept(Listener* listener) {
     }
     if (errno == EAGAIN || errno == EINTR || errno == ECONNABORTED) return;
     // Most likely the process has no descriptors left. Others may be closed within a second.
-    accepting_ = false;
-    for (const auto& one : listeners_) loop_->Change(one->descriptor(), one.get(), false, false);
-    return;
+    return PauseAccepting();
   }
   // Others are served before those that are left.
   loop_->Change(listener->descriptor(), listener, true, false);
@@ -190,6 +188,11 @@ void ClientPort::Take(int descriptor, bool tls) {
   ClientConnection* const key = connection.get();
   connections_[key] = std::move(connection);
   key->Wake();
+}
+
+void ClientPort::PauseAccepting() {
+  accepting_ = false;
+  for (const auto& one : listeners_) loop_->Change(one->descriptor(), one.get(), false, false);
 }
 
 void ClientPort::ResumeAccepting() {

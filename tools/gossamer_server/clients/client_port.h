@@ -41,8 +41,9 @@ class ClientPort {
   // The worker of the data's thread, which that thread gives its turns.
   ClientWorker& own() { return *own_; }
 
-  // Accepts connections again after the process had run out of descriptors. To be called every
-  // second.
+  // Leaves new connections in the kernel's backlog.
+  void PauseAccepting() GOSSAMER_WITH_DATA_LOCK;
+  // Undoes that. To be called every second, since running out of descriptors also causes a pause.
   void ResumeAccepting() GOSSAMER_WITH_DATA_LOCK;
   // Says whether other machines can connect and run commands without any credentials.
   bool IsOpenToOtherMachines() const GOSSAMER_WITH_DATA_LOCK;
