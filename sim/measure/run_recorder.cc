@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
 #include "core/cluster/cluster_node.h"
+#include "sim/check/history/write_checks.h"
 #include "sim/measure/phase_facts.h"
 #include "sim/measure/settled.h"
 #include "sim/model/common/guest_programs.h"
@@ -227,6 +228,9 @@ RunFacts RunRecorder::Facts(const RunReport& report) const {
     }
   }
   for (const InvariantCases& invariant : report.invariants) {
+    if (invariant.name == "no_lost_write" && invariant.cases.exemptions.contains(kNotServed)) {
+      facts.unjudged[invariant.name] = "a shard that is down at the end has lost writes";
+    }
     if (invariant.verdict() != Verdict::kInconclusive) continue;
     const std::string exempt = ExemptionsText(invariant.cases.exemptions);
     facts.unjudged[invariant.name] =

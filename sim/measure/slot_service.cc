@@ -383,6 +383,18 @@ SlotSet SlotService::KeptSlots() const {
     const NodeKey primary = peers->IsPrimary(me) ? me : peers->facts(me).replicaof;
     if (primary.valid() && peers->Contains(primary)) kept |= peers->facts(primary).slots->set();
   }
+  // A primary that has only dropped some of its slots is not lost.
+  const std::vector<SlotRange> others = Without(owned_, kept).Ranges();
+  for (uint32_t i = 0; i < up_.size(); ++i) {
+    if (probe_->peers(NodeIndex{i}) == nullptr || !probe_->live(NodeIndex{i})) continue;
+    for (const SlotRange range : others) {
+      const NodeKey key = probe_->slot_owner(NodeIndex{i}, range.first);
+      const NodeIndex owner = probe_->IndexOf(key);
+      if (owner == NodeIndex{} || !probe_->live(owner)) continue;
+      if (probe_->peers(owner) != nullptr && probe_->peers(owner)->IsVoting(key))
+        kept |= probe_->peers(NodeIndex{i})->facts(key).slots->set();
+    }
+  }
   return kept;
 }
 

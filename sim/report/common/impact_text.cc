@@ -249,7 +249,8 @@ bool LosesBytes(const Outcome& o) { return o.lost_bytes.value_or(0) > 0; }
 
 // Without keys the model cannot say what the disks of a lost shard hold.
 bool KeepsWrites(const Outcome& o) {
-  const bool known = o.clients || (o.lost_bytes && o.lost_shards.empty());
+  const bool known =
+      o.clients ? o.clients->out_of_reach == 0 : o.lost_bytes && o.lost_shards.empty();
   return known && !LosesWrites(o) && !LosesBytes(o) && o.emptied_shards.empty();
 }
 
@@ -423,11 +424,11 @@ constexpr Statement kStatements[] = {
     {[](O o) { return o.clients && o.clients->out_of_reach > 0; },
      [](O o) {
        return Plural(o.clients->out_of_reach, "acknowledged write") +
-              " cannot be read at the end, although a copy still exists";
+              " cannot be read at the end, and may be lost";
      },
      [](S s) {
-       return absl::StrCat("acknowledged writes that still exist cannot be read at the end", s.In(),
-                           ": ", s.Counts([](O o) { return o.clients->out_of_reach; }));
+       return absl::StrCat("acknowledged writes cannot be read at the end", s.In(), ": ",
+                           s.Counts([](O o) { return o.clients->out_of_reach; }));
      }},
     {[](O o) { return o.clients && o.clients->stale_reads > 0; },
      [](O o) { return Plural(o.clients->stale_reads, "read") + " missed an acknowledged write"; },

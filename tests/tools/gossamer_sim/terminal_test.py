@@ -87,6 +87,23 @@ class TerminalTest(unittest.TestCase):
         self.assertIn("valkey-9.1 has no sync-replication", piped(*run, "--rules", "valkey-9.1").stdout)
         self.assertNotIn("has no sync-replication", piped(*run).stdout)
 
+    def brief(self, text):
+        text = "version: 1\nname: s\nduration: 35s\n" + text
+        text += "\ncluster: {shards: 3, replicas_per_shard: 0, config: {cluster-node-timeout: 1s}}\n"
+        return subprocess.run([GOSSAMER_SIM, "run", "-", "--brief"], input=text, capture_output=True, text=True).stdout
+
+    def test_no_lost_write_does_not_pass_when_a_shard_loses_all_copies(self):
+        text = self.brief("workload: {rate: 30, keys: 60}\nexpect: [{invariant: no_lost_write}]\n"
+                          "timeline: [{at: 5s, for: 1s, fault: kill, with_disk: false, target: {shard: 0}}]")
+        self.assertIn("wipes out shard 0", text)
+        self.assertIn("Verdict: inconclusive", text)
+
+    def test_a_shard_that_drops_a_slot_is_not_reported_as_lost(self):
+        text = self.brief("disk: {fsync: 200ms}\ntimeline: [{at: 5s, action: remove-node, target: {shard: 2}}, "
+                          "{at: 8.7s, for: 1s, fault: kill, target: {node: 1}}, {at: 20s, for: 1s, fault: kill, target: {node: 2}}]")
+        self.assertIn("Slots unavailable", text)
+        self.assertNotIn("wipes out", text)
+
     def test_a_page_overwrites_no_results_and_is_opened_before_the_runs(self):
         with tempfile.TemporaryDirectory() as name:
             directory = pathlib.Path(name)
