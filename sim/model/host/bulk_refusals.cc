@@ -41,6 +41,7 @@ void BulkRefusals::Connect(Network* network, bool enabled) {
 void BulkRefusals::NoteRefusal(uint32_t node, NodeKey peer) {
   Host& h = hosts_[node];
   if (!enabled_ || !AllowsBulkConnects(h.rules) || !cpu_->Free(node)) return;
+  if (h.disk.stalled(queue_->now())) return;
   State& state = h.node->mutable_state();
   const uint32_t index = registry_->IndexOf(peer);
   if (index == kNobody) return;
@@ -56,7 +57,8 @@ void BulkRefusals::BeforeCron(uint32_t node) {
   GOSSAMER_CHECK(h.refusals.entries.empty());
   const Topology& topology = network_->topology();
   const bool unchanged = h.refusals.topology_version == topology.version();
-  if (unchanged && !topology.faults().any() && cpu_->Free(node)) return;
+  const bool instant_turns = cpu_->Free(node) && !h.disk.stalled(queue_->now());
+  if (unchanged && !topology.faults().any() && instant_turns) return;
   EndBulkConnects(h.node->mutable_state());
   h.refusals.topology_version = 0;
 }
