@@ -85,15 +85,21 @@ ExitCode Dispatch(const Arguments& arguments) {
   return DigestsCommand(arguments);
 }
 
+// An Abseil hash table cannot be destroyed after a failed allocation, so the stack is not unwound.
+[[noreturn]] void OnOutOfMemory() {
+  std::fputs("gossamer-sim: out of memory; fewer --jobs need less\n", stderr);
+  std::fflush(stdout);
+  ReportFiles::KeepAfterAbort();
+  std::_Exit(static_cast<int>(ExitCode::kEnvironment));
+}
+
 // Handles exceptions that nobody catches. Memory can run out where nothing may be thrown, and that
 // is no fault of the simulator.
 [[noreturn]] void OnTerminate() {
   try {
     if (const std::exception_ptr error = std::current_exception()) std::rethrow_exception(error);
   } catch (const std::bad_alloc&) {
-    std::fputs("gossamer-sim: out of memory\n", stderr);
-    ReportFiles::KeepAfterAbort();
-    std::_Exit(static_cast<int>(ExitCode::kEnvironment));
+    OnOutOfMemory();
   } catch (...) {
     std::fputs("gossamer-sim: internal error: an exception where none may be\n", stderr);
   }
@@ -129,5 +135,6 @@ ExitCode Main(int argc, const char* const* argv) {
 int main(int argc, char** argv) {
   std::signal(SIGABRT, gossamer::tool::OnAbort);
   std::set_terminate(gossamer::tool::OnTerminate);
+  std::set_new_handler(gossamer::tool::OnOutOfMemory);
   return static_cast<int>(gossamer::tool::Main(argc, argv));
 }
