@@ -56,7 +56,7 @@ add_library(gossamer_server_tool STATIC
 target_include_directories(gossamer_server_tool PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(gossamer_server_tool
   PUBLIC gossamer::node gossamer_asio gossamer_input_log
-  PRIVATE gossamer_flags absl::statusor absl::failure_signal_handler absl::symbolize OpenSSL::SSL)
+  PRIVATE gossamer_flags absl::statusor absl::failure_signal_handler absl::stacktrace absl::symbolize OpenSSL::SSL)
 gossamer_reuse_pch(gossamer_server_tool)
 
 gossamer_program(gossamer-server SOURCES main.cc DEPS gossamer_server_tool)

@@ -16,6 +16,7 @@
 #include <utility>
 
 #include "absl/debugging/failure_signal_handler.h"
+#include "absl/debugging/stacktrace.h"
 #include "absl/debugging/symbolize.h"
 
 namespace gossamer::server {
@@ -75,9 +76,18 @@ void PutStack() {
   }
 }
 
-// Abseil calls this with the pieces of its report, then with null. Its own stack is left out and
-// PutStack() writes another: Abseil follows frame pointers, which optimised code and the C library
-// lack.
+// Replaces Abseil's unwinder. That follows frame pointers, which optimized code and the C library
+// lack, and can crash on what it finds instead.
+int Unwind(void** frames, int* sizes, int max_depth, int /*skipped*/, const void* /*context*/,
+           int* dropped) {
+  const int count = ::backtrace(frames, max_depth);
+  if (sizes != nullptr) std::fill_n(sizes, count, 0);
+  if (dropped != nullptr) *dropped = 0;
+  return count;
+}
+
+// Abseil calls this with the pieces of its report, then with null. Its own stack is left out, and
+// PutStack() writes a deeper one.
 void Write(const char* piece) {
   if (!report.enabled) return;
   if (piece == nullptr) {
@@ -147,6 +157,7 @@ void InstallCrashReport(const char* program, const std::string& process, int des
   // The first call of backtrace() loads a library, which a signal handler must not do.
   std::array<void*, 1> none{};
   ::backtrace(none.data(), static_cast<int>(none.size()));
+  absl::SetStackUnwinder(Unwind);
   absl::FailureSignalHandlerOptions options;
   options.writerfn = Write;
   absl::InstallFailureSignalHandler(options);
