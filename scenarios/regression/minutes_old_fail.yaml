@@ -4,14 +4,14 @@
 #
 # Meanwhile, nodes open connections, send FAIL messages, get no reply and close them. Linux keeps
 # retransmitting the data of a closed socket for 102 s. The receiver has seen nothing on that
-# connection, so it treats it as new and accepts the FAIL 51 s late. A healthy node is marked FAIL,
+# connection, so it treats it as new and accepts the FAIL much later. A healthy node is marked FAIL,
 # and the cluster is down for up to 2 T.
 #
 # Fails with: silent-links-stay
 version: 1
 name: minutes_old_fail
 about: A FAIL that a kernel delivers long after it was sent is not accepted.
-seed: 25
+seed: 33
 cluster:
   shards: 3
   replicas_per_shard: 1
