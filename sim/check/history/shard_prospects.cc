@@ -30,7 +30,6 @@ ShardProspects::ShardProspects(const Machines& machines, const RecordHistory& hi
     const Routing& routing = *process->data().data().routing;
     if (routing.myself == Routing::kNobody) continue;
     Running node{i, &routing, &process->config(), process->data().sync_status(), {}};
-    node.log_end = node.status.compared_offset;
     const State& s = member->state();
     for (const NodeKey peer : s.peers.order()) {
       const auto place =
@@ -128,7 +127,8 @@ bool ShardProspects::MayLead(const Running& node) const {
   if (!node.routing->primary) return !node.config->cluster.replica_no_failover;
   // A restarted primary whose files lack writes of a replica waits until that takes over.
   return std::ranges::none_of(MembersOf(node.routing->shard_id), [&](const Running* other) {
-    return other->config->cluster.replica_no_failover && other->log_end > node.log_end;
+    return other->config->cluster.replica_no_failover &&
+           other->status.compared_offset > node.status.compared_offset;
   });
 }
 

@@ -42,7 +42,6 @@ class ShardProspects {
     const server::ServerConfig* config = nullptr;
     sync_replication::Status status;
     std::map<uint16_t, std::string> owners;  // their shards, by their number in `routing`
-    int64_t log_end = 0;
   };
 
   using Test = absl::FunctionRef<bool(const Running&)>;
