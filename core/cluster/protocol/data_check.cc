@@ -53,8 +53,8 @@ bool IsElectable(const State& s, const CheckedReplica& replica) {
   return !s.peers.Has(replica.node, flag::kNoFailover);
 }
 
-// Null if no replica is newer than this node. One that was reported both ways is ahead of this
-// node's files, but on a stream that another replica has left, so it is the last resort.
+// Null if no replica is newer than this node. A replica that is ahead of this node's files ranks
+// last if another replica has left its stream, as it lacks the later writes.
 const CheckedReplica* NewestReplica(const State& s) {
   const auto rank = [&s](const CheckedReplica& one) {
     return std::tuple(!WasRequested(s, one, true), s.peers.repl_offset(one.node), one.sends_status,

@@ -296,7 +296,7 @@ void ClientFields(const ClientResult& c, JsonFields& out) {
   out.Add("lost", c.lost, AboutValue("client-lost-writes"));
   out.List("lost_writes", c.lost_writes, "the first lost writes", LostWriteFields);
   out.Add("out_of_reach", c.out_of_reach,
-          "acknowledged writes that exist, but whose keys are not served at the end");
+          "acknowledged writes that are not known to be lost, but are not served at the end");
   out.Add("stale_reads", c.stale_reads, AboutValue("client-stale-reads"));
   out.Add("stalest_us", c.stalest, "age of the oldest acknowledged write that a read missed");
   out.ObjectOrNull("mixed", c.mixed, "results of the mixed clients, if any", MixedFields);
