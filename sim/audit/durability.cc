@@ -8,6 +8,7 @@
 #include "core/slots/key_slot.h"
 #include "sim/audit/layout_edits.h"
 #include "sim/clients/key_values.h"
+#include "sim/scenario/generate/scenario_text.h"
 
 namespace gossamer::sim::audit {
 namespace {

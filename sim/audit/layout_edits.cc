@@ -33,12 +33,6 @@ void Promote(NodesConfNode* replica, NodesConfNode* primary, NodesConf* layout) 
   }
 }
 
-void DropEmptyOverrides(Scenario* scenario) {
-  std::erase_if(scenario->overrides, [](const NodeOverride& over) {
-    return over.config.empty() && !over.rules && !over.link_down_for;
-  });
-}
-
 std::vector<int64_t> ReplaceLayout(NodesConf layout, Scenario* scenario) {
   std::map<NodeName, int64_t> index_of;
   for (const LayoutNode& node : RunningNodes(layout)) {

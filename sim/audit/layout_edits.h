@@ -17,8 +17,6 @@ namespace gossamer::sim::audit {
 void Follow(const NodesConfNode& primary, NodesConfNode* replica);
 void Promote(NodesConfNode* replica, NodesConfNode* primary, NodesConf* layout);
 
-void DropEmptyOverrides(Scenario* scenario);
-
 // Returns the new index for each old one, or -1 for a node that the new layout lacks.
 std::vector<int64_t> ReplaceLayout(NodesConf layout, Scenario* scenario);
 

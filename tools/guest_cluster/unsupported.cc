@@ -14,6 +14,7 @@
 #include "core/base/words.h"
 #include "core/cluster/text/nodes_conf.h"
 #include "sim/scenario/expect/durable_promise.h"
+#include "sim/scenario/generate/scenario_text.h"
 #include "sim/scenario/layout/layout.h"
 #include "sim/scenario/schema/describe.h"
 #include "sim/scenario/schema/schema_table.h"
@@ -43,10 +44,7 @@ class Remover {
     if (s_.layout != nullptr) CheckLayout();
     if (s_.workload) CheckWorkload(&*s_.workload);
     for (sim::NodeOverride& entry : s_.overrides) CheckOverride(&entry);
-    // The loader rejects an empty override, so a finding must not have one.
-    std::erase_if(s_.overrides, [](const sim::NodeOverride& entry) {
-      return entry.config.empty() && !entry.rules && !entry.link_down_for;
-    });
+    sim::DropEmptyOverrides(&s_);
     std::erase_if(s_.timeline, [this](sim::TimelineItem& item) { return !Keeps(&item); });
     std::erase_if(s_.expect, [this](const sim::Expectation& e) { return !Keeps(e); });
     return std::move(found_);

@@ -419,4 +419,10 @@ std::string ScenarioText(const Scenario& s) {
   return out;
 }
 
+void DropEmptyOverrides(Scenario* scenario) {
+  std::erase_if(scenario->overrides, [](const NodeOverride& over) {
+    return over.config.empty() && !over.rules && !over.link_down_for;
+  });
+}
+
 }  // namespace gossamer::sim

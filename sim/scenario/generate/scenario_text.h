@@ -20,6 +20,9 @@ std::string ScenarioText(const Scenario& scenario);
 std::string ConfigText(const std::map<std::string, std::string>& config);
 std::string DataText(const DataSpec& data);
 
+// Removes the node overrides that set nothing, which the loader would reject.
+void DropEmptyOverrides(Scenario* scenario);
+
 }  // namespace gossamer::sim
 
 #endif  // GOSSAMER_SIM_SCENARIO_GENERATE_SCENARIO_TEXT_H_
