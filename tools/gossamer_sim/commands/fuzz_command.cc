@@ -8,7 +8,6 @@
 #include <cstdio>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 
@@ -185,12 +184,15 @@ class Fuzz {
     return ExitCode::kPass;
   }
 
-  // Writes the first finding of each kind at once, as the end may be hours away or never come.
-  void HandOver(const FuzzBlock& found) {
-    for (const auto& [kind, finding] : found.findings) {
-      if (!handed_over_.insert(kind).second) continue;
+  // Writes findings at once, as the end may be hours away or never come.
+  void HandOver(const std::vector<Finding>& findings) {
+    // One symptom can have several causes.
+    constexpr uint64_t kFilesPerKind = 5;
+    for (const Finding& finding : findings) {
+      const uint64_t number = ++handed_over_[finding.symptom.Kind()];
+      if (number > kFilesPerKind) continue;
       const std::string path = WriteFinding(arguments_.fuzz.findings, finding);
-      if (!path.empty()) progress_.ShowFinding(ShrinkCommandFor(plan_, path));
+      if (number == 1 && !path.empty()) progress_.ShowFinding(ShrinkCommandFor(plan_, path));
     }
   }
 
@@ -214,7 +216,7 @@ class Fuzz {
                            static_cast<size_t>(arguments_.jobs), on_run);
       if (whole) line.block = campaign.found();
       new_runs_ += campaign.found().runs - done;
-      if (!plan_.fail_fast) HandOver(campaign.found());
+      if (!plan_.fail_fast) HandOver(campaign.TakeNewFindings());
       progress_.Show(before, campaign.found(), new_runs_);
     }
     Keep(number, campaign.found());
@@ -231,8 +233,8 @@ class Fuzz {
   const Clock::time_point begin_ = Clock::now();
   FuzzProgress progress_;
   FuzzBlocks blocks_;
-  std::set<std::string> handed_over_;  // kinds of findings
-  uint64_t new_runs_ = 0;              // of this process
+  std::map<std::string, uint64_t> handed_over_;  // by kind of finding
+  uint64_t new_runs_ = 0;                        // of this process
   LineWriter writer_;
 };
 

@@ -55,8 +55,7 @@ class FuzzCampaign::Generation : public RunSeries {
     if (campaign_.programs_ != nullptr) campaign_.programs_->RemoveUnsupported(&run.scenario);
     RunRequest request = SearchRequest(run.scenario, campaign_.programs_);
     request.extras = {&run.coverage};
-    // Many of these runs fail, and few of them are findings.
-    request.checks_repeatability = campaign_.wishes_.against != kAgainstModel;
+
     return request;
   }
   void OnDone(size_t index, RunOutcome outcome) override {
@@ -147,6 +146,7 @@ void FuzzCampaign::Take(const sim::Scenario& drawn, const sim::Coverage& coverag
         scenario.seed,
         scenario.timeline.size(),
         ProgramsComment(programs_.get()) + FileOf(*symptom, report, drawn.duration)};
+    new_findings_.push_back(one.findings.begin()->second);
   }
   found_.Add(one);
 }

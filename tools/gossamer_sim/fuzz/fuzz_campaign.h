@@ -47,6 +47,8 @@ class FuzzCampaign {
 
   // Returns what the runs so far found.
   const FuzzBlock& found() const { return found_; }
+  // Returns a finding for each run that has failed since the last call.
+  std::vector<Finding> TakeNewFindings() { return std::exchange(new_findings_, {}); }
   // Returns why a run could not be carried out, or nothing.
   const std::string& error() const { return error_; }
   ExitCode error_code() const { return error_code_; }
@@ -63,6 +65,7 @@ class FuzzCampaign {
   bool fail_fast_;
   std::shared_ptr<const sim::GuestPrograms> programs_;
   FuzzBlock found_;
+  std::vector<Finding> new_findings_;
   std::string error_;
   ExitCode error_code_ = ExitCode::kPass;
   // Schedules that reached something new. Each profile keeps its share of the runs.
