@@ -36,7 +36,8 @@ struct Obstacle {
 bool LacksCommittee(const ClusterProbe& probe, const Reach& reach, NodeIndex member) {
   const std::vector<NodeIndex> seats = probe.sync_quorum(member);
   const auto reached = [&](NodeIndex seat) {
-    return seat != NodeIndex{} && probe.live(seat) && reach.Connected(member.value, seat.value);
+    return seat != NodeIndex{} && probe.live(seat) &&
+           reach.ReachesClientPort(member.value, seat.value);
   };
   return !seats.empty() && 2 * std::ranges::count_if(seats, reached) <= std::ssize(seats);
 }

@@ -48,6 +48,8 @@ class Reach {
   bool any_cut() const { return !in_force_.empty(); }
   // Says whether no partition in force cuts the way between the two.
   bool Connected(uint32_t a, uint32_t b) const;
+  // The same, but ignores partitions of only the cluster bus.
+  bool ReachesClientPort(uint32_t a, uint32_t b) const;
 
  private:
   struct Cut {
@@ -58,7 +60,7 @@ class Reach {
   std::vector<uint32_t> LiveVoters() const;
   bool ReachesMost(uint32_t node) const;
   bool ReachesVoters(uint32_t node) const;
-  bool ReachesClientPort(uint32_t a, uint32_t b) const;
+
   void LookAtCuts();
 
   const ClusterProbe* probe_ = nullptr;
