@@ -505,9 +505,11 @@ void FailoverTimeline::NoteNotOk(Instant at) {
   if (not_ok_history_.empty() || count != not_ok_history_.back().count) {
     not_ok_history_.push_back({at, count});
   }
-  const Bits counted = NodesThatCount();
-  const bool refuses = count > 0 && service_.formed_at() && !service_.all_served() &&
-                       2 * CountBoth(counted, ok_) <= CountBoth(counted, counted);
+  const auto half_not_ok = [this] {
+    const Bits counted = NodesThatCount();
+    return 2 * CountBoth(counted, ok_) <= CountBoth(counted, counted);
+  };
+  const bool refuses = count > 0 && service_.formed_at() && !service_.all_served() && half_not_ok();
   const bool refused = !refusals_.empty() && !refusals_.back().until;
   if (refuses && !refused) refusals_.push_back({at, {}});
   if (!refuses && refused) refusals_.back().until = at;
