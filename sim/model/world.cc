@@ -418,6 +418,10 @@ std::string World::SyncObstacle(NodeIndex node) const {
   return workload() == nullptr ? "" : workload()->data().SyncObstacle(node.value);
 }
 
+std::string World::WriteRefusal(NodeIndex node) const {
+  return live(node) ? impl_->hosts.data_plane().WriteRefusal(node.value) : "";
+}
+
 std::vector<NodeIndex> World::SyncQuorum(NodeIndex index) const {
   if (impl_->servers == nullptr || node(index) == nullptr) return {};
   const std::vector<std::string> ids = impl_->guests

@@ -78,6 +78,9 @@ class World {
   const Workload* workload() const;
   // Returns why synchronous replication keeps this primary from serving, or nothing.
   std::string SyncObstacle(NodeIndex node) const;
+  // Returns why this primary accepts no writes whatever its cluster state: an error such as MISCONF
+  // or NOREPLICAS, or CLIENT PAUSE. The bounded pauses of failovers and shutdowns do not count.
+  std::string WriteRefusal(NodeIndex node) const;
   // See DataNodes::SyncQuorum. A node that this one does not know is NodeIndex{}.
   std::vector<NodeIndex> SyncQuorum(NodeIndex node) const;
   // Says whether the data of a replica keep it from being elected.

@@ -11,6 +11,7 @@
 #include "core/slots/key_slot.h"
 #include "sim/check/history/write_checks.h"
 #include "sim/clients/key_values.h"
+#include "sim/model/host/hosts.h"
 #include "sim/model/host/simulated_backend.h"
 #include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/expect/run_length.h"
@@ -29,6 +30,9 @@ class GuestClients::Backend final : public sim::ServersBackend {
 
   std::shared_ptr<const sim::ClientMap> Map(uint32_t node) override {
     if (!Answers(node)) return nullptr;
+    // The mirror of a blocked process is readable, but a client would get no reply.
+    const sim::BlockedInterval blocked = owner_.world_.hosts->data_plane().LastBlocked(node);
+    if (blocked.until > owner_.streams_.scheduler().now()) return nullptr;
     return std::make_shared<sim::ClientMap>(MapOf(*servers_.node(node), servers_));
   }
 

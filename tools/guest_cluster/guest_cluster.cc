@@ -222,6 +222,11 @@ sim::BlockedInterval GuestCluster::LastBlocked(uint32_t node) {
   return interval;
 }
 
+std::string GuestCluster::WriteRefusal(uint32_t node) {
+  const NodeWatch& watch = *nodes_[node].watch;
+  return watch.pauses_clients() ? kClientPause : watch.write_error();
+}
+
 sim::Guests::SyncStatus GuestCluster::SyncStatusOf(uint32_t node) const {
   return world_.hosts->running(node) ? nodes_[node].watch->sync_status() : SyncStatus();
 }
@@ -259,6 +264,7 @@ void GuestCluster::Send(uint32_t node, const std::vector<std::string>& arguments
 }
 
 void GuestCluster::NoteCommand(uint32_t node, const std::vector<std::string>& arguments) {
+  if (nodes_[node].watch) nodes_[node].watch->OnCommand(arguments);
   if (begun_) Notify([&](sim::Observer* o) { o->OnCommand(now(), {node}, arguments); });
 }
 

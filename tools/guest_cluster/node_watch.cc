@@ -7,9 +7,12 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/bytes.h"
 #include "core/base/hash.h"
+#include "core/base/integer_text.h"
 #include "core/base/strings.h"
+#include "core/base/words.h"
 #include "core/bus/codec.h"
 #include "core/bus/layout.h"
+#include "core/commands/dispatch/call.h"
 #include "sim/model/host/hosts.h"
 #include "tools/guest/probe.h"
 #include "tools/guest_cluster/mirror.h"
@@ -31,6 +34,20 @@ std::string InfoField(const std::string& info, const std::string& name) {
   if (at == std::string::npos) return {};
   const size_t value = at + name.size() + 2;
   return info.substr(value, info.find('\r', value) - value);
+}
+
+// Is in INFO only while min-replicas-to-write applies.
+constexpr char kGoodReplicas[] = "min_slaves_good_slaves";
+
+// After a disk error, PING fails like a write.
+std::string WriteErrorOf(const std::string& info, const resp::Reply& ping,
+                         const resp::Reply& min_replicas) {
+  if (InfoField(info, "role") != "master") return {};
+  if (ping.text.starts_with("MISCONF")) return ping.text;
+  const std::optional<int64_t> good = ParseInteger(InfoField(info, kGoodReplicas));
+  const bool too_few =
+      good && min_replicas.items.size() == 2 && good < ParseInteger(min_replicas.items[1].text);
+  return too_few ? std::string(kNoGoodReplicas) : "";
 }
 
 }  // namespace
@@ -170,6 +187,17 @@ void NodeWatch::OnSave(std::string_view text) {
   binary_.program.ours() && view_ ? Invalidate() : SetView(*std::move(file));
 }
 
+// A paused server answers no probe.
+void NodeWatch::OnCommand(const std::vector<std::string>& arguments) {
+  if (arguments.size() < 2) return;
+  if (IsWord(arguments[0], "config")) Invalidate();
+  if (!IsWord(arguments[0], "client")) return;
+  if (IsWord(arguments[1], "unpause")) pause_end_ms_ = 0;
+  if (!IsWord(arguments[1], "pause") || arguments.size() < 3) return;
+  const int64_t length_ms = std::min(ParseInteger(arguments[2]).value_or(0), INT64_MAX / 2);
+  pause_end_ms_ = std::max(pause_end_ms_, wall_ms() + length_ms);
+}
+
 void NodeWatch::SetView(NodesConf view) {
   view_ = std::move(view);
   viewed_ms_ = wall_ms();
@@ -213,7 +241,11 @@ bool NodeWatch::MaySuspectPeer() const {
 
 std::optional<Failure> NodeWatch::ProbeView() {
   const std::vector<std::vector<std::string_view>> commands = {
-      {"CLUSTER", "NODES"}, {"CLUSTER", "INFO"}, {"INFO", "replication", "sync"}};
+      {"CLUSTER", "NODES"},
+      {"CLUSTER", "INFO"},
+      {"INFO", "replication", "sync"},
+      {"PING"},
+      {"CONFIG", "GET", "min-replicas-to-write"}};
   const ProbeResult probe = Probe(machine_, (*world_.nodes)[node_].port, commands);
   probed_at_ = now();
   probe_due_at_ = now() + Millis(100);
@@ -232,7 +264,11 @@ std::optional<Failure> NodeWatch::ProbeView() {
   ReadStatus(info);
   answers_probes_ = true;
   starting_ = false;
-  probe_due_at_ = now() + (sync_.quorum.empty() ? kProbeInterval : kLeastProbeInterval);
+  write_error_ = WriteErrorOf(info, probe.replies[3], probe.replies[4]);
+  // These change without a new log line.
+  const bool may_change =
+      !sync_.quorum.empty() || !write_error_.empty() || !InfoField(info, kGoodReplicas).empty();
+  probe_due_at_ = now() + (may_change ? kLeastProbeInterval : kProbeInterval);
   return std::nullopt;
 }
 

@@ -64,6 +64,8 @@ class NodeWatch {
 
   void OnLog(std::string_view line);
   void OnSave(std::string_view text);
+  // An operator's command has succeeded.
+  void OnCommand(const std::vector<std::string>& arguments);
   std::unique_ptr<StreamTap> NewBusTap(uint32_t peer);
   // To be called when the process has blocked. Returns the failure of a probe.
   std::optional<Failure> Update();
@@ -76,6 +78,9 @@ class NodeWatch {
   // Says whether the process is still starting, or loading its data.
   bool starting() const { return starting_; }
   const std::string& replication_id() const { return replication_id_; }
+  bool pauses_clients() const { return wall_ms() < pause_end_ms_; }
+  // Returns the error that a primary has for every write, or nothing.
+  const std::string& write_error() const { return write_error_; }
 
  private:
   class BusTap;
@@ -114,6 +119,7 @@ class NodeWatch {
   bool awaits_view_ = false;  // the log is ahead of it
   sim::Guests::SyncStatus sync_;
   std::string replication_id_;
+  std::string write_error_;
   // CLUSTER NODES lacks these two.
   std::map<NodeName, ShardId> saved_shards_;
   Epoch last_vote_epoch_;
@@ -121,6 +127,7 @@ class NodeWatch {
 
   // In the node's wall time, by which Valkey measures timeouts.
   int64_t viewed_ms_ = 0;
+  int64_t pause_end_ms_ = 0;       // of CLIENT PAUSE
   std::vector<int64_t> heard_ms_;  // by peer
 
   std::set<uint64_t> seen_lines_;  // hashes, since its role or its replication link changed

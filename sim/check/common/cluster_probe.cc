@@ -43,6 +43,7 @@ class WorldProbe : public ClusterProbe {
     return core != nullptr && core->state().holds_sync_term();
   }
   std::string sync_obstacle(NodeIndex node) const override { return world_.SyncObstacle(node); }
+  std::string write_refusal(NodeIndex node) const override { return world_.WriteRefusal(node); }
   Duration replica_lag() const override {
     const ReplicationSpec& spec = world_.scenario().replication;
     const uint64_t link = DataSize(world_.scenario()).LinkBytesPerSecond();

@@ -113,6 +113,8 @@ class ClusterProbe {
   virtual bool runs_programs() const { return false; }
   // See World::last_blocked.
   virtual BlockedInterval last_blocked(NodeIndex /*node*/) const { return {}; }
+  // See World::WriteRefusal.
+  virtual std::string write_refusal(NodeIndex /*node*/) const { return {}; }
 
  private:
   mutable ClusterOptions default_options_;  // for probes that do not override options()

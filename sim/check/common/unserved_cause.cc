@@ -195,6 +195,9 @@ class SlotDiagnosis {
         probe_.last_blocked(node).until > probe_.now()) {
       return not_replaced("the event loop of " + name + " is blocked");
     }
+    if (const std::string why = probe_.write_refusal(node); !why.empty()) {
+      return {absl::StrCat(name, " accepts no writes (", why.substr(0, why.find('.')), ")")};
+    }
     return {Unannounced(node, slot)};
   }
 

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <string>
 
 #include "absl/functional/function_ref.h"
 #include "core/cluster/cluster_node.h"
@@ -72,8 +73,12 @@ class DataPlane {
   virtual void SetPaused(uint32_t node, bool paused) = 0;
   // REQUIRES: the process runs.
   virtual BlockedInterval LastBlocked(uint32_t /*node*/) { return {}; }
+  // See World::WriteRefusal. REQUIRES: the process runs.
+  virtual std::string WriteRefusal(uint32_t /*node*/) { return {}; }
 
  protected:
+  static constexpr char kClientPause[] = "CLIENT PAUSE is in effect";
+
   explicit DataPlane(bool has_threads) : has_threads_(has_threads) {}
 
   // Leaves out connections with clients outside the cluster, which no link fault hits.

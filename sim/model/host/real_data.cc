@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "core/commands/dispatch/dispatch.h"
 #include "sim/clients/operator_client.h"
 
 namespace gossamer::sim {
@@ -62,6 +63,14 @@ Instant RealData::SilentUntil(uint32_t node) {
 BlockedInterval RealData::LastBlocked(uint32_t node) {
   const NodeProcess* const running = machines_.process(node);
   return running == nullptr ? BlockedInterval() : running->last_blocked();
+}
+
+std::string RealData::WriteRefusal(uint32_t node) {
+  const NodeProcess* const running = machines_.process(node);
+  if (running == nullptr) return {};
+  const DataState& data = running->data().data();
+  if (data.pauses.ByClient(data.now.mono)) return kClientPause;
+  return data.replica ? "" : WhyNoWrites(data);
 }
 
 void RealData::BeginTurn(uint32_t node, Now now, Effects* effects) {

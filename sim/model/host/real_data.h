@@ -45,6 +45,7 @@ class RealData final : public DataPlane, private BusAccess, private NodeObserver
 
   Instant SilentUntil(uint32_t node) override;
   BlockedInterval LastBlocked(uint32_t node) override;
+  std::string WriteRefusal(uint32_t node) override;
   void BeginTurn(uint32_t node, Now now, Effects* effects) override;
   bool Defers(uint32_t node, Now now, HostInput* input) override;
   void OnCron(uint32_t /*node*/) override {}

@@ -208,7 +208,7 @@ Tile SlotsTile(const RunReport& run, const Outcome& o) {
   }
   if (o.down_at_end()) {
     return {title, o.slots_unserved > 0 ? ShareOfSlots(o.slots_unserved) : "Some",
-            "refused to the end", "Nodes answer CLUSTERDOWN", true};
+            "refused to the end", "Their primaries are running", true};
   }
   if (o.slots_out > 0) {
     std::set<int64_t> shards;
@@ -221,7 +221,7 @@ Tile SlotsTile(const RunReport& run, const Outcome& o) {
   }
   if (o.slots_refused > 0) {
     return {title, ShareOfSlots(o.slots_refused), "refused for " + RoundedLength(o.refused_worst),
-            "Nodes answer CLUSTERDOWN", o.unstable};
+            "Their primaries are running", o.unstable};
   }
   return {title, "0 %", "", "Every slot has a server throughout"};
 }

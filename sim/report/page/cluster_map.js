@@ -55,7 +55,7 @@ class ClusterMap {
     this.status.classList.toggle("harm", served < 1);
     const refused = served + run.downAt(now) < 1;
     this.status.textContent =
-      refused ? `Refuses ${served === 0 ? "all" : "some"} requests (CLUSTERDOWN)` :
+      refused ? `Refuses ${served === 0 ? "all" : "some"} requests` :
       down > 0 ? `${exactText(down)} of ${exactText(run.shards)} shards down` :
       "Every shard is served";
     this["in-force"].textContent = this.faults.length === 0 ? "" :

@@ -29,7 +29,7 @@ class ProbeClient {
       by_address_[info.ip + ":" + std::to_string(info.port)] = i;
       const ClusterNode& node = *world.node(NodeIndex{i});
       const bool lease_over = world.now() >= node.lease_end() && !node.state().holds_sync_term();
-      const bool refuses = world.workload() && !world.workload()->data().SyncObstacle(i).empty();
+      const bool refuses = !world.SyncObstacle({i}).empty() || !world.WriteRefusal({i}).empty();
       nodes_[i] = {RoutingOf(node.state()), lease_over, blocked, refuses};
       // A redirection may name the node's hostname instead.
       const Routing& routing = nodes_[i].routing;
@@ -70,7 +70,7 @@ class ProbeClient {
     Routing routing;
     bool lease_over = false;
     bool blocked = false;
-    bool refuses = false;  // commands for its own slots, because of synchronous replication
+    bool refuses = false;  // writes to its own slots
   };
 
   std::optional<uint32_t> Ask(uint32_t index, Slot slot) const {

@@ -108,6 +108,25 @@ class Runs(Case):
             if not won:
                 self.assertIn("1.5 s", self.sim("run", "s.json", "--binary", binary).stdout)
 
+    def test_a_primary_that_accepts_no_writes_does_not_serve(self):
+        at = {"at": "2s", "target": {"node": 0}}
+        for item, workload, cause in (({**at, "action": "command", "command": "CLIENT PAUSE 100000"}, {}, "CLIENT PAUSE"),
+                                      ({**at, "fault": "disk-full"}, {"persistence": "aof-everysec"}, "MISCONF"),
+                                      ({**KILL, "target": {"node": 3}}, {"min_replicas_to_write": 1}, "NOREPLICAS")):
+            self.scenario(item, workload={"rate": 30, "keys": 20, **workload}, expect=[{"state": "served", "by": "end"}])
+            for nodes in ((), ("--binary", REDIS), ("--binary", SERVER)):
+                text = " ".join(self.sim("run", "s.json", *nodes, code=1).stdout.split())
+                self.assertIn(f"node 0 accepts no writes ({cause}", text)
+
+    def test_service_returns_after_a_client_pause(self):
+        self.scenario({"at": "1.5s", "action": "command", "command": "CLIENT PAUSE 4000", "target": {"node": 0}}, workload={"rate": 30})
+        self.assertEqual(self.report(REDIS)["impact"]["service"], "recovered")
+
+    def test_a_blocked_server_gives_clients_no_slot_map(self):
+        self.scenario({"at": "2s", "action": "command", "command": "DEBUG SLEEP 100", "target": {"node": 0}}, duration="25s",
+                      workload={"library": "jedis-5", "rate": 30}, expect=[{"metric": "client-unrecovered", "max": 0}])
+        self.report(REDIS)
+
     def test_suspicions_are_seen_after_the_clock_has_stepped_back(self):
         self.scenario({"at": "1s", "fault": "clock-skew", "offset": "-5s", "target": {"node": [1, 2]}}, {**KILL, "at": "2s"})
         self.assertGreater(judged(self.report(REDIS), "quorum_fail"), 0)
