@@ -19,8 +19,8 @@ network: {latency: [200us, 40ms]}
 disk: {fsync: 200ms}
 duration: 107s
 timeline:
-  - {at: 20s, for: 16s, fault: disk-stall, target: {node: 0}}
   - {at: 20s, action: migrate-slots, target: {node: 1}, to: {node: 0}, slots: 4096}
+  - {at: 20s, for: 16s, fault: disk-stall, target: {node: 0}}
   - {at: 32.4s, for: 4.5s, fault: partition, between: [{node: 0}, {node: 4}]}
 expect:
   - {state: ok, by: end}

@@ -16,8 +16,8 @@ cluster:
   config: {cluster-node-timeout: 2s}
 duration: 130s
 timeline:
-  - {at: 20s, for: 30s, fault: disk-stall, target: {node: 1}}
   - {at: 20.1s, action: migrate-slots, target: {node: 0}, to: {node: 1}, slots: 0}
+  - {at: 20.1s, for: 29.9s, fault: disk-stall, target: {node: 1}}
   - {at: 20.2s, for: 30s, fault: partition, target: {node: 1}}
 expect:
   - {state: covered, within: 5s, after: 20.2s}

@@ -17,7 +17,7 @@ cluster:
 duration: 110s
 timeline:
   - {at: 20s, action: migrate-slots, target: {node: 0}, to: {node: 1}, slots: 0}
-  - {at: 20s, for: 8s, fault: host-loss, target: {node: 1}}
+  - {at: 20s, fault: host-loss, target: {node: 1}}
 expect:
   - {state: ok, by: end}
   - {state: converged, by: end}

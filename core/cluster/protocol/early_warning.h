@@ -3,8 +3,8 @@
 //
 // Nothing here shortens the wait itself: each reporter has had no answer for T. A primary without
 // leases that may only be cut off is left to the heartbeats, as it stops no sooner than they find
-// it out. DEVIATION: the releases have heartbeats only. SOURCE: core/cluster/FAILOVER.md, "Faster
-// failover".
+// it out. DEVIATION: Valkey and Redis have heartbeats only. SOURCE: core/cluster/FAILOVER.md,
+// "Faster failover".
 #ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_EARLY_WARNING_H_
 #define GOSSAMER_CORE_CLUSTER_PROTOCOL_EARLY_WARNING_H_
 

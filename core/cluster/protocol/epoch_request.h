@@ -3,7 +3,8 @@
 // Epochs for slot imports and collisions are taken without votes. A primary takes the next one only
 // if a quorum knows the current one, so a later election has an epoch at least as high, and a tie
 // goes to the elected node. Otherwise it asks the voters first, which takes a round trip.
-// DEVIATION: the releases take any number of epochs in a minority. SOURCE: core/cluster/LEASES.md.
+// DEVIATION: Valkey and Redis take any number of epochs in a minority. SOURCE:
+// core/cluster/LEASES.md.
 #ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_EPOCH_REQUEST_H_
 #define GOSSAMER_CORE_CLUSTER_PROTOCOL_EPOCH_REQUEST_H_
 

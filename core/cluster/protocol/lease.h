@@ -3,7 +3,7 @@
 // A primary holds a lease from all other members of its shard, or else from a quorum of voters. Its
 // successor is one of the first and is elected by a quorum, so it learns when either kind ends.
 // This is the holder's side; grants.h has the other, succession.h the successor's wait. DEVIATION:
-// in the releases the two may serve side by side for a while. SOURCE: core/cluster/LEASES.md.
+// in Valkey and Redis the two may serve side by side for a while. SOURCE: core/cluster/LEASES.md.
 #ifndef GOSSAMER_CORE_CLUSTER_PROTOCOL_LEASE_H_
 #define GOSSAMER_CORE_CLUSTER_PROTOCOL_LEASE_H_
 

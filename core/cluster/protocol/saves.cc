@@ -23,10 +23,6 @@ using ClaimKind = UnsavedClaim::Kind;
 // A replica that has recovered is asked to take over within so many node timeouts.
 constexpr int64_t kLongestBackoffTimeouts = 4;
 
-// The source of a migration pauses for two of these timeouts, and the target may use one before it
-// claims. That leaves half of one for the disk and half for the network.
-int64_t ClaimTimeoutMs(const State& s) { return s.options.manual_failover_timeout.ms() / 2; }
-
 // A term of synchronous replication is on disk elsewhere, and excludes every other writer.
 bool TracksClaims(const State& s) { return s.rules.claims_need_disk && !s.holds_sync_term(); }
 
@@ -226,6 +222,10 @@ bool HasWithdrawn(const Turn& t, NodeKey target) {
 
 }  // namespace
 
+// The source of a migration pauses for two of these timeouts, and the target may use one before it
+// claims. That leaves half of one for the disk and half for the network.
+int64_t ClaimTimeoutMs(const State& s) { return s.options.manual_failover_timeout.ms() / 2; }
+
 void NoteGainedSlots(Turn& t, const SlotSet& slots) {
   State& s = t.s;
   // The slots with which a node starts come from its disk.
@@ -253,6 +253,14 @@ void NoteClosedSlot(Turn& t, Slot slot) {
     claim.slots.reset(slot);
     ++t.s.saves.claims_version;
   }
+}
+
+const UnsavedClaim* UnsavedImport(const State& s, Slot slot) {
+  if (!s.slots.importing().contains(slot) || s.rules.bugs.Has(Bug::kUnsavedClaimServes))
+    return nullptr;
+  const auto claim = std::ranges::find_if(
+      s.saves.claims, [slot](const UnsavedClaim& one) { return one.slots.test(slot); });
+  return claim == s.saves.claims.end() ? nullptr : &*claim;
 }
 
 void NoteNewEpoch(Turn& t, Epoch epoch) {

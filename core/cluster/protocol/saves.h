@@ -8,6 +8,9 @@
 
 namespace gossamer {
 
+// Returns after how long an unsaved claim is overdue.
+int64_t ClaimTimeoutMs(const State& s);
+
 // Keeps `slots` from being served until the save of this batch is done. To be called before they
 // are assigned to this node.
 void NoteGainedSlots(Turn& t, const SlotSet& slots);
@@ -16,6 +19,10 @@ void NoteGainedSlots(Turn& t, const SlotSet& slots);
 void NoteOpenedSlot(Turn& t, Slot slot);
 // Serves such a slot again after SETSLOT STABLE. No key has moved while it was waiting.
 void NoteClosedSlot(Turn& t, Slot slot);
+// Returns the claim for which SETSLOT NODE of an importing slot has to wait, or null.
+const UnsavedClaim* UnsavedImport(const State& s, Slot slot);
+inline constexpr char kImportNotSaved[] =
+    "MISCONF The import of this hash slot has not been saved to nodes.conf";
 // Keeps all slots of this node from being served until the save of this batch is done.
 void HoldSlotsUntilSaved(Turn& t);
 // Assigns the slots of an atomic migration to this node, and back to `source` unless that is saved

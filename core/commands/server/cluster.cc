@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/base/strings.h"
+#include "core/cluster/protocol/saves.h"
 #include "core/commands/dispatch/call.h"
 #include "core/commands/dispatch/data_orders.h"
 #include "core/commands/dispatch/dispatch.h"
@@ -178,7 +179,7 @@ bool LacksSavedImport(Call& call) {
   const auto slot = static_cast<Slot>(number);
   if (!routing.importing.contains(slot) || !routing.unsaved->test(slot)) return false;
   if (routing.save_overdue || call.session.in_exec) {
-    call.reply.Error("MISCONF The import of this hash slot has not been saved to nodes.conf");
+    call.reply.Error(kImportNotSaved);
     return true;
   }
   call.session.wait = Session::Wait::kWrites;

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/cluster/protocol/saves.h"
 #include "core/node/member/pending_saves.h"
 #include "sim/model/common/kinds.h"
 
@@ -183,6 +184,19 @@ std::optional<HostInput> ConfStore::FinishSave(const TimedEvent& event) {
 void ConfStore::SaveNow(uint32_t node) {
   Host& h = hosts_[node];
   h.disk.Format(SavedOf(h, now()));
+}
+
+bool ConfStore::SaveImportNow(uint32_t node, Slot slot) {
+  Host& h = hosts_[node];
+  const State& s = h.node->state();
+  const UnsavedClaim* const claim = UnsavedImport(s, slot);
+  if (claim == nullptr) return true;
+  if (h.disk.full()) return IgnoresFailedSaves(s);
+  if (claim->overdue || h.disk.SyncTime(now()) > Millis(ClaimTimeoutMs(s))) return false;
+  for (const SavedOpenSlot& mark : OpenSlotsToSave(s, {*s.slots.importing().find(slot)})) {
+    h.disk.AddImport(mark);
+  }
+  return true;
 }
 
 void ConfStore::Stall(uint32_t node, Instant until) {

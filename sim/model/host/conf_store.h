@@ -30,6 +30,9 @@ class ConfStore {
   std::optional<HostInput> FinishSave(const TimedEvent& event);
   // Makes the node's present state durable at once. REQUIRES: the process runs.
   void SaveNow(uint32_t node);
+  // Stands in for the wait of SETSLOT NODE until the import of `slot` is saved, where commands take
+  // no time. Returns false if that save would fail or be overdue. REQUIRES: the process runs.
+  bool SaveImportNow(uint32_t node, Slot slot);
   // No fsync ends before `until`, nor before the time of an earlier call.
   void Stall(uint32_t node, Instant until);
   // Prepares the disk for a new process. Returns the file, if `with_disk` and there is one.

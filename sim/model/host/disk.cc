@@ -11,6 +11,15 @@ Disk::Write Disk::Begin(Ticket ticket, bool fsync, const SavedSelf& now) {
   return current_;
 }
 
+void Disk::AddImport(const SavedOpenSlot& mark) {
+  for (SavedSelf* self : {&written_, &durable_, &current_.self}) {
+    std::vector<SavedOpenSlot>& marks = self->importing;
+    const auto at = std::ranges::lower_bound(marks, mark.slot, {}, &SavedOpenSlot::slot);
+    const bool owned = self->slots && self->slots->set().test(mark.slot);
+    if (!owned && (at == marks.end() || at->slot != mark.slot)) marks.insert(at, mark);
+  }
+}
+
 std::optional<Disk::Write> Disk::Ask(Ticket ticket, bool fsync, const SavedSelf& now) {
   if (!writing_) return Begin(ticket, fsync, now);
   asked_ = true;

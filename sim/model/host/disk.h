@@ -60,6 +60,8 @@ class Disk {
     written_ = durable_ = self;
     corrupt_ = false;
   }
+  // Adds the mark to every copy, as if it had been saved earlier.
+  void AddImport(const SavedOpenSlot& mark);
   // Asks for a write. Returns it when it begins now; else it is merged into the next.
   std::optional<Write> Ask(Ticket ticket, bool fsync, const SavedSelf& now);
   // Returns how long a write that begins at `now` takes.

@@ -5,6 +5,8 @@
 #include <variant>
 
 #include "core/base/check.h"
+#include "core/base/integer_text.h"
+#include "core/cluster/protocol/saves.h"
 #include "sim/model/common/kinds.h"
 #include "sim/model/host/guests.h"
 #include "sim/model/host/real_data.h"
@@ -13,6 +15,13 @@ namespace gossamer::sim {
 namespace {
 
 constexpr uint32_t kBySaving = UINT32_MAX;
+
+// Returns the slot of SETSLOT slot NODE id.
+std::optional<Slot> AssignedSlot(const ClusterCommand& setslot) {
+  if (setslot.words.size() < 4 || setslot.words[2] != "NODE") return std::nullopt;
+  const int64_t slot = ParseInteger(setslot.words[1]).value_or(-1);
+  return slot >= 0 && slot < kSlots ? std::optional(static_cast<Slot>(slot)) : std::nullopt;
+}
 
 bool AwaitsSuccessor(const Host& host) {
   return host.successor && host.rules.shutdown_keeps_voting;
@@ -208,6 +217,9 @@ CommandReply Hosts::Command(uint32_t node, std::vector<std::string> words) {
   ClusterCommand command;
   command.words = std::move(words);
   if (command.words[0] == "SETSLOT") {
+    const std::optional<Slot> assigned = AssignedSlot(command);
+    if (assigned && !conf_.SaveImportNow(node, *assigned))
+      return {CommandReply::Kind::kError, kImportNotSaved, 0, {}};
     data_->ForwardToReplicas(node, command, [this](uint32_t target, const ClusterCommand& sent) {
       return loop_.RunCommand(target, sent);
     });

@@ -101,6 +101,9 @@ void ModelledData::Handle(const TimedEvent& event) {
   const uint64_t attempt = event.data;
   const uint32_t source = replication_->source(node);
   const bool known = source < hosts_.size() && replication_->attempt(node) == attempt;
+  if (known && !hosts_[source].lost && network_->Reachable(node, source)) {
+    replication_->NoticeLinkLoss(node, now());
+  }
   if (known && RefusesSync(source, node)) {
     return ScheduleSync(node, now() + ReplicationModel::kRetry);
   }
@@ -158,6 +161,10 @@ void ModelledData::OnShutdown(uint32_t node) {
 }
 
 void ModelledData::OnExit(uint32_t node) {
+  for (uint32_t i = 0; i < hosts_.size(); ++i) {
+    if (replication_->source(i) != node || !replication_->linked(i)) continue;
+    if (hosts_[node].died_with_host || !network_->Reachable(node, i)) replication_->HideLinkLoss(i);
+  }
   replication_->Stop(node, now(),
                      [this](uint32_t replica, Instant at) { ScheduleSync(replica, at); });
   ReportLostWrites();

@@ -112,6 +112,7 @@ DataFacts ReplicationModel::Facts(uint32_t node, Instant now) {
       row.fresh = now;
     }
   }
+  if (row.half_open && now - row.fresh > kTimeout) NoticeLinkLoss(node, now);
   const StreamLength length = Length(row, now);
   DataFacts facts;
   // What it has is another shard's until the new primary's data are there.
@@ -121,7 +122,7 @@ DataFacts ReplicationModel::Facts(uint32_t node, Instant now) {
   facts.writes_paused = row.writes_paused_until > now;
   if (row.source == kNone) return facts;
   facts.has_keys = facts.has_keys || (assumes_keys_ && !row.emptied);
-  facts.link_up = row.link == Link::kUp;
+  facts.link_up = row.link == Link::kUp || row.half_open;
   facts.data_fresh = row.fresh;
   return facts;
 }
@@ -171,6 +172,7 @@ void ReplicationModel::SetPaused(uint32_t node, bool paused, Instant now) {
 uint32_t ReplicationModel::Leave(uint32_t node, Instant now) {
   Row& row = rows_[node];
   if (row.source == kNone) return kNone;
+  NoticeLinkLoss(node, now);
   if (row.link == Link::kUp && reachable_(node, row.source)) Settle(&row, now);
   SetLink(&row, Link::kDown, now);
   const uint32_t replaced = std::exchange(row.source, kNone);
@@ -207,6 +209,7 @@ void ReplicationModel::SettleWithPredecessors(uint32_t node, Instant now) {
 
 Instant ReplicationModel::Follow(uint32_t node, uint32_t source, bool full_sync, Instant now) {
   Row& row = rows_[node];
+  NoticeLinkLoss(node, now);
   if (row.source == kNone) {
     if (source < kUnknown && row.led) Lose(node, source, /*replaced=*/false, now);
     if (full_sync) SettleWithPredecessors(node, now);
@@ -326,7 +329,7 @@ void ReplicationModel::Stop(uint32_t node, Instant now,
   for (uint32_t i = 0; i < rows_.size(); ++i) {
     Row& replica = rows_[i];
     if (replica.source != node || replica.link == Link::kDown) continue;
-    if (replica.link == Link::kUp) replica.fresh = now;
+    if (replica.link == Link::kUp && !replica.half_open) replica.fresh = now;
     SetLink(&replica, Link::kDown, now);
     ++replica.attempt;
     if (replica.running) retry(i, now + kRetry);
@@ -334,6 +337,7 @@ void ReplicationModel::Stop(uint32_t node, Instant now,
   if (row.link != Link::kDown) SetLink(&row, Link::kDown, now);
   row.held = Length(row, now);
   row.running = false;
+  row.half_open = false;
   ++row.attempt;
   if (row.source == kNone && row.successor != kNone)
     Lose(node, row.successor, /*replaced=*/true, now);

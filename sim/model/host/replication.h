@@ -3,10 +3,10 @@
 //
 // The stream of a primary with slots grows with the write rate while its cluster state is ok, as
 // clients write then; a replica with an established link is `lag` behind it. When the primary's
-// process dies the link goes down at once, as the kernel tells; behind a blocked path it goes
-// silent and times out. A replica looks for its primary every second. Data that were not synced
-// since the process began are older than any limit, as in Redis 7.0.15 and Valkey 9.1: there a
-// replica that restarts while its primary is away is never elected.
+// process dies the link goes down at once, as the kernel tells; behind a blocked path, or if the
+// host is lost, it goes silent and times out. A replica looks for its primary every second. Data
+// that were not synced since the process began are older than any limit, as in Redis 7.0.15 and
+// Valkey 9.1: there a replica that restarts while its primary is away is never elected.
 //
 // Streams branch with each promotion, which tells how much of what clients had written is lost by
 // it: see LostWrites. With a DataSize, the backlog and the output buffer limits decide which sync a
@@ -104,6 +104,12 @@ class ReplicationModel {
   // Ends the node's process. Calls retry(replica, when) for each of its replicas, which lost their
   // link.
   void Stop(uint32_t node, Instant now, const std::function<void(uint32_t, Instant)>& retry);
+  // The source of a linked replica is about to stop, and no packet will say so. The replica reports
+  // its link as up until NoticeLinkLoss or the timeout.
+  void HideLinkLoss(uint32_t replica) { rows_[replica].half_open = true; }
+  void NoticeLinkLoss(uint32_t replica, Instant now) {
+    if (std::exchange(rows_[replica].half_open, false)) rows_[replica].fresh = now;
+  }
   // Begins a new process, with the data of the last one or without.
   void Restart(uint32_t node, bool with_data, Instant now);
   // Notes that the node's data set has just become empty, although its shard had data. The mark
@@ -150,6 +156,7 @@ class ReplicationModel {
     bool lost = false;
     bool emptied = false;
     bool broken = false;       // see BreakLink
+    bool half_open = false;    // see HideLinkLoss
     bool outrun = false;       // a slow link has overflowed, which TakeSyncEnd has yet to report
     bool no_position = false;  // in its source's stream, from which a partial sync could go on
     uint32_t followers = 0;    // whose link is not down

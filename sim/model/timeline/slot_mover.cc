@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "core/cluster/command/command.h"
+#include "core/cluster/protocol/saves.h"
 
 namespace gossamer::sim {
 namespace {
@@ -64,6 +65,12 @@ bool SlotMover::Begin() {
          (SetSlot(move_.to, "IMPORTING", move_.from) && SetSlot(move_.from, "MIGRATING", move_.to));
 }
 
+bool SlotMover::AwaitsSave() const {
+  const UnsavedClaim* const claim =
+      UnsavedImport(cluster_->StateOf(move_.to), static_cast<Slot>(move_.slots[moved_]));
+  return claim != nullptr && !claim->overdue;
+}
+
 bool SlotMover::Commit() {
   if (!atomic_) {
     if (!SetSlot(move_.to, "NODE", move_.to) || !SetSlot(move_.from, "NODE", move_.to))
@@ -110,6 +117,7 @@ std::optional<Duration> SlotMover::Continue() {
   if (!CheckNodes()) return std::nullopt;
   const std::optional<NodeIndex> silent = Silent();
   if (!silent) {
+    if (begun_ && left_.us == 0 && AwaitsSave()) return kSlotOverhead;
     if (begun_ && left_.us == 0 && (!Commit() || complete())) return std::nullopt;
     if (!begun_ && !Begin()) return std::nullopt;
     if (left_.us > 0) {

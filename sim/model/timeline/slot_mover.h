@@ -42,6 +42,8 @@ class SlotMover {
 
   // Returns whether the nodes are still moving their keys.
   bool WatchKeys();
+  // Says whether the target would hold back its reply to SETSLOT NODE.
+  bool AwaitsSave() const;
   // Returns a node that holds the migration up.
   std::optional<NodeIndex> Silent() const;
 

@@ -11,7 +11,7 @@ network: {latency: [200us, 40ms]}
 disk: {fsync: 200ms}
 duration: 143s
 timeline:
-  - {at: 55.2s, for: 6.2s, fault: disk-stall, target: {node: 1}}
   - {at: 57s, action: migrate-slots, target: {role: primary, shard: 2, one: true}, to: {role: primary, shard: 1, one: true}, slots: 10923-10932}
+  - {at: 57s, for: 4.4s, fault: disk-stall, target: {node: 1}}
 expect:
   - {invariant: one_writer}

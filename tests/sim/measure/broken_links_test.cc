@@ -53,6 +53,25 @@ TEST(BrokenLinksTest, TheAgeOfTheDataDecidesAnElection) {
   }
 }
 
+// The data is too old when the partition heals. Its age restarts when the link goes down: at the
+// timeout if the host is lost, and otherwise when a reset gets through.
+TEST(BrokenLinksTest, ALinkStaysUpUntilTheReplicaLearnsThatItsPrimaryIsGone) {
+  for (const std::string& data : kDataPlanes) {
+    for (const auto& [fault, earliest_s] : {std::pair("host-loss", 55), std::pair("kill", 40)}) {
+      SCOPED_TRACE(data + fault);
+      const FinishedRun run(data + R"(rules: valkey-9.1
+cluster: {config: {cluster-node-timeout: 2s}}
+duration: 80s
+timeline:
+  - {at: 5s, for: 35s, fault: partition, target: {node: 3}}
+  - {at: 6s, target: {node: 0}, fault: )" +
+                            fault + "}");
+      ASSERT_THAT(NodesOf(run.promotions), ElementsAre(3));
+      EXPECT_GE(run.promotions[0].at, Instant{} + Seconds(earliest_s));
+    }
+  }
+}
+
 TEST(BrokenLinksTest, AReplicaThatNeverSyncedEmptiesItsShardWithFactorZero) {
   const std::string and_back =
       std::string(kPrimaryIsAway) + ", {at: 45s, action: failover, target: {node: 0}}";

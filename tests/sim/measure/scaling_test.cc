@@ -127,6 +127,24 @@ timeline: [{at: 5s, action: remove-node, target: {node: 0}, mode: atomic}])");
   EXPECT_EQ(run.PrimaryOf(3), 1u);
 }
 
+TEST(ScalingTest, ASlotChangesItsOwnerOnlyAfterTheTargetHasSavedTheImport) {
+  const auto slots_after = [](const std::string& data, const std::string& more) {
+    const FinishedRun run(data + R"(
+cluster: {replicas_per_shard: 0, config: {cluster-node-timeout: 2s}}
+disk: {fsync: 200ms}
+timeline:
+  - {at: 5s, action: migrate-slots, slots: [0, 1, 2], target: {node: 0}, to: {node: 1}}
+  - {at: 5.1s, for: 1s, fault: host-loss, target: {node: 1}}
+)" + more);
+    EXPECT_FALSE(OutcomeOf(run.report).down_at_end());
+    return run.Slots();
+  };
+  EXPECT_THAT(slots_after("", ""), ElementsAre(5458, 5465, 5461));
+  EXPECT_THAT(slots_after("data: {size_per_shard: 1MB}", ""), ElementsAre(5461, 5462, 5461));
+  EXPECT_THAT(slots_after("", "  - {at: 4s, for: 5s, fault: disk-stall, target: {node: 1}}"),
+              ElementsAre(5461, 5462, 5461));
+}
+
 TEST(ScalingTest, ADeadNodeIsRemovedOnlyWithoutSlots) {
   const FinishedRun run(kScaled + R"(timeline:
   - {at: 5s, fault: kill, target: {node: 0}}

@@ -99,8 +99,7 @@ class TerminalTest(unittest.TestCase):
         self.assertIn("Verdict: inconclusive", text)
 
     def test_a_shard_that_drops_a_slot_is_not_reported_as_lost(self):
-        text = self.brief("disk: {fsync: 200ms}\ntimeline: [{at: 5s, action: remove-node, target: {shard: 2}}, "
-                          "{at: 8.7s, for: 1s, fault: kill, target: {node: 1}}, {at: 20s, for: 1s, fault: kill, target: {node: 2}}]")
+        text = self.brief("workload: {rate: 30}\ntimeline: [{at: 5s, action: command, command: CLUSTER DELSLOTS 0, target: {node: 0}}]")
         self.assertIn("Slots unavailable", text)
         self.assertNotIn("wipes out", text)
 
