@@ -8,3 +8,6 @@ set(pages_test "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/pages_test.p
 gossamer_add_ctest(docs_simulator COMMAND ${pages_test} Simulator LABELS tools)
 gossamer_add_ctest(docs_studies COMMAND ${pages_test} Studies LABELS slow TIMEOUT 1800)
 gossamer_add_ctest(docs_server COMMAND ${pages_test} Server LABELS interop)
+if(TARGET gossamer_guest AND NOT GOSSAMER_SANITIZE)
+  gossamer_add_ctest(docs_binaries COMMAND ${pages_test} Binaries LABELS interop)
+endif()

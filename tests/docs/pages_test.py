@@ -1,17 +1,19 @@
 #!/usr/bin/env python3
 """Runs the commands of the README and the manual, and compares the output that they quote.
 
-usage: pages_test.py <gossamer-sim> <gossamer-server> [Simulator|Studies|Server]
+usage: pages_test.py <gossamer-sim> <gossamer-server> [Simulator|Studies|Binaries|Server]
 
 Code blocks marked `sh` run in order, in a directory that looks like a built checkout. A command must exit with 0 unless its comment says
 "exit code N". A quotation must appear in the output of the block before it. A YAML block is saved if the text before it says "as `NAME`:".
-Studies runs the blocks marked `sh slow`, and recomputes the tables that summarize sweeps.
+Studies runs the blocks marked `sh slow`, and recomputes the tables that summarize many runs. Binaries runs those marked `sh binary`,
+with Valkey 9.1 as `valkey-server`.
 """
 
 import json
 import os
 import pathlib
 import re
+import shutil
 import signal
 import statistics
 import subprocess
@@ -21,8 +23,11 @@ import unittest
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(SOURCE / "tests/interop"))
+sys.path.insert(0, str(SOURCE / "tools/fidelity"))
 
-from servers import free_ports, until  # noqa: E402
+import catalog  # noqa: E402
+import presets_test  # noqa: E402
+from servers import find_valkey, free_ports, until  # noqa: E402
 
 PART = re.compile(r"^```(?P<kind>[\w ]*)\n(?P<code>.*?)^```$|(?P<quote>(?:^> [^\n]*\n)+)", re.MULTILINE | re.DOTALL)
 COMMAND = re.compile(r"^[^\n]*<<'(\w+)'\n.*?^\1$|^(?:[^\n]*\\\n)*[^\n]+", re.MULTILINE | re.DOTALL)
@@ -33,7 +38,7 @@ def table(page: str, heading: str) -> list[list[str]]:
     """Returns the cells of the first table after a heading of the manual, without its header."""
     section = (SOURCE / "tools/manual" / page).read_text(encoding="utf-8").split(f"# {heading}\n")[1]
     rows = section.split("---|\n")[1].split("\n\n")[0].splitlines()
-    return [[cell.strip() for cell in row.replace("`", "").split("|")[1:-1]] for row in rows]
+    return [[cell.strip() for cell in row.replace("`", "").split("|")[1:-1]] for row in rows if row.startswith("|")]
 
 
 class Block:
@@ -62,7 +67,7 @@ class Case(unittest.TestCase):
             name = re.search(r"as `([\w.]+)`:\s*$", text[: part.start()])
             if part["kind"] == "yaml" and name:
                 (self.work / name[1]).write_text(part["code"], encoding="utf-8")
-            elif part["kind"] in ("sh", "sh slow"):
+            elif part["kind"] in ("sh", "sh slow", "sh binary"):
                 blocks.append(Block(part["kind"], part["code"]))
             elif part["quote"]:
                 blocks[-1].quotes.append(re.sub(r"^> ", "", part["quote"], flags=re.MULTILINE))
@@ -93,7 +98,7 @@ class Case(unittest.TestCase):
 
 class Simulator(Case):
     def test_readme(self):
-        self.check([block for block in self.blocks("README.md") if not block.needs_servers], self.shell)
+        self.check([block for block in self.blocks("README.md") if block.kind == "sh" and not block.needs_servers], self.shell)
         self.assertIn("<html", (self.work / "report.html").read_text(encoding="utf-8"))
 
     def test_manual(self):
@@ -149,6 +154,29 @@ class Studies(Case):
             for knob in knobs.split(", "):
                 self.assertEqual(quoted, [self.median(figure, knob=knob) for figure in ("covered_us", "rest_bytes_per_s_node")], knob)
 
+    def test_failover_times_beside_real_servers(self) -> None:
+        rows = table(self.PAGE, "On real servers")
+        for rules, column in (("valkey-9.1", 2), ("gossamer", 4)):
+            runs = catalog.run(programs[0], SOURCE / "scenarios/study/real_failover.yaml", "--rules", rules, "--seeds", "1..20")["runs"]
+            medians = [statistics.median(run["incidents"][i]["slots_covered_us"] for run in runs) for i in range(2)]
+            with self.subTest(rules):
+                self.assertEqual([row[column] for row in rows], [f"{median / 1e6:.1f}" for median in medians])
+
+    def test_bugs_on_the_model_of_valkey_9_1(self) -> None:
+        for name, quoted, *_ in table("evidence/bugs.md", "Confirmation on binaries"):
+            with self.subTest(name):
+                scenario = SOURCE / f"scenarios/regression/{name}.yaml"
+                self.assertIn(catalog.model_share(programs[0], scenario, "valkey-9.1", catalog.symptoms_of(programs[0], scenario)), quoted)
+
+    def test_client_libraries(self) -> None:
+        for library, *quoted in table("evidence/fidelity.md", "Client libraries"):
+            preset, figures = library.lower().replace(" ", "-").split(".")[0], []
+            for fault in (("kill", 0, 30), ("pause", 1, 75)):
+                medians = presets_test.simulated(programs[0], self.work, preset, *fault)
+                figures += [round(medians["error seconds"], 1), medians["hanging"]]
+            with self.subTest(library):
+                self.assertEqual([float(cell.split(" / ")[1]) for cell in quoted], figures)
+
     def test_idle_cpu_usage(self) -> None:
         for server, nodes, _, quoted in table("simulator/model.md", "Where the costs come from"):
             scenario = {"version": 1, "name": "idle", "rules": server, "duration": "20s",
@@ -157,6 +185,26 @@ class Studies(Case):
             (self.work / "idle.json").write_text(json.dumps(scenario), encoding="utf-8")
             report = json.loads(self.shell("gossamer-sim run idle.json --json --quiet"))
             self.assertEqual(quoted, f"{report['processors']['utilisation']['mean_ppm'] / 1e4:.2f} %", f"{server}, {nodes} nodes")
+
+
+class Binaries(Case):
+    def setUp(self) -> None:
+        super().setUp()
+        (self.bin / "valkey-server").symlink_to(os.path.abspath(shutil.which(find_valkey(programs[1]))))
+
+    def test_manual(self) -> None:
+        self.check_manual("sh binary", {"bugs"})
+
+    def test_readme(self) -> None:
+        # What a seed finds depends on the build. Debian's has no commit hash.
+        if " v=9.1.2 sha=00000000:" not in self.shell("valkey-server --version"):
+            self.skipTest("needs Debian's Valkey 9.1.2: set GOSSAMER_VALKEY")
+        [block] = [block for block in self.blocks("README.md") if block.kind == "sh binary"]
+        fuzz, shrink, _ = block.commands
+        # Shrinking is slow, so only check that the fuzzer suggests that command.
+        block.commands = [fuzz]
+        block.quotes.append(shrink.partition(" --binary")[0])
+        self.check([block], self.shell)
 
 
 class Server(Case):
@@ -211,4 +259,4 @@ class Server(Case):
 
 if __name__ == "__main__":
     programs = [pathlib.Path(sys.argv.pop(1)).resolve() for _ in range(2)]
-    unittest.main()
+    unittest.main(verbosity=2)

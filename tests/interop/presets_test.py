@@ -107,6 +107,20 @@ def figures_of(output, end_ms):
     return {"error seconds": sum(last - first for first, last in periods) / 1000, "hanging": len(began)}
 
 
+def simulated(simulator, directory, preset, fault, victim, seconds):
+    path = pathlib.Path(directory, "preset.yaml")
+    path.write_text(SCENARIO.format(timeout=NODE_TIMEOUT_S, preset=preset, rate=RATE, at=FAULT_AT_S, end=FAULT_AT_S + seconds,
+                                    fault=fault, victim=victim))
+    runs = []
+    for seed in range(1, SEEDS + 1):
+        # Not by run(): a run whose clients do not recover may fail its verdict.
+        done = subprocess.run([simulator, "run", path, "--seed", str(seed), "--json"], capture_output=True, text=True, check=False)
+        assert done.stdout, done.stderr
+        runs.append(json.loads(done.stdout)["clients"])
+    return {"error seconds": statistics.median(one["error_time_us"] for one in runs) / 1e6,
+            "hanging": statistics.median(one["waiting"] for one in runs)}
+
+
 class Presets(case.Case):
     place = case.MEMORY
 
@@ -148,20 +162,6 @@ class Presets(case.Case):
         self.assertEqual(nodes[3 + victim].role, "master")
         return {preset: figures_of(path.read_text(), end_ms) for preset, (path, _) in clients.items()}
 
-    def simulated(self, preset, fault, victim, seconds):
-        path = pathlib.Path(self.directory, "preset.yaml")
-        path.write_text(SCENARIO.format(timeout=NODE_TIMEOUT_S, preset=preset, rate=RATE, at=FAULT_AT_S, end=FAULT_AT_S + seconds,
-                                        fault=fault, victim=victim))
-        runs = []
-        for seed in range(1, SEEDS + 1):
-            # Not by run(): a run whose clients do not recover may fail its verdict.
-            done = subprocess.run([case.programs["simulator"], "run", path, "--seed", str(seed), "--json"], capture_output=True,
-                                  text=True, check=False)
-            self.assertTrue(done.stdout, done.stderr)
-            runs.append(json.loads(done.stdout)["clients"])
-        return {"error seconds": statistics.median(one["error_time_us"] for one in runs) / 1e6,
-                "hanging": statistics.median(one["waiting"] for one in runs)}
-
     def compare(self, fault, victim, seconds):
         if not self.commands:
             self.skipTest("needs npm with Node 20, or micromamba")
@@ -170,7 +170,7 @@ class Presets(case.Case):
             with self.subTest(preset):
                 if preset not in real:
                     self.skipTest("its installer is missing")
-                ours, theirs = self.simulated(preset, fault, victim, seconds), real[preset]
+                ours, theirs = simulated(case.programs["simulator"], self.directory, preset, fault, victim, seconds), real[preset]
                 text = ", ".join(f"{name} {theirs[name]:.1f} real, {ours[name]:.1f} simulated" for name in SLACK)
                 print(f"{fault} of node {victim}, {preset}: {text}", flush=True)
                 for name, slack in SLACK.items():

@@ -34,13 +34,22 @@ def failures(report: Any) -> set[str]:
     return (expectations - {"invariant all"}) | {one["invariant"] for one in report["violations"]}
 
 
-def measure(options: argparse.Namespace, scenario: pathlib.Path) -> tuple[str, str] | None:
-    """Returns the heading of the binary's column, and the scenario's cell."""
+def symptoms_of(simulator: str, scenario: pathlib.Path) -> set[str]:
     notes = dict(re.findall(r"^# (Fails with|Binaries violate): (\S+)$", scenario.read_text(encoding="utf-8"), re.MULTILINE))
     if "Binaries violate" in notes:
-        symptoms = {notes["Binaries violate"]}
-    else:
-        symptoms = failures(run(options.simulator, scenario, "--bugs", notes["Fails with"]))
+        return {notes["Binaries violate"]}
+    return failures(run(simulator, scenario, "--bugs", notes["Fails with"]))
+
+
+def model_share(simulator: str, scenario: pathlib.Path, rules: str, symptoms: set[str]) -> str:
+    model = run(simulator, scenario, "--rules", rules, "--seeds", f"1..{MODEL_SEEDS}")
+    failed = sum(bool(failures(one) & symptoms) for one in model["runs"])
+    return f"({100 * failed // MODEL_SEEDS}%)"
+
+
+def measure(options: argparse.Namespace, scenario: pathlib.Path) -> tuple[str, str] | None:
+    """Returns the heading of the binary's column, and the scenario's cell."""
+    symptoms = symptoms_of(options.simulator, scenario)
     result = f"none of {options.seeds}"
     for seed in range(1, options.seeds + 1):
         report = run(options.simulator, scenario, "--binary", options.binary, "--seed", str(seed))
@@ -49,9 +58,8 @@ def measure(options: argparse.Namespace, scenario: pathlib.Path) -> tuple[str, s
         if failures(report) & symptoms:
             result = f"**seed {seed}**"
             break
-    model = run(options.simulator, scenario, "--rules", report["rules"], "--seeds", f"1..{MODEL_SEEDS}")
-    failed = sum(bool(failures(one) & symptoms) for one in model["runs"])
-    return report["binary"]["programs"].partition(" (")[0], f"{result} ({100 * failed // MODEL_SEEDS}%)"
+    share = model_share(options.simulator, scenario, report["rules"], symptoms)
+    return report["binary"]["programs"].partition(" (")[0], f"{result} {share}"
 
 
 def read_columns(table: str) -> dict[str, dict[str, str]]:
