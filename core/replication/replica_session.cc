@@ -128,6 +128,7 @@ bool ReplicaSession::TakeLine(std::string_view* bytes, std::string* line) {
 
 absl::Status ReplicaSession::OnLine(const std::string& line, std::string* out) {
   // A primary that is not ready yet shows that it lives.
+  queued_ = line.empty() && stage_ == Stage::kSync;
   if (line.empty()) return absl::OkStatus();
   switch (stage_) {
     case Stage::kPing: {

@@ -102,6 +102,8 @@ class ReplicaSession {
   bool streaming() const { return stage_ == Stage::kStream; }
   // What an INFO shows while a payload comes.
   bool receiving_payload() const;
+  // The primary has accepted PSYNC, and sends keepalives until it can start a snapshot.
+  bool queued() const { return queued_; }
   // With a sink the offset is the sink's to know.
   const ReplicationPosition& position() const { return position_; }
   // The primary shuts down and asked this replica to take over. True once per request.
@@ -145,6 +147,7 @@ class ReplicaSession {
   std::string tail_;  // the payload's latest bytes, as many as the mark has at most
   RequestParser stream_;
   bool failover_requested_ = false;
+  bool queued_ = false;
 };
 
 }  // namespace gossamer

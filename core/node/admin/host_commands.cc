@@ -406,6 +406,10 @@ void HostCommands::RunReplication(Call& call) {
   if (parts_.data_check->RefuseSync(call, saves, left_ids) || parts_.sync->RefuseSync(call)) return;
   parts_.replica_links->OnSync(call,
                                !call.data.replica || (parts_.primary->up() && call.data.complete));
+  if (!parts_.replica_links->AwaitsCopy(call.session.id)) return;
+  // The shard is down until its primary has this snapshot, which needs the keys to itself.
+  if (call.data.snapshot_under_way) parts_.saver->Abort();
+  parts_.append_only->BeforeFlush();
 }
 
 }  // namespace gossamer::server

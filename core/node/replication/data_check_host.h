@@ -50,7 +50,8 @@ class DataCheckHost {
   bool ended() const { return ended_; }
   LoadedData loaded() const { return loaded_; }
   bool copying() const {
-    return copied_ || (source_.valid() && (link_.loading() || link_.peer_loading()));
+    return copied_ ||
+           (source_.valid() && (link_.loading() || link_.queued() || link_.peer_loading()));
   }
 
  private:

@@ -93,6 +93,10 @@ class PrimaryLink final : private OutboundLink::Owner {
   // Returns whether the current data belong to another shard.
   bool foreign() const { return full_sync_; }
   bool loading() const { return session_ && session_->receiving_payload(); }
+  // The other node is alive, and will start a snapshot when its current one has ended.
+  bool queued() const {
+    return session_ && session_->queued() && data_.now.mono - heard_ < Seconds(2);
+  }
   // Like loading(), but only if the current data have the same replication ID as the snapshot.
   bool reloading() const { return loading() && stream_->same_history(); }
   // Returns when the last byte came from the primary while the link is up, else when it went down;

@@ -156,6 +156,11 @@ void ReplicaLinks::OnSync(Call& call, bool linked) {
   log_.Notice("Replica " + call.session.address + " asks for a full synchronization");
 }
 
+bool ReplicaLinks::AwaitsCopy(uint64_t id) const {
+  const auto feed = feeds_.find(id);
+  return feed != feeds_.end() && feed->second.copies && feed->second.stage == Stage::kWaits;
+}
+
 // ---- Snapshots ----
 
 void ReplicaLinks::ReplyWithoutKeys(Call& call, Feed* feed) {

@@ -37,6 +37,8 @@ class ReplicaLinks {
   bool SavesNewerData(uint64_t id) const {
     return feeds_.contains(id) && feeds_.at(id).saves_newer_data;
   }
+  // True when the client is this node's restarted primary, and waits for a snapshot to start.
+  bool AwaitsCopy(uint64_t id) const;
   // Returns the replication IDs that the client has announced with kLeftIdPrefix.
   std::vector<std::string> LeftIds(uint64_t id) const {
     return feeds_.contains(id) ? feeds_.at(id).left_ids : std::vector<std::string>();

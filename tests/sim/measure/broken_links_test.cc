@@ -87,6 +87,19 @@ TEST(BrokenLinksTest, AReplicaThatNeverSyncedEmptiesItsShardWithFactorZero) {
   }
 }
 
+TEST(BrokenLinksTest, ARestartedPrimaryCopiesAReplicaThatIsSaving) {
+  const FinishedRun run(R"(cluster:
+  config: {cluster-node-timeout: 2s, cluster-replica-no-failover: true}
+workload: {rate: 40, keys: 200, reads: 50%, wait: 1}
+duration: 45s
+timeline:
+  - {at: 9s, action: command, target: {node: 3}, command: CONFIG SET rdb-key-save-delay 500000}
+  - {at: 9.5s, action: command, target: {node: 3}, command: BGSAVE}
+  - {at: 10s, for: 500ms, fault: kill, target: {node: 0}})");
+  EXPECT_EQ(run.report.result.clients->lost, 0U);
+  EXPECT_FALSE(OutcomeOf(run.report).down_at_end());
+}
+
 TEST(BrokenLinksTest, AStaleReplicaLosesWhatItMissedBeforeTheRun) {
   const FinishedRun run(kDataPlanes[1] +
                         BrokenLink(std::string("link_down_for: 5m") + kAnyAge, kPrimaryIsAway));
