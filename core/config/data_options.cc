@@ -31,6 +31,7 @@ void ApplyDataOptions(const ServerConfig& config, DataState* data) {
   if (migrations.most_unsent_bytes != 0) {
     migrations.most_unsent_bytes = std::max(migrations.most_unsent_bytes, config.backlog_bytes);
   }
+  migrations.awaits_replicas = config.imports_await_replicas;
   migrations.user = config.primary_user;
   migrations.password = config.primary_auth;
 }

@@ -31,6 +31,7 @@ server::ServerConfig NodeConfig(const WorkloadSpec& spec, const ClusterOptions& 
   config.rules = rules.name;
   config.foreign_data_are_stale = rules.heirs_have_data;
   config.replicates_setslot = rules.setslot_on_replicas;
+  config.imports_await_replicas = rules.name == "gossamer";
   config.data.bugs = rules.bugs;
   config.sync_delay_s = rules.full_sync_delay_s;
   // With one thread for both, the bus stops whenever a command blocks.

@@ -280,6 +280,7 @@ void AddScalingMetrics(const std::vector<TimelineStep>& steps, RunFacts* facts) 
   int64_t moved = 0;
   int64_t failed = 0;
   for (const TimelineStep& step : steps) {
+    if (!step.progress && step.word == "migrate-slots" && !step.refusals.empty()) ++failed;
     if (!step.progress) continue;
     moved += step.progress->moved_slots;
     if (step.progress->gave_up || !step.progress->took) ++failed;

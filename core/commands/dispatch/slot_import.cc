@@ -114,12 +114,19 @@ class ImportStep {
     if (!data_.commit.write_refusal.empty()) return data_.commit.write_refusal;
     if (data_.aof.on && !data_.aof.error.empty()) return kCannotAppend;
     if (data_.now.mono >= import_.deadline) return "The slots were not granted in time";
+    // A silent replica is disconnected after one timeout, and then the import continues.
+    if (import_.answer_at &&
+        (data_.now.mono - import_.awaits_since) / 2 > migrations_.options().silence) {
+      return "The target's replicas did not catch up in time";
+    }
     const Duration silence = data_.now.mono - import_.session->last_command;
     return silence > migrations_.options().silence ? kMigrationSilent : "";
   }
 
   void Answer() {
-    if (CountAcknowledged(data_, *import_.answer_at) < CountAcknowledged(data_, INT64_MIN)) return;
+    if (migrations_.options().awaits_replicas &&
+        CountAcknowledged(data_, *import_.answer_at) < CountAcknowledged(data_, INT64_MIN))
+      return;
     if (data_.commit.holds() && data_.commit.committed < *import_.answer_at) return;
     import_.answer_at.reset();
     if (import_.state == MigrationState::kWaitingForPaused) return Say("REQUEST-PAUSE");
@@ -228,6 +235,7 @@ void OnImportMessage(Call& call) {
   };
   const auto ask_replicas = [&](MigrationState next) {
     import->answer_at = data.log.end();
+    import->awaits_since = data.now.mono;
     data.acknowledgement_wanted = true;
     data.migrations.Enter(import, next);
   };

@@ -93,6 +93,7 @@ struct SlotMigration {
   Acceptance acceptance = Acceptance::kNone;
   // The claim was withdrawn. The keys stay while nodes.conf may still hold it.
   bool withdrawn = false;
+  Instant awaits_since = {};  // of `answer_at`
 
   bool over() const { return state >= MigrationState::kSuccess; }
   // Formats the slots, as in `0-99 200-200`.
@@ -109,6 +110,7 @@ struct MigrationOptions {
   // For tests, which look at a migration half way.
   bool prevents_pause = false;
   bool prevents_takeover = false;
+  bool awaits_replicas = true;  // the target's replicas must have the keys before the handover
 };
 
 inline constexpr std::string_view kMigrationSilent = "Timed out after too long with no interaction";

@@ -195,11 +195,15 @@ void Timeline::ApplyAction(const TimelineItem& item, Rng* rng, Incident* inciden
   ActionPlan plan = PlanOf(rng, incident);
   incident->victims = plan.nodes;
   NotePrimaries(incident);
+  const bool migrates = item.Is(ActionKind::kMigrateSlots);
+  const bool moves_keys = migrates && access_.has_keys() && plan.nodes.size() == 1;
   if (item.action == ActionKind::kRollingRestart) {
     rolling_.emplace_back(incident->number, RestartSequence(item, std::move(plan.nodes), access_));
     Roll(static_cast<uint32_t>(rolling_.size() - 1));
-  } else if (IsScaling(item) || (scenario_.data && item.Is(ActionKind::kMigrateSlots))) {
+  } else if (IsScaling(item) || (migrates && scenario_.data) || moves_keys) {
     entries_[incident->number].scaling = std::make_unique<Scaling>(plan.others, &access_, incident);
+    // Its first command precedes the later items of this instant.
+    if (moves_keys) entries_[incident->number].scaling->Continue();
     run_.queue->Add(now(), kWorldActor, kWorldActor,
                     {.index = incident->number, .kind = kind::kScaling});
   } else {

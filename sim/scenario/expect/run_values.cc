@@ -68,7 +68,8 @@ constexpr RunValue kTable[] = {
     {"unsynced-replicas", kCount,
      "live replicas without a replication link at the end; needs `data`"},
     {"moved-slots", kCount,
-     "slots that rebalance and remove-node moved, and with `data` also migrate-slots"},
+     "slots that rebalance and remove-node moved, and with `data` or a workload also "
+     "migrate-slots"},
     {"failed-operations", kCount,
      "scaling operations and slot migrations that gave up, or had not finished at the end"},
     {"live-voters", kCount, "live primaries with slots after the last incident"},

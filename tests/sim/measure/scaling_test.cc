@@ -145,6 +145,19 @@ timeline:
               ElementsAre(5461, 5462, 5461));
 }
 
+TEST(ScalingTest, OnlyGossamerWaitsForTheReplicaOfATargetAndGivesUp) {
+  const std::string text = kScaled + R"(workload: {rate: 20, server: {repl-timeout: 12}}
+expect: [{metric: failed-operations, max: 0}]
+timeline:
+  - {at: 5s, action: command, target: {node: 5}, command: CLIENT PAUSE 200000 WRITE}
+  - {at: 6s, action: migrate-slots, target: {node: 1}, to: {node: 2}, slots: 6000, mode: atomic}
+)";
+  EXPECT_TRUE(FinishedRun(text + "duration: 10s\nrules: valkey-9.1").Passes());
+  EXPECT_THAT(FinishedRun(text + "duration: 10s").report.reasons,
+              ElementsAre(HasSubstr("failed-operations is 1"), HasSubstr("not finished")));
+  EXPECT_THAT(ProgressOf(FinishedRun(text + "duration: 35s"), 1), HasSubstr("gave up after 24."));
+}
+
 TEST(ScalingTest, ADeadNodeIsRemovedOnlyWithoutSlots) {
   const FinishedRun run(kScaled + R"(timeline:
   - {at: 5s, fault: kill, target: {node: 0}}
