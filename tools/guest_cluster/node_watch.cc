@@ -184,13 +184,15 @@ void NodeWatch::OnSave(std::string_view text) {
   for (const NodesConfNode& node : file->nodes) {
     if (node.shard_id) saved_shards_[node.name] = *node.shard_id;
   }
-  binary_.program.ours() && view_ ? Invalidate() : SetView(*std::move(file));
+  const bool probed = binary_.program.ours() && view_;
+  if (probed) Invalidate();
+  if (!probed || (pauses_clients() && !answers_probes_)) SetView(*std::move(file));
 }
 
 // A paused server answers no probe.
 void NodeWatch::OnCommand(const std::vector<std::string>& arguments) {
   if (arguments.size() < 2) return;
-  if (IsWord(arguments[0], "config")) Invalidate();
+  if (IsWord(arguments[0], "config") || IsWord(arguments[0], "client")) Invalidate();
   if (!IsWord(arguments[0], "client")) return;
   if (IsWord(arguments[1], "unpause")) pause_end_ms_ = 0;
   if (!IsWord(arguments[1], "pause") || arguments.size() < 3) return;

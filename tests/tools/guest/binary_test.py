@@ -127,6 +127,12 @@ class Runs(Case):
                       workload={"library": "jedis-5", "rate": 30}, expect=[{"metric": "client-unrecovered", "max": 0}])
         self.report(REDIS)
 
+    def test_the_view_of_a_server_that_pauses_its_clients_is_followed(self):
+        self.scenario({"at": "2s", "action": "command", "command": "CLIENT PAUSE 100000", "target": {"node": 3}},
+                      {"at": "3s", "action": "failover", "target": {"node": 4}}, workload={"rate": 10},
+                      expect=[{"state": "converged", "by": "end"}])
+        self.report(SERVER)
+
     def test_suspicions_are_seen_after_the_clock_has_stepped_back(self):
         self.scenario({"at": "1s", "fault": "clock-skew", "offset": "-5s", "target": {"node": [1, 2]}}, {**KILL, "at": "2s"})
         self.assertGreater(judged(self.report(REDIS), "quorum_fail"), 0)

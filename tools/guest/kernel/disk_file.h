@@ -28,6 +28,14 @@ class DiskFile final : public File {
   bool writable() const { return (flags & O_ACCMODE) != O_RDONLY; }
   mode_t type() const override { return inode_->is_directory() ? S_IFDIR : S_IFREG; }
 
+  // A successful write would make the copy forget the disk error of its original.
+  FilePtr Copy(FileCopies* /*copies*/) const override {
+    class Full final : public File {
+      int64_t Write(std::string_view /*bytes*/) override { return -ENOSPC; }
+    };
+    return kernel_.LacksRoomFor(path_) ? std::make_shared<Full>() : nullptr;
+  }
+
   int64_t ReadAt(size_t at, size_t bytes, std::string* to) const {
     if ((flags & O_ACCMODE) == O_WRONLY) return -EBADF;
     if (inode_->is_directory()) return -EISDIR;
