@@ -125,6 +125,12 @@ TEST_F(FuzzCliTest, AFindingIsHandedOverWhileTheCampaignGoesOn) {
                             path("findings") + " --bugs fail-never-cleared");
   EXPECT_EQ(result.code, 1);
   EXPECT_THAT(result.err, HasSubstr("Found: gossamer-sim shrink " + path("findings/")));
+  EXPECT_GE(
+      std::ranges::count_if(fs::directory_iterator(path("findings")),
+                            [](const auto& entry) {
+                              return entry.path().filename().string().starts_with("progress_");
+                            }),
+      5);
   for (const auto& entry : fs::directory_iterator(path("findings"))) {
     EXPECT_THAT(result.err + result.out, HasSubstr(entry.path().string()));
     EXPECT_EQ(Run("run " + entry.path().string()).code, 1) << entry.path();

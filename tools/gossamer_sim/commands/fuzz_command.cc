@@ -189,10 +189,9 @@ class Fuzz {
     // One symptom can have several causes.
     constexpr uint64_t kFilesPerKind = 5;
     for (const Finding& finding : findings) {
-      const uint64_t number = ++handed_over_[finding.symptom.Kind()];
-      if (number > kFilesPerKind) continue;
+      if (++handed_over_[finding.symptom.Kind()] > kFilesPerKind) continue;
       const std::string path = WriteFinding(arguments_.fuzz.findings, finding);
-      if (number == 1 && !path.empty()) progress_.ShowFinding(ShrinkCommandFor(plan_, path));
+      if (!path.empty()) progress_.ShowFinding(ShrinkCommandFor(plan_, path));
     }
   }
 

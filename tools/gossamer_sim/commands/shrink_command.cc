@@ -181,7 +181,7 @@ std::string Causes(const Arguments& arguments, const sim::Scenario& scenario,
   const std::optional<sim::NodeIndex> node = NodeIn(symptom.text);
   if (!node || node->value >= static_cast<uint64_t>(scenario.node_count())) return "";
   sim::Explainer explainer(*node, std::nullopt);
-  RunWithOwnSeed(arguments, scenario, {&explainer});
+  if (RunWithOwnSeed(arguments, scenario, {&explainer}).code != ExitCode::kFinding) return "";
   return "What happened to node " + std::to_string(node->value) + ":\n" + explainer.Text();
 }
 
