@@ -12,6 +12,7 @@
 #include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/schema/schema_table.h"
 #include "sim/scenario/types/moment_names.h"
+#include "sim/scenario/types/triggers.h"
 #include "sim/scenario/types/units.h"
 
 namespace gossamer::sim {
@@ -127,6 +128,14 @@ std::string WordTable(std::string_view title, std::string_view head, Section sec
   return out + "\n";
 }
 
+std::string TriggerTable() {
+  std::string out =
+      "## Triggers\n\n`when` takes an event, or one of these. All but `save` need a workload.\n\n" +
+      Head({"trigger", "meaning"});
+  for (const ActivityInfo& one : kActivities) out += Row({Code(one.word), std::string(one.about)});
+  return out + "\n";
+}
+
 std::string BugTable() {
   std::string out = "## Bugs\n\n" + Head({"bug", "what goes wrong", "whose"});
   for (const std::string_view name : BugNames()) {
@@ -207,7 +216,7 @@ std::string LanguageReference() {
   std::string words;
   for (const std::string_view name :
        {"faults", "actions", "kinds of expectations", "states", "invariants", "metrics", "events",
-        "bugs", "words", "options"}) {
+        "triggers", "bugs", "words", "options"}) {
     words += (words.empty() ? "" : ", ") + LinkTo(name);
   }
   std::string out =
@@ -226,6 +235,7 @@ std::string LanguageReference() {
   out += WordTable("Invariants", "invariant", Section::kExpectation, "invariant");
   out += MetricTable();
   out += WordTable("Events", "event", Section::kExpectation, "event");
+  out += TriggerTable();
   out += BugTable();
   out += SmallWords();
   out += OptionTable();
