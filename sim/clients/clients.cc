@@ -182,10 +182,13 @@ void Clients::Fail(uint32_t row, ClientError why) {
   const Instant now = queue_.now();
   ++result_.errors[static_cast<size_t>(why)];
   std::vector<ErrorTime>& times = result_.error_times;
-  if (times.empty() || began > times.back().to + kErrorGap) times.push_back({began, now});
-  times.back().from = std::min(times.back().from, began);
-  times.back().to = now;
-  ++times.back().errors;
+  ErrorTime period = {began, now, 1};
+  // A request that has waited for long can span several periods.
+  for (; !times.empty() && period.from <= times.back().to + kErrorGap; times.pop_back()) {
+    period.from = std::min(period.from, times.back().from);
+    period.errors += times.back().errors;
+  }
+  times.push_back(period);
   // Errors such as OOM, and too low a count of WAIT, come from a shard that serves.
   if (why != ClientError::kOther && why != ClientError::kNotReplicated) {
     NoteFailedWrite(requests_[row]);

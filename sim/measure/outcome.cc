@@ -299,8 +299,8 @@ ClientOutcome ClientsOf(const RunReport& run, const Outcome& service) {
     out.errors_at_end = out.errors_at_end || fails;
     if (fails || client.hanging_since != kNever) ++out.unrecovered;
   }
-  const bool never_served = service.down_at_end() && !service.too_soon;
-  out.too_soon = out.unrecovered > 0 && !never_served && EndsTooSoon(run, since);
+  out.too_soon =
+      out.unrecovered > 0 && (service.down_at_end() ? service.too_soon : EndsTooSoon(run, since));
   return out;
 }
 

@@ -35,7 +35,7 @@ void SlotService::Begin(Instant at, const ClusterProbe* probe, const Reach* reac
   starting_.assign(nodes, 1);
   blocked_.assign(nodes, 0);
   held_back_.assign(nodes, 0);
-  refused_writes_s_.assign(nodes, 0);
+  refuses_writes_.assign(nodes, 0);
   despite_fail_.assign(nodes, 0);
   OnNodes(at);
   const bool has_slots = !owned_.empty();
@@ -128,7 +128,7 @@ void SlotService::OnSecond(Instant at) {
     const uint8_t held_back = probe_->sync_obstacle(NodeIndex{i}).empty() ? 0 : 1;
     blocked_[i] |= std::exchange(held_back_[i], held_back) & held_back;
     const bool refuses = held_back == 0 && !probe_->write_refusal(NodeIndex{i}).empty();
-    refused_writes_s_[i] = refuses ? refused_writes_s_[i] + 1 : 0;
+    refuses_writes_[i] = refuses ? 1 : 0;
     LookAtAnswer(NodeIndex{i});
   }
 }
@@ -231,7 +231,7 @@ SlotService::Answer SlotService::AnswerOf(NodeIndex node) {
     return Answer::kNoServer;
   if (probe_->state_ok(node)) {
     starting_[node.value] = 0;
-    const bool refuses = refused_writes_s_[node.value] > 1 && !probe_->write_refusal(node).empty();
+    const bool refuses = refuses_writes_[node.value] != 0 && !probe_->write_refusal(node).empty();
     return refuses ? Answer::kRefuses : Answer::kServes;
   }
   const StateReason reason = probe_->state_reason(node);

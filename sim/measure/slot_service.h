@@ -15,9 +15,8 @@
 //
 // A slot that has a server is refused, and so not served either, while that server answers
 // CLUSTERDOWN because it requires full coverage or because the cluster is starting for the first
-// time, and from the second full second in a row at which it accepts no writes
-// (World::WriteRefusal). These times are kept apart, so that they do not hide which shard caused
-// them.
+// time, or accepts no writes (World::WriteRefusal, checked at each full second). These times are
+// kept apart, so that they do not hide which shard caused them.
 //
 // Only slots that ever had an owner count. A cluster that starts without any (`start: meet`) is to
 // get all of them, and is forming until all are served for the first time.
@@ -128,9 +127,9 @@ class SlotService {
   std::vector<uint8_t> blocked_;    // by node: its event loop
   std::vector<uint8_t> held_back_;  // by node: by synchronous replication, at the last second
 
-  std::vector<uint8_t> despite_fail_;      // by node: see ServesDespiteFail
-  std::map<NodeIndex, Answer> waiting_;    // nodes in a BlockedInterval, and their answer before it
-  std::vector<int64_t> refused_writes_s_;  // by node: at so many full seconds in a row
+  std::vector<uint8_t> despite_fail_;    // by node: see ServesDespiteFail
+  std::map<NodeIndex, Answer> waiting_;  // nodes in a BlockedInterval, and their answer before it
+  std::vector<uint8_t> refuses_writes_;  // by node: at the last full second
   SlotCounts seen_by_;
   SlotCounts owned_by_;
   SlotCounts claimed_by_;       // nodes whose answer is not kNoServer

@@ -18,6 +18,10 @@
 namespace gossamer::sim {
 namespace {
 
+std::string UpTo(const std::string& most) {
+  return most.starts_with("less than") ? most : "up to " + most;
+}
+
 // The seeds of which one statement is true.
 class Seeds {
  public:
@@ -62,8 +66,7 @@ class Seeds {
     const SeedImpact& worst = Worst(greatest);
     if (those_.size() == 1) return text(greatest(worst.impact));
     if (text(Median(typical)) == text(greatest(worst.impact))) {
-      const std::string most = text(greatest(worst.impact));
-      return most.starts_with("less than") ? most : "up to " + most;
+      return UpTo(text(greatest(worst.impact)));
     }
     return absl::StrCat(text(Median(typical)), all() ? " in the median seed, " : " in the median, ",
                         text(greatest(worst.impact)), " in the worst (seed ", worst.seed, ")");
@@ -173,7 +176,7 @@ std::string OutageText(const Outcome& o) {
 }
 
 std::string InTurnText(uint32_t peak, uint32_t periods) {
-  return absl::StrCat("up to ", SlotShareText(peak), " of the slots at a time have no server",
+  return absl::StrCat(UpTo(SlotShareText(peak)), " of the slots at a time have no server",
                       periods > 1 ? ", " + Plural(periods, "time") : "",
                       "; the longest total for a slot is ");
 }
@@ -201,7 +204,8 @@ std::string UnservedOfSeeds(const Seeds& s) {
   all.unserved_shards = s.Shards(&Outcome::unserved_shards);
   const bool equal =
       all.unserved_shards == worst.impact.unserved_shards && s.Median(size) == size(all);
-  std::string text = absl::StrCat(s.In(), ": ", equal ? "" : "up to ", UnservedText(all));
+  std::string text =
+      absl::StrCat(s.In(), ": ", equal ? UnservedText(all) : UpTo(UnservedText(all)));
   if (all.cause.empty()) return text;
   return absl::StrCat(text, "; cause in seed ", worst.seed, ": ", all.cause);
 }
@@ -320,7 +324,7 @@ constexpr Statement kStatements[] = {
            s.Worst([](O o) { return std::pair(o.down_at_end(), o.slots_out_at_end); }).impact;
        return absl::StrCat("service does not stay up", s.In(),
                            ": it goes down again without a new fault",
-                           worst.slots_unserved > 0 ? ", and up to " + UnservedText(worst) : "");
+                           worst.slots_unserved > 0 ? ", and " + UpTo(UnservedText(worst)) : "");
      }},
     {[](O o) { return o.refused_at_end; },
      [](O) { return std::string("the whole cluster refuses requests up to the end"); },
@@ -350,7 +354,7 @@ constexpr Statement kStatements[] = {
      }},
     // Otherwise the sentence about the whole cluster includes this.
     {[](O o) { return o.refused_worst > o.refused * 2; },
-     [](O o) { return "some primaries refuse requests for up to " + LengthText(o.refused_worst); },
+     [](O o) { return "some primaries refuse requests for " + UpTo(LengthText(o.refused_worst)); },
      [](S s) {
        return absl::StrCat(s.InSome(), "some primaries refuse requests for ",
                            s.Lengths([](O o) { return o.refused_worst; }));

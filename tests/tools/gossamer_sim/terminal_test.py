@@ -87,9 +87,9 @@ class TerminalTest(unittest.TestCase):
         self.assertIn("valkey-9.1 has no sync-replication", piped(*run, "--rules", "valkey-9.1").stdout)
         self.assertNotIn("has no sync-replication", piped(*run).stdout)
 
-    def brief(self, text):
+    def brief(self, text, config=""):
         text = "version: 1\nname: s\nduration: 35s\n" + text
-        text += "\ncluster: {shards: 3, replicas_per_shard: 0, config: {cluster-node-timeout: 1s}}\n"
+        text += "\ncluster: {shards: 3, replicas_per_shard: 0, config: {cluster-node-timeout: 1s" + config + "}}\n"
         return subprocess.run([GOSSAMER_SIM, "run", "-", "--brief"], input=text, capture_output=True, text=True).stdout
 
     def test_no_lost_write_does_not_pass_when_a_shard_loses_all_copies(self):
@@ -102,6 +102,18 @@ class TerminalTest(unittest.TestCase):
         text = self.brief("workload: {rate: 30}\ntimeline: [{at: 5s, action: command, command: CLUSTER DELSLOTS 0, target: {node: 0}}]")
         self.assertIn("Slots unavailable", text)
         self.assertNotIn("wipes out", text)
+
+    def test_periods_of_errors_do_not_overlap(self):
+        # Requests to the dead node fail at once, and those to the paused one only after several such periods.
+        text = self.brief("workload: {rate: 30, timeout: 20s, give_up_after: 20s, retries: 0}\nexpect: [{metric: client-error-time, max: 30s}]\n"
+                          "timeline: [{at: 5s, fault: pause, target: {node: 0}}, {at: 5s, for: 8s, fault: kill, target: {node: 1}}, "
+                          "{at: 19s, for: 1s, fault: kill, target: {node: 1}}]", ", cluster-require-full-coverage: false")
+        self.assertIn("Verdict: pass", text)
+
+    def test_clients_are_not_judged_while_it_is_too_soon_to_judge_the_service(self):
+        text = self.brief("workload: {rate: 30}\ntimeline: [{at: 20s, for: 11.7s, fault: kill, target: {node: 0}}, "
+                          "{at: 34.2s, for: 100ms, fault: kill, target: {node: 1}}]")
+        self.assertIn("Verdict: inconclusive", text)
 
     def test_a_page_overwrites_no_results_and_is_opened_before_the_runs(self):
         with tempfile.TemporaryDirectory() as name:
