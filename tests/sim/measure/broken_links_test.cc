@@ -1,6 +1,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/measure/outcome.h"
 #include "tests/sim/measure/finished_run.h"
 
 namespace gossamer::sim {

@@ -1,6 +1,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/measure/outcome.h"
 #include "sim/model/timeline/slot_plan.h"
 #include "tests/sim/measure/finished_run.h"
 
