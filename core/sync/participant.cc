@@ -495,9 +495,12 @@ void Participant::OnAnswer(const std::string& node, const Question& question,
     election_->OnAnswer(node, request, answer);
     TakeTail(node, request, answer);
     // A rival has that seat's vote. A seat that is lost or cannot save says nothing about rivals,
-    // and must not end the wait for slower ones.
-    const bool refused = request.kind == Request::Kind::kVote && election_->Awaits(node) &&
-                         answer.term >= request.term &&
+    // and must not end the wait for slower ones. Nor must a late answer to an earlier vote, or with
+    // slow disks each election would end the next.
+    const bool current =
+        request.kind == election_->kind() && request.term == election_->question().term;
+    const bool refused = current && request.kind == Request::Kind::kVote &&
+                         election_->Awaits(node) && answer.term >= request.term &&
                          Contains(record()->seats, {node, answer.seat});
     if (refused) election_->EndBy(now_ + kRetry + Jitter(kRetry));
   }
