@@ -36,6 +36,13 @@ bool SlotMover::CheckNodes() {
     if (host.incarnation != process) return Note(node, "has closed the connection");
     if (host.node == nullptr) return Note(node, "is not running");
     if (!host.node->state().i_am_primary()) return Note(node, "is a replica now");
+  }
+  return CheckVersions();
+}
+
+bool SlotMover::CheckVersions() {
+  for (const NodeIndex node : {move_.from, move_.to}) {
+    const Host& host = cluster_->HostOf(node);
     if (atomic_ && !IsValkey9OrLater(host.rules)) {
       return Note(node, std::string(host.rules.name) + " has no atomic slot migration");
     }
@@ -97,7 +104,8 @@ bool SlotMover::Commit() {
 
 bool SlotMover::WatchKeys() {
   if (!std::exchange(begun_, true)) {
-    if (!CheckNodes()) return false;
+    // The nodes report all other errors themselves.
+    if (!CheckVersions()) return false;
     if (atomic_) {
       cluster_->MigrateAtomically(move_.slots, move_.from, move_.to, refusals_);
     } else {
@@ -105,6 +113,7 @@ bool SlotMover::WatchKeys() {
     }
   }
   if (cluster_->HostOf(move_.to).incarnation != to_process_) return CheckNodes();
+  if (cluster_->HostOf(move_.to).node == nullptr) return refusals_->size() == earlier_refusals_;
   const State& target = cluster_->StateOf(move_.to);
   const SlotSet& owned = target.peers.facts(target.myself).slots->set();
   moved_ = static_cast<size_t>(std::ranges::count_if(

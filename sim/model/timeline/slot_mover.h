@@ -32,6 +32,7 @@ class SlotMover {
  private:
   // Each of these returns false after an error.
   bool CheckNodes();
+  bool CheckVersions();
   bool Begin();
   bool Commit();
   bool SetSlot(NodeIndex node, const char* what, NodeIndex other);
