@@ -549,8 +549,8 @@ class Sync(Case):
         self.start(range(3), replicas=0)
         self.form(3)
         primary = self.pods.pods[0]
-        primary.stop()
-        # It stands for a node that was in the mode before, and so does not enable it by itself.
+        primary.kill()
+        # It stands for a node that was in the mode before, and so does not enable it by itself. A shutdown would have recorded the mode.
         pathlib.Path(primary.data, "sync.conf.term").touch()
         primary.configure(**self.ON)
         primary.start()
@@ -559,7 +559,7 @@ class Sync(Case):
         primary.until_ready()
 
     def test_image_without_the_mode_is_refused(self):
-        """Pods that have restarted with the new values meanwhile are released when the values change back."""
+        """A pod that has restarted with the new values meanwhile keeps replicating asynchronously."""
         self.pods.program = PEER
         self.start(range(3))
         self.form(3)
@@ -569,7 +569,7 @@ class Sync(Case):
         replica.configure(**self.ON)
         replica.start()
         self.assertIn("upgrade the image first", self.form(3, expected=1, SYNC="yes"))
-        self.assertFalse(replica.probe("ready.sh"))
+        replica.until_ready()
         self.form(3, SYNC="no")
         self.assertTrue(replica.probe("ready.sh"))
 
