@@ -136,7 +136,9 @@ class Chart(Case):
     def live(self):
         self.helm("install", "db")
         first, second = self.zones(0), self.zones(1)
-        self.assertEqual(sorted(first.values()), ["a", "b", "c"])
+        # A replica that is scheduled before its primary can take the zone that was left for that one.
+        crowded = [shard for shard, zone in first.items() if list(first.values()).count(zone) > 1]
+        self.assertEqual({*first.values(), *(second[shard] for shard in crowded)}, set(ZONES), (first, second))
         self.assertTrue(all(first[shard] != second[shard] for shard in first), (first, second))
 
         # Another configuration reaches all pods one by one, and so do other users. Each costs a shard one failover.
