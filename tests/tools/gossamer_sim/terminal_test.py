@@ -105,7 +105,8 @@ class TerminalTest(unittest.TestCase):
 
     def test_periods_of_errors_do_not_overlap(self):
         # Requests to the dead node fail at once, and those to the paused one only after several such periods.
-        text = self.brief("workload: {rate: 30, timeout: 20s, give_up_after: 20s, retries: 0}\nexpect: [{metric: client-error-time, max: 30s}]\n"
+        text = self.brief("workload: {rate: 30, timeout: 20s, give_up_after: 20s, retries: 0}\n"
+                          "expect: [{metric: client-error-time, max: 30s}]\n"
                           "timeline: [{at: 5s, fault: pause, target: {node: 0}}, {at: 5s, for: 8s, fault: kill, target: {node: 1}}, "
                           "{at: 19s, for: 1s, fault: kill, target: {node: 1}}]", ", cluster-require-full-coverage: false")
         self.assertIn("Verdict: pass", text)
