@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/node/sync/sync_host.h"
 #include "sim/clients/node_config.h"
 
 namespace gossamer::sim {
@@ -30,6 +31,7 @@ ShardProspects::ShardProspects(const Machines& machines, const RecordHistory& hi
     const Routing& routing = *process->data().data().routing;
     if (routing.myself == Routing::kNobody) continue;
     Running node{i, &routing, &process->config(), process->data().sync_status(), {}};
+    node.store = &process->data().sync().participant().store();
     const State& s = member->state();
     for (const NodeKey peer : s.peers.order()) {
       const auto place =
@@ -139,12 +141,23 @@ bool ShardProspects::HoldsCopy(const Running& node, const sync_replication::Reco
   });
 }
 
+bool ShardProspects::CanLearnOfCopy(const Running& member, const std::string& shard) const {
+  const sync_replication::Record& newest = *RecordOf(shard);
+  if (!HoldsCopy(member, newest)) return true;
+  return std::ranges::any_of(running_, [&](const Running& node) {
+    const sync_replication::Entry* const entry = node.store->Find(shard);
+    return entry != nullptr && HoldsCopy(member, entry->record) &&
+           (node.index == member.index || servers_.Reachable(member.index, node.index));
+  });
+}
+
 std::string ShardProspects::RecordObstacle(const sync_replication::Record& record,
                                            Test accepts) const {
   std::string obstacle = "no complete copy runs that may take over";
   for (const Running* member : MembersOf(record.shard)) {
     if (!MayLead(*member) || !CanAuthenticate(*member->config) || !CanUse(*member, *member) ||
-        !HoldsCopy(*member, record) || !accepts(*member)) {
+        !HoldsCopy(*member, record) || !CanLearnOfCopy(*member, record.shard) ||
+        !accepts(*member)) {
       continue;
     }
     obstacle = PrimaryObstacle(*member, record, accepts);

@@ -17,6 +17,7 @@
 #include "core/config/server_config.h"
 #include "core/slots/slot_set.h"
 #include "core/sync/status.h"
+#include "core/sync/store.h"
 #include "sim/node/machines.h"
 #include "sim/node/record_history.h"
 
@@ -42,6 +43,7 @@ class ShardProspects {
     const server::ServerConfig* config = nullptr;
     sync_replication::Status status;
     std::map<uint16_t, std::string> owners;  // their shards, by their number in `routing`
+    const sync_replication::Store* store = nullptr;
   };
 
   using Test = absl::FunctionRef<bool(const Running&)>;
@@ -58,6 +60,8 @@ class ShardProspects {
                               Test accepts) const;
   bool MayLead(const Running& node) const;
   bool HoldsCopy(const Running& node, const sync_replication::Record& record) const;
+  // False if only nodes beyond its reach have a record that adds it to the in-sync set.
+  bool CanLearnOfCopy(const Running& member, const std::string& shard) const;
   // Says whether `from` can have `node` store something.
   bool CanUse(const Running& from, const Running& node) const;
   // Says whether the nodes that it can use all reach each other and own all other shards' slots.
