@@ -137,7 +137,7 @@ class Replay:
         self.assertEqual([shard for shard, cell in enumerate(cells) if cell[0] in ("down", "lost")],
                          sorted({one["shard"] for one in outages}))
         self.assertEqual(kinds(cells)["lost"], sum(one["lost"] for one in outages))
-        if "CLUSTERDOWN" not in shown["status"] and shown["served"] != ">99 %":
+        if "Refuses" not in shown["status"] and shown["served"] != ">99 %":
             self.assert_rounds(shown["served"], 100 - 100 * sum(one["slots"] for one in outages) / SLOTS)
 
         def reached(victim, key):

@@ -15,7 +15,7 @@ PREPARE = """
 document.documentElement.style.overflow = 'hidden';
 window.dispatchEvent(new Event('resize'));
 for (let event = 0; event < 100 && document.querySelector('.next'); ++event) {
-  if (document.querySelector('.succession') && !document.querySelector('.status').innerText.includes('CLUSTERDOWN')) break;
+  if (document.querySelector('.succession') && !document.querySelector('.status').innerText.includes('Refuses')) break;
   document.querySelector('.next').click();
 }
 """
