@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "core/cluster/state/state.h"
 
 namespace gossamer::sim {
 namespace {
@@ -41,6 +42,9 @@ void LostWritesBound::OnSecond(Instant at) {
   for (uint32_t i = 0; i < followed_.size(); ++i) {
     const NodeIndex node{i};
     if (!probe().live(node) || !probe().in_sync(node)) continue;
+    // So does one whose primary has restarted during such a fault, but nothing arrives over it.
+    const State* const state = probe().state(node);
+    if (state != nullptr && state->data.data_fresh < at - Seconds(1)) continue;
     const PeerTable& peers = *probe().peers(node);
     const NodeIndex primary = probe().IndexOf(peers.facts(peers.myself()).replicaof);
     if (primary != NodeIndex{} && probe().live(primary)) followed_[i] = {primary, at};

@@ -122,7 +122,7 @@ DataFacts ReplicationModel::Facts(uint32_t node, Instant now) {
   facts.writes_paused = row.writes_paused_until > now;
   if (row.source == kNone) return facts;
   facts.has_keys = facts.has_keys || (assumes_keys_ && !row.emptied);
-  facts.link_up = row.link == Link::kUp;
+  facts.link_up = row.link == Link::kUp || row.half_open;
   facts.data_fresh = row.fresh;
   return facts;
 }

@@ -104,8 +104,8 @@ class ReplicationModel {
   // Ends the node's process. Calls retry(replica, when) for each of its replicas, which lost their
   // link.
   void Stop(uint32_t node, Instant now, const std::function<void(uint32_t, Instant)>& retry);
-  // The source of a linked replica is about to stop, and no packet will say so. The replica's data
-  // ages from the last arrival until NoticeLinkLoss or the timeout, when that age restarts.
+  // The source of a linked replica is about to stop, and no packet will say so. The replica reports
+  // its link as up until NoticeLinkLoss or the timeout.
   void HideLinkLoss(uint32_t replica) { rows_[replica].half_open = true; }
   void NoticeLinkLoss(uint32_t replica, Instant now) {
     if (std::exchange(rows_[replica].half_open, false)) rows_[replica].fresh = now;
