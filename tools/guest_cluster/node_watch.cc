@@ -36,18 +36,25 @@ std::string InfoField(const std::string& info, const std::string& name) {
   return info.substr(value, info.find('\r', value) - value);
 }
 
-// Is in INFO only while min-replicas-to-write applies.
+// INFO has this field only while min-replicas-to-write applies.
 constexpr char kGoodReplicas[] = "min_slaves_good_slaves";
 
-// After a disk error, PING fails like a write.
-std::string WriteErrorOf(const std::string& info, const resp::Reply& ping,
-                         const resp::Reply& min_replicas) {
+// Returns the value in a reply to CONFIG GET, or 0 if the server lacks the directive.
+int64_t ConfigValue(const resp::Reply& reply) {
+  return reply.items.size() == 2 ? ParseInteger(reply.items[1].text).value_or(0) : 0;
+}
+
+std::string WriteErrorOf(const std::string& info, const resp::Reply& ping, int64_t min_replicas,
+                         int64_t min_sync_replicas) {
   if (InfoField(info, "role") != "master") return {};
+  // After a disk error, PING fails like a write.
   if (ping.text.starts_with("MISCONF")) return ping.text;
+  const std::optional<int64_t> copies = ParseInteger(InfoField(info, "sync_in_sync_copies"));
+  if (InfoField(info, "sync_state") == "serving" && copies && *copies <= min_sync_replicas) {
+    return "NOSYNCREPLICAS";
+  }
   const std::optional<int64_t> good = ParseInteger(InfoField(info, kGoodReplicas));
-  const bool too_few =
-      good && min_replicas.items.size() == 2 && good < ParseInteger(min_replicas.items[1].text);
-  return too_few ? std::string(kNoGoodReplicas) : "";
+  return good && *good < min_replicas ? std::string(kNoGoodReplicas) : "";
 }
 
 }  // namespace
@@ -247,7 +254,8 @@ std::optional<Failure> NodeWatch::ProbeView() {
       {"CLUSTER", "INFO"},
       {"INFO", "replication", "sync"},
       {"PING"},
-      {"CONFIG", "GET", "min-replicas-to-write"}};
+      {"CONFIG", "GET", "min-replicas-to-write"},
+      {"CONFIG", "GET", "min-sync-replicas"}};
   const ProbeResult probe = Probe(machine_, (*world_.nodes)[node_].port, commands);
   probed_at_ = now();
   probe_due_at_ = now() + Millis(100);
@@ -266,8 +274,9 @@ std::optional<Failure> NodeWatch::ProbeView() {
   ReadStatus(info);
   answers_probes_ = true;
   starting_ = false;
-  write_error_ = WriteErrorOf(info, probe.replies[3], probe.replies[4]);
-  // These change without a new log line.
+  write_error_ = WriteErrorOf(info, probe.replies[3], ConfigValue(probe.replies[4]),
+                              ConfigValue(probe.replies[5]));
+  // The sync status and write errors can change without a new log line.
   const bool may_change =
       !sync_.quorum.empty() || !write_error_.empty() || !InfoField(info, kGoodReplicas).empty();
   probe_due_at_ = now() + (may_change ? kLeastProbeInterval : kProbeInterval);

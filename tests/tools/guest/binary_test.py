@@ -118,6 +118,12 @@ class Runs(Case):
                 text = " ".join(self.sim("run", "s.json", *nodes, code=1).stdout.split())
                 self.assertIn(f"node 0 accepts no writes ({cause}", text)
 
+    def test_a_primary_below_min_sync_replicas_does_not_serve(self):
+        for replicas, code in ((1, 0), (2, 1)):
+            self.scenario({"at": "5s", "action": "command", "command": f"CONFIG SET min-sync-replicas {replicas}", "target": {"node": 0}},
+                          workload={"rate": 10, "server": {"sync-replication": "yes"}}, expect=[{"state": "served", "by": "end"}])
+            self.report(SERVER, code=code)
+
     def test_service_returns_after_a_client_pause(self):
         self.scenario({"at": "1.5s", "action": "command", "command": "CLIENT PAUSE 4000", "target": {"node": 0}}, workload={"rate": 30})
         self.assertEqual(self.report(REDIS)["impact"]["service"], "recovered")
