@@ -42,7 +42,7 @@ void LostWritesBound::OnSecond(Instant at) {
   for (uint32_t i = 0; i < followed_.size(); ++i) {
     const NodeIndex node{i};
     if (!probe().live(node) || !probe().in_sync(node)) continue;
-    // So does one whose primary has restarted during such a fault, but nothing arrives over it.
+    // A replica that has missed the restart of its primary reports a link, but receives nothing.
     const State* const state = probe().state(node);
     if (state != nullptr && state->data.data_fresh < at - Seconds(1)) continue;
     const PeerTable& peers = *probe().peers(node);
