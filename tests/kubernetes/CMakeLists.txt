@@ -10,7 +10,8 @@ gossamer_add_ctest(kubernetes_chart
 # The shell scripts of the chart with real servers.
 set(scripts "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/scripts_test.py" $<TARGET_FILE:gossamer-server>)
 gossamer_add_ctest(kubernetes_scripts COMMAND ${scripts} Scripts DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop TIMEOUT 1200)
-gossamer_add_ctest(kubernetes_restarts COMMAND ${scripts} Restarts Zones DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop TIMEOUT 1200)
+gossamer_add_ctest(kubernetes_restarts COMMAND ${scripts} Restarts Spread Zones DIRECTORY "${PROJECT_SOURCE_DIR}"
+  LABELS interop TIMEOUT 1200)
 set_tests_properties(kubernetes_scripts kubernetes_restarts PROPERTIES COST 58)
 gossamer_add_ctest(kubernetes_moves COMMAND ${scripts} Moves DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop slow TIMEOUT 1200)
 gossamer_add_ctest(kubernetes_sync COMMAND ${scripts} Sync DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS interop slow TIMEOUT 1200)

@@ -195,6 +195,19 @@ class Zones(Case):
         for ordinal in range(2):
             for shard, zone in self.zones(ordinal).items():
                 self.assertEqual(self.ask(f"db-{shard}-{ordinal}", "CONFIG", "GET", "availability-zone")[1], zone)
+        self.assertEqual(self.primary_zones(), ["a", "b", "c"])
+
+        # After any one failover, two primaries share a zone, and the next job separates them.
+        [replica] = [pod for pod in ("db-0-0", "db-0-1") if self.ask(pod, "ROLE")[0] == "slave"]
+        until(lambda: "sync_is_in_sync:1" in self.ask(replica, "INFO", "sync"), "the replica to be in sync")
+        self.ask(replica, "CLUSTER", "FAILOVER")
+        until(lambda: len(set(self.primary_zones())) == 2, "the failover")
+        self.helm("upgrade", "db")
+        self.assertEqual(self.primary_zones(), ["a", "b", "c"])
+
+    def primary_zones(self):
+        return sorted(zone for ordinal in range(2) for shard, zone in self.zones(ordinal).items()
+                      if self.ask(f"db-{shard}-{ordinal}", "ROLE")[0] == "master")
 
 
 class Ipv6(Case):

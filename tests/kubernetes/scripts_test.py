@@ -337,6 +337,42 @@ class Zones(Case):
         self.assertIn("cannot read the zone of Node labeled", self.pods.pods[-1].log())
 
 
+class Spread(Case):
+    def place(self, *shards):
+        """Gives the primary and the replica of each shard the zones with these letters; "-" is none."""
+        for zones, *pods in zip(shards, self.with_role("master"), self.with_role("slave"), strict=True):
+            for pod, zone in zip(pods, zones, strict=True):
+                pod("CONFIG", "SET", "availability-zone", zone.strip("-"))
+
+    def primary_zones(self):
+        return "".join(pod("CONFIG", "GET", "availability-zone")[1] for pod in self.with_role("master"))
+
+    def test_no_zone_keeps_half_of_the_primaries(self):
+        load, sets = self.start_under_load()
+        self.place("ab", "ac", "ba")
+        self.form(3, script="roll.sh", SPREAD="no", **sets.environment)
+        self.assertEqual(self.primary_zones(), "aab")
+        for shards, expected, failovers in (("ab ac ba", "acb", 1), ("ab ab bc", "bac", 2), ("ab ba ca", "abc", 0)):
+            self.place(*shards.split())
+            before = self.pods.elections_won()
+            self.assertNotIn("may stop", self.form(3, script="roll.sh", SPREAD="yes", **sets.environment))
+            self.assertEqual((self.primary_zones(), self.pods.elections_won() - before), (expected, failovers))
+        self.assertEqual(load.finish(), [])
+
+    def test_no_failover_unless_it_helps(self):
+        self.start(range(3))
+        self.form(3)
+        for shards, reason in (("ab ab ab", "any choice"), ("ab a- ba", "any choice"), ("ab ac -a", "no zone")):
+            self.place(*shards.split())
+            self.assertIn(reason, self.form(3, script="spread.sh"))
+        self.place("ab", "ac", "ba")
+        replica = self.pods.pods[3]
+        replica("CONFIG", "SET", "masterauth", "wrong")
+        replica("CLIENT", "KILL", "TYPE", "master")
+        self.assertIn("any choice", self.form(3, script="spread.sh"))
+        self.assertEqual(self.pods.elections_won(), 0)
+
+
 class Restarts(Case):
     """Every pod is restarted while a client works."""
 

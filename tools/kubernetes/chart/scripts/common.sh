@@ -103,6 +103,8 @@ is_alive() { [ "$(ask "$1" ping)" = PONG ]; }
 
 role() { ask "$1" role | head -n 1; }
 
+in_step() { [ "$(ask "$1" info replication | field master_link_status)" = up ]; }
+
 # primaries <node>: those of its cluster that have not failed, as <node>.
 primaries() { ask "$1" cluster nodes | awk '$3 ~ /master/ && $3 !~ /fail(,|$)|noaddr/ { sub(/@.*/, "", $2); print $2 }'; }
 
@@ -153,8 +155,12 @@ best_replica() {
 step_down() {
   [ "$(role "$1")" = master ] || return 0
   replica=$(best_replica "$1")
-  [ -n "$replica" ] || return 1
-  say "$replica takes over: $(ask "$replica" cluster failover)"
+  [ -n "$replica" ] && fail_over "$1" "$replica"
+}
+
+# fail_over <primary> <replica>: whether that replica takes over now.
+fail_over() {
+  say "$2 takes over: $(ask "$2" cluster failover)"
   # The election gives up after 5 s.
   for _ in 1 2 3 4 5 6 7 8 9 10 11 12; do
     [ "$(role "$1")" = master ] || return 0

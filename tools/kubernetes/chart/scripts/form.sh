@@ -20,7 +20,6 @@ has_any_slots() { [ "$(assigned "$1")" -gt 0 ] 2>/dev/null; }
 # A primary that synchronous replication has stopped counts too: only the later steps can give it a replica or change the mode.
 is_covered() { [ "$(assigned "$1")" = 16384 ] && ask "$1" cluster info | grep -Eq '^cluster_(state:ok|sync_missing:)'; }
 is_primary() { [ "$(role "$1")" = master ]; }
-in_step() { [ "$(ask "$1" info replication | field master_link_status)" = up ]; }
 
 # connected <node>: the names of those that it is in touch with.
 connected() { peers "$1" | awk '$1 == "linked" { print $2 }'; }

@@ -8,6 +8,7 @@
 #   API        the URL of Kubernetes' API server
 #   ACCOUNT    a folder with `token` and `ca.crt` for it
 #   NAMESPACE  of the pods
+#   SPREAD     yes: ends with spread.sh
 #
 # It passes its other variables to form.sh.
 set -eu
@@ -96,3 +97,4 @@ for nodes in "$@"; do
     renew "${node%%.*}"
   done
 done
+if [ "${SPREAD:-}" = yes ] && [ -z "${JOIN:-}" ]; then "${0%/*}/spread.sh" "$@"; fi

@@ -23,6 +23,7 @@ spec:
     {{- include "gossamer.jobPod" (dict "root" . "rolls" $rolls
       "command" (prepend $shards ($rolls | ternary "/scripts/roll.sh" "/scripts/form.sh"))
       "environment" (dict "JOIN" .Values.join "REBALANCE" (.Values.rebalance | ternary "yes" "no")
+        "SPREAD" (eq .Values.placement.zones "any" | ternary "no" "yes")
         "MIGRATION" $migration "SYNC" (include "gossamer.sync" .))) | nindent 4 }}
 {{- $leaving := list }}
 {{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
