@@ -7,6 +7,9 @@
 #
 # T = 5s. The replicas are FAIL at 40s + 1.7 T at the latest, and a replica migrates 5s later.
 #
+# On a real kernel with Redis 7.0 and 8, Valkey 8.0 and 9.1, 7 nodes, T = 1.5 s: three seconds after
+# the kill, the cluster was ok without a third of its 3000 keys.
+#
 # Fails with: foreign-data-elected
 version: 1
 name: foreign_heir

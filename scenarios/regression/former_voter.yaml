@@ -3,6 +3,9 @@
 # that a minority of the voters now cannot reach. It is no longer a voter, so its report must not
 # complete the quorum for FAIL.
 #
+# On a real kernel with Valkey 8.0 and 9.1.2, 6 nodes, T = 3 s: with the suspicion written into
+# nodes.conf and two primaries paused, one of three voters was enough for FAIL.
+#
 # Fails with: former-voters-count
 version: 1
 name: former_voter

@@ -7,6 +7,9 @@
 # connection, so it treats it as new and accepts the FAIL much later. A healthy node is marked FAIL,
 # and the cluster is down for up to 2 T.
 #
+# On a real kernel with Valkey 9.1.2, 3 nodes, T = 2 s: a FAIL on a connection that had been idle
+# for 30 s was accepted, and the cluster was down for 4 s.
+#
 # Fails with: silent-links-stay
 version: 1
 name: minutes_old_fail

@@ -6,6 +6,9 @@
 # T = 15s. After T / 2, a node pings one primary without slots per second. Valkey and Redis wait for
 # a random ping to that node, which takes minutes with 200 nodes.
 #
+# On a real kernel with Valkey 9.1.2, 30 nodes, cluster-message-gossip-perc 100: all nodes were ok
+# only 77 s after CLUSTER ADDSLOTSRANGE.
+#
 # Fails with: empty-claim-believed
 version: 1
 name: missed_news

@@ -5,6 +5,9 @@
 # The voters know of the slot and notify the candidate. In Valkey and Redis, they see equal epochs
 # and send nothing, so the slot stays with the dead primary and the cluster stays down.
 #
+# On a real kernel with Valkey 9.1.2, 4 nodes, T = 3 s, a one-second partition: 25 s after the
+# election, the cluster was still down.
+#
 # Fails with: R-12344
 version: 1
 name: missed_slot

@@ -7,6 +7,9 @@
 # and lose whatever the kernel had not flushed. The former owner no longer claims the slots and the
 # new one does not know of them, so they stay unassigned.
 #
+# On a real kernel with Valkey 9.1.2: for five CLUSTER SETSLOT commands, the new owner replaced
+# nodes.conf without any fsync. The kernel flushes it after 5 to 30 s.
+#
 # Fails with: slot-commands-unsynced
 version: 1
 name: moved_slots_power_cut

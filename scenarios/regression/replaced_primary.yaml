@@ -3,6 +3,9 @@
 # node, which is still a primary in every node table. Since 8.0, Valkey elects that replica without
 # slots, so the shard permanently has two primaries and one replica fewer.
 #
+# On a real kernel with Valkey 9.1.2, 9 nodes, T = 2 s: after CLUSTER REPLICATE of the dead node,
+# the replica became a primary without slots in the successor's shard.
+#
 # Fails with: V-2261
 version: 1
 name: replaced_primary

@@ -6,6 +6,10 @@
 # T = 5s. The loser retries immediately. Valkey does so only if the winner's own claim is the first
 # message with that epoch, so there the failover times out.
 #
+# On a real kernel with Valkey 9.1.2, 6 nodes, T = 5 s, two replicas separated for 0.5 s: one
+# FAILOVER FORCE timed out in 3 of 4 runs, and both won the same epoch in the fourth. Without the
+# firewall, both succeeded in all 4 runs.
+#
 # Fails with: split-vote-waits
 version: 1
 name: reported_winner

@@ -5,6 +5,9 @@
 # Its nodes.conf says that it is a voter and suspects node 2. If that counted as the third report, a
 # primary that most voters can reach would be marked FAIL and replaced.
 #
+# On a real kernel with Valkey 9.1.2, 4 nodes, T = 3 s: with the suspicion written into nodes.conf
+# and two nodes paused, it declared FAIL 3 ms after starting, with one voter's report.
+#
 # Fails with: former-voters-count
 version: 1
 name: saved_suspicion

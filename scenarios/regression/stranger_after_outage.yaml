@@ -6,6 +6,9 @@
 # must not happen to a peer that is down, because the MEET would wait for whichever node has the
 # address next, and merge the two clusters.
 #
+# On a real kernel with Valkey 9.1.2, T = 3 s, one run: after the dead replica's bus port had hung
+# for 2 s, a blank node that started there 13 s after the kill joined.
+#
 # Fails with: V-2788
 version: 1
 name: stranger_after_outage

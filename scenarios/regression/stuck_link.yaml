@@ -5,6 +5,9 @@
 # T = 5s. A link whose ping is unanswered for T is replaced, even if the inbound link works. Valkey
 # and Redis keep it until the kernel gives up, and lose the vote requests that they send on it.
 #
+# On a real kernel with Valkey 9.1.2, 6 nodes, T = 5 s, a firewall, cluster-ping-interval 500 on the
+# voter: in 3 of 3 runs, the first election was lost and the failover took 27 s.
+#
 # Fails with: silent-links-stay
 version: 1
 name: stuck_link

@@ -6,6 +6,9 @@
 # T = 5s. The voter asks node 1 and the candidate asks again, a few times at most. Valkey and Redis
 # wait 4 T, and lose the slot if the old primary comes back without it meanwhile.
 #
+# On a real kernel with Valkey 9.1.2, 8 nodes, T = 3 s, a firewall: the replica was promoted 12 s
+# after the network had healed.
+#
 # Fails with: split-vote-waits
 version: 1
 name: voter_behind

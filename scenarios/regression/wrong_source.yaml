@@ -6,6 +6,9 @@
 # From Valkey 8.0 on node 1 concludes that node 0 has given up the slot that it imports, and takes it
 # with a new epoch. Its owner, node 2, drops the keys.
 #
+# On a real kernel with Valkey 9.1.2, 3 primaries: a key survived the rejected move and was gone
+# after the next one.
+#
 # Fails with: import-steals
 version: 1
 name: wrong_source
