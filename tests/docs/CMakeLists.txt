@@ -10,4 +10,5 @@ gossamer_add_ctest(docs_studies COMMAND ${pages_test} Studies LABELS slow TIMEOU
 gossamer_add_ctest(docs_server COMMAND ${pages_test} Server LABELS interop)
 if(TARGET gossamer_guest AND NOT GOSSAMER_SANITIZE)
   gossamer_add_ctest(docs_binaries COMMAND ${pages_test} Binaries LABELS interop)
+  gossamer_add_ctest(docs_catalog COMMAND ${pages_test} Catalog LABELS interop slow TIMEOUT 1800)
 endif()

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
 """Runs the commands of the README and the manual, and compares the output that they quote.
 
-usage: pages_test.py <gossamer-sim> <gossamer-server> [Simulator|Studies|Binaries|Server]
+usage: pages_test.py <gossamer-sim> <gossamer-server> [Simulator|Studies|Binaries|Catalog|Server]
 
 Code blocks marked `sh` run in order, in a directory that looks like a built checkout. A command must exit with 0 unless its comment says
 "exit code N". A quotation must appear in the output of the block before it. A YAML block is saved if the text before it says "as `NAME`:".
 Studies runs the blocks marked `sh slow`, and recomputes the tables that summarize many runs. Binaries runs those marked `sh binary`,
-with Valkey 9.1 as `valkey-server`.
+with Valkey 9.1 as `valkey-server`. Catalog repeats the confirmations of bugs with Debian's builds of that server and of `redis-server`.
 """
 
 import json
@@ -162,11 +162,14 @@ class Studies(Case):
             with self.subTest(rules):
                 self.assertEqual([row[column] for row in rows], [f"{median / 1e6:.1f}" for median in medians])
 
-    def test_bugs_on_the_model_of_valkey_9_1(self) -> None:
-        for name, quoted, *_ in table("evidence/bugs.md", "Confirmation on binaries"):
-            with self.subTest(name):
-                scenario = SOURCE / f"scenarios/regression/{name}.yaml"
-                self.assertIn(catalog.model_share(programs[0], scenario, "valkey-9.1", catalog.symptoms_of(programs[0], scenario)), quoted)
+    def test_bugs_on_the_models(self) -> None:
+        for name, *cells in table("evidence/bugs.md", "Confirmation on binaries"):
+            scenario = SOURCE / f"scenarios/regression/{name}.yaml"
+            symptoms = catalog.symptoms_of(programs[0], scenario)
+            for rules, quoted in zip(("valkey-9.1", "valkey-8.1", "valkey-8.0", "redis-8", "redis-7"), cells, strict=True):
+                if quoted != "not run":
+                    with self.subTest(name, rules=rules):
+                        self.assertIn(catalog.model_share(programs[0], scenario, rules, symptoms), quoted)
 
     def test_client_libraries(self) -> None:
         for library, *quoted in table("evidence/fidelity.md", "Client libraries"):
@@ -205,6 +208,28 @@ class Binaries(Case):
         block.commands = [fuzz]
         block.quotes.append(shrink.partition(" --binary")[0])
         self.check([block], self.shell)
+
+
+class Catalog(unittest.TestCase):
+    def check_column(self, binary: str) -> None:
+        banner = subprocess.check_output([binary, "--version"], text=True)
+        columns = catalog.read_columns(catalog.TABLE.search((SOURCE / "tools/manual/evidence/bugs.md").read_text(encoding="utf-8"))[2])
+        # What a seed finds depends on the build. Debian's has no commit hash.
+        matching = [cells for heading, cells in columns.items() if f" v={heading.split()[1]} sha=00000000:" in banner]
+        if not matching:
+            self.skipTest(f"the page has no column for {banner.strip()}")
+        for name, cell in matching[0].items():
+            if seed := re.search(r"seed (\d+)", cell):
+                with self.subTest(name):
+                    scenario = SOURCE / f"scenarios/regression/{name}.yaml"
+                    report = catalog.run(programs[0], scenario, "--binary", binary, "--seed", seed[1])
+                    self.assertTrue(catalog.failures(report) & catalog.symptoms_of(programs[0], scenario))
+
+    def test_redis(self) -> None:
+        self.check_column("redis-server")
+
+    def test_valkey(self) -> None:
+        self.check_column(find_valkey(programs[1]))
 
 
 class Server(Case):
