@@ -186,6 +186,30 @@ class Explainer {
                                                    : "and has been asked to take over.");
   }
 
+  std::string PromotionRisk() const {
+    return s_.data.has_keys && s_.data.repl_offset > 0
+               ? "The writes that it lacks are then lost, even if the primary returns."
+               : "It has no keys of this shard, so that erases those of the primary when it "
+                 "returns.";
+  }
+
+  std::string AdviceWithoutQuorum(NodeKey primary) const {
+    if (!peers_.Has(primary, flag::kPfail) || peers_.voters().reachable >= s_.quorum()) return "";
+    return " It reaches too few primaries for that. If no other member of its shard is serving, "
+           "CLUSTER FAILOVER TAKEOVER promotes it. " +
+           PromotionRisk();
+  }
+
+  std::string DataAge() const {
+    return absl::StrCat(
+        "No failover: its data is too old for cluster-replica-validity-factor",
+        s_.data.has_synced() ? "" : ", as it has not synced since it started or became a replica",
+        ". Bring back the primary if possible. CLUSTER FAILOVER FORCE promotes this node with the "
+        "data that it has. If it gets too few "
+        "votes and no other member of its shard is serving, CLUSTER FAILOVER TAKEOVER does. ",
+        PromotionRisk());
+  }
+
   std::string Failover() const {
     const Election& e = s_.election;
     const NodeKey primary = s_.my_primary();
@@ -197,15 +221,12 @@ class Explainer {
       if (!s_.manual_failover.can_start)
         return "A manual failover is waiting for the primary's last writes.";
     } else if (!peers_.Has(primary, flag::kFail)) {
-      return "No failover: its primary is not FAIL.";
+      return absl::StrCat("No failover: its primary is not FAIL.", AdviceWithoutQuorum(primary));
     } else if (s_.options.replica_no_failover) {
       return "No failover: cluster-replica-no-failover is set, or it has no complete data or "
              "cannot reach its sync committee.";
     }
-    if (e.reason == CantFailover::kDataAge)
-      return "No failover: its data is too old for cluster-replica-validity-factor. "
-             "CLUSTER FAILOVER FORCE promotes it with the data that it has. If it gets too few "
-             "votes and no other member of its shard is serving, CLUSTER FAILOVER TAKEOVER does.";
+    if (e.reason == CantFailover::kDataAge) return DataAge();
     if (e.reason == CantFailover::kNewToPrimary)
       return "No failover: its primary has never asked it for a lease, and may not know it.";
     if (!e.plan && e.reason == CantFailover::kWaitingVotes)

@@ -42,6 +42,25 @@ TEST(ExplanationTest, SaysWhyNoFailoverStarts) {
   EXPECT_TRUE(Explained(&x, x.b).ends_with("No failover: it has no replica.\n"));
 }
 
+TEST(ExplanationTest, WarnsBeforeAnEmptyReplicaIsPromoted) {
+  Shards x(Shards::kReplica);
+  x.c.s().data = {};
+  x.HearOfFail(x.a);
+  EXPECT_NE(Explained(&x).find("it has not synced since it started"), std::string::npos);
+  EXPECT_NE(Explained(&x).find("It has no keys of this shard"), std::string::npos);
+  x.c.s().data.has_keys = true;
+  x.c.s().data.repl_offset = 1;
+  EXPECT_NE(Explained(&x).find("The writes that it lacks are then lost"), std::string::npos);
+}
+
+TEST(ExplanationTest, SuggestsATakeoverOnlyWithoutAQuorum) {
+  Shards x(Shards::kReplica);
+  x.c.peers().SetFlags(x.a, flag::kPfail);
+  EXPECT_EQ(Explained(&x).find("TAKEOVER"), std::string::npos);
+  x.c.peers().SetFlags(x.b, flag::kPfail);
+  EXPECT_NE(Explained(&x).find("TAKEOVER promotes it"), std::string::npos);
+}
+
 TEST(ExplanationTest, CountsTheVotes) {
   Shards x(Shards::kReplica);
   x.HearOfFail(x.a);
