@@ -297,6 +297,42 @@ void CheckPrimariesOfReplicas(Diagnosis& d) {
   d.AddForNodes(std::move(chained));
 }
 
+// True for a Valkey or Redis replica in a synchronous shard.
+bool LacksSyncMode(const Diagnosis& d, const ObservedNode& node) {
+  using enum ServerVersion::Product;
+  const ServerVersion::Product product = node.traits.version.product;
+  return node.primary && d.node(*node.primary).Info("sync_enabled") == "1" &&
+         (product == kValkey || product == kRedis) && node.Info("sync_enabled").empty();
+}
+
+void CheckCandidates(Diagnosis& d) {
+  for (const bool lacks_mode : {false, true}) {
+    d.AddForNodes(
+        {.kind = "no_candidate",
+         .nodes = d.cluster().UpWhere([&](const ObservedNode& n) {
+           return HasServingPrimary(d, n) && IsInSync(n) && !ShardHasCandidate(d, n) &&
+                  LacksSyncMode(d, n) == lacks_mode;
+         }),
+         .summary = "{Replica|Replicas} $ cannot be elected (nofailover), nor can any other in "
+                    "{its shard|their shards}.",
+         .repair = "Let a replica be elected",
+         .instructions =
+             lacks_mode ? "Keep cluster-replica-no-failover on $, and add replicas that support "
+                          "sync-replication."
+                        : "Unless that is intended, set cluster-replica-no-failover no on $."});
+  }
+  d.AddForNodes(
+      {.kind = "asynchronous_candidate",
+       .risk = Risk::kCritical,
+       .impact = Impact::kPinsNodes,
+       .nodes = d.cluster().UpWhere(
+           [&](const ObservedNode& n) { return LacksSyncMode(d, n) && !HasNoFailover(n); }),
+       .summary =
+           "{Replica|Replicas} $ can be elected, but {does|do} not support sync-replication.",
+       .cause = "A failover can lose acknowledged writes, and turns that mode off.",
+       .repair = "Set cluster-replica-no-failover yes on $"});
+}
+
 void CheckReplicaVersions(Diagnosis& d) {
   const auto cannot_load = [&d](bool diverged) {
     return d.cluster().UpWhere([&](const ObservedNode& n) {
@@ -345,15 +381,7 @@ void CheckReplicas(Diagnosis& d) {
        .summary = "CLUSTER SHARDS shows $ as loading.",
        .cause = "Unless the cluster is new, {this replica has|these replicas have} not synced.",
        .repair = "Check master_link_status in INFO on $"});
-  d.AddForNodes(
-      {.kind = "no_candidate",
-       .nodes = cluster.UpWhere([&](const ObservedNode& n) {
-         return HasServingPrimary(d, n) && IsInSync(n) && !ShardHasCandidate(d, n);
-       }),
-       .summary = "{Replica|Replicas} $ cannot be elected (nofailover), nor can any other in "
-                  "{its shard|their shards}.",
-       .repair = "Let a replica be elected",
-       .instructions = "Unless that is intended, set cluster-replica-no-failover no on $."});
+  CheckCandidates(d);
   CheckPrimariesOfReplicas(d);
   CheckReplicaVersions(d);
 }

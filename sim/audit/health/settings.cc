@@ -66,13 +66,18 @@ void CheckVersions(Diagnosis& d) {
                   .instructions =
                       "Upgrade the replicas of each shard before its primary. Then audit "
                       "again: no step puts a node under a newer primary."};
+  const bool has_valkey = std::ranges::any_of(versions, [](const auto& one) {
+    return one.second.product == ServerVersion::Product::kValkey;
+  });
   for (const auto& one : versions) {
     for (const auto& other : versions) {
       if (!HaveDiverged(one.second, other.second)) continue;
       problem.repair = "Run one product on all nodes";
-      problem.instructions =
-          "Replication is no way to move between Valkey and Redis 7.4 or later. To change the "
-          "product, copy the keys to a new cluster.";
+      problem.instructions = has_valkey ? "Replication is no way to move between Valkey and Redis "
+                                          "7.4 or later. To change the "
+                                          "product, copy the keys to a new cluster."
+                                        : "To finish a move to gossamer-server, replace the "
+                                          "replicas of each shard before its primary.";
     }
   }
   CheckUniform(d, VersionText, std::move(problem));

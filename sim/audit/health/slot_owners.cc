@@ -264,7 +264,9 @@ void AddWithRecovery(Diagnosis& d, Problem problem) {
     absl::StrAppend(&problem.instructions, problem.instructions.empty() ? "" : " ", kMeetGhosts);
   }
   if (!d.cluster().UpWhere([](const auto& n) { return n.Info("sync_enabled") == "1"; }).empty()) {
-    problem.instructions += " With sync-replication, CLUSTER EXPLAIN on a replica says what to do.";
+    problem.instructions +=
+        " With sync-replication, CLUSTER EXPLAIN on a replica says what to do. If all nodes of a "
+        "shard are lost for good, restore its slots from a backup.";
     return d.AddForNodes(std::move(problem));
   }
   if (MayLackPrimaries(d.cluster())) {

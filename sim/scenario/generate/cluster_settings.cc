@@ -304,8 +304,13 @@ class SettingsReader {
     const auto without =
         LinesWhere([&](const NodeReport& r) { return !r.info.empty() && !in_mode(r); });
     // A witness without slots belongs to no shard that could have a record.
-    if (std::ranges::any_of(without,
-                            [&](size_t line) { return !layout_.nodes[line].slots.empty(); })) {
+    const auto may_serve = [&](size_t line) {
+      const NodesConfNode& node = layout_.nodes[line];
+      const bool candidate = (node.flags & (flag::kReplica | flag::kNoFailover)) == flag::kReplica;
+      return !node.slots.empty() ||
+             (candidate && FieldText(ReportOf({.line = line}).info, "sync_enabled").empty());
+    };
+    if (std::ranges::any_of(without, may_serve)) {
       return Assume("Only the nodes " + NodeLabels(layout_, with) +
                     " use sync-replication; it is assumed to be off.");
     }

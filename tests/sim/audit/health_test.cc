@@ -250,6 +250,17 @@ TEST(HealthTest, VersionsAndSettingsThatDiffer) {
 
 Problem Worst(ReportedCluster& c) { return c.Facts().problems.at(0); }
 
+TEST(HealthTest, AValkeyReplicaOfASynchronousShardMustNotBeElected) {
+  ReportedCluster c;
+  for (const size_t node : {0U, 2U, 3U, 4U, 5U}) c.info(node)["sync_enabled"] = "1";
+  EXPECT_EQ(Worst(c).kind, "asynchronous_candidate");
+  EXPECT_EQ(Worst(c).nodes, Nodes{1});
+  EXPECT_TRUE(c.Facts().sync_directives.empty());
+  c.line(1).flags |= flag::kNoFailover;
+  EXPECT_THAT(Worst(c).instructions, HasSubstr("Keep cluster-replica-no-failover"));
+  EXPECT_FALSE(c.Facts().sync_directives.empty());
+}
+
 std::string CommandTo(size_t node, const std::string& command) {
   return absl::StrCat("valkey-cli -h 10.0.0.", node, " -p 6379 ", command);
 }
