@@ -52,7 +52,7 @@ void Participant::SetView(ClusterView view) {
     next_election_ = {};
     tail_ = {};
     peers_.Forget(view.primary);
-    takeover_at_ = first_takeover_at_ = suspected_since_ = kNever;
+    takeover_at_ = first_takeover_at_ = suspected_since_ = lacks_mode_since_ = kNever;
     takeovers_ = 0;
     replaced_ = view.shard == view_.shard && (replaced_ || view_.is_primary());
     Announce();
@@ -86,6 +86,7 @@ void Participant::Step(const DataView& data, Instant now) {
   hands_over_ = data.leaving && (hands_over_ || view_.is_primary());
   RepairStore();
   CheckCreation(data);
+  YieldToAsynchronousPrimary();
   const std::string_view shard = has_record() ? std::string_view(view_.shard) : "";
   if (store_.state().shard != shard) store_.NewCopy(std::string(shard));
   CheckLeadership();
@@ -142,6 +143,12 @@ bool Participant::Learn(const Record& other) {
     host_.Mark(RarePath::kSyncFilesOlderThanRecord);
     host_.Notice("This node's files are older than a record that it wrote, as after a restore");
     GiveUpCopy();
+  }
+  // CLUSTER SYNC DISABLE ends the mode on a complete copy; YieldToAsynchronousPrimary does not.
+  if (is_new && other.phase == Phase::kDisabled && other.shard == view_.shard && has_record() &&
+      record()->phase == Phase::kOn &&
+      std::ranges::count(other.copies, other.primary, &Holder::node) == 0) {
+    host_.SaveDataBeforeSync();
   }
   if (!serves_without || !is_new || other.shard != view_.shard || other.phase != Phase::kEnabling) {
     return store_.Merge(other);
@@ -521,6 +528,11 @@ void Participant::OnConnecting(const std::string& node) {
 void Participant::OnUnreachable(const std::string& node, bool loading, bool busy) {
   if (leader_) leader_->OnUnreachable(node);
   peers_.Set(node, {.loading = loading, .busy = busy});
+}
+
+void Participant::OnUnsupported(const std::string& node) {
+  OnUnreachable(node);
+  peers_.Set(node, {.unsupported = true});
 }
 
 }  // namespace gossamer::sync_replication

@@ -46,6 +46,8 @@ class Participant {
     // continues under `later_id` unless that is empty.
     virtual void ExtendLog(uint64_t /*stream*/, int64_t /*offset*/, std::string_view /*commands*/,
                            const std::string& /*later_id*/) {}
+    // The primary may lack acknowledged writes, so the data must go to a file before the next sync.
+    virtual void SaveDataBeforeSync() {}
 
    protected:
     ~Host() = default;
@@ -94,6 +96,8 @@ class Participant {
   // The host is connecting to a contact, or has failed to.
   void OnConnecting(const std::string& node);
   void OnUnreachable(const std::string& node, bool loading = false, bool busy = false);
+  // The contact has replied that it does not know this protocol.
+  void OnUnsupported(const std::string& node);
   // Has all awaited copies answer a request that is sent from now on. Rounds rise.
   void BeginRound(uint64_t round) { round_ = round; }
 
@@ -213,6 +217,10 @@ class Participant {
   int64_t TakeoverRank() const;
   bool PrimaryNeedsSuccessor() const;
   bool PrimaryIsCutOff() const;
+  // Says whether a running member that does not support this mode has become the primary.
+  bool PrimaryLacksMode() const;
+  // Disables the record once that has lasted.
+  void YieldToAsynchronousPrimary();
   // Says whether this replica cannot talk to a primary that gossip is not about to replace.
   bool PrimaryIsUnreachable() const;
   // Says whether a majority of the committee, too, has long heard of no primary that can commit.
@@ -286,6 +294,7 @@ class Participant {
   bool replaced_ = false;  // it was the primary, and has heard no majority of the seats since
   Instant calm_until_;
   Instant suspected_since_ = kNever;
+  Instant lacks_mode_since_ = kNever;
   Instant takeover_at_ = kNever;        // when the first-ranked replica takes over
   Instant first_takeover_at_ = kNever;  // of the attempts that have failed so far
   int takeovers_ = 0;                   // consecutive takeover attempts

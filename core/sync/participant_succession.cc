@@ -321,7 +321,39 @@ bool Participant::PrimaryIsCutOff() const {
   return primary != nullptr && primary->cut_off && !primary->serving;
 }
 
+bool Participant::PrimaryLacksMode() const {
+  const PeerStates::Peer* const peer = peers_.Find(view_.primary);
+  if (peer == nullptr || peer->answer || !has_record()) return false;
+  const NodeView* const node = view_.Find(view_.primary);
+  if (node == nullptr || !node->primary || !node->linked || node->suspected) return false;
+  // If the primary has a copy, the reply is from another server that has taken its address.
+  return node->foreign || (peer->unsupported &&
+                           std::ranges::count(NewestRecord().copies, node->id, &Holder::node) == 0);
+}
+
+// That primary ignores terms and acknowledges writes, all of which a takeover would discard.
+void Participant::YieldToAsynchronousPrimary() {
+  // Time for gossip and the other members to correct an outdated view.
+  constexpr Duration kPatience = Seconds(2);
+  const auto serves = [this](const std::string& id) {
+    const Answer* const answer = peers_.AnswerOf(id);
+    return answer != nullptr && answer->serving;
+  };
+  const bool yields = PrimaryLacksMode() && view_.FindSibling(serves) == nullptr;
+  lacks_mode_since_ = yields ? std::min(lacks_mode_since_, now_) : kNever;
+  if (!yields || now_ - lacks_mode_since_ < kPatience) return;
+  lacks_mode_since_ = kNever;
+  Record last = Disabled(NewestRecord());
+  last.primary = view_.primary;
+  host_.SaveDataBeforeSync();
+  if (!store_.Merge(last)) return;
+  host_.Notice("Synchronous replication is disabled for this shard, because its new primary " +
+               Named(view_.primary) + " does not support it");
+  reviews_ = true;
+}
+
 bool Participant::PrimaryIsUnreachable() const {
+  if (PrimaryLacksMode()) return false;
   const PeerStates::Peer* const primary = peers_.Find(view_.primary);
   if (primary == nullptr || primary->answer || primary->loading || primary->busy) return false;
   // In a partial partition, the voters and the committee may never share this node's suspicion.

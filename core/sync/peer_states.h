@@ -34,7 +34,8 @@ class PeerStates {
     std::optional<Answer> answer = {};  // none: it is unreachable or loading
     Instant asked_at = {};
     bool loading = false;
-    bool busy = false;  // it is running a slow script
+    bool busy = false;         // it is running a slow script
+    bool unsupported = false;  // it does not know this protocol
   };
   struct RankedNode {
     std::string node;

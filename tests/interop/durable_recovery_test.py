@@ -238,6 +238,65 @@ class Reports(fixture.PatientCase):
         until_sync(primary, missing="")
 
 
+class MemberWithoutTheMode(fixture.PatientCase):
+    def setUp(self):
+        super().setUp()
+        self.primary, self.replica = self.pair(appendonly="yes")
+        self.foreign = self.join(self.fleet.redis(cluster_replica_no_failover="yes"), self.primary)
+        self.primary("SET", "key", "old")
+        until(lambda: self.foreign("DBSIZE") == 1, "the write to arrive")
+        until_agree(self.fleet.servers, "all nodes to know the replica")
+
+    def assert_saves_and_follows(self, member):
+        until(lambda: member.replication().get("master_port") == str(self.foreign.port) and
+              member.replication().get("master_link_status") == "up", "the member to follow the new primary")
+        member("READONLY")
+        until(lambda: until_served(member, "GET", "key") == "new", "the new primary's write")
+        until_missing(member, "the mode was disabled")
+        [saved] = pathlib.Path(member.directory).glob("dump.rdb.newer-*")
+        self.assertIn(b"key\x03old", saved.read_bytes())
+
+    def test_a_planned_failover_times_out(self):
+        self.foreign("CLUSTER", "FAILOVER")
+        until(lambda: "Manual failover timed out" in self.foreign.log() or self.foreign.role == "master", "the attempt to end")
+        self.assertEqual(self.primary("SET", "key", "new"), "OK")
+
+    def test_its_writes_survive_a_takeover(self):
+        self.primary.kill()
+        self.foreign("CLUSTER", "FAILOVER", "TAKEOVER")
+        until_served(self.foreign, "SET", "key", "new")
+        self.assert_saves_and_follows(self.replica)
+        self.primary.start()
+        self.assert_saves_and_follows(self.primary)
+
+        self.replica("CLUSTER", "FAILOVER")
+        until(lambda: self.replica.role == "master", "the failover")
+        self.replica("CLUSTER", "SYNC", "ENABLE")
+        until_sync(self.replica, in_sync_copies=2, missing="")
+        self.assertEqual(until_served(self.replica, "GET", "key"), "new")
+
+
+class BesideValkey(fixture.PatientCase):
+    def test_a_shutdown_does_not_hand_over_to_it(self):
+        primary = self.form(1, spares=2)[0].primary
+        valkey = self.join(self.fleet.redis(program=case.valkey(), cluster_replica_no_failover="yes"), primary)
+        until(lambda: primary("SET", "key", "value") and primary("WAIT", 1, 1000) == 1, "the replica to sync")
+        primary("CONFIG", "SET", "shutdown-on-sigterm", "failover")
+        self.assertEqual(primary.stop(), 0)
+        self.assertIn("Skipping failover on shutdown", primary.log())
+        self.assertEqual(valkey.role, "slave")
+
+    def test_its_migration_is_refused_before_it_pauses_writes(self):
+        primary, _ = self.pair()
+        valkey = self.join(self.fleet.redis(program=case.valkey()))
+        valkey("CLUSTER", "SETSLOT", 0, "IMPORTING", primary.id)
+        valkey("CLUSTER", "SETSLOT", 0, "NODE", valkey.id)
+        until_agree(self.fleet.servers, "Valkey to own the slot")
+        valkey("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", 0, 0, "NODE", primary.id)
+        until(lambda: "failed" in valkey("CLUSTER", "GETSLOTMIGRATIONS")[0], "the migration to fail")
+        self.assertIn("replicates synchronously", str(valkey("CLUSTER", "GETSLOTMIGRATIONS")))
+
+
 class Commands(fixture.PatientCase):
     def test_a_new_node_refuses_setslot(self):
         primary, _ = self.pair()

@@ -227,9 +227,11 @@ bool MayImport(Call& call, const SyncFields& fields) {
   if (call.session.in_exec || call.session.in_script() || call.session.replica) {
     return Reject(call, "ERR An import needs a connection of its own");
   }
-  if (!call.host.FindNode(fields.source)) {
-    return Reject(call, "ERR Target node does not know the source node");
-  }
+  const std::optional<KnownNode> source = call.host.FindNode(fields.source);
+  if (!source) return Reject(call, "ERR Target node does not know the source node");
+  // If this were left to the handover, Valkey would pause its writes until a timeout.
+  if (source->foreign && call.data.commit.enabled())
+    return Reject(call, "ERR " + std::string(kMigrationMixedModes));
   if (fields.source == MyNodeId(*call.data.routing)) {
     return Reject(call, "ERR Source node is target node itself");
   }

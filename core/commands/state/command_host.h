@@ -34,6 +34,7 @@ struct KnownNode {
   SlotSet claimed = {};               // in its last heartbeat
   int64_t heard_ms = 0;               // when a message last came from it, by the monotonic clock
   std::optional<uint32_t> link = {};  // identifies its current connection to this node
+  bool foreign = false;               // it is known not to run Gossamer
 };
 
 class CommandHost {

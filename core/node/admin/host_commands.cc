@@ -63,6 +63,7 @@ std::optional<KnownNode> HostCommands::FindNode(std::string_view id) {
                       facts.slots->set(), peers.data_received_ms(node)};
     known->claimed -= member.state().slots.not_claiming();
     if (peers.HasInLink(node)) known->link = peers.in_link(node).value;
+    known->foreign = peers.HasInLink(node) && !peers.KnowsLeases(node);
   });
   return known;
 }

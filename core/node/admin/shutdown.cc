@@ -153,7 +153,9 @@ bool Shutdown::HandOver(DataState* data) {
     log_.Warning("Skipping failover on shutdown: a replica is older than Valkey 9");
     return false;
   }
-  const auto has_all = [this](const ConnectedReplica& one) {
+  const auto has_all = [&](const ConnectedReplica& one) {
+    // An asynchronous successor would end synchronous replication.
+    if (data->commit.enabled() && one.sync_copy == 0) return false;
     return one.online && one.acknowledged >= last_write_ && !one.node_id.empty();
   };
   auto successor = std::ranges::find_if(all, [&](const ConnectedReplica& one) {

@@ -32,7 +32,7 @@ class DumpSaver {
   void Begin();
   // Begins to save the data to a new file beside the RDB file, which nothing overwrites or loads.
   // Does nothing while another snapshot is made, and for a while after a failure.
-  void SaveSeparately();
+  void SaveSeparately(const std::string& reason);
   // Returns whether the file from SaveSeparately holds the current data.
   bool saved_separately() const { return separate_ == std::pair(data_.data_sets, data_.log.end()); }
   // When the save in progress began; kNever without one.

@@ -76,6 +76,7 @@ void PrimaryLink::ApplyTail(std::string_view id, std::string_view commands) {
 
 void PrimaryLink::Stop() {
   copies_ = false;
+  saves_first_ = false;
   following_ = false;
   full_sync_ = false;
   hand_over_ = false;
@@ -163,6 +164,8 @@ PrimaryLink::Primary PrimaryLink::FindPrimary() const {
 
 void PrimaryLink::Connect() {
   if (!claim_) return;
+  saves_first_ = saves_first_ && HasUnsavedData();
+  if (saves_first_) return received_.SaveOldData("The new primary may lack acknowledged writes");
   const Primary primary = FindPrimary();
   // Its address may be known in a moment.
   if (primary.host.empty()) return;
@@ -197,11 +200,15 @@ void PrimaryLink::Connect() {
   session_.emplace(options);
 }
 
+bool PrimaryLink::HasUnsavedData() const {
+  const bool has_data = data_.keys.size() != 0 || data_.scripting.libraries.function_count() != 0;
+  return has_data && !received_.old_data_saved();
+}
+
 std::string_view PrimaryLink::Capability() const {
   if (copies_) return kCopiesReplica;
-  const bool has_data = data_.keys.size() != 0 || data_.scripting.libraries.function_count() != 0;
   const bool checks = config_.cluster.data_check_timeout.us > 0;
-  return checks && has_data && !received_.old_data_saved() ? kSavesNewerData : "";
+  return checks && HasUnsavedData() ? kSavesNewerData : "";
 }
 
 void PrimaryLink::OnConnected() {
@@ -317,7 +324,8 @@ void PrimaryLink::Take(std::string_view bytes) {
   }
   if (!taken.ok()) {
     refused_ = taken.code() == absl::StatusCode::kFailedPrecondition;
-    if (refused_ && ToStd(taken.message()).ends_with(kNewerDataError)) received_.SaveOldData();
+    if (refused_ && ToStd(taken.message()).ends_with(kNewerDataError))
+      received_.SaveOldData("The primary restarted without writes that this replica has");
     Disconnect(std::string(taken.message()));
     peer_loading_ = ToStd(taken.message()).ends_with("is loading the dataset in memory");
     if (absl::IsResourceExhausted(taken)) BackOff();

@@ -56,6 +56,8 @@ class PrimaryLink final : private OutboundLink::Owner {
   // replication ID `id`. REQUIRES: the node has logged nothing since. If a command fails, the data
   // are no longer complete.
   void ApplyTail(std::string_view id, std::string_view commands);
+  // Postpones the next connection until the data are in a separate RDB file. Lasts until Stop.
+  void SaveDataFirst() { saves_first_ = true; }
   // Marks the next node to be followed as a replica of this one, which is asked to take over (PSYNC
   // FAILOVER).
   void AskToTakeOver() {
@@ -119,6 +121,7 @@ class PrimaryLink final : private OutboundLink::Owner {
   Primary FindPrimary() const;
   void Connect();
   bool HasRoom() const;
+  bool HasUnsavedData() const;
   // Returns what a cluster node adds to REPLCONF capa; it may be empty.
   std::string_view Capability() const;
   // Processes bytes received from the primary.
@@ -154,6 +157,7 @@ class PrimaryLink final : private OutboundLink::Owner {
   bool full_sync_ = false;
   bool copies_ = false;
   bool hand_over_ = false;
+  bool saves_first_ = false;
   bool refused_ = false;
   bool peer_loading_ = false;
   bool reading_stopped_ = false;

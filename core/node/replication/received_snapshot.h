@@ -43,7 +43,7 @@ class ReceivedSnapshot final : public ReplicationSink {
   // Says that the link must not be read until the disk has caught up.
   bool waits_for_disk() const { return writer_ != nullptr && writer_->full(); }
   // For the data that a snapshot would replace: see DumpSaver::SaveSeparately.
-  void SaveOldData() { saver_.SaveSeparately(); }
+  void SaveOldData(const std::string& reason) { saver_.SaveSeparately(reason); }
   bool old_data_saved() const { return saver_.saved_separately(); }
   // Why a snapshot could not be stored. Empty once a sync has succeeded.
   const std::string& disk_error() const { return disk_error_; }

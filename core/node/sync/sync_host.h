@@ -122,6 +122,7 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   void TakeOver(bool without_voters) override;
   void ExtendLog(uint64_t stream, int64_t offset, std::string_view commands,
                  const std::string& later_id) override;
+  void SaveDataBeforeSync() override { parts_.primary->SaveDataFirst(); }
 
   const std::optional<std::string>& claim() const override { return claim_; }
   bool MayAcknowledge() override;

@@ -95,8 +95,11 @@ void SyncLink::OnLine(std::string_view line) {
   if (!line.starts_with('+')) {
     const bool denied =
         authenticating_ || line.starts_with("-NOAUTH") || line.starts_with("-NOPERM");
-    return Refuse("it replied " + QuoteWord(line.substr(0, kShownBytes)) +
-                  (denied ? " (check primaryuser and primaryauth on this node)" : ""));
+    Refuse("it replied " + QuoteWord(line.substr(0, kShownBytes)) +
+           (denied ? " (check primaryuser and primaryauth on this node)" : ""));
+    // Such servers expect pairs of options and values.
+    unsupported_ = line.starts_with("-ERR syntax error");
+    return;
   }
   if (std::exchange(authenticating_, false)) return;
   if (!std::exchange(asking_, false)) return Refuse("it sent a reply without a request");
@@ -120,7 +123,7 @@ void SyncLink::Refuse(const std::string& why) {
 
 void SyncLink::OnLost(const std::string& why) {
   if (!why.empty()) problem_ = "node " + AddressText(host_, port_) + " does not answer: " + why;
-  loading_ = busy_ = false;
+  loading_ = busy_ = unsupported_ = false;
   version_.reset();
   link_->Close();
   out_.clear();

@@ -39,6 +39,8 @@ class SyncLink final : private OutboundLink::Owner {
   bool loading() const { return loading_; }
   // Returns whether the last failure was the reply BUSY, caused by a slow script.
   bool busy() const { return busy_; }
+  // Returns whether the last failure was the reply of a server without synchronous replication.
+  bool unsupported() const { return unsupported_; }
   // Why the last request has failed, for an operator; empty if it has not.
   const std::string& problem() const { return problem_; }
 
@@ -70,6 +72,7 @@ class SyncLink final : private OutboundLink::Owner {
   bool failed_ = false;
   bool loading_ = false;
   bool busy_ = false;
+  bool unsupported_ = false;
   // The protocol version that the peer understands, once it has answered on this connection.
   std::optional<sync_replication::Version> version_;
   std::optional<sync_replication::Request> first_request_;  // to be repeated in version 1

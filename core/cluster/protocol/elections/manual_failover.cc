@@ -86,6 +86,8 @@ void StartManualFailover(Turn& t, ManualFailoverMode mode) {
 void HandleMfStart(Turn& t, NodeKey sender) {
   State& s = t.s;
   if (!(s.peers.facts(sender).replicaof == s.myself) || !s.i_am_primary()) return;
+  // Valkey and Redis would serve without a term, which ends synchronous replication.
+  if (s.holds_sync_term() && s.rules.leases && !s.peers.KnowsLeases(sender)) return;
   // A replica without fences does not check this itself.
   if (!SupportsFences(s, sender) && !HandoverCanFinish(t, sender)) return;
   ResetManualFailover(t);
