@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
 """gossamer-backup: snapshots of clusters, restores into others, and drills."""
 
+import os
 import pathlib
 
 import case
-from servers import Reply, until
+from servers import Reply, until, until_agree, until_ok
 
 BACKUP = pathlib.Path(case.HERE, "../../tools/gossamer_server/backup.py")
 IN_2100_MS = 4102444800000
@@ -102,6 +103,76 @@ class BackupTest(case.Case):
         self.assertIn("permission", self.snapshot(server, expected=1))
         server("CONFIG", "SET", "sync-replication", "no")
         self.snapshot(server)
+
+    def test_hash_field_expirations_of_valkey(self):
+        old, new = self.fleet.redis(program=case.valkey()), self.fleet.ours()
+        self.fleet.form([old])
+        self.fleet.form([new])
+        self.assertEqual(pathlib.Path(self.snapshot(old), "shard-0.rdb").read_bytes()[:9], b"REDIS0011")
+        old("HSETEX", "h", "PXAT", IN_2100_MS, "FIELDS", 1, "a", "b")
+        old("ACL", "SETUSER", "backup", "on", ">secret", "+select", "+cluster|nodes", "+config|get", "+replconf", "+sync")
+        for diskless in ("yes", "no"):
+            old("CONFIG", "SET", "repl-diskless-sync", diskless)
+            self.snapshot(old, "--user", "backup", env={**os.environ, "REDISCLI_AUTH": "secret"})
+            self.use("restore", address(new))
+            self.assertEqual(new("HPEXPIRETIME", "h", "FIELDS", 1, "a"), [IN_2100_MS])
+            new("FLUSHALL")
+        old("ACL", "SETUSER", "default", "-sync")
+        self.assertIn("NOPERM", self.snapshot(old, expected=1))
+
+    def test_a_rejected_key_is_named(self):
+        old, new = self.fleet.ours(), self.fleet.redis()
+        self.fleet.form([old])
+        self.fleet.form([new])
+        old("HSETEX", "h", "PXAT", IN_2100_MS, "FIELDS", 1, "a", "b")
+        self.snapshot(old)
+        self.assertRegex(self.use("restore", address(new), expected=1), "cannot restore key 'h'.*hash field expirations")
+
+    def test_eviction_fails_a_restore(self):
+        old, new = self.fleet.ours(), self.fleet.ours(maxmemory="5mb", maxmemory_policy="allkeys-lru")
+        self.fleet.form([old])
+        self.fleet.form([new])
+        for key in KEYS[:100]:
+            old("SET", key, "x" * 100000)
+        self.snapshot(old)
+        self.assertRegex(self.use("restore", address(new), expected=1), r"evicted \d+ keys")
+        new("CONFIG", "SET", "maxmemory", 0)
+        self.use("restore", address(new), "--replace")
+        self.assertEqual(new("DBSIZE"), 100)
+
+    def test_one_lost_shard(self):
+        lost, *alive = nodes = [self.fleet.ours() for _ in range(3)]
+        self.fleet.form(nodes)
+        library = "#!lua name=lib\nredis.register_function('age', function() return '%s' end)"
+        for value in ("old", "new"):
+            for key in KEYS:
+                at_owner(nodes, "SET", key, value)
+            for server in nodes:
+                server("FUNCTION", "LOAD", "REPLACE", library % value)
+            if value == "old":
+                self.snapshot(lost)
+        lost_id, lost_keys = lost.id, lost("KEYS", "*")
+        lost.kill()
+        for server in alive:
+            server("CLUSTER", "FORGET", lost_id)
+        alive[0]("CLUSTER", "ADDSLOTSRANGE", 0, 5461)
+        until_agree(alive, "the slots to be reassigned")
+        until_ok(alive)
+
+        restore = ("restore", address(alive[0]), "--slots")
+        for invalid in ("", "5-4", "0-16384", "1-2-3"):
+            self.assertIn("expected slots from", self.use(*restore, invalid, expected=2))
+        self.assertIn("expected empty slots", self.use(*restore, "0-6000", expected=1))
+        self.use(*restore, "0,1-999")
+        self.use(*restore, "1000-5461")
+        self.assertEqual([server("FCALL", "age", 0) for server in alive], ["new", "new"])
+        wanted = ["old" if key in lost_keys else "new" for key in KEYS]
+        self.assertEqual([at_owner(alive, "GET", key) for key in KEYS], wanted)
+        alive[0]("FUNCTION", "FLUSH")
+        alive[0]("SET", lost_keys[0], "changed")
+        self.use(*restore, "0-5461", "--replace")
+        self.assertEqual([server("FCALL", "age", 0) for server in alive], ["old", "new"])
+        self.assertEqual([at_owner(alive, "GET", key) for key in KEYS], wanted)
 
 
 if __name__ == "__main__":

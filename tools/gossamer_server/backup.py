@@ -8,18 +8,20 @@ password is taken from REDISCLI_AUTH. Exit codes: 0 done, 1 failed, 2 usage.
 import argparse
 import binascii
 import collections
-import concurrent.futures
 import contextlib
 import dataclasses
 import datetime
 import hashlib
+import io
 import json
+import multiprocessing.pool
 import os
 import re
 import secrets
 import shutil
 import signal
 import socket
+import ssl
 import subprocess
 import sys
 import tempfile
@@ -31,13 +33,14 @@ from typing import Any
 try:
     import redis  # type: ignore
 except ImportError:
-    sys.exit("gossamer-backup needs redis-py and redis-cli: apt-get install -y python3-redis redis-tools")
+    sys.exit("gossamer-backup needs redis-py: apt-get install -y python3-redis")
 
 SLOTS = 16384
 MANIFEST = "manifest.json"
 MANIFEST_VERSION = 1
 SNAPSHOT_NAME = re.compile(r"\d{8}T\d{6}\.\d{6}Z")
 BATCH_KEYS = 500
+CHUNK_BYTES = 1 << 20
 TIMEOUT_S = 120
 LOOPBACK = "127.0.0.1"
 
@@ -61,6 +64,45 @@ class Login:
     key: str | None = None
 
 
+def quoted(key: bytes) -> str:
+    return repr(key[:60]).removeprefix("b")
+
+
+def describe_error(command: Words, error: Exception) -> str:
+    text = str(error)
+    if "payload version" in text:
+        text += " (the target probably cannot read this RDB version; hash field expirations need Gossamer or Valkey 9)"
+    match command:
+        case ("RESTORE", bytes(key), *_):
+            return f"cannot restore key {quoted(key)}: {text}"
+    return text
+
+
+def receive_rdb(stream: io.BufferedReader, path: Path) -> bool:
+    """Saves the reply to SYNC, which has either a length or an end marker. Returns whether it was complete."""
+    while (header := stream.readline()) == b"\n":
+        pass
+    if not header:
+        return False
+    framing = re.fullmatch(rb"\$(?:(\d+)|EOF:(.{40}))\r\n", header)
+    if not framing:
+        raise redis.ResponseError(header.decode(errors="replace").strip("-\r\n"))
+    length, marker = framing.groups(b"")
+    tail = b""
+    with path.open("wb") as file:
+        while chunk := stream.read1(CHUNK_BYTES):
+            file.write(chunk)
+            if marker:
+                tail = (tail + chunk)[-len(marker):]
+                if tail == marker:
+                    file.truncate(file.tell() - len(marker))
+                    return True
+            elif file.tell() >= int(length):
+                file.truncate(int(length))
+                return True
+    return False
+
+
 class Node:
     """A server, whose replies come as they are."""
 
@@ -78,15 +120,16 @@ class Node:
 
     def run(self, commands: Sequence[Words], database: int) -> list[Any]:
         pipeline = self._client.pipeline(transaction=False)
-        for words in [("SELECT", database), *commands]:
+        commands = [("SELECT", database), *commands]
+        for words in commands:
             pipeline.execute_command(*words)
         try:
             replies: list[Any] = pipeline.execute(raise_on_error=False)
         except redis.RedisError as error:
             raise Failure(f"{self}: {error}") from error
-        for reply in replies:
+        for words, reply in zip(commands, replies):
             if isinstance(reply, Exception):
-                raise Failure(f"{self}: {reply}")
+                raise Failure(f"{self}: {describe_error(words, reply)}")
         return replies[1:]
 
     def databases(self) -> list[int]:
@@ -101,14 +144,43 @@ class Node:
                 cursor, keys = self("SCAN", cursor or 0, "COUNT", BATCH_KEYS, database=database)
                 yield database, keys
 
+    def has_keys_in(self, slots: set[int]) -> bool:
+        commands = [("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots]
+        return any(any(self.run(commands, database)) for database in self.databases())
+
+    def evicted_keys(self) -> int:
+        return int(re.findall(rb"^evicted_keys:(\d+)", self("INFO", "stats"), re.MULTILINE)[0])
+
     def fetch_dump(self, path: Path) -> None:
-        words = ["redis-cli", "-h", self.host, "-p", str(self.port), "--rdb", str(path), *(["--tls"] if self.login.tls else [])]
-        for name in ("user", "cacert", "cert", "key"):
-            if value := getattr(self.login, name):
-                words += [f"--{name}", value]
-        done = subprocess.run(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
-        if done.returncode != 0:
-            raise Failure(f"{self} did not send an RDB snapshot: {done.stdout.strip()}")
+        # Unless a version is announced, Valkey 9 sends RDB 11 and disconnects at the first key that this format cannot hold.
+        # RDB 11 is tried first because older servers can load it too.
+        if not self._sync(path) and not self._sync(path, ("version", "9.0.0")):
+            raise Failure(f"{self} did not send an RDB snapshot: it closed the connection; see its log")
+
+    def _sync(self, path: Path, *options: Words) -> bool:
+        connection = self._client.connection_pool.make_connection()
+        try:
+            for option in [("capa", "eof"), ("rdb-only", 1), *options]:
+                connection.send_command("REPLCONF", *option)
+                # SYNC also works on servers that reject an option.
+                with contextlib.suppress(redis.ResponseError):
+                    connection.read_response()
+            connection.send_command("SYNC")
+            # redis-py cannot stream a reply. The server may be silent for as long as it takes to save.
+            link = connection._sock
+            link.settimeout(None)
+            link.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+            if hasattr(socket, "TCP_KEEPIDLE"):
+                link.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPIDLE, 15)
+                link.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPINTVL, 5)
+            with link.makefile("rb") as stream:
+                return receive_rdb(stream, path)
+        except (ConnectionResetError, ssl.SSLError):
+            return False
+        except (redis.RedisError, OSError) as error:
+            raise Failure(f"{self} did not send an RDB snapshot: {error}") from error
+        finally:
+            connection.disconnect()
 
 
 def slot_of(key: bytes) -> int:
@@ -148,6 +220,10 @@ class Cluster:
     @staticmethod
     def _lines(node: Node) -> list[list[str]]:
         return [line.split() for line in node("CLUSTER", "NODES").decode().splitlines()]
+
+    def owners(self, slots: set[int] | None) -> list[Node]:
+        """The primaries that have any of `slots`; all of them for None."""
+        return [node for node, ranges in self.ranges.items() if not slots or slots.intersection(slots_in(ranges))]
 
     def by_owner(self, keys: list[bytes]) -> dict[Node, list[bytes]]:
         shares = collections.defaultdict(list)
@@ -262,9 +338,9 @@ def take_snapshot(entry: Node, store: Path) -> Path:
             path = directory / f"shard-{number}.rdb"
             node.fetch_dump(path)
             return {"file": path.name, "sha256": sha256_of(path), "primary": str(node), "slots": cluster.ranges[node]}
-        # All at once, so that the moments of the shards are close to each other.
-        with concurrent.futures.ThreadPoolExecutor(len(cluster.primaries)) as pool:
-            shards = list(pool.map(save, range(SLOTS), cluster.primaries))
+        # All at once, so that the moments of the shards are close to each other. An interrupt does not wait for this pool.
+        with multiprocessing.pool.ThreadPool(len(cluster.primaries)) as pool:
+            shards = pool.starmap(save, enumerate(cluster.primaries))
         if Cluster(entry).layout != cluster.layout:
             raise Failure("slots changed their primary during the snapshot, so keys may be missing; try again")
         check_complete(cluster)
@@ -323,21 +399,29 @@ def read_keys(node: Node, database: int, keys: list[bytes], *command: str) -> li
     return [None if expiry == -2 else (value, max(expiry, 0)) for value, expiry in zip(replies[::2], replies[1::2])]
 
 
-def restore(snapshot: Snapshot, cluster: Cluster, scratch: Scratch) -> int:
-    """Returns how many keys it wrote."""
+def restore(snapshot: Snapshot, cluster: Cluster, scratch: Scratch, slots: set[int] | None = None) -> int:
+    """Returns how many keys it wrote. With `slots`, other slots and existing functions are left unchanged."""
     written = 0
-    for file in snapshot.ranges:
+    targets = cluster.owners(slots)
+    evicted_before = {node: node.evicted_keys() for node in targets}
+    need_functions = [node for node in targets if not slots or not node("FUNCTION", "LIST")]
+    for file, ranges in snapshot.ranges.items():
+        if slots and slots.isdisjoint(slots_in(ranges)):
+            continue
         with snapshot.load(file, scratch) as (source, batches):
             if source("FUNCTION", "LIST"):
-                for node in cluster.primaries:
+                for node in need_functions:
                     node("FUNCTION", "RESTORE", source("FUNCTION", "DUMP"), "REPLACE")
             for database, batch in batches:
-                for node, keys in cluster.by_owner(batch).items():
+                for node, keys in cluster.by_owner([key for key in batch if not slots or slot_of(key) in slots]).items():
                     # Alone, as the keys would go to another database if the node has none of that number.
                     node("PING", database=database)
                     dumps = zip(keys, read_keys(source, database, keys, "DUMP"))
                     commands = [("RESTORE", key, dump[1], dump[0], "ABSTTL", "REPLACE") for key, dump in dumps if dump]
                     written += len(node.run(commands, database))
+    evictions = [f"{node} evicted {number} keys" for node in targets if (number := node.evicted_keys() - evicted_before[node]) > 0]
+    if evictions:
+        raise Failure(f"keys were lost during the restore: {', '.join(evictions)}; raise maxmemory and restore again with --replace")
     return written
 
 
@@ -350,7 +434,7 @@ class Tally:
     def add(self, key: bytes) -> None:
         self.count += 1
         if len(self.examples) < 3:
-            self.examples.append(repr(key[:60]).removeprefix("b"))
+            self.examples.append(quoted(key))
 
     def __str__(self) -> str:
         return f"{self.count}, such as {', '.join(self.examples)}" if self.count else "0"
@@ -398,11 +482,15 @@ def run_snapshot(options: argparse.Namespace) -> None:
 def run_restore(options: argparse.Namespace) -> None:
     began = time.monotonic()
     snapshot, cluster = Snapshot(options.snapshot), Cluster(entry_of(options))
-    for node in cluster.primaries:
-        if node.databases() and not options.replace:
-            raise Failure(f"{node} has keys; expected an empty cluster, or --replace")
-    keys = restore(snapshot, cluster, Scratch(options.server))
-    print(f"restored {keys} keys of {snapshot.path} into {len(cluster.primaries)} shards in {time.monotonic() - began:.1f} s")
+    targets = cluster.owners(options.slots)
+    if not options.replace:
+        for node in targets:
+            if options.slots and node.has_keys_in(options.slots):
+                raise Failure(f"{node} has keys in these slots; expected empty slots, or --replace")
+            if not options.slots and node.databases():
+                raise Failure(f"{node} has keys; expected an empty cluster, or --replace")
+    keys = restore(snapshot, cluster, Scratch(options.server), options.slots)
+    print(f"restored {keys} keys of {snapshot.path} into {len(targets)} shards in {time.monotonic() - began:.1f} s")
 
 
 def run_drill(options: argparse.Namespace) -> None:
@@ -427,6 +515,16 @@ def count(text: str) -> int:
     if not 1 <= int(text) <= SLOTS:
         raise argparse.ArgumentTypeError(f"expected 1 to {SLOTS}")
     return int(text)
+
+
+def slot_ranges(text: str) -> set[int]:
+    slots: set[int] = set()
+    for part in text.split(","):
+        found = re.fullmatch(r"(\d+)(?:-(\d+))?", part)
+        if not found or not (first := int(found[1])) <= (last := int(found[2] or first)) < SLOTS:
+            raise argparse.ArgumentTypeError(f"'{part}': expected slots from 0 to {SLOTS - 1}, such as 0-99,200")
+        slots.update(range(first, last + 1))
+    return slots
 
 
 def program(name: str) -> str:
@@ -456,6 +554,9 @@ def parse_options() -> argparse.Namespace:
     command = commands.add_parser("restore", parents=[reads, login], help="writes a snapshot into a cluster")
     command.add_argument("node", help="HOST:PORT of any node")
     command.add_argument("--replace", action="store_true", help="restores into a non-empty cluster, overwriting keys with the same names")
+    command.add_argument("--slots", type=slot_ranges, metavar="RANGES",
+                         help="restores only these slots, such as 0-99,200, and functions only to their primaries that have none; "
+                              "needs +cluster|countkeysinslot +function|list")
     command.set_defaults(run=run_restore)
     command = commands.add_parser("drill", parents=[reads, login], help="restores into a temporary cluster; reports time and data loss")
     command.add_argument("--shards", type=count, help="default: as many as the snapshot has")
