@@ -144,7 +144,7 @@ bool Participant::Learn(const Record& other) {
     host_.Notice("This node's files are older than a record that it wrote, as after a restore");
     GiveUpCopy();
   }
-  // CLUSTER SYNC DISABLE ends the mode on a complete copy; YieldToAsynchronousPrimary does not.
+  // If the mode ended under a primary outside the in-sync set, it may lack writes of this node.
   if (is_new && other.phase == Phase::kDisabled && other.shard == view_.shard && has_record() &&
       record()->phase == Phase::kOn &&
       std::ranges::count(other.copies, other.primary, &Holder::node) == 0) {

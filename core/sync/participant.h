@@ -219,7 +219,7 @@ class Participant {
   bool PrimaryIsCutOff() const;
   // Says whether a running member that does not support this mode has become the primary.
   bool PrimaryLacksMode() const;
-  // Disables the record once that has lasted.
+  // Turns the mode off when PrimaryLacksMode has held for 2 s and no other member serves.
   void YieldToAsynchronousPrimary();
   // Says whether this replica cannot talk to a primary that gossip is not about to replace.
   bool PrimaryIsUnreachable() const;

@@ -331,7 +331,7 @@ bool Participant::PrimaryLacksMode() const {
                            std::ranges::count(NewestRecord().copies, node->id, &Holder::node) == 0);
 }
 
-// That primary ignores terms and acknowledges writes, all of which a takeover would discard.
+// A primary without this mode acknowledges writes without a term. A takeover would discard them.
 void Participant::YieldToAsynchronousPrimary() {
   // Time for gossip and the other members to correct an outdated view.
   constexpr Duration kPatience = Seconds(2);

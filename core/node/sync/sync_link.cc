@@ -97,7 +97,7 @@ void SyncLink::OnLine(std::string_view line) {
         authenticating_ || line.starts_with("-NOAUTH") || line.starts_with("-NOPERM");
     Refuse("it replied " + QuoteWord(line.substr(0, kShownBytes)) +
            (denied ? " (check primaryuser and primaryauth on this node)" : ""));
-    // Such servers expect pairs of options and values.
+    // A server without this mode rejects REPLCONF SYNC for its odd number of arguments.
     unsupported_ = line.starts_with("-ERR syntax error");
     return;
   }
