@@ -358,7 +358,7 @@ FrameError TakeFences(ByteSpan* frame, Fences* fences) {
     at += layout::fence::kBytes;
   }
   *fences = Fences(std::move(list));
-  return fences->all().size() == count ? FrameError::kNone : FrameError::kWrongLength;
+  return fences->size() == count ? FrameError::kNone : FrameError::kWrongLength;
 }
 
 }  // namespace

@@ -120,12 +120,12 @@ void EncodeHeader(const Header& header, const NameTable& names, uint8_t* out) {
   StoreBig32(out + layout::kLeaseMs, header.lease_ms);
   out[layout::kStatus] = header.status;
   StoreBig64(out + layout::kFencesDigest, header.fences_digest);
-  StoreBig16(out + layout::kFenceCount, static_cast<uint16_t>(header.fences.all().size()));
+  StoreBig16(out + layout::kFenceCount, static_cast<uint16_t>(header.fences.size()));
 }
 
 void EncodeFences(const Fences& fences, uint8_t* frame_end) {
-  uint8_t* at = frame_end - fences.all().size() * layout::fence::kBytes;
-  for (const Fence& fence : fences.all()) {
+  uint8_t* at = frame_end - fences.size() * layout::fence::kBytes;
+  for (const Fence& fence : fences.ToVector()) {
     StoreBig64(at + layout::fence::kShard, fence.shard);
     StoreBig64(at + layout::fence::kCandidate, fence.candidate);
     StoreBig64(at + layout::fence::kEpoch, fence.epoch.value);

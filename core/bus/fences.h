@@ -46,21 +46,29 @@ class Fences {
   bool Add(const Fence& fence);
   bool Merge(const Fences& other);
 
-  std::span<const Fence> all() const { return list_ ? list_->fences : std::span<const Fence>(); }
+  std::vector<Fence> ToVector() const;
+  // The span is valid until the next call of Add or Merge.
   std::span<const Fence> OfShard(uint64_t shard) const;
   bool empty() const { return !list_; }
+  size_t size() const { return list_ ? list_->size : 0; }
+  Epoch highest_epoch() const { return list_ ? list_->highest_epoch : Epoch{}; }
   // A hash of the content; 0 for the empty set.
   uint64_t digest() const { return list_ ? list_->digest : 0; }
 
   friend bool operator==(const Fences& a, const Fences& b);
 
  private:
+  using Base = std::shared_ptr<const std::vector<Fence>>;
+  // Each vote in flight holds its own version of the voter's set, so versions share a base.
   struct List {
-    std::vector<Fence> fences;
+    Base base;
+    std::vector<Fence> recent;  // all fences of the shards that differ from the base
+    size_t size = 0;
+    Epoch highest_epoch = {};
     uint64_t digest = 0;
   };
 
-  bool MergeSorted(std::span<const Fence> others);
+  void Assign(Base base, std::vector<Fence> recent);
 
   std::shared_ptr<const List> list_;  // null if empty
 };

@@ -185,7 +185,7 @@ size_t MessagePool::memory_bytes() const {
 uint32_t EncodedLength(const Message& message) {
   const uint64_t length = (message.light ? kLightHeaderBytes : kHeaderBytes) +
                           std::visit(BodyLength{}, message.body) +
-                          layout::fence::kBytes * message.header.fences.all().size();
+                          layout::fence::kBytes * message.header.fences.size();
   GOSSAMER_CHECK(length <= UINT32_MAX);
   return static_cast<uint32_t>(length);
 }

@@ -164,7 +164,7 @@ void DescribeLeaseGuards(Archive& a, Self& leases) {
 
 template <class Archive, class Self>
 void DescribeFencing(Archive& a, Self& leases) {
-  std::vector<Fence> fences(leases.fences.all().begin(), leases.fences.all().end());
+  std::vector<Fence> fences = leases.fences.ToVector();
   a(fences, leases.applied_fences, leases.peers_without_fences, leases.standstill_reported,
     leases.wait_ms, leases.primary_may_wait, leases.recent_imports);
   Limit(a, leases.wait_ms, int64_t{0}, int64_t{UINT32_MAX});

@@ -82,7 +82,7 @@ void AppendVars(const NodesConf& conf, std::string* out) {
   absl::StrAppend(out, "vars currentEpoch ", conf.current_epoch.value, " lastVoteEpoch ",
                   conf.last_vote_epoch.value);
   const char* separator = " fences ";
-  for (const Fence& fence : conf.leases.fences.all()) {
+  for (const Fence& fence : conf.leases.fences.ToVector()) {
     absl::StrAppend(out, std::exchange(separator, ","), absl::Hex(fence.shard), ":",
                     absl::Hex(fence.candidate), ":", fence.epoch.value,
                     fence.withdrawn ? ":withdrawn" : "");

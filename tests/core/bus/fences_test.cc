@@ -5,8 +5,12 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdint>
+#include <set>
 #include <string>
+#include <vector>
 
+#include "core/base/hash.h"
 #include "core/bus/codec.h"
 #include "core/bus/layout.h"
 
@@ -27,6 +31,52 @@ TEST(FencesTest, EveryOrderOfMergesGivesTheSameSet) {
   } while (std::ranges::next_permutation(order).found);
   EXPECT_EQ(expected.OfShard(1).size(), 2u);
   EXPECT_TRUE(expected.OfShard(3).empty());
+}
+
+TEST(FencesTest, AddingOneByOneEqualsBuildingAtOnce) {
+  Fences fences;
+  Fences receiver;
+  std::vector<Fence> added;
+  for (uint64_t i = 1; i <= 600; ++i) {
+    const uint64_t random = Mix64(i);
+    const Fences before(added);
+    const Fences copy = fences;
+    added.push_back({random % 61, random % 3, {random % 7 + i / 100}, random % 2 == 0});
+    const Fences expected(added);
+    ASSERT_EQ(fences.Add(added.back()), expected != before);
+    ASSERT_EQ(receiver.Merge(fences), expected != before);
+    ASSERT_EQ(fences, expected);
+    ASSERT_EQ(receiver, expected);
+    ASSERT_EQ(copy, before);
+    ASSERT_FALSE(Fences(fences).Merge(before));
+    ASSERT_EQ(fences.size(), expected.ToVector().size());
+    ASSERT_EQ(fences.highest_epoch(), std::ranges::max(added, {}, &Fence::epoch).epoch);
+    for (uint64_t shard = 0; shard < 61; ++shard)
+      ASSERT_TRUE(std::ranges::equal(fences.OfShard(shard), expected.OfShard(shard)));
+  }
+}
+
+TEST(FencesTest, SuccessiveVersionsShareMostOfTheirMemory) {
+  constexpr uint64_t kVotes = 500;
+  Fences fences;
+  std::vector<Fences> in_flight;
+  std::set<const Fence*> stored;
+  for (uint64_t vote = 1; vote <= kVotes; ++vote) {
+    fences.Add({Mix64(vote), 1, {vote}});
+    in_flight.push_back(fences);
+    for (uint64_t i = 1; i <= vote; ++i) stored.insert(fences.OfShard(Mix64(i)).data());
+  }
+  constexpr uint64_t kUnshared = kVotes * (kVotes + 1) / 2;
+  EXPECT_LT(stored.size(), kUnshared / 10);
+}
+
+TEST(FencesTest, AddRespectsTheSizeLimit) {
+  std::vector<Fence> list;
+  for (uint64_t shard = 1; shard < Fences::kMaxSize; ++shard) list.push_back({shard, 1, {1}});
+  Fences fences(list);
+  EXPECT_TRUE(fences.Add({Fences::kMaxSize, 1, {1}}));
+  EXPECT_FALSE(fences.Add({Fences::kMaxSize + 1, 1, {1}}));
+  EXPECT_EQ(fences.size(), Fences::kMaxSize);
 }
 
 TEST(FencesTest, FollowTheBodyOfAFrame) {

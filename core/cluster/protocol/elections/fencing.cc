@@ -77,10 +77,9 @@ bool NoteWithdrawal(State& s, NodeKey sender, const Header& header) {
 
 // No election could overcome the fence of a damaged message with a huge epoch.
 bool ArePlausible(const State& s, const Fences& fences) {
-  return std::ranges::all_of(fences.all(), [&s](const Fence& fence) {
-    return fence.epoch <= s.current_epoch || s.rules.max_epoch_lead == 0 ||
-           fence.epoch.value - s.current_epoch.value <= s.rules.max_epoch_lead;
-  });
+  const Epoch highest = fences.highest_epoch();
+  return highest <= s.current_epoch || s.rules.max_epoch_lead == 0 ||
+         highest.value - s.current_epoch.value <= s.rules.max_epoch_lead;
 }
 
 // What the peer table says about a shard that has fences.
@@ -115,7 +114,7 @@ void PruneFences(Turn& t) {
     if (!fences.empty()) NoteMember(s, node, fences, &shards[fences.front().shard]);
   }
   std::vector<Fence> kept;
-  for (const Fence& fence : s.leases.fences.all()) {
+  for (const Fence& fence : s.leases.fences.ToVector()) {
     const ShardStatus& shard = shards[fence.shard];
     if (!shard.settled && fence.epoch >= shard.owners_fence) kept.push_back(fence);
   }
