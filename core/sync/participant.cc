@@ -525,14 +525,9 @@ void Participant::OnConnecting(const std::string& node) {
   if (leader_) leader_->OnAsked(node);
 }
 
-void Participant::OnUnreachable(const std::string& node, bool loading, bool busy) {
+void Participant::OnUnreachable(const std::string& node, Failure failure) {
   if (leader_) leader_->OnUnreachable(node);
-  peers_.Set(node, {.loading = loading, .busy = busy});
-}
-
-void Participant::OnUnsupported(const std::string& node) {
-  OnUnreachable(node);
-  peers_.Set(node, {.unsupported = true});
+  peers_.Set(node, {.failure = failure});
 }
 
 }  // namespace gossamer::sync_replication

@@ -95,9 +95,7 @@ class Participant {
   void OnAnswer(const std::string& node, const Question& question, const Answer& answer);
   // The host is connecting to a contact, or has failed to.
   void OnConnecting(const std::string& node);
-  void OnUnreachable(const std::string& node, bool loading = false, bool busy = false);
-  // The contact has replied that it does not know this protocol.
-  void OnUnsupported(const std::string& node);
+  void OnUnreachable(const std::string& node, Failure failure = Failure::kOther);
   // Has all awaited copies answer a request that is sent from now on. Rounds rise.
   void BeginRound(uint64_t round) { round_ = round; }
 

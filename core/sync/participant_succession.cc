@@ -156,7 +156,7 @@ bool Participant::AwaitsOffsets() {
     if (verified || waited >= view_.data_check_timeout) return false;
     if (id == restart_->ahead) return true;
     const bool crashed = !restart_->shutdown_offset;
-    if (peer != nullptr && peer->loading) return in_set || crashed;
+    if (peer != nullptr && peer->failure == Failure::kLoading) return in_set || crashed;
     return in_set && crashed && !node.failed && (waited < view_.node_timeout || !node.suspected);
   };
   return view_.FindSibling(is_awaited) != nullptr;
@@ -279,7 +279,8 @@ const NodeView* Participant::UnrankedMember() const {
     const PeerStates::Peer* const peer = peers_.Find(id);
     if (peer == nullptr) return !view_.Suspects(id);
     // A node that has just stopped is not suspected yet, but has closed its connections.
-    return peer->loading || (!peer->answer && !view_.Suspects(id) && view_.Find(id)->linked);
+    return peer->failure == Failure::kLoading ||
+           (!peer->answer && !view_.Suspects(id) && view_.Find(id)->linked);
   });
 }
 
@@ -327,7 +328,7 @@ bool Participant::PrimaryLacksMode() const {
   const NodeView* const node = view_.Find(view_.primary);
   if (node == nullptr || !node->primary || !node->linked || node->suspected) return false;
   // If the primary has a copy, the reply is from another server that has taken its address.
-  return node->foreign || (peer->unsupported &&
+  return node->foreign || (peer->failure == Failure::kUnsupported &&
                            std::ranges::count(NewestRecord().copies, node->id, &Holder::node) == 0);
 }
 
@@ -355,7 +356,9 @@ void Participant::YieldToAsynchronousPrimary() {
 bool Participant::PrimaryIsUnreachable() const {
   if (PrimaryLacksMode()) return false;
   const PeerStates::Peer* const primary = peers_.Find(view_.primary);
-  if (primary == nullptr || primary->answer || primary->loading || primary->busy) return false;
+  if (primary == nullptr || primary->answer || primary->failure == Failure::kLoading ||
+      primary->failure == Failure::kBusy)
+    return false;
   // In a partial partition, the voters and the committee may never share this node's suspicion.
   return !view_.Suspects(view_.primary) ||
          (suspected_since_ != kNever && now_ - suspected_since_ > VotersTime(view_));

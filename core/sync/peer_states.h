@@ -13,6 +13,7 @@
 #include "core/base/time.h"
 #include "core/sync/message.h"
 #include "core/sync/record.h"
+#include "core/sync/view.h"
 
 namespace gossamer::sync_replication {
 
@@ -33,9 +34,7 @@ class PeerStates {
   struct Peer {
     std::optional<Answer> answer = {};  // none: it is unreachable or loading
     Instant asked_at = {};
-    bool loading = false;
-    bool busy = false;         // it is running a slow script
-    bool unsupported = false;  // it does not know this protocol
+    Failure failure = Failure::kOther;
   };
   struct RankedNode {
     std::string node;

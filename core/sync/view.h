@@ -1,5 +1,5 @@
-// These values tell the protocol what gossip and the data side know. Gossip may be out of date:
-// it decides when a node acts, never whether that is safe. Thread safety: values.
+// The inputs of the protocol from gossip and from the data side. Outdated gossip cannot lose a
+// write, unless it names a primary that lacks this mode. Thread safety: values.
 #ifndef GOSSAMER_CORE_SYNC_VIEW_H_
 #define GOSSAMER_CORE_SYNC_VIEW_H_
 
@@ -65,6 +65,14 @@ struct ClusterView {
   bool settled = true;        // since it started, it has had time to hear of a successor
   bool may_fail_over = true;  // not cluster-replica-no-failover
   Duration data_check_timeout = Seconds(15);
+};
+
+// Why a contact has not answered.
+enum class Failure : uint8_t {
+  kOther,
+  kLoading,
+  kBusy,         // it is running a slow script
+  kUnsupported,  // it does not know this protocol
 };
 
 // A replica whose link to this node was made in the present term.

@@ -10,6 +10,7 @@
 #include "core/node/admin/debug_commands.h"
 #include "core/node/admin/info_text.h"
 #include "core/node/clients/connection.h"
+#include "core/node/sync/gossip_view.h"
 #include "core/node/sync/sync_host.h"
 #include "core/node/sync/sync_text.h"
 
@@ -63,7 +64,7 @@ std::optional<KnownNode> HostCommands::FindNode(std::string_view id) {
                       facts.slots->set(), peers.data_received_ms(node)};
     known->claimed -= member.state().slots.not_claiming();
     if (peers.HasInLink(node)) known->link = peers.in_link(node).value;
-    known->foreign = peers.HasInLink(node) && !peers.KnowsLeases(node);
+    known->foreign = IsForeign(member.state(), node);
   });
   return known;
 }

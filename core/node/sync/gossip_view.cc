@@ -8,6 +8,10 @@ bool SeemsDown(const State& s, NodeKey node) {
   return s.peers.Has(node, flag::kPfail | flag::kFail) || s.peers.Refuses(node);
 }
 
+bool IsForeign(const State& s, NodeKey node) {
+  return node != s.myself && s.peers.HasInLink(node) && !s.peers.KnowsLeases(node);
+}
+
 sync_replication::ClusterView GossipView(const State& s, const Routing& routing,
                                          const ServerConfig& config) {
   sync_replication::ClusterView view;
@@ -24,15 +28,14 @@ sync_replication::ClusterView GossipView(const State& s, const Routing& routing,
     const PeerFacts& facts = s.peers.facts(node);
     const Endpoint endpoint = config.ForReplicas(facts.address.endpoint);
     const bool myself = node == s.myself;
-    const bool capable = myself || s.peers.KnowsLeases(node);
     view.nodes.push_back({.id = s.peers.name(node).str(),
                           .shard = myself ? view.shard : facts.shard_id.str(),
                           .host = std::string(endpoint.ip.view()),
                           .port = endpoint.port,
                           .zone = facts.address.availability_zone,
                           .primary = s.peers.IsPrimary(node),
-                          .capable = capable,
-                          .foreign = !capable && s.peers.HasInLink(node),
+                          .capable = myself || s.peers.KnowsLeases(node),
+                          .foreign = IsForeign(s, node),
                           .suspected = !myself && SeemsDown(s, node),
                           .failed = s.peers.Has(node, flag::kFail),
                           .no_failover = s.peers.Has(node, flag::kNoFailover),

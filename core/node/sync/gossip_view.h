@@ -16,6 +16,8 @@ sync_replication::ClusterView GossipView(const State& s, const Routing& routing,
                                          const ServerConfig& config);
 // Says whether the node is down, as far as this one can tell.
 bool SeemsDown(const State& s, NodeKey node);
+// True if the node is connected to this one, and its messages show that it does not run Gossamer.
+bool IsForeign(const State& s, NodeKey node);
 
 }  // namespace gossamer::server
 

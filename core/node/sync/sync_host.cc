@@ -417,12 +417,8 @@ void SyncHost::TakeAnswers() {
       const auto unix_ms = static_cast<int64_t>(std::min<uint64_t>(answer->unix_ms, INT64_MAX / 2));
       if (answer->copy != 0) contact.clock_offset_ms = unix_ms - data_.now.mono.us / 1000 - 1;
     }
-    if (!contact.link->TakeFailure()) continue;
-    if (contact.link->unsupported()) {
-      participant_.OnUnsupported(node);
-    } else {
-      participant_.OnUnreachable(node, contact.link->loading(), contact.link->busy());
-    }
+    if (const auto failure = contact.link->TakeFailure())
+      participant_.OnUnreachable(node, *failure);
   }
 }
 

@@ -8,6 +8,8 @@
 
 namespace gossamer::server {
 
+using sync_replication::Failure;
+
 SyncLink::SyncLink(const ServerConfig& config, const Instant* now, const Environment& env)
     : config_(config), now_(*now), log_(env.log), link_(env.dialer.NewLink(this)) {}
 
@@ -82,8 +84,7 @@ void SyncLink::OnLine(std::string_view line) {
   if (line.starts_with("-LOADING") || line.starts_with("-BUSY")) {
     const bool loading = line.starts_with("-LOADING");
     OnLost(loading ? "it is loading its data" : "it is busy with a script");
-    loading_ = loading;
-    busy_ = !loading;
+    failure_ = loading ? Failure::kLoading : Failure::kBusy;
     return;
   }
   // Release 0.3.0 knows only version 1.
@@ -98,7 +99,7 @@ void SyncLink::OnLine(std::string_view line) {
     Refuse("it replied " + QuoteWord(line.substr(0, kShownBytes)) +
            (denied ? " (check primaryuser and primaryauth on this node)" : ""));
     // A server without this mode rejects REPLCONF SYNC for its odd number of arguments.
-    unsupported_ = line.starts_with("-ERR syntax error");
+    if (line.starts_with("-ERR syntax error")) failure_ = Failure::kUnsupported;
     return;
   }
   if (std::exchange(authenticating_, false)) return;
@@ -123,13 +124,12 @@ void SyncLink::Refuse(const std::string& why) {
 
 void SyncLink::OnLost(const std::string& why) {
   if (!why.empty()) problem_ = "node " + AddressText(host_, port_) + " does not answer: " + why;
-  loading_ = busy_ = unsupported_ = false;
   version_.reset();
   link_->Close();
   out_.clear();
   in_.clear();
   asking_ = authenticating_ = false;
-  failed_ = true;
+  failure_ = Failure::kOther;
   next_attempt_ = now_ + pause_;
   pause_ = std::clamp(pause_ * 2, Millis(100), Millis(500));
 }

@@ -33,14 +33,8 @@ class SyncLink final : private OutboundLink::Owner {
 
   // Returns the answer to the last request once it has come. A lost connection brings none.
   std::optional<sync_replication::Answer> TakeAnswer();
-  // Says whether a connection has failed since the last call.
-  bool TakeFailure() { return std::exchange(failed_, false); }
-  // Says whether the last failure was the reply LOADING.
-  bool loading() const { return loading_; }
-  // Returns whether the last failure was the reply BUSY, caused by a slow script.
-  bool busy() const { return busy_; }
-  // Returns whether the last failure was the reply of a server without synchronous replication.
-  bool unsupported() const { return unsupported_; }
+  // Returns the last failure of a connection since the previous call, if any.
+  std::optional<sync_replication::Failure> TakeFailure() { return std::exchange(failure_, {}); }
   // Why the last request has failed, for an operator; empty if it has not.
   const std::string& problem() const { return problem_; }
 
@@ -69,10 +63,7 @@ class SyncLink final : private OutboundLink::Owner {
   Instant waiting_since_;  // for the connection or the answer
   Instant next_attempt_;
   Duration pause_;  // the reconnect backoff after the next attempt
-  bool failed_ = false;
-  bool loading_ = false;
-  bool busy_ = false;
-  bool unsupported_ = false;
+  std::optional<sync_replication::Failure> failure_;
   // The protocol version that the peer understands, once it has answered on this connection.
   std::optional<sync_replication::Version> version_;
   std::optional<sync_replication::Request> first_request_;  // to be repeated in version 1

@@ -420,7 +420,7 @@ TEST_F(ParticipantTest, AcceptLossIsRefusedWhileBetterDataAnswer) {
   PassWithPrimary("a", Seconds(2));
   EXPECT_THAT(a().status().missing, HasSubstr("ACCEPT-LOSS to b,"));
   EXPECT_THAT(a().AcceptLoss({}).ToString(), HasSubstr("Node b has more recent data"));
-  a().OnUnreachable("b", /*loading=*/true);
+  a().OnUnreachable("b", Failure::kLoading);
   EXPECT_TRUE(absl::IsUnavailable(a().AcceptLoss({})));
   a().OnUnreachable("b");
   EXPECT_TRUE(absl::IsUnavailable(a().AcceptLoss({}))) << "gossip says that it runs";
