@@ -297,12 +297,14 @@ void CheckPrimariesOfReplicas(Diagnosis& d) {
   d.AddForNodes(std::move(chained));
 }
 
-// True for a Valkey or Redis replica in a synchronous shard.
+// True for a replica of a synchronous shard that runs Valkey, Redis or a release without that mode.
 bool LacksSyncMode(const Diagnosis& d, const ObservedNode& node) {
   using enum ServerVersion::Product;
   const ServerVersion::Product product = node.traits.version.product;
-  return node.primary && d.node(*node.primary).Info("sync_enabled") == "1" &&
-         (product == kValkey || product == kRedis) && node.Info("sync_enabled").empty();
+  // Release 0.3.0 added both the mode and this field. A new replica has no sync fields yet.
+  const bool supported = product == kGossamer && !node.Info("valkey_version").empty();
+  return node.primary && d.node(*node.primary).Info("sync_enabled") == "1" && product != kUnknown &&
+         !supported && node.Info("sync_enabled").empty();
 }
 
 void CheckCandidates(Diagnosis& d) {

@@ -261,6 +261,18 @@ TEST(HealthTest, AValkeyReplicaOfASynchronousShardMustNotBeElected) {
   EXPECT_FALSE(c.Facts().sync_directives.empty());
 }
 
+TEST(HealthTest, AReplicaOfAReleaseWithoutSynchronousReplicationMustNotBeElected) {
+  ReportedCluster c;
+  for (size_t node = 0; node < 6; ++node) {
+    c.info(node)["server_name"] = "gossamer";
+    if (node != 1) c.info(node)["sync_enabled"] = "1";
+  }
+  EXPECT_EQ(Problems(c), "");
+  c.info(1).erase("valkey_version");
+  c.info(1)["redis_version"] = "7.0.15";
+  EXPECT_EQ(Problems(c), "asynchronous_candidate!1");
+}
+
 std::string CommandTo(size_t node, const std::string& command) {
   return absl::StrCat("valkey-cli -h 10.0.0.", node, " -p 6379 ", command);
 }
