@@ -82,7 +82,7 @@ ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std
   for (const Finding* finding : findings) {
     const std::string path = WriteFinding(directory, *finding);
     code = Worse(code, path.empty() ? ExitCode::kEnvironment : ExitCode::kFinding);
-    std::printf("\n%s: %s\n  in %s, the first after %llu; the shortest is seed %llu\n",
+    std::printf("\n%s: %s\n  in %s, the first after %llu without it; the shortest is seed %llu\n",
                 finding->symptom.rule.c_str(), finding->symptom.text.c_str(),
                 sim::Plural(finding->runs, "run").c_str(),
                 static_cast<unsigned long long>(finding->runs_before),
