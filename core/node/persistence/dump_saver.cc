@@ -23,7 +23,10 @@ DumpSaver::DumpSaver(const ServerConfig& config, DataState* data, const Environm
 
 void DumpSaver::BeginAt(const std::string& path, std::function<void(const std::string&)> on_done) {
   began_ = data_.now.mono;
+  // The remains of an interrupted save must not match dump.rdb.newer-*.
+  const std::string suffix = ".tmp-" + std::to_string(env_.process.info().id());
   FileWriter::Options file{.path = path,
+                           .temporary = DumpPath(config_) + suffix,
                            .incremental_sync = config_.rdb_incremental_sync,
                            .on_done = std::move(on_done)};
   dump_ = std::make_unique<BackgroundDump>(std::move(file), DumpOptions(config_, data_), &data_,
