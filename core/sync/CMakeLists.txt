@@ -10,6 +10,7 @@ gossamer_layer(sync
     options.h
     participant.cc participant.h
     participant_commands.cc
+    participant_foreign.cc
     participant_status.cc
     participant_succession.cc
     peer_states.cc

@@ -144,18 +144,14 @@ bool Participant::Learn(const Record& other) {
     host_.Notice("This node's files are older than a record that it wrote, as after a restore");
     GiveUpCopy();
   }
-  // If the mode ended under a primary outside the in-sync set, it may lack writes of this node.
-  if (is_new && other.phase == Phase::kDisabled && other.shard == view_.shard && has_record() &&
-      record()->phase == Phase::kOn &&
-      std::ranges::count(other.copies, other.primary, &Holder::node) == 0) {
-    host_.SaveDataBeforeSync();
-  }
   if (!serves_without || !is_new || other.shard != view_.shard || other.phase != Phase::kEnabling) {
     return store_.Merge(other);
   }
   // This node was promoted before the record reached it, and has writes that no copy in it has.
   Record cancelled = Disabled(other);
   cancelled.primary = view_.myself;
+  // No write was guaranteed yet, so the record must not count as abandoned.
+  if (IsAbandoned(cancelled)) cancelled.copies.front().node = view_.myself;
   if (!store_.Merge(cancelled)) return false;
   host_.Mark(RarePath::kSyncEnableInterrupted);
   host_.Notice("A failover has interrupted CLUSTER SYNC ENABLE; send it again, to this primary");
@@ -419,7 +415,10 @@ void Participant::UpdateContacts(const DataView& data) {
   constexpr Duration kRetrySilent = Seconds(60);
   if (std::exchange(streaming_, data.streaming) != data.streaming) reviews_ = true;
   if (!std::exchange(reviews_, false)) return;
-  const bool spreads_end = record() != nullptr && !has_record() && view_.is_primary();
+  // A primary without this mode cannot notify the seats, so its replicas do.
+  const bool spreads_end =
+      record() != nullptr && !has_record() &&
+      (view_.is_primary() || (IsAbandoned(*record()) && record()->primary == view_.primary));
   // A replica that does not hear from the winner of a term may have missed a record. One that does
   // only keeps its connections, since a witness may accept no more when they are needed.
   const bool calm = streaming_ && !view_.Suspects(view_.primary) && term_to_follow() &&
@@ -436,10 +435,11 @@ void Participant::UpdateContacts(const DataView& data) {
   for (const NodeView& node : view_.nodes) {
     if (node.id == view_.myself) continue;
     const bool involved = (node.shard == view_.shard && node.capable) || node.id == view_.primary ||
-                          std::ranges::count(seats, node.id, &Holder::node) != 0;
+                          ContainsNode(seats, node.id);
     const bool wanted = leader_ ? std::ranges::count(candidates_, node.id) != 0
                                 : node.capable && creation_.AsksWitness(node.id);
-    const bool informs = spreads_end && !know_disabled_.contains(node.id);
+    const bool informs =
+        spreads_end && node.id != view_.primary && !know_disabled_.contains(node.id);
     if (wanted || (involved && (asks || informs))) contacts_.push_back(node.id);
   }
   std::erase_if(schedules_,

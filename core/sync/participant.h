@@ -46,8 +46,6 @@ class Participant {
     // continues under `later_id` unless that is empty.
     virtual void ExtendLog(uint64_t /*stream*/, int64_t /*offset*/, std::string_view /*commands*/,
                            const std::string& /*later_id*/) {}
-    // The primary may lack acknowledged writes, so the data must go to a file before the next sync.
-    virtual void SaveDataBeforeSync() {}
 
    protected:
     ~Host() = default;
@@ -82,6 +80,9 @@ class Participant {
   const ClusterView& view() const { return view_; }
   // REQUIRES: OnLoaded and SetView were called.
   void Step(const DataView& data, Instant now);
+  // Ends the mode for witnessed shards that stay in `primaries`. Call it at least once a second on
+  // any node that has records.
+  void WatchForeignPrimaries(const ForeignPrimaries& primaries, Instant now);
 
   // ---- Messages ----
 
@@ -123,7 +124,7 @@ class Participant {
     return (in_sync() ? !disputed() : Sponsor() != nullptr) && !LacksCommitted();
   }
   // Says whether electing this replica would stop the shard: it reaches too few seats to win a
-  // term, and its primary serves or has already taken the shard from it.
+  // term, and its primary serves, is outside the set, or has already taken the shard from it.
   bool DefersToPrimary() const;
   // Returns the term in which this replica may take its primary's stream, if there is one.
   std::optional<uint64_t> term_to_follow() const;
@@ -271,9 +272,10 @@ class Participant {
   Instant disk_error_since_ = kNever;
   PeerStates peers_;
   Promise promise_;
-  Instant next_repair_;                        // next retry of a failing store
-  std::map<std::string, uint64_t> old_terms_;  // by primary, for a planted bug
-  std::map<std::string, Instant> led_at_;      // by shard; see Answer::unled_ms
+  Instant next_repair_;                           // next retry of a failing store
+  std::map<std::string, uint64_t> old_terms_;     // by primary, for a planted bug
+  std::map<std::string, Instant> led_at_;         // by shard; see Answer::unled_ms
+  std::map<std::string, Instant> foreign_since_;  // by witnessed shard
   Instant leaving_since_ = kNever;
   bool hands_over_ = false;  // it is leaving, and has been the primary since that began
 

@@ -146,7 +146,7 @@ bool Participant::AwaitsOffsets() {
   const bool verified = HearsRunningCopy();
   const auto is_awaited = [&](const std::string& id) {
     if (peers_.AnswerOf(id) != nullptr) return false;
-    const bool in_set = std::ranges::count(record()->copies, id, &Holder::node) != 0;
+    const bool in_set = ContainsNode(record()->copies, id);
     // The shard could not serve yet, and would wait for a full sync if that copy is ahead.
     if (in_set && LacksReplicas()) return true;
     const NodeView& node = *view_.Find(id);
@@ -184,7 +184,7 @@ bool Participant::YieldsToReplicas() const {
 
 bool Participant::WantsTail(const std::string& node) const {
   return election_ && election_->kind() == Request::Kind::kVote && tail_.Wants(node) &&
-         node != view_.myself && std::ranges::count(record()->copies, node, &Holder::node) != 0;
+         node != view_.myself && ContainsNode(record()->copies, node);
 }
 
 void Participant::TakeTail(const std::string& node, const Request& request, const Answer& answer) {
@@ -322,37 +322,6 @@ bool Participant::PrimaryIsCutOff() const {
   return primary != nullptr && primary->cut_off && !primary->serving;
 }
 
-bool Participant::PrimaryLacksMode() const {
-  const PeerStates::Peer* const peer = peers_.Find(view_.primary);
-  if (peer == nullptr || peer->answer || !has_record()) return false;
-  const NodeView* const node = view_.Find(view_.primary);
-  if (node == nullptr || !node->primary || !node->linked || node->suspected) return false;
-  // If the primary has a copy, the reply is from another server that has taken its address.
-  return node->foreign || (peer->failure == Failure::kUnsupported &&
-                           std::ranges::count(NewestRecord().copies, node->id, &Holder::node) == 0);
-}
-
-// A primary without this mode acknowledges writes without a term. A takeover would discard them.
-void Participant::YieldToAsynchronousPrimary() {
-  // Time for gossip and the other members to correct an outdated view.
-  constexpr Duration kPatience = Seconds(2);
-  const auto serves = [this](const std::string& id) {
-    const Answer* const answer = peers_.AnswerOf(id);
-    return answer != nullptr && answer->serving;
-  };
-  const bool yields = PrimaryLacksMode() && view_.FindSibling(serves) == nullptr;
-  lacks_mode_since_ = yields ? std::min(lacks_mode_since_, now_) : kNever;
-  if (!yields || now_ - lacks_mode_since_ < kPatience) return;
-  lacks_mode_since_ = kNever;
-  Record last = Disabled(NewestRecord());
-  last.primary = view_.primary;
-  host_.SaveDataBeforeSync();
-  if (!store_.Merge(last)) return;
-  host_.Notice("Synchronous replication is disabled for this shard, because its new primary " +
-               Named(view_.primary) + " does not support it");
-  reviews_ = true;
-}
-
 bool Participant::PrimaryIsUnreachable() const {
   if (PrimaryLacksMode()) return false;
   const PeerStates::Peer* const primary = peers_.Find(view_.primary);
@@ -365,6 +334,10 @@ bool Participant::PrimaryIsUnreachable() const {
 }
 
 bool Participant::DefersToPrimary() const {
+  // The seats may know that a primary from outside the set has ended the mode.
+  if (has_record() && !view_.is_primary() && !view_.primary.empty() &&
+      !ContainsNode(record()->copies, view_.primary) && !HearsMajority())
+    return true;
   const Answer* const primary = peers_.AnswerOf(view_.primary);
   return replaced_ || (primary != nullptr && primary->serving && cut_off());
 }

@@ -65,6 +65,10 @@ bool Contains(const std::vector<Holder>& holders, const Holder& holder) {
   return std::ranges::find(holders, holder) != holders.end();
 }
 
+bool ContainsNode(const std::vector<Holder>& holders, const std::string& node) {
+  return std::ranges::count(holders, node, &Holder::node) != 0;
+}
+
 std::string NodeList(const std::vector<Holder>& holders, std::string_view separator) {
   const auto node = [](const Holder& one) { return one.node; };
   return JoinedOf(holders, node, separator);
@@ -78,6 +82,18 @@ Record Disabled(Record record) {
   record.term = NextGeneration(record.term) - 1;
   record.phase = Phase::kDisabled;
   return record;
+}
+
+Record Abandoned(Record record, const std::string& primary) {
+  record.primary = primary;
+  // A copy may have restarted as another server. No record has an empty set.
+  const auto listed = std::ranges::find(record.copies, primary, &Holder::node);
+  if (listed != record.copies.end() && record.copies.size() > 1) record.copies.erase(listed);
+  return Disabled(std::move(record));
+}
+
+bool IsAbandoned(const Record& record) {
+  return record.phase == Phase::kDisabled && !ContainsNode(record.copies, record.primary);
 }
 
 // Two nodes have the same term only if an operator has begun a generation on each.

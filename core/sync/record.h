@@ -25,6 +25,7 @@ struct Holder {
   friend bool operator==(const Holder&, const Holder&) = default;
 };
 bool Contains(const std::vector<Holder>& holders, const Holder& holder);
+bool ContainsNode(const std::vector<Holder>& holders, const std::string& node);
 // Returns the IDs of their nodes, with the separator between them.
 std::string NodeList(const std::vector<Holder>& holders, std::string_view separator = " ");
 // Says whether more than half of them pass the test.
@@ -78,6 +79,10 @@ inline bool IsInForce(const Record* record) {
 }
 // Returns the record that ends the generation of this one.
 Record Disabled(Record record);
+// The same, for a shard whose new `primary` lacks this mode and may lack acknowledged writes.
+Record Abandoned(Record record, const std::string& primary);
+// True if the mode has ended under a primary outside the in-sync set.
+bool IsAbandoned(const Record& record);
 
 // Orders the records of one shard.
 bool IsNewer(const Record& a, const Record& b);

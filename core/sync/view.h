@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <span>
 #include <string>
 #include <string_view>
@@ -66,6 +67,9 @@ struct ClusterView {
   bool may_fail_over = true;  // not cluster-replica-no-failover
   Duration data_check_timeout = Seconds(15);
 };
+
+// Maps each shard whose slots all belong to a running server other than Gossamer to that node's ID.
+using ForeignPrimaries = std::map<std::string, std::string>;
 
 // Why a contact has not answered.
 enum class Failure : uint8_t {

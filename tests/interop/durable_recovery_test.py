@@ -275,6 +275,36 @@ class MemberWithoutTheMode(fixture.PatientCase):
         until_sync(self.replica, in_sync_copies=2, missing="")
         self.assertEqual(until_served(self.replica, "GET", "key"), "new")
 
+    def test_members_that_return_while_it_is_down_wait_for_it(self):
+        members = (self.replica, self.primary)
+        self.primary.pause()
+        for member in members:
+            member.kill()
+        self.foreign("CLUSTER", "FAILOVER", "TAKEOVER")
+        until_served(self.foreign, "SET", "key", "new")
+        until_sync(self.spares[0], witness_seats=0)
+        self.foreign("SAVE")
+        self.foreign.kill()
+        self.spares[0].stop()
+        self.spares[0].start()
+        for member in members:
+            member.start()
+            until_missing(member, "the mode was disabled")
+        self.foreign.start()
+        for member in members:
+            self.assert_saves_and_follows(member)
+
+    def test_a_member_that_restarts_before_its_save_still_saves(self):
+        self.replica("CONFIG", "SET", "rdb-key-save-delay", STALLED_US)
+        self.primary.kill()
+        self.foreign("CLUSTER", "FAILOVER", "TAKEOVER")
+        until_served(self.foreign, "SET", "key", "new")
+        until_missing(self.replica, "has to save its data")
+        for _ in range(2):
+            self.replica.kill()
+            self.replica.start()
+            self.assert_saves_and_follows(self.replica)
+
 
 class BesideValkey(fixture.PatientCase):
     def test_a_shutdown_does_not_hand_over_to_it(self):

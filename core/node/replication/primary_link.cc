@@ -76,7 +76,6 @@ void PrimaryLink::ApplyTail(std::string_view id, std::string_view commands) {
 
 void PrimaryLink::Stop() {
   copies_ = false;
-  saves_first_ = false;
   following_ = false;
   full_sync_ = false;
   hand_over_ = false;
@@ -164,8 +163,11 @@ PrimaryLink::Primary PrimaryLink::FindPrimary() const {
 
 void PrimaryLink::Connect() {
   if (!claim_) return;
-  saves_first_ = saves_first_ && HasUnsavedData();
-  if (saves_first_) return received_.SaveOldData("The new primary may lack acknowledged writes");
+  if (guard_ != nullptr && guard_->MustSaveData()) {
+    if (HasUnsavedData())
+      return received_.SaveOldData("The new primary may lack acknowledged writes");
+    guard_->OnDataSaved();
+  }
   const Primary primary = FindPrimary();
   // Its address may be known in a moment.
   if (primary.host.empty()) return;

@@ -32,6 +32,10 @@ class PrimaryLink final : private OutboundLink::Owner {
     // Is called before every message to the primary. After false nothing is sent.
     virtual bool MayAcknowledge() = 0;
     virtual bool MayTakeOver() const = 0;
+    // True if the primary may lack acknowledged writes of this node. The link then saves the data
+    // to a separate RDB file and calls OnDataSaved before it connects.
+    virtual bool MustSaveData() const = 0;
+    virtual void OnDataSaved() = 0;
 
    protected:
     ~Guard() = default;
@@ -56,8 +60,6 @@ class PrimaryLink final : private OutboundLink::Owner {
   // replication ID `id`. REQUIRES: the node has logged nothing since. If a command fails, the data
   // are no longer complete.
   void ApplyTail(std::string_view id, std::string_view commands);
-  // Postpones the next connection until the data are in a separate RDB file. Lasts until Stop.
-  void SaveDataFirst() { saves_first_ = true; }
   // Marks the next node to be followed as a replica of this one, which is asked to take over (PSYNC
   // FAILOVER).
   void AskToTakeOver() {
@@ -157,7 +159,6 @@ class PrimaryLink final : private OutboundLink::Owner {
   bool full_sync_ = false;
   bool copies_ = false;
   bool hand_over_ = false;
-  bool saves_first_ = false;
   bool refused_ = false;
   bool peer_loading_ = false;
   bool reading_stopped_ = false;

@@ -12,6 +12,26 @@ bool IsForeign(const State& s, NodeKey node) {
   return node != s.myself && s.peers.HasInLink(node) && !s.peers.KnowsLeases(node);
 }
 
+sync_replication::ForeignPrimaries FindForeignPrimaries(const State& s) {
+  sync_replication::ForeignPrimaries found;
+  // Under Valkey's rules every node looks foreign.
+  if (!s.rules.leases) return found;
+  const auto runs_foreign = [&s](NodeKey node) {
+    return IsForeign(s, node) && !SeemsDown(s, node);
+  };
+  for (const NodeKey node : s.peers.order()) {
+    if (s.peers.IsVoting(node) && runs_foreign(node))
+      found.emplace(s.peers.facts(node).shard_id.str(), s.peers.name(node).str());
+  }
+  if (found.empty()) return found;
+  // A former replica can keep its shard ID and get slots of its own.
+  for (const NodeKey node : s.peers.order()) {
+    if (s.peers.IsVoting(node) && !runs_foreign(node))
+      found.erase(s.peers.facts(node).shard_id.str());
+  }
+  return found;
+}
+
 sync_replication::ClusterView GossipView(const State& s, const Routing& routing,
                                          const ServerConfig& config) {
   sync_replication::ClusterView view;

@@ -14,6 +14,7 @@ namespace gossamer::server {
 // ahead of it.
 sync_replication::ClusterView GossipView(const State& s, const Routing& routing,
                                          const ServerConfig& config);
+sync_replication::ForeignPrimaries FindForeignPrimaries(const State& s);
 // Says whether the node is down, as far as this one can tell.
 bool SeemsDown(const State& s, NodeKey node);
 // True if the node is connected to this one, and its messages show that it does not run Gossamer.

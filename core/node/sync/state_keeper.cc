@@ -116,6 +116,12 @@ void StateKeeper::SetDataTerm(const std::string& shard, uint64_t term) {
     env_.log.Warning("Cannot save " + DataTermPath() + ": " + std::string(written.message()));
 }
 
+bool StateKeeper::HasAbandonedData() const {
+  if (!data_term_ || data_term_->term == 0) return false;
+  const sync_replication::Entry* const entry = store_.Find(data_term_->shard);
+  return entry != nullptr && IsAbandoned(entry->record);
+}
+
 void StateKeeper::OnShutdown() {
   if (store_.state().shard.empty() || data_.loading || !data_.electable()) return;
   // Files whose offset does not count writes could be of any time.

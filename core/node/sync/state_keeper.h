@@ -46,6 +46,8 @@ class StateKeeper {
   uint64_t StreamTermOf(const std::string& shard) const;
   // The data are now those of an in-sync copy in `term`, or with 0 those of another replica.
   void SetDataTerm(const std::string& shard, uint64_t term);
+  // True if the data have a term, and their shard's record is abandoned.
+  bool HasAbandonedData() const;
   // False if no file shows that this node has ever been a member of a synchronous shard.
   bool was_member() const { return data_term_.has_value(); }
   // Returns where the data joined the stream of that term; it has no IDs if that is unknown.

@@ -51,6 +51,11 @@ sync_replication::Status SyncHost::status() const {
                      " slots but has not claimed them" + (status.missing.empty() ? "" : "; ") +
                      status.missing;
   }
+  if (data_.replica && MustSaveData()) {
+    status.missing =
+        "the mode has ended, and this replica has to save its data before it follows a primary "
+        "that may lack acknowledged writes; see the log";
+  }
   for (const auto& [node, contact] : contacts_) {
     const std::string& problem = contact.link->problem();
     if (!status.missing.empty() && !problem.empty()) status.missing += "; " + problem;

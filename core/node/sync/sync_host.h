@@ -61,7 +61,10 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   void OnDataReplaced();
   // To be called in every turn, once the append-only file is written. Returns when the next one is
   // due.
-  Instant Step() { return active_ || config_.sync.enabled || rechecks_ ? Work() : kNever; }
+  Instant Step() {
+    if (data_.now.mono >= next_watch_) WatchWitnessedShards();
+    return active_ || config_.sync.enabled || rechecks_ ? Work() : kNever;
+  }
 
   // ---- Commands (sync_requests.cc, sync_commands.cc) ----
 
@@ -122,11 +125,12 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   void TakeOver(bool without_voters) override;
   void ExtendLog(uint64_t stream, int64_t offset, std::string_view commands,
                  const std::string& later_id) override;
-  void SaveDataBeforeSync() override { parts_.primary->SaveDataFirst(); }
 
   const std::optional<std::string>& claim() const override { return claim_; }
   bool MayAcknowledge() override;
   bool MayTakeOver() const override { return !has_record() || qualified(); }
+  bool MustSaveData() const override { return keeper_.HasAbandonedData(); }
+  void OnDataSaved() override { keeper_.SetDataTerm(data_.routing->shard_id, 0); }
 
   Instant Work();
   // Logs what the shard lacks, once that has lasted for a second.
@@ -158,6 +162,7 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   sync_replication::Answer AnswerTo(const sync_replication::Request& request);
   void AddTail(const sync_replication::Request& request, sync_replication::Answer* answer) const;
   void PruneStore();
+  void WatchWitnessedShards();
   void OnWriteEnded(bool saved);
   void OnCopyClaim(Call& call);
   void AmendClusterInfo(std::string* text) const;
@@ -171,7 +176,8 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   sync_replication::Participant participant_;
   StateKeeper keeper_;
   StateWriter writer_{env_, [this](bool saved) { OnWriteEnded(saved); }};
-  bool witnessing_ = false;  // a request about another shard is running
+  bool witnessing_ = false;  // the current change is to another shard's record
+  Instant next_watch_;
   std::vector<HeldAnswer> held_answers_;
   SlotHandover handover_;
   bool active_ = false;

@@ -129,6 +129,18 @@ void SyncHost::PruneStore() {
       [&shards](const std::string& shard) { return shards.contains(shard); });
 }
 
+void SyncHost::WatchWitnessedShards() {
+  next_watch_ = data_.now.mono + Millis(250);
+  if (participant_.store().state().entries.empty() || data_.routing->shard_id.empty()) return;
+  sync_replication::ForeignPrimaries primaries;
+  env_.member->Inspect([&primaries](const ClusterNode& member) {
+    primaries = FindForeignPrimaries(member.state());
+  });
+  witnessing_ = true;
+  participant_.WatchForeignPrimaries(primaries, data_.now.mono);
+  witnessing_ = false;
+}
+
 // A witness's own clients do not depend on the records of other shards, and do not wait for them.
 bool SyncHost::Save(const std::string& text) {
   if (!witnessing_ || participant_.store().failing() || data_.Has(Bug::kSyncWitnessBlocks))

@@ -31,6 +31,7 @@ struct TestNode final : Participant::Host {
   bool heard = true;    // by gossip, since the others have started
   bool known = true;    // the others have not forgotten it
   bool answers = true;  // on its client port
+  Failure failure = Failure::kOther;
   bool may_fail_over = true;
   bool disk_works = true;
   Duration delay;  // of its answers
@@ -114,7 +115,7 @@ class ParticipantTest : public ::testing::Test {
     Participant& own = nodes_[id].participant;
     TestNode& peer = nodes_[contact];
     if (!peer.up || !peer.answers || cuts_.contains(id + contact) || cuts_.contains(contact + id))
-      return own.OnUnreachable(contact);
+      return own.OnUnreachable(contact, peer.failure);
     std::optional<Exchange>& exchange = exchanges_[id + contact];
     if (const auto question = exchange ? std::nullopt : own.Ask(contact, now_)) {
       exchange = {*question, peer.participant.OnRequest(question->request, false, now_),
@@ -157,6 +158,69 @@ TEST_F(ParticipantTest, ARecordGrowsToAllCopiesAndSeats) {
   EXPECT_EQ(b().role(), Role::kReplica);
   EXPECT_TRUE(b().in_sync());
   EXPECT_EQ(b().record()->seats.size(), 3U);
+}
+
+class ForeignPrimaryTest : public ParticipantTest {
+ protected:
+  ForeignPrimaryTest() { Enable(); }
+
+  // Returns the witness's record after it has had that view for so long.
+  const Record& Watch(const ForeignPrimaries& primaries, Duration time) {
+    Participant& witness = nodes_["w"].participant;
+    for (const Instant end = now_ + time; now_ < end; Pass(Millis(250)))
+      witness.WatchForeignPrimaries(primaries, now_);
+    return witness.store().Find("s")->record;
+  }
+};
+
+TEST_F(ForeignPrimaryTest, AWitnessEndsTheModeForMembersThatAreDown) {
+  nodes_["a"].up = nodes_["b"].up = false;
+  EXPECT_TRUE(IsAbandoned(Watch({{"s", "v"}}, Seconds(3))));
+  nodes_["b"].up = true;
+  PassWithPrimary("b", Seconds(1));
+  EXPECT_EQ(b().role(), Role::kOff);
+  EXPECT_TRUE(IsAbandoned(*b().record()));
+}
+
+TEST_F(ForeignPrimaryTest, AReplicaAsksTheSeatsBeforeItReplacesAPrimaryOutsideTheSet) {
+  nodes_["a"].up = nodes_["v"].up = nodes_["w"].answers = false;
+  PassWithPrimary("v", Seconds(7));
+  EXPECT_TRUE(b().DefersToPrimary());
+  nodes_["w"].answers = true;
+  Pass(Seconds(1));
+  EXPECT_FALSE(b().DefersToPrimary());
+}
+
+TEST_F(ForeignPrimaryTest, AWitnessKeepsTheModeWhileItGetsHeartbeats) {
+  EXPECT_EQ(Watch({{"s", "v"}}, Seconds(10)).phase, Phase::kOn);
+}
+
+TEST_F(ForeignPrimaryTest, AWitnessIgnoresBriefViewsOtherShardsAndCopies) {
+  nodes_["a"].up = nodes_["b"].up = false;
+  Watch({{"s", "v"}}, Millis(1500));
+  Watch({{"t", "v"}}, Seconds(3));
+  Watch({{"s", "v"}}, Millis(1500));
+  EXPECT_EQ(Watch({{"s", "b"}}, Seconds(3)).phase, Phase::kOn);
+}
+
+TEST_F(ForeignPrimaryTest, AWitnessRetriesAfterAFailedSave) {
+  nodes_["a"].up = nodes_["b"].up = nodes_["w"].disk_works = false;
+  EXPECT_EQ(Watch({{"s", "v"}}, Seconds(3)).phase, Phase::kOn);
+  nodes_["w"].disk_works = true;
+  EXPECT_TRUE(IsAbandoned(Watch({{"s", "v"}}, Seconds(3))));
+}
+
+TEST_F(ForeignPrimaryTest, AReplicaNotifiesTheWitnessOfAPrimaryWithAnEarlierRelease) {
+  nodes_["a"].up = false;
+  nodes_["v"].answers = false;
+  nodes_["v"].failure = Failure::kUnsupported;
+  ClusterView view = b().view();
+  view.primary = "v";
+  view.nodes.insert(view.nodes.end() - 1, {.id = "v", .shard = "s", .primary = true});
+  b().SetView(view);
+  EXPECT_TRUE(IsAbandoned(Watch({}, Seconds(4))));
+  EXPECT_EQ(b().role(), Role::kOff);
+  EXPECT_EQ(nodes_["b"].takeover, std::nullopt);
 }
 
 TEST_F(ParticipantTest, EnablingWaitsForAMemberThatMayHaveARecord) {

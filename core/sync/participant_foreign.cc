@@ -1,0 +1,61 @@
+// The part of Participant that ends the mode when a server without it has become the primary. That
+// server acknowledges writes without a term, and a takeover by an in-sync copy would discard them.
+#include <algorithm>
+#include <string>
+
+#include "absl/strings/str_cat.h"
+#include "core/sync/participant.h"
+
+namespace gossamer::sync_replication {
+namespace {
+
+// Time for gossip and the members to correct an outdated view.
+constexpr Duration kPatience = Seconds(2);
+
+}  // namespace
+
+bool Participant::PrimaryLacksMode() const {
+  const PeerStates::Peer* const peer = peers_.Find(view_.primary);
+  if (peer == nullptr || peer->answer || !has_record()) return false;
+  const NodeView* const node = view_.Find(view_.primary);
+  if (node == nullptr || !node->primary || !node->linked || node->suspected) return false;
+  // If the primary has a copy, the reply is from another server that has taken its address.
+  return node->foreign ||
+         (peer->failure == Failure::kUnsupported && !ContainsNode(NewestRecord().copies, node->id));
+}
+
+void Participant::YieldToAsynchronousPrimary() {
+  const auto serves = [this](const std::string& id) {
+    const Answer* const answer = peers_.AnswerOf(id);
+    return answer != nullptr && answer->serving;
+  };
+  const bool yields = PrimaryLacksMode() && view_.FindSibling(serves) == nullptr;
+  lacks_mode_since_ = yields ? std::min(lacks_mode_since_, now_) : kNever;
+  if (!yields || now_ - lacks_mode_since_ < kPatience) return;
+  lacks_mode_since_ = kNever;
+  if (!store_.Merge(Abandoned(NewestRecord(), view_.primary))) return;
+  host_.Notice("Synchronous replication is disabled for this shard, because its new primary " +
+               Named(view_.primary) + " does not support it");
+  reviews_ = true;
+}
+
+// Members that are down now may return while that primary is down too, and cannot tell what it ran.
+void Participant::WatchForeignPrimaries(const ForeignPrimaries& primaries, Instant now) {
+  std::erase_if(foreign_since_, [&](const auto& one) { return !primaries.contains(one.first); });
+  for (const auto& [shard, primary] : primaries) {
+    const Entry* const known = store_.Find(shard);
+    if (known == nullptr || !IsInForce(&known->record) || shard == store_.state().shard) continue;
+    // It may be a Gossamer node with Valkey's rules, which only the members can find out.
+    if (ContainsNode(known->record.copies, primary)) continue;
+    Instant& since = foreign_since_.try_emplace(shard, now).first->second;
+    if (const auto led = led_at_.find(shard); led != led_at_.end())
+      since = std::max(since, led->second);
+    if (now - since < kPatience) continue;
+    since = now;
+    if (!store_.Merge(Abandoned(known->record, primary))) continue;
+    host_.Notice(absl::StrCat("Synchronous replication is disabled for shard ", shard,
+                              ", because its new primary ", primary, " does not support it"));
+  }
+}
+
+}  // namespace gossamer::sync_replication
