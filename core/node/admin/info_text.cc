@@ -534,7 +534,8 @@ std::string InfoText(const ServerFacts& facts, const ServerConfig& config, const
     AddTurns(facts, data, &out);
   }
   if (out.Begin("Replication")) AddReplication(facts, config, data, &out);
-  if (out.Begin("Sync", /*rare=*/facts.sync.role == sync_replication::Role::kOff)) {
+  const bool sync_off = facts.sync.role == sync_replication::Role::kOff;
+  if (out.Begin("Sync", /*rare=*/sync_off && facts.sync.missing.empty())) {
     for (const auto& [name, value] : SyncInfoFields(facts.sync, facts.held_clients)) {
       out.Add(name, value);
     }

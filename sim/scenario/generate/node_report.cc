@@ -40,12 +40,12 @@ std::vector<std::string_view> WantedConfigNames() {
   names.insert(names.end(), {"appendonly", "availability-zone", "client-output-buffer-limit",
                              "gossamer-rules", "min-sync-replicas", "repl-backlog-size", "save",
                              "sync-reads", "sync-replica-timeout", "sync-witnesses"});
-  names.insert(
-      names.end(),
-      {"appendfsync", "cluster-announce-ip", "dir", "dual-channel-replication-enabled", "maxmemory",
-       "maxmemory-policy", "min-replicas-max-lag", "min-replicas-to-write", "repl-diskless-load",
-       "repl-diskless-sync", "repl-diskless-sync-delay", "cluster-preferred-endpoint-type",
-       "repl-timeout", "stop-writes-on-bgsave-error", "cluster-databases", "masteruser"});
+  names.insert(names.end(),
+               {"appendfsync", "cluster-announce-ip", "dir", "dual-channel-replication-enabled",
+                "maxmemory", "maxmemory-policy", "min-replicas-max-lag", "min-replicas-to-write",
+                "repl-diskless-load", "repl-diskless-sync", "repl-diskless-sync-delay",
+                "cluster-preferred-endpoint-type", "repl-timeout", "stop-writes-on-bgsave-error",
+                "cluster-databases", "masteruser", "sync-replication"});
   return names;
 }
 

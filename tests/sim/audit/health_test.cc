@@ -273,6 +273,16 @@ TEST(HealthTest, AReplicaOfAReleaseWithoutSynchronousReplicationMustNotBeElected
   EXPECT_EQ(Problems(c), "asynchronous_candidate!1");
 }
 
+TEST(HealthTest, SynchronousReplicationIsConfiguredButOff) {
+  ReportedCluster c;
+  c.info(1)["sync_enabled"] = "0";
+  c.info(1)["sync_missing"] = "the mode was disabled";
+  EXPECT_EQ(Problems(c), "");
+  for (size_t node = 0; node < 6; ++node) c.config(node)["sync-replication"] = "yes";
+  EXPECT_EQ(Problems(c), "sync_mode_off!1");
+  EXPECT_THAT(Worst(c).cause, HasSubstr("reports: the mode was disabled."));
+}
+
 std::string CommandTo(size_t node, const std::string& command) {
   return absl::StrCat("valkey-cli -h 10.0.0.", node, " -p 6379 ", command);
 }
