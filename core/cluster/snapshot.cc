@@ -136,7 +136,7 @@ void DescribeData(Archive& a, Self& d) {
   Limit(a, d.data_fresh.us, kLongAgo, INT64_MAX / 4);
   if (a.format() >= 7) a(d.has_functions, d.loaded, d.copying);
   if (a.format() >= 8) a(d.sync_term);
-  Limit(a, d.sync_term, SyncTerm::kNone, SyncTerm::kFollowed);
+  Limit(a, d.sync_term, SyncTerm::kNone, SyncTerm::kAwaited);
   Limit(a, d.loaded, LoadedData::kLatest, LoadedData::kUnreplicated);
 }
 

@@ -319,8 +319,8 @@ DataStatus DataNode::status() const {
   facts.data_fresh = primary_.fresh();
   facts.writes_paused = data_.pauses.HoldHistory(data_.now.mono);
   const bool electable = data_.electable() && !data_.loading_sync;
-  if (!sync_->has_record()) return {facts, electable};
   facts.sync_term = sync_->term();
+  if (!sync_->has_record()) return {facts, electable};
   // A copy in the in-sync set lacks nothing, however long ago it heard from its primary.
   if (sync_->qualified()) facts.data_fresh = data_.now.mono;
   const bool stands = electable && sync_->qualified() && !sync_->DefersToPrimary();

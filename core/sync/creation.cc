@@ -29,6 +29,8 @@ bool Creation::FindsAsynchronous(const ClusterView& view, const DataView& data) 
   if (!view.owns_slots || !evidence) return false;
   const auto unasked = [this](const std::string& id) { return !without_record_.contains(id); };
   if (view.FindSibling(unasked) == nullptr) return true;
+  // Members and witnesses may answer with the other owner's record.
+  if (!view.other_owner.empty()) return true;
   // A member is down, and the files may have been restored. Witnesses would have the record too.
   const auto awaited = [&](const NodeView& node) {
     return node.id != view.myself && !node.foreign && !node.suspected && unasked(node.id);
@@ -59,7 +61,8 @@ Creation::Due Creation::Update(const ClusterView& view, const DataView& data, bo
   const auto in_shard = [&view](const NodeView& node) { return node.shard == view.shard; };
   const bool in_use =
       view.owns_slots || data.importing || std::ranges::count_if(view.nodes, in_shard) > 1;
-  const Due due = data.busy                                      ? Due::kNothing
+  // Two shards with one ID would share one record.
+  const Due due = data.busy || !view.other_owner.empty()         ? Due::kNothing
                   : new_shard_ && in_use                         ? Due::kForNewShard
                   : requested_ && UnaskedMember(view) == nullptr ? Due::kOnRequest
                                                                  : Due::kNothing;

@@ -52,7 +52,8 @@ void Participant::SetView(ClusterView view) {
     next_election_ = {};
     tail_ = {};
     peers_.Forget(view.primary);
-    takeover_at_ = first_takeover_at_ = suspected_since_ = lacks_mode_since_ = kNever;
+    takeover_at_ = first_takeover_at_ = suspected_since_ = lacks_mode_since_ = follows_since_ =
+        kNever;
     takeovers_ = 0;
     replaced_ = view.shard == view_.shard && (replaced_ || view_.is_primary());
     Announce();
@@ -83,6 +84,7 @@ void Participant::Step(const DataView& data, Instant now) {
   disk_error_since_ =
       data.disk_error || store_.failing() ? std::min(disk_error_since_, now) : kNever;
   leaving_since_ = data.leaving ? std::min(leaving_since_, now) : kNever;
+  follows_since_ = std::min(follows_since_, now);
   hands_over_ = data.leaving && (hands_over_ || view_.is_primary());
   RepairStore();
   CheckCreation(data);
@@ -136,6 +138,7 @@ const NodeView* Participant::UninformedMember() const {
 }
 
 bool Participant::Learn(const Record& other) {
+  if (IsOfOtherOwner(other)) return false;
   const bool serves_without = role() == Role::kOff && view_.is_primary() && view_.owns_slots;
   const bool is_new = record() == nullptr || IsNewer(other, *record());
   // A primary saves each record before it sends it.

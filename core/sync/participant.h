@@ -123,9 +123,11 @@ class Participant {
   bool qualified() const {
     return (in_sync() ? !disputed() : Sponsor() != nullptr) && !LacksCommitted();
   }
-  // Says whether electing this replica would stop the shard: it reaches too few seats to win a
-  // term, and its primary serves, is outside the set, or has already taken the shard from it.
+  // True if this replica must stay out of elections. Either its primary may lack this mode, or the
+  // replica reaches too few seats to win a term while its primary serves or has replaced it.
   bool DefersToPrimary() const;
+  // True if an unrelated shard seems to have this shard's ID.
+  bool SharesShardId() const;
   // Returns the term in which this replica may take its primary's stream, if there is one.
   std::optional<uint64_t> term_to_follow() const;
   // Says whether this replica has all that its primary had at some time in that term.
@@ -218,6 +220,10 @@ class Participant {
   bool PrimaryIsCutOff() const;
   // Says whether a running member that does not support this mode has become the primary.
   bool PrimaryLacksMode() const;
+  // True if the primary may lack this mode, and it or the seats have not had time to show that.
+  bool PrimaryIsUnverified() const;
+  // True for the record of an unrelated shard that has the same ID.
+  bool IsOfOtherOwner(const Record& other) const;
   // Turns the mode off when PrimaryLacksMode has held for 2 s and no other member serves.
   void YieldToAsynchronousPrimary();
   // Says whether this replica cannot talk to a primary that gossip is not about to replace.
@@ -247,6 +253,8 @@ class Participant {
   void UpdateContacts(const DataView& data);
   std::string Missing() const;
   std::string MissingOnLeader() const;
+  std::string MissingAfterDisable() const;
+  std::string MissingOwnShardId() const;
   // For a member with the best data that cannot take ACCEPT-LOSS.
   std::string ForeignAdvice(const std::string& member) const;
   std::string FailingReplica() const;
@@ -295,6 +303,7 @@ class Participant {
   Instant calm_until_;
   Instant suspected_since_ = kNever;
   Instant lacks_mode_since_ = kNever;
+  Instant follows_since_ = kNever;      // when the primary last changed
   Instant takeover_at_ = kNever;        // when the first-ranked replica takes over
   Instant first_takeover_at_ = kNever;  // of the attempts that have failed so far
   int takeovers_ = 0;                   // consecutive takeover attempts

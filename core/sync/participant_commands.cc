@@ -11,6 +11,10 @@ absl::Status Participant::Enable(const DataView& data) {
     if (record()->phase != Phase::kDisabling) return absl::OkStatus();
     return absl::UnavailableError("Synchronous replication is being disabled");
   }
+  if (SharesShardId()) {
+    return absl::FailedPreconditionError(
+        "Another primary with slots has this node's shard ID; move the slots to one of them first");
+  }
   if (data.busy) return absl::UnavailableError("A data check or a slot migration is under way");
   // This node may have lost its state file, and with it the knowledge that a replica is complete.
   creation_.Request();

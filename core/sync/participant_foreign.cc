@@ -1,5 +1,5 @@
-// The part of Participant that ends the mode when a server without it has become the primary. That
-// server acknowledges writes without a term, and a takeover by an in-sync copy would discard them.
+// The part of Participant that handles nodes with this shard's ID that are outside the protocol.
+// They acknowledge writes without a term, which a takeover by an in-sync copy would discard.
 #include <algorithm>
 #include <string>
 
@@ -13,6 +13,29 @@ namespace {
 constexpr Duration kPatience = Seconds(2);
 
 }  // namespace
+
+// ---- A second shard with the same ID ----
+
+bool Participant::SharesShardId() const {
+  return !view_.other_owner.empty() &&
+         !(has_record() && Lists(*record(), view_.other_owner) && Lists(*record(), view_.primary));
+}
+
+bool Participant::IsOfOtherOwner(const Record& other) const {
+  return other.shard == view_.shard && !has_record() && SharesShardId() &&
+         !Lists(other, view_.primary);
+}
+
+// ---- A primary without this mode ----
+
+// A node that has just returned is still suspected, and links to the seats need time to reconnect.
+bool Participant::PrimaryIsUnverified() const {
+  if (!has_record() || view_.is_primary() || ContainsNode(record()->copies, view_.primary))
+    return false;
+  const NodeView* const node = view_.Find(view_.primary);
+  if (node == nullptr || node->capable) return false;
+  return follows_since_ == kNever || now_ - follows_since_ < kPatience || !HearsMajority();
+}
 
 bool Participant::PrimaryLacksMode() const {
   const PeerStates::Peer* const peer = peers_.Find(view_.primary);
@@ -29,7 +52,8 @@ void Participant::YieldToAsynchronousPrimary() {
     const Answer* const answer = peers_.AnswerOf(id);
     return answer != nullptr && answer->serving;
   };
-  const bool yields = PrimaryLacksMode() && view_.FindSibling(serves) == nullptr;
+  const bool yields = PrimaryLacksMode() && view_.FindSibling(serves) == nullptr &&
+                      !Lists(NewestRecord(), view_.other_owner);
   lacks_mode_since_ = yields ? std::min(lacks_mode_since_, now_) : kNever;
   if (!yields || now_ - lacks_mode_since_ < kPatience) return;
   lacks_mode_since_ = kNever;

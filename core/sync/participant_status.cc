@@ -72,11 +72,24 @@ Status Participant::status() const {
     status.missing = Missing();
   if (status.missing.empty() && status.role == Role::kOff && options_.enabled &&
       record() != nullptr) {
-    status.missing =
-        "sync-replication is set, but the mode was disabled for this shard. CLUSTER SYNC ENABLE on "
-        "its primary turns it on again";
+    status.missing = MissingAfterDisable();
   }
   return status;
+}
+
+std::string Participant::MissingAfterDisable() const {
+  const std::string text = "sync-replication is set, but the mode was disabled for this shard. ";
+  if (view_.is_primary() || !IsAbandoned(*record()) || record()->primary != view_.primary)
+    return text + "CLUSTER SYNC ENABLE on its primary turns it on again";
+  return text + Named(view_.primary) +
+         " was promoted without support for it. Fail over to a node that supports the mode, and "
+         "send that node CLUSTER SYNC ENABLE";
+}
+
+std::string Participant::MissingOwnShardId() const {
+  return "the primary " + Named(view_.other_owner) +
+         " owns other slots under the same shard ID. If this persists, move all slots off an "
+         "asynchronous one of the two shards, and send its nodes CLUSTER RESET HARD";
 }
 
 std::string Participant::Missing() const {
@@ -84,6 +97,10 @@ std::string Participant::Missing() const {
   if (data_.aof_fails) return "this node cannot write its append-only file; see the log";
   if (data_.disk_error && leader_)
     return "this primary refuses writes because its last RDB snapshot failed; see the log";
+  const bool in_other_shard = !has_record() || Lists(*record(), view_.other_owner);
+  if (SharesShardId() && in_other_shard) return MissingOwnShardId();
+  if (PrimaryLacksMode())
+    return "the primary " + Named(view_.primary) + " does not support this mode";
   const bool spreads = leader_ && leader_->record().phase == Phase::kEnabling;
   if (const NodeView* const member =
           spreads ? UninformedMember() : creation_.UnaskedMember(view_)) {
@@ -149,6 +166,11 @@ std::string Participant::MissingOutsideSet() const {
   const Answer* const primary = peers_.AnswerOf(view_.primary);
   if (primary != nullptr && primary->serving)
     return "this replica has not joined the in-sync set yet: it is syncing";
+  const Answer* const holder = peers_.AnswerOf(record()->primary);
+  if (view_.is_primary() && !view_.owns_slots && holder != nullptr && holder->serving) {
+    return "this node has the shard ID of the primary " + Named(record()->primary) +
+           ". Make it a replica, or start a new shard with CLUSTER RESET HARD";
+  }
   std::string lack = "this node may lack acknowledged writes, so it cannot take over. ";
   if (in_sync() && LacksCommitted()) lack += "Its files were shortened or restored. ";
   const auto better = BetterCopy();
@@ -238,6 +260,7 @@ std::string Participant::MissingOnLeader() const {
     return "the shard " + own.release->target_shard + " has not said whether it has taken " +
            std::to_string(own.release->slots.count()) + " slots";
   }
+  if (SharesShardId()) return MissingOwnShardId();
   for (const NodeView& node : view_.nodes) {
     if (node.shard != view_.shard || !node.foreign || node.no_failover) continue;
     return "the member " + Named(node.id) +

@@ -270,6 +270,8 @@ std::optional<PeerStates::RankedNode> Participant::BetterCopy() const {
     if (node.foreign || (answer != nullptr && answer->copy == 0))
       others.push_back({node.id, {.offset = node.offset}});
   }
+  // Their offsets may be those of the other shard.
+  if (SharesShardId()) others.clear();
   return has_record() ? peers_.BetterCopy(NewestRecord(), entry()->committed, rank(), others)
                       : peers_.BetterCopy({}, 0, rank(), others);
 }
@@ -334,12 +336,9 @@ bool Participant::PrimaryIsUnreachable() const {
 }
 
 bool Participant::DefersToPrimary() const {
-  // The seats may know that a primary from outside the set has ended the mode.
-  if (has_record() && !view_.is_primary() && !view_.primary.empty() &&
-      !ContainsNode(record()->copies, view_.primary) && !HearsMajority())
-    return true;
   const Answer* const primary = peers_.AnswerOf(view_.primary);
-  return replaced_ || (primary != nullptr && primary->serving && cut_off());
+  return replaced_ || PrimaryIsUnverified() ||
+         (primary != nullptr && primary->serving && cut_off());
 }
 
 uint64_t Participant::UnledMs(const Request& request, uint64_t term) {
@@ -399,7 +398,7 @@ void Participant::WatchPrimary() {
   constexpr int kMaxDoublings = 3;
   // A replica that can win no term would hand the shard back before later ranks have their turn.
   const bool able = may_stand() && view_.may_fail_over && (options_.eligible || in_sync()) &&
-                    !view_.primary.empty() && !data_.leaving;
+                    !view_.primary.empty() && !data_.leaving && !PrimaryIsUnverified();
   const bool suspects = view_.Suspects(view_.primary);
   suspected_since_ = suspects ? std::min(suspected_since_, now_) : kNever;
   const Duration patience = VotersTime(view_);

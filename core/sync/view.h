@@ -66,6 +66,8 @@ struct ClusterView {
   bool settled = true;        // since it started, it has had time to hear of a successor
   bool may_fail_over = true;  // not cluster-replica-no-failover
   Duration data_check_timeout = Seconds(15);
+  // If several primaries with this shard ID own slots, one of them other than `primary`.
+  std::string other_owner = {};
 };
 
 // Maps each shard whose slots all belong to a running server other than Gossamer to that node's ID.

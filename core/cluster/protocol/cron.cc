@@ -18,6 +18,7 @@
 #include "core/cluster/protocol/membership.h"
 #include "core/cluster/protocol/replica_migration.h"
 #include "core/cluster/protocol/replica_ring.h"
+#include "core/cluster/protocol/roles.h"
 #include "core/cluster/protocol/saves.h"
 #include "core/cluster/protocol/slot_ownership.h"
 #include "core/cluster/protocol/survey.h"
@@ -355,6 +356,7 @@ void RunCron(Turn& t) {
   if (s.cron_iteration % kDropGrantsEvery == 0) {
     DropOldGrants(t);
     DropObsoleteFences(t);
+    ResolveDuplicateShardId(t);
   }
   CheckNodes(t);
   PollVoters(t);

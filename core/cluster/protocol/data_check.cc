@@ -77,9 +77,17 @@ bool HasOtherPrimary(const State& s) {
   });
 }
 
+// A second shard can have the same ID, and its replicas have other data.
+bool IsReplicaInMyShard(const State& s, NodeKey node) {
+  if (!s.peers.IsReplica(node) || !s.SameShard(node, s.myself)) return false;
+  const NodeKey primary = s.peers.facts(node).replicaof;
+  return !primary.valid() || primary == s.myself || !s.peers.IsVoting(primary) ||
+         s.rules.bugs.Has(Bug::kShardIdsAssumedUnique);
+}
+
 void AddReplicas(const State& s, DataCheck* check) {
   for (const NodeKey node : s.peers.order()) {
-    if (!s.peers.IsReplica(node) || !s.SameShard(node, s.myself)) continue;
+    if (!IsReplicaInMyShard(s, node)) continue;
     if (std::ranges::count(check->replicas, node, &CheckedReplica::node) != 0) continue;
     check->replicas.push_back({.node = node});
   }
@@ -286,9 +294,7 @@ void NoteReplicaStatus(State& s, NodeKey sender, const Header& header) {
   std::vector<CheckedReplica>& replicas = s.data_check->replicas;
   const auto found = std::ranges::find(replicas, sender, &CheckedReplica::node);
   if (found == replicas.end()) return;
-  if (!s.peers.IsReplica(sender) || !s.SameShard(sender, s.myself)) {
-    return DropFromDataCheck(s, sender);
-  }
+  if (!IsReplicaInMyShard(s, sender)) return DropFromDataCheck(s, sender);
   *found = {sender, true, header.lease_ms != 0, header.status};
 }
 

@@ -4,6 +4,7 @@
 
 #include "core/base/check.h"
 #include "core/cluster/protocol/elections/election.h"
+#include "core/cluster/protocol/elections/fencing.h"
 #include "core/cluster/protocol/elections/manual_failover.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/failure_detector.h"
@@ -12,6 +13,7 @@
 #include "core/cluster/protocol/replica_ring.h"
 #include "core/cluster/protocol/slot_ownership.h"
 #include "core/cluster/protocol/succession.h"
+#include "core/cluster/protocol/survey.h"
 
 namespace gossamer {
 namespace {
@@ -198,6 +200,31 @@ NodeKey MySuccessor(const State& s) {
 
 void LeaveSuccessorsShard(Turn& t) {
   if (MySuccessor(t.s).valid()) StartOwnShard(t);
+}
+
+void ResolveDuplicateShardId(Turn& t) {
+  State& s = t.s;
+  if (!s.rules.leases || !s.i_am_voting() || s.data.sync_term != SyncTerm::kNone) return;
+  if (s.rules.bugs.Has(Bug::kShardIdsAssumedUnique)) return;
+  // By then each peer has answered or is suspected.
+  const MonoMs settled = std::max(s.leases.epoch_changed, s.restarted) + 2 * LeaseMs(s);
+  if (t.ms < std::max(settled, s.leases.begin) || s.leases.epoch_request) return;
+  const auto votes = [&s](NodeKey node) { return s.peers.IsVoting(node); };
+  if (std::ranges::none_of(CurrentSurvey(t).heirs, votes) || !MySuccessor(s).valid()) return;
+  // A lease shows that the slots are still this node's, but it takes a third voter.
+  const bool serves = HoldsLease(s, t.ms);
+  if (!serves && s.peers.voters().size > 2) return;
+  // A silent replica would keep the old ID. Without a lease, a silent primary may own the slots.
+  const auto awaited = [&](NodeKey node) {
+    return s.peers.Has(node, flag::kPfail | flag::kFail) &&
+           (serves ? s.peers.facts(node).replicaof == s.myself : s.peers.IsPrimary(node));
+  };
+  if (IsFenced(s, s.myself) || std::ranges::any_of(s.peers.order(), awaited)) return;
+  StartOwnShard(t);
+  for (const NodeKey node : s.peers.order()) {
+    if (s.peers.facts(node).replicaof == s.myself) RelinkReplica(t, node, s.myself);
+  }
+  t.Todo(todo::kSaveFsync | todo::kBroadcastPong);
 }
 
 void ClearMyPrimaryFail(State& s) {

@@ -18,6 +18,9 @@ NodeKey MySuccessor(const State& s);
 void StartOwnShard(Turn& t);
 // The same if this primary has been replaced. With its imports it would be a second primary.
 void LeaveSuccessorsShard(Turn& t);
+// Does the same for an asynchronous primary that keeps its slots after the cluster has settled. The
+// other primary would never grant it a lease. SOURCE: core/cluster/LEASES.md, "Special cases".
+void ResolveDuplicateShardId(Turn& t);
 // Makes this node a replica of `primary`; slots that it still owns are given up. `close_slots`
 // closes its open slots, `full_sync` says that its data are of no use. REQUIRES: known, not myself.
 void BecomeReplicaOf(Turn& t, NodeKey primary, bool close_slots, bool full_sync);

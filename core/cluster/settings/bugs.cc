@@ -342,6 +342,8 @@ constexpr std::array<BugInfo, kBugs> kTable = {{
      "the target of a finished migration deletes the keys if its source takes a new epoch", kOurs},
     {"sync-tail-of-own-stream",
      "a candidate takes no writes from a copy that has followed a later primary", kOurs},
+    {"shard-ids-assumed-unique",
+     "a primary takes the nodes of another shard with its ID for its own members", kOurs},
 }};
 
 // A Switch is a rule that a bug turns into another one.

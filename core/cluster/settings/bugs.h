@@ -208,6 +208,7 @@ enum class Bug : uint8_t {
   kDepartedKeysStay,
   kFinishedImportDropped,
   kSyncTailOfOwnStream,
+  kShardIdsAssumedUnique,
   // Aliases: the names in 0.1.0. New bugs go above.
   kR2285 = kFailuresRarelyGossiped,
   kR7395 = kReplicaKeepsFail,
@@ -231,7 +232,7 @@ enum class Bug : uint8_t {
   kV2989 = kSoftResetKeepsShard,
   kV4533 = kPrimaryFailOutlivesFailure,
 };
-inline constexpr size_t kBugs = static_cast<size_t>(Bug::kSyncTailOfOwnStream) + 1;
+inline constexpr size_t kBugs = static_cast<size_t>(Bug::kShardIdsAssumedUnique) + 1;
 
 struct BugInfo {
   std::string_view name;

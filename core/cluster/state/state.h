@@ -62,6 +62,7 @@ enum class SyncTerm : uint8_t {
   kNone,
   kHeld,
   kFollowed,  // this replica is linked to the holder
+  kAwaited,   // this primary is in a synchronous shard, but holds no term
 };
 
 // What the data side of this member last said. The host refreshes it before any input whose

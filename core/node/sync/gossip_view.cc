@@ -43,6 +43,7 @@ sync_replication::ClusterView GossipView(const State& s, const Routing& routing,
     view.primary = routing.places[routing.my_primary].node_id;
   }
   view.nodes.reserve(s.peers.size());
+  int owners = 0;
   for (const NodeKey node : s.peers.order()) {
     if (s.peers.Has(node, flag::kHandshake)) continue;
     const PeerFacts& facts = s.peers.facts(node);
@@ -61,7 +62,12 @@ sync_replication::ClusterView GossipView(const State& s, const Routing& routing,
                           .no_failover = s.peers.Has(node, flag::kNoFailover),
                           .linked = myself || s.peers.HasInLink(node),
                           .offset = s.peers.repl_offset(node)});
+    const sync_replication::NodeView& added = view.nodes.back();
+    if (added.shard != view.shard || !s.peers.IsVoting(node)) continue;
+    ++owners;
+    if (added.id != view.primary) view.other_owner = added.id;
   }
+  if (owners < 2) view.other_owner.clear();
   std::ranges::sort(view.nodes, {}, &sync_replication::NodeView::id);
   view.voters = s.peers.voters().size;
   view.reaches_quorum = 2 * s.peers.voters().reachable > view.voters;

@@ -93,6 +93,9 @@ void SlotHandover::Release() {
   if (target == nullptr || proposed().phase != Phase::kOn) {
     return data_.migrations.Fail(ready, "The target is unknown, or the mode is being changed");
   }
+  // Without slots, this shard's nodes would join the other one, and impose their record on it.
+  if (participant_.SharesShardId())
+    return data_.migrations.Fail(ready, "Another primary with slots has this node's shard ID");
   const sync_replication::Release release{ready->name, target->shard, ready->target_term,
                                           ready->slots};
   if (!participant_.Amend([&](Record* next) { next->release = release; })) return;
@@ -239,6 +242,20 @@ Verdict SlotHandover::OnRequest(const Record& source) {
   return amended ? pending : Verdict::kNone;
 }
 
+// The shard ID is not enough: a Valkey 8 or Redis replica keeps it after CLUSTER RESET SOFT.
+bool SlotHandover::IsSibling(size_t place) const {
+  const Routing& routing = *data_.routing;
+  const std::string& id = routing.places[place].node_id;
+  if (!participant_.view().IsMember(id)) return false;
+  if (Lists(confirmed(), id)) return true;
+  if (participant_.view().Find(id)->foreign) return false;
+  for (uint32_t number = 0; number < kSlots; ++number) {
+    const auto slot = static_cast<Slot>(number);
+    if (routing.owner[slot] == place && KeysOfSlot(data_, slot) != 0) return true;
+  }
+  return false;
+}
+
 bool SlotHandover::ClaimTakenSlots() {
   if (claimed_in_ == data_.routing) return false;
   if (data_.now.mono < next_claim_) return true;
@@ -248,10 +265,8 @@ bool SlotHandover::ClaimTakenSlots() {
   slots |= taken_back_;
   // A sibling that was elected during an import has all slots but the new ones, so gossip demotes
   // neither node. The holder of the term decides.
-  std::vector<bool> sibling;
-  for (const Routing::Place& place : routing.places) {
-    sibling.push_back(participant_.view().IsMember(place.node_id));
-  }
+  std::vector<bool> sibling(routing.places.size());
+  for (size_t place = 0; place < sibling.size(); ++place) sibling[place] = IsSibling(place);
   std::map<uint16_t, SlotSet> by_owner;
   for (uint32_t number = 0; number < kSlots; ++number) {
     const auto slot = static_cast<Slot>(number);

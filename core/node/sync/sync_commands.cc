@@ -1,5 +1,4 @@
 // The part of SyncHost that runs the commands of operators.
-#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -19,19 +18,6 @@ CommandReply ReplyOf(const absl::Status& status) {
   if (status.ok()) return CommandReply::Ok();
   const std::string code = absl::IsUnavailable(status) ? "TRYAGAIN " : "ERR ";
   return {CommandReply::Kind::kError, code + std::string(status.message()), 0, {}};
-}
-
-// True if two primaries with slots have this node's shard ID. A term would make one a replica of
-// the other, which deletes its keys.
-bool SharesShardWithPrimary(MemberPort* member) {
-  bool shares = false;
-  member->Inspect([&shares](const ClusterNode& node) {
-    const State& s = node.state();
-    shares = std::ranges::count_if(s.peers.order(), [&s](NodeKey other) {
-               return s.peers.IsVoting(other) && s.SameShard(other, s.myself);
-             }) > 1;
-  });
-  return shares;
 }
 
 }  // namespace
@@ -77,6 +63,11 @@ CommandReply SyncHost::RunCluster(const ClusterCommand& command,
       !IsArgument(command, 2, "stable")) {
     return {CommandReply::Kind::kError, std::string(kKeyByKeyError), 0, {}};
   }
+  if (IsArgument(command, 0, "explain") && command.words.size() == 1) {
+    CommandReply reply = env_.member->Command(command, keys);
+    if (reply.ok()) reply.text += SyncExplanation(status());
+    return reply;
+  }
   if (!data_.commit.enabled()) return env_.member->Command(command, keys);
   if (failover && data_.replica) {
     const absl::Status able = participant_.MayFailOver(/*forced=*/command.words.size() > 1);
@@ -87,9 +78,6 @@ CommandReply SyncHost::RunCluster(const ClusterCommand& command,
     if (IsArgument(command, 0, name)) return AssignSlots(command, keys);
   }
   CommandReply reply = env_.member->Command(command, keys);
-  if (reply.ok() && IsArgument(command, 0, "explain") && command.words.size() == 1) {
-    reply.text += SyncExplanation(status());
-  }
   if (reply.ok() && IsArgument(command, 0, "info")) AmendClusterInfo(&reply.text);
   return reply;
 }
@@ -123,10 +111,6 @@ CommandReply SyncHost::RunOperatorCommand(const ClusterCommand& command) {
   if (enables && changes &&
       (!data_.routing->migrating.empty() || !data_.routing->importing.empty())) {
     return CommandReply::Error("A slot is importing or migrating; finish that migration first");
-  }
-  if (enables && changes && SharesShardWithPrimary(env_.member)) {
-    return CommandReply::Error(
-        "Another primary with slots has this node's shard ID; move the slots to one of them first");
   }
   if (enables) return ReplyOf(participant_.Enable(ViewOfData()));
   return ReplyOf(disables ? participant_.Disable() : handover_.AcceptLoss(ViewOfData()));

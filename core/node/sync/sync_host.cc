@@ -376,6 +376,7 @@ void SyncHost::OnDataReplaced() {
 
 SyncTerm SyncHost::term() const {
   if (data_.commit.replaces_lease) return SyncTerm::kHeld;
+  if (data_.commit.enabled() && !data_.replica) return SyncTerm::kAwaited;
   return followed_term_ && parts_.primary->up() ? SyncTerm::kFollowed : SyncTerm::kNone;
 }
 

@@ -54,6 +54,9 @@ std::vector<std::pair<std::string, std::string>> SyncInfoFields(
 }
 
 std::string SyncExplanation(const sync_replication::Status& status) {
+  if (status.role == sync_replication::Role::kOff)
+    return status.missing.empty() ? ""
+                                  : "Synchronous replication is off: " + status.missing + ".\n";
   std::string text = "Synchronous replication: this node is " +
                      std::string(status.role == sync_replication::Role::kReplica ? "a " : "") +
                      StateName(status.role) + ", in term " + std::to_string(status.term) + ".\n";

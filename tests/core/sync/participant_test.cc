@@ -34,7 +34,8 @@ struct TestNode final : Participant::Host {
   Failure failure = Failure::kOther;
   bool may_fail_over = true;
   bool disk_works = true;
-  Duration delay;  // of its answers
+  bool suspects = false;  // any primary that it is asked about
+  Duration delay;         // of its answers
   std::optional<bool> takeover;
 };
 
@@ -118,7 +119,7 @@ class ParticipantTest : public ::testing::Test {
       return own.OnUnreachable(contact, peer.failure);
     std::optional<Exchange>& exchange = exchanges_[id + contact];
     if (const auto question = exchange ? std::nullopt : own.Ask(contact, now_)) {
-      exchange = {*question, peer.participant.OnRequest(question->request, false, now_),
+      exchange = {*question, peer.participant.OnRequest(question->request, peer.suspects, now_),
                   now_ + peer.delay};
     }
     if (!exchange || now_ < exchange->arrival) return;
@@ -183,12 +184,25 @@ TEST_F(ForeignPrimaryTest, AWitnessEndsTheModeForMembersThatAreDown) {
 }
 
 TEST_F(ForeignPrimaryTest, AReplicaAsksTheSeatsBeforeItReplacesAPrimaryOutsideTheSet) {
-  nodes_["a"].up = nodes_["v"].up = nodes_["w"].answers = false;
+  nodes_["a"].up = nodes_["v"].up = nodes_["v"].heard = nodes_["w"].answers = false;
   PassWithPrimary("v", Seconds(7));
   EXPECT_TRUE(b().DefersToPrimary());
   nodes_["w"].answers = true;
   Pass(Seconds(1));
   EXPECT_FALSE(b().DefersToPrimary());
+}
+
+TEST_F(ForeignPrimaryTest, AReplicaGivesANewPrimaryOutsideTheSetTimeToAnswer) {
+  nodes_["a"].up = nodes_["v"].up = nodes_["v"].heard = false;
+  nodes_["w"].suspects = true;
+  Elect("v");
+  ClusterView view = b().view();
+  view.reaches_quorum = false;
+  b().SetView(view);
+  Pass(Millis(1500));
+  EXPECT_EQ(nodes_["b"].takeover, std::nullopt);
+  Pass(Seconds(2));
+  EXPECT_EQ(nodes_["b"].takeover, true);
 }
 
 TEST_F(ForeignPrimaryTest, AWitnessKeepsTheModeWhileItGetsHeartbeats) {
