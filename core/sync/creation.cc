@@ -9,8 +9,8 @@ void Creation::Request() {
   if (!std::exchange(requested_, true)) without_record_.clear();
 }
 
-void Creation::OnShardChange() {
-  asynchronous_ = false;
+void Creation::OnShardChange(bool asynchronous) {
+  asynchronous_ = asynchronous;
   without_record_.clear();
 }
 
@@ -52,6 +52,7 @@ Creation::Due Creation::Update(const ClusterView& view, const DataView& data, bo
   const bool blank = record == nullptr && !view.owns_slots && data.empty &&
                      std::ranges::none_of(view.nodes, leads_shard);
   new_shard_ = directive && may_create && (new_shard_ || blank || (turned_on && !view.owns_slots));
+  if (!view.other_owner.empty() && std::exchange(new_shard_, false)) asynchronous_ = true;
   asynchronous_ =
       record == nullptr && (asynchronous_ || (needs_record_ && FindsAsynchronous(view, data)));
   const bool from_file = directive && asynchronous_ && follows_directive_ && view.owns_slots;

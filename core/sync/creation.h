@@ -36,7 +36,8 @@ class Creation {
   void NoteNoRecord(const std::string& member, bool asynchronous) {
     without_record_[member] = asynchronous;
   }
-  void OnShardChange();
+  // `asynchronous`: the new shard is known to have no record.
+  void OnShardChange(bool asynchronous);
 
   // `record` is the one that this node has of its shard, or null.
   Due Update(const ClusterView& view, const DataView& data, bool directive, const Record* record);

@@ -59,10 +59,14 @@ void Participant::SetView(ClusterView view) {
     Announce();
   }
   if (view.shard != view_.shard) {
-    creation_.OnShardChange();
+    // A shard that gives up a duplicate ID stays asynchronous.
+    creation_.OnShardChange(view.primary == view_.primary && SharesShardId() &&
+                            role() == Role::kOff);
+    known_members_.clear();
     peers_ = {};
   }
   view_ = std::move(view);
+  std::erase_if(known_members_, [this](const std::string& id) { return !view_.IsMember(id); });
   reviews_ = true;
 }
 
@@ -267,6 +271,7 @@ void Participant::BeginTerm(const DataView& data) {
     first.copies.push_back(copy());
   }
   for (const Holder& other : record()->copies) {
+    known_members_.insert(other.node);
     const bool may_drop = std::cmp_greater(first.copies.size() - 1, options_.min_replicas);
     if (may_drop && other != copy() && view_.Suspects(other.node)) std::erase(first.copies, other);
   }
@@ -384,7 +389,7 @@ Answer Participant::OnRequest(const Request& request, bool suspected, Instant no
   Answer answer{.seat = merged ? store_.SeatIn(request.shard) : 0, .eligible = options_.eligible};
   if (granted) answer.verdict = Answer::Verdict::kGranted;
   const Entry* const known = store_.Find(request.shard);
-  if (known == nullptr) {
+  if (known == nullptr || IsOfOtherOwner(known->record)) {
     answer.asynchronous = request.shard == view_.shard &&
                           (view_.owns_slots || !view_.is_primary()) &&
                           (!options_.enabled || creation_.asynchronous());
@@ -488,6 +493,7 @@ void Participant::OnAnswer(const std::string& node, const Question& question,
                                         : Seconds(1);
   schedules_[node] = {question.serial, question.sent_at + pause, answer.seat};
   peers_.Set(node, {answer, question.sent_at});
+  if (answer.copy != 0) known_members_.insert(node);
   if (answer.newer_record && answer.newer_record->shard == view_.shard) {
     LearnFromAnswer({node, answer.copy}, *answer.newer_record);
     reviews_ = true;

@@ -128,6 +128,8 @@ class Participant {
   bool DefersToPrimary() const;
   // True if an unrelated shard seems to have this shard's ID.
   bool SharesShardId() const;
+  // True if this process has seen the node hold a copy of the shard, in sync or not.
+  bool IsKnownMember(const std::string& node) const;
   // Returns the term in which this replica may take its primary's stream, if there is one.
   std::optional<uint64_t> term_to_follow() const;
   // Says whether this replica has all that its primary had at some time in that term.
@@ -162,7 +164,7 @@ class Participant {
     std::string ahead = {};  // a member that has answered with more data
   };
 
-  const Entry* entry() const { return store_.Find(view_.shard); }
+  const Entry* entry() const;
   bool has_record() const { return IsInForce(record()); }
   Holder copy() const { return {view_.myself, store_.state().copy}; }
   Holder seat() const { return {view_.myself, store_.SeatIn(view_.shard)}; }
@@ -279,6 +281,7 @@ class Participant {
   std::optional<Restart> restart_;
   Instant disk_error_since_ = kNever;
   PeerStates peers_;
+  std::set<std::string> known_members_;
   Promise promise_;
   Instant next_repair_;                           // next retry of a failing store
   std::map<std::string, uint64_t> old_terms_;     // by primary, for a planted bug

@@ -16,14 +16,19 @@ constexpr Duration kPatience = Seconds(2);
 
 // ---- A second shard with the same ID ----
 
+bool Participant::IsKnownMember(const std::string& node) const {
+  return has_record() && (node == view_.myself || known_members_.contains(node) ||
+                          ContainsNode(record()->copies, node));
+}
+
 bool Participant::SharesShardId() const {
   return !view_.other_owner.empty() &&
-         !(has_record() && Lists(*record(), view_.other_owner) && Lists(*record(), view_.primary));
+         !(IsKnownMember(view_.other_owner) && IsKnownMember(view_.primary));
 }
 
 bool Participant::IsOfOtherOwner(const Record& other) const {
-  return other.shard == view_.shard && !has_record() && SharesShardId() &&
-         !Lists(other, view_.primary);
+  return !view_.other_owner.empty() && other.shard == view_.shard && IsInForce(&other) &&
+         store_.state().shard != view_.shard && !ContainsNode(other.copies, view_.primary);
 }
 
 // ---- A primary without this mode ----
@@ -53,7 +58,7 @@ void Participant::YieldToAsynchronousPrimary() {
     return answer != nullptr && answer->serving;
   };
   const bool yields = PrimaryLacksMode() && view_.FindSibling(serves) == nullptr &&
-                      !Lists(NewestRecord(), view_.other_owner);
+                      !IsKnownMember(view_.other_owner);
   lacks_mode_since_ = yields ? std::min(lacks_mode_since_, now_) : kNever;
   if (!yields || now_ - lacks_mode_since_ < kPatience) return;
   lacks_mode_since_ = kNever;

@@ -15,6 +15,12 @@ constexpr char kSnapshotFailed[] = " would refuse writes because its last RDB sn
 
 }  // namespace
 
+const Entry* Participant::entry() const {
+  const Entry* const found = store_.Find(view_.shard);
+  // This node may have been a witness of the other shard.
+  return found != nullptr && IsOfOtherOwner(found->record) ? nullptr : found;
+}
+
 const Record* Participant::record() const {
   const Entry* const own = entry();
   return own == nullptr ? nullptr : &own->record;
@@ -97,8 +103,7 @@ std::string Participant::Missing() const {
   if (data_.aof_fails) return "this node cannot write its append-only file; see the log";
   if (data_.disk_error && leader_)
     return "this primary refuses writes because its last RDB snapshot failed; see the log";
-  const bool in_other_shard = !has_record() || Lists(*record(), view_.other_owner);
-  if (SharesShardId() && in_other_shard) return MissingOwnShardId();
+  if (SharesShardId() && !IsKnownMember(view_.primary)) return MissingOwnShardId();
   if (PrimaryLacksMode())
     return "the primary " + Named(view_.primary) + " does not support this mode";
   const bool spreads = leader_ && leader_->record().phase == Phase::kEnabling;

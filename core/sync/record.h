@@ -77,10 +77,6 @@ inline uint64_t NextGeneration(uint64_t term) {
 inline bool IsInForce(const Record* record) {
   return record != nullptr && record->phase != Phase::kDisabled;
 }
-// True if the node has a copy or a seat.
-inline bool Lists(const Record& record, const std::string& node) {
-  return ContainsNode(record.copies, node) || ContainsNode(record.seats, node);
-}
 // Returns the record that ends the generation of this one.
 Record Disabled(Record record);
 // The same, for a shard whose new `primary` lacks this mode and may lack acknowledged writes.

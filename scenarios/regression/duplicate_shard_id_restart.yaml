@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../tools/schema/scenario.schema.json
 # The only two shards have the same ID, and node 0 restarts without its data. It must get them back
 # from its own replica, and neither wait for the other shard's replica nor copy that one's data.
-# With no third voter, it then has to take a new shard ID without a lease.
+# With no third voter, the shards also have to grant each other leases.
 #
 # Fails with: shard-ids-assumed-unique
 version: 1

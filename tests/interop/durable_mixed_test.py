@@ -4,7 +4,9 @@
 usage: durable_mixed_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 """
 
+import collections
 import pathlib
+import re
 
 import case
 from durable import cluster, fixture
@@ -82,7 +84,7 @@ class MemberWithoutTheMode(fixture.PatientCase):
             self.replica.start()
             self.assert_saves_and_follows(self.replica)
 
-    def test_it_keeps_its_own_slot_after_a_soft_reset(self):
+    def reset_and_give_slot(self):
         self.foreign("CLUSTER", "RESET", "SOFT")
         self.join(self.foreign)
         slot = cluster.slot_of("a")
@@ -90,9 +92,23 @@ class MemberWithoutTheMode(fixture.PatientCase):
         self.foreign("CLUSTER", "SETSLOT", slot, "NODE", self.foreign.id)
         until_served(self.foreign, "SET", "a", "kept")
         until_missing(self.primary, "under the same shard ID")
+        until_agree(self.fleet.servers, "all nodes to know the owner")
+
+    def test_it_keeps_its_own_slot_after_a_soft_reset(self):
+        self.reset_and_give_slot()
         self.primary("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", 0, 0, "NODE", self.spares[0].id)
         until(lambda: "shard ID" in str(self.primary("CLUSTER", "GETSLOTMIGRATIONS")), "the migration to fail")
         self.assertEqual(self.foreign("GET", "a"), "kept")
+
+    def test_a_witness_can_replace_it_after_a_soft_reset(self):
+        self.reset_and_give_slot()
+        witness, = self.spares
+        witness("CLUSTER", "REPLICATE", self.foreign.id)
+        until(lambda: witness.replication().get("master_link_status") == "up", "the witness to sync")
+        until_sync(witness, enabled=0)
+        witness("CLUSTER", "FAILOVER", "TAKEOVER")
+        until_missing(self.primary, f"{witness.id} .* under the same shard ID")
+        self.assertEqual(until_served(witness, "GET", "a"), "kept")
 
 
 class BesideValkey(fixture.PatientCase):
@@ -146,6 +162,18 @@ class DuplicateShardId(fixture.Case):
         for shard in self.shards:
             until_sync(shard.primary, state="serving", in_sync_copies=2)
         self.assert_both_serve()
+
+    def test_a_dead_replica_gets_the_new_id_in_every_file(self):
+        dead = self.first.replicas[0]
+        self.stop_and_copy_id()
+        running = [server for server in self.fleet.servers if server is not dead]
+        for server in running:
+            server.start()
+
+        def shard_sizes(server):
+            ids = re.findall(r"shard-id=(\w+)", pathlib.Path(server.directory, "nodes.conf").read_text())
+            return sorted(collections.Counter(ids).values())
+        until(lambda: all(shard_sizes(server) == [1, 2, 2] for server in running), "two shards of two nodes")
 
     def test_a_synchronous_shard_leaves_the_other_one_alone(self):
         self.first.primary("CONFIG", "SET", "sync-witnesses", 0, "sync-replication", "yes")

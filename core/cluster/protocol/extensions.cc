@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "core/cluster/protocol/membership.h"
+#include "core/cluster/protocol/roles.h"
 #include "core/cluster/protocol/slot_ownership.h"
 #include "core/cluster/text/node_line.h"
 
@@ -68,7 +69,11 @@ void TakeShardId(Turn& t, NodeKey sender, const ShardId* claimed) {
     if (!refused) shard = *claimed;
   }
   if (!(shard == s.peers.facts(sender).shard_id)) {
+    const bool splits =
+        s.rules.leases && s.peers.IsVoting(sender) && VotersInShardOf(s, sender) > 1;
     s.peers.EditFacts(sender, [&shard](PeerFacts* facts) { facts->shard_id = shard; });
+    // A vote for a replica that misses the change must still fence its primary.
+    if (splits) RelinkReplicasOf(t, sender);
     t.Todo(todo::kSave);
     FollowOwnerOfMyShard(t, sender);
   }

@@ -6,6 +6,7 @@
 #include "core/cluster/protocol/failure_detector.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/lease.h"
+#include "core/cluster/protocol/roles.h"
 #include "core/cluster/protocol/slot_ownership.h"
 #include "core/cluster/protocol/succession.h"
 
@@ -71,6 +72,19 @@ bool MayGrantAsVoter(Turn& t, NodeKey primary, const Header& ping) {
   return false;
 }
 
+// True if `primary` leads a second shard with this node's ID, and other shards are too few to give
+// it a quorum. None of them may be silent, since it could be the real owner of the slots.
+bool NeedsGrantOfSameShard(const State& s, NodeKey primary, const Header& ping) {
+  if (s.rules.bugs.Has(Bug::kShardIdsAssumedUnique)) return false;
+  if (ping.slots != s.peers.facts(primary).slots || !s.peers.IsVoting(primary)) return false;
+  const uint32_t voters = s.peers.voters().size;
+  if (voters - VotersInShardOf(s, primary) >= voters / 2) return false;
+  return std::ranges::none_of(s.peers.order(), [&](NodeKey node) {
+    return s.peers.IsPrimary(node) && !s.SameShard(node, primary) &&
+           s.peers.Has(node, flag::kPfail | flag::kFail);
+  });
+}
+
 // True if a third member of the shard may have won an earlier election. A grant does not wait for
 // nodes.conf, so a restart can erase the fence of a rival that still counts on this node.
 bool MayHaveRival(const Turn& t, NodeKey primary, NodeKey candidate, int64_t length_ms) {
@@ -104,7 +118,9 @@ bool GrantLease(Turn& t, NodeKey primary, const Header& ping) {
   // Only the voters can tell whether the slots that a predecessor has left are still its own.
   const bool predecessor = s.i_am_voting() && s.SameShard(primary, s.myself) &&
                            ping.config_epoch < s.peers.NodeEpoch(s.myself);
-  if (predecessor) return false;
+  if (predecessor &&
+      !(NeedsGrantOfSameShard(s, primary, ping) && MayGrantAsVoter(t, primary, ping)))
+    return false;
   // Only a peer that keeps changing its shard id gets here.
   if (s.leases.grants.size() > 2 * s.peers.size()) return false;
   Grant& grant = s.leases.grants[s.peers.facts(primary).shard_id];

@@ -206,25 +206,36 @@ void ResolveDuplicateShardId(Turn& t) {
   State& s = t.s;
   if (!s.rules.leases || !s.i_am_voting() || s.data.sync_term != SyncTerm::kNone) return;
   if (s.rules.bugs.Has(Bug::kShardIdsAssumedUnique)) return;
-  // By then each peer has answered or is suspected.
   const MonoMs settled = std::max(s.leases.epoch_changed, s.restarted) + 2 * LeaseMs(s);
   if (t.ms < std::max(settled, s.leases.begin) || s.leases.epoch_request) return;
+  // Valkey 8 cannot load a nodes.conf in which only a part of a shard has the new ID.
+  const Survey& survey = CurrentSurvey(t);
   const auto votes = [&s](NodeKey node) { return s.peers.IsVoting(node); };
-  if (std::ranges::none_of(CurrentSurvey(t).heirs, votes) || !MySuccessor(s).valid()) return;
-  // A lease shows that the slots are still this node's, but it takes a third voter.
-  const bool serves = HoldsLease(s, t.ms);
-  if (!serves && s.peers.voters().size > 2) return;
-  // A silent replica would keep the old ID. Without a lease, a silent primary may own the slots.
-  const auto awaited = [&](NodeKey node) {
-    return s.peers.Has(node, flag::kPfail | flag::kFail) &&
-           (serves ? s.peers.facts(node).replicaof == s.myself : s.peers.IsPrimary(node));
-  };
-  if (IsFenced(s, s.myself) || std::ranges::any_of(s.peers.order(), awaited)) return;
+  if (!survey.all_know_leases || std::ranges::none_of(survey.heirs, votes)) return;
+  // The lease shows that the slots are still this node's.
+  if (!MySuccessor(s).valid() || !HoldsLease(s, t.ms) || IsFenced(s, s.myself)) return;
   StartOwnShard(t);
-  for (const NodeKey node : s.peers.order()) {
-    if (s.peers.facts(node).replicaof == s.myself) RelinkReplica(t, node, s.myself);
+  RelinkReplicasOf(t, s.myself);
+  t.Todo(todo::kBroadcastPong);
+}
+
+void RelinkReplicasOf(Turn& t, NodeKey primary) {
+  State& s = t.s;
+  for (int depth = 0; depth < kMaxReplicaDepth; ++depth) {
+    for (const NodeKey node : s.peers.order()) {
+      const NodeKey above = s.peers.facts(node).replicaof;
+      if (!above.valid() || !s.SameShard(above, primary) || s.SameShard(node, primary)) continue;
+      RelinkReplica(t, node, above);
+      if (node == s.myself) s.extensions = nullptr;
+    }
   }
-  t.Todo(todo::kSaveFsync | todo::kBroadcastPong);
+  t.Todo(todo::kSaveFsync);
+}
+
+uint32_t VotersInShardOf(const State& s, NodeKey member) {
+  return static_cast<uint32_t>(std::ranges::count_if(s.peers.order(), [&](NodeKey node) {
+    return s.peers.IsVoting(node) && s.SameShard(node, member);
+  }));
 }
 
 void ClearMyPrimaryFail(State& s) {

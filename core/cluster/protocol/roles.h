@@ -18,9 +18,13 @@ NodeKey MySuccessor(const State& s);
 void StartOwnShard(Turn& t);
 // The same if this primary has been replaced. With its imports it would be a second primary.
 void LeaveSuccessorsShard(Turn& t);
-// Does the same for an asynchronous primary that keeps its slots after the cluster has settled. The
-// other primary would never grant it a lease. SOURCE: core/cluster/LEASES.md, "Special cases".
+// Does the same for an asynchronous primary that keeps its slots after the cluster has settled.
+// SOURCE: core/cluster/LEASES.md, "How they work".
 void ResolveDuplicateShardId(Turn& t);
+// Gives the shard ID of `primary` to its replicas and to theirs.
+void RelinkReplicasOf(Turn& t, NodeKey primary);
+// Counts the primaries with slots that have the shard ID of `member`.
+uint32_t VotersInShardOf(const State& s, NodeKey member);
 // Makes this node a replica of `primary`; slots that it still owns are given up. `close_slots`
 // closes its open slots, `full_sync` says that its data are of no use. REQUIRES: known, not myself.
 void BecomeReplicaOf(Turn& t, NodeKey primary, bool close_slots, bool full_sync);

@@ -247,7 +247,7 @@ bool SlotHandover::IsSibling(size_t place) const {
   const Routing& routing = *data_.routing;
   const std::string& id = routing.places[place].node_id;
   if (!participant_.view().IsMember(id)) return false;
-  if (Lists(confirmed(), id)) return true;
+  if (participant_.IsKnownMember(id)) return true;
   if (participant_.view().Find(id)->foreign) return false;
   for (uint32_t number = 0; number < kSlots; ++number) {
     const auto slot = static_cast<Slot>(number);
@@ -279,7 +279,12 @@ bool SlotHandover::ClaimTakenSlots() {
     const bool ours = (sibling[owner] || slots.test(slot)) && !data_.commit.released.test(slot);
     if (ours && !removed_.test(slot)) by_owner[owner].set(slot);
   }
-  if (by_owner.empty()) claimed_in_ = data_.routing;
+  if (by_owner.empty() && participant_.SharesShardId()) {
+    // The other owner may yet turn out to be a member.
+    next_claim_ = data_.now.mono + Millis(200);
+  } else if (by_owner.empty()) {
+    claimed_in_ = data_.routing;
+  }
   for (const auto& [owner, owned] : by_owner) {
     if (data_.migrations.options().prevents_takeover) break;
     ClusterCommand command;
