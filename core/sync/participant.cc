@@ -66,7 +66,9 @@ void Participant::SetView(ClusterView view) {
     peers_ = {};
   }
   view_ = std::move(view);
-  std::erase_if(known_members_, [this](const std::string& id) { return !view_.IsMember(id); });
+  std::erase_if(known_members_, [this](const std::string& id) {
+    return !view_.IsMember(id) || view_.Find(id)->foreign;
+  });
   reviews_ = true;
 }
 

@@ -79,6 +79,9 @@ absl::Status Participant::AcceptLoss(const DataView& data) {
   if (role() == Role::kOff) {
     return absl::FailedPreconditionError("This shard does not replicate synchronously");
   }
+  // The new record would supersede that of the other shard.
+  if (SharesShardId() && !IsKnownMember(view_.primary))
+    return absl::FailedPreconditionError("This shard can have no record: " + MissingOwnShardId());
   const bool follows = data.streaming && !view_.Suspects(view_.primary);
   // A committee that has lost its majority cannot replace its seats, although the primary serves.
   const bool serves = leader_ && leader_->confirmed() &&

@@ -95,7 +95,8 @@ std::string Participant::MissingAfterDisable() const {
 std::string Participant::MissingOwnShardId() const {
   return "the primary " + Named(view_.other_owner) +
          " owns other slots under the same shard ID. If this persists, move all slots off an "
-         "asynchronous one of the two shards, and send its nodes CLUSTER RESET HARD";
+         "asynchronous one of the two shards, and send its nodes CLUSTER RESET HARD" +
+         (creation_.needs_record() ? ". With sync-replication no, this node serves meanwhile" : "");
 }
 
 std::string Participant::Missing() const {

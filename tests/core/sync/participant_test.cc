@@ -237,6 +237,34 @@ TEST_F(ForeignPrimaryTest, AReplicaNotifiesTheWitnessOfAPrimaryWithAnEarlierRele
   EXPECT_EQ(nodes_["b"].takeover, std::nullopt);
 }
 
+TEST_F(ParticipantTest, AcceptLossCreatesNoRecordUnderADuplicateShardId) {
+  nodes_["a"].options.enabled = true;
+  a().OnLoaded({}, now_);
+  nodes_["b"].up = false;
+  Elect("a");
+  ClusterView view = a().view();
+  view.other_owner = "b";
+  a().SetView(view);
+  Pass(Seconds(1));
+  ASSERT_EQ(a().role(), Role::kWaiting);
+  EXPECT_THAT(a().AcceptLoss({}).ToString(), HasSubstr("With sync-replication no"));
+  nodes_["a"].options.enabled = false;
+  Pass(Seconds(1));
+  EXPECT_EQ(a().role(), Role::kOff);
+}
+
+TEST_F(ParticipantTest, ADroppedMemberThatReturnsAsAnotherServerIsNoLongerKnown) {
+  Enable();
+  nodes_["b"].up = false;
+  PassWithPrimary("a", Seconds(3));
+  ASSERT_EQ(a().record()->copies.size(), 1U);
+  EXPECT_TRUE(a().IsKnownMember("b"));
+  ClusterView view = a().view();
+  view.nodes[1].foreign = true;
+  a().SetView(view);
+  EXPECT_FALSE(a().IsKnownMember("b"));
+}
+
 TEST_F(ParticipantTest, EnablingWaitsForAMemberThatMayHaveARecord) {
   nodes_["b"].up = nodes_["b"].heard = false;
   Elect("a");
