@@ -111,6 +111,8 @@ class Files(fixture.PatientCase):
         snapshot = shutil.copytree(primary.directory, os.path.join(self.directory, "snapshot"))
         primary.start()
         self.settle()
+        if primary.role != "master":
+            self.fail_over(self.shards[0])
         primary("SET", "key", "new")
         primary.kill()
         shutil.rmtree(primary.directory)
