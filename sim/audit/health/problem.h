@@ -33,7 +33,7 @@ struct Problem {
   std::string summary;     // one sentence
   std::string cause = {};  // sentences; may be empty
 
-  std::string repair;             // a title
+  std::string repair = {};        // a title
   std::string instructions = {};  // sentences
   // These cannot lose data, and end the problem.
   std::vector<std::string> commands = {};

@@ -335,22 +335,6 @@ void CheckCandidates(Diagnosis& d) {
        .repair = "Set cluster-replica-no-failover yes on $"});
 }
 
-void CheckSyncMode(Diagnosis& d) {
-  const Nodes nodes = d.cluster().UpWhere([&d](const ObservedNode& n) {
-    return (n.primary || !n.line.slots.empty()) && n.Info("sync_enabled") == "0" &&
-           !n.Info("sync_missing").empty() && d.cluster().Config(n, "sync-replication") == "yes";
-  });
-  if (nodes.empty()) return;
-  const ObservedNode& first = d.node(nodes.front());
-  d.AddForNodes({.kind = "sync_mode_off",
-                 .risk = Risk::kCritical,
-                 .nodes = nodes,
-                 .summary = "Synchronous replication is configured on $, but is off.",
-                 .cause = Verbatim(first.label +
-                                   " reports: " + std::string(first.Info("sync_missing")) + "."),
-                 .repair = "Do what sync_missing in INFO says on $"});
-}
-
 void CheckReplicaVersions(Diagnosis& d) {
   const auto cannot_load = [&d](bool diverged) {
     return d.cluster().UpWhere([&](const ObservedNode& n) {
@@ -400,7 +384,6 @@ void CheckReplicas(Diagnosis& d) {
        .cause = "Unless the cluster is new, {this replica has|these replicas have} not synced.",
        .repair = "Check master_link_status in INFO on $"});
   CheckCandidates(d);
-  CheckSyncMode(d);
   CheckPrimariesOfReplicas(d);
   CheckReplicaVersions(d);
 }

@@ -412,24 +412,38 @@ void ExplainEmptySlotMap(const Diagnosis& d, Problem* problem) {
                           "Only then consider --cluster create, which needs empty nodes.";
 }
 
+// Adds a problem whose cause and repair its nodes report in sync_missing.
+void AddSyncProblem(Diagnosis& d, Problem problem) {
+  if (problem.nodes.empty()) return;
+  const ObservedNode& first = d.node(problem.nodes.front());
+  problem.cause =
+      Verbatim(first.label + " reports: " + std::string(first.Info("sync_missing")) + ".");
+  problem.repair = "Do what sync_missing in INFO says on $";
+  d.AddForNodes(std::move(problem));
+}
+
 void CheckSyncShards(Diagnosis& d) {
-  const Nodes nodes = d.cluster().UpWhere([](const ObservedNode& node) {
+  const Nodes down = d.cluster().UpWhere([](const ObservedNode& node) {
     return OwnsSlots(node) &&
            (node.Info("sync_state") == "waiting" || node.Info("sync_down") == "1");
   });
-  if (nodes.empty()) return;
-  const ObservedNode& first = d.node(nodes.front());
-  d.AddForNodes(
+  AddSyncProblem(
+      d,
       {.kind = "sync_shard_down",
        .impact = Impact::kOutage,
-       .nodes = nodes,
+       .nodes = down,
        .summary =
            "The {shard|shards} of $ {is|are} down: sync-replication does not let {it|them} serve.",
-       .cause =
-           Verbatim(first.label + " reports: " + std::string(first.Info("sync_missing")) + "."),
-       .repair = "Do what sync_missing in INFO says on $",
        .instructions =
            "CLUSTER FAILOVER ACCEPT-LOSS is the last resort, and can lose acknowledged writes."});
+  const Nodes off = d.cluster().UpWhere([&d](const ObservedNode& n) {
+    return (n.primary || OwnsSlots(n)) && n.Info("sync_enabled") == "0" &&
+           !n.Info("sync_missing").empty() && d.cluster().Config(n, "sync-replication") == "yes";
+  });
+  AddSyncProblem(d, {.kind = "sync_mode_off",
+                     .risk = Risk::kCritical,
+                     .nodes = off,
+                     .summary = "Synchronous replication is configured on $, but is off."});
 }
 
 // Returns "slot 5" or "slots 0-9".
