@@ -90,7 +90,7 @@ def picture(costs: dict[int, dict[str, Cost]]) -> str:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("program", help="gossamer-sim")
-    parser.add_argument("--max-nodes", type=int, default=SIZES[-1], help="10,000 nodes need 20 GiB")
+    parser.add_argument("--max-nodes", type=int, default=SIZES[-1], help="10,000 nodes need 14 GiB")
     parser.add_argument("--picture", type=pathlib.Path, help="an SVG file, written anew after each size")
     options = parser.parse_args()
     print("| nodes | calm | times real time | memory | storm | times real time | memory |\n" + "|---" * 7 + "|")
