@@ -7,6 +7,7 @@ usage: durable_mixed_test.py <gossamer-server> <gossamer-sim> [unittest argument
 import collections
 import pathlib
 import re
+import time
 
 import case
 from durable import cluster, fixture
@@ -15,6 +16,8 @@ from servers import info, until, until_agree
 
 # With this delay for each key, a save lasts until the server restarts.
 STALLED_US = 1_000_000_000
+# Longer than a primary takes to give up a duplicate shard ID.
+WITHOUT_ID_CHANGE_S = 15
 
 
 class MemberWithoutTheMode(fixture.PatientCase):
@@ -174,6 +177,22 @@ class DuplicateShardId(fixture.Case):
             ids = re.findall(r"shard-id=(\w+)", pathlib.Path(server.directory, "nodes.conf").read_text())
             return sorted(collections.Counter(ids).values())
         until(lambda: all(shard_sizes(server) == [1, 2, 2] for server in running), "two shards of two nodes")
+
+    def test_the_id_changes_only_when_no_other_kind_of_server_runs(self):
+        foreign = self.join(self.fleet.redis())
+        until_agree(self.fleet.servers, "all nodes to know the new node")
+        self.stop_and_copy_id()
+        for server in reversed(self.fleet.servers):
+            server.start()
+
+        def shard_ids():
+            return {shard.primary("CLUSTER", "MYSHARDID") for shard in self.shards}
+        self.assert_both_serve()
+        time.sleep(WITHOUT_ID_CHANGE_S)
+        self.assertEqual(len(shard_ids()), 1)
+        foreign.kill()
+        until(lambda: len(shard_ids()) == 2, "a new shard ID")
+        self.assert_both_serve()
 
     def test_a_synchronous_shard_leaves_the_other_one_alone(self):
         self.first.primary("CONFIG", "SET", "sync-witnesses", 0, "sync-replication", "yes")

@@ -343,7 +343,7 @@ constexpr std::array<BugInfo, kBugs> kTable = {{
     {"sync-tail-of-own-stream",
      "a candidate takes no writes from a copy that has followed a later primary", kOurs},
     {"shard-ids-assumed-unique",
-     "a primary takes the nodes of another shard with its ID for its own members", kOurs},
+     "a primary takes the nodes of another shard with its ID for its own members", kRelease030},
 }};
 
 // A Switch is a rule that a bug turns into another one.
