@@ -178,7 +178,7 @@ void Leader::Advance(const ClusterView& view, const DataView& data, bool may_gro
   }
   log_end_ = data.log_end;
   leaving_ = data.leaving;
-  TakeAcknowledgements(data);
+  TakeAcknowledgements(data, view.node_timeout);
   for (Track& track : tracks_) {
     if (track.copy.node.empty()) {
       for (const auto& [node, peer] : peers_) {
@@ -196,7 +196,7 @@ void Leader::Advance(const ClusterView& view, const DataView& data, bool may_gro
   awaited_write_ = data.last_write_end;
 }
 
-void Leader::TakeAcknowledgements(const DataView& data) {
+void Leader::TakeAcknowledgements(const DataView& data, Duration node_timeout) {
   for (Track& track : tracks_) track.connected = false;
   for (const ReplicaProgress& replica : data.replicas) {
     Track& track = TrackOf(replica.copy);
@@ -204,7 +204,11 @@ void Leader::TakeAcknowledgements(const DataView& data) {
     // More than was sent would acknowledge writes in advance.
     track.acknowledged = std::max(track.acknowledged, std::min(replica.acknowledged, log_end_));
     if (replica.acknowledged < track.mark) continue;
-    track.close = track.acknowledged == log_end_ || (now_ - track.mark_at) * 2 <= timeout();
+    const Duration lag = track.acknowledged == log_end_ ? Duration{} : now_ - track.mark_at;
+    // The clients have been disconnected by then, and their retries can sustain the lag forever.
+    const bool late = lag > node_timeout;
+    track.late_for = late ? track.late_for + lag : Duration{};
+    track.close = !late && lag * 2 <= timeout();
     track.mark = log_end_;
     track.mark_at = now_;
   }
@@ -227,7 +231,8 @@ void Leader::Commit(int64_t own_offset) {
 bool Leader::IsOverdue(const Track& track) const {
   // A forgotten node may go on acknowledging writes, but gets no read round.
   if (!track.member) return true;
-  if (now_ - track.mark_at > timeout() || IsSilent(track.copy.node, timeout())) return true;
+  if (now_ - track.mark_at + track.late_for > timeout()) return true;
+  if (IsSilent(track.copy.node, timeout())) return true;
   const Peer* const peer = FindPeer(track.copy.node);
   if (peer == nullptr) return false;
   // Its process has ended, or has come back with another copy.

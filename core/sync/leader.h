@@ -122,6 +122,8 @@ class Leader {
     int64_t mark = 0;
     Instant mark_at;
     bool close = false;  // the last mark was acknowledged soon
+    // How long the marks before this one have each taken longer than clients are kept waiting.
+    Duration late_for = {};
   };
 
   Duration timeout() const { return Millis(options_.replica_timeout_ms); }
@@ -130,7 +132,7 @@ class Leader {
   // Makes the tracks agree with the proposed and the confirmed record.
   void Await();
   void CountConfirmations();
-  void TakeAcknowledgements(const DataView& data);
+  void TakeAcknowledgements(const DataView& data, Duration node_timeout);
   void Commit(int64_t own_offset);
   bool IsOverdue(const Track& track) const;
   bool IsUnwanted(const Track& track) const;

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <utility>
+#include <vector>
 
 namespace gossamer::sync_replication {
 namespace {
@@ -55,6 +56,52 @@ TEST_F(LeaderTest, AnAbandonedRequestDoesNotMakeANodeSilent) {
   leader_.ForgetSilent(view, /*contacts=*/{}, Seconds(60));
   leader_.Advance(view, {}, /*may_grow=*/false, Instant{} + Seconds(10));
   EXPECT_FALSE(leader_.IsSilent("b", view.node_timeout));
+}
+
+// The replica "b" is in the set, may not be dropped, and always has writes to acknowledge.
+class LaggingReplicaTest : public testing::Test {
+ protected:
+  LaggingReplicaTest() {
+    view_.node_timeout = Seconds(1);
+    view_.nodes.emplace_back().id = "b";
+    leader_.OnSaved();
+  }
+
+  // The log grows by one byte per millisecond.
+  Leader::Stall StallAfter(Duration time, Duration lag) {
+    for (const int64_t end_ms = now_ms_ + time.ms(); now_ms_ < end_ms; now_ms_ += 100) {
+      const std::vector<ReplicaProgress> replicas = {
+          {.copy = 2, .acknowledged = now_ms_ - lag.ms()}};
+      DataView data;
+      data.log_end = now_ms_;
+      data.replicas = replicas;
+      leader_.Advance(view_, data, /*may_grow=*/true, Instant{} + Millis(now_ms_));
+    }
+    return leader_.stall();
+  }
+
+ private:
+  const Holder self_{"a", 1};
+  const Options options_{.min_replicas = 1, .replica_timeout_ms = 5000};
+  const BugSet bugs_{};
+  ClusterView view_;
+  int64_t now_ms_ = 0;
+  Leader leader_{
+      {.shard = "s", .term = 1, .primary = "a", .copies = {self_, {"b", 2}}, .seats = {self_}},
+      {self_, self_},
+      options_,
+      bugs_,
+      Instant{}};
+};
+
+TEST_F(LaggingReplicaTest, ToleratesALagBelowTheNodeTimeout) {
+  EXPECT_EQ(StallAfter(Seconds(20), Millis(900)), Leader::Stall::kNone);
+}
+
+TEST_F(LaggingReplicaTest, ToleratesALongerLagOnlyForTheReplicaTimeout) {
+  EXPECT_EQ(StallAfter(Millis(4900), Millis(1200)), Leader::Stall::kNone);
+  EXPECT_EQ(StallAfter(Millis(400), Millis(1200)), Leader::Stall::kMinReplicas);
+  EXPECT_EQ(StallAfter(Seconds(2), Millis(500)), Leader::Stall::kNone);
 }
 
 TEST_F(LeaderDeathTest, RefusesASecondOpenProposal) {
