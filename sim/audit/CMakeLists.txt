@@ -29,6 +29,7 @@ gossamer_layer(sim_audit
     health/resources.cc
     health/settings.cc
     health/slot_owners.cc
+    health/sync_shards.cc
     health/views.cc
     layout_edits.cc
     layout_edits.h

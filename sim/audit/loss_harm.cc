@@ -28,6 +28,23 @@ uint64_t HighestLostRate(const Placement& placement, const CaseGroup& group) {
   return highest;
 }
 
+// The simulation chooses its own committees, and has one min-sync-replicas for all shards.
+void AddStoppedSyncShards(const Placement& placement, const Prediction& prediction, Harm* harm) {
+  uint32_t slots = SlotsOfShards(placement, prediction.stalled_shards);
+  for (const size_t shard : prediction.read_only_shards) {
+    const bool stops_reads = std::ranges::all_of(placement.shards[shard].nodes, [&](size_t index) {
+      const PlacedNode& node = placement.nodes[index];
+      return !node.up || (node.traits.has_sync_minimum && !node.traits.refuses_writes());
+    });
+    if (stops_reads) slots += placement.shards[shard].slots;
+  }
+  if (slots == 0) return;
+  slots += SlotsOfShards(placement, prediction.lost_shards) +
+           SlotsOfShards(placement, prediction.unelectable_shards);
+  for (uint32_t* figure : {&harm->slots_down, &harm->slots_stay_down, &harm->slots_unserved})
+    *figure = std::max(*figure, slots);
+}
+
 }  // namespace
 
 Harm PredictedHarm(const Variant& cluster, const Prediction& prediction) {
@@ -55,6 +72,7 @@ void AddTraitHarm(const Placement& placement, const CaseGroup& group, const Pred
   if (!prediction.unsynced_shards.empty() && harm->slots_unserved == 0) {
     harm->data_loss = std::max(harm->data_loss, DataLoss::kSinceSnapshot);
   }
+  AddStoppedSyncShards(placement, prediction, harm);
   harm->lost_bytes = static_cast<uint64_t>(static_cast<double>(HighestLostRate(placement, group)) *
                                            static_cast<double>(harm->lost_writes.us) / 1e6);
 }

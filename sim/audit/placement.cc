@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <cmath>
+#include <string_view>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "core/bus/types.h"
 #include "core/cluster/text/nodes_conf.h"
 #include "sim/scenario/layout/layout.h"
@@ -54,6 +56,37 @@ void AddDomains(const Scenario& cluster, Placement* placement) {
   }
 }
 
+void AddCommittees(const ObservedCluster& cluster, Placement* placement) {
+  std::map<std::string_view, size_t> running;
+  for (size_t i = 0; i < placement->nodes.size(); ++i) {
+    if (placement->nodes[i].up)
+      running[cluster.nodes[placement->nodes[i].line].line.name.view()] = i;
+  }
+  for (const PlacedNode& node : placement->nodes) {
+    if (!node.primary) continue;
+    const ObservedNode& primary = cluster.nodes[node.line];
+    const auto listed_in = [&](std::string_view field) {
+      std::vector<size_t> nodes;
+      const std::vector<std::string> ids = absl::StrSplit(std::string(primary.Info(field)), ',');
+      for (const std::string& id : ids) {
+        if (const auto found = running.find(id); found != running.end())
+          nodes.push_back(found->second);
+      }
+      return nodes;
+    };
+    const size_t size = primary.InfoNumber("sync_committee_seats");
+    if (size == 0) continue;
+    placement->shards[node.shard].committee = {size, listed_in("sync_committee_nodes"),
+                                               listed_in("sync_in_sync_nodes")};
+  }
+}
+
+bool LosesMajority(const Committee& committee, std::span<const size_t> lost) {
+  const auto is_left = [lost](size_t node) { return std::ranges::find(lost, node) == lost.end(); };
+  return !std::ranges::all_of(committee.copies, is_left) &&
+         std::cmp_less_equal(2 * std::ranges::count_if(committee.seats, is_left), committee.size);
+}
+
 int64_t SizeClass(const Placement& placement, uint32_t slots) {
   const double average = static_cast<double>(kSlots) / static_cast<double>(placement.voters);
   return std::llround(std::log(slots / average) / std::log(kSameSizeRatio));
@@ -84,7 +117,7 @@ bool RefusesWritesAfter(const Placement& placement, size_t shard, IsLost is_lost
 
 // Adds the effect on one shard that has slots, and returns its part of the signature.
 std::string PredictShard(const Placement& placement, size_t shard, std::span<const size_t> lost,
-                         Prediction* out) {
+                         bool loses_committee, Prediction* out) {
   const auto is_lost = [lost](size_t node) { return std::ranges::find(lost, node) != lost.end(); };
   const std::vector<size_t>& nodes = placement.shards[shard].nodes;
   const auto any_left = [&](auto predicate) {
@@ -95,11 +128,13 @@ std::string PredictShard(const Placement& placement, size_t shard, std::span<con
   const bool keeps_primary = any_left([](const PlacedNode& n) { return n.primary; });
   const bool served =
       keeps_primary || any_left([](const auto& n) { return n.has_copy() && n.electable; });
-  const bool read_only =
-      served && RefusesWritesAfter(placement, shard, is_lost) && !placement.RefusesWrites(shard);
-  if (keeps_primary && !read_only) return "";
+  const bool stalled = served && loses_committee;
+  const bool read_only = served && !stalled && RefusesWritesAfter(placement, shard, is_lost) &&
+                         !placement.RefusesWrites(shard);
+  if (keeps_primary && !read_only && !stalled) return "";
   const uint32_t slots = placement.shards[shard].slots;
   if (!keeps_primary) out->slots += slots;
+  if (stalled) out->stalled_shards.push_back(shard);
   if (read_only) out->read_only_shards.push_back(shard);
   if (!any_left([](const PlacedNode&) { return true; })) {
     out->lost_shards.push_back(shard);
@@ -115,7 +150,7 @@ std::string PredictShard(const Placement& placement, size_t shard, std::span<con
           absl::StrCat(is_lost(index) ? "-" : "+", node.primary ? "p" : "r", node.profile));
   }
   std::ranges::sort(members);
-  return absl::StrCat(SizeClass(placement, slots), read_only ? "!" : "",
+  return absl::StrCat(SizeClass(placement, slots), read_only ? "!" : "", stalled ? "?" : "",
                       absl::StrJoin(members, ""));
 }
 
@@ -223,6 +258,7 @@ Placement PlacementOf(const ClusterFacts& facts) {
   }
   for (const NodesConfNode& line : layout.nodes) placement.voters += line.slots.empty() ? 0 : 1;
   AddDomains(cluster, &placement);
+  AddCommittees(facts.observed, &placement);
   placement.needs_majority =
       facts.sync_directives.empty() || placement.voters >= 3 || placement.nodes.size() < 3;
   return placement;
@@ -240,7 +276,8 @@ Prediction Predict(const Placement& placement, std::span<const size_t> lost) {
   }
   std::vector<std::string> parts;
   for (const auto& [shard, nodes] : by_shard) {
-    std::string part = PredictShard(placement, shard, nodes, &out);
+    const bool loses_committee = LosesMajority(placement.shards[shard].committee, lost);
+    std::string part = PredictShard(placement, shard, nodes, loses_committee, &out);
     if (!part.empty()) parts.push_back(std::move(part));
   }
   out.quorum_lost = placement.needs_majority && out.primaries > placement.SpareVoters();

@@ -44,11 +44,19 @@ struct PlacedNode {
   bool has_copy() const { return up && !traits.link_broken(); }
 };
 
+// The nodes whose majority a synchronous shard needs after the loss of an in-sync copy.
+struct Committee {
+  size_t size = 0;
+  std::vector<size_t> seats;  // those that are up
+  std::vector<size_t> copies;
+};
+
 struct PlacedShard {
   uint32_t slots = 0;
   std::vector<size_t> nodes;
   std::optional<uint64_t> data_bytes;
   std::optional<uint64_t> write_bytes_per_s;
+  Committee committee = {};  // as its primary reports it; empty after a move
 };
 
 struct Placement {
@@ -96,13 +104,14 @@ struct Prediction {
   std::vector<size_t> unelectable_shards;  // copies are left, but none may be elected
   std::vector<size_t> unsynced_shards;     // only replicas with a broken link could take over
   std::vector<size_t> read_only_shards;    // they have a primary, which refuses writes
+  std::vector<size_t> stalled_shards;      // a copy is left, but no majority of the committee
   bool quorum_lost = false;
   // Losses with equal signatures hit shards of the same size and shape in the same way.
   std::string signature;
 
   bool recovers() const {
     return lost_shards.empty() && unelectable_shards.empty() && unsynced_shards.empty() &&
-           !quorum_lost;
+           stalled_shards.empty() && !quorum_lost;
   }
   bool fatal() const { return !recovers() || !read_only_shards.empty(); }
 };

@@ -314,6 +314,7 @@ void AddQuorumShortfalls(const Placement& placement, Level level, std::vector<Sh
 
 void Apply(const Step& step, Placement* placement) {
   for (const Move& move : step) {
+    placement->shards[move.from_shard].committee = placement->shards[move.to_shard].committee = {};
     if (move.is_failover()) {
       placement->nodes[move.primary].primary = false;
       placement->nodes[move.node].primary = true;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <map>
 #include <string_view>
 
 #include "absl/functional/function_ref.h"
@@ -50,28 +49,6 @@ void NoteDepartedSlots(const Routing& old, DataState* data) {
     if (now.importing.contains(slot) || data->keys.hidden(slot)) continue;
     // The keys may still be on their way, in the snapshot of a full sync.
     if (IsOfMyShard(old, slot) || KeysOfSlot(*data, slot) != 0) data->departed_slots.set(slot);
-  }
-}
-
-// A replica can be promoted before it learns all of its primary's slots. If the predecessor returns
-// and serves the rest, the copies here go stale. Any other new owner has never had these keys.
-void NoteInheritedSlots(const Routing& old, DataState* data, CommandHost* host) {
-  const Routing& now = *data->routing;
-  const SlotSet inherited = std::exchange(data->inherited_slots, {});
-  if (!old.in_cluster || !now.primary || (old.primary && inherited.empty())) return;
-  std::map<uint16_t, SlotSet> claimed_by;
-  for (uint32_t number = 0; number < kSlots; ++number) {
-    const auto slot = static_cast<Slot>(number);
-    if ((old.primary && !inherited.test(slot)) || now.importing.contains(slot)) continue;
-    if (now.owner[slot] == Routing::kNobody) {
-      if (KeysOfSlot(*data, slot) != 0) data->inherited_slots.set(slot);
-    } else if (old.primary && IsOfAnotherShard(now, slot)) {
-      claimed_by[now.owner[slot]].set(slot);
-    }
-  }
-  for (const auto& [place, slots] : claimed_by) {
-    const auto owner = host->FindNode(now.places[place].node_id);
-    if (owner && owner->same_shard) data->departed_slots |= slots;
   }
 }
 
@@ -245,7 +222,6 @@ void Reroute(std::shared_ptr<const Routing> routing, DataState* data, CommandHos
   RerouteUnclaimedImports(data);
   if (now.owner == old->owner && now.my_primary == old->my_primary) return;
   NoteDepartedSlots(*old, data);
-  NoteInheritedSlots(*old, data, host);
   for (size_t slot = 0; slot < data->slot_stats.size(); ++slot) {
     if (!IsOfMyShard(now, static_cast<Slot>(slot))) data->slot_stats[slot] = {};
   }

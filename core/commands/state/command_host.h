@@ -35,7 +35,6 @@ struct KnownNode {
   int64_t heard_ms = 0;               // when a message last came from it, by the monotonic clock
   std::optional<uint32_t> link = {};  // identifies its current connection to this node
   bool foreign = false;               // it is known not to run Gossamer
-  bool same_shard = false;            // it has this node's shard ID
 };
 
 class CommandHost {

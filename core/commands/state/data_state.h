@@ -345,8 +345,6 @@ struct DataState {
   // empty meanwhile, and must be neither served nor saved.
   bool loading_sync = false;
   RarePathMarks rare_paths;
-  // On a promoted replica: slots with keys from its predecessor that have had no owner since.
-  SlotSet inherited_slots;
 };
 
 // Counts the replicas that have the stream up to `offset`.

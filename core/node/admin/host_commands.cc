@@ -65,7 +65,6 @@ std::optional<KnownNode> HostCommands::FindNode(std::string_view id) {
     known->claimed -= member.state().slots.not_claiming();
     if (peers.HasInLink(node)) known->link = peers.in_link(node).value;
     known->foreign = IsForeign(member.state(), node);
-    known->same_shard = member.state().SameShard(node, member.state().myself);
   });
   return known;
 }

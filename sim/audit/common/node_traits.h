@@ -22,6 +22,8 @@ struct ServerVersion {
   enum class Product : uint8_t { kUnknown, kRedis, kValkey, kGossamer };
   // Last RDB-compatible Redis and Valkey version.
   static constexpr uint64_t kLastSharedFormat = 702;
+  // Last Redis version whose RDB files gossamer-server loads.
+  static constexpr uint64_t kLastRedisLoaded = 808;
 
   Product product = Product::kUnknown;
   uint64_t number = 0;  // 702 for 7.2
@@ -30,6 +32,8 @@ struct ServerVersion {
   bool CanReplicate(const ServerVersion& primary) const {
     if (product == Product::kUnknown || primary.product == Product::kUnknown) return true;
     if (product == Product::kGossamer && primary.product == Product::kValkey) return true;
+    if (product == Product::kGossamer && primary.product == Product::kRedis)
+      return primary.number <= kLastRedisLoaded;
     if (product != primary.product && primary.number > kLastSharedFormat) return false;
     return number >= primary.number;
   }
@@ -42,8 +46,9 @@ struct NodeTraits {
   bool ephemeral_volume = false;  // its files are deleted with its pod
   bool pod_address = false;       // it announces an address that changes with its pod
   LinkState link = LinkState::kUnknown;
-  Duration link_down_for;   // with kDown
-  size_t min_replicas = 0;  // replicas that it needs, as a primary, to accept writes
+  Duration link_down_for;         // with kDown
+  size_t min_replicas = 0;        // replicas that it needs, as a primary, to accept writes
+  bool has_sync_minimum = false;  // that is min-sync-replicas, which stops reads too
   // As a primary, it refuses writes for either reason.
   bool stopped_by_failed_save = false;
   bool out_of_memory = false;

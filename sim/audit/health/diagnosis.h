@@ -61,6 +61,7 @@ bool MayOwnUnlistedSlots(const ObservedCluster& cluster, const ObservedNode& nod
 bool InputReportsOutage(const ClusterSources& sources);
 
 void CheckSlotOwners(Diagnosis& d);
+void CheckSyncShards(Diagnosis& d);  // part of CheckSlotOwners
 void CheckViews(Diagnosis& d);
 void CheckMembers(Diagnosis& d);
 void CheckReplicas(Diagnosis& d);
@@ -68,6 +69,9 @@ void CheckResources(Diagnosis& d);
 void CheckSettings(Diagnosis& d);
 // Reports the errors that the other checks have not explained, so it comes last.
 void CheckReportedState(Diagnosis& d);
+
+// Such a replica has the flag nofailover, whatever cluster-replica-no-failover says.
+bool IsOutsideInSyncSet(const ObservedNode& node);
 
 }  // namespace gossamer::sim::audit
 

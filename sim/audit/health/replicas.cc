@@ -49,7 +49,8 @@ void CheckLinks(Diagnosis& d, LinkState state, const char* summary) {
   const auto always_electable = [&](const auto& n) {
     return cluster.Config(n, "cluster-replica-validity-factor") == "0";
   };
-  if (state != LinkState::kNeverUp || any(always_electable)) {
+  const bool asynchronous = any([](const auto& n) { return n.Info("sync_enabled") != "1"; });
+  if (asynchronous && (state != LinkState::kNeverUp || any(always_electable))) {
     absl::StrAppend(&cause, exposed ? " " : "",
                     "While cluster-replica-validity-factor allows, {it|they} can be elected and "
                     "then overwrite the primary's data.");
@@ -131,9 +132,8 @@ void CheckMinReplicas(Diagnosis& d) {
   };
   const Nodes nodes = d.cluster().UpWhere(lacks_replicas);
   if (nodes.empty()) return;
-  const std::string directive = d.node(nodes.front()).Info("sync_enabled") == "1"
-                                    ? "min-sync-replicas"
-                                    : "min-replicas-to-write";
+  const std::string directive =
+      d.node(nodes.front()).traits.has_sync_minimum ? "min-sync-replicas" : "min-replicas-to-write";
   d.AddForNodes({.kind = "too_few_replicas",
                  .impact = Impact::kRefusesWrites,
                  .nodes = nodes,
@@ -215,8 +215,8 @@ void CheckPermissions(Diagnosis& d) {
          return n.report.denies_replconf && n.report.permits_replication == true && shares_user(n);
        }),
        .summary = "The ACL of $ denies REPLCONF to the replication user.",
-       .cause = "Replicas still sync, but Valkey 9 drops their link at each acknowledgement, about "
-                "once a second.",
+       .cause = "Asynchronous replicas still sync, but Valkey 9 drops their link at each "
+                "acknowledgement, about once a second. Synchronous replication needs that command.",
        .repair = "Permit REPLCONF on $",
        .instructions = kInstructions});
 }
@@ -313,7 +313,7 @@ void CheckCandidates(Diagnosis& d) {
         {.kind = "no_candidate",
          .nodes = d.cluster().UpWhere([&](const ObservedNode& n) {
            return HasServingPrimary(d, n) && IsInSync(n) && !ShardHasCandidate(d, n) &&
-                  LacksSyncMode(d, n) == lacks_mode;
+                  !IsOutsideInSyncSet(n) && LacksSyncMode(d, n) == lacks_mode;
          }),
          .summary = "{Replica|Replicas} $ cannot be elected (nofailover), nor can any other in "
                     "{its shard|their shards}.",

@@ -19,7 +19,8 @@ void CheckSaves(Diagnosis& d, bool refusing) {
        .summary = refusing ? "{Primary|Primaries} $ {refuses|refuse} writes (MISCONF), because "
                              "saving to disk fails."
                            : "Saving to disk fails on $.",
-       .cause = "The disk is full, the directory is not writable, or fork lacks memory.",
+       .cause = "The disk is full, the directory is not writable, or fork lacks memory. A primary "
+                "that cannot write nodes.conf cannot vote either, which is not simulated.",
        .repair = "Let $ save again",
        .instructions = "Fix the cause that the log names, and run BGSAVE. A restart before that "
                        "loses the writes since the last good save."});

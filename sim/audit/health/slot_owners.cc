@@ -25,6 +25,7 @@ enum class Obstacle : uint8_t {
   kNoReplica,
   kOverwritten,
   kNeverSynced,
+  kOutsideInSyncSet,
   kNoFailover,
   kStale,
   kUnknown,
@@ -56,6 +57,7 @@ Obstacle ObstacleOfReplica(const ObservedCluster& cluster, const ObservedNode& r
   const LinkState link = replica.traits.link;
   if (link == LinkState::kUp && primary.lost_address) return Obstacle::kOverwritten;
   if (link == LinkState::kNeverUp || link == LinkState::kSyncing) return Obstacle::kNeverSynced;
+  if (IsOutsideInSyncSet(replica)) return Obstacle::kOutsideInSyncSet;
   if ((replica.line.flags & flag::kNoFailover) != 0) return Obstacle::kNoFailover;
   const uint64_t limit_ms = cluster.ConfigNumber(replica, "repl-ping-replica-period", 10) * 1000 +
                             static_cast<uint64_t>(cluster.NodeTimeout(replica).ms()) * (factor + 1);
@@ -72,6 +74,7 @@ const char* ObstacleText(Obstacle obstacle) {
       "The replicas have copied the data of the node that took the address, so the shard's keys "
       "are lost unless that node kept them or there is a backup.",
       "No replica has synced since it started, so none is elected.",
+      "No replica is in the in-sync set; see sync_missing in their INFO.",
       "The replicas have cluster-replica-no-failover yes.",
       "The replicas have been disconnected for too long to be elected "
       "(cluster-replica-validity-factor).",
@@ -410,40 +413,6 @@ void ExplainEmptySlotMap(const Diagnosis& d, Problem* problem) {
                           ": a reset, CLUSTER REPLICATE or a new cluster would erase it. " +
                           problem->instructions +
                           "Only then consider --cluster create, which needs empty nodes.";
-}
-
-// Adds a problem whose cause and repair its nodes report in sync_missing.
-void AddSyncProblem(Diagnosis& d, Problem problem) {
-  if (problem.nodes.empty()) return;
-  const ObservedNode& first = d.node(problem.nodes.front());
-  problem.cause =
-      Verbatim(first.label + " reports: " + std::string(first.Info("sync_missing")) + ".");
-  problem.repair = "Do what sync_missing in INFO says on $";
-  d.AddForNodes(std::move(problem));
-}
-
-void CheckSyncShards(Diagnosis& d) {
-  const Nodes down = d.cluster().UpWhere([](const ObservedNode& node) {
-    return OwnsSlots(node) &&
-           (node.Info("sync_state") == "waiting" || node.Info("sync_down") == "1");
-  });
-  AddSyncProblem(
-      d,
-      {.kind = "sync_shard_down",
-       .impact = Impact::kOutage,
-       .nodes = down,
-       .summary =
-           "The {shard|shards} of $ {is|are} down: sync-replication does not let {it|them} serve.",
-       .instructions =
-           "CLUSTER FAILOVER ACCEPT-LOSS is the last resort, and can lose acknowledged writes."});
-  const Nodes off = d.cluster().UpWhere([&d](const ObservedNode& n) {
-    return (n.primary || OwnsSlots(n)) && n.Info("sync_enabled") == "0" &&
-           !n.Info("sync_missing").empty() && d.cluster().Config(n, "sync-replication") == "yes";
-  });
-  AddSyncProblem(d, {.kind = "sync_mode_off",
-                     .risk = Risk::kCritical,
-                     .nodes = off,
-                     .summary = "Synchronous replication is configured on $, but is off."});
 }
 
 // Returns "slot 5" or "slots 0-9".

@@ -91,8 +91,9 @@ void ReadWriteRefusals(const ObservedCluster& cluster, const ObservedNode& node,
   }
   traits->min_replicas = cluster.given.min_replicas_to_write.value_or(traits->min_replicas);
   if (node.Info("sync_enabled") == "1") {
-    traits->min_replicas =
-        std::max<size_t>(traits->min_replicas, cluster.ConfigNumber(node, "min-sync-replicas", 0));
+    const size_t minimum = cluster.ConfigNumber(node, "min-sync-replicas", 0);
+    traits->has_sync_minimum = minimum > 0 && minimum >= traits->min_replicas;
+    traits->min_replicas = std::max(traits->min_replicas, minimum);
   }
   const bool saves = node.report.config.empty() || !cluster.Config(node, "save").empty();
   traits->stopped_by_failed_save =

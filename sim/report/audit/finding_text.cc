@@ -64,6 +64,10 @@ std::string LossReason(const Audit& audit, const Finding& finding) {
                 ? "; the other shards then refuse requests too"
                 : "");
   }
+  if (!group.today.stalled_shards.empty()) {
+    return "Leaves " + HitShards(audit, group, &Prediction::stalled_shards) +
+           " without a majority of the committee";
+  }
   if (harm.slots_read_only > 0) return WriteRefusalReason(audit, group);
   if (harm.data_loss != DataLoss::kNone) return "An unsynced replica is elected";
   if (harm.clients_stuck()) return "The cluster recovers, but its clients keep their old slot map";
@@ -121,7 +125,9 @@ std::string PrimariesText(size_t count) {
 }
 
 const char* MinReplicasDirective(const Audit& audit) {
-  return audit.facts.sync_directives.empty() ? "min-replicas-to-write" : "min-sync-replicas";
+  const bool sync = std::ranges::any_of(
+      audit.today.nodes, [](const PlacedNode& n) { return n.traits.has_sync_minimum; });
+  return sync ? "min-sync-replicas" : "min-replicas-to-write";
 }
 
 bool HasWriteRate(const Audit& audit) {

@@ -316,11 +316,20 @@ class SettingsReader {
     }
     out_.sync_directives["sync-replication"] = "yes";
     const ServerFields& config = ReportOf({.line = with.front()}).config;
-    for (const char* name : {"min-sync-replicas", "sync-replica-timeout", "sync-witnesses"}) {
+    for (const char* name : {"sync-replica-timeout", "sync-witnesses"}) {
       if (const auto number = FieldNumber(config, name)) {
         out_.sync_directives[name] = std::to_string(*number);
       }
     }
+    std::set<uint64_t> minimums;
+    for (const size_t line : with) {
+      if (const auto own = FieldNumber(ReportOf({.line = line}).config, "min-sync-replicas"))
+        minimums.insert(*own);
+    }
+    if (!minimums.empty())
+      out_.sync_directives["min-sync-replicas"] = std::to_string(*minimums.begin());
+    if (minimums.size() > 1)
+      Assume("The nodes differ in min-sync-replicas; the lowest is simulated.");
     if (FieldText(config, "sync-reads") == "confirmed")
       out_.sync_directives["sync-reads"] = "confirmed";
   }

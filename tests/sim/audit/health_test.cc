@@ -248,6 +248,13 @@ TEST(HealthTest, VersionsAndSettingsThatDiffer) {
   EXPECT_EQ(Problems(c), "older_replica:1 versions_differ:1 settings_differ:3");
 }
 
+TEST(HealthTest, GossamerCanReplicateTheRedisVersionsWhoseFilesItLoads) {
+  using enum ServerVersion::Product;
+  const ServerVersion gossamer{.product = kGossamer};
+  EXPECT_TRUE(gossamer.CanReplicate({kRedis, 808}));
+  EXPECT_FALSE(gossamer.CanReplicate({kRedis, 900}));
+}
+
 Problem Worst(ReportedCluster& c) { return c.Facts().problems.at(0); }
 
 TEST(HealthTest, AValkeyReplicaOfASynchronousShardMustNotBeElected) {
