@@ -121,13 +121,17 @@ class Participant {
   bool in_sync() const;
   // Says whether this node's data allow it to win a term.
   bool qualified() const {
-    return (in_sync() ? !disputed() : Sponsor() != nullptr) && !LacksCommitted();
+    return (in_sync() ? !disputed() : Sponsor() != nullptr) && !LacksCommitted() &&
+           !InOtherOwnersShard();
   }
   // True if this replica must stay out of elections. Either its primary may lack this mode, or the
   // replica reaches too few seats to win a term while its primary serves or has replaced it.
   bool DefersToPrimary() const;
   // True if an unrelated shard seems to have this shard's ID.
   bool SharesShardId() const;
+  // Fails if that primary has the ID of a synchronous shard without being its member, so that this
+  // node could never sync from it.
+  absl::Status MayReplicate(const std::string& primary) const;
   // True if this process has seen the node hold a copy of the shard, in sync or not.
   bool IsKnownMember(const std::string& node) const;
   // Returns the term in which this replica may take its primary's stream, if there is one.
@@ -224,6 +228,9 @@ class Participant {
   bool PrimaryLacksMode() const;
   // True if the primary may lack this mode, and it or the seats have not had time to show that.
   bool PrimaryIsUnverified() const;
+  // True if the shard ID is shared, and no record here is that of this node's primary. If this node
+  // won a term, it would take the slots of both shards with the data of one.
+  bool InOtherOwnersShard() const { return SharesShardId() && !IsKnownMember(view_.primary); }
   // True for the record of an unrelated shard that has the same ID.
   bool IsOfOtherOwner(const Record& other) const;
   // Turns the mode off when PrimaryLacksMode has held for 2 s and no other member serves.

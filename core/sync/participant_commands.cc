@@ -43,6 +43,8 @@ bool Participant::HearsMajority() const {
 }
 
 absl::Status Participant::MayFailOver(bool forced) const {
+  if (has_record() && InOtherOwnersShard())
+    return absl::FailedPreconditionError("This replica lacks its primary's data: " + Missing());
   if (has_record() && !qualified()) {
     return absl::FailedPreconditionError("This replica is not in the in-sync set: " +
                                          MissingOutsideSet());
@@ -80,7 +82,7 @@ absl::Status Participant::AcceptLoss(const DataView& data) {
     return absl::FailedPreconditionError("This shard does not replicate synchronously");
   }
   // The new record would supersede that of the other shard.
-  if (SharesShardId() && !IsKnownMember(view_.primary))
+  if (InOtherOwnersShard())
     return absl::FailedPreconditionError("This shard can have no record: " + MissingOwnShardId());
   const bool follows = data.streaming && !view_.Suspects(view_.primary);
   // A committee that has lost its majority cannot replace its seats, although the primary serves.

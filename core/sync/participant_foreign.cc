@@ -31,6 +31,23 @@ bool Participant::IsOfOtherOwner(const Record& other) const {
          store_.state().shard != view_.shard && !ContainsNode(other.copies, view_.primary);
 }
 
+absl::Status Participant::MayReplicate(const std::string& primary) const {
+  const NodeView* const target = view_.Find(primary);
+  if (target == nullptr || !target->primary || primary == view_.primary) return absl::OkStatus();
+  const auto owner = std::ranges::find_if(view_.nodes, [&](const NodeView& node) {
+    return node.owns_slots && node.shard == target->shard && node.id != primary;
+  });
+  if (owner == view_.nodes.end()) return absl::OkStatus();
+  const bool has_owners_record = IsKnownMember(owner->id) && !IsKnownMember(primary);
+  // Without slots, the target passes for a member, whose replicas take the shard's record.
+  const bool gets_owners_record = target->foreign && !target->owns_slots && owner->capable;
+  if (!has_owners_record && !gets_owners_record) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      absl::StrCat("That node has the shard ID of another primary, ", Named(owner->id),
+                   ". First send CLUSTER RESET HARD to ", target->owns_slots ? "this" : "that",
+                   " node, which empties it, and add it again"));
+}
+
 // ---- A primary without this mode ----
 
 // A node that has just returned is still suspected, and links to the seats need time to reconnect.

@@ -77,7 +77,7 @@ Status Participant::status() const {
   if (status.role != Role::kOff || creation_.requested() || store_.failing())
     status.missing = Missing();
   if (status.missing.empty() && status.role == Role::kOff && options_.enabled &&
-      record() != nullptr) {
+      (record() != nullptr || (view_.owns_slots && creation_.asynchronous()))) {
     status.missing = MissingAfterDisable();
   }
   return status;
@@ -94,8 +94,8 @@ std::string Participant::MissingAfterDisable() const {
 
 std::string Participant::MissingOwnShardId() const {
   return "the primary " + Named(view_.other_owner) +
-         " owns other slots under the same shard ID. If this persists, move all slots off an "
-         "asynchronous one of the two shards, and send its nodes CLUSTER RESET HARD" +
+         " owns other slots under the same shard ID. If this persists although all nodes run "
+         "Gossamer, send CLUSTER BUMPEPOCH to the synchronous one of the two primaries" +
          (creation_.needs_record() ? ". With sync-replication no, this node serves meanwhile" : "");
 }
 
@@ -104,7 +104,7 @@ std::string Participant::Missing() const {
   if (data_.aof_fails) return "this node cannot write its append-only file; see the log";
   if (data_.disk_error && leader_)
     return "this primary refuses writes because its last RDB snapshot failed; see the log";
-  if (SharesShardId() && !IsKnownMember(view_.primary)) return MissingOwnShardId();
+  if (InOtherOwnersShard()) return MissingOwnShardId();
   if (PrimaryLacksMode())
     return "the primary " + Named(view_.primary) + " does not support this mode";
   const bool spreads = leader_ && leader_->record().phase == Phase::kEnabling;

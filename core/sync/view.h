@@ -30,6 +30,7 @@ struct NodeView {
   bool no_failover = false;
   bool linked = true;  // it has a connection to this node on the cluster bus
   int64_t offset = 0;  // the replication offset that it announces there
+  bool owns_slots = false;
 };
 
 struct ClusterView {

@@ -61,9 +61,10 @@ sync_replication::ClusterView GossipView(const State& s, const Routing& routing,
                           .failed = s.peers.Has(node, flag::kFail),
                           .no_failover = s.peers.Has(node, flag::kNoFailover),
                           .linked = myself || s.peers.HasInLink(node),
-                          .offset = s.peers.repl_offset(node)});
+                          .offset = s.peers.repl_offset(node),
+                          .owns_slots = s.peers.IsVoting(node)});
     const sync_replication::NodeView& added = view.nodes.back();
-    if (added.shard != view.shard || !s.peers.IsVoting(node)) continue;
+    if (added.shard != view.shard || !added.owns_slots) continue;
     ++owners;
     if (added.id != view.primary) view.other_owner = added.id;
   }

@@ -68,6 +68,10 @@ CommandReply SyncHost::RunCluster(const ClusterCommand& command,
     if (reply.ok()) reply.text += SyncExplanation(status());
     return reply;
   }
+  if (active_ && IsArgument(command, 0, "replicate") && command.words.size() == 2) {
+    const absl::Status able = participant_.MayReplicate(command.words[1]);
+    if (!able.ok()) return ReplyOf(able);
+  }
   if (!data_.commit.enabled()) return env_.member->Command(command, keys);
   if (failover && data_.replica) {
     const absl::Status able = participant_.MayFailOver(/*forced=*/command.words.size() > 1);
