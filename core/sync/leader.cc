@@ -13,6 +13,7 @@ Leader::Leader(Record first, Self self, const Options& options, const BugSet& bu
       self_(std::move(self)),
       now_(now),
       log_end_(self_.log_end),
+      log_grew_at_(now),
       record_(std::move(first)),
       proposed_at_(now) {
   GOSSAMER_CHECK(Contains(record_.copies, self_.copy));
@@ -170,13 +171,14 @@ void Leader::Advance(const ClusterView& view, const DataView& data, bool may_gro
   constexpr Duration kLongestTurn = Millis(300);
   if (const Duration gap = now - std::exchange(now_, now); gap > kLongestTurn) {
     proposed_at_ = proposed_at_ + gap;
+    log_grew_at_ = log_grew_at_ + gap;
     if (drop_wanted_at_ != kNever) drop_wanted_at_ = drop_wanted_at_ + gap;
     for (Track& track : tracks_) track.mark_at = track.mark_at + gap;
     for (auto& [node, peer] : peers_) {
       if (peer.waiting_since != kNever) peer.waiting_since = peer.waiting_since + gap;
     }
   }
-  log_end_ = data.log_end;
+  if (std::exchange(log_end_, data.log_end) != data.log_end) log_grew_at_ = now_;
   leaving_ = data.leaving;
   TakeAcknowledgements(data, view.node_timeout);
   for (Track& track : tracks_) {
@@ -201,16 +203,21 @@ void Leader::TakeAcknowledgements(const DataView& data, Duration node_timeout) {
   for (const ReplicaProgress& replica : data.replicas) {
     Track& track = TrackOf(replica.copy);
     track.connected = true;
+    const bool outstanding = track.acknowledged < track.mark;
     // More than was sent would acknowledge writes in advance.
     track.acknowledged = std::max(track.acknowledged, std::min(replica.acknowledged, log_end_));
     if (replica.acknowledged < track.mark) continue;
-    const Duration lag = track.acknowledged == log_end_ ? Duration{} : now_ - track.mark_at;
-    // The clients have been disconnected by then, and their retries can sustain the lag forever.
-    const bool late = lag > node_timeout;
-    track.late_for = late ? track.late_for + lag : Duration{};
-    track.close = !late && lag * 2 <= timeout();
+    const Duration lag = now_ - track.mark_at;
+    const bool caught_up = track.acknowledged == log_end_;
+    // Clients are disconnected after the node timeout, so such an acknowledgement is no progress.
+    const bool late = lag + track.mark_age > node_timeout && timeout() > node_timeout;
+    if (outstanding) track.late_for = late ? track.late_for + lag : Duration{};
+    // Writes are refused without this replica, so none could show that it has recovered.
+    if (caught_up && track.late_for != Duration{} && IsIndispensable(track)) track.late_for = {};
+    track.close = caught_up || (!late && lag * 2 <= timeout());
     track.mark = log_end_;
     track.mark_at = now_;
+    track.mark_age = now_ - log_grew_at_;
   }
   std::erase_if(tracks_, [](const Track& track) { return !track.awaited && !track.connected; });
 }
@@ -248,6 +255,10 @@ bool Leader::IsUnwanted(const Track& track) const {
 
 bool Leader::MayDrop(size_t copies) const {
   return std::cmp_greater(copies - 1, options_.min_replicas);
+}
+
+bool Leader::IsIndispensable(const Track& track) const {
+  return !MayDrop(record_.copies.size() + (Contains(record_.copies, track.copy) ? 0 : 1));
 }
 
 bool Leader::HasMinReplicas() const {

@@ -121,7 +121,8 @@ class Leader {
     // The end of the log at a time. It moves on when it is acknowledged.
     int64_t mark = 0;
     Instant mark_at;
-    bool close = false;  // the last mark was acknowledged soon
+    Duration mark_age = {};  // at `mark_at`, the time since the write that ends at the mark
+    bool close = false;      // the last mark was acknowledged soon
     // How long the marks before this one have each taken longer than clients are kept waiting.
     Duration late_for = {};
   };
@@ -139,6 +140,7 @@ class Leader {
   void UpdateProbe();
   bool MajorityAnsweredProbe() const;
   bool MayDrop(size_t copies) const;
+  bool IsIndispensable(const Track& track) const;
   bool Responds(const Holder& seat) const;
   std::string CheckRecords() const;
 
@@ -147,6 +149,7 @@ class Leader {
   const Self self_;
   Instant now_;
   int64_t log_end_;
+  Instant log_grew_at_;
   Record record_;
   std::optional<Record> confirmed_;
   bool open_ = true;

@@ -58,7 +58,7 @@ TEST_F(LeaderTest, AnAbandonedRequestDoesNotMakeANodeSilent) {
   EXPECT_FALSE(leader_.IsSilent("b", view.node_timeout));
 }
 
-// The replica "b" is in the set, may not be dropped, and always has writes to acknowledge.
+// The replica "b" is in the set. The node timeout is 1 s, and the replica timeout 5 s.
 class LaggingReplicaTest : public testing::Test {
  protected:
   LaggingReplicaTest() {
@@ -67,22 +67,21 @@ class LaggingReplicaTest : public testing::Test {
     leader_.OnSaved();
   }
 
-  // The log grows by one byte per millisecond.
-  Leader::Stall StallAfter(Duration time, Duration lag) {
+  // Writes one byte per `period`, and returns whether the leader then wants to drop the replica.
+  bool DropsAfter(Duration time, Duration lag, Duration period = Millis(100)) {
     for (const int64_t end_ms = now_ms_ + time.ms(); now_ms_ < end_ms; now_ms_ += 100) {
       const std::vector<ReplicaProgress> replicas = {
-          {.copy = 2, .acknowledged = now_ms_ - lag.ms()}};
+          {.copy = 2, .acknowledged = (now_ms_ - lag.ms()) / period.ms()}};
       DataView data;
-      data.log_end = now_ms_;
+      data.log_end = now_ms_ / period.ms();
       data.replicas = replicas;
       leader_.Advance(view_, data, /*may_grow=*/true, Instant{} + Millis(now_ms_));
     }
-    return leader_.stall();
+    return leader_.NextCopies().has_value();
   }
 
- private:
   const Holder self_{"a", 1};
-  const Options options_{.min_replicas = 1, .replica_timeout_ms = 5000};
+  Options options_{.replica_timeout_ms = 5000};
   const BugSet bugs_{};
   ClusterView view_;
   int64_t now_ms_ = 0;
@@ -95,13 +94,29 @@ class LaggingReplicaTest : public testing::Test {
 };
 
 TEST_F(LaggingReplicaTest, ToleratesALagBelowTheNodeTimeout) {
-  EXPECT_EQ(StallAfter(Seconds(20), Millis(900)), Leader::Stall::kNone);
+  EXPECT_FALSE(DropsAfter(Seconds(20), Millis(900)));
 }
 
 TEST_F(LaggingReplicaTest, ToleratesALongerLagOnlyForTheReplicaTimeout) {
-  EXPECT_EQ(StallAfter(Millis(4900), Millis(1200)), Leader::Stall::kNone);
-  EXPECT_EQ(StallAfter(Millis(400), Millis(1200)), Leader::Stall::kMinReplicas);
-  EXPECT_EQ(StallAfter(Seconds(2), Millis(500)), Leader::Stall::kNone);
+  EXPECT_FALSE(DropsAfter(Millis(4900), Millis(1200)));
+  EXPECT_TRUE(DropsAfter(Millis(400), Millis(1200)));
+  EXPECT_FALSE(DropsAfter(Seconds(2), Millis(500)));
+}
+
+TEST_F(LaggingReplicaTest, CatchingUpBetweenLateAcknowledgementsIsNoRecovery) {
+  EXPECT_TRUE(DropsAfter(Seconds(20), Millis(1200), /*period=*/Seconds(2)));
+}
+
+TEST_F(LaggingReplicaTest, TheLagCountsFromTheWriteAndNotFromThePreviousAcknowledgement) {
+  EXPECT_TRUE(DropsAfter(Seconds(10), Millis(1200), /*period=*/Millis(800)));
+}
+
+TEST_F(LaggingReplicaTest, AReplicaThatMayNotBeDroppedRecoversByCatchingUp) {
+  options_.min_replicas = 1;
+  EXPECT_FALSE(DropsAfter(Seconds(6), Seconds(7)));
+  EXPECT_EQ(leader_.stall(), Leader::Stall::kMinReplicas);
+  EXPECT_FALSE(DropsAfter(Millis(100), Duration{}));
+  EXPECT_EQ(leader_.stall(), Leader::Stall::kNone);
 }
 
 TEST_F(LeaderDeathTest, RefusesASecondOpenProposal) {
