@@ -215,8 +215,9 @@ struct ServerConfig : StorageOptions {
   // By the old name, in lower case, stands the new one; if it is empty, nobody may call the
   // command.
   std::map<std::string, std::string, std::less<>> renamed_commands;
-  // No directive clears it. The simulator does for Valkey's rules.
+  // No directive clears these. The simulator does for Valkey's rules.
   bool imports_await_replicas = true;
+  bool claims_inherited_slots = true;
 
   // Returns a node's address with the port of replication first, in place of that of the bus's
   // kind.

@@ -128,6 +128,7 @@ class DataNode {
   void Obey(const order::ConfirmPause& confirm);
   void Obey(const order::DropSlots& drop);
   void Obey(const order::FlushData& flush);
+  void ClaimInheritedSlots();
 
   ServerConfig& config_;
   const Environment env_;
@@ -149,8 +150,9 @@ class DataNode {
   ExpiryWalk expiry_;
   Instant next_cron_;
   Instant next_second_;
-  std::optional<Instant> over_limit_at_;  // the last turn, if it left the data above maxmemory
-  int64_t polled_until_ = 0;              // an offset in the replication stream
+  std::optional<Instant> over_limit_at_;    // the last turn, if it left the data above maxmemory
+  std::optional<SlotSet> claimable_slots_;  // from a promotion until the end of its turn
+  int64_t polled_until_ = 0;                // an offset in the replication stream
 };
 
 }  // namespace gossamer::server

@@ -30,6 +30,7 @@ server::ServerConfig NodeConfig(const WorkloadSpec& spec, const ClusterOptions& 
   SetPersistence(spec.persistence, &config);
   config.rules = rules.name;
   config.foreign_data_are_stale = rules.heirs_have_data;
+  config.claims_inherited_slots = rules.heirs_learn_slots;
   config.replicates_setslot = rules.setslot_on_replicas;
   config.imports_await_replicas = rules.name == "gossamer";
   config.data.bugs = rules.bugs;

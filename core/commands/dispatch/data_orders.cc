@@ -192,6 +192,19 @@ uint64_t DropDepartedSlots(DataState* data) {
   return DropForeignSlotsIf([&](Slot slot) { return departed.test(slot); }, data);
 }
 
+SlotSet ClaimableSlots(const DataState& data) {
+  const Routing& routing = *data.routing;
+  SlotSet slots;
+  for (uint32_t number = 0; number < kSlots; ++number) {
+    const auto slot = static_cast<Slot>(number);
+    if (routing.owner[slot] != Routing::kNobody || IsOpen(routing, slot)) continue;
+    if (!data.keys.hidden(slot)) slots.set(slot);
+  }
+  slots -= data.departed_slots;
+  for (const auto& import : data.unclaimed_imports) slots -= import.slots;
+  return slots;
+}
+
 void DropAll(std::string history, DataState* data) {
   for (uint32_t i = 0; i < data->keys.databases(); ++i) {
     data->keys.Clear({i}, Keyspace::Freeing::kLazy);
