@@ -12,12 +12,14 @@ import time
 import case
 from durable import cluster, fixture
 from durable.fixture import until_missing, until_served, until_sync
-from servers import info, until, until_agree
+from servers import Reply, info, until, until_agree
 
 # With this delay for each key, a save lasts until the server restarts.
 STALLED_US = 1_000_000_000
 # Longer than a primary takes to give up a duplicate shard ID.
 WITHOUT_ID_CHANGE_S = 15
+# Longer than a change in CLUSTER NODES takes to reach synchronous replication.
+VIEW_REFRESH_S = 0.5
 
 
 class MemberWithoutTheMode(fixture.PatientCase):
@@ -101,6 +103,30 @@ class MemberWithoutTheMode(fixture.PatientCase):
         self.reset_and_give_slot()
         self.primary("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", 0, 0, "NODE", self.spares[0].id)
         until(lambda: "shard ID" in str(self.primary("CLUSTER", "GETSLOTMIGRATIONS")), "the migration to fail")
+        self.assertEqual(self.foreign("GET", "a"), "kept")
+
+    def test_replicas_that_could_not_sync_from_it_are_refused(self):
+        self.foreign("CLUSTER", "RESET", "SOFT")
+        self.join(self.foreign)
+        time.sleep(VIEW_REFRESH_S)
+        with self.assertRaisesRegex(Reply, "RESET HARD to that node"):
+            self.spares[0]("CLUSTER", "REPLICATE", self.foreign.id)
+        self.reset_and_give_slot()
+        time.sleep(VIEW_REFRESH_S)
+        with self.assertRaisesRegex(Reply, "RESET HARD to this node"):
+            self.replica("CLUSTER", "REPLICATE", self.foreign.id)
+
+    def test_an_in_sync_replica_that_follows_it_cannot_replace_it(self):
+        self.reset_and_give_slot()
+        self.primary("CONFIG", "SET", "min-sync-replicas", 1)
+        self.replica.stop()
+        conf = pathlib.Path(self.replica.directory, "nodes.conf")
+        conf.write_text(re.sub(r"(myself,slave\S*) \w+", rf"\1 {self.foreign.id}", conf.read_text()))
+        self.replica.start()
+        until_missing(self.replica, "under the same shard ID")
+        with self.assertRaisesRegex(Reply, "lacks its primary's data"):
+            self.replica("CLUSTER", "FAILOVER", "TAKEOVER")
+        until(lambda: "myself,slave,nofailover" in self.replica("CLUSTER", "NODES"), "the replica to stay out of elections")
         self.assertEqual(self.foreign("GET", "a"), "kept")
 
     def test_a_witness_can_replace_it_after_a_soft_reset(self):

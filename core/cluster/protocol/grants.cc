@@ -6,7 +6,6 @@
 #include "core/cluster/protocol/failure_detector.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/lease.h"
-#include "core/cluster/protocol/roles.h"
 #include "core/cluster/protocol/slot_ownership.h"
 #include "core/cluster/protocol/succession.h"
 
@@ -73,16 +72,23 @@ bool MayGrantAsVoter(Turn& t, NodeKey primary, const Header& ping) {
 }
 
 // True if `primary` leads a second shard with this node's ID, and other shards are too few to give
-// it a quorum. None of them may be silent, since it could be the real owner of the slots.
+// it a quorum. A silent one could be the real owner of the slots, unless it has had time to say so.
 bool NeedsGrantOfSameShard(const State& s, NodeKey primary, const Header& ping) {
   if (s.rules.bugs.Has(Bug::kShardIdsAssumedUnique)) return false;
   if (ping.slots != s.peers.facts(primary).slots || !s.peers.IsVoting(primary)) return false;
-  const uint32_t voters = s.peers.voters().size;
-  if (voters - VotersInShardOf(s, primary) >= voters / 2) return false;
-  return std::ranges::none_of(s.peers.order(), [&](NodeKey node) {
-    return s.peers.IsPrimary(node) && !s.SameShard(node, primary) &&
-           s.peers.Has(node, flag::kPfail | flag::kFail);
-  });
+  // A node timeout after it has connected, a predecessor has given up its outdated claims.
+  const auto was_heard_beside_it = [&](NodeKey node) {
+    return s.peers.HasOutLink(primary) &&
+           s.peers.data_received_ms(node) > s.peers.out_link_ms(primary) + s.timeout_ms();
+  };
+  uint32_t other_voters = 0;
+  for (const NodeKey node : s.peers.order()) {
+    if (!s.peers.IsPrimary(node) || s.SameShard(node, primary)) continue;
+    const bool silent = s.peers.Has(node, flag::kPfail | flag::kFail);
+    if (silent && !was_heard_beside_it(node)) return false;
+    other_voters += !silent && s.peers.IsVoting(node) ? 1 : 0;
+  }
+  return other_voters < s.peers.voters().size / 2;
 }
 
 // True if a third member of the shard may have won an earlier election. A grant does not wait for

@@ -90,19 +90,19 @@ class Case(case.Case):
         verdict = checker.check(workload.finish(shards))
         self.assertFalse(verdict.anomalies, str(verdict))
 
-
-class PatientCase(Case):
-    """The node timeout is longer than any test waits, so no shard recovers because it expires."""
-
-    def start(self, **options):
-        return super().start(**{"cluster_node_timeout": 10 * PATIENCE_MS, **options})
-
     def join(self, node, primary=None):
         node("CLUSTER", "MEET", "127.0.0.1", self.shards[0].primary.port)
         until_agree(self.fleet.servers, "the new node to be known")
         if primary:
             node("CLUSTER", "REPLICATE", primary.id)
         return node
+
+
+class PatientCase(Case):
+    """The node timeout is longer than any test waits, so no shard recovers because it expires."""
+
+    def start(self, **options):
+        return super().start(**{"cluster_node_timeout": 10 * PATIENCE_MS, **options})
 
     def settle(self):
         cluster.until_settled(self.shards, self.spares)
