@@ -260,7 +260,8 @@ std::string AdditionOf(const Audit& audit, const Shortfall& shortfall) {
                           ", so that writes are accepted with fewer copies.");
     case Shortfall::Kind::kShards:
       if (!audit.facts.sync_directives.empty())
-        return "Add a node without slots as a witness: a failover needs a committee of three.";
+        return "A failover needs a committee of three nodes: add replicas, or a witness without "
+               "slots.";
       return "Add " + Plural(shortfall.primaries, "shard") +
              ": a failover needs the votes of a majority of primaries, and so at least three." +
              (audit.today.shards.size() > audit.today.voters

@@ -151,6 +151,11 @@ std::string LeadWithoutFix(const Audit& audit) {
   if (AdvisesRebalance(audit)) return "Give slots to the idle primaries, then audit again.";
   if (audit.minimum_blocks_steps)
     return "Moving replicas would help, but needs a lower min-replicas-to-write for that time.";
+  const auto loses_committee = [](const Finding& f) {
+    return !f.group.today.stalled_shards.empty();
+  };
+  if (shortfalls.empty() && std::ranges::any_of(audit.findings, loses_committee))
+    return "Spread the committees: check availability-zone and sync-witnesses, or add witnesses.";
   if (shortfalls.empty()) return "No command fixes that.";
   if (std::ranges::any_of(shortfalls, [&](const auto& s) { return MayBeUnlisted(audit, s); })) {
     return absl::StrCat("A replica may only be missing from this output",
