@@ -496,6 +496,7 @@ void Participant::OnAnswer(const std::string& node, const Question& question,
   schedules_[node] = {question.serial, question.sent_at + pause, answer.seat};
   peers_.Set(node, {answer, question.sent_at});
   if (answer.copy != 0) known_members_.insert(node);
+  if (answer.asynchronous && !view_.other_owner.empty()) known_members_.erase(node);
   if (answer.newer_record && answer.newer_record->shard == view_.shard) {
     LearnFromAnswer({node, answer.copy}, *answer.newer_record);
     reviews_ = true;

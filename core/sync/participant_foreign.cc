@@ -26,9 +26,11 @@ bool Participant::SharesShardId() const {
          !(IsKnownMember(view_.other_owner) && IsKnownMember(view_.primary));
 }
 
+// A node that the record lists stays bound by it, since its holder would take that node's slots.
 bool Participant::IsOfOtherOwner(const Record& other) const {
   return !view_.other_owner.empty() && other.shard == view_.shard && IsInForce(&other) &&
-         store_.state().shard != view_.shard && !ContainsNode(other.copies, view_.primary);
+         store_.state().shard != view_.shard && !ContainsNode(other.copies, view_.primary) &&
+         !ContainsNode(other.copies, view_.myself);
 }
 
 absl::Status Participant::MayReplicate(const std::string& primary) const {
@@ -38,7 +40,14 @@ absl::Status Participant::MayReplicate(const std::string& primary) const {
     return node.owns_slots && node.shard == target->shard && node.id != primary;
   });
   if (owner == view_.nodes.end()) return absl::OkStatus();
-  const bool has_owners_record = IsKnownMember(owner->id) && !IsKnownMember(primary);
+  const Entry* const stored = store_.Find(target->shard);
+  const auto lists = [stored](const std::string& node) {
+    return stored != nullptr && IsInForce(&stored->record) &&
+           ContainsNode(stored->record.copies, node);
+  };
+  const bool has_owners_record =
+      !IsKnownMember(primary) && !lists(primary) &&
+      (IsKnownMember(owner->id) || (lists(owner->id) && lists(view_.myself)));
   // Without slots, the target passes for a member, whose replicas take the shard's record.
   const bool gets_owners_record = target->foreign && !target->owns_slots && owner->capable;
   if (!has_owners_record && !gets_owners_record) return absl::OkStatus();

@@ -116,6 +116,14 @@ class MemberWithoutTheMode(fixture.PatientCase):
         with self.assertRaisesRegex(Reply, "RESET HARD to this node"):
             self.replica("CLUSTER", "REPLICATE", self.foreign.id)
 
+    def test_a_listed_copy_cannot_follow_it_by_way_of_another_shard(self):
+        self.reset_and_give_slot()
+        self.primary("CONFIG", "SET", "min-sync-replicas", 1)
+        self.replica("CLUSTER", "REPLICATE", self.spares[0].id)
+        time.sleep(VIEW_REFRESH_S)
+        with self.assertRaisesRegex(Reply, "RESET HARD to this node"):
+            self.replica("CLUSTER", "REPLICATE", self.foreign.id)
+
     def test_an_in_sync_replica_that_follows_it_cannot_replace_it(self):
         self.reset_and_give_slot()
         self.primary("CONFIG", "SET", "min-sync-replicas", 1)
