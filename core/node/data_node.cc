@@ -11,6 +11,7 @@
 #include "core/commands/dispatch/slot_import.h"
 #include "core/config/data_options.h"
 #include "core/config/user_directives.h"
+#include "core/node/sync/gossip_view.h"
 #include "core/node/sync/sync_host.h"
 
 namespace gossamer::server {
@@ -373,7 +374,13 @@ void DataNode::ClaimInheritedSlots() {
   });
   claimable_slots_.reset();
   const size_t slots = command.words.size() - 1;
-  if (slots == 0 || data_.replica || !env_.member->Command(command, {}).ok()) return;
+  if (slots == 0 || data_.replica) return;
+  // DEVIATION: Valkey claims them anyway, so one key of an abandoned import can erase a slot.
+  bool doubtful = false;
+  env_.member->Inspect([&](const ClusterNode& member) {
+    doubtful = MayMissSlotOwner(member.state(), data_.now.mono);
+  });
+  if (doubtful || !env_.member->Command(command, {}).ok()) return;
   env_.log.Notice("Claimed " + std::to_string(slots) + " unassigned slots that have keys here");
 }
 

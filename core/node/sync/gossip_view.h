@@ -19,6 +19,9 @@ sync_replication::ForeignPrimaries FindForeignPrimaries(const State& s);
 bool SeemsDown(const State& s, NodeKey node);
 // True if the node is connected to this one, and its messages show that it does not run Gossamer.
 bool IsForeign(const State& s, NodeKey node);
+// True if slots without an owner here may belong to another shard, whose primary this node does not
+// hear or has just forgotten.
+bool MayMissSlotOwner(const State& s, Instant now);
 
 }  // namespace gossamer::server
 
