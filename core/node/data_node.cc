@@ -362,8 +362,8 @@ void DataNode::Obey(const order::Route& route) {
   if (config_.tls.replication) data_.primary.port = route.routing->primary_tls_port;
 }
 
-// Otherwise the old primary could return without their keys, and serve them empty. SOURCE: Valkey
-// 9.1, cluster_legacy.c verifyClusterConfigWithData().
+// A promoted replica claims unassigned slots that have keys, since its old primary could return and
+// serve them empty. SOURCE: Valkey 9.1, cluster_legacy.c verifyClusterConfigWithData().
 void DataNode::ClaimInheritedSlots() {
   if (!claimable_slots_) return;
   ClusterCommand command;
@@ -375,7 +375,7 @@ void DataNode::ClaimInheritedSlots() {
   claimable_slots_.reset();
   const size_t slots = command.words.size() - 1;
   if (slots == 0 || data_.replica) return;
-  // DEVIATION: Valkey claims them anyway, so one key of an abandoned import can erase a slot.
+  // DEVIATION: Valkey does not look for another owner, so one stray key can erase a slot.
   bool doubtful = false;
   env_.member->Inspect([&](const ClusterNode& member) {
     doubtful = MayMissSlotOwner(member.state(), data_.now.mono);

@@ -123,7 +123,7 @@ class Leader {
     Instant mark_at;
     Duration mark_age = {};  // at `mark_at`, the time since the write that ends at the mark
     bool close = false;      // the last mark was acknowledged soon
-    // How long the marks before this one have each taken longer than clients are kept waiting.
+    // The total wait for the latest consecutive acknowledgements that exceeded the node timeout.
     Duration late_for = {};
   };
 

@@ -60,7 +60,7 @@ uint64_t DropForeignSlots(DataState* data);
 // The same for a replica that has been promoted, but only for the slots that it has seen leave its
 // shard. Other keys may be the only copies of a slot whose arrival it has not heard of yet.
 uint64_t DropDepartedSlots(DataState* data);
-// Returns the unassigned slots in which keys show that this replica's primary was the owner. That
+// Returns the unassigned slots that a promoted replica may claim if it has keys in them. That
 // excludes imports and departed slots, so the call has to precede DropDepartedSlots.
 SlotSet ClaimableSlots(const DataState& data);
 // Deletes all keys without propagating that, so no earlier replication ID can be continued.
