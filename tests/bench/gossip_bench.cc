@@ -49,6 +49,8 @@ class Members {
       s.myself = keys[o];
       s.peers.SetMyself(keys[o]);
     }
+    // As in both hosts. Without it, the ring would not take whole cache lines of rows.
+    tables_.pool.names().Settle();
   }
   ~Members() { members_.clear(); }
 
