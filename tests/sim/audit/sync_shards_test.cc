@@ -7,6 +7,8 @@
 #include "absl/strings/str_join.h"
 #include "sim/audit/loss_harm.h"
 #include "sim/audit/placement.h"
+#include "sim/report/audit/advice_text.h"
+#include "sim/report/audit/summary_text.h"
 #include "tests/sim/audit/reported_cluster.h"
 
 namespace gossamer::sim::audit {
@@ -60,6 +62,20 @@ TEST_F(SyncShardsTest, WithoutItsWitnessAShardNeedsBothMembers) {
   EXPECT_EQ(c_.Facts().problems.at(0).kind, "sync_no_failover");
   EXPECT_EQ(SlotsStoppedByLossOf(0), 5461U);
   EXPECT_EQ(SlotsStoppedByLossOf(1), 5461U);
+}
+
+TEST_F(SyncShardsTest, AWitnessInTheZoneOfAMemberShouldMove) {
+  EXPECT_THAT(SummaryOf(c_.AuditWithoutSimulation()).lead, testing::Not(HasSubstr("committees")));
+  c_.info(0)["sync_committee_nodes"] = Ids({0, 1, 5});
+  EXPECT_THAT(SummaryOf(c_.AuditWithoutSimulation()).lead, HasSubstr("Spread the committees"));
+}
+
+TEST(SyncPairTest, NeedsAThirdNodeButNoMoreShards) {
+  ReportedCluster c({"ab"});
+  for (const size_t node : {0, 1})
+    c.info(node).insert({{"server_name", "gossamer"}, {"sync_enabled", "1"}});
+  EXPECT_THAT(AdditionsOf(c.AuditWithoutSimulation()),
+              ElementsAre(HasSubstr("a committee of three nodes")));
 }
 
 TEST_F(SyncShardsTest, MinSyncReplicasAffectsOnlyItsOwnShard) {
