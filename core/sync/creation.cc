@@ -53,6 +53,8 @@ Creation::Due Creation::Update(const ClusterView& view, const DataView& data, bo
                      std::ranges::none_of(view.nodes, leads_shard);
   new_shard_ = directive && may_create && (new_shard_ || blank || (turned_on && !view.owns_slots));
   if (!view.other_owner.empty() && std::exchange(new_shard_, false)) asynchronous_ = true;
+  // Without the directive, this primary has just been serving without a record.
+  if (turned_on && view.owns_slots) asynchronous_ = true;
   asynchronous_ =
       record == nullptr && (asynchronous_ || (needs_record_ && FindsAsynchronous(view, data)));
   const bool from_file = directive && asynchronous_ && follows_directive_ && view.owns_slots;

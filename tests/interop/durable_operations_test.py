@@ -12,7 +12,7 @@ import ssl
 import case
 from durable import cluster, fixture
 from durable.cluster import sync_info
-from durable.fixture import until_served, until_sync
+from durable.fixture import until_missing, until_served, until_sync
 from durable.history import OK
 from servers import Client, Reply, info, owners, until, until_agree
 
@@ -252,6 +252,31 @@ class Operations(fixture.Case):
         replica.pause()
         self.assertEqual(primary("SET", "a", 1), "OK")
 
+    def test_a_shard_serves_after_a_pending_enable_is_cancelled(self):
+        primary, replica = self.pair(sync_replication="no")
+        replica.pause()
+        primary("CONFIG", "SET", "sync-replication", "yes")
+        until_missing(primary, replica.id)
+        primary("CLUSTER", "SYNC", "DISABLE")
+        # The audit looks for this text.
+        until_missing(primary, "sync-replication is set, but the mode was disabled")
+        self.assertEqual(primary("SET", "a", 1), "OK")
+
+    def test_a_shard_replicates_and_fails_over_while_an_enable_is_pending(self):
+        shard, = self.form(3, spares=1, sync_replication="no")
+        primary, replica, dead = shard.members
+        dead.kill()
+        primary("CONFIG", "SET", "sync-replication", "yes")
+        until_missing(primary, dead.id)
+        replica("CONFIG", "SET", "sync-replication", "yes")
+        primary("SET", "a", 1)
+        until(lambda: primary("WAIT", 1, 10) == 1, "the replica to have the write")
+        until_sync(replica, enabled=0)
+        replica("CLUSTER", "FAILOVER")
+        self.assertEqual(until_served(replica, "INCR", "a"), 2)
+        dead.start()
+        until_sync(replica, in_sync_copies=3, record_confirmed=1)
+
     def test_a_replica_joins_under_load_if_it_is_eligible(self):
         shard, = self.form(2, spares=1)
         joiner, = self.spares
@@ -261,6 +286,7 @@ class Operations(fixture.Case):
             until(lambda: shard.primary("WAIT", 2, 10) == 2, "the new replica to catch up")
             workload.until_write(shard)
             self.assertNotIn(joiner.id, sync_info(shard.primary)["in_sync_nodes"])
+            until_missing(joiner, "sync-eligible no")
             joiner("CONFIG", "SET", "sync-eligible", "yes")
             until_sync(shard.primary, in_sync_copies=3, record_confirmed=1)
             joiner("CONFIG", "SET", "sync-eligible", "no")
