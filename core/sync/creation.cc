@@ -18,7 +18,7 @@ void Creation::OnShardChange(bool asynchronous) {
 bool Creation::FindsAsynchronous(const ClusterView& view, const DataView& data) const {
   const auto says_so = [this](const std::string& member) {
     const auto found = without_record_.find(member);
-    return found != without_record_.end() && found->second;
+    return found != without_record_.end() && found->second.asynchronous;
   };
   if (!view.is_primary()) {
     const NodeView* const primary = view.Find(view.primary);
@@ -80,7 +80,11 @@ Creation::Due Creation::Update(const ClusterView& view, const DataView& data, bo
 
 const NodeView* Creation::UnaskedMember(const ClusterView& view) const {
   if (!requested_ && !(needs_record_ && view.owns_slots)) return nullptr;
-  return view.FindSibling([this](const std::string& id) { return !without_record_.contains(id); });
+  // A member with slots may have replaced this node, and be about to create a record of its own.
+  return view.FindSibling([this](const std::string& id) {
+    const auto found = without_record_.find(id);
+    return found == without_record_.end() || found->second.owner;
+  });
 }
 
 }  // namespace gossamer::sync_replication

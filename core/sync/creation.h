@@ -7,6 +7,7 @@
 #include <map>
 #include <string>
 
+#include "core/sync/message.h"
 #include "core/sync/record.h"
 #include "core/sync/view.h"
 
@@ -32,9 +33,8 @@ class Creation {
   // An operator asks for the mode, or no longer does.
   void Request();
   void Cancel() { requested_ = follows_directive_ = false; }
-  // `asynchronous` is the hint in the member's answer.
-  void NoteNoRecord(const std::string& member, bool asynchronous) {
-    without_record_[member] = asynchronous;
+  void NoteNoRecord(const std::string& member, const Answer& answer) {
+    without_record_[member] = {answer.asynchronous, answer.owner};
   }
   // `asynchronous`: the new shard is known to have no record.
   void OnShardChange(bool asynchronous);
@@ -57,6 +57,12 @@ class Creation {
   const NodeView* UnaskedMember(const ClusterView& view) const;
 
  private:
+  // As in Answer.
+  struct Hints {
+    bool asynchronous = false;
+    bool owner = false;
+  };
+
   bool FindsAsynchronous(const ClusterView& view, const DataView& data) const;
 
   bool directive_ = false;
@@ -67,7 +73,7 @@ class Creation {
   bool requested_ = false;
   bool needs_record_ = false;
   bool asks_witnesses_ = false;
-  std::map<std::string, bool> without_record_;
+  std::map<std::string, Hints> without_record_;
 };
 
 }  // namespace gossamer::sync_replication

@@ -95,6 +95,7 @@ struct Answer {
   uint64_t unix_ms = 0;     // its wall clock
   // Instead of a tail: the replication ID of its log, which continues the requested stream.
   std::string later_id = {};
+  bool owner = false;  // it has no record, and is a primary of the shard with slots
 };
 
 // The texts are single lines. InvalidArgument names the field that is wrong.

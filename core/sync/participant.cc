@@ -395,6 +395,7 @@ Answer Participant::OnRequest(const Request& request, bool suspected, Instant no
     answer.asynchronous = request.shard == view_.shard &&
                           (view_.owns_slots || !view_.is_primary()) &&
                           (!options_.enabled || creation_.asynchronous());
+    answer.owner = request.shard == view_.shard && view_.owns_slots;
     return answer;
   }
   store_.NoteCommitted(request.shard, request.term, request.committed);
@@ -501,7 +502,7 @@ void Participant::OnAnswer(const std::string& node, const Question& question,
     LearnFromAnswer({node, answer.copy}, *answer.newer_record);
     reviews_ = true;
   }
-  if (!has_record() && !answer.newer_record) creation_.NoteNoRecord(node, answer.asynchronous);
+  if (!has_record() && !answer.newer_record) creation_.NoteNoRecord(node, answer);
   if (record() == nullptr) return;
   store_.NoteCommitted(view_.shard, answer.record_term, answer.committed);
   if (!has_record() && answer.record_term == record()->term) know_disabled_.insert(node);

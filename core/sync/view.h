@@ -101,7 +101,8 @@ struct DataView {
   bool complete = true;  // the data are the shard's, at `log_end`
   // The last term in which these data were those of an in-sync copy; 0 if that is unknown.
   uint64_t data_term = 0;
-  bool never_synchronous = false;  // it has loaded data files, and found no sign of this mode
+  // It started with data files or without the directive, and found no sign of this mode.
+  bool never_synchronous = false;
   Durability configured = Durability::kNone;
   bool disk_error = false;  // as a primary it refuses writes because of its disk
   // The term whose primary's replication stream leads to exactly these data; 0 if that is unknown.

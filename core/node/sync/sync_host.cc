@@ -49,7 +49,8 @@ absl::Status SyncHost::OnLoaded(sync_replication::LoadedFiles loaded) {
   if (has_copy()) loaded.boot_id = keeper_.boot_id();
   loaded.aof_name = keeper_.aof_name();
   if (env_.member != nullptr) keeper_.OnLoaded();
-  never_synchronous_ = !keeper_.was_member() && !has_copy() && loaded.exist;
+  never_synchronous_ =
+      !keeper_.was_member() && !has_copy() && (loaded.exist || !config_.sync.enabled);
   participant_.OnLoaded(loaded, data_.now.mono);
   if (!has_copy()) return absl::OkStatus();
   // The data files name one replication ID, and another copy may have stopped under the other.
