@@ -36,6 +36,7 @@ gossamer_layer(node
     persistence/snapshot_budget.cc persistence/snapshot_budget.h
     replication/data_check_host.cc replication/data_check_host.h
     replication/handover.cc replication/handover.h
+    replication/inherited_slots.cc replication/inherited_slots.h
     replication/primary_link.cc replication/primary_link.h
     replication/received_snapshot.cc replication/received_snapshot.h
     replication/replica_links.cc replication/replica_links.h

@@ -15,7 +15,7 @@ class UnassignedSlots(fixture.Case):
 
     def setUp(self):
         super().setUp()
-        first, second = self.form(2, 1, sync_replication="no", cluster_require_full_coverage="no")
+        first, second = self.form(2, 1, sync_replication="no", cluster_require_full_coverage="no", enable_debug_command="yes")
         self.primary, self.replica, self.other = first.primary, first.replicas[0], second.primary
 
     def leave_a_key_of_the_other_shard(self):
@@ -44,6 +44,26 @@ class UnassignedSlots(fixture.Case):
     def test_a_slot_of_a_forgotten_node_is_not_claimed(self):
         self.leave_a_key_of_the_other_shard()
         self.replica("CLUSTER", "FORGET", self.other.id)
+        self.assert_not_claimed()
+
+    def test_a_slot_that_its_primary_took_from_a_forgotten_node_is_claimed(self):
+        self.other.kill()
+        self.replica("DEBUG", "DROP-CLUSTER-PACKET-FILTER", -2)
+        for node in (self.replica, self.primary):
+            node("CLUSTER", "FORGET", self.other.id)
+        self.primary("CLUSTER", "ADDSLOTS", cluster.slot_of("a"))
+        until_served(self.primary, "SET", "a", "kept")
+        until(lambda: self.replica("DBSIZE") == 1, "the key to arrive")
+        self.primary.kill()
+        self.replica("CLUSTER", "FAILOVER", "TAKEOVER")
+        self.assertEqual(until_served(self.replica, "GET", "a"), "kept")
+
+    def test_an_import_into_an_unassigned_slot_is_not_claimed(self):
+        self.replica("DEBUG", "DROP-CLUSTER-PACKET-FILTER", -2)
+        self.replica("CLUSTER", "DELSLOTSRANGE", 8192, 16383)
+        self.leave_a_key_of_the_other_shard()
+        until(lambda: "disconnected" in self.replica("CLUSTER", "NODES"), "the last heartbeat")
+        self.replica("DEBUG", "DROP-CLUSTER-PACKET-FILTER", -1)
         self.assert_not_claimed()
 
     def test_a_slot_of_a_node_that_it_has_never_heard_is_not_claimed(self):
