@@ -344,6 +344,8 @@ void AddRunValues(const RunReport& run, const Outcome& outcome, RunFacts* facts)
   set("never-recovers", outcome.service() >= Recovery::kUnstable);
   if (IsRecovered(outcome.service())) {
     set("slots-out", outcome.out_median.us);
+    set("slots-out-worst", outcome.out_worst.us);
+    set("slots-out-mean", (run.unavailability.survivors + run.unavailability.lost) / kSlots);
     set("refused", outcome.refused.us);
   }
   if (outcome.clients) {

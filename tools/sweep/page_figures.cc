@@ -16,11 +16,40 @@
 #include "tools/sweep/run_figures.h"
 
 namespace gossamer::tool {
+namespace {
+
+// If every run takes the same share of the slots down, the mean outage only repeats the longest
+// one, and another figure would weaken the test of each.
+bool OutageShareVaries(std::span<const FigureValues* const> runs) {
+  constexpr double kSameShare = 0.99;
+  double least = 1;
+  double most = 0;
+  for (const FigureValues* run : runs) {
+    if (!HasAny(*run, "slots_out_mean_us") || !HasAny(*run, "slots_out_worst_us")) continue;
+    const double share = static_cast<double>(run->at("slots_out_mean_us")) /
+                         static_cast<double>(run->at("slots_out_worst_us"));
+    least = std::min(least, share);
+    most = std::max(most, share);
+  }
+  return least < kSameShare * most;
+}
+
+}  // namespace
+
+SweepFigure OutageFigure(std::span<const FigureValues* const> runs) {
+  const bool median_only = std::ranges::any_of(runs, [](const FigureValues* run) {
+    return run->contains("slots_out_us") && !run->contains("slots_out_worst_us");
+  });
+  return *ResolveFigure(median_only ? "slots_out" : "slots_out_worst", FigureKeys());
+}
 
 std::vector<SweepFigure> HarmFigures(std::span<const FigureValues* const> runs) {
   std::vector<SweepFigure> figures;
   for (const sim::RunValue& harm : sim::RunValuesIn(&sim::ValueUses::harm)) {
-    const SweepFigure figure = *ResolveFigure(harm.Key(), FigureKeys());
+    if (harm.name == "slots-out-mean" && !OutageShareVaries(runs)) continue;
+    const SweepFigure figure = harm.name == "slots-out-worst"
+                                   ? OutageFigure(runs)
+                                   : *ResolveFigure(harm.Key(), FigureKeys());
     const int64_t least = harm.name == "refused" ? sim::kNotableRefusal.us : 1;
     const bool occurs = std::ranges::any_of(
         runs, [&](const FigureValues* run) { return figure.ValueIn(*run).value_or(0) >= least; });

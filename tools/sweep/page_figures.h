@@ -14,6 +14,10 @@
 
 namespace gossamer::tool {
 
+// Returns the longest outage of a slot, or the median one if a run is from release 0.3.0 or
+// earlier, which stored only that.
+SweepFigure OutageFigure(std::span<const FigureValues* const> runs);
+
 // Returns the figures of harm to users that occur in any of `runs`, the most serious first.
 std::vector<SweepFigure> HarmFigures(std::span<const FigureValues* const> runs);
 

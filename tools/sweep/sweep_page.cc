@@ -41,8 +41,7 @@ std::string CellName(const SweepPageInput& input, const SweepRow& row) {
 
 Ranking RankingOf(const SweepPageInput& input) {
   Ranking ranking;
-  ranking.figure =
-      input.figures.empty() ? *ResolveFigure("slots_out", FigureKeys()) : input.figures.front();
+  ranking.figure = input.figures.empty() ? OutageFigure(RunsOf(input.rows)) : input.figures.front();
   for (const SweepRow& row : input.rows) {
     size_t unrecovered = 0;
     for (const SweepLine* line : row.lines) {

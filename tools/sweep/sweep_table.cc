@@ -70,13 +70,18 @@ size_t WidthOf(std::string_view text) {
 
 }  // namespace
 
-ShownFigures FiguresToShow(const std::vector<SweepRow>& rows,
-                           const std::vector<SweepFigure>& chosen) {
-  if (!chosen.empty()) return {chosen, chosen.size()};
+std::vector<const FigureValues*> RunsOf(const std::vector<SweepRow>& rows) {
   std::vector<const FigureValues*> runs;
   for (const SweepRow& row : rows) {
     for (const SweepLine* line : row.lines) runs.push_back(&line->figures);
   }
+  return runs;
+}
+
+ShownFigures FiguresToShow(const std::vector<SweepRow>& rows,
+                           const std::vector<SweepFigure>& chosen) {
+  if (!chosen.empty()) return {chosen, chosen.size()};
+  const std::vector<const FigureValues*> runs = RunsOf(rows);
   ShownFigures shown = {HarmFigures(runs)};
   std::erase_if(shown.all, IsRecoveryFlag);
   shown.leading = shown.all.size();

@@ -21,6 +21,8 @@ struct ShownFigures {
   std::vector<SweepFigure> all;
   size_t leading = 0;  // the page folds the others away
 };
+// Returns the figures of every run in `rows`.
+std::vector<const FigureValues*> RunsOf(const std::vector<SweepRow>& rows);
 // Returns `chosen`, or by default the harms that occur, followed by figures of the protocol.
 ShownFigures FiguresToShow(const std::vector<SweepRow>& rows,
                            const std::vector<SweepFigure>& chosen);

@@ -99,6 +99,26 @@ timeline: [{at: 30s, action: restart, target: {node: 0}, with_data: false}])");
               ::testing::HasSubstr("In A, shards lose all their data in 2 of 2 seeds"));
 }
 
+TEST_F(StudyCliTest, ShortOutagesDoNotHideALongOne) {
+  const std::string one_kill = R"(version: 1
+name: kills
+cluster: {shards: 5}
+duration: 120s
+timeline:
+  - {at: 30s, fault: kill, target: {node: 0}})";
+  const std::string one = File("one.yaml", one_kill);
+  const std::string three = File("three.yaml", one_kill + R"(
+  - {at: 70s, for: 1s, fault: kill, target: {node: 1}}
+  - {at: 90s, for: 1s, fault: kill, target: {node: 2}})");
+  EXPECT_THAT(
+      Run("compare " + one + " " + three + " --seeds 1..10").out,
+      ::testing::ContainsRegex("A is better.*mean outage per slot, s +10 +3\\.0[0-9]* +4\\.2"));
+  const std::string timeouts =
+      " --config cluster-node-timeout=5s cluster-node-timeout=15s --seeds 1..10";
+  EXPECT_THAT(Run("compare " + three + timeouts).out, HasSubstr("the outage is 10 s shorter"));
+  EXPECT_THAT(Run("compare " + one + timeouts).out, ::testing::Not(HasSubstr("mean outage")));
+}
+
 TEST_F(StudyCliTest, AShorterTimeoutIsFaster) {
   const fs::path json = directory_ / "out.json";
   const Result result = Run("compare " + Kill() +
