@@ -49,9 +49,9 @@ Creation::Due Creation::Update(const ClusterView& view, const DataView& data, bo
   const auto leads_shard = [&view](const NodeView& node) {
     return node.shard == view.shard && node.primary && node.id != view.myself;
   };
-  const bool blank = record == nullptr && !view.owns_slots && data.empty &&
-                     std::ranges::none_of(view.nodes, leads_shard);
-  new_shard_ = directive && may_create && (new_shard_ || blank || (turned_on && !view.owns_slots));
+  const bool unused = !view.owns_slots && std::ranges::none_of(view.nodes, leads_shard);
+  const bool blank = record == nullptr && data.empty;
+  new_shard_ = directive && may_create && (new_shard_ || (unused && (blank || turned_on)));
   if (!view.other_owner.empty() && std::exchange(new_shard_, false)) asynchronous_ = true;
   // Without the directive, this primary has just been serving without a record.
   if (turned_on && view.owns_slots) asynchronous_ = true;
