@@ -380,7 +380,7 @@ class OtherPages(PageTest):
     def test_compare_says_which_is_better(self):
         figures = DIRECTORY / "compare.json"
         self.open(simulate("compare", "compare", "scenarios/quickstart.yaml", "--rules", "gossamer", "valkey-8.0",
-                           "--figure", "slots_out", "--seeds", "1..12", "--json", figures)[0])
+                           "--figure", "slots_out_worst", "--seeds", "1..12", "--json", figures)[0])
         figure = json.loads(figures.read_text())["figures"][0]
         self.assertRegex(text_of("h1"), r"^A \(rules gossamer\) is better: the outage is .* shorter \(strong evidence: in 12 of 12 ")
         self.assert_rounds(text_of("h1"), figure["median_difference"] / 1e6)
