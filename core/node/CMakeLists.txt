@@ -26,6 +26,7 @@ gossamer_layer(node
     member/bus_counters.cc member/bus_counters.h
     member/event_log.cc member/event_log.h
     member/member.cc member/member.h
+    member/peer_status.cc member/peer_status.h
     member/pending_saves.h
     memory/active_defrag.cc memory/active_defrag.h
     migration/migrate.cc migration/migrate.h

@@ -10,7 +10,7 @@
 #include "core/node/admin/debug_commands.h"
 #include "core/node/admin/info_text.h"
 #include "core/node/clients/connection.h"
-#include "core/node/sync/gossip_view.h"
+#include "core/node/member/peer_status.h"
 #include "core/node/sync/sync_host.h"
 #include "core/node/sync/sync_text.h"
 

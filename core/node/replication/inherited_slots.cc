@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/commands/dispatch/data_orders.h"
-#include "core/node/sync/gossip_view.h"
+#include "core/node/member/peer_status.h"
 
 namespace gossamer::server {
 

@@ -15,13 +15,6 @@ namespace gossamer::server {
 sync_replication::ClusterView GossipView(const State& s, const Routing& routing,
                                          const ServerConfig& config);
 sync_replication::ForeignPrimaries FindForeignPrimaries(const State& s);
-// Says whether the node is down, as far as this one can tell.
-bool SeemsDown(const State& s, NodeKey node);
-// True if the node is connected to this one, and its messages show that it does not run Gossamer.
-bool IsForeign(const State& s, NodeKey node);
-// True if slots without an owner here may belong to another shard, whose primary this node does not
-// hear or has just forgotten.
-bool MayMissSlotOwner(const State& s, Instant now);
 
 }  // namespace gossamer::server
 

@@ -11,6 +11,7 @@
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
 #include "core/node/clients/connection.h"
+#include "core/node/member/peer_status.h"
 #include "core/node/sync/gossip_view.h"
 #include "core/node/sync/sync_host.h"
 
