@@ -30,7 +30,6 @@
 #include "core/node/persistence/dump_saver.h"
 #include "core/node/persistence/snapshot_budget.h"
 #include "core/node/replication/data_check_host.h"
-#include "core/node/replication/inherited_slots.h"
 #include "core/node/replication/primary_link.h"
 #include "core/node/replication/received_snapshot.h"
 #include "core/node/replication/replica_links.h"
@@ -129,6 +128,7 @@ class DataNode {
   void Obey(const order::ConfirmPause& confirm);
   void Obey(const order::DropSlots& drop);
   void Obey(const order::FlushData& flush);
+  void ClaimInheritedSlots();
 
   ServerConfig& config_;
   const Environment env_;
@@ -143,7 +143,6 @@ class DataNode {
   ReceivedSnapshot received_{config_, &data_, &saver_, &append_only_, env_};
   PrimaryLink primary_{config_, &data_, &commands_, &received_, &append_only_, env_};
   DataCheckHost data_check_{config_, &data_, &primary_, env_};
-  InheritedSlots inherited_slots_{data_, env_};
   MigrationHost migrations_{&data_, &commands_, &clients_, env_};
   ActiveDefrag defrag_{config_.defrag, &data_.keys, env_};
   const std::unique_ptr<SyncHost> sync_;
@@ -151,8 +150,9 @@ class DataNode {
   ExpiryWalk expiry_;
   Instant next_cron_;
   Instant next_second_;
-  std::optional<Instant> over_limit_at_;  // the last turn, if it left the data above maxmemory
-  int64_t polled_until_ = 0;              // an offset in the replication stream
+  std::optional<Instant> over_limit_at_;    // the last turn, if it left the data above maxmemory
+  std::optional<SlotSet> claimable_slots_;  // from a promotion until the end of its turn
+  int64_t polled_until_ = 0;                // an offset in the replication stream
 };
 
 }  // namespace gossamer::server

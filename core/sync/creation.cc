@@ -53,7 +53,8 @@ Creation::Due Creation::Update(const ClusterView& view, const DataView& data, bo
   const bool blank = record == nullptr && data.empty;
   new_shard_ = directive && may_create && (new_shard_ || (unused && (blank || turned_on)));
   if (!view.other_owner.empty() && std::exchange(new_shard_, false)) asynchronous_ = true;
-  // Without the directive, this primary has just been serving without a record.
+  // Without the directive, this primary has not waited for a record. In case it has lost one, it
+  // asks the members and witnesses.
   if (turned_on && view.owns_slots) asynchronous_ = true;
   asynchronous_ =
       record == nullptr && (asynchronous_ || (needs_record_ && FindsAsynchronous(view, data)));
@@ -72,8 +73,10 @@ Creation::Due Creation::Update(const ClusterView& view, const DataView& data, bo
   // A primary that serves asynchronously goes on with that while it asks its members.
   needs_record_ = directive && record == nullptr && !asynchronous_ &&
                   (requested_ ? needs_record_ : due != Due::kNothing || !new_shard_);
+  const bool seems_asynchronous =
+      needs_record_ ? stopped_asynchronous_ || data.never_synchronous : requested_ && asynchronous_;
   asks_witnesses_ =
-      needs_record_ && view.owns_slots && (stopped_asynchronous_ || data.never_synchronous) &&
+      seems_asynchronous && view.owns_slots &&
       view.FindSibling([&view](const std::string& id) { return view.Suspects(id); }) != nullptr;
   return due;
 }

@@ -396,6 +396,7 @@ Answer Participant::OnRequest(const Request& request, bool suspected, Instant no
                           (view_.owns_slots || !view_.is_primary()) &&
                           (!options_.enabled || creation_.asynchronous());
     answer.owner = request.shard == view_.shard && view_.owns_slots;
+    answer.needs_successor = answer.owner && creation_.needs_record() && store_.failing();
     return answer;
   }
   store_.NoteCommitted(request.shard, request.term, request.committed);

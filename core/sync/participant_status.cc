@@ -111,7 +111,8 @@ std::string Participant::Missing() const {
   if (const NodeView* const member =
           spreads ? UninformedMember() : creation_.UnaskedMember(view_)) {
     return "enabling waits until the member " + member->id +
-           " has answered. CLUSTER FORGET removes a node that is gone";
+           (spreads ? " has saved the record" : " has answered") +
+           ". CLUSTER FORGET removes a node that is gone";
   }
   if (!has_record() && view_.is_primary() && !view_.owns_slots) {
     return "this node has data but neither slots nor a record; make it a replica of its shard";

@@ -277,6 +277,32 @@ class Operations(fixture.Case):
         dead.start()
         until_sync(replica, in_sync_copies=3, record_confirmed=1)
 
+    def test_a_pending_enable_finds_a_lost_record_at_a_witness(self):
+        primary, replica = self.pair()
+        until_served(primary, "SET", "a", 1)
+        replica.pause()
+        primary.kill()
+        replica.kill()
+        for path in pathlib.Path(primary.directory).glob("sync.conf*"):
+            path.unlink()
+        primary.start(sync_replication="no")
+        primary("CONFIG", "SET", "sync-replication", "yes")
+        until_sync(primary, enabled=1, state="waiting")
+        self.assertRaises(Reply, primary, "GET", "a")
+
+    def test_a_primary_that_cannot_save_the_first_record_is_replaced(self):
+        shard, = self.form(3, spares=1, sync_replication="no", cluster_node_timeout=3000)
+        primary, healthy, broken = shard.members
+        until_served(primary, "SET", "a", 1)
+        pathlib.Path(broken.directory, "sync.conf", "obstacle").mkdir(parents=True)
+        primary("CLUSTER", "SYNC", "ENABLE")
+        until_sync(primary, in_sync_copies=2, committee_seats=3, record_confirmed=1)
+        until_missing(primary, f"{broken.id} has saved the record")
+        broken("CONFIG", "SET", "sync-replication", "yes")
+        broken("CLUSTER", "FAILOVER", "TAKEOVER")
+        until(lambda: broken.role == "slave" and int(sync_info(healthy)["term"]) > 1, "a successor")
+        self.assertEqual(until_served(primary if primary.role == "master" else healthy, "INCR", "a"), 2)
+
     def test_a_replica_joins_under_load_if_it_is_eligible(self):
         shard, = self.form(2, spares=1)
         joiner, = self.spares
