@@ -11,7 +11,7 @@
 #include "core/commands/dispatch/slot_import.h"
 #include "core/config/data_options.h"
 #include "core/config/user_directives.h"
-#include "core/node/sync/gossip_view.h"
+#include "core/node/replication/inherited_slots.h"
 #include "core/node/sync/sync_host.h"
 
 namespace gossamer::server {
@@ -210,7 +210,11 @@ Instant DataNode::Poll() {
   const Instant budget_due =
       budget_.Update(data_.keys.snapshot_bytes() + migrations_.ExportBytes());
   append_only_.Write();
-  ClaimInheritedSlots();
+  if (claimable_slots_) {
+    const SlotSet claimable = *claimable_slots_;
+    claimable_slots_.reset();
+    ClaimInheritedSlots(claimable, env_, &data_);
+  }
   const Instant sync_due = sync_->Step();
   const int64_t needed = std::min({replica_links_.needed(), append_only_.needed(),
                                    migrations_.needed(), data_.commit.kept_from});
@@ -360,28 +364,6 @@ void DataNode::Obey(const order::Route& route) {
     env_.log.Notice("Deleted " + std::to_string(keys) + " keys of slots that have left this shard");
   }
   if (config_.tls.replication) data_.primary.port = route.routing->primary_tls_port;
-}
-
-// A promoted replica claims unassigned slots that have keys, since its old primary could return and
-// serve them empty. SOURCE: Valkey 9.1, cluster_legacy.c verifyClusterConfigWithData().
-void DataNode::ClaimInheritedSlots() {
-  if (!claimable_slots_) return;
-  ClusterCommand command;
-  command.words = {"ADDSLOTS"};
-  claimable_slots_->ForEach([&](Slot slot) {
-    if (data_.routing->owner[slot] == Routing::kNobody && KeysOfSlot(data_, slot) != 0)
-      command.words.push_back(std::to_string(slot));
-  });
-  claimable_slots_.reset();
-  const size_t slots = command.words.size() - 1;
-  if (slots == 0 || data_.replica) return;
-  // DEVIATION: Valkey does not look for another owner, so one stray key can erase a slot.
-  bool doubtful = false;
-  env_.member->Inspect([&](const ClusterNode& member) {
-    doubtful = MayMissSlotOwner(member.state(), data_.now.mono);
-  });
-  if (doubtful || !env_.member->Command(command, {}).ok()) return;
-  env_.log.Notice("Claimed " + std::to_string(slots) + " unassigned slots that have keys here");
 }
 
 void DataNode::Obey(const order::Follow& follow) {

@@ -128,7 +128,6 @@ class DataNode {
   void Obey(const order::ConfirmPause& confirm);
   void Obey(const order::DropSlots& drop);
   void Obey(const order::FlushData& flush);
-  void ClaimInheritedSlots();
 
   ServerConfig& config_;
   const Environment env_;

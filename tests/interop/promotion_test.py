@@ -49,21 +49,22 @@ class UnassignedSlots(fixture.Case):
     def test_a_slot_that_its_primary_took_from_a_forgotten_node_is_claimed(self):
         self.other.kill()
         self.replica("DEBUG", "DROP-CLUSTER-PACKET-FILTER", -2)
-        for node in (self.replica, self.primary):
-            node("CLUSTER", "FORGET", self.other.id)
+        self.primary("CLUSTER", "FORGET", self.other.id)
         self.primary("CLUSTER", "ADDSLOTS", cluster.slot_of("a"))
         until_served(self.primary, "SET", "a", "kept")
         until(lambda: self.replica("DBSIZE") == 1, "the key to arrive")
+        self.primary("CLIENT", "KILL", "TYPE", "replica")
+        until(lambda: self.primary("WAIT", 1, 10) == 1, "a partial sync")
         self.primary.kill()
+        self.replica("CLUSTER", "FORGET", self.other.id)
         self.replica("CLUSTER", "FAILOVER", "TAKEOVER")
         self.assertEqual(until_served(self.replica, "GET", "a"), "kept")
 
-    def test_an_import_into_an_unassigned_slot_is_not_claimed(self):
-        self.replica("DEBUG", "DROP-CLUSTER-PACKET-FILTER", -2)
-        self.replica("CLUSTER", "DELSLOTSRANGE", 8192, 16383)
+    def test_an_import_from_a_node_that_only_the_replica_has_forgotten_is_not_claimed(self):
+        self.primary("DEBUG", "DROP-CLUSTER-PACKET-FILTER", -2)
+        self.replica("CLUSTER", "FORGET", self.other.id)
         self.leave_a_key_of_the_other_shard()
-        until(lambda: "disconnected" in self.replica("CLUSTER", "NODES"), "the last heartbeat")
-        self.replica("DEBUG", "DROP-CLUSTER-PACKET-FILTER", -1)
+        self.primary("DEBUG", "DROP-CLUSTER-PACKET-FILTER", -1)
         self.assert_not_claimed()
 
     def test_a_slot_of_a_node_that_it_has_never_heard_is_not_claimed(self):

@@ -44,7 +44,11 @@ void NoteDepartedSlots(const Routing& old, DataState* data) {
   if (!old.in_cluster || (old.primary && now.primary)) return;
   for (uint32_t number = 0; number < kSlots; ++number) {
     const auto slot = static_cast<Slot>(number);
-    if (IsOfMyShard(now, slot)) data->departed_slots.reset(slot);
+    if (IsOfMyShard(now, slot)) {
+      data->departed_slots.reset(slot);
+      data->foreign_slots.filled.reset(slot);
+      data->foreign_slots.imported.reset(slot);
+    }
     if (!IsOfAnotherShard(now, slot) || IsOfAnotherShard(old, slot)) continue;
     if (now.importing.contains(slot) || data->keys.hidden(slot)) continue;
     // The keys may still be on their way, in the snapshot of a full sync.

@@ -345,6 +345,12 @@ struct DataState {
   // empty meanwhile, and must be neither served nor saved.
   bool loading_sync = false;
   RarePathMarks rare_paths;
+  // On a replica: what the replication stream has shown of slots that its shard is not known to
+  // own.
+  struct ForeignSlots {
+    SlotSet filled;    // the primary has written their first key
+    SlotSet imported;  // it has begun to import them, so a key does not show that it owns them
+  } foreign_slots;
 };
 
 // Counts the replicas that have the stream up to `offset`.

@@ -119,6 +119,8 @@ absl::Status PrimaryStream::OnDumpEnd() {
   // The append-only file has none of the new data, whatever offset it had reached before.
   if (data_.aof.on && !data_.Has(Bug::kOldFsyncCounts)) data_.aof.synced = INT64_MIN;
   if (data_.routing->in_cluster) open_slots_ = ReadOpenSlots(loader_->open_slots());
+  data_.foreign_slots = {};
+  for (const OpenSlotFact& open : open_slots_) data_.foreign_slots.imported.set(open.slot);
   OpenSlots();
   data_.stream_database = loader_->stream_database();
   DiscardSnapshot();
@@ -174,6 +176,22 @@ std::optional<int64_t> PrimaryStream::synced() const {
 
 // ---- The commands ----
 
+namespace {
+
+void NoteForeignWrite(const Request& request, DataState* data) {
+  const Slot slot = request.key.slot;
+  if (!data->routing->in_cluster || request.key.text.empty() || IsOfMyShard(*data->routing, slot))
+    return;
+  // Redis does not replicate SETSLOT, but MIGRATE arrives as RESTORE-ASKING.
+  if (request.command->Has(CommandFlag::kAsking) || data->keys.hidden(slot)) {
+    data->foreign_slots.imported.set(slot);
+  } else if (KeysOfSlot(*data, slot) == 0) {
+    data->foreign_slots.filled.set(slot);
+  }
+}
+
+}  // namespace
+
 absl::Status PrimaryStream::OnCommands(std::string_view bytes, std::string* out) {
   return commands_.Feed(
       bytes, [this, out](std::span<const std::string_view> words, std::string_view taken) {
@@ -206,10 +224,12 @@ absl::Status PrimaryStream::Run(std::span<const std::string_view> words, std::st
     failover_requested_ = failover_requested_ || words[4] == node_id_;
     return absl::OkStatus();
   }
-  if (!open_slots_.empty() && words.size() > 2 && IsWord(words[0], "cluster") &&
-      IsWord(words[1], "setslot")) {
-    std::erase_if(open_slots_,
-                  [&](const OpenSlotFact& open) { return ParseInteger(words[2]) == open.slot; });
+  if (words.size() > 3 && IsWord(words[0], "cluster") && IsWord(words[1], "setslot")) {
+    const int64_t slot = ParseInteger(words[2]).value_or(-1);
+    std::erase_if(open_slots_, [slot](const OpenSlotFact& open) { return open.slot == slot; });
+    // The command itself fails if this node does not know the source.
+    if (slot >= 0 && slot < kSlots && IsWord(words[3], "importing"))
+      data_.foreign_slots.imported.set(static_cast<Slot>(slot));
   }
   return Apply(words);
 }
@@ -230,6 +250,7 @@ absl::Status PrimaryStream::Apply(std::span<const std::string_view> words) {
   if (data_.departed_slots.test(slot) && KeysOfSlot(data_, slot) == 0) {
     data_.departed_slots.reset(slot);
   }
+  NoteForeignWrite(request, &data_);
   // A synchronous replica has to hold all that its primary has.
   const bool evicts = data_.options.max_memory != 0 && !data_.options.replica_ignores_max_memory &&
                       !data_.commit.enabled();
