@@ -141,6 +141,10 @@ sim::SeedsComparison Baseline::Judge(const WorseLimit& limit, const Comparison& 
                seeds;
     return out;
   }
+  if (one->pairs == 0) {
+    out.text = "no seed has it both then and now; recreate the baseline with --save-baseline";
+    return out;
+  }
   out.text = "median " + WithUnit(figure, one->median_b) + ", was " +
              WithUnit(figure, one->median_a) + "; by seed " + figure.SignedNumber(one->difference) +
              PercentText(one->difference, one->median_a) + ", 95 % interval " +

@@ -187,6 +187,12 @@ std::vector<std::string> SideProblems(const Comparison& comparison) {
                                  sim::Plural(runs.failed, "run"), " and are inconclusive in ",
                                  runs.inconclusive, "."));
   }
+  for (const FigureComparison& one : comparison.figures) {
+    if (one.figure.text != "slots_out") continue;
+    lines.emplace_back(
+        "The outage of a typical slot is a median, so short outages can hide a long one. "
+        "Runs of release 0.4.0 or later also have the worst one, slots_out_worst.");
+  }
   return lines;
 }
 
@@ -267,7 +273,7 @@ std::string ComparePage(const Comparison& comparison, std::span<const RunPair> p
   constexpr size_t kMaxTiles = 4;
   const Comparison judged = options.chosen_figures ? comparison : HarmComparison(comparison, pairs);
   const Judgement judgement = Judge(judged, pairs);
-  const std::vector<std::string> problems = SideProblems(comparison);
+  const std::vector<std::string> problems = SideProblems(judged);
   std::vector<sim::Tile> tiles;
   for (const FigureComparison& one : judged.figures) {
     if (tiles.size() < kMaxTiles) tiles.push_back(SidesTile(one, pairs));
@@ -304,7 +310,7 @@ std::string CompareText(const Comparison& comparison, std::span<const RunPair> p
   out.Paragraph(absl::StrJoin(PairCounts(comparison), ", "));
   out.Heading(judgement.status);
   out.Paragraph(absl::StrReplaceAll(judgement.sentence, {{"\u00a0", " "}}));
-  out.List(SideProblems(comparison));
+  out.List(SideProblems(judged));
   if (!judged.figures.empty()) out.Heading("Statistics");
   out.Table(StatisticsTable(judged));
   Comparison protocol = comparison;

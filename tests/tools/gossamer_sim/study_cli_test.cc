@@ -119,6 +119,24 @@ timeline:
   EXPECT_THAT(Run("compare " + one + timeouts).out, ::testing::Not(HasSubstr("mean outage")));
 }
 
+TEST_F(StudyCliTest, OlderResultsLackTheWorstOutage) {
+  const std::string run = "run " + Kill() + " --seeds 1..6 ";
+  const std::string saved = (directory_ / "new.jsonl").string();
+  ASSERT_EQ(Run(run + "--save-baseline " + saved).code, 0);
+  std::ifstream in(saved);
+  std::string lines;
+  for (std::string line; std::getline(in, line);) {
+    auto json = nlohmann::ordered_json::parse(line);
+    for (const char* key : {"slots_out_worst_us", "slots_out_mean_us"})
+      ASSERT_EQ(json["figures"].erase(key), 1U);
+    lines += json.dump() + "\n";
+  }
+  const std::string old = File("old.jsonl", lines);
+  EXPECT_EQ(Run(run + "--baseline " + old + " --max-worse slots_out_worst=2%").code, 3);
+  EXPECT_THAT(Run("compare " + old + " " + saved).out,
+              HasSubstr("short outages can hide a long one"));
+}
+
 TEST_F(StudyCliTest, AShorterTimeoutIsFaster) {
   const fs::path json = directory_ / "out.json";
   const Result result = Run("compare " + Kill() +
