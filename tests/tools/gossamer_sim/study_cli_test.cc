@@ -115,8 +115,10 @@ timeline:
       ::testing::ContainsRegex("A is better.*mean outage per slot, s +10 +3\\.0[0-9]* +4\\.2"));
   const std::string timeouts =
       " --config cluster-node-timeout=5s cluster-node-timeout=15s --seeds 1..10";
-  EXPECT_THAT(Run("compare " + three + timeouts).out, HasSubstr("the outage is 10 s shorter"));
-  EXPECT_THAT(Run("compare " + one + timeouts).out, ::testing::Not(HasSubstr("mean outage")));
+  EXPECT_THAT(Run("compare " + three + timeouts).out,
+              ::testing::HasSubstr("the outage is 10 s shorter"));
+  EXPECT_THAT(Run("compare " + one + timeouts).out,
+              ::testing::Not(::testing::HasSubstr("mean outage")));
 }
 
 TEST_F(StudyCliTest, OlderResultsLackTheWorstOutage) {
@@ -134,7 +136,7 @@ TEST_F(StudyCliTest, OlderResultsLackTheWorstOutage) {
   const std::string old = File("old.jsonl", lines);
   EXPECT_EQ(Run(run + "--baseline " + old + " --max-worse slots_out_worst=2%").code, 3);
   EXPECT_THAT(Run("compare " + old + " " + saved).out,
-              HasSubstr("short outages can hide a long one"));
+              ::testing::HasSubstr("short outages can hide a long one"));
 }
 
 TEST_F(StudyCliTest, AShorterTimeoutIsFaster) {
