@@ -290,7 +290,7 @@ TEST_F(ParticipantTest, APrimaryThatWasPromotedBeforeTheRecordReachedItKeepsItsD
   }
   Pass(Seconds(1));
   EXPECT_EQ(a().record()->phase, Phase::kEnabling);
-  EXPECT_THAT(a().status().missing, HasSubstr("until the member b has answered"));
+  EXPECT_THAT(a().status().missing, HasSubstr("until the member b has saved the record"));
   nodes_["b"].up = true;
   Elect("b");
   Pass(Seconds(2));
