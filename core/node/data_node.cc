@@ -396,6 +396,8 @@ void DataNode::Obey(const order::ConfirmPause& /*confirm*/) {
 void DataNode::Obey(const order::DropSlots& drop) {
   // The data have to stay at their offset until the check ends, which drops all foreign slots.
   if (!MayMoveSlots(data_)) return;
+  // A node that was demoted earlier in this turn has already offered its offset for a partial sync.
+  if (primary_.following()) return;
   // In a synchronous shard no claim alone deletes keys; SlotHandover does.
   if (data_.commit.enabled()) return;
   primary_.FinishLoading();

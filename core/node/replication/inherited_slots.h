@@ -1,5 +1,5 @@
-// A promoted replica claims the unassigned slots whose keys it has. Otherwise its
-// old primary could return without those keys, and serve the slots empty.
+// A promoted replica claims the unassigned slots whose keys it has. Otherwise its old primary could
+// return without those keys, and serve the slots empty.
 //
 // SOURCE: Valkey 9.1, cluster_legacy.c verifyClusterConfigWithData(). Thread safety: none.
 #ifndef GOSSAMER_CORE_NODE_REPLICATION_INHERITED_SLOTS_H_

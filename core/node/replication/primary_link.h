@@ -86,6 +86,8 @@ class PrimaryLink final : private OutboundLink::Owner {
   // The log continues the primary's stream, although the keys may still be loading.
   bool streaming() const { return session_ && session_->streaming(); }
   bool up() const { return streaming() && !data_.loading_sync; }
+  // True from Follow until Stop, whatever the state of the connection.
+  bool following() const { return following_; }
   const SyncLoader* loader() const { return received_.loader(); }
   const std::string& disk_error() const { return received_.disk_error(); }
   // The last attempt failed because the other node was loading its data.
