@@ -49,12 +49,13 @@ Creation::Due Creation::Update(const ClusterView& view, const DataView& data, bo
   const auto leads_shard = [&view](const NodeView& node) {
     return node.shard == view.shard && node.primary && node.id != view.myself;
   };
-  const bool unused = !view.owns_slots && std::ranges::none_of(view.nodes, leads_shard);
+  const bool unused =
+      may_create && !view.owns_slots && std::ranges::none_of(view.nodes, leads_shard);
   const bool blank = record == nullptr && data.empty;
   new_shard_ = directive && may_create && (new_shard_ || (unused && (blank || turned_on)));
   if (!view.other_owner.empty() && std::exchange(new_shard_, false)) asynchronous_ = true;
-  // Without the directive, this primary has not waited for a record. In case it has lost one, it
-  // asks the members and witnesses.
+  // A primary that ran without the directive keeps serving asynchronously. It may have lost a
+  // record, so it still asks the members and, if one is down, the witnesses.
   if (turned_on && view.owns_slots) asynchronous_ = true;
   asynchronous_ =
       record == nullptr && (asynchronous_ || (needs_record_ && FindsAsynchronous(view, data)));
