@@ -74,7 +74,8 @@ absl::Status DataNode::Start() {
   absl::Status read = LoadUsers(config_, env_.disk.reader(), data_.commands, &data_.users);
   if (!read.ok()) return read;
   if (!config_.requirepass.empty() && data_.users.open()) {
-    env_.log.Warning("requirepass has no effect because the user 'default' has the rule nopass");
+    env_.log.Warning({DataEventType::kPasswordIgnored},
+                     "requirepass has no effect because the user 'default' has the rule nopass");
   }
   absl::StatusOr<std::vector<StartFile>> files = append_only_.FilesToLoad(config_.append_only);
   if (!files.ok()) return files.status();
@@ -148,11 +149,13 @@ void DataNode::Open() {
   if (!config_.replica_of.empty()) commands_.FollowConfigured(&data_);
   if (config_.cluster_enabled && !data_.replica && data_.keys.size() != 0 &&
       !OwnsSlots(*data_.routing)) {
-    env_.log.Warning(
-        "This node has loaded " + std::to_string(data_.keys.size()) +
-        " keys but owns no hash slots, so it cannot serve them. For a standalone server, restart "
-        "with 'cluster-enabled no' or '--defaults valkey'. For a cluster of one node, run CLUSTER "
-        "ADDSLOTSRANGE 0 16383.");
+    env_.log.Warning({DataEventType::kKeysLoadedWithoutSlots},
+                     "This node has loaded " + std::to_string(data_.keys.size()) +
+                         " keys but owns no hash slots, so it cannot serve them. For a standalone "
+                         "server, restart "
+                         "with 'cluster-enabled no' or '--defaults valkey'. For a cluster of one "
+                         "node, run CLUSTER "
+                         "ADDSLOTSRANGE 0 16383.");
   }
   // What has expired since the files were written begins to go before a client can count it.
   Cron();
@@ -351,7 +354,7 @@ void DataNode::Apply(const ClusterUpdate& update) {
 
 void DataNode::Obey(const order::Route& route) {
   if (route.routing->primary && OwnsSlots(*data_.routing) && !OwnsSlots(*route.routing)) {
-    env_.log.Notice("This primary no longer owns any slots");
+    env_.log.Notice({DataEventType::kLastSlotLost}, "This primary no longer owns any slots");
   }
   ReopenWithdrawnImports(*route.routing, &data_);
   const bool promoted = data_.replica && route.routing->primary;
@@ -361,7 +364,8 @@ void DataNode::Obey(const order::Route& route) {
     claimable_slots_ = ClaimableSlots(data_);
   if (const uint64_t keys = DropDepartedSlots(&data_); keys != 0) {
     data_.Mark(RarePath::kDepartedKeysDropped);
-    env_.log.Notice("Deleted " + std::to_string(keys) + " keys of slots that have left this shard");
+    env_.log.Notice({DataEventType::kDepartedKeysDeleted},
+                    "Deleted " + std::to_string(keys) + " keys of slots that have left this shard");
   }
   if (config_.tls.replication) data_.primary.port = route.routing->primary_tls_port;
 }
@@ -424,9 +428,10 @@ void DataNode::Deliver(std::span<const ChannelMessage> messages, bool after_gap)
   }
   if (subscribers != 0) {
     env_.log.Warning(
+        {DataEventType::kChannelMessagesDropped},
         "Dropped Pub/Sub messages from other nodes because the queue for the data thread is full. "
         "Subscribers disconnected: " +
-        std::to_string(subscribers));
+            std::to_string(subscribers));
   }
   for (const ChannelMessage& message : messages) {
     data_.subscriptions.Publish(&commands_, message.sharded, message.channel, message.text);

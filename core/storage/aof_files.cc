@@ -42,7 +42,8 @@ absl::Status AofFiles::Read() {
       return absl::InvalidArgumentError(path + ", " + std::string(parsed.message()));
     }
     if (text->starts_with('\n') || text->find("\n\n") != std::string::npos) {
-      storage_.Warning(path + " contains an empty line, which Valkey and its tools would reject");
+      storage_.Warning({DataEventType::kAofManifestHasEmptyLine},
+                       path + " contains an empty line, which Valkey and its tools would reject");
     }
     NoteNumbers();
   } else if (!absl::IsNotFound(text.status())) {

@@ -69,7 +69,8 @@ absl::Status AppendOnlyFile::Begin() {
   if (files_.empty() && storage_.SizeOf(dump).value_or(0) != 0) {
     const absl::Status adopted = files_.AdoptBase(dump, files_.NextBase(true));
     if (!adopted.ok()) return Explained(adopted, "cannot adopt " + dump);
-    storage_.Notice("Creating the append-only file from " + dump);
+    storage_.Notice({DataEventType::kAofCreatedFromSnapshot},
+                    "Creating the append-only file from " + dump);
   }
   AofManifest manifest = files_.manifest();
   const bool first = manifest.increments.empty();
@@ -97,12 +98,14 @@ void AppendOnlyFile::Configure() {
   Write();
   on_ = data_.aof.on = options_.append_only;
   if (on_) {
-    storage_.Notice("The append-only file is enabled; its first rewrite is scheduled");
+    storage_.Notice({DataEventType::kAofEnabled},
+                    "The append-only file is enabled; its first rewrite is scheduled");
     return StartAnew();
   }
   if (file_ != nullptr) SyncInBackground();
   file_ = nullptr;
-  if (rewrite_ != nullptr) storage_.Notice("Background AOF rewrite aborted");
+  if (rewrite_ != nullptr)
+    storage_.Notice({DataEventType::kAofRewriteAborted}, "Background AOF rewrite aborted");
   rewrite_ = nullptr;
   facts_.scheduled = anew_ = damaged_ = false;
   data_.aof = {};
@@ -160,8 +163,9 @@ void AppendOnlyFile::ContinueFrom(const std::string& path) {
   if (!options_.aof_begins_with_dump) return;
   if (const absl::Status begun = BeginFilesWith(path); !begun.ok()) {
     return storage_.Warning(
+        {DataEventType::kAofBaseRejected},
         "The RDB file of the full sync cannot be the base of the append-only file: " +
-        std::string(begun.message()));
+            std::string(begun.message()));
   }
   anew_ = damaged_ = facts_.scheduled = false;
   data_.aof.error.clear();
@@ -172,7 +176,8 @@ void AppendOnlyFile::ContinueFrom(const std::string& path) {
   facts_.failures = 0;
   facts_.bytes = facts_.bytes_at_rewrite = storage_.SizeOf(path).value_or(0);
   RemoveObsolete();
-  storage_.Notice("The RDB file of the full sync is the base of the append-only file");
+  storage_.Notice({DataEventType::kAofBaseAdopted},
+                  "The RDB file of the full sync is the base of the append-only file");
 }
 
 absl::Status AppendOnlyFile::BeginFilesWith(const std::string& base_path) {
@@ -197,7 +202,7 @@ bool AppendOnlyFile::Append(std::string_view bytes) {
     return true;
   }
   data_.Mark(RarePath::kAofWriteFailed);
-  Fail("cannot write the append-only file", written);
+  Fail(DataEventType::kAofWriteFailed, "cannot write the append-only file", written);
   // The next try must not stand behind a part of this one.
   if (!file_->Truncate(file_bytes_).ok()) GiveUpFiles();
   return false;
@@ -235,12 +240,13 @@ bool AppendOnlyFile::NoteLeftOut(int64_t end) {
   return !get_ack || (AppendPosition() && Append(std::string(kGetAckAnnotation) + "\r\n"));
 }
 
-void AppendOnlyFile::Fail(const std::string& what, const absl::Status& why) {
+void AppendOnlyFile::Fail(DataEventType type, const std::string& what, const absl::Status& why) {
   const std::string cause(why.message());
-  if (std::exchange(data_.aof.error, cause) != cause) storage_.Warning(what + ": " + cause);
+  if (std::exchange(data_.aof.error, cause) != cause) storage_.Warning({type}, what + ": " + cause);
   if (options_.append_fsync != AppendFsync::kAlways) return;
   // No reply may say that the write is safe.
-  storage_.Warning("exiting, because appendfsync always can no longer be honored");
+  storage_.Warning({DataEventType::kAofFailureIsFatal},
+                   "exiting, because appendfsync always can no longer be honored");
   storage_.Halt();
 }
 
@@ -331,7 +337,7 @@ void AppendOnlyFile::OnSynced(int64_t position, const absl::Status& synced) {
       data_.aof.synced = std::max(data_.aof.synced, position);
     return;
   }
-  Fail("cannot sync the append-only file", synced);
+  Fail(DataEventType::kAofSyncFailed, "cannot sync the append-only file", synced);
   // The kernel has dropped what it could not write, and a later sync would not tell of it.
   GiveUpFiles();
 }
@@ -400,7 +406,8 @@ absl::Status AppendOnlyFile::BeginIncrement() {
     if (absl::Status named = files_.Replace(std::move(manifest)); !named.ok()) {
       if (files_.manifest().increments.back() != new_increment_) return named;
       // It is unknown which of the two increments is the last one after a loss of power.
-      Fail("cannot sync the manifest of the append-only file", named);
+      Fail(DataEventType::kAofManifestSyncFailed,
+           "cannot sync the manifest of the append-only file", named);
       GiveUpFiles();
       return named;
     }
@@ -429,7 +436,8 @@ absl::Status AppendOnlyFile::BeginRewrite() {
   new_base_ = files_.NextBase(options_.aof_begins_with_dump);
   rewrite_ = storage_.BeginDump(files_.PathOf(new_base_), BaseOptions(), &data_,
                                 [this](const absl::Status& saved) { OnRewritten(saved); });
-  storage_.Notice("Background append only file rewriting started");
+  storage_.Notice({DataEventType::kAofRewriteStarted},
+                  "Background append only file rewriting started");
   return absl::OkStatus();
 }
 
@@ -462,10 +470,12 @@ void AppendOnlyFile::OnRewritten(absl::Status status) {
     facts_.bytes = storage_.SizeOf(files_.PathOf(new_base_)).value_or(0) + file_bytes_;
     facts_.bytes_at_rewrite = facts_.bytes;
     RemoveObsolete();
-    return storage_.Notice("Background AOF rewrite finished successfully");
+    return storage_.Notice({DataEventType::kAofRewriteFinished},
+                           "Background AOF rewrite finished successfully");
   }
   data_.Mark(RarePath::kAofRewriteFailed);
-  storage_.Warning("Background AOF rewrite failed: " + std::string(status.message()));
+  storage_.Warning({DataEventType::kAofRewriteFailed, EventVariant(status.code())},
+                   "Background AOF rewrite failed: " + std::string(status.message()));
   facts_.scheduled = true;
   rewrite_not_before_ = data_.now.mono + DelayAfter(++facts_.failures);
 }

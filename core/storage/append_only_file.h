@@ -108,7 +108,7 @@ class AppendOnlyFile {
   absl::Status SyncNow();
   void SyncInBackground();
   void OnSynced(int64_t position, const absl::Status& synced);
-  void Fail(const std::string& what, const absl::Status& why);
+  void Fail(DataEventType type, const std::string& what, const absl::Status& why);
   // The files cannot be trusted or continued: a rewrite has to make new ones.
   void GiveUpFiles();
   absl::Status BeginIncrement();

@@ -44,9 +44,10 @@ absl::Status StartLoader::CheckDumpVersion() {
 void StartLoader::TellOfEmptyKeys() {
   if (loader_->empty_keys() == 0) return;
   for (const std::string& name : loader_->empty_names()) {
-    storage_.Notice("Skipping empty key: " + QuoteWord(name));
+    storage_.Notice({DataEventType::kEmptyKeySkipped}, "Skipping empty key: " + QuoteWord(name));
   }
-  storage_.Notice("Empty keys skipped: " + std::to_string(loader_->empty_keys()));
+  storage_.Notice({DataEventType::kEmptyKeysCounted},
+                  "Empty keys skipped: " + std::to_string(loader_->empty_keys()));
 }
 
 absl::Status StartLoader::Open(const StartFile& file) {
@@ -120,7 +121,8 @@ absl::Status StartLoader::End(const StartFile& file) {
     }
     data_.Mark(RarePath::kAofTruncatedOnLoad);
     truncated_ = true;
-    storage_.Warning(file.path + ": " + text + ". Truncating it at that point");
+    storage_.Warning({DataEventType::kAofTruncated},
+                     file.path + ": " + text + ". Truncating it at that point");
     const auto opened = storage_.Open(file.path, Storage::Mode::kAppend);
     absl::Status cut = opened.ok() ? (*opened)->Truncate(whole) : opened.status();
     if (cut.ok()) cut = (*opened)->Sync();
@@ -128,8 +130,10 @@ absl::Status StartLoader::End(const StartFile& file) {
   }
   if (replay_ && replay_->failures() != 0) {
     skipped_writes_ = true;
-    storage_.Warning(file.path + ": " + std::to_string(replay_->failures()) +
-                     " writes failed and were skipped. The first was " + replay_->first_failure());
+    storage_.Warning({DataEventType::kAofCommandsSkipped},
+                     file.path + ": " + std::to_string(replay_->failures()) +
+                         " writes failed and were skipped. The first was " +
+                         replay_->first_failure());
   }
   if (replay_ && (replay_->commands() != 0 || replay_->stream_position())) {
     position_ = replay_->stream_position();
@@ -150,9 +154,10 @@ absl::StatusOr<bool> StartLoader::Step() {
   }
   if (read_bytes_ == 0) return false;
   const char* const source = files_.front().kind == Kind::kDump ? "disk" : "append only file";
-  storage_.Notice("DB loaded from " + std::string(source) + ": " +
-                  std::to_string(data_.keys.size()) + " keys in " +
-                  std::to_string((data_.now.mono - began_.mono).ms()) + " ms");
+  storage_.Notice({DataEventType::kDataLoaded, EventVariant(files_.front().kind)},
+                  "DB loaded from " + std::string(source) + ": " +
+                      std::to_string(data_.keys.size()) + " keys in " +
+                      std::to_string((data_.now.mono - began_.mono).ms()) + " ms");
   return false;
 }
 

@@ -19,6 +19,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "core/base/data_event.h"
 #include "core/commands/state/data_state.h"
 #include "core/persistence/snapshot.h"
 
@@ -79,6 +80,17 @@ class Storage {
   virtual void Warning(std::string_view text) = 0;
   // Ends the process before another reply leaves it. The call may return.
   virtual void Halt() = 0;
+
+  // Receives the event that the next log line describes.
+  virtual void Emit(const DataEvent& /*event*/) {}
+  void Notice(const DataEvent& event, std::string_view text) {
+    Emit(event);
+    Notice(text);
+  }
+  void Warning(const DataEvent& event, std::string_view text) {
+    Emit(event);
+    Warning(text);
+  }
 };
 
 // Prefixes an error's message with the operation that failed.

@@ -33,7 +33,8 @@ void Participant::OnLoaded(const LoadedFiles& loaded, Instant now) {
     return;
   }
   host_.Mark(RarePath::kSyncCopyUnproven);
-  host_.Notice("The files do not prove that this node has all writes that it acknowledged");
+  host_.Notice({DataEventType::kCopyUnproven},
+               "The files do not prove that this node has all writes that it acknowledged");
   GiveUpCopy();
 }
 
@@ -120,6 +121,7 @@ void Participant::CheckCreation(const DataView& data) {
   if (creation_.directive() != options_.enabled) {
     if (!options_.enabled && has_record()) {
       host_.Notice(
+          {DataEventType::kRecordStaysInForce},
           "The shard's record stays in force; CLUSTER SYNC DISABLE on the primary ends it");
     }
     reviews_ = true;
@@ -150,7 +152,8 @@ bool Participant::Learn(const Record& other) {
   // A primary saves each record before it sends it.
   if (restart_ && is_new && other.primary == view_.myself && Contains(other.copies, copy())) {
     host_.Mark(RarePath::kSyncFilesOlderThanRecord);
-    host_.Notice("This node's files are older than a record that it wrote, as after a restore");
+    host_.Notice({DataEventType::kFilesOlderThanRecord},
+                 "This node's files are older than a record that it wrote, as after a restore");
     GiveUpCopy();
   }
   if (!serves_without || !is_new || other.shard != view_.shard || other.phase != Phase::kEnabling) {
@@ -163,7 +166,8 @@ bool Participant::Learn(const Record& other) {
   if (IsAbandoned(cancelled)) cancelled.copies.front().node = view_.myself;
   if (!store_.Merge(cancelled)) return false;
   host_.Mark(RarePath::kSyncEnableInterrupted);
-  host_.Notice("A failover has interrupted CLUSTER SYNC ENABLE; send it again, to this primary");
+  host_.Notice({DataEventType::kSyncEnableInterrupted},
+               "A failover has interrupted CLUSTER SYNC ENABLE; send it again, to this primary");
   reviews_ = true;
   Announce();
   return true;
@@ -199,7 +203,8 @@ absl::Status Participant::CreateRecord(Record first, Phase phase, bool supersede
   if (seat().id == 0 || !store_.Merge(first)) {
     return absl::FailedPreconditionError("The record cannot be saved; see the log");
   }
-  host_.Notice("Created a record for this shard, with this node as its only copy");
+  host_.Notice({DataEventType::kRecordCreated},
+               "Created a record for this shard, with this node as its only copy");
   next_election_ = {};
   know_disabled_.clear();
   restart_.reset();
@@ -217,7 +222,8 @@ void Participant::CheckLeadership() {
                      leader_->self().copy == copy();
   if (holds) return;
   if (superseded && view_.is_primary()) host_.Mark(RarePath::kSyncLeaderSuperseded);
-  host_.Notice("Term " + std::to_string(own.term) + " of this primary has ended");
+  host_.Notice({DataEventType::kTermEnded},
+               "Term " + std::to_string(own.term) + " of this primary has ended");
   leader_.reset();
   // Gossip needs time to report a successor, and a rival needs time to win.
   next_election_ = now_ + (superseded ? view_.node_timeout : kRetry + Jitter(kRetry));
@@ -268,7 +274,8 @@ void Participant::BeginTerm(const DataView& data) {
   first.primary = view_.myself;
   if (!Contains(first.copies, copy())) {
     host_.Mark(RarePath::kSyncSponsoredTerm);
-    host_.Notice("This node has more data than the in-sync copies, which have restarted");
+    host_.Notice({DataEventType::kAheadOfRestartedCopies},
+                 "This node has more data than the in-sync copies, which have restarted");
     std::erase_if(first.copies, [this](const Holder& old) { return old.node == view_.myself; });
     first.copies.push_back(copy());
   }
@@ -277,8 +284,9 @@ void Participant::BeginTerm(const DataView& data) {
     const bool may_drop = std::cmp_greater(first.copies.size() - 1, options_.min_replicas);
     if (may_drop && other != copy() && view_.Suspects(other.node)) std::erase(first.copies, other);
   }
-  host_.Notice("Won term " + std::to_string(first.term) +
-               "; in-sync copies: " + std::to_string(first.copies.size()));
+  host_.Notice({DataEventType::kTermWon},
+               "Won term " + std::to_string(first.term) +
+                   "; in-sync copies: " + std::to_string(first.copies.size()));
   leader_.emplace(std::move(first), Leader::Self{copy(), seat(), data.log_end}, options_, bugs_,
                   now_);
   next_save_ = {};
@@ -300,10 +308,13 @@ void Participant::Lead(const DataView& data) {
   if (std::optional<std::vector<Holder>> copies = leader_->NextCopies()) {
     Record next = leader_->record();
     for (const Holder& one : next.copies) {
-      if (!Contains(*copies, one)) host_.Notice("Dropping " + one.node + " from the in-sync set");
+      if (!Contains(*copies, one))
+        host_.Notice({DataEventType::kCopyDropped},
+                     "Dropping " + one.node + " from the in-sync set");
     }
     for (const Holder& one : *copies) {
-      if (!Contains(next.copies, one)) host_.Notice("Adding " + one.node + " to the in-sync set");
+      if (!Contains(next.copies, one))
+        host_.Notice({DataEventType::kCopyAdded}, "Adding " + one.node + " to the in-sync set");
     }
     next.copies = *std::move(copies);
     Propose(std::move(next));
@@ -364,7 +375,8 @@ void Participant::EndSyncReplication() {
     return;
   }
   host_.Mark(RarePath::kSyncDisabled);
-  host_.Notice("Synchronous replication is disabled for this shard");
+  host_.Notice({DataEventType::kSyncDisabled},
+               "Synchronous replication is disabled for this shard");
   leader_.reset();
   store_.NewCopy("");
   reviews_ = true;

@@ -17,6 +17,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
+#include "core/base/data_event.h"
 #include "core/base/rare_path.h"
 #include "core/base/time.h"
 #include "core/sync/creation.h"
@@ -36,7 +37,7 @@ class Participant {
  public:
   class Host : public Store::Host {
    public:
-    virtual void Notice(const std::string& text) = 0;
+    virtual void Notice(const DataEvent& event, const std::string& text) = 0;
     virtual void Mark(RarePath /*path*/) {}
     // Saves the best proof that holds for the copy.
     virtual void ProveCopy() {}

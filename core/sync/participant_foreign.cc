@@ -89,8 +89,9 @@ void Participant::YieldToAsynchronousPrimary() {
   if (!yields || now_ - lacks_mode_since_ < kPatience) return;
   lacks_mode_since_ = kNever;
   if (!store_.Merge(Abandoned(NewestRecord(), view_.primary))) return;
-  host_.Notice("Synchronous replication is disabled for this shard, because its new primary " +
-               Named(view_.primary) + " does not support it");
+  host_.Notice({DataEventType::kSyncDisabledByNewPrimary},
+               "Synchronous replication is disabled for this shard, because its new primary " +
+                   Named(view_.primary) + " does not support it");
   reviews_ = true;
 }
 
@@ -108,7 +109,8 @@ void Participant::WatchForeignPrimaries(const ForeignPrimaries& primaries, Insta
     if (now - since < kPatience) continue;
     since = now;
     if (!store_.Merge(Abandoned(known->record, primary))) continue;
-    host_.Notice(absl::StrCat("Synchronous replication is disabled for shard ", shard,
+    host_.Notice({DataEventType::kSyncDisabledInOtherShard},
+                 absl::StrCat("Synchronous replication is disabled for shard ", shard,
                               ", because its new primary ", primary, " does not support it"));
   }
 }

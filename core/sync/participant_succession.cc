@@ -195,8 +195,9 @@ void Participant::TakeTail(const std::string& node, const Request& request, cons
   if (tail_.Wants(node)) Announce();
   if (commands.empty()) return;
   host_.Mark(RarePath::kSyncLogTailTaken);
-  host_.Notice("Taking " + std::to_string(commands.size()) +
-               " bytes of unacknowledged writes from " + node + ", which is ahead");
+  host_.Notice({DataEventType::kLogTailTaken}, "Taking " + std::to_string(commands.size()) +
+                                                   " bytes of unacknowledged writes from " + node +
+                                                   ", which is ahead");
   host_.ExtendLog(tail_.stream(), static_cast<int64_t>(answer.tail_end - commands.size()), commands,
                   std::string(tail_.later_id()));
 }
@@ -421,7 +422,8 @@ void Participant::WatchPrimary() {
   if (now_ < takeover_at_ + kRankDelay * TakeoverRank()) return;
   takeover_at_ = now_ + Seconds(int64_t{1} << std::min(takeovers_++, kMaxDoublings));
   host_.Mark(down ? RarePath::kSyncTakeoverByCommittee : RarePath::kSyncTakeoverFromLivePrimary);
-  host_.Notice(down ? "Taking over: the committee finds the primary down"
+  host_.Notice({DataEventType::kSyncTakeover, EventVariant(down)},
+               down ? "Taking over: the committee finds the primary down"
                     : "Taking over from a primary that cannot serve");
   // Voters that answer may still be unable to vote, such as on full disks.
   first_takeover_at_ = std::min(first_takeover_at_, now_);

@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "core/base/hash.h"
-#include "core/base/strings.h"
 #include "core/cluster/protocol/elections/fencing.h"
 #include "sim/model/world.h"
 
@@ -45,16 +44,6 @@ uint32_t DiskOf(const State& s) {
   return s.claim_ticket.value != 0 ? 1 : s.saves.failing_since != kLongAgo ? 2 : 0;
 }
 
-// Leaves out the words that have a digit, such as IDs, addresses and offsets.
-uint32_t KindOfLine(std::string_view line) {
-  uint64_t kind = 0;
-  for (const std::string_view word : SplitWords(line)) {
-    if (word.find_first_of("0123456789") != std::string_view::npos) continue;
-    for (const char c : word) kind = kind * 31 + static_cast<uint8_t>(c);
-  }
-  return static_cast<uint32_t>(Mix64(kind));
-}
-
 }  // namespace
 
 uint32_t ProtocolState(const State& s) {
@@ -71,13 +60,13 @@ uint32_t ProtocolState(const State& s) {
 void Coverage::OnStart(const World& world) {
   world_ = &world;
   last_.assign(world.node_count(), 0);
-  last_line_.assign(world.node_count(), 0);
+  last_data_event_.assign(world.node_count(), 0);
 }
 
-void Coverage::OnServerLog(Instant /*at*/, NodeIndex node, bool /*warning*/,
-                           std::string_view line) {
-  const uint32_t kind = KindOfLine(line);
-  const uint64_t before = std::exchange(last_line_[node.value], kind);
+void Coverage::OnDataEvent(Instant /*at*/, NodeIndex node, const DataEvent& event) {
+  const auto kind =
+      static_cast<uint32_t>(Mix64(Mix64(~event.variant) + static_cast<uint8_t>(event.type)));
+  const uint64_t before = std::exchange(last_data_event_[node.value], kind);
   points_.set(Mix64((before << 32) | kind) % kCoveragePoints);
 }
 

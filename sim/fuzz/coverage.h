@@ -2,7 +2,7 @@
 //
 // A node's state is summarized as its role, election, links, epochs, health, lease, succession,
 // data check and saves. A point is a change from one such state to another, with the event that
-// reported it. With a workload, each pair of consecutive kinds of lines in a node's log is a point
+// reported it. With a workload, each pair of consecutive data events of a node is a point
 // too, which covers replication, persistence and synchronous replication. A schedule that reaches a
 // point for the first time is worth varying. Thread safety: none; each run has one.
 #ifndef GOSSAMER_SIM_FUZZ_COVERAGE_H_
@@ -11,7 +11,6 @@
 #include <bitset>
 #include <cstddef>
 #include <cstdint>
-#include <string_view>
 #include <vector>
 
 #include "core/base/rare_path.h"
@@ -29,9 +28,7 @@ class Coverage : public Observer {
  public:
   void OnStart(const World& world) override;
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
-  bool WatchesServerLog() const override { return true; }
-  void OnServerLog(Instant at, NodeIndex node, bool warning, std::string_view line) override;
-
+  void OnDataEvent(Instant at, NodeIndex node, const DataEvent& event) override;
   void OnEnd(Instant at) override;
 
   const CoverageSet& points() const { return points_; }
@@ -40,8 +37,8 @@ class Coverage : public Observer {
 
  private:
   const World* world_ = nullptr;
-  std::vector<uint32_t> last_;       // by node: its state at its last event
-  std::vector<uint32_t> last_line_;  // by node: the kind of its last log line
+  std::vector<uint32_t> last_;             // by node: its state at its last event
+  std::vector<uint32_t> last_data_event_;  // by node: a hash
   CoverageSet points_;
   RarePathSet rare_paths_;
 };

@@ -105,7 +105,7 @@ bool HoldsAtAnySize(const Scenario& s) {
 
 bool NeedsWorkload(const TimelineItem& item) {
   const ActivityInfo* const activity = FindActivity(item.when);
-  if (activity != nullptr && !activity->log_text.empty()) return true;
+  if (activity != nullptr && activity->event) return true;
   return item.is_fault
              ? item.fault == FaultKind::kStall || item.mode == "monotonic"
              : item.Is(ActionKind::kCommand) || (item.mode == "atomic" && !IsScaling(item));

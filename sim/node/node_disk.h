@@ -48,6 +48,7 @@ class NodeDisk final : public server::Disk, private server::FileReader {
                                   DataState* data, Done done) override;
   void Notice(std::string_view text) override { log_.Notice(text); }
   void Warning(std::string_view text) override { log_.Warning(text); }
+  void Emit(const DataEvent& event) override { log_.Emit(event); }
   void Halt() override { thread_.Halt(); }
 
   const server::FileReader& reader() const override { return *this; }

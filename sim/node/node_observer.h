@@ -42,6 +42,7 @@ class NodeObserver {
 
   virtual bool ShowsLog(server::LogLevel /*level*/) const { return false; }
   virtual void OnLog(uint32_t /*node*/, server::LogLevel /*level*/, std::string_view /*line*/) {}
+  virtual void OnDataEvent(uint32_t /*node*/, const DataEvent& /*event*/) {}
 };
 
 }  // namespace gossamer::sim

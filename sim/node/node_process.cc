@@ -114,6 +114,10 @@ void NodeProcess::Write(server::LogLevel level, std::string_view text) {
   }
 }
 
+void NodeProcess::Emit(const DataEvent& event) {
+  for (NodeObserver* observer : context_.observers) observer->OnDataEvent(node_, event);
+}
+
 // ---- Turns ----
 
 Instant NodeProcess::ReadyAt() const {

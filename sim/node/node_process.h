@@ -109,6 +109,7 @@ class NodeProcess final : private DataThread,
     explicit MemberLog(server::Log* log) : log_(*log) {}
     bool Shows(server::LogLevel /*level*/) const override { return false; }
     void Write(server::LogLevel level, std::string_view text) override { log_.Write(level, text); }
+    void Emit(const DataEvent& event) override { log_.Emit(event); }
 
    private:
     server::Log& log_;
@@ -149,6 +150,7 @@ class NodeProcess final : private DataThread,
 
   bool Shows(server::LogLevel level) const override;
   void Write(server::LogLevel level, std::string_view text) override;
+  void Emit(const DataEvent& event) override;
 
   bool blocked() const { return stalled_ || waits_for_bus_; }
   // Returns when the thread can go on; kNever while it is stalled, or the process is paused.

@@ -31,7 +31,7 @@ struct CheckingHost final : Participant::Host {
     return true;
   }
   uint64_t Random() override { return 1; }
-  void Notice(const std::string& /*text*/) override {}
+  void Notice(const DataEvent& /*event*/, const std::string& /*text*/) override {}
   void TakeOver(bool /*without_voters*/) override {}
 };
 

@@ -343,6 +343,8 @@ void GuestCluster::OnLog(uint32_t node, std::string_view line) {
   const real::LogLine split = real::SplitLogLine(line).value_or(real::LogLine{{}, '#', line});
   Notify([at = now(), node, warning = split.level == '#', text = std::string(split.text)](
              sim::Observer* o) { o->OnServerLog(at, {node}, warning, text); });
+  if (const std::optional<DataEvent> event = DataEventInLog(split.text))
+    Notify([at = now(), node, event](sim::Observer* o) { o->OnDataEvent(at, {node}, *event); });
 }
 
 void GuestCluster::OnBlocked(uint32_t node) {

@@ -62,6 +62,30 @@ constexpr Phrase kPhrases[] = {
     {"Checking whether a replica has newer", "", EventType::kDataCheckStarted},
 };
 
+// A line that contains `part`. Each occurrence of an event logs exactly one such line.
+struct DataPhrase {
+  std::string_view part;
+  DataEventType type;
+};
+
+constexpr DataPhrase kDataPhrases[] = {
+    {"Background saving started", DataEventType::kSnapshotStarted},
+    {"Background append only file rewriting started", DataEventType::kAofRewriteStarted},
+    {"REPLICA sync: receiving", DataEventType::kTransferStarted},
+    // Valkey and Redis. Their lines about the BGSAVE of a full sync can come seconds after the
+    // request, so the three reasons for declining a partial sync stand for it.
+    {"Full resync requested by", DataEventType::kFullSyncRequested},
+    {"Partial resynchronization not accepted", DataEventType::kFullSyncRequested},
+    {"Unable to partial resync with", DataEventType::kFullSyncRequested},
+    {"REPLICA sync: Finished with success", DataEventType::kInSync},
+    {"Successful partial resynchronization with", DataEventType::kInSync},
+    // gossamer-server. When a line is reworded, its old phrase stays for earlier releases.
+    {"asks for a full synchronization", DataEventType::kFullSyncRequested},
+    {"REPLICA sync: in sync", DataEventType::kInSync},
+    {"Sync replication: Won term", DataEventType::kTermWon},
+    {"Sync replication: Dropping", DataEventType::kCopyDropped},
+};
+
 std::optional<Event> EventOf(real::LogEventKind kind) {
   using enum real::LogEventKind;
   switch (kind) {
@@ -129,6 +153,17 @@ std::optional<LoggedEvent> EventInLog(std::string_view line) {
   LoggedEvent logged = {*event, std::nullopt};
   ReadDetails(text, &logged);
   return logged;
+}
+
+std::optional<DataEvent> DataEventInLog(std::string_view text) {
+  for (const DataPhrase& phrase : kDataPhrases) {
+    if (text.find(phrase.part) != std::string_view::npos) return DataEvent{phrase.type};
+  }
+  return std::nullopt;
+}
+
+bool ReportsReady(std::string_view line) {
+  return line.find("Ready to accept connections") != std::string_view::npos;
 }
 
 }  // namespace gossamer::guest

@@ -162,7 +162,7 @@ sim::Host& NodeWatch::host() const { return world_.hosts->host(node_); }
 void NodeWatch::OnLog(std::string_view line) {
   // gossamer-server saves on another thread, so only a probe shows its changes when they happen.
   if (binary_.program.ours()) Invalidate();
-  if (line.find("Ready to accept connections") != std::string_view::npos) starting_ = false;
+  if (ReportsReady(line)) starting_ = false;
   // A replica without a primary repeats the same lines every second.
   const std::optional<real::LogLine> split = real::SplitLogLine(line);
   if (split && seen_lines_.insert(HashText(split->text)).second) {

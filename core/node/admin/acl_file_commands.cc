@@ -37,7 +37,7 @@ void RunAclCommand(Call& call, const ServerConfig& config, const Environment& en
         env.disk.WriteAtomically(StoredPath(config, config.acl_file), call.data.users.FileText());
     if (saved.ok()) return call.reply.Simple("OK");
     const std::string error(saved.message());
-    env.log.Warning("ACL SAVE failed: " + error);
+    env.log.Warning({DataEventType::kAclSaveFailed}, "ACL SAVE failed: " + error);
     return call.reply.Error("ERR There was an error trying to save the ACLs: " + error);
   }
   const absl::Status loaded =

@@ -47,11 +47,11 @@ bool HostCommands::ConfigRewrite(Call& call, bool all) {
   const absl::Status rewritten =
       text.ok() ? env_.disk.WriteAtomically(config_.file, *text) : text.status();
   if (rewritten.ok()) {
-    log_.Notice("CONFIG REWRITE executed with success.");
+    log_.Notice({DataEventType::kConfigRewritten}, "CONFIG REWRITE executed with success.");
     return true;
   }
   const std::string error(rewritten.message());
-  log_.Warning("CONFIG REWRITE failed: " + error);
+  log_.Warning({DataEventType::kConfigRewriteFailed}, "CONFIG REWRITE failed: " + error);
   return Reject(call, "ERR Rewriting config file: " + error);
 }
 
@@ -180,7 +180,8 @@ void HostCommands::ConfigSet(Call& call) {
   if (const std::optional<ConfigRefusal> refused = env_.process.PrepareConfig(next, seen)) {
     return RefuseSet(call, refused->directive, refused->why);
   }
-  for (const std::string& line : IgnoredDirectives(next, config_)) log_.Warning(line);
+  for (const std::string& line : IgnoredDirectives(next, config_))
+    log_.Warning({DataEventType::kDirectiveIgnored}, line);
   Reconfigure(std::move(next), &call.data);
   if (seen.contains("requirepass")) call.data.users.SetDefaultPassword(config_.requirepass);
   call.reply.Simple("OK");

@@ -22,7 +22,7 @@ void Sleep(std::string_view text, Clock* clock) {
 }
 
 void Abort(std::string_view why, const Environment& env) {
-  env.log.Warning(why);
+  env.log.Warning({DataEventType::kDebugCrash}, why);
   env.process.Crash(Process::CrashKind::kAbort);
 }
 
@@ -224,7 +224,7 @@ void RunDebugCommand(Call& call, const Environment& env) {
   } else if (what == "change-repl-id") {
     ChangeReplicationId(env.NewId(), &call.data);
   } else if (what == "log") {
-    env.log.Warning("DEBUG LOG: " + std::string(call.words[2]));
+    env.log.Warning({DataEventType::kDebugLog}, "DEBUG LOG: " + std::string(call.words[2]));
   } else if (what == "set-active-expire") {
     call.data.active_expiry = call.words[2] != "0";
   } else if (what == "set-disable-deny-scripts") {

@@ -156,7 +156,7 @@ void HostCommands::Restart(Call& call) {
 }
 
 void HostCommands::RefuseReload(Call& call, const absl::Status& why) {
-  log_.Warning(ToStd(why.message()));
+  log_.Warning({DataEventType::kReloadFailed, EventVariant(why.code())}, ToStd(why.message()));
   const std::string file = IsWord(call.words[1], "loadaof") ? "append-only file" : "RDB dump";
   call.reply.Error("ERR Error trying to load the " + file + ": " + std::string(why.message()));
 }
@@ -250,10 +250,11 @@ bool HostCommands::WhileScriptRuns(Call& call, uint64_t /*steps*/, RunningScript
   if (client != nullptr) {
     if (!std::exchange(running->slow, true)) {
       running->words.assign(call.words.begin(), call.words.end());
-      log_.Warning("Slow script detected: still in execution after " +
-                   std::to_string(running->runs_for.ms()) + " ms. " +
-                   (running->function ? "FUNCTION" : "SCRIPT") +
-                   " KILL stops it. Script name: " + running->name);
+      log_.Warning({DataEventType::kSlowScript, EventVariant(running->function)},
+                   "Slow script detected: still in execution after " +
+                       std::to_string(running->runs_for.ms()) + " ms. " +
+                       (running->function ? "FUNCTION" : "SCRIPT") +
+                       " KILL stops it. Script name: " + running->name);
     }
     // Time does not pass for a script.
     const Now now = call.data.now;
@@ -399,7 +400,7 @@ void HostCommands::RunReplication(Call& call) {
     if (env_.member != nullptr || call.words[1] != call.data.log.id()) {
       return call.reply.Error("ERR PSYNC FAILOVER replid must match my replid.");
     }
-    log_.Notice("Failover requested by the primary");
+    log_.Notice({DataEventType::kTakeoverRequested}, "Failover requested by the primary");
     config_.replica_of.clear();
     FollowConfigured(&call.data);
   }

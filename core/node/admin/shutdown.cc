@@ -50,7 +50,7 @@ void Shutdown::Run(Call& call) {
   if (!mode) return call.reply.Error(kSyntaxError);
   const RunningScript* const running = call.data.scripting.running;
   if (running != nullptr && !mode->no_save) return call.reply.Error(BusyError(*running));
-  log_.Notice("User requested shutdown...");
+  log_.Notice({DataEventType::kShutdownRequested}, "User requested shutdown...");
   Ask(call, *mode);
 }
 
@@ -86,9 +86,13 @@ void Shutdown::Begin(const ShutdownMode& mode, DataState* data, std::function<vo
   if ((alone && !awaits_disk && !awaits_drop) || data->scripting.running != nullptr) {
     return Finish(data);
   }
-  if (awaits_drop) return log_.Notice("Shutdown is waiting to leave the in-sync set");
-  if (alone && AwaitsClaim(*data)) return log_.Notice("Shutdown is waiting for nodes.conf");
-  log_.Notice(alone ? "Shutdown is waiting for the append-only file"
+  if (awaits_drop)
+    return log_.Notice({DataEventType::kShutdownAwaitsDrop},
+                       "Shutdown is waiting to leave the in-sync set");
+  if (alone && AwaitsClaim(*data))
+    return log_.Notice({DataEventType::kShutdownAwaitsClaim}, "Shutdown is waiting for nodes.conf");
+  log_.Notice({DataEventType::kShutdownAwaitsWrites, EventVariant(alone)},
+              alone ? "Shutdown is waiting for the append-only file"
                     : "Shutdown is waiting for replicas to catch up");
 }
 
@@ -108,10 +112,12 @@ void Shutdown::Step(DataState* data) {
     asked_until_ = data->log.end();
     return;
   }
-  log_.Notice(std::to_string(in_step) + " of " + std::to_string(online) +
-              " replicas have received all writes");
+  log_.Notice({DataEventType::kShutdownReplicasCounted}, std::to_string(in_step) + " of " +
+                                                             std::to_string(online) +
+                                                             " replicas have received all writes");
   if (in_step != online) {
-    log_.Warning("Replicas that are missing recent writes: " + std::to_string(online - in_step));
+    log_.Warning({DataEventType::kShutdownReplicasBehind},
+                 "Replicas that are missing recent writes: " + std::to_string(online - in_step));
   }
   Finish(data);
 }
@@ -134,7 +140,8 @@ void Shutdown::AwaitSuccessor(const DataState& data) {
   if (deadline_ == kNever) deadline_ = data.now.mono + Seconds(config_.shutdown_timeout_s);
   if (OwnsSlots(*data.routing) || AwaitsDrop(data)) {
     if (data.now.mono < deadline_) return;
-    log_.Warning("No replica has taken over within shutdown-timeout");
+    log_.Warning({DataEventType::kShutdownFailoverTimedOut},
+                 "No replica has taken over within shutdown-timeout");
   }
   End();
 }
@@ -150,7 +157,8 @@ bool Shutdown::HandOver(DataState* data) {
   const std::vector<ConnectedReplica>& all = data->followers;
   if (std::any_of(all.begin(), all.end(),
                   [](const ConnectedReplica& one) { return one.version < kFirstToObey; })) {
-    log_.Warning("Skipping failover on shutdown: a replica is older than Valkey 9");
+    log_.Warning({DataEventType::kShutdownFailoverUnsupported},
+                 "Skipping failover on shutdown: a replica is older than Valkey 9");
     return false;
   }
   const auto has_all = [&](const ConnectedReplica& one) {
@@ -163,10 +171,12 @@ bool Shutdown::HandOver(DataState* data) {
   });
   if (successor == all.end()) successor = std::ranges::find_if(all, has_all);
   if (successor == all.end()) {
-    log_.Warning("Skipping failover on shutdown: no replica has received all writes");
+    log_.Warning({DataEventType::kShutdownWithoutSuccessor},
+                 "Skipping failover on shutdown: no replica has received all writes");
     return false;
   }
-  log_.Notice("Replica " + successor->node_id + " was asked to take over");
+  log_.Notice({DataEventType::kShutdownFailoverRequested},
+              "Replica " + successor->node_id + " was asked to take over");
   OrderReplicas({"CLUSTER", "FAILOVER", "FORCE", "REPLICAID", successor->node_id}, data);
   return true;
 }
@@ -178,7 +188,7 @@ void Shutdown::GiveUp(std::string_view why, DataState* data) {
   data->pauses.End(PauseReason::kShutdown);
   if (refused_) std::exchange(refused_, nullptr)();
   // Last, so that a signal sent in reaction to this line is a first signal again.
-  log_.Warning(why);
+  log_.Warning({DataEventType::kShutdownAborted}, why);
 }
 
 // Without the data of its primary there is nothing to save: after a restart an empty snapshot would

@@ -103,8 +103,9 @@ size_t ClientTable::CountBytes() const {
 }
 
 void ClientTable::Evict(Session* client, size_t bytes) {
-  log_.Notice("Client id=" + std::to_string(client->id) + " addr=" + client->address +
-              " evicted for maxmemory-clients, with " + std::to_string(bytes) + " bytes");
+  log_.Notice({DataEventType::kClientEvicted},
+              "Client id=" + std::to_string(client->id) + " addr=" + client->address +
+                  " evicted for maxmemory-clients, with " + std::to_string(bytes) + " bytes");
   ++stats_.evicted_clients;
   Connection* const connection = connections_.at(client->id);
   // The host destroys the connection only after this turn, in which others need the memory.
@@ -169,8 +170,9 @@ void ClientTable::WakeCommitted(Duration timeout) {
     return true;
   });
   if (late.empty()) return;
-  log_.Warning("Closing clients whose replies were not committed within cluster-node-timeout: " +
-               std::to_string(late.size()));
+  log_.Warning({DataEventType::kCommitTimedOut},
+               "Closing clients whose replies were not committed within cluster-node-timeout: " +
+                   std::to_string(late.size()));
   for (Connection* connection : late) connection->Close();
 }
 
@@ -190,8 +192,9 @@ void ClientTable::CloseUncommitted() {
     if (!held_settled || !rest_settled) unsure.push_back(connection);
   }
   if (unsure.empty()) return;
-  log_.Warning("Closing clients whose replies were not committed when the term ended: " +
-               std::to_string(unsure.size()));
+  log_.Warning({DataEventType::kTermEndedBeforeCommit},
+               "Closing clients whose replies were not committed when the term ended: " +
+                   std::to_string(unsure.size()));
   for (Connection* connection : unsure) connection->Close();
 }
 

@@ -192,8 +192,9 @@ void Connection::NoteRest(size_t bytes) {
   if (parked_.empty()) session_.request_bytes = reader_.memory_bytes();
   if (!TooMuchInput()) return CountMemory();
   ++table_.stats_.query_limit_closed;
-  table_.log_.Warning("Closing client that reached max query buffer length: id=" +
-                      std::to_string(session_.id) + " addr=" + session_.address);
+  table_.log_.Warning({DataEventType::kQueryBufferExceeded},
+                      "Closing client that reached max query buffer length: id=" +
+                          std::to_string(session_.id) + " addr=" + session_.address);
   Close();
 }
 
@@ -279,8 +280,9 @@ void Connection::RunOne(const Request& request, size_t bytes) {
   if (table_.routing_changes_) AwaitRouting();
   if (replica && out_.size() != reply_at) {
     // It would take the reply for a part of the stream.
-    table_.log_.Warning("Disconnecting a replica that sent the command '" +
-                        std::string(session_.command) + "': " + session_.address);
+    table_.log_.Warning({DataEventType::kReplicaSentCommand},
+                        "Disconnecting a replica that sent the command '" +
+                            std::string(session_.command) + "': " + session_.address);
     Close();
   }
   if (session_.wait != Session::Wait::kNothing && !closed_) {

@@ -87,8 +87,9 @@ bool Connection::CheckLease(std::optional<Instant>* now) {
   if (!*now) *now = table_.env_.clock.Read().mono;
   if (**now >= lease_end) table_.TakeRenewal();
   if (LeaseCovers(data_, lease_end, **now)) return true;
-  table_.log_.Warning("Closing client because the lease expired before its reply was sent: " +
-                      session_.address);
+  table_.log_.Warning(
+      {DataEventType::kLeaseExpiredBeforeReply},
+      "Closing client because the lease expired before its reply was sent: " + session_.address);
   Close();
   return false;
 }
@@ -165,8 +166,9 @@ bool Connection::TooMuchOutput() const {
 
 void Connection::EndForOutput(const std::string& which) {
   ++table_.stats_.output_limit_closed;
-  table_.log_.Warning("Client id=" + std::to_string(session_.id) + " addr=" + session_.address +
-                      " closed for overcoming of output buffer limits (" + which + ")");
+  table_.log_.Warning({DataEventType::kOutputLimitExceeded, EventVariant(TooMuchOutput())},
+                      "Client id=" + std::to_string(session_.id) + " addr=" + session_.address +
+                          " closed for overcoming of output buffer limits (" + which + ")");
   Close();
 }
 

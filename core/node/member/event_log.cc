@@ -65,8 +65,9 @@ void StateLog::Note(const State& s, Instant now, Log* log) {
   const StateReason reason = s.health.ok ? StateReason::kNone : s.health.reason;
   const StateReason before = std::exchange(reason_, reason);
   if (before != reason && before != StateReason::kNone && reason != StateReason::kNone) {
-    log->Warning("Cluster state is still fail (" + std::string(StateReasonName(reason)) +
-                 "); the previous reason was " + std::string(StateReasonName(before)));
+    log->Warning({DataEventType::kStateReasonChanged, EventVariant(reason, before)},
+                 "Cluster state is still fail (" + std::string(StateReasonName(reason)) +
+                     "); the previous reason was " + std::string(StateReasonName(before)));
   }
   if (log->Shows(LogLevel::kDebug)) NoteReports(s, now, log);
 }

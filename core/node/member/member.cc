@@ -64,7 +64,8 @@ ClusterUpdate Member::EndTurn(const ClusterNode& node, Now now) {
   if (s.saves.IsStalled(now.mono.us / 1000, s.timeout_ms()) && now.mono >= next_save_warning_) {
     next_save_warning_ = now.mono + kSaveWarningInterval;
     save_warned_ = true;
-    log_.Warning("Cluster configuration not saved: the disk has stalled; votes are held back");
+    log_.Warning({DataEventType::kNodesConfStalled},
+                 "Cluster configuration not saved: the disk has stalled; votes are held back");
   }
   AddPause();
   if (const Instant end = node.lease_end(); std::exchange(lease_end_, end) != end) {
@@ -86,15 +87,18 @@ void Member::NoteSave(std::string_view error, Instant now) {
   if (error.empty()) {
     const uint64_t failed = std::exchange(failed_saves_, 0);
     if (!std::exchange(save_warned_, false)) return;
-    return log_.Notice("Cluster configuration saved; failed attempts: " + std::to_string(failed));
+    return log_.Notice({DataEventType::kNodesConfRecovered},
+                       "Cluster configuration saved; failed attempts: " + std::to_string(failed));
   }
   ++failed_saves_;
   if (now < next_save_warning_) return;
   next_save_warning_ = now + kSaveWarningInterval;
   save_warned_ = true;
-  log_.Warning("Cluster configuration not saved: " + std::string(error) +
-               (config_.cluster.best_effort_saves ? "; a restart would lose votes and claims"
-                                                  : "; messages that depend on it are held back"));
+  log_.Warning(
+      {DataEventType::kNodesConfSaveFailed, EventVariant(config_.cluster.best_effort_saves)},
+      "Cluster configuration not saved: " + std::string(error) +
+          (config_.cluster.best_effort_saves ? "; a restart would lose votes and claims"
+                                             : "; messages that depend on it are held back"));
 }
 
 void Member::BeginPause(Now now) {
@@ -118,7 +122,8 @@ bool Member::IsSilent(Instant busy_since, Instant now) {
   const bool silent =
       busy_since != kNever && timeout_ms != 0 && now - busy_since > Millis(timeout_ms);
   if (std::exchange(silent_, silent) == silent) return silent;
-  log_.Warning(silent ? "The data thread has made no progress for " + std::to_string(timeout_ms) +
+  log_.Warning({DataEventType::kDataThreadStallChanged, EventVariant(silent)},
+               silent ? "The data thread has made no progress for " + std::to_string(timeout_ms) +
                             " ms; suspending cluster bus traffic until it recovers"
                       : "The data thread has recovered; resuming cluster bus traffic");
   return silent;

@@ -124,11 +124,26 @@ Instant MigrationHost::Step() {
   for (auto& [name, link] : links_) more = link->Step() || more;
   std::erase_if(links_,
                 [](const auto& one) { return one.second->slot_export().migration().over(); });
-  for (const std::string& line : migrations.TakeNews()) env_.log.Notice(line);
+  ReportChanges();
   migrations.Trim(static_cast<size_t>(data_.options.listed_migrations));
   if (migrations.under_way().empty() || data_.replica) return kNever;
   // What clients of other threads do begins no turn here.
   return data_.now.mono + Millis(more ? 0 : 5);
+}
+
+void MigrationHost::ReportChanges() {
+  const std::vector<std::string> lines = data_.migrations.TakeNews();
+  if (lines.empty()) return;
+  const std::map<std::string, MigrationState> before = std::exchange(reported_, {});
+  for (const SlotMigrations::Ref& one : data_.migrations.all()) {
+    if (!reported_.emplace(one->name, one->state).second) continue;
+    const auto known = before.find(one->name);
+    if (known != before.end() && known->second == one->state) continue;
+    const MigrationState from = known == before.end() ? one->state : known->second;
+    env_.log.Emit({DataEventType::kMigrationStateChanged,
+                   EventVariant(from, one->state, one->exports, one->cancelled, data_.replica)});
+  }
+  for (const std::string& line : lines) env_.log.Notice(line);
 }
 
 std::vector<Session*> MigrationHost::sessions() {

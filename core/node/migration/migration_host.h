@@ -36,11 +36,15 @@ class MigrationHost {
  private:
   class Link;
 
+  // Logs the changes of state since the last call, and emits an event for each changed migration.
+  void ReportChanges();
+
   DataState& data_;
   CommandHost* host_;
   ClientTable& clients_;
   const Environment& env_;
   std::map<std::string, std::unique_ptr<Link>> links_;  // by the name of the export
+  std::map<std::string, MigrationState> reported_;      // by name
 };
 
 }  // namespace gossamer::server

@@ -39,7 +39,7 @@ void DumpSaver::Begin() {
   received_path_.clear();
   changes_at_cut_ = data_.stats.changes;
   BeginAt(DumpPath(config_), [this](const std::string& error) { OnWritten(error); });
-  log_.Notice("Background saving started");
+  log_.Notice({DataEventType::kSnapshotStarted}, "Background saving started");
 }
 
 void DumpSaver::SaveSeparately(const std::string& reason) {
@@ -50,10 +50,11 @@ void DumpSaver::SaveSeparately(const std::string& reason) {
     if (error.empty()) separate_ = saved;
     separate_not_before_ = data_.now.mono + kAfterFailure;
     log_.Warning(
+        {DataEventType::kReplicaBackupEnded, EventVariant(error.empty())},
         reason + ". " +
-        (error.empty()
-             ? "The replica's dataset was saved to " + path
-             : "Full sync postponed until the replica's dataset has been saved: " + error));
+            (error.empty()
+                 ? "The replica's dataset was saved to " + path
+                 : "Full sync postponed until the replica's dataset has been saved: " + error));
     dump_ = nullptr;
   };
   BeginAt(path, on_done);
@@ -75,10 +76,10 @@ void DumpSaver::OnWritten(const std::string& error) {
   data_.save.last_seconds = (env_.clock.Read().mono - began_).us / 1'000'000;
   if (!error.empty()) {
     failed_at_ = data_.now.mono;
-    return log_.Warning("Background saving error: " + error);
+    return log_.Warning({DataEventType::kSnapshotFailed}, "Background saving error: " + error);
   }
   NoteSaved(changes_at_cut_);
-  log_.Notice("Background saving terminated with success");
+  log_.Notice({DataEventType::kSnapshotFinished}, "Background saving terminated with success");
 }
 
 void DumpSaver::NoteSaved(uint64_t changes) {
@@ -103,14 +104,15 @@ void DumpSaver::NoteReceived(const std::string& path) {
 
 void DumpSaver::Cancel() {
   if (dump_ == nullptr || !dump_->needs_keys()) return;
-  log_.Warning("Background saving aborted because the dataset is being flushed or replaced");
+  log_.Warning({DataEventType::kSnapshotAborted},
+               "Background saving aborted because the dataset is being flushed or replaced");
   data_.save.interrupted = true;
   dump_ = nullptr;
 }
 
 bool DumpSaver::Abort() {
   const bool any = std::exchange(scheduled_, false) || running();
-  if (running()) log_.Notice("Background saving cancelled");
+  if (running()) log_.Notice({DataEventType::kSnapshotCancelled}, "Background saving cancelled");
   dump_ = nullptr;
   return any;
 }
@@ -140,11 +142,11 @@ std::string DumpSaver::SaveNow(Duration delay) {
   std::string failure = WriteNow(delay);
   data_.save.last_ok = failure.empty();
   if (!failure.empty()) {
-    log_.Warning("Failed saving the DB: " + failure);
+    log_.Warning({DataEventType::kSaveFailed}, "Failed saving the DB: " + failure);
     return failure;
   }
   NoteSaved(data_.stats.changes);
-  log_.Notice("DB saved on disk");
+  log_.Notice({DataEventType::kSaveFinished}, "DB saved on disk");
   return "";
 }
 
@@ -162,8 +164,9 @@ void DumpSaver::CheckSavePoints() {
   const uint64_t changes = data_.stats.changes - data_.save.changes_saved;
   const int64_t age_s = data_.now.wall.ms() / 1000 - data_.last_save_s;
   if (!IsSaveDue(config_.save_points, changes, Seconds(age_s))) return;
-  log_.Notice(std::to_string(changes) + " changes in " + std::to_string(age_s) +
-              " seconds. Saving...");
+  log_.Notice(
+      {DataEventType::kSavePointReached},
+      std::to_string(changes) + " changes in " + std::to_string(age_s) + " seconds. Saving...");
   Begin();
 }
 

@@ -25,9 +25,10 @@ Instant SnapshotBudget::Update(uint64_t held_bytes) {
     over = false;
     raised_bytes_ = 2 * excess;
     log_.Warning(
+        {DataEventType::kSnapshotBudgetRaised},
         "A snapshot or slot migration is too slow for the rate of writes. Raising its memory "
         "budget to " +
-        std::to_string(raised_bytes_ / kMebibyte) + " MiB");
+            std::to_string(raised_bytes_ / kMebibyte) + " MiB");
   }
   updated_at_ = now;
   if (over) data_.Mark(RarePath::kSnapshotPausesWrites);

@@ -69,7 +69,8 @@ void DataCheckHost::End() {
   if (const uint64_t keys = DropForeignSlots(&data_); keys != 0) {
     // They count for the save points, as the RDB file still has them.
     data_.stats.changes += keys;
-    log_.Notice("Deleted " + std::to_string(keys) + " keys of slots that belong to other nodes");
+    log_.Notice({DataEventType::kForeignKeysDeleted},
+                "Deleted " + std::to_string(keys) + " keys of slots that belong to other nodes");
   }
 }
 
@@ -123,10 +124,11 @@ bool DataCheckHost::RefuseSync(Call& call, bool saves, const std::vector<std::st
   if (restarted_at_) own_ids_.insert(data_.log.id());
   if (!has_position || !HasLostWrites(call.words[1], request.offset)) return false;
   data_.Mark(RarePath::kDataCheckRefusesNewerReplica);
-  log_.Warning("Replica " + call.session.address +
-               " has writes that this primary lost when it restarted" +
-               (saves ? "; it must save its dataset before the full sync"
-                      : "; the full sync will discard them"));
+  log_.Warning({DataEventType::kReplicaHasLostWrites, EventVariant(saves)},
+               "Replica " + call.session.address +
+                   " has writes that this primary lost when it restarted" +
+                   (saves ? "; it must save its dataset before the full sync"
+                          : "; the full sync will discard them"));
   if (saves) call.reply.Error(kNewerDataError);
   return saves;
 }

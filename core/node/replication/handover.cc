@@ -83,8 +83,9 @@ void Handover::Run(Call& call) {
   stage_ = Stage::kWaitsForReplica;
   deadline_ = order_.timeout_ms == 0 ? kNever : call.data.now.mono + Millis(order_.timeout_ms);
   next_question_ = call.data.now.mono;
-  log_.Notice("FAILOVER requested" + (order_.ip.empty() ? "" : " to " + order_.ip + ":") +
-              (order_.ip.empty() ? "" : std::to_string(order_.port)));
+  log_.Notice({DataEventType::kFailoverRequested, EventVariant(order_.ip.empty())},
+              "FAILOVER requested" + (order_.ip.empty() ? "" : " to " + order_.ip + ":") +
+                  (order_.ip.empty() ? "" : std::to_string(order_.port)));
   call.reply.Simple("OK");
 }
 
@@ -118,7 +119,8 @@ void Handover::Step(DataState* data, PrimaryLink* primary) {
 void Handover::Ask(const std::string& ip, uint16_t port, DataState* data, PrimaryLink* primary) {
   stage_ = Stage::kAsks;
   data->hands_over = true;
-  log_.Notice("FAILOVER: " + ip + ":" + std::to_string(port) + " was asked to take over");
+  log_.Notice({DataEventType::kFailoverTargetAsked},
+              "FAILOVER: " + ip + ":" + std::to_string(port) + " was asked to take over");
   config_.replica_of = ip;
   config_.replica_of_port = port;
   primary->AskToTakeOver();
@@ -126,10 +128,11 @@ void Handover::Ask(const std::string& ip, uint16_t port, DataState* data, Primar
 }
 
 void Handover::End(const std::string& how, DataState* data) {
-  stage_ = Stage::kNone;
+  const Stage stage = std::exchange(stage_, Stage::kNone);
   data->hands_over = false;
   data->pauses.End(PauseReason::kFailover);
-  log_.Notice("FAILOVER " + how);
+  log_.Notice({DataEventType::kFailoverEnded, EventVariant(stage, data->replica)},
+              "FAILOVER " + how);
 }
 
 }  // namespace gossamer::server

@@ -26,18 +26,20 @@ void ClaimInheritedSlots(const SlotSet& claimable, const Environment& env, DataS
   doubtful -= taken_by_primary;
   slots -= doubtful;
   if (!doubtful.empty()) {
-    env.log.Warning("Did not claim " + std::to_string(doubtful.count()) +
-                    " unassigned slots that have keys here (the first is " +
-                    std::to_string(doubtful.Ranges().front().first) +
-                    "), since a silent or forgotten node may own them. If they belong to this "
-                    "shard, send CLUSTER ADDSLOTS before its old primary returns");
+    env.log.Warning({DataEventType::kUnassignedSlotsSkipped},
+                    "Did not claim " + std::to_string(doubtful.count()) +
+                        " unassigned slots that have keys here (the first is " +
+                        std::to_string(doubtful.Ranges().front().first) +
+                        "), since a silent or forgotten node may own them. If they belong to this "
+                        "shard, send CLUSTER ADDSLOTS before its old primary returns");
   }
   ClusterCommand command;
   command.words = {"ADDSLOTS"};
   slots.ForEach([&command](Slot slot) { command.words.push_back(std::to_string(slot)); });
   if (slots.empty() || !env.member->Command(command, {}).ok()) return;
-  env.log.Notice("Claimed " + std::to_string(slots.count()) +
-                 " unassigned slots that have keys here");
+  env.log.Notice(
+      {DataEventType::kUnassignedSlotsClaimed},
+      "Claimed " + std::to_string(slots.count()) + " unassigned slots that have keys here");
 }
 
 }  // namespace gossamer::server

@@ -70,7 +70,8 @@ void PrimaryLink::ApplyTail(std::string_view id, std::string_view commands) {
   append_only_.Write();
   data_.replica = was_replica;
   if (applied.ok()) return;
-  log_.Warning("The writes of another copy cannot be applied: " + std::string(applied.message()));
+  log_.Warning({DataEventType::kLogTailRejected},
+               "The writes of another copy cannot be applied: " + std::string(applied.message()));
   data_.complete = false;
 }
 
@@ -105,7 +106,7 @@ Session* PrimaryLink::session() {
 }
 
 void PrimaryLink::Reconnect() {
-  if (link_->open()) Disconnect("closed by CLIENT KILL");
+  if (link_->open()) Disconnect(Cause::kKilled, "closed by CLIENT KILL");
 }
 
 void PrimaryLink::ReconnectIfSilent(Duration time, bool after_partition) {
@@ -114,7 +115,7 @@ void PrimaryLink::ReconnectIfSilent(Duration time, bool after_partition) {
   if (!link_->open() || busy || silence <= time) return;
   // TCP may wait as long again before it retransmits, which has to outweigh the lost transfer.
   if (loading() && !(after_partition && silence > heard_ - opened_)) return;
-  Disconnect("the link is silent, although the primary can be reached");
+  Disconnect(Cause::kSilent, "the link is silent, although the primary can be reached");
   next_try_ = data_.now.mono;
 }
 
@@ -127,13 +128,14 @@ void PrimaryLink::OnLost(const std::string& why) {
   if (applies && data_.loading_sync) return;
   if (applies) data_.Mark(RarePath::kHeldStreamAppliedAfterLinkLoss);
   while (applies && !held_.empty()) TakeHeld();
-  if (session_) Disconnect(why);
+  if (session_) Disconnect(Cause::kLost, why);
 }
 
-void PrimaryLink::Disconnect(const std::string& why) {
+void PrimaryLink::Disconnect(Cause cause, const std::string& why, absl::StatusCode code) {
   const bool was_up = up();
   if (was_up) down_since_ = data_.now.mono;
-  log_.Notice("Connection with primary lost: " + why);
+  log_.Notice({DataEventType::kPrimaryLinkClosed, EventVariant(cause, code, was_up, loading())},
+              "Connection with primary lost: " + why);
   End();
   // A primary that was there a moment ago is asked at once, while its log still has what is missing
   // and its old name still counts.
@@ -143,7 +145,7 @@ void PrimaryLink::Disconnect(const std::string& why) {
 void PrimaryLink::CheckClaim() {
   if (guard_ == nullptr || guard_->claim() == claim_) return;
   claim_ = guard_->claim();
-  if (session_) Disconnect("the term of the shard has changed");
+  if (session_) Disconnect(Cause::kNewTerm, "the term of the shard has changed");
   next_try_ = data_.now.mono;
   Tick();
 }
@@ -173,7 +175,7 @@ void PrimaryLink::Connect() {
   if (primary.host.empty()) return;
   next_try_ = data_.now.mono + Seconds(1);
   if (const absl::Status opened = link_->Open(primary.host, primary.port); !opened.ok()) {
-    return Disconnect(std::string(opened.message()));
+    return Disconnect(Cause::kCannotConnect, std::string(opened.message()));
   }
   opened_ = heard_ = data_.now.mono;
   data_.primary.state = "connecting";
@@ -270,7 +272,8 @@ Instant PrimaryLink::Load(bool all) {
 
 void PrimaryLink::NoteInSync() {
   has_synced_ = true;
-  log_.Notice("PRIMARY <-> REPLICA sync: in sync at offset " + std::to_string(data_.log.end()));
+  log_.Notice({DataEventType::kInSync},
+              "PRIMARY <-> REPLICA sync: in sync at offset " + std::to_string(data_.log.end()));
 }
 
 void PrimaryLink::TakeHeld() {
@@ -299,8 +302,9 @@ void PrimaryLink::OnBytes(std::string_view bytes) {
 }
 
 void PrimaryLink::OnRefusedData(const std::string& problem) {
-  log_.Warning("This replica is out of sync and cannot be elected until it has synced again: " +
-               problem);
+  log_.Warning(
+      {DataEventType::kOutOfSync, EventVariant(loading())},
+      "This replica is out of sync and cannot be elected until it has synced again: " + problem);
   // A snapshot that failed at its very end does not make the old data fresh.
   down_since_ = kLongBefore;
   End();
@@ -328,7 +332,7 @@ void PrimaryLink::Take(std::string_view bytes) {
     refused_ = taken.code() == absl::StatusCode::kFailedPrecondition;
     if (refused_ && ToStd(taken.message()).ends_with(kNewerDataError))
       received_.SaveOldData("The primary restarted without writes that this replica has");
-    Disconnect(std::string(taken.message()));
+    Disconnect(Cause::kRejected, std::string(taken.message()), taken.code());
     peer_loading_ = ToStd(taken.message()).ends_with("is loading the dataset in memory");
     if (absl::IsResourceExhausted(taken)) BackOff();
     return;
@@ -343,14 +347,16 @@ void PrimaryLink::Take(std::string_view bytes) {
   data_.primary.state = up() ? "connected" : loading() ? "sync" : "handshake";
   if (loading() && data_.Has(Bug::kLinkUpWhileLoading)) data_.primary.state = "connected";
   if (!was_loading && loading()) {
-    log_.Notice("PRIMARY <-> REPLICA sync: receiving the RDB snapshot");
+    log_.Notice({DataEventType::kTransferStarted},
+                "PRIMARY <-> REPLICA sync: receiving the RDB snapshot");
     if (config_.sync_load == SyncLoad::kFlushBeforeLoad && !copies_) DropData();
   }
   if (!was_up && up()) NoteInSync();
   if (const std::string failure = stream_->TakeFailure(); !failure.empty()) {
     log_.Warning(
+        {DataEventType::kReplicatedCommandFailed},
         "A replicated command failed on this replica, so its data may differ from the primary's: " +
-        failure);
+            failure);
   }
   // The primary may be gone already, and the answer then ends the link.
   const bool takes_over = stream_->TakeFailoverRequest();
@@ -358,13 +364,15 @@ void PrimaryLink::Take(std::string_view bytes) {
   if (up() && !claim_->empty()) out += session_->Ack();
   Write(out);
   if (takes_over && env_.member != nullptr && (guard_ == nullptr || guard_->MayTakeOver())) {
-    log_.Notice("The primary is shutting down and has asked this replica to take over");
+    log_.Notice({DataEventType::kTakeoverRequestedForShutdown},
+                "The primary is shutting down and has asked this replica to take over");
     env_.member->TakeOver();
   }
 }
 
 void PrimaryLink::DropData() {
-  log_.Notice("Flushing the old dataset before loading, as set by repl-diskless-load");
+  log_.Notice({DataEventType::kFlushedBeforeLoad},
+              "Flushing the old dataset before loading, as set by repl-diskless-load");
   host_->BeforeFlush();
   // Until a snapshot is whole this node is not elected, and continues no stream.
   DropAll(env_.NewId(), &data_);
@@ -380,7 +388,7 @@ void PrimaryLink::Write(std::string_view bytes) {
   // As with replies, and as in Valkey, a crash does not lose what this replica has acknowledged.
   if (append_only_.behind()) append_only_.Write();
   if (guard_ != nullptr && (guard_->claim() != claim_ || !guard_->MayAcknowledge())) {
-    return Disconnect("this replica may acknowledge nothing");
+    return Disconnect(Cause::kCannotAcknowledge, "this replica may acknowledge nothing");
   }
   const absl::StatusOr<size_t> put = link_->Write(out_);
   if (!put.ok()) return OnLost(std::string(put.status().message()));
@@ -400,7 +408,7 @@ void PrimaryLink::Tick() {
     return;
   }
   if (data_.now.mono - heard_ > Seconds(config_.replication_timeout_s))
-    return Disconnect("no data");
+    return Disconnect(Cause::kTimeout, "no data");
   if (!up() || data_.now.mono < next_ack_) return;
   next_ack_ = data_.now.mono + Seconds(1);
   stream_->OpenSlots();

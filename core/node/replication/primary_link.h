@@ -110,6 +110,18 @@ class PrimaryLink final : private OutboundLink::Owner {
   Instant fresh() const { return up() ? heard_ : down_since_; }
 
  private:
+  // Why the link is closed.
+  enum class Cause : uint8_t {
+    kKilled,
+    kSilent,
+    kLost,
+    kNewTerm,
+    kCannotConnect,
+    kRejected,
+    kCannotAcknowledge,
+    kTimeout
+  };
+
   struct Primary {
     std::string host;  // a name or an address; empty while it is not known
     uint16_t port = 0;
@@ -136,7 +148,8 @@ class PrimaryLink final : private OutboundLink::Owner {
   bool holds() const;
   void TakeHeld();
   // Ends the connection and drops what is held. Another attempt follows.
-  void Disconnect(const std::string& why);
+  void Disconnect(Cause cause, const std::string& why,
+                  absl::StatusCode code = absl::StatusCode::kOk);
   void Hold(std::string_view bytes);
   Instant Load(bool all);
   void NoteInSync();

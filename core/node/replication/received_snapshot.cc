@@ -56,10 +56,11 @@ absl::Status ReceivedSnapshot::OnDiskError(std::string_view error) {
   data_.Mark(RarePath::kFullSyncNotStored);
   disk_error_ = "cannot store the RDB snapshot of the full sync: " + std::string(error);
   env_.log.Warning(
+      {DataEventType::kFullSyncNotStored, EventVariant(HasRoomForTwo())},
       "The RDB snapshot of the full sync could not be saved to disk: " + std::string(error) +
-      (HasRoomForTwo()
-           ? ". The next attempt loads it beside the old dataset"
-           : ". The old dataset stays, as maxmemory has no room for both; see repl-diskless-load"));
+          (HasRoomForTwo() ? ". The next attempt loads it beside the old dataset"
+                           : ". The old dataset stays, as maxmemory has no room for both; see "
+                             "repl-diskless-load"));
   return absl::ResourceExhaustedError("its RDB snapshot cannot be stored");
 }
 
@@ -128,6 +129,7 @@ absl::Status ReceivedSnapshot::OnDumpEnd() {
       return absl::OkStatus();
     }
     env_.log.Warning(
+        {DataEventType::kFullSyncLoadedUnstored},
         "The RDB snapshot of the full sync was loaded but could not be saved to disk: " + error);
   }
   if (KeepsNoFile()) env_.disk.Remove(path_);

@@ -16,6 +16,7 @@
 namespace gossamer::server {
 namespace {
 
+constexpr std::string_view kReplicaTimeout = "repl-timeout";
 // While so much waits for the slowest replica it gets nothing more.
 constexpr size_t kMaxWaiting = size_t{4} << 20;
 
@@ -109,7 +110,8 @@ void ReplicaLinks::OnReplconf(Call& call) {
 void ReplicaLinks::OnSync(Call& call, bool linked) {
   if (call.session.replica) return;
   if (call.words.size() > 2 && !ParseInteger(call.words[2])) {
-    log_.Notice("Replica " + call.session.address + " requested an offset that is not a number");
+    log_.Notice({DataEventType::kInvalidSyncOffset},
+                "Replica " + call.session.address + " requested an offset that is not a number");
     return call.reply.Error(kNotInteger);
   }
   Feed& feed = feeds_[call.session.id];
@@ -129,7 +131,8 @@ void ReplicaLinks::OnSync(Call& call, bool linked) {
     if (&other == &feed || feed.node_id.empty() || other.node_id != feed.node_id) continue;
     Connection* const old = other.stage == Stage::kAnnounced ? nullptr : clients_.Find(id);
     if (old == nullptr || data_.Has(Bug::kWaitCountsTwice)) continue;
-    log_.Notice("Replica " + old->session().address + " closed: the same node has reconnected");
+    log_.Notice({DataEventType::kReplicaReconnected},
+                "Replica " + old->session().address + " closed: the same node has reconnected");
     data_.Mark(RarePath::kStaleReplicaLinkClosed);
     old->Close();
   }
@@ -146,14 +149,16 @@ void ReplicaLinks::OnSync(Call& call, bool linked) {
     feed.position = feed.acknowledged = known;
     feed.stage = Stage::kStream;
     feed.history = data_.log.id();
-    log_.Notice("Partial resynchronization request from " + call.session.address + " accepted");
+    log_.Notice({DataEventType::kPartialSyncAccepted},
+                "Partial resynchronization request from " + call.session.address + " accepted");
     return call.reply.Simple("CONTINUE " + data_.log.id());
   }
   if (feed.wants_history && call.words[1] != "?") ++data_.stats.refused_partial_syncs;
   ++data_.stats.full_syncs;
   feed.stage = Stage::kWaits;
   feed.asked_at = data_.now.mono;
-  log_.Notice("Replica " + call.session.address + " asks for a full synchronization");
+  log_.Notice({DataEventType::kFullSyncRequested},
+              "Replica " + call.session.address + " asks for a full synchronization");
 }
 
 bool ReplicaLinks::AwaitsCopy(uint64_t id) const {
@@ -289,12 +294,14 @@ void ReplicaLinks::BeginSpill() {
   env_.disk.Remove(path);
   if (!opened.ok()) {
     for (const uint64_t id : dump_->readers) feeds_.at(id).file = nullptr;
-    return log_.Warning("Writes wait for a slow full sync, because " + path +
-                        " cannot be created: " + std::string(opened.message()));
+    return log_.Warning({DataEventType::kFullSyncSpillFailed},
+                        "Writes wait for a slow full sync, because " + path +
+                            " cannot be created: " + std::string(opened.message()));
   }
   data_.Mark(RarePath::kFullSyncSpilledToDisk);
   dump_->spill = *std::move(spill);
-  log_.Notice("The rest of the snapshot for replicas is buffered on disk to save memory");
+  log_.Notice({DataEventType::kFullSyncSpilled},
+              "The rest of the snapshot for replicas is buffered on disk to save memory");
 }
 
 bool ReplicaLinks::Output(std::string bytes, const std::vector<Connection*>& readers) {
@@ -303,8 +310,9 @@ bool ReplicaLinks::Output(std::string bytes, const std::vector<Connection*>& rea
   } else if (dump_->spill == nullptr) {
     for (Connection* reader : readers) Give(reader, bytes);
   } else if (const absl::Status written = dump_->spill->Append(bytes); !written.ok()) {
-    log_.Warning("The snapshot for replicas could not be written: " +
-                 std::string(written.message()));
+    log_.Warning(
+        {DataEventType::kFullSyncWriteFailed},
+        "The snapshot for replicas could not be written: " + std::string(written.message()));
     file_failed_ = true;
     Cancel();
   }
@@ -314,8 +322,9 @@ bool ReplicaLinks::Output(std::string bytes, const std::vector<Connection*>& rea
 void ReplicaLinks::EndDump() {
   dump_->snapshot = nullptr;
   data_.snapshot_under_way = false;
-  log_.Notice("RDB snapshot for replicas completed in " +
-              std::to_string((env_.clock.Read().mono - dump_->began).ms()) + " ms");
+  log_.Notice({DataEventType::kFullSyncSnapshotFinished},
+              "RDB snapshot for replicas completed in " +
+                  std::to_string((env_.clock.Read().mono - dump_->began).ms()) + " ms");
   if (dump_->file != nullptr) return dump_->file->Finish();
   for (const uint64_t id : dump_->readers) {
     const auto feed = feeds_.find(id);
@@ -332,7 +341,9 @@ void ReplicaLinks::SendFile(const std::string& error) {
   const std::unique_ptr<Dump> dump = std::move(dump_);
   if (dump->snapshot != nullptr) data_.snapshot_under_way = false;
   file_failed_ = !error.empty();
-  if (file_failed_) log_.Warning("The snapshot for replicas could not be written: " + error);
+  if (file_failed_)
+    log_.Warning({DataEventType::kFullSyncWriteFailed},
+                 "The snapshot for replicas could not be written: " + error);
   for (const uint64_t id : dump->readers) {
     const auto feed = feeds_.find(id);
     Connection* connection = clients_.Find(id);
@@ -396,8 +407,9 @@ bool ReplicaLinks::Send(Feed* feed, Connection* connection) {
       feed->file = nullptr;
       if (feed->stage == Stage::kFile) feed->stage = Stage::kStream;
     } else {
-      log_.Warning("Replica " + connection->session().address +
-                   " closed: cannot read its snapshot: " + std::string(got.status().message()));
+      log_.Warning({DataEventType::kFullSyncReadFailed},
+                   "Replica " + connection->session().address +
+                       " closed: cannot read its snapshot: " + std::string(got.status().message()));
       connection->Close();
       return false;
     }
@@ -447,7 +459,7 @@ std::string_view ReplicaLinks::Complaint(Feed* feed, Connection* connection) {
   const bool holds_up_others =
       feed->stage == Stage::kDump && dump_ != nullptr && dump_->readers.size() > 1;
   const Duration timeout = Millis(config_.replication_timeout_s * (holds_up_others ? 500 : 1000));
-  return now - feed->progress_at > timeout ? "repl-timeout" : "";
+  return now - feed->progress_at > timeout ? kReplicaTimeout : "";
 }
 
 uint64_t ReplicaLinks::UnsentBytes() const {
@@ -477,7 +489,9 @@ bool ReplicaLinks::Step() {
     Connection* connection = clients_.Find(id);
     if (const std::string_view why = connection == nullptr ? "" : Complaint(&feed, connection);
         !why.empty()) {
-      log_.Warning("Replica " + connection->session().address + " closed: " + std::string(why));
+      log_.Warning(
+          {DataEventType::kReplicaDisconnected, EventVariant(why == kReplicaTimeout, feed.stage)},
+          "Replica " + connection->session().address + " closed: " + std::string(why));
       connection->Close();
     } else if (connection != nullptr) {
       more = Send(&feed, connection) || more;
@@ -528,8 +542,9 @@ void ReplicaLinks::ForgetOldHistory() {
   data_.log.Deactivate();
   // What is written from now on is not counted, so no replica may resume from the old position.
   data_.log.Adopt(env_.NewId(), data_.log.end());
-  log_.Notice("Replication backlog freed after " + std::to_string(ttl_s) +
-              " seconds without connected replicas.");
+  log_.Notice({DataEventType::kBacklogFreed}, "Replication backlog freed after " +
+                                                  std::to_string(ttl_s) +
+                                                  " seconds without connected replicas.");
 }
 
 void ReplicaLinks::EverySecond() {

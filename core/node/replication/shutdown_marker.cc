@@ -53,7 +53,8 @@ std::optional<ShutdownMarker> ParseMarker(std::string_view text) {
 void WriteMarker(const ShutdownMarker& marker, const ServerConfig& config, const Environment& env) {
   const absl::Status written = env.disk.WriteAtomically(MarkerPath(config), MarkerText(marker));
   if (!written.ok())
-    env.log.Notice("Could not record the clean shutdown: " + std::string(written.message()));
+    env.log.Notice({DataEventType::kShutdownNotRecorded},
+                   "Could not record the clean shutdown: " + std::string(written.message()));
 }
 
 std::optional<ShutdownMarker> TakeMarker(const DataState& data, const ServerConfig& config,

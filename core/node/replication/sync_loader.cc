@@ -19,7 +19,8 @@ SyncLoader::SyncLoader(std::unique_ptr<Storage::File> file, uint64_t file_bytes,
       keys_(std::make_unique<Keyspace>(data->keys.shape())),
       loader_(data, keys_.get(), /*for_replica=*/true) {
   data_.loading_sync = true;
-  env_.log.Notice("PRIMARY <-> REPLICA sync: Loading DB in memory");
+  env_.log.Notice({DataEventType::kFullSyncLoadStarted},
+                  "PRIMARY <-> REPLICA sync: Loading DB in memory");
 }
 
 Instant SyncLoader::Step() {
@@ -69,8 +70,9 @@ void SyncLoader::End(const absl::Status& status) {
   } else {
     data_.complete = false;
     data_.primary.error = "cannot read the RDB file of the full sync";
-    env_.log.Warning("Loading the RDB file of the full sync failed: " +
-                     std::string(status.message()));
+    env_.log.Warning(
+        {DataEventType::kFullSyncLoadFailed, EventVariant(status.code())},
+        "Loading the RDB file of the full sync failed: " + std::string(status.message()));
     // A primary would pass its empty dataset on to its replicas. A restart reads the file again.
     if (needed_ || !data_.replica) env_.disk.Halt();
   }

@@ -156,8 +156,9 @@ void SlotHandover::EndRelease(bool granted) {
   });
   if (!amended) return;
   if (!granted) data_.Mark(RarePath::kSyncHandoverRefused);
-  env_.log.Notice("The target shard has " + std::string(granted ? "taken " : "refused ") +
-                  std::to_string(slots.count()) + " slots");
+  env_.log.Notice({DataEventType::kSlotHandoverDecided, EventVariant(granted)},
+                  "The target shard has " + std::string(granted ? "taken " : "refused ") +
+                      std::to_string(slots.count()) + " slots");
 }
 
 void SlotHandover::EndExports() {

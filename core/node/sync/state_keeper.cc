@@ -113,7 +113,8 @@ void StateKeeper::SetDataTerm(const std::string& shard, uint64_t term) {
   data_term_ = {shard, term, log.last_write_end(), {log.end(), log.id(), log.id_to_follow()}};
   const absl::Status written = env_.disk.WriteAtomically(DataTermPath(), DataTermText(*data_term_));
   if (!written.ok())
-    env_.log.Warning("Cannot save " + DataTermPath() + ": " + std::string(written.message()));
+    env_.log.Warning({DataEventType::kDataTermSaveFailed},
+                     "Cannot save " + DataTermPath() + ": " + std::string(written.message()));
 }
 
 bool StateKeeper::HasAbandonedData() const {

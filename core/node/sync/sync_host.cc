@@ -160,17 +160,34 @@ Instant SyncHost::Work() {
   return waits || handing_over ? data_.now.mono + kTick : kNever;
 }
 
+uint64_t SyncHost::DegradationOf(const sync_replication::Status& status) const {
+  const sync_replication::Record record = status.record.value_or(sync_replication::Record{});
+  const size_t seats = record.seats.size();
+  uint64_t variant = EventVariant(status.role, record.phase);
+  for (const bool fact :
+       {status.record.has_value(), status.down, status.in_sync, status.confirmed, status.superseded,
+        status.missing.empty(), record.release.has_value(), record.copies.size() == 1,
+        seats<3, 2 * status.seats_up> seats, 2 * status.seats_up > seats + 2,
+        participant_.view().owns_slots, participant_.store().failing(), keeper_.aof_fails(),
+        data_.save.last_ok, data_.complete, data_.commit.write_refusal.empty(),
+        data_.commit.successors.empty(), parts_.primary->up(), handover_.UnclaimedSlots() != 0}) {
+    variant = variant * 2 + (fact ? 1 : 0);
+  }
+  return variant;
+}
+
 void SyncHost::LogStatus() {
   next_log_ = data_.now.mono + Seconds(1);
   // The errors of single links vary from attempt to attempt, and must not count as a change.
   const sync_replication::Status own = participant_.status();
   const std::string now = own.missing + own.warning;
   if (std::exchange(last_status_, now) != now || std::exchange(logged_status_, now) == now) return;
-  if (now.empty()) return Notice("Nothing is missing any more");
+  if (now.empty()) return Notice({DataEventType::kSyncRecovered}, "Nothing is missing any more");
   const sync_replication::Status full = status();
   const std::string& text = full.missing.empty() ? full.warning : full.missing;
-  env_.log.Warning((full.down ? "Sync replication: the shard is down: " : "Sync replication: ") +
-                   text);
+  env_.log.Warning(
+      {DataEventType::kSyncDegraded, DegradationOf(full)},
+      (full.down ? "Sync replication: the shard is down: " : "Sync replication: ") + text);
 }
 
 void SyncHost::UpdateDataTerm() {
@@ -362,7 +379,8 @@ void SyncHost::ChangeGate(CommitGate::State state, uint64_t term) {
 // In this mode equal offsets have to mean equal data. A new replication ID rules out a partial
 // sync.
 void SyncHost::LeaveStream() {
-  Notice("This node's data differ from its replication stream, so a full sync follows");
+  Notice({DataEventType::kDataDiverged},
+         "This node's data differ from its replication stream, so a full sync follows");
   data_.unreplicated = false;
   data_.log.Adopt(env_.NewId(), data_.log.end());
 }

@@ -119,7 +119,9 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
 
   bool Save(const std::string& text) override;
   uint64_t Random() override { return env_.process.Random(); }
-  void Notice(const std::string& text) override { env_.log.Notice("Sync replication: " + text); }
+  void Notice(const DataEvent& event, const std::string& text) override {
+    env_.log.Notice(event, "Sync replication: " + text);
+  }
   void Mark(RarePath path) override { data_.Mark(path); }
   void ProveCopy() override { keeper_.MayAcknowledge(); }
   void TakeOver(bool without_voters) override;
@@ -135,6 +137,8 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   Instant Work();
   // Logs what the shard lacks, once that has lasted for a second.
   void LogStatus();
+  // Returns the variant of a kSyncDegraded event: the facts behind `status.missing`.
+  uint64_t DegradationOf(const sync_replication::Status& status) const;
   void UpdateDataTerm();
   void CheckDrain();
   // Says whether the participant has anything to do, and gives it a current view if so.

@@ -117,7 +117,8 @@ void SyncLink::OnLine(std::string_view line) {
 void SyncLink::Refuse(const std::string& why) {
   const std::string problem = "node " + AddressText(host_, port_) + " takes no part, as " + why;
   if (std::exchange(logged_problem_, problem) != problem)
-    log_.Warning("Sync replication: " + problem);
+    log_.Warning({DataEventType::kSyncPeerRefused, EventVariant(authenticating_, asking_)},
+                 "Sync replication: " + problem);
   OnLost("");
   problem_ = problem;
 }

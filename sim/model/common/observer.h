@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/data_event.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "core/bus/message.h"
@@ -147,6 +148,9 @@ class Observer {
   // If it does, it is left out of runs with real programs.
   virtual bool NeedsModel() const { return false; }
   virtual void OnProgramFailure(const ProgramFailure&) {}
+  // Reports a step of a node's data plane, in a run with a workload. Of real programs, only the
+  // events that triggers can wait for are reported.
+  virtual void OnDataEvent(Instant, NodeIndex, const DataEvent&) {}
 };
 
 }  // namespace gossamer::sim

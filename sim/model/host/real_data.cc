@@ -179,6 +179,11 @@ void RealData::OnLog(uint32_t node, server::LogLevel level, std::string_view lin
     o->OnServerLog(run_.queue->now(), NodeIndex{node}, warning, line);
 }
 
+void RealData::OnDataEvent(uint32_t node, const DataEvent& event) {
+  if (machines_.scheduler().instant()) return;
+  for (Observer* o : *run_.observers) o->OnDataEvent(run_.queue->now(), NodeIndex{node}, event);
+}
+
 // ---- Faults ----
 
 void RealData::ResetConnections(const Between& between) {

@@ -97,6 +97,7 @@ class RealData final : public DataPlane, private BusAccess, private NodeObserver
                     const gossamer::Command* command, std::string_view reply) override;
   bool ShowsLog(server::LogLevel level) const override;
   void OnLog(uint32_t node, server::LogLevel level, std::string_view line) override;
+  void OnDataEvent(uint32_t node, const DataEvent& event) override;
 
   NodeProcess& process(uint32_t node) { return *machines_.process(node); }
   void TrackEmptied(uint32_t node);

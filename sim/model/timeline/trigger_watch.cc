@@ -20,15 +20,9 @@ void TriggerWatch::OnEvent(Instant at, NodeIndex node, const Event& event) {
 
 void TriggerWatch::OnSave(Instant at, NodeIndex node) { OnTrigger(at, node, kSaveActivity); }
 
-void TriggerWatch::OnServerLog(Instant at, NodeIndex node, bool /*warning*/,
-                               std::string_view line) {
+void TriggerWatch::OnDataEvent(Instant at, NodeIndex node, const DataEvent& event) {
   for (const ActivityInfo& activity : kActivities) {
-    const auto has = [line](std::string_view text) {
-      return !text.empty() && line.find(text) != std::string_view::npos;
-    };
-    if (has(activity.log_text) || has(activity.valkey_log_text)) {
-      OnTrigger(at, node, activity.word);
-    }
+    if (activity.event == event.type) OnTrigger(at, node, activity.word);
   }
 }
 

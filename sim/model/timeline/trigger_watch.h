@@ -25,9 +25,8 @@ class TriggerWatch : public Observer {
 
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnSave(Instant at, NodeIndex node) override;
-  void OnServerLog(Instant at, NodeIndex node, bool warning, std::string_view line) override;
+  void OnDataEvent(Instant at, NodeIndex node, const DataEvent& event) override;
   bool WatchesLinks() const override;
-  bool WatchesServerLog() const override { return !waiting_.empty(); }
 
  private:
   void OnTrigger(Instant at, NodeIndex node, std::string_view word);

@@ -330,7 +330,7 @@ void ReadTrigger(const MapReader& reader, const LoadContext& context, TimelineIt
   } else if (item->Is(ActionKind::kAddNode)) {
     ErrorAt(reader.sink(), reader.KeyNode("when"), "add-node cannot wait for an event",
             "remove when, since later items may name the new nodes");
-  } else if (activity != nullptr && !activity->log_text.empty() && !context.scenario->workload) {
+  } else if (activity != nullptr && activity->event && !context.scenario->workload) {
     ErrorAt(reader.sink(), *reader.Value("when"),
             "'" + item->when + "' needs a workload: without one the nodes run no data plane",
             "add workload: {rate: 100}");

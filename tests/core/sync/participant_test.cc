@@ -18,7 +18,7 @@ using ::testing::HasSubstr;
 struct TestNode final : Participant::Host {
   bool Save(const std::string& /*text*/) override { return disk_works; }
   uint64_t Random() override { return ++*ids; }
-  void Notice(const std::string& /*text*/) override {}
+  void Notice(const DataEvent& /*event*/, const std::string& /*text*/) override {}
   void TakeOver(bool without_voters) override { takeover = without_voters; }
 
   uint64_t* ids = nullptr;

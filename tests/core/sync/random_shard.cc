@@ -49,7 +49,7 @@ struct Node final : Participant::Host {
     return !disk_fails;
   }
   uint64_t Random() override { return rng.Next64(); }
-  void Notice(const std::string& /*text*/) override {}
+  void Notice(const DataEvent& /*event*/, const std::string& /*text*/) override {}
   void TakeOver(bool /*without_voters*/) override { takes_over = true; }
   int64_t end() const { return std::ssize(log); }
   Writes data() const { return log.empty() ? Writes() : log.back(); }

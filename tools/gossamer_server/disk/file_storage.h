@@ -36,6 +36,7 @@ class FileStorage final : public Disk {
                                   DataState* data, Done done) override;
   void Notice(std::string_view text) override { log_.Notice(text); }
   void Warning(std::string_view text) override { log_.Warning(text); }
+  void Emit(const DataEvent& event) override { log_.Emit(event); }
   void Halt() override;
   const FileReader& reader() const override { return reader_; }
   std::unique_ptr<FileWriter> BeginFile(FileWriter::Options options) override;
