@@ -13,6 +13,7 @@ gossamer_layer(node
     clients/input_buffer.cc clients/input_buffer.h
     clients/server_stats.h
     clients/shared_blocks.cc clients/shared_blocks.h
+    clients/slot_gate.cc clients/slot_gate.h
     clients/waiting_clients.cc clients/waiting_clients.h
     environment/clock.h
     environment/cluster_update.h

@@ -34,7 +34,6 @@ void SlotService::Begin(Instant at, const ClusterProbe* probe, const Reach* reac
   answer_.assign(nodes, Answer::kNoServer);
   starting_.assign(nodes, 1);
   blocked_.assign(nodes, 0);
-  held_back_.assign(nodes, 0);
   refuses_writes_.assign(nodes, 0);
   despite_fail_.assign(nodes, 0);
   OnNodes(at);
@@ -97,7 +96,10 @@ void SlotService::OnNodes(Instant at) {
     if (key.valid() && key != key_[i]) owners.push_back(key);
     up_count_ += static_cast<uint32_t>(up) - up_[i];
     up_[i] = up ? 1 : 0;
-    if (peers == nullptr) starting_[i] = blocked_[i] = 0;
+    if (peers == nullptr) {
+      starting_[i] = blocked_[i] = 0;
+      SetErrors(node, {});
+    }
     key_[i] = key;
     changed.push_back(node);
   }
@@ -125,9 +127,8 @@ void SlotService::OnSecond(Instant at) {
   for (uint32_t i = 0; i < stale_.size(); ++i) {
     if (stale_[i] != 0) LookAtAll(NodeIndex{i});
     blocked_[i] = Up(NodeIndex{i}) && probe_->busy_until(NodeIndex{i}) > at + kBlockedAfter ? 1 : 0;
-    const uint8_t held_back = probe_->sync_obstacle(NodeIndex{i}).empty() ? 0 : 1;
-    blocked_[i] |= std::exchange(held_back_[i], held_back) & held_back;
-    const bool refuses = held_back == 0 && !probe_->write_refusal(NodeIndex{i}).empty();
+    const bool refuses_all = SampleErrors(NodeIndex{i});
+    const bool refuses = !refuses_all && !probe_->write_refusal(NodeIndex{i}).empty();
     refuses_writes_[i] = refuses ? 1 : 0;
     LookAtAnswer(NodeIndex{i});
   }
@@ -245,16 +246,41 @@ void SlotService::LookAtAnswer(NodeIndex node) {
   if (answer != answer_[node.value]) SetClaims(node, claims_[node.value], answer);
 }
 
+bool SlotService::SampleErrors(NodeIndex node) {
+  const SlotRefusals refusals = probe_->refusals(node);
+  if (refusals.empty() && !errors_.contains(node)) return false;
+  const SlotSet slots = RefusedSlots(refusals);
+  SetErrors(node, slots);
+  return !slots.empty() && Without(claims_[node.value], slots).empty();
+}
+
+void SlotService::SetErrors(NodeIndex node, const SlotSet& slots) {
+  Errors& errors = errors_[node];
+  SlotSet lasting = std::exchange(errors.latest, slots);
+  lasting &= slots;
+  if (lasting != errors.lasting) {
+    // The node leaves the counts with its old set, and enters them with the new one.
+    const Answer answer = answer_[node.value];
+    SetClaims(node, claims_[node.value], Answer::kNoServer);
+    errors.lasting = lasting;
+    SetClaims(node, claims_[node.value], answer);
+  }
+  if (slots.empty()) errors_.erase(node);
+}
+
 void SlotService::SetClaims(NodeIndex node, const SlotSet& slots, Answer answer) {
   SlotSet& before = claims_[node.value];
   const Answer answered = std::exchange(answer_[node.value], answer);
+  const auto errors = errors_.find(node);
   for (size_t w = 0; w < SlotSet::kWords; ++w) {
     const uint64_t touched = before.word(w) | slots.word(w);
     if (touched == 0) continue;
+    const uint64_t admitted = ~(errors == errors_.end() ? 0 : errors->second.lasting.word(w));
     const auto move = [&](Answer least, SlotCounts* counts) {
-      counts->Move(w, answered >= least ? before.word(w) : 0, answer >= least ? slots.word(w) : 0);
+      counts->Move(w, answered >= least ? before.word(w) & admitted : 0,
+                   answer >= least ? slots.word(w) & admitted : 0);
     };
-    move(Answer::kNoServer, &owned_by_);
+    owned_by_.Move(w, before.word(w), slots.word(w));
     move(Answer::kRefuses, &claimed_by_);
     move(Answer::kServes, &answered_by_);
     Judge(w, touched);

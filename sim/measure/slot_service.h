@@ -6,9 +6,10 @@
 //
 // It has a server while that primary also has no reason of its own to refuse requests: it reaches a
 // majority, holds its lease, and is past the delay and the data check after a restart. Its event
-// loop is not busy for more than a second either, which is checked at each full second. The same
-// goes for a primary that synchronous replication keeps from serving. A BlockedInterval counts in
-// full, or from the last change of any slot's service before the full second that detects it.
+// loop is not busy for more than a second either, which is checked at each full second. A
+// BlockedInterval counts in full, or from the last change of any slot's service before the full
+// second that detects it. A slot also has no server once its owner has answered it with an error
+// (World::Refusals) at two full seconds in a row.
 //
 // It does not matter which node that is: a new primary, one that came back, or another shard's.
 // Live nodes run, are not paused, and reach most live voting primaries (sim/check/common/reach.h).
@@ -83,6 +84,11 @@ class SlotService {
  private:
   // What a primary does with requests for its own slots.
   enum class Answer : uint8_t { kNoServer, kRefuses, kServes };
+  // The slots that a primary answers with an error.
+  struct Errors {
+    SlotSet latest;   // at the last full second
+    SlotSet lasting;  // also at the second before
+  };
 
   bool Up(NodeIndex node) const { return up_[node.value] != 0; }
   void SetNow(Instant at);
@@ -97,6 +103,9 @@ class SlotService {
   void LookAtTerm(NodeIndex node);
   Answer AnswerOf(NodeIndex node);
   void LookAtAnswer(NodeIndex node);
+  // Returns whether the node refuses all of its slots.
+  bool SampleErrors(NodeIndex node);
+  void SetErrors(NodeIndex node, const SlotSet& slots);
   void SetClaims(NodeIndex node, const SlotSet& slots, Answer answer);
   bool HoldsServing(const PeerTable& peers, NodeKey owner) const;
 
@@ -118,18 +127,18 @@ class SlotService {
   Instant now_;
   std::vector<uint8_t> up_;  // by node: live and reachable
   uint32_t up_count_ = 0;
-  std::vector<NodeKey> key_;        // by node: last known
-  std::vector<uint8_t> stale_;      // by node: to be looked at again at the next second
-  std::vector<SlotSet> sees_;       // by node: slots that it holds to be served
-  std::vector<SlotSet> claims_;     // by node: slots that it serves in its own view
-  std::vector<Answer> answer_;      // by node
-  std::vector<uint8_t> starting_;   // by node: its first process has not been ok yet
-  std::vector<uint8_t> blocked_;    // by node: its event loop
-  std::vector<uint8_t> held_back_;  // by node: by synchronous replication, at the last second
+  std::vector<NodeKey> key_;       // by node: last known
+  std::vector<uint8_t> stale_;     // by node: to be looked at again at the next second
+  std::vector<SlotSet> sees_;      // by node: slots that it holds to be served
+  std::vector<SlotSet> claims_;    // by node: slots that it serves in its own view
+  std::vector<Answer> answer_;     // by node
+  std::vector<uint8_t> starting_;  // by node: its first process has not been ok yet
+  std::vector<uint8_t> blocked_;   // by node: its event loop
 
   std::vector<uint8_t> despite_fail_;    // by node: see ServesDespiteFail
   std::map<NodeIndex, Answer> waiting_;  // nodes in a BlockedInterval, and their answer before it
   std::vector<uint8_t> refuses_writes_;  // by node: at the last full second
+  std::map<NodeIndex, Errors> errors_;   // of the nodes that have any
   SlotCounts seen_by_;
   SlotCounts owned_by_;
   SlotCounts claimed_by_;       // nodes whose answer is not kNoServer

@@ -422,6 +422,12 @@ std::string World::WriteRefusal(NodeIndex node) const {
   return live(node) ? impl_->hosts.data_plane().WriteRefusal(node.value) : "";
 }
 
+SlotRefusals World::Refusals(NodeIndex index) const {
+  if (node(index) == nullptr || !node(index)->state().i_am_voting()) return {};
+  const State& s = node(index)->state();
+  return impl_->hosts.data_plane().Refusals(index.value, s.peers.facts(s.myself).slots->set());
+}
+
 std::vector<NodeIndex> World::SyncQuorum(NodeIndex index) const {
   if (impl_->servers == nullptr || node(index) == nullptr) return {};
   const std::vector<std::string> ids = impl_->guests

@@ -22,6 +22,7 @@
 #include "core/base/rare_path.h"
 #include "core/base/time.h"
 #include "core/cluster/cluster_node.h"
+#include "core/slots/slot_refusal.h"
 #include "sim/engine/delay_histogram.h"
 #include "sim/model/common/node_info.h"
 #include "sim/model/common/observer.h"
@@ -81,6 +82,9 @@ class World {
   // Returns why this primary accepts no writes whatever its cluster state: an error such as MISCONF
   // or NOREPLICAS, or CLIENT PAUSE. The bounded pauses of failovers and shutdowns do not count.
   std::string WriteRefusal(NodeIndex node) const;
+  // Returns the slots for which this primary answers TRYAGAIN, LOADING, CLUSTERDOWN or the like,
+  // for another reason than its cluster state.
+  SlotRefusals Refusals(NodeIndex index) const;
   // See DataNodes::SyncQuorum. A node that this one does not know is NodeIndex{}.
   std::vector<NodeIndex> SyncQuorum(NodeIndex node) const;
   // Says whether the data of a replica keep it from being elected.

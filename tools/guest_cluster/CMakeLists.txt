@@ -10,6 +10,7 @@ if(TARGET gossamer_guest)
     log_events.cc log_events.h
     mirror.cc mirror.h
     node_watch.cc node_watch.h
+    slot_probe.cc slot_probe.h
     start_files.cc start_files.h
     unsupported.cc unsupported.h
     programs.cc)

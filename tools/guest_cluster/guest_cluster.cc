@@ -227,6 +227,10 @@ std::string GuestCluster::WriteRefusal(uint32_t node) {
   return watch.pauses_clients() ? kClientPause : watch.write_error();
 }
 
+SlotRefusals GuestCluster::Refusals(uint32_t node, const SlotSet& own) {
+  return nodes_[node].watch->Refusals(own);
+}
+
 sim::Guests::SyncStatus GuestCluster::SyncStatusOf(uint32_t node) const {
   return world_.hosts->running(node) ? nodes_[node].watch->sync_status() : SyncStatus();
 }

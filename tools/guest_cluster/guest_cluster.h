@@ -47,6 +47,7 @@ class GuestCluster final : public sim::Guests, private Environment {
   Instant SilentUntil(uint32_t node) override;
   sim::BlockedInterval LastBlocked(uint32_t node) override;
   std::string WriteRefusal(uint32_t node) override;
+  SlotRefusals Refusals(uint32_t node, const SlotSet& own) override;
   void ResetConnections(const Between& between) override { streams_.Reset(AmongNodes(between)); }
   void Blackhole(uint32_t number, const Between& between) override {
     streams_.Blackhole(number, AmongNodes(between));

@@ -57,6 +57,12 @@ std::string WriteErrorOf(const std::string& info, const resp::Reply& ping, int64
   return good && *good < min_replicas ? std::string(kNoGoodReplicas) : "";
 }
 
+SlotSet OwnSlotsIn(const NodesConf& view) {
+  SlotSet slots;
+  for (const SlotRange range : view.nodes[view.myself()].slots) slots.SetRange(range);
+  return slots;
+}
+
 }  // namespace
 
 // ---- The cluster bus ----
@@ -188,6 +194,7 @@ void NodeWatch::OnSave(std::string_view text) {
   std::optional<NodesConf> file = ParseView(text);
   if (!file) return;
   last_vote_epoch_ = file->last_vote_epoch;
+  saved_slots_ = OwnSlotsIn(*file);
   for (const NodesConfNode& node : file->nodes) {
     if (node.shard_id) saved_shards_[node.name] = *node.shard_id;
   }
@@ -280,7 +287,40 @@ std::optional<Failure> NodeWatch::ProbeView() {
   const bool may_change =
       !sync_.quorum.empty() || !write_error_.empty() || !InfoField(info, kGoodReplicas).empty();
   probe_due_at_ = now() + (may_change ? kLeastProbeInterval : kProbeInterval);
-  return std::nullopt;
+  return ProbeSlots(info);
+}
+
+std::optional<Failure> NodeWatch::ProbeSlots(const std::string& info) {
+  const SlotSet own = OwnSlotsIn(*view_);
+  if (!ok_ || own.empty()) {
+    slot_probe_ = {};
+    return std::nullopt;
+  }
+  if (now() < slots_due_at_) {
+    probe_due_at_ = std::min(probe_due_at_, slots_due_at_);
+    return std::nullopt;
+  }
+  slots_due_at_ = now() + kLeastProbeInterval;
+  SlotSet suspects = own;
+  suspects -= saved_slots_;
+  for (const auto& [slot, target] : view_->nodes[view_->myself()].migrating) suspects.set(slot);
+  std::optional<Failure> failure;
+  const auto send = [&](const SlotProbe::Commands& commands) {
+    ProbeResult probe = Probe(machine_, (*world_.nodes)[node_].port, commands);
+    failure = std::move(probe.failure);
+    return std::move(probe.replies);
+  };
+  const bool answered = slot_probe_.Update(own, suspects, InfoField(info, "sync_missing"), send);
+  if (!answered || !slot_probe_.refusals().empty()) probe_due_at_ = slots_due_at_;
+  probes_hang_ = failure.has_value();
+  return failure;
+}
+
+SlotRefusals NodeWatch::Refusals(const SlotSet& own) const {
+  // A server whose commit gate is closed reports the cluster state fail, so its slots are not
+  // asked.
+  if (!sync_.obstacle.empty()) return {{own, sync_.obstacle}};
+  return RefusalsAmong(slot_probe_.refusals(), own);
 }
 
 void NodeWatch::ReadStatus(const std::string& info) {

@@ -20,6 +20,7 @@
 #include "tools/guest/machine.h"
 #include "tools/guest_cluster/binary.h"
 #include "tools/guest_cluster/log_events.h"
+#include "tools/guest_cluster/slot_probe.h"
 
 namespace gossamer::guest {
 
@@ -81,6 +82,8 @@ class NodeWatch {
   bool pauses_clients() const { return wall_ms() < pause_end_ms_; }
   // Returns the error that a primary has for every write, or nothing.
   const std::string& write_error() const { return write_error_; }
+  // See sim::World::Refusals.
+  SlotRefusals Refusals(const SlotSet& own) const;
 
  private:
   class BusTap;
@@ -96,6 +99,7 @@ class NodeWatch {
   void SetView(NodesConf view);
   bool MaySuspectPeer() const;
   std::optional<Failure> ProbeView();
+  std::optional<Failure> ProbeSlots(const std::string& info);
   void ReadStatus(const std::string& info);
 
   void Publish();
@@ -120,6 +124,8 @@ class NodeWatch {
   sim::Guests::SyncStatus sync_;
   std::string replication_id_;
   std::string write_error_;
+  SlotProbe slot_probe_;
+  SlotSet saved_slots_;  // its own in nodes.conf
   // CLUSTER NODES lacks these two.
   std::map<NodeName, ShardId> saved_shards_;
   Epoch last_vote_epoch_;
@@ -133,6 +139,7 @@ class NodeWatch {
   std::set<uint64_t> seen_lines_;  // hashes, since its role or its replication link changed
   Instant probed_at_{kLongAgo};
   Instant probe_due_at_;
+  Instant slots_due_at_;
   Instant timer_due_at_;  // of its event loop
   bool answers_probes_ = true;
   bool probes_hang_ = false;

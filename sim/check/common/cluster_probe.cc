@@ -44,6 +44,7 @@ class WorldProbe : public ClusterProbe {
   }
   std::string sync_obstacle(NodeIndex node) const override { return world_.SyncObstacle(node); }
   std::string write_refusal(NodeIndex node) const override { return world_.WriteRefusal(node); }
+  SlotRefusals refusals(NodeIndex node) const override { return world_.Refusals(node); }
   Duration replica_lag() const override {
     const ReplicationSpec& spec = world_.scenario().replication;
     const uint64_t link = DataSize(world_.scenario()).LinkBytesPerSecond();
@@ -120,6 +121,12 @@ class WorldProbe : public ClusterProbe {
 const HazardLog& ClusterProbe::hazards() const {
   static const HazardLog kNone;
   return kNone;
+}
+
+SlotRefusals ClusterProbe::refusals(NodeIndex node) const {
+  const std::string obstacle = sync_obstacle(node);
+  if (obstacle.empty()) return {};
+  return {{SlotSet::All(), obstacle}};
 }
 
 std::unique_ptr<ClusterProbe> ProbeOf(const World& world) {

@@ -17,6 +17,7 @@
 #include "core/cluster/settings/options.h"
 #include "core/cluster/state/peer_table.h"
 #include "core/cluster/text/nodes_conf.h"
+#include "core/slots/slot_refusal.h"
 #include "core/slots/slot_set.h"
 #include "sim/model/common/observer.h"
 
@@ -115,6 +116,8 @@ class ClusterProbe {
   virtual BlockedInterval last_blocked(NodeIndex /*node*/) const { return {}; }
   // See World::WriteRefusal.
   virtual std::string write_refusal(NodeIndex /*node*/) const { return {}; }
+  // See World::Refusals. By default, a sync_obstacle applies to all slots.
+  virtual SlotRefusals refusals(NodeIndex node) const;
 
  private:
   mutable ClusterOptions default_options_;  // for probes that do not override options()

@@ -195,6 +195,9 @@ class SlotDiagnosis {
         probe_.last_blocked(node).until > probe_.now()) {
       return not_replaced("the event loop of " + name + " is blocked");
     }
+    for (const SlotRefusal& one : probe_.refusals(node)) {
+      if (one.slots.test(slot)) return {absl::StrCat(name, " refuses requests (", one.error, ")")};
+    }
     if (const std::string why = probe_.write_refusal(node); !why.empty()) {
       return {absl::StrCat(name, " accepts no writes (", why.substr(0, why.find('.')), ")")};
     }
@@ -369,10 +372,17 @@ class SlotDiagnosis {
   std::optional<bool> all_addresses_lost_;
 };
 
-// Returns the slots that begin a run within which every running node sees one owner.
+// Returns the slots that begin a run within which every running node sees one owner, and gives
+// one answer.
 SlotSet RunStarts(const ClusterProbe& probe, const std::vector<NodeIndex>& running) {
   SlotSet starts;
   starts.set(0);
+  const auto add = [&starts](const SlotSet& slots) {
+    for (const SlotRange range : slots.Ranges()) {
+      starts.set(range.first);
+      if (range.last + 1U < kSlots) starts.set(static_cast<Slot>(range.last + 1));
+    }
+  };
   // Equal sets are shared between the nodes, so that each is looked at about once.
   std::map<uint16_t, const SharedSlotSet*> last_seen;
   for (const NodeIndex node : running) {
@@ -381,11 +391,9 @@ SlotSet RunStarts(const ClusterProbe& probe, const std::vector<NodeIndex>& runni
       if (!peers.IsVoting(key)) continue;
       const SharedSlotSet* slots = peers.facts(key).slots.get();
       if (std::exchange(last_seen[key.value], slots) == slots) continue;
-      for (const SlotRange range : slots->set().Ranges()) {
-        starts.set(range.first);
-        if (range.last + 1U < kSlots) starts.set(static_cast<Slot>(range.last + 1));
-      }
+      add(slots->set());
     }
+    for (const SlotRefusal& refusal : probe.refusals(node)) add(refusal.slots);
   }
   return starts;
 }

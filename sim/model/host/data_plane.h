@@ -12,6 +12,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "core/cluster/cluster_node.h"
+#include "core/slots/slot_refusal.h"
 #include "sim/model/host/host.h"
 #include "sim/node/servers.h"
 
@@ -75,6 +76,8 @@ class DataPlane {
   virtual BlockedInterval LastBlocked(uint32_t /*node*/) { return {}; }
   // See World::WriteRefusal. REQUIRES: the process runs.
   virtual std::string WriteRefusal(uint32_t /*node*/) { return {}; }
+  // See World::Refusals. REQUIRES: the process runs, and is the primary of the slots `own`.
+  virtual SlotRefusals Refusals(uint32_t /*node*/, const SlotSet& /*own*/) { return {}; }
 
  protected:
   static constexpr char kClientPause[] = "CLIENT PAUSE is in effect";

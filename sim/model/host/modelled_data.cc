@@ -1,8 +1,10 @@
 #include "sim/model/host/modelled_data.h"
 
+#include <algorithm>
 #include <utility>
 #include <variant>
 
+#include "core/node/clients/slot_gate.h"
 #include "sim/model/common/kinds.h"
 
 namespace gossamer::sim {
@@ -24,6 +26,13 @@ DataFacts ModelledData::FactsOf(uint32_t node) {
   if (!counts) facts.data_fresh = {kLongAgo};
   facts.loaded = hosts_[node].loaded;
   return facts;
+}
+
+SlotRefusals ModelledData::Refusals(uint32_t node, const SlotSet& own) {
+  const State& s = hosts_[node].node->state();
+  // A Routing is too costly to build for every node of a large cluster.
+  if (std::ranges::none_of(s.saves.claims, &UnsavedClaim::overdue)) return {};
+  return server::RefusalsOf(RoutingOf(s), own);
 }
 
 void ModelledData::BeginTurn(uint32_t node, Now /*now*/, Effects* /*effects*/) {

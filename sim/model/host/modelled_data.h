@@ -56,6 +56,7 @@ class ModelledData final : public DataPlane {
   void OnPowerLoss(uint32_t /*node*/) override {}
   void OnRestart(uint32_t node, bool with_data) override;
   void SetPaused(uint32_t node, bool paused) override;
+  SlotRefusals Refusals(uint32_t node, const SlotSet& own) override;
 
  private:
   Instant now() const { return run_.queue->now(); }

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "core/commands/dispatch/dispatch.h"
+#include "core/node/clients/slot_gate.h"
 #include "sim/clients/operator_client.h"
 
 namespace gossamer::sim {
@@ -71,6 +72,11 @@ std::string RealData::WriteRefusal(uint32_t node) {
   const DataState& data = running->data().data();
   if (data.pauses.ByClient(data.now.mono)) return kClientPause;
   return data.replica ? "" : WhyNoWrites(data);
+}
+
+SlotRefusals RealData::Refusals(uint32_t node, const SlotSet& own) {
+  const NodeProcess* const running = machines_.process(node);
+  return running == nullptr ? SlotRefusals() : server::RefusalsOf(running->data().data(), own);
 }
 
 void RealData::BeginTurn(uint32_t node, Now now, Effects* effects) {

@@ -46,6 +46,7 @@ class RealData final : public DataPlane, private BusAccess, private NodeObserver
   Instant SilentUntil(uint32_t node) override;
   BlockedInterval LastBlocked(uint32_t node) override;
   std::string WriteRefusal(uint32_t node) override;
+  SlotRefusals Refusals(uint32_t node, const SlotSet& own) override;
   void BeginTurn(uint32_t node, Now now, Effects* effects) override;
   bool Defers(uint32_t node, Now now, HostInput* input) override;
   void OnCron(uint32_t /*node*/) override {}

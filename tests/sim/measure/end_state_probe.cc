@@ -30,7 +30,8 @@ class ProbeClient {
       const ClusterNode& node = *world.node(NodeIndex{i});
       const bool lease_over = world.now() >= node.lease_end() && !node.state().holds_sync_term();
       const bool refuses = !world.SyncObstacle({i}).empty() || !world.WriteRefusal({i}).empty();
-      nodes_[i] = {RoutingOf(node.state()), lease_over, blocked, refuses};
+      nodes_[i] = {RoutingOf(node.state()), lease_over, blocked,
+                   refuses ? SlotSet::All() : RefusedSlots(world.Refusals({i}))};
       // A redirection may name the node's hostname instead.
       const Routing& routing = nodes_[i].routing;
       by_address_.emplace(routing.places[routing.myself].ipv4, i);
@@ -43,7 +44,9 @@ class ProbeClient {
     for (const auto& [index, node] : nodes_) {
       const std::vector<uint16_t>& owner = node.routing.owner;
       for (Slot slot = 1; slot < kSlots; ++slot) {
-        if (owner[slot] != owner[slot - 1]) starts.insert(slot);
+        if (owner[slot] != owner[slot - 1] ||
+            node.refused.test(slot) != node.refused.test(slot - 1))
+          starts.insert(slot);
       }
     }
     return starts;
@@ -70,7 +73,7 @@ class ProbeClient {
     Routing routing;
     bool lease_over = false;
     bool blocked = false;
-    bool refuses = false;  // writes to its own slots
+    SlotSet refused;  // for writes, among its own slots
   };
 
   std::optional<uint32_t> Ask(uint32_t index, Slot slot) const {
@@ -79,7 +82,7 @@ class ProbeClient {
       if (node.blocked) break;
       const std::string error = Redirection(
           node.routing, slot, {.write = true, .present = 1, .lease_over = node.lease_over});
-      if (error.empty()) return node.refuses ? std::nullopt : std::optional(index);
+      if (error.empty()) return node.refused.test(slot) ? std::nullopt : std::optional(index);
       const auto next = by_address_.find(error.substr(error.rfind(' ') + 1));
       if (!error.starts_with("MOVED ") || next == by_address_.end()) break;
       index = next->second;

@@ -112,6 +112,31 @@ TEST_F(SlotServiceTest, WhatChangesAndIsMendedInOneInstantIsNoOutage) {
   EXPECT_TRUE(End(90).empty());
 }
 
+TEST_F(SlotServiceTest, SlotsThatAreRefusedTwiceInARowHaveNoServer) {
+  struct RefusingCluster : FakeCluster {
+    using FakeCluster::FakeCluster;
+    SlotRefusals refusals(NodeIndex node) const override {
+      return node.value == 0 ? of_first : SlotRefusals();
+    }
+    SlotRefusals of_first;
+  } cluster(3, 2);
+  SlotService service;
+  service.Begin(AtSecond(0), &cluster, &reach_);
+  int64_t second = 0;
+  for (const SlotRange range : {SlotRange{0, 9}, {60, 99}, {50, 69}, {60, 69}, {200, 200}}) {
+    cluster.of_first = {{{}, "TRYAGAIN"}};
+    cluster.of_first[0].slots.SetRange(range);
+    service.OnSecond(AtSecond(++second));
+  }
+  cluster.of_first.clear();
+  service.OnEnd(AtSecond(6));
+  ASSERT_EQ(service.outages().size(), 1U);
+  EXPECT_EQ(service.outages()[0].ranges, (std::vector<SlotRange>{{60, 69}}));
+  EXPECT_EQ(service.outages()[0].from, AtSecond(3));
+  EXPECT_EQ(service.outages()[0].until, AtSecond(5));
+  EXPECT_TRUE(service.all_served());
+}
+
 TEST_F(SlotServiceTest, ShardsFollowTheirSlots) {
   // Half of shard 0 moves to shard 1, whose primary dies then.
   SlotSet moved;

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/fuzz/coverage.h"
 #include "sim/scenario/load/loader.h"
 #include "tests/sim/model/world_fixture.h"
 
@@ -70,7 +71,6 @@ TEST(TriggersTest, AnEventOutsideTheRangeDoesNotCount) {
   EXPECT_THAT(run.incidents[1].refusals, ElementsAre(HasSubstr("no vote-granted event")));
 }
 
-// This fails if the server's wording of a log line changes.
 TEST(TriggersTest, EveryActivityHappens) {
   std::string text = R"(workload:
   {clients: 1, rate: 10, keys: 10, persistence: aof-no,
@@ -89,6 +89,39 @@ timeline:
   const Watcher run = RunWithTriggers(text);
   EXPECT_EQ(run.incidents.size(), 5 + std::size(kActivities));
   for (const Incident& incident : run.incidents) EXPECT_THAT(incident.refusals, ElementsAre());
+}
+
+TEST(DataEventsTest, EachLogLineHasAnEventThatCoverageCounts) {
+  struct Recorder : Observer {
+    bool WatchesServerLog() const override { return true; }
+    void OnDataEvent(Instant /*at*/, NodeIndex /*node*/, const DataEvent& /*event*/) override {
+      ++events;
+    }
+    void OnServerLog(Instant /*at*/, NodeIndex /*node*/, bool /*warning*/,
+                     std::string_view line) override {
+      EXPECT_EQ(++lines, events) << line;
+    }
+    int events = 0;
+    int lines = 0;
+  } recorder;
+  struct ProtocolCoverage : Coverage {
+    void OnDataEvent(Instant /*at*/, NodeIndex /*node*/, const DataEvent& /*event*/) override {}
+  } protocol;
+  Coverage coverage;
+  std::vector<Diagnostic> diagnostics;
+  const std::optional<Scenario> scenario = LoadScenario(std::string(kTriggerHead) + R"(
+workload: {clients: 1, rate: 10, keys: 10, persistence: aof-no, server: {sync-replication: "yes"}}
+timeline:
+  - {at: 4s, action: command, target: {node: 1}, command: BGREWRITEAOF}
+  - {at: 6s, for: 4s, fault: shutdown, target: {node: 0}}
+  - {at: 12s, for: 4s, fault: disk-full, target: {node: 1}}
+  - {at: 18s, action: add-node, to_shard: 2}
+)",
+                                                        "", &diagnostics);
+  ASSERT_TRUE(scenario.has_value()) << Render(diagnostics);
+  World(*scenario, {}, {&recorder, &protocol, &coverage}).Run();
+  EXPECT_GT(recorder.lines, 30);
+  EXPECT_GT(coverage.points().count(), protocol.points().count() + 30);
 }
 
 TEST(TriggersTest, MistakesAreNamed) {

@@ -30,3 +30,7 @@ foreach(part Runs Failures Commands)
       $<TARGET_FILE:faulty_server> ${part}
     DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools)
 endforeach()
+
+gossamer_add_ctest(binary_parity_test
+  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/parity_test.py" $<TARGET_FILE:gossamer-sim> $<TARGET_FILE:gossamer-server>
+  DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools)

@@ -12,10 +12,13 @@
 
 #include "absl/strings/str_replace.h"
 #include "core/cluster/cluster_node.h"
+#include "core/cluster/text/event_text.h"
+#include "core/slots/key_slot.h"
 #include "tools/guest/kernel/file_system.h"
 #include "tools/guest_cluster/crash_log.h"
 #include "tools/guest_cluster/log_events.h"
 #include "tools/guest_cluster/mirror.h"
+#include "tools/guest_cluster/slot_probe.h"
 
 namespace gossamer::guest {
 namespace {
@@ -79,6 +82,71 @@ TEST(LogEventsTest, ReadsNodesEpochsAndReasons) {
   EXPECT_EQ(read("Failover auth denied to <A>: already voted for epoch 4")->event.value,
             static_cast<int64_t>(VoteRefusal::kAlreadyVoted));
   EXPECT_EQ(read("Ready to accept connections"), std::nullopt);
+}
+
+// This fails if a line of gossamer-server is reworded and its phrase is not.
+TEST(LogEventsTest, ReadsBackTheEventsOfOurServer) {
+  using enum EventType;
+  const Event events[] = {
+      {kPfailSet},
+      {kFailSet},
+      {kElectionRestarted},
+      {kManualFailoverStarted},
+      {kManualFailoverReady},
+      {kManualFailoverTimedOut},
+      {kReplicaMigrated},
+      {kDataCheckStarted},
+      {.type = kStateChanged, .value = 1},
+      {.type = kStateChanged, .reason = StateReason::kNoLease},
+      {.type = kElectionScheduled, .value = 612},
+      {.type = kElectionStarted, .epoch = {7}},
+      {.type = kElectionWon, .epoch = {7}},
+      {.type = kElectionExpired, .epoch = {7}},
+      {.type = kEpochWithdrawn, .epoch = {7}},
+      {.type = kVoteRefused, .epoch = {7}, .value = static_cast<int64_t>(VoteRefusal::kPrimaryUp)},
+      {.type = kCantFailover, .value = static_cast<int64_t>(CantFailover::kDataAge)}};
+  for (const Event& event : events) {
+    Event named = event;
+    named.subject = NodeKey{1};
+    const std::string text = EventText(named, [](NodeKey) { return WithIds("<A>"); });
+    const auto logged = EventInLog("100:S 01 Jan 2026 00:00:01.000 * " + text);
+    EXPECT_TRUE(logged && logged->event == event) << text;
+  }
+}
+
+TEST(LogEventsTest, TheStepsWithinAFullSyncAreNoEvents) {
+  EXPECT_FALSE(DataEventInLog("Starting BGSAVE for SYNC with target: disk"));
+  EXPECT_FALSE(
+      DataEventInLog("Dual channel replication: PRIMARY <-> REPLICA sync: Primary accepted a "
+                     "Partial Resynchronization, RDB load in background."));
+}
+
+TEST(SlotProbeTest, AsksForAllSlotsOnlyAfterAChange) {
+  SlotSet refused;
+  size_t asked = 0;
+  const auto send = [&](const SlotProbe::Commands& commands) {
+    std::vector<resp::Reply> replies(commands.size());
+    for (size_t i = 1; i < commands.size(); ++i, ++asked)
+      replies[i].text = refused.test(KeySlot(commands[i][1])) ? "TRYAGAIN later" : "QUEUED";
+    return replies;
+  };
+  SlotProbe probe;
+  const auto update = [&](const std::string& trouble) {
+    asked = 0;
+    EXPECT_TRUE(probe.Update(SlotSet::All(), {}, trouble, send));
+    EXPECT_EQ(RefusedSlots(probe.refusals()), refused);
+    return asked;
+  };
+  EXPECT_EQ(update(""), 2U);
+  refused.SetRange({700, 709});
+  EXPECT_EQ(update("trouble"), kSlots);
+  EXPECT_EQ(update("trouble"), 6U);
+
+  const auto wait = [](const SlotProbe::Commands&) { return std::vector<resp::Reply>(1); };
+  EXPECT_FALSE(probe.Update(SlotSet::All(), {}, "", wait));
+  EXPECT_EQ(RefusedSlots(probe.refusals()), refused);
+  refused = {};
+  EXPECT_EQ(update(""), 6 + kSlots);
 }
 
 TEST(CrashLogTest, KeepsTheFirstCauseAndTheFirstBacktrace) {
