@@ -144,6 +144,8 @@ class Participant {
   // Returns the end of a write that all in-sync copies are known to have in this term, or 0.
   int64_t committed() const;
   Status status() const;
+  // Returns the private conditions on which Status::missing depends, as a DataEvent::variant.
+  uint64_t StatusVariant() const;
   // Returns a description of a broken invariant, or an empty string. It includes the store and the
   // leader, and holds after Step.
   std::string CheckInvariants() const;

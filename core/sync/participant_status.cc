@@ -83,6 +83,19 @@ Status Participant::status() const {
   return status;
 }
 
+uint64_t Participant::StatusVariant() const {
+  if (!has_record())
+    return EventVariant(InOtherOwnersShard(), creation_.UnaskedMember(view_) != nullptr);
+  if (leader_)
+    return EventVariant(leader_->stall(), owes_lease(), SharesShardId(), FailingReplica().empty());
+  const auto better = BetterCopy();
+  return EventVariant(PrimaryLacksMode(), qualified(), election_.has_value(), restart_.has_value(),
+                      better.has_value(), better && better->rank.in_sync,
+                      UnrankedMember() != nullptr,
+                      view_.is_primary() ? MemberAhead() != nullptr : cut_off(), LacksCommitted(),
+                      LacksReplicas(), options_.eligible, view_.may_fail_over);
+}
+
 std::string Participant::MissingAfterDisable() const {
   const std::string text = "sync-replication is set, but the mode was disabled for this shard. ";
   if (view_.is_primary() || !IsAbandoned(*record()) || record()->primary != view_.primary)

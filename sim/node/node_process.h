@@ -82,6 +82,8 @@ class NodeProcess final : private DataThread,
   Instant ToVirtual(Instant mono) const { return clock_.ToVirtual(mono); }
   // Returns whether a request sent now would be answered soon.
   bool responsive() const;
+  // Returns whether the data thread is stalled, or waits for a stalled bus thread.
+  bool blocked() const { return stalled_ || waits_for_bus_; }
   BlockedInterval last_blocked() const { return last_blocked_; }
   // Returns why synchronous replication keeps the node from serving any key, or an empty string.
   std::string SyncObstacle() const;
@@ -152,7 +154,6 @@ class NodeProcess final : private DataThread,
   void Write(server::LogLevel level, std::string_view text) override;
   void Emit(const DataEvent& event) override;
 
-  bool blocked() const { return stalled_ || waits_for_bus_; }
   // Returns when the thread can go on; kNever while it is stalled, or the process is paused.
   Instant ReadyAt() const;
   void SetTimer(Instant at);

@@ -194,7 +194,6 @@ void NodeWatch::OnSave(std::string_view text) {
   std::optional<NodesConf> file = ParseView(text);
   if (!file) return;
   last_vote_epoch_ = file->last_vote_epoch;
-  saved_slots_ = OwnSlotsIn(*file);
   for (const NodesConfNode& node : file->nodes) {
     if (node.shard_id) saved_shards_[node.name] = *node.shard_id;
   }
@@ -302,7 +301,8 @@ std::optional<Failure> NodeWatch::ProbeSlots(const std::string& info) {
   }
   slots_due_at_ = now() + kLeastProbeInterval;
   SlotSet suspects = own;
-  suspects -= saved_slots_;
+  if (const auto saved = ParseView(machine_.disk().DurableBytes(kNodesConfPath)))
+    suspects -= OwnSlotsIn(*saved);
   for (const auto& [slot, target] : view_->nodes[view_->myself()].migrating) suspects.set(slot);
   std::optional<Failure> failure;
   const auto send = [&](const SlotProbe::Commands& commands) {

@@ -125,7 +125,6 @@ class NodeWatch {
   std::string replication_id_;
   std::string write_error_;
   SlotProbe slot_probe_;
-  SlotSet saved_slots_;  // its own in nodes.conf
   // CLUSTER NODES lacks these two.
   std::map<NodeName, ShardId> saved_shards_;
   Epoch last_vote_epoch_;

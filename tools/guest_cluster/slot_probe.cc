@@ -32,16 +32,22 @@ bool RefusesSlot(std::string_view reply) {
 
 // The result is sorted by error.
 std::optional<SlotRefusals> AskForSlots(const SlotSet& slots, SlotProbe::Send send) {
-  SlotProbe::Commands commands = {{"MULTI"}};
-  slots.ForEach([&](Slot slot) { commands.push_back({"DEL", KeyInSlot(slot)}); });
-  const std::vector<resp::Reply> replies = send(commands);
-  if (replies.size() < commands.size()) return std::nullopt;
+  // The stopped clock of a probe can be read only a few thousand times, and each command reads it.
+  constexpr size_t kSlotsPerProbe = 1024;
+  std::vector<Slot> all;
+  slots.ForEach([&all](Slot slot) { all.push_back(slot); });
   std::map<std::string, SlotSet> by_error;
-  size_t next = 1;
-  slots.ForEach([&](Slot slot) {
-    const std::string& reply = replies[next++].text;
-    if (RefusesSlot(reply)) by_error[reply].set(slot);
-  });
+  for (size_t first = 0; first < all.size(); first += kSlotsPerProbe) {
+    const size_t count = std::min(kSlotsPerProbe, all.size() - first);
+    SlotProbe::Commands commands = {{"MULTI"}};
+    for (size_t i = 0; i < count; ++i) commands.push_back({"DEL", KeyInSlot(all[first + i])});
+    const std::vector<resp::Reply> replies = send(commands);
+    if (replies.size() < commands.size()) return std::nullopt;
+    for (size_t i = 0; i < count; ++i) {
+      const std::string& reply = replies[i + 1].text;
+      if (RefusesSlot(reply)) by_error[reply].set(all[first + i]);
+    }
+  }
   SlotRefusals refusals;
   for (const auto& [error, refused] : by_error) refusals.push_back({refused, error});
   return refusals;

@@ -134,7 +134,9 @@ void PrimaryLink::OnLost(const std::string& why) {
 void PrimaryLink::Disconnect(Cause cause, const std::string& why, absl::StatusCode code) {
   const bool was_up = up();
   if (was_up) down_since_ = data_.now.mono;
-  log_.Notice({DataEventType::kPrimaryLinkClosed, EventVariant(cause, code, was_up, loading())},
+  log_.Notice({DataEventType::kPrimaryLinkClosed,
+               EventVariant(cause, code, was_up, loading(), link_->established(),
+                            why.ends_with(kNewerDataError), has_synced_)},
               "Connection with primary lost: " + why);
   End();
   // A primary that was there a moment ago is asked at once, while its log still has what is missing

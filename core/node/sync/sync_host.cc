@@ -173,7 +173,10 @@ uint64_t SyncHost::DegradationOf(const sync_replication::Status& status) const {
         data_.commit.successors.empty(), parts_.primary->up(), handover_.UnclaimedSlots() != 0}) {
     variant = variant * 2 + (fact ? 1 : 0);
   }
-  return variant;
+  const auto failing_links = std::ranges::count_if(
+      contacts_, [](const auto& one) { return !one.second.link->problem().empty(); });
+  return Mix64(Mix64(variant) + participant_.StatusVariant()) +
+         static_cast<uint64_t>(failing_links);
 }
 
 void SyncHost::LogStatus() {

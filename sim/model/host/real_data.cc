@@ -76,7 +76,9 @@ std::string RealData::WriteRefusal(uint32_t node) {
 
 SlotRefusals RealData::Refusals(uint32_t node, const SlotSet& own) {
   const NodeProcess* const running = machines_.process(node);
-  return running == nullptr ? SlotRefusals() : server::RefusalsOf(running->data().data(), own);
+  if (running == nullptr) return {};
+  if (running->blocked()) return {{own, "its data thread is stalled"}};
+  return server::RefusalsOf(running->data().data(), own);
 }
 
 void RealData::BeginTurn(uint32_t node, Now now, Effects* effects) {

@@ -16,6 +16,7 @@ struct ActivityInfo {
   // Set for the activities of the data plane, which need a workload.
   std::optional<DataEventType> event = std::nullopt;
 };
+
 inline constexpr std::string_view kSaveActivity = "save";
 
 inline constexpr ActivityInfo kActivities[] = {

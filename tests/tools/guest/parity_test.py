@@ -48,7 +48,7 @@ SITUATIONS = {
     "planned failover": situation("manual-failover-started manual-failover-ready", action("3s", "failover", 3), seconds=5),
     "no votes": situation("election-expired manual-failover-timed-out", fault("3s", "pause", [1, 2]),
                           action("3.1s", "failover", 3, mode="force")),
-    "rival candidates": situation("vote-refused election-restarted", fault("3s", "delay", [3, 4, 5], latency="150ms"),
+    "rival candidates": situation("vote-refused election-restarted", *(fault("3s", "delay", n, latency="100ms") for n in (3, 4, 5)),
                                   action("3.1s", "failover", [3, 4, 5], mode="force")),
     "membership": situation("node-removed id-mismatch address-changed", action("3s", "forget", 0, to={"node": 4}),
                             action("3s", "restart", 5, with_disk=False), action("3s", "address-change", 3)),
@@ -125,6 +125,16 @@ class Served(Case):
                       cluster={"shards": 1, "replicas_per_shard": 0}, workload={"rate": 5}, expect=[{"state": "served", "by": "end"}])
         for binary in (MODEL, SERVER):
             self.check_unserved(binary, 700, 700, "CLUSTERDOWN")
+
+    def test_an_unsaved_claim_counts_without_a_workload_too(self):
+        self.scenario(fault("2s", "disk-stall", 0), action("3s", "migrate-slots", 0, to={"node": 1}, slots="700"),
+                      cluster={"replicas_per_shard": 0}, expect=[{"state": "served", "by": "end"}])
+        self.check_unserved(MODEL, 700, 700, "CLUSTERDOWN")
+
+    def test_a_stalled_data_thread_serves_nothing(self):
+        self.scenario(fault("3s", "stall", 0, mode="data"), cluster={"shards": 1, "replicas_per_shard": 0},
+                      workload={"rate": 5, "server": {"data-plane-stall-timeout": 60000}}, expect=[{"state": "served", "by": "end"}])
+        self.check_unserved(MODEL, 0, 16383, "its data thread is stalled")
 
 
 if __name__ == "__main__":
