@@ -75,6 +75,7 @@ void SlotService::EndWaits(Instant at) {
   for (const auto& [until, node] : ended) {
     DateChanges(until);
     blocked_[node.value] = 0;
+    if (probe_->refusals(node).empty()) SetErrors(node, {});
     const Answer before = waiting_.extract(node).mapped();
     SetClaims(node, claims_[node.value], before);
   }

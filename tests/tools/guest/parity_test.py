@@ -127,7 +127,7 @@ class Served(Case):
             self.check_unserved(binary, 700, 700, "CLUSTERDOWN")
 
     def test_an_unsaved_claim_counts_without_a_workload_too(self):
-        self.scenario(fault("2s", "disk-stall", 0), action("3s", "migrate-slots", 0, to={"node": 1}, slots="700"),
+        self.scenario(fault("2s", "disk-stall", 1), action("3s", "migrate-slots", 0, to={"node": 1}, slots="700"),
                       cluster={"replicas_per_shard": 0}, expect=[{"state": "served", "by": "end"}])
         self.check_unserved(MODEL, 700, 700, "CLUSTERDOWN")
 
