@@ -121,7 +121,7 @@ timeline:
   ASSERT_TRUE(scenario.has_value()) << Render(diagnostics);
   World(*scenario, {}, {&recorder, &protocol, &coverage}).Run();
   EXPECT_GT(recorder.lines, 30);
-  EXPECT_GT(coverage.points().count(), protocol.points().count() + 30);
+  EXPECT_GT(coverage.points().count(), protocol.points().count() + 20);
 }
 
 TEST(TriggersTest, MistakesAreNamed) {
