@@ -127,9 +127,11 @@ class Served(Case):
             self.check_unserved(binary, 700, 700, "CLUSTERDOWN")
 
     def test_an_unsaved_claim_counts_without_a_workload_too(self):
-        self.scenario(fault("2s", "disk-stall", 1), action("3s", "migrate-slots", 0, to={"node": 1}, slots="700"),
-                      cluster={"replicas_per_shard": 0}, expect=[{"state": "served", "by": "end"}])
-        self.check_unserved(MODEL, 700, 700, "CLUSTERDOWN")
+        # The failover times out at 25 s. Node 0 cannot save the epoch with which it resumes, and its state stays ok until 28 s.
+        self.scenario(fault("19s", "disk-full", 0), action("20s", "failover", 3), fault(["20s", "22s"], "pause", 3, when="election-won"),
+                      cluster={"config": {"cluster-node-timeout": "3s"}, "nodes": [{"target": {"node": 3}, "rules": "valkey-9.1"}]},
+                      duration="30s", expect=[{"event": "election-won", "min": 1}])
+        self.assertEqual(self.result(MODEL)["outages"][0]["from_us"], 27_000_000)
 
     def test_a_stalled_data_thread_serves_nothing(self):
         self.scenario(fault("3s", "stall", 0, mode="data"), cluster={"shards": 1, "replicas_per_shard": 0},
