@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <tuple>
 
 namespace gossamer::sim::audit {
 namespace {
@@ -24,13 +23,30 @@ WriteCosts WriteCostsOf(const RunReport& run, const Outcome& outcome) {
   return {.resumed = outcome.clients->acknowledged > 0 && !outcome.down_at_end() && !stranded,
           .lost = outcome.clients->lost,
           .longest_gap = writes.longest_write_gap,
-          .median_latency = Micros(static_cast<int64_t>(writes.write_latency.QuantileUs(50)))};
+          .median_latency = Micros(static_cast<int64_t>(writes.write_latency.QuantileUs(50))),
+          .unknown = outcome.clients->unknown};
 }
 
 // Returns -1, 0 or 1 as `after` is clearly lower than `before`, about equal or clearly higher.
 int CompareRoughly(int64_t before, int64_t after, int64_t percent, int64_t least) {
   const int64_t tolerance = std::max(std::max(before, after) * percent / 100, least);
   return after < before - tolerance ? -1 : after > before + tolerance ? 1 : 0;
+}
+
+// A Harm is often predicted or scaled up from an excerpt, so it has no Outcome of its own.
+Damage DamageOfHarm(const Harm& harm) {
+  using enum DamageKind;
+  Damage damage;
+  damage[kErasedShards] = harm.data_loss == DataLoss::kAll ? 1 : 0;
+  damage[kLostWrites] = harm.data_loss == DataLoss::kSinceSnapshot ? 1 : 0;
+  damage[kDown] = harm.slots_unserved;
+  damage[kDeadShards] = harm.slots_stay_down;
+  damage[kReadOnly] = harm.slots_read_only;
+  damage[kClientsStuck] = harm.clients_stuck() ? 1 : 0;
+  damage[kUnsyncedShards] = harm.aborted_syncs > 0 ? 1 : 0;
+  damage[kOutageExtent] = harm.slots_down;
+  damage[kOutageLength] = harm.outage.us;
+  return damage;
 }
 
 }  // namespace
@@ -90,26 +106,25 @@ Harm Combine(const Harm& a, const Harm& b) {
 
 bool IsWorse(const Harm& a, const Harm& b) {
   const auto rank = [](const Harm& harm) {
+    Damage damage = DamageOfHarm(harm);
     // Shards differ by a slot or two, which must not outweigh the duration.
-    const int64_t size = std::llround(std::log2(harm.slots_down + 1.0) * 12);
-    return std::tuple(harm.slots_unserved > 0, harm.slots_stay_down, harm.data_loss,
-                      harm.slots_read_only, harm.aborted_syncs > 0, size, harm.outage.us);
+    damage[DamageKind::kOutageExtent] = std::llround(std::log2(harm.slots_down + 1.0) * 12);
+    return damage;
   };
   return rank(a) > rank(b);
 }
 
 Change ChangeOf(const Harm& before, const Harm& after) {
   if (before.lasting() != after.lasting()) return after.lasting() ? Change::kWorse : Change::kFixed;
-  const int differences[] = {
-      CompareRoughly(before.slots_unserved, after.slots_unserved, 10, 0),
-      CompareRoughly(before.slots_stay_down, after.slots_stay_down, 10, 0),
-      CompareRoughly(static_cast<int>(before.data_loss), static_cast<int>(after.data_loss), 0, 0),
-      CompareRoughly(before.slots_read_only, after.slots_read_only, 10, 0),
-      before.lasting() ? 0 : CompareRoughly(before.slots_down, after.slots_down, 10, 0),
-      before.simulated && after.simulated
-          ? CompareRoughly(before.outage.us, after.outage.us, 20, Seconds(1).us)
-          : 0};
-  for (const int difference : differences) {
+  const Damage from = DamageOfHarm(before);
+  const Damage to = DamageOfHarm(after);
+  for (size_t i = 0; i < kDamageKinds; ++i) {
+    const auto kind = static_cast<DamageKind>(i);
+    const bool time = kind == DamageKind::kOutageLength;
+    if (kind == DamageKind::kOutageExtent && before.lasting()) continue;
+    if (time && !(before.simulated && after.simulated)) continue;
+    const int difference =
+        CompareRoughly(from[kind], to[kind], time ? 20 : 10, time ? Seconds(1).us : 0);
     if (difference != 0) return difference < 0 ? Change::kBetter : Change::kWorse;
   }
   return Change::kSame;

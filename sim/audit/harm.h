@@ -23,6 +23,7 @@ struct WriteCosts {
   uint64_t lost = 0;     // acknowledged writes
   Duration longest_gap;  // between the acknowledged writes of a shard
   Duration median_latency;
+  uint64_t unknown = 0;  // acknowledged writes that may or may not be lost
 };
 
 struct Harm {
@@ -66,7 +67,7 @@ struct Harm {
 Harm HarmOf(const RunReport& run);
 // Returns the worse of two seeds of one scenario, with the extremes of both.
 Harm Combine(const Harm& a, const Harm& b);
-// Ranks by slots that stay down, data that is destroyed, slots that go down, and then duration.
+// Ranks by Damage (sim/measure/outcome.h).
 bool IsWorse(const Harm& a, const Harm& b);
 
 enum class Change : uint8_t { kFixed, kBetter, kSame, kWorse };

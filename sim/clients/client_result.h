@@ -186,6 +186,8 @@ struct ClientResult {
   std::optional<DurabilityResult> durability;
   // Its cases are acknowledged writes. Its violations are in `broken_promises`.
   HistoryVerdict kept_writes = {};
+  // Acknowledged writes of which the final read could not decide whether they exist.
+  uint64_t unknown = 0;
 
   uint64_t failed() const {
     uint64_t all = 0;

@@ -6,9 +6,11 @@
 #include <set>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "sim/measure/phases.h"
 #include "sim/scenario/expect/run_length.h"
 #include "sim/scenario/schema/schema_table.h"
+#include "sim/text/text_format.h"
 
 namespace gossamer::sim {
 namespace {
@@ -249,6 +251,43 @@ void AddRollingRestarts(const RunReport& run, Outcome* out) {
   }
 }
 
+// ---- Operations ----
+
+// A fault or a restart is refused only if its node is already in the desired state.
+bool IsCommand(const TimelineStep& step) {
+  if (step.word == ActionName(ActionKind::kRestart) ||
+      step.word == ActionName(ActionKind::kRollingRestart)) {
+    return false;
+  }
+  return std::ranges::any_of(ActionKinds(), [&](const auto& a) { return a.word == step.word; });
+}
+
+std::vector<std::string> FailedOperationsOf(const RunReport& run) {
+  std::vector<std::string> failed;
+  for (const TimelineStep& step : run.steps) {
+    if (step.progress) {
+      if (step.progress->took && !step.progress->gave_up) continue;
+      failed.push_back(step.text + ": " + ProgressText(*step.progress));
+      if (step.progress->gave_up && !step.refusals.empty()) {
+        failed.back() += "; " + step.refusals.front();
+      }
+    } else if (!step.refusals.empty() && IsCommand(step)) {
+      failed.push_back(step.text + " was refused: " + step.refusals.front());
+    }
+  }
+  for (const FailedFailover& failover : run.failed_failovers) {
+    failed.push_back(absl::StrCat("the manual failover to node ",
+                                  run.names.Text(failover.replica.value), " at ",
+                                  SecondsText(failover.began - Instant{}), " s ",
+                                  failover.timed_out ? "timed out" : "did not complete"));
+  }
+  for (const RollingRestart& restart : run.rolling_restarts) {
+    if (restart.nodes == 0 || restart.took) continue;
+    failed.push_back("the run ended during a rolling restart: " + RollingText(restart));
+  }
+  return failed;
+}
+
 // ---- Clients ----
 
 // Says whether errors go on at the end, at the pace that they have had since `since`. A client that
@@ -277,6 +316,7 @@ ClientOutcome ClientsOf(const RunReport& run, const Outcome& service) {
   out.waiting = seen.hanging;
   out.longest_wait = seen.longest_wait;
   out.lost = seen.lost;
+  out.unknown = seen.unknown;
   out.out_of_reach = seen.out_of_reach;
   out.stale_reads = seen.stale_reads;
   out.acknowledged = seen.acknowledged;
@@ -331,6 +371,12 @@ std::optional<Duration> RecoveryTime(const RunReport& run, const Outcome& outcom
   return longest;
 }
 
+// Only an interruption explains the loss of the last moment's writes.
+bool HasExcessLoss(const Outcome& o, bool interrupted) {
+  if (o.clients) return o.clients->lost * 100 > (interrupted ? o.clients->acknowledged : 0);
+  return interrupted ? o.lost_writes >= Seconds(1) : o.lost_bytes.value_or(0) > 0;
+}
+
 }  // namespace
 
 std::string_view RecoveryName(Recovery recovery) {
@@ -377,6 +423,8 @@ Outcome OutcomeOf(const RunReport& run) {
   if (run.result.clients != nullptr) out.clients = ClientsOf(run, out);
   out.recovery_time = RecoveryTime(run, out);
   out.emptied_shards = run.result.emptied_shards;
+  out.copies = run.copies;
+  out.failed_operations = FailedOperationsOf(run);
   if (run.scenario.replication.write_bytes_per_s == 0) return out;
   out.lost_bytes = 0;
   for (const LostWrites& lost : run.lost_writes) {
@@ -384,6 +432,47 @@ Outcome OutcomeOf(const RunReport& run) {
     out.lost_writes = std::max(out.lost_writes, lost.writes);
   }
   return out;
+}
+
+std::vector<DamageKind> Damage::Kinds() const {
+  std::vector<DamageKind> kinds;
+  for (size_t i = 0; i < kDamageKinds; ++i) {
+    if (amounts[i] > 0) kinds.push_back(static_cast<DamageKind>(i));
+  }
+  return kinds;
+}
+
+std::optional<DamageKind> Damage::Headline() const {
+  for (const DamageKind kind : Kinds()) {
+    if (kind != DamageKind::kSingleCopies) return kind;
+  }
+  return std::nullopt;
+}
+
+Damage DamageOf(const Outcome& outcome) {
+  using enum DamageKind;
+  const ClientOutcome clients = outcome.clients.value_or(ClientOutcome());
+  const Recovery service = outcome.service();
+  const bool interrupted = std::max(service, clients.recovery()) != Recovery::kUnaffected;
+  Damage damage;
+  damage[kErasedShards] = std::ssize(outcome.emptied_shards);
+  damage[kLostWrites] = HasExcessLoss(outcome, interrupted) ? 1 : 0;
+  damage[kDown] = outcome.slots_unassigned;
+  if (service == Recovery::kNever) {
+    damage[kDown] += std::max({outcome.slots_unserved, outcome.slots_out_at_end, 1U});
+    damage[kDeadShards] = std::ssize(outcome.lost_shards);
+  }
+  damage[kUnstable] = service == Recovery::kUnstable ? 1 : 0;
+  damage[kClientsStuck] = clients.recovery() == Recovery::kNever ? 1 : 0;
+  damage[kUndecided] =
+      service == Recovery::kUndecided || clients.recovery() == Recovery::kUndecided ? 1 : 0;
+  damage[kUnknownWrites] = static_cast<int64_t>(clients.unknown);
+  damage[kSingleCopies] = std::ssize(outcome.copies.single);
+  damage[kUnsyncedShards] = std::ssize(outcome.copies.unsynced);
+  damage[kFailedOperations] = std::ssize(outcome.failed_operations);
+  damage[kOutageExtent] = interrupted ? std::max(outcome.slots_out_peak, 1U) : 0;
+  damage[kOutageLength] = interrupted ? outcome.recovery_time.value_or(Duration{}).us : 0;
+  return damage;
 }
 
 }  // namespace gossamer::sim

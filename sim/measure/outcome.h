@@ -2,11 +2,14 @@
 // came back and stayed, what the clients saw, and which writes and primaries were lost.
 //
 // The headline, the default verdict, the summary over seeds and the figures of sweeps are all
-// derived from this one value; none of them looks at outages or clients by itself. Times are
-// virtual. Thread safety: values and pure functions.
+// derived from this one value; none of them looks at outages or clients by itself. Every command
+// ranks outcomes by their Damage. Times are virtual. Thread safety: values and pure functions.
 #ifndef GOSSAMER_SIM_MEASURE_OUTCOME_H_
 #define GOSSAMER_SIM_MEASURE_OUTCOME_H_
 
+#include <array>
+#include <compare>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -52,6 +55,7 @@ struct ClientOutcome {
   bool too_soon = false;      // the run ends too soon to say that they never recover
   uint64_t acknowledged = 0;  // writes
   uint64_t peak_hanging = 0;  // the most requests that hung at the end of a RequestStep
+  uint64_t unknown = 0;       // acknowledged writes that may or may not be lost
 
   Recovery recovery() const;
 };
@@ -132,6 +136,9 @@ struct Outcome {
   bool restart_unfinished = false;       // a rolling restart is still waiting for a node at the end
   uint32_t outage_periods = 0;           // separate periods in which some slot had no server
   std::optional<Duration> out_shortest;  // of the totals behind out_median
+  ShardCopies copies = {};
+  // A clause for each operation that was refused, gave up or had not finished at the end.
+  std::vector<std::string> failed_operations = {};
 
   bool down_at_end() const { return slots_unserved > 0 || slots_out_at_end > 0 || refused_at_end; }
   // Says whether slots were down at different times, so that slots_out overstates the outage.
@@ -147,6 +154,54 @@ struct Outcome {
 };
 
 Outcome OutcomeOf(const RunReport& run);
+
+// What a run can cost its users, the most serious first.
+enum class DamageKind : uint8_t {
+  // Data kept.
+  kErasedShards,
+  kLostWrites,  // more than the last moment's, which every asynchronous failover may lose
+  // Service at the end.
+  kDown,
+  kDeadShards,  // the part of kDown that has no node to take over
+  kUnstable,
+  kReadOnly,  // only the audit tells this from kDown
+  kClientsStuck,
+  // Either of the above is in doubt.
+  kUndecided,
+  kUnknownWrites,
+  // Copies left.
+  kSingleCopies,
+  kUnsyncedShards,
+  // Operations finished.
+  kFailedOperations,
+  // An outage that has ended.
+  kOutageExtent,
+  kOutageLength,
+};
+inline constexpr size_t kDamageKinds = static_cast<size_t>(DamageKind::kOutageLength) + 1;
+// Says whether data or service is known to be lost.
+inline bool IsSevere(DamageKind kind) { return kind <= DamageKind::kClientsStuck; }
+// Says whether the damage is still there when the run ends.
+inline bool IsLasting(DamageKind kind) { return kind < DamageKind::kOutageExtent; }
+
+// An amount of each kind of damage; 0 is none. The greater Damage is the worse one: no amount of a
+// kind makes up for a more serious kind. Values that are compared must use the same units.
+struct Damage {
+  std::array<int64_t, kDamageKinds> amounts{};
+
+  int64_t& operator[](DamageKind kind) { return amounts[static_cast<size_t>(kind)]; }
+  int64_t operator[](DamageKind kind) const { return amounts[static_cast<size_t>(kind)]; }
+  bool Has(DamageKind kind) const { return (*this)[kind] > 0; }
+  // Returns the kinds that it has, the most serious first.
+  std::vector<DamageKind> Kinds() const;
+  // Returns the most serious kind other than kSingleCopies, which is the expected result of losing
+  // a node.
+  std::optional<DamageKind> Headline() const;
+
+  friend auto operator<=>(const Damage&, const Damage&) = default;
+};
+
+Damage DamageOf(const Outcome& outcome);
 
 }  // namespace gossamer::sim
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <iterator>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -13,6 +14,25 @@ namespace {
 
 constexpr size_t kShardsNamed = 6;
 constexpr size_t kSeedRangesNamed = 6;
+
+// In the order of DamageKind.
+constexpr DamageWords kDamageWords[] = {
+    {"erased-shards", "Loses data", "shards lose all their data"},
+    {"lost-writes", "Loses writes", "more writes are lost than a failover explains"},
+    {"down", "Stays down", "service never recovers"},
+    {"dead-shards", "Stays down", "shards are lost"},
+    {"unstable", "Unstable", "service does not stay up"},
+    {"read-only", "Read-only", "shards refuse writes"},
+    {"clients-stuck", "Clients stuck", "clients never recover"},
+    {"undecided", "Undecided", "the run ends too soon to judge the recovery"},
+    {"unknown-writes", "Data unknown", "the number of lost writes is unknown"},
+    {"single-copies", "Single copy", "shards end without a replica in sync"},
+    {"unsynced-shards", "Out of sync", "running replicas do not get in sync"},
+    {"failed-operations", "Unfinished", "operations fail or do not finish"},
+    {"outage", "Recovers", "service is interrupted"},
+    {"outage", "Recovers", "service is interrupted"},
+};
+static_assert(std::size(kDamageWords) == kDamageKinds);
 
 }  // namespace
 
@@ -98,6 +118,49 @@ std::string ClientProblem(const Outcome& outcome) {
   return absl::StrCat(text, Plural(c.waiting, "request"),
                       c.waiting == 1 ? " still waits" : " still wait",
                       " for an answer at the end, for up to ", LengthText(c.longest_wait));
+}
+
+std::string UnknownWritesText(uint64_t writes) {
+  return absl::StrCat("it is unknown whether ", Plural(writes, "acknowledged write"),
+                      writes == 1 ? " is lost" : " are lost");
+}
+
+std::string CopiesText(const ShardCopies& copies) {
+  const auto have = [](const std::vector<int64_t>& shards) {
+    return ShardsText(shards) + (shards.size() == 1 ? " has " : " have ");
+  };
+  if (!std::ranges::includes(copies.single, copies.unsynced)) {
+    return have(copies.unsynced) + "a replica that is not in sync at the end";
+  }
+  if (copies.single_time == Duration{}) return {};
+  if (!copies.single.empty()) return have(copies.single) + "no replica in sync at the end";
+  return "a shard has no replica in sync for " + LengthText(copies.single_time);
+}
+
+std::vector<std::string> ProblemsOf(const Outcome& outcome) {
+  using enum DamageKind;
+  const Damage damage = DamageOf(outcome);
+  std::vector<std::string> problems;
+  if (damage.Has(kErasedShards)) {
+    problems.push_back("all data of " + ShardsText(outcome.emptied_shards) + " is lost");
+  } else if (damage.Has(kLostWrites)) {
+    problems.emplace_back(WordsOf(kLostWrites).clause);
+  }
+  problems.push_back(ServiceProblem(outcome));
+  problems.push_back(ClientProblem(outcome));
+  if (damage.Has(kUnknownWrites)) {
+    problems.push_back(UnknownWritesText(static_cast<uint64_t>(damage[kUnknownWrites])));
+  }
+  if (damage.Has(kUnsyncedShards)) problems.push_back(CopiesText(outcome.copies));
+  const std::vector<std::string>& failed = outcome.failed_operations;
+  problems.insert(problems.end(), failed.begin(), failed.end());
+  std::erase(problems, "");
+  return problems;
+}
+
+DamageWords WordsOf(std::optional<DamageKind> kind) {
+  if (!kind) return {"none", "No outage", "service is never interrupted"};
+  return kDamageWords[static_cast<size_t>(*kind)];
 }
 
 }  // namespace gossamer::sim

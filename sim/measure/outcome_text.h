@@ -5,8 +5,10 @@
 #define GOSSAMER_SIM_MEASURE_OUTCOME_TEXT_H_
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "core/base/time.h"
 #include "sim/measure/outcome.h"
@@ -30,6 +32,22 @@ std::string UnservedText(const Outcome& outcome);
 std::string ServiceProblem(const Outcome& outcome);
 // "7 of 10 clients never recover: 4,833 requests still hang at the end, for up to 35.0 s".
 std::string ClientProblem(const Outcome& outcome);
+
+// Returns "it is unknown whether 12 acknowledged writes are lost".
+std::string UnknownWritesText(uint64_t writes);
+// Returns "shard 0 has no replica in sync at the end", or an empty text if no shard has been
+// without one of its copies.
+std::string CopiesText(const ShardCopies& copies);
+// Returns a clause for everything that is wrong at the end, the most serious first.
+std::vector<std::string> ProblemsOf(const Outcome& outcome);
+
+struct DamageWords {
+  const char* key;     // in files: "erased-shards"
+  const char* status;  // "Loses data"
+  const char* clause;  // "shards lose all their data"
+};
+// An empty `kind` stands for no damage.
+DamageWords WordsOf(std::optional<DamageKind> kind);
 
 }  // namespace gossamer::sim
 

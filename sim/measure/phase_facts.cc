@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "core/base/strings.h"
 #include "sim/measure/outcome_text.h"
 #include "sim/measure/phases.h"
@@ -83,6 +84,14 @@ void AddClientMetrics(const ClientResult& clients, RunFacts* facts) {
   metrics["client-error-time"] = clients.error_time().us;
   metrics["client-waiting"] = static_cast<int64_t>(clients.hanging);
   metrics["client-lost-writes"] = static_cast<int64_t>(clients.lost);
+  metrics["client-unknown-writes"] = static_cast<int64_t>(clients.unknown);
+  if (clients.unknown > 0) {
+    facts->uncertainty["client-lost-writes"] = static_cast<int64_t>(clients.unknown);
+  }
+  if (clients.acknowledged == 0)
+    facts->unjudged["client-lost-writes"] = "no write was acknowledged";
+  if (clients.requests == clients.writes)
+    facts->unjudged["client-stale-reads"] = "nothing was read";
   metrics["client-stale-reads"] = static_cast<int64_t>(clients.stale_reads);
   AddDelays("client-latency", clients.latency, facts);
 }
@@ -278,15 +287,25 @@ void AddSyncMetrics(const SyncTotals& syncs, RunFacts* facts) {
 
 void AddScalingMetrics(const std::vector<TimelineStep>& steps, RunFacts* facts) {
   int64_t moved = 0;
-  int64_t failed = 0;
-  for (const TimelineStep& step : steps) {
-    if (!step.progress && step.word == "migrate-slots" && !step.refusals.empty()) ++failed;
-    if (!step.progress) continue;
-    moved += step.progress->moved_slots;
-    if (step.progress->gave_up || !step.progress->took) ++failed;
-  }
+  for (const TimelineStep& step : steps) moved += step.progress ? step.progress->moved_slots : 0;
   facts->metrics["moved-slots"] = moved;
-  facts->metrics["failed-operations"] = failed;
+}
+
+void AddDamageValues(const Outcome& outcome, RunFacts* facts) {
+  const Damage damage = DamageOf(outcome);
+  facts->metrics["excess-loss"] = damage[DamageKind::kLostWrites];
+  facts->metrics["unassigned-slots"] = outcome.slots_unassigned;
+  facts->metrics["single-copy-shards"] = damage[DamageKind::kSingleCopies];
+  facts->metrics["unsynced-shards"] = damage[DamageKind::kUnsyncedShards];
+  facts->metrics["failed-operations"] = damage[DamageKind::kFailedOperations];
+  if (damage.Has(DamageKind::kFailedOperations)) {
+    facts->metric_notes["failed-operations"] = {absl::StrJoin(outcome.failed_operations, "; ")};
+  }
+  if (outcome.lost_bytes && outcome.lost_shards.empty()) return;
+  facts->unjudged["lost-writes"] = facts->unjudged["lost-bytes"] =
+      outcome.lost_bytes ? "it does not count the writes of a shard without a live node"
+      : outcome.clients  ? "it needs a write_rate; client-lost-writes counts those of a workload"
+                         : "it needs a write_rate";
 }
 
 void AddIncidentValues(const std::vector<IncidentTimes>& incidents, RunFacts* facts) {
@@ -363,6 +382,7 @@ void AddRunValues(const RunReport& run, const Outcome& outcome, RunFacts* facts)
   AddIncidentValues(run.incidents, facts);
   AddLostWrites(run.lost_writes, facts);
   AddScalingMetrics(run.steps, facts);
+  AddDamageValues(outcome, facts);
   AddLoadMetrics(run.load, run.result.ended_at, facts);
   AddRates("", WholeLoad(run), run, facts);
   AddRates("rest-", IdleLoad(run), run, facts);
@@ -375,6 +395,7 @@ MeasuredValues::MeasuredValues(const RunReport& run) : outcome_(OutcomeOf(run)) 
 }
 
 std::optional<int64_t> MeasuredValues::Get(std::string_view name) const {
+  if (IsUnknown(name)) return std::nullopt;
   const auto found = facts_.metrics.find(std::string(name));
   return found == facts_.metrics.end() ? std::nullopt : found->second;
 }

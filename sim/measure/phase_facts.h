@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -48,6 +49,10 @@ class MeasuredValues {
 
   // Returns nothing if the value does not apply to the run.
   std::optional<int64_t> Get(std::string_view name) const;
+  // Says whether the value applies to the run, but could not be determined. Get() returns nothing.
+  bool IsUnknown(std::string_view name) const {
+    return facts_.uncertainty.contains(std::string(name));
+  }
   const Outcome& outcome() const { return outcome_; }
 
  private:

@@ -9,6 +9,7 @@
 #include "core/base/strings.h"
 #include "core/cluster/cluster_node.h"
 #include "sim/check/history/write_checks.h"
+#include "sim/measure/outcome_text.h"
 #include "sim/measure/phase_facts.h"
 #include "sim/measure/settled.h"
 #include "sim/model/common/guest_programs.h"
@@ -84,8 +85,8 @@ class RunRecorder::Frame : public Observer {
  public:
   void OnStart(const World& world) override {
     world_ = &world;
-    const ProbeRef probe = ProbeOf(world);
-    node_timeout = probe->node_timeout();
+    probe_ = ProbeOf(world);
+    node_timeout = probe_->node_timeout();
     std::vector<NodeInfo> nodes;
     nodes.reserve(world.node_count());
     for (uint32_t i = 0; i < world.node_count(); ++i) nodes.push_back(world.info(NodeIndex{i}));
@@ -101,6 +102,19 @@ class RunRecorder::Frame : public Observer {
   }
   void OnIncidentEnd(Instant at, const Incident&) override { disturbances.push_back(at); }
   void OnProcess(Instant at, NodeIndex, ProcessChange) override { process_changes.push_back(at); }
+  // A manual failover counts as failed until its replica is promoted.
+  void OnEvent(Instant at, NodeIndex node, const Event& event) override {
+    const auto pending = [&](const FailedFailover& f) { return f.replica == node && !f.timed_out; };
+    if (event.type == EventType::kPromoted) {
+      std::erase_if(failed_failovers, pending);
+    } else if (event.type == EventType::kManualFailoverTimedOut) {
+      for (FailedFailover& failover : failed_failovers) failover.timed_out |= pending(failover);
+    } else if (event.type == EventType::kManualFailoverStarted && probe_->peers(node) != nullptr &&
+               !probe_->epochs(node).is_primary &&
+               std::ranges::none_of(failed_failovers, pending)) {
+      failed_failovers.push_back({at, node});
+    }
+  }
   void OnWritesLost(Instant at, const LostWrites& lost) override {
     // For clients, what a successor has discarded and what it never received are one loss.
     if (std::exchange(last_loss_at, at) == at) {
@@ -145,12 +159,13 @@ class RunRecorder::Frame : public Observer {
   std::vector<Instant> disturbances;  // steps, and ends of faults
   std::vector<Instant> process_changes;
   std::vector<LostWrites> lost_writes;
+  std::vector<FailedFailover> failed_failovers;
   Instant last_loss_at = kNever;
   Duration node_timeout;
   size_t live_nodes = 0;
 
  private:
-  using ProbeRef = std::unique_ptr<ClusterProbe>;
+  std::unique_ptr<ClusterProbe> probe_;
   const World* world_ = nullptr;
   std::vector<const Incident*> incidents_;               // by step
   std::vector<std::optional<Duration>> links_down_for_;  // by node
@@ -239,9 +254,8 @@ RunFacts RunRecorder::Facts(const RunReport& report) const {
       facts.unjudged[invariant.name] = "it cannot be judged on a binary";
     }
   }
-  if (report.programs != nullptr && result.clients && result.clients->out_of_reach > 0) {
-    facts.unjudged["client-lost-writes"] = facts.unjudged["no_lost_write"] =
-        "some writes cannot be checked, because their keys are not served at the end";
+  if (result.clients && result.clients->unknown > 0) {
+    facts.unjudged["no_lost_write"] = UnknownWritesText(result.clients->unknown);
   }
   return facts;
 }
@@ -278,6 +292,8 @@ RunReport RunRecorder::Finish(const Scenario& scenario, const RunOptions& option
   report.rolling_restarts = rolling_.Finish(report.outages, result.ended_at);
   report.lost_writes = frame_->lost_writes;
   if (scenario.data) report.syncs = syncs_.totals();
+  report.copies = syncs_.copies();
+  report.failed_failovers = frame_->failed_failovers;
   report.elections = timeline_.elections();
   report.unavailability = timeline_.unavailability();
   report.false_pfails = counter_.counts(EventType::kPfailSet).live;

@@ -8,7 +8,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_join.h"
 #include "core/base/strings.h"
 #include "sim/measure/outcome.h"
 #include "sim/measure/outcome_text.h"
@@ -155,16 +154,15 @@ void AddProgramWarnings(RunReport* report) {
     if (!step.refusals.empty())
       report->warnings.push_back(absl::StrCat(step.text, " was refused: ", step.refusals.front()));
   }
-  const std::vector<FinalNodeState>& nodes = report->result.final_nodes;
-  std::vector<size_t> unsynced;
-  for (size_t i = 0; i < nodes.size(); ++i) {
-    const NodeIndex primary = nodes[i].primary;
-    if (primary != NodeIndex{} && nodes[primary.value].running && !nodes[i].link_up)
-      unsynced.push_back(i);
-  }
-  if (unsynced.empty()) return;
-  report->warnings.push_back("these replicas have no link to their running primary at the end: " +
-                             absl::StrJoin(unsynced, ", "));
+}
+
+// Says whether nothing happened that the invariant is about. That differs from cases that did
+// happen, but could not be judged.
+bool HadNoCase(const RunReport& report, const std::string& invariant) {
+  if (report.programs != nullptr && !JudgesPrograms(invariant)) return false;
+  const auto found = std::ranges::find(report.invariants, invariant, &InvariantCases::name);
+  return found != report.invariants.end() && found->cases.judged == 0 &&
+         found->cases.exemptions.empty();
 }
 
 }  // namespace
@@ -230,7 +228,7 @@ void DecideVerdict(bool complete, RunReport* report) {
     // An invariant may be named as a guard against something that does not happen in every run.
     const Expectation& expected = report->scenario.expect[result.index];
     if (complete && any_passed && expected.kind == ExpectKind::kInvariant &&
-        result.verdict == Verdict::kInconclusive) {
+        result.verdict == Verdict::kInconclusive && HadNoCase(*report, expected.name)) {
       unjudged.push_back(DescribeResult(expected, result.reason));
       continue;
     }
@@ -248,12 +246,12 @@ void DecideVerdict(bool complete, RunReport* report) {
     AddModelWarnings(report);
   }
   if (failed) return;
-  const Outcome outcome = OutcomeOf(*report);
-  for (const std::string& problem : {ServiceProblem(outcome), ClientProblem(outcome)}) {
-    const bool reported =
-        std::any_of(report->reasons.begin(), report->reasons.end(),
-                    [&](const std::string& r) { return r.find(problem) != std::string::npos; });
-    if (!problem.empty() && !reported) report->warnings.push_back(problem);
+  for (const std::string& problem : ProblemsOf(OutcomeOf(*report))) {
+    const auto says = [&](const std::string& r) { return r.find(problem) != std::string::npos; };
+    if (std::ranges::none_of(report->reasons, says) &&
+        std::ranges::none_of(report->warnings, says)) {
+      report->warnings.push_back(problem);
+    }
   }
   report->warnings.insert(report->warnings.end(), unjudged.begin(), unjudged.end());
 }

@@ -16,8 +16,8 @@
 //
 // So a scenario that means to show that nobody fails over says so in `expect`, and its missing
 // phases are what was expected. Phases of a victim that came back (a short pause, a healed
-// partition) may be missing in any case. If such a run does not fail although service or its
-// clients have not recovered, `warnings` says so.
+// partition) may be missing in any case. If a run does not fail although it ends with damage
+// (outcome.h), `warnings` says so.
 //
 // Times are virtual but for wall_us. Thread safety: values.
 #ifndef GOSSAMER_SIM_MEASURE_RUN_REPORT_H_
@@ -61,6 +61,13 @@ struct TimelineStep {
   std::vector<NodeIndex> nodes;
   std::vector<std::string> refusals;  // what could not be done: "node 3: ERR ..."
   std::optional<Progress> progress = std::nullopt;
+};
+
+// A manual failover that a replica began, and that did not promote it.
+struct FailedFailover {
+  Instant began;
+  NodeIndex replica;
+  bool timed_out = false;  // otherwise it was abandoned, or the run ended first
 };
 
 // What a checker has looked at in a run.
@@ -129,6 +136,8 @@ struct RunReport {
   ClusterHistory history;
   std::vector<InvariantCases> invariants = {};              // in the order of `list invariants`
   std::shared_ptr<const GuestPrograms> programs = nullptr;  // see RunOptions
+  ShardCopies copies = {};
+  std::vector<FailedFailover> failed_failovers = {};  // by time
 
   uint64_t virtual_us() const { return static_cast<uint64_t>(result.ended_at.us); }
 };

@@ -66,10 +66,10 @@ void SeedsSummary::Add(RunReport run) {
   bool first = all.runs++ == 0;
   first = AddIncidents(run) || first;
   first = AddVerdicts(run) || first;
-  const auto empties = [](const RunReport& one) { return !one.result.emptied_shards.empty(); };
-  first = first || (empties(run) && std::ranges::none_of(all.whole, empties));
   all.impacts.push_back({run.seed, OutcomeOf(run)});
   all.impacts.back().impact.details = {};
+  const std::optional<DamageKind> kind = DamageOf(all.impacts.back().impact).Headline();
+  if (kind && IsLasting(*kind) && seen_damage_[*kind]++ == 0) first = true;
   if (!run.warnings.empty()) {
     first = first || all.warned.empty();
     all.warned.push_back(run.seed);

@@ -70,7 +70,7 @@ struct SeedsComparison {
 struct SeedsReport {
   // These are the reports of the first run, of the first runs that did not pass or broke an
   // invariant, and of every run that is the first in what `lacking`, `expectations`, `checks`,
-  // `violated` and `warned` name.
+  // `violated` and `warned` name, or the first with its kind of lasting damage.
   std::vector<RunReport> whole;
   size_t runs = 0;
   uint64_t last_seed = 0;
@@ -136,6 +136,7 @@ class SeedsSummary {
   std::vector<Extremes> extremes_;  // by phase of report_
   size_t whole_failures_ = 0;
   std::vector<RunReport> candidates_;  // the first runs
+  Damage seen_damage_;                 // counts runs by their headline
 };
 
 // REQUIRES: `runs` are of one scenario, by rising seed, and at least one.

@@ -10,6 +10,9 @@
 namespace gossamer::sim {
 namespace {
 
+constexpr size_t kMinReportWidth = 60;
+size_t report_width = kReportWidth;  // lint: allow(global) a process has one terminal
+
 // Returns three significant digits of value / unit in integers, so that no rounding mode matters.
 std::string Scaled(uint64_t value, uint64_t step, const std::array<const char*, 6>& units) {
   size_t unit = 0;
@@ -27,6 +30,16 @@ std::string Scaled(uint64_t value, uint64_t step, const std::array<const char*, 
 }
 
 }  // namespace
+
+void SetReportWidth(size_t columns) {
+  report_width = std::clamp(columns, kMinReportWidth, kReportWidth);
+}
+
+size_t ReportWidth() { return report_width; }
+
+int64_t BarColumns(int64_t full) {
+  return std::max<int64_t>(full - static_cast<int64_t>(kReportWidth - ReportWidth()), 8);
+}
 
 std::string SecondsText(Duration length) {
   const int64_t us = length.us < 0 ? -length.us : length.us;
@@ -73,7 +86,7 @@ std::string Wrap(std::string_view text, size_t indent, size_t hang) {
   std::string line(indent, ' ');
   bool first = true;
   for (const std::string_view word : SplitWords(text)) {
-    if (!first && line.size() + 1 + word.size() > kReportWidth) {
+    if (!first && line.size() + 1 + word.size() > ReportWidth()) {
       out += line + "\n";
       line.assign(indent + hang, ' ');
       first = true;
@@ -91,7 +104,7 @@ std::string WrapItems(std::string_view head, const std::vector<std::string>& ite
   std::string line = std::string(indent, ' ') + std::string(head);
   for (size_t i = 0; i < items.size(); ++i) {
     const std::string item = items[i] + std::string(i + 1 < items.size() ? separator : "");
-    if (i > 0 && line.size() + 1 + item.size() > kReportWidth) {
+    if (i > 0 && line.size() + 1 + item.size() > ReportWidth()) {
       out += line + "\n";
       line.assign(indent + 1, ' ');
     }
@@ -122,10 +135,26 @@ std::string TextTable::Render(size_t indent) const {
     if (row.size() > widths.size()) widths.resize(row.size(), 0);
     for (size_t c = 0; c < row.size(); ++c) widths[c] = std::max(widths[c], row[c].size());
   }
+  // Scripts read the tables of full width, so those are never split.
+  if (ReportWidth() == kReportWidth || widths.size() < 2)
+    return RenderColumns(indent, widths, 1, widths.size());
+  std::string out;
+  for (size_t from = 1; from < widths.size();) {
+    size_t to = from + 1;
+    size_t width = indent + widths[0] + 2 + widths[from];
+    while (to < widths.size() && width + 2 + widths[to] <= ReportWidth()) width += 2 + widths[to++];
+    out += (from == 1 ? "" : "\n") + RenderColumns(indent, widths, from, to);
+    from = to;
+  }
+  return out;
+}
+
+std::string TextTable::RenderColumns(size_t indent, const std::vector<size_t>& widths, size_t from,
+                                     size_t to) const {
   std::string out;
   for (const auto& row : rows_) {
     std::string line(indent, ' ');
-    for (size_t c = 0; c < row.size(); ++c) {
+    for (size_t c = 0; c < std::min(row.size(), to); c = std::max(c + 1, from)) {
       const std::string padding(widths[c] - row[c].size(), ' ');
       const bool left = std::find(left_.begin(), left_.end(), c) != left_.end();
       if (c > 0) line += "  ";

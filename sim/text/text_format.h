@@ -17,6 +17,12 @@ namespace gossamer::sim {
 
 // Every report keeps to this width, in columns.
 inline constexpr size_t kReportWidth = 100;
+// Narrows all text of this process to a terminal, but not below 60 columns.
+// REQUIRES: no other thread is formatting text.
+void SetReportWidth(size_t columns);
+size_t ReportWidth();
+// Returns the width of a bar that has `full` columns at kReportWidth.
+int64_t BarColumns(int64_t full);
 
 // Returns "22.013": seconds with three decimals.
 std::string SecondsText(Duration length);
@@ -34,7 +40,7 @@ std::string MemoryText(uint64_t bytes);
 std::string Plural(uint64_t count, std::string_view noun);
 // Returns "primary-killed-and-more…": at most `width` columns of `text`, which is taken for ASCII.
 std::string Clip(std::string_view text, size_t width);
-// Sets the words of `text` in lines of at most kReportWidth columns, after `indent` blanks, from
+// Sets the words of `text` in lines of at most ReportWidth() columns, after `indent` blanks, from
 // the second line on after `hang` more. The text ends with a newline.
 std::string Wrap(std::string_view text, size_t indent, size_t hang = 2);
 
@@ -53,10 +59,14 @@ class TextTable {
   void Left(size_t column) { left_.push_back(column); }
   void Add(std::vector<std::string> row) { rows_.push_back(std::move(row)); }
   size_t rows() const { return rows_.size() - 1; }
-  // Puts each line after `indent` blanks, without blanks at its end.
+  // Puts each line after `indent` blanks, without blanks at its end. Columns that exceed a
+  // narrowed ReportWidth() continue in another table, which repeats the first column.
   std::string Render(size_t indent) const;
 
  private:
+  std::string RenderColumns(size_t indent, const std::vector<size_t>& widths, size_t from,
+                            size_t to) const;
+
   std::vector<std::vector<std::string>> rows_;
   std::vector<size_t> left_ = {0};
 };

@@ -393,9 +393,9 @@ class OtherPages(PageTest):
 
         file = self.scenario("study", timeline=[{"at": "8s", "fault": "kill", "target": {"node": 0}}],
                              matrix={"setup": {"slow": cell("4s", 1), "fast": cell("2s", 1), "alone": cell("2s", 0)}})
-        self.open(simulate("sweep", "study", file, "--seeds", "1..3", "--out", DIRECTORY / "study.jsonl")[0])
-        self.assertRegex(text_of("h1"), r"^In 1 of 3 cells, runs do not recover; .* from 2\.\d s \(setup=fast\) to 4\.\d s \(setup=slow\)")
-        self.assertIn("no recovery in 3 of 3 runs", text_of(".dots"))
+        self.open(simulate("sweep", "study", file, "--seeds", "1..8", "--out", DIRECTORY / "study.jsonl")[0])
+        self.assertRegex(text_of("h1"), r"^setup=fast is better than setup=slow: the outage is [\d.]+ s shorter .* beats every other cell")
+        self.assertIn("no recovery in 8 of 8 runs", text_of(".dots"))
 
 
 def load_tests(loader, _tests, _pattern):

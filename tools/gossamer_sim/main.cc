@@ -1,6 +1,7 @@
 // gossamer-sim simulates Valkey clusters from scenario files. See --help,
 // tools/manual/simulator/reports.md and tools/manual/simulator/scenarios.md.
 
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <csignal>
@@ -11,6 +12,7 @@
 #include <optional>
 #include <string_view>
 
+#include "sim/text/text_format.h"
 #include "tools/gossamer_sim/cli/arguments.h"
 #include "tools/gossamer_sim/cli/command_files.h"
 #include "tools/gossamer_sim/commands/commands.h"
@@ -108,6 +110,9 @@ ExitCode Dispatch(const Arguments& arguments) {
 
 ExitCode Main(int argc, const char* const* argv) {
   ExitCode code = ExitCode::kInternal;
+  if (winsize size{}; ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0) {
+    sim::SetReportWidth(size.ws_col);
+  }
   try {
     const std::optional<Arguments> arguments = ReadArguments(argc, argv, &code);
     if (arguments) {

@@ -9,6 +9,8 @@ add_library(gossamer_sweep STATIC
   figures.cc
   figures.h
   json_field.h
+  judgement.cc
+  judgement.h
   label_layout.cc
   label_layout.h
   line_writer.cc

@@ -4,12 +4,17 @@
 #include <charconv>
 #include <cmath>
 #include <cstdio>
+#include <set>
 #include <utility>
 
 #include "absl/status/status.h"
+#include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
+#include "sim/measure/outcome_text.h"
 #include "sim/text/text_format.h"
+#include "tools/sweep/judgement.h"
+#include "tools/sweep/page_figures.h"
 #include "tools/sweep/run_figures.h"
 
 namespace gossamer::tool {
@@ -44,6 +49,70 @@ std::string PercentText(double difference, double of) {
   return text;
 }
 
+std::string SeedsOf(std::span<const RunPair> pairs) {
+  std::set<uint64_t> seeds;
+  for (const RunPair& pair : pairs) seeds.insert(pair.seed);
+  return sim::RangesText(std::vector(seeds.begin(), seeds.end()), kMaxSeedsNamed);
+}
+
+sim::SeedsComparison JudgeLimit(const WorseLimit& limit, const Comparison& comparison,
+                                std::span<const RunPair> pairs) {
+  const SweepFigure figure = AsMeasured(limit.figure, RunsOf(pairs));
+  sim::SeedsComparison out;
+  out.name = figure.text;
+  out.verdict = sim::Verdict::kInconclusive;
+  if (pairs.empty()) {
+    out.text =
+        "the baseline has no run of this scenario with these seeds; recreate it with "
+        "--save-baseline";
+    return out;
+  }
+  const auto one = std::find_if(comparison.figures.begin(), comparison.figures.end(),
+                                [&](const auto& f) { return f.figure.text == figure.text; });
+  if (one == comparison.figures.end()) {
+    out.text = "it happened in no run, neither then nor now";
+    return out;
+  }
+  const std::string seeds =
+      "; " + sim::Plural(one->pairs, "pair") + " of runs with equal seeds, " + SeedsOf(pairs);
+  if (one->only_a > one->only_b) {
+    out.verdict = sim::Verdict::kFail;
+    out.text = "in " + sim::Plural(one->only_a, "run") + " it no longer happens" +
+               (one->only_b > 0 ? ", in " + std::to_string(one->only_b) + " it does now" : "") +
+               seeds;
+    return out;
+  }
+  const std::string unknown = "unknown in " + sim::Plural(one->unknown, "pair");
+  if (one->pairs == 0) {
+    out.text = one->unknown > 0
+                   ? unknown
+                   : "no seed has it both then and now; recreate the baseline with --save-baseline";
+    return out;
+  }
+  out.text = "median " + WithUnit(figure, one->median_b) + ", was " +
+             WithUnit(figure, one->median_a) + "; by seed " + figure.SignedNumber(one->difference) +
+             PercentText(one->difference, one->median_a) + ", 95 % interval " +
+             figure.SignedNumber(one->interval.low) + " to " +
+             figure.SignedNumber(one->interval.high) + ", allowed " + limit.share_text;
+  const bool worse = one->difference > limit.share * std::abs(one->median_a);
+  if (worse && !one->shown()) out.text += "; " + VerdictText(*one);
+  if (!worse || !one->too_few()) {
+    out.verdict = worse && one->shown() ? sim::Verdict::kFail : sim::Verdict::kPass;
+  }
+  // A count that grows in a minority of the runs leaves the median unchanged.
+  if (!one->shown() && WinnerOf(*one) == size_t{0} &&
+      one->mean_b > (1 + limit.share) * one->mean_a) {
+    out.verdict = sim::Verdict::kFail;
+    out.text += "; mean " + figure.Number(one->mean_b) + ", was " + figure.Number(one->mean_a);
+  }
+  if (one->unknown > 0 && out.verdict == sim::Verdict::kPass) {
+    out.verdict = sim::Verdict::kInconclusive;
+    out.text += "; " + unknown;
+  }
+  out.text += seeds;
+  return out;
+}
+
 }  // namespace
 
 absl::StatusOr<WorseLimit> ParseWorseLimit(std::string_view text) {
@@ -63,6 +132,26 @@ absl::StatusOr<WorseLimit> ParseWorseLimit(std::string_view text) {
   return WorseLimit{*std::move(figure), std::string(share), percent / 100};
 }
 
+std::vector<sim::SeedsComparison> JudgeGate(std::span<const RunPair> pairs,
+                                            const std::vector<WorseLimit>& limits) {
+  std::vector<SweepFigure> figures;
+  figures.reserve(limits.size());
+  for (const WorseLimit& limit : limits) figures.push_back(limit.figure);
+  const Comparison comparison = Compare(pairs, figures);
+  std::vector<sim::SeedsComparison> all;
+  for (const DamageDifference& one : comparison.damage) {
+    if (one.worse == 0 || one.kind > sim::DamageKind::kUnknownWrites) continue;
+    if (!one.fatal() && !one.one_sided() && !one.significant) continue;
+    all.push_back(
+        {"outcome", sim::IsSevere(one.kind) ? sim::Verdict::kFail : sim::Verdict::kInconclusive,
+         absl::StrCat(sim::WordsOf(one.kind).clause, " in ", one.runs[1], " of ",
+                      sim::Plural(pairs.size(), "run"), ", was ", one.runs[0], "; worse in ",
+                      one.seeds.size() == 1 ? "seed " : "seeds ", sim::RangesText(one.seeds))});
+  }
+  for (const WorseLimit& limit : limits) all.push_back(JudgeLimit(limit, comparison, pairs));
+  return all;
+}
+
 // ---- Baseline ----
 
 Baseline::Key Baseline::KeyOf(const SweepLine& line) {
@@ -73,6 +162,9 @@ Baseline::Key Baseline::KeyOf(const SweepLine& line) {
 
 FigureValues Baseline::Keep(const FigureValues& all) const {
   FigureValues kept;
+  for (const auto& [name, value] : all) {
+    if (UnitOf(name) == FigureUnit::kCount) kept.emplace(name, value);
+  }
   for (const WorseLimit& limit : limits_) {
     for (const std::string& name : {limit.figure.first, limit.figure.subtracted}) {
       if (const auto found = all.find(name); found != all.end()) kept.insert(*found);
@@ -101,62 +193,12 @@ void Baseline::Add(const sim::RunReport& run) {
   const auto old = old_.find(KeyOf(line));
   if (old == old_.end()) return;
   pairs_.push_back({old->second.figures, Keep(line.figures), old->second.verdict, line.verdict});
-  seeds_.push_back(run.seed);
+  pairs_.back().seed = run.seed;
 }
 
 void Baseline::Judge(sim::SeedsReport* file) {
-  std::vector<SweepFigure> figures;
-  for (const WorseLimit& limit : limits_) figures.push_back(limit.figure);
-  const Comparison comparison = Compare(pairs_, figures);
-  std::vector<sim::SeedsComparison> all;
-  for (const WorseLimit& limit : limits_) all.push_back(Judge(limit, comparison));
-  file->SetComparisons(name_, std::move(all));
+  file->SetComparisons(name_, JudgeGate(pairs_, limits_));
   pairs_.clear();
-  seeds_.clear();
-}
-
-sim::SeedsComparison Baseline::Judge(const WorseLimit& limit, const Comparison& comparison) const {
-  const SweepFigure& figure = limit.figure;
-  sim::SeedsComparison out;
-  out.name = figure.text;
-  out.verdict = sim::Verdict::kInconclusive;
-  if (pairs_.empty()) {
-    out.text =
-        "the baseline has no run of this scenario with these seeds; recreate it with "
-        "--save-baseline";
-    return out;
-  }
-  const auto one = std::find_if(comparison.figures.begin(), comparison.figures.end(),
-                                [&](const auto& f) { return f.figure.text == figure.text; });
-  if (one == comparison.figures.end()) {
-    out.text = "it happened in no run, neither then nor now";
-    return out;
-  }
-  const std::string seeds = "; " + sim::Plural(one->pairs, "pair") + " of runs with equal seeds, " +
-                            sim::RangesText(seeds_, kMaxSeedsNamed);
-  if (one->only_a > one->only_b) {
-    out.verdict = sim::Verdict::kFail;
-    out.text = "in " + sim::Plural(one->only_a, "run") + " it no longer happens" +
-               (one->only_b > 0 ? ", in " + std::to_string(one->only_b) + " it does now" : "") +
-               seeds;
-    return out;
-  }
-  if (one->pairs == 0) {
-    out.text = "no seed has it both then and now; recreate the baseline with --save-baseline";
-    return out;
-  }
-  out.text = "median " + WithUnit(figure, one->median_b) + ", was " +
-             WithUnit(figure, one->median_a) + "; by seed " + figure.SignedNumber(one->difference) +
-             PercentText(one->difference, one->median_a) + ", 95 % interval " +
-             figure.SignedNumber(one->interval.low) + " to " +
-             figure.SignedNumber(one->interval.high) + ", allowed " + limit.share_text;
-  const bool worse = one->difference > limit.share * std::abs(one->median_a);
-  if (worse && !one->shown()) out.text += "; " + VerdictText(*one);
-  if (!worse || !one->too_few()) {
-    out.verdict = worse && one->shown() ? sim::Verdict::kFail : sim::Verdict::kPass;
-  }
-  out.text += seeds;
-  return out;
 }
 
 // ---- BaselineWriter ----

@@ -4,8 +4,9 @@
 // write them too. Runs of the same scenario, cell and seed are pairs, judged as compare.h says. A
 // figure fails when the median of its differences is above the limit's share of the baseline's
 // median and shown not to be chance, or when it happens in fewer runs than before; it is
-// inconclusive when too few pairs differ to tell. Of every figure less is better. Thread safety:
-// none.
+// inconclusive when too few pairs differ to tell. Of every figure less is better. Whatever the
+// limits are, new severe damage (sim::IsSevere) fails, and new doubt about it is inconclusive.
+// Thread safety: none.
 #ifndef GOSSAMER_TOOLS_SWEEP_BASELINE_H_
 #define GOSSAMER_TOOLS_SWEEP_BASELINE_H_
 
@@ -39,6 +40,11 @@ struct WorseLimit {
 };
 absl::StatusOr<WorseLimit> ParseWorseLimit(std::string_view text);
 
+// Judges B against A as its baseline. Returns an entry "outcome" for each kind of damage that keeps
+// it from passing, and then one for each limit.
+std::vector<sim::SeedsComparison> JudgeGate(std::span<const RunPair> pairs,
+                                            const std::vector<WorseLimit>& limits);
+
 class Baseline {
  public:
   // `name` is that of the results, for messages.
@@ -63,15 +69,13 @@ class Baseline {
   using Key = std::tuple<std::string, std::map<std::string, std::string>, uint64_t>;
 
   static Key KeyOf(const SweepLine& line);
-  // Returns what the limits need.
+  // Returns what the gate needs.
   FigureValues Keep(const FigureValues& all) const;
-  sim::SeedsComparison Judge(const WorseLimit& limit, const Comparison& comparison) const;
 
   std::string name_;
   std::vector<WorseLimit> limits_;
   std::map<Key, Old> old_;
   std::vector<RunPair> pairs_;
-  std::vector<uint64_t> seeds_;  // of the pairs
 };
 
 // A BaselineWriter writes a line per run.

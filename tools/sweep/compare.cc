@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <numeric>
+#include <optional>
 #include <set>
 
 #include "core/base/rng.h"
 #include "nlohmann/json.hpp"
 #include "sim/text/text_format.h"
+#include "tools/sweep/page_figures.h"
 
 namespace gossamer::tool {
 namespace {
@@ -31,6 +34,10 @@ FigureComparison CompareFigure(std::span<const RunPair> pairs, const SweepFigure
   for (const RunPair& pair : pairs) {
     const auto a = figure.ValueIn(pair.a);
     const auto b = figure.ValueIn(pair.b);
+    if (IsUnknown(figure, pair.a) || IsUnknown(figure, pair.b)) {
+      ++out.unknown;
+      continue;
+    }
     if (a && !b) ++out.only_a;
     if (b && !a) ++out.only_b;
     out.never_a += IsNever(figure, pair.a) ? 1 : 0;
@@ -46,6 +53,8 @@ FigureComparison CompareFigure(std::span<const RunPair> pairs, const SweepFigure
   if (differences.empty()) return out;
   out.median_a = MedianOf(of_a);
   out.median_b = MedianOf(of_b);
+  out.mean_a = std::accumulate(of_a.begin(), of_a.end(), 0.0) / static_cast<double>(out.pairs);
+  out.mean_b = std::accumulate(of_b.begin(), of_b.end(), 0.0) / static_cast<double>(out.pairs);
   out.difference = MedianOf(differences);
   Rng rng(1, "compare");
   out.interval = sim::BootstrapMedian(differences, kDraws, &rng);
@@ -66,6 +75,7 @@ std::string OneSidedText(const FigureComparison& figure) {
   };
   add(figure.only_a, "A");
   add(figure.only_b, "B");
+  if (figure.unknown > 0) out += "; unknown in " + sim::Plural(figure.unknown, "pair");
   if (figure.never_a > 0) out += "; A never recovers in " + sim::Plural(figure.never_a, "run");
   if (figure.never_b > 0) out += "; B never recovers in " + sim::Plural(figure.never_b, "run");
   return out;
@@ -88,6 +98,7 @@ Json FigureJson(const FigureComparison& one) {
           {"pairs", one.pairs},
           {"only_a", one.only_a},
           {"only_b", one.only_b},
+          {"unknown", one.unknown},
           {"equal", one.equal},
           {"b_smaller", one.smaller},
           {"median_a", number(one.median_a)},
@@ -121,7 +132,74 @@ PairKey KeyOf(const SweepRun& run, const CellFilter& filter) {
   return key;
 }
 
+// Ignores the figures that `other` lacks because an older release wrote it.
+sim::Damage ComparableDamage(FigureValues run, const FigureValues& other) {
+  for (const char* key : {"excess_loss", "unassigned_slots", "single_copy_shards",
+                          "unsynced_shards", "failed_operations"}) {
+    if (!other.contains(key)) run.erase(key);
+  }
+  return StoredDamage(run);
+}
+
+struct DamagePair {
+  sim::Damage a;
+  sim::Damage b;
+  uint64_t seed = 0;
+};
+
+std::optional<DamageDifference> DifferenceIn(sim::DamageKind kind,
+                                             std::span<const DamagePair> pairs) {
+  DamageDifference out = {.kind = kind};
+  std::vector<int64_t> signs;
+  std::array<std::set<uint64_t>, 2> seeds;
+  int64_t balance = 0;
+  for (const DamagePair& pair : pairs) {
+    out.runs[0] += pair.a.Has(kind) ? 1 : 0;
+    out.runs[1] += pair.b.Has(kind) ? 1 : 0;
+    const int64_t more = pair.b[kind] - pair.a[kind];
+    // Equal shards differ by a slot.
+    const int64_t tolerance = kind == sim::DamageKind::kDown ? pair.a[kind] / 100 : 0;
+    if (std::abs(more) <= tolerance) continue;
+    signs.push_back(more > 0 ? 1 : -1);
+    balance += signs.back();
+    seeds[more > 0 ? 1 : 0].insert(pair.seed);
+  }
+  if (out.runs[0] != out.runs[1]) balance = out.runs[1] > out.runs[0] ? 1 : -1;
+  if (balance == 0) return std::nullopt;
+  out.worse = balance > 0 ? 1 : 0;
+  out.seeds.assign(seeds[out.worse].begin(), seeds[out.worse].end());
+  out.significant = (out.one_sided() && out.runs[out.worse] == pairs.size()) ||
+                    (out.seeds.size() > seeds[1 - out.worse].size() &&
+                     sim::WilcoxonSignedRank(signs).p_value <= kCompareAlpha);
+  return out;
+}
+
+std::vector<DamageDifference> CompareDamage(std::span<const RunPair> pairs) {
+  std::vector<DamagePair> damage;
+  for (const RunPair& pair : pairs) {
+    damage.push_back(
+        {ComparableDamage(pair.a, pair.b), ComparableDamage(pair.b, pair.a), pair.seed});
+  }
+  std::vector<DamageDifference> all;
+  for (size_t i = 0; i < sim::kDamageKinds; ++i) {
+    if (auto one = DifferenceIn(static_cast<sim::DamageKind>(i), damage))
+      all.push_back(*std::move(one));
+  }
+  return all;
+}
+
 }  // namespace
+
+bool DamageDifference::fatal() const {
+  using enum sim::DamageKind;
+  return kind == kErasedShards || kind == kDown || kind == kDeadShards;
+}
+
+std::vector<const FigureValues*> RunsOf(std::span<const RunPair> pairs) {
+  std::vector<const FigureValues*> runs;
+  for (const RunPair& pair : pairs) runs.insert(runs.end(), {&pair.a, &pair.b});
+  return runs;
+}
 
 bool FigureComparison::shown() const {
   return adjusted_p <= kCompareAlpha && (interval.low > 0 || interval.high < 0);
@@ -134,6 +212,7 @@ bool FigureComparison::too_few() const {
 Comparison Compare(std::span<const RunPair> pairs, const std::vector<SweepFigure>& figures) {
   Comparison out;
   out.pairs = pairs.size();
+  out.damage = CompareDamage(pairs);
   std::vector<double> p_values;
   for (const RunPair& pair : pairs) {
     Count(pair.verdict_a, &out.not_passed_a);
@@ -142,8 +221,8 @@ Comparison Compare(std::span<const RunPair> pairs, const std::vector<SweepFigure
     out.outcome_b.Add(pair.b, pair.unserved_shards_b);
   }
   for (const SweepFigure& figure : figures) {
-    FigureComparison one = CompareFigure(pairs, figure);
-    if (one.pairs + one.only_a + one.only_b == 0) continue;
+    FigureComparison one = CompareFigure(pairs, AsMeasured(figure, RunsOf(pairs)));
+    if (one.pairs + one.only_a + one.only_b + one.unknown == 0) continue;
     p_values.push_back(one.test.p_value);
     out.figures.push_back(std::move(one));
   }

@@ -8,6 +8,7 @@
 #ifndef GOSSAMER_TOOLS_SWEEP_COMPARE_H_
 #define GOSSAMER_TOOLS_SWEEP_COMPARE_H_
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -53,10 +54,26 @@ struct FigureComparison {
   sim::SignedRank test;
   double adjusted_p = 1;
   size_t figures = 1;  // that are judged together
+  size_t unknown = 0;  // pairs in which a run could not determine it
+  double mean_a = 0;
+  double mean_b = 0;
 
   bool shown() const;
   // Says whether so few pairs differ that nothing could be shown.
   bool too_few() const;
+};
+
+// A kind of lasting damage of which one side has more. Sides are 0 for A and 1 for B.
+struct DamageDifference {
+  sim::DamageKind kind = sim::DamageKind::kErasedShards;
+  size_t worse = 0;
+  std::array<size_t, 2> runs{};  // that have it
+  bool significant = false;
+  std::vector<uint64_t> seeds = {};  // in which that side has more; sorted
+
+  bool one_sided() const { return runs[1 - worse] == 0; }
+  // Says whether shards are erased or stay down, which no statistics can excuse.
+  bool fatal() const;
 };
 
 // NotPassed are runs that are compared though they did not pass.
@@ -76,7 +93,11 @@ struct Comparison {
   OutcomeTally outcome_a;
   OutcomeTally outcome_b;
   std::vector<FigureComparison> figures;  // those that happened anywhere
+  std::vector<DamageDifference> damage;   // the most serious first
 };
+
+// Returns the figures of both runs of every pair.
+std::vector<const FigureValues*> RunsOf(std::span<const RunPair> pairs);
 
 Comparison Compare(std::span<const RunPair> pairs, const std::vector<SweepFigure>& figures);
 

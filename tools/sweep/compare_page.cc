@@ -12,6 +12,7 @@
 #include "sim/report/html/markup.h"
 #include "sim/text/escape.h"
 #include "sim/text/text_format.h"
+#include "tools/sweep/judgement.h"
 #include "tools/sweep/page_figures.h"
 #include "tools/sweep/run_figures.h"
 
@@ -21,7 +22,7 @@ namespace {
 namespace html = sim::html;
 
 constexpr const char* kSideLetters[] = {"A", "B"};
-constexpr double kStrongEvidence = 0.01;
+constexpr const char* kGateTitle = "B against A as the baseline";
 
 const FigureValues& SideOf(const RunPair& pair, size_t side) { return side == 0 ? pair.a : pair.b; }
 
@@ -30,89 +31,11 @@ size_t RunsWith(std::span<const RunPair> pairs, size_t side, std::string_view ke
       pairs, [&](const RunPair& pair) { return HasAny(SideOf(pair, side), key); }));
 }
 
-size_t UnrecoveredRuns(std::span<const RunPair> pairs, size_t side) {
-  return static_cast<size_t>(std::ranges::count_if(pairs, [&](const RunPair& pair) {
-    return HasAny(SideOf(pair, side), "never_recovers") ||
-           HasAny(SideOf(pair, side), "emptied_shards") ||
-           HasAny(SideOf(pair, side), "clients_never_recover");
-  }));
-}
-
-size_t PairsWonBy(const FigureComparison& one, size_t side) {
-  return side == 1 ? one.smaller : one.pairs - one.equal - one.smaller;
-}
-
-// Returns the side that has significantly less. A count that is mostly zero can differ although the
-// median of its differences is zero.
-std::optional<size_t> WinnerOf(const FigureComparison& one) {
-  if (one.shown()) return one.difference < 0 ? 1 : 0;
-  if (one.figure.unit != FigureUnit::kCount || one.adjusted_p > kCompareAlpha) return std::nullopt;
-  return PairsWonBy(one, 1) > PairsWonBy(one, 0) ? 1 : 0;
-}
-
-// Returns "the outage is 8.1 s shorter".
-std::string Advantage(const FigureComparison& one, size_t side, std::span<const RunPair> pairs) {
-  const SweepFigure& figure = one.figure;
-  const std::string noun = FigureNoun(figure);
-  if (IsRecoveryFlag(figure)) {
-    return absl::StrCat(noun, " in ", RunsWith(pairs, side, figure.first), " of ",
-                        sim::Plural(pairs.size(), "run"), " instead of ",
-                        RunsWith(pairs, 1 - side, figure.first));
-  }
-  const std::string amount = RoundedFigure(figure, std::abs(one.difference));
-  if (figure.unit == FigureUnit::kMicros) return "the " + noun + " is " + amount + " shorter";
-  if (figure.unit != FigureUnit::kCount) return "the figure " + noun + " is " + amount + " lower";
-  return one.shown() ? "there are " + amount + " fewer " + noun : "there are fewer " + noun;
-}
-
-std::string PValueText(double p) {
-  return p < 0.001 ? "p\u00a0<\u00a00.001" : absl::StrFormat("p\u00a0=\u00a0%.1g", p);
-}
-
-std::string Evidence(const FigureComparison& one, size_t side) {
-  return absl::StrCat(one.adjusted_p < kStrongEvidence ? "strong" : "moderate", " evidence: in ",
-                      PairsWonBy(one, side), " of ", sim::Plural(one.pairs, "pair"), ", ",
-                      PValueText(one.adjusted_p));
-}
-
-// Returns "B (rules valkey-9.1)": with what tells the side apart, if that is short.
-std::string SideName(const Comparison& comparison, size_t side) {
-  constexpr size_t kMaxLength = 40;
-  const std::string& a = comparison.name_a;
-  const auto common =
-      static_cast<size_t>(std::ranges::mismatch(a, comparison.name_b).in1 - a.begin());
-  const size_t comma = a.substr(0, common).rfind(", ");
-  const std::string rest =
-      (side == 0 ? a : comparison.name_b).substr(comma == std::string::npos ? 0 : comma + 2);
-  if (rest.empty() || rest.size() > kMaxLength) return kSideLetters[side];
-  return absl::StrCat(kSideLetters[side], " (", rest, ")");
-}
-
-Judgement WithoutWinner(const Comparison& comparison, std::span<const RunPair> pairs) {
-  const std::string count = sim::Plural(pairs.size(), "pair") + " of runs";
-  const size_t stuck[] = {UnrecoveredRuns(pairs, 0), UnrecoveredRuns(pairs, 1)};
-  if (stuck[0] + stuck[1] > 0) {
-    return {"No winner", sim::Tone::kBad,
-            absl::StrCat("Neither is clearly better: A does not recover in ", stuck[0], " of ",
-                         sim::Plural(pairs.size(), "run"), ", and B in ", stuck[1], ".")};
-  }
-  if (comparison.figures.empty()) {
-    return {"No difference", sim::Tone::kGood, "Neither does any harm in " + count + "."};
-  }
-  const auto same = [](const FigureComparison& one) { return one.equal == one.pairs; };
-  if (std::ranges::all_of(comparison.figures, same)) {
-    return {"No difference", sim::Tone::kGood, "A and B have the same outcome in " + count + "."};
-  }
-  const bool few = std::ranges::all_of(comparison.figures, &FigureComparison::too_few);
-  return {"No winner", sim::Tone::kDoubt,
-          few ? "Too few runs differ to tell which is better; add seeds."
-              : "Neither is clearly better: chance can explain the differences in " + count + "."};
-}
-
 sim::Tile SidesTile(const FigureComparison& one, std::span<const RunPair> pairs) {
   const SweepFigure& figure = one.figure;
   sim::Tile tile = {sim::Capitalized(FigureNoun(figure)), "", "No pair has it in both runs", ""};
-  if (one.pairs == 0) return tile;
+  if (one.unknown > 0) tile.unit = "Unknown in " + sim::Plural(one.unknown, "pair");
+  if (one.pairs == 0 || one.unknown > 0) return tile;
   if (IsRecoveryFlag(figure)) {
     const size_t a = RunsWith(pairs, 0, figure.first);
     const size_t b = RunsWith(pairs, 1, figure.first);
@@ -227,7 +150,7 @@ void WriteVerdicts(const std::vector<FigureComparison>& figures, sim::Document* 
   out->Heading("Verdicts");
   if (figures.empty()) return out->Paragraph("none of the figures happened in any run");
   const bool identical = std::ranges::all_of(figures, [](const FigureComparison& one) {
-    return one.equal == one.pairs && one.only_a + one.only_b == 0;
+    return one.equal == one.pairs && one.only_a + one.only_b + one.unknown == 0;
   });
   if (identical) return out->Paragraph("every pair is identical in every figure");
   for (const FigureComparison& one : figures) {
@@ -237,42 +160,28 @@ void WriteVerdicts(const std::vector<FigureComparison>& figures, sim::Document* 
   }
 }
 
+std::vector<std::string> GateLines(const ComparePageOptions& options) {
+  std::vector<std::string> lines;
+  lines.reserve(options.gate.size());
+  for (const sim::SeedsComparison& one : options.gate) {
+    lines.push_back(std::string(sim::VerdictName(one.verdict)) + " " + one.name + ": " + one.text);
+  }
+  return lines;
+}
+
 Comparison HarmComparison(const Comparison& comparison, std::span<const RunPair> pairs) {
-  std::vector<const FigureValues*> runs;
-  for (const RunPair& pair : pairs) runs.insert(runs.end(), {&pair.a, &pair.b});
   Comparison harms = comparison;
-  harms.figures = Compare(pairs, HarmFigures(runs)).figures;
+  harms.figures = Compare(pairs, HarmFigures(RunsOf(pairs))).figures;
   return harms;
 }
 
 }  // namespace
 
-Judgement Judge(const Comparison& comparison, std::span<const RunPair> pairs) {
-  const FigureComparison* won[2] = {};
-  for (const FigureComparison& one : comparison.figures) {
-    const std::optional<size_t> side = WinnerOf(one);
-    if (side && won[*side] == nullptr) won[*side] = &one;
-  }
-  if (won[0] != nullptr && won[1] != nullptr) {
-    return {"Trade-off", sim::Tone::kDoubt,
-            absl::StrCat("With A ", Advantage(*won[0], 0, pairs), " (",
-                         PValueText(won[0]->adjusted_p), "), but with B ",
-                         Advantage(*won[1], 1, pairs), " (", PValueText(won[1]->adjusted_p), ").")};
-  }
-  const size_t side = won[0] != nullptr ? 0 : 1;
-  if (won[side] == nullptr || UnrecoveredRuns(pairs, side) > UnrecoveredRuns(pairs, 1 - side)) {
-    return WithoutWinner(comparison, pairs);
-  }
-  return {absl::StrCat(kSideLetters[side], " is better"), sim::Tone::kGood,
-          absl::StrCat(SideName(comparison, side), " is better: ",
-                       Advantage(*won[side], side, pairs), " (", Evidence(*won[side], side), ").")};
-}
-
 std::string ComparePage(const Comparison& comparison, std::span<const RunPair> pairs,
                         const ComparePageOptions& options) {
   constexpr size_t kMaxTiles = 4;
   const Comparison judged = options.chosen_figures ? comparison : HarmComparison(comparison, pairs);
-  const Judgement judgement = Judge(judged, pairs);
+  const Judgement judgement = Judge(judged);
   const std::vector<std::string> problems = SideProblems(judged);
   std::vector<sim::Tile> tiles;
   for (const FigureComparison& one : judged.figures) {
@@ -290,20 +199,21 @@ std::string ComparePage(const Comparison& comparison, std::span<const RunPair> p
   }
   return html::Page(
       "comparison", options.version, html::Scripts::kNone,
-      absl::StrCat(html::Masthead("comparison", PairCounts(comparison)),
-                   html::VerdictHeading(judgement.status, judgement.tone, judgement.sentence),
-                   html::Element("ul", "sides", sides), html::Tiles(tiles),
-                   ServedCard(judged, pairs, options), SideCards(judged, pairs),
-                   problems.empty()
-                       ? ""
-                       : html::Card("What went wrong", "", html::List(problems), "failures"),
-                   html::Element("section", "card details", details)));
+      absl::StrCat(
+          html::Masthead("comparison", PairCounts(comparison)),
+          html::VerdictHeading(judgement.status, judgement.tone, judgement.sentence),
+          html::Element("ul", "sides", sides), html::Tiles(tiles),
+          options.gate.empty() ? "" : html::Card(kGateTitle, "", html::List(GateLines(options))),
+          ServedCard(judged, pairs, options), SideCards(judged, pairs),
+          problems.empty() ? ""
+                           : html::Card("What went wrong", "", html::List(problems), "failures"),
+          html::Element("section", "card details", details)));
 }
 
 std::string CompareText(const Comparison& comparison, std::span<const RunPair> pairs,
                         const ComparePageOptions& options, const sim::Paint& paint) {
   Comparison judged = options.chosen_figures ? comparison : HarmComparison(comparison, pairs);
-  const Judgement judgement = Judge(judged, pairs);
+  const Judgement judgement = Judge(judged);
   sim::Document out(paint);
   out.Paragraph("A: " + comparison.name_a);
   out.Paragraph("B: " + comparison.name_b);
@@ -322,6 +232,8 @@ std::string CompareText(const Comparison& comparison, std::span<const RunPair> p
   out.Table(StatisticsTable(protocol));
   judged.figures.insert(judged.figures.end(), protocol.figures.begin(), protocol.figures.end());
   WriteVerdicts(judged.figures, &out);
+  if (!options.gate.empty()) out.Heading(kGateTitle);
+  out.List(GateLines(options));
   return out.str();
 }
 

@@ -10,21 +10,12 @@
 #include <string>
 #include <vector>
 
+#include "sim/measure/seeds_summary.h"
 #include "sim/report/html/slot_curve.h"
 #include "sim/text/paint.h"
 #include "tools/sweep/compare.h"
 
 namespace gossamer::tool {
-
-struct Judgement {
-  std::string status;  // "B is better"
-  sim::Tone tone = sim::Tone::kNote;
-  std::string sentence;
-};
-
-// A side is better if it has significantly less of some figure of `comparison`, significantly more
-// of none, and no more runs that never recover. The first such figure is named.
-Judgement Judge(const Comparison& comparison, std::span<const RunPair> pairs);
 
 // The slots served in A and in B.
 using ServedBySeed = std::map<uint64_t, std::array<sim::html::ServedLine, 2>>;
@@ -34,6 +25,7 @@ struct ComparePageOptions {
   bool chosen_figures = false;
   ServedBySeed served = {};  // of some pairs; stored results have none
   std::string version = {};
+  std::vector<sim::SeedsComparison> gate = {};  // of --max-worse
 };
 
 // REQUIRES: `comparison` is that of `pairs`.

@@ -15,8 +15,6 @@ struct Harm {
 };
 
 constexpr Harm kHarms[] = {
-    {"emptied_shards", "shards lose all their data"},
-    {"lost_shards", "shards are lost"},
     {"client_waiting", "requests still wait for an answer at the end"},
     {"client_lost_writes", "acknowledged writes are lost"},
     {"lost_bytes", "bytes of acknowledged writes are lost"},
@@ -24,6 +22,30 @@ constexpr Harm kHarms[] = {
 };
 
 }  // namespace
+
+sim::Damage StoredDamage(const FigureValues& figures) {
+  using enum sim::DamageKind;
+  const auto count = [&](std::string_view key) {
+    const auto found = figures.find(key);
+    return found == figures.end() ? 0 : found->second / kMillionths;
+  };
+  const bool never = count("never_recovers") > 0;
+  sim::Damage damage;
+  damage[kErasedShards] = count("emptied_shards");
+  damage[kLostWrites] = count("excess_loss");
+  damage[kDown] =
+      count("unassigned_slots") + (never ? std::max<int64_t>(count("unserved_slots"), 1) : 0);
+  damage[kDeadShards] = count("lost_shards");
+  damage[kClientsStuck] = count("clients_never_recover");
+  const bool undecided = (!never && count("unserved_slots") > 0) ||
+                         (!damage.Has(kClientsStuck) && count("client_unrecovered") > 0);
+  damage[kUndecided] = undecided ? 1 : 0;
+  damage[kUnknownWrites] = count("client_unknown_writes");
+  damage[kSingleCopies] = count("single_copy_shards");
+  damage[kUnsyncedShards] = count("unsynced_shards");
+  damage[kFailedOperations] = count("failed_operations");
+  return damage;
+}
 
 void OutcomeTally::Add(const FigureValues& figures, std::span<const int64_t> unserved_shards) {
   ++runs_;
@@ -35,41 +57,31 @@ void OutcomeTally::Add(const FigureValues& figures, std::span<const int64_t> uns
   }
   if (HasAny(figures, "never_recovers")) {
     shards_.insert(unserved_shards.begin(), unserved_shards.end());
-  } else if (HasAny(figures, "unserved_slots")) {
-    ++undecided_;
   }
+  for (const sim::DamageKind kind : StoredDamage(figures).Kinds()) ++damaged_runs_[kind];
 }
 
-size_t OutcomeTally::runs_with(std::string_view figure) const {
-  const auto found = counts_.find(figure);
-  return found == counts_.end() ? 0 : found->second.runs;
+std::string OutcomeTally::InSeeds(uint64_t count) const {
+  return " in " + sim::CountText(count) + " of " + sim::Plural(runs_, "seed");
+}
+
+std::string OutcomeTally::Clause(sim::DamageKind kind) const {
+  std::string text =
+      sim::WordsOf(kind).clause + InSeeds(static_cast<uint64_t>(damaged_runs_[kind]));
+  if (kind != sim::DamageKind::kDown || shards_.empty()) return text;
+  return text + " (" + sim::ShardsText(std::vector(shards_.begin(), shards_.end())) + ")";
 }
 
 std::vector<std::string> OutcomeTally::Clauses() const {
-  const auto in = [&](size_t count) {
-    return " in " + sim::CountText(count) + " of " + sim::Plural(runs_, "seed");
-  };
   std::vector<std::string> clauses;
-  if (const size_t never = runs_with("never_recovers"); never > 0) {
-    const std::vector<int64_t> shards(shards_.begin(), shards_.end());
-    clauses.push_back("service never recovers" + in(never) +
-                      (shards.empty() ? "" : " (" + sim::ShardsText(shards) + ")"));
-  }
-  if (undecided_ > 0) {
-    clauses.push_back("service is still down when the run ends, too soon to judge," +
-                      in(undecided_));
-  }
-  const size_t stuck = runs_with("clients_never_recover");
-  if (stuck > 0) clauses.push_back("clients never recover" + in(stuck));
-  if (const size_t open = runs_with("client_unrecovered"); open > stuck) {
-    clauses.push_back("clients have not recovered when the run ends, too soon to judge," +
-                      in(open - stuck));
+  for (const sim::DamageKind kind : damaged_runs_.Kinds()) {
+    if (kind != sim::DamageKind::kSingleCopies) clauses.push_back(Clause(kind));
   }
   for (const Harm& harm : kHarms) {
     const auto found = counts_.find(harm.figure);
     if (found == counts_.end()) continue;
     const auto worst = static_cast<uint64_t>(found->second.worst / kMillionths);
-    clauses.push_back(std::string(harm.text) + in(found->second.runs) + " (up to " +
+    clauses.push_back(std::string(harm.text) + InSeeds(found->second.runs) + " (up to " +
                       sim::CountText(worst) + ")");
   }
   return clauses;
@@ -84,6 +96,10 @@ bool IsNever(const SweepFigure& figure, const FigureValues& figures) {
   return HasAny(figures, "never_recovers") &&
          (ends_with_recovery("covered") || ends_with_recovery("ok_") ||
           ends_with_recovery("slots_out") || ends_with_recovery("refused"));
+}
+
+bool IsUnknown(const SweepFigure& figure, const FigureValues& figures) {
+  return figure.first == "client_lost_writes" && HasAny(figures, "client_unknown_writes");
 }
 
 }  // namespace gossamer::tool

@@ -51,11 +51,21 @@ std::vector<SweepFigure> HarmFigures(std::span<const FigureValues* const> runs) 
                                    ? OutageFigure(runs)
                                    : *ResolveFigure(harm.Key(), FigureKeys());
     const int64_t least = harm.name == "refused" ? sim::kNotableRefusal.us : 1;
-    const bool occurs = std::ranges::any_of(
-        runs, [&](const FigureValues* run) { return figure.ValueIn(*run).value_or(0) >= least; });
+    const bool occurs = std::ranges::any_of(runs, [&](const FigureValues* run) {
+      return figure.ValueIn(*run).value_or(0) >= least || IsUnknown(figure, *run);
+    });
     if (occurs) figures.push_back(figure);
   }
   return figures;
+}
+
+SweepFigure AsMeasured(const SweepFigure& figure, std::span<const FigureValues* const> runs) {
+  const auto any_has = [&](const char* key) {
+    return std::ranges::any_of(runs, [&](const FigureValues* run) { return run->contains(key); });
+  };
+  const bool other =
+      figure.text == "lost_writes" && !any_has("lost_writes_us") && any_has("client_errors");
+  return other ? *ResolveFigure("client_lost_writes", FigureKeys()) : figure;
 }
 
 bool IsRecoveryFlag(const SweepFigure& figure) {
@@ -101,6 +111,9 @@ void AddRun(const SweepFigure& figure, const FigureValues& run, uint64_t seed,
     row->dots.push_back({*value, "seed " + std::to_string(seed)});
   } else if (IsNever(figure, run)) {
     ++row->endless;
+  } else if (IsUnknown(figure, run)) {
+    ++row->endless;
+    row->missing = "unknown";
   }
 }
 

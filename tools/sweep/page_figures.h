@@ -21,6 +21,10 @@ SweepFigure OutageFigure(std::span<const FigureValues* const> runs);
 // Returns the figures of harm to users that occur in any of `runs`, the most serious first.
 std::vector<SweepFigure> HarmFigures(std::span<const FigureValues* const> runs);
 
+// Returns `figure`, except that lost_writes stands for client_lost_writes if the runs have a
+// workload instead of a write_rate. Reports label that figure "lost writes".
+SweepFigure AsMeasured(const SweepFigure& figure, std::span<const FigureValues* const> runs);
+
 // Says whether the figure is 1 for a run that does not recover, and otherwise 0.
 bool IsRecoveryFlag(const SweepFigure& figure);
 

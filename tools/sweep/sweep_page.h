@@ -1,5 +1,5 @@
-// The page of `sweep` names the best and the worst cell of a study, and plots each figure with a
-// row per cell and a dot per run. It has no scripts. Thread safety: a pure function.
+// The page of `sweep` recommends a cell of a study or names the trade-off, and plots each figure
+// with a row per cell and a dot per run. It has no scripts. Thread safety: a pure function.
 #ifndef GOSSAMER_TOOLS_SWEEP_SWEEP_PAGE_H_
 #define GOSSAMER_TOOLS_SWEEP_SWEEP_PAGE_H_
 
@@ -16,8 +16,7 @@ struct SweepPageInput {
   std::string name;  // of the study
   std::vector<sim::StudyAxis> axes;
   std::vector<SweepRow> rows;
-  // The first one ranks the cells. If there are none, the page shows HarmFigures and ranks by the
-  // outage.
+  // If there are none, the page shows HarmFigures.
   std::vector<SweepFigure> figures;
   std::string version;
 };

@@ -23,14 +23,20 @@ void AddFigure(const SweepFigure& figure, const SweepRow& row, std::vector<std::
   const auto never = static_cast<size_t>(
       std::count_if(row.lines.begin(), row.lines.end(),
                     [&](const SweepLine* line) { return IsNever(figure, line->figures); }));
+  const auto unknown = std::ranges::count_if(
+      row.lines, [&](const SweepLine* line) { return IsUnknown(figure, line->figures); });
   if (summary.count == 0) {
-    cells->insert(cells->end(), {never > 0 ? "never" : "-", "-", "-", "-"});
+    cells->insert(cells->end(), {never > 0     ? "never"
+                                 : unknown > 0 ? "unknown"
+                                               : "-",
+                                 "-", "-", "-"});
     return;
   }
   const auto text = [&](double value) { return figure.Number(value); };
   std::string median = text(summary.median);
   if (summary.count < row.lines.size()) {
     median += " (" + std::to_string(summary.count) +
+              (unknown > 0 ? "; " + std::to_string(unknown) + " unknown" : "") +
               (never > 0 ? "; " + std::to_string(never) + " never)" : ")");
   }
   cells->insert(cells->end(), {median, text(summary.low) + ".." + text(summary.high),
@@ -38,13 +44,13 @@ void AddFigure(const SweepFigure& figure, const SweepRow& row, std::vector<std::
 }
 
 std::string Part(const std::vector<sim::StudyAxis>& axes, const std::vector<SweepRow>& rows,
-                 std::span<const SweepFigure> figures) {
+                 std::span<const SweepFigure> figures, TableDetail detail) {
   std::vector<std::string> head;
   for (const sim::StudyAxis& axis : axes) head.push_back(axis.name);
   head.insert(head.end(), {"n", "not passed"});
   for (const SweepFigure& figure : figures) {
     head.push_back(FigureHeading(figure));
-    head.insert(head.end(), {"95 %", "p5", "p95"});
+    if (detail == TableDetail::kSpread) head.insert(head.end(), {"95 %", "p5", "p95"});
   }
   sim::TextTable table(head);
   for (size_t a = 0; a < axes.size(); ++a) table.Left(a);
@@ -52,7 +58,11 @@ std::string Part(const std::vector<sim::StudyAxis>& axes, const std::vector<Swee
     std::vector<std::string> cells = row.labels;
     cells.push_back(std::to_string(row.lines.size()));
     cells.push_back(std::to_string(FailedOf(row)));
-    for (const SweepFigure& figure : figures) AddFigure(figure, row, &cells);
+    for (const SweepFigure& figure : figures) {
+      const size_t median = cells.size();
+      AddFigure(figure, row, &cells);
+      if (detail == TableDetail::kMedians) cells.resize(median + 1);
+    }
     table.Add(std::move(cells));
   }
   return table.Render(0);
@@ -70,6 +80,12 @@ size_t WidthOf(std::string_view text) {
 
 }  // namespace
 
+OutcomeTally TallyOf(const SweepRow& row) {
+  OutcomeTally tally;
+  for (const SweepLine* line : row.lines) tally.Add(line->figures, line->unserved_shards);
+  return tally;
+}
+
 std::vector<const FigureValues*> RunsOf(const std::vector<SweepRow>& rows) {
   std::vector<const FigureValues*> runs;
   for (const SweepRow& row : rows) {
@@ -80,8 +96,12 @@ std::vector<const FigureValues*> RunsOf(const std::vector<SweepRow>& rows) {
 
 ShownFigures FiguresToShow(const std::vector<SweepRow>& rows,
                            const std::vector<SweepFigure>& chosen) {
-  if (!chosen.empty()) return {chosen, chosen.size()};
   const std::vector<const FigureValues*> runs = RunsOf(rows);
+  if (!chosen.empty()) {
+    ShownFigures shown = {chosen, chosen.size()};
+    for (SweepFigure& figure : shown.all) figure = AsMeasured(figure, runs);
+    return shown;
+  }
   ShownFigures shown = {HarmFigures(runs)};
   std::erase_if(shown.all, IsRecoveryFlag);
   shown.leading = shown.all.size();
@@ -102,10 +122,8 @@ std::string SweepHeadline(const std::vector<sim::StudyAxis>& axes,
                           const std::vector<SweepRow>& rows) {
   std::string out;
   for (const SweepRow& row : rows) {
-    OutcomeTally tally;
-    for (const SweepLine* line : row.lines) tally.Add(line->figures, line->unserved_shards);
     const std::string cell = sim::CellText(axes, row.labels);
-    for (const std::string& clause : tally.Clauses()) {
+    for (const std::string& clause : TallyOf(row).Clauses()) {
       out += sim::Wrap(cell.empty() ? clause : cell + ": " + clause, 2);
     }
   }
@@ -113,14 +131,15 @@ std::string SweepHeadline(const std::vector<sim::StudyAxis>& axes,
 }
 
 std::string SweepTable(const std::vector<sim::StudyAxis>& axes, const std::vector<SweepRow>& rows,
-                       const std::vector<SweepFigure>& figures) {
+                       const std::vector<SweepFigure>& figures, TableDetail detail) {
   std::string out;
   for (std::span<const SweepFigure> left = figures; !left.empty();) {
     size_t count = 1;
-    std::string part = Part(axes, rows, left.first(1));
+    std::string part = Part(axes, rows, left.first(1), detail);
     while (count < left.size()) {
-      std::string wider = Part(axes, rows, left.first(count + 1));
-      if (WidthOf(wider) > sim::kReportWidth) break;
+      std::string wider = Part(axes, rows, left.first(count + 1), detail);
+      // In a narrow terminal, a table that is too wide splits itself.
+      if (WidthOf(wider) > sim::ReportWidth() || wider.find("\n\n") != std::string::npos) break;
       part = std::move(wider);
       ++count;
     }

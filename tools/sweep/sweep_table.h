@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/scenario/load/study.h"
+#include "tools/sweep/outcome_tally.h"
 #include "tools/sweep/sweep_cell.h"
 #include "tools/sweep/sweep_line.h"
 
@@ -16,6 +17,8 @@ struct SweepRow {
   std::vector<std::string> labels;  // by axis
   std::vector<const SweepLine*> lines;
 };
+
+OutcomeTally TallyOf(const SweepRow& row);
 
 struct ShownFigures {
   std::vector<SweepFigure> all;
@@ -31,9 +34,10 @@ ShownFigures FiguresToShow(const std::vector<SweepRow>& rows,
 std::string SweepHeadline(const std::vector<sim::StudyAxis>& axes,
                           const std::vector<SweepRow>& rows);
 
+enum class TableDetail : bool { kMedians, kSpread };
 // Sets as many figures side by side as fit a report's width, else below each other.
 std::string SweepTable(const std::vector<sim::StudyAxis>& axes, const std::vector<SweepRow>& rows,
-                       const std::vector<SweepFigure>& figures);
+                       const std::vector<SweepFigure>& figures, TableDetail detail);
 
 }  // namespace gossamer::tool
 

@@ -134,7 +134,7 @@ Json ReplicationJson(const Audit& audit) {
                                       "replica_lost"};
     Json out;
     for (size_t i = 0; i < kShardEvents; ++i) {
-      out[kNames[i]] = {{"lost_writes", all[i].lost},
+      out[kNames[i]] = {{"lost_writes", all[i].unknown > 0 ? Json() : Json(all[i].lost)},
                         {"write_gap_us", all[i].resumed ? Json(all[i].longest_gap.us) : Json()},
                         {"median_write_latency_us", all[i].median_latency.us}};
     }

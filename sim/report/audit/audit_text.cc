@@ -19,9 +19,10 @@ namespace {
 
 constexpr size_t kFindingsOnScreen = 10;
 constexpr size_t kStepsOnScreen = 3;
-constexpr int kTitleColumns = 45;
 constexpr int kHarmColumns = 21;
 constexpr size_t kTitleIndent = 5;
+
+size_t TitleColumns() { return static_cast<size_t>(BarColumns(45)); }
 
 std::string Lines(const std::string& text, size_t indent, size_t hang = 0) {
   return Wrap(Printable(text), indent, hang);
@@ -30,16 +31,16 @@ std::string Lines(const std::string& text, size_t indent, size_t hang = 0) {
 // Returns the title with as many names as fit into its column, but at least one.
 std::string FittingTitle(const Audit& audit, const Finding& finding) {
   size_t names = 3;
-  while (names > 1 && TitleOf(audit, finding, names).size() > kTitleColumns) --names;
+  while (names > 1 && TitleOf(audit, finding, names).size() > TitleColumns()) --names;
   return Printable(TitleOf(audit, finding, names));
 }
 
 std::string FindingLines(const Audit& audit, size_t index, bool verbose, const Paint& paint) {
   const Finding& finding = audit.findings[index];
   std::string out =
-      absl::StrFormat("%3d  %-*s  ", index + 1, kTitleColumns, FittingTitle(audit, finding));
-  constexpr size_t kHarmAt = kTitleIndent + kTitleColumns + 2;
-  if (out.size() > kHarmAt) out = out.substr(0, out.size() - 2) + "\n" + std::string(kHarmAt, ' ');
+      absl::StrFormat("%3d  %-*s  ", index + 1, TitleColumns(), FittingTitle(audit, finding));
+  const size_t harm_at = kTitleIndent + TitleColumns() + 2;
+  if (out.size() > harm_at) out = out.substr(0, out.size() - 2) + "\n" + std::string(harm_at, ' ');
   const auto harm = [&](const Harm& one, Risk risk, int columns) {
     const std::string text = absl::StrFormat("%-*s", columns, HarmText(one));
     return risk == Risk::kNone ? text
@@ -81,7 +82,7 @@ std::string FindingsText(const Audit& audit, bool verbose, const Paint& paint) {
           ? absl::StrFormat("%-*s%s", kHarmColumns, "Slots down today", "After the advice")
           : "Slots down";
   std::string out =
-      "\n" + paint(Tone::kTitle, absl::StrFormat("     %-*s  %s", kTitleColumns, "If you", head)) +
+      "\n" + paint(Tone::kTitle, absl::StrFormat("     %-*s  %s", TitleColumns(), "If you", head)) +
       "\n";
   const size_t shown =
       verbose ? audit.findings.size() : std::min(audit.findings.size(), kFindingsOnScreen);

@@ -14,7 +14,9 @@ std::string WriteLatencyCell(const WriteCosts& costs) {
   return absl::StrFormat("%.1f ms", static_cast<double>(costs.median_latency.us) / 1e3);
 }
 
-std::string LostWritesCell(const WriteCosts& costs) { return CountText(costs.lost); }
+std::string LostWritesCell(const WriteCosts& costs) {
+  return costs.unknown > 0 ? "unknown" : CountText(costs.lost);
+}
 
 std::string WriteGapCell(const WriteCosts& costs) {
   if (!costs.resumed) return "no recovery";

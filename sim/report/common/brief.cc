@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 #include <tuple>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
@@ -29,15 +30,11 @@ Recovery ClientRecovery(const Outcome& o) {
   return o.clients ? o.clients->recovery() : Recovery::kUnaffected;
 }
 
+bool HasUnknownWrites(const Outcome& o) { return o.clients && o.clients->unknown > 0; }
+
 bool HasLostWrites(const Outcome& o) {
   if (o.clients) return o.clients->lost > 0;
   return o.lost_bytes.value_or(0) > 0;
-}
-
-// Every asynchronous failover loses the writes of a moment. This is more than that.
-bool HasLostManyWrites(const Outcome& o) {
-  if (o.clients) return o.clients->lost * 100 > o.clients->acknowledged;
-  return o.lost_writes >= Seconds(1);
 }
 
 // Returns "for 23 s", or "for up to 23 s" if the slots differ.
@@ -118,6 +115,13 @@ std::string Subject(const std::vector<std::string>& causes) {
   return Capitalized(causes[0]) + (causes[0] == causes[1] ? " twice" : ", then " + causes[1] + ",");
 }
 
+std::string OperationsClause(const Outcome& o) {
+  const std::vector<std::string>& failed = o.failed_operations;
+  if (failed.empty()) return {};
+  if (failed.size() > 1) return "; " + Plural(failed.size(), "operation") + " do not succeed";
+  return o.restart_unfinished ? "; the restart does not finish" : "; " + failed.front();
+}
+
 std::string VerdictSentence(const RunReport& run, const Outcome& o) {
   if (!run.formed) return "The cluster never forms.";
   std::vector<std::string> effects;
@@ -133,62 +137,31 @@ std::string VerdictSentence(const RunReport& run, const Outcome& o) {
   if (effects.size() < 2 && o.needless_failovers() > 0) {
     effects.push_back("causes " + Plural(o.needless_failovers(), "needless failover"));
   }
-  if (effects.empty()) effects.emplace_back("causes no outage");
-  return absl::StrCat(Subject(CausesOf(run)), " ", ListText(effects),
-                      o.restart_unfinished ? "; the restart does not finish." : ".");
-}
-
-// From the best to the worst.
-enum class Damage : uint8_t {
-  kNoOutage,
-  kRecovers,
-  kUnfinished,
-  kLosesWrites,
-  kUndecided,
-  kClientsStuck,
-  kUnstable,
-  kStaysDown,
-  kLosesData
-};
-constexpr const char* kSeverityNames[] = {"No outage",    "Recovers",   "Unfinished",
-                                          "Loses writes", "Undecided",  "Clients stuck",
-                                          "Unstable",     "Stays down", "Loses data"};
-
-Damage ServiceDamageOf(const Outcome& o) {
-  if (o.service() == Recovery::kNever) return Damage::kStaysDown;
-  if (o.service() == Recovery::kUnstable) return Damage::kUnstable;
-  if (ClientRecovery(o) == Recovery::kNever) return Damage::kClientsStuck;
-  const Recovery worse = std::max(o.service(), ClientRecovery(o));
-  if (worse == Recovery::kUndecided) return Damage::kUndecided;
-  return worse == Recovery::kRecovered ? Damage::kRecovers : Damage::kNoOutage;
-}
-
-Damage DamageOf(const Outcome& o) {
-  if (!o.emptied_shards.empty()) return Damage::kLosesData;
-  if (o.slots_unassigned > 0) return Damage::kStaysDown;
-  const Damage service = ServiceDamageOf(o);
-  if (service == Damage::kNoOutage ? HasLostWrites(o) : HasLostManyWrites(o)) {
-    return std::max(service, Damage::kLosesWrites);
+  if (HasUnknownWrites(o)) {
+    effects.push_back("leaves " + RoundedPlural(o.clients->unknown, "write") + " unverified");
   }
-  return o.restart_unfinished ? std::max(service, Damage::kUnfinished) : service;
+  if (!o.copies.unsynced.empty()) {
+    effects.push_back("leaves a replica of " + ShardsText(o.copies.unsynced) + " out of sync");
+  }
+  if (effects.empty()) effects.emplace_back("causes no outage");
+  return absl::StrCat(Subject(CausesOf(run)), " ", ListText(effects), OperationsClause(o), ".");
 }
 
 void SetStatus(const SeedsReport& seeds, Brief* brief) {
-  Damage worst = Damage::kNoOutage;
-  for (const SeedImpact& seed : seeds.impacts) worst = std::max(worst, DamageOf(seed.impact));
-  brief->status = kSeverityNames[static_cast<size_t>(worst)];
-  brief->tone = worst >= Damage::kClientsStuck ? Tone::kBad
-                : worst == Damage::kNoOutage   ? Tone::kGood
-                                               : Tone::kDoubt;
-  if (!seeds.violated.empty() && worst < Damage::kClientsStuck) {
+  Damage runs;  // counts them by their headline
+  for (const SeedImpact& seed : seeds.impacts) {
+    if (const auto kind = DamageOf(seed.impact).Headline()) ++runs[*kind];
+  }
+  const std::optional<DamageKind> worst = runs.Headline();
+  const bool severe = worst && IsSevere(*worst);
+  brief->status = WordsOf(worst).status;
+  brief->tone = severe ? Tone::kBad : worst ? Tone::kDoubt : Tone::kGood;
+  if (!seeds.violated.empty() && !severe) {
     brief->status = "Invariant broken";
     brief->tone = Tone::kBad;
-    return;
-  }
-  const auto count = static_cast<size_t>(std::ranges::count_if(
-      seeds.impacts, [&](const SeedImpact& seed) { return DamageOf(seed.impact) == worst; }));
-  if (worst > Damage::kRecovers && count < seeds.runs) {
-    absl::StrAppend(&brief->status, " in ", CountText(count), " of ", Plural(seeds.runs, "seed"));
+  } else if (worst && IsLasting(*worst) && std::cmp_less(runs[*worst], seeds.runs)) {
+    absl::StrAppend(&brief->status, " in ", CountText(static_cast<uint64_t>(runs[*worst])), " of ",
+                    Plural(seeds.runs, "seed"));
   }
 }
 
@@ -258,6 +231,11 @@ Tile WritesTile(const RunReport& run, const Outcome& o) {
       tile.note = absl::StrCat(RoundedCount(c.out_of_reach), c.lost == 0 ? "" : " more",
                                " cannot be read at the end");
     }
+    if (c.unknown > 0) {
+      tile.value = c.lost == 0 ? "Unknown" : "At least " + tile.value;
+      if (c.lost == 0) tile.unit.clear();
+      tile.note = Capitalized(UnknownWritesText(c.unknown));
+    }
     return tile;
   }
   if (!o.emptied_shards.empty()) {
@@ -277,36 +255,35 @@ Tile WritesTile(const RunReport& run, const Outcome& o) {
 
 Tile RecoveryTile(const RunReport& run, const Outcome& o) {
   const std::string title = "Recovery";
-  if (!o.emptied_shards.empty() && ServiceDamageOf(o) <= Damage::kRecovers) {
+  const Damage damage = DamageOf(o);
+  if (o.service() == Recovery::kNever) {
+    return {title, "None", "by the end of the run",
+            o.lost_shards.empty() ? Capitalized(o.cause)
+                                  : "No node is left of " + ShardsText(o.lost_shards),
+            true};
+  }
+  if (damage.Has(DamageKind::kUnstable)) {
+    return {title, "None", "that lasts", Plural(o.relapses, "relapse") + " without a new fault",
+            true};
+  }
+  if (damage.Has(DamageKind::kClientsStuck)) {
+    return {
+        title, "None",
+        absl::StrCat("for ", o.clients->unrecovered, " of ", Plural(o.clients->count, "client")),
+        o.down_at_end() ? "Slots are still down, too" : "Although every slot is served", true};
+  }
+  if (damage.Has(DamageKind::kUndecided)) {
+    return {title, "Not yet", "", "The run ends too soon to tell", true};
+  }
+  if (damage.Has(DamageKind::kErasedShards)) {
     return {title, "None", "of the data", "The slots are served, but their keys are gone", true};
   }
-  switch (ServiceDamageOf(o)) {
-    case Damage::kStaysDown:
-      return {title, "None", "by the end of the run",
-              o.lost_shards.empty() ? Capitalized(o.cause)
-                                    : "No node is left of " + ShardsText(o.lost_shards),
-              true};
-    case Damage::kUnstable:
-      return {title, "None", "that lasts", Plural(o.relapses, "relapse") + " without a new fault",
-              true};
-    case Damage::kClientsStuck:
-      return {
-          title, "None",
-          absl::StrCat("for ", o.clients->unrecovered, " of ", Plural(o.clients->count, "client")),
-          o.down_at_end() ? "Slots are still down, too" : "Although every slot is served", true};
-    case Damage::kUndecided:
-      return {title, "Not yet", "", "The run ends too soon to tell", true};
-    case Damage::kRecovers:
-      return {title, RoundedLength(o.recovery_time.value_or(Duration{})),
-              CausesOf(run).size() > 1 ? "at most" : "after the fault",
-              ClientRecovery(o) == Recovery::kRecovered ? "Until no request fails or hangs"
-              : o.slots_unassigned > 0                  ? "Until every assigned slot is served"
-                                                        : "Until every slot is served"};
-    case Damage::kNoOutage:
-    case Damage::kUnfinished:
-    case Damage::kLosesWrites:
-    case Damage::kLosesData:
-      break;
+  if (damage.Has(DamageKind::kOutageExtent)) {
+    return {title, RoundedLength(o.recovery_time.value_or(Duration{})),
+            CausesOf(run).size() > 1 ? "at most" : "after the fault",
+            ClientRecovery(o) == Recovery::kRecovered ? "Until no request fails or hangs"
+            : o.slots_unassigned > 0                  ? "Until every assigned slot is served"
+                                                      : "Until every slot is served"};
   }
   if (o.slots_unassigned > 0)
     return {title, "None", "by the end of the run", "Slots are unassigned", true};
@@ -323,7 +300,8 @@ std::string WorstSeedText(const SeedMeasure& measure, const SeedsReport& seeds) 
     worst = std::max(worst, value.value_or(0));
   }
   const std::string all = Plural(seeds.runs, "seed");
-  if (endless > 0) return absl::StrCat("No recovery in ", CountText(endless), " of ", all);
+  if (endless > 0)
+    return absl::StrCat(Capitalized(measure.missing), " in ", CountText(endless), " of ", all);
   return worst == 0 ? "Same in all " + all : "Worst of " + all + ": " + measure.text(worst);
 }
 
@@ -344,7 +322,8 @@ constexpr SeedMeasure kSeedMeasures[] = {
      },
      [](int64_t count) { return RoundedPlural(static_cast<uint64_t>(count), "error"); }},
     {"Acknowledged writes lost", 2, [](const Outcome& o) { return o.clients.has_value(); },
-     [](const Outcome& o) { return Measured(o.clients->lost); }, AmountText},
+     [](const Outcome& o) { return HasUnknownWrites(o) ? Measured() : Measured(o.clients->lost); },
+     AmountText, "unknown"},
     {"Acknowledged writes lost", 2, [](const Outcome& o) { return !o.clients && o.lost_bytes; },
      [](const Outcome& o) { return Measured(*o.lost_bytes); },
      [](int64_t bytes) { return BytesText(static_cast<uint64_t>(bytes)); }},
@@ -362,12 +341,15 @@ std::span<const SeedMeasure> SeedMeasures() { return kSeedMeasures; }
 
 const RunReport& ShownRun(const SeedsReport& seeds) {
   const RunReport* shown = nullptr;
-  std::tuple<Damage, bool, bool> worst;
+  std::tuple<Damage, bool, Damage, bool> worst;
   for (const RunReport& run : seeds.whole) {
-    const bool passed = run.verdict == Verdict::kPass && run.warnings.empty();
-    if (passed && run.violations.empty() && run.result.emptied_shards.empty()) continue;
-    const std::tuple rank(std::max(DamageOf(OutcomeIn(seeds, run)), Damage::kUndecided),
-                          !run.violations.empty(), run.verdict == Verdict::kFail);
+    if (run.verdict == Verdict::kPass && run.warnings.empty() && run.violations.empty()) continue;
+    // As in the status, only severe damage outranks a broken invariant.
+    const std::optional<DamageKind> kind = DamageOf(OutcomeIn(seeds, run)).Headline();
+    Damage severe;
+    Damage other;
+    if (kind && IsLasting(*kind)) (IsSevere(*kind) ? severe : other)[*kind] = 1;
+    const std::tuple rank(severe, !run.violations.empty(), other, run.verdict == Verdict::kFail);
     if (shown != nullptr && rank <= worst) continue;
     shown = &run;
     worst = rank;
@@ -383,6 +365,10 @@ Brief BriefOf(const SeedsReport& seeds) {
   brief.verdict = VerdictSentence(run, outcome);
   brief.tiles = {SlotsTile(run, outcome), ClientsTile(outcome), WritesTile(run, outcome),
                  RecoveryTile(run, outcome)};
+  if (const std::string copies = CopiesText(outcome.copies);
+      !copies.empty() && !outcome.down_at_end()) {
+    brief.tiles.back().note += "; " + copies;
+  }
   for (const SeedMeasure& measure : kSeedMeasures) {
     if (seeds.runs == 1 || !measure.applies(outcome)) continue;
     brief.tiles[measure.tile].spread = WorstSeedText(measure, seeds);
@@ -427,6 +413,14 @@ std::vector<std::string> FailuresOf(const SeedsReport& seeds, size_t limit) {
   lines.resize(limit);
   lines.push_back(absl::StrCat("and ", more, " more"));
   return lines;
+}
+
+std::string SeedCountsText(const SeedsReport& seeds) {
+  std::string counts = absl::StrCat(seeds.passed(), " passed, ", seeds.failed.size(), " failed, ",
+                                    seeds.inconclusive.size(), " inconclusive");
+  if (seeds.verdict == SeedVerdicts{seeds.failed, seeds.inconclusive}.verdict()) return counts;
+  return seeds.verdict == Verdict::kFail ? "worse than the baseline"
+                                         : "cannot be compared with the baseline";
 }
 
 }  // namespace gossamer::sim

@@ -51,14 +51,18 @@ std::vector<std::string> SetupOf(const SeedsReport& seeds);
 // and one more that counts the rest.
 std::vector<std::string> FailuresOf(const SeedsReport& seeds, size_t limit);
 
+// Explains the verdict: "18 passed, 2 failed, 0 inconclusive", or "worse than the baseline".
+std::string SeedCountsText(const SeedsReport& seeds);
+
 // A SeedMeasure is the number behind a tile, by which seeds are compared.
 struct SeedMeasure {
   std::string_view title;
   size_t tile = 0;
   bool (*applies)(const Outcome&) = nullptr;
-  // Returns nothing for a run in which the harm does not end. REQUIRES: `applies`.
+  // Returns nothing for a run in which the harm is unknown or does not end. REQUIRES: `applies`.
   std::optional<int64_t> (*of)(const Outcome&) = nullptr;
   std::string (*text)(int64_t) = nullptr;
+  const char* missing = "no recovery";  // describes a run without a value
 };
 std::span<const SeedMeasure> SeedMeasures();
 

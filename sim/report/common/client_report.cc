@@ -46,7 +46,12 @@ std::string ErrorsText(const ClientResult& c) {
 std::string LostText(const ClientResult& c, const NodeNames& names) {
   std::string text =
       absl::StrCat(CountText(c.lost), " of ", CountText(c.acknowledged), " acknowledged");
-  if (c.lost == 0) return text;
+  if (c.unknown > 0) {
+    text =
+        absl::StrCat("unknown, between ", CountText(c.lost), " and ", CountText(c.lost + c.unknown),
+                     " of ", CountText(c.acknowledged), " acknowledged");
+  }
+  if (c.lost_writes.empty()) return text;
   const LostWrite& first = c.lost_writes.front();
   return absl::StrCat(text, ", from ", SecondsText(c.first_lost - Instant{}), " to ",
                       SecondsText(c.last_lost - Instant{}), " s; the first to ", first.key, " on ",
@@ -126,7 +131,7 @@ std::string ClientSection(const RunReport& report, const Paint& paint) {
   std::string out;
   for (const ClientLine& line : ClientLines(report)) {
     const std::string text = absl::StrCat(line.name, ": ", line.text);
-    out += out.empty() ? absl::StrCat(paint(Tone::kTitle, "Clients"), ": ", line.text, "\n")
+    out += out.empty() ? paint.First(Tone::kTitle, "Clients", Wrap("Clients: " + line.text, 0))
                        : Wrap(text, 2);
   }
   return out.empty() ? out : out + "\n";

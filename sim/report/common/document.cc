@@ -50,7 +50,11 @@ void Document::Block(const std::string& tag, const std::string& content) {
 void Document::Heading(const std::string& text, size_t level) {
   std::string line = Escaped(text);
   if (format_ == Format::kMarkdown) line = std::string(level, '#') + " " + line;
-  if (format_ == Format::kText) line = (out_.empty() ? "" : "\n") + paint_(Tone::kTitle, line);
+  if (format_ == Format::kText) {
+    line = Wrap(line, 0);
+    line.pop_back();
+    line = (out_.empty() ? "" : "\n") + paint_(Tone::kTitle, line);
+  }
   Block(absl::StrCat("h", level), line + "\n");
   indent_ = 2;
 }

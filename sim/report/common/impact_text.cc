@@ -253,8 +253,8 @@ bool LosesBytes(const Outcome& o) { return o.lost_bytes.value_or(0) > 0; }
 
 // Without keys the model cannot say what the disks of a lost shard hold.
 bool KeepsWrites(const Outcome& o) {
-  const bool known =
-      o.clients ? o.clients->out_of_reach == 0 : o.lost_bytes && o.lost_shards.empty();
+  const bool known = o.clients ? o.clients->out_of_reach + o.clients->unknown == 0
+                               : o.lost_bytes && o.lost_shards.empty();
   return known && !LosesWrites(o) && !LosesBytes(o) && o.emptied_shards.empty();
 }
 
@@ -424,11 +424,13 @@ constexpr Statement kStatements[] = {
        return absl::StrCat("acknowledged writes are lost", s.In(), ": ",
                            s.Counts([](O o) { return o.clients->lost; }));
      }},
+    {[](O o) { return o.clients && o.clients->unknown > 0; },
+     [](O o) { return UnknownWritesText(o.clients->unknown); },
+     [](S s) { return WordsOf(DamageKind::kUnknownWrites).clause + s.In(); }},
     {KeepsWrites, [](O) { return std::string("no acknowledged write is lost"); }},
     {[](O o) { return o.clients && o.clients->out_of_reach > 0; },
      [](O o) {
-       return Plural(o.clients->out_of_reach, "acknowledged write") +
-              " cannot be read at the end, and may be lost";
+       return Plural(o.clients->out_of_reach, "acknowledged write") + " cannot be read at the end";
      },
      [](S s) {
        return absl::StrCat("acknowledged writes cannot be read at the end", s.In(), ": ",
@@ -440,6 +442,18 @@ constexpr Statement kStatements[] = {
        return absl::StrCat("reads missed an acknowledged write", s.In(), ": ",
                            s.Counts([](O o) { return o.clients->stale_reads; }));
      }},
+
+    // What is left undone.
+    {[](O o) { return !o.copies.unsynced.empty(); }, [](O o) { return CopiesText(o.copies); },
+     [](S s) { return WordsOf(DamageKind::kUnsyncedShards).clause + s.In(); }},
+    // An unfinished rolling restart has its own sentence.
+    {[](O o) { return o.failed_operations.size() > (o.restart_unfinished ? 1 : 0); },
+     [](O o) {
+       const size_t more = o.failed_operations.size() - 1;
+       return o.failed_operations.front() +
+              (more == 0 ? "" : "; " + Plural(more, "other operation") + " did not succeed");
+     },
+     [](S s) { return WordsOf(DamageKind::kFailedOperations).clause + s.In(); }},
 };
 
 void AddSentence(std::string clause, std::string* text) {

@@ -15,17 +15,19 @@
 namespace gossamer::sim {
 namespace {
 
-constexpr int64_t kBarColumns = 50;
-constexpr int64_t kBoxColumns = 40;
+size_t BarWidth() { return static_cast<size_t>(BarColumns(50)); }
+size_t BoxWidth() { return static_cast<size_t>(BarColumns(40)); }
 
-size_t Column(Duration at, Duration from, Duration to, int64_t columns) {
+size_t Column(Duration at, Duration from, Duration to, size_t columns) {
   const int64_t length_us = (to - from).us;
-  return length_us <= 0 ? 0 : static_cast<size_t>((at - from).us * (columns - 1) / length_us);
+  return length_us <= 0
+             ? 0
+             : static_cast<size_t>((at - from).us * static_cast<int64_t>(columns - 1) / length_us);
 }
 
 std::string Bar(const StageSamples& samples, Duration widest) {
-  std::string bar(kBarColumns, ' ');
-  const auto column = [&](Duration at) { return Column(at, Duration{}, widest, kBarColumns); };
+  std::string bar(BarWidth(), ' ');
+  const auto column = [&](Duration at) { return Column(at, Duration{}, widest, BarWidth()); };
   const size_t begin = column(Quantile(samples.begins, 50));
   const size_t end = std::max(begin, column(Quantile(samples.ends, 50)));
   const size_t last = std::max(end, column(samples.ends.back()));
@@ -43,11 +45,11 @@ std::string Reached(const StageSamples& samples) {
 
 // "|---[==|====]------|" between the extremes; a quantile's character wins over a line's.
 std::string Box(const std::vector<Duration>& sorted) {
-  std::string box(kBoxColumns, '-');
+  std::string box(BoxWidth(), '-');
   const auto column = [&](uint32_t percent) {
-    return Column(Quantile(sorted, percent), sorted.front(), sorted.back(), kBoxColumns);
+    return Column(Quantile(sorted, percent), sorted.front(), sorted.back(), BoxWidth());
   };
-  if (sorted.front() == sorted.back()) return "|" + std::string(kBoxColumns - 1, ' ');
+  if (sorted.front() == sorted.back()) return "|" + std::string(BoxWidth() - 1, ' ');
   const size_t low = column(25);
   const size_t high = column(75);
   for (size_t i = low; i <= high; ++i) box[i] = '=';
@@ -69,15 +71,17 @@ std::string StageBars(std::span<const IncidentTimes> incidents, const Paint& pai
   }
   if (widest == Duration{}) return {};
   std::string out = absl::StrCat(
-      paint(Tone::kTitle, "Phases"), ", 0 to ", SecondsText(widest),
-      " s after the injection; # median of the victims, - to the last\n",
-      absl::StrFormat("  %6s  %*s  %9s  %9s\n", "", kBarColumns + 2, "", "median s", "longest s"));
+      paint.First(Tone::kTitle, "Phases",
+                  Wrap("Phases, 0 to " + SecondsText(widest) +
+                           " s after the injection; # median of the victims, - to the last",
+                       0)),
+      absl::StrFormat("  %6s  %*s  %9s  %9s\n", "", BarWidth() + 2, "", "median s", "longest s"));
   for (size_t i = 0; i < kStages.size(); ++i) {
     const StageSamples& samples = all[i];
     if (samples.expected == 0) continue;
     const bool none = samples.lengths.empty();
     const std::string bar =
-        none ? std::string(kBarColumns, ' ') : paint(Tone::kBar, Bar(samples, widest));
+        none ? std::string(BarWidth(), ' ') : paint(Tone::kBar, Bar(samples, widest));
     std::string line =
         absl::StrFormat("  %-6s  |%s|  %9s  %9s  %s", ToAbsl(StageName(kStages[i])), bar,
                         none ? "-" : SecondsText(Quantile(samples.lengths, 50)),
@@ -103,8 +107,10 @@ std::string StageBoxes(const SeedsReport& seeds, size_t incident, const Paint& p
     absl::StrAppend(&out, line, "\n");
   }
   if (out.empty()) return out;
-  return absl::StrCat("  lengths of the phases over seeds and victims, seconds: min, [ p25, # p50,",
-                      " p75 ], max\n", out);
+  return Wrap(
+             "lengths of the phases over seeds and victims, seconds: min, [ p25, # p50, p75 ], max",
+             2) +
+         out;
 }
 
 }  // namespace gossamer::sim

@@ -250,11 +250,10 @@ void AddViolations(const RunReport& run, Story* story) {
   for (const Violation& violation : run.violations) {
     if (told.size() == kMaxEntriesOfAKind) break;
     if (!told.emplace(violation.at, violation.invariant).second) continue;
-    story->push_back(
-        {Instant{} + violation.at,
-         absl::StrCat("The invariant ", violation.invariant, " is broken, ",
-                      SecondsText(violation.at), " s into the run: ",
-                      Clip(violation.text.substr(0, violation.text.find(';')), 120), ".")});
+    story->push_back({Instant{} + violation.at,
+                      absl::StrCat("The invariant ", violation.invariant, " is broken, ",
+                                   SecondsText(violation.at), " s into the run: ",
+                                   violation.text.substr(0, violation.text.find(';')), ".")});
   }
 }
 

@@ -74,7 +74,8 @@ std::string CsvLine(std::string CsvCell::*part, const RunReport& run,
   const auto add_values_up_to = [&](size_t position) {
     for (; next < position; ++next) {
       const std::optional<int64_t> value = measured.Get(values[next].name);
-      row.push_back({values[next].Key(), value ? absl::StrCat(*value) : ""});
+      const char* const missing = measured.IsUnknown(values[next].name) ? "unknown" : "";
+      row.push_back({values[next].Key(), value ? absl::StrCat(*value) : missing});
     }
   };
   // Released columns keep their places, so other columns stand between those of the table.

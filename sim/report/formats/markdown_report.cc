@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
+#include "sim/report/common/brief.h"
 #include "sim/report/common/impact_text.h"
 #include "sim/report/common/processor_text.h"
 #include "sim/report/text/sections.h"
@@ -96,8 +97,7 @@ std::string SetupLine(const SeedsReport& summary) {
     return absl::StrCat(setup, "seed ", first.seed, ", digest ", DigestText(first.result.digest));
   }
   return absl::StrCat(setup, summary.runs, " seeds, ", first.seed, " to ", summary.last_seed, ": ",
-                      summary.passed(), " passed, ", summary.failed.size(), " failed, ",
-                      summary.inconclusive.size(), " inconclusive");
+                      SeedCountsText(summary));
 }
 
 void WriteScenario(const SeedsReport& summary, Document* out) {

@@ -21,7 +21,7 @@ std::string PercentAt(const AxisScale& scale, int64_t value) {
 }
 
 std::string RowSummary(const DotRow& row, const DotAxis& axis) {
-  const std::string endless = absl::StrCat("no recovery in ", CountText(row.endless), " of ",
+  const std::string endless = absl::StrCat(row.missing, " in ", CountText(row.endless), " of ",
                                            Plural(row.endless + row.dots.size(), "run"));
   if (row.dots.empty()) return row.endless == 0 ? "did not happen" : Element("b", "harm", endless);
   std::vector<const Dot*> sorted;
@@ -35,7 +35,7 @@ std::string RowSummary(const DotRow& row, const DotAxis& axis) {
     text = absl::StrCat("median ", axis.text(twice_median / 2), ", worst ", text, " (", worst.name,
                         ")");
   } else if (sorted.size() > 1) {
-    text += " in " + Plural(sorted.size(), "run");
+    text += " in each of " + Plural(sorted.size(), "run");
   }
   return XmlEscape(text) + (row.endless == 0 ? "" : "; " + Element("b", "harm", endless));
 }

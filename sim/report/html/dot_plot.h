@@ -22,8 +22,9 @@ struct Dot {
 struct DotRow {
   std::string label;  // may be empty
   std::vector<Dot> dots;
-  size_t endless = 0;    // runs without a value, because they do not recover
+  size_t endless = 0;    // runs without a value, for the reason in `missing`
   std::string css = {};  // "a" or "b": the colour of a side of a comparison
+  std::string missing = "no recovery";
 };
 
 struct DotAxis {

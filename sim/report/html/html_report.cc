@@ -64,6 +64,7 @@ std::string SpreadSection(const SeedsReport& seeds, const RunReport& shown) {
   for (const SeedMeasure& measure : SeedMeasures()) {
     if (!measure.applies(seeds.impacts.front().impact)) continue;
     DotRow row;
+    row.missing = measure.missing;
     for (const SeedImpact& seed : seeds.impacts) {
       if (const std::optional<int64_t> value = measure.of(seed.impact)) {
         row.dots.push_back({*value, absl::StrCat("seed ", seed.seed), seed.seed == shown.seed});

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/measure/outcome_text.h"
 #include "sim/measure/phase_facts.h"
 #include "sim/measure/phases.h"
 #include "sim/measure/processor_load.h"
@@ -193,6 +194,10 @@ void ImpactFields(const Outcome& o, JsonFields& out) {
           "null if the run does not recover");
   out.Add("peak_hanging", ValueIf(workload, clients.peak_hanging),
           "peak number of requests that had waited for over a second, sampled");
+  out.Add("damage", WordsOf(DamageOf(o).Headline()).key, "the most serious kind of damage");
+  out.Add("single_copy_shards", o.copies.single, AboutValue("single-copy-shards"), CountsSchema());
+  out.Add("unsynced_shards", o.copies.unsynced, AboutValue("unsynced-shards"), CountsSchema());
+  out.Add("failed_operations", o.failed_operations, AboutValue("failed-operations"));
 }
 
 void OutageFields(const SlotOutage& outage, JsonFields& out) {
@@ -293,7 +298,9 @@ void ClientFields(const ClientResult& c, JsonFields& out) {
   out.Add("latency_max_us", static_cast<int64_t>(c.latency.max_us()),
           "maximum latency of successful requests");
   out.Add("acknowledged", c.acknowledged, "acknowledged writes");
-  out.Add("lost", c.lost, AboutValue("client-lost-writes"));
+  out.Add("lost", ValueIf(c.lost > 0 || c.unknown == 0, c.lost),
+          "acknowledged writes that no longer exist; null instead of 0 if some are unknown");
+  out.Add("unknown", c.unknown, AboutValue("client-unknown-writes"));
   out.List("lost_writes", c.lost_writes, "the first lost writes", LostWriteFields);
   out.Add("out_of_reach", c.out_of_reach,
           "acknowledged writes that are not known to be lost, but are not served at the end");

@@ -209,7 +209,7 @@ void WriteTraffic(const RunReport& report, Document* out) {
 void WriteSeedPhases(const SeedsReport& summary, size_t index, Document* out) {
   const SeedIncident& incident = summary.incidents[index];
   out->Heading(absl::StrCat("Incident ", incident.number, " at ", InjectedText(incident), ": ",
-                            Clip(incident.text, 65)));
+                            incident.text));
   Document::Rows table = {{"from the injection, seconds", absl::StrCat("of ", summary.runs), "min",
                            "p50", "p90", "p99", "max", "min at", "max at"}};
   for (const SeedPhase& phase : summary.phases) {

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
 #include "nlohmann/json.hpp"
+#include "sim/report/common/brief.h"
 #include "sim/report/common/impact_text.h"
 #include "sim/report/common/processor_text.h"
 #include "sim/report/common/stage_text.h"
@@ -57,8 +58,7 @@ std::string ComparisonsText(const SeedsReport& summary, const Paint& paint) {
 std::string SeedsVerdict(const SeedsReport& summary, const Paint& paint) {
   std::string out = absl::StrCat(paint(Tone::kTitle, "Verdict:"), " ",
                                  paint(ToneOf(summary.verdict), VerdictName(summary.verdict)), " (",
-                                 summary.passed(), " passed, ", summary.failed.size(), " failed, ",
-                                 summary.inconclusive.size(), " inconclusive)\n");
+                                 SeedCountsText(summary), ")\n");
   out += WarningLines(summary.Warnings(), paint);
   for (const auto& [what, seeds] :
        {std::pair{"failed", &summary.failed}, std::pair{"inconclusive", &summary.inconclusive}}) {

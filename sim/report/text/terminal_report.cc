@@ -1,6 +1,7 @@
 #include "sim/report/text/terminal_report.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -16,7 +17,6 @@
 namespace gossamer::sim {
 namespace {
 
-constexpr size_t kTerminalFailures = 3;
 constexpr size_t kTitleColumns = 26;
 
 std::string TileLines(const Tile& tile, const Paint& paint) {
@@ -32,7 +32,7 @@ std::string TileLines(const Tile& tile, const Paint& paint) {
 
 // Draws a bar per stage, from its median begin to its median end.
 std::string PhaseLines(const RunReport& run, const Paint& paint) {
-  constexpr int64_t kColumns = 30;
+  const int64_t columns = BarColumns(30);
   constexpr const char* kTitles[] = {"Detection", "FAIL propagation", "Election",
                                      "Slot map propagation"};
   std::vector<StageSamples> stages;
@@ -51,11 +51,11 @@ std::string PhaseLines(const RunReport& run, const Paint& paint) {
       continue;
     }
     const auto column = [&](const std::vector<Duration>& times) {
-      return static_cast<size_t>(Quantile(times, 50).us * (kColumns - 1) / widest.us);
+      return static_cast<size_t>(Quantile(times, 50).us * (columns - 1) / widest.us);
     };
     std::string bar(column(samples.begins), ' ');
     bar.resize(column(samples.ends) + 1, '#');
-    bar.resize(kColumns, ' ');
+    bar.resize(static_cast<size_t>(columns), ' ');
     const std::string median = RoundedLength(Quantile(samples.lengths, 50));
     const std::string longest = RoundedLength(samples.lengths.back());
     absl::StrAppend(&out, "|", paint(Tone::kBar, bar), "| ", median,
@@ -74,13 +74,10 @@ std::string ClosingLines(const SeedsReport& seeds, const Paint& paint) {
                                  DigestText(one ? seeds.first().result.digest : seeds.digest), "\n",
                                  paint(Tone::kTitle, "Verdict:"), " ",
                                  paint(ToneOf(seeds.verdict), VerdictName(seeds.verdict)));
-  if (!one) {
-    absl::StrAppend(&out, " (", seeds.passed(), " passed, ", seeds.failed.size(), " failed, ",
-                    seeds.inconclusive.size(), " inconclusive)");
-  }
+  if (!one) absl::StrAppend(&out, " (", SeedCountsText(seeds), ")");
   out += "\n" + WarningLines(seeds.Warnings(), paint);
-  for (const std::string& line : FailuresOf(seeds, kTerminalFailures)) {
-    out += "  - " + Clip(line, kReportWidth - 4) + "\n";
+  for (const std::string& line : FailuresOf(seeds, SIZE_MAX)) {
+    out += Wrap("- " + line, 2);
   }
   if (seeds.FirstNotPassed() == nullptr) return out;
   const RunReport& shown = ShownRun(seeds);

@@ -79,9 +79,10 @@ std::string VictimTable(const IncidentTimes& incident, const NodeNames& names, c
     AddVictimRow(incident, victims[i], &table);
     shown.insert({victims[i].node, victims[i].winner});
   }
-  return absl::StrCat(paint(Tone::kTitle, absl::StrCat("Victims of incident ", incident.number)),
-                      ": ", ToAbsl(Clip(incident.text, 50)), all ? "" : " (slowest and fastest)",
-                      "\n", table.Render(2), NamesText(shown, names));
+  const std::string title = absl::StrCat("Victims of incident ", incident.number);
+  const std::string head = title + ": " + incident.text + (all ? "" : " (slowest and fastest)");
+  return paint.First(Tone::kTitle, title, Wrap(head, 0)) + table.Render(2) +
+         NamesText(shown, names);
 }
 
 // Tells of actions, and faults that took nobody away; the others are incidents with times of their

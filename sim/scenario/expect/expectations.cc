@@ -184,6 +184,14 @@ Judgement JudgeMetric(const Expectation& e, const RunFacts& facts) {
       holds && e.max && unjudged != facts.unjudged.end())
     return {Verdict::kInconclusive, e.name + ": " + unjudged->second};
   const auto note = facts.metric_notes.find(e.name);
+  if (const auto open = facts.uncertainty.find(e.name); open != facts.uncertainty.end()) {
+    const int64_t most = value + open->second;
+    const bool always = holds && most <= e.max.value_or(most);
+    const bool never = value > e.max.value_or(value) || most < e.min.value_or(most);
+    if (!always && !never) judgement.verdict = Verdict::kInconclusive;
+    judgement.reason = e.name + " is unknown, " + RangeText(e.name, value, most) +
+                       (always ? AsExpected(e) : demand);
+  }
   if (holds || note == facts.metric_notes.end()) return judgement;
   if (note->second.undecided) judgement.verdict = Verdict::kInconclusive;
   judgement.reason += ": " + note->second.text;

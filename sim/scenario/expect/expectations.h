@@ -92,6 +92,8 @@ struct RunFacts {
   std::map<std::string, MetricNote> metric_notes;
   // The invariants that judged no case, each with a text that says so.
   std::map<std::string, std::string> unjudged = {};
+  // The metrics that may be higher than measured, and by how much.
+  std::map<std::string, int64_t> uncertainty = {};
 };
 
 enum class Verdict : uint8_t { kPass, kFail, kInconclusive };

@@ -54,7 +54,7 @@ constexpr RunValue kTable[] = {
     {"emptied-shards", kCount,
      "shards that are served at the end, but lost all data to a replica that never synced or, "
      "without a workload, in a restart",
-     ValueUses{.sweep = 28, .harm = 1}},
+     ValueUses{.csv = 18, .sweep = 28, .harm = 1}},
     {"lost-writes", kMicros,
      "duration of the acknowledged writes that a successor lacks, in the worst shard; needs a "
      "write_rate",
@@ -71,7 +71,13 @@ constexpr RunValue kTable[] = {
      "slots that rebalance and remove-node moved, and with `data` or a workload also "
      "migrate-slots"},
     {"failed-operations", kCount,
-     "scaling operations and slot migrations that gave up, or had not finished at the end"},
+     "manual failovers, slot migrations, scaling, rolling restarts and commands that were refused, "
+     "gave up, or had not finished at the end",
+     ValueUses{.csv = 23, .sweep = 35}},
+    {"single-copy-shards", kCount, "shards whose live primary has no replica in sync at the end",
+     ValueUses{.csv = 21, .sweep = 33}},
+    {"unsynced-shards", kCount, "shards with a live node that fails to replicate them at the end",
+     ValueUses{.csv = 22, .sweep = 34}},
     {"live-voters", kCount, "live primaries with slots after the last incident"},
     {"quorum", kCount,
      "voting primaries that a FAIL or an election needed after the last incident"},
@@ -84,7 +90,10 @@ constexpr RunValue kTable[] = {
     {"client-unrecovered", kCount, "clients whose requests still hang or fail at the end",
      ValueUses{.sweep = 27, .label = "unrecovered clients"}},
     {"client-lost-writes", kCount, "acknowledged writes that no longer exist",
-     ValueUses{.sweep = 15, .harm = 4, .label = "lost writes"}},
+     ValueUses{.csv = 19, .sweep = 15, .harm = 4, .label = "lost writes"}},
+    {"client-unknown-writes", kCount,
+     "acknowledged writes of which it is unknown whether they exist",
+     ValueUses{.csv = 20, .sweep = 32, .label = "unknown writes"}},
     {"client-stale-reads", kCount, "reads that missed an acknowledged write"},
     {"messages", kCount, "cluster bus messages delivered", ValueUses{.csv = 3}},
     {"bytes", kCount, "bytes of cluster bus messages delivered", ValueUses{.csv = 4}},
@@ -142,6 +151,10 @@ constexpr RunValue kTable[] = {
      ValueUses{.metric = false, .sweep = 29, .harm = 6, .label = "outage"}},
     {"slots-out-mean", kMicros, "time without a server, averaged over all slots",
      ValueUses{.metric = false, .sweep = 30, .harm = 7, .label = "mean outage per slot"}},
+    {"excess-loss", kCount, "1 if more writes are lost than a failover explains, else 0",
+     ValueUses{.metric = false, .sweep = 31}},
+    {"unassigned-slots", kCount, "slots that never had an owner",
+     ValueUses{.metric = false, .sweep = 36}},
 };
 
 }  // namespace run_values

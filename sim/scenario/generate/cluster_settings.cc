@@ -52,6 +52,7 @@ struct ServerRelease {
   std::string title;  // "Valkey 9.1.2"; empty if unknown
   std::string rules;
   bool exact = true;  // false: `rules` are those of the nearest known release
+  std::string missing_bugs = {};
 };
 
 ServerRelease ReleaseOf(const NodeReport& report) {
@@ -75,7 +76,8 @@ ServerRelease ReleaseOf(const NodeReport& report) {
   return {
       (valkey ? "Valkey " : "Redis ") + version,
       std::string(NearestRuleSet(product, static_cast<int>(parts[0]), static_cast<int>(parts[1]))),
-      ParseRules(product + "-" + version).ok()};
+      ParseRules(product + "-" + version).ok(),
+      MissingBugsText(product, static_cast<int>(parts[0]), static_cast<int>(parts[1]))};
 }
 
 class SettingsReader {
@@ -155,6 +157,10 @@ class SettingsReader {
       const ServerRelease release = ReleaseOf(ReportOf(node));
       rules.push_back(release.rules);
       if (release.title.empty() || ++titles[release.title] > 1) continue;
+      if (!release.missing_bugs.empty() && !sources_.rules) {
+        Assume(release.title + " is simulated as " + release.rules + "; " + release.missing_bugs +
+               ".");
+      }
       if (release.exact || sources_.rules) continue;
       Assume(release.title + " has no rule set; the nearest one, " + release.rules + ", is used.");
     }

@@ -5,6 +5,7 @@
 #include "core/base/words.h"
 #include "core/cluster/settings/bugs.h"
 #include "core/cluster/settings/config_options.h"
+#include "sim/scenario/load/load_directives.h"
 #include "sim/scenario/load/load_parts.h"
 #include "sim/scenario/types/releases.h"
 #include "sim/scenario/types/units.h"
@@ -88,6 +89,12 @@ void LoadOption(const TreeNode& key, const TreeNode& value, bool running, Diagno
                 std::map<std::string, std::string>* config) {
   if (key.refused || value.refused) return;
   const OptionInfo* info = FindOption(key.text);
+  if (info == nullptr && IsSimulatedDirective(key.text)) {
+    ErrorAt(sink, key, Quoted(key.text) + " is not a cluster option",
+            running ? "change it with `action: command` and CONFIG SET"
+                    : "set it under workload.server");
+    return;
+  }
   if (info == nullptr) {
     const std::string_view nearest = NearestOption(key.text);
     ErrorAt(sink, key, "unknown option " + Quoted(key.text),

@@ -81,4 +81,8 @@ void LoadDirectives(const TreeNode& node, DiagnosticSink* sink,
   }
 }
 
+bool IsSimulatedDirective(std::string_view name) {
+  return WhyNotSimulated(server::CanonicalName(Lower(name))).empty();
+}
+
 }  // namespace gossamer::sim

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <string>
+#include <string_view>
 
 #include "sim/scenario/load/load_parts.h"
 
@@ -13,6 +14,9 @@ namespace gossamer::sim {
 // simulation. The others are added under their canonical names.
 void LoadDirectives(const TreeNode& node, DiagnosticSink* sink,
                     std::map<std::string, std::string>* directives);
+
+// Says whether LoadDirectives() accepts a directive of that name.
+bool IsSimulatedDirective(std::string_view name);
 
 }  // namespace gossamer::sim
 

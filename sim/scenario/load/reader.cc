@@ -7,6 +7,7 @@
 #include "core/base/strings.h"
 #include "core/base/words.h"
 #include "sim/scenario/load/reader_help.h"
+#include "sim/scenario/types/client_library.h"
 #include "sim/scenario/types/units.h"
 
 namespace gossamer::sim {
@@ -363,7 +364,7 @@ bool MapReader::Read(std::string_view key, std::string* out) const {
     const std::vector<std::string_view> words = row.words();
     if (std::find(words.begin(), words.end(), value->text) == words.end()) {
       ErrorAt(sink_, *value, "unknown " + std::string(key) + " " + Quoted(value->text),
-              NearestHelp(value->text, words));
+              row.words == LibraryWords ? UnknownLibraryHelp() : NearestHelp(value->text, words));
       return false;
     }
   }

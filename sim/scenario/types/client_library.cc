@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "core/base/check.h"
+#include "core/base/strings.h"
+#include "core/base/words.h"
 
 namespace gossamer::sim {
 namespace {
@@ -214,6 +216,10 @@ constexpr ClientLibrary kLibraries[] = {
     {"node-redis-5", "node-redis 5: no timeout; a refresh only after MOVED", NodeRedis5()},
     {"valkey-glide-2", "Valkey GLIDE 2: 250 ms for a request; a refresh every 60 s",
      ValkeyGlide2()},
+    {"jedis", "the same as jedis-5", Jedis5()},
+    {"go-redis", "the same as go-redis-9", GoRedis9()},
+    {"node-redis", "the same as node-redis-5", NodeRedis5()},
+    {"valkey-glide", "the same as valkey-glide-2", ValkeyGlide2()},
 };
 
 }  // namespace
@@ -232,6 +238,11 @@ const ClientLibrary& FindLibrary(std::string_view word) {
                    [word](const ClientLibrary& library) { return library.word == word; });
   GOSSAMER_CHECK(found != std::end(kLibraries));
   return *found;
+}
+
+std::string UnknownLibraryHelp() {
+  return "one of: " + Joined(LibraryWords()) +
+         "; for another library, set its timeout, retries and refresh_every in a workload";
 }
 
 }  // namespace gossamer::sim

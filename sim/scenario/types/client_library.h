@@ -6,6 +6,7 @@
 #define GOSSAMER_SIM_SCENARIO_TYPES_CLIENT_LIBRARY_H_
 
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -23,6 +24,10 @@ std::span<const ClientLibrary> ClientLibraries();
 std::vector<std::string_view> LibraryWords();
 // Returns the library with this name. REQUIRES: it exists.
 const ClientLibrary& FindLibrary(std::string_view word);
+
+// Returns the help for an unknown library. It suggests no similar name, since that is often a
+// library with different behavior.
+std::string UnknownLibraryHelp();
 
 }  // namespace gossamer::sim
 

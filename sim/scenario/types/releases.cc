@@ -152,8 +152,11 @@ Parsed<RulesChoice> ParseRules(std::string_view text) {
   if (series == nullptr) series = other;
   if (series == nullptr) return UnknownRules(text, version);
   const std::string rules(series->rules);
-  return RulesChoice{rules, ProductTitle(VersionOf(*series).product) + " " + version->number +
-                                " is simulated with the rule set " + rules};
+  const TypedVersion known = VersionOf(*series);
+  const std::string bugs = MissingBugsText(known.product, known.major, known.minor.value_or(0));
+  return RulesChoice{rules, ProductTitle(known.product) + " " + version->number +
+                                " is simulated with the rule set " + rules +
+                                (bugs.empty() ? "" : "; " + bugs)};
 }
 
 std::string ReleasePattern() {
@@ -187,6 +190,15 @@ std::string_view NearestRuleSet(std::string_view product, int major, int minor) 
     if (known.product == product && (rules.empty() || reached)) rules = series.rules;
   }
   return rules;
+}
+
+std::string MissingBugsText(std::string_view product, int major, int minor) {
+  if (product != "redis" || major > 6) return {};
+  // Patch releases differ, so the bugs are not planted by default.
+  // SOURCE: core/cluster/settings/bugs.cc; https://github.com/redis/redis/pull/7398.
+  const std::string older = std::pair(major, minor) <= std::pair(6, 0) ? "R-7395,R-7287," : "";
+  return "results may be optimistic unless you add the known bugs of that series: run --bugs " +
+         older + "R-8435,R-9351";
 }
 
 }  // namespace gossamer::sim

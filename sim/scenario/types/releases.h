@@ -46,6 +46,10 @@ std::string ReleasePattern();
 // its oldest one. REQUIRES: `product` is "redis" or "valkey".
 std::string_view NearestRuleSet(std::string_view product, int major, int minor);
 
+// Returns "results may be optimistic unless ...", or an empty text if no bug is
+// known that the version has and its rule set lacks.
+std::string MissingBugsText(std::string_view product, int major, int minor);
+
 }  // namespace gossamer::sim
 
 #endif  // GOSSAMER_SIM_SCENARIO_TYPES_RELEASES_H_

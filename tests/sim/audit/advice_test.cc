@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/audit/harm.h"
 #include "sim/report/audit/advice_text.h"
 #include "sim/report/audit/summary_text.h"
 #include "tests/sim/audit/reported_cluster.h"
@@ -272,6 +273,15 @@ TEST(SamplingTest, TheBudgetCoversAllRunsAndNoFatalLossIsOmitted) {
     for (const Case& one : finding.group.cases) fatal.insert(one.front());
   }
   EXPECT_EQ(fatal.size(), kSingles);
+}
+
+TEST(HarmTest, LostDataIsWorseThanAClusterThatStaysDown) {
+  Harm down;
+  down.slots_unserved = down.slots_stay_down = kSlots;
+  Harm erased;
+  erased.data_loss = DataLoss::kAll;
+  EXPECT_TRUE(IsWorse(erased, down));
+  EXPECT_EQ(ChangeOf(down, erased), Change::kWorse);
 }
 
 }  // namespace

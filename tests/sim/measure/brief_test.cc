@@ -6,10 +6,12 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "sim/measure/outcome_text.h"
+#include "sim/measure/phase_facts.h"
 #include "sim/report/common/rounded_text.h"
 #include "sim/report/common/story.h"
 #include "sim/report/html/html_charts.h"
@@ -218,6 +220,87 @@ TEST(Brief, SaysThatARollingRestartDoesNotFinish) {
       BriefOfRun(RunSix("{at: 10s, action: rolling-restart, target: {node: 3}, down: 1m}"));
   EXPECT_EQ(brief.status, "Unfinished");
   EXPECT_THAT(brief.verdict, HasSubstr("does not finish"));
+}
+
+TEST(Damage, DataOutranksServiceThenCopiesOperationsAndOutage) {
+  std::vector<Outcome> worst_first(6);
+  worst_first[0].emptied_shards = {1};
+  worst_first[1].slots_unserved = kSlots;
+  worst_first[2].copies.single = {0, 1};
+  worst_first[3].failed_operations = {"a", "b", "c"};
+  worst_first[4].slots_out = worst_first[4].slots_out_peak = kSlots;
+  for (size_t i = 1; i < worst_first.size(); ++i) {
+    EXPECT_GT(DamageOf(worst_first[i - 1]), DamageOf(worst_first[i])) << i;
+  }
+}
+
+TEST(Brief, SaysThatAFailoverTimesOutOrIsRefused) {
+  const std::string failover = "{at: 10s, action: failover, target: {node: 3}}";
+  EXPECT_THAT(RunSix(failover).warnings, ElementsAre());
+  const RunReport late = RunSix(
+      "{at: 5s, action: add-node, to_shard: 0}, {at: 9s, action: failover, target: {node: 6}}",
+      "rules: valkey-9.1\ndata: {size_per_shard: 500MB}\n");
+  EXPECT_EQ(BriefOfRun(late).status, "Unfinished");
+  ExpectInAllReports(late, "manual failover to node 6 at 9.000 s timed out");
+  const RunReport refused = RunSix("{at: 10s, action: failover, target: {node: 0}}",
+                                   "expect: [{metric: failed-operations, max: 0}]\n");
+  EXPECT_EQ(refused.verdict, Verdict::kFail);
+  EXPECT_THAT(BriefOfRun(refused).verdict, HasSubstr("was refused"));
+}
+
+TEST(Brief, SaysThatAShardHasNoCopy) {
+  const std::string restart = "{at: 10s, for: 1s, fault: kill, target: {node: 4}";
+  EXPECT_THAT(OutcomeOf(RunSix(restart + "}")).copies.single, ElementsAre());
+  for (const RunReport& run :
+       {RunSix(restart + ", with_data: false}", "data: {size_per_shard: 50GB}\n"),
+        RunSix(restart + ", with_disk: false}", "expect: [{state: served, by: end}]\n")}) {
+    EXPECT_EQ(BriefOfRun(run).status, "Out of sync");
+    EXPECT_THAT(run.warnings, ElementsAre("shard 1 has no replica in sync at the end"));
+  }
+  EXPECT_THAT(BriefOfRun(RunSix("{at: 10s, fault: kill, target: {node: 4}}")).tiles[3].note,
+              HasSubstr("shard 1 has no replica in sync at the end"));
+}
+
+TEST(Brief, UnknownWritesAreNeverZeroAndMeetNoLimitThatTheyCouldExceed) {
+  RunReport run = RunSix("", R"(workload: {rate: 10}
+expect:
+  - {metric: client-lost-writes, max: 6}
+  - {metric: client-lost-writes, max: 7}
+  - {metric: client-lost-writes, min: 8})");
+  const auto clients = std::make_shared<ClientResult>(*run.result.clients);
+  clients->unknown = 7;
+  run.result.clients = clients;
+  EXPECT_EQ(BriefOfRun(run).status, "Data unknown");
+  EXPECT_EQ(BriefOfRun(run).tiles[2].value, "Unknown");
+  EXPECT_THAT(TextReport(run), HasSubstr("lost writes: unknown, between 0 and 7"));
+  EXPECT_THAT(Unwrapped(TextReport(run)), testing::Not(HasSubstr("No acknowledged write")));
+  EXPECT_TRUE(JsonReport(run)["clients"]["lost"].is_null());
+  EXPECT_THAT(CsvReport(Runs{run}), HasSubstr(",unknown,7,"));
+  RunFacts facts;
+  facts.complete = true;
+  AddRunValues(run, OutcomeOf(run), &facts);
+  const std::vector<ExpectationResult> results = Evaluate(run.scenario, facts);
+  EXPECT_EQ(results[0].verdict, Verdict::kInconclusive);
+  EXPECT_EQ(results[1].verdict, Verdict::kPass);
+  EXPECT_EQ(results[2].verdict, Verdict::kFail);
+}
+
+TEST(Brief, AnExpectationThatCannotBeJudgedIsNotMet) {
+  for (const std::string expect :
+       {"{metric: lost-writes, max: 0s}]", "{metric: lost-bytes, max: 0}]",
+        "{invariant: one_writer}]",
+        "{metric: client-lost-writes, max: 0}]\nworkload: {rate: 10, reads: 100%}"}) {
+    const RunReport run = RunSix("{at: 10s, action: failover, mode: takeover, target: {node: 3}}",
+                                 "expect: [{state: ok, by: end}, " + expect);
+    EXPECT_EQ(run.verdict, Verdict::kInconclusive) << expect;
+  }
+}
+
+TEST(Brief, NoReasonIsCutOff) {
+  const RunReport run = RunSix("{at: 10s, fault: kill, target: {node: [0, 1]}}");
+  const std::string text = Unwrapped(TerminalReport(SummarizeSeeds(Runs{run})));
+  ASSERT_FALSE(run.reasons.empty());
+  for (const std::string& reason : run.reasons) EXPECT_THAT(text, HasSubstr(reason));
 }
 
 TEST(ShardFigures, TheAxisCoversTheWholeOutageOfALostShard) {

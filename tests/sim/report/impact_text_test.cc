@@ -60,8 +60,8 @@ TEST(ImpactTest, SaysWhatClientsSee) {
             calm +
                 "Clients never recover: 12,302 requests still wait for an answer at the end, for "
                 "up to 39.9 s. Clients get errors for 5.3 s: 842 of 60,000 requests (1.4 %). 1 "
-                "acknowledged write is lost. 7 acknowledged writes cannot be read at the end, "
-                "and may be lost. 1 read missed an acknowledged write.");
+                "acknowledged write is lost. 7 acknowledged writes cannot be read at the end. "
+                "1 read missed an acknowledged write.");
 }
 
 TEST(ImpactTest, SaysThatNothingHappened) {

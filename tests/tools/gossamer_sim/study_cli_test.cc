@@ -68,7 +68,7 @@ TEST_F(StudyCliTest, SweepAndCompareShowWhatNeverRecoversAndNeedlessFailovers) {
   using ::testing::ContainsRegex;
   using ::testing::HasSubstr;
   const std::string results = (directory_ / "harm.jsonl").string();
-  const std::string sweep = "sweep -q " + File("harm.yaml", kHarmStudy) + " --out " + results;
+  const std::string sweep = "sweep -q -v " + File("harm.yaml", kHarmStudy) + " --out " + results;
   // The second command has only the stored results.
   for (const std::string& command : {sweep, sweep + " --report"}) {
     const Result result = Run(command);

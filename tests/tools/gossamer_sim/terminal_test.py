@@ -13,6 +13,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+import termios
 import unittest
 
 GOSSAMER_SIM = ""
@@ -23,8 +24,9 @@ def piped(*arguments):
     return subprocess.run([GOSSAMER_SIM, *map(str, arguments), "--quiet"], capture_output=True, text=True)
 
 
-def on_terminal(*arguments):
+def on_terminal(*arguments, columns=0):
     reader, writer = pty.openpty()
+    termios.tcsetwinsize(writer, (24, columns))
     with subprocess.Popen([GOSSAMER_SIM, *arguments, "--quiet", "--color", "never"], stdout=writer), open(reader, "rb", 0) as terminal:
         os.close(writer)
         output = b""
@@ -49,6 +51,45 @@ class TerminalTest(unittest.TestCase):
                 self.assertLessEqual(len(text.splitlines()), 24)
                 self.assertLessEqual(max(map(len, text.splitlines())), 100)
                 self.assertEqual(script_lines(text), script_lines(piped("run", QUICKSTART, *more).stdout))
+
+    def test_text_fits_a_narrow_terminal(self):
+        with tempfile.TemporaryDirectory() as out:
+            for command in (f"run {QUICKSTART}", f"run {QUICKSTART} -v", f"run {QUICKSTART} -v --seeds 1..3",
+                            f"compare {QUICKSTART} --rules gossamer redis-7 --seeds 1..8", f"sweep {QUICKSTART} -v --out {out}/s",
+                            "fuzz --protocol --seeds 1..2 --nodes 3", "audit scenarios/example_nodes.txt --skip durability,restarts"):
+                lines = on_terminal(*command.split(), columns=80).splitlines()
+                self.assertGreater(len(lines), 3, command)
+                self.assertEqual([line for line in lines if len(line) > 80 and "-cli " not in line], [], command)
+
+    def test_a_gate_fails_when_a_change_erases_a_shard(self):
+        with tempfile.TemporaryDirectory() as out:
+            for keep in ("true", "false"):
+                pathlib.Path(f"{out}/{keep}.yaml").write_text(
+                    "version: 1\nname: s\nrules: redis-7\nduration: 20s\nexpect: [{state: served, by: end}]\n"
+                    f"timeline: [{{at: 5s, for: 1s, fault: kill, target: {{node: 0}}, with_data: {keep}}}]")
+            good, bad, base = f"{out}/true.yaml", f"{out}/false.yaml", f"{out}/base.jsonl"
+            gate = ("--seeds", "1..6", "--max-worse", "slots_out_worst=50%")
+            self.assertEqual(piped("run", good, "--seeds", "1..6", "--save-baseline", base).returncode, 0)
+            failed = piped("run", bad, "--baseline", base, *gate)
+            self.assertEqual(failed.returncode, 1)
+            self.assertIn("shards lose all their data in 6 of 6 runs, was 0", failed.stdout)
+            self.assertIn("Verdict: fail (worse than the baseline)", failed.stdout)
+            self.assertEqual(piped("compare", good, bad, *gate).returncode, 1)
+            self.assertEqual(piped("compare", bad, good, *gate).returncode, 0)
+
+    def test_a_campaign_names_the_checkers_that_judged_nothing(self):
+        text = piped("fuzz", "--protocol", "--seeds", "1..4", "--nodes", "6").stdout
+        idle = text.partition("judged nothing in 4 runs:")[2]
+        self.assertIn("linearizable", idle)
+        self.assertNotIn("epochs_monotonic", idle)
+
+    def test_hints(self):
+        for line, code, hint in (("rules: redis-5", 0, "--bugs R-7395,"), ("rules: redis-6.2", 0, "--bugs R-8435,"),
+                                 ("workload: {library: jedis}", 0, ""), ("workload: {library: redisson}", 2, "for another library"),
+                                 ("cluster: {config: {maxmemory: 1gb}}", 2, "workload.server")):
+            done = subprocess.run([GOSSAMER_SIM, "check", "-"], input=f"version: 1\nname: s\n{line}\n", capture_output=True, text=True)
+            self.assertEqual(done.returncode, code, done.stderr)
+            self.assertIn(hint, done.stderr)
 
     def test_a_pipe_and_verbose_get_all_tables(self):
         def without_wall_time(text):

@@ -98,7 +98,7 @@ class Runs(Case):
                       workload={"rate": 100, "keys": 60, "reads": "0%", "persistence": "aof-always", "server": {"key-load-delay": 200000}})
         report = self.report(REDIS)
         self.assertEqual(report["elections"]["won"], 1)
-        self.assertRegex(report["warnings"][0], "no link to their running primary at the end: (0, )?4$")
+        self.assertRegex(report["warnings"][-1], "(shard 1 has|shards 0 and 1 have) no replica in sync at the end$")
 
     def test_a_sleeping_primary_is_unavailable_and_its_fail_is_not_false(self):
         for binary, seconds, won in ((REDIS, 1.5, 0), (SERVER, 1.5, 0), (REDIS, 6, 1)):

@@ -7,7 +7,9 @@
 #include <vector>
 
 #include "nlohmann/json.hpp"
+#include "tools/sweep/baseline.h"
 #include "tools/sweep/compare_page.h"
+#include "tools/sweep/judgement.h"
 #include "tools/sweep/run_figures.h"
 
 namespace gossamer::tool {
@@ -37,7 +39,7 @@ TEST(CompareTest, AConstantGainIsFoundInNoise) {
 Judgement JudgeBy(const std::vector<RunPair>& pairs, const std::vector<std::string>& names) {
   std::vector<SweepFigure> figures;
   for (const std::string& name : names) figures.push_back(Figure(name));
-  return Judge(Compare(pairs, figures), pairs);
+  return Judge(Compare(pairs, figures));
 }
 
 TEST(CompareTest, TheBetterSideIsNamedOnlyWithEvidence) {
@@ -58,7 +60,7 @@ TEST(CompareTest, AFasterSideThatLosesWritesOrDoesNotRecoverIsNotBetter) {
   EXPECT_EQ(JudgeBy(pairs, {"promoted", "client_lost_writes"}).status, "Trade-off");
   pairs[0].b["never_recovers"] = kMillionths;
   EXPECT_EQ(JudgeBy(pairs, {"promoted"}).sentence,
-            "Neither is clearly better: A does not recover in 0 of 20 runs, and B in 1.");
+            "A is better: there is no run in which service never recovers, against 1 of 20.");
 }
 
 TEST(CompareTest, DifferencesOnBothSidesShowNothing) {
@@ -170,6 +172,76 @@ TEST(PairCellsTest, TwoFilesMayNameTheirAxesInAnyOrder) {
   EXPECT_EQ(pairs[0].a.at("promoted_us"), 10);
   EXPECT_EQ(pairs[0].b.at("promoted_us"), 12);
   EXPECT_EQ(unpaired, 1u);
+}
+
+TEST(CompareTest, AnErasedShardOutweighsAnyOutage) {
+  std::vector<RunPair> pairs = Pairs(-500'000, 0, 20);
+  pairs[3].b["emptied_shards"] = kMillionths;
+  EXPECT_EQ(JudgeBy(pairs, {"promoted"}).status, "A is better");
+  for (RunPair& pair : pairs) pair.a["never_recovers"] = kMillionths;
+  const Judgement judgement = JudgeBy(pairs, {"promoted"});
+  EXPECT_EQ(judgement.status, "A is better");
+  EXPECT_TRUE(judgement.sentence.ends_with("Even so, service never recovers in 20 of 20 seeds."));
+}
+
+TEST(CompareTest, CopiesDecideOnlyIfBothSidesMeasuredThem) {
+  std::vector<RunPair> pairs = Pairs(-500'000, 0, 10);
+  for (RunPair& pair : pairs) pair.b["single_copy_shards"] = kMillionths;
+  EXPECT_EQ(JudgeBy(pairs, {"promoted"}).status, "B is better");
+  for (RunPair& pair : pairs) pair.a["single_copy_shards"] = 0;
+  EXPECT_EQ(JudgeBy(pairs, {"promoted"}).status, "A is better");
+}
+
+sim::Verdict GateVerdict(const std::vector<RunPair>& pairs, const char* limit) {
+  return JudgeGate(pairs, {*ParseWorseLimit(limit)}).front().verdict;
+}
+
+TEST(GateTest, OneMoreDamagedRunFailsWhateverTheLimit) {
+  for (const char* key : {"emptied_shards", "never_recovers", "lost_shards"}) {
+    std::vector<RunPair> pairs = Pairs(0, 0, 20);
+    pairs[3].b[key] = kMillionths;
+    EXPECT_EQ(GateVerdict(pairs, "promoted=10%"), sim::Verdict::kFail) << key;
+    pairs[4].a[key] = kMillionths;
+    EXPECT_EQ(GateVerdict(pairs, "promoted=10%"), sim::Verdict::kPass) << key;
+  }
+}
+
+TEST(GateTest, LostWritesCountIfRareAndNeverPassIfUnknown) {
+  std::vector<RunPair> pairs = Pairs(0, 0, 20);
+  for (RunPair& pair : pairs) pair.a = pair.b = {{"client_errors", 0}, {"client_lost_writes", 0}};
+  EXPECT_EQ(GateVerdict(pairs, "lost_writes=10%"), sim::Verdict::kPass);
+  pairs[19].a = pairs[19].b = {{"client_unknown_writes", kMillionths}};
+  EXPECT_EQ(GateVerdict(pairs, "lost_writes=10%"), sim::Verdict::kInconclusive);
+  for (size_t i = 0; i < 8; ++i) pairs[i].b["client_lost_writes"] = kMillionths;
+  EXPECT_EQ(GateVerdict(pairs, "lost_writes=10%"), sim::Verdict::kFail);
+}
+
+Judgement RecommendAmong(const std::vector<FigureValues>& cells) {
+  constexpr size_t kSeeds = 10;
+  std::vector<SweepLine> lines(cells.size() * kSeeds);
+  std::vector<SweepRow> rows(cells.size());
+  for (size_t i = 0; i < lines.size(); ++i) {
+    lines[i].seed = i % kSeeds;
+    lines[i].figures = cells[i / kSeeds];
+    rows[i / kSeeds].labels = {std::to_string(i / kSeeds)};
+    rows[i / kSeeds].lines.push_back(&lines[i]);
+  }
+  std::vector<sim::StudyAxis> axes(1);
+  axes[0].name = "cell";
+  return Recommend(axes, rows, {});
+}
+
+TEST(RecommendTest, AFastCellThatLosesDataIsNotRecommended) {
+  const FigureValues slow = {{"slots_out_worst_us", 9'000'000}, {"lost_bytes", kMillionths}};
+  const FigureValues fast = {{"slots_out_worst_us", 5'000'000}, {"lost_bytes", kMillionths}};
+  const FigureValues lossy = {{"slots_out_worst_us", 1}, {"lost_bytes", 6 * kMillionths}};
+  const FigureValues erased = {{"slots_out_worst_us", 1}, {"emptied_shards", kMillionths}};
+  const Judgement judgement = RecommendAmong({erased, slow, fast});
+  EXPECT_EQ(judgement.status, "Recommended");
+  EXPECT_TRUE(judgement.sentence.starts_with("cell=2 is better than cell=1: the outage is 4 s"));
+  EXPECT_EQ(RecommendAmong({lossy, slow, fast}).status, "Trade-off");
+  EXPECT_EQ(RecommendAmong({fast, fast}).status, "No winner");
+  EXPECT_EQ(RecommendAmong({erased, erased}).status, "No safe cell");
 }
 
 }  // namespace

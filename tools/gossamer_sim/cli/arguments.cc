@@ -97,15 +97,19 @@ void CheckReportFiles(const Arguments& arguments) {
   }
 }
 
+void CheckWorseLimits(const Arguments& arguments) {
+  for (const std::string& text : arguments.baseline.max_worse) {
+    const auto limit = ParseWorseLimit(text);
+    if (!limit.ok()) throw UsageError("--max-worse: " + std::string(limit.status().message()));
+  }
+}
+
 void CheckBaseline(const Arguments& arguments) {
   if (arguments.baseline.file.empty() != arguments.baseline.max_worse.empty()) {
     throw UsageError("--baseline and --max-worse need each other, as in: --baseline base.jsonl " +
                      std::string("--max-worse covered=10%"));
   }
-  for (const std::string& text : arguments.baseline.max_worse) {
-    const auto limit = ParseWorseLimit(text);
-    if (!limit.ok()) throw UsageError("--max-worse: " + std::string(limit.status().message()));
-  }
+  CheckWorseLimits(arguments);
   const uint64_t seeds = arguments.simulation.last_seed - arguments.simulation.first_seed + 1;
   if (!arguments.baseline.file.empty() &&
       (!arguments.simulation.seed_range || seeds < kFewestBaselineSeeds)) {
@@ -305,6 +309,7 @@ void ReadCompare(const Raw& raw, Arguments* out) {
   ReadJobs(raw, out);
   CheckReportFiles(*out);
   CheckCompare(*out);
+  CheckWorseLimits(*out);
 }
 
 // Takes the one word that says what a command prints.

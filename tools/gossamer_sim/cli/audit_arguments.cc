@@ -1,5 +1,6 @@
 #include "tools/gossamer_sim/cli/audit_arguments.h"
 
+#include <algorithm>
 #include <string_view>
 
 #include "CLI/App.hpp"
@@ -123,7 +124,10 @@ void CheckAudit(Arguments* arguments) {
   }
   options.depth = 1 + OneOf("--depth", typed.depth, {"1", "2"});
   if (typed.library) {
-    OneOf("--library", *typed.library, sim::LibraryWords());
+    if (std::ranges::count(sim::LibraryWords(), *typed.library) == 0) {
+      throw UsageError("--library: unknown value " + Quoted(*typed.library) + "; expected " +
+                       sim::UnknownLibraryHelp());
+    }
     options.library = *typed.library;
   }
   if (typed.seeds) options.seeds = ReadSeedCount(*typed.seeds);

@@ -263,6 +263,10 @@ void AddSweep(CLI::App* app, Raw* raw, Arguments* out) {
       ->group("Output");
   sweep->add_option("--html", out->reports.html, "Write a page that ranks and plots the cells")
       ->group("Output");
+  sweep
+      ->add_flag("-v,--verbose", out->reports.verbose,
+                 "Add the spread of each figure, and figures of the protocol")
+      ->group("Output");
   sweep->add_flag("--fresh", out->sweep.fresh, "Discard the stored results and start again")
       ->group("Output");
   sweep->add_flag("--report", out->sweep.report_only, "Run nothing; report the stored results")

@@ -50,6 +50,12 @@ void AddCompare(CLI::App* app, Raw* raw, Arguments* out) {
       ->expected(1)
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)
       ->group("Output");
+  compare
+      ->add_option("--max-worse", out->baseline.max_worse,
+                   "Fail if B loses data or service that A keeps, or a figure is worse by more "
+                   "than this: covered=10%")
+      ->allow_extra_args(false)
+      ->group("Output");
   compare->add_option("--json", study->json, "Write the comparison as JSON")->group("Output");
   compare
       ->add_option("--html", out->reports.html,
@@ -85,6 +91,8 @@ void AddMerge(CLI::App* app, Arguments* out) {
   merge->add_option("--out", out->sweep.file, "The merged results")->required();
   merge->add_option("--figure", out->sweep.figures, "For a sweep: a figure to show")
       ->allow_extra_args(false);
+  merge->add_flag("-v,--verbose", out->reports.verbose,
+                  "For a sweep: add the spread of each figure, and figures of the protocol");
   merge->add_option("--findings", out->fuzz.findings,
                     "For fuzz: the directory for findings; default: findings");
 }

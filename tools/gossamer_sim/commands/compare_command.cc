@@ -23,6 +23,7 @@
 #include "tools/gossamer_sim/run/progress.h"
 #include "tools/gossamer_sim/run/run_pool.h"
 #include "tools/gossamer_sim/run/scenario_file.h"
+#include "tools/sweep/baseline.h"
 #include "tools/sweep/compare.h"
 #include "tools/sweep/compare_page.h"
 #include "tools/sweep/figures.h"
@@ -76,18 +77,24 @@ Comparison CompareWithHarms(const Arguments& arguments, const std::vector<RunPai
 }
 
 // Writes --json, and returns the exit code of the comparison.
-ExitCode FinishComparison(const Arguments& arguments, const Comparison& comparison) {
+ExitCode FinishComparison(const Arguments& arguments, const Comparison& comparison,
+                          const std::vector<sim::SeedsComparison>& gate) {
   const std::string& path = arguments.study.json;
   ExitCode code = ExitCode::kPass;
   for (const NotPassed& runs : {comparison.not_passed_a, comparison.not_passed_b}) {
     if (runs.failed > 0) code = Worse(code, ExitCode::kFinding);
     if (runs.inconclusive > 0) code = Worse(code, ExitCode::kInconclusive);
   }
+  nlohmann::ordered_json json = CompareJson(comparison);
+  for (const sim::SeedsComparison& one : gate) {
+    if (one.verdict == sim::Verdict::kFail) code = Worse(code, ExitCode::kFinding);
+    if (one.verdict == sim::Verdict::kInconclusive) code = Worse(code, ExitCode::kInconclusive);
+    json["gate"].push_back(
+        {{"name", one.name}, {"verdict", sim::VerdictName(one.verdict)}, {"text", one.text}});
+  }
   if (path.empty()) return code;
   std::ofstream out(path);
-  out << CompareJson(comparison)
-             .dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace)
-      << '\n';
+  out << json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) << '\n';
   if (out.flush().good()) return code;
   std::fprintf(stderr, "gossamer-sim: cannot write %s\n", path.c_str());
   return ExitCode::kEnvironment;
@@ -99,9 +106,14 @@ ExitCode ReportComparison(const Arguments& arguments, const Comparison& comparis
                           ReportFiles* page) {
   const std::vector<std::string>& figures = arguments.study.figures;
   options.chosen_figures = !figures.empty() && figures != std::vector<std::string>{"all"};
+  std::vector<WorseLimit> limits;
+  limits.reserve(arguments.baseline.max_worse.size());
+  for (const std::string& text : arguments.baseline.max_worse)
+    limits.push_back(*ParseWorseLimit(text));
+  if (!limits.empty()) options.gate = JudgeGate(pairs, limits);
   const sim::Paint paint(WantsColor(arguments.color, STDOUT_FILENO));
   std::fputs(CompareText(comparison, pairs, options, paint).c_str(), stdout);
-  const ExitCode code = FinishComparison(arguments, comparison);
+  const ExitCode code = FinishComparison(arguments, comparison, options.gate);
   if (!page->has_page()) return code;
   options.version = Version() + " (" + BuildId() + ")";
   const bool written = page->WritePage(ComparePage(comparison, pairs, options));

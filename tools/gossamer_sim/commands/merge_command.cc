@@ -43,7 +43,7 @@ std::vector<sim::StudyAxis> AxesOf(const SweepLine& line) {
 
 // Prints the report that `sweep` prints of the same runs.
 ExitCode ReportSweep(const std::string& path, const MergedSweep& merged,
-                     const std::vector<SweepFigure>& figures) {
+                     const std::vector<SweepFigure>& figures, bool verbose) {
   std::optional<UntilRule> rule;
   if (!merged.until.empty()) {
     const absl::StatusOr<UntilRule> read = ParseUntil(merged.until);
@@ -64,7 +64,7 @@ ExitCode ReportSweep(const std::string& path, const MergedSweep& merged,
     cells.back().second.Add(static_cast<size_t>(seed - seeds.begin()), line);
   }
   const SweepLine& first = merged.lines.front();
-  SweepReport report = {first.sweep, path, AxesOf(first), {}, figures, merged.until};
+  SweepReport report = {first.sweep, path, AxesOf(first), {}, figures, merged.until, verbose};
   for (const auto& [line, runs] : cells) {
     SweepReport::Cell& cell = report.cells.emplace_back(SweepReport::Cell{{}, &runs});
     for (const auto& [axis, label] : line->cell) cell.labels.push_back(label);
@@ -114,7 +114,7 @@ ExitCode MergeSweepTexts(const Arguments& arguments, const std::vector<std::stri
   for (const SweepLine& line : merged->lines) lines.push_back(WriteLine(line));
   const std::string& path = arguments.sweep.file;
   ExitCode code = Write(path, lines, merged->twice, BuildsText(BuildsOf(merged->lines)));
-  code = Worse(code, ReportSweep(path, *merged, figures));
+  code = Worse(code, ReportSweep(path, *merged, figures, arguments.reports.verbose));
   if (merged->missing.empty()) return code;
   return Worse(code, Fail(ExitCode::kInconclusive, merged->missing));
 }

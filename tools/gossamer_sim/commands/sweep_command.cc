@@ -336,6 +336,7 @@ class Sweep : public RunListener {
 
   ExitCode Report() {
     SweepReport report = {study_.name, path_, study_.axes, {}, figures_, arguments_.sweep.until};
+    report.verbose = arguments_.reports.verbose;
     for (size_t c = 0; c < cells_.size(); ++c) {
       if (chosen_[c]) report.cells.push_back({CellOf(c).labels, &cells_[c]});
     }

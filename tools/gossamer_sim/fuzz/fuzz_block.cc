@@ -4,6 +4,12 @@
 
 namespace gossamer::tool {
 
+sim::Damage RankOf(const Finding& finding) {
+  sim::Damage damage;
+  if (finding.damage) damage[*finding.damage] = 1;
+  return damage;
+}
+
 void FuzzBlock::Add(const FuzzBlock& next) {
   for (const auto& [kind, found] : next.findings) {
     const auto [known, is_new] = findings.try_emplace(kind, found);
@@ -14,9 +20,11 @@ void FuzzBlock::Add(const FuzzBlock& next) {
     }
     const uint64_t shown = finding.runs + found.runs;
     const uint64_t before = finding.runs_before;
+    const auto damage = (RankOf(found) > RankOf(finding) ? found : finding).damage;
     if (found.items < finding.items) finding = found;
     finding.runs = shown;
     finding.runs_before = before;
+    finding.damage = damage;
   }
   runs += next.runs;
   virtual_us += next.virtual_us;
@@ -25,6 +33,8 @@ void FuzzBlock::Add(const FuzzBlock& next) {
   rare_paths |= next.rare_paths;
   kept += next.kept;
   both_failed += next.both_failed;
+  for (const auto& [checker, cases] : next.judged) judged[checker] += cases;
+  counted_runs += next.counted_runs;
 }
 
 uint64_t FuzzPlan::SeedsOf(uint64_t block) const {

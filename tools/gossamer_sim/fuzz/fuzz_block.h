@@ -10,12 +10,14 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 
 #include "sim/fuzz/classes.h"
 #include "sim/fuzz/coverage.h"
 #include "sim/fuzz/draw_scenario.h"
 #include "sim/fuzz/symptom.h"
+#include "sim/measure/outcome.h"
 
 namespace gossamer::tool {
 
@@ -26,12 +28,16 @@ inline constexpr uint64_t kBlockSeeds = 16384;
 // A Finding is the shortest scenario that shows a symptom of its kind.
 struct Finding {
   sim::Symptom symptom;
-  uint64_t runs = 0;         // that showed it
-  uint64_t runs_before = 0;  // the first of them
-  uint64_t seed = 0;         // of the scenario
-  uint64_t items = 0;        // of its timeline
-  std::string scenario;      // a file's text
+  uint64_t runs = 0;                                     // that showed it
+  uint64_t runs_before = 0;                              // the first of them
+  uint64_t seed = 0;                                     // of the scenario
+  uint64_t items = 0;                                    // of its timeline
+  std::string scenario;                                  // a file's text
+  std::optional<sim::DamageKind> damage = std::nullopt;  // the worst severe one of its runs
 };
+
+// Returns the damage by which findings are ranked.
+sim::Damage RankOf(const Finding& finding);
 
 struct FuzzBlock {
   uint64_t runs = 0;  // of its first seeds
@@ -42,6 +48,9 @@ struct FuzzBlock {
   std::map<std::string, Finding> findings;           // by Symptom::Kind
   uint64_t both_failed = 0;     // runs whose symptom the rules of --against did not avoid either
   sim::RarePathSet rare_paths;  // that were reached; none in the blocks of generator 1
+  // The cases that each checker judged in `counted_runs` runs. Older files have no such counts.
+  std::map<std::string, uint64_t> judged;
+  uint64_t counted_runs = 0;
 
   // Adds the block that follows.
   void Add(const FuzzBlock& next);

@@ -29,6 +29,12 @@ std::string FileOf(const sim::Symptom& symptom, const sim::RunReport& report, Du
   return sim::ScenarioText(scenario);
 }
 
+// A run ends at its first violation, when lesser damage may still have been repaired.
+std::optional<sim::DamageKind> SevereDamageOf(const sim::RunReport& report) {
+  const std::optional<sim::DamageKind> kind = sim::DamageOf(sim::OutcomeOf(report)).Headline();
+  return kind && sim::IsSevere(*kind) ? kind : std::nullopt;
+}
+
 }  // namespace
 
 class FuzzCampaign::Generation : public RunSeries {
@@ -121,6 +127,11 @@ void FuzzCampaign::Take(const sim::Scenario& drawn, const sim::Coverage& coverag
   one.virtual_us = report.virtual_us();
   one.points = coverage.points();
   one.rare_paths = coverage.rare_paths();
+  one.counted_runs = 1;
+  for (const sim::InvariantCases& checker : report.invariants) {
+    const uint64_t cases = std::max(checker.cases.judged, checker.violations);
+    if (cases > 0) one.judged[checker.name] = cases;
+  }
   if ((one.points & ~found_.points).any()) {
     one.kept = 1;
     corpus_[static_cast<size_t>(sim::ProfileOf(drawn))].push_back(drawn);
@@ -145,7 +156,8 @@ void FuzzCampaign::Take(const sim::Scenario& drawn, const sim::Coverage& coverag
         0,
         scenario.seed,
         scenario.timeline.size(),
-        ProgramsComment(programs_.get()) + FileOf(*symptom, report, drawn.duration)};
+        ProgramsComment(programs_.get()) + FileOf(*symptom, report, drawn.duration),
+        SevereDamageOf(report)};
     new_findings_.push_back(one.findings.begin()->second);
   }
   found_.Add(one);

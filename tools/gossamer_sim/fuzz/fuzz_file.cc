@@ -8,6 +8,7 @@
 #include "core/base/words.h"
 #include "core/cluster/settings/bugs.h"
 #include "nlohmann/json.hpp"
+#include "sim/measure/outcome_text.h"
 #include "tools/sweep/json_field.h"
 
 namespace gossamer::tool {
@@ -125,6 +126,7 @@ Json FindingsJson(const FuzzBlock& block) {
                     {"seed", finding.seed},
                     {"items", finding.items},
                     {"scenario", finding.scenario}});
+    if (finding.damage) json.back()["damage"] = sim::WordsOf(finding.damage).key;
   }
   return json;
 }
@@ -140,6 +142,12 @@ bool ReadFindings(const Json& json, FuzzBlock* block) {
         ReadField(one, "seed", &finding.seed) && ReadField(one, "items", &finding.items) &&
         ReadField(one, "scenario", &finding.scenario);
     if (!good) return false;
+    std::string damage;
+    ReadField(one, "damage", &damage);
+    for (size_t i = 0; i < sim::kDamageKinds; ++i) {
+      const auto kind = static_cast<sim::DamageKind>(i);
+      if (damage == sim::WordsOf(kind).key) finding.damage = kind;
+    }
     block->findings[finding.symptom.Kind()] = std::move(finding);
   }
   return true;
@@ -155,6 +163,11 @@ bool ReadBlock(const Json& json, FuzzBlock* block) {
   }
   ReadField(json, "both_failed", &block->both_failed);
   ReadRarePaths(json, block);
+  if (const auto judged = json.find("judged"); judged != json.end() && judged->is_object()) {
+    ReadField(json, "counted_runs", &block->counted_runs);
+    for (const auto& item : judged->items())
+      ReadField(*judged, item.key().c_str(), &block->judged[item.key()]);
+  }
   return ReadField(json, "runs", &block->runs) &&
          ReadField(json, "virtual_us", &block->virtual_us) &&
          ReadField(json, "kept", &block->kept) && ReadField(json, "points", &points) &&
@@ -201,6 +214,10 @@ std::string WriteFuzzLine(const FuzzLine& line) {
                {"points", PointsText(line.block.points)}});
   if (!line.plan.wishes.against.empty()) json["both_failed"] = line.block.both_failed;
   if (line.block.rare_paths.any()) json["rare_paths"] = RarePathsJson(line.block);
+  if (line.block.counted_runs > 0) {
+    json["judged"] = line.block.judged;
+    json["counted_runs"] = line.block.counted_runs;
+  }
   return json.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 

@@ -5,8 +5,11 @@
 #include <filesystem>
 #include <fstream>
 #include <system_error>
+#include <utility>
 #include <vector>
 
+#include "sim/measure/outcome_text.h"
+#include "sim/scenario/expect/expectations.h"
 #include "sim/text/escape.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/cli/command_files.h"
@@ -17,12 +20,13 @@ namespace {
 
 void PrintShares(const FuzzBlock& found) {
   std::printf("\nShare of the runs that had each kind of thing:\n");
+  const size_t columns = sim::ReportWidth() / 28;
   for (size_t i = 0; i < sim::kClasses; ++i) {
     const double share = 100.0 * static_cast<double>(found.class_runs[i]) /
                          static_cast<double>(std::max<uint64_t>(found.runs, 1));
-    std::printf("%s%-18s %4.1f %%", i % 4 == 0 ? "  " : "   ",
+    std::printf("%s%-18s %4.1f %%", i % columns == 0 ? "  " : "   ",
                 std::string(sim::ClassName(i)).c_str(), share);
-    if (i % 4 == 3 || i + 1 == sim::kClasses) std::printf("\n");
+    if (i % columns == columns - 1 || i + 1 == sim::kClasses) std::printf("\n");
   }
 }
 
@@ -31,13 +35,35 @@ void PrintUnreachedPaths(const FuzzBlock& found) {
   std::printf("\n%zu of %zu rare paths were reached%s", found.rare_paths.count(), kRarePaths,
               found.rare_paths.all() ? "." : ". No run reached these:");
   size_t listed = 0;
+  const size_t columns = sim::ReportWidth() / 46;
   for (size_t i = 0; i < kRarePaths; ++i) {
     if (found.rare_paths.test(i)) continue;
-    std::printf("%s  %-*s", listed % 2 == 0 ? "\n" : "", listed % 2 == 0 ? 44 : 0,
+    std::printf("%s  %-*s", listed % columns == 0 ? "\n" : "",
+                listed % columns + 1 < columns ? 44 : 0,
                 std::string(RarePathName(static_cast<RarePath>(i))).c_str());
     ++listed;
   }
   std::printf("\n");
+}
+
+void PrintIdleCheckers(const FuzzPlan& plan, const FuzzBlock& found) {
+  if (found.counted_runs == 0) return;
+  const bool binary = !plan.programs.empty();
+  std::vector<std::string> idle;
+  std::vector<std::string> unable;
+  for (const sim::NameInfo& info : sim::InvariantNames()) {
+    const std::string name(info.name);
+    // false_fail only counts events, and has no cases.
+    if (name == "all" || name == "false_fail" || found.judged.contains(name)) continue;
+    if (!binary && sim::NeedsPrograms(name)) continue;
+    (binary && !sim::JudgesPrograms(name) ? unable : idle).push_back(name);
+  }
+  const std::string head =
+      "Checkers that judged nothing in " + sim::Plural(found.counted_runs, "run") + ":";
+  if (!idle.empty()) std::printf("\n%s", sim::WrapItems(head, idle, ",", 0).c_str());
+  if (unable.empty()) return;
+  std::printf("\n%s",
+              sim::WrapItems("Checkers that cannot judge a binary:", unable, ",", 0).c_str());
 }
 
 }  // namespace
@@ -74,19 +100,22 @@ ExitCode PrintFuzzReport(const FuzzPlan& plan, const FuzzBlock& found, const std
     PrintShares(found);
     if (plan.programs.empty()) PrintUnreachedPaths(found);
   }
+  PrintIdleCheckers(plan, found);
   std::vector<const Finding*> findings;
   for (const auto& [kind, finding] : found.findings) findings.push_back(&finding);
-  std::stable_sort(findings.begin(), findings.end(),
-                   [](const Finding* a, const Finding* b) { return a->runs > b->runs; });
+  std::stable_sort(findings.begin(), findings.end(), [](const Finding* a, const Finding* b) {
+    return std::pair(RankOf(*a), a->runs) > std::pair(RankOf(*b), b->runs);
+  });
   ExitCode code = ExitCode::kPass;
   for (const Finding* finding : findings) {
     const std::string path = WriteFinding(directory, *finding);
     code = Worse(code, path.empty() ? ExitCode::kEnvironment : ExitCode::kFinding);
-    std::printf("\n%s: %s\n  in %s, the first after %llu without it; the shortest is seed %llu\n",
-                finding->symptom.rule.c_str(), finding->symptom.text.c_str(),
+    std::printf("\n%s  in %s, the first after %llu without it; the shortest is seed %llu\n",
+                sim::Wrap(finding->symptom.rule + ": " + finding->symptom.text, 0, 4).c_str(),
                 sim::Plural(finding->runs, "run").c_str(),
                 static_cast<unsigned long long>(finding->runs_before),
                 static_cast<unsigned long long>(finding->seed));
+    if (finding->damage) std::printf("  at worst, %s\n", sim::WordsOf(finding->damage).clause);
     if (!path.empty()) std::printf("  %s\n", ShrinkCommandFor(plan, path).c_str());
   }
   const std::string& against = plan.wishes.against;

@@ -4,8 +4,11 @@
 #include <map>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "sim/text/text_format.h"
 #include "tools/gossamer_sim/run/build_info.h"
+#include "tools/sweep/judgement.h"
 #include "tools/sweep/run_figures.h"
 #include "tools/sweep/sweep_page.h"
 #include "tools/sweep/sweep_table.h"
@@ -24,11 +27,28 @@ ExitCode PrintSweepTable(const SweepReport& report) {
       if (line->verdict == "inconclusive") code = Worse(code, ExitCode::kInconclusive);
     }
   }
-  const std::vector<SweepFigure> figures = FiguresToShow(rows, report.figures).all;
-  std::printf("%s: %s of %s, in %s\n%s\n%s", report.name.c_str(), sim::Plural(runs, "run").c_str(),
-              sim::Plural(rows.size(), "cell").c_str(), report.path.c_str(),
-              SweepHeadline(report.axes, rows).c_str(),
-              SweepTable(report.axes, rows, figures).c_str());
+  auto [figures, leading] = FiguresToShow(rows, report.figures);
+  const bool spread = report.verbose || !report.figures.empty();
+  if (!spread && leading > 0) figures.resize(leading);
+  std::string out;
+  if (rows.size() > 1) {
+    const Judgement judgement = Recommend(report.axes, rows, report.figures);
+    out = sim::Wrap(
+              judgement.status + ": " + absl::StrReplaceAll(judgement.sentence, {{"\u00a0", " "}}),
+              0) +
+          "\n";
+  }
+  absl::StrAppend(&out, report.name, ": ", sim::Plural(runs, "run"), " of ",
+                  sim::Plural(rows.size(), "cell"), ", in ", report.path, "\n",
+                  SweepHeadline(report.axes, rows), "\n",
+                  SweepTable(report.axes, rows, figures,
+                             spread ? TableDetail::kSpread : TableDetail::kMedians));
+  if (!spread) {
+    out += "\n" +
+           sim::Wrap("These are medians. --verbose adds their spread, and figures of the protocol.",
+                     0);
+  }
+  std::fputs(out.c_str(), stdout);
   return code;
 }
 

@@ -26,9 +26,10 @@ struct SweepReport {
   std::vector<Cell> cells;
   std::vector<SweepFigure> figures;  // empty: the default ones
   std::string until;                 // what ends a cell; empty: nothing
+  bool verbose = false;
 };
 
-// Prints the table of the cells. Returns the worst verdict of their runs.
+// Prints the recommendation and the table of the cells. Returns the worst verdict of their runs.
 ExitCode PrintSweepTable(const SweepReport& report);
 // Returns the same as an HTML page.
 std::string SweepPageOf(const SweepReport& report);
