@@ -276,9 +276,8 @@ std::vector<std::string> FailedOperationsOf(const RunReport& run) {
     }
   }
   for (const FailedFailover& failover : run.failed_failovers) {
-    failed.push_back(absl::StrCat("the manual failover to node ",
-                                  run.names.Text(failover.replica.value), " at ",
-                                  SecondsText(failover.began - Instant{}), " s ",
+    failed.push_back(absl::StrCat("the manual failover to ", run.names.Text(failover.replica.value),
+                                  " at ", SecondsText(failover.began - Instant{}), " s ",
                                   failover.timed_out ? "timed out" : "did not complete"));
   }
   for (const RollingRestart& restart : run.rolling_restarts) {

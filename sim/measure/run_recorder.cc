@@ -102,15 +102,16 @@ class RunRecorder::Frame : public Observer {
   }
   void OnIncidentEnd(Instant at, const Incident&) override { disturbances.push_back(at); }
   void OnProcess(Instant at, NodeIndex, ProcessChange) override { process_changes.push_back(at); }
-  // A manual failover counts as failed until its replica is promoted.
+  // A manual failover counts as failed until its replica is promoted. The primary reports its start
+  // too, and names the replica as `other`.
   void OnEvent(Instant at, NodeIndex node, const Event& event) override {
     const auto pending = [&](const FailedFailover& f) { return f.replica == node && !f.timed_out; };
     if (event.type == EventType::kPromoted) {
       std::erase_if(failed_failovers, pending);
     } else if (event.type == EventType::kManualFailoverTimedOut) {
       for (FailedFailover& failover : failed_failovers) failover.timed_out |= pending(failover);
-    } else if (event.type == EventType::kManualFailoverStarted && probe_->peers(node) != nullptr &&
-               !probe_->epochs(node).is_primary &&
+    } else if (event.type == EventType::kManualFailoverStarted && !event.other.valid() &&
+               probe_->peers(node) != nullptr && !probe_->epochs(node).is_primary &&
                std::ranges::none_of(failed_failovers, pending)) {
       failed_failovers.push_back({at, node});
     }
