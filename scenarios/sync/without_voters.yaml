@@ -24,5 +24,5 @@ timeline:
 expect:
   - {metric: primary-victims, min: 3}
   - {invariant: sync_progress}
-  - {invariant: no_lost_write}
+  - {invariant: all}  # includes no_lost_write, which cannot judge the two lost shards
   - {invariant: linearizable}

@@ -255,6 +255,8 @@ void AddRollingRestarts(const RunReport& run, Outcome* out) {
 
 // A fault or a restart is refused only if its node is already in the desired state.
 bool IsCommand(const TimelineStep& step) {
+  // An action that hit no node was not tried, but a migration still leaves its slots unmoved.
+  if (step.nodes.empty()) return step.word == ActionName(ActionKind::kMigrateSlots);
   if (step.word == ActionName(ActionKind::kRestart) ||
       step.word == ActionName(ActionKind::kRollingRestart)) {
     return false;
@@ -283,6 +285,10 @@ std::vector<std::string> FailedOperationsOf(const RunReport& run) {
   for (const RollingRestart& restart : run.rolling_restarts) {
     if (restart.nodes == 0 || restart.took) continue;
     failed.push_back("the run ended during a rolling restart: " + RollingText(restart));
+  }
+  // Some error replies are whole sentences.
+  for (std::string& clause : failed) {
+    if (clause.ends_with('.')) clause.pop_back();
   }
   return failed;
 }

@@ -453,7 +453,10 @@ constexpr Statement kStatements[] = {
        return o.failed_operations.front() +
               (more == 0 ? "" : "; " + Plural(more, "other operation") + " did not succeed");
      },
-     [](S s) { return WordsOf(DamageKind::kFailedOperations).clause + s.In(); }},
+     [](S s) {
+       return absl::StrCat("an operation does not succeed", s.In(), "; in seed ", s.first().seed,
+                           ", ", s.first().impact.failed_operations.front());
+     }},
 };
 
 void AddSentence(std::string clause, std::string* text) {

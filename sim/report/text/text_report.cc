@@ -80,7 +80,8 @@ std::string VictimTable(const IncidentTimes& incident, const NodeNames& names, c
     shown.insert({victims[i].node, victims[i].winner});
   }
   const std::string title = absl::StrCat("Victims of incident ", incident.number);
-  const std::string head = title + ": " + incident.text + (all ? "" : " (slowest and fastest)");
+  const std::string head =
+      title + ": " + Clip(incident.text, 50) + (all ? "" : " (slowest and fastest)");
   return paint.First(Tone::kTitle, title, Wrap(head, 0)) + table.Render(2) +
          NamesText(shown, names);
 }
