@@ -155,6 +155,11 @@ void SetStatus(const SeedsReport& seeds, Brief* brief) {
   const std::optional<DamageKind> worst = runs.Headline();
   const bool severe = worst && IsSevere(*worst);
   brief->status = WordsOf(worst).status;
+  const bool also_down = std::ranges::all_of(seeds.impacts, [&](const SeedImpact& seed) {
+    const Damage damage = DamageOf(seed.impact);
+    return damage.Headline() != worst || damage.Has(DamageKind::kDown);
+  });
+  if (worst && *worst < DamageKind::kDown && also_down) brief->status += " and stays down";
   brief->tone = severe ? Tone::kBad : worst ? Tone::kDoubt : Tone::kGood;
   if (!seeds.violated.empty() && !severe) {
     brief->status = "Invariant broken";
