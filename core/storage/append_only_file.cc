@@ -202,9 +202,10 @@ bool AppendOnlyFile::Append(std::string_view bytes) {
     return true;
   }
   data_.Mark(RarePath::kAofWriteFailed);
+  // Neither the next try nor the next start may find a part of this write, and Fail may exit.
+  const absl::Status truncated = file_->Truncate(file_bytes_);
   Fail(DataEventType::kAofWriteFailed, "cannot write the append-only file", written);
-  // The next try must not stand behind a part of this one.
-  if (!file_->Truncate(file_bytes_).ok()) GiveUpFiles();
+  if (!truncated.ok()) GiveUpFiles();
   return false;
 }
 
