@@ -6,6 +6,8 @@ gossamer_subdirectories(
   scenario
   node
   clients
+  judge
+  history
   model
   check
   measure
@@ -22,6 +24,7 @@ gossamer_umbrella(sim
   sim_scenario
   sim_node
   sim_clients
+  sim_judge
   sim_history
   sim_model
   sim_check

@@ -3,11 +3,16 @@
 #include <algorithm>
 #include <cmath>
 
+#include "sim/scenario/types/added_nodes.h"
+
 namespace gossamer::sim::audit {
 namespace {
 
 DataLoss DataLossOf(const RunReport& run, const Outcome& outcome) {
-  if (!outcome.emptied_shards.empty()) return DataLoss::kAll;
+  // A real node has a snapshot from before the simulated time.
+  const bool has_snapshot = run.scenario.workload && !MayEmptyShards(run.scenario) &&
+                            run.scenario.workload->persistence == WorkloadSpec::Persistence::kDumps;
+  if (!outcome.emptied_shards.empty() && !has_snapshot) return DataLoss::kAll;
   if (!outcome.clients || outcome.clients->lost == 0) return DataLoss::kNone;
   const WorkloadSpec::Persistence persistence = run.scenario.workload->persistence;
   if (persistence == WorkloadSpec::Persistence::kNone) return DataLoss::kAll;

@@ -1,5 +1,3 @@
-add_subdirectory(history)
-
 gossamer_layer(sim_check
   SOURCES
     common/checker.cc
@@ -50,6 +48,7 @@ gossamer_layer(sim_check
     common/node_conditions.h
     common/unserved_cause.h
     safety/client_history.h
+    common/outside_checker.h
   HEADERS
     common/checker.h
     common/cluster_probe.h

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "sim/check/common/outside_checker.h"
 #include "sim/check/liveness/one_primary.h"
 #include "sim/check/liveness/progress.h"
 #include "sim/check/liveness/promptness.h"
@@ -33,6 +34,19 @@
 #include "sim/check/safety/vote_once.h"
 
 namespace gossamer::sim {
+namespace {
+
+void AddOutsideCheckers(Checkers* made) {
+  using enum Checker::Kind;
+  made->all.push_back(
+      std::make_unique<OutsideChecker>("slot_maps", kSafety, &OutsideVerdicts::slot_maps));
+  made->all.push_back(std::make_unique<OutsideChecker>("replica_progress", kLiveness,
+                                                       &OutsideVerdicts::replica_progress));
+  made->all.push_back(std::make_unique<OutsideChecker>("operation_progress", kLiveness,
+                                                       &OutsideVerdicts::operation_progress));
+}
+
+}  // namespace
 
 Checkers MakeCheckers() {
   Checkers made;
@@ -79,6 +93,7 @@ Checkers MakeCheckers() {
   made.all.push_back(std::move(false_fail));
   for (const bool hangs : {false, true})
     made.all.push_back(std::make_unique<ProgramFailures>(hangs));
+  AddOutsideCheckers(&made);
   return made;
 }
 

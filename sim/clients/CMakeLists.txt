@@ -8,7 +8,13 @@ gossamer_layer(sim_clients
     command_mix.h
     history.cc
     history.h
+    key_reader.cc
+    key_reader.h
+    map_fetcher.cc
+    map_fetcher.h
     map_refresher.cc
+    map_replies.cc
+    map_replies.h
     mixed_clients.cc
     mixed_clients.h
     node_config.cc

@@ -41,6 +41,11 @@ class ClientBackend {
   // The owner of the backend passes the answer to Clients::OnAnswered.
   virtual void Send(uint32_t client, uint32_t machine, uint32_t node,
                     const DataRequest& request) = 0;
+
+  // Says whether Map has returned null only because the node's reply is on its way. It then has to
+  // be called again within kMapPoll.
+  static constexpr Duration kMapPoll = Millis(1);
+  virtual bool AwaitsMap(uint32_t /*node*/) { return false; }
 };
 
 }  // namespace gossamer::sim

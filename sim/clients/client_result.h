@@ -70,7 +70,7 @@ struct ClientAtEnd {
   Instant hanging_since = kNever;
 };
 
-// The invariants that are checked on the history of the mixed clients (sim/check/history).
+// The invariants that are checked on the history of the mixed clients (sim/history).
 enum class HistoryRule : uint8_t {
   kLinearizable,
   kExclusiveWrites,
@@ -145,6 +145,15 @@ struct DurabilityResult {
   Instant last_acknowledged;  // time of the last acknowledged write
 };
 
+// The verdicts that need only what an outsider sees, beside those on lost writes.
+struct OutsideVerdicts {
+  HistoryVerdict wait_counts;  // a part of confirmed_writes
+  HistoryVerdict replica_data;
+  HistoryVerdict slot_maps;
+  HistoryVerdict replica_progress;
+  HistoryVerdict operation_progress;
+};
+
 struct ClientResult {
   // Limit on individually reported lost writes.
   static constexpr size_t kNamed = 20;
@@ -164,8 +173,7 @@ struct ClientResult {
   Duration stalest;  // the greatest age of an acknowledged write that a stale read missed
 
   uint64_t acknowledged = 0;  // writes
-  // Of those, the ones that the primary which serves their key lacks. If no primary serves it: the
-  // ones that are neither in the memory of a running node nor on the disk of a stopped one.
+  // Of those, the ones that the final read does not find, also if their key stays unreadable.
   uint64_t lost = 0;
   Instant first_lost;  // acknowledgement times of the first and last lost write
   Instant last_lost;
@@ -188,6 +196,7 @@ struct ClientResult {
   HistoryVerdict kept_writes = {};
   // Acknowledged writes of which the final read could not decide whether they exist.
   uint64_t unknown = 0;
+  OutsideVerdicts outside = {};
 
   uint64_t failed() const {
     uint64_t all = 0;

@@ -26,8 +26,8 @@ struct Operation {
   size_t number = 0;  // in the history
   uint32_t connection = 0;
   Instant sent_at;
-  // These three are set when a node has run or refused it.
   uint32_t node = 0;
+  // These two are set when a simulated node has run or refused it.
   Instant run_at = kNever;
   bool refused = false;
   // When the node released its reply, which the client may no longer have waited for.

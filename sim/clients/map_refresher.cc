@@ -121,7 +121,9 @@ void MapRefresher::AwaitOne(uint32_t client) {
     return Schedule(network_.Latency(client, node), workload_kind::kMap, client);
   }
   const Duration left = blank ? Duration{} : TimeLeft(client, address);
-  if (left.us > 0) return Schedule(std::min(left, kSilentNodePoll), workload_kind::kAskMap, client);
+  const bool soon = node != kNoServer && backend_.AwaitsMap(node);
+  const Duration poll = soon ? ClientBackend::kMapPoll : kSilentNodePoll;
+  if (left.us > 0) return Schedule(std::min(left, poll), workload_kind::kAskMap, client);
   ++refresh.next;
   AskNext(client);
 }

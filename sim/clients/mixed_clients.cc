@@ -17,24 +17,24 @@ constexpr int64_t kScanCalls = 8;
 
 }  // namespace
 
-MixedClients::MixedClients(const WorkloadSpec& spec, uint64_t seed, Machines* machines,
-                           ClientBackend* backend, History* history, Listener listener)
-    : backend_(*backend),
-      machines_(*machines),
-      scheduler_(machines_.scheduler()),
+MixedClients::MixedClients(const WorkloadSpec& spec, uint64_t seed, ByteStreams* streams,
+                           MapSource map_source, History* history, Listener listener)
+    : map_source_(std::move(map_source)),
+      streams_(*streams),
+      scheduler_(streams_.scheduler()),
       history_(*history),
       listener_(std::move(listener)),
       rng_(seed, "mixed-clients"),
       mix_(spec, seed),
       mean_pause_(Seconds(spec.mixed->clients) / spec.mixed->rate),
-      scan_count_(1 + spec.keys / static_cast<int64_t>(machines_.size()) / kScanCalls),
+      scan_count_(1 + spec.keys / static_cast<int64_t>(streams_.servers().size()) / kScanCalls),
       clients_(static_cast<size_t>(spec.mixed->clients)) {
   for (Client& client : clients_) Continue(&client);
 }
 
 uint32_t MixedClients::AddressFor(Client* client) {
   if (std::exchange(client->failed, false) || client->map == nullptr) {
-    if (auto map = backend_.Map(static_cast<uint32_t>(rng_.Below(machines_.size())))) {
+    if (auto map = map_source_(static_cast<uint32_t>(rng_.Below(streams_.servers().size())))) {
       client->map = std::move(map);
       client->moved.clear();
     }
@@ -61,9 +61,8 @@ MixedClients::Connection* MixedClients::Connect(Client* client, uint32_t address
   const bool readonly = client->pipeline.kind == Pipeline::Kind::kReplicaRead;
   Connection& connection = client->connections[{address, readonly}];
   if (connection.resp != nullptr && !connection.resp->closed()) return &connection;
-  connection = {
-      history_.AddConnection(), address,
-      std::make_unique<RespClient>(machines_.streams().Connect(kNoServer, address), &scheduler_)};
+  connection = {history_.AddConnection(), address,
+                std::make_unique<RespClient>(streams_.Connect(kNoServer, address), &scheduler_)};
   Send(client, &connection,
        {"CLIENT", "SETNAME", std::string(kNamePrefix) + std::to_string(connection.number)});
   if (readonly) Send(client, &connection, {"READONLY"});
@@ -71,6 +70,7 @@ MixedClients::Connection* MixedClients::Connect(Client* client, uint32_t address
 }
 
 void MixedClients::Begin(Client* client) {
+  if (stopped_) return;
   client->pipeline = mix_.Draw();
   client->address = AddressFor(client);
   if (client->address == kNoServer) {
@@ -89,6 +89,8 @@ void MixedClients::SendScan(Client* client, Connection* connection, const std::s
 void MixedClients::Send(Client* client, Connection* connection, Arguments arguments) {
   Operation* const operation = history_.Add(connection->number, std::move(arguments));
   operation->sent_at = scheduler_.now();
+  if (const uint32_t node = streams_.servers().HolderOf(connection->address); node != kNoServer)
+    operation->node = node;
   if (client->unanswered++ == 0) {
     const bool patient = (client - clients_.data()) % 3 == 1;
     client->deadline = scheduler_.now() + (patient ? kLongTimeout : kTimeout);
@@ -113,7 +115,7 @@ void MixedClients::OnReply(Client* client, Connection* connection, Operation* op
     client->failed = true;
     const std::string& error = connection->resp->protocol_error();
     if (!error.empty())
-      listener_.on_protocol_error(machines_.servers().HolderOf(connection->address), error);
+      listener_.on_protocol_error(streams_.servers().HolderOf(connection->address), error);
     return;
   }
   listener_.on_reply(*operation);
@@ -127,7 +129,7 @@ void MixedClients::OnReply(Client* client, Connection* connection, Operation* op
   client->failed =
       client->failed || error.starts_with("CLUSTERDOWN") || error.starts_with("MASTERDOWN");
   if (!moved && !error.starts_with("ASK ")) return;
-  const uint32_t address = machines_.servers().AddressOf(error.substr(error.rfind(' ') + 1));
+  const uint32_t address = streams_.servers().AddressOf(error.substr(error.rfind(' ') + 1));
   if (moved) {
     client->moved[client->pipeline.tag] = address;
     // The map's replicas are out of date, too.

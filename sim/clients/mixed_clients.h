@@ -16,10 +16,10 @@
 #include <vector>
 
 #include "core/base/rng.h"
-#include "sim/clients/client_backend.h"
+#include "sim/clients/client_map.h"
 #include "sim/clients/command_mix.h"
 #include "sim/clients/history.h"
-#include "sim/node/machines.h"
+#include "sim/node/byte_streams.h"
 #include "sim/node/resp_client.h"
 
 namespace gossamer::sim::traffic {
@@ -32,12 +32,18 @@ class MixedClients {
     std::function<void(uint32_t node, const std::string& error)> on_protocol_error;
   };
 
+  // Returns the slot map of a node, or null.
+  using MapSource = std::function<std::shared_ptr<const ClientMap>(uint32_t node)>;
+
   // Begins at once. The pointers outlive it, and it lives until the run ends. REQUIRES: spec.mixed
   // is set.
-  MixedClients(const WorkloadSpec& spec, uint64_t seed, Machines* machines, ClientBackend* backend,
+  MixedClients(const WorkloadSpec& spec, uint64_t seed, ByteStreams* streams, MapSource map_source,
                History* history, Listener listener);
   MixedClients(const MixedClients&) = delete;
   MixedClients& operator=(const MixedClients&) = delete;
+
+  // No further pipeline begins.
+  void Stop() { stopped_ = true; }
 
  private:
   struct Connection {
@@ -68,8 +74,8 @@ class MixedClients {
   // Goes on when all commands have been answered, or given up.
   void Continue(Client* client);
 
-  ClientBackend& backend_;
-  Machines& machines_;
+  const MapSource map_source_;
+  ByteStreams& streams_;
   Scheduler& scheduler_;
   History& history_;
   const Listener listener_;
@@ -79,6 +85,7 @@ class MixedClients {
   const int64_t scan_count_;
   std::vector<Client> clients_;
   std::map<uint32_t, std::vector<uint32_t>> owners_;  // by tag: every owner a client has seen
+  bool stopped_ = false;
 };
 
 }  // namespace gossamer::sim::traffic

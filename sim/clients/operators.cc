@@ -19,8 +19,7 @@ void Operators::MigrateSlots(const std::vector<int64_t>& slots, uint32_t from, u
     auto [ip, port] = servers.ContactOf(node);
     *end = {node, s.peers.name(s.myself).str(), std::move(ip), port};
   }
-  job.on_begin = listener_.on_move_begin;
-  job.on_end = [=, this](Slot slot, bool moved) { listener_.on_move_end(slot, from, to, moved); };
+  listener_.on_migration(from, to);
   resharders_.emplace_back(std::move(job), &streams_);
 }
 

@@ -23,9 +23,8 @@ class Operators {
     // A node has run a command of SendCommand without an error.
     std::function<void(uint32_t node, const std::vector<std::string>&)> on_command = [](auto&&...) {
     };
-    // See Resharder::Job.
-    std::function<void(Slot)> on_move_begin = [](auto...) {};
-    std::function<void(Slot, uint32_t from, uint32_t to, bool moved)> on_move_end = [](auto...) {};
+    // A key-by-key migration begins.
+    std::function<void(uint32_t from, uint32_t to)> on_migration = [](auto...) {};
   };
 
   // `streams` outlive it, and it lives until the run ends.

@@ -1,12 +1,18 @@
 #include "sim/clients/request_pool.h"
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "sim/clients/key_values.h"
 
 namespace gossamer::sim {
+namespace {
+
+constexpr char kAppendScript[] = "return redis.call('RPUSH',KEYS[1],ARGV[1])";
+
+}  // namespace
 
 DataReply DataReplyOf(const resp::Reply* reply,
                       absl::FunctionRef<uint32_t(std::string_view)> address_of) {
@@ -59,8 +65,29 @@ void RequestPool::Send(uint32_t client, uint32_t machine, uint32_t node,
   const std::string key = KeyText(request.key);
   if (!request.write && appended_) return connection->Send({"LINDEX", key, "-1"}, on_reply);
   if (!request.write) return connection->Send({"GET", key}, on_reply);
-  connection->Send(
-      {appended_ ? "RPUSH" : "SET", key, ValueText(request.version, spec_.value_bytes)}, on_reply);
+  const std::string value = ValueText(request.version, spec_.value_bytes);
+  const uint32_t form = appended_ && spec_.mixed ? request.version % 4 : 0;
+  if (form == 1) return connection->Send({"EVAL", kAppendScript, "1", key, value}, on_reply);
+  if (form == 2) return AppendInTransaction(row, key, value);
+  connection->Send({appended_ ? "RPUSH" : "SET", key, value}, on_reply);
+}
+
+void RequestPool::AppendInTransaction(uint32_t row, const std::string& key,
+                                      const std::string& value) {
+  RespClient& connection = *pending_[row].connection;
+  // EXECABORT does not say why the command was refused.
+  const auto refusal = std::make_shared<std::optional<resp::Reply>>();
+  const auto on_queued = [refusal](const resp::Reply* reply) {
+    if (reply != nullptr && reply->text != "QUEUED" && !*refusal) *refusal = *reply;
+  };
+  connection.Send({"MULTI"}, nullptr);
+  connection.Send({"RPUSH", key, value}, on_queued);
+  // A single write would be replicated without MULTI.
+  connection.Send({"LSET", key, "-1", value}, on_queued);
+  connection.Send({"EXEC"}, [this, row, refusal](const resp::Reply* reply) {
+    if (*refusal) return OnReply(row, &**refusal);
+    OnReply(row, reply == nullptr || reply->items.empty() ? reply : &reply->items.front());
+  });
 }
 
 void RequestPool::OnReply(uint32_t row, const resp::Reply* reply) {

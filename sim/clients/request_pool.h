@@ -10,6 +10,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <string>
 #include <string_view>
 #include <tuple>
 #include <utility>
@@ -39,7 +40,8 @@ class RequestPool {
       : spec_(spec), streams_(*streams), answered_(std::move(answered)) {}
 
   // Makes each key a list of all its versions, for nodes whose writes cannot be watched. `appended`
-  // gets the list's length after each write.
+  // gets the list's length after each write. Beside mixed clients, half of the writes are scripts
+  // or transactions.
   using Appended = std::function<void(const DataRequest&, int64_t length)>;
   void UseLists(Appended appended) { appended_ = std::move(appended); }
 
@@ -56,6 +58,7 @@ class RequestPool {
   using Connections = std::vector<std::unique_ptr<RespClient>>;
 
   RespClient* ConnectionFor(uint32_t client, uint32_t machine, uint32_t node, bool readonly);
+  void AppendInTransaction(uint32_t row, const std::string& key, const std::string& value);
   void OnReply(uint32_t row, const resp::Reply* reply);
   DataReply ReplyOf(const resp::Reply* reply) const;
   void Finish(uint32_t row, const DataReply& reply);

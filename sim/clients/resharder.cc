@@ -37,7 +37,7 @@ void Resharder::Call(Side side, std::vector<std::string> arguments, Then then) {
     // A source that has lost its last slot may have become a replica, which valkey-cli accepts.
     if (assigned_ && reply->text.ends_with(kOnlyWithPrimaries)) return then(*reply);
     job_.on_error(NodeOf(side).index, reply->text);
-    EndSlot(/*moved=*/false);
+    EndSlot();
   });
   Scheduler& scheduler = streams_.scheduler();
   scheduler.At(scheduler.now() + kPatience, [this, side, calls = calls_] {
@@ -58,10 +58,8 @@ void Resharder::BeginSlot() {
     source_->Close();
     return target_->Close();
   }
-  SetSlot(Side::kTarget, "IMPORTING", job_.from, [this] {
-    job_.on_begin(slot());
-    SetSlot(Side::kSource, "MIGRATING", job_.to, [this] { MoveSomeKeys(); });
-  });
+  SetSlot(Side::kTarget, "IMPORTING", job_.from,
+          [this] { SetSlot(Side::kSource, "MIGRATING", job_.to, [this] { MoveSomeKeys(); }); });
 }
 
 void Resharder::MoveSomeKeys() {
@@ -69,7 +67,7 @@ void Resharder::MoveSomeKeys() {
     if (keys.items.empty()) {
       return SetSlot(Side::kTarget, "NODE", job_.to, [this] {
         assigned_ = true;
-        SetSlot(Side::kSource, "NODE", job_.to, [this] { EndSlot(/*moved=*/true); });
+        SetSlot(Side::kSource, "NODE", job_.to, [this] { EndSlot(); });
       });
     }
     std::vector<std::string> command = {
@@ -80,8 +78,7 @@ void Resharder::MoveSomeKeys() {
   Call(Side::kSource, {"CLUSTER", "GETKEYSINSLOT", std::to_string(slot()), kKeysAtOnce}, migrate);
 }
 
-void Resharder::EndSlot(bool moved) {
-  job_.on_end(slot(), moved);
+void Resharder::EndSlot() {
   ++at_;
   BeginSlot();
 }
@@ -89,7 +86,6 @@ void Resharder::EndSlot(bool moved) {
 void Resharder::GiveUp(Side side, const std::string& why) {
   ++calls_;
   job_.on_error(NodeOf(side).index, why);
-  job_.on_end(slot(), /*moved=*/false);
   at_ = job_.slots.size();
   BeginSlot();
 }

@@ -33,9 +33,6 @@ class Resharder {
     Node to;
     bool keys_only = false;  // no SETSLOT is sent
     std::function<void(uint32_t node, const std::string& error)> on_error;
-    // The keys of a slot may be at both ends from the first call to the second.
-    std::function<void(Slot slot)> on_begin = {};
-    std::function<void(Slot slot, bool moved)> on_end = {};
   };
 
   // Begins at once. `streams` outlive it, and it lives until the run ends.
@@ -52,7 +49,7 @@ class Resharder {
   void SetSlot(Side side, const char* what, const Node& other, std::function<void()> then);
   void BeginSlot();
   void MoveSomeKeys();
-  void EndSlot(bool moved);
+  void EndSlot();
   void GiveUp(Side side, const std::string& why);
   const Node& NodeOf(Side side) const { return side == Side::kSource ? job_.from : job_.to; }
   Slot slot() const { return static_cast<Slot>(job_.slots[at_]); }

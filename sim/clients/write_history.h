@@ -17,6 +17,13 @@
 
 namespace gossamer::sim {
 
+// Everything at and after `from` that a node had may be gone, but for what others have.
+struct DataLoss {
+  uint32_t node = 0xffff;  // kNoServer: any node of the group
+  uint32_t group = 0;      // nodes that ever had data of each other
+  Instant from;
+};
+
 class WriteHistory {
  public:
   static constexpr char kMissingFromCopy[] = "missing from the surviving copy";

@@ -8,6 +8,7 @@ gossamer_layer(sim_compat
     event_text.h
     failover_timeline.h
     loader.h
+    permitted_losses.h
     refusals.h
     reports.h
     start.h

@@ -8,7 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
 #include "core/cluster/cluster_node.h"
-#include "sim/check/history/write_checks.h"
+#include "sim/judge/loss_rules.h"
 #include "sim/measure/outcome_text.h"
 #include "sim/measure/phase_facts.h"
 #include "sim/measure/settled.h"
@@ -244,7 +244,8 @@ RunFacts RunRecorder::Facts(const RunReport& report) const {
     }
   }
   for (const InvariantCases& invariant : report.invariants) {
-    if (invariant.name == "no_lost_write" && invariant.cases.exemptions.contains(kNotServed)) {
+    if (invariant.name == "no_lost_write" &&
+        invariant.cases.exemptions.contains(judge::kCopiesDestroyed)) {
       facts.unjudged[invariant.name] = "a shard that is down at the end has lost writes";
     }
     if (invariant.verdict() != Verdict::kInconclusive) continue;
@@ -255,8 +256,13 @@ RunFacts RunRecorder::Facts(const RunReport& report) const {
       facts.unjudged[invariant.name] = "it cannot be judged on a binary";
     }
   }
+  if (result.clients && result.clients->mixed && result.clients->acknowledged == 0 &&
+      !frame_->process_changes.empty())
+    facts.unjudged["emptied-shards"] =
+        "only mixed clients have written, and their keys are not read back";
   if (result.clients && result.clients->unknown > 0) {
-    facts.unjudged["no_lost_write"] = UnknownWritesText(result.clients->unknown);
+    for (const char* name : {"all", "kept_writes", "no_lost_write"})
+      facts.unjudged[name] = UnknownWritesText(result.clients->unknown);
   }
   return facts;
 }

@@ -65,6 +65,13 @@ gossamer_layer(sim_model
     timeline/timeline.cc
     timeline/trigger_watch.cc
     timeline/trigger_watch.h
+    outside/data_examination.cc
+    outside/data_examination.h
+    outside/final_read.cc
+    outside/final_read.h
+    outside/run_logger.cc
+    outside/run_logger.h
+    common/client_side.h
     checksum.cc
     hazard_recorder.cc
     hazard_recorder.h
@@ -150,4 +157,6 @@ list(FILTER per_event EXCLUDE REGEX "real_data|data_nodes")
 list(REMOVE_ITEM rest ${per_event})
 set_source_files_properties(${per_event} PROPERTIES UNITY_GROUP per_event)
 set_source_files_properties(${rest} PROPERTIES UNITY_GROUP rest)
+list(FILTER rest INCLUDE REGEX "^outside/")
+set_source_files_properties(${rest} PROPERTIES UNITY_GROUP outside)
 set_target_properties(gossamer_sim_model PROPERTIES UNITY_BUILD_MODE GROUP)

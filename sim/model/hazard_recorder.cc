@@ -110,13 +110,6 @@ void HazardRecorder::OnEvent(Instant at, NodeIndex node, const Event& event) {
   if (!promoted && !follows && event.type != EventType::kSlotsChanged) return;
   NoteSlots(node);
   if (promoted) NoteVoter(at, node);
-  if (promoted && world_->HasOtherRules(node)) AddDataLoss(Hazard::kOtherRules, at, node);
-  const NodeIndex primary =
-      follows && event.subject.valid() ? world_->IndexOf(event.subject) : NodeIndex{};
-  const bool was_primary = !event.other.valid();
-  if (primary != NodeIndex{} && was_primary && world_->HasOtherRules(primary)) {
-    AddDataLoss(Hazard::kOtherRules, at, node);
-  }
 }
 
 void HazardRecorder::OnIncident(Instant /*at*/, const Incident& incident) {
@@ -132,9 +125,6 @@ void HazardRecorder::OnRestart(Instant at, NodeIndex node, bool with_disk) {
   if (!with_disk) Add(Hazard::kBlankDisk, at, node, SlotsOf(node));
   if (world_->node(node) == nullptr) return;
   NoteVoter(at, node);
-  if (with_disk && world_->HasOtherRules(node) && world_->node(node)->state().i_am_primary()) {
-    AddDataLoss(Hazard::kOtherRules, at, node);
-  }
 }
 
 void HazardRecorder::NoteForget(Instant at, NodeIndex node, const std::string& id) {

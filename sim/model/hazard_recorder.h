@@ -11,7 +11,7 @@
 
 #include "core/base/time.h"
 #include "core/slots/slot_set.h"
-#include "sim/check/history/hazard_log.h"
+#include "sim/judge/hazard_log.h"
 #include "sim/model/common/observer.h"
 
 namespace gossamer::sim {

@@ -21,9 +21,14 @@ namespace gossamer::sim {
 
 struct WorkloadHistory;
 class HazardLog;
-class HistoryJudge;
+struct ClientSide;
+
+namespace judge {
+struct Readings;
+}  // namespace judge
 
 namespace traffic {
+class HistoryChecks;
 class MixedClients;
 }  // namespace traffic
 
@@ -44,18 +49,28 @@ class Workload {
   // history. To be called before the first node starts. The arguments outlive it.
   void AddMixedClients(const Scenario& scenario, uint64_t seed, Trace* trace);
   void Handle(const TimedEvent& event);
-  // Returns what clients saw, and which of their writes are left now.
+  // Returns what clients saw, and which of their writes are left now. Only a World knows the
+  // faults, and can say whether a loss was permitted.
   ClientResult Finish();
   // The same with the exemptions that follow from `hazards`.
   ClientResult Finish(const HazardLog& hazards);
+  // For the World, in place of Finish. The header is not installed.
+  ClientSide client_side();
 
  private:
+  ClientResult Stop(const HazardLog& hazards);
+  judge::Readings Peek(bool with_files);
+  std::vector<WriteStall> FindStalls();
+
   std::unique_ptr<WorkloadHistory> history_;
-  std::unique_ptr<HistoryJudge> judge_;  // observes the nodes, so it has to outlive them
+  // It observes the nodes, so it has to outlive them. Null without mixed clients.
+  std::unique_ptr<traffic::HistoryChecks> mixed_checks_;
   DataNodes data_;
   std::shared_ptr<ClientBackend> backend_;
   Clients clients_;
   std::unique_ptr<traffic::MixedClients> mixed_clients_;  // null without such clients
+  const Scenario* durable_ = nullptr;                     // see CheckDurability
+  bool stopped_ = false;
 };
 
 }  // namespace gossamer::sim

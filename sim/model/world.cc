@@ -21,6 +21,7 @@
 #include "sim/model/lanes/windows.h"
 #include "sim/model/network/network.h"
 #include "sim/model/network/transport.h"
+#include "sim/model/outside/data_examination.h"
 #include "sim/model/start/operator.h"
 #include "sim/model/start/start.h"
 #include "sim/model/timeline/timeline.h"
@@ -80,6 +81,11 @@ struct World::Impl {
   std::vector<uint32_t> NodesBesideClients() const;
   void BeginWorkload();
   void StartGuests();
+  void EndMeasurement();
+  void ReadAndJudge();
+  bool RunNodesUntil(Instant end);
+  void NotifyOfClients(const ClientResult& clients, bool final_read) const;
+  bool IsInterrupted() const { return __atomic_load_n(&interrupted, __ATOMIC_RELAXED); }
   void Second();
   void AddChecksum();
   void MeasureMemory();
@@ -111,8 +117,10 @@ struct World::Impl {
   std::unique_ptr<DataServers> servers;  // null unless one of the next two is set
   std::unique_ptr<Workload> workload;
   std::unique_ptr<Guests> guests;
-  std::unique_ptr<Windows> windows;  // null on one thread
+  std::unique_ptr<Windows> windows;            // null on one thread
+  std::optional<DataExamination> examination;  // with a workload
   uint64_t rounds = 0;
+  bool ends_early = false;
   bool ended = false;
   bool interrupted = false;
 };
@@ -326,6 +334,63 @@ void World::Impl::MeasureMemory() {
   }
 }
 
+void World::Impl::EndMeasurement() {
+  hosts.DeliverRefusals();
+  AddChecksum();
+  MeasureMemory();
+  result.ended_at = queue.now();
+  result.digest = trace.digest();
+  if (windows) windows->Report();
+  result.work = windows ? windows->Work(popped()) : SharedWork{.alone = popped()};
+  result.traffic.events = result.work.in_lanes + result.work.alone;
+  result.traffic.connects += network.connects();
+  if (guests) guests->UpdateMirrors();
+  result.traffic.shadow_checked = transport.checked();
+  result.codec_mismatches = transport.mismatches();
+  result.emptied_shards = EmptiedShards(hosts, nodes);
+  for (uint32_t i = 0; i < hosts.size(); ++i) {
+    result.final_nodes.push_back(FinalStateOf(i, &hosts));
+  }
+}
+
+void World::Impl::NotifyOfClients(const ClientResult& clients, bool final_read) const {
+  for (Observer* o : observers) {
+    if (o->AwaitsFinalRead() == final_read) o->OnClients(queue.now(), clients);
+  }
+}
+
+bool World::Impl::RunNodesUntil(Instant end) {
+  for (TimedEvent event; queue.Pop(&event, end);) {
+    const bool of_timeline = event.kind > kind::kSecond && event.kind <= kind::kLastOfWorld &&
+                             event.kind != kind::kDataFile;
+    if (!of_timeline) Handle(event);
+    if (IsInterrupted() || !result.error.ok()) return false;
+  }
+  queue.SetClock(end);
+  return true;
+}
+
+// Nothing that measures or records the run sees the final read.
+void World::Impl::ReadAndJudge() {
+  RunResult measured = result;
+  std::vector<Observer*> all = std::exchange(observers, {&hazards, examination->observer()});
+  hosts.FindLinkWatchers();
+  network.DetachTap();
+  trace = Trace(/*enabled=*/false);
+  examination->Finish(&timeline, std::bind_front(&Impl::RunNodesUntil, this), &measured);
+  queue.SetClock(measured.ended_at);
+  observers = std::move(all);
+  for (size_t i = measured.program_failures.size(); i < result.program_failures.size(); ++i) {
+    if (!result.program_failures[i].exemption.empty()) continue;
+    ProgramFailure& failure = measured.program_failures.emplace_back(result.program_failures[i]);
+    failure.at = measured.ended_at;
+    failure.text += "; during the final read";
+    for (Observer* o : observers) o->OnProgramFailure(failure);
+  }
+  measured.error = result.error;
+  result = std::move(measured);
+}
+
 World::World(const Scenario& scenario, const RunOptions& options, std::vector<Observer*> observers)
     : impl_(std::make_unique<Impl>(scenario, options, std::move(observers))) {}
 
@@ -336,6 +401,11 @@ RunResult World::Run() {
   if (!w.result.error.ok()) return w.result;
   for (Observer* o : w.observers) o->OnStart(*this);
   if (w.guests) w.guests->Begin(w.NodesBesideClients());
+  if (w.scenario.workload) {
+    ClientSide side = w.guests ? w.guests->client_side() : w.workload->client_side();
+    w.examination.emplace(w.scenario, w.nodes, w.hosts, std::move(side), hazards());
+    w.observers.push_back(w.examination->observer());
+  }
   w.hosts.FindLinkWatchers();
   const bool large = w.nodes.size() >= kNodesBeyondCache;
   TimedEvent event;
@@ -346,38 +416,26 @@ RunResult World::Run() {
       w.result.end = RunEnd::kMaxEvents;
       break;
     }
-    if (__atomic_load_n(&w.interrupted, __ATOMIC_RELAXED) && (!w.windows || w.windows->in_step())) {
+    if ((w.ends_early || w.IsInterrupted()) && (!w.windows || w.windows->in_step())) {
       w.result.end = RunEnd::kInterrupted;
       break;
     }
   }
-  w.hosts.DeliverRefusals();
-  w.AddChecksum();
-  w.MeasureMemory();
-  w.result.ended_at = w.queue.now();
-  w.result.digest = w.trace.digest();
-  if (w.windows) w.windows->Report();
-  w.result.work = w.windows ? w.windows->Work(w.popped()) : SharedWork{.alone = w.popped()};
-  w.result.traffic.events = w.result.work.in_lanes + w.result.work.alone;
-  w.result.traffic.connects += w.network.connects();
-  if (w.guests) w.guests->Finish(hazards());
-  w.result.traffic.shadow_checked = w.transport.checked();
-  w.result.codec_mismatches = w.transport.mismatches();
-  w.result.emptied_shards = EmptiedShards(w.hosts, w.nodes);
-  for (uint32_t i = 0; i < w.hosts.size(); ++i) {
-    w.result.final_nodes.push_back(FinalStateOf(i, &w.hosts));
-  }
-  if (w.workload) {
-    w.result.clients = std::make_shared<const ClientResult>(w.workload->Finish(hazards()));
-  }
-  if (w.result.clients) {
-    for (Observer* o : w.observers) o->OnClients(w.queue.now(), *w.result.clients);
-  }
+  w.EndMeasurement();
+  if (w.examination) w.NotifyOfClients(w.examination->Stop(), /*final_read=*/false);
   for (Observer* o : w.observers) o->OnEnd(w.queue.now());
+  if (w.examination) {
+    const bool reads = w.options.final_read && !w.IsInterrupted() && w.result.error.ok() &&
+                       w.result.end != RunEnd::kMaxEvents;
+    reads ? w.ReadAndJudge() : w.examination->FinishWithoutReading(&w.result);
+    w.NotifyOfClients(*w.result.clients, /*final_read=*/true);
+  }
   return w.result;
 }
 
 void World::Interrupt() { __atomic_store_n(&impl_->interrupted, true, __ATOMIC_RELAXED); }
+
+void World::EndEarly() { impl_->ends_early = true; }
 
 Instant World::now() const { return impl_->queue.now(); }
 size_t World::node_count() const { return impl_->nodes.size(); }

@@ -49,6 +49,8 @@ class World {
   // Asks Run to return at the next event, with a crew within a virtual second; safe to call from a
   // signal handler or another thread.
   void Interrupt();
+  // The same for an observer, but the final read still takes place (RunOptions::final_read).
+  void EndEarly();
 
   Instant now() const;
   size_t node_count() const;

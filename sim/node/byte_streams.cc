@@ -41,8 +41,8 @@ void Socket::Consume(size_t bytes) {
 size_t Socket::Write(std::string_view bytes, Instant leave) {
   ByteStreams& streams = *streams_;
   const size_t held = peer_->bytes_.size() - peer_->read_;
-  size_t taken =
-      std::min(bytes.size(), streams.buffer_bytes_ - std::min(held, streams.buffer_bytes_));
+  const size_t limit = on_bus() ? ByteStreams::kDefaultBufferBytes : streams.buffer_bytes_;
+  size_t taken = std::min(bytes.size(), limit - std::min(held, limit));
   wants_room_ = taken < bytes.size();
   if (taken == 0) return 0;
   const uint64_t draw = taken > 1 ? streams.rng_.Below(kPartialEvery) : kPartialEvery;

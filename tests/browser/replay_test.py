@@ -304,7 +304,7 @@ class LostShard(Replay, PageTest):
 
     def test_it_opens_at_the_end_where_nothing_is_served(self):
         shown = PAGE.evaluate(SHOWN)
-        self.assertEqual(text_of(".pill"), "Stays down")
+        self.assertEqual(text_of(".pill"), "Loses writes and stays down")
         self.assertRegex(text_of("h1"), "wipes out shard 1.* stops the whole cluster")
         self.assertEqual(kinds(shown["shards"]), {"lost": 1, "refused": 6})
         self.assertEqual((shown["served"], self.impact["unserved_slots"]), ("0 %", SLOTS))

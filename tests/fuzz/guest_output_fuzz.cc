@@ -1,4 +1,4 @@
-// What a real program writes: its log, and a sequence of views that '|' separates.
+// What a real program writes: its log, and a sequence of views or slot maps that '|' separates.
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
@@ -7,6 +7,8 @@
 #include "core/base/check.h"
 #include "core/base/strings.h"
 #include "core/cluster/cluster_node.h"
+#include "sim/clients/history.h"
+#include "sim/clients/map_replies.h"
 #include "tools/guest_cluster/crash_log.h"
 #include "tools/guest_cluster/log_events.h"
 #include "tools/guest_cluster/mirror.h"
@@ -31,5 +33,17 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     node.state().peers.CheckInvariants();
     GOSSAMER_CHECK(node.state().peers.size() == view->nodes.size());
   }
+
+  namespace sim = gossamer::sim;
+  const std::vector<std::string_view> parts = gossamer::SplitWords(text, "|");
+  if (parts.size() < 3) return 0;
+  sim::MapReplies replies{
+      {}, sim::traffic::ParseReply(parts[1]), sim::traffic::ParseReply(parts[2])};
+  replies.nodes.text = parts[0];
+  const auto address_of = [](std::string_view address) {
+    return static_cast<uint32_t>(address.size() % 9);
+  };
+  GOSSAMER_CHECK(sim::ClientMapOf(replies, "", address_of).owner.size() == gossamer::kSlots);
+  GOSSAMER_CHECK((sim::SlotsDisagreement(replies) + sim::ShardsDisagreement(replies)).size() < 600);
   return 0;
 }

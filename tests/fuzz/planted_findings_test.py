@@ -1,11 +1,13 @@
 #!/usr/bin/env python3
 """Each finding in tests/fuzz/planted fails with the bug after which it is named, and passes without it. Those in tests/fuzz/fixed were
-bugs or false alarms, and pass.
+bugs or false alarms, and pass. Those in tests/fuzz/open show faults that the server still has, and violate the invariant that
+their `about` names.
 
 usage: planted_findings_test.py PROGRAM. `planted_bugs.py --keep` writes the files.
 """
 
 import pathlib
+import re
 import shutil
 import sys
 import tempfile
@@ -28,6 +30,10 @@ def main():
         # 3 is inconclusive: the invariant has exempted its only case.
         if run(program, "run", "--quiet", finding)[0] not in (0, 3):
             problems.append(f"{finding.name} fails again")
+    for finding in sorted(pathlib.Path(__file__).with_name("open").glob("*.yaml")):
+        invariant = re.search(r"about: .(\w+):", finding.read_text(encoding="utf-8"))[1]
+        if f" of {invariant} at" not in run(program, "run", "--json", finding)[1]:
+            problems.append(f"{finding.name} no longer violates {invariant}; if the server was fixed, move it to fixed/")
     print("\n".join(problems) or f"{len(findings)} findings")
     return 1 if problems else 0
 

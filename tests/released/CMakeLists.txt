@@ -12,7 +12,7 @@ endif()
 
 # The C++ API; see API.md.
 gossamer_test(core_compat_test SOURCES core_compat_test.cc DEPS gossamer::cluster_fixture)
-gossamer_test(sim_compat_test SOURCES sim_compat_test.cc DEPS gossamer::sim_fuzz gossamer::sim_report)
+gossamer_test(sim_compat_test SOURCES permitted_losses_test.cc sim_compat_test.cc DEPS gossamer::sim_fuzz gossamer::sim_report)
 foreach(test core_compat_test sim_compat_test)
   target_include_directories(${test} PRIVATE "${PROJECT_BINARY_DIR}/gen/moved_headers")
 endforeach()

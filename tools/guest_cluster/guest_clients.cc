@@ -2,54 +2,54 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <memory>
-#include <string>
+#include <functional>
 #include <string_view>
-#include <tuple>
 #include <utility>
 
+#include "core/base/utf8.h"
 #include "core/slots/key_slot.h"
-#include "sim/check/history/write_checks.h"
 #include "sim/clients/key_values.h"
-#include "sim/model/host/hosts.h"
+#include "sim/clients/values.h"
+#include "sim/judge/list_versions.h"
 #include "sim/model/host/simulated_backend.h"
 #include "sim/scenario/expect/durable_promise.h"
-#include "sim/scenario/expect/run_length.h"
 
 namespace gossamer::guest {
-namespace {
-
-// Of a write without a reply. No read that finds it counts as stale.
-constexpr uint32_t kUnknownDepth = UINT32_MAX;
-
-}  // namespace
 
 class GuestClients::Backend final : public sim::ServersBackend {
  public:
   explicit Backend(GuestClients* owner) : ServersBackend(owner->world_.servers), owner_(*owner) {}
 
-  std::shared_ptr<const sim::ClientMap> Map(uint32_t node) override {
-    if (!Answers(node)) return nullptr;
-    // The mirror of a blocked process is readable, but a client would get no reply.
-    const sim::BlockedInterval blocked = owner_.world_.hosts->data_plane().LastBlocked(node);
-    if (blocked.until > owner_.streams_.scheduler().now()) return nullptr;
-    return std::make_shared<sim::ClientMap>(MapOf(*servers_.node(node), servers_));
+  std::shared_ptr<const sim::ClientMap> FirstMap() override {
+    for (uint32_t node = 0; node < servers_.size(); ++node) {
+      if (Answers(node) && servers_.node(node)->state().health.ok) return owner_.RecentMap(node);
+    }
+    return nullptr;
   }
+
+  std::shared_ptr<const sim::ClientMap> Map(uint32_t node) override {
+    const sim::MapFetcher::Result& latest = owner_.maps_.latest(node);
+    if (now() <= latest.at + kMapPoll) return latest.map;
+    owner_.maps_.Fetch(node);
+    return nullptr;
+  }
+
+  bool AwaitsMap(uint32_t node) override { return owner_.maps_.pending(node); }
 
   void Send(uint32_t client, uint32_t machine, uint32_t node,
             const sim::DataRequest& request) override {
     if (request.write) {
-      sim::WriteHistory& history = owner_.history_;
-      history.Run(request.version, 0, node, owner_.streams_.scheduler().now());
-      history.SetDepth(request.version, kUnknownDepth);
+      sim::WriteHistory& history = owner_.history_.writes;
+      history.Run(request.version, 0, node, now());
+      history.SetDepth(request.version, sim::judge::kUnknownDepth);
       history.SetSlot(request.version, KeySlot(sim::KeyText(request.key)));
-      // Which copies had it is not known.
-      history.Excuse(request.version);
     }
     owner_.requests_.Send(client, machine, node, request);
   }
 
  private:
+  Instant now() const { return owner_.streams_.scheduler().now(); }
+
   GuestClients& owner_;
 };
 
@@ -59,117 +59,84 @@ GuestClients::GuestClients(const sim::GuestWorld& world, sim::ByteStreams* strea
       spec_(*world.scenario->workload),
       streams_(*streams),
       history_(static_cast<size_t>(spec_.keys)),
+      maps_(streams),
       requests_(spec_, streams,
                 [this](const auto&... answer) {
-                  if (!finished_) clients_.OnAnswered(answer...);
+                  if (!stopped_) clients_.OnAnswered(answer...);
                 }),
       clients_(spec_, world.run.seed, std::move(beside), std::make_shared<Backend>(this),
-               world.run.queue, &history_) {
-  if (PromisesDurability(*world.scenario)) history_.KeepRequests();
+               world.run.queue, &history_.writes) {
+  if (PromisesDurability(*world.scenario)) history_.writes.KeepRequests();
   requests_.UseLists([this](const sim::DataRequest& request, int64_t length) {
-    history_.SetDepth(request.version, static_cast<uint32_t>(length));
+    history_.writes.SetDepth(request.version, static_cast<uint32_t>(length));
   });
+  if (spec_.mixed) StartMixedClients();
 }
 
-uint32_t GuestClients::OwnerOf(uint32_t key) const {
-  const Slot slot = KeySlot(sim::KeyText(key));
-  uint32_t owner = sim::kNoServer;
-  Epoch newest;
-  for (uint32_t i = 0; i < world_.servers->size(); ++i) {
-    if (world_.servers->ReadyAt(i) == kNever) continue;
-    const State& s = world_.servers->node(i)->state();
-    const Epoch epoch = s.peers.facts(s.myself).config_epoch;
-    if (!s.health.ok || s.slots.owner(slot) != s.myself || epoch < newest) continue;
-    owner = i;
-    newest = epoch;
-  }
-  return owner;
+std::shared_ptr<const sim::ClientMap> GuestClients::RecentMap(uint32_t node) {
+  if (maps_.latest(node).at + Millis(200) < streams_.scheduler().now()) maps_.Fetch(node);
+  return maps_.latest(node).map;
 }
 
-void GuestClients::Read(uint32_t key, uint32_t node, bool asking, int redirections) {
-  constexpr int kMostRedirections = 5;
-  if (node == sim::kNoServer || redirections > kMostRedirections) return;
-  if (!readers_.contains(node)) {
-    sim::SocketPtr socket = streams_.ConnectAtOnce(node, node);
-    if (socket == nullptr) return;
-    readers_.try_emplace(node, std::move(socket), &streams_.scheduler());
-  }
-  sim::RespClient& reader = readers_.at(node);
-  if (reader.closed()) return;
-  const size_t first = final_keys_[key].versions.size();
-  const auto count = static_cast<size_t>(1 + 1'000'000 / (spec_.value_bytes + 64));
-  const auto on_reply = [=, this](const resp::Reply* reply) {
-    const sim::DataReply meant = sim::DataReplyOf(
-        reply, [this](std::string_view at) { return world_.servers->AddressOf(at); });
-    if (meant.node != sim::kNoServer) {
-      return Read(key, world_.servers->HolderOf(meant.node), meant.answer == sim::Answer::kAsk,
-                  redirections + 1);
-    }
-    if (meant.answer != sim::Answer::kOk) return;
-    for (const resp::Reply& item : reply->items)
-      final_keys_[key].versions.push_back(sim::VersionIn(item.text));
-    if (reply->items.size() == count) return Read(key, node, asking, redirections);
-    final_keys_[key].node = node;
+void GuestClients::StartMixedClients() {
+  sim::traffic::MixedClients::Listener listener;
+  listener.on_reply = [](const sim::traffic::Operation& /*operation*/) {};
+  listener.on_protocol_error = [this](uint32_t node, const std::string& error) {
+    protocol_errors_.Report(streams_.scheduler().now(), node,
+                            "a client got bytes that are no reply; " + EscapeBytes(error));
   };
-  if (asking) reader.Send({"ASKING"}, nullptr);
-  reader.Send(
-      {"LRANGE", sim::KeyText(key), std::to_string(first), std::to_string(first + count - 1)},
-      on_reply);
+  mixed_.emplace(spec_, world_.run.seed, &streams_, std::bind_front(&GuestClients::RecentMap, this),
+                 &history_.commands, std::move(listener));
 }
 
-// A lost write follows the lost one before it on its node, or else the surviving one at that place.
-void GuestClients::LinkVersions() {
-  const auto link = [this](uint32_t version, uint32_t before) {
-    history_.Run(version, before, history_.at(version).node, history_.at(version).run_at);
-  };
-  for (auto& [key, final] : final_keys_) {
-    std::vector<uint32_t> linked = {0};
-    for (const uint32_t version : final.versions) {
-      if (version >= history_.size() || history_.survived(version)) continue;
-      link(version, linked.back());
-      history_.Survive(linked.emplace_back(version));
-    }
-    final.versions = std::move(linked);
+std::vector<std::string> GuestClients::ComparedKeys() const {
+  using sim::traffic::kKeysPerTag;
+  std::vector<std::string> keys;
+  for (uint32_t key = 0; key < std::min<int64_t>(spec_.keys, sim::kComparedKeys); ++key)
+    keys.push_back(sim::KeyText(key));
+  if (!spec_.mixed) return keys;
+  // Each node hides expired fields by its own clock.
+  const bool fields_expire =
+      spec_.mixed->commands.empty() || std::ranges::count(spec_.mixed->commands, "expiry") > 0;
+  for (uint32_t key = 0; key < spec_.mixed->tags * kKeysPerTag; ++key) {
+    const bool is_hash = key % kKeysPerTag == static_cast<uint32_t>(sim::traffic::KeyKind::kHash);
+    if (!is_hash || !fields_expire) keys.push_back(sim::traffic::KeyName(key));
   }
-  std::multimap<std::tuple<uint32_t, uint32_t, uint32_t>, uint32_t> lost;  // by key, node and depth
-  for (uint32_t version = 1; version < history_.size(); ++version) {
-    const sim::WriteHistory::Write& write = history_.at(version);
-    if (final_keys_.at(write.key).node == sim::kNoServer) history_.Survive(version);
-    if (!history_.survived(version) && write.depth != 0)
-      lost.insert({{write.key, write.node, write.depth}, version});
-  }
-  for (const auto& [place, version] : lost) {
-    const auto [key, node, depth] = place;
-    const std::vector<uint32_t>& kept = final_keys_.at(key).versions;
-    const auto before = lost.find({key, node, depth - 1});
-    link(version,
-         before != lost.end() ? before->second : kept[std::min<size_t>(depth, kept.size()) - 1]);
-  }
+  return keys;
 }
 
-sim::ClientResult GuestClients::Finish(const sim::HazardLog& hazards) {
+sim::ClientSide GuestClients::client_side() {
+  return {.streams = &streams_,
+          .history = &history_,
+          .clients = &clients_,
+          .lists = true,
+          .compared_keys = ComparedKeys(),
+          .sample = nullptr,
+          .stop = [this](const sim::HazardLog& /*hazards*/) { return Stop(); },
+          .peek = [](bool /*with_files*/) { return sim::judge::Readings(); }};
+}
+
+sim::ClientResult GuestClients::Stop() {
+  stopped_ = true;
   sim::ClientResult result = clients_.Finish();
-  finished_ = true;
-  for (uint32_t version = 1; version < history_.size(); ++version)
-    final_keys_[history_.at(version).key];
-  for (const auto& [key, final] : final_keys_) Read(key, OwnerOf(key), false, 0);
-  const Duration patience =
-      Seconds(1) + (LongestWay(*world_.scenario) + world_.scenario->fsync) * 10;
-  streams_.scheduler().RunAfterEnd(patience, [this] {
-    return std::ranges::all_of(readers_,
-                               [](const auto& one) { return one.second.unanswered() == 0; });
-  });
-  LinkVersions();
-  std::vector<uint32_t> owners(history_.keys(), sim::kNoServer);
-  for (const auto& [key, final] : final_keys_) owners[key] = final.node;
-  // The order of the versions of such a key is not known.
-  std::erase_if(history_.requests(),
-                [&](const auto& request) { return owners[request.key] == sim::kNoServer; });
-  JudgeWrites(history_, owners, sim::LossPolicy(&hazards, history_.keeps_requests()),
-              streams_.scheduler().now(), &result);
-  for (uint64_t i = 0; result.durability && i < result.out_of_reach; ++i)
-    result.durability->no_lost_write.Count(sim::kNotServed);
-  CountStaleReads(history_, clients_.stale_reads(), &result);
+  result.outside.slot_maps = maps_.verdict();
+  if (!mixed_) return result;
+  mixed_->Stop();
+  sim::MixedResult& mixed = result.mixed.emplace();
+  mixed.verdicts[static_cast<size_t>(sim::HistoryRule::kLinearizable)] = protocol_errors_;
+  if (history_.writes.keeps_requests()) result.durability.emplace().linearizable = protocol_errors_;
+  for (const sim::traffic::Operation& operation : history_.commands.operations()) {
+    ++mixed.commands;
+    const sim::Answer answer =
+        sim::DataReplyOf(operation.reply ? &*operation.reply : nullptr, [](std::string_view) {
+          return sim::kNoServer;
+        }).answer;
+    if (answer == sim::Answer::kClosed) {
+      ++mixed.unanswered;
+    } else if (answer != sim::Answer::kOk && answer != sim::Answer::kError) {
+      ++mixed.refused;
+    }
+  }
   return result;
 }
 

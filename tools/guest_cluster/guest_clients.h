@@ -1,15 +1,20 @@
-// GuestClients are the plain clients of a workload on real programs. Each key is a list of its
-// versions, so reading it after the run shows which writes have survived, and in which order.
-// Thread safety: none.
+// GuestClients are the clients of a workload on real programs. Each key of the plain ones is a list
+// of its versions, so reading it after the run shows which writes have survived, and in which
+// order. Thread safety: none.
 #ifndef GOSSAMER_TOOLS_GUEST_CLUSTER_GUEST_CLIENTS_H_
 #define GOSSAMER_TOOLS_GUEST_CLUSTER_GUEST_CLIENTS_H_
 
 #include <cstdint>
-#include <map>
+#include <memory>
+#include <optional>
+#include <string>
 #include <vector>
 
 #include "sim/clients/clients.h"
+#include "sim/clients/map_fetcher.h"
+#include "sim/clients/mixed_clients.h"
 #include "sim/clients/request_pool.h"
+#include "sim/model/common/client_side.h"
 #include "sim/model/host/guests.h"
 
 namespace gossamer::guest {
@@ -20,32 +25,31 @@ class GuestClients {
   GuestClients(const sim::GuestWorld& world, sim::ByteStreams* streams,
                std::vector<uint32_t> beside);
 
-  void Handle(const sim::TimedEvent& event) { clients_.Handle(event); }
-  // Lets the programs run on until the keys are read, and judges the history.
-  sim::ClientResult Finish(const sim::HazardLog& hazards);
+  void Handle(const sim::TimedEvent& event) {
+    if (!stopped_) clients_.Handle(event);
+  }
+  // The caller adds ClientSide::sample.
+  sim::ClientSide client_side();
 
  private:
   class Backend;
 
-  // What the cluster serves at the end.
-  struct FinalKey {
-    uint32_t node = sim::kNoServer;  // if it is not served
-    std::vector<uint32_t> versions;
-  };
-
-  uint32_t OwnerOf(uint32_t key) const;
-  void Read(uint32_t key, uint32_t node, bool asking, int redirections);
-  void LinkVersions();
+  // Returns the last map that the node has sent, and asks for a new one.
+  std::shared_ptr<const sim::ClientMap> RecentMap(uint32_t node);
+  void StartMixedClients();
+  std::vector<std::string> ComparedKeys() const;
+  sim::ClientResult Stop();
 
   const sim::GuestWorld& world_;
   const sim::WorkloadSpec& spec_;
   sim::ByteStreams& streams_;
-  sim::WriteHistory history_;
+  sim::WorkloadHistory history_;
+  sim::MapFetcher maps_;
   sim::RequestPool requests_;
   sim::Clients clients_;
-  bool finished_ = false;
-  std::map<uint32_t, FinalKey> final_keys_;
-  std::map<uint32_t, sim::RespClient> readers_;  // by node
+  std::optional<sim::traffic::MixedClients> mixed_;
+  sim::HistoryVerdict protocol_errors_;
+  bool stopped_ = false;
 };
 
 }  // namespace gossamer::guest

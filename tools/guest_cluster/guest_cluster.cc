@@ -132,18 +132,20 @@ void GuestCluster::Handle(const sim::TimedEvent& event) {
   event.kind == sim::workload_kind::kDataTask ? scheduler_.Handle(event) : clients_->Handle(event);
 }
 
-void GuestCluster::Finish(const sim::HazardLog& hazards) {
+void GuestCluster::UpdateMirrors() {
   for (uint32_t i = 0; i < nodes_.size(); ++i) {
     if (!world_.hosts->live(i) || !nodes_[i].machine.running()) continue;
     nodes_[i].watch->Invalidate();
     OnBlocked(i);
   }
-  finished_ = true;
-  for (Node& node : nodes_) {
-    if (node.watch) node.watch->Stop();
-  }
-  if (clients_)
-    world_.result->clients = std::make_shared<sim::ClientResult>(clients_->Finish(hazards));
+}
+
+sim::ClientSide GuestCluster::client_side() {
+  sim::ClientSide side = clients_->client_side();
+  side.sample = [this, keys = side.compared_keys](uint32_t node) {
+    return nodes_[node].watch->Sample(keys);
+  };
+  return side;
 }
 
 void GuestCluster::WriteBack() {

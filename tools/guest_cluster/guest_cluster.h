@@ -35,7 +35,8 @@ class GuestCluster final : public sim::Guests, private Environment {
   void WarmUp() override;
   void Begin(std::vector<uint32_t> clients_beside) override;
   void Handle(const sim::TimedEvent& event) override;
-  void Finish(const sim::HazardLog& hazards) override;
+  void UpdateMirrors() override;
+  sim::ClientSide client_side() override;
 
   void ReportRefusalsTo(std::vector<std::string>* refusals) override { refusals_ = refusals; }
   std::string Command(uint32_t node, std::vector<std::string> arguments) override;

@@ -89,8 +89,7 @@ class NodeWatch::BusTap final : public StreamTap {
 
  private:
   bool Next(FrameReader* reader, ByteSpan* rest, ByteSpan* frame) const {
-    return !watch_.stopped_ && !rest->empty() && reader->Read(rest, frame) == FrameError::kNone &&
-           !frame->empty();
+    return !rest->empty() && reader->Read(rest, frame) == FrameError::kNone && !frame->empty();
   }
 
   MessageRef DecodeIfNeeded(ByteSpan frame) const {
@@ -338,6 +337,45 @@ void NodeWatch::ReadStatus(const std::string& info) {
   sync_ = {InfoField(info, "cluster_sync_missing"),
            {ids.begin(), ids.end()},
            InfoField(info, "sync_is_in_sync") == "0"};
+}
+
+std::optional<sim::judge::Sample> NodeWatch::Sample(const std::vector<std::string>& keys) const {
+  const std::optional<Instant> wakes = machine_.running() ? machine_.SleepsUntil() : std::nullopt;
+  if (!wakes || *wakes <= now() + kTimerSlack || probes_hang_) return std::nullopt;
+  const std::vector<std::string_view> status = {"INFO",   "replication", "persistence",
+                                                "memory", "stats",       "sync"};
+  std::vector<std::string_view> digest = {"DEBUG", "DIGEST-VALUE"};
+  digest.insert(digest.end(), keys.begin(), keys.end());
+  const ProbeResult probe = Probe(machine_, (*world_.nodes)[node_].port, {status, digest, status});
+  if (probe.replies.size() < 3) return std::nullopt;
+  const std::string& info = probe.replies[0].text;
+  const auto is = [&info](const char* name, const char* value) {
+    return InfoField(info, name) == value;
+  };
+  const std::string offset = InfoField(info, "master_repl_offset");
+  // The copy may have expired keys in between.
+  if (!is("loading", "0") || offset != InfoField(probe.replies[2].text, "master_repl_offset"))
+    return std::nullopt;
+  const auto number = [&info](const char* name) {
+    return ParseInteger(InfoField(info, name)).value_or(0);
+  };
+  const bool near_limit =
+      number("maxmemory") > 0 && number("used_memory") > number("maxmemory") / 2;
+  sim::judge::Sample sample{
+      .node = node_,
+      .is_primary = is("role", "master"),
+      .link_up = is("master_link_status", "up"),
+      .rewrites_aof = is("aof_rewrite_in_progress", "1") || is("aof_rewrite_scheduled", "1"),
+      .synchronous =
+          is("sync_state", "serving") && is("sync_record_confirmed", "1") && is("sync_missing", ""),
+      .awaits_term = is("sync_state", "waiting"),
+      .may_evict = near_limit || number("evicted_keys") > 0,
+      .replication_id = InfoField(info, "master_replid"),
+      .offset = ParseInteger(offset).value_or(0),
+      .previous_id = InfoField(info, "master_replid2"),
+      .fork_offset = number("second_repl_offset")};
+  for (const resp::Reply& item : probe.replies[1].items) sample.digests.push_back(item.text);
+  return sample;
 }
 
 // ---- The mirror ----

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "core/cluster/text/nodes_conf.h"
+#include "sim/judge/run_log.h"
 #include "sim/model/host/guests.h"
 #include "tools/guest/machine.h"
 #include "tools/guest_cluster/binary.h"
@@ -72,8 +73,8 @@ class NodeWatch {
   std::optional<Failure> Update();
   // Has Update probe as soon as it can.
   void Invalidate() { probe_due_at_ = now(); }
-  // The run is over, so bus messages no longer count.
-  void Stop() { stopped_ = true; }
+  // Probes its replication state and these keys. Returns nothing if it would not answer now.
+  std::optional<sim::judge::Sample> Sample(const std::vector<std::string>& keys) const;
 
   const sim::Guests::SyncStatus& sync_status() const { return sync_; }
   // Says whether the process is still starting, or loading its data.
@@ -143,7 +144,6 @@ class NodeWatch {
   bool answers_probes_ = true;
   bool probes_hang_ = false;
   bool starting_ = true;
-  bool stopped_ = false;
 };
 
 }  // namespace gossamer::guest

@@ -92,9 +92,6 @@ class Remover {
   }
 
   void CheckWorkload(sim::WorkloadSpec* workload) {
-    Reset(&workload->mixed, "'mixed'",
-          "the checkers of these clients read the memory of the model");
-
     CheckDirectives(&workload->server);
     if (RefuseDeletionIf(workload->server.contains("maxmemory-policy")))
       workload->server.erase("maxmemory-policy");

@@ -6,7 +6,7 @@ import collections
 import os
 import re
 import sys
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 
 import common
 
@@ -48,16 +48,17 @@ SIM: dict[str, tuple[str, ...]] = {
     "scenario": ("text",),
     "node": ("engine",),
     "clients": ("engine", "scenario", "node"),
-    "check/history": ("engine", "scenario", "node", "clients"),
-    "model": ("engine", "scenario", "node", "clients", "check/history"),
-    "check": ("engine", "scenario", "model"),
-    "measure": ("engine", "text", "scenario", "clients", "model", "check"),
+    "judge": ("scenario", "clients"),
+    "history": ("engine", "scenario", "node", "clients", "judge"),
+    "model": ("engine", "scenario", "node", "clients", "judge", "history"),
+    "check": ("engine", "scenario", "judge", "model"),
+    "measure": ("engine", "text", "scenario", "clients", "judge", "model", "check"),
     "audit": ("text", "scenario", "clients", "model", "measure"),
     "report": ("text", "scenario", "clients", "model", "measure", "audit"),
     "export": ("scenario", "model", "check", "report"),
     "record": ("engine", "model"),
     "fuzz": ("scenario", "model", "check", "measure"),
-    "compat": ("engine", "scenario", "clients", "model", "measure", "report", "fuzz"),
+    "compat": ("engine", "scenario", "node", "clients", "model", "measure", "report", "fuzz"),
 }
 FOLDERS = {"core": CORE, "sim": SIM}
 
@@ -69,13 +70,22 @@ SUBFOLDERS: dict[str, tuple[str, ...]] = {
     "core/node": ("environment", "member persistence memory clients", "replication migration", "sync", "admin"),
     "sim/scenario": ("types", "expect", "schema", "layout", "load", "generate", "saved"),
     "sim/audit": ("common", "observe", "health"),
-    "sim/model": ("common", "network cpu", "host", "lanes start", "timeline"),
-    "sim/check": ("history", "common", "safety liveness quality"),
+    "sim/model": ("common", "network cpu", "host", "lanes start", "timeline", "outside"),
+    "sim/check": ("common", "safety liveness quality"),
     "sim/report": ("common", "json", "text", "formats html", "audit"),
     "tools/gossamer_server": ("os", "net", "disk", "bus clients"),
     "tools/guest": ("shim", "host", "kernel", "calls"),
     "tools/gossamer_sim": ("run", "cli", "input output fuzz replay", "commands"),
 }
+
+# The judge of data sees only what an outsider sees. It may include these headers, which have no node state, and no others, not even
+# indirectly.
+JUDGE = "sim/judge/"
+OUTSIDE_HEADERS = (
+    JUDGE, "core/base/", "core/slots/", "core/resp/reply_parser.h", "core/cluster/settings/", "sim/engine/delay_histogram.h",
+    "sim/scenario/types/", "sim/scenario/expect/", "sim/clients/client_result.h", "sim/clients/history.h", "sim/clients/key_values.h",
+    "sim/clients/request_series.h", "sim/clients/write_history.h",
+)
 
 # Subfolders that are one layer with their parent. The rules of the protocol call each other in both directions.
 PARTS_OF_PARENT = ("core/cluster/protocol/elections",)
@@ -221,6 +231,21 @@ def check_foreign(path: str, line: int, quoted: bool, name: str, findings: commo
         findings.add(path, line, "foreign", f"{path.split('/')[0]}/ may not include <{name}>")
 
 
+def path_to_node_state(path: str, read: Callable[[str], str]) -> list[str] | None:
+    """A chain of includes from the file to a header that is not in OUTSIDE_HEADERS, or None."""
+    chains, seen = collections.deque([[path]]), {path}
+    while chains:
+        chain = chains.popleft()
+        for _, name in INCLUDE.findall(read(chain[-1])):
+            if name in seen or name.split("/")[0] not in common.TREES or name.startswith(COMPAT):
+                continue
+            if not name.startswith(OUTSIDE_HEADERS):
+                return [*chain, name]
+            seen.add(name)
+            chains.append([*chain, name])
+    return None
+
+
 def find_cycle(edges: Edges) -> list[str] | None:
     """A cycle between modules of core and sim as a list of modules, or None."""
     state: dict[str, str] = {}
@@ -319,6 +344,8 @@ def check_tree(root: str) -> int:
     for path in common.source_files(root):
         count += 1
         check_text(None if path.startswith(RELEASED) else root, path, common.read(root, path), findings, edges)
+        if path.startswith(JUDGE) and (chain := path_to_node_state(path, lambda name: common.read(root, name))):
+            findings.add(path, 1, "judge", "the judge may not see node state: " + " -> ".join(chain[1:]))
         if path not in LISTED_ELSEWHERE:
             check_listed(root, path, findings)
     check_cycles(edges, findings)
@@ -382,6 +409,7 @@ def self_test() -> int:
         ("core/resp/a.cc", '#include "core/bus/b.h"\n', "layer"),
         ("core/novel/a.cc", '#include "core/base/b.h"\n', "layer"),
         ("sim/model/a.cc", '#include "tools/gossamer_sim/b.h"\n', "layer"),
+        ("sim/model/a.cc", '#include "sim/check/b.h"\n', "layer"),
         ("sim/engine/a.cc", '#include "sim/model/b.h"\n', "layer"),
         ("sim/measure/a.cc", '#include "sim/report/b.h"\n', "layer"),
         ("sim/novel/a.cc", '#include "core/base/b.h"\n', "layer"),
@@ -410,6 +438,9 @@ def self_test() -> int:
     ]
     cases = [(f"{path}: {text!r} must break {rule}", rule in rules_for(path, text)) for path, text, rule in bad]
     cases += [(f"{path}: {text!r} must pass", not rules_for(path, text)) for path, text in good]
+    for header, allowed in [("core/base/time.h", True), ("core/cluster/cluster_node.h", False), ("sim/clients/clients.h", False)]:
+        texts = {"sim/judge/a.cc": '#include "sim/clients/history.h"', "sim/clients/history.h": f'#include "{header}"', header: ""}
+        cases.append((f"the judge reaches {header}", (path_to_node_state("sim/judge/a.cc", texts.__getitem__) is None) == allowed))
     ring = {"sim/model": {"sim/check": "sim/model/a.h:1"}, "sim/check": {"sim/model": "sim/check/a.h:1"}}
     cases.append(("a cycle is found", find_cycle(ring) is not None))
     cases.append(("a chain is no cycle", find_cycle({"sim/model": {"sim/engine": "sim/model/a.h:1"}}) is None))

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/check/history/hazard_log.h"
+#include "sim/judge/hazard_log.h"
 #include "sim/scenario/expect/expectations.h"
 
 namespace gossamer::sim {

@@ -3,7 +3,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "core/cluster/cluster_node.h"
-#include "sim/check/history/hazard_log.h"
+#include "sim/judge/hazard_log.h"
 #include "sim/model/host/data_size.h"
 #include "sim/model/world.h"
 

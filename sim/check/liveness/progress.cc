@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/check/common/node_conditions.h"
-#include "sim/check/history/hazard_log.h"
+#include "sim/judge/hazard_log.h"
 #include "sim/scenario/expect/run_length.h"
 #include "sim/scenario/types/added_nodes.h"
 

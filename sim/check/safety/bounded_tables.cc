@@ -1,7 +1,7 @@
 #include "sim/check/safety/bounded_tables.h"
 
 #include "absl/strings/str_cat.h"
-#include "sim/check/history/hazard_log.h"
+#include "sim/judge/hazard_log.h"
 
 namespace gossamer::sim {
 namespace {

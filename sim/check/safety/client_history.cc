@@ -21,8 +21,11 @@ std::string_view ClientHistory::rule() const {
 void ClientHistory::OnClients(Instant /*at*/, const ClientResult& clients) {
   // The strict form includes the verdict on the mixed clients.
   const bool strict = clients.durability && rule_ == HistoryRule::kLinearizable;
-  if (!strict && !clients.mixed) return;
-  Adopt(strict ? clients.durability->linearizable : clients.mixed->of(rule_));
+  if (strict) return Adopt(clients.durability->linearizable);
+  HistoryVerdict verdict = clients.mixed ? clients.mixed->of(rule_) : HistoryVerdict();
+  if (rule_ == HistoryRule::kConfirmedWrites) verdict.Add(clients.outside.wait_counts);
+  if (rule_ == HistoryRule::kReplicaData) verdict.Add(clients.outside.replica_data);
+  Adopt(verdict);
 }
 
 }  // namespace gossamer::sim

@@ -1,6 +1,6 @@
-// ClientHistory reports the violations of one of the invariants that sim/check/history checks on
-// the history of the mixed clients. Only the strict form of `linearizable` also covers the plain
-// ones. SOURCE: sim/README.md, "Checkers of client histories".
+// ClientHistory reports one of the invariants that sim/history checks for the mixed clients on
+// simulated nodes, together with what sim/judge finds for it from outside.
+// SOURCE: sim/README.md, "Checkers of client histories".
 #ifndef GOSSAMER_SIM_CHECK_SAFETY_CLIENT_HISTORY_H_
 #define GOSSAMER_SIM_CHECK_SAFETY_CLIENT_HISTORY_H_
 
@@ -17,6 +17,7 @@ class ClientHistory : public Checker {
 
   std::string_view name() const override { return kHistoryRuleNames[static_cast<size_t>(rule_)]; }
   std::string_view rule() const override;
+  bool AwaitsFinalRead() const override { return true; }
   void OnClients(Instant at, const ClientResult& clients) override;
 
  private:

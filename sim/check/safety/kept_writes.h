@@ -1,8 +1,6 @@
-// kept_writes: no acknowledged write is lost that a successor or a disk had.
+// kept_writes: an acknowledged write is lost only if the configuration and the faults permit it.
 //
-// A client may lose a write that the surviving copies lacked at the moment at which the cluster
-// went on with them, and one that a replaced primary ran. Everything else has to be there at the
-// end, whatever full and partial syncs came between. SOURCE: sim/check/history/permitted_losses.h
+// It reports what sim/judge finds. SOURCE: tools/manual/simulator/data_loss.md.
 #ifndef GOSSAMER_SIM_CHECK_SAFETY_KEPT_WRITES_H_
 #define GOSSAMER_SIM_CHECK_SAFETY_KEPT_WRITES_H_
 
@@ -17,8 +15,9 @@ class KeptWrites : public Checker {
  public:
   std::string_view name() const override { return "kept_writes"; }
   std::string_view rule() const override {
-    return "no acknowledged write of a client is lost that a successor or a disk had";
+    return "an acknowledged write is lost only if the configuration and the faults permit it";
   }
+  bool AwaitsFinalRead() const override { return true; }
   void OnClients(Instant at, const ClientResult& clients) override {
     for (const BrokenPromise& broken : clients.broken_promises) {
       Report(at, NodeIndex{broken.node}, broken.text);

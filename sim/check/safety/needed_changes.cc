@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/strings.h"
-#include "sim/check/history/hazard_log.h"
+#include "sim/judge/hazard_log.h"
 #include "sim/scenario/types/added_nodes.h"
 
 namespace gossamer::sim {

@@ -1,6 +1,6 @@
 // no_lost_write: with synchronous replication, no acknowledged write is lost.
 //
-// It reports what sim/check/history finds for the plain and the mixed clients.
+// It reports what sim/judge finds for the plain clients, and sim/history for the mixed ones.
 // SOURCE: sim/README.md, "Checkers of synchronous replication".
 #ifndef GOSSAMER_SIM_CHECK_SAFETY_NO_LOST_WRITE_H_
 #define GOSSAMER_SIM_CHECK_SAFETY_NO_LOST_WRITE_H_
@@ -18,6 +18,7 @@ class NoLostWrite : public Checker {
   std::string_view rule() const override {
     return "with sync-replication, or if expected by name, no acknowledged write is lost";
   }
+  bool AwaitsFinalRead() const override { return true; }
   void OnClients(Instant /*at*/, const ClientResult& clients) override {
     if (clients.durability) Adopt(clients.durability->no_lost_write);
   }

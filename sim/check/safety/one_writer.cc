@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/cluster/state/state.h"
-#include "sim/check/history/hazard_log.h"
+#include "sim/judge/hazard_log.h"
 
 namespace gossamer::sim {
 namespace {

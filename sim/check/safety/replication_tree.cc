@@ -4,7 +4,7 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
-#include "sim/check/history/hazard_log.h"
+#include "sim/judge/hazard_log.h"
 
 namespace gossamer::sim {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "sim/check/history/hazard_log.h"
+#include "sim/judge/hazard_log.h"
 
 namespace gossamer::sim {
 namespace {

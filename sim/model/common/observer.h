@@ -102,6 +102,25 @@ struct ProgramFailure {
   std::string exemption = {};  // the fault after which a program may refuse to go on
 };
 
+// What the timeline does to a node, beside the faults that an Incident describes.
+enum class Intervention : uint8_t {
+  kKill,
+  kTerminate,  // SIGTERM
+  kCutPower,
+  kDeleteData,
+  kDeleteState,  // its nodes.conf or sync.conf, or the whole node
+  kNewAddress,
+  kReusedAddress,
+};
+
+// An operator's request to move slots with their keys.
+struct MigrationRequest {
+  NodeIndex from;
+  NodeIndex to;
+  std::span<const int64_t> slots;
+  bool atomic = false;
+};
+
 class Observer {
  public:
   virtual ~Observer() = default;
@@ -145,6 +164,12 @@ class Observer {
   virtual void OnCommand(Instant, NodeIndex, std::span<const std::string> /*arguments*/) {}
   // Tells that `node` receives a message that a fault has changed and that can still be decoded.
   virtual void OnCorruptMessage(Instant, NodeIndex /*node*/, NodeIndex /*from*/, const Message&) {}
+  // These two are called just before it happens.
+  virtual void OnIntervention(Instant, NodeIndex, Intervention) {}
+  virtual void OnMigration(Instant, const MigrationRequest&) {}
+  // If it does, its OnClients follows OnEnd and the final read (RunOptions::final_read). For the
+  // others, writes to keys that are not served at the end count as unknown.
+  virtual bool AwaitsFinalRead() const { return false; }
   // If it does, it is left out of runs with real programs.
   virtual bool NeedsModel() const { return false; }
   virtual void OnProgramFailure(const ProgramFailure&) {}

@@ -52,6 +52,10 @@ struct RunOptions {
   // The nodes run these in place of the model. Then `transport`, `bugs`, `cpu` and `tap` must keep
   // their defaults.
   std::shared_ptr<const GuestPrograms> programs = nullptr;
+  // With a workload, the cluster is healed after Observer::OnEnd, and a client reads the keys. That
+  // changes no time and no digest, but the nodes run on. Without it, the keys are taken from the
+  // nodes' memory and files, and an unreadable one is no violation.
+  bool final_read = false;
 };
 
 // RunEnd says why a run ended. A program that interrupts a run because the cluster has settled
@@ -107,7 +111,7 @@ struct RunResult {
   std::shared_ptr<const ClientResult> clients;  // null without a workload
   uint64_t codec_mismatches = 0;                // shadow or wire transport found a difference
   // The sorted shards whose primary serves, at the end, a data set that began empty with a restart
-  // (PodSpec::with_data).
+  // or came from a replica that never synced.
   std::vector<int64_t> emptied_shards;
   std::vector<FinalNodeState> final_nodes = {};  // by node index
   // The rest concerns RunOptions::programs.

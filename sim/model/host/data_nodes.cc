@@ -1,15 +1,17 @@
 #include "sim/model/host/data_nodes.h"
 
+#include <algorithm>
 #include <functional>
+#include <numeric>
 #include <utility>
 #include <variant>
 
 #include "core/node/sync/state_keeper.h"
-#include "sim/check/history/write_audit.h"
 #include "sim/clients/key_values.h"
 #include "sim/clients/node_config.h"
 #include "sim/clients/operators.h"
 #include "sim/clients/request_pool.h"
+#include "sim/history/write_audit.h"
 #include "sim/node/machines.h"
 
 namespace gossamer::sim {
@@ -28,10 +30,11 @@ struct DataNodes::Impl {
         audit(&machines, history),
         requests(workload, &machines.streams(),
                  [answered](auto... answer) { (*answered)(answer...); }),
-        operators(&machines.streams(),
-                  {.on_move_begin = std::bind_front(&WriteAudit::BeginMove, &audit),
-                   .on_move_end = std::bind_front(&WriteAudit::EndMove, &audit)}),
-        maps(cluster->size()) {
+        operators(&machines.streams(), {.on_migration = std::bind_front(&Impl::JoinGroups, this)}),
+        maps(cluster->size()),
+        writes(*history),
+        groups(cluster->size()) {
+    std::iota(groups.begin(), groups.end(), 0);
     machines.Observe(&audit);
     machines.streams().set_buffer_bytes(static_cast<size_t>(spec.socket_buffer_bytes));
   }
@@ -48,6 +51,11 @@ struct DataNodes::Impl {
                              : NodeConfig(spec, member->state().options, member->state().rules);
   }
 
+  void JoinGroups(uint32_t node, uint32_t other) {
+    if (other != kNoServer)
+      std::ranges::replace(groups, uint32_t{groups[node]}, uint32_t{groups[other]});
+  }
+
   const WorkloadSpec& spec;
   const Servers& servers;
   Machines machines;
@@ -55,6 +63,9 @@ struct DataNodes::Impl {
   RequestPool requests;
   Operators operators;
   std::vector<CachedMap> maps;  // by node
+  WriteHistory& writes;
+  std::vector<uint32_t> groups;  // by node
+  std::vector<DataLoss> losses;
 };
 
 DataNodes::DataNodes(const WorkloadSpec& spec, Duration lag, uint64_t seed, const Servers* servers,
@@ -76,6 +87,8 @@ WriteAudit& DataNodes::audit() { return impl_->audit; }
 
 void DataNodes::Start(uint32_t node, bool with_disk) {
   impl_->maps[node] = {};
+  if (machines().scheduler().now() > Instant{})
+    impl_->losses.push_back({node, GroupOf(node), {kLongAgo}});
   machines().Start(node, impl_->ConfigOf(node), with_disk);
 }
 
@@ -102,7 +115,11 @@ void DataNodes::Second() {
 // ---- The cluster member ----
 
 void DataNodes::Execute(uint32_t node, const Effect& effect) {
-  audit().OnEffect(node, effect);
+  if (const auto* follow = std::get_if<gossamer::Replicate>(&effect);
+      follow != nullptr && follow->primary.valid())
+    impl_->JoinGroups(node, impl_->servers.IndexOf(follow->primary));
+  if (std::holds_alternative<gossamer::Promote>(effect))
+    impl_->losses.push_back({kNoServer, GroupOf(node), {kLongAgo}});
   NodeProcess& process = *machines().process(node);
   process.member().Take(*impl_->servers.node(node), effect);
   const auto* deliver = std::get_if<Deliver>(&effect);
@@ -167,7 +184,7 @@ void DataNodes::Synchronise(uint32_t replica, uint32_t primary) {
   NodeProcess* const process = machines().process(replica);
   if (process == nullptr) return;
   EndTurn(replica);
-  audit().NoteReplica(replica, primary);
+  impl_->JoinGroups(replica, primary);
   process->Post({server::order::Follow{}});
 }
 
@@ -229,7 +246,13 @@ void DataNodes::MoveKeys(const std::vector<int64_t>& slots, uint32_t from, uint3
 
 // ---- What is left ----
 
-void DataNodes::GiveUpDataOf(uint32_t primary) { audit().GiveUpDataOf(primary); }
+void DataNodes::GiveUpDataOf(uint32_t primary) {
+  for (uint32_t version = 1; version < impl_->writes.size(); ++version) {
+    const WriteHistory::Write& write = impl_->writes.at(version);
+    if (write.depth != 0 && GroupOf(write.node) == GroupOf(primary)) impl_->writes.Excuse(version);
+  }
+  impl_->losses.push_back({primary, GroupOf(primary), {kLongAgo}});
+}
 
 std::string DataNodes::SyncObstacle(uint32_t node) const {
   const NodeProcess* const process = impl_->machines.process(node);
@@ -276,8 +299,8 @@ std::vector<uint32_t> DataNodes::AllVersions(uint32_t node) {
   return versions;
 }
 
-const std::vector<DataLoss>& DataNodes::losses() const { return impl_->audit.losses(); }
+const std::vector<DataLoss>& DataNodes::losses() const { return impl_->losses; }
 
-uint32_t DataNodes::GroupOf(uint32_t node) const { return impl_->audit.GroupOf(node); }
+uint32_t DataNodes::GroupOf(uint32_t node) const { return impl_->groups[node]; }
 
 }  // namespace gossamer::sim

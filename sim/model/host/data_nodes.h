@@ -15,7 +15,6 @@
 #include <vector>
 
 #include "core/cluster/cluster_node.h"
-#include "sim/check/history/permitted_losses.h"
 #include "sim/clients/client_map.h"
 #include "sim/clients/data_request.h"
 #include "sim/clients/key_values.h"
@@ -142,5 +141,9 @@ class DataNodes {
 };
 
 }  // namespace gossamer::sim
+
+#ifndef GOSSAMER_NO_COMPAT
+#include "sim/compat/permitted_losses.h"
+#endif
 
 #endif  // GOSSAMER_SIM_MODEL_HOST_DATA_NODES_H_

@@ -20,7 +20,7 @@
 
 namespace gossamer::sim {
 
-class HazardLog;
+struct ClientSide;
 class Hosts;
 class ReplicationModel;
 class Operators;
@@ -52,8 +52,9 @@ class Guests : public DataPlane {
   virtual void Begin(std::vector<uint32_t> clients_beside) = 0;
   // Takes the events of the workload's kinds.
   virtual void Handle(const TimedEvent& event) = 0;
-  // Brings the mirrors up to date, and completes the result. No event may be handled afterwards.
-  virtual void Finish(const HazardLog& hazards) = 0;
+  virtual void UpdateMirrors() = 0;
+  // REQUIRES: the scenario has a workload, and Begin was called.
+  virtual ClientSide client_side() = 0;
 
   // Errors in later replies to Command and Configure are added there. It may be null.
   virtual void ReportRefusalsTo(std::vector<std::string>* refusals) = 0;

@@ -89,6 +89,7 @@ void Hosts::DriftMonotonicClock(uint32_t node, Duration drift) {
 }
 
 void Hosts::FindLinkWatchers() {
+  shared_->link_watchers.clear();
   for (Observer* o : *run_.observers) {
     if (o->WatchesLinks()) shared_->link_watchers.push_back(o);
   }

@@ -110,6 +110,7 @@ class Network {
   Instant RefuseInBulk(uint32_t node, uint32_t peer) { return setup_.RefuseInBulk(node, peer); }
   void ShowBulkRefusal(uint32_t node, uint32_t peer) const { setup_.ShowBulkRefusal(node, peer); }
   bool has_tap() const { return packets_.options().tap != nullptr; }
+  void DetachTap() { tap_ = TapReporter(nullptr, context_); }
   // No packet takes longer, without losses and faults.
   Duration max_latency() const;
 

@@ -86,6 +86,7 @@ bool HostAccess::MigrateSlots(const std::vector<int64_t>& slots, NodeIndex from,
                               std::vector<std::string>* refusals) {
   Operators* const operators = hosts_->operators();
   if (operators == nullptr) return false;
+  for (Observer* o : *run_.observers) o->OnMigration(now(), {from, to, slots, /*atomic=*/false});
   operators->MigrateSlots(slots, from.value, to.value,
                           [refusals](uint32_t node, const std::string& why) {
                             NoteRefusal(NodeIndex{node}, why, refusals);
@@ -97,6 +98,7 @@ void HostAccess::MigrateAtomically(const std::vector<int64_t>& slots, NodeIndex 
                                    std::vector<std::string>* refusals) {
   Operators* const operators = hosts_->operators();
   if (operators == nullptr) return ClusterAccess::MigrateAtomically(slots, from, to, refusals);
+  for (Observer* o : *run_.observers) o->OnMigration(now(), {from, to, slots, /*atomic=*/true});
   operators->MigrateAtomically(slots, from.value, ContactOf(to).id,
                                [refusals](uint32_t node, const std::string& why) {
                                  NoteRefusal(NodeIndex{node}, why, refusals);
@@ -128,6 +130,10 @@ std::vector<std::string> HostAccess::Configure(NodeIndex node,
 
 // ---- Processes ----
 
+void HostAccess::Announce(NodeIndex node, Intervention what) const {
+  for (Observer* o : *run_.observers) o->OnIntervention(now(), node, what);
+}
+
 void HostAccess::PrepareToLeave(NodeIndex node, const PodSpec& pod) {
   if (pod.address == PodSpec::Address::kSame) return;
   if (hosts_->running(node.value)) {
@@ -152,6 +158,8 @@ void HostAccess::Move(NodeIndex node, bool reuse) {
     });
     if (topology.NodeAt(address) == kNobody && (vanished || !known)) break;
   }
+  if (HostOf(node).incarnation > 0)
+    Announce(node, vanished ? Intervention::kReusedAddress : Intervention::kNewAddress);
   network_->SetAddress(node.value, address.ip, address.cport);
   NodeInfo& info = (*nodes_)[node.value];
   info.previous_ip = std::exchange(info.ip, std::string(address.ip.view()));
@@ -162,12 +170,14 @@ void HostAccess::Move(NodeIndex node, bool reuse) {
 void HostAccess::Kill(NodeIndex node, const PodSpec& pod) {
   PrepareToLeave(node, pod);
   work_[node.value].kind = Work::kNone;
+  Announce(node, Intervention::kKill);
   hosts_->Kill(node.value);
 }
 
 void HostAccess::LoseHost(NodeIndex node, const PodSpec& pod) {
   PrepareToLeave(node, pod);
   work_[node.value].kind = Work::kNone;
+  Announce(node, Intervention::kCutPower);
   hosts_->LoseHost(node.value);
 }
 
@@ -178,6 +188,7 @@ std::string HostAccess::StopPod(NodeIndex node, const PodSpec& pod) {
   }
   PrepareToLeave(node, pod);
   if (!Answers(node) || work_[node.value].kind == Work::kHandingOver) return {};
+  Announce(node, Intervention::kTerminate);
   const Rules& rules = HostOf(node).rules;
   const bool asked = pod.on_sigterm == PodSpec::OnSigterm::kFailover && IsServing(node);
   const bool failover = asked && IsValkey9OrLater(rules);
@@ -220,6 +231,11 @@ std::string HostAccess::StartPod(NodeIndex node, bool with_disk, const PodSpec& 
   Host& host = hosts_->host(node.value);
   if (pod.rules) host.rules = RulesOf(*pod.rules, pod.bugs, bugs_);
   host.named_rules = pod.rules.value_or(host.named_rules);
+  if (host.incarnation > 0) {
+    if (!with_disk || !pod.with_data) Announce(node, Intervention::kDeleteData);
+    if (!with_disk || !pod.with_sync_conf || host.disk.corrupt())
+      Announce(node, Intervention::kDeleteState);
+  }
   host.saves_no_data = !pod.with_data;
   host.loses_sync_conf = !pod.with_sync_conf;
   const bool has_files =
@@ -273,6 +289,7 @@ void HostAccess::Add(NodeIndex node) {
 
 void HostAccess::Remove(NodeIndex node) {
   Kill(node, {});
+  Announce(node, Intervention::kDeleteState);
   network_->ReleaseAddress(node.value);
   ended_by_[node.value] = kNoFault;
   (*nodes_)[node.value].present = false;

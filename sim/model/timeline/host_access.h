@@ -82,6 +82,7 @@ class HostAccess : public ClusterAccess {
     Instant deadline = {};  // of kHandingOver
   };
 
+  void Announce(NodeIndex node, Intervention what) const;
   bool loads(uint32_t node) const { return work_[node].kind == Work::kLoading; }
   // Says whether there is a data set to save or to load.
   bool HasData(NodeIndex node, const PodSpec& pod) const {

@@ -52,6 +52,10 @@ LinkFault::Kind LinkKind(FaultKind kind) {
   }
 }
 
+bool StopsProcess(FaultKind kind) {
+  return kind == FaultKind::kKill || kind == FaultKind::kHostLoss || kind == FaultKind::kShutdown;
+}
+
 NodeThread StalledThread(const TimelineItem& item) {
   if (item.mode == "reply") return NodeThread::kReply;
   return item.mode == "bus" ? NodeThread::kBus : NodeThread::kData;
@@ -259,7 +263,7 @@ void Timeline::ApplyNodeFault(const TimelineItem& item, NodeIndex node, Entry* e
       NoteRefusal(node, access_.StopPod(node, item.pod), &entry->incident.refusals);
       return;
     case FaultKind::kDiskStall:
-      return hosts_->StallDisk(node.value, now() + item.length.value_or(kEndless));
+      return hosts_->StallDisk(node.value, StallEnd(item));
     case FaultKind::kDiskCorrupt:
       return hosts_->host(node.value).disk.SetCorrupt();
     case FaultKind::kClockSkew:
@@ -271,6 +275,13 @@ void Timeline::ApplyNodeFault(const TimelineItem& item, NodeIndex node, Entry* e
       NoteRefusal(node, "not a fault of nodes", &entry->incident.refusals);
       return;
   }
+}
+
+// An fsync that has begun cannot be shortened, so the stall has to end by itself for the final
+// read.
+Instant Timeline::StallEnd(const TimelineItem& item) const {
+  const Instant end = now() + item.length.value_or(kEndless);
+  return scenario_.workload ? std::min(end, Instant{} + scenario_.duration + Seconds(5)) : end;
 }
 
 // Sets the worst of several faults that slow the node down or fill its disk at once.
@@ -298,6 +309,9 @@ void Timeline::UndoNodeFault(const TimelineItem& item, NodeIndex node, Entry* en
     case FaultKind::kHostLoss:
     case FaultKind::kShutdown:
       if (!access_.IsEndedBy(node, entry->incident.number)) return;
+      if (access_.has_keys() && hosts_->running(node.value))
+        NoteRefusal(node, "had not shut down at the end of `for`, and was killed",
+                    &entry->incident.refusals);
       NoteRefusal(node, access_.StartPod(node, item.with_disk, item.pod),
                   &entry->incident.refusals);
       return;
@@ -449,6 +463,44 @@ void Timeline::Undo(uint32_t number) {
   }
   run_.trace->Record(TraceTag::kFault, now(), number, 0);
   for (Observer* o : *run_.observers) o->OnIncidentEnd(now(), entry.incident);
+}
+
+// ---- Healing ----
+
+bool Timeline::EndFaults() {
+  bool ended = false;
+  for (const Entry& entry : entries_) {
+    const TimelineItem* const item = entry.incident.item;
+    if (item == nullptr || !item->is_fault || entry.over || StopsProcess(item->fault)) continue;
+    // Setting a wall clock back would be another fault.
+    if (item->fault == FaultKind::kClockSkew && item->mode != "monotonic") continue;
+    Undo(entry.incident.number);
+    ended = true;
+  }
+  return ended;
+}
+
+bool Timeline::StartStoppedNodes() {
+  const auto stopped = [this](const NodeInfo& info) {
+    return info.present && view().is_down(info.index.value);
+  };
+  if (std::ranges::none_of(*nodes_, stopped)) return false;
+  // A fault says with which files its nodes return.
+  for (const Entry& entry : entries_) {
+    const TimelineItem* const item = entry.incident.item;
+    if (item != nullptr && item->is_fault && !entry.over && StopsProcess(item->fault))
+      Undo(entry.incident.number);
+  }
+  for (const NodeInfo& info : *nodes_) {
+    if (stopped(info)) access_.Restart(info.index, /*with_disk=*/true);
+  }
+  return true;
+}
+
+void Timeline::Configure(const std::string& option, const std::string& value) {
+  for (const NodeInfo& info : *nodes_) {
+    if (info.present) access_.Configure(info.index, {{option, value}});
+  }
 }
 
 }  // namespace gossamer::sim

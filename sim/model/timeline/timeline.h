@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -33,6 +34,13 @@ class Timeline {
   // Schedule was called.
   Observer* trigger_watch() const { return trigger_watch_.get(); }
   void Handle(const TimedEvent& event);
+
+  // These heal the cluster after the run; no item may be injected or undone afterwards. EndFaults
+  // leaves stopped nodes and wall clocks as they are. Both return whether they did anything.
+  bool EndFaults();
+  bool StartStoppedNodes();
+  // Sets a cluster option on all nodes.
+  void Configure(const std::string& option, const std::string& value);
 
   // Returns the current state of the nodes, for selecting targets.
   const SelectView& view() const { return access_.view(); }
@@ -63,6 +71,7 @@ class Timeline {
   void ApplyFault(const TimelineItem& item, Rng* rng, Entry* entry);
   void ApplyNodeFault(const TimelineItem& item, NodeIndex node, Entry* entry);
   void ApplyLinkFault(const TimelineItem& item, Rng* rng, Entry* entry);
+  Instant StallEnd(const TimelineItem& item) const;
   void SetWorst(NodeIndex node);
   void UndoNodeFault(const TimelineItem& item, NodeIndex node, Entry* entry);
   void Divide(const TimelineItem& item, Rng* rng, Entry* entry, LinkFault* fault);

@@ -347,6 +347,12 @@ bool JudgesPrograms(std::string_view invariant) {
                                                "quorum_fail",
                                                "linearizable",
                                                "no_lost_write",
+                                               "kept_writes",
+                                               "confirmed_writes",
+                                               "replica_data",
+                                               "slot_maps",
+                                               "replica_progress",
+                                               "operation_progress",
                                                "shard_settles",
                                                "one_primary",
                                                "convergence",
@@ -381,7 +387,8 @@ constexpr NameInfo kInvariants[] = {
     {"failover_ends", "a manual failover succeeds or ends within its timeout"},
     {"fit_replica", "no replica starts an election if it is ineligible or its data is too old"},
     {"lost_writes", "no acknowledged write is lost that the successor had received"},
-    {"kept_writes", "no acknowledged client write is lost if a successor or a disk had it"},
+    {"kept_writes",
+     "an acknowledged write is lost only if the configuration and the faults permit it"},
     {"linearizable",
      "between failovers and restarts, mixed clients see each key as one copy; strict form: all "
      "clients, always"},
@@ -420,6 +427,10 @@ constexpr NameInfo kInvariants[] = {
     {"false_fail", "no live, reachable node is marked FAIL"},
     {"no_crash", "with --binary, no program crashes, fails an assertion or exits with an error"},
     {"no_hang", "with --binary, no program loops forever"},
+    {"slot_maps", "with a workload, CLUSTER SLOTS, SHARDS and NODES agree on each slot's owner"},
+    {"replica_progress", "with a workload, every replica gets in sync once all faults have ended"},
+    {"operation_progress",
+     "with a workload, planned failovers and slot migrations finish in a calm cluster"},
 };
 
 }  // namespace

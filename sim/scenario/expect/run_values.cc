@@ -52,8 +52,8 @@ constexpr RunValue kTable[] = {
     {"lost-shards", kCount, "shards whose slots have no live owner at the end",
      ValueUses{.sweep = 6}},
     {"emptied-shards", kCount,
-     "shards that are served at the end, but lost all data to a replica that never synced or, "
-     "without a workload, in a restart",
+     "shards that go on after they have lost all data, in a restart or to a replica that "
+     "never synced",
      ValueUses{.csv = 18, .sweep = 28, .harm = 1}},
     {"lost-writes", kMicros,
      "duration of the acknowledged writes that a successor lacks, in the worst shard; needs a "

@@ -210,6 +210,8 @@ void AddDefaults(Scenario* scenario) {
   if (scenario->data) add(ExpectKind::kMetric, "aborted-syncs").max = 0;
   if (MayEmptyShards(*scenario)) add(ExpectKind::kMetric, "emptied-shards").max = 0;
   if (scenario->workload) add(ExpectKind::kMetric, "client-unrecovered").max = 0;
+  if (scenario->workload && !MayEmptyShards(*scenario))
+    add(ExpectKind::kMetric, "emptied-shards").max = 0;
   for (Expectation& e : scenario->expect) e.text = Describe(e);
 }
 

@@ -17,7 +17,7 @@
 #include "core/cluster/state/peer_facts.h"
 #include "core/cluster/state/peer_table.h"
 #include "sim/check/common/cluster_probe.h"
-#include "sim/check/history/hazard_log.h"
+#include "sim/judge/hazard_log.h"
 #include "sim/model/common/observer.h"
 
 namespace gossamer::sim {

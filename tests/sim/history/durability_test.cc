@@ -42,6 +42,7 @@ DurabilityRun RunWithCheckers(const std::string& rest, int seconds = 7,
   for (const auto& checker : checkers.all) observers.push_back(checker.get());
   DurabilityRun run;
   RunOptions options;
+  options.final_read = true;
   options.seed = scenario.value().seed;
   run.clients = *World(*scenario, options, observers).Run().clients;
   for (const auto& checker : checkers.all) {
@@ -110,12 +111,12 @@ TEST(DurabilityTest, AnOrderlyFailoverAMigrationAndAFlushLoseNothing) {
   EXPECT_EQ(run.clients.mixed->no_lost_write.excused, 0U);
 }
 
-TEST(DurabilityTest, AShardThatStaysDownHasLostNothing) {
+TEST(DurabilityTest, AShardThatIsDownWithoutFilesHasLostItsWrites) {
   DurabilityRun run = RunWithCheckers(
       std::string("workload: {keys: 30, reads: 0%, rate: 100, persistence: none}\n") + kByName +
       "timeline: [{at: 2s, fault: kill, target: {shard: 0}}]\n");
-  EXPECT_EQ(run.found["no_lost_write"], "");
-  EXPECT_GT(run.clients.durability->no_lost_write.excused, 0U);
+  EXPECT_THAT(run.found["no_lost_write"], HasSubstr("is lost"));
+  EXPECT_EQ(run.found["kept_writes"], "");
 }
 
 TEST(DurabilityTest, AResetExcusesOnlyLaterLossesOfItsShard) {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/check/history/key_order.h"
+#include "sim/history/key_order.h"
 
 namespace gossamer::sim::traffic {
 namespace {

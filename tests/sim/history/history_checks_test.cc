@@ -11,9 +11,9 @@
 #include "core/commands/dispatch/call.h"
 #include "core/slots/key_slot.h"
 #include "sim/check/checkers.h"
-#include "sim/check/history/verdicts.h"
 #include "sim/clients/history.h"
 #include "sim/clients/values.h"
+#include "sim/history/verdicts.h"
 #include "tests/sim/history/traffic_fixture.h"
 
 namespace gossamer::sim {

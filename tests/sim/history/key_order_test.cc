@@ -1,4 +1,4 @@
-#include "sim/check/history/key_order.h"
+#include "sim/history/key_order.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -210,8 +210,10 @@ TEST(Brief, LeadsWithTheLossOfAllDataEvenIfTheChecksPass) {
 }
 
 TEST(Brief, ARecoveryDoesNotHideManyLostWrites) {
-  const RunReport run = RunSix("{at: 10s, action: restart, target: {node: 0}}",
-                               "rules: redis-7\nworkload: {rate: 50, persistence: none}\n");
+  const RunReport run = RunSix(
+      "{at: 1s, action: command, command: SAVE, target: {node: 0}},"
+      "{at: 10s, action: restart, target: {node: 0}}",
+      "rules: redis-7\nworkload: {rate: 50}\n");
   EXPECT_EQ(BriefOfRun(run).status, "Loses writes");
 }
 

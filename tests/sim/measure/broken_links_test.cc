@@ -49,7 +49,10 @@ TEST(BrokenLinksTest, TheAgeOfTheDataDecidesAnElection) {
     for (const char* age : {"link_down_for: 25s", "never_synced: true"}) {
       const FinishedRun old(data + BrokenLink(age, kPrimaryIsAway));
       EXPECT_THAT(old.promotions, IsEmpty()) << age;
-      EXPECT_TRUE(old.Passes()) << age;
+      // A primary with keys returns without them, as it has not saved a snapshot yet.
+      EXPECT_EQ(old.report.result.emptied_shards.size(), old.report.scenario.workload ? 1U : 0U)
+          << age;
+      EXPECT_EQ(old.report.reasons.size(), old.report.result.emptied_shards.size()) << age;
     }
   }
 }

@@ -82,7 +82,8 @@ TEST(LoaderTest, DefaultExpectations) {
   EXPECT_EQ(s.expect[2].text, "fail-set about live: never");
   EXPECT_EQ(s.expect[3].text, "invariant all");
   EXPECT_EQ(s.expect[4].text, "served by 90s");
-  EXPECT_EQ(Load("workload: {rate: 10}\n").expect.back().text, "client-unrecovered at most 0");
+  EXPECT_EQ(Load("workload: {rate: 10}\n").expect.back().text, "emptied-shards at most 0");
+  EXPECT_EQ(Load("workload: {rate: 10}\n").expect.rbegin()[1].text, "client-unrecovered at most 0");
 }
 
 TEST(LoaderTest, ARepeatedItemStandsThereOnceForEachTime) {

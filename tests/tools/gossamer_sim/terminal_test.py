@@ -136,8 +136,8 @@ class TerminalTest(unittest.TestCase):
     def test_no_lost_write_does_not_pass_when_a_shard_loses_all_copies(self):
         text = self.brief("workload: {rate: 30, keys: 60}\nexpect: [{invariant: no_lost_write}]\n"
                           "timeline: [{at: 5s, for: 1s, fault: kill, with_disk: false, target: {shard: 0}}]")
-        self.assertIn("wipes out shard 0", text)
-        self.assertIn("Verdict: inconclusive", text)
+        self.assertIn("No node is left of shard 0", text)
+        self.assertIn("Verdict: fail", text)
 
     def test_a_shard_that_drops_a_slot_is_not_reported_as_lost(self):
         text = self.brief("workload: {rate: 30}\ntimeline: [{at: 5s, action: command, command: CLUSTER DELSLOTS 0, target: {node: 0}}]")
@@ -153,7 +153,7 @@ class TerminalTest(unittest.TestCase):
         self.assertIn("Verdict: pass", text)
 
     def test_clients_are_not_judged_while_it_is_too_soon_to_judge_the_service(self):
-        text = self.brief("workload: {rate: 30}\ntimeline: [{at: 20s, for: 11.7s, fault: kill, target: {node: 0}}, "
+        text = self.brief("workload: {rate: 30, persistence: all}\ntimeline: [{at: 20s, for: 11.7s, fault: kill, target: {node: 0}}, "
                           "{at: 34.2s, for: 100ms, fault: kill, target: {node: 1}}]")
         self.assertIn("Verdict: inconclusive", text)
 

@@ -34,3 +34,9 @@ endforeach()
 gossamer_add_ctest(binary_parity_test
   COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/parity_test.py" $<TARGET_FILE:gossamer-sim> $<TARGET_FILE:gossamer-server>
   DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools)
+
+add_library(data_faults MODULE data_faults.cc)
+target_compile_features(data_faults PRIVATE cxx_std_20)
+gossamer_add_ctest(binary_judge_test
+  COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/judge_test.py" $<TARGET_FILE:gossamer-sim> $<TARGET_FILE:data_faults>
+  DIRECTORY "${PROJECT_SOURCE_DIR}" LABELS tools)

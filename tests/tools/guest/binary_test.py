@@ -86,7 +86,9 @@ class Runs(Case):
     def test_writes_that_cannot_be_read_are_not_taken_for_kept(self):
         self.scenario(KILL, cluster={"replicas_per_shard": 0}, duration="5s", workload={"rate": 50},
                       expect=[{"metric": "client-lost-writes", "max": 0}])
-        self.assertIn("cannot be checked", self.report(REDIS, code=3)["reasons"][0])
+        clients = self.report(REDIS, code=1)["clients"]
+        self.assertGreater(clients["lost"], 0)
+        self.assertEqual(clients["lost"] + clients["out_of_reach"], clients["acknowledged"])
 
     def test_the_promotion_of_a_replica_that_never_synced_empties_its_shard(self):
         self.scenario({"at": "1s", "action": "failover", "mode": "takeover", "target": {"node": [3, 4]}},

@@ -52,7 +52,7 @@ void AddCompare(CLI::App* app, Raw* raw, Arguments* out) {
       ->group("Output");
   compare
       ->add_option("--max-worse", out->baseline.max_worse,
-                   "Fail if B loses data or service that A keeps, or a figure is worse by more "
+                   "Fail if only B erases a shard or stays down, or a figure is worse by more "
                    "than this: covered=10%")
       ->allow_extra_args(false)
       ->group("Output");

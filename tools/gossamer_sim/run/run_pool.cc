@@ -89,7 +89,7 @@ class EndWatch : public sim::Observer {
   bool WatchesLinks() const override { return false; }
   void OnSecond(Instant at) override {
     ended_ = Holds(world_->scenario(), at);
-    if (ended_) world_->Interrupt();
+    if (ended_) world_->EndEarly();
   }
   bool ended() const { return ended_; }
 
@@ -236,6 +236,7 @@ class Pool {
     sim::RunResult result;
     {
       sim::RunOptions options = request.options;
+      options.final_read = true;
       std::optional<ThreadCrew> crew;
       if (const size_t threads = ThreadsOf(request); threads > 1)
         options.crew = &crew.emplace(threads);

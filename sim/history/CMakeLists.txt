@@ -1,0 +1,15 @@
+gossamer_layer(sim_history
+  SOURCES
+    data_tracker.cc data_tracker.h
+    disk_history.cc disk_history.h
+    file_checks.cc file_checks.h
+    history_checks.cc history_checks.h
+    key_order.cc key_order.h
+    serverless_host.h
+    shard_prospects.cc shard_prospects.h
+    specification.cc specification.h
+    verdicts.h
+    write_audit.cc write_audit.h
+    write_stalls.cc write_stalls.h
+  DEPS gossamer::sim_judge gossamer::sim_clients gossamer::sim_node gossamer::sim_scenario gossamer::commands
+  PRIVATE_DEPS absl::strings absl::str_format)

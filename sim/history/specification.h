@@ -1,0 +1,43 @@
+// The Specification says what commands do when they run alone: it is the command engine on a
+// keyspace of its own, without a cluster, replicas, files or other clients. Thread safety: none.
+#ifndef GOSSAMER_SIM_HISTORY_SPECIFICATION_H_
+#define GOSSAMER_SIM_HISTORY_SPECIFICATION_H_
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/clients/history.h"
+#include "sim/clients/values.h"
+#include "sim/history/serverless_host.h"
+
+namespace gossamer::sim::traffic {
+
+class Specification {
+ public:
+  Specification();
+
+  // To be called before Put.
+  void SetTime(const Now& now) { data_.now = now; }
+  // Gives a key the value that the next commands find.
+  void Put(uint32_t key, const Value& value);
+  // Runs the commands as a transaction, so that none blocks. Returns the array of their replies.
+  resp::Reply Run(std::span<const Arguments> commands);
+  const Keyspace& keys() const { return data_.keys; }
+
+ private:
+  std::string RunOne(std::span<const std::string_view> arguments);
+  std::string RunOne(std::initializer_list<std::string_view> arguments) {
+    return RunOne(std::span(arguments.begin(), arguments.size()));
+  }
+
+  ServerlessHost host_;
+  DataState data_;
+  Session session_;
+};
+
+}  // namespace gossamer::sim::traffic
+
+#endif  // GOSSAMER_SIM_HISTORY_SPECIFICATION_H_

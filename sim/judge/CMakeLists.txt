@@ -1,0 +1,19 @@
+gossamer_layer(sim_judge
+  SOURCES
+    copy_tracker.cc copy_tracker.h
+    data_judge.cc data_judge.h
+    emptied_shards.cc emptied_shards.h
+    guarantees.cc guarantees.h
+    hazard_log.cc hazard_log.h
+    list_versions.cc list_versions.h
+    loss_policy.h
+    loss_rules.cc loss_rules.h
+    operation_checks.cc operation_checks.h
+    readings.h
+    replica_checks.cc replica_checks.h
+    run_log.cc run_log.h
+    strict_order.cc strict_order.h
+    wait_counts.cc wait_counts.h
+  DEPS gossamer::sim_clients gossamer::sim_scenario
+  PRIVATE_DEPS absl::strings)
+gossamer_cold(gossamer_sim_judge)

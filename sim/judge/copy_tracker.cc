@@ -1,0 +1,293 @@
+#include "sim/judge/copy_tracker.h"
+
+#include <algorithm>
+
+namespace gossamer::sim::judge {
+namespace {
+
+constexpr char kUnreplicated[] = "failover before replication";
+constexpr char kTwoPrimaries[] = "acknowledged while the shard had two primaries";
+constexpr char kUnsaved[] = "restart without the write on disk";
+constexpr char kFilesDeleted[] = "data files deleted";
+constexpr char kWrongPrimary[] = "address reused by another node";
+
+// With appendfsync everysec, a write can wait two seconds for the fsync before it.
+constexpr Duration kEverySecondDelay = Seconds(3);
+// A replica notices a dead connection after repl-timeout, and then needs a full sync.
+constexpr Duration kResyncTime = Seconds(90);
+
+}  // namespace
+
+CopyTracker::CopyTracker(const RunLog& log, const Guarantees& guarantees,
+                         const WriteHistory::Write& write)
+    : log_(log),
+      guarantees_(guarantees),
+      write_(write),
+      nodes_(log.first_status()),
+      copies_(nodes_.size()) {
+  for (; next_ < log.entries().size() && log.entries()[next_].at < write.run_at; ++next_) {
+    nodes_[log.entries()[next_].node] = log.entries()[next_].status;
+  }
+  synchronous_ = nodes_[write.node].synchronous;
+  BeginShard(write.node, {Duty::kMustHave, "its acknowledgement", write.acknowledged_at,
+                          nodes_[write.node].files_current ? write.run_at : kNever});
+  ApplyWait();
+}
+
+void CopyTracker::BeginShard(uint32_t node, const Copy& copy) {
+  offsets_.clear();
+  for (uint32_t other = 0; other < nodes_.size(); ++other) {
+    if (nodes_[other].shard != nodes_[node].shard) continue;
+    copies_[other] = nodes_[other].is_primary
+                         ? Copy{Duty::kMayLack, kTwoPrimaries}
+                         : Copy{Duty::kCatchingUp, "a failover without a fault"};
+  }
+  // A primary that has handed over must not acknowledge anything that its successor lacks.
+  for (const LogEntry& entry : log_.changes()) {
+    const bool is_latest = entry.at == nodes_[entry.node].changed_at;
+    if (is_latest && entry.status.primary == node && IsPlanned(entry, copy.since))
+      Require(entry.node, copy.since, "a planned failover");
+  }
+  copies_[node] = copy;
+  for (uint32_t other = 0; other < nodes_.size(); ++other) InheritFromPrimary(other);
+}
+
+void CopyTracker::Require(uint32_t node, Instant since, const char* event) {
+  // Such a replica can be empty at any time.
+  if (guarantees_.flushes_before_load && !nodes_[node].is_primary) return;
+  if (copies_[node].duty != Duty::kMustHave) copies_[node] = {Duty::kMustHave, event, since};
+  copies_[node].event = event;
+}
+
+// WAIT does not say which replicas have the write, unless it has counted all of them.
+void CopyTracker::ApplyWait() {
+  using enum LogEntry::Kind;
+  if (log_.Count({kStart, kFollow}, write_.node, write_.run_at, write_.acknowledged_at) > 0) return;
+  const auto members = std::ranges::count(nodes_, nodes_[write_.node].shard, &NodeStatus::shard);
+  if (guarantees_.wait_replicas + 1 < members) return;
+  for (uint32_t node = 0; node < nodes_.size(); ++node) {
+    if (copies_[node].duty == Duty::kCatchingUp) Require(node, write_.acknowledged_at, "WAIT");
+  }
+}
+
+const char* CopyTracker::WhyMayLack(uint32_t node, Instant at) {
+  for (; next_ < log_.entries().size() && log_.entries()[next_].at <= at; ++next_) {
+    const LogEntry& entry = log_.entries()[next_];
+    nodes_[entry.node] = entry.status;
+    Apply(entry);
+  }
+  return copies_[node].duty == Duty::kMayLack ? copies_[node].event : nullptr;
+}
+
+void CopyTracker::Apply(const LogEntry& entry) {
+  using enum LogEntry::Kind;
+  if (entry.kind == kTransfer) return OnTransfer(entry);
+  for (uint32_t node = 0; entry.kind == kReusedAddress && node < nodes_.size(); ++node) {
+    if (!nodes_[node].is_primary && copies_[node].duty != Duty::kOtherShard)
+      copies_[node] = {Duty::kMayLack, kWrongPrimary};
+  }
+  Copy& copy = copies_[entry.node];
+  if (entry.kind == kFollow && entry.at == copy.checks_until) copy = {Duty::kMayLack, kUnsaved};
+  if (entry.kind == kFollow && guarantees_.flushes_before_load) copy = {Duty::kCatchingUp};
+  InheritFromPrimary(entry.node);
+  if (copy.duty == Duty::kOtherShard) return;
+  if (entry.kind == kSample) return OnSample(entry);
+  if (entry.IsOneOf({kKill, kShutdown, kExit})) OnStop(entry);
+  if (entry.IsOneOf({kPromotion, kPromotionAfterFail})) OnPromotion(entry);
+  if (entry.kind == kStart) OnStart(entry);
+  if (entry.kind == kPowerLoss && copy.stored == Stored::kWritten) copy.stored = Stored::kNo;
+  if (entry.kind == kDataDeleted) copy = {Duty::kMayLack, kFilesDeleted};
+  if (entry.kind == kKeysDeleted && (entry.other == kAllKeys || entry.other == write_.key)) {
+    copy = {Duty::kMayLack, WriteHistory::kDeleted};
+    offsets_.clear();
+  }
+  if (entry.kind == kSave && copy.since + guarantees_.step < entry.at &&
+      guarantees_.PersistenceOf(log_, entry.node, kNever - guarantees_.step).loads_snapshot) {
+    copy.stored = Stored::kSynced;
+  }
+  for (uint32_t node = 0; node < nodes_.size(); ++node) InheritFromPrimary(node);
+}
+
+// A replica may replace its data with that of its primary at any time.
+void CopyTracker::InheritFromPrimary(uint32_t node) {
+  const NodeStatus& status = nodes_[node];
+  if (!status.running || status.is_primary || status.primary == kNoNode) return;
+  const Copy& primary = copies_[status.primary];
+  Copy& copy = copies_[node];
+  if (primary.duty == Duty::kOtherShard) {
+    copy = {};
+    return;
+  }
+  if (copy.duty == Duty::kOtherShard) copy.duty = Duty::kCatchingUp;
+  if (nodes_[status.primary].running && primary.duty > copy.duty)
+    copy = {primary.duty, primary.event};
+}
+
+// ---- Replication ----
+
+bool CopyTracker::FollowsCalmly(uint32_t replica, Instant at) const {
+  const NodeStatus& status = nodes_[replica];
+  if (!guarantees_.reliable || !status.running || status.is_primary || status.primary == kNoNode)
+    return false;
+  const Instant from = at - kResyncTime;
+  return copies_[status.primary].duty == Duty::kMustHave && status.changed_at < from &&
+         !log_.Disturbed(replica, status.primary, from, at - Micros(1));
+}
+
+void CopyTracker::OnSample(const LogEntry& entry) {
+  Copy& copy = copies_[entry.node];
+  if (copy.duty != Duty::kMustHave && !entry.status.is_primary) {
+    const auto offset = offsets_.find(entry.stream);
+    const bool reports_it =
+        entry.status.link_up && offset != offsets_.end() && entry.offset >= offset->second;
+    if (reports_it ||
+        (FollowsCalmly(entry.node, entry.at) &&
+         copies_[entry.status.primary].since + Seconds(1) + guarantees_.step * 2 < entry.at)) {
+      Require(entry.node, entry.at, "its replication");
+      InheritFromPrimary(entry.node);
+    }
+    return;
+  }
+  if (copy.duty != Duty::kMustHave || entry.at < copy.since) return;
+  if (entry.status.is_primary) offsets_.try_emplace(entry.stream, entry.offset);
+  if (entry.status.files_current) copy.in_aof_since = std::min(copy.in_aof_since, entry.at);
+}
+
+void CopyTracker::OnTransfer(const LogEntry& entry) {
+  if (write_.slot < entry.slots.first || write_.slot > entry.slots.last) return;
+  const Copy source = copies_[entry.other];
+  if (source.duty == Duty::kOtherShard && copies_[entry.node].duty != Duty::kOtherShard) return;
+  BeginShard(entry.node, source.duty == Duty::kMayLack
+                             ? Copy{source.duty, source.event, entry.at}
+                             : Copy{Duty::kMustHave, "a slot migration", entry.at});
+}
+
+// ---- Restarts ----
+
+CopyTracker::Stored CopyTracker::StoredAtStop(const LogEntry& stop) const {
+  using Aof = Persistence::Aof;
+  if (stop.kind == LogEntry::Kind::kExit) return Stored::kSynced;
+  const auto disk_works = [&](Instant from, Instant to) {
+    return !log_.Disturbed(stop.node, stop.node, from - kEverySecondDelay, to,
+                           {Fault::Kind::kDisk});
+  };
+  const Persistence persistence =
+      guarantees_.PersistenceOf(log_, stop.node, stop.at, write_.run_at);
+  const Instant appended = copies_[stop.node].in_aof_since;
+  const bool in_aof = persistence.aof != Aof::kOff && appended != kNever;
+  if (stop.kind == LogEntry::Kind::kShutdown && disk_works(stop.at, stop.at) &&
+      (in_aof || (persistence.saves_at_shutdown && stop.status.files_current))) {
+    return Stored::kSynced;
+  }
+  if (!in_aof) return Stored::kNo;
+  const bool acknowledged = appended == write_.run_at;
+  if (acknowledged && persistence.aof == Aof::kAlways) return Stored::kSynced;
+  const Instant synced =
+      std::max(appended, write_.acknowledged_at) + kEverySecondDelay + guarantees_.step * 2;
+  if (!disk_works(appended, std::min(synced, stop.at))) return Stored::kNo;
+  using enum Fault::Kind;
+  if (synced < stop.at &&
+      !log_.Disturbed(stop.node, stop.node, appended, synced, {kStopped, kSlowed}))
+    return persistence.aof == Aof::kNoFsync ? Stored::kWritten : Stored::kSynced;
+  // Valkey postpones the write to the file while an fsync is running.
+  const bool postpones =
+      !stop.status.is_gossamer &&
+      (guarantees_.persistence.aof != Aof::kNoFsync || !log_.config_changes().empty());
+  return acknowledged && !postpones ? Stored::kWritten : Stored::kNo;
+}
+
+void CopyTracker::OnStop(const LogEntry& entry) {
+  Copy& copy = copies_[entry.node];
+  if (copy.duty != Duty::kMustHave) return;
+  copy.stored = std::max(copy.stored, StoredAtStop(entry));
+  copy.in_aof_since = kNever;
+  if (entry.kind != LogEntry::Kind::kShutdown || !guarantees_.shutdown_waits) return;
+  for (uint32_t node = 0; node < nodes_.size(); ++node) {
+    if (nodes_[node].primary == entry.node && FollowsCalmly(node, entry.at))
+      Require(node, entry.at, "a shutdown");
+  }
+}
+
+Instant CopyTracker::DataCheckEnd(const LogEntry& start) const {
+  if (!guarantees_.checks_data || !start.status.is_gossamer || !start.status.is_primary)
+    return kNever;
+  for (size_t i = next_; i < log_.entries().size(); ++i) {
+    const LogEntry& later = log_.entries()[i];
+    const bool steps_down = later.kind == LogEntry::Kind::kFollow && later.node == start.node;
+    // After a power loss, a replica takes the dead connection for a link that is up.
+    const bool synced = later.kind == LogEntry::Kind::kSample && later.status.link_up &&
+                        !offsets_.contains(later.stream);
+    const uint32_t node = steps_down ? later.other : later.node;
+    if (!(steps_down || synced) || node == kNoNode) continue;
+    const NodeStatus& replica = nodes_[node];
+    if (replica.running && !replica.is_primary && replica.primary == start.node &&
+        replica.is_gossamer && copies_[node].duty == Duty::kMustHave) {
+      // The primary's own downtime ends at its start.
+      const bool disturbed =
+          log_.Disturbed(start.node, node, start.at + Micros(1), later.at) ||
+          log_.Disturbed(node, node, start.at, start.at, {Fault::Kind::kStopped});
+      return disturbed ? kNever : later.at;
+    }
+    if (steps_down) break;
+  }
+  return kNever;
+}
+
+void CopyTracker::OnStart(const LogEntry& entry) {
+  Copy& copy = copies_[entry.node];
+  if (copy.duty != Duty::kMustHave) return;
+  copy.event = "a restart";
+  if (copy.stored != Stored::kNo) return;
+  copy.since = copy.checks_until = DataCheckEnd(entry);
+  if (copy.since == kNever) copy = {Duty::kMayLack, kUnsaved};
+}
+
+// ---- Failovers ----
+
+bool CopyTracker::IsPlanned(const LogEntry& promotion, Instant until) const {
+  using enum LogEntry::Kind;
+  using enum Fault::Kind;
+  const uint32_t node = promotion.node;
+  if (promotion.kind != kPromotion || promotion.status.primary == kNoNode) return false;
+  const Instant from = until - guarantees_.failover_timeout;
+  Instant asked_at = kNever;
+  for (const LogEntry& entry : log_.changes()) {
+    const bool in_time = from <= entry.at && entry.at <= promotion.at;
+    if (in_time && entry.kind == kFailoverCommand && entry.node == node)
+      asked_at = std::min(asked_at, entry.at);
+  }
+  // The reply to TAKEOVER follows the promotion.
+  const Instant replied = until + guarantees_.step * 2;
+  return asked_at != kNever && log_.Count({kForcedFailoverCommand}, node, from, replied) == 0 &&
+         log_.Count({kShutdownCommand}, node, asked_at - guarantees_.step, promotion.at) == 0 &&
+         log_.Count({kPromotion, kPromotionAfterFail}, node, asked_at, until) == 1 &&
+         !log_.Disturbed(node, promotion.status.primary, asked_at, until,
+                         {kStopped, kSlowed, kDisk, kLocked, kLossy, kPartition});
+}
+
+bool CopyTracker::HasCause(const LogEntry& promotion) const {
+  using enum LogEntry::Kind;
+  const uint32_t primary = promotion.status.primary;
+  const Instant until = promotion.at + guarantees_.step * 2;
+  // Faults of the voters can also make them suspect a primary.
+  const bool after_fault = !log_.faults().empty() && log_.faults().front().from <= until;
+  return !guarantees_.reliable || after_fault || primary == kNoNode ||
+         log_.Count({kFailoverCommand, kForcedFailoverCommand, kShutdownCommand}, primary, {},
+                    until) > 0;
+}
+
+void CopyTracker::OnPromotion(const LogEntry& entry) {
+  Copy& copy = copies_[entry.node];
+  if (IsPlanned(entry, entry.at)) {
+    const Copy& predecessor = copies_[entry.status.primary];
+    if (predecessor.duty != Duty::kMayLack)
+      return Require(entry.node, entry.at, "a planned failover");
+    copy = predecessor;
+  } else if (copy.duty == Duty::kMustHave) {
+    copy.event = "a failover to a replica that had caught up";
+  } else if (copy.duty == Duty::kCatchingUp && HasCause(entry)) {
+    copy = {Duty::kMayLack, kUnreplicated};
+  }
+}
+
+}  // namespace gossamer::sim::judge

@@ -1,0 +1,85 @@
+// A CopyTracker follows one acknowledged write through a RunLog, and says which nodes may lack it
+// under asynchronous replication.
+//
+// The node that acknowledged the write must keep it, and so must a replica once it has caught up.
+// Permission to lack it arises in three ways: an unplanned failover to a replica that had not
+// caught up, a restart from files that did not have to contain it, or a deletion by an operator.
+// From there it spreads along replication and migration. SOURCE:
+// tools/manual/simulator/data_loss.md. Thread safety: none.
+#ifndef GOSSAMER_SIM_JUDGE_COPY_TRACKER_H_
+#define GOSSAMER_SIM_JUDGE_COPY_TRACKER_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string_view>
+#include <vector>
+
+#include "sim/clients/write_history.h"
+#include "sim/judge/guarantees.h"
+#include "sim/judge/run_log.h"
+
+namespace gossamer::sim::judge {
+
+class CopyTracker {
+ public:
+  // The arguments outlive it.
+  CopyTracker(const RunLog& log, const Guarantees& guarantees, const WriteHistory::Write& write);
+
+  // Says whether the node served with synchronous replication when it ran the write.
+  bool synchronous() const { return synchronous_; }
+  // Returns why the node may lack the write at that time, or null. REQUIRES: `at` never falls.
+  const char* WhyMayLack(uint32_t node, Instant at);
+  // Returns the last event that the node's copy had to survive, such as "a restart".
+  const char* LastEventOf(uint32_t node) const { return copies_[node].event; }
+
+ private:
+  // In the order in which a primary's duty overrides that of its replica.
+  enum class Duty : uint8_t { kOtherShard, kMustHave, kCatchingUp, kMayLack };
+  enum class Stored : uint8_t { kNo, kWritten, kSynced };
+
+  struct Copy {
+    Duty duty = Duty::kOtherShard;
+    // For kMayLack the reason; otherwise see LastEventOf.
+    const char* event = "a change of the slot's owner";
+    Instant since = {};  // of kMustHave
+    Instant in_aof_since = kNever;
+    Stored stored = Stored::kNo;
+    Instant checks_until = kNever;  // see DataCheckEnd
+  };
+
+  // The node gets the write, and the rest of its shard does not have it yet.
+  void BeginShard(uint32_t node, const Copy& copy);
+  void Require(uint32_t node, Instant since, const char* event);
+  void ApplyWait();
+  void Apply(const LogEntry& entry);
+  void InheritFromPrimary(uint32_t node);
+
+  void OnSample(const LogEntry& entry);
+  void OnTransfer(const LogEntry& entry);
+  void OnStop(const LogEntry& entry);
+  void OnStart(const LogEntry& entry);
+  void OnPromotion(const LogEntry& entry);
+
+  Stored StoredAtStop(const LogEntry& stop) const;
+  // Says whether nothing has kept the replica from following its primary for long before `at`.
+  bool FollowsCalmly(uint32_t replica, Instant at) const;
+  // Returns when a restarted primary must have recovered the write from a replica, or kNever.
+  Instant DataCheckEnd(const LogEntry& start) const;
+  // Says whether it is a planned failover that nothing has disturbed until then.
+  bool IsPlanned(const LogEntry& promotion, Instant until) const;
+  bool HasCause(const LogEntry& promotion) const;
+
+  const RunLog& log_;
+  const Guarantees& guarantees_;
+  const WriteHistory::Write& write_;
+  size_t next_ = 0;  // in the log's entries
+  std::vector<NodeStatus> nodes_;
+  std::vector<Copy> copies_;
+  std::map<uint64_t, int64_t> offsets_;  // by stream: one from which on it includes the write
+  bool synchronous_ = false;
+};
+
+}  // namespace gossamer::sim::judge
+
+#endif  // GOSSAMER_SIM_JUDGE_COPY_TRACKER_H_

@@ -1,0 +1,196 @@
+#include "sim/judge/data_judge.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "sim/clients/key_values.h"
+#include "sim/judge/emptied_shards.h"
+#include "sim/judge/list_versions.h"
+#include "sim/judge/loss_rules.h"
+#include "sim/judge/strict_order.h"
+#include "sim/judge/wait_counts.h"
+
+namespace gossamer::sim::judge {
+namespace {
+
+// Returns, by version, the first acknowledged write that ran later and cannot have followed it.
+std::vector<uint32_t> FirstWritesWithout(const WriteHistory& history) {
+  std::vector<uint32_t> first(history.size());
+  std::vector<std::vector<uint32_t>> open(history.keys());  // by key, mostly rising in depth
+  for (uint32_t version = 1; version < history.size(); ++version) {
+    const WriteHistory::Write& write = history.at(version);
+    if (write.acknowledged_at == kNever || write.depth == 0) continue;
+    std::vector<uint32_t>& earlier = open[write.key];
+    for (; !earlier.empty() && !history.IsOlder(earlier.back(), version); earlier.pop_back()) {
+      if (history.at(earlier.back()).acknowledged_at < write.run_at)
+        first[earlier.back()] = version;
+    }
+    earlier.push_back(version);
+  }
+  return first;
+}
+
+class WriteJudge {
+ public:
+  WriteJudge(const Evidence& evidence, WriteHistory* history, ClientResult* result)
+      : evidence_(evidence),
+        readings_(evidence.readings),
+        history_(*history),
+        result_(*result),
+        rules_(evidence.log, evidence.hazards, evidence.guarantees),
+        first_without_(FirstWritesWithout(*history)),
+        read_earlier_(history->size()) {}
+
+  void JudgeAll() {
+    MarkReadVersions();
+    for (uint32_t version = 1; version < history_.size(); ++version) {
+      if (history_.at(version).acknowledged_at != kNever) {
+        Judge(version);
+      } else if (read_earlier_[version]) {
+        history_.Survive(version);
+      }
+    }
+  }
+
+  // Returns why a write to an unreadable key is exempt from `no_lost_write`, or an empty string.
+  std::string_view StrictExemption(const WriteHistory::Write& write) const {
+    if (IsUndecided(write)) return kUndecided;
+    return evidence_.guarantees.synchronous && rules_.OnUnreadable(write) != nullptr
+               ? kCopiesDestroyed
+               : "";
+  }
+
+  const EmptiedShards& emptied() const { return emptied_; }
+
+ private:
+  bool knows_faults() const { return !evidence_.log.status().empty(); }
+  bool IsUndecided(const WriteHistory::Write& write) const {
+    return !readings_.conclusive || rules_.IsLockedAway(write, readings_.calm_needed_at);
+  }
+
+  void MarkReadVersions() {
+    const auto mark_earlier = [this](uint32_t version) {
+      for (; version < history_.size() && !read_earlier_[version];
+           version = history_.at(version).before)
+        read_earlier_[version] = true;
+    };
+    std::ranges::for_each(readings_.elsewhere, mark_earlier);
+    for (const auto& [key, reading] : readings_.at_end)
+      std::ranges::for_each(reading.versions, mark_earlier);
+    if (evidence_.lists) {
+      const std::vector<BrokenPromise> wrong = LinkListVersions(readings_.healed, &history_);
+      // An operator may have written anything.
+      if (evidence_.log.Count({LogEntry::Kind::kKeysDeleted}, kNoNode, {}, kNever) == 0)
+        result_.broken_promises.insert(result_.broken_promises.end(), wrong.begin(), wrong.end());
+      return;
+    }
+    for (const auto& [key, reading] : readings_.healed) {
+      for (const uint32_t version : reading.versions) {
+        if (version < history_.size() && history_.at(version).key == key) history_.Survive(version);
+      }
+    }
+  }
+
+  Ruling RuleOn(uint32_t version) {
+    const WriteHistory::Write& write = history_.at(version);
+    if (write.excused) return {write.exemption};
+    if (evidence_.guarantees.evicts && evidence_.log.may_evict()) return {WriteHistory::kDeleted};
+    const auto reading = readings_.healed.find(write.key);
+    if (reading == readings_.healed.end())
+      return {IsUndecided(write) ? kUndecided : rules_.OnUnreadable(write)};
+    if (!knows_faults()) return {"faults not known"};
+    if (result_.broken_promises.size() >= ClientResult::kNamed) return {};
+    const Observation last = {reading->second.node, reading->second.at};
+    const WriteHistory::Write& later = history_.at(first_without_[version]);
+    return rules_.OnMissing(
+        write, first_without_[version] == 0 ? last : Observation{later.node, later.acknowledged_at},
+        last);
+  }
+
+  void Report(const WriteHistory::Write& write, const Ruling& ruling) {
+    if (result_.broken_promises.size() >= ClientResult::kNamed) return;
+    const std::string which =
+        absl::StrCat("; node ", write.node, " acknowledged it for ", KeyText(write.key), " at ",
+                     traffic::InstantText(write.acknowledged_at));
+    const Observation seen = ruling.seen;
+    const std::string when =
+        seen.at < evidence_.end ? "at " + traffic::InstantText(seen.at) : "in the final read";
+    result_.broken_promises.push_back(
+        {write.node,
+         seen.node == kNoNode
+             ? "a write is lost, as no node serves its key after all faults have ended" + which
+             : absl::StrCat("a write is lost ", ruling.circumstance, which, ", and node ",
+                            seen.node, " lacked it ", when)});
+  }
+
+  void Judge(uint32_t version) {
+    const WriteHistory::Write& write = history_.at(version);
+    ++result_.acknowledged;
+    const char* permitted = nullptr;
+    if (!history_.survived(version)) {
+      const Ruling ruling = RuleOn(version);
+      permitted = ruling.permitted;
+      if (permitted == nullptr) Report(write, ruling);
+      // What only the healing has lost, and was allowed to, is not a loss of the measured run.
+      if (permitted != nullptr && read_earlier_[version]) history_.Survive(version);
+    }
+    const bool kept = history_.survived(version);
+    result_.kept_writes.Count(kept || permitted == nullptr ? "" : permitted);
+    if (permitted != WriteHistory::kDeleted && knows_faults() &&
+        (kept || readings_.healed.contains(write.key)))
+      emptied_.Add(write, kept);
+    if (kept) {
+      if (!readings_.at_end.contains(write.key)) ++result_.out_of_reach;
+    } else if (permitted == kUndecided && !readings_.searched_all_nodes) {
+      ++result_.unknown;
+    } else {
+      if (permitted != nullptr) history_.Excuse(version, permitted);
+      CountLoss(write);
+    }
+  }
+
+  void CountLoss(const WriteHistory::Write& write) {
+    if (result_.lost++ == 0) result_.first_lost = result_.last_lost = write.acknowledged_at;
+    result_.first_lost = std::min(result_.first_lost, write.acknowledged_at);
+    result_.last_lost = std::max(result_.last_lost, write.acknowledged_at);
+    if (result_.lost_writes.size() < ClientResult::kNamed)
+      result_.lost_writes.push_back({KeyText(write.key), write.node, write.acknowledged_at});
+  }
+
+  const Evidence& evidence_;
+  const Readings& readings_;
+  WriteHistory& history_;
+  ClientResult& result_;
+  LossRules rules_;
+  const std::vector<uint32_t> first_without_;
+  std::vector<bool> read_earlier_;  // by version: before the healing, or from another node
+  EmptiedShards emptied_{evidence_.log};
+};
+
+}  // namespace
+
+std::vector<uint32_t> JudgeData(const Evidence& evidence, WriteHistory* history,
+                                ClientResult* result) {
+  WriteJudge judge(evidence, history, result);
+  judge.JudgeAll();
+  if (!evidence.log.status().empty()) {
+    result->outside.wait_counts = JudgeWaitCounts(
+        evidence.log, *history, evidence.guarantees.wait_replicas, evidence.commands);
+  }
+  if (evidence.guarantees.strict) {
+    // The order of the versions of an unreadable list is not known.
+    std::erase_if(history->requests(), [&](const WriteHistory::Request& request) {
+      return evidence.lists && !evidence.readings.healed.contains(request.key);
+    });
+    if (!result->durability) result->durability.emplace();
+    JudgeStrictOrder(
+        *history, evidence.readings, LossPolicy(&evidence.hazards, /*strict=*/true),
+        [&judge](const auto& write) { return judge.StrictExemption(write); }, evidence.end,
+        &*result->durability);
+  }
+  return judge.emptied().Find(evidence.end);
+}
+
+}  // namespace gossamer::sim::judge

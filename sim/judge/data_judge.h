@@ -1,0 +1,42 @@
+// JudgeData() is the one judge of the clients' data, for simulated nodes and for binaries. It
+// counts the lost writes and checks `kept_writes`, `no_lost_write`, the strict form of
+// `linearizable`, and the counts of WAIT.
+//
+// It sees only what an outsider sees; tools/lint/layers.py keeps headers with node state out of
+// this folder. SOURCE: tools/manual/simulator/data_loss.md. Thread safety: a pure function.
+#ifndef GOSSAMER_SIM_JUDGE_DATA_JUDGE_H_
+#define GOSSAMER_SIM_JUDGE_DATA_JUDGE_H_
+
+#include <vector>
+
+#include "sim/clients/client_result.h"
+#include "sim/clients/history.h"
+#include "sim/clients/write_history.h"
+#include "sim/judge/guarantees.h"
+#include "sim/judge/hazard_log.h"
+#include "sim/judge/readings.h"
+#include "sim/judge/run_log.h"
+
+namespace gossamer::sim::judge {
+
+inline constexpr char kUndecided[] = "final read not possible";  // an exemption
+
+struct Evidence {
+  const Guarantees& guarantees;
+  const RunLog& log;  // without nodes if the faults are not known; losses are then only counted
+  const HazardLog& hazards;
+  const Readings& readings;
+  const traffic::History& commands;
+  bool lists = false;  // each key is a list of its versions
+  Instant end;         // of the measured run
+};
+
+// Marks the writes that have survived, and adds the verdicts to *result. Returns the nodes that
+// have emptied their shard. REQUIRES: no write is marked yet, and the history
+// has kept its requests if the guarantees are strict.
+std::vector<uint32_t> JudgeData(const Evidence& evidence, WriteHistory* history,
+                                ClientResult* result);
+
+}  // namespace gossamer::sim::judge
+
+#endif  // GOSSAMER_SIM_JUDGE_DATA_JUDGE_H_

@@ -1,0 +1,38 @@
+// EmptiedShards finds the shards that have gone on, after a restart or a promotion, without any of
+// the writes that they had acknowledged. Thread safety: none.
+#ifndef GOSSAMER_SIM_JUDGE_EMPTIED_SHARDS_H_
+#define GOSSAMER_SIM_JUDGE_EMPTIED_SHARDS_H_
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "sim/clients/write_history.h"
+#include "sim/judge/run_log.h"
+
+namespace gossamer::sim::judge {
+
+class EmptiedShards {
+ public:
+  // `log` outlives it.
+  explicit EmptiedShards(const RunLog& log) : log_(log) {}
+
+  // REQUIRES: the write was acknowledged, and its key could be read.
+  void Add(const WriteHistory::Write& write, bool kept);
+  // Returns the nodes whose start or promotion before `end` has emptied their shard.
+  std::vector<uint32_t> Find(Instant end) const;
+
+ private:
+  struct Oldest {
+    Instant lost = kNever;
+    Instant kept = kNever;
+  };
+
+  const RunLog& log_;
+  // By shard, then by the time at which the writes' slots left it.
+  std::map<uint32_t, std::map<Instant, Oldest>> writes_;
+};
+
+}  // namespace gossamer::sim::judge
+
+#endif  // GOSSAMER_SIM_JUDGE_EMPTIED_SHARDS_H_

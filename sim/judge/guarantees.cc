@@ -1,0 +1,135 @@
+#include "sim/judge/guarantees.h"
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/strings.h"
+#include "sim/scenario/expect/durable_promise.h"
+#include "sim/scenario/expect/run_length.h"
+#include "sim/scenario/types/node_options.h"
+
+namespace gossamer::sim::judge {
+namespace {
+
+using Aof = Persistence::Aof;
+
+// Any value of these can stall replication, a failover or a migration.
+constexpr std::string_view kLimitingDirectives[] = {
+    "buffer-limit",      "repl-timeout",   "load-delay",        "save-delay",
+    "sync-delay",        "maxmemory",      "maxclients",        "sync-eligible",
+    "min-sync-replicas", "rename-command", "proto-max-bulk-len"};
+
+// Returns the server's directives and the commands of the timeline, in lower case.
+std::string SettingsText(const Scenario& scenario) {
+  std::string text;
+  for (const auto& [name, value] : scenario.workload->server)
+    text.append(name).append(" ").append(value).append("\n");
+  for (const TimelineItem& item : scenario.timeline) text.append(item.command).append("\n");
+  return Lower(text);
+}
+
+// Returns every set of cluster options that some node has at some time.
+std::vector<ClusterOptions> AllOptions(const Scenario& scenario) {
+  std::vector<ClusterOptions> all = {OptionsOf(scenario.config)};
+  const auto add = [&](std::map<std::string, std::string> config) {
+    if (config.empty()) return;
+    config.insert(scenario.config.begin(), scenario.config.end());
+    all.push_back(OptionsOf(config));
+  };
+  for (const NodeOverride& entry : scenario.overrides) add(entry.config);
+  for (const TimelineItem& item : scenario.timeline) add(item.config);
+  return all;
+}
+
+Aof AofOf(std::string_view appendfsync) {
+  if (appendfsync == "always") return Aof::kAlways;
+  return appendfsync == "everysec" ? Aof::kEverySecond : Aof::kNoFsync;
+}
+
+void Weaken(std::string_view name, std::string_view value, Persistence* persistence) {
+  Aof& aof = persistence->aof;
+  if (name == "appendfsync") aof = std::min(aof, AofOf(value));
+  if (name == "appendonly" && value == "no") aof = Aof::kOff;
+  if (name == "no-appendfsync-on-rewrite" && value == "yes") persistence->skips_fsync = true;
+  if (persistence->skips_fsync) aof = std::min(aof, Aof::kNoFsync);
+  const bool no_save_points =
+      name == "save" && value.find_first_of("123456789") == std::string_view::npos;
+  if (no_save_points || value.find("nosave") != std::string_view::npos)
+    persistence->saves_at_shutdown = false;
+  if (name == "dir" || name == "dbfilename") *persistence = {};
+}
+
+Persistence ConfiguredPersistence(const WorkloadSpec& spec) {
+  using enum WorkloadSpec::Persistence;
+  const auto value = [&spec](const std::string& name, const char* preset) {
+    return spec.server.contains(name) ? Lower(spec.server.at(name)) : preset;
+  };
+  const WorkloadSpec::Persistence preset = spec.persistence;
+  const char* fsync = preset == kAofNo ? "no" : "everysec";
+  if (preset == kAll || preset == kAofAlways) fsync = "always";
+  Persistence persistence;
+  if (value("appendonly", preset == kDumps || preset == kNone ? "no" : "yes") == "yes") {
+    persistence.aof = AofOf(value("appendfsync", fsync));
+  } else if (preset == kDumps || spec.server.contains("save")) {
+    persistence.loads_snapshot = persistence.saves_at_shutdown = true;
+  }
+  for (const auto& [name, text] : spec.server) Weaken(name, Lower(text), &persistence);
+  return persistence;
+}
+
+bool HasReliableMachines(const Scenario& s) {
+  const auto breaks_link = [](const NodeOverride& one) { return one.link_down_for.has_value(); };
+  return s.start == StartKind::kFormed && s.cpu.preset == "none" && s.loss.value == 0 &&
+         s.bandwidth_bytes_per_s == 0 && std::ranges::none_of(s.overrides, breaks_link) &&
+         s.workload->socket_buffer_bytes >= WorkloadSpec().socket_buffer_bytes;
+}
+
+}  // namespace
+
+Guarantees::Guarantees(const Scenario& scenario)
+    : persistence(ConfiguredPersistence(*scenario.workload)),
+      synchronous(StartsWithSyncReplication(scenario)),
+      may_be_synchronous(UsesSyncReplication(scenario)),
+      strict(PromisesDurability(scenario)),
+      wait_replicas(scenario.workload->wait_replicas),
+      step((LongestWay(scenario) + scenario.fsync) * 2 + scenario.replication.lag) {
+  const auto mentions = [text = SettingsText(scenario)](std::string_view part) {
+    return text.find(part) != std::string::npos;
+  };
+  evicts = mentions("allkeys-") && mentions("maxmemory ");
+  flushes_before_load = mentions("flush-before-load");
+  shutdown_waits = !mentions("shutdown-timeout") && !mentions(" now");
+  checks_data = !mentions("cluster-data-check-timeout");
+  const WorkloadSpec& spec = *scenario.workload;
+  // A round trip carries one socket buffer.
+  const bool keeps_up = spec.rate * spec.value_bytes <
+                        spec.socket_buffer_bytes / std::max<int64_t>(step.ms(), 1) * 500;
+  reliable = HasReliableMachines(scenario) && keeps_up && !mentions("set cluster-") &&
+             std::ranges::none_of(kLimitingDirectives, mentions);
+  for (const ClusterOptions& options : AllOptions(scenario)) {
+    node_timeout = std::max(node_timeout, options.node_timeout);
+    failover_timeout = std::max(failover_timeout, options.manual_failover_timeout);
+    checks_data = checks_data && options.data_check_timeout >= ClusterOptions().data_check_timeout;
+    const Duration shortest = std::min(options.node_timeout, options.manual_failover_timeout);
+    reliable = reliable && step * 5 + Millis(500) < shortest;
+  }
+}
+
+Persistence Guarantees::PersistenceOf(const RunLog& log, uint32_t node, Instant at,
+                                      Instant since) const {
+  Persistence weakest = persistence;
+  for (const ConfigChange& change : log.config_changes()) {
+    if (change.node == node && change.name == "appendfsync" && change.at < since &&
+        weakest.aof != Aof::kOff && log.Count({LogEntry::Kind::kStart}, node, change.at, at) == 0) {
+      weakest.aof = AofOf(change.value);
+    }
+    // The reply to the command arrives after it has taken effect.
+    if (change.node == node && change.at <= at + step) Weaken(change.name, change.value, &weakest);
+  }
+  return weakest;
+}
+
+}  // namespace gossamer::sim::judge

@@ -1,0 +1,174 @@
+#include "sim/judge/loss_rules.h"
+
+#include <algorithm>
+#include <string_view>
+
+#include "sim/judge/copy_tracker.h"
+#include "sim/judge/loss_policy.h"
+
+namespace gossamer::sim::judge {
+namespace {
+
+// The reasons of hazards are literals.
+const char* ReasonOrNull(std::string_view reason) {
+  return reason.empty() ? nullptr : reason.data();
+}
+
+}  // namespace
+
+LossRules::LossRules(const RunLog& log, const HazardLog& hazards, const Guarantees& guarantees)
+    : log_(log), hazards_(hazards), guarantees_(guarantees) {
+  for (const Migration& migration : log.migrations()) AddExposure(migration);
+}
+
+// A migration has finished when every node has had time to learn of the target's claim.
+void LossRules::AddExposure(const Migration& m) {
+  using enum LogEntry::Kind;
+  const Duration spread = Seconds(1) + guarantees_.step * 4;
+  const bool stays_open = !m.atomic && !m.pending.empty();
+  Instant finished = stays_open ? kNever : m.claimed_at + spread;
+  std::vector<uint32_t> members;
+  const uint32_t shards[] = {log_.ShardAt(m.from, m.began), log_.ShardAt(m.to, m.began)};
+  for (uint32_t node = 0; node < log_.status().size(); ++node) {
+    if (std::ranges::count(shards, log_.ShardAt(node, m.began)) > 0) members.push_back(node);
+  }
+  Instant caused_at = kNever;
+  for (const Fault& fault : log_.faults()) {
+    const auto affected = [&fault](uint32_t node) { return fault.Affects(node, node); };
+    const Instant end =
+        fault.until == kNever ? kNever : fault.EffectEnd() + guarantees_.node_timeout + spread;
+    if (fault.from > finished || end < m.began || std::ranges::none_of(members, affected)) continue;
+    finished = std::max(finished, end);
+    // A replica that has missed the migration matters only if it is promoted.
+    if (affected(m.from) || affected(m.to)) caused_at = std::min(caused_at, fault.from);
+  }
+  const Instant from = m.began - spread;
+  const auto interruption = std::ranges::find_if(log_.changes(), [&](const LogEntry& entry) {
+    return from <= entry.at && entry.at <= finished && entry.status.is_primary &&
+           entry.IsOneOf({kKill, kShutdown, kStart, kPromotion, kPromotionAfterFail}) &&
+           std::ranges::count(shards, entry.status.shard) > 0;
+  });
+  SlotSet slots = m.slots;
+  if (m.atomic) slots -= m.pending;
+  if (caused_at != kNever)
+    exposures_.push_back({slots, stays_open ? Instant{} : from, finished, caused_at});
+  if (interruption == log_.changes().end()) return;
+  // Keys that move one by one can stay at the wrong end for good.
+  const bool strands =
+      !m.atomic && std::min(caused_at, interruption->at) <= m.claimed_at + guarantees_.step * 4;
+  exposures_.push_back({slots, {}, strands ? kNever : finished, interruption->at});
+}
+
+const char* LossRules::WhyUnprotected(const WriteHistory::Write& write, Instant missed_at) const {
+  using enum Hazard;
+  for (const Exposure& one : exposures_) {
+    if (one.slots.test(write.slot) && one.from <= write.acknowledged_at &&
+        write.run_at <= one.until && one.caused_at <= missed_at)
+      return "slot migration interrupted";
+  }
+  return ReasonOrNull(hazards_.ForSlot(
+      {kPrimaryForgotten, kAcceptedLoss, kReset, kManualSlots, kManualEpoch, kCorruptMessage},
+      write.slot, write.run_at, kNever));
+}
+
+std::vector<size_t> LossRules::Situation(const WriteHistory::Write& write, Observation first,
+                                         Observation last) const {
+  const auto changes_before = [&changes = log_.changes()](Instant at) {
+    return static_cast<size_t>(std::ranges::lower_bound(changes, at, {}, &LogEntry::at) -
+                               changes.begin());
+  };
+  std::vector<size_t> situation = {write.node, changes_before(write.run_at), first.node,
+                                   changes_before(first.at), last.node};
+  for (size_t i = 0; i < log_.migrations().size(); ++i) {
+    if (log_.migrations()[i].slots.test(write.slot)) situation.push_back(i);
+  }
+  return situation;
+}
+
+Ruling LossRules::OnMissingSynchronous(const WriteHistory::Write& write, Observation first) const {
+  const LossPolicy policy(&hazards_, /*strict=*/true);
+  return {ReasonOrNull(policy.MayLose(write.slot, write.run_at, first.at)), first,
+          "with synchronous replication"};
+}
+
+Ruling LossRules::OnMissing(const WriteHistory::Write& write, Observation first, Observation last) {
+  if (guarantees_.synchronous) return OnMissingSynchronous(write, first);
+  if (const char* reason = WhyUnprotected(write, first.at)) return {reason};
+  // A later write has had less time to be replicated and saved.
+  Precedent& precedent = precedents_[Situation(write, first, last)];
+  if (precedent.permitted != nullptr && precedent.run_at <= write.run_at)
+    return {precedent.permitted};
+  CopyTracker copies(log_, guarantees_, write);
+  const char* reason = nullptr;
+  for (const Observation seen : {first, last}) {
+    reason = copies.WhyMayLack(seen.node, seen.at);
+    if (reason == nullptr)
+      return {nullptr, seen, std::string("after ") + copies.LastEventOf(seen.node)};
+  }
+  // Without the directive, a node that loses its record turns the mode off.
+  if (copies.synchronous() && reason != WriteHistory::kDeleted &&
+      log_.Count({LogEntry::Kind::kStateDeleted}, write.node, {}, first.at) == 0 &&
+      log_.status()[first.node].is_gossamer) {
+    return OnMissingSynchronous(write, first);
+  }
+  if (!guarantees_.may_be_synchronous) precedent = {write.run_at, reason};
+  return {reason};
+}
+
+// SOURCE: tools/manual/server/sync_replication.md, "Restarts".
+bool LossRules::LostUnsyncedData(const LogEntry& entry) const {
+  using enum LogEntry::Kind;
+  using Aof = Persistence::Aof;
+  if (!entry.IsOneOf({kKill, kShutdown, kPowerLoss})) return entry.kind == kDataDeleted;
+  const Persistence persistence = guarantees_.PersistenceOf(log_, entry.node, entry.at);
+  if (entry.kind == kPowerLoss) return persistence.aof != Aof::kAlways;
+  if (persistence.aof != Aof::kOff) return false;
+  return entry.kind == kKill || !persistence.saves_at_shutdown ||
+         log_.Disturbed(entry.node, entry.node, entry.at, entry.at, {Fault::Kind::kDisk});
+}
+
+std::vector<uint32_t> LossRules::ShardsOf(const WriteHistory::Write& write) const {
+  std::vector<uint32_t> shards = {log_.ShardAt(write.node, write.run_at)};
+  for (const Migration& migration : log_.migrations()) {
+    if (migration.slots.test(write.slot))
+      shards.push_back(log_.ShardAt(migration.to, migration.began));
+  }
+  return shards;
+}
+
+bool LossRules::IsLockedAway(const WriteHistory::Write& write, Instant at) const {
+  using enum Fault::Kind;
+  const std::vector<uint32_t> shards = ShardsOf(write);
+  for (uint32_t node = 0; node < log_.status().size(); ++node) {
+    const bool needed =
+        guarantees_.may_be_synchronous || std::ranges::count(shards, log_.status()[node].shard) > 0;
+    if (needed && log_.Disturbed(node, node, at, kNever, {kLocked, kDisk})) return true;
+  }
+  return false;
+}
+
+const char* LossRules::OnUnreadable(const WriteHistory::Write& write) const {
+  using enum LogEntry::Kind;
+  using enum Hazard;
+  const bool synchronous = guarantees_.may_be_synchronous;
+  if (const char* reason = guarantees_.synchronous ? nullptr : WhyUnprotected(write, kNever))
+    return reason;
+  // Any node may be a witness of a synchronous shard.
+  const HazardLog::Kinds by_hand = {kPrimaryForgotten, kReset, kManualSlots, kCorruptMessage};
+  const std::string_view hazard = synchronous
+                                      ? hazards_.ForNode(by_hand, HazardLog::kAnyNode, {}, kNever)
+                                      : hazards_.ForSlot(by_hand, write.slot, {}, kNever);
+  if (!hazard.empty()) return hazard.data();
+  if (synchronous && log_.Count({kNewAddress, kReusedAddress}, kNoNode, {}, kNever) > 1)
+    return "nodes may have lost each other's addresses";
+  const std::vector<uint32_t> shards = ShardsOf(write);
+  for (const LogEntry& entry : log_.changes()) {
+    const bool member = std::ranges::count(shards, entry.status.shard) > 0;
+    if (entry.kind == kStateDeleted && (member || synchronous)) return kCopiesDestroyed;
+    if (synchronous && member && entry.at >= write.run_at && LostUnsyncedData(entry))
+      return kCopiesDestroyed;
+  }
+  return nullptr;
+}
+
+}  // namespace gossamer::sim::judge

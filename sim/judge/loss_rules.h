@@ -1,0 +1,79 @@
+// LossRules decide whether the loss of an acknowledged write is permitted. They implement the table
+// in tools/manual/simulator/data_loss.md. Thread safety: none.
+#ifndef GOSSAMER_SIM_JUDGE_LOSS_RULES_H_
+#define GOSSAMER_SIM_JUDGE_LOSS_RULES_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "sim/clients/write_history.h"
+#include "sim/judge/guarantees.h"
+#include "sim/judge/hazard_log.h"
+#include "sim/judge/run_log.h"
+
+namespace gossamer::sim::judge {
+
+inline constexpr char kCopiesDestroyed[] = "faults left no usable copy";
+
+// A node has served a key at that time.
+struct Observation {
+  uint32_t node = kNoNode;
+  Instant at;
+};
+
+struct Ruling {
+  const char* permitted = nullptr;  // the reason, or null for a violation
+  // For a violation.
+  Observation seen = {};
+  std::string circumstance = {};  // "after a restart"
+};
+
+class LossRules {
+ public:
+  // The arguments outlive it.
+  LossRules(const RunLog& log, const HazardLog& hazards, const Guarantees& guarantees);
+
+  // `first` and `last` served the key without the write. Calls are fast in the order of time.
+  Ruling OnMissing(const WriteHistory::Write& write, Observation first, Observation last);
+  // No node serves the key although all faults have ended. Returns why that is permitted, or null.
+  const char* OnUnreadable(const WriteHistory::Write& write) const;
+  // Says whether a command or a stalled disk may keep clients from the key at that time.
+  bool IsLockedAway(const WriteHistory::Write& write, Instant at) const;
+
+ private:
+  // The writes to a migration's slots that ran in this period may be lost.
+  struct Exposure {
+    SlotSet slots;
+    Instant from;
+    Instant until;
+    Instant caused_at;  // it does not explain a write that was missing before
+  };
+  struct Precedent {
+    Instant run_at;
+    const char* permitted = nullptr;
+  };
+
+  void AddExposure(const Migration& migration);
+  // Returns what permits the loss whichever node serves the key, or null.
+  const char* WhyUnprotected(const WriteHistory::Write& write, Instant missed_at) const;
+  // Returns the shard that acknowledged the write, and those to which its slot was sent.
+  std::vector<uint32_t> ShardsOf(const WriteHistory::Write& write) const;
+  bool LostUnsyncedData(const LogEntry& entry) const;
+  // Writes with the same result have met the same events.
+  std::vector<size_t> Situation(const WriteHistory::Write& write, Observation first,
+                                Observation last) const;
+  Ruling OnMissingSynchronous(const WriteHistory::Write& write, Observation first) const;
+
+  const RunLog& log_;
+  const HazardLog& hazards_;
+  const Guarantees& guarantees_;
+  std::vector<Exposure> exposures_;
+  std::map<std::vector<size_t>, Precedent> precedents_;  // by situation
+};
+
+}  // namespace gossamer::sim::judge
+
+#endif  // GOSSAMER_SIM_JUDGE_LOSS_RULES_H_

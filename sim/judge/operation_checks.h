@@ -1,0 +1,24 @@
+// JudgeOperations() checks that planned failovers and slot migrations finish if they begin in a
+// calm cluster and nothing disturbs them (`operation_progress`). Thread safety: a pure function.
+#ifndef GOSSAMER_SIM_JUDGE_OPERATION_CHECKS_H_
+#define GOSSAMER_SIM_JUDGE_OPERATION_CHECKS_H_
+
+#include <cstdint>
+
+#include "sim/clients/client_result.h"
+#include "sim/judge/guarantees.h"
+#include "sim/judge/hazard_log.h"
+#include "sim/judge/run_log.h"
+
+namespace gossamer::sim::judge {
+
+// The exemption of an operation whose time is not over yet.
+inline constexpr char kStillRunning[] = "still running";
+
+// The log reaches until `now`. The cluster has at most `keys` keys.
+HistoryVerdict JudgeOperations(const RunLog& log, const HazardLog& hazards,
+                               const Guarantees& guarantees, int64_t keys, Instant now);
+
+}  // namespace gossamer::sim::judge
+
+#endif  // GOSSAMER_SIM_JUDGE_OPERATION_CHECKS_H_

@@ -1,0 +1,99 @@
+#include "sim/judge/replica_checks.h"
+
+#include <algorithm>
+#include <map>
+
+#include "absl/strings/str_cat.h"
+
+namespace gossamer::sim::judge {
+
+void ReplicaChecks::Compare(Instant at, std::span<const Sample> samples) {
+  now_ = at;
+  std::map<std::string_view, const Sample*> primaries;  // by replication ID
+  for (const Sample& sample : samples) {
+    if (sample.is_primary) primaries[sample.replication_id] = &sample;
+    waiting_.erase(sample.node);
+    if (sample.awaits_term) waiting_.insert(sample.node);
+  }
+  for (const Sample& replica : samples) {
+    if (replica.is_primary || !primaries.contains(replica.replication_id)) continue;
+    const Sample& primary = *primaries.at(replica.replication_id);
+    CompareForks(at, primary, replica);
+    if (!replica.link_up || primary.offset != replica.offset) continue;
+    synced_.insert(replica.node);
+    if (primary.digests.size() != keys_.size() || replica.digests.size() != keys_.size()) continue;
+    if (log_.Disturbed(primary.node, replica.node, at, at, {Fault::Kind::kDiverging})) {
+      data_.Count("unreplicated changes by an operator");
+      continue;
+    }
+    ++data_.judged;
+    const auto key = static_cast<size_t>(
+        std::ranges::mismatch(primary.digests, replica.digests).in1 - primary.digests.begin());
+    if (key == keys_.size() || !diverged_.insert(replica.node).second) continue;
+    data_.Report(
+        at, replica.node,
+        absl::StrCat("a replica differs from its primary at the same offset; node ", replica.node,
+                     " and node ", primary.node, " have different values in ", keys_[key],
+                     " at offset ", replica.offset));
+  }
+}
+
+// Such a replica mostly reads from the middle of a command, and a full sync then hides the damage.
+void ReplicaChecks::CompareForks(Instant at, const Sample& primary, const Sample& replica) {
+  if (primary.fork_offset <= 0 || primary.previous_id != replica.previous_id) return;
+  ++data_.judged;
+  if (replica.fork_offset <= primary.fork_offset || !diverged_.insert(replica.node).second) return;
+  data_.Report(
+      at, replica.node,
+      absl::StrCat("a partial sync has kept writes that the primary never had; node ", replica.node,
+                   " followed the previous stream to offset ", replica.fork_offset, ", and node ",
+                   primary.node, " only to ", primary.fork_offset));
+}
+
+bool ReplicaChecks::Lags(uint32_t node) const {
+  return log_.status()[node].running && !log_.status()[node].is_primary && !synced_.contains(node);
+}
+
+std::string_view ReplicaChecks::WhyCannotSync(uint32_t replica) const {
+  using enum LogEntry::Kind;
+  using enum Hazard;
+  const uint32_t primary = log_.status()[replica].primary;
+  if (primary == kNoNode || !log_.status()[primary].running || waiting_.contains(primary))
+    return "primary is down";
+  using enum Fault::Kind;
+  if (log_.Disturbed(replica, primary, now_, now_, {kStopped, kSlowed, kDisk, kLocked}))
+    return "fault cannot be healed";
+  if (log_.Count({kStateDeleted}, primary, {}, kNever) > 0) return "node replaced";
+  if (log_.Count({kNewAddress, kReusedAddress}, kNoNode, {}, kNever) > 1)
+    return "nodes may have lost each other's addresses";
+  return hazards_.ForNode({kReset, kPrimaryForgotten, kCorruptMessage}, HazardLog::kAnyNode, {},
+                          kNever);
+}
+
+std::set<uint32_t> ReplicaChecks::LaggingShards() const {
+  std::set<uint32_t> shards;
+  for (uint32_t node = 0; node < log_.status().size(); ++node) {
+    if (Lags(node) && WhyCannotSync(node).empty()) shards.insert(log_.status()[node].shard);
+  }
+  return shards;
+}
+
+HistoryVerdict ReplicaChecks::JudgeProgress(Instant at, std::string_view exemption) const {
+  HistoryVerdict verdict;
+  verdict.judged = synced_.size();
+  for (uint32_t node = 0; node < log_.status().size(); ++node) {
+    if (!Lags(node)) continue;
+    std::string_view reason = WhyCannotSync(node);
+    if (reason.empty()) reason = exemption;
+    verdict.Count(reason);
+    if (!reason.empty()) continue;
+    verdict.Report(
+        at, node,
+        absl::StrCat("a replica does not get in sync after all faults have ended; node ", node,
+                     log_.status()[node].link_up ? " stays behind node " : " has no link to node ",
+                     log_.status()[node].primary));
+  }
+  return verdict;
+}
+
+}  // namespace gossamer::sim::judge

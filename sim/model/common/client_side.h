@@ -1,0 +1,42 @@
+// ClientSide is a run's workload as its judge needs it, on simulated nodes or on binaries. Thread
+// safety: none.
+#ifndef GOSSAMER_SIM_MODEL_COMMON_CLIENT_SIDE_H_
+#define GOSSAMER_SIM_MODEL_COMMON_CLIENT_SIDE_H_
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/clients/clients.h"
+#include "sim/clients/workload_history.h"
+#include "sim/judge/hazard_log.h"
+#include "sim/judge/readings.h"
+#include "sim/judge/run_log.h"
+#include "sim/node/byte_streams.h"
+
+namespace gossamer::sim {
+
+// Replicas are compared in at most so many keys of the plain clients.
+inline constexpr uint32_t kComparedKeys = 256;
+
+// The pointers and functions are valid until the world is destroyed.
+struct ClientSide {
+  ByteStreams* streams = nullptr;
+  WorkloadHistory* history = nullptr;
+  const Clients* clients = nullptr;
+  bool lists = false;  // see RequestPool::UseLists
+  std::vector<std::string> compared_keys;
+  // Looks at a live node without changing the run. Returns nothing if it would not answer now.
+  std::function<std::optional<judge::Sample>(uint32_t node)> sample;
+  // Ends the clients' requests, and returns what they have measured.
+  std::function<ClientResult(const HazardLog&)> stop;
+  // Reads the served keys from the nodes' memory, as far as that is possible. `with_files`: also
+  // looks for the others on all nodes, which may change their files.
+  std::function<judge::Readings(bool with_files)> peek;
+};
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_MODEL_COMMON_CLIENT_SIDE_H_

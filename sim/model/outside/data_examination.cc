@@ -1,0 +1,107 @@
+#include "sim/model/outside/data_examination.h"
+
+#include <algorithm>
+#include <memory>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "sim/judge/data_judge.h"
+#include "sim/judge/operation_checks.h"
+
+namespace gossamer::sim {
+namespace {
+
+// A replica may be unable to load the snapshot of another version.
+bool HasMixedVersions(const Hosts& hosts) {
+  std::set<std::string_view> versions;
+  for (uint32_t i = 0; i < hosts.size(); ++i) {
+    if (hosts.running(i)) versions.insert(hosts.host(i).rules.name);
+  }
+  return versions.size() > 1;
+}
+
+// A replica whose link broke before the run stands for one with data from that time.
+bool HasOlderData(const Hosts& hosts, const judge::RunLog& log, uint32_t node) {
+  for (uint32_t i = 0; i < hosts.size(); ++i) {
+    const bool leads =
+        log.status()[i].is_primary && log.status()[i].shard == log.status()[node].shard;
+    if (leads && hosts.host(i).link_down_for.value_or(kEndless) != kEndless) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+void CountStaleReads(const WriteHistory& history, const Clients& clients, ClientResult* result) {
+  for (const Clients::StaleRead& read : clients.stale_reads()) {
+    if (!history.survived(read.missed)) continue;
+    ++result->stale_reads;
+    result->stalest = std::max(result->stalest, read.age);
+  }
+}
+
+DataExamination::DataExamination(const Scenario& scenario, const std::vector<NodeInfo>& nodes,
+                                 const Hosts& hosts, ClientSide side, const HazardLog& hazards)
+    : scenario_(scenario),
+      nodes_(nodes),
+      hosts_(hosts),
+      side_(std::move(side)),
+      hazards_(hazards),
+      guarantees_(scenario),
+      logger_(scenario, nodes, hosts, side_, hazards) {}
+
+std::vector<uint32_t> DataExamination::Judge(const judge::Readings& readings, WriteHistory* history,
+                                             ClientResult* result) {
+  std::vector<uint32_t> emptied = judge::JudgeData(
+      {guarantees_, logger_.log(), hazards_, readings, side_.history->commands, side_.lists, end_},
+      history, result);
+  CountStaleReads(*history, *side_.clients, result);
+  result->outside.replica_data = logger_.replicas().data_verdict();
+  return emptied;
+}
+
+ClientResult DataExamination::Stop() {
+  end_ = side_.streams->scheduler().now();
+  ClientResult preliminary = measured_ = side_.stop(hazards_);
+  WriteHistory history = side_.history->writes;
+  Judge(side_.peek(/*with_files=*/false), &history, &preliminary);
+  return preliminary;
+}
+
+void DataExamination::Finish(Timeline* timeline, FinalRead::RunUntil run_until, RunResult* result) {
+  FinalRead read(scenario_, guarantees_, side_, timeline, &logger_, std::move(run_until));
+  const judge::Readings readings = read.ReadKeys();
+  OutsideVerdicts& verdicts = measured_.outside;
+  std::string_view exemption;
+  if (!guarantees_.reliable) exemption = judge::kUnreliable;
+  if (side_.lists && HasMixedVersions(hosts_)) exemption = "different server versions";
+  if (!read.complete() || read.aborted()) exemption = "cluster has not recovered";
+  verdicts.replica_progress = logger_.replicas().JudgeProgress(end_, exemption);
+  verdicts.slot_maps.Add(read.CompareMaps());
+  read.Await(read.RecoveryLimit(), [&] {
+    verdicts.operation_progress =
+        judge::JudgeOperations(logger_.log(), hazards_, guarantees_, scenario_.workload->keys,
+                               side_.streams->scheduler().now());
+    return !verdicts.operation_progress.exemptions.contains(judge::kStillRunning);
+  });
+  Conclude(readings, result);
+}
+
+void DataExamination::Conclude(const judge::Readings& readings, RunResult* result) {
+  std::set<int64_t> emptied(result->emptied_shards.begin(), result->emptied_shards.end());
+  for (const uint32_t node : Judge(readings, &side_.history->writes, &measured_)) {
+    if (!HasOlderData(hosts_, logger_.log(), node)) emptied.insert(nodes_[node].shard);
+  }
+  result->emptied_shards.assign(emptied.begin(), emptied.end());
+  // Reports end with the measured run.
+  OutsideVerdicts& verdicts = measured_.outside;
+  for (HistoryVerdict* verdict :
+       {&verdicts.wait_counts, &verdicts.replica_data, &verdicts.slot_maps}) {
+    for (HistoryVerdict::Violation& violation : verdict->violations)
+      violation.at = std::min(violation.at, end_);
+  }
+  result->clients = std::make_shared<const ClientResult>(std::move(measured_));
+}
+
+}  // namespace gossamer::sim

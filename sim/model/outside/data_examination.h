@@ -1,0 +1,54 @@
+// A DataExamination collects the evidence of a run with a workload, and has sim/judge rule on it.
+// Thread safety: none.
+#ifndef GOSSAMER_SIM_MODEL_OUTSIDE_DATA_EXAMINATION_H_
+#define GOSSAMER_SIM_MODEL_OUTSIDE_DATA_EXAMINATION_H_
+
+#include <cstdint>
+#include <vector>
+
+#include "sim/judge/guarantees.h"
+#include "sim/model/common/client_side.h"
+#include "sim/model/outside/final_read.h"
+#include "sim/model/outside/run_logger.h"
+
+namespace gossamer::sim {
+
+// Leaves out reads that miss a lost write: they show the loss, not a replica that is behind.
+void CountStaleReads(const WriteHistory& history, const Clients& clients, ClientResult* result);
+
+class DataExamination {
+ public:
+  // Begins with the nodes as they are now. The references outlive it.
+  DataExamination(const Scenario& scenario, const std::vector<NodeInfo>& nodes, const Hosts& hosts,
+                  ClientSide side, const HazardLog& hazards);
+
+  // It has to observe the run, and also the final read.
+  Observer* observer() { return &logger_; }
+
+  // Stops the clients, and returns what is known without changing the nodes.
+  ClientResult Stop();
+  // One of these two follows. They set `clients`, and add to `emptied_shards`.
+  void Finish(Timeline* timeline, FinalRead::RunUntil run_until, RunResult* result);
+  void FinishWithoutReading(RunResult* result) {
+    Conclude(side_.peek(/*with_files=*/true), result);
+  }
+
+ private:
+  std::vector<uint32_t> Judge(const judge::Readings& readings, WriteHistory* history,
+                              ClientResult* result);
+  void Conclude(const judge::Readings& readings, RunResult* result);
+
+  const Scenario& scenario_;
+  const std::vector<NodeInfo>& nodes_;
+  const Hosts& hosts_;
+  const ClientSide side_;
+  const HazardLog& hazards_;
+  const judge::Guarantees guarantees_;
+  RunLogger logger_;
+  Instant end_;
+  ClientResult measured_;
+};
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_MODEL_OUTSIDE_DATA_EXAMINATION_H_

@@ -1,0 +1,179 @@
+#include "sim/model/outside/final_read.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/slots/key_slot.h"
+#include "sim/clients/key_values.h"
+#include "sim/clients/map_fetcher.h"
+
+namespace gossamer::sim {
+namespace {
+
+constexpr char kReadsWhenDown[] = "cluster-allow-reads-when-down";
+
+}  // namespace
+
+std::vector<uint32_t> SlotClaimants(const Servers& servers) {
+  std::vector<std::pair<Epoch, uint32_t>> primaries;
+  for (uint32_t i = 0; i < servers.size(); ++i) {
+    if (servers.node(i) == nullptr || !servers.node(i)->state().i_am_voting()) continue;
+    const State& s = servers.node(i)->state();
+    primaries.emplace_back(s.peers.facts(s.myself).config_epoch, i);
+  }
+  std::ranges::sort(primaries);
+  std::vector<uint32_t> claimants(kSlots, kNoServer);
+  for (const auto& [epoch, node] : primaries) {
+    const State& s = servers.node(node)->state();
+    for (const SlotRange range : s.peers.facts(s.myself).slots->set().Ranges())
+      FillRange(range, node, &claimants);
+  }
+  return claimants;
+}
+
+FinalRead::FinalRead(const Scenario& scenario, const judge::Guarantees& guarantees,
+                     const ClientSide& side, Timeline* timeline, RunLogger* logger,
+                     RunUntil run_until)
+    : scenario_(scenario),
+      guarantees_(guarantees),
+      side_(side),
+      timeline_(*timeline),
+      logger_(*logger),
+      run_until_(std::move(run_until)) {
+  const WriteHistory& writes = side.history->writes;
+  for (uint32_t version = 1; version < writes.size(); ++version) {
+    const WriteHistory::Write& write = writes.at(version);
+    if (write.acknowledged_at != kNever) keys_[write.key] = write.node;
+  }
+  for (const WriteHistory::Request& request : writes.requests()) {
+    if (request.succeeded && request.version != 0) keys_.try_emplace(request.key, request.node);
+  }
+}
+
+// A dead replication link ends after repl-timeout, and a data check has a timeout of its own.
+Duration FinalRead::RecoveryLimit() const {
+  return Seconds(90) + guarantees_.node_timeout * 10 + guarantees_.step * 50;
+}
+
+Duration FinalRead::ReplyLimit() const { return Seconds(1) + guarantees_.step * 5; }
+
+bool FinalRead::Await(Duration limit, absl::FunctionRef<bool()> done) {
+  const Instant begin = now();
+  while (!aborted_ && !done()) {
+    if (now() >= begin + limit) return false;
+    const Duration pause = std::max((now() - begin) / 2, std::min(limit / 500, Millis(100)));
+    aborted_ = !run_until_(std::min(now() + pause, begin + limit));
+  }
+  return !aborted_;
+}
+
+void FinalRead::AwaitReplies(const KeyReader& reader) {
+  for (uint64_t replies = 0; !Await(ReplyLimit(), [&] { return reader.idle(); });) {
+    if (std::exchange(replies, reader.replies()) == reader.replies()) return;
+  }
+}
+
+bool FinalRead::ReadFromOwners(judge::KeyReadings* readings) {
+  KeyReader reader({side_.lists, scenario_.workload->value_bytes}, side_.streams,
+                   [&](uint32_t key, uint32_t node, std::vector<uint32_t> versions) {
+                     (*readings)[key] = {node, now(), std::move(versions)};
+                   });
+  const std::vector<uint32_t> owners = SlotClaimants(side_.streams->servers());
+  for (const auto& [key, node] : keys_) {
+    if (!readings->contains(key)) reader.Read(key, owners[KeySlot(KeyText(key))]);
+  }
+  AwaitReplies(reader);
+  return readings->size() == keys_.size();
+}
+
+void FinalRead::ReadFromOthers() {
+  timeline_.Configure(kReadsWhenDown, "yes");
+  Await(guarantees_.step + Millis(200), [] { return false; });
+  KeyReader reader(
+      {side_.lists, scenario_.workload->value_bytes, /*from_replicas=*/true}, side_.streams,
+      [this](uint32_t /*key*/, uint32_t /*node*/, const std::vector<uint32_t>& versions) {
+        readings_.elsewhere.insert(readings_.elsewhere.end(), versions.begin(), versions.end());
+      });
+  const std::vector<judge::NodeStatus>& status = logger_.log().status();
+  std::map<uint32_t, std::vector<uint32_t>> members;  // by shard
+  for (uint32_t node = 0; node < status.size(); ++node) members[status[node].shard].push_back(node);
+  for (const auto& [key, writer] : keys_) {
+    if (readings_.healed.contains(key)) continue;
+    for (const uint32_t node : members[status[writer].shard]) reader.Read(key, node);
+  }
+  AwaitReplies(reader);
+}
+
+void FinalRead::RestartAndRead() {
+  // A primary that returns without its data may overwrite these copies.
+  ReadFromOthers();
+  timeline_.Configure(kReadsWhenDown, "no");
+  // A shard that stays down must not make the others unreadable.
+  timeline_.Configure("cluster-require-full-coverage", "no");
+  // A node that was still shutting down needs a second start.
+  int starts = 0;
+  const auto restart_and_read = [&] {
+    if (starts < 2 && timeline_.StartStoppedNodes()) ++starts;
+    return ReadFromOwners(&readings_.healed);
+  };
+  readings_.calm_needed_at = now() + RecoveryLimit() / 2;
+  if (Await(RecoveryLimit(), restart_and_read)) return;
+  ReadFromOthers();
+  // The cluster may have lost its majority for good.
+  ReadFromOwners(&readings_.healed);
+}
+
+void FinalRead::AwaitReplicas() {
+  logger_.replicas().BeginCalm();
+  logger_.SampleAll(now());
+  // Without a promise, this only gives a full sync the chance to be compared.
+  const Duration limit = guarantees_.reliable && complete() ? RecoveryLimit() : Seconds(8);
+  Await(limit, [this] {
+    logger_.Sample(now(), logger_.replicas().LaggingShards());
+    return logger_.replicas().LaggingShards().empty();
+  });
+}
+
+judge::Readings FinalRead::ReadKeys() {
+  side_.streams->set_buffer_bytes(ByteStreams::kDefaultBufferBytes);
+  const size_t changes = logger_.log().changes().size();
+  const bool served = ReadFromOwners(&readings_.at_end);
+  readings_.healed = readings_.at_end;
+  const bool healed = timeline_.EndFaults();
+  // A synchronous shard may wait for a failover, which cannot lose anything.
+  if (guarantees_.may_be_synchronous) timeline_.Configure("cluster-replica-no-failover", "no");
+  // A replaced primary has to learn of its successor.
+  if (healed) Await(ReplyLimit(), [] { return false; });
+  const Duration failover = guarantees_.node_timeout * 2 + Seconds(3);
+  if (!served && !Await(failover, [this] { return ReadFromOwners(&readings_.healed); }))
+    RestartAndRead();
+  AwaitReplicas();
+  if (healed || logger_.log().changes().size() != changes) {
+    judge::KeyReadings latest;
+    ReadFromOwners(&latest);
+    for (auto& [key, reading] : latest) {
+      std::vector<uint32_t>& earlier = readings_.healed[key].versions;
+      if (!readings_.at_end.contains(key))
+        readings_.elsewhere.insert(readings_.elsewhere.end(), earlier.begin(), earlier.end());
+      readings_.healed[key] = std::move(reading);
+    }
+  }
+  readings_.conclusive = !aborted_;
+  return readings_;
+}
+
+HistoryVerdict FinalRead::CompareMaps() {
+  // The replies grow with the cluster.
+  constexpr uint32_t kMaxAskedNodes = 12;
+  MapFetcher maps(side_.streams);
+  std::vector<uint32_t> asked;
+  const auto nodes = static_cast<uint32_t>(side_.streams->servers().size());
+  for (uint32_t node = 0; node < nodes; node += 1 + (nodes - 1) / kMaxAskedNodes)
+    maps.Fetch(asked.emplace_back(node));
+  Await(ReplyLimit(), [&] {
+    return std::ranges::none_of(asked, [&](uint32_t node) { return maps.pending(node); });
+  });
+  return maps.verdict();
+}
+
+}  // namespace gossamer::sim

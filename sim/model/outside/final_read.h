@@ -1,0 +1,70 @@
+// A FinalRead heals the cluster after the measured part of a run, and reads the keys through a
+// client. It ends all faults, but starts stopped nodes only if a key is unreadable without them.
+// SOURCE: tools/manual/simulator/data_loss.md, "The final read". Thread safety: none.
+#ifndef GOSSAMER_SIM_MODEL_OUTSIDE_FINAL_READ_H_
+#define GOSSAMER_SIM_MODEL_OUTSIDE_FINAL_READ_H_
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "sim/clients/key_reader.h"
+#include "sim/judge/guarantees.h"
+#include "sim/judge/readings.h"
+#include "sim/model/common/client_side.h"
+#include "sim/model/outside/run_logger.h"
+#include "sim/model/timeline/timeline.h"
+
+namespace gossamer::sim {
+
+// Returns, by slot, the running node that claims it with the highest epoch, or kNoServer.
+std::vector<uint32_t> SlotClaimants(const Servers& servers);
+
+class FinalRead {
+ public:
+  // Lets the nodes run until then. Returns false if the run has to end at once.
+  using RunUntil = std::function<bool(Instant)>;
+
+  // The references and pointers outlive it. REQUIRES: the clients have stopped.
+  FinalRead(const Scenario& scenario, const judge::Guarantees& guarantees, const ClientSide& side,
+            Timeline* timeline, RunLogger* logger, RunUntil run_until);
+
+  // Also gives the replicas time to get in sync. To be called once, and first.
+  judge::Readings ReadKeys();
+  bool complete() const { return readings_.healed.size() == keys_.size(); }
+  // Asks some nodes for their slot maps.
+  HistoryVerdict CompareMaps();
+  // Polls at growing intervals. Returns whether `done` came true within the limit.
+  bool Await(Duration limit, absl::FunctionRef<bool()> done);
+  // Returns how long a healed cluster may take to recover.
+  Duration RecoveryLimit() const;
+  bool aborted() const { return aborted_; }
+
+ private:
+  Instant now() const { return side_.streams->scheduler().now(); }
+  Duration ReplyLimit() const;
+  void AwaitReplies(const KeyReader& reader);
+  // Reads the keys that *readings lacks from their owners. Returns whether it has all of them.
+  bool ReadFromOwners(judge::KeyReadings* readings);
+  // Reads the unreadable keys from the replicas and former owners.
+  void ReadFromOthers();
+  void RestartAndRead();
+  void AwaitReplicas();
+
+  const Scenario& scenario_;
+  const judge::Guarantees& guarantees_;
+  const ClientSide& side_;
+  Timeline& timeline_;
+  RunLogger& logger_;
+  const RunUntil run_until_;
+  std::map<uint32_t, uint32_t>
+      keys_;  // those that were written, with the node that last ran a write
+  judge::Readings readings_;
+  bool aborted_ = false;
+};
+
+}  // namespace gossamer::sim
+
+#endif  // GOSSAMER_SIM_MODEL_OUTSIDE_FINAL_READ_H_

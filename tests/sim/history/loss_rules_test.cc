@@ -1,0 +1,188 @@
+// The table of permitted losses, row by row, on logs that are written by hand.
+#include "sim/judge/loss_rules.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "sim/judge/replica_checks.h"
+#include "tests/sim/history/traffic_fixture.h"
+
+namespace gossamer::sim::judge {
+namespace {
+
+using enum LogEntry::Kind;
+
+constexpr char kUnsavedReason[] = "restart without the write on disk";
+
+Instant AtMs(int64_t ms) { return Instant{} + Millis(ms); }
+
+// Node 0 has the replica 1, and node 2 is another shard. Node 0 acknowledges a write at 10 s.
+struct Story {
+  explicit Story(const std::string& workload = "persistence: none", bool gossamer = false)
+      : guarantees(WithClients(workload, 60)),
+        log({{.running = true, .is_gossamer = gossamer},
+             {.running = true, .is_primary = false, .is_gossamer = gossamer, .primary = 0},
+             {.running = true, .shard = 2}}) {}
+
+  void AddFault(Fault::Kind kind, std::vector<uint16_t> sides, int64_t from_ms, int64_t to_ms) {
+    log.AddFault({kind, std::move(sides), AtMs(from_ms), AtMs(to_ms)});
+  }
+  void Restart(LogEntry::Kind how, int64_t ms) {
+    log.Add(how == kPowerLoss ? kKill : how, AtMs(ms), 0);
+    if (how == kPowerLoss) log.Add(how, AtMs(ms), 0);
+    if (how != kExit) AddFault(Fault::Kind::kStopped, {1, 0, 0}, ms, ms + 500);
+    log.Add(kStart, AtMs(ms + 500), 0, log.status()[0].is_gossamer ? 1 : 0);
+  }
+  void Offsets(int64_t ms, int64_t primary, int64_t replica, const std::string& id = "a") {
+    log.AddSample(AtMs(ms),
+                  {.node = 0, .is_primary = true, .replication_id = id, .offset = primary});
+    log.AddSample(AtMs(ms), {.node = 1, .link_up = true, .replication_id = id, .offset = replica});
+  }
+  void CrashAndFailOver(int64_t ms) {
+    log.Add(kKill, AtMs(ms), 0);
+    AddFault(Fault::Kind::kStopped, {1, 0, 0}, ms, 99'000);
+    log.Add(kPromotionAfterFail, AtMs(ms + 2000), 1);
+  }
+  std::string MissingOn(uint32_t node, int64_t first_ms = 60'000) const {
+    const Ruling ruling = LossRules(log, hazards, guarantees)
+                              .OnMissing(write, {node, AtMs(first_ms)}, {node, AtMs(60'000)});
+    return ruling.permitted != nullptr ? ruling.permitted : "violation " + ruling.circumstance;
+  }
+  bool MayBeUnreadable() const {
+    return LossRules(log, hazards, guarantees).OnUnreadable(write) != nullptr;
+  }
+
+  Guarantees guarantees;
+  RunLog log;
+  HazardLog hazards;
+  WriteHistory::Write write{.depth = 1, .run_at = AtMs(10'000), .acknowledged_at = AtMs(10'001)};
+};
+
+TEST(LossRulesTest, AFailoverMayLoseOnlyWhatTheReplicaCannotHave) {
+  const auto after = [](int64_t ms, int64_t replica_offset, const char* workload = "wait: 0") {
+    Story story(workload);
+    story.Offsets(ms, 100, replica_offset);
+    story.CrashAndFailOver(ms);
+    return story.MissingOn(1);
+  };
+  const std::string violation = "violation after a failover to a replica that had caught up";
+  EXPECT_EQ(after(10'100, 99), "failover before replication");
+  EXPECT_EQ(after(10'100, 100), violation);
+  EXPECT_EQ(after(10'100, 99, "wait: 1"), violation);
+  EXPECT_EQ(after(15'000, 0), violation) << "nothing has kept the replica from following";
+}
+
+TEST(LossRulesTest, APlannedFailoverLosesNothingEvenOverASlowLink) {
+  for (const auto command : {kFailoverCommand, kForcedFailoverCommand}) {
+    Story story;
+    story.AddFault(Fault::Kind::kDelay, {1, 2, 0}, 9000, 12'000);
+    story.log.Add(command, AtMs(9900), 1);
+    story.log.Add(kPromotion, AtMs(10'100), 1);
+    EXPECT_EQ(story.MissingOn(1), command == kFailoverCommand ? "violation after a planned failover"
+                                                              : "failover before replication");
+  }
+}
+
+TEST(LossRulesTest, ARestartKeepsWhatThePersistencePromises) {
+  const std::tuple<const char*, LogEntry::Kind, int64_t, bool> rows[] = {
+      {"aof-always", kPowerLoss, 10'002, true},
+      {"aof-everysec", kPowerLoss, 11'000, false},
+      {"aof-everysec", kPowerLoss, 14'000, true},
+      {"aof-no", kKill, 10'002, true},
+      {"aof-no", kPowerLoss, 20'000, false},
+      {"dumps", kKill, 20'000, false},
+      {"dumps", kShutdown, 10'002, true},
+      {"none", kShutdown, 20'000, false},
+      {"none, server: {appendonly: yes, appendfsync: always}", kPowerLoss, 10'002, true},
+      {"aof-always, server: {no-appendfsync-on-rewrite: yes}", kPowerLoss, 10'002, false}};
+  for (const auto& [persistence, how, ms, keeps] : rows) {
+    Story story(std::string("persistence: ") + persistence);
+    story.Restart(how, ms);
+    EXPECT_EQ(story.MissingOn(0), keeps ? "violation after a restart" : kUnsavedReason)
+        << persistence << " at " << ms;
+  }
+}
+
+TEST(LossRulesTest, AStricterAppendfsyncCoversTheLaterWrites) {
+  for (const int64_t ms : {9000, 10'100}) {
+    Story story("persistence: aof-no");
+    story.log.AddConfigChange({AtMs(ms), 0, "appendfsync", "always"});
+    story.Restart(kPowerLoss, 10'200);
+    EXPECT_EQ(story.MissingOn(0), ms == 9000 ? "violation after a restart" : kUnsavedReason);
+  }
+}
+
+TEST(LossRulesTest, OnlyGossamerRecoversARestartedPrimaryFromItsReplica) {
+  for (const bool gossamer : {false, true}) {
+    Story story("persistence: none", gossamer);
+    story.Offsets(11'000, 100, 100);
+    story.Restart(kKill, 11'000);
+    story.Offsets(15'000, 0, 0, "b");
+    EXPECT_EQ(story.MissingOn(0), gossamer ? "violation after a restart" : kUnsavedReason);
+  }
+}
+
+TEST(LossRulesTest, WhatAServerDoesByItselfExcusesNothing) {
+  Story exits;
+  exits.Restart(kExit, 11'000);
+  EXPECT_EQ(exits.MissingOn(0), "violation after a restart");
+  Story elects;
+  elects.log.Add(kPromotionAfterFail, AtMs(10'002), 1);
+  EXPECT_EQ(elects.MissingOn(1), "violation after a failover without a fault");
+  Story leaves("persistence: aof-always");
+  leaves.Restart(kKill, 11'000);
+  leaves.log.Add(kFollow, AtMs(12'000), 0, 2);
+  EXPECT_EQ(leaves.MissingOn(2), "violation after a change of the slot's owner");
+}
+
+TEST(LossRulesTest, ALaterFaultDoesNotExcuseAnEarlierLoss) {
+  Story story;
+  story.Restart(kKill, 20'000);
+  EXPECT_EQ(story.MissingOn(0, 25'000), kUnsavedReason);
+  EXPECT_EQ(story.MissingOn(0, 15'000), "violation after its acknowledgement");
+}
+
+TEST(LossRulesTest, AFinishedMigrationLosesNothing) {
+  for (const int64_t crash_ms : {12'001, 20'000}) {
+    Story story;
+    story.log.AddMigration({0, 2, /*atomic=*/false, AtMs(11'000), SlotSet::All()});
+    story.log.AddClaim(AtMs(12'000), 2, SlotSet::All());
+    story.CrashAndFailOver(crash_ms);
+    EXPECT_EQ(story.MissingOn(2, 11'500), "violation after a slot migration");
+    EXPECT_EQ(story.MissingOn(2), crash_ms == 12'001 ? "slot migration interrupted"
+                                                     : "violation after a slot migration");
+  }
+}
+
+TEST(LossRulesTest, ASynchronousShardStaysDownOnlyIfFaultsHaveDestroyedData) {
+  for (const std::string persistence : {"aof-always", "aof-everysec"}) {
+    Story story("server: {sync-replication: yes}, persistence: " + persistence);
+    EXPECT_FALSE(story.MayBeUnreadable());
+    story.Restart(kPowerLoss, 10'002);
+    EXPECT_EQ(story.MayBeUnreadable(), persistence == "aof-everysec");
+    EXPECT_EQ(story.MissingOn(0), "violation with synchronous replication");
+  }
+}
+
+TEST(ReplicaChecksTest, APartialSyncMustNotContinueBeyondTheFailover) {
+  for (const int64_t offset : {100, 101}) {
+    const Story story;
+    ReplicaChecks checks({}, &story.log, &story.hazards);
+    const Sample samples[] = {
+        {.node = 0,
+         .is_primary = true,
+         .replication_id = "b",
+         .previous_id = "a",
+         .fork_offset = 100},
+        {.node = 1, .replication_id = "b", .previous_id = "a", .fork_offset = offset}};
+    checks.Compare({}, samples);
+    EXPECT_EQ(checks.data_verdict().violations.size(), offset == 101 ? 1U : 0U);
+  }
+}
+
+}  // namespace
+}  // namespace gossamer::sim::judge

@@ -1,0 +1,74 @@
+// A library that gives an unmodified server one gross fault, chosen by the variable FAULT. The
+// dynamic loader preloads it, and it changes what the server reads and writes.
+#include <fcntl.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <cstdlib>
+#include <string>
+#include <string_view>
+
+namespace {
+
+enum class Use : uint8_t { kOther, kAppendOnlyFile, kLinkToPrimary };
+
+Use& UseOf(int fd) {
+  static std::array<Use, 65536> uses;
+  return uses[static_cast<uint16_t>(fd)];
+}
+
+bool Has(std::string_view fault) {
+  const char* const chosen = std::getenv("FAULT");  // NOLINT(concurrency-mt-unsafe)
+  return chosen != nullptr && fault == chosen;
+}
+
+void Replace(std::string_view from, std::string_view to, std::string* text) {
+  for (size_t at = text->find(from); at != std::string::npos; at = text->find(from, at + to.size()))
+    text->replace(at, from.size(), to);
+}
+
+}  // namespace
+
+int FaultyOpen(const char* path, int flags, int mode) asm("open64");
+int FaultyClose(int fd) asm("close");
+ssize_t FaultyWrite(int fd, const char* bytes, size_t size) asm("write");
+ssize_t FaultyRead(int fd, char* bytes, size_t size) asm("read");
+
+int FaultyOpen(const char* path, int flags, int mode) {
+  const auto fd = static_cast<int>(syscall(SYS_openat, AT_FDCWD, path, flags, mode));
+  if (std::string_view(path).ends_with(".incr.aof")) UseOf(fd) = Use::kAppendOnlyFile;
+  return fd;
+}
+
+int FaultyClose(int fd) {
+  UseOf(fd) = Use::kOther;
+  return static_cast<int>(syscall(SYS_close, fd));
+}
+
+ssize_t FaultyWrite(int fd, const char* bytes, size_t size) {
+  std::string text(bytes, size);
+  if (text.find("\nPSYNC\r") != std::string::npos) UseOf(fd) = Use::kLinkToPrimary;
+  if ((Has("aof-unwritten") && UseOf(fd) == Use::kAppendOnlyFile) ||
+      (Has("replica-never-syncs") && UseOf(fd) == Use::kLinkToPrimary)) {
+    return static_cast<ssize_t>(size);
+  }
+  if (Has("wait-always-succeeds") && text == ":0\r\n") text = ":1\r\n";
+  return syscall(SYS_write, fd, text.data(), size);
+}
+
+ssize_t FaultyRead(int fd, char* bytes, size_t size) {
+  const ssize_t got = syscall(SYS_read, fd, bytes, size);
+  if (got <= 0) return got;
+  std::string text(bytes, static_cast<size_t>(got));
+  if (UseOf(fd) == Use::kLinkToPrimary) {
+    if (Has("replica-ignores-writes")) Replace("\nRPUSH\r", "\nTOUCH\r", &text);
+    if (Has("replica-ignores-expiry")) Replace("\nDEL\r", "\nTTL\r", &text);
+  }
+  if (Has("slots-malformed")) Replace("\nSLOTS\r", "\nLINKS\r", &text);
+  if (Has("failover-ignored"))
+    Replace("*2\r\n$7\r\nCLUSTER\r\n$8\r\nFAILOVER\r\n", "READONLY\r\n", &text);
+  return static_cast<ssize_t>(text.copy(bytes, size));
+}

@@ -1,0 +1,70 @@
+#!/usr/bin/env python3
+"""The judge of data passes Debian's redis-server, and reports each fault of data_faults.cc in it.
+
+usage: judge_test.py <gossamer-sim> <data_faults library>, from the root of the repository.
+"""
+
+import sys
+import unittest
+
+import binary_test
+from binary_test import REDIS, Case, judged
+
+CLIENTS = {"clients": 2, "rate": 20, "keys": 10, "reads": "30%"}
+FAILOVER = {"at": "3s", "action": "failover", "target": {"node": 1}}
+LIBRARY = ""
+
+
+class Judge(Case):
+    def check(self, fault, invariant, text, *timeline, replicas=1, **workload):
+        self.scenario(*timeline, cluster={"shards": 1, "replicas_per_shard": replicas}, duration="7s",
+                      workload={**CLIENTS, **workload}, expect=[{"invariant": "all"}])
+        sound = self.report(REDIS)
+        self.assertGreater(judged(sound, invariant), 0)
+        self.assertEqual(sound["clients"]["lost"], 0)
+        script = self.work / "server"
+        script.write_text(f'#!/bin/sh\nFAULT={fault} exec /lib64/ld-linux-x86-64.so.2 --preload "{LIBRARY}" {REDIS} "$@"\n')
+        script.chmod(0o755)
+        report = self.report(script, code=1)
+        self.assertIn(text, " ".join(one["text"] for one in report["violations"] if one["invariant"] == invariant))
+        return report
+
+    def test_a_node_that_is_down_at_the_end_is_started_and_must_have_its_append_only_file(self):
+        report = self.check("aof-unwritten", "kept_writes", "lost after a restart", {"at": "3s", "fault": "kill", "target": {"node": 0}},
+                            replicas=0, persistence="aof-always")
+        self.assertEqual(report["clients"]["lost"], report["clients"]["acknowledged"])
+
+    def test_harmless_settings_and_commands_excuse_nothing(self):
+        commands = [{"at": "1s", "action": "command", "target": {"all": True}, "command": command}
+                    for command in ("EVAL 'return 1' 0", "CONFIG SET maxclients 500")]
+        server = {"maxmemory": "4gb", "maxmemory-policy": "allkeys-lru"}
+        self.check("replica-ignores-writes", "replica_data", "differs", *commands, server=server)
+        report = self.check("aof-unwritten", "kept_writes", "at 0.", *commands, {"at": "3s", "action": "restart", "target": {"node": 0}},
+                            replicas=0, persistence="aof-always", server=server)
+        self.assertEqual(report["impact"]["emptied_shards"], [0])
+
+    def test_a_planned_failover_loses_nothing(self):
+        report = self.check("replica-ignores-writes", "kept_writes", "lost after a planned failover", FAILOVER)
+        self.assertEqual(report["impact"]["emptied_shards"], [0])
+
+    def test_the_keys_of_mixed_clients_are_compared(self):
+        self.check("replica-ignores-expiry", "replica_data", "values in {", mixed={"tags": 3, "rate": 20, "commands": ["expiry", "scripts"]})
+
+    def test_wait_cannot_count_a_paused_replica(self):
+        self.check("wait-always-succeeds", "confirmed_writes", "but could reach 0", {"at": "3s", "fault": "pause", "target": {"node": 1}},
+                   wait=1)
+
+    def test_clients_use_the_real_slot_map(self):
+        report = self.check("slots-malformed", "slot_maps", "CLUSTER SLOTS")
+        self.assertTrue(report["clients"]["error_times"])
+
+    def test_a_replica_gets_in_sync(self):
+        self.check("replica-never-syncs", "replica_progress", "node 1 has no link to node 0")
+
+    def test_a_planned_failover_finishes(self):
+        self.check("failover-ignored", "operation_progress", "a planned failover does not finish", FAILOVER)
+
+
+if __name__ == "__main__":
+    binary_test.SIM, LIBRARY = sys.argv[1:3]
+    unittest.main(argv=sys.argv[:1])
