@@ -86,8 +86,12 @@ class ClusterDraw {
     }
     // Runs are long where the node timeout is, and clients make each second costly.
     const bool brief = OptionsOf(s_.config).node_timeout <= Seconds(5);
-    if (profile_ != Profile::kProtocol || (writes && rng_.Chance(1, brief ? 8 : 32))) {
-      return DrawWorkload(profile_, &s_);
+    if (profile_ != Profile::kProtocol ||
+        (writes && (wishes_.for_programs || rng_.Chance(1, brief ? 8 : 32)))) {
+      DrawWorkload(profile_, &s_);
+      // An empty Valkey or Redis is above these limits, and would refuse every write.
+      if (wishes_.for_programs && FollowsRelease(s_)) s_.workload->server.erase("maxmemory");
+      return;
     }
     if (!Has(Feature::kDataSize) || !rng_.Chance(1, 3)) return;
     DataSpec& data = s_.data.emplace();

@@ -203,7 +203,7 @@ void SetDuration(Scenario* s) {
 Scenario DrawScenario(uint64_t seed, const FuzzWishes& wishes) {
   const ClassSet on = DrawClasses(seed, wishes);
   Scenario s = DrawCluster(seed, on, wishes);
-  TimelineDraw(seed, on, wishes.beyond, &s).Fill();
+  TimelineDraw(seed, on, wishes.beyond, &s, wishes.for_programs).Fill();
   return WithExpectations(std::move(s), wishes);
 }
 
@@ -211,7 +211,7 @@ Scenario VaryScenario(const Scenario& parent, uint64_t seed, const FuzzWishes& w
   Scenario s = parent;
   s.seed = seed;
   s.name = "fuzz_" + std::to_string(seed);
-  TimelineDraw(seed, ClassSet().set(), wishes.beyond, &s).Vary();
+  TimelineDraw(seed, ClassSet().set(), wishes.beyond, &s, wishes.for_programs).Vary();
   return WithExpectations(std::move(s), wishes);
 }
 

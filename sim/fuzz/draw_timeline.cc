@@ -144,7 +144,7 @@ Duration SettledAt(const Scenario& scenario) {
 }
 
 void TimelineDraw::Fill() {
-  TimelineBuilder b(seed_, beyond_, &s_);
+  TimelineBuilder b(seed_, beyond_, &s_, for_programs_);
   const bool has_keys = b.profile() != Profile::kProtocol;
   if (b.profile() == Profile::kSync && b.Chance(1, 3)) AddClockDrift(&b);
   // Some runs do not wait until the cluster is ready.
@@ -179,7 +179,7 @@ void TimelineDraw::Fill() {
 
 void TimelineDraw::Vary() {
   if (s_.timeline.empty()) return Fill();
-  TimelineBuilder b(seed_, beyond_, &s_);
+  TimelineBuilder b(seed_, beyond_, &s_, for_programs_);
   for (int64_t left = b.rng().Between(1, 3); left > 0; --left) ChangeOneItem(on_, &b);
   Finish(&s_);
 }

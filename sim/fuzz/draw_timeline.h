@@ -24,8 +24,9 @@ Duration SettledAt(const Scenario& scenario);
 class TimelineDraw {
  public:
   // `scenario` has its cluster, and must outlive this; `on` says which classes may be drawn.
-  TimelineDraw(uint64_t seed, const ClassSet& on, bool beyond, Scenario* scenario)
-      : seed_(seed), on_(on), beyond_(beyond), s_(*scenario) {}
+  TimelineDraw(uint64_t seed, const ClassSet& on, bool beyond, Scenario* scenario,
+               bool for_programs = false)
+      : seed_(seed), on_(on), beyond_(beyond), for_programs_(for_programs), s_(*scenario) {}
 
   // Draws a timeline.
   void Fill();
@@ -36,6 +37,7 @@ class TimelineDraw {
   const uint64_t seed_;
   const ClassSet on_;
   const bool beyond_;
+  const bool for_programs_;
   Scenario& s_;
 };
 

@@ -217,6 +217,20 @@ void Failover(Builder* b) {
   if (b->Chance(1, 2)) item.target.shards.clear();
 }
 
+// A binary has no replication lag of its own, so its failovers would seldom have writes in flight.
+void FailoverWithLag(Builder* b) {
+  const std::vector<int64_t> members = b->Members(b->Shard());
+  const Duration lag = b->timeout() / b->Pick<int64_t>({3, 5});
+  TimelineItem& delay = b->AddFault(kDelay, {});
+  for (const int64_t member : members) delay.between.push_back(NodeList({member}));
+  delay.latency.quantiles = {{500'000, lag}};
+  delay.length = lag * 8;
+  b->MoveTo(b->now() + lag * 2);
+  // A shard has the number of its first primary.
+  b->AddAction(kFailover, b->OneOfRole(Role::kReplica, members.front())).mode = FailoverMode(b);
+  b->MoveTo(b->now() + lag * 4);
+}
+
 // Partitions follow each other without a gap. Each separates the members of one shard, or leaves
 // only one of them with the other nodes, and may begin with a failover.
 void ShiftPartitions(Builder* b) {
@@ -442,6 +456,7 @@ constexpr Operation kOperations[] = {
     {ClassOf(kSlice), {2, 1, 1}, needs::kTwoNodes, Slice},
     {ClassOf(kBandwidth), {2, 1, 1}, needs::kTwoNodes, LimitBandwidth},
     {ClassOf(kFailover), {10, 5, 7}, needs::kReplicas, Failover},
+    {ClassOf(kFailover), {5, 20, 7}, needs::kReplicas | needs::kPrograms, FailoverWithLag},
     {ClassOf(kMeet), {2, 1, 1}, needs::kBeyond, Meet},
     {ClassOf(kForget), {3, 1, 1}, needs::kBeyond, Forget},
     {ClassOf(kReset), {3, 1, 1}, needs::kBeyond, Reset},
@@ -482,6 +497,7 @@ uint32_t PreconditionsMet(TimelineBuilder* b) {
       {needs::kTwoNodes, s.node_count() > 1},
       {needs::kThreeNodes, s.node_count() > 2},
       {needs::kWorkload, s.workload.has_value()},
+      {needs::kPrograms, b->for_programs()},
       {needs::kBeyond, b->beyond()},
       {needs::kBeyondOrSync, b->beyond() || IsSync(*b)},
       {needs::kOwnRules, b->beyond() || !FollowsRelease(s)},

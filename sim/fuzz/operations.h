@@ -29,6 +29,7 @@ inline constexpr uint32_t kOwnRules = 1 << 6;
 inline constexpr uint32_t kConfirmedReads = 1 << 7;
 inline constexpr uint32_t kFormedStart = 1 << 8;
 inline constexpr uint32_t kThreeNodes = 1 << 9;
+inline constexpr uint32_t kPrograms = 1 << 10;
 }  // namespace needs
 
 struct Operation {

@@ -24,7 +24,7 @@ inline constexpr size_t kProfiles = 3;
 inline constexpr int64_t kDataRunNodes = 9;
 
 // A run with keys costs as much as twenty without, so each profile gets a similar share of the
-// time.
+// time. On a binary, all runs cost about the same.
 inline Profile DrawProfile(uint64_t seed, const FuzzWishes& wishes) {
   if (wishes.sync_only) return Profile::kSync;
   if (wishes.data_only) return Profile::kData;
@@ -33,7 +33,7 @@ inline Profile DrawProfile(uint64_t seed, const FuzzWishes& wishes) {
   }
   const uint64_t draw = Rng(seed, "fuzz-profile").Below(16);
   if (draw == 0 && wishes.rules == "gossamer") return Profile::kSync;
-  return draw < 3 ? Profile::kData : Profile::kProtocol;
+  return draw < (wishes.for_programs ? 10 : 3) ? Profile::kData : Profile::kProtocol;
 }
 
 inline Profile ProfileOf(const Scenario& scenario) {

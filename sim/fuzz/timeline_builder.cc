@@ -38,11 +38,12 @@ Target NodeList(std::vector<int64_t> nodes) {
   return target;
 }
 
-TimelineBuilder::TimelineBuilder(uint64_t seed, bool beyond, Scenario* scenario)
+TimelineBuilder::TimelineBuilder(uint64_t seed, bool beyond, Scenario* scenario, bool for_programs)
     : rng_(seed, "fuzz-timeline"),
       s_(*scenario),
       profile_(ProfileOf(s_)),
       beyond_(beyond),
+      for_programs_(for_programs),
       timeout_(OptionsOf(s_.config).node_timeout) {
   using enum Gap;
   const bool has_keys = profile_ != Profile::kProtocol;

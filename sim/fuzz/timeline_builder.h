@@ -22,11 +22,12 @@ namespace gossamer::sim {
 class TimelineBuilder {
  public:
   // `scenario` has its cluster, and must outlive this.
-  TimelineBuilder(uint64_t seed, bool beyond, Scenario* scenario);
+  TimelineBuilder(uint64_t seed, bool beyond, Scenario* scenario, bool for_programs = false);
 
   Scenario& scenario() { return s_; }
   Profile profile() const { return profile_; }
   bool beyond() const { return beyond_; }
+  bool for_programs() const { return for_programs_; }
   Duration timeout() const { return timeout_; }
   Rng& rng() { return rng_; }
   bool Chance(uint64_t numerator, uint64_t denominator) {
@@ -94,6 +95,7 @@ class TimelineBuilder {
   Scenario& s_;
   const Profile profile_;
   const bool beyond_;
+  const bool for_programs_;
   const Duration timeout_;
   std::vector<Gap> gaps_;
   std::vector<int64_t> lengths_permille_;  // of the node timeout
