@@ -25,5 +25,6 @@ timeline:
 expect:
   - {metric: client-lost-writes, min: 1}
   - {metric: failovers-excused, min: 1}
+  - {metric: single-copy-shards, max: 0}
   - {state: converged, by: end}
   - {invariant: all}

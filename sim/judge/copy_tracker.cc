@@ -19,9 +19,10 @@ constexpr Duration kResyncTime = Seconds(90);
 }  // namespace
 
 CopyTracker::CopyTracker(const RunLog& log, const Guarantees& guarantees,
-                         const WriteHistory::Write& write)
+                         const WriteHistory& history, const WriteHistory::Write& write)
     : log_(log),
       guarantees_(guarantees),
+      history_(history),
       write_(write),
       nodes_(log.first_status()),
       copies_(nodes_.size()) {
@@ -208,6 +209,31 @@ void CopyTracker::OnStop(const LogEntry& entry) {
   }
 }
 
+bool CopyTracker::HasLoaded(size_t entry) const {
+  uint32_t version = log_.LoadedVersion(entry, write_.key);
+  while (history_.at(version).depth > write_.depth) version = history_.at(version).before;
+  return &history_.at(version) == &write_;
+}
+
+bool CopyTracker::CanRecoverFrom(uint32_t replica, size_t end) const {
+  const LogEntry& start = log_.entries()[next_];
+  NodeStatus status = nodes_[replica];
+  if (status.is_primary || status.primary != start.node) return false;
+  bool has_it = copies_[replica].duty == Duty::kMustHave;
+  Instant both_run = start.at;
+  // A primary waits at least two seconds for a replica that restarts too.
+  for (size_t i = next_; i < end && log_.entries()[i].at <= start.at + Seconds(1); ++i) {
+    const LogEntry& entry = log_.entries()[i];
+    if (entry.node != replica || entry.kind != LogEntry::Kind::kStart) continue;
+    status = entry.status;
+    has_it = HasLoaded(i);
+    both_run = entry.at;
+  }
+  return has_it && status.running && status.is_gossamer &&
+         log_.Count({LogEntry::Kind::kNewAddress}, start.node, start.at, both_run) < 2 &&
+         !log_.Disturbed(start.node, replica, both_run + Micros(1), log_.entries()[end].at);
+}
+
 Instant CopyTracker::DataCheckEnd(const LogEntry& start) const {
   if (!guarantees_.checks_data || !start.status.is_gossamer || !start.status.is_primary)
     return kNever;
@@ -219,22 +245,15 @@ Instant CopyTracker::DataCheckEnd(const LogEntry& start) const {
                         !offsets_.contains(later.stream);
     const uint32_t node = steps_down ? later.other : later.node;
     if (!(steps_down || synced) || node == kNoNode) continue;
-    const NodeStatus& replica = nodes_[node];
-    if (replica.running && !replica.is_primary && replica.primary == start.node &&
-        replica.is_gossamer && copies_[node].duty == Duty::kMustHave) {
-      // The primary's own downtime ends at its start.
-      const bool disturbed =
-          log_.Disturbed(start.node, node, start.at + Micros(1), later.at) ||
-          log_.Disturbed(node, node, start.at, start.at, {Fault::Kind::kStopped});
-      return disturbed ? kNever : later.at;
-    }
-    if (steps_down) break;
+    if (CanRecoverFrom(node, i)) return later.at;
+    if (steps_down || later.status.primary == start.node) break;
   }
   return kNever;
 }
 
 void CopyTracker::OnStart(const LogEntry& entry) {
   Copy& copy = copies_[entry.node];
+  if (HasLoaded(next_)) return Require(entry.node, entry.at, "a restart");
   if (copy.duty != Duty::kMustHave) return;
   copy.event = "a restart";
   if (copy.stored != Stored::kNo) return;

@@ -24,7 +24,8 @@ namespace gossamer::sim::judge {
 class CopyTracker {
  public:
   // The arguments outlive it.
-  CopyTracker(const RunLog& log, const Guarantees& guarantees, const WriteHistory::Write& write);
+  CopyTracker(const RunLog& log, const Guarantees& guarantees, const WriteHistory& history,
+              const WriteHistory::Write& write);
 
   // Says whether the node served with synchronous replication when it ran the write.
   bool synchronous() const { return synchronous_; }
@@ -64,6 +65,10 @@ class CopyTracker {
   Stored StoredAtStop(const LogEntry& stop) const;
   // Says whether nothing has kept the replica from following its primary for long before `at`.
   bool FollowsCalmly(uint32_t replica, Instant at) const;
+  // Says whether the kStart with that index is known to have loaded the write.
+  bool HasLoaded(size_t entry) const;
+  // Says whether a data check from the current entry to the entry `end` finds the write there.
+  bool CanRecoverFrom(uint32_t replica, size_t end) const;
   // Returns when a restarted primary must have recovered the write from a replica, or kNever.
   Instant DataCheckEnd(const LogEntry& start) const;
   // Says whether it is a planned failover that nothing has disturbed until then.
@@ -72,6 +77,7 @@ class CopyTracker {
 
   const RunLog& log_;
   const Guarantees& guarantees_;
+  const WriteHistory& history_;
   const WriteHistory::Write& write_;
   size_t next_ = 0;  // in the log's entries
   std::vector<NodeStatus> nodes_;

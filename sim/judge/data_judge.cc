@@ -39,7 +39,7 @@ class WriteJudge {
         readings_(evidence.readings),
         history_(*history),
         result_(*result),
-        rules_(evidence.log, evidence.hazards, evidence.guarantees),
+        rules_(evidence.log, evidence.hazards, evidence.guarantees, *history),
         first_without_(FirstWritesWithout(*history)),
         read_earlier_(history->size()) {}
 

@@ -16,8 +16,9 @@ const char* ReasonOrNull(std::string_view reason) {
 
 }  // namespace
 
-LossRules::LossRules(const RunLog& log, const HazardLog& hazards, const Guarantees& guarantees)
-    : log_(log), hazards_(hazards), guarantees_(guarantees) {
+LossRules::LossRules(const RunLog& log, const HazardLog& hazards, const Guarantees& guarantees,
+                     const WriteHistory& history)
+    : log_(log), hazards_(hazards), guarantees_(guarantees), history_(history) {
   for (const Migration& migration : log.migrations()) AddExposure(migration);
 }
 
@@ -45,7 +46,8 @@ void LossRules::AddExposure(const Migration& m) {
   const Instant from = m.began - spread;
   const auto interruption = std::ranges::find_if(log_.changes(), [&](const LogEntry& entry) {
     return from <= entry.at && entry.at <= finished && entry.status.is_primary &&
-           entry.IsOneOf({kKill, kShutdown, kStart, kPromotion, kPromotionAfterFail}) &&
+           (entry.IsOneOf({kPromotion, kPromotionAfterFail}) ||
+            (entry.at >= m.began && entry.IsOneOf({kKill, kShutdown, kStart}))) &&
            std::ranges::count(shards, entry.status.shard) > 0;
   });
   SlotSet slots = m.slots;
@@ -98,7 +100,7 @@ Ruling LossRules::OnMissing(const WriteHistory::Write& write, Observation first,
   Precedent& precedent = precedents_[Situation(write, first, last)];
   if (precedent.permitted != nullptr && precedent.run_at <= write.run_at)
     return {precedent.permitted};
-  CopyTracker copies(log_, guarantees_, write);
+  CopyTracker copies(log_, guarantees_, history_, write);
   const char* reason = nullptr;
   for (const Observation seen : {first, last}) {
     reason = copies.WhyMayLack(seen.node, seen.at);

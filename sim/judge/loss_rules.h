@@ -34,7 +34,8 @@ struct Ruling {
 class LossRules {
  public:
   // The arguments outlive it.
-  LossRules(const RunLog& log, const HazardLog& hazards, const Guarantees& guarantees);
+  LossRules(const RunLog& log, const HazardLog& hazards, const Guarantees& guarantees,
+            const WriteHistory& history);
 
   // `first` and `last` served the key without the write. Calls are fast in the order of time.
   Ruling OnMissing(const WriteHistory::Write& write, Observation first, Observation last);
@@ -70,6 +71,7 @@ class LossRules {
   const RunLog& log_;
   const HazardLog& hazards_;
   const Guarantees& guarantees_;
+  const WriteHistory& history_;
   std::vector<Exposure> exposures_;
   std::map<std::vector<size_t>, Precedent> precedents_;  // by situation
 };

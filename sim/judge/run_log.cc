@@ -99,6 +99,11 @@ bool RunLog::Disturbed(uint32_t a, uint32_t b, Instant from, Instant to, Fault::
   });
 }
 
+uint32_t RunLog::LoadedVersion(size_t entry, uint32_t key) const {
+  const auto found = loaded_.find(entry);
+  return found != loaded_.end() && key < found->second.size() ? found->second[key] : 0;
+}
+
 uint32_t RunLog::ShardAt(uint32_t node, Instant at) const {
   auto joined = joined_shards_.upper_bound({node, at});
   if (joined == joined_shards_.begin()) return first_[node].shard;

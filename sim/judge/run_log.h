@@ -141,6 +141,10 @@ class RunLog {
   // For kFollow, `other` is the primary or kNoNode; for kStart, 1 for a Gossamer server.
   void Add(LogEntry::Kind kind, Instant at, uint32_t node, uint32_t other = 0);
   void AddSample(Instant at, const Sample& sample);
+  // The node of the last entry, a kStart, has these versions of the first keys.
+  void AddLoaded(std::vector<uint32_t> versions) {
+    loaded_[entries_.size() - 1] = std::move(versions);
+  }
   void AddMigration(const Migration& migration);
   // The node now owns `slots`, which may complete migrations.
   void AddClaim(Instant at, uint32_t node, const SlotSet& slots);
@@ -161,6 +165,8 @@ class RunLog {
   bool Disturbed(uint32_t a, uint32_t b, Instant from, Instant to, Fault::Kinds kinds = {}) const;
   // Counts the changes in the period, in the node's shard at that time, or anywhere for kNoNode.
   size_t Count(LogEntry::Kinds kinds, uint32_t node, Instant from, Instant to) const;
+  // Returns the version of the key after the kStart with that index, or 0 if it is not known.
+  uint32_t LoadedVersion(size_t entry, uint32_t key) const;
   uint32_t ShardAt(uint32_t node, Instant at) const;
 
  private:
@@ -174,6 +180,7 @@ class RunLog {
   std::vector<Migration> migrations_;
   std::vector<ConfigChange> config_changes_;
   std::map<std::pair<uint32_t, Instant>, uint32_t> joined_shards_;  // by node and time
+  std::map<size_t, std::vector<uint32_t>> loaded_;                  // by entry
   bool may_evict_ = false;
 };
 

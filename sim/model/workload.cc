@@ -147,7 +147,14 @@ ClientSide Workload::client_side() {
           .compared_keys = std::move(names),
           .sample = [this, keys](uint32_t node) { return SampleOf(node, keys, &data_); },
           .stop = std::bind_front(&Workload::Stop, this),
-          .peek = std::bind_front(&Workload::Peek, this)};
+          .peek = std::bind_front(&Workload::Peek, this),
+          .loaded =
+              [this, keys](uint32_t node) {
+                std::vector<uint32_t> versions;
+                for (uint32_t key = 0; key < keys; ++key)
+                  versions.push_back(data_.VersionOf(node, key));
+                return versions;
+              }};
 }
 
 ClientResult Workload::Stop(const HazardLog& hazards) {

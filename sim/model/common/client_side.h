@@ -35,6 +35,9 @@ struct ClientSide {
   // Reads the served keys from the nodes' memory, as far as that is possible. `with_files`: also
   // looks for the others on all nodes, which may change their files.
   std::function<judge::Readings(bool with_files)> peek;
+  // Returns the versions of the first keys on a node that has just started. Null for binaries,
+  // which have not loaded their files by then.
+  std::function<std::vector<uint32_t>(uint32_t node)> loaded = nullptr;
 };
 
 }  // namespace gossamer::sim

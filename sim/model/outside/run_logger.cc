@@ -265,6 +265,7 @@ void RunLogger::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
   const State& s = StateOf(node.value);
   if (s.i_am_replica()) UpdateRole(at, node.value);
   log_.Add(EntryKind::kStart, at, node.value, s.rules.name == "gossamer" ? 1 : 0);
+  if (side_.loaded) log_.AddLoaded(side_.loaded(node.value));
   UpdateRole(at, node.value);
 }
 
@@ -297,7 +298,7 @@ void RunLogger::OnCommand(Instant at, NodeIndex node, std::span<const std::strin
   if (IsCommand(arguments, "cluster")) return OnClusterCommand(at, node.value, arguments);
   if (IsCommand(arguments, "save")) log_.Add(EntryKind::kSave, at, node.value);
   if (IsCommand(arguments, "save") || IsCommand(arguments, "eval") ||
-      IsCommand(arguments, "client"))
+      IsCommand(arguments, "client kill"))
     AddNodeFault(LoggedFault::kSlowed, node.value, at, at);
   if (IsCommand(arguments, "client pause") && arguments.size() > 2) {
     const int64_t length_ms = std::min(ParseInteger(arguments[2]).value_or(0), kEndless.ms());

@@ -48,17 +48,18 @@ struct Story {
     log.Add(kPromotionAfterFail, AtMs(ms + 2000), 1);
   }
   std::string MissingOn(uint32_t node, int64_t first_ms = 60'000) const {
-    const Ruling ruling = LossRules(log, hazards, guarantees)
+    const Ruling ruling = LossRules(log, hazards, guarantees, history)
                               .OnMissing(write, {node, AtMs(first_ms)}, {node, AtMs(60'000)});
     return ruling.permitted != nullptr ? ruling.permitted : "violation " + ruling.circumstance;
   }
   bool MayBeUnreadable() const {
-    return LossRules(log, hazards, guarantees).OnUnreadable(write) != nullptr;
+    return LossRules(log, hazards, guarantees, history).OnUnreadable(write) != nullptr;
   }
 
   Guarantees guarantees;
   RunLog log;
   HazardLog hazards;
+  WriteHistory history{1};
   WriteHistory::Write write{.depth = 1, .run_at = AtMs(10'000), .acknowledged_at = AtMs(10'001)};
 };
 
