@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <functional>
 #include <utility>
 
 #include "core/base/integer_text.h"
@@ -144,7 +145,7 @@ void RunLogger::Sample(Instant at, const std::set<uint32_t>& shards) {
       samples.push_back(*std::move(sample));
   }
   // A replica's offset is compared with that of its primary.
-  std::ranges::stable_partition(samples, &judge::Sample::is_primary);
+  std::ranges::stable_sort(samples, std::greater(), &judge::Sample::is_primary);
   for (const judge::Sample& sample : samples) log_.AddSample(at, sample);
   replicas_.Compare(at, samples);
 }
