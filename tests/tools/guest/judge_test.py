@@ -48,7 +48,8 @@ class Judge(Case):
         self.assertEqual(report["impact"]["emptied_shards"], [0])
 
     def test_the_keys_of_mixed_clients_are_compared(self):
-        self.check("replica-ignores-expiry", "replica_data", "values in {", mixed={"tags": 3, "rate": 20, "commands": ["expiry", "scripts"]})
+        self.check("replica-ignores-expiry", "replica_data", "values in {",
+                   mixed={"tags": 3, "rate": 20, "commands": ["expiry", "scripts"]})
 
     def test_wait_cannot_count_a_paused_replica(self):
         self.check("wait-always-succeeds", "confirmed_writes", "but could reach 0", {"at": "3s", "fault": "pause", "target": {"node": 1}},
