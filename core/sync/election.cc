@@ -1,15 +1,24 @@
 #include "core/sync/election.h"
 
 #include <algorithm>
-#include <utility>
 
-#include "core/base/check.h"
+#include "core/sync/eligibility.h"
 
 namespace gossamer::sync_replication {
 
-Election::Election(Request question, const Holder& own_seat, Instant deadline)
-    : question_(std::move(question)), granted_{own_seat}, deadline_(deadline) {
-  GOSSAMER_CHECK(question_.record);
+Election::Election(const ShardFacts& facts, Request::Kind kind, uint64_t term)
+    : question_{kind, facts.view.shard, term,
+                kind == Request::Kind::kSuspect ? facts.view.primary : "", *facts.record()},
+      granted_{facts.seat()},
+      deadline_(facts.now + std::max(facts.view.node_timeout, Seconds(1))) {}
+
+bool Election::IsOutdated(const ShardFacts& facts) const {
+  return !facts.has_record() || facts.now >= deadline_ || IsNewer(*facts.record(), record());
+}
+
+bool Election::Asks(const ShardFacts& facts, const std::string& node) const {
+  const Holder* const sponsor = Sponsor(facts);
+  return Awaits(node) || (sponsor != nullptr && sponsor->node == node);
 }
 
 bool Election::Awaits(const std::string& node) const {

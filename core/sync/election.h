@@ -10,26 +10,29 @@
 #include "core/base/time.h"
 #include "core/sync/message.h"
 #include "core/sync/record.h"
+#include "core/sync/shard_facts.h"
 
 namespace gossamer::sync_replication {
 
 class Election {
  public:
-  // `question` has a record, whose committee is asked. `own_seat` has granted it, if it is in
-  // there.
-  Election(Request question, const Holder& own_seat, Instant deadline);
+  // Asks the committee of the stored record; this node's own seat agrees. REQUIRES: facts.record().
+  Election(const ShardFacts& facts, Request::Kind kind, uint64_t term);
 
   const Request& question() const { return question_; }
   Request::Kind kind() const { return question_.kind; }
   // Says whether that node has a seat and has not granted it yet.
   bool Awaits(const std::string& node) const;
+  // True for such a node, and for this node's sponsor.
+  bool Asks(const ShardFacts& facts, const std::string& node) const;
   // Ignores the answer to another question.
   void OnAnswer(const std::string& node, const Request& request, const Answer& answer);
   bool won() const;
   // The highest term in any answer.
   uint64_t highest_term() const { return highest_term_; }
 
-  Instant deadline() const { return deadline_; }
+  // True after the deadline, or if the record has changed.
+  bool IsOutdated(const ShardFacts& facts) const;
   void EndBy(Instant deadline);
 
  private:

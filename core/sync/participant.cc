@@ -4,32 +4,50 @@
 #include <utility>
 
 #include "core/base/check.h"
-#include "core/sync/committee.h"
+#include "core/sync/command_checks.h"
+#include "core/sync/explain.h"
 
 namespace gossamer::sync_replication {
 namespace {
 
-constexpr Duration kHeartbeat = Millis(500);
-constexpr Duration kRetry = Millis(100);
-constexpr Duration kSaveRetry = Millis(500);
+// If all copies in the set of an unconfirmed record are lost, a copy that it drops can still win a
+// term, but only among seats that have not stored it. So only those copies spread it.
+bool IsDoubtful(const ShardFacts& facts, const Record& other) {
+  if (other.phase != Phase::kOn || facts.bugs.Has(Bug::kSyncUnconfirmedDrop)) return false;
+  if (other.shard != facts.view.shard) return true;
+  return facts.has_record() && NextGeneration(other.term) == NextGeneration(facts.record()->term) &&
+         !Contains(other.copies, facts.copy());
+}
+
+// True if this node might yet win a term without that record, and therefore should not store it.
+bool MayWinWithout(const ShardFacts& facts, const Holder& sender, const Record& other) {
+  const auto may_grant = [&](const Holder& one) {
+    if (one.node == facts.view.myself) return one == facts.seat();
+    const Answer* const answer = facts.peers.AnswerOf(one.node);
+    if (answer == nullptr) return one.node != other.primary;
+    return !HasNewerRecord(*answer, *facts.record()) &&
+           (answer->seat == one.id || answer->seat == 0);
+  };
+  return IsDoubtful(facts, other) && !Contains(other.copies, sender) &&
+         IsMajority(facts.record()->seats, may_grant);
+}
 
 }  // namespace
 
 Participant::Participant(const Options& options, const BugSet& bugs, Host* host)
-    : options_(options), bugs_(bugs), host_(*host), store_(host, bugs) {}
+    : host_(*host), store_(host, bugs), facts_{options, bugs, store_} {}
 
-// ---- The copy and the record ----
+// ---- Inputs ----
 
 void Participant::OnLoaded(const LoadedFiles& loaded, Instant now) {
-  creation_.Start(options_.enabled, loaded.asynchronous);
+  mode_.OnLoaded(loaded);
   if (store_.state().shard.empty()) return;
-  if (!bugs_.Has(Bug::kSyncCopyId)) restart_ = Restart{};
-  if (Proves(store_.state().proof, loaded) || bugs_.Has(Bug::kSyncCopyId)) {
-    // The last process may have promised just before it ended.
-    promise_.others_until = now + kLease;
+  if (!facts_.bugs.Has(Bug::kSyncCopyId)) facts_.restart = ShardFacts::Restart{};
+  if (Proves(store_.state().proof, loaded) || facts_.bugs.Has(Bug::kSyncCopyId)) {
+    facts_.promise.OnRestart(now);
     const std::optional<ShutdownPosition>& shutdown = store_.state().proof.shutdown;
-    if (restart_ && Proves({.shutdown = shutdown}, loaded))
-      restart_->shutdown_offset = shutdown->end.offset;
+    if (facts_.restart && Proves({.shutdown = shutdown}, loaded))
+      facts_.restart->shutdown_offset = shutdown->end.offset;
     return;
   }
   host_.Mark(RarePath::kSyncCopyUnproven);
@@ -43,517 +61,382 @@ void Participant::GiveUpCopy() {
 }
 
 bool Participant::IsConcerned(std::string_view shard) const {
-  return options_.enabled || creation_.directive() || creation_.requested() ||
-         !store_.state().shard.empty() || store_.Find(shard) != nullptr;
+  return mode_.pending() || !store_.state().shard.empty() || store_.Find(shard) != nullptr;
 }
 
 void Participant::SetView(ClusterView view) {
-  if (view.primary != view_.primary || view.shard != view_.shard) {
-    election_.reset();
-    next_election_ = {};
-    tail_ = {};
-    peers_.Forget(view.primary);
-    takeover_at_ = first_takeover_at_ = suspected_since_ = lacks_mode_since_ = follows_since_ =
-        kNever;
-    takeovers_ = 0;
-    replaced_ = view.shard == view_.shard && (replaced_ || view_.is_primary());
-    Announce();
+  const bool same_shard = view.shard == facts_.view.shard;
+  const bool changed = !same_shard || view.primary != facts_.view.primary;
+  if (changed) {
+    mode_.OnNewPrimary(view);
+    facts_.peers.Forget(view.primary);
+    contacts_.AskAgain();
   }
-  if (view.shard != view_.shard) {
-    // A shard that gives up a duplicate ID stays asynchronous.
-    creation_.OnShardChange(view.primary == view_.primary && SharesShardId() &&
-                            role() == Role::kOff);
-    known_members_.clear();
-    peers_ = {};
+  if (!same_shard) {
+    facts_.known_members.clear();
+    facts_.peers = {};
   }
-  view_ = std::move(view);
-  std::erase_if(known_members_, [this](const std::string& id) {
-    return !view_.IsMember(id) || view_.Find(id)->foreign;
+  facts_.view = std::move(view);
+  std::erase_if(facts_.known_members, [this](const std::string& id) {
+    return !facts_.view.IsMember(id) || facts_.view.Find(id)->foreign;
   });
-  reviews_ = true;
+  contacts_.RequestReview();
+  // A term lasts until the next step, after which the host stops using leader().
+  if (changed && primary() == nullptr)
+    ResetRole(same_shard && (follower() == nullptr || follower()->replaced()));
 }
 
-bool Participant::owes_lease() const {
-  return now_ < std::max(promise_.until, promise_.others_until);
-}
-
-Duration Participant::Jitter(Duration most) {
-  return Micros(static_cast<int64_t>(host_.Random() % static_cast<uint64_t>(most.us + 1)));
+void Participant::UpdateFacts(const DataView& data, Instant now) {
+  facts_.now = now;
+  // Expiry may add to a log that has not been compared yet.
+  if (!facts_.restart || facts_.log_end < 0 || !data.complete)
+    facts_.log_end = data.complete ? data.log_end : 0;
+  if (data.streaming) facts_.restart.reset();
+  if (data.streaming != facts_.data.streaming) contacts_.RequestReview();
+  facts_.data = data;
+  facts_.data.replicas = {};
+  facts_.disk_error_since =
+      data.disk_error || store_.failing() ? std::min(facts_.disk_error_since, now) : kNever;
 }
 
 void Participant::Step(const DataView& data, Instant now) {
-  now_ = now;
-  // Expiry may add to a log that has not been compared yet.
-  if (!restart_ || log_end_ < 0 || !data.complete) log_end_ = data.complete ? data.log_end : 0;
-  if (data.streaming) restart_.reset();
-  data_ = data;
-  data_.replicas = {};
-  disk_error_since_ =
-      data.disk_error || store_.failing() ? std::min(disk_error_since_, now) : kNever;
-  leaving_since_ = data.leaving ? std::min(leaving_since_, now) : kNever;
-  follows_since_ = std::min(follows_since_, now);
-  hands_over_ = data.leaving && (hands_over_ || view_.is_primary());
-  RepairStore();
-  CheckCreation(data);
-  YieldToAsynchronousPrimary();
-  const std::string_view shard = has_record() ? std::string_view(view_.shard) : "";
+  UpdateFacts(data, now);
+  departure_.Step(facts_);
+  witness_.RepairStore(now);
+  if (mode_.Step()) OnRecordCreated();
+  const std::string_view shard = facts_.has_record() ? std::string_view(view().shard) : "";
   if (store_.state().shard != shard) store_.NewCopy(std::string(shard));
-  CheckLeadership();
-  const bool outdated = election_ && (!has_record() || now >= election_->deadline() ||
-                                      IsNewer(*record(), *election_->question().record));
-  if (outdated) election_.reset();
-  replaced_ = replaced_ && has_record() && !view_.is_primary() && !HearsMajority();
-  if (has_record() && !view_.is_primary()) WatchPrimary();
-  if (has_record() && view_.is_primary() && !leader_) Stand(data);
-  if (leader_) Lead(data);
-  if (bugs_.Has(Bug::kSyncFollowTerm) && has_record())
+  EndTermIfLost();
+  if (auto* const replica = std::get_if<Follower>(&role_)) replica->Step();
+  if (candidate() != nullptr && candidate()->Step()) BeginTerm();
+  if (primary() != nullptr && !primary()->Step(data)) ResetRole(/*replaced=*/false);
+  if (facts_.bugs.Has(Bug::kSyncFollowTerm) && facts_.has_record())
     old_terms_[record()->primary] = record()->term;
-  UpdateContacts(data);
+  if (contacts_.review_due()) ReviewContacts();
 }
 
-void Participant::RepairStore() {
-  if (!store_.failing() || now_ < next_repair_) return;
-  next_repair_ = now_ + kSaveRetry;
-  store_.SaveAgain();
-}
+// ---- Changes of the role ----
 
-void Participant::CheckCreation(const DataView& data) {
-  if (creation_.directive() != options_.enabled) {
-    if (!options_.enabled && has_record()) {
-      host_.Notice(
-          {DataEventType::kRecordStaysInForce},
-          "The shard's record stays in force; CLUSTER SYNC DISABLE on the primary ends it");
-    }
-    reviews_ = true;
-    Announce();
+void Participant::ResetRole(bool replaced, Instant not_before) {
+  facts_.holds_term = false;
+  if (view().is_primary()) {
+    role_.emplace<Candidate>(context(), &restart_wait_, not_before);
+  } else {
+    role_.emplace<Follower>(context(), witness_, replaced);
   }
-  const bool was_requested = creation_.requested();
-  const Creation::Due due = creation_.Update(view_, data, options_.enabled, record());
-  if (creation_.requested() && !was_requested) {
-    reviews_ = true;
-    Announce();
-  }
-  if (due == Creation::Due::kNothing || now_ < next_save_) return;
-  const absl::Status created =
-      due == Creation::Due::kOnRequest
-          ? CreateRecord(LastRecord(), Phase::kEnabling, creation_.needs_record())
-          : CreateRecord(LastRecord(), Phase::kOn, /*supersedes=*/false);
-  if (!created.ok()) next_save_ = now_ + kSaveRetry;
 }
 
-const NodeView* Participant::UninformedMember() const {
-  return view_.FindSibling([this](const std::string& id) { return !leader_->HasRecord(id); });
+void Participant::BeginTerm() {
+  facts_.holds_term = true;
+  facts_.restart.reset();
+  for (const Holder& copy : record()->copies) facts_.known_members.insert(copy.node);
+  role_.emplace<Primary>(context());
 }
+
+void Participant::EndTermIfLost() {
+  if (primary() == nullptr || primary()->HoldsTerm()) return;
+  const Record& own = leader()->record();
+  const bool superseded = primary()->IsSuperseded();
+  if (superseded && view().is_primary()) host_.Mark(RarePath::kSyncLeaderSuperseded);
+  host_.Notice({DataEventType::kTermEnded},
+               "Term " + std::to_string(own.term) + " of this primary has ended");
+  // Gossip needs time to report a successor, and a rival needs time to win.
+  ResetRole(/*replaced=*/own.shard == view().shard,
+            facts_.now + (superseded ? view().node_timeout : RandomBackoff(&host_)));
+  contacts_.AskAgain();
+}
+
+void Participant::OnRecordCreated() {
+  facts_.restart.reset();
+  EndTermIfLost();
+  if (candidate() != nullptr) candidate()->SkipBackoff();
+}
+
+// ---- Messages ----
 
 bool Participant::Learn(const Record& other) {
-  if (IsOfOtherOwner(other)) return false;
-  const bool serves_without = role() == Role::kOff && view_.is_primary() && view_.owns_slots;
+  if (facts_.IsOfOtherOwner(other)) return false;
   const bool is_new = record() == nullptr || IsNewer(other, *record());
   // A primary saves each record before it sends it.
-  if (restart_ && is_new && other.primary == view_.myself && Contains(other.copies, copy())) {
+  if (facts_.restart && is_new && other.primary == view().myself &&
+      Contains(other.copies, facts_.copy())) {
     host_.Mark(RarePath::kSyncFilesOlderThanRecord);
     host_.Notice({DataEventType::kFilesOlderThanRecord},
                  "This node's files are older than a record that it wrote, as after a restore");
     GiveUpCopy();
   }
-  if (!serves_without || !is_new || other.shard != view_.shard || other.phase != Phase::kEnabling) {
-    return store_.Merge(other);
-  }
-  // This node was promoted before the record reached it, and has writes that no copy in it has.
-  Record cancelled = Disabled(other);
-  cancelled.primary = view_.myself;
-  // No write was guaranteed yet, so the record must not count as abandoned.
-  if (IsAbandoned(cancelled)) cancelled.copies.front().node = view_.myself;
-  if (!store_.Merge(cancelled)) return false;
-  host_.Mark(RarePath::kSyncEnableInterrupted);
-  host_.Notice({DataEventType::kSyncEnableInterrupted},
-               "A failover has interrupted CLUSTER SYNC ENABLE; send it again, to this primary");
-  reviews_ = true;
-  Announce();
-  return true;
+  return mode_.Adopt(other);
 }
-
-const Record& Participant::NewestRecord() const {
-  GOSSAMER_CHECK(record() != nullptr);
-  return peers_.Newest(*record());
-}
-
-Record Participant::LastRecord() const {
-  Record last = record() == nullptr ? Record{.shard = view_.shard} : NewestRecord();
-  if (last.phase != Phase::kDisabled) return last;
-  // Slots may have moved in any way while the mode was off.
-  last.given = last.taken = {};
-  last.release.reset();
-  return last;
-}
-
-absl::Status Participant::CreateRecord(Record first, Phase phase, bool supersedes) {
-  if (store_.state().shard != view_.shard) store_.NewCopy(view_.shard);
-  // Without a saved proof, a crash would leave a record whose only copy is gone.
-  host_.ProveCopy();
-  first.term = entry() != nullptr ? NextGeneration(entry()->term)
-               : supersedes       ? NextGeneration(0)
-                                  : 0;
-  first.version = 0;
-  first.phase = phase;
-  first.primary = view_.myself;
-  first.copies = {copy()};
-  first.seats = {seat()};
-  if (first.term >= kMaxTerm / 2) return absl::FailedPreconditionError("No term is left");
-  if (seat().id == 0 || !store_.Merge(first)) {
-    return absl::FailedPreconditionError("The record cannot be saved; see the log");
-  }
-  host_.Notice({DataEventType::kRecordCreated},
-               "Created a record for this shard, with this node as its only copy");
-  next_election_ = {};
-  know_disabled_.clear();
-  restart_.reset();
-  creation_.Cancel();
-  return absl::OkStatus();
-}
-
-// ---- Winning a term ----
-
-void Participant::CheckLeadership() {
-  if (!leader_) return;
-  const Record& own = leader_->record();
-  const bool superseded = !has_record() || own.shard != view_.shard || IsNewer(*record(), own);
-  const bool holds = !superseded && view_.is_primary() && entry()->term == own.term &&
-                     leader_->self().copy == copy();
-  if (holds) return;
-  if (superseded && view_.is_primary()) host_.Mark(RarePath::kSyncLeaderSuperseded);
-  host_.Notice({DataEventType::kTermEnded},
-               "Term " + std::to_string(own.term) + " of this primary has ended");
-  leader_.reset();
-  // Gossip needs time to report a successor, and a rival needs time to win.
-  next_election_ = now_ + (superseded ? view_.node_timeout : kRetry + Jitter(kRetry));
-  Announce();
-}
-
-void Participant::BeginElection(Request::Kind kind, uint64_t term) {
-  const std::string suspect = kind == Request::Kind::kSuspect ? view_.primary : "";
-  election_.emplace(Request{kind, view_.shard, term, suspect, *record()}, seat(),
-                    now_ + std::max(view_.node_timeout, Seconds(1)));
-  reviews_ = true;
-  Announce();
-}
-
-void Participant::Stand(const DataView& data) {
-  // A node that has restarted may have been replaced, and must not depose its successor.
-  const bool unsure = !view_.settled && record()->primary != view_.myself;
-  if (!qualified() || unsure || now_ < next_election_) return election_.reset();
-  if (AwaitsOffsets() || is_behind() || YieldsToReplicas()) return election_.reset();
-  // The trial keeps a node that cannot win from raising terms.
-  if (!election_) BeginElection(Request::Kind::kTrial, entry()->term);
-  if (election_->kind() == Request::Kind::kTrial && election_->won()) {
-    const uint64_t term = std::max(entry()->term, election_->highest_term()) + 1;
-    if (term > kMaxTerm || !store_.Grant(term, *record())) {
-      next_election_ = now_ + kSaveRetry;
-      return election_.reset();
-    }
-    BeginElection(Request::Kind::kVote, term);
-    tail_.OnNewVote();
-  }
-  if (election_->kind() != Request::Kind::kVote) return;
-  if (election_->question().term != entry()->term) {
-    next_election_ = now_ + kRetry + Jitter(kRetry);
-    return election_.reset();
-  }
-  // A restarted node yields instead. The commands of an import are only for replicas.
-  tail_.SetLogEnd(in_sync() && !restart_ && !data.importing ? data.stream : 0, data.log_end);
-  if (election_->won() && (in_sync() || HasSponsorsVote()) && !AwaitsTail()) BeginTerm(data);
-}
-
-void Participant::BeginTerm(const DataView& data) {
-  election_.reset();
-  restart_.reset();
-  tail_ = {};
-  Record first = *record();
-  first.term = entry()->term;
-  first.version = 0;
-  first.primary = view_.myself;
-  if (!Contains(first.copies, copy())) {
-    host_.Mark(RarePath::kSyncSponsoredTerm);
-    host_.Notice({DataEventType::kAheadOfRestartedCopies},
-                 "This node has more data than the in-sync copies, which have restarted");
-    std::erase_if(first.copies, [this](const Holder& old) { return old.node == view_.myself; });
-    first.copies.push_back(copy());
-  }
-  for (const Holder& other : record()->copies) {
-    known_members_.insert(other.node);
-    const bool may_drop = std::cmp_greater(first.copies.size() - 1, options_.min_replicas);
-    if (may_drop && other != copy() && view_.Suspects(other.node)) std::erase(first.copies, other);
-  }
-  host_.Notice({DataEventType::kTermWon},
-               "Won term " + std::to_string(first.term) +
-                   "; in-sync copies: " + std::to_string(first.copies.size()));
-  leader_.emplace(std::move(first), Leader::Self{copy(), seat(), data.log_end}, options_, bugs_,
-                  now_);
-  next_save_ = {};
-  reviews_ = true;
-}
-
-// ---- Leading ----
-
-void Participant::Lead(const DataView& data) {
-  SaveProposal();
-  const bool may_grow = !owes_lease() || bugs_.Has(Bug::kSyncWaitBeforeGrow);
-  leader_->Advance(view_, data, may_grow, now_);
-  if (!leader_->open() && !owes_lease() && leader_->record().phase == Phase::kDisabling) {
-    return EndSyncReplication();
-  }
-  if (leader_->record().phase == Phase::kEnabling && UninformedMember() == nullptr) {
-    Amend([](Record* next) { next->phase = Phase::kOn; });
-  }
-  if (std::optional<std::vector<Holder>> copies = leader_->NextCopies()) {
-    Record next = leader_->record();
-    for (const Holder& one : next.copies) {
-      if (!Contains(*copies, one))
-        host_.Notice({DataEventType::kCopyDropped},
-                     "Dropping " + one.node + " from the in-sync set");
-    }
-    for (const Holder& one : *copies) {
-      if (!Contains(next.copies, one))
-        host_.Notice({DataEventType::kCopyAdded}, "Adding " + one.node + " to the in-sync set");
-    }
-    next.copies = *std::move(copies);
-    Propose(std::move(next));
-  }
-  if (reviews_) ReviewCommittee();
-}
-
-void Participant::ReviewCommittee() {
-  const auto choose = [this](bool with_doubtful) {
-    return ChooseCommittee(view_, leader_->record().seats, options_.witnesses,
-                           [&](const std::string& node) {
-                             return leader_->IsSilent(node, view_.node_timeout) ||
-                                    (!with_doubtful && leader_->IsDoubtful(node));
-                           });
-  };
-  // A node that was silent counts only when it has answered again. Otherwise each attempt to reach
-  // it would grow the committee to an even size for a while.
-  const std::vector<std::string> wanted = choose(/*with_doubtful=*/false);
-  candidates_ = choose(/*with_doubtful=*/true);
-  candidates_.insert(candidates_.end(), wanted.begin(), wanted.end());
-  if (std::optional<std::vector<Holder>> seats = leader_->NextSeats(wanted)) {
-    Record next = leader_->record();
-    next.seats = *std::move(seats);
-    Propose(std::move(next));
-  }
-}
-
-void Participant::Propose(Record next) {
-  leader_->Propose(std::move(next));
-  SaveProposal();
-}
-
-// A proposal that cannot be saved is not sent. It stays in force, since the file may have it.
-void Participant::SaveProposal() {
-  if (!IsNewer(leader_->record(), *record()) || now_ < next_save_) return;
-  if (!store_.Merge(leader_->record())) {
-    host_.Mark(RarePath::kSyncProposalUnsaved);
-    next_save_ = now_ + kSaveRetry;
-    return;
-  }
-  leader_->OnSaved();
-  reviews_ = true;
-  Announce();
-}
-
-bool Participant::Amend(absl::FunctionRef<void(Record*)> change) {
-  if (role() != Role::kServing || leader_->open()) return false;
-  Record next = leader_->record();
-  change(&next);
-  Propose(std::move(next));
-  return true;
-}
-
-void Participant::EndSyncReplication() {
-  if (now_ < next_save_) return;
-  if (!store_.Merge(Disabled(leader_->record()))) {
-    next_save_ = now_ + kSaveRetry;
-    return;
-  }
-  host_.Mark(RarePath::kSyncDisabled);
-  host_.Notice({DataEventType::kSyncDisabled},
-               "Synchronous replication is disabled for this shard");
-  leader_.reset();
-  store_.NewCopy("");
-  reviews_ = true;
-  Announce();
-}
-
-// ---- Messages ----
 
 Answer Participant::OnRequest(const Request& request, bool suspected, Instant now) {
   using enum Request::Kind;
   GOSSAMER_CHECK(request.kind != kHandover);
-  now_ = std::max(now_, now);
+  facts_.now = std::max(facts_.now, now);
   const bool witness = request.shard != store_.state().shard;
   // The host never calls Step on a node that is only a witness, so its save is retried here.
-  if (witness) RepairStore();
-  const bool stores = request.record && !(request.kind == kQuery && IsDoubtful(*request.record));
+  if (witness) witness_.RepairStore(facts_.now);
+  const bool stores =
+      request.record && !(request.kind == kQuery && IsDoubtful(facts_, *request.record));
   // A witness that cannot save would grant no term, so the primary has to replace it in time.
   const bool merged = (!stores || Learn(*request.record)) && !(witness && store_.failing());
-  const bool granted =
-      (request.kind == kSuspect && suspected && merged) ||
-      (request.kind == kTrial && merged && store_.IsCurrent(*request.record)) ||
-      (request.kind == kVote && merged && store_.Grant(request.term, *request.record));
-  CheckLeadership();
-  Answer answer{.seat = merged ? store_.SeatIn(request.shard) : 0, .eligible = options_.eligible};
+  const bool granted = merged && witness_.Vote(request, suspected);
+  EndTermIfLost();
+  Answer answer{.seat = merged ? store_.SeatIn(request.shard) : 0,
+                .eligible = facts_.options.eligible};
   if (granted) answer.verdict = Answer::Verdict::kGranted;
   const Entry* const known = store_.Find(request.shard);
-  if (known == nullptr || IsOfOtherOwner(known->record)) {
-    answer.asynchronous = request.shard == view_.shard &&
-                          (view_.owns_slots || !view_.is_primary()) &&
-                          (!options_.enabled || creation_.asynchronous());
-    answer.owner = request.shard == view_.shard && view_.owns_slots;
-    answer.needs_successor = answer.owner && creation_.needs_record() && store_.failing();
+  if (known == nullptr || facts_.IsOfOtherOwner(known->record)) {
+    if (request.shard == view().shard) mode_.Describe(&answer);
     return answer;
   }
-  store_.NoteCommitted(request.shard, request.term, request.committed);
-  answer.committed = known->committed;
-  answer.unled_ms = UnledMs(request, known->term);
-  answer.term = known->term;
-  answer.record_term = known->record.term;
-  answer.record_version = known->record.version;
-  const bool newer = request.record ? IsNewer(known->record, *request.record)
-                                    : request.kind == kQuery || known->record.term > request.term;
-  if (newer && !(request.record && bugs_.Has(Bug::kSyncNewerRecord))) {
-    answer.newer_record = known->record;
-  }
+  witness_.Report(request, facts_.now, &answer);
   if (witness) return answer;
   answer.copy = store_.state().copy;
-  answer.offset = std::max<int64_t>(log_end_, 0);
-  if (request.shard == view_.shard) DescribeMember(&answer);
+  answer.offset = std::max<int64_t>(facts_.log_end, 0);
+  if (request.shard == view().shard) DescribeMember(&answer);
   if (request.kind == kLead && request.term == known->term) {
-    if (promise_.term != request.term) {
-      promise_.others_until = std::max(promise_.others_until, promise_.until);
-    }
-    promise_ = {known->record.primary, request.term, now_ + kLease, promise_.others_until};
+    facts_.promise.Renew(known->record.primary, request.term, facts_.now);
   }
   return answer;
 }
 
-void Participant::UpdateContacts(const DataView& data) {
-  constexpr Duration kRetrySilent = Seconds(60);
-  if (std::exchange(streaming_, data.streaming) != data.streaming) reviews_ = true;
-  if (!std::exchange(reviews_, false)) return;
-  // A primary without this mode cannot notify the seats, so its replicas do.
-  const bool spreads_end =
-      record() != nullptr && !has_record() &&
-      (view_.is_primary() || (IsAbandoned(*record()) && record()->primary == view_.primary));
-  // A replica that does not hear from the winner of a term may have missed a record. One that does
-  // only keeps its connections, since a witness may accept no more when they are needed.
-  const bool calm = streaming_ && !view_.Suspects(view_.primary) && term_to_follow() &&
-                    !PrimaryNeedsSuccessor() && !PrimaryIsCutOff() && !PrimaryIsUnreachable() &&
-                    !data.leaving;
-  if (std::exchange(calm_, calm) && !calm) {
-    calm_until_ = now_;
-    Announce();
-  }
-  const bool asks = has_record() || creation_.needs_record() || creation_.requested();
-  const std::vector<Holder> none;
-  const std::vector<Holder>& seats = record() == nullptr ? none : record()->seats;
-  contacts_.clear();
-  for (const NodeView& node : view_.nodes) {
-    if (node.id == view_.myself) continue;
-    const bool involved = (node.shard == view_.shard && node.capable) || node.id == view_.primary ||
-                          ContainsNode(seats, node.id);
-    const bool wanted = leader_ ? std::ranges::count(candidates_, node.id) != 0
-                                : node.capable && creation_.AsksWitness(node.id);
-    const bool informs =
-        spreads_end && node.id != view_.primary && !know_disabled_.contains(node.id);
-    if (wanted || (involved && (asks || informs))) contacts_.push_back(node.id);
-  }
-  std::erase_if(schedules_,
-                [this](const auto& one) { return std::ranges::count(contacts_, one.first) == 0; });
-  peers_.KeepOnly(contacts_);
-  if (leader_) leader_->ForgetSilent(view_, contacts_, view_.node_timeout + kRetrySilent);
+void Participant::DescribeMember(Answer* answer) const {
+  answer->data_term = facts_.data.data_term;
+  answer->stream = facts_.data.stream;
+  answer->stream_term = facts_.data.stream_term;
+  answer->lease_free = facts_.restart && !facts_.owes_lease();
+  answer->serving = role() == Role::kServing && leader()->stall() != Leader::Stall::kNoMajority;
+  answer->cut_off = facts_.cut_off();
+  answer->restarted = facts_.restart.has_value();
+  answer->preparing = facts_.options.eligible && facts_.preparing();
+  answer->eligible = facts_.options.eligible && !answer->preparing && !facts_.data.leaving;
+  answer->no_failover =
+      !view().may_fail_over || facts_.disk_fails() || answer->cut_off || facts_.data.leaving;
+  answer->aof_fails = facts_.data.aof_fails;
+  answer->disk_error = facts_.data.disk_error;
+  answer->changing = view().is_primary() && (leader() == nullptr || leader()->open());
+  answer->needs_successor = primary() != nullptr ? primary()->NeedsSuccessor()
+                                                 : role() == Role::kWaiting &&
+                                                       std::get<Candidate>(role_).NeedsSuccessor();
 }
 
-std::optional<Participant::Question> Participant::Ask(const std::string& node, Instant now) {
-  const Schedule& schedule = schedules_[node];
-  const bool due = schedule.serial != serial_ || now >= schedule.next_at;
-  if (!due && !(leader_ && (leader_->OwesRound(node, round_) || leader_->OwesProbe(node))))
-    return std::nullopt;
-  Question question{{.shard = view_.shard}, now, round_, serial_};
-  Request& request = question.request;
-  // The first record of a term has to be on disk before others hear of the term.
-  if (leader_ && record()->term == leader_->record().term) {
-    request.kind = Request::Kind::kLead;
-    request.term = record()->term;
-    request.committed = static_cast<uint64_t>(leader_->committed_write());
-    request.stalled = leader_->stall() == Leader::Stall::kNone ? 0 : 1;
-    request.unheard = leader_->MissesAcknowledgements(node) ? 1 : 0;
-    if (!leader_->HasRecord(node)) request.record = *record();
-    leader_->OnAsked(node);
-  } else if (election_ && (election_->Awaits(node) || WantsTail(node) ||
-                           (Sponsor() != nullptr && Sponsor()->node == node))) {
-    request = election_->question();
-    if (WantsTail(node)) tail_.AddHints(&request);
+void Participant::ReviewContacts() {
+  constexpr Duration kRetrySilent = Seconds(60);
+  std::vector<std::string> nodes;
+  for (const NodeView& node : view().nodes) {
+    const bool nominee = primary() != nullptr && primary()->IsNominee(node.id);
+    if (node.id != view().myself && (nominee || mode_.NeedsContact(node))) nodes.push_back(node.id);
+  }
+  // A replica that does not hear from the winner of a term may have missed a record. One that does
+  // only keeps its connections, since a witness may accept no more when they are needed.
+  const bool calm = follower() != nullptr && follower()->PrimaryIsHealthy() && term_to_follow() &&
+                    !facts_.data.leaving;
+  contacts_.Set(std::move(nodes), calm);
+  facts_.peers.KeepOnly(contacts());
+  if (primary() != nullptr)
+    primary()->leader().ForgetSilent(view(), contacts(), view().node_timeout + kRetrySilent);
+}
+
+std::optional<Question> Participant::Ask(const std::string& node, Instant now) {
+  const bool due =
+      contacts_.IsDue(node, now) ||
+      (leader() != nullptr && (leader()->OwesRound(node, round_) || leader()->OwesProbe(node)));
+  if (!due) return std::nullopt;
+  Question question{{.shard = view().shard}, now, round_, contacts_.serial()};
+  if (auto request = std::visit([&](auto& role) { return role.Ask(node); }, role_)) {
+    question.request = *std::move(request);
   } else if (record() != nullptr) {
-    request.record = *record();
+    question.request.record = *record();
   }
   return question;
 }
 
 void Participant::OnAnswer(const std::string& node, const Question& question,
                            const Answer& answer) {
-  const Request& request = question.request;
-  if (request.shard != view_.shard) return;
-  const bool leads = request.kind == Request::Kind::kLead;
-  const Duration pause = leads          ? (answer.preparing ? kRetry : kHeartbeat)
-                         : calm_        ? Seconds(node == view_.primary ? 1 : 5)
-                         : has_record() ? kRetry
-                                        : Seconds(1);
-  schedules_[node] = {question.serial, question.sent_at + pause, answer.seat};
-  peers_.Set(node, {answer, question.sent_at});
-  if (answer.copy != 0) known_members_.insert(node);
-  if (answer.asynchronous && !view_.other_owner.empty()) known_members_.erase(node);
-  if (answer.newer_record && answer.newer_record->shard == view_.shard) {
-    LearnFromAnswer({node, answer.copy}, *answer.newer_record);
-    reviews_ = true;
+  if (question.request.shard != view().shard) return;
+  contacts_.OnAnswer(node, question, answer);
+  facts_.peers.Set(node, {answer, question.sent_at});
+  if (answer.copy != 0) facts_.known_members.insert(node);
+  if (answer.asynchronous && !view().other_owner.empty()) facts_.known_members.erase(node);
+  if (answer.newer_record && answer.newer_record->shard == view().shard) {
+    if (MayWinWithout(facts_, {node, answer.copy}, *answer.newer_record)) {
+      host_.Mark(RarePath::kSyncDoubtfulRecordIgnored);
+    } else {
+      Learn(*answer.newer_record);
+    }
+    contacts_.RequestReview();
   }
-  if (!has_record() && !answer.newer_record) creation_.NoteNoRecord(node, answer);
+  mode_.OnAnswer(node, answer);
   if (record() == nullptr) return;
-  store_.NoteCommitted(view_.shard, answer.record_term, answer.committed);
-  if (!has_record() && answer.record_term == record()->term) know_disabled_.insert(node);
-  // The holder of the promise has left its term, so it no longer uses the lease.
-  if (node == promise_.holder && answer.term > promise_.term &&
-      Contains(record()->seats, {node, answer.seat})) {
-    promise_.until = {};
-  }
-  if (election_) {
-    election_->OnAnswer(node, request, answer);
-    TakeTail(node, request, answer);
-    // A rival has that seat's vote. A seat that is lost or cannot save says nothing about rivals,
-    // and must not end the wait for slower ones. Nor must a late answer to an earlier vote, or with
-    // slow disks each election would end the next.
-    const bool current =
-        request.kind == election_->kind() && request.term == election_->question().term;
-    const bool refused = current && request.kind == Request::Kind::kVote &&
-                         election_->Awaits(node) && answer.term >= request.term &&
-                         Contains(record()->seats, {node, answer.seat});
-    if (refused) election_->EndBy(now_ + kRetry + Jitter(kRetry));
-  }
-  if (!leader_ || !leads || request.term != leader_->record().term) return;
-  if (answer.term > request.term && !bugs_.Has(Bug::kSyncTermInConfirm)) {
-    host_.Mark(RarePath::kSyncSeatHasHigherTerm);
-    // A candidate has raised that seat's term. Only a yet higher one brings the seat back.
-    store_.Grant(answer.term, *record());
-  }
-  reviews_ = reviews_ || request.record;
-  leader_->OnAnswer(node, answer, question.sent_at, question.round);
+  store_.NoteCommitted(view().shard, answer.record_term, answer.committed);
+  if (Contains(record()->seats, {node, answer.seat})) facts_.promise.OnTermOf(node, answer.term);
+  std::visit([&](auto& role) { role.OnAnswer(node, question, answer); }, role_);
 }
 
 void Participant::OnConnecting(const std::string& node) {
-  if (leader_) leader_->OnAsked(node);
+  if (primary() != nullptr) primary()->leader().OnAsked(node);
 }
 
 void Participant::OnUnreachable(const std::string& node, Failure failure) {
-  if (leader_) leader_->OnUnreachable(node);
-  peers_.Set(node, {.failure = failure});
+  if (primary() != nullptr) primary()->leader().OnUnreachable(node);
+  facts_.peers.Set(node, {.failure = failure});
+}
+
+// ---- Operators ----
+
+absl::Status Participant::Disable() {
+  if (!view().is_primary())
+    return absl::FailedPreconditionError("Send this command to the primary");
+  mode_.CancelEnable();
+  if (role() == Role::kOff || (facts_.has_record() && record()->phase == Phase::kDisabling))
+    return {};
+  if (leader() == nullptr)
+    return absl::FailedPreconditionError("This primary has no term: " + Missing());
+  if (leader()->record().phase == Phase::kEnabling) return absl::UnavailableError(Missing());
+  if (leader()->record().release) return absl::UnavailableError("Slots are being handed over");
+  if (Amend([](Record* next) { next->phase = Phase::kDisabling; })) return absl::OkStatus();
+  return absl::UnavailableError("The last change of the record is not confirmed yet");
+}
+
+absl::Status Participant::MayFailOver(bool forced) const {
+  if (facts_.has_record() && facts_.InOtherOwnersShard())
+    return absl::FailedPreconditionError("This replica lacks its primary's data: " + Missing());
+  if (facts_.has_record() && !qualified()) {
+    return absl::FailedPreconditionError("This replica is not in the in-sync set: " + Missing());
+  }
+  if (forced || (facts_.has_record() ? !facts_.cut_off() && !facts_.disk_fails() : mode_.off()))
+    return absl::OkStatus();
+  return absl::FailedPreconditionError("This replica could not serve: " + Missing());
+}
+
+absl::Status Participant::AcceptLoss(const DataView& data) {
+  if (role() == Role::kOff) {
+    return absl::FailedPreconditionError("This shard does not replicate synchronously");
+  }
+  // The new record would supersede that of the other shard.
+  if (facts_.InOtherOwnersShard())
+    return absl::FailedPreconditionError("This shard can have no record: " + Missing());
+  const bool follows = data.streaming && !view().Suspects(view().primary);
+  // A committee that has lost its majority cannot replace its seats, although the primary serves.
+  const bool serves = leader() != nullptr && leader()->confirmed() &&
+                      leader()->stall() != Leader::Stall::kNoMajority &&
+                      HasMajority(leader()->record().seats, leader()->SeatsDown().size());
+  if (follows || (serves && !record()->release)) {
+    return absl::FailedPreconditionError("The shard has a primary, so there is no loss to accept");
+  }
+  if (absl::Status best = CheckNoBetterCopy(facts_, leader()); !best.ok()) return best;
+  // Two shards that both have a slot in `taken` would claim it from each other forever. So an
+  // outdated record must not keep any, and the target of a release is asked as usual, unless its
+  // silence is the reason for the command.
+  Record last = mode_.LastRecord();
+  if (!contacts_.HearsMajority()) last.taken = {};
+  if (serves) last.taken -= std::exchange(last.release, std::nullopt)->slots;
+  absl::Status created = mode_.CreateRecord(std::move(last), Phase::kOn, /*supersedes=*/true);
+  if (!created.ok()) return created;
+  OnRecordCreated();
+  host_.Mark(RarePath::kSyncLossAccepted);
+  if (!view().is_primary()) host_.TakeOver(/*without_voters=*/true);
+  return created;
+}
+
+bool Participant::Amend(absl::FunctionRef<void(Record*)> change) {
+  return role() == Role::kServing && primary()->Amend(change);
+}
+
+// ---- Results ----
+
+Role Participant::role() const {
+  if (mode_.off()) return Role::kOff;
+  if (!view().is_primary()) return Role::kReplica;
+  return primary() != nullptr && primary()->serves() ? Role::kServing : Role::kWaiting;
+}
+
+bool Participant::DefersToPrimary() const {
+  return follower() != nullptr ? follower()->DefersToPrimary() : !view().is_primary();
+}
+
+std::optional<uint64_t> Participant::term_to_follow() const {
+  // A primary that shuts down has saved its data, and would have to save them again.
+  if (!facts_.has_record() || view().is_primary() || departure_.hands_over()) return {};
+  if (old_terms_.contains(view().primary)) return old_terms_.at(view().primary);
+  if (record()->primary != view().primary || record()->term != facts_.entry()->term) return {};
+  return record()->term;
+}
+
+bool Participant::has_caught_up() const {
+  const Answer* const answer = facts_.peers.AnswerOf(view().primary);
+  return in_sync() || (answer != nullptr && answer->serving && answer->term == term_to_follow() &&
+                       facts_.log_end >= answer->offset);
+}
+
+int64_t Participant::committed() const {
+  if (leader() != nullptr) return leader()->committed_write();
+  return facts_.has_record() ? static_cast<int64_t>(facts_.entry()->committed) : 0;
+}
+
+Status Participant::status() const {
+  Status status{
+      .role = role(), .seat = facts_.seat().id, .copy = facts_.copy().id, .in_sync = in_sync()};
+  status.compared_offset = facts_.log_end;
+  if (const Entry* const own = facts_.entry()) {
+    status.record = own->record;
+    status.term = own->term;
+  }
+  for (const auto& [shard, other] : store_.state().entries) {
+    status.seats[shard] = store_.SeatIn(shard);
+    const bool in_force = shard != store_.state().shard && IsInForce(&other.record);
+    status.seats_held += in_force ? static_cast<size_t>(std::ranges::count(
+                                        other.record.seats, store_.SeatIn(shard), &Holder::id))
+                                  : 0;
+  }
+  if (leader() != nullptr) {
+    status.confirmed = !leader()->open();
+    status.commit_offset = std::max<int64_t>(leader()->committed(), 0);
+    status.seats_up = leader()->record().seats.size() - leader()->SeatsDown().size();
+    status.warning = ZoneWarning(facts_, leader()->record());
+  }
+  const auto better = BetterCopy(facts_);
+  status.superseded =
+      better && facts_.data.data_term != 0 && better->rank.term > facts_.data.data_term;
+  status.durability = DurabilityName(store_.state().proof.durability);
+  status.missing = Missing();
+  return status;
+}
+
+std::string Participant::Missing() const {
+  if (!facts_.has_record()) return mode_.Missing();
+  const Eligibility own = MayLead(facts_);
+  if (facts_.PrimaryLacksMode() && !facts_.disk_fails() && own.obstacle != Obstacle::kSharedShardId)
+    return "the primary " + facts_.Named(view().primary) + " does not support this mode";
+  // It is normal for a replica to be behind another member.
+  const bool lags = follower() != nullptr && own.obstacle == Obstacle::kMemberAhead;
+  if (!own.ok() && !lags) return Explain(facts_, own);
+  return std::visit([](const auto& role) { return role.Missing(); }, role_);
+}
+
+uint64_t Participant::StatusVariant() const {
+  if (!facts_.has_record()) return mode_.StatusVariant();
+  if (leader() != nullptr) {
+    return EventVariant(leader()->stall(), facts_.owes_lease(), facts_.SharesShardId(),
+                        FailingReplica(facts_).empty());
+  }
+  const auto better = BetterCopy(facts_);
+  const bool electing = std::visit([](const auto& role) { return role.electing(); }, role_);
+  return EventVariant(facts_.PrimaryLacksMode(), MayLead(facts_).obstacle, electing,
+                      facts_.restart.has_value(), better.has_value(),
+                      better && better->rank.in_sync, UnrankedMember(facts_) != nullptr,
+                      follower() != nullptr && facts_.cut_off(), facts_.LacksReplicas(),
+                      facts_.options.eligible, view().may_fail_over);
+}
+
+std::string Participant::CheckInvariants() const {
+  if (std::string broken = store_.CheckInvariants(); !broken.empty()) return broken;
+  if (!std::ranges::is_sorted(contacts())) return "the contacts are not sorted";
+  if (const std::optional<uint64_t> term = term_to_follow(); term && *term < facts_.entry()->term) {
+    return "a replica follows a primary of an earlier term";
+  }
+  if (facts_.holds_term != (primary() != nullptr)) return "the facts disagree with the role";
+  return primary() != nullptr ? primary()->CheckInvariants() : "";
 }
 
 }  // namespace gossamer::sync_replication

@@ -94,7 +94,7 @@ void SlotHandover::Release() {
     return data_.migrations.Fail(ready, "The target is unknown, or the mode is being changed");
   }
   // Without slots, this shard's nodes would join the other one, and impose their record on it.
-  if (participant_.SharesShardId())
+  if (participant_.facts().SharesShardId())
     return data_.migrations.Fail(ready, "Another primary with slots has this node's shard ID");
   const sync_replication::Release release{ready->name, target->shard, ready->target_term,
                                           ready->slots};
@@ -248,7 +248,7 @@ bool SlotHandover::IsSibling(size_t place) const {
   const Routing& routing = *data_.routing;
   const std::string& id = routing.places[place].node_id;
   if (!participant_.view().IsMember(id)) return false;
-  if (participant_.IsKnownMember(id)) return true;
+  if (participant_.facts().IsKnownMember(id)) return true;
   if (participant_.view().Find(id)->foreign) return false;
   for (uint32_t number = 0; number < kSlots; ++number) {
     const auto slot = static_cast<Slot>(number);
@@ -280,7 +280,7 @@ bool SlotHandover::ClaimTakenSlots() {
     const bool ours = (sibling[owner] || slots.test(slot)) && !data_.commit.released.test(slot);
     if (ours && !removed_.test(slot)) by_owner[owner].set(slot);
   }
-  if (by_owner.empty() && participant_.SharesShardId()) {
+  if (by_owner.empty() && participant_.facts().SharesShardId()) {
     // The other owner may yet turn out to be a member.
     next_claim_ = data_.now.mono + Millis(200);
   } else if (by_owner.empty()) {

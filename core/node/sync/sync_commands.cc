@@ -6,6 +6,7 @@
 #include "core/base/strings.h"
 #include "core/node/sync/sync_host.h"
 #include "core/node/sync/sync_text.h"
+#include "core/sync/command_checks.h"
 
 namespace gossamer::server {
 namespace {
@@ -69,7 +70,7 @@ CommandReply SyncHost::RunCluster(const ClusterCommand& command,
     return reply;
   }
   if (active_ && IsArgument(command, 0, "replicate") && command.words.size() == 2) {
-    const absl::Status able = participant_.MayReplicate(command.words[1]);
+    const absl::Status able = CheckReplicate(participant_.facts(), command.words[1]);
     if (!able.ok()) return ReplyOf(able);
   }
   if (!data_.commit.enabled()) return env_.member->Command(command, keys);

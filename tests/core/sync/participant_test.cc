@@ -258,11 +258,11 @@ TEST_F(ParticipantTest, ADroppedMemberThatReturnsAsAnotherServerIsNoLongerKnown)
   nodes_["b"].up = false;
   PassWithPrimary("a", Seconds(3));
   ASSERT_EQ(a().record()->copies.size(), 1U);
-  EXPECT_TRUE(a().IsKnownMember("b"));
+  EXPECT_TRUE(a().facts().IsKnownMember("b"));
   ClusterView view = a().view();
   view.nodes[1].foreign = true;
   a().SetView(view);
-  EXPECT_FALSE(a().IsKnownMember("b"));
+  EXPECT_FALSE(a().facts().IsKnownMember("b"));
 }
 
 TEST_F(ParticipantTest, EnablingWaitsForAMemberThatMayHaveARecord) {
