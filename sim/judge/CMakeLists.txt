@@ -3,12 +3,14 @@ gossamer_layer(sim_judge
     copy_tracker.cc copy_tracker.h
     data_judge.cc data_judge.h
     emptied_shards.cc emptied_shards.h
+    evictions.cc evictions.h
     guarantees.cc guarantees.h
     hazard_log.cc hazard_log.h
     list_versions.cc list_versions.h
     loss_policy.h
     loss_rules.cc loss_rules.h
     operation_checks.cc operation_checks.h
+    outage_rules.cc outage_rules.h
     readings.h
     replica_checks.cc replica_checks.h
     run_log.cc run_log.h

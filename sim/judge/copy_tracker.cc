@@ -281,7 +281,7 @@ bool CopyTracker::IsPlanned(const LogEntry& promotion, Instant until) const {
          log_.Count({kShutdownCommand}, node, asked_at - guarantees_.step, promotion.at) == 0 &&
          log_.Count({kPromotion, kPromotionAfterFail}, node, asked_at, until) == 1 &&
          !log_.Disturbed(node, promotion.status.primary, asked_at, until,
-                         {kStopped, kSlowed, kDisk, kLocked, kLossy, kPartition});
+                         {kStopped, kSlowed, kDisk, kLocked, kLossy, kPartition, kBlackhole});
 }
 
 bool CopyTracker::HasCause(const LogEntry& promotion) const {

@@ -96,17 +96,26 @@ class WriteJudge {
   Ruling RuleOn(uint32_t version) {
     const WriteHistory::Write& write = history_.at(version);
     if (write.excused) return {write.exemption};
-    if (evidence_.guarantees.evicts && evidence_.log.may_evict()) return {WriteHistory::kDeleted};
     const auto reading = readings_.healed.find(write.key);
     if (reading == readings_.healed.end())
       return {IsUndecided(write) ? kUndecided : rules_.OnUnreadable(write)};
     if (!knows_faults()) return {"faults not known"};
-    if (result_.broken_promises.size() >= ClientResult::kNamed) return {};
     const Observation last = {reading->second.node, reading->second.at};
     const WriteHistory::Write& later = history_.at(first_without_[version]);
-    return rules_.OnMissing(
-        write, first_without_[version] == 0 ? last : Observation{later.node, later.acknowledged_at},
-        last);
+    const Observation first =
+        first_without_[version] == 0 ? last : Observation{later.node, later.acknowledged_at};
+    Ruling ruling;
+    if (result_.broken_promises.size() < ClientResult::kNamed)
+      ruling = rules_.OnMissing(write, first, last);
+    // Eviction removes a whole list.
+    const std::vector<uint32_t>& kept = reading->second.versions;
+    if (!kept.empty() && kept.front() < history_.size() &&
+        history_.at(kept.front()).acknowledged_at < write.run_at)
+      return ruling;
+    const bool unexplained = ruling.permitted == nullptr;
+    const char* const eviction = rules_.OnKeyGone(write, first.at, unexplained);
+    if (unexplained || eviction == WriteHistory::kDeleted) ruling.permitted = eviction;
+    return ruling;
   }
 
   void Report(const WriteHistory::Write& write, const Ruling& ruling) {
@@ -144,6 +153,9 @@ class WriteJudge {
     if (kept) {
       if (!readings_.at_end.contains(write.key)) ++result_.out_of_reach;
     } else if (permitted == kUndecided && !readings_.searched_all_nodes) {
+      ++result_.unknown;
+    } else if (permitted == kMaybeEvicted) {
+      history_.Excuse(version, permitted);
       ++result_.unknown;
     } else {
       if (permitted != nullptr) history_.Excuse(version, permitted);

@@ -100,6 +100,8 @@ Guarantees::Guarantees(const Scenario& scenario)
     return text.find(part) != std::string::npos;
   };
   evicts = mentions("allkeys-") && mentions("maxmemory ");
+  needs_replicas = mentions("min-sync-replicas");
+  has_witnesses = !mentions("sync-witnesses");
   flushes_before_load = mentions("flush-before-load");
   shutdown_waits = !mentions("shutdown-timeout") && !mentions(" now");
   checks_data = !mentions("cluster-data-check-timeout");

@@ -35,7 +35,9 @@ struct Guarantees {
   Persistence persistence;
   bool synchronous = false;  // from the start
   bool may_be_synchronous = false;
-  bool strict = false;  // no_lost_write applies
+  bool needs_replicas = false;  // min-sync-replicas may be set
+  bool has_witnesses = false;   // sync-witnesses has its default
+  bool strict = false;          // no_lost_write applies
   int64_t wait_replicas = 0;
   bool evicts = false;  // keys without an expiry
   bool flushes_before_load = false;

@@ -4,7 +4,6 @@
 #include <string_view>
 
 #include "sim/judge/copy_tracker.h"
-#include "sim/judge/loss_policy.h"
 
 namespace gossamer::sim::judge {
 namespace {
@@ -68,9 +67,11 @@ const char* LossRules::WhyUnprotected(const WriteHistory::Write& write, Instant 
         write.run_at <= one.until && one.caused_at <= missed_at)
       return "slot migration interrupted";
   }
+  // A command takes effect before its reply.
+  const Instant until = missed_at == kNever ? kNever : missed_at + guarantees_.step;
   return ReasonOrNull(hazards_.ForSlot(
-      {kPrimaryForgotten, kAcceptedLoss, kReset, kManualSlots, kManualEpoch, kCorruptMessage},
-      write.slot, write.run_at, kNever));
+      {kPrimaryForgotten, kAcceptedLoss, kManualSlots, kManualEpoch, kCorruptMessage}, write.slot,
+      write.run_at, until));
 }
 
 std::vector<size_t> LossRules::Situation(const WriteHistory::Write& write, Observation first,
@@ -79,8 +80,9 @@ std::vector<size_t> LossRules::Situation(const WriteHistory::Write& write, Obser
     return static_cast<size_t>(std::ranges::lower_bound(changes, at, {}, &LogEntry::at) -
                                changes.begin());
   };
-  std::vector<size_t> situation = {write.node, changes_before(write.run_at), first.node,
-                                   changes_before(first.at), last.node};
+  std::vector<size_t> situation = {write.node, changes_before(write.run_at),
+                                   first.node, changes_before(first.at),
+                                   last.node,  log_.Mentions(write.key) ? write.key : kAllKeys};
   for (size_t i = 0; i < log_.migrations().size(); ++i) {
     if (log_.migrations()[i].slots.test(write.slot)) situation.push_back(i);
   }
@@ -88,9 +90,11 @@ std::vector<size_t> LossRules::Situation(const WriteHistory::Write& write, Obser
 }
 
 Ruling LossRules::OnMissingSynchronous(const WriteHistory::Write& write, Observation first) const {
-  const LossPolicy policy(&hazards_, /*strict=*/true);
-  return {ReasonOrNull(policy.MayLose(write.slot, write.run_at, first.at)), first,
-          "with synchronous replication"};
+  using enum Hazard;
+  return {
+      ReasonOrNull(hazards_.ForSlot({kAcceptedLoss, kSyncDisabled, kManualSlots, kCorruptMessage},
+                                    write.slot, write.run_at, first.at)),
+      first, "with synchronous replication"};
 }
 
 Ruling LossRules::OnMissing(const WriteHistory::Write& write, Observation first, Observation last) {
@@ -117,30 +121,31 @@ Ruling LossRules::OnMissing(const WriteHistory::Write& write, Observation first,
   return {reason};
 }
 
-// SOURCE: tools/manual/server/sync_replication.md, "Restarts".
-bool LossRules::LostUnsyncedData(const LogEntry& entry) const {
-  using enum LogEntry::Kind;
-  using Aof = Persistence::Aof;
-  if (!entry.IsOneOf({kKill, kShutdown, kPowerLoss})) return entry.kind == kDataDeleted;
-  const Persistence persistence = guarantees_.PersistenceOf(log_, entry.node, entry.at);
-  if (entry.kind == kPowerLoss) return persistence.aof != Aof::kAlways;
-  if (persistence.aof != Aof::kOff) return false;
-  return entry.kind == kKill || !persistence.saves_at_shutdown ||
-         log_.Disturbed(entry.node, entry.node, entry.at, entry.at, {Fault::Kind::kDisk});
-}
-
-std::vector<uint32_t> LossRules::ShardsOf(const WriteHistory::Write& write) const {
-  std::vector<uint32_t> shards = {log_.ShardAt(write.node, write.run_at)};
-  for (const Migration& migration : log_.migrations()) {
-    if (migration.slots.test(write.slot))
-      shards.push_back(log_.ShardAt(migration.to, migration.began));
+const char* LossRules::OnKeyGone(const WriteHistory::Write& write, Instant missed_at, bool charge) {
+  if (!guarantees_.evicts) return nullptr;
+  const std::vector<uint32_t> shards = log_.ShardsOf(write.slot, write.node, write.run_at);
+  int64_t evicted = 0;
+  bool uncounted = false;
+  const char* reason = nullptr;
+  for (const Evictions::Period& period : evictions_) {
+    if (std::ranges::count(shards, log_.ShardAt(period.node, period.until)) == 0 &&
+        std::ranges::count(shards, log_.ShardAt(period.node, period.from)) == 0)
+      continue;
+    evicted += period.keys;
+    uncounted = uncounted || (period.keys == 0 && period.from < missed_at);
+    if (period.from < missed_at && write.run_at <= period.until && reason != WriteHistory::kDeleted)
+      reason = period.keys > 0 ? WriteHistory::kDeleted : kMaybeEvicted;
   }
-  return shards;
+  if (reason != WriteHistory::kDeleted || !charge) return reason;
+  std::set<uint32_t>& keys = evicted_keys_[shards];
+  if (std::ssize(keys) < evicted) keys.insert(write.key);
+  if (keys.contains(write.key)) return reason;
+  return uncounted ? kMaybeEvicted : nullptr;
 }
 
 bool LossRules::IsLockedAway(const WriteHistory::Write& write, Instant at) const {
   using enum Fault::Kind;
-  const std::vector<uint32_t> shards = ShardsOf(write);
+  const std::vector<uint32_t> shards = log_.ShardsOf(write.slot, write.node, write.run_at);
   for (uint32_t node = 0; node < log_.status().size(); ++node) {
     const bool needed =
         guarantees_.may_be_synchronous || std::ranges::count(shards, log_.status()[node].shard) > 0;
@@ -155,20 +160,20 @@ const char* LossRules::OnUnreadable(const WriteHistory::Write& write) const {
   const bool synchronous = guarantees_.may_be_synchronous;
   if (const char* reason = guarantees_.synchronous ? nullptr : WhyUnprotected(write, kNever))
     return reason;
+  std::string_view hazard =
+      hazards_.ForSlot({kPrimaryForgotten, kManualSlots, kCorruptMessage}, write.slot, {}, kNever);
   // Any node may be a witness of a synchronous shard.
-  const HazardLog::Kinds by_hand = {kPrimaryForgotten, kReset, kManualSlots, kCorruptMessage};
-  const std::string_view hazard = synchronous
-                                      ? hazards_.ForNode(by_hand, HazardLog::kAnyNode, {}, kNever)
-                                      : hazards_.ForSlot(by_hand, write.slot, {}, kNever);
+  if (hazard.empty() && synchronous)
+    hazard = hazards_.ForNode({kCorruptMessage}, HazardLog::kAnyNode, {}, kNever);
   if (!hazard.empty()) return hazard.data();
-  if (synchronous && log_.Count({kNewAddress, kReusedAddress}, kNoNode, {}, kNever) > 1)
-    return "nodes may have lost each other's addresses";
-  const std::vector<uint32_t> shards = ShardsOf(write);
-  for (const LogEntry& entry : log_.changes()) {
-    const bool member = std::ranges::count(shards, entry.status.shard) > 0;
-    if (entry.kind == kStateDeleted && (member || synchronous)) return kCopiesDestroyed;
-    if (synchronous && member && entry.at >= write.run_at && LostUnsyncedData(entry))
-      return kCopiesDestroyed;
+  const bool asynchronous = !guarantees_.synchronous ||
+                            !hazards_.ForSlot({kSyncDisabled}, write.slot, {}, kNever).empty();
+  for (const uint32_t shard : log_.ShardsOf(write.slot, write.node, write.run_at)) {
+    if (const char* reason = outages_.WhyMayStayDown(shard)) return reason;
+    const auto loses_member = [shard](const LogEntry& entry) {
+      return entry.kind == kStateDeleted && entry.status.shard == shard;
+    };
+    if (asynchronous && std::ranges::any_of(log_.changes(), loses_member)) return kCopiesDestroyed;
   }
   return nullptr;
 }

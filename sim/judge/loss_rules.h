@@ -6,17 +6,20 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "sim/clients/write_history.h"
 #include "sim/judge/guarantees.h"
 #include "sim/judge/hazard_log.h"
+#include "sim/judge/outage_rules.h"
 #include "sim/judge/run_log.h"
 
 namespace gossamer::sim::judge {
 
-inline constexpr char kCopiesDestroyed[] = "faults left no usable copy";
+// The write counts as unknown.
+inline constexpr char kMaybeEvicted[] = "possibly evicted";
 
 // A node has served a key at that time.
 struct Observation {
@@ -39,6 +42,10 @@ class LossRules {
 
   // `first` and `last` served the key without the write. Calls are fast in the order of time.
   Ruling OnMissing(const WriteHistory::Write& write, Observation first, Observation last);
+  // A binary lacked the write and all earlier ones of its key at `missed_at`. Returns kDeleted or
+  // kMaybeEvicted if eviction explains that, or null. With `charge`, the key counts against the
+  // number that the shard has evicted.
+  const char* OnKeyGone(const WriteHistory::Write& write, Instant missed_at, bool charge);
   // No node serves the key although all faults have ended. Returns why that is permitted, or null.
   const char* OnUnreadable(const WriteHistory::Write& write) const;
   // Says whether a command or a stalled disk may keep clients from the key at that time.
@@ -60,9 +67,6 @@ class LossRules {
   void AddExposure(const Migration& migration);
   // Returns what permits the loss whichever node serves the key, or null.
   const char* WhyUnprotected(const WriteHistory::Write& write, Instant missed_at) const;
-  // Returns the shard that acknowledged the write, and those to which its slot was sent.
-  std::vector<uint32_t> ShardsOf(const WriteHistory::Write& write) const;
-  bool LostUnsyncedData(const LogEntry& entry) const;
   // Writes with the same result have met the same events.
   std::vector<size_t> Situation(const WriteHistory::Write& write, Observation first,
                                 Observation last) const;
@@ -72,6 +76,10 @@ class LossRules {
   const HazardLog& hazards_;
   const Guarantees& guarantees_;
   const WriteHistory& history_;
+  const OutageRules outages_{log_, guarantees_, history_};
+  const std::vector<Evictions::Period> evictions_ = log_.evictions().Periods();
+  std::map<std::vector<uint32_t>, std::set<uint32_t>>
+      evicted_keys_;  // by the shards of their slots
   std::vector<Exposure> exposures_;
   std::map<std::vector<size_t>, Precedent> precedents_;  // by situation
 };

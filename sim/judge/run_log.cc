@@ -17,6 +17,14 @@ Instant Fault::EffectEnd() const {
   return until + std::min(until - from + Millis(200), kMaxBackoff);
 }
 
+bool Fault::Silences(uint32_t replica, uint32_t primary, Instant begin, Instant end) const {
+  if (from >= begin || end >= until) return false;
+  if (kind == Kind::kStopped) return Affects(replica, replica);
+  const auto connection = reconnected.find({replica, primary});
+  return kind >= Kind::kPartition && Affects(replica, primary) &&
+         (connection == reconnected.end() || end < connection->second);
+}
+
 bool LogEntry::IsOneOf(Kinds kinds) const { return std::ranges::count(kinds, kind) > 0; }
 
 size_t RunLog::AddFault(Fault fault) {
@@ -28,6 +36,12 @@ void RunLog::EndFault(size_t index, Instant at) {
   faults_[index].until = std::min(faults_[index].until, at);
 }
 
+void RunLog::AddConnection(Instant at, uint32_t from, uint32_t to) {
+  for (Fault& fault : faults_) {
+    if (fault.kind == Fault::Kind::kBlackhole) fault.reconnected.try_emplace({from, to}, at);
+  }
+}
+
 void RunLog::Add(LogEntry::Kind kind, Instant at, uint32_t node, uint32_t other) {
   using enum LogEntry::Kind;
   LogEntry entry{kind, at, node, other};
@@ -36,6 +50,7 @@ void RunLog::Add(LogEntry::Kind kind, Instant at, uint32_t node, uint32_t other)
     status.running = !entry.IsOneOf({kKill, kShutdown, kExit});
     status.link_up = status.synchronous = false;
     status.changed_at = at;
+    if (!status.running) evictions_.OnStop(at, node);
   }
   if (kind == kStart) {
     status.is_gossamer = other != 0;
@@ -54,7 +69,7 @@ void RunLog::Add(LogEntry::Kind kind, Instant at, uint32_t node, uint32_t other)
 
 void RunLog::AddSample(Instant at, const Sample& sample) {
   NodeStatus& status = nodes_[sample.node];
-  may_evict_ = may_evict_ || sample.may_evict;
+  evictions_.OnSample(at, sample.node, sample.eviction);
   // A server may announce a role before its data plane has taken it.
   if (sample.is_primary != status.is_primary) return;
   status.link_up = sample.link_up;
@@ -102,6 +117,21 @@ bool RunLog::Disturbed(uint32_t a, uint32_t b, Instant from, Instant to, Fault::
 uint32_t RunLog::LoadedVersion(size_t entry, uint32_t key) const {
   const auto found = loaded_.find(entry);
   return found != loaded_.end() && key < found->second.size() ? found->second[key] : 0;
+}
+
+bool RunLog::Mentions(uint32_t key) const {
+  return (!loaded_.empty() && key < loaded_.begin()->second.size()) ||
+         std::ranges::any_of(changes_, [key](const LogEntry& entry) {
+           return entry.kind == LogEntry::Kind::kKeysDeleted && entry.other == key;
+         });
+}
+
+std::vector<uint32_t> RunLog::ShardsOf(Slot slot, uint32_t node, Instant at) const {
+  std::vector<uint32_t> shards = {ShardAt(node, at)};
+  for (const Migration& migration : migrations_) {
+    if (migration.slots.test(slot)) shards.push_back(ShardAt(migration.to, migration.began));
+  }
+  return shards;
 }
 
 uint32_t RunLog::ShardAt(uint32_t node, Instant at) const {

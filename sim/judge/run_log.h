@@ -16,6 +16,7 @@
 
 #include "core/base/time.h"
 #include "core/slots/slot_set.h"
+#include "sim/judge/evictions.h"
 
 namespace gossamer::sim::judge {
 
@@ -32,6 +33,7 @@ struct Fault {
     kDelay,      // of links, as are the following ones
     kLossy,
     kPartition,  // no round trip is possible between the sides
+    kBlackhole,  // nor on the connections that existed when it began
   };
   using Kinds = std::initializer_list<Kind>;
 
@@ -40,11 +42,15 @@ struct Fault {
   bool Affects(uint32_t a, uint32_t b) const;
   // Returns when it has no effect any more, which includes the backoff of TCP.
   Instant EffectEnd() const;
+  // Says whether the replica can have acknowledged nothing to the primary in the whole period.
+  bool Silences(uint32_t replica, uint32_t primary, Instant begin, Instant end) const;
 
   Kind kind = Kind::kStopped;
   std::vector<uint16_t> sides;  // by node; 0: not affected
   Instant from;
   Instant until = kNever;
+  // Of a black hole: when one node first opened a new connection to the client port of another.
+  std::map<std::pair<uint32_t, uint32_t>, Instant> reconnected = {};
 };
 
 // A node's replication state, as INFO shows it.
@@ -55,7 +61,7 @@ struct Sample {
   bool rewrites_aof = false;
   bool synchronous = false;  // it serves with synchronous replication
   bool awaits_term = false;  // that mode keeps it from serving
-  bool may_evict = false;    // it has evicted keys, or uses half of maxmemory
+  EvictionState eviction = {};
   std::string replication_id = {};
   int64_t offset = 0;
   // The stream that this one continues, if that is known, and where the node has left it.
@@ -138,6 +144,7 @@ class RunLog {
   // Returns its index.
   size_t AddFault(Fault fault);
   void EndFault(size_t index, Instant at);
+  void AddConnection(Instant at, uint32_t from, uint32_t to);
   // For kFollow, `other` is the primary or kNoNode; for kStart, 1 for a Gossamer server.
   void Add(LogEntry::Kind kind, Instant at, uint32_t node, uint32_t other = 0);
   void AddSample(Instant at, const Sample& sample);
@@ -158,7 +165,7 @@ class RunLog {
   const std::vector<Fault>& faults() const { return faults_; }
   const std::vector<Migration>& migrations() const { return migrations_; }
   const std::vector<ConfigChange>& config_changes() const { return config_changes_; }
-  bool may_evict() const { return may_evict_; }
+  const Evictions& evictions() const { return evictions_; }
 
   // Says whether a fault of one of `kinds`, or of any kind if that is empty, affects the two nodes
   // at some time in the period.
@@ -167,7 +174,11 @@ class RunLog {
   size_t Count(LogEntry::Kinds kinds, uint32_t node, Instant from, Instant to) const;
   // Returns the version of the key after the kStart with that index, or 0 if it is not known.
   uint32_t LoadedVersion(size_t entry, uint32_t key) const;
+  // Says whether a command has named the key, or it is known what a node has loaded of it.
+  bool Mentions(uint32_t key) const;
   uint32_t ShardAt(uint32_t node, Instant at) const;
+  // Returns the node's shard at that time, and those to which the slot was ever sent.
+  std::vector<uint32_t> ShardsOf(Slot slot, uint32_t node, Instant at) const;
 
  private:
   void AddTransfers(Instant at, uint32_t from, uint32_t to, const SlotSet& slots);
@@ -181,7 +192,7 @@ class RunLog {
   std::vector<ConfigChange> config_changes_;
   std::map<std::pair<uint32_t, Instant>, uint32_t> joined_shards_;  // by node and time
   std::map<size_t, std::vector<uint32_t>> loaded_;                  // by entry
-  bool may_evict_ = false;
+  Evictions evictions_;
 };
 
 }  // namespace gossamer::sim::judge

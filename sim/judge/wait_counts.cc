@@ -38,10 +38,7 @@ class WaitJudge {
     ++verdict_.judged;
     const int64_t possible = std::ranges::count_if(replicas_[node], [&](uint32_t replica) {
       return std::ranges::none_of(log_.faults(), [&](const Fault& fault) {
-        const bool cuts =
-            (fault.kind == Fault::Kind::kStopped && fault.Affects(replica, replica)) ||
-            (fault.kind == Fault::Kind::kPartition && fault.Affects(node, replica));
-        return cuts && fault.from < sent && answered < fault.until;
+        return fault.Silences(replica, node, sent, answered);
       });
     });
     if (counted <= possible) return;

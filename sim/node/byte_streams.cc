@@ -171,6 +171,8 @@ void ByteStreams::SendSyn(Stream* stream, uint32_t address, Instant began, int t
 void ByteStreams::Establish(Socket* socket) {
   if (socket->state_ != Socket::State::kConnecting) return;
   socket->state_ = Socket::State::kOpen;
+  if (connection_observer_ && socket->machine_ != kNoServer && !socket->on_bus())
+    connection_observer_(socket->machine_, socket->peer_->machine_);
   socket->Notify();
 }
 

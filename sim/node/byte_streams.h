@@ -182,6 +182,10 @@ class ByteStreams {
   // Those connections that exist now carry nothing until EndBlackhole.
   void Blackhole(uint32_t number, const Between& between);
   void EndBlackhole(uint32_t number);
+  // It is called whenever one node has connected to the client port of another.
+  void set_connection_observer(std::function<void(uint32_t from, uint32_t to)> observer) {
+    connection_observer_ = std::move(observer);
+  }
 
  private:
   friend class Socket;
@@ -222,6 +226,7 @@ class ByteStreams {
   std::vector<NodePorts> ports_;
   std::deque<Stream> streams_;
   std::vector<Stream*> free_;
+  std::function<void(uint32_t, uint32_t)> connection_observer_;
 };
 
 }  // namespace gossamer::sim

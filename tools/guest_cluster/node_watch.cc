@@ -369,7 +369,7 @@ std::optional<sim::judge::Sample> NodeWatch::Sample(const std::vector<std::strin
       .synchronous =
           is("sync_state", "serving") && is("sync_record_confirmed", "1") && is("sync_missing", ""),
       .awaits_term = is("sync_state", "waiting"),
-      .may_evict = near_limit || number("evicted_keys") > 0,
+      .eviction = {number("evicted_keys"), near_limit},
       .replication_id = InfoField(info, "master_replid"),
       .offset = ParseInteger(offset).value_or(0),
       .previous_id = InfoField(info, "master_replid2"),

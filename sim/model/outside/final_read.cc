@@ -104,7 +104,12 @@ void FinalRead::ReadFromOthers() {
   AwaitReplies(reader);
 }
 
-void FinalRead::RestartAndRead() {
+void FinalRead::ReadPatiently(size_t wanted) {
+  const auto read = [&] {
+    return ReadFromOwners(&readings_.healed) || readings_.healed.size() >= wanted;
+  };
+  const Duration failover = guarantees_.node_timeout * 2 + Seconds(3);
+  if (Await(failover, read)) return;
   // A primary that returns without its data may overwrite these copies.
   ReadFromOthers();
   timeline_.Configure(kReadsWhenDown, "no");
@@ -114,13 +119,24 @@ void FinalRead::RestartAndRead() {
   int starts = 0;
   const auto restart_and_read = [&] {
     if (starts < 2 && timeline_.StartStoppedNodes()) ++starts;
-    return ReadFromOwners(&readings_.healed);
+    return read();
   };
   readings_.calm_needed_at = now() + RecoveryLimit() / 2;
   if (Await(RecoveryLimit(), restart_and_read)) return;
   ReadFromOthers();
   // The cluster may have lost its majority for good.
   ReadFromOwners(&readings_.healed);
+}
+
+void FinalRead::ReadAgain() {
+  judge::KeyReadings earlier = std::exchange(readings_.healed, {});
+  for (const auto& [key, reading] : earlier)
+    readings_.elsewhere.insert(readings_.elsewhere.end(), reading.versions.begin(),
+                               reading.versions.end());
+  const size_t changes = logger_.log().changes().size();
+  ReadPatiently(earlier.size());
+  if (logger_.log().changes().size() != changes) AwaitReplicas();
+  if (aborted_) readings_.healed.merge(earlier);
 }
 
 void FinalRead::AwaitReplicas() {
@@ -144,20 +160,11 @@ judge::Readings FinalRead::ReadKeys() {
   if (guarantees_.may_be_synchronous) timeline_.Configure("cluster-replica-no-failover", "no");
   // A replaced primary has to learn of its successor.
   if (healed) Await(ReplyLimit(), [] { return false; });
-  const Duration failover = guarantees_.node_timeout * 2 + Seconds(3);
-  if (!served && !Await(failover, [this] { return ReadFromOwners(&readings_.healed); }))
-    RestartAndRead();
+  if (!served) ReadPatiently(keys_.size());
   AwaitReplicas();
-  if (healed || logger_.log().changes().size() != changes) {
-    judge::KeyReadings latest;
-    ReadFromOwners(&latest);
-    for (auto& [key, reading] : latest) {
-      std::vector<uint32_t>& earlier = readings_.healed[key].versions;
-      if (!readings_.at_end.contains(key))
-        readings_.elsewhere.insert(readings_.elsewhere.end(), earlier.begin(), earlier.end());
-      readings_.healed[key] = std::move(reading);
-    }
-  }
+  if (!served || healed || logger_.log().changes().size() != changes) ReadAgain();
+  // A read can make a node evict keys.
+  if (guarantees_.evicts) logger_.SampleAll(now());
   readings_.conclusive = !aborted_;
   return readings_;
 }

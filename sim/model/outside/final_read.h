@@ -50,7 +50,10 @@ class FinalRead {
   bool ReadFromOwners(judge::KeyReadings* readings);
   // Reads the unreadable keys from the replicas and former owners.
   void ReadFromOthers();
-  void RestartAndRead();
+  // Reads until at least so many keys have been served, and starts the stopped nodes if needed.
+  void ReadPatiently(size_t wanted);
+  // Replaces all readings, which the healing may have made obsolete.
+  void ReadAgain();
   void AwaitReplicas();
 
   const Scenario& scenario_;

@@ -71,10 +71,11 @@ std::optional<LoggedFault> LoggedFaultOf(const TimelineItem& item) {
   if (is(kDiskStall, kDiskFull)) return LoggedFault::kDisk;
   if (is(kDelay)) return LoggedFault::kDelay;
   const bool two_sides = item.between.size() <= 2 && item.shape != PartitionShape::kIsolate;
-  const bool blocks_all = is(kPartition) && item.mode != "bus" &&
+  const bool blocks_all = is(kPartition, kBlackhole) && item.mode != "bus" &&
                           (two_sides || item.direction == Direction::kBoth) &&
                           item.shape != PartitionShape::kRing;
-  return blocks_all ? LoggedFault::kPartition : LoggedFault::kLossy;
+  if (!blocks_all) return LoggedFault::kLossy;
+  return is(kPartition) ? LoggedFault::kPartition : LoggedFault::kBlackhole;
 }
 
 std::vector<std::string> ArgumentsOf(const Incident& incident) {
@@ -99,6 +100,9 @@ RunLogger::RunLogger(const Scenario& scenario, const std::vector<NodeInfo>& node
     if (hosts.host(i).link_down_for) AddNodeFault(LoggedFault::kSlowed, i, {}, kNever);
   }
   if (scenario.layout != nullptr) AddOpenSlots(*scenario.layout);
+  side.streams->set_connection_observer([this](uint32_t from, uint32_t to) {
+    log_.AddConnection(side_.streams->scheduler().now(), from, to);
+  });
 }
 
 uint32_t RunLogger::NodeNamed(std::string_view id) const {
@@ -275,6 +279,7 @@ void RunLogger::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
 // These commands take effect before their reply, if they have one.
 void RunLogger::OnCommandSent(Instant at, const Incident& incident) {
   const std::vector<std::string> arguments = ArgumentsOf(incident);
+  if (IsCommand(arguments, "config resetstat")) SampleAll(at);
   for (const NodeIndex node : incident.victims) {
     if (IsAnyCommand(arguments, kDivergingCommands))
       AddNodeFault(LoggedFault::kDiverging, node.value, at, kNever);
@@ -336,6 +341,10 @@ void RunLogger::OnClusterCommand(Instant at, uint32_t node,
   const uint32_t forgotten =
       IsCommand(arguments, "cluster forget") ? NodeNamed(arguments.back()) : kNobody;
   if (forgotten != kNobody) log_.Add(EntryKind::kStateDeleted, at, forgotten);
+  if (IsCommand(arguments, "cluster reset")) {
+    log_.Add(EntryKind::kDataDeleted, at, node);
+    log_.Add(EntryKind::kStateDeleted, at, node);
+  }
   if (IsCommand(arguments, "cluster cancelslotmigrations"))
     AddNodeFault(LoggedFault::kSlowed, node, at, at);
 }

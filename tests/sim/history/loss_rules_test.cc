@@ -26,7 +26,7 @@ struct Story {
       : guarantees(WithClients(workload, 60)),
         log({{.running = true, .is_gossamer = gossamer},
              {.running = true, .is_primary = false, .is_gossamer = gossamer, .primary = 0},
-             {.running = true, .shard = 2}}) {}
+             {.running = true, .is_gossamer = gossamer, .shard = 2}}) {}
 
   void AddFault(Fault::Kind kind, std::vector<uint16_t> sides, int64_t from_ms, int64_t to_ms) {
     log.AddFault({kind, std::move(sides), AtMs(from_ms), AtMs(to_ms)});
@@ -167,6 +167,68 @@ TEST(LossRulesTest, ASynchronousShardStaysDownOnlyIfFaultsHaveDestroyedData) {
     EXPECT_EQ(story.MayBeUnreadable(), persistence == "aof-everysec");
     EXPECT_EQ(story.MissingOn(0), "violation with synchronous replication");
   }
+}
+
+TEST(LossRulesTest, ASynchronousShardSurvivesTheLossOfAnyOneNode) {
+  for (const uint32_t node : {0U, 1U, 2U}) {
+    Story story("server: {sync-replication: yes}", /*gossamer=*/true);
+    story.log.Add(kKill, AtMs(11'000), node);
+    story.log.Add(kStateDeleted, AtMs(11'000), node);
+    EXPECT_FALSE(story.MayBeUnreadable()) << node;
+    Story cut_off = story;
+    cut_off.AddFault(Fault::Kind::kPartition, {1, 2, 0}, 8000, 12'000);
+    EXPECT_EQ(cut_off.MayBeUnreadable(), node == 0) << node;
+    story.log.Add(kStateDeleted, AtMs(12'000), (node + 1) % 3);
+    EXPECT_TRUE(story.MayBeUnreadable()) << node;
+  }
+}
+
+TEST(LossRulesTest, AddressesThatChangeOneAtATimeExcuseNothing) {
+  for (const int64_t second_ms : {11'000, 50'000}) {
+    Story story("server: {sync-replication: yes}", /*gossamer=*/true);
+    story.log.Add(kNewAddress, AtMs(11'000), 0);
+    story.log.Add(kNewAddress, AtMs(second_ms), 1);
+    EXPECT_EQ(story.MayBeUnreadable(), second_ms == 11'000);
+  }
+}
+
+TEST(LossRulesTest, ALaterCommandDoesNotExcuseAnEarlierLoss) {
+  Story story;
+  story.hazards.Add({Hazard::kManualEpoch, 0, AtMs(20'000), AtMs(30'000), SlotSet::All()});
+  EXPECT_EQ(story.MissingOn(0, 25'000), ReasonOf(Hazard::kManualEpoch));
+  EXPECT_EQ(story.MissingOn(0, 15'000), "violation after its acknowledgement");
+}
+
+TEST(LossRulesTest, ResettingAReplicaExcusesNoLossOnItsPrimary) {
+  for (const char* workload : {"persistence: none", "server: {sync-replication: yes}"}) {
+    Story story(workload);
+    story.hazards.Add({Hazard::kReset, 1, AtMs(20'000), AtMs(30'000), SlotSet::All()});
+    story.log.Add(kDataDeleted, AtMs(20'000), 1);
+    EXPECT_TRUE(story.MissingOn(0).starts_with("violation")) << workload;
+  }
+}
+
+TEST(LossRulesTest, DeletingOneKeyExcusesNoOther) {
+  Story story;
+  story.log.Add(kKeysDeleted, AtMs(11'000), 0, story.write.key);
+  LossRules rules(story.log, story.hazards, story.guarantees, story.history);
+  const Observation seen = {0, AtMs(20'000)};
+  EXPECT_STREQ(rules.OnMissing(story.write, seen, seen).permitted, WriteHistory::kDeleted);
+  ++story.write.key;
+  EXPECT_EQ(rules.OnMissing(story.write, seen, seen).permitted, nullptr);
+}
+
+TEST(LossRulesTest, EvictionExplainsAsManyKeysAsTheShardHasEvictedMeanwhile) {
+  Story story("server: {maxmemory: 1mb, maxmemory-policy: allkeys-lru}");
+  story.log.AddSample(AtMs(12'000), {.node = 0, .eviction = {0, true}});
+  story.log.AddSample(AtMs(12'000), {.node = 2, .eviction = {50, true}});
+  story.log.AddSample(AtMs(20'000), {.node = 0, .eviction = {1, true}});
+  LossRules rules(story.log, story.hazards, story.guarantees, story.history);
+  EXPECT_EQ(rules.OnKeyGone(story.write, AtMs(11'000), true), nullptr);
+  EXPECT_STREQ(rules.OnKeyGone(story.write, AtMs(15'000), true), WriteHistory::kDeleted);
+  ++story.write.key;
+  EXPECT_EQ(rules.OnKeyGone(story.write, AtMs(15'000), true), nullptr);
+  EXPECT_STREQ(rules.OnKeyGone(story.write, AtMs(25'000), true), kMaybeEvicted);
 }
 
 TEST(ReplicaChecksTest, APartialSyncMustNotContinueBeyondTheFailover) {

@@ -67,6 +67,9 @@ ssize_t FaultyRead(int fd, char* bytes, size_t size) {
     if (Has("replica-ignores-writes")) Replace("\nRPUSH\r", "\nTOUCH\r", &text);
     if (Has("replica-ignores-expiry")) Replace("\nDEL\r", "\nTTL\r", &text);
   }
+  static int syncs = 0;
+  if (text.find("\nPSYNC\r") != std::string::npos) ++syncs;
+  if (Has("reads-fail-after-sync") && syncs > 1) Replace("\nLRANGE\r", "\nQRANGE\r", &text);
   if (Has("slots-malformed")) Replace("\nSLOTS\r", "\nLINKS\r", &text);
   if (Has("failover-ignored"))
     Replace("*2\r\n$7\r\nCLUSTER\r\n$8\r\nFAILOVER\r\n", "READONLY\r\n", &text);

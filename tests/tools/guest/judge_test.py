@@ -55,6 +55,16 @@ class Judge(Case):
         self.check("wait-always-succeeds", "confirmed_writes", "but could reach 0", {"at": "3s", "fault": "pause", "target": {"node": 1}},
                    wait=1)
 
+    def test_wait_cannot_count_a_replica_behind_a_black_hole_until_it_reconnects(self):
+        self.check("wait-always-succeeds", "confirmed_writes", "but could reach 0",
+                   {"at": "2s", "fault": "blackhole", "target": {"node": 1}},
+                   {"at": "5s", "fault": "reset-connection", "target": {"node": 1}}, wait=1)
+
+    def test_a_key_must_stay_readable_while_the_cluster_heals(self):
+        self.check("reads-fail-after-sync", "kept_writes", "no node serves its key",
+                   {"at": "2s", "fault": "partition", "target": {"node": 1}},
+                   {"at": "3s", "action": "restart", "target": {"node": 1}})
+
     def test_clients_use_the_real_slot_map(self):
         report = self.check("slots-malformed", "slot_maps", "CLUSTER SLOTS")
         self.assertTrue(report["clients"]["error_times"])
