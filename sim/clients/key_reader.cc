@@ -18,7 +18,7 @@ void KeyReader::Send(Request request) {
   if (!connections_.contains(request.node)) {
     SocketPtr socket = streams_.ConnectAtOnce(kNoServer, request.node);
     if (socket == nullptr) return;
-    connections_.try_emplace(request.node, std::move(socket), &streams_.scheduler());
+    connections_.try_emplace(request.node, std::move(socket), &streams_);
     if (options_.from_replicas) connections_.at(request.node).Send({"READONLY"}, nullptr);
   }
   RespClient& connection = connections_.at(request.node);

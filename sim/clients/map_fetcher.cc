@@ -25,7 +25,7 @@ void MapFetcher::Fetch(uint32_t node) {
     n.connection.reset();
     SocketPtr socket = streams_.ConnectAtOnce(kNoServer, node);
     if (socket == nullptr) return Finish(node, nullptr);
-    n.connection.emplace(std::move(socket), &streams_.scheduler());
+    n.connection.emplace(std::move(socket), &streams_);
   }
   const auto ask = [&n](std::string_view subcommand, resp::Reply* stored) {
     n.connection->Send({"CLUSTER", subcommand}, [stored](const resp::Reply* reply) {

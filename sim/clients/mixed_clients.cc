@@ -62,7 +62,7 @@ MixedClients::Connection* MixedClients::Connect(Client* client, uint32_t address
   Connection& connection = client->connections[{address, readonly}];
   if (connection.resp != nullptr && !connection.resp->closed()) return &connection;
   connection = {history_.AddConnection(), address,
-                std::make_unique<RespClient>(streams_.Connect(kNoServer, address), &scheduler_)};
+                std::make_unique<RespClient>(streams_.Connect(kNoServer, address), &streams_)};
   Send(client, &connection,
        {"CLIENT", "SETNAME", std::string(kNamePrefix) + std::to_string(connection.number)});
   if (readonly) Send(client, &connection, {"READONLY"});

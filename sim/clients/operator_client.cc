@@ -24,7 +24,7 @@ OperatorClient::OperatorClient(uint32_t node, ByteStreams* streams, OnError on_e
     : node_(node), scheduler_(streams->scheduler()), on_error_(std::move(on_error)) {
   SocketPtr socket = streams->ConnectAtOnce(kNoServer, node);
   if (socket == nullptr) return;
-  client_ = std::make_unique<RespClient>(std::move(socket), &scheduler_);
+  client_ = std::make_unique<RespClient>(std::move(socket), streams);
   client_->Send({"CLIENT", "SETNAME", kOperatorName}, nullptr);
 }
 

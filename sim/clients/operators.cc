@@ -2,10 +2,23 @@
 
 namespace gossamer::sim {
 
+void Operators::AskForInfo(uint32_t node, std::string_view section,
+                           const std::function<void(const std::string&)>& on_info) {
+  monitors_.remove_if([](const RespClient& one) { return one.closed(); });
+  SocketPtr socket = streams_.ConnectAtOnce(kNoServer, node);
+  if (socket == nullptr) return on_info("");
+  RespClient& monitor = monitors_.emplace_back(std::move(socket), &streams_);
+  monitor.Send({"INFO", section}, [&monitor, on_info](const resp::Reply* reply) {
+    on_info(reply != nullptr && reply->kind == resp::Reply::Kind::kBulk ? reply->text : "");
+    monitor.Close();
+  });
+}
+
 void Operators::SendCommand(uint32_t node, const std::vector<std::string>& arguments,
-                            OnError on_error) {
+                            OnError on_error, const std::function<void()>& on_success) {
   clients_.emplace_back(node, &streams_, std::move(on_error)).Send(arguments, [=, this] {
     listener_.on_command(node, arguments);
+    on_success();
   });
 }
 

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <list>
 #include <string>
 #include <utility>
 #include <vector>
@@ -31,8 +32,13 @@ class Operators {
   Operators(ByteStreams* streams, Listener listener)
       : streams_(*streams), listener_(std::move(listener)) {}
 
+  // Passes that section of INFO to `on_info`, or an empty string after an error.
+  void AskForInfo(uint32_t node, std::string_view section,
+                  const std::function<void(const std::string&)>& on_info);
   // REQUIRES: there is an argument.
-  void SendCommand(uint32_t node, const std::vector<std::string>& arguments, OnError on_error);
+  void SendCommand(
+      uint32_t node, const std::vector<std::string>& arguments, OnError on_error,
+      const std::function<void()>& on_success = [] {});
   // Moves slots key by key. With `keys_only` the caller has opened them.
   void MigrateSlots(const std::vector<int64_t>& slots, uint32_t from, uint32_t to, OnError on_error,
                     bool keys_only = false);
@@ -45,6 +51,7 @@ class Operators {
   const Listener listener_;
   std::deque<Resharder> resharders_;
   std::deque<OperatorClient> clients_;
+  std::list<RespClient> monitors_;
 };
 
 }  // namespace gossamer::sim

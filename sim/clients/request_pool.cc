@@ -43,7 +43,7 @@ RespClient* RequestPool::ConnectionFor(uint32_t client, uint32_t machine, uint32
   }
   SocketPtr socket = streams_.ConnectAtOnce(machine, node);
   if (socket == nullptr) return nullptr;
-  all.push_back(std::make_unique<RespClient>(std::move(socket), &streams_.scheduler()));
+  all.push_back(std::make_unique<RespClient>(std::move(socket), &streams_));
   if (readonly) all.back()->Send({"READONLY"}, nullptr);
   return all.back().get();
 }

@@ -21,7 +21,7 @@ Resharder::Resharder(Job job, ByteStreams* streams) : job_(std::move(job)), stre
     const uint32_t address =
         streams_.servers().AddressOf(node.ip + ":" + std::to_string(node.port));
     (side == Side::kSource ? source_ : target_) =
-        std::make_unique<RespClient>(streams_.Connect(kNoServer, address), &streams_.scheduler());
+        std::make_unique<RespClient>(streams_.Connect(kNoServer, address), &streams_);
   }
   BeginSlot();
 }
@@ -70,8 +70,10 @@ void Resharder::MoveSomeKeys() {
         SetSlot(Side::kSource, "NODE", job_.to, [this] { EndSlot(); });
       });
     }
-    std::vector<std::string> command = {
-        "MIGRATE", job_.to.ip, std::to_string(job_.to.port), "", "0", kMigrateTimeoutMs, "KEYS"};
+    std::vector<std::string> command = {"MIGRATE", job_.to.ip, std::to_string(job_.to.port),
+                                        "",        "0",        kMigrateTimeoutMs};
+    if (!target_->password().empty()) command.insert(command.end(), {"AUTH", target_->password()});
+    command.emplace_back("KEYS");
     for (const resp::Reply& key : keys.items) command.push_back(key.text);
     Call(Side::kSource, std::move(command), [this](const resp::Reply& /*ok*/) { MoveSomeKeys(); });
   };

@@ -10,7 +10,11 @@ gossamer_layer(sim_fuzz
     one_of.h
     operations.cc
     operations.h
+    procedures.cc
+    procedures.h
     profile.h
+    runbook.cc
+    runbook.h
     shrink.cc
     symptom.cc
     timeline_builder.cc

@@ -4,15 +4,16 @@
 
 #include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/schema/schema_table.h"
+#include "sim/scenario/types/added_nodes.h"
 
 namespace gossamer::sim {
 namespace {
 
 // These stand in the order of Feature.
 constexpr std::array<std::string_view, kFeatures> kFeatureNames = {
-    "options",   "zones",     "mixed-rules",    "costs",      "latency",         "steady-loss",
-    "slow-disk", "writes",    "cold-start",     "meet-start", "mixed-clients",   "hosts",
-    "pods",      "data-size", "lasting-damage", "triggers",   "sync-replication"};
+    "options",   "zones",     "mixed-rules",    "costs",      "latency",          "steady-loss",
+    "slow-disk", "writes",    "cold-start",     "meet-start", "mixed-clients",    "hosts",
+    "pods",      "data-size", "lasting-damage", "triggers",   "sync-replication", "procedures"};
 
 bool IsLasting(const TimelineItem& item) {
   return item.is_fault && !item.length && item.fault != FaultKind::kResetConnection &&
@@ -59,6 +60,7 @@ ClassSet ClassesOf(const Scenario& s) {
   set.set(ClassOf(Feature::kHosts), !s.hosts.empty());
   set.set(ClassOf(Feature::kDataSize), s.data.has_value());
   set.set(ClassOf(Feature::kSyncReplication), StartsWithSyncReplication(s));
+  set.set(ClassOf(Feature::kProcedures), HasProcedure(s));
   return set;
 }
 

@@ -34,11 +34,12 @@ enum class Feature : uint8_t {
   kLastingDamage,
   kTriggers,
   kSyncReplication,
+  kProcedures,
 };
 
 inline constexpr size_t kFaultKinds = static_cast<size_t>(FaultKind::kStall) + 1;
-inline constexpr size_t kActionKinds = static_cast<size_t>(ActionKind::kRebalance) + 1;
-inline constexpr size_t kFeatures = static_cast<size_t>(Feature::kSyncReplication) + 1;
+inline constexpr size_t kActionKinds = static_cast<size_t>(ActionKind::kCopyDisk) + 1;
+inline constexpr size_t kFeatures = static_cast<size_t>(Feature::kProcedures) + 1;
 inline constexpr size_t kClasses = kFaultKinds + kActionKinds + kFeatures;
 
 using ClassSet = std::bitset<kClasses>;

@@ -71,6 +71,7 @@ class ClusterDraw {
     }
     DrawData();
     DrawHosts();
+    if (Has(Feature::kProcedures)) PrepareForProcedures();
     return std::move(s_);
   }
 
@@ -99,6 +100,29 @@ class ClusterDraw {
     data.migrate_bytes_per_s = 50'000'000;
     data.backlog_bytes = OneOf<uint64_t>(&rng_, {16'384, data.backlog_bytes});
     if (rng_.Chance(1, 3)) data.hard_limit_bytes = 100'000;
+  }
+
+  // These runs are long, and most of them should get through their steps.
+  void PrepareForProcedures() {
+    WorkloadSpec& w = *s_.workload;
+    w.value_bytes = WorkloadSpec().value_bytes;
+    w.socket_buffer_bytes = WorkloadSpec().socket_buffer_bytes;
+    w.mixed->rate = 10;
+    s_.config.erase("cluster-replica-no-failover");
+    if (rng_.Chance(3, 4)) {
+      std::erase_if(w.server, [](const auto& one) {
+        return one.first.find("sync-") != 0 && one.first != "min-sync-replicas";
+      });
+      if (rng_.Chance(2, 3)) w.persistence = WorkloadSpec::Persistence::kAofAlways;
+      s_.cpu = {};
+      s_.loss = {};
+      s_.replication = {};
+      s_.fsync = std::min(s_.fsync, Millis(20));
+    }
+    if (profile_ == Profile::kSync || !rng_.Chance(1, 5)) return;
+    NodeOverride& valkey = s_.overrides.emplace_back();
+    for (int64_t node = 0; node < s_.node_count(); ++node) valkey.target.nodes.push_back(node);
+    valkey.rules = "valkey-9.1";
   }
 
   void DrawHosts() {

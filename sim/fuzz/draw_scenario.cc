@@ -37,6 +37,9 @@ ClassSet DrawClasses(uint64_t seed, const FuzzWishes& wishes) {
                                           : OneOf<uint64_t>(&rng, {2, 3});
   ClassSet on;
   for (size_t i = 0; i < kClasses; ++i) {
+    // Procedures have a table of their own.
+    const bool is_step = i >= ClassOf(ActionKind::kWait) && i <= ClassOf(ActionKind::kCopyDisk);
+    if (is_step || i == ClassOf(Feature::kProcedures)) continue;
     on.set(i, rng.Chance(i < kFaultKinds + kActionKinds ? operations_in_four : 2, 4));
   }
   // Most incidents include some of these.
@@ -45,6 +48,7 @@ ClassSet DrawClasses(uint64_t seed, const FuzzWishes& wishes) {
     if (rng.Chance(1, 3)) on.set(common);
   }
   if (!wishes.against.empty()) on.set(ClassOf(Feature::kLastingDamage));
+  on.set(ClassOf(Feature::kProcedures), DrawsProcedures(seed, wishes));
   return on;
 }
 
@@ -130,7 +134,7 @@ bool IsExpected(std::string_view invariant, const Scenario& s, const FuzzWishes&
   if (invariant == "progress") {
     // It triples the cost of a data run.
     return profile == Profile::kProtocol ||
-           (profile == Profile::kData && Rng(s.seed, "fuzz-tail").Chance(1, 4));
+           (profile == Profile::kData && !HasProcedure(s) && Rng(s.seed, "fuzz-tail").Chance(1, 4));
   }
   if (invariant == "one_primary" && FollowsRelease(s)) return false;
   if (invariant == "convergence" || invariant == "one_primary") {
@@ -170,6 +174,8 @@ Duration TailOf(const Scenario& s) {
   const Duration timeout = LongestTimeout(s);
   const Duration margin = Seconds(4);
   if (Expects(s, "sync_progress")) return SyncProgressBound(timeout) + margin;
+  // A step that is stuck has to reach its timeout.
+  if (HasProcedure(s)) return timeout * 6 + Seconds(14);
   Duration tail = RecoveryBound(s);
   // A failover and a full sync.
   if (ProfileOf(s) != Profile::kProtocol) tail = OptionsOf(s.config).node_timeout * 3 + Seconds(3);

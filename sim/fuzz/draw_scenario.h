@@ -28,12 +28,13 @@ struct FuzzWishes {
   bool sync_only = false;  // every run has synchronous replication
   // Rules for a second opinion. With them, every run has lasting damage and expects full service.
   std::string against = {};
-  bool protocol_only = false;  // no run has mixed clients
-  bool for_programs = false;   // the runs are for real programs, which follow `rules`
+  bool protocol_only = false;    // no run has mixed clients
+  bool for_programs = false;     // the runs are for real programs, which follow `rules`
+  bool procedures_only = false;  // every run follows procedures of the server's manual
 };
 
 // Changes when seeds get other scenarios. Campaigns store it.
-inline constexpr int kGeneratorVersion = 4;
+inline constexpr int kGeneratorVersion = 5;
 
 // In version 1, only seeds from this one on had hosts, pods, a data size or scaling.
 inline constexpr uint64_t kFirstOperationsSeed = 1'000'000'000;

@@ -7,9 +7,13 @@
 #include <vector>
 
 #include "sim/fuzz/operations.h"
+#include "sim/fuzz/procedures.h"
+#include "sim/fuzz/runbook.h"
 #include "sim/fuzz/timeline_builder.h"
 #include "sim/scenario/schema/describe.h"
+#include "sim/scenario/types/added_nodes.h"
 #include "sim/scenario/types/node_options.h"
+#include "sim/scenario/types/triggers.h"
 
 namespace gossamer::sim {
 namespace {
@@ -61,6 +65,31 @@ void AddIncident(const ClassSet& on, TimelineBuilder* b) {
     b->AdvanceBriefly();
   }
   b->ForgetVictim();
+}
+
+// A node loses its links to other shards, and the rest of them during the failover that follows.
+// The successor may crash before it has served.
+void AddCascade(TimelineBuilder* b) {
+  const std::vector<int64_t> members = b->Members(b->Shard());
+  std::vector<int64_t> others;
+  for (int64_t node = 0; node < b->scenario().node_count(); ++node) {
+    if (std::ranges::count(members, node) == 0) others.push_back(node);
+  }
+  const Target victim = NodeList({members.front()});
+  TimelineItem& first = b->AddFault(FaultKind::kPartition, {});
+  first.between = {victim, NodeList(others)};
+  first.length = b->timeout() * 4;
+  TimelineItem& second = b->AddFault(FaultKind::kPartition, victim);
+  second.when = b->Pick<std::string>({"fail-set", "election-started", "vote-granted"});
+  second.spread = b->timeout() * 3;
+  if (b->Chance(1, 3)) return;
+  TimelineItem& crash =
+      b->AddFault(b->Pick<FaultKind>({FaultKind::kKill, FaultKind::kHostLoss}), {});
+  crash.target.triggered = true;
+  crash.when = "promoted";
+  crash.spread = b->timeout() * 3;
+  crash.delay = b->FewTrips();
+  crash.length = b->FewTrips();
 }
 
 // Any two monotonic clocks stay within 1 % of each other.
@@ -126,6 +155,88 @@ void ChangeOneItem(const ClassSet& on, TimelineBuilder* b) {
   }
 }
 
+// ---- Faults during procedures ----
+
+// A node or its whole shard stops, often just as the step has an effect. Other shards may fail over
+// before it returns.
+void AddOutage(TimelineBuilder* b) {
+  using enum FaultKind;
+  const Target nodes = b->Chance(1, 2) ? NodeList(b->Members(b->Shard())) : b->Node();
+  TimelineItem& stop =
+      b->AddFault(b->Pick<FaultKind>({kKill, kKill, kHostLoss, kPartition}), nodes);
+  if (b->Chance(1, 2)) {
+    stop.when = b->Pick<std::string_view>({"config-epoch-changed", "slots-changed", kSaveActivity});
+    stop.spread = b->timeout() * 2;
+  }
+  if (b->scenario().replicas_per_shard == 0 || b->Chance(1, 2)) return;
+  *stop.length += b->timeout() * 4;
+  const int64_t shard = b->rng().Between(0, b->scenario().shards - 1);
+  for (int64_t left = b->rng().Between(1, 2); left > 0; --left) {
+    b->MoveTo(b->now() + b->timeout() * 3 / 2);
+    b->AddAction(ActionKind::kFailover, b->OneOfRole(Target::Role::kReplica, shard)).mode =
+        "default";
+  }
+}
+
+// Returns the position before which faults are inserted. Most are at steps that change something.
+size_t DrawStep(const std::vector<TimelineItem>& items, Rng* rng) {
+  std::vector<uint32_t> weights;
+  for (const TimelineItem& item : items) {
+    const bool moves_slots = item.Is(ActionKind::kMigrateSlots) || item.Is(ActionKind::kRebalance);
+    weights.push_back(!item.is_step() ? 0 : moves_slots ? 8 : item.Is(ActionKind::kWait) ? 1 : 2);
+  }
+  // What a procedure leaves behind has to survive faults too.
+  weights.push_back(2 + static_cast<uint32_t>(items.size() / 3));
+  return rng->Weighted(weights);
+}
+
+void DisturbStep(const ClassSet& on, bool beyond, Rng* rng, Scenario* s) {
+  const size_t position = DrawStep(s->timeline, rng);
+  const TimelineItem step = s->timeline[std::min(position, s->timeline.size() - 1)];
+  // The faults can name only the nodes that exist by then.
+  Scenario scratch = *s;
+  scratch.timeline.resize(position);
+  TimelineBuilder b(rng->Next64(), beyond, &scratch);
+  scratch.timeline.clear();
+  const Target& subject = step.to && b.Chance(2, 3) ? *step.to : step.target;
+  if (!subject.shards.empty()) b.Focus(subject.shards.front());
+  if (!subject.nodes.empty()) b.Focus(b.ShardOf(b.Pick(subject.nodes)));
+  b.MoveTo(step.at);
+  ClassSet kinds = ~(ClassSet().set() << kFaultKinds);
+  for (const ActionKind kind :
+       {ActionKind::kFailover, ActionKind::kRestart, ActionKind::kMigrateSlots})
+    kinds.set(ClassOf(kind));
+  for (auto left = b.Pick<int>({1, 1, 2, 3}); left > 0; --left) {
+    if (b.Chance(1, 2)) b.AdvanceBriefly();
+    b.Chance(1, 3) ? AddOutage(&b) : AddEvent(kinds, on, &b);
+  }
+  for (TimelineItem& item : scratch.timeline) {
+    if (item.when.empty()) item.delay = item.at - step.at;
+    item.at = step.at;
+    item.procedure = kRunbookName;
+    item.concurrent = true;
+  }
+  s->timeline.insert(s->timeline.begin() + static_cast<std::ptrdiff_t>(position),
+                     scratch.timeline.begin(), scratch.timeline.end());
+}
+
+// The steps stay as the manual has them.
+void ChangeOneDisturbance(const ClassSet& on, TimelineBuilder* b) {
+  std::vector<TimelineItem>& items = b->scenario().timeline;
+  const auto from = items.begin() + b->rng().Between(0, std::ssize(items) - 1);
+  const auto item =
+      std::find_if(from, items.end(), [](const TimelineItem& one) { return one.concurrent; });
+  if (item == items.end() || b->Chance(1, 3))
+    return DisturbStep(on, b->beyond(), &b->rng(), &b->scenario());
+  if (b->Chance(1, 3)) {
+    items.erase(item);
+  } else if (item->length && b->Chance(1, 2)) {
+    item->length = b->Length();
+  } else {
+    item->delay = std::max(Duration{}, item->delay + b->EitherWay(b->FewTrips()));
+  }
+}
+
 }  // namespace
 
 bool IsForGood(const TimelineItem& item) {
@@ -145,6 +256,13 @@ Duration SettledAt(const Scenario& scenario) {
 
 void TimelineDraw::Fill() {
   TimelineBuilder b(seed_, beyond_, &s_, for_programs_);
+  if (on_.test(ClassOf(Feature::kProcedures)) && b.profile() != Profile::kProtocol) {
+    b.MoveTo(SettledAt(s_));
+    AddProcedures(&b);
+    for (auto left = b.Pick<int>({0, 1, 1, 1, 2, 2}); left > 0; --left)
+      DisturbStep(on_, beyond_, &b.rng(), &s_);
+    return Finish(&s_);
+  }
   const bool has_keys = b.profile() != Profile::kProtocol;
   if (b.profile() == Profile::kSync && b.Chance(1, 3)) AddClockDrift(&b);
   // Some runs do not wait until the cluster is ready.
@@ -172,6 +290,11 @@ void TimelineDraw::Fill() {
     }
     if (left > 1) b.Advance();
   }
+  if (!has_keys && s_.shards > 1 && s_.replicas_per_shard > 0 &&
+      Rng(seed_, "fuzz-cascade").Chance(1, 24)) {
+    b.Advance();
+    AddCascade(&b);
+  }
   if (s_.timeline.empty()) AddEvent(on_, &b);
   if (b.Chance(1, 3)) FreezeSomeFaults(&b);
   Finish(&s_);
@@ -180,7 +303,9 @@ void TimelineDraw::Fill() {
 void TimelineDraw::Vary() {
   if (s_.timeline.empty()) return Fill();
   TimelineBuilder b(seed_, beyond_, &s_, for_programs_);
-  for (int64_t left = b.rng().Between(1, 3); left > 0; --left) ChangeOneItem(on_, &b);
+  for (int64_t left = b.rng().Between(1, 3); left > 0; --left) {
+    HasProcedure(s_) ? ChangeOneDisturbance(on_, &b) : ChangeOneItem(on_, &b);
+  }
   Finish(&s_);
 }
 

@@ -23,11 +23,21 @@ inline constexpr size_t kProfiles = 3;
 // Runs with mixed clients have at most so many nodes, unless the wishes ask for more.
 inline constexpr int64_t kDataRunNodes = 9;
 
+// Says whether the run follows procedures of the manual (procedures.h). It is a data or a sync run.
+inline bool DrawsProcedures(uint64_t seed, const FuzzWishes& wishes) {
+  const bool unrestricted = !wishes.sync_only && !wishes.data_only && !wishes.protocol_only &&
+                            wishes.against.empty() && wishes.min_nodes <= kDataRunNodes &&
+                            wishes.rules == "gossamer" && !wishes.for_programs;
+  return wishes.procedures_only || (unrestricted && Rng(seed, "fuzz-procedures").Chance(1, 32));
+}
+
 // A run with keys costs as much as twenty without, so each profile gets a similar share of the
 // time. On a binary, all runs cost about the same.
 inline Profile DrawProfile(uint64_t seed, const FuzzWishes& wishes) {
   if (wishes.sync_only) return Profile::kSync;
   if (wishes.data_only) return Profile::kData;
+  if (DrawsProcedures(seed, wishes))
+    return Rng(seed, "fuzz-profile").Chance(1, 2) ? Profile::kSync : Profile::kData;
   if (wishes.protocol_only || !wishes.against.empty() || wishes.min_nodes > kDataRunNodes) {
     return Profile::kProtocol;
   }

@@ -105,7 +105,7 @@ bool HoldsAtAnySize(const Scenario& s) {
 
 bool NeedsWorkload(const TimelineItem& item) {
   const ActivityInfo* const activity = FindActivity(item.when);
-  if (activity != nullptr && activity->event) return true;
+  if (item.is_step() || (activity != nullptr && activity->event)) return true;
   return item.is_fault
              ? item.fault == FaultKind::kStall || item.mode == "monotonic"
              : item.Is(ActionKind::kCommand) || (item.mode == "atomic" && !IsScaling(item));
@@ -129,6 +129,19 @@ bool NamesMissingNodes(const Scenario& s) {
     if (!item.to_shard) ++shards;
   }
   return false;
+}
+
+// Without one of its steps, or with other nodes, a procedure may lose data by the operator's fault.
+// So it can only end earlier.
+bool ChangesSteps(const Scenario& before, const Scenario& after) {
+  const auto steps_of = [](std::vector<TimelineItem> items) {
+    std::erase_if(items, [](const TimelineItem& item) { return !item.is_step(); });
+    return items;
+  };
+  const std::vector<TimelineItem> left = steps_of(after.timeline);
+  std::vector<TimelineItem> all = steps_of(before.timeline);
+  all.resize(left.size());
+  return left != all || (!left.empty() && after.node_count() != before.node_count());
 }
 
 class Shrinker {
@@ -240,6 +253,7 @@ class Shrinker {
     for (const auto& directive : s_.workload->server) {
       // Without these a sound cluster loses writes, or answers stale reads.
       if (directive.first == "sync-replication") continue;
+      if (directive.first == "requirepass" || directive.first == "primaryauth") continue;
       if (directive.first == "sync-reads" && skews_clocks) continue;
       AddWorkloadChange([&](WorkloadSpec* w) { return w->server.erase(directive.first) > 0; });
     }
@@ -469,6 +483,7 @@ bool HasLivenessTest(const Scenario& scenario) {
 std::vector<Scenario> SmallerScenarios(const Scenario& scenario, bool controlled) {
   std::vector<Scenario> smaller = Shrinker(scenario).All(controlled);
   if (!AddedNodes(scenario).empty()) std::erase_if(smaller, NamesMissingNodes);
+  std::erase_if(smaller, [&](const Scenario& one) { return ChangesSteps(scenario, one); });
   return smaller;
 }
 

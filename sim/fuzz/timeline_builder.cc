@@ -20,9 +20,26 @@ constexpr Duration kScalingTime = Seconds(30);
 
 Duration WholeMillis(Duration time) { return Millis(std::max<int64_t>(time.ms(), 1)); }
 
+// Returns how long a step takes if nothing disturbs it.
+Duration UsualTime(const TimelineItem& step) {
+  const bool slow = IsScaling(step) || step.Is(ActionKind::kRollingRestart);
+  return step.delay + (slow ? Millis(1500) : Millis(300));
+}
+
+Duration EndInProcedure(const TimelineItem& item, const Scenario& s) {
+  Duration end = item.latest() + UsualTime(item) + item.length.value_or(Duration{});
+  for (const TimelineItem& earlier : s.timeline) {
+    if (&earlier == &item) break;
+    if (earlier.procedure != item.procedure) continue;
+    end += earlier.concurrent ? earlier.length.value_or(Duration{}) / 2 : UsualTime(earlier);
+  }
+  return end;
+}
+
 }  // namespace
 
 Duration EndOf(const TimelineItem& item, const Scenario& s) {
+  if (!item.procedure.empty()) return EndInProcedure(item, s);
   Duration end = item.latest() + item.length.value_or(Duration{});
   if (item.mode != "atomic") end += MigrationTime(s, item.slots.size());
   if (IsScaling(item)) end += kScalingTime;
@@ -45,6 +62,15 @@ TimelineBuilder::TimelineBuilder(uint64_t seed, bool beyond, Scenario* scenario,
       beyond_(beyond),
       for_programs_(for_programs),
       timeout_(OptionsOf(s_.config).node_timeout) {
+  const auto add_node = [this](int64_t shard) {
+    if (shard == std::ssize(members_)) members_.emplace_back();
+    members_[static_cast<size_t>(shard)].push_back(nodes_++);
+  };
+  while (nodes_ < s_.node_count())
+    add_node(nodes_ < s_.shards ? nodes_ : (nodes_ - s_.shards) / s_.replicas_per_shard);
+  for (const AddedNode& added : AddedNodes(s_)) {
+    if (s_.timeline[added.item].is_step()) add_node(added.shard);
+  }
   using enum Gap;
   const bool has_keys = profile_ != Profile::kProtocol;
   if (!has_keys && Chance(1, 4)) gaps_ = {kRecovery};
@@ -133,32 +159,28 @@ void TimelineBuilder::MaybeTrigger(TimelineItem* item) {
 
 // ---- Whom ----
 
-int64_t TimelineBuilder::MemberOf(int64_t shard, int64_t place) const {
-  return place == 0 ? shard : s_.shards + shard * s_.replicas_per_shard + place - 1;
-}
-
-std::vector<int64_t> TimelineBuilder::Members(int64_t shard) const {
-  std::vector<int64_t> members;
-  for (int64_t i = 0; i <= s_.replicas_per_shard; ++i) members.push_back(MemberOf(shard, i));
-  return members;
+int64_t TimelineBuilder::AnyMember(int64_t shard, int64_t first) {
+  const std::vector<int64_t> members = Members(shard);
+  return members[static_cast<size_t>(rng_.Between(first, std::ssize(members) - 1))];
 }
 
 int64_t TimelineBuilder::ShardOf(int64_t node) const {
-  return node < s_.shards ? node : (node - s_.shards) / s_.replicas_per_shard;
+  const auto has_it = [node](const auto& members) { return std::ranges::count(members, node) > 0; };
+  return std::ranges::find_if(members_, has_it) - members_.begin();
 }
 
 void TimelineBuilder::ChooseVictim() { victim_ = Node().nodes.front(); }
 
 int64_t TimelineBuilder::Shard() {
   if (HitsVictim()) return ShardOf(victim_);
-  return focus_ >= 0 && Chance(2, 3) ? focus_ : rng_.Between(0, s_.shards - 1);
+  return focus_ >= 0 && Chance(2, 3) ? focus_ : rng_.Between(0, std::ssize(members_) - 1);
 }
 
 Target TimelineBuilder::Node() {
   if (HitsVictim()) return NodeList({victim_});
   if (last_node_ < 0 || Chance(3, 4)) {
     const int64_t shard = Shard();
-    last_node_ = MemberOf(shard, Chance(1, 5) ? 0 : rng_.Between(0, s_.replicas_per_shard));
+    last_node_ = Chance(1, 5) ? Members(shard).front() : AnyMember(shard, 0);
   }
   return NodeList({last_node_});
 }
@@ -230,7 +252,7 @@ std::vector<Target> TimelineBuilder::Sides() {
     sides[1].zones.assign(s_.zones.begin() + 1, s_.zones.end());
     return sides;
   }
-  std::vector<int64_t> nodes(static_cast<size_t>(s_.node_count()));
+  std::vector<int64_t> nodes(static_cast<size_t>(nodes_));
   std::iota(nodes.begin(), nodes.end(), 0);
   rng_.Shuffle(&nodes);
   if (HitsVictim()) {
@@ -242,10 +264,11 @@ std::vector<Target> TimelineBuilder::Sides() {
   if (s_.replicas_per_shard > 0 && Chance(2, 3)) {
     // A primary and its replica are on different sides.
     const int64_t shard = Shard();
-    const int64_t replica = MemberOf(shard, rng_.Between(1, s_.replicas_per_shard));
+    const int64_t replica = AnyMember(shard, 1);
+    const int64_t primary = Members(shard).front();
     const bool primary_first = Chance(2, 3);
-    std::iter_swap(nodes.begin(), std::ranges::find(nodes, primary_first ? shard : replica));
-    std::iter_swap(nodes.end() - 1, std::ranges::find(nodes, primary_first ? replica : shard));
+    std::iter_swap(nodes.begin(), std::ranges::find(nodes, primary_first ? primary : replica));
+    std::iter_swap(nodes.end() - 1, std::ranges::find(nodes, primary_first ? replica : primary));
   }
   const int64_t size = std::ssize(nodes);
   if (Chance(1, 4)) return {NodeList({nodes.front()}), NodeList({nodes.back()})};

@@ -66,7 +66,8 @@ class TimelineBuilder {
   void ChooseVictim();
   void ForgetVictim() { victim_ = -1; }
   Target Node();
-  std::vector<int64_t> Members(int64_t shard) const;
+  std::vector<int64_t> Members(int64_t shard) const { return members_[static_cast<size_t>(shard)]; }
+  int64_t ShardOf(int64_t node) const;
   // A shard in which a node has a fault now, or else any.
   int64_t DamagedShard();
   // One node that has the role when the item happens.
@@ -86,8 +87,7 @@ class TimelineBuilder {
  private:
   enum class Gap : uint8_t { kTrips, kBrief, kDetection, kFailover, kAtLastEnd, kRecovery };
 
-  int64_t MemberOf(int64_t shard, int64_t place) const;
-  int64_t ShardOf(int64_t node) const;
+  int64_t AnyMember(int64_t shard, int64_t first);
   bool HitsVictim() { return victim_ >= 0 && Chance(3, 4); }
   Duration UpTo(Duration most) { return Micros(rng_.Between(0, most.us)); }
 
@@ -97,6 +97,8 @@ class TimelineBuilder {
   const bool beyond_;
   const bool for_programs_;
   const Duration timeout_;
+  std::vector<std::vector<int64_t>> members_;  // by shard, with those that procedures have added
+  int64_t nodes_ = 0;
   std::vector<Gap> gaps_;
   std::vector<int64_t> lengths_permille_;  // of the node timeout
   int64_t focus_ = -1;                     // a shard, or -1
@@ -106,7 +108,8 @@ class TimelineBuilder {
   std::map<int64_t, int64_t> slot_shards_;
 };
 
-// Returns when the item is over at the latest, unless it lasts for good.
+// Returns when the item is over at the latest, unless it lasts for good. For an item of a
+// procedure it is an estimate.
 Duration EndOf(const TimelineItem& item, const Scenario& scenario);
 
 // Returns a target of these nodes.

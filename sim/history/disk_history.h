@@ -54,6 +54,11 @@ class DiskHistory {
     floors_ = {};
     ++generation_;
   }
+  // The files may now have any data set of `source`, which can be this object.
+  void Restore(const DiskHistory& source) {
+    floors_ = {};
+    if (&source != this) steps_.insert(steps_.end(), source.steps_.begin(), source.steps_.end());
+  }
   // Counts the calls of Erase. Each begins a node with a new ID.
   uint32_t generation() const { return generation_; }
 

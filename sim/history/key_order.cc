@@ -198,9 +198,11 @@ class Judgement {
   // Returns why the key need not have the value that the last answered command left, or nothing.
   std::string_view MayHaveChanged(const Sight& sight) const {
     const KeyState& key = keys_[sight.key];
-    if (policy_.strict()) {
-      return MayLose(sight, key.answered.empty() ? Instant{} : key.last().operation->answered_at);
-    }
+    const Instant seen_at = key.answered.empty() ? Instant{} : key.last().operation->answered_at;
+    if (policy_.strict()) return MayLose(sight, seen_at);
+    const std::string_view by_hand =
+        policy_.MayBeReassigned(SlotOfTag(TagOf(sight.key)), seen_at, sight.at);
+    if (!by_hand.empty()) return by_hand;
     // Without a migration only a failover or a restart brings a key to another term.
     if (key.moved ? key.disturbed : HasChangedTerm(sight)) return "failover or restart";
     return key.moved && tags_[TagOf(sight.key)].broken ? "slot migration interrupted" : "";

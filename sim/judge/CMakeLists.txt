@@ -11,6 +11,7 @@ gossamer_layer(sim_judge
     loss_rules.cc loss_rules.h
     operation_checks.cc operation_checks.h
     outage_rules.cc outage_rules.h
+    passwords.cc passwords.h
     readings.h
     replica_checks.cc replica_checks.h
     run_log.cc run_log.h

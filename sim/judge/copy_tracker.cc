@@ -97,6 +97,7 @@ void CopyTracker::Apply(const LogEntry& entry) {
   if (entry.IsOneOf({kPromotion, kPromotionAfterFail})) OnPromotion(entry);
   if (entry.kind == kStart) OnStart(entry);
   if (entry.kind == kPowerLoss && copy.stored == Stored::kWritten) copy.stored = Stored::kNo;
+  if (entry.kind == kDataRestored) copy.stored = Stored::kNo;
   if (entry.kind == kDataDeleted) copy = {Duty::kMayLack, kFilesDeleted};
   if (entry.kind == kKeysDeleted && (entry.other == kAllKeys || entry.other == write_.key)) {
     copy = {Duty::kMayLack, WriteHistory::kDeleted};

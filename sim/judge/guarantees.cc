@@ -27,7 +27,11 @@ std::string SettingsText(const Scenario& scenario) {
   std::string text;
   for (const auto& [name, value] : scenario.workload->server)
     text.append(name).append(" ").append(value).append("\n");
-  for (const TimelineItem& item : scenario.timeline) text.append(item.command).append("\n");
+  for (const TimelineItem& item : scenario.timeline) {
+    text.append(item.command).append("\n");
+    for (const auto& [name, value] : item.server)
+      text.append(name).append(" ").append(value).append("\n");
+  }
   return Lower(text);
 }
 
@@ -99,6 +103,10 @@ Guarantees::Guarantees(const Scenario& scenario)
   const auto mentions = [text = SettingsText(scenario)](std::string_view part) {
     return text.find(part) != std::string::npos;
   };
+  for (const TimelineItem& item : scenario.timeline) {
+    for (const auto& [name, value] : item.server) Weaken(name, Lower(value), &persistence);
+    if (item.server.contains("appendonly")) persistence = {};
+  }
   evicts = mentions("allkeys-") && mentions("maxmemory ");
   needs_replicas = mentions("min-sync-replicas");
   has_witnesses = !mentions("sync-witnesses");

@@ -24,8 +24,10 @@ constexpr std::string_view kHazardReasons[] = {
     "CLUSTER FAILOVER ACCEPT-LOSS",
     "node with other rules",
     "primary replaced by FORCE still votes",
+    "restart from a restored disk",
+    "files restored without an intact replica",
 };
-static_assert(std::size(kHazardReasons) == static_cast<size_t>(Hazard::kOldVoter) + 1);
+static_assert(std::size(kHazardReasons) == static_cast<size_t>(Hazard::kRestoredAlone) + 1);
 
 bool Overlaps(const HazardLog::Entry& entry, HazardLog::Kinds kinds, Instant from, Instant to) {
   return entry.from <= to && from <= entry.until && std::ranges::count(kinds, entry.kind) > 0;

@@ -32,6 +32,8 @@ enum class Hazard : uint8_t {
   kAcceptedLoss,        // CLUSTER FAILOVER ACCEPT-LOSS
   kOtherRules,          // the node has other rules than those under test; never logged
   kOldVoter,            // a primary that FORCE has replaced still takes itself for a voter
+  kRestoredState,       // the node has started from an earlier nodes.conf and sync.conf
+  kRestoredAlone,       // it has restored data files, and no other member may show what they lack
 };
 
 // Returns the reason that reports show for an exemption.

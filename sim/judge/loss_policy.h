@@ -23,17 +23,23 @@ class LossPolicy {
   // For these two: a value that a client had seen by `seen_at` is missing at `missed_at`.
   std::string_view MayLose(Slot slot, Instant seen_at, Instant missed_at) const {
     using enum Hazard;
-    return hazards_.ForSlot({kAcceptedLoss, kSyncDisabled, kReset, kManualSlots, kCorruptMessage},
-                            slot, seen_at, missed_at);
+    return hazards_.ForSlot(
+        {kAcceptedLoss, kSyncDisabled, kReset, kManualSlots, kCorruptMessage, kRestoredAlone}, slot,
+        seen_at, missed_at);
+  }
+
+  // For the weak form: the slot may have changed its shard without its keys.
+  std::string_view MayBeReassigned(Slot slot, Instant seen_at, Instant missed_at) const {
+    return hazards_.ForSlot({Hazard::kManualSlots}, slot, seen_at, missed_at);
   }
 
   // For `exclusive_writes`. SOURCE: core/cluster/LEASES.md, "What leases do not guarantee".
   std::string_view MayHaveTwoWriters(Slot slot, Instant at) const {
     using enum Hazard;
-    return hazards_.ForSlot(
-        {kVoterWithoutLeases, kForcedFailover, kTakeover, kOldVoter, kVotersChanged,
-         kCorruptMessage, kBlankDisk, kReset, kMembership, kManualSlots, kManualEpoch},
-        slot, at, at);
+    return hazards_.ForSlot({kVoterWithoutLeases, kForcedFailover, kTakeover, kOldVoter,
+                             kVotersChanged, kCorruptMessage, kBlankDisk, kRestoredState, kReset,
+                             kMembership, kManualSlots, kManualEpoch},
+                            slot, at, at);
   }
 
  private:

@@ -113,7 +113,7 @@ Ruling LossRules::OnMissing(const WriteHistory::Write& write, Observation first,
   }
   // Without the directive, a node that loses its record turns the mode off.
   if (copies.synchronous() && reason != WriteHistory::kDeleted &&
-      log_.Count({LogEntry::Kind::kStateDeleted}, write.node, {}, first.at) == 0 &&
+      !log_.LostMember(log_.ShardAt(write.node, write.run_at), first.at) &&
       log_.status()[first.node].is_gossamer) {
     return OnMissingSynchronous(write, first);
   }
@@ -161,7 +161,8 @@ const char* LossRules::OnUnreadable(const WriteHistory::Write& write) const {
   if (const char* reason = guarantees_.synchronous ? nullptr : WhyUnprotected(write, kNever))
     return reason;
   std::string_view hazard =
-      hazards_.ForSlot({kPrimaryForgotten, kManualSlots, kCorruptMessage}, write.slot, {}, kNever);
+      hazards_.ForSlot({kPrimaryForgotten, kCorruptMessage}, write.slot, {}, kNever);
+  if (hazard.empty()) hazard = hazards_.ForSlot({kManualSlots}, write.slot, write.run_at, kNever);
   // Any node may be a witness of a synchronous shard.
   if (hazard.empty() && synchronous)
     hazard = hazards_.ForNode({kCorruptMessage}, HazardLog::kAnyNode, {}, kNever);
@@ -170,10 +171,7 @@ const char* LossRules::OnUnreadable(const WriteHistory::Write& write) const {
                             !hazards_.ForSlot({kSyncDisabled}, write.slot, {}, kNever).empty();
   for (const uint32_t shard : log_.ShardsOf(write.slot, write.node, write.run_at)) {
     if (const char* reason = outages_.WhyMayStayDown(shard)) return reason;
-    const auto loses_member = [shard](const LogEntry& entry) {
-      return entry.kind == kStateDeleted && entry.status.shard == shard;
-    };
-    if (asynchronous && std::ranges::any_of(log_.changes(), loses_member)) return kCopiesDestroyed;
+    if (asynchronous && log_.LostMember(shard)) return kCopiesDestroyed;
   }
   return nullptr;
 }

@@ -58,11 +58,27 @@ bool IsCalm(const RunLog& log, const HazardLog& hazards, Instant from, Instant t
          hazards.ForNode(lasting, HazardLog::kAnyNode, {}, to).empty();
 }
 
+HistoryVerdict JudgeSteps(const RunLog& log, const Guarantees& guarantees) {
+  HistoryVerdict verdict;
+  for (const ProcedureStep& step : log.steps()) {
+    std::string_view exemption;
+    if (step.ended - step.began < guarantees.node_timeout * 4 + Seconds(10))
+      exemption = "the operator has given up early";
+    if (!guarantees.reliable) exemption = kUnreliable;
+    if (step.disturbed) exemption = "cluster not calm";
+    verdict.Count(step.failure.empty() ? "" : exemption);
+    if (step.failure.empty() || !exemption.empty()) continue;
+    verdict.Report(step.ended, step.node,
+                   "a procedure does not finish in a calm cluster: " + step.failure);
+  }
+  return verdict;
+}
+
 }  // namespace
 
 HistoryVerdict JudgeOperations(const RunLog& log, const HazardLog& hazards,
                                const Guarantees& guarantees, int64_t keys, Instant now) {
-  HistoryVerdict verdict;
+  HistoryVerdict verdict = JudgeSteps(log, guarantees);
   const std::vector<PlannedOperation> all = OperationsOf(log, guarantees, keys);
   const auto exemption_of = [&](const PlannedOperation& operation) -> std::string_view {
     // Votes and FAIL flags last for up to 4 T, and a full sync takes seconds.

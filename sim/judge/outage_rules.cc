@@ -32,7 +32,7 @@ bool OutageRules::DestroysCopy(const LogEntry& entry) const {
   using enum LogEntry::Kind;
   using Aof = Persistence::Aof;
   if (!entry.IsOneOf({kKill, kShutdown, kPowerLoss}))
-    return entry.IsOneOf({kDataDeleted, kStateDeleted});
+    return entry.IsOneOf({kDataDeleted, kStateDeleted, kDataRestored});
   const Persistence persistence = guarantees_.PersistenceOf(log_, entry.node, entry.at);
   if (entry.kind == kPowerLoss) return persistence.aof != Aof::kAlways;
   if (persistence.aof != Aof::kOff) return false;
@@ -54,6 +54,9 @@ bool OutageRules::IsCalm(Instant from, Instant to) const {
 bool OutageRules::Overlap(LogEntry::Kinds kinds) const {
   const LogEntry* last = nullptr;
   for (const LogEntry& entry : log_.changes()) {
+    const bool has_no_seat =
+        last != nullptr && last->status.removed && entry.kind == LogEntry::Kind::kSeatsMoved;
+    if (has_no_seat) last = nullptr;
     if (!entry.IsOneOf(kinds)) continue;
     if (last != nullptr && last->node != entry.node) {
       const Instant repaired = last->at + RepairTime();
@@ -66,11 +69,14 @@ bool OutageRules::Overlap(LogEntry::Kinds kinds) const {
 
 // Any Gossamer node may have a seat, and a lost seat is replaced only if another node is free.
 bool OutageRules::MayLackMajority() const {
+  int64_t nodes = std::ranges::count_if(log_.first_status(), &NodeStatus::is_gossamer);
   std::set<uint32_t> lost;
   for (const LogEntry& entry : log_.changes()) {
     if (entry.kind == LogEntry::Kind::kStateDeleted) lost.insert(entry.node);
+    if (entry.kind != LogEntry::Kind::kSeatsMoved) continue;
+    nodes -= static_cast<int64_t>(
+        std::erase_if(lost, [this](uint32_t node) { return log_.status()[node].removed; }));
   }
-  const auto nodes = std::ranges::count_if(log_.first_status(), &NodeStatus::is_gossamer);
   return lost.size() > 1 &&
          (std::ssize(lost) * 2 >= nodes || Overlap({LogEntry::Kind::kStateDeleted}));
 }

@@ -63,7 +63,8 @@ std::string_view ReplicaChecks::WhyCannotSync(uint32_t replica) const {
   using enum Fault::Kind;
   if (log_.Disturbed(replica, primary, now_, now_, {kStopped, kSlowed, kDisk, kLocked}))
     return "fault cannot be healed";
-  if (log_.Count({kStateDeleted}, primary, {}, kNever) > 0) return "node replaced";
+  if (log_.LostMember(log_.status()[primary].shard) || log_.LostMember(log_.ShardAt(primary, {})))
+    return "node replaced";
   if (log_.Count({kNewAddress, kReusedAddress}, kNoNode, {}, kNever) > 1)
     return "nodes may have lost each other's addresses";
   return hazards_.ForNode({kReset, kPrimaryForgotten, kCorruptMessage}, HazardLog::kAnyNode, {},

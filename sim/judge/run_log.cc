@@ -62,6 +62,7 @@ void RunLog::Add(LogEntry::Kind kind, Instant at, uint32_t node, uint32_t other)
     status.primary = other;
     if (other != kNoNode) joined_shards_[{node, at}] = status.shard = nodes_[other].shard;
   }
+  if (kind == kRemoval) status.removed = true;
   entry.status = status;
   entries_.push_back(entry);
   changes_.push_back(entry);
@@ -111,6 +112,13 @@ bool RunLog::Disturbed(uint32_t a, uint32_t b, Instant from, Instant to, Fault::
   return std::ranges::any_of(faults_, [&](const Fault& fault) {
     return fault.from <= to && from <= fault.EffectEnd() && fault.Affects(a, b) &&
            (kinds.size() == 0 || std::ranges::count(kinds, fault.kind) > 0);
+  });
+}
+
+bool RunLog::LostMember(uint32_t shard, Instant by) const {
+  return std::ranges::any_of(changes_, [&](const LogEntry& entry) {
+    return entry.kind == LogEntry::Kind::kStateDeleted && entry.status.shard == shard &&
+           !entry.status.removed && entry.at <= by;
   });
 }
 

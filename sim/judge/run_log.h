@@ -81,6 +81,7 @@ struct NodeStatus {
   uint32_t primary = kNoNode;  // for a primary: the last one that it had
   uint32_t shard = 0;          // equal for a primary, its replicas and its successors
   Instant changed_at = Instant{} - Seconds(3600);  // its process or its role
+  bool removed = false;                            // by an operator, when it had no slots
 };
 
 struct LogEntry {
@@ -103,7 +104,10 @@ struct LogEntry {
     kForcedFailoverCommand,
     kShutdownCommand,  // or signal
     kSave,
-    kKeysDeleted,  // the key `other`, or kAllKeys
+    kKeysDeleted,   // the key `other`, or kAllKeys
+    kDataRestored,  // its data files are replaced by a copy
+    kRemoval,       // kStateDeleted follows
+    kSeatsMoved,    // an operator has seen that no committee names a removed node
   };
   using Kinds = std::initializer_list<Kind>;
 
@@ -137,6 +141,15 @@ struct ConfigChange {
   std::string value;
 };
 
+// A step of a procedure that has taken time.
+struct ProcedureStep {
+  uint32_t node = 0;  // the first one of its target
+  Instant began;
+  Instant ended;
+  std::string failure;     // empty if it has finished
+  bool disturbed = false;  // by an earlier item that is not one of the procedure's steps
+};
+
 class RunLog {
  public:
   explicit RunLog(std::vector<NodeStatus> first = {}) : first_(first), nodes_(std::move(first)) {}
@@ -155,6 +168,7 @@ class RunLog {
   void AddMigration(const Migration& migration);
   // The node now owns `slots`, which may complete migrations.
   void AddClaim(Instant at, uint32_t node, const SlotSet& slots);
+  void AddStep(ProcedureStep step) { steps_.push_back(std::move(step)); }
   void AddConfigChange(ConfigChange change) { config_changes_.push_back(std::move(change)); }
 
   const std::vector<NodeStatus>& first_status() const { return first_; }
@@ -165,6 +179,7 @@ class RunLog {
   const std::vector<Fault>& faults() const { return faults_; }
   const std::vector<Migration>& migrations() const { return migrations_; }
   const std::vector<ConfigChange>& config_changes() const { return config_changes_; }
+  const std::vector<ProcedureStep>& steps() const { return steps_; }
   const Evictions& evictions() const { return evictions_; }
 
   // Says whether a fault of one of `kinds`, or of any kind if that is empty, affects the two nodes
@@ -172,6 +187,8 @@ class RunLog {
   bool Disturbed(uint32_t a, uint32_t b, Instant from, Instant to, Fault::Kinds kinds = {}) const;
   // Counts the changes in the period, in the node's shard at that time, or anywhere for kNoNode.
   size_t Count(LogEntry::Kinds kinds, uint32_t node, Instant from, Instant to) const;
+  // Says whether a member of the shard, other than a removed one, had a kStateDeleted by then.
+  bool LostMember(uint32_t shard, Instant by = kNever) const;
   // Returns the version of the key after the kStart with that index, or 0 if it is not known.
   uint32_t LoadedVersion(size_t entry, uint32_t key) const;
   // Says whether a command has named the key, or it is known what a node has loaded of it.
@@ -192,6 +209,7 @@ class RunLog {
   std::vector<ConfigChange> config_changes_;
   std::map<std::pair<uint32_t, Instant>, uint32_t> joined_shards_;  // by node and time
   std::map<size_t, std::vector<uint32_t>> loaded_;                  // by entry
+  std::vector<ProcedureStep> steps_;
   Evictions evictions_;
 };
 

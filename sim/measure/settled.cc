@@ -10,7 +10,9 @@ namespace {
 bool FaultsAreOver(const Scenario& scenario, const FailoverTimeline& timeline, Instant now) {
   return !timeline.incidents().empty() &&
          std::ranges::all_of(scenario.timeline, [now](const TimelineItem& item) {
-           return Instant{} + item.latest() + item.length.value_or(Duration{}) < now;
+           // The steps of a procedure have no fixed times.
+           return item.procedure.empty() &&
+                  Instant{} + item.latest() + item.length.value_or(Duration{}) < now;
          });
 }
 

@@ -59,6 +59,8 @@ gossamer_layer(sim_model
     timeline/joining.cc
     timeline/moments.cc
     timeline/node_actions.cc
+    timeline/polling.cc
+    timeline/polling.h
     timeline/scaling.cc
     timeline/slot_mover.cc
     timeline/slot_plan.cc

@@ -121,6 +121,43 @@ void HazardRecorder::OnIncidentEnd(Instant /*at*/, const Incident& incident) {
   std::erase(link_faults_, incident.number);
 }
 
+void HazardRecorder::OnIntervention(Instant at, NodeIndex node, Intervention what) {
+  if (what == Intervention::kRemove) removed_.insert(node);
+  if (what == Intervention::kRestoreState) Add(Hazard::kRestoredState, at, node, SlotsOf(node));
+  if (what == Intervention::kRestoreData) restored_[node] = at;
+  NoteRestoredAlone(at);
+}
+
+// Only a member that runs can show that restored files lack writes.
+void HazardRecorder::NoteRestoredAlone(Instant at) {
+  std::erase_if(restored_, [&](const auto& one) { return SettledAt(one.second) < at; });
+  for (const auto& [node, since] : restored_) {
+    bool has_sibling = false;
+    bool all_run = true;
+    for (NodeIndex other{0}; other.value < world_->node_count(); ++other.value) {
+      const NodeInfo& info = world_->info(other);
+      if (other == node || !info.present || info.shard != world_->info(node).shard) continue;
+      has_sibling = true;
+      all_run = all_run && world_->live(other);
+    }
+    if (!has_sibling || !all_run || !link_faults_.empty())
+      log_.Add({Hazard::kRestoredAlone, node.value, since, since, SlotsOf(node)});
+  }
+}
+
+// If all earlier owners are down and forgotten, the claim has no rival and only has to spread.
+void HazardRecorder::NoteAddedSlots(Instant at, NodeIndex node, const SlotSet& slots) {
+  bool contested = slots_.empty();
+  for (NodeIndex other{0}; other.value < slots_.size(); ++other.value) {
+    SlotSet common = SlotsOf(other);
+    common &= slots;
+    const bool gone = forgotten_.contains(other) && world_->node(other) == nullptr;
+    contested = contested || (other != node && !gone && !common.empty());
+  }
+  log_.Add({Hazard::kManualSlots, node.value, at,
+            contested ? SettledAt(at) : at + longest_timeout_ + Seconds(1), slots});
+}
+
 void HazardRecorder::OnRestart(Instant at, NodeIndex node, bool with_disk) {
   if (!with_disk) Add(Hazard::kBlankDisk, at, node, SlotsOf(node));
   if (world_->node(node) == nullptr) return;
@@ -138,6 +175,7 @@ void HazardRecorder::NoteForget(Instant at, NodeIndex node, const std::string& i
                         : core->state().peers.name(core->state().myself) != name) {
       continue;
     }
+    forgotten_.insert(gone);
     log_.Add({Hazard::kMembership, i, at, until, SlotsOf(gone)});
     if (core != nullptr && core->state().i_am_voting()) {
       Add(Hazard::kPrimaryForgotten, at, gone, SlotsOf(gone));
@@ -146,7 +184,7 @@ void HazardRecorder::NoteForget(Instant at, NodeIndex node, const std::string& i
 }
 
 void HazardRecorder::OnCommand(Instant at, NodeIndex node, std::span<const std::string> arguments) {
-  if (world_->node(node) == nullptr) return;
+  if (world_->node(node) == nullptr || removed_.contains(node)) return;
   const auto is = [arguments](std::string_view beginning) {
     return IsCommand(arguments, beginning);
   };
@@ -159,8 +197,9 @@ void HazardRecorder::OnCommand(Instant at, NodeIndex node, std::span<const std::
   if (is("cluster failover accept-loss")) return AddDataLoss(Hazard::kAcceptedLoss, at, node);
   if (is("cluster forget") && arguments.size() > 2) return NoteForget(at, node, arguments[2]);
   if (is("cluster setslot")) return Add(Hazard::kManualEpoch, at, node, NamedSlots(arguments));
-  if (is("cluster addslots") || is("cluster addslotsrange") || is("cluster delslots") ||
-      is("cluster delslotsrange")) {
+  if (is("cluster addslots") || is("cluster addslotsrange"))
+    return NoteAddedSlots(at, node, NamedSlots(arguments));
+  if (is("cluster delslots") || is("cluster delslotsrange")) {
     return Add(Hazard::kManualSlots, at, node, NamedSlots(arguments));
   }
   // A node that has lost its record begins a new one with the data that it has.
@@ -217,6 +256,7 @@ void HazardRecorder::ExtendAcceptedLoss(HazardLog::Entry* entry) const {
 }
 
 void HazardRecorder::OnSecond(Instant at) {
+  NoteRestoredAlone(at);
   for (uint32_t i = 0; i < world_->node_count(); ++i) {
     const NodeIndex node{i};
     if (world_->node(node) == nullptr) continue;

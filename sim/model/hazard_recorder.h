@@ -4,6 +4,7 @@
 #define GOSSAMER_SIM_MODEL_HAZARD_RECORDER_H_
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <span>
 #include <string>
@@ -25,6 +26,7 @@ class HazardRecorder final : public Observer {
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnIncident(Instant at, const Incident& incident) override;
   void OnIncidentEnd(Instant at, const Incident& incident) override;
+  void OnIntervention(Instant at, NodeIndex node, Intervention what) override;
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
   void OnCommand(Instant at, NodeIndex node, std::span<const std::string> arguments) override;
   void OnCorruptMessage(Instant at, NodeIndex node, NodeIndex from,
@@ -40,6 +42,8 @@ class HazardRecorder final : public Observer {
   // Adds a hazard that affects only the data that the node's shard had by `at`.
   void AddDataLoss(Hazard kind, Instant at, NodeIndex node);
   void NoteForget(Instant at, NodeIndex node, const std::string& id);
+  void NoteAddedSlots(Instant at, NodeIndex node, const SlotSet& slots);
+  void NoteRestoredAlone(Instant at);
   void NoteSlots(NodeIndex node);
   void NoteVoter(Instant at, NodeIndex node);
   void NoteForcedFailover(Instant at, NodeIndex node, const Event& event);
@@ -55,6 +59,9 @@ class HazardRecorder final : public Observer {
   std::vector<uint32_t> link_faults_;  // IDs of the active link faults
   std::set<NodeIndex> forcing_;        // replicas whose last manual failover is by FORCE
   std::set<NodeIndex> old_voters_;  // the primaries that they have replaced, until those step down
+  std::set<NodeIndex> removed_;
+  std::set<NodeIndex> forgotten_;
+  std::map<NodeIndex, Instant> restored_;  // nodes with restored files, until the cluster settles
   Duration longest_timeout_;
 };
 

@@ -4,6 +4,8 @@
 #define GOSSAMER_SIM_NODE_BUS_ACCESS_H_
 
 #include <cstdint>
+#include <map>
+#include <string>
 #include <vector>
 
 #include "core/cluster/cluster_node.h"
@@ -15,10 +17,13 @@ class BusAccess {
  public:
   virtual ~BusAccess() = default;
 
-  // These three are valid also while no process runs.
+  // These four are valid also while no process runs.
   virtual const ClusterOptions& options(uint32_t node) const = 0;
   virtual const Rules& rules(uint32_t node) const = 0;
   virtual bool has_wrong_primaryauth(uint32_t /*node*/) const { return false; }
+  virtual std::map<std::string, std::string> edited_directives(uint32_t /*node*/) const {
+    return {};
+  }
 
   virtual CommandReply Command(uint32_t node, const ClusterCommand& command,
                                const std::vector<SlotKeys>& keys) = 0;

@@ -39,6 +39,15 @@ void Machines::Start(uint32_t node, server::ServerConfig config, bool with_disk)
     files_[node] = NewFiles(node);
     for (NodeObserver* observer : context_.observers) observer->OnNewDisk(node);
   }
+  if (const auto pending = restores_.extract(node)) {
+    const Restore& restore = pending.mapped();
+    files_[node]->Restore(*copies_.at(restore.source), [&](const std::string& path) {
+      // These are sync.conf, and the markers beside it and beside nodes.conf.
+      return !restore.data_only || path.find(".conf") == std::string::npos;
+    });
+    for (NodeObserver* observer : context_.observers)
+      observer->OnRestoredFiles(node, restore.source, restore.data_only);
+  }
   processes_[node] = std::make_unique<NodeProcess>(node, std::move(config), rng_.Next64(),
                                                    files_[node].get(), context_);
   processes_[node]->Start();

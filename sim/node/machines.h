@@ -6,6 +6,7 @@
 #include <bitset>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -60,6 +61,12 @@ class Machines {
   // REQUIRES: no process runs, for both.
   void LosePower(uint32_t node);
   void DeleteFile(uint32_t node, const std::string& path) { files_[node]->Remove(path); }
+  // Keeps a copy of the node's files as they are now, in place of an earlier one.
+  void CopyFiles(uint32_t node) { copies_[node] = files_[node]->Copy(/*synced_only=*/false); }
+  // The next Start of `node` first restores the copy of `source`. REQUIRES: there is one.
+  void RestoreAtStart(uint32_t node, uint32_t source, bool data_only) {
+    restores_[node] = {source, data_only};
+  }
   // Ends all processes and notifies no observer. To be called before an observer is destroyed.
   void StopAll();
   // To be called every second.
@@ -71,6 +78,11 @@ class Machines {
                  absl::FunctionRef<void(const DataState&)> read);
 
  private:
+  struct Restore {
+    uint32_t source = 0;
+    bool data_only = false;
+  };
+
   std::unique_ptr<SimulatedStorage> NewFiles(uint32_t node);
 
   Rng rng_;
@@ -79,6 +91,8 @@ class Machines {
   ProcessContext context_;
   DataChecks checks_;
   std::vector<std::unique_ptr<SimulatedStorage>> files_;
+  std::map<uint32_t, std::unique_ptr<SimulatedStorage>> copies_;  // by node
+  std::map<uint32_t, Restore> restores_;                          // by node
   std::vector<std::unique_ptr<NodeProcess>> processes_;
   std::bitset<kRarePaths> ended_rare_paths_;  // of the processes that have ended
 };

@@ -19,6 +19,8 @@ class NodeObserver {
 
   // The next process starts without the files of the last one.
   virtual void OnNewDisk(uint32_t /*node*/) {}
+  // It starts with earlier files of the node `source`: all of them, or only the data files.
+  virtual void OnRestoredFiles(uint32_t /*node*/, uint32_t /*source*/, bool /*data_only*/) {}
   // A process has loaded its files, and has not served a client yet.
   virtual void OnLoaded(uint32_t /*node*/, server::DataNode* /*data*/) {}
   // A process cannot start from the files that it finds.

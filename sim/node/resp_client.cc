@@ -9,6 +9,15 @@ RespClient::RespClient(SocketPtr socket, const Scheduler* scheduler)
   socket_->set_owner(this);
 }
 
+RespClient::RespClient(SocketPtr socket, const ByteStreams* streams)
+    : RespClient(std::move(socket), &streams->scheduler()) {
+  for (const std::string& password : streams->servers().passwords()) {
+    Send({"AUTH", password}, [this, password](const resp::Reply* reply) {
+      if (reply != nullptr && reply->kind != resp::Reply::Kind::kError) password_ = password;
+    });
+  }
+}
+
 void RespClient::Send(std::span<const std::string_view> arguments, OnReply on_reply) {
   session_.Send(arguments, std::move(on_reply));
   Write();

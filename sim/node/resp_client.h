@@ -23,6 +23,8 @@ class RespClient final : private Socket::Owner {
 
   // The scheduler outlives the client. `socket` may still be connecting. REQUIRES: it is not null.
   RespClient(SocketPtr socket, const Scheduler* scheduler);
+  // The same for a client of the cluster, which first tries each of Servers::passwords.
+  RespClient(SocketPtr socket, const ByteStreams* streams);
   RespClient(const RespClient&) = delete;
   RespClient& operator=(const RespClient&) = delete;
 
@@ -36,6 +38,8 @@ class RespClient final : private Socket::Owner {
 
   bool closed() const { return socket_ == nullptr; }
   size_t unanswered() const { return session_.unanswered(); }
+  // Returns the password that the server has accepted, or an empty string.
+  const std::string& password() const { return password_; }
   // Says what the server has sent that is no reply to a command; empty: nothing.
   const std::string& protocol_error() const { return session_.error(); }
 
@@ -47,6 +51,7 @@ class RespClient final : private Socket::Owner {
   SocketPtr socket_;
   const Scheduler& scheduler_;
   resp::ClientSession session_;
+  std::string password_;
 };
 
 }  // namespace gossamer::sim

@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -85,6 +86,8 @@ class Servers {
   virtual bool refuses_vacant() const { return false; }
   // Says whether packets of the cluster bus get through in that direction.
   virtual bool BusPasses(uint32_t from, uint32_t to) const { return Reachable(from, to); }
+  // Returns the passwords that clients and operators know.
+  virtual std::span<const std::string> passwords() const { return {}; }
 };
 
 }  // namespace gossamer::sim

@@ -143,6 +143,16 @@ std::unique_ptr<SimulatedStorage> SimulatedStorage::Copy(bool synced_only) const
   return copy;
 }
 
+void SimulatedStorage::Restore(const SimulatedStorage& copy,
+                               const std::function<bool(const std::string&)>& selects) {
+  std::erase_if(files_, [&](const auto& file) { return selects(file.first); });
+  for (const auto& [path, content] : copy.files_) {
+    if (!selects(path)) continue;
+    files_[path] = std::make_shared<Content>(
+        Content{content->bytes, content->bytes.size(), ++counts_.replacements});
+  }
+}
+
 void SimulatedStorage::RunJob() {
   if (jobs_.empty()) return;
   const auto [job, done] = std::move(jobs_.front());

@@ -58,6 +58,9 @@ class SimulatedStorage final : public Storage {
   uint64_t VersionOf(const std::string& path) const;
   // Returns the files as a crash would leave them or, with `synced_only`, the worst power loss.
   std::unique_ptr<SimulatedStorage> Copy(bool synced_only) const;
+  // Replaces the files whose paths `selects` accepts by those of `copy`. REQUIRES: no process runs.
+  void Restore(const SimulatedStorage& copy,
+               const std::function<bool(const std::string&)>& selects);
   uint64_t power_losses() const { return power_losses_; }
   bool has_jobs() const { return !jobs_.empty(); }
   // Runs the oldest job, if there is one.

@@ -18,6 +18,18 @@ uint64_t GenerationOf(const sync_replication::Record& record) {
   return record.term / sync_replication::kTermsPerGeneration;
 }
 
+// A proposal that cannot be confirmed blocks all later ones.
+std::string JudgeNewSeats(const sync_replication::Record& before,
+                          const sync_replication::Leader& leader) {
+  const sync_replication::Record& record = leader.record();
+  if (before.term != record.term || before.seats == record.seats) return "";
+  const std::vector<Holder> down = leader.SeatsDown();
+  const auto responds = [&down](const Holder& seat) { return std::ranges::count(down, seat) == 0; };
+  return IsMajority(record.seats, responds)
+             ? ""
+             : "a primary proposes a committee of which no majority responds";
+}
+
 }  // namespace
 
 std::optional<std::string> SyncChecks::Judge(uint32_t node, const server::DataNode& data) {
@@ -40,6 +52,7 @@ std::optional<std::string> SyncChecks::Judge(uint32_t node, const server::DataNo
     return verdict;
   }
   if (!process.proposed || OrderOf(*process.proposed) != OrderOf(leader->record())) {
+    if (process.proposed) judge(JudgeNewSeats(*process.proposed, *leader));
     judge(JudgeProposal(leader->record(), data.data().commit.serving(), &process));
   }
   const std::optional<Record>& confirmed = leader->confirmed();

@@ -20,6 +20,7 @@ gossamer_layer(sim_scenario
     schema/describe.cc
     schema/kind_table.cc
     schema/schema_table.cc
+    schema/schema_timeline.h
     schema/words.cc
     layout/address_mask.cc
     layout/address_mask.h

@@ -24,6 +24,7 @@
 namespace gossamer::guest {
 namespace {
 
+constexpr char kOnlySimulated[] = "it needs simulated nodes";
 constexpr int64_t kMostGuests = 300;
 constexpr char kNoCpuTime[] = "the code of a binary takes no virtual time";
 constexpr char kUseWorkload[] = "a binary needs real keys; use a workload";
@@ -93,6 +94,7 @@ class Remover {
 
   void CheckWorkload(sim::WorkloadSpec* workload) {
     CheckDirectives(&workload->server);
+    RefuseIf(workload->server.erase("requirepass") > 0, "'requirepass'", kOnlySimulated);
     if (RefuseDeletionIf(workload->server.contains("maxmemory-policy")))
       workload->server.erase("maxmemory-policy");
   }
@@ -152,6 +154,9 @@ class Remover {
     RefuseIf(item->mode == "monotonic", "a skew of the monotonic clock",
              "the wall clock can be skewed");
     RefuseIf(!item->pod.with_data && !s_.workload, "'with_data'", kUseWorkload);
+    RefuseIf(item->Is(sim::ActionKind::kEditConfig) || item->Is(sim::ActionKind::kCopyDisk), what,
+             kOnlySimulated);
+    RefuseIf(item->pod.restore != sim::PodSpec::Restore::kNothing, "'restore'", kOnlySimulated);
     RefuseDeletionIf(deletes);
     if (waits_for_event) RefuseUnobserved(item->when);
     CheckDirectives(&item->config);

@@ -66,6 +66,9 @@ void CheckConfig(const std::map<std::string, std::string>& config, sim::SourcePl
 std::string_view SimulatedKey(const sim::TimelineItem& item) {
   const sim::PodSpec usual;
   if (!item.when.empty()) return "when";
+  if (!item.procedure.empty()) return item.concurrent ? "during" : "procedure";
+  if (item.until) return "until";
+  if (item.pod.restore != usual.restore) return "restore";
   if (item.pod.address != usual.address) return "address";
   if (item.pod.rules) return "rules";
   if (!item.pod.with_data) return "with_data";
@@ -87,7 +90,8 @@ void RefuseWithReal(const std::string& what, sim::SourcePlace place, sim::Diagno
 void CheckScenario(const sim::Scenario& scenario, sim::DiagnosticSink* sink) {
   for (const sim::TimelineItem& item : scenario.timeline) {
     CheckConfig(item.config, item.place, sink);
-    if (item.Is(sim::ActionKind::kCommand) || sim::IsScaling(item)) {
+    if (item.Is(sim::ActionKind::kCommand) || item.Is(sim::ActionKind::kEditConfig) ||
+        item.Is(sim::ActionKind::kCopyDisk) || sim::IsScaling(item)) {
       RefuseWithReal("action '" + std::string(sim::WordOf(item)) + "'", item.place, sink);
     } else if (item.mode == "atomic") {
       RefuseWithReal("mode 'atomic'", item.place, sink);

@@ -28,7 +28,7 @@ bool Affects(const Incident& fault, const std::vector<uint32_t>& nodes) {
 }  // namespace
 
 void SyncProgress::OnIncident(Instant at, const Incident& incident) {
-  disturbed_ = at;
+  if (!incident.item->Is(ActionKind::kWait)) disturbed_ = at;
   if (Slows(incident)) slowing_.push_back(&incident);
 }
 

@@ -115,4 +115,10 @@ void EpochsMonotonic::OnRestart(Instant at, NodeIndex node, bool with_disk) {
   Look(at, node);
 }
 
+void EpochsMonotonic::OnIntervention(Instant /*at*/, NodeIndex node, Intervention what) {
+  // A node that is removed may be reset.
+  if (what == Intervention::kRestoreState || what == Intervention::kRemove)
+    floor_[node.value] = durable_[node.value] = {};
+}
+
 }  // namespace gossamer::sim

@@ -29,6 +29,7 @@ class EpochsMonotonic : public Checker {
   void OnVoteSent(Instant at, NodeIndex from, NodeIndex to, const Message& message,
                   const DurableEpochs& durable) override;
   void OnIncident(Instant at, const Incident& incident) override;
+  void OnIntervention(Instant at, NodeIndex node, Intervention what) override;
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
   void OnSecond(Instant at) override;
 

@@ -28,8 +28,9 @@ void FreshViews::OnEvent(Instant at, NodeIndex node, const Event& event) {
   using enum Hazard;
   std::string_view exemption = OtherRules(node);
   if (exemption.empty()) {
-    exemption = probe().hazards().ForNode({kCorruptMessage, kReset, kMembership, kBlankDisk},
-                                          HazardLog::kAnyNode, at);
+    exemption = probe().hazards().ForNode(
+        {kCorruptMessage, kReset, kMembership, kBlankDisk, kRestoredState}, HazardLog::kAnyNode,
+        at);
   }
   ReportUnless(exemption, at, node, absl::StrCat(NodeText(node), " ", problem));
 }

@@ -120,7 +120,9 @@ std::string_view ReplicationTree::ExemptionOf(Instant at, NodeIndex node,
     const std::string_view corrupt = hazards.ForNode({kCorruptMessage}, one.value, at);
     if (!corrupt.empty()) return corrupt;
     reassigned |=
-        !hazards.ForNode({kReset, kBlankDisk, kMembership, kTakeover}, one.value, at).empty();
+        !hazards
+             .ForNode({kReset, kBlankDisk, kRestoredState, kMembership, kTakeover}, one.value, at)
+             .empty();
     if (other_rules.empty()) other_rules = OtherRules(one);
   }
   return reassigned ? other_rules : "";

@@ -24,6 +24,7 @@ class VoteOnce : public Checker {
   }
   void OnVoteSent(Instant at, NodeIndex from, NodeIndex to, const Message& message,
                   const DurableEpochs& durable) override;
+  void OnIntervention(Instant at, NodeIndex node, Intervention what) override;
   void OnRestart(Instant at, NodeIndex node, bool with_disk) override;
 
  private:

@@ -111,6 +111,9 @@ enum class Intervention : uint8_t {
   kDeleteState,  // its nodes.conf or sync.conf, or the whole node
   kNewAddress,
   kReusedAddress,
+  kRestoreData,   // its data files are replaced by a copy
+  kRestoreState,  // so are its nodes.conf and sync.conf
+  kRemove,        // an operator begins to remove it from the cluster; it has no slots
 };
 
 // An operator's request to move slots with their keys.

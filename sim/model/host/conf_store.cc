@@ -142,6 +142,18 @@ void DropUnsavedSuspicions(const State& last, Instant saved_at, NodesConf* conf)
 
 }  // namespace
 
+std::optional<NodesConf> StoredConf(const Host& host, Instant now) {
+  const bool runs = host.node != nullptr;
+  const ClusterNode* const last = runs ? host.node.get() : host.remains.get();
+  if (last == nullptr) return std::nullopt;
+  NodesConf conf = last->Serialize(runs ? host.ClocksAt(now) : host.died);
+  const SavedSelf& saved = !runs && host.died_with_host ? host.disk.durable() : host.disk.written();
+  PutBack(saved, &conf);
+  // Gossamer's rules have to cope with the worst case, in which every suspicion was saved.
+  if (last->state().rules.saves_inline) DropUnsavedSuspicions(last->state(), saved.at, &conf);
+  return conf;
+}
+
 void ConfStore::Save(uint32_t node, const Persist& persist) {
   Host& h = hosts_[node];
   run_.trace->Record(TraceTag::kPersist, now(), node,
@@ -210,13 +222,10 @@ void ConfStore::Stall(uint32_t node, Instant until) {
 std::optional<NodesConf> ConfStore::Reopen(uint32_t node, bool with_disk) {
   Host& h = hosts_[node];
   std::optional<NodesConf> conf;
-  if (with_disk && h.remains != nullptr) {
-    conf = h.remains->Serialize(h.died);
-    const SavedSelf& saved = h.died_with_host ? h.disk.durable() : h.disk.written();
-    PutBack(saved, &*conf);
-    // Gossamer's rules have to cope with the worst case, in which every suspicion was saved.
-    const State& last = h.remains->state();
-    if (last.rules.saves_inline) DropUnsavedSuspicions(last, saved.at, &*conf);
+  if (const auto restored = std::exchange(h.restored_conf, nullptr)) {
+    conf = *restored;
+  } else if (with_disk) {
+    conf = StoredConf(h, now());
   }
   h.disk.ResetTickets();
   h.released = {};

@@ -16,6 +16,9 @@
 
 namespace gossamer::sim {
 
+// Returns the nodes.conf that the host's disk has now, if any.
+std::optional<NodesConf> StoredConf(const Host& host, Instant now);
+
 class ConfStore {
  public:
   ConfStore(const RunContext& run, std::span<Host> hosts) : run_(run), hosts_(hosts) {}

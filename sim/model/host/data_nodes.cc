@@ -42,7 +42,9 @@ struct DataNodes::Impl {
 
   server::ServerConfig ConfigOf(uint32_t node) const {
     if (const BusAccess* bus = machines.bus()) {
-      server::ServerConfig config = NodeConfig(spec, bus->options(node), bus->rules(node));
+      WorkloadSpec edited = spec;
+      for (const auto& [name, value] : bus->edited_directives(node)) edited.server[name] = value;
+      server::ServerConfig config = NodeConfig(edited, bus->options(node), bus->rules(node));
       if (bus->has_wrong_primaryauth(node)) config.primary_auth = kWrongPrimaryAuth;
       return config;
     }

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "core/cluster/text/node_view.h"
+#include "sim/scenario/types/added_nodes.h"
 
 namespace gossamer::sim {
 
@@ -21,7 +22,8 @@ DataServers::DataServers(const Scenario& scenario, const std::vector<NodeInfo>* 
       between_zones_(scenario.between_zones.value_or(scenario.latency).quantiles),
       data_have_threads_(scenario.cpu.preset == "gossamer"),
       refuses_vacant_(scenario.refuses_vanished),
-      dns_delay_(scenario.dns_delay) {}
+      dns_delay_(scenario.dns_delay),
+      passwords_(PasswordsOf(scenario)) {}
 
 bool DataServers::HasIp(uint32_t node, std::string_view ip) const {
   return nodes_[node].ip == ip && network_.topology().has_address(node);

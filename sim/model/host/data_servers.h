@@ -52,6 +52,7 @@ class DataServers final : public Servers {
   uint32_t AddressOf(std::string_view host_and_port) const override;
   uint32_t HolderOf(uint32_t address) const override;
   bool refuses_vacant() const override { return refuses_vacant_; }
+  std::span<const std::string> passwords() const override { return passwords_; }
   bool BusPasses(uint32_t from, uint32_t to) const override {
     return network_.topology().Passes(from, to);
   }
@@ -78,6 +79,7 @@ class DataServers final : public Servers {
   bool data_have_threads_;  // the data plane has its own thread, apart from the bus
   bool refuses_vacant_;
   Duration dns_delay_;
+  std::vector<std::string> passwords_;
   // Addresses get their numbers on first use.
   mutable std::vector<Address> addresses_;
   mutable std::map<std::string, uint32_t, std::less<>> address_numbers_;

@@ -6,6 +6,7 @@
 
 #include <bitset>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -115,6 +116,8 @@ struct Host : NodeClock {
   bool is_guest = false;                    // `node` only mirrors a real program (guests.h)
   std::string named_rules = {};             // by an override or a restart; they select the program
   BlockedInterval last_blocked = {};        // by an fsync of nodes.conf
+  std::map<std::string, std::string> edited_directives = {};  // in its configuration file
+  std::shared_ptr<const NodesConf> restored_conf = nullptr;   // for the next process
 };
 
 // Says whether the server has atomic slot migration and `shutdown-on-sigterm failover`.

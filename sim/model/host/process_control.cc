@@ -114,7 +114,7 @@ bool ProcessControl::Restart(uint32_t node, bool with_disk) {
     data_->OnRestart(node, with_disk);
     return true;
   }
-  if (with_disk && h.disk.corrupt()) return false;
+  if (with_disk && h.disk.corrupt() && h.restored_conf == nullptr) return false;
   const std::optional<NodesConf> conf = conf_->Reopen(node, with_disk);
   data_->OnRestart(node, conf.has_value());
   Boot(node, conf, false);

@@ -86,6 +86,9 @@ class RealData final : public DataPlane, private BusAccess, private NodeObserver
   bool has_wrong_primaryauth(uint32_t node) const override {
     return hosts_[node].link_down_for.has_value();
   }
+  std::map<std::string, std::string> edited_directives(uint32_t node) const override {
+    return hosts_[node].edited_directives;
+  }
   CommandReply Command(uint32_t node, const ClusterCommand& command,
                        const std::vector<SlotKeys>& keys) override;
   void OnSyncRequest(uint32_t node, const SyncRequest& request) override;

@@ -1,6 +1,7 @@
 #include "sim/model/outside/final_read.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "core/slots/key_slot.h"
@@ -12,18 +13,31 @@ namespace {
 
 constexpr char kReadsWhenDown[] = "cluster-allow-reads-when-down";
 
+// Says whether most of the first running nodes do not know the node.
+bool IsOutsider(NodeKey node, const Servers& servers) {
+  constexpr int kAskedNodes = 25;
+  int asked = 0;
+  int know_it = 0;
+  for (uint32_t i = 0; i < servers.size() && asked < kAskedNodes; ++i) {
+    if (servers.node(i) == nullptr) continue;
+    ++asked;
+    if (servers.node(i)->state().peers.Contains(node)) ++know_it;
+  }
+  return know_it * 2 < asked;
+}
+
 }  // namespace
 
 std::vector<uint32_t> SlotClaimants(const Servers& servers) {
-  std::vector<std::pair<Epoch, uint32_t>> primaries;
+  std::vector<std::tuple<bool, Epoch, uint32_t>> primaries;
   for (uint32_t i = 0; i < servers.size(); ++i) {
     if (servers.node(i) == nullptr || !servers.node(i)->state().i_am_voting()) continue;
     const State& s = servers.node(i)->state();
-    primaries.emplace_back(s.peers.facts(s.myself).config_epoch, i);
+    primaries.emplace_back(!IsOutsider(s.myself, servers), s.peers.facts(s.myself).config_epoch, i);
   }
   std::ranges::sort(primaries);
   std::vector<uint32_t> claimants(kSlots, kNoServer);
-  for (const auto& [epoch, node] : primaries) {
+  for (const auto& [member, epoch, node] : primaries) {
     const State& s = servers.node(node)->state();
     for (const SlotRange range : s.peers.facts(s.myself).slots->set().Ranges())
       FillRange(range, node, &claimants);

@@ -20,6 +20,7 @@
 namespace gossamer::sim {
 
 // Returns, by slot, the running node that claims it with the highest epoch, or kNoServer.
+// A node that the cluster has forgotten counts only for slots that no member claims.
 std::vector<uint32_t> SlotClaimants(const Servers& servers);
 
 class FinalRead {

@@ -22,8 +22,7 @@ static_assert(judge::kNoNode == kNobody);
 
 // After one of these, a node may refuse clients or replicas.
 constexpr std::string_view kLockingDirectives[] = {
-    "requirepass", "masterauth", "primaryauth", "masteruser",     "primaryuser",
-    "port",        "bind",       "maxclients",  "protected-mode", "tls-replication"};
+    "masteruser", "primaryuser", "port", "bind", "maxclients", "protected-mode", "tls-replication"};
 constexpr std::string_view kDeletingCommands[] = {"flushall", "flushdb", "cluster flushslot",
                                                   "debug reload nosave"};
 constexpr std::string_view kDivergingCommands[] = {"debug populate", "debug reload nosave",
@@ -88,17 +87,21 @@ std::vector<std::string> ArgumentsOf(const Incident& incident) {
 
 RunLogger::RunLogger(const Scenario& scenario, const std::vector<NodeInfo>& nodes,
                      const Hosts& hosts, const ClientSide& side, const HazardLog& hazards)
-    : infos_(nodes),
+    : scenario_(scenario),
+      infos_(nodes),
       hosts_(hosts),
       side_(side),
       log_(FirstStatus(hosts)),
       replicas_(side.compared_keys, &log_, &hazards),
+      passwords_(side.streams->servers().passwords()),
       nodes_(hosts.size()) {
   for (uint32_t i = 0; i < hosts.size(); ++i) {
     SetDown({}, i, nodes[i].present && !hosts.running(i));
+    if (hosts.running(i)) ReadPasswords(i);
     // It cannot log in to other nodes, also not for a data check.
     if (hosts.host(i).link_down_for) AddNodeFault(LoggedFault::kSlowed, i, {}, kNever);
   }
+  UpdateLocks({});
   if (scenario.layout != nullptr) AddOpenSlots(*scenario.layout);
   side.streams->set_connection_observer([this](uint32_t from, uint32_t to) {
     log_.AddConnection(side_.streams->scheduler().now(), from, to);
@@ -195,8 +198,39 @@ void RunLogger::SetDown(Instant at, uint32_t node, bool down) {
   if (!down && fault) log_.EndFault(*std::exchange(fault, std::nullopt), at);
 }
 
+void RunLogger::ReadPasswords(uint32_t node) {
+  std::map<std::string, std::string> directives = hosts_.host(node).edited_directives;
+  directives.insert(scenario_.workload->server.begin(), scenario_.workload->server.end());
+  passwords_.OnStart(node, std::move(directives));
+}
+
+void RunLogger::UpdateLocks(Instant at) {
+  for (uint32_t node = 0; node < nodes_.size(); ++node) {
+    std::optional<size_t>& fault = nodes_[node].locked;
+    const bool locked = passwords_.IsLocked(node);
+    if (locked && !fault) fault = AddNodeFault(LoggedFault::kLocked, node, at, kNever);
+    if (!locked && fault) log_.EndFault(*std::exchange(fault, std::nullopt), at);
+  }
+}
+
+void RunLogger::OnProgress(Instant at, const Incident& incident) {
+  const TimelineItem& item = *incident.item;
+  if (!item.is_step() || !incident.progress->took || incident.victims.empty()) return;
+  judge::ProcedureStep step{incident.victims.front().value, incident.at, at, "",
+                            procedures_.size() > 1};
+  if (incident.progress->gave_up) {
+    step.failure = (incident.refusals.empty() ? "" : incident.refusals.front() + "; ") + item.text;
+  } else if (item.until == Condition::kSeatsMoved) {
+    log_.Add(EntryKind::kSeatsMoved, at, step.node);
+  }
+  log_.AddStep(std::move(step));
+  // What the operator has waited for holds from now on.
+  SampleAll(at);
+}
+
 void RunLogger::OnIncident(Instant at, const Incident& incident) {
   const TimelineItem& item = *incident.item;
+  if (!incident.victims.empty()) procedures_.insert(item.is_step() ? item.procedure : "");
   if (item.Is(ActionKind::kCommand)) return OnCommandSent(at, incident);
   std::set<uint32_t> shards;
   for (const NodeIndex node : incident.victims) shards.insert(log_.status()[node.value].shard);
@@ -227,6 +261,13 @@ void RunLogger::OnIntervention(Instant at, NodeIndex node, Intervention what) {
   switch (what) {
     case Intervention::kDeleteData:
       return log_.Add(EntryKind::kDataDeleted, at, node.value);
+    case Intervention::kRestoreData:
+      return log_.Add(EntryKind::kDataRestored, at, node.value);
+    case Intervention::kRestoreState:
+      return;
+    case Intervention::kRemove:
+      log_.Add(EntryKind::kRemoval, at, node.value);
+      [[fallthrough]];
     case Intervention::kDeleteState:
       return log_.Add(EntryKind::kStateDeleted, at, node.value);
     case Intervention::kNewAddress:
@@ -262,6 +303,7 @@ void RunLogger::OnProcess(Instant at, NodeIndex node, ProcessChange change) {
       std::exchange(n.stop, std::nullopt).value_or(provoked ? EntryKind::kKill : EntryKind::kExit);
   log_.Add(kind, at, node.value);
   if (change == ProcessChange::kHostLost) log_.Add(EntryKind::kPowerLoss, at, node.value);
+  passwords_.OnStop(node.value);
   if (kind != EntryKind::kExit) SetDown(at, node.value, true);
 }
 
@@ -270,6 +312,8 @@ void RunLogger::OnRestart(Instant at, NodeIndex node, bool /*with_disk*/) {
   const State& s = StateOf(node.value);
   if (s.i_am_replica()) UpdateRole(at, node.value);
   log_.Add(EntryKind::kStart, at, node.value, s.rules.name == "gossamer" ? 1 : 0);
+  ReadPasswords(node.value);
+  UpdateLocks(at);
   if (side_.loaded) log_.AddLoaded(side_.loaded(node.value));
   UpdateRole(at, node.value);
 }
@@ -310,7 +354,9 @@ void RunLogger::OnCommand(Instant at, NodeIndex node, std::span<const std::strin
     const int64_t length_ms = std::min(ParseInteger(arguments[2]).value_or(0), kEndless.ms());
     AddNodeFault(LoggedFault::kLocked, node.value, at, at + Millis(length_ms));
   }
-  bool locks = IsCommand(arguments, "acl setuser default");
+  passwords_.OnCommand(node.value, arguments);
+  UpdateLocks(at);
+  bool locks = false;
   for (size_t i = 2; IsCommand(arguments, "config set") && i + 1 < arguments.size(); i += 2) {
     log_.AddConfigChange({at, node.value, Lower(arguments[i]), Lower(arguments[i + 1])});
     locks = locks || std::ranges::count(kLockingDirectives, Lower(arguments[i])) > 0;

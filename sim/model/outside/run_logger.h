@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/judge/passwords.h"
 #include "sim/judge/replica_checks.h"
 #include "sim/judge/run_log.h"
 #include "sim/model/common/client_side.h"
@@ -38,6 +39,7 @@ class RunLogger final : public Observer {
   void OnSecond(Instant at) override;
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnIncident(Instant at, const Incident& incident) override;
+  void OnProgress(Instant at, const Incident& incident) override;
   void OnIncidentEnd(Instant at, const Incident& incident) override;
   void OnIntervention(Instant at, NodeIndex node, Intervention what) override;
   void OnProcess(Instant at, NodeIndex node, ProcessChange change) override;
@@ -49,6 +51,7 @@ class RunLogger final : public Observer {
   struct Node {
     std::optional<judge::LogEntry::Kind> stop;  // how the timeline has asked it to stop
     std::optional<size_t> down;                 // the index of the fault
+    std::optional<size_t> locked;               // likewise, while passwords do not match
     // A command of the timeline that may have run although no reply has arrived.
     const Incident* unanswered = nullptr;
   };
@@ -58,16 +61,21 @@ class RunLogger final : public Observer {
   void AddOpenSlots(const NodesConf& layout);
   size_t AddNodeFault(judge::Fault::Kind kind, uint32_t node, Instant from, Instant until);
   void SetDown(Instant at, uint32_t node, bool down);
+  void ReadPasswords(uint32_t node);
+  void UpdateLocks(Instant at);
   void UpdateRole(Instant at, uint32_t node);
   void OnCommandSent(Instant at, const Incident& incident);
   void OnClusterCommand(Instant at, uint32_t node, std::span<const std::string> arguments);
   void NoteDeletions(Instant at, uint32_t node, std::span<const std::string> arguments);
 
+  const Scenario& scenario_;
   const std::vector<NodeInfo>& infos_;
   const Hosts& hosts_;
   const ClientSide& side_;
   judge::RunLog log_;
   judge::ReplicaChecks replicas_;
+  judge::Passwords passwords_;
+  std::set<std::string> procedures_;  // that have begun; an empty name stands for all other items
   std::vector<Node> nodes_;
   std::map<uint32_t, size_t> faults_;  // by incident
   bool has_deleting_script_ = false;   // an operator has sent one

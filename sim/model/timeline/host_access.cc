@@ -6,9 +6,11 @@
 #include "core/cluster/settings/config_options.h"
 #include "sim/clients/operators.h"
 #include "sim/model/common/kinds.h"
+#include "sim/model/host/data_nodes.h"
 #include "sim/model/host/guests.h"
 #include "sim/model/start/start.h"
 #include "sim/model/timeline/node_actions.h"
+#include "sim/node/machines.h"
 
 namespace gossamer::sim {
 namespace {
@@ -223,6 +225,9 @@ void HostAccess::AwaitSuccessor(NodeIndex node, Instant deadline) {
 
 std::string HostAccess::StartPod(NodeIndex node, bool with_disk, const PodSpec& pod) {
   if (!(*nodes_)[node.value].present) return "has been removed";
+  const bool restores = pod.restore != PodSpec::Restore::kNothing;
+  if (restores && !copied_confs_.contains(pod.copy_of.value_or(node.value)))
+    return "has no copy to restore";
   ended_by_[node.value] = kNoFault;
   Kill(node, pod);
   if (!network_->topology().has_address(node.value)) {
@@ -231,6 +236,7 @@ std::string HostAccess::StartPod(NodeIndex node, bool with_disk, const PodSpec& 
   Host& host = hosts_->host(node.value);
   if (pod.rules) host.rules = RulesOf(*pod.rules, pod.bugs, bugs_);
   host.named_rules = pod.rules.value_or(host.named_rules);
+  if (restores) with_disk = RestoreFiles(node, with_disk, pod);
   if (host.incarnation > 0) {
     if (!with_disk || !pod.with_data) Announce(node, Intervention::kDeleteData);
     if (!with_disk || !pod.with_sync_conf || host.disk.corrupt())
@@ -247,6 +253,30 @@ std::string HostAccess::StartPod(NodeIndex node, bool with_disk, const PodSpec& 
   network_->SetHostUp(node.value);
   BeginWork(node, Work::kLoading, loading);
   return {};
+}
+
+void HostAccess::EditConfig(NodeIndex node, const std::map<std::string, std::string>& directives) {
+  for (const auto& [name, value] : directives)
+    hosts_->host(node.value).edited_directives[name] = value;
+}
+
+void HostAccess::CopyDisk(NodeIndex node) {
+  const std::optional<NodesConf> conf = StoredConf(HostOf(node), now());
+  if (!conf) return;
+  copied_confs_[node.value] = std::make_shared<const NodesConf>(*conf);
+  hosts_->data_nodes()->machines().CopyFiles(node.value);
+}
+
+bool HostAccess::RestoreFiles(NodeIndex node, bool with_disk, const PodSpec& pod) {
+  const auto source = static_cast<uint32_t>(pod.copy_of.value_or(node.value));
+  const bool data_only = pod.restore == PodSpec::Restore::kData;
+  hosts_->data_nodes()->machines().RestoreAtStart(node.value, source, data_only);
+  if (!with_disk || (!data_only && source != node.value)) return false;
+  Announce(node, Intervention::kRestoreData);
+  if (data_only) return true;
+  Announce(node, Intervention::kRestoreState);
+  hosts_->host(node.value).restored_conf = copied_confs_.at(source);
+  return true;
 }
 
 void HostAccess::BeginWork(NodeIndex node, Work::Kind what, Duration length) {
@@ -279,17 +309,19 @@ std::string HostAccess::Boot(NodeIndex node, bool with_disk) {
   return {};
 }
 
-void HostAccess::Add(NodeIndex node) {
+std::string HostAccess::Add(NodeIndex node, const PodSpec& pod) {
   NodeInfo& info = (*nodes_)[node.value];
   info.present = true;
-  Restart(node, /*with_disk=*/false);
+  std::string refused = StartPod(node, /*with_disk=*/false, pod);
+  info.present = refused.empty();
+  if (!info.present) return refused;
   const State& state = StateOf(node);
   info.name = state.peers.name(state.myself);
+  return {};
 }
 
 void HostAccess::Remove(NodeIndex node) {
   Kill(node, {});
-  Announce(node, Intervention::kDeleteState);
   network_->ReleaseAddress(node.value);
   ended_by_[node.value] = kNoFault;
   (*nodes_)[node.value].present = false;

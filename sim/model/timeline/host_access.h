@@ -53,8 +53,13 @@ class HostAccess : public ClusterAccess {
   void LoseHost(NodeIndex node, const PodSpec& pod);
   // Handles an event of kind::kDataFile.
   void FinishWork(const TimedEvent& event);
-  // Starts a node that is not present, with an empty disk.
-  void Add(NodeIndex node);
+  // Starts a node that is not present, with an empty disk or what `pod` restores.
+  std::string Add(NodeIndex node, const PodSpec& pod = {});
+  // These two also work while the node is down. REQUIRES: it is simulated, with a workload.
+  void EditConfig(NodeIndex node, const std::map<std::string, std::string>& directives);
+  void CopyDisk(NodeIndex node);
+  // Notifies the observers of what is about to happen.
+  void Announce(NodeIndex node, Intervention what) const;
   // Ends a node for good, and frees its address.
   void Remove(NodeIndex node);
 
@@ -64,6 +69,8 @@ class HostAccess : public ClusterAccess {
   bool Reachable(NodeIndex a, NodeIndex b) const { return network_->Reachable(a.value, b.value); }
   // Says whether the nodes store keys, as they do with a workload.
   bool has_keys() const { return hosts_->operators() != nullptr; }
+  // Returns null unless has_keys().
+  Operators* operators() const { return hosts_->operators(); }
   const DataSize& data_size() const { return hosts_->replication().data_size(); }
 
   // The fault that killed a process restarts it, unless something else has done so meanwhile.
@@ -82,7 +89,8 @@ class HostAccess : public ClusterAccess {
     Instant deadline = {};  // of kHandingOver
   };
 
-  void Announce(NodeIndex node, Intervention what) const;
+  // Returns whether the node then has a nodes.conf.
+  bool RestoreFiles(NodeIndex node, bool with_disk, const PodSpec& pod);
   bool loads(uint32_t node) const { return work_[node].kind == Work::kLoading; }
   // Says whether there is a data set to save or to load.
   bool HasData(NodeIndex node, const PodSpec& pod) const {
@@ -104,9 +112,10 @@ class HostAccess : public ClusterAccess {
   std::vector<NodeInfo>* nodes_;
   std::vector<Bug> bugs_;
   SelectView view_;
-  std::vector<uint32_t> moves_;     // address changes, by node
-  std::vector<uint32_t> ended_by_;  // by node
-  std::vector<Work> work_;          // by node
+  std::vector<uint32_t> moves_;                                       // address changes, by node
+  std::vector<uint32_t> ended_by_;                                    // by node
+  std::vector<Work> work_;                                            // by node
+  std::map<int64_t, std::shared_ptr<const NodesConf>> copied_confs_;  // by node
 };
 
 }  // namespace gossamer::sim

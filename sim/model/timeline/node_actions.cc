@@ -151,9 +151,10 @@ std::vector<NodeIndex> ChooseVictims(const TimelineItem& item, ClusterAccess* cl
 
 ActionPlan PlanAction(const TimelineItem& item, ClusterAccess* cluster, Rng* rng,
                       RefusalTexts* refusals) {
-  const bool down_too = item.action == ActionKind::kRestart ||
-                        item.action == ActionKind::kConfigSet ||
-                        item.action == ActionKind::kRemoveNode;
+  const bool down_too =
+      item.action == ActionKind::kRestart || item.action == ActionKind::kConfigSet ||
+      item.action == ActionKind::kRemoveNode || item.action == ActionKind::kEditConfig ||
+      item.action == ActionKind::kCopyDisk || item.until.has_value();
   const SelectView& view = cluster->view();
   ActionPlan plan;
   plan.nodes = Select(item.target, view, down_too ? Selectable::kAny : Selectable::kUp, rng);

@@ -13,6 +13,7 @@ constexpr Duration kScalingPoll = Millis(100);
 // A drained node stays for a moment, and at most so long for all nodes to learn of the new owners.
 constexpr Duration kDrainedPause = Seconds(1);
 constexpr Duration kDrainedPatience = Seconds(60);
+constexpr Duration kStopAfterReset = Seconds(2);
 
 bool HasMet(const State& observer, NodeKey key) {
   return key.valid() && observer.peers.Contains(key) && !observer.peers.Has(key, flag::kHandshake);
@@ -26,14 +27,19 @@ Scaling::Scaling(const std::vector<NodeIndex>& others, HostAccess* cluster, Inci
   for (const NodeIndex node : incident->victims) {
     if (item.Is(ActionKind::kAddNode)) {
       const bool primary = (*cluster->view().nodes)[node.value].starts_as_primary;
-      cluster->Add(node);
+      if (!NoteRefusal(node, cluster->Add(node, item.pod), &incident->refusals)) {
+        progress_.gave_up = true;
+        continue;
+      }
+      // Only an empty node can join.
+      if (item.pod.copy_of) cluster->SendCommand(node, {"FLUSHALL"}, &incident->refusals);
       joining_.emplace_back(node, Joining(node, /*as_replica=*/!primary, cluster->now()));
     }
     if (item.Is(ActionKind::kRemoveNode)) leaving_.push_back(node);
     const auto to = std::ranges::find_if(others, [node](NodeIndex other) { return other != node; });
     if (to != others.end()) moves_.push_back({node, *to, item.slots});
   }
-  progress_.gave_up = incident->victims.empty() || (item.to && moves_.empty());
+  progress_.gave_up |= incident->victims.empty() || (item.to && moves_.empty());
   if (item.Is(ActionKind::kRebalance) || LeavingOwner()) PlanBalance();
 }
 
@@ -140,6 +146,7 @@ void Scaling::ReassignReplicas() {
 }
 
 std::optional<Duration> Scaling::RemoveNodes() {
+  for (const NodeIndex node : reset_) cluster_->Remove(node);
   if (progress_.gave_up || leaving_.empty()) return std::nullopt;
   if (!drained_) {
     drained_ = cluster_->now();
@@ -152,11 +159,18 @@ std::optional<Duration> Scaling::RemoveNodes() {
     return std::nullopt;
   }
   ReassignReplicas();
-  for (const NodeIndex node : leaving_) cluster_->Remove(node);
+  const bool resets = incident_->item->reset_first;
+  for (const NodeIndex node : leaving_) {
+    cluster_->Announce(node, Intervention::kRemove);
+    if (!resets) cluster_->Remove(node);
+  }
   for (const NodeIndex node : leaving_) {
     ForgetEverywhere(node, cluster_->ContactOf(node).id, cluster_, &incident_->refusals);
+    if (resets) NoteRefusal(node, cluster_->Command(node, {"RESET", "SOFT"}), &incident_->refusals);
   }
-  return std::nullopt;
+  if (!resets) return std::nullopt;
+  reset_.swap(leaving_);
+  return kStopAfterReset;
 }
 
 std::optional<Duration> Scaling::Continue() {

@@ -53,6 +53,7 @@ class Scaling {
   size_t next_move_ = 0;
   std::optional<SlotMover> mover_;
   std::vector<NodeIndex> leaving_;
+  std::vector<NodeIndex> reset_;    // they have left, and still run
   std::optional<Instant> drained_;  // when the last move ended
 };
 

@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <functional>
 #include <memory>
+#include <set>
 #include <utility>
 
 #include "sim/model/common/kinds.h"
 #include "sim/model/host/guests.h"
 #include "sim/model/timeline/moments.h"
+#include "sim/model/timeline/polling.h"
 #include "sim/model/timeline/trigger_watch.h"
 #include "sim/scenario/types/added_nodes.h"
 
@@ -84,14 +86,37 @@ Timeline::Timeline(const Scenario& scenario, const RunContext& run, Hosts* hosts
 
 void Timeline::Schedule() {
   const std::vector<Instant> moments = DrawMoments(scenario_.timeline, run_.seed);
+  std::set<std::string> begun;  // procedures
   for (uint32_t i = 0; i < moments.size(); ++i) {
     const TimelineItem& item = scenario_.timeline[i];
-    // An item whose trigger never comes is reported at the end of its range.
-    const Instant at = item.when.empty() ? moments[i] : Instant{} + item.latest();
-    run_.queue->Add(at, kWorldActor, kWorldActor, {.index = i, .kind = kind::kTimeline});
-    if (item.when.empty() || trigger_watch_ != nullptr) continue;
-    trigger_watch_ = std::make_unique<TriggerWatch>(scenario_.timeline,
-                                                    std::bind_front(&Timeline::Trigger, this));
+    if (!item.when.empty() && trigger_watch_ == nullptr) {
+      trigger_watch_ = std::make_shared<TriggerWatch>(scenario_.timeline,
+                                                      std::bind_front(&Timeline::Trigger, this));
+    }
+    entries_[i].moment = item.when.empty() ? moments[i] : Instant{} + item.at;
+    if (!begun.contains(item.procedure)) Enqueue(i);
+    if (item.is_step()) begun.insert(item.procedure);
+  }
+}
+
+Observer* Timeline::trigger_watch() const { return trigger_watch_.get(); }
+
+void Timeline::Enqueue(uint32_t number) {
+  const TimelineItem& item = scenario_.timeline[number];
+  const Instant from = std::max(now(), entries_[number].moment);
+  if (!item.when.empty()) trigger_watch_->Watch(number, from);
+  // An item whose trigger never comes is reported at the end of its range.
+  run_.queue->Add(from + (item.when.empty() ? item.delay : item.spread), kWorldActor, kWorldActor,
+                  {.index = number, .kind = kind::kTimeline});
+}
+
+void Timeline::OnFinished(uint32_t number) {
+  const std::vector<TimelineItem>& items = scenario_.timeline;
+  if (!items[number].is_step()) return;
+  for (uint32_t next = number + 1; next < items.size(); ++next) {
+    if (items[next].procedure != items[number].procedure) continue;
+    Enqueue(next);
+    if (items[next].is_step()) return;
   }
 }
 
@@ -125,7 +150,7 @@ void Timeline::Dispatch(const TimedEvent& event) {
     case kind::kDataFile:
       return access_.FinishWork(event);
     case kind::kScaling:
-      return Scale(event.index);
+      return Advance(event.index);
     default:
       return Roll(event.index);
   }
@@ -156,6 +181,8 @@ void Timeline::Inject(uint32_t number) {
     run_.queue->Add(now() + *item.length, kWorldActor, kWorldActor,
                     {.index = number, .kind = kind::kTimelineEnd});
   }
+  const bool takes_time = entry.advance || item.Is(ActionKind::kRollingRestart);
+  if (!takes_time && entry.incident.refusals.empty()) OnFinished(number);
 }
 
 void Timeline::NoteLostShards(Incident* incident) const {
@@ -201,32 +228,46 @@ void Timeline::ApplyAction(const TimelineItem& item, Rng* rng, Incident* inciden
   NotePrimaries(incident);
   const bool migrates = item.Is(ActionKind::kMigrateSlots);
   const bool moves_keys = migrates && access_.has_keys() && plan.nodes.size() == 1;
+  auto& advance = entries_[incident->number].advance;
   if (item.action == ActionKind::kRollingRestart) {
     rolling_.emplace_back(incident->number, RestartSequence(item, std::move(plan.nodes), access_));
     Roll(static_cast<uint32_t>(rolling_.size() - 1));
+  } else if (item.until) {
+    advance = std::bind_front(&Polling::Continue,
+                              std::make_shared<Polling>(plan.others, &access_, incident));
   } else if (IsScaling(item) || (migrates && scenario_.data) || moves_keys) {
-    entries_[incident->number].scaling = std::make_unique<Scaling>(plan.others, &access_, incident);
-    // Its first command precedes the later items of this instant.
-    if (moves_keys) entries_[incident->number].scaling->Continue();
-    run_.queue->Add(now(), kWorldActor, kWorldActor,
-                    {.index = incident->number, .kind = kind::kScaling});
+    advance = std::bind_front(&Scaling::Continue,
+                              std::make_shared<Scaling>(plan.others, &access_, incident));
+  } else if (item.Is(ActionKind::kEditConfig)) {
+    // Nodes that are added later get the same file.
+    for (const NodeIndex node : AbsentMatches(item.target, view())) plan.nodes.push_back(node);
+    for (const NodeIndex node : plan.nodes) access_.EditConfig(node, item.server);
+  } else if (item.Is(ActionKind::kCopyDisk)) {
+    for (const NodeIndex node : plan.nodes) access_.CopyDisk(node);
   } else {
     Act(item, plan, &access_, &incident->refusals);
   }
+  if (!advance) return;
+  // Its first command precedes the later items of this instant.
+  if (moves_keys || item.until) advance();
+  run_.queue->Add(now(), kWorldActor, kWorldActor,
+                  {.index = incident->number, .kind = kind::kScaling});
 }
 
 void Timeline::Roll(uint32_t number) {
   auto& [item, restart] = rolling_[number];
   const auto wait = restart.Continue(&access_, &entries_[item].incident.refusals);
+  if (!wait && !entries_[item].incident.victims.empty()) OnFinished(item);
   if (!wait) return;
   run_.queue->Add(now() + *wait, kWorldActor, kWorldActor,
                   {.index = number, .kind = kind::kRolling});
 }
 
-void Timeline::Scale(uint32_t number) {
+void Timeline::Advance(uint32_t number) {
   Entry& entry = entries_[number];
-  const std::optional<Duration> wait = entry.scaling->Continue();
+  const std::optional<Duration> wait = entry.advance();
   for (Observer* o : *run_.observers) o->OnProgress(now(), entry.incident);
+  if (!wait && !entry.incident.progress->gave_up) OnFinished(number);
   if (!wait) return;
   run_.queue->Add(now() + *wait, kWorldActor, kWorldActor,
                   {.index = number, .kind = kind::kScaling});

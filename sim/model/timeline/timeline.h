@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -22,17 +23,19 @@
 
 namespace gossamer::sim {
 
+class TriggerWatch;
+
 class Timeline {
  public:
   // `bugs` are planted in all rules with which nodes return.
   Timeline(const Scenario& scenario, const RunContext& run, Hosts* hosts, Network* network,
            CpuModel* cpu, std::vector<NodeInfo>* nodes, std::vector<Bug> bugs = {});
 
-  // Puts every item into the queue.
+  // Puts every item into the queue that does not wait for a step of a procedure.
   void Schedule();
   // Returns what has to observe the run for the items that have a trigger, or null. REQUIRES:
   // Schedule was called.
-  Observer* trigger_watch() const { return trigger_watch_.get(); }
+  Observer* trigger_watch() const;
   void Handle(const TimedEvent& event);
 
   // These heal the cluster after the run; no item may be injected or undone afterwards. EndFaults
@@ -51,11 +54,16 @@ class Timeline {
     std::vector<uint32_t> link_faults;
     uint32_t blackhole = 0;
     bool over = false;
-    std::unique_ptr<Scaling> scaling;
+    Instant moment;  // as drawn from its range
+    // Continues an action that has a Progress. Returns when to come back, or nothing at the end.
+    std::function<std::optional<Duration>()> advance;
     std::unique_ptr<TimelineItem> triggered;  // the item, with the node of its trigger filled in
   };
 
   Instant now() const { return run_.queue->now(); }
+  void Enqueue(uint32_t number);
+  // Enqueues what has waited for the item, if that is a step of a procedure.
+  void OnFinished(uint32_t number);
   bool Trigger(uint32_t number, NodeIndex node, Instant due);
   void Dispatch(const TimedEvent& event);
   void Inject(uint32_t number);
@@ -66,7 +74,7 @@ class Timeline {
   void ApplyAction(const TimelineItem& item, Rng* rng, Incident* incident);
   void Roll(uint32_t number);
   ActionPlan PlanOf(Rng* rng, Incident* incident);
-  void Scale(uint32_t number);
+  void Advance(uint32_t number);
 
   void ApplyFault(const TimelineItem& item, Rng* rng, Entry* entry);
   void ApplyNodeFault(const TimelineItem& item, NodeIndex node, Entry* entry);
@@ -87,7 +95,7 @@ class Timeline {
   HostAccess access_;
   std::vector<Entry> entries_;  // by item; those to come have no incident's item yet
   std::vector<std::pair<uint32_t, RestartSequence>> rolling_;  // with their items
-  std::unique_ptr<Observer> trigger_watch_;
+  std::shared_ptr<TriggerWatch> trigger_watch_;
 };
 
 }  // namespace gossamer::sim

@@ -8,11 +8,7 @@
 namespace gossamer::sim {
 
 TriggerWatch::TriggerWatch(const std::vector<TimelineItem>& timeline, Fire fire)
-    : timeline_(timeline), fire_(std::move(fire)) {
-  for (uint32_t i = 0; i < timeline.size(); ++i) {
-    if (!timeline[i].when.empty()) waiting_.push_back(i);
-  }
-}
+    : timeline_(timeline), fire_(std::move(fire)) {}
 
 void TriggerWatch::OnEvent(Instant at, NodeIndex node, const Event& event) {
   OnTrigger(at, node, EventTypeName(event.type));
@@ -32,10 +28,11 @@ bool TriggerWatch::WatchesLinks() const {
 }
 
 void TriggerWatch::OnTrigger(Instant at, NodeIndex node, std::string_view word) {
-  std::erase_if(waiting_, [&](uint32_t number) {
+  std::erase_if(waiting_, [&](const auto& waiting) {
+    const auto& [number, from] = waiting;
     const TimelineItem& item = timeline_[number];
-    const Instant latest = Instant{} + item.latest();
-    if (item.when != word || at < Instant{} + item.at || at >= latest) return false;
+    const Instant latest = from + item.spread;
+    if (item.when != word || at < from || at >= latest) return false;
     return fire_(number, node, std::min(at + std::max(item.delay, Micros(1)), latest));
   });
 }

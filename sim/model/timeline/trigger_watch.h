@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string_view>
 #include <vector>
 
@@ -23,6 +24,9 @@ class TriggerWatch : public Observer {
   // `timeline` must outlive it.
   TriggerWatch(const std::vector<TimelineItem>& timeline, Fire fire);
 
+  // The item's range of times begins at `from`.
+  void Watch(uint32_t number, Instant from) { waiting_[number] = from; }
+
   void OnEvent(Instant at, NodeIndex node, const Event& event) override;
   void OnSave(Instant at, NodeIndex node) override;
   void OnDataEvent(Instant at, NodeIndex node, const DataEvent& event) override;
@@ -33,7 +37,7 @@ class TriggerWatch : public Observer {
 
   const std::vector<TimelineItem>& timeline_;
   const Fire fire_;
-  std::vector<uint32_t> waiting_;  // numbers of items
+  std::map<uint32_t, Instant> waiting_;  // see Watch
 };
 
 }  // namespace gossamer::sim

@@ -61,8 +61,11 @@ constexpr StepWords kActionWords[] = {
     {"adding nodes", "@ added"},
     {"removing @", "removal of @"},
     {"a rebalance", "rebalance"},
+    {"waiting for @", "wait for @"},
+    {"a configuration change", "configuration file of @ edited"},
+    {"copying a disk", "disk of @ copied"},
 };
-static_assert(std::size(kActionWords) == static_cast<size_t>(ActionKind::kRebalance) + 1);
+static_assert(std::size(kActionWords) == static_cast<size_t>(ActionKind::kCopyDisk) + 1);
 
 StepWords StepWordsOf(const TimelineItem& item) {
   if (!item.is_fault) return kActionWords[static_cast<size_t>(item.action)];
@@ -151,7 +154,8 @@ std::vector<std::string> CausesOf(const RunReport& run) {
     const TimelineItem& item = run.scenario.timeline[step.number];
     const bool repairs = after_fault && !item.is_fault && item.action == ActionKind::kRestart;
     after_fault = after_fault || IsFaultThatHit(run, step);
-    if (step.nodes.empty() || repairs) continue;
+    const bool only_looks = item.Is(ActionKind::kWait) || item.Is(ActionKind::kCopyDisk);
+    if (step.nodes.empty() || repairs || only_looks) continue;
     causes.push_back(WithTarget(StepWordsOf(item).cause, TargetText(run, step)));
   }
   return causes;

@@ -18,6 +18,11 @@ bool SendsCommand(const TimelineItem& item, std::string_view beginning) {
          IsCommand(arguments, beginning);
 }
 
+bool TurnsSyncOn(const std::map<std::string, std::string>& directives) {
+  const auto found = directives.find("sync-replication");
+  return found != directives.end() && IsWord(found->second, "yes");
+}
+
 }  // namespace
 
 bool IsCommand(std::span<const std::string> arguments, std::string_view beginning) {
@@ -27,15 +32,13 @@ bool IsCommand(std::span<const std::string> arguments, std::string_view beginnin
 }
 
 bool StartsWithSyncReplication(const Scenario& scenario) {
-  if (!scenario.workload) return false;
-  const auto found = scenario.workload->server.find("sync-replication");
-  return found != scenario.workload->server.end() && IsWord(found->second, "yes");
+  return scenario.workload && TurnsSyncOn(scenario.workload->server);
 }
 
 bool UsesSyncReplication(const Scenario& scenario) {
   return StartsWithSyncReplication(scenario) ||
          std::ranges::any_of(scenario.timeline, [](const TimelineItem& item) {
-           return SendsCommand(item, "cluster sync enable") ||
+           return TurnsSyncOn(item.server) || SendsCommand(item, "cluster sync enable") ||
                   SendsCommand(item, "config set sync-replication yes");
          });
 }

@@ -143,6 +143,12 @@ std::string CpuText(const CpuSpec& cpu) {
   return all == "{preset: " + cpu.preset + "}" ? cpu.preset : all;
 }
 
+std::string DirectivesText(const std::map<std::string, std::string>& directives) {
+  Map map;
+  for (const auto& [name, value] : directives) map.Add(name, InFlow(value));
+  return map.Braces();
+}
+
 void AddPod(const PodSpec& pod, Map* map) {
   const PodSpec usual;
   const auto word = [&](std::string_view key, auto field) {
@@ -157,6 +163,8 @@ void AddPod(const PodSpec& pod, Map* map) {
   word("address", &PodSpec::address);
   map->AddIf(!pod.with_data, "with_data", "false");
   map->AddIf(!pod.with_sync_conf, "with_sync_conf", "false");
+  word("restore", &PodSpec::restore);
+  if (pod.copy_of) map->Add("copy_of", std::to_string(*pod.copy_of));
   if (pod.rules) map->Add("rules", RulesText(*pod.rules, pod.bugs));
 }
 
@@ -165,6 +173,8 @@ std::string ItemText(const TimelineItem& item) {
   map.Add("at", item.spread.us == 0
                     ? FormatDuration(item.at)
                     : "[" + FormatDuration(item.at) + ", " + FormatDuration(item.latest()) + "]");
+  map.AddIf(!item.procedure.empty(), item.concurrent ? "during" : "procedure",
+            InFlow(item.procedure));
   map.AddIf(!item.when.empty(), "when", item.when);
   map.AddIf(item.delay.us > 0, "delay", FormatDuration(item.delay));
   if (item.length) map.Add("for", FormatDuration(*item.length));
@@ -204,6 +214,10 @@ std::string ItemText(const TimelineItem& item) {
   map.AddIf(!item.command.empty(), "command", InFlow(item.command));
   map.AddIf(item.replicas > 0, "replicas", std::to_string(item.replicas));
   if (item.to_shard) map.Add("to_shard", std::to_string(*item.to_shard));
+  map.AddIf(!item.server.empty(), "server", DirectivesText(item.server));
+  map.AddIf(item.reset_first, "reset_first", "true");
+  if (item.until) map.Add("until", WordAt(Section::kTimelineItem, "until", *item.until));
+  map.AddIf(item.timeout != TimelineItem().timeout, "timeout", FormatDuration(item.timeout));
   return map.Braces();
 }
 
@@ -366,9 +380,7 @@ std::string WorkloadText(const WorkloadSpec& w) {
             WordAt(Section::kWorkload, "persistence", w.persistence));
   number("min_replicas_to_write", w.min_replicas_to_write, standard.min_replicas_to_write);
   time("min_replicas_max_lag", w.min_replicas_max_lag, standard.min_replicas_max_lag);
-  Map server;
-  for (const auto& [name, value] : w.server) server.Add(name, InFlow(value));
-  map.AddIf(!w.server.empty(), "server", server.Braces());
+  map.AddIf(!w.server.empty(), "server", DirectivesText(w.server));
   number("socket_buffer", w.socket_buffer_bytes, standard.socket_buffer_bytes);
   if (w.mixed) map.Add("mixed", MixedText(*w.mixed));
   return map.Braces();

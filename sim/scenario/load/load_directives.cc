@@ -33,15 +33,14 @@ constexpr std::string_view kHostPrefixes[] = {"aclfile",
                                               "tls-",
                                               "unixsocket"};
 // The simulated clients would not get past these.
-constexpr std::string_view kAccessControl[] = {"requirepass", "user", "rename-command",
-                                               "protected-mode"};
+constexpr std::string_view kAccessControl[] = {"user", "rename-command", "protected-mode"};
 
 // Returns why a directive that the server knows cannot be set here, or an empty text.
 std::string_view WhyNotSimulated(std::string_view name) {
   if (FindOption(name) != nullptr) return "is a cluster option: expected under cluster.config";
   if (server::FindDirective(name) == nullptr) return "has no effect in gossamer-server";
   if (std::ranges::count(kAccessControl, name) != 0) {
-    return "would lock out the simulated clients, which do not log in";
+    return "would lock out the simulated clients, which log in only with requirepass";
   }
   const auto of_host = [name](std::string_view prefix) { return name.starts_with(prefix); };
   return std::ranges::any_of(kHostPrefixes, of_host) ? "has no effect in a simulation" : "";
@@ -82,7 +81,8 @@ void LoadDirectives(const TreeNode& node, DiagnosticSink* sink,
 }
 
 bool IsSimulatedDirective(std::string_view name) {
-  return WhyNotSimulated(server::CanonicalName(Lower(name))).empty();
+  return Lower(name) != "requirepass" &&
+         WhyNotSimulated(server::CanonicalName(Lower(name))).empty();
 }
 
 }  // namespace gossamer::sim

@@ -15,7 +15,8 @@ namespace gossamer::sim {
 void LoadDirectives(const TreeNode& node, DiagnosticSink* sink,
                     std::map<std::string, std::string>* directives);
 
-// Says whether LoadDirectives() accepts a directive of that name.
+// Says whether a real server's directive belongs in a scenario: LoadDirectives() accepts it, and it
+// is not the clients' password.
 bool IsSimulatedDirective(std::string_view name);
 
 }  // namespace gossamer::sim

@@ -4,6 +4,7 @@
 #include "core/base/quoted_words.h"
 #include "core/base/strings.h"
 #include "core/base/words.h"
+#include "sim/scenario/load/load_directives.h"
 #include "sim/scenario/load/load_parts.h"
 #include "sim/scenario/schema/describe.h"
 #include "sim/scenario/types/triggers.h"
@@ -42,7 +43,8 @@ const KindInfo* ReadKind(const MapReader& reader, TimelineItem* item) {
 
 // Reports keys that this kind does not take, and those that it needs and lacks.
 void CheckKeys(const MapReader& reader, const KindInfo& kind) {
-  reader.RefuseForeignKeys(kind, {"at", "when", "delay", "every", "times", "fault", "action"});
+  reader.RefuseForeignKeys(
+      kind, {"at", "when", "delay", "every", "times", "fault", "action", "procedure", "during"});
   const SectionInfo& section = SchemaSection(Section::kTimelineItem);
   for (const std::string_view key : SplitWords(kind.required)) {
     if (reader.Has(key)) continue;
@@ -191,7 +193,7 @@ void ReadPod(const MapReader& reader, TimelineItem* item) {
   }
   if (!item->is_fault || reader.Has("for")) return;
   for (const std::string_view key :
-       {"with_disk", "with_data", "with_sync_conf", "address", "rules"}) {
+       {"with_disk", "with_data", "with_sync_conf", "address", "rules", "restore"}) {
     if (!reader.Has(key)) continue;
     ErrorAt(reader.sink(), reader.KeyNode(key), "'" + std::string(key) + "' of a fault needs 'for'",
             "for: 30s, after which the node starts again");
@@ -227,8 +229,10 @@ void CheckWithSyncConf(const MapReader& reader, const LoadContext& context,
 void CheckDataNodes(const MapReader& reader, const LoadContext& context, const TimelineItem& item) {
   const bool atomic =
       item.Is(ActionKind::kMigrateSlots) && item.mode == "atomic" && !context.scenario->data;
-  const bool needed =
-      item.is_fault ? item.fault == FaultKind::kStall : item.Is(ActionKind::kCommand) || atomic;
+  const bool needed = item.is_fault
+                          ? item.fault == FaultKind::kStall
+                          : item.Is(ActionKind::kCommand) || item.Is(ActionKind::kEditConfig) ||
+                                item.Is(ActionKind::kCopyDisk) || atomic;
   if (!needed || context.scenario->workload) return;
   ErrorAt(reader.sink(),
           *reader.Value(atomic          ? "mode"
@@ -318,8 +322,8 @@ bool ReadAt(const MapReader& reader, TimelineItem* item) {
 }
 
 void ReadTrigger(const MapReader& reader, const LoadContext& context, TimelineItem* item) {
-  if (reader.Read("delay", &item->delay) && !reader.Has("when")) {
-    ErrorAt(reader.sink(), reader.KeyNode("delay"), "'delay' needs 'when'",
+  if (reader.Read("delay", &item->delay) && !reader.Has("when") && item->procedure.empty()) {
+    ErrorAt(reader.sink(), reader.KeyNode("delay"), "'delay' needs 'when', 'procedure' or 'during'",
             "when: vote-granted; to delay messages, write latency: 400ms");
   }
   if (!reader.Read("when", &item->when)) return;
@@ -334,6 +338,60 @@ void ReadTrigger(const MapReader& reader, const LoadContext& context, TimelineIt
     ErrorAt(reader.sink(), *reader.Value("when"),
             "'" + item->when + "' needs a workload: without one the nodes run no data plane",
             "add workload: {rate: 100}");
+  }
+}
+
+void ReadProcedure(const MapReader& reader, TimelineItem* item) {
+  item->concurrent = reader.Has("during");
+  const std::string_view key = item->concurrent ? "during" : "procedure";
+  if (!reader.Read(key, &item->procedure)) return;
+  if (item->procedure.empty()) {
+    ErrorAt(reader.sink(), reader.KeyNode(key), "the procedure has no name", "procedure: upgrade");
+  } else if (item->concurrent && reader.Has("procedure")) {
+    ErrorAt(reader.sink(), reader.KeyNode(key), "'during' beside 'procedure'",
+            "remove one of them");
+  }
+}
+
+void ReadUntil(const MapReader& reader, const LoadContext& context, TimelineItem* item) {
+  if (reader.Read("timeout", &item->timeout) && !reader.Has("until")) {
+    ErrorAt(reader.sink(), reader.KeyNode("timeout"), "'timeout' needs 'until'", "until: accepted");
+  }
+  if (!reader.Has("until")) return;
+  ReadEnum(reader, Section::kTimelineItem, "until", &item->until.emplace(Condition::kRunning));
+  const TreeNode& key = reader.KeyNode("until");
+  if (item->target.count || item->target.percent || item->target.keep_one_per_shard) {
+    ErrorAt(reader.sink(), key, "'until' cannot have a random target",
+            "name nodes, shards or a role");
+  } else if (item->until == Condition::kAccepted && item->Is(ActionKind::kWait)) {
+    ErrorAt(reader.sink(), key, "'wait' sends nothing that could be accepted", "until: running");
+  } else if (item->until >= Condition::kSyncReady && !context.scenario->workload) {
+    ErrorAt(reader.sink(), key, "this condition needs a workload",
+            "workload: {server: {sync-replication: yes}}");
+  }
+}
+
+void ReadRestore(const MapReader& reader, const LoadContext& context, TimelineItem* item) {
+  PodSpec& pod = item->pod;
+  ReadEnum(reader, Section::kTimelineItem, "restore", &pod.restore);
+  reader.Read("copy_of", &pod.copy_of);
+  if (pod.restore == PodSpec::Restore::kNothing) {
+    if (pod.copy_of)
+      ErrorAt(reader.sink(), reader.KeyNode("copy_of"), "'copy_of' needs 'restore'",
+              "restore: data");
+    return;
+  }
+  const TreeNode& key = reader.KeyNode("restore");
+  if (!context.scenario->workload) {
+    ErrorAt(reader.sink(), key, "'restore' needs a workload", "add workload: {rate: 100}");
+  } else if (pod.restore == PodSpec::Restore::kDisk && !pod.with_sync_conf) {
+    ErrorAt(reader.sink(), key, "a restored disk includes sync.conf", "restore: data");
+  } else if (item->Is(ActionKind::kAddNode) && !pod.copy_of) {
+    ErrorAt(reader.sink(), key, "a new node has no copy of its own", "add copy_of: 0");
+  } else if (context.cluster_known &&
+             pod.copy_of >= context.scenario->node_count() + context.added_nodes) {
+    ErrorAt(reader.sink(), reader.KeyNode("copy_of"),
+            "node " + std::to_string(*pod.copy_of) + " does not exist");
   }
 }
 
@@ -405,6 +463,12 @@ bool LoadItem(const TreeNode& node, LoadContext* context, std::vector<TimelineIt
   CheckValues(reader, item);
   ReadTo(reader, context, item);
   ReadCommand(reader, item);
+  ReadProcedure(reader, item);
+  ReadUntil(reader, *context, item);
+  ReadRestore(reader, *context, item);
+  reader.Read("reset_first", &item->reset_first);
+  if (const TreeNode* server = reader.Value("server"))
+    LoadDirectives(*server, context->sink, &item->server);
   if (kind != nullptr) {
     ReadMode(reader, *kind, item);
     CheckDataNodes(reader, *context, *item);

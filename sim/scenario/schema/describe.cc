@@ -58,6 +58,9 @@ std::vector<std::string> PodParameters(const PodSpec& pod) {
   if (pod.address == PodSpec::Address::kReused) words.emplace_back("reused address");
   if (!pod.with_data) words.emplace_back("without its data");
   if (!pod.with_sync_conf) words.emplace_back("without its sync.conf");
+  if (pod.restore == PodSpec::Restore::kData) words.emplace_back("restored data files");
+  if (pod.restore == PodSpec::Restore::kDisk) words.emplace_back("restored disk");
+  if (pod.copy_of) words.push_back("copy of node " + std::to_string(*pod.copy_of));
   if (pod.rules) words.push_back("rules " + *pod.rules);
   return words;
 }
@@ -86,6 +89,8 @@ std::string Parameters(const TimelineItem& item) {
   if (!item.command.empty()) add(item.command);
   if (!item.slots.empty()) add("slots " + Listed(item.slots));
   for (const auto& [name, text] : item.config) add(name + " " + text);
+  for (const auto& [name, text] : item.server) add(name + " " + text);
+  if (item.reset_first) add("reset first");
   if (item.direction != Direction::kBoth) {
     add(item.direction == Direction::kTo ? "one way, sending" : "one way, receiving");
   }
@@ -173,9 +178,13 @@ std::string Describe(const TimelineItem& item) {
   }
   out += Parameters(item);
   if (item.length) out += " for " + FormatDuration(*item.length);
+  if (item.until) {
+    const auto words = SchemaSection(Section::kTimelineItem).Find("until")->words();
+    out += " until " + std::string(words[static_cast<size_t>(*item.until)]);
+  }
+  if (item.when.empty()) return out;
   if (item.delay.us > 0) return out + ", " + FormatDuration(item.delay) + " after " + item.when;
-  if (!item.when.empty()) out += ", on " + item.when;
-  return out;
+  return out + ", on " + item.when;
 }
 
 std::string Describe(const Expectation& e) {

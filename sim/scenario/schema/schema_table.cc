@@ -6,11 +6,10 @@
 #include "core/base/strings.h"
 #include "core/cluster/settings/bugs.h"
 #include "core/cluster/settings/rules.h"
-#include "core/cluster/state/event.h"
 #include "sim/scenario/expect/expectations.h"
 #include "sim/scenario/schema/schema_data.h"
+#include "sim/scenario/schema/schema_timeline.h"
 #include "sim/scenario/schema/schema_workload.h"
-#include "sim/scenario/types/triggers.h"
 
 namespace gossamer::sim {
 namespace {
@@ -23,46 +22,14 @@ Words NamesOf(const std::vector<NameInfo>& infos) {
   return words;
 }
 
-Words NamesOf(std::span<const KindInfo> kinds) {
-  Words words;
-  for (const KindInfo& kind : kinds) words.push_back(kind.word);
-  return words;
-}
-
-Words FaultWords() { return NamesOf(FaultKinds()); }
-Words ActionWords() { return NamesOf(ActionKinds()); }
 Words StateWords() { return NamesOf(StateNames()); }
 Words InvariantWords() { return NamesOf(InvariantNames()); }
 Words PresetWords() { return {"none", "redis-7", "redis-7-debug", "gossamer"}; }
 Words StartWords() { return {"formed", "cold", "meet"}; }
 Words RoleWords() { return {"any", "primary", "replica"}; }
 Words OfWords() { return {"nodes", "primaries", "replicas", "shards"}; }
-Words DirectionWords() { return {"both", "to", "from"}; }
-Words ShapeWords() { return {"halves", "bridge", "isolate", "ring"}; }
 Words VanishedWords() { return {"drop", "refuse"}; }
-// These stand in the order of PodSpec's enums.
-Words AddressWords() { return {"same", "new", "reused"}; }
-Words StopWords() { return {"shutdown", "kill"}; }
-Words SigtermWords() { return {"default", "failover"}; }
-Words OrderWords() { return {"index", "replicas-first", "ordinal"}; }
-Words ModeWords() {
-  return {"default", "force", "takeover", "soft",  "hard",
-          "atomic",  "data",  "bus",      "reply", "monotonic"};
-}
 Words AboutWords() { return {"any", "live", "victims", "survivors"}; }
-
-Words EventWords() {
-  Words words;
-  for (size_t i = 0; i < kEventTypes; ++i)
-    words.push_back(EventTypeName(static_cast<EventType>(i)));
-  return words;
-}
-
-Words TriggerWords() {
-  Words words = EventWords();
-  for (const ActivityInfo& activity : kActivities) words.push_back(activity.word);
-  return words;
-}
 
 using enum ValueType;
 
@@ -308,162 +275,6 @@ constexpr KeyInfo kReplicationKeys[] = {
      .max = 3600 * kSecond},
 };
 
-constexpr KeyInfo kTimelineKeys[] = {
-    {.key = "at",
-     .type = kMoments,
-     .about = "virtual time since the start, or [from, to] for a random time in that range",
-     .required = true,
-     .max = 30 * kDay},
-    {.key = "when",
-     .type = kWord,
-     .about = "waits for the first such event on any node, within the range of `at`",
-     .words = TriggerWords},
-    {.key = "delay",
-     .type = kDuration,
-     .about = "time between the event of `when` and the item",
-     .default_text = "0s",
-     .max = 3600 * kSecond},
-    {.key = "for",
-     .type = kDuration,
-     .about = "duration of the fault; a node that was down restarts afterwards",
-     .min = 1,
-     .max = 30 * kDay},
-    {.key = "every",
-     .type = kDuration,
-     .about = "repeats the item at this interval, with new random choices each time",
-     .min = 1000,
-     .max = 30 * kDay},
-    {.key = "times",
-     .type = kInteger,
-     .about = "total number of occurrences, with `every`",
-     .min = 2,
-     .max = 1000},
-    {.key = "fault", .type = kWord, .about = "the fault to inject", .words = FaultWords},
-    {.key = "action", .type = kWord, .about = "the operator action", .words = ActionWords},
-    {.key = "target",
-     .type = kSection,
-     .about = "the affected nodes; for a link fault, their links to all other nodes",
-     .child = Section::kTarget},
-    {.key = "between",
-     .type = kSections,
-     .about = "two or more sides; only links between different sides are affected",
-     .child = Section::kTarget,
-     .min = 2},
-    {.key = "direction",
-     .type = kWord,
-     .about = "to: only what the target or the first side sends; from: only what it receives",
-     .default_text = "both",
-     .words = DirectionWords},
-    {.key = "shape",
-     .type = kWord,
-     .about = "a random partition inside the target: halves, bridge, isolate or ring; by default "
-              "only links to other nodes are affected",
-     .words = ShapeWords},
-    {.key = "latency",
-     .type = kLatency,
-     .about = "delay added to each message; for slice, the delay between pieces"},
-    {.key = "jitter",
-     .type = kDuration,
-     .about = "maximum random deviation from the latency",
-     .default_text = "0s",
-     .max = 600 * kSecond},
-    {.key = "probability", .type = kShare, .about = "share of the packets or messages affected"},
-    {.key = "burst",
-     .type = kDuration,
-     .about = "time for which the packets on one path share the same outcome; by default each is "
-              "independent",
-     .min = 1000,
-     .max = 3600 * kSecond},
-    {.key = "correlation",
-     .type = kShare,
-     .about = "share of the packets that follow the outcome of a burst",
-     .default_text = "100%"},
-    {.key = "size", .type = kInteger, .about = "size of each piece", .min = 1, .max = 1'048'576},
-    {.key = "rate",
-     .type = kRate,
-     .about = "bandwidth limit, in bytes or bits per second",
-     .min = 1000},
-    {.key = "factor", .type = kInteger, .about = "slowdown factor", .min = 2, .max = 1'000'000},
-    {.key = "offset", .type = kOffset, .about = "jump of the wall clock, forwards or back"},
-    {.key = "drift", .type = kOffset, .about = "clock drift per second"},
-    {.key = "with_disk",
-     .type = kBoolean,
-     .about = "false: the node starts with an empty disk, as a new node",
-     .default_text = "true"},
-    {.key = "with_data",
-     .type = kBoolean,
-     .about = "false: the node has no persistence, and starts with its nodes.conf but no keys",
-     .default_text = "true"},
-    {.key = "with_sync_conf",
-     .type = kBoolean,
-     .about = "false: the node starts without its sync.conf, but with all other files",
-     .default_text = "true"},
-    {.key = "address",
-     .type = kWord,
-     .about = "the address with which the node returns; it gives up the old one when it stops",
-     .default_text = "same",
-     .words = AddressWords},
-    {.key = "rules",
-     .type = kWordOrSection,
-     .about = "rule set or server version with which the node returns",
-     .child = Section::kRules,
-     .words = RuleNames},
-    {.key = "shutdown_on_sigterm",
-     .type = kWord,
-     .about = "what a primary does when it is shut down, as the directive shutdown-on-sigterm",
-     .default_text = "default",
-     .words = SigtermWords},
-    {.key = "stop",
-     .type = kWord,
-     .about = "how a rolling restart ends each process",
-     .default_text = "shutdown",
-     .words = StopWords},
-    {.key = "down",
-     .type = kDuration,
-     .about = "how long each node of a rolling restart stays down",
-     .default_text = "1s",
-     .min = 1000,
-     .max = kDay},
-    {.key = "order",
-     .type = kWord,
-     .about = "the order of a rolling restart",
-     .default_text = "index",
-     .words = OrderWords},
-    {.key = "failover_first",
-     .type = kBoolean,
-     .about = "a rolling restart sends CLUSTER FAILOVER to a replica before it stops a primary",
-     .default_text = "true"},
-    {.key = "wait_for_sync",
-     .type = kBoolean,
-     .about = "a rolling restart continues only when a restarted replica has finished its sync",
-     .default_text = "false"},
-    {.key = "mode",
-     .type = kWord,
-     .about = "failover: default, force, takeover; reset: soft, hard; migrate-slots, rebalance and "
-              "remove-node: default, atomic; stall: data, bus; clock-skew: default, monotonic; "
-              "partition: default, bus",
-     .words = ModeWords},
-    {.key = "to",
-     .type = kSection,
-     .about = "the other node: the one to meet, forget or replicate, or that receives the slots",
-     .child = Section::kTarget},
-    {.key = "config", .type = kConfig, .about = "cluster-* options to set"},
-    {.key = "slots",
-     .type = kNumbers,
-     .about = "slots to move: a slot, a range or a list",
-     .max = 16383},
-    {.key = "command", .about = "a command of the server with its arguments: CLIENT PAUSE 500"},
-    {.key = "replicas",
-     .type = kInteger,
-     .about = "replicas that join with a new primary",
-     .default_text = "0",
-     .max = 100},
-    {.key = "to_shard",
-     .type = kInteger,
-     .about = "the shard that a new node joins as a replica",
-     .max = kMaxScenarioNodes - 1},
-};
-
 constexpr KeyInfo kTargetKeys[] = {
     {.key = "role",
      .type = kWord,
@@ -509,7 +320,10 @@ constexpr KeyInfo kTargetKeys[] = {
 
 constexpr KeyInfo kExpectationKeys[] = {
     {.key = "state", .type = kWord, .about = "a state of the cluster", .words = StateWords},
-    {.key = "event", .type = kWord, .about = "an event of some node", .words = EventWords},
+    {.key = "event",
+     .type = kWord,
+     .about = "an event of some node",
+     .words = timeline_schema::EventWords},
     {.key = "metric", .type = kMetric, .about = "a measured quantity, such as fail.p99"},
     {.key = "invariant",
      .type = kWord,
@@ -555,7 +369,7 @@ constexpr SectionInfo kSectionTable[] = {
     {"data", "the size of the data set, and the time that it takes to handle it", kDataKeys},
     {"workload", "the clients of an application", kWorkloadKeys},
     {"mixed", "clients with many commands, whose histories are checked", kMixedKeys},
-    {"timeline item", "a fault or an action", kTimelineKeys},
+    {"timeline item", "a fault or an action", timeline_schema::kKeys},
     {"target", "selects nodes; all conditions must hold", kTargetKeys},
     {"expectation", "one condition for a pass", kExpectationKeys},
 };

@@ -35,4 +35,19 @@ bool MayEmptyShards(const Scenario& scenario) {
   return RestartsWithoutData(scenario) || std::ranges::any_of(scenario.overrides, breaks_link);
 }
 
+bool HasProcedure(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.timeline, &TimelineItem::is_step);
+}
+
+std::vector<std::string> PasswordsOf(const Scenario& scenario) {
+  std::vector<std::string> passwords;
+  const auto add = [&passwords](const std::map<std::string, std::string>& directives) {
+    const auto found = directives.find("requirepass");
+    if (found != directives.end() && !found->second.empty()) passwords.push_back(found->second);
+  };
+  if (scenario.workload) add(scenario.workload->server);
+  for (const TimelineItem& item : scenario.timeline) add(item.server);
+  return passwords;
+}
+
 }  // namespace gossamer::sim

@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include "sim/scenario/types/scenario.h"
@@ -29,6 +30,11 @@ bool HasTarget(const TimelineItem& item);
 bool RestartsWithoutData(const Scenario& scenario);
 // The same, or some node has a broken replication link and could take over without data.
 bool MayEmptyShards(const Scenario& scenario);
+
+// Says whether some item is a step of a procedure.
+bool HasProcedure(const Scenario& scenario);
+// Returns every requirepass that a configuration file has at some time. The clients know them all.
+std::vector<std::string> PasswordsOf(const Scenario& scenario);
 
 }  // namespace gossamer::sim
 

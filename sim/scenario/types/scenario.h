@@ -107,7 +107,23 @@ enum class ActionKind : uint8_t {
   kAddNode,
   kRemoveNode,
   kRebalance,
+  kWait,
+  kEditConfig,
+  kCopyDisk,
 };
+// What an operator waits for. sim/scenario/schema/words.cc describes each.
+enum class Condition : uint8_t {
+  kAccepted,
+  kRunning,
+  kStopped,
+  kClusterOk,
+  kPrimary,
+  kLinkUp,
+  kSyncReady,
+  kSyncOff,
+  kSeatsMoved,
+};
+
 // kTo hits only what the target, or the first side, sends to the others; kFrom only what the others
 // send to it.
 enum class Direction : uint8_t { kBoth, kTo, kFrom };
@@ -131,6 +147,7 @@ struct PodSpec {
   enum class Stop : uint8_t { kShutdown, kKill };
   enum class OnSigterm : uint8_t { kDefault, kFailover };
   enum class Order : uint8_t { kIndex, kReplicasFirst, kOrdinal };
+  enum class Restore : uint8_t { kNothing, kData, kDisk };
 
   Address address = Address::kSame;
   std::optional<std::string> rules;  // that the node follows from then on
@@ -144,6 +161,9 @@ struct PodSpec {
   Order order = Order::kIndex;
   bool failover_first = true;
   bool wait_for_sync = false;  // before the next node stops, as a readiness probe does
+
+  Restore restore = Restore::kNothing;            // which files come from the last copy-disk
+  std::optional<int64_t> copy_of = std::nullopt;  // the node that was copied; none: this one
 
   friend bool operator==(const PodSpec&, const PodSpec&) = default;
 };
@@ -188,8 +208,17 @@ struct TimelineItem {
   // but not after latest(). Without one it hits no node.
   std::string when = {};
   Duration delay = {};
+  // The items of a procedure begin in order, each `delay` after the step before it has finished.
+  // A concurrent item is not a step: nothing waits for it.
+  std::string procedure = {};
+  bool concurrent = false;
+  std::optional<Condition> until = std::nullopt;   // the action is repeated until this holds
+  Duration timeout = Seconds(60);                  // of `until`
+  std::map<std::string, std::string> server = {};  // edit-config: directives
+  bool reset_first = false;                        // remove-node
 
   Duration latest() const { return at + spread; }
+  bool is_step() const { return !procedure.empty() && !concurrent; }
   bool Is(ActionKind kind) const { return !is_fault && action == kind; }
 
   friend bool operator==(const TimelineItem&, const TimelineItem&) = default;

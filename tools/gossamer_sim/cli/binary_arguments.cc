@@ -88,6 +88,8 @@ void ReadBinaries(Arguments* arguments) {
       binary.programs()->Text().find(',') != std::string::npos) {
     throw UsageError("--against model takes one program, not " + binary.programs()->Text());
   }
+  if (arguments->fuzz.procedures_only)
+    throw UsageError("--procedures is not supported with --binary");
   if (arguments->fuzz.sync_only && binary.programs()->NearestRules() != "gossamer") {
     throw UsageError("--sync needs gossamer-server, not " + binary.programs()->Text());
   }

@@ -103,6 +103,11 @@ void AddFuzz(CLI::App* app, Raw* raw, Arguments* out) {
           "'model': those in which --binary and its model differ")
       ->excludes("--data", "--sync")
       ->group("What runs");
+  command
+      ->add_flag("--procedures", fuzz->procedures_only,
+                 "Only runs in which an operator follows the server's manual while faults occur")
+      ->excludes("--protocol", "--against", "--rules")
+      ->group("What runs");
   command->add_flag("--fail-fast", out->fail_fast, "Stop at the first finding")->group("What runs");
   command->add_option("--findings", fuzz->findings, "Directory for findings; default: findings")
       ->group("Output");

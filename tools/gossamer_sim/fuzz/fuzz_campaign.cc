@@ -11,6 +11,7 @@
 #include "sim/fuzz/shrink.h"
 #include "sim/fuzz/symptom.h"
 #include "sim/scenario/generate/scenario_text.h"
+#include "sim/scenario/types/added_nodes.h"
 #include "tools/gossamer_sim/cli/fuzz_arguments.h"
 #include "tools/gossamer_sim/fuzz/second_opinion.h"
 #include "tools/gossamer_sim/run/run_pool.h"
@@ -33,6 +34,10 @@ std::string FileOf(const sim::Symptom& symptom, const sim::RunReport& report, Du
 std::optional<sim::DamageKind> SevereDamageOf(const sim::RunReport& report) {
   const std::optional<sim::DamageKind> kind = sim::DamageOf(sim::OutcomeOf(report)).Headline();
   return kind && sim::IsSevere(*kind) ? kind : std::nullopt;
+}
+
+size_t CorpusOf(sim::Profile profile, bool procedures) {
+  return static_cast<size_t>(profile) + (procedures ? sim::kProfiles : 0);
 }
 
 }  // namespace
@@ -111,7 +116,8 @@ bool FuzzCampaign::Run(uint64_t first_seed, uint64_t count, size_t jobs, const O
 }
 
 sim::Scenario FuzzCampaign::Invent(uint64_t seed) const {
-  const auto& parents = corpus_[static_cast<size_t>(sim::DrawProfile(seed, wishes_))];
+  const auto& parents =
+      corpus_[CorpusOf(sim::DrawProfile(seed, wishes_), sim::DrawsProcedures(seed, wishes_))];
   if (parents.empty() || seed % 2 == 0) return sim::DrawScenario(seed, wishes_);
   Rng rng(seed, "fuzz-parent");
   return sim::VaryScenario(parents[rng.Below(parents.size())], seed, wishes_);
@@ -134,7 +140,7 @@ void FuzzCampaign::Take(const sim::Scenario& drawn, const sim::Coverage& coverag
   }
   if ((one.points & ~found_.points).any()) {
     one.kept = 1;
-    corpus_[static_cast<size_t>(sim::ProfileOf(drawn))].push_back(drawn);
+    corpus_[CorpusOf(sim::ProfileOf(drawn), sim::HasProcedure(drawn))].push_back(drawn);
   }
   std::optional<sim::Symptom> symptom = sim::SymptomOf(report);
   const std::string& against = wishes_.against;

@@ -69,7 +69,7 @@ class FuzzCampaign {
   std::string error_;
   ExitCode error_code_ = ExitCode::kPass;
   // Schedules that reached something new. Each profile keeps its share of the runs.
-  std::array<std::vector<sim::Scenario>, sim::kProfiles> corpus_;
+  std::array<std::vector<sim::Scenario>, 2 * sim::kProfiles> corpus_;
 };
 
 }  // namespace gossamer::tool

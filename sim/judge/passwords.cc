@@ -1,0 +1,43 @@
+#include "sim/judge/passwords.h"
+
+#include <algorithm>
+
+#include "core/base/strings.h"
+#include "sim/scenario/expect/durable_promise.h"
+
+namespace gossamer::sim::judge {
+
+void Passwords::OnStart(uint32_t node, std::map<std::string, std::string> directives) {
+  nodes_[node] = {{directives["requirepass"]}, directives["primaryauth"]};
+}
+
+void Passwords::OnCommand(uint32_t node, std::span<const std::string> arguments) {
+  if (!nodes_.contains(node)) return;
+  Node& n = nodes_.at(node);
+  for (size_t i = 2; IsCommand(arguments, "config set") && i + 1 < arguments.size(); i += 2) {
+    const std::string name = Lower(arguments[i]);
+    if (name == "requirepass") n.accepted = {arguments[i + 1]};
+    if (name == "primaryauth" || name == "masterauth") n.primaryauth = arguments[i + 1];
+  }
+  if (!IsCommand(arguments, "acl setuser default")) return;
+  for (const std::string& rule : arguments.subspan(3)) {
+    // Any other rule may keep everyone out.
+    if (!rule.starts_with('>')) return n.accepted.clear();
+    n.accepted.erase("");
+    n.accepted.insert(rule.substr(1));
+  }
+}
+
+bool Passwords::IsLocked(uint32_t node) const {
+  if (!nodes_.contains(node)) return false;
+  const Node& n = nodes_.at(node);
+  const auto accepts = [&n](const std::string& password) { return n.accepted.contains(password); };
+  if (!accepts("") && std::ranges::none_of(known_, accepts)) return true;
+  // Then any node that requires a password is locked itself.
+  if (known_.empty() && n.primaryauth.empty()) return false;
+  return std::ranges::any_of(nodes_, [&](const auto& other) {
+    return other.first != node && !other.second.accepted.contains(n.primaryauth);
+  });
+}
+
+}  // namespace gossamer::sim::judge
