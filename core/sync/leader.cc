@@ -381,7 +381,7 @@ std::optional<std::vector<Holder>> Leader::NextSeats(const std::vector<std::stri
   // Takes the change unless it could not be confirmed, which would block all later ones. Says
   // whether the record is complete.
   const auto change = [&](std::vector<Holder> seats) {
-    if (!IsMajority(seats, responds)) return false;
+    if (!IsMajority(seats, responds) && !bugs_.Has(Bug::kSyncSeatsWithoutMajority)) return false;
     next = std::move(seats);
     return !bugs_.Has(Bug::kSyncOneSeat);
   };

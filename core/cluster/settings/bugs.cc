@@ -344,6 +344,8 @@ constexpr std::array<BugInfo, kBugs> kTable = {{
      "a candidate takes no writes from a copy that has followed a later primary", kOurs},
     {"shard-ids-assumed-unique",
      "a primary takes the nodes of another shard with its ID for its own members", kRelease030},
+    {"sync-seats-without-majority", "a primary proposes a committee of which no majority answers",
+     kOurs},
 }};
 
 // A Switch is a rule that a bug turns into another one.

@@ -209,6 +209,7 @@ enum class Bug : uint8_t {
   kFinishedImportDropped,
   kSyncTailOfOwnStream,
   kShardIdsAssumedUnique,
+  kSyncSeatsWithoutMajority,
   // Aliases: the names in 0.1.0. New bugs go above.
   kR2285 = kFailuresRarelyGossiped,
   kR7395 = kReplicaKeepsFail,
@@ -232,7 +233,7 @@ enum class Bug : uint8_t {
   kV2989 = kSoftResetKeepsShard,
   kV4533 = kPrimaryFailOutlivesFailure,
 };
-inline constexpr size_t kBugs = static_cast<size_t>(Bug::kShardIdsAssumedUnique) + 1;
+inline constexpr size_t kBugs = static_cast<size_t>(Bug::kSyncSeatsWithoutMajority) + 1;
 
 struct BugInfo {
   std::string_view name;
