@@ -1,6 +1,7 @@
 #include "core/sync/leader.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "core/base/check.h"
@@ -133,6 +134,10 @@ void Leader::OnAnswer(const std::string& node, const Answer& answer, Instant sen
   CountConfirmations();
 }
 
+void Leader::ForgetRemoved(const ClusterView& view) {
+  std::erase_if(peers_, [&view](const auto& entry) { return view.Find(entry.first) == nullptr; });
+}
+
 void Leader::ForgetSilent(const ClusterView& view, const std::vector<std::string>& contacts,
                           Duration time) {
   const auto is_contact = [&](const std::string& node) {
@@ -145,7 +150,7 @@ void Leader::ForgetSilent(const ClusterView& view, const std::vector<std::string
     const auto& [node, peer] = entry;
     // A request that was abandoned early says nothing about the node.
     const bool blameless = !IsSilent(node, view.node_timeout) && !peer.doubtful;
-    return !is_contact(node) && (blameless || view.Find(node) == nullptr);
+    return !is_contact(node) && blameless;
   });
 }
 
@@ -393,7 +398,10 @@ std::optional<std::vector<Holder>> Leader::NextSeats(const std::vector<std::stri
     if (Responds(seats.back()) && change(seats)) return next;
     all_seated = all_seated && next == seats;
   }
-  for (const Holder& seat : record_.seats) {
+  // Removing a working seat first would leave a committee that survives fewer failures.
+  std::vector<Holder> down_first = record_.seats;
+  std::stable_partition(down_first.begin(), down_first.end(), std::not_fn(responds));
+  for (const Holder& seat : down_first) {
     const uint64_t id = present_seat(seat.node).id;
     const bool lost = id != 0 && id != seat.id;
     if (!lost && (!all_seated || std::ranges::count(wanted, seat.node) != 0)) continue;

@@ -85,8 +85,10 @@ class Leader {
   // Each returns what the next record should have, or nothing if that is what this one has.
   std::optional<std::vector<Holder>> NextCopies() const;
   std::optional<std::vector<Holder>> NextSeats(const std::vector<std::string>& wanted) const;
-  // Forgets the nodes that are not among the contacts, except silent ones that are still in the
-  // view: those become doubtful after `time`.
+  // Forgets the answers of nodes that have left the view: they get no further request, so they can
+  // confirm no record. Call it before NextSeats.
+  void ForgetRemoved(const ClusterView& view);
+  // Forgets the nodes that are not among the contacts. Silent ones become doubtful after `time`.
   void ForgetSilent(const ClusterView& view, const std::vector<std::string>& contacts,
                     Duration time);
 

@@ -95,6 +95,7 @@ void Primary::ReviewCopies() {
 }
 
 void Primary::ReviewCommittee() {
+  leader_.ForgetRemoved(facts_.view);
   const auto choose = [this](bool with_doubtful) {
     return ChooseCommittee(facts_.view, leader_.record().seats, facts_.options.witnesses,
                            [&](const std::string& node) {

@@ -436,6 +436,15 @@ TEST_F(ParticipantTest, ARecordThatMayBeOutdatedClaimsNoSlotsAfterAcceptLoss) {
   EXPECT_TRUE(b().record()->taken.empty());
 }
 
+TEST_F(ParticipantTest, AForgottenWitnessLosesItsSeatBeforeTheReplica) {
+  Enable();
+  ASSERT_EQ(NodeList(a().record()->seats), "a b w");
+  nodes_["w"].known = false;
+  PassWithPrimary("a", Seconds(1));
+  EXPECT_EQ(NodeList(a().record()->seats), "a");
+  EXPECT_TRUE(a().status().confirmed);
+}
+
 TEST_F(ParticipantTest, ANodeThatIsDownGetsNoSeat) {
   nodes_["w"].up = false;
   ASSERT_TRUE(a().Enable({}).ok());
