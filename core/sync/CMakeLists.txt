@@ -5,7 +5,6 @@ gossamer_layer(sync
     committee.cc committee.h
     contacts.cc contacts.h
     context.h
-    creation.cc creation.h
     departure.cc departure.h
     election.cc election.h
     eligibility.cc eligibility.h
@@ -16,12 +15,15 @@ gossamer_layer(sync
     lease_promise.h
     log_tail.cc log_tail.h
     message.cc message.h
+    mode.cc mode.h
     mode_switch.cc mode_switch.h
     options.h
     participant.cc participant.h
     peer_states.cc peer_states.h
     primary.cc primary.h
     record.cc record.h
+    record_search.cc record_search.h
+    removal.cc removal.h
     restart_wait.cc restart_wait.h
     shard_facts.cc shard_facts.h
     state_file.cc state_file.h

@@ -22,6 +22,8 @@ class ParticipantHost : public Store::Host {
  public:
   virtual void Notice(const DataEvent& event, const std::string& text) = 0;
   virtual void Mark(RarePath /*path*/) {}
+  // Replaces what LoadedFiles::mode will have. Returns false if that fails.
+  virtual bool SaveMode(const SavedMode& /*saved*/) { return true; }
   // Saves the best proof that holds for the copy.
   virtual void ProveCopy() {}
   // Has gossip make this replica the primary: by the voters, or `without_voters`.

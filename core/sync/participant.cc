@@ -61,7 +61,7 @@ void Participant::GiveUpCopy() {
 }
 
 bool Participant::IsConcerned(std::string_view shard) const {
-  return mode_.pending() || !store_.state().shard.empty() || store_.Find(shard) != nullptr;
+  return mode_.IsPending(shard) || !store_.state().shard.empty() || store_.Find(shard) != nullptr;
 }
 
 void Participant::SetView(ClusterView view) {
@@ -222,16 +222,14 @@ void Participant::DescribeMember(Answer* answer) const {
 
 void Participant::ReviewContacts() {
   constexpr Duration kRetrySilent = Seconds(60);
-  std::vector<std::string> nodes;
-  for (const NodeView& node : view().nodes) {
-    const bool nominee = primary() != nullptr && primary()->IsNominee(node.id);
-    if (node.id != view().myself && (nominee || mode_.NeedsContact(node))) nodes.push_back(node.id);
-  }
+  const auto nominee = [this](const std::string& node) {
+    return primary() != nullptr && primary()->IsNominee(node);
+  };
   // A replica that does not hear from the winner of a term may have missed a record. One that does
   // only keeps its connections, since a witness may accept no more when they are needed.
   const bool calm = follower() != nullptr && follower()->PrimaryIsHealthy() && term_to_follow() &&
                     !facts_.data.leaving;
-  contacts_.Set(std::move(nodes), calm);
+  contacts_.Set(mode_.ChooseContacts(nominee), calm);
   facts_.peers.KeepOnly(contacts());
   if (primary() != nullptr)
     primary()->leader().ForgetSilent(view(), contacts(), view().node_timeout + kRetrySilent);
@@ -284,10 +282,12 @@ void Participant::OnUnreachable(const std::string& node, Failure failure) {
 
 // ---- Operators ----
 
-absl::Status Participant::Disable() {
+absl::Status Participant::Disable(const DataView& data) {
   if (!view().is_primary())
     return absl::FailedPreconditionError("Send this command to the primary");
-  mode_.CancelEnable();
+  if (facts_.has_record() && data.migrating)
+    return absl::UnavailableError("A slot migration is under way");
+  mode_.Disable();
   if (role() == Role::kOff || (facts_.has_record() && record()->phase == Phase::kDisabling))
     return {};
   if (leader() == nullptr)
@@ -399,6 +399,7 @@ Status Participant::status() const {
   status.superseded =
       better && facts_.data.data_term != 0 && better->rank.term > facts_.data.data_term;
   status.durability = DurabilityName(store_.state().proof.durability);
+  status.mode = mode_.name();
   status.missing = Missing();
   return status;
 }

@@ -82,7 +82,7 @@ class Participant {
   // ---- Operators. FailedPrecondition says why not; Unavailable: not at this moment. ----
 
   absl::Status Enable(const DataView& data) { return mode_.Enable(data); }
-  absl::Status Disable();
+  absl::Status Disable(const DataView& data);
   // Says whether this replica can serve after CLUSTER FAILOVER, or `forced` by FORCE or TAKEOVER.
   absl::Status MayFailOver(bool forced) const;
   // Ends a pending release of slots only if this primary serves and its committee has a majority.
@@ -93,6 +93,7 @@ class Participant {
   // ---- Results ----
 
   const ShardFacts& facts() const { return facts_; }
+  Mode mode() const { return mode_.mode(); }
   Role role() const;
   // Null unless this node has won the present term.
   const Leader* leader() const { return primary() != nullptr ? &primary()->leader() : nullptr; }

@@ -61,6 +61,8 @@ SlotSet ReadSlots(std::string_view key, Fields* fields) {
 
 }  // namespace
 
+std::string_view PhaseName(Phase phase) { return kPhaseNames[static_cast<size_t>(phase)]; }
+
 bool Contains(const std::vector<Holder>& holders, const Holder& holder) {
   return std::ranges::find(holders, holder) != holders.end();
 }
@@ -104,7 +106,7 @@ bool IsNewer(const Record& a, const Record& b) {
 std::string RecordText(const Record& record) {
   std::string text = "shard=" + record.shard + " term=" + std::to_string(record.term) +
                      " version=" + std::to_string(record.version) +
-                     " phase=" + std::string(kPhaseNames[static_cast<size_t>(record.phase)]) +
+                     " phase=" + std::string(PhaseName(record.phase)) +
                      " primary=" + record.primary + " copies=" + HoldersText(record.copies) +
                      " seats=" + HoldersText(record.seats);
   if (!record.given.empty()) text += " given=" + SlotsText(record.given);

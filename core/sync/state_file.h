@@ -12,6 +12,7 @@
 
 #include "absl/status/statusor.h"
 #include "core/replication/stored_position.h"
+#include "core/sync/mode.h"
 #include "core/sync/record.h"
 
 namespace gossamer::sync_replication {
@@ -43,6 +44,7 @@ struct LoadedFiles {
   bool skipped_writes = false;  // some writes failed during the replay
   bool exist = false;           // there was a file to load
   bool asynchronous = false;    // the node was serving without a record when it shut down
+  SavedMode mode = {};
 };
 bool Proves(const CopyProof& proof, const LoadedFiles& loaded);
 

@@ -31,6 +31,7 @@ struct NodeView {
   bool linked = true;  // it has a connection to this node on the cluster bus
   int64_t offset = 0;  // the replication offset that it announces there
   bool owns_slots = false;
+  std::string replica_of = {};
 };
 
 struct ClusterView {
@@ -112,6 +113,8 @@ struct DataView {
   int64_t last_write_end = 0;  // only commands that change no data follow
   bool aof_fails = false;      // the append-only file cannot be written
   bool leaving = false;        // a shutdown is under way
+  bool migrating = false;      // an atomic migration is under way, in either direction
+  bool open_slot = false;      // a slot is importing or migrating key by key
 };
 
 }  // namespace gossamer::sync_replication

@@ -103,7 +103,7 @@ absl::Status SimulatedStorage::MakeDirectory(const std::string& /*path*/) {
 absl::Status SimulatedStorage::WriteAtomically(const std::string& path, std::string_view text) {
   if (absl::Status tried = Try(Operation::kGrow); !tried.ok()) return tried;
   // The counts tell checkers when the stored keys may have changed.
-  if (!path.ends_with("sync.conf")) ++counts_.replacements;
+  if (!path.ends_with("sync.conf") && !path.ends_with(".mode")) ++counts_.replacements;
   files_[path] =
       std::make_shared<Content>(Content{std::string(text), text.size(), counts_.replacements});
   // The directory is synced when the file has its name already.

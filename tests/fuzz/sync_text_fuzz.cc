@@ -62,6 +62,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   tested::CheckRoundTrip(text, tested::ParseRequest, tested::RequestText);
   tested::CheckRoundTrip(text, tested::ParseAnswer, [](const auto& a) { return AnswerText(a); });
   tested::CheckRoundTrip(text, tested::ParseDataTerm, tested::DataTermText);
+  tested::CheckRoundTrip(text, tested::ParseSavedMode, tested::SavedModeText);
   if (const auto marker = gossamer::server::ParseMarker(text)) {
     GOSSAMER_CHECK(gossamer::server::ParseMarker(MarkerText(*marker)).has_value());
   }

@@ -65,6 +65,8 @@ constexpr CommandEntry kTable[] = {
     {"help", 2, HelpCommand, "HELP", "Print this help."},
     {"cancelslotmigrations", -2, NoDataPlane, "CANCELSLOTMIGRATIONS",
      "Cancel all atomic slot migrations from this node."},
+    {"canremove", 3, NoDataPlane, "CANREMOVE <node-id>",
+     "Return OK, or the reasons that this node knows against removing a node. Ask all nodes."},
     {"flushslot", -3, NoDataPlane, "", ""},
     {"getslotmigrations", 2, NoDataPlane, "GETSLOTMIGRATIONS",
      "Return recent atomic slot migrations from and to this node."},

@@ -291,6 +291,8 @@ constexpr Command kClusterCommands[] = {
      "See CLUSTER HELP."},
     {"cluster|bumpepoch", 2, kAdmin | kStale | kNoAsyncLoading, kNone, "3.0.0", Cluster,
      "See CLUSTER HELP.", {}, "", "nondeterministic_output"},
+    {"cluster|canremove", 3, kAdmin | kNoScript | kStale | kNoAsyncLoading, kNone, "9.1.0", Cluster,
+     "See CLUSTER HELP.", {}, "", "nondeterministic_output"},
     {"cluster|count-failure-reports", 3, kAdmin | kStale, kNone, "3.0.0", Cluster,
      "See CLUSTER HELP.", {}, "", "nondeterministic_output"},
     {"cluster|countkeysinslot", 3, kStale, kNone, "3.0.0", Cluster, "See CLUSTER HELP."},

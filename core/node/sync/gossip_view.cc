@@ -26,6 +26,13 @@ sync_replication::ForeignPrimaries FindForeignPrimaries(const State& s) {
   return found;
 }
 
+bool IsForgottenShard(const State& s, const sync_replication::Record& record) {
+  return std::ranges::none_of(s.peers.order(), [&](NodeKey node) {
+    return s.peers.facts(node).shard_id.str() == record.shard ||
+           ContainsNode(record.copies, s.peers.name(node).str());
+  });
+}
+
 sync_replication::ClusterView GossipView(const State& s, const Routing& routing,
                                          const ServerConfig& config) {
   sync_replication::ClusterView view;
@@ -43,20 +50,22 @@ sync_replication::ClusterView GossipView(const State& s, const Routing& routing,
     const PeerFacts& facts = s.peers.facts(node);
     const Endpoint endpoint = config.ForReplicas(facts.address.endpoint);
     const bool myself = node == s.myself;
-    view.nodes.push_back({.id = s.peers.name(node).str(),
-                          .shard = myself ? view.shard : facts.shard_id.str(),
-                          .host = std::string(endpoint.ip.view()),
-                          .port = endpoint.port,
-                          .zone = facts.address.availability_zone,
-                          .primary = s.peers.IsPrimary(node),
-                          .capable = myself || s.peers.KnowsLeases(node),
-                          .foreign = IsForeign(s, node),
-                          .suspected = !myself && SeemsDown(s, node),
-                          .failed = s.peers.Has(node, flag::kFail),
-                          .no_failover = s.peers.Has(node, flag::kNoFailover),
-                          .linked = myself || s.peers.HasInLink(node),
-                          .offset = s.peers.repl_offset(node),
-                          .owns_slots = s.peers.IsVoting(node)});
+    view.nodes.push_back(
+        {.id = s.peers.name(node).str(),
+         .shard = myself ? view.shard : facts.shard_id.str(),
+         .host = std::string(endpoint.ip.view()),
+         .port = endpoint.port,
+         .zone = facts.address.availability_zone,
+         .primary = s.peers.IsPrimary(node),
+         .capable = myself || s.peers.KnowsLeases(node),
+         .foreign = IsForeign(s, node),
+         .suspected = !myself && SeemsDown(s, node),
+         .failed = s.peers.Has(node, flag::kFail),
+         .no_failover = s.peers.Has(node, flag::kNoFailover),
+         .linked = myself || s.peers.HasInLink(node),
+         .offset = s.peers.repl_offset(node),
+         .owns_slots = s.peers.IsVoting(node),
+         .replica_of = facts.replicaof.valid() ? s.peers.name(facts.replicaof).str() : ""});
     const sync_replication::NodeView& added = view.nodes.back();
     if (added.shard != view.shard || !added.owns_slots) continue;
     ++owners;

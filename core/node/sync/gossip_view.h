@@ -16,6 +16,9 @@ sync_replication::ClusterView GossipView(const State& s, const Routing& routing,
                                          const ServerConfig& config);
 sync_replication::ForeignPrimaries FindForeignPrimaries(const State& s);
 
+// True if the node table has no member of the record's shard, and none of its copies.
+bool IsForgottenShard(const State& s, const sync_replication::Record& record);
+
 }  // namespace gossamer::server
 
 #endif  // GOSSAMER_CORE_NODE_SYNC_GOSSIP_VIEW_H_

@@ -27,7 +27,31 @@ StateKeeper::StateKeeper(const ServerConfig& config, const DataState& data,
                          const Environment& env)
     : config_(config), data_(data), append_only_(*append_only), store_(*store), env_(env) {}
 
+absl::Status StateKeeper::LoadMode() {
+  if (!env_.disk.SizeOf(ModePath())) return absl::OkStatus();
+  const absl::StatusOr<std::string> text = env_.disk.reader().Read(ModePath());
+  const absl::StatusOr<sync_replication::SavedMode> saved =
+      text.ok() ? sync_replication::ParseSavedMode(*text) : text.status();
+  if (!saved.ok()) {
+    return absl::InvalidArgumentError(
+        "cannot load " + ModePath() + ": " + std::string(saved.status().message()) +
+        ". Without the file the node starts, and takes the mode from " + Path() +
+        " and the directive sync-replication");
+  }
+  loaded_mode_ = *saved;
+  return absl::OkStatus();
+}
+
+bool StateKeeper::SaveMode(const sync_replication::SavedMode& saved) {
+  const absl::Status written = env_.disk.WriteAtomically(ModePath(), SavedModeText(saved));
+  if (written.ok()) return true;
+  env_.log.Warning({DataEventType::kSyncStateSaveFailed},
+                   "Cannot save " + ModePath() + ": " + std::string(written.message()));
+  return false;
+}
+
 absl::Status StateKeeper::Load() {
+  if (absl::Status mode = LoadMode(); !mode.ok()) return mode;
   if (!env_.disk.SizeOf(Path())) return absl::OkStatus();
   const absl::StatusOr<std::string> text = env_.disk.reader().Read(Path());
   absl::Status loaded = text.ok() ? store_.Load(*text) : text.status();

@@ -27,6 +27,10 @@ class StateKeeper {
 
   // Gives the store the file, if there is one. An error says what an operator can do.
   absl::Status Load();
+  // The mode that Load has found.
+  const sync_replication::SavedMode& loaded_mode() const { return loaded_mode_; }
+  // Logs a failure, and returns false.
+  bool SaveMode(const sync_replication::SavedMode& saved);
   const std::string& boot_id();
   // As CopyProof::aof_name.
   uint64_t aof_name() const;
@@ -58,7 +62,9 @@ class StateKeeper {
   void OnShutdown();
 
  private:
+  absl::Status LoadMode();
   bool UpdateProof();
+  std::string ModePath() const { return StoredPath(config_, config_.nodes_conf + ".mode"); }
   std::string Path() const { return SyncConfPath(config_); }
   std::string DataTermPath() const { return Path() + ".term"; }
 
@@ -69,6 +75,7 @@ class StateKeeper {
   const Environment& env_;
   std::optional<std::string> boot_id_;
   std::optional<sync_replication::DataTerm> data_term_;
+  sync_replication::SavedMode loaded_mode_;
   Instant next_attempt_;  // after a failure
 };
 

@@ -3,16 +3,28 @@
 #include <utility>
 
 #include "absl/strings/str_replace.h"
+#include "core/base/integer_text.h"
 #include "core/base/strings.h"
 #include "core/node/sync/sync_host.h"
 #include "core/node/sync/sync_text.h"
 #include "core/sync/command_checks.h"
+#include "core/sync/removal.h"
 
 namespace gossamer::server {
 namespace {
 
 bool IsArgument(const ClusterCommand& command, size_t index, std::string_view name) {
   return index < command.words.size() && IsWord(command.words[index], name);
+}
+
+// Tools end a migration between two other shards by sending SETSLOT NODE to every primary.
+bool MovesSlotKeyByKey(const ClusterCommand& command, const Routing& routing) {
+  if (!IsArgument(command, 0, "setslot") || IsArgument(command, 2, "stable")) return false;
+  uint64_t slot = 0;
+  const bool assigns = IsArgument(command, 2, "node") && command.words.size() > 3 &&
+                       ParseU64(command.words[1], &slot) && slot < kSlots;
+  return !assigns ||
+         (routing.owner[slot] == routing.myself) != (command.words[3] == MyNodeId(routing));
 }
 
 CommandReply ReplyOf(const absl::Status& status) {
@@ -56,12 +68,13 @@ CommandReply SyncHost::RunCluster(const ClusterCommand& command,
   if (IsArgument(command, 0, "sync") || (failover && IsArgument(command, 1, "accept-loss"))) {
     return RunOperatorCommand(command);
   }
+  if (IsArgument(command, 0, "canremove") && command.words.size() == 2)
+    return CanRemove(command.words[1]);
   if (command.from_primary) return env_.member->Command(command, keys);
   // A new node gets its record with its first slot.
-  const bool new_node = config_.sync.enabled && participant_.record() == nullptr &&
-                        !data_.replica && !participant_.view().owns_slots;
-  if ((data_.commit.enabled() || new_node) && IsArgument(command, 0, "setslot") &&
-      !IsArgument(command, 2, "stable")) {
+  const bool synchronous =
+      data_.commit.enabled() || participant_.mode() == sync_replication::Mode::kNew;
+  if (synchronous && MovesSlotKeyByKey(command, *data_.routing)) {
     return {CommandReply::Kind::kError, std::string(kKeyByKeyError), 0, {}};
   }
   if (IsArgument(command, 0, "explain") && command.words.size() == 1) {
@@ -109,16 +122,24 @@ CommandReply SyncHost::RunOperatorCommand(const ClusterCommand& command) {
     return ReplyOf(absl::UnavailableError("The node is starting"));
   RefreshView();
   rechecks_ = data_.commit.poll_wanted = true;
-  const bool changes = enables ? !has_copy() : disables && has_copy();
-  if (changes && !data_.migrations.under_way().empty()) {
-    return ReplyOf(absl::UnavailableError("A slot migration is under way"));
-  }
-  if (enables && changes &&
-      (!data_.routing->migrating.empty() || !data_.routing->importing.empty())) {
-    return CommandReply::Error("A slot is importing or migrating; finish that migration first");
-  }
   if (enables) return ReplyOf(participant_.Enable(ViewOfData()));
-  return ReplyOf(disables ? participant_.Disable() : handover_.AcceptLoss(ViewOfData()));
+  return ReplyOf(disables ? participant_.Disable(ViewOfData())
+                          : handover_.AcceptLoss(ViewOfData()));
+}
+
+CommandReply SyncHost::CanRemove(const std::string& node) {
+  if (data_.routing->shard_id.empty())
+    return ReplyOf(absl::UnavailableError("The node is starting"));
+  RefreshView();
+  const sync_replication::DataView data = ViewOfData();
+  sync_replication::RemovalFacts local{.leader = participant_.leader(),
+                                       .has_keys = data_.keys.size() != 0,
+                                       .moves_slots = data.migrating || data.open_slot};
+  for (const ConnectedReplica& replica : data_.followers) {
+    // A backup tool announces no port.
+    if (replica.online && replica.port != 0) local.online_replicas.push_back(replica.node_id);
+  }
+  return ReplyOf(CheckRemoval(participant_.facts(), local, node));
 }
 
 CommandReply SyncHost::AssignSlots(const ClusterCommand& command,

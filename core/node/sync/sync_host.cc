@@ -48,6 +48,7 @@ absl::Status SyncHost::Start() {
 absl::Status SyncHost::OnLoaded(sync_replication::LoadedFiles loaded) {
   if (has_copy()) loaded.boot_id = keeper_.boot_id();
   loaded.aof_name = keeper_.aof_name();
+  loaded.mode = keeper_.loaded_mode();
   if (env_.member != nullptr) keeper_.OnLoaded();
   never_synchronous_ =
       !keeper_.was_member() && !has_copy() && (loaded.exist || !config_.sync.enabled);
@@ -248,7 +249,9 @@ sync_replication::DataView SyncHost::ViewOfData() {
       .stream = compared ? StreamHash() : 0,
       .last_write_end = data_.log.last_write_end(),
       .aof_fails = keeper_.aof_fails(),
-      .leaving = data_.commit.leaving};
+      .leaving = data_.commit.leaving,
+      .migrating = !migrations.under_way().empty(),
+      .open_slot = !data_.routing->migrating.empty() || !data_.routing->importing.empty()};
 }
 
 void SyncHost::Advance() {

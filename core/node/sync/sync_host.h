@@ -123,6 +123,9 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
     env_.log.Notice(event, "Sync replication: " + text);
   }
   void Mark(RarePath path) override { data_.Mark(path); }
+  bool SaveMode(const sync_replication::SavedMode& saved) override {
+    return keeper_.SaveMode(saved);
+  }
   void ProveCopy() override { keeper_.MayAcknowledge(); }
   void TakeOver(bool without_voters) override;
   void ExtendLog(uint64_t stream, int64_t offset, std::string_view commands,
@@ -171,6 +174,7 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   void OnCopyClaim(Call& call);
   void AmendClusterInfo(std::string* text) const;
   CommandReply RunOperatorCommand(const ClusterCommand& command);
+  CommandReply CanRemove(const std::string& node);
   CommandReply AssignSlots(const ClusterCommand& command, const std::vector<SlotKeys>& keys);
 
   const ServerConfig& config_;

@@ -78,6 +78,14 @@ void SyncHost::OnHeartbeat(const sync_replication::Request& request) {
 sync_replication::Answer SyncHost::AnswerTo(const sync_replication::Request& request) {
   using Kind = sync_replication::Request::Kind;
   if (request.kind == Kind::kHandover) return {.verdict = handover_.OnRequest(*request.record)};
+  bool forgotten = false;
+  if (request.kind == Kind::kTrial || request.kind == Kind::kVote) {
+    env_.member->Inspect([&](const ClusterNode& member) {
+      forgotten = IsForgottenShard(member.state(), *request.record);
+    });
+  }
+  // Its slots may have a new owner, beside which a term would let it serve.
+  if (forgotten) return {};
   bool suspected = false;
   if (request.kind == Kind::kSuspect) {
     env_.member->Inspect([&](const ClusterNode& member) {

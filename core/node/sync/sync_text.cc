@@ -19,7 +19,8 @@ std::vector<std::pair<std::string, std::string>> SyncInfoFields(
   if (status.role == kOff) {
     return {{"sync_enabled", "0"},
             {"sync_witness_seats", seats_held},
-            {"sync_missing", status.missing}};
+            {"sync_missing", status.missing},
+            {"sync_mode", std::string(status.mode)}};
   }
   const sync_replication::Record record = status.record.value_or(sync_replication::Record{});
   std::vector<std::pair<std::string, std::string>> fields = {
@@ -34,7 +35,8 @@ std::vector<std::pair<std::string, std::string>> SyncInfoFields(
       {"sync_data_offset", std::to_string(status.data_offset)},
       {"sync_missing", status.missing},
       {"sync_warning", status.warning},
-      {"sync_durability", std::string(status.durability)}};
+      {"sync_durability", std::string(status.durability)},
+      {"sync_mode", std::string(status.mode)}};
   const std::pair<std::string, uint64_t> numbers[] = {{"term", status.term},
                                                       {"record_confirmed", status.confirmed},
                                                       {"in_sync_copies", record.copies.size()},

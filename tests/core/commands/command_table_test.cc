@@ -89,7 +89,8 @@ TEST(CommandTable, HasTheShapeOfValkeysCommands) {
     for (const json& subcommand : command[9]) self(subcommand, self);
   };
   for (const json& command : valkeys) compare(command, compare);
-  for (const char* own : {"cluster|explain", "cluster|sync"}) EXPECT_EQ(ours.erase(own), 1u) << own;
+  for (const char* own : {"cluster|canremove", "cluster|explain", "cluster|sync"})
+    EXPECT_EQ(ours.erase(own), 1u) << own;
   EXPECT_EQ(compared, ours.size());
   EXPECT_GT(compared, 390u);
 }

@@ -10,6 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "core/sync/removal.h"
+
 namespace gossamer::sync_replication {
 namespace {
 
@@ -70,10 +72,13 @@ class ParticipantTest : public ::testing::Test {
       view.may_fail_over = nodes_[id].may_fail_over;
       for (const auto& [name, node] : nodes_) {
         if (!node.known && name != id) continue;
-        view.nodes.push_back({.id = name,
-                              .shard = members_.contains(name) ? "s" : "t",
-                              .capable = node.heard,
-                              .suspected = !node.up});
+        view.nodes.push_back(
+            {.id = name,
+             .shard = members_.contains(name) ? "s" : "t",
+             .capable = node.heard,
+             .suspected = !node.up,
+             .owns_slots = name == primary,
+             .replica_of = name != primary && members_.contains(name) ? primary : ""});
       }
       nodes_[id].participant.SetView(view);
     }
@@ -239,6 +244,7 @@ TEST_F(ForeignPrimaryTest, AReplicaNotifiesTheWitnessOfAPrimaryWithAnEarlierRele
 
 TEST_F(ParticipantTest, AcceptLossCreatesNoRecordUnderADuplicateShardId) {
   nodes_["a"].options.enabled = true;
+  a().SetView({});
   a().OnLoaded({}, now_);
   nodes_["b"].up = false;
   Elect("a");
@@ -445,6 +451,46 @@ TEST_F(ParticipantTest, AForgottenWitnessLosesItsSeatBeforeTheReplica) {
   EXPECT_TRUE(a().status().confirmed);
 }
 
+class RemovalTest : public ParticipantTest {
+ protected:
+  std::string Objections(const std::string& node) {
+    PassWithPrimary("a", Seconds(2));
+    return std::string(CheckRemoval(a().facts(), {.leader = a().leader()}, node).message());
+  }
+};
+
+TEST_F(RemovalTest, AShardKeepsAReplicaAndThreeSeats) {
+  Enable();
+  EXPECT_THAT(Objections("b"), HasSubstr("no other replica is in the in-sync set"));
+  EXPECT_THAT(Objections("w"), HasSubstr("needs three nodes"));
+  EXPECT_THAT(Objections("c"), HasSubstr("Unknown node"));
+  nodes_["c"].ids = &ids_;
+  members_.insert("c");
+  EXPECT_EQ(Objections("b"), "");
+  EXPECT_EQ(Objections("w"), "");
+  nodes_["a"].options.min_replicas = 2;
+  EXPECT_THAT(Objections("b"), HasSubstr("min-sync-replicas"));
+}
+
+TEST_F(RemovalTest, ADeadNodeMayGoButNotTheRestOfTheMajority) {
+  Enable();
+  nodes_["b"].up = false;
+  EXPECT_EQ(Objections("b"), "");
+  EXPECT_THAT(Objections("w"), HasSubstr("no majority without it"));
+}
+
+TEST_F(RemovalTest, AShardThatIsDownNeedsItsCopiesAndSeats) {
+  Enable();
+  nodes_["a"].up = false;
+  Elect("a");
+  const auto objections = [this](const std::string& node) {
+    return std::string(CheckRemoval(b().facts(), {}, node).message());
+  };
+  EXPECT_THAT(objections("a"), HasSubstr("owns slots"));
+  EXPECT_THAT(objections("b"), HasSubstr("in the in-sync set of a"));
+  EXPECT_THAT(objections("w"), HasSubstr("committee of a, whose shard is down"));
+}
+
 TEST_F(ParticipantTest, ANodeThatIsDownGetsNoSeat) {
   nodes_["w"].up = false;
   ASSERT_TRUE(a().Enable({}).ok());
@@ -456,7 +502,7 @@ TEST_F(ParticipantTest, ANodeThatIsDownGetsNoSeat) {
 TEST_F(ParticipantTest, DisablingNeedsAMajorityAndReachesANodeThatWasDown) {
   Enable();
   nodes_["b"].up = nodes_["w"].up = false;
-  ASSERT_TRUE(a().Disable().ok());
+  ASSERT_TRUE(a().Disable({}).ok());
   Pass(Seconds(3));
   EXPECT_EQ(a().role(), Role::kServing);
   nodes_["w"].up = true;

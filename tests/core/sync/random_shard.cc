@@ -48,6 +48,10 @@ struct Node final : Participant::Host {
     if (!disk_fails || rng.Chance(1, 2)) file = text;
     return !disk_fails;
   }
+  bool SaveMode(const SavedMode& saved) override {
+    mode = saved;
+    return true;
+  }
   uint64_t Random() override { return rng.Next64(); }
   void Notice(const DataEvent& /*event*/, const std::string& /*text*/) override {}
   void TakeOver(bool /*without_voters*/) override { takes_over = true; }
@@ -56,6 +60,7 @@ struct Node final : Participant::Host {
 
   Rng& rng;
   std::string file;
+  SavedMode mode;
   bool disk_fails = false;
   std::vector<Writes> log;  // the data after each write
   uint64_t stream_term = 0;
@@ -157,7 +162,7 @@ class RandomShard {
       Fail("a node cannot read its own file: " + loaded.ToString() + "\n" + node.file);
     // A node whose disk fails at this point does not start.
     node.disk_fails = false;
-    node.participant->OnLoaded({.append_only = proven}, now_);
+    node.participant->OnLoaded({.append_only = proven, .mode = node.mode}, now_);
     if (first && i == 0) node.participant->NoteFirstStart();
     node.exchanges.clear();
     node.stream.reset();
@@ -274,7 +279,7 @@ class RandomShard {
     Participant& participant = *nodes_[i].participant;
     if (!rng_.Chance(1, 16)) {
       participant.Enable({}).IgnoreError();
-    } else if (participant.Disable().ok()) {
+    } else if (participant.Disable({}).ok()) {
       disabled_in_term_ = std::max(disabled_in_term_, nodes_[i].term);
     }
     Step(i);

@@ -33,7 +33,7 @@ class Outcome(NamedTuple):
         return self.pair.inspect(self.pair.theirs, *words).plain()
 
 
-ADDED_COMMANDS = ("cluster|explain", "cluster|sync")
+ADDED_COMMANDS = ("cluster|canremove", "cluster|explain", "cluster|sync")
 _RULES = {}
 _NEED_DATA = set()
 _IN_SCRIPTS = set()
