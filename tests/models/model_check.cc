@@ -17,7 +17,9 @@
 #include "tests/models/lease_model.h"
 #include "tests/models/lease_state.h"
 #include "tests/models/migration_model.h"
+#include "tests/models/mode_model.h"
 #include "tests/models/provisional_model.h"
+#include "tests/models/seat_model.h"
 #include "tests/models/shard_model.h"
 
 namespace gossamer::models {
@@ -28,7 +30,7 @@ constexpr std::string_view kWithout = "without=";
 
 int Usage() {
   std::cerr << "usage: model_check shard [BOUND=NUMBER]... [without=SAFEGUARD]\n"
-               "       model_check migration [without=SAFEGUARD]\n"
+               "       model_check migration|mode|seats [without=SAFEGUARD]\n"
                "       model_check lease [BOUND=NUMBER]... [without=SAFEGUARD]...\n"
                "       model_check lease rules=0.3 cause=1|2|3\n"
                "tests/models/README.md lists the bounds and the safeguards.\n";
@@ -119,20 +121,36 @@ int CheckShard(std::span<const std::string_view> arguments) {
   return Report(outcome, reached);
 }
 
-int CheckMigration(std::span<const std::string_view> arguments) {
-  std::optional<MigrationSafeguard> without = MigrationSafeguard::kNone;
+// For a model without bounds. `goal` names what a state has reached, or is empty.
+template <typename Model, typename Safeguard>
+int CheckFixed(std::span<const std::string_view> arguments,
+               std::optional<Safeguard> (*named)(std::string_view),
+               std::string_view (*goal)(const typename Model::State&)) {
+  std::optional<Safeguard> without = Safeguard::kNone;
   for (const std::string_view argument : arguments) {
     if (!argument.starts_with(kWithout)) return Usage();
-    without = MigrationSafeguardNamed(argument.substr(kWithout.size()));
+    without = named(argument.substr(kWithout.size()));
     if (!without) return Usage();
   }
   std::set<std::string> reached;
-  const auto observe = [&](const MigrationState&, const MigrationState& next, const Step&) {
-    if (next.source.last_committed() == SlotEntry::kDeleted) reached.insert("the slot moves");
-    if (next.source.last_committed() == SlotEntry::kOwnsAgain) reached.insert("the slot stays");
+  const auto observe = [&](const auto&, const auto& next, const Step&) {
+    if (!goal(next).empty()) reached.emplace(goal(next));
   };
-  const Outcome outcome = Explore(MigrationModel(*without), kMaxStates, observe);
+  const Outcome outcome = Explore(Model(*without), kMaxStates, observe);
   return Report(outcome, reached);
+}
+
+std::string_view GoalOf(const MigrationState& state) {
+  const SlotEntry source = state.source.last_committed();
+  return source == SlotEntry::kDeleted     ? "the slot moves"
+         : source == SlotEntry::kOwnsAgain ? "the slot stays"
+                                           : "";
+}
+
+std::string_view GoalOf(const ModeState& state) { return state.guaranteed ? "the mode is on" : ""; }
+
+std::string_view GoalOf(const SeatState& state) {
+  return state.known == 1 ? "one node is left" : "";
 }
 
 int CheckProvisional(std::span<const std::string_view> arguments) {
@@ -179,7 +197,12 @@ int Check(std::span<const std::string_view> arguments) {
   if (arguments.empty()) return Usage();
   if (arguments[0] == "shard") return CheckShard(arguments.subspan(1));
   if (arguments[0] == "lease") return CheckLease(arguments.subspan(1));
-  if (arguments[0] == "migration") return CheckMigration(arguments.subspan(1));
+  if (arguments[0] == "migration")
+    return CheckFixed<MigrationModel>(arguments.subspan(1), MigrationSafeguardNamed, GoalOf);
+  if (arguments[0] == "mode")
+    return CheckFixed<ModeModel>(arguments.subspan(1), ModeSafeguardNamed, GoalOf);
+  if (arguments[0] == "seats")
+    return CheckFixed<SeatModel>(arguments.subspan(1), SeatSafeguardNamed, GoalOf);
   return Usage();
 }
 

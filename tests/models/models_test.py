@@ -32,6 +32,10 @@ REMOVALS = [
     (f"shard restarts=0 terms=2 records=2 sponsors=1 {THREE} outside=1 lease=1", STALE_READ, "sponsor-lease"),
     ("migration", "two owners", "commit-release no-timeout"),
     ("migration", "keys lost", "commit-answer keep-keys"),
+    ("mode", "record with an open slot", "check-at-transition"),
+    ("mode", "asynchronous write in the mode", "saved-mode all-store"),
+    ("mode", "record discards writes", "cancel-enabling"),
+    ("seats", "committee needs a removed node", "forget-answers responding-majority can-remove"),
     ("lease shards=211 restarts=1", TWO_WRITERS,
      "save-fence fenced-self member-refuses other-voters wait-votes wait-own-grant report-restart report-own-vote save-wait give-up"),
     ("lease shards=221", TWO_WRITERS, "vote-carries answer-carries discount-votes discount-grants report-promotion"),
@@ -92,6 +96,10 @@ class SmallBounds(Case):
 
     def test_a_migration_ends_either_way(self):
         self.assert_safe("migration", "the slot moves", "the slot stays")
+
+    def test_the_mode_turns_on_and_a_cluster_shrinks(self):
+        self.assert_safe("mode", "the mode is on")
+        self.assert_safe("seats", "one node is left")
 
     def test_the_leases_of_release_0_3_have_three_flaws(self):
         for cause, violation in enumerate(("successors wait for each other", "reopened succession", TWO_WRITERS), 1):
