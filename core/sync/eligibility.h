@@ -1,5 +1,5 @@
 // Decides whether a node may lead its shard, and which member has the best data. SOURCE:
-// core/sync/README.md, "Taking over" and "Restarts". Thread safety: pure functions. Returned
+// core/sync/README.md, "Taking over". Thread safety: pure functions. Returned
 // pointers are valid until the facts change.
 #ifndef GOSSAMER_CORE_SYNC_ELIGIBILITY_H_
 #define GOSSAMER_CORE_SYNC_ELIGIBILITY_H_

@@ -4,6 +4,7 @@
 usage: durable_procedures_test.py <gossamer-server> <gossamer-sim> [unittest arguments]
 """
 
+import contextlib
 import pathlib
 
 import case
@@ -47,6 +48,15 @@ class Procedures(fixture.Case):
         until_sync(primary, state="waiting")
         replica.start()
         self.assertEqual(until_served(replica, "GET", "key"), "kept")
+
+    def test_witnesses_grant_no_term_to_a_forgotten_shard(self):
+        lost, *others = (shard.primary for shard in self.form(1, 1, 1, appendonly="yes", cluster_blacklist_ttl=3600))
+        lost.kill()
+        for server in others:
+            with contextlib.suppress(Reply):  # gossip may have spread the first FORGET
+                server("CLUSTER", "FORGET", lost.id)
+        lost.start()
+        until_missing(lost, f"a new term needs .* lost or cannot save: (?=.*{others[0].id})(?=.*{others[1].id})")
 
     def test_a_node_without_nodes_conf_can_be_emptied(self):
         node = self.start(appendonly="yes")
