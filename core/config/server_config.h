@@ -27,7 +27,7 @@
 #include "core/config/shutdown_mode.h"
 #include "core/config/tls_settings.h"
 #include "core/storage/storage_options.h"
-#include "core/sync/options.h"
+#include "core/sync/state/options.h"
 
 namespace gossamer::server {
 

@@ -35,7 +35,7 @@
 #include "core/node/replication/replica_links.h"
 #include "core/storage/append_only_file.h"
 #include "core/storage/start_loader.h"
-#include "core/sync/status.h"
+#include "core/sync/state/status.h"
 
 namespace gossamer::server {
 

@@ -1,34 +1,34 @@
 gossamer_layer(sync
   SOURCES
-    candidate.cc candidate.h
     command_checks.cc command_checks.h
-    committee.cc committee.h
-    contacts.cc contacts.h
-    context.h
-    departure.cc departure.h
-    election.cc election.h
-    eligibility.cc eligibility.h
-    explain.cc explain.h
-    fields.cc fields.h
-    follower.cc follower.h
-    leader.cc leader.h
-    lease_promise.h
-    log_tail.cc log_tail.h
-    message.cc message.h
-    mode.cc mode.h
     mode_switch.cc mode_switch.h
-    options.h
     participant.cc participant.h
-    peer_states.cc peer_states.h
-    primary.cc primary.h
-    record.cc record.h
     record_search.cc record_search.h
     removal.cc removal.h
-    restart_wait.cc restart_wait.h
-    shard_facts.cc shard_facts.h
-    state_file.cc state_file.h
-    status.h
-    store.cc store.h
-    view.h
-    witness.cc witness.h
+    roles/candidate.cc roles/candidate.h
+    roles/committee.cc roles/committee.h
+    roles/contacts.cc roles/contacts.h
+    roles/context.h
+    roles/departure.cc roles/departure.h
+    roles/election.cc roles/election.h
+    roles/explain.cc roles/explain.h
+    roles/follower.cc roles/follower.h
+    roles/leader.cc roles/leader.h
+    roles/log_tail.cc roles/log_tail.h
+    roles/primary.cc roles/primary.h
+    roles/restart_wait.cc roles/restart_wait.h
+    roles/witness.cc roles/witness.h
+    state/eligibility.cc state/eligibility.h
+    state/fields.cc state/fields.h
+    state/lease_promise.h
+    state/message.cc state/message.h
+    state/mode.cc state/mode.h
+    state/options.h
+    state/peer_states.cc state/peer_states.h
+    state/record.cc state/record.h
+    state/shard_facts.cc state/shard_facts.h
+    state/state_file.cc state/state_file.h
+    state/status.h
+    state/store.cc state/store.h
+    state/view.h
   DEPS gossamer::cluster gossamer::replication absl::statusor)

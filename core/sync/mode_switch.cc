@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/sync/eligibility.h"
-#include "core/sync/explain.h"
+#include "core/sync/roles/explain.h"
+#include "core/sync/state/eligibility.h"
 
 namespace gossamer::sync_replication {
 namespace {

@@ -11,9 +11,9 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
-#include "core/sync/context.h"
-#include "core/sync/mode.h"
 #include "core/sync/record_search.h"
+#include "core/sync/roles/context.h"
+#include "core/sync/state/mode.h"
 
 namespace gossamer::sync_replication {
 

@@ -5,7 +5,7 @@
 
 #include "core/base/check.h"
 #include "core/sync/command_checks.h"
-#include "core/sync/explain.h"
+#include "core/sync/roles/explain.h"
 
 namespace gossamer::sync_replication {
 namespace {

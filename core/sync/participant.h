@@ -18,15 +18,15 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
-#include "core/sync/candidate.h"
-#include "core/sync/context.h"
-#include "core/sync/departure.h"
-#include "core/sync/eligibility.h"
-#include "core/sync/follower.h"
 #include "core/sync/mode_switch.h"
-#include "core/sync/primary.h"
-#include "core/sync/status.h"
-#include "core/sync/witness.h"
+#include "core/sync/roles/candidate.h"
+#include "core/sync/roles/context.h"
+#include "core/sync/roles/departure.h"
+#include "core/sync/roles/follower.h"
+#include "core/sync/roles/primary.h"
+#include "core/sync/roles/witness.h"
+#include "core/sync/state/eligibility.h"
+#include "core/sync/state/status.h"
 
 namespace gossamer::sync_replication {
 

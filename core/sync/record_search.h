@@ -7,8 +7,8 @@
 #include <map>
 #include <string>
 
-#include "core/sync/message.h"
-#include "core/sync/shard_facts.h"
+#include "core/sync/state/message.h"
+#include "core/sync/state/shard_facts.h"
 
 namespace gossamer::sync_replication {
 

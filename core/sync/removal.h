@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "core/sync/leader.h"
-#include "core/sync/shard_facts.h"
+#include "core/sync/roles/leader.h"
+#include "core/sync/state/shard_facts.h"
 
 namespace gossamer::sync_replication {
 

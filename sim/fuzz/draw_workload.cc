@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "core/base/integer_text.h"
-#include "core/sync/options.h"
+#include "core/sync/state/options.h"
 #include "sim/fuzz/one_of.h"
 #include "sim/scenario/expect/run_length.h"
 #include "sim/scenario/schema/schema_table.h"

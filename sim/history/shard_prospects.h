@@ -16,8 +16,8 @@
 #include "core/commands/state/routing.h"
 #include "core/config/server_config.h"
 #include "core/slots/slot_set.h"
-#include "core/sync/status.h"
-#include "core/sync/store.h"
+#include "core/sync/state/status.h"
+#include "core/sync/state/store.h"
 #include "sim/node/machines.h"
 #include "sim/node/record_history.h"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/sync/message.h"
+#include "core/sync/state/message.h"
 
 namespace gossamer::sim {
 

@@ -15,7 +15,7 @@
 #include <utility>
 
 #include "core/node/data_node.h"
-#include "core/sync/record.h"
+#include "core/sync/state/record.h"
 
 namespace gossamer::sim {
 

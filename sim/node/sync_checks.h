@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "core/node/data_node.h"
-#include "core/sync/record.h"
+#include "core/sync/state/record.h"
 #include "sim/node/record_history.h"
 #include "sim/node/scheduler.h"
 

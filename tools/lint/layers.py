@@ -68,6 +68,7 @@ FOLDERS = {"core": CORE, "sim": SIM}
 SUBFOLDERS: dict[str, tuple[str, ...]] = {
     "core/commands": ("util", "table", "acl", "state", "dispatch", "transfer types server"),
     "core/node": ("environment", "member persistence memory clients", "replication migration", "sync", "admin"),
+    "core/sync": ("state", "roles"),
     "sim/scenario": ("types", "expect", "schema", "layout", "load", "generate", "saved"),
     "sim/audit": ("common", "observe", "health"),
     "sim/model": ("common", "network cpu", "host", "lanes start", "timeline", "outside"),

@@ -17,7 +17,7 @@
 #include "core/node/environment/process.h"
 #include "core/node/memory/active_defrag.h"
 #include "core/storage/append_only_file.h"
-#include "core/sync/status.h"
+#include "core/sync/state/status.h"
 
 namespace gossamer::server {
 

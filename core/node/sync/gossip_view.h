@@ -6,7 +6,7 @@
 #include "core/cluster/state/state.h"
 #include "core/commands/state/routing.h"
 #include "core/config/server_config.h"
-#include "core/sync/view.h"
+#include "core/sync/state/view.h"
 
 namespace gossamer::server {
 

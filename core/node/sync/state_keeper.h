@@ -12,7 +12,7 @@
 #include "core/config/server_config.h"
 #include "core/node/environment/environment.h"
 #include "core/storage/append_only_file.h"
-#include "core/sync/store.h"
+#include "core/sync/state/store.h"
 
 namespace gossamer::server {
 

@@ -14,8 +14,8 @@
 #include "core/base/time.h"
 #include "core/config/server_config.h"
 #include "core/node/environment/environment.h"
-#include "core/sync/message.h"
-#include "core/sync/view.h"
+#include "core/sync/state/message.h"
+#include "core/sync/state/view.h"
 
 namespace gossamer::server {
 

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/sync/status.h"
+#include "core/sync/state/status.h"
 
 namespace gossamer::server {
 

@@ -1,4 +1,4 @@
-#include "core/sync/committee.h"
+#include "core/sync/roles/committee.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "core/sync/eligibility.h"
+#include "core/sync/state/eligibility.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string>
 
-#include "core/sync/explain.h"
+#include "core/sync/roles/explain.h"
 
 namespace gossamer::sync_replication {
 namespace {

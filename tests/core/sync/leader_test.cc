@@ -1,4 +1,4 @@
-#include "core/sync/leader.h"
+#include "core/sync/roles/leader.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "core/sync/log_tail.h"
+#include "core/sync/roles/log_tail.h"
 
 #include <gtest/gtest.h>
 

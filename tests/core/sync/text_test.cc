@@ -4,8 +4,8 @@
 #include <string>
 
 #include "absl/strings/str_replace.h"
-#include "core/sync/message.h"
-#include "core/sync/state_file.h"
+#include "core/sync/state/message.h"
+#include "core/sync/state/state_file.h"
 
 namespace gossamer::sync_replication {
 namespace {

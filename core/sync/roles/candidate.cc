@@ -1,0 +1,128 @@
+#include "core/sync/roles/candidate.h"
+
+#include <algorithm>
+
+#include "core/sync/roles/explain.h"
+#include "core/sync/state/eligibility.h"
+
+namespace gossamer::sync_replication {
+
+bool Candidate::Step() {
+  const bool ready = IsReady();
+  if (election_ && (!ready || election_->IsOutdated(facts_))) election_.reset();
+  if (ready) AdvanceElection();
+  if (!election_ || election_->kind() != Request::Kind::kVote) return false;
+  // A restarted node yields instead. The commands of an import are only for replicas.
+  const bool takes_tail = facts_.in_sync() && !facts_.restart && !facts_.data.importing;
+  tail_.SetLogEnd(takes_tail ? facts_.data.stream : 0, facts_.data.log_end);
+  return election_->won() && (facts_.in_sync() || HasSponsorsVote()) && !AwaitsTail();
+}
+
+bool Candidate::IsReady() {
+  const Eligibility own = MayLead(facts_);
+  if (!own.qualified || facts_.now < next_election_) return false;
+  // A node that has restarted may have been replaced, and must not depose its successor.
+  if (!facts_.view.settled && facts_.record()->primary != facts_.view.myself) return false;
+  if (facts_.restart && own.ahead != nullptr) host_.Mark(RarePath::kSyncRestartedBehind);
+  return !wait_.AwaitsOffsets(facts_, own.ahead) && own.ahead == nullptr &&
+         !wait_.YieldsToReplicas(facts_);
+}
+
+void Candidate::BeginElection(Request::Kind kind, uint64_t term) {
+  election_.emplace(facts_, kind, term);
+  contacts_.OnChange();
+}
+
+void Candidate::AdvanceElection() {
+  const uint64_t known = facts_.entry()->term;
+  // The pre-vote keeps a node that cannot win from raising terms.
+  if (!election_) BeginElection(Request::Kind::kTrial, known);
+  if (election_->kind() == Request::Kind::kVote) {
+    if (election_->question().term != known) RetryAfter(RandomBackoff(&host_));
+  } else if (election_->won()) {
+    const uint64_t term = std::max(known, election_->highest_term()) + 1;
+    if (term > kMaxTerm || !store_.Grant(term, *facts_.record())) return RetryAfter(kSaveRetry);
+    BeginElection(Request::Kind::kVote, term);
+    tail_.OnNewVote();
+  }
+}
+
+void Candidate::RetryAfter(Duration pause) {
+  next_election_ = facts_.now + pause;
+  election_.reset();
+}
+
+std::optional<Request> Candidate::Ask(const std::string& node) const {
+  if (!election_ || !(election_->Asks(facts_, node) || WantsTail(node))) return std::nullopt;
+  Request request = election_->question();
+  if (WantsTail(node)) tail_.AddHints(&request);
+  return request;
+}
+
+void Candidate::OnAnswer(const std::string& node, const Question& question, const Answer& answer) {
+  if (!election_) return;
+  const Request& request = question.request;
+  election_->OnAnswer(node, request, answer);
+  TakeTail(node, request, answer);
+  // A rival has that seat's vote. A seat that is lost or cannot save says nothing about rivals,
+  // and must not end the wait for slower ones. Nor must a late answer to an earlier vote, or with
+  // slow disks each election would end the next.
+  const bool current =
+      request.kind == election_->kind() && request.term == election_->question().term;
+  const bool refused = current && request.kind == Request::Kind::kVote && election_->Awaits(node) &&
+                       answer.term >= request.term &&
+                       Contains(facts_.record()->seats, {node, answer.seat});
+  if (refused) election_->EndBy(facts_.now + RandomBackoff(&host_));
+}
+
+bool Candidate::NeedsSuccessor() const {
+  return !MayLead(facts_).ok() || wait_.YieldsToReplicas(facts_);
+}
+
+std::string Candidate::Missing() const {
+  if (election_ || !facts_.restart) return ExplainElection(facts_);
+  return facts_.LacksReplicas()
+             ? kTooFewReplicas
+             : "this primary has restarted, and is comparing its data with the other copies";
+}
+
+// One answer shows the sponsor's log, and that it can acknowledge no more to an earlier primary.
+bool Candidate::HasSponsorsVote() const {
+  const Holder* const sponsor = Sponsor(facts_);
+  const Answer* const answer = sponsor == nullptr ? nullptr : facts_.peers.AnswerOf(*sponsor);
+  return answer != nullptr && answer->term == facts_.entry()->term && answer->lease_free;
+}
+
+bool Candidate::WantsTail(const std::string& node) const {
+  return election_ && election_->kind() == Request::Kind::kVote && tail_.Wants(node) &&
+         node != facts_.view.myself && ContainsNode(facts_.record()->copies, node);
+}
+
+void Candidate::TakeTail(const std::string& node, const Request& request, const Answer& answer) {
+  if (request.tail_stream == 0 || request.term != election_->question().term || !WantsTail(node))
+    return;
+  if (!Contains(facts_.record()->copies, {node, answer.copy})) return tail_.Skip(node);
+  const std::string commands = tail_.OnAnswer(node, request, answer);
+  if (tail_.Wants(node)) contacts_.AskAgain();
+  if (commands.empty()) return;
+  host_.Mark(RarePath::kSyncLogTailTaken);
+  host_.Notice({DataEventType::kLogTailTaken}, "Taking " + std::to_string(commands.size()) +
+                                                   " bytes of unacknowledged writes from " + node +
+                                                   ", which is ahead");
+  host_.ExtendLog(tail_.stream(), static_cast<int64_t>(answer.tail_end - commands.size()), commands,
+                  std::string(tail_.later_id()));
+}
+
+bool Candidate::AwaitsTail() {
+  const auto awaited = [this](const Holder& other) {
+    const PeerStates::Peer* const peer = facts_.peers.Find(other.node);
+    return WantsTail(other.node) && !facts_.view.Suspects(other.node) &&
+           (peer == nullptr || peer->answer);
+  };
+  // A full sync stops the shard only if min-sync-replicas needs that copy.
+  const Duration patience = Millis(facts_.options.min_replicas == 0 ? 20 : 500);
+  return std::ranges::any_of(facts_.record()->copies, awaited) &&
+         tail_.Silence(facts_.now) < patience;
+}
+
+}  // namespace gossamer::sync_replication

@@ -1,0 +1,66 @@
+// A Candidate is the role of a primary without a term. If its shard has a record and MayLead allows
+// it, it holds a pre-vote and a vote, and collects the tails of the other logs. SOURCE:
+// core/sync/README.md, "Taking over". Thread safety: none.
+#ifndef GOSSAMER_CORE_SYNC_ROLES_CANDIDATE_H_
+#define GOSSAMER_CORE_SYNC_ROLES_CANDIDATE_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "core/sync/roles/context.h"
+#include "core/sync/roles/election.h"
+#include "core/sync/roles/log_tail.h"
+#include "core/sync/roles/restart_wait.h"
+
+namespace gossamer::sync_replication {
+
+class Candidate {
+ public:
+  // It holds no election before `not_before`. The wait outlives this.
+  Candidate(const Context& context, RestartWait* wait, Instant not_before = {})
+      : facts_(context.facts),
+        store_(context.store),
+        contacts_(context.contacts),
+        host_(context.host),
+        wait_(*wait),
+        next_election_(not_before) {}
+
+  // Returns true when it has won the term that the store has.
+  bool Step();
+  // Ends the pause between two elections.
+  void SkipBackoff() { next_election_ = {}; }
+  // Returns the request for that contact, unless a query will do.
+  std::optional<Request> Ask(const std::string& node) const;
+  void OnAnswer(const std::string& node, const Question& question, const Answer& answer);
+
+  bool electing() const { return election_.has_value(); }
+  // True if a replica should take over.
+  bool NeedsSuccessor() const;
+  // Says what the term waits for. REQUIRES: the node is qualified.
+  std::string Missing() const;
+
+ private:
+  bool IsReady();
+  void BeginElection(Request::Kind kind, uint64_t term);
+  void AdvanceElection();
+  void RetryAfter(Duration pause);
+  bool HasSponsorsVote() const;
+  // Says whether this candidate asks that node for the end of its log.
+  bool WantsTail(const std::string& node) const;
+  void TakeTail(const std::string& node, const Request& request, const Answer& answer);
+  bool AwaitsTail();
+
+  const ShardFacts& facts_;
+  Store& store_;
+  Contacts& contacts_;
+  ParticipantHost& host_;
+  RestartWait& wait_;
+  Instant next_election_;
+  std::optional<Election> election_;
+  LogTail tail_;
+};
+
+}  // namespace gossamer::sync_replication
+
+#endif  // GOSSAMER_CORE_SYNC_ROLES_CANDIDATE_H_

@@ -1,0 +1,130 @@
+#include "core/sync/state/eligibility.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace gossamer::sync_replication {
+namespace {
+
+struct LogEnd {
+  uint64_t stream = 0;
+  uint64_t stream_term = 0;
+  int64_t offset = 0;
+};
+
+// Says whether the log of a member outside the set has every acknowledged write, and more than
+// that of `holder`, which has them all unless its files are damaged. A member that does not take
+// over `by_itself` counts only if it is ahead of the writer of its own stream, a sign of damage.
+bool Supersedes(LogEnd member, bool by_itself, const std::string& holder, LogEnd held,
+                const Record& record) {
+  if (held.stream == 0 || member.offset <= held.offset) return false;
+  if (member.stream_term != 0 && member.stream_term == record.term)
+    return by_itself || holder == record.primary;
+  return by_itself && member.stream == held.stream;
+}
+
+bool MayBeDropped(const ShardFacts& facts) {
+  if (facts.holds_term || facts.data.streaming ||
+      Contains(facts.NewestRecord().copies, facts.copy()))
+    return false;
+  return !IsMajority(facts.record()->seats, [&](const Holder& one) {
+    const Answer* const answer = facts.peers.AnswerOf(one.node);
+    return one == facts.seat() || (answer != nullptr && answer->seat == one.id &&
+                                   !HasNewerRecord(*answer, *facts.record()));
+  });
+}
+
+// The seats may not know of the last commits, so a member that is ahead can be the only sign that a
+// file was cut or restored. That one is complete whatever the reason, so it had better take over.
+const NodeView* MemberAhead(const ShardFacts& facts) {
+  if (!facts.restart && facts.in_sync()) return nullptr;
+  const LogEnd own{
+      facts.data.stream, facts.data.stream_term,
+      std::max(facts.log_end, facts.restart ? facts.restart->shutdown_offset.value_or(0) : 0)};
+  return facts.view.FindSibling([&](const std::string& id) {
+    const Answer* const answer = facts.peers.AnswerOf(id);
+    if (answer == nullptr) return false;
+    // What followed this node's last save changes no data, but whoever has it needs a full sync.
+    if (Contains(facts.record()->copies, {id, answer->copy}))
+      return answer->offset > (answer->no_failover ? own.offset : facts.log_end);
+    // A member with a newer record would not take this node for its sponsor.
+    if (facts.HearsRunningCopy() || HasNewerRecord(*answer, *facts.record())) return false;
+    const bool by_itself = (answer->eligible || answer->preparing) && !answer->no_failover;
+    return (by_itself || facts.in_sync()) &&
+           Supersedes({answer->stream, answer->stream_term, answer->offset}, by_itself,
+                      facts.view.myself, own, *facts.record());
+  });
+}
+
+Obstacle DataObstacle(const ShardFacts& facts) {
+  using enum Obstacle;
+  if (facts.InOtherOwnersShard()) return kSharedShardId;
+  if (!facts.has_record()) return kNoRecord;
+  if (facts.bugs.Has(Bug::kSyncInSet)) return kNone;
+  const bool too_short =
+      std::cmp_less(std::max<int64_t>(facts.log_end, 0), facts.entry()->committed);
+  if (!facts.in_sync()) return too_short || Sponsor(facts) == nullptr ? kOutsideSet : kNone;
+  if (too_short && facts.restart && facts.data.complete) return kLacksCommitted;
+  return MayBeDropped(facts) ? kMaybeDropped : kNone;
+}
+
+}  // namespace
+
+Eligibility MayLead(const ShardFacts& facts) {
+  using enum Obstacle;
+  const Obstacle of_data = DataObstacle(facts);
+  const NodeView* const ahead = of_data == kNone ? MemberAhead(facts) : nullptr;
+  const Obstacle first = facts.store.failing()  ? kStateFileFails
+                         : facts.data.aof_fails ? kAofFails
+                         : ahead != nullptr     ? kMemberAhead
+                                                : of_data;
+  return {.obstacle = first, .qualified = of_data == kNone, .ahead = ahead};
+}
+
+const Holder* Sponsor(const ShardFacts& facts) {
+  if (facts.data.streaming || !facts.has_record() || facts.in_sync() || facts.HearsRunningCopy())
+    return nullptr;
+  const bool by_itself =
+      facts.view.is_primary() || (facts.options.eligible && facts.view.may_fail_over);
+  const Holder* sponsor = nullptr;
+  for (const Holder& other : facts.record()->copies) {
+    const Answer* const answer = facts.peers.AnswerOf(other);
+    if (answer == nullptr) continue;
+    if (answer->offset >= facts.log_end) return nullptr;
+    if (Supersedes({facts.data.stream, facts.data.stream_term, facts.log_end}, by_itself,
+                   other.node, {answer->stream, answer->stream_term, answer->offset},
+                   *facts.record()))
+      sponsor = &other;
+  }
+  return sponsor;
+}
+
+std::optional<PeerStates::RankedNode> BetterCopy(const ShardFacts& facts) {
+  // An asynchronous member has no copy ID, but gossip tells its offset.
+  std::vector<PeerStates::RankedNode> others;
+  for (const NodeView& node : facts.view.nodes) {
+    if (node.shard != facts.view.shard || node.id == facts.view.myself || node.suspected) continue;
+    const Answer* const answer = facts.peers.AnswerOf(node.id);
+    if (node.foreign || (answer != nullptr && answer->copy == 0))
+      others.push_back({node.id, {.offset = node.offset}});
+  }
+  // Their offsets may be those of the other shard.
+  if (facts.SharesShardId()) others.clear();
+  const Eligibility own = MayLead(facts);
+  const DataRank rank{own.qualified && own.ahead == nullptr, facts.data.data_term, facts.log_end};
+  return facts.has_record()
+             ? facts.peers.BetterCopy(facts.NewestRecord(), facts.entry()->committed, rank, others)
+             : facts.peers.BetterCopy({}, 0, rank, others);
+}
+
+const NodeView* UnrankedMember(const ShardFacts& facts) {
+  return facts.view.FindSibling([&](const std::string& id) {
+    const PeerStates::Peer* const peer = facts.peers.Find(id);
+    if (peer == nullptr) return !facts.view.Suspects(id);
+    // A node that has just stopped is not suspected yet, but has closed its connections.
+    return peer->failure == Failure::kLoading ||
+           (!peer->answer && !facts.view.Suspects(id) && facts.view.Find(id)->linked);
+  });
+}
+
+}  // namespace gossamer::sync_replication

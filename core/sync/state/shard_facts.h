@@ -1,0 +1,87 @@
+// ShardFacts is what a node knows about its own shard: the stored record, the view of gossip, its
+// local data and the answers of its peers. Only the Participant changes it. Thread safety: none.
+#ifndef GOSSAMER_CORE_SYNC_STATE_SHARD_FACTS_H_
+#define GOSSAMER_CORE_SYNC_STATE_SHARD_FACTS_H_
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/sync/state/lease_promise.h"
+#include "core/sync/state/options.h"
+#include "core/sync/state/peer_states.h"
+#include "core/sync/state/store.h"
+#include "core/sync/state/view.h"
+
+namespace gossamer::sync_replication {
+
+struct ShardFacts {
+  struct Restart {
+    std::optional<int64_t> shutdown_offset = {};  // set if the proof is an orderly shutdown
+  };
+
+  // ---- The record. Pointers may be null, and are valid until the store changes. ----
+
+  const Entry* entry() const;
+  const Record* record() const;
+  bool has_record() const { return IsInForce(record()); }
+  // Returns the newest record that this node has stored or heard of. REQUIRES: record().
+  const Record& NewestRecord() const;
+
+  // ---- This node ----
+
+  Holder copy() const { return {view.myself, store.state().copy}; }
+  Holder seat() const { return {view.myself, store.SeatIn(view.shard)}; }
+  bool in_sync() const;
+  bool owes_lease() const { return promise.IsRunning(now); }
+  bool disk_fails() const { return store.failing() || data.aof_fails; }
+  // True if so many seats are known to be unreachable that no majority is left.
+  bool cut_off() const;
+  // True if this replica stays out of the in-sync set until its append-only file is written.
+  bool preparing() const;
+
+  // ---- Other members ----
+
+  // True if an in-sync copy answers that has not restarted. REQUIRES: record().
+  bool HearsRunningCopy() const;
+  // True if fewer members answer than min-sync-replicas requires.
+  bool LacksReplicas() const;
+  // True if a running member that does not support this mode has become the primary.
+  bool PrimaryLacksMode() const;
+  // True if this process has seen the node hold a copy of the shard, in sync or not.
+  bool IsKnownMember(const std::string& node) const;
+  // These return node IDs with addresses, for messages.
+  std::string Named(const std::string& node) const;
+  std::string Named(const std::vector<Holder>& holders) const;
+
+  // ---- Duplicate shard IDs ----
+
+  // True if an unrelated shard seems to have this shard's ID.
+  bool SharesShardId() const;
+  // True if the shard ID is shared, and no record here is that of this node's primary. If this node
+  // won a term, it would take the slots of both shards with the data of one.
+  bool InOtherOwnersShard() const { return SharesShardId() && !IsKnownMember(view.primary); }
+  // True for the record of an unrelated shard that has the same ID.
+  bool IsOfOtherOwner(const Record& other) const;
+
+  const Options& options;
+  const BugSet& bugs;
+  const Store& store;
+  Instant now = {};
+  ClusterView view = {};
+  DataView data = {};    // of the last step, without its replicas
+  int64_t log_end = -1;  // 0 for incomplete data; it omits expirations since a restart
+  // Set from a restart until the node leads or follows: its files may be older than they seem.
+  std::optional<Restart> restart = {};
+  bool holds_term = false;
+  Instant disk_error_since = kNever;
+  LeasePromise promise = {};
+  PeerStates peers = {};
+  std::set<std::string> known_members = {};
+};
+
+}  // namespace gossamer::sync_replication
+
+#endif  // GOSSAMER_CORE_SYNC_STATE_SHARD_FACTS_H_

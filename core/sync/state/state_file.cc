@@ -1,0 +1,156 @@
+#include "core/sync/state/state_file.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_split.h"
+#include "core/base/strings.h"
+#include "core/sync/state/fields.h"
+
+namespace gossamer::sync_replication {
+namespace {
+
+constexpr std::array<std::string_view, 3> kDurabilityNames = {"none", "written", "synced"};
+
+void ReadCopy(Fields* fields, StoredState* state) {
+  state->copy = fields->Number("copy");
+  state->shard = fields->Name("of");
+  if (state->copy == 0) fields->Fail("copy", "with a number above 0");
+  CopyProof& proof = state->proof;
+  proof.durability = static_cast<Durability>(fields->Choice("durability", kDurabilityNames));
+  proof.boot_id = fields->Text("boot");
+  if (fields->Has("aof")) proof.aof_name = fields->Number("aof");
+  if (!fields->Has("shutdown")) return;
+  const std::optional<StoredPosition> end = ParsePosition(fields->Text("shutdown"));
+  if (!end) return fields->Fail("shutdown", "with offset:replication-id:former-id");
+  proof.shutdown = {*end, static_cast<int64_t>(fields->Number("last-write", INT64_MAX))};
+}
+
+absl::Status ReadEntry(Fields* fields, StoredState* state) {
+  const uint64_t term = fields->Number("in-term", kMaxTerm);
+  const uint64_t seat = fields->Has("own-seat") ? fields->Number("own-seat") : 0;
+  absl::StatusOr<Record> record = ParseRecord(fields->TakeRest());
+  if (!fields->status().ok()) return fields->status();
+  if (!record.ok()) return record.status();
+  if (term < record->term)
+    return absl::InvalidArgumentError("expected in-term to be at least term");
+  const std::string shard = record->shard;
+  if (state->entries.try_emplace(shard, Entry{term, *std::move(record), seat}).second) return {};
+  return absl::InvalidArgumentError("expected one record of the shard " + shard + ", not two");
+}
+
+absl::Status ReadStateLine(std::string_view line, StoredState* state, bool* ended) {
+  Fields fields(line);
+  if (state->seat == 0) {
+    const uint64_t format = fields.Number("format");
+    if (format != 1 && format != 2)
+      fields.Fail("format", "with 1 or 2; a later release may have written this file");
+    state->seat = fields.Number("seat");
+    if (state->seat == 0) fields.Fail("seat", "with a number above 0");
+  } else if (fields.Has("copy") && state->shard.empty()) {
+    ReadCopy(&fields, state);
+  } else if (fields.Has("records")) {
+    *ended = true;
+    if (fields.Number("records") != state->entries.size()) {
+      fields.Fail("records",
+                  "with the number of records, " + std::to_string(state->entries.size()));
+    }
+  } else {
+    return ReadEntry(&fields, state);
+  }
+  return fields.status();
+}
+
+}  // namespace
+
+std::string_view DurabilityName(Durability durability) {
+  return kDurabilityNames[static_cast<size_t>(durability)];
+}
+
+std::string DataTermText(const DataTerm& data_term) {
+  return "of=" + data_term.shard + " term=" + std::to_string(data_term.term) +
+         " offset=" + std::to_string(data_term.offset) +
+         " joined=" + PositionText(data_term.joined) + "\n";
+}
+
+absl::StatusOr<DataTerm> ParseDataTerm(std::string_view text) {
+  Fields fields(ToStd(absl::StripAsciiWhitespace(ToAbsl(text))));
+  DataTerm data_term{fields.Name("of"), fields.Number("term", kMaxTerm),
+                     static_cast<int64_t>(fields.Number("offset", INT64_MAX))};
+  if (fields.Has("joined")) {
+    const std::optional<StoredPosition> joined = ParsePosition(fields.Text("joined"));
+    if (!joined) fields.Fail("joined", "with offset:replication-id:former-id");
+    data_term.joined = joined.value_or(StoredPosition{});
+  }
+  if (!fields.status().ok()) return fields.status();
+  return data_term;
+}
+
+bool Proves(const CopyProof& proof, const LoadedFiles& loaded) {
+  if (loaded.skipped_writes) return false;
+  if (proof.shutdown && loaded.position) {
+    if (HasAllWrites(*loaded.position, *proof.shutdown)) return true;
+    // The files are older than the node's last write, whatever else speaks for them.
+    if (loaded.position->offset < proof.shutdown->last_write_end) return false;
+  }
+  // A configuration that was rolled back may name the files of an earlier time.
+  if (!loaded.append_only || (proof.aof_name != 0 && proof.aof_name != loaded.aof_name)) {
+    return false;
+  }
+  const bool same_kernel = !proof.boot_id.empty() && proof.boot_id == loaded.boot_id;
+  // Only a loss of power is likely to cut a write short, and then it was not synced.
+  if (loaded.truncated && same_kernel) return false;
+  return proof.durability == Durability::kSynced ||
+         (proof.durability == Durability::kWritten && same_kernel);
+}
+
+std::string StateText(const StoredState& state) {
+  // Release 0.3.0 reads only format 1, which has no own-seat.
+  const bool own_seats =
+      std::ranges::any_of(state.entries, [](const auto& one) { return one.second.seat != 0; });
+  std::string text =
+      (own_seats ? "format=2 seat=" : "format=1 seat=") + std::to_string(state.seat) + "\n";
+  if (!state.shard.empty()) {
+    const CopyProof& proof = state.proof;
+    text += "copy=" + std::to_string(state.copy) + " of=" + state.shard +
+            " durability=" + std::string(DurabilityName(proof.durability)) +
+            " boot=" + proof.boot_id;
+    if (proof.aof_name != 0) text += " aof=" + std::to_string(proof.aof_name);
+    if (proof.shutdown) {
+      text += " shutdown=" + PositionText(proof.shutdown->end) +
+              " last-write=" + std::to_string(proof.shutdown->last_write_end);
+    }
+    text += "\n";
+  }
+  for (const auto& [shard, entry] : state.entries) {
+    text += "in-term=" + std::to_string(entry.term);
+    if (entry.seat != 0) text += " own-seat=" + std::to_string(entry.seat);
+    text += " " + RecordText(entry.record) + "\n";
+  }
+  return text + "records=" + std::to_string(state.entries.size()) + "\n";
+}
+
+absl::StatusOr<StoredState> ParseState(std::string_view text) {
+  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+  if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
+  StoredState state;
+  bool ended = false;
+  size_t number = 0;
+  for (const absl::string_view raw : absl::StrSplit(ToAbsl(text), '\n')) {
+    ++number;
+    const std::string_view line = ToStd(absl::StripAsciiWhitespace(raw));
+    if (line.empty()) continue;
+    const absl::Status read = ended ? absl::InvalidArgumentError("expected the end of the file")
+                                    : ReadStateLine(line, &state, &ended);
+    if (read.ok()) continue;
+    return absl::InvalidArgumentError("line " + std::to_string(number) + ": " +
+                                      std::string(read.message()));
+  }
+  if (!ended) return absl::InvalidArgumentError("it is truncated; expected a last line 'records='");
+  return state;
+}
+
+}  // namespace gossamer::sync_replication

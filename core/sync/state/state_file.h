@@ -1,0 +1,84 @@
+// StoredState is the content of sync.conf. SOURCE: core/sync/README.md, "sync.conf". Thread safety:
+// values.
+#ifndef GOSSAMER_CORE_SYNC_STATE_STATE_FILE_H_
+#define GOSSAMER_CORE_SYNC_STATE_STATE_FILE_H_
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "absl/status/statusor.h"
+#include "core/replication/stored_position.h"
+#include "core/sync/state/mode.h"
+#include "core/sync/state/record.h"
+
+namespace gossamer::sync_replication {
+
+// The durability of every offset that a node acknowledges, weakest first.
+enum class Durability : uint8_t {
+  kNone,
+  kWritten,  // to the append-only file
+  kSynced,
+};
+
+std::string_view DurabilityName(Durability durability);
+
+// Why the files of a node hold all that its copy has acknowledged.
+struct CopyProof {
+  Durability durability = Durability::kNone;
+  std::string boot_id = {};  // of the kernel that has the written data
+  std::optional<ShutdownPosition> shutdown = {};
+  uint64_t aof_name = 0;  // a checksum of the append-only file's path; 0: any
+};
+
+// What a process finds when it starts.
+struct LoadedFiles {
+  bool append_only = false;  // the data are from an append-only file
+  bool truncated = false;    // that file ended within a command
+  std::optional<StoredPosition> position = {};
+  std::string boot_id = {};
+  uint64_t aof_name = 0;
+  bool skipped_writes = false;  // some writes failed during the replay
+  bool exist = false;           // there was a file to load
+  bool asynchronous = false;    // the node was serving without a record when it shut down
+  SavedMode mode = {};
+};
+bool Proves(const CopyProof& proof, const LoadedFiles& loaded);
+
+struct Entry {
+  uint64_t term = 0;  // the highest that the node has granted or seen in a record
+  Record record;
+  uint64_t seat = 0;       // the node's seat ID for this shard; 0: StoredState::seat
+  uint64_t committed = 0;  // an offset that was committed in the record's term; it is not saved
+};
+
+struct StoredState {
+  uint64_t seat = 0;
+  std::string shard;  // whose data the copy is; empty: there is no copy
+  uint64_t copy = 0;
+  CopyProof proof;
+  std::map<std::string, Entry, std::less<>> entries;  // by shard
+};
+
+// The data were those of an in-sync copy in `term`, from `offset` on. This has a file of its
+// own, so that release 0.3.0 can still read sync.conf.
+struct DataTerm {
+  std::string shard;
+  uint64_t term = 0;
+  int64_t offset = 0;
+  // Where they joined the stream of that term: its replication ID, and theirs until then.
+  StoredPosition joined = {};
+};
+std::string DataTermText(const DataTerm& data_term);
+absl::StatusOr<DataTerm> ParseDataTerm(std::string_view text);
+
+std::string StateText(const StoredState& state);
+// InvalidArgument names the line and what is wrong with it.
+absl::StatusOr<StoredState> ParseState(std::string_view text);
+
+}  // namespace gossamer::sync_replication
+
+#endif  // GOSSAMER_CORE_SYNC_STATE_STATE_FILE_H_
