@@ -68,7 +68,7 @@ void AddIncident(const ClassSet& on, TimelineBuilder* b) {
 }
 
 // A node loses its links to other shards, and the rest of them during the failover that follows.
-// The successor may crash before it has served.
+// The successor crashes right after its promotion.
 void AddCascade(TimelineBuilder* b) {
   const std::vector<int64_t> members = b->Members(b->Shard());
   std::vector<int64_t> others;
@@ -82,7 +82,6 @@ void AddCascade(TimelineBuilder* b) {
   TimelineItem& second = b->AddFault(FaultKind::kPartition, victim);
   second.when = b->Pick<std::string>({"fail-set", "election-started", "vote-granted"});
   second.spread = b->timeout() * 3;
-  if (b->Chance(1, 3)) return;
   TimelineItem& crash =
       b->AddFault(b->Pick<FaultKind>({FaultKind::kKill, FaultKind::kHostLoss}), {});
   crash.target.triggered = true;
@@ -90,6 +89,7 @@ void AddCascade(TimelineBuilder* b) {
   crash.spread = b->timeout() * 3;
   crash.delay = b->FewTrips();
   crash.length = b->FewTrips();
+  b->MoveTo(b->now() + b->timeout() * 3);
 }
 
 // Any two monotonic clocks stay within 1 % of each other.
@@ -157,25 +157,30 @@ void ChangeOneItem(const ClassSet& on, TimelineBuilder* b) {
 
 // ---- Faults during procedures ----
 
-// A node or its whole shard stops, often just as the step has an effect. Other shards may fail over
-// before it returns.
-void AddOutage(TimelineBuilder* b) {
+// A node of `shard` or all of it stops, mostly just as the step has an effect. The shard `other`
+// may fail over before it returns.
+void AddOutage(int64_t shard, int64_t other, TimelineBuilder* b) {
   using enum FaultKind;
-  const Target nodes = b->Chance(1, 2) ? NodeList(b->Members(b->Shard())) : b->Node();
+  std::vector<int64_t> nodes = b->Members(shard);
+  if (b->Chance(1, 3)) nodes = {b->Pick(nodes)};
   TimelineItem& stop =
-      b->AddFault(b->Pick<FaultKind>({kKill, kKill, kHostLoss, kPartition}), nodes);
-  if (b->Chance(1, 2)) {
+      b->AddFault(b->Pick<FaultKind>({kKill, kKill, kHostLoss, kPartition}), NodeList(nodes));
+  if (b->Chance(2, 3)) {
     stop.when = b->Pick<std::string_view>({"config-epoch-changed", "slots-changed", kSaveActivity});
     stop.spread = b->timeout() * 2;
   }
-  if (b->scenario().replicas_per_shard == 0 || b->Chance(1, 2)) return;
+  if (b->scenario().replicas_per_shard == 0 || other == shard || b->Chance(1, 3)) return;
   *stop.length += b->timeout() * 4;
-  const int64_t shard = b->rng().Between(0, b->scenario().shards - 1);
-  for (int64_t left = b->rng().Between(1, 2); left > 0; --left) {
+  for (int i = 0; i < 2; ++i) {
     b->MoveTo(b->now() + b->timeout() * 3 / 2);
-    b->AddAction(ActionKind::kFailover, b->OneOfRole(Target::Role::kReplica, shard)).mode =
+    b->AddAction(ActionKind::kFailover, b->OneOfRole(Target::Role::kReplica, other)).mode =
         "default";
   }
+}
+
+int64_t ShardIn(const Target& target, TimelineBuilder* b) {
+  if (!target.shards.empty()) return target.shards.front();
+  return target.nodes.empty() ? b->Shard() : b->ShardOf(b->Pick(target.nodes));
 }
 
 // Returns the position before which faults are inserted. Most are at steps that change something.
@@ -198,9 +203,10 @@ void DisturbStep(const ClassSet& on, bool beyond, Rng* rng, Scenario* s) {
   scratch.timeline.resize(position);
   TimelineBuilder b(rng->Next64(), beyond, &scratch);
   scratch.timeline.clear();
-  const Target& subject = step.to && b.Chance(2, 3) ? *step.to : step.target;
-  if (!subject.shards.empty()) b.Focus(subject.shards.front());
-  if (!subject.nodes.empty()) b.Focus(b.ShardOf(b.Pick(subject.nodes)));
+  int64_t shard = step.to_shard ? *step.to_shard : ShardIn(step.target, &b);
+  int64_t other = ShardIn(step.to.value_or(Target()), &b);
+  if (step.to && b.Chance(2, 3)) std::swap(shard, other);
+  b.Focus(shard);
   b.MoveTo(step.at);
   ClassSet kinds = ~(ClassSet().set() << kFaultKinds);
   for (const ActionKind kind :
@@ -208,7 +214,7 @@ void DisturbStep(const ClassSet& on, bool beyond, Rng* rng, Scenario* s) {
     kinds.set(ClassOf(kind));
   for (auto left = b.Pick<int>({1, 1, 2, 3}); left > 0; --left) {
     if (b.Chance(1, 2)) b.AdvanceBriefly();
-    b.Chance(1, 3) ? AddOutage(&b) : AddEvent(kinds, on, &b);
+    b.Chance(1, step.to ? 2 : 5) ? AddOutage(shard, other, &b) : AddEvent(kinds, on, &b);
   }
   for (TimelineItem& item : scratch.timeline) {
     if (item.when.empty()) item.delay = item.at - step.at;
@@ -268,6 +274,8 @@ void TimelineDraw::Fill() {
   // Some runs do not wait until the cluster is ready.
   const bool early = b.Chance(1, s_.start == StartKind::kFormed ? 16 : 3);
   b.MoveTo(early ? b.Length() : SettledAt(s_) + Micros(b.rng().Between(0, b.timeout().us)));
+  const bool can_fail_over = s_.shards > 2 && s_.replicas_per_shard > 0;
+  if (!has_keys && can_fail_over && Rng(seed_, "fuzz-cascade").Chance(1, 16)) AddCascade(&b);
   int64_t damages = on_.test(ClassOf(Feature::kLastingDamage)) ? b.Pick<int64_t>({1, 1, 2}) : 0;
   if (damages > 0 && b.Chance(1, 2)) {
     --damages;
@@ -289,11 +297,6 @@ void TimelineDraw::Fill() {
       AddEvent(on_, &b);
     }
     if (left > 1) b.Advance();
-  }
-  if (!has_keys && s_.shards > 1 && s_.replicas_per_shard > 0 &&
-      Rng(seed_, "fuzz-cascade").Chance(1, 24)) {
-    b.Advance();
-    AddCascade(&b);
   }
   if (s_.timeline.empty()) AddEvent(on_, &b);
   if (b.Chance(1, 3)) FreezeSomeFaults(&b);
