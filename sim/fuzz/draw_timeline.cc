@@ -82,6 +82,7 @@ void AddCascade(TimelineBuilder* b) {
   TimelineItem& second = b->AddFault(FaultKind::kPartition, victim);
   second.when = b->Pick<std::string>({"fail-set", "election-started", "vote-granted"});
   second.spread = b->timeout() * 3;
+  *second.length += b->timeout() / 2;
   TimelineItem& crash =
       b->AddFault(b->Pick<FaultKind>({FaultKind::kKill, FaultKind::kHostLoss}), {});
   crash.target.triggered = true;
@@ -275,7 +276,9 @@ void TimelineDraw::Fill() {
   const bool early = b.Chance(1, s_.start == StartKind::kFormed ? 16 : 3);
   b.MoveTo(early ? b.Length() : SettledAt(s_) + Micros(b.rng().Between(0, b.timeout().us)));
   const bool can_fail_over = s_.shards > 2 && s_.replicas_per_shard > 0;
-  if (!has_keys && can_fail_over && Rng(seed_, "fuzz-cascade").Chance(1, 16)) AddCascade(&b);
+  // Only with a long timeout does a lease outlast a restart.
+  const uint64_t one_in = b.timeout() >= Seconds(10) ? 4 : 32;
+  if (!has_keys && can_fail_over && Rng(seed_, "fuzz-cascade").Chance(1, one_in)) AddCascade(&b);
   int64_t damages = on_.test(ClassOf(Feature::kLastingDamage)) ? b.Pick<int64_t>({1, 1, 2}) : 0;
   if (damages > 0 && b.Chance(1, 2)) {
     --damages;

@@ -134,7 +134,8 @@ void ChangeTimeouts(Runbook* r) {
                                                    {"cluster-node-timeout", "3000"},
                                                    {"cluster-node-timeout", "5000"},
                                                    {"cluster-manual-failover-timeout", "2000"},
-                                                   {"cluster-data-check-timeout", "3000"}});
+                                                   {"cluster-data-check-timeout", "3000"},
+                                                   {"repl-ping-replica-period", "1"}});
   Runbook::Nodes nodes = r->AllNodes();
   b.rng().Shuffle(&nodes);
   for (const int64_t node : nodes) {
@@ -188,8 +189,11 @@ void ReplaceDeadMachine(Runbook* r) {
   r->AwaitReplicas(shard);
   r->Stop(FaultKind::kHostLoss, {dead});
   r->Wait({dead}, kStopped).delay = r->builder().Length();
+  shard.members.pop_back();
+  // The shard is not ready while it has a dead member.
+  r->Wait({r->Join(&shard)}, kLinkUp);
   r->Remove(&shard, dead);
-  r->AddReplica(&shard);
+  r->AwaitReplicas(shard);
 }
 
 void MoveReplica(Runbook* r) {
@@ -247,6 +251,20 @@ void ReassignSlot(Runbook* r) {
   r->Send(Runbook::PrimaryOf(shard), "CLUSTER ADDSLOTS" + slots).delay = Millis(100);
   if (Chance(r, 1, 2)) r->Send(Runbook::PrimaryOf(shard), "CLUSTER BUMPEPOCH");
   r->Wait(r->AllNodes(), kClusterOk);
+}
+
+// As `valkey-cli --cluster fix`, this finishes a migration that a tool has left open.
+void FixOpenSlot(Runbook* r) {
+  Shard& from = r->cluster().shards.front();
+  Shard& to = r->cluster().shards.back();
+  const std::string set_slot = absl::StrCat("CLUSTER SETSLOT ", from.slots.front());
+  r->Send(Runbook::PrimaryOf(to), set_slot + " IMPORTING").to = Runbook::PrimaryOf(from);
+  r->Send(Runbook::PrimaryOf(from), set_slot + " MIGRATING").to = Runbook::PrimaryOf(to);
+  const bool enables = Chance(r, 1, 3);
+  if (enables) SetSyncDirective(r, "yes");
+  r->Wait(r->AllNodes(), kClusterOk).delay = Seconds(2);
+  r->MoveSlots(&from, &to, 1, /*atomic=*/false);
+  if (enables) AwaitSync(r);
 }
 
 // ---- Disks ----
@@ -310,6 +328,7 @@ constexpr Procedure kProcedures[] = {
     {{0, 1, 2}, MoveReplica, 2},
     {{0, 4, 4}, RestoreLostShard, 3},
     {{0, 1, 1}, ReassignSlot},
+    {{0, 2, 0}, FixOpenSlot, 2},
     {{0, 4, 3}, RestoreDisk, 1, 2},
     {{0, 1, 2}, CloneDisk},
 };

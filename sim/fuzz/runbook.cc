@@ -88,13 +88,18 @@ void Runbook::AwaitReplicas(const Shard& shard) {
 
 // ---- Membership ----
 
-int64_t Runbook::AddReplica(Shard* shard, const PodSpec& pod) {
+int64_t Runbook::Join(Shard* shard, const PodSpec& pod) {
   TimelineItem& item = Act(ActionKind::kAddNode, {});
   item.to_shard = shard->number;
   item.pod = pod;
   shard->members.push_back(next_node_);
-  AwaitReplicas(*shard);
   return next_node_++;
+}
+
+int64_t Runbook::AddReplica(Shard* shard, const PodSpec& pod) {
+  const int64_t node = Join(shard, pod);
+  AwaitReplicas(*shard);
+  return node;
 }
 
 void Runbook::AddShard(int64_t replicas) {
@@ -109,17 +114,26 @@ void Runbook::AddShard(int64_t replicas) {
 
 void Runbook::Remove(Shard* shard, int64_t node) {
   std::erase(shard->members, node);
-  Wait(AllNodes(), Condition::kRunning);
+  // The command refuses a single copy and two nodes, which an operator may want.
+  const auto has_one_copy = [](const Shard& one) {
+    return !one.slots.empty() && one.members.size() < 2;
+  };
+  if (cluster_.runs_valkey || AllNodes().size() < 3 ||
+      std::ranges::any_of(cluster_.shards, has_one_copy)) {
+    Wait(AllNodes(), Condition::kRunning);
+  } else {
+    Send(NodeList(AllNodes()), "CLUSTER CANREMOVE").to = NodeList({node});
+  }
   TimelineItem& item = Act(ActionKind::kRemoveNode, NodeList({node}));
   item.mode = "atomic";
   item.reset_first = b_.Chance(2, 3);
   if (cluster_.synchronous) Wait(AllNodes(), Condition::kSeatsMoved);
 }
 
-void Runbook::MoveSlots(Shard* from, Shard* to, size_t count) {
+void Runbook::MoveSlots(Shard* from, Shard* to, size_t count, bool atomic) {
   TimelineItem& item = Act(ActionKind::kMigrateSlots, PrimaryOf(*from));
   item.to = PrimaryOf(*to);
-  item.mode = "atomic";
+  if (atomic) item.mode = "atomic";
   item.slots.assign(from->slots.begin(), from->slots.begin() + static_cast<std::ptrdiff_t>(count));
   Reassign(from, to, count);
   // The source of a migration finishes after its target.

@@ -59,12 +59,14 @@ class Runbook {
 
   // ---- Membership. Each waits as the manual asks. ----
 
+  // Both return the new replica. Join does not wait for its sync.
+  int64_t Join(Shard* shard, const PodSpec& pod = {});
   int64_t AddReplica(Shard* shard, const PodSpec& pod = {});
   // Appends a shard without slots.
   void AddShard(int64_t replicas);
   void Remove(Shard* shard, int64_t node);
   // Moves the first `count` slots.
-  void MoveSlots(Shard* from, Shard* to, size_t count);
+  void MoveSlots(Shard* from, Shard* to, size_t count, bool atomic = true);
   static void Reassign(Shard* from, Shard* to, size_t count);
 
  private:

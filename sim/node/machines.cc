@@ -42,7 +42,7 @@ void Machines::Start(uint32_t node, server::ServerConfig config, bool with_disk)
   if (const auto pending = restores_.extract(node)) {
     const Restore& restore = pending.mapped();
     files_[node]->Restore(*copies_.at(restore.source), [&](const std::string& path) {
-      // These are sync.conf, and the markers beside it and beside nodes.conf.
+      // These are sync.conf, and the files beside it and beside nodes.conf.
       return !restore.data_only || path.find(".conf") == std::string::npos;
     });
     for (NodeObserver* observer : context_.observers)

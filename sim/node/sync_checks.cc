@@ -128,7 +128,11 @@ std::string SyncChecks::JudgeSeats(const server::SyncHost& sync, Node* node) {
   for (const auto& [name, entry] : store.state().entries) {
     const Record& record = entry.record;
     Shard& shard = shards_[name];
-    if (entry.term == record.term) shard.stored[{store.SeatIn(name), entry.term}] = record.version;
+    if (entry.term == record.term) {
+      // A cloned disk has the seat of its original, with older records.
+      auto& version = shard.stored[{store.SeatIn(name), entry.term}];
+      version = std::max(version, record.version);
+    }
     if (on_disk) node->saved[name] = {store.SeatIn(name), entry.term, OrderOf(record)};
   }
   return problem;

@@ -113,8 +113,7 @@ void ActOnNode(const TimelineItem& item, NodeIndex node, const std::vector<NodeI
       for (const std::string& why : cluster->Configure(node, item.config)) note(why);
       return;
     case ActionKind::kCommand: {
-      std::vector<std::string> arguments;
-      SplitQuotedWords(item.command, &arguments);
+      const std::vector<std::string> arguments = CommandOf(item, others, *cluster);
       return arguments.empty() ? note("no command")
                                : cluster->SendCommand(node, arguments, refusals);
     }
@@ -161,6 +160,14 @@ ActionPlan PlanAction(const TimelineItem& item, ClusterAccess* cluster, Rng* rng
   NoteMissed(item.target, down_too, plan.nodes, view, refusals);
   if (item.to) plan.others = ChooseOthers(*item.to, plan.nodes, view, rng, refusals);
   return plan;
+}
+
+std::vector<std::string> CommandOf(const TimelineItem& item, const std::vector<NodeIndex>& others,
+                                   const ClusterAccess& cluster) {
+  std::vector<std::string> arguments;
+  SplitQuotedWords(item.command, &arguments);
+  if (!others.empty()) arguments.push_back(cluster.ContactOf(others.front()).id);
+  return arguments;
 }
 
 void Act(const TimelineItem& item, const ActionPlan& plan, ClusterAccess* cluster,

@@ -40,6 +40,10 @@ struct ActionPlan {
 ActionPlan PlanAction(const TimelineItem& item, ClusterAccess* cluster, Rng* rng,
                       RefusalTexts* refusals);
 
+// Returns the arguments of a `command`, with the ID of the node that `to` names.
+std::vector<std::string> CommandOf(const TimelineItem& item, const std::vector<NodeIndex>& others,
+                                   const ClusterAccess& cluster);
+
 // Carries out an action at once. REQUIRES: it is no rolling restart, and no scaling.
 void Act(const TimelineItem& item, const ActionPlan& plan, ClusterAccess* cluster,
          RefusalTexts* refusals);

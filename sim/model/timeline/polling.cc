@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "absl/strings/str_split.h"
-#include "core/base/quoted_words.h"
 #include "sim/clients/operators.h"
 #include "sim/model/timeline/node_actions.h"
 
@@ -70,8 +69,7 @@ void Polling::Attempt(NodeIndex index) {
     node.refusal = refusals.empty() ? "" : refusals[0].substr(refusals[0].find(": ") + 2);
     return;
   }
-  std::vector<std::string> arguments;
-  SplitQuotedWords(item_.command, &arguments);
+  const std::vector<std::string> arguments = CommandOf(item_, others_, cluster_);
   const auto on_error = [&node](uint32_t /*node*/, const std::string& error) {
     if (!node.refusal.empty()) node.refusal = error;
   };

@@ -144,9 +144,10 @@ constexpr KindInfo kActions[] = {
      .optional = "mode",
      .modes = "default atomic"},
     {.word = "command",
-     .about = "a client sends `command`; an error reply is a refusal; needs a workload",
+     .about = "a client sends `command`, followed by the ID of node `to` if given; an error reply "
+              "is a refusal; needs a workload",
      .required = "target command",
-     .optional = "until timeout"},
+     .optional = "to until timeout"},
     {.word = "add-node",
      .about =
          "a new primary without slots joins with its `replicas`, or a new replica of `to_shard`",

@@ -5,6 +5,6 @@ if(GOSSAMER_SANITIZE)
 endif()
 gossamer_test(sim_fuzz_test
   ARGS "--gtest_filter=${cases}"
-  SOURCES clients_test.cc draw_scenario_test.cc shrink_test.cc symptom_test.cc
+  SOURCES clients_test.cc draw_scenario_test.cc procedures_test.cc shrink_test.cc symptom_test.cc
   DEPS gossamer::sim_fuzz gossamer::sim_scenario
   LABELS unit)
