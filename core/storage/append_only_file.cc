@@ -195,10 +195,26 @@ absl::Status AppendOnlyFile::BeginFilesWith(const std::string& base_path) {
 
 bool AppendOnlyFile::Append(std::string_view bytes) {
   GOSSAMER_CHECK(file_ != nullptr);
-  const absl::Status written = file_->Append(bytes);
+  return EndAppend(file_->Append(bytes), bytes.size());
+}
+
+// The log's blocks end within commands, so they are kept or removed together.
+bool AppendOnlyFile::AppendStream(int64_t end) {
+  absl::Status written;
+  for (int64_t at = position_; at < end && written.ok();) {
+    const std::string_view piece = data_.log.From(at).substr(0, static_cast<size_t>(end - at));
+    written = file_->Append(piece);
+    at += std::ssize(piece);
+  }
+  if (!EndAppend(written, static_cast<uint64_t>(end - position_))) return false;
+  position_ = end;
+  return true;
+}
+
+bool AppendOnlyFile::EndAppend(const absl::Status& written, uint64_t bytes) {
   if (written.ok()) {
-    file_bytes_ += bytes.size();
-    facts_.bytes += bytes.size();
+    file_bytes_ += bytes;
+    facts_.bytes += bytes;
     return true;
   }
   data_.Mark(RarePath::kAofWriteFailed);
@@ -264,7 +280,7 @@ void AppendOnlyFile::Write() {
   // An error refuses all writes, so it has to be able to end without one.
   const bool retries = !data_.aof.error.empty() && file_ != nullptr && !damaged_;
   if (!behind() && !retries) return;
-  // After an error the file may end within a command.
+  // After an error the file may end within a transaction.
   if (data_.aof.error.empty()) Stamp();
   if (!preface_.empty() && !Append(preface_)) return;
   preface_.clear();
@@ -294,10 +310,7 @@ void AppendOnlyFile::Write() {
       position_due_ = true;
       continue;
     }
-    const std::string_view piece =
-        data_.log.From(position_).substr(0, static_cast<size_t>(end - position_));
-    if (!AppendPosition() || !AppendUncommitted() || !Append(piece)) return;
-    position_ += static_cast<int64_t>(piece.size());
+    if (!AppendPosition() || !AppendUncommitted() || !AppendStream(end)) return;
   }
   // Without it the file would seem to lack what it has left out at its end.
   if (!AppendPosition()) return;

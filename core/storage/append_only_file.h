@@ -97,6 +97,8 @@ class AppendOnlyFile {
   void StartAnew();
   absl::Status BeginFilesWith(const std::string& base_path);
   bool Append(std::string_view bytes);
+  bool AppendStream(int64_t end);
+  bool EndAppend(const absl::Status& written, uint64_t bytes);
   // Queues a timestamp annotation if they are enabled and the time has changed.
   void Stamp();
   // In a cluster, writes position_ where it does not follow from the bytes since the last one.
