@@ -129,6 +129,11 @@ class Signals {
 void WarnOfConfig(const HostConfig& config, LogFile* log) {
   for (const std::string& line : config.skipped) log->Warning(line);
   for (const std::string& line : IgnoredDirectives(config, ServerConfig())) log->Warning(line);
+  if (config.cluster_enabled && config.rules != "gossamer") {
+    log->Warning("gossamer-rules " + config.rules +
+                 " imitates that release, including known bugs that can lose data or stop a "
+                 "failover. It is meant for tests; the default rules also work in a mixed cluster");
+  }
   if (config.tls_context == nullptr) return;
   const absl::Status current = config.tls_context->CheckExpiry();
   if (!current.ok()) log->Warning(ToStd(current.message()));
