@@ -337,6 +337,11 @@ void NoteRequestReleased(Turn& t) {
   if (!RequestIsHeld(t)) return;
   Election::Request& request = *t.s.election.request;
   if (request.retry_at != kLongAgo) request.retry_at += t.ms - request.at;
+  // The voters have to save too, and their disks may be as slow.
+  std::optional<Election::Plan>& plan = t.s.election.plan;
+  while (plan && plan->earlier_retries < kMaxRetryDoublings &&
+         kLostVoteMs << plan->earlier_retries < 2 * (t.ms - request.at))
+    ++plan->earlier_retries;
   request.at = t.ms;
 }
 
