@@ -12,6 +12,7 @@
 #include "core/cluster/protocol/elections/reelection.h"
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/failure_detector.h"
+#include "core/cluster/protocol/forgotten_nodes.h"
 #include "core/cluster/protocol/health.h"
 #include "core/cluster/protocol/heartbeat.h"
 #include "core/cluster/protocol/lease.h"
@@ -116,7 +117,8 @@ void Dispatch(Turn& t, NodeKey sender, const MessageRef& message) {
   }
 }
 
-void HandleNormal(Turn& t, LinkId link, const LinkPeer& peer, const MessageRef& message) {
+void HandleNormal(Turn& t, LinkId link, const LinkPeer& peer, const MessageRef& message,
+                  bool first) {
   State& s = t.s;
   const Header& header = message->header;
   const bool heartbeat = IsHeartbeat(message->type);
@@ -139,6 +141,8 @@ void HandleNormal(Turn& t, LinkId link, const LinkPeer& peer, const MessageRef& 
     }
   }
   if (heartbeat) {
+    const bool stranger = !sender.valid() && !s.links.peer(link).valid();
+    if (stranger && TurnAwayForgotten(t, link, *message, first)) return;
     HandleHeartbeat(t, link, peer, known, *message);
   } else if (known.valid() && !s.peers.Has(known, flag::kHandshake)) {
     Dispatch(t, known, message);
@@ -210,11 +214,12 @@ void ClusterNode::OnMessage(Now now, LinkId link, const LinkPeer& peer, const Me
   if (!state_.links.Contains(link)) return;
   Turn t(state_, now, out);
   CountReceived(state_, *message);
+  const size_t silent_links = state_.silent_links.size();
   if (link.inbound()) NoteWord(state_, link);
   if (message->light) {
     HandleLight(t, link, message);
   } else {
-    HandleNormal(t, link, peer, message);
+    HandleNormal(t, link, peer, message, /*first=*/state_.silent_links.size() < silent_links);
   }
 }
 

@@ -7,13 +7,14 @@
 #include "core/base/check.h"
 #include "core/base/fields.h"
 #include "core/cluster/protocol/lease.h"
+#include "core/cluster/protocol/recent_imports.h"
 #include "core/cluster/state/consistency.h"
 #include "core/cluster/state/snapshot_fields.h"
 
 namespace gossamer {
 namespace {
 
-constexpr uint32_t kFormat = 9;
+constexpr uint32_t kFormat = 10;
 // Logs of released servers have this format: without claims, and with a ring of rows or whole
 // lines.
 constexpr uint32_t kOldestFormat = 2;
@@ -137,7 +138,7 @@ void DescribeData(Archive& a, Self& d) {
   if (a.format() >= 7) a(d.has_functions, d.loaded, d.copying);
   if (a.format() >= 8) a(d.sync_term);
   Limit(a, d.sync_term, SyncTerm::kNone, SyncTerm::kAwaited);
-  Limit(a, d.loaded, LoadedData::kLatest, LoadedData::kUnreplicated);
+  Limit(a, d.loaded, LoadedData::kLatest, LoadedData::kShutDown);
 }
 
 template <class Archive, class Self>
@@ -180,6 +181,13 @@ void UpgradeLeases(State* s) {
   if (leases.begin > s->next_cron) leases.end = kLongAgo;
 }
 
+// Before format 10, the epoch request has a list of its own.
+void UpgradeImports(State* s) {
+  if (!s->leases.epoch_request) return;
+  for (const auto& [slot, source] : std::exchange(s->leases.epoch_request->imports, {}))
+    ImportFrom(*s, source).awaiting_epoch.set(slot);
+}
+
 // Describes all of State but its tables of peers, links and reports.
 template <class Archive, class Self>
 void DescribeState(Archive& a, Self& s) {
@@ -217,6 +225,7 @@ void DescribeState(Archive& a, Self& s) {
   DescribeFencing(a, s.leases);
   a(s.absent_replicas, s.saves);
   DescribeTime(a, s.ring_since);
+  if (a.format() >= 10) a(s.forgotten_nodes);
 }
 
 // Fills the map of slots from the nodes' sets. False when two nodes have the same slot.
@@ -251,6 +260,7 @@ bool ReadState(FieldReader* in, State* s) {
   DescribeState(*in, *s);
   if (!in->ok() || in->left() != 0) return false;
   if (format < 7) UpgradeLeases(s);
+  if (format < 10) UpgradeImports(s);
   const SlotSet not_claiming = s->slots.not_claiming();
   if (!AssignSlots(s)) return false;
   s->slots.StopClaims(not_claiming);
@@ -316,6 +326,7 @@ template <class Archive, MaybeConst<RecentImport> Self>
 void DescribeFields(Archive& a, Self& import) {
   a(import.source, import.slots);
   DescribeTime(a, import.at);
+  if (a.format() >= 10) a(import.awaiting_epoch);
 }
 
 template <class Archive, MaybeConst<SyncRequest> Self>

@@ -222,12 +222,13 @@ void AssignToNode(CommandCall& call, const SetSlot& set) {
 
 // The source of an atomic migration is about to pause. The target will choose an epoch above those
 // that it knows, so this node must not be about to announce another one.
-CommandReply PrepareGrant(State& s, NodeKey target) {
+CommandReply PrepareGrant(Turn& t, NodeKey target) {
+  const State& s = t.s;
   const bool awaits_epoch = s.leases.epoch_request && s.leases.epoch_request->bump;
   if (awaits_epoch || s.claim_ticket.value != 0) {
     return CommandReply::Error(std::string(kEpochRequested));
   }
-  ForgetImportsFrom(s, target);
+  ForgetImportsFrom(t, target);
   return CommandReply::Ok();
 }
 
@@ -322,7 +323,7 @@ CommandReply SyncSlotsCommand(CommandCall& call) {
   if (!grants && !call.Is(1, "inquire") && !call.Is(1, "outbid")) return TakeSlotsCommand(call);
   const NodeKey target = FindLastingNode(call.t.s, call.word(2));
   if (!target.valid()) return UnknownNode(call.word(2));
-  if (grants) return PrepareGrant(call.t.s, target);
+  if (grants) return PrepareGrant(call.t, target);
   if (!ShouldOutbid(call.t, target)) return CommandReply::Error("The claim cannot be outbid");
   if (call.Is(1, "inquire")) {
     InquireAboutClaim(call.t, target);

@@ -14,6 +14,7 @@ gossamer_layer(cluster_protocol
     epochs.cc
     extensions.cc
     failure_detector.cc
+    forgotten_nodes.cc
     gossip.cc
     grants.cc
     health.cc
@@ -54,6 +55,7 @@ gossamer_layer(cluster_protocol
     links.h
     membership.h
     publish.h
+    forgotten_nodes.h
     recent_imports.h
     replica_migration.h
     replica_ring.h

@@ -34,16 +34,23 @@ bool WasRequested(const State& s, const CheckedReplica& replica, bool older_stre
   return std::ranges::find(s.data_check->requests, request) != s.data_check->requests.end();
 }
 
-// Until a replica asks to synchronize it may still be applying what the last process sent.
+bool WasShutDown(const State& s) { return s.data.loaded == LoadedData::kShutDown; }
+
+// Until a replica asks to synchronize it may still be applying what the last process sent. That
+// cannot take it beyond a clean shutdown, and a first snapshot has arrived within the start delay.
 bool HasReported(const State& s, const CheckedReplica& replica) {
-  return replica.heard && (WasRequested(s, replica, false) || WasRequested(s, replica, true));
+  if (!replica.heard) return false;
+  return WasRequested(s, replica, false) || WasRequested(s, replica, true) ||
+         (WasShutDown(s) && s.peers.repl_offset(replica.node) <= s.data.repl_offset) ||
+         ((replica.status & status_bit::kUnsynced) != 0 && s.health.safe_to_join);
 }
 
 bool IsNewer(const State& s, const CheckedReplica& replica) {
   if (!replica.heard || (replica.status & status_bit::kUnsynced) != 0) return false;
   const bool empty = (replica.status & status_bit::kEmpty) != 0;
   if (empty && IsEmpty(s.data)) return false;
-  if (WasRequested(s, replica, true) && !WasRequested(s, replica, false)) return false;
+  const bool needs_proof = WasShutDown(s) || WasRequested(s, replica, true);
+  if (needs_proof && !WasRequested(s, replica, false)) return false;
   if (s.peers.repl_offset(replica.node) > s.data.repl_offset) return true;
   // A first full sync leaves a replica at offset 0.
   return s.data.loaded == LoadedData::kUnreplicated && replica.sends_status && !empty;
@@ -180,7 +187,7 @@ bool IsConfirmedByReplica(const State& s) {
 // it, so the check does not either if that one has at least this node's data.
 bool IsWorthWaitingFor(Turn& t, NodeKey replica) {
   const State& s = t.s;
-  if (IsAbsent(s, replica)) return !s.health.safe_to_join;
+  if (WasShutDown(s) || IsAbsent(s, replica)) return !s.health.safe_to_join;
   const bool failing = s.peers.Has(replica, flag::kPfail | flag::kFail) ||
                        (!IsResponsive(t, replica) && LiveReports(t, replica) > 0);
   if (NewestReplica(s) != nullptr) return !failing && !s.peers.Refuses(replica);
@@ -196,7 +203,7 @@ void AskReplicas(Turn& t) {
   for (const CheckedReplica& replica : check.replicas) {
     if (HasReported(s, replica)) continue;
     Probe(t, replica.node, signal_bit::kBrief);
-    unanswered = true;
+    unanswered = !WasShutDown(s);
     waits = waits || IsWorthWaitingFor(t, replica.node);
   }
   if (waits && t.ms < check.deadline) return;
@@ -206,7 +213,7 @@ void AskReplicas(Turn& t) {
     return;
   }
   // This node would not serve sooner, and a predecessor that runs reports its role by then.
-  if (!s.health.safe_to_join && HasOtherPrimary(s)) return;
+  if (!s.health.safe_to_join && !WasShutDown(s) && HasOtherPrimary(s)) return;
   if (unanswered || check.skipped) {
     t.Event({.type = EventType::kDataCheckFailed, .value = check.skipped ? 1 : 0});
   } else {

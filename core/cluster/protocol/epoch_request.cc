@@ -36,18 +36,19 @@ bool CurrentEpochHasSpread(const Turn& t) {
 
 // True when the node has lost its other slots while it waited for an epoch for its imports. Voters
 // then grant it nothing, as with a node that gets its first slots.
-bool HasOnlyImports(const State& s, const EpochRequest& request) {
-  const auto owned = std::ranges::count_if(request.imports, [&s](const auto& import) {
-    return s.slots.owner(import.first) == s.myself;
-  });
-  return owned > 0 && std::cmp_equal(owned, s.peers.slot_count(s.myself));
+bool HasOnlyImports(const State& s) {
+  SlotSet others = s.peers.facts(s.myself).slots->set();
+  others -= SlotsAwaitingEpoch(s);
+  return s.i_am_voting() && others.empty();
 }
+
+bool HasImports(const State& s) { return !SlotsAwaitingEpoch(s).empty(); }
 
 // A voter that knows of a successor sends an UPDATE right after its answer. Grants are not needed,
 // as the voters may not know of any slot of this node yet.
 bool MayReplaceWithdrawnEpoch(Turn& t, EpochRequest* request) {
   const State& s = t.s;
-  const bool fenced = IsFenced(s, s.myself) && !HasOnlyImports(s, *request);
+  const bool fenced = IsFenced(s, s.myself) && !HasOnlyImports(s);
   if (s.claim_ticket.value != 0 || fenced ||
       CountResponsiveVoters(t, request->since) < s.peers.voters().size / 2) {
     request->not_before = kLongAgo;
@@ -55,7 +56,7 @@ bool MayReplaceWithdrawnEpoch(Turn& t, EpochRequest* request) {
   }
   if (request->not_before != kLongAgo) return true;
   // The successor of a source is only heard of by its own heartbeat.
-  request->not_before = t.ms + (request->imports.empty() ? 2 * kCronPeriodMs : LeaseMs(s) / 2);
+  request->not_before = t.ms + (HasImports(s) ? LeaseMs(s) / 2 : 2 * kCronPeriodMs);
   return false;
 }
 
@@ -65,8 +66,8 @@ bool IsLate(const Turn& t, const EpochRequest& request) {
 
 bool MayTakeRequestedEpoch(Turn& t, EpochRequest* request) {
   const bool late = IsLate(t, *request);
-  if (!MayTakeEpoch(t) && !(late && HasOnlyImports(t.s, *request))) return false;
-  if (!late || request->not_before != kLongAgo || request->imports.empty()) return true;
+  if (!MayTakeEpoch(t) && !(late && HasOnlyImports(t.s))) return false;
+  if (!late || request->not_before != kLongAgo || !HasImports(t.s)) return true;
   // This node was cut off, and a source may have a successor by now, whose claim must come first.
   request->not_before = t.ms + LeaseMs(t.s) / 2;
   return false;
@@ -108,7 +109,8 @@ void ClaimImportedSlots(Turn& t, const SlotSet& slots, NodeKey source) {
         .since = t.ms, .epoch = s.current_epoch, .bump = true, .collision = request.collision};
     SaveClaim(t);
   }
-  slots.ForEach([&](Slot slot) { request.imports[slot] = source; });
+  StopAwaitingEpoch(s, slots);
+  ImportFrom(s, source).awaiting_epoch |= slots;
 }
 
 void WithdrawEpoch(Turn& t, Epoch previous) {
@@ -116,28 +118,23 @@ void WithdrawEpoch(Turn& t, Epoch previous) {
   request.bump = true;
   request.withdrawn = t.s.peers.facts(t.s.myself).config_epoch;
   request.not_before = kLongAgo;
-  for (const RecentImport& import : t.s.leases.recent_imports) {
-    import.slots.ForEach([&](Slot slot) {
-      if (t.s.slots.owner(slot) == t.s.myself) request.imports[slot] = import.source;
-  });
+  for (RecentImport& one : t.s.leases.recent_imports) {
+    SlotSet owned = t.s.peers.facts(t.s.myself).slots->set();
+    owned &= one.slots;
+    one.awaiting_epoch |= owned;
+  }
+  SetConfigEpoch(t, t.s.myself, previous);
 }
-SetConfigEpoch(t, t.s.myself, previous);
-}  // namespace gossamer
 
 void RestoreEpochRequest(Turn& t, const SavedLeases& saved) {
-  const bool pending = saved.withdrawn_epoch.value != 0 || !saved.imports.empty();
-  if (!pending || !t.s.rules.leases || !t.s.i_am_primary()) return;
+  if (!t.s.rules.leases || !t.s.i_am_primary()) return;
+  RestoreImports(t, saved);
+  if (saved.withdrawn_epoch.value == 0 && saved.imports.empty()) return;
   EpochRequest& request = RequestEpoch(t);
   request.bump = true;
   request.withdrawn = saved.withdrawn_epoch;
   // Like a node that was cut off, it first has to hear of any successor.
   if (!HasWithdrawnEpoch(t.s)) request.since = t.ms - LeaseMs(t.s);
-  for (const auto& [slot, name] : saved.imports) {
-    SlotSet one;
-    one.set(slot);
-    request.imports[slot] = t.s.peers.Find(name);
-    NoteImport(t, one, request.imports[slot]);
-  }
 }
 
 bool HasWithdrawnEpoch(const State& s) {
@@ -154,30 +151,31 @@ void KeepImportedSlots(const State& s, NodeKey sender, Epoch epoch, SlotSet* slo
     for (const auto& [slot, target] : s.slots.migrating()) {
       if (s.SameShard(sender, target)) kept.reset(slot);
     }
-    for (const auto& [slot, source] : request->imports) kept.reset(slot);
+    kept -= SlotsAwaitingEpoch(s);
     *slots -= kept;
   }
   // A node that has been replaced may not have heard that the source gave the slot to another one.
-  const bool replaced = HasOnlyImports(s, *request);
-  for (const auto& [slot, source] : request->imports) {
+  const bool replaced = HasOnlyImports(s);
+  for (const RecentImport& one : s.leases.recent_imports) {
+    const NodeKey source = one.source;
     const bool of_source = source.valid() && s.SameShard(sender, source);
     const bool replaces_source = of_source && epoch > s.peers.facts(source).config_epoch;
     const bool precedes_source = of_source && epoch < s.peers.facts(source).config_epoch;
     const bool beaten = source == sender || precedes_source ||
                         (epoch <= request->epoch && !replaces_source && !replaced);
-    if (beaten && s.slots.owner(slot) == s.myself) slots->reset(slot);
+    SlotSet owned = s.peers.facts(s.myself).slots->set();
+    owned &= one.awaiting_epoch;
+    if (beaten) *slots -= owned;
   }
 }
 
 SlotSetRef AdvertisedSlots(const State& s) {
   const SlotSetRef& mine = s.peers.facts(s.myself).slots;
-  const std::optional<EpochRequest>& request = s.leases.epoch_request;
-  if (!request || request->imports.empty()) return mine;
+  if (!s.leases.epoch_request || s.leases.recent_imports.empty()) return mine;
   SlotSet slots = mine->set();
-  for (const auto& [slot, source] : request->imports) {
-    if (s.peers.Contains(source) && s.peers.NodeEpoch(source) > s.peers.NodeEpoch(s.myself)) {
-      slots.reset(slot);
-    }
+  for (const RecentImport& one : s.leases.recent_imports) {
+    if (one.source.valid() && s.peers.NodeEpoch(one.source) > s.peers.NodeEpoch(s.myself))
+      slots -= one.awaiting_epoch;
   }
   return s.tables->pool.slot_sets().Intern(slots);
 }
@@ -191,11 +189,13 @@ void TakeRequestedEpoch(Turn& t) {
   const bool withdrawn = HasWithdrawnEpoch(s);
   if (!(withdrawn ? MayReplaceWithdrawnEpoch : MayTakeRequestedEpoch)(t, &*waiting)) return;
   const EpochRequest request = *std::exchange(waiting, std::nullopt);
-  if (!request.imports.empty()) LeaveSuccessorsShard(t);
+  const bool imports = HasImports(s);
+  StopAwaitingEpoch(s, SlotSet::All());
+  if (imports) LeaveSuccessorsShard(t);
   if (request.bump) BumpConfigEpoch(t);
   // A re-election may have made the bump unnecessary, but unsaved slots wait for a save.
   if (withdrawn) SaveClaim(t);
-  if (!request.imports.empty()) {
+  if (imports) {
     t.Todo(todo::kSaveFsync);
     ProbeImportSources(t);
   }

@@ -11,6 +11,7 @@
 #include "core/cluster/protocol/epoch_request.h"
 #include "core/cluster/protocol/grants.h"
 #include "core/cluster/protocol/heartbeat.h"
+#include "core/cluster/protocol/recent_imports.h"
 #include "core/cluster/protocol/saves.h"
 #include "core/cluster/protocol/succession.h"
 #include "core/cluster/protocol/survey.h"
@@ -317,6 +318,7 @@ void DropLease(Turn& t) {
   leases.standstill_reported = false;
   leases.succession.reset();
   leases.epoch_request.reset();
+  StopAwaitingEpoch(t.s, SlotSet::All());
 }
 
 void ForgetLeasesOf(State& s, NodeKey node) {
@@ -324,7 +326,7 @@ void ForgetLeasesOf(State& s, NodeKey node) {
   const auto forget = [node](NodeKey* key) { *key = *key == node ? kNoKey : *key; };
   leases.grantors.erase(node.value);
   std::erase(leases.peers_without_fences, node);
-  std::erase_if(leases.recent_imports, [node](const auto& one) { return one.source == node; });
+  ForgetImportSource(s, node);
   const bool erases = s.rules.bugs.Has(Bug::kForgetErasesGrants);
   if (erases && leases.succession && leases.succession->predecessor == node) {
     leases.succession.reset();
@@ -335,9 +337,7 @@ void ForgetLeasesOf(State& s, NodeKey node) {
   }
   for (auto& [shard, grant] : leases.grants) forget(&grant.holder);
   if (leases.succession) forget(&leases.succession->predecessor);
-  if (!leases.epoch_request) return;
-  forget(&leases.epoch_request->collision);
-  for (auto& [slot, source] : leases.epoch_request->imports) forget(&source);
+  if (leases.epoch_request) forget(&leases.epoch_request->collision);
 }
 
 }  // namespace gossamer

@@ -5,6 +5,7 @@
 
 #include "core/cluster/protocol/data_check.h"
 #include "core/cluster/protocol/elections/manual_failover.h"
+#include "core/cluster/protocol/forgotten_nodes.h"
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/links.h"
 #include "core/cluster/protocol/roles.h"
@@ -68,6 +69,7 @@ NodeKey AddNode(Turn& t, const NodeName& name, const Endpoint& endpoint, uint16_
     Refuse(t, introducer);
     return kNoKey;
   }
+  std::erase(s.forgotten_nodes, name);
   const auto kept = static_cast<uint16_t>(flags & ~(flag::kMyself | flag::kPfail));
   s.peers.Add(key, BlankFacts(t, endpoint), OneRole(kept), t.ms);
   // Intern took a reference for this call only; the table holds its own.
@@ -157,6 +159,7 @@ NodeKey FinishHandshake(Turn& t, NodeKey temporary, NodeKey sender, const Header
   s.peers.Remove(temporary);
 
   s.peers.Add(sender, facts, kept | roles, in_freed_ms);
+  std::erase(s.forgotten_nodes, s.peers.name(sender));
   s.peers.SetMoments(sender, moments);
   s.peers.SetDataReceived(sender, data_ms);
   if (had_out) {
@@ -174,6 +177,7 @@ NodeKey FinishHandshake(Turn& t, NodeKey temporary, NodeKey sender, const Header
 }
 
 void BlacklistAdd(Turn& t, const NodeName& name, Duration ttl) {
+  RememberForgotten(t.s, name);
   t.s.blacklist[name] = t.ms + ttl.ms();
   t.s.extensions = nullptr;
 }
@@ -203,6 +207,7 @@ void Reset(Turn& t, bool hard) {
   DropLease(t);
   s.leases.fences = {};
   s.blacklist.clear();
+  s.forgotten_nodes.clear();
   s.extensions = nullptr;
   s.election = Election{};
   s.peers.ClearFlags(s.myself, flag::kMigrateTo);

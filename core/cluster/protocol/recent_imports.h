@@ -12,8 +12,16 @@
 
 namespace gossamer {
 
+// Returns the record for `source`, which may be kNoKey, and adds it if there is none.
+RecentImport& ImportFrom(State& s, NodeKey source);
 // Records that this node's shard has imported `slots` from `source`, which may be kNoKey.
 void NoteImport(Turn& t, const SlotSet& slots, NodeKey source);
+// Resumes the imports of the previous process.
+void RestoreImports(Turn& t, const SavedLeases& saved);
+SlotSet SlotsAwaitingEpoch(const State& s);
+void StopAwaitingEpoch(State& s, const SlotSet& slots);
+// `node` is about to leave the peer table.
+void ForgetImportSource(State& s, NodeKey node);
 // True until the import of `slot` is forgotten, even if it has been reopened.
 bool IsRecentImport(const State& s, Slot slot);
 // Pings the sources, so that ExpireImports sees their claims within a round trip. To be called once
@@ -22,7 +30,7 @@ void ProbeImportSources(Turn& t);
 // Forgets the imports of `slots`, which this node is about to hand over.
 void ForgetImports(State& s, const SlotSet& slots);
 // The same for all imports from the shard of `node`.
-void ForgetImportsFrom(State& s, NodeKey node);
+void ForgetImportsFrom(Turn& t, NodeKey node);
 // The primary `sender` claims only `claimed`. Forgets the other imports from its shard, unless this
 // node's epoch is not settled or an earlier message of the sender could still take them back.
 void ExpireImports(Turn& t, NodeKey sender, const SlotSet& claimed);

@@ -346,6 +346,12 @@ constexpr std::array<BugInfo, kBugs> kTable = {{
      "a primary takes the nodes of another shard with its ID for its own members", kRelease030},
     {"sync-seats-without-majority", "a primary proposes a committee of which no majority answers",
      kOurs},
+    {"forgotten-node-returns", "a node that was forgotten while it was down rejoins by itself",
+     kRelease030},
+    {"restarted-member-leaves",
+     "a restarted member of a synchronous shard follows gossip into another shard", kRelease030},
+    {"imports-not-saved", "the target of a finished migration forgets it in a restart",
+     kRelease030},
 }};
 
 // A Switch is a rule that a bug turns into another one.

@@ -210,6 +210,9 @@ enum class Bug : uint8_t {
   kSyncTailOfOwnStream,
   kShardIdsAssumedUnique,
   kSyncSeatsWithoutMajority,
+  kForgottenNodeReturns,
+  kRestartedMemberLeaves,
+  kImportsNotSaved,
   // Aliases: the names in 0.1.0. New bugs go above.
   kR2285 = kFailuresRarelyGossiped,
   kR7395 = kReplicaKeepsFail,
@@ -233,7 +236,7 @@ enum class Bug : uint8_t {
   kV2989 = kSoftResetKeepsShard,
   kV4533 = kPrimaryFailOutlivesFailure,
 };
-inline constexpr size_t kBugs = static_cast<size_t>(Bug::kSyncSeatsWithoutMajority) + 1;
+inline constexpr size_t kBugs = static_cast<size_t>(Bug::kImportsNotSaved) + 1;
 
 struct BugInfo {
   std::string_view name;

@@ -6,6 +6,7 @@
 #include "core/cluster/protocol/data_check.h"
 #include "core/cluster/protocol/elections/parallel_elections.h"
 #include "core/cluster/protocol/epoch_request.h"
+#include "core/cluster/protocol/forgotten_nodes.h"
 #include "core/cluster/protocol/membership.h"
 #include "core/cluster/protocol/slot_ownership.h"
 #include "core/cluster/protocol/succession.h"
@@ -122,6 +123,7 @@ void StartFrom(Turn& t, const NodesConf& conf) {
   RestoreSuccession(t, conf.leases);
   RestoreEpochRequest(t, conf.leases);
   s.absent_replicas = conf.absent_replicas;
+  for (const NodeName& name : conf.forgotten_nodes) RememberForgotten(s, name);
   PrepareDataCheck(t);
   AnnounceOptions(t);
   if (s.i_am_replica() && s.my_primary().valid()) t.out->Add(Replicate{s.my_primary(), false});

@@ -27,7 +27,11 @@ bool LeasesNameKnownNodes(const State& s) {
          (!leases.succession || KnownOrNone(s, leases.succession->predecessor)) &&
          (!leases.epoch_request || KnownOrNone(s, leases.epoch_request->collision)) &&
          std::ranges::all_of(leases.peers_without_fences, known) &&
-         std::ranges::all_of(leases.recent_imports, known, &RecentImport::source) &&
+         std::ranges::all_of(leases.recent_imports,
+                             [&](const RecentImport& one) {
+                               return one.slots.empty() ? KnownOrNone(s, one.source)
+                                                        : known(one.source);
+                             }) &&
          std::ranges::all_of(leases.grantors, [&](const auto& g) { return known({g.first}); }) &&
          std::ranges::all_of(leases.grants,
                              [&](const auto& g) { return KnownOrNone(s, g.second.holder); });

@@ -14,9 +14,10 @@ namespace gossamer {
 
 // How the data that a process has loaded can be compared with those of its replicas.
 enum class LoadedData : uint8_t {
-  kLatest,        // they count as the latest, as after a clean shutdown
+  kLatest,        // they count as the latest
   kAtOffset,      // they are the replication stream up to DataFacts::repl_offset
   kUnreplicated,  // there are none, or they are older than the first replica
+  kShutDown,      // as kAtOffset, after a clean shutdown; the files may have been restored since
 };
 
 // A PSYNC that was refused during the check.

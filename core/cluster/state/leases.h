@@ -66,15 +66,16 @@ struct EpochRequest {
   Epoch epoch = {};                      // the current one at `since`
   bool bump = false;                     // its config epoch is to become the highest
   NodeKey collision = {};                // a primary that has the same config epoch
-  std::map<Slot, NodeKey> imports = {};  // slots that it claims meanwhile, with their former owners
+  std::map<Slot, NodeKey> imports = {};  // only for reading older snapshots: see RecentImport
   Epoch withdrawn = {};                  // the epoch that it took but could not save in time, or 0
 };
 
-// Slots that this node has imported key by key, and that their source may still claim.
+// Slots in transit: this node's shard has imported them key by key. A primary saves this record.
 struct RecentImport {
-  NodeKey source;
-  SlotSet slots;
-  MonoMs at = kLongAgo;  // when the last one was added
+  NodeKey source;               // kNoKey if it is unknown or forgotten
+  SlotSet slots;                // those that the source may still claim
+  MonoMs at = kLongAgo;         // when the last one was added
+  SlotSet awaiting_epoch = {};  // those that this node cannot win before its EpochRequest ends
 };
 
 struct Leases {

@@ -19,6 +19,7 @@ struct SavedLeases {
   // Of a primary that waits for a new config epoch: see EpochRequest.
   Epoch withdrawn_epoch = {};
   std::map<Slot, NodeName> imports = {};
+  std::map<NodeName, SlotSet> recent_imports = {};  // of a primary, by source
 
   friend bool operator==(const SavedLeases&, const SavedLeases&) = default;
 };

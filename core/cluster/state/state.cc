@@ -29,11 +29,13 @@ SavedLeases LeasesToSave(const State& s) {
   const Leases& leases = s.leases;
   SavedLeases saved;
   if (!s.rules.bugs.Has(Bug::kFencesNotSaved)) saved.fences = leases.fences;
-  if (const auto& request = leases.epoch_request) {
-    saved.withdrawn_epoch = request->withdrawn;
-    for (const auto& [slot, source] : request->imports) {
-      if (s.peers.Contains(source)) saved.imports.emplace(slot, s.peers.name(source));
-    }
+  if (leases.epoch_request) saved.withdrawn_epoch = leases.epoch_request->withdrawn;
+  for (const RecentImport& record : leases.recent_imports) {
+    if (!s.i_am_primary() || !record.source.valid()) continue;
+    const NodeName source = s.peers.name(record.source);
+    record.awaiting_epoch.ForEach([&](Slot slot) { saved.imports.emplace(slot, source); });
+    if (!record.slots.empty() && !s.rules.bugs.Has(Bug::kImportsNotSaved))
+      saved.recent_imports[source] = record.slots;
   }
   if (!s.i_am_primary() || !leases.succession) return saved;
   saved.wait_ms = leases.wait_ms;

@@ -294,6 +294,8 @@ struct State {
   Saves saves;
   MonoMs ring_since = kLongAgo;  // when this replica found itself in a ring of replicas
   RarePathMarks rare_paths;
+  // The nodes that an operator has removed and not added again, the oldest first. It is saved.
+  std::vector<NodeName> forgotten_nodes;
 
   NodeKey my_primary() const { return peers.facts(myself).replicaof; }
   bool i_am_primary() const { return peers.IsPrimary(myself); }

@@ -115,6 +115,7 @@ NodesConf ConfOf(const Turn& t) {
   conf.last_vote_epoch = t.s.last_vote_epoch;
   conf.leases = LeasesToSave(t.s);
   conf.absent_replicas = t.s.absent_replicas;
+  conf.forgotten_nodes = t.s.forgotten_nodes;
   return conf;
 }
 

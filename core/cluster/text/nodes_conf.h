@@ -48,6 +48,7 @@ struct NodesConf {
   Epoch last_vote_epoch;
   SavedLeases leases = {};
   std::vector<NodeName> absent_replicas = {};  // the data check does not wait for these
+  std::vector<NodeName> forgotten_nodes = {};
 
   // The index of the node that is flagged myself, or nodes.size().
   size_t myself() const;

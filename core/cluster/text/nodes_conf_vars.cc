@@ -49,6 +49,29 @@ bool ReadImports(const std::string& text, std::map<Slot, NodeName>* imports) {
   return true;
 }
 
+bool ReadRecentImport(const std::string& text, std::map<NodeName, SlotSet>* imports) {
+  const std::pair<std::string, std::string> fields = absl::StrSplit(text, absl::MaxSplits(':', 1));
+  const std::optional<NodeName> source = NodeName::Parse(fields.first);
+  for (const auto part : absl::StrSplit(fields.second, ',')) {
+    const std::pair<std::string, std::string> ends = absl::StrSplit(part, absl::MaxSplits('-', 1));
+    SlotRange range;
+    if (!source || !ReadNumber(ends.first, &range.first) || !ReadNumber(ends.second, &range.last) ||
+        range.first > range.last || range.last >= kSlots)
+      return false;
+    (*imports)[*source].SetRange(range);
+  }
+  return true;
+}
+
+bool ReadNames(const std::string& text, std::vector<NodeName>* names) {
+  for (const auto part : absl::StrSplit(text, ',')) {
+    const std::optional<NodeName> name = NodeName::Parse(std::string(part));
+    if (!name) return false;
+    names->push_back(*name);
+  }
+  return true;
+}
+
 // Returns what was expected, or nothing if the value is valid.
 std::string_view ReadVar(const std::string& name, const std::string& value, NodesConf* conf) {
   if (name == "currentEpoch" || name == "lastVoteEpoch") {
@@ -68,10 +91,13 @@ std::string_view ReadVar(const std::string& name, const std::string& value, Node
     if (!ReadNumber(value, &epoch.value)) return "an unsigned 64-bit integer";
   } else if (name == "pendingImports") {
     if (!ReadImports(value, &conf->leases.imports)) return "<slot>:<node ID>,...";
+  } else if (name == "recentImport") {
+    if (!ReadRecentImport(value, &conf->leases.recent_imports))
+      return "<node ID>:<first slot>-<last slot>,...";
   } else if (name == "absentReplica") {
-    const std::optional<NodeName> replica = NodeName::Parse(value);
-    if (!replica) return "a node ID";
-    conf->absent_replicas.push_back(*replica);
+    if (!ReadNames(value, &conf->absent_replicas)) return "a node ID";
+  } else if (name == "forgottenNodes") {
+    if (!ReadNames(value, &conf->forgotten_nodes)) return "<node ID>,...";
   }
   return "";
 }
@@ -96,8 +122,18 @@ void AppendVars(const NodesConf& conf, std::string* out) {
   for (const auto& [slot, source] : conf.leases.imports) {
     absl::StrAppend(out, std::exchange(separator, ","), slot, ":", source.str());
   }
+  for (const auto& [source, slots] : conf.leases.recent_imports) {
+    absl::StrAppend(out, " recentImport ", source.str());
+    separator = ":";
+    for (const SlotRange range : slots.Ranges())
+      absl::StrAppend(out, std::exchange(separator, ","), range.first, "-", range.last);
+  }
   for (const NodeName& replica : conf.absent_replicas) {
     absl::StrAppend(out, " absentReplica ", replica.str());
+  }
+  separator = " forgottenNodes ";
+  for (const NodeName& node : conf.forgotten_nodes) {
+    absl::StrAppend(out, std::exchange(separator, ","), node.str());
   }
 }
 
