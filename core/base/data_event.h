@@ -52,7 +52,6 @@ enum class DataEventType : uint8_t {
   // Slots.
   kKeysLoadedWithoutSlots,
   kLastSlotLost,
-  kDepartedKeysDeleted,
   kForeignKeysDeleted,
   kUnassignedSlotsSkipped,
   kUnassignedSlotsClaimed,
@@ -141,6 +140,7 @@ enum class DataEventType : uint8_t {
   kSyncRecovered,
   kDataDiverged,
   kSyncPeerRefused,
+  kOldBackupRemoved,
 };
 
 struct DataEvent {

@@ -199,6 +199,7 @@ constexpr Directive kDataDirectives[] = {
     Integer<&C::aof_rewrite_percentage>("auto-aof-rewrite-percentage", 0, INT32_MAX),
     Integer<&C::busy_script_ms>("busy-reply-threshold", 0, INT64_MAX),
     Integer<&C::cluster_databases>("cluster-databases", 1, INT32_MAX).Fixed(),
+    Integer<&C::discard_backups>("cluster-discard-backups", 0, 1000),
     Integer<&C::data, &D::listed_migrations>("cluster-slot-migration-log-max-len", 0, INT64_MAX),
     Flag<&C::counts_slots>("cluster-slot-stats-enabled"),
     Integer<&C::large_replies, &CommandLogLimit::kept>("commandlog-large-reply-max-len", 0,

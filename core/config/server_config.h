@@ -218,6 +218,8 @@ struct ServerConfig : StorageOptions {
   // No directive clears these. The simulator does for Valkey's rules.
   bool imports_await_replicas = true;
   bool claims_inherited_slots = true;
+  // How many backups of discarded data are kept; 0: none is made.
+  int64_t discard_backups = 3;
 
   // Returns a node's address with the port of replication first, in place of that of the bus's
   // kind.

@@ -33,6 +33,7 @@ gossamer_layer(node
     migration/migrate.cc migration/migrate.h
     migration/migration_host.cc migration/migration_host.h
     persistence/background_dump.cc persistence/background_dump.h
+    persistence/discard_gate.cc persistence/discard_gate.h
     persistence/dump_pace.h
     persistence/dump_saver.cc persistence/dump_saver.h
     persistence/snapshot_budget.cc persistence/snapshot_budget.h

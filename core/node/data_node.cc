@@ -55,7 +55,7 @@ DataNode::DataNode(ServerConfig* config, const Environment& env)
   ApplyDataOptions(*config, &data_);
   commands_.Connect({&clients_, &saver_, &append_only_, &replica_links_, &primary_,
                      [this] { PublishStatus(); }, &loader_, &migrations_, &data_check_, sync_.get(),
-                     &defrag_});
+                     &defrag_, &discards_});
   next_cron_ = next_second_ = data_.now.mono;
   if (config_.cluster_enabled) {
     // Until the cluster member says where keys belong they belong nowhere.
@@ -115,7 +115,8 @@ bool DataNode::HasExactStream(const std::optional<ShutdownMarker>& marker) const
 }
 
 absl::Status DataNode::EndLoading() {
-  if (loader_->dump() != nullptr) GoOnFromDump(*loader_->dump(), env_.NewId(), &data_);
+  if (const DumpLoader* snapshot = loader_->dump())
+    GoOnFromDump(*snapshot, env_.NewIdAfter(snapshot->position().id), &data_);
   const std::optional<ShutdownMarker> marker = TakeMarker(data_, config_, env_);
   const sync_replication::LoadedFiles files{
       // Files without a position have been cut.
@@ -127,9 +128,9 @@ absl::Status DataNode::EndLoading() {
       .asynchronous = marker && marker->owner && marker->asynchronous};
   if (files.position && HasExactStream(marker)) {
     ContinueStream(*files.position, loader_->stream_tail(), loader_->stream_database(),
-                   env_.NewId(), &data_);
+                   env_.NewIdAfter(files.position->id), &data_);
   } else if (files.position) {
-    ContinueOffset(*files.position, env_.NewId(), &data_);
+    ContinueOffset(*files.position, env_.NewIdAfter(files.position->id), &data_);
   }
   loaded_id_ = data_.log.id();
   // In a synchronous shard the record says which copy is complete.
@@ -180,9 +181,10 @@ void DataNode::Stop() {
 
 void DataNode::RecordShutdown() {
   if (env_.member == nullptr || data_.loading) return;
-  ShutdownMarker marker{.position = {PositionOf(data_.log), data_.log.last_write_end()},
-                        .owner = data_check_.ended() && !data_.replica && OwnsSlots(*data_.routing),
-                        .asynchronous = !data_.commit.enabled()};
+  ShutdownMarker marker{
+      .position = {PositionOf(data_.log), data_.log.last_write_end()},
+      .owner = data_check_.verified() && !data_.replica && OwnsSlots(*data_.routing),
+      .asynchronous = !data_.commit.enabled()};
   if (marker.asynchronous && append_only_.current() && data_.electable() && !data_.unreplicated) {
     if (const auto checksum = append_only_.Checksum(); checksum.ok())
       marker.aof_checksum = *checksum;
@@ -302,6 +304,7 @@ void DataNode::Cron() {
     ExpireKeys();
   }
   NotifyClients();
+  discards_.Step();
   primary_.Tick();
   data_.stats.most_memory = std::max(data_.stats.most_memory, data_.keys.memory_bytes());
   if (data_.now.mono < next_second_) return;
@@ -329,7 +332,9 @@ DataStatus DataNode::status() const {
   facts.writes_paused = data_.pauses.HoldHistory(data_.now.mono);
   const bool electable = data_.electable() && !data_.loading_sync;
   facts.sync_term = sync_->term();
-  if (!sync_->has_record()) return {facts, electable};
+  // The member needs this before its first message, when the participant has no view yet.
+  const bool stays_in_shard = sync_->has_copy() && !data_.Has(Bug::kRestartedMemberLeaves);
+  if (!sync_->has_record()) return {facts, electable, stays_in_shard};
   // A copy in the in-sync set lacks nothing, however long ago it heard from its primary.
   if (sync_->qualified()) facts.data_fresh = data_.now.mono;
   const bool stands = electable && sync_->qualified() && !sync_->DefersToPrimary();
@@ -362,11 +367,11 @@ void DataNode::Obey(const order::Route& route) {
   // In a synchronous shard, the record decides which slots it has.
   if (promoted && config_.claims_inherited_slots && !data_.commit.enabled())
     claimable_slots_ = ClaimableSlots(data_);
-  if (const uint64_t keys = DropDepartedSlots(&data_); keys != 0) {
+  if (const SlotSet departed = TakeDepartedSlots(&data_); !departed.empty()) {
     data_.Mark(RarePath::kDepartedKeysDropped);
-    env_.log.Notice({DataEventType::kDepartedKeysDeleted},
-                    "Deleted " + std::to_string(keys) + " keys of slots that have left this shard");
+    discards_.DropSlots(departed);
   }
+  discards_.Step();
   if (config_.tls.replication) data_.primary.port = route.routing->primary_tls_port;
 }
 
@@ -383,7 +388,7 @@ void DataNode::Obey(const order::Promote& /*promote*/) {
   // The ID from the files has to stay the former one, since other nodes know only that.
   ReplicationLog& log = data_.log;
   if (log.id() == loaded_id_ && log.id_to_follow() != loaded_id_) log.Fork(log.id_to_follow());
-  TakeOver(env_.NewId(), &data_);
+  TakeOver(env_.NewIdAfter(data_.log.id()), &data_);
 }
 
 void DataNode::Obey(const order::PauseWrites& pause) {
@@ -405,8 +410,7 @@ void DataNode::Obey(const order::DropSlots& drop) {
   // In a synchronous shard no claim alone deletes keys; SlotHandover does.
   if (data_.commit.enabled()) return;
   primary_.FinishLoading();
-  // They count for the save points, as the RDB file still has them.
-  data_.stats.changes += DropKeysOfSlots(*drop.slots, &data_);
+  discards_.DropSlots(*drop.slots);
 }
 
 void DataNode::Obey(const order::FlushData& /*flush*/) {

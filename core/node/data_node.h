@@ -27,6 +27,7 @@
 #include "core/node/environment/environment.h"
 #include "core/node/memory/active_defrag.h"
 #include "core/node/migration/migration_host.h"
+#include "core/node/persistence/discard_gate.h"
 #include "core/node/persistence/dump_saver.h"
 #include "core/node/persistence/snapshot_budget.h"
 #include "core/node/replication/data_check_host.h"
@@ -137,11 +138,12 @@ class DataNode {
   ClientTable clients_{config_, &data_, &commands_, &append_only_, env_};
   std::unique_ptr<StartLoader> loader_;  // while the data of the last process are loaded
   DumpSaver saver_{config_, &data_, env_};
+  DiscardGate discards_{config_, &data_, &saver_, env_};
   SnapshotBudget budget_{&data_, &env_.log};
   ReplicaLinks replica_links_{config_, &data_, &clients_, env_};
   ReceivedSnapshot received_{config_, &data_, &saver_, &append_only_, env_};
-  PrimaryLink primary_{config_, &data_, &commands_, &received_, &append_only_, env_};
-  DataCheckHost data_check_{config_, &data_, &primary_, env_};
+  PrimaryLink primary_{config_, &data_, &commands_, &received_, &append_only_, &discards_, env_};
+  DataCheckHost data_check_{config_, &data_, &primary_, &discards_, env_};
   MigrationHost migrations_{&data_, &commands_, &clients_, env_};
   ActiveDefrag defrag_{config_.defrag, &data_.keys, env_};
   const std::unique_ptr<SyncHost> sync_;

@@ -8,6 +8,7 @@ namespace gossamer {
 namespace {
 
 constexpr size_t kReplacedDigits = 8;
+constexpr size_t kHistoryBegin = kNameLength - 8;
 // Offsets grow from a stored one, and must not overflow.
 constexpr int64_t kLargestStoredOffset = INT64_MAX / 2;
 
@@ -47,6 +48,16 @@ std::optional<StoredPosition> ParsePosition(std::string_view text,
 std::string IdAfterReplay(std::string_view id, std::string_view random_id) {
   GOSSAMER_CHECK(id.size() == kNameLength && random_id.size() == kNameLength);
   return std::string(random_id.substr(0, kReplacedDigits)).append(id.substr(kReplacedDigits));
+}
+
+std::string IdInHistoryOf(std::string_view id, std::string random_id) {
+  if (id.size() == kNameLength)
+    random_id.replace(kHistoryBegin, kNameLength, id.substr(kHistoryBegin));
+  return random_id;
+}
+
+bool IsSameHistory(std::string_view id, std::string_view other_id) {
+  return id.size() == kNameLength && other_id.ends_with(id.substr(kHistoryBegin));
 }
 
 bool IsOnOlderStream(const StoredPosition& stored, std::string_view id) {

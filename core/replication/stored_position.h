@@ -52,6 +52,11 @@ std::optional<StoredPosition> ParsePosition(std::string_view text,
 // have been edited. REQUIRES: both have 40 digits.
 std::string IdAfterReplay(std::string_view id, std::string_view random_id);
 
+// Data that descend from one dataset, through any number of failovers and restarts, have
+// replication IDs with the same last eight digits. Returns `random_id` with those of `id`, if any.
+std::string IdInHistoryOf(std::string_view id, std::string random_id);
+bool IsSameHistory(std::string_view id, std::string_view other_id);
+
 // True when a replica with that replication ID follows the stream that `stored` has diverged from.
 bool IsOnOlderStream(const StoredPosition& stored, std::string_view id);
 // True when a replica at that position has writes that `stored` lacks.

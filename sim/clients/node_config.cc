@@ -33,6 +33,7 @@ server::ServerConfig NodeConfig(const WorkloadSpec& spec, const ClusterOptions& 
   config.claims_inherited_slots = rules.heirs_learn_slots;
   config.replicates_setslot = rules.setslot_on_replicas;
   config.imports_await_replicas = rules.name == "gossamer";
+  if (!rules.data_check) config.discard_backups = 0;
   config.data.bugs = rules.bugs;
   config.sync_delay_s = rules.full_sync_delay_s;
   // With one thread for both, the bus stops whenever a command blocks.

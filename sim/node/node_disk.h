@@ -60,7 +60,10 @@ class NodeDisk final : public server::Disk, private server::FileReader {
   class Writer;
 
   absl::StatusOr<std::string> Read(const std::string& path) const override;
-  std::vector<std::string> Glob(const std::string& /*pattern*/) const override { return {}; }
+  // Supports only a final `*`.
+  std::vector<std::string> Glob(const std::string& pattern) const override {
+    return files_.PathsWith(pattern.substr(0, pattern.find('*')));
+  }
   bool IsDirectory(const std::string& /*path*/) const override { return false; }
 
   // Returns when an fsync ends that begins at `from`.

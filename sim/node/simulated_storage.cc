@@ -153,6 +153,14 @@ void SimulatedStorage::Restore(const SimulatedStorage& copy,
   }
 }
 
+std::vector<std::string> SimulatedStorage::PathsWith(std::string_view prefix) const {
+  std::vector<std::string> paths;
+  for (const auto& [path, content] : files_) {
+    if (path.starts_with(prefix)) paths.push_back(path);
+  }
+  return paths;
+}
+
 void SimulatedStorage::RunJob() {
   if (jobs_.empty()) return;
   const auto [job, done] = std::move(jobs_.front());

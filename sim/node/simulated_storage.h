@@ -17,6 +17,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "core/base/rng.h"
 #include "core/storage/storage.h"
@@ -61,6 +62,7 @@ class SimulatedStorage final : public Storage {
   // Replaces the files whose paths `selects` accepts by those of `copy`. REQUIRES: no process runs.
   void Restore(const SimulatedStorage& copy,
                const std::function<bool(const std::string&)>& selects);
+  std::vector<std::string> PathsWith(std::string_view prefix) const;
   uint64_t power_losses() const { return power_losses_; }
   bool has_jobs() const { return !jobs_.empty(); }
   // Runs the oldest job, if there is one.

@@ -15,9 +15,9 @@ bool IsOfAnotherShard(const Routing& routing, Slot slot) {
   return routing.owner[slot] != Routing::kNobody && !IsOfMyShard(routing, slot);
 }
 
-uint64_t DropForeignSlotsIf(absl::FunctionRef<bool(Slot)> chosen, DataState* data) {
-  const Routing& routing = *data->routing;
-  if (!routing.in_cluster || data->replica || data->commit.enabled()) return 0;
+SlotSet ForeignSlotsIf(absl::FunctionRef<bool(Slot)> chosen, const DataState& data) {
+  const Routing& routing = *data.routing;
+  if (!routing.in_cluster || data.replica || data.commit.enabled()) return {};
   SlotSet slots;
   for (uint32_t number = 0; number < kSlots; ++number) {
     const auto slot = static_cast<Slot>(number);
@@ -25,6 +25,10 @@ uint64_t DropForeignSlotsIf(absl::FunctionRef<bool(Slot)> chosen, DataState* dat
       slots.set(slot);
     }
   }
+  return slots;
+}
+
+uint64_t DropAndCount(const SlotSet& slots, DataState* data) {
   const uint64_t dropped = DropKeysOfSlots(slots, data);
   data->stats.changes += dropped;
   return dropped;
@@ -182,19 +186,22 @@ bool MayMoveSlots(const DataState& data) {
   return !data.unchecked_position || data.Has(Bug::kUncheckedSlotsMove);
 }
 
-uint64_t DropForeignSlots(DataState* data) {
-  if (data->Has(Bug::kForeignKeysLoaded)) return 0;
-  return DropForeignSlotsIf([](Slot /*slot*/) { return true; }, data);
+SlotSet ForeignSlots(const DataState& data) {
+  if (data.Has(Bug::kForeignKeysLoaded)) return {};
+  return ForeignSlotsIf([](Slot /*slot*/) { return true; }, data);
 }
 
-uint64_t DropDepartedSlots(DataState* data) {
-  if (data->Has(Bug::kDepartedKeysStay)) return 0;
-  if (data->replica || data->departed_slots.empty()) return 0;
+SlotSet TakeDepartedSlots(DataState* data) {
+  if (data->Has(Bug::kDepartedKeysStay) || data->replica || data->departed_slots.empty()) return {};
   const SlotSet departed = std::exchange(data->departed_slots, {});
   // Without slots this node has succeeded nobody, and its keys may still be needed.
-  if (!OwnsSlots(*data->routing)) return 0;
-  return DropForeignSlotsIf([&](Slot slot) { return departed.test(slot); }, data);
+  if (!OwnsSlots(*data->routing)) return {};
+  return ForeignSlotsIf([&](Slot slot) { return departed.test(slot); }, *data);
 }
+
+uint64_t DropForeignSlots(DataState* data) { return DropAndCount(ForeignSlots(*data), data); }
+
+uint64_t DropDepartedSlots(DataState* data) { return DropAndCount(TakeDepartedSlots(data), data); }
 
 SlotSet ClaimableSlots(const DataState& data) {
   const Routing& routing = *data.routing;

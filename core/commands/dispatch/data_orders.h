@@ -53,15 +53,18 @@ void DropSlot(Slot slot, DataState* data);
 // The same for several; returns the number of keys. Many keys are freed in the background, and are
 // propagated as CLUSTER FLUSHSLOT unless a connected replica is older than Valkey 9.0.
 uint64_t DropKeysOfSlots(const SlotSet& slots, DataState* data);
-// On a primary that has just loaded its files: removes the keys of slots that belong to other nodes
-// and are not being imported, and returns their number. They are from before the slots left, and
-// would be served again if the slots came back. Keys of unassigned slots stay.
-uint64_t DropForeignSlots(DataState* data);
+// On a primary that has just loaded its files: returns the slots that belong to other nodes and are
+// not being imported. Their keys are from before the slots left, and would be served again if the
+// slots came back.
+SlotSet ForeignSlots(const DataState& data);
 // The same for a replica that has been promoted, but only for the slots that it has seen leave its
 // shard. Other keys may be the only copies of a slot whose arrival it has not heard of yet.
+SlotSet TakeDepartedSlots(DataState* data);
+// These remove the keys of those slots, and return their number.
+uint64_t DropForeignSlots(DataState* data);
 uint64_t DropDepartedSlots(DataState* data);
 // Returns the unassigned slots that a promoted replica may claim if it has keys in them. That
-// excludes imports and departed slots, so the call has to precede DropDepartedSlots.
+// excludes imports and departed slots, so the call has to precede TakeDepartedSlots.
 SlotSet ClaimableSlots(const DataState& data);
 // Deletes all keys without propagating that, so no earlier replication ID can be continued.
 void DropAll(std::string history, DataState* data);

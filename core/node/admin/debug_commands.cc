@@ -222,7 +222,7 @@ void RunDebugCommand(Call& call, const Environment& env) {
   } else if (what == "pause-cron") {
     call.data.cron_paused = call.words[2] != "0";
   } else if (what == "change-repl-id") {
-    ChangeReplicationId(env.NewId(), &call.data);
+    ChangeReplicationId(env.NewIdAfter(call.data.log.id()), &call.data);
   } else if (what == "log") {
     env.log.Warning({DataEventType::kDebugLog}, "DEBUG LOG: " + std::string(call.words[2]));
   } else if (what == "set-active-expire") {

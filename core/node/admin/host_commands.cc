@@ -45,7 +45,10 @@ CommandReply HostCommands::RunCluster(const ClusterCommand& command,
   // It answers by what it knows of the keys.
   parts_.publish();
   if (MayChangeRouting(command)) parts_.clients->NoteRoutingChange();
-  return parts_.sync->RunCluster(command, keys);
+  CommandReply reply = parts_.sync->RunCluster(command, keys);
+  if (reply.ok() && command.words.size() == 2 && IsWord(command.words[0], "replicate"))
+    parts_.primary->PermitFullSync();
+  return reply;
 }
 
 void HostCommands::RunMigrate(Call& call) {
@@ -111,6 +114,8 @@ void HostCommands::RunInfo(Call& call) {
   facts.failover = handover_.state();
   const Instant began = std::min(parts_.saver->began(), parts_.replica_links->dump_began());
   if (began != kNever) facts.saving_s = (call.data.now.mono - began).us / 1'000'000;
+  facts.discard_backups = parts_.discards->backups();
+  facts.discard_postponed = parts_.discards->holds_slots() || parts_.primary->awaits_backup();
   facts.backlog_bytes = config_.backlog_bytes;
   std::vector<std::string> sections;
   for (const std::string_view word : call.words.subspan(1)) sections.push_back(Lower(word));

@@ -50,6 +50,7 @@ class HostCommands final : public CommandHost {
     DataCheckHost* data_check = nullptr;
     SyncHost* sync = nullptr;
     ActiveDefrag* defrag = nullptr;
+    const DiscardGate* discards = nullptr;
   };
   // To be called before any command runs.
   void Connect(Parts parts) { parts_ = std::move(parts); }

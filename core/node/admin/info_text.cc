@@ -248,6 +248,8 @@ void AddPersistence(const ServerFacts& facts, const DataState& data, Sections* o
   out->Add("rdb_last_bgsave_time_sec", data.save.last_seconds);
   out->Add("rdb_current_bgsave_time_sec", facts.saving_s);
   out->Count("rdb_saves", data.save.count);
+  out->Count("discard_backups", facts.discard_backups);
+  out->Add("discard_postponed", facts.discard_postponed ? 1 : 0);
   for (const std::string_view field : {"rdb_last_cow_size", "aof_last_cow_size"})
     out->Add(field, 0);
   out->Count("rdb_last_load_keys_expired", data.save.expired_keys);

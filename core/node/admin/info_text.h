@@ -58,6 +58,8 @@ struct ServerFacts {
   int64_t saving_s = -1;       // that the dump under way has taken; -1: there is none
   bool same_history = false;   // of the dump that is received and the data at hand
   uint64_t replica_bytes = 0;  // that replicas have not taken
+  uint64_t discard_backups = 0;
+  bool discard_postponed = false;
   uint64_t timed_clients = 0;  // that wait with a timeout
   LoadFacts load;
   AofFacts aof;

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "core/node/environment/clock.h"
 #include "core/node/environment/disk.h"
@@ -13,6 +14,7 @@
 #include "core/node/environment/log.h"
 #include "core/node/environment/member_port.h"
 #include "core/node/environment/process.h"
+#include "core/replication/stored_position.h"
 
 namespace gossamer::server {
 
@@ -36,6 +38,8 @@ struct Environment {
   }
   // Returns a replication ID, a run ID or the end mark of a snapshot.
   std::string NewId() const { return RandomHex(kNameLength); }
+  // Returns a replication ID for data that continue those of `id`, which may be empty.
+  std::string NewIdAfter(std::string_view id) const { return IdInHistoryOf(id, NewId()); }
 };
 
 }  // namespace gossamer::server

@@ -42,22 +42,12 @@ void DumpSaver::Begin() {
   log_.Notice({DataEventType::kSnapshotStarted}, "Background saving started");
 }
 
-void DumpSaver::SaveSeparately(const std::string& reason) {
-  if (running() || data_.snapshot_under_way || data_.now.mono < separate_not_before_) return;
-  const std::string path = DumpPath(config_) + ".newer-" + std::to_string(data_.now.wall.ms());
-  const auto on_done = [this, path, reason, saved = std::pair(data_.data_sets, data_.log.end())](
-                           const std::string& error) {
-    if (error.empty()) separate_ = saved;
-    separate_not_before_ = data_.now.mono + kAfterFailure;
-    log_.Warning(
-        {DataEventType::kReplicaBackupEnded, EventVariant(error.empty())},
-        reason + ". " +
-            (error.empty()
-                 ? "The replica's dataset was saved to " + path
-                 : "Full sync postponed until the replica's dataset has been saved: " + error));
+void DumpSaver::SaveSeparately(const std::string& path,
+                               std::function<void(const std::string&)> on_done) {
+  BeginAt(path, [this, on_done = std::move(on_done)](const std::string& error) {
+    on_done(error);
     dump_ = nullptr;
-  };
-  BeginAt(path, on_done);
+  });
 }
 
 bool DumpSaver::Step() {

@@ -8,9 +8,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <optional>
 #include <string>
-#include <utility>
 
 #include "core/commands/state/data_state.h"
 #include "core/config/server_config.h"
@@ -30,11 +28,9 @@ class DumpSaver {
 
   // Begins a save in the background. REQUIRES: data->snapshot_under_way is false.
   void Begin();
-  // Begins to save the data to a new file beside the RDB file, which nothing overwrites or loads.
-  // Does nothing while another snapshot is made, and for a while after a failure.
-  void SaveSeparately(const std::string& reason);
-  // Returns whether the file from SaveSeparately holds the current data.
-  bool saved_separately() const { return separate_ == std::pair(data_.data_sets, data_.log.end()); }
+  // The same for another file than the RDB file. `on_done` gets the error, or an empty string. It
+  // is not called if the save is cancelled.
+  void SaveSeparately(const std::string& path, std::function<void(const std::string&)> on_done);
   // When the save in progress began; kNever without one.
   Instant began() const { return running() ? began_ : kNever; }
   bool running() const { return dump_ != nullptr; }
@@ -76,8 +72,6 @@ class DumpSaver {
   uint64_t changes_at_cut_ = 0;
   Instant began_;
   Instant failed_at_;
-  std::optional<std::pair<uint64_t, int64_t>> separate_;  // data set and offset of that file
-  Instant separate_not_before_;
 };
 
 }  // namespace gossamer::server

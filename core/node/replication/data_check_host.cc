@@ -10,13 +10,18 @@
 namespace gossamer::server {
 
 DataCheckHost::DataCheckHost(const ServerConfig& config, DataState* data, PrimaryLink* link,
-                             const Environment& env)
-    : config_(config), data_(*data), link_(*link), env_(env), log_(env.log) {}
+                             DiscardGate* discards, const Environment& env)
+    : config_(config), data_(*data), link_(*link), discards_(*discards), env_(env), log_(env.log) {}
 
 void DataCheckHost::OnLoaded(const std::optional<StoredPosition>& position,
                              const std::optional<ShutdownMarker>& marker) {
   if (env_.member == nullptr || !position) return;
-  if (marker && marker->owner && HasAllWrites(*position, marker->position)) return;
+  if (marker && marker->owner && HasAllWrites(*position, marker->position)) {
+    loaded_ = LoadedData::kShutDown;
+    // The data are the same at both positions, and the replicas are at this one.
+    data_.unchecked_position = marker->position.end;
+    return;
+  }
   loaded_ = *position == StoredPosition{} ? LoadedData::kUnreplicated : LoadedData::kAtOffset;
   data_.unchecked_position = position;
 }
@@ -42,7 +47,7 @@ void DataCheckHost::AdoptCopy() {
   if (!source_.valid() || !(link_.up() || data_.loading_sync)) return;
   restarted_at_.reset();
   StopCopy();
-  TakeOver(env_.NewId(), &data_);
+  TakeOver(env_.NewIdAfter(data_.log.id()), &data_);
   copied_ = true;
 }
 
@@ -66,12 +71,7 @@ void DataCheckHost::End() {
   StopCopy();
   data_.unchecked_position.reset();
   data_.pauses.End(PauseReason::kDataCheck);
-  if (const uint64_t keys = DropForeignSlots(&data_); keys != 0) {
-    // They count for the save points, as the RDB file still has them.
-    data_.stats.changes += keys;
-    log_.Notice({DataEventType::kForeignKeysDeleted},
-                "Deleted " + std::to_string(keys) + " keys of slots that belong to other nodes");
-  }
+  discards_.DropSlots(ForeignSlots(data_));
 }
 
 void DataCheckHost::OnDemotion() {
@@ -86,6 +86,17 @@ void DataCheckHost::OnDemotion() {
 bool DataCheckHost::HasLostWrites(std::string_view id, int64_t offset) const {
   if (!restarted_at_ || own_ids_.contains(id) || data_.log.CanContinue(id, offset)) return false;
   return *restarted_at_ == StoredPosition{} || IsAhead(*restarted_at_, id, offset);
+}
+
+// After a clean shutdown, a higher offset is more likely that of a former primary than a sign of
+// restored files. So the replica has to show that its stream descends from the loaded one.
+bool DataCheckHost::MayContinueLoadedData(std::string_view id,
+                                          const std::vector<std::string>& left_ids) const {
+  const StoredPosition stored = data_.unchecked_position.value_or(StoredPosition{});
+  if (loaded_ != LoadedData::kShutDown) return !IsOnOlderStream(stored, id);
+  const StoredPosition successor = {.former_id = stored.id};
+  return std::ranges::any_of(
+      left_ids, [&](const std::string& left) { return IsOnOlderStream(successor, left); });
 }
 
 void DataCheckHost::ReportOlderStreams(std::string_view id, int64_t offset,
@@ -111,7 +122,7 @@ bool DataCheckHost::RefuseSync(Call& call, bool saves, const std::vector<std::st
   const int64_t next = has_position ? ParseInteger(call.words[2]).value_or(0) : 0;
   SyncRequest request{std::max<int64_t>(next, 1) - 1};
   const std::optional<StoredPosition>& stored = data_.unchecked_position;
-  request.older_stream = has_position && stored && IsOnOlderStream(*stored, call.words[1]);
+  request.older_stream = has_position && stored && !MayContinueLoadedData(call.words[1], left_ids);
   if (has_position && stored) ReportOlderStreams(call.words[1], request.offset, left_ids);
   // A node that has lost nodes.conf, too, refuses only those replicas that have data to lose.
   const bool asks = !ended_ || has_position;

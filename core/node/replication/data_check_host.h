@@ -28,7 +28,7 @@ class DataCheckHost {
  public:
   // All of them outlive this. Outside of a cluster nothing is checked.
   DataCheckHost(const ServerConfig& config, DataState* data, PrimaryLink* link,
-                const Environment& env);
+                DiscardGate* discards, const Environment& env);
 
   // The files are loaded. `position` is that of StartLoader.
   void OnLoaded(const std::optional<StoredPosition>& position,
@@ -47,7 +47,8 @@ class DataCheckHost {
   // replica has announced kSavesNewerData. `left_ids`: see kLeftIdPrefix.
   bool RefuseSync(Call& call, bool saves, const std::vector<std::string>& left_ids);
 
-  bool ended() const { return ended_; }
+  // Says whether a shutdown now would leave data that need no wait for absent replicas.
+  bool verified() const { return ended_ || loaded_ == LoadedData::kShutDown; }
   LoadedData loaded() const { return loaded_; }
   bool copying() const {
     return copied_ ||
@@ -59,6 +60,7 @@ class DataCheckHost {
   // Adopts the data copied from a replica, if the copy is complete.
   void AdoptCopy();
   void End();
+  bool MayContinueLoadedData(std::string_view id, const std::vector<std::string>& left_ids) const;
   // Reports the replicas whose stream another replica has left. The files may be too old to show
   // that.
   void ReportOlderStreams(std::string_view id, int64_t offset,
@@ -69,6 +71,7 @@ class DataCheckHost {
   const ServerConfig& config_;
   DataState& data_;
   PrimaryLink& link_;
+  DiscardGate& discards_;
   const Environment& env_;
   Log& log_;
   LoadedData loaded_ = LoadedData::kLatest;

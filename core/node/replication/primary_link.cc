@@ -25,12 +25,13 @@ std::vector<std::string> LeftIds(const ReplicationLog& log) {
 
 PrimaryLink::PrimaryLink(const ServerConfig& config, DataState* data, CommandHost* host,
                          ReceivedSnapshot* received, AppendOnlyFile* append_only,
-                         const Environment& env)
+                         DiscardGate* discards, const Environment& env)
     : config_(config),
       data_(*data),
       host_(host),
       received_(*received),
       append_only_(*append_only),
+      discards_(*discards),
       env_(env),
       log_(env.log),
       link_(env.dialer.NewLink(this)),
@@ -44,6 +45,8 @@ PrimaryLink::~PrimaryLink() {
 
 void PrimaryLink::Follow(bool full_sync) {
   if (up()) down_since_ = data_.now.mono;
+  if (full_sync && permit_ == DiscardReason::kNone) permit_ = ReasonToLeave();
+  backup_cause_ = {};
   End();
   full_sync_ = full_sync_ || full_sync;
   // Data of another shard are as good as none: this node must not be elected with them.
@@ -76,6 +79,8 @@ void PrimaryLink::ApplyTail(std::string_view id, std::string_view commands) {
 }
 
 void PrimaryLink::Stop() {
+  permit_ = DiscardReason::kNone;
+  backup_cause_ = {};
   copies_ = false;
   following_ = false;
   full_sync_ = false;
@@ -168,10 +173,12 @@ PrimaryLink::Primary PrimaryLink::FindPrimary() const {
 void PrimaryLink::Connect() {
   if (!claim_) return;
   if (guard_ != nullptr && guard_->MustSaveData()) {
-    if (HasUnsavedData())
-      return received_.SaveOldData("The new primary may lack acknowledged writes");
+    backup_cause_ = "The new primary may lack acknowledged writes";
+    if (!discards_.MayReplaceData(DiscardReason::kNone, backup_cause_, /*acknowledged=*/true))
+      return;
     guard_->OnDataSaved();
   }
+  if (awaits_backup() && !MayReplaceData(DiscardReason::kNone, backup_cause_)) return;
   const Primary primary = FindPrimary();
   // Its address may be known in a moment.
   if (primary.host.empty()) return;
@@ -194,7 +201,12 @@ void PrimaryLink::Connect() {
   options.node_id = primary.node_id;
   options.hand_over = hand_over_;
   options.sync_copy = *claim_;
-  received_.PassTo(stream_.get());
+  received_.PassTo(stream_.get(), [this](const ReplicationPosition& snapshot) {
+    return MayReplaceData(
+        ReasonToReplace(snapshot),
+        full_sync_ ? "This node has joined another shard, and knows of no other copy of its data"
+                   : "The primary's data are not known to descend from those of this node");
+  });
   options.sink = &received_;
   // The stream at hand counts if the data belongs to it.
   if (!full_sync_ && data_.complete && data_.log.active()) {
@@ -206,15 +218,34 @@ void PrimaryLink::Connect() {
   session_.emplace(options);
 }
 
-bool PrimaryLink::HasUnsavedData() const {
-  const bool has_data = data_.keys.size() != 0 || data_.scripting.libraries.function_count() != 0;
-  return has_data && !received_.old_data_saved();
+DiscardReason PrimaryLink::ReasonToLeave() const {
+  if (!config_.cluster_enabled || discards_.HasExportedAll()) return DiscardReason::kMigration;
+  // A primary that leaves too closes the link a moment earlier, and passes through its own gate.
+  constexpr Duration kMargin = Seconds(2);
+  const bool primary_lives =
+      data_.now.mono < down_since_ + kMargin &&
+      data_.now.mono < heard_ + config_.cluster.repl_ping_replica_period + kMargin;
+  return primary_lives ? DiscardReason::kSameHistory : DiscardReason::kNone;
+}
+
+DiscardReason PrimaryLink::ReasonToReplace(const ReplicationPosition& snapshot) const {
+  if (copies_) return DiscardReason::kSameHistory;
+  if (full_sync_ || permit_ != DiscardReason::kNone) return permit_;
+  if (claim_ != "") return DiscardReason::kRecord;
+  if (config_.cluster.data_check_timeout.us == 0) return DiscardReason::kOperator;
+  return IsSameHistory(data_.log.id(), snapshot.id) ? DiscardReason::kSameHistory
+                                                    : DiscardReason::kNone;
+}
+
+bool PrimaryLink::MayReplaceData(DiscardReason reason, std::string_view cause) {
+  backup_cause_ = discards_.MayReplaceData(reason, cause) ? "" : cause;
+  return !awaits_backup();
 }
 
 std::string_view PrimaryLink::Capability() const {
   if (copies_) return kCopiesReplica;
   const bool checks = config_.cluster.data_check_timeout.us > 0;
-  return checks && HasUnsavedData() ? kSavesNewerData : "";
+  return checks && discards_.ProtectsData() ? kSavesNewerData : "";
 }
 
 void PrimaryLink::OnConnected() {
@@ -333,13 +364,17 @@ void PrimaryLink::Take(std::string_view bytes) {
   if (!taken.ok()) {
     refused_ = taken.code() == absl::StatusCode::kFailedPrecondition;
     if (refused_ && ToStd(taken.message()).ends_with(kNewerDataError))
-      received_.SaveOldData("The primary restarted without writes that this replica has");
+      MayReplaceData(DiscardReason::kNone,
+                     "The primary restarted without writes that this replica has");
     Disconnect(Cause::kRejected, std::string(taken.message()), taken.code());
     peer_loading_ = ToStd(taken.message()).ends_with("is loading the dataset in memory");
     if (absl::IsResourceExhausted(taken)) BackOff();
     return;
   }
-  if (streaming()) full_sync_ = hand_over_ = false;
+  if (streaming()) {
+    full_sync_ = hand_over_ = false;
+    permit_ = DiscardReason::kNone;
+  }
   if (data_.loading_sync) {
     // The acknowledgement waits for the end of the load.
     data_.primary.state = "sync";

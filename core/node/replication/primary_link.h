@@ -10,11 +10,13 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "core/base/time.h"
 #include "core/commands/transfer/primary_stream.h"
 #include "core/config/server_config.h"
 #include "core/node/environment/environment.h"
+#include "core/node/persistence/discard_gate.h"
 #include "core/node/replication/received_snapshot.h"
 #include "core/replication/replica_session.h"
 #include "core/storage/append_only_file.h"
@@ -43,7 +45,8 @@ class PrimaryLink final : private OutboundLink::Owner {
 
   // All of them outlive the link.
   PrimaryLink(const ServerConfig& config, DataState* data, CommandHost* host,
-              ReceivedSnapshot* received, AppendOnlyFile* append_only, const Environment& env);
+              ReceivedSnapshot* received, AppendOnlyFile* append_only, DiscardGate* discards,
+              const Environment& env);
   ~PrimaryLink() override;
 
   // To be called before Follow. The guard outlives all other calls.
@@ -54,7 +57,9 @@ class PrimaryLink final : private OutboundLink::Owner {
   // Follows the primary that the cluster member or the configuration names. With `full_sync` the
   // present data are of no use.
   void Follow(bool full_sync);
-  // The same for a restarted primary and the replica that the member names. Lasts until Stop.
+  // An operator has chosen the primary, whose data may therefore replace the present ones.
+  void PermitFullSync() { permit_ = DiscardReason::kOperator; }
+  // Like Follow, for a restarted primary and the replica that the member names. Lasts until Stop.
   void CopyFromReplica();
   // Runs more of the stream that this node followed until its promotion, which continues under the
   // replication ID `id`. REQUIRES: the node has logged nothing since. If a command fails, the data
@@ -88,6 +93,7 @@ class PrimaryLink final : private OutboundLink::Owner {
   bool up() const { return streaming() && !data_.loading_sync; }
   // True from Follow until Stop, whatever the state of the connection.
   bool following() const { return following_; }
+  bool awaits_backup() const { return !backup_cause_.empty(); }
   const SyncLoader* loader() const { return received_.loader(); }
   const std::string& disk_error() const { return received_.disk_error(); }
   // The last attempt failed because the other node was loading its data.
@@ -137,7 +143,11 @@ class PrimaryLink final : private OutboundLink::Owner {
   Primary FindPrimary() const;
   void Connect();
   bool HasRoom() const;
-  bool HasUnsavedData() const;
+  // Returns why the present data may go when this node leaves their shard.
+  DiscardReason ReasonToLeave() const;
+  DiscardReason ReasonToReplace(const ReplicationPosition& snapshot) const;
+  // Asks the gate. After a refusal the link stays closed until the gate agrees.
+  bool MayReplaceData(DiscardReason reason, std::string_view cause);
   // Returns what a cluster node adds to REPLCONF capa; it may be empty.
   std::string_view Capability() const;
   // Processes bytes received from the primary.
@@ -164,12 +174,15 @@ class PrimaryLink final : private OutboundLink::Owner {
   CommandHost* host_;
   ReceivedSnapshot& received_;
   AppendOnlyFile& append_only_;
+  DiscardGate& discards_;
   const Environment& env_;
   Log& log_;
   const std::unique_ptr<OutboundLink> link_;
   Guard* guard_ = nullptr;
-  std::optional<std::string> claim_ = "";  // Guard::claim() of the link or the last attempt
-  bool has_synced_ = false;                // with the primary of the last Follow()
+  std::optional<std::string> claim_ = "";        // Guard::claim() of the link or the last attempt
+  bool has_synced_ = false;                      // with the primary of the last Follow()
+  DiscardReason permit_ = DiscardReason::kNone;  // for the next full sync
+  std::string_view backup_cause_;                // while the link waits for the gate
   bool following_ = false;
   bool full_sync_ = false;
   bool copies_ = false;

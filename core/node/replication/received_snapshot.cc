@@ -12,7 +12,8 @@ ReceivedSnapshot::ReceivedSnapshot(const ServerConfig& config, DataState* data, 
                                    AppendOnlyFile* append_only, const Environment& env)
     : config_(config), data_(*data), saver_(*saver), append_only_(*append_only), env_(env) {}
 
-void ReceivedSnapshot::PassTo(PrimaryStream* sink) {
+void ReceivedSnapshot::PassTo(PrimaryStream* sink, MayReplace may_replace) {
+  may_replace_ = std::move(may_replace);
   sink_ = sink;
   writer_ = nullptr;
   early_commands_.clear();
@@ -29,6 +30,8 @@ bool ReceivedSnapshot::HasRoomForTwo() const {
 }
 
 absl::Status ReceivedSnapshot::OnDumpBegin(const ReplicationPosition& position) {
+  if (!may_replace_(position))
+    return absl::AbortedError("the dataset has to be saved before this full sync");
   const bool by_disk = config_.sync_load == SyncLoad::kDisabled ||
                        (config_.sync_load == SyncLoad::kOnEmptyDb && data_.keys.size() != 0);
   path_ = DumpPath(config_);

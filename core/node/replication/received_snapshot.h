@@ -14,6 +14,7 @@
 #define GOSSAMER_CORE_NODE_REPLICATION_RECEIVED_SNAPSHOT_H_
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -33,18 +34,17 @@ namespace gossamer::server {
 
 class ReceivedSnapshot final : public ReplicationSink {
  public:
+  using MayReplace = std::function<bool(const ReplicationPosition&)>;
+
   // All of them outlive this.
   ReceivedSnapshot(const ServerConfig& config, DataState* data, DumpSaver* saver,
                    AppendOnlyFile* append_only, const Environment& env);
 
   // Passes everything on to `sink` from now on, and abandons an incomplete file. Null: the link has
-  // ended.
-  void PassTo(PrimaryStream* sink);
+  // ended. A snapshot is refused unless `may_replace` accepts its position.
+  void PassTo(PrimaryStream* sink, MayReplace may_replace = nullptr);
   // Says that the link must not be read until the disk has caught up.
   bool waits_for_disk() const { return writer_ != nullptr && writer_->full(); }
-  // For the data that a snapshot would replace: see DumpSaver::SaveSeparately.
-  void SaveOldData(const std::string& reason) { saver_.SaveSeparately(reason); }
-  bool old_data_saved() const { return saver_.saved_separately(); }
   // Why a snapshot could not be stored. Empty once a sync has succeeded.
   const std::string& disk_error() const { return disk_error_; }
 
@@ -79,6 +79,7 @@ class ReceivedSnapshot final : public ReplicationSink {
   AppendOnlyFile& append_only_;
   const Environment& env_;
   PrimaryStream* sink_ = nullptr;
+  MayReplace may_replace_;
   std::string path_;
   std::unique_ptr<FileWriter> writer_;
   bool loads_later_ = false;  // the incoming snapshot is only validated, and loaded later

@@ -541,7 +541,7 @@ void ReplicaLinks::ForgetOldHistory() {
   if (ttl_s == 0 || alone_s <= ttl_s) return;
   data_.log.Deactivate();
   // What is written from now on is not counted, so no replica may resume from the old position.
-  data_.log.Adopt(env_.NewId(), data_.log.end());
+  data_.log.Adopt(env_.NewIdAfter(data_.log.id()), data_.log.end());
   log_.Notice({DataEventType::kBacklogFreed}, "Replication backlog freed after " +
                                                   std::to_string(ttl_s) +
                                                   " seconds without connected replicas.");

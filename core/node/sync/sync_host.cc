@@ -290,7 +290,7 @@ void SyncHost::ExtendLog(uint64_t stream, int64_t offset, std::string_view comma
   parts_.primary->ApplyTail(later_id.empty() ? data_.log.id_to_follow() : later_id, commands);
   // Data that have become incomplete need a new copy ID before they pass for a primary's.
   BeforeOrders();
-  gossamer::TakeOver(env_.NewId(), &data_);
+  gossamer::TakeOver(env_.NewIdAfter(data_.log.id()), &data_);
 }
 
 // ---- The gate ----
@@ -388,7 +388,7 @@ void SyncHost::LeaveStream() {
   Notice({DataEventType::kDataDiverged},
          "This node's data differ from its replication stream, so a full sync follows");
   data_.unreplicated = false;
-  data_.log.Adopt(env_.NewId(), data_.log.end());
+  data_.log.Adopt(env_.NewIdAfter(data_.log.id()), data_.log.end());
 }
 
 void SyncHost::OnDataReplaced() {

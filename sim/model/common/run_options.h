@@ -110,8 +110,7 @@ struct RunResult {
   SharedWork work;
   std::shared_ptr<const ClientResult> clients;  // null without a workload
   uint64_t codec_mismatches = 0;                // shadow or wire transport found a difference
-  // The sorted shards whose primary serves, at the end, a data set that began empty with a restart
-  // or came from a replica that never synced.
+  // The sorted shards that went on without any of their data after a restart or a failover.
   std::vector<int64_t> emptied_shards;
   std::vector<FinalNodeState> final_nodes = {};  // by node index
   // The rest concerns RunOptions::programs.

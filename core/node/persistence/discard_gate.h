@@ -1,0 +1,94 @@
+// The DiscardGate decides whether a cluster node may discard data: all of them in a full sync or a
+// change of shard, or the keys of some slots. Without a reason it saves them to a backup file
+// first, so that a fault of the protocol or of a procedure costs time and not data.
+//
+// SOURCE: tools/manual/server/data_safety.md, "Before data are discarded". Thread safety: the data
+// lock is held. Errors: a failed save is logged and retried.
+#ifndef GOSSAMER_CORE_NODE_PERSISTENCE_DISCARD_GATE_H_
+#define GOSSAMER_CORE_NODE_PERSISTENCE_DISCARD_GATE_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "core/commands/state/data_state.h"
+#include "core/config/server_config.h"
+#include "core/node/environment/environment.h"
+#include "core/node/persistence/dump_saver.h"
+
+namespace gossamer::server {
+
+// Why this node's data are not the last copy, or no longer wanted.
+enum class DiscardReason : uint8_t {
+  kNone,
+  kRecord,       // the confirmed record of a synchronous shard
+  kMigration,    // the other end of a migration has the keys
+  kSameHistory,  // the new data continue these, or the primary that this node has left has them
+  kOperator,
+};
+
+class DiscardGate {
+ public:
+  // All of them outlive the gate.
+  DiscardGate(const ServerConfig& config, DataState* data, DumpSaver* saver,
+              const Environment& env);
+
+  // Says whether a full sync may replace all data now. If not, a backup is on its way, and the
+  // caller asks again later. `cause` is a literal for the log. With `acknowledged`, even a node
+  // without persistence waits for its disk.
+  bool MayReplaceData(DiscardReason reason, std::string_view cause, bool acknowledged = false);
+  // Says whether MayReplaceData would need a reason.
+  bool ProtectsData() const;
+  // Says whether all keys are in slots that an atomic migration has granted to its target.
+  bool HasExportedAll() const;
+
+  // Deletes the keys of slots that are no longer this primary's, at once or after a backup. A slot
+  // that returns in the meantime keeps its keys.
+  void DropSlots(const SlotSet& slots, DiscardReason reason = DiscardReason::kNone);
+  // To be called after each change of the routing, and from the cron.
+  void Step() {
+    if (lost_slots_) DropLostSlots();
+  }
+
+  uint64_t backups() const { return backups_; }  // saved by this process
+  bool holds_slots() const { return lost_slots_.has_value(); }
+
+ private:
+  using DataVersion = std::pair<uint64_t, int64_t>;  // the data set and its offset
+
+  // What a backup holds.
+  struct Contents {
+    std::optional<DataVersion> version;
+    SlotSet lost_slots;
+  };
+
+  // The one decision. `saved`: a backup has the data in question, or there are none.
+  bool MayDiscard(DiscardReason reason, bool saved, std::string_view cause);
+  bool IsEnabled() const;
+  bool IsCache() const { return config_.save_points.empty() && !config_.append_only; }
+  DataVersion version() const { return {data_.data_sets, data_.log.end()}; }
+  SlotSet WithKeys(SlotSet slots) const;
+  SlotSet MigratedSlots() const;
+  void DropLostSlots();
+  void DeleteKeys(const SlotSet& slots);
+  void BeginBackup(std::string_view cause);
+  void EndBackup(const std::string& path, std::string_view cause, const std::string& error);
+  void RemoveOldBackups(const std::string& newest);
+
+  const ServerConfig& config_;
+  DataState& data_;
+  DumpSaver& saver_;
+  const Environment& env_;
+  std::optional<SlotSet> lost_slots_;  // their keys wait for a backup
+  Contents saving_;
+  Contents saved_;             // or given up, on a cache
+  bool acknowledged_ = false;  // as in the last MayReplaceData
+  Instant next_attempt_;
+  uint64_t backups_ = 0;
+};
+
+}  // namespace gossamer::server
+
+#endif  // GOSSAMER_CORE_NODE_PERSISTENCE_DISCARD_GATE_H_
