@@ -147,7 +147,7 @@ class WriteJudge {
     }
     const bool kept = history_.survived(version);
     result_.kept_writes.Count(kept || permitted == nullptr ? "" : permitted);
-    if (permitted != WriteHistory::kDeleted && knows_faults() &&
+    if (permitted != WriteHistory::kDeleted && permitted != kMaybeEvicted && knows_faults() &&
         (kept || readings_.healed.contains(write.key)))
       emptied_.Add(write, kept);
     if (kept) {

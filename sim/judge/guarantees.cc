@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
 #include "core/base/strings.h"
 #include "sim/scenario/expect/durable_promise.h"
 #include "sim/scenario/expect/run_length.h"
@@ -18,11 +20,12 @@ using Aof = Persistence::Aof;
 
 // Any value of these can stall replication, a failover or a migration.
 constexpr std::string_view kLimitingDirectives[] = {
-    "buffer-limit",      "repl-timeout",   "load-delay",        "save-delay",
-    "sync-delay",        "maxmemory",      "maxclients",        "sync-eligible",
-    "min-sync-replicas", "rename-command", "proto-max-bulk-len"};
+    "buffer-limit",      "repl-timeout",      "load-delay",        "save-delay",
+    "sync-delay",        "maxmemory-clients", "maxclients",        "sync-eligible",
+    "min-sync-replicas", "rename-command",    "proto-max-bulk-len"};
 
-// Returns the server's directives and the commands of the timeline, in lower case.
+// Returns the server's directives and the commands of the timeline, in lower case and without those
+// that only repeat a default.
 std::string SettingsText(const Scenario& scenario) {
   std::string text;
   for (const auto& [name, value] : scenario.workload->server)
@@ -32,7 +35,20 @@ std::string SettingsText(const Scenario& scenario) {
     for (const auto& [name, value] : item.server)
       text.append(name).append(" ").append(value).append("\n");
   }
-  return Lower(text);
+  return absl::StrReplaceAll(Lower(text), {{"min-sync-replicas 0\n", "\n"},
+                                           {"sync-witnesses 5\n", "\n"},
+                                           {"sync-eligible yes\n", "\n"},
+                                           {"maxmemory 0\n", "\n"}});
+}
+
+// A limit in gigabytes is out of reach of a small workload.
+bool MayReachMemoryLimit(const Scenario& scenario) {
+  const WorkloadSpec& spec = *scenario.workload;
+  const bool small = spec.rate * spec.value_bytes < 100'000;
+  const std::vector<std::string> lines = absl::StrSplit(SettingsText(scenario), '\n');
+  return std::ranges::any_of(lines, [small](const std::string& line) {
+    return line.find("maxmemory ") != std::string::npos && !(small && line.ends_with("gb"));
+  });
 }
 
 // Returns every set of cluster options that some node has at some time.
@@ -117,8 +133,8 @@ Guarantees::Guarantees(const Scenario& scenario)
   // A round trip carries one socket buffer.
   const bool keeps_up = spec.rate * spec.value_bytes <
                         spec.socket_buffer_bytes / std::max<int64_t>(step.ms(), 1) * 500;
-  reliable = HasReliableMachines(scenario) && keeps_up && !mentions("set cluster-") &&
-             std::ranges::none_of(kLimitingDirectives, mentions);
+  reliable = HasReliableMachines(scenario) && keeps_up && !MayReachMemoryLimit(scenario) &&
+             !mentions("set cluster-") && std::ranges::none_of(kLimitingDirectives, mentions);
   for (const ClusterOptions& options : AllOptions(scenario)) {
     node_timeout = std::max(node_timeout, options.node_timeout);
     failover_timeout = std::max(failover_timeout, options.manual_failover_timeout);

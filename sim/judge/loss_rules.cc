@@ -126,20 +126,23 @@ const char* LossRules::OnKeyGone(const WriteHistory::Write& write, Instant misse
   const std::vector<uint32_t> shards = log_.ShardsOf(write.slot, write.node, write.run_at);
   int64_t evicted = 0;
   bool uncounted = false;
-  const char* reason = nullptr;
-  for (const Evictions::Period& period : evictions_) {
-    if (std::ranges::count(shards, log_.ShardAt(period.node, period.until)) == 0 &&
-        std::ranges::count(shards, log_.ShardAt(period.node, period.from)) == 0)
+  std::vector<uint32_t> periods;
+  for (uint32_t i = 0; i < evictions_.size(); ++i) {
+    const Evictions::Period& period = evictions_[i];
+    const auto in_shard = [&](Instant at) {
+      return std::ranges::count(shards, log_.ShardAt(period.node, at)) > 0;
+    };
+    if (period.from >= missed_at || period.until < write.run_at ||
+        !(in_shard(period.from) || in_shard(period.until)))
       continue;
+    periods.push_back(i);
     evicted += period.keys;
-    uncounted = uncounted || (period.keys == 0 && period.from < missed_at);
-    if (period.from < missed_at && write.run_at <= period.until && reason != WriteHistory::kDeleted)
-      reason = period.keys > 0 ? WriteHistory::kDeleted : kMaybeEvicted;
+    uncounted = uncounted || period.keys == 0;
   }
-  if (reason != WriteHistory::kDeleted || !charge) return reason;
-  std::set<uint32_t>& keys = evicted_keys_[shards];
+  if (evicted > 0 && !charge) return WriteHistory::kDeleted;
+  std::set<uint32_t>& keys = evicted_keys_[periods];
   if (std::ssize(keys) < evicted) keys.insert(write.key);
-  if (keys.contains(write.key)) return reason;
+  if (keys.contains(write.key)) return WriteHistory::kDeleted;
   return uncounted ? kMaybeEvicted : nullptr;
 }
 
@@ -163,6 +166,9 @@ const char* LossRules::OnUnreadable(const WriteHistory::Write& write) const {
   std::string_view hazard =
       hazards_.ForSlot({kPrimaryForgotten, kCorruptMessage}, write.slot, {}, kNever);
   if (hazard.empty()) hazard = hazards_.ForSlot({kManualSlots}, write.slot, write.run_at, kNever);
+  // An operator may have moved a required replica to another shard.
+  if (hazard.empty() && guarantees_.needs_replicas)
+    hazard = hazards_.ForSlot({kMembership}, write.slot, {}, kNever);
   // Any node may be a witness of a synchronous shard.
   if (hazard.empty() && synchronous)
     hazard = hazards_.ForNode({kCorruptMessage}, HazardLog::kAnyNode, {}, kNever);

@@ -79,7 +79,7 @@ class LossRules {
   const OutageRules outages_{log_, guarantees_, history_};
   const std::vector<Evictions::Period> evictions_ = log_.evictions().Periods();
   std::map<std::vector<uint32_t>, std::set<uint32_t>>
-      evicted_keys_;  // by the shards of their slots
+      evicted_keys_;  // by the periods that can explain them
   std::vector<Exposure> exposures_;
   std::map<std::vector<size_t>, Precedent> precedents_;  // by situation
 };

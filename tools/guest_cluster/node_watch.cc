@@ -353,9 +353,7 @@ std::optional<sim::judge::Sample> NodeWatch::Sample(const std::vector<std::strin
     return InfoField(info, name) == value;
   };
   const std::string offset = InfoField(info, "master_repl_offset");
-  // The copy may have expired keys in between.
-  if (!is("loading", "0") || offset != InfoField(probe.replies[2].text, "master_repl_offset"))
-    return std::nullopt;
+  if (!is("loading", "0")) return std::nullopt;
   const auto number = [&info](const char* name) {
     return ParseInteger(InfoField(info, name)).value_or(0);
   };
@@ -374,6 +372,8 @@ std::optional<sim::judge::Sample> NodeWatch::Sample(const std::vector<std::strin
       .offset = ParseInteger(offset).value_or(0),
       .previous_id = InfoField(info, "master_replid2"),
       .fork_offset = number("second_repl_offset")};
+  // The copy may have expired or evicted keys in between.
+  if (offset != InfoField(probe.replies[2].text, "master_repl_offset")) return sample;
   for (const resp::Reply& item : probe.replies[1].items) sample.digests.push_back(item.text);
   return sample;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <functional>
+#include <initializer_list>
 #include <utility>
 
 #include "core/base/integer_text.h"
@@ -34,11 +35,28 @@ bool IsAnyCommand(std::span<const std::string> arguments,
   return std::ranges::any_of(beginnings, [&](auto one) { return IsCommand(arguments, one); });
 }
 
-bool IsDeletingScript(const std::string& argument) {
-  const auto has = [text = Lower(argument)](std::string_view part) {
-    return text.find(part) != std::string::npos;
-  };
-  return has("call") && (has("flush") || has("del") || has("unlink") || has(kKeyPrefix));
+bool Calls(const std::string& script, std::initializer_list<const char*> commands) {
+  std::string text = Lower(script);
+  std::ranges::replace(text, '\'', '"');
+  return std::ranges::any_of(commands, [&text](const char* command) {
+    return text.find(std::string("\"") + command + "\"") != std::string::npos;
+  });
+}
+
+// No argument names a key of the workload, so a script has to find those by itself.
+bool FindsKeys(const std::string& script) {
+  return Calls(script, {"keys", "scan", "randomkey", "getkeysinslot"}) ||
+         script.find(kKeyPrefix) != std::string::npos;
+}
+
+bool IsExpiringScript(const std::string& script) {
+  return FindsKeys(script) && Calls(script, {"expire", "pexpire", "expireat", "pexpireat"});
+}
+
+bool IsDeletingScript(const std::string& script) {
+  return Calls(script, {"flushall", "flushdb", "flushslot"}) || IsExpiringScript(script) ||
+         (FindsKeys(script) && Calls(script, {"del", "unlink", "set", "rename", "move", "ltrim",
+                                              "lpop", "rpop", "lrem", "lset", "lpush", "rpush"}));
 }
 
 uint32_t PrimaryOf(const State& s, const Hosts& hosts) {
@@ -344,7 +362,9 @@ void RunLogger::OnCommandSent(Instant at, const Incident& incident) {
 void RunLogger::OnCommand(Instant at, NodeIndex node, std::span<const std::string> arguments) {
   nodes_[node.value].unanswered = nullptr;
   // On simulated nodes, the history says exactly what was deleted.
-  if (side_.lists) NoteDeletions(at, node.value, arguments);
+  if (side_.lists || std::ranges::any_of(arguments, IsExpiringScript))
+    NoteDeletions(at, node.value, arguments);
+  if (IsCommand(arguments, "config resetstat")) SampleAll(at);
   if (IsCommand(arguments, "cluster")) return OnClusterCommand(at, node.value, arguments);
   if (IsCommand(arguments, "save")) log_.Add(EntryKind::kSave, at, node.value);
   if (IsCommand(arguments, "save") || IsCommand(arguments, "eval") ||

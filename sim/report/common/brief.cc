@@ -230,7 +230,7 @@ Tile WritesTile(const RunReport& run, const Outcome& o) {
   if (o.clients) {
     const ClientOutcome& c = *o.clients;
     Tile tile = {title, RoundedCount(c.lost), "of " + RoundedCount(c.acknowledged),
-                 c.lost == 0 ? "All can be read at the end" : "No longer in the cluster"};
+                 c.lost == 0 ? "All can be read at the end" : "Missing or unreadable"};
     if (run.result.clients->mixed) tile.note = "Not counting the mixed clients";
     if (c.out_of_reach > 0) {
       tile.note = absl::StrCat(RoundedCount(c.out_of_reach), c.lost == 0 ? "" : " more",

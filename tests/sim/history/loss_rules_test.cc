@@ -171,7 +171,8 @@ TEST(LossRulesTest, ASynchronousShardStaysDownOnlyIfFaultsHaveDestroyedData) {
 
 TEST(LossRulesTest, ASynchronousShardSurvivesTheLossOfAnyOneNode) {
   for (const uint32_t node : {0U, 1U, 2U}) {
-    Story story("server: {sync-replication: yes}", /*gossamer=*/true);
+    Story story("server: {sync-replication: yes, min-sync-replicas: 0, maxmemory: 4gb}",
+                /*gossamer=*/true);
     story.log.Add(kKill, AtMs(11'000), node);
     story.log.Add(kStateDeleted, AtMs(11'000), node);
     EXPECT_FALSE(story.MayBeUnreadable()) << node;
@@ -228,7 +229,18 @@ TEST(LossRulesTest, EvictionExplainsAsManyKeysAsTheShardHasEvictedMeanwhile) {
   EXPECT_STREQ(rules.OnKeyGone(story.write, AtMs(15'000), true), WriteHistory::kDeleted);
   ++story.write.key;
   EXPECT_EQ(rules.OnKeyGone(story.write, AtMs(15'000), true), nullptr);
+  story.write.run_at = AtMs(22'000);
   EXPECT_STREQ(rules.OnKeyGone(story.write, AtMs(25'000), true), kMaybeEvicted);
+}
+
+TEST(LossRulesTest, LaterEvictionsDoNotExplainAnEarlierLoss) {
+  Story story("server: {maxmemory: 1mb, maxmemory-policy: allkeys-lru}");
+  story.log.AddSample(AtMs(20'000), {.node = 0, .eviction = {1, true}});
+  story.log.AddSample(AtMs(30'000), {.node = 0, .eviction = {99, true}});
+  LossRules rules(story.log, story.hazards, story.guarantees, story.history);
+  EXPECT_NE(rules.OnKeyGone(story.write, AtMs(15'000), true), nullptr);
+  ++story.write.key;
+  EXPECT_EQ(rules.OnKeyGone(story.write, AtMs(15'000), true), nullptr);
 }
 
 TEST(ReplicaChecksTest, APartialSyncMustNotContinueBeyondTheFailover) {

@@ -36,7 +36,7 @@ class Judge(Case):
 
     def test_harmless_settings_and_commands_excuse_nothing(self):
         commands = [{"at": "1s", "action": "command", "target": {"all": True}, "command": command}
-                    for command in ("EVAL 'return 1' 0", "CONFIG SET maxclients 500")]
+                    for command in ('EVAL "return redis.call(\'del\', KEYS[1])" 1 lock', "CONFIG SET maxclients 500")]
         server = {"maxmemory": "4gb", "maxmemory-policy": "allkeys-lru"}
         self.check("replica-ignores-writes", "replica_data", "differs", *commands, server=server)
         report = self.check("aof-unwritten", "kept_writes", "at 0.", *commands, {"at": "3s", "action": "restart", "target": {"node": 0}},
