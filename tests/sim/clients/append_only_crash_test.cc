@@ -189,6 +189,24 @@ class CrashingMachine {
   size_t synced_ = 1;                                 // and so many the machine
 };
 
+TEST(AppendOnlyFullDiskTest, LeavesNoPartOfALongCommand) {
+  int appends_left = 100;
+  SimulatedStorage storage(1, [&](SimulatedStorage::Operation operation) {
+    return operation == SimulatedStorage::Operation::kGrow && --appends_left < 0;
+  });
+  StorageOptions options;
+  options.append_only = true;
+  Process process(options, &storage, /*by_slot=*/false);
+  ASSERT_TRUE(process.aof.FilesToLoad(true).ok());
+  ASSERT_TRUE(process.aof.Begin().ok());
+  const uint64_t bytes = process.aof.Facts().bytes;
+  appends_left = 1;
+  process.run("SET a " + std::string(100'000, 'x'));
+  process.aof.Write();
+  EXPECT_NE(process.run.data.aof.error, "");
+  EXPECT_EQ(process.aof.Facts().bytes, bytes);
+}
+
 class AppendOnlyCrashTest : public testing::TestWithParam<AppendFsync> {};
 
 TEST_P(AppendOnlyCrashTest, ThousandsOfCrashesLoseNothingThatThePolicyPromises) {

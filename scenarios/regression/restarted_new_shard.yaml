@@ -1,6 +1,11 @@
+# yaml-language-server: $schema=../../tools/schema/scenario.schema.json
+# A new synchronous shard crashes as it claims its first slots, and the source fails over twice
+# meanwhile. Gossip then gives the slots to the source, but the record keeps them in the new shard.
+#
+# Fails with: restarted-member-leaves
 version: 1
 name: restarted_new_shard
-about: "kept_writes: a new synchronous shard restarts during its first import, follows gossip into the source shard, and nobody serves its keys"
+about: A new synchronous shard that restarts during its first import keeps its keys.
 cluster: {shards: 1, replicas_per_shard: 2, config: {cluster-node-timeout: 2s}}
 disk: {fsync: 10ms}
 workload: {clients: 2, rate: 20, keys: 50, reads: 30%, persistence: aof-always, server: {sync-replication: "yes"}}

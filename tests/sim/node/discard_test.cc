@@ -1,0 +1,107 @@
+// A node saves data of which it knows no other copy before it discards them.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "tests/sim/node/shard_rig.h"
+
+namespace gossamer::sim {
+namespace {
+
+// The next step expects so many backups, and the key with that number in the newest one.
+void ExpectBackups(Shard* shard, uint32_t node, size_t count, int key = 1) {
+  shard->Inspect([=] {
+    Machines& machines = shard->rig.machines();
+    const auto files = machines.files(node).Copy(/*synced_only=*/true);
+    const std::vector<std::string> paths =
+        files->PathsWith(DumpPath(machines.process(node)->config()) + ".newer-");
+    ASSERT_EQ(paths.size(), count) << "node " << node << "\n" << shard->rig.log;
+    if (count == 0) return;
+    std::string bytes(files->SizeOf(paths.back()).value_or(0), '\0');
+    ASSERT_TRUE(files->Open(paths.back(), Storage::Mode::kRead).value()->Read(bytes).ok());
+    EXPECT_THAT(bytes, testing::HasSubstr(NodeRig::Key(std::to_string(key))));
+  });
+}
+
+// Node 2, which has the highest epoch, claims the slots without their keys.
+void ClaimSlots(Shard* shard, const std::string& first, const std::string& last) {
+  shard->rig.Send(Seconds(6), 2,
+                  {{"MULTI"},
+                   {"CLUSTER", "DELSLOTSRANGE", first, last},
+                   {"CLUSTER", "ADDSLOTSRANGE", first, last},
+                   {"EXEC"}});
+  shard->Wait(Seconds(25));
+}
+
+TEST(DiscardGateTest, APrimarySavesTheKeysOfSlotsThatAnotherOneClaims) {
+  // With its last slot it also leaves its shard.
+  for (const char* last : {"4000", "5460"}) {
+    Shard shard;
+    shard.Write(10);
+    ClaimSlots(&shard, "0", last);
+    ExpectBackups(&shard, 0, 1);
+    const auto keys = shard.Call(0, {"DBSIZE"});
+    shard.Run();
+    EXPECT_EQ(keys->text, "0") << last;
+  }
+}
+
+TEST(DiscardGateTest, AFullDiskPostponesThatUnlessPersistenceIsOff) {
+  for (const char* last : {"4000", "5460"}) {
+    for (const std::string save : {"", "3600 1000000"}) {
+      Shard shard(3, 0);
+      shard.Set("save", save);
+      shard.Write(10);
+      shard.FillDisk(0, Seconds(30));
+      ClaimSlots(&shard, "0", last);
+      const auto meanwhile = shard.Call(0, {"DBSIZE"});
+      const auto info = shard.Call(0, {"INFO", "persistence"});
+      shard.Wait(Seconds(20));
+      ExpectBackups(&shard, 0, save.empty() ? 0 : 1);
+      const auto afterwards = shard.Call(0, {"DBSIZE"});
+      shard.Run();
+      EXPECT_EQ(meanwhile->text, save.empty() ? "0" : "10") << last;
+      EXPECT_THAT(info->text, testing::HasSubstr(save.empty() ? "postponed:0" : "postponed:1"));
+      EXPECT_EQ(afterwards->text, "0") << last;
+    }
+  }
+}
+
+TEST(DiscardGateTest, AReplicaSavesItsDataBeforeItCopiesAnEmptyPrimaryAndKeepsTheNewestFiles) {
+  Shard shard;
+  shard.Set("cluster-discard-backups", "2");
+  shard.Configure(0, "cluster-data-check-timeout", "0");
+  for (int round = 1; round <= 3; ++round) {
+    shard.Write(1);
+    shard.Start({0});
+    shard.Wait(Seconds(15));
+    ExpectBackups(&shard, 3, round == 1 ? 1 : 2, round);
+  }
+  shard.Run();
+}
+
+TEST(DiscardGateTest, AFailoverAndAnOperatorsCommandNeedNoBackup) {
+  Shard shard;
+  shard.Set("appendonly", "yes");
+  shard.Write(10);
+  shard.Kill({0});
+  shard.Call(3, {"CLUSTER", "FAILOVER", "TAKEOVER"});
+  shard.Wait(Seconds(3));
+  shard.Start({3});
+  shard.Start({0});
+  shard.Expect(3, 10);
+  shard.Kill({3});
+  shard.Wait(Seconds(3));
+  shard.Do(ActionKind::kReplicate, 0, 1);
+  shard.Wait(Seconds(8));
+  ExpectBackups(&shard, 0, 0);
+  const auto keys = shard.Call(0, {"DBSIZE"});
+  shard.Run();
+  EXPECT_EQ(keys->text, "0");
+}
+
+}  // namespace
+}  // namespace gossamer::sim
