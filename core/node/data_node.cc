@@ -47,7 +47,8 @@ DataNode::DataNode(ServerConfig* config, const Environment& env)
       env_(env),
       data_(NewDataState(*config, env)),
       sync_(std::make_unique<SyncHost>(
-          config_, &data_, SyncHost::Parts{&clients_, &append_only_, &replica_links_, &primary_},
+          config_, &data_,
+          SyncHost::Parts{&clients_, &append_only_, &replica_links_, &primary_, &discards_},
           env_)) {
   data_.now = env_.clock.Read();
   data_.loading = true;

@@ -33,6 +33,15 @@ absl::Status CheckReplicate(const ShardFacts& facts, const std::string& primary)
                    " node, which empties it, and add it again"));
 }
 
+absl::Status CheckLeaveShard(const ShardFacts& facts, const DataView& data) {
+  // Only the holder of the term feeds an in-sync replica.
+  const bool follows = data.streaming && !facts.view.Suspects(facts.view.primary);
+  if (facts.view.is_primary() || !facts.in_sync() || data.empty || follows) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      "This in-sync replica has no working primary, so it may have the last complete copy of its "
+      "shard. Wait for the failover, or discard its data with CLUSTER RESET");
+}
+
 absl::Status CheckNoBetterCopy(const ShardFacts& facts, const Leader* leader) {
   const NodeView* const serving = facts.view.FindSibling([&](const std::string& id) {
     const Answer* const answer = facts.peers.AnswerOf(id);

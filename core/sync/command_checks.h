@@ -14,6 +14,8 @@ namespace gossamer::sync_replication {
 // Fails if that primary has the ID of a synchronous shard without being its member, so that this
 // node could never sync from it.
 absl::Status CheckReplicate(const ShardFacts& facts, const std::string& primary);
+// Fails if this replica may have the last complete copy, which a change of shard would discard.
+absl::Status CheckLeaveShard(const ShardFacts& facts, const DataView& data);
 // Fails if ACCEPT-LOSS on this node could discard better data. `leader` is null without a term.
 absl::Status CheckNoBetterCopy(const ShardFacts& facts, const Leader* leader);
 

@@ -58,6 +58,16 @@ class Procedures(fixture.Case):
         lost.start()
         until_missing(lost, f"a new term needs .* lost or cannot save: (?=.*{others[0].id})(?=.*{others[1].id})")
 
+    def test_the_last_complete_copy_stays_in_its_shard(self):
+        primary, replica = self.pair(cluster_replica_no_failover="yes")
+        until_served(primary, "SET", "key", "kept")
+        primary.kill()
+        until_missing(replica, "the primary is down")
+        for target in ([self.spares[0].id], ["NO", "ONE"]):
+            self.assertRaisesRegex(Reply, "last complete copy", replica, "CLUSTER", "REPLICATE", *target)
+        replica("CLUSTER", "FAILOVER", "TAKEOVER")
+        self.assertEqual(until_served(replica, "GET", "key"), "kept")
+
     def test_a_node_without_nodes_conf_can_be_emptied(self):
         node = self.start(appendonly="yes")
         node("CLUSTER", "ADDSLOTSRANGE", 0, 16383)

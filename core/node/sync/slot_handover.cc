@@ -27,8 +27,9 @@ bool HasAccepted(const sync_replication::Record& target, const sync_replication:
 }  // namespace
 
 SlotHandover::SlotHandover(const ServerConfig& config, DataState* data,
-                           sync_replication::Participant* participant, const Environment& env)
-    : config_(config), data_(*data), participant_(*participant), env_(env) {}
+                           sync_replication::Participant* participant, DiscardGate* discards,
+                           const Environment& env)
+    : config_(config), data_(*data), participant_(*participant), discards_(*discards), env_(env) {}
 
 const sync_replication::Record& SlotHandover::confirmed() const {
   // Only with a planted bug does a node serve without one.
@@ -189,7 +190,7 @@ void SlotHandover::DeleteGivenKeys() {
   for (const SlotMigrations::Ref& one : data_.migrations.under_way()) {
     if (!one->exports) slots -= one->slots;
   }
-  data_.stats.changes += DropKeysOfSlots(slots, &data_);
+  discards_.DropSlots(slots, DiscardReason::kRecord);
 }
 
 absl::Status SlotHandover::AcceptLoss(const sync_replication::DataView& data) {

@@ -12,6 +12,7 @@
 
 #include "absl/status/status.h"
 #include "core/commands/state/data_state.h"
+#include "core/node/persistence/discard_gate.h"
 #include "core/node/sync/sync_link.h"
 #include "core/sync/participant.h"
 
@@ -21,7 +22,8 @@ class SlotHandover {
  public:
   // All of them outlive this.
   SlotHandover(const ServerConfig& config, DataState* data,
-               sync_replication::Participant* participant, const Environment& env);
+               sync_replication::Participant* participant, DiscardGate* discards,
+               const Environment& env);
 
   // Tells the gate and the imports what the record says. To be called whenever that may have
   // changed.
@@ -57,6 +59,7 @@ class SlotHandover {
   const ServerConfig& config_;
   DataState& data_;
   sync_replication::Participant& participant_;
+  DiscardGate& discards_;
   const Environment& env_;
 
   // To the target's primary, while there is a release.

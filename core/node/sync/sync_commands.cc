@@ -82,8 +82,11 @@ CommandReply SyncHost::RunCluster(const ClusterCommand& command,
     if (reply.ok()) reply.text += SyncExplanation(status());
     return reply;
   }
-  if (active_ && IsArgument(command, 0, "replicate") && command.words.size() == 2) {
-    const absl::Status able = CheckReplicate(participant_.facts(), command.words[1]);
+  if (active_ && IsArgument(command, 0, "replicate") && command.words.size() > 1) {
+    const std::string& target = command.words[1];  // or the first word of NO ONE
+    absl::Status able = CheckReplicate(participant_.facts(), target);
+    if (!participant_.view().IsMember(target))
+      able.Update(CheckLeaveShard(participant_.facts(), ViewOfData()));
     if (!able.ok()) return ReplyOf(able);
   }
   if (!data_.commit.enabled()) return env_.member->Command(command, keys);

@@ -35,7 +35,7 @@ SyncHost::SyncHost(const ServerConfig& config, DataState* data, const Parts& par
       env_(env),
       participant_(config.sync, data->options.bugs, this),
       keeper_(config, *data, parts.append_only, &participant_.store(), env),
-      handover_(config, data, &participant_, env) {
+      handover_(config, data, &participant_, parts.discards, env) {
   parts_.primary->SetGuard(this);
 }
 

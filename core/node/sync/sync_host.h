@@ -32,6 +32,7 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
     AppendOnlyFile* append_only = nullptr;
     ReplicaLinks* replica_links = nullptr;
     PrimaryLink* primary = nullptr;
+    DiscardGate* discards = nullptr;
   };
   // All of them outlive this.
   SyncHost(const ServerConfig& config, DataState* data, const Parts& parts, const Environment& env);
