@@ -61,8 +61,21 @@ class RemovalCheck {
   void CheckOnlineReplicas() {
     if (!view_.owns_slots || node_.replica_of != view_.myself || node_.suspected) return;
     const std::vector<std::string>& online = local_.online_replicas;
-    const bool has_other =
-        online.size() > 1 || (online.size() == 1 && !online[0].empty() && online[0] != node_.id);
+    // A link can outlast its node's failure or removal. Links without an ID prove something only if
+    // they outnumber the other replicas that they may belong to.
+    const auto is_unmatched = [&](const NodeView& one) {
+      return one.replica_of == view_.myself && std::ranges::count(online, one.id) == 0;
+    };
+    const auto stays = [&](const NodeView& one) {
+      return one.replica_of == view_.myself && one.id != node_.id && !one.suspected;
+    };
+    const bool has_unnamed = std::ranges::count(online, std::string()) >
+                             std::ranges::count_if(view_.nodes, [&](const NodeView& one) {
+                               return is_unmatched(one) && !stays(one);
+                             });
+    const bool has_other = std::ranges::any_of(view_.nodes, [&](const NodeView& one) {
+      return stays(one) && (!is_unmatched(one) || has_unnamed);
+    });
     RefuseIf(!has_other, "no other replica is online, so its primary would have the only copy");
   }
 

@@ -472,6 +472,20 @@ TEST_F(RemovalTest, AShardKeepsAReplicaAndThreeSeats) {
   EXPECT_THAT(Objections("b"), HasSubstr("min-sync-replicas"));
 }
 
+TEST_F(RemovalTest, OnlyTheLinkOfARunningMemberCountsAsAnotherCopy) {
+  const auto may_remove_b = [this](const std::vector<std::string>& links) {
+    Elect("a");
+    return CheckRemoval(a().facts(), {.online_replicas = links}, "b").ok();
+  };
+  EXPECT_FALSE(may_remove_b({"b", "forgotten"}));
+  members_.insert("w");
+  EXPECT_TRUE(may_remove_b({"b", "w"}));
+  EXPECT_TRUE(may_remove_b({"", ""}));
+  EXPECT_FALSE(may_remove_b({""}));
+  nodes_["w"].up = false;
+  EXPECT_FALSE(may_remove_b({"b", "w"}));
+}
+
 TEST_F(RemovalTest, ADeadNodeMayGoButNotTheRestOfTheMajority) {
   Enable();
   nodes_["b"].up = false;
