@@ -119,6 +119,9 @@ class ClusterDraw {
       s_.replication = {};
       s_.fsync = std::min(s_.fsync, Millis(20));
     }
+    // No procedure can restart the only copy without persistence.
+    if (s_.replicas_per_shard == 0 && w.persistence == WorkloadSpec::Persistence::kNone)
+      w.persistence = WorkloadSpec::Persistence::kDumps;
     if (profile_ == Profile::kSync || !rng_.Chance(1, 5)) return;
     NodeOverride& valkey = s_.overrides.emplace_back();
     for (int64_t node = 0; node < s_.node_count(); ++node) valkey.target.nodes.push_back(node);

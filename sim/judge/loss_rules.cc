@@ -108,6 +108,9 @@ Ruling LossRules::OnMissing(const WriteHistory::Write& write, Observation first,
   const char* reason = nullptr;
   for (const Observation seen : {first, last}) {
     reason = copies.WhyMayLack(seen.node, seen.at);
+    // The slot may have been given away after the write was lost.
+    if (const char* later = reason == nullptr ? WhyUnprotected(write, seen.at) : nullptr)
+      return {later};
     if (reason == nullptr)
       return {nullptr, seen, std::string("after ") + copies.LastEventOf(seen.node)};
   }

@@ -19,6 +19,7 @@ OPTIONS = {
     "--beyond": ["R-12921", "R-7287", "V-1191", "V-2788", "data-age-ignored", "epochs-unbounded", "forget-without-blacklist",
                  "takeover-without-epoch"],
     "--data": ["restart-unchecked"],
+    "--procedures --sync": ["sync-seats-without-majority"],
     "--nodes 20..30": ["R-2285"],
     "--nodes 3..24": ["empty-claim-believed"],
     # A later rule of ours makes up for these.

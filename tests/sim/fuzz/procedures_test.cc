@@ -60,6 +60,8 @@ constexpr Exclusion kDirectivesNotDrawn[] = {
     {"the simulated clients use neither Pub/Sub nor other databases",
      "cluster-allow-pubsubshard-when-down cluster-databases"},
     {"it limits clusters far larger than the generated ones", "max-nodes"},
+    {"it changes only how many backups are kept, which the judge never reads",
+     "cluster-discard-backups"},
     {"best-effort gives up the guarantees that the checkers judge", "cluster-config-save-behavior"},
 };
 
