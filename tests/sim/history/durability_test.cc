@@ -393,24 +393,25 @@ TEST(SyncStatusTest, TwoNodesThatReplicateEachOtherReportNoLink) {
   EXPECT_EQ(run.found["sync_status"], "");
 }
 
-TEST(SyncCommandTest, OnlyTheDirectiveKeepsANodeWithoutItsRecordFromServing) {
+TEST(SyncCommandTest, ANodeWithoutItsRecordServesOnlyAfterDisable) {
   // Node 3 is elected without data and record, and cannot ask its sibling.
-  const auto run_with_command_on = [](const std::string& node) {
+  const auto run_with = [](const std::string& command) {
     return RunWithCheckers(
         "workload: {clients: 2, keys: 30, rate: 60, server: {sync-replication: yes}}\n"
         "timeline: [{at: 4s, fault: kill, target: {node: 0}},"
         "{at: 4s, for: 300ms, fault: kill, target: {node: 3}, with_sync_conf: false},"
         "{at: 4s, fault: pause, target: {node: 4}},"
-        "{at: 8s, action: command, target: {node: " +
-            node + "}, command: CONFIG SET sync-replication no}]\n",
+        "{at: 8s, action: command, target: {node: 3}, command: CONFIG SET sync-replication no},"
+        "{at: 8100ms, action: command, target: {node: 3}, command: " +
+            command + "}]\n",
         12,
         "version: 1\nname: x\ncluster: {shards: 3, replicas_per_shard: 2, config: "
         "{cluster-node-timeout: 1s, cluster-replica-validity-factor: 0}}\n");
   };
-  DurabilityRun guarded = run_with_command_on("1");
+  DurabilityRun guarded = run_with("PING");
   EXPECT_EQ(guarded.found["linearizable"], "");
   EXPECT_EQ(guarded.clients.durability->linearizable.excused, 0U);
-  DurabilityRun unguarded = run_with_command_on("3");
+  DurabilityRun unguarded = run_with("CLUSTER SYNC DISABLE");
   EXPECT_EQ(unguarded.found["linearizable"], "");
   EXPECT_GT(unguarded.clients.durability->linearizable.excused, 0U);
 }

@@ -276,17 +276,24 @@ TEST(LoaderTest, EveryFaultAndActionInWords) {
     const std::string_view word = item.is_fault ? FaultName(item.fault) : ActionName(item.action);
     if (std::find(seen.begin(), seen.end(), word) == seen.end()) seen.push_back(word);
   }
-  EXPECT_EQ(seen.size(), FaultKinds().size() + ActionKinds().size() - 2) << "the next test has two";
+  EXPECT_EQ(seen.size(), FaultKinds().size() + ActionKinds().size() - 5)
+      << "the next test has five";
 }
 
 TEST(LoaderTest, ItemsThatNeedAWorkloadInWords) {
   const Scenario scenario = Load(
       "workload: {rate: 1}\ntimeline:\n"
       "  - {at: 40s, for: 1s, fault: stall, target: {node: 1}, mode: bus}\n"
-      "  - {at: 41s, action: command, target: {node: 1}, command: SAVE}\n");
-  ASSERT_EQ(scenario.timeline.size(), 2U);
+      "  - {at: 41s, action: command, target: {node: 1}, command: SAVE}\n"
+      "  - {at: 42s, action: wait, target: {node: 1}, until: sync-off}\n"
+      "  - {at: 43s, action: edit-config, target: {node: 1}, server: {appendonly: yes}}\n"
+      "  - {at: 44s, action: copy-disk, target: {node: 1}}\n");
+  ASSERT_EQ(scenario.timeline.size(), 5U);
   EXPECT_EQ(scenario.timeline[0].text, "stall node 1 (bus) for 1s");
   EXPECT_EQ(scenario.timeline[1].text, "command node 1 (SAVE)");
+  EXPECT_EQ(scenario.timeline[2].text, "wait node 1 until sync-off");
+  EXPECT_EQ(scenario.timeline[3].text, "edit-config node 1 (appendonly yes)");
+  EXPECT_EQ(scenario.timeline[4].text, "copy-disk node 1");
 }
 
 TEST(LoaderTest, FieldsOfItemsReachTheModel) {

@@ -113,8 +113,8 @@ TEST(SchemaTableTest, KindsTakeKeysOfTheirSection) {
   used.merge(check(ActionKinds(), Section::kTimelineItem));
   // No key of the section is without a kind that takes it.
   for (const KeyInfo& row : SchemaSection(Section::kTimelineItem).keys) {
-    constexpr std::string_view kCommon[] = {"at",     "every", "times", "fault",
-                                            "action", "when",  "delay"};
+    constexpr std::string_view kCommon[] = {"at",   "every", "times",     "fault", "action",
+                                            "when", "delay", "procedure", "during"};
     if (std::find(std::begin(kCommon), std::end(kCommon), row.key) != std::end(kCommon)) continue;
     EXPECT_EQ(used.count(row.key), 1u) << row.key;
   }

@@ -53,6 +53,34 @@ void AddShrink(CLI::App* app, Raw* raw, Arguments* out) {
       ->group("Output");
 }
 
+void AddProfileOptions(CLI::App* command, FuzzArguments* fuzz) {
+  command
+      ->add_flag("--data", fuzz->data_only,
+                 "Only runs with mixed clients, which test the data plane")
+      ->group("What runs");
+  command
+      ->add_flag("--sync", fuzz->sync_only,
+                 "Only runs with sync-replication, which must lose no acknowledged write")
+      ->group("What runs");
+  command
+      ->add_flag("--protocol", fuzz->protocol_only,
+                 "Only runs that test the cluster protocol, which are much faster")
+      ->excludes("--data", "--sync")
+      ->group("What runs");
+  command
+      ->add_option(
+          "--against", fuzz->against,
+          "Run incidents in damaged clusters, and keep those that only these rules survive; "
+          "'model': those in which --binary and its model differ")
+      ->excludes("--data", "--sync")
+      ->group("What runs");
+  command
+      ->add_flag("--procedures", fuzz->procedures_only,
+                 "Only runs in which an operator follows the server's manual while faults occur")
+      ->excludes("--protocol", "--against", "--rules")
+      ->group("What runs");
+}
+
 }  // namespace
 
 void AddFuzz(CLI::App* app, Raw* raw, Arguments* out) {
@@ -83,31 +111,7 @@ void AddFuzz(CLI::App* app, Raw* raw, Arguments* out) {
       ->add_flag("--beyond", fuzz->beyond,
                  "Include faults that no cluster can survive, such as blank disks and flipped bits")
       ->group("What runs");
-  command
-      ->add_flag("--data", fuzz->data_only,
-                 "Only runs with mixed clients, which test the data plane")
-      ->group("What runs");
-  command
-      ->add_flag("--sync", fuzz->sync_only,
-                 "Only runs with sync-replication, which must lose no acknowledged write")
-      ->group("What runs");
-  command
-      ->add_flag("--protocol", fuzz->protocol_only,
-                 "Only runs that test the cluster protocol, which are much faster")
-      ->excludes("--data", "--sync")
-      ->group("What runs");
-  command
-      ->add_option(
-          "--against", fuzz->against,
-          "Run incidents in damaged clusters, and keep those that only these rules survive; "
-          "'model': those in which --binary and its model differ")
-      ->excludes("--data", "--sync")
-      ->group("What runs");
-  command
-      ->add_flag("--procedures", fuzz->procedures_only,
-                 "Only runs in which an operator follows the server's manual while faults occur")
-      ->excludes("--protocol", "--against", "--rules")
-      ->group("What runs");
+  AddProfileOptions(command, fuzz);
   command->add_flag("--fail-fast", out->fail_fast, "Stop at the first finding")->group("What runs");
   command->add_option("--findings", fuzz->findings, "Directory for findings; default: findings")
       ->group("Output");
