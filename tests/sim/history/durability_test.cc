@@ -393,7 +393,7 @@ TEST(SyncStatusTest, TwoNodesThatReplicateEachOtherReportNoLink) {
   EXPECT_EQ(run.found["sync_status"], "");
 }
 
-TEST(SyncCommandTest, ANodeWithoutItsRecordServesOnlyAfterDisable) {
+TEST(SyncCommandTest, ANodeThatHasLostItsRecordAndDataNeverServes) {
   // Node 3 is elected without data and record, and cannot ask its sibling.
   const auto run_with = [](const std::string& command) {
     return RunWithCheckers(
@@ -411,9 +411,10 @@ TEST(SyncCommandTest, ANodeWithoutItsRecordServesOnlyAfterDisable) {
   DurabilityRun guarded = run_with("PING");
   EXPECT_EQ(guarded.found["linearizable"], "");
   EXPECT_EQ(guarded.clients.durability->linearizable.excused, 0U);
-  DurabilityRun unguarded = run_with("CLUSTER SYNC DISABLE");
-  EXPECT_EQ(unguarded.found["linearizable"], "");
-  EXPECT_GT(unguarded.clients.durability->linearizable.excused, 0U);
+  // The node has learned the record from the witnesses, and refuses this.
+  DurabilityRun disabled = run_with("CLUSTER SYNC DISABLE");
+  EXPECT_EQ(disabled.found["linearizable"], "");
+  EXPECT_EQ(disabled.clients.durability->linearizable.excused, 0U);
 }
 
 TEST(SyncCommandTest, ACommandThatChangesNothingLeavesTheNodeIdle) {
