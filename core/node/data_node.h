@@ -90,6 +90,8 @@ class DataNode {
   void Observe(Keyspace::Observer* observer) { data_.keys.Observe(observer, true); }
   DataStatus status() const;
   sync_replication::Status sync_status() const;
+  // True while keys of other shards' slots wait for a backup.
+  bool holds_lost_slots() const { return discards_.holds_slots(); }
   const SyncHost& sync() const { return *sync_; }
   // For a host that begins with a formed cluster: this node has never run before, so with
   // sync-replication it creates its shard's record although it owns slots.

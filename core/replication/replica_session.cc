@@ -54,6 +54,7 @@ std::vector<std::vector<std::string>> ReplconfArguments(const ReplicaSession::Op
   for (const std::string& id : options.left_ids) {
     requests.push_back({"capa", std::string(kLeftIdPrefix) + id});
   }
+  if (options.has_followed) requests.push_back({"capa", std::string(kHasFollowed)});
   if (!options.node_id.empty()) requests.push_back({"SET-CLUSTER-NODE-ID", options.node_id});
   // It comes last, as only the last reply is looked at.
   if (!options.sync_copy.empty()) {

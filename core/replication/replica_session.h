@@ -37,6 +37,8 @@ inline constexpr std::string_view kCopiesReplica = "copy-from-replica";
 inline constexpr std::string_view kOtherIdPrefix = "also-id:";
 // Followed by a replication ID that the replica has left while it followed this primary.
 inline constexpr std::string_view kLeftIdPrefix = "left-id:";
+// The replica has its data from the node to which it is connecting again.
+inline constexpr std::string_view kHasFollowed = "has-followed";
 inline constexpr std::string_view kNewerDataError =
     "NEWERDATA This primary restarted without writes that the replica has";
 
@@ -85,6 +87,7 @@ class ReplicaSession {
     std::string sync_copy = {};
     std::vector<std::string> other_ids = {};  // that name `position` too
     std::vector<std::string> left_ids = {};   // see kLeftIdPrefix
+    bool has_followed = false;
   };
 
   explicit ReplicaSession(const Options& options);

@@ -195,6 +195,7 @@ void FileChecks::CheckSlots(uint32_t node) {
   if (data.loading || data.unchecked_position || data.writes_paused()) return;
   // With synchronous replication only the shard's record deletes keys, and that takes a term.
   if (data.commit.holds() && !data.commit.serving()) return;
+  if (machines_.process(node)->data().holds_lost_slots()) return;
   if (std::exchange(nodes_[node].slots_checked, true) || data.replica) return;
   const Routing& routing = *data.routing;
   for (uint32_t key = 0; key < keys_; ++key) {

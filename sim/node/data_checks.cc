@@ -165,7 +165,7 @@ class DataChecks::ProcessChecks final : public Keyspace::Observer {
 
   void JudgeSlots() {
     std::map<Slot, Instant> earlier = std::exchange(foreign_since_, {});
-    if (!ServesAsPrimary(data_)) return;
+    if (!ServesAsPrimary(data_) || process_.holds_lost_slots()) return;
     const ShardSlots& shard = checks_.shards_[data_.routing->shard_id];
     std::string problem;
     ForEachUsedSlot(data_.keys, [&](Slot slot) {

@@ -346,7 +346,11 @@ std::optional<sim::judge::Sample> NodeWatch::Sample(const std::vector<std::strin
                                                 "memory", "stats",       "sync"};
   std::vector<std::string_view> digest = {"DEBUG", "DIGEST-VALUE"};
   digest.insert(digest.end(), keys.begin(), keys.end());
-  const ProbeResult probe = Probe(machine_, (*world_.nodes)[node_].port, {status, digest, status});
+  const auto port = (*world_.nodes)[node_].port;
+  ProbeResult probe = Probe(machine_, port, {status, digest, status});
+  // The copy has no files, so with appendfsync always it exits when it evicts a key.
+  if (probe.replies.size() < 3)
+    probe = Probe(machine_, port, {status, {"CONFIG", "SET", "appendfsync", "no"}, status});
   if (probe.replies.size() < 3) return std::nullopt;
   const std::string& info = probe.replies[0].text;
   const auto is = [&info](const char* name, const char* value) {

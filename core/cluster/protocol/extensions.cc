@@ -16,6 +16,13 @@ namespace {
 // Peers can make this node keep so many others on its blacklist. DEVIATION: no release has a bound.
 constexpr size_t kMaxForgotten = 1024;
 
+// True if an operator has added the node again while others still ask to forget it.
+bool WasAddedAgain(const Turn& t, const NodeName& name) {
+  const auto entry = t.s.blacklist.find(name);
+  return t.s.rules.forgotten_keep_away && entry != t.s.blacklist.end() && entry->second > t.ms &&
+         t.s.peers.Find(name).valid();
+}
+
 Extensions MyExtensions(Turn& t) {
   State& s = t.s;
   const ClusterOptions& o = s.options;
@@ -32,7 +39,7 @@ Extensions MyExtensions(Turn& t) {
   }
   if (s.rules.extension_zone) x.availability_zone = o.availability_zone;
   for (const auto& [name, expiry] : s.blacklist) {
-    if (expiry <= t.ms) continue;
+    if (expiry <= t.ms || WasAddedAgain(t, name)) continue;
     const int64_t left_ms = expiry - t.ms;
     x.forgotten.push_back({name, static_cast<uint64_t>(left_ms / 1000)});
     s.extensions_until = std::min(s.extensions_until, t.ms + left_ms % 1000 + 1);
@@ -49,6 +56,7 @@ void ForgetWithSender(Turn& t, NodeKey sender, const ForgottenNode& forgotten) {
   // DEVIATION: the releases go on introducing themselves to whoever was told to forget them.
   if (node == s.myself && s.rules.forgotten_keep_away) s.peers.SetMark(sender, mark::kForgotMe);
   if (!node.valid() || node == s.myself || node == s.my_primary()) return;
+  if (WasAddedAgain(t, forgotten.node)) return;
   // The bound limits what peers can make this node remember and repeat in every heartbeat.
   if (!Blacklisted(t, forgotten.node) && s.blacklist.size() >= kMaxForgotten) return;
   constexpr uint64_t kLongestTtlS = 365 * 86400;

@@ -159,7 +159,11 @@ NodeKey FinishHandshake(Turn& t, NodeKey temporary, NodeKey sender, const Header
   s.peers.Remove(temporary);
 
   s.peers.Add(sender, facts, kept | roles, in_freed_ms);
-  std::erase(s.forgotten_nodes, s.peers.name(sender));
+  if (const NodeName name = s.peers.name(sender); std::erase(s.forgotten_nodes, name) != 0) {
+    // The entry now shields the node from the blacklists of others, which may end later.
+    s.blacklist[name] = std::max(s.blacklist[name], t.ms) + s.timeout_ms();
+    s.extensions = nullptr;
+  }
   s.peers.SetMoments(sender, moments);
   s.peers.SetDataReceived(sender, data_ms);
   if (had_out) {

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/integer_text.h"
 #include "core/base/strings.h"
 #include "core/commands/util/names.h"
 #include "core/node/admin/debug_commands.h"
@@ -45,9 +46,14 @@ CommandReply HostCommands::RunCluster(const ClusterCommand& command,
   // It answers by what it knows of the keys.
   parts_.publish();
   if (MayChangeRouting(command)) parts_.clients->NoteRoutingChange();
+  const bool imports = !command.from_primary && command.words.size() > 2 &&
+                       IsWord(command.words[0], "setslot") && IsWord(command.words[2], "importing");
+  if (imports && parts_.discards->Holds(ParseInteger(command.words[1]).value_or(-1)))
+    return CommandReply::Error(
+        "This node has old keys in that slot, which it has to save first; see its log");
   CommandReply reply = parts_.sync->RunCluster(command, keys);
   if (reply.ok() && command.words.size() == 2 && IsWord(command.words[0], "replicate"))
-    parts_.primary->PermitFullSync();
+    parts_.primary->PermitFullSync(command.words[1]);
   return reply;
 }
 
@@ -411,7 +417,10 @@ void HostCommands::RunReplication(Call& call) {
   }
   const bool saves = parts_.replica_links->SavesNewerData(call.session.id);
   const std::vector<std::string> left_ids = parts_.replica_links->LeftIds(call.session.id);
-  if (parts_.data_check->RefuseSync(call, saves, left_ids) || parts_.sync->RefuseSync(call)) return;
+  const bool followed = parts_.replica_links->HasFollowed(call.session.id);
+  if (parts_.data_check->RefuseSync(call, saves, followed, left_ids) ||
+      parts_.sync->RefuseSync(call))
+    return;
   parts_.replica_links->OnSync(call,
                                !call.data.replica || (parts_.primary->up() && call.data.complete));
   if (!parts_.replica_links->AwaitsCopy(call.session.id)) return;

@@ -164,17 +164,21 @@ void DiscardGate::EndBackup(const std::string& path, std::string_view cause,
 void DiscardGate::RemoveOldBackups(const std::string& newest) {
   const std::string prefix = DumpPath(config_) + kBackupInfix;
   std::vector<std::string> older = env_.disk.reader().Glob(GlobLiteral(prefix) + "*");
+  const auto saved_at_ms = [](const std::string& path) {
+    return ParseInteger(path.substr(path.rfind(kBackupInfix) + sizeof(kBackupInfix) - 1));
+  };
   // A file that an operator has renamed stays.
-  std::erase_if(older, [&](const std::string& path) {
-    return path == newest ||
-           !ParseInteger(path.substr(path.rfind(kBackupInfix) + sizeof(kBackupInfix) - 1));
-  });
-  for (; config_.discard_backups > 0 && std::ssize(older) >= config_.discard_backups;
-       older.erase(older.begin())) {
-    env_.log.Warning(
-        {DataEventType::kOldBackupRemoved},
-        "Removing " + older.front() + ", as cluster-discard-backups allows no more files");
-    env_.disk.Remove(older.front());
+  std::erase_if(older,
+                [&](const std::string& path) { return path == newest || !saved_at_ms(path); });
+  while (config_.discard_backups > 0 && std::ssize(older) >= config_.discard_backups) {
+    // The first file of an incident has the most data.
+    constexpr Duration kIncident = Seconds(86'400);
+    const bool outdated = saved_at_ms(older.front()) < data_.now.wall.ms() - kIncident.ms();
+    const auto removed = outdated ? older.begin() : older.end() - 1;
+    env_.log.Warning({DataEventType::kOldBackupRemoved},
+                     "Removing " + *removed + ", as cluster-discard-backups allows no more files");
+    env_.disk.Remove(*removed);
+    older.erase(removed);
   }
 }
 

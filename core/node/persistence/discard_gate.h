@@ -53,6 +53,9 @@ class DiscardGate {
   }
 
   uint64_t backups() const { return backups_; }  // saved by this process
+  bool Holds(int64_t slot) const {
+    return lost_slots_ && slot >= 0 && slot < kSlots && lost_slots_->test(static_cast<Slot>(slot));
+  }
   bool holds_slots() const { return lost_slots_.has_value(); }
 
  private:

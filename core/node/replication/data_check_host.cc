@@ -88,17 +88,6 @@ bool DataCheckHost::HasLostWrites(std::string_view id, int64_t offset) const {
   return *restarted_at_ == StoredPosition{} || IsAhead(*restarted_at_, id, offset);
 }
 
-// After a clean shutdown, a higher offset is more likely that of a former primary than a sign of
-// restored files. So the replica has to show that its stream descends from the loaded one.
-bool DataCheckHost::MayContinueLoadedData(std::string_view id,
-                                          const std::vector<std::string>& left_ids) const {
-  const StoredPosition stored = data_.unchecked_position.value_or(StoredPosition{});
-  if (loaded_ != LoadedData::kShutDown) return !IsOnOlderStream(stored, id);
-  const StoredPosition successor = {.former_id = stored.id};
-  return std::ranges::any_of(
-      left_ids, [&](const std::string& left) { return IsOnOlderStream(successor, left); });
-}
-
 void DataCheckHost::ReportOlderStreams(std::string_view id, int64_t offset,
                                        const std::vector<std::string>& left_ids) {
   constexpr size_t kMostEntries = 64;
@@ -116,13 +105,18 @@ void DataCheckHost::ReportOlderStreams(std::string_view id, int64_t offset,
   }
 }
 
-bool DataCheckHost::RefuseSync(Call& call, bool saves, const std::vector<std::string>& left_ids) {
+bool DataCheckHost::RefuseSync(Call& call, bool saves, bool followed,
+                               const std::vector<std::string>& left_ids) {
   if (env_.member == nullptr || call.session.replica) return false;
   const bool has_position = call.words.size() > 2 && call.words[1] != "?";
   const int64_t next = has_position ? ParseInteger(call.words[2]).value_or(0) : 0;
   SyncRequest request{std::max<int64_t>(next, 1) - 1};
   const std::optional<StoredPosition>& stored = data_.unchecked_position;
-  request.older_stream = has_position && stored && !MayContinueLoadedData(call.words[1], left_ids);
+  // After a clean shutdown, a higher offset may be that of a former primary. It shows that the
+  // files were restored only if the replica has it from this node.
+  const bool doubtful = loaded_ == LoadedData::kShutDown && !followed;
+  request.older_stream =
+      has_position && stored && (doubtful || IsOnOlderStream(*stored, call.words[1]));
   if (has_position && stored) ReportOlderStreams(call.words[1], request.offset, left_ids);
   // A node that has lost nodes.conf, too, refuses only those replicas that have data to lose.
   const bool asks = !ended_ || has_position;

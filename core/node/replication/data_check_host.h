@@ -44,8 +44,9 @@ class DataCheckHost {
   // To be called in every turn.
   void Step();
   // Replies with an error, and returns true, if PSYNC or SYNC cannot be served now. `saves`: the
-  // replica has announced kSavesNewerData. `left_ids`: see kLeftIdPrefix.
-  bool RefuseSync(Call& call, bool saves, const std::vector<std::string>& left_ids);
+  // replica has announced kSavesNewerData, and `followed` kHasFollowed. `left_ids`: see
+  // kLeftIdPrefix.
+  bool RefuseSync(Call& call, bool saves, bool followed, const std::vector<std::string>& left_ids);
 
   // Says whether a shutdown now would leave data that need no wait for absent replicas.
   bool verified() const { return ended_ || loaded_ == LoadedData::kShutDown; }
@@ -60,7 +61,6 @@ class DataCheckHost {
   // Adopts the data copied from a replica, if the copy is complete.
   void AdoptCopy();
   void End();
-  bool MayContinueLoadedData(std::string_view id, const std::vector<std::string>& left_ids) const;
   // Reports the replicas whose stream another replica has left. The files may be too old to show
   // that.
   void ReportOlderStreams(std::string_view id, int64_t offset,

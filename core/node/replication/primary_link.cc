@@ -6,6 +6,7 @@
 #include "absl/status/status.h"
 #include "core/base/strings.h"
 #include "core/commands/dispatch/data_orders.h"
+#include "core/node/member/peer_status.h"
 
 namespace gossamer::server {
 namespace {
@@ -165,7 +166,8 @@ PrimaryLink::Primary PrimaryLink::FindPrimary() const {
     const NodeKey primary = s.i_am_replica() ? s.my_primary() : node.copy_source();
     if (!primary.valid() || !s.peers.Contains(primary)) return;
     const Endpoint to = config_.ForReplicas(s.peers.facts(primary).address.endpoint);
-    found = {std::string(to.ip.view()), to.port, s.peers.name(s.myself).str()};
+    found = {std::string(to.ip.view()), to.port, s.peers.name(s.myself).str(),
+             s.peers.name(primary)};
   });
   return found;
 }
@@ -186,6 +188,7 @@ void PrimaryLink::Connect() {
   if (const absl::Status opened = link_->Open(primary.host, primary.port); !opened.ok()) {
     return Disconnect(Cause::kCannotConnect, std::string(opened.message()));
   }
+  peer_ = primary.name;
   opened_ = heard_ = data_.now.mono;
   data_.primary.state = "connecting";
   stream_ = std::make_unique<PrimaryStream>(&data_, host_, primary.node_id);
@@ -205,36 +208,47 @@ void PrimaryLink::Connect() {
     return MayReplaceData(
         ReasonToReplace(snapshot),
         full_sync_ ? "This node has joined another shard, and knows of no other copy of its data"
-                   : "The primary's data are not known to descend from those of this node");
+                   : "The primary's data may not include all of those of this node");
   });
   options.sink = &received_;
   // The stream at hand counts if the data belongs to it.
   if (!full_sync_ && data_.complete && data_.log.active()) {
     options.position = {data_.log.id_to_follow(), data_.log.end()};
     options.other_ids = data_.log.OtherIds();
-    if (config_.cluster_enabled && has_synced_) options.left_ids = LeftIds(data_.log);
+    options.has_followed = config_.cluster_enabled && has_synced_;
+    if (options.has_followed) options.left_ids = LeftIds(data_.log);
   }
   if (config_.cluster_enabled) options.capability = Capability();
   session_.emplace(options);
 }
 
 DiscardReason PrimaryLink::ReasonToLeave() const {
-  if (!config_.cluster_enabled || discards_.HasExportedAll()) return DiscardReason::kMigration;
+  if (env_.member == nullptr || discards_.HasExportedAll()) return DiscardReason::kMigration;
   // A primary that leaves too closes the link a moment earlier, and passes through its own gate.
-  constexpr Duration kMargin = Seconds(2);
-  const bool primary_lives =
-      data_.now.mono < down_since_ + kMargin &&
-      data_.now.mono < heard_ + config_.cluster.repl_ping_replica_period + kMargin;
+  constexpr Duration kMargin = Seconds(1);
+  if (data_.now.mono >= down_since_ + kMargin) return DiscardReason::kNone;
+  bool primary_lives = false;
+  env_.member->Inspect([&](const ClusterNode& member) {
+    const State& s = member.state();
+    const NodeKey node = s.peers.Find(peer_);
+    if (!node.valid() || SeemsDown(s, node) || !s.peers.HasOutLink(node)) return;
+    const bool same_process = s.peers.out_link_ms(node) < down_since_.us / 1000;
+    const bool silent = s.peers.PingPending(node) &&
+                        data_.now.mono.us / 1000 - s.peers.ping_sent_ms(node) > kMargin.ms();
+    primary_lives = same_process && !silent;
+  });
   return primary_lives ? DiscardReason::kSameHistory : DiscardReason::kNone;
 }
 
 DiscardReason PrimaryLink::ReasonToReplace(const ReplicationPosition& snapshot) const {
   if (copies_) return DiscardReason::kSameHistory;
-  if (full_sync_ || permit_ != DiscardReason::kNone) return permit_;
+  if (full_sync_) return chosen_ == peer_ ? DiscardReason::kOperator : permit_;
   if (claim_ != "") return DiscardReason::kRecord;
   if (config_.cluster.data_check_timeout.us == 0) return DiscardReason::kOperator;
-  return IsSameHistory(data_.log.id(), snapshot.id) ? DiscardReason::kSameHistory
-                                                    : DiscardReason::kNone;
+  // A primary that is still behind this node lacks some of its writes for certain.
+  const bool continues =
+      IsSameHistory(data_.log.id(), snapshot.id) && snapshot.offset >= data_.log.last_write_end();
+  return continues ? DiscardReason::kSameHistory : DiscardReason::kNone;
 }
 
 bool PrimaryLink::MayReplaceData(DiscardReason reason, std::string_view cause) {
@@ -371,8 +385,9 @@ void PrimaryLink::Take(std::string_view bytes) {
     if (absl::IsResourceExhausted(taken)) BackOff();
     return;
   }
+  if (streaming() && std::exchange(full_sync_, false)) chosen_.reset();
   if (streaming()) {
-    full_sync_ = hand_over_ = false;
+    hand_over_ = false;
     permit_ = DiscardReason::kNone;
   }
   if (data_.loading_sync) {

@@ -58,7 +58,7 @@ class PrimaryLink final : private OutboundLink::Owner {
   // present data are of no use.
   void Follow(bool full_sync);
   // An operator has chosen the primary, whose data may therefore replace the present ones.
-  void PermitFullSync() { permit_ = DiscardReason::kOperator; }
+  void PermitFullSync(const std::string& primary_id) { chosen_ = NodeName::Parse(primary_id); }
   // Like Follow, for a restarted primary and the replica that the member names. Lasts until Stop.
   void CopyFromReplica();
   // Runs more of the stream that this node followed until its promotion, which continues under the
@@ -132,6 +132,7 @@ class PrimaryLink final : private OutboundLink::Owner {
     std::string host;  // a name or an address; empty while it is not known
     uint16_t port = 0;
     std::string node_id;  // this replica's own
+    NodeName name = {};   // of the primary
   };
 
   void OnConnected() override;
@@ -183,6 +184,8 @@ class PrimaryLink final : private OutboundLink::Owner {
   bool has_synced_ = false;                      // with the primary of the last Follow()
   DiscardReason permit_ = DiscardReason::kNone;  // for the next full sync
   std::string_view backup_cause_;                // while the link waits for the gate
+  std::optional<NodeName> chosen_;               // by an operator, until a sync has succeeded
+  NodeName peer_;                                // of the last attempt
   bool following_ = false;
   bool full_sync_ = false;
   bool copies_ = false;

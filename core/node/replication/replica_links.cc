@@ -67,6 +67,7 @@ void ReplicaLinks::OnReplconf(Call& call) {
     } else if (IsWord(option, "capa")) {
       feed.takes_mark = feed.takes_mark || IsWord(value, "eof");
       feed.saves_newer_data = feed.saves_newer_data || IsWord(value, kSavesNewerData);
+      feed.has_followed = feed.has_followed || IsWord(value, kHasFollowed);
       feed.copies = feed.copies || IsWord(value, kCopiesReplica);
       NoteId(kOtherIdPrefix, value, &feed.other_ids);
       NoteId(kLeftIdPrefix, value, &feed.left_ids);

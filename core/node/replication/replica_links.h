@@ -37,6 +37,7 @@ class ReplicaLinks {
   bool SavesNewerData(uint64_t id) const {
     return feeds_.contains(id) && feeds_.at(id).saves_newer_data;
   }
+  bool HasFollowed(uint64_t id) const { return feeds_.contains(id) && feeds_.at(id).has_followed; }
   // True when the client is this node's restarted primary, and waits for a snapshot to start.
   bool AwaitsCopy(uint64_t id) const;
   // Returns the replication IDs that the client has announced with kLeftIdPrefix.
@@ -85,6 +86,7 @@ class ReplicaLinks {
     bool takes_mark = false;     // accepts a snapshot delimited by an EOF mark instead of a length
     bool wants_history = false;  // it said PSYNC, not SYNC
     bool saves_newer_data = false;
+    bool has_followed = false;
     bool copies = false;  // kCopiesReplica
     bool dump_only = false;
     bool without_keys = false;  // rdb-filter-only

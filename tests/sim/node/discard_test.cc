@@ -11,8 +11,8 @@
 namespace gossamer::sim {
 namespace {
 
-// The next step expects so many backups, and the key with that number in the newest one.
-void ExpectBackups(Shard* shard, uint32_t node, size_t count, int key = 1) {
+// The next step expects so many backups, and the first key in the oldest one.
+void ExpectBackups(Shard* shard, uint32_t node, size_t count) {
   shard->Inspect([=] {
     Machines& machines = shard->rig.machines();
     const auto files = machines.files(node).Copy(/*synced_only=*/true);
@@ -20,9 +20,9 @@ void ExpectBackups(Shard* shard, uint32_t node, size_t count, int key = 1) {
         files->PathsWith(DumpPath(machines.process(node)->config()) + ".newer-");
     ASSERT_EQ(paths.size(), count) << "node " << node << "\n" << shard->rig.log;
     if (count == 0) return;
-    std::string bytes(files->SizeOf(paths.back()).value_or(0), '\0');
-    ASSERT_TRUE(files->Open(paths.back(), Storage::Mode::kRead).value()->Read(bytes).ok());
-    EXPECT_THAT(bytes, testing::HasSubstr(NodeRig::Key(std::to_string(key))));
+    std::string bytes(files->SizeOf(paths.front()).value_or(0), '\0');
+    ASSERT_TRUE(files->Open(paths.front(), Storage::Mode::kRead).value()->Read(bytes).ok());
+    EXPECT_THAT(bytes, testing::HasSubstr(NodeRig::Key("1")));
   });
 }
 
@@ -70,7 +70,7 @@ TEST(DiscardGateTest, AFullDiskPostponesThatUnlessPersistenceIsOff) {
   }
 }
 
-TEST(DiscardGateTest, AReplicaSavesItsDataBeforeItCopiesAnEmptyPrimaryAndKeepsTheNewestFiles) {
+TEST(DiscardGateTest, AReplicaSavesItsDataBeforeItCopiesAnEmptyPrimaryAndKeepsTheFirstFile) {
   Shard shard;
   shard.Set("cluster-discard-backups", "2");
   shard.Configure(0, "cluster-data-check-timeout", "0");
@@ -78,9 +78,46 @@ TEST(DiscardGateTest, AReplicaSavesItsDataBeforeItCopiesAnEmptyPrimaryAndKeepsTh
     shard.Write(1);
     shard.Start({0});
     shard.Wait(Seconds(15));
-    ExpectBackups(&shard, 3, round == 1 ? 1 : 2, round);
+    ExpectBackups(&shard, 3, round == 1 ? 1 : 2);
   }
   shard.Run();
+}
+
+TEST(DiscardGateTest, AReplicaSavesWhenItLeavesAPrimaryThatHasJustDied) {
+  Shard shard;
+  shard.Write(10);
+  shard.Do(ActionKind::kReplicate, 3, 0);
+  shard.Wait(Millis(2400));
+  shard.Kill({0});
+  ClaimSlots(&shard, "0", "5460");
+  ExpectBackups(&shard, 3, 1);
+  shard.Run();
+}
+
+TEST(DiscardGateTest, APrimarySavesWhatAnOutdatedSuccessorLacks) {
+  Shard shard;
+  shard.Set("appendonly", "yes");
+  shard.Kill({3});
+  shard.Write(10);
+  shard.ShutDown(0);
+  shard.Start({3});
+  shard.Call(3, {"CLUSTER", "FAILOVER", "TAKEOVER"});
+  shard.Start({0});
+  shard.Expect(3, 0);
+  ExpectBackups(&shard, 0, 1);
+  shard.Run();
+}
+
+TEST(ForgottenNodeTest, AnOperatorCanAddItAgainAtOnce) {
+  Shard shard;
+  shard.rig.scenario.config["cluster-blacklist-ttl"] = "20";
+  shard.Do(ActionKind::kForget, 0, 3);
+  shard.Wait(Seconds(8));
+  shard.Do(ActionKind::kMeet, 3, 0);
+  shard.Wait(Seconds(30));
+  const auto info = shard.Call(1, {"CLUSTER", "INFO"});
+  shard.Run();
+  EXPECT_THAT(info->text, testing::HasSubstr("cluster_known_nodes:6"));
 }
 
 TEST(DiscardGateTest, AFailoverAndAnOperatorsCommandNeedNoBackup) {
