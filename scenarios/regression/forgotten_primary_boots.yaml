@@ -12,7 +12,7 @@ cluster:
   config: {cluster-node-timeout: 1s, cluster-blacklist-ttl: 3s}
 duration: 30s
 timeline:
-  - {at: 1s, fault: kill, target: {node: 3}, for: 14s}
+  - {at: 2s, fault: kill, target: {node: 3}, for: 14s}
   - {at: 4s, action: forget, target: {node: 0-2}, to: {node: 3}}
   - {at: 5s, action: command, target: {node: 0}, command: CLUSTER ADDSLOTSRANGE 12288 16383}
   - {at: 8s, action: restart, target: {node: 0}}

@@ -84,6 +84,7 @@ CommandReply ForgetCommand(CommandCall& call) {
     BlacklistAdd(call.t, *name, s.options.blacklist_ttl);
   }
   RemoveNode(call.t, node);
+  if (s.rules.forgotten_keep_away) call.t.Todo(todo::kFsync);
   call.t.Todo(todo::kUpdateState | todo::kSave);
   return CommandReply::Ok();
 }

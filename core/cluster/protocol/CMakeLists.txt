@@ -14,7 +14,6 @@ gossamer_layer(cluster_protocol
     epochs.cc
     extensions.cc
     failure_detector.cc
-    forgotten_nodes.cc
     gossip.cc
     grants.cc
     health.cc
@@ -55,7 +54,6 @@ gossamer_layer(cluster_protocol
     links.h
     membership.h
     publish.h
-    forgotten_nodes.h
     recent_imports.h
     replica_migration.h
     replica_ring.h

@@ -26,6 +26,16 @@ bool IsSilent(const Turn& t) {
          !s.rules.bugs.Has(Bug::kSilentClaimantServes);
 }
 
+// The members of a forgotten shard can be a majority of its committee. No voter connects to them,
+// but after a start it takes a node timeout to suspect the voters.
+bool AwaitsFirstQuorum(const Turn& t) {
+  const State& s = t.s;
+  if (s.health.ok || t.ms - s.restarted > 2 * s.timeout_ms()) return false;
+  return std::ranges::count_if(s.peers.order(), [&s](NodeKey node) {
+           return s.peers.IsVoting(node) && (node == s.myself || s.peers.HasInLink(node));
+         }) < s.quorum();
+}
+
 }  // namespace
 
 void CountVoters(State& s) {
@@ -56,7 +66,8 @@ void UpdateClusterState(Turn& t) {
   // A minority cannot mark the other voters FAIL, but their slots are not covered either.
   const bool needs_majority = !has_term || s.options.require_full_coverage;
   // The rejoin delay keeps other silent primaries down, but does not apply to a term holder.
-  const bool isolated = h.reachable < s.quorum() || (s.holds_sync_term() && IsSilent(t));
+  const bool isolated =
+      h.reachable < s.quorum() || (s.holds_sync_term() && (IsSilent(t) || AwaitsFirstQuorum(t)));
   if (isolated && needs_majority && !s.rules.bugs.Has(Bug::kMinorityServes)) {
     reason = StateReason::kMinority;
     h.minority = t.ms;

@@ -29,6 +29,16 @@ bool CheckIdentity(Turn& t, LinkId link, const Message& message);
 void UpdateAddress(Turn& t, LinkId link, const LinkPeer& peer, NodeKey sender,
                    const Header& header);
 
+// A node that an operator has removed must not bring itself back, since its old claim could win
+// slots that were restored elsewhere. DEVIATION: Valkey accepts its repeated MEET. SOURCE:
+// core/cluster/PROTOCOL.md 5.4.
+
+// Adds the node to State::forgotten_nodes, which keeps the latest 1024.
+void RememberForgotten(State& s, const NodeName& name);
+// Handles a heartbeat on an inbound link that belongs to no node. Returns false, having done
+// nothing, unless the sender has to stay out. `first`: it is the link's first message.
+bool TurnAwayForgotten(Turn& t, LinkId link, const Message& message, bool first);
+
 }  // namespace gossamer
 
 #endif  // GOSSAMER_CORE_CLUSTER_PROTOCOL_IDENTITY_H_

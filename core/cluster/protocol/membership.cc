@@ -5,7 +5,7 @@
 
 #include "core/cluster/protocol/data_check.h"
 #include "core/cluster/protocol/elections/manual_failover.h"
-#include "core/cluster/protocol/forgotten_nodes.h"
+#include "core/cluster/protocol/identity.h"
 #include "core/cluster/protocol/lease.h"
 #include "core/cluster/protocol/links.h"
 #include "core/cluster/protocol/roles.h"

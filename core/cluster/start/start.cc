@@ -6,7 +6,7 @@
 #include "core/cluster/protocol/data_check.h"
 #include "core/cluster/protocol/elections/parallel_elections.h"
 #include "core/cluster/protocol/epoch_request.h"
-#include "core/cluster/protocol/forgotten_nodes.h"
+#include "core/cluster/protocol/identity.h"
 #include "core/cluster/protocol/membership.h"
 #include "core/cluster/protocol/slot_ownership.h"
 #include "core/cluster/protocol/succession.h"

@@ -27,6 +27,16 @@ bool MayChangeRouting(const ClusterCommand& command) {
   });
 }
 
+void AddLoadProgress(const HostCommands::Parts& parts, ServerFacts* facts) {
+  if (const StartLoader* loader = parts.loader->get()) {
+    facts->load = {loader->began().wall.ms() / 1000, loader->total_bytes(), loader->read_bytes()};
+  }
+  if (const SyncLoader* loader = parts.primary->loader()) {
+    facts->load = {loader->began().wall.ms() / 1000, loader->total_bytes(), loader->read_bytes(),
+                   loader->memory_bytes()};
+  }
+}
+
 }  // namespace
 
 HostCommands::HostCommands(ServerConfig* config, const Environment& env)
@@ -125,13 +135,7 @@ void HostCommands::RunInfo(Call& call) {
   facts.backlog_bytes = config_.backlog_bytes;
   std::vector<std::string> sections;
   for (const std::string_view word : call.words.subspan(1)) sections.push_back(Lower(word));
-  if (const StartLoader* loader = parts_.loader->get()) {
-    facts.load = {loader->began().wall.ms() / 1000, loader->total_bytes(), loader->read_bytes()};
-  }
-  if (const SyncLoader* loader = parts_.primary->loader()) {
-    facts.load = {loader->began().wall.ms() / 1000, loader->total_bytes(), loader->read_bytes(),
-                  loader->memory_bytes()};
-  }
+  AddLoadProgress(parts_, &facts);
   facts.aof = parts_.append_only->Facts();
   facts.defrag = parts_.defrag->Facts(call.data.now.mono);
   facts.sync = parts_.sync->status();

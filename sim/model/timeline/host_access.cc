@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "core/cluster/settings/config_options.h"
+#include "core/node/sync/sync_host.h"
+#include "core/sync/command_checks.h"
 #include "sim/clients/operators.h"
 #include "sim/model/common/kinds.h"
 #include "sim/model/host/data_nodes.h"
@@ -81,6 +83,15 @@ std::string HostAccess::Command(NodeIndex node, std::vector<std::string> words) 
 }
 
 std::string HostAccess::Replicate(NodeIndex node, NodeIndex primary) {
+  // The command goes straight to the member, so the data node's check has to be applied here.
+  auto* const nodes = hosts_->data_nodes();
+  NodeProcess* const process = nodes == nullptr ? nullptr : nodes->machines().process(node.value);
+  if (process != nullptr && process->data().sync().has_record()) {
+    const auto& facts = process->data().sync().participant().facts();
+    const absl::Status able = sync_replication::CheckLeaveShard(facts, facts.data);
+    if (!able.ok() && !facts.view.IsMember(ContactOf(primary).id))
+      return std::string(able.message());
+  }
   return Command(node, {"REPLICATE", ContactOf(primary).id});
 }
 

@@ -10,7 +10,7 @@ cluster:
   config: {cluster-manual-failover-timeout: 1s, cluster-node-timeout: 1s}
 disk: {fsync: 200ms}
 replication: {lag: 200ms}
-workload: {clients: 2, rate: 20, keys: 30, reads: 30%, persistence: none, server: {rdb-key-save-delay: 20000, repl-diskless-sync-delay: 1, replica-serve-stale-data: no, save: 1 1}, mixed: {clients: 4, rate: 20, tags: 3}}
+workload: {clients: 2, rate: 20, keys: 30, reads: 30%, persistence: none, server: {cluster-discard-backups: 0, rdb-key-save-delay: 20000, repl-diskless-sync-delay: 1, replica-serve-stale-data: no, save: 1 1}, mixed: {clients: 4, rate: 20, tags: 3}}
 duration: 18s
 timeline:
   - {at: 3.349s, action: migrate-slots, target: {role: primary, shard: 2}, mode: atomic, to: {role: primary, shard: 0}, slots: 11000}

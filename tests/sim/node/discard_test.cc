@@ -86,7 +86,7 @@ TEST(DiscardGateTest, AReplicaSavesItsDataBeforeItCopiesAnEmptyPrimaryAndKeepsTh
 TEST(DiscardGateTest, AReplicaSavesWhenItLeavesAPrimaryThatHasJustDied) {
   Shard shard;
   shard.Write(10);
-  shard.Do(ActionKind::kReplicate, 3, 0);
+  shard.Do(ActionKind::kCommand, 3, 0, "CLUSTER REPLICATE");
   shard.Wait(Millis(2400));
   shard.Kill({0});
   ClaimSlots(&shard, "0", "5460");
@@ -132,7 +132,7 @@ TEST(DiscardGateTest, AFailoverAndAnOperatorsCommandNeedNoBackup) {
   shard.Expect(3, 10);
   shard.Kill({3});
   shard.Wait(Seconds(3));
-  shard.Do(ActionKind::kReplicate, 0, 1);
+  shard.Do(ActionKind::kCommand, 0, 1, "CLUSTER REPLICATE");
   shard.Wait(Seconds(8));
   ExpectBackups(&shard, 0, 0);
   const auto keys = shard.Call(0, {"DBSIZE"});

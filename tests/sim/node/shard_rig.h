@@ -55,9 +55,10 @@ class Shard {
   void FillDisk(int64_t node, Duration time) {
     Add(Lasting(Fault(FaultKind::kDiskFull, Next(), {node}), time));
   }
-  void Do(ActionKind kind, int64_t node, int64_t to) {
+  void Do(ActionKind kind, int64_t node, int64_t to, const std::string& command = "") {
     TimelineItem item = Action(kind, Next(), {node});
     item.to = Action(kind, {}, {to}).target;
+    item.command = command;
     Add(item);
   }
   void Inspect(std::function<void()> task) { rig.At(Next(), std::move(task)); }
