@@ -292,7 +292,7 @@ TEST(ForgetTest, RemovesAndBlocks) {
   EXPECT_EQ(Say(&c, {"FORGET", Id("b")}), "-ERR Unknown node " + Id("b"));
   c.EndBatch();
   ASSERT_EQ(c.All<Persist>().size(), 1u);
-  EXPECT_FALSE(c.All<Persist>()[0].fsync);
+  EXPECT_TRUE(c.All<Persist>()[0].fsync);
 }
 
 // ---- REPLICATE, FAILOVER, RESET ----

@@ -110,12 +110,13 @@ TEST(DataCheckTest, AReplicaWithKeysAtOffsetZeroIsNewerThanAnEmptyPrimary) {
   EXPECT_EQ(x.newer(), x.r);
 }
 
+// Only Valkey and Redis, which send no status, use the bus while they load their files.
 TEST(DataCheckTest, WaitsForAReplicaThatIsStillLoading) {
   Restarted x;
   x.Report(x.sibling, {kLoadedOffset});
   x.c.Deliver(x.r, MessageType::kPing, [](Message* m) {
     m->header.repl_offset = 0;
-    m->header.status = status_bit::kEmpty | status_bit::kUnsynced;
+    m->header.status = 0;
   });
   x.Wait(Seconds(5));
   EXPECT_FALSE(x.serves());

@@ -358,6 +358,10 @@ TEST(BlacklistTest, ForgottenNodesComeBackByMeetButNotByGossip) {
   c.Deliver(a, MessageType::kPing, introduce);
   EXPECT_FALSE(c.peers().Contains(x));
   c.Deliver(x, MessageType::kMeet);
+  EXPECT_EQ(c.peers().size(), 2U) << "a MEET on a link in use is not an operator's";
+  const LinkId link = c.Accept();
+  c.s().silent_links.push_back({link, c.ms()});
+  c.DeliverOn(link, c.Make(x, MessageType::kMeet, nullptr));
   EXPECT_EQ(c.peers().size(), 3u) << "MEET is above the blacklist";
   c.Advance(Seconds(60));
   c.Deliver(a, MessageType::kPing, introduce);
