@@ -96,7 +96,9 @@ class ReplicationTest(case.Case):
         until(lambda: ours.replication()["master_link_status"] == "down", "us to notice")
         first.start()
         self.until_in_step(ours, first)
-        self.assertEqual(sync_counts(first)["sync_full"], 1)
+        # The replica has the last copy, which it saves before it accepts the empty snapshot.
+        self.assertIn("The dataset was saved to", ours.log())
+        self.assertEqual(sync_counts(first)["sync_full"], 2)
         until(lambda: first.info()["cluster_state"] == "ok", "the restarted primary to serve")
         self.write(first)
         self.until_in_step(ours, first, 50000)

@@ -110,7 +110,8 @@ CommandReply ReplicateCommand(CommandCall& call) {
   // The data here have another history than the new primary's, so they are replaced.
   BecomeReplicaOf(call.t, node, /*close_slots=*/true, /*full_sync=*/true);
   // A node that came back from a power loss as a primary could not use the copy that it has.
-  if (s.rules.leases) call.t.Todo(todo::kFsync);
+  // The delay would hide the planted bug.
+  if (s.rules.leases && !s.rules.bugs.Has(Bug::kEmptyClaimBelieved)) call.t.Todo(todo::kFsync);
   call.t.Todo(todo::kUpdateState | todo::kSave |
               (s.rules.bump_broadcasts ? todo::kBroadcastPong : 0));
   return CommandReply::Ok();

@@ -26,13 +26,14 @@ bool IsSilent(const Turn& t) {
          !s.rules.bugs.Has(Bug::kSilentClaimantServes);
 }
 
-// The members of a forgotten shard can be a majority of its committee. No voter connects to them,
+// The members of a forgotten shard can be a majority of its committee. No voter answers them,
 // but after a start it takes a node timeout to suspect the voters.
 bool AwaitsFirstQuorum(const Turn& t) {
   const State& s = t.s;
   if (s.health.ok || t.ms - s.restarted > 2 * s.timeout_ms()) return false;
   return std::ranges::count_if(s.peers.order(), [&s](NodeKey node) {
-           return s.peers.IsVoting(node) && (node == s.myself || s.peers.HasInLink(node));
+           return s.peers.IsVoting(node) &&
+                  (node == s.myself || s.peers.data_received_ms(node) > s.restarted);
          }) < s.quorum();
 }
 

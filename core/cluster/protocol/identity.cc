@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <variant>
 
 #include "core/cluster/protocol/failure_detector.h"
 #include "core/cluster/protocol/heartbeat.h"
@@ -38,13 +39,23 @@ void MarkMismatch(Turn& t, NodeKey node, NodeKey answered) {
   t.Todo(todo::kSave | todo::kUpdateState);
 }
 
-// True if the sender's primary is no member, and its slots have another owner.
-bool NamesReassignedSlots(const State& s, const Header& header) {
-  if (header.replicaof.valid() && s.peers.Contains(header.replicaof)) return false;
-  bool reassigned = false;
-  s.slots.ForEachOwner(header.slots->set(),
-                       [&](SlotRange, NodeKey owner) { reassigned = reassigned || owner.valid(); });
-  return reassigned;
+enum class SlotsFate : uint8_t { kInItsShard, kUnassigned, kReassigned };
+
+// Says what has become of the slots that a forgotten node names in its heartbeat.
+SlotsFate FateOfSlots(const State& s, const Message& message) {
+  const Header& header = message.header;
+  if (header.slots->count() == 0 ||
+      (header.replicaof.valid() && s.peers.Contains(header.replicaof)))
+    return SlotsFate::kInItsShard;
+  const ExtensionsRef& extensions = std::get<Heartbeat>(message.body).extensions;
+  const ShardId* const shard = extensions ? extensions->valid_shard_id() : nullptr;
+  SlotsFate fate = SlotsFate::kUnassigned;
+  s.slots.ForEachOwner(header.slots->set(), [&](SlotRange, NodeKey owner) {
+    if (!owner.valid() || fate == SlotsFate::kReassigned) return;
+    const bool successor = shard != nullptr && s.peers.facts(owner).shard_id == *shard;
+    fate = successor ? SlotsFate::kInItsShard : SlotsFate::kReassigned;
+  });
+  return fate;
 }
 
 }  // namespace
@@ -131,14 +142,15 @@ bool TurnAwayForgotten(Turn& t, LinkId link, const Message& message, bool first)
   const NodeName name = s.tables->pool.names().name(header.sender);
   if (std::ranges::count(s.forgotten_nodes, name) == 0) return false;
   const bool gossamer = header.Signals(signal_bit::kLeases);
-  const bool reassigned = NamesReassignedSlots(s, header);
+  const SlotsFate fate = FateOfSlots(s, message);
+  const bool reassigned = fate == SlotsFate::kReassigned;
   // An operator's MEET opens a link of its own. So does Valkey's repeated MEET after a lost answer,
   // which must not bring back a shard whose slots have been restored elsewhere.
   if (first && message.type == MessageType::kMeet && (gossamer || !reassigned)) return false;
   // Without answers it finds itself in a minority, and neither serves its old slots nor follows
   // their new owner.
   const bool ignored =
-      reassigned || (gossamer && header.slots->count() != 0 && !Blacklisted(t, name));
+      reassigned || (gossamer && fate == SlotsFate::kUnassigned && !Blacklisted(t, name));
   // Gossip would lead it to newer nodes, which do not know that it was forgotten.
   if (!ignored && message.type != MessageType::kPong) SendOn(t, link, MakeNotice(t, kNoKey, 0));
   return true;
