@@ -440,7 +440,7 @@ class SnapshotTest(Standalone):
 
 class ClusterTest(case.Case):
     def test_keys_of_a_slot_that_left_stay_in_the_snapshot_and_go_at_the_next_start(self):
-        source, target = self.fleet.ours(save=""), self.fleet.ours(save="")
+        source, target = self.fleet.ours(save="", cluster_discard_backups=0), self.fleet.ours(save="")
         self.fleet.form([source, target])
         # The slots of b and c, 3300 and 7365, are both the source's.
         source("SET", "b", 1)
