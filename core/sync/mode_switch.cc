@@ -218,6 +218,9 @@ absl::Status ModeSwitch::CheckEnable(const DataView& data) const {
 }
 
 bool ModeSwitch::CreateIfDue() {
+  // Tools close a slot for a moment while they repair it, and between the slots of a resharding.
+  constexpr Duration kQuietAfterOpenSlot = Seconds(2);
+  if (requested() && facts_.data.open_slot) create_at_ = facts_.now + kQuietAfterOpenSlot;
   const bool is_new = mode_ == Mode::kCreating;
   const bool due = is_new
                        ? !facts_.data.busy

@@ -293,10 +293,13 @@ void AddTimelineRules(Json* schema) {
   (*schema)["oneOf"] = OneOfKeys({"fault", "action"});
   Json& rules = (*schema)["allOf"] = Json::array();
   for (const KindInfo& kind : FaultKinds()) {
-    rules.push_back(KindRule("fault", kind, {"at", "when", "delay", "every", "times", "fault"}));
+    rules.push_back(KindRule(
+        "fault", kind, {"at", "when", "delay", "every", "times", "fault", "procedure", "during"}));
   }
   for (const KindInfo& kind : ActionKinds()) {
-    rules.push_back(KindRule("action", kind, {"at", "when", "delay", "every", "times", "action"}));
+    rules.push_back(
+        KindRule("action", kind,
+                 {"at", "when", "delay", "every", "times", "action", "procedure", "during"}));
   }
 }
 
