@@ -147,9 +147,11 @@ class WriteJudge {
     }
     const bool kept = history_.survived(version);
     result_.kept_writes.Count(kept || permitted == nullptr ? "" : permitted);
-    if (permitted != WriteHistory::kDeleted && permitted != kMaybeEvicted && knows_faults() &&
-        (kept || readings_.healed.contains(write.key)))
-      emptied_.Add(write, kept);
+    if (knows_faults() && (kept || readings_.healed.contains(write.key))) {
+      using enum EmptiedShards::Fate;
+      const bool deleted = permitted == WriteHistory::kDeleted || permitted == kMaybeEvicted;
+      emptied_.Add(write, deleted ? kDeleted : kept ? kKept : kLost);
+    }
     if (kept) {
       if (!readings_.at_end.contains(write.key)) ++result_.out_of_reach;
     } else if (permitted == kUndecided && !readings_.searched_all_nodes) {
@@ -178,7 +180,7 @@ class WriteJudge {
   LossRules rules_;
   const std::vector<uint32_t> first_without_;
   std::vector<bool> read_earlier_;  // by version: before the healing, or from another node
-  EmptiedShards emptied_{evidence_.log};
+  EmptiedShards emptied_{evidence_.log, history_};
 };
 
 }  // namespace

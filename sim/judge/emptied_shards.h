@@ -14,11 +14,14 @@ namespace gossamer::sim::judge {
 
 class EmptiedShards {
  public:
-  // `log` outlives it.
-  explicit EmptiedShards(const RunLog& log) : log_(log) {}
+  // The arguments outlive it.
+  EmptiedShards(const RunLog& log, const WriteHistory& history) : log_(log), history_(history) {}
+
+  // kDeleted: a command or eviction can explain why the write is missing.
+  enum class Fate : uint8_t { kKept, kLost, kDeleted };
 
   // REQUIRES: the write was acknowledged, and its key could be read.
-  void Add(const WriteHistory::Write& write, bool kept);
+  void Add(const WriteHistory::Write& write, Fate fate);
   // Returns the nodes whose start or promotion before `end` has emptied their shard.
   std::vector<uint32_t> Find(Instant end) const;
 
@@ -26,9 +29,14 @@ class EmptiedShards {
   struct Oldest {
     Instant lost = kNever;
     Instant kept = kNever;
+    Instant deleted = kNever;
   };
 
+  // Says whether the shard had keys before that entry, and its new primary began without any.
+  bool KeyCountFellToZero(const LogEntry& takeover) const;
+
   const RunLog& log_;
+  const WriteHistory& history_;
   // By shard, then by the time at which the writes' slots left it.
   std::map<uint32_t, std::map<Instant, Oldest>> writes_;
 };

@@ -4,13 +4,14 @@
 
 namespace gossamer::sim::judge {
 
-void Evictions::OnSample(Instant at, uint32_t node, EvictionState state) {
+int64_t Evictions::OnSample(Instant at, uint32_t node, EvictionState state) {
   const LastSample last = std::exchange(last_[node], {at, state});
   // CONFIG RESETSTAT lowers the counter, and the number is then unknown.
   const int64_t keys = state.evicted_keys - last.state.evicted_keys;
   if (keys < 0) periods_.push_back({node, last.at, at});
   // A sample comes from a copy of the process, which may evict a key before the node does.
   if (keys > 0) periods_.push_back({node, last.at, at + Seconds(1), keys});
+  return keys;
 }
 
 void Evictions::OnStop(Instant at, uint32_t node) {

@@ -15,6 +15,7 @@ namespace gossamer::sim::judge {
 struct EvictionState {
   int64_t evicted_keys = 0;
   bool near_limit = false;  // it uses half of maxmemory
+  int64_t keys = -1;        // in the database; -1 if that is not known
 };
 
 class Evictions {
@@ -26,7 +27,8 @@ class Evictions {
     int64_t keys = 0;  // 0: the node was near its limit, and could not be asked afterwards
   };
 
-  void OnSample(Instant at, uint32_t node, EvictionState state);
+  // Returns how many keys the node has evicted since its last sample; negative if that is unknown.
+  int64_t OnSample(Instant at, uint32_t node, EvictionState state);
   void OnStop(Instant at, uint32_t node);
   std::vector<Period> Periods() const;
 

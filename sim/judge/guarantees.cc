@@ -100,6 +100,13 @@ Persistence ConfiguredPersistence(const WorkloadSpec& spec) {
   return persistence;
 }
 
+bool StartsBetween(const RunLog& log, uint32_t node, Instant from, Instant to) {
+  return std::ranges::any_of(log.changes(), [&](const LogEntry& entry) {
+    return entry.kind == LogEntry::Kind::kStart && entry.node == node && from <= entry.at &&
+           entry.at < to;
+  });
+}
+
 bool HasReliableMachines(const Scenario& s) {
   const auto breaks_link = [](const NodeOverride& one) { return one.link_down_for.has_value(); };
   return s.start == StartKind::kFormed && s.cpu.preset == "none" && s.loss.value == 0 &&
@@ -119,10 +126,6 @@ Guarantees::Guarantees(const Scenario& scenario)
   const auto mentions = [text = SettingsText(scenario)](std::string_view part) {
     return text.find(part) != std::string::npos;
   };
-  for (const TimelineItem& item : scenario.timeline) {
-    for (const auto& [name, value] : item.server) Weaken(name, Lower(value), &persistence);
-    if (item.server.contains("appendonly")) persistence = {};
-  }
   evicts = mentions("allkeys-") && mentions("maxmemory ");
   needs_replicas = mentions("min-sync-replicas");
   has_witnesses = !mentions("sync-witnesses");
@@ -148,12 +151,20 @@ Persistence Guarantees::PersistenceOf(const RunLog& log, uint32_t node, Instant 
                                       Instant since) const {
   Persistence weakest = persistence;
   for (const ConfigChange& change : log.config_changes()) {
-    if (change.node == node && change.name == "appendfsync" && change.at < since &&
-        weakest.aof != Aof::kOff && log.Count({LogEntry::Kind::kStart}, node, change.at, at) == 0) {
+    if (change.node != node) continue;
+    if (change.in_file) {
+      // The edit also decides what the next start loads.
+      if (StartsBetween(log, node, at, change.at)) continue;
+      // A server that starts with a new append-only file ignores its snapshot.
+      if (change.name == "appendonly" && change.value == "yes")
+        weakest.loads_snapshot = weakest.saves_at_shutdown = false;
+    } else if (change.at > at + step) {
+      continue;  // the reply to the command arrives after it has taken effect
+    } else if (change.name == "appendfsync" && change.at < since && weakest.aof != Aof::kOff &&
+               !StartsBetween(log, node, change.at, at)) {
       weakest.aof = AofOf(change.value);
     }
-    // The reply to the command arrives after it has taken effect.
-    if (change.node == node && change.at <= at + step) Weaken(change.name, change.value, &weakest);
+    Weaken(change.name, change.value, &weakest);
   }
   return weakest;
 }

@@ -24,7 +24,7 @@ class LossPolicy {
   std::string_view MayLose(Slot slot, Instant seen_at, Instant missed_at) const {
     using enum Hazard;
     return hazards_.ForSlot(
-        {kAcceptedLoss, kSyncDisabled, kReset, kManualSlots, kCorruptMessage, kRestoredAlone}, slot,
+        {kAcceptedLoss, kSyncDisabled, kManualSlots, kCorruptMessage, kRestoredAlone}, slot,
         seen_at, missed_at);
   }
 

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "sim/judge/copy_tracker.h"
+#include "sim/judge/loss_policy.h"
 
 namespace gossamer::sim::judge {
 namespace {
@@ -90,11 +91,9 @@ std::vector<size_t> LossRules::Situation(const WriteHistory::Write& write, Obser
 }
 
 Ruling LossRules::OnMissingSynchronous(const WriteHistory::Write& write, Observation first) const {
-  using enum Hazard;
-  return {
-      ReasonOrNull(hazards_.ForSlot({kAcceptedLoss, kSyncDisabled, kManualSlots, kCorruptMessage},
-                                    write.slot, write.run_at, first.at)),
-      first, "with synchronous replication"};
+  return {ReasonOrNull(
+              LossPolicy(&hazards_, /*strict=*/true).MayLose(write.slot, write.run_at, first.at)),
+          first, "with synchronous replication"};
 }
 
 Ruling LossRules::OnMissing(const WriteHistory::Write& write, Observation first, Observation last) {
@@ -169,9 +168,6 @@ const char* LossRules::OnUnreadable(const WriteHistory::Write& write) const {
   std::string_view hazard =
       hazards_.ForSlot({kPrimaryForgotten, kCorruptMessage}, write.slot, {}, kNever);
   if (hazard.empty()) hazard = hazards_.ForSlot({kManualSlots}, write.slot, write.run_at, kNever);
-  // An operator may have moved a required replica to another shard.
-  if (hazard.empty() && guarantees_.needs_replicas)
-    hazard = hazards_.ForSlot({kMembership}, write.slot, {}, kNever);
   // Any node may be a witness of a synchronous shard.
   if (hazard.empty() && synchronous)
     hazard = hazards_.ForNode({kCorruptMessage}, HazardLog::kAnyNode, {}, kNever);

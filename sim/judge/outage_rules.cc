@@ -119,6 +119,8 @@ void OutageRules::FindShardsWithoutCopy(const WriteHistory& history) {
     const NodeStatus before = std::exchange(nodes[entry.node], entry.status);
     Instant& until = primary_until[entry.node];
     if (before.running && before.is_primary) until = entry.at;
+    if (entry.kind == LogEntry::Kind::kReplicateCommand && guarantees_.needs_replicas)
+      without_copy_.insert(entry.other);
     if (!DestroysCopy(entry)) continue;
     const bool was_required =
         entry.kind == LogEntry::Kind::kStateDeleted && guarantees_.needs_replicas;

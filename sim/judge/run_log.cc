@@ -70,7 +70,7 @@ void RunLog::Add(LogEntry::Kind kind, Instant at, uint32_t node, uint32_t other)
 
 void RunLog::AddSample(Instant at, const Sample& sample) {
   NodeStatus& status = nodes_[sample.node];
-  evictions_.OnSample(at, sample.node, sample.eviction);
+  const int64_t evicted_keys = evictions_.OnSample(at, sample.node, sample.eviction);
   // A server may announce a role before its data plane has taken it.
   if (sample.is_primary != status.is_primary) return;
   status.link_up = sample.link_up;
@@ -81,7 +81,9 @@ void RunLog::AddSample(Instant at, const Sample& sample) {
                       .node = sample.node,
                       .stream = HashText(sample.replication_id),
                       .offset = sample.offset,
-                      .status = status});
+                      .status = status,
+                      .keys = sample.eviction.keys,
+                      .evicted_keys = evicted_keys});
 }
 
 void RunLog::AddTransfers(Instant at, uint32_t from, uint32_t to, const SlotSet& slots) {

@@ -104,10 +104,11 @@ struct LogEntry {
     kForcedFailoverCommand,
     kShutdownCommand,  // or signal
     kSave,
-    kKeysDeleted,   // the key `other`, or kAllKeys
-    kDataRestored,  // its data files are replaced by a copy
-    kRemoval,       // kStateDeleted follows
-    kSeatsMoved,    // an operator has seen that no committee names a removed node
+    kKeysDeleted,       // the key `other`, or kAllKeys
+    kDataRestored,      // its data files are replaced by a copy
+    kReplicateCommand,  // that has taken the node out of the shard `other`
+    kRemoval,           // kStateDeleted follows
+    kSeatsMoved,        // an operator has seen that no committee names a removed node
   };
   using Kinds = std::initializer_list<Kind>;
 
@@ -121,6 +122,9 @@ struct LogEntry {
   uint64_t stream = 0;  // of a sample: a hash of the replication ID
   int64_t offset = 0;
   NodeStatus status = {};  // of the node afterwards
+  // Of a sample: the node's keys, and those that it has evicted since its last one; or negative.
+  int64_t keys = -1;
+  int64_t evicted_keys = -1;
 };
 
 struct Migration {
@@ -133,12 +137,14 @@ struct Migration {
   Instant claimed_at = began;  // of the latest claim
 };
 
-// A CONFIG SET that has succeeded. The name and the value are in lower case.
+// A CONFIG SET that has succeeded, or an edit of the file. The name and the value are in lower
+// case.
 struct ConfigChange {
   Instant at;
   uint32_t node = 0;
   std::string name;
   std::string value;
+  bool in_file = false;
 };
 
 // A step of a procedure that has taken time.

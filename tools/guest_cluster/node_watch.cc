@@ -342,8 +342,8 @@ void NodeWatch::ReadStatus(const std::string& info) {
 std::optional<sim::judge::Sample> NodeWatch::Sample(const std::vector<std::string>& keys) const {
   const std::optional<Instant> wakes = machine_.running() ? machine_.SleepsUntil() : std::nullopt;
   if (!wakes || *wakes <= now() + kTimerSlack || probes_hang_) return std::nullopt;
-  const std::vector<std::string_view> status = {"INFO",   "replication", "persistence",
-                                                "memory", "stats",       "sync"};
+  const std::vector<std::string_view> status = {"INFO",  "replication", "persistence", "memory",
+                                                "stats", "sync",        "keyspace"};
   std::vector<std::string_view> digest = {"DEBUG", "DIGEST-VALUE"};
   digest.insert(digest.end(), keys.begin(), keys.end());
   const auto port = (*world_.nodes)[node_].port;
@@ -363,6 +363,10 @@ std::optional<sim::judge::Sample> NodeWatch::Sample(const std::vector<std::strin
   };
   const bool near_limit =
       number("maxmemory") > 0 && number("used_memory") > number("maxmemory") / 2;
+  // "keys=12,expires=0,...", or nothing for an empty database.
+  const std::string database = InfoField(info, "db0");
+  const std::vector<std::string_view> counts = SplitWords(database, "=,");
+  const int64_t key_count = counts.size() < 2 ? 0 : ParseInteger(counts[1]).value_or(0);
   sim::judge::Sample sample{
       .node = node_,
       .is_primary = is("role", "master"),
@@ -371,7 +375,7 @@ std::optional<sim::judge::Sample> NodeWatch::Sample(const std::vector<std::strin
       .synchronous =
           is("sync_state", "serving") && is("sync_record_confirmed", "1") && is("sync_missing", ""),
       .awaits_term = is("sync_state", "waiting"),
-      .eviction = {number("evicted_keys"), near_limit},
+      .eviction = {number("evicted_keys"), near_limit, key_count},
       .replication_id = InfoField(info, "master_replid"),
       .offset = ParseInteger(offset).value_or(0),
       .previous_id = InfoField(info, "master_replid2"),

@@ -148,9 +148,12 @@ void RunLogger::OnSecond(Instant at) {
   if (at.us % kQuietInterval.us == Seconds(1).us) return SampleAll(at);
   std::set<uint32_t> changing;
   for (const judge::NodeStatus& status : log_.status()) {
-    if (status.running && !status.is_primary && !status.link_up &&
-        at < status.changed_at + kQuietInterval * 3)
-      changing.insert(status.shard);
+    const bool syncs =
+        !status.is_primary && !status.link_up && at < status.changed_at + kQuietInterval * 3;
+    // The number of its keys shows whether it has begun empty.
+    const bool takes_over =
+        side_.lists && status.is_primary && at <= status.changed_at + Seconds(1);
+    if (status.running && (syncs || takes_over)) changing.insert(status.shard);
   }
   Sample(at, changing);
 }
@@ -246,10 +249,21 @@ void RunLogger::OnProgress(Instant at, const Incident& incident) {
   SampleAll(at);
 }
 
+void RunLogger::NoteEditedFiles(Instant at, const Incident& incident) {
+  for (const auto& [name, value] : incident.item->server) {
+    for (const NodeInfo& node : infos_) {
+      // Nodes that are added later may get the same file.
+      if (!node.present || std::ranges::count(incident.victims, node.index) > 0)
+        log_.AddConfigChange({at, node.index.value, Lower(name), Lower(value), /*in_file=*/true});
+    }
+  }
+}
+
 void RunLogger::OnIncident(Instant at, const Incident& incident) {
   const TimelineItem& item = *incident.item;
   if (!incident.victims.empty()) procedures_.insert(item.is_step() ? item.procedure : "");
   if (item.Is(ActionKind::kCommand)) return OnCommandSent(at, incident);
+  NoteEditedFiles(at, incident);
   std::set<uint32_t> shards;
   for (const NodeIndex node : incident.victims) shards.insert(log_.status()[node.value].shard);
   Sample(at, shards);
@@ -403,6 +417,16 @@ void RunLogger::OnClusterCommand(Instant at, uint32_t node,
     log_.Add(
         arguments.size() == 2 ? EntryKind::kFailoverCommand : EntryKind::kForcedFailoverCommand, at,
         node);
+  }
+  if (IsCommand(arguments, "cluster replicate")) {
+    // The node may have changed its role before the reply.
+    const judge::NodeStatus& status = log_.status()[node];
+    const uint32_t primary = NodeNamed(arguments.back());
+    const uint32_t shard = status.is_primary || status.primary != primary
+                               ? status.shard
+                               : log_.ShardAt(node, status.changed_at - Micros(1));
+    if (primary == kNobody || log_.status()[primary].shard != shard)
+      log_.Add(EntryKind::kReplicateCommand, at, node, shard);
   }
   const uint32_t forgotten =
       IsCommand(arguments, "cluster forget") ? NodeNamed(arguments.back()) : kNobody;

@@ -66,6 +66,7 @@ class RunLogger final : public Observer {
   void UpdateRole(Instant at, uint32_t node);
   void OnCommandSent(Instant at, const Incident& incident);
   void OnClusterCommand(Instant at, uint32_t node, std::span<const std::string> arguments);
+  void NoteEditedFiles(Instant at, const Incident& incident);
   void NoteDeletions(Instant at, uint32_t node, std::span<const std::string> arguments);
 
   const Scenario& scenario_;

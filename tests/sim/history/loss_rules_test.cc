@@ -219,6 +219,29 @@ TEST(LossRulesTest, DeletingOneKeyExcusesNoOther) {
   EXPECT_EQ(rules.OnMissing(story.write, seen, seen).permitted, nullptr);
 }
 
+TEST(LossRulesTest, AnEditedFileAffectsOnlyWhatThatNodeLoadsNext) {
+  const auto after = [](const std::string& persistence, uint32_t node, const char* value,
+                        int64_t ms) {
+    Story story("persistence: " + persistence);
+    story.Restart(kShutdown, 20'000);
+    story.log.AddConfigChange({AtMs(ms), node, "appendonly", value, /*in_file=*/true});
+    return story.MissingOn(0) == kUnsavedReason;
+  };
+  EXPECT_TRUE(after("aof-always", 0, "no", 20'400));
+  EXPECT_TRUE(after("dumps", 0, "yes", 5000));
+  EXPECT_FALSE(after("aof-always", 0, "yes", 5000));
+  EXPECT_FALSE(after("aof-always", 2, "no", 5000));
+  EXPECT_FALSE(after("aof-always", 0, "no", 30'000));
+}
+
+TEST(LossRulesTest, OnlyTheDepartureOfARequiredReplicaLetsAShardStayDown) {
+  Story story("server: {sync-replication: yes, min-sync-replicas: 1}", /*gossamer=*/true);
+  story.hazards.Add({Hazard::kMembership, 0, AtMs(12'000), AtMs(22'000), SlotSet::All()});
+  EXPECT_FALSE(story.MayBeUnreadable());
+  story.log.Add(kReplicateCommand, AtMs(15'000), 1, 0);
+  EXPECT_TRUE(story.MayBeUnreadable());
+}
+
 TEST(LossRulesTest, EvictionExplainsAsManyKeysAsTheShardHasEvictedMeanwhile) {
   Story story("server: {maxmemory: 1mb, maxmemory-policy: allkeys-lru}");
   story.log.AddSample(AtMs(12'000), {.node = 0, .eviction = {0, true}});

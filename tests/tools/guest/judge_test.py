@@ -43,6 +43,14 @@ class Judge(Case):
                             replicas=0, persistence="aof-always", server=server)
         self.assertEqual(report["impact"]["emptied_shards"], [0])
 
+    def test_a_cache_that_evicts_all_old_keys_is_emptied_only_if_it_restarts_without_them(self):
+        server = {"maxmemory": "3mb", "maxmemory-policy": "allkeys-lru"}
+        for persistence, emptied in (("none", [0]), ("aof-everysec", [])):
+            self.scenario({"at": "5s", "fault": "kill", "target": {"node": 0}, "for": "300ms"}, duration="11s",
+                          cluster={"shards": 1, "replicas_per_shard": 0},
+                          workload={**CLIENTS, "rate": 40, "keys": 30, "value_size": 30000, "persistence": persistence, "server": server})
+            self.assertEqual(self.report(REDIS, code=len(emptied))["impact"].get("emptied_shards", []), emptied)
+
     def test_a_planned_failover_loses_nothing(self):
         report = self.check("replica-ignores-writes", "kept_writes", "lost after a planned failover", FAILOVER)
         self.assertEqual(report["impact"]["emptied_shards"], [0])
