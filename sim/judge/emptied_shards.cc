@@ -41,8 +41,8 @@ bool EmptiedShards::KeyCountFellToZero(const LogEntry& takeover) const {
   int64_t created = 0;
   for (uint32_t version = 1; version < history_.size(); ++version) {
     const WriteHistory::Write& write = history_.at(version);
-    if (write.node == takeover.node && write.depth == 1 && write.acknowledged_at >= takeover.at &&
-        write.run_at <= after->at)
+    if (write.node == takeover.node && write.depth == 1 && write.acknowledged_at != kNever &&
+        write.acknowledged_at >= takeover.at && write.run_at <= after->at)
       ++created;
   }
   return after->keys + after->evicted_keys <= created;
