@@ -201,6 +201,10 @@ void DisturbStep(const ClassSet& on, bool beyond, Rng* rng, Scenario* s) {
   const TimelineItem step = s->timeline[std::min(position, s->timeline.size() - 1)];
   // The faults can name only the nodes that exist by then.
   Scenario scratch = *s;
+  // Without the mode a shard relies on leases, so no clock may stop.
+  if (!beyond &&
+      std::ranges::count(s->timeline, "CLUSTER SYNC DISABLE", &TimelineItem::command) > 0)
+    scratch.workload->server.erase("sync-reads");
   scratch.timeline.resize(position);
   TimelineBuilder b(rng->Next64(), beyond, &scratch);
   scratch.timeline.clear();

@@ -273,7 +273,7 @@ void FixOpenSlot(Runbook* r) {
 
 void RestoreDisk(Runbook* r) {
   TimelineBuilder& b = r->builder();
-  const Shard& shard = r->AnyShard();
+  Shard& shard = r->AnyShard();
   const Runbook::Nodes node = {b.Chance(1, 2) ? shard.members[0] : b.Pick(shard.members)};
   const auto shut_down = [&] {
     r->Stop(FaultKind::kShutdown, node);
@@ -293,6 +293,8 @@ void RestoreDisk(Runbook* r) {
   r->Act(kRestart, NodeList(node)).pod.restore =
       whole ? PodSpec::Restore::kDisk : PodSpec::Restore::kData;
   r->AwaitReplicas(shard);
+  // A replica may have taken over, and later steps have to know the roles.
+  if (node[0] == shard.members[0] && shard.members.size() > 1) Promote(r, &shard, shard.members[1]);
 }
 
 void CloneDisk(Runbook* r) {
