@@ -243,7 +243,7 @@ DiscardReason PrimaryLink::ReasonToLeave() const {
 DiscardReason PrimaryLink::ReasonToReplace(const ReplicationPosition& snapshot) const {
   if (copies_) return DiscardReason::kSameHistory;
   if (full_sync_) return chosen_ == peer_ ? DiscardReason::kOperator : permit_;
-  if (claim_ != "") return DiscardReason::kRecord;
+  if (guard_ != nullptr && guard_->RecordCoversData()) return DiscardReason::kRecord;
   if (config_.cluster.data_check_timeout.us == 0) return DiscardReason::kOperator;
   // A primary that is still behind this node lacks some of its writes for certain.
   const bool continues =
@@ -252,7 +252,8 @@ DiscardReason PrimaryLink::ReasonToReplace(const ReplicationPosition& snapshot) 
 }
 
 bool PrimaryLink::MayReplaceData(DiscardReason reason, std::string_view cause) {
-  backup_cause_ = discards_.MayReplaceData(reason, cause) ? "" : cause;
+  backup_cause_ =
+      discards_.MayReplaceData(reason, cause, /*acknowledged=*/claim_ != "") ? "" : cause;
   return !awaits_backup();
 }
 

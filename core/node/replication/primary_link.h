@@ -38,6 +38,8 @@ class PrimaryLink final : private OutboundLink::Owner {
     // to a separate RDB file and calls OnDataSaved before it connects.
     virtual bool MustSaveData() const = 0;
     virtual void OnDataSaved() = 0;
+    // True if the primary's record shows that it has all writes that this node has acknowledged.
+    virtual bool RecordCoversData() const = 0;
 
    protected:
     ~Guard() = default;

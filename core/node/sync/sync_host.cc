@@ -424,6 +424,14 @@ void SyncHost::UpdateClaim() {
   parts_.primary->CheckClaim();
 }
 
+// A record says nothing about data from before its generation, such as the writes of a primary that
+// was promoted while the mode was being enabled, or those that ACCEPT-LOSS has given up.
+bool SyncHost::RecordCoversData() const {
+  using sync_replication::NextGeneration;
+  const uint64_t term = keeper_.DataTermOf(participant_.view().shard);
+  return followed_term_ && term != 0 && NextGeneration(term) == NextGeneration(*followed_term_);
+}
+
 bool SyncHost::MayAcknowledge() {
   if (!has_copy()) return true;
   // Data that have just become incomplete need a new copy ID first.

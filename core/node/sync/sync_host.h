@@ -136,6 +136,7 @@ class SyncHost final : private sync_replication::Participant::Host, private Prim
   bool MayAcknowledge() override;
   bool MayTakeOver() const override { return !has_record() || qualified(); }
   bool MustSaveData() const override { return keeper_.HasAbandonedData(); }
+  bool RecordCoversData() const override;
   void OnDataSaved() override { keeper_.SetDataTerm(data_.routing->shard_id, 0); }
 
   Instant Work();
