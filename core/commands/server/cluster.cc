@@ -126,9 +126,14 @@ bool LacksReplicas(Call& call) {
     call.reply.Error(kNoGoodReplicas);
     return true;
   }
-  const auto able = std::count_if(
-      call.data.followers.begin(), call.data.followers.end(),
-      [](const ConnectedReplica& one) { return one.online && one.version >= kFirstToObey; });
+  const auto able =
+      std::ranges::count_if(call.data.followers, [&call](const ConnectedReplica& one) {
+        // DEVIATION: Valkey waits for a dead replica until repl-timeout, even if it has been
+        // removed.
+        const bool removed = call.data.now.mono - one.acknowledged_at > Seconds(2) &&
+                             !one.node_id.empty() && !call.host.FindNode(one.node_id);
+        return one.online && one.version >= kFirstToObey && !removed;
+      });
   if (able == 0) return false;
   // While writes are paused the stream must not go on.
   if (WaitsForWrites(&call.data, &s)) return true;
