@@ -129,6 +129,9 @@ void HandleNormal(Turn& t, LinkId link, const LinkPeer& peer, const MessageRef& 
   const bool forged =
       header.sender == s.myself || (s.rules.links_keep_identity && !(header.sender == sender));
   const NodeKey known = forged ? kNoKey : sender;
+  if (!s.forgotten_nodes.empty() && known.valid() && AwaitsReadmission(s, known) &&
+      !Readmit(t, known, *message))
+    return;
   LearnCapabilities(t, link, known, header);
   if (known.valid()) {
     s.peers.SetDataReceived(known, t.ms);
@@ -200,6 +203,7 @@ void ClusterNode::OnLinkUp(Now now, LinkId link, const LinkPeer& peer, Effects* 
   if (!s.links.Contains(link)) return;
   const NodeKey node = s.links.peer(link);
   s.peers.ClearMark(node, mark::kRefuses);
+  s.health.voter_accepted = s.health.voter_accepted || s.peers.IsVoting(node);
   // A new link does not restart the clock by which the node is suspected.
   const bool was_pending = s.peers.PingPending(node);
   const MonoMs sent = was_pending ? s.peers.ping_sent_ms(node) : 0;

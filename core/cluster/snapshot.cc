@@ -225,7 +225,7 @@ void DescribeState(Archive& a, Self& s) {
   DescribeFencing(a, s.leases);
   a(s.absent_replicas, s.saves);
   DescribeTime(a, s.ring_since);
-  if (a.format() >= 10) a(s.forgotten_nodes);
+  if (a.format() >= 10) a(s.forgotten_nodes, s.health.voter_accepted);
 }
 
 // Fills the map of slots from the nodes' sets. False when two nodes have the same slot.

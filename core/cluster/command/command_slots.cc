@@ -70,6 +70,9 @@ CommandReply ChangeSlots(CommandCall& call, SlotChange change,
   CommandReply verdict = CheckSlots(s, change, ranges, &slots);
   if (!verdict.ok()) return verdict;
   if (change == SlotChange::kAdd) {
+    // DEVIATION: the releases reply OK, although no other node ever learns of a replica's slots.
+    if (s.rules.leases && s.i_am_replica())
+      return CommandReply::Error("Slots can be added only to a primary");
     std::erase_if(s.slots.importing(),
                   [&slots](const auto& entry) { return slots.test(entry.first); });
     GiveSlots(call.t, slots, s.myself);
@@ -289,19 +292,22 @@ CommandReply SetSlotCommand(CommandCall& call) {
   return reply;
 }
 
+namespace {
+
+// Any claim wins these slots of this node, whatever its epoch, and no others.
+CommandReply YieldSlotsCommand(CommandCall& call, SlotSet slots) {
+  State& s = call.t.s;
+  const SlotSet& mine = s.peers.facts(s.myself).slots->set();
+  slots &= mine;
+  s.slots.RenewClaims(mine);
+  s.slots.StopClaims(slots);
+  return CommandReply::Ok();
+}
+
 // DEVIATION: Valkey keeps its epoch if that is the highest. With a new one the claim is on disk
 // before the source hears of it and deletes its keys.
-CommandReply TakeSlotsCommand(CommandCall& call) {
+CommandReply TakeSlotsCommand(CommandCall& call, const SlotSet& slots) {
   State& s = call.t.s;
-  if (!call.Is(1, "take") || call.size() % 2 == 0) return NoDataPlane(call);
-  SlotSet slots;
-  for (size_t i = 3; i < call.size(); i += 2) {
-    SlotRange range;
-    const bool read =
-        ParseSlot(call.word(i), &range.first) && ParseSlot(call.word(i + 1), &range.last);
-    if (!read || range.first > range.last) return BadSlot();
-    slots.SetRange(range);
-  }
   const NodeKey source = FindLastingNode(s, call.word(2));
   if (!source.valid()) return UnknownNode(call.word(2));
   SlotSet foreign = slots;
@@ -318,9 +324,25 @@ CommandReply TakeSlotsCommand(CommandCall& call) {
   return CommandReply::Ok();
 }
 
+CommandReply MoveSlotsCommand(CommandCall& call) {
+  const bool takes = call.Is(1, "take");
+  if (!(takes || call.Is(1, "yield")) || call.size() % 2 == 0) return NoDataPlane(call);
+  SlotSet slots;
+  for (size_t i = 3; i < call.size(); i += 2) {
+    SlotRange range;
+    const bool read =
+        ParseSlot(call.word(i), &range.first) && ParseSlot(call.word(i + 1), &range.last);
+    if (!read || range.first > range.last) return BadSlot();
+    slots.SetRange(range);
+  }
+  return takes ? TakeSlotsCommand(call, slots) : YieldSlotsCommand(call, slots);
+}
+
+}  // namespace
+
 CommandReply SyncSlotsCommand(CommandCall& call) {
   const bool grants = call.Is(1, "grant");
-  if (!grants && !call.Is(1, "inquire") && !call.Is(1, "outbid")) return TakeSlotsCommand(call);
+  if (!grants && !call.Is(1, "inquire") && !call.Is(1, "outbid")) return MoveSlotsCommand(call);
   const NodeKey target = FindLastingNode(call.t.s, call.word(2));
   if (!target.valid()) return UnknownNode(call.word(2));
   if (grants) return PrepareGrant(call.t, target);

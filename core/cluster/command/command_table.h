@@ -88,11 +88,11 @@ CommandReply KeySlotCommand(CommandCall& call);
 CommandReply CountFailureReportsCommand(CommandCall& call);
 CommandReply ExplainCommand(CommandCall& call);
 CommandReply SaveConfigCommand(CommandCall& call);
-// SYNCSLOTS TAKE <source> <first> <last> ...: claims slots whose keys have all arrived.
-CommandReply TakeSlotsCommand(CommandCall& call);
-// Runs that, or SYNCSLOTS (INQUIRE|OUTBID) <target>, the two steps by which a source voids a claim
-// that has not arrived, or SYNCSLOTS GRANT <target>, by which it expects one. Only the data side
-// sends these; a client's SYNCSLOTS ends there.
+// Only the data side sends these; a client's SYNCSLOTS ends there.
+// - TAKE <source> <first> <last> ...: claims slots whose keys have all arrived.
+// - YIELD <own ID> <first> <last> ...: names the slots that the shard's record has given away.
+// - INQUIRE|OUTBID <target>: the two steps by which a source voids a claim that has not arrived.
+// - GRANT <target>: a source expects a claim.
 CommandReply SyncSlotsCommand(CommandCall& call);
 // Refuses commands that need keys, which the core does not have.
 CommandReply NoDataPlane(CommandCall& call);

@@ -26,15 +26,25 @@ bool IsSilent(const Turn& t) {
          !s.rules.bugs.Has(Bug::kSilentClaimantServes);
 }
 
-// The members of a forgotten shard can be a majority of its committee. No voter answers them,
-// but after a start it takes a node timeout to suspect the voters.
-bool AwaitsFirstQuorum(const Turn& t) {
+// The members of a forgotten shard can give their primary a lease or a term. The only sign is that
+// the voters accept its connections after a start, but do not answer.
+bool MayBeForgotten(const Turn& t, bool needs_majority) {
   const State& s = t.s;
-  if (s.health.ok || t.ms - s.restarted > 2 * s.timeout_ms()) return false;
-  return std::ranges::count_if(s.peers.order(), [&s](NodeKey node) {
-           return s.peers.IsVoting(node) &&
-                  (node == s.myself || s.peers.data_received_ms(node) > s.restarted);
-         }) < s.quorum();
+  if (!s.rules.leases || s.rules.bugs.Has(Bug::kForgottenNodeReturns) || s.restarted == kLongAgo ||
+      !s.i_am_voting())
+    return false;
+  if (s.health.ok && (needs_majority || !s.health.voter_accepted)) return false;
+  uint32_t heard = 0;
+  bool awaited = false;
+  for (const NodeKey node : s.peers.order()) {
+    if (!s.peers.IsVoting(node)) continue;
+    const bool answers = node == s.myself || s.peers.data_received_ms(node) > s.restarted;
+    heard += answers ? 1 : 0;
+    awaited = awaited || (!answers && !s.peers.Refuses(node));
+  }
+  if (needs_majority) return heard < s.quorum() && t.ms - s.restarted <= 2 * s.timeout_ms();
+  return heard == 1 && awaited &&
+         (s.health.voter_accepted || t.ms - s.restarted < kWritableDelayMs);
 }
 
 }  // namespace
@@ -67,11 +77,12 @@ void UpdateClusterState(Turn& t) {
   // A minority cannot mark the other voters FAIL, but their slots are not covered either.
   const bool needs_majority = !has_term || s.options.require_full_coverage;
   // The rejoin delay keeps other silent primaries down, but does not apply to a term holder.
-  const bool isolated =
-      h.reachable < s.quorum() || (s.holds_sync_term() && (IsSilent(t) || AwaitsFirstQuorum(t)));
-  if (isolated && needs_majority && !s.rules.bugs.Has(Bug::kMinorityServes)) {
-    reason = StateReason::kMinority;
-    h.minority = t.ms;
+  const bool isolated = h.reachable < s.quorum() || (s.holds_sync_term() && IsSilent(t));
+  if (!s.rules.bugs.Has(Bug::kMinorityServes)) {
+    if (isolated && needs_majority) h.minority = t.ms;
+    if ((isolated && needs_majority) ||
+        (reason == StateReason::kNone && MayBeForgotten(t, needs_majority)))
+      reason = StateReason::kMinority;
   }
   const bool ok = reason == StateReason::kNone;
   if (ok == h.ok) {

@@ -45,7 +45,8 @@ enum class SlotsFate : uint8_t { kInItsShard, kUnassigned, kReassigned };
 SlotsFate FateOfSlots(const State& s, const Message& message) {
   const Header& header = message.header;
   if (header.slots->count() == 0 ||
-      (header.replicaof.valid() && s.peers.Contains(header.replicaof)))
+      (header.replicaof.valid() && s.peers.Contains(header.replicaof) &&
+       !AwaitsReadmission(s, header.replicaof)))
     return SlotsFate::kInItsShard;
   const ExtensionsRef& extensions = std::get<Heartbeat>(message.body).extensions;
   const ShardId* const shard = extensions ? extensions->valid_shard_id() : nullptr;
@@ -130,9 +131,31 @@ void UpdateAddress(Turn& t, LinkId link, const LinkPeer& peer, NodeKey sender,
 void RememberForgotten(State& s, const NodeName& name) {
   constexpr size_t kMaxRemembered = 1024;
   if (!s.rules.forgotten_keep_away || s.rules.bugs.Has(Bug::kForgottenNodeReturns)) return;
+  std::erase(s.forgotten_nodes, name);
   if (s.forgotten_nodes.size() >= kMaxRemembered)
     s.forgotten_nodes.erase(s.forgotten_nodes.begin());
   s.forgotten_nodes.push_back(name);
+}
+
+bool AwaitsReadmission(const State& s, NodeKey node) {
+  // Only its own heartbeat gives such a node slots or a primary, so most nodes need no search.
+  return !s.forgotten_nodes.empty() && s.peers.slot_count(node) == 0 &&
+         !s.peers.facts(node).replicaof.valid() &&
+         std::ranges::count(s.forgotten_nodes, s.peers.name(node)) != 0;
+}
+
+bool Readmit(Turn& t, NodeKey node, const Message& message) {
+  State& s = t.s;
+  if (!IsHeartbeat(message.type)) return false;
+  const NodeName name = s.peers.name(node);
+  if (node != s.my_primary() && FateOfSlots(s, message) == SlotsFate::kReassigned) {
+    BlacklistAdd(t, name, s.options.blacklist_ttl);
+    RemoveNode(t, node);
+    return false;
+  }
+  std::erase(s.forgotten_nodes, name);
+  t.Todo(todo::kSave);
+  return true;
 }
 
 bool TurnAwayForgotten(Turn& t, LinkId link, const Message& message, bool first) {

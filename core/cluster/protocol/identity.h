@@ -35,6 +35,12 @@ void UpdateAddress(Turn& t, LinkId link, const LinkPeer& peer, NodeKey sender,
 
 // Adds the node to State::forgotten_nodes, which keeps the latest 1024.
 void RememberForgotten(State& s, const NodeName& name);
+// True for a forgotten node that gossip has introduced again, until its first heartbeat. The gossip
+// may follow an operator's MEET, or come from a member that was down during the FORGET.
+bool AwaitsReadmission(const State& s, NodeKey node);
+// Says whether that node's message may be used. If another shard has its slots, it is forgotten
+// again, which heartbeats pass on to the other members.
+bool Readmit(Turn& t, NodeKey node, const Message& message);
 // Handles a heartbeat on an inbound link that belongs to no node. Returns false, having done
 // nothing, unless the sender has to stay out. `first`: it is the link's first message.
 bool TurnAwayForgotten(Turn& t, LinkId link, const Message& message, bool first);

@@ -69,7 +69,6 @@ NodeKey AddNode(Turn& t, const NodeName& name, const Endpoint& endpoint, uint16_
     Refuse(t, introducer);
     return kNoKey;
   }
-  std::erase(s.forgotten_nodes, name);
   const auto kept = static_cast<uint16_t>(flags & ~(flag::kMyself | flag::kPfail));
   s.peers.Add(key, BlankFacts(t, endpoint), OneRole(kept), t.ms);
   // Intern took a reference for this call only; the table holds its own.

@@ -12,6 +12,7 @@
 #include "core/cluster/protocol/epochs.h"
 #include "core/cluster/protocol/failure_detector.h"
 #include "core/cluster/protocol/heartbeat.h"
+#include "core/cluster/protocol/identity.h"
 #include "core/cluster/protocol/links.h"
 #include "core/cluster/protocol/recent_imports.h"
 #include "core/cluster/protocol/roles.h"
@@ -76,10 +77,12 @@ void FollowOpenSlot(Turn& t, Slot slot, NodeKey new_owner) {
 }
 
 // Two members that take over without votes can choose the same epoch. If one of them dies before
-// they have resolved the collision, only the term of synchronous replication can decide.
+// they have resolved the collision, only the term of synchronous replication can decide. The same
+// holds for a replaced primary and the target of its last migration.
 bool YieldsToTerm(const State& s, NodeKey owner, NodeKey holder, Epoch epoch) {
-  return s.peers.facts(owner).config_epoch == epoch && s.SameShard(owner, holder) &&
-         s.peers.Has(owner, flag::kPfail | flag::kFail);
+  return s.peers.facts(owner).config_epoch == epoch &&
+         s.peers.Has(owner, flag::kPfail | flag::kFail) &&
+         (s.SameShard(owner, holder) || VotersInShardOf(s, owner) > 1);
 }
 
 // A replica can be elected in the epoch that its primary has taken but not yet announced. The tie
@@ -450,7 +453,7 @@ void TellOfMissedSlots(Turn& t, NodeKey candidate, const Header& request) {
 
 void HandleUpdate(Turn& t, NodeKey sender, const SlotUpdate& update) {
   State& s = t.s;
-  if (!s.peers.Contains(update.node)) return;
+  if (!s.peers.Contains(update.node) || AwaitsReadmission(s, update.node)) return;
   const Epoch known = s.peers.facts(update.node).config_epoch;
   if (known == update.config_epoch) {
     LearnMissedSlots(t, update);

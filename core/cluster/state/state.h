@@ -147,9 +147,10 @@ struct Health {
   MonoMs first_call = kLongAgo;
   MonoMs minority = kLongAgo;  // when this node was last in a minority
   bool safe_to_join = false;
-  uint32_t size = 0;          // voting primaries, whatever their health
-  uint32_t reachable = 0;     // of those with neither PFAIL nor FAIL
-  bool failed_owner = false;  // a node that is FAIL owns slots
+  uint32_t size = 0;            // voting primaries, whatever their health
+  uint32_t reachable = 0;       // of those with neither PFAIL nor FAIL
+  bool failed_owner = false;    // a node that is FAIL owns slots
+  bool voter_accepted = false;  // a connection of this process
 };
 
 // Counters of the bus. The last element of the arrays by message type counts unknown types.

@@ -65,7 +65,8 @@ sync_replication::ClusterView GossipView(const State& s, const Routing& routing,
          .linked = myself || s.peers.HasInLink(node),
          .offset = s.peers.repl_offset(node),
          .owns_slots = s.peers.IsVoting(node),
-         .replica_of = facts.replicaof.valid() ? s.peers.name(facts.replicaof).str() : ""});
+         .replica_of = facts.replicaof.valid() ? s.peers.name(facts.replicaof).str() : "",
+         .config_epoch = facts.config_epoch.value});
     const sync_replication::NodeView& added = view.nodes.back();
     if (added.shard != view.shard || !added.owns_slots) continue;
     ++owners;

@@ -67,6 +67,7 @@ void SlotHandover::Publish() {
 
 bool SlotHandover::Step() {
   EndExports();
+  YieldGivenSlots();
   if (!data_.commit.serving()) {
     link_ = nullptr;
     return false;
@@ -179,6 +180,27 @@ void SlotHandover::EndExports() {
       data_.migrations.Enter(one.get(), MigrationState::kSuccess);
     }
   }
+}
+
+// This needs no term: a replaced primary may have an epoch that the target's does not beat.
+void SlotHandover::YieldGivenSlots() {
+  const Routing& routing = *data_.routing;
+  const Record* const record = participant_.record();
+  if (record == nullptr) return;
+  const auto inputs = std::tie(data_.routing, record->term, record->version);
+  if (yielded_for_ == inputs) return;
+  yielded_for_ = inputs;
+  SlotSet slots;
+  if (IsInForce(record)) {
+    record->given.ForEach([&](Slot slot) {
+      if (routing.owner[slot] == routing.myself && !added_.test(slot)) slots.set(slot);
+    });
+  }
+  if (!std::exchange(yields_, !slots.empty()) && !yields_) return;
+  ClusterCommand command;
+  command.words = {"SYNCSLOTS", "YIELD", participant_.view().myself};
+  AppendSlotRanges(slots, &command.words);
+  env_.member->Command(command, {});
 }
 
 void SlotHandover::DeleteGivenKeys() {

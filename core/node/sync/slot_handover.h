@@ -42,6 +42,8 @@ class SlotHandover {
  private:
   using Record = sync_replication::Record;
 
+  void YieldGivenSlots();
+
   // REQUIRES for all of these: the node serves.
   const Record& proposed() const { return participant_.leader()->record(); }
   const Record& confirmed() const;
@@ -71,6 +73,9 @@ class SlotHandover {
 
   // Term, version and whether it was confirmed, of the record that the gate reflects.
   std::optional<std::tuple<uint64_t, uint64_t, bool>> published_;
+  // The routing, term and version from which the member last learned which slots it yields.
+  std::tuple<std::shared_ptr<const Routing>, uint64_t, uint64_t> yielded_for_;
+  bool yields_ = false;
   bool deletes_ = false;
   std::shared_ptr<const Routing> claimed_in_;  // the routing in which nothing is left to claim
   Instant next_claim_;

@@ -20,12 +20,26 @@ bool Candidate::Step() {
 
 bool Candidate::IsReady() {
   const Eligibility own = MayLead(facts_);
-  if (!own.qualified || facts_.now < next_election_) return false;
+  if (!own.qualified || facts_.now < next_election_ || IsReplaced()) return false;
   // A node that has restarted may have been replaced, and must not depose its successor.
   if (!facts_.view.settled && facts_.record()->primary != facts_.view.myself) return false;
   if (facts_.restart && own.ahead != nullptr) host_.Mark(RarePath::kSyncRestartedBehind);
   return !wait_.AwaitsOffsets(facts_, own.ahead) && own.ahead == nullptr &&
          !wait_.YieldsToReplicas(facts_);
+}
+
+// Gossip demotes neither of two members that have different slots. If both asked for terms, each
+// could end the other's before it is confirmed. The voters may refuse the earlier one the epoch
+// that it needs to claim the other's slots, so the later one leads.
+bool Candidate::IsReplaced() const {
+  const NodeView* const myself = facts_.view.Find(facts_.view.myself);
+  return myself != nullptr && facts_.view.FindSibling([&](const std::string& id) {
+    const NodeView& node = *facts_.view.Find(id);
+    const Answer* const answer = facts_.peers.AnswerOf(id);
+    return node.primary && !node.suspected && node.config_epoch > myself->config_epoch &&
+           answer != nullptr && (answer->serving || answer->changing) && !answer->needs_successor &&
+           !answer->cut_off;
+  }) != nullptr;
 }
 
 void Candidate::BeginElection(Request::Kind kind, uint64_t term) {
@@ -80,6 +94,7 @@ bool Candidate::NeedsSuccessor() const {
 }
 
 std::string Candidate::Missing() const {
+  if (IsReplaced()) return "another member has become the primary, and takes this node's slots";
   if (election_ || !facts_.restart) return ExplainElection(facts_);
   return facts_.LacksReplicas()
              ? kTooFewReplicas

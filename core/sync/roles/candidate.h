@@ -42,6 +42,7 @@ class Candidate {
 
  private:
   bool IsReady();
+  bool IsReplaced() const;
   void BeginElection(Request::Kind kind, uint64_t term);
   void AdvanceElection();
   void RetryAfter(Duration pause);

@@ -32,6 +32,7 @@ struct NodeView {
   int64_t offset = 0;  // the replication offset that it announces there
   bool owns_slots = false;
   std::string replica_of = {};
+  uint64_t config_epoch = 0;
 };
 
 struct ClusterView {
