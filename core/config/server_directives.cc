@@ -161,9 +161,10 @@ absl::Status SetRenamedCommands(const Words& words, ServerConfig* config) {
   return absl::OkStatus();
 }
 
+// A new name works like a password.
 std::string GetRenamedCommands(const ServerConfig& config) {
   const auto text = [](const auto& command) {
-    return command.first + " " + (command.second.empty() ? "\"\"" : command.second);
+    return command.first + " " + (command.second.empty() ? "\"\"" : "(redacted)");
   };
   return JoinedOf(config.renamed_commands, text, " ");
 }

@@ -35,7 +35,8 @@ std::string MonitorLine(const DataState& data, const Session& session,
                      std::string(6 - micros.size(), '0') + micros + " [" +
                      std::to_string(session.database.value) + " " +
                      (session.in_script() ? "lua" : address) + "]";
-  for (const std::string_view word : WithoutSecrets(words)) line += " " + QuoteWord(word);
+  for (const std::string_view word : WithoutSecrets(words, data.commands.OriginalName(words[0])))
+    line += " " + QuoteWord(word);
   return line + "\r\n";
 }
 

@@ -9,7 +9,8 @@
 namespace gossamer {
 
 void WriteHelp(Call& call) {
-  const Command& container = *call.data.commands.Find(call.words[0]);
+  const std::string_view name = call.command.name;
+  const Command& container = *call.data.commands.FindRow(name.substr(0, name.find('|')));
   std::vector<std::string> lines = {absl::AsciiStrToUpper(ToAbsl(container.name)) +
                                     " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:"};
   for (const Command* entry : call.data.commands.SubcommandsOf(container)) {

@@ -7,6 +7,7 @@
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
 #include "core/commands/dispatch/call.h"
+#include "core/commands/dispatch/dispatch.h"
 
 namespace gossamer {
 namespace {
@@ -17,7 +18,8 @@ using RequestWords = std::span<const std::string_view>;
 template <class Visit>
 void ForEachQueued(const DataState& data, const Session& session, Visit visit) {
   for (const Transaction::Words& words : session.transaction.queued()) {
-    const Command* command = data.commands.Find(words[0]);
+    const std::string_view name = words[0];
+    const Command* command = Prepare(data, session, {&name, 1}).command;
     if (command->container && words.size() > 1) {
       command = data.commands.FindSubcommand(*command, words[1]);
     }

@@ -33,8 +33,9 @@ bool MayLog(const Call& call) {
 bool WaitsForSavedSlots(Call& call) {
   const Routing& routing = *call.data.routing;
   if (!routing.unsaved || routing.save_overdue || call.session.from_primary) return false;
-  const auto sets_slot = [](const Transaction::Words& words) {
-    return words.size() > 1 && IsWord(words[0], "cluster") && IsWord(words[1], "setslot");
+  const auto sets_slot = [&call](const Transaction::Words& words) {
+    return words.size() > 1 && IsWord(call.data.commands.OriginalName(words[0]), "cluster") &&
+           IsWord(words[1], "setslot");
   };
   if (std::ranges::none_of(call.session.transaction.queued(), sets_slot)) return false;
   call.session.wait = Session::Wait::kWrites;

@@ -25,8 +25,10 @@ struct LoggedCommand {
 class CommandLog {
  public:
   const std::deque<LoggedCommand>& entries() const { return entries_; }
-  // Adds an entry with the words of the command, and drops those above `most`.
-  void Add(LoggedCommand entry, std::span<const std::string_view> words, size_t most);
+  // Adds an entry with the words of the command, and drops those above `most`. `name` is as for
+  // WithoutSecrets.
+  void Add(LoggedCommand entry, std::span<const std::string_view> words, size_t most,
+           std::string_view name = {});
   void Clear() { entries_.clear(); }
 
  private:

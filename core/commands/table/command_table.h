@@ -36,6 +36,12 @@ class CommandTable {
   // Looks up a command by its original name, ignoring rename-command. Returns null if there is
   // none.
   const Command* FindRow(std::string_view name) const;
+  // Returns the original name of the command that clients call `name`, or else `name` itself. A
+  // decision that has no Command at hand must use this, and never the first argument of a request.
+  std::string_view OriginalName(std::string_view name) const {
+    const Command* const command = Find(name);
+    return command == nullptr ? name : command->name;
+  }
   // Returns the subcommands of a command; there are none if it is no container.
   std::vector<const Command*> SubcommandsOf(const Command& container) const;
 

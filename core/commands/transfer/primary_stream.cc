@@ -224,7 +224,8 @@ absl::Status PrimaryStream::Run(std::span<const std::string_view> words, std::st
     failover_requested_ = failover_requested_ || words[4] == node_id_;
     return absl::OkStatus();
   }
-  if (words.size() > 3 && IsWord(words[0], "cluster") && IsWord(words[1], "setslot")) {
+  if (words.size() > 3 && IsWord(words[1], "setslot") &&
+      IsWord(data_.commands.OriginalName(words[0]), "cluster")) {
     const int64_t slot = ParseInteger(words[2]).value_or(-1);
     std::erase_if(open_slots_, [slot](const OpenSlotFact& open) { return open.slot == slot; });
     // The command itself fails if this node does not know the source.

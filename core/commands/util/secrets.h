@@ -9,8 +9,10 @@
 
 namespace gossamer {
 
+// `name` is the command's original name, if that may differ from the first argument.
 // REQUIRES: `words` is not empty.
-std::vector<std::string_view> WithoutSecrets(std::span<const std::string_view> words);
+std::vector<std::string_view> WithoutSecrets(std::span<const std::string_view> words,
+                                             std::string_view name = {});
 
 }  // namespace gossamer
 

@@ -84,9 +84,11 @@ void RefuseSet(Call& call, const std::string& name, const std::string& why) {
   call.reply.Error("ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + why);
 }
 
-// Says whether a directive names where the server writes, by which a client could overwrite any
-// file of its user.
-bool IsProtected(std::string_view name) { return name == "dir" || name == "dbfilename"; }
+// Says whether a client could use the directive to overwrite any file of the server's user, or to
+// weaken the sandbox of scripts.
+bool IsProtected(std::string_view name) {
+  return name == "dir" || name == "dbfilename" || CanonicalName(name) == "lua-enable-insecure-api";
+}
 
 // Tools that write back what CONFIG GET * showed leave out what Valkey cannot set. They do not know
 // that these are fixed, so each may be given the value that it has.

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/check.h"
 #include "core/base/integer_text.h"
 #include "core/base/strings.h"
 #include "core/commands/util/names.h"
@@ -337,8 +338,8 @@ void HostCommands::RewriteAppendOnlyFile(Call& call) {
 }
 
 void HostCommands::RunSave(Call& call) {
-  if (IsWord(call.words[0], "bgrewriteaof")) return RewriteAppendOnlyFile(call);
-  const bool background = IsWord(call.words[0], "bgsave");
+  if (call.command.name == "bgrewriteaof") return RewriteAppendOnlyFile(call);
+  const bool background = call.command.name == "bgsave";
   if (call.words.size() == 2 && IsWord(call.words[1], "cancel")) return CancelSave(call);
   const bool may_wait = call.words.size() == 2 && IsWord(call.words[1], "schedule");
   if (call.words.size() > 1 && !may_wait) return call.reply.Error(kSyntaxError);
@@ -398,7 +399,7 @@ void HostCommands::ReplicaOf(Call& call) {
 }
 
 void HostCommands::RunReplication(Call& call) {
-  const std::string name = Lower(call.words[0]);
+  const std::string_view name = call.command.name;
   if (name == "replicaof" || name == "slaveof") return ReplicaOf(call);
   if (name == "failover") {
     if (env_.member == nullptr) return handover_.Run(call);
@@ -409,6 +410,7 @@ void HostCommands::RunReplication(Call& call) {
     if (!parts_.sync->OnReplconf(call)) parts_.replica_links->OnReplconf(call);
     return;
   }
+  GOSSAMER_CHECK(name == "sync" || name == "psync");
   if (call.words.size() > 3 && IsWord(call.words[3], "failover")) {
     if (!call.data.replica)
       return call.reply.Error("ERR PSYNC FAILOVER can't be sent to a master.");

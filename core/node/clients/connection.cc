@@ -20,13 +20,13 @@ constexpr size_t kKeptScratchWords = size_t{64} << 10;
 // Tools take a slot by DELSLOTS, ADDSLOTS and BUMPEPOCH in one transaction, and no message of
 // another node may come between them. The bus is paused meanwhile, so this is for short work
 // only.
-bool EndsClusterTransaction(const Request& request, const Session& session) {
+bool EndsClusterTransaction(const DataState& data, const Request& request, const Session& session) {
   constexpr size_t kMaxCommands = 16;
   const std::vector<Transaction::Words>& queued = session.transaction.queued();
   if (queued.size() < 2 || queued.size() > kMaxCommands) return false;
-  const auto is_short = [](const Transaction::Words& words) {
-    return words.size() > 1 && IsWord(words[0], "cluster") && !IsWord(words[1], "flushslot") &&
-           !IsWord(words[1], "getkeysinslot");
+  const auto is_short = [&data](const Transaction::Words& words) {
+    return words.size() > 1 && IsWord(data.commands.OriginalName(words[0]), "cluster") &&
+           !IsWord(words[1], "flushslot") && !IsWord(words[1], "getkeysinslot");
   };
   return request.command != nullptr && request.command->name == "exec" &&
          std::all_of(queued.begin(), queued.end(), is_short);
@@ -263,7 +263,7 @@ void Connection::RunOne(const Request& request, size_t bytes) {
   session_.most_reply_bytes = MostReplyBytes();
   table_.routing_changes_ = false;
   const uint64_t ticks = table_.meter_.Run(request, bytes, &session_, out_.text(), [&] {
-    if (!EndsClusterTransaction(request, session_)) return run();
+    if (!EndsClusterTransaction(data_, request, session_)) return run();
     const Command* command = nullptr;
     table_.env_.process.RunExclusively([&] { command = run(); });
     return command;
