@@ -23,8 +23,8 @@ class AofFiles {
   AofFiles(const StorageOptions& options, Storage* storage)
       : options_(options), storage_(*storage) {}
 
-  // Reads the manifest, if there is one and it is not read yet. The single file that releases
-  // before 7.0 kept becomes the base.
+  // Locks the files against other servers. Reads the manifest, if there is one and it is not read
+  // yet. The single file that releases before 7.0 kept becomes the base.
   absl::Status Read();
   const AofManifest& manifest() const { return manifest_; }
   bool empty() const { return !manifest_.base && manifest_.increments.empty(); }

@@ -91,6 +91,10 @@ class Storage {
     Emit(event);
     Warning(text);
   }
+
+  // Locks that file, which is created if need be, for as long as this process runs. Returns false
+  // if another process has the lock.
+  virtual bool Lock(const std::string& /*path*/) { return true; }
 };
 
 // Prefixes an error's message with the operation that failed.

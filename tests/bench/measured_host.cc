@@ -57,6 +57,7 @@ class OwnHost : public MeasuredHost {
     config_.cluster.cport = place.bus_port;
     log_.SetLevel(server::LogLevel::kNothing);
     host_ = std::make_unique<server::BusHost>(config_, &log_, &io_);
+    if (const absl::Status locked = host_->Lock(); !locked.ok()) Die(std::string(locked.message()));
     thread_ = std::thread([this] { io_.run(); });
     if (::pthread_getcpuclockid(thread_.native_handle(), &clock_) != 0) Die("no thread clock");
     OnHost([this] {

@@ -35,7 +35,8 @@ std::optional<ConfigRefusal> ConfigApplier::Prepare(const ServerConfig& next,
     oom_score_.Set(config_, replica).IgnoreError();
     if (!allowed.ok()) return ConfigRefusal{"oom-score-adj", std::string(allowed.message())};
   }
-  if (const int64_t room = MakeRoomForClients(next.max_clients); room < next.max_clients) {
+  if (const int64_t room = MakeRoomForClients(next);
+      changed.contains("maxclients") && room < next.max_clients) {
     return ConfigRefusal{"maxclients",
                          "The operating system is not able to handle the specified number of "
                          "clients, try with " +

@@ -35,8 +35,7 @@ absl::Status DataHost::Start(std::function<void(absl::Status)> loaded) {
   clients_.PauseAccepting();
   next_second_ = MonotonicNow() + kQuickStart;
   WarnOfOpenAccess();
-  thread_ = StartThread([this] { Loop(); });
-  return absl::OkStatus();
+  return StartThread([this] { Loop(); }, &thread_);
 }
 
 void DataHost::WarnOfOpenAccess() {

@@ -177,7 +177,9 @@ int Serve(HostConfig* config, Supervision* supervision, LogFile& log) {
     log.Notice("Ready to accept connections " + PortsText(*config));
     supervision->OnReady();
   };
-  if (const absl::Status listening = data.Start(open); !listening.ok()) {
+  absl::Status listening = bus == nullptr ? absl::OkStatus() : bus->Lock();
+  if (listening.ok()) listening = data.Start(open);
+  if (!listening.ok()) {
     log.Warning(ToStd(listening.message()));
     return Fail(listening, kEnvironment);
   }

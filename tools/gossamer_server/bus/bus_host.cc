@@ -1,6 +1,5 @@
 #include "tools/gossamer_server/bus/bus_host.h"
 
-#include <filesystem>
 #include <optional>
 #include <utility>
 #include <variant>
@@ -20,21 +19,28 @@ BusHost::BusHost(const HostConfig& config, LogFile* log, asio::io_context* io)
 
 BusHost::~BusHost() { Stop(); }
 
-absl::Status BusHost::Start(DataSide* data) {
-  data_ = data;
-  const std::string path = (std::filesystem::path(config_.directory) / config_.nodes_conf).string();
-  auto conf = file_.Open(path);
+absl::Status BusHost::Lock() {
+  auto conf = file_.Open(StoredPath(config_, config_.nodes_conf));
   if (!conf.ok()) return conf.status();
-  file_.Start([this](std::string failure) {
+  loaded_ = *std::move(conf);
+  return file_.Start([this](std::string failure) {
     asio::post(io_, [this, failure = std::move(failure)] { OnSaved(failure); });
   });
+}
+
+absl::Status BusHost::Start(DataSide* data) {
+  data_ = data;
+  const std::string path = StoredPath(config_, config_.nodes_conf);
   if (!config_.record_inputs.empty()) {
     input_log_ = std::make_unique<InputLog>(config_.record_bytes);
-    if (absl::Status opened = input_log_->Open(config_.record_inputs); !opened.ok()) return opened;
+    if (absl::Status opened = input_log_->Open(StoredPath(config_, config_.record_inputs));
+        !opened.ok())
+      return opened;
   }
-  log_.Notice(conf->has_value() ? "Node configuration loaded from " + path
-                                : "No cluster configuration found in " + path);
-  const RecordedNode::Start start{config_.cluster, config_.rules, *std::move(conf), RandomSeed(),
+  log_.Notice(loaded_ ? "Node configuration loaded from " + path
+                      : "No cluster configuration found in " + path);
+  const RecordedNode::Start start{config_.cluster, config_.rules,
+                                  std::exchange(loaded_, std::nullopt), RandomSeed(),
                                   "gossamer-server"};
   node_ = std::make_unique<RecordedNode>(start, salt_, &tables_, input_log_.get(), SampleClocks(),
                                          &effects_);

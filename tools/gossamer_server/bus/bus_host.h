@@ -50,7 +50,9 @@ class BusHost {
   BusHost(const BusHost&) = delete;
   BusHost& operator=(const BusHost&) = delete;
 
-  // Reads nodes.conf, listens, and starts the node. `data` outlives the host.
+  // Locks and reads nodes.conf. No file of the node may be changed before this has succeeded.
+  absl::Status Lock();
+  // Listens, and starts the node. `data` outlives the host. REQUIRES: Lock has succeeded.
   absl::Status Start(DataSide* data);
   // Saves and closes everything.
   void Stop();
@@ -115,6 +117,7 @@ class BusHost {
   PacketFilter filter_;
   BusCounters counters_;
   NodesConfFile file_;
+  std::optional<NodesConf> loaded_;  // from Lock until Start
   PendingSaves saves_;
   uint64_t saves_failed_ = 0;
   bool stopped_ = false;

@@ -80,7 +80,11 @@ void ClientConnection::Update() {
   wants_write_ = blocked_;
   if (std::exchange(watched_, true))
     return worker_->loop_.Change(descriptor_, this, read, blocked_);
-  worker_->loop_.Watch(descriptor_, this, read, blocked_);
+  const absl::Status watched = worker_->loop_.Watch(descriptor_, this, read, blocked_);
+  if (watched.ok()) return;
+  port_.log_.Warning("Closing client " + connection_.session().address + ": " +
+                     std::string(watched.message()));
+  connection_.Close();
 }
 
 // Gives the connection away, with all that waits. Nothing of it may be touched afterwards.

@@ -60,12 +60,14 @@ absl::Status ClientPort::AddThreads(int64_t count) {
   while (std::ssize(workers_) < count && !threads_end_) {
     auto thread = std::make_unique<Thread>(&lock_);
     if (absl::Status made = thread->loop.status(); !made.ok()) return made;
-    workers_.push_back(std::make_unique<ClientWorker>(this, &thread->loop));
-    thread->thread = StartThread([&loop = thread->loop, worker = workers_.back().get()] {
+    auto made = std::make_unique<ClientWorker>(this, &thread->loop);
+    const auto run = [&loop = thread->loop, worker = made.get()] {
       // It has nothing to do by itself.
       loop.Run([worker] { worker->BeginTurn(SampleClocks()); },
                [worker] { return worker->EndTurn() ? Instant{} : kNever; });
-    });
+    };
+    if (absl::Status started = StartThread(run, &thread->thread); !started.ok()) return started;
+    workers_.push_back(std::move(made));
     threads_.push_back(std::move(thread));
   }
   return absl::OkStatus();
@@ -87,8 +89,7 @@ absl::Status ClientPort::ListenLocally() {
   const absl::StatusOr<int> descriptor = OpenUnixListener(config_);
   if (!descriptor.ok()) return descriptor.status();
   local_ = listeners_.emplace_back(std::make_unique<Listener>(this, *descriptor, false)).get();
-  loop_->Watch(*descriptor, local_, true, false);
-  return absl::OkStatus();
+  return loop_->Watch(*descriptor, local_, true, false);
 }
 
 absl::Status ClientPort::Listen(const ServerConfig& config, bool tls) {
@@ -100,7 +101,7 @@ absl::Status ClientPort::Listen(const ServerConfig& config, bool tls) {
     const absl::Status marked = MarkSocket(descriptor, config.socket_mark);
     if (!marked.ok()) log_.Warning(std::string(marked.message()));
     listeners_.push_back(std::make_unique<Listener>(this, descriptor, tls));
-    loop_->Watch(descriptor, listeners_.back().get(), true, false);
+    listening.Update(loop_->Watch(descriptor, listeners_.back().get(), true, false));
   }
   return listening;
 }
@@ -162,9 +163,13 @@ void ClientPort::Accept(Listener* listener) {
       Take(descriptor, listener->tls());
       continue;
     }
-    if (errno == EAGAIN || errno == EINTR || errno == ECONNABORTED) return;
+    if (errno == EAGAIN) return;
+    // These concern one connection; see accept(2). No new event would announce the next one.
+    constexpr int kRetried[] = {EINTR,       ECONNABORTED, EPROTO,   ENETDOWN,
+                                ENOPROTOOPT, EHOSTDOWN,    ENONET,   EHOSTUNREACH,
+                                EOPNOTSUPP,  ENETUNREACH,  ETIMEDOUT};
     // Most likely the process has no descriptors left. Others may be closed within a second.
-    return PauseAccepting();
+    if (std::ranges::count(kRetried, errno) == 0) return PauseAccepting();
   }
   // Others are served before those that are left.
   loop_->Change(listener->descriptor(), listener, true, false);

@@ -16,8 +16,10 @@ namespace {
 
 constexpr size_t kMaxQueuedBytes = size_t{8} << 20;
 
+}  // namespace
+
 // Writeback keeps the disk one window behind a file that grows.
-class Writeback {
+class DumpWriter::Writeback {
  public:
   explicit Writeback(int descriptor) : descriptor_(descriptor) {}
 
@@ -50,7 +52,48 @@ class Writeback {
   off_t written_ = 0;
 };
 
-}  // namespace
+// The temporary file. After the first error, it does nothing more.
+class DumpWriter::Output {
+ public:
+  explicit Output(const Options& options)
+      : options_(options),
+        descriptor_(
+            ::open(options.temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644)) {
+    if (descriptor_ < 0) Fail("cannot create ");
+  }
+
+  bool ok() const { return error_.empty(); }
+
+  void Write(std::string_view piece) {
+    if (ok() && (!WriteWhole(descriptor_, piece) ||
+                 (options_.incremental_sync && !writeback_.Grown(piece.size()))))
+      Fail("cannot write ");
+  }
+
+  // Gives the file its final name, or removes it. Returns the error, if any.
+  std::string Close(bool keep) {
+    if (descriptor_ < 0) return error_;
+    if (ok() && !keep) error_ = "abandoned";
+    if (ok() && ::fsync(descriptor_) != 0) Fail("cannot sync ");
+    ::close(descriptor_);
+    if (ok() && ::rename(options_.temporary.c_str(), options_.path.c_str()) != 0)
+      Fail("cannot rename ");
+    if (!ok()) {
+      ::unlink(options_.temporary.c_str());
+    } else if (!SyncDirectoryOf(options_.path)) {
+      error_ = ErrorText("cannot sync the directory of " + options_.path);
+    }
+    return error_;
+  }
+
+ private:
+  void Fail(const std::string& what) { error_ = ErrorText(what + options_.temporary); }
+
+  const Options& options_;
+  const int descriptor_;
+  Writeback writeback_{descriptor_};
+  std::string error_;
+};
 
 DumpWriter::DumpWriter(Options options, EventLoop* loop)
     : options_(std::move(options)), loop_(*loop) {
@@ -58,15 +101,16 @@ DumpWriter::DumpWriter(Options options, EventLoop* loop)
   if (options_.temporary.empty()) {
     options_.temporary = options_.path + ".tmp-" + std::to_string(::getpid());
   }
-  thread_ = StartThread([this] { Run(); });
+  if (!StartThread([this] { Run(); }, &thread_).ok()) direct_ = std::make_unique<Output>(options_);
 }
 
 DumpWriter::~DumpWriter() {
   Stop(End::kAbandon);
-  thread_.join();
+  if (thread_.joinable()) thread_.join();
 }
 
 void DumpWriter::Stop(End end) {
+  if (direct_ != nullptr) Report(std::exchange(direct_, nullptr)->Close(end == End::kFinish));
   const std::lock_guard<std::mutex> lock(mutex_);
   if (end_ == End::kNone) end_ = end;
   changed_.notify_all();
@@ -82,6 +126,7 @@ std::string DumpWriter::FinishAndWait() {
 }
 
 void DumpWriter::Add(std::string bytes) {
+  if (direct_ != nullptr) return direct_->Write(bytes);
   const std::lock_guard<std::mutex> lock(mutex_);
   if (outcome_) return;
   waiting_bytes_ += bytes.size();
@@ -104,20 +149,15 @@ bool DumpWriter::failed() {
   return outcome_ && !outcome_->empty();
 }
 
-std::string DumpWriter::WriteAll(int descriptor) {
-  Writeback writeback(descriptor);
+bool DumpWriter::WriteAll(Output* output) {
   std::unique_lock<std::mutex> lock(mutex_);
-  while (true) {
+  while (output->ok()) {
     changed_.wait(lock, [this] { return !pieces_.empty() || end_ != End::kNone; });
-    if (end_ == End::kAbandon) return "abandoned";
-    if (pieces_.empty()) return "";
+    if (end_ == End::kAbandon || pieces_.empty()) break;
     const std::string piece = std::move(pieces_.front());
     pieces_.pop_front();
     lock.unlock();
-    if (!WriteWhole(descriptor, piece) ||
-        (options_.incremental_sync && !writeback.Grown(piece.size()))) {
-      return ErrorText("cannot write " + options_.temporary);
-    }
+    output->Write(piece);
     lock.lock();
     const bool was_full = waiting_bytes_ > kMaxQueuedBytes;
     waiting_bytes_ -= piece.size();
@@ -125,29 +165,16 @@ std::string DumpWriter::WriteAll(int descriptor) {
     changed_.notify_all();
     loop_.Wake();
   }
-}
-
-std::string DumpWriter::WriteFile() {
-  const std::string& temporary = options_.temporary;
-  const int descriptor = ::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-  if (descriptor < 0) return ErrorText("cannot create " + temporary);
-  std::string error = WriteAll(descriptor);
-  if (error.empty() && ::fsync(descriptor) != 0) error = ErrorText("cannot sync " + temporary);
-  ::close(descriptor);
-  if (error.empty() && ::rename(temporary.c_str(), options_.path.c_str()) != 0) {
-    error = ErrorText("cannot rename " + temporary);
-  }
-  if (!error.empty()) {
-    ::unlink(temporary.c_str());
-  } else if (!SyncDirectoryOf(options_.path)) {
-    error = ErrorText("cannot sync the directory of " + options_.path);
-  }
-  return error;
+  return end_ == End::kFinish;
 }
 
 void DumpWriter::Run() {
   GoBehindOthers();
-  const std::string error = WriteFile();
+  Output output(options_);
+  Report(output.Close(WriteAll(&output)));
+}
+
+void DumpWriter::Report(const std::string& error) {
   {
     const std::lock_guard<std::mutex> lock(mutex_);
     outcome_ = error;

@@ -37,10 +37,13 @@ class DumpWriter final : public FileWriter {
  private:
   enum class End : uint8_t { kNone, kFinish, kAbandon };
 
+  class Output;
+  class Writeback;
+
   void Run();
-  // Each returns an empty text, or what failed.
-  std::string WriteFile();
-  std::string WriteAll(int descriptor);
+  // Returns whether the file is complete.
+  bool WriteAll(Output* output);
+  void Report(const std::string& error);
   void Stop(End end);
 
   Options options_;
@@ -54,6 +57,8 @@ class DumpWriter final : public FileWriter {
   End end_ = End::kNone;
   std::optional<std::string> outcome_;
   std::thread thread_;
+  // If the system refuses the thread, the owner writes the file itself and waits for the disk.
+  std::unique_ptr<Output> direct_;
 };
 
 }  // namespace gossamer::server

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdio>
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
@@ -85,17 +86,17 @@ absl::Status FileStorage::Link(const std::string& from, const std::string& to) {
   Remove(to);
   std::error_code error;
   std::filesystem::create_hard_link(from, to, error);
-  // What another file system, or its rules, cannot link is copied, and gets its name when it is
-  // whole.
-  if (const std::string copy = to + ".tmp"; error) {
-    std::filesystem::copy_file(from, copy, std::filesystem::copy_options::overwrite_existing,
+  // What cannot be linked is copied, and gets its name when all of it is on disk.
+  const std::string made = error ? to + ".tmp" : to;
+  if (error)
+    std::filesystem::copy_file(from, made, std::filesystem::copy_options::overwrite_existing,
                                error);
-    if (!error) std::filesystem::rename(copy, to, error);
-  }
   if (error) return OkOrText(error.message());
-  const auto file = Open(to, Mode::kRead);
-  const absl::Status synced = file.ok() ? (*file)->Sync() : file.status();
-  return synced.ok() ? OkOrErrno(SyncDirectoryOf(to)) : synced;
+  const auto file = Open(made, Mode::kRead);
+  if (absl::Status synced = file.ok() ? (*file)->Sync() : file.status(); !synced.ok())
+    return synced;
+  return OkOrErrno((made == to || std::rename(made.c_str(), to.c_str()) == 0) &&
+                   SyncDirectoryOf(to));
 }
 
 void FileStorage::Remove(const std::string& path) { ::unlink(path.c_str()); }
@@ -119,6 +120,20 @@ std::unique_ptr<FileWriter> FileStorage::BeginFile(FileWriter::Options options) 
 
 absl::Status FileStorage::RemoveDurably(const std::string& path) {
   return OkOrErrno(::unlink(path.c_str()) == 0 && SyncDirectoryOf(path));
+}
+
+bool FileStorage::Lock(const std::string& path) {
+  if (locks_.contains(path)) return true;
+  MakeDirectory(std::filesystem::path(path).parent_path()).IgnoreError();
+  const int descriptor = OpenLocked(path);
+  if (descriptor >= 0) {
+    locks_[path] = std::make_unique<OpenFile>(descriptor);
+    return true;
+  }
+  if (errno == EWOULDBLOCK) return false;
+  // A full disk or a file system without locks must not keep the server down.
+  Warning(ErrorText("Cannot lock " + path) + ". Make sure that no other server uses these files");
+  return true;
 }
 
 void FileStorage::Halt() { std::_Exit(1); }

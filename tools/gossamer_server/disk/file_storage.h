@@ -4,6 +4,7 @@
 #define GOSSAMER_TOOLS_GOSSAMER_SERVER_DISK_FILE_STORAGE_H_
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -41,6 +42,7 @@ class FileStorage final : public Disk {
   const FileReader& reader() const override { return reader_; }
   std::unique_ptr<FileWriter> BeginFile(FileWriter::Options options) override;
   absl::Status RemoveDurably(const std::string& path) override;
+  bool Lock(const std::string& path) override;
 
  private:
   const ServerConfig& config_;
@@ -48,6 +50,7 @@ class FileStorage final : public Disk {
   Log& log_;
   LocalFiles reader_;
   SystemClock clock_;
+  std::map<std::string, std::unique_ptr<File>> locks_;  // by path
   BackgroundThread background_;
 };
 

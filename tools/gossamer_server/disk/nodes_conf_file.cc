@@ -1,7 +1,5 @@
 #include "tools/gossamer_server/disk/nodes_conf_file.h"
 
-#include <fcntl.h>
-#include <sys/file.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -13,8 +11,6 @@
 
 namespace gossamer::server {
 namespace {
-
-constexpr mode_t kMode = 0644;
 
 bool ReadWhole(int descriptor, std::string* text) {
   char buffer[1 << 16];
@@ -36,10 +32,9 @@ NodesConfFile::~NodesConfFile() {
 
 absl::StatusOr<std::optional<NodesConf>> NodesConfFile::Open(const std::string& path) {
   path_ = path;
-  descriptor_ = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, kMode);
-  if (descriptor_ < 0) return absl::ErrnoToStatus(errno, "cannot open " + path);
-  if (::flock(descriptor_, LOCK_EX | LOCK_NB) != 0) {
-    if (errno != EWOULDBLOCK) return absl::ErrnoToStatus(errno, "cannot lock " + path);
+  descriptor_ = OpenLocked(path);
+  if (descriptor_ < 0) {
+    if (errno != EWOULDBLOCK) return absl::ErrnoToStatus(errno, "cannot open " + path);
     return absl::FailedPreconditionError(
         path + " is in use by another server: each cluster node needs its own file");
   }
@@ -55,9 +50,9 @@ std::string NodesConfFile::SaveNow(const std::string& text, bool fsync) {
   return WriteFileAtomically(path_, text, fsync, &descriptor_);
 }
 
-void NodesConfFile::Start(Done done) {
+absl::Status NodesConfFile::Start(Done done) {
   done_ = std::move(done);
-  thread_ = StartThread([this] { Work(); });
+  return StartThread([this] { Work(); }, &thread_);
 }
 
 void NodesConfFile::Save(std::string text, bool fsync) {

@@ -33,7 +33,7 @@ class NodesConfFile {
   // Opens and locks `path`, creating it if need be, and reads it. Returns nothing for a new file.
   absl::StatusOr<std::optional<NodesConf>> Open(const std::string& path);
   // Starts the writer's thread.
-  void Start(Done done);
+  absl::Status Start(Done done);
   // REQUIRES: started, and no save is under way.
   void Save(std::string text, bool fsync);
   // Waits for the save under way and ends the thread.

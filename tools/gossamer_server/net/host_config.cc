@@ -23,7 +23,7 @@ std::future<SourceAddresses> ResolveSource(const std::string& host) {
   std::future<SourceAddresses> result = lookup->get_future();
   std::error_code is_name;
   asio::ip::make_address(host, is_name);
-  is_name && !host.empty() ? StartThread([lookup] { (*lookup)(); }).detach() : (*lookup)();
+  if (!is_name || host.empty() || !StartThread([lookup] { (*lookup)(); }).ok()) (*lookup)();
   return result;
 }
 

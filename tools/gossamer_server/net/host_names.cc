@@ -58,12 +58,16 @@ void HostNames::Resolve(const std::string& host, Done done) {
 void HostNames::StartLookups() {
   constexpr size_t kMaxThreads = 32;
   for (; !queued_.empty() && waiting_.size() - queued_.size() < kMaxThreads; queued_.pop_front()) {
-    StartThread([this, lifetime = lifetime_, host = queued_.front()] {
+    const absl::Status started = StartThread([this, lifetime = lifetime_, host = queued_.front()] {
       std::error_code error;
       const IpAddresses addresses = LookUpHost(host, &error);
       const std::lock_guard<std::mutex> lock(lifetime->mutex);
       if (!lifetime->ended) asio::post(io_, [=, this] { Finish(host, addresses, error); });
-    }).detach();
+    });
+    if (started.ok()) continue;
+    asio::post(io_, [this, host = queued_.front()] {
+      Finish(host, {}, std::make_error_code(std::errc::resource_unavailable_try_again));
+    });
   }
 }
 

@@ -120,8 +120,7 @@ absl::Status OutboundSocket::Connect() {
       transport_.Begin(descriptor_, config_.replication_tls(), TlsRole::kConnect);
       const auto size = static_cast<socklen_t>(to.size());
       if (::connect(descriptor_, to.data(), size) == 0 || errno == EINPROGRESS) {
-        loop_.Watch(descriptor_, watcher_.get(), true, true);
-        return absl::OkStatus();
+        return loop_.Watch(descriptor_, watcher_.get(), true, true);
       }
     }
     failure = errno;

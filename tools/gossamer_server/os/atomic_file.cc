@@ -14,13 +14,6 @@ namespace {
 constexpr mode_t kNewFileMode = 0644;
 constexpr mode_t kPermissions = 07777;
 
-// Returns the mode of the file at `path`, which the new file gets too, or kNewFileMode when there
-// is none.
-mode_t ModeOf(const std::string& path) {
-  struct stat now {};
-  return ::stat(path.c_str(), &now) == 0 ? now.st_mode & kPermissions : kNewFileMode;
-}
-
 }  // namespace
 
 std::string ErrorText(const std::string& what) { return what + ": " + std::strerror(errno); }
@@ -40,21 +33,40 @@ bool SyncDirectoryOf(const std::string& path) {
   const std::string directory = slash == std::string::npos ? "." : path.substr(0, slash + 1);
   const int descriptor = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   if (descriptor < 0) return false;
-  const bool ok = ::fsync(descriptor) == 0;
+  // EINVAL: this file system cannot sync a directory.
+  const bool ok = ::fsync(descriptor) == 0 || errno == EINVAL;
   ::close(descriptor);
   return ok;
+}
+
+int OpenLocked(const std::string& path) {
+  const int descriptor = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, kNewFileMode);
+  if (descriptor < 0) return -1;
+  struct stat opened {};
+  struct stat named {};
+  const bool locked = ::flock(descriptor, LOCK_EX | LOCK_NB) == 0 &&
+                      ::fstat(descriptor, &opened) == 0 && ::stat(path.c_str(), &named) == 0;
+  if (locked && opened.st_ino == named.st_ino) return descriptor;
+  // The owner may have replaced the file, and released the old one, since it was opened.
+  const int failure = locked ? EWOULDBLOCK : errno;
+  ::close(descriptor);
+  errno = failure;
+  return -1;
 }
 
 std::string WriteFileAtomically(const std::string& path, std::string_view text, bool fsync,
                                 int* lock) {
   const std::string next = path + ".tmp-" + std::to_string(::getpid());
-  const mode_t mode = ModeOf(path);
+  // A file that is replaced keeps its mode. The umask applies to a new one.
+  struct stat old {};
+  const bool replaces = ::stat(path.c_str(), &old) == 0;
+  const mode_t mode = replaces ? old.st_mode & kPermissions : kNewFileMode;
   const int descriptor = ::open(next.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, mode);
   if (descriptor < 0) return ErrorText("cannot create " + next);
   std::string error;
   if (!WriteWhole(descriptor, text)) {
     error = ErrorText("cannot write " + next);
-  } else if (::fchmod(descriptor, mode) != 0) {
+  } else if (replaces && ::fchmod(descriptor, mode) != 0) {
     error = ErrorText("cannot set the mode of " + next);
   } else if (fsync && ::fsync(descriptor) != 0) {
     error = ErrorText("cannot sync " + next);

@@ -15,7 +15,12 @@ namespace gossamer::server {
 std::string WriteFileAtomically(const std::string& path, std::string_view text, bool fsync,
                                 int* lock = nullptr);
 
-// The parts of it, for files that are written piece by piece. They return false with errno set.
+// Opens and locks a file, creating it if need be. Returns the descriptor, or -1 with errno set,
+// which is EWOULDBLOCK if another process has the lock.
+int OpenLocked(const std::string& path);
+
+// The parts of WriteFileAtomically, for files that are written piece by piece. They return false
+// with errno set.
 bool WriteWhole(int descriptor, std::string_view text);
 bool SyncDirectoryOf(const std::string& path);
 

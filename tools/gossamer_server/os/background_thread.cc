@@ -9,7 +9,9 @@
 
 namespace gossamer::server {
 
-BackgroundThread::BackgroundThread() : thread_(StartThread([this] { Run(); })) {}
+BackgroundThread::BackgroundThread() {
+  StartThread([this] { Run(); }, &thread_).IgnoreError();
+}
 
 BackgroundThread::~BackgroundThread() {
   {
@@ -17,10 +19,11 @@ BackgroundThread::~BackgroundThread() {
     ends_ = true;
   }
   changed_.notify_one();
-  thread_.join();
+  if (thread_.joinable()) thread_.join();
 }
 
 void BackgroundThread::Do(std::function<void()> job) {
+  if (!thread_.joinable()) return job();
   const std::lock_guard<std::mutex> lock(mutex_);
   jobs_.push_back(std::move(job));
   changed_.notify_one();

@@ -20,6 +20,7 @@ class BackgroundThread {
   BackgroundThread(const BackgroundThread&) = delete;
   BackgroundThread& operator=(const BackgroundThread&) = delete;
 
+  // Runs the job at once if the system has refused the thread.
   void Do(std::function<void()> job);
   // Counts the jobs that have not ended.
   size_t pending();

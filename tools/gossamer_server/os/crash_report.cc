@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <cstring>
 #include <string_view>
+#include <system_error>
 #include <utility>
 
 #include "absl/debugging/failure_signal_handler.h"
@@ -141,11 +142,17 @@ class SignalStack {
 
 }  // namespace
 
-std::thread StartThread(std::function<void()> body) {
-  return std::thread([body = std::move(body)] {
-    const SignalStack stack;
-    body();
-  });
+absl::Status StartThread(std::function<void()> body, std::thread* thread) {
+  try {
+    std::thread started([body = std::move(body)] {
+      const SignalStack stack;
+      body();
+    });
+    thread == nullptr ? started.detach() : thread->swap(started);
+    return absl::OkStatus();
+  } catch (const std::system_error& error) {
+    return absl::ResourceExhaustedError("cannot start a thread: " + error.code().message());
+  }
 }
 
 void InstallCrashReport(const char* program, const std::string& process, int descriptor) {

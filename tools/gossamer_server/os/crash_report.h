@@ -12,6 +12,8 @@
 #include <string>
 #include <thread>
 
+#include "absl/status/status.h"
+
 namespace gossamer::server {
 
 // `program` is argv[0], `process` a line that tells this server from others. The report goes to
@@ -22,8 +24,9 @@ void InstallCrashReport(const char* program, const std::string& process, int des
 void EnableCrashReport(bool on);
 
 // Starts a thread that has an alternate signal stack, without which an overflow of its stack would
-// leave no report. All threads of the server are to be started this way.
-std::thread StartThread(std::function<void()> body);
+// leave no report. All threads of the server are to be started this way. It fails at a limit of
+// tasks or of memory. Without `thread`, the thread is detached.
+absl::Status StartThread(std::function<void()> body, std::thread* thread = nullptr);
 
 // Ends the process by a write to a page that may only be read, so that the crash report shows a
 // real fault.

@@ -37,7 +37,7 @@ EventLoop::EventLoop(DataLock* lock)
     : lock_(lock),
       epoll_(::epoll_create1(EPOLL_CLOEXEC)),
       wake_(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)) {
-  if (status().ok()) Watch(wake_, nullptr, true, false);
+  if (status().ok() && !Watch(wake_, nullptr, true, false).ok()) ::close(std::exchange(wake_, -1));
 }
 
 EventLoop::~EventLoop() {
@@ -49,12 +49,14 @@ EventLoop::~EventLoop() {
 absl::Status EventLoop::status() const {
   return epoll_ >= 0 && wake_ >= 0
              ? absl::OkStatus()
-             : absl::UnavailableError("no file descriptors are left for an event loop");
+             : absl::UnavailableError(
+                   "no file descriptors or epoll watches are left for an event loop");
 }
 
-void EventLoop::Watch(int descriptor, Watched* watched, bool readable, bool writable) {
+absl::Status EventLoop::Watch(int descriptor, Watched* watched, bool readable, bool writable) {
   epoll_event event = EventOf(watched, readable, writable);
-  ::epoll_ctl(epoll_, EPOLL_CTL_ADD, descriptor, &event);
+  if (::epoll_ctl(epoll_, EPOLL_CTL_ADD, descriptor, &event) == 0) return absl::OkStatus();
+  return absl::ErrnoToStatus(errno, "cannot add a socket to epoll");
 }
 
 void EventLoop::Change(int descriptor, Watched* watched, bool readable, bool writable) {

@@ -53,7 +53,8 @@ class EventLoop {
   // Returns an error when the system gave no descriptors.
   absl::Status status() const;
 
-  void Watch(int descriptor, Watched* watched, bool readable, bool writable);
+  // Fails if the kernel has no memory, or at fs.epoll.max_user_watches.
+  absl::Status Watch(int descriptor, Watched* watched, bool readable, bool writable);
   void Change(int descriptor, Watched* watched, bool readable, bool writable);
   void Forget(int descriptor);
   // Deletes the object when the turn ends, as its events may still be on the way.

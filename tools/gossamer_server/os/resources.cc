@@ -33,12 +33,14 @@ void CheckBacklog(int64_t backlog, Log* log) {
 
 }  // namespace
 
-int64_t MakeRoomForClients(int64_t clients) {
-  // These are kept for files and listeners, and for the cluster bus.
-  constexpr rlim_t kReserved = 32 + 4096;
+int64_t MakeRoomForClients(const ServerConfig& config) {
+  const int64_t clients = config.max_clients;
+  // These are kept for files and listeners, for the loops of further threads, and for the bus.
+  const auto reserved =
+      static_cast<rlim_t>(32 + 2 * (config.io_threads - 1) + (config.cluster_enabled ? 4096 : 0));
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return clients;
-  const rlim_t wanted = static_cast<rlim_t>(clients) + kReserved;
+  const rlim_t wanted = static_cast<rlim_t>(clients) + reserved;
   if (limit.rlim_cur < wanted) {
     limit.rlim_cur = std::min(wanted, limit.rlim_max);
     ::setrlimit(RLIMIT_NOFILE, &limit);
@@ -46,12 +48,12 @@ int64_t MakeRoomForClients(int64_t clients) {
   }
   if (limit.rlim_cur >= wanted) return clients;
   const rlim_t left =
-      limit.rlim_cur > 2 * kReserved ? limit.rlim_cur - kReserved : limit.rlim_cur / 2;
+      limit.rlim_cur > 2 * reserved ? limit.rlim_cur - reserved : limit.rlim_cur / 2;
   return std::clamp<int64_t>(static_cast<int64_t>(left), 1, clients);
 }
 
 void ClaimResources(ServerConfig* config, Log* log) {
-  if (const int64_t room = MakeRoomForClients(config->max_clients); room < config->max_clients) {
+  if (const int64_t room = MakeRoomForClients(*config); room < config->max_clients) {
     rlimit limit{};
     ::getrlimit(RLIMIT_NOFILE, &limit);
     log->Warning("maxclients lowered from " + std::to_string(config->max_clients) + " to " +

@@ -10,9 +10,9 @@
 
 namespace gossamer::server {
 
-// Raises the limit of open files until so many clients fit, as far as that is allowed. Returns how
-// many do fit, at most `clients`.
-int64_t MakeRoomForClients(int64_t clients);
+// Raises the limit of open files until maxclients fit, as far as that is allowed. Returns how
+// many do fit, at most that number.
+int64_t MakeRoomForClients(const ServerConfig& config);
 
 // Applies maxclients, which it may lower, server-cpulist and disable-thp, and warns of what the
 // kernel does not allow. Threads that start later inherit the result.
