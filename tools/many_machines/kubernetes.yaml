@@ -50,4 +50,5 @@ spec:
           image: registry.example.com/gossamer-sim
           workingDir: /results
           volumeMounts: [{name: results, mountPath: /results}]
-          command: [sh, -c, "gossamer-sim merge shard_*.jsonl --out all.jsonl"]
+          # A finding (1) or an inconclusive run (3) is a result, whose report is in the log.
+          command: [sh, -c, "gossamer-sim merge shard_*.jsonl --out all.jsonl || case $? in 1 | 3) ;; *) exit 1 ;; esac"]

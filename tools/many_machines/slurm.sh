@@ -15,6 +15,6 @@ command=$(printf '%q ' gossamer-sim "$@")
 
 array=$(sbatch --parsable --job-name=gossamer --array="1-$shards" --output=shard_%a.log --wrap \
   "exec $command --shard \$SLURM_ARRAY_TASK_ID/$shards --out shard_\$SLURM_ARRAY_TASK_ID.jsonl --jobs \$SLURM_CPUS_ON_NODE")
-# A shard that finds something fails, too, so the merge waits for any end.
-sbatch --job-name=gossamer-merge --dependency="afterany:$array" --output=report.txt --wrap \
+# A shard that finds something fails, too, so the merge waits for any end. A cluster name may follow the job ID.
+sbatch --job-name=gossamer-merge --dependency="afterany:${array%%;*}" --output=report.txt --wrap \
   'exec gossamer-sim merge shard_*.jsonl --out all.jsonl'
