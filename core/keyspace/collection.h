@@ -28,6 +28,13 @@ class Relocator;
 
 inline constexpr size_t kDefaultPackedIntegers = 512;
 
+// The most elements of a packed table, where that is above the built-in limit.
+struct PackedLimits {
+  size_t hash_fields = 0;
+  size_t set_members = 0;
+  size_t sorted_members = 0;
+};
+
 // What all collections of a keyspace share. It outlives them.
 struct CollectionHome {
   // A collection whose key is gone. Its elements before `position` are freed.
@@ -56,6 +63,9 @@ struct CollectionHome {
   // Outside the slab: copies preserved by frozen views.
   size_t preserved_bytes = 0;
   size_t packed_integers = kDefaultPackedIntegers;  // the most members of a set of PackedIntegers
+  PackedLimits packed_limits = {};
+  // Slab::allocated_bytes() when the last garbage arose that found no other waiting.
+  size_t bytes_at_first_garbage = 0;
 };
 
 class Collection {

@@ -345,6 +345,8 @@ class Keyspace {
   // These are in keyspace_freeing.cc.
 
   // Frees an entry with its value.
+  // To be called before something may be left to FreeSome.
+  void LimitGarbage();
   void Free(Database* database, Entry* entry);
   // The same for an entry that is not in the schedule of expiring fields.
   void FreeUnscheduled(Entry* entry);

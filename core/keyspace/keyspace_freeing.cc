@@ -34,7 +34,19 @@ size_t Keyspace::BytesOfKey(const Entry& entry) {
          (IsScheduled(entry) ? ScheduleBytes(entry) : 0);
 }
 
+// Deleting is cheap however much is deleted. But whoever has allocated new memory while garbage
+// waits frees as much of it, so that it cannot pile up under load, in a script or while loading.
+void Keyspace::LimitGarbage() {
+  constexpr size_t kMaxGrowthBytes = size_t{4} << 20;
+  const auto waits = [this] { return !home_->unfreed.empty() || !garbage_.empty(); };
+  size_t& base_bytes = home_->bytes_at_first_garbage;
+  while (waits() && home_->slab.allocated_bytes() > base_bytes + kMaxGrowthBytes)
+    FreeSome(kFreedAtOnce);
+  if (!waits()) base_bytes = home_->slab.allocated_bytes();
+}
+
 void Keyspace::Free(Database* database, Entry* entry) {
+  if (entry->type() != ValueType::kString) LimitGarbage();
   if (entry->type() == ValueType::kHash) Schedule(database, *entry, {});
   FreeUnscheduled(entry);
 }
@@ -91,6 +103,7 @@ void Keyspace::ClearIndex(Database* database, Slot slot, Freeing freeing) {
 }
 
 void Keyspace::Clear(DatabaseId database, Freeing freeing) {
+  LimitGarbage();
   TellOfChanges({database});
   Database& db = at(database);
   if (db.slots.size() <= kFreedAtOnce) freeing = Freeing::kNow;
@@ -111,6 +124,7 @@ void Keyspace::ClearSlot(Slot slot) {
 }
 
 void Keyspace::ClearSlots(const SlotSet& slots, Freeing freeing) {
+  LimitGarbage();
   TellOfChanges({.slots = &slots});
   for (Database& db : databases_) slots.ForEach([&](Slot slot) { ClearIndex(&db, slot, freeing); });
 }

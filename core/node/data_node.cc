@@ -91,6 +91,8 @@ std::optional<Instant> DataNode::LoadSome() {
   const Instant paid = loader_->began().mono + delay * static_cast<int64_t>(data_.keys.size());
   if (paid > data_.now.mono) return std::min(paid, next_cron_);
   const Instant end = env_.clock.Read().mono + (delay.us > 0 ? Duration{} : kLoadTurnTime);
+  // What the file has deleted goes before more is loaded.
+  if (FreeKeys()) return data_.now.mono;
   absl::StatusOr<bool> more = loader_->Step();
   while (more.ok() && *more && !env_.clock.SliceExpired(end)) more = loader_->Step();
   if (more.ok() && *more) return data_.now.mono;
@@ -195,7 +197,26 @@ void DataNode::RecordShutdown() {
 
 // ---- Turns ----
 
+// Background work gets up to a third of the time, however long the clients make a turn.
 Instant DataNode::Poll() {
+  constexpr Duration kTimerSlack = Millis(1);
+  constexpr Duration kMaxCredit = Millis(50);
+  const Duration late = env_.clock.Read().mono - work_due_ - kTimerSlack;
+  data_.background_credit = std::clamp(late / 2, Duration{}, kMaxCredit);
+  const Instant due = Work();
+  work_due_ = std::max(due, env_.clock.Read().mono);
+  return due;
+}
+
+bool DataNode::RepeatOnCredit(absl::FunctionRef<bool()> step) {
+  bool more = step();
+  if (!more || data_.background_credit.us == 0) return more;
+  const Instant end = env_.clock.Read().mono + data_.background_credit;
+  while (more && !env_.clock.SliceExpired(end)) more = step();
+  return more;
+}
+
+Instant DataNode::Work() {
   if (data_.now.mono >= next_cron_) Cron();
   if (const std::optional<Instant> due = loader_ == nullptr ? std::nullopt : LoadSome())
     return *due;
@@ -211,7 +232,8 @@ Instant DataNode::Poll() {
   commands_.StepHandover(&data_);
   const bool saving = saver_.Step() || append_only_.Step();
   const bool may_move_keys = !data_.loading && !primary_.loading() && !data_.cron_paused;
-  const Instant defrag_due = may_move_keys ? defrag_.Step(data_.now.mono) : kNever;
+  const Instant defrag_due =
+      may_move_keys ? defrag_.Step(data_.now.mono, data_.background_credit) : kNever;
   const bool freeing = FreeKeys() || ReleaseMemory();
   const Instant budget_due =
       budget_.Update(data_.keys.snapshot_bytes() + migrations_.ExportBytes());
@@ -261,7 +283,7 @@ bool DataNode::EvictKeys() {
 
 bool DataNode::FreeKeys() {
   const size_t unfreed = data_.keys.unfreed();
-  const bool more = data_.keys.FreeSome(kFreeStep);
+  const bool more = RepeatOnCredit([this] { return data_.keys.FreeSome(kFreeStep); });
   data_.stats.lazily_freed += unfreed - std::min(unfreed, data_.keys.unfreed());
   return more;
 }
@@ -291,7 +313,8 @@ void DataNode::ExpireKeys() {
       kExpiryStep *
       static_cast<size_t>(data_.options.expire_effort * std::min(config_.hz, kLeastCronHz)) /
       kLeastCronHz;
-  if (ExpireSome(&data_, &expiry_, most) > most / 10) next_cron_ = data_.now.mono + Millis(5);
+  if (RepeatOnCredit([&] { return ExpireSome(&data_, &expiry_, most) > most / 10; }))
+    next_cron_ = data_.now.mono + Millis(5);
   if (!config_.expires_lazily) data_.keys.FreeDownTo(unfreed);
   data_.stats.expiry_time += env_.clock.Read().mono - began;
   NoteLatency("expire-cycle", began);

@@ -110,6 +110,10 @@ class DataNode {
   absl::Status EndLoading();
   // To be called after the last save.
   void RecordShutdown();
+  Instant Work();
+  // Runs `step` once, and again while it returns true and the credit lasts. Returns its last
+  // result.
+  bool RepeatOnCredit(absl::FunctionRef<bool()> step);
   void Cron();
   void ExpireKeys();
   // Each does a little, and returns whether there is more to do.
@@ -151,6 +155,7 @@ class DataNode {
   const std::unique_ptr<SyncHost> sync_;
   std::string loaded_id_;  // the new replication ID of the loaded data
   ExpiryWalk expiry_;
+  Instant work_due_;
   Instant next_cron_;
   Instant next_second_;
   std::optional<Instant> over_limit_at_;    // the last turn, if it left the data above maxmemory

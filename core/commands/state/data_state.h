@@ -103,9 +103,8 @@ struct DataOptions {
   uint32_t key_events = 0;            // KeyEventKind bits of notify-keyspace-events
   int64_t most_tracked_keys = 1'000'000;  // tracking-table-max-keys; 0: no limit
   bool insecure_scripts = false;          // lua-enable-insecure-api
-  // Only packed_hash_bytes and packed_integers change how collections are stored. Up to these sizes
-  // OBJECT ENCODING gives Valkey's names of packed forms, for tools that judge by them. Elements,
-  // and bytes of the longest one.
+  // Up to these sizes OBJECT ENCODING gives Valkey's names of packed forms: elements, and bytes of
+  // the longest one. Keyspace::Shape has those that also change how collections are stored.
   int64_t packed_hash_fields = 512;
   int64_t packed_hash_bytes = 64;
   int64_t packed_set_members = 128;
@@ -351,6 +350,9 @@ struct DataState {
     SlotSet filled;    // the primary has written their first key
     SlotSet imported;  // it has begun to import them, so a key does not show that it owns them
   } foreign_slots;
+  // How much longer than usual each kind of background work may run in this turn, because clients
+  // have kept it waiting.
+  Duration background_credit;
 };
 
 // Counts the replicas that have the stream up to `offset`.

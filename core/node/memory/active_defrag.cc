@@ -16,14 +16,14 @@ int64_t DefragCpuPercent(const DefragOptions& options, uint64_t fragmented_bytes
                                        (options.upper_percent - options.lower_percent);
 }
 
-Instant ActiveDefrag::Step(Instant now) {
+Instant ActiveDefrag::Step(Instant now, Duration credit) {
   if (!options_.enabled) {
     if (pass_) EndPass(now);
     retry_at_ = now;
     return kNever;
   }
   if (now >= next_check_) Check(now);
-  if (pass_ && now >= next_cycle_ && !RunCycle()) EndPass(now);
+  if (pass_ && now >= next_cycle_ && !RunCycle(credit)) EndPass(now);
   return pass_ ? next_cycle_ : kNever;
 }
 
@@ -46,12 +46,13 @@ void ActiveDefrag::Check(Instant now) {
       {std::min(cpu_percent_, options_.max_cpu_percent), options_.min_cpu_percent, wanted});
 }
 
-bool ActiveDefrag::RunCycle() {
+bool ActiveDefrag::RunCycle(Duration credit) {
   // Moving this many members of a sorted set takes about as long as a default cycle.
   constexpr int64_t kMaxElements = 128;
   const auto elements = static_cast<size_t>(std::min(options_.max_scan_fields, kMaxElements));
   const Instant began = env_.clock.Read().mono;
-  const Instant end = began + Micros(options_.cycle_us);
+  // The credit is half of the time for which the cycle has waited.
+  const Instant end = began + Micros(options_.cycle_us + credit.us * 2 * cpu_percent_ / 100);
   const std::unique_ptr<HeapAdvisor> heap = env_.process.NewHeapAdvisor();
   do {
     if (!pass_->Step(elements, heap.get(), &counts_)) return false;

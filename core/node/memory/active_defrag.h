@@ -34,7 +34,8 @@ class ActiveDefrag {
 
   // Runs a cycle if one is due, and returns when to call it again. It must not be called while keys
   // are loaded, as a loader keeps pointers to them.
-  Instant Step(Instant now);
+  // `credit` is DataState::background_credit.
+  Instant Step(Instant now, Duration credit = {});
   DefragFacts Facts(Instant now) const;
   void ResetCounters(Instant now);
 
@@ -42,7 +43,7 @@ class ActiveDefrag {
   // Measures the fragmentation, and begins a pass or adjusts its effort.
   void Check(Instant now);
   // Returns false if the pass is complete.
-  bool RunCycle();
+  bool RunCycle(Duration credit);
   void EndPass(Instant now);
 
   const DefragOptions& options_;

@@ -47,15 +47,15 @@ class DumpPace {
   // some of them are due already.
   bool Step(Snapshot* snapshot, DataState* data, Clock* clock, bool* due) {
     constexpr Duration kSlice = Micros(500);
-    constexpr size_t kMaxSliceBytes = size_t{1} << 20;
-    const Instant end = clock->Read().mono + kSlice;
+    const size_t max_bytes =
+        static_cast<size_t>(1 + std::min<int64_t>(data->background_credit.ms() / 2, 7)) << 20;
+    const Instant end = clock->Read().mono + kSlice + data->background_credit;
     bool more = true;
     do {
       const size_t keys = KeysAt(clock->Read().mono, *data);
       *due = keys != 0;
       if (*due) more = snapshot->Step(keys);
-    } while (more && *due && snapshot->waiting_bytes() < kMaxSliceBytes &&
-             !clock->SliceExpired(end));
+    } while (more && *due && snapshot->waiting_bytes() < max_bytes && !clock->SliceExpired(end));
     data->save.processed_keys = snapshot->saved();
     return more;
   }
