@@ -82,23 +82,20 @@ int CallIfWritable(lua_State* lua) {
   return lua_tocfunction(lua, lua_upvalueindex(1))(lua);
 }
 
-int NextShown(lua_State* lua) {
-  lua_settop(lua, 2);
-  PushShown(lua, 1);
-  lua_replace(lua, 1);
-  if (lua_next(lua, 1) != 0) return 2;
-  lua_pushnil(lua);
-  return 1;
+// Calls the first upvalue, with the contents of a read-only table in place of the first argument.
+// That function must not return the table.
+int CallOnContents(lua_State* lua) {
+  if (IsReadOnly(lua, 1)) {
+    PushShown(lua, 1);
+    lua_replace(lua, 1);
+  }
+  return lua_tocfunction(lua, lua_upvalueindex(1))(lua);
 }
 
-// pairs(table); the upvalue is `next`.
+// pairs(table); the upvalues are `next` for ordinary tables, which is faster, and for all.
 int Pairs(lua_State* lua) {
   luaL_checktype(lua, 1, LUA_TTABLE);
-  if (IsReadOnly(lua, 1)) {
-    lua_pushcfunction(lua, NextShown);
-  } else {
-    lua_pushvalue(lua, lua_upvalueindex(1));
-  }
+  lua_pushvalue(lua, lua_upvalueindex(IsReadOnly(lua, 1) ? 2 : 1));
   lua_pushvalue(lua, 1);
   lua_pushnil(lua);
   return 3;
@@ -284,8 +281,11 @@ void AddBuiltins(lua_State* lua) {
     lua_getglobal(lua, name);
     lua_setfield(lua, LUA_REGISTRYINDEX, name);
   }
-  lua_getfield(lua, -1, "next");
-  lua_pushcclosure(lua, Pairs, 1);
+  Wrap(lua, "next", CallOnContents);
+  Wrap(lua, "rawget", CallOnContents);
+  lua_getglobal(lua, "next");
+  lua_getfield(lua, -2, "next");
+  lua_pushcclosure(lua, Pairs, 2);
   lua_setfield(lua, -2, "pairs");
   Wrap(lua, "rawset", CallIfWritable);
   Wrap(lua, "setmetatable", CallIfWritable);

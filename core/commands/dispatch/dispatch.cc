@@ -357,7 +357,8 @@ class Dispatcher {
     if (data_.withholds_stale_data() && NeedsFreshData() && command_->name != "psync") {
       return "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
     }
-    if (data_.loading_sync && NeedsLoadedData() && !IsForMember(*command_)) return kLoadingError;
+    const bool loads = data_.loading_sync || (LoadsFirstSync(data_) && !Runs(CommandFlag::kAdmin));
+    if (loads && NeedsLoadedData() && !IsForMember(*command_)) return kLoadingError;
     // It can still tell how many keys it holds.
     if (data_.replica && !data_.complete && !HasFlag(flags_, CommandFlag::kStale) &&
         command_->name != "dbsize") {

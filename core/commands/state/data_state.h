@@ -355,6 +355,11 @@ struct DataState {
   Duration background_credit;
 };
 
+// An empty replica loads a full sync while it arrives, and the keys appear at its end.
+inline bool LoadsFirstSync(const DataState& data) {
+  return data.replica && data.complete && data.primary.state == "sync" && data.keys.size() == 0;
+}
+
 // Counts the replicas that have the stream up to `offset`.
 int64_t CountAcknowledged(const DataState& data, int64_t offset);
 // Counts the replicas that min-replicas-to-write counts.
