@@ -179,6 +179,8 @@ std::string GetPercentiles(const C& config) {
   return JoinedOf(config.latency_percentiles, DoubleText, " ");
 }
 
+constexpr std::string_view kPackedRange =
+    "Values are stored as if it were at least the default and at most 2047.";
 constexpr std::string_view kOnlyEncoding =
     "It changes the reply of OBJECT ENCODING, but not how values are stored.";
 
@@ -214,7 +216,7 @@ constexpr Directive kDataDirectives[] = {
     Integer<&C::databases>("databases", 1, INT32_MAX).Fixed(),
     Custom("dbfilename", "file name", SetFileName<&C::dump_file>, GetText<&C::dump_file>),
     Integer<&C::data, &D::packed_hash_fields>("hash-max-listpack-entries", 0, INT64_MAX)
-        .Partly(kOnlyEncoding),
+        .Partly(kPackedRange),
     Memory<&C::data, &D::packed_hash_bytes>("hash-max-listpack-value", 0, INT64_MAX)
         .Partly("A value below 64 changes only the reply of OBJECT ENCODING."),
     Memory<&C::data, &D::sparse_hll_bytes>("hll-sparse-max-bytes", 0, INT64_MAX),
@@ -272,7 +274,7 @@ constexpr Directive kDataDirectives[] = {
     Custom("save", "pairs of seconds and changes", SetSave, GetSave).Arguments(0, 1000),
     Integer<&C::data, &D::packed_integers>("set-max-intset-entries", 0, INT64_MAX),
     Integer<&C::data, &D::packed_set_members>("set-max-listpack-entries", 0, INT64_MAX)
-        .Partly(kOnlyEncoding),
+        .Partly(kPackedRange),
     Integer<&C::data, &D::packed_set_bytes>("set-max-listpack-value", 0, INT64_MAX)
         .Partly(kOnlyEncoding),
     Custom("shutdown-on-sigint", "options of SHUTDOWN", SetShutdown<&C::on_sigint>,
@@ -296,7 +298,7 @@ constexpr Directive kDataDirectives[] = {
     Integer<&C::sync, &SyncOptions::witnesses>("sync-witnesses", 0, 15),
     Integer<&C::data, &D::most_tracked_keys>("tracking-table-max-keys", 0, INT64_MAX),
     Integer<&C::data, &D::packed_sorted_members>("zset-max-listpack-entries", 0, INT64_MAX)
-        .Partly(kOnlyEncoding),
+        .Partly(kPackedRange),
     Memory<&C::data, &D::packed_sorted_bytes>("zset-max-listpack-value", 0, INT64_MAX)
         .Partly(kOnlyEncoding),
 };

@@ -15,6 +15,9 @@ void ApplyDataOptions(const ServerConfig& config, DataState* data) {
   data->options = config.data;
   data->keys.PackHashesUpTo(static_cast<size_t>(config.data.packed_hash_bytes));
   data->keys.PackIntegersUpTo(static_cast<size_t>(config.data.packed_integers));
+  data->keys.PackTablesUpTo({static_cast<size_t>(config.data.packed_hash_fields),
+                             static_cast<size_t>(config.data.packed_set_members),
+                             static_cast<size_t>(config.data.packed_sorted_members)});
   data->cluster_views.clear();
   data->options.availability_zone = config.cluster.availability_zone;
   data->options.writes_need_dumps = config.stop_writes_unsaved && !config.save_points.empty();

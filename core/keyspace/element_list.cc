@@ -26,11 +26,10 @@ size_t ElementList::packed_bytes() const {
 
 std::unique_ptr<Collection> ElementList::Copy() const {
   std::unique_ptr<ElementList> copy(new (&home_) ElementList(&home_));
-  size_t size = 0;
-  VisitFrom(0, [&](std::string_view element) {
-    copy->Insert(size++, element);
-    return true;
-  });
+  copy->only_ = only_.Copy(&home_.slab);
+  if (many_ == nullptr) return copy;
+  copy->many_ = std::make_unique<Blocks>(*many_);
+  for (Block& block : copy->many_->list) block.texts = block.texts.Copy(&home_.slab);
   return copy;
 }
 
@@ -43,9 +42,7 @@ bool ElementList::FreeSome(uint64_t* /*position*/, size_t elements) {
 // ---- Places ----
 
 size_t ElementList::PlaceIn(const PackedTexts& texts, size_t number) {
-  size_t place = texts.begin();
-  for (; number > 0; --number) place = texts.Next(place);
-  return place;
+  return texts.Skip(texts.begin(), number);
 }
 
 ElementList::Place ElementList::Find(size_t place, bool at_end) const {
@@ -90,8 +87,8 @@ void ElementList::Replace(size_t block, size_t at, size_t removed,
                           std::span<const CodedText> texts) {
   const auto replace = [&](PackedTexts* changed) {
     const size_t begin = at == size_of(block) ? changed->end() : PlaceIn(*changed, at);
-    size_t end = begin;
-    for (size_t i = 0; i < removed; ++i) end = changed->Next(end);
+    const size_t end =
+        at + removed == size_of(block) ? changed->end() : changed->Skip(begin, removed);
     changed->Replace(&home_.slab, begin, end, removed, texts);
   };
   many_ == nullptr ? replace(&only_) : Edit(&many_->list[block], replace);
@@ -138,6 +135,25 @@ void ElementList::Insert(size_t place, std::string_view element) {
     }
   }
   Replace(found.block, found.at, 0, std::span(&text, 1));
+}
+
+void ElementList::Append(std::span<const std::string_view> elements) {
+  std::vector<CodedText> texts;
+  texts.reserve(std::min(elements.size(), kMaxBytes + 1));
+  while (!elements.empty()) {
+    const size_t last = blocks() - 1;
+    size_t bytes = block(last).bytes();
+    for (texts.clear(); !elements.empty(); elements = elements.subspan(1)) {
+      bytes += texts.emplace_back(elements.front()).bytes();
+      if (bytes > kMaxBytes) break;
+    }
+    Replace(last, size_of(last), 0,
+            std::span(texts).first(texts.size() - (elements.empty() ? 0 : 1)));
+    if (elements.empty()) return;
+    // This begins the next block.
+    Insert(size(), elements.front());
+    elements = elements.subspan(1);
+  }
 }
 
 void ElementList::Set(size_t place, std::string_view element) {

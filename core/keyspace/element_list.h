@@ -38,6 +38,8 @@ class ElementList final : public Collection {
   HeldText at(size_t place) const;
   // Puts an element in front of that at `place`, or at the end. It must not be a part of the list.
   void Insert(size_t place, std::string_view element);
+  // The same at the end, a block at a time.
+  void Append(std::span<const std::string_view> elements);
   void Set(size_t place, std::string_view element);
   // Removes the elements from `begin` on, up to `end`.
   void Erase(size_t begin, size_t end);

@@ -10,6 +10,7 @@
 #include "core/base/integer_text.h"
 #include "core/base/sip_hash.h"
 #include "core/keyspace/frozen_values.h"
+#include "core/keyspace/table_builder.h"
 
 namespace gossamer {
 namespace {
@@ -37,7 +38,7 @@ size_t FieldTable::longest() const {
 
 size_t FieldTable::most() const {
   if (has_integers()) return size();
-  return large_ == nullptr ? packed_.most() : large_->most;
+  return large_ == nullptr ? std::max(packed_.most(), size()) : large_->most;
 }
 
 size_t FieldTable::memory_bytes() const {
@@ -48,10 +49,20 @@ size_t FieldTable::memory_bytes() const {
 std::unique_ptr<Collection> FieldTable::Copy() const {
   std::unique_ptr<FieldTable> copy(content() == Content::kNames ? new (&home_) MemberTable(&home_)
                                                                 : new (&home_) FieldTable(&home_));
-  ForEach([&copy](const Field& field) {
-    copy->Put(field.name.view(), field.value.view(), field.expiry);
-  });
+  CopyTo(copy.get());
   return copy;
+}
+
+void FieldTable::CopyTo(FieldTable* copy) const {
+  if (packed()) {
+    copy->packed_ = packed_.Copy(&home_.slab);
+    return;
+  }
+  TableBuilder builder(copy, size());
+  large_->index.Scan(0, SIZE_MAX, [&builder](const Entry* field) {
+    builder.Add(field->key(), field->value(), field->expiry());
+  });
+  builder.Finish();
 }
 
 bool FieldTable::FreeSome(uint64_t* position, size_t elements) {
@@ -132,18 +143,26 @@ void FieldTable::BeforeChange(std::string_view name) const {
   home_.ForEachView<FrozenFields>(this, [name](FrozenFields* view) { view->Preserve(name); });
 }
 
+size_t FieldTable::MaxPacked() const {
+  const PackedLimits& limits = home_.packed_limits;
+  const Content held = content();
+  if (held == Content::kValues)
+    return std::clamp(limits.hash_fields, kMaxPackedOfHash, kPackedCapacity);
+  return std::clamp(held == Content::kNames ? limits.set_members : limits.sorted_members,
+                    kMaxPacked, kPackedCapacity);
+}
+
 bool FieldTable::FitsAsLong(size_t longest) const {
-  // Each change moves the bytes behind it.
-  constexpr size_t kMaxBlockBytes = size_t{192} << 10;
   return content() == Content::kValues && longest <= home_.packed_hash_bytes &&
-         packed_.bytes() + 2 * longest <= kMaxBlockBytes;
+         packed_.bytes() + 2 * longest <= kMaxLongBlockBytes;
 }
 
 void FieldTable::Note(size_t longest) {
   if (large_ == nullptr) {
     constexpr size_t kMaxRemembered = 255;
+    constexpr size_t kMaxRememberedCount = 1023;
     return packed_.Remember(std::clamp(longest, packed_.longest(), kMaxRemembered),
-                            std::max(packed_.most(), size()));
+                            std::clamp(size(), packed_.most(), kMaxRememberedCount));
   }
   large_->longest = std::max(large_->longest, longest);
   large_->most = std::max(large_->most, size());
@@ -178,7 +197,7 @@ bool FieldTable::AddInteger(std::string_view name) {
 
 void FieldTable::IntegersToTexts() {
   PackedIntegers integers = std::exchange(packed_, {}).integers();
-  if (integers.size() >= kMaxPacked) Unpack();
+  if (integers.size() >= MaxPacked()) Unpack();
   for (size_t i = 0; i < integers.size(); ++i) {
     PutText(std::nullopt, HeldText(integers.at(i)).view(), "", {});
   }
@@ -220,13 +239,18 @@ void FieldTable::SetExpiry(std::string_view name, Expiry expiry) {
   large_->order.Add(field);
 }
 
-void FieldTable::PutEntry(std::string_view name, std::string_view value, Entry* old,
-                          Expiry expiry) {
+Entry* FieldTable::NewEntry(std::string_view name, std::string_view value, Expiry expiry) {
   const size_t bytes = Entry::BytesFor(name.size(), value.size(), expiry.exists());
   Entry* const now = Entry::Make(home_.slab.Allocate(bytes), name, value.size(), expiry);
   if (!value.empty()) std::memcpy(now->mutable_value().data(), value.data(), value.size());
   large_->bytes += Slab::RoomFor(bytes) + kPlaceBytes;
   home_.slab.Count(kPlaceBytes);
+  return now;
+}
+
+void FieldTable::PutEntry(std::string_view name, std::string_view value, Entry* old,
+                          Expiry expiry) {
+  Entry* const now = NewEntry(name, value, expiry);
   const uint64_t hash = KeyedHash(name, home_.seed);
   if (old == nullptr) {
     large_->index.Insert(now, hash, home_.seed, KeyedHash);

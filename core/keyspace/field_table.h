@@ -2,10 +2,10 @@
 // and that of a sorted set, whose fields have scores, build on it.
 //
 // A small one is packed: it keeps the order in which fields came, or that of their scores, and is
-// searched one by one. With more than kMaxPacked fields, or a text of more than kMaxPackedBytes (or
-// than its keyspace allows a hash), it has an Index, whose order is that of the hashes, and remains
-// so. A hash also gets an Index once a field has an expiry. The table has no clock, and returns
-// expired fields like any others.
+// searched one by one. With more than kMaxPacked fields or a text of more than kMaxPackedBytes
+// (unless its keyspace allows more), it has an Index, whose order is that of the hashes, and
+// remains so. A hash also gets an Index once a field has an expiry. The table has no clock, and
+// returns expired fields like any others.
 //
 // A set is a sorted array while it has only integers, and no more than its keyspace allows. Thread
 // safety: none.
@@ -43,6 +43,8 @@ class FieldTable : public Collection {
   static constexpr size_t kMostPackedOfHash = kMaxPackedOfHash;  // the name in 0.2.0
   static constexpr size_t kMaxPackedBytes = 64;
   static constexpr size_t kMostPackedBytes = kMaxPackedBytes;  // the name in 0.2.0
+  // No keyspace can allow more packed fields.
+  static constexpr size_t kPackedCapacity = 2047;
 
   // A field's location, valid until the table changes.
   using Place = uint64_t;
@@ -129,6 +131,8 @@ class FieldTable : public Collection {
   }
 
  protected:
+  friend class TableBuilder;
+
   enum class Content : uint8_t { kNames, kValues, kScores };
 
   // What a table is once it is no longer packed. Its entries are fields with their values, or with
@@ -158,9 +162,11 @@ class FieldTable : public Collection {
   void Note(size_t longest);
   // Says whether one more field with such a text may be packed.
   bool Fits(bool is_new, size_t longest) const {
-    const size_t most = content() == Content::kValues ? kMaxPackedOfHash : kMaxPacked;
-    return (longest <= kMaxPackedBytes || FitsAsLong(longest)) && (!is_new || size() < most);
+    return (longest <= kMaxPackedBytes || FitsAsLong(longest)) && (!is_new || size() < MaxPacked());
   }
+  size_t MaxPacked() const;
+  // REQUIRES: `copy` is an empty table of the same kind.
+  void CopyTo(FieldTable* copy) const;
   bool FitsAsLong(size_t longest) const;
   void Unpack();
   // Puts an entry into the index, in the place of `old` or of none.
@@ -170,6 +176,9 @@ class FieldTable : public Collection {
   std::unique_ptr<Large> large_;
 
  private:
+  // Each change moves the bytes behind it.
+  static constexpr size_t kMaxLongBlockBytes = size_t{192} << 10;
+
   bool has_integers() const { return packed_.integers().active(); }
   // Adds a new member to a set that is empty or has integers. Returns false if it does not fit.
   bool AddInteger(std::string_view name);
@@ -178,6 +187,8 @@ class FieldTable : public Collection {
   void IntegersToTexts();
   // To be called before a field of a table that is not packed is added, changed or removed.
   void BeforeChange(std::string_view name) const;
+  // The entry counts as a part of the table from now on.
+  Entry* NewEntry(std::string_view name, std::string_view value, Expiry expiry);
   void Free(Entry* field);
 };
 

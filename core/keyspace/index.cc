@@ -108,6 +108,32 @@ void Index::Insert(Entry* entry, uint64_t hash, uint64_t seed, HashFunction hash
   }
 }
 
+void Index::Assign(std::span<const Hashed> entries) {
+  GOSSAMER_CHECK(size_ == 0 && entries.size() <= UINT32_MAX);
+  Clear();
+  size_ = static_cast<uint32_t>(entries.size());
+  // Keys that come from a scan have only a part of the hashes, and need more blocks.
+  uint32_t wanted = (size_ + kSplitAt - 1) / kSplitAt;
+  for (size_t i = kCrowdedBlock; i < entries.size(); i += kSplitAt) {
+    const int common_bits = std::countl_zero(entries[i - kCrowdedBlock].hash ^ entries[i].hash);
+    wanted = std::max(wanted, uint32_t{2} << std::min(common_bits, 22));
+  }
+  for (; blocks() < wanted; ++split_) GrowDirectory();
+  std::vector<Item> items;
+  while (!entries.empty()) {
+    const Place place = PlaceOf(entries.front().hash);
+    const auto end = std::ranges::partition_point(
+        entries, [&](const Hashed& one) { return PlaceOf(one.hash).block == place.block; });
+    const auto size = static_cast<uint32_t>(end - entries.begin());
+    GOSSAMER_CHECK(size < UINT16_MAX);
+    items.resize(size);
+    for (uint32_t i = 0; i < size; ++i)
+      items[i] = Item(entries[i].hash << place.depth, entries[i].entry);
+    *place.block = Block(Spread(items.data(), size, RoomFor(size)), size);
+    entries = entries.subspan(size);
+  }
+}
+
 void Index::Replace(const Entry* old, Entry* now, uint64_t hash) {
   const Place place = PlaceOf(hash);
   Item& item = place.block->items()[Locate(*place.block, place.TagOf(hash), old)];

@@ -19,6 +19,7 @@
 #include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string_view>
 #include <utility>
 
@@ -54,6 +55,12 @@ class Index {
   Entry* Find(std::string_view key, uint64_t hash) const;
   // REQUIRES: no entry with the key is there, and `hash` is hash_of(key, seed).
   void Insert(Entry* entry, uint64_t hash, uint64_t seed, HashFunction hash_of = HashText);
+  struct Hashed {
+    uint64_t hash = 0;
+    Entry* entry = nullptr;
+  };
+  // Fills an empty index in linear time. REQUIRES: the keys are distinct, and sorted by hash.
+  void Assign(std::span<const Hashed> entries);
   // Puts another allocation of an entry in its place.
   void Replace(const Entry* old, Entry* now, uint64_t hash);
   // REQUIRES: the entry is there.
@@ -184,6 +191,8 @@ uint64_t Index::Scan(uint64_t position, size_t least, Visit visit) const {
     const uint32_t room = block.room();
     uint32_t at = Lower(block, place.TagOf(position));
     for (; at < room; ++at) {
+      constexpr uint32_t kAhead = 12;
+      if (at + kAhead < room && visited + kAhead < least) PrefetchLine(items[at + kAhead].entry());
       if (items[at].gap()) continue;
       // Entries with one tag are visited together, as a position cannot part them.
       if (visited >= least && (at == 0 || !items[at - 1].IsAtLeast(items[at].tag()))) break;

@@ -29,6 +29,7 @@ Keyspace::Keyspace(const Shape& shape)
     : slots_(shape.by_slot ? kSlots : 1), seed_(shape.seed), databases_(shape.databases) {
   home_->seed = shape.seed;
   home_->packed_hash_bytes = shape.packed_hash_bytes;
+  home_->packed_limits = shape.packed_limits;
   home_->packed_integers = shape.packed_integers;
   for (Database& database : databases_) database.slots = SlotIndexes(slots_);
   NumberDatabases();
@@ -367,6 +368,7 @@ void Keyspace::Exchange(Keyspace* other) {
   std::swap(abandoned_cuts_, other->abandoned_cuts_);
   std::swap(home_, other->home_);
   std::swap(home_->packed_hash_bytes, other->home_->packed_hash_bytes);
+  std::swap(home_->packed_limits, other->home_->packed_limits);
   std::swap(home_->packed_integers, other->home_->packed_integers);
   std::swap(garbage_, other->garbage_);
   TellOfChanges({});

@@ -90,6 +90,7 @@ class Keyspace {
     uint64_t seed = 0;             // hash seed; must be secret if clients choose the keys
     size_t packed_hash_bytes = 0;  // see PackHashesUpTo
     size_t packed_integers = kDefaultPackedIntegers;  // see PackIntegersUpTo
+    PackedLimits packed_limits = {};
   };
   class Barrier {
    public:
@@ -206,10 +207,14 @@ class Keyspace {
   // Exchanges all contents with a keyspace of the same shape. REQUIRES: neither has a barrier.
   void Exchange(Keyspace* other);
   Shape shape() const {
-    return {slots_ != 1, databases(), seed_, home_->packed_hash_bytes, home_->packed_integers};
+    return {
+        slots_ != 1,         databases(), seed_, home_->packed_hash_bytes, home_->packed_integers,
+        home_->packed_limits};
   }
   // Lets hashes stay packed with strings of up to `bytes`, if that exceeds the built-in limit.
   void PackHashesUpTo(size_t bytes) { home_->packed_hash_bytes = bytes; }
+  // Lets tables stay packed with so many elements, up to FieldTable::kPackedCapacity.
+  void PackTablesUpTo(const PackedLimits& limits) { home_->packed_limits = limits; }
   // Lets sets of so many integers be sorted arrays. Existing sets follow when they grow.
   void PackIntegersUpTo(size_t members) { home_->packed_integers = members; }
 

@@ -1,5 +1,6 @@
 #include "core/keyspace/packed_integers.h"
 
+#include <algorithm>
 #include <bit>
 #include <utility>
 
@@ -51,6 +52,12 @@ void PackedIntegers::Reshape(Slab* slab, size_t size, uint32_t width_bytes) {
                                               : slab->Resize(data_, OffsetOf(this->size()), bytes));
   const Header header{0, static_cast<uint32_t>(size), width_bytes};
   std::memcpy(data_, &header, sizeof(header));
+}
+
+void PackedIntegers::Assign(Slab* slab, std::span<const int64_t> numbers) {
+  Reshape(slab, numbers.size(),
+          std::max(WidthBytesOf(numbers.front()), WidthBytesOf(numbers.back())));
+  for (size_t i = 0; i < numbers.size(); ++i) Store(i, numbers[i]);
 }
 
 void PackedIntegers::Insert(Slab* slab, int64_t number) {

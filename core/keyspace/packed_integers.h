@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <cstring>
 #include <optional>
+#include <span>
 
 #include "core/keyspace/slab.h"
 
@@ -30,6 +31,8 @@ class PackedIntegers {
   // Returns the index of a number.
   std::optional<size_t> Find(int64_t number) const;
 
+  // REQUIRES: the set is empty, and the 1 to kMaxSize numbers are strictly ascending.
+  void Assign(Slab* slab, std::span<const int64_t> numbers);
   // REQUIRES: the number is not there, and size() < kMaxSize.
   void Insert(Slab* slab, int64_t number);
   // REQUIRES: index < size().

@@ -161,6 +161,19 @@ HeldText TakeCodedText(std::string_view* bytes) {
 
 size_t PackedTexts::Next(size_t place) const { return place + SizeAt(data_ + place); }
 
+size_t PackedTexts::Skip(size_t place, size_t texts) const {
+  for (; texts > 0; --texts) place += SizeAt(data_ + place);
+  return place;
+}
+
+PackedTexts PackedTexts::Copy(Slab* slab) const {
+  PackedTexts copy;
+  if (data_ == nullptr) return copy;
+  const size_t size_bytes = integers().active() ? integers().OffsetOf(integers().size()) : end();
+  copy.data_ = static_cast<char*>(std::memcpy(slab->Allocate(size_bytes), data_, size_bytes));
+  return copy;
+}
+
 HeldText PackedTexts::at(size_t place) const { return TextAt(data_ + place); }
 
 double PackedTexts::ScoreAt(size_t place) const { return ScoreOfText(data_ + place); }

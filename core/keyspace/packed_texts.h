@@ -90,6 +90,8 @@ class PackedTexts {
   static constexpr size_t begin() { return kHeaderBytes; }
   size_t end() const { return kHeaderBytes + bytes(); }
   size_t Next(size_t place) const;
+  // Returns the place behind so many texts.
+  size_t Skip(size_t place, size_t texts) const;
   HeldText at(size_t place) const;
   // Returns what was packed as a score.
   double ScoreAt(size_t place) const;
@@ -133,7 +135,7 @@ class PackedTexts {
   // REQUIRES: a text is there, `longest` is below 256 and `most` below 1024.
   void Remember(size_t longest, size_t most);
 
-  // In place of texts the block can hold integers. While integers().active(), only these three may
+  // In place of texts the block can hold integers. While integers().active(), only these four may
   // be called. REQUIRES for the second: there are no texts.
   PackedIntegers integers() const {
     PackedIntegers integers;
@@ -141,6 +143,7 @@ class PackedTexts {
     return integers;
   }
   void set_integers(PackedIntegers integers) { data_ = integers.data_; }
+  PackedTexts Copy(Slab* slab) const;
   void Defragment(Relocator* relocator);
 
  private:

@@ -111,6 +111,30 @@ const Entry& SortedBlocks::at(size_t position) const {
   return *leaf.members[position];
 }
 
+void SortedBlocks::Node::Assign(std::span<const Entry* const> all, size_t per_child) {
+  size = all.size();
+  if (per_child == 0) {
+    members.assign(all.begin(), all.end());
+  } else {
+    children.resize((size + per_child - 1) / per_child);
+    const size_t below = per_child == kAssignedLoad ? 0 : per_child / (kAssignedLoad / kChildLoad);
+    for (size_t i = 0; i < children.size(); ++i) {
+      const size_t count = all.size() / (children.size() - i);
+      children[i].Assign(all.first(count), below);
+      all = all.subspan(count);
+    }
+  }
+  UpdateLast();
+}
+
+void SortedBlocks::Assign(std::span<const Entry* const> members) {
+  size_t per_child = 0;
+  for (size_t room = kAssignedLoad; room < members.size(); room *= kAssignedLoad / kChildLoad)
+    per_child = room;
+  root_ = Node();
+  root_.Assign(members, per_child);
+}
+
 void SortedBlocks::Add(const Entry* member) {
   root_.Insert(member);
   if (root_.load() < kMaxLoad) return;

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstring>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -30,6 +31,8 @@ class SortedBlocks {
   }
 
   bool empty() const { return root_.size == 0; }
+  // Replaces all members in linear time. REQUIRES: they are in order.
+  void Assign(std::span<const Entry* const> members);
   void Add(const Entry* member);
   // REQUIRES: the member is present and its score is unchanged since it was added.
   void Remove(const Entry& member);
@@ -93,6 +96,8 @@ class SortedBlocks {
     }
     // How full the node is; kMaxLoad is the limit.
     size_t load() const { return members.size() + children.size() * kChildLoad; }
+    // REQUIRES: the node is empty. A child gets at most `per_child` members; 0 makes a leaf.
+    void Assign(std::span<const Entry* const> all, size_t per_child);
     void UpdateLast();
     // Removes the second half, and returns it.
     Node Split();
@@ -109,6 +114,7 @@ class SortedBlocks {
   };
   static constexpr size_t kMaxLoad = 256;
   static constexpr size_t kChildLoad = 8;
+  static constexpr size_t kAssignedLoad = kMaxLoad / 4 * 3;
 
   // Returns the leaf with the member at *position, and makes *position relative to that leaf.
   const Node& LeafOf(size_t* position) const;

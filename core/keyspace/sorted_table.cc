@@ -14,7 +14,7 @@ std::string_view BytesOf(const double& score) {
 
 std::unique_ptr<Collection> SortedTable::Copy() const {
   std::unique_ptr<SortedTable> copy(new (&home_) SortedTable(&home_));
-  ForEach([&copy](const Field& member) { copy->PutScore(member.name.view(), member.score); });
+  CopyTo(copy.get());
   return copy;
 }
 

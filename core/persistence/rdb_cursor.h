@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "core/base/bytes.h"
+#include "core/base/integer_text.h"
 #include "core/persistence/lzf.h"
 #include "core/persistence/rdb_format.h"
 
@@ -36,7 +37,7 @@ class RdbCursor {
     if (ok()) fault_ = fault;
   }
 
-  std::string_view Take(uint64_t size) {
+  [[gnu::always_inline]] std::string_view Take(uint64_t size) {
     if (!ok()) return {};
     if (size > kMaxBytes) {
       fault_ = "an invalid string length";
@@ -50,7 +51,7 @@ class RdbCursor {
     at_ += size;
     return taken;
   }
-  uint8_t Byte() {
+  [[gnu::always_inline]] uint8_t Byte() {
     const std::string_view byte = Take(1);
     return byte.empty() ? 0 : static_cast<uint8_t>(byte[0]);
   }
@@ -64,7 +65,7 @@ class RdbCursor {
 
   // Reads a length. If `special` is given, it receives the first byte of an integer-encoded or
   // compressed string found instead.
-  uint64_t Length(uint8_t* special = nullptr) {
+  [[gnu::always_inline]] uint64_t Length(uint8_t* special = nullptr) {
     const uint8_t first = Byte();
     if (first < 0x40) return first;
     if (first < 0x80) return uint64_t{first & 0x3fu} << 8 | Byte();
@@ -92,14 +93,11 @@ class RdbCursor {
       case 0:
         return Take(length);
       case rdb::kInt8:
-        *room = std::to_string(static_cast<int8_t>(Byte()));
-        return *room;
+        return *room = IntegerText(static_cast<int8_t>(Byte())).view();
       case rdb::kInt16:
-        *room = std::to_string(Little<int16_t>());
-        return *room;
+        return *room = IntegerText(Little<int16_t>()).view();
       case rdb::kInt32:
-        *room = std::to_string(Little<int32_t>());
-        return *room;
+        return *room = IntegerText(Little<int32_t>()).view();
       default:
         break;
     }

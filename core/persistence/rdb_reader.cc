@@ -46,15 +46,17 @@ constexpr size_t kScoreBytes = 8;
 
 // Checks the second of each two texts. Those of a packed set are decimal numbers, and become the
 // bytes that the others are.
-bool AreScores(std::vector<std::string>* texts, bool decimal) {
-  for (size_t i = 1; i < texts->size(); i += 2) {
-    std::string& text = (*texts)[i];
-    double score = 0;
+bool AreScores(std::span<std::string_view> texts, bool decimal, std::vector<double>* room) {
+  if (decimal) room->resize(texts.size() / 2);
+  for (size_t i = 1; i < texts.size(); i += 2) {
+    std::string_view& text = texts[i];
     if (decimal) {
-      const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), score);
+      double& parsed = (*room)[i / 2];
+      const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), parsed);
       if (error != std::errc() || end != text.data() + text.size()) return false;
-      text.assign(reinterpret_cast<const char*>(&score), kScoreBytes);
+      text = {reinterpret_cast<const char*>(&parsed), kScoreBytes};
     }
+    double score = 0;
     std::memcpy(&score, text.data(), kScoreBytes);
     if (std::isnan(score)) return false;
   }
@@ -86,13 +88,13 @@ Expiry TakeRedisFieldExpiry(int64_t soonest_ms, RdbCursor* at) {
 }
 
 // Moves the third of each three texts to *expiries. Returns false if one is missing or invalid.
-bool SplitOffExpiries(std::vector<std::string>* texts, std::vector<Expiry>* expiries) {
-  std::vector<std::string> all = std::exchange(*texts, {});
+bool SplitOffExpiries(std::vector<std::string_view>* texts, std::vector<Expiry>* expiries) {
+  const std::vector<std::string_view> all = std::exchange(*texts, {});
   for (size_t i = 0; i + 2 < all.size(); i += 3) {
     const int64_t ms = ParseInteger(all[i + 2]).value_or(-1);
     if (ms < 0) return false;
-    texts->push_back(std::move(all[i]));
-    texts->push_back(std::move(all[i + 1]));
+    texts->push_back(all[i]);
+    texts->push_back(all[i + 1]);
     expiries->push_back(ms == 0 ? Expiry{} : Expiry{ms});
   }
   return all.size() % 3 == 0;
@@ -149,6 +151,29 @@ absl::Status RdbSink::OnStrings(DatabaseId database, std::span<const RdbString> 
     if (absl::Status taken = OnString(database, key, value, facts); !taken.ok()) return taken;
   }
   return absl::OkStatus();
+}
+
+void RdbReader::Texts::Add(std::string_view text) {
+  constexpr size_t kFirstTexts = 32;
+  if (buffer_.size() - used_bytes_ <= text.size() || views_.capacity() == 0) {
+    buffer_.resize(2 * used_bytes_ + text.size() + 8 * kFirstTexts);
+    views_.reserve(kFirstTexts);
+  }
+  used_bytes_ += text.copy(&buffer_[used_bytes_], text.size());
+  views_.push_back(text);
+}
+
+std::vector<std::string_view>* RdbReader::Texts::Finish() {
+  const char* at = buffer_.data();
+  for (std::string_view& view : views_) view = {std::exchange(at, at + view.size()), view.size()};
+  return &views_;
+}
+
+void RdbReader::Texts::Clear() {
+  constexpr size_t kMaxKeptBytes = size_t{16} << 20;
+  if (buffer_.size() > kMaxKeptBytes) std::string().swap(buffer_);
+  used_bytes_ = 0;
+  views_.clear();
 }
 
 RdbReader::RdbReader(RdbSink* sink, bool more_follows)
@@ -382,7 +407,7 @@ void RdbReader::ReadElements(uint8_t type, std::string_view key, RdbCursor* at) 
     if (!at->ok()) return;
     const uint64_t texts_each = FormOf(type)->texts_each;
     if (parts > RdbCursor::kMaxBytes) return Fail("an invalid collection length");
-    collection_.emplace(Unfinished{type, std::string(key), parts * texts_each, {}});
+    collection_.emplace(Unfinished{type, std::string(key), parts * texts_each});
     collection_->soonest_ms = soonest_ms;
     if (parts == 0) Deliver(0);
     return;
@@ -392,11 +417,8 @@ void RdbReader::ReadElements(uint8_t type, std::string_view key, RdbCursor* at) 
   if (!at->ok()) return;
   const bool sound = FormOf(type)->unpack(packed, &elements);
   if (!sound) return Fail("a corrupt packed collection");
-  collection_.emplace(Unfinished{type, std::string(key), 0, {}});
-  for (const std::string_view text : elements.texts()) collection_->texts.emplace_back(text);
-  if (has_triples && !SplitOffExpiries(&collection_->texts, &facts_.field_expiries)) {
-    return Fail("a field without a valid expiry");
-  }
+  collection_.emplace(Unfinished{type, std::string(key), 0});
+  for (const std::string_view text : elements.texts()) texts_.Add(text);
   Deliver(0);
 }
 
@@ -406,10 +428,17 @@ size_t RdbReader::ReadParts(std::string_view bytes) {
   RdbCursor at(bytes);
   size_t read = 0;
   const Form form = *FormOf(collection_->type);
+  // A table is built much faster in one piece, so its first part is large.
+  constexpr size_t kPartTexts = 2048;
+  constexpr size_t kFirstPartTexts = size_t{1} << 18;
+  constexpr size_t kPartBytes = size_t{4} << 20;
+  std::string room;
   for (; collection_->left > 0; --collection_->left, read = at.at()) {
-    constexpr size_t kPartTexts = 2048;
     const bool between_elements = collection_->left % form.texts_each == 0;
-    if (collection_->texts.size() >= kPartTexts && between_elements && sink_.takes_parts()) {
+    const bool first = !collection_->has_parts && form.type != ValueType::kList;
+    const bool full =
+        texts_.size() >= (first ? kFirstPartTexts : kPartTexts) || texts_.bytes() >= kPartBytes;
+    if (full && between_elements && sink_.takes_parts()) {
       Deliver(read);
       if (!error_.ok()) return 0;
     }
@@ -417,7 +446,6 @@ size_t RdbReader::ReadParts(std::string_view bytes) {
     if (collection_->type == rdb::kRedisExpiringHashType && between_elements) {
       expiry = TakeRedisFieldExpiry(collection_->soonest_ms, &at);
     }
-    std::string room;
     const bool plain =
         collection_->type == rdb::kQuicklistType ? at.Length() == kPlainNode : !form.nodes;
     const bool score = form.type == ValueType::kSortedSet && collection_->left % 2 != 0;
@@ -429,7 +457,7 @@ size_t RdbReader::ReadParts(std::string_view bytes) {
     if (!at.ok()) break;
     if (expiry) facts_.field_expiries.push_back(*expiry);
     if (plain) {
-      collection_->texts.emplace_back(text);
+      texts_.Add(text);
       continue;
     }
     RdbElements elements;
@@ -438,7 +466,7 @@ size_t RdbReader::ReadParts(std::string_view bytes) {
       return 0;
     }
     for (const std::string_view element : elements.texts()) {
-      collection_->texts.emplace_back(element);
+      texts_.Add(element);
     }
   }
   if (!at.fault().empty()) Fail(at.fault(), read);
@@ -450,22 +478,27 @@ size_t RdbReader::ReadParts(std::string_view bytes) {
 void RdbReader::Deliver(size_t ahead) {
   const uint8_t type = collection_->type;
   const Form form = *FormOf(type);
-  std::vector<std::string> owned = std::exchange(collection_->texts, {});
-  if (owned.size() % form.texts_each != 0) return Fail("a field without a value", ahead);
-  if (form.type == ValueType::kSortedSet && !AreScores(&owned, type != rdb::kSortedSetType)) {
+  std::vector<std::string_view>& texts = *texts_.Finish();
+  if (type == rdb::kRedisExpiringListpackType && !SplitOffExpiries(&texts, &facts_.field_expiries))
+    return Fail("a field without a valid expiry");
+  if (texts.size() % form.texts_each != 0) return Fail("a field without a value", ahead);
+  std::vector<double> scores;
+  if (form.type == ValueType::kSortedSet &&
+      !AreScores(texts, type != rdb::kSortedSetType, &scores)) {
     return Fail("a score that is not a number", ahead);
   }
-  const std::vector<std::string_view> texts(owned.begin(), owned.end());
   const std::string& key = collection_->key;
   if (collection_->left != 0) {
     collection_->has_parts = true;
     error_.Update(sink_.OnPart(database_, key, form.type, texts, facts_));
+    texts_.Clear();
     return facts_.field_expiries.clear();
   }
   // Some releases leave keys without elements behind.
   texts.empty() && !collection_->has_parts
       ? sink_.OnEmpty(key)
       : error_.Update(sink_.OnElements(database_, key, form.type, texts, facts_));
+  texts_.Clear();
   collection_.reset();
   facts_ = {};
 }

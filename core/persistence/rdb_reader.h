@@ -132,10 +132,25 @@ class RdbReader {
   struct Unfinished {
     uint8_t type = 0;
     std::string key;
-    uint64_t left = 0;  // texts, or nodes
-    std::vector<std::string> texts;
+    uint64_t left = 0;       // texts, or nodes
     bool has_parts = false;  // the sink has got some of them
     int64_t soonest_ms = 0;  // of a kRedisExpiringHashType
+  };
+
+  // The elements at hand, in one buffer that serves the next collection too.
+  class Texts {
+   public:
+    size_t size() const { return views_.size(); }
+    size_t bytes() const { return used_bytes_; }
+    void Add(std::string_view text);
+    // The views may be changed, and are valid until Clear.
+    std::vector<std::string_view>* Finish();
+    void Clear();
+
+   private:
+    std::string buffer_;
+    size_t used_bytes_ = 0;
+    std::vector<std::string_view> views_;  // only their sizes count until Finish
   };
 
   RdbSink& sink_;
@@ -154,6 +169,7 @@ class RdbReader {
   std::vector<RdbString> strings_;
   std::array<std::string, 2 * Keyspace::kMaxPrefetched> rooms_;
   std::optional<Unfinished> collection_;
+  Texts texts_;
   std::unique_ptr<RdbStreamReader> stream_;
   absl::Status error_;
 };

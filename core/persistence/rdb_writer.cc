@@ -1,13 +1,15 @@
 #include "core/persistence/rdb_writer.h"
 
 #include <array>
-#include <charconv>
 #include <cstring>
 #include <deque>
+#include <optional>
 #include <system_error>
+#include <utility>
 
 #include "absl/functional/function_ref.h"
 #include "core/base/bytes.h"
+#include "core/base/integer_text.h"
 #include "core/persistence/crc64.h"
 #include "core/persistence/lzf.h"
 #include "core/persistence/rdb_format.h"
@@ -26,15 +28,10 @@ constexpr size_t kMaxBufferedString = size_t{16} << 20;
 // Writes a number that is written as RDB files would show it again. Returns false for other texts.
 bool AppendNumber(std::string_view text, std::string* out) {
   constexpr size_t kMaxDigits = 11;
-  if (text.empty() || text.size() > kMaxDigits) return false;
-  int32_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) return false;
-  std::array<char, 16> shown;
-  const char* shown_end = std::to_chars(shown.data(), shown.data() + shown.size(), number).ptr;
-  if (std::string_view(shown.data(), static_cast<size_t>(shown_end - shown.data())) != text) {
-    return false;
-  }
+  if (text.empty() || text.size() > kMaxDigits || text.front() > '9') return false;
+  const std::optional<int64_t> parsed = ParseInteger(text);
+  if (!parsed || !std::in_range<int32_t>(*parsed)) return false;
+  const auto number = static_cast<int32_t>(*parsed);
   if (number >= INT8_MIN && number <= INT8_MAX) {
     out->push_back(static_cast<char>(rdb::kInt8));
     out->push_back(static_cast<char>(number));

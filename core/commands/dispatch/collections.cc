@@ -13,6 +13,7 @@
 #include "core/commands/state/access_clock.h"
 #include "core/commands/util/numbers.h"
 #include "core/keyspace/stream.h"
+#include "core/keyspace/table_builder.h"
 
 namespace gossamer {
 
@@ -31,12 +32,13 @@ std::unique_ptr<Collection> MakeCollection(const Keyspace& keys, ValueType type,
 
 void AddElements(ValueType type, std::span<const std::string_view> elements,
                  std::span<const Expiry> field_expiries, Collection* collection) {
-  if (type == ValueType::kList) {
-    auto& list = static_cast<ElementList&>(*collection);
-    for (const std::string_view element : elements) list.Insert(list.size(), element);
-    return;
-  }
+  if (type == ValueType::kList) return static_cast<ElementList&>(*collection).Append(elements);
   auto& table = static_cast<FieldTable&>(*collection);
+  if (table.size() == 0 && table.packed()) {
+    return TableBuilder::Fill(
+        type == ValueType::kSet ? elements : elements.first(elements.size() / 2 * 2),
+        field_expiries, &table);
+  }
   if (type == ValueType::kSet) {
     for (const std::string_view member : elements) table.Put(member, "");
     return;

@@ -10,6 +10,7 @@
 #include "core/commands/dispatch/collections.h"
 #include "core/commands/table/families.h"
 #include "core/commands/util/numbers.h"
+#include "core/keyspace/table_builder.h"
 
 namespace gossamer {
 namespace {
@@ -167,32 +168,49 @@ void ForCommon(std::vector<const FieldTable*> sets, Visit visit) {
   });
 }
 
+size_t SizeOf(const FieldTable* set) { return set == nullptr ? 0 : set->size(); }
+
+// Large sets are asked for each member. The members of small ones are erased from the result.
+void SubtractSets(const std::vector<const FieldTable*>& sets, FieldTable* result) {
+  if (sets[0] == nullptr) return;
+  std::vector<const FieldTable*> others(sets.begin() + 1, sets.end());
+  std::erase(others, nullptr);
+  const auto small = std::partition(others.begin(), others.end(), [&](const FieldTable* set) {
+    return set->size() * 4 > sets[0]->size();
+  });
+  TableBuilder builder(result, sets[0]->size());
+  sets[0]->ForEach([&](const Field& member) {
+    const std::string_view name = member.name.view();
+    if (std::none_of(others.begin(), small,
+                     [name](const FieldTable* set) { return set->Contains(name); }))
+      builder.Add(name);
+  });
+  builder.Finish();
+  for (const FieldTable* set : std::span(small, others.end()))
+    set->ForEach([result](const Field& member) { result->Erase(member.name.view()); });
+}
+
 std::unique_ptr<FieldTable> Combine(const Keyspace& keys, Operation operation,
                                     const std::vector<const FieldTable*>& sets) {
   std::unique_ptr<FieldTable> result = keys.NewMembers();
-  if (operation == Operation::kIntersection) {
-    ForCommon(sets, [&result](std::string_view member) {
-      result->Put(member, "");
-      return true;
-    });
+  if (operation == Operation::kDifference) {
+    SubtractSets(sets, result.get());
     return result;
   }
-  for (size_t i = 0; i < sets.size(); ++i) {
-    if (sets[i] == nullptr) continue;
-    const bool adds = operation == Operation::kUnion || i == 0;
-    if (!adds && sets[i]->size() > result->size()) {
-      std::vector<std::string> common;
-      result->ForEach([&](const Field& member) {
-        if (sets[i]->Contains(member.name.view())) common.emplace_back(member.name.view());
-      });
-      for (const std::string& name : common) result->Erase(name);
-      continue;
-    }
-    sets[i]->ForEach([&](const Field& member) {
-      const std::string_view name = member.name.view();
-      adds ? void(result->Put(name, "")) : void(result->Erase(name));
+  const auto [smallest, largest] = std::ranges::minmax(sets, {}, SizeOf);
+  TableBuilder builder(result.get(), SizeOf(operation == Operation::kUnion ? largest : smallest));
+  if (operation == Operation::kIntersection) {
+    ForCommon(sets, [&builder](std::string_view member) {
+      builder.Add(member);
+      return true;
     });
+  } else {
+    for (const FieldTable* set : sets) {
+      if (set != nullptr)
+        set->ForEach([&builder](const Field& member) { builder.Add(member.name.view()); });
+    }
   }
+  builder.Finish();
   return result;
 }
 

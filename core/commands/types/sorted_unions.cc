@@ -11,6 +11,7 @@
 #include "core/commands/dispatch/call.h"
 #include "core/commands/dispatch/collections.h"
 #include "core/commands/table/families.h"
+#include "core/keyspace/table_builder.h"
 #include "core/resp/double_text.h"
 
 namespace gossamer {
@@ -131,25 +132,20 @@ std::optional<std::vector<Source>> FindSources(Call& call) {
   return sources;
 }
 
-void Unite(const std::vector<Source>& sources, Aggregate aggregate, SortedTable* result) {
+void Unite(const std::vector<Source>& sources, TableBuilder* result) {
   for (const Source& source : sources) {
     if (source.table == nullptr) continue;
-    source.table->ForEach([&](const Field& member) {
-      const std::string_view name = member.name.view();
-      const std::optional<double> before = result->Score(name);
-      const double own = source.ScoreOf(member);
-      const double score = before ? Combine(*before, own, aggregate) : own;
-      // The table takes 0 and -0 for the same score.
-      if (before == 0 && score == 0) result->EraseMember(name);
-      result->PutScore(name, score);
-    });
+    source.table->ForEach(
+        [&](const Field& member) { result->AddScore(member.name.view(), source.ScoreOf(member)); });
   }
 }
 
-void Intersect(const std::vector<Source>& sources, const Combination& wanted, SortedTable* result) {
+// Returns the number of common members. `result` may be null.
+int64_t Intersect(const std::vector<Source>& sources, const Combination& wanted,
+                  TableBuilder* result) {
   const Source& least = sources[0];
-  if (least.table == nullptr) return;
-  const auto limit = static_cast<size_t>(wanted.limit);
+  if (least.table == nullptr) return 0;
+  int64_t count = 0;
   least.table->ForEachWhile([&](const Field& member) {
     double score = least.ScoreOf(member);
     for (const Source& source : sources) {
@@ -158,12 +154,13 @@ void Intersect(const std::vector<Source>& sources, const Combination& wanted, So
       if (!found) return true;
       score = Combine(score, source.Weighted(*found), wanted.aggregate);
     }
-    result->PutScore(member.name.view(), score);
-    return result->size() != limit;
+    if (result != nullptr) result->AddScore(member.name.view(), score);
+    return ++count != wanted.limit;
   });
+  return count;
 }
 
-void Subtract(const std::vector<Source>& sources, SortedTable* result) {
+void Subtract(const std::vector<Source>& sources, TableBuilder* result) {
   if (sources[0].table == nullptr) return;
   sources[0].table->ForEach([&](const Field& member) {
     const std::string_view name = member.name.view();
@@ -171,7 +168,7 @@ void Subtract(const std::vector<Source>& sources, SortedTable* result) {
         std::any_of(sources.begin() + 1, sources.end(), [name](const Source& source) {
           return source.table != nullptr && source.table->Contains(name);
         });
-    if (!elsewhere) result->PutScore(name, sources[0].ScoreOf(member));
+    if (!elsewhere) result->AddScore(name, sources[0].ScoreOf(member));
   });
 }
 
@@ -189,17 +186,22 @@ void ZCombine(Call& call) {
   // Sums of more than two scores depend on their order, so the smallest set comes first, as in
   // Valkey.
   if (!IsDifference(call)) std::ranges::stable_sort(*sources, {}, &Source::size);
+  if (call.command.name == "zintercard")
+    return call.reply.Integer(Intersect(*sources, wanted, nullptr));
   auto result = call.data.keys.NewSorted();
-  if (IsDifference(call)) {
-    Subtract(*sources, result.get());
-  } else if (call.command.name.starts_with("zinter")) {
-    Intersect(*sources, wanted, result.get());
+  const bool unites = call.command.name.starts_with("zunion");
+  TableBuilder builder(result.get(), (unites ? sources->back() : sources->front()).size(),
+                       [&wanted](double a, double b) { return Combine(a, b, wanted.aggregate); });
+  if (unites) {
+    Unite(*sources, &builder);
+  } else if (IsDifference(call)) {
+    Subtract(*sources, &builder);
   } else {
-    Unite(*sources, wanted.aggregate, result.get());
+    Intersect(*sources, wanted, &builder);
   }
-  if (IsStore(call) || call.command.name == "zintercard") {
+  builder.Finish();
+  if (IsStore(call)) {
     call.reply.Integer(static_cast<int64_t>(result->size()));
-    if (!IsStore(call)) return;
     return StoreCollection(call, call.keys[0], ValueType::kSortedSet, std::move(result));
   }
   const bool pairs = wanted.with_scores && call.reply.resp3();
