@@ -1,5 +1,7 @@
 gossamer_layer(commands
   SOURCES
+    util/byte_loops.cc
+    util/byte_loops.h
     util/data_digest.cc
     util/geo_cells.cc
     util/glob.cc
@@ -10,6 +12,8 @@ gossamer_layer(commands
     util/secrets.cc
     util/sha256.cc
     table/categories.cc
+    table/command_syntax.cc
+    table/command_syntax.h
     table/command_table.cc
     acl/acl_log.cc
     acl/acl_selector.cc

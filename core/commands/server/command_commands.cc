@@ -12,6 +12,7 @@
 #include "core/commands/dispatch/call.h"
 #include "core/commands/dispatch/help.h"
 #include "core/commands/table/categories.h"
+#include "core/commands/table/command_syntax.h"
 #include "core/commands/table/families.h"
 #include "core/commands/util/glob.h"
 
@@ -239,17 +240,58 @@ std::string_view GroupOf(const Command& command) {
   return kGroups[static_cast<size_t>(command.category)];
 }
 
+// *keys counts the key arguments so far. The command's key specifications are in the same order.
+void WriteArguments(const Command& command, const std::vector<ArgumentSyntax>& arguments,
+                    size_t* keys, ReplyWriter* w) {
+  const auto specs = std::ranges::count_if(
+      command.keys, [](const KeySpec& spec) { return spec.kind != KeySpec::Kind::kNone; });
+  w->Bulk("arguments");
+  w->Array(arguments.size());
+  for (const ArgumentSyntax& one : arguments) {
+    std::vector<std::string_view> flags;
+    if (one.optional) flags.emplace_back("optional");
+    if (one.multiple) flags.emplace_back("multiple");
+    if (one.multiple_token) flags.emplace_back("multiple_token");
+    const bool is_key = one.type == "key" && specs > 0;
+    w->Map(3 + (is_key ? 1 : 0) + (one.token.empty() ? 0 : 1) + (flags.empty() ? 0 : 1));
+    const auto field = [w](std::string_view name, std::string_view value) {
+      w->Bulk(name);
+      w->Bulk(value);
+    };
+    field("name", Lower(one.name));
+    field("type", one.type == "key" && !is_key ? "string" : one.type);
+    if (one.parts.empty()) field("display_text", Lower(one.name));
+    if (is_key) {
+      const auto* const named = std::ranges::find(command.keys, one.token, &KeySpec::keyword);
+      const bool has_keyword = !one.token.empty() && named != command.keys.end();
+      w->Bulk("key_spec_index");
+      w->Integer(has_keyword ? named - command.keys.begin()
+                             : std::min(static_cast<int64_t>((*keys)++), specs - 1));
+    }
+    if (!one.token.empty()) field("token", one.token);
+    if (!flags.empty()) {
+      w->Bulk("flags");
+      w->Set(flags.size());
+      for (const std::string_view flag : flags) w->Simple(flag);
+    }
+    if (!one.parts.empty()) WriteArguments(command, one.parts, keys, w);
+  }
+}
+
 void WriteDocs(const CommandTable& table, const Command& command, ReplyWriter* w) {
   const std::vector<const Command*> subcommands =
       command.container ? table.SubcommandsOf(command) : std::vector<const Command*>();
   w->Bulk(command.name);
-  w->Map(subcommands.empty() ? 3 : 4);
+  const std::vector<ArgumentSyntax> arguments = ArgumentsOf(command);
+  w->Map(3 + (arguments.empty() ? 0 : 1) + (subcommands.empty() ? 0 : 1));
   w->Bulk("summary");
   w->Bulk(command.run == nullptr ? "Not supported by this build." : command.summary);
   w->Bulk("since");
   w->Bulk(command.since);
   w->Bulk("group");
   w->Bulk(GroupOf(command));
+  size_t keys = 0;
+  if (!arguments.empty()) WriteArguments(command, arguments, &keys, w);
   if (subcommands.empty()) return;
   w->Bulk("subcommands");
   w->Map(subcommands.size());

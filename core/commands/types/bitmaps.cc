@@ -1,8 +1,6 @@
 // The commands that take a string for a row of bits, the first being the highest of the first byte.
 // SOURCE: Valkey 9.1, bitops.c setbitCommand() and its neighbours.
 #include <algorithm>
-#include <bit>
-#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -10,6 +8,7 @@
 #include "core/base/strings.h"
 #include "core/commands/dispatch/call.h"
 #include "core/commands/table/families.h"
+#include "core/commands/util/byte_loops.h"
 #include "core/commands/util/numbers.h"
 
 namespace gossamer {
@@ -155,9 +154,9 @@ uint64_t CountBits(std::string_view bytes, BitRange range) {
   uint64_t count = 0;
   uint64_t at = range.begin;
   for (; at < range.end && at % 8 != 0; ++at) count += BitAt(bytes, at) ? 1 : 0;
-  for (; at + 8 <= range.end; at += 8) {
-    count += static_cast<uint64_t>(std::popcount(static_cast<uint8_t>(bytes[at / 8])));
-  }
+  const size_t whole_bytes = (range.end - at) / 8;
+  count += CountSetBits(bytes.substr(at / 8, whole_bytes));
+  at += 8 * whole_bytes;
   for (; at < range.end; ++at) count += BitAt(bytes, at) ? 1 : 0;
   return count;
 }
@@ -185,12 +184,10 @@ void BitPos(Call& call) {
   const BitRange range = RangeOf(words, bits.bytes().size(), false);
   const auto skipped = static_cast<char>(wanted ? 0x00 : 0xff);
   for (uint64_t at = range.begin; at < range.end; ++at) {
-    const bool whole_byte = at % 8 == 0 && at + 8 <= range.end;
-    if (whole_byte && bits.bytes()[at / 8] == skipped) {
-      at += 7;
-    } else if (BitAt(bits.bytes(), at) == wanted) {
+    if (at % 8 == 0)
+      at += 8 * CountLeading(bits.bytes().substr(at / 8, (range.end - at) / 8), skipped);
+    if (at < range.end && BitAt(bits.bytes(), at) == wanted)
       return call.reply.Integer(static_cast<int64_t>(at));
-    }
   }
   // Without an end there are more zeros behind the string.
   const bool open = !wanted && !words.end && range.end > range.begin;
@@ -199,32 +196,22 @@ void BitPos(Call& call) {
 
 // ---- Several strings ----
 
-// `operation` is AND, OR or XOR. The shorter string counts as padded with zeros.
-void Combine(std::string_view operation, std::string_view source, std::string* result) {
-  if (IsWord(operation, "and")) {
-    const size_t size = std::max(result->size(), source.size());
-    result->resize(std::min(result->size(), source.size()));
-    std::transform(result->begin(), result->end(), source.begin(), result->begin(),
-                   std::bit_and<>());
-    return result->resize(size);
-  }
-  result->resize(std::max(result->size(), source.size()));
-  if (IsWord(operation, "or")) {
-    std::transform(source.begin(), source.end(), result->begin(), result->begin(), std::bit_or<>());
-  } else {
-    std::transform(source.begin(), source.end(), result->begin(), result->begin(),
-                   std::bit_xor<>());
-  }
+// The shorter string counts as padded with zeros.
+void Combine(ByteOperation operation, std::string_view source, std::string* result) {
+  const size_t size = std::max(result->size(), source.size());
+  if (operation == ByteOperation::kAnd) result->resize(std::min(result->size(), source.size()));
+  result->resize(size);
+  CombineBytes(operation, source, result->data());
 }
 
 // BITOP operation target source ...
 void BitOp(Call& call) {
-  const std::string_view operation = call.words[1];
-  const bool inverts = IsWord(operation, "not");
-  if (!inverts && !IsWord(operation, "and") && !IsWord(operation, "or") &&
-      !IsWord(operation, "xor")) {
-    return call.reply.Error(kSyntaxError);
-  }
+  constexpr std::string_view kNames[] = {"and", "or", "xor", "not"};  // as ByteOperation
+  const auto* const name = std::ranges::find_if(
+      kNames, [&call](std::string_view one) { return IsWord(call.words[1], one); });
+  if (name == std::end(kNames)) return call.reply.Error(kSyntaxError);
+  const auto operation = static_cast<ByteOperation>(name - kNames);
+  const bool inverts = operation == ByteOperation::kNot;
   if (inverts && call.keys.size() != 2) {
     return call.reply.Error("ERR BITOP NOT must be called with a single source key.");
   }
@@ -233,10 +220,11 @@ void BitOp(Call& call) {
   for (size_t i = 1; i < call.keys.size(); ++i) {
     const Bits bits(call, call.keys[i]);
     if (!bits.ok()) return;
-    Combine(i == 1 ? "or" : operation, bits.bytes(), &result);
-  }
-  if (inverts) {
-    for (char& byte : result) byte = static_cast<char>(~byte);
+    if (i == 1 && !inverts) {
+      result = bits.bytes();
+    } else {
+      Combine(operation, bits.bytes(), &result);
+    }
   }
   const size_t longest = result.size();
   const Key& to = call.keys[0];

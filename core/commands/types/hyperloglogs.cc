@@ -47,6 +47,21 @@ class HllKey {
     }
     return RaiseSparse(&Bytes(), floor, static_cast<size_t>(call_.data.options.sparse_hll_bytes));
   }
+  // Returns false if the bytes are damaged. REQUIRES: no register of the key is above these.
+  bool RaiseAll(const Registers& registers) {
+    if (!IsDense(bytes())) {
+      const auto own = std::make_unique<Registers>();
+      if (!MergeRegisters(bytes(), own.get())) return false;
+      // One at a time, which gives the same bytes as in Valkey.
+      const uint32_t count = *own == registers ? 0 : kRegisters;
+      for (uint32_t i = 0; i < count; ++i) {
+        if (registers[i] > (*own)[i] && !Raise({i, registers[i]})) return false;
+      }
+      return true;
+    }
+    SetDenseRegisters(changed_ ? std::span<char>(*changed_) : StoredBytes(), registers);
+    return true;
+  }
   void Create() { changed_ = EmptyHll(); }
   // Returns whether it was sparse; nothing if the bytes are damaged.
   std::optional<bool> MakeDense() {
@@ -128,8 +143,8 @@ bool MergeKeys(Call& call, Registers* registers, bool* dense) {
 }
 
 void PfCount(Call& call) {
-  const auto registers = std::make_unique<Registers>();
   if (call.keys.size() > 1) {
+    const auto registers = std::make_unique<Registers>();
     bool dense = false;
     if (!MergeKeys(call, registers.get(), &dense)) return;
     return call.reply.Integer(static_cast<int64_t>(EstimateCount(*registers)));
@@ -139,6 +154,7 @@ void PfCount(Call& call) {
   if (!hll.present()) return call.reply.Integer(0);
   std::optional<uint64_t> count = CachedCount(hll.bytes());
   if (!count) {
+    const auto registers = std::make_unique<Registers>();
     if (!MergeRegisters(hll.bytes(), registers.get())) return call.reply.Error(kDamaged);
     count = EstimateCount(*registers);
     hll.Cache(*count);
@@ -153,10 +169,7 @@ void PfMerge(Call& call) {
   HllKey to(call, call.keys[0], FindToWrite(call, call.keys[0]));
   if (!to.present()) to.Create();
   if (dense && !to.MakeDense()) return call.reply.Error(kDamaged);
-  for (uint32_t i = 0; i < kRegisters; ++i) {
-    const uint8_t value = (*registers)[i];
-    if (value != 0 && !to.Raise({i, value})) return call.reply.Error(kDamaged);
-  }
+  if (!to.RaiseAll(*registers)) return call.reply.Error(kDamaged);
   to.Store();
   Changed(call);
   call.reply.Simple("OK");

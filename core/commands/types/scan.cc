@@ -126,6 +126,19 @@ class Found {
   std::vector<std::string> over_;
 };
 
+// As Keyspace::Scan, but only in the slot of the pattern's hash tag, if it has one.
+template <class Visit>
+KeyPosition ScanMatching(const Call& call, std::string_view pattern, KeyPosition from, size_t least,
+                         Visit visit) {
+  const Keyspace& keys = call.data.keys;
+  const std::optional<Slot> slot = keys.slots() == 1 ? std::nullopt : SlotOfPattern(pattern);
+  if (!slot) return keys.Scan(call.session.database, from, least, visit, Keyspace::Reach::kShown);
+  if (from.slot > *slot || keys.hidden(*slot)) return {};
+  const uint64_t next =
+      keys.ScanSlot(call.session.database, *slot, from.slot == *slot ? from.hash : 0, least, visit);
+  return next == 0 ? KeyPosition{} : KeyPosition{*slot, next};
+}
+
 void Scan(Call& call) {
   const std::optional<uint64_t> given = ParseLenientUnsigned(call.words[1]);
   if (!given) return call.reply.Error("ERR invalid cursor");
@@ -135,10 +148,9 @@ void Scan(Call& call) {
   if (!error.empty()) return call.reply.Error(error);
   Found found(call, options);
   const uint64_t high_bit = call.data.Has(Bug::kCursorAbove53Bits) ? uint64_t{1} << 63 : 0;
-  KeyPosition next = call.data.keys.Scan(
-      call.session.database, PositionOf(call.data.keys, cursor & ~high_bit),
-      static_cast<size_t>(options.count), [&found](const Entry* entry) { found.Add(entry); },
-      Keyspace::Reach::kShown);
+  KeyPosition next = ScanMatching(
+      call, options.pattern.value_or("*"), PositionOf(call.data.keys, cursor & ~high_bit),
+      static_cast<size_t>(options.count), [&found](const Entry* entry) { found.Add(entry); });
   if (call.data.Has(Bug::kScanSkipsSlot) && next.hash != 0) {
     next = {static_cast<Slot>((next.slot + 1U) % call.data.keys.slots()), 0};
   }
@@ -288,15 +300,13 @@ void ClusterScan(Call& call) {
 void Keys(Call& call) {
   const std::string_view pattern = call.words[1];
   constexpr size_t kAtOnce = 1000;
-  const DataState& data = call.data;
   std::vector<std::string_view> found;
   const auto add = [&](const Entry* entry) {
     if (GlobMatches(pattern, entry->key()) && !IsOver(call, *entry)) found.push_back(entry->key());
   };
   KeyPosition position;
   do {
-    position =
-        data.keys.Scan(call.session.database, position, kAtOnce, add, Keyspace::Reach::kShown);
+    position = ScanMatching(call, pattern, position, kAtOnce, add);
   } while (!(position == KeyPosition{}));
   call.reply.Array(found.size());
   for (const std::string_view key : found) call.reply.Bulk(key);

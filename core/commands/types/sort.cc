@@ -31,10 +31,15 @@ struct Options {
   bool keeps_order = false;
 };
 
-struct Item {
-  std::string text;
-  std::optional<std::string> weight;  // as text; nothing where BY finds no key
-  double number = 0;
+// The part of the result that LIMIT selects.
+struct Page {
+  Page(const Options& options, size_t size)
+      : begin(std::min(size, static_cast<size_t>(std::max<int64_t>(options.offset, 0)))),
+        count(options.count < 0 ? size - begin
+                                : std::min(size - begin, static_cast<size_t>(options.count))) {}
+
+  size_t begin;
+  size_t count;
 };
 
 bool ReadOptions(Call& call, Options* options) {
@@ -85,42 +90,48 @@ bool ReadOptions(Call& call, Options* options) {
   return true;
 }
 
-// Returns the elements of a list, a set or a sorted set; nothing after WRONGTYPE.
-std::optional<std::vector<Item>> ReadItems(Call& call, Options* options) {
-  std::vector<Item> items;
+// Returns the elements of a list, a set or a sorted set, or only the page if they keep their order.
+// Returns nothing after WRONGTYPE.
+std::optional<std::vector<std::string>> ReadElements(Call& call, Options* options) {
+  std::vector<std::string> elements;
   const Entry* entry = FindToRead(call, call.keys[0]);
-  if (entry == nullptr) return items;
-  const auto add = [&items](std::string_view text) { items.push_back({std::string(text), {}, 0}); };
-  const bool backwards = options->keeps_order && options->descending;
-  if (entry->type() == ValueType::kList) {
-    const auto& list = static_cast<const ElementList&>(*CollectionOf(*entry));
-    const auto next = [&add](std::string_view element) {
-      add(element);
-      return true;
-    };
-    backwards ? list.VisitBackFrom(list.size() - 1, next) : list.VisitFrom(0, next);
-  } else if (entry->type() == ValueType::kSortedSet) {
-    const auto& set = static_cast<const SortedTable&>(*CollectionOf(*entry));
-    const auto next = [&add](const Field& member) {
-      add(member.name.view());
-      return true;
-    };
-    backwards ? set.VisitBackFrom(set.size() - 1, next) : set.VisitFrom(0, next);
-  } else if (entry->type() == ValueType::kSet) {
-    // A set has no order to keep. What is stored, or a script sees, must be the same on every node.
-    if (options->keeps_order && (options->store || call.session.in_script())) {
-      options->by.reset();
-      options->keeps_order = false;
-      options->by_text = true;
-    }
-    static_cast<const FieldTable&>(*CollectionOf(*entry)).ForEach([&add](const Field& member) {
-      add(member.name.view());
-    });
-  } else {
+  if (entry == nullptr) return elements;
+  const ValueType type = entry->type();
+  if (type != ValueType::kList && type != ValueType::kSet && type != ValueType::kSortedSet) {
     call.reply.Error(kWrongType);
     return std::nullopt;
   }
-  return items;
+  // A set has no order to keep. What is stored, or a script sees, must be the same on every node.
+  if (type == ValueType::kSet && options->keeps_order &&
+      (options->store || call.session.in_script())) {
+    options->by.reset();
+    options->keeps_order = false;
+    options->by_text = true;
+  }
+  const Collection& value = *CollectionOf(*entry);
+  const Page page(options->keeps_order ? *options : Options(), value.size());
+  if (page.count == 0) return elements;
+  elements.reserve(page.count);
+  const auto add = [&](std::string_view text) {
+    elements.emplace_back(text);
+    return elements.size() < page.count;
+  };
+  const auto add_member = [&add](const Field& member) { return add(member.name.view()); };
+  const auto read = [&](const auto& from, const auto& visit) {
+    options->keeps_order && options->descending
+        ? from.VisitBackFrom(value.size() - 1 - page.begin, visit)
+        : from.VisitFrom(page.begin, visit);
+  };
+  if (type == ValueType::kList) {
+    read(static_cast<const ElementList&>(value), add);
+  } else if (type == ValueType::kSortedSet) {
+    read(static_cast<const SortedTable&>(value), add_member);
+  } else {
+    size_t seen = 0;
+    static_cast<const FieldTable&>(value).ForEachWhile(
+        [&](const Field& member) { return seen++ < page.begin || add_member(member); });
+  }
+  return elements;
 }
 
 // Returns what a pattern means for an element: the element itself for `#`, else the string, or with
@@ -149,59 +160,70 @@ std::optional<std::string> LookUp(Call& call, std::string_view pattern, const st
 // Reads a number as strtod does: up to a byte of 0, blanks before it do not count, and nothing is
 // 0.
 std::optional<double> ReadWeight(std::string_view text) {
+  if (const std::optional<int64_t> whole = ParseInteger(text)) return static_cast<double>(*whole);
   text = text.substr(0, text.find('\0'));
   const size_t first = text.find_first_not_of(" \t\n\v\f\r");
   return first == std::string_view::npos ? 0 : ParseDouble(text.substr(first));
 }
 
-// Gives each element what it is compared by. Returns false after an error reply.
-bool Weigh(Call& call, const Options& options, std::vector<Item>* items) {
-  for (Item& item : *items) {
-    item.weight = options.by ? LookUp(call, *options.by, item.text) : item.text;
-    if (options.by_text || !item.weight) continue;
-    const std::optional<double> number = ReadWeight(*item.weight);
-    if (!number) {
-      call.reply.Error("ERR One or more scores can't be converted into double");
-      return false;
-    }
-    item.number = *number;
-  }
-  return true;
+// An element's place in the order. Where numbers are equal the texts decide, and then the index.
+struct SortKey {
+  double number = 0;  // with ALPHA: the first bytes of the text, or -1 where BY finds no key
+  size_t index = 0;
+};
+
+double PrefixOf(std::string_view text) {
+  constexpr size_t kExactBytes = 6;
+  uint64_t prefix = 0;
+  for (size_t i = 0; i < kExactBytes; ++i)
+    prefix = prefix << 8 | (i < text.size() ? static_cast<uint8_t>(text[i]) : 0U);
+  return static_cast<double>(prefix);
 }
 
-void SortItems(const Options& options, std::vector<Item>* items) {
-  const auto before = [&options](const Item& a, const Item& b) {
-    int order = 0;
-    if (options.by_text) {
-      order = a.weight.value_or("").compare(b.weight.value_or(""));
-      if (a.weight.has_value() != b.weight.has_value()) order = a.weight ? 1 : -1;
-    } else {
-      order = a.number == b.number ? a.text.compare(b.text) : (a.number < b.number ? -1 : 1);
-    }
-    return options.descending ? order > 0 : order < 0;
+// Leaves only the page in *elements, in order. Returns false after an error reply.
+bool SortElements(Call& call, const Options& options, std::vector<std::string>* elements) {
+  std::vector<SortKey> keys(elements->size());
+  std::vector<std::string> weights(options.by && options.by_text ? keys.size() : 0);
+  for (size_t i = 0; i < keys.size(); ++i) {
+    keys[i] = {options.by_text ? -1.0 : 0.0, i};
+    std::optional<std::string> found =
+        options.by ? LookUp(call, *options.by, (*elements)[i]) : std::nullopt;
+    if (options.by && !found) continue;
+    const std::string& weight = found ? *found : (*elements)[i];
+    const std::optional<double> number = options.by_text ? PrefixOf(weight) : ReadWeight(weight);
+    if (!number) return Reject(call, "ERR One or more scores can't be converted into double");
+    keys[i].number = *number;
+    if (found && options.by_text) weights[i] = *std::move(found);
+  }
+  const std::vector<std::string>& texts = weights.empty() ? *elements : weights;
+  const auto before = [&](const SortKey& a, const SortKey& b) {
+    if (a.number != b.number) return (a.number < b.number) != options.descending;
+    const int order = texts[a.index].compare(texts[b.index]);
+    return order == 0 ? a.index < b.index : (order < 0) != options.descending;
   };
-  std::stable_sort(items->begin(), items->end(), before);
+  const Page page(options, keys.size());
+  const auto begin = keys.begin() + static_cast<ptrdiff_t>(page.begin);
+  const auto end = begin + static_cast<ptrdiff_t>(page.count);
+  std::nth_element(keys.begin(), end, keys.end(), before);
+  if (page.begin != 0) std::nth_element(keys.begin(), begin, end, before);
+  std::sort(begin, end, before);
+  std::vector<std::string> sorted;
+  sorted.reserve(page.count);
+  for (auto key = begin; key != end; ++key) sorted.push_back(std::move((*elements)[key->index]));
+  *elements = std::move(sorted);
+  return true;
 }
 
 void Sort(Call& call) {
   Options options;
   if (!ReadOptions(call, &options)) return;
-  auto items = ReadItems(call, &options);
-  if (!items) return;
-  if (!options.keeps_order) {
-    if (!Weigh(call, options, &*items)) return;
-    SortItems(options, &*items);
-  }
-  const size_t skipped =
-      options.offset < 0 ? 0 : std::min(items->size(), static_cast<size_t>(options.offset));
-  const size_t left = items->size() - skipped;
-  const size_t taken =
-      options.count < 0 ? left : std::min(left, static_cast<size_t>(options.count));
-  const size_t results = taken * std::max<size_t>(options.get.size(), 1);
+  auto elements = ReadElements(call, &options);
+  if (!elements || (!options.keeps_order && !SortElements(call, options, &*elements))) return;
+  const size_t results = elements->size() * std::max<size_t>(options.get.size(), 1);
   // GET patterns multiply the result, so it goes straight to where its size is checked or counted.
   const auto for_each_result = [&](const auto& visit) {
-    for (size_t i = skipped; i < skipped + taken && !call.reply.overflowed(); ++i) {
-      const std::string& text = (*items)[i].text;
+    for (const std::string& text : *elements) {
+      if (call.reply.overflowed()) break;
       if (options.get.empty()) visit(text);
       for (const std::string_view pattern : options.get) visit(LookUp(call, pattern, text));
     }

@@ -5,6 +5,9 @@
 #include <cmath>
 #include <cstring>
 #include <limits>
+#include <utility>
+
+#include "core/commands/util/byte_loops.h"
 
 namespace gossamer {
 namespace {
@@ -113,6 +116,45 @@ bool ForEachRun(std::string_view bytes, Visit visit) {
   return index == kRegisters;
 }
 
+// Where a run begins.
+struct RunCursor {
+  size_t at = kHllHeaderBytes;
+  size_t previous = kHllHeaderBytes;
+  uint32_t index = 0;
+};
+
+// Advances to the run that has the register, or to the end. It has no branch on the kind of a run,
+// which the processor could not predict.
+RunCursor SeekRun(std::string_view bytes, uint32_t index, RunCursor cursor) {
+  while (cursor.at < bytes.size()) {
+    const uint32_t first = static_cast<uint8_t>(bytes[cursor.at]);
+    uint32_t length = first & (0x3fu >> (first >> 7 << 2));
+    size_t next = cursor.at + 1;
+    if (first >> 6 == 1) {
+      if (next == bytes.size()) break;
+      length = length << 8 | static_cast<uint8_t>(bytes[next++]);
+    }
+    if (index <= cursor.index + length) break;
+    cursor = {next, cursor.at, cursor.index + length + 1};
+  }
+  return cursor;
+}
+
+// ---- Dense ones ----
+
+// Eight registers take six bytes. These convert them to one byte each, and back.
+uint64_t SpreadRegisters(uint64_t bits) {
+  bits = (bits & 0xffffff) | (bits >> 24 << 32);
+  bits = (bits & 0x00000fff00000fff) | (bits << 4 & 0x0fff00000fff0000);
+  return (bits & 0x003f003f003f003f) | (bits << 2 & 0x3f003f003f003f00);
+}
+
+uint64_t GatherRegisters(uint64_t bytes) {
+  bytes = (bytes & 0x003f003f003f003f) | (bytes & 0x3f003f003f003f00) >> 2;
+  bytes = (bytes & 0x00000fff00000fff) | (bytes & 0x0fff00000fff0000) >> 4;
+  return (bytes & 0xffffff) | (bytes >> 32 << 24);
+}
+
 // ---- The estimate ----
 
 double Sigma(double x) {
@@ -203,18 +245,12 @@ std::optional<std::string> ToDense(std::string_view bytes) {
 }
 
 std::optional<bool> RaiseSparse(std::string* bytes, RegisterFloor floor, size_t most_bytes) {
-  size_t at = kHllHeaderBytes;
-  size_t before = at;  // the run in front, which the new one may join
-  uint32_t first = 0;
-  std::optional<RegisterRun> run;
-  while ((run = RunAt(*bytes, at)) && floor.index >= first + run->length) {
-    first += run->length;
-    before = at;
-    at += run->bytes;
-  }
+  const auto [at, before, first] = SeekRun(*bytes, floor.index, {});
+  const std::optional<RegisterRun> run = RunAt(*bytes, at);
   if (!run) return std::nullopt;
   if (run->value >= floor.value) return false;
-  if (!ForEachRun(*bytes, [](uint8_t, uint32_t, uint32_t) {})) return std::nullopt;
+  const RunCursor end = SeekRun(*bytes, kRegisters, {at, before, first});
+  if (end.at != bytes->size() || end.index != kRegisters) return std::nullopt;
   std::string runs;
   if (floor.value <= kMaxSparseValue) {
     AppendRun(&runs, run->value, floor.index - first);
@@ -236,9 +272,14 @@ std::optional<bool> RaiseSparse(std::string* bytes, RegisterFloor floor, size_t 
 
 bool MergeRegisters(std::string_view bytes, Registers* registers) {
   if (IsDense(bytes)) {
-    for (uint32_t i = 0; i < kRegisters; ++i) {
-      (*registers)[i] = std::max((*registers)[i], DenseRegister(bytes, i));
+    std::array<uint64_t, kRegisters / 8> words;
+    for (size_t i = 0; i < words.size(); ++i) {
+      // The load ends with the six bytes, as nothing follows the last ones.
+      std::memcpy(&words[i], &bytes[kHllHeaderBytes + 6 * i - 2], sizeof(uint64_t));
     }
+    for (uint64_t& word : words) word = SpreadRegisters(word >> 16);
+    CombineBytes(ByteOperation::kMax, {reinterpret_cast<const char*>(words.data()), kRegisters},
+                 reinterpret_cast<char*>(registers->data()));
     return true;
   }
   return ForEachRun(bytes, [registers](uint8_t value, uint32_t index, uint32_t length) {
@@ -248,9 +289,29 @@ bool MergeRegisters(std::string_view bytes, Registers* registers) {
   });
 }
 
+void SetDenseRegisters(std::span<char> bytes, const Registers& registers) {
+  auto words = std::bit_cast<std::array<uint64_t, kRegisters / 8>>(registers);
+  for (uint64_t& word : words) word = GatherRegisters(word);
+  for (size_t i = 0; i < words.size(); ++i)
+    std::memcpy(&bytes[kHllHeaderBytes + 6 * i], &words[i], 6);
+}
+
 uint64_t EstimateCount(const Registers& registers) {
   std::array<uint32_t, 64> with{};  // registers by their value
-  for (const uint8_t value : registers) ++with[value & 63];
+  // With one histogram, each increment would wait for the one before.
+  std::array<std::array<uint32_t, 64>, 8> lanes{};
+  for (size_t at = 0; at < kRegisters; at += lanes.size()) {
+    uint64_t word = 0;
+    std::memcpy(&word, &registers[at], sizeof(word));
+    if (word == 0) continue;
+#pragma GCC unroll 8
+    for (size_t i = 0; i < 8; ++i) ++lanes[i][word >> (8 * i) & 63];
+  }
+  with[0] = kRegisters;
+  for (size_t value = 1; value < with.size(); ++value) {
+    for (const auto& lane : lanes) with[value] += lane[value];
+    with[0] -= with[value];
+  }
   constexpr double kAll = kRegisters;
   constexpr double kBias = 0.721347520444481703680;  // 1 / (2 ln 2)
   double sum = kAll * Tau((kAll - with[kHashBits + 1]) / kAll);

@@ -42,6 +42,7 @@ bool IsDense(std::string_view bytes);
 // Register access for the dense encoding. REQUIRES: IsHll and IsDense.
 uint8_t DenseRegister(std::string_view bytes, uint32_t index);
 void SetDenseRegister(std::span<char> bytes, RegisterFloor floor);
+void SetDenseRegisters(std::span<char> bytes, const Registers& registers);
 
 // Raises a register of a sparse one, which becomes dense when it would be longer than `most_bytes`
 // otherwise, or when a value needs it. Returns whether anything changed; nothing if the bytes are
