@@ -12,14 +12,20 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 import data_bench
-import server_bench
+
+
+def encode(arguments: Iterable[object]) -> bytes:
+    """A request. Like the strings in replies, an argument has one character for each byte."""
+    parts = [str(argument).encode("latin-1") for argument in arguments]
+    return b"*%d\r\n" % len(parts) + b"".join(b"$%d\r\n%s\r\n" % (len(part), part) for part in parts)
 
 
 class Client:
     """A connection that speaks RESP2. An error reply raises RuntimeError."""
 
-    def __init__(self, port: int) -> None:
+    def __init__(self, port: int, pid: int = 0) -> None:
         self.port = port
+        self.pid = pid
         self._socket = socket.create_connection(("127.0.0.1", port))
         self._file = self._socket.makefile("rb")
 
@@ -39,9 +45,19 @@ class Client:
 
     def pipeline(self, commands: Iterable[Iterable[object]]) -> list[Any]:
         """Sends all commands before it reads their replies."""
-        requests = [server_bench.encode(map(str, words)) for words in commands]
+        requests = [encode(words) for words in commands]
         self._socket.sendall(b"".join(requests))
         return [self._read() for _ in requests]
+
+    def discard_replies(self, requests: bytes) -> None:
+        """Sends encoded requests and waits for their replies, without the cost of parsing them."""
+        self._socket.sendall(requests + encode(("ECHO", "end of replies")))
+        tail = b""
+        while not tail.endswith(b"end of replies\r\n"):
+            received = self._socket.recv(1 << 18)
+            if not received:
+                raise RuntimeError("the server closed the connection")
+            tail = tail[-20:] + received[-20:]
 
     def info(self, field: str) -> str:
         """The value of a field of INFO."""
@@ -81,7 +97,7 @@ def connect(process: "subprocess.Popen[bytes]", port: int) -> Client:
     """Waits until the server has loaded its data."""
     while process.poll() is None:
         with contextlib.suppress(OSError):
-            client = Client(port)
+            client = Client(port, process.pid)
             if client.info("loading") == "0":
                 return client
             client.close()
