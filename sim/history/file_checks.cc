@@ -198,6 +198,8 @@ void FileChecks::CheckSlots(uint32_t node) {
   if (machines_.process(node)->data().holds_lost_slots()) return;
   if (std::exchange(nodes_[node].slots_checked, true) || data.replica) return;
   const Routing& routing = *data.routing;
+  // Such a node serves no key, and keeps those of slots that had no owner in its nodes.conf.
+  if (!OwnsSlots(routing)) return;
   for (uint32_t key = 0; key < keys_; ++key) {
     const Slot slot = SlotOfTag(TagOf(key));
     const uint16_t owner = routing.owner[slot];

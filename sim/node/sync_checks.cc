@@ -18,13 +18,17 @@ uint64_t GenerationOf(const sync_replication::Record& record) {
   return record.term / sync_replication::kTermsPerGeneration;
 }
 
-// A proposal that cannot be confirmed blocks all later ones.
+// A proposal that cannot be confirmed blocks all later ones. The save of the proposal can take so
+// long that a seat counts as silent afterwards, so it must have been down before, too.
 std::string JudgeNewSeats(const sync_replication::Record& before,
+                          const std::vector<Holder>& down_before,
                           const sync_replication::Leader& leader) {
   const sync_replication::Record& record = leader.record();
   if (before.term != record.term || before.seats == record.seats) return "";
   const std::vector<Holder> down = leader.SeatsDown();
-  const auto responds = [&down](const Holder& seat) { return std::ranges::count(down, seat) == 0; };
+  const auto responds = [&](const Holder& seat) {
+    return !Contains(down, seat) || !Contains(down_before, seat);
+  };
   return IsMajority(record.seats, responds)
              ? ""
              : "a primary proposes a committee of which no majority responds";
@@ -52,9 +56,10 @@ std::optional<std::string> SyncChecks::Judge(uint32_t node, const server::DataNo
     return verdict;
   }
   if (!process.proposed || OrderOf(*process.proposed) != OrderOf(leader->record())) {
-    if (process.proposed) judge(JudgeNewSeats(*process.proposed, *leader));
+    if (process.proposed) judge(JudgeNewSeats(*process.proposed, process.seats_down, *leader));
     judge(JudgeProposal(leader->record(), data.data().commit.serving(), &process));
   }
+  process.seats_down = leader->SeatsDown();
   const std::optional<Record>& confirmed = leader->confirmed();
   if (confirmed && std::exchange(process.confirmed, OrderOf(*confirmed)) != OrderOf(*confirmed)) {
     judge(JudgeConfirmation(*confirmed, leader->self().seat.id));

@@ -51,6 +51,7 @@ class SyncChecks {
     std::optional<std::pair<uint64_t, uint64_t>> writes;  // of sync.conf: requested and ended
     std::optional<Order> base;                            // its record before it won a term
     std::optional<Record> proposed;                       // while it leads
+    std::vector<sync_replication::Holder> seats_down;     // at the last check
     std::optional<Order> confirmed;
     std::optional<std::map<std::string, Record>> stored;  // by shard
   };

@@ -25,6 +25,18 @@ bool Affects(const Incident& fault, const std::vector<uint32_t>& nodes) {
   return sides.size() > 1;
 }
 
+bool HasDeletedSlot(const ClusterProbe& probe) {
+  for (NodeIndex node{0}; node.value < probe.node_count(); ++node.value) {
+    const State* const s = probe.state(node);
+    for (Slot slot = 0; s != nullptr && s->slots.assigned() < kSlots && slot < kSlots; ++slot) {
+      if (!s->slots.owner(slot).valid() &&
+          !probe.hazards().ForSlot({Hazard::kManualSlots}, slot, {}, kNever).empty())
+        return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 void SyncProgress::OnIncident(Instant at, const Incident& incident) {
@@ -39,6 +51,7 @@ void SyncProgress::OnIncidentEnd(Instant at, const Incident& incident) {
 
 std::string SyncProgress::ExemptionOf(const WriteStall& stall) const {
   if (!stall.obstacle.empty()) return stall.obstacle;
+  if (HasDeletedSlot(probe())) return "an operator has left a slot unassigned";
   const auto affects = [&stall](const Incident* fault) { return Affects(*fault, stall.nodes); };
   return std::ranges::any_of(slowing_, affects) ? "a fault slows down the shard's nodes" : "";
 }
