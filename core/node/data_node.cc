@@ -427,12 +427,15 @@ void DataNode::Obey(const order::ConfirmPause& /*confirm*/) {
 }
 
 void DataNode::Obey(const order::DropSlots& drop) {
-  // The data have to stay at their offset until the check ends, which drops all foreign slots.
-  if (!MayMoveSlots(data_)) return;
-  // A node that was demoted earlier in this turn has already offered its offset for a partial sync.
-  if (primary_.following()) return;
   // In a synchronous shard no claim alone deletes keys; SlotHandover does.
   if (data_.commit.enabled()) return;
+  // The data have to stay at their offset during the data check, and after a demotion earlier in
+  // this turn, which has offered it for a partial sync. The keys go when the node is a primary
+  // again.
+  if (!MayMoveSlots(data_) || primary_.following()) {
+    data_.departed_slots |= *drop.slots;
+    return;
+  }
   primary_.FinishLoading();
   discards_.DropSlots(*drop.slots);
 }

@@ -193,6 +193,7 @@ SlotSet ForeignSlots(const DataState& data) {
 
 SlotSet TakeDepartedSlots(DataState* data) {
   if (data->Has(Bug::kDepartedKeysStay) || data->replica || data->departed_slots.empty()) return {};
+  if (!MayMoveSlots(*data)) return {};
   const SlotSet departed = std::exchange(data->departed_slots, {});
   // Without slots this node has succeeded nobody, and its keys may still be needed.
   if (!OwnsSlots(*data->routing)) return {};

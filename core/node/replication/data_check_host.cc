@@ -71,6 +71,7 @@ void DataCheckHost::End() {
   StopCopy();
   data_.unchecked_position.reset();
   data_.pauses.End(PauseReason::kDataCheck);
+  if (!data_.replica) data_.departed_slots = {};
   discards_.DropSlots(ForeignSlots(data_));
 }
 
